@@ -29,7 +29,11 @@ var rules = []struct {
 	{"kdrill/node/client", []string{"kdrill/node", "kdrill/admin/security"}},
 	{"kdrill/node/proxy", []string{"kdrill/node", "kdrill/admin/security", "kdrill/admin/apps"}},
 	{"kdrill/themes", []string{"kdrill/themes"}},
+	{internalFolder, nil},
 }
+
+// internalFolder contains small packages that import nothing from other folders. Every package may import them.
+const internalFolder = "kdrill/internal"
 
 // majorityPackage defines majorities. Every package may import it.
 const majorityPackage = "kdrill/node/majority"
@@ -125,7 +129,7 @@ func TestImports(t *testing.T) {
 				}
 			case under(p.ImportPath, "kdrill/tui") && imported == observerPackage:
 				t.Errorf("%s imports %s: it must get snapshots from its caller", p.ImportPath, imported)
-			case imported != majorityPackage && !underAny(imported, may):
+			case imported != majorityPackage && !under(imported, internalFolder) && !underAny(imported, may):
 				t.Errorf("%s imports %s", p.ImportPath, imported)
 			case slices.Contains(layers, p.ImportPath) && slices.Index(layers, imported) > slices.Index(layers, p.ImportPath):
 				t.Errorf("%s imports %s, which is in a higher layer", p.ImportPath, imported)
