@@ -104,7 +104,7 @@ func create(ctx context.Context, stateDir string, s Spec) (*Client, *Lock, error
 		return nil, nil, exists
 	}
 	if err = exists; host.Missing(filepath.Join(c.dir, SpecFile)) {
-		_, err = endProcesses(ctx, c.dir, 0) // of an earlier cluster whose folder was removed
+		_, err = endProcesses(ctx, c.dir, &s, func(string) time.Duration { return 0 }) // of an earlier cluster whose folder was removed
 	}
 	if err == nil {
 		err = os.MkdirAll(c.dir, 0o700)

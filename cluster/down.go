@@ -71,7 +71,7 @@ func (c *Client) cleanUp(ctx context.Context, l *Lock, purge bool) (ran bool, er
 		defer l.Release()
 	}
 	spec, _ := c.Spec()
-	if ran, err = endProcesses(ctx, c.dir, spec.Grace()); err != nil {
+	if ran, err = endProcesses(ctx, c.dir, &spec, spec.GraceOf); err != nil {
 		return ran, err
 	}
 	RemoveSocket(c.dir, socketPath(c.dir))
@@ -102,11 +102,20 @@ func (c *Client) cleanUp(ctx context.Context, l *Lock, purge bool) (ran bool, er
 	return ran, err
 }
 
-// endProcesses ends all processes of the cluster in dir: supervisors, then brokers, then the others. Each may take the time grace to shut down, but is
-// killed at once if ctx has ended.
-func endProcesses(ctx context.Context, dir string, grace time.Duration) (ran bool, err error) {
-	for _, prefix := range []string{SupervisorName, string(Broker), ""} {
-		group := slices.DeleteFunc(Processes(dir), func(m host.Marked) bool { return !strings.HasPrefix(m.Name, prefix) })
+// endProcesses ends all processes of the cluster in dir: supervisors, then the user's programs, then brokers, then the others. Each gets its time
+// to shut down, but is killed at once if ctx has ended.
+func endProcesses(ctx context.Context, dir string, spec *Spec, graceOf func(node string) time.Duration) (ran bool, err error) {
+	for _, next := range []func(name string) bool{
+		func(name string) bool { return name == SupervisorName },
+		func(name string) bool { return spec.Settings[name][RunSetting] != "" },
+		func(name string) bool { return strings.HasPrefix(name, string(Broker)) },
+		func(string) bool { return true },
+	} {
+		group := slices.DeleteFunc(Processes(dir), func(m host.Marked) bool { return !next(m.Name) })
+		var grace time.Duration
+		for _, m := range group {
+			grace = max(grace, graceOf(m.Name))
+		}
 		ran = ran || len(group) > 0
 		if err := host.EndAll(ctx, group, grace); err != nil {
 			return ran, err

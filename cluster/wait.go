@@ -2,6 +2,8 @@ package cluster
 
 import (
 	"time"
+
+	"kdrill/cluster/host"
 )
 
 // briskSession is the session timeout of brokers with brisk timing, on every engine. After the death of a broker, its partitions have no leader for this
@@ -23,6 +25,14 @@ func (s *Spec) Grace() time.Duration {
 		grace = max(grace, 20*time.Second)
 	}
 	return grace
+}
+
+// GraceOf is [Spec.Grace] for one node. A user's program gets as much time as in production.
+func (s *Spec) GraceOf(node string) time.Duration {
+	if s.Settings[node][RunSetting] != "" {
+		return host.ProgramGrace
+	}
+	return s.Grace()
 }
 
 // Session returns the session timeout of a broker: how long ZooKeeper or the KRaft controller waits for a silent broker.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -24,10 +23,11 @@ For a cluster that kdrill did not start (--bootstrap-server), this stops only kd
 cluster's events, and any kdrill clients and proxies. The cluster keeps running.`,
 		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if afterInput {
-				_, _ = io.Copy(io.Discard, a.in)
+			if !afterInput {
+				return a.down(c.Context(), purge, yes)
 			}
-			return a.down(c.Context(), purge, yes)
+			left := endCommandAfter(c.Context(), a.in)
+			return errors.Join(left, a.down(c.Context(), purge, yes))
 		},
 	}
 	c.Flags().BoolVar(&purge, "purge", false, "also delete the cluster with all its data")

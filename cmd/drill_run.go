@@ -124,7 +124,7 @@ func (a *app) stage(ctx context.Context, f upFlags) (client *cluster.Client, end
 		return nil, nil, err
 	}
 	a.cluster = fmt.Sprintf("drill-%d", os.Getpid())
-	if end, err = a.removeAfter(); err != nil {
+	if _, end, err = a.removeAfter(); err != nil {
 		return nil, nil, err
 	}
 	if client, err = a.startQuietly(ctx, f); err != nil {

@@ -3,6 +3,7 @@ package cmd
 import (
 	"context"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -30,6 +31,7 @@ func newNode(a *app) *cobra.Command {
 		runNode(a, "client", "a writer or reader that measures the effect of faults", "client.properties", client.Run),
 		runNode(a, "proxy", "a proxy for applications", "proxy.properties", proxy.Run),
 		runNode(a, "relay", "a relay for the connections between nodes", "relay.json", host.RunRelay),
+		newProgram(),
 	)
 	return node
 }
@@ -57,5 +59,35 @@ func runNode(a *app, role, what, file string, run func(ctx context.Context, conf
 	}
 	c.Flags().StringVar(&path, "config", "", "configuration file ("+file+")")
 	c.Flags().StringVar(&log, "log", "", "write the log to this file instead of standard output; after 16 MB it is renamed to FILE.1")
+	return c
+}
+
+// newProgram returns the command with which a supervisor runs a user's program.
+func newProgram() *cobra.Command {
+	var run, folder, log string
+	c := &cobra.Command{
+		Use:    "program --run COMMAND --folder FOLDER --log FILE",
+		Short:  "Run a program of the user until all its processes have ended",
+		Hidden: true,
+		Args:   noArgs,
+		RunE: func(*cobra.Command, []string) error {
+			output, err := os.OpenFile(log, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+			if err != nil {
+				return err
+			}
+			defer output.Close()
+			exit, err := host.RunProgram(run, folder, output)
+			switch {
+			case err != nil:
+				return err
+			case exit.Signal != 0:
+				return host.EndBy(exit.Signal)
+			}
+			return commandStatus(exit.Status)
+		},
+	}
+	c.Flags().StringVar(&run, "run", "", "shell command")
+	c.Flags().StringVar(&folder, "folder", "", "working directory of the command")
+	c.Flags().StringVar(&log, "log", "", "file for the output of the command")
 	return c
 }

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/host"
 )
 
 func newRun(a *app) *cobra.Command {
@@ -29,7 +31,8 @@ func newRun(a *app) *cobra.Command {
 The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name, so that
 a test can cause faults there, for example with "kdrill kill leader:orders/0".
 
-kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.`,
+kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.
+If kdrill is killed, the command and its child processes get SIGTERM, and SIGKILL 30 seconds later.`,
 		Example: "  kdrill run -- go test ./...\n  kdrill run --brokers 1 --set broker.num.partitions=6 -- ./integration.sh\n  kdrill run --proxy -- mvn test",
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -57,7 +60,7 @@ func (a *app) run(ctx context.Context, f upFlags, observe bool, words []string) 
 		return err
 	}
 	a.cluster, a.settled = fmt.Sprintf("run-%d", os.Getpid()), true
-	end, err := a.removeAfter()
+	toRemover, end, err := a.removeAfter()
 	if err != nil {
 		return err
 	}
@@ -87,7 +90,7 @@ func (a *app) run(ctx context.Context, f upFlags, observe bool, words []string) 
 	command.Stdin, command.Stdout, command.Stderr = a.in, stream(a.out), stream(a.err)
 	command.Env = append(os.Environ(),
 		"BOOTSTRAP_SERVERS="+bootstrap, "ZOOKEEPER_CONNECT="+status.ZooKeeper, clusterVariable+"="+a.cluster, contextVariable+"=")
-	return statusOf(a.passSignals(command))
+	return statusOf(a.passSignals(command, toRemover))
 }
 
 // reportClients prints how faults affected the clients of the command. It uses standard error, because standard output
@@ -134,22 +137,31 @@ func (a *app) startQuietly(ctx context.Context, f upFlags) (*cluster.Client, err
 	return client, err
 }
 
-// passSignals runs a command and forwards signals to it, except ctrl+c: the terminal already sends that to both processes.
-func (a *app) passSignals(command *exec.Cmd) error {
+// passSignals runs a command and forwards signals to it, except ctrl+c: the terminal already sends that to both processes. If the
+// command ends after a signal, as a shell does, the processes that it has started are ended, too.
+func (a *app) passSignals(command *exec.Cmd, toRemover io.Writer) error {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer signal.Stop(signals)
 	if err := command.Start(); err != nil {
 		return err
 	}
+	// Both fail only if the other process has already ended.
+	process, _ := host.Identify(command.Process.Pid)
+	_ = json.NewEncoder(toRemover).Encode(process)
+	var family []host.Marked
 	done := make(chan error, 1)
 	go func() { done <- command.Wait() }()
 	for {
 		select {
 		case err := <-done:
+			if left := host.EndAll(context.Background(), family, host.ProgramGrace); left != nil {
+				return left
+			}
 			return err
 		case s := <-signals:
 			if s != os.Interrupt || !terminal(a.in) {
+				family = host.Family(process)
 				_ = command.Process.Signal(s) // it may have just ended
 			}
 		}
@@ -173,11 +185,12 @@ func statusOf(err error) error {
 	return commandStatus(failed.ExitCode())
 }
 
-// removeAfter starts a process that deletes the cluster when this process ends for any reason, or calls end.
-func (a *app) removeAfter() (end func() error, err error) {
+// removeAfter starts a process that deletes the cluster when this process ends for any reason, or calls end. It first ends the command whose
+// [host.Process] was written to input.
+func (a *app) removeAfter() (input io.Writer, end func() error, err error) {
 	self, err := os.Executable()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	remover := exec.Command(self, "down", "--purge", "--yes", "--cluster", a.cluster, "--after-input")
 	remover.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // ctrl+c must not reach it
@@ -185,15 +198,25 @@ func (a *app) removeAfter() (end func() error, err error) {
 	remover.Stderr = &said
 	life, err := remover.StdinPipe()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := remover.Start(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return func() error {
+	return life, func() error {
 		if err := errors.Join(life.Close(), remover.Wait()); err != nil {
 			return fmt.Errorf("could not delete cluster %s: %s; delete it with kdrill down --purge --cluster %s", a.cluster, strings.TrimSpace(said.String()), a.cluster)
 		}
 		return nil
 	}, nil
+}
+
+// endCommandAfter waits for the end of the input from [app.removeAfter], and then ends the command if it still runs.
+func endCommandAfter(ctx context.Context, input io.Reader) error {
+	text, _ := io.ReadAll(input) // an error ends the input, too
+	var command host.Process
+	if json.Unmarshal(text, &command) != nil { // it was not started
+		return nil
+	}
+	return host.EndAll(ctx, host.Family(command), host.ProgramGrace)
 }

@@ -227,7 +227,7 @@ func let(ts *testscript.TestScript, _ bool, args []string) {
 
 // signal NAME PID sends a signal to a process.
 func sendSignal(ts *testscript.TestScript, _ bool, args []string) {
-	known := map[string]syscall.Signal{"INT": syscall.SIGINT, "KILL": syscall.SIGKILL, "STOP": syscall.SIGSTOP, "CONT": syscall.SIGCONT}
+	known := map[string]syscall.Signal{"INT": syscall.SIGINT, "TERM": syscall.SIGTERM, "KILL": syscall.SIGKILL, "STOP": syscall.SIGSTOP, "CONT": syscall.SIGCONT}
 	pid, err := strconv.Atoi(args[1])
 	ts.Check(err)
 	ts.Check(syscall.Kill(pid, known[args[0]]))

@@ -19,9 +19,8 @@ func planClient(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	settings := s.SettingsOf(n)
 	if run := settings[cluster.RunSetting]; run != "" {
 		return host.Plan{
-			Program: "/bin/sh",
 			Files:   map[string]string{servingFile: "it was started\n"}, // a user's program cannot report that it serves
-			Args:    []string{"-c", "cd \"$1\" && exec >>\"$2\" 2>&1\n" + run, "sh", settings[cluster.FolderSetting], filepath.Join(folder, host.LogFile)},
+			Args:    []string{"node", "program", "--run=" + run, "--folder=" + cmp.Or(settings[cluster.FolderSetting], folder)},
 			Env:     []string{"BOOTSTRAP_SERVERS=" + cmp.Or(settings[cluster.ProxySetting], strings.Join(s.Bootstrap(), ","))},
 		}
 	}

@@ -63,3 +63,20 @@ func CommandLine(pid int) string {
 	line, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cmdline")
 	return strings.ReplaceAll(string(line), "\x00", " ")
 }
+
+// allProcesses returns the running processes of this machine.
+func allProcesses() (all []kin) {
+	entries, _ := os.ReadDir("/proc")
+	for _, e := range entries {
+		pid, err := strconv.Atoi(e.Name())
+		if err != nil {
+			continue
+		}
+		stat, _ := os.ReadFile("/proc/" + e.Name() + "/stat")
+		_, rest, _ := cutLast(string(stat), ") ")
+		if k, ok := parseKin(pid, rest); ok {
+			all = append(all, k)
+		}
+	}
+	return all
+}

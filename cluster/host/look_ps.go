@@ -61,3 +61,17 @@ func CommandLine(pid int) string {
 	line, _ := exec.Command("ps", "-ww", "-o", "command=", "-p", strconv.Itoa(pid)).Output()
 	return string(line)
 }
+
+// allProcesses returns the running processes of this machine.
+func allProcesses() (all []kin) {
+	ps := exec.Command("ps", "-ax", "-o", "pid=,state=,ppid=,pgid=")
+	out, _ := ps.Output()
+	for line := range strings.Lines(string(out)) {
+		first, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
+		pid, _ := strconv.Atoi(first)
+		if k, ok := parseKin(pid, rest); ok && pid != ps.Process.Pid {
+			all = append(all, k)
+		}
+	}
+	return all
+}

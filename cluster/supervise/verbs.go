@@ -108,13 +108,13 @@ func (s *Supervisor) discard(m *member, order cluster.Verb) error {
 
 // killAfterGrace kills a stopping node if it takes too long.
 func (s *Supervisor) killAfterGrace(m *member) {
-	p := m.Process
-	time.AfterFunc(s.spec.Grace(), func() {
+	p, grace := m.Process, s.spec.GraceOf(m.Name)
+	time.AfterFunc(grace, func() {
 		s.post(func() {
 			if m.Process != p || m.State != cluster.Stopping {
 				return
 			}
-			s.log.Warn("node does not stop, killed", "node", m.Name, "pid", p.PID, "after", s.spec.Grace())
+			s.log.Warn("node does not stop, killed", "node", m.Name, "pid", p.PID, "after", grace)
 			if err := s.host.Signal(p, syscall.SIGKILL); err != nil {
 				s.log.Error("cannot kill the node", "node", m.Name, "err", err)
 			}
@@ -213,7 +213,9 @@ func (s *Supervisor) running(role cluster.Role) (running []*member) {
 
 func (s *Supervisor) stopRole(role cluster.Role) {
 	s.closing.stopping = role
+	var grace time.Duration
 	for _, m := range s.running(role) {
+		grace = max(grace, s.spec.GraceOf(m.Name))
 		if m.State == cluster.Stopping {
 			continue
 		}
@@ -226,7 +228,7 @@ func (s *Supervisor) stopRole(role cluster.Role) {
 		}
 	}
 	closing := s.closing
-	time.AfterFunc(s.spec.Grace()+host.HardDeadline, func() {
+	time.AfterFunc(grace+host.HardDeadline, func() {
 		s.post(func() {
 			if left := s.running(role); s.closing == closing && closing.stopping == role && len(left) > 0 {
 				var names []string
