@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	_ "embed"
 	"fmt"
@@ -35,10 +36,15 @@ func HTML(w io.Writer, r play.Run) error {
 	for _, row := range Table(r, nil) {
 		rows = append(rows, line{row, EffectsOf(r, row.Case)})
 	}
-	return page.Execute(w, map[string]any{
+	var b bytes.Buffer
+	err := page.Execute(&b, map[string]any{
 		"Run": r, "Verdict": capital(cmp.Or(string(r.Verdict), "running")) + ".", "Conclusion": Conclusion(r), "Headline": Headline(r), "Clients": Clients(r),
 		"Heading": Heading(r), "Place": place(r), "Heads": script.Measures, "Rows": rows, "Pictures": pictures,
 	})
+	if err != nil {
+		return err
+	}
+	return emit(w, b.Bytes())
 }
 
 // line is a case in the first table.

@@ -36,6 +36,5 @@ func Text(w io.Writer, r play.Run) error {
 			fmt.Fprintln(&b, plain.Line(line))
 		}
 	}
-	_, err := w.Write(b.Bytes())
-	return err
+	return emit(w, b.Bytes())
 }

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/admin/plain"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
@@ -49,9 +50,17 @@ func Write(path string, r play.Run) error {
 // JSON writes everything that is known about a run.
 func JSON(w io.Writer, r play.Run) error {
 	r.Format = play.Format
-	encoder := json.NewEncoder(w)
-	encoder.SetIndent("", "  ")
-	return encoder.Encode(r)
+	text, err := json.MarshalIndent(r, "", "  ")
+	if err != nil {
+		return err
+	}
+	return emit(w, append(plain.EscapeJSON(text), '\n'))
+}
+
+// emit writes a finished report without control characters. Reports quote client ids, group names and the output of programs.
+func emit(w io.Writer, text []byte) error {
+	_, err := io.WriteString(w, plain.Text(string(text)))
+	return err
 }
 
 // Markdown writes the table, and the problems and events of each case.
@@ -99,8 +108,7 @@ func Markdown(w io.Writer, r play.Run) error {
 		fmt.Fprintf(&b, "\n\n%s\n%s\n%[1]s", fence(text), text)
 	}
 	b.WriteByte('\n')
-	_, err := w.Write(b.Bytes())
-	return err
+	return emit(w, b.Bytes())
 }
 
 // place returns where and when a run took place.
@@ -212,10 +220,10 @@ func JUnit(w io.Writer, r play.Run) error {
 	}
 	s.Tests = len(s.Cases)
 	text, err := xml.MarshalIndent(s, "", "  ")
-	if err == nil {
-		_, err = fmt.Fprintf(w, "%s%s\n", xml.Header, text)
+	if err != nil {
+		return err
 	}
-	return err
+	return emit(w, fmt.Appendf(nil, "%s%s\n", xml.Header, text))
 }
 
 func seconds(from, to time.Time) string {
