@@ -387,7 +387,7 @@ func (p *palette) line(list []suggestion) string {
 // Update implements ui.Updater.
 func (p *palette) Update(msg tea.Msg) {
 	if paste, ok := msg.(tea.PasteMsg); ok {
-		p.input.Insert(paste.Content)
+		p.input.Paste(paste.Content)
 	}
 }
 

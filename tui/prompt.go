@@ -41,7 +41,7 @@ func (p *prompt) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 // Update implements ui.Updater.
 func (p *prompt) Update(msg tea.Msg) {
 	if paste, ok := msg.(tea.PasteMsg); ok {
-		p.input.Insert(paste.Content)
+		p.input.Paste(paste.Content)
 		p.target.SetFilter(p.input.Value())
 	}
 }

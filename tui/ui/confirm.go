@@ -42,7 +42,7 @@ func (c *Confirm) Update(msg tea.Msg) {
 		c.armed = true
 	case tea.PasteMsg:
 		if c.Type != "" && c.armed {
-			c.typed.Insert(msg.Content)
+			c.typed.Paste(msg.Content)
 		}
 	}
 }

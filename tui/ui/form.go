@@ -14,6 +14,7 @@ type Field struct {
 	Proposed bool
 	Help     string
 	Secret   bool // only the length of the value is shown
+	Verbatim bool // pasted text keeps its line breaks and tabs
 	// Check returns what is wrong with the value; nil accepts everything.
 	Check func(value string) error
 
@@ -74,7 +75,11 @@ func (m *Form) Values() []string {
 // Update implements Updater.
 func (m *Form) Update(msg tea.Msg) {
 	if paste, ok := msg.(tea.PasteMsg); ok {
-		m.Fields[m.at].input.Insert(paste.Content)
+		if f := &m.Fields[m.at]; f.Verbatim {
+			f.input.insert(withNewlines(paste.Content))
+		} else {
+			f.input.Paste(paste.Content)
+		}
 		m.problem = ""
 	}
 }

@@ -8,12 +8,13 @@ import (
 
 	"github.com/clipperhouse/displaywidth"
 
+	"kdrill/admin/plain"
 	"kdrill/themes"
 )
 
 // Input is a line of text that the user edits with the keys of a shell. The cursor moves by grapheme clusters.
 type Input struct {
-	cells  []string // grapheme clusters
+	cells  []string // grapheme clusters, which may be control characters
 	at     int      // cells left of the cursor
 	marked bool     // the text is a proposal that the next key replaces
 }
@@ -33,7 +34,7 @@ func NewProposal(text string) Input {
 
 func clusters(text string) []string {
 	var cells []string
-	for g := displaywidth.StringGraphemes(Clean(text)); g.Next(); {
+	for g := displaywidth.StringGraphemes(text); g.Next(); {
 		cells = append(cells, g.Value())
 	}
 	return cells
@@ -42,8 +43,18 @@ func clusters(text string) []string {
 // Value returns the text.
 func (in *Input) Value() string { return strings.Join(in.cells, "") }
 
-// Insert inserts text at the cursor.
-func (in *Input) Insert(text string) {
+// Paste inserts text as one line. Line breaks around it were selected by accident, and others become spaces.
+func (in *Input) Paste(text string) {
+	in.insert(Clean(strings.Trim(withNewlines(text), "\n")))
+}
+
+// withNewlines restores the line breaks of pasted text, which terminals send as carriage returns.
+func withNewlines(pasted string) string {
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(pasted)
+}
+
+// insert inserts text at the cursor.
+func (in *Input) insert(text string) {
 	in.replace()
 	cells := clusters(text)
 	in.cells = slices.Insert(in.cells, in.at, cells...)
@@ -101,7 +112,7 @@ func (in *Input) edit(k tea.KeyPressMsg) bool {
 		if k.Text == "" || k.Mod&(tea.ModCtrl|tea.ModAlt) != 0 {
 			return false
 		}
-		in.Insert(k.Text)
+		in.insert(k.Text)
 	}
 	return true
 }
@@ -130,6 +141,15 @@ func (in *Input) word() int {
 
 // Line draws the text in width cells, with the cursor visible.
 func (in *Input) Line(role themes.Role, width int, focused bool) Line {
+	visible := *in
+	visible.cells = make([]string, len(in.cells))
+	for i, cell := range in.cells {
+		visible.cells[i] = Clean(plain.Line(cell))
+	}
+	return visible.draw(role, width, focused)
+}
+
+func (in *Input) draw(role themes.Role, width int, focused bool) Line {
 	if !focused {
 		return Styled(role, Fit(in.Value(), width, false))
 	}

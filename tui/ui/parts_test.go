@@ -89,7 +89,7 @@ func TestInputEditsWhatReadersTakeForOneCharacter(t *testing.T) {
 			t.Fatalf("after %s: %q, want %q", step.key, in.Value(), step.want)
 		}
 	}
-	in.Insert("one two\nthree\x1b[31m")
+	in.Paste("one two\nthree\x1b[31m")
 	in.Key(key("ctrl+w"))
 	if in.Value() != "one two " {
 		t.Errorf("a word back: %q", in.Value())

@@ -61,9 +61,9 @@ func AskAgain(d Data, title string, o operate.Produce) []Request {
 		Title: title,
 		Verb:  "send",
 		Fields: []Field{
-			{Name: "key", Value: string(o.Record.KeyAs.Of(o.Record.Key)), Help: "empty: no key"},
-			{Name: "value", Value: string(o.Record.ValueAs.Of(o.Record.Value)), Help: "empty: a tombstone, which deletes the key in a compacted topic"},
-			{Name: "headers", Value: strings.Join(headers, "; "), Help: "name=value; name=value", Check: checked(2)},
+			{Name: "key", Value: string(o.Record.KeyAs.Of(o.Record.Key)), Verbatim: true, Help: "empty: no key"},
+			{Name: "value", Value: string(o.Record.ValueAs.Of(o.Record.Value)), Verbatim: true, Help: "empty: a tombstone, which deletes the key in a compacted topic"},
+			{Name: "headers", Value: strings.Join(headers, "; "), Verbatim: true, Help: "name=value; name=value", Check: checked(2)},
 			{Name: "partition", Value: partition, Help: "empty: chosen by key, or any", Check: checked(3)},
 			{Name: "time", Help: "empty: now; 15:04, 2006-01-02 15:04:05, or 10m for 10 minutes ago", Check: checked(4)},
 		},

@@ -58,3 +58,18 @@ func TestNothingTypedIsLostOnTheWayToTheEditor(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 }
+
+func TestARecordKeepsItsLineBreaks(t *testing.T) {
+	form := AskAgain(Data{}, "", operate.Produce{Topic: "n", Record: records.Record{Key: []byte("old\tkey\r\n")}})[0].(Ask).Overlay.(*Form)
+	for _, pasted := range []string{"", "<a>\r\t<b/>\r\n</a>\r", "", "2\r"} {
+		form.Update(tea.PasteMsg{Content: pasted})
+		form.Press(tea.KeyPressMsg{Code: tea.KeyTab})
+	}
+	if got := form.Fields[1].input.Line(0, 16, false)[0].Text; got != "<a>␊␉<b/>␊</a>␊ " {
+		t.Errorf("the value is shown as %q", got)
+	}
+	_, requests := form.Press(tea.KeyPressMsg{Code: 's', Mod: tea.ModCtrl})
+	if o := requests[0].(operate.Produce); string(o.Record.Key) != "old\tkey\r\n" || string(o.Record.Value) != "<a>\n\t<b/>\n</a>\n" || *o.Partition != 2 {
+		t.Errorf("key %q, value %q", o.Record.Key, o.Record.Value)
+	}
+}
