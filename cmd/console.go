@@ -145,6 +145,14 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	}
 }
 
+// runOnTerminal runs the console until the user leaves it, or its terminal disappears.
+func (a *app) runOnTerminal(ctx context.Context, cfg tui.Config) (tui.Outcome, error) {
+	ctx, stop := whileRead(ctx, a.out)
+	defer stop()
+	cfg.Environment, cfg.LendKeyboard = environment(), lendKeyboard
+	return tui.Run(ctx, cfg)
+}
+
 // needsTerminal returns an error if the console cannot be drawn.
 func (a *app) needsTerminal() error {
 	if !terminal(a.in) || !terminal(a.out) {
@@ -174,7 +182,7 @@ func (a *app) turnTo(name string) error {
 // openConsole shows one cluster until the user leaves it. The client is nil for a cluster that kdrill did not start.
 func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) (tui.Outcome, *cluster.Client, error) {
 	cfg := tui.Config{
-		ReadOnly: f.readOnly || a.foreign() && !f.mayChange, Theme: f.theme, Mouse: f.mouse, Command: f.command, Interval: f.refresh, Environment: environment(), Debug: debug, Notice: f.notice,
+		ReadOnly: f.readOnly || a.foreign() && !f.mayChange, Theme: f.theme, Mouse: f.mouse, Command: f.command, Interval: f.refresh, Debug: debug, Notice: f.notice,
 	}
 	var client *cluster.Client
 	switch {
@@ -334,7 +342,7 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 	group.Go(func() error {
 		defer leave()
 		var err error
-		outcome, err = tui.Run(ctx, cfg)
+		outcome, err = a.runOnTerminal(ctx, cfg)
 		return err
 	})
 	err := group.Wait()

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os/exec"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -97,6 +98,11 @@ func TestTerminalGetsNoEscapeSequencesFromRecords(t *testing.T) {
 	if err := kadm.NewClient(client).CommitAllOffsets(t.Context(), evil+"\nforged", offsets); err != nil {
 		t.Fatal(err)
 	}
+	for flag, want := range map[string]string{"--values": evil + "\x9b1A\n", "--record=0/0": evil + "\x9b1A"} {
+		if got, err := exec.Command("kdrill", "--bootstrap-server", address, "tail", "orders", flag).Output(); err != nil || string(got) != want {
+			t.Errorf("tail %s sends %q into a pipe: %v", flag, got, err)
+		}
+	}
 	for _, args := range [][]string{
 		{"tail", "orders"},
 		{"tail", "orders", "--values"},
@@ -117,6 +123,10 @@ func TestTerminalGetsNoEscapeSequencesFromRecords(t *testing.T) {
 			sent, _ := io.ReadAll(tty) // returns EIO at the end
 			_ = command.Wait()
 			text := strings.ReplaceAll(string(sent), "\r\n", "\n")
+			if !slices.Contains(args, "--values") { // the reader of a pipe may print it
+				piped, _ := exec.Command("kdrill", command.Args[1:]...).CombinedOutput()
+				text += string(piped)
+			}
 			if !strings.Contains(text, "ZXZpbA==") {
 				t.Errorf("%q lacks the text", text)
 			}
@@ -137,7 +147,8 @@ func TestDisplayWithSplitText(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer tty.Close()
-	d := shown(out)
+	t.Setenv("LC_ALL", "C.UTF-8")
+	d := shown(out, func(err error) { t.Error(err) })
 	for _, b := range []byte("입금\r\n\x1b[2J\r\xff\xc2\x9b\u202eok\n") {
 		if n, err := d.Write([]byte{b}); n != 1 || err != nil {
 			t.Fatal(n, err)

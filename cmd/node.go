@@ -48,7 +48,7 @@ func runNode(a *app, role, what, file string, run func(ctx context.Context, conf
 				return usagef("node %s: the configuration file is missing: add --config %s", role, file)
 			}
 			if log == "" {
-				return run(cmd.Context(), path, a.out)
+				return run(cmd.Context(), path, verbatim(a.out))
 			}
 			out, err := logfile.Open(log)
 			if err != nil {

@@ -143,9 +143,9 @@ func (a *app) replay(ctx context.Context, path string, f consoleFlags) error {
 	if err := a.needsTerminal(); err != nil {
 		return err
 	}
-	_, err = tui.Run(ctx, tui.Config{
+	_, err = a.runOnTerminal(ctx, tui.Config{
 		Cluster: recordedName(latest, path), Past: r, Replay: true, ReadOnly: true, Why: "this is a recording",
-		Theme: f.theme, Mouse: f.mouse, Interval: f.refresh, Environment: environment(),
+		Theme: f.theme, Mouse: f.mouse, Interval: f.refresh,
 	})
 	return err
 }

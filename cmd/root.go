@@ -10,11 +10,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -27,6 +26,8 @@ const (
 	exitOK     = 0
 	exitFailed = 1 // the command failed
 	exitUsage  = 2 // the command line or a configuration file is wrong
+
+	exitClosed = 128 + int(syscall.SIGPIPE) // the reader of the output has ended; shells report this for a program that SIGPIPE killed
 )
 
 // usageError is an error in the command line or in a file.
@@ -46,17 +47,34 @@ type app struct {
 
 // Main runs the command line args (without the program's name) and returns the exit status.
 func Main(args []string) int {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	// A second signal ends the program at once. Some programs, such as timeout, send the first one twice.
-	context.AfterFunc(ctx, func() { time.AfterFunc(200*time.Millisecond, stop) })
-	a := &app{streams: streams{in: os.Stdin, out: shown(os.Stdout), err: shown(os.Stderr)}}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	onSignal(cancel)
+	var closed atomic.Bool // the reader of a pipe has ended, as head does
+	var unwritten atomic.Pointer[error]
+	checkPipe := func(err error) {
+		if errors.Is(err, syscall.EPIPE) {
+			closed.Store(true)
+			cancel()
+		}
+	}
+	out := shown(os.Stdout, func(err error) { checkPipe(err); unwritten.CompareAndSwap(nil, &err) })
+	problems := shown(os.Stderr, checkPipe)
+	defer problems.flush()
+	a := &app{streams: streams{in: os.Stdin, out: out, err: problems}}
 	root := newRoot(a)
 	root.SetArgs(args)
 	root.SetIn(a.in)
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	err := root.ExecuteContext(ctx)
+	out.flush()
+	if closed.Load() {
+		return exitClosed
+	}
+	if failed := unwritten.Load(); failed != nil && (err == nil || errors.Is(err, *failed)) {
+		err = fmt.Errorf("the output is incomplete: %w", *failed)
+	}
 	if err == nil {
 		return exitOK
 	}
@@ -114,6 +132,10 @@ func newRoot(a *app) *cobra.Command {
 			a.tidyBootstrap()
 			if err := refuseEmpty(c, args); err != nil {
 				return err
+			}
+			if follow, _ := c.Flags().GetBool("follow"); follow {
+				ctx, _ := whileRead(c.Context(), a.out) // ends with the program
+				c.SetContext(ctx)
 			}
 			if a.output != "text" && a.output != "json" {
 				return usagef("--output %s: must be text or json", a.output)

@@ -18,6 +18,7 @@ import (
 
 type tailFlags struct {
 	follow, beginning, values bool
+	committed                 bool
 	last, max                 int
 	since                     string
 	partitions                []int32
@@ -39,8 +40,7 @@ func newTail(a *app) *cobra.Command {
 		Use:   "tail TOPIC",
 		Short: "Print the last records of a topic; with -f, also print new ones",
 		Long: "Print the last 10 records of a topic. To start elsewhere, use -n, --from-beginning, --offset or --since. With -f, also print new records.\n\n" +
-			"Records of aborted transactions are marked. To hide them, and records of open transactions, set isolation.level=read_committed in the file\n" +
-			"of --command-config.\n\n" + filterHelp,
+			"Records of aborted transactions are marked. To hide them, and records of open transactions, use --committed.\n\n" + filterHelp,
 		Args: oneArg("topic"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var starts []string
@@ -66,7 +66,7 @@ func newTail(a *app) *cobra.Command {
 					return err
 				}
 				if f.record != "" {
-					_, err := t.Value(cmd.Context(), a.out)
+					_, err := t.Value(cmd.Context(), verbatim(a.out))
 					return err
 				}
 				return a.tail(cmd.Context(), t, f.values)
@@ -89,6 +89,7 @@ func newTail(a *app) *cobra.Command {
 	} {
 		f.patterns = append(f.patterns, fieldPatterns{flag.field, flags.StringArray(flag.name, nil, flag.usage)})
 	}
+	flags.BoolVar(&f.committed, "committed", false, "hide records of aborted and open transactions, as a consumer with isolation.level=read_committed does")
 	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
 	flags.BoolVar(&f.values, "values", false, "print only the values: decoded if they have a schema, otherwise unchanged")
 	flags.StringVar(&f.record, "record", "", "print only the value of the record at PARTITION/OFFSET, complete even if it is large")
@@ -102,7 +103,7 @@ const (
 )
 
 func (f tailFlags) spec(topic string, offset bool, now time.Time) (records.Spec, error) {
-	spec := records.Spec{Topic: topic, Partitions: f.partitions, Follow: f.follow, Max: f.max}
+	spec := records.Spec{Topic: topic, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
 	switch {
 	case f.last < 0:
 		return spec, usagef("--last %d: must not be negative", f.last)
@@ -164,7 +165,11 @@ func parseFilters(texts []string) (all []records.Filter, err error) {
 }
 
 func (a *app) tail(ctx context.Context, t *records.Tail, values bool) error {
-	out := bufio.NewWriter(a.out)
+	to := a.out
+	if values || a.output == "json" { // JSON has its own escapes
+		to = verbatim(to)
+	}
+	out := bufio.NewWriter(to)
 	defer out.Flush()
 	quiet := time.NewTicker(50 * time.Millisecond)
 	defer quiet.Stop()

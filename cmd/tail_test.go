@@ -1,8 +1,11 @@
 package cmd
 
 import (
+	"errors"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/records"
 )
@@ -21,6 +24,25 @@ func TestRecordIsPrintedWithTime(t *testing.T) {
 	} {
 		if line, err := (&app{}).recordLine(r, false); err != nil || string(line) != want {
 			t.Errorf("%q, %v, want %q", line, err, want)
+		}
+	}
+}
+
+func TestTailOfCommittedRecords(t *testing.T) {
+	_, address := orders(t)
+	writer := dial(t, []string{address}, kgo.TransactionalID("shop"), kgo.DefaultProduceTopic("orders"))
+	for i, value := range []string{"aborted", "committed", "open"} {
+		err := errors.Join(writer.BeginTransaction(), writer.ProduceSync(t.Context(), kgo.StringRecord(value)).FirstErr())
+		if value != "open" {
+			err = errors.Join(err, writer.EndTransaction(t.Context(), i == 1))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for flag, want := range map[string]string{"--committed": "committed\n", "--committed=false": "aborted\ncommitted\nopen\n"} {
+		if got, err := limited(t, "kdrill", "--bootstrap-server", address, "tail", "orders", "--values", flag).Output(); string(got) != want {
+			t.Errorf("%s: %q, want %q: %v", flag, got, want, err)
 		}
 	}
 }

@@ -139,7 +139,7 @@ func newZnodeGet(a *app) *cobra.Command {
 				case a.output == "json":
 					return a.printJSON(n)
 				case raw:
-					_, err := a.out.Write(n.Data)
+					_, err := verbatim(a.out).Write(n.Data)
 					return err
 				}
 				a.printZnode(client, n, znodes.Format(format))

@@ -92,6 +92,9 @@ func (t Theme) Panel() Theme { t.surface = panel; return t }
 // Solid reports whether bars are drawn as spaces with a background colour. Otherwise they are drawn with characters.
 func (t Theme) Solid() bool { return t.solid }
 
+// WithoutSolid returns the theme for a terminal that only has ASCII characters for charts.
+func (t Theme) WithoutSolid() Theme { t.solid = false; return t }
+
 // The names of the themes.
 const (
 	Dark  = "dark"

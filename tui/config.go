@@ -67,7 +67,9 @@ type Config struct {
 	Input       io.Reader // nil is the terminal
 	Output      io.Writer
 	Environment []string
-	Debug       io.Writer // the log of all messages, nil for none
+	// LendKeyboard is called before an editor starts, and its result afterwards. In between, ctrl+c must not end the context of the console.
+	LendKeyboard func() (takeBack func())
+	Debug        io.Writer // the log of all messages, nil for none
 }
 
 // Choice is a cluster that the user can switch to.

@@ -35,7 +35,12 @@ func (m *Model) edit(o ui.EditRecord) tea.Cmd {
 	if err != nil {
 		return m.toast(ui.Toast{Text: err.Error(), Role: themes.Bad})
 	}
+	takeBack := func() {}
+	if m.cfg.LendKeyboard != nil {
+		takeBack = m.cfg.LendKeyboard()
+	}
 	return tea.ExecProcess(editor(file.Name()), func(err error) tea.Msg {
+		takeBack()
 		if err != nil {
 			err = fmt.Errorf("the editor from VISUAL or EDITOR failed: %w", err)
 		}

@@ -21,6 +21,9 @@ func (m *Model) pressed(k tea.KeyPressMsg) tea.Cmd {
 	if k.String() == "ctrl+c" {
 		return m.interrupt()
 	}
+	if k.String() == "ctrl+z" {
+		return m.suspend()
+	}
 	if m.dialogs.top() != nil {
 		return m.handle(m.dialogs.press(k))
 	}
@@ -47,6 +50,7 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "esc", Does: "clear marks or filter, or go back", Task: ui.Handling, Act: m.escape},
 		{Keys: "q", Does: "go back, or quit", Task: ui.Handling, Hint: m.quitHint(), Act: m.quit},
 		{Keys: "ctrl+c", Does: "quit at once", Task: ui.Handling},
+		{Keys: "ctrl+z", Does: "return to the shell; fg continues", Task: ui.Handling},
 		{Keys: "tab", Does: "next tab", Task: ui.Navigating, Act: func() []ui.Request { return m.nextTab(1) }},
 		{Keys: "shift+tab", Does: "previous tab", Task: ui.Navigating, Act: func() []ui.Request { return m.nextTab(-1) }},
 		{Keys: "[", Does: "back in the history", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.travel(-1) })},

@@ -110,6 +110,8 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 	case tea.KeyPressMsg:
 		m.attend()
 		return m.press(msg)
+	case continuedMsg:
+		return restoreTerminal()
 	case tea.PasteMsg:
 		m.dialogs.paste(msg)
 	case tea.MouseWheelMsg:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 
+	"kdrill/admin/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -16,12 +17,15 @@ type terminal struct {
 	width, height int
 	chosen        string // the theme that the user chose, empty for one that suits the terminal
 	light         bool   // the background is light
+	ascii         bool   // the terminal does not understand UTF-8
 	colours       colorprofile.Profile
 	theme         themes.Theme
 }
 
 func newTerminal(cfg Config) terminal {
-	return terminal{width: 80, height: 24, chosen: cfg.Theme, light: lightBackground(cfg.Environment), theme: themes.New(cfg.Theme)}
+	return terminal{
+		width: 80, height: 24, chosen: cfg.Theme, light: lightBackground(cfg.Environment), ascii: plain.NeedsASCII(cfg.Environment), theme: themes.New(cfg.Theme),
+	}
 }
 
 // lightBackground reports whether COLORFGBG ends with a light background. Some terminals set this variable. If a terminal answers a query for its
@@ -50,7 +54,9 @@ func (t *terminal) applyTheme() {
 	case name == themes.Light:
 		name = themes.BasicLight
 	}
-	t.theme = themes.New(name)
+	if t.theme = themes.New(name); t.ascii {
+		t.theme = t.theme.WithoutSolid()
+	}
 }
 
 // The console needs at least this size.

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/admin/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -16,6 +17,9 @@ func (m *Model) View() tea.View {
 	v := tea.NewView(m.draw())
 	v.AltScreen = true
 	v.WindowTitle = ui.Clean("kdrill " + m.cfg.Cluster)
+	if m.ascii {
+		v.Content, v.WindowTitle = plain.ASCII(v.Content), plain.ASCII(v.WindowTitle)
+	}
 	if m.cfg.Mouse {
 		v.MouseMode = tea.MouseModeCellMotion
 	}

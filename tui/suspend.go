@@ -1,0 +1,61 @@
+package tui
+
+import (
+	"context"
+	"io"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// released runs a function while the terminal is in its normal mode. The console then sets the terminal up again.
+type released func() error
+
+func (r released) Run() error        { return r() }
+func (released) SetStdin(io.Reader)  {}
+func (released) SetStdout(io.Writer) {}
+func (released) SetStderr(io.Writer) {}
+
+// suspend returns to the shell. It does not use [tea.Suspend], which waits forever if no shell controls the job, as in "docker run -it".
+func (m *Model) suspend() tea.Cmd {
+	if m.playing() {
+		return m.toast(ui.Toast{Text: "Not suspended: the drill would stop with its faults open.", Role: themes.Warn})
+	}
+	return tea.Exec(released(func() error {
+		continued := make(chan os.Signal, 1)
+		signal.Notify(continued, syscall.SIGCONT)
+		defer signal.Stop(continued)
+		err := syscall.Kill(0, syscall.SIGTSTP) // the whole job, which may include "go run"
+		select {
+		case <-continued:
+		case <-time.After(500 * time.Millisecond): // the system has discarded the signal
+		}
+		return err
+	}), nil)
+}
+
+// continuedMsg reports that the process was stopped and runs again. The shell has reset the terminal meanwhile.
+type continuedMsg struct{}
+
+func restoreTerminal() tea.Cmd { return tea.Exec(released(func() error { return nil }), nil) }
+
+// forwardContinues sends a [continuedMsg] for each SIGCONT until ctx ends.
+func forwardContinues(ctx context.Context, send func(tea.Msg)) {
+	continued := make(chan os.Signal, 1)
+	signal.Notify(continued, syscall.SIGCONT)
+	defer signal.Stop(continued)
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-continued:
+			send(continuedMsg{})
+		}
+	}
+}
