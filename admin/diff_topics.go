@@ -84,6 +84,8 @@ func diffLeader(a, b *Partition, subject string, at time.Time, add func(Event)) 
 		e.Kind, e.Note = KindOffline, "no in-sync replica is available"
 		if slices.ContainsFunc(b.ISR, func(id int32) bool { return id != a.Leader }) { // the controller is about to elect a leader
 			e.Note = "no leader is elected yet"
+		} else if len(b.Replicas) == 1 {
+			e.Note = OnlyReplica
 		}
 	}
 	add(e)

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"encoding/json"
 	"strings"
 	"time"
 )
@@ -40,6 +41,15 @@ const (
 // AnswersAgain is the note of a [KindObserver] event if kdrill can read a broker or the cluster again.
 const AnswersAgain = "answers again"
 
+// Applications is the subject of faults that affect only applications behind the proxy.
+const Applications = "applications"
+
+// OnlyReplica is the note of a [KindOffline] event if the partition has one replica.
+const OnlyReplica = "it has no other replica"
+
+// EventsMissed is the subject of a [KindObserver] event that replaces events which were not read in time.
+const EventsMissed = "events"
+
 // Event is one line of the timeline. Nodes have names such as broker-1 or controller-3; "none" means no node.
 type Event struct {
 	At       time.Time `json:"at"`
@@ -59,10 +69,15 @@ type Event struct {
 	// By is the source of a fault ("console", "command line" or the name of a drill), or the client that noticed the
 	// event.
 	By string `json:"by,omitempty"`
+	// Wait has the details of a client's wait, which package waits reads.
+	Wait json.RawMessage `json:"wait,omitempty"`
 }
+
+// OfApplication reports whether the proxy has noticed the event. Its subject is then the name of an application, which may be any text.
+func (e Event) OfApplication() bool { return strings.HasPrefix(e.By, "proxy-") }
 
 // Internal reports whether the event concerns one partition of an internal topic. A broker has dozens of them, which
 // would hide the user's own partitions.
 func (e Event) Internal() bool {
-	return strings.HasPrefix(e.Subject, "__") && strings.Contains(e.Subject, "/")
+	return strings.HasPrefix(e.Subject, "__") && strings.Contains(e.Subject, "/") && e.Kind != KindReadStall && e.Kind != KindGroup && !e.OfApplication()
 }

@@ -138,6 +138,8 @@ type Event struct {
 	Fault    string        `json:"fault,omitempty"`
 	Since    time.Duration `json:"since,omitempty"`
 	By       string        `json:"by,omitempty"`
+
+	Wait json.RawMessage `json:"wait,omitempty"`
 }
 
 // The kinds of events that the supervisor records, and recovered, which closes a fault. Down closes all faults.

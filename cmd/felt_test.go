@@ -11,6 +11,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/measure"
 )
@@ -20,15 +21,15 @@ type faultReport struct {
 	fault  string
 	at     time.Time
 	hit    map[string]time.Time // partitions whose isr the node has left, and the time
-	stalls []measure.Stall
+	stalls []waits.Wait
 }
 
 // stallEnd returns the end of the stall of a partition that the client observed when the node was declared dead.
 // Shorter stalls do not count: it must cover most of the time since the fault.
 func (f faultReport) stallEnd(partition string, givenUp time.Time) (end time.Time, ok bool) {
 	for _, s := range f.stalls {
-		from, to := s.Since, s.Since.Add(time.Duration(s.Length)*time.Millisecond)
-		if s.Kind == measure.ClusterStall && s.Partition == partition && from.Before(f.at.Add(givenUp.Sub(f.at)/2)) && !to.Before(givenUp) {
+		from, to := s.From, s.End()
+		if s.Cluster && s.Partition.String() == partition && from.Before(f.at.Add(givenUp.Sub(f.at)/2)) && !to.Before(givenUp) {
 			return to, true
 		}
 	}

@@ -26,8 +26,8 @@ var rules = []struct {
 	{"kdrill/cluster/host", []string{"kdrill/cluster/host", "kdrill/cluster/relay", "kdrill/cluster/remote"}},
 	{"kdrill/cluster/drill", []string{"kdrill/cluster", "kdrill/admin", "kdrill/node/client"}},
 	{"kdrill/node", []string{"kdrill/node"}},
-	{"kdrill/node/client", []string{"kdrill/node", "kdrill/admin/security"}},
-	{"kdrill/node/proxy", []string{"kdrill/node", "kdrill/admin/security", "kdrill/admin/apps"}},
+	{"kdrill/node/client", []string{"kdrill/node", "kdrill/admin/security", "kdrill/admin/waits"}},
+	{"kdrill/node/proxy", []string{"kdrill/node", "kdrill/admin/security", "kdrill/admin/apps", "kdrill/admin/waits"}},
 	{"kdrill/themes", []string{"kdrill/themes"}},
 	{internalFolder, nil},
 }

@@ -6,11 +6,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/plain"
+	"kdrill/admin/waits"
 )
 
 func newWaits(a *app) *cobra.Command {
@@ -20,7 +24,7 @@ func newWaits(a *app) *cobra.Command {
 		Long: `Explain why applications had to wait, and which settings are responsible. CLIENT is the client.id of an application (default: all applications).
 
 kdrill divides each wait into the time caused by the cluster and the time caused by the application, and explains the second by the requests that the application
-sent.`,
+sent. Similar waits of several partitions and clients share an entry; --output json lists each one.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.proxyWaits(cmd.Context(), args) },
 	}
@@ -35,33 +39,63 @@ func (a *app) proxyWaits(ctx context.Context, clients []string) error {
 	if err != nil {
 		return err
 	}
-	past, err := a.past(ctx)
-	if err != nil {
-		return err
-	}
 	chosen, err := chooseClients(report, clients)
 	if err != nil {
 		return err
 	}
-	var all []apps.Explained
-	for _, c := range chosen {
-		all = append(all, c.Explained(past)...)
+	return a.printWaits(ctx, chosen)
+}
+
+// printWaits explains the waits of clients. JSON has each wait that is over. The text has the current ones too, and folds similar ones.
+func (a *app) printWaits(ctx context.Context, clients []apps.Client) error {
+	past, err := a.past(ctx)
+	if err != nil {
+		return err
 	}
-	slices.SortFunc(all, func(a, b apps.Explained) int { return a.From.Compare(b.From) })
-	for _, e := range all {
-		if a.output == "json" {
-			err = a.printJSON(e)
-		} else {
-			_, err = fmt.Fprint(a.out, e)
-		}
-		if err != nil {
-			return err
-		}
+	var all []waits.Wait
+	records := int64(0)
+	for _, c := range clients {
+		all, records = append(all, c.AllWaits()...), records+c.Written+c.Read
 	}
-	if len(all) == 0 && a.output == "text" {
+	all = past.ExplainAll(all)
+	if a.output == "json" {
+		slices.SortFunc(all, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
+		for _, w := range slices.DeleteFunc(all, func(w waits.Wait) bool { return w.Open }) {
+			if err := a.printJSON(struct {
+				Client string `json:"client"` // also if it is empty
+				waits.Wait
+			}{w.Client, w}); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	groups := waits.Fold(all)
+	switch {
+	case len(groups) == 0 && records == 0:
+		fmt.Fprintln(a.err, "no application has written or read a record through the proxy, so their waits are unknown")
+	case len(groups) == 0:
 		fmt.Fprintln(a.err, "no application had to wait for half a second or more")
+	case len(groups) > 1:
+		a.printHanging("", waits.Conclusion(groups))
+	}
+	slices.SortStableFunc(groups, func(a, b waits.Group) int { return a.From.Compare(b.From) })
+	for _, g := range groups {
+		a.printHanging(g.From.Local().Format(time.TimeOnly)+"  ", g.Headline())
+		for _, p := range g.Parts {
+			a.printHanging(fmt.Sprintf("  %8s  ", admin.Seconds(p.Took())), p.String())
+		}
 	}
 	return nil
+}
+
+// printHanging prints a text after a label. On a terminal, it breaks the text between words and indents the further lines.
+func (w *streams) printHanging(label, text string) {
+	text = plain.Line(text)
+	if room := columnsOf(w.out) - len(label); room >= 20 {
+		text = strings.ReplaceAll(ansi.Wrap(text, room, ""), "\n", "\n"+strings.Repeat(" ", len(label)))
+	}
+	fmt.Fprintln(w.out, label+text)
 }
 
 // chooseClients returns the applications with a client ID, or all if no ID is given.
@@ -86,13 +120,13 @@ func chooseClients(r apps.Report, id []string) (chosen []apps.Client, err error)
 }
 
 // past returns the recorded events of the cluster that explain waits.
-func (a *app) past(ctx context.Context) (apps.History, error) {
+func (a *app) past(ctx context.Context) (waits.History, error) {
 	c, err := a.record(ctx)
 	if err != nil {
-		return apps.History{}, err
+		return waits.History{}, err
 	}
 	var failed error
-	past := apps.Past(func(yield func(admin.Event) bool) {
+	past := waits.Past(func(yield func(admin.Event) bool) {
 		for e, err := range c.Events(ctx, 0, false) {
 			if failed = err; err != nil || !yield(admin.Event(e)) {
 				return

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
@@ -50,10 +51,10 @@ func played(at time.Time, d script.Drill, cases int) play.Run {
 	for _, c := range d.Cases[:cases] {
 		r.Cases = append(r.Cases, play.Case{
 			Name: c.Name, Began: after(2), Ended: after(14), Outcome: measure.Held,
-			Measured: &play.Measured{ClusterStall: 1600, ClientStall: 3700, Redelivered: 1588, Stalls: []measure.Stall{
-				{Kind: measure.ClusterStall, Partition: "topic-a/0", Since: after(2), Length: 1600},
-				{Kind: measure.ClientStall, Partition: "topic-a/0", Since: after(2), Length: 3700, Cause: "metadata age"},
-				{Kind: measure.ReadStall, Partition: "topic-a/0", By: "g1", Since: after(4), Length: 2000},
+			Measured: &play.Measured{ClusterStall: 1600, ClientStall: 3700, Redelivered: 1588, Stalls: []waits.Wait{
+				{Does: waits.Write, Cluster: true, Partition: waits.PartitionNamed("topic-a/0"), From: after(2), Seconds: 1.6},
+				{Does: waits.Write, Partition: waits.PartitionNamed("topic-a/0"), From: after(2), Seconds: 3.7, Cause: "metadata age"},
+				{Does: waits.Read, Client: "g1", Partition: waits.PartitionNamed("topic-a/0"), From: after(4), Seconds: 2.0},
 			}, Writes: []measure.Answered{{At: after(2.1), Took: 3}, {At: after(3.6), Took: 1600}, {At: after(5.7), Took: 3700}, {At: after(6), Took: 900}, {At: after(8), Took: 4}, {At: after(11), Took: 3}}},
 			Steps: []play.Step{{At: after(0), Text: "start 2 clients"}, {At: after(2), Text: "kill leader:topic-a/0: broker-1 killed (pid 41211)"}},
 			Timeline: []admin.Event{

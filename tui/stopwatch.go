@@ -153,7 +153,7 @@ func interruptions(c *drill.Clock, now time.Time) []ui.Line {
 	if len(c.Unread) == 0 && c.ReadStall > 0 {
 		line = line.Gap(3).Text("could not read for " + admin.Seconds(c.ReadStall))
 	}
-	for i, f := range c.Applications {
+	for i, f := range c.WorstApplications(now) {
 		if i == mostApplications {
 			line = line.Dim(" and " + ui.Plural(len(c.Applications)-i, "more application"))
 			break

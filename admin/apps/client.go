@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/waits"
 )
 
 // Format is the version of [Report]. It grows when a field changes its meaning.
@@ -130,79 +130,27 @@ func (c *Client) Wrong() (n int) {
 	return n
 }
 
-// Partition is one partition of a topic.
-type Partition struct {
-	Topic  string `json:"topic"`
-	Number int32  `json:"partition"`
-}
-
-func (p Partition) String() string { return fmt.Sprintf("%s/%d", p.Topic, p.Number) }
-
-// Stall is a period in which a client could not write to or read from a partition.
-type Stall struct {
-	Does string `json:"does"` // write or read
-	Partition
-	From    time.Time `json:"from"`
-	Seconds float64   `json:"seconds"`
-	Steps   []Step    `json:"steps,omitempty"` // of the client, in this period
-	// Unfinished is true if the client ended before a request succeeded.
-	Unfinished bool `json:"unfinished,omitempty"`
-}
-
-// Took returns the length of the stall.
-func (s Stall) Took() time.Duration { return time.Duration(s.Seconds * float64(time.Second)) }
-
-// End returns the end of the stall.
-func (s Stall) End() time.Time { return s.From.Add(s.Took()) }
-
-// String describes the stall: 3.9 s to write orders/0.
-func (s Stall) String() string {
-	return fmt.Sprintf("%s to %s %s", admin.Seconds(s.Took()), s.Does, s.Partition)
-}
-
-// Step is something that happened to a client: a request for metadata, a refusal or a lost connection.
-type Step struct {
-	At         time.Time `json:"at"`
-	What       string    `json:"what"`            // one of the constants below
-	Error      string    `json:"error,omitempty"` // of a refused request
-	Does       string    `json:"does,omitempty"`  // write or read, of a refused request
-	*Partition           // of a refused request
-	Broker     int32     `json:"broker,omitempty"`  // that was replaced, or of a lost connection: -1 if it was the first one, to any broker
-	Seconds    float64   `json:"seconds,omitempty"` // waiting time of the oldest request on a lost connection
-}
+// The proxy reports waits with the types of package waits.
+type (
+	Partition = waits.Partition
+	Stall     = waits.Wait
+	Step      = waits.Step
+)
 
 // The values of Step.What.
 const (
-	AskedMetadata  = "metadata"
-	Refused        = "refused"
-	LostConnection = "lost"
-	Unread         = "unread"   // until then, no member of the client's group read the partition
-	Replaced       = "replaced" // in a fault, the partitions of a broker got other leaders
+	AskedMetadata  = waits.AskedMetadata
+	Refused        = waits.Refused
+	LostConnection = waits.LostConnection
+	Unread         = waits.Unread
+	Replaced       = waits.Replaced
 )
 
-// String describes the step in plain words.
-func (s Step) String() string {
-	switch s.What {
-	case AskedMetadata:
-		return "asked for metadata"
-	case Refused:
-		if s.Partition == nil {
-			return "got " + s.Error
-		}
-		return fmt.Sprintf("could not %s %s: %s", s.Does, s.Partition, s.Error)
-	case Unread:
-		return fmt.Sprintf("began to read %s, which no consumer of its group did", s.Partition)
-	case Replaced:
-		return "the partitions of " + admin.NodeName(s.Broker) + " got other leaders"
-	case LostConnection:
-		text := "lost the connection to " + admin.NodeName(s.Broker)
-		if s.Broker < 0 {
-			text = "lost its first connection"
-		}
-		if waited := time.Duration(s.Seconds * float64(time.Second)); waited > brief {
-			text += " after " + admin.Seconds(waited) + " without a response"
-		}
-		return text
+// AllWaits returns the waits of the client with its name and library: first the ones that are over, oldest first, then the current ones.
+func (c *Client) AllWaits() []waits.Wait {
+	all := slices.Concat(c.Stalls, c.Waits)
+	for i := range all {
+		all[i].Client, all[i].Software, all[i].Open = c.Client, c.Software, i >= len(c.Stalls)
 	}
-	return s.What
+	return all
 }

@@ -51,7 +51,7 @@ func (o *Observer) Beside(session int64) { o.companion.Store(session) }
 // one reader.
 func (o *Observer) Snapshots() <-chan *admin.Snapshot { return o.snapshots }
 
-// Events returns the channel of events, in order. It supports one reader. The last 10,000 unread events are kept.
+// Events returns the channel of events, in order. It supports one reader. If that falls far behind, it loses the oldest ones.
 func (o *Observer) Events() <-chan admin.Event { return o.events }
 
 // SetInterest sets the data to read from now on, and refreshes at once.
@@ -233,10 +233,7 @@ func (o *observation) publish() {
 		}
 	}
 	o.pending = append(o.pending, news...)
-	const kept = 10_000
-	if extra := len(o.pending) - kept; extra > 0 {
-		o.pending = slices.Clone(o.pending[extra:])
-	}
+	o.pending = newest(o.pending, s)
 	o.last, o.changed, o.urgent, o.published = s, time.Time{}, false, now
 	o.cost = time.Since(now)
 	for {
@@ -250,6 +247,23 @@ func (o *observation) publish() {
 		default:
 		}
 	}
+}
+
+// newest limits the unread events to those of a few failovers. An event replaces the others, so that their absence is not taken for calm.
+func newest(pending []admin.Event, s *admin.Snapshot) []admin.Event {
+	kept := 10_000
+	if len(pending) <= kept {
+		return pending
+	}
+	for _, t := range s.Topics {
+		kept += 10 * len(t.Partitions)
+	}
+	extra := len(pending) - kept
+	if extra <= 0 {
+		return pending
+	}
+	missed := admin.Event{At: pending[extra].At, Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "some are missing: they came faster than kdrill could record them"}
+	return append([]admin.Event{missed}, pending[extra+1:]...)
 }
 
 // known reports whether there is anything to show: a first answer, or the reason why there is none.

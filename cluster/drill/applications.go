@@ -1,14 +1,13 @@
 package drill
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
 )
 
 // Felt is how a fault affects an application behind the proxy.
@@ -44,17 +43,28 @@ func (f Felt) String(now time.Time) string {
 // Waits reports whether the application still cannot write or read.
 func (f Felt) Waits() bool { return !f.Write.Since.IsZero() || !f.Read.Since.IsZero() }
 
+// longest returns the longest wait until now.
+func (f Felt) longest(now time.Time) time.Duration {
+	return max(f.Write.Longest, f.Read.Longest, now.Sub(cmp.Or(f.Write.Since, now)), now.Sub(cmp.Or(f.Read.Since, now)))
+}
+
+// WorstApplications returns the applications that had to wait, the longest wait first.
+func (c *Clock) WorstApplications(now time.Time) []Felt {
+	return slices.SortedStableFunc(slices.Values(c.Applications), func(a, b Felt) int { return cmp.Compare(b.longest(now), a.longest(now)) })
+}
+
 // Summary returns the verdict, and what applications felt until now.
 func (c *Clock) Summary(now time.Time) string {
 	text := c.Verdict()
-	for _, f := range c.Applications {
+	const most = 3
+	for i, f := range c.WorstApplications(now) {
+		if i == most {
+			return text + "; " + admin.Plural(len(c.Applications)-most, "more application") + " waited less"
+		}
 		text += "; " + f.String(now)
 	}
 	return text
 }
-
-// seenByProxy reports whether a stall is that of an application.
-func seenByProxy(e admin.Event) bool { return strings.HasPrefix(e.By, string(cluster.Proxying)+"-") }
 
 // felt takes the begin or the end of an application's stall. Stalls that begin after the recovery have another cause and are ignored.
 func (c *Clock) felt(e admin.Event) {
@@ -77,7 +87,7 @@ func (c *Clock) felt(e admin.Event) {
 }
 
 // forApplications reports whether the fault only affects applications behind the proxy. The cluster then has nothing to recover from.
-func (c *Clock) forApplications() bool { return c.Fault.Subject == measure.Applications }
+func (c *Clock) forApplications() bool { return c.Fault.Subject == admin.Applications }
 
 // whatApplicationsGet describes a fault for applications.
 func (c *Clock) whatApplicationsGet() string {

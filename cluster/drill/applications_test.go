@@ -6,14 +6,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
 )
 
 // A fault for applications has a clock like others: it names the applications, and is over when it is healed.
 func TestAFaultForApplicationsHasAClock(t *testing.T) {
 	began := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
 	at := func(seconds int) time.Time { return began.Add(time.Duration(seconds) * time.Second) }
-	c := newClock(admin.Event{At: began, Kind: admin.KindFault, Subject: measure.Applications, New: "fail", Extent: "produce --client billing --error REQUEST_TIMED_OUT"}, nil, cluster.NodeStatus{})
+	c := newClock(admin.Event{At: began, Kind: admin.KindFault, Subject: admin.Applications, New: "fail", Extent: "produce --client billing --error REQUEST_TIMED_OUT"}, nil, cluster.NodeStatus{})
 	if what := c.What(); what != "produce requests of client billing get REQUEST_TIMED_OUT" {
 		t.Error(what)
 	}
@@ -23,7 +22,7 @@ func TestAFaultForApplicationsHasAClock(t *testing.T) {
 		open  bool
 	}{
 		{admin.Event{At: at(2), Kind: admin.KindWriteStall, Subject: "billing", Old: "1.5s", By: "proxy-1"}, "billing has not been able to write for 1.5 s", true},
-		{admin.Event{At: at(4), Kind: admin.KindHealed, Subject: measure.Applications, New: "served"}, "billing has not been able to write for 3.5 s", false},
+		{admin.Event{At: at(4), Kind: admin.KindHealed, Subject: admin.Applications, New: "served"}, "billing has not been able to write for 3.5 s", false},
 		{admin.Event{At: at(5), Kind: admin.KindWriteStall, Subject: "billing", New: "4.1s", By: "proxy-1"}, "billing could not write for 4.1 s", false},
 	} {
 		c.measured(step.event)
@@ -55,10 +54,10 @@ func TestRecordWaitsUntilApplicationsWork(t *testing.T) {
 			stalled := func(at float64, old, took string) {
 				s.onEvent(admin.Event{At: after(at), Kind: admin.KindWriteStall, Subject: "billing", Old: old, New: took, By: "proxy-1"})
 			}
-			s.onEvent(admin.Event{At: after(0), Kind: admin.KindFault, Subject: measure.Applications, New: "fail", Extent: "produce --error NOT_ENOUGH_REPLICAS --for 3s"})
+			s.onEvent(admin.Event{At: after(0), Kind: admin.KindFault, Subject: admin.Applications, New: "fail", Extent: "produce --error NOT_ENOUGH_REPLICAS --for 3s"})
 			stalled(2, "900ms", "")
-			s.event(3, admin.KindHealed, measure.Applications, "", "served")
-			if got := s.recovery(measure.Applications); got != "" || s.overdue == nil {
+			s.event(3, admin.KindHealed, admin.Applications, "", "served")
+			if got := s.recovery(admin.Applications); got != "" || s.overdue == nil {
 				t.Fatalf("recorded before the application writes again: %q", got)
 			}
 			if tt.report {
@@ -66,7 +65,7 @@ func TestRecordWaitsUntilApplicationsWork(t *testing.T) {
 			} else {
 				s.recordRecoveries(awaitsReport)
 			}
-			if got := s.recovery(measure.Applications); got != tt.want || s.overdue != nil {
+			if got := s.recovery(admin.Applications); got != tt.want || s.overdue != nil {
 				t.Errorf("%q, want %q", got, tt.want)
 			}
 		})

@@ -47,6 +47,9 @@ type Times struct {
 	Returned   time.Duration `json:"returned,omitempty"`   // the node is a member again
 	InSync     time.Duration `json:"in_sync,omitempty"`    // the node has caught up in all partitions
 
+	// Shorter is the longest outage of the partitions that had a leader much sooner than the others, see Progress.Sooner.
+	Shorter time.Duration `json:"shorter_outage,omitempty"`
+
 	// Unnoticed is true if a paused node resumed before the cluster gave it up: there was no failover.
 	Unnoticed bool `json:"unnoticed,omitempty"`
 	// Heard is true if Detected is when the brokers heard of it. The controllers may have known earlier.
@@ -62,6 +65,7 @@ type Times struct {
 type Progress struct {
 	ToLead         int  `json:"to_lead,omitempty"`         // partitions that lost their leader
 	LedAgain       int  `json:"led_again,omitempty"`       // partitions of these with a new leader
+	Sooner         int  `json:"sooner,omitempty"`          // partitions of these whose outage was much shorter than the longest one
 	ToSync         int  `json:"to_sync,omitempty"`         // partitions with a replica on the node
 	Synced         int  `json:"synced,omitempty"`          // partitions of these with the node in their ISR
 	MoveController bool `json:"move_controller,omitempty"` // the node was the controller
@@ -209,10 +213,24 @@ func (c *Clock) foundLeader(at admin.TopicPartition, since time.Duration) {
 	c.LedAgain++
 	c.Outage = max(c.Outage, since-lost.from)
 	if c.LedAgain == c.ToLead {
+		var outages []time.Duration
 		for _, l := range c.before.lost {
-			c.Led = max(c.Led, l.to)
+			c.Led, outages = max(c.Led, l.to), append(outages, l.to-l.from)
+		}
+		c.Sooner, c.Shorter = sooner(outages)
+	}
+}
+
+// sooner divides outages at their greatest difference, if that is a second or more. It returns the number of the shorter ones, and their longest.
+func sooner(outages []time.Duration) (n int, longest time.Duration) {
+	slices.Sort(outages)
+	widest := time.Second
+	for i := 1; i < len(outages); i++ {
+		if gap := outages[i] - outages[i-1]; gap >= widest {
+			widest, n, longest = gap, i, outages[i-1]
 		}
 	}
+	return n, longest
 }
 
 // first sets a time that is not set yet, or is later.

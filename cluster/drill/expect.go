@@ -7,16 +7,16 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/node/client"
+	"kdrill/admin/waits"
 )
 
-// A fault costs clients more time than the cluster. How much depends on the client library: [client.Libraries] has the defaults and their sources.
+// A fault costs clients more time than the cluster. How much depends on the client library: Package waits has the defaults and their sources.
 
 // toFindLeaders returns how long clients may take to find new leaders: 1 s with Java and librdkafka, 5 s with franz-go. more follows the first time.
 func toFindLeaders(more string) string {
 	var times []string
 	titles := map[string][]string{}
-	for _, l := range client.Libraries {
+	for _, l := range waits.Imitated() {
 		t := seconds(l.MetadataAge)
 		if !slices.Contains(times, t) {
 			times = append(times, t)
@@ -33,10 +33,10 @@ func toFindLeaders(more string) string {
 // unanswered returns how long clients wait for a response that does not come, with the setting that decides it.
 func unanswered() string {
 	var times []string
-	for _, l := range client.Libraries {
+	for _, l := range waits.Imitated() {
 		text := seconds(max(l.RequestTimeout, l.LongestTimeout)) + " with " + l.Title
-		if l.TimeoutName != "" {
-			text += " (" + l.TimeoutName + ")"
+		if l.LongestTimeout == 0 { // otherwise several settings decide
+			text += " (" + l.Settings[waits.RequestTimeout] + ")"
 		}
 		times = append(times, text)
 	}

@@ -103,21 +103,36 @@ func (i *Incident) effect(e admin.Event, clocks []*Clock) {
 // Gone reports whether the node has not returned, as far as the timeline shows.
 func (i *Incident) Gone() bool { return i.Open() && i.away() && i.Exited > 0 && i.Started == 0 }
 
+// Unobserved reports whether the timeline may lack effects of the fault.
+func (i *Incident) Unobserved() bool {
+	return i.Abandoned != "" || i.Open() && i.Detected == 0 && i.course() == crash || slices.ContainsFunc(i.Events, func(e admin.Event) bool {
+		return e.Kind == admin.KindObserver && e.Note != admin.AnswersAgain && (e.Subject == admin.EventsMissed || e.Subject == "cluster")
+	})
+}
+
 // Outage is the time in which a partition had no leader.
 type Outage struct {
 	Partition admin.TopicPartition
 	From, To  time.Time
+	Open      bool // it has no leader yet
 }
 
-// Outages returns the partitions that had no leader, and have one again. If the time of the failure is unknown, it leaves out those that got one at once.
-func (i *Incident) Outages() (all []Outage) {
+// Outages returns the partitions that had no leader until a time. If the time of the failure is unknown, it leaves out those that got one at once.
+func (i *Incident) Outages(until time.Time) (all []Outage) {
 	least := time.Duration(0)
 	if i.Late {
 		least = time.Second
 	}
 	for at, lost := range i.before.lost {
+		open := lost.to == 0
+		if open && !i.Open() { // it was deleted
+			continue
+		}
+		if open {
+			lost.to = until.Sub(i.Fault.At)
+		}
 		if lost.to-lost.from > least {
-			all = append(all, Outage{at, i.Fault.At.Add(lost.from), i.Fault.At.Add(lost.to)})
+			all = append(all, Outage{at, i.Fault.At.Add(lost.from), i.Fault.At.Add(lost.to), open})
 		}
 	}
 	slices.SortFunc(all, func(a, b Outage) int {

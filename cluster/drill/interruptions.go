@@ -28,7 +28,7 @@ type Stall struct {
 
 // measured takes an event from a client. Stalls that begin after the recovery have another cause and are ignored.
 func (c *Clock) measured(e admin.Event) {
-	if seenByProxy(e) {
+	if e.OfApplication() {
 		c.felt(e)
 		return
 	}

@@ -141,7 +141,7 @@ func (t *Tracker) onEvent(e admin.Event) {
 	case admin.KindFault:
 		status := t.supervisor.Status()
 		node, _ := status.Node(e.Subject)
-		if !affectsCluster(e, node) && e.Subject != measure.Applications {
+		if !affectsCluster(e, node) && e.Subject != admin.Applications {
 			break
 		}
 		if i := slices.IndexFunc(t.clocks, func(c *Clock) bool {

@@ -203,6 +203,10 @@ func (c *Clock) outage() string {
 		return "it led no partition"
 	case c.Outage == 0:
 		return count(c.ToLead, "partition") + " handed over"
+	case c.Sooner > 0 && c.Shorter == 0:
+		return fmt.Sprintf("%s handed over, %d without a leader for %s", count(c.Sooner, "partition"), c.ToLead-c.Sooner, admin.Seconds(c.Outage))
+	case c.Sooner > 0:
+		return fmt.Sprintf("%s without a leader for %s, %d for %s", count(c.Sooner, "partition"), admin.Seconds(c.Shorter), c.ToLead-c.Sooner, admin.Seconds(c.Outage))
 	}
 	return fmt.Sprintf("%s without a leader for %s", count(c.ToLead, "partition"), admin.Seconds(c.Outage))
 }

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"kdrill/admin/waits"
 )
 
 // Note is one line in a client's notes. Each process of a client has its own run, and numbers its records from 0.
@@ -48,15 +50,22 @@ type Span struct {
 	Slowest   time.Duration `json:"slowest,omitempty"` // slowest response
 }
 
-// Stall is a period in which a partition accepted no records.
+// Stall is a [waits.Wait] of a writer, as its notes store it.
 type Stall struct {
 	Partition string        `json:"partition"`
-	Since     time.Time     `json:"since"`            // send time of the first late record
-	Length    time.Duration `json:"length,omitempty"` // until its response; 0 during the stall
-	// Cluster reports that the cluster itself accepted no records, according to the probe. Otherwise, Cause is the
-	// reason why the client resumed later than the cluster.
-	Cluster bool   `json:"cluster,omitempty"`
-	Cause   string `json:"cause,omitempty"`
+	Since     time.Time     `json:"since"`             // send time of the first late record
+	Length    time.Duration `json:"length,omitempty"`  // until its response; 0 during the stall
+	Cluster   bool          `json:"cluster,omitempty"` // the probe could not write either
+	Steps     []waits.Step  `json:"steps,omitempty"`
+	Cause     waits.Cause   `json:"cause,omitempty"` // older releases wrote it instead of steps
+}
+
+// Wait returns the wait of the client with a name.
+func (s Stall) Wait(client string) waits.Wait {
+	return waits.Wait{
+		Client: client, Software: waits.OwnClient, Does: waits.Write, Partition: waits.PartitionNamed(s.Partition), From: s.Since, Seconds: s.Length.Seconds(),
+		Steps: s.Steps, Cluster: s.Cluster, Cause: s.Cause,
+	}
 }
 
 // follow adds a record to the spans. If it is the next record of its partition, it extends the last span.

@@ -24,13 +24,12 @@ type probe struct {
 	partitions []partition
 	every      time.Duration // interval between attempts for one partition
 
-	mu            sync.Mutex
-	leaders       []leader
-	since         []time.Time // time of the first attempt without a response, zero if the last one got a response
-	acceptedAgain []time.Time // end of the last stall of a partition
-	late          time.Duration
-	stalls        []Stall       // stalls that have ended since the last pulse
-	newest        map[int]int64 // offset of the last accepted record since the last pulse, by partition
+	mu      sync.Mutex
+	leaders []leader
+	since   []time.Time // time of the first attempt without a response, zero if the last one got a response
+	late    time.Duration
+	stalls  []Stall       // stalls that have ended since the last pulse
+	newest  map[int]int64 // offset of the last accepted record since the last pulse, by partition
 }
 
 // leader is the current leader of a partition.
@@ -65,7 +64,7 @@ func newProbe(s settings, partitions []partition) (*probe, error) {
 	p := &probe{
 		writers: writers,
 		client:  client, acks: -1, partitions: partitions, every: max(freshness, time.Second*time.Duration(len(partitions))/maxProbeRate),
-		leaders: make([]leader, len(partitions)), since: make([]time.Time, len(partitions)), acceptedAgain: make([]time.Time, len(partitions)), newest: map[int]int64{},
+		leaders: make([]leader, len(partitions)), since: make([]time.Time, len(partitions)), newest: map[int]int64{},
 	}
 	for i := range p.leaders {
 		p.leaders[i] = leader{broker: -1, epoch: -1, changed: make(chan struct{})}
@@ -174,7 +173,6 @@ func (p *probe) accepted(i int, offset int64, now time.Time) {
 	p.newest[i] = offset
 	if took := now.Sub(p.since[i]); p.late > 0 && took > p.late {
 		p.stalls = append(p.stalls, Stall{Partition: p.partitions[i].String(), Since: p.since[i], Length: took, Cluster: true})
-		p.acceptedAgain[i] = now
 	}
 	p.since[i] = time.Time{}
 }
@@ -202,16 +200,6 @@ func (p *probe) forgive(stood time.Duration) {
 			p.since[i] = since.Add(stood)
 		}
 	}
-}
-
-// recovered returns the end of a partition's stall after since. It returns since if the partition has not stalled.
-func (p *probe) recovered(i int, since time.Time) time.Time {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.acceptedAgain[i].After(since) {
-		return p.acceptedAgain[i]
-	}
-	return since
 }
 
 // write sends one record and waits for the response or for another leader. It returns the record's offset.

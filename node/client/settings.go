@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/security"
+	"kdrill/admin/waits"
 	"kdrill/node/config"
 )
 
@@ -75,7 +76,7 @@ func readSettings(f *config.File) (settings, error) {
 	f.Int("since", 0, 0, 1<<53)
 	f.String("opened", "")
 	s.connection = s.connectionOptions(f)
-	like := LibraryNamed(f.OneOf("like", LibraryNames()...))
+	like := imitation(waits.LibraryNamed(f.OneOf("like", waits.LibraryNames()...)))
 	s.options = append(slices.Clone(s.connection), like.options(f, len(s.consume) > 0)...)
 	if proxy := f.List("proxy"); len(proxy) > 0 { // it sees what the client feels; the probe measures the cluster itself
 		s.options = append(s.options, kgo.SeedBrokers(proxy...), kgo.Dialer((&net.Dialer{Timeout: like.connectTimeout()}).DialContext))
@@ -148,7 +149,7 @@ func (s settings) ackOptions(f *config.File) []kgo.Opt {
 	return append(opts, kgo.RequiredAcks(acks[s.acks]))
 }
 
-func (s settings) groupOptions(f *config.File, like Library) []kgo.Opt {
+func (s settings) groupOptions(f *config.File, like imitation) []kgo.Opt {
 	session := f.Millis("session.timeout.ms", like.SessionTimeout)
 	return []kgo.Opt{
 		kgo.ConsumerGroup(s.group), kgo.ConsumeTopics(s.consume...), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),

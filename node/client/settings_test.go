@@ -6,6 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/waits"
+
 	"kdrill/node/config"
 )
 
@@ -54,7 +56,7 @@ func TestTimes(t *testing.T) {
 }
 
 func TestPausesGrow(t *testing.T) {
-	java := LibraryNamed("java")
+	java := imitation(waits.LibraryNamed("java"))
 	for fails, want := range map[int]time.Duration{0: 100 * time.Millisecond, 1: 100 * time.Millisecond, 3: 400 * time.Millisecond, 1000: time.Second} {
 		if got := java.pause(fails); got < want*8/10 || got > want*12/10 {
 			t.Errorf("%v after %d failures, want about %v", got, fails, want)

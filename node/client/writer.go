@@ -31,7 +31,7 @@ type writer struct {
 	baseline baseline
 	stalls   stalls
 	probe    *probe // nil if another client runs the probe
-	causes   causes
+	steps    steps
 	startup  startup
 	refused  error // the error that stops the client
 }
@@ -46,7 +46,7 @@ func (p partition) String() string { return fmt.Sprintf("%s/%d", p.topic, p.numb
 
 func write(ctx context.Context, s settings, n *notes, log *slog.Logger, serves func(string)) error {
 	w := &writer{settings: s, notes: n, serves: serves, startup: startup{log: log}}
-	client, err := kgo.NewClient(append(s.options, kgo.WithHooks(&w.causes))...)
+	client, err := kgo.NewClient(append(s.options, kgo.WithHooks(&w.steps))...)
 	if err != nil {
 		return err
 	}
@@ -214,9 +214,7 @@ func (w *writer) updateStalls(end bool) {
 	defer w.mu.Unlock()
 	w.stalls.update(time.Now(), end, func(p int, since time.Time, length time.Duration) {
 		s := Stall{Partition: w.partitions[p].String(), Since: since, Length: length}
-		if w.probe != nil && length > 0 && !end {
-			s.Cause = w.causes.cause(w.probe.recovered(p, since), since.Add(length))
-		}
+		s.Steps = w.steps.between(since, since.Add(length))
 		w.answered.Stalls = append(w.answered.Stalls, s)
 	})
 	if w.probe != nil {

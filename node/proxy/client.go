@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/owner"
 	"kdrill/node/wire"
 )
@@ -221,14 +222,11 @@ func (c *client) left(e *exchange, pending []*asked, brokerEnded bool) {
 	}
 	for _, w := range c.produced {
 		if w.through == e && now.Sub(w.tried) < steady {
-			w.suppose(now, datesRecords(c.Software))
+			w.suppose(now, waits.LibraryOf(c.Software).DatesRecords)
 		}
 	}
 	if s != nil {
-		for at := range s.partitions {
-			waitFor(c.fetched, at).lose(now)
-			c.cannotRead = true
-		}
+		c.loseSession(s, now)
 	}
 }
 

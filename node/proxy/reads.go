@@ -17,6 +17,7 @@ type session struct {
 	wait       time.Duration
 	open       bool // the last request has no response yet
 	isolation  int8
+	marked     time.Time // when all its partitions were last marked as wanted
 	compared   time.Time // when its offsets were last compared with the ends of the partitions
 }
 
@@ -79,7 +80,7 @@ func (c *client) fetches(e *exchange, r *kmsg.FetchRequest, now time.Time) {
 		for _, q := range t.Partitions {
 			p := apps.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q.Partition}
 			s.partitions[p] = q.FetchOffset
-			waitFor(c.fetched, p)
+			c.wants(p, s, now)
 		}
 	}
 	for _, t := range r.ForgottenTopics {
@@ -87,6 +88,46 @@ func (c *client) fetches(e *exchange, r *kmsg.FetchRequest, now time.Time) {
 			delete(s.partitions, apps.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q})
 		}
 	}
+	if now.Sub(s.marked) > steady {
+		s.marked = now
+		for p := range s.partitions {
+			c.wants(p, s, now)
+		}
+	}
+}
+
+// loseSession records that the broker has ended the connection of a session.
+func (c *client) loseSession(s *session, now time.Time) {
+	for at := range s.partitions {
+		if w := waitFor(c.fetched, at); s.open || now.Sub(s.asked) < s.wait+steady {
+			w.lose(now)
+			c.cannotRead = true
+		} else {
+			w.lost = now
+		}
+	}
+}
+
+// idle is the time without a request from which a client no longer counts as trying. franz-go asks for metadata every 5 s.
+const idle = 6 * time.Second
+
+// wants records that a consumer fetches a partition. After a pause, it has waited only for as long as it has looked for the leader.
+func (c *client) wants(at apps.Partition, s *session, now time.Time) {
+	w := waitFor(c.fetched, at)
+	if w.from.IsZero() && (!w.lost.IsZero() || now.Sub(w.wanted) > s.wait+idle) {
+		w.arrival = arrival{lag: w.lag}
+		looked := now
+		for _, step := range slices.Backward(c.steps) {
+			if step.What == apps.AskedMetadata && !w.lost.IsZero() && step.At.After(w.lost) && looked.Sub(step.At) < idle {
+				looked = step.At
+			}
+		}
+		if looked != now {
+			w.lose(looked)
+			c.cannotRead = true
+		}
+	}
+	w.interest = interest{wanted: now}
 }
 
 // delivers records a fetch response.

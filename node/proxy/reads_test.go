@@ -71,3 +71,38 @@ func TestConsumerRepeatsItsRequest(t *testing.T) {
 		t.Errorf("after a response: %+v, %+v", r.Waits, r.Stalls)
 	}
 }
+
+// A broker dies after 10 s, and the consumer reads from the next leader after 50 s. It has waited only while it wanted records.
+func TestConsumerWaitsOnlyWhileItWantsRecords(t *testing.T) {
+	began := time.Now()
+	at := func(seconds float64) time.Time { return began.Add(time.Duration(seconds * float64(time.Second))) }
+	for name, tt := range map[string]struct {
+		fetched float64   // for the last time before the death
+		looked  []float64 // for metadata
+		want    float64
+	}{
+		"it was fetching":             {9.8, []float64{49.9}, 40},
+		"it had nothing to restore":   {2, []float64{20, 49.9}, 0},
+		"it was processing its batch": {7, []float64{35, 40, 45, 49.9}, 15},
+	} {
+		p := &Proxy{}
+		c := p.clients.join(apps.Identity{}, began)
+		reads := func(broker int32, written, now float64) *session {
+			e := &exchange{entrance: &entrance{proxy: p}, id: broker}
+			request := kmsg.NewPtrFetchRequest()
+			request.Topics = []kmsg.FetchRequestTopic{{Topic: "changelog", Partitions: []kmsg.FetchRequestTopicPartition{kmsg.NewFetchRequestTopicPartition()}}}
+			c.fetches(e, request, at(now))
+			c.fetch(e, &asked{at: at(now)}, 0, []delivered{{Partition: apps.Partition{Topic: "changelog"}, batches: batches{records: 5, created: at(written), latest: at(now)}}}, at(now))
+			return c.sessions[e]
+		}
+		c.loseSession(reads(1, tt.fetched, tt.fetched), at(10))
+		for _, seconds := range tt.looked {
+			c.looks(at(seconds))
+		}
+		reads(2, 10, 50)
+		r := c.report(at(50), time.Time{})
+		if got, _ := r.Longest(); got.Seconds != tt.want || len(r.Waits) > 0 {
+			t.Errorf("%s: it waited %.1f s, want %.1f s; now %v", name, got.Seconds, tt.want, r.Waits)
+		}
+	}
+}

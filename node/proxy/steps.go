@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // note adds a step. The caller holds the mutex.
@@ -20,17 +21,7 @@ func (c *client) refused(does string, at apps.Partition, code int16, now time.Ti
 	c.note(apps.Step{At: now, What: apps.Refused, Error: nameOf(code), Does: does, Partition: &at})
 }
 
-// between returns the steps of a period. If there are many, it returns the first ones, which show the cause, and the
-// last ones, which show the end.
-func (c *client) between(from, to time.Time) (steps []apps.Step) {
-	const most = 40
-	for _, s := range c.steps {
-		if !s.At.Before(from) && !s.At.After(to) {
-			steps = append(steps, s)
-		}
-	}
-	if len(steps) > most {
-		steps = append(steps[:most/2:most/2], steps[len(steps)-most/2:]...)
-	}
-	return steps
+// between returns the steps of a period.
+func (c *client) between(from, to time.Time) []apps.Step {
+	return waits.StepsBetween(c.steps, from, to)
 }

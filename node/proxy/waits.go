@@ -2,7 +2,6 @@ package proxy
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin/apps"
@@ -21,6 +20,7 @@ type wait struct {
 	through  *exchange // connection of the last request
 	supposed           // start of a wait for writes
 	arrival            // of records for a consumer
+	interest           // of a consumer
 }
 
 // supposed tells how long a producer really waited whose connection was lost while it wrote nothing. Java's producers avoid
@@ -41,6 +41,13 @@ type arrival struct {
 	lag     time.Duration // how old they were, by their timestamps
 	broker  int32
 	trouble time.Time // start of the last wait, until records arrive
+}
+
+// interest describes whether a consumer wants records of a partition. One that does not fetch does not wait, such as the restore consumer of
+// Kafka Streams between two restorations.
+type interest struct {
+	wanted time.Time // when it last fetched the partition
+	lost   time.Time // when it lost the connection while it was not fetching
 }
 
 // mostStalls limits the number of stalls that are kept for a client.
@@ -85,17 +92,11 @@ func (w *wait) lose(since time.Time) {
 }
 
 // suppose records that the client lost the connection on which it usually writes. dated tells whether its timestamps can be
-// relied on, see datesRecords.
+// relied on, see waits.Library.
 func (w *wait) suppose(now time.Time, dated bool) {
 	if w.from.IsZero() {
 		w.from, w.unsure = now, dated
 	}
-}
-
-// datesRecords reports whether a client library sets the timestamp of a record when the application hands it over. Others, such
-// as kafka-go, set it when they send the record, and again when they repeat that.
-func datesRecords(software string) bool {
-	return slices.ContainsFunc([]string{"apache-kafka-java", "rdkafka", "kgo"}, func(name string) bool { return strings.Contains(software, name) })
 }
 
 // holds records the timestamp of the first record of a request.

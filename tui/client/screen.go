@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -16,19 +17,12 @@ type Screen struct {
 	of    string // identity or name of the client
 	data  ui.Data
 	table ui.Table
-	waits []wait
+	waits []waits.Group
 	seen  []apps.Client // the clients with this name
 }
 
-// wait is one row.
-type wait struct {
-	apps.Explained // the longest one
-	partitions     []string
-	over           bool
-}
-
-func (w *wait) id() string {
-	return w.From.Format(time.RFC3339Nano) + " " + w.Does + " " + w.Partition.String()
+func id(g *waits.Group) string {
+	return g.From.Format(time.RFC3339Nano) + " " + g.Does + " " + g.Partition.String()
 }
 
 // New returns the screen for a client with this identity, or for all clients with this name.
@@ -64,60 +58,35 @@ func (s *Screen) Update(msg any) []ui.Request {
 
 // read explains the waits of the client.
 func (s *Screen) read() {
-	past := apps.Past(slices.Values(s.data.Events))
-	s.waits, s.seen = nil, nil
-	var now, over []apps.Explained
+	var all []waits.Wait
+	s.seen = nil
 	for _, c := range s.data.Apps.Clients {
 		if c.Identity.String() == s.of || c.Name() == s.of || c.Client == s.of {
-			s.seen = append(s.seen, c)
-			now, over = append(now, c.Waiting(past)...), append(over, c.Explained(past)...)
+			s.seen, all = append(s.seen, c), append(all, c.AllWaits()...)
 		}
 	}
-	newestFirst := func(a, b apps.Explained) int { return b.From.Compare(a.From) }
-	slices.SortStableFunc(now, newestFirst)
-	slices.SortStableFunc(over, newestFirst)
-	s.add(now, false)
-	s.add(over, true)
+	s.waits = waits.Fold(waits.Past(slices.Values(s.data.Events)).ExplainAll(all))
+	slices.SortStableFunc(s.waits, func(a, b waits.Group) int {
+		if a.Open != b.Open && a.Open {
+			return -1
+		} else if a.Open != b.Open {
+			return 1
+		}
+		return b.From.Compare(a.From)
+	})
 }
 
-// together is the time between the waits that one row may contain.
-const together = time.Second
-
-// add adds rows for waits. A row may contain the waits of several partitions.
-func (s *Screen) add(all []apps.Explained, over bool) {
-	first := len(s.waits)
-	for _, e := range all {
-		at := slices.IndexFunc(s.waits[first:], func(w wait) bool {
-			return w.Does == e.Does && w.Main().Why == e.Main().Why && w.From.Sub(e.From) < together && !slices.Contains(w.partitions, e.Partition.String())
-		})
-		if at < 0 {
-			s.waits = append(s.waits, wait{e, []string{e.Partition.String()}, over})
-			continue
-		}
-		w := &s.waits[first+at]
-		if w.partitions = append(w.partitions, e.Partition.String()); e.Seconds > w.Seconds {
-			w.Explained = e
-		}
-	}
-}
-
-func row(d ui.Data, w *wait) ui.Row {
+func row(d ui.Data, w *waits.Group) ui.Row {
 	took := ui.Cell{Text: admin.Seconds(w.Took()), Order: w.Seconds, Role: themes.Strong}
-	if !w.over {
+	if w.Open {
 		took.Role = themes.Bad
 	}
 	to := w.Does + " " + w.Partition.String()
-	if more := len(w.partitions) - 1; more > 0 {
+	if more := len(w.Partitions()) - 1; more > 0 {
 		to = fmt.Sprintf("%s and %d more", to, more)
 	}
-	most, decides := w.Main(), apps.Part{}
-	for _, p := range w.Parts {
-		if p.Settings != "" && p.Seconds > decides.Seconds {
-			decides = p
-		}
-	}
-	return ui.Row{ID: w.id(), Cells: []ui.Cell{
-		{Text: d.Moment(w.From), Role: themes.Dim, Order: float64(w.From.UnixNano())}, took, {Text: to}, {Text: most.Why}, {Text: decides.Settings, Role: themes.Accent},
+	return ui.Row{ID: id(w), Cells: []ui.Cell{
+		{Text: d.Moment(w.From), Role: themes.Dim, Order: float64(w.From.UnixNano())}, took, {Text: to}, {Text: w.Main().Why}, {Text: w.Avoidable().Settings, Role: themes.Accent},
 	}}
 }
 
@@ -134,12 +103,12 @@ func (s *Screen) View(f ui.Frame) string {
 
 // detail shows the parts of the selected wait, its partitions, and the requests of the client meanwhile.
 func (s *Screen) detail(p *ui.Pane) {
-	i := slices.IndexFunc(s.waits, func(w wait) bool { return w.id() == s.table.Selection() })
+	i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() })
 	if i < 0 {
 		return
 	}
 	w := &s.waits[i]
-	if w.over {
+	if !w.Open {
 		p.Note(themes.Strong, w.Headline())
 	} else {
 		p.Note(themes.Bad, fmt.Sprintf("cannot %s %s for %s so far", w.Does, w.Partition, admin.Seconds(w.Took())))
@@ -154,9 +123,9 @@ func (s *Screen) detail(p *ui.Pane) {
 			p.Lines(append(ui.Line{}.Gap(2).Strong(ui.Fit(took, 8, true)).Gap(2), line...))
 		}
 	}
-	if len(w.partitions) > 1 {
+	if len(w.Partitions()) > 1 {
 		p.Gap()
-		p.Fact("partitions", ui.And(w.partitions), themes.Text)
+		p.Fact("partitions", ui.And(w.Partitions()), themes.Text)
 	}
 	p.Steps("Meanwhile", w.Steps)
 }
@@ -190,8 +159,8 @@ func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
 // Raw implements ui.Rawer.
 func (s *Screen) Raw() any {
-	if i := slices.IndexFunc(s.waits, func(w wait) bool { return w.id() == s.table.Selection() }); i >= 0 {
-		return s.waits[i].Explained
+	if i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() }); i >= 0 {
+		return s.waits[i].Wait
 	}
 	return nil
 }

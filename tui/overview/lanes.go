@@ -127,7 +127,7 @@ func unwritten(all []lanes.Lane) (one, others []lanes.Lane) {
 	var names []string
 	most := time.Duration(0)
 	for _, l := range all {
-		if !strings.Contains(l.Name, "/") {
+		if !l.Partition {
 			others = append(others, l)
 			continue
 		}

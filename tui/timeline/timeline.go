@@ -9,6 +9,7 @@ package timeline
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strconv"
 	"strings"
 
@@ -94,7 +95,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	if !ok {
 		return nil
 	}
-	same := len(d.Events) == len(s.events) && (len(d.Events) == 0 || d.Events[len(d.Events)-1] == s.events[len(s.events)-1])
+	same := len(d.Events) == len(s.events) && (len(d.Events) == 0 || reflect.DeepEqual(d.Events[len(d.Events)-1], s.events[len(s.events)-1]))
 	s.data = d
 	if d.Access.NoFaults != "" {
 		s.table.Empty = "Nothing has happened since the console opened."

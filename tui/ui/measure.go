@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"kdrill/admin/waits"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
 )
 
 // measuring reports whether clients measure the effects of faults.
@@ -34,14 +34,14 @@ func AskMeasure(d Data, topic string) []Request {
 	}
 	start := Measure{Topic: topic}
 	choices := []Choice{{Name: "Start", Act: start}}
-	for _, l := range measure.Libraries()[1:] {
+	for _, l := range waits.Imitated()[1:] {
 		choices = append(choices, Choice{Name: "Like " + l.Title, Act: Measure{Topic: topic, Like: l.Name}})
 	}
 	return []Request{Ask{&Confirm{
 		Title: "Measure how faults affect clients of " + topic, Same: d.Line(start), Choices: choices,
 		Body: []Line{
 			Plain("A writer and a reader start on a new topic, " + topic + ".kdrill:"), Plain("with the same partitions on the same brokers. W stops them."),
-			Plain("They wait as long as clients of " + measure.Libraries()[0].Title + ", or of another library."),
+			Plain("They wait as long as clients of " + waits.Imitated()[0].Title + ", or of another library."),
 		},
 	}}}
 }

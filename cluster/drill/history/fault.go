@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/measure"
@@ -14,7 +15,7 @@ import (
 
 // fault returns the entry of a single fault. Its run has one case, without promises.
 func (s *Source) fault(i *drill.Incident) Fault {
-	f := Fault{ID: i.IDs[0], At: i.Fault.At.In(s.Now.Location()), What: i.What(), By: i.Fault.By, State: Open, OverAt: i.OverAt, ids: i.IDs}
+	f := Fault{ID: i.IDs[0], At: i.Fault.At.In(s.Now.Location()), What: i.What(), By: i.Fault.By, State: Open, OverAt: i.OverAt, Unobserved: i.Unobserved(), ids: i.IDs}
 	if i.Fault.New == cluster.KindExit {
 		f.By = cluster.Itself
 	}
@@ -28,21 +29,21 @@ func (s *Source) fault(i *drill.Incident) Fault {
 	default:
 		f.Recovery = s.progress(i)
 	}
-	stalls := s.stalls(i)
-	for _, stall := range stalls {
-		f.Longest = max(f.Longest, stall.Length)
-		if stall.Kind == measure.ClusterStall {
+	all := s.waits(i, end)
+	for _, w := range all {
+		f.Longest = max(f.Longest, w.Took().Milliseconds())
+		if w.Cluster {
 			f.Leaderless++
-		} else if !slices.Contains(f.Clients, stall.By) {
-			f.Clients = append(f.Clients, stall.By)
+		} else if !slices.Contains(f.Clients, w.Client) {
+			f.Clients = append(f.Clients, w.Client)
 		}
-		if over := stall.Since.Add(time.Duration(stall.Length) * time.Millisecond); over.After(end) {
-			end = over // clients may wait longer than the cluster
+		if w.End().After(end) {
+			end = w.End() // clients may wait longer than the cluster
 		}
 	}
 	slices.Sort(f.Clients)
 	f.Run = play.Run{ID: f.ID, Title: f.What, Recovery: f.Recovery, Cluster: s.Cluster, Began: f.At, Ended: f.OverAt, Planned: 1, Cases: []play.Case{{
-		Name: f.What, Began: f.At, Ended: end, Steps: orders(i), Timeline: timeline(i), Measured: measure.Seen(stalls),
+		Name: f.What, Began: f.At, Ended: end, Steps: orders(i), Timeline: timeline(i), Measured: measure.Seen(all, s.past),
 	}}}
 	return f
 }
@@ -64,36 +65,34 @@ func (s *Source) progress(i *drill.Incident) string {
 	return "Not recovered yet, after " + admin.Seconds(s.Now.Sub(i.Fault.At)) + ": " + s.Clocks[n].Summary(s.Now) + "."
 }
 
-// stalls returns the times in which partitions had no leader, and in which clients had to wait.
-func (s *Source) stalls(i *drill.Incident) (all []measure.Stall) {
-	for _, o := range i.Outages() {
+// waits returns the times in which partitions had no leader, and in which clients had to wait. Open ones last until end.
+func (s *Source) waits(i *drill.Incident, end time.Time) (all []waits.Wait) {
+	for _, o := range i.Outages(end) {
 		if !strings.HasPrefix(o.Partition.Topic, "__") {
-			all = append(all, measure.Stall{Kind: measure.ClusterStall, Partition: o.Partition.String(), Since: o.From, Length: o.To.Sub(o.From).Milliseconds()})
+			all = append(all, waits.Wait{
+				Does: waits.Write, Partition: waits.Partition{Topic: o.Partition.Topic, Number: o.Partition.Partition}, From: o.From, Seconds: o.To.Sub(o.From).Seconds(),
+				Open: o.Open, Cluster: true, Cause: waits.NoLeader,
+			})
 		}
 	}
 	for _, e := range i.Events {
-		if e.Kind != admin.KindWriteStall && e.Kind != admin.KindReadStall || e.New == "" && !waits(i, e) {
+		if e.Kind != admin.KindWriteStall && e.Kind != admin.KindReadStall || e.New == "" && !lasts(i, e) {
 			continue
 		}
-		stall := measure.Stall{Kind: measure.ClientStall, By: e.By, Since: e.At.Add(-e.Stalled()), Length: e.Stalled().Milliseconds()}
-		if e.New == "" && i.Open() && i.Abandoned == "" {
-			stall.Length = s.Now.Sub(stall.Since).Milliseconds()
+		w := waits.Of(e)
+		if w.Open {
+			w.Seconds = e.Stalled().Seconds()
 		}
-		if e.Kind == admin.KindReadStall {
-			stall.Kind = measure.ReadStall
+		if w.Open && i.Open() && i.Abandoned == "" {
+			w.Seconds = s.Now.Sub(w.From).Seconds()
 		}
-		if strings.Contains(e.Subject, "/") {
-			stall.Partition = e.Subject
-		} else {
-			stall.By = e.Subject
-		}
-		all = append(all, stall)
+		all = append(all, w)
 	}
 	return all
 }
 
-// waits reports whether a stall has begun, and no later event ends it.
-func waits(i *drill.Incident, begin admin.Event) bool {
+// lasts reports whether a wait has begun, and no later event ends it.
+func lasts(i *drill.Incident, begin admin.Event) bool {
 	return !slices.ContainsFunc(i.Events, func(e admin.Event) bool {
 		return e.Kind == begin.Kind && e.Subject == begin.Subject && e.By == begin.By && e.New != "" && !e.At.Before(begin.At)
 	})

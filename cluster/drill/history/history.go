@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
@@ -38,6 +39,8 @@ type Fault struct {
 	Clients []string `json:"clients,omitempty"`
 	// Leaderless is the number of partitions that had no leader for some time.
 	Leaderless int `json:"leaderless,omitempty"`
+	// Unobserved is true if kdrill did not observe the whole fault. It may then have affected more.
+	Unobserved bool `json:"unobserved,omitempty"`
 	// Longest is the longest time without a leader, or of a waiting client, in milliseconds.
 	Longest int64    `json:"longest_ms,omitempty"`
 	Drill   string   `json:"drill,omitempty"` // the id of the drill's saved run
@@ -53,10 +56,13 @@ type Source struct {
 	Clocks  []drill.Clock // of the open faults, from the status of the supervisor
 	Runs    []play.Run    // saved runs of drills on any cluster
 	Now     time.Time
+
+	past waits.History
 }
 
 // Of returns the faults and the drills of a cluster, the newest first.
 func Of(s Source) (all []Fault) {
+	s.past = waits.Past(slices.Values(s.Events))
 	incidents := drill.Incidents(s.Events)
 	runs := s.runsWith(incidents)
 	drills := map[string]int{} // by run, the index in all
@@ -126,7 +132,7 @@ func (f *Fault) add(o Fault) {
 	if o.State != Recovered && f.State != Open {
 		f.State = o.State
 	}
-	f.ids = append(f.ids, o.ids...)
+	f.ids, f.Unobserved = append(f.ids, o.ids...), f.Unobserved || o.Unobserved
 	f.Clients = append(f.Clients, o.Clients...)
 	slices.Sort(f.Clients)
 	f.Clients = slices.Compact(f.Clients)

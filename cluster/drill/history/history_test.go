@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/play"
@@ -54,11 +55,23 @@ func TestFaults(t *testing.T) {
 		"recovered":     {slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s|writer-1 and 1 partition|2.5 s", "Recovered after 8.0 s: away 7.9 s."},
 		"open":          {killed, "f1|broker-2 killed|console|not yet|writer-1 and 1 partition|2.5 s", "No recovery is recorded. broker-2 had not returned."},
 		"taken down":    {append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1 and 1 partition|2.5 s", "The recovery is unknown, because the cluster was taken down. broker-2 had not returned."},
-		"on its own":    {fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|none seen|", "No recovery is recorded."},
+		"on its own":    {fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "No recovery is recorded."},
 		"nobody waited": {slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s|none seen|", ""},
 		"a client waits longer than the cluster": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2"), []admin.Event{stall(9, admin.KindWriteStall, "billing", "proxy-1", "4s"), stall(20, admin.KindWriteStall, "mail", "proxy-1", "4s")}),
 			"f1|broker-2 killed|console|8.0 s|billing|4.0 s", "Writes stopped for up to 4.0 s.",
+		},
+		"a partition still has no leader": {killed[:3], "f1|broker-2 killed|console|not yet|1 partition|30.0 s", "orders/0 could not be written for 30.0 s so far: the cluster had no leader"},
+		"events were missed": {
+			slices.Concat(killed[:2], []admin.Event{{At: at(2), Kind: admin.KindObserver, Subject: admin.EventsMissed, Fault: "f1"}}, recovers(8, "f1", "broker-2")),
+			"f1|broker-2 killed|console|8.0 s|?|", "",
+		},
+		"an application whose name has a slash, with the reason for its wait": {
+			slices.Concat(killed[:4], []admin.Event{{At: at(30), Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", New: "30s", Wait: waits.Wait{
+				Software: "apache-kafka-java", Partition: waits.Partition{Topic: "orders"}, From: at(0), Seconds: 30, Steps: []waits.Step{{At: at(30), What: waits.LostConnection, Broker: 2, Seconds: 30}},
+			}.Details()}}),
+			"f1|broker-2 killed|console|not yet|team/7 and 1 partition|30.0 s",
+			"by team/7 (apache-kafka-java): for 2.1 s, the cluster had no leader for the partition; for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
 		},
 		"killed again while it was down": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Pause, "console"), fault(3, "f2", "broker-2", cluster.Kill, "console"), recovers(8, "f2", "broker-2")),

@@ -41,6 +41,9 @@ func (f *Fault) Affected() string {
 	if f.Leaderless > 0 {
 		names = append(names[:len(names):len(names)], admin.Plural(f.Leaderless, "partition"))
 	}
+	if len(names) == 0 && f.Unobserved {
+		return unknown
+	}
 	if len(names) == 0 {
 		return "none seen"
 	}

@@ -11,16 +11,19 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster/drill/measure"
 )
 
 // Lane is one row.
 type Lane struct {
-	Name  string
-	Spans []Span  // sorted by start; everything is normal between them
-	Marks []Mark  // sorted by time
-	Note  string  // a short summary: cluster 1.6 s, client 3.7 s (metadata age)
-	Level []Level // the values of a curve
+	Name string
+	// Partition is true for the lane of a partition. The name of a client may look like one.
+	Partition bool
+	Spans     []Span  // sorted by start; everything is normal between them
+	Marks     []Mark  // sorted by time
+	Note      string  // a short summary: cluster 1.6 s, client 3.7 s (metadata age)
+	Level     []Level // the values of a curve
 }
 
 // Level is a value of a curve.
@@ -71,7 +74,7 @@ type Mark struct {
 }
 
 // Of returns the lanes between two times. stalls are the ones that clients have measured. Without them, the lanes show the stalls from events.
-func Of(events []admin.Event, stalls []measure.Stall, from, to time.Time) []Lane {
+func Of(events []admin.Event, stalls []waits.Wait, from, to time.Time) []Lane {
 	b := builder{from: from, to: to, lanes: map[string]*Lane{}, open: map[string]Span{}}
 	for _, e := range events {
 		if !e.At.Before(from) && !e.At.After(to) {
@@ -166,7 +169,8 @@ func (b *builder) event(e admin.Event, measured bool) {
 		}
 	case admin.KindOffline:
 		if !measured {
-			b.begin(e.Subject, Leaderless, e.At)
+			b.lane(e.Subject).Partition = true
+			b.begin(e.Subject, Leaderless, b.failed(e.Old, e.At))
 		}
 	case admin.KindLeader:
 		if e.New != "none" {
@@ -179,6 +183,9 @@ func (b *builder) event(e admin.Event, measured bool) {
 			}
 		}
 	case admin.KindWriteStall:
+		if !measured && !e.OfApplication() {
+			b.lane(e.Subject).Partition = true
+		}
 		switch {
 		case measured:
 		case e.New == "":
@@ -190,17 +197,31 @@ func (b *builder) event(e admin.Event, measured bool) {
 	}
 }
 
-func (b *builder) stall(s measure.Stall) {
-	name, is := cmp.Or(s.Partition, s.By), ClientStall
-	switch s.Kind {
-	case measure.ClusterStall:
-		is = ClusterStall
-	case measure.ReadStall:
-		name, is = s.By, ReadStall
+// failed returns when a node stopped to serve, which is before the cluster noticed it.
+func (b *builder) failed(node string, noticed time.Time) time.Time {
+	for _, is := range []State{Away, Halted} {
+		if s, has := b.open[node+"\n"+string(is)]; has && s.From.Before(noticed) {
+			return s.From
+		}
 	}
-	b.span(name, is, s.Since, s.Since.Add(time.Duration(s.Length)*time.Millisecond))
-	if spans := b.lane(name).Spans; len(spans) > 0 {
-		spans[len(spans)-1].Why = s.Cause
+	return noticed
+}
+
+func (b *builder) stall(w waits.Wait) {
+	name, is := w.Client, ClientStall
+	switch {
+	case w.Does == waits.Read:
+		is = ReadStall
+	case w.Cluster:
+		is = ClusterStall
+		fallthrough
+	case w.Topic != "":
+		name = w.Partition.String()
+		b.lane(name).Partition = true
+	}
+	b.span(name, is, w.From, w.End())
+	if spans := b.lane(name).Spans; len(spans) > 0 && !w.Cluster {
+		spans[len(spans)-1].Why = string(cmp.Or(w.Avoidable().Cause, w.Cause))
 	}
 }
 
@@ -217,7 +238,7 @@ func (b *builder) sorted(from time.Time) []Lane {
 		all = append(all, *l)
 	}
 	slices.SortFunc(all, func(a, b Lane) int {
-		return cmp.Or(cmp.Compare(kind(a.Name), kind(b.Name)), compareIf(kind(a.Name) > 0, longest(b), longest(a)), cmp.Compare(len(a.Name), len(b.Name)), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(kind(a), kind(b)), compareIf(kind(a) > 0, longest(b), longest(a)), cmp.Compare(len(a.Name), len(b.Name)), cmp.Compare(a.Name, b.Name))
 	})
 	return all
 }
@@ -241,13 +262,13 @@ func rank(s State) int {
 	return slices.Index([]State{Away, Halted, Leaderless, ReadStall, ClientStall, ClusterStall}, s)
 }
 
-func kind(name string) int {
+func kind(l Lane) int {
 	for i, prefix := range []string{"broker-", "controller-", "coordinator-"} {
-		if strings.HasPrefix(name, prefix) {
+		if strings.HasPrefix(l.Name, prefix) {
 			return i - 3
 		}
 	}
-	if strings.Contains(name, "/") {
+	if l.Partition {
 		return 1
 	}
 	return 2

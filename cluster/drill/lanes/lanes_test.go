@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/cluster/drill/measure"
+	"kdrill/admin/waits"
 )
 
 // An application has a lane if it waited, with the time in which it could neither write nor read.
@@ -46,7 +46,7 @@ func TestLanesTellWhatHappened(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		events []admin.Event
-		stalls []measure.Stall
+		stalls []waits.Wait
 		want   []string
 	}{
 		"a broker dies and comes back": {
@@ -61,11 +61,15 @@ func TestLanesTellWhatHappened(t *testing.T) {
 		"a broker has to join after it started": {events: []admin.Event{is(3, admin.KindStarted, "broker-1", ""), is(4, admin.KindJoined, "broker-1", "")}, want: []string{"broker-1: start 3, away 0 to 4"}},
 		"what is older or younger is not shown": {events: []admin.Event{is(-1, admin.KindStarted, "writer-1", ""), is(11, admin.KindExit, "writer-1", "")}},
 		"a partition without a leader":          {events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none"), is(3, admin.KindLeader, "orders/0", "broker-1")}, want: []string{"orders/0 (no leader 2.0 s): no leader 1 to 3"}},
+		"its outage begins when its leader dies, as on the clock": {
+			events: []admin.Event{is(1, admin.KindExit, "broker-2", "signal 9"), {At: at(3), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2"}},
+			want:   []string{"broker-2: kill 1, away 1 to 10", "orders/0 (no leader 9.0 s): no leader 1 to 10"},
+		},
 		"a topic that is gone": {
 			events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none"), is(1, admin.KindOffline, "orders.eu/0", "none"), is(2, admin.KindTopicDeleted, "orders", "")},
 			want:   []string{"orders.eu/0 (no leader 9.0 s): no leader 1 to 10", "orders/0 (no leader 1.0 s): no leader 1 to 2"},
 		},
-		"stalls that were measured are the ones": {events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none")}, stalls: []measure.Stall{{Kind: measure.ClusterStall, Partition: "orders/0", Since: at(2), Length: 1500}}, want: []string{"orders/0 (cluster 1.5 s): cluster stall 2 to 3.5"}},
+		"stalls that were measured are the ones": {events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none")}, stalls: []waits.Wait{{Does: waits.Write, Cluster: true, Partition: waits.PartitionNamed("orders/0"), From: at(2), Seconds: 1.5}}, want: []string{"orders/0 (cluster 1.5 s): cluster stall 2 to 3.5"}},
 	} {
 		var got []string
 		for _, l := range Of(c.events, c.stalls, at(0), at(10)) {

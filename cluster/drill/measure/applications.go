@@ -10,11 +10,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 )
-
-// Applications is the subject of faults that affect only applications behind the proxy.
-const Applications = "applications"
 
 // onlooker turns the reports of the proxy into events.
 type onlooker struct {
@@ -32,7 +30,7 @@ type side struct{ application, does string }
 // waiting is a time in which an application cannot write, or cannot read. It may wait for several partitions in turn.
 type waiting struct {
 	began   time.Time // zero if it does not wait
-	longest time.Duration
+	longest waits.Wait
 	last    time.Time // the latest end of a wait
 }
 
@@ -70,29 +68,27 @@ func (o *onlooker) look(name string, v apps.View) {
 	open := o.failed(name, v)
 	o.waited(v)
 	if o.affected && !open {
-		o.record(cluster.Event{Kind: cluster.KindHealed, Subject: Applications, New: "served"})
+		o.record(cluster.Event{Kind: cluster.KindHealed, Subject: admin.Applications, New: "served"})
 		o.affected = false
 	}
 }
 
 // waited records the waits in a report.
 func (o *onlooker) waited(v apps.View) {
-	current := map[side][]apps.Stall{}
+	current := map[side][]waits.Wait{}
 	for _, c := range v.Clients {
-		of := func(s apps.Stall) (side, *waiting) {
+		of := func(s waits.Wait) (side, *waiting) {
 			at := side{c.Name(), s.Does}
 			if o.waits[at] == nil {
 				o.waits[at] = &waiting{last: o.since}
 			}
 			return at, o.waits[at]
 		}
-		for _, s := range c.Waits {
-			at, _ := of(s)
-			current[at] = append(current[at], s)
-		}
-		for _, s := range c.Stalls {
-			if _, w := of(s); s.End().After(w.last) {
-				w.longest = max(w.longest, s.Took())
+		for _, s := range c.AllWaits() {
+			if at, w := of(s); s.Open {
+				current[at] = append(current[at], s)
+			} else if s.End().After(w.last) && s.Seconds > w.longest.Seconds {
+				w.longest = s
 			}
 		}
 	}
@@ -105,27 +101,28 @@ func (o *onlooker) waited(v apps.View) {
 	}
 	for at, w := range o.waits {
 		e := cluster.Event{At: v.At, Kind: admin.KindWriteStall, Subject: at.application, By: o.proxy}
-		if at.does == "read" {
+		if at.does == waits.Read {
 			e.Kind = admin.KindReadStall
 		}
 		switch now := current[at]; {
 		case len(now) > 0 && w.began.IsZero():
-			first := slices.MinFunc(now, func(a, b apps.Stall) int { return a.From.Compare(b.From) })
+			first := slices.MinFunc(now, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
 			w.began = first.From
 			e.Old, e.Note = v.At.Sub(first.From).Round(time.Millisecond).String(), placeOf(first, len(now)-1)
+			e.Wait = first.Details()
 			o.record(e)
-		case len(now) == 0 && (w.longest > 0 || !w.began.IsZero()):
-			if w.longest > 0 {
-				e.At = w.last
+		case len(now) == 0 && (w.longest.Seconds > 0 || !w.began.IsZero()):
+			if w.longest.Seconds > 0 {
+				e.At, e.Wait = w.last, w.longest.Details()
 			}
-			e.New = cmp.Or(w.longest, v.At.Sub(w.began)).Round(time.Millisecond).String()
+			e.New = cmp.Or(w.longest.Took(), v.At.Sub(w.began)).Round(time.Millisecond).String()
 			o.record(e)
-			w.began, w.longest = time.Time{}, 0
+			w.began, w.longest = time.Time{}, waits.Wait{}
 		}
 	}
 }
 
-func placeOf(s apps.Stall, others int) string {
+func placeOf(s waits.Wait, others int) string {
 	if others == 0 {
 		return s.Partition.String()
 	}
@@ -141,7 +138,7 @@ func (o *onlooker) failed(name string, v apps.View) (open bool) {
 				line = line.Add("--cluster " + name)
 			}
 			o.record(cluster.Event{
-				At: cmp.Or(f.Began, v.At), Kind: cluster.KindFault, Subject: Applications, New: "fail", Extent: strings.TrimPrefix(f.Line().String(), "kdrill fail "), Note: line.String(),
+				At: cmp.Or(f.Began, v.At), Kind: cluster.KindFault, Subject: admin.Applications, New: "fail", Extent: strings.TrimPrefix(f.Line().String(), "kdrill fail "), Note: line.String(),
 			})
 			o.affected = true
 		}

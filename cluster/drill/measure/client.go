@@ -20,6 +20,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/node/client"
 )
@@ -44,7 +45,7 @@ type Client struct {
 	Acks    string // all, 1 or 0, by default all
 	// Idempotent is true by default for acks=all.
 	Idempotent *bool
-	// Like is the client library whose waits the client imitates: see [client.Libraries]. Without it, the client waits like Java, but a group gives up a
+	// Like is the client library whose waits the client imitates: see [waits.Imitated]. Without it, the client waits like Java, but a group gives up a
 	// dead member after 6 s.
 	Like string
 	// Settings are additional settings of a Kafka client with Apache's names, such as session.timeout.ms.
@@ -98,8 +99,8 @@ func (c *Client) Check() error {
 		return fmt.Errorf("client %s: acks: must be all, 1 or 0", c.Name)
 	case c.Idempotent != nil && *c.Idempotent && c.Acks != "" && c.Acks != "all":
 		return fmt.Errorf("client %s: idempotent needs acks: all", c.Name)
-	case c.Like != "" && !slices.Contains(client.LibraryNames(), c.Like):
-		return fmt.Errorf("client %s: like: %q is not a known library: write %s", c.Name, c.Like, strings.Join(client.LibraryNames(), ", "))
+	case c.Like != "" && !slices.Contains(waits.LibraryNames(), c.Like):
+		return fmt.Errorf("client %s: like: %q is not a known library: write %s", c.Name, c.Like, strings.Join(waits.LibraryNames(), ", "))
 	case c.Run != "":
 		return nil
 	}
@@ -134,9 +135,9 @@ func (c *Client) configuration() map[string]string {
 		s["folder"], _ = os.Getwd() // without a folder, the shell reports the error
 		return s
 	}
-	s["like"] = cmp.Or(c.Like, client.Libraries[0].Name)
+	s["like"] = cmp.Or(c.Like, waits.Imitated()[0].Name)
 	if len(c.Produce) == 0 {
-		session := client.LibraryNamed(c.Like).SessionTimeout
+		session := waits.LibraryNamed(c.Like).SessionTimeout
 		if c.Like == "" {
 			session = 6 * time.Second
 		}

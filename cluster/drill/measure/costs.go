@@ -1,5 +1,7 @@
 package measure
 
+import "kdrill/admin/waits"
+
 // Costs are the measured figures of a verdict. A figure is nil if no client could measure it.
 type Costs struct {
 	Lost         *int64 `json:"lost,omitempty"`
@@ -25,12 +27,12 @@ func (v *Verdict) Costs() (c Costs) {
 		c.Unread, c.ReadStall = &v.Unread, &v.ReadStall
 	}
 	for _, s := range v.Stalls { // a stall is known even if no client would have measured its absence
-		switch s.Kind {
-		case ClusterStall:
+		switch {
+		case s.Cluster:
 			c.ClusterStall = &v.ClusterStall
-		case ClientStall:
+		case s.Does == waits.Write:
 			c.ClientStall = &v.ClientStall
-		case ReadStall:
+		default:
 			c.ReadStall = &v.ReadStall
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin/waits"
 	"kdrill/node/client"
 )
 
@@ -35,6 +36,20 @@ type wait struct {
 	group, partition string
 	since            time.Time
 	length           time.Duration
+}
+
+// ofGroup returns the wait with its cause, as far as the group knows it. If a member was killed or paused then, the others had to wait for the
+// end of its session. absent has these times by client.
+func (w wait) ofGroup(d *delivery, absent map[string][]time.Time) waits.Wait {
+	s := waits.Wait{Client: w.group, Software: waits.OwnClient, Does: waits.Read, Partition: waits.PartitionNamed(w.partition), From: w.since, Seconds: w.length.Seconds()}
+	for member, group := range d.member {
+		if group == w.group && slices.ContainsFunc(absent[member], func(at time.Time) bool {
+			return at.After(w.since.Add(-2*time.Second)) && at.Before(w.since.Add(time.Second))
+		}) {
+			s.Cause = waits.SessionTimeout
+		}
+	}
+	return s
 }
 
 // handOver is the normal time from the acknowledgement of a record to its delivery, in addition to the time of a write. Both times are known to a

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/node/client"
 )
@@ -17,13 +19,14 @@ type follower struct {
 	journals map[string]*journal
 	began    time.Time // older notes are already in the timeline
 	delivery *delivery
-	waiting  map[string]wait // by group, the waits that were reported
+	waiting  map[string]wait        // by group, the waits that were reported
+	absent   map[string][]time.Time // when each client was paused or exited
 }
 
 // Follow records the begin and the end of each time in which a partition takes no records from a client, or a group gets none. It runs until ctx
 // ends. status returns the clients.
 func Follow(ctx context.Context, status func() cluster.Status, record func(cluster.Event)) {
-	f := &follower{record: record, journals: map[string]*journal{}, began: time.Now(), delivery: newDelivery(), waiting: map[string]wait{}}
+	f := &follower{record: record, journals: map[string]*journal{}, began: time.Now(), delivery: newDelivery(), waiting: map[string]wait{}, absent: map[string][]time.Time{}}
 	defer f.keep(nil)
 	for {
 		f.keep(status().Nodes)
@@ -48,6 +51,9 @@ func (f *follower) keep(nodes []cluster.NodeStatus) {
 			continue
 		}
 		there[n.Name] = true
+		if (!n.State.Runs() || n.State == cluster.Paused) && !slices.ContainsFunc(f.absent[n.Name], n.Since.Equal) {
+			f.absent[n.Name] = append(f.absent[n.Name], n.Since)
+		}
 		if f.journals[n.Name] == nil {
 			if j, err := openJournal(n.Name, filepath.Dir(n.Log)); err == nil { // otherwise the client has not started yet
 				f.journals[n.Name] = j
@@ -58,6 +64,7 @@ func (f *follower) keep(nodes []cluster.NodeStatus) {
 		if !there[name] {
 			j.file.Close()
 			delete(f.journals, name)
+			delete(f.absent, name)
 		}
 	}
 	if len(f.journals) == 0 && len(f.delivery.groups) > 0 { // the next clients start without old notes
@@ -71,10 +78,12 @@ func (f *follower) look() {
 	for _, j := range f.journals {
 		all = append(all, j)
 	}
-	longest := map[string]time.Duration{}
+	longest := map[string]wait{}
 	for j, n := range merged(all) {
 		for _, w := range f.delivery.take(j.client, n) {
-			longest[w.group] = max(longest[w.group], w.length)
+			if w.length > longest[w.group].length {
+				longest[w.group] = w
+			}
 		}
 		if n.At.Before(f.began) {
 			continue
@@ -83,28 +92,31 @@ func (f *follower) look() {
 			if s.Cluster { // the clients notice it soon, too
 				continue
 			}
-			f.event(admin.KindWriteStall, s.Partition, j.client, s.Length, n.At.Sub(s.Since))
+			f.event(admin.KindWriteStall, s.Partition, j.client, s.Wait(j.client), n.At.Sub(s.Since))
 		}
 	}
 	now := time.Now()
 	waiting := f.delivery.waiting(now)
 	for group, w := range waiting {
 		if _, reported := f.waiting[group]; !reported {
-			f.event(admin.KindReadStall, group, group, 0, w.length)
+			soFar := w.length
+			w.length = 0
+			f.event(admin.KindReadStall, group, group, w.ofGroup(f.delivery, f.absent), soFar)
 		}
 	}
 	for group, w := range f.waiting {
 		if _, still := waiting[group]; !still {
-			f.event(admin.KindReadStall, group, group, cmp.Or(longest[group], now.Sub(w.since)), 0)
+			w.length = now.Sub(w.since)
+			f.event(admin.KindReadStall, group, group, cmp.Or(longest[group], w).ofGroup(f.delivery, f.absent), 0)
 		}
 	}
 	f.waiting = waiting
 }
 
 // event records a stall: its length if it has ended, otherwise its length so far.
-func (f *follower) event(kind, subject, by string, length, soFar time.Duration) {
-	e := cluster.Event{At: time.Now(), Kind: kind, Subject: subject, By: by}
-	if length > 0 {
+func (f *follower) event(kind, subject, by string, w waits.Wait, soFar time.Duration) {
+	e := cluster.Event{At: time.Now(), Kind: kind, Subject: subject, By: by, Wait: w.Details()}
+	if length := w.Took(); length > 0 {
 		e.New = length.Round(time.Millisecond).String()
 	} else {
 		e.Old = soFar.Round(time.Millisecond).String()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/node/client"
 )
@@ -24,6 +25,8 @@ type judge struct {
 	end      time.Time                           // the time of the last note
 
 	compacted map[string]bool // topics
+	written   []string        // the topics that kdrill's clients write to
+	past      waits.History
 
 	twice, disordered int64 // problems of the strict clients
 	expired, gone     int64 // acknowledged records that retention or compaction may have removed
@@ -56,7 +59,7 @@ func (j *judge) note(name string, n client.Note) {
 		j.doubt("%s itself was paused for %.1f s: its measurements from this time say nothing about the cluster", name, n.Stood.Seconds())
 	}
 	for _, w := range j.delivery.take(name, n) {
-		j.waited(w)
+		j.Stalls = append(j.Stalls, w.ofGroup(j.delivery, j.hurt))
 	}
 	if group := j.delivery.member[name]; group != "" {
 		if j.copiers[group] != nil {
@@ -97,13 +100,11 @@ func (j *judge) note(name string, n client.Note) {
 		j.Refused += s.Last - s.First + 1
 	}
 	for _, s := range n.Stalls {
-		switch {
-		case s.Cluster:
-			j.stalled(Stall{Kind: ClusterStall, Partition: s.Partition, By: name, Since: s.Since}, s.Length)
-		case s.Length == 0:
+		if !s.Cluster && s.Length == 0 {
 			r.stalls[s.Partition] = s
-		default:
-			j.stalled(Stall{Kind: ClientStall, Partition: s.Partition, By: name, Since: s.Since, Cause: s.Cause}, s.Length)
+			continue
+		}
+		if j.Stalls = append(j.Stalls, s.Wait(name)); !s.Cluster {
 			delete(r.stalls, s.Partition)
 		}
 	}
@@ -127,20 +128,6 @@ func (j *judge) ended(r Running, exits []cluster.Event) {
 	}
 	j.broken("%s", why)
 	j.Failed = append(j.Failed, why)
-}
-
-// waited adds a time in which a group got no records. If one of its members was killed or paused then, the others had to wait for the end of its
-// session.
-func (j *judge) waited(w wait) {
-	s := Stall{Kind: ReadStall, Partition: w.partition, By: w.group, Since: w.since}
-	for member, group := range j.delivery.member {
-		if group == w.group && slices.ContainsFunc(j.hurt[member], func(at time.Time) bool {
-			return at.After(w.since.Add(-2*time.Second)) && at.Before(w.since.Add(time.Second))
-		}) {
-			s.Cause = "session timeout"
-		}
-	}
-	j.stalled(s, w.length)
 }
 
 func (r *run) of(partition string) *numbers {
@@ -229,16 +216,20 @@ func (j *judge) verdict(starts map[string]int64) Verdict {
 			}
 		}
 		for _, s := range r.stalls { // the writer exited before its records were acknowledged
-			j.stalled(Stall{Kind: ClientStall, Partition: s.Partition, By: r.client, Since: s.Since}, r.last.Sub(s.Since))
+			s.Length = r.last.Sub(s.Since)
+			j.Stalls = append(j.Stalls, s.Wait(r.client))
 		}
 	}
 	for _, w := range j.delivery.waiting(j.end) {
-		j.waited(w)
+		j.Stalls = append(j.Stalls, w.ofGroup(j.delivery, j.hurt))
 	}
+	j.explain(j.past)
 	for i := range j.Partitions {
-		if p := &j.Partitions[i]; p.ReadStall == nil && j.delivery.hasReader(p.Partition) {
+		p := &j.Partitions[i]
+		if p.ReadStall == nil && j.delivery.hasReader(p.Partition) {
 			p.ReadStall = new(int64)
 		}
+		p.NoWriter = len(j.Programs) > 0 && !slices.Contains(j.written, topicOf(p.Partition))
 	}
 	for _, partitions := range j.read {
 		for _, spans := range partitions {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/node/client"
 )
@@ -149,7 +150,7 @@ func TestAGroupWaitsForWhatItCouldHaveRead(t *testing.T) {
 	expect(20, "")
 	note(20, "reader-1", join)
 	read(21, "reader-1", 3)
-	if v := j.verdict(nil); v.ReadStall != 3500 || len(v.Stalls) != 1 || v.Stalls[0].By != "g" || *v.Partitions[0].ReadStall != 3500 || v.Partitions[0].ReadCause != "session timeout" {
+	if v := j.verdict(nil); v.ReadStall != 3500 || len(v.Stalls) != 1 || v.Stalls[0].Client != "g" || *v.Partitions[0].ReadStall != 3500 || v.Partitions[0].ReadCause != "session timeout" {
 		t.Errorf("stalls %+v", v.Stalls)
 	}
 }
@@ -282,7 +283,7 @@ func TestASessionIsBlamedOnlyForAMemberThatWasLostThen(t *testing.T) {
 	for _, c := range []struct {
 		lost  time.Duration // after the wait began
 		group string
-		cause string
+		cause waits.Cause
 	}{
 		{-3 * time.Second, "billing", ""},
 		{-1500 * time.Millisecond, "billing", "session timeout"},
@@ -294,9 +295,9 @@ func TestASessionIsBlamedOnlyForAMemberThatWasLostThen(t *testing.T) {
 		j := newJudge()
 		j.delivery.member["reader-1"] = c.group
 		j.hurt["reader-1"] = []time.Time{at(10*time.Second + c.lost)}
-		j.waited(wait{group: "billing", partition: "orders/0", since: at(10 * time.Second), length: 5 * time.Second})
-		if len(j.Stalls) != 1 || j.Stalls[0].Cause != c.cause {
-			t.Errorf("a member of %s was lost %v after the wait began: %+v, want %q", c.group, c.lost, j.Stalls, c.cause)
+		w := wait{group: "billing", partition: "orders/0", since: at(10 * time.Second), length: 5 * time.Second}
+		if got := w.ofGroup(j.delivery, j.hurt); got.Cause != c.cause {
+			t.Errorf("a member of %s was lost %v after the wait began: %+v, want %q", c.group, c.lost, got, c.cause)
 		}
 	}
 }

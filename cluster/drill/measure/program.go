@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // Program is what the proxy has observed of one of the user's own programs. Only the program knows whether records were lost, duplicated or
@@ -96,7 +97,7 @@ func (p Program) String() string {
 // Observed returns what the proxy has seen of all clients without ports of their own, in the words of drills. name is for people.
 func Observed(name string, clients []apps.Client) Program {
 	var v Verdict
-	v.observed("", true, clients, apps.History{})
+	v.observed("", true, clients)
 	v.Programs[0].Name = name
 	return v.Programs[0]
 }
@@ -104,7 +105,7 @@ func Observed(name string, clients []apps.Client) Program {
 // observed adds to a verdict what the proxy has seen of a program.
 //
 // kdrill's own clients measure their stalls themselves.
-func (v *Verdict) observed(name string, own bool, clients []apps.Client, past apps.History) {
+func (v *Verdict) observed(name string, own bool, clients []apps.Client) {
 	p := Program{Name: name, Errors: map[string]int{}}
 	longest := func(of **int64, most int64) {
 		if *of == nil {
@@ -141,18 +142,15 @@ func (v *Verdict) observed(name string, own bool, clients []apps.Client, past ap
 		sum(&p.Again, c.Again)
 		sum(&p.Skipped, c.Skipped)
 		p.Stuck = p.Stuck || len(c.Waits) > 0
-		for _, s := range slices.Concat(c.Stalls, c.Waits) {
+		for _, s := range c.AllWaits() {
 			p.Stuck = p.Stuck || s.Unfinished
-			length := s.End().Sub(s.From)
-			stall := Stall{Kind: ClientStall, Partition: s.Partition.String(), By: name, Since: s.From, Cause: past.Blame(&c, s)}
-			if s.Does == "read" {
-				stall.Kind = ReadStall
-				longest(&p.ReadStall, length.Milliseconds())
+			if s.Does == waits.Read {
+				longest(&p.ReadStall, s.Took().Milliseconds())
 			} else {
-				longest(&p.WriteStall, length.Milliseconds())
+				longest(&p.WriteStall, s.Took().Milliseconds())
 			}
-			if !own {
-				v.stalled(stall, length)
+			if s.Client = name; !own {
+				v.Stalls = append(v.Stalls, s)
 			}
 		}
 	}

@@ -182,20 +182,9 @@ func (t Team) observe(ctx context.Context, v *Verdict, all []Running) {
 		v.doubt("the waits and errors of %s are unknown: %v", admin.And(names), err)
 		return
 	}
-	past := apps.Past(func(yield func(admin.Event) bool) {
-		for e, err := range t.Cluster.Events(ctx, 0, false) {
-			if err != nil || !yield(admin.Event(e)) {
-				return
-			}
-		}
-	})
 	for _, name := range names {
 		own := !slices.ContainsFunc(all, func(r Running) bool { return r.proxied() == name && r.Settings[cluster.RunSetting] != "" })
-		v.observed(name, own, report.Clients, past)
-	}
-	for i := range v.Partitions {
-		p := &v.Partitions[i]
-		p.NoWriter = !slices.ContainsFunc(all, func(r Running) bool { return slices.Contains(r.topics(), topicOf(p.Partition)) })
+		v.observed(name, own, report.Clients)
 	}
 }
 

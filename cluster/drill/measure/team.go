@@ -14,6 +14,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 )
 
@@ -363,6 +365,7 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 				originals: map[string][]int64{}, seen: map[string][]uint8{}, committed: map[string]int64{},
 			}
 		}
+		j.written = append(j.written, r.topics()...)
 		topics = append(topics, split(r.Settings["produce"]+","+r.Settings["consume"])...)
 		if journal, err := openJournal(r.Name, filepath.Dir(r.Log)); err == nil {
 			defer journal.file.Close()
@@ -378,14 +381,23 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 		since, _ = strconv.ParseInt(r.Settings["since"], 10, 64)
 	}
 	var exits []cluster.Event
-	for e, err := range t.Cluster.Events(ctx, 0, false) {
-		if err == nil && (e.Kind == cluster.KindPaused || e.Kind == cluster.KindExit) {
-			j.hurt[e.Subject] = append(j.hurt[e.Subject], e.At)
+	j.past = waits.Past(func(yield func(admin.Event) bool) {
+		for e, err := range t.Cluster.Events(ctx, 0, false) {
+			if err != nil {
+				j.doubt("the timeline could not be read: %v", err)
+				return
+			}
+			if e.Kind == cluster.KindPaused || e.Kind == cluster.KindExit {
+				j.hurt[e.Subject] = append(j.hurt[e.Subject], e.At)
+			}
+			if e.Kind == cluster.KindExit && e.At.UnixMilli() >= since {
+				exits = append(exits, e)
+			}
+			if !yield(admin.Event(e)) {
+				return
+			}
 		}
-		if err == nil && e.Kind == cluster.KindExit && e.At.UnixMilli() >= since {
-			exits = append(exits, e)
-		}
-	}
+	})
 	for _, r := range all {
 		j.ended(r, exits)
 	}

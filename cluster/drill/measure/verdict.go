@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/admin/waits"
 	"kdrill/node/client"
 )
 
@@ -56,7 +57,7 @@ type Verdict struct {
 
 	Programs   []Program   `json:"programs,omitempty"` // the user's own
 	Partitions []Partition `json:"partitions"`
-	Stalls     []Stall     `json:"stalls,omitempty"` // sorted by time
+	Stalls     Stalls      `json:"stalls,omitempty"` // sorted by time
 	Writes     []Answered  `json:"writes,omitempty"` // the duration of writes, ten times a second
 }
 
@@ -68,13 +69,13 @@ type Answered struct {
 
 // Partition is the result for one partition, with its longest stalls.
 type Partition struct {
-	Partition    string `json:"partition"` // orders/0
-	Lost         int64  `json:"lost"`
-	ClusterStall int64  `json:"cluster_stall_ms"`
-	ClientStall  int64  `json:"client_stall_ms"`
-	ReadStall    *int64 `json:"read_stall_ms,omitempty"` // nil if no group reads it
-	Cause        string `json:"cause,omitempty"`         // of the client stall
-	ReadCause    string `json:"read_cause,omitempty"`
+	Partition    string      `json:"partition"` // orders/0
+	Lost         int64       `json:"lost"`
+	ClusterStall int64       `json:"cluster_stall_ms"`
+	ClientStall  int64       `json:"client_stall_ms"`
+	ReadStall    *int64      `json:"read_stall_ms,omitempty"` // nil if no group reads it
+	Cause        waits.Cause `json:"cause,omitempty"`         // of the client stall
+	ReadCause    waits.Cause `json:"read_cause,omitempty"`
 	// NoWriter is true if only the user's programs write to it. Lost and ClusterStall are then unknown.
 	NoWriter bool `json:"no_writer,omitempty"`
 }
@@ -93,36 +94,11 @@ func (p Partition) MarshalJSON() ([]byte, error) {
 	return json.Marshal(all)
 }
 
-// Stall is a time in which a partition took no records, or a group got none of it.
-type Stall struct {
-	Kind      StallKind `json:"kind"`
-	Partition string    `json:"partition"` // empty if unknown
-	By        string    `json:"by"`        // the client, or the group
-	Since     time.Time `json:"since"`
-	Length    int64     `json:"length_ms"`
-	// Cause is why the client or the group recovered much later than the cluster: metadata age, retry backoff, request timeout, session timeout. It
-	// is empty if unknown.
-	Cause string `json:"cause,omitempty"`
-}
-
-// StallKind is the kind of a stall.
-type StallKind string
-
-// The kinds of stalls. A probe that always knows the leader measures the cluster stall. A client stall may be longer.
-const (
-	ClusterStall StallKind = "cluster"
-	ClientStall  StallKind = "client"
-	ReadStall    StallKind = "read"
-)
-
-// Seen returns a verdict that has nothing but stalls, because no client has counted records.
-func Seen(stalls []Stall) *Verdict {
-	v := &Verdict{NoWriter: true, NoGroup: true, Partitions: []Partition{}, Stalls: stalls}
-	slices.SortStableFunc(v.Stalls, func(a, b Stall) int { return a.Since.Compare(b.Since) })
-	longest := map[StallKind]*int64{ClusterStall: &v.ClusterStall, ClientStall: &v.ClientStall, ReadStall: &v.ReadStall}
-	for _, s := range stalls {
-		*longest[s.Kind] = max(*longest[s.Kind], s.Length)
-	}
+// Seen returns a verdict that has nothing but explained waits, because no client has counted records.
+func Seen(all []waits.Wait, past waits.History) *Verdict {
+	v := &Verdict{NoWriter: true, NoGroup: true, Stalls: all}
+	v.explain(past)
+	v.Partitions = []Partition{}
 	return v
 }
 
@@ -137,24 +113,24 @@ func (v *Verdict) partition(name string) *Partition {
 // compareNames sorts orders/9 before orders/10.
 func compareNames(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }
 
-func (v *Verdict) stalled(s Stall, length time.Duration) {
-	s.Length = length.Milliseconds()
-	v.Stalls = append(v.Stalls, s)
-	p := v.partition(s.Partition)
-	if s.Kind == ClientStall && s.Length > p.ClientStall {
-		p.Cause = s.Cause
-	}
-	if p.ReadStall == nil && s.Kind == ReadStall {
-		p.ReadStall = new(int64)
-	}
-	if s.Kind == ReadStall && s.Length > *p.ReadStall {
-		p.ReadCause = s.Cause
-	}
-	longest := map[StallKind][2]*int64{
-		ClusterStall: {&v.ClusterStall, &p.ClusterStall}, ClientStall: {&v.ClientStall, &p.ClientStall}, ReadStall: {&v.ReadStall, p.ReadStall},
-	}
-	for _, l := range longest[s.Kind] {
-		*l = max(*l, s.Length)
+// explain sorts and explains the waits, and finds the longest ones of each kind and partition.
+func (v *Verdict) explain(past waits.History) {
+	v.Stalls = past.ExplainAll(v.Stalls)
+	slices.SortStableFunc(v.Stalls, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
+	byPartition := slices.SortedStableFunc(slices.Values(v.Stalls), func(a, b waits.Wait) int { return compareNames(a.Partition.String(), b.Partition.String()) })
+	for _, w := range byPartition { // in this order, new partitions are appended
+		length, p := w.Took().Milliseconds(), v.partition(w.Partition.String())
+		all, one, cause := &v.ClientStall, &p.ClientStall, &p.Cause
+		switch {
+		case w.Cluster:
+			all, one, cause = &v.ClusterStall, &p.ClusterStall, new(waits.Cause)
+		case w.Does == waits.Read:
+			p.ReadStall = cmp.Or(p.ReadStall, new(int64))
+			all, one, cause = &v.ReadStall, p.ReadStall, &p.ReadCause
+		}
+		if *all = max(*all, length); length > *one {
+			*one, *cause = length, w.Avoidable().Cause
+		}
 	}
 }
 
@@ -176,7 +152,6 @@ func (v *Verdict) doubt(format string, args ...any) {
 }
 
 func (v *Verdict) conclude() {
-	slices.SortStableFunc(v.Stalls, func(a, b Stall) int { return a.Since.Compare(b.Since) })
 	switch {
 	case len(v.Reasons) > 0:
 		v.Verdict = Broken

@@ -6,7 +6,7 @@ import (
 	"text/tabwriter"
 
 	"kdrill/admin"
-	"kdrill/node/client"
+	"kdrill/admin/waits"
 )
 
 // String returns the verdict in lines: the outcome, the counts, and a row for each partition.
@@ -46,14 +46,11 @@ func (v Verdict) String() string {
 	return out.String()
 }
 
-// Libraries returns the client libraries whose waits a client can imitate. The first one is the default.
-func Libraries() []client.Library { return client.Libraries }
-
 // Titles returns the names of client libraries for a sentence.
 func Titles(like []string) string {
 	titles := make([]string, len(like))
 	for i, name := range like {
-		titles[i] = client.LibraryNamed(name).Title
+		titles[i] = waits.LibraryNamed(name).Title
 	}
 	return admin.And(titles)
 }
@@ -68,11 +65,11 @@ func count(records *int64) string {
 	return admin.Count(*records)
 }
 
-func because(millis int64, cause string) string {
+func because(millis int64, cause waits.Cause) string {
 	if cause == "" {
 		return stall(millis)
 	}
-	return stall(millis) + ", " + cause
+	return stall(millis) + ", " + string(cause)
 }
 
 // stall returns a time in seconds, - for none.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
+	"fmt"
 	"html"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 )
@@ -27,8 +29,8 @@ func played() play.Run {
 	one := func(round int, stall int64, outcome measure.Outcome, why ...string) play.Case {
 		return play.Case{
 			Name: "the leader dies", Round: round, Began: at(3), Ended: at(15), Outcome: outcome, Why: why,
-			Measured: &play.Measured{Verdict: measure.Held, ClusterStall: stall, Stalls: []measure.Stall{
-				{Kind: measure.ClusterStall, Partition: "orders/0", Since: at(3), Length: stall}, {Kind: measure.ReadStall, Partition: "orders/0", By: "g1", Since: at(3), Length: 900},
+			Measured: &play.Measured{Verdict: measure.Held, ClusterStall: stall, Stalls: []waits.Wait{
+				{Does: waits.Write, Cluster: true, Partition: waits.PartitionNamed("orders/0"), From: at(3), Seconds: float64(stall) / 1000}, {Does: waits.Read, Client: "g1", Partition: waits.PartitionNamed("orders/0"), From: at(3), Seconds: 0.9},
 			}, Writes: []measure.Answered{{At: at(3.5), Took: 3}, {At: at(5), Took: stall}}},
 			Steps: []play.Step{{At: at(1), Text: "start 2 clients"}, {At: at(3), Text: "kill leader:orders/0: broker-2 killed"}},
 			Timeline: []admin.Event{
@@ -139,18 +141,21 @@ func TestConclusion(t *testing.T) {
 // Each long stall has its reason, and the part of the cluster.
 func TestStallsAreExplained(t *testing.T) {
 	t.Parallel()
-	stall := func(kind measure.StallKind, partition string, from float64, length int64, cause string) measure.Stall {
-		return measure.Stall{Kind: kind, Partition: partition, By: "g1", Since: at(from), Length: length, Cause: cause}
+	stall := func(kind, partition string, from float64, length int64, cause string) string {
+		return fmt.Sprintf(`{"kind": %q, "partition": %q, "by": "g1", "since": %q, "length_ms": %d, "cause": %q}`, kind, partition, at(from).Format(time.RFC3339), length, cause)
 	}
-	c := play.Case{Measured: &play.Measured{Stalls: []measure.Stall{
-		stall(measure.ClusterStall, "orders/0", 3, 1600, ""), stall(measure.ClientStall, "orders/0", 3, 5000, "metadata age"), stall(measure.ClientStall, "orders/1", 3, 4000, "metadata age"),
-		stall(measure.ClusterStall, "bills/0", 20, 2000, ""), stall(measure.ReadStall, "orders/0", 4, 6000, "session timeout"), stall(measure.ReadStall, "orders/0", 40, 1200, ""), stall(measure.ClientStall, "orders/0", 50, 900, ""),
-	}}}
+	var c play.Case // as older releases saved it
+	if err := json.Unmarshal([]byte(`{"stalls": [`+strings.Join([]string{
+		stall("cluster", "orders/0", 3, 1600, ""), stall("client", "orders/0", 3, 5000, "metadata age"), stall("client", "orders/1", 3, 4000, "metadata age"),
+		stall("cluster", "bills/0", 20, 2000, ""), stall("read", "orders/0", 4, 6000, "session timeout"), stall("read", "orders/0", 40, 1200, ""), stall("client", "orders/0", 50, 900, ""),
+	}, ",")+"]}"), &c); err != nil {
+		t.Fatal(err)
+	}
 	want := []string{
-		"g1 got no records of orders/0 for 6.0 s: for 600 ms, the cluster took no writes; for 5.4 s, the group waited for a member that did not answer (session.timeout.ms)",
-		"orders/0 and 1 other partition could not be written for 5.0 s or less: for 1.6 s, the cluster took no writes; for 3.4 s, the client did not know the new leader yet (metadata.max.age.ms, retry.backoff.ms)",
+		"orders/0 could not be read for 6.0 s by g1: for 600 ms, the cluster took no writes; for 5.4 s, no consumer of the group read the partition, since the last one was gone (session.timeout.ms)",
+		"orders/0 and 1 more partition could not be written for up to 5.0 s by g1: for 1.6 s, the cluster took no writes; for 3.4 s, the client did not ask for new metadata (retry.backoff.ms, metadata.max.age.ms)",
 		"bills/0 could not be written for 2.0 s: the cluster took no writes",
-		"g1 got no records of orders/0 for 1.2 s: the reason is unknown",
+		"orders/0 could not be read for 1.2 s by g1: the reason is unknown",
 	}
 	if got := Stalls(c); strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -1,0 +1,242 @@
+package waits
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+)
+
+// Cause is the reason for a part of a wait. It is empty if the reason is unknown.
+type Cause string
+
+// The causes in the cluster, in the client, and in a fault for applications.
+const (
+	NoLeader    Cause = "no leader"
+	OneReplica  Cause = "one replica"
+	SlowReplica Cause = "slow replica"
+	NoWrites    Cause = "no writes" // a probe could not write, and no event shows why
+
+	RequestTimeout Cause = "request timeout"
+	MetadataAge    Cause = "metadata age"
+	RetryBackoff   Cause = "retry backoff"
+	SessionTimeout Cause = "session timeout"
+
+	Errors   Cause = "errors"
+	Injected Cause = "injected fault"
+)
+
+var reasons = map[Cause]string{
+	NoLeader:       "the cluster had no leader for the partition",
+	SlowReplica:    "the leader waited for a replica that did not respond",
+	NoWrites:       "the cluster took no writes",
+	RequestTimeout: "the client waited for a response of the old leader",
+	MetadataAge:    "the client did not ask for new metadata",
+	RetryBackoff:   "the client waited before it tried again",
+	SessionTimeout: "no consumer of the group read the partition, since the last one was gone",
+}
+
+// Part is a part of a wait with its cause.
+type Part struct {
+	Seconds  float64 `json:"seconds"`
+	Cause    Cause   `json:"cause,omitempty"`
+	Why      string  `json:"why"`
+	Settings string  `json:"settings,omitempty"` // they decide how long it takes
+}
+
+func partOf(c Cause) Part { return Part{Cause: c, Why: cmp.Or(reasons[c], "the reason is unknown")} }
+
+// Took returns the length of the part.
+func (p Part) Took() time.Duration { return duration(p.Seconds) }
+
+// String returns the cause, with the settings that decide.
+func (p Part) String() string {
+	if p.Settings == "" {
+		return p.Why
+	}
+	return p.Why + ": " + p.Settings
+}
+
+// Main returns the longest part of an explained wait.
+func (w Wait) Main() Part {
+	if len(w.Parts) == 0 {
+		return partOf("")
+	}
+	return slices.MaxFunc(w.Parts, func(a, b Part) int { return cmp.Compare(a.Seconds, b.Seconds) })
+}
+
+// Avoidable returns the longest part that other settings would shorten, if it took half a second or more.
+func (w Wait) Avoidable() (most Part) {
+	for _, p := range w.Parts {
+		if slices.Contains([]Cause{OneReplica, RequestTimeout, MetadataAge, RetryBackoff, SessionTimeout}, p.Cause) && p.Seconds >= max(most.Seconds, 0.5) {
+			most = p
+		}
+	}
+	return most
+}
+
+const (
+	// brief is the longest part of a wait that needs no explanation.
+	brief = 300 * time.Millisecond
+	// polled is the longest time until kdrill notices a new leader or ISR on a cluster that it did not start.
+	polled = 2 * time.Second
+)
+
+// Explain returns the wait with its parts.
+func (h History) Explain(w Wait) Wait { return h.explain(w, nil) }
+
+// explain gives each moment of a wait to the first period that contains it: those of the cluster come before those of the client, so that no
+// client is blamed for a time in which it could not have succeeded.
+func (h History) explain(w Wait, probed []period) Wait {
+	d := division{open: []period{{from: w.From, to: w.End()}}}
+	for _, slow := range []bool{false, true} { // a dead leader also leaves the ISR
+		for _, p := range h.outages[w.Partition] {
+			if (p.Cause == SlowReplica) == slow && p.seen.Before(w.End().Add(polled)) {
+				d.take(p)
+			}
+		}
+	}
+	for _, p := range probed {
+		d.take(p)
+	}
+	for _, s := range w.Steps {
+		switch {
+		case s.What == Replaced:
+			d.take(period{to: s.At, Part: partOf(NoLeader)})
+		case s.What == Unread && s.Partition != nil && *s.Partition == w.Partition:
+			d.take(period{Part: partOf(SessionTimeout)})
+		}
+	}
+	for _, s := range w.Steps {
+		if waited := duration(s.Seconds); (s.What == LostConnection || s.What == Unanswered) && waited > brief {
+			p := period{from: s.At.Add(-waited), to: s.At, Part: partOf(RequestTimeout)}
+			if s.Broker >= 0 {
+				p.Why = "the client waited for a response of " + admin.NodeName(s.Broker)
+			}
+			d.take(p)
+		}
+	}
+	for _, gap := range slices.Clone(d.open) {
+		h.explainGap(&d, w, gap)
+	}
+	w.Parts = d.parts(LibraryOf(w.Software))
+	return w
+}
+
+// rest returns the cause of the time that nothing else explains.
+func (w Wait) rest() Cause {
+	if w.Cluster {
+		return cmp.Or(w.Cause, NoWrites)
+	}
+	return w.Cause
+}
+
+// ofLeaders are the errors after which a client needs new metadata.
+var ofLeaders = []string{"NOT_LEADER_FOR_PARTITION", "NOT_LEADER_OR_FOLLOWER", "LEADER_NOT_AVAILABLE", "FENCED_LEADER_EPOCH", "UNKNOWN_LEADER_EPOCH"}
+
+// explainGap explains a time in which neither the cluster nor a missing response kept the client waiting.
+func (h History) explainGap(d *division, w Wait, gap period) {
+	refused, asked := map[string]int{}, time.Time{}
+	for _, s := range w.Steps {
+		switch {
+		case s.What == Refused && (s.Partition == nil || *s.Partition == w.Partition) && !slices.Contains(ofLeaders, s.Error) &&
+			!s.At.Before(gap.from.Add(-brief)) && !s.At.After(gap.to):
+			refused[s.Error]++
+		case s.What == AskedMetadata && asked.IsZero() && !s.At.Before(gap.from) && !s.At.After(gap.to):
+			asked = s.At
+		}
+	}
+	gap.Part = partOf(w.rest())
+	switch {
+	case gap.Cause != "":
+	case len(refused) > 0:
+		gap.Part = Part{Cause: Errors, Why: "brokers returned " + admin.And(slices.Sorted(maps.Keys(refused)))}
+	case gap.from.After(w.From) && !asked.IsZero(): // a failover is over
+		if asked.Sub(gap.from) > brief {
+			d.take(period{from: gap.from, to: asked, Part: partOf(MetadataAge)})
+		}
+		gap.Part = partOf(RetryBackoff)
+	default:
+		for _, f := range h.faults {
+			d.take(period{from: later(f.from, gap.from), to: earlier(cmp.Or(f.to, gap.to), gap.to), Part: f.Part})
+		}
+		if w.Open {
+			gap.Why = "it still waits"
+		}
+	}
+	d.take(gap)
+}
+
+// division divides a wait into periods.
+type division struct{ open, taken []period }
+
+// take adds the parts of a period that no earlier one contains.
+func (d *division) take(p period) {
+	var open []period
+	for _, o := range d.open {
+		from, to := later(o.from, p.from), earlier(o.to, cmp.Or(p.to, o.to))
+		if !from.Before(to) {
+			open = append(open, o)
+			continue
+		}
+		if from.Sub(o.from) <= brief { // clocks and observers differ that much
+			from = o.from
+		}
+		d.taken = append(d.taken, period{from: from, to: to, Part: p.Part})
+		for _, rest := range []period{{from: o.from, to: from}, {from: to, to: o.to}} {
+			if rest.from.Before(rest.to) {
+				open = append(open, rest)
+			}
+		}
+	}
+	d.open = open
+}
+
+// parts sums the periods with the same reason, in the order of their first one. It leaves out brief parts, unless there are no others.
+func (d *division) parts(library Library) (all []Part) {
+	slices.SortFunc(d.taken, func(a, b period) int { return a.from.Compare(b.from) })
+	for _, p := range d.taken {
+		i := slices.IndexFunc(all, func(known Part) bool { return known.Why == p.Why })
+		if i < 0 {
+			p.Settings = cmp.Or(p.Settings, library.Settings[p.Cause])
+			i, all = len(all), append(all, p.Part)
+		}
+		all[i].Seconds += p.to.Sub(p.from).Seconds()
+	}
+	if long := slices.DeleteFunc(slices.Clone(all), func(p Part) bool { return p.Took() <= brief }); len(long) > 0 {
+		return long
+	}
+	return []Part{Wait{Parts: all}.Main()}
+}
+
+// Because returns the parts of an explained wait in one line.
+func (w Wait) Because() string {
+	texts := make([]string, len(w.Parts))
+	for i, p := range w.Parts {
+		if texts[i] = p.Why; len(w.Parts) > 1 {
+			texts[i] = fmt.Sprintf("for %s, %s", admin.Seconds(p.Took()), p.Why)
+		}
+		if p.Settings != "" {
+			texts[i] += " (" + p.Settings + ")"
+		}
+	}
+	return strings.Join(texts, "; ")
+}
+
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
+	}
+	return b
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

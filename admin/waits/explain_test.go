@@ -1,0 +1,140 @@
+package waits
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+var (
+	began  = time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
+	orders = Partition{Topic: "orders"}
+)
+
+func at(seconds float64) time.Time { return began.Add(duration(seconds)) }
+
+func event(seconds float64, kind admin.Kind, subject, from, to string) admin.Event {
+	return admin.Event{At: at(seconds), Kind: kind, Subject: subject, Old: from, New: to}
+}
+
+// failover returns the events of a leader of orders/0 that dies, and of the election of the next one.
+func failover(died, elected float64) []admin.Event {
+	return []admin.Event{
+		event(died, admin.KindExit, "broker-1", "", ""), event(elected, admin.KindLeader, "orders/0", "broker-1", "broker-2"),
+		event(elected, admin.KindISR, "orders/0", "1,2", "2"), event(elected+1, admin.KindStarted, "broker-1", "", ""),
+	}
+}
+
+func TestExplain(t *testing.T) {
+	const java = "apache-kafka-java 4.1.0"
+	offline := []admin.Event{event(0, admin.KindExit, "broker-1", "", ""), {At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", Note: admin.OnlyReplica}}
+	asked := func(seconds float64) Step { return Step{At: at(seconds), What: AskedMetadata} }
+	refused := func(seconds float64, name string) Step {
+		return Step{At: at(seconds), What: Refused, Error: name, Partition: &orders}
+	}
+	for name, tt := range map[string]struct {
+		wait   Wait
+		events []admin.Event
+		want   string
+	}{
+		"a killed leader, and a client that looks for the next one late": {
+			Wait{Seconds: 5.3, Software: "kgo v1.22.4", Steps: []Step{{At: at(0), What: LostConnection, Broker: 1}, asked(0.01), asked(5.2)}},
+			slices.Concat(failover(-62, -60), failover(0, 1.7), failover(68, 70)),
+			"for 1.7 s, the cluster had no leader for the partition; for 3.5 s, the client did not ask for new metadata (MetadataMinAge)",
+		},
+		"a broker that is gone only for this client": {
+			Wait{Seconds: 5.3, Software: "kgo v1.22.4", Steps: []Step{asked(0.01), asked(5.2), {At: at(2), What: Replaced, Broker: 2}}},
+			nil,
+			"for 2.0 s, the cluster had no leader for the partition; for 3.2 s, the client did not ask for new metadata (MetadataMinAge)",
+		},
+		"a host that hangs": {
+			Wait{Seconds: 30.5, Software: java, Steps: []Step{{At: at(30), What: LostConnection, Broker: 1, Seconds: 30}, asked(30.1)}},
+			failover(0, 1.5),
+			"for 1.5 s, the cluster had no leader for the partition; for 28.5 s, the client waited for a response of broker-1 (request.timeout.ms); " +
+				"for 500 ms, the client waited before it tried again (retry.backoff.ms)",
+		},
+		"a second failover does not excuse the time before it": {
+			Wait{Seconds: 30, Software: "confluent-kafka-dotnet 2.6.0", Steps: []Step{{At: at(30), What: LostConnection, Broker: 1, Seconds: 30}}},
+			slices.Concat(failover(0, 2), failover(20, 22)),
+			"for 4.0 s, the cluster had no leader for the partition; for 26.0 s, the client waited for a response of broker-1 (socket.timeout.ms)",
+		},
+		"a leader that was noticed after the client had found it": {Wait{Seconds: 2}, failover(0, 2.8), "the cluster had no leader for the partition"},
+		"a broker that was fenced, on a cluster that kdrill did not start": {
+			Wait{Seconds: 4},
+			[]admin.Event{event(4, admin.KindSession, "broker-1", "", ""), event(4, admin.KindLeader, "orders/0", "broker-1", "broker-2")},
+			"the cluster had no leader for the partition",
+		},
+		"a leader that hands over leaves no gap": {
+			Wait{Seconds: 5}, append(failover(-9, -7), event(4, admin.KindLeader, "orders/0", "broker-1", "broker-2")), "the reason is unknown",
+		},
+		"a write waits for a replica, and kdrill notices that later": {
+			Wait{Seconds: 2},
+			[]admin.Event{event(1, admin.KindISR, "orders/0", "1,3", "1,2,3"), event(2.32, admin.KindISR, "orders/0", "1,2,3", "1,3")},
+			"the leader waited for a replica that did not respond",
+		},
+		"one replica": {
+			Wait{Seconds: 20.1, Software: java},
+			append(offline, event(20, admin.KindLeader, "orders/0", "none", "broker-1")),
+			"the partition has only one replica, and broker-1 was away (the replication factor of orders)",
+		},
+		"one replica, which has not returned": {Wait{Seconds: 9, Open: true}, offline, "the partition has only one replica, and broker-1 was away (the replication factor of orders)"},
+		"errors, while the cluster was well": {
+			Wait{Seconds: 2, Software: java, Steps: []Step{refused(0.1, "NOT_ENOUGH_REPLICAS"), asked(0.9), refused(1, "NOT_ENOUGH_REPLICAS")}}, nil, "brokers returned NOT_ENOUGH_REPLICAS",
+		},
+		"a delay of the proxy is not the client's fault": {
+			Wait{Seconds: 2, Software: java, Steps: []Step{asked(1)}},
+			[]admin.Event{{At: at(-1), Kind: admin.KindFault, Subject: admin.Applications, New: "fail", Extent: "produce --delay 2s"}},
+			"kdrill fail produce --delay 2s was active",
+		},
+		"a consumer that dies, until another one takes over": {
+			Wait{Seconds: 45, Software: "confluent-kafka-go 2.6.0", Steps: []Step{asked(1), {At: at(45), What: Unread, Partition: &orders}}},
+			nil,
+			"no consumer of the group read the partition, since the last one was gone (session.timeout.ms)",
+		},
+	} {
+		tt.wait.Partition, tt.wait.From = orders, began
+		if got := Past(slices.Values(tt.events)).Explain(tt.wait).Because(); got != tt.want {
+			t.Errorf("%s:\n%s\nwant\n%s", name, got, tt.want)
+		}
+	}
+}
+
+// A stream processor has many clients with many partitions. Each kill is one entry for its writes, and one for its reads.
+func TestSimilarWaitsAreFolded(t *testing.T) {
+	var all []Wait
+	for kill := range 3 {
+		for i := range 26 {
+			all = append(all, Wait{
+				Client: fmt.Sprint("thread/", i/2%4), Software: "apache-kafka-java 4.1.0", Does: []string{Write, Read}[i%2], Partition: Partition{"orders", int32(i / 2)},
+				From: at(float64(60 * kill)), Seconds: 2.5 + float64(kill) - float64(i)/50, Cause: []Cause{NoLeader, NoLeader, MetadataAge}[kill],
+			})
+		}
+	}
+	groups := Fold(History{}.ExplainAll(all))
+	if want := "orders/0 and 12 more partitions could not be written for up to 4.5 s by thread/0 and 3 more clients (apache-kafka-java 4.1.0)"; len(groups) != 6 || groups[0].Headline() != want {
+		t.Errorf("%d groups, the first: %s", len(groups), groups[0].Headline())
+	}
+	if got := Conclusion(groups); !strings.HasPrefix(got, "The longest of 6 waits took 4.5 s") || !strings.HasSuffix(got, "4.5 s of it depend on retry.backoff.ms, metadata.max.age.ms.") {
+		t.Error(got)
+	}
+}
+
+// Events keep what explains a wait. The name of an application is never taken for a partition.
+func TestWaitsInEvents(t *testing.T) {
+	w := Wait{Software: "kgo", Partition: orders, From: began, Seconds: 3, Steps: []Step{{At: at(2.9), What: AskedMetadata}}}
+	for want, e := range map[string]admin.Event{
+		"orders/0 could not be written for 3.0 s by team/7 (kgo)": {Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", Wait: w.Details()},
+		"team/7 could not write for 3.0 s":                        {Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1"},
+		"team/7 could not read for 3.0 s":                         {Kind: admin.KindReadStall, Subject: "team/7", By: "team/7"},
+		"team/7 could not be written for 3.0 s by writer-1":       {Kind: admin.KindWriteStall, Subject: "team/7", By: "writer-1"},
+	} {
+		e.At, e.New = at(3), "3s"
+		if got := Fold([]Wait{Of(e)})[0]; got.Headline() != want || !got.From.Equal(began) || (e.Wait != nil) != (len(got.Steps) == 1) {
+			t.Errorf("%s, want %s: %+v", got.Headline(), want, got)
+		}
+	}
+}

@@ -1,0 +1,100 @@
+package waits
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// Group is one or several similar waits. The embedded one is the longest.
+type Group struct {
+	Wait
+	partitions map[Partition]bool
+	clients    map[string]bool
+}
+
+// together is the greatest difference between the waits of two clients in one group.
+const together = time.Second
+
+// Fold joins explained waits that lasted at the same time and have the same main cause. The groups are sorted by their length, the longest first.
+func Fold(all []Wait) (groups []Group) {
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b Wait) int { return cmp.Compare(b.Seconds, a.Seconds) })
+	type kind struct {
+		does, software string
+		cluster, open  bool
+		cause          Cause
+	}
+	known := map[kind][]int{}
+	for _, w := range all {
+		k := kind{w.Does, w.Software, w.Cluster, w.Open, w.Main().Cause}
+		at := slices.IndexFunc(known[k], func(i int) bool {
+			g := &groups[i]
+			return g.Overlaps(w) && (g.Took()-w.Took() < together || g.clients[w.Client] && w.Took() > g.Took()/2)
+		})
+		if at < 0 {
+			at, known[k] = len(known[k]), append(known[k], len(groups))
+			groups = append(groups, Group{w, map[Partition]bool{}, map[string]bool{}})
+		}
+		g := &groups[known[k][at]]
+		g.partitions[w.Partition], g.clients[w.Client] = true, true
+	}
+	return groups
+}
+
+// Partitions returns the names of the partitions, sorted.
+func (g Group) Partitions() (names []string) {
+	for _, p := range slices.SortedFunc(maps.Keys(g.partitions), func(a, b Partition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Number, b.Number))
+	}) {
+		names = append(names, p.String())
+	}
+	return names
+}
+
+// Headline describes the waits in a sentence.
+func (g Group) Headline() string {
+	who, took := andMore(cmp.Or(g.Client, "-"), len(g.clients), "client"), admin.Seconds(g.Took())
+	if g.Software != "" && g.Software != OwnClient {
+		who += " (" + g.Software + ")"
+	}
+	if len(g.partitions) > 1 || len(g.clients) > 1 {
+		took = "up to " + took
+	}
+	if g.Open {
+		took += " so far"
+	}
+	if g.Topic == "" {
+		return fmt.Sprintf("%s could not %s for %s", who, g.Does, took)
+	}
+	done := map[string]string{Write: "written", Read: "read"}[g.Does]
+	text := fmt.Sprintf("%s could not be %s for %s", andMore(g.Partition.String(), len(g.partitions), "partition"), done, took)
+	if g.Cluster {
+		return text
+	}
+	return text + " by " + who
+}
+
+func andMore(first string, n int, noun string) string {
+	if n <= 1 {
+		return first
+	}
+	return first + " and " + admin.Plural(n-1, "more "+noun)
+}
+
+// Conclusion names the longest of several groups of waits, its main cause, and the settings that would shorten it.
+func Conclusion(groups []Group) string {
+	g := groups[0]
+	text := fmt.Sprintf("The longest of %s took %s, at %s", admin.Plural(len(groups), "wait"), admin.Seconds(g.Took()), g.From.Local().Format(time.TimeOnly))
+	if most := g.Main(); most.Cause != "" {
+		text += ": for " + admin.Seconds(most.Took()) + ", " + most.Why
+	}
+	if p := g.Avoidable(); p.Settings != "" {
+		return fmt.Sprintf("%s. %s of it depend on %s.", text, admin.Seconds(p.Took()), p.Settings)
+	}
+	return text + "."
+}

@@ -1,0 +1,43 @@
+package client
+
+import (
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/waits"
+)
+
+// steps observes a writer's own connections, as the proxy does for applications.
+type steps struct {
+	mu  sync.Mutex
+	all []waits.Step // the newest last
+}
+
+const (
+	hungAfter = time.Second // the response time from which a request counts as hung
+	mostSteps = 200
+)
+
+// OnBrokerE2E is called by franz-go for each answered or failed request.
+func (s *steps) OnBrokerE2E(broker kgo.BrokerMetadata, key int16, e kgo.BrokerE2E) {
+	step := waits.Step{At: time.Now(), What: waits.AskedMetadata}
+	switch {
+	case key == kmsg.Metadata.Int16() && e.Err() == nil:
+	case key == kmsg.Produce.Int16() && e.DurationE2E() > hungAfter:
+		step.What, step.Broker, step.Seconds = waits.Unanswered, broker.NodeID, e.DurationE2E().Seconds()
+	default:
+		return
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = append(s.all[max(0, len(s.all)-mostSteps):], step)
+}
+
+func (s *steps) between(from, to time.Time) []waits.Step {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return waits.StepsBetween(s.all, from, to)
+}
