@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 
@@ -11,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -117,11 +117,11 @@ func brokerSettings(pairs, lists []string, file string) (map[string]string, erro
 	if err != nil || file == "" {
 		return set, err
 	}
-	data, err := os.ReadFile(file)
+	data, err := userfile.Read(file)
 	if err != nil {
 		return nil, usagef("--add-config-file: %w", err)
 	}
-	values, err := properties.Parse(data)
+	values, err := properties.ParseAssigned(data)
 	if err != nil {
 		return nil, usagef("--add-config-file %s: %w", file, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +22,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/targets"
+	"kdrill/internal/userfile"
 	"kdrill/tui/ui"
 )
 
@@ -275,7 +275,7 @@ func (conn *connection) credentials() ([]ensemble.Credential, error) {
 		return nil, nil
 	}
 	if file, ok := strings.CutPrefix(text, "@"); ok {
-		data, err := os.ReadFile(file)
+		data, err := userfile.Text(file)
 		if err != nil {
 			return nil, usagef("--zookeeper-auth: %w", err)
 		}

@@ -1,9 +1,6 @@
 package cmd
 
 import (
-	"io"
-	"os"
-
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/connect"
@@ -95,36 +92,24 @@ func newConnectorApply(a *app) *cobra.Command {
 	var name string
 	c := &cobra.Command{
 		Use:   "apply FILE",
-		Short: "Create a connector from a JSON file, or replace its configuration",
-		Long: "Create a connector from a JSON file, or replace its configuration. The worker checks the configuration first.\n\n" +
-			`The file has the settings, such as {"name": "files", "connector.class": …}, or a name with its "config", as Kafka Connect's API does. - reads standard input.`,
+		Short: "Create a connector from a file, or replace its configuration",
+		Long: "Create a connector from a file, or replace its configuration. The worker checks the configuration first.\n\n" +
+			`The file has the settings, as properties or as JSON such as {"name": "files", "connector.class": …}. It may also have a "name", its "config"` + "\n" +
+			`and an "initial_state", as Kafka Connect's API does. - reads standard input.` + "\n\n" +
+			`You can apply an edited copy of "connector describe --output json": unchanged values with (hidden) keep their secrets.`,
 		Args: oneArg("file"),
 		RunE: func(c *cobra.Command, args []string) error {
-			o, err := readConnector(a.in, args[0], name)
+			text, err := a.readFile(args[0])
 			if err != nil {
 				return err
+			}
+			o, err := operate.ParseConnector(args[0], text, name)
+			if err != nil {
+				return usageError{err}
 			}
 			return a.changes(c, f, o)
 		},
 	}
 	c.Flags().StringVar(&name, "name", "", "name of the connector (default: from the file)")
 	return f.flags(c)
-}
-
-// readConnector reads the configuration of a connector in one of the two forms that Kafka Connect accepts.
-func readConnector(in io.Reader, path, name string) (o operate.ConfigureConnector, err error) {
-	var text []byte
-	if path == "-" {
-		text, err = io.ReadAll(in)
-	} else {
-		text, err = os.ReadFile(path)
-	}
-	if err != nil {
-		return o, usageError{err}
-	}
-	o, err = operate.ParseConnector(path, text, name)
-	if err != nil {
-		return o, usageError{err}
-	}
-	return o, nil
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
+	"kdrill/internal/userfile"
 	"kdrill/node/certs"
 	"kdrill/node/proxy"
 )
@@ -98,12 +98,12 @@ func (f proxyFlags) secure(all map[string]string) error {
 		}
 		return nil
 	}
-	chain, err := os.ReadFile(f.tlsCert)
+	chain, err := userfile.Read(f.tlsCert)
 	if err != nil {
 		return fmt.Errorf("--tls-cert: %w", err)
 	}
 	key := cmp.Or(f.tlsKey, f.tlsCert)
-	secret, err := os.ReadFile(key)
+	secret, err := userfile.Read(key)
 	if err != nil {
 		return fmt.Errorf("--tls-key: %w", err)
 	}

@@ -1,8 +1,6 @@
 package cmd
 
 import (
-	"io"
-	"os"
 	"strconv"
 	"strings"
 
@@ -116,15 +114,10 @@ func (f *schemaFile) flags(c *cobra.Command) {
 const schemaFileHelp = "The file has a schema of Avro, Protobuf or JSON Schema; - reads standard input. If the schema refers to others, name each of them with --reference:\n" +
 	"NAME is the full name of an Avro type, the path of a Protobuf import, or the URL in $ref."
 
-func (f *schemaFile) read(in io.Reader, path string) (s sr.Schema, err error) {
-	var text []byte
-	if path == "-" {
-		text, err = io.ReadAll(in)
-	} else {
-		text, err = os.ReadFile(path)
-	}
+func (f *schemaFile) read(a *app, path string) (s sr.Schema, err error) {
+	text, err := a.readFile(path)
 	if err != nil {
-		return s, usageError{err}
+		return s, err
 	}
 	if s, err = schemas.Parse(path, text, f.kind, f.references); err != nil {
 		return s, usageError{err}
@@ -140,7 +133,7 @@ func newSchemaCheck(a *app) *cobra.Command {
 		Long:  "Check whether a schema is compatible with a subject, without registering it. An incompatible schema ends the command with status 1.\n\n" + schemaFileHelp,
 		Args:  cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			schema, err := file.read(a.in, args[1])
+			schema, err := file.read(a, args[1])
 			if err != nil {
 				return err
 			}
@@ -160,7 +153,7 @@ func newSchemaRegister(a *app) *cobra.Command {
 		Long:  "Add a version to a subject, which is created if it does not exist.\n\n" + schemaFileHelp,
 		Args:  cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			schema, err := file.read(a.in, args[1])
+			schema, err := file.read(a, args[1])
 			if err != nil {
 				return err
 			}

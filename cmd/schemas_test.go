@@ -82,7 +82,7 @@ func TestSchemasOfARegistry(t *testing.T) {
 		{command: "schema register orders-value order2.avsc", want: "version 2, id 2"},
 		{command: "schema register acme.Sale order.proto", want: "version 1"},
 		{command: "schema register people-value person.json --reference order.json=orders-value:1", want: "version 1"},
-		{command: "schema register orders-value broken.avsc", fails: "broken.avsc is not JSON, which Avro needs"},
+		{command: "schema register orders-value broken.avsc", fails: "broken.avsc:1: the file is not JSON: "},
 		{command: "schema register orders-value order.avsc --reference a=b", fails: "write NAME=SUBJECT:VERSION"},
 		{command: "schemas", want: "SUBJECT TYPE VERSION ID BY ITS NAME FOR\nacme.Sale Protobuf 1 3 records of any topic\norders-value Avro 2 2 values of orders\npeople-value JSON Schema 1 4 values of people"},
 		{command: "schema describe orders-value", want: "version 2\nid 2\ntype Avro\ncompatibility BACKWARD, the global level\nby its name values of orders\n\"name\": \"note\","},

@@ -2,12 +2,12 @@ package cmd
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/internal/userfile"
 )
 
 func newUsers(a *app) *cobra.Command {
@@ -96,12 +97,11 @@ func newUserDelete(a *app) *cobra.Command {
 // password reads a new password from a file, from a terminal without showing it, or from standard input.
 func (a *app) password(ctx context.Context, user, file string) (access.Secret, error) {
 	if file != "" {
-		f, err := os.Open(file)
+		text, err := userfile.Text(file)
 		if err != nil {
 			return "", usageError{err}
 		}
-		defer f.Close()
-		return firstLine(f)
+		return firstLine(bytes.NewReader(text))
 	}
 	in, ok := a.in.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) {
@@ -145,12 +145,18 @@ func (a *app) hidden(ctx context.Context, in *os.File, question string) (access.
 	}
 }
 
+// firstLine does not wait for the end of the input, which may stay open.
 func firstLine(from io.Reader) (access.Secret, error) {
-	line, err := bufio.NewReader(from).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return "", err
+	lines := bufio.NewScanner(from)
+	lines.Scan()
+	if err := lines.Err(); err != nil {
+		return "", usagef("read the password: %w", err)
 	}
-	if line = strings.TrimRight(line, "\r\n"); line == "" {
+	line, err := userfile.Decode(standardInput, lines.Bytes())
+	if err != nil {
+		return "", usageError{err}
+	}
+	if line = bytes.TrimRight(line, "\r"); len(line) == 0 {
 		return "", usagef("the password is missing: write it to standard input, or name a file with --password-file")
 	}
 	return access.Secret(line), nil

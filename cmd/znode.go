@@ -3,8 +3,6 @@ package cmd
 import (
 	"context"
 	"fmt"
-	"io"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -182,14 +180,8 @@ func (a *app) znodeData(args []string, file string) ([]byte, error) {
 	switch {
 	case file != "" && len(args) > 1:
 		return nil, usagef("give the data either as an argument or with --file, not both")
-	case file == "-":
-		return io.ReadAll(a.in)
 	case file != "":
-		data, err := os.ReadFile(file)
-		if err != nil {
-			return nil, usageError{err}
-		}
-		return data, nil
+		return a.readFile(file)
 	case len(args) > 1:
 		return []byte(args[1]), nil
 	}

@@ -20,8 +20,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/commented"
-	"kdrill/node/properties"
 )
 
 // Context is a named cluster. Its keys are the names of the corresponding flags.
@@ -90,7 +90,7 @@ func (f *File) Path() string { return filepath.Join(f.dir, fileName) }
 // Load reads the file in dir. Without a file there are no contexts.
 func Load(dir string) (*File, error) {
 	f := &File{dir: dir, Contexts: map[string]*Context{}}
-	data, err := os.ReadFile(f.Path())
+	data, err := userfile.Text(f.Path())
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
 	}
@@ -141,15 +141,12 @@ func wrong(err error) error {
 		}
 		return errors.New(strings.Join(lines, "; "))
 	}
-	if strings.HasSuffix(err.Error(), " UTF-8 octet") {
-		return properties.ErrEncoding
-	}
 	return errors.New(strings.TrimPrefix(err.Error(), "yaml: "))
 }
 
 // Save writes the file, readable only by the user. Comments in it are kept.
 func (f *File) Save() error {
-	have, err := os.ReadFile(f.Path())
+	have, err := userfile.Text(f.Path())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"kdrill/admin/security"
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -168,11 +169,11 @@ func TestNothingOfOtherToolsIsDroppedSilently(t *testing.T) {
 			}
 			var keys []string
 			if path := file.Contexts[names[0]].Properties; path != "" {
-				data, err := os.ReadFile(path)
+				data, err := userfile.Read(path)
 				if err != nil {
 					t.Fatal(err)
 				}
-				entries, err := properties.Parse(properties.UTF8(data))
+				entries, err := properties.Parse(data)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/plain"
 	"kdrill/admin/security"
 	"kdrill/admin/shell"
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -38,11 +39,10 @@ func Import(path string) ([]Found, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := os.ReadFile(path)
+	data, err := userfile.Read(path)
 	if err != nil {
 		return nil, err
 	}
-	data = properties.UTF8(data)
 	var known struct {
 		Clusters   []kafCluster `yaml:"clusters"`
 		Profiles   []rpkProfile `yaml:"profiles"`
@@ -159,7 +159,7 @@ func (f *File) Keep(name string, c *Context, settings []Setting) error {
 		if c.Properties != f.properties(name) {
 			return fmt.Errorf("write %s=NAME:PASSWORD into %s, and remove the login from the URL", settings[0].Key, c.Properties)
 		}
-		data, err := os.ReadFile(c.Properties)
+		data, err := userfile.Read(c.Properties)
 		if err != nil {
 			return err
 		}

@@ -4,12 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
 	"go.yaml.in/yaml/v3"
 
-	"kdrill/node/properties"
+	"kdrill/internal/userfile"
 )
 
 // Settings are the user's own defaults for flags of the console, by the name of the flag.
@@ -21,14 +20,13 @@ func SettingsPath(dir string) string { return filepath.Join(dir, "settings.yaml"
 // LoadSettings reads the settings in dir. Without a file there are none.
 func LoadSettings(dir string) (Settings, error) {
 	path := SettingsPath(dir)
-	data, err := os.ReadFile(path)
+	data, err := userfile.Text(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	data = properties.UTF8(data)
 	if err := checkFormat(data); err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

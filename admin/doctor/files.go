@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -22,7 +23,7 @@ func Files(paths []string, tell func(Finding)) error {
 	brokers, servers := map[string]string{}, map[string]string{} // the file that already uses a broker id or myid
 	counts := map[string]count{}
 	for _, path := range paths {
-		data, err := os.ReadFile(path)
+		data, err := userfile.Bytes(path)
 		if err != nil {
 			return err
 		}
@@ -176,7 +177,7 @@ func zookeeperFile(path string, get func(string) string, servers []string, ids m
 	say := func(do, format string, args ...any) []Finding {
 		return []Finding{{Step: "file", At: path, Wrong: fmt.Sprintf(format, args...), Do: do}}
 	}
-	data, err := os.ReadFile(at)
+	data, err := userfile.Bytes(at)
 	id := strings.TrimSpace(string(data))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

@@ -8,19 +8,28 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"kdrill/internal/userfile"
 )
 
 // Parse returns the schema in a file. kind is avro, protobuf or json; if it is empty, the name and the text of the file
 // decide. For references, see [ParseReferences].
 func Parse(path string, text []byte, kind string, references []string) (s sr.Schema, err error) {
-	s.Schema, s.Type = string(text), typeOf(path, text)
+	if text, err = userfile.Decode(path, text); err != nil {
+		return s, err
+	}
+	asJSON, notJSON := userfile.JSON(path, text) // without comments, which not every registry accepts
+	s.Schema, s.Type = string(text), typeOf(path, asJSON)
 	if kind != "" {
 		if err := s.Type.UnmarshalText([]byte(kind)); err != nil {
 			return s, fmt.Errorf("type %s: must be avro, protobuf or json", kind)
 		}
 	}
-	if s.Type != sr.TypeProtobuf && !json.Valid(text) {
-		return s, fmt.Errorf("%s is not JSON, which %s needs", path, TypeName(s.Type))
+	if s.Type != sr.TypeProtobuf {
+		if notJSON != nil {
+			return s, fmt.Errorf("%w; %s needs JSON", notJSON, TypeName(s.Type))
+		}
+		s.Schema = string(asJSON)
 	}
 	s.References, err = ParseReferences(references)
 	return s, err

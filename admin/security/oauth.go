@@ -9,7 +9,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
@@ -17,6 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
+
+	"kdrill/internal/userfile"
 )
 
 // The settings of OAUTHBEARER. Before Kafka 4.1, the client's id and secret were part of the JAAS line; librdkafka has
@@ -100,7 +101,7 @@ func (f *file) tokens(options map[string]string) (func(context.Context) (string,
 	}
 	if u.Scheme == "file" {
 		return func(context.Context) (string, error) { // the program that writes the file also renews the token
-			data, err := os.ReadFile(u.Path)
+			data, err := userfile.Text(u.Path)
 			if err != nil {
 				return "", NoToken{u.Path, err}
 			}

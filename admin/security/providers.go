@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -60,7 +61,7 @@ func (f *file) provided(name, path, key string) (value string, found bool, err e
 		if !inside(path, param("allowed.paths")) {
 			return "", false, fmt.Errorf("%s.%s.param.allowed.paths does not allow this file", providers, name)
 		}
-		data, err := os.ReadFile(path)
+		data, err := userfile.Read(path)
 		if err != nil {
 			return "", false, err
 		}
@@ -74,7 +75,7 @@ func (f *file) provided(name, path, key string) (value string, found bool, err e
 		if !inside(path, param("allowed.paths")) || filepath.Base(key) != key {
 			return "", false, fmt.Errorf("%s.%s.param.allowed.paths does not allow this file", providers, name)
 		}
-		data, err := os.ReadFile(filepath.Join(path, key))
+		data, err := userfile.Text(filepath.Join(path, key))
 		return string(data), err == nil, err
 	}
 	return "", false, fmt.Errorf("%s.%s.class is not supported: write the value directly, or use Apache's FileConfigProvider, DirectoryConfigProvider or EnvVarConfigProvider", providers, name)

@@ -14,13 +14,13 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -42,7 +42,7 @@ type Settings struct {
 
 // Load reads the file at path.
 func Load(path string) (Settings, error) {
-	data, err := os.ReadFile(path)
+	data, err := userfile.Read(path)
 	if err != nil {
 		return Settings{}, err
 	}
@@ -114,7 +114,7 @@ func (f *file) first(keys ...string) (key, value string) {
 }
 
 func read(path string, data []byte) (*file, error) {
-	entries, err := properties.Parse(properties.UTF8(data))
+	entries, err := properties.Parse(data)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}

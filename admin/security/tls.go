@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/certs"
 )
 
@@ -96,7 +97,7 @@ func (f *file) read(keys ...string) (data []byte, key string, err error) {
 		}
 		return data, key, nil
 	}
-	if data, err = os.ReadFile(value); err != nil {
+	if data, err = userfile.Read(value); err != nil {
 		return nil, key, f.errorf(key, "cannot read the file: %v", reason(err))
 	}
 	return data, key, nil
@@ -109,10 +110,10 @@ func folder(path string) (all []byte, err error) {
 		return nil, err
 	}
 	for _, e := range entries {
-		if info, err := os.Stat(filepath.Join(path, e.Name())); err != nil || !info.Mode().IsRegular() {
+		if info, err := os.Stat(filepath.Join(path, e.Name())); err != nil || !info.Mode().IsRegular() || info.Size() > userfile.Limit {
 			continue
 		}
-		data, err := os.ReadFile(filepath.Join(path, e.Name()))
+		data, err := userfile.Read(filepath.Join(path, e.Name()))
 		if err != nil {
 			return nil, err
 		}

@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"kdrill/internal/userfile"
 )
 
 // checkSum returns the SHA-512 of an archive, and an error if it differs from the expected one. The expected sum is given in hexadecimal digits or
@@ -46,7 +48,7 @@ func parseSum(expected string) (string, error) {
 		return "", nil
 	}
 	text := expected
-	if data, err := os.ReadFile(expected); err == nil {
+	if data, err := userfile.Text(expected); err == nil {
 		text = string(data)
 		if _, after, ok := strings.Cut(text, ":"); ok {
 			text = after

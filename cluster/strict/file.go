@@ -9,9 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 
 	"go.yaml.in/yaml/v3"
+
+	"kdrill/internal/userfile"
 )
 
 // Error is a mistake in a file.
@@ -23,22 +24,8 @@ type Error struct {
 
 func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %s", e.File, e.Line, e.Text) }
 
-// maxBytes is far above the size of any file that people write for kdrill.
-const maxBytes = 1 << 20
-
 // Load returns the text of a file.
-func Load(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxBytes+1))
-	if err == nil && len(text) > maxBytes {
-		err = fmt.Errorf("%s is larger than 1 MB: check the name of the file", path)
-	}
-	return text, err
-}
+func Load(path string) ([]byte, error) { return userfile.Text(path) }
 
 // Parse calls read with the root of the YAML in text. Errors name the file, the kind of thing that it describes, such as a drill, and, if it is
 // empty, a hint for writing one.

@@ -53,15 +53,30 @@ func (r *Reader) syntax(err error, hint string) error {
 }
 
 // Pairs calls each for the keys of a mapping, in the order of the file. A repeated key is a mistake, since only one of its values would count.
+// YAML's merge key << adds the keys of other mappings, unless the mapping or an earlier one has them.
 func (r *Reader) Pairs(n *yaml.Node, of string, each func(key string, at, value *yaml.Node)) {
+	r.pairs(n, of, map[string]bool{}, map[*yaml.Node]bool{}, each)
+}
+
+// pairs skips the keys in taken, and the mappings in merged, because a mapping can merge itself.
+func (r *Reader) pairs(n *yaml.Node, of string, taken map[string]bool, merged map[*yaml.Node]bool, each func(key string, at, value *yaml.Node)) {
 	n = Resolve(n)
 	if n.Kind != yaml.MappingNode {
 		r.Wrong(n, "%s: write it as NAME: VALUE, one a line or in {}", of)
 		return
 	}
+	if merged[n] {
+		return
+	}
+	merged[n] = true
+	own := map[string]bool{}
+	for i := 0; i < len(n.Content); i += 2 {
+		key := n.Content[i].Value
+		own[key], taken[key] = own[key] || !taken[key], true
+	}
 	seen := map[string]bool{}
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		key := n.Content[i]
+		key, value := n.Content[i], n.Content[i+1]
 		if key.Kind != yaml.ScalarNode || key.Value == "" {
 			r.Wrong(key, "%s: a name is missing", of)
 			continue
@@ -70,7 +85,16 @@ func (r *Reader) Pairs(n *yaml.Node, of string, each func(key string, at, value 
 			r.Wrong(key, "%s: %q appears twice", of, key.Value)
 		}
 		seen[key.Value] = true
-		each(key.Value, key, n.Content[i+1])
+		switch {
+		case key.ShortTag() == "!!merge" && value.Kind == yaml.SequenceNode:
+			for _, other := range value.Content {
+				r.pairs(other, of, taken, merged, each)
+			}
+		case key.ShortTag() == "!!merge":
+			r.pairs(value, of, taken, merged, each)
+		case own[key.Value]:
+			each(key.Value, key, value)
+		}
 	}
 }
 

@@ -12,12 +12,12 @@ import (
 	"iter"
 	"maps"
 	"math"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/properties"
 )
 
@@ -52,7 +52,7 @@ type Entry = properties.Entry
 
 // Load reads a property file. The error names the file and, if possible, the line.
 func Load(path string) (*File, error) {
-	data, err := os.ReadFile(path)
+	data, err := userfile.Bytes(path)
 	if err != nil {
 		return nil, Errorf("configuration: %w", err)
 	}

@@ -4,10 +4,10 @@ import (
 	"crypto/tls"
 	"errors"
 	"net"
-	"os"
 	"strconv"
 	"strings"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/certs"
 	"kdrill/node/config"
 )
@@ -56,7 +56,7 @@ func readStore(f *config.File, store string) (data []byte, password string) {
 	path, kind := f.String(store+".location", ""), f.String(store+".type", "")
 	password = f.String(store+".password", "")
 	if from := f.String(store+".passwordPath", ""); from != "" {
-		b, err := os.ReadFile(from)
+		b, err := userfile.Bytes(from)
 		if err != nil {
 			f.Reject(store+".passwordPath", "%v", err)
 		}
@@ -66,7 +66,7 @@ func readStore(f *config.File, store string) (data []byte, password string) {
 	if path == "" {
 		return nil, ""
 	}
-	data, err := os.ReadFile(path)
+	data, err := userfile.Bytes(path)
 	switch {
 	case err != nil:
 		f.Reject(store+".location", "%v", err)

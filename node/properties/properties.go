@@ -27,7 +27,15 @@ var ErrEncoding = errors.New("not UTF-8: save it in that encoding")
 
 // Parse returns the settings in the order of the file. A key that occurs twice has two entries; in Java the last one
 // applies. Errors contain no values.
-func Parse(data []byte) ([]Entry, error) {
+func Parse(data []byte) ([]Entry, error) { return parse(data, false) }
+
+// ParseAssigned is [Parse] for settings that are sent to a server. It refuses a line with only a word, which Java
+// takes for a key: it is usually the rest of a long value, such as a private key.
+func ParseAssigned(data []byte) ([]Entry, error) { return parse(data, true) }
+
+var errNoValue = errors.New(`write NAME=VALUE; if a value continues in the next line, end its line with \`)
+
+func parse(data []byte, assigned bool) ([]Entry, error) {
 	if bytes.IndexByte(data, 0) >= 0 {
 		return nil, ErrEncoding
 	}
@@ -38,6 +46,9 @@ func Parse(data []byte) ([]Entry, error) {
 			return nil
 		}
 		entry, err := split(logical)
+		if err == nil && assigned && entry.Value == "" && !strings.ContainsAny(logical, "=:") {
+			err = errNoValue
+		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", begins, err)
 		}
@@ -153,24 +164,6 @@ func List(value string) (items []string) {
 		}
 	}
 	return items
-}
-
-// UTF8 converts a text with UTF-16's byte-order mark to UTF-8, because some Windows programs save files in UTF-16. It
-// returns any other text unchanged.
-func UTF8(data []byte) []byte {
-	big := bytes.HasPrefix(data, []byte{0xfe, 0xff})
-	if !big && !bytes.HasPrefix(data, []byte{0xff, 0xfe}) {
-		return data
-	}
-	units := make([]uint16, 0, len(data)/2)
-	for pair := data[2:]; len(pair) >= 2; pair = pair[2:] {
-		low, high := pair[0], pair[1]
-		if big {
-			low, high = high, low
-		}
-		units = append(units, uint16(high)<<8|uint16(low))
-	}
-	return []byte(string(utf16.Decode(units)))
 }
 
 // Format writes one setting per line. Characters beyond ASCII are escaped, so that Java can read them.

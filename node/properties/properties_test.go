@@ -23,8 +23,6 @@ func TestParseMatchesJava(t *testing.T) {
 		"a=1\na=2":                             {{"a", "1", 1}, {"a", "2", 2}},
 		"a=\xfc":                               {{"a", "ü", 1}}, // ISO-8859-1
 		"\ufeffa=ü":                            {{"a", "ü", 1}},
-		string(UTF8([]byte("\xff\xfea\x00=\x001\x00\n\x00"))): {{"a", "1", 1}},
-		string(UTF8([]byte("\xfe\xff\x00a\x00=\x00\xfc"))):    {{"a", "ü", 1}},
 	} {
 		got, err := Parse([]byte(text))
 		if err != nil || !reflect.DeepEqual(got, want) {
@@ -55,4 +53,13 @@ func FuzzFormat(f *testing.F) {
 			t.Errorf("%q=%q is written as %s and read as %+v, %v", key, value, data, got, err)
 		}
 	})
+}
+
+func TestALineNeedsAValueForAServer(t *testing.T) {
+	if got, err := ParseAssigned([]byte("a=\nb:\nc 3\nd=x\\\n  y\n")); err != nil || len(got) != 4 {
+		t.Error(got, err)
+	}
+	if _, err := ParseAssigned([]byte("key=-----BEGIN PRIVATE KEY-----\ns3cret \n")); !errors.Is(err, errNoValue) || !strings.HasPrefix(err.Error(), "line 2: ") {
+		t.Error(err)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/certs"
 )
 
@@ -36,11 +37,11 @@ func identity(folder, certificate, key string, hosts []string) (*tls.Certificate
 			}
 		}
 	}
-	chain, err := os.ReadFile(certificate)
+	chain, err := userfile.Read(certificate)
 	if err != nil {
 		return nil, err
 	}
-	secret, err := os.ReadFile(key)
+	secret, err := userfile.Read(key)
 	if err != nil {
 		return nil, err
 	}

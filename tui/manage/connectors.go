@@ -2,12 +2,12 @@ package manage
 
 import (
 	"cmp"
-	"os"
 	"strings"
 
 	"kdrill/admin/connect"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/internal/userfile"
 	"kdrill/tui/ui"
 )
 
@@ -57,11 +57,11 @@ func applyConnector(d ui.Data) []ui.Request {
 	form = ui.NewForm(ui.Form{
 		Title:  "Create or change a connector",
 		Verb:   "preview",
-		Fields: []ui.Field{{Name: "file", Help: "JSON with the name and the settings of the connector"}},
+		Fields: []ui.Field{{Name: "file", Help: "JSON or properties with the name and settings of the connector"}},
 		Line:   func(v []string) string { return d.Line(operate.ConfigureConnector{File: cmp.Or(v[0], "FILE")}) },
 		Submit: func(v []string) ([]ui.Request, error) {
 			path := strings.TrimSpace(v[0])
-			text, err := os.ReadFile(path)
+			text, err := userfile.Bytes(path)
 			if err != nil {
 				return nil, err
 			}

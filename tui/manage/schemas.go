@@ -3,7 +3,6 @@ package manage
 import (
 	"cmp"
 	"errors"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/admin/schemas"
+	"kdrill/internal/userfile"
 	"kdrill/tui/ui"
 )
 
@@ -127,7 +127,7 @@ func setCompatibility(d ui.Data, subject string) []ui.Request {
 func registerSchema(d ui.Data, subject string) []ui.Request {
 	action := func(v []string) (operate.RegisterSchema, error) {
 		o := operate.RegisterSchema{Subject: strings.TrimSpace(v[0]), File: strings.TrimSpace(v[1])}
-		text, err := os.ReadFile(o.File)
+		text, err := userfile.Bytes(o.File)
 		if err == nil {
 			o.Schema, err = schemas.Parse(o.File, text, "", strings.Fields(v[2]))
 		}

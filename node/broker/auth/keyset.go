@@ -7,11 +7,12 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"sync"
 	"time"
 
 	"github.com/go-jose/go-jose/v4"
+
+	"kdrill/internal/userfile"
 )
 
 // keySet holds the keys for verifying tokens, from a file or a server. The server is asked again when the keys are old
@@ -42,7 +43,7 @@ func openKeySet(from string, refresh, retry time.Duration) (*keySet, error) {
 	case err != nil:
 		return nil, err
 	case at.Scheme == "file":
-		data, err := os.ReadFile(at.Path)
+		data, err := userfile.Bytes(at.Path)
 		if err != nil {
 			return nil, err
 		}

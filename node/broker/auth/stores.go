@@ -5,9 +5,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
+	"kdrill/internal/userfile"
 	"kdrill/node/certs"
 )
 
@@ -110,7 +110,7 @@ func oneSource(p Properties, store, property, given string) error {
 // readStore reads a store's file. As in Kafka, the type PEM must be set explicitly; the other types are detected.
 func readStore(p Properties, store string) ([]byte, error) {
 	location := p.Text(store + ".location")
-	data, err := os.ReadFile(location)
+	data, err := userfile.Bytes(location)
 	switch {
 	case err != nil:
 		return nil, wrong(store+".location", "%w", err)
