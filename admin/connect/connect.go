@@ -4,7 +4,9 @@
 // workers divide the connectors among them; the client repeats such a request for a short time. Changes take effect
 // after the answer, so the client can wait for a state.
 //
-// A Client has no state but its last working URL, and is safe for concurrent use.
+// No secret of a connector leaves the package: configurations, stack traces and errors have [Hidden] in its place.
+//
+// A Client has no state but its last working URL and the definitions of plugins, and is safe for concurrent use.
 package connect
 
 import (
@@ -16,7 +18,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -36,6 +40,8 @@ type Client struct {
 	token string
 	http  *http.Client
 	last  atomic.Int32 // the worker that answered last
+
+	passwords sync.Map // for each class of a plugin, the names of its settings with the type PASSWORD
 }
 
 // New returns a client without connecting to a worker. warn is called as in [security.Settings.TLSTo].
@@ -155,7 +161,7 @@ func (c *Client) ask(ctx context.Context, at security.URL, method, path string, 
 		return cause(err)
 	}
 	if resp.StatusCode >= http.StatusMultipleChoices {
-		return c.refusal(at, resp.StatusCode, text)
+		return c.refusal(at, path, resp.StatusCode, text)
 	}
 	if into == nil || len(text) == 0 {
 		return nil
@@ -166,18 +172,23 @@ func (c *Client) ask(ctx context.Context, at security.URL, method, path string, 
 	return nil
 }
 
-func (c *Client) refusal(at security.URL, status int, text []byte) error {
+func (c *Client) refusal(at security.URL, path string, status int, text []byte) error {
 	refused := &RefusedError{}
 	err := json.Unmarshal(text, refused)
 	refused.Status = status
 	switch {
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		refused.Message = fmt.Sprintf("Kafka Connect %s refuses this user: the login is connect.basic.auth.user.info in the file of --command-config", at)
+	case status == http.StatusBadRequest && (err != nil || strings.Contains(refused.Message, "URI")) && ambiguous.MatchString(path):
+		refused.Message = fmt.Sprintf(`the web server of Kafka Connect %s refuses names with /, \ or %% in a URL, so no tool can address this connector; kdrill connectors shows its state`, at)
 	case err != nil && status < http.StatusInternalServerError:
 		return c.stranger(at)
 	}
 	return refused
 }
+
+// ambiguous matches the escapes that Jetty 12, the web server of Kafka Connect 4, refuses in a path.
+var ambiguous = regexp.MustCompile(`%2F|%5C|%25`)
 
 // stranger returns the error for a server that is not a Connect worker.
 func (c *Client) stranger(at security.URL) error {

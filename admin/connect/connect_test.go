@@ -2,7 +2,6 @@ package connect
 
 import (
 	"fmt"
-	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -85,18 +84,31 @@ func TestErrorsSayWhichURLAndWhatToDo(t *testing.T) {
 	}
 }
 
-func TestSecretsAreHidden(t *testing.T) {
-	config := map[string]string{
-		"database.password": "x", "aws.secret.access.key": "x", "sasl.jaas.config": "x", "azure.account.key": "x", "ssl.key.password": "x", "basic.auth.user.info": "a:b",
-		"db.password": "${file:/etc/db:password}", "key.converter": "Json", "password.empty": "", "topics": "a,b@c", "transforms.key.field": "id",
-		"connection.url": "jdbc:postgresql://db/shop?user=ann&password=x&ssl=true", "registry": "http://ann:x@host:8081",
+func TestReasonBeginsWithTheCause(t *testing.T) {
+	const wrapped = "a.ConnectException: Tolerance exceeded in error handler\n\tat a.B.c(B.java:1)\nCaused by: "
+	for trace, want := range map[string]string{
+		"":                                 "",
+		"no class here. Sorry: full":       "no class here. Sorry: full",
+		"java.lang.NullPointerException\n": "NullPointerException",
+		wrapped + "b.Parse: bad byte\r\n\tSuppressed: c.Other: x\n\tCaused by: c.Inner: y":                           "Parse: bad byte",
+		wrapped + "b.Data: Converting failed: \nCaused by: b.Outer: c.Parse: bad byte\nCaused by: c.Parse: bad byte": "Parse: bad byte (Converting failed)",
+		"a.Outer: cannot open out.txt\nCaused by: java.io.EOFException":                                              "EOFException (cannot open out.txt)",
+		"a.Outer: refused\nCaused by: b.Inner: refused by db":                                                        "Inner: refused by db",
+	} {
+		if got := Reason(trace); got != want {
+			t.Errorf("%q: %q, want %q", trace, got, want)
+		}
 	}
-	want := maps.Clone(config)
-	for _, name := range []string{"database.password", "aws.secret.access.key", "sasl.jaas.config", "azure.account.key", "ssl.key.password", "basic.auth.user.info"} {
-		want[name] = Hidden
-	}
-	want["connection.url"], want["registry"] = "jdbc:postgresql://db/shop?user=ann&password=(hidden)&ssl=true", "http://host:8081"
-	if got := Hide(config); !maps.Equal(got, want) {
-		t.Errorf("%v\nwant %v", got, want)
+}
+
+func TestANameThatTheWebServerRefuses(t *testing.T) {
+	jetty := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, "<h1>Bad Message</h1>", http.StatusBadRequest)
+	}))
+	defer jetty.Close()
+	for name, want := range map[string]string{"eu/orders": "refuses names with /", "100%": "refuses names with /", "two words": "is not the URL of"} {
+		if err := client(t, jetty.URL).Delete(t.Context(), name); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %s", name, err, want)
+		}
 	}
 }

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"kdrill/admin/plain"
 )
 
 // The states of connectors and tasks that kdrill distinguishes.
@@ -44,14 +42,31 @@ type Task struct {
 	Trace  string `json:"trace,omitempty"`
 }
 
-// Reason returns the first line of a stack trace, without the package of the exception.
+// wrapper matches the messages that Kafka Connect and Debezium put around any error.
+var wrapper = regexp.MustCompile(`Tolerance exceeded in error handler|(?i:unrecoverable exception)|exception occurred in the change event producer`)
+
+// Reason returns the innermost cause in a stack trace, followed by the outermost message that adds something to it.
 func Reason(trace string) string {
-	line, _, _ := strings.Cut(trace, "\n")
-	class, message, ok := strings.Cut(line, ": ")
-	if ok && !strings.Contains(class, " ") {
-		return class[strings.LastIndexByte(class, '.')+1:] + ": " + message
+	var causes []string
+	for i, line := range strings.Split(trace, "\n") {
+		if line, caused := strings.CutPrefix(line, "Caused by: "); caused || i == 0 {
+			causes = append(causes, strings.TrimRight(line, ": \r"))
+		}
 	}
-	return line
+	root := causes[len(causes)-1]
+	for _, outer := range causes {
+		if _, message, ok := strings.Cut(outer, ": "); ok && !strings.Contains(outer, root) && !strings.Contains(root, message) && !wrapper.MatchString(message) {
+			return withoutPackage(root) + " (" + message + ")"
+		}
+	}
+	return withoutPackage(root)
+}
+
+func withoutPackage(exception string) string {
+	if class, _, _ := strings.Cut(exception, ": "); !strings.Contains(class, " ") {
+		return exception[strings.LastIndexByte(class, '.')+1:]
+	}
+	return exception
 }
 
 // status is the state of a connector or a task in an answer.
@@ -74,14 +89,23 @@ type expanded struct {
 	} `json:"info"`
 }
 
-func (e expanded) connector(name string) Connector {
-	is := e.Status.Connector
-	c := Connector{Name: name, Type: e.Info.Type, Class: e.Info.Config["connector.class"], State: is.State, Worker: is.Worker, Trace: is.Trace, Config: Hide(e.Info.Config), Tasks: []Task{}}
-	for _, t := range e.Status.Tasks {
-		c.Tasks = append(c.Tasks, Task(t))
+// connector converts an answer. No secret leaves it.
+func (c *Client) connector(ctx context.Context, name string, e expanded) (Connector, error) {
+	secrets, err := c.secrets(ctx, e.Info.Config)
+	if err != nil {
+		return Connector{}, err
 	}
-	slices.SortFunc(c.Tasks, func(a, b Task) int { return a.ID - b.ID })
-	return c
+	is := e.Status.Connector
+	found := Connector{
+		Name: name, Type: e.Info.Type, Class: e.Info.Config[classSetting], State: is.State, Worker: is.Worker,
+		Trace: secrets.hide(is.Trace), Config: secrets.hideAll(e.Info.Config), Tasks: []Task{},
+	}
+	for _, t := range e.Status.Tasks {
+		t.Trace = secrets.hide(t.Trace)
+		found.Tasks = append(found.Tasks, Task(t))
+	}
+	slices.SortFunc(found.Tasks, func(a, b Task) int { return a.ID - b.ID })
+	return found, nil
 }
 
 // Connectors returns all connectors by name.
@@ -97,7 +121,10 @@ func (c *Client) Connectors(ctx context.Context) ([]Connector, error) {
 	slices.Sort(names)
 	all := make([]Connector, len(names))
 	for i, name := range names {
-		all[i] = found[name].connector(name) // a new connector has no state yet
+		var err error
+		if all[i], err = c.connector(ctx, name, found[name]); err != nil { // a new connector has no state yet
+			return nil, err
+		}
 	}
 	return all, nil
 }
@@ -111,7 +138,7 @@ func (c *Client) Connector(ctx context.Context, name string) (Connector, error) 
 	if err := c.do(ctx, http.MethodGet, at(name)+"/status", nil, &e.Status); err != nil && !IsMissing(err) {
 		return Connector{}, err
 	}
-	return e.connector(name), nil
+	return c.connector(ctx, name, e)
 }
 
 func at(name string) string { return "/connectors/" + url.PathEscape(name) }
@@ -143,31 +170,6 @@ func (c *Client) Delete(ctx context.Context, name string) error {
 	return missing(name, c.do(ctx, http.MethodDelete, at(name), nil, nil))
 }
 
-// Configure creates a connector or replaces its configuration.
-func (c *Client) Configure(ctx context.Context, name string, config map[string]string) error {
-	return c.do(ctx, http.MethodPut, at(name)+"/config", config, nil)
-}
-
-// Validate returns what is wrong with a configuration, by setting. The worker checks it.
-func (c *Client) Validate(ctx context.Context, config map[string]string) (problems []string, err error) {
-	var answer struct {
-		Configs []struct {
-			Value struct {
-				Name   string   `json:"name"`
-				Errors []string `json:"errors"`
-			} `json:"value"`
-		} `json:"configs"`
-	}
-	class := config["connector.class"]
-	err = c.do(ctx, http.MethodPut, "/connector-plugins/"+url.PathEscape(class[strings.LastIndexByte(class, '.')+1:])+"/config/validate", config, &answer)
-	for _, found := range answer.Configs {
-		for _, problem := range found.Value.Errors {
-			problems = append(problems, found.Value.Name+": "+problem)
-		}
-	}
-	return slices.Compact(problems), err
-}
-
 const (
 	settleTime = 8 * time.Second // how long Await waits
 	glance     = 300 * time.Millisecond
@@ -185,31 +187,4 @@ func (c *Client) Await(ctx context.Context, name string, expected func(Connector
 			return now, err
 		}
 	}
-}
-
-// secret matches the names of settings whose values must not be shown.
-var secret = regexp.MustCompile(`(?i)passw|passphrase|secret|credential|token|jaas|user\.info|private|(api|access|account|shared|sas|encryption|master|ssl)[._-]?key\b|keystore\.key`)
-
-// reference matches a value that names a place for the real value, such as ${file:/etc/secrets:password}.
-var reference = regexp.MustCompile(`^\$\{[^}]*\}$`)
-
-// inURL matches secrets in the parameters of a URL, such as that of a database.
-var inURL = regexp.MustCompile(`(?i)((?:passw|secret|token)\w*=)[^&;\s]+`)
-
-// Hidden replaces the values of secrets.
-const Hidden = "(hidden)"
-
-// Hide returns a configuration without secrets.
-func Hide(config map[string]string) map[string]string {
-	shown := make(map[string]string, len(config))
-	for name, value := range config {
-		if secret.MatchString(name) && value != "" && !reference.MatchString(value) {
-			value = Hidden
-		}
-		if strings.Contains(value, "://") && strings.Contains(value, "@") {
-			value = plain.URLs(value)
-		}
-		shown[name] = inURL.ReplaceAllString(value, "${1}"+Hidden)
-	}
-	return shown
 }

@@ -1,13 +1,8 @@
 package operate
 
 import (
-	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -217,120 +212,4 @@ func (o DeleteConnectors) Do(ctx context.Context, c *admin.Client) (string, erro
 		return "", err
 	}
 	return admin.And(o.Names) + " deleted.", nil
-}
-
-// ConfigureConnector creates a connector, or replaces its configuration.
-type ConfigureConnector struct {
-	onServer
-	Name   string
-	File   string // where the configuration comes from, for the command line
-	Config map[string]string
-}
-
-// Line implements Operation.
-func (o ConfigureConnector) Line() shell.Line {
-	return shell.Command("kdrill connector apply", o.File).With("--name", o.Name).Add("--yes")
-}
-
-// PlanNow implements Current. The worker validates the configuration.
-func (o ConfigureConnector) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
-	workers, err := c.Connect()
-	if err != nil {
-		return Plan{}, err
-	}
-	if err := o.check(ctx, workers); err != nil {
-		return Plan{}, err
-	}
-	before, after := map[string]string{}, connect.Hide(o.Config)
-	is, err := workers.Connector(ctx, o.Name)
-	if err == nil {
-		before = is.Config
-	} else if !connect.IsMissing(err) {
-		return Plan{}, err
-	}
-	plan := Plan{}
-	names := slices.Collect(maps.Keys(after))
-	for name := range before {
-		if _, stays := after[name]; !stays {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	for _, name := range names {
-		was, now := before[name], after[name]
-		_, stays := after[name]
-		switch {
-		case !stays:
-			now = "removed"
-		case was == connect.Hidden && now == was:
-			now = "the value in the file"
-		case was == now:
-			continue
-		}
-		plan.Changes = append(plan.Changes, Change{What: name, Before: was, After: now})
-	}
-	if len(before) > 0 {
-		plan.Cost = "The connector restarts with the new configuration."
-	}
-	return plan, nil
-}
-
-// Do implements Operation.
-func (o ConfigureConnector) Do(ctx context.Context, c *admin.Client) (string, error) {
-	workers, err := changeConnect(c)
-	if err != nil {
-		return "", err
-	}
-	if err := o.check(ctx, workers); err != nil {
-		return "", err
-	}
-	if err := workers.Configure(ctx, o.Name, o.Config); err != nil {
-		return "", fmt.Errorf("configure connector %s: %w", o.Name, err)
-	}
-	now, err := workers.Await(ctx, o.Name, func(now connect.Connector) bool { return len(now.Tasks) > 0 && started(now) })
-	return outcome(now), err
-}
-
-// check returns an error if a worker rejects the configuration.
-func (o ConfigureConnector) check(ctx context.Context, workers *connect.Client) error {
-	problems, err := workers.Validate(ctx, o.Config)
-	if err == nil && len(problems) > 0 {
-		err = errors.New("the worker rejects the configuration: " + strings.Join(problems, "; "))
-	}
-	return err
-}
-
-// ParseConnector reads a configuration in one of the two forms that Kafka Connect accepts: the settings with a name
-// among them, or a name with its config. name replaces the one in the file, unless it is empty.
-func ParseConnector(path string, text []byte, name string) (o ConfigureConnector, err error) {
-	var settings map[string]any
-	in := json.NewDecoder(bytes.NewReader(text))
-	in.UseNumber()
-	if err := in.Decode(&settings); err != nil {
-		return o, fmt.Errorf("%s: write a JSON object with the settings of the connector: %w", path, err)
-	}
-	if config, ok := settings["config"].(map[string]any); ok {
-		if _, named := config["name"]; !named {
-			config["name"] = settings["name"]
-		}
-		settings = config
-	}
-	o = ConfigureConnector{File: path, Config: map[string]string{}}
-	for key, value := range settings {
-		switch value.(type) {
-		case string, json.Number, bool:
-			o.Config[key] = fmt.Sprint(value)
-		case nil:
-		default:
-			return o, fmt.Errorf("%s: the value of %s must be a text, a number or a boolean", path, key)
-		}
-	}
-	o.Name = cmp.Or(name, o.Config["name"])
-	switch o.Config["name"] = o.Name; {
-	case o.Name == "":
-		return o, fmt.Errorf("%s has no name for the connector", path)
-	case o.Config["connector.class"] == "":
-		return o, fmt.Errorf("%s has no connector.class", path)
-	}
-	return o, nil
 }

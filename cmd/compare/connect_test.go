@@ -3,6 +3,7 @@ package compare
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"os"
@@ -52,6 +53,20 @@ func (c *local) startWorker(folder string) string {
 	return url
 }
 
+func getText(t *testing.T, url string) string {
+	t.Helper()
+	resp, err := http.Get(url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	text, err := io.ReadAll(resp.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
 // A file is copied to another one through a topic.
 func TestConnectors(t *testing.T) {
 	t.Parallel()
@@ -96,6 +111,23 @@ func TestConnectors(t *testing.T) {
 			run("Couldn't find or create file", "connectors")
 			run("(hidden)", "connector", "describe", "broken")
 			run("task 0 is FAILED", "connector", "restart", "broken", "--tasks", "--only-failed")
+			edited := filepath.Join(dir, "edited")
+			applyText := func(want, text string) {
+				t.Helper()
+				if err := os.WriteFile(edited, []byte(text), 0o600); err != nil {
+					t.Fatal(err)
+				}
+				run(want, "connector", "apply", edited)
+			}
+			applyText("Connector writer is RUNNING", strings.Replace(c.Run("connector", "describe", "writer", "--connect", url, "-o", "json"), `"tasks.max"`, `"batch":"7","tasks.max"`, 1))
+			if stored := getText(t, url+"/connectors/writer/config"); !strings.Contains(stored, `"database.password":"hunter2"`) || !strings.Contains(stored, `"batch":"7"`) {
+				t.Errorf("the edited copy is stored as %s", stored)
+			}
+			applyText("Connector later is STOPPED.", `{"name":"later","initial_state":"STOPPED","config":{"connector.class":"FileStreamSink","topics":"lines"}}`)
+			// Only its type shows that this setting of MirrorMaker is secret.
+			applyText("Connector beat is STOPPED.", "name=beat\nconnector.class=MirrorHeartbeatConnector\ninitial_state=STOPPED\nsource.cluster.alias=a\ntarget.cluster.alias=b\nssl.truststore.certificates=hunter2\n")
+			run("ssl.truststore.certificates=(hidden)", "connector", "describe", "beat")
+			run("deleted.", "connector", "delete", "later", "beat")
 			run("Connector reader is PAUSED with 1 task.", "connector", "pause", "reader")
 			run("Connector reader is RUNNING with 1 task.", "connector", "resume", "reader")
 			run("Connector reader is STOPPED.", "connector", "stop", "reader")

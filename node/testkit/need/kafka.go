@@ -50,12 +50,13 @@ func Tool(t testing.TB, class string) []string {
 // connectVersion is a version of Kafka Connect whose connectors for files Maven has.
 const connectVersion = "4.2.0"
 
-// Connect returns a folder with the jars of a Kafka Connect worker and its connectors for files.
+// Connect returns a folder with the jars of a Kafka Connect worker, its connectors for files, and those of MirrorMaker.
 func Connect(t testing.TB) string {
 	t.Helper()
 	Program(t, "java", "openjdk-17-jre-headless")
-	return kept(t, "kafka-connect-"+connectVersion, "Kafka Connect "+connectVersion, func(folder, draft string) error {
-		return copyJars(t, folder, draft, dependency("org.apache.kafka", "connect-runtime", connectVersion)+dependency("org.apache.kafka", "connect-file", connectVersion))
+	return kept(t, "kafka-connect-with-mirror-"+connectVersion, "Kafka Connect "+connectVersion, func(folder, draft string) error {
+		return copyJars(t, folder, draft, dependency("org.apache.kafka", "connect-runtime", connectVersion)+dependency("org.apache.kafka", "connect-file", connectVersion)+
+			dependency("org.apache.kafka", "connect-mirror", connectVersion))
 	})
 }
 

@@ -1,0 +1,106 @@
+package connect
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// Draft is a configuration that a worker has checked. Its exported fields contain no secrets.
+type Draft struct {
+	Exists      bool // the connector
+	Differences []Difference
+
+	name    string
+	config  map[string]string
+	secrets *secrets
+}
+
+// Difference is a setting that changes. Before and After are equal if only a secret changes.
+type Difference struct {
+	Name, Before, After string
+	Removed             bool
+}
+
+// Prepare compares a configuration with the stored one, and lets the worker check it. A value that is exactly what
+// [Client.Connector] shows keeps its stored secrets. Any other value with [Hidden] is an error.
+func (c *Client) Prepare(ctx context.Context, name string, config map[string]string) (Draft, error) {
+	var stored expanded
+	err := c.do(ctx, http.MethodGet, at(name), nil, &stored.Info)
+	if err != nil && !IsMissing(err) {
+		return Draft{}, err
+	}
+	d, before := Draft{Exists: err == nil, name: name, config: maps.Clone(config)}, stored.Info.Config
+	if d.secrets, err = c.secrets(ctx, before); err != nil {
+		return Draft{}, err
+	}
+	shown := d.secrets.hideAll(before)
+	for _, key := range slices.Sorted(maps.Keys(config)) {
+		switch value := config[key]; {
+		case !strings.Contains(value, Hidden):
+		case value == shown[key]:
+			d.config[key] = before[key]
+		default:
+			return Draft{}, fmt.Errorf("%s contains %s, but connector %s has no such value: write the secret itself there", key, Hidden, name)
+		}
+	}
+	if d.secrets, err = c.secrets(ctx, before, d.config); err != nil {
+		return Draft{}, err
+	}
+	d.Differences = d.differences(before)
+	return d, d.secrets.hideIn(c.validate(ctx, d.config))
+}
+
+func (d Draft) differences(before map[string]string) (all []Difference) {
+	was, now := d.secrets.hideAll(before), d.secrets.hideAll(d.config)
+	both := maps.Clone(was)
+	maps.Copy(both, now)
+	for _, key := range slices.Sorted(maps.Keys(both)) {
+		old, had := before[key]
+		if value, has := d.config[key]; has != had || value != old {
+			all = append(all, Difference{Name: key, Before: was[key], After: now[key], Removed: !has})
+		}
+	}
+	return all
+}
+
+// validate returns an error if the worker rejects a configuration.
+func (c *Client) validate(ctx context.Context, config map[string]string) error {
+	var answer struct {
+		Configs []struct {
+			Value struct {
+				Name   string   `json:"name"`
+				Errors []string `json:"errors"`
+			} `json:"value"`
+		} `json:"configs"`
+	}
+	class := config[classSetting]
+	err := c.do(ctx, http.MethodPut, "/connector-plugins/"+url.PathEscape(class[strings.LastIndexByte(class, '.')+1:])+"/config/validate", config, &answer)
+	var problems []string
+	for _, found := range answer.Configs {
+		for _, problem := range found.Value.Errors {
+			problems = append(problems, found.Value.Name+": "+problem)
+		}
+	}
+	if len(problems) > 0 {
+		return errors.New("the worker rejects the configuration: " + strings.Join(slices.Compact(problems), "; "))
+	}
+	return err
+}
+
+// Configure creates a connector or replaces its configuration. A new connector begins in state, unless that is empty.
+func (c *Client) Configure(ctx context.Context, d Draft, state string) error {
+	if d.Exists || state == "" || state == Running {
+		return d.secrets.hideIn(c.do(ctx, http.MethodPut, at(d.name)+"/config", d.config, nil))
+	}
+	err := c.do(ctx, http.MethodPost, "/connectors", map[string]any{"name": d.name, "config": d.config, "initial_state": state}, nil)
+	if err != nil && strings.Contains(err.Error(), `Unrecognized field "initial_state"`) {
+		return errors.New("the worker does not know initial_state: this needs Kafka 3.7 or later")
+	}
+	return d.secrets.hideIn(err)
+}
