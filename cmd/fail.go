@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
@@ -34,7 +35,9 @@ REQUEST is one of ` + strings.Join(apps.Requests(), ", "),
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: cobra.FixedCompletions(append(apps.Requests(), apps.Brokers, apps.Consumer), cobra.ShellCompDirectiveNoFileComp),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
+			described := false
+			cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) { described = described || flag.Changed })
+			if len(args) == 0 && !described {
 				return a.listFaults(cmd.Context())
 			}
 			if len(args) == 0 {

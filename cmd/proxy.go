@@ -14,10 +14,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/internal/userfile"
 	"kdrill/node/certs"
 	"kdrill/node/proxy"
+	"kdrill/node/sameuser"
 )
 
 // proxyFlags describe a new proxy.
@@ -25,6 +27,8 @@ type proxyFlags struct {
 	port              int
 	listen, advertise string
 	yes               bool
+	allUsers          bool
+	usersChosen       bool // --all-users was given, maybe as false
 	tls               bool
 	tlsCert, tlsKey   string
 }
@@ -45,9 +49,15 @@ applications. They need no other change.
 The proxy changes nothing on the cluster, so it also works on read-only clusters. It runs until "kdrill stop proxy-1" or "kdrill down".
 
 If the brokers require TLS, the proxy uses the certificates of --command-config. Applications connect to the proxy without TLS, or with TLS after
-"kdrill proxy --tls", and log in as usual.`,
+"kdrill proxy --tls", and log in as usual.
+
+Only you and root can use the proxy's HTTP API. If the proxy uses a client certificate, this also applies to applications. --all-users allows the other
+users of this computer.`,
 		Args: noArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.startProxy(cmd.Context(), f) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			f.usersChosen = cmd.Flags().Changed("all-users")
+			return a.startProxy(cmd.Context(), f)
+		},
 	}
 	flags := c.Flags()
 	flags.IntVar(&f.port, "port", 0, "port for applications (default 9040, or another free one); the ports for brokers follow it")
@@ -56,6 +66,7 @@ If the brokers require TLS, the proxy uses the certificates of --command-config.
 	flags.BoolVar(&f.tls, "tls", false, "also accept TLS from applications, with a certificate that kdrill creates")
 	flags.StringVar(&f.tlsCert, "tls-cert", "", "PEM file with your own certificate for --tls, and the certificates of its authorities")
 	flags.StringVar(&f.tlsKey, "tls-key", "", "PEM file with the private key of --tls-cert (default: the same file)")
+	flags.BoolVar(&f.allUsers, "all-users", false, "let the other users of this computer cause faults, read reports, and reach the cluster with your client certificate")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation of --listen")
 	c.AddCommand(&cobra.Command{
 		Use:   "clients [CLIENT]",
@@ -76,6 +87,9 @@ func (f proxyFlags) settings() (map[string]string, error) {
 		return nil, fmt.Errorf("--%w", err)
 	}
 	all := map[string]string{}
+	if f.allUsers {
+		all["all.users"] = "true"
+	}
 	if err := f.secure(all); err != nil {
 		return nil, err
 	}
@@ -124,7 +138,7 @@ func (a *app) askProxyListen(ctx context.Context, f proxyFlags) error {
 	if f.listen == "" {
 		return nil
 	}
-	return a.confirm(ctx, f.yes, fmt.Sprintf("Every program that reaches %s can use the cluster through the proxy, like a program on this machine. Continue?", f.listen))
+	return a.confirm(ctx, f.yes, fmt.Sprintf("Every program that reaches %s can use the cluster through the proxy, like your programs on this machine, and with your client certificate if you have one. Continue?", f.listen))
 }
 
 func (a *app) startProxy(ctx context.Context, f proxyFlags) error {
@@ -140,7 +154,7 @@ func (a *app) startProxy(ctx context.Context, f proxyFlags) error {
 		return err
 	}
 	var n cluster.NodeStatus
-	if f.port == 0 && len(settings) == 0 {
+	if f.port == 0 && len(settings) == 0 && !f.usersChosen {
 		n, err = c.OpenProxy(ctx, "command line")
 	} else {
 		n, err = c.ConfigureProxy(ctx, f.port, settings, "command line")
@@ -152,6 +166,7 @@ func (a *app) startProxy(ctx context.Context, f proxyFlags) error {
 	if err != nil {
 		return err
 	}
+	a.warnOfUsers(&spec, n.Name)
 	outside, authority := spec.OutsideOfProxy(n.Name), ""
 	if spec.Settings[n.Name]["tls"] != "" {
 		authority = filepath.Join(filepath.Dir(n.Log), proxy.AuthorityFile)
@@ -175,6 +190,25 @@ func (a *app) startProxy(ctx context.Context, f proxyFlags) error {
 	return err
 }
 
+// warnOfUsers reports what others can do with a proxy.
+func (a *app) warnOfUsers(spec *cluster.Spec, name string) {
+	can := "cause faults and read reports"
+	if spec.Attached != nil && spec.Attached.Properties != "" {
+		if s, err := security.Load(spec.Attached.Properties); err == nil && s.HasCertificate() {
+			can = "cause faults, read reports, and use the cluster with your client certificate"
+			if outside := spec.OutsideOfProxy(name); outside != "" {
+				fmt.Fprintf(a.err, "kdrill: every program that reaches %s uses the cluster with your client certificate\n", outside)
+			}
+		}
+	}
+	switch {
+	case spec.Settings[name]["all.users"] != "":
+		fmt.Fprintf(a.err, "kdrill: all users of this computer can %s (--all-users)\n", can)
+	case !sameuser.Supported():
+		fmt.Fprintf(a.err, "kdrill: all users of this computer can %s: this system does not report the user of a connection\n", can)
+	}
+}
+
 // errNoProxy is the error of commands that ask a proxy.
 var errNoProxy = errors.New("no proxy runs for this cluster: start one with kdrill proxy")
 
@@ -186,6 +220,9 @@ func (a *app) proxyClients(ctx context.Context, clients []string) error {
 	report, err := p.Clients(ctx)
 	if err != nil {
 		return err
+	}
+	if omitted := report.Omitted(); omitted != "" {
+		defer fmt.Fprintf(a.err, "kdrill: %s\n", omitted)
 	}
 	if report.Clients, err = chooseClients(report, clients); err != nil {
 		return err

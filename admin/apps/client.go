@@ -24,6 +24,8 @@ type Report struct {
 
 	// Direct are the processes on this machine that are connected to brokers without the proxy, except the cluster's own ones and kdrill.
 	Direct []Process `json:"direct"`
+	// Forgotten is the number of clients that are missing in Clients. They had disconnected, and made room for newer ones.
+	Forgotten int `json:"clients_forgotten,omitempty"`
 }
 
 // Identity distinguishes clients. The client id alone is not enough: by default, every Java producer is called

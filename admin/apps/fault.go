@@ -55,43 +55,62 @@ const Brokers = "brokers"
 
 // kind is a type of request for which faults can be injected.
 type kind struct {
-	key    int16
-	errors []*kerr.Error // errors of brokers, from the documentation of Apache's response classes; nil if the proxy cannot create a response
+	key    kmsg.Key
+	errors []*kerr.Error // that Apache's brokers return for it; nil if the proxy cannot create a response
 }
 
+// A coordinator that loads its groups accepts heartbeats of classic groups, and lets their members join again instead of synchronizing. So only some
+// requests get COORDINATOR_LOAD_IN_PROGRESS.
 var (
-	ofCoordinators = []*kerr.Error{kerr.NotCoordinator, kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress}
-	ofMembers      = append([]*kerr.Error{kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.RebalanceInProgress, kerr.GroupAuthorizationFailed}, ofCoordinators...)
-	ofTransactions = append([]*kerr.Error{kerr.TransactionalIDAuthorizationFailed, kerr.InvalidProducerEpoch, kerr.ProducerFenced}, ofCoordinators...)
+	ofMembers = []*kerr.Error{kerr.NotCoordinator, kerr.CoordinatorNotAvailable, kerr.UnknownMemberID, kerr.GroupAuthorizationFailed}
+	ofClassic = with(ofMembers, kerr.RebalanceInProgress, kerr.FencedInstanceID)
+	ofEpochs  = with(ofMembers, kerr.CoordinatorLoadInProgress, kerr.FencedMemberEpoch, kerr.GroupMaxSizeReached)
+
+	ofTransactions = []*kerr.Error{
+		kerr.NotCoordinator, kerr.CoordinatorNotAvailable, kerr.CoordinatorLoadInProgress, kerr.ConcurrentTransactions,
+		kerr.TransactionalIDAuthorizationFailed, kerr.InvalidProducerEpoch, kerr.ProducerFenced,
+	}
+	// ofShareFetches are the errors that members of share groups get, too. They request neither an offset nor a leader epoch.
+	ofShareFetches = []*kerr.Error{
+		kerr.NotLeaderForPartition, kerr.UnknownTopicOrPartition, kerr.UnknownTopicID, kerr.TopicAuthorizationFailed, kerr.CorruptMessage,
+		kerr.KafkaStorageError, kerr.UnknownServerError,
+	}
 )
 
+func with(common []*kerr.Error, more ...*kerr.Error) []*kerr.Error {
+	return slices.Concat(common, more)
+}
+
 var kinds = map[string]kind{
-	"produce": {int16(kmsg.Produce), []*kerr.Error{
-		kerr.NotLeaderForPartition, kerr.UnknownTopicOrPartition, kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend, kerr.RequestTimedOut,
-		kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.CorruptMessage, kerr.InvalidRecord, kerr.TopicAuthorizationFailed,
-		kerr.ClusterAuthorizationFailed, kerr.InvalidProducerEpoch, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.KafkaStorageError,
+	"produce": {kmsg.Produce, []*kerr.Error{
+		kerr.NotLeaderForPartition, kerr.UnknownTopicOrPartition, kerr.UnknownTopicID, kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend,
+		kerr.RequestTimedOut, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.CorruptMessage, kerr.InvalidRecord, kerr.InvalidTimestamp,
+		kerr.TopicAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed, kerr.InvalidProducerEpoch,
+		kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerIDMapping, kerr.InvalidTxnState, kerr.TransactionAbortable,
+		kerr.ConcurrentTransactions, kerr.KafkaStorageError, kerr.UnknownServerError,
 	}},
-	"fetch": {int16(kmsg.Fetch), []*kerr.Error{
-		kerr.NotLeaderForPartition, kerr.UnknownTopicOrPartition, kerr.OffsetOutOfRange, kerr.FencedLeaderEpoch, kerr.UnknownLeaderEpoch,
-		kerr.TopicAuthorizationFailed, kerr.CorruptMessage, kerr.KafkaStorageError,
-	}},
-	"metadata":                 {key: int16(kmsg.Metadata)},
-	"find-coordinator":         {key: int16(kmsg.FindCoordinator)},
-	"offset-commit":            {8, append([]*kerr.Error{kerr.UnknownTopicOrPartition, kerr.RequestTimedOut, kerr.OffsetMetadataTooLarge, kerr.TopicAuthorizationFailed}, ofMembers...)},
-	"join-group":               {11, append([]*kerr.Error{kerr.GroupMaxSizeReached, kerr.InconsistentGroupProtocol}, ofMembers...)},
-	"heartbeat":                {12, ofMembers},
-	"sync-group":               {14, ofMembers},
-	"consumer-group-heartbeat": {68, append([]*kerr.Error{kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.GroupAuthorizationFailed}, ofCoordinators...)},
-	"init-producer-id":         {22, ofTransactions},
-	"add-partitions-to-txn":    {key: 24},
-	"end-txn":                  {26, append([]*kerr.Error{kerr.InvalidTxnState, kerr.InvalidProducerIDMapping}, ofTransactions...)},
+	"fetch":            {kmsg.Fetch, with(ofShareFetches, kerr.OffsetOutOfRange, kerr.FencedLeaderEpoch, kerr.UnknownLeaderEpoch, kerr.InconsistentTopicID, kerr.ReplicaNotAvailable)},
+	"metadata":         {key: kmsg.Metadata},
+	"find-coordinator": {key: kmsg.FindCoordinator},
+	"offset-commit": {kmsg.OffsetCommit, with(ofClassic, kerr.CoordinatorLoadInProgress, kerr.IllegalGeneration, kerr.StaleMemberEpoch, kerr.RequestTimedOut,
+		kerr.UnknownTopicOrPartition, kerr.UnknownTopicID, kerr.TopicAuthorizationFailed, kerr.OffsetMetadataTooLarge, kerr.InvalidCommitOffsetSize)},
+	"join-group":               {kmsg.JoinGroup, with(ofClassic, kerr.CoordinatorLoadInProgress, kerr.GroupMaxSizeReached, kerr.InconsistentGroupProtocol, kerr.InvalidSessionTimeout)},
+	"heartbeat":                {kmsg.Heartbeat, with(ofClassic, kerr.IllegalGeneration)},
+	"sync-group":               {kmsg.SyncGroup, with(ofClassic, kerr.IllegalGeneration)},
+	"consumer-group-heartbeat": {kmsg.ConsumerGroupHeartbeat, with(ofEpochs, kerr.FencedInstanceID, kerr.UnreleasedInstanceID, kerr.UnsupportedAssignor)},
+	"share-group-heartbeat":    {kmsg.ShareGroupHeartbeat, ofEpochs},
+	"share-acknowledge":        {key: kmsg.ShareAcknowledge},
+	"init-producer-id":         {kmsg.InitProducerID, with(ofTransactions, kerr.ClusterAuthorizationFailed, kerr.InvalidTransactionTimeout)},
+	"add-partitions-to-txn": {kmsg.AddPartitionsToTxn, with(ofTransactions, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.TopicAuthorizationFailed,
+		kerr.UnknownTopicOrPartition)},
+	"end-txn": {kmsg.EndTxn, with(ofTransactions, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.TransactionAbortable)},
 }
 
 // Requests returns the names of the requests for which faults can be injected.
 func Requests() []string { return slices.Sorted(maps.Keys(kinds)) }
 
 // KeyOf returns the number of a request in Kafka's protocol.
-func KeyOf(request string) int16 { return kinds[request].key }
+func KeyOf(request string) int16 { return int16(kinds[request].key) }
 
 // heartbeats are the requests by which members of classic, consumer and share groups report that they are alive.
 var heartbeats = []int16{int16(kmsg.Heartbeat), int16(kmsg.ConsumerGroupHeartbeat), int16(kmsg.ShareGroupHeartbeat)}
@@ -105,6 +124,8 @@ func (f *Fault) Affects(key int16) bool {
 		return key == int16(kmsg.OffsetCommit)
 	case f.Request == Consumer:
 		return slices.Contains(heartbeats, key)
+	case f.Request == "fetch" && key == int16(kmsg.ShareFetch):
+		return f.Error == "" || slices.ContainsFunc(ofShareFetches, func(e *kerr.Error) bool { return e.Message == f.Error })
 	}
 	return KeyOf(f.Request) == key
 }

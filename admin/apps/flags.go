@@ -1,10 +1,14 @@
 package apps
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -82,8 +86,8 @@ func (f *Flags) Fault(what string) (Fault, error) {
 			return fault, fmt.Errorf("--rate %s: must be a number of bytes per second, such as 1MB", f.rate)
 		}
 	}
-	fault.Delay, fault.For = int(f.delay.Milliseconds()), int(f.due.Milliseconds())
-	fault.Failover = int(f.failover.Milliseconds())
+	fault.Delay, fault.For = cmp.Or(int(f.delay.Milliseconds()), fault.Delay), cmp.Or(int(f.due.Milliseconds()), fault.For)
+	fault.Failover = cmp.Or(int(f.failover.Milliseconds()), fault.Failover)
 	return fault, fault.Check()
 }
 
@@ -104,6 +108,46 @@ func ParseFault(words []string) (Fault, error) {
 		return f.Fault(set.Arg(0))
 	}
 	return Fault{}, fmt.Errorf("one fault affects one type of request, or one broker: leave out %s", strings.Join(set.Args()[1:], " "))
+}
+
+// FlagsOf reads the fields of a fault that was posted to the HTTP API. They have the names and types of [Fault], or those of the flags: "delay_ms": 200
+// or "delay": "200ms".
+func FlagsOf(fields map[string]json.RawMessage) (*Flags, error) {
+	f, set := &Flags{}, pflag.NewFlagSet("fail", pflag.ContinueOnError)
+	f.Define(set)
+	own, empty := map[string]json.RawMessage{}, true
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		value := string(fields[name])
+		isText := json.Unmarshal(fields[name], &value) == nil
+		empty = empty && (value == "" || value == "null")
+		flagOnly := slices.Contains([]string{"delay", "for", "failover", "once", "unknown-schema"}, name)
+		switch {
+		case string(fields[name]) == "null" && flagOnly:
+		case flagOnly, isText && value != "null" && slices.Contains([]string{"broker", "share", "rate"}, name):
+			if err := set.Lookup(name).Value.Set(value); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+		default:
+			own[name] = fields[name]
+		}
+	}
+	if empty {
+		return nil, errors.New(`it is empty: name a request, as in {"request": "produce"}, or "brokers" for all requests`)
+	}
+	text, err := json.Marshal(own)
+	if err != nil {
+		return nil, err
+	}
+	from := json.NewDecoder(bytes.NewReader(text))
+	from.DisallowUnknownFields()
+	return f, from.Decode(&f.fault)
+}
+
+// Posted returns the fault that the result of [FlagsOf] describes.
+func (f Flags) Posted() (Fault, error) {
+	what := cmp.Or(f.fault.Request, Brokers)
+	f.fault.Request = ""
+	return f.Fault(what)
 }
 
 // Line returns the command line that causes the fault.

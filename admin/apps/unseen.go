@@ -10,6 +10,14 @@ import (
 	"kdrill/admin/spelling"
 )
 
+// Omitted returns a sentence about the clients that the report lacks, or "" if it has all.
+func (r Report) Omitted() string {
+	if r.Forgotten == 0 {
+		return ""
+	}
+	return fmt.Sprintf("not shown: %s that had disconnected; the proxy keeps only the latest %d", admin.Plural(r.Forgotten, "client"), len(r.Clients))
+}
+
 // Unseen returns a sentence for each name in a fault that the proxy has not seen yet. Such a fault is valid, since
 // clients and topics may appear later.
 func (r Report) Unseen(f Fault) (warnings []string) {

@@ -63,6 +63,9 @@ func (s Settings) Options() (opts []kgo.Opt) {
 	return opts
 }
 
+// HasCertificate reports whether the client identifies itself with a certificate.
+func (s Settings) HasCertificate() bool { return s.TLS != nil && len(s.TLS.Certificates) > 0 }
+
 // TLSTo returns the configuration for a connection to host:port, or nil without TLS. It calls warn with a sentence if
 // Java's clients accept the certificate and most others do not; warn may be nil.
 func (s Settings) TLSTo(address string, warn func(string)) *tls.Config {

@@ -8,6 +8,9 @@ import (
 	"kdrill/cluster/host"
 )
 
+// ProxyConfig is the file with the settings of a proxy, in its folder.
+const ProxyConfig = "proxy.properties"
+
 func planProxy(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	p := &properties{}
 	p.set("port", "%d", n.Port)
@@ -23,7 +26,7 @@ func planProxy(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	}
 	p.override(s.SettingsOf(n))
 	return host.Plan{
-		Files: map[string]string{"proxy.properties": p.String(), servingFile: ""},
-		Args:  []string{"node", "proxy", "--config", filepath.Join(folder, "proxy.properties")},
+		Files: map[string]string{ProxyConfig: p.String(), servingFile: ""},
+		Args:  []string{"node", "proxy", "--config", filepath.Join(folder, ProxyConfig)},
 	}
 }

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
 )
 
@@ -54,12 +56,31 @@ func (s *Supervisor) add(a cluster.Request) (string, error) {
 			s.log.Error("other nodes cannot reach the new node", "node", name, "err", err)
 		}
 	}
+	if n.Role == cluster.Broker {
+		s.updateProxies()
+	}
 	s.log.Info("node added", "node", name, "address", n.Address(), "by", a.By)
 	m := &member{Node: n, Life: cluster.Life{State: cluster.Waiting, Wanted: true}, since: time.Now(), environment: a.Environment}
 	s.members = append(s.members, m)
 	s.advance()
 	s.changed()
 	return name, nil
+}
+
+// updateProxies writes the brokers into the settings of running proxies. A proxy needs a new broker when all others are down.
+func (s *Supervisor) updateProxies() {
+	for _, m := range s.members {
+		if m.Role != cluster.Proxying || !m.State.Runs() {
+			continue
+		}
+		p, err := s.plan(m.Node)
+		if err == nil {
+			err = host.ReplaceFile(filepath.Join(host.NodeFolder(s.dir, m.Name), engine.ProxyConfig), []byte(p.Files[engine.ProxyConfig]), false)
+		}
+		if err != nil {
+			s.log.Error("the proxy does not know the new broker", "node", m.Name, "err", err)
+		}
+	}
 }
 
 // remove removes a client or a proxy, and its folder. It must not run.

@@ -36,6 +36,7 @@ type client struct {
 	steps         []apps.Step  // the newest ones
 	latency       latencies
 	sessions      map[*exchange]*session
+	shares        bool // it reads in a share group
 	cannotRead    bool // some partitions may have a wait
 }
 
@@ -105,6 +106,13 @@ func (c *client) memberOf(group string) bool {
 	return member
 }
 
+// hasEpoch reports whether the client is in a group of KIP-848.
+func (c *client) hasEpoch(group string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.groups[group].Key == int16(kmsg.ConsumerGroupHeartbeat)
+}
+
 // gets records a response.
 func (c *client) gets(e *exchange, a *asked, response kmsg.Response) {
 	now := time.Now()
@@ -116,6 +124,8 @@ func (c *client) gets(e *exchange, a *asked, response kmsg.Response) {
 		c.wrote(e.proxy, a, r, now)
 	case *kmsg.FetchResponse:
 		c.fetch(e, a, r.ErrorCode, e.proxy.deliveredBy(r), now)
+	case *kmsg.ShareFetchResponse:
+		c.fetch(e, a, r.ErrorCode, e.proxy.acquiredBy(r), now)
 	default:
 		c.failed(errorOf(response))
 	}
@@ -208,7 +218,7 @@ func (c *client) left(e *exchange, pending []*asked, brokerEnded bool) {
 		c.giveUp(s, now)
 	}
 	if !brokerEnded {
-		if s != nil && len(c.groups) == 1 {
+		if s != nil && !s.shared && len(c.groups) == 1 {
 			for group := range c.groups {
 				for at := range s.partitions {
 					e.proxy.clients.groups.disconnected(place{group, at}, now)

@@ -3,6 +3,7 @@ package proxy
 import (
 	"cmp"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"kdrill/admin/apps"
@@ -13,6 +14,8 @@ import (
 type clients struct {
 	mu  sync.Mutex
 	all map[apps.Identity]*client
+
+	forgotten atomic.Int64 // clients that made room for others
 
 	groups progress
 }
@@ -99,6 +102,7 @@ func (c *clients) forget() {
 	}
 	if oldest != nil {
 		delete(c.all, oldest.Identity)
+		c.forgotten.Add(1)
 	}
 }
 

@@ -28,22 +28,32 @@ func (e *exchange) limitRate(a *asked, size int) {
 }
 
 // damage applies a fault to the records in a response, and reports whether they have changed.
-func (e *exchange) damage(a *asked, r *kmsg.FetchResponse) (changed bool) {
+func (e *exchange) damage(a *asked, response kmsg.Response) (changed bool) {
 	f := e.fault(onRecords, a)
 	if f == nil {
 		return false
 	}
-	for i := range r.Topics {
-		t := &r.Topics[i]
-		if f.Topic != "" && f.Topic != e.proxy.topic(t.Topic, t.TopicID) {
-			continue
+	apply := func(topic string, id [16]byte, records *[]byte) {
+		if f.Topic != "" && f.Topic != e.proxy.topic(topic, id) {
+			return
 		}
-		for j := range t.Partitions {
-			records := &t.Partitions[j].RecordBatches
-			if f.Corrupt {
-				changed = corrupt(*records) || changed
-			} else if renamed := hideSchemas(*records); renamed != nil {
-				*records, changed = renamed, true
+		if f.Corrupt {
+			changed = corrupt(*records) || changed
+		} else if renamed := hideSchemas(*records); renamed != nil {
+			*records, changed = renamed, true
+		}
+	}
+	switch r := response.(type) {
+	case *kmsg.FetchResponse:
+		for _, t := range r.Topics {
+			for i := range t.Partitions {
+				apply(t.Topic, t.TopicID, &t.Partitions[i].RecordBatches)
+			}
+		}
+	case *kmsg.ShareFetchResponse:
+		for _, t := range r.Topics {
+			for i := range t.Partitions {
+				apply("", t.TopicID, &t.Partitions[i].Records)
 			}
 		}
 	}

@@ -2,10 +2,8 @@ package proxy
 
 import (
 	"context"
-	"maps"
 	"net"
 	"net/netip"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -52,13 +50,7 @@ func (p *Proxy) direct(now time.Time, repeated bool) []apps.Process {
 
 // searchDirect searches for processes that are connected to brokers.
 func (p *Proxy) searchDirect() (all []apps.Process) {
-	var brokers []string
-	p.mu.Lock()
-	for _, g := range append(slices.Collect(maps.Values(p.gates)), p.entry) {
-		brokers = append(brokers, g.brokers()...)
-	}
-	p.mu.Unlock()
-	for _, c := range p.owners.Clients(resolve(p.ctx, brokers)) {
+	for _, c := range p.owners.Clients(resolve(p.ctx, p.candidates())) {
 		all = append(all, apps.Process{Program: c.Name, PID: c.PID})
 	}
 	return all

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net"
 	"os"
 	"slices"
@@ -52,7 +53,7 @@ func (p *Proxy) openOutside(gates []savedGate) error {
 func (p *Proxy) openAt(in *entrance, port int) (*entrance, error) {
 	in.proxy, in.gates = p, map[int32]*gate{}
 	in.ctx, in.stop = context.WithCancel(p.ctx)
-	in.entry = newGate(in, unknownBroker, p.bootstrap...)
+	in.entry = newGate(in, unknownBroker, "")
 	return in, in.entry.open(port)
 }
 
@@ -154,17 +155,23 @@ func (in *entrance) replace(id int32, host *string, port *int32) {
 	}
 }
 
-// brokerIDs returns the brokers that have a port, sorted and never nil.
-func (p *Proxy) brokerIDs() []int32 {
+// allGates returns the gates of brokers in all entrances.
+func (p *Proxy) allGates() (all []*gate) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	all := []int32{}
 	for _, in := range append([]*entrance{p.entrance, p.outside}, p.others...) {
 		if in != nil {
-			for id := range in.gates {
-				all = append(all, id%standIn)
-			}
+			all = slices.AppendSeq(all, maps.Values(in.gates))
 		}
+	}
+	return all
+}
+
+// brokerIDs returns the brokers that have a port, sorted and never nil.
+func (p *Proxy) brokerIDs() []int32 {
+	all := []int32{}
+	for _, g := range p.allGates() {
+		all = append(all, g.broker%standIn)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
@@ -237,7 +244,7 @@ func (p *Proxy) save() {
 // opened returns the ports of the brokers.
 func (in *entrance) opened() (all []savedGate) {
 	for id, g := range in.gates {
-		all = append(all, savedGate{id, g.port, g.brokers()[0]})
+		all = append(all, savedGate{id, g.port, g.target()})
 	}
 	return all
 }

@@ -20,8 +20,7 @@ func (e *exchange) removeMember(a *asked, rest []byte) bool {
 	}
 	h := wire.Header{Key: leave.Key(), Version: leave.GetVersion(), CorrelationID: a.CorrelationID, ClientID: a.ClientID}
 	e.push(&asked{Header: h, at: a.at, own: true})
-	_, err = e.broker.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID(a.ClientID)).AppendRequest(nil, leave, a.CorrelationID))
-	return err == nil
+	return e.enqueue(a, kmsg.NewRequestFormatter(kmsg.FormatterClientID(a.ClientID)).AppendRequest(nil, leave, a.CorrelationID)) == nil
 }
 
 // leaving returns the request with which the sender of a request would leave its group, or nil if it is in none.

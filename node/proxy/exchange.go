@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"net"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"golang.org/x/sync/semaphore"
 
 	"kdrill/admin/apps"
 	"kdrill/node/owner"
@@ -39,10 +41,10 @@ var readResponses = map[int16]bool{
 }
 
 // readRequests are the requests that are decoded.
-var readRequests = map[int16]bool{keyProduce: true, keyFetch: true, keyAPIVersions: true, keySASLLogin: true}
+var readRequests = map[int16]bool{keyProduce: true, keyFetch: true, keyAPIVersions: true, keySASLLogin: true, keyShareFetch: true}
 
 // aboutGroups are the requests of the members of a group: OffsetCommit, JoinGroup, Heartbeat, SyncGroup and the heartbeats of newer groups.
-var aboutGroups = map[int16]bool{8: true, 11: true, 12: true, 14: true, 68: true, 76: true}
+var aboutGroups = map[int16]bool{8: true, 11: true, 12: true, 14: true, 68: true, 76: true, 88: true}
 
 // allReplicas is the value of acks=all.
 const allReplicas = -1
@@ -51,6 +53,7 @@ const allReplicas = -1
 type asked struct {
 	wire.Header
 	at         time.Time
+	wait       time.Duration    // for which the broker may keep a fetch request
 	writes     []apps.Partition // of a produce request
 	noResponse bool             // there is no response: acks=0
 	visible    bool             // consumers get the records of a produce request as soon as it has a response
@@ -60,6 +63,7 @@ type asked struct {
 	own        bool             // a request of this proxy, whose response is not for the client
 
 	response []byte        // response of this proxy, which waits for those before it
+	delay    *fault        // that delays the request
 	fault    *fault        // that hits the response
 	refusal  kmsg.Response // instead of the broker's response
 }
@@ -74,6 +78,11 @@ type exchange struct {
 	gate           int32 // the same, or that of its stand-in
 	client, broker net.Conn
 	sends, gets    *stream // of the client
+	port           *gate
+
+	// Only the goroutine for requests uses these.
+	delivered chan struct{}       // closed when the last delayed request has reached the broker
+	room      *semaphore.Weighted // for delayed requests
 
 	out  sync.Mutex    // held to write to the client; taken before mu
 	left chan struct{} // closed when no further request comes
@@ -84,7 +93,9 @@ type exchange struct {
 	who     apps.Identity
 	pending []*asked
 	app     *client // set with the first request that is no handshake
-	blind   bool    // the login passes without being read
+	login   *login  // while tokens pass; only the goroutine for requests changes it
+	tokens  int     // without a reply
+	watched bool    // a timer looks for overdue responses
 }
 
 func newExchange(g *gate, requests *stream) *exchange {
@@ -93,6 +104,7 @@ func newExchange(g *gate, requests *stream) *exchange {
 	host, _, _ := net.SplitHostPort(client.RemoteAddr().String())
 	e := &exchange{
 		entrance: g.entrance, id: g.broker % standIn, gate: g.broker, client: client, broker: broker, left: make(chan struct{}),
+		port: g, room: semaphore.NewWeighted(mostDelayed),
 		sends: requests, gets: &stream{from: requests.to, to: requests.from},
 		who: apps.Identity{Application: g.application, Host: host}, process: make(chan owner.Process, 1),
 	}
@@ -117,10 +129,17 @@ func (e *exchange) run() (brokerEnded bool) {
 		clientEnded.Store(true)
 	}
 	close(e.left)
+	if e.delaying() { // a network also delivers what was sent before the end
+		select {
+		case <-e.delivered:
+		case <-done:
+		}
+	}
 	e.broker.Close()
 	<-done
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	defer func() { e.pending = nil }() // ends the watch
 	cut := brokerEnded || hit || faulted
 	switch {
 	case e.app != nil:
@@ -150,6 +169,15 @@ func (e *exchange) requests() (hit bool) {
 		} else if done {
 			continue
 		}
+		if size > maxRequest {
+			e.rejectSize(size)
+			return false
+		}
+		if done, err := e.passToken(size); err != nil {
+			return false
+		} else if done {
+			continue
+		}
 		frame, err := e.sends.frame(size)
 		if err != nil {
 			return false
@@ -167,20 +195,53 @@ func (e *exchange) requests() (hit bool) {
 		case ended:
 			return true
 		}
-		blind := h.Key == keySASLHandshake && h.Version == 0 // the login follows in frames without a header
-		e.mu.Lock()
-		e.blind = blind
-		e.mu.Unlock()
+		if h.Key == keySASLHandshake && h.Version == 0 {
+			e.mu.Lock()
+			e.login = &login{}
+			e.mu.Unlock()
+		}
 		if h.Key == keyProduce {
 			e.limitRate(a, size)
 		}
-		if e.sends.sendFrame(size) != nil {
+		if e.forward(a, size) != nil {
 			return false
 		}
-		if blind {
-			_ = e.sends.rest()
-			return false
+		if a.noResponse && a.fault != nil && !a.fault.Silent { // see respond
+			return true
 		}
+	}
+}
+
+// forward sends the frame that was read last to the broker.
+func (e *exchange) forward(a *asked, size int) error {
+	if a.delay == nil && !e.delaying() {
+		return e.sends.sendFrame(size)
+	}
+	frame, _ := e.sends.peek(sizeBytes + size)
+	defer e.sends.dropFrame(size)
+	return e.enqueue(a, bytes.Clone(frame))
+}
+
+// rejectSize logs why a connection ends whose next request is too large.
+func (e *exchange) rejectSize(size int) {
+	if size>>16 == tlsStart {
+		e.proxy.log.Warn("a client uses TLS, which this proxy does not accept: stop the proxy, and start it with kdrill proxy --tls", "client", e.client.RemoteAddr())
+		return
+	}
+	e.proxy.log.Warn("a request is too large", "client", e.client.RemoteAddr(), "bytes", size, "limit", maxRequest)
+}
+
+// watch lets the gate check its broker while a response is overdue. The client will connect again, and the gate must know by then whether the broker hangs.
+func (e *exchange) watch() {
+	e.mu.Lock()
+	e.watched = len(e.pending) > 0
+	overdue := e.watched && time.Since(e.pending[0].at) > e.pending[0].wait+unanswered
+	if e.watched {
+		time.AfterFunc(unanswered, e.watch)
+	}
+	e.mu.Unlock()
+	if overdue {
+		e.port.doubt()
 	}
 }
 
@@ -211,7 +272,11 @@ func (e *exchange) sent(h wire.Header, rest []byte) *asked {
 		e.app.sends(a)
 		e.app.repeats(e.proxy, r)
 	case *kmsg.FetchRequest:
+		a.wait = time.Duration(r.MaxWaitMillis) * time.Millisecond
 		e.app.fetches(e, r, a.at)
+	case *kmsg.ShareFetchRequest:
+		a.wait = time.Duration(r.MaxWaitMillis) * time.Millisecond
+		e.app.shareFetches(e, r, a.at)
 	case *kmsg.ApiVersionsRequest:
 		forBroker(r, rest)
 	case *kmsg.SASLAuthenticateRequest:
@@ -247,6 +312,9 @@ func (e *exchange) from(p owner.Process) {
 	e.who.Process = apps.Process{Program: cut(p.Name), PID: p.PID}
 }
 
+// fetches reports whether a request asks for records.
+func fetches(key int16) bool { return key == keyFetch || key == keyShareFetch }
+
 func handshake(key int16) bool {
 	return key == keyAPIVersions || key == keySASLHandshake || key == keySASLLogin
 }
@@ -258,23 +326,23 @@ func (e *exchange) responses() error {
 		if err != nil {
 			return errBroker
 		}
+		if e.port.doubts.Load() != 0 {
+			e.port.doubts.Store(0)
+		}
 		if err := e.answer(size); err != nil {
 			if e.gets.ended {
 				return errBroker
 			}
 			return err
 		}
-		e.mu.Lock()
-		blind := e.blind && len(e.pending) == 0
-		e.mu.Unlock()
-		if blind {
-			return e.gets.rest()
-		}
 	}
 }
 
 // answer forwards a response.
 func (e *exchange) answer(size int) error {
+	if done, err := e.passReply(size); done || err != nil {
+		return err
+	}
 	e.mu.Lock()
 	if len(e.pending) == 0 || size < 4 {
 		e.mu.Unlock()
@@ -296,7 +364,7 @@ func (e *exchange) answer(size int) error {
 		e.gets.dropFrame(size)
 		return e.flush()
 	}
-	if a.Key == keyFetch {
+	if fetches(a.Key) {
 		e.limitRate(a, size)
 	}
 	response := e.received(a, frame)
@@ -338,7 +406,7 @@ func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
 		e.app.unconfirmed(a.repeatable)
 	}
 	if a.refusal != nil {
-		response, err = a.refusal, nil
+		response, err = inSession(a.refusal, response, a.fault != nil), nil
 	}
 	if err != nil {
 		e.proxy.log.Warn("a response cannot be read", "request", a.Header, "err", err)
@@ -354,8 +422,8 @@ func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
 	e.mu.Unlock()
 	failedOver := e.failOver(response)
 	changed := e.rewrite(response) || failedOver || a.refusal != nil
-	if r, ok := response.(*kmsg.FetchResponse); ok {
-		changed = e.damage(a, r) || changed
+	if fetches(a.Key) {
+		changed = e.damage(a, response) || changed
 	}
 	if !changed {
 		return nil

@@ -125,7 +125,7 @@ func (e *exchange) replacedAgain(a *asked, rest []byte) kmsg.Response {
 		return nil
 	}
 	why := kerr.NotCoordinator
-	if a.Key == keyProduce || a.Key == keyFetch {
+	if a.Key == keyProduce || fetches(a.Key) {
 		why = kerr.NotLeaderForPartition
 	}
 	return e.refuse(a, rest, why.Message)
@@ -134,10 +134,18 @@ func (e *exchange) replacedAgain(a *asked, rest []byte) kmsg.Response {
 // forBroker names the broker instead of its stand-in in an encoded request. Brokers refuse connections that were meant for
 // others.
 func forBroker(r *kmsg.ApiVersionsRequest, encoded []byte) {
-	before := r.AppendTo(nil)
-	if r.NodeID < standIn || !bytes.HasSuffix(encoded, before) { // tags of the header come first
-		return
+	if r.NodeID >= standIn {
+		edit(r, encoded, func() { r.NodeID -= standIn })
 	}
-	r.NodeID -= standIn
+}
+
+// edit changes fields of a fixed size in a request and in its encoding, and reports whether this was possible.
+func edit(r kmsg.Request, encoded []byte, change func()) bool {
+	before := r.AppendTo(nil)
+	if !bytes.HasSuffix(encoded, before) { // tags of the header come first
+		return false
+	}
+	change()
 	copy(encoded[len(encoded)-len(before):], r.AppendTo(nil))
+	return true
 }

@@ -208,7 +208,11 @@ func TestEveryErrorCanBeReturnedInEveryVersion(t *testing.T) {
 				case *kmsg.OffsetCommitRequest:
 					r.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: "orders", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Partition: 3}}}}
 				}
-				response := p.refusal(wire.Header{Key: key, Version: version}, request, message, []apps.Partition{{Topic: "orders", Number: 3}})
+				if r, ok := request.(*kmsg.AddPartitionsToTxnRequest); ok {
+					r.Topics = []kmsg.AddPartitionsToTxnRequestTopic{{Topic: "orders", Partitions: []int32{3}}}
+				}
+				h := wire.Header{Key: key, Version: version}
+				response := p.refusal(h, request, message, []apps.Partition{{Topic: "orders", Number: 3}})
 				if response == nil {
 					t.Errorf("%s v%d: no response with %s", name, version, message)
 					continue
@@ -216,7 +220,7 @@ func TestEveryErrorCanBeReturnedInEveryVersion(t *testing.T) {
 				received, err := wire.ParseResponse(key, version, wire.AppendFrame(nil, 7, response)[4:])
 				if err != nil {
 					t.Errorf("%s v%d: %v", name, version, err)
-				} else if got := kerr.TypedErrorForCode(errorOf(received)); got == nil || got.Message != message {
+				} else if got := kerr.TypedErrorForCode(errorOf(received)); got == nil || got.Message != forVersion(message, h) || version == request.MaxVersion() && got.Message != message {
 					t.Errorf("%s v%d: %v, want %s", name, version, got, message)
 				}
 			}

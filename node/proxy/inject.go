@@ -27,7 +27,7 @@ var errHit = errors.New("a fault ended the connection")
 // applyFault applies the fault for a request, if there is one, and registers the request.
 func (e *exchange) applyFault(a *asked, rest []byte) outcome {
 	if response := e.replacedAgain(a, rest); response != nil {
-		return e.respond(a, response)
+		return e.respond(a, rest, response)
 	}
 	f := e.fault(onRequest, a)
 	switch {
@@ -37,10 +37,7 @@ func (e *exchange) applyFault(a *asked, rest []byte) outcome {
 			e.proxy.faults.miss(f)
 		}
 	case f.Delay > 0:
-		select {
-		case <-f.ctx.Done():
-		case <-time.After(time.Duration(f.Delay) * time.Millisecond):
-		}
+		a.delay = f
 	case f.After:
 		a.fault = f
 		if request, _ := wire.ParseRequest(a.Header, rest); a.Key == keyProduce {
@@ -57,8 +54,9 @@ func (e *exchange) applyFault(a *asked, rest []byte) outcome {
 		return ended
 	case f.Error != "":
 		if response := e.refuse(a, rest, f.Error); response != nil {
-			return e.respond(a, response)
+			return e.respond(a, rest, response)
 		}
+		e.proxy.faults.miss(f)
 	default:
 		e.push(a)
 		e.reset()
@@ -72,8 +70,12 @@ func (e *exchange) applyFault(a *asked, rest []byte) outcome {
 
 func (e *exchange) push(a *asked) {
 	e.mu.Lock()
+	defer e.mu.Unlock()
 	e.pending = append(e.pending, a)
-	e.mu.Unlock()
+	if !e.watched {
+		e.watched = true
+		time.AfterFunc(unanswered, e.watch)
+	}
 }
 
 // fault returns the fault that hits a request at a moment, or nil.
@@ -85,7 +87,7 @@ func (e *exchange) fault(now moment, a *asked) *fault {
 	who, app := e.who, e.app
 	e.mu.Unlock()
 	return e.proxy.faults.hit(now, a.Header, e.sender(who, app), func() []apps.Partition {
-		if a.Key == keyFetch && app != nil {
+		if fetches(a.Key) && app != nil {
 			return app.fetching(e)
 		}
 		return a.writes
@@ -99,16 +101,24 @@ func (e *exchange) sender(who apps.Identity, app *client) sender {
 func (e *exchange) refuse(a *asked, rest []byte, name string) kmsg.Response {
 	request, _ := wire.ParseRequest(a.Header, rest)
 	var fetched []apps.Partition
-	if a.Key == keyFetch && e.app != nil {
+	if fetches(a.Key) && e.app != nil {
 		fetched = e.app.fetching(e)
+	}
+	if r, ok := request.(*kmsg.OffsetCommitRequest); ok && e.app != nil {
+		name = forMember(name, e.app.hasEpoch(r.Group))
 	}
 	return e.proxy.refusal(a.Header, request, name, fetched)
 }
 
 // respond sends a response instead of the broker's, after the responses to earlier requests.
-func (e *exchange) respond(a *asked, response kmsg.Response) outcome {
-	if a.noResponse {
-		return answered
+func (e *exchange) respond(a *asked, rest []byte, response kmsg.Response) outcome {
+	if a.noResponse { // a broker has no other way to report an error
+		return ended
+	}
+	if fetches(a.Key) && askForNothing(a, rest) { // the broker must see each request of a session
+		a.refusal = response
+		e.push(a)
+		return forwarded
 	}
 	e.out.Lock()
 	defer e.out.Unlock()

@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"encoding/binary"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -12,9 +13,9 @@ import (
 // Most data is in large produce requests and fetch responses. They are forwarded while they arrive. Only their fields and the headers of
 // their batches are read, and the records pass through the kernel.
 
-// passes reports whether a frame can pass while it arrives. A fault may need all of it.
+// passes reports whether a frame can pass while it arrives. A fault may need all of it, but does not affect frames that are too large for that.
 func (e *exchange) passes(size int) bool {
-	return sizeBytes+size > readAhead && !e.proxy.faults.some.Load() && e.gate < standIn
+	return size > maxRequest || sizeBytes+size > readAhead && !e.proxy.faults.some.Load() && e.gate < standIn
 }
 
 // passProduce forwards the next request if it is a large one with records. It reports whether it did.
@@ -22,13 +23,19 @@ func (e *exchange) passProduce(size int) (done bool, err error) {
 	if !e.passes(size) {
 		return false, nil
 	}
+	if start, err := e.sends.peek(sizeBytes + 2); err != nil || binary.BigEndian.Uint16(start[sizeBytes:]) != keyProduce {
+		return false, err // other protocols may not send more
+	}
+	if e.delaying() {
+		<-e.delivered
+	}
 	const mostHeader = 1 << 10 // more would have to be read twice
 	start, err := e.sends.peek(mostHeader)
 	if err != nil {
 		return false, err
 	}
 	h, rest, err := wire.ParseHeader(start[sizeBytes:])
-	if err != nil || h.Key != keyProduce || h.Version < 3 || !e.proxy.knows(h) || e.app != nil && e.app.mayRepeat() {
+	if err != nil || h.Key != keyProduce || h.Version < 3 || !e.proxy.knows(h) || e.app != nil && size <= maxRequest && e.app.mayRepeat() {
 		return false, nil // the usual way can report what is wrong
 	}
 	a := &asked{Header: h, at: time.Now()}

@@ -3,8 +3,8 @@ package proxy
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"sync"
@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/owner"
+	"kdrill/node/sameuser"
 	"kdrill/node/wire"
 )
 
@@ -120,20 +121,14 @@ func (p *Proxy) idOf(topic string) [16]byte {
 	return p.ids[topic]
 }
 
-// dial connects to the first of several brokers that accepts the connection.
-func (p *Proxy) dial(brokers []string) (conn net.Conn, err error) {
-	ctx, cancel := context.WithTimeout(p.ctx, 30*time.Second)
-	defer cancel()
-	for _, address := range brokers {
-		var d interface {
-			DialContext(ctx context.Context, network, address string) (net.Conn, error)
-		} = &net.Dialer{}
-		if p.security.TLS != nil {
-			d = &tls.Dialer{Config: p.security.TLSTo(address, nil)}
-		}
-		if conn, err = d.DialContext(ctx, "tcp", address); err == nil {
-			return conn, nil
-		}
+// permit returns an error for a connection of another user, unless the proxy serves all users.
+func (p *Proxy) permit(conn net.Conn) error {
+	if p.checkUser == nil {
+		return nil
 	}
-	return nil, err
+	err := p.checkUser(conn.LocalAddr(), conn.RemoteAddr())
+	if other, ok := errors.AsType[sameuser.OtherUser](err); ok {
+		return fmt.Errorf("this proxy serves only user %d, who started it, not user %d: kdrill proxy --all-users allows others", other.Self, other.Peer)
+	}
+	return err
 }

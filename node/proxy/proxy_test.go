@@ -27,7 +27,7 @@ import (
 // begin starts a proxy for a cluster. Its ports are saved in folder.
 func begin(t *testing.T, folder string, port int, bootstrap ...string) (p *Proxy, stop func()) {
 	t.Helper()
-	p, err := start(t.Context(), settings{listen: "127.0.0.1", port: port, bootstrap: bootstrap, ports: filepath.Join(folder, "ports.json")}, slog.New(slog.DiscardHandler))
+	p, err := start(t.Context(), settings{listen: "127.0.0.1", port: port, bootstrap: bootstrap, ports: filepath.Join(folder, "ports.json"), file: filepath.Join(folder, "proxy.properties")}, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,19 +106,20 @@ func TestPortsOfNewerReleaseStay(t *testing.T) {
 	}
 }
 
+// await waits until a condition holds.
+func await(t *testing.T, what string, holds func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(time.Minute); !holds(); pause(t.Context()) {
+		if time.Now().After(deadline) {
+			t.Fatal("timed out waiting until ", what)
+		}
+	}
+}
+
 func TestPortIsClosedWhileBrokerRefuses(t *testing.T) {
 	address := fmt.Sprintf("127.0.0.1:%d", freeport.One(t))
 	p, _ := begin(t, t.TempDir(), freeport.One(t), address)
 	g := p.gateTo(7, address, 0)
-	await := func(what string, holds func() bool) {
-		t.Helper()
-		for deadline := time.Now().Add(time.Minute); !holds(); {
-			if time.Now().After(deadline) {
-				t.Fatal("timed out waiting until ", what)
-			}
-			pause(t.Context())
-		}
-	}
 	accepts := func() bool {
 		conn, err := net.Dial("tcp", g.address())
 		if err == nil {
@@ -126,13 +127,13 @@ func TestPortIsClosedWhileBrokerRefuses(t *testing.T) {
 		}
 		return err == nil
 	}
-	await("the port is closed", func() bool { return !accepts() })
+	await(t, "the port is closed", func() bool { return !accepts() })
 	broker, err := net.Listen("tcp", address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer broker.Close()
-	await("the port is open again", accepts)
+	await(t, "the port is open again", accepts)
 }
 
 func TestHTTP(t *testing.T) {

@@ -16,6 +16,7 @@ type session struct {
 	asked      time.Time                // time of the last request
 	wait       time.Duration
 	open       bool // the last request has no response yet
+	shared     bool // of a share group, without offsets
 	isolation  int8
 	marked     time.Time // when all its partitions were last marked as wanted
 	compared   time.Time // when its offsets were last compared with the ends of the partitions
@@ -65,17 +66,8 @@ func (c *client) fetching(e *exchange) []apps.Partition {
 func (c *client) fetches(e *exchange, r *kmsg.FetchRequest, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	s := c.sessions[e]
-	if s == nil {
-		s = &session{partitions: map[apps.Partition]int64{}}
-		c.sessions[e] = s
-	}
-	c.giveUp(s, now) // a client may repeat its request on the same connection
-	s.asked, s.wait, s.open = now, time.Duration(r.MaxWaitMillis)*time.Millisecond, true
+	s := c.request(e, r.MaxWaitMillis, r.SessionID == 0 || r.SessionEpoch <= 0, now)
 	s.isolation = r.IsolationLevel
-	if r.SessionID == 0 || r.SessionEpoch <= 0 {
-		clear(s.partitions)
-	}
 	for _, t := range r.Topics {
 		for _, q := range t.Partitions {
 			p := apps.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q.Partition}
@@ -130,6 +122,21 @@ func (c *client) wants(at apps.Partition, s *session, now time.Time) {
 	w.interest = interest{wanted: now}
 }
 
+// request records a fetch request, and returns its session. A full request names all partitions. The caller holds the mutex.
+func (c *client) request(e *exchange, waitMillis int32, full bool, now time.Time) *session {
+	s := c.sessions[e]
+	if s == nil {
+		s = &session{partitions: map[apps.Partition]int64{}}
+		c.sessions[e] = s
+	}
+	c.giveUp(s, now) // a client may repeat its request on the same connection
+	s.asked, s.wait, s.open = now, time.Duration(waitMillis)*time.Millisecond, true
+	if full {
+		clear(s.partitions)
+	}
+	return s
+}
+
 // delivers records a fetch response.
 func (c *client) delivers(e *exchange, a *asked, code int16, parts []delivered) {
 	now := time.Now()
@@ -144,6 +151,7 @@ type delivered struct {
 	apps.Partition
 	code int16
 	batches
+	again int64 // records that a share group got before
 }
 
 // deliveredBy returns the parts of a fetch response.
@@ -151,7 +159,7 @@ func (p *Proxy) deliveredBy(r *kmsg.FetchResponse) (all []delivered) {
 	for _, t := range r.Topics {
 		name := p.topic(t.Topic, t.TopicID)
 		for _, q := range t.Partitions {
-			all = append(all, delivered{apps.Partition{Topic: name, Number: q.Partition}, q.ErrorCode, countRecords(q.RecordBatches)})
+			all = append(all, delivered{apps.Partition{Topic: name, Number: q.Partition}, q.ErrorCode, countRecords(q.RecordBatches), 0})
 		}
 	}
 	return all
@@ -170,9 +178,9 @@ func (c *client) fetch(e *exchange, a *asked, code int16, parts []delivered, now
 	failed, empty := map[apps.Partition]bool{}, true
 	for _, d := range parts {
 		if d.records > 0 {
-			c.read += d.records
-			c.follow(e, d.Partition, d.first, d.end)
-			if s != nil {
+			c.read, c.again = c.read+d.records, c.again+d.again
+			if s != nil && !s.shared {
+				c.follow(e, d.Partition, d.first, d.end)
 				e.proxy.clients.groups.reached(d.Partition, s.isolation, d.end, now)
 			}
 		}
@@ -194,9 +202,11 @@ func (c *client) fetch(e *exchange, a *asked, code int16, parts []delivered, now
 		return
 	}
 	s.open = false
-	c.takeOver(e, s, a.at)
-	if empty {
-		c.compare(e, s, failed, now)
+	if !s.shared {
+		c.takeOver(e, s, a.at)
+		if empty {
+			c.compare(e, s, failed, now)
+		}
 	}
 	if !c.cannotRead { // the usual case
 		return

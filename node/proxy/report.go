@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"mime"
 	"net"
 	"net/http"
 	"net/url"
@@ -51,7 +52,9 @@ func (c *client) report(now, after time.Time) apps.Client {
 	}
 	if len(c.groups) == 1 && len(c.fetched) > 0 {
 		again, skipped := c.again, c.skipped
-		r.Again, r.Skipped = &again, &skipped
+		if r.Again = &again; !c.shares {
+			r.Skipped = &skipped
+		}
 	}
 	ended := c.ended(now)
 	if ended {
@@ -102,11 +105,7 @@ func sorted[V any](set map[string]V) []string {
 // answer serves one HTTP request, and closes the connection.
 func (p *Proxy) answer(conn net.Conn, from io.Reader) {
 	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
-	request, err := http.ReadRequest(bufio.NewReader(from))
-	if err != nil {
-		return
-	}
-	status, body := p.page(request)
+	status, body := p.serve(conn, from)
 	response := http.Response{
 		StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, Close: true, ContentLength: int64(len(body)),
 		Header: http.Header{"Content-Type": {"application/json"}, "Cache-Control": {"no-store"}, "X-Content-Type-Options": {"nosniff"}},
@@ -115,14 +114,32 @@ func (p *Proxy) answer(conn net.Conn, from io.Reader) {
 	_ = response.Write(conn)
 }
 
-func (p *Proxy) page(r *http.Request) (status int, body string) {
-	problem := func(status int, format string, args ...any) (int, string) {
-		text, _ := json.Marshal(map[string]string{"error": fmt.Sprintf(format, args...)})
-		return status, string(text) + "\n"
+// mostHTTP limits the size of an HTTP request, with its header.
+const mostHTTP = 64 << 10
+
+// serve reads a request, and returns the response.
+func (p *Proxy) serve(conn net.Conn, from io.Reader) (status int, body string) {
+	request, err := http.ReadRequest(bufio.NewReader(io.LimitReader(from, mostHTTP)))
+	if err != nil {
+		return problem(http.StatusBadRequest, "the request is not valid HTTP, or larger than %d bytes", mostHTTP)
 	}
+	defer request.Body.Close() // reads the rest: unread data would reset the connection before the client has the response
+	if err := p.permit(conn); err != nil {
+		return problem(http.StatusForbidden, "%v", err)
+	}
+	return p.page(request)
+}
+
+// problem returns a response with an error.
+func problem(status int, format string, args ...any) (int, string) {
+	text, _ := json.Marshal(map[string]string{"error": fmt.Sprintf(format, args...)})
+	return status, string(text) + "\n"
+}
+
+func (p *Proxy) page(r *http.Request) (status int, body string) {
 	host, _, err := net.SplitHostPort(r.Host)
 	if err != nil {
-		host = r.Host
+		host = strings.Trim(r.Host, "[]")
 	}
 	// A browser must not let other sites read this under a host name that resolves to this machine.
 	if net.ParseIP(host) == nil && host != "localhost" {
@@ -144,7 +161,7 @@ func (p *Proxy) page(r *http.Request) (status int, body string) {
 				return problem(http.StatusBadRequest, "after=%s is not a time such as %s", text, now.UTC().Format(time.RFC3339))
 			}
 		}
-		return answer(http.StatusOK, apps.Report{Format: apps.Format, Since: p.since, At: now, Brokers: p.brokerIDs(), Clients: p.clients.report(now, after), Faults: p.faults.active(), Direct: p.direct(now, !after.IsZero())})
+		return answer(http.StatusOK, apps.Report{Format: apps.Format, Since: p.since, At: now, Brokers: p.brokerIDs(), Clients: p.clients.report(now, after), Faults: p.faults.active(), Direct: p.direct(now, !after.IsZero()), Forgotten: int(p.clients.forgotten.Load())})
 	case "GET /v1/faults":
 		return answer(http.StatusOK, p.faults.active())
 	case "DELETE /v1/faults":
@@ -153,11 +170,18 @@ func (p *Proxy) page(r *http.Request) (status int, body string) {
 		if p.confirm != "" && r.URL.Query().Get("cluster") != p.confirm {
 			return problem(http.StatusForbidden, "cluster %s is in production or read-only: to cause a fault for its applications, POST to /v1/faults?cluster=%s", p.confirm, url.QueryEscape(p.confirm))
 		}
-		var f apps.Fault
-		if status, err := read(r, &f); err != nil {
+		var fields map[string]json.RawMessage
+		if status, err := read(r, &fields); err != nil {
 			return problem(status, "the fault cannot be read: %v", err)
 		}
-		f, err := p.faults.add(p.ctx, f)
+		flags, err := apps.FlagsOf(fields)
+		if err != nil {
+			return problem(http.StatusBadRequest, "the fault cannot be read: %v", err)
+		}
+		f, err := flags.Posted()
+		if err == nil {
+			f, err = p.faults.add(p.ctx, f)
+		}
 		if err != nil {
 			return problem(http.StatusUnprocessableEntity, "%v", err)
 		}
@@ -182,11 +206,10 @@ func (p *Proxy) page(r *http.Request) (status int, body string) {
 
 // read decodes the body of a request. It returns the status for an error.
 func read(r *http.Request, value any) (status int, err error) {
-	if r.Header.Get("Content-Type") != "application/json" { // a browser does not let other sites send this type without permission
+	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != "application/json" { // a browser does not let other sites send this type without permission
 		return http.StatusUnsupportedMediaType, errors.New("it needs the header Content-Type: application/json")
 	}
-	const most = 64 << 10
-	body := json.NewDecoder(io.LimitReader(r.Body, most))
+	body := json.NewDecoder(r.Body)
 	body.DisallowUnknownFields()
 	return http.StatusBadRequest, body.Decode(value)
 }

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"kdrill/admin/security"
 	"kdrill/node/config"
 	"kdrill/node/memory"
+	"kdrill/node/sameuser"
 )
 
 // ServingFile is written to the folder of the configuration when the proxy accepts connections.
@@ -39,6 +41,9 @@ type settings struct {
 	confirm     string        // name of the cluster, which faults must contain; empty if they need none
 	failover    time.Duration // the usual time until the cluster replaces a dead broker
 	ports       string        // file with the ports of the brokers
+	file        string        // that these settings come from
+	// checkUser returns an error for a connection of another user. It is nil if the proxy serves all users.
+	checkUser func(local, remote net.Addr) error
 }
 
 // remote describes the ports for containers and other machines. Without an address to listen on, there are none.
@@ -57,9 +62,12 @@ func load(path string) (settings, error) {
 	f.Require("port")
 	s := settings{
 		listen: f.String("listen", "127.0.0.1"), port: int(f.Int("port", 0, 1, 65535)), bootstrap: f.List("bootstrap.servers"),
-		ports: filepath.Join(filepath.Dir(path), "ports.json"),
+		ports: filepath.Join(filepath.Dir(path), "ports.json"), file: path,
 	}
 	const usual = 9 * time.Second // broker.session.timeout.ms of Kafka 4
+	if !f.Bool("all.users", false) {
+		s.checkUser = sameuser.Check
+	}
 	s.confirm = f.String("confirm", "")
 	s.failover = f.Millis("failover.ms", usual)
 	s.remote = remote{listen: f.String("outside.listen", ""), port: int(f.Int("outside.port", 0, 0, 65535))}
@@ -97,6 +105,9 @@ func Run(ctx context.Context, path string, out io.Writer) error {
 		return errors.Join(err, p.close())
 	}
 	go memory.ForgetStart()
+	if s.checkUser != nil && !sameuser.Supported() {
+		log.Warn("the proxy serves all users of this computer, because the system does not report the user of a connection")
+	}
 	log.Info("proxy serves", "address", p.entry.address(), "brokers", s.bootstrap)
 	<-ctx.Done()
 	log.Info("proxy stopped")

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"crypto/tls"
+	"encoding/binary"
 	"errors"
 	"io/fs"
 	"net"
@@ -48,14 +49,16 @@ func identity(folder, certificate, key string, hosts []string) (*tls.Certificate
 	return certs.FromPEM(chain, secret, "")
 }
 
+// tlsStart is the first two bytes of a TLS connection: a handshake record, and the major version.
+const tlsStart = 0x1603
+
 // decrypt returns the requests of a client, and decrypts them if the client uses TLS. As the size of a Kafka request, the
 // start of a TLS connection would mean more than 300 MB, so that each port serves both kinds of clients.
 func (p *Proxy) decrypt(requests *stream) *stream {
-	const handshake, version = 0x16, 3
 	if p.certificate == nil {
 		return requests
 	}
-	if first, _ := requests.peek(2); len(first) < 2 || first[0] != handshake || first[1] != version {
+	if first, _ := requests.peek(2); len(first) < 2 || binary.BigEndian.Uint16(first) != tlsStart {
 		return requests
 	}
 	return &stream{from: tls.Server(peeked{requests.from, requests}, &tls.Config{Certificates: []tls.Certificate{*p.certificate}, MinVersion: tls.VersionTLS12})}

@@ -3,7 +3,9 @@
 package proxy
 
 import (
+	"errors"
 	"io"
+	"math"
 	"net"
 	"runtime"
 	"sync"
@@ -77,6 +79,31 @@ func try(call, a, b, c, d, e, f uintptr) (int, syscall.Errno) {
 			return 0, err
 		}
 	}
+}
+
+// ignoreConnections makes a listener drop the first packet of new connections, or ends this. Accepted connections inherit the filter, so it lets all
+// other packets pass.
+func ignoreConnections(l net.Listener, on bool) error {
+	raw, err := l.(*net.TCPListener).SyscallConn()
+	if err != nil {
+		return err
+	}
+	const flagsAt, syn = 13, 2 // in the TCP header
+	filter := []unix.SockFilter{
+		{Code: unix.BPF_LD | unix.BPF_B | unix.BPF_ABS, K: flagsAt},
+		{Code: unix.BPF_JMP | unix.BPF_JSET | unix.BPF_K, K: syn, Jf: 1},
+		{Code: unix.BPF_RET | unix.BPF_K, K: 0},
+		{Code: unix.BPF_RET | unix.BPF_K, K: math.MaxUint32},
+	}
+	var failed error
+	err = raw.Control(func(fd uintptr) {
+		if on {
+			failed = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]})
+		} else {
+			failed = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DETACH_FILTER, 0)
+		}
+	})
+	return errors.Join(err, failed)
 }
 
 // pipe moves data from one socket to another without copying it.

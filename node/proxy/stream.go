@@ -23,10 +23,14 @@ type stream struct {
 const (
 	// maxFrame is more than any broker accepts or sends. It limits what is read because of a size alone.
 	maxFrame = 1 << 30
+	// maxRequest is the default of socket.request.max.bytes, and the largest request that is kept in memory. Larger produce requests pass while they arrive.
+	maxRequest = 100 << 20
 	// readAhead is the size from which data passes through the kernel, and the largest frame that is always read as a whole.
 	readAhead = 32 << 10
 	// sharedBuffer is enough for several requests of most clients.
 	sharedBuffer = 256 << 10
+	// mostShared is the size above which a buffer is not kept for other frames.
+	mostShared = 8 << 20
 )
 
 var sharedBuffers = sync.Pool{New: func() any { return new(make([]byte, sharedBuffer)) }}
@@ -66,7 +70,7 @@ func (s *stream) makeRoom(n int) error {
 	}
 	larger := sharedBuffers.Get().(*[]byte)
 	if len(*larger) <= s.end {
-		*larger = make([]byte, 2*s.end) // as much as has arrived, because the size of a frame may be wrong
+		*larger = make([]byte, min(2*s.end, n)) // as much as has arrived, because the size of a frame may be wrong
 	}
 	copy(*larger, s.buf[:s.end])
 	s.release()
@@ -76,7 +80,7 @@ func (s *stream) makeRoom(n int) error {
 
 // release returns a shared buffer.
 func (s *stream) release() {
-	if s.shared != nil {
+	if s.shared != nil && len(*s.shared) <= mostShared {
 		sharedBuffers.Put(s.shared)
 	}
 	s.buf, s.shared = nil, nil
@@ -130,20 +134,6 @@ func (s *stream) Read(b []byte) (int, error) {
 	n := copy(b, s.buf[s.at:s.end])
 	s.drop(n)
 	return n, nil
-}
-
-// rest forwards everything until the connection ends.
-func (s *stream) rest() error {
-	for {
-		s.at = s.end
-		possible, err := s.splice(maxFrame)
-		if !possible {
-			_, err = s.peek(1)
-		}
-		if err != nil {
-			return err
-		}
-	}
 }
 
 // size returns the size of the next frame. The frame begins with this number, which is not part of its size.

@@ -28,12 +28,12 @@ func check(local, remote net.Addr, self int) error {
 		uid, err = owner(peer, here) // while a socket is being closed, the system briefly reports root as its owner
 	}
 	switch {
-	case err != nil && !supported():
+	case err != nil && !Supported():
 		return nil
 	case err != nil:
 		return err
 	case uid != self && uid != root:
-		return fmt.Errorf("it comes from a process of user %d, but this node runs as user %d: the nodes of one machine must be run by the same user", uid, self)
+		return OtherUser{Peer: uid, Self: self}
 	}
 	return nil
 }
@@ -59,8 +59,8 @@ func owner(from, to netip.AddrPort) (uid int, err error) {
 	return int(s.uid), nil
 }
 
-// supported reports whether the system supports lookUp. It looks up a socket that exists.
-func supported() bool {
+// Supported reports whether the system reports the user of a connection. It looks up a socket that exists.
+func Supported() bool {
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		return true

@@ -71,7 +71,7 @@ func TestOtherHostsAreNotChecked(t *testing.T) {
 }
 
 func TestSupported(t *testing.T) {
-	if !supported() {
+	if !Supported() {
 		t.Error("sockets cannot be looked up, so all connections are accepted")
 	}
 }
