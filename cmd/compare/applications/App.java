@@ -10,6 +10,10 @@ import org.apache.kafka.common.serialization.StringSerializer;
 /** Writes or reads records with default settings: App.java write|read BOOTSTRAP TOPIC GROUP. golang/main.go describes the output. */
 public class App {
     public static void main(String[] args) throws Exception {
+        if (args[0].equals("try")) {
+            Try.all(args[1], args[2], List.of(args).subList(3, args.length));
+            return;
+        }
         Properties settings = new Properties();
         settings.put("bootstrap.servers", args[1]);
         if (args[0].equals("write")) {
@@ -35,7 +39,7 @@ public class App {
             } catch (RuntimeException error) {
                 say("error " + error);
             }
-            next = Math.max(next + 20, System.currentTimeMillis() - 20);
+            next = Math.max(next + 50, System.currentTimeMillis() - 50);
             Thread.sleep(Math.max(0, next - System.currentTimeMillis()));
         }
     }

@@ -3,7 +3,7 @@
 const { Kafka } = require('kafkajs')
 
 const [does, bootstrap, topic, group] = process.argv.slice(2)
-const kafka = new Kafka({ brokers: [bootstrap] })
+const kafka = new Kafka({ brokers: bootstrap.split(',') })
 
 /** @type {(event: string, ...fields: unknown[]) => void} */
 const say = (event, ...fields) => console.log(`${Date.now()} ${event} ${fields.join(' ').replaceAll('\n', ' ')}`)
@@ -21,7 +21,7 @@ async function write() {
     } catch (error) {
       say('error', error)
     }
-  }, 20)
+  }, 50)
 }
 
 /** @type {() => Promise<void>} */

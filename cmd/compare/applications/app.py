@@ -17,10 +17,10 @@ def say(event: str, *fields: object) -> None:
 
 
 def ids() -> Iterator[tuple[int, float]]:
-    """Returns 50 numbers a second, each with the time until the next one."""
+    """Returns 20 numbers a second, each with the time until the next one."""
     next_at = time.monotonic()
     for number in itertools.count():
-        next_at = max(next_at + 0.02, time.monotonic() - 0.02)
+        next_at = max(next_at + 0.05, time.monotonic() - 0.05)
         yield number, max(0.0, next_at - time.monotonic())
 
 
@@ -114,6 +114,12 @@ async def aiokafka_read(bootstrap: str, topic: str, group: str) -> None:
         except Exception as error:
             say("error", repr(error))
             await asyncio.sleep(1)
+
+
+def librdkafka_try(bootstrap: str, task: str, *names: str) -> None:
+    import attempt
+
+    attempt.run_all(bootstrap, task, names)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,22 +15,34 @@ import (
 // command with TOPIC or GROUP runs once for each library.
 type fault struct {
 	name, command string
+	late          bool          // the programs start during the fault
+	lasts         time.Duration // until it is healed; 0 for as long as a program waits
 }
+
+// ofProxy reports whether the proxy causes the fault. For all other faults, each library also runs without the proxy.
+func (f fault) ofProxy() bool { return strings.HasPrefix(f.command, "fail ") }
 
 // consumerKilled is the fault that kdrill does not cause.
 const consumerKilled = "one of two consumers killed"
 
 var faults = []fault{
-	{"leader killed", "kill PLAIN --yes"},
-	{"group coordinator killed", "kill COORDINATOR --yes"},
-	{"broker stopped in order", "stop PLAIN --yes"},
-	{"host hangs", "hang PLAIN --yes"},
-	{"broker cut off from the others", "cut PLAIN"},
-	{consumerKilled, ""},
-	{"NOT_ENOUGH_REPLICAS for 5 s", "fail produce --error NOT_ENOUGH_REPLICAS --for 5s"},
-	{"connection closed after a write", "fail produce --after --once --topic TOPIC"},
-	{"OFFSET_OUT_OF_RANGE once", "fail fetch --error OFFSET_OUT_OF_RANGE --once --group GROUP"},
-	{"INVALID_PRODUCER_EPOCH once", "fail produce --error INVALID_PRODUCER_EPOCH --once --topic TOPIC"},
+	{name: "leader killed", command: "kill PLAIN --yes"},
+	{name: "group coordinator killed", command: "kill COORDINATOR --yes"},
+	{name: "broker stopped in order", command: "stop PLAIN --yes"},
+	{name: "broker paused", command: "pause PLAIN --yes"},
+	{name: "host hangs", command: "hang PLAIN --yes"},
+	{name: "all hosts hang for 35 s", command: "hang brokers --yes", lasts: 35 * time.Second},
+	{name: "broker cut off from the others", command: "cut PLAIN"},
+	{name: consumerKilled},
+	{name: "start while broker-1 is dead", command: "kill broker-1 --yes", late: true},
+	{name: "start while broker-1 is paused", command: "pause broker-1 --yes", late: true},
+	{name: "start while broker-1 hangs", command: "hang broker-1 --yes", late: true},
+	{name: "start while broker-1 is cut off", command: "cut broker-1", late: true},
+	{name: "NOT_ENOUGH_REPLICAS for 5 s", command: "fail produce --error NOT_ENOUGH_REPLICAS --for 5s"},
+	{name: "connection closed after a write", command: "fail produce --after --once --topic TOPIC"},
+	{name: "OFFSET_OUT_OF_RANGE once", command: "fail fetch --error OFFSET_OUT_OF_RANGE --once --group GROUP"},
+	{name: "INVALID_PRODUCER_EPOCH once", command: "fail produce --error INVALID_PRODUCER_EPOCH --once --topic TOPIC"},
+	{name: "broker seems dead for 8 s", command: "fail PLAIN --for 8s"},
 }
 
 const (
@@ -37,33 +50,49 @@ const (
 	longest  = 100 * time.Second // a fault is healed after this time at the latest
 	settled  = 5 * time.Second   // the programs have to work this long after a fault
 	shortest = 12 * time.Second  // time in which slow reactions to a fault show
+	apart    = 3 * time.Second   // between the libraries that start during a fault, so that they do not wait for the processor
 )
 
 // play causes a fault on a new cluster, and returns what each library did.
-func play(ctx context.Context, built string, f fault, clients []library, keep string) (results []result, err error) {
+func play(ctx context.Context, built string, port int, f fault, clients []library, keep string) (results []result, err error) {
 	if keep != "" {
 		keep = filepath.Join(keep, strings.ReplaceAll(f.name, " ", "-")+time.Now().Format("-150405"))
 		if err := os.MkdirAll(keep, 0o755); err != nil {
 			return nil, err
 		}
 	}
-	s, err := startStage(ctx, built)
+	s, err := startStage(ctx, built, port, "--links")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, s.end()) }()
 	feeding, stopFeeding := context.WithCancel(ctx)
 	defer stopFeeding()
-	cast, err := s.start(ctx, feeding, f, clients, keep)
-	defer cast.kill()
+	cast, err := s.prepare(ctx, feeding, f, clients)
 	if err != nil {
 		return nil, err
+	}
+	defer cast.kill()
+	if !f.late {
+		if err := s.start(ctx, f, cast, keep); err != nil {
+			return nil, err
+		}
+	}
+	if missing := cast.settle(ctx, time.Now(), time.Now().Add(starting)); len(missing) > 0 {
+		return nil, fmt.Errorf("these do not write or read (-keep FOLDER keeps their logs): %s", strings.Join(missing, ", "))
 	}
 	began := time.Now()
 	if err := s.cause(ctx, f, cast); err != nil {
 		return nil, err
 	}
-	cast.settle(ctx, began.Add(shortest), began.Add(longest))
+	from := began
+	if f.late {
+		if err := s.start(ctx, f, cast, keep); err != nil {
+			return nil, err
+		}
+		from = time.Now()
+	}
+	cast.settle(ctx, from.Add(cmp.Or(f.lasts, shortest)), from.Add(cmp.Or(f.lasts, longest)))
 	healed := time.Now()
 	if err := s.kdrill(ctx, nil, "heal"); err != nil {
 		return nil, err
@@ -78,7 +107,7 @@ func play(ctx context.Context, built string, f fault, clients []library, keep st
 	}
 	cast.kill()
 	for _, a := range cast.applications {
-		stored, err := s.stored(ctx, topicOf(a.library))
+		stored, err := s.stored(ctx, a.topic())
 		if err != nil {
 			return nil, err
 		}
@@ -90,9 +119,19 @@ func play(ctx context.Context, built string, f fault, clients []library, keep st
 // application is a library at work.
 type application struct {
 	library library
+	direct  bool // it does not use the proxy
 	group   string
 	writer  *process
 	readers []*process
+}
+
+// topic returns the topic that the application writes.
+func (a application) topic() string {
+	topic := strings.ReplaceAll(a.library.name, " ", "-")
+	if a.direct {
+		return topic + "-direct"
+	}
+	return topic
 }
 
 // cast is everything that runs beside the cluster.
@@ -105,53 +144,63 @@ type cast struct {
 func (c *cast) kill() {
 	for _, a := range c.applications {
 		for _, p := range append(a.readers, a.writer) {
-			p.kill()
+			if p != nil {
+				p.kill()
+			}
 		}
 	}
 }
 
-// start creates the topics, and starts the programs. It returns when all of them write and read.
-func (s *stage) start(ctx, feeding context.Context, f fault, clients []library, keep string) (c *cast, err error) {
+// prepare creates the topics, chooses the groups, and starts the feeder.
+func (s *stage) prepare(ctx, feeding context.Context, f fault, clients []library) (c *cast, err error) {
 	c = &cast{}
-	topics := []string{feed}
 	for _, l := range clients {
-		topics = append(topics, topicOf(l))
+		c.applications = append(c.applications, application{library: l})
+		if !f.ofProxy() {
+			c.applications = append(c.applications, application{library: l, direct: true})
+		}
+	}
+	topics := []string{feed}
+	for _, a := range c.applications {
+		topics = append(topics, a.topic())
 	}
 	for _, t := range topics {
-		if err := s.kdrill(ctx, nil, "topic", "create", t, "--partitions", fmt.Sprint(partitions), "--replication-factor", "3", "--config", "min.insync.replicas=2"); err != nil {
+		if err := s.create(ctx, t); err != nil {
 			return c, err
 		}
 	}
-	if c.places, err = s.places(ctx, clients); err != nil {
+	if c.places, err = s.places(ctx, c.applications); err != nil {
 		return c, err
 	}
-	if c.feeder, err = feeder(feeding, s.brokers); err != nil {
-		return c, err
-	}
-	for _, l := range clients {
-		a := application{library: l, group: c.places.groups[l.name]}
-		if a.writer, err = startProcess(ctx, l, "write", s.built, keep, s.proxy, topicOf(l), a.group); err != nil {
-			return c, err
+	c.feeder, err = feeder(feeding, s.brokers)
+	return c, err
+}
+
+// start starts the programs. Those without the proxy get all brokers as bootstrap servers.
+func (s *stage) start(ctx context.Context, f fault, c *cast, keep string) (err error) {
+	for i := range c.applications {
+		a, bootstrap := &c.applications[i], s.proxy
+		if a.direct {
+			bootstrap = strings.Join(s.brokers, ",")
+		} else if f.late && i > 0 {
+			time.Sleep(apart)
 		}
-		c.applications = append(c.applications, a)
-		readers := 1
-		if f.name == consumerKilled {
-			readers = 2
+		if a.writer, err = startProcess(ctx, a.library, a.topic(), "write", s.built, keep, bootstrap, a.topic(), a.group); err != nil {
+			return err
 		}
-		for range readers {
-			reader, err := startProcess(ctx, l, "read", s.built, keep, s.proxy, feed, a.group)
+		for len(a.readers) == 0 || len(a.readers) == 1 && f.name == consumerKilled {
+			reader, err := startProcess(ctx, a.library, a.topic(), "read", s.built, keep, bootstrap, feed, a.group)
 			if err != nil {
-				return c, err
+				return err
 			}
-			last := &c.applications[len(c.applications)-1]
-			last.readers = append(last.readers, reader)
+			a.readers = append(a.readers, reader)
+		}
+		if f.late {
+			a.writer.countStart()
+			a.readers[0].countStart()
 		}
 	}
-	missing := c.settle(ctx, time.Now(), time.Now().Add(starting))
-	if ctx.Err() == nil && len(missing) > 0 {
-		return c, fmt.Errorf("these do not write or read (-keep FOLDER keeps their logs): %s", strings.Join(missing, ", "))
-	}
-	return c, context.Cause(ctx)
+	return nil
 }
 
 // settle waits until all programs have written and read for a while, but at least until the time from. It gives up at
@@ -163,7 +212,9 @@ func (c *cast) settle(ctx context.Context, from, to time.Time) (missing []string
 		hope := false
 		works := [][]*process{{c.feeder}}
 		for _, a := range c.applications {
-			works = append(works, []*process{a.writer}, a.readers)
+			if a.writer != nil {
+				works = append(works, []*process{a.writer}, a.readers)
+			}
 		}
 		for _, all := range works {
 			if flows, runs := flow(all...); !flows {
@@ -192,7 +243,7 @@ func (s *stage) cause(ctx context.Context, f fault, c *cast) error {
 	}
 	done := map[string]bool{}
 	for _, a := range c.applications {
-		line := strings.NewReplacer("PLAIN", c.places.plain, "COORDINATOR", c.places.coordinator, "TOPIC", topicOf(a.library), "GROUP", a.group).Replace(f.command)
+		line := strings.NewReplacer("PLAIN", c.places.plain, "COORDINATOR", c.places.coordinator, "TOPIC", a.topic(), "GROUP", a.group).Replace(f.command)
 		if done[line] {
 			continue
 		}

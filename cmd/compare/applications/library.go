@@ -34,7 +34,7 @@ func java(version string) library {
 	return library{
 		"java " + version[:1], version,
 		[]string{get + "org.apache.kafka:kafka-clients:" + version, get + "org.slf4j:slf4j-api:1.7.36"},
-		"javac -cp INTO/* -d BUILT App.java", "java -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp BUILT:INTO/* App",
+		"javac -cp INTO/* -d BUILT App.java Try.java", "java -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp BUILT:INTO/* App",
 	}
 }
 
@@ -44,7 +44,7 @@ func golang(name, version string) library {
 }
 
 func python(name, pkg, version string) library {
-	return library{name, version, []string{"python3 -m venv INTO", "INTO/bin/pip install -q " + pkg + "==" + version}, "cp app.py BUILT", "INTO/bin/python BUILT/app.py " + name}
+	return library{name, version, []string{"python3 -m venv INTO", "INTO/bin/pip install -q " + pkg + "==" + version}, "cp app.py attempt.py BUILT", "INTO/bin/python BUILT/app.py " + name}
 }
 
 // folder returns the folder of the library, in the user's cache.

@@ -1,8 +1,8 @@
 // Command applications measures what applications feel when brokers fail, for the client libraries that people use.
 //
-// For each fault, it starts a cluster with a proxy, and two small programs for each library: one writes, one reads. It
-// prints the longest wait that they saw themselves beside the one that the proxy reports. docs/clients.md has the
-// figures.
+// For each fault, it starts a cluster with a proxy, and two small programs for each library: one writes, one reads. Two
+// more run without the proxy. It prints the longest waits that they saw themselves, and the ones that the proxy reports.
+// With -responses, it tests whether libraries understand each error that the proxy can return. docs/clients.md has the figures.
 //
 // [stage] is the cluster, [process] is one program, and [feeder] writes the records that the programs read, past the
 // proxy and with short timeouts. So a reader that waits does so for its own reasons.
@@ -10,12 +10,14 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 )
 
@@ -33,6 +35,9 @@ func run(ctx context.Context) error {
 	chosen := flag.String("clients", "", "measure only these libraries, separated by commas")
 	only := flag.String("faults", "", "cause only faults whose names contain one of these texts, separated by commas")
 	times := flag.Int("times", 1, "play each fault this often")
+	parallel := flag.Int("parallel", 1, "number of clusters at the same time")
+	port := flag.Int("port", 12092, "port of broker-1; each further cluster adds 100")
+	responses := flag.Bool("responses", false, "instead of measuring waits, test each error of kdrill fail with Java, librdkafka and franz-go")
 	install := flag.Bool("install", false, "only install the libraries")
 	keep := flag.String("keep", "", "write what the programs and the proxy report to files in this folder")
 	flag.Parse()
@@ -61,19 +66,42 @@ func run(ctx context.Context) error {
 	if err := build(ctx, folder, clients); err != nil {
 		return err
 	}
-	var all []result
-	for range *times {
-		for _, f := range wanted {
-			results, err := play(ctx, folder, f, clients, *keep)
-			if err != nil {
-				return fmt.Errorf("%s: %w", f.name, err)
-			}
-			printDetails(f, results)
-			all = append(all, results...)
-		}
+	if *responses {
+		return testResponses(ctx, folder, *port, clients)
 	}
+	var (
+		mu      sync.Mutex
+		all     []result
+		failed  error
+		playing sync.WaitGroup
+	)
+	plays := make(chan fault, *times*len(wanted))
+	for _, f := range slices.Repeat(wanted, *times) {
+		plays <- f
+	}
+	close(plays)
+	for i := range *parallel {
+		playing.Go(func() {
+			for f := range plays {
+				results, err := play(ctx, folder, *port+100*i, f, clients, *keep)
+				if ctx.Err() != nil {
+					return
+				}
+				mu.Lock()
+				if err != nil {
+					fmt.Fprintf(os.Stderr, "%s: %v\n", f.name, err)
+					failed = errors.New("some faults could not be measured")
+				} else {
+					printDetails(f, results)
+					all = append(all, results...)
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	playing.Wait()
 	printSummary(wanted, clients, all)
-	return nil
+	return errors.Join(failed, ctx.Err())
 }
 
 // choose returns the values whose names contain one of the texts. An empty text chooses all.

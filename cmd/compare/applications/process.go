@@ -28,6 +28,7 @@ type record struct {
 type process struct {
 	name    string
 	command *exec.Cmd
+	started time.Time
 	ended   chan struct{}
 
 	mu      sync.Mutex
@@ -44,13 +45,13 @@ type failure struct {
 }
 
 // startProcess starts the program of a library. does is write or read.
-func startProcess(ctx context.Context, l library, does, built, keep string, args ...string) (*process, error) {
+func startProcess(ctx context.Context, l library, name, does, built, keep string, args ...string) (*process, error) {
 	folder, err := l.folder()
 	if err != nil {
 		return nil, err
 	}
 	words := append(append(l.words(l.command, folder, built), does), args...)
-	p := &process{name: l.name + " " + does, command: command(ctx, words...), ended: make(chan struct{}), records: map[record]int{}}
+	p := &process{name: name + " " + does, command: command(ctx, words...), ended: make(chan struct{}), records: map[record]int{}}
 	p.command.Dir = built
 	out, err := p.command.StdoutPipe()
 	if err != nil {
@@ -70,6 +71,7 @@ func startProcess(ctx context.Context, l library, does, built, keep string, args
 	if err := p.command.Start(); err != nil {
 		return nil, err
 	}
+	p.started = time.Now()
 	go func() {
 		defer close(p.ended)
 		for s := bufio.NewScanner(lines); s.Scan(); {
@@ -127,6 +129,15 @@ func (p *process) add(r record, at time.Time) {
 	defer p.mu.Unlock()
 	p.moved[r.partition] = append(p.moved[r.partition], at)
 	p.records[r]++
+}
+
+// countStart makes the time from the start of the program to the first record of each partition a wait.
+func (p *process) countStart() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i := range p.moved {
+		p.moved[i] = append([]time.Time{p.started}, p.moved[i]...)
+	}
 }
 
 // recent is the longest time between two records of a partition while nothing is wrong.

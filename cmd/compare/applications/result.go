@@ -10,6 +10,7 @@ import (
 // result is what one library did during a fault.
 type result struct {
 	fault, client string
+	direct        bool // without the proxy
 	write, read   waited
 	cluster       waited // the wait of the feeder
 	errors        int    // that the application got
@@ -28,14 +29,14 @@ type waited struct {
 
 func judge(f fault, a application, feeder *process, stored map[record]int, reports []clientReport, from, to time.Time) result {
 	reader := join(a.readers...)
-	r := result{fault: f.name, client: a.library.name, write: a.writer.longest(from, to), read: reader.longest(from, to), cluster: feeder.longest(from, to)}
+	r := result{fault: f.name, client: a.library.name, direct: a.direct, write: a.writer.longest(from, to), read: reader.longest(from, to), cluster: feeder.longest(from, to)}
 	for _, c := range reports {
 		for _, s := range append(c.Stalls, c.Waits...) {
 			if s.From.After(to) || s.From.Add(time.Duration(s.Seconds*float64(time.Second))).Before(from) {
 				continue
 			}
 			longest := time.Duration(s.Seconds * float64(time.Second))
-			if s.Does == "write" && s.Topic == topicOf(a.library) {
+			if s.Does == "write" && s.Topic == a.topic() {
 				r.write.proxy = max(r.write.proxy, longest)
 			}
 			if s.Does == "read" && slices.Contains(c.Groups, a.group) {
@@ -112,7 +113,10 @@ func printDetails(f fault, results []result) {
 	fmt.Println("| client | writes wait | proxy | difference | reads wait | proxy | difference | errors | lost | stored twice | skipped | read again | most frequent error |")
 	fmt.Println("| --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- | --- |")
 	for _, r := range results {
-		fmt.Printf("| %s | %s | %s | %d | %d | %d | %d | %d | %s |\n", r.client, r.write, r.read, r.errors, r.lost, r.stored, r.skipped, r.again, brief(r.mostly))
+		if r.direct {
+			r.client += ", direct"
+		}
+		fmt.Printf("| %s | %s | %s | %d | %d | %d | %d | %d | %s |\n", r.client, r.write.beside(r.direct), r.read.beside(r.direct), r.errors, r.lost, r.stored, r.skipped, r.again, brief(r.mostly))
 	}
 }
 
@@ -124,7 +128,11 @@ func brief(text string) string {
 // noticeable is the shortest wait that the proxy reports.
 const noticeable = 500 * time.Millisecond
 
-func (w waited) String() string {
+// beside returns the cells for the wait, the proxy's report and their difference.
+func (w waited) beside(direct bool) string {
+	if direct {
+		return w.short() + " | | "
+	}
 	if w.proxy == 0 && w.application < noticeable {
 		return "- | - | -"
 	}
@@ -138,37 +146,83 @@ func (w waited) short() string {
 	return fmt.Sprintf("%.1f", w.application.Seconds())
 }
 
-// printSummary prints the longest waits of all runs: one row for each fault, one column for each library.
-func printSummary(faults []fault, clients []library, all []result) {
-	fmt.Print("\n## Longest wait to write / to read, in seconds\n\n| fault | cluster |")
-	for _, l := range clients {
-		fmt.Printf(" %s (%s) |", l.name, l.version)
+// spread is the range of the waits in several runs.
+type spread []time.Duration
+
+// add adds a wait. One that lasted until the fault was healed counts as the longest.
+func (s *spread) add(w waited) {
+	if w.forever {
+		w.application = longest
 	}
-	fmt.Println("\n| --- | --- |" + strings.Repeat(" --- |", len(clients)))
-	for _, f := range faults {
-		var cluster waited
-		for _, r := range all {
-			if r.fault == f.name {
-				cluster = longer(cluster, r.cluster)
-			}
-		}
-		fmt.Printf("| %s | %s |", f.name, cluster.short())
-		for _, l := range clients {
-			var write, read waited
-			for _, r := range all {
-				if r.fault == f.name && r.client == l.name {
-					write, read = longer(write, r.write), longer(read, r.read)
-				}
-			}
-			fmt.Printf(" %s / %s |", write.short(), read.short())
-		}
-		fmt.Println()
-	}
+	*s = append(*s, min(w.application, longest))
 }
 
-func longer(a, b waited) waited {
-	if a.application > b.application {
-		return a
+func (s spread) String() string {
+	text := func(d time.Duration) string {
+		switch {
+		case d < time.Second:
+			return "<1"
+		case d == longest:
+			return fmt.Sprintf("%.0f+", d.Seconds())
+		}
+		return fmt.Sprintf("%.0f", d.Seconds())
 	}
-	return b
+	if low, high := text(slices.Min(s)), text(slices.Max(s)); low != high {
+		return low + "-" + high
+	}
+	return text(s[0])
+}
+
+// compare returns 1 if all waits are more than a second longer than all others, -1 if they are that much shorter, and otherwise 0.
+func (s spread) compare(others spread) int {
+	switch {
+	case slices.Min(s) > slices.Max(others)+time.Second:
+		return 1
+	case slices.Max(s) < slices.Min(others)-time.Second:
+		return -1
+	}
+	return 0
+}
+
+// printSummary prints the longest waits of all runs, without and with the proxy: one row for each fault of the cluster, one column for each library.
+func printSummary(faults []fault, clients []library, all []result) {
+	counts := map[int]int{}
+	for _, does := range []string{"write", "read"} {
+		fmt.Printf("\n## Longest wait to %s in seconds, without / with the proxy\n\n| fault |", does)
+		for _, l := range clients {
+			fmt.Printf(" %s |", l.name)
+		}
+		fmt.Println("\n| --- |" + strings.Repeat(" --- |", len(clients)))
+		for _, f := range faults {
+			if !slices.ContainsFunc(all, func(r result) bool { return r.fault == f.name && r.direct }) {
+				continue
+			}
+			fmt.Printf("| %s |", f.name)
+			for _, l := range clients {
+				direct, proxied := spreads(all, f.name, l.name, does)
+				differs := proxied.compare(direct)
+				counts[differs]++
+				fmt.Printf(" %[1]s%s / %s%[1]s |", map[int]string{1: "**", -1: "*"}[differs], direct, proxied)
+			}
+			fmt.Println()
+		}
+	}
+	fmt.Printf("\nWith the proxy, %d waits are the same, %d are *shorter*, and %d are **longer**.\n", counts[0], counts[-1], counts[1])
+}
+
+func spreads(all []result, fault, client, does string) (direct, proxied spread) {
+	for _, r := range all {
+		if r.fault != fault || r.client != client {
+			continue
+		}
+		w, to := r.write, &proxied
+		if does == "read" {
+			w = r.read
+		}
+		if r.direct {
+			to = &direct
+		}
+		to.add(w)
+	}
+	return direct, proxied
 }

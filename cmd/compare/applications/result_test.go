@@ -37,3 +37,21 @@ func TestWhatAProgramFelt(t *testing.T) {
 		t.Errorf("a wait that goes on: %+v", w)
 	}
 }
+
+func TestSpreadsAreCompared(t *testing.T) {
+	const s = time.Second
+	direct := spread{2 * s, 5 * s}
+	for _, tt := range []struct {
+		proxied spread
+		text    string
+		want    int
+	}{
+		{spread{6 * s, 30 * s}, "6-30", 0},
+		{spread{7 * s, longest}, "7-100+", 1},
+		{spread{s / 2, s / 3}, "<1", -1},
+	} {
+		if got := tt.proxied.compare(direct); got != tt.want || tt.proxied.String() != tt.text {
+			t.Errorf("%s beside %s: %d, want %d for %s", tt.proxied, direct, got, tt.want, tt.text)
+		}
+	}
+}

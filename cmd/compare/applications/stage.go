@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,13 +25,14 @@ type stage struct {
 	admin        *kadm.Client
 }
 
-func startStage(ctx context.Context, built string) (*stage, error) {
-	s := &stage{built: built, state: filepath.Join(built, "state")}
+// startStage starts a cluster, with flags for kdrill up. port is that of broker-1.
+func startStage(ctx context.Context, built string, port int, flags ...string) (*stage, error) {
+	s := &stage{built: built, state: filepath.Join(built, fmt.Sprint("state-", port))}
 	var up struct{ Bootstrap []string }
 	var proxy struct {
 		Bootstrap string `json:"bootstrap_servers"`
 	}
-	err := s.kdrill(ctx, &up, "up", "--links")
+	err := s.kdrill(ctx, &up, append([]string{"up", "--port", fmt.Sprint(port)}, flags...)...)
 	if err == nil {
 		err = s.kdrill(ctx, &proxy, "proxy")
 	}
@@ -73,20 +75,26 @@ func (s *stage) kdrill(ctx context.Context, result any, args ...string) error {
 	return nil
 }
 
-// places are the brokers that faults hit, and the groups of the libraries. One broker coordinates all groups.
-type places struct {
-	plain, coordinator string // names of brokers; plain is neither the controller nor the coordinator
-	groups             map[string]string
+// create creates a topic.
+func (s *stage) create(ctx context.Context, topic string) error {
+	_, err := s.admin.CreateTopic(ctx, partitions, 3, map[string]*string{"min.insync.replicas": new("2")}, topic)
+	return err
 }
 
-func (s *stage) places(ctx context.Context, clients []library) (places, error) {
+// places are the brokers that faults hit. One broker coordinates all groups, and it is not broker-1.
+type places struct {
+	plain, coordinator string // names of brokers; plain is neither the controller nor the coordinator
+}
+
+// places also gives each application its group.
+func (s *stage) places(ctx context.Context, all []application) (places, error) {
 	meta, err := s.admin.BrokerMetadata(ctx)
 	if err != nil {
 		return places{}, err
 	}
-	p := places{groups: map[string]string{}}
+	var p places
 	var coordinator int32
-	for _, b := range meta.Brokers {
+	for _, b := range slices.Backward(meta.Brokers) {
 		if b.NodeID != meta.Controller && coordinator == 0 {
 			coordinator = b.NodeID
 		} else if b.NodeID != meta.Controller {
@@ -99,18 +107,19 @@ func (s *stage) places(ctx context.Context, clients []library) (places, error) {
 			return p, ctx.Err()
 		}
 	}
-	for _, l := range clients {
+	for i := range all {
+		a := &all[i]
 		const enough = 50
 		var names []string
 		for i := range enough {
-			names = append(names, fmt.Sprintf("%s-%d", topicOf(l), i))
+			names = append(names, fmt.Sprintf("%s-%d", a.topic(), i))
 		}
 		for _, c := range s.admin.FindGroupCoordinators(ctx, names...).Sorted() {
 			if c.Err == nil && c.NodeID == coordinator {
-				p.groups[l.name] = c.Name
+				a.group = c.Name
 			}
 		}
-		if p.groups[l.name] == "" {
+		if a.group == "" {
 			return p, fmt.Errorf("%s coordinates none of %d groups", p.coordinator, enough)
 		}
 	}
@@ -126,9 +135,6 @@ func pause(ctx context.Context) bool {
 		return true
 	}
 }
-
-// topicOf returns the topic that a library writes.
-func topicOf(l library) string { return strings.ReplaceAll(l.name, " ", "-") }
 
 // clientReport is the part of the proxy's report that this program uses.
 type clientReport struct {

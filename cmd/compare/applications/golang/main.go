@@ -23,7 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-var libraries = map[string]func(bootstrap, topic, group string){
+var libraries = map[string]func(bootstrap []string, topic, group string){
 	"franz-go write": franzWrite, "franz-go read": franzRead,
 	"sarama write": saramaWrite, "sarama read": saramaRead,
 	"kafka-go write": kafkaGoWrite, "kafka-go read": kafkaGoRead,
@@ -32,11 +32,15 @@ var libraries = map[string]func(bootstrap, topic, group string){
 const partitions = 3
 
 func main() {
+	if len(os.Args) > 5 && os.Args[2] == "try" {
+		tryAll(os.Args[3], os.Args[4], os.Args[5:])
+		return
+	}
 	if len(os.Args) != 6 || libraries[os.Args[1]+" "+os.Args[2]] == nil {
 		fmt.Fprintln(os.Stderr, "usage: golang franz-go|sarama|kafka-go write|read BOOTSTRAP TOPIC GROUP")
 		os.Exit(2)
 	}
-	libraries[os.Args[1]+" "+os.Args[2]](os.Args[3], os.Args[4], os.Args[5])
+	libraries[os.Args[1]+" "+os.Args[2]](strings.Split(os.Args[3], ","), os.Args[4], os.Args[5])
 }
 
 func say(event string, fields ...any) {
@@ -54,17 +58,17 @@ func fail(err error, starting bool) {
 	}
 }
 
-// each calls write 50 times a second.
+// each calls write 20 times a second.
 func each(write func(id int)) {
 	id := 0
-	for range time.Tick(20 * time.Millisecond) {
+	for range time.Tick(50 * time.Millisecond) {
 		write(id)
 		id++
 	}
 }
 
-func franzWrite(bootstrap, topic, _ string) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.RecordPartitioner(kgo.ManualPartitioner()))
+func franzWrite(bootstrap []string, topic, _ string) {
+	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	fail(err, true)
 	each(func(id int) {
 		client.Produce(context.Background(), &kgo.Record{Topic: topic, Partition: int32(id % partitions), Value: []byte(strconv.Itoa(id))}, func(r *kgo.Record, err error) {
@@ -76,8 +80,8 @@ func franzWrite(bootstrap, topic, _ string) {
 	})
 }
 
-func franzRead(bootstrap, topic, group string) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic))
+func franzRead(bootstrap []string, topic, group string) {
+	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...), kgo.ConsumerGroup(group), kgo.ConsumeTopics(topic))
 	fail(err, true)
 	for {
 		fetches := client.PollFetches(context.Background())
@@ -86,12 +90,12 @@ func franzRead(bootstrap, topic, group string) {
 	}
 }
 
-func saramaWrite(bootstrap, topic, _ string) {
+func saramaWrite(bootstrap []string, topic, _ string) {
 	config := sarama.NewConfig()
 	config.Producer.RequiredAcks = sarama.WaitForAll
 	config.Producer.Partitioner = sarama.NewManualPartitioner
 	config.Producer.Return.Successes = true
-	producer, err := sarama.NewAsyncProducer([]string{bootstrap}, config)
+	producer, err := sarama.NewAsyncProducer(bootstrap, config)
 	fail(err, true)
 	go func() {
 		for m := range producer.Successes() {
@@ -108,8 +112,8 @@ func saramaWrite(bootstrap, topic, _ string) {
 	})
 }
 
-func saramaRead(bootstrap, topic, group string) {
-	consumer, err := sarama.NewConsumerGroup([]string{bootstrap}, group, sarama.NewConfig())
+func saramaRead(bootstrap []string, topic, group string) {
+	consumer, err := sarama.NewConsumerGroup(bootstrap, group, sarama.NewConfig())
 	fail(err, true)
 	for { // Consume returns after each rebalance
 		if err := consumer.Consume(context.Background(), []string{topic}, saramaReader{}); err != nil {
@@ -131,9 +135,9 @@ func (saramaReader) ConsumeClaim(s sarama.ConsumerGroupSession, claim sarama.Con
 	return nil
 }
 
-func kafkaGoWrite(bootstrap, topic, _ string) {
+func kafkaGoWrite(bootstrap []string, topic, _ string) {
 	writer := &kafka.Writer{
-		Addr: kafka.TCP(bootstrap), Topic: topic, RequiredAcks: kafka.RequireAll,
+		Addr: kafka.TCP(bootstrap...), Topic: topic, RequiredAcks: kafka.RequireAll,
 		BatchTimeout: 10 * time.Millisecond, // by default, each record waits for others for a second
 		Balancer: kafka.BalancerFunc(func(m kafka.Message, _ ...int) int {
 			id, _ := strconv.Atoi(string(m.Value))
@@ -151,8 +155,8 @@ func kafkaGoWrite(bootstrap, topic, _ string) {
 	})
 }
 
-func kafkaGoRead(bootstrap, topic, group string) {
-	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: []string{bootstrap}, Topic: topic, GroupID: group})
+func kafkaGoRead(bootstrap []string, topic, group string) {
+	reader := kafka.NewReader(kafka.ReaderConfig{Brokers: bootstrap, Topic: topic, GroupID: group})
 	for {
 		m, err := reader.ReadMessage(context.Background())
 		if err != nil {
