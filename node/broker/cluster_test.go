@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -329,7 +330,8 @@ func (c *testCluster) awaitBrokers(n int) {
 	}
 }
 
-// awaitISR waits until every partition of a topic has n replicas in sync.
+// awaitISR waits until every partition of a topic has n replicas in sync, and these have their logs. The metadata alone does not prove
+// this: a new partition has a full ISR before any broker has heard of it.
 func (c *testCluster) awaitISR(t testing.TB, topic string, n int) {
 	t.Helper()
 	admin := c.admin(t)
@@ -339,8 +341,20 @@ func (c *testCluster) awaitISR(t testing.TB, topic string, n int) {
 			return false
 		}
 		parts := meta.Topics[topic].Partitions
+		expected := map[int32][]int32{} // partitions by broker
 		for _, p := range parts {
 			if len(p.ISR) != n || p.Leader < 0 {
+				return false
+			}
+			for _, id := range p.ISR {
+				expected[id] = append(expected[id], p.Partition)
+			}
+		}
+		for id, partitions := range expected {
+			var wanted kadm.TopicsSet
+			wanted.Add(topic, partitions...)
+			dirs, err := admin.DescribeBrokerLogDirs(t.Context(), id, wanted)
+			if err != nil || slices.ContainsFunc(partitions, func(p int32) bool { _, found := dirs.LookupPartition(topic, p); return !found }) {
 				return false
 			}
 		}
