@@ -6,6 +6,8 @@ import (
 	"net"
 	"strconv"
 	"time"
+
+	"kdrill/internal/loopback"
 )
 
 const Loopback = "127.0.0.1"
@@ -90,15 +92,18 @@ func (r *Ports) Close() {
 }
 
 func bind(port int) (net.Listener, error) {
-	if port != 0 && Listens(port) { // some systems allow a second listener on a port
+	// Some systems allow a second listener on a port. A program at ::1 would get the clients of localhost.
+	if port != 0 && (Listens(port) || accepts(loopback.IPv6(port))) {
 		return nil, fmt.Errorf("port %d is in use", port)
 	}
 	return net.Listen("tcp", net.JoinHostPort(Loopback, strconv.Itoa(port)))
 }
 
 // Listens reports whether a program on this machine listens on a port.
-func Listens(port int) bool {
-	conn, err := net.DialTimeout("tcp", net.JoinHostPort(Loopback, strconv.Itoa(port)), 200*time.Millisecond)
+func Listens(port int) bool { return accepts(net.JoinHostPort(Loopback, strconv.Itoa(port))) }
+
+func accepts(address string) bool {
+	conn, err := net.DialTimeout("tcp", address, 200*time.Millisecond)
 	if err != nil {
 		return false
 	}

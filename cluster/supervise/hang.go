@@ -10,6 +10,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/loopback"
 )
 
 // A paused node still gets new connections, because the system accepts them for it. A host that is gone answers nobody. For a node that hangs, the
@@ -19,6 +20,9 @@ import (
 func (s *Supervisor) addresses(m *member) (all []string) {
 	for _, port := range m.Listens() {
 		all = append(all, net.JoinHostPort(host.Loopback, strconv.Itoa(port)))
+		if loopback.HasIPv6() {
+			all = append(all, loopback.IPv6(port))
+		}
 	}
 	if s.spec.Listen != "" && m.Role == cluster.Broker {
 		all = append(all, net.JoinHostPort(s.spec.Listen, strconv.Itoa(m.OutsidePort())))

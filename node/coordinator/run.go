@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/loopback"
 	"kdrill/node/coordinator/members"
 	"kdrill/node/coordinator/quorum"
 	"kdrill/node/coordinator/store"
@@ -168,7 +169,7 @@ func listenAt(key, addr string) (net.Listener, error) {
 	if addr == "" {
 		return nil, nil
 	}
-	l, err := net.Listen("tcp", addr)
+	l, err := loopback.Listen(addr)
 	if err != nil {
 		return nil, listenError(key, err)
 	}

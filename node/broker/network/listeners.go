@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 
+	"kdrill/internal/loopback"
 	"kdrill/node/broker/settings"
 )
 
@@ -100,7 +101,7 @@ func (e portTakenError) Error() string {
 
 // Bind listens on the address in a property.
 func Bind(property, address string) (net.Listener, error) {
-	bound, err := net.Listen("tcp", address)
+	bound, err := loopback.Listen(address)
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return nil, portTakenError{property, address}
 	}
@@ -145,7 +146,9 @@ func (l *Listeners) start(d *door) {
 	if l.serving == nil {
 		return
 	}
-	limitBacklog(d.socket, l.backlog)
+	for _, socket := range loopback.Sockets(d.socket) {
+		limitBacklog(socket, l.backlog)
+	}
 	ctx, end := context.WithCancel(l.serving)
 	d.end = end
 	l.running.Go(func() {
