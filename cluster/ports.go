@@ -47,6 +47,17 @@ type portRow struct {
 	port func(*Node) *int
 }
 
+// shifted returns the first port of the row in a cluster whose ports are moved. Controllers have the highest ports. If theirs would be among those
+// for outgoing connections, they are below the brokers' instead, with last digits that no other row has.
+func (r portRow) shifted(shift int) int {
+	const rowLength, lower = 30, 20_050
+	port := r.base + shift
+	if r.base == controllerPort && port+rowLength > endFallback && port-lower+rowLength <= endFallback {
+		return port - lower
+	}
+	return port
+}
+
 func portRows() []portRow {
 	return []portRow{
 		{Broker, BrokerPort, func(n *Node) *int { return &n.Port }},
@@ -59,12 +70,13 @@ func portRows() []portRow {
 	}
 }
 
-// PlacePorts sets all ports. Each is as far from its usual number as first is from 9092. [Spec.Check] finds numbers out of range.
+// PlacePorts sets all ports. Each is as far from its usual number as first is from 9092, but see [portRow.shifted].
+// [Spec.Check] finds numbers out of range.
 func (s *Spec) PlacePorts(first int) {
 	for _, row := range portRows() {
 		for i := range s.Nodes {
 			if n := &s.Nodes[i]; n.Role == row.role && slices.Contains(n.Ports(), row.port(n)) {
-				*row.port(n) = row.base + first - BrokerPort + n.Offset()
+				*row.port(n) = row.shifted(first-BrokerPort) + n.Offset()
 			}
 		}
 	}
@@ -88,7 +100,7 @@ func ChoosePorts(s *Spec, taken map[int]bool, claim func(int) (int, error), rele
 	}
 	for _, row := range rows {
 		var unset []*Node
-		base := row.base + shift
+		base := row.shifted(shift)
 		for i := range s.Nodes {
 			n := &s.Nodes[i]
 			switch {

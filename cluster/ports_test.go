@@ -98,6 +98,17 @@ func TestProxyPortIsAsFarFromTheUsualOneAsThoseOfBrokers(t *testing.T) {
 	}
 }
 
+// An outgoing connection could take a higher port while its node is down.
+func TestPortsOfControllersStayLow(t *testing.T) {
+	for first, want := range map[int]int{21_092: 31_065, 22_792: 12_715, 32_092: 22_015, 50_092: 60_065} {
+		s := NewKRaftSpec("trial", 1, 1, Brisk)
+		s.PlacePorts(first)
+		if got := s.Role(Controller)[0].Port; got != want {
+			t.Errorf("with brokers from port %d, the controller has port %d, want %d", first, got, want)
+		}
+	}
+}
+
 func TestPortsAreAsFarFromTheUsualOnesAsTheFirst(t *testing.T) {
 	ports := func(s Spec) string {
 		s.PlacePorts(10_092)
