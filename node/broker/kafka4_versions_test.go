@@ -22,7 +22,6 @@ var missing = map[string]string{
 	"broker Metadata 13":       "tells clients to begin again with their bootstrap servers",
 	"broker ApiVersions 5":     "has the cluster and the node that a client expects",
 	"controller ApiVersions 5": "has the cluster and the node that a client expects",
-	"broker DescribeGroups 6":  "returns an error for unknown groups, which are otherwise in state Dead",
 	"broker DeleteGroups 3":    "adds an error message",
 	"broker DescribeLogDirs 5": "adds cordoned directories",
 

@@ -109,7 +109,7 @@ func (*kraftMember) versions(t wire.Table) wire.Table {
 	t = t.Raise(wire.API{Key: int16(kmsg.Fetch), Max: 18}, wire.API{Key: int16(kmsg.ListOffsets), Max: 11}, wire.API{Key: int16(kmsg.WriteTxnMarkers), Max: 2},
 		wire.API{Key: int16(kmsg.Produce), Max: 12}, wire.API{Key: int16(kmsg.EndTxn), Max: 5}, wire.API{Key: int16(kmsg.TxnOffsetCommit), Max: 5}, // transaction.version 2
 		wire.API{Key: int16(kmsg.AlterPartitionAssignments), Max: 1}, wire.API{Key: int16(kmsg.DescribeCluster), Max: 2}, wire.API{Key: int16(kmsg.ListTransactions), Max: 2},
-		wire.API{Key: int16(kmsg.UpdateFeatures), Max: 2})
+		wire.API{Key: int16(kmsg.UpdateFeatures), Max: 2}, wire.API{Key: int16(kmsg.DescribeGroups), Max: 6})
 	t = append(t, wire.API{Key: int16(kmsg.DescribeQuorum), Max: 2}, wire.API{Key: int16(kmsg.UnregisterBroker)}, wire.API{Key: int16(kmsg.UnregisterController)},
 		wire.API{Key: int16(kmsg.AddRaftVoter), Max: 1}, wire.API{Key: int16(kmsg.RemoveRaftVoter)}, wire.API{Key: int16(kmsg.ListConfigResources), Max: 1},
 		wire.API{Key: int16(kmsg.DescribeTopicPartitions)})

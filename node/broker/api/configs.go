@@ -37,12 +37,14 @@ func (b *Broker) find(e entity, name string) (settings.Definition, bool) {
 	return b.Settings.FindDynamic(name)
 }
 
-// without returns the value of a configuration that the entity does not set.
+// without returns the start for changes of a list that the entity does not set. For a broker this is the default, as in
+// Kafka: a controller cannot know its server.properties.
 func (b *Broker) without(e entity, name string) string {
 	if e.kind == kmsg.ConfigResourceTypeTopic {
 		return b.Values().TopicDefault(name)
 	}
-	return b.Settings.Text(name)
+	d, _ := b.find(e, name)
+	return d.DefaultText()
 }
 
 // mayChange returns an error if this broker cannot change an entity's configuration.

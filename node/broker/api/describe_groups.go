@@ -8,7 +8,7 @@ import (
 	"kdrill/node/wire"
 )
 
-// describeGroups serves DescribeGroups, versions 0 to 5, including the operations that the sender may perform on each
+// describeGroups serves DescribeGroups, versions 0 to 6, including the operations that the sender may perform on each
 // group.
 func (b *Broker) describeGroups(ctx context.Context, r *wire.Request, req *kmsg.DescribeGroupsRequest) *kmsg.DescribeGroupsResponse {
 	resp := b.Groups.DescribeGroups(ctx, r.ClientID, r.Conn.Host(), req)

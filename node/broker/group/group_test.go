@@ -345,6 +345,20 @@ func TestMembersShareAGeneration(t *testing.T) {
 	})
 }
 
+func TestDescriptionOfAMissingGroup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := coordinate(t, newDisk())
+		settled(t, c, 1)
+		for version, want := range map[int16]int16{5: 0, 6: kerr.GroupIDNotFound.Code} {
+			req := &kmsg.DescribeGroupsRequest{Version: version, Groups: []string{"g", "missing"}}
+			got := c.DescribeGroups(t.Context(), "", "", req).Groups
+			if got[0].ErrorCode != 0 || got[1].ErrorCode != want || got[1].State != "Dead" {
+				t.Errorf("version %d: %+v", version, got)
+			}
+		}
+	})
+}
+
 func TestLateComersExtendTheFirstRebalance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := coordinate(t, newDisk())

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// DescribeGroups (key 15, versions 0-5). A group that does not exist is Dead, and so are consumer groups and share groups,
+// DescribeGroups (key 15, versions 0-6). A group that does not exist is Dead, and so are consumer groups and share groups,
 // which have requests of their own.
 func (c *Coordinator) DescribeGroups(_ context.Context, _, _ string, req *kmsg.DescribeGroupsRequest) *kmsg.DescribeGroupsResponse {
 	resp := req.ResponseKind().(*kmsg.DescribeGroupsResponse)
@@ -21,17 +21,27 @@ func (c *Coordinator) DescribeGroups(_ context.Context, _, _ string, req *kmsg.D
 		case err != nil:
 			d.ErrorCode = code(err)
 		case g == nil:
-			d.State = dead.String()
+			describeMissing(&d, req.Version, "was not found")
 		default:
 			g.mu.Lock()
-			if d.State = dead.String(); g.modern == nil && g.shared == nil {
+			if g.modern == nil && g.shared == nil {
 				g.fsm.describe(&d)
+			} else {
+				describeMissing(&d, req.Version, "is not a classic group")
 			}
 			g.mu.Unlock()
 		}
 		resp.Groups = append(resp.Groups, d)
 	}
 	return resp
+}
+
+// describeMissing reports a group as dead. From version 6 on, this is also an error (KIP-1043).
+func describeMissing(d *kmsg.DescribeGroupsResponseGroup, version int16, why string) {
+	d.State = dead.String()
+	if version >= 6 {
+		d.ErrorCode, d.ErrorMessage = kerr.GroupIDNotFound.Code, new("Group "+d.Group+" "+why+".")
+	}
 }
 
 // describe includes metadata and assignments only for a stable group, because they belong to no generation in other

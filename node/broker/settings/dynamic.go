@@ -58,6 +58,23 @@ func dynamic() []string {
 	}
 }
 
+// ofLogins returns the properties of Kerberos and of renewed logins, which may change for a single broker while it runs.
+// They have no effect here, but tools and test suites change them.
+func ofLogins() []string {
+	return []string{
+		"sasl.kerberos.kinit.cmd",
+		"sasl.kerberos.min.time.before.relogin",
+		"sasl.kerberos.principal.to.local.rules",
+		"sasl.kerberos.service.name",
+		"sasl.kerberos.ticket.renew.jitter",
+		"sasl.kerberos.ticket.renew.window.factor",
+		"sasl.login.refresh.buffer.seconds",
+		"sasl.login.refresh.min.period.seconds",
+		"sasl.login.refresh.window.factor",
+		"sasl.login.refresh.window.jitter",
+	}
+}
+
 // dynamicInKafka4 returns the properties of all brokers that may change while brokers of Kafka 4 run, but not those of 3.9.
 // They have no effect here, but Apache's brokers in the same cluster use them.
 func dynamicInKafka4() []string {
@@ -101,7 +118,7 @@ func (v Values) Dynamic(name string) bool {
 	if strings.HasPrefix(name, ownPrefix) {
 		return slices.Contains(ofListeners(), base(name)) || isOfStores(name)
 	}
-	if _, ok := slices.BinarySearch(dynamic(), name); ok || v.Has(rolesKey) && slices.Contains(dynamicInKafka4(), name) {
+	if _, ok := slices.BinarySearch(dynamic(), name); ok || slices.Contains(ofLogins(), name) || v.Has(rolesKey) && slices.Contains(dynamicInKafka4(), name) {
 		return true
 	}
 	const fixed = "log.message.format.version" // the only default for topics that needs a restart
@@ -148,6 +165,8 @@ func (v Values) CheckDynamic(name, value string, all bool) error {
 		return fmt.Errorf("%s belongs to a listener: set it for each broker, not for all", name)
 	case slices.Contains(addresses(), name) && all:
 		return fmt.Errorf("%s differs between brokers: set it for each broker, not for all", name)
+	case slices.Contains(ofLogins(), name) && all:
+		return fmt.Errorf("%s cannot be updated for all brokers at once: set it for each broker", name)
 	case slices.Contains(auth.Renewable(), name):
 		return fmt.Errorf("%s can be updated dynamically only for one listener: set listener.name.NAME.%s", name, name)
 	case !known:

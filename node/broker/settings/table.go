@@ -24,6 +24,14 @@ type Definition struct {
 	gone    bool     // a newer Kafka no longer has it
 }
 
+// DefaultText returns the default, or "" if there is none.
+func (d Definition) DefaultText() string {
+	if d.Default == nil {
+		return ""
+	}
+	return *d.Default
+}
+
 // Table holds definitions sorted by name.
 type Table []Definition
 

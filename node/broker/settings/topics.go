@@ -161,10 +161,7 @@ func (v Values) TopicDefault(name string) string {
 	if given := v.synonyms(d.Broker); len(given) > 0 {
 		return inMillis(given[0])
 	}
-	if d.Default == nil {
-		return ""
-	}
-	return *d.Default
+	return d.DefaultText()
 }
 
 // TopicInt is TopicDefault for whole numbers.

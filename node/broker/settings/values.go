@@ -72,10 +72,7 @@ func (v Values) Text(key string) string {
 	if !ok {
 		panic(fmt.Sprintf("settings: %s is not a property of a broker", key))
 	}
-	if d.Default == nil {
-		return ""
-	}
-	return *d.Default
+	return d.DefaultText()
 }
 
 // Int returns a property that is a whole number, or 0 if it has neither a value nor a default.

@@ -100,16 +100,18 @@ func (t *term) increment(on resource, changes []kmsg.IncrementalAlterConfigsRequ
 			next[c.Name] = c.Value
 			continue
 		}
-		table := settings.KRaft()
+		d, ok := t.settings.Values.FindDynamic(c.Name)
 		if on.kind == kmsg.ConfigResourceTypeTopic {
-			table = t.settings.Values.Topics()
+			d, ok = t.settings.Values.Topics().Find(c.Name)
 		}
-		if d, ok := table.Find(c.Name); !ok || d.Type != kmsg.ConfigTypeList {
+		if !ok || d.Type != kmsg.ConfigTypeList {
 			return nil, refusal.New(kerr.InvalidConfig, "%s is not a list: it can only be set or deleted", c.Name)
 		}
 		value, ok := now[c.Name]
 		if !ok && on.kind == kmsg.ConfigResourceTypeTopic {
 			value = t.settings.Values.TopicDefault(c.Name)
+		} else if !ok {
+			value = d.DefaultText()
 		}
 		next[c.Name] = new(strings.Join(check.AlterList(settings.List(value), settings.List(*c.Value), c.Op), ","))
 	}

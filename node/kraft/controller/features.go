@@ -28,7 +28,7 @@ var supported = []feature{
 	{elrVersion, 0, 1, 1},
 	{"group.version", 0, 1, 1},
 	{"share.version", 0, 2, 2},
-	{"streams.version", 0, 1, 1},
+	{"streams.version", 0, 1, 0}, // kdrill's brokers have no streams groups
 	{"transaction.version", 0, 2, 2},
 	{kraftVersion, 0, 1, 0},
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// The records of Apache 4.4's controllers after the same steps, in the same order.
+// The records of Apache 4.4's controllers after the same steps, in the same order. Only streams.version is left out.
 func TestSameRecordsAsApache(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, func(s *Settings) { s.Rebalance = 0 })
@@ -18,22 +18,21 @@ func TestSameRecordsAsApache(t *testing.T) {
 			FeatureLevel Name="eligible.leader.replicas.version" Level=1
 			FeatureLevel Name="group.version" Level=1
 			FeatureLevel Name="share.version" Level=2
-			FeatureLevel Name="streams.version" Level=1
 			FeatureLevel Name="transaction.version" Level=2
 			Config ResourceType=4 Name="min.insync.replicas" Value="1"
 			EndTransaction`)
 
 		one, _, three := c.start(1, 1, -1), c.start(2, 1, -1), c.start(3, 1, -1)
 		c.expect("three brokers start", `
-			RegisterBroker BrokerID=1 BrokerEpoch=9 Fenced=true LogDirs=[1]
-			BrokerRegistrationChange BrokerID=1 BrokerEpoch=9 Fenced=-1
-			BrokerRegistrationChange BrokerID=1 BrokerEpoch=9 CordonedLogDirs=[]
-			RegisterBroker BrokerID=2 BrokerEpoch=12 Fenced=true LogDirs=[2]
-			BrokerRegistrationChange BrokerID=2 BrokerEpoch=12 Fenced=-1
-			BrokerRegistrationChange BrokerID=2 BrokerEpoch=12 CordonedLogDirs=[]
-			RegisterBroker BrokerID=3 BrokerEpoch=15 Fenced=true LogDirs=[3]
-			BrokerRegistrationChange BrokerID=3 BrokerEpoch=15 Fenced=-1
-			BrokerRegistrationChange BrokerID=3 BrokerEpoch=15 CordonedLogDirs=[]`)
+			RegisterBroker BrokerID=1 BrokerEpoch=8 Fenced=true LogDirs=[1]
+			BrokerRegistrationChange BrokerID=1 BrokerEpoch=8 Fenced=-1
+			BrokerRegistrationChange BrokerID=1 BrokerEpoch=8 CordonedLogDirs=[]
+			RegisterBroker BrokerID=2 BrokerEpoch=11 Fenced=true LogDirs=[2]
+			BrokerRegistrationChange BrokerID=2 BrokerEpoch=11 Fenced=-1
+			BrokerRegistrationChange BrokerID=2 BrokerEpoch=11 CordonedLogDirs=[]
+			RegisterBroker BrokerID=3 BrokerEpoch=14 Fenced=true LogDirs=[3]
+			BrokerRegistrationChange BrokerID=3 BrokerEpoch=14 Fenced=-1
+			BrokerRegistrationChange BrokerID=3 BrokerEpoch=14 CordonedLogDirs=[]`)
 
 		c.create("orders", map[string]string{"retention.ms": "3600000", "min.insync.replicas": "2"}, []int32{2, 3, 1}, []int32{3, 1, 2}, []int32{1, 2, 3})
 		c.expect("CreateTopics", `
@@ -49,14 +48,14 @@ func TestSameRecordsAsApache(t *testing.T) {
 		ids.BrokerID, ids.BrokerEpoch = 3, three.epoch
 		send[*kmsg.AllocateProducerIDsResponse](c, ids)
 		c.expect("a block of producer ids", `
-			ProducerIDs BrokerID=3 BrokerEpoch=15 NextProducerID=1000`)
+			ProducerIDs BrokerID=3 BrokerEpoch=14 NextProducerID=1000`)
 
 		c.live(20*time.Second, one, three)
 		c.expect("kill -9 of broker 2", `
 			PartitionChange PartitionID=0 TopicID="orders" ISR=[3,1] Leader=3
 			PartitionChange PartitionID=1 TopicID="orders" ISR=[3,1]
 			PartitionChange PartitionID=2 TopicID="orders" ISR=[1,3]
-			BrokerRegistrationChange BrokerID=2 BrokerEpoch=12 Fenced=1`)
+			BrokerRegistrationChange BrokerID=2 BrokerEpoch=11 Fenced=1`)
 
 		two := c.start(2, 2, -1)
 		c.alterISR("orders", 0, 1, 2, 3)
@@ -105,14 +104,14 @@ func eligibleLeaders(c *cluster, one *broker) {
 			PartitionChange PartitionID=0 TopicID="orders" ISR=[1] Leader=1 EligibleLeaderReplicas=[3]
 			PartitionChange PartitionID=1 TopicID="orders" ISR=[1] Leader=1 EligibleLeaderReplicas=[3]
 			PartitionChange PartitionID=2 TopicID="orders" ISR=[1] EligibleLeaderReplicas=[3]
-			BrokerRegistrationChange BrokerID=3 BrokerEpoch=15 Fenced=1`)
+			BrokerRegistrationChange BrokerID=3 BrokerEpoch=14 Fenced=1`)
 
 	c.live(20 * time.Second)
 	c.expect("kill -9 of the last broker", `
 			PartitionChange PartitionID=0 TopicID="orders" ISR=[] Leader=-1 EligibleLeaderReplicas=[1,3] LastKnownELR=[1]
 			PartitionChange PartitionID=1 TopicID="orders" ISR=[] Leader=-1 EligibleLeaderReplicas=[1,3] LastKnownELR=[1]
 			PartitionChange PartitionID=2 TopicID="orders" ISR=[] Leader=-1 EligibleLeaderReplicas=[1,3] LastKnownELR=[1]
-			BrokerRegistrationChange BrokerID=1 BrokerEpoch=9 Fenced=1`)
+			BrokerRegistrationChange BrokerID=1 BrokerEpoch=8 Fenced=1`)
 
 	three := c.start(3, 2, -1)
 	c.expect("broker 3 starts alone, after an unclean stop", c.epochs(`

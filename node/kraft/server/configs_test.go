@@ -92,6 +92,7 @@ func TestBrokersCheckTheirConfigurations(t *testing.T) {
 		{"1", "message.max.bytes=many", "INVALID_REQUEST invalid value many for configuration message.max.bytes"},
 		{"1", "num.partitions=9", "INVALID_REQUEST num.partitions cannot be updated dynamically"},
 		{"1", "listeners=PLAINTEXT://" + address + ",CONTROLLER://127.0.0.1:0", "INVALID_REQUEST listeners: CONTROLLER is a listener of the controllers"},
+		{"", "sasl.kerberos.service.name=queue", "INVALID_REQUEST sasl.kerberos.service.name cannot be updated for all brokers"},
 		{"2", "message.max.bytes=1000", "INVALID_REQUEST unexpected broker id, expected 1 or an empty string, but received 2"},
 		{"", "max.connections.per.ip=0", "INVALID_REQUEST max.connections.per.ip: 0 prevents all clients from connecting"},
 	} {
@@ -113,6 +114,20 @@ func TestBrokersCheckTheirConfigurations(t *testing.T) {
 		t.Errorf("a log level: %q, now %s", got, level)
 	}
 	await(t.Context(), t, "the broker knows the new value", func() bool { return describe(t, client, broker, "1", "message.max.bytes") == "3000" })
+
+	appended := configs(broker, "1", "log.cleanup.policy=compact", "sasl.kerberos.principal.to.local.rules=RULE:[1:$1]")
+	for i := range appended.Configs {
+		appended.Configs[i].Op = kmsg.IncrementalAlterConfigOpAppend
+	}
+	if refused := alter(t, client.Broker(1), appended); len(refused) > 0 {
+		t.Fatal(refused)
+	}
+	await(t.Context(), t, "the broker knows the lists", func() bool { return describe(t, client, broker, "1", "log.cleanup.policy") != "delete" })
+	for name, want := range map[string]string{"log.cleanup.policy": "delete,compact", "sasl.kerberos.principal.to.local.rules": "DEFAULT,RULE:[1:$1]"} {
+		if got := describe(t, client, broker, "1", name); got != want {
+			t.Errorf("%s is %q after an item was appended to its default, want %q", name, got, want)
+		}
+	}
 }
 
 // describe returns a configuration of a resource.
