@@ -15,7 +15,6 @@ import (
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
-	"kdrill/cluster/drill/recording"
 	"kdrill/cluster/drill/report"
 )
 
@@ -46,13 +45,13 @@ broker that leaves the cluster is a fault.`,
 				}
 			}
 			all, err := a.faultHistory(c.Context(), file)
-			if err != nil {
+			if _, partial := errors.AsType[damagedRecording](err); err != nil && !partial {
 				return err
 			}
 			if len(args) == 0 {
-				return a.printFaults(all)
+				return errors.Join(a.printFaults(all), err)
 			}
-			return a.printFault(all, args[0], reports)
+			return errors.Join(a.printFault(all, args[0], reports), err)
 		},
 	}
 	c.Flags().StringSliceVar(&reports, "report", nil, "also write reports to these files; the file extension selects the format: .txt, .md, .json or .html")
@@ -63,17 +62,7 @@ broker that leaves the cluster is a fault.`,
 // faultHistory returns the faults of the cluster, or those in a file with a recording.
 func (a *app) faultHistory(ctx context.Context, file string) ([]history.Fault, error) {
 	if file != "" {
-		r, err := recording.Open(file)
-		if err != nil {
-			return nil, usagef("--recording %s: %w", file, err)
-		}
-		defer r.Close()
-		latest, err := r.Look(time.Unix(1<<40, 0), 0)
-		if err != nil {
-			return nil, usagef("--recording %s: %w", file, err)
-		}
-		events, err := r.Events()
-		return history.Of(history.Source{Cluster: recordedName(latest, file), Events: events, Clocks: drill.Clocks(latest.Status), Now: latest.To}), err
+		return recordedFaults(file)
 	}
 	client, err := a.record(ctx)
 	if err != nil {

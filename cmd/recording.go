@@ -15,6 +15,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/shell"
+	"kdrill/cluster/drill"
+	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/recording"
 	"kdrill/tui"
 )
@@ -93,6 +95,9 @@ func (a *app) exportRecording(ctx context.Context, path string) error {
 	if err != nil {
 		return fmt.Errorf("export the recording: %w", err)
 	}
+	if latest, err := r.Look(time.Now(), 0); err == nil && latest.Damage != "" {
+		fmt.Fprintf(a.err, "kdrill: %s lacks the moments that could not be read from %s: %s\n", path, filepath.Join(client.Directory(), recording.Folder), latest.Damage)
+	}
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
@@ -132,11 +137,7 @@ func (a *app) replay(ctx context.Context, path string, f consoleFlags) error {
 	if err := f.check(); err != nil {
 		return err
 	}
-	r, err := recording.Open(path)
-	if err != nil {
-		return usagef("%s: %w", path, err)
-	}
-	latest, err := r.Look(time.Unix(1<<40, 0), 0)
+	r, latest, err := openRecording(path)
 	if err != nil {
 		return usagef("%s: %w", path, err)
 	}
@@ -148,6 +149,44 @@ func (a *app) replay(ctx context.Context, path string, f consoleFlags) error {
 		Theme: f.theme, Mouse: f.mouse, Interval: f.refresh,
 	})
 	return err
+}
+
+// damagedRecording is the error that accompanies the faults from the readable part of a file.
+type damagedRecording struct{ error }
+
+// recordedFaults returns the faults in a file with a recording.
+func recordedFaults(path string) ([]history.Fault, error) {
+	r, latest, err := openRecording(path)
+	if err != nil {
+		return nil, usagef("--recording %s: %w", path, err)
+	}
+	events, err := r.Events()
+	source := history.Source{Cluster: recordedName(latest, path), Events: events, Now: latest.To}
+	if n := len(events); n > 0 && events[n-1].At.After(source.Now) { // the events of each hour are stored before its moments
+		source.Now = events[n-1].At.In(source.Now.Location())
+	}
+	if latest.Damage == "" {
+		source.Clocks = drill.Clocks(latest.Status)
+		return history.Of(source), err
+	}
+	problem := fmt.Sprintf("the recording is damaged (%s), so everything after %s is unknown", latest.Damage, source.Now.Format(time.DateTime))
+	all := history.Of(source)
+	for i := range all {
+		if all[i].Run.Problem = problem; all[i].State == history.Open {
+			all[i].State = history.Unknown
+		}
+	}
+	return all, damagedRecording{fmt.Errorf("%s: %s", path, problem)}
+}
+
+// openRecording opens a file with a recording, and reads its last moment.
+func openRecording(path string) (*recording.Recording, recording.Past, error) {
+	r, err := recording.Open(path)
+	if err != nil {
+		return nil, recording.Past{}, err
+	}
+	latest, err := r.Look(time.Unix(1<<40, 0), 0)
+	return r, latest, err
 }
 
 // recordedName returns the name of a recorded cluster.

@@ -156,7 +156,11 @@ func (m *Model) onPast(msg pastMsg) tea.Cmd {
 	}
 	var notice tea.Cmd
 	if msg.Damage != "" && m.past.Damage == "" {
-		notice = m.toast(ui.Toast{Text: "The recording ends at " + m.data.Moment(msg.To) + ": " + msg.Damage + ".", Role: themes.Warn})
+		text := "A part of the recording is missing"
+		if m.cfg.Replay { // a folder continues with its next file
+			text = "The recording ends at " + m.data.Moment(msg.To)
+		}
+		notice = m.toast(ui.Toast{Text: text + ": " + msg.Damage + ".", Role: themes.Warn})
 	}
 	if m.held == nil {
 		m.freeze()
@@ -256,6 +260,9 @@ func (p *past) line(d ui.Data, now time.Time, replay, lanes bool, t themes.Theme
 	line := ui.Line{}.Gap(1).Add(themes.Warn, word+" ").Strong(d.Moment(p.At()))
 	if !replay {
 		line = line.Dim("  " + admin.Age(max(0, now.Sub(p.At()))) + " ago")
+	}
+	if p.Damage != "" {
+		line = line.Gap(2).Add(themes.Warn, "damaged")
 	}
 	keys := ui.Line{}.Gap(2).Add(themes.Key, "< >").Dim(" move")
 	if back != "" {

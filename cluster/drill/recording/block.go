@@ -30,6 +30,8 @@ const (
 	whole   kind = 'W' // a moment as a difference to an empty one
 	change  kind = 'D' // a moment as a difference to the one before it
 	events  kind = 'E' // events as lines of JSON
+	begin   kind = 'B' // empty; promises an end, so that a file that was cut between two blocks is recognised
+	end     kind = 'Z' // empty
 )
 
 // header is the start of a block.
@@ -48,6 +50,11 @@ type header struct {
 const (
 	headerSize = 17
 	mostBlock  = 64 << 20 // bytes of the contents, also when they are unpacked
+
+	// mostMemory limits the events of a file, and each of its moments. A few hundred bytes may unpack to a full block.
+	mostMemory = 256_000_000
+	lineMemory = 256  // of an event or a column, besides its text
+	mostChain  = 1000 // differences after a complete moment
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -68,6 +75,11 @@ func appendBlock(to []byte, k kind, at time.Time, contents []byte) []byte {
 
 // errDamaged is part of all errors about wrong contents.
 var errDamaged = errors.New("the file is damaged")
+
+var (
+	errCut      = errors.New("the end of the file is missing")
+	errTooLarge = fmt.Errorf("its contents need more than %d MB of memory", mostMemory/1_000_000)
+)
 
 func parseHeader(b []byte) (header, error) {
 	h := header{kind(b[0]), int(binary.BigEndian.Uint32(b[1:])), time.UnixMilli(int64(binary.BigEndian.Uint64(b[5:]))), binary.BigEndian.Uint32(b[13:])}

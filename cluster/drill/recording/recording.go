@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -46,7 +47,7 @@ func Open(path string) (*Recording, error) {
 		return nil, err
 	}
 	if len(r.moments) == 0 {
-		return nil, errors.New("it is damaged before its first moment")
+		return nil, errors.New(strings.TrimSuffix("it is damaged before its first moment: "+r.damage(), ": "))
 	}
 	return r, nil
 }
@@ -166,9 +167,7 @@ func (r *Recording) Look(at time.Time, steps int) (p Past, err error) {
 		return p, err
 	}
 	p.From, p.To = r.moments[0].at, r.moments[len(r.moments)-1].at
-	for _, f := range r.files {
-		p.Damage = cmp.Or(p.Damage, f.damage)
-	}
+	p.Damage = r.damage()
 	until := m.at.Add(time.Millisecond) // times of moments are rounded down
 	for _, e := range r.events {
 		if e.At.Before(until) {
@@ -184,7 +183,15 @@ func (r *Recording) Look(at time.Time, steps int) (p Past, err error) {
 	return p, nil
 }
 
-// Export writes the whole recording, with its events, as one file.
+// damage returns why a part of the recording cannot be read, empty if all of it can.
+func (r *Recording) damage() (why string) {
+	for _, f := range r.files {
+		why = cmp.Or(why, f.damage)
+	}
+	return why
+}
+
+// Export writes the readable part of the recording, with its events, as one file.
 func (r *Recording) Export(to io.Writer) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -194,19 +201,23 @@ func (r *Recording) Export(to io.Writer) error {
 	if len(r.moments) == 0 {
 		return ErrEmpty
 	}
+	if _, err := to.Write(appendBlock([]byte(title), begin, r.moments[0].at, nil)); err != nil {
+		return err
+	}
 	for i, f := range r.files {
 		if len(f.blocks) == 0 {
 			continue
 		}
 		from, until := f.blocks[0].at, time.Unix(1<<40, 0)
-		if i+1 < len(r.files) && len(r.files[i+1].blocks) > 0 {
-			until = r.files[i+1].blocks[0].at
+		if next := slices.IndexFunc(r.files[i+1:], func(f *file) bool { return len(f.blocks) > 0 }); next >= 0 {
+			until = r.files[i+1+next].blocks[0].at
 		}
 		if err := f.export(to, r.between(from, until)); err != nil {
 			return err
 		}
 	}
-	return nil
+	_, err := to.Write(appendBlock(nil, end, r.moments[len(r.moments)-1].at, nil))
+	return err
 }
 
 // between returns the events of a time as lines of JSON.
@@ -228,8 +239,10 @@ func (f *file) export(to io.Writer, lines []byte) error {
 		return err
 	}
 	defer in.Close()
-	if _, err := to.Write(appendBlock([]byte(title), events, f.blocks[0].at, lines)); err != nil {
-		return err
+	for part := range slices.Chunk(slices.Collect(bytes.Lines(lines)), 10_000) { // a block has a limited size
+		if _, err := to.Write(appendBlock(nil, events, f.blocks[0].at, bytes.Join(part, nil))); err != nil {
+			return err
+		}
 	}
 	_, err = io.Copy(to, io.LimitReader(in, f.end))
 	return err

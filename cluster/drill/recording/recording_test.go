@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -179,23 +180,62 @@ func TestDamage(t *testing.T) {
 		changed[at] ^= 0x11
 		open(changed, at)
 		open(append(data[:at:at], data[at+1:]...), at)
-		if at > 0 && !isBoundary(intact, int64(at)) {
+		if at > 0 {
 			open(data[:at], at)
+		}
+	}
+	for _, b := range intact.files[0].blocks[:10] { // only whole blocks remain
+		open(data[:b.offset+int64(b.size)], int(b.offset)+b.size)
+	}
+}
+
+func TestSmallFilesNeedLittleMemory(t *testing.T) {
+	s := simulate(1, 1, 1, 1)
+	m := s.moment()
+	intact := appendBlock([]byte(title), columns, start, []byte(strings.Join(codec.Columns(), "\n")))
+	intact = appendBlock(intact, whole, start, codec.Diff(&Moment{}, &m))
+	block := func(k kind, contents []byte) []byte { return appendBlock(nil, k, start, contents) }
+	named := Moment{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{{Name: strings.Repeat("x", 30<<20)}}}}
+	for name, rest := range map[string][]byte{
+		"events":           bytes.Repeat(block(events, bytes.Repeat([]byte("{}\n"), 2<<20)), 40),
+		"columns":          block(columns, bytes.Repeat([]byte("\n"), 4<<20)),
+		"large moments":    bytes.Repeat(block(change, codec.Diff(&m, &named)), 40),
+		"many differences": bytes.Repeat(block(change, codec.Diff(&m, &m)), 2*mostChain),
+	} {
+		path := filepath.Join(t.TempDir(), "small")
+		if err := os.WriteFile(path, slices.Concat(intact, rest), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		r, err := Open(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := r.Look(start.Add(time.Hour), 0)
+		if err == nil && p.Damage == "" || err != nil && !strings.Contains(err.Error(), "memory") || len(r.events) > 0 {
+			t.Errorf("%s: %d events, damage %q, error %v", name, len(r.events), p.Damage, err)
 		}
 	}
 }
 
-// isBoundary reports whether a file that ends here has only whole blocks.
-func isBoundary(r *Recording, at int64) bool {
-	if at <= r.files[0].blocks[0].offset { // there is no moment to read
-		return true
+func TestFailedWritesLeaveNoFiles(t *testing.T) {
+	dir := t.TempDir()
+	s := simulate(1, 1, 1, 1)
+	w := NewWriter(dir)
+	defer w.Close()
+	w.open = func(name string, flag int, perm os.FileMode) (*os.File, error) {
+		return os.OpenFile(name, flag&^os.O_WRONLY, perm)
 	}
-	for _, b := range r.files[0].blocks {
-		if at == b.offset+int64(b.size) {
-			return true
+	for range 5 {
+		if s.pass(time.Second); w.Add(s.moment()) == nil {
+			t.Fatal("the write did not fail")
 		}
 	}
-	return false
+	w.open = os.OpenFile
+	s.pass(time.Second)
+	err := w.Add(s.moment())
+	if files, _ := filesIn(dir); err != nil || len(files) != 1 {
+		t.Errorf("files: %v, error %v", files, err)
+	}
 }
 
 func TestOtherFilesAreRefused(t *testing.T) {

@@ -22,6 +22,8 @@ type file struct {
 	blocks  []block
 	decoder *delta.Decoder[Moment] // for the latest columns
 	damage  string                 // why the rest is not readable
+	memory  int                    // for the events and columns so far
+	open    bool                   // an end block must follow
 }
 
 // block is a moment.
@@ -50,10 +52,10 @@ func (f *file) scan(writing bool) (found []admin.Event, err error) {
 		found = append(found, news...)
 		f.end += size
 		switch {
-		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF) && writing:
+		case errors.Is(err, io.EOF) && !f.open, errors.Is(err, io.ErrUnexpectedEOF) && writing:
 			return found, nil
-		case errors.Is(err, io.ErrUnexpectedEOF):
-			err = errors.New("the end of the file is missing")
+		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+			err = errCut
 		case err == nil:
 			continue
 		}
@@ -118,24 +120,38 @@ func (f *file) add(h header, contents []byte) ([]admin.Event, error) {
 		if h.kind == change && len(f.blocks) > 0 {
 			b.first = f.blocks[len(f.blocks)-1].first
 		}
-		if f.decoder == nil || h.kind == change && len(f.blocks) == 0 {
+		if f.decoder == nil || h.kind == change && len(f.blocks) == 0 || len(f.blocks)-b.first > mostChain {
 			return nil, errDamaged
 		}
 		f.blocks = append(f.blocks, b)
 	case columns:
-		names, err := unpack(contents)
+		names, err := f.unpackLines(contents)
 		if err != nil {
 			return nil, err
 		}
 		f.decoder = codec.Decoder(strings.Split(string(names), "\n"))
 	case events:
-		lines, err := unpack(contents)
+		lines, err := f.unpackLines(contents)
 		if err != nil {
 			return nil, err
 		}
-		return readEvents(cluster.NewEventReader(strings.NewReader(string(lines))))
+		return readEvents(cluster.NewEventReader(bytes.NewReader(lines)))
+	case begin, end:
+		if f.open && h.kind == begin { // another recording follows one that was cut
+			return nil, errCut
+		}
+		f.open = h.kind == begin
 	}
 	return nil, nil // a newer release may write other kinds
+}
+
+// unpackLines unpacks a block whose lines stay in memory.
+func (f *file) unpackLines(contents []byte) ([]byte, error) {
+	lines, err := unpack(contents)
+	if f.memory += len(lines) + lineMemory*bytes.Count(lines, []byte("\n")); f.memory > mostMemory {
+		return nil, errTooLarge
+	}
+	return lines, err
 }
 
 func unpack(contents []byte) ([]byte, error) {
@@ -172,11 +188,15 @@ func (f *file) moment(index int) (m Moment, err error) {
 	if _, err := in.ReadAt(data, first.offset); err != nil {
 		return m, err
 	}
+	left := mostMemory
 	for _, b := range f.blocks[last.first : index+1] {
 		from := b.offset - first.offset
 		diff, err := unpack(data[from : from+int64(b.size)])
+		if left -= len(diff); left < 0 {
+			err = errTooLarge
+		}
 		if err == nil {
-			err = b.decoder.Apply(&m, diff)
+			err = b.decoder.Apply(&m, diff, &left)
 		}
 		if err != nil {
 			return m, fmt.Errorf("%s: %w", f.path, err)

@@ -20,6 +20,7 @@ const Folder = "recording"
 type Writer struct {
 	dir   string
 	limit int64 // bytes in all files
+	open  func(name string, flag int, perm os.FileMode) (*os.File, error)
 
 	file  *os.File // of the current hour, nil before the first moment and after an error
 	began time.Time
@@ -52,7 +53,7 @@ const (
 )
 
 // NewWriter returns a writer. It creates the folder with the first moment.
-func NewWriter(dir string) *Writer { return &Writer{dir: dir, limit: mostBytes} }
+func NewWriter(dir string) *Writer { return &Writer{dir: dir, limit: mostBytes, open: os.OpenFile} }
 
 // Add stores a moment, if it is worth it. After an error, the next moment begins a new file.
 func (w *Writer) Add(m Moment) error {
@@ -139,6 +140,9 @@ func states(s *cluster.Status) (all []string) {
 func (w *Writer) Close() {
 	if w.file != nil {
 		w.file.Close()
+		if w.size == 0 { // on a full disk, each attempt would leave a file
+			os.Remove(w.file.Name())
+		}
 	}
 	w.file, w.run, w.size = nil, run{}, 0
 }
@@ -155,7 +159,7 @@ func (w *Writer) next(at time.Time) error {
 		return err
 	}
 	name := filepath.Join(w.dir, at.UTC().Format("20060102T150405.000")+suffix)
-	file, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	file, err := w.open(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}

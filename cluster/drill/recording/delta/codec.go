@@ -46,12 +46,13 @@ func (c *Codec[T]) Decoder(columns []string) *Decoder[T] {
 	return d
 }
 
-// mostElements limits the elements that one difference may create, so that a damaged file cannot fill the memory.
+// mostElements limits the length of a list.
 const mostElements = 2_000_000
 
-// Apply changes a value in place. After an error, the value is not usable.
-func (d *Decoder[T]) Apply(value *T, diff []byte) error {
-	r := &reader{columns: make([][]byte, len(d.codec.names)), left: mostElements}
+// Apply changes a value in place. It subtracts the bytes that the value needs in addition from left, and fails if none are left, so that a small file
+// cannot fill the memory. After an error, the value is not usable.
+func (d *Decoder[T]) Apply(value *T, diff []byte, left *int) error {
+	r := &reader{columns: make([][]byte, len(d.codec.names)), left: left}
 	if err := r.split(diff, d.columns); err != nil {
 		return err
 	}
@@ -99,7 +100,7 @@ var errDamaged = errors.New("damaged difference")
 // reader has the unread rest of each column, and the first error.
 type reader struct {
 	columns [][]byte
-	left    int // elements that may still be created
+	left    *int // bytes that may still be created
 	err     error
 }
 
@@ -147,17 +148,17 @@ func (r *reader) take(column, size int) []byte {
 		zeros = size - len(data)
 		size = len(data)
 	}
-	if !r.create(zeros) {
+	if !r.create(size+zeros, 1) {
 		return nil
 	}
 	r.columns[column] = data[size:]
 	return append(data[:size:size], make([]byte, zeros)...)
 }
 
-// create reports whether n more elements may be created.
-func (r *reader) create(n int) bool {
-	if r.left -= n; r.left < 0 || n < 0 {
-		r.fail("it has too many elements")
+// create reports whether n more elements of a size may be created.
+func (r *reader) create(n int, size uintptr) bool {
+	if *r.left -= n * int(size); *r.left < 0 {
+		r.fail("it needs too much memory")
 	}
 	return r.err == nil
 }

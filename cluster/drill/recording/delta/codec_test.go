@@ -117,7 +117,7 @@ func TestWhatIsReadEqualsWhatWasWritten(t *testing.T) {
 		decoder := codec.Decoder(codec.Columns())
 		for step := range 20 {
 			now := change(r, before)
-			if err := decoder.Apply(&read, codec.Diff(&before, &now)); err != nil {
+			if err := decoder.Apply(&read, codec.Diff(&before, &now), new(64<<20)); err != nil {
 				t.Fatalf("seed %d, step %d: %v", seed, step, err)
 			}
 			for i := range now.Rows {
@@ -152,7 +152,7 @@ func TestRounding(t *testing.T) {
 	at := time.Unix(1_700_000_000, 123_456_789)
 	now := values{at, []float64{0, -1, 511, 1370.3, 0.05, 1e12}}
 	var read values
-	if err := c.Decoder(c.Columns()).Apply(&read, c.Diff(&values{}, &now)); err != nil {
+	if err := c.Decoder(c.Columns()).Apply(&read, c.Diff(&values{}, &now), new(64<<20)); err != nil {
 		t.Fatal(err)
 	}
 	if !read.At.Equal(at.Truncate(time.Millisecond)) {
@@ -188,7 +188,7 @@ func TestOtherFields(t *testing.T) {
 	}{7, []string{"y"}})
 	was, is := New[older](), New[newer]()
 	var read newer
-	if err := is.Decoder(was.Columns()).Apply(&read, was.Diff(&older{}, &from)); err != nil {
+	if err := is.Decoder(was.Columns()).Apply(&read, was.Diff(&older{}, &from), new(64<<20)); err != nil {
 		t.Fatal(err)
 	}
 	if read.Name != "orders" || read.Number != 0 || read.Added != nil || len(read.Rows) != 1 || read.Rows[0].ID != 7 || read.Rows[0].Added != 0 {
@@ -207,8 +207,20 @@ func FuzzApply(f *testing.F) {
 	f.Fuzz(func(t *testing.T, diff []byte) {
 		value := before
 		value.Rows = append([]row(nil), before.Rows...)
-		if err := codec.Decoder(codec.Columns()).Apply(&value, diff); err != nil && !errors.Is(err, errDamaged) {
+		if err := codec.Decoder(codec.Columns()).Apply(&value, diff, new(64<<20)); err != nil && !errors.Is(err, errDamaged) {
 			t.Errorf("unexpected error %v", err)
 		}
 	})
+}
+
+func TestApplyLimitsMemory(t *testing.T) {
+	type wide struct{ A, B, C, D int64 }
+	type value struct{ Rows []wide }
+	codec := New[value]()
+	diff := codec.Diff(&value{}, &value{make([]wide, 100)})
+	for left, fits := range map[int]bool{3200: true, 3199: false} {
+		if err := codec.Decoder(codec.Columns()).Apply(&value{}, diff, &left); (err == nil) != fits {
+			t.Errorf("%d bytes are left: %v", left, err)
+		}
+	}
 }

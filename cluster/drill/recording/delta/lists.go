@@ -53,7 +53,7 @@ func (f list) write(w *writer, before, now reflect.Value) {
 
 func (f list) read(r *reader, v reflect.Value) {
 	n, ok := r.length(f.column, v)
-	if !ok || !r.create(n) {
+	if !ok || !r.create(n, f.t.Elem().Size()) {
 		return
 	}
 	all := reflect.MakeSlice(f.t, n, n)
@@ -129,7 +129,7 @@ func (f table) write(w *writer, before, now reflect.Value) {
 
 func (f table) read(r *reader, v reflect.Value) {
 	n, ok := r.length(f.column, v)
-	if !ok || !r.create(n) {
+	if !ok || !r.create(n, f.t.Key().Size()+f.t.Elem().Size()) {
 		return
 	}
 	all := reflect.MakeMap(f.t)

@@ -90,19 +90,19 @@ func (f rows) write(w *writer, before, now reflect.Value) {
 
 func (f rows) read(r *reader, v reflect.Value) {
 	n, ok := r.length(f.column, v)
-	if !ok {
+	if !ok || !r.create(max(0, n-v.Len()), f.elem.Size()) {
 		return
 	}
 	before, next := v.Slice(0, v.Len()), 0
 	now := before
 	fresh := n != v.Len() || v.IsNil() // otherwise elements change in place, as long as each keeps its place
 	if fresh {
-		now = f.make(r, n)
+		now = reflect.MakeSlice(f.list, n, n)
 	}
 	for i := 0; i < n && r.err == nil; i++ {
 		op := r.int(f.column)
 		if op > changes && !fresh {
-			now, fresh = f.make(r, n), true
+			now, fresh = reflect.MakeSlice(f.list, n, n), true
 			reflect.Copy(now, before.Slice(0, i))
 		}
 		if op == created && r.err == nil {
@@ -130,12 +130,4 @@ func (f rows) read(r *reader, v reflect.Value) {
 		next++
 	}
 	v.Set(now)
-}
-
-// make returns a list of n elements, or an empty one if they are too many.
-func (f rows) make(r *reader, n int) reflect.Value {
-	if !r.create(n) {
-		n = 0
-	}
-	return reflect.MakeSlice(f.list, n, n)
 }

@@ -160,6 +160,9 @@ func (f optional) read(r *reader, v reflect.Value) {
 		return
 	}
 	if v.IsNil() {
+		if !r.create(1, f.elem.Size()) {
+			return
+		}
 		v.Set(reflect.New(f.elem))
 	}
 	f.of.read(r, v.Elem())
