@@ -19,9 +19,9 @@ func planClient(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	settings := s.SettingsOf(n)
 	if run := settings[cluster.RunSetting]; run != "" {
 		return host.Plan{
-			Files:   map[string]string{servingFile: "it was started\n"}, // a user's program cannot report that it serves
-			Args:    []string{"node", "program", "--run=" + run, "--folder=" + cmp.Or(settings[cluster.FolderSetting], folder)},
-			Env:     []string{"BOOTSTRAP_SERVERS=" + cmp.Or(settings[cluster.ProxySetting], strings.Join(s.Bootstrap(), ","))},
+			Files: map[string]string{servingFile: "it was started\n"}, // a user's program cannot report that it serves
+			Args:  []string{"node", "program", "--run=" + run, "--folder=" + cmp.Or(settings[cluster.FolderSetting], folder)},
+			Env:   []string{"BOOTSTRAP_SERVERS=" + cmp.Or(settings[cluster.ProxySetting], strings.Join(s.Bootstrap(), ","))},
 		}
 	}
 	p := &properties{}

@@ -93,8 +93,10 @@ type inspected struct {
 		ExitCode  int
 		StartedAt time.Time
 	}
+	Config     struct{ Labels map[string]string }
 	HostConfig struct {
 		AutoRemove    bool
+		NetworkMode   string
 		RestartPolicy struct{ Name string }
 	}
 	NetworkSettings struct {
@@ -116,12 +118,14 @@ func (c container) run(ctx context.Context, words ...string) ([]byte, error) {
 var ErrNoContainer = errors.New("there is no container")
 
 func (c container) inspect(ctx context.Context) (i inspected, err error) {
-	out, err := c.run(ctx, "container", "inspect", "--format", "{{json .}}", c.Docker)
+	out, err := c.run(ctx, "container", "inspect", c.Docker) // with --format "{{json .}}", Docker prints an object and Podman 4.3 an array
 	if err != nil && strings.Contains(strings.ToLower(err.Error()), "no such container") {
 		err = fmt.Errorf("%w %s", ErrNoContainer, c.Docker)
 	}
 	if err == nil {
-		err = json.Unmarshal(out, &i)
+		var all [1]inspected
+		err = json.Unmarshal(out, &all)
+		i = all[0]
 	}
 	return i, err
 }
@@ -354,8 +358,13 @@ var compose = Finder{Flag: "compose", Of: "PROJECT", Help: "the running Docker C
 	}
 	names := strings.Fields(string(out))
 	if len(names) == 0 {
-		out, _ := c.run(ctx, "ps", "--filter", "label="+label, "--format", `{{.Label "`+label+`"}}`)
-		others := strings.Fields(string(out))
+		out, _ := c.run(ctx, "ps", "--filter", "label="+label, "--format", "{{.Names}}") // Podman's ps has no function for one label
+		var others []string
+		for c.Docker = range strings.FieldsSeq(string(out)) {
+			if i, err := c.inspect(ctx); err == nil {
+				others = append(others, i.Config.Labels[label])
+			}
+		}
 		slices.Sort(others)
 		return nil, fmt.Errorf("no container of Compose project %s is running; running projects: %s", project, cmp.Or(strings.Join(slices.Compact(others), ", "), "none"))
 	}
@@ -373,6 +382,9 @@ var compose = Finder{Flag: "compose", Of: "PROJECT", Help: "the running Docker C
 		host := Loopback
 		if u, err := url.Parse(address); err == nil && u.Hostname() != "" {
 			host = u.Hostname()
+		}
+		if i.HostConfig.NetworkMode == "host" {
+			f.Host = host
 		}
 		for port, outside := range i.NetworkSettings.Ports {
 			if inside, tcp := strings.CutSuffix(port, "/tcp"); tcp && len(outside) > 0 {

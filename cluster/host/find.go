@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"sync"
 
@@ -19,6 +20,15 @@ type Found struct {
 	Facts                       // its identity and settings, with the names from Kafka's and ZooKeeper's files
 	Published map[string]string // published ports of a container, with their addresses for clients outside: 2181 -> 127.0.0.1:32181
 	Faults    []string          // that are possible for this node
+	Host      string            // address of the host whose network the container shares, if it does
+}
+
+// Reach returns the address of a port of the node for clients outside, empty if there is none.
+func (f Found) Reach(port string) string {
+	if f.Host != "" {
+		return net.JoinHostPort(f.Host, port)
+	}
+	return f.Published[port]
 }
 
 // Finder finds the nodes of a cluster that kdrill did not start.

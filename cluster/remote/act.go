@@ -26,8 +26,13 @@ type Node struct {
 
 // Check returns an error if the files in the data folders of a process belong to another node.
 func (n Node) Check(f Facts) error {
-	ids := slices.Concat(f["node.id"], f["broker.id"], f["myid"])
+	ids := f.IDs()
 	switch {
+	case len(ids) == 0 && n.Cluster == "" && f.ZooKeeper(): // a ZooKeeper node without others needs no id
+	case len(ids) == 0 && f.ZooKeeper():
+		return errors.New("it is a ZooKeeper node: correct the targets file")
+	case len(ids) > 0 && n.Cluster == "" && !f.ZooKeeper():
+		return errors.New("it is a Kafka node, not a ZooKeeper node: correct the targets file")
 	case len(ids) == 0:
 		return errors.New("cannot check which node it is: neither meta.properties nor myid can be read")
 	case slices.ContainsFunc(ids, func(id string) bool { return id != strconv.Itoa(n.ID) }):

@@ -14,6 +14,7 @@ configuration() {
 }
 
 # prove prints the ids of the node that process $pid runs, from its configuration and the files in its data folders. Relative paths start at folder $1.
+# It leaves the settings in $text as NAME=VALUE, with those of the command line last.
 prove() {
   config=$(configuration "$pid")
   case $config in
@@ -24,14 +25,32 @@ prove() {
   echo "config=$config"
   [ -r "$config" ] || echo "hidden=$config"
   text=$(see "$config") || { echo "problem=$config cannot be read"; return; }
-  printf '%s\n' "$text" | sed -n -e 's/^ *log\.dirs* *= *//p' -e 's/^ *metadata\.log\.dir *= *//p' -e 's/^ *dataDir *= *//p' | tr ',' '\n' |
+  text=$(
+    printf '%s\n' "$text"
+    tr '\0' '\n' <"/proc/$pid/cmdline" | sed -n -e 's/^--override=//p' -e '/^--override$/{n;p;}'
+  )
+  text=$(printf '%s\n' "$text" | tr -d '\r' | sed -n 's/^[[:blank:]]*\([A-Za-z][A-Za-z0-9._-]*\)[[:blank:]]*[=:[:blank:]][[:blank:]]*/\1=/p')
+  folders=$(setting log.dirs || setting log.dir || { kafka && echo /tmp/kafka-logs; })
+  printf '%s\n' "$folders" "$(setting metadata.log.dir)" "$(setting dataDir)" | tr ',' '\n' |
     while read -r folder; do
+      case $folder in '') continue ;; /*) ;; *) folder=$1/$folder ;; esac
       for file in meta.properties myid; do
         [ -x "$folder" ] && { [ ! -e "$folder/$file" ] || [ -r "$folder/$file" ]; } || echo "hidden=$folder/$file"
       done
       found=$(see "$folder/meta.properties") && printf '%s\n' "$found" | grep -E '^(node\.id|broker\.id|cluster\.id)='
       found=$(see "$folder/myid") && echo "myid=$found"
     done
+  if setting dataDir >/dev/null && ! printf '%s\n' "$text" | grep -Eq '^(server\.[0-9]+|dynamicConfigFile)='; then echo standalone=1; fi
+}
+
+# setting prints the last value of a setting in $text, and fails if there is none.
+setting() {
+  printf '%s\n' "$text" | sed -n "s/^$1=//p" | tail -n 1 | grep .
+}
+
+# kafka reports whether $text configures a broker or a controller. Some clients have zookeeper.connect, too.
+kafka() {
+  { setting process.roles || { setting zookeeper.connect && ! setting bootstrap.servers; }; } >/dev/null
 }
 
 # keep returns after 15 s without a line of input, or when the connection ends.

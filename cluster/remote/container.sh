@@ -47,7 +47,7 @@ case $what in
     ;;
   identify) # also prints the settings with the node's addresses for clients
     identify
-    printf '%s\n' "${text:-}" | sed -n 's/^ *\(process\.roles\|advertised\.listeners\|listeners\|listener\.security\.protocol\.map\|clientPort\) *= */\1=/p'
+    printf '%s\n' "${text:-}" | grep -E '^(process\.roles|advertised\.listeners|listeners|listener\.security\.protocol\.map|clientPort)='
     echo .
     ;;
   hold) # NAME: locks the node while lines of input arrive. The lock file names its owner, and is ignored if the owner has ended.

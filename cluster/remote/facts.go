@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,6 +25,12 @@ func (f Facts) Get(name string) string {
 }
 
 func (f Facts) number(name string) int { n, _ := strconv.Atoi(f.Get(name)); return max(n, 0) }
+
+// IDs returns the ids in the data folders of a node.
+func (f Facts) IDs() []string { return slices.Concat(f["node.id"], f["broker.id"], f["myid"]) }
+
+// ZooKeeper reports whether the process is a ZooKeeper node.
+func (f Facts) ZooKeeper() bool { return len(f["myid"])+len(f["standalone"]) > 0 }
 
 // PID returns the unit's main process, 0 if it has none.
 func (f Facts) PID() int { return f.number("MainPID") }

@@ -30,6 +30,10 @@ func TestAProcessProvesWhichNodeItIs(t *testing.T) {
 		{Node{2, "abc"}, "broker.id=2\n.\n", "cannot check its cluster"},
 		{Node{2, "abc"}, ".\n", "which node"},
 		{Node{1, ""}, "myid=1\n.\n", ""},
+		{Node{1, ""}, "standalone=1\n.\n", ""},
+		{Node{1, ""}, "myid=2\nstandalone=1\n.\n", "it is node 2, not 1"},
+		{Node{1, ""}, "broker.id=1\ncluster.id=abc\n.\n", "not a ZooKeeper node"},
+		{Node{1, "abc"}, "standalone=1\n.\n", "it is a ZooKeeper node"},
 		{Node{1, ""}, "myid=2\n.\n", "it is node 2, not 1"},
 	} {
 		err := tt.node.Check(facts(t, tt.said))

@@ -26,6 +26,7 @@ type draft struct {
 	bootstrap []string
 	addresses map[int]string // of brokers, by their ids
 	security  string         // the protocol of a listener that did not answer, if it is not PLAINTEXT
+	others    []string       // containers without the data of a node, such as Kafka Connect or a schema registry
 }
 
 // listener is an address at which a broker tells clients to reach it.
@@ -33,9 +34,15 @@ type listener struct{ address, security string }
 
 // Draft returns the text of a targets file for nodes that were found. What could not be observed is a comment that says what to fill in. settings is
 // the path of a client.properties, empty if brokers need none.
-func Draft(ctx context.Context, nodes []host.Found, settings string) (string, error) {
+func Draft(ctx context.Context, found []host.Found, settings string) (string, error) {
 	d := draft{settings: settings, addresses: map[int]string{}}
-	for _, n := range nodes {
+	var nodes []host.Found
+	for _, n := range found {
+		if len(n.IDs()) == 0 && !n.ZooKeeper() {
+			d.others = append(d.others, n.Remote().Terms().Name)
+			continue
+		}
+		nodes = append(nodes, n)
 		switch id := n.Get("cluster.id"); {
 		case id != "" && d.cluster != "" && id != d.cluster:
 			return "", fmt.Errorf("these are the nodes of two clusters, %s and %s: write a targets file for each", d.cluster, id)
@@ -56,7 +63,7 @@ func Draft(ctx context.Context, nodes []host.Found, settings string) (string, er
 func roleOf(n host.Found) cluster.Role {
 	roles := n.Get("process.roles")
 	switch {
-	case len(n.Facts["myid"]) > 0:
+	case n.ZooKeeper():
 		return cluster.Coordinator
 	case roles != "" && !strings.Contains(roles, "broker"):
 		return cluster.Controller
@@ -65,12 +72,12 @@ func roleOf(n host.Found) cluster.Role {
 }
 
 func idOf(n host.Found) int {
-	for _, name := range []string{"node.id", "broker.id", "myid"} {
-		if id, err := strconv.Atoi(n.Get(name)); err == nil {
+	for _, text := range n.IDs() {
+		if id, err := strconv.Atoi(text); err == nil {
 			return id
 		}
 	}
-	return 0
+	return 1 // a ZooKeeper node without others
 }
 
 // listenersOf reads advertised.listeners: INSIDE://kafka1:9092,OUTSIDE://localhost:19092.
@@ -155,6 +162,14 @@ func (d *draft) text(ctx context.Context, nodes []host.Found) string {
 		places = append(places, place(n, address))
 		faults = append(faults, n.Faults...)
 	}
+	for _, id := range slices.Sorted(maps.Keys(d.addresses)) {
+		if !slices.ContainsFunc(nodes, func(n host.Found) bool { return roleOf(n) == cluster.Broker && idOf(n) == id }) {
+			places = append(places, fmt.Sprintf("  # broker-%d at %s is in none of the containers: fill in its place", id, d.addresses[id]))
+		}
+	}
+	if len(d.others) > 0 {
+		places = append(places, "  # left out, because they have no data folder of Kafka or ZooKeeper: "+strings.Join(d.others, ", "))
+	}
 	lines := []string{"cluster_id: " + d.cluster}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	switch {
@@ -199,7 +214,7 @@ func (d *draft) address(ctx context.Context, n host.Found) string {
 	case cluster.Broker:
 		return d.addresses[idOf(n)]
 	case cluster.Coordinator:
-		if a := n.Published[cmp.Or(n.Get("clientPort"), "2181")]; reachable(ctx, a) {
+		if a := n.Reach(cmp.Or(n.Get("clientPort"), "2181")); reachable(ctx, a) {
 			return a
 		}
 	}

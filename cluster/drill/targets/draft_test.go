@@ -16,6 +16,8 @@ func TestADraftSaysWhatToFillIn(t *testing.T) {
 			"advertised.listeners": {"CLIENT://kafka.invalid:9093"}, "listener.security.protocol.map": {"CONTROLLER:PLAINTEXT,CLIENT:SASL_SSL"},
 		}},
 		{Place: host.Place{Docker: "kafka1"}, Facts: host.Facts{"node.id": {"1"}, "cluster.id": {"abc"}, "process.roles": {"controller"}}},
+		{Place: host.Place{Docker: "registry"}, Facts: host.Facts{"listeners": {"http://registry.invalid:8081"}}, Faults: []string{"stop"}},
+		{Place: host.Place{Docker: "single"}, Facts: host.Facts{"standalone": {"1"}}},
 	}
 	text, err := Draft(t.Context(), nodes, "")
 	want := `cluster_id: abc
@@ -27,13 +29,15 @@ revive_after: 10m
 nodes:
   broker-2: {docker: kafka2, context: far}
   controller-1: {docker: kafka1}
+  # coordinator-1: {docker: single, address: "HOST:PORT"}   # fill in where this computer reaches it
   # coordinator-9: {docker: zoo, address: "HOST:PORT"}   # fill in where this computer reaches it
+  # left out, because they have no data folder of Kafka or ZooKeeper: registry
 `
 	if err != nil || text != want {
 		t.Fatalf("%v\n%s\nwant\n%s", err, text, want)
 	}
 	filled := strings.NewReplacer("# bootstrap", "bootstrap", "# coord", "coord", "HOST:PORT", "kafka:9093").Replace(text)
-	if f, err := Parse("a.yaml", []byte(filled)); err != nil || len(f.Nodes) != 3 {
+	if f, err := Parse("a.yaml", []byte(filled)); err != nil || len(f.Nodes) != 4 {
 		t.Errorf("%v %+v", err, f)
 	}
 	nodes[2].Facts["cluster.id"] = []string{"other"}

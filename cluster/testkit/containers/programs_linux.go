@@ -92,7 +92,7 @@ func docker(args []string) {
 		parse(f, args)
 		for _, c := range all("") {
 			if c.Status == "running" && c.labelled(filters.pairs("=")["label"]) {
-				show(*format, row{Names: c.Name, Labels: c.Labels})
+				show(*format, row{Names: c.Name})
 			}
 		}
 	case "context":
@@ -101,7 +101,11 @@ func docker(args []string) {
 		show(*format, map[string]any{"Name": "default", "Endpoints": map[string]any{"docker": map[string]any{"Host": "unix:///var/run/docker.sock"}}})
 	case "inspect":
 		format := f.String("format", "", "")
-		show(*format, dockerNamed(parse(f, args)[0]).inspected())
+		if c := dockerNamed(parse(f, args)[0]).inspected(); *format == "" {
+			show("{{json .}}", []any{c})
+		} else {
+			show(*format, c)
+		}
 	case "logs":
 		stamps, follow := f.Bool("timestamps", false, ""), f.Bool("follow", false, "")
 		tail, since := f.String("tail", "all", ""), f.String("since", "", "")
@@ -134,12 +138,7 @@ func docker(args []string) {
 }
 
 // row is one line of docker ps.
-type row struct {
-	Names  string
-	Labels map[string]string
-}
-
-func (r row) Label(name string) string { return r.Labels[name] }
+type row struct{ Names string }
 
 // do carries out a docker command such as kill or pause.
 func (c *container) do(verb string) {
