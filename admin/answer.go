@@ -119,11 +119,16 @@ func Refused(err error) bool {
 	return coded && !silent
 }
 
+// UnreadSizes begins the names for the sizes of partitions in [Snapshot.Unread].
+const UnreadSizes = "sizes"
+
 // WhyUnread returns a line for each kind of requested data that is missing, with the reason. only restricts it to one
-// kind, such as groups.
+// kind, such as groups. It leaves out sizes and the controller if the brokers never report them: nothing has failed, and
+// nothing can be fixed.
 func (s *Snapshot) WhyUnread(only string) (lines []string) {
 	for _, what := range slices.Sorted(maps.Keys(s.Unread)) {
-		if strings.HasPrefix(what, only) {
+		optional := what == UnreadController || strings.HasPrefix(what, UnreadSizes)
+		if strings.HasPrefix(what, only) && !(optional && strings.HasPrefix(s.Unread[what], unsupported)) {
 			lines = append(lines, what+": "+s.Unread[what])
 		}
 	}

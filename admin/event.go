@@ -33,7 +33,7 @@ const (
 	KindTopicCreated    Kind = "topic-created" // subject topic; New "3 partitions"
 	KindTopicDeleted    Kind = "topic-deleted" // subject topic
 	KindPartitions      Kind = "partitions"    // subject topic; Old, New counts
-	KindRecovered       Kind = "recovered"     // subject the fault's node; New the duration; Note the details
+	KindRecovered       Kind = "recovered"     // subject the fault's node; New the duration, empty if unknown; Note the details
 	KindDown            Kind = "down"          // subject "cluster"; the cluster was stopped, which ends all open faults
 	KindObserver        Kind = "observer"      // kdrill can no longer read the subject, or can read it again; Note has the details
 )
@@ -81,3 +81,6 @@ func (e Event) OfApplication() bool { return strings.HasPrefix(e.By, "proxy-") }
 func (e Event) Internal() bool {
 	return strings.HasPrefix(e.Subject, "__") && strings.Contains(e.Subject, "/") && e.Kind != KindReadStall && e.Kind != KindGroup && !e.OfApplication()
 }
+
+// Unmeasured reports whether the event closes a fault whose recovery was not observed. Its note has the reason.
+func (e Event) Unmeasured() bool { return e.Kind == KindRecovered && e.New == "" && e.Note != "" }

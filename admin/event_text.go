@@ -57,7 +57,9 @@ func (e Event) Columns() (tag, subject, change, note string) {
 	case KindStarted:
 		change = "started, pid " + e.New
 	case KindRecovered:
-		change = "recovered in " + e.New
+		if change = "recovered in " + e.New; e.Unmeasured() {
+			change = "the fault is over"
+		}
 	case KindDown:
 		change = "taken down"
 	case KindObserver, KindQuorum:

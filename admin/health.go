@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"kdrill/node/majority"
 )
@@ -16,6 +17,7 @@ const (
 	Healthy  Level = "healthy"
 	Degraded Level = "degraded" // works with less redundancy than configured, or is not fully visible
 	Broken   Level = "broken"   // some data cannot be read or written now, or nothing can fail over
+	Unjudged Level = "unknown"  // no problem is visible, but the brokers do not report enough for a judgement
 )
 
 // Health summarises the condition of a cluster in one line.
@@ -26,6 +28,9 @@ type Health struct {
 	BelowMinISR     int    `json:"below_min_isr"`
 	UnderReplicated int    `json:"under_replicated"`
 }
+
+// Impaired reports whether a problem is visible.
+func (h Health) Impaired() bool { return h.Level == Degraded || h.Level == Broken }
 
 // Check returns the health of a snapshot.
 func Check(s *Snapshot) Health {
@@ -43,6 +48,7 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		switch {
 		case b.Error == cutOff:
 			mute = append(mute, b.ID)
+		case s.Removed(&b):
 		case !b.Registered:
 			gone = append(gone, b.ID)
 		case b.Error != "":
@@ -84,8 +90,19 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Degraded, Plural(h.UnderReplicated, "partition") + " under-replicated"
 	case asked && down > 0:
 		return Degraded, serve
+	case s.counted().Opaque > 0:
+		return Unjudged, "the brokers report no replicas of " + Plural(s.counted().Opaque, "partition")
 	}
 	return Healthy, ""
+}
+
+// removedAfter is how long a broker without replicas is missed.
+const removedAfter = time.Minute
+
+// Removed reports whether a broker was scaled away: it left some time ago, no partition has a replica on it, and no supervisor expects it. An
+// observer that starts now would not know of it.
+func (s *Snapshot) Removed(b *Broker) bool {
+	return !b.Registered && !b.expected && s.Problem == "" && s.At.Sub(b.GoneAt) > removedAfter && s.Loads()[b.ID].Replicas == 0
 }
 
 // neededBrokers names the brokers that must return before partitions get leaders again.

@@ -18,6 +18,7 @@ type Load struct {
 // leader.
 type Sum struct {
 	Offline, BelowMinISR, UnderReplicated, Moving, Partitions int
+	Opaque                                                    int // see [Partition.Opaque]
 	Vague                                                     int // topics with an unknown min.insync.replicas
 
 	By map[int32]Load
@@ -29,6 +30,7 @@ func (s *Sum) add(t *Topic, sign int) {
 	s.Offline += sign * totals.Offline
 	s.BelowMinISR += sign * totals.BelowMinISR
 	s.UnderReplicated += sign * totals.UnderReplicated
+	s.Opaque += sign * totals.Opaque
 	s.Moving += sign * totals.Moving
 	s.Partitions += sign * len(t.Partitions)
 	if t.MinISR == 0 {

@@ -19,7 +19,10 @@ func ClampsMinISR(offered *kmsg.ApiVersionsResponse) bool {
 
 // Needs returns how many replicas of a partition must be in sync for acks=all, or 0 if that is unknown.
 func (t *Topic) Needs(p *Partition) int {
-	if t.Strict {
+	switch {
+	case p.Opaque():
+		return 0
+	case t.Strict:
 		return t.MinISR
 	}
 	return min(t.MinISR, len(p.Replicas))

@@ -34,6 +34,9 @@ func (s *Snapshot) Without(missing ...Missing) *Snapshot {
 	next.Brokers, next.Coordinators = slices.Clone(s.Brokers), slices.Clone(s.Coordinators)
 	var gone []int32
 	for _, m := range missing {
+		if b, ok := next.Broker(m.ID); ok {
+			b.expected = true
+		}
 		if m.Apart { // it keeps its roles until the cluster takes them away
 			if b, ok := next.Broker(m.ID); ok && !b.Registered {
 				b.Error = cutOff

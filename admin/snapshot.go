@@ -103,6 +103,8 @@ type Broker struct {
 	RegisteredAt time.Time `json:"-"` // recorded by the cluster or observed
 	GoneAt       time.Time `json:"-"` // when its registration was first found missing
 	Heard        bool      `json:"-"` // the later of these times comes from brokers, which learn of a change after the controllers
+
+	expected bool // it is [Missing], so it still belongs to the cluster
 }
 
 // Answers reports whether the broker answered its last request.
@@ -179,7 +181,13 @@ func (p Partition) Offline() bool { return p.Leader < 0 }
 
 // UnderReplicated reports whether a replica is out of sync. As in Kafka, replicas that a move adds do not count until
 // it is complete.
-func (p Partition) UnderReplicated() bool { return len(p.ISR) < len(p.Replicas)-int(p.Adding) }
+func (p Partition) UnderReplicated() bool {
+	return len(p.ISR) < len(p.Replicas)-int(p.Adding) && !p.Opaque()
+}
+
+// Opaque reports whether the partition has a leader, but its replication is not reported. Services that store records elsewhere answer like
+// this. With Apache's brokers, a leader is always in the ISR.
+func (p Partition) Opaque() bool { return p.Leader >= 0 && len(p.ISR) == 0 }
 
 // The types of groups, as Kafka names them.
 const (

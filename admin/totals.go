@@ -13,6 +13,7 @@ type Totals struct {
 	Size                                  int64 // -1 while any part is unknown
 	Offline, BelowMinISR, UnderReplicated int   // number of partitions
 	New                                   int   // partitions that never had a leader
+	Opaque                                int   // see [Partition.Opaque]
 
 	Moving int // partitions to which a move adds replicas
 
@@ -65,6 +66,8 @@ func totalsOf(t *Topic) Totals {
 			continue
 		case p.Offline():
 			sum.Offline++
+		case p.Opaque():
+			sum.Opaque++
 		case t.ISRShortfall(p) != "":
 			sum.BelowMinISR++
 		}

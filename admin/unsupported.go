@@ -10,18 +10,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 )
 
-// unsupportedError is the error for a request that the broker does not know. It names the version of Kafka that does.
+// unsupportedError is the error for a request that the broker does not know. It names the version of Kafka that does, but
+// does not call the broker older: other services leave out requests of any age.
 type unsupportedError struct{ req kmsg.Request }
 
 func (e *unsupportedError) Error() string {
 	name := kmsg.NameForKey(e.req.Key())
 	for _, release := range slices.Backward(kversion.VersionStrings()) { // the oldest first
 		if v := kversion.FromString(release); v != nil && v.HasKey(e.req.Key()) {
-			return fmt.Sprintf("the broker does not support %s requests: this needs Kafka %s or newer", name, strings.TrimPrefix(release, "v"))
+			return fmt.Sprintf("%s%s requests, which Apache Kafka has since version %s", unsupported, name, strings.TrimPrefix(release, "v"))
 		}
 	}
-	return "the broker does not support " + name + " requests"
+	return unsupported + name + " requests"
 }
+
+// unsupported begins the text of an [unsupportedError].
+const unsupported = "the broker does not support "
+
+// Unsupported returns the error for a request that the brokers do not offer.
+func Unsupported(req kmsg.Request) error { return &unsupportedError{req} }
 
 func (*unsupportedError) Unwrap() error { return kerr.UnsupportedVersion }
 

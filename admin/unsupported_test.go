@@ -21,11 +21,11 @@ func TestAnOldBrokerNeedsANamedVersion(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	want := "the broker does not support DescribeProducers requests: this needs Kafka 2.8 or newer"
+	want := "the broker does not support DescribeProducers requests, which Apache Kafka has since version 2.8"
 	if _, err := c.Ask(t.Context(), fake.ListenAddrs()[0], kmsg.NewPtrDescribeProducersRequest()); err == nil || err.Error() != want || !errors.Is(err, kerr.UnsupportedVersion) {
 		t.Errorf("asked a broker: %v, want %s", err, want)
 	}
-	want = "the broker does not support IncrementalAlterConfigs requests: this needs Kafka 2.3 or newer"
+	want = "the broker does not support IncrementalAlterConfigs requests, which Apache Kafka has since version 2.3"
 	if _, err := c.Change(t.Context(), kmsg.NewPtrIncrementalAlterConfigsRequest()); err == nil || err.Error() != want {
 		t.Errorf("changed the cluster: %v, want %s", err, want)
 	}

@@ -19,7 +19,7 @@ func newStatus(a *app) *cobra.Command {
 		Long: `Say whether the cluster is healthy, and name the most serious problem if it is not.
 
 "degraded" means that clients can read and write, but something is missing, such as a broker. "broken" means that some clients cannot read or write, or
-that no failover is possible.
+that no failover is possible. "unknown" means that no problem is visible, but the brokers do not report the replicas of some partitions.
 
 The exit status is 1 if the cluster is degraded, broken or unreachable.`,
 		Args: noArgs,
@@ -59,7 +59,7 @@ func (a *app) status(ctx context.Context) error {
 		} else {
 			_, err = fmt.Fprint(a.out, status)
 		}
-		if err == nil && status.Level != admin.Healthy {
+		if err == nil && status.Impaired() {
 			return commandStatus(exitFailed)
 		}
 		return err

@@ -41,7 +41,7 @@ func newTopics(a *app) *cobra.Command {
 					return a.printJSON(all)
 				}
 				a.printTopics(topics)
-				if h := admin.Check(s); h.Level != admin.Healthy {
+				if h := admin.Check(s); h.Impaired() {
 					fmt.Fprintf(a.err, "kdrill: the cluster is %s: %s\n", h.Level, h.Why)
 				}
 				if len(topics) > 0 && slices.Contains(s.Hidden, admin.HiddenGroups) { // a user who may describe the cluster usually sees all topics

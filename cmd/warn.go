@@ -26,6 +26,7 @@ func (a *app) warn(s *admin.Snapshot) {
 	silent := false
 	for _, b := range s.Brokers {
 		switch {
+		case s.Removed(&b):
 		case b.Error != "":
 			silent = true
 			fmt.Fprintf(a.err, "kdrill: broker-%d %s\n", b.ID, b.Error)

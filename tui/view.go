@@ -160,7 +160,7 @@ func (m *Model) health(width int) ui.Line {
 	switch h.Level {
 	case admin.Broken:
 		return ui.Styled(themes.Bad, text)
-	case admin.Degraded:
+	case admin.Degraded, admin.Unjudged:
 		return ui.Styled(themes.Warn, text)
 	}
 	return ui.Styled(themes.Good, text)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
@@ -25,7 +24,7 @@ func readMode(ctx context.Context, c *admin.Client, post func(func(*world))) {
 		if w.mode == admin.ModeUnknown {
 			w.mode = modeOf(versions)
 			if w.mode == admin.ModeKRaft && !offers(versions, describeQuorum) {
-				w.missQuorum(kerr.UnsupportedVersion)
+				w.missQuorum(admin.Unsupported(kmsg.NewPtrDescribeQuorumRequest()))
 			}
 			w.believeClaimed()
 		}

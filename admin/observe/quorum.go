@@ -22,6 +22,10 @@ const askQuorum = "quorum"
 // interval between fetches with Apache's defaults.
 const silentVoter = 4 * time.Second
 
+// deposedWithin limits how long a former leader of the quorum still answers. If only lower epochs arrive for longer, the cluster was
+// created again.
+const deposedWithin = 10 * time.Second
+
 // quorum returns the leader and the positions of the controllers of a KRaft cluster, as reported by any broker. Brokers
 // do not answer while the leader that they know hangs; the voters are then asked directly, if they are known.
 func quorum(ctx context.Context, c *admin.Client, voters []string) (*kmsg.DescribeQuorumResponse, error) {
@@ -102,10 +106,11 @@ func (w *world) voters() (addresses []string) {
 // applyQuorum processes the leader and the positions of the controllers.
 func (w *world) applyQuorum(resp *kmsg.DescribeQuorumResponse, at time.Time) {
 	q := &resp.Topics[0].Partitions[0]
-	if q.LeaderEpoch < w.controllerEpoch {
+	if q.LeaderEpoch < w.controllerEpoch && at.Sub(w.quorumAt) < deposedWithin {
 		return // the answer is outdated
 	}
-	if w.controllerEpoch >= 0 && q.LeaderEpoch > w.controllerEpoch {
+	w.quorumAt = at
+	if w.controllerEpoch >= 0 && q.LeaderEpoch != w.controllerEpoch {
 		w.controllerAt = at
 	}
 	w.controller, w.controllerEpoch = q.LeaderID, q.LeaderEpoch

@@ -182,3 +182,18 @@ func TestWhatANodeHasNotCaughtUpWith(t *testing.T) {
 		}
 	}
 }
+
+func TestTheQuorumOfAClusterThatWasCreatedAgainIsAccepted(t *testing.T) {
+	w, now := newWorld(admin.Config{Mode: admin.ModeKRaft}), time.Now()
+	for _, tt := range []struct {
+		after               time.Duration
+		leader, epoch, want int32
+	}{{0, 1, 7, 1}, {time.Second, 2, 1, 1}, {time.Minute, 2, 1, 2}} {
+		resp := &kmsg.DescribeQuorumResponse{Topics: []kmsg.DescribeQuorumResponseTopic{{
+			Partitions: []kmsg.DescribeQuorumResponseTopicPartition{{LeaderID: tt.leader, LeaderEpoch: tt.epoch}},
+		}}}
+		if w.applyQuorum(resp, now.Add(tt.after)); w.controller != tt.want {
+			t.Errorf("after %s: controller %d, want %d", tt.after, w.controller, tt.want)
+		}
+	}
+}

@@ -62,9 +62,9 @@ func (r round) steps() (steps []step) {
 	}
 	switch {
 	case r.logDirs:
-		steps = append(steps, step{"sizes", r.askLogDirs})
+		steps = append(steps, step{admin.UnreadSizes, r.askLogDirs})
 	case len(r.sizes) > 0:
-		steps = append(steps, step{"sizes", r.askSizes})
+		steps = append(steps, step{admin.UnreadSizes, r.askSizes})
 	}
 	return steps
 }

@@ -49,6 +49,7 @@ type world struct {
 	wasWeak         bool                // a partition was below min.insync.replicas
 	glimpses        map[int32]time.Time // when brokers joined or left, unconfirmed
 	decided         map[int32]time.Time // the same times according to the KRaft controllers
+	quorumAt        time.Time           // of the last answer about the quorum that was not outdated
 	quorumAsked     bool                // the quorum was queried, successfully or not
 	strict          bool                // see [admin.Snapshot.Strict]
 	clamps          bool                // a broker reported that it is not strict

@@ -31,6 +31,8 @@ type Clock struct {
 	before before
 	halted time.Duration // the process was paused
 	synced time.Duration // a snapshot first showed the node in sync in all partitions
+
+	wellSince time.Time // see [Clock.missed]
 }
 
 // Times are the steps of a recovery, each with the time since the fault. 0 means not yet.

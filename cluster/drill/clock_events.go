@@ -9,6 +9,9 @@ import (
 // onEvent updates the clock. It ignores events from before the fault.
 func (c *Clock) onEvent(e admin.Event) {
 	since := e.At.Sub(c.Fault.At)
+	if since == 0 && e.Kind == admin.KindExit { // the exit is the fault; 0 would mean that it has not happened
+		since = 1
+	}
 	if since <= 0 {
 		return
 	}
@@ -58,7 +61,7 @@ func (c *Clock) onNode(e admin.Event, since time.Duration) {
 		first(&c.Exited, since)
 		c.Started = 0
 		if c.halted > 0 { // it was only resumed to exit
-			c.Resumed = 0
+			c.Resumed, c.Unnoticed = 0, false
 		}
 	case admin.KindStarted:
 		c.Started = since

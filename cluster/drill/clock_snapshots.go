@@ -45,6 +45,9 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 		c.before.epoch = b.Epoch
 	}
 	registered := c.before.epoch > 0 && b.Epoch > 0 && b.Epoch != c.before.epoch || c.replaced(since) // again, since the fault
+	if exited := c.Fault.At.Add(c.Exited); node.IsRemote() && c.Exited > 0 && node.Started.After(exited) && b.RegisteredAt.After(exited) {
+		registered = true // while nothing observed the cluster
+	}
 	if b.Registered && c.Returned == 0 && (registered || c.Gone > 0 && since > c.Gone) {
 		c.Returned = c.timeOf(b.RegisteredAt, since)
 	}
@@ -70,7 +73,7 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 // checkPartitions looks for the new leaders of partitions, and for partitions in which the node is in sync again.
 func (c *Clock) checkPartitions(s *admin.Snapshot, since time.Duration) {
 	for at, l := range c.before.lost {
-		if _, exists := s.Partition(at); l.to == 0 && !exists {
+		if p, exists := s.Partition(at); l.to == 0 && (!exists || p.Leader >= 0 && !slices.Contains(p.Replicas, c.Broker)) { // deleted, or moved away
 			c.foundLeader(at, since)
 		}
 	}
@@ -196,4 +199,46 @@ func (c *Clock) stateFromAnswers(s *admin.Snapshot, since time.Duration) cluster
 		c.halted = c.Resumed
 	}
 	return cluster.NodeStatus{State: cluster.Serving, Since: s.At}
+}
+
+// missedAfter is how long a node must be well before its open fault counts as missed. Until then, events may still show how it returned.
+const missedAfter = 3 * time.Second
+
+// missed returns why the clock will never see a recovery, empty if it may. In a cluster that kdrill did not start, nodes return while no supervisor
+// runs, are created again together with their cluster, or are removed for good.
+func (c *Clock) missed(s *admin.Snapshot, status *cluster.Status) (why string) {
+	node, known := status.Node(c.Fault.Subject)
+	if status.Attached != nil && !known && c.Broker >= 0 && (!c.Marked() || unordered(c.Fault)) {
+		b, listed := s.Broker(c.Broker)
+		if !listed {
+			b = &admin.Broker{ID: c.Broker, GoneAt: c.Fault.At}
+		}
+		if s.Removed(b) {
+			return c.Fault.Subject + " has no replicas, and counts as removed from the cluster"
+		}
+	}
+	if !node.IsRemote() || c.Marked() || c.recovered() || !c.well(s, node) {
+		c.wellSince = time.Time{}
+		return ""
+	}
+	if c.wellSince.IsZero() {
+		c.wellSince = s.At
+	}
+	if s.At.Sub(c.wellSince) < missedAfter {
+		return ""
+	}
+	return "kdrill did not observe how " + c.Fault.Subject + " returned"
+}
+
+// well reports whether a node has begun to serve since the fault, and is a full member of the cluster.
+func (c *Clock) well(s *admin.Snapshot, node cluster.NodeStatus) bool {
+	if s.Problem != "" || node.State != cluster.Serving || !node.Since.After(c.Fault.At) {
+		return false
+	}
+	if c.Broker < 0 {
+		m := c.voter(s)
+		return m == nil || m.Role != "" && m.Error == ""
+	}
+	b, ok := s.Broker(c.Broker)
+	return ok && b.Registered && b.Error == "" && b.Answered.After(node.Since) && s.Loads()[c.Broker].Behind == 0
 }

@@ -45,6 +45,9 @@ func (h *history) add(e admin.Event) {
 	case admin.KindRecovered:
 		for _, i := range h.current {
 			if i.unfinished() && slices.Contains(i.IDs, e.Fault) {
+				if e.Unmeasured() {
+					i.abandon(e.Note)
+				}
 				i.Events, i.OverAt, i.Recovery = append(i.Events, e), e.At, e.Note
 			}
 		}

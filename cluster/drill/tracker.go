@@ -158,6 +158,7 @@ func (t *Tracker) onEvent(e admin.Event) {
 		}
 		t.clocks = append(t.clocks, newClock(e, before, node))
 	case admin.KindRecovered:
+		t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return e.Unmeasured() && c.Fault.Fault == e.Fault })
 		for _, c := range t.clocks {
 			if c.Fault.Fault == e.Fault && c.Open() {
 				c.OverAt = e.At
@@ -192,6 +193,7 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 	t.last = s
 	status := t.supervisor.Status()
 	missing := Missing(&status)
+	var missed []*Clock // they have no times to show
 	for _, c := range t.clocks {
 		if !c.Open() || c.forApplications() {
 			continue
@@ -200,7 +202,12 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		others := slices.DeleteFunc(slices.Clone(missing), func(m admin.Missing) bool { return m.ID == c.Broker && m.ID >= 0 })
 		c.onSnapshot(s.Without(others...), node) // other missing nodes cannot take over
 		c.checkBlocked(&status, s.Without(missing...))
+		if why := c.missed(s, &status); why != "" {
+			c.OverAt, missed = s.At, append(missed, c)
+			t.supervisor.Record(cluster.Event{At: s.At, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, Note: why})
+		}
 	}
+	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return slices.Contains(missed, c) })
 	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
 	t.update()
 }

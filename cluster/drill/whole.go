@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/host"
 )
 
 // pollEvery is the time between two looks at a cluster that is not healthy yet.
@@ -18,9 +19,12 @@ const pollEvery = 200 * time.Millisecond
 // AwaitHealthy waits until all nodes serve, all replicas are in sync and no fault is open. If ctx ends first, or if the user has to restart a node,
 // the error says what is missing.
 func AwaitHealthy(ctx context.Context, supervisor Nodes) error {
-	for {
+	var missing error
+	for missing == nil || ctx.Err() == nil {
 		status, err := supervisor.Status(ctx)
-		if err != nil {
+		if err != nil && missing != nil && ctx.Err() != nil {
+			break
+		} else if err != nil {
 			return err
 		}
 		status.Nodes = slices.DeleteFunc(slices.Clone(status.Nodes), Finished)
@@ -29,19 +33,24 @@ func AwaitHealthy(ctx context.Context, supervisor Nodes) error {
 				return fmt.Errorf("the cluster is not healthy: %s is %s", n.Name, n.State)
 			}
 		}
-		missing := notHealthy(ctx, status)
-		if missing == nil {
+		switch now := notHealthy(ctx, status); {
+		case now == nil:
 			return nil
+		case missing == nil || !expired(ctx): // a look that was cut short finds no broker
+			missing = now
 		}
-		select {
-		case <-ctx.Done():
-			if errors.Is(ctx.Err(), context.Canceled) {
-				return ctx.Err()
-			}
-			return fmt.Errorf("the cluster is not healthy: %w", missing)
-		case <-time.After(pollEvery):
-		}
+		host.Wait(ctx, pollEvery)
 	}
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return ctx.Err()
+	}
+	return fmt.Errorf("the cluster is not healthy: %w", missing)
+}
+
+// expired reports whether the time of ctx is over. A connection may notice that before ctx does.
+func expired(ctx context.Context) bool {
+	deadline, has := ctx.Deadline()
+	return ctx.Err() != nil || has && !time.Now().Before(deadline)
 }
 
 // Finished reports whether a client has ended by itself, with or without an error. The cluster does without it, and nothing has to start it again.
@@ -60,7 +69,7 @@ func notHealthy(ctx context.Context, status cluster.Status) error {
 	if s == nil {
 		return errors.New("no broker answers")
 	}
-	if h := admin.Check(s); h.Level != admin.Healthy {
+	if h := admin.Check(s); h.Impaired() {
 		return errors.New(h.Why)
 	}
 	for _, c := range Clocks(&status) {

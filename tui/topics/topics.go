@@ -207,6 +207,8 @@ func state(sum admin.Totals) ui.Cell {
 		return ui.Cell{Text: fmt.Sprintf("%d below min ISR", sum.BelowMinISR), Role: themes.Bad, Order: -2}
 	case sum.UnderReplicated > 0:
 		return ui.Cell{Text: fmt.Sprintf("%d under-replicated", sum.UnderReplicated), Role: themes.Warn, Order: -1}
+	case sum.Opaque > 0:
+		return ui.Cell{Text: "replicas unknown", Role: themes.Dim}
 	}
 	return ui.Cell{Text: "in sync", Role: themes.Dim}
 }

@@ -164,6 +164,8 @@ func (n *Node) fromBroker(d Data, b *admin.Broker, held map[int32]admin.Load) {
 		n.In = -1
 	}
 	switch {
+	case d.Snapshot.Removed(b):
+		n.State, n.Look = "removed", themes.Dim
 	case !b.Registered:
 		n.State, n.Look = "not registered", themes.Bad
 	case b.Error != "":

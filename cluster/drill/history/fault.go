@@ -21,7 +21,7 @@ func (s *Source) fault(i *drill.Incident) Fault {
 	}
 	end := s.Now
 	switch {
-	case !i.Open():
+	case !i.Open() && i.Abandoned == "":
 		took := i.OverAt.Sub(i.Fault.At)
 		f.State, f.Took, f.Recovery, end = Recovered, took.Milliseconds(), "Recovered after "+admin.Seconds(took)+": "+i.Recovery+".", i.OverAt
 	case i.Abandoned != "":

@@ -1,0 +1,54 @@
+package admin
+
+import (
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+func TestHealthOfOtherServices(t *testing.T) {
+	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
+	left := func(ago time.Duration) func(*Snapshot) {
+		return func(s *Snapshot) { s.Brokers[1] = Broker{ID: 2, GoneAt: now.Add(-ago), Error: "refuses connections"} }
+	}
+	reports := func(replicas, isr []int32) func(*Snapshot) {
+		return func(s *Snapshot) { s.Topics[0].Partitions[0].Replicas, s.Topics[0].Partitions[0].ISR = replicas, isr }
+	}
+	for _, tt := range []struct {
+		name    string
+		changes []func(*Snapshot)
+		missing []Missing
+		want    string
+	}{
+		{"an empty broker has just left", []func(*Snapshot){left(time.Second)}, nil, "degraded broker-2 is gone"},
+		{"an empty broker was scaled away", []func(*Snapshot){left(time.Hour)}, nil, "healthy "},
+		{"its supervisor misses it", []func(*Snapshot){left(time.Hour)}, []Missing{{ID: 2, Broker: true}}, "degraded broker-2 is gone"},
+		{"it still has a replica", []func(*Snapshot){left(time.Hour), reports([]int32{1, 2}, []int32{1})}, nil, "degraded broker-2 is gone"},
+		{"no replicas are reported", []func(*Snapshot){reports(nil, nil)}, nil, "unknown the brokers report no replicas of 1 partition"},
+		{"no ISR is reported", []func(*Snapshot){reports([]int32{1}, nil)}, nil, "unknown the brokers report no replicas of 1 partition"},
+		{"a visible problem comes first", []func(*Snapshot){reports(nil, nil), left(time.Second)}, nil, "degraded broker-2 is gone"},
+	} {
+		s := &Snapshot{
+			At: now, Mode: ModeZooKeeper, Controller: 1, Brokers: []Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true}},
+			Topics: []*Topic{{Name: "hub", MinISR: 1, Strict: true, Partitions: []Partition{{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}}}},
+		}
+		for _, change := range tt.changes {
+			change(s)
+		}
+		if h := Check(s.Without(tt.missing...)); string(h.Level)+" "+h.Why != tt.want {
+			t.Errorf("%s: %+v, want %s", tt.name, h, tt.want)
+		}
+	}
+}
+
+func TestWhatAServiceNeverReportsIsNoError(t *testing.T) {
+	s := &Snapshot{Controller: -1, Mode: ModeKRaft, Unread: map[string]string{
+		UnreadController:    Plain(Unsupported(kmsg.NewPtrDescribeQuorumRequest())),
+		"sizes of broker-1": Plain(Unsupported(kmsg.NewPtrDescribeLogDirsRequest())),
+		"sizes of broker-2": "/data: disk error",
+	}}
+	if why := s.WhyUnread(""); len(why) != 1 || why[0] != "sizes of broker-2: /data: disk error" || !s.ControllerUnknown() {
+		t.Errorf("%q", why)
+	}
+}
