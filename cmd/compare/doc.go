@@ -3,6 +3,8 @@
 // The tests run kdrill as its users do, and connect to clusters of real processes. Package need gets Kafka's jars from
 // Maven.
 //
+// TestRealContainers needs no Java: it causes faults on nodes in Docker, Podman and Kubernetes.
+//
 // # The drill
 //
 // The drill applies the same faults to both clusters, at the same time and with the same timeouts: kill -9 of a
