@@ -89,7 +89,8 @@ func (s *Spec) Consumer(node string) (group string, session time.Duration) {
 
 // Settings of a client that runs the user's program.
 const (
-	RunSetting    = "run"    // a shell command
-	FolderSetting = "folder" // its working directory
-	ProxySetting  = "proxy"  // the address at which it reaches the brokers, by default their own
+	RunSetting     = "run"     // a shell command
+	FolderSetting  = "folder"  // its working directory
+	RestartSetting = "restart" // a [Policy], besides the one of the cluster
+	ProxySetting   = "proxy"   // the address at which it reaches the brokers, by default their own
 )

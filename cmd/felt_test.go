@@ -48,9 +48,23 @@ func (f faultReport) lastHit() (at time.Time) {
 
 const measuredTopic = "orders" // the client measures a copy of this topic
 
-// runFaults applies a fault to each broker in turn while a client writes. Each broker leads two of six partitions,
+// runFaults measures faults. On a busy machine, the clients may be too slow for a verdict. It then measures again, and never passes without one.
+func runFaults(t testing.TB) []faultReport {
+	for attempt := 1; ; attempt++ {
+		all, doubts := measureFaults(t)
+		if len(doubts) == 0 {
+			return all
+		}
+		t.Logf("measurement %d is inconclusive: %s", attempt, strings.Join(doubts, "; "))
+		if attempt == 4 {
+			t.Fatal("this machine is too busy for a measurement")
+		}
+	}
+}
+
+// measureFaults applies a fault to each broker in turn while a client writes. Each broker leads two of six partitions,
 // follows in two, and has no replica of the other two.
-func runFaults(t testing.TB) (all []faultReport) {
+func measureFaults(t testing.TB) (all []faultReport, doubts []string) {
 	c := startLocal(t, "--brokers", "3", "--coordinators", "1")
 	place(t, c, measuredTopic, []int32{1, 2}, []int32{2, 1}, []int32{1, 3}, []int32{3, 1}, []int32{2, 3}, []int32{3, 2})
 	c.Run("client", "start", measuredTopic, "--rate", "300")
@@ -76,7 +90,8 @@ func runFaults(t testing.TB) (all []faultReport) {
 	var verdict measure.Verdict
 	parseErr := json.Unmarshal([]byte(out), &verdict)
 	if verdict.Verdict == measure.Inconclusive {
-		t.Skipf("this machine is too busy for a measurement: %s", strings.Join(verdict.Doubts, "; "))
+		c.Run("down")
+		return nil, verdict.Doubts
 	}
 	if parseErr != nil || err != nil || verdict.Lost > 0 {
 		t.Fatalf("%v, %v: %s%s", parseErr, err, out, errText)
@@ -84,7 +99,7 @@ func runFaults(t testing.TB) (all []faultReport) {
 	for i := range all {
 		all[i].stalls = verdict.Stalls
 	}
-	return all
+	return all, nil
 }
 
 // hits returns the partitions whose isr a node has left, with the first time.

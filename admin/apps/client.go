@@ -22,6 +22,9 @@ type Report struct {
 	Clients []Client  `json:"clients"`
 	Faults  []Fault   `json:"faults"` // active ones
 
+	// Hit has the applications with ports of their own whose requests a fault has hit, by the id of the fault. It includes faults that are over.
+	Hit map[int][]string `json:"hit,omitempty"`
+
 	// Direct are the processes on this machine that are connected to brokers without the proxy, except the cluster's own ones and kdrill.
 	Direct []Process `json:"direct"`
 	// Forgotten is the number of clients that are missing in Clients. They had disconnected, and made room for newer ones.
@@ -87,7 +90,8 @@ type Client struct {
 	Connections int            `json:"connections"`
 	Lost        int            `json:"connections_lost"` // ended by a broker or a fault
 	Since       time.Time      `json:"since"`
-	Seen        time.Time      `json:"seen"` // last request or response
+	Seen        time.Time      `json:"seen"`                 // last request or response
+	LastRecord  time.Time      `json:"last_record,omitzero"` // when it last wrote or read one
 	Errors      map[string]int `json:"errors"`
 	Unread      int64          `json:"requests_unread,omitempty"` // requests of a kind or version that the proxy does not know, and forwards
 	Waits       []Stall        `json:"waits"`                     // current ones

@@ -55,7 +55,7 @@ func expired(ctx context.Context) bool {
 
 // Finished reports whether a client has ended by itself, with or without an error. The cluster does without it, and nothing has to start it again.
 func Finished(n cluster.NodeStatus) bool {
-	return n.Role == cluster.Measuring && n.State == cluster.Exited && strings.HasPrefix(n.Exit, "status ")
+	return n.Role == cluster.Measuring && (n.State == cluster.Exited || n.State == cluster.BackOff) && strings.HasPrefix(n.Exit, "status ")
 }
 
 // notHealthy returns why a cluster is not healthy, nil if it is.

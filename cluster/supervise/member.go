@@ -212,7 +212,7 @@ func (s *Supervisor) exited(m *member, number int, exit host.Exit) {
 		m.enter(cluster.Stopped)
 	case pending == cluster.Restart:
 		s.start(m)
-	case s.spec.Restart.AppliesTo(exit), m.Role.Returns():
+	case s.spec.Restart.AppliesTo(exit), cluster.Policy(s.spec.Settings[m.Name][cluster.RestartSetting]).AppliesTo(exit), m.Role.Returns():
 		s.backOff(m, m.Ended)
 	default:
 		m.Wanted = false

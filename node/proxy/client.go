@@ -19,6 +19,7 @@ type client struct {
 
 	mu            sync.Mutex
 	since, seen   time.Time
+	lastRecord    time.Time // when it last wrote or read one
 	connections   int
 	lost          int                    // connections that ended unexpectedly
 	cut           time.Time              // when a connection last ended unexpectedly, or an attempt to connect
@@ -87,7 +88,7 @@ func (c *client) sends(a *asked) {
 	if a.noResponse {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.written += a.records
+		c.written, c.lastRecord = c.written+a.records, a.at
 	}
 }
 
@@ -150,7 +151,7 @@ func (c *client) wrote(p *Proxy, a *asked, r *kmsg.ProduceResponse, now time.Tim
 		}
 	}
 	if !refused {
-		c.written += a.records
+		c.written, c.lastRecord = c.written+a.records, now
 		c.latency.add(now.Sub(a.at), now)
 	}
 }

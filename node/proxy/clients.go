@@ -106,8 +106,9 @@ func (c *clients) forget() {
 	}
 }
 
-// restart forgets what was observed of an application, so that its report begins now.
-func (c *clients) restart(application string) {
+// restart forgets what was observed of an application, so that its report begins now. Unless the application is gone, clients that have ended
+// stay as proof that it has used the proxy.
+func (c *clients) restart(application string, gone bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for who, v := range c.all {
@@ -118,8 +119,12 @@ func (c *clients) restart(application string) {
 		v.written, v.read, v.again, v.skipped, v.twice, v.lost, v.stalls, v.steps = 0, 0, 0, 0, 0, 0, nil, nil
 		clear(v.errors)
 		ended := v.connections == 0
-		v.mu.Unlock()
 		if ended {
+			clear(v.produced)
+			clear(v.fetched)
+		}
+		v.mu.Unlock()
+		if ended && gone {
 			delete(c.all, who)
 		}
 	}

@@ -72,7 +72,7 @@ func (p *Proxy) admit(a apps.Application) (apps.Application, error) {
 	if a.Name == "" || cut(a.Name) != a.Name {
 		return a, errors.New("the application needs a name of up to 255 bytes")
 	}
-	p.clients.restart(a.Name)
+	p.clients.restart(a.Name, false)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	i := slices.IndexFunc(p.others, func(in *entrance) bool { return in.application == a.Name })
@@ -93,7 +93,7 @@ func (p *Proxy) admit(a apps.Application) (apps.Application, error) {
 
 // dismiss closes the entrance of an application, and forgets what was observed of it.
 func (p *Proxy) dismiss(application string) {
-	defer p.clients.restart(application) // without the mutex: clients look up topics
+	defer p.clients.restart(application, true) // without the mutex: clients look up topics
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.others = slices.DeleteFunc(p.others, func(in *entrance) bool {

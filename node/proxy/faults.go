@@ -19,6 +19,7 @@ type fault struct {
 	over context.CancelFunc // ends everything that waits because of the fault
 	ctx  context.Context
 	free map[*client]time.Time // when a client with a limited rate may transfer again
+	by   map[string]bool       // the applications that it has hit
 	told map[*client]bool      // clients that know the new leaders
 }
 
@@ -45,6 +46,7 @@ func (f *fault) acts() moment {
 type faults struct {
 	mu       sync.Mutex
 	all      []*fault
+	recent   []*fault // also those that are over
 	last     int
 	failover time.Duration // default time until a dead broker is replaced
 	some     atomic.Bool   // whether all has any. Most requests need not wait for mu then
@@ -71,11 +73,11 @@ func (fs *faults) add(ctx context.Context, f apps.Fault) (apps.Fault, error) {
 	}
 	fs.last++
 	f.ID, f.Began, f.Hits = fs.last, time.Now(), 0
-	started := &fault{Fault: f}
+	started := &fault{Fault: f, by: map[string]bool{}}
 	if started.ctx, started.over = context.WithCancel(ctx); f.For > 0 {
 		started.ctx, started.over = context.WithTimeout(ctx, time.Duration(f.For)*time.Millisecond)
 	}
-	fs.all = append(fs.all, started)
+	fs.all, fs.recent = append(fs.all, started), append(fs.recent[max(0, len(fs.recent)-mostFaults):], started)
 	fs.some.Store(true)
 	return f, nil
 }
@@ -109,6 +111,19 @@ func (fs *faults) active() []apps.Fault {
 	return all
 }
 
+// hitApplications returns the applications that each recent fault has hit.
+func (fs *faults) hitApplications() map[int][]string {
+	fs.mu.Lock()
+	defer fs.mu.Unlock()
+	all := map[int][]string{}
+	for _, f := range fs.recent {
+		if f.Hits > 0 && len(f.by) > 0 {
+			all[f.ID] = sorted(f.by)
+		}
+	}
+	return all
+}
+
 // sender is the client of a request, with the broker that it is for.
 type sender struct {
 	apps.Identity
@@ -131,6 +146,9 @@ func (fs *faults) hit(now moment, h wire.Header, from sender, topics func() []ap
 		case f.Share > 0 && rand.IntN(100) >= f.Share:
 		default:
 			f.Hits++
+			if from.Application != "" {
+				f.by[from.Application] = true
+			}
 			return f
 		}
 	}

@@ -185,7 +185,7 @@ func (c *client) fetch(e *exchange, a *asked, code int16, parts []delivered, now
 			}
 		}
 		if d.records > 0 && d.code == 0 {
-			empty = false
+			empty, c.lastRecord = false, now
 			w := waitFor(c.fetched, d.Partition)
 			seemedOver := w.trouble
 			from := w.arrives(d.created, d.latest, e.id, now)

@@ -41,7 +41,7 @@ func (c *client) report(now, after time.Time) apps.Client {
 	defer c.mu.Unlock()
 	r := apps.Client{
 		Identity: c.Identity, Groups: sorted(c.groups), Writes: topicsOf(c.produced), Reads: topicsOf(c.fetched),
-		Written: c.written, Twice: c.twice, Read: c.read, Connections: c.connections, Lost: c.lost, Since: c.since, Seen: c.seen,
+		Written: c.written, Twice: c.twice, Read: c.read, Connections: c.connections, Lost: c.lost, Since: c.since, Seen: c.seen, LastRecord: c.lastRecord,
 		Errors: maps.Clone(c.errors), Unread: c.unread, Waits: []apps.Stall{}, Stalls: []apps.Stall{}, Steps: append([]apps.Step{}, c.steps[max(0, len(c.steps)-latest):]...),
 	}
 	r.WriteP99 = float64(c.latency.p99(now).Microseconds()) / 1000
@@ -161,7 +161,7 @@ func (p *Proxy) page(r *http.Request) (status int, body string) {
 				return problem(http.StatusBadRequest, "after=%s is not a time such as %s", text, now.UTC().Format(time.RFC3339))
 			}
 		}
-		return answer(http.StatusOK, apps.Report{Format: apps.Format, Since: p.since, At: now, Brokers: p.brokerIDs(), Clients: p.clients.report(now, after), Faults: p.faults.active(), Direct: p.direct(now, !after.IsZero()), Forgotten: int(p.clients.forgotten.Load())})
+		return answer(http.StatusOK, apps.Report{Format: apps.Format, Since: p.since, At: now, Brokers: p.brokerIDs(), Clients: p.clients.report(now, after), Faults: p.faults.active(), Hit: p.faults.hitApplications(), Direct: p.direct(now, !after.IsZero()), Forgotten: int(p.clients.forgotten.Load())})
 	case "GET /v1/faults":
 		return answer(http.StatusOK, p.faults.active())
 	case "DELETE /v1/faults":

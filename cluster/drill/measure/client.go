@@ -36,6 +36,8 @@ type Client struct {
 	// Run is the command of the user's own program, for a shell. It finds the brokers in BOOTSTRAP_SERVERS. If it has a Group, it counts as started
 	// when it has joined the group.
 	Run string
+	// Restart says when the program is started again after it has exited, as by a service manager. By default it is not.
+	Restart cluster.Policy
 	// Proxied connects one of kdrill's clients through the proxy, as programs are, so that faults for applications affect it.
 	Proxied bool
 	Group   string // the consumer group, by default the name of the client
@@ -103,6 +105,8 @@ func (c *Client) Check() error {
 		return fmt.Errorf("client %s: like: %q is not a known library: write %s", c.Name, c.Like, strings.Join(waits.LibraryNames(), ", "))
 	case c.Run != "":
 		return nil
+	case c.Restart != "":
+		return fmt.Errorf("client %s: restart needs run", c.Name)
 	}
 	if err := client.Check(c.configuration()); err != nil {
 		return fmt.Errorf("client %s: %w", c.Name, err)
@@ -132,6 +136,9 @@ func (c *Client) configuration() map[string]string {
 	}
 	if c.Run != "" {
 		s["run"], s["group.id"] = c.Run, c.Joins()
+		if c.Restart != "" {
+			s[cluster.RestartSetting] = string(c.Restart)
+		}
 		s["folder"], _ = os.Getwd() // without a folder, the shell reports the error
 		return s
 	}

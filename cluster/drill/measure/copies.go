@@ -64,7 +64,7 @@ func (c *copies) judge(v *Verdict) {
 		v.broken("records of %s were committed, but have no copy in %s: %d", c.from, c.to, missing)
 	}
 	if gone > 0 {
-		v.doubt("copies are missing in %s, but the topic is compacted, so they may have been deleted: %d", c.to, gone)
+		v.Require("the groups read all records", false, "copies are missing in %s, but the topic is compacted, so they may have been deleted: %d", c.to, gone)
 	}
 	if c.transactional && twice > 0 {
 		v.broken("records of %s have several copies in %s: %d", c.from, c.to, twice)

@@ -53,7 +53,20 @@ func (v *Verdict) Costs() (c Costs) {
 			*c.Errors += p.ErrorCount()
 		}
 	}
+	if v.ProxyFailed {
+		c.ClusterStall, c.ClientStall, c.ReadStall = nil, nil, nil
+	}
 	return c
+}
+
+// UserPrograms returns the names of the user's own programs. What they do with records is not measured.
+func (v *Verdict) UserPrograms() (names []string) {
+	for _, p := range v.Programs {
+		if p.User || v.NoWriter && v.NoGroup { // older releases did not mark them
+			names = append(names, p.Name)
+		}
+	}
+	return names
 }
 
 // FetchedAgain returns how many records the groups of programs fetched again, at least as many as they handled twice.

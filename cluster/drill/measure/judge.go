@@ -25,6 +25,7 @@ type judge struct {
 	end      time.Time                           // the time of the last note
 
 	compacted map[string]bool // topics
+	topics    []string        // that kdrill's clients use
 	written   []string        // the topics that kdrill's clients write to
 	past      waits.History
 
@@ -56,7 +57,7 @@ func newJudge() *judge {
 func (j *judge) note(name string, n client.Note) {
 	j.end = n.At
 	if n.Stood > 0 && !slices.ContainsFunc(j.hurt[name], func(at time.Time) bool { return at.After(n.At.Add(-n.Stood-time.Second)) && at.Before(n.At) }) {
-		j.doubt("%s itself was paused for %.1f s: its measurements from this time say nothing about the cluster", name, n.Stood.Seconds())
+		j.Require(undisturbed(name), false, "%s itself was paused for %.1f s: its measurements from this time say nothing about the cluster", name, n.Stood.Seconds())
 	}
 	for _, w := range j.delivery.take(name, n) {
 		j.Stalls = append(j.Stalls, w.ofGroup(j.delivery, j.hurt))
@@ -86,7 +87,7 @@ func (j *judge) note(name string, n client.Note) {
 		j.Late = max(j.Late, client.Lateness(n.Usual).Milliseconds())
 	}
 	if n.Usual > client.Calm {
-		j.doubt("answers already took %.1f s before the first fault: %s cannot detect stalls of less than %.1f s", n.Usual.Seconds(), name, client.Lateness(n.Usual).Seconds())
+		j.Require(undisturbed(name), false, "answers already took %.1f s before the first fault: %s cannot detect stalls of less than %.1f s", n.Usual.Seconds(), name, client.Lateness(n.Usual).Seconds())
 	}
 	if len(n.Acked) > 0 {
 		slowest := slices.MaxFunc(n.Acked, func(a, b client.Span) int { return cmp.Compare(a.Slowest, b.Slowest) })
@@ -110,21 +111,29 @@ func (j *judge) note(name string, n client.Note) {
 	}
 }
 
-// ended checks whether a client exited on its own, or by a signal that kdrill did not send. A restart does not change that. The user's own program
-// may exit with status 0.
+// ended checks whether a client exited on its own, or by a signal that kdrill did not send. The user's own program may exit with status 0. With a
+// restart policy, it may also fail, if it works again afterwards.
 func (j *judge) ended(r Running, exits []cluster.Event) {
-	own, unseen := r.Settings["run"] != "", cluster.Exit{}.String()
-	i := slices.IndexFunc(exits, func(e cluster.Event) bool {
-		return e.Subject == r.Name && e.By == cluster.Itself && !(own && e.New == "status 0")
+	own, unseen := r.Settings[cluster.RunSetting] != "", cluster.Exit{}.String()
+	exits = slices.DeleteFunc(slices.Clone(exits), func(e cluster.Event) bool {
+		return e.Subject != r.Name || e.By != cluster.Itself || own && e.New == "status 0"
 	})
-	if i < 0 {
+	if len(exits) == 0 {
 		return
 	}
-	r.Exit, r.Reason = exits[i].New, exits[i].Note
-	why := fmt.Sprintf("%s exited on its own: %s", r.Name, r.Failure())
-	if !own || r.Exit == unseen {
-		j.doubt("%s", why)
+	last := exits[len(exits)-1]
+	if i := slices.IndexFunc(j.Programs, func(p Program) bool { return p.Name == r.proxied() }); i >= 0 && r.restarts() && j.Programs[i].worked.After(last.At) {
+		j.Programs[i].Restarts += len(exits)
 		return
+	}
+	r.Exit, r.Reason = exits[0].New, exits[0].Note
+	why := fmt.Sprintf("%s exited on its own: %s", r.Name, r.Failure())
+	if !own || r.Exit == unseen || j.ProxyFailed {
+		j.Require(undisturbed(r.Name), false, "%s", why)
+		return
+	}
+	if r.restarts() {
+		why += ", and did not write or read after its restart"
 	}
 	j.broken("%s", why)
 	j.Failed = append(j.Failed, why)
@@ -251,17 +260,16 @@ func (j *judge) verdict(starts map[string]int64) Verdict {
 	if j.disordered > 0 {
 		j.broken("records are out of order: %d", j.disordered)
 	}
-	if writes && j.Acknowledged == 0 {
-		j.doubt("no record was acknowledged")
+	if writes {
+		j.Require("brokers acknowledged records", j.Acknowledged > 0, "no record was acknowledged")
 	}
-	if j.Unread > 0 {
-		j.doubt("records that a group had not read when it was stopped: %d", j.Unread)
+	if len(j.read) > 0 || j.Unread > 0 {
+		j.Require("the groups read all records", j.Unread == 0, "records that a group had not read when it was stopped: %d", j.Unread)
 	}
-	if j.expired > 0 {
-		j.doubt("acknowledged records that were removed by the retention of the topic: %d", j.expired)
-	}
-	if j.gone > 0 {
-		j.doubt("acknowledged records are missing, but the topic is compacted, so they may have been deleted: %d", j.gone)
+	if !j.NoWriter {
+		const what = "all records could be read back"
+		j.Require(what, j.expired == 0, "acknowledged records that were removed by the retention of the topic: %d", j.expired)
+		j.Require(what, j.gone == 0, "acknowledged records are missing, but the topic is compacted, so they may have been deleted: %d", j.gone)
 	}
 	j.conclude()
 	return j.Verdict

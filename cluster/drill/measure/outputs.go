@@ -22,7 +22,7 @@ func (t Team) keepOutputs(ctx context.Context, v *Verdict, all []Running) {
 		if t.Outputs != "" {
 			log := filepath.Join(t.Outputs, r.Name+".log")
 			if err := copyEnd(log, r.Log); err != nil {
-				v.doubt("the output of %s could not be kept: %v", r.Name, err)
+				v.Require("the output of "+r.Name+" was kept", false, "the output of %s could not be kept: %v", r.Name, err)
 				continue
 			}
 			p.Log = log

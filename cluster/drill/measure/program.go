@@ -16,6 +16,7 @@ import (
 // reordered inside it.
 type Program struct {
 	Name     string         `json:"name"`
+	User     bool           `json:"user_program,omitempty"` // false for a client of kdrill
 	Software []string       `json:"software,omitempty"`
 	Written  int64          `json:"records_written"`
 	Read     int64          `json:"records_read"`
@@ -33,11 +34,21 @@ type Program struct {
 	Again   *int64 `json:"read_again,omitempty"`
 	Twice   int64  `json:"written_twice,omitempty"` // records that it wrote again after a lost response; there may be more
 	Skipped *int64 `json:"skipped,omitempty"`
+	// Restarts is how often it has failed and was started again.
+	Restarts int `json:"restarts,omitempty"`
+
+	topics []string
+	worked time.Time // when it last wrote or read a record
 }
 
 // seen reports whether the program has used the proxy.
 func (p *Program) seen() bool {
-	return len(p.Software) > 0 || p.WriteStall != nil || p.ReadStall != nil
+	return len(p.Software) > 0 || len(p.topics) > 0 || !p.worked.IsZero() || p.WriteStall != nil || p.ReadStall != nil
+}
+
+// waited reports whether the program had to wait.
+func (p *Program) waited() bool {
+	return p.WriteStall != nil && *p.WriteStall > 0 || p.ReadStall != nil && *p.ReadStall > 0
 }
 
 // ErrorCount returns the number of errors.
@@ -87,6 +98,9 @@ func (p Program) String() string {
 	if p.Skipped != nil && *p.Skipped > 0 {
 		parts = append(parts, "skipped "+admin.Plural(int(*p.Skipped), "record"))
 	}
+	if p.Restarts > 0 {
+		parts = append(parts, "exited with an error and worked again after "+admin.Plural(p.Restarts, "restart"))
+	}
 	text := p.Name + " " + strings.Join(parts, ", ")
 	if p.Stuck {
 		text += ", until the end"
@@ -97,16 +111,23 @@ func (p Program) String() string {
 // Observed returns what the proxy has seen of all clients without ports of their own, in the words of drills. name is for people.
 func Observed(name string, clients []apps.Client) Program {
 	var v Verdict
-	v.observed("", true, clients)
+	v.observed(Program{}, false, clients)
 	v.Programs[0].Name = name
 	return v.Programs[0]
 }
 
-// observed adds to a verdict what the proxy has seen of a program.
+// observed adds to a verdict what the proxy has seen of a program. If it restarts, a later process may do what an earlier one could not.
 //
 // kdrill's own clients measure their stalls themselves.
-func (v *Verdict) observed(name string, own bool, clients []apps.Client) {
-	p := Program{Name: name, Errors: map[string]int{}}
+func (v *Verdict) observed(p Program, restarts bool, clients []apps.Client) {
+	name, own := p.Name, !p.User
+	p.Errors = map[string]int{}
+	clients = slices.DeleteFunc(slices.Clone(clients), func(c apps.Client) bool { return c.Application != name })
+	for _, c := range clients {
+		if p.topics = slices.Concat(p.topics, c.Writes, c.Reads); c.LastRecord.After(p.worked) {
+			p.worked = c.LastRecord
+		}
+	}
 	longest := func(of **int64, most int64) {
 		if *of == nil {
 			*of = new(int64)
@@ -122,9 +143,6 @@ func (v *Verdict) observed(name string, own bool, clients []apps.Client) {
 		}
 	}
 	for _, c := range clients {
-		if c.Application != name {
-			continue
-		}
 		if software := c.Software; software != "" && !slices.Contains(p.Software, software) {
 			p.Software = append(p.Software, software)
 		}
@@ -143,7 +161,7 @@ func (v *Verdict) observed(name string, own bool, clients []apps.Client) {
 		sum(&p.Skipped, c.Skipped)
 		p.Stuck = p.Stuck || len(c.Waits) > 0
 		for _, s := range c.AllWaits() {
-			p.Stuck = p.Stuck || s.Unfinished
+			p.Stuck = p.Stuck || s.Unfinished && !(restarts && p.worked.After(s.End()))
 			if s.Does == waits.Read {
 				longest(&p.ReadStall, s.Took().Milliseconds())
 			} else {

@@ -1,7 +1,9 @@
 package measure
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"kdrill/admin/apps"
 )
@@ -20,6 +22,26 @@ func TestAProgramWithoutRecordsHasNoKnownWaits(t *testing.T) {
 		p := Observed("billing", []apps.Client{c.client})
 		if (p.WriteStall != nil) != c.known || p.String() != c.want {
 			t.Errorf("%v %q, want %v %q", p.WriteStall != nil, p, c.known, c.want)
+		}
+	}
+}
+
+// The death of a partition's leader tests a program only if the program has noticed it, or uses the topic.
+func TestAFaultOfAnotherTopicIsNoEvidence(t *testing.T) {
+	course := Course{Last: begun, Topics: map[string]string{"orders": "kill leader:orders/0"}}
+	for name, c := range map[string]struct {
+		client apps.Client
+		want   string
+	}{
+		"its topic":         {apps.Client{Writes: []string{"orders"}}, ""},
+		"a lost connection": {apps.Client{Writes: []string{"mail"}, Lost: 1}, ""},
+		"another topic":     {apps.Client{Writes: []string{"mail"}}, "kill leader:orders/0 affected no client, because none uses topic orders"},
+	} {
+		c.client.Application, c.client.Written, c.client.LastRecord = "shop", 3, begun.Add(time.Second)
+		j := newJudge()
+		j.observed(Program{Name: "shop", User: true}, false, []apps.Client{c.client})
+		if j.requireEffects(course, apps.Report{}); strings.Join(j.Doubts, "; ") != c.want {
+			t.Errorf("%s: %q", name, j.Doubts)
 		}
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
 )
@@ -81,9 +80,7 @@ func (t Team) AwaitPrograms(ctx context.Context) error {
 	defer cancel()
 	for {
 		report, err := proxy.Clients(limited)
-		if err == nil && !slices.ContainsFunc(report.Clients, func(c apps.Client) bool {
-			return len(c.Waits) > 0 && slices.ContainsFunc(all, func(r Running) bool { return r.proxied() == c.Application })
-		}) {
+		if now, wrong := t.Look(limited); err == nil && wrong == nil && !slices.ContainsFunc(now, func(r Running) bool { return t.recovers(r, report.Clients) }) {
 			return nil
 		}
 		select {
@@ -92,6 +89,26 @@ func (t Team) AwaitPrograms(ctx context.Context) error {
 		case <-time.After(200 * time.Millisecond):
 		}
 	}
+}
+
+// recovers reports whether a client still waits, or a program that has worked before has no records since the last fault or its restart.
+func (t Team) recovers(r Running, clients []apps.Client) bool {
+	var worked time.Time
+	for _, c := range clients {
+		if c.Application != r.proxied() || c.Application == "" {
+			continue
+		}
+		if len(c.Waits) > 0 {
+			return true
+		}
+		if c.LastRecord.After(worked) {
+			worked = c.LastRecord
+		}
+	}
+	if r.Settings[cluster.RunSetting] == "" || !r.State.Runs() && r.State != cluster.BackOff {
+		return false
+	}
+	return r.State == cluster.BackOff || r.Restarts > 0 && worked.Before(r.Since) || !worked.IsZero() && worked.Before(t.Course.Last)
 }
 
 // longestTimeout is a bit more than the longest time for which common clients wait for a response: 60 s for librdkafka.
@@ -139,6 +156,9 @@ func (t Team) awaitRecords(ctx context.Context, clients []Client) (r Readiness, 
 		if i := slices.IndexFunc(running, Running.failed); i >= 0 {
 			return Readiness{Ended: running[i].Name}, nil
 		}
+		if err == nil && !slices.ContainsFunc(running, func(c Running) bool { return slices.Contains(r.Idle, c.proxied()) && c.State != cluster.Exited }) {
+			return r, nil
+		}
 		select {
 		case <-limited.Done():
 			return r, ctx.Err()
@@ -155,14 +175,14 @@ func (t Team) awaitRecords(ctx context.Context, clients []Client) (r Readiness, 
 
 // failed reports whether this is a program of the user that has ended with an error.
 func (r Running) failed() bool {
-	return r.Settings[cluster.RunSetting] != "" && r.State == cluster.Exited && r.Exit != "status 0"
+	return r.Settings[cluster.RunSetting] != "" && (r.State == cluster.Exited || r.State == cluster.BackOff) && r.Exit != "status 0"
 }
 
 // firstRecord is how long a program may take until its first record.
 const firstRecord = time.Minute
 
-// observe adds to a verdict what the proxy has seen of the clients.
-func (t Team) observe(ctx context.Context, v *Verdict, all []Running) {
+// observe adds what the proxy has seen of the clients since their start.
+func (t Team) observe(ctx context.Context, j *judge, status cluster.Status, all []Running, since time.Time) {
 	var names []string
 	for _, r := range all {
 		if name := r.proxied(); name != "" && !slices.Contains(names, name) {
@@ -172,20 +192,24 @@ func (t Team) observe(ctx context.Context, v *Verdict, all []Running) {
 	if len(names) == 0 {
 		return
 	}
-	defer t.keepOutputs(ctx, v, all)
 	proxy, err := t.proxy(ctx)
 	var report apps.Report
 	if err == nil {
 		report, err = proxy.Clients(ctx)
 	}
-	if err != nil {
-		v.doubt("the waits and errors of %s are unknown: %v", admin.And(names), err)
+	n, _ := status.Proxy()
+	var failed time.Time
+	if i := slices.IndexFunc(j.hurt[n.Name], since.Before); i >= 0 {
+		failed = j.hurt[n.Name][i]
+	}
+	if !j.requireProxy(names, n, failed, err) {
 		return
 	}
 	for _, name := range names {
-		own := !slices.ContainsFunc(all, func(r Running) bool { return r.proxied() == name && r.Settings[cluster.RunSetting] != "" })
-		v.observed(name, own, report.Clients)
+		i := slices.IndexFunc(all, func(r Running) bool { return r.proxied() == name })
+		j.observed(Program{Name: name, User: all[i].Settings[cluster.RunSetting] != ""}, all[i].restarts(), report.Clients)
 	}
+	j.requireEffects(t.Course, report)
 }
 
 // dismiss ends the clients' use of the proxy, and removes the proxy if it was started for them and no other application uses it.

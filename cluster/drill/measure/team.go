@@ -28,6 +28,8 @@ type Team struct {
 	Outputs string
 	// Had are the groups of earlier clients. A deleted group may exist again if its coordinator changed.
 	Had []string
+	// Course has the faults of a drill, for the verdict.
+	Course Course
 }
 
 // Running is one process of a client, which may have exited.
@@ -44,6 +46,11 @@ func (r Running) twins() []string { return split(r.Settings["twins"]) }
 
 // group returns the consumer group, empty for a writer.
 func (r Running) group() string { return r.Settings["group.id"] }
+
+// restarts reports whether this is a program that is started again after it has exited.
+func (r Running) restarts() bool {
+	return cmp.Or(r.Settings[cluster.RestartSetting], string(cluster.RestartNo)) != string(cluster.RestartNo)
+}
 
 // turn returns when to stop the client: writers first, so that the others can read everything.
 func (r Running) turn() int {
@@ -356,7 +363,6 @@ func (t Team) ended(ctx context.Context, name string) bool {
 func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (Verdict, error) {
 	j := newJudge()
 	var journals []*journal
-	var topics []string
 	since := int64(0)
 	for _, r := range all {
 		if to := r.Settings["to"]; to != "" {
@@ -366,12 +372,13 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 			}
 		}
 		j.written = append(j.written, r.topics()...)
-		topics = append(topics, split(r.Settings["produce"]+","+r.Settings["consume"])...)
+		j.topics = append(j.topics, split(r.Settings["produce"]+","+r.Settings["consume"])...)
 		if journal, err := openJournal(r.Name, filepath.Dir(r.Log)); err == nil {
 			defer journal.file.Close()
 			journals = append(journals, journal)
+			j.Require(undisturbed(r.Name), true, "")
 		} else if r.Settings["run"] == "" {
-			j.doubt("%s has no notes: %v", r.Name, err)
+			j.Require(undisturbed(r.Name), false, "%s has no notes: %v", r.Name, err)
 		}
 		if like := r.Settings["like"]; like != "" && !slices.Contains(j.Like, like) {
 			j.Like = append(j.Like, like)
@@ -384,7 +391,7 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 	j.past = waits.Past(func(yield func(admin.Event) bool) {
 		for e, err := range t.Cluster.Events(ctx, 0, false) {
 			if err != nil {
-				j.doubt("the timeline could not be read: %v", err)
+				j.Require("the timeline was read", false, "the timeline could not be read: %v", err)
 				return
 			}
 			if e.Kind == cluster.KindPaused || e.Kind == cluster.KindExit {
@@ -398,14 +405,15 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 			}
 		}
 	})
+	t.observe(ctx, j, status, all, time.UnixMilli(since))
 	for _, r := range all {
 		j.ended(r, exits)
 	}
+	t.keepOutputs(ctx, &j.Verdict, all)
 	for journal, n := range merged(journals) {
 		j.note(journal.client, n)
 	}
-	t.observe(ctx, &j.Verdict, all)
-	starts, err := j.compare(ctx, status, topics, time.UnixMilli(since))
+	starts, err := j.compare(ctx, status, j.topics, time.UnixMilli(since))
 	return j.verdict(starts), err
 }
 

@@ -27,12 +27,16 @@ type Verdict struct {
 	// Reasons are the broken promises, for writers with acks=all and idempotence. Doubts are the reasons why something could not be checked.
 	Reasons []string `json:"reasons,omitempty"`
 	Doubts  []string `json:"doubts,omitempty"`
+	// Evidence lists what the measurement had to observe. Older releases have not saved it.
+	Evidence []Observation `json:"evidence,omitempty"`
 	// Failed are the reasons that concern the user's own programs. No limit allows them.
 	Failed []string `json:"failed,omitempty"`
 
 	// Without a writer or a consumer group, some figures are 0 because they are unknown.
 	NoWriter bool `json:"no_writer,omitempty"`
 	NoGroup  bool `json:"no_group,omitempty"`
+	// ProxyFailed is true if the proxy of the clients did not work all the time. Their waits then say nothing about them or the cluster.
+	ProxyFailed bool `json:"proxy_failed,omitempty"`
 
 	Sent         int64 `json:"sent"`
 	Acknowledged int64 `json:"acknowledged"`
@@ -145,10 +149,6 @@ func (v *Verdict) wrote(at time.Time, took time.Duration) {
 
 func (v *Verdict) broken(format string, args ...any) {
 	v.Reasons = append(v.Reasons, fmt.Sprintf(format, args...))
-}
-
-func (v *Verdict) doubt(format string, args ...any) {
-	v.Doubts = append(v.Doubts, fmt.Sprintf(format, args...))
 }
 
 func (v *Verdict) conclude() {

@@ -43,6 +43,7 @@ type Player struct {
 	run    Run
 	events int                 // the number of events that the run has, or that are older
 	meant  map[string][]string // by role, the nodes that last had it in this case
+	course measure.Course      // of this case
 	making func(topic string)
 	status cluster.Status
 
@@ -110,7 +111,9 @@ func (p *Player) play(ctx context.Context) (wrong error) {
 			if repeat == 1 {
 				round = -1
 			}
-			p.change(func(r *Run) { r.Cases = append(r.Cases, Case{Name: c.Name, Round: round + 1}) })
+			p.change(func(r *Run) {
+				r.Cases = append(r.Cases, Case{Name: c.Name, Round: round + 1, Unexamined: c.Unexamined})
+			})
 			if err := p.one(ctx, c); err != nil {
 				p.current(func(c *Case) { c.Why = []string{err.Error()} })
 				return fmt.Errorf("%s: %w", c.Name, err)
@@ -164,7 +167,7 @@ func (p *Player) team() measure.Team {
 		outputs = p.Keep.outputs(p.run.ID, len(p.run.Cases))
 		p.mu.Unlock()
 	}
-	return measure.Team{Cluster: p.Cluster, By: p.by(), Timeout: drill.Patience(p.status), Had: p.groups, Outputs: outputs}
+	return measure.Team{Cluster: p.Cluster, By: p.by(), Timeout: drill.Patience(p.status), Had: p.groups, Outputs: outputs, Course: p.course}
 }
 
 // change changes the run and reports it.
@@ -191,6 +194,7 @@ func (p *Player) step(format string, args ...any) {
 // one runs a case, and then cleans up.
 func (p *Player) one(ctx context.Context, c script.Case) (err error) {
 	var made []string
+	p.course = measure.Course{Faults: map[int]string{}, Topics: map[string]string{}}
 	defer func() {
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), drill.Patience(p.status))
 		defer cancel()
@@ -313,6 +317,12 @@ func (p *Player) do(ctx context.Context, s script.Step) error {
 		}
 	}
 	order := cluster.Order{Verb: s.Fault, Nodes: drill.Names(targets), Extent: s.Extent, By: p.by()}
+	if s.Fault != cluster.Start && s.Fault != cluster.Resume {
+		p.course.Last = time.Now()
+		for _, topic := range s.Topics() {
+			p.course.Topics[topic] = s.Text
+		}
+	}
 	return drill.Do(ctx, p.Cluster, order, func(done drill.Step) { p.step("%s: %s", s.Text, done.Text) })
 }
 
@@ -356,6 +366,7 @@ func (p *Player) fail(ctx context.Context, s script.Step) error {
 	}
 	fault, err := apps.Proxy{Address: n.Address, Cluster: p.status.Name}.Fail(ctx, *s.Fail)
 	if err == nil {
+		p.course.Last, p.course.Faults[fault.ID] = time.Now(), s.Text
 		p.step("%s: %s", s.Text, fault)
 	}
 	return err

@@ -47,6 +47,8 @@ type Case struct {
 	*Measured
 	// Promised are the limits of the case. Older runs have none.
 	Promised []Promise `json:"promised,omitempty"`
+	// Unexamined are the measures for which a shipped drill has limits that the user's program does not allow to check.
+	Unexamined []script.Measure `json:"unexamined,omitempty"`
 
 	Steps    []Step        `json:"steps"`
 	Timeline []admin.Event `json:"timeline"`
@@ -108,12 +110,19 @@ func (c Case) MarshalJSON() ([]byte, error) {
 	}{plain(c), c.costs()})
 }
 
-// lacks returns which client is missing for a measure.
+// lacks returns what is missing for a measure.
 func (c *Case) lacks(m script.Measure) string {
-	if c.NoGroup && (m == script.ReadStall || m == script.Redelivered) {
-		return "reader"
+	switch programs := c.UserPrograms(); {
+	case c.ProxyFailed && !m.NeedsWriter():
+		return "the proxy"
+	case c.NoGroup && (m == script.ReadStall || m == script.Redelivered):
+		return "a reader"
+	case m == script.Errors:
+		return "a program that uses the proxy"
+	case len(programs) > 0 && m.NeedsWriter():
+		return "a writer of kdrill, which does not know what " + admin.And(programs) + " meant to write: remove this limit, or add a client with produce"
 	}
-	return "writer"
+	return "a writer"
 }
 
 // judge compares the figures of a case with its limits. session is the session timeout of brokers.
@@ -128,7 +137,6 @@ func (c *Case) judge(limits []script.Limit, session time.Duration) {
 		}
 		return
 	}
-	doubts := slices.Clone(c.Doubts)
 	for _, l := range limits {
 		most, note := most(l, session), ""
 		if l.Sessions > 0 {
@@ -139,12 +147,10 @@ func (c *Case) judge(limits []script.Limit, session time.Duration) {
 		if l.What == script.Redelivered {
 			again = c.FetchedAgain()
 		}
-		switch {
-		case again > 0 && cost <= most && cost+again > most:
-			doubts = append(doubts, fmt.Sprintf("programs fetched %s again, and only they know how many of these they had handled", admin.Plural(int(again), "record")))
-		case !known && again == 0:
-			doubts = append(doubts, fmt.Sprintf("%s is unknown without a %s", l.What, c.lacks(l.What)))
-		}
+		what := string(l.What) + " was measured"
+		c.Require(what, known || again > 0, "%s is unknown without %s", l.What, c.lacks(l.What))
+		c.Require(what, again == 0 || cost > most || cost+again <= most,
+			"programs fetched %s again, and only they know how many of these they had handled", admin.Plural(int(again), "record"))
 		if cost > most {
 			c.Outcome = measure.Broken
 			c.Why = append(c.Why, fmt.Sprintf("%s %s, at most %s%s", l.What, l.What.Words(cost), l.What.Words(most), note))
@@ -153,8 +159,8 @@ func (c *Case) judge(limits []script.Limit, session time.Duration) {
 	if len(c.Failed) > 0 {
 		c.Outcome, c.Why = measure.Broken, append(c.Why, c.Failed...)
 	}
-	if c.Outcome == measure.Held && len(doubts) > 0 {
-		c.Outcome, c.Why = measure.Inconclusive, doubts
+	if c.Outcome == measure.Held && len(c.Doubts) > 0 {
+		c.Outcome, c.Why = measure.Inconclusive, c.Doubts
 	}
 }
 

@@ -31,7 +31,7 @@ func Conclusion(r play.Run) string {
 			unclear++
 		}
 	}
-	text := "All promises were kept."
+	text, open := "All promises were kept.", unexamined(r.Cases)
 	switch {
 	case len(broken) > 0:
 		text = "Promises were broken in " + admin.Plural(len(broken), "case") + ": " + admin.And(broken) + "."
@@ -39,15 +39,38 @@ func Conclusion(r play.Run) string {
 		text = "The drill has not ended."
 	case unclear > 0 || r.Verdict != measure.Held:
 		text = "No broken promise was found, but not everything could be checked."
+	case !slices.ContainsFunc(r.Cases, func(c play.Case) bool { return len(c.Promised) > 0 || c.Measured == nil || len(c.Evidence) == 0 }):
+		text = "No client failed, and no limit was checked."
+	case open != "":
+		text = "The limits that were checked were kept."
 	}
-	effects := Effects(r.Cases)
-	if effects == "" {
-		return text
+	switch effects := Effects(r.Cases); {
+	case effects == "":
+	case len(r.Cases) > 1:
+		text += " At worst, " + effects + "."
+	default:
+		text += " " + capital(effects) + "."
 	}
-	if len(r.Cases) > 1 {
-		return text + " At worst, " + effects + "."
+	return text + open
+}
+
+// unexamined returns a sentence on what cannot be seen from outside of the user's programs. It is empty if there are none.
+func unexamined(cases []play.Case) string {
+	var programs []string
+	more := ""
+	for _, c := range cases {
+		if c.Measured != nil {
+			programs = append(programs, c.UserPrograms()...)
+		}
+		if slices.Contains(c.Unexamined, script.ClusterStall) {
+			more = ", and the limit for " + string(script.ClusterStall)
+		}
 	}
-	return text + " " + capital(effects) + "."
+	if len(programs) == 0 {
+		return ""
+	}
+	slices.Sort(programs)
+	return " Not examined: whether " + admin.And(slices.Compact(programs)) + " lost, duplicated or reordered records" + more + "."
 }
 
 // EffectsOf describes the worst effects of a case of a run, like [Effects].
@@ -89,10 +112,14 @@ func Effects(cases []play.Case) string {
 		add(wrote && write == 0, "writes did not stop")
 		add(reads && read == 0, "reads did not stop")
 	}
+	kept := "nothing was lost"
+	if unexamined(cases) != "" {
+		kept = "kdrill's writers lost nothing"
+	}
 	for _, damage := range []struct {
 		script.Measure
 		what, none string
-	}{{script.Lost, "lost", "nothing was lost"}, {script.Duplicated, "written twice", ""}, {script.Reordered, "out of order", ""}, {script.Redelivered, "delivered again", ""}} {
+	}{{script.Lost, "lost", kept}, {script.Duplicated, "written twice", ""}, {script.Reordered, "out of order", ""}, {script.Redelivered, "delivered again", ""}} {
 		n, known := worst(damage.Measure)
 		if n == 0 {
 			add(known && damage.none != "", damage.none)
@@ -138,7 +165,24 @@ func Promises(r play.Run, name string) (all []Kept) {
 		}
 		all = append(all, k)
 	}
+	for _, m := range rounds[0].Unexamined {
+		all = append(all, Kept{What: string(m), Promised: "for kdrill's writers only", Measured: "not examined"})
+	}
 	return all
+}
+
+// Evidence lists what a case has observed, empty if it has saved no evidence. Its doubts have the rest.
+func Evidence(c play.Case) string {
+	var seen []string
+	for _, o := range cmp.Or(c.Measured, &play.Measured{}).Evidence {
+		if o.Missing == "" {
+			seen = append(seen, o.What)
+		}
+	}
+	if len(seen) == 0 {
+		return ""
+	}
+	return "Observed: " + strings.Join(seen, "; ") + "."
 }
 
 func (k Kept) String() string {

@@ -66,6 +66,7 @@ type picture struct {
 	Ticks    []mark
 	Faults   []mark // drawn across all lanes
 	Lines    []string
+	Evidence string
 }
 
 type row struct {
@@ -90,7 +91,7 @@ type mark struct {
 }
 
 func draw(c play.Case, ended time.Time) picture {
-	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Stalls: Stalls(c), Clients: Programs(c), Lines: Timeline(c)}
+	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c), Stalls: Stalls(c), Clients: Programs(c), Lines: Timeline(c)}
 	if effects := Effects([]play.Case{c}); effects != "" {
 		p.Effects = capital(effects)
 	}

@@ -104,6 +104,9 @@ func Markdown(w io.Writer, r play.Run) error {
 		for _, line := range Stalls(c) {
 			fmt.Fprintf(&b, "\n- %s", cell(line))
 		}
+		if evidence := Evidence(c); evidence != "" {
+			fmt.Fprintf(&b, "\n\n%s", cell(evidence))
+		}
 		text := strings.Join(Timeline(c), "\n")
 		fmt.Fprintf(&b, "\n\n%s\n%s\n%[1]s", fence(text), text)
 	}
@@ -187,6 +190,9 @@ func summary(r play.Run, c play.Case) (lines []string) {
 	}
 	for _, k := range Promises(r, c.Name) {
 		lines = append(lines, k.String())
+	}
+	if evidence := Evidence(c); evidence != "" {
+		lines = append(lines, evidence)
 	}
 	return append(lines, Stalls(c)...)
 }

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -32,6 +33,9 @@ func (r *reader) drill(n *yaml.Node) (d Drill) {
 		fails := slices.ContainsFunc(c.Steps, func(s Step) bool { return s.Fail != nil })
 		for i := range c.Clients {
 			c.Clients[i].Proxied = fails && c.Clients[i].Run == "" // the proxy causes these faults
+			if c.Clients[i].Run != "" {
+				c.Clients[i].Restart = cmp.Or(c.Clients[i].Restart, c.Restart)
+			}
 		}
 		for _, s := range c.Steps {
 			r.means(s, &c)
@@ -65,6 +69,7 @@ func (r *reader) common(c *Case) []strict.Field {
 				r.client(value, &c.Clients[i])
 			})
 		}),
+		strict.Key("restart", func(n *yaml.Node) { c.Restart = r.policy(n) }),
 		strict.Key("expect", func(n *yaml.Node) { r.expect(n, c) }),
 	}
 }

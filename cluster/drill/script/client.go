@@ -8,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"kdrill/admin/spelling"
+	"kdrill/cluster"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/strict"
 )
@@ -27,6 +28,7 @@ func (r *reader) client(n *yaml.Node, c *measure.Client) {
 		strict.Key("to", func(n *yaml.Node) { c.To = r.Text(n, "to") }),
 		strict.Key("transactional", func(n *yaml.Node) { c.Transactional = r.Flag(n, "transactional") }),
 		strict.Key("run", func(n *yaml.Node) { c.Run = r.Text(n, "run") }),
+		strict.Key("restart", func(n *yaml.Node) { c.Restart = r.policy(n) }),
 		strict.Key("group", func(n *yaml.Node) { c.Group = r.Text(n, "group") }),
 		strict.Key("members", func(n *yaml.Node) { c.Members = r.Number(n, "members", 1, mostMembers) }),
 		strict.Key("keys", func(n *yaml.Node) { c.Keys = r.Number(n, "keys", 1, mostKeys) }),
@@ -54,6 +56,14 @@ func (r *reader) client(n *yaml.Node, c *measure.Client) {
 	if err := c.Check(); err != nil {
 		r.Wrong(n, "%v", err)
 	}
+}
+
+func (r *reader) policy(n *yaml.Node) cluster.Policy {
+	policy, err := cluster.ParsePolicy(r.Text(n, "restart"))
+	if err != nil {
+		r.Wrong(n, "%v", err)
+	}
+	return policy
 }
 
 // reaches checks that a case has the topics of its clients.

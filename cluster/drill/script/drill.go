@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"kdrill/admin"
+	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/strict"
@@ -57,6 +58,10 @@ type Case struct {
 	Clients []measure.Client
 	Steps   []Step
 	Expect  []Limit
+	// Restart is the policy of programs that have none of their own.
+	Restart cluster.Policy
+	// Unexamined are the measures whose limits were left out, see [Drill.Instead].
+	Unexamined []Measure
 }
 
 // Topic is a topic of a drill.
@@ -98,6 +103,11 @@ var Measures = []Measure{ClusterStall, ClientStall, ReadStall, Lost, Duplicated,
 
 // Timed reports whether the measure is a time.
 func (m Measure) Timed() bool { return m == ClusterStall || m == ClientStall || m == ReadStall }
+
+// NeedsWriter reports whether only a writer of kdrill can measure it.
+func (m Measure) NeedsWriter() bool {
+	return m == Lost || m == Duplicated || m == Reordered || m == ClusterStall
+}
 
 // Words returns a value of this measure for people.
 func (m Measure) Words(cost int64) string {

@@ -10,8 +10,8 @@ import (
 // Program is the name of the client that runs the user's command.
 const Program = "program"
 
-// Instead returns the drill with the user's command in place of all its clients. It leaves out limits that only kdrill's clients can check, since
-// nobody else knows what a program meant to write.
+// Instead returns the drill with the user's command in place of all its clients. Only kdrill's clients can check some limits, since kdrill
+// does not know what a program meant to write. A shipped drill reports these as unexamined. The user's own limits stay, and cannot hold.
 func (d Drill) Instead(command string) (Drill, error) {
 	d.Cases = slices.Clone(d.Cases)
 	for i := range d.Cases {
@@ -21,9 +21,16 @@ func (d Drill) Instead(command string) (Drill, error) {
 				return d, fmt.Errorf("case %q affects %s, which your program replaces: choose other cases with --case", c.Name, s.Nodes[j])
 			}
 		}
-		c.Clients = []measure.Client{{Name: Program, Run: command}}
+		c.Clients = []measure.Client{{Name: Program, Run: command, Restart: c.Restart}}
+		if d.File != "" {
+			continue
+		}
 		c.Expect = slices.DeleteFunc(slices.Clone(c.Expect), func(l Limit) bool {
-			return slices.Contains([]Measure{Lost, Duplicated, Reordered, ClusterStall}, l.What)
+			if !l.What.NeedsWriter() {
+				return false
+			}
+			c.Unexamined = append(c.Unexamined, l.What)
+			return true
 		})
 	}
 	return d, nil

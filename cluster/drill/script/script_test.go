@@ -128,3 +128,18 @@ cases:
 		}
 	}
 }
+
+// A program cannot be checked for lost records. A shipped drill says so, and the user's own drill keeps the limit that cannot hold.
+func TestLimitsWithAProgram(t *testing.T) {
+	d, err := Find("hung-host")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for file, kept := range map[string]int{"": 0, "/home/ann/ours.yaml": 4} {
+		d.File = file
+		with, err := d.Instead("./shop")
+		if c := with.Cases[0]; err != nil || len(c.Expect) != kept || len(c.Unexamined) != 4-kept {
+			t.Errorf("%q: limits %v, unexamined %v, %v", file, c.Expect, c.Unexamined, err)
+		}
+	}
+}

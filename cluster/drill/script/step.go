@@ -32,6 +32,17 @@ type Step struct {
 	Line int // of the file
 }
 
+// Topics returns the topics whose leader or follower the step names.
+func (s Step) Topics() (topics []string) {
+	for _, w := range s.Nodes {
+		kind, of, _ := strings.Cut(w, ":")
+		if p, ok := admin.ParsePartition(of); ok && (kind == "leader" || kind == "follower") {
+			topics = append(topics, p.Topic)
+		}
+	}
+	return topics
+}
+
 func (r *reader) steps(n *yaml.Node) (steps []Step) {
 	n = strict.Resolve(n)
 	if n.Kind != yaml.SequenceNode {
