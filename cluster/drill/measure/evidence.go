@@ -42,13 +42,14 @@ type Course struct {
 	Topics map[string]string // the steps that name a replica of a topic, by the topic
 }
 
+const proxyObserved = "the proxy observed the whole case"
+
 // requireProxy requires that the proxy has observed the clients with these names all the time. failed is when it was paused or exited, if it did.
 func (j *judge) requireProxy(names []string, n cluster.NodeStatus, failed time.Time, err error) bool {
-	const what = "the proxy observed the whole case"
 	unknown := "the waits and errors of " + admin.And(names) + " are unknown"
-	j.Require(what, failed.IsZero(), "%s: the proxy exited or was paused at %s", unknown, failed.Local().Format(time.TimeOnly))
-	j.Require(what, err == nil || !failed.IsZero(), "%s: %v", unknown, err)
-	j.Require(what, !n.Older, "%s: %s runs an older release: restart it", unknown, n.Name)
+	j.Require(proxyObserved, failed.IsZero(), "%s: the proxy exited or was paused at %s", unknown, failed.Local().Format(time.TimeOnly))
+	j.Require(proxyObserved, err == nil || !failed.IsZero(), "%s: %v", unknown, err)
+	j.Require(proxyObserved, !n.Older, "%s: %s runs an older release: restart it", unknown, n.Name)
 	j.ProxyFailed = !failed.IsZero() || err != nil
 	return !j.ProxyFailed && !n.Older
 }

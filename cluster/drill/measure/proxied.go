@@ -209,6 +209,7 @@ func (t Team) observe(ctx context.Context, j *judge, status cluster.Status, all 
 		i := slices.IndexFunc(all, func(r Running) bool { return r.proxied() == name })
 		j.observed(Program{Name: name, User: all[i].Settings[cluster.RunSetting] != ""}, all[i].restarts(), report.Clients)
 	}
+	j.Require(proxyObserved, report.Omitted() == "", "%s", report.Omitted())
 	j.requireEffects(t.Course, report)
 }
 
