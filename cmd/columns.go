@@ -3,6 +3,8 @@ package cmd
 import (
 	"fmt"
 	"io"
+	"slices"
+	"sort"
 	"strings"
 
 	"github.com/mattn/go-runewidth"
@@ -34,18 +36,52 @@ func (c *columns) add(cells ...any) {
 	c.rows = append(c.rows, row)
 }
 
-func (c *columns) print(w io.Writer) { c.printAll(w, append([][]string{c.heads}, c.rows...)) }
+// fit makes the table no wider than a terminal, unless width is 0. It removes the optional columns, one after the other, while cutting the widest
+// cells is not enough.
+func (c *columns) fit(width int, optional ...string) {
+	const least = 22 // cells of this width are still readable
+	needs := func(most int) (n int) {
+		for _, w := range c.widths(append([][]string{c.heads}, c.rows...)) {
+			n += min(w, most) + 2
+		}
+		return n - 2
+	}
+	if width == 0 || needs(width) <= width {
+		return
+	}
+	for _, head := range optional {
+		if i := slices.Index(c.heads, head); needs(least) > width {
+			c.heads, c.right = slices.Delete(c.heads, i, i+1), slices.Delete(c.right, i, i+1)
+			for n := range c.rows {
+				c.rows[n] = slices.Delete(c.rows[n], i, i+1)
+			}
+		}
+	}
+	most := sort.Search(width, func(most int) bool { return needs(most+1) > width })
+	for _, row := range append([][]string{c.heads}, c.rows...) {
+		for i := range row {
+			row[i] = runewidth.Truncate(row[i], max(most, 4), "~")
+		}
+	}
+}
 
-// printRows prints the table without its headings.
-func (c *columns) printRows(w io.Writer) { c.printAll(w, c.rows) }
-
-func (c *columns) printAll(w io.Writer, all [][]string) {
+func (c *columns) widths(all [][]string) []int {
 	widths := make([]int, len(c.heads))
 	for _, row := range all {
 		for i, cell := range row {
 			widths[i] = max(widths[i], runewidth.StringWidth(cell))
 		}
 	}
+	return widths
+}
+
+func (c *columns) print(w io.Writer) { c.printAll(w, append([][]string{c.heads}, c.rows...)) }
+
+// printRows prints the table without its headings.
+func (c *columns) printRows(w io.Writer) { c.printAll(w, c.rows) }
+
+func (c *columns) printAll(w io.Writer, all [][]string) {
+	widths := c.widths(all)
 	for _, row := range all {
 		var line strings.Builder
 		for i, cell := range row {

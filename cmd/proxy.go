@@ -221,13 +221,11 @@ func (a *app) proxyClients(ctx context.Context, clients []string) error {
 	if err != nil {
 		return err
 	}
-	if omitted := report.Omitted(); omitted != "" {
-		defer fmt.Fprintf(a.err, "kdrill: %s\n", omitted)
-	}
 	if report.Clients, err = chooseClients(report, clients); err != nil {
 		return err
 	}
 	if a.output == "json" {
+		defer a.printOmitted(report)
 		for _, client := range report.Clients {
 			if err := a.printJSON(client); err != nil {
 				return err
@@ -237,22 +235,34 @@ func (a *app) proxyClients(ctx context.Context, clients []string) error {
 	}
 	if len(report.Clients) == 0 {
 		fmt.Fprintf(a.out, "no application has used the proxy yet: use %s as bootstrap server\n", p.Address)
-		a.printDirect(report)
-		return nil
 	}
+	a.printClients(report, columnsOf(a.out))
+	return nil
+}
+
+// printClients prints a row for each client, within a width unless that is 0, and what the proxy has not seen.
+func (a *app) printClients(report apps.Report, width int) {
 	table := newColumns("CLIENT", "SOFTWARE", "PROCESS", "USER", "GROUP", "WRITES", "READS", "ERRORS", "LONGEST WAIT", "NOW")
 	for _, client := range report.Clients {
 		table.add(client.Client, orDash(client.Software), orDash(client.Process.String()), orDash(client.User), listed(client.Groups), listed(client.Writes), listed(client.Reads),
 			errorsOf(client), longest(client), nowOf(client))
 	}
-	table.print(a.out)
+	if table.fit(width, "USER", "PROCESS", "SOFTWARE", "GROUP"); len(report.Clients) > 0 {
+		table.print(a.out)
+	}
 	for _, client := range report.Clients {
 		if client.Unread > 0 {
 			fmt.Fprintf(a.out, "%s of %s could not be read, and only passed through the proxy\n", admin.Plural(int(client.Unread), "request"), client.Name())
 		}
 	}
 	a.printDirect(report)
-	return nil
+	a.printOmitted(report)
+}
+
+func (a *app) printOmitted(r apps.Report) {
+	if omitted := r.Omitted(); omitted != "" {
+		fmt.Fprintf(a.err, "kdrill: %s\n", omitted)
+	}
 }
 
 // printDirect names the programs that the proxy cannot see, because they are connected to the brokers.

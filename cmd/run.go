@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin/apps"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/host"
@@ -98,25 +100,25 @@ func (a *app) run(ctx context.Context, f upFlags, observe bool, words []string) 
 func (a *app) reportClients(ctx context.Context, command string) {
 	report := *a
 	report.out, report.output = a.err, "text"
-	summary := func(ctx context.Context, _ []string) error {
-		p, err := report.servingProxy(ctx)
-		if err != nil {
-			return err
-		}
-		seen, err := p.Clients(ctx)
-		if err != nil {
-			return err
-		}
-		_, err = fmt.Fprintln(a.err, measure.Observed(command, seen.Clients))
-		return err
+	p, err := report.servingProxy(ctx)
+	var seen apps.Report
+	if err == nil {
+		seen, err = p.Clients(ctx)
 	}
-	for _, print := range []func(context.Context, []string) error{report.proxyClients, report.proxyWaits, summary} {
-		if err := print(ctx, nil); err != nil {
-			fmt.Fprintf(a.err, "kdrill: no report of the clients: %v\n", err)
-			return
-		}
+	if err == nil {
+		report.printHanging("", measure.Observed(command, seen.Clients).String())
+		err = report.printWaits(ctx, seen.Clients)
 	}
+	if err != nil {
+		fmt.Fprintf(a.err, "kdrill: no report of the clients: %v\n", err)
+		return
+	}
+	seen.Clients = apps.ByProcess(seen.Clients)
+	report.printClients(seen, cmp.Or(columnsOf(a.err), logWidth))
 }
+
+// logWidth is the width of a table in the log of a test run.
+const logWidth = 160
 
 // startQuietly starts a cluster and waits until it serves. It shows progress only on a terminal, to keep the output of the command clean.
 func (a *app) startQuietly(ctx context.Context, f upFlags) (*cluster.Client, error) {

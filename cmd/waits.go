@@ -43,6 +43,7 @@ func (a *app) proxyWaits(ctx context.Context, clients []string) error {
 	if err != nil {
 		return err
 	}
+	defer a.printOmitted(report)
 	return a.printWaits(ctx, chosen)
 }
 
