@@ -155,7 +155,7 @@ func (h History) explainGap(d *division, w Wait, gap period) {
 	case gap.Cause != "":
 	case len(refused) > 0:
 		gap.Part = Part{Cause: Errors, Why: "brokers returned " + admin.And(slices.Sorted(maps.Keys(refused)))}
-	case gap.from.After(w.From) && !asked.IsZero(): // a failover is over
+	case !asked.IsZero() && slices.ContainsFunc(d.taken, func(p period) bool { return p.to.Equal(gap.from) && p.Cause != SlowReplica }): // it needs a new leader
 		if asked.Sub(gap.from) > brief {
 			d.take(period{from: gap.from, to: asked, Part: partOf(MetadataAge)})
 		}

@@ -76,6 +76,11 @@ func TestExplain(t *testing.T) {
 			[]admin.Event{event(1, admin.KindISR, "orders/0", "1,3", "1,2,3"), event(2.32, admin.KindISR, "orders/0", "1,2,3", "1,3")},
 			"the leader waited for a replica that did not respond",
 		},
+		"a client needs no metadata after its leader has waited": {
+			Wait{Seconds: 3, Steps: []Step{asked(2.9)}},
+			[]admin.Event{event(2, admin.KindISR, "orders/0", "1,2,3", "1,3")},
+			"for 2.0 s, the leader waited for a replica that did not respond; for 1.0 s, the reason is unknown",
+		},
 		"one replica": {
 			Wait{Seconds: 20.1, Software: java},
 			append(offline, event(20, admin.KindLeader, "orders/0", "none", "broker-1")),
@@ -110,7 +115,7 @@ func TestSimilarWaitsAreFolded(t *testing.T) {
 		for i := range 26 {
 			all = append(all, Wait{
 				Client: fmt.Sprint("thread/", i/2%4), Software: "apache-kafka-java 4.1.0", Does: []string{Write, Read}[i%2], Partition: Partition{"orders", int32(i / 2)},
-				From: at(float64(60 * kill)), Seconds: 2.5 + float64(kill) - float64(i)/50, Cause: []Cause{NoLeader, NoLeader, MetadataAge}[kill],
+				From: at(float64(60 * kill)), Seconds: 2.5 + float64(kill) - float64(i)/50, Cause: []Cause{NoLeader, []Cause{NoLeader, SlowReplica}[i/2%2], MetadataAge}[kill],
 			})
 		}
 	}

@@ -17,7 +17,7 @@ type Group struct {
 	clients    map[string]bool
 }
 
-// together is the greatest difference between the waits of two clients in one group.
+// together is the greatest difference between the waits of two clients in one group, unless a failover has caused both.
 const together = time.Second
 
 // Fold joins explained waits that lasted at the same time and have the same main cause. The groups are sorted by their length, the longest first.
@@ -32,9 +32,12 @@ func Fold(all []Wait) (groups []Group) {
 	known := map[kind][]int{}
 	for _, w := range all {
 		k := kind{w.Does, w.Software, w.Cluster, w.Open, w.Main().Cause}
+		if k.cause == SlowReplica { // one failover has both effects
+			k.cause = NoLeader
+		}
 		at := slices.IndexFunc(known[k], func(i int) bool {
 			g := &groups[i]
-			return g.Overlaps(w) && (g.Took()-w.Took() < together || g.clients[w.Client] && w.Took() > g.Took()/2)
+			return g.Overlaps(w) && (k.cause == NoLeader && !w.Cluster || g.Took()-w.Took() < together || g.clients[w.Client] && w.Took() > g.Took()/2)
 		})
 		if at < 0 {
 			at, known[k] = len(known[k]), append(known[k], len(groups))

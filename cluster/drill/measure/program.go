@@ -80,9 +80,17 @@ func (p Program) String() string {
 		parts = append(parts, "wrote and read no records")
 	}
 	if len(p.Errors) > 0 {
-		var names []string
-		for _, name := range slices.Sorted(maps.Keys(p.Errors)) {
-			names = append(names, fmt.Sprintf("%d %s", p.Errors[name], name))
+		const most = 3
+		names, others := slices.Sorted(maps.Keys(p.Errors)), int(p.ErrorCount())
+		if len(names) > most {
+			slices.SortStableFunc(names, func(a, b string) int { return p.Errors[b] - p.Errors[a] })
+			names = names[:most]
+		}
+		for i, name := range names {
+			names[i], others = fmt.Sprintf("%d %s", p.Errors[name], name), others-p.Errors[name]
+		}
+		if others > 0 {
+			names = append(names, admin.Plural(others, "other error"))
 		}
 		parts = append(parts, "got "+admin.And(names))
 	}
