@@ -100,7 +100,7 @@ var kinds = map[string]kind{
 	"consumer-group-heartbeat": {kmsg.ConsumerGroupHeartbeat, with(ofEpochs, kerr.FencedInstanceID, kerr.UnreleasedInstanceID, kerr.UnsupportedAssignor)},
 	"share-group-heartbeat":    {kmsg.ShareGroupHeartbeat, ofEpochs},
 	"share-acknowledge":        {key: kmsg.ShareAcknowledge},
-	"init-producer-id":         {kmsg.InitProducerID, with(ofTransactions, kerr.ClusterAuthorizationFailed, kerr.InvalidTransactionTimeout)},
+	"init-producer-id":         {kmsg.InitProducerID, with(ofTransactions, kerr.ClusterAuthorizationFailed)},
 	"add-partitions-to-txn": {kmsg.AddPartitionsToTxn, with(ofTransactions, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.TopicAuthorizationFailed,
 		kerr.UnknownTopicOrPartition)},
 	"end-txn": {kmsg.EndTxn, with(ofTransactions, kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.TransactionAbortable)},

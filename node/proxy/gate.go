@@ -195,14 +195,14 @@ func (g *gate) check() {
 	}
 	g.checking = true
 	go func() {
-		for !g.follow() && pause(g.ctx) {
+		for !g.follow(connectTimeout) && pause(g.ctx) {
 		}
 	}()
 }
 
 // follow connects to the broker, and makes the gate react in the same way. It reports whether the gate accepts connections, which ends the check.
-func (g *gate) follow() bool {
-	ctx, cancel := context.WithTimeout(g.ctx, connectTimeout)
+func (g *gate) follow(timeout time.Duration) bool {
+	ctx, cancel := context.WithTimeout(g.ctx, timeout)
 	defer cancel()
 	result := make(chan error, 1)
 	go func() {
@@ -220,7 +220,7 @@ func (g *gate) follow() bool {
 		err = <-result
 	}
 	if err != nil {
-		if ctx.Err() == nil {
+		if timeout, ok := errors.AsType[net.Error](err); !ok || !timeout.Timeout() {
 			g.refuse()
 		}
 		return false

@@ -37,6 +37,9 @@ func TestPortHangsWithItsBroker(t *testing.T) {
 		defer g.mu.Unlock()
 		return g.ignoring
 	})
+	for range 20 { // the end of a check is no refusal, whichever of its timers fires first
+		g.follow(time.Millisecond)
+	}
 	if _, err := net.DialTimeout("tcp", g.address(), 100*time.Millisecond); !os.IsTimeout(err) {
 		t.Fatalf("an attempt to connect ends with %v", err)
 	}
