@@ -39,6 +39,7 @@ func (a *app) proxyWaits(ctx context.Context, clients []string) error {
 	if err != nil {
 		return err
 	}
+	defer a.printOmitted(report)
 	chosen, err := chooseClients(report, clients)
 	if err != nil {
 		return err

@@ -177,6 +177,9 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	if age := f.Stale(f.Apps.At); age > 0 {
 		right = right.Add(themes.Warn, admin.Old(age)).Gap(3)
 	}
+	if f.Apps.Forgotten > 0 {
+		left = left.Dim(fmt.Sprintf("  %d older not shown", f.Apps.Forgotten))
+	}
 	if len(f.Apps.Direct) > 0 && f.Wide() {
 		left = left.Gap(3).Add(themes.Warn, "without the proxy: "+direct(f.Apps.Direct))
 	}
