@@ -4,6 +4,7 @@ import java.util.Properties;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -16,6 +17,18 @@ public class App {
         }
         Properties settings = new Properties();
         settings.put("bootstrap.servers", args[1]);
+        // Loading the classes takes seconds on a busy computer, and is no wait for the cluster.
+        if (args[0].equals("write")) {
+            try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+                producer.partitionsFor(args[2]);
+            }
+        } else {
+            try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+                consumer.endOffsets(List.of(new TopicPartition(args[2], 0)));
+            }
+        }
+        say("ready");
+        System.in.read();
         if (args[0].equals("write")) {
             write(settings, args[2]);
         } else {
@@ -39,7 +52,7 @@ public class App {
             } catch (RuntimeException error) {
                 say("error " + error);
             }
-            next = Math.max(next + 50, System.currentTimeMillis() - 50);
+            next = Math.max(next + 100, System.currentTimeMillis() - 100);
             Thread.sleep(Math.max(0, next - System.currentTimeMillis()));
         }
     }

@@ -21,7 +21,7 @@ async function write() {
     } catch (error) {
       say('error', error)
     }
-  }, 50)
+  }, 100)
 }
 
 /** @type {() => Promise<void>} */
@@ -34,4 +34,5 @@ async function read() {
 }
 
 process.on('unhandledRejection', error => say('error', error))
-does === 'write' ? write() : read()
+say('ready')
+process.stdin.once('data', does === 'write' ? write : read)

@@ -4,6 +4,7 @@ golang/main.go describes the output.
 """
 
 import asyncio
+import importlib
 import itertools
 import sys
 import time
@@ -17,10 +18,10 @@ def say(event: str, *fields: object) -> None:
 
 
 def ids() -> Iterator[tuple[int, float]]:
-    """Returns 20 numbers a second, each with the time until the next one."""
+    """Returns 10 numbers a second, each with the time until the next one."""
     next_at = time.monotonic()
     for number in itertools.count():
-        next_at = max(next_at + 0.05, time.monotonic() - 0.05)
+        next_at = max(next_at + 0.1, time.monotonic() - 0.1)
         yield number, max(0.0, next_at - time.monotonic())
 
 
@@ -124,6 +125,10 @@ def librdkafka_try(bootstrap: str, task: str, *names: str) -> None:
 
 if __name__ == "__main__":
     library, does, *where = sys.argv[1:]
+    if does != "try":
+        importlib.import_module({"librdkafka": "confluent_kafka", "kafka-python": "kafka"}.get(library, library))
+        say("ready")
+        sys.stdin.readline()
     started = globals()[f"{library.replace('-', '_')}_{does}"](*where)
     if library == "aiokafka":
         asyncio.run(started)

@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -50,7 +52,7 @@ const (
 	longest  = 100 * time.Second // a fault is healed after this time at the latest
 	settled  = 5 * time.Second   // the programs have to work this long after a fault
 	shortest = 12 * time.Second  // time in which slow reactions to a fault show
-	apart    = 3 * time.Second   // between the libraries that start during a fault, so that they do not wait for the processor
+	apart    = 2 * time.Second   // between the libraries that start during a fault, so that they do not wait for the processor
 )
 
 // play causes a fault on a new cluster, and returns what each library did.
@@ -73,13 +75,14 @@ func play(ctx context.Context, built string, port int, f fault, clients []librar
 		return nil, err
 	}
 	defer cast.kill()
-	if !f.late {
-		if err := s.start(ctx, f, cast, keep); err != nil {
-			return nil, err
-		}
+	if err := s.start(ctx, f, cast, keep); err != nil {
+		return nil, err
 	}
-	if missing := cast.settle(ctx, time.Now(), time.Now().Add(starting)); len(missing) > 0 {
-		return nil, fmt.Errorf("these do not write or read (-keep FOLDER keeps their logs): %s", strings.Join(missing, ", "))
+	if !f.late {
+		cast.begin(0)
+		if missing := cast.settle(ctx, time.Now(), time.Now().Add(starting)); len(missing) > 0 {
+			return nil, fmt.Errorf("these do not write or read (-keep FOLDER keeps their logs): %s", strings.Join(missing, ", "))
+		}
 	}
 	began := time.Now()
 	if err := s.cause(ctx, f, cast); err != nil {
@@ -87,9 +90,7 @@ func play(ctx context.Context, built string, port int, f fault, clients []librar
 	}
 	from := began
 	if f.late {
-		if err := s.start(ctx, f, cast, keep); err != nil {
-			return nil, err
-		}
+		cast.begin(apart)
 		from = time.Now()
 	}
 	cast.settle(ctx, from.Add(cmp.Or(f.lasts, shortest)), from.Add(cmp.Or(f.lasts, longest)))
@@ -176,14 +177,14 @@ func (s *stage) prepare(ctx, feeding context.Context, f fault, clients []library
 	return c, err
 }
 
-// start starts the programs. Those without the proxy get all brokers as bootstrap servers.
+// start starts the programs, and waits until they are ready. Those without the proxy get all brokers as bootstrap servers, in random order: some libraries always use the first.
 func (s *stage) start(ctx context.Context, f fault, c *cast, keep string) (err error) {
 	for i := range c.applications {
 		a, bootstrap := &c.applications[i], s.proxy
 		if a.direct {
-			bootstrap = strings.Join(s.brokers, ",")
-		} else if f.late && i > 0 {
-			time.Sleep(apart)
+			brokers := slices.Clone(s.brokers)
+			rand.Shuffle(len(brokers), func(i, j int) { brokers[i], brokers[j] = brokers[j], brokers[i] })
+			bootstrap = strings.Join(brokers, ",")
 		}
 		if a.writer, err = startProcess(ctx, a.library, a.topic(), "write", s.built, keep, bootstrap, a.topic(), a.group); err != nil {
 			return err
@@ -195,12 +196,29 @@ func (s *stage) start(ctx context.Context, f fault, c *cast, keep string) (err e
 			}
 			a.readers = append(a.readers, reader)
 		}
-		if f.late {
-			a.writer.countStart()
-			a.readers[0].countStart()
+	}
+	for _, a := range c.applications {
+		for _, p := range append(a.readers, a.writer) {
+			select {
+			case <-p.ready:
+			case <-p.ended:
+				return fmt.Errorf("%s has ended (-keep FOLDER keeps its log)", p.name)
+			}
 		}
 	}
 	return nil
+}
+
+// begin lets the programs create their clients, with a pause between the libraries.
+func (c *cast) begin(pause time.Duration) {
+	for i, a := range c.applications {
+		if i > 0 && !a.direct {
+			time.Sleep(pause)
+		}
+		for _, p := range append(a.readers, a.writer) {
+			p.begin()
+		}
+	}
 }
 
 // settle waits until all programs have written and read for a while, but at least until the time from. It gives up at
@@ -212,9 +230,7 @@ func (c *cast) settle(ctx context.Context, from, to time.Time) (missing []string
 		hope := false
 		works := [][]*process{{c.feeder}}
 		for _, a := range c.applications {
-			if a.writer != nil {
-				works = append(works, []*process{a.writer}, a.readers)
-			}
+			works = append(works, []*process{a.writer}, a.readers)
 		}
 		for _, all := range works {
 			if flows, runs := flow(all...); !flows {

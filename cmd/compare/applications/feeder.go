@@ -12,7 +12,7 @@ import (
 // feed is the topic that all applications read.
 const feed = "feed"
 
-// feeder writes 20 records a second to the topic feed until ctx is done. The process that it returns has the offsets.
+// feeder writes 10 records a second to the topic feed until ctx is done. The process that it returns has the offsets.
 func feeder(ctx context.Context, brokers []string) (*process, error) {
 	const patience = time.Second
 	client, err := kgo.NewClient(kgo.SeedBrokers(brokers...), kgo.DefaultProduceTopic(feed), kgo.RecordPartitioner(kgo.ManualPartitioner()),
@@ -25,7 +25,7 @@ func feeder(ctx context.Context, brokers []string) (*process, error) {
 	p := &process{name: "the benchmark's own writer", records: map[record]int{}}
 	go func() {
 		defer client.Close()
-		tick := time.NewTicker(50 * time.Millisecond)
+		tick := time.NewTicker(100 * time.Millisecond)
 		defer tick.Stop()
 		for i := 0; ; i++ {
 			select {

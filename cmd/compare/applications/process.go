@@ -28,7 +28,8 @@ type record struct {
 type process struct {
 	name    string
 	command *exec.Cmd
-	started time.Time
+	input   io.Writer
+	ready   chan struct{} // closed when it waits for begin
 	ended   chan struct{}
 
 	mu      sync.Mutex
@@ -51,10 +52,13 @@ func startProcess(ctx context.Context, l library, name, does, built, keep string
 		return nil, err
 	}
 	words := append(append(l.words(l.command, folder, built), does), args...)
-	p := &process{name: name + " " + does, command: command(ctx, words...), ended: make(chan struct{}), records: map[record]int{}}
+	p := &process{name: name + " " + does, command: command(ctx, words...), ready: make(chan struct{}), ended: make(chan struct{}), records: map[record]int{}}
 	p.command.Dir = built
 	out, err := p.command.StdoutPipe()
 	if err != nil {
+		return nil, err
+	}
+	if p.input, err = p.command.StdinPipe(); err != nil {
 		return nil, err
 	}
 	var lines io.Reader = out
@@ -71,7 +75,6 @@ func startProcess(ctx context.Context, l library, name, does, built, keep string
 	if err := p.command.Start(); err != nil {
 		return nil, err
 	}
-	p.started = time.Now()
 	go func() {
 		defer close(p.ended)
 		for s := bufio.NewScanner(lines); s.Scan(); {
@@ -89,9 +92,10 @@ func startProcess(ctx context.Context, l library, name, does, built, keep string
 }
 
 // command prepares a command that ctrl+c does not reach, so that this program decides what ends when.
+// Linux divides a busy processor among sessions, so each program has its own.
 func command(ctx context.Context, words ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, words[0], words[1:]...)
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return c
 }
 
@@ -112,6 +116,10 @@ func (p *process) take(line string) {
 	if err != nil {
 		return // of another origin, such as a warning of the library
 	}
+	if event == "ready" {
+		close(p.ready)
+		return
+	}
 	if event == "error" {
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -131,13 +139,14 @@ func (p *process) add(r record, at time.Time) {
 	p.records[r]++
 }
 
-// countStart makes the time from the start of the program to the first record of each partition a wait.
-func (p *process) countStart() {
+// begin lets the program create its client. The time from now to the first record of each partition is a wait.
+func (p *process) begin() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i := range p.moved {
-		p.moved[i] = append([]time.Time{p.started}, p.moved[i]...)
+		p.moved[i] = append(p.moved[i], time.Now())
 	}
+	_, _ = fmt.Fprintln(p.input) // if it has ended, it never writes or reads
 }
 
 // recent is the longest time between two records of a partition while nothing is wrong.

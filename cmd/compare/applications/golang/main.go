@@ -4,7 +4,9 @@
 //	golang LIBRARY write|read BOOTSTRAP TOPIC GROUP
 //
 // It prints one line for each event, as all applications of the benchmark do. The time is in milliseconds since 1970.
+// After "ready", it waits for a line of input before it creates its client.
 //
+//	TIME ready
 //	TIME written PARTITION ID
 //	TIME read PARTITION OFFSET
 //	TIME error TEXT
@@ -40,6 +42,8 @@ func main() {
 		fmt.Fprintln(os.Stderr, "usage: golang franz-go|sarama|kafka-go write|read BOOTSTRAP TOPIC GROUP")
 		os.Exit(2)
 	}
+	say("ready")
+	_, _ = fmt.Scanln()
 	libraries[os.Args[1]+" "+os.Args[2]](strings.Split(os.Args[3], ","), os.Args[4], os.Args[5])
 }
 
@@ -58,10 +62,10 @@ func fail(err error, starting bool) {
 	}
 }
 
-// each calls write 20 times a second.
+// each calls write 10 times a second.
 func each(write func(id int)) {
 	id := 0
-	for range time.Tick(50 * time.Millisecond) {
+	for range time.Tick(100 * time.Millisecond) {
 		write(id)
 		id++
 	}
