@@ -124,7 +124,10 @@ func (c *Client) startSupervisor(ctx context.Context, lock *Lock, purpose string
 	supervisor.Stdout, supervisor.Stderr = console, console
 	supervisor.ExtraFiles = []*os.File{lock.File}
 	supervisor.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
-	if err := supervisor.Start(); err != nil {
+	if err := supervisor.Start(); errors.Is(err, fs.ErrPermission) {
+		lock.Release()
+		return fmt.Errorf("nodes run a copy of kdrill in %s, but programs may not run there, as on a file system that is mounted with noexec: set XDG_STATE_HOME to another folder", c.dir)
+	} else if err != nil {
 		return fmt.Errorf("start supervisor: %w", err)
 	}
 	ended := make(chan error, 1)

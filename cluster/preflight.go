@@ -14,9 +14,12 @@ import (
 	"kdrill/cluster/host"
 )
 
-// preflight returns an error if nodes cannot start on this machine: an engine is missing or does not support the mode, Java is missing or too old, or
-// there is too little memory.
+// preflight returns an error if nodes cannot start on this machine: an engine is missing or does not support the mode, Java is missing or too old,
+// there is too little memory, or kdrill could not connect to them.
 func preflight(ctx context.Context, stateDir string, s *Spec, nodes []Node) error {
+	if err := s.checkListeners(nodes); err != nil {
+		return err
+	}
 	var names []string
 	var need int64
 	for _, n := range nodes {

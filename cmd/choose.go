@@ -136,7 +136,7 @@ func (a *app) mayChange() func() error {
 	case a.named == nil:
 		return nil
 	case a.named.Locked():
-		return func() error { return fmt.Errorf("cluster %s is read-only: %s", name, unlock(name)) }
+		return func() error { return fmt.Errorf("cluster %s is read-only: %s", name, a.unlock()) }
 	case a.named.Production:
 		return sync.OnceValue(a.typeName)
 	}
@@ -151,8 +151,12 @@ func (a *app) allowed() error {
 	return nil
 }
 
-func unlock(name string) string {
-	return "to allow changes, use " + shell.Command("kdrill context add", name).Add("--read-only=false").String()
+// unlock returns how to allow changes of a read-only context. For production it has no command, which a user in a hurry would paste.
+func (conn *connection) unlock() string {
+	if conn.named.Production {
+		return "it is in production, and its context allows no changes"
+	}
+	return "to allow changes, use " + shell.Command("kdrill context add", conn.context).Add("--read-only=false").String()
 }
 
 // typeName asks the user to type the name of a production cluster. Without a terminal, --context must name it.

@@ -108,7 +108,7 @@ func (a *app) startClients(ctx context.Context, choice measure.Choice) error {
 	if a.output == "json" {
 		return a.printJSON(running)
 	}
-	_, err = fmt.Fprintf(a.out, "%s\nkdrill client stop ends them and reports lost records\n", measure.Doing(running))
+	_, err = fmt.Fprintf(a.out, "%s\n%s\n", measure.Doing(running), a.advice("kdrill client stop ends them and reports lost records"))
 	return err
 }
 

@@ -32,6 +32,7 @@ type connection struct {
 	context       string                 // --context, a name of either kind of cluster
 	named         *contexts.Context      // settings of --context, nil for local clusters
 	settled       bool                   // settle has run
+	temporary     bool                   // the local cluster is deleted when the command ends
 	given         func(flag string) bool // whether the user gave a global flag
 	bootstrap     []string
 	zookeeper     string

@@ -210,7 +210,7 @@ func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) 
 	case a.named != nil:
 		cfg.Cluster, cfg.Colour, cfg.Production = a.context, a.named.Colour, a.named.Production
 		if cfg.ReadOnly = f.readOnly || a.named.Locked(); a.named.Locked() {
-			cfg.Why = unlock(a.context)
+			cfg.Why = a.unlock()
 		}
 	default:
 		cfg.Cluster = a.clusterName()

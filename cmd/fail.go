@@ -88,7 +88,7 @@ func (a *app) fail(ctx context.Context, fault apps.Fault) error {
 	if a.output == "json" {
 		return a.printJSON(fault)
 	}
-	_, err = fmt.Fprintf(a.out, "%s\nkdrill heal ends this, kdrill proxy clients shows the effect\n", fault)
+	_, err = fmt.Fprintf(a.out, "%s\n%s\n", fault, a.advice("kdrill heal ends this, kdrill proxy clients shows the effect"))
 	return err
 }
 

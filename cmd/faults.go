@@ -95,8 +95,10 @@ func (a *app) fault(ctx context.Context, o cluster.Order, yes bool) error {
 		return usagef("%s", why)
 	}
 	if drill.Of(o.Verb).Asks {
-		if err := a.allowed(); err != nil {
-			return err
+		if slices.ContainsFunc(targets, func(t drill.Target) bool { return affectsCluster(o.Verb, t.Role) }) {
+			if err := a.allowed(); err != nil {
+				return err
+			}
 		}
 		switch {
 		case a.asks(yes):
@@ -108,8 +110,17 @@ func (a *app) fault(ctx context.Context, o cluster.Order, yes bool) error {
 		}
 	}
 	var unprinted error
-	err = drill.Do(ctx, client, o, func(s drill.Step) { unprinted = errors.Join(unprinted, a.tell(s)) })
+	err = drill.Do(ctx, client, o, func(s drill.Step) {
+		s.Text = a.advice(s.Text)
+		unprinted = errors.Join(unprinted, a.tell(s))
+	})
 	return errors.Join(a.advise(err), unprinted)
+}
+
+// affectsCluster reports whether an order for a node needs the permission to change the cluster. A proxy changes nothing, and neither does the end
+// of a client.
+func affectsCluster(verb cluster.Verb, role cluster.Role) bool {
+	return role != cluster.Proxying && (role != cluster.Measuring || verb == cluster.Restart)
 }
 
 // askFault asks for confirmation. sure is true if there were warnings and the user typed the name of the cluster anyway.
@@ -119,7 +130,7 @@ func (a *app) askFault(ctx context.Context, o cluster.Order, status cluster.Stat
 		return false, err
 	}
 	for _, fact := range question.Facts {
-		fmt.Fprintf(a.err, "  %-18s%s\n", fact.Name, fact.Value)
+		fmt.Fprintf(a.err, "  %-18s%s\n", fact.Name, a.advice(fact.Value))
 	}
 	if !question.Warned {
 		return false, a.confirm(ctx, false, question.Title+" of cluster "+status.Name+"?")

@@ -51,7 +51,7 @@ func (a *app) mark(ctx context.Context, m drill.Marked) error {
 	if a.output == "json" {
 		return a.printJSON(m)
 	}
-	_, err = fmt.Fprintf(a.out, "%s: kdrill events shows the recovery\n", m)
+	_, err = fmt.Fprintf(a.out, "%s: %s\n", m, a.advice("kdrill events shows the recovery"))
 	return err
 }
 

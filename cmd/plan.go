@@ -25,34 +25,34 @@ func (a *app) change(ctx context.Context, client *admin.Client, o operate.Operat
 }
 
 // agreed is [app.change] for any preview and action.
-func (w *streams) agreed(ctx context.Context, dry, yes bool, preview func() (operate.Plan, error), do func() (any, error)) error {
-	if dry || w.asks(yes) {
+func (a *app) agreed(ctx context.Context, dry, yes bool, preview func() (operate.Plan, error), do func() (any, error)) error {
+	if dry || a.asks(yes) {
 		plan, err := preview()
 		if err != nil {
 			return err
 		}
-		if err := w.printPlan(plan); err != nil || dry || len(plan.Changes) == 0 {
+		if err := a.printPlan(plan); err != nil || dry || len(plan.Changes) == 0 {
 			return err
 		}
 	}
-	if err := w.confirm(ctx, yes, "Continue?"); err != nil {
+	if err := a.confirm(ctx, yes, "Continue?"); err != nil {
 		return err
 	}
-	return w.report(do())
+	return a.report(do())
 }
 
 // report prints the result of an operation.
-func (w *streams) report(done any, err error) error {
+func (a *app) report(done any, err error) error {
 	if err != nil {
 		return err
 	}
-	if w.output == "json" {
+	if a.output == "json" {
 		if sentence, ok := done.(string); ok {
 			done = map[string]string{"done": sentence}
 		}
-		return w.printJSON(done)
+		return a.printJSON(done)
 	}
-	_, err = fmt.Fprintln(w.out, done)
+	_, err = fmt.Fprintln(a.out, a.advice(fmt.Sprint(done)))
 	return err
 }
 
@@ -77,9 +77,9 @@ func (a *app) printPlans(ctx context.Context, client *admin.Client, interest adm
 	return a.printPlan(plans...)
 }
 
-func (w *streams) printPlan(plans ...operate.Plan) error {
-	if w.output == "json" {
-		return w.printJSON(plans)
+func (a *app) printPlan(plans ...operate.Plan) error {
+	if a.output == "json" {
+		return a.printJSON(plans)
 	}
 	table := newColumns("WHAT", "NOW", "THEN", "")
 	for _, plan := range plans {
@@ -88,13 +88,13 @@ func (w *streams) printPlan(plans ...operate.Plan) error {
 		}
 	}
 	if len(table.rows) > 0 {
-		table.print(w.out)
+		table.print(a.out)
 	} else {
-		fmt.Fprintln(w.out, "nothing would change")
+		fmt.Fprintln(a.out, "nothing would change")
 	}
 	for _, plan := range plans {
 		if plan.Cost != "" && len(plan.Changes) > 0 {
-			fmt.Fprintln(w.out, plan.Cost)
+			fmt.Fprintln(a.out, a.advice(plan.Cost))
 		}
 	}
 	return nil

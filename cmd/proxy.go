@@ -186,7 +186,7 @@ func (a *app) startProxy(ctx context.Context, f proxyFlags) error {
 	if authority != "" {
 		fmt.Fprintf(a.out, "with TLS, they must trust %s:\n  Java        ssl.truststore.type=PEM  ssl.truststore.location=%[1]s\n  librdkafka  ssl.ca.location=%[1]s\n", authority)
 	}
-	_, err = fmt.Fprintf(a.out, "kdrill proxy clients shows them, kdrill stop %s ends the proxy\n", n.Name)
+	_, err = fmt.Fprintln(a.out, a.advice("kdrill proxy clients shows them, kdrill stop "+n.Name+" ends the proxy"))
 	return err
 }
 

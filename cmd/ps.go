@@ -52,7 +52,7 @@ func (a *app) ps(ctx context.Context) error {
 	}
 	for _, c := range drill.Clocks(&status) {
 		if c.Open() {
-			fmt.Fprintf(a.out, "%s %s ago: %s\n", c.What(), admin.Age(status.At.Sub(c.Fault.At)), c.Summary(status.At))
+			fmt.Fprintf(a.out, "%s %s ago: %s\n", c.What(), admin.Age(status.At.Sub(c.Fault.At)), a.advice(c.Summary(status.At)))
 		}
 	}
 	if status.Problem != "" {
@@ -62,7 +62,7 @@ func (a *app) ps(ctx context.Context) error {
 		if slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool {
 			return n.Role.Member() && (!n.State.Runs() || n.State == cluster.Paused)
 		}) {
-			advice = "; to undo all faults: kdrill heal"
+			advice = a.advice("; to undo all faults: kdrill heal")
 		}
 		fmt.Fprintf(a.err, "kdrill: %s%s\n", strings.Join(down, ", "), advice)
 	}

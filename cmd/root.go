@@ -81,7 +81,7 @@ func Main(args []string) int {
 	if status, ok := err.(commandStatus); ok { // the command has already printed the reason
 		return int(status)
 	}
-	fmt.Fprintf(a.err, "kdrill: %v\n", err)
+	fmt.Fprintf(a.err, "kdrill: %s\n", a.advice(err.Error()))
 	if _, ok := errors.AsType[usageError](err); ok {
 		return exitUsage
 	}

@@ -194,6 +194,7 @@ func (a *app) removeAfter() (input io.Writer, end func() error, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	a.temporary = true
 	remover := exec.Command(self, "down", "--purge", "--yes", "--cluster", a.cluster, "--after-input")
 	remover.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // ctrl+c must not reach it
 	var said strings.Builder

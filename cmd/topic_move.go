@@ -186,7 +186,7 @@ func (a *app) printMoves(ctx context.Context, client *admin.Client) error {
 		if len(throttled) > 0 {
 			text += ", but a throttle is still set: kdrill topic move --verify removes it"
 		}
-		_, err = fmt.Fprintln(a.out, text)
+		_, err = fmt.Fprintln(a.out, a.advice(text))
 		return err
 	}
 	table := newColumns("PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")

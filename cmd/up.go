@@ -15,6 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/apache"
+	"kdrill/cluster/host"
 )
 
 // upFlags has the flags that describe a new cluster.
@@ -219,7 +220,7 @@ func (a *app) raise(ctx context.Context, f upFlags, self string) (*cluster.Clien
 			return nil, usageError{err}
 		}
 	}
-	if err := spec.Check(); err != nil {
+	if err := cmp.Or(spec.Check(), spec.CheckNew()); err != nil {
 		return nil, usageError{err}
 	}
 	return cluster.CreateAndStart(ctx, stateDir, spec, self)
@@ -347,7 +348,7 @@ func (f upFlags) agree(spec cluster.Spec) error {
 // ready shows the progress of a start and waits until every node serves. If a node of a new start fails, it stops the other nodes.
 func (a *app) ready(ctx context.Context, client *cluster.Client, before cluster.Status, timeout time.Duration) error {
 	err := a.awaitServing(ctx, client, timeout)
-	if failed, ok := errors.AsType[unfit](err); ok && len(before.Nodes) == 0 {
+	if failed, ok := errors.AsType[unfit](err); ok && len(before.Nodes) == 0 && !a.temporary {
 		return a.lower(ctx, client, failed)
 	}
 	return err
@@ -376,7 +377,7 @@ func (a *app) awaitServing(ctx context.Context, client *cluster.Client, timeout 
 	if ctx.Err() != nil {
 		return fmt.Errorf("interrupted: cluster %s is still starting; kdrill ps shows its state, kdrill down stops it", client.Name())
 	}
-	return unready(last, timeout)
+	return a.unready(last, timeout)
 }
 
 // settled reports whether every node serves, or returns an error for a node that will not.
@@ -408,14 +409,10 @@ func (a *app) lower(ctx context.Context, client *cluster.Client, failed unfit) e
 	if _, err := client.Down(ctx, false); err != nil {
 		return errors.Join(failed, err)
 	}
-	start, purge := "kdrill up", "kdrill down --purge"
-	if a.cluster != cluster.DefaultName {
-		start, purge = start+" --cluster "+a.cluster, purge+" --cluster "+a.cluster
-	}
-	return fmt.Errorf("%w; the other nodes were stopped, too: %s tries again, %s deletes the cluster", failed, start, purge)
+	return fmt.Errorf("%w; the other nodes were stopped, too: kdrill up tries again, kdrill down --purge deletes the cluster", failed)
 }
 
-func unready(s cluster.Status, timeout time.Duration) error {
+func (a *app) unready(s cluster.Status, timeout time.Duration) error {
 	if s.Problem != "" {
 		return errors.New(s.Problem)
 	}
@@ -424,7 +421,14 @@ func unready(s cluster.Status, timeout time.Duration) error {
 			return unfit{n}
 		}
 		if n.State == cluster.Starting {
-			return fmt.Errorf("%s does not serve after %s: see its log %s", n.Name, timeout, n.Log)
+			err := fmt.Errorf("%s does not serve after %s", n.Name, timeout)
+			if line := host.LastError(n.Log, nil); line != "" {
+				err = fmt.Errorf("%w (in its log: %s)", err, line)
+			}
+			if a.temporary { // the log is deleted with it
+				return err
+			}
+			return fmt.Errorf("%w: see its log %s", err, n.Log)
 		}
 	}
 	return fmt.Errorf("the cluster is not ready after %s: kdrill ps shows the state of each node", timeout)

@@ -224,7 +224,11 @@ func (c *Clock) missed(s *admin.Snapshot, status *cluster.Status) (why string) {
 	if c.wellSince.IsZero() {
 		c.wellSince = s.At
 	}
-	if s.At.Sub(c.wellSince) < missedAfter {
+	wait := missedAfter
+	if s.Mode == admin.ModeZooKeeper && len(s.Coordinators) > 0 && !s.Watching { // ZooKeeper knows when a broker registered, but may be slow
+		wait *= 10
+	}
+	if s.At.Sub(c.wellSince) < wait {
 		return ""
 	}
 	return "kdrill did not observe how " + c.Fault.Subject + " returned"

@@ -13,7 +13,7 @@ import (
 // attached makes targets in Docker of the nodes of a stage. Their brokers report no epochs, as in KRaft mode.
 func attached(s *stage) *stage {
 	undated(s)
-	s.status.Attached = &cluster.Attached{}
+	s.status.Attached, s.now.Watching = &cluster.Attached{}, true
 	for i := range s.status.Nodes {
 		s.status.Nodes[i].Docker = s.status.Nodes[i].Name
 	}

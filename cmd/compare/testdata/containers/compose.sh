@@ -80,3 +80,8 @@ service old kafka kdrill node broker --config /data/old.properties
 eventually '^bootstrap: .*nodes:\n  broker-7: {docker: kafka, [^\n]*\n  coordinator-1: {docker: zookeeper, address: "127.0.0.1:2181"}\n\z' kdrill targets init --compose old
 shows wrote kdrill targets init --compose old t.yaml --yes
 shows '( ready$.*){2}' kdrill targets check t.yaml
+
+# A local cluster cannot start in a folder without the right to run programs. Only root can mount one.
+mkdir noexec
+mount -t tmpfs -o noexec tmpfs noexec
+eventually '\Akdrill: [^\n]*noexec: set XDG_STATE_HOME to another folder\n\z' env XDG_STATE_HOME="$PWD/noexec" kdrill run -- true

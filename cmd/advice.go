@@ -1,0 +1,72 @@
+package cmd
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kdrill/cluster"
+)
+
+// Other packages advise commands without knowing how the user selected the cluster. Pasted as they are, these would act on the default cluster.
+
+var (
+	// advised matches the beginning of a command in a sentence.
+	advised = regexp.MustCompile(`(?:^|[\s("])(kdrill) ([a-z-]+)`)
+	// clauseEnd matches the end of the clause that has a command.
+	clauseEnd = regexp.MustCompile(`[,;:.](?:\s|$)|[)"\n]|\skdrill `)
+	// selecting matches the flags with which a command needs no others.
+	selecting = regexp.MustCompile(`--(?:cluster|context|targets|bootstrap-server|zookeeper|help)\b`)
+)
+
+// withoutCluster lists the commands that do not act on the selected cluster.
+var withoutCluster = []string{"clusters", "completion", "config", "context", "engine", "help", "node", "replay", "run", "targets", "version"}
+
+// advice adds the flags that select the current cluster to the commands in a text. A temporary cluster is gone when the user reads the text, so
+// the text then ends before its first command.
+func (a *app) advice(text string) string {
+	if !a.settled {
+		return text
+	}
+	var b strings.Builder
+	done := 0
+	for _, at := range advised.FindAllStringSubmatchIndex(text, -1) {
+		name, clause := text[at[4]:at[5]], text[at[5]:]
+		if end := clauseEnd.FindStringIndex(clause); end != nil {
+			clause = clause[:end[0]]
+		}
+		if !a.actsOnCluster(name) || selecting.MatchString(clause) {
+			continue
+		}
+		if end := max(strings.LastIndex(text[:at[2]], ": "), strings.LastIndex(text[:at[2]], "; ")); a.temporary && end > 0 {
+			return text[:end]
+		}
+		if flags := a.flagsFor(name); flags != "" {
+			b.WriteString(text[done:at[3]] + " " + flags)
+			done = at[3]
+		}
+	}
+	return b.String() + text[done:]
+}
+
+// actsOnCluster reports whether a word is a command for the selected cluster.
+func (a *app) actsOnCluster(name string) bool {
+	if slices.Contains(withoutCluster, name) || name == "up" && a.foreign() {
+		return false
+	}
+	return slices.ContainsFunc(Commands().Commands(), func(c *cobra.Command) bool { return c.Name() == name })
+}
+
+// flagsFor returns the flags with which a command reaches the current cluster.
+func (a *app) flagsFor(command string) string {
+	flags := a.clusterFlags()
+	if strings.HasPrefix(command, "schema") || strings.HasPrefix(command, "connector") {
+		flags = strings.TrimSpace(a.targetFlags())
+	}
+	if !a.foreign() && a.cluster == cluster.DefaultName && (a.given("cluster") || a.given("context")) { // the user's default may be another one
+		return strings.TrimSpace("--cluster " + a.cluster + " " + flags)
+	}
+	return flags
+}
