@@ -10,8 +10,6 @@ import (
 	"strconv"
 	"syscall"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // ProgramGrace is how long a user's program may take to end after SIGTERM. Kubernetes allows a pod the same time by default.
@@ -68,14 +66,14 @@ func parseKin(pid int, fields string) (k kin, ok bool) {
 
 // Family returns a process and its descendants. It leaves out daemons, which have begun their own session in order to outlive their parent.
 func Family(p Process) (family []Marked) {
-	session, err := unix.Getsid(p.PID)
+	session, err := sessionOf(p.PID)
 	if err != nil || !p.Alive() {
 		return nil
 	}
 	all := allProcesses()
 	for pids := []int{p.PID}; len(pids) > 0; pids = pids[1:] {
 		member, err := Identify(pids[0])
-		if own, _ := unix.Getsid(pids[0]); err == nil && own == session {
+		if own, _ := sessionOf(pids[0]); err == nil && own == session {
 			family = append(family, Marked{member, "a process of the command"})
 		}
 		for _, k := range all {
