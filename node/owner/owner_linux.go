@@ -19,8 +19,11 @@ import (
 
 // Finder finds the processes that own sockets.
 type Finder struct {
+	search sync.Mutex // held during a search; taken before mu
+	recent []int      // the processes that searches found last, the latest first
+
 	mu    sync.Mutex
-	known map[string]Process // by the inode of a socket; unknown ones included
+	known map[string]int // process ids by the inode of a socket, 0 for unknown ones
 }
 
 // Peer returns the process at the other end of a connection, if that end is on this machine.
@@ -81,76 +84,108 @@ func ours(p Process) bool {
 	return p.Name == "kdrill" || err == nil && program == self
 }
 
-// mostKnown limits the number of sockets that are remembered.
-const mostKnown = 10_000
+// mostKnown limits the number of sockets that are remembered, and mostRecent the number of processes.
+const mostKnown, mostRecent = 100_000, 64
 
 // owners returns the processes that have some sockets.
+//
+// A client of the proxy waits for the result, and many connect at once after a fault. So searches take turns, and each remembers all sockets of the
+// processes that were found.
 func (f *Finder) owners(inodes ...string) map[string]Process {
-	found, missing := map[string]Process{}, map[string]bool{}
-	f.mu.Lock()
-	for _, inode := range inodes {
-		if p, known := f.known[inode]; known {
-			found[inode] = p
-		} else {
-			missing[inode] = true
+	pids, missing := f.lookUp(inodes)
+	if len(missing) > 0 {
+		f.search.Lock()
+		if pids, missing = f.lookUp(inodes); len(missing) > 0 {
+			f.find(missing, pids)
 		}
+		f.search.Unlock()
 	}
-	first := f.holders()
-	f.mu.Unlock()
-	if len(missing) == 0 {
-		return found
-	}
-	seen := map[string]Process{}
-	for pid := range processes(first) { // without the mutex, because this takes long on a busy machine
-		sockets := socketsOf(pid)
-		if !slices.ContainsFunc(sockets, func(inode string) bool { return missing[inode] }) {
-			continue
+	found, names := map[string]Process{}, map[int]string{}
+	for inode, pid := range pids {
+		if _, named := names[pid]; !named && pid != 0 {
+			names[pid] = nameOf(commandOf(pid))
 		}
-		owner := Process{pid, nameOf(commandOf(pid))}
-		for _, inode := range sockets { // its other connections will be asked for, too
-			seen[inode] = owner
-			if missing[inode] {
-				found[inode] = owner
-				delete(missing, inode)
-			}
-		}
-		if len(missing) == 0 {
-			break
-		}
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if f.known == nil || len(f.known) > mostKnown {
-		f.known = map[string]Process{}
-	}
-	maps.Copy(f.known, seen)
-	for inode := range missing {
-		f.known[inode] = Process{}
+		found[inode] = Process{pid, names[pid]}
 	}
 	return found
 }
 
-// holders returns the processes that are known to have sockets. The caller holds the mutex.
-func (f *Finder) holders() map[int]bool {
-	all := map[int]bool{}
-	for _, p := range f.known {
-		all[p.PID] = true
+// lookUp returns the processes of the known sockets, and the other sockets.
+func (f *Finder) lookUp(inodes []string) (pids map[string]int, missing map[string]bool) {
+	pids, missing = map[string]int{}, map[string]bool{}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, inode := range inodes {
+		if pid, known := f.known[inode]; known {
+			pids[inode] = pid
+		} else {
+			missing[inode] = true
+		}
 	}
-	delete(all, 0)
-	return all
+	return pids, missing
 }
 
-// processes returns all processes, some of them first: the ones that have sockets probably open more.
-func processes(first map[int]bool) iter.Seq[int] {
+// find searches for sockets, and adds their processes to pids. The caller holds search.
+func (f *Finder) find(missing map[string]bool, pids map[string]int) {
+	for pid := range processes(slices.Clone(f.recent)) {
+		sockets := socketsOf(pid)
+		if i := slices.IndexFunc(sockets, func(inode string) bool { return missing[inode] }); i >= 0 {
+			for inode := sockets[i]; ; { // a child has the sockets of its parent, at least while it starts
+				parent := parentOf(pid)
+				inherited := socketsOf(parent)
+				if !slices.Contains(inherited, inode) {
+					break
+				}
+				pid, sockets = parent, inherited
+			}
+		} else if !slices.Contains(f.recent, pid) {
+			continue
+		}
+		f.remember(pid, slices.Values(sockets))
+		for _, inode := range sockets {
+			if missing[inode] {
+				pids[inode] = pid
+				delete(missing, inode)
+				others := slices.DeleteFunc(f.recent, func(other int) bool { return other == pid })
+				f.recent = append([]int{pid}, others[:min(len(others), mostRecent-1)]...)
+			}
+		}
+		if len(missing) == 0 {
+			return
+		}
+	}
+	f.remember(0, maps.Keys(missing))
+}
+
+func (f *Finder) remember(pid int, inodes iter.Seq[string]) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.known == nil || len(f.known) > mostKnown {
+		f.known = map[string]int{}
+	}
+	for inode := range inodes {
+		f.known[inode] = pid
+	}
+}
+
+// processes returns all processes: some first, because they probably open more sockets, and then the newest ones.
+func processes(first []int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for pid := range first {
+		for _, pid := range first {
 			if !yield(pid) {
 				return
 			}
 		}
+		var others []int
 		entries, _ := os.ReadDir("/proc")
 		for _, e := range entries {
-			if pid, err := strconv.Atoi(e.Name()); err == nil && !first[pid] && !yield(pid) {
+			if pid, err := strconv.Atoi(e.Name()); err == nil && !slices.Contains(first, pid) {
+				others = append(others, pid)
+			}
+		}
+		slices.Sort(others)
+		for _, pid := range slices.Backward(others) {
+			if !yield(pid) {
 				return
 			}
 		}
@@ -168,6 +203,15 @@ func socketsOf(pid int) (inodes []string) {
 		}
 	}
 	return inodes
+}
+
+// parentOf returns the id of the parent of a process, 0 if it is unknown.
+func parentOf(pid int) int {
+	status, _ := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/status")
+	_, rest, _ := strings.Cut(string(status), "\nPPid:")
+	line, _, _ := strings.Cut(rest, "\n")
+	parent, _ := strconv.Atoi(strings.TrimSpace(line))
+	return parent
 }
 
 func commandOf(pid int) []string {
