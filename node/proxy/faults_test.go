@@ -220,7 +220,7 @@ func TestEveryErrorCanBeReturnedInEveryVersion(t *testing.T) {
 				received, err := wire.ParseResponse(key, version, wire.AppendFrame(nil, 7, response)[4:])
 				if err != nil {
 					t.Errorf("%s v%d: %v", name, version, err)
-				} else if got := kerr.TypedErrorForCode(errorOf(received)); got == nil || got.Message != forVersion(message, h) || version == request.MaxVersion() && got.Message != message {
+				} else if got := kerr.TypedErrorForCode(errorOf(received)); got == nil || got.Code != errorOf(received) || got.Message != forVersion(message, h) || version == request.MaxVersion() && got.Message != message {
 					t.Errorf("%s v%d: %v, want %s", name, version, got, message)
 				}
 			}

@@ -205,6 +205,8 @@ func forMember(name string, hasEpoch bool) string {
 	switch {
 	case hasEpoch && (name == kerr.IllegalGeneration.Message || name == kerr.RebalanceInProgress.Message):
 		return kerr.StaleMemberEpoch.Message
+	case hasEpoch && name == kerr.FencedInstanceID.Message:
+		return kerr.UnknownMemberID.Message
 	case !hasEpoch && name == kerr.StaleMemberEpoch.Message:
 		return kerr.IllegalGeneration.Message
 	}
@@ -215,7 +217,7 @@ func forMember(name string, hasEpoch bool) string {
 func codeOf(name string) int16 {
 	const last = 200 // Kafka has fewer errors
 	for code := range int16(last) {
-		if e := kerr.TypedErrorForCode(code); e != nil && e.Message == name {
+		if e := kerr.TypedErrorForCode(code); e != nil && e.Code == code && e.Message == name {
 			return code
 		}
 	}

@@ -30,7 +30,7 @@ var tasks = []struct {
 }
 
 // misunderstood matches what libraries and programs print if a response cannot be parsed, has an error that no broker sends, or leaves the client stuck.
-var misunderstood = regexp.MustCompile(`PROTOERR|PROTOUFLOW|Bad message format|underflow|SchemaException|IllegalStateException|NullPointer|Unexpected error|Unhandled error|enough data|stuck`)
+var misunderstood = regexp.MustCompile(`PROTOERR|PROTOUFLOW|Bad message format|underflow|SchemaException|IllegalStateException|NullPointer|Unexpected error|Unhandled error|enough data|ERR_[0-9]+|stuck`)
 
 // testResponses returns each error once to a client of each library, and prints what is wrong.
 func testResponses(ctx context.Context, built string, port int, clients []library) (err error) {
