@@ -1,6 +1,10 @@
 package cmd
 
 import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -137,4 +141,55 @@ func TestTopicsWithASchema(t *testing.T) {
 	} {
 		s.run(t, "--registry", registry.URL(), "--bootstrap-server", address)
 	}
+}
+
+// The answers follow the source of Confluent's registry. It has the deleted subject gone, and pay in two contexts.
+func TestContextsAndDeletedSubjectsOfConfluentsRegistry(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	dir := t.TempDir()
+	t.Chdir(dir)
+	write(t, dir, "pay.avsc", `"long"`)
+	const pay = `{"subject":":.eu:pay","version":3,"id":7,"schema":"\"long\""}`
+	answers := map[string]string{
+		"GET /subjects":                           `[":.eu:pay",":.us:pay"]`,
+		"GET /subjects?deleted":                   `[":.eu:pay",":.us:pay","gone"]`,
+		"GET /schemas":                            `[` + pay + `]`,
+		"GET /subjects/gone/versions?deleted":     `[1,2]`,
+		"GET /subjects/gone/versions/2?deleted":   `{"subject":"gone","version":2,"id":5,"schema":"\"int\""}`,
+		"GET /subjects/pay/versions/latest":       pay,
+		"POST /subjects/pay":                      pay,
+		"POST /subjects/:.eu:pay":                 pay,
+		"POST /contexts/.eu/subjects/pay":         pay,
+		"GET /config":                             `{"compatibilityLevel":"NONE"}`,
+		"GET /config/:.eu:":                       `{"compatibilityLevel":"FULL"}`,
+		"GET /config/:.__GLOBAL:?defaultToGlobal": `{"compatibilityLevel":"BACKWARD"}`,
+	}
+	registry := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		route := r.Method + " " + r.URL.Path
+		for _, flag := range []string{"deleted", "defaultToGlobal"} {
+			if r.URL.Query().Get(flag) == "true" {
+				route += "?" + flag
+			}
+		}
+		if answers[route] == "" {
+			w.WriteHeader(http.StatusNotFound)
+		}
+		fmt.Fprint(w, cmp.Or(answers[route], `{"error_code":40401,"message":"Subject not found."}`))
+	}))
+	defer registry.Close()
+	for _, s := range []typed{
+		{command: "schemas --deleted", want: "gone Avro 2 5 deleted"},
+		{command: "schema register pay pay.avsc --dry-run", want: "pay - version 1"},
+		{command: "schema register :.eu:pay pay.avsc --dry-run", want: "nothing would change"},
+		{command: "schema check pay pay.avsc", want: "pay NONE compatible"},
+		{command: "schema diff pay", fails: "there is no such version: only :.eu:pay has it"},
+		{command: "schema compatibility :.eu:pay", want: ":.eu:pay FULL the level of context :.eu:"},
+		{command: "schema compatibility :.us:pay", want: ":.us:pay BACKWARD the global level"},
+		{command: "schema compatibility :.eu:pay --set NONE --dry-run", want: "FULL (:.eu:) NONE"},
+		{command: "schema compatibility", want: "(global) NONE\n:.eu: FULL"},
+	} {
+		s.run(t, "--registry", registry.URL)
+	}
+	typed{command: "schema register pay pay.avsc --dry-run", want: "nothing would change"}.run(t, "--registry", registry.URL+"/contexts/.eu")
 }

@@ -3,12 +3,14 @@ package inspect
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 
 	"kdrill/admin"
+	"kdrill/admin/schemas"
 )
 
-// Compatibility lists the global compatibility level, and the subjects with a level of their own.
+// Compatibility lists the global compatibility level, and the contexts and subjects with a level of their own.
 type Compatibility struct {
 	admin.NoBroker
 	Subject string // only this subject, with the level that applies to it; empty for all
@@ -18,7 +20,12 @@ type Compatibility struct {
 type LevelRow struct {
 	Subject string `json:"subject"` // empty for the global level
 	Level   string `json:"level"`
-	Own     bool   `json:"own"` // false if the global level applies to the subject
+	Own     bool   `json:"own"`               // false if the level of its context or the global one applies to the subject
+	Context string `json:"context,omitempty"` // whose level applies
+}
+
+func levelRow(subject string, l schemas.Level) LevelRow {
+	return LevelRow{subject, l.Name, l.Own, l.Context}
 }
 
 // mostLevels limits the subjects whose level is read, each with a request.
@@ -31,15 +38,15 @@ func (p Compatibility) Read(ctx context.Context, c *admin.Client) (*List, error)
 		return nil, err
 	}
 	list := &List{Columns: []Column{{Title: "subject", Fill: true}, {Title: "level"}, {Title: ""}}}
-	level, own, err := registry.Compatibility(ctx, p.Subject)
+	level, err := registry.Compatibility(ctx, p.Subject)
 	if err != nil {
 		return nil, err
 	}
 	if p.Subject != "" {
-		list.Rows = []Row{LevelRow{p.Subject, level, own}.row()}
+		list.Rows = []Row{levelRow(p.Subject, level).row()}
 		return list, nil
 	}
-	list.Rows = []Row{LevelRow{"", level, true}.row()}
+	list.Rows = []Row{LevelRow{Level: level.Name, Own: true}.row()}
 	subjects, err := registry.Names(ctx)
 	if err != nil {
 		return nil, err
@@ -48,11 +55,17 @@ func (p Compatibility) Read(ctx context.Context, c *admin.Client) (*List, error)
 		list.Notes = append(list.Notes, fmt.Sprintf("Only the first %s subjects were read. Name others.", admin.Count(mostLevels)))
 		subjects = subjects[:mostLevels]
 	}
+	for _, subject := range subjects {
+		if in := schemas.ContextOf(subject); in != "" && !slices.Contains(subjects, in) {
+			subjects = append(subjects, in)
+		}
+	}
+	slices.Sort(subjects)
 	rows := make([]LevelRow, len(subjects))
 	errs := make([]error, len(subjects))
 	parallel(len(subjects), func(i int) {
-		rows[i].Subject = subjects[i]
-		rows[i].Level, rows[i].Own, errs[i] = registry.Compatibility(ctx, subjects[i])
+		level, err := registry.Compatibility(ctx, subjects[i])
+		rows[i], errs[i] = levelRow(subjects[i], level), err
 	})
 	for i, row := range rows {
 		if errs[i] != nil {
@@ -70,7 +83,7 @@ func (r LevelRow) row() Row {
 	if r.Subject == "" {
 		name, note = Cell{Text: "(global)"}, Cell{Text: "for all other subjects", State: Faint}
 	} else if !r.Own {
-		note = Cell{Text: "the global level", State: Faint}
+		note = Cell{Text: schemas.Level{Context: r.Context}.Source(), State: Faint}
 	}
 	return Row{ID: r.Subject, Value: r, Cells: []Cell{name, {Text: r.Level}, note}}
 }

@@ -29,10 +29,11 @@ func (p SchemaCheck) Read(ctx context.Context, c *admin.Client) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	row := CheckRow{LevelRow: LevelRow{Subject: p.Subject}, Compatible: true}
-	if row.Level, row.Own, err = registry.Compatibility(ctx, p.Subject); err != nil {
+	level, err := registry.Compatibility(ctx, p.Subject)
+	if err != nil {
 		return nil, err
 	}
+	row := CheckRow{LevelRow: levelRow(p.Subject, level), Compatible: true}
 	if err := registry.Check(ctx, p.Subject, p.Schema); err != nil {
 		return nil, err
 	}

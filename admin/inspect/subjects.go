@@ -95,7 +95,7 @@ type VersionRow struct {
 	ReferencedBy  []string             `json:"referenced_by"`
 	Deleted       bool                 `json:"deleted"` // softly
 	Compatibility string               `json:"compatibility"`
-	Own           bool                 `json:"compatibility_of_subject"` // false if the global level applies
+	Own           bool                 `json:"compatibility_of_subject"` // false if the level of its context or the global one applies
 	Problem       string               `json:"problem,omitempty"`        // why the schema is unknown
 	Use           schemas.Use          `json:"use"`                      // derived from the name
 }
@@ -113,9 +113,9 @@ func (p Versions) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		return nil, err
 	}
 	list := &List{Columns: []Column{{Title: "version", Right: true}, {Title: "id", Right: true}, {Title: "type"}, {Title: "", Fill: true}}}
-	level, own, err := registry.Compatibility(ctx, p.Subject)
+	level, err := registry.Compatibility(ctx, p.Subject)
 	if err != nil {
-		level = admin.Unknown
+		level = schemas.Level{Name: admin.Unknown}
 		list.Notes = append(list.Notes, admin.Sentence("The compatibility level is unknown: "+err.Error()))
 	}
 	if p.Only == Latest {
@@ -127,7 +127,7 @@ func (p Versions) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		}
 		row := VersionRow{
 			Subject: p.Subject, Version: v.Version, ID: v.ID, GUID: v.GUID, Type: v.Type.String(), Schema: v.Schema.Schema, References: v.References,
-			Deleted: v.Deleted, Compatibility: level, Own: own, Use: schemas.UseOf(p.Subject, v.Schema), Problem: v.Problem,
+			Deleted: v.Deleted, Compatibility: level.Name, Own: level.Own, Use: schemas.UseOf(p.Subject, v.Schema), Problem: v.Problem,
 		}
 		if v.Problem != "" {
 			row.Type = ""
@@ -135,7 +135,7 @@ func (p Versions) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		if row.ReferencedBy, err = registry.ReferencedBy(ctx, p.Subject, v.Version); err != nil && !v.Deleted {
 			list.Notes = append(list.Notes, admin.Sentence(fmt.Sprintf("It is unknown what refers to version %d: %v", v.Version, err)))
 		}
-		list.Rows = append(list.Rows, row.row(v.Schema))
+		list.Rows = append(list.Rows, row.row(v.Schema, level))
 	}
 	if len(list.Rows) == 0 {
 		return nil, fmt.Errorf("subject %s has no version %d", p.Subject, p.Only)
@@ -149,15 +149,15 @@ func latest(all []schemas.Registered) []schemas.Registered {
 	return all[max(i, 0):][:min(len(all), 1)]
 }
 
-func (v VersionRow) row(schema sr.Schema) Row {
+func (v VersionRow) row(schema sr.Schema, l schemas.Level) Row {
 	note := Cell{}
 	if v.Deleted {
 		note = Cell{Text: "deleted", State: Faint}
 	}
 	number := fmt.Sprint(v.Version)
-	level := v.Compatibility + ", the global level"
-	if v.Own {
-		level = v.Compatibility + ", set for this subject"
+	level := l.Name
+	if level != admin.Unknown {
+		level += ", " + l.Source()
 	}
 	references := make([]string, len(v.References))
 	for i, r := range v.References {

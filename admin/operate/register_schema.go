@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -103,11 +104,11 @@ func (o SetCompatibility) PlanNow(ctx context.Context, c *admin.Client) (Plan, e
 	if err != nil {
 		return Plan{}, err
 	}
-	before, own, err := registry.Compatibility(ctx, o.Subject)
+	before, err := registry.Compatibility(ctx, o.Subject)
 	if err != nil {
 		return Plan{}, err
 	}
-	change := Change{What: "compatibility of " + o.Subject, Before: before, After: o.Level}
+	change := Change{What: "compatibility of " + o.Subject, Before: before.Name, After: o.Level}
 	plan := Plan{}
 	switch {
 	case o.Subject == "" && o.Level == "":
@@ -115,15 +116,16 @@ func (o SetCompatibility) PlanNow(ctx context.Context, c *admin.Client) (Plan, e
 	case o.Subject == "":
 		change.What = "global compatibility"
 		plan.Cost = "It applies to all subjects without a level of their own."
-	case o.Level == "" && !own, own && o.Level == before:
+	case o.Level == "" && !before.Own, before.Own && o.Level == before.Name:
 		return Plan{}, nil
 	case o.Level == "":
-		if change.After, _, err = registry.Compatibility(ctx, ""); err != nil {
+		after, err := registry.Inherited(ctx, o.Subject)
+		if err != nil {
 			return Plan{}, err
 		}
-		change.After += " (global)"
-	case !own:
-		change.Before += " (global)"
+		change.After = inherited(after)
+	case !before.Own:
+		change.Before = inherited(before)
 	}
 	if change.Before == change.After {
 		return Plan{}, nil
@@ -141,14 +143,19 @@ func (o SetCompatibility) Do(ctx context.Context, c *admin.Client) (string, erro
 	if err := registry.SetCompatibility(ctx, o.Subject, o.Level); err != nil {
 		return "", fmt.Errorf("set the compatibility level: %w", err)
 	}
-	level, own, err := registry.Compatibility(ctx, o.Subject)
+	level, err := registry.Compatibility(ctx, o.Subject)
 	switch {
 	case err != nil:
 		return "", err
 	case o.Subject == "":
-		return "The global compatibility level is " + level + ".", nil
-	case !own:
-		return "The global compatibility level " + level + " applies to " + o.Subject + ".", nil
+		return "The global compatibility level is " + level.Name + ".", nil
+	case level.Context != "":
+		return "The compatibility level " + level.Name + " of context " + level.Context + " applies to " + o.Subject + ".", nil
+	case !level.Own:
+		return "The global compatibility level " + level.Name + " applies to " + o.Subject + ".", nil
 	}
-	return "The compatibility level of " + o.Subject + " is " + level + ".", nil
+	return "The compatibility level of " + o.Subject + " is " + level.Name + ".", nil
 }
+
+// inherited returns a level with the place where it is set.
+func inherited(l schemas.Level) string { return l.Name + " (" + cmp.Or(l.Context, "global") + ")" }

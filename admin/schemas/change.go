@@ -13,23 +13,71 @@ import (
 // Levels are the compatibility levels of registries.
 var Levels = []string{"NONE", "BACKWARD", "BACKWARD_TRANSITIVE", "FORWARD", "FORWARD_TRANSITIVE", "FULL", "FULL_TRANSITIVE"}
 
-// Compatibility returns the level that applies to a subject. Own is false if it is the global one. An empty subject
-// stands for the global level.
-func (g *Registry) Compatibility(ctx context.Context, subject string) (level string, own bool, err error) {
-	read := func(subject string) (string, error) {
-		found, err := call(ctx, g, func(ctx context.Context, c *sr.Client) (sr.CompatibilityResult, error) {
-			found := c.Compatibility(ctx, subject)[0]
-			return found, found.Err
-		})
-		return found.Level.String(), err
-	}
+// Level is the compatibility level that applies to a subject.
+type Level struct {
+	Name    string
+	Own     bool   // it is set for the subject
+	Context string // whose level applies, such as :.eu:; empty for the subject's own level and the global one
+}
+
+// Compatibility returns the level that applies to a subject. An empty subject stands for the global level.
+func (g *Registry) Compatibility(ctx context.Context, subject string) (Level, error) {
 	if subject != "" {
-		if level, err = read(subject); !isMissing(err) && !lacks(err) {
-			return level, err == nil, err
+		if name, err := g.level(ctx, subject); !isMissing(err) && !lacks(err) {
+			return Level{Name: name, Own: err == nil}, err
 		}
 	}
-	level, err = read(sr.GlobalSubject)
-	return level, false, err
+	return g.Inherited(ctx, subject)
+}
+
+// Inherited returns the level that applies to a subject without a level of its own.
+func (g *Registry) Inherited(ctx context.Context, subject string) (Level, error) {
+	in := ContextOf(subject)
+	if in == "" {
+		name, err := g.level(ctx, sr.GlobalSubject)
+		return Level{Name: name}, err
+	}
+	if in != subject {
+		if name, err := g.level(ctx, in); !isMissing(err) {
+			return Level{Name: name, Context: in}, err
+		}
+	}
+	// In Confluent's registry, the level at /config only applies to the default context.
+	name, err := g.level(sr.WithParams(ctx, sr.DefaultToGlobal), globalContext)
+	if isMissing(err) {
+		return g.Inherited(ctx, "")
+	}
+	return Level{Name: name}, err
+}
+
+// globalContext has the level for contexts without one. Older registries answer for it with their configured default.
+const globalContext = ":.__GLOBAL:"
+
+func (g *Registry) level(ctx context.Context, subject string) (string, error) {
+	found, err := call(ctx, g, func(ctx context.Context, c *sr.Client) (sr.CompatibilityResult, error) {
+		found := c.Compatibility(ctx, subject)[0]
+		return found, found.Err
+	})
+	return found.Level.String(), err
+}
+
+// Source returns where a level is set, in words.
+func (l Level) Source() string {
+	switch {
+	case l.Own:
+		return "set for this subject"
+	case l.Context != "":
+		return "the level of context " + l.Context
+	}
+	return "the global level"
+}
+
+// ContextOf returns the context of a subject, such as :.eu:, or an empty text for the default context.
+func ContextOf(subject string) string {
+	if in := contextOf(subject); in != ":.:" {
+		return in
+	}
+	return ""
 }
 
 // SetCompatibility sets the level of a subject, or the global one for an empty subject. An empty level removes the
@@ -89,8 +137,8 @@ func (g *Registry) Find(ctx context.Context, subject string, s sr.Schema) (sr.Su
 	found, err := call(ctx, g, func(ctx context.Context, c *sr.Client) (sr.SubjectSchema, error) {
 		return c.LookupSchema(ctx, subject, s)
 	})
-	if isMissing(err) {
-		return found, false, nil
+	if isMissing(err) || g.elsewhere(subject, found) {
+		return sr.SubjectSchema{}, false, nil
 	}
 	return found, err == nil, err
 }

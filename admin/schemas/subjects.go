@@ -124,11 +124,7 @@ func (g *Registry) readLatest(ctx context.Context, of []*Subject) {
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
-			asking := ctx
-			if s.Deleted {
-				asking = sr.WithParams(ctx, sr.ShowDeleted)
-			}
-			if found, err := g.version(asking, s.Name, -1); err == nil {
+			if found, err := g.newest(ctx, s); err == nil {
 				s.Latest = &found
 			} else {
 				s.empty = isMissing(err) && !dangling(err, s.Name)
@@ -136,6 +132,26 @@ func (g *Registry) readLatest(ctx context.Context, of []*Subject) {
 		})
 	}
 	all.Wait()
+}
+
+// newest returns the latest version of a subject. For Confluent's registry, a deleted subject has no version "latest".
+func (g *Registry) newest(ctx context.Context, s *Subject) (sr.SubjectSchema, error) {
+	if !s.Deleted {
+		return g.Version(ctx, s.Name, -1)
+	}
+	ctx = sr.WithParams(ctx, sr.ShowDeleted)
+	numbers, err := ask(ctx, g, func(ctx context.Context, c *sr.Client) ([]int, error) { return c.SubjectVersions(ctx, s.Name) })
+	if err != nil {
+		return sr.SubjectSchema{}, err
+	}
+	return g.Version(ctx, s.Name, slices.Max(append(numbers, -1)))
+}
+
+// elsewhere reports whether an answer is about another context. If the default context lacks a schema, Confluent's
+// registry searches all others for a subject of the same name. It does not if its URL selects a context.
+func (g *Registry) elsewhere(subject string, found sr.SubjectSchema) bool {
+	return ContextOf(subject) == "" && ContextOf(found.Subject) != "" && unqualified(found.Subject) == unqualified(subject) &&
+		!strings.Contains(g.urls[g.last.Load()].Path, "/contexts/")
 }
 
 // dangling reports whether an error is about a schema to which the requested one refers. Apicurio's registry deletes such
@@ -199,9 +215,13 @@ func (g *Registry) Versions(ctx context.Context, subject string) ([]Registered, 
 
 // Version returns a version of a subject, the latest for -1.
 func (g *Registry) Version(ctx context.Context, subject string, version int) (sr.SubjectSchema, error) {
-	return call(ctx, g, func(ctx context.Context, c *sr.Client) (sr.SubjectSchema, error) {
+	found, err := call(ctx, g, func(ctx context.Context, c *sr.Client) (sr.SubjectSchema, error) {
 		return c.SchemaByVersion(ctx, subject, version)
 	})
+	if g.elsewhere(subject, found) {
+		return sr.SubjectSchema{}, &sr.ResponseError{StatusCode: http.StatusNotFound, ErrorCode: sr.ErrVersionNotFound.Code, Message: "only " + found.Subject + " has it"}
+	}
+	return found, err
 }
 
 // ReferencedBy returns the schemas that refer to a version, as "subject v3".
