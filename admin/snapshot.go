@@ -43,6 +43,9 @@ type Snapshot struct {
 	// Hidden lists the kinds of resources that may be incomplete because of missing permissions: [HiddenTopics],
 	// [HiddenGroups].
 	Hidden []string `json:"hidden,omitempty"`
+	// OtherGroups has the protocol types of groups that read no topics, such as those of Kafka Connect's workers, by id.
+	// Only a single reading sets it.
+	OtherGroups map[string]string `json:"-"`
 	// Since has the first offsets at the time of [Interest.Since], -1 if nothing was written after it.
 	Since map[TopicPartition]int64 `json:"-"`
 	// EndsAt has the time when the end of each partition was read, by topic and partition. It is only set by a single

@@ -22,6 +22,7 @@ func Once(ctx context.Context, c *admin.Client, interest admin.Interest) (*admin
 	look, prober := &look{world: newWorld(c.Config())}, c.Config().Prober()
 	look.world.applyMetadata(resp, time.Now())
 	if interest.Groups || interest.Group != "" { // groups first, because they determine the topics whose offsets are needed
+		look.world.otherGroups = map[string]string{}
 		look.rounds(ctx, c, func(r *round) { r.groups, r.group = interest.Groups, interest.Group })
 	}
 	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
@@ -63,7 +64,7 @@ func Once(ctx context.Context, c *admin.Client, interest admin.Interest) (*admin
 	}
 	readEligible(ctx, c, look.world.weak(), look.post)
 	s := look.world.snapshot(time.Now())
-	s.EndsAt = look.world.endsAt // safe to share, because the world does not change any more
+	s.EndsAt, s.OtherGroups = look.world.endsAt, look.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...), ctx.Err()
 }
 

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -270,13 +271,22 @@ func (r round) askGroups(ctx context.Context, c *admin.Client) (func(*world), er
 	if err != nil {
 		return nil, err
 	}
+	others := map[string]string{}
 	listed := slices.DeleteFunc(resp.(*kmsg.ListGroupsResponse).Groups, func(g kmsg.ListGroupsResponseGroup) bool {
-		return !slices.Contains(readers, g.ProtocolType) || !r.groups && g.Group != r.group
+		if !slices.Contains(readers, g.ProtocolType) {
+			others[g.Group] = g.ProtocolType
+		}
+		return others[g.Group] != "" || !r.groups && g.Group != r.group
 	})
 	groups, err := describeGroups(ctx, c, r.addr, r.broker, listed)
 	if err != nil {
 		return nil, err
 	}
 	at := time.Now()
-	return func(w *world) { w.applyGroups(r.broker, groups, r.groups, at) }, nil
+	return func(w *world) {
+		w.applyGroups(r.broker, groups, r.groups, at)
+		if w.otherGroups != nil {
+			maps.Copy(w.otherGroups, others)
+		}
+	}, nil
 }

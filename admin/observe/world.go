@@ -35,6 +35,7 @@ type world struct {
 	endsAt          map[string][]time.Time // when the ends of a topic's partitions were last read
 	groups          map[string]*knownGroup
 	groupsAt        time.Time
+	otherGroups     map[string]string // see [admin.Snapshot.OtherGroups]; nil unless this is a single reading
 	inFlight        inFlight
 	coordinators    []admin.Coordinator
 	observers       []admin.Coordinator // KRaft only

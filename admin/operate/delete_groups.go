@@ -36,6 +36,10 @@ func interestIn(groups []string) admin.Interest {
 func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 	plan := Plan{Cost: "If a consumer joins the group again, auto.offset.reset decides where it starts."}
 	for _, name := range o.Groups {
+		if s != nil && s.OtherGroups[name] != "" { // the coordinator refuses if it has members
+			plan.Changes = append(plan.Changes, Change{What: "group " + name, Before: "protocol type " + s.OtherGroups[name], After: "deleted"})
+			continue
+		}
 		g, err := stopped(s, name)
 		if err != nil {
 			return Plan{}, err
@@ -100,6 +104,13 @@ func known(s *admin.Snapshot, name string) (*admin.Group, error) {
 
 // NoGroup returns why the snapshot does not contain a group, which may exist nevertheless.
 func NoGroup(s *admin.Snapshot, name string) error {
+	switch protocol := s.OtherGroups[name]; protocol {
+	case "":
+	case "connect":
+		return fmt.Errorf("%s is a group of Kafka Connect's workers, which has no offsets or lag: kdrill connectors --connect URL shows their work", name)
+	default:
+		return fmt.Errorf("%s is not a consumer group: its protocol type is %q, so it has no offsets or lag", name, protocol)
+	}
 	if silent := silentBrokers(s); len(silent) > 0 {
 		return fmt.Errorf("could not look up group %s: no list of groups from %s", name, admin.And(silent))
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
@@ -223,5 +224,24 @@ func TestAShareGroupIsReset(t *testing.T) {
 	}
 	if _, err := (DeleteOffsets{"workers", []Place{{Topic: "orders"}}}).Do(t.Context(), c); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestAGroupThatReadsNoTopicsExists(t *testing.T) {
+	f, c := dial(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
+	f.ControlKey(int16(kmsg.ListGroups), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		f.KeepControl()
+		resp := req.ResponseKind().(*kmsg.ListGroupsResponse)
+		resp.Groups = []kmsg.ListGroupsResponseGroup{{Group: "etl", ProtocolType: "connect"}, {Group: "registry", ProtocolType: "sr"}}
+		return resp, nil, true
+	})
+	for group, want := range map[string]string{"etl": "etl is a group of Kafka Connect's workers", "registry": `its protocol type is "sr"`} {
+		reset := ResetOffsets{Groups: []string{group}, To: Target{Option: ToLatest}, Only: []Place{{Topic: "orders"}}}
+		if _, err := Preview(t.Context(), c, reset); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v, want %s", err, want)
+		}
+	}
+	if plan, err := Preview(t.Context(), c, DeleteGroups{[]string{"etl"}}); err != nil || len(plan.Changes) != 1 {
+		t.Error(plan, err)
 	}
 }

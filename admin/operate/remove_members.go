@@ -46,8 +46,8 @@ func (o RemoveMembers) find(s *admin.Snapshot) (found []admin.Member, err error)
 	if err != nil {
 		return nil, err
 	}
-	if g.Type != admin.Classic {
-		return nil, fmt.Errorf("%s is a %s group: Kafka can only remove members of classic groups. Stop the member instead", o.Group, g.Type)
+	if g.Type != admin.Classic && g.Type != admin.Consumer {
+		return nil, fmt.Errorf("%s is a %s group: Kafka can only remove members of classic and consumer groups. Stop the member instead", o.Group, g.Type)
 	}
 	for _, name := range o.Members {
 		i := slices.IndexFunc(g.Members, func(m admin.Member) bool { return m.ID == name || m.InstanceID == name })
@@ -78,7 +78,7 @@ func (o RemoveMembers) Do(ctx context.Context, c *admin.Client) (string, error) 
 		}
 		req.Group, req.MemberID, req.Members = o.Group, m.ID, append(req.Members, one)
 		_, err := c.AtGroup(ctx, o.Group, req)
-		if errors.Is(err, admin.ErrEmptyAnswer) || errors.Is(err, kerr.UnknownMemberID) { // it has left meanwhile
+		if errors.Is(err, admin.ErrEmptyAnswer) || errors.Is(err, kerr.UnknownMemberID) && o.hasLeft(ctx, c, m.ID) {
 			err = nil
 		}
 		if err != nil {
@@ -86,4 +86,15 @@ func (o RemoveMembers) Do(ctx context.Context, c *admin.Client) (string, error) 
 		}
 	}
 	return admin.Plural(len(found), "member") + " removed from " + o.Group + ".", nil
+}
+
+// hasLeft reports whether a member is no longer in the group. Brokers before Kafka 4 also call a member unknown if it uses
+// the consumer protocol of KIP-848.
+func (o RemoveMembers) hasLeft(ctx context.Context, c *admin.Client, id string) bool {
+	s, err := observe.Once(ctx, c, o.Interest())
+	if err != nil {
+		return false
+	}
+	g, err := known(s, o.Group)
+	return errors.Is(err, errNoSuchGroup) || err == nil && !slices.ContainsFunc(g.Members, func(m admin.Member) bool { return m.ID == id })
 }

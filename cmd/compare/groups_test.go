@@ -45,6 +45,14 @@ func (c *local) groups() {
 		if _, errText, err := c.Try("group", "reset", "my-"+kind, "--to-latest"); err == nil || !strings.Contains(errText, "has 1 member") {
 			c.T.Errorf("%s: %v %s", kind, err, errText)
 		}
+		if kind == admin.Consumer {
+			id := g.Members[0].ID
+			c.Run("group", "remove-members", "my-consumer", id, "--yes")
+			eventually(c.T, "the removal has changed the group", func() bool {
+				var now admin.Group
+				return json.Unmarshal([]byte(c.Run("group", "describe", "my-consumer", "-o", "json")), &now) == nil && now.Epoch > g.Epoch
+			})
+		}
 		leave()
 		for _, change := range []string{"reset my-" + kind + " --to-latest --topic orders", "reset my-" + kind + " --to-earliest", "delete my-" + kind} {
 			eventually(c.T, change, func() bool {
