@@ -36,9 +36,24 @@ const (
 // them: see DynamicBrokerConfig in Kafka's source.
 var perBroker = []string{"advertised.listeners", "cordoned.log.dirs", "listener.name.", "listener.security.protocol.map", "listeners", "principal.builder.class", "sasl.", "ssl."}
 
-func updateMode(config string, readOnly bool) UpdateMode {
-	switch {
-	case readOnly:
+// ofAllListeners has the configs of a listener that can also be set for all brokers.
+var ofAllListeners = []string{"max.connections", "max.connection.creation.rate", "num.network.threads"}
+
+// ListenerConfig returns what follows listener.name.NAME. in the name of a config, and whether it has that prefix.
+func ListenerConfig(name string) (base string, ok bool) {
+	rest, ok := strings.CutPrefix(name, "listener.name.")
+	_, base, _ = strings.Cut(rest, ".")
+	return base, ok
+}
+
+// updateMode corrects the flag readOnly. Apache's brokers set it for every name that is not in their list of dynamic
+// configs, although they accept changes of listeners' configs, of replication throttles and of plugins' configs.
+func updateMode(e ConfigEntry, readOnly bool) UpdateMode {
+	base, ofListener := ListenerConfig(e.Name)
+	switch config := e.Name; {
+	case ofListener && slices.Contains(ofAllListeners, base):
+		return ClusterWide
+	case readOnly && !ofListener && e.Source != SourceThisBroker && e.Source != SourceAllBrokers:
 		return ReadOnly
 	case slices.ContainsFunc(perBroker, func(prefix string) bool { return strings.HasPrefix(config, prefix) }):
 		return PerBroker
@@ -77,7 +92,7 @@ func (c *Client) BrokerConfigs(ctx context.Context, broker string, names ...stri
 		}
 		for _, one := range r.Configs {
 			e := configEntry(one, brokerSourceOf)
-			e.Default, e.UpdateMode = e.Source == sourceDefault, updateMode(one.Name, one.ReadOnly)
+			e.Default, e.UpdateMode = e.Source == sourceDefault, updateMode(e, one.ReadOnly)
 			entries = append(entries, e)
 		}
 	}

@@ -166,3 +166,50 @@ func TestDecide(t *testing.T) {
 		}
 	}
 }
+
+func TestHosts(t *testing.T) {
+	list := rules("User:ann Allow Read topic t 172.16.0.0/12", "User:ann Deny Read topic t 172.20.1.0/24", "User:ann Allow Read topic t fd00::/8",
+		"User:ann Allow Read topic t 0:0:0:0:0:0:0:1", "User:ann Allow Read topic t fe80::2", "User:ann Allow Read topic t app.example")
+	for host, want := range map[string][2]Answer{ // with and without ranges
+		"172.16.0.0": {Yes, No}, "172.31.255.255": {Yes, No}, "::ffff:172.16.0.9": {Yes, No}, "172.32.0.1": {No, No}, "172.20.1.7": {No, No},
+		"172.21.0.0/16": {Yes, No}, "172.0.0.0/8": {No, No}, "fd12::1": {Yes, No}, "::1": {Yes, Yes}, "fe80::2": {No, No},
+	} {
+		for i, ranges := range []bool{true, false} {
+			if v := (Rules{list, Settings{Ranges: ranges}}).Decide(Question{Principal: "User:ann", Host: host, Operation: Read, Type: Topic, Name: "t"}); v.Answer != want[i] {
+				t.Errorf("%s, ranges %t: %s", host, ranges, v.Sentence())
+			}
+		}
+	}
+	v := Rules{list, Settings{Ranges: true}}.Decide(Question{Principal: "User:ann", Operation: Read, Type: Topic, Name: "t"})
+	if want := []string{"0:0:0:0:0:0:0:1", "172.16.0.0/12", "fd00::/8"}; v.Answer != No || !slices.Equal(v.Hosts, want) {
+		t.Error(v.Sentence())
+	}
+}
+
+// Each quota applies once those before it are deleted. This is the order of Kafka's documentation.
+func TestOrderOfQuotas(t *testing.T) {
+	var all []Quota
+	for _, of := range []Client{
+		{User: "ann", ClientID: "app"},
+		{User: "ann", ClientID: Default},
+		{User: "ann"},
+		{User: Default, ClientID: "app"},
+		{User: Default, ClientID: Default},
+		{User: Default},
+		{ClientID: "app"},
+		{ClientID: Default},
+	} {
+		all = append(all, Quota{of, map[string]float64{"limit": 1}})
+	}
+	for of, wanted := range map[Client][]int{
+		{User: "ann", ClientID: "app"}: {0, 1, 2, 3, 4, 5, 6, 7},
+		{User: "ann"}:                  {1, 1, 2, 4, 4, 5, 7, 7},
+		{ClientID: "app"}:              {3, 3, 3, 3, 4, 5, 6, 7},
+	} {
+		for deleted, want := range wanted {
+			if got := Effective(all[deleted:], of, "limit"); got != &all[want] {
+				t.Errorf("%s without the first %d: %v, want %v", of, deleted, got, all[want])
+			}
+		}
+	}
+}

@@ -20,6 +20,7 @@ type Settings struct {
 	Open        bool     // allow.everyone.if.no.acl.found
 	HiddenOpen  bool     // this setting is set, but its value is unknown
 	Unread      string   // why the settings are unknown, empty if they were read
+	Ranges      bool     // the brokers match hosts such as 10.0.0.0/8, as Apache's do since 4.4
 }
 
 // Question asks whether a principal may do something.
@@ -55,12 +56,13 @@ type Verdict struct {
 // Decide answers a question as Apache's StandardAuthorizer and AclAuthorizer do: super users may do everything, then any
 // matching denial decides, then any permission. Without a rule for the resource, allow.everyone.if.no.acl.found decides.
 func (r Rules) Decide(q Question) Verdict {
+	q.Host = asBrokersWrite(q.Host)
 	v := r.decide(q)
 	if q.Host != "" && q.Host != Any || v.Answer == Unknown {
 		return v
 	}
 	for _, rule := range r.List {
-		if rule.Host == Any || !rule.concerns(q.Principal, rule.Host) || slices.Contains(v.Hosts, rule.Host) {
+		if rule.Host == Any || r.Settings.useless(rule.Host) != "" || !r.concerns(&rule, q.Principal, rule.Host) || slices.Contains(v.Hosts, rule.Host) {
 			continue
 		}
 		from := q
@@ -123,7 +125,7 @@ func (r Rules) byRules(q Question) Verdict {
 		}
 		found = true
 		switch {
-		case !rule.concerns(q.Principal, q.Host):
+		case !r.concerns(rule, q.Principal, q.Host):
 		case rule.Permission == Deny && rule.names(q.Operation):
 			return Verdict{Answer: No, Why: rule.String(), Rule: rule}
 		case rule.Permission == Allow && allows == nil && rule.implies(q.Operation):
@@ -137,6 +139,19 @@ func (r Rules) byRules(q Question) Verdict {
 		return Verdict{Answer: No, Why: "no rule allows it"}
 	}
 	return r.Settings.withoutRules()
+}
+
+// Guards reports whether rules apply to all names of a resource, so that allow.everyone.if.no.acl.found decides for none.
+func (r Rules) Guards(on Resource) bool {
+	return slices.ContainsFunc(r.List, func(rule Rule) bool { return rule.Type == on.Type && rule.applies(on.example()) })
+}
+
+// example returns a name to which a resource applies, and no narrower one.
+func (r Resource) example() string {
+	if r.Pattern == Prefixed {
+		return r.Name + "\x00"
+	}
+	return r.Name
 }
 
 // withoutRules is the verdict on a resource without any rule.
@@ -154,8 +169,8 @@ func (s Settings) withoutRules() Verdict {
 }
 
 // concerns reports whether a rule applies to a principal at a host.
-func (r *Rule) concerns(principal, host string) bool {
-	return (r.Principal == principal || r.Principal == Everyone) && (r.Host == Any || r.Host == host)
+func (r Rules) concerns(rule *Rule, principal, host string) bool {
+	return (rule.Principal == principal || rule.Principal == Everyone) && r.Settings.covers(rule.Host, host)
 }
 
 // names reports whether a rule is about an operation itself.
@@ -227,7 +242,7 @@ func (r Rules) Permissions(principal string) (all []Permissions) {
 	seen := map[place]bool{}
 	for _, rule := range r.List {
 		at := place{rule.Resource, rule.Host}
-		if rule.Principal != principal && rule.Principal != Everyone || seen[at] {
+		if rule.Principal != principal && rule.Principal != Everyone || seen[at] || r.Settings.useless(rule.Host) != "" {
 			continue
 		}
 		seen[at] = true
@@ -237,12 +252,8 @@ func (r Rules) Permissions(principal string) (all []Permissions) {
 }
 
 func (r Rules) permissions(p Permissions, principal string) Permissions {
-	name := p.Name
-	if p.Pattern == Prefixed {
-		name += "\x00" // a name with this prefix that no other rule names
-	}
 	for _, op := range supported[p.Type] {
-		v := r.decide(Question{Principal: principal, Host: p.Host, Operation: op, Type: p.Type, Name: name})
+		v := r.decide(Question{Principal: principal, Host: p.Host, Operation: op, Type: p.Type, Name: p.example()})
 		switch {
 		case v.Answer == Yes:
 			p.May = append(p.May, op)

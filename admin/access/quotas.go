@@ -223,19 +223,15 @@ func QuotaChange(of Client, set map[string]float64, remove []string) kmsg.Reques
 }
 
 // Effective returns the quota that limits a client, nil for none. The most specific quota with this limit applies, and
-// quotas for users are more specific than those for client ids.
+// quotas for users are more specific than those for client ids. Every connection has a user and a client id: one that
+// is not named stands for any without a quota of its own.
 func Effective(all []Quota, of Client, limit string) *Quota {
-	var order []Client
-	if of.IP != "" {
-		order = []Client{{IP: of.IP}, {IP: Default}}
-	}
-	for _, user := range []string{of.User, Default} {
-		if of.User != "" {
-			order = append(order, Client{User: user, ClientID: of.ClientID}, Client{User: user, ClientID: Default}, Client{User: user})
+	order := []Client{{IP: of.IP}, {IP: Default}}
+	if of.IP == "" {
+		order = nil
+		for _, user := range []string{cmp.Or(of.User, Default), Default, ""} {
+			order = append(order, Client{User: user, ClientID: cmp.Or(of.ClientID, Default)}, Client{User: user, ClientID: Default}, Client{User: user})
 		}
-	}
-	if of.ClientID != "" {
-		order = append(order, Client{ClientID: of.ClientID}, Client{ClientID: Default})
 	}
 	for _, c := range order {
 		for i := range all {

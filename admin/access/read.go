@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,7 +60,23 @@ func ReadRules(ctx context.Context, c *admin.Client) (Rules, error) {
 	if err != nil {
 		return Rules{}, err
 	}
-	return Rules{List: list, Settings: settings(ctx, c)}, nil
+	s := settings(ctx, c)
+	s.Ranges, err = matchesRanges(ctx, c)
+	return Rules{List: list, Settings: s}, err
+}
+
+// rangesLevel is the level of metadata.version 4.4-IV1, which introduced address ranges.
+const rangesLevel = 32
+
+// matchesRanges reports whether the brokers' release knows address ranges. Older ones store them without effect.
+func matchesRanges(ctx context.Context, c *admin.Client) (bool, error) {
+	resp, err := c.AskAny(ctx, admin.APIVersions, admin.Answered)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(resp.(*kmsg.ApiVersionsResponse).SupportedFeatures, func(f kmsg.ApiVersionsResponseSupportedFeature) bool {
+		return f.Name == "metadata.version" && f.MaxVersion >= rangesLevel
+	}), nil
 }
 
 // settings reads the authorizer's settings from the first broker that answers.

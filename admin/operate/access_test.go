@@ -64,3 +64,35 @@ func TestPasswordsStaySecret(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningsAboutRules(t *testing.T) {
+	rule := func(permission, pattern, topic, host string) []access.Rule {
+		return []access.Rule{{Principal: "User:eve", Host: host, Permission: permission, Operation: access.Read, Resource: access.Resource{Type: access.Topic, Name: topic, Pattern: pattern}}}
+	}
+	deny := func(topic, host string) []access.Rule { return rule(access.Deny, access.Literal, topic, host) }
+	pay, prefix := deny("pay", access.Any), rule(access.Allow, access.Prefixed, "pay", access.Any)
+	open := func(list []access.Rule) access.Rules {
+		return access.Rules{List: list, Settings: access.Settings{Open: true}}
+	}
+	for name, c := range map[string]struct{ got, want string }{
+		"the first denial":           {warnings(open(nil), pay), "Users that no rule allows lose their access to topic pay, because"},
+		"a hidden setting":           {warnings(access.Rules{Settings: access.Settings{HiddenOpen: true}}, pay), "If allow.everyone.if.no.acl.found is true"},
+		"an unread setting":          {warnings(access.Rules{Settings: access.Settings{Unread: "denied"}}, pay), "If allow.everyone.if.no.acl.found is true"},
+		"a closed cluster":           {warnings(access.Rules{}, pay), ""},
+		"below a prefix":             {warnings(open(prefix), pay), ""},
+		"below all topics":           {warnings(open(deny(access.Any, access.Any)), prefix), ""},
+		"a prefix above a topic":     {warnings(open(pay), prefix), "Users that no rule allows lose their access to topics that begin with pay"},
+		"the last rule":              {lastRule(open(pay), pay), "Everyone gets access to topic pay"},
+		"the last rule but a prefix": {lastRule(open(slices.Concat(pay, prefix)), pay), ""},
+		"a host name":                {warnings(access.Rules{}, deny("pay", "app.example")), "A rule for the host app.example has no effect: brokers only compare IP addresses"},
+		"a short IPv6 address":       {warnings(access.Rules{}, deny("pay", "fd00::a")), "A rule for the host fd00::a has no effect: brokers write this address as fd00:0:0:0:0:0:0:a."},
+		"a range on old brokers":     {warnings(access.Rules{}, deny("pay", "10.0.0.0/8")), "A rule for the host 10.0.0.0/8 has no effect: these brokers do not match address ranges"},
+		"a range on new brokers":     {warnings(access.Rules{Settings: access.Settings{Ranges: true}}, deny("pay", "10.0.0.0/8")), ""},
+		"a star in a name":           {warnings(access.Rules{}, deny("pay*", access.Any)), "A rule for the topic pay* has no effect"},
+		"a star in a quota":          {AlterQuota{Of: access.Client{User: "*"}, Set: map[string]float64{"producer_byte_rate": 1}}.plan(nil).Cost, "In a quota, * is no wildcard"},
+	} {
+		if !strings.HasPrefix(c.got, c.want) || c.want == "" && c.got != "" {
+			t.Errorf("%s: %q, want %q", name, c.got, c.want)
+		}
+	}
+}

@@ -42,36 +42,65 @@ func (o AddACLs) plan(present access.Rules) (plan Plan, err error) {
 			plan.Changes = append(plan.Changes, Change{What: r.String(), After: "new"})
 		}
 	}
-	plan.Cost = firstRule(present, rules)
+	plan.Cost = warnings(present, rules)
 	return plan, nil
 }
 
-// firstRule warns if everyone may use a resource until it gets its first rule, empty for no warning.
-func firstRule(present access.Rules, added []access.Rule) string {
+// warnings returns sentences about new rules that lock users out, and about those that can never apply.
+func warnings(present access.Rules, added []access.Rule) string {
+	all := []string{firstRule(present, added)}
 	for _, r := range added {
-		if r.Permission == access.Deny || slices.ContainsFunc(present.List, func(p access.Rule) bool { return p.Resource == r.Resource }) {
-			continue
+		if text := present.Settings.Warning(r); !slices.Contains(all, text) {
+			all = append(all, text)
 		}
-		switch open := present.Settings; {
-		case open.Open:
-			return "Users that no rule allows lose their access to " + r.Resource.String() + ", because allow.everyone.if.no.acl.found no longer applies."
-		case open.HiddenOpen:
-			return "If allow.everyone.if.no.acl.found is true, users that no rule allows lose their access to " + r.Resource.String() + "."
+	}
+	return sentences(all...)
+}
+
+// unguarded names the resources of some rules that the present rules do not cover, or returns an empty text.
+func unguarded(present access.Rules, rules []access.Rule) string {
+	var names []string
+	for _, r := range rules {
+		if name := r.Resource.String(); !slices.Contains(names, name) && !present.Guards(r.Resource) {
+			names = append(names, name)
 		}
+	}
+	const most = 3
+	if len(names) == 0 {
+		return ""
+	} else if len(names) > most+1 {
+		names = append(names[:most], admin.Plural(len(names)-most, "other resource"))
+	}
+	return admin.And(names)
+}
+
+// firstRule warns if everyone may use resources until they get their first rule, which may also be a denial. It returns
+// an empty text for no warning.
+func firstRule(present access.Rules, added []access.Rule) string {
+	switch closed, s := unguarded(present, added), present.Settings; {
+	case closed == "":
+	case s.Open:
+		return "Users that no rule allows lose their access to " + closed + ", because allow.everyone.if.no.acl.found no longer applies."
+	case s.HiddenOpen, s.Unread != "":
+		return "If allow.everyone.if.no.acl.found is true, users that no rule allows lose their access to " + closed + "."
 	}
 	return ""
 }
 
-// Do implements Operation.
+// Do implements Operation. It repeats the warnings of the plan, which a script does not see.
 func (o AddACLs) Do(ctx context.Context, c *admin.Client) (string, error) {
 	rules, err := o.Rules()
 	if err != nil {
 		return "", err
 	}
+	warning := ""
+	if present, err := access.ReadRules(ctx, c); err == nil {
+		warning = warnings(present, rules)
+	}
 	if _, err := c.Change(ctx, access.Creation(rules)); err != nil {
 		return "", fmt.Errorf("add rules: %w", access.Explain(err))
 	}
-	return added(rules, "added") + ".", nil
+	return sentences(added(rules, "added")+".", warning), nil
 }
 
 // added returns how many rules were added or deleted.
@@ -110,8 +139,27 @@ func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
 
 // PlanNow implements Current.
 func (o DeleteACLs) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
-	rules, err := o.find(ctx, c)
-	return deletion(rules), err
+	present, err := access.ReadRules(ctx, c)
+	if err != nil {
+		return Plan{}, err
+	}
+	rules, err := o.find(present.List)
+	plan := deletion(rules)
+	plan.Cost = sentences(plan.Cost, lastRule(present, rules))
+	return plan, err
+}
+
+// lastRule warns if everyone may use resources once their last rule is deleted. It returns an empty text for no warning.
+func lastRule(present access.Rules, deleted []access.Rule) string {
+	present.List = slices.DeleteFunc(slices.Clone(present.List), func(r access.Rule) bool { return slices.Contains(deleted, r) })
+	switch opened, s := unguarded(present, deleted), present.Settings; {
+	case opened == "":
+	case s.Open:
+		return "Everyone gets access to " + opened + ", because allow.everyone.if.no.acl.found applies without rules."
+	case s.HiddenOpen, s.Unread != "":
+		return "If allow.everyone.if.no.acl.found is true, everyone gets access to " + opened + "."
+	}
+	return ""
 }
 
 func deletion(rules []access.Rule) (plan Plan) {
@@ -127,7 +175,7 @@ func deletion(rules []access.Rule) (plan Plan) {
 }
 
 // find returns the rules to delete.
-func (o DeleteACLs) find(ctx context.Context, c *admin.Client) (found []access.Rule, err error) {
+func (o DeleteACLs) find(present []access.Rule) (found []access.Rule, err error) {
 	var wanted []access.Rule
 	if o.exact() {
 		if wanted, err = o.Exactly.Rules(); err != nil {
@@ -135,10 +183,6 @@ func (o DeleteACLs) find(ctx context.Context, c *admin.Client) (found []access.R
 		}
 	} else if o.Matching.Empty() {
 		return nil, errors.New("name the rules to delete: --principal, --topic, --group or another option selects them")
-	}
-	present, err := access.List(ctx, c)
-	if err != nil {
-		return nil, err
 	}
 	if !o.exact() {
 		found = o.Matching.Select(present)
@@ -168,12 +212,16 @@ func similar(present, wanted []access.Rule) string {
 
 // Do implements Operation.
 func (o DeleteACLs) Do(ctx context.Context, c *admin.Client) (string, error) {
-	rules, err := o.find(ctx, c)
+	present, err := access.ReadRules(ctx, c)
+	if err != nil {
+		return "", err
+	}
+	rules, err := o.find(present.List)
 	if err != nil {
 		return "", err
 	}
 	if _, err := c.Change(ctx, access.Deletion(rules)); err != nil {
 		return "", fmt.Errorf("delete rules: %w", access.Explain(err))
 	}
-	return added(rules, "deleted") + ".", nil
+	return sentences(added(rules, "deleted")+".", lastRule(present, rules)), nil
 }

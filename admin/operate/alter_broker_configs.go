@@ -131,7 +131,8 @@ func (o AlterConfigs) notes(names []string, at atBrokers) string {
 	var notes []string
 	for _, name := range names {
 		var except []string
-		known := false
+		_, known := admin.ListenerConfig(name) // brokers only list those that are set
+		known = known || strings.HasSuffix(name, ".throttled.rate") || strings.HasSuffix(name, ".io.max.bytes.per.second")
 		for _, broker := range slices.Sorted(maps.Keys(at)) {
 			e, ok := at.entry(broker, name)
 			known = known || ok
@@ -228,6 +229,11 @@ func (o AlterConfigs) own() string {
 var asTopic = map[string]string{
 	"log.retention.ms": "retention.ms", "log.retention.bytes": "retention.bytes", "log.cleanup.policy": "cleanup.policy",
 	minInSync: minInSync, "unclean.leader.election.enable": "unclean.leader.election.enable",
+}
+
+// isStore reports whether a config names a file that the broker reads again when the config is set, even to the same value.
+func isStore(name string) bool {
+	return strings.HasSuffix(name, "ssl.keystore.location") || strings.HasSuffix(name, "ssl.truststore.location")
 }
 
 // brokerCost describes how a changed config of a broker affects data and clients.

@@ -77,7 +77,8 @@ func (o AlterConfigs) changes(now func(name string) present, cost func(name, bef
 	var costs []string
 	change := func(name, after string, own bool) {
 		p := now(name)
-		if p.value != admin.Unknown && p.own == own && (p.value == after || !own) {
+		reloads := own && isStore(name)
+		if p.value != admin.Unknown && p.own == own && (p.value == after || !own) && !reloads {
 			return
 		}
 		before := p.value
@@ -87,6 +88,9 @@ func (o AlterConfigs) changes(now func(name string) present, cost func(name, bef
 		}
 		if !own {
 			after, c.After = p.without, p.withoutWords
+		}
+		if reloads {
+			c.Effect = "reads the file"
 		}
 		if isSecret(name) {
 			c.Before, c.After = secretWords(p.own), secretWords(own)
@@ -158,13 +162,19 @@ func (o AlterConfigs) CheckNow(ctx context.Context, c *admin.Client) error {
 
 // Do implements Operation.
 func (o AlterConfigs) Do(ctx context.Context, c *admin.Client) (string, error) {
+	notes := ""
+	if names := slices.Sorted(maps.Keys(o.Set)); o.Broker != "" && len(names) > 0 { // a script does not see the plan
+		if at, err := o.read(ctx, c, names); err == nil {
+			notes = o.notes(names, at)
+		}
+	}
 	if err := o.send(ctx, c, false); err != nil {
 		return "", err
 	}
 	if o.Broker != "" {
 		o.awaitBroker(ctx, c)
 	}
-	return admin.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)) + " of " + o.Owner() + " changed.", nil
+	return sentences(admin.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...))+" of "+o.Owner()+" changed.", notes), nil
 }
 
 // send changes the configs. With check, the brokers only check the new values.

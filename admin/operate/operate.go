@@ -14,6 +14,8 @@ package operate
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
@@ -77,4 +79,9 @@ type Change struct {
 	Before string `json:"before"` // empty if there is no value yet
 	After  string `json:"after"`
 	Effect string `json:"effect,omitempty"` // the consequence: "skips 17,691"
+}
+
+// sentences joins the texts that are not empty.
+func sentences(all ...string) string {
+	return strings.Join(slices.DeleteFunc(all, func(text string) bool { return text == "" }), " ")
 }

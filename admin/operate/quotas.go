@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/access"
@@ -91,7 +92,16 @@ func (o AlterQuota) plan(present map[string]float64) (plan Plan) {
 		}
 		plan.Changes = append(plan.Changes, change)
 	}
+	plan.Cost = sentences(o.warning(), plan.Cost)
 	return plan
+}
+
+// warning returns a sentence if the brokers accept a limit that probably applies to no client.
+func (o AlterQuota) warning() string {
+	if len(o.Set) > 0 && strings.Contains(o.Of.User+o.Of.ClientID, "*") {
+		return "In a quota, * is no wildcard: for all others, use --user-defaults or --client-defaults."
+	}
+	return ""
 }
 
 // Do implements Operation.
@@ -113,5 +123,5 @@ func (o AlterQuota) Do(ctx context.Context, c *admin.Client) (string, error) {
 	if _, err := c.Change(ctx, access.QuotaChange(o.Of, o.Set, remove)); err != nil {
 		return "", fmt.Errorf("change the quota of %s: %w", o.Of, err)
 	}
-	return "Quota of " + o.Of.String() + " changed.", nil
+	return sentences("Quota of "+o.Of.String()+" changed.", o.warning()), nil
 }

@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+	"unicode"
 
 	"kdrill/admin"
 	"kdrill/admin/access"
@@ -58,7 +61,36 @@ func (o SetPassword) PlanNow(ctx context.Context, c *admin.Client) (Plan, error)
 		return Plan{}, err
 	}
 	a, err := account(ctx, c, o.User)
-	return o.plan(a), err
+	if err != nil {
+		return Plan{}, err
+	}
+	plan := o.plan(a)
+	if why := o.withDefaults().obstacle(ctx, c); why != "" {
+		plan.Cost = sentences("The user cannot log in: "+why+".", plan.Cost)
+	}
+	return plan, nil
+}
+
+// obstacle returns why the brokers will refuse the login although they store the password. It is empty if no reason is known.
+func (o SetPassword) obstacle(ctx context.Context, c *admin.Client) string {
+	if strings.ContainsFunc(o.User, func(r rune) bool { return r > unicode.MaxASCII }) {
+		return "Apache's brokers only accept names in ASCII for SCRAM"
+	}
+	const setting = "sasl.enabled.mechanisms"
+	m, err := c.Brokers(ctx)
+	if err != nil || len(m.Brokers) == 0 {
+		return ""
+	}
+	broker := strconv.Itoa(int(m.Brokers[0].NodeID))
+	entries, _ := c.BrokerConfigs(ctx, broker) // all, because each listener can have its own value
+	entries = slices.DeleteFunc(entries, func(e admin.ConfigEntry) bool { return !strings.HasSuffix(e.Name, setting) })
+	mayEnable := func(e admin.ConfigEntry) bool {
+		return e.Sensitive || slices.ContainsFunc(o.Mechanisms, func(name string) bool { return strings.Contains(strings.ToUpper(e.Value), name) })
+	}
+	if len(entries) == 0 || slices.ContainsFunc(entries, mayEnable) {
+		return ""
+	}
+	return fmt.Sprintf("%s of %s has no %s", setting, admin.BrokerWords(broker), strings.Join(o.Mechanisms, " or "))
 }
 
 func (o SetPassword) plan(present access.Account) (plan Plan) {
@@ -98,6 +130,9 @@ func (o SetPassword) Do(ctx context.Context, c *admin.Client) (string, error) {
 	})
 	if err != nil {
 		return "", fmt.Errorf("set the password of %s: %w", o.User, err)
+	}
+	if why := o.obstacle(ctx, c); why != "" {
+		return fmt.Sprintf("User %s has a password, but cannot log in: %s.", o.User, why), nil
 	}
 	return fmt.Sprintf("User %s can log in with %s.", o.User, admin.And(o.Mechanisms)), nil
 }

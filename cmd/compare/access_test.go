@@ -35,6 +35,7 @@ const (
 func TestAccess(t *testing.T) {
 	t.Parallel()
 	t.Run("embedded", func(t *testing.T) { guarded(&local{stage.New(t)}, aclAuthorizer, false) })
+	t.Run("embedded KRaft", func(t *testing.T) { guarded(&local{stage.New(t)}, standardAuthorizer, false, "--mode", "kraft") })
 	t.Run("3.9 with ZooKeeper", func(t *testing.T) { guarded(prepare(t, need.Kafka3), aclAuthorizer, true, "--engine", "apache") })
 	t.Run("4", func(t *testing.T) { guarded(prepare(t, need.Kafka4), standardAuthorizer, false, "--engine", "apache") })
 }
@@ -62,7 +63,37 @@ func guarded(c *local, authorizer string, open bool, upArgs ...string) {
 		"--set", "broker.listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config="+module+"scram.ScramLoginModule required;")...)
 	c.users(login)
 	c.quotas()
+	c.ranges(login)
 	c.judges(login, open)
+}
+
+// ranges compares kdrill's judgement of a rule for an address range with that of the broker. Only Kafka 4.4 matches ranges.
+func (c *local) ranges(login string) {
+	c.T.Helper()
+	ann, err := kgo.NewClient(kgo.SeedBrokers(login), kgo.SASL(plain.Auth{User: "ann", Pass: "secret"}.AsMechanism()))
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	defer ann.Close()
+	sees := func() bool {
+		req := kmsg.NewPtrMetadataRequest()
+		req.Topics = []kmsg.MetadataRequestTopic{{Topic: new("ranged")}}
+		resp, err := ann.SeedBrokers()[0].Request(c.T.Context(), req)
+		if err != nil {
+			c.T.Fatal(err)
+		}
+		return resp.(*kmsg.MetadataResponse).Topics[0].ErrorCode != kerr.TopicAuthorizationFailed.Code
+	}
+	added := c.Run("acl", "add", "--allow-principal", "ann", "--allow-host", "127.0.0.0/8", "--topic", "ranged")
+	eventually(c.T, "the broker has the range", func() bool { return strings.Contains(c.Run("acls"), "127.0.0.0/8") })
+	out, _, _ := c.Try("acl", "check", "--principal", "ann", "--host", "127.0.0.1", "--operation", "Describe", "--topic", "ranged")
+	judged := strings.HasPrefix(out, "yes")
+	if judged == strings.Contains(added, "has no effect") {
+		c.T.Errorf("%s%s", added, out)
+	}
+	eventually(c.T, "the broker agrees with "+out, func() bool { return sees() == judged })
+	c.Run("acl", "delete", "--principal", "ann")
+	eventually(c.T, "the rules are deleted", func() bool { return c.Run("acls", "-o", "json") == "[]\n" })
 }
 
 // users creates a user, changes its password and deletes it.

@@ -2,6 +2,7 @@ package authorizer
 
 import (
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -40,6 +41,7 @@ type Who struct{ Principal, Host string }
 type Settings struct {
 	SuperUsers          map[string]bool // super.users
 	AllowIfNoACLIsFound bool            // allow.everyone.if.no.acl.found
+	Ranges              bool            // hosts can be ranges such as 10.0.0.0/8, as in the StandardAuthorizer of Kafka 4.4
 }
 
 // ParseSuperUsers parses super.users: principals separated by semicolons.
@@ -98,7 +100,7 @@ func (r *Rules) Allowed(who Who, op kmsg.ACLOperation, kind kmsg.ACLResourceType
 		found = found || len(list) > 0
 		for i := range list {
 			switch e := &list[i]; {
-			case !e.concerns(who):
+			case !r.concerns(e, who):
 			case e.Permission == kmsg.ACLPermissionTypeDeny:
 				if e.names(op) {
 					return false
@@ -132,8 +134,18 @@ func (r *Rules) matching(kind kmsg.ACLResourceType, name string) func(func([]Ent
 	}
 }
 
-func (e *Entry) concerns(who Who) bool {
-	return (e.Principal == who.Principal || e.Principal == AnyPrincipal) && (e.Host == who.Host || e.Host == AnyHost)
+func (r *Rules) concerns(e *Entry, who Who) bool {
+	return (e.Principal == who.Principal || e.Principal == AnyPrincipal) &&
+		(e.Host == who.Host || e.Host == AnyHost || r.settings.Ranges && inRange(who.Host, e.Host))
+}
+
+func inRange(host, cidr string) bool {
+	if !strings.Contains(cidr, "/") {
+		return false
+	}
+	prefix, _ := netip.ParsePrefix(cidr) // an invalid one contains nothing
+	address, _ := netip.ParseAddr(host)
+	return prefix.Contains(address)
 }
 
 // names reports whether an entry directly applies to an operation.
@@ -167,7 +179,7 @@ func (r *Rules) AllowedAny(who Who, op kmsg.ACLOperation, kind kmsg.ACLResourceT
 		}
 		for i := range list {
 			switch e := &list[i]; {
-			case !e.concerns(who) || !e.names(op):
+			case !r.concerns(e, who) || !e.names(op):
 			case e.Permission == kmsg.ACLPermissionTypeDeny:
 				denied[on] = true
 			case e.Permission == kmsg.ACLPermissionTypeAllow:

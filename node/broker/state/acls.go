@@ -30,6 +30,7 @@ func NewACLs(source Source, s *settings.Settings, log *slog.Logger) *ACLs {
 	a := &ACLs{source: source, log: log}
 	a.Rules.Store(authorizer.New(authorizer.Settings{
 		SuperUsers: authorizer.ParseSuperUsers(s.Text("super.users")), AllowIfNoACLIsFound: s.Bool("allow.everyone.if.no.acl.found"),
+		Ranges: s.Text("authorizer.class.name") == settings.StandardAuthorizer,
 	}))
 	return a
 }

@@ -29,7 +29,7 @@ func newAccess(v settings.Values) *access {
 		return nil
 	}
 	super := authorizer.ParseSuperUsers(v.Text("super.users"))
-	empty := authorizer.New(authorizer.Settings{SuperUsers: super, AllowIfNoACLIsFound: v.Bool("allow.everyone.if.no.acl.found")})
+	empty := authorizer.New(authorizer.Settings{SuperUsers: super, AllowIfNoACLIsFound: v.Bool("allow.everyone.if.no.acl.found"), Ranges: true})
 	return &access{superUsers: super, empty: empty, from: image.New(), rules: empty}
 }
 
