@@ -88,9 +88,13 @@ var (
 // commandsOf parses a program's help.
 func commandsOf(t *testing.T, program string, path ...string) []string {
 	t.Helper()
-	out, err := exec.Command(program, append(path, "--help")...).Output()
+	args := append(path, "--help")
+	if len(path) == 0 {
+		args = []string{"help", "all"} // releases without this command print their complete help, too
+	}
+	out, err := exec.Command(program, args...).Output()
 	if err != nil {
-		t.Fatalf("%s %s --help: %v", program, strings.Join(path, " "), err)
+		t.Fatalf("%s %s: %v", program, strings.Join(args, " "), err)
 	}
 	name := strings.Join(append([]string{"kdrill"}, path...), " ")
 	all := []string{name}

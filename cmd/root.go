@@ -110,6 +110,9 @@ func noArgs(c *cobra.Command, args []string) error {
 	if len(near) > 0 {
 		return usagef("there is no command %s %s: did you mean %s?", c.CommandPath(), args[0], strings.Join(near, " or "))
 	}
+	if !c.HasParent() {
+		return usagef("there is no command kdrill %s: kdrill help all lists them", args[0])
+	}
 	return usagef("there is no command %s %s: %s --help lists them", c.CommandPath(), args[0], c.CommandPath())
 }
 
@@ -182,5 +185,6 @@ func newRoot(a *app) *cobra.Command {
 	root.AddCommand(newNode(a), newSupervise(a), newVersion(a))
 	a.complete(root)
 	a.completeFlags(root)
+	addHelp(root)
 	return root
 }

@@ -1,0 +1,54 @@
+package cmd
+
+import (
+	"strings"
+	"testing"
+)
+
+func helpText(t *testing.T, args ...string) string {
+	t.Helper()
+	var out strings.Builder
+	root := Commands()
+	root.SetOut(&out)
+	root.SetArgs(args)
+	if err := root.Execute(); err != nil {
+		t.Fatalf("kdrill %s: %v", strings.Join(args, " "), err)
+	}
+	return out.String()
+}
+
+func TestHelpFitsOneScreen(t *testing.T) {
+	t.Parallel()
+	for _, word := range []string{"--help", "-h", "help"} {
+		text := helpText(t, word)
+		if lines := strings.Count(text, "\n"); lines > 23 {
+			t.Errorf("kdrill %s prints %d lines, want at most 23", word, lines)
+		}
+		for line := range strings.SplitSeq(text, "\n") {
+			if len(line) >= 80 {
+				t.Errorf("kdrill %s prints a line of %d columns: %s", word, len(line), line)
+			}
+		}
+		commands, _, _ := strings.Cut(text, "Examples:")
+		for _, name := range helpCommand.FindAllStringSubmatch(commands, -1) {
+			if !strings.Contains(helpText(t, "help", name[1]), "Usage:\n  kdrill "+name[1]+" ") {
+				t.Errorf("kdrill %s lists %s, which has no help of its own", word, name[1])
+			}
+		}
+	}
+}
+
+func TestHelpAllListsEverything(t *testing.T) {
+	t.Parallel()
+	text, root := helpText(t, "help", "all"), Commands()
+	for _, c := range root.Commands() {
+		if c.IsAvailableCommand() && !strings.Contains(text, "\n  "+c.Name()+" ") {
+			t.Errorf("the command %s is missing", c.Name())
+		}
+	}
+	for _, flag := range flagsOf(root) {
+		if name, _, _ := strings.Cut(flag, " "); !strings.Contains(text, name+" ") {
+			t.Errorf("the flag %s is missing", name)
+		}
+	}
+}
