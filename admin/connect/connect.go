@@ -175,7 +175,7 @@ func (c *Client) ask(ctx context.Context, at security.URL, method, path string, 
 func (c *Client) refusal(at security.URL, path string, status int, text []byte) error {
 	refused := &RefusedError{}
 	err := json.Unmarshal(text, refused)
-	refused.Status = status
+	refused.Status, refused.Message = status, new(secrets).hide(refused.Message)
 	switch {
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
 		refused.Message = fmt.Sprintf("Kafka Connect %s refuses this user: the login is connect.basic.auth.user.info in the file of --command-config", at)

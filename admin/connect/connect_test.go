@@ -35,6 +35,7 @@ func worker(t *testing.T, rebalancing int) string {
 	page("GET /connectors/files/status", 200, `{"connector":{"state":"RUNNING","worker_id":"a:1"},"tasks":[{"id":1,"state":"FAILED","worker_id":"a:1","trace":"java.io.IOException: full\n\tat x"},{"id":0,"state":"RUNNING","worker_id":"a:1"}]}`)
 	page("GET /connectors/", 404, `{"error_code":404,"message":"Connector x not found"}`)
 	page("PUT /connectors/files/pause", 202, "")
+	page("POST /connectors/files/restart", 500, `{"error_code":500,"message":"No driver for jdbc:x://db?password=p"}`)
 	page("PUT /connectors/files/stop", 404, `{"error_code":404,"message":"HTTP 404 Not Found"}`)
 	server := httptest.NewServer(pages)
 	t.Cleanup(server.Close)
@@ -60,6 +61,9 @@ func TestOneConnector(t *testing.T) {
 		t.Error(err)
 	}
 	if err := c.Turn(t.Context(), "files", Paused); err != nil {
+		t.Error(err)
+	}
+	if err := c.Restart(t.Context(), "files", false, false); err == nil || !strings.HasSuffix(err.Error(), "password="+Hidden) {
 		t.Error(err)
 	}
 	if err := c.Turn(t.Context(), "files", Stopped); err == nil || !strings.Contains(err.Error(), "needs Kafka 3.5 or later") {
