@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	uv "github.com/charmbracelet/ultraviolet"
 	"github.com/charmbracelet/x/vt"
 )
 
@@ -62,4 +63,17 @@ func (s *Screen) String() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.terminal.String()
+}
+
+// Lines returns a copy of the cells on the screen, with their colours.
+func (s *Screen) Lines() []uv.Line {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	lines := make([]uv.Line, s.terminal.Height())
+	for y := range lines {
+		for x := range s.terminal.Width() {
+			lines[y] = append(lines[y], *s.terminal.CellAt(x, y))
+		}
+	}
+	return lines
 }
