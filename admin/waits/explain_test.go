@@ -93,7 +93,7 @@ func TestExplain(t *testing.T) {
 		"a delay of the proxy is not the client's fault": {
 			Wait{Seconds: 2, Software: java, Steps: []Step{asked(1)}},
 			[]admin.Event{{At: at(-1), Kind: admin.KindFault, Subject: admin.Applications, New: "fail", Extent: "produce --delay 2s"}},
-			"kdrill fail produce --delay 2s was active",
+			"a fault was active: fail produce --delay 2s",
 		},
 		"a consumer that dies, until another one takes over": {
 			Wait{Seconds: 45, Software: "confluent-kafka-go 2.6.0", Steps: []Step{asked(1), {At: at(45), What: Unread, Partition: &orders}}},

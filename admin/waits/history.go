@@ -47,7 +47,7 @@ func Past(events iter.Seq[admin.Event]) History {
 			}
 		case admin.KindFault:
 			if e.New == "fail" {
-				h.faults = append(h.faults, period{from: e.At, seen: e.At, Part: Part{Cause: Injected, Why: "kdrill fail " + e.Extent + " was active"}})
+				h.faults = append(h.faults, period{from: e.At, seen: e.At, Part: Part{Cause: Injected, Why: "a fault was active: fail " + e.Extent}})
 			}
 		case admin.KindHealed:
 			if e.Subject == admin.Applications {
