@@ -26,11 +26,16 @@ import (
 	"kdrill/node/testkit/need"
 )
 
-// releases are the commits of earlier releases. This release must be able to take over their clusters.
-var releases = []string{oldest, "f91f199"}
-
-// oldest is a release whose clusters have no access rules.
-const oldest = "3b01b2f"
+// releases are the commits of earlier releases, with the flags of a cluster in each of their modes. This release must be able to take over these clusters.
+var releases = []struct {
+	commit, mode string
+	flags        []string
+}{
+	{"3b01b2f", "", nil}, // without access rules
+	{"f91f199", "", secured},
+	{"0909d2ed", "", secured},
+	{"0909d2ed", "-kraft", append([]string{"--mode", "kraft", "--set", "broker.authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"}, secured[2:]...)},
+}
 
 // recorded is the folder with clusters of older releases. NAME.tar.gz contains the files, and NAME.txt the data as
 // clients saw it. With RECORD=1, TestClustersOfOlderReleases writes them.
@@ -44,19 +49,19 @@ var secured = []string{
 
 func TestClustersOfOlderReleases(t *testing.T) {
 	need.Long(t, "to build older releases")
-	for _, release := range releases {
-		program := buildRelease(t, release)
+	programs := map[string]string{}
+	for _, r := range releases {
+		if programs[r.commit] == "" {
+			programs[r.commit] = buildRelease(t, r.commit)
+		}
+		release, program := r.commit+r.mode, programs[r.commit]
 		start := func(t *testing.T) (c *stage.Cluster, running cluster.Status, before string) {
 			c = prepare(t)
-			up := []string{"up", "--brokers", "2", "--coordinators", "1"}
-			if release != oldest {
-				up = append(up, secured...)
-			}
-			runOld(t, c, program, up...)
+			runOld(t, c, program, append([]string{"up", "--brokers", "2", "--coordinators", "1"}, r.flags...)...)
 			if err := json.Unmarshal([]byte(runOld(t, c, program, "ps", "--output", "json")), &running); err != nil {
 				t.Fatal(err)
 			}
-			fill(t, running.Bootstrap, release != oldest)
+			fill(t, running.Bootstrap, r.flags != nil)
 			return c, running, content(t, running.Bootstrap)
 		}
 		t.Run(release+" stopped", func(t *testing.T) {
