@@ -43,7 +43,7 @@ shows orders kdrill topic create orders --partitions 3 --replication-factor 3 --
 
 for fault in kill pause stop; do
   shows broker-1 kdrill $fault broker-1 --yes --targets t.yaml
-  shows '^(exited|paused)$' docker container inspect --format '{{.State.Status}}' kafka-1
+  eventually '^(exited|paused)$' docker container inspect --format '{{.State.Status}}' kafka-1
   shows 'broker-1 serves again' kdrill heal --targets t.yaml
   healthy
 done
