@@ -69,7 +69,11 @@ func (s *stream) makeRoom(n int) error {
 		return nil
 	}
 	larger := sharedBuffers.Get().(*[]byte)
-	if len(*larger) <= s.end {
+	switch {
+	case len(*larger) > s.end:
+	case s.end >= mostShared: // further steps would leave more garbage than the frame has bytes
+		*larger = make([]byte, n)
+	default:
 		*larger = make([]byte, min(2*s.end, n)) // as much as has arrived, because the size of a frame may be wrong
 	}
 	copy(*larger, s.buf[:s.end])

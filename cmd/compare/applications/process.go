@@ -92,9 +92,10 @@ func startProcess(ctx context.Context, l library, name, does, built, keep string
 }
 
 // command prepares a command that ctrl+c does not reach, so that this program decides what ends when.
+// Linux divides a busy processor among sessions, so each program has its own.
 func command(ctx context.Context, words ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, words[0], words[1:]...)
-	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return c
 }
 
