@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // successGap measures the longest time between two successes.
@@ -135,7 +136,7 @@ func TestProxyMeasuresWaitsOfApplications(t *testing.T) {
 		return clients["brief"].Connections == 0
 	})
 	billing, mailer, brief := clients["billing"], clients["mailer"], clients["brief"]
-	if slices.ContainsFunc(brief.Stalls, func(s apps.Stall) bool { return s.Seconds > briefly.Seconds() }) || brief.Written != 2 || len(clients) != 3 {
+	if slices.ContainsFunc(brief.Stalls, func(s waits.Wait) bool { return s.Seconds > briefly.Seconds() }) || brief.Written != 2 || len(clients) != 3 {
 		t.Errorf("a client that came twice, and wrote for at most %v:\n%s", briefly, report)
 	}
 	if billing.Software != "billing-app 1.2" || !slices.Equal(billing.Writes, []string{"orders"}) || len(billing.Reads) > 0 || billing.Written < 100 {
@@ -150,7 +151,7 @@ func TestProxyMeasuresWaitsOfApplications(t *testing.T) {
 	_, toRead := reads.measured()
 	for _, tt := range []struct {
 		does   string
-		seen   []apps.Stall
+		seen   []waits.Wait
 		itself time.Duration
 	}{{"write", billing.Stalls, toWrite}, {"read", mailer.Stalls, toRead}} {
 		var longest time.Duration

@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/admin/waits"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
@@ -190,14 +191,14 @@ func (c *console) data(d ui.Data) {
 // later returns what is known of applications with its times moved.
 func later(v apps.View, by time.Duration) apps.View {
 	v.At, v.Since = v.At.Add(by), v.Since.Add(by)
-	steps := func(all []apps.Step) []apps.Step {
+	steps := func(all []waits.Step) []waits.Step {
 		all = slices.Clone(all)
 		for i := range all {
 			all[i].At = all[i].At.Add(by)
 		}
 		return all
 	}
-	stalls := func(all []apps.Stall) []apps.Stall {
+	stalls := func(all []waits.Wait) []waits.Wait {
 		all = slices.Clone(all)
 		for i := range all {
 			all[i].From, all[i].Steps = all[i].From.Add(by), steps(all[i].Steps)

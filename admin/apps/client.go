@@ -94,9 +94,9 @@ type Client struct {
 	LastRecord  time.Time      `json:"last_record,omitzero"` // when it last wrote or read one
 	Errors      map[string]int `json:"errors"`
 	Unread      int64          `json:"requests_unread,omitempty"` // requests of a kind or version that the proxy does not know, and forwards
-	Waits       []Stall        `json:"waits"`                     // current ones
-	Stalls      []Stall        `json:"stalls"`                    // past ones, oldest first
-	Steps       []Step         `json:"steps"`                     // the latest ones, oldest first
+	Waits       []waits.Wait   `json:"waits"`                     // current ones
+	Stalls      []waits.Wait   `json:"stalls"`                    // past ones, oldest first
+	Steps       []waits.Step   `json:"steps"`                     // the latest ones, oldest first
 }
 
 // Does names the topics of the client: "writes orders, reads payments".
@@ -121,11 +121,11 @@ func Some(names []string) string {
 }
 
 // Longest returns the longest wait that is over.
-func (c *Client) Longest() (s Stall, found bool) {
+func (c *Client) Longest() (s waits.Wait, found bool) {
 	if len(c.Stalls) == 0 {
 		return s, false
 	}
-	return slices.MaxFunc(c.Stalls, func(a, b Stall) int { return cmp.Compare(a.Seconds, b.Seconds) }), true
+	return slices.MaxFunc(c.Stalls, func(a, b waits.Wait) int { return cmp.Compare(a.Seconds, b.Seconds) }), true
 }
 
 // Wrong returns the number of errors that the client received.
@@ -135,22 +135,6 @@ func (c *Client) Wrong() (n int) {
 	}
 	return n
 }
-
-// The proxy reports waits with the types of package waits.
-type (
-	Partition = waits.Partition
-	Stall     = waits.Wait
-	Step      = waits.Step
-)
-
-// The values of Step.What.
-const (
-	AskedMetadata  = waits.AskedMetadata
-	Refused        = waits.Refused
-	LostConnection = waits.LostConnection
-	Unread         = waits.Unread
-	Replaced       = waits.Replaced
-)
 
 // AllWaits returns the waits of the client with its name and library: first the ones that are over, oldest first, then the current ones.
 func (c *Client) AllWaits() []waits.Wait {

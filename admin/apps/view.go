@@ -3,6 +3,8 @@ package apps
 import (
 	"slices"
 	"time"
+
+	"kdrill/admin/waits"
 )
 
 // View is what is known of the applications that use a proxy: its latest report, and the rates since earlier ones. It never changes.
@@ -55,7 +57,7 @@ func (v View) with(r Report) View {
 		}
 	}
 	next.counts = append(slices.Clone(v.counts[max(0, len(v.counts)-counted+1):]), now)
-	earlier := make(map[Identity][]Stall, len(v.Clients))
+	earlier := make(map[Identity][]waits.Wait, len(v.Clients))
 	for _, c := range v.Clients {
 		earlier[c.Identity] = c.Stalls
 	}
@@ -71,8 +73,8 @@ func (v View) with(r Report) View {
 const mostStalls = 1000
 
 // join returns the waits that ended until a time, and the newer ones.
-func join(earlier, newer []Stall, after time.Time) []Stall {
-	repeated := func(s Stall) bool { return s.End().After(after) }
+func join(earlier, newer []waits.Wait, after time.Time) []waits.Wait {
+	repeated := func(s waits.Wait) bool { return s.End().After(after) }
 	if len(newer) == 0 && !slices.ContainsFunc(earlier, repeated) {
 		return earlier
 	}

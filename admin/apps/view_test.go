@@ -3,6 +3,8 @@ package apps
 import (
 	"testing"
 	"time"
+
+	"kdrill/admin/waits"
 )
 
 // A console asks a proxy every second. Each report repeats the waits of the last seconds, and leaves out the older ones.
@@ -10,10 +12,10 @@ func TestViewCompletesReports(t *testing.T) {
 	start := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
 	at := func(second int) time.Time { return start.Add(time.Duration(second) * time.Second) }
 	billing := Identity{Client: "billing", Host: "127.0.0.1"}
-	wait := func(second int) Stall {
-		return Stall{Does: "write", Partition: Partition{Topic: "orders", Number: int32(second)}, From: at(second - 1), Seconds: 1}
+	wait := func(second int) waits.Wait {
+		return waits.Wait{Does: "write", Partition: waits.Partition{Topic: "orders", Number: int32(second)}, From: at(second - 1), Seconds: 1}
 	}
-	report := func(since, second int, written int64, stalls ...Stall) Report {
+	report := func(since, second int, written int64, stalls ...waits.Wait) Report {
 		return Report{Since: at(since), At: at(second), Clients: []Client{{Identity: billing, Written: written, Stalls: stalls}}}
 	}
 	var v View

@@ -24,8 +24,8 @@ type client struct {
 	lost          int                    // connections that ended unexpectedly
 	cut           time.Time              // when a connection last ended unexpectedly, or an attempt to connect
 	groups        map[string]wire.Header // with the last request about the membership
-	produced      map[apps.Partition]*wait
-	fetched       map[apps.Partition]*wait
+	produced      map[waits.Partition]*wait
+	fetched       map[waits.Partition]*wait
 	written, read int64           // records
 	again         int64           // records that its group had fetched before
 	skipped       int64           // records that its group did not fetch
@@ -33,8 +33,8 @@ type client struct {
 	stored        map[batch]int64 // records that a broker has stored without the client's knowledge
 	errors        map[string]int
 	unread        int64        // requests
-	stalls        []apps.Stall // the newest ones
-	steps         []apps.Step  // the newest ones
+	stalls        []waits.Wait // the newest ones
+	steps         []waits.Step // the newest ones
 	latency       latencies
 	sessions      map[*exchange]*session
 	shares        bool // it reads in a share group
@@ -57,7 +57,7 @@ func (c *client) joins(group string, h wire.Header) {
 const mostNames = 10_000
 
 // writes records the partitions of a produce request.
-func (c *client) writes(e *exchange, a *asked, to ...apps.Partition) {
+func (c *client) writes(e *exchange, a *asked, to ...waits.Partition) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.seen = a.at
@@ -72,7 +72,7 @@ func (c *client) writes(e *exchange, a *asked, to ...apps.Partition) {
 }
 
 // holds records the timestamp of the first record for a partition in a produce request.
-func (c *client) holds(a *asked, at apps.Partition, created time.Time) {
+func (c *client) holds(a *asked, at waits.Partition, created time.Time) {
 	if a.noResponse {
 		return
 	}
@@ -136,7 +136,7 @@ func (c *client) wrote(p *Proxy, a *asked, r *kmsg.ProduceResponse, now time.Tim
 	refused := false
 	for _, t := range r.Topics {
 		for _, q := range t.Partitions {
-			at := apps.Partition{Topic: p.topic(t.Topic, t.TopicID), Number: q.Partition}
+			at := waits.Partition{Topic: p.topic(t.Topic, t.TopicID), Number: q.Partition}
 			w := waitFor(c.produced, at)
 			if q.ErrorCode != 0 {
 				refused = true
@@ -178,7 +178,7 @@ func nameOf(code int16) string {
 func (c *client) looks(now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.note(apps.Step{At: now, What: apps.AskedMetadata})
+	c.note(waits.Step{At: now, What: waits.AskedMetadata})
 }
 
 // losesConnection counts a connection that the client did not end itself.
@@ -213,7 +213,7 @@ func (c *client) left(e *exchange, pending []*asked, brokerEnded bool) {
 		}
 	}
 	if len(pending) > 0 {
-		c.note(apps.Step{At: now, What: apps.LostConnection, Broker: e.id, Seconds: now.Sub(pending[0].at).Seconds()})
+		c.note(waits.Step{At: now, What: waits.LostConnection, Broker: e.id, Seconds: now.Sub(pending[0].at).Seconds()})
 	}
 	if s != nil { // the client may have given up waiting for a response
 		c.giveUp(s, now)
@@ -229,7 +229,7 @@ func (c *client) left(e *exchange, pending []*asked, brokerEnded bool) {
 		return
 	}
 	if len(pending) == 0 {
-		c.note(apps.Step{At: now, What: apps.LostConnection, Broker: e.id})
+		c.note(waits.Step{At: now, What: waits.LostConnection, Broker: e.id})
 	}
 	for _, w := range c.produced {
 		if w.through == e && now.Sub(w.tried) < steady {
@@ -244,18 +244,18 @@ func (c *client) left(e *exchange, pending []*asked, brokerEnded bool) {
 // steady is the time after its last write to a partition during which a client counts as a current writer.
 const steady = time.Second
 
-func (p *Proxy) partitionsOf(r *kmsg.ProduceRequest) (all []apps.Partition) {
+func (p *Proxy) partitionsOf(r *kmsg.ProduceRequest) (all []waits.Partition) {
 	for _, t := range r.Topics {
 		name := p.topic(t.Topic, t.TopicID)
 		for _, q := range t.Partitions {
-			all = append(all, apps.Partition{Topic: name, Number: q.Partition})
+			all = append(all, waits.Partition{Topic: name, Number: q.Partition})
 		}
 	}
 	return all
 }
 
 // topicsOf returns the topics of partitions, sorted.
-func topicsOf(waits map[apps.Partition]*wait) []string {
+func topicsOf(waits map[waits.Partition]*wait) []string {
 	topics := map[string]bool{}
 	for p := range waits {
 		topics[p.Topic] = true

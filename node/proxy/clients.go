@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/wire"
 )
 
@@ -39,7 +40,7 @@ func (c *clients) join(who apps.Identity, now time.Time) *client {
 			c.forget()
 		}
 		v = &client{
-			Identity: who, since: now, groups: map[string]wire.Header{}, produced: map[apps.Partition]*wait{}, fetched: map[apps.Partition]*wait{}, errors: map[string]int{},
+			Identity: who, since: now, groups: map[string]wire.Header{}, produced: map[waits.Partition]*wait{}, fetched: map[waits.Partition]*wait{}, errors: map[string]int{},
 			sessions: map[*exchange]*session{},
 		}
 		c.all[who] = v

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/owner"
 	"kdrill/node/wire"
 )
@@ -53,14 +54,14 @@ const allReplicas = -1
 type asked struct {
 	wire.Header
 	at         time.Time
-	wait       time.Duration    // for which the broker may keep a fetch request
-	writes     []apps.Partition // of a produce request
-	noResponse bool             // there is no response: acks=0
-	visible    bool             // consumers get the records of a produce request as soon as it has a response
-	user       string           // of a login
-	records    int64            // of a produce request
-	repeatable map[batch]int64  // of a produce request whose response is lost or replaced
-	own        bool             // a request of this proxy, whose response is not for the client
+	wait       time.Duration     // for which the broker may keep a fetch request
+	writes     []waits.Partition // of a produce request
+	noResponse bool              // there is no response: acks=0
+	visible    bool              // consumers get the records of a produce request as soon as it has a response
+	user       string            // of a login
+	records    int64             // of a produce request
+	repeatable map[batch]int64   // of a produce request whose response is lost or replaced
+	own        bool              // a request of this proxy, whose response is not for the client
 
 	response []byte        // response of this proxy, which waits for those before it
 	delay    *fault        // that delays the request

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // When a broker dies, the cluster elects other leaders for its partitions. A broker that only seems dead to some clients
@@ -114,7 +114,7 @@ func (e *exchange) gone() []int32 {
 	return e.proxy.faults.replaced(e.sender(who, app), app, func(broker int32, at time.Time) {
 		app.mu.Lock()
 		defer app.mu.Unlock()
-		app.note(apps.Step{At: at, What: apps.Replaced, Broker: broker})
+		app.note(waits.Step{At: at, What: waits.Replaced, Broker: broker})
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/wire"
 )
 
@@ -134,7 +135,7 @@ type sender struct {
 const unknownBroker = -1
 
 // hit returns the fault for a request at a moment, or nil. topics returns the partitions in the request.
-func (fs *faults) hit(now moment, h wire.Header, from sender, topics func() []apps.Partition) *fault {
+func (fs *faults) hit(now moment, h wire.Header, from sender, topics func() []waits.Partition) *fault {
 	fs.mu.Lock()
 	defer fs.mu.Unlock()
 	for _, f := range fs.all {
@@ -142,7 +143,7 @@ func (fs *faults) hit(now moment, h wire.Header, from sender, topics func() []ap
 		case f.acts() != now, f.ctx.Err() != nil, f.Times > 0 && f.Hits == f.Times:
 		case !f.Affects(h.Key), f.Broker != nil && *f.Broker != from.broker:
 		case !f.about(from):
-		case f.Topic != "" && !slices.ContainsFunc(topics(), func(p apps.Partition) bool { return p.Topic == f.Topic }):
+		case f.Topic != "" && !slices.ContainsFunc(topics(), func(p waits.Partition) bool { return p.Topic == f.Topic }):
 		case f.Share > 0 && rand.IntN(100) >= f.Share:
 		default:
 			f.Hits++

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/wire"
 )
@@ -212,7 +213,7 @@ func TestEveryErrorCanBeReturnedInEveryVersion(t *testing.T) {
 					r.Topics = []kmsg.AddPartitionsToTxnRequestTopic{{Topic: "orders", Partitions: []int32{3}}}
 				}
 				h := wire.Header{Key: key, Version: version}
-				response := p.refusal(h, request, message, []apps.Partition{{Topic: "orders", Number: 3}})
+				response := p.refusal(h, request, message, []waits.Partition{{Topic: "orders", Number: 3}})
 				if response == nil {
 					t.Errorf("%s v%d: no response with %s", name, version, message)
 					continue

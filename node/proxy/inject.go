@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/wire"
 )
 
@@ -86,7 +87,7 @@ func (e *exchange) fault(now moment, a *asked) *fault {
 	e.mu.Lock()
 	who, app := e.who, e.app
 	e.mu.Unlock()
-	return e.proxy.faults.hit(now, a.Header, e.sender(who, app), func() []apps.Partition {
+	return e.proxy.faults.hit(now, a.Header, e.sender(who, app), func() []waits.Partition {
 		if fetches(a.Key) && app != nil {
 			return app.fetching(e)
 		}
@@ -100,7 +101,7 @@ func (e *exchange) sender(who apps.Identity, app *client) sender {
 
 func (e *exchange) refuse(a *asked, rest []byte, name string) kmsg.Response {
 	request, _ := wire.ParseRequest(a.Header, rest)
-	var fetched []apps.Partition
+	var fetched []waits.Partition
 	if fetches(a.Key) && e.app != nil {
 		fetched = e.app.fetching(e)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/wire"
 )
 
@@ -51,9 +51,9 @@ func (e *exchange) passProduce(size int) (done bool, err error) {
 	if !a.noResponse {
 		e.push(a)
 	}
-	var to []apps.Partition
+	var to []waits.Partition
 	w.partitions(13, func(topic string, id [16]byte) {
-		at := apps.Partition{Topic: e.proxy.topic(topic, id), Number: int32(w.int32())}
+		at := waits.Partition{Topic: e.proxy.topic(topic, id), Number: int32(w.int32())}
 		if w.err != nil {
 			return
 		}
@@ -93,7 +93,7 @@ func (e *exchange) passFetch(a *asked, size int) (done bool, err error) {
 	}
 	var parts []delivered
 	w.partitions(13, func(topic string, id [16]byte) {
-		d := delivered{Partition: apps.Partition{Topic: e.proxy.topic(topic, id), Number: int32(w.int32())}, code: int16(w.int16())}
+		d := delivered{Partition: waits.Partition{Topic: e.proxy.topic(topic, id), Number: int32(w.int32())}, code: int16(w.int16())}
 		w.skip(8 + 8) // high watermark and last stable offset
 		if a.Version >= 5 {
 			w.skip(8) // start of the log

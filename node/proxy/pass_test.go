@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/wire"
 )
@@ -177,7 +177,7 @@ func TestClientWaitsWhileBrokerTakesNothing(t *testing.T) {
 	go client.Write(kmsg.NewRequestFormatter(kmsg.FormatterClientID("billing")).AppendRequest(nil, produce, 7))
 	for deadline := time.Now().Add(time.Minute); ; pause(t.Context()) {
 		now := time.Now()
-		if all := p.clients.report(now.Add(time.Second), time.Time{}); len(all) == 1 && len(all[0].Waits) == 1 && all[0].Waits[0].Partition == (apps.Partition{Topic: "orders"}) {
+		if all := p.clients.report(now.Add(time.Second), time.Time{}); len(all) == 1 && len(all[0].Waits) == 1 && all[0].Waits[0].Partition == (waits.Partition{Topic: "orders"}) {
 			return
 		}
 		if now.After(deadline) {

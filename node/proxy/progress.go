@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // progress is how far consumer groups have fetched their partitions, whichever member does it.
@@ -18,7 +18,7 @@ type progress struct {
 
 // readable is a partition as consumers with an isolation level see it: 0 reads uncommitted records, too, and 1 does not.
 type readable struct {
-	apps.Partition
+	waits.Partition
 	isolation int8
 }
 
@@ -32,7 +32,7 @@ type known struct {
 const confirmed = time.Minute
 
 // reached records that a partition has records up to an end, for consumers with an isolation level and for less strict ones.
-func (p *progress) reached(at apps.Partition, isolation int8, end int64, now time.Time) {
+func (p *progress) reached(at waits.Partition, isolation int8, end int64, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.ends == nil {
@@ -46,7 +46,7 @@ func (p *progress) reached(at apps.Partition, isolation int8, end int64, now tim
 }
 
 // missing returns since when a partition has had records for a consumer that requests an offset and gets none. It returns the zero time if none are known.
-func (p *progress) missing(at apps.Partition, isolation int8, offset int64, now time.Time) (since time.Time) {
+func (p *progress) missing(at waits.Partition, isolation int8, offset int64, now time.Time) (since time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if k := p.ends[readable{at, isolation}]; k.end > offset && now.Sub(k.at) < confirmed {
@@ -74,13 +74,13 @@ func (p *progress) disconnected(at place, now time.Time) {
 
 // resumed records that a group fetches partitions, by a request that was sent at the time asked. It returns the ones that
 // nobody in the group fetched before, each with the time since then.
-func (p *progress) resumed(group string, partitions map[apps.Partition]int64, asked time.Time) (since map[apps.Partition]time.Time) {
+func (p *progress) resumed(group string, partitions map[waits.Partition]int64, asked time.Time) (since map[waits.Partition]time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.left) == 0 { // the usual case
 		return nil
 	}
-	since = map[apps.Partition]time.Time{}
+	since = map[waits.Partition]time.Time{}
 	for at := range partitions {
 		if from, left := p.left[place{group, at}]; left {
 			delete(p.left, place{group, at})
@@ -104,7 +104,7 @@ func (p *progress) forget(topic string) {
 
 type place struct {
 	group string
-	apps.Partition
+	waits.Partition
 }
 
 // fetched records that a group requested an offset and got the records from first up to end. It returns how many of them the group had

@@ -7,13 +7,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // session contains the partitions that a consumer fetches on one connection.
 type session struct {
-	partitions map[apps.Partition]int64 // with the offsets that it requested
-	asked      time.Time                // time of the last request
+	partitions map[waits.Partition]int64 // with the offsets that it requested
+	asked      time.Time                 // time of the last request
 	wait       time.Duration
 	open       bool // the last request has no response yet
 	shared     bool // of a share group, without offsets
@@ -26,7 +26,7 @@ type session struct {
 func (s *session) late(now time.Time) bool { return now.Sub(s.asked) > s.wait+noticeable }
 
 // overdue returns the partitions of a session whose last request got no response in time, unless the client reads them on another connection.
-func (c *client) overdue(s *session, now time.Time) (all []apps.Partition) {
+func (c *client) overdue(s *session, now time.Time) (all []waits.Partition) {
 	if !s.open || !s.late(now) {
 		return nil
 	}
@@ -52,7 +52,7 @@ func (c *client) giveUp(s *session, now time.Time) {
 }
 
 // fetching returns the partitions that the client reads on a connection.
-func (c *client) fetching(e *exchange) []apps.Partition {
+func (c *client) fetching(e *exchange) []waits.Partition {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s := c.sessions[e]; s != nil {
@@ -70,14 +70,14 @@ func (c *client) fetches(e *exchange, r *kmsg.FetchRequest, now time.Time) {
 	s.isolation = r.IsolationLevel
 	for _, t := range r.Topics {
 		for _, q := range t.Partitions {
-			p := apps.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q.Partition}
+			p := waits.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q.Partition}
 			s.partitions[p] = q.FetchOffset
 			c.wants(p, s, now)
 		}
 	}
 	for _, t := range r.ForgottenTopics {
 		for _, q := range t.Partitions {
-			delete(s.partitions, apps.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q})
+			delete(s.partitions, waits.Partition{Topic: e.proxy.topic(t.Topic, t.TopicID), Number: q})
 		}
 	}
 	if now.Sub(s.marked) > steady {
@@ -104,13 +104,13 @@ func (c *client) loseSession(s *session, now time.Time) {
 const idle = 6 * time.Second
 
 // wants records that a consumer fetches a partition. After a pause, it has waited only for as long as it has looked for the leader.
-func (c *client) wants(at apps.Partition, s *session, now time.Time) {
+func (c *client) wants(at waits.Partition, s *session, now time.Time) {
 	w := waitFor(c.fetched, at)
 	if w.from.IsZero() && (!w.lost.IsZero() || now.Sub(w.wanted) > s.wait+idle) {
 		w.arrival = arrival{lag: w.lag}
 		looked := now
 		for _, step := range slices.Backward(c.steps) {
-			if step.What == apps.AskedMetadata && !w.lost.IsZero() && step.At.After(w.lost) && looked.Sub(step.At) < idle {
+			if step.What == waits.AskedMetadata && !w.lost.IsZero() && step.At.After(w.lost) && looked.Sub(step.At) < idle {
 				looked = step.At
 			}
 		}
@@ -126,7 +126,7 @@ func (c *client) wants(at apps.Partition, s *session, now time.Time) {
 func (c *client) request(e *exchange, waitMillis int32, full bool, now time.Time) *session {
 	s := c.sessions[e]
 	if s == nil {
-		s = &session{partitions: map[apps.Partition]int64{}}
+		s = &session{partitions: map[waits.Partition]int64{}}
 		c.sessions[e] = s
 	}
 	c.giveUp(s, now) // a client may repeat its request on the same connection
@@ -148,7 +148,7 @@ func (c *client) delivers(e *exchange, a *asked, code int16, parts []delivered) 
 
 // delivered is the part of a fetch response for one partition.
 type delivered struct {
-	apps.Partition
+	waits.Partition
 	code int16
 	batches
 	again int64 // records that a share group got before
@@ -159,7 +159,7 @@ func (p *Proxy) deliveredBy(r *kmsg.FetchResponse) (all []delivered) {
 	for _, t := range r.Topics {
 		name := p.topic(t.Topic, t.TopicID)
 		for _, q := range t.Partitions {
-			all = append(all, delivered{apps.Partition{Topic: name, Number: q.Partition}, q.ErrorCode, countRecords(q.RecordBatches), 0})
+			all = append(all, delivered{waits.Partition{Topic: name, Number: q.Partition}, q.ErrorCode, countRecords(q.RecordBatches), 0})
 		}
 	}
 	return all
@@ -175,7 +175,7 @@ func (c *client) fetch(e *exchange, a *asked, code int16, parts []delivered, now
 	if s != nil {
 		c.giveUp(s, now)
 	}
-	failed, empty := map[apps.Partition]bool{}, true
+	failed, empty := map[waits.Partition]bool{}, true
 	for _, d := range parts {
 		if d.records > 0 {
 			c.read, c.again = c.read+d.records, c.again+d.again
@@ -227,7 +227,7 @@ const compareEvery = 100 * time.Millisecond
 
 // compare looks at an empty response, although others have got or written records for it: the leader does not know that it has been replaced. It adds
 // the partitions that the client still waits for to failed.
-func (c *client) compare(e *exchange, s *session, failed map[apps.Partition]bool, now time.Time) {
+func (c *client) compare(e *exchange, s *session, failed map[waits.Partition]bool, now time.Time) {
 	if now.Sub(s.compared) < compareEvery && !c.cannotRead {
 		return
 	}
@@ -242,7 +242,7 @@ func (c *client) compare(e *exchange, s *session, failed map[apps.Partition]bool
 
 // follow compares fetched records with the progress of the client's group. Requests to fetch do not name the group, so a
 // client with several groups is not followed.
-func (c *client) follow(e *exchange, at apps.Partition, first, end int64) {
+func (c *client) follow(e *exchange, at waits.Partition, first, end int64) {
 	s := c.sessions[e]
 	if len(c.groups) != 1 || s == nil {
 		return
@@ -261,7 +261,7 @@ func (c *client) takeOver(e *exchange, s *session, asked time.Time) {
 	for group := range c.groups {
 		for at, from := range e.proxy.clients.groups.resumed(group, s.partitions, asked) {
 			if w := waitFor(c.fetched, at); w.from.IsZero() { // otherwise it waits for another reason as well, and for longer
-				c.note(apps.Step{At: asked, What: apps.Unread, Partition: &at})
+				c.note(waits.Step{At: asked, What: waits.Unread, Partition: &at})
 				c.over(from, "read", at, asked)
 				w.trouble, w.worked = from, asked
 			}

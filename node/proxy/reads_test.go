@@ -7,17 +7,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // A leader that does not know that it has been replaced sends empty responses. Its consumer waits, because others get records of the partition.
 func TestConsumerOfReplacedLeaderWaits(t *testing.T) {
-	orders, began := apps.Partition{Topic: "orders"}, time.Now()
+	orders, began := waits.Partition{Topic: "orders"}, time.Now()
 	at := func(seconds float64) time.Time { return began.Add(time.Duration(seconds * float64(time.Second))) }
 	p := &Proxy{}
 	reads := func(name string, broker int32, isolation int8) func(seconds float64, offset, records int64) apps.Client {
 		c := p.clients.join(apps.Identity{Client: name}, began)
 		e := &exchange{entrance: &entrance{proxy: p}, id: broker}
-		s := &session{partitions: map[apps.Partition]int64{}, isolation: isolation}
+		s := &session{partitions: map[waits.Partition]int64{}, isolation: isolation}
 		c.sessions[e] = s
 		return func(seconds float64, offset, records int64) apps.Client {
 			now := at(seconds)
@@ -92,7 +93,7 @@ func TestConsumerWaitsOnlyWhileItWantsRecords(t *testing.T) {
 			request := kmsg.NewPtrFetchRequest()
 			request.Topics = []kmsg.FetchRequestTopic{{Topic: "changelog", Partitions: []kmsg.FetchRequestTopicPartition{kmsg.NewFetchRequestTopicPartition()}}}
 			c.fetches(e, request, at(now))
-			c.fetch(e, &asked{at: at(now)}, 0, []delivered{{Partition: apps.Partition{Topic: "changelog"}, batches: batches{records: 5, created: at(written), latest: at(now)}}}, at(now))
+			c.fetch(e, &asked{at: at(now)}, 0, []delivered{{Partition: waits.Partition{Topic: "changelog"}, batches: batches{records: 5, created: at(written), latest: at(now)}}}, at(now))
 			return c.sessions[e]
 		}
 		c.loseSession(reads(1, tt.fetched, tt.fetched), at(10))

@@ -6,13 +6,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/node/wire"
 )
 
 // refusal returns the response of a broker that refuses a request with an error. fetched contains the partitions that a
 // consumer reads on the connection. It returns nil for requests without such a response.
-func (p *Proxy) refusal(h wire.Header, request kmsg.Request, name string, fetched []apps.Partition) kmsg.Response {
+func (p *Proxy) refusal(h wire.Header, request kmsg.Request, name string, fetched []waits.Partition) kmsg.Response {
 	asked := kmsg.RequestForKey(h.Key)
 	if asked == nil || h.Version > asked.MaxVersion() {
 		return nil
@@ -105,7 +105,7 @@ func (p *Proxy) refusal(h wire.Header, request kmsg.Request, name string, fetche
 }
 
 // byTopic returns the numbers of partitions for each topic.
-func byTopic(all []apps.Partition) map[string][]int32 {
+func byTopic(all []waits.Partition) map[string][]int32 {
 	topics := map[string][]int32{}
 	for _, at := range all {
 		topics[at.Topic] = append(topics[at.Topic], at.Number)

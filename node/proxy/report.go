@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // report describes all clients, with the waits that ended after a time.
@@ -42,7 +43,7 @@ func (c *client) report(now, after time.Time) apps.Client {
 	r := apps.Client{
 		Identity: c.Identity, Groups: sorted(c.groups), Writes: topicsOf(c.produced), Reads: topicsOf(c.fetched),
 		Written: c.written, Twice: c.twice, Read: c.read, Connections: c.connections, Lost: c.lost, Since: c.since, Seen: c.seen, LastRecord: c.lastRecord,
-		Errors: maps.Clone(c.errors), Unread: c.unread, Waits: []apps.Stall{}, Stalls: []apps.Stall{}, Steps: append([]apps.Step{}, c.steps[max(0, len(c.steps)-latest):]...),
+		Errors: maps.Clone(c.errors), Unread: c.unread, Waits: []waits.Wait{}, Stalls: []waits.Wait{}, Steps: append([]waits.Step{}, c.steps[max(0, len(c.steps)-latest):]...),
 	}
 	r.WriteP99 = float64(c.latency.p99(now).Microseconds()) / 1000
 	for _, s := range c.stalls {
@@ -60,8 +61,8 @@ func (c *client) report(now, after time.Time) apps.Client {
 	if ended {
 		now = c.seen
 	}
-	waits := func(does string, at apps.Partition, from time.Time) {
-		s := apps.Stall{Does: does, Partition: at, From: from, Seconds: now.Sub(from).Seconds(), Steps: c.between(from, now), Unfinished: ended}
+	add := func(does string, at waits.Partition, from time.Time) {
+		s := waits.Wait{Does: does, Partition: at, From: from, Seconds: now.Sub(from).Seconds(), Steps: c.between(from, now), Unfinished: ended}
 		switch {
 		case now.Sub(from) < noticeable:
 		case !ended:
@@ -72,10 +73,10 @@ func (c *client) report(now, after time.Time) apps.Client {
 	}
 	for at, w := range c.produced {
 		if !w.from.IsZero() && (w.pending > 0 || w.tried.After(w.from)) {
-			waits("write", at, w.from)
+			add("write", at, w.from)
 		}
 	}
-	waiting := map[apps.Partition]time.Time{}
+	waiting := map[waits.Partition]time.Time{}
 	for at, w := range c.fetched {
 		if !w.from.IsZero() {
 			waiting[at] = w.from
@@ -89,9 +90,9 @@ func (c *client) report(now, after time.Time) apps.Client {
 		}
 	}
 	for at, from := range waiting {
-		waits("read", at, from)
+		add("read", at, from)
 	}
-	slices.SortFunc(r.Waits, func(a, b apps.Stall) int { return a.From.Compare(b.From) })
+	slices.SortFunc(r.Waits, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
 	return r
 }
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // The members of a share group request no offsets. The broker chooses their records, and several members read the same partition (KIP-932).
@@ -18,14 +18,14 @@ func (c *client) shareFetches(e *exchange, r *kmsg.ShareFetchRequest, now time.T
 	s.shared, c.shares = true, true
 	for _, t := range r.Topics {
 		for _, q := range t.Partitions {
-			p := apps.Partition{Topic: e.proxy.topic("", t.TopicID), Number: q.Partition}
+			p := waits.Partition{Topic: e.proxy.topic("", t.TopicID), Number: q.Partition}
 			s.partitions[p] = 0
 			waitFor(c.fetched, p)
 		}
 	}
 	for _, t := range r.ForgottenTopicsData {
 		for _, q := range t.Partitions {
-			delete(s.partitions, apps.Partition{Topic: e.proxy.topic("", t.TopicID), Number: q})
+			delete(s.partitions, waits.Partition{Topic: e.proxy.topic("", t.TopicID), Number: q})
 		}
 	}
 }
@@ -34,7 +34,7 @@ func (c *client) shareFetches(e *exchange, r *kmsg.ShareFetchRequest, now time.T
 func (p *Proxy) acquiredBy(r *kmsg.ShareFetchResponse) (all []delivered) {
 	for _, t := range r.Topics {
 		for _, q := range t.Partitions {
-			d := delivered{Partition: apps.Partition{Topic: p.topic("", t.TopicID), Number: q.Partition}, code: q.ErrorCode, batches: countRecords(q.Records)}
+			d := delivered{Partition: waits.Partition{Topic: p.topic("", t.TopicID), Number: q.Partition}, code: q.ErrorCode, batches: countRecords(q.Records)}
 			d.records = 0
 			for _, acquired := range q.AcquiredRecords {
 				n := acquired.LastOffset - acquired.FirstOffset + 1

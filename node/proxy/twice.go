@@ -5,12 +5,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // batch identifies records in a produce request. If a client sends them again, it has the same checksum.
 type batch struct {
-	apps.Partition
+	waits.Partition
 	checksum uint32
 }
 
@@ -22,7 +22,7 @@ func (p *Proxy) repeatable(r *kmsg.ProduceRequest) map[batch]int64 {
 	for _, t := range r.Topics {
 		for _, q := range t.Partitions {
 			if n := countRecords(q.Records).records; n > 0 && int64(binary.BigEndian.Uint64(q.Records[producerAt:])) < 0 {
-				all[batch{apps.Partition{Topic: p.topic(t.Topic, t.TopicID), Number: q.Partition}, binary.BigEndian.Uint32(q.Records[checksumAt:])}] = n
+				all[batch{waits.Partition{Topic: p.topic(t.Topic, t.TopicID), Number: q.Partition}, binary.BigEndian.Uint32(q.Records[checksumAt:])}] = n
 			}
 		}
 	}

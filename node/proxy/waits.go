@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // noticeable is the shortest wait that is reported.
@@ -53,7 +53,7 @@ type interest struct {
 // mostStalls limits the number of stalls that are kept for a client.
 const mostStalls = 1000
 
-func waitFor(waits map[apps.Partition]*wait, p apps.Partition) *wait {
+func waitFor(waits map[waits.Partition]*wait, p waits.Partition) *wait {
 	w := waits[p]
 	if w == nil {
 		w = &wait{}
@@ -162,21 +162,21 @@ func (w *wait) arrives(created, latest time.Time, broker int32, now time.Time) (
 }
 
 // prolong adds a wait for records to the stalls, in place of the part that seemed to be all of it.
-func (c *client) prolong(at apps.Partition, seemed, from, now time.Time) {
+func (c *client) prolong(at waits.Partition, seemed, from, now time.Time) {
 	if from.IsZero() {
 		return
 	}
-	c.stalls = slices.DeleteFunc(c.stalls, func(s apps.Stall) bool { return s.Does == "read" && s.Partition == at && s.From.Equal(seemed) })
+	c.stalls = slices.DeleteFunc(c.stalls, func(s waits.Wait) bool { return s.Does == "read" && s.Partition == at && s.From.Equal(seemed) })
 	c.over(from, "read", at, now)
 }
 
 // over adds a wait that has ended to the stalls, if it was long enough.
-func (c *client) over(from time.Time, does string, at apps.Partition, now time.Time) {
+func (c *client) over(from time.Time, does string, at waits.Partition, now time.Time) {
 	if from.IsZero() || now.Sub(from) < noticeable {
 		return
 	}
 	if len(c.stalls) == mostStalls {
 		c.stalls = c.stalls[1:]
 	}
-	c.stalls = append(c.stalls, apps.Stall{Does: does, Partition: at, From: from, Seconds: now.Sub(from).Seconds(), Steps: c.between(from, now)})
+	c.stalls = append(c.stalls, waits.Wait{Does: does, Partition: at, From: from, Seconds: now.Sub(from).Seconds(), Steps: c.between(from, now)})
 }

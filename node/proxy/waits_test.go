@@ -90,10 +90,10 @@ func TestRecordsThatAGroupSkipsOrReadsAgain(t *testing.T) {
 // A client that closes its connection because the broker does not respond still waits for the partition, unless it reads
 // it on another connection.
 func TestWaitGoesOnAfterClientGaveUp(t *testing.T) {
-	orders, now := apps.Partition{Topic: "orders"}, time.Now()
+	orders, now := waits.Partition{Topic: "orders"}, time.Now()
 	asked := now.Add(-30 * time.Second)
 	at := func(asked time.Time) *session {
-		return &session{partitions: map[apps.Partition]int64{orders: 7}, asked: asked, wait: 500 * time.Millisecond, open: true}
+		return &session{partitions: map[waits.Partition]int64{orders: 7}, asked: asked, wait: 500 * time.Millisecond, open: true}
 	}
 	for _, elsewhere := range []bool{false, true} {
 		var all clients
@@ -214,14 +214,14 @@ func TestWaitForRecords(t *testing.T) {
 
 // An application whose connections are cut goes on waiting while it tries to connect, and for a while after that.
 func TestWaitGoesOnWhileClientTriesToConnect(t *testing.T) {
-	orders, began := apps.Partition{Topic: "orders"}, time.Now()
+	orders, began := waits.Partition{Topic: "orders"}, time.Now()
 	var all clients
 	who := apps.Identity{Client: "billing"}
 	login := who
 	login.User = "ann"
 	c, e := all.join(login, began), &exchange{}
 	c.writes(e, &asked{Header: wire.Header{Key: keyProduce}, at: began}, orders)
-	c.left(e, []*asked{{at: began, writes: []apps.Partition{orders}}}, true)
+	c.left(e, []*asked{{at: began, writes: []waits.Partition{orders}}}, true)
 	c.losesConnection()
 	at := func(seconds int) time.Time { return began.Add(time.Duration(seconds) * time.Second) }
 	for _, seconds := range []int{10, 20, 30} {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -62,7 +63,7 @@ func (s *Screen) detail(p *ui.Pane) {
 			p.Fact("fault", fmt.Sprintf("%s (%s so far)", f, ui.Plural(f.Hits, "request")), themes.Warn)
 		}
 	}
-	p.Fact("waits", waits(c.Waits), themes.Bad)
+	p.Fact("waits", awaited(c.Waits), themes.Bad)
 	p.Fact("errors", errors(c.Errors), themes.Warn)
 	if longest, found := c.Longest(); found {
 		p.Fact("longest wait", longest.String()+", at "+p.Clock(longest.From), themes.Text)
@@ -84,8 +85,8 @@ func affects(f apps.Fault, c *apps.Client) bool {
 	return (f.Client == "" || f.Client == c.Client || f.Client == c.Application) && (f.Group == "" || slices.Contains(c.Groups, f.Group))
 }
 
-// waits names the partitions that a client waits for.
-func waits(all []apps.Stall) string {
+// awaited names the partitions that a client waits for.
+func awaited(all []waits.Wait) string {
 	var names []string
 	for _, w := range all {
 		names = append(names, "to "+w.Does+" "+w.Partition.String())

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -32,11 +33,11 @@ func crowded() ui.Data {
 	status := *d.Status
 	status.Nodes = append(status.Nodes[:len(status.Nodes):len(status.Nodes)], cluster.NodeStatus{Name: "writer-2", Role: cluster.Measuring, State: cluster.Serving})
 	d.Status = &status
-	wait := apps.Stall{Does: "write", Partition: apps.Partition{Topic: "orders"}, From: at(60), Seconds: 5}
+	wait := waits.Wait{Does: "write", Partition: waits.Partition{Topic: "orders"}, From: at(60), Seconds: 5}
 	d.Apps.Clients = []apps.Client{
-		{Identity: apps.Identity{Client: "mail"}, Connections: 1, Stalls: []apps.Stall{wait}},
-		{Identity: apps.Identity{Client: "shop"}, Connections: 1, Waits: []apps.Stall{wait}},
-		{Identity: apps.Identity{Client: "import"}, Stalls: []apps.Stall{wait}},
+		{Identity: apps.Identity{Client: "mail"}, Connections: 1, Stalls: []waits.Wait{wait}},
+		{Identity: apps.Identity{Client: "shop"}, Connections: 1, Waits: []waits.Wait{wait}},
+		{Identity: apps.Identity{Client: "import"}, Stalls: []waits.Wait{wait}},
 	}
 	return d
 }

@@ -3,8 +3,8 @@ package ui
 import (
 	"fmt"
 
-	"kdrill/admin/apps"
 	"kdrill/admin/shell"
+	"kdrill/admin/waits"
 	"kdrill/themes"
 )
 
@@ -15,7 +15,7 @@ type StartProxy struct{}
 func (StartProxy) Line() shell.Line { return shell.Command("kdrill proxy") }
 
 // Steps adds what happened to a client, the newest first. Equal steps in a row share a line, with the time of the last one.
-func (p *Pane) Steps(title string, all []apps.Step) {
+func (p *Pane) Steps(title string, all []waits.Step) {
 	p.Head(Line{}.Dim(title))
 	if len(all) == 0 {
 		p.Lines(Line{}.Gap(marker).Add(themes.Faint, "No errors, no lost connections."))
@@ -26,7 +26,7 @@ func (p *Pane) Steps(title string, all []apps.Step) {
 			times++
 		}
 		role := themes.Warn
-		if step.What == apps.AskedMetadata || step.What == apps.Replaced {
+		if step.What == waits.AskedMetadata || step.What == waits.Replaced {
 			role = themes.Dim
 		}
 		line := Line{}.Gap(marker).Dim(p.Clock(step.At)).Gap(2).Add(role, text)

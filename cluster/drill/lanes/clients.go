@@ -7,15 +7,16 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 )
 
 // Clients returns a lane for each application that had to wait between two times, the longest wait first. Clients with the same name share a lane.
 func Clients(all []apps.Client, from, to time.Time) (lanes []Lane) {
 	named := map[string]*Lane{}
-	most := map[string]apps.Stall{}
+	most := map[string]waits.Wait{}
 	for i := range all {
 		c := &all[i]
-		add := func(s apps.Stall, end time.Time) {
+		add := func(s waits.Wait, end time.Time) {
 			if end.Before(from) || s.From.After(to) {
 				return
 			}

@@ -15,16 +15,16 @@ import (
 func TestLanesOfApplications(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	at := func(s float64) time.Time { return start.Add(time.Duration(s * float64(time.Second))) }
-	stall := func(does string, from, seconds float64) apps.Stall {
-		return apps.Stall{Does: does, Partition: apps.Partition{Topic: "orders"}, From: at(from), Seconds: seconds}
+	stall := func(does string, from, seconds float64) waits.Wait {
+		return waits.Wait{Does: does, Partition: waits.Partition{Topic: "orders"}, From: at(from), Seconds: seconds}
 	}
-	client := func(id string, now []apps.Stall, over ...apps.Stall) apps.Client {
+	client := func(id string, now []waits.Wait, over ...waits.Wait) apps.Client {
 		return apps.Client{Identity: apps.Identity{Client: id}, Waits: now, Stalls: over}
 	}
 	var got []string
 	for _, l := range Clients([]apps.Client{
 		client("quiet", nil), client("earlier", nil, stall("write", -9, 2)),
-		client("billing", nil, stall("write", 1, 2)), client("billing", nil, stall("read", -1, 2)), client("mail", []apps.Stall{stall("read", 6, 1)}),
+		client("billing", nil, stall("write", 1, 2)), client("billing", nil, stall("read", -1, 2)), client("mail", []waits.Wait{stall("read", 6, 1)}),
 	}, at(0), at(10)) {
 		for _, s := range l.Spans {
 			l.Name += fmt.Sprintf(", %s %v to %v", s.Is, s.From.Sub(start).Seconds(), s.To.Sub(start).Seconds())

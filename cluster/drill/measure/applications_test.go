@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 )
 
@@ -14,10 +15,10 @@ import (
 func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 	began := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
 	at := func(seconds float64) time.Time { return began.Add(time.Duration(seconds * float64(time.Second))) }
-	stall := func(partition int32, from, seconds float64) apps.Stall {
-		return apps.Stall{Does: "write", Partition: apps.Partition{Topic: "orders", Number: partition}, From: at(from), Seconds: seconds}
+	stall := func(partition int32, from, seconds float64) waits.Wait {
+		return waits.Wait{Does: "write", Partition: waits.Partition{Topic: "orders", Number: partition}, From: at(from), Seconds: seconds}
 	}
-	view := func(now float64, waits, over []apps.Stall, faults ...apps.Fault) apps.View {
+	view := func(now float64, waits, over []waits.Wait, faults ...apps.Fault) apps.View {
 		first, second := apps.Client{Identity: apps.Identity{Application: "billing", Client: "producer-1"}}, apps.Client{Identity: apps.Identity{Application: "billing", Client: "producer-2"}}
 		first.Waits, second.Stalls = waits, over
 		return apps.View{Report: apps.Report{At: at(now), Clients: []apps.Client{first, second}, Faults: faults}}
@@ -28,11 +29,11 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 		got = append(got, tag+" "+subject+" "+change+" "+note)
 	}}
 	for _, v := range []apps.View{
-		view(1, nil, []apps.Stall{stall(0, -5, 4)}), // before this supervisor
-		view(2, []apps.Stall{stall(0, 1, 1), stall(1, 1.2, 0.8)}, nil, apps.Fault{ID: 1, Request: "produce", For: 3000}),
-		view(3, []apps.Stall{stall(1, 1.2, 1.8)}, []apps.Stall{stall(0, 1, 1.9)}, apps.Fault{ID: 1, Request: "produce", For: 3000}),
-		view(5, nil, []apps.Stall{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}),
-		view(6, nil, []apps.Stall{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}, apps.Fault{ID: 2, Request: "end-txn", After: true, Times: 1, Hits: 1}),
+		view(1, nil, []waits.Wait{stall(0, -5, 4)}), // before this supervisor
+		view(2, []waits.Wait{stall(0, 1, 1), stall(1, 1.2, 0.8)}, nil, apps.Fault{ID: 1, Request: "produce", For: 3000}),
+		view(3, []waits.Wait{stall(1, 1.2, 1.8)}, []waits.Wait{stall(0, 1, 1.9)}, apps.Fault{ID: 1, Request: "produce", For: 3000}),
+		view(5, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}),
+		view(6, nil, []waits.Wait{stall(0, 1, 1.9), stall(1, 1.2, 3.1)}, apps.Fault{ID: 2, Request: "end-txn", After: true, Times: 1, Hits: 1}),
 	} {
 		o.look(cluster.DefaultName, v)
 	}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
+	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/tui/ui"
 )
@@ -26,25 +27,25 @@ func Applications() ui.Data {
 	client := func(id, software, user string, connections int, seen time.Duration) apps.Client {
 		return apps.Client{Identity: apps.Identity{Client: id, Software: software, User: user, Host: "127.0.0.1"}, Connections: connections, Since: at(time.Hour), Seen: at(seen)}
 	}
-	orders := &apps.Partition{Topic: "orders"}
+	orders := &waits.Partition{Topic: "orders"}
 	checkout := client("checkout-1", "librdkafka 2.12.0", "shop", 3, 0)
 	checkout.Writes, checkout.Written, checkout.Errors = []string{"orders"}, 40_112, map[string]int{"NOT_LEADER_FOR_PARTITION": 14}
 	checkout.WriteP99 = 12.4
-	checkout.Stalls = []apps.Stall{{Does: "write", Partition: *orders, From: at(5 * time.Second), Seconds: 3.1, Steps: []apps.Step{
-		{At: at(5 * time.Second), What: apps.LostConnection, Broker: 2}, {At: at(2000 * time.Millisecond), What: apps.AskedMetadata},
+	checkout.Stalls = []waits.Wait{{Does: "write", Partition: *orders, From: at(5 * time.Second), Seconds: 3.1, Steps: []waits.Step{
+		{At: at(5 * time.Second), What: waits.LostConnection, Broker: 2}, {At: at(2000 * time.Millisecond), What: waits.AskedMetadata},
 	}}}
-	checkout.Steps = []apps.Step{
-		{At: at(5 * time.Second), What: apps.LostConnection, Broker: 2},
-		{At: at(4900 * time.Millisecond), What: apps.AskedMetadata},
-		{At: at(4800 * time.Millisecond), What: apps.Refused, Does: "write", Partition: orders, Error: "NOT_LEADER_FOR_PARTITION"},
-		{At: at(4700 * time.Millisecond), What: apps.Refused, Does: "write", Partition: orders, Error: "NOT_LEADER_FOR_PARTITION"},
-		{At: at(2000 * time.Millisecond), What: apps.AskedMetadata},
+	checkout.Steps = []waits.Step{
+		{At: at(5 * time.Second), What: waits.LostConnection, Broker: 2},
+		{At: at(4900 * time.Millisecond), What: waits.AskedMetadata},
+		{At: at(4800 * time.Millisecond), What: waits.Refused, Does: "write", Partition: orders, Error: "NOT_LEADER_FOR_PARTITION"},
+		{At: at(4700 * time.Millisecond), What: waits.Refused, Does: "write", Partition: orders, Error: "NOT_LEADER_FOR_PARTITION"},
+		{At: at(2000 * time.Millisecond), What: waits.AskedMetadata},
 	}
 	billing := client("billing-7f9c", "apache-kafka-java 4.1.0", "billing", 4, 4*time.Second)
 	billing.Process = apps.Process{Program: "java Billing", PID: 4711}
 	billing.Groups, billing.Reads, billing.Read = []string{"billing"}, []string{"orders"}, 39_998
-	billing.Waits = []apps.Stall{{Does: "read", Partition: *orders, From: at(4900 * time.Millisecond), Seconds: 4.9}}
-	billing.Steps = []apps.Step{{At: at(4900 * time.Millisecond), What: apps.LostConnection, Broker: 2, Seconds: 0.4}}
+	billing.Waits = []waits.Wait{{Does: "read", Partition: *orders, From: at(4900 * time.Millisecond), Seconds: 4.9}}
+	billing.Steps = []waits.Step{{At: at(4900 * time.Millisecond), What: waits.LostConnection, Broker: 2, Seconds: 0.4}}
 	connect := client("connect-worker-3", "apache-kafka-java 3.9.1", "connect", 2, time.Second)
 	connect.Groups, connect.Reads, connect.Read = []string{"connect-sink"}, []string{"invoices", "orders", "payments", "refunds", "shipments"}, 812_004
 	import1 := client("import", "kgo v1.22.4", "", 0, 12*time.Minute)
