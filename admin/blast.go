@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // Blast is the effect of nodes failing now.

@@ -17,7 +17,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
 	"kdrill/admin/security"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Client reads and changes a cluster. It has a separate Kafka client for each broker, which knows no other broker and

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // Level is a level of health.

@@ -1,6 +1,6 @@
 package admin
 
-import "kdrill/admin/shell"
+import "kdrill/internal/shell"
 
 // UnsetError is the error of a feature that needs an option which the user has not given. It names the option.
 type UnsetError string

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // PermissionError is the error of a request that the user may not send, with the permission that it needs.

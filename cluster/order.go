@@ -3,7 +3,7 @@ package cluster
 import (
 	"time"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Order is an action on nodes, such as kill broker-2. Commands and keys create it, and the supervisor carries it out.

@@ -14,8 +14,8 @@ import (
 	"strings"
 
 	"kdrill/cluster/host"
-	"kdrill/cluster/strict"
-	"kdrill/node/commented"
+	"kdrill/internal/commented"
+	"kdrill/internal/strict"
 
 	"go.yaml.in/yaml/v3"
 )

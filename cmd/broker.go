@@ -10,8 +10,8 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 func newBrokers(a *app) *cobra.Command {

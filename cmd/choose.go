@@ -11,9 +11,9 @@ import (
 	"sync"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/plain"
-	"kdrill/admin/shell"
 	"kdrill/cluster"
+	"kdrill/internal/plain"
+	"kdrill/internal/shell"
 )
 
 // This file chooses the cluster of a command. Local clusters and contexts share one list of names. A command that names no cluster uses

@@ -9,7 +9,7 @@ import (
 
 	"github.com/mattn/go-runewidth"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // columns prints an aligned table. A heading that starts with ">" aligns its column to the right.

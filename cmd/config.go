@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/spelling"
+	"kdrill/internal/spelling"
 )
 
 // settable are the flags of the console whose defaults the user can set in a file.

@@ -24,7 +24,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
-	"kdrill/node/memory"
+	"kdrill/internal/memory"
 	"kdrill/themes"
 	"kdrill/tui"
 )

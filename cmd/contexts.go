@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/plain"
 	"kdrill/admin/security"
-	"kdrill/admin/shell"
+	"kdrill/internal/plain"
+	"kdrill/internal/shell"
 )
 
 func newContext(a *app) *cobra.Command {

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // newCopy returns the command that copies records.

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/term"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // display is the standard output or standard error of every command. It replaces control characters, because names, records and errors come

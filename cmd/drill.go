@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/shell"
 )
 
 func newDrill(a *app) *cobra.Command {

@@ -9,7 +9,7 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"kdrill/admin"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // eventLines prints events in columns, which become wider if an event needs more room.

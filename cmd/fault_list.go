@@ -10,12 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/internal/shell"
 )
 
 func newFaultList(a *app) *cobra.Command {

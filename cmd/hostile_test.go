@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/node/testkit/bomb"
 )
 

@@ -21,8 +21,8 @@ var rules = []struct {
 	{"kdrill/cmd", []string{"kdrill"}},
 	{"kdrill/cmd/manual", []string{"kdrill/cmd", "kdrill/tui"}},
 	{"kdrill/tui", []string{"kdrill/tui", "kdrill/admin", "kdrill/cluster", "kdrill/themes"}},
-	{"kdrill/admin", []string{"kdrill/admin", "kdrill/node/layout", "kdrill/node/certs", "kdrill/node/properties", "kdrill/node/commented"}},
-	{"kdrill/cluster", []string{"kdrill/cluster", "kdrill/node/commented", "kdrill/node/properties", "kdrill/admin/shell", "kdrill/admin/spelling"}},
+	{"kdrill/admin", []string{"kdrill/admin", "kdrill/internal/layout", "kdrill/internal/certs", "kdrill/internal/properties", "kdrill/internal/commented"}},
+	{"kdrill/cluster", []string{"kdrill/cluster", "kdrill/internal/commented", "kdrill/internal/properties", "kdrill/internal/shell", "kdrill/internal/spelling"}},
 	{"kdrill/cluster/host", []string{"kdrill/cluster/host", "kdrill/cluster/relay", "kdrill/cluster/remote"}},
 	{"kdrill/cluster/drill", []string{"kdrill/cluster", "kdrill/admin", "kdrill/node/client"}},
 	{"kdrill/node", []string{"kdrill/node"}},
@@ -36,7 +36,7 @@ var rules = []struct {
 const internalFolder = "kdrill/internal"
 
 // majorityPackage defines majorities. Every package may import it.
-const majorityPackage = "kdrill/node/majority"
+const majorityPackage = "kdrill/internal/majority"
 
 // observerPackage creates snapshots. The console gets them from its caller, whatever their source.
 const observerPackage = "kdrill/admin/observe"

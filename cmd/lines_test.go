@@ -20,8 +20,8 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/admin/shell"
 	"kdrill/cluster"
+	"kdrill/internal/shell"
 	"kdrill/tui/ui"
 )
 

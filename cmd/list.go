@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // list reads a list and prints it.

@@ -8,12 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/logfile"
 	"kdrill/node/broker"
 	"kdrill/node/client"
 	"kdrill/node/coordinator"
 	"kdrill/node/kraft/combined"
 	"kdrill/node/kraft/server"
-	"kdrill/node/logfile"
 	"kdrill/node/proxy"
 )
 

@@ -16,10 +16,10 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/security"
 	"kdrill/cluster"
+	"kdrill/internal/certs"
+	"kdrill/internal/sameuser"
 	"kdrill/internal/userfile"
-	"kdrill/node/certs"
 	"kdrill/node/proxy"
-	"kdrill/node/sameuser"
 )
 
 // proxyFlags describe a new proxy.

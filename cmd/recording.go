@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/recording"
+	"kdrill/internal/shell"
 	"kdrill/tui"
 )
 

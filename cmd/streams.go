@@ -9,7 +9,7 @@ import (
 	"io"
 	"strings"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // streams are the input and the output of a command. They print results and ask questions.

@@ -10,7 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/supervise"
-	"kdrill/node/logfile"
+	"kdrill/internal/logfile"
 )
 
 func newSupervise(a *app) *cobra.Command {

@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 type tailFlags struct {

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/shell"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/targets"
 	"kdrill/cluster/host"
+	"kdrill/internal/shell"
 )
 
 func newTargets(a *app) *cobra.Command {

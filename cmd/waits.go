@@ -13,8 +13,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/admin/plain"
 	"kdrill/admin/waits"
+	"kdrill/internal/plain"
 )
 
 func newWaits(a *app) *cobra.Command {

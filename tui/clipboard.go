@@ -8,7 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -8,8 +8,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
 	"kdrill/cluster"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

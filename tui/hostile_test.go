@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 
 	"kdrill/admin/operate"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/tui/ui"
 	"kdrill/tui/ui/uitest"
 )

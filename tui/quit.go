@@ -6,7 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -13,8 +13,8 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin/plain"
 	"kdrill/admin/records"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

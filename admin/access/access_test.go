@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // rules reads rules from lines such as "User:ann Allow Read topic ord* 10.0.0.1".

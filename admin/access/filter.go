@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Filter selects rules. An empty field selects every value.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Targets are the resources in the options of a command.

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // errOff is the error of a cluster without an authorizer.

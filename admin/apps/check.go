@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/admin/spelling"
+	"kdrill/internal/spelling"
 )
 
 // most is a day in milliseconds.

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Flags are the flags that describe a fault: on the command line, in a drill and in the console.

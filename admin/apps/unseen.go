@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/spelling"
+	"kdrill/internal/spelling"
 )
 
 // Omitted returns a sentence about the clients that the report lacks, or "" if it has all.

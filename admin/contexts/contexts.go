@@ -20,8 +20,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"kdrill/internal/commented"
 	"kdrill/internal/userfile"
-	"kdrill/node/commented"
 )
 
 // Context is a named cluster. Its keys are the names of the corresponding flags.

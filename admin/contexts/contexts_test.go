@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"kdrill/admin/security"
+	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 func write(t *testing.T, dir, name, text string) string {

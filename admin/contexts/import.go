@@ -13,11 +13,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"kdrill/admin/plain"
 	"kdrill/admin/security"
-	"kdrill/admin/shell"
+	"kdrill/internal/plain"
+	"kdrill/internal/properties"
+	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 // Found is a cluster found in a file of another tool.

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Names consist of lower-case letters of any script, digits and some punctuation.

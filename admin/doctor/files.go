@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 // Files reads the configurations of brokers and ZooKeeper nodes, and reports the mistakes that prevent a new cluster

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kdrill/admin"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Finding is the result of one step of an examination.

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/ensemble"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // coordinators checks every ZooKeeper server that the user named.

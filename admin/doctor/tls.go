@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"kdrill/admin/security"
-	"kdrill/node/certs"
+	"kdrill/internal/certs"
 )
 
 // secure performs the TLS handshake on a connection.

@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Connectors lists the connectors of Kafka Connect.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Hanging lists open transactions that no coordinator will end. Readers with isolation.level=read_committed stop in front

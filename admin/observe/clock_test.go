@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/watch"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // Znodes have the time of the server that wrote them. A broker is away for 5 s, and a leader moves 50 ms after it went.

@@ -19,7 +19,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"kdrill/admin"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // askInFlight is the name of this query in observation.busy and due.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kdrill/admin/znodes"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 
 	"kdrill/admin"
 )

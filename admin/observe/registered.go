@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/security"
 	"kdrill/admin/znodes"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 
 	"kdrill/admin"
 )

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/ensemble"
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 
 	"kdrill/admin"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin/ensemble"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 
 	"kdrill/admin"
 )

@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // AbortTransaction aborts an open transaction in one partition. It is for transactions that no coordinator will end.

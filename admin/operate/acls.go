@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/access"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // AddACLs adds access rules.

@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // AlterConfigs sets and removes configs of a topic, a broker or all brokers. For a removed config, the value of the next

@@ -15,9 +15,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
-	"kdrill/admin/shell"
+	"kdrill/internal/properties"
+	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 // ConfigureConnector creates a connector, or replaces its configuration.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // TurnConnectors resumes, pauses or stops connectors.

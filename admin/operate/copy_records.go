@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // CopyRecords copies the current records of a topic to another topic, or to the topics that each record names.

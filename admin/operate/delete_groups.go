@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // DeleteGroups deletes groups and their committed offsets. Their members must be stopped first.

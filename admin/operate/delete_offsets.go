@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // DeleteOffsets deletes a group's committed offsets for topics that it no longer reads. Members may continue to read

@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/schemas"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // DeleteSchema deletes versions of a subject, or whole subjects. Registries delete in two steps: first softly, so that

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Elect makes the preferred replicas leaders of their partitions again.

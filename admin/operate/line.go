@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 func withConfigs(line shell.Line, configs map[string]string) shell.Line {

@@ -15,7 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // MoveReplicas moves replicas of partitions to other brokers, or changes their number. It moves as few as possible.

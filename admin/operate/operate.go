@@ -19,7 +19,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Operation changes something in a cluster.

@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/access"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // AlterQuota sets and removes limits of a client.

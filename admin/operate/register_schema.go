@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/schemas"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // onServer is embedded by operations on other servers than the brokers. They plan with [Current].

@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // RemoveMembers removes members from a group, so that the others get their partitions at once.

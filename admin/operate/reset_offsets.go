@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/observe"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // ResetOffsets changes the committed offsets of groups. Their members must be stopped, because they would overwrite the

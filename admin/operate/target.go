@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // Target is the new position of a group, as in the options of Apache's kafka-consumer-groups.

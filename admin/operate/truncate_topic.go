@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // TruncateTopics deletes all records of topics. The topics stay, and new records continue with the next offsets.

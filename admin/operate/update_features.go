@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // UpdateFeatures changes the levels of features.

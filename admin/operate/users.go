@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/access"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // SetPassword creates a user that logs in with SCRAM, or changes its password.

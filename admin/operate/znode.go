@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"kdrill/admin"
-	"kdrill/admin/shell"
 	"kdrill/admin/znodes"
+	"kdrill/internal/shell"
 )
 
 // OnZnode is an operation on a znode of ZooKeeper. It needs no broker.

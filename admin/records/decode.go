@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Text converts bytes to readable text. UTF-8 is returned unchanged, except that terminal control characters are

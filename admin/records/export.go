@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Export writes records to a file: as lines of JSON, or as CSV with additional columns.

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 )
 
 // deliver sends batches to the leader of their partitions and processes its answer.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Text formats a schema for reading, one field per line.

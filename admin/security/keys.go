@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/spelling"
+	"kdrill/internal/spelling"
 )
 
 // used lists the keys with an effect: those of Apache's clients, of Confluent's clients for a schema registry, and of

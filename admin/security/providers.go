@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 // A value may refer to another place: ${NAME:KEY} and ${NAME:PATH:KEY} are replaced by the provider NAME of

@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"strings"
 
-	"kdrill/node/properties"
+	"kdrill/internal/properties"
 )
 
 // registryPrefix is an optional prefix of the settings for the registry's login.

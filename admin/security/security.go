@@ -20,8 +20,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 
+	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 // Settings are the settings of a client.properties for a Kafka client.

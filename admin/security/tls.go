@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/certs"
 	"kdrill/internal/userfile"
-	"kdrill/node/certs"
 )
 
 // tls reads the settings with a prefix: stores in PEM, PKCS12 or JKS, or librdkafka's PEM files.

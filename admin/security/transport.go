@@ -6,7 +6,7 @@ import (
 	"net"
 	"net/http"
 
-	"kdrill/node/certs"
+	"kdrill/internal/certs"
 )
 
 // Transport returns a transport for a schema registry or token endpoint. It accepts the same certificates as

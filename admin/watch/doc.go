@@ -12,7 +12,7 @@ package watch
 import (
 	"time"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // Update is the result of one reading: one of the types below.

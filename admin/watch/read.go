@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 func (w *Watcher) readBrokers(ctx context.Context) error {

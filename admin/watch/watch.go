@@ -14,7 +14,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/admin/ensemble"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // Config selects the cluster to watch.

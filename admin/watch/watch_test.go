@@ -14,7 +14,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/cluster/testkit/stage"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // follow runs a watcher until the test ends.

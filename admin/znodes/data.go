@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 )
 
 // Format is a way to display data.

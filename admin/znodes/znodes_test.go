@@ -18,7 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/admin/ensemble"
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/node/coordinator"
 	"kdrill/node/testkit/freeport"
 )

@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"kdrill/cluster/strict"
+	"kdrill/internal/strict"
 )
 
 // Store keeps the distributions of a user. Each has a folder with its name, which contains entry.yaml and, for an unpacked archive, kafka/.

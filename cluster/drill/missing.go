@@ -10,7 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // Missing returns the nodes that do not run according to their supervisor. The cluster may still count on them.

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // Misnamed is the error for a word that stands for no node. It says which words do.

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // rollEvery is the time between two checks during a rolling restart.

@@ -14,7 +14,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/apache"
 	"kdrill/cluster/host"
-	java "kdrill/node/properties"
+	java "kdrill/internal/properties"
 )
 
 // kraftConfig returns the server.properties of a broker, a controller, or a node with both roles.

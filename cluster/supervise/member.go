@@ -17,7 +17,7 @@ import (
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
 	"kdrill/cluster/relay"
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // member is a node of the cluster with the supervisor's state for it.

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 	"kdrill/node/testkit/freeport"
 )
 

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/memory"
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/auth"
 	"kdrill/node/broker/kraft"
@@ -18,7 +19,6 @@ import (
 	"kdrill/node/kraft/image"
 	"kdrill/node/kraft/observer"
 	"kdrill/node/kraft/record"
-	"kdrill/node/memory"
 	"kdrill/node/wire"
 )
 

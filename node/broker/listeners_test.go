@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/wire"
 )

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/ledger"
 )

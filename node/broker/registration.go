@@ -12,9 +12,9 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/internal/layout"
+	"kdrill/internal/memory"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/layout"
-	"kdrill/node/memory"
 )
 
 // registration is the broker's ephemeral znode. Its czxid is the broker's epoch, so a later registration has a greater

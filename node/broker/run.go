@@ -11,12 +11,12 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/memory"
 	"kdrill/node/broker/kraft"
 	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/network"
 	"kdrill/node/broker/settings"
 	"kdrill/node/log"
-	"kdrill/node/memory"
 )
 
 // Run serves one broker with the server.properties at configPath until ctx ends. It writes its log to out. The error is

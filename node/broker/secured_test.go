@@ -26,8 +26,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/auth"
-	"kdrill/node/layout"
 	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/need"

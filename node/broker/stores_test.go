@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"software.sslmate.com/src/go-pkcs12"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 	"kdrill/node/testkit/authority"
 	"kdrill/node/wire"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // patiently keeps a client from asking once more what takes long on a busy machine: that would make a second token.

@@ -11,12 +11,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/controller"
 	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/state"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/layout"
 	"kdrill/node/wire"
 )
 

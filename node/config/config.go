@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
-	"kdrill/node/properties"
 )
 
 // File is a parsed configuration file with the positions of its values.

@@ -5,11 +5,11 @@ import (
 	"io"
 	"time"
 
+	"kdrill/internal/memory"
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/coordinator/quorum"
 	"kdrill/node/coordinator/state"
 	"kdrill/node/coordinator/tree"
-	"kdrill/node/memory"
 )
 
 // waiter is the token that a connection submits to the quorum with a command. done receives the result, under the write

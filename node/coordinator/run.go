@@ -16,10 +16,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kdrill/internal/loopback"
+	"kdrill/internal/memory"
 	"kdrill/node/coordinator/members"
 	"kdrill/node/coordinator/quorum"
 	"kdrill/node/coordinator/store"
-	"kdrill/node/memory"
 )
 
 // folder is the name of a node's folder below dataDir and dataLogDir.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"kdrill/internal/certs"
 	"kdrill/internal/userfile"
-	"kdrill/node/certs"
 	"kdrill/node/config"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/security"
-	"kdrill/node/sameuser"
+	"kdrill/internal/sameuser"
 	"kdrill/node/testkit/freeport"
 )
 

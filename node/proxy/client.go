@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
-	"kdrill/node/owner"
+	"kdrill/internal/owner"
 	"kdrill/node/wire"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/owner"
-	"kdrill/node/sameuser"
+	"kdrill/internal/owner"
+	"kdrill/internal/sameuser"
 	"kdrill/node/wire"
 )
 

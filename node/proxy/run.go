@@ -21,9 +21,9 @@ import (
 	"time"
 
 	"kdrill/admin/security"
+	"kdrill/internal/memory"
+	"kdrill/internal/sameuser"
 	"kdrill/node/config"
-	"kdrill/node/memory"
-	"kdrill/node/sameuser"
 )
 
 // ServingFile is written to the folder of the configuration when the proxy accepts connections.

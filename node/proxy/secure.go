@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"kdrill/internal/certs"
 	"kdrill/internal/userfile"
-	"kdrill/node/certs"
 )
 
 // AuthorityFile is the certificate that clients must trust. The proxy writes it to the folder of its configuration if it

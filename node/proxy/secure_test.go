@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/apps"
-	"kdrill/node/certs"
+	"kdrill/internal/certs"
 	"kdrill/node/testkit/freeport"
 )
 

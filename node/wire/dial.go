@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl"
 
-	"kdrill/node/certs"
+	"kdrill/internal/certs"
 )
 
 // Dialer connects to the brokers of one listener.

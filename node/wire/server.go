@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/sameuser"
+	"kdrill/internal/sameuser"
 )
 
 // Request is one request for a handler.

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 
 	"kdrill/admin"
-	"kdrill/admin/plain"
 	"kdrill/admin/records"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/plain"
 	"kdrill/admin/records"
+	"kdrill/internal/plain"
 	"kdrill/tui/ui"
 )
 

@@ -3,8 +3,8 @@ package ui
 import (
 	"fmt"
 
-	"kdrill/admin/shell"
 	"kdrill/admin/waits"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 )
 

@@ -1,8 +1,8 @@
 package ui
 
 import (
-	"kdrill/admin/shell"
 	"kdrill/cluster/drill/play"
+	"kdrill/internal/shell"
 )
 
 // ReadDrills reads the drills and their results; the answer is [Drills].

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"kdrill/admin/shell"
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
+	"kdrill/internal/shell"
 )
 
 // Heal undoes the faults of nodes, or all faults if Nodes is empty.

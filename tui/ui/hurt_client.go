@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 )
 

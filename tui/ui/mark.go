@@ -4,8 +4,8 @@ import (
 	"errors"
 	"slices"
 
-	"kdrill/admin/shell"
 	"kdrill/cluster/drill"
+	"kdrill/internal/shell"
 )
 
 // Mark records a fault that kdrill did not cause, or its end. It changes nothing.

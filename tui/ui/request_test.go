@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"kdrill/admin/operate"
-	"kdrill/admin/shell"
 	"kdrill/cluster"
+	"kdrill/internal/shell"
 )
 
 func TestDeedsAreCommandLinesForAShell(t *testing.T) {

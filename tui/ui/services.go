@@ -1,6 +1,6 @@
 package ui
 
-import "kdrill/admin/shell"
+import "kdrill/internal/shell"
 
 // Services has the flags that select a schema registry and Kafka Connect, quoted for a shell. A flag is empty if the user gave none.
 type Services struct{ Registry, Connect string }

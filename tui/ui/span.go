@@ -7,7 +7,7 @@ import (
 
 	"github.com/clipperhouse/displaywidth"
 
-	"kdrill/admin/plain"
+	"kdrill/internal/plain"
 	"kdrill/themes"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"kdrill/admin/operate"
-	"kdrill/admin/shell"
 	"kdrill/admin/znodes"
+	"kdrill/internal/shell"
 	"kdrill/tui/ui"
 )
 

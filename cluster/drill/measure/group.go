@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/shell"
+	"kdrill/internal/shell"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"io"
 
-	"kdrill/admin/plain"
 	"kdrill/cluster/drill/play"
+	"kdrill/internal/plain"
 )
 
 // Text writes a report for a terminal or a mail: the conclusion, and the effects and events of each case.

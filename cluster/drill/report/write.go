@@ -15,10 +15,10 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/plain"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/plain"
 )
 
 // formats are the report formats by file extension.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin/plain"
 	"kdrill/cluster/drill/play"
+	"kdrill/internal/plain"
 )
 
 func TestReportsHaveNoControlCharacters(t *testing.T) {

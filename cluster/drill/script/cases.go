@@ -11,7 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"kdrill/cluster/drill/measure"
-	"kdrill/cluster/strict"
+	"kdrill/internal/strict"
 )
 
 // drill parses a whole file: first the settings for all cases, then the cases, in any order.

@@ -7,10 +7,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"kdrill/admin/spelling"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/measure"
-	"kdrill/cluster/strict"
+	"kdrill/internal/spelling"
+	"kdrill/internal/strict"
 )
 
 // These limits reject mistyped numbers.

@@ -12,7 +12,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/measure"
-	"kdrill/cluster/strict"
+	"kdrill/internal/strict"
 )
 
 // Drill is a file of cases.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"kdrill/admin/spelling"
+	"kdrill/internal/spelling"
 )
 
 // First is the drill for beginners.

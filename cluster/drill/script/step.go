@@ -12,10 +12,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/admin/spelling"
 	"kdrill/cluster"
 	"kdrill/cluster/drill"
-	"kdrill/cluster/strict"
+	"kdrill/internal/spelling"
+	"kdrill/internal/strict"
 )
 
 // Step is one step of a case: a fault for nodes or for applications, wait or heal.

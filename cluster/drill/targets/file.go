@@ -22,10 +22,10 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/shell"
-	"kdrill/admin/spelling"
 	"kdrill/cluster"
-	"kdrill/cluster/strict"
+	"kdrill/internal/shell"
+	"kdrill/internal/spelling"
+	"kdrill/internal/strict"
 
 	"go.yaml.in/yaml/v3"
 )

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/check"
-	"kdrill/node/layout"
 )
 
 // alterScram serves AlterUserScramCredentials, version 0, on the controller. The changes of one user are made

@@ -1,8 +1,8 @@
 package api
 
 import (
+	"kdrill/internal/layout"
 	"kdrill/node/broker/auth"
-	"kdrill/node/layout"
 )
 
 // SCRAM credentials are stored as configurations of users.

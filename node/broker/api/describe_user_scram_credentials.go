@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/check"
-	"kdrill/node/layout"
 )
 
 // describeScram serves DescribeUserScramCredentials, version 0.

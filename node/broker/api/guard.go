@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sameuser"
 	"kdrill/node/broker/authorizer"
-	"kdrill/node/sameuser"
 	"kdrill/node/wire"
 )
 

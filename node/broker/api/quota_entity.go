@@ -3,8 +3,8 @@ package api
 import (
 	"strings"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/check"
-	"kdrill/node/layout"
 )
 
 // The types of entities with quotas.

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
+	"kdrill/internal/certs"
 	"kdrill/internal/userfile"
-	"kdrill/node/certs"
 )
 
 // mistake is an error in one property.

@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/placement"
-	"kdrill/node/layout"
 )
 
 // proposal is the ISR that a leader proposes for one partition.

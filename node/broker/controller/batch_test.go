@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // small is a view with brokers 1 and 2, and the topics a with two partitions, and b, which is being deleted.

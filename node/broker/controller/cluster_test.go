@@ -16,8 +16,8 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/layout"
 )
 
 // ample is more time than anything takes on a machine that is well, however busy it is.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 const uncleanElection int8 = 1 // ElectLeadersRequest.ElectionType; 0 is preferred

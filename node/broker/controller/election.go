@@ -3,8 +3,8 @@ package controller
 import (
 	"slices"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/placement"
-	"kdrill/node/layout"
 )
 
 // recovering is the value of [layout.PartitionState].LeaderRecoveryState after an election outside the ISR.

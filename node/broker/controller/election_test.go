@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 func these(ids ...int32) among { return func(id int32) bool { return slices.Contains(ids, id) } }

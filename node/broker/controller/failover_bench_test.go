@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 const (

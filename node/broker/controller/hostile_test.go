@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/layout"
 )
 
 // hostile are znodes that no broker writes, and what the controller says of each.

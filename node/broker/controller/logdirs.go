@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // watchLogDirs handles brokers' notifications of failed log directories.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 	"kdrill/node/log"
 )
 

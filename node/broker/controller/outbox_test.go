@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // scripted answers each request as its script says; when that has run out everything succeeds.

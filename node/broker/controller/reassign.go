@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/placement"
-	"kdrill/node/layout"
 )
 
 // A reassignment (KIP-455) moves a partition to other replicas in two phases, which are recorded in the topic's znode.

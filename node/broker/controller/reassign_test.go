@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/cluster/testkit/stage"
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 func TestWhenAMoveHasArrived(t *testing.T) {

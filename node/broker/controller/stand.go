@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // stand remains a candidate until this broker is the controller.

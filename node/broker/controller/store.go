@@ -9,8 +9,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/layout"
 )
 
 // errMoved reports that another controller was elected, so nothing may be written any more.

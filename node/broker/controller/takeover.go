@@ -6,7 +6,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // takeOver reads the cluster and corrects its state. It is the first step of a term:

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // view is the controller's knowledge of the cluster: the znodes as it last read or wrote them.

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/properties"
 	"kdrill/node/broker/auth"
-	"kdrill/node/properties"
 	"kdrill/node/wire"
 )
 

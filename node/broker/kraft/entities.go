@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/auth"
 	"kdrill/node/kraft/image"
 	"kdrill/node/kraft/persistent"
 	"kdrill/node/kraft/record"
-	"kdrill/node/layout"
 )
 
 // Users, clients and addresses have quotas, and users have credentials. The broker knows both as configurations of

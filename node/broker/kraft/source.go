@@ -10,12 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/state"
 	"kdrill/node/broker/token"
 	"kdrill/node/kraft/image"
 	"kdrill/node/kraft/persistent"
 	"kdrill/node/kraft/record"
-	"kdrill/node/layout"
 )
 
 // Source is the state of a KRaft cluster. It reads the newest image. Of the changes, a broker itself asks the controllers

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // Kind is a kind of limit.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 func newLimits(configs map[string]map[string]string) *Limits {

@@ -3,9 +3,9 @@ package state
 import (
 	"context"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/authorizer"
 	"kdrill/node/broker/token"
-	"kdrill/node/layout"
 )
 
 // Source stores the agreed state of a cluster.

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // TopicConfigs holds the overrides of the topics that this broker needs, and follows their changes.

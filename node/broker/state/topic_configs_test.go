@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 func TestConfigurationsThatCouldNotBeReadAreReadLater(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"github.com/go-zookeeper/zk"
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/authorizer"
-	"kdrill/node/layout"
 )
 
 // ACLs returns the resources that have an access control list.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // An entity is named by its path below /config, such as topics/orders, brokers/1 or users/alice/clients/app.

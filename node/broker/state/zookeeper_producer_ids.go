@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/node/layout"
+	"kdrill/internal/layout"
 )
 
 // ProducerIDBlock is the number of producer ids that a broker reserves at once.

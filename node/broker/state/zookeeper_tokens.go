@@ -6,8 +6,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/token"
-	"kdrill/node/layout"
 )
 
 // Tokens returns the ids of all delegation tokens.

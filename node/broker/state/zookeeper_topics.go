@@ -6,8 +6,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/layout"
 )
 
 // CreateTopic writes a new topic and its overrides. The controller then creates the partitions.

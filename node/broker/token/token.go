@@ -11,8 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/internal/layout"
 	"kdrill/node/kraft/record"
-	"kdrill/node/layout"
 )
 
 // Principal is a user: a type, in practice User, and a name.

@@ -9,8 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/internal/layout"
 	"kdrill/node/broker/auth"
-	"kdrill/node/layout"
 )
 
 var (

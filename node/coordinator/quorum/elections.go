@@ -3,7 +3,7 @@ package quorum
 import (
 	"go.etcd.io/raft/v3/raftpb"
 
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // addTicks adds ticks that have passed. They count only after all earlier messages of the other nodes are handled, or

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/node/sameuser"
+	"kdrill/internal/sameuser"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"

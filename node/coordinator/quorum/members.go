@@ -3,7 +3,7 @@ package quorum
 import (
 	"maps"
 
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"

@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sameuser"
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/authorizer"
 	"kdrill/node/kraft/controller"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/sameuser"
 	"kdrill/node/wire"
 )
 

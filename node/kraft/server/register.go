@@ -9,10 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/memory"
 	"kdrill/node/broker/auth"
 	"kdrill/node/kraft/controller"
 	"kdrill/node/kraft/image"
-	"kdrill/node/memory"
 )
 
 // register announces this controller to the active one, which may be itself. It does so again if an administrator removes

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/memory"
 	"kdrill/node/broker/kraft"
 	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/network"
@@ -19,7 +20,6 @@ import (
 	"kdrill/node/kraft/observer"
 	"kdrill/node/kraft/quorum"
 	"kdrill/node/log"
-	"kdrill/node/memory"
 	"kdrill/node/wire"
 )
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/properties"
 	"kdrill/node/broker/settings"
 	"kdrill/node/config"
 	"kdrill/node/kraft/controller"
@@ -21,7 +22,6 @@ import (
 	"kdrill/node/kraft/quorum/raft"
 	"kdrill/node/kraft/record"
 	"kdrill/node/log"
-	"kdrill/node/properties"
 )
 
 // options are what a controller reads from its server.properties and its log directory.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // reign is the state of a leader.

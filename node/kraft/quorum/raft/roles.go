@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/node/majority"
+	"kdrill/internal/majority"
 )
 
 // electionTimeout returns a random time, so that two nodes rarely stand at once.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/spelling"
+	"kdrill/internal/spelling"
 
 	"go.yaml.in/yaml/v3"
 )
