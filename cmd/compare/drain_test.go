@@ -16,8 +16,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
-	"kdrill/node/log"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/wire"
 )
 
 // readReport is the report of a reader that only looks for the ends of batches. A full client in any language would use

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // as are the options of a client that is a user of the listener SIMPLE.

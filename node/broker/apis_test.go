@@ -19,7 +19,7 @@ var missingAPIs = map[int16]string{
 
 // testAPIs compares what a broker says it serves with the recording of Kafka's.
 func (c *testCluster) testAPIs(t *testing.T) {
-	data, err := os.ReadFile("../wire/testdata/kafka-3.9-zkBroker-apis.txt")
+	data, err := os.ReadFile("../kafka/wire/testdata/kafka-3.9-zkBroker-apis.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

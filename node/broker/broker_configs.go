@@ -10,8 +10,8 @@ import (
 
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/replica"
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/settings"
 )
 
 // values returns the broker's current properties: server.properties with the overrides of the cluster.

@@ -24,11 +24,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/coordinator"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/server"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/lifeline"
 	"kdrill/node/testkit/races"
-	"kdrill/node/wire"
 )
 
 // TestMain makes the test binary a node, too: clusters of tests are real processes.

@@ -8,10 +8,10 @@ import (
 	"kdrill/node/broker/group"
 	"kdrill/node/broker/group/consumer"
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/replica"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/loggers"
 )
 
 // Groups are stored in the partitions of the offsets topic that this broker leads.

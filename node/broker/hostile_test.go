@@ -18,8 +18,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/hostile"
-	"kdrill/node/wire"
 )
 
 // mostMemory is what a broker may take, whatever is sent to it: 256 MB of large requests, as much of answers that are not read, what is

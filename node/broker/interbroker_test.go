@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
+	"kdrill/node/kafka/authorizer"
 	"kdrill/node/testkit/authority"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/node/broker/internaltopic"
 	"kdrill/node/broker/metadata"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 func TestOnlyATopicThatIsKnownToBeGoneNeedsNoMarkers(t *testing.T) {

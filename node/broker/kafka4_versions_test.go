@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // missing lists the requests of Kafka 4.4 that our nodes deliberately lack. Clients then use older versions.

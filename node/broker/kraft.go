@@ -12,14 +12,14 @@ import (
 
 	"kdrill/internal/memory"
 	"kdrill/node/broker/api"
-	"kdrill/node/broker/auth"
 	"kdrill/node/broker/kraft"
 	"kdrill/node/broker/replica"
 	"kdrill/node/broker/state"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/observer"
-	"kdrill/node/kraft/record"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/observer"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/wire"
 )
 
 // kraftMember is the membership of a KRaft cluster.

@@ -19,8 +19,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"kdrill/internal/layout"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/wire"
 )
 
 // own sets properties of one broker while it runs, or takes them back where the value is empty.

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/state"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // membership connects a broker to its cluster. Where the cluster keeps its metadata makes a difference only here: each

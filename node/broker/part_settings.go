@@ -9,11 +9,11 @@ import (
 
 	"kdrill/node/broker/controller"
 	"kdrill/node/broker/group"
-	"kdrill/node/broker/quota"
 	"kdrill/node/broker/replica"
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/txn"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/settings"
 )
 
 func controllerSettings(s *settings.Settings) controller.Settings {

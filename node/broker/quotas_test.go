@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"kdrill/node/log"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/wire"
 )
 
 func quotaOf(kind, name string) kadm.ClientQuotaEntity {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // testRefusals sends what no client should send. The errors are those that Kafka 3.9.1 was seen to answer.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net"
 
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/settings"
 )
 
 // beginListening binds the listeners that the cluster defines for this broker, or else those of the file. It releases

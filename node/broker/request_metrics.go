@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/api"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // requests counts and times the requests of clients and other brokers, with Kafka's names for requests and phases.

@@ -13,10 +13,10 @@ import (
 
 	"kdrill/internal/memory"
 	"kdrill/node/broker/kraft"
-	"kdrill/node/broker/loggers"
-	"kdrill/node/broker/network"
-	"kdrill/node/broker/settings"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/network"
+	"kdrill/node/kafka/settings"
 )
 
 // Run serves one broker with the server.properties at configPath until ctx ends. It writes its log to out. The error is

@@ -7,9 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/loggers"
-	"kdrill/node/broker/settings"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/wire"
 )
 
 // Serve answers one request.

@@ -11,13 +11,13 @@ import (
 
 	"kdrill/node/broker/group"
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/replica"
 	"kdrill/node/broker/share"
 	"kdrill/node/broker/share/coordinator"
 	"kdrill/node/broker/share/delivery"
-	"kdrill/node/kraft/record"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/wire"
 )
 
 // Share groups need topics with ids and a share.version, and so a KRaft cluster. Their states are stored in the partitions

@@ -11,11 +11,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/replica"
 	"kdrill/node/broker/txn"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/loggers"
 )
 
 // Transactional ids are stored in the partitions of the transactions topic that this broker leads.

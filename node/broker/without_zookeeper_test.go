@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/node/broker/kraft"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 	"kdrill/node/testkit/freeport"
 )
 

@@ -14,10 +14,10 @@ import (
 	"kdrill/internal/layout"
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/controller"
-	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/state"
 	"kdrill/node/broker/zookeeper"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/wire"
 )
 
 // zookeeperMember is the membership of a cluster whose metadata is in ZooKeeper. The brokers elect the controller among

@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
 	"kdrill/internal/owner"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // client is an application or a part of one, as identified by its requests.

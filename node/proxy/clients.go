@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // clients holds all clients that have used the proxy since it started.

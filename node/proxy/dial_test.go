@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/wire"
 )
 
 // paused returns the port of a broker that accepts connections and never responds.

@@ -3,7 +3,7 @@ package proxy
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // removeMember removes the sender of a request from its consumer group, before the broker gets the request. So the

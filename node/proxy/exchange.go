@@ -16,7 +16,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
 	"kdrill/internal/owner"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // The requests and responses that are read. All others pass without being decoded.

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 func write(t *testing.T, to net.Conn, data []byte) {

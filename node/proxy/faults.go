@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // fault is an active fault.

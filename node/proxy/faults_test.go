@@ -14,8 +14,8 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/wire"
 )
 
 // through starts a cluster with the topics orders and other, and a proxy for it. connect returns a client that uses the

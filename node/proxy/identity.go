@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // identify adds the client's data in a request to i.

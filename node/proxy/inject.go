@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // outcome is the result of a fault for a request.

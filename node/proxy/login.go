@@ -3,7 +3,7 @@ package proxy
 import (
 	"encoding/binary"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // After SaslHandshake version 0, the login follows in frames without a header: tokens. Their number depends on the mechanism, and no frame marks the last

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/waits"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/wire"
 )
 
 // batchOf returns a batch with a header and arbitrary records.

@@ -14,7 +14,7 @@ import (
 
 	"kdrill/internal/owner"
 	"kdrill/internal/sameuser"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // Proxy has one port for the whole cluster, and one for each broker.

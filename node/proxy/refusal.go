@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/waits"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // refusal returns the response of a broker that refuses a request with an error. fetched contains the partitions that a

@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // observed returns the report of a client.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/check"
 )
 
 // alterQuotas serves AlterClientQuotas, versions 0 and 1.

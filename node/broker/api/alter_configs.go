@@ -3,7 +3,7 @@ package api
 import (
 	"context"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/check"
 )
 
 // alterScram serves AlterUserScramCredentials, version 0, on the controller. The changes of one user are made

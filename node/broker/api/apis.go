@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // handler answers the requests with one key.

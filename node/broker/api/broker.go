@@ -9,17 +9,17 @@ import (
 	"kdrill/node/broker/controller"
 	"kdrill/node/broker/group"
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/broker/loggers"
 	"kdrill/node/broker/metadata"
-	"kdrill/node/broker/quota"
 	"kdrill/node/broker/replica"
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/share"
 	"kdrill/node/broker/share/coordinator"
 	"kdrill/node/broker/state"
 	"kdrill/node/broker/txn"
-	"kdrill/node/kraft/image"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/wire"
 )
 
 // Broker gives the handlers access to the parts of a broker.

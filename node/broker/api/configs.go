@@ -7,9 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/settings"
 )
 
 // entity is the owner of a configuration: a topic, a broker, or, with an empty name, all brokers.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // consumerGroupHeartbeat serves ConsumerGroupHeartbeat, versions 0 to 1. A regular expression matches only the topics that

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/check"
 )
 
 // createACLs serves CreateAcls, versions 0 to 3.

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/token"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/token"
+	"kdrill/node/kafka/wire"
 )
 
 // Requests about delegation tokens are checked in their handlers, because the permission depends on the owner named in

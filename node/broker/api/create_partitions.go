@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/placement"
-	"kdrill/node/broker/quota"
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/quota"
 )
 
 // createPartitions serves CreatePartitions, versions 0 to 3, on the controller. It answers when the new partitions have

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/check"
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/broker/quota"
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/quota"
 )
 
 // newTopic is a topic to be created.

@@ -2,7 +2,7 @@ package api
 
 import (
 	"kdrill/internal/layout"
-	"kdrill/node/broker/auth"
+	"kdrill/node/kafka/auth"
 )
 
 // SCRAM credentials are stored as configurations of users.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
+	"kdrill/node/kafka/authorizer"
 )
 
 // deleteACLs serves DeleteAcls, versions 0 to 3.

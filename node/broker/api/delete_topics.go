@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/metadata"
-	"kdrill/node/broker/quota"
 	"kdrill/node/broker/state"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/wire"
 )
 
 // deleteTopics serves DeleteTopics, versions 0 to 6, on the controller. It answers when this broker no longer sees the

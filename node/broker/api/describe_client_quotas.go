@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/quota"
+	"kdrill/node/kafka/quota"
 )
 
 // describeQuotas serves DescribeClientQuotas, versions 0 and 1.

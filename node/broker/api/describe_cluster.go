@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // describeCluster serves DescribeCluster, versions 0 to 2.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/token"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/token"
+	"kdrill/node/kafka/wire"
 )
 
 // describeTokens serves DescribeDelegationToken, versions 0 to 3. Without a list of owners it covers all tokens. Users

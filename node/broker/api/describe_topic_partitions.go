@@ -7,11 +7,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/wire"
 )
 
 // describeTopicPartitions serves DescribeTopicPartitions, version 0. The response has the topics in the order of their

@@ -9,12 +9,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/state"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/wire"
 )
 
 // The client of these requests may describe every topic except "secret". The broker returns at most three partitions.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/check"
 )
 
 // describeScram serves DescribeUserScramCredentials, version 0.

@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/broker/refusal"
+	"kdrill/node/kafka/refusal"
 )
 
 // Refuse returns an error with a protocol code and a message for the client.

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/metadata"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // fetch reads records. Like produce, it adds the new leader to the answer if this broker no longer leads a partition.

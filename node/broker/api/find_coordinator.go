@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // The kinds of coordinators.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // toControllers lists the requests that change or describe what only the controllers know.

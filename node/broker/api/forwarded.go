@@ -6,9 +6,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
 	"kdrill/node/broker/state"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/wire"
 )
 
 // forwarded has the guards of the requests that brokers without ZooKeeper forward to the controller. Brokers do not check

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/sameuser"
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/wire"
 )
 
 // With an authorizer, a guard runs before the handler of each key. It removes the parts of a request that the sender is

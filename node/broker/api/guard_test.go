@@ -9,9 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
 	"kdrill/node/broker/state"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/wire"
 )
 
 // Every request has a guard, or asks the rules itself, or may be asked by everybody.

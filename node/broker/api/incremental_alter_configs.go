@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/settings"
 )
 
 // incrementalAlterConfigs serves IncrementalAlterConfigs, versions 0 and 1.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/check"
 )
 
 // leaderAndISR serves LeaderAndIsr. It first reads the configurations of the topics.

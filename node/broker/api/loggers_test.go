@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/loggers"
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/settings"
 )
 
 func TestLevelsOfLoggersChangeWhileTheBrokerRuns(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
 	"kdrill/node/broker/internaltopic"
 	"kdrill/node/broker/metadata"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/wire"
 )
 
 // operationsNotRequested means that the request did not ask for authorized operations.

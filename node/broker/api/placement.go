@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/placement"
+	"kdrill/node/kafka/placement"
 )
 
 // racks returns the racks of the brokers that have one.

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/log"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/wire"
 )
 
 // errNotTaken ends the connection of a client that wants no acknowledgements.

@@ -10,8 +10,8 @@ import (
 
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/replica"
-	"kdrill/node/log"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/wire"
 )
 
 func TestProduceRequestsDoNotWaitForEachOthersAcks(t *testing.T) {

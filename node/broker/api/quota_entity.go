@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/check"
 )
 
 // The types of entities with quotas.

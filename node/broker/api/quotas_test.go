@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/node/broker/check"
+	"kdrill/node/kafka/check"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 

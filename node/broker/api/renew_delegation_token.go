@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // renewToken serves RenewDelegationToken, versions 0 to 2.

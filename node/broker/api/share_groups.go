@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/wire"
+	"kdrill/node/kafka/wire"
 )
 
 // shareAPIs returns the requests for share groups (KIP-932).

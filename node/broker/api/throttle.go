@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/quota"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/wire"
 )
 
 // Awaited lists the requests that may wait for followers, leaders or other members of a group. None of

@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/state"
-	"kdrill/node/broker/token"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/token"
+	"kdrill/node/kafka/wire"
 )
 
 // requestOf makes a request as it comes in over a listener.

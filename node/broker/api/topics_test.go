@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/settings"
 )
 
 func TestTopicNames(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/placement"
+	"kdrill/node/kafka/placement"
 )
 
 // proposal is the ISR that a leader proposes for one partition.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/placement"
+	"kdrill/node/kafka/placement"
 )
 
 // recovering is the value of [layout.PartitionState].LeaderRecoveryState after an election outside the ISR.

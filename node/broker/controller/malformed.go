@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"kdrill/internal/layout"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // errMalformed reports a znode with invalid data, which any client may have written.

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/placement"
+	"kdrill/node/kafka/placement"
 )
 
 // A reassignment (KIP-455) moves a partition to other replicas in two phases, which are recorded in the topic's znode.

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/group/consumer"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // A group changes its type with its members, so that an application can be upgraded one instance after the other. A

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // forget deletes the selected offsets of a group. It calls selected while it has the group's lock. If whole is set and no

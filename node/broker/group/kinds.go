@@ -3,7 +3,7 @@ package group
 import (
 	"time"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // The caller of these methods holds the group's lock.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // OffsetCommit (key 8, versions 0-9) commits offsets. Readers see them when they are committed to the log.

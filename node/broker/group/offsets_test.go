@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 func TestWhoMayCommit(t *testing.T) {

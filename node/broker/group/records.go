@@ -10,7 +10,7 @@ import (
 
 	"kdrill/node/broker/group/consumer"
 	"kdrill/node/broker/group/shared"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // Records of __consumer_offsets. A key begins with its version, which defines its type:

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // save stores a group without reporting the outcome.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // Offsets that a producer commits in a transaction are written to the log at once. They are undecided until the marker

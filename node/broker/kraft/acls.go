@@ -5,10 +5,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/persistent"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/persistent"
+	"kdrill/node/kafka/record"
 )
 
 func resourceOf(a *record.AccessControlEntry) authorizer.Resource {

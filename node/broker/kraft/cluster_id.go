@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/properties"
-	"kdrill/node/broker/auth"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/wire"
 )
 
 // ClusterID returns the ID in a log directory's meta.properties, which formatting or an earlier process has written.

@@ -3,8 +3,8 @@ package kraft
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 )
 
 // maxAssigned is the greatest number of replicas in one AssignReplicasToDirs request of Apache's brokers.

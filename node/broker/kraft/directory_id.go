@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
 )
 
 // DirectoryID returns the ID in a log directory's meta.properties. That of a new directory is derived from its path.

@@ -10,10 +10,10 @@ import (
 	"sync"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/auth"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/persistent"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/persistent"
+	"kdrill/node/kafka/record"
 )
 
 // Users, clients and addresses have quotas, and users have credentials. The broker knows both as configurations of

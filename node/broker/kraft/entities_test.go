@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
 )
 
 // TestEntities derives the configurations of entities from changing quotas and credentials.

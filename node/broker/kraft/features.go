@@ -3,7 +3,7 @@ package kraft
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
 )
 
 // Features adds the supported and the finalized levels of features to a response. Clients decide by them which kind of

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/record"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/wire"
 )
 
 func randomID(id *record.UUID) { _, _ = rand.Read(id[:]) } // never fails

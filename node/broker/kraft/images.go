@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
 )
 
 // Images holds the newest image of the metadata.

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
 )
 
 // Lifecycle registers a broker with the controllers and keeps it registered by heartbeats. A broker begins fenced: other

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 )
 
 // controllers answers like the active controller, whose fields a test changes.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/persistent"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/persistent"
+	"kdrill/node/kafka/record"
 )
 
 // duringDelete is the leader of a partition that does not exist any more, and the leader epoch with which its replicas

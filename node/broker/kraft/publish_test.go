@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/metadata"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 )
 
 var orders, later = record.UUID{1}, record.UUID{2}

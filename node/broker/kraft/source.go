@@ -12,10 +12,10 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/broker/state"
-	"kdrill/node/broker/token"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/persistent"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/persistent"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/token"
 )
 
 // Source is the state of a KRaft cluster. It reads the newest image. Of the changes, a broker itself asks the controllers

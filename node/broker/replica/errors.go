@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 var notLeader = kerr.NotLeaderForPartition // the name of the error is NOT_LEADER_OR_FOLLOWER since Kafka 2.6

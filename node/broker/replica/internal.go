@@ -3,7 +3,7 @@ package replica
 import (
 	"iter"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // loadBytes is the number of bytes of an internal partition that are read at once.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // key identifies a partition.

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 func TestProduceRefusals(t *testing.T) {

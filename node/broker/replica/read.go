@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // reader is the sender of a fetch: a consumer (id < 0) or the follower id.

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/node/broker/quota"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/quota"
 )
 
 // Replicas are the partitions on a broker. Create them with [New], call [Replicas.Load] before the broker registers,

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/node/broker/quota"
+	"kdrill/node/kafka/quota"
 )
 
 // The topic configurations that list throttled replicas.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // traffic counts the data of one topic's partitions. It never decreases, even if partitions are removed.

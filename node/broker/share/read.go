@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/settings"
 	"kdrill/node/broker/share/delivery"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/settings"
 )
 
 // readBytes is how much of a partition is read at once. A larger first batch is read whole.

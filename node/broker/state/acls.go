@@ -9,8 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/settings"
 )
 
 // ACLs holds all access control lists in memory. Change notifications keep them current.

@@ -4,8 +4,8 @@ import (
 	"context"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/token"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/token"
 )
 
 // Source stores the agreed state of a cluster.

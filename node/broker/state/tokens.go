@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/broker/settings"
-	"kdrill/node/broker/token"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/token"
 )
 
 // Tokens holds all delegation tokens in memory. Change notifications keep them current.

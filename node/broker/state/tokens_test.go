@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/settings"
 )
 
 // settingsWith are those of a server.properties with one more line.

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/authorizer"
+	"kdrill/node/kafka/authorizer"
 )
 
 // ACLs returns the resources that have an access control list.

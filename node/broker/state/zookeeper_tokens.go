@@ -7,7 +7,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/internal/layout"
-	"kdrill/node/broker/token"
+	"kdrill/node/kafka/token"
 )
 
 // Tokens returns the ids of all delegation tokens.

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // A Store holds __transaction_state. Append returns when the batch is committed (acks=all), with errors of package

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // The pauses between attempts to write markers grow from firstPause to maxPause.

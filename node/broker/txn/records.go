@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // Records of __transaction_state: the key is TxnMetadataKey, version 0 (the transactional id), the value

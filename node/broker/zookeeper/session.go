@@ -14,7 +14,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/settings"
 )
 
 // Session is the broker's connection to ZooKeeper. When a ZooKeeper session has expired, the client opens the next one.

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/settings"
 )
 
 func TestAServerThatHangsIsGivenUpForTheNext(t *testing.T) {

@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/checkpoint"
-	"kdrill/node/kraft/record"
-	"kdrill/node/log"
+	"kdrill/node/kafka/checkpoint"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/record"
 	"kdrill/node/testkit/apache"
 )
 

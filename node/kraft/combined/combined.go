@@ -11,9 +11,9 @@ import (
 
 	"kdrill/node/broker"
 	"kdrill/node/broker/kraft"
-	"kdrill/node/broker/loggers"
-	"kdrill/node/broker/settings"
 	"kdrill/node/config"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/settings"
 	"kdrill/node/kraft/server"
 )
 

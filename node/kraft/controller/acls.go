@@ -4,10 +4,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 )
 
 // errNoAuthorizer has Apache's error code for a cluster without access control.

@@ -3,8 +3,8 @@ package controller
 import (
 	"slices"
 
-	"kdrill/node/broker/placement"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/record"
 )
 
 // election says who may become leader.

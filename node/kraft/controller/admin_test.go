@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/settings"
 )
 
 func (c *cluster) reassign(topic string, partition int32, replicas []int32) int16 {

@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/placement"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/record"
 )
 
 // alterPartition serves AlterPartition, versions 2 and 3: a leader proposes a new ISR.

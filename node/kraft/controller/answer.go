@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/refusal"
+	"kdrill/node/kafka/refusal"
 )
 
 // change answers a request that only the active controller serves.

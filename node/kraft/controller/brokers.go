@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 )
 
 // nobody stands for no broker.

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/broker/settings"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/settings"
 )
 
 // resource is the owner of a configuration: a topic, a broker, all brokers (an empty name), a group, or a subscription

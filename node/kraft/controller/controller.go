@@ -9,9 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/kraft/record"
 )
 
 // Log is the metadata log, of which this node's quorum appends the end.

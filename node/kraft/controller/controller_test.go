@@ -13,9 +13,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/kraft/record"
 )
 
 func TestAnswersWaitForTheCommit(t *testing.T) {

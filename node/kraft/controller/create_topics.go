@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/placement"
-	"kdrill/node/broker/quota"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 )
 
 // createTopics serves CreateTopics, versions 2 to 7.

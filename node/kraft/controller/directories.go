@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
 )
 
 // assignDirectories serves AssignReplicasToDirs, version 0: a broker reports where its replicas are.

@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
 )
 
 // maxElections is the greatest number of leaders that a task moves at once.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/kraft/record"
 )
 
 // memoryLog is a quorum of one without a disk.

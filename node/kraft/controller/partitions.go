@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/node/broker/placement"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/record"
 )
 
 // reason says which broker changed, so that partitions have to. The image may not know of the change yet.

@@ -6,9 +6,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/placement"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/refusal"
 )
 
 // alterAssignments serves AlterPartitionReassignments, versions 0 and 1. A reassignment ends with the ISR change that

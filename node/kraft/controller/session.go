@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 )
 
 // session is what the active controller knows about a broker beside its registration. The next controller starts anew.

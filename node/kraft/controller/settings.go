@@ -3,9 +3,9 @@ package controller
 import (
 	"time"
 
-	"kdrill/node/broker/settings"
-	"kdrill/node/broker/token"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/token"
 )
 
 // Settings are a controller's properties in server.properties, with Apache's names.

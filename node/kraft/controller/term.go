@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 )
 
 // maxBatch is the greatest number of records that are appended together, as in Apache's controllers. A change that needs

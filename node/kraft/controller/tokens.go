@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/token"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/token"
 )
 
 // AnswerToken answers a request that creates, renews or expires a delegation token. These depend on who sent them.

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/settings"
-	"kdrill/node/broker/token"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/token"
 )
 
 func TestDelegationTokens(t *testing.T) {

@@ -8,11 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/placement"
-	"kdrill/node/broker/quota"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 )
 
 // newID returns a random id that is not reserved.

@@ -7,10 +7,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/kraft/record"
 )
 
 // upgrade is the FeatureUpdate.UpgradeType of a change that only raises the level.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/auth"
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
 )
 
 // alterSCRAM serves AlterUserScramCredentials, version 0. The changes of one user are made completely or not at all.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/kraft/record"
 	"kdrill/node/testkit/need"
 )
 

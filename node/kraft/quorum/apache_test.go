@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/kraft/record"
 	"kdrill/node/testkit/need"
 )
 

@@ -7,8 +7,8 @@ import (
 	"os"
 	"sync"
 
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 // applier passes to the Machine what is committed.

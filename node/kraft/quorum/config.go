@@ -4,9 +4,9 @@ import (
 	"log/slog"
 	"time"
 
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
-	"kdrill/node/wire"
 )
 
 // Config describes a node of the quorum.

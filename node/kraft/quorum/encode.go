@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 // encode returns the protocol's form of a request.

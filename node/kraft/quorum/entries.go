@@ -4,10 +4,10 @@ import (
 	"iter"
 	"time"
 
-	"kdrill/node/kraft/checkpoint"
+	"kdrill/node/kafka/checkpoint"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/kraft/record"
-	"kdrill/node/log"
 )
 
 // entryOf describes a batch for the state machine.

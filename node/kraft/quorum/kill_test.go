@@ -15,8 +15,8 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 const processVariable = "KDRILL_TEST_QUORUM_NODE"

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/node/broker/auth"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 // A Node is a voter or an observer of the metadata quorum. Its methods are safe for concurrent use.

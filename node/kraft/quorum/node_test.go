@@ -16,9 +16,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
-	"kdrill/node/wire"
 )
 
 // world guards the machines of a test, and lets it wait for a state.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/auth"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/wire"
 )
 
 // peers has the connections to other nodes. A fetch may wait for half a second, and the other requests cannot wait

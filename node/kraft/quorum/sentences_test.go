@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 // says waits for a sentence in the log, and checks that it is there once.

@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/wire"
 )
 
 // APIs returns the requests that Serve answers, with their versions.

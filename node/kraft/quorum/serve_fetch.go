@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 func (n *Node) serveFetch(ctx context.Context, listener string, q *kmsg.FetchRequest) kmsg.Response {

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/node/kraft/checkpoint"
+	"kdrill/node/kafka/checkpoint"
 	"kdrill/node/kraft/quorum/raft"
 )
 

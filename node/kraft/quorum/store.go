@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"kdrill/node/kraft/checkpoint"
+	"kdrill/node/kafka/checkpoint"
+	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 // store is the metadata log with its snapshots.

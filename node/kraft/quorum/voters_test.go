@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/wire"
 )
 
 // request sends a request to a member as a tool does.

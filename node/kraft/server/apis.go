@@ -11,10 +11,10 @@ import (
 
 	"kdrill/internal/sameuser"
 	"kdrill/node/broker/api"
-	"kdrill/node/broker/authorizer"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/wire"
 )
 
 // versions returns the requests that this controller serves, with the versions of Apache 4.4.

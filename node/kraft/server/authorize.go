@@ -6,12 +6,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/persistent"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/persistent"
-	"kdrill/node/wire"
 )
 
 // access has the access control lists of the newest image. It is nil without an authorizer.

@@ -12,12 +12,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/settings"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
-	"kdrill/node/wire"
 )
 
 func TestRulesFollowTheImage(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"kdrill/node/broker/kraft"
-	"kdrill/node/kraft/image"
-	"kdrill/node/kraft/record"
-	"kdrill/node/log"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/record"
 )
 
 // beside returns what the broker in this process needs.

@@ -18,9 +18,9 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	brokers "kdrill/node/broker"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/wire"
 )
 
 // awaitBroker returns a client of the only broker, once that serves.

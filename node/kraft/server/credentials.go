@@ -3,10 +3,10 @@ package server
 import (
 	"strings"
 
-	"kdrill/node/broker/auth"
-	"kdrill/node/broker/check"
-	"kdrill/node/broker/token"
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/token"
 )
 
 // needsItsOwnUsers reports whether the controllers need users in the metadata log to elect a leader.

@@ -7,10 +7,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/api"
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/broker/settings"
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/settings"
 )
 
 // Administrators read configurations and access control lists from a controller if no broker runs.

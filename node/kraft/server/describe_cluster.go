@@ -7,9 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/refusal"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/wire"
 )
 
 // describeCluster serves DescribeCluster, versions 0 to 2. A controller only describes the controllers (KIP-919).

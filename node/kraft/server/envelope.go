@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
-	"kdrill/node/wire"
 )
 
 // open answers an envelope (KIP-590): the request of a client, which a broker forwards with its header. The answer has

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/node/kraft/image"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/record"
 	"kdrill/node/kraft/quorum"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/kraft/record"
 )
 
 // A controller does not start with the folder of a newer release, whose records it would lose.

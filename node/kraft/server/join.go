@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/refusal"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/log"
 )
 
 // join makes this controller a voter, as controller.quorum.auto.join.enable demands. It tries until the leader agrees,

@@ -9,10 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/kraft"
-	"kdrill/node/broker/quota"
-	"kdrill/node/broker/settings"
-	"kdrill/node/kraft/image"
-	"kdrill/node/wire"
+	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/settings"
+	"kdrill/node/kafka/wire"
 )
 
 // quotas limits how many partitions users and clients create and delete (KIP-599). Brokers apply all other quotas.

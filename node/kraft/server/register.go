@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/memory"
-	"kdrill/node/broker/auth"
+	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/image"
 	"kdrill/node/kraft/controller"
-	"kdrill/node/kraft/image"
 )
 
 // register announces this controller to the active one, which may be itself. It does so again if an administrator removes

@@ -14,13 +14,13 @@ import (
 
 	"kdrill/internal/memory"
 	"kdrill/node/broker/kraft"
-	"kdrill/node/broker/loggers"
-	"kdrill/node/broker/network"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/network"
+	"kdrill/node/kafka/observer"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
-	"kdrill/node/kraft/observer"
 	"kdrill/node/kraft/quorum"
-	"kdrill/node/log"
-	"kdrill/node/wire"
 )
 
 // Run serves one controller with the server.properties at configPath until ctx ends. It writes its log to out. The error

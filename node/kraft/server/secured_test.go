@@ -22,10 +22,10 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
 	"kdrill/node/broker"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/apache"
 	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/wire"
 )
 
 const plainModule = "org.apache.kafka.common.security.plain.PlainLoginModule required "

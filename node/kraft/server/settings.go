@@ -15,13 +15,13 @@ import (
 	"time"
 
 	"kdrill/internal/properties"
-	"kdrill/node/broker/settings"
 	"kdrill/node/config"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/record"
+	"kdrill/node/kafka/settings"
 	"kdrill/node/kraft/controller"
 	"kdrill/node/kraft/quorum"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/kraft/record"
-	"kdrill/node/log"
 )
 
 // options are what a controller reads from its server.properties and its log directory.

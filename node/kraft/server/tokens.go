@@ -6,10 +6,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/authorizer"
-	"kdrill/node/broker/token"
+	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/token"
+	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
-	"kdrill/node/wire"
 )
 
 // changeToken creates, renews or expires a delegation token. A user without a name, or one that has only a token itself,

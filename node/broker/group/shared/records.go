@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kbin"
 
-	"kdrill/node/kraft/record"
+	"kdrill/node/kafka/record"
 )
 
 // A Kind is the type of a record in __consumer_offsets. A key is its kind as int16, the group, and the member if the record is

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // A Store holds __share_group_state. Append returns when the batch is committed (acks=all), with the offset of its first

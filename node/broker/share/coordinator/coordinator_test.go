@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/node/broker/share/delivery"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // memoryStore is a log in memory with one partition.

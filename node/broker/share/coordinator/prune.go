@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // prune deletes the states of deleted topics, and the records before the oldest snapshot of each partition. So that old

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/node/broker/share/delivery"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 // A Summary is a state without its batches. Unknown numbers are -1.

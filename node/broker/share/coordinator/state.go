@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 
 	"kdrill/node/broker/share/delivery"
-	"kdrill/node/kraft/record"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/record"
 )
 
 // A Key identifies a partition in a share group.

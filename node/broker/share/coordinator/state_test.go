@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/node/broker/share/delivery"
-	"kdrill/node/log"
+	"kdrill/node/kafka/log"
 )
 
 //go:embed testdata/records.txt

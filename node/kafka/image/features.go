@@ -1,0 +1,22 @@
+package image
+
+import (
+	"fmt"
+	"slices"
+
+	"kdrill/node/kafka/record"
+)
+
+// CheckFeatures returns an error if a node does not support the level of every finalized feature.
+func (im *Image) CheckFeatures(node string, supported []record.Feature) error {
+	for name, level := range im.Features.All() {
+		var f record.Feature
+		if i := slices.IndexFunc(supported, func(f record.Feature) bool { return f.Name == name }); i >= 0 {
+			f = supported[i]
+		}
+		if level < f.MinSupportedVersion || level > f.MaxSupportedVersion {
+			return fmt.Errorf("%s supports the levels %d to %d of %s, but the cluster has level %d: use a release that supports it", node, f.MinSupportedVersion, f.MaxSupportedVersion, name, level)
+		}
+	}
+	return nil
+}
