@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/atomicfile"
 )
 
 // APIVersion is the version of the supervisor's API and of run.json. Supervisors of version 1 and before write no version. The oldest treat every request
@@ -73,7 +74,7 @@ func (c *Client) upgradeFolder(self string) error {
 	if err != nil {
 		return err
 	}
-	return host.ReplaceFile(filepath.Join(c.dir, NotesFile), data, false)
+	return atomicfile.Write(filepath.Join(c.dir, NotesFile), data, 0o644, false)
 }
 
 // fromOldest reports whether the oldest release wrote run.json. Its processes have no mark in their environment, so run.json names the supervisor, too.

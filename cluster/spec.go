@@ -18,6 +18,8 @@ import (
 	"kdrill/internal/strict"
 
 	"go.yaml.in/yaml/v3"
+
+	"kdrill/internal/atomicfile"
 )
 
 // Spec describes a cluster. It is stored as cluster.yaml, which a user may edit while the cluster is down.
@@ -322,5 +324,5 @@ func WriteSpec(dir string, s Spec) error {
 	if err != nil || bytes.Equal(have, data) {
 		return err
 	}
-	return host.ReplaceFile(path, data, true)
+	return atomicfile.Write(path, data, 0o644, true)
 }

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/znodes"
+	"kdrill/internal/sleep"
 	"kdrill/tui/ui"
 )
 
@@ -43,7 +44,7 @@ func (b *backend) browseZnodes(spec znodes.Spec) tea.Cmd {
 		for v := range browser.Views() {
 			if ctx.Err() == nil {
 				b.send(ui.Znodes{View: v})
-				pause(ctx, frameTime)
+				sleep.For(ctx, frameTime)
 			}
 		}
 		return nil

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/records"
+	"kdrill/internal/sleep"
 	"kdrill/tui/ui"
 )
 
@@ -34,7 +35,7 @@ func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 				continue
 			}
 			b.send(streamed{ctx, ui.Batch{Name: name, Batch: batch}})
-			pause(ctx, 3*frameTime)
+			sleep.For(ctx, 3*frameTime)
 		}
 		return streamed{ctx, ui.Batch{Name: name, Ended: true, Err: <-ended}}
 	}
@@ -48,13 +49,6 @@ type streamed struct {
 
 // frameTime is the least time between two messages of a stream. The terminal would not show more of them.
 const frameTime = 33 * time.Millisecond
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}
 
 // logLines is how many existing lines of a log are read.
 const logLines = 1000

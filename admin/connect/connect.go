@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"kdrill/admin/security"
+	"kdrill/internal/sleep"
 )
 
 const (
@@ -91,20 +92,9 @@ func (c *Client) do(ctx context.Context, method, path string, body, into any) er
 		if !ok || refused.Status != http.StatusConflict || time.Now().After(until) {
 			return err
 		}
-		if wait(ctx, rebalancePause) != nil {
+		if sleep.For(ctx, rebalancePause) != nil {
 			return err
 		}
-	}
-}
-
-func wait(ctx context.Context, pause time.Duration) error {
-	timer := time.NewTimer(pause)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-timer.C:
-		return nil
 	}
 }
 

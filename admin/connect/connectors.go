@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kdrill/internal/sleep"
 )
 
 // The states of connectors and tasks that kdrill distinguishes.
@@ -179,7 +181,7 @@ const (
 func (c *Client) Await(ctx context.Context, name string, expected func(Connector) bool) (now Connector, err error) {
 	until := time.Now().Add(settleTime)
 	for {
-		if err := wait(ctx, glance); err != nil {
+		if err := sleep.For(ctx, glance); err != nil {
 			return now, err
 		}
 		now, err = c.Connector(ctx, name)

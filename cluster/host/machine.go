@@ -8,6 +8,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"kdrill/internal/atomicfile"
 )
 
 // Machine runs the nodes of one cluster as processes on this machine.
@@ -36,7 +38,7 @@ func (h *Machine) Start(p Plan) (Process, func() Exit, error) {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return Process{}, nil, err
 		}
-		if err := ReplaceFile(path, []byte(text), false); err != nil {
+		if err := atomicfile.Write(path, []byte(text), 0o644, false); err != nil {
 			return Process{}, nil, err
 		}
 	}

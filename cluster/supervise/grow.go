@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
+	"kdrill/internal/atomicfile"
 )
 
 // add adds a node to the cluster and starts it. It adds a client if the request has settings for one, else a node of the requested role or a broker.
@@ -75,7 +76,7 @@ func (s *Supervisor) updateProxies() {
 		}
 		p, err := s.plan(m.Node)
 		if err == nil {
-			err = host.ReplaceFile(filepath.Join(host.NodeFolder(s.dir, m.Name), engine.ProxyConfig), []byte(p.Files[engine.ProxyConfig]), false)
+			err = atomicfile.Write(filepath.Join(host.NodeFolder(s.dir, m.Name), engine.ProxyConfig), []byte(p.Files[engine.ProxyConfig]), 0o644, false)
 		}
 		if err != nil {
 			s.log.Error("the proxy does not know the new broker", "node", m.Name, "err", err)

@@ -19,6 +19,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
+	"kdrill/internal/atomicfile"
 )
 
 type Config struct {
@@ -308,7 +309,7 @@ func (s *Supervisor) changed() {
 	}
 	data, err := json.MarshalIndent(r, "", "  ")
 	if err == nil && !bytes.Equal(data, s.written) {
-		err = host.ReplaceFile(filepath.Join(s.dir, cluster.NotesFile), append(data, '\n'), false)
+		err = atomicfile.Write(filepath.Join(s.dir, cluster.NotesFile), append(data, '\n'), 0o644, false)
 		s.written = data
 	}
 	if err != nil {

@@ -19,6 +19,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/atomicfile"
 	"kdrill/node/testkit/freeport"
 )
 
@@ -310,7 +311,7 @@ func TestANodeMissingFromRunJSONIsAdopted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := host.ReplaceFile(filepath.Join(c.Directory(), cluster.NotesFile), data, false); err != nil {
+	if err := atomicfile.Write(filepath.Join(c.Directory(), cluster.NotesFile), data, 0o644, false); err != nil {
 		t.Fatal(err)
 	}
 	if n := awaitState(t, c, "broker-1", cluster.Serving); n.PID != nodeOf(before, "broker-1").PID {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/hex"
+	"errors"
 	"iter"
 	"maps"
 	"net"
@@ -15,6 +16,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
+
+	"kdrill/internal/sockdiag"
 )
 
 // Finder finds the processes that own sockets.
@@ -269,4 +273,17 @@ func address(a net.Addr) netip.AddrPort {
 	}
 	at := tcp.AddrPort()
 	return netip.AddrPortFrom(at.Addr().Unmap().WithZone(""), at.Port())
+}
+
+// inodeOf returns the inode of the socket between two addresses, empty if this user has none. The kernel finds it at once, while its list of all
+// sockets takes milliseconds.
+func inodeOf(local, remote netip.AddrPort) (string, error) {
+	s, err := sockdiag.LookUp(local, remote)
+	if err != nil && !errors.Is(err, syscall.ENOENT) {
+		return "", err
+	}
+	if self := os.Geteuid(); s.Inode == 0 || s.To != remote.Port() || self != 0 && int(s.UID) != self { // only root sees the files of other users
+		return "", nil
+	}
+	return strconv.FormatUint(uint64(s.Inode), 10), nil
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/atomicfile"
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/coordinator/quorum"
 	"kdrill/node/coordinator/state"
@@ -98,7 +99,7 @@ func (s *Server) writeMembers() error {
 		return err
 	}
 	text := s.machine.Members().Text(s.machine.Version()) + "\n"
-	if err := replaceFile(path, []byte(text)); err != nil {
+	if err := atomicfile.Write(path, []byte(text), 0o644, false); err != nil {
 		return err
 	}
 	was, err := os.ReadFile(s.cfg.path)
@@ -107,7 +108,7 @@ func (s *Server) writeMembers() error {
 	}
 	backup := s.cfg.path + ".bak"
 	if _, err := os.Stat(backup); os.IsNotExist(err) {
-		if err := replaceFile(backup, was); err != nil {
+		if err := atomicfile.Write(backup, was, 0o644, false); err != nil {
 			return err
 		}
 	}
@@ -116,7 +117,7 @@ func (s *Server) writeMembers() error {
 		host, port, _ := net.SplitHostPort(cmp.Or(s.clientAddr(m), s.addr))
 		lines = append(lines, "clientPortAddress="+host, "clientPort="+port)
 	}
-	return replaceFile(s.cfg.path, withLines(was, lines))
+	return atomicfile.Write(s.cfg.path, withLines(was, lines), 0o644, false)
 }
 
 // withLines returns a configuration without its server lines. The lines in others are appended, and replace lines with
@@ -135,13 +136,4 @@ func withLines(config []byte, others []string) []byte {
 	}
 	b.WriteString(strings.Join(others, "\n") + "\n")
 	return b.Bytes()
-}
-
-// replaceFile replaces a file atomically.
-func replaceFile(path string, content []byte) error {
-	next := path + ".next"
-	if err := os.WriteFile(next, content, 0o644); err != nil {
-		return err
-	}
-	return os.Rename(next, path)
 }

@@ -13,6 +13,7 @@ import (
 	"strconv"
 
 	"kdrill/admin/apps"
+	"kdrill/internal/atomicfile"
 )
 
 // entrance has the ports through which applications reach the cluster: one as bootstrap server, and one for each broker.
@@ -231,10 +232,7 @@ func (p *Proxy) save() {
 	}
 	data, err := json.Marshal(all)
 	if err == nil {
-		err = os.WriteFile(p.ports+".new", data, 0o600)
-	}
-	if err == nil {
-		err = os.Rename(p.ports+".new", p.ports)
+		err = atomicfile.Write(p.ports, data, 0o600, false)
 	}
 	if err != nil {
 		p.log.Error("the ports of brokers are not saved: they may change after a restart", "err", err)

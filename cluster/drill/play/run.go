@@ -16,6 +16,7 @@ import (
 	"kdrill/cluster/drill/lanes"
 	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/atomicfile"
 )
 
 // Run is the result of a drill, which may still be running.
@@ -213,11 +214,7 @@ func (s Store) Keep(r Run) error {
 	if err != nil {
 		return err
 	}
-	path := s.path(r.ID)
-	if err = os.WriteFile(path+".new", text, 0o600); err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	return err
+	return atomicfile.Write(s.path(r.ID), text, 0o600, false)
 }
 
 // outputs is the folder with the output of the user's programs in a case.

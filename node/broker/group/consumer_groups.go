@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/group/consumer"
+	"kdrill/node/kafka/refusal"
 )
 
 // ConsumerGroupHeartbeat (key 68, versions 0-1) joins, keeps and ends the membership in a consumer group. visible limits
@@ -19,7 +20,7 @@ func (c *Coordinator) ConsumerGroupHeartbeat(clientID, clientHost string, req *k
 	resp := req.ResponseKind().(*kmsg.ConsumerGroupHeartbeatResponse)
 	a, err := c.consumerHeartbeat(clientID, clientHost, req, visible)
 	if err != nil {
-		resp.ErrorCode, resp.ErrorMessage = code(err), text(err)
+		resp.ErrorCode, resp.ErrorMessage = refusal.Code(err), text(err)
 		return resp
 	}
 	resp.MemberID, resp.MemberEpoch = &a.Member, a.Epoch
@@ -135,7 +136,7 @@ func (c *Coordinator) ConsumerGroupDescribe(req *kmsg.ConsumerGroupDescribeReque
 		d := kmsg.NewConsumerGroupDescribeResponseGroup()
 		d.Group = id
 		if err := c.describeConsumer(&d); err != nil {
-			d.ErrorCode, d.ErrorMessage = code(err), text(err)
+			d.ErrorCode, d.ErrorMessage = refusal.Code(err), text(err)
 		}
 		resp.Groups = append(resp.Groups, d)
 	}

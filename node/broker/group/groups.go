@@ -8,6 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/refusal"
 )
 
 // DescribeGroups (key 15, versions 0-6). A group that does not exist is Dead, and so are consumer groups and share groups,
@@ -19,7 +21,7 @@ func (c *Coordinator) DescribeGroups(_ context.Context, _, _ string, req *kmsg.D
 		d.Group = id
 		switch g, err := c.findAny(id, false); {
 		case err != nil:
-			d.ErrorCode = code(err)
+			d.ErrorCode = refusal.Code(err)
 		case g == nil:
 			describeMissing(&d, req.Version, "was not found")
 		default:
@@ -92,7 +94,7 @@ func (c *Coordinator) DeleteGroups(ctx context.Context, _, _ string, req *kmsg.D
 	resp := req.ResponseKind().(*kmsg.DeleteGroupsResponse)
 	for _, id := range req.Groups {
 		d := kmsg.NewDeleteGroupsResponseGroup()
-		d.Group, d.ErrorCode = id, code(c.deleteGroup(ctx, id))
+		d.Group, d.ErrorCode = id, refusal.Code(c.deleteGroup(ctx, id))
 		resp.Groups = append(resp.Groups, d)
 	}
 	return resp
@@ -125,7 +127,7 @@ func (c *Coordinator) deleteGroup(ctx context.Context, id string) error {
 func (c *Coordinator) OffsetDelete(_ context.Context, _, _ string, req *kmsg.OffsetDeleteRequest) *kmsg.OffsetDeleteResponse {
 	resp := req.ResponseKind().(*kmsg.OffsetDeleteResponse)
 	subscribed, err := c.deleteOffsets(req)
-	resp.ErrorCode = code(err)
+	resp.ErrorCode = refusal.Code(err)
 	if err != nil {
 		return resp
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/group/consumer"
+	"kdrill/node/kafka/refusal"
 )
 
 // JoinGroup (key 11, versions 0-9) waits until the group's next generation is complete, or returns at once if the
@@ -19,7 +20,7 @@ import (
 func (c *Coordinator) JoinGroup(ctx context.Context, clientID, clientHost string, req *kmsg.JoinGroupRequest) *kmsg.JoinGroupResponse {
 	j := c.join(ctx, clientID, clientHost, req)
 	resp := req.ResponseKind().(*kmsg.JoinGroupResponse)
-	resp.ErrorCode, resp.MemberID, resp.LeaderID, resp.Generation = code(j.err), j.memberID, j.leader, j.generation
+	resp.ErrorCode, resp.MemberID, resp.LeaderID, resp.Generation = refusal.Code(j.err), j.memberID, j.leader, j.generation
 	resp.Members, resp.SkipAssignment = j.members, j.skipAssignment
 	if j.err == nil {
 		resp.ProtocolType, resp.Protocol = &j.protocolType, &j.protocol
@@ -103,7 +104,7 @@ func newMemberID(clientID, instance string) string {
 func (c *Coordinator) SyncGroup(ctx context.Context, _, _ string, req *kmsg.SyncGroupRequest) *kmsg.SyncGroupResponse {
 	s := c.sync(ctx, req)
 	resp := req.ResponseKind().(*kmsg.SyncGroupResponse)
-	resp.ErrorCode, resp.MemberAssignment = code(s.err), s.assignment
+	resp.ErrorCode, resp.MemberAssignment = refusal.Code(s.err), s.assignment
 	if s.err == nil {
 		resp.ProtocolType, resp.Protocol = &s.protocolType, &s.protocol
 	}
@@ -179,7 +180,7 @@ func (c *Coordinator) assign(g *group, generation int32) {
 // Heartbeat (key 12, versions 0-4).
 func (c *Coordinator) Heartbeat(_ context.Context, _, _ string, req *kmsg.HeartbeatRequest) *kmsg.HeartbeatResponse {
 	resp := req.ResponseKind().(*kmsg.HeartbeatResponse)
-	resp.ErrorCode = code(c.heartbeat(req))
+	resp.ErrorCode = refusal.Code(c.heartbeat(req))
 	return resp
 }
 
@@ -216,14 +217,14 @@ func (c *Coordinator) LeaveGroup(_ context.Context, _, _ string, req *kmsg.Leave
 		members = []kmsg.LeaveGroupRequestMember{{MemberID: req.MemberID}}
 	}
 	errs, err := c.leave(req.Group, members)
-	resp.ErrorCode = code(err)
+	resp.ErrorCode = refusal.Code(err)
 	for i, err := range errs {
 		if req.Version < 3 {
-			resp.ErrorCode = code(err)
+			resp.ErrorCode = refusal.Code(err)
 			break
 		}
 		m := kmsg.NewLeaveGroupResponseMember()
-		m.MemberID, m.InstanceID, m.ErrorCode = members[i].MemberID, members[i].InstanceID, code(err)
+		m.MemberID, m.InstanceID, m.ErrorCode = members[i].MemberID, members[i].InstanceID, refusal.Code(err)
 		resp.Members = append(resp.Members, m)
 	}
 	return resp

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/refusal"
 )
 
 // OffsetCommit (key 8, versions 0-9) commits offsets. Readers see them when they are committed to the log.
@@ -26,7 +27,7 @@ func (c *Coordinator) OffsetCommit(_ context.Context, _, _ string, req *kmsg.Off
 		rt.Topic = t.Topic
 		for _, p := range t.Partitions {
 			rp := kmsg.NewOffsetCommitResponseTopicPartition()
-			rp.Partition, rp.ErrorCode = p.Partition, code(cmp.Or(refused[place{t.Topic, p.Partition}], err))
+			rp.Partition, rp.ErrorCode = p.Partition, refusal.Code(cmp.Or(refused[place{t.Topic, p.Partition}], err))
 			rt.Partitions = append(rt.Partitions, rp)
 		}
 		resp.Topics = append(resp.Topics, rt)
@@ -221,7 +222,7 @@ func (c *Coordinator) fetchGroup(req kmsg.OffsetFetchRequestGroup, stable bool) 
 	}
 	offsets, unstable, err := c.committed(req.Group, reader{req.MemberID, req.MemberEpoch}, ask)
 	if err != nil {
-		resp.ErrorCode = code(err)
+		resp.ErrorCode = refusal.Code(err)
 		return resp
 	}
 	for _, at := range sorted(offsets) {

@@ -11,6 +11,7 @@ import (
 	"kdrill/node/broker/group/consumer"
 	"kdrill/node/broker/group/shared"
 	"kdrill/node/broker/share/coordinator"
+	"kdrill/node/kafka/refusal"
 )
 
 // Shares connects share groups to the coordinators of their states.
@@ -36,7 +37,7 @@ func (c *Coordinator) ShareGroupHeartbeat(clientID, clientHost string, req *kmsg
 	resp := req.ResponseKind().(*kmsg.ShareGroupHeartbeatResponse)
 	a, err := c.shareHeartbeat(clientID, clientHost, req)
 	if err != nil {
-		resp.ErrorCode, resp.ErrorMessage = code(err), text(err)
+		resp.ErrorCode, resp.ErrorMessage = refusal.Code(err), text(err)
 		return resp
 	}
 	resp.MemberID, resp.MemberEpoch = &req.MemberID, a.Epoch
@@ -195,7 +196,7 @@ func (c *Coordinator) ShareGroupDescribe(req *kmsg.ShareGroupDescribeRequest) *k
 		d := kmsg.NewShareGroupDescribeResponseGroup()
 		d.GroupID = id
 		if err := c.describeShared(&d); err != nil {
-			d.ErrorCode, d.ErrorMessage = code(err), text(err)
+			d.ErrorCode, d.ErrorMessage = refusal.Code(err), text(err)
 		}
 		resp.Groups = append(resp.Groups, d)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/node/broker/group/shared"
 	"kdrill/node/broker/share/coordinator"
+	"kdrill/node/kafka/refusal"
 )
 
 // initializeWait limits how long a heartbeat waits for the states of new partitions. The work continues after that.
@@ -162,7 +163,7 @@ func (c *Coordinator) DescribeShareGroupOffsets(ctx context.Context, req *kmsg.D
 		if err == nil {
 			d.Topics = c.describeStates(ctx, asked.GroupID, topics)
 		}
-		d.ErrorCode, d.ErrorMessage = code(err), text(err)
+		d.ErrorCode, d.ErrorMessage = refusal.Code(err), text(err)
 		resp.Groups = append(resp.Groups, d)
 	}
 	return resp
@@ -220,7 +221,7 @@ func (c *Coordinator) describeState(ctx context.Context, k coordinator.Key, topi
 	}
 	end, err := c.cfg.Shares.End(ctx, topic, k.Partition)
 	if err != nil {
-		p.StartOffset, p.LeaderEpoch, p.ErrorCode = -1, 0, code(err)
+		p.StartOffset, p.LeaderEpoch, p.ErrorCode = -1, 0, refusal.Code(err)
 		return
 	}
 	p.Lag = end - s.Start - int64(s.Done)
@@ -246,7 +247,7 @@ func (c *Coordinator) AlterShareGroupOffsets(_ context.Context, req *kmsg.AlterS
 		resp.Topics = append(resp.Topics, d)
 	}
 	if err := c.alterStates(req.GroupID, at); err != nil {
-		resp.Topics, resp.ErrorCode, resp.ErrorMessage = nil, code(err), text(err)
+		resp.Topics, resp.ErrorCode, resp.ErrorMessage = nil, refusal.Code(err), text(err)
 	}
 	return resp
 }
@@ -278,7 +279,7 @@ func (c *Coordinator) DeleteShareGroupOffsets(ctx context.Context, req *kmsg.Del
 	resp := req.ResponseKind().(*kmsg.DeleteShareGroupOffsetsResponse)
 	g, err := c.findShared(req.GroupID)
 	if err != nil {
-		resp.ErrorCode, resp.ErrorMessage = code(err), text(err)
+		resp.ErrorCode, resp.ErrorMessage = refusal.Code(err), text(err)
 		return resp
 	}
 	states := g.shared.States.Initialized
@@ -296,7 +297,7 @@ func (c *Coordinator) DeleteShareGroupOffsets(ctx context.Context, req *kmsg.Del
 		resp.Topics = append(resp.Topics, d)
 	}
 	if err := c.deleteStates(ctx, g, of); err != nil {
-		resp.Topics, resp.ErrorCode, resp.ErrorMessage = nil, code(err), text(err)
+		resp.Topics, resp.ErrorCode, resp.ErrorMessage = nil, refusal.Code(err), text(err)
 	}
 	return resp
 }

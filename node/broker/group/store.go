@@ -96,15 +96,3 @@ func syncError(err error) error {
 	}
 	return commitError(err)
 }
-
-// code returns the protocol's number of an error.
-func code(err error) int16 {
-	if err == nil {
-		return 0
-	}
-	var k *kerr.Error
-	if errors.As(err, &k) {
-		return k.Code
-	}
-	return kerr.UnknownServerError.Code
-}

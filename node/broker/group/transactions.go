@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/refusal"
 )
 
 // Offsets that a producer commits in a transaction are written to the log at once. They are undecided until the marker
@@ -75,7 +76,7 @@ func (c *Coordinator) TxnOffsetCommit(ctx context.Context, _, _ string, req *kms
 		rt.Topic = t.Topic
 		for _, p := range t.Partitions {
 			rp := kmsg.NewTxnOffsetCommitResponseTopicPartition()
-			rp.Partition, rp.ErrorCode = p.Partition, code(cmp.Or(refused[place{t.Topic, p.Partition}], err))
+			rp.Partition, rp.ErrorCode = p.Partition, refusal.Code(cmp.Or(refused[place{t.Topic, p.Partition}], err))
 			rt.Partitions = append(rt.Partitions, rp)
 		}
 		resp.Topics = append(resp.Topics, rt)

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/properties"
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/auth"
 	"kdrill/node/kafka/wire"
 )
@@ -39,7 +40,7 @@ func ClusterID(ctx context.Context, dir string, controllers []string, d wire.Dia
 		if auth.Refusal(err) != nil {
 			rest = time.Second
 		}
-		if err := pause(ctx, rest); err != nil {
+		if err := sleep.For(ctx, rest); err != nil {
 			return "", err
 		}
 	}

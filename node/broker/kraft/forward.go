@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/record"
 	"kdrill/node/kafka/wire"
 )
@@ -38,7 +39,7 @@ func (f *Forwarder) Serve(ctx context.Context, r *wire.Request) kmsg.Response {
 			return answer
 		}
 		if errors.Is(err, kerr.NotController) || ctx.Err() == nil && !errors.Is(err, errRefused) {
-			if pause(ctx, retryPause) == nil {
+			if sleep.For(ctx, retryPause) == nil {
 				continue
 			}
 		}

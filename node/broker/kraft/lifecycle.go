@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/record"
 )
 
@@ -109,7 +110,7 @@ func (l *Lifecycle) Register(ctx context.Context) error {
 			l.Log.Warn("broker not registered yet, trying again", "id", l.BrokerID, "err", err)
 			reported = true
 		}
-		if err := pause(ctx, retryPause); err != nil {
+		if err := sleep.For(ctx, retryPause); err != nil {
 			return err
 		}
 	}
@@ -147,7 +148,7 @@ func (l *Lifecycle) catchUp(ctx context.Context) error {
 		if err == nil && answer.IsCaughtUp {
 			return nil
 		}
-		if err := pause(ctx, 10*time.Millisecond); err != nil {
+		if err := sleep.For(ctx, 10*time.Millisecond); err != nil {
 			return err
 		}
 	}
@@ -231,17 +232,6 @@ func (l *Lifecycle) Leave(ctx context.Context) error {
 	l.Hurry()
 	select {
 	case <-l.left:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

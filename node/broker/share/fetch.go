@@ -9,8 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/share/coordinator"
 	"kdrill/node/broker/share/delivery"
+	"kdrill/node/kafka/refusal"
 )
 
 // answers contains what a request learns of each partition, in order.
@@ -69,10 +71,10 @@ func (l *Leader) ShareFetch(conn context.Context, req *kmsg.ShareFetchRequest, m
 	}
 	wait := time.Duration(req.MaxWaitMillis) * time.Millisecond
 	if errors.Is(err, kerr.ShareSessionLimitReached) {
-		rest(conn, wait)
+		sleep.For(conn, wait)
 	}
 	if err != nil {
-		resp.ErrorCode = code(err)
+		resp.ErrorCode = refusal.Code(err)
 		return resp, 0
 	}
 	got := answers{}
@@ -95,30 +97,12 @@ func (l *Leader) ShareFetch(conn context.Context, req *kmsg.ShareFetchRequest, m
 	return resp, waited
 }
 
-func rest(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-}
-
 // identify returns the sender of a request.
 func identify(group, member *string) (who memberOf, err error) {
 	if group == nil || *group == "" || member == nil || *member == "" || len(*member) > 36 {
 		return who, kerr.InvalidRequest
 	}
 	return memberOf{*group, *member}, nil
-}
-
-func code(err error) int16 {
-	known := (*kerr.Error)(nil)
-	switch {
-	case err == nil:
-		return 0
-	case errors.As(err, &known):
-		return known.Code
-	}
-	return kerr.UnknownServerError.Code
 }
 
 // topics returns the answers by topic.
@@ -134,7 +118,7 @@ func (a *answers) topics() (topics []kmsg.ShareFetchResponseTopic) {
 			topics = append(topics, t)
 		}
 		p := kmsg.NewShareFetchResponseTopicPartition()
-		p.Partition, p.ErrorCode, p.AcknowledgeErrorCode, p.Records = k.Partition, code(got.err), code(got.ackErr), got.records
+		p.Partition, p.ErrorCode, p.AcknowledgeErrorCode, p.Records = k.Partition, refusal.Code(got.err), refusal.Code(got.ackErr), got.records
 		if p.Records == nil {
 			p.Records = []byte{} // Java's clients do not accept null
 		}
@@ -284,7 +268,7 @@ func (l *Leader) ShareAcknowledge(conn context.Context, req *kmsg.ShareAcknowled
 		_, err = l.admit(conn, who, req.ShareSessionEpoch, nil, nil)
 	}
 	if err != nil {
-		resp.ErrorCode = code(err)
+		resp.ErrorCode = refusal.Code(err)
 		return resp
 	}
 	got, acks := answers{}, map[coordinator.Key][]delivery.Acknowledgement{}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/refusal"
 )
 
 // AddPartitionsToTxn (key 24, versions 0-5) adds partitions to a transaction. From version 4 on, brokers send it for
@@ -67,9 +69,9 @@ func (c *Coordinator) addTo(req *kmsg.AddPartitionsToTxnRequestTransaction, vers
 		topic.Topic = t.Topic
 		for _, p := range t.Partitions {
 			part := kmsg.NewAddPartitionsToTxnResponseTransactionTopicPartition()
-			part.Partition, part.ErrorCode = p, code(fenced(all, version >= 2))
+			part.Partition, part.ErrorCode = p, refusal.Code(fenced(all, version >= 2))
 			if err := verdicts[place{t.Topic, p}]; err != nil {
-				part.ErrorCode = code(err)
+				part.ErrorCode = refusal.Code(err)
 			}
 			topic.Partitions = append(topic.Partitions, part)
 		}

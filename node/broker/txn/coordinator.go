@@ -176,14 +176,3 @@ func is(err error, any ...error) bool {
 	}
 	return false
 }
-
-// code returns the protocol's number of an error.
-func code(err error) int16 {
-	if err == nil {
-		return 0
-	}
-	if k, ok := errors.AsType[*kerr.Error](err); ok {
-		return k.Code
-	}
-	return kerr.UnknownServerError.Code
-}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/regex"
+	"kdrill/node/kafka/refusal"
 )
 
 // DescribeTransactions (key 65, version 0).
@@ -23,7 +24,7 @@ func (c *Coordinator) DescribeTransactions(_ context.Context, req *kmsg.Describe
 		if err == kerr.InvalidProducerIDMapping {
 			err = kerr.TransactionalIDNotFound
 		}
-		if out.ErrorCode = code(err); err == nil {
+		if out.ErrorCode = refusal.Code(err); err == nil {
 			t.now().describe(&out)
 		}
 		resp.TransactionStates = append(resp.TransactionStates, out)

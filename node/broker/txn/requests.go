@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
+	"kdrill/node/kafka/refusal"
 )
 
 // InitProducerID (key 22, versions 0-5) gives a producer its id and epoch. It fences earlier producers with the same
@@ -34,7 +35,7 @@ func (c *Coordinator) InitProducerID(ctx context.Context, req *kmsg.InitProducer
 	if err != nil {
 		p = nobody
 	}
-	resp.ProducerID, resp.ProducerEpoch, resp.ErrorCode = p.id, p.epoch, code(fenced(err, req.Version >= 4))
+	resp.ProducerID, resp.ProducerEpoch, resp.ErrorCode = p.id, p.epoch, refusal.Code(fenced(err, req.Version >= 4))
 	return resp
 }
 
@@ -102,7 +103,7 @@ func (c *Coordinator) EndTxn(ctx context.Context, req *kmsg.EndTxnRequest) *kmsg
 	if err == nil && req.Version >= 5 {
 		resp.ProducerID, resp.ProducerEpoch = p.id, p.epoch
 	}
-	resp.ErrorCode = code(fenced(err, req.Version >= 2))
+	resp.ErrorCode = refusal.Code(fenced(err, req.Version >= 2))
 	return resp
 }
 
@@ -146,7 +147,7 @@ func (c *Coordinator) AddOffsetsToTxn(_ context.Context, req *kmsg.AddOffsetsToT
 	if ok {
 		err = c.add(req.TransactionalID, producer{req.ProducerID, req.ProducerEpoch}, []place{{internaltopic.Offsets, at}})
 	}
-	resp.ErrorCode = code(fenced(err, req.Version >= 2))
+	resp.ErrorCode = refusal.Code(fenced(err, req.Version >= 2))
 	return resp
 }
 

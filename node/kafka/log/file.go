@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+
+	"kdrill/internal/atomicfile"
 )
 
 // errGone means that a segment was deleted while a reader used it; the reader must search again.
@@ -165,27 +167,8 @@ func (f *file) close() error {
 // replace writes a small file atomically, so that readers see either the old or the new content. With synced, it
 // survives a power failure.
 func replace(path string, content []byte, synced bool) error {
-	tmp := path + ".tmp"
-	write := func() error {
-		f, err := os.OpenFile(tmp, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
-		if err != nil {
-			return err
-		}
-		_, err = f.Write(content)
-		if err == nil && synced {
-			err = f.Sync()
-		}
-		if err = errors.Join(err, f.Close()); err != nil {
-			return err
-		}
-		return os.Rename(tmp, path)
-	}
-	if err := write(); err != nil {
-		os.Remove(tmp)
+	if err := atomicfile.Write(path, content, 0o644, synced); err != nil {
 		return storage("write "+filepath.Base(path), err)
-	}
-	if synced {
-		return syncFolder(filepath.Dir(path))
 	}
 	return nil
 }

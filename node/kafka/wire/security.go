@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/sleep"
 )
 
 // Anonymous is the principal of a client without a login.
@@ -93,20 +95,7 @@ func (s *Server) secure(ctx context.Context, conn net.Conn, info *ConnInfo) (net
 }
 
 // delay waits after a failed authentication, to slow down password guessing.
-func (s *Server) delay(ctx context.Context) { pause(ctx, s.Security.FailureDelay) }
-
-// pause waits for d or until ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	if d <= 0 {
-		return
-	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
-}
+func (s *Server) delay(ctx context.Context) { sleep.For(ctx, s.Security.FailureDelay) }
 
 // limit returns the maximum size of the next frame.
 func (c *served) limit() int {

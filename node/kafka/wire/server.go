@@ -19,6 +19,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/sameuser"
+	"kdrill/internal/sleep"
 )
 
 // Request is one request for a handler.
@@ -172,7 +173,7 @@ func (s *Server) enter(ctx context.Context, conn net.Conn) (serve func()) {
 	}
 	return func() {
 		defer conn.Close()
-		pause(ctx, wait)
+		sleep.For(ctx, wait)
 		if ctx.Err() == nil {
 			s.Log.Info("connection refused", "client", conn.RemoteAddr(), "listener", s.Listener, "err", err)
 		}
@@ -350,7 +351,7 @@ func (c *served) handle(ctx context.Context, arrived time.Time, h header, body k
 	if request.later != nil {
 		request.reservation, c.reservation = c.reservation, reservation{}
 		c.pending.add(request)
-		pause(ctx, request.Throttle)
+		sleep.For(ctx, request.Throttle)
 		return nil
 	}
 	request.Times.Known = request.Times.Handled
@@ -362,7 +363,7 @@ func (c *served) handle(ctx context.Context, arrived time.Time, h header, body k
 		err = c.reply(h.CorrelationID, response)
 	}
 	request.done(response)
-	pause(ctx, request.Throttle)
+	sleep.For(ctx, request.Throttle)
 	return cmp.Or(err, request.hangUp)
 }
 

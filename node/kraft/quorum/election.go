@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"kdrill/internal/atomicfile"
 	"kdrill/node/kraft/quorum/raft"
 )
 
@@ -67,23 +68,7 @@ func writeElection(folder string, e raft.Election, version int16, voters []int32
 	if err != nil {
 		return err
 	}
-	return replace(filepath.Join(folder, electionFile), text)
-}
-
-// replace writes a file atomically and syncs it.
-func replace(path string, content []byte) error {
-	tmp, err := os.OpenFile(path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = tmp.Write(content)
-	if err == nil {
-		err = tmp.Sync()
-	}
-	if err = errors.Join(err, tmp.Close()); err != nil {
-		return err
-	}
-	return rename(path+".tmp", path)
+	return atomicfile.Write(filepath.Join(folder, electionFile), text, 0o644, true)
 }
 
 // rename renames a synced file, and syncs the folder.
@@ -91,9 +76,5 @@ func rename(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
 	}
-	folder, err := os.Open(filepath.Dir(to))
-	if err != nil {
-		return err
-	}
-	return errors.Join(folder.Sync(), folder.Close())
+	return atomicfile.SyncFolder(filepath.Dir(to))
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/atomicfile"
 	"kdrill/node/kafka/checkpoint"
 	"kdrill/node/kraft/quorum/raft"
 )
@@ -171,5 +172,5 @@ func Format(directory string, voters raft.Voters, records iter.Seq[[]byte]) erro
 	if err := checkpoint.Write(&file, 0, time.Now(), recordsOf(raft.Control{Version: maxVersion, Voters: voters}), records); err != nil {
 		return err
 	}
-	return replace(snapshotPath(folder, raft.Position{}), file.Bytes())
+	return atomicfile.Write(snapshotPath(folder, raft.Position{}), file.Bytes(), 0o644, true)
 }

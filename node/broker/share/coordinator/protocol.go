@@ -9,18 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/share/delivery"
+	"kdrill/node/kafka/refusal"
 )
-
-func code(err error) int16 {
-	known := (*kerr.Error)(nil)
-	switch {
-	case err == nil:
-		return 0
-	case errors.As(err, &known):
-		return known.Code
-	}
-	return kerr.UnknownServerError.Code
-}
 
 // InitializeShareGroupState (key 83, version 0) serves [Coordinator.Initialize].
 func (c *Coordinator) InitializeShareGroupState(_ context.Context, req *kmsg.InitializeShareGroupStateRequest) *kmsg.InitializeShareGroupStateResponse {
@@ -30,7 +20,7 @@ func (c *Coordinator) InitializeShareGroupState(_ context.Context, req *kmsg.Ini
 		out.TopicID = t.TopicID
 		for _, p := range t.Partitions {
 			op := kmsg.NewInitializeShareGroupStateResponseTopicPartition()
-			op.Partition, op.ErrorCode = p.Partition, code(c.Initialize(Key{req.GroupID, t.TopicID, p.Partition}, p.StateEpoch, p.StartOffset))
+			op.Partition, op.ErrorCode = p.Partition, refusal.Code(c.Initialize(Key{req.GroupID, t.TopicID, p.Partition}, p.StateEpoch, p.StartOffset))
 			out.Partitions = append(out.Partitions, op)
 		}
 		resp.Topics = append(resp.Topics, out)
@@ -47,7 +37,7 @@ func (c *Coordinator) ReadShareGroupState(_ context.Context, req *kmsg.ReadShare
 		for _, p := range t.Partitions {
 			op := kmsg.NewReadShareGroupStateResponseTopicPartition()
 			s, batches, err := c.Read(Key{req.GroupID, t.TopicID, p.Partition}, p.LeaderEpoch)
-			op.Partition, op.ErrorCode, op.StateEpoch, op.StartOffset = p.Partition, code(err), s.StateEpoch, s.Start
+			op.Partition, op.ErrorCode, op.StateEpoch, op.StartOffset = p.Partition, refusal.Code(err), s.StateEpoch, s.Start
 			for _, b := range batches {
 				op.StateBatches = append(op.StateBatches, kmsg.ReadShareGroupStateResponseTopicPartitionStateBatch{
 					FirstOffset: b.First, LastOffset: b.Last, DeliveryState: int8(b.State), DeliveryCount: b.Count,
@@ -79,7 +69,7 @@ func (c *Coordinator) WriteShareGroupState(_ context.Context, req *kmsg.WriteSha
 			}
 			op := kmsg.NewWriteShareGroupStateResponseTopicPartition()
 			if op.Partition, op.ErrorCode = p.Partition, kerr.InvalidRequest.Code; valid {
-				op.ErrorCode = code(c.Write(Key{req.GroupID, t.TopicID, p.Partition}, by, changed))
+				op.ErrorCode = refusal.Code(c.Write(Key{req.GroupID, t.TopicID, p.Partition}, by, changed))
 			}
 			out.Partitions = append(out.Partitions, op)
 		}
@@ -96,7 +86,7 @@ func (c *Coordinator) DeleteShareGroupState(_ context.Context, req *kmsg.DeleteS
 		out.TopicID = t.TopicID
 		for _, p := range t.Partitions {
 			op := kmsg.NewDeleteShareGroupStateResponseTopicPartition()
-			op.Partition, op.ErrorCode = p.Partition, code(c.Delete(Key{req.GroupID, t.TopicID, p.Partition}))
+			op.Partition, op.ErrorCode = p.Partition, refusal.Code(c.Delete(Key{req.GroupID, t.TopicID, p.Partition}))
 			out.Partitions = append(out.Partitions, op)
 		}
 		resp.Topics = append(resp.Topics, out)
@@ -113,7 +103,7 @@ func (c *Coordinator) ReadShareGroupStateSummary(_ context.Context, req *kmsg.Re
 		for _, p := range t.Partitions {
 			op := kmsg.NewReadShareGroupStateSummaryResponseTopicPartition()
 			s, err := c.Summarize(Key{req.GroupID, t.TopicID, p.Partition})
-			op.Partition, op.ErrorCode = p.Partition, code(err)
+			op.Partition, op.ErrorCode = p.Partition, refusal.Code(err)
 			op.StateEpoch, op.LeaderEpoch, op.StartOffset, op.DeliveryCompleteCount = s.StateEpoch, s.LeaderEpoch, s.Start, s.Done
 			out.Partitions = append(out.Partitions, op)
 		}
