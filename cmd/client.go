@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/waits"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 	measuring "kdrill/node/client"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 )
 
 // BenchmarkClients repeatedly kills the leader of a partition while clients write 500 records per second to 12

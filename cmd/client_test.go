@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 	measuring "kdrill/node/client"
 )
 

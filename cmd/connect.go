@@ -18,8 +18,8 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/security"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
-	"kdrill/cluster/drill/targets"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/targets"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
@@ -126,7 +126,7 @@ func (a *app) adminConfig(ctx context.Context) (admin.Config, error) {
 		return cfg, a.advise(err)
 	}
 	whoStopped := cfg.Stopped
-	cfg = drill.Observed(status)
+	cfg = fault.Observed(status)
 	cfg.Stopped = whoStopped
 	cfg.Registry, cfg.Connect, cfg.Metrics = a.registry, a.connect, append(cfg.Metrics, a.metrics...)
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.adminPort))

@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 // gateway is the proxy for the console.
@@ -34,7 +34,7 @@ func (g gateway) Heal(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	return drill.HealApplications(ctx, c)
+	return fault.HealApplications(ctx, c)
 }
 
 // proxyAddress returns the address of the proxy, empty if none serves.

@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/recording"
+	"kdrill/cluster/recording"
 )
 
 // past is the recording that the console shows. Without a client, it finds the supervisor of the cluster on first use.

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 )
 
 func newDown(a *app) *cobra.Command {

@@ -11,10 +11,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 )
 
 type drillFlags struct {

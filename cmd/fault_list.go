@@ -11,10 +11,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/cluster/recovery"
 	"kdrill/internal/shell"
 )
 
@@ -76,7 +76,7 @@ func (a *app) faultHistory(ctx context.Context, file string) ([]history.Fault, e
 		return nil, a.advise(err)
 	}
 	if status, err := client.Status(ctx); err == nil { // without a supervisor, there are no open clocks
-		source.Clocks = drill.Clocks(&status)
+		source.Clocks = recovery.Clocks(&status)
 	}
 	source.Runs, err = savedRuns()
 	return history.Of(source), err

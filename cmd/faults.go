@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 const roleHelp = `NODE is a name from "kdrill ps", such as broker-1 or coordinator-1 (a ZooKeeper node), or one of these roles:
@@ -39,7 +39,7 @@ var faultExamples = map[cluster.Verb]string{
 
 // newFaults returns a command for each fault.
 func newFaults(a *app) (all []*cobra.Command) {
-	for _, f := range drill.Faults {
+	for _, f := range fault.Faults {
 		var yes, oneWay bool
 		var timeout time.Duration
 		c := &cobra.Command{
@@ -85,17 +85,17 @@ func (a *app) fault(ctx context.Context, o cluster.Order, yes bool) error {
 	if err != nil {
 		return a.advise(err)
 	}
-	targets, err := drill.Resolve(ctx, status, o.Words)
+	targets, err := fault.Resolve(ctx, status, o.Words)
 	if err != nil {
 		return misnamed(err)
 	}
-	o.Nodes = drill.Names(targets)
-	remote := slices.ContainsFunc(targets, func(t drill.Target) bool { return t.IsRemote() })
+	o.Nodes = fault.Names(targets)
+	remote := slices.ContainsFunc(targets, func(t fault.Target) bool { return t.IsRemote() })
 	if why := status.Attached.Forbids(o.Verb); why != "" && remote {
 		return usagef("%s", why)
 	}
-	if drill.Of(o.Verb).Asks {
-		if slices.ContainsFunc(targets, func(t drill.Target) bool { return affectsCluster(o.Verb, t.Role) }) {
+	if fault.Of(o.Verb).Asks {
+		if slices.ContainsFunc(targets, func(t fault.Target) bool { return affectsCluster(o.Verb, t.Role) }) {
 			if err := a.allowed(); err != nil {
 				return err
 			}
@@ -110,7 +110,7 @@ func (a *app) fault(ctx context.Context, o cluster.Order, yes bool) error {
 		}
 	}
 	var unprinted error
-	err = drill.Do(ctx, client, o, func(s drill.Step) {
+	err = fault.Do(ctx, client, o, func(s fault.Step) {
 		s.Text = a.advice(s.Text)
 		unprinted = errors.Join(unprinted, a.tell(s))
 	})
@@ -125,7 +125,7 @@ func affectsCluster(verb cluster.Verb, role cluster.Role) bool {
 
 // askFault asks for confirmation. sure is true if there were warnings and the user typed the name of the cluster anyway.
 func (a *app) askFault(ctx context.Context, o cluster.Order, status cluster.Status) (sure bool, err error) {
-	question, err := drill.Ask(o, &status, drill.Look(ctx, status))
+	question, err := fault.Ask(o, &status, fault.Look(ctx, status))
 	if err != nil {
 		return false, err
 	}
@@ -140,14 +140,14 @@ func (a *app) askFault(ctx context.Context, o cluster.Order, status cluster.Stat
 
 // misnamed turns an unknown node name into a usage error.
 func misnamed(err error) error {
-	if _, ok := errors.AsType[drill.Misnamed](err); ok {
+	if _, ok := errors.AsType[fault.Misnamed](err); ok {
 		return usageError{err}
 	}
 	return err
 }
 
 // tell prints a completed step to standard output, and progress to standard error.
-func (w *streams) tell(s drill.Step) error {
+func (w *streams) tell(s fault.Step) error {
 	switch {
 	case s.Done == nil:
 		_, err := fmt.Fprintln(w.err, s.Text)

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/recovery"
 )
 
 // A program that has seen the effect of a fault finds the fault in the next status.
@@ -18,10 +18,10 @@ func TestStatusIncludesFaultsBeforeTheRequest(t *testing.T) {
 	for _, step := range []struct {
 		verb  cluster.Verb
 		state cluster.State
-		has   func(drill.Clock) bool
+		has   func(recovery.Clock) bool
 	}{
-		{cluster.Kill, cluster.Exited, func(c drill.Clock) bool { return c.Exited > 0 }},
-		{cluster.Start, cluster.Serving, func(c drill.Clock) bool { return c.Started > 0 }},
+		{cluster.Kill, cluster.Exited, func(c recovery.Clock) bool { return c.Exited > 0 }},
+		{cluster.Start, cluster.Serving, func(c recovery.Clock) bool { return c.Started > 0 }},
 	} {
 		if err := client.Do(t.Context(), "broker-1", cluster.Order{Verb: step.verb, By: "test"}); err != nil {
 			t.Fatal(err)
@@ -33,7 +33,7 @@ func TestStatusIncludesFaultsBeforeTheRequest(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if clocks := drill.Clocks(&status); len(clocks) != 1 || !step.has(clocks[0]) {
+		if clocks := recovery.Clocks(&status); len(clocks) != 1 || !step.has(clocks[0]) {
 			t.Errorf("%s: %s", step.verb, status.Faults)
 		}
 	}

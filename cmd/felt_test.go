@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin/waits"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 )
 
 // faultReport compares kdrill's report of a fault with the observations of a client.

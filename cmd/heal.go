@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 func newHeal(a *app) *cobra.Command {
@@ -32,18 +32,18 @@ func (a *app) heal(ctx context.Context, words []string) error {
 	if err != nil {
 		return a.advise(err)
 	}
-	targets, err := drill.Resolve(ctx, status, words)
+	targets, err := fault.Resolve(ctx, status, words)
 	if err != nil {
 		return misnamed(err)
 	}
 	var unprinted error
 	healed := 0
-	err = drill.Heal(ctx, client, "command line", func(s drill.Step) {
+	err = fault.Heal(ctx, client, "command line", func(s fault.Step) {
 		healed++
 		unprinted = errors.Join(unprinted, a.tell(s))
-	}, drill.Names(targets)...)
-	if proxy, _ := status.Proxy(); len(words) == 0 || slices.Contains(drill.Names(targets), proxy.Name) {
-		ended, failed := drill.HealApplications(ctx, client)
+	}, fault.Names(targets)...)
+	if proxy, _ := status.Proxy(); len(words) == 0 || slices.Contains(fault.Names(targets), proxy.Name) {
+		ended, failed := fault.HealApplications(ctx, client)
 		if healed += ended; ended > 0 && a.output == "text" {
 			fmt.Fprintf(a.out, "%s of applications ended\n", admin.Plural(ended, "fault"))
 		}

@@ -44,10 +44,10 @@ const observerPackage = "kdrill/admin/observe"
 // allowedModules contains the modules that a folder may use besides the standard library. The longest matching name
 // applies. Folders without an entry may use any module.
 var allowedModules = map[string][]string{
-	"kdrill/cluster":                 {"go.yaml.in/yaml"},
-	"kdrill/cluster/drill/measure":   {"go.yaml.in/yaml", "github.com/twmb/franz-go"},
-	"kdrill/cluster/drill/recording": {"github.com/klauspost/compress"},
-	"kdrill/themes":                  {"charm.land/lipgloss"},
+	"kdrill/cluster":           {"go.yaml.in/yaml"},
+	"kdrill/cluster/measure":   {"go.yaml.in/yaml", "github.com/twmb/franz-go"},
+	"kdrill/cluster/recording": {"github.com/klauspost/compress"},
+	"kdrill/themes":            {"charm.land/lipgloss"},
 }
 
 // layers lists the layers of a cluster. Each one may import the earlier ones. Only the packages in only may import the

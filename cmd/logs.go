@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 func newLogs(a *app) *cobra.Command {
@@ -111,7 +111,7 @@ func (a *app) logNames(ctx context.Context, client *cluster.Client, words []stri
 				return nil, a.advise(err)
 			}
 		}
-		nodes, err := drill.Resolve(ctx, status, []string{word})
+		nodes, err := fault.Resolve(ctx, status, []string{word})
 		if err != nil {
 			return nil, misnamed(err)
 		}

@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 func newMark(a *app) *cobra.Command {
@@ -31,7 +31,7 @@ It works on every cluster. For a cluster that kdrill did not start (--bootstrap-
 			if ago < 0 {
 				return usagef("--ago %s: must not be negative: write how long ago it happened, such as 5m", ago)
 			}
-			m := drill.Marked{Node: args[0], What: strings.Join(args[1:], " "), Over: over, At: time.Now().Add(-ago), By: "command line"}
+			m := fault.Marked{Node: args[0], What: strings.Join(args[1:], " "), Over: over, At: time.Now().Add(-ago), By: "command line"}
 			return a.mark(c.Context(), m)
 		},
 	}
@@ -40,12 +40,12 @@ It works on every cluster. For a cluster that kdrill did not start (--bootstrap-
 	return c
 }
 
-func (a *app) mark(ctx context.Context, m drill.Marked) error {
+func (a *app) mark(ctx context.Context, m fault.Marked) error {
 	record, err := a.record(ctx)
 	if err != nil {
 		return err
 	}
-	if m.Node, err = drill.Mark(ctx, record, m); err != nil {
+	if m.Node, err = fault.Mark(ctx, record, m); err != nil {
 		return a.advise(misnamed(err))
 	}
 	if a.output == "json" {
@@ -58,12 +58,12 @@ func (a *app) mark(ctx context.Context, m drill.Marked) error {
 // marker records faults for the console.
 type marker struct{ *app }
 
-func (m marker) Mark(ctx context.Context, of drill.Marked) (string, error) {
+func (m marker) Mark(ctx context.Context, of fault.Marked) (string, error) {
 	record, err := m.record(ctx)
 	if err != nil {
 		return "", err
 	}
-	of.Node, err = drill.Mark(ctx, record, of)
+	of.Node, err = fault.Mark(ctx, record, of)
 	return of.String(), err
 }
 

@@ -14,7 +14,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
 )
 
 func newPS(a *app) *cobra.Command {
@@ -47,10 +48,10 @@ func (a *app) ps(ctx context.Context) error {
 		fmt.Fprintln(a.err, "kdrill did not start this cluster: the list only shows the measuring clients that run on this machine")
 	}
 	printNodes(a.out, status)
-	for _, line := range drill.Links(status.Links, "") {
+	for _, line := range fault.Links(status.Links, "") {
 		fmt.Fprintln(a.out, line)
 	}
-	for _, c := range drill.Clocks(&status) {
+	for _, c := range recovery.Clocks(&status) {
 		if c.Open() {
 			fmt.Fprintf(a.out, "%s %s ago: %s\n", c.What(), admin.Age(status.At.Sub(c.Fault.At)), a.advice(c.Summary(status.At)))
 		}

@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/history"
-	"kdrill/cluster/drill/recording"
+	"kdrill/cluster/recording"
+	"kdrill/cluster/recovery"
 	"kdrill/internal/shell"
 	"kdrill/tui"
 )
@@ -166,7 +166,7 @@ func recordedFaults(path string) ([]history.Fault, error) {
 		source.Now = events[n-1].At.In(source.Now.Location())
 	}
 	if latest.Damage == "" {
-		source.Clocks = drill.Clocks(latest.Status)
+		source.Clocks = recovery.Clocks(latest.Status)
 		return history.Of(source), err
 	}
 	problem := fmt.Sprintf("the recording is damaged (%s), so everything after %s is unknown", latest.Damage, source.Now.Format(time.DateTime))

@@ -18,8 +18,8 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/host"
+	"kdrill/cluster/measure"
 )
 
 func newRun(a *app) *cobra.Command {

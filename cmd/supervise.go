@@ -8,7 +8,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
 	"kdrill/cluster/supervise"
 	"kdrill/internal/logfile"
 )
@@ -47,7 +48,7 @@ func (a *app) supervise(ctx context.Context, path string) error {
 		out = file
 	}
 	log := slog.New(slog.NewTextHandler(out, nil))
-	supervisor := supervise.New(supervise.Config{StateDir: stateDir, Name: a.cluster, Log: log, Permit: drill.Permit, Tracked: true})
+	supervisor := supervise.New(supervise.Config{StateDir: stateDir, Name: a.cluster, Log: log, Permit: fault.Permit, Tracked: true})
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	group, ctx := errgroup.WithContext(ctx)
@@ -58,7 +59,7 @@ func (a *app) supervise(ctx context.Context, path string) error {
 	group.Go(func() error {
 		select {
 		case <-supervisor.Serving():
-			drill.NewTracker(supervisor, log).Run(ctx)
+			recovery.NewTracker(supervisor, log).Run(ctx)
 		case <-ctx.Done():
 		}
 		return nil

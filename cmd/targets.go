@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill/targets"
 	"kdrill/cluster/host"
+	"kdrill/cluster/targets"
 	"kdrill/internal/shell"
 )
 

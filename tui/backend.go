@@ -14,8 +14,8 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/operate"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/fault"
 	"kdrill/tui/ui"
 )
 
@@ -103,7 +103,7 @@ func (b *backend) perform(ctx context.Context, a ui.Action, at time.Time) (strin
 	case ui.Heal:
 		return b.heal(a)
 	case ui.Mark:
-		return b.marks.Mark(ctx, drill.Marked{Node: a.Node, What: a.What, Over: a.Over, At: at, By: "console"})
+		return b.marks.Mark(ctx, fault.Marked{Node: a.Node, What: a.What, Over: a.Over, At: at, By: "console"})
 	case ui.StartProxy:
 		return b.startProxy(ctx)
 	case apps.Fault:

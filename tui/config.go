@@ -14,7 +14,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/tui/ui"
 )
 
@@ -115,13 +115,13 @@ type Browser interface {
 
 // Nodes is the supervisor of a local cluster.
 type Nodes interface {
-	drill.Healer
+	fault.Healer
 	Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error]
 }
 
 // Marks records faults that kdrill did not cause, and returns a sentence about the result.
 type Marks interface {
-	Mark(ctx context.Context, m drill.Marked) (string, error)
+	Mark(ctx context.Context, m fault.Marked) (string, error)
 }
 
 // Clients starts and stops clients that measure the effects of faults on a twin of a topic.

@@ -23,7 +23,8 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 	"kdrill/tui/ui/uitest"
@@ -129,7 +130,7 @@ func (c *console) data(d ui.Data) {
 		for i := range s.Nodes {
 			s.Nodes[i].Started = s.Nodes[i].Started.Add(now)
 		}
-		clocks := drill.Clocks(&s)
+		clocks := recovery.Clocks(&s)
 		for i := range clocks {
 			clocks[i].Fault.At = clocks[i].Fault.At.Add(now)
 			if !clocks[i].Open() {
@@ -327,7 +328,7 @@ func (f *fake) Stop(context.Context) (string, error) {
 	return "orders: broken: acknowledged records are lost: 257\nsent 1,200\n", f.note("stop clients")
 }
 
-func (f *fake) Mark(_ context.Context, m drill.Marked) (string, error) {
+func (f *fake) Mark(_ context.Context, m fault.Marked) (string, error) {
 	return m.String(), f.note("mark %s %s over %v", m.Node, m.What, m.Over)
 }
 

@@ -7,9 +7,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 )
 
 // Programme returns one drill with one result.

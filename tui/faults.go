@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -24,10 +24,10 @@ func (m *Model) askFault(o cluster.Order) tea.Cmd {
 		}
 	}
 	o.By = "console"
-	if !drill.Of(o.Verb).Asks {
+	if !fault.Of(o.Verb).Asks {
 		return m.do(o)
 	}
-	question, err := drill.Ask(o, m.data.Status, m.data.Snapshot)
+	question, err := fault.Ask(o, m.data.Status, m.data.Snapshot)
 	if err != nil {
 		return m.toast(ui.Toast{Text: err.Error(), Role: themes.Bad})
 	}
@@ -43,7 +43,7 @@ func (m *Model) askFault(o cluster.Order) tea.Cmd {
 func capital(word string) string { return strings.ToUpper(word[:1]) + word[1:] }
 
 // factLines draws facts with their names on the left.
-func factLines(facts []drill.Fact, width int) (lines []ui.Line) {
+func factLines(facts []fault.Fact, width int) (lines []ui.Line) {
 	const nameWidth = 18
 	for _, f := range facts {
 		left := nameWidth
@@ -72,7 +72,7 @@ func (b *backend) order(o cluster.Order) (string, error) {
 		defer b.cancel(restartTask)
 	}
 	var done, others []string
-	err := drill.Do(ctx, b.nodes, o, func(s drill.Step) {
+	err := fault.Do(ctx, b.nodes, o, func(s fault.Step) {
 		b.send(restartMsg(s))
 		if s.Done != nil {
 			done = append(done, s.Done.Name)
@@ -80,7 +80,7 @@ func (b *backend) order(o cluster.Order) (string, error) {
 			others = append(others, s.Text)
 		}
 	})
-	result := strings.Join(done, ", ") + " " + drill.Of(o.Verb).Became(o.Extent)
+	result := strings.Join(done, ", ") + " " + fault.Of(o.Verb).Became(o.Extent)
 	switch {
 	case err != nil && len(done) > 0:
 		return "", fmt.Errorf("%w; %s", err, result)
@@ -96,12 +96,12 @@ func (b *backend) heal(h ui.Heal) (string, error) {
 		return "", errNotStarted
 	}
 	var healed []string
-	err := drill.Heal(b.ctx, b.nodes, "console", func(s drill.Step) { healed = append(healed, s.Done.Name) }, h.Nodes...)
+	err := fault.Heal(b.ctx, b.nodes, "console", func(s fault.Step) { healed = append(healed, s.Done.Name) }, h.Nodes...)
 	if err != nil {
 		return "", err
 	}
 	if len(h.Nodes) == 0 {
-		ended, err := drill.HealApplications(b.ctx, b.nodes)
+		ended, err := fault.HealApplications(b.ctx, b.nodes)
 		if err != nil {
 			return "", err
 		}

@@ -8,7 +8,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
 	"kdrill/tui/ui"
 )
 
@@ -44,7 +45,7 @@ func (f *feed) addSnapshot(s *admin.Snapshot) {
 
 func (f *feed) addStatus(s *cluster.Status) {
 	f.newest().Status = s
-	if missing := drill.Missing(s); !slices.Equal(missing, f.missing) {
+	if missing := fault.Missing(s); !slices.Equal(missing, f.missing) {
 		f.missing = missing
 		f.combine()
 	}
@@ -166,7 +167,7 @@ func (m *Model) onStatus(s cluster.Status) tea.Cmd {
 	}
 	m.addStatus(&s)
 	if !m.past.shown() {
-		m.stopwatch.clocks = drill.Clocks(&s)
+		m.stopwatch.clocks = recovery.Clocks(&s)
 	}
 	return m.refreshScreen()
 }

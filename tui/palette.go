@@ -9,7 +9,7 @@ import (
 	"github.com/sahilm/fuzzy"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/themes"
 	"kdrill/tui/manage"
 	"kdrill/tui/nodes"
@@ -42,7 +42,7 @@ func causes(verb cluster.Verb) func(*Model, string) tea.Cmd {
 		if arg == "" {
 			return m.toast(ui.Toast{Text: "Which node? :" + string(verb) + " broker-1", Role: themes.Warn})
 		}
-		nodes, extent, err := drill.Of(verb).Read(strings.Fields(arg))
+		nodes, extent, err := fault.Of(verb).Read(strings.Fields(arg))
 		if err != nil {
 			return m.toast(ui.Toast{Text: capital(err.Error()) + ".", Role: themes.Warn})
 		}
@@ -101,7 +101,7 @@ func commands() []command {
 			list = append(list, command{strings.TrimSpace(k.Name + " " + k.Also), k.Does, nil, opens(k.Name)})
 		}
 	}
-	for _, f := range drill.Faults {
+	for _, f := range fault.Faults {
 		if f.Key != "" || f.KeepsRunning {
 			list = append(list, command{string(f.Verb), f.Does, nodeNames, causes(f.Verb)})
 		}

@@ -10,8 +10,9 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/records"
-	"kdrill/cluster/drill"
-	"kdrill/cluster/drill/recording"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recording"
+	"kdrill/cluster/recovery"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -212,7 +213,7 @@ func (m *Model) showPast() {
 	d.Page, d.Columns = m.data.Page, m.data.Columns
 	d.Snapshot, d.Status, d.Events, d.Now = m.past.Snapshot, m.past.Status, m.past.Events, m.past.At()
 	if d.Status != nil {
-		d.Snapshot = d.Snapshot.Without(drill.Missing(d.Status)...)
+		d.Snapshot = d.Snapshot.Without(fault.Missing(d.Status)...)
 	}
 	d.Past = &ui.Past{Since: m.past.From, Until: m.past.lanes.until, Length: m.past.lanes.length, Later: m.past.Later}
 	d.Health = admin.Check(d.Snapshot)
@@ -224,7 +225,7 @@ func (m *Model) showPast() {
 	}
 	d.Access = ui.Access{NoFaults: why, NoWrites: why}
 	m.data = d
-	m.stopwatch = stopwatch{clocks: drill.Clocks(d.Status), past: true}
+	m.stopwatch = stopwatch{clocks: recovery.Clocks(d.Status), past: true}
 }
 
 // present returns to the present.
@@ -237,7 +238,7 @@ func (m *Model) present() tea.Cmd {
 	m.past.Past, m.past.lanes = recording.Past{}, lanes{}
 	m.renewScreens()
 	m.stopwatch = m.past.present
-	m.stopwatch.clocks = drill.Clocks(m.held.Status)
+	m.stopwatch.clocks = recovery.Clocks(m.held.Status)
 	cmd := m.toggleFreeze()
 	return tea.Batch(cmd, m.enter())
 }

@@ -9,7 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/recording"
+	"kdrill/cluster/recording"
 	"kdrill/tui/ui"
 	"kdrill/tui/ui/uitest"
 )

@@ -8,26 +8,27 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
 
 // stopwatch shows how the cluster recovers from faults. The supervisor measures the times.
 type stopwatch struct {
-	clocks    []drill.Clock // the newest last
-	dismissed time.Time     // the user has dismissed the results from before
-	past      bool          // the clocks belong to a recorded moment, which the user cannot change
+	clocks    []recovery.Clock // the newest last
+	dismissed time.Time        // the user has dismissed the results from before
+	past      bool             // the clocks belong to a recorded moment, which the user cannot change
 }
 
 // resultTime is how long the result of a recovery is visible.
 const resultTime = 15 * time.Second
 
 // visible returns the open faults and the latest results. While a rolling restart runs, it leaves out the nodes that are done.
-func (w *stopwatch) visible(now time.Time) []drill.Clock {
-	restarts := func(c drill.Clock) bool { return c.Fault.New == string(cluster.Restart) }
-	rolling := slices.ContainsFunc(w.clocks, func(c drill.Clock) bool { return c.Open() && restarts(c) })
-	return slices.DeleteFunc(slices.Clone(w.clocks), func(c drill.Clock) bool {
+func (w *stopwatch) visible(now time.Time) []recovery.Clock {
+	restarts := func(c recovery.Clock) bool { return c.Fault.New == string(cluster.Restart) }
+	rolling := slices.ContainsFunc(w.clocks, func(c recovery.Clock) bool { return c.Open() && restarts(c) })
+	return slices.DeleteFunc(slices.Clone(w.clocks), func(c recovery.Clock) bool {
 		return !c.Open() && (rolling && restarts(c) || now.Sub(c.OverAt) > resultTime || !c.OverAt.After(w.dismissed))
 	})
 }
@@ -41,12 +42,12 @@ func (w *stopwatch) dismiss(now time.Time) bool {
 
 // running reports whether a fault is open.
 func (w *stopwatch) running() bool {
-	return slices.ContainsFunc(w.clocks, func(c drill.Clock) bool { return c.Open() })
+	return slices.ContainsFunc(w.clocks, func(c recovery.Clock) bool { return c.Open() })
 }
 
 // counting reports whether a time on the screen changes every tenth of a second.
 func (w *stopwatch) counting(now time.Time) bool {
-	return slices.ContainsFunc(w.clocks, func(c drill.Clock) bool {
+	return slices.ContainsFunc(w.clocks, func(c recovery.Clock) bool {
 		return c.Open() && now.Sub(c.Fault.At) < time.Minute && (c.Left(now) > 0 || !c.Waits())
 	})
 }
@@ -68,8 +69,8 @@ const mostClocks = 3
 // lines returns the lines for the top of every screen: all steps of a single fault, or one line for each of several.
 func (w *stopwatch) lines(t themes.Theme, now time.Time, width int) []ui.Line {
 	newest := w.visible(now)
-	if sum, rolled := drill.Rolled(w.clocks); rolled && len(newest) > 0 {
-		what, effect := drill.RolledWords(w.clocks, sum)
+	if sum, rolled := recovery.Rolled(w.clocks); rolled && len(newest) > 0 {
+		what, effect := recovery.RolledWords(w.clocks, sum)
 		return append([]ui.Line{ui.Line{}.Gap(1).Add(themes.Good, what), ui.Line{}.Gap(1).Text(effect)}, interruptions(&sum, now)...)
 	}
 	if len(newest) == 1 {
@@ -87,7 +88,7 @@ func (w *stopwatch) lines(t themes.Theme, now time.Time, width int) []ui.Line {
 }
 
 // short describes one of several faults in a line.
-func (w *stopwatch) short(c *drill.Clock, now time.Time) ui.Line {
+func (w *stopwatch) short(c *recovery.Clock, now time.Time) ui.Line {
 	line := w.head(c, now)
 	switch left := c.Left(now); {
 	case !c.Open():
@@ -99,7 +100,7 @@ func (w *stopwatch) short(c *drill.Clock, now time.Time) ui.Line {
 }
 
 // head names the fault, and what the user can do about it.
-func (w *stopwatch) head(c *drill.Clock, now time.Time) ui.Line {
+func (w *stopwatch) head(c *recovery.Clock, now time.Time) ui.Line {
 	line := ui.Line{}.Gap(1)
 	if !c.Open() {
 		return line.Add(themes.Good, c.What()+", recovered after "+admin.Seconds(c.Took()))
@@ -115,7 +116,7 @@ func (w *stopwatch) head(c *drill.Clock, now time.Time) ui.Line {
 }
 
 // detailed describes a single fault.
-func (w *stopwatch) detailed(c *drill.Clock, t themes.Theme, now time.Time, width int) []ui.Line {
+func (w *stopwatch) detailed(c *recovery.Clock, t themes.Theme, now time.Time, width int) []ui.Line {
 	if !c.Open() {
 		return append([]ui.Line{w.head(c, now), ui.Line{}.Gap(1).Text(c.Verdict())}, interruptions(c, now)...)
 	}
@@ -132,14 +133,14 @@ func (w *stopwatch) detailed(c *drill.Clock, t themes.Theme, now time.Time, widt
 const mostApplications = 3
 
 // interruptions describes what the fault does to the clients that measure, and to applications behind the proxy. It returns nothing if there are none.
-func interruptions(c *drill.Clock, now time.Time) []ui.Line {
+func interruptions(c *recovery.Clock, now time.Time) []ui.Line {
 	line := ui.Line{}.Gap(1).Dim("clients")
 	empty := len(line)
-	add := func(stalled []drill.Stall, what, more string) {
+	add := func(stalled []recovery.Stall, what, more string) {
 		if len(stalled) == 0 {
 			return
 		}
-		longest := slices.MinFunc(stalled, func(a, b drill.Stall) int { return a.Since.Compare(b.Since) })
+		longest := slices.MinFunc(stalled, func(a, b recovery.Stall) int { return a.Since.Compare(b.Since) })
 		line = line.Gap(3).Text(longest.Of+" ").Add(themes.Bad, what+fmt.Sprintf(" %.1f s", now.Sub(longest.Since).Seconds()))
 		if others := len(stalled) - 1; others > 0 {
 			line = line.Dim(" and " + ui.Plural(others, "more "+more))
@@ -184,7 +185,7 @@ func ago(d time.Duration) string {
 }
 
 // steps describes the progress of the recovery.
-func steps(c *drill.Clock) ui.Line {
+func steps(c *recovery.Clock) ui.Line {
 	line := ui.Line{}.Gap(1)
 	for i, s := range c.Steps() {
 		if i > 0 {
@@ -200,11 +201,11 @@ func steps(c *drill.Clock) ui.Line {
 }
 
 // moodRole returns the colour of a fact; plain is the one for ordinary facts.
-func moodRole(m drill.Mood, plain themes.Role) themes.Role {
+func moodRole(m fault.Mood, plain themes.Role) themes.Role {
 	switch m {
-	case drill.Bad:
+	case fault.Bad:
 		return themes.Bad
-	case drill.Warn:
+	case fault.Warn:
 		return themes.Warn
 	}
 	return plain

@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -38,7 +38,7 @@ type move struct {
 
 // Messages about tasks.
 type (
-	restartMsg drill.Step
+	restartMsg fault.Step
 	copyMsg    string
 	saveMsg    string
 	savedMsg   struct{ ui.Toast }

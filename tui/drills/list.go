@@ -10,9 +10,9 @@ import (
 	"fmt"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

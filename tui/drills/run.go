@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -6,9 +6,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/drill/history"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/cluster/measure"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -20,7 +20,7 @@ func (s *Screen) detail(p *ui.Pane) {
 	p.Fact("problem", n.Problem, themes.Warn)
 	p.Fact("quorum", n.Quorum, themes.Text)
 	if status, ok := p.Node(n.Name); ok {
-		for _, line := range drill.Links(p.Status.Links, n.Name) {
+		for _, line := range fault.Links(p.Status.Links, n.Name) {
 			p.Fact("links", line, themes.Warn)
 		}
 		p.Fact("last exit", status.Exit, themes.Text)

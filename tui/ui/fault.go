@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 // FaultKeys are the fault keys for a node. none is the reason if there is no node here. role is set if the user chose a role, not a node.
@@ -52,8 +52,8 @@ func forbidden(d Data, n cluster.NodeStatus, verb cluster.Verb) string {
 }
 
 // offered returns the faults with a key: to pause a node, or to resume a paused one.
-func offered(paused bool) (faults []drill.Fault) {
-	for _, f := range drill.Faults {
+func offered(paused bool) (faults []fault.Fault) {
+	for _, f := range fault.Faults {
 		if f.Key != "" && (f.Verb != cluster.Pause || !paused) && (f.Verb != cluster.Resume || paused) {
 			faults = append(faults, f)
 		}
@@ -61,7 +61,7 @@ func offered(paused bool) (faults []drill.Fault) {
 	return faults
 }
 
-func faultKey(f drill.Fault, what string, o cluster.Order) Key {
+func faultKey(f fault.Fault, what string, o cluster.Order) Key {
 	o.Verb = f.Verb
 	return Key{Keys: f.Key, Does: fmt.Sprintf("%s %s (%s)", f.Verb, what, f.Signal), Task: Rehearsing, Hint: string(f.Verb), Act: func() []Request { return []Request{o} }}
 }

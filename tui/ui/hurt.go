@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/internal/shell"
 )
 
@@ -61,7 +61,7 @@ func faultMenu(d Data, n cluster.NodeStatus) []Key {
 
 // faultForm asks for the extent of a fault. It parses the values like a command line.
 func faultForm(d Data, node string, verb cluster.Verb, amount *Field) *Form {
-	f := drill.Of(verb)
+	f := fault.Of(verb)
 	var fields []Field
 	if f.Links() {
 		fields = append(fields, Field{Name: "others", Help: "brokers, coordinators (ZooKeeper nodes) or node names; empty: all"})

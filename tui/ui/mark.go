@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"kdrill/cluster/drill"
+	"kdrill/cluster/recovery"
 	"kdrill/internal/shell"
 )
 
@@ -29,7 +29,7 @@ func MarkKey(d Data, node, none string) Key {
 	if node == "" {
 		k.Not = none
 	}
-	if slices.ContainsFunc(drill.Clocks(d.Status), func(c drill.Clock) bool { return c.Fault.Subject == node && c.Open() && c.Marked() }) {
+	if slices.ContainsFunc(recovery.Clocks(d.Status), func(c recovery.Clock) bool { return c.Fault.Subject == node && c.Open() && c.Marked() }) {
 		k.Does, k.Act = "record the end of the fault", func() []Request { return []Request{Mark{Node: node, Over: true}} }
 	}
 	return k

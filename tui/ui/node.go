@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/themes"
 )
 
@@ -135,7 +135,7 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 			}
 		}
 	}
-	if impairment := drill.Impairment(d.Status, s); impairment != "" { // the process still runs
+	if impairment := fault.Impairment(d.Status, s); impairment != "" { // the process still runs
 		n.State, n.Look = impairment, themes.Warn
 	}
 	if s.State != cluster.Serving {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 )
 
 // sortNext sorts by the next column. After the last column, it restores the original order.
@@ -33,7 +33,7 @@ func (t *Table) With(keys []Key) []Key {
 
 // reserved reports whether a letter is the key of a fault, or has the same meaning on several screens. Such a letter never sorts a table.
 func reserved(letter string) bool {
-	return strings.Contains("CDEFGS", letter) || slices.ContainsFunc(drill.Faults, func(f drill.Fault) bool { return f.Key == letter })
+	return strings.Contains("CDEFGS", letter) || slices.ContainsFunc(fault.Faults, func(f fault.Fault) bool { return f.Key == letter })
 }
 
 // sortKeys returns a key for each column whose first letter is free.

@@ -8,13 +8,13 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/waits"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/measure"
+	"kdrill/cluster/recovery"
 )
 
 // fault returns the entry of a single fault. Its run has one case, without promises.
-func (s *Source) fault(i *drill.Incident) Fault {
+func (s *Source) fault(i *recovery.Incident) Fault {
 	f := Fault{ID: i.IDs[0], At: i.Fault.At.In(s.Now.Location()), What: i.What(), By: i.Fault.By, State: Open, OverAt: i.OverAt, Unobserved: i.Unobserved(), ids: i.IDs}
 	if i.Fault.New == cluster.KindExit {
 		f.By = cluster.Itself
@@ -49,7 +49,7 @@ func (s *Source) fault(i *drill.Incident) Fault {
 }
 
 // returned says whether the node has not returned.
-func returned(i *drill.Incident) string {
+func returned(i *recovery.Incident) string {
 	if i.Gone() {
 		return " " + i.Fault.Subject + " had not returned."
 	}
@@ -57,8 +57,8 @@ func returned(i *drill.Incident) string {
 }
 
 // progress describes the state of an open fault. The clock of the supervisor knows most about it.
-func (s *Source) progress(i *drill.Incident) string {
-	n := slices.IndexFunc(s.Clocks, func(c drill.Clock) bool { return c.Fault.Fault == i.Fault.Fault })
+func (s *Source) progress(i *recovery.Incident) string {
+	n := slices.IndexFunc(s.Clocks, func(c recovery.Clock) bool { return c.Fault.Fault == i.Fault.Fault })
 	if n < 0 {
 		return "No recovery is recorded." + returned(i)
 	}
@@ -66,7 +66,7 @@ func (s *Source) progress(i *drill.Incident) string {
 }
 
 // waits returns the times in which partitions had no leader, and in which clients had to wait. Open ones last until end.
-func (s *Source) waits(i *drill.Incident, end time.Time) (all []waits.Wait) {
+func (s *Source) waits(i *recovery.Incident, end time.Time) (all []waits.Wait) {
 	for _, o := range i.Outages(end) {
 		if !strings.HasPrefix(o.Partition.Topic, "__") {
 			all = append(all, waits.Wait{
@@ -92,14 +92,14 @@ func (s *Source) waits(i *drill.Incident, end time.Time) (all []waits.Wait) {
 }
 
 // lasts reports whether a wait has begun, and no later event ends it.
-func lasts(i *drill.Incident, begin admin.Event) bool {
+func lasts(i *recovery.Incident, begin admin.Event) bool {
 	return !slices.ContainsFunc(i.Events, func(e admin.Event) bool {
 		return e.Kind == begin.Kind && e.Subject == begin.Subject && e.By == begin.By && e.New != "" && !e.At.Before(begin.At)
 	})
 }
 
 // orders returns the faults as steps.
-func orders(i *drill.Incident) (steps []play.Step) {
+func orders(i *recovery.Incident) (steps []play.Step) {
 	for _, e := range i.Events {
 		if e.Kind == admin.KindFault {
 			steps = append(steps, play.Step{At: e.At, Text: order(e)})
@@ -124,6 +124,6 @@ func order(e admin.Event) string {
 }
 
 // timeline returns the events, except those of single internal partitions.
-func timeline(i *drill.Incident) []admin.Event {
+func timeline(i *recovery.Incident) []admin.Event {
 	return slices.DeleteFunc(slices.Clone(i.Events), admin.Event.Internal)
 }

@@ -10,9 +10,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
-	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/cluster/recovery"
 )
 
 // State says whether the cluster has recovered from a fault.
@@ -51,10 +51,10 @@ type Fault struct {
 
 // Source is what is known about the past of a cluster.
 type Source struct {
-	Cluster string        // its name
-	Events  []admin.Event // oldest first
-	Clocks  []drill.Clock // of the open faults, from the status of the supervisor
-	Runs    []play.Run    // saved runs of drills on any cluster
+	Cluster string           // its name
+	Events  []admin.Event    // oldest first
+	Clocks  []recovery.Clock // of the open faults, from the status of the supervisor
+	Runs    []play.Run       // saved runs of drills on any cluster
 	Now     time.Time
 
 	past waits.History
@@ -63,7 +63,7 @@ type Source struct {
 // Of returns the faults and the drills of a cluster, the newest first.
 func Of(s Source) (all []Fault) {
 	s.past = waits.Past(slices.Values(s.Events))
-	incidents := drill.Incidents(s.Events)
+	incidents := recovery.Incidents(s.Events)
 	runs := s.runsWith(incidents)
 	drills := map[string]int{} // by run, the index in all
 	for _, i := range incidents {
@@ -95,7 +95,7 @@ func Find(all []Fault, id string) (Fault, bool) {
 }
 
 // runsWith returns the runs that caused one of the faults. Others ran on another cluster.
-func (s *Source) runsWith(incidents []*drill.Incident) (runs []*play.Run) {
+func (s *Source) runsWith(incidents []*recovery.Incident) (runs []*play.Run) {
 	type cause struct {
 		at   int64
 		node string

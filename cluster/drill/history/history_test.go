@@ -11,9 +11,9 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/waits"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/cluster/recovery"
 )
 
 var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -105,8 +105,8 @@ func TestFaults(t *testing.T) {
 // The supervisor knows how far an open fault has recovered.
 func TestOpenFault(t *testing.T) {
 	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
-	clock := drill.Clock{Fault: events[0], Broker: 2, Times: drill.Times{Detected: 2 * time.Second, Led: 2 * time.Second, Outage: 2 * time.Second}, Progress: drill.Progress{ToLead: 3, LedAgain: 3}}
-	f := Of(Source{Events: events, Clocks: []drill.Clock{clock}, Now: at(5)})[0]
+	clock := recovery.Clock{Fault: events[0], Broker: 2, Times: recovery.Times{Detected: 2 * time.Second, Led: 2 * time.Second, Outage: 2 * time.Second}, Progress: recovery.Progress{ToLead: 3, LedAgain: 3}}
+	f := Of(Source{Events: events, Clocks: []recovery.Clock{clock}, Now: at(5)})[0]
 	if want := "Not recovered yet, after 5.0 s: 3 partitions without a leader for 2.0 s; waiting for broker-2."; f.Recovery != want || f.State != Open {
 		t.Errorf("%s: %q, want %q", f.State, f.Recovery, want)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 )
 
 // Lane is one row.

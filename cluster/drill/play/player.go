@@ -20,9 +20,10 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/measure"
+	"kdrill/cluster/recovery"
 )
 
 // Player runs a drill.
@@ -89,7 +90,7 @@ func (p *Player) play(ctx context.Context) (wrong error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if err := drill.AwaitHealthy(limited, p.Cluster); err != nil {
+	if err := recovery.AwaitHealthy(limited, p.Cluster); err != nil {
 		return fmt.Errorf("%w: restart its nodes with kdrill heal", err)
 	}
 	if p.session, err = p.sessions(ctx); err != nil {
@@ -130,7 +131,7 @@ func (p *Player) sessions(ctx context.Context) (time.Duration, error) {
 	}) {
 		return 0, nil
 	}
-	client, err := admin.Dial(ctx, drill.Observed(p.status))
+	client, err := admin.Dial(ctx, fault.Observed(p.status))
 	if err != nil {
 		return 0, err
 	}
@@ -167,7 +168,7 @@ func (p *Player) team() measure.Team {
 		outputs = p.Keep.outputs(p.run.ID, len(p.run.Cases))
 		p.mu.Unlock()
 	}
-	return measure.Team{Cluster: p.Cluster, By: p.by(), Timeout: drill.Patience(p.status), Had: p.groups, Outputs: outputs, Course: p.course}
+	return measure.Team{Cluster: p.Cluster, By: p.by(), Timeout: fault.Patience(p.status), Had: p.groups, Outputs: outputs, Course: p.course}
 }
 
 // change changes the run and reports it.
@@ -196,7 +197,7 @@ func (p *Player) one(ctx context.Context, c script.Case) (err error) {
 	var made []string
 	p.course = measure.Course{Faults: map[int]string{}, Topics: map[string]string{}}
 	defer func() {
-		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), drill.Patience(p.status))
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), fault.Patience(p.status))
 		defer cancel()
 		if err != nil { // there may be faults
 			p.step("heal")
@@ -267,9 +268,9 @@ func (p *Player) steps(ctx context.Context, steps []script.Step) error {
 			return err
 		}
 	}
-	limited, cancel := context.WithTimeout(ctx, drill.Patience(p.status))
+	limited, cancel := context.WithTimeout(ctx, fault.Patience(p.status))
 	defer cancel()
-	if err := drill.AwaitHealthy(limited, p.Cluster); err != nil {
+	if err := recovery.AwaitHealthy(limited, p.Cluster); err != nil {
 		return err
 	}
 	p.step("the cluster is healthy")
@@ -301,7 +302,7 @@ func (p *Player) do(ctx context.Context, s script.Step) error {
 	if err != nil {
 		return err
 	}
-	targets, err := drill.Resolve(ctx, status, p.recall(s))
+	targets, err := fault.Resolve(ctx, status, p.recall(s))
 	if err != nil {
 		return err
 	}
@@ -316,14 +317,14 @@ func (p *Player) do(ctx context.Context, s script.Step) error {
 			p.meant[word] = names
 		}
 	}
-	order := cluster.Order{Verb: s.Fault, Nodes: drill.Names(targets), Extent: s.Extent, By: p.by()}
+	order := cluster.Order{Verb: s.Fault, Nodes: fault.Names(targets), Extent: s.Extent, By: p.by()}
 	if s.Fault != cluster.Start && s.Fault != cluster.Resume {
 		p.course.Last = time.Now()
 		for _, topic := range s.Topics() {
 			p.course.Topics[topic] = s.Text
 		}
 	}
-	return drill.Do(ctx, p.Cluster, order, func(done drill.Step) { p.step("%s: %s", s.Text, done.Text) })
+	return fault.Do(ctx, p.Cluster, order, func(done fault.Step) { p.step("%s: %s", s.Text, done.Text) })
 }
 
 // recall returns the nodes for a step. To start or resume a role means the nodes that had it at the time of the fault: after kill leader:orders/0,
@@ -341,21 +342,21 @@ func (p *Player) recall(s script.Step) (words []string) {
 
 func (p *Player) heal(ctx context.Context) error {
 	p.step("heal")
-	_, err := drill.HealApplications(ctx, p.Cluster)
+	_, err := fault.HealApplications(ctx, p.Cluster)
 	status, wrong := p.Cluster.Status(ctx)
 	if err = errors.Join(err, wrong); err != nil {
 		return err
 	}
 	var nodes []string
 	for _, n := range status.Nodes {
-		if !drill.Finished(n) {
+		if !recovery.Finished(n) {
 			nodes = append(nodes, n.Name)
 		}
 	}
 	if len(nodes) == len(status.Nodes) {
 		nodes = nil
 	}
-	return drill.Heal(ctx, p.Cluster, p.by(), p.healed, nodes...)
+	return fault.Heal(ctx, p.Cluster, p.by(), p.healed, nodes...)
 }
 
 // fail causes a fault for the clients that use the proxy.
@@ -372,4 +373,4 @@ func (p *Player) fail(ctx context.Context, s script.Step) error {
 	return err
 }
 
-func (p *Player) healed(s drill.Step) { p.step("%s", s.Text) }
+func (p *Player) healed(s fault.Step) { p.step("%s", s.Text) }

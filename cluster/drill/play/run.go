@@ -14,8 +14,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/drill/lanes"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 	"kdrill/internal/atomicfile"
 )
 

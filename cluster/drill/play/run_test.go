@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 )
 
 // The limits of the drill decide. An unknown figure never meets a limit.

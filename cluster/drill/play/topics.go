@@ -9,14 +9,14 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/operate"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/measure"
 )
 
 // permitted asks whether the drill may write to existing topics.
 func (p *Player) permitted(ctx context.Context) error {
-	client, err := admin.Dial(ctx, drill.Observed(p.status))
+	client, err := admin.Dial(ctx, fault.Observed(p.status))
 	if err != nil {
 		return err
 	}
@@ -44,7 +44,7 @@ func (p *Player) permitted(ctx context.Context) error {
 
 // topics creates the topics of a case and returns the new ones. Existing topics must have the settings of the case.
 func (p *Player) topics(ctx context.Context, topics []script.Topic) (made []string, err error) {
-	client, err := admin.Dial(ctx, drill.Observed(p.status))
+	client, err := admin.Dial(ctx, fault.Observed(p.status))
 	if err != nil {
 		return nil, err
 	}
@@ -117,12 +117,12 @@ func Tidy(ctx context.Context, c *cluster.Client, topics []string) error {
 		return err
 	}
 	const by = "drill, after its end"
-	err = healNodes(ctx, c, by, func(drill.Step) {})
-	return errors.Join(err, sweep(ctx, measure.Team{Cluster: c, By: by, Timeout: drill.Patience(status)}, topics))
+	err = healNodes(ctx, c, by, func(fault.Step) {})
+	return errors.Join(err, sweep(ctx, measure.Team{Cluster: c, By: by, Timeout: fault.Patience(status)}, topics))
 }
 
 // healNodes heals all nodes except the clients, which are removed next, and ends the faults of applications.
-func healNodes(ctx context.Context, c *cluster.Client, by string, tell func(drill.Step)) error {
+func healNodes(ctx context.Context, c *cluster.Client, by string, tell func(fault.Step)) error {
 	status, err := c.Status(ctx)
 	if err != nil {
 		return err
@@ -133,8 +133,8 @@ func healNodes(ctx context.Context, c *cluster.Client, by string, tell func(dril
 			own = append(own, n.Name)
 		}
 	}
-	_, err = drill.HealApplications(ctx, c)
-	return errors.Join(err, drill.Heal(ctx, c, by, tell, own...))
+	_, err = fault.HealApplications(ctx, c)
+	return errors.Join(err, fault.Heal(ctx, c, by, tell, own...))
 }
 
 // sweep removes the clients and the topics that exist.
@@ -149,7 +149,7 @@ func sweep(ctx context.Context, team measure.Team, topics []string) error {
 	if err != nil {
 		return err
 	}
-	client, err := admin.Dial(ctx, drill.Observed(status))
+	client, err := admin.Dial(ctx, fault.Observed(status))
 	if err != nil {
 		return err
 	}

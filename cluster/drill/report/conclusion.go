@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 )
 
 // Conclusion says in plain words what a run has shown: whether the promises were kept, and the worst effects on clients.

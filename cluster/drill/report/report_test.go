@@ -16,8 +16,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/measure"
 )
 
 var start = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

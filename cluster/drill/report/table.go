@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 )
 
 // Row is a case in the table, with all of its repetitions.

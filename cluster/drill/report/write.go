@@ -15,9 +15,9 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/cluster/drill/measure"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/measure"
 	"kdrill/internal/plain"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 	"kdrill/internal/strict"
 )
 

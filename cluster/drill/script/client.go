@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"kdrill/cluster"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 	"kdrill/internal/spelling"
 	"kdrill/internal/strict"
 )

@@ -10,8 +10,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/measure"
 	"kdrill/internal/strict"
 )
 
@@ -26,7 +26,7 @@ type Drill struct {
 // HurtsLinks reports whether the drill needs a cluster with a relay between the nodes.
 func (d Drill) HurtsLinks() bool {
 	return slices.ContainsFunc(d.Cases, func(c Case) bool {
-		return slices.ContainsFunc(c.Steps, func(s Step) bool { return drill.Of(s.Fault).Links() })
+		return slices.ContainsFunc(c.Steps, func(s Step) bool { return fault.Of(s.Fault).Links() })
 	})
 }
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kdrill/cluster/drill/measure"
+	"kdrill/cluster/measure"
 )
 
 // Program is the name of the client that runs the user's command.

@@ -13,7 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/fault"
 	"kdrill/internal/spelling"
 	"kdrill/internal/strict"
 )
@@ -91,7 +91,7 @@ func (r *reader) step(n *yaml.Node, text string) Step {
 		return s
 	}
 	verbs := []string{"wait", "heal", failVerb}
-	for _, f := range drill.Faults {
+	for _, f := range fault.Faults {
 		verbs = append(verbs, string(f.Verb))
 	}
 	if !slices.Contains(verbs, verb) {
@@ -103,7 +103,7 @@ func (r *reader) step(n *yaml.Node, text string) Step {
 	}
 	var err error
 	s.Fault = cluster.Verb(verb)
-	if s.Nodes, s.Extent, err = drill.Of(s.Fault).Read(rest); err != nil {
+	if s.Nodes, s.Extent, err = fault.Of(s.Fault).Read(rest); err != nil {
 		r.Wrong(n, "%s", err)
 	}
 	return s
@@ -128,7 +128,7 @@ func (d Drill) Fits(status cluster.Status) error {
 			}
 		}
 		for _, s := range c.Steps {
-			if drill.Of(s.Fault).Links() && count[cluster.Relaying] == 0 {
+			if fault.Of(s.Fault).Links() && count[cluster.Relaying] == 0 {
 				return wrong(s.Line, "%s: cluster %s has no relay between its nodes: use a cluster that was started with kdrill up --links", s.Text, status.Name)
 			}
 			for _, w := range slices.Concat(s.Extent.Peers, s.Nodes) {

@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/drill"
+	"kdrill/cluster/recovery"
 	"kdrill/tui/ui"
 )
 
@@ -63,21 +63,21 @@ func Failed() ui.Data {
 }
 
 // Hurt adds faults to the status of the supervisor.
-func Hurt(d *ui.Data, clocks ...drill.Clock) {
+func Hurt(d *ui.Data, clocks ...recovery.Clock) {
 	status := *d.Status
 	status.Faults, _ = json.Marshal(clocks)
 	d.Status = &status
 }
 
 // Killed is the clock of broker-2, which was killed five seconds ago. All of its partitions have a new leader.
-func Killed() drill.Clock {
-	return drill.Clock{
+func Killed() recovery.Clock {
+	return recovery.Clock{
 		Fault: Fault()[0], Broker: 2, Session: 2 * time.Second,
-		Times: drill.Times{
+		Times: recovery.Times{
 			Exited: 3 * time.Millisecond, Detected: 2021 * time.Millisecond, Gone: 2021 * time.Millisecond,
 			Controller: 2052 * time.Millisecond, Led: 2101 * time.Millisecond, Outage: 2101 * time.Millisecond,
 		},
-		Progress: drill.Progress{MoveController: true, ToLead: 9, LedAgain: 9, ToSync: 26},
+		Progress: recovery.Progress{MoveController: true, ToLead: 9, LedAgain: 9, ToSync: 26},
 	}
 }
 
@@ -95,18 +95,18 @@ func CutOff() ui.Data {
 	s.Brokers = slices.Clone(s.Brokers)
 	s.Brokers[2].Registered = false
 	d.Snapshot, d.Health = &s, admin.Check(&s)
-	Hurt(&d, drill.Clock{
+	Hurt(&d, recovery.Clock{
 		Fault:  admin.Event{At: Now.Add(-5 * time.Second), Kind: admin.KindFault, Subject: "broker-3", New: string(cluster.Cut), Extent: "coordinators"},
 		Broker: 3, Session: 2 * time.Second,
-		Times:    drill.Times{Detected: 2 * time.Second, Gone: 2 * time.Second, Led: 2100 * time.Millisecond},
-		Progress: drill.Progress{ToLead: 9, LedAgain: 9, ToSync: 26},
+		Times:    recovery.Times{Detected: 2 * time.Second, Gone: 2 * time.Second, Led: 2100 * time.Millisecond},
+		Progress: recovery.Progress{ToLead: 9, LedAgain: 9, ToSync: 26},
 	})
 	return d
 }
 
 // Paused is the clock of broker-3, which was paused a second ago.
-func Paused() drill.Clock {
-	return drill.Clock{Fault: Second()[0], Broker: 3, Session: 2 * time.Second, Progress: drill.Progress{ToLead: 17, ToSync: 26}}
+func Paused() recovery.Clock {
+	return recovery.Clock{Fault: Second()[0], Broker: 3, Session: 2 * time.Second, Progress: recovery.Progress{ToLead: 17, ToSync: 26}}
 }
 
 // Fault are the events of a killed broker.

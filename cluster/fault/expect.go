@@ -1,0 +1,46 @@
+package fault
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/waits"
+)
+
+// A fault costs clients more time than the cluster. How much depends on the client library: Package waits has the defaults and their sources.
+
+// toFindLeaders returns how long clients may take to find new leaders: 1 s with Java and librdkafka, 5 s with franz-go. more follows the first time.
+func toFindLeaders(more string) string {
+	var times []string
+	titles := map[string][]string{}
+	for _, l := range waits.Imitated() {
+		t := seconds(l.MetadataAge)
+		if !slices.Contains(times, t) {
+			times = append(times, t)
+		}
+		titles[t] = append(titles[t], l.Title)
+	}
+	for i, t := range times {
+		times[i] = t + more + " with " + admin.And(titles[t])
+		more = ""
+	}
+	return strings.Join(times, ", ")
+}
+
+// unanswered returns how long clients wait for a response that does not come, with the setting that decides it.
+func unanswered() string {
+	var times []string
+	for _, l := range waits.Imitated() {
+		text := seconds(max(l.RequestTimeout, l.LongestTimeout)) + " with " + l.Title
+		if l.LongestTimeout == 0 { // otherwise several settings decide
+			text += " (" + l.Settings[waits.RequestTimeout] + ")"
+		}
+		times = append(times, text)
+	}
+	return strings.Join(times, ", ")
+}
+
+func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', -1, 64) + " s" }

@@ -1,0 +1,153 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// defaultShare is the share of the CPU for a starved node, in percent.
+const defaultShare = 10
+
+// Read parses the words after a verb, on a command line or in a drill. It returns the affected nodes and the extent of the fault.
+func (f Fault) Read(words []string) (nodes []string, e cluster.Extent, err error) {
+	words = slices.Clone(words)
+	last := func() (word string) {
+		if len(words) > 1 {
+			word, words = words[len(words)-1], words[:len(words)-1]
+		}
+		return word
+	}
+	switch f.Verb {
+	case cluster.Starve:
+		e.Share = defaultShare
+		if n := len(words); n > 0 && strings.HasSuffix(words[n-1], "%") {
+			e.Share, err = strconv.Atoi(strings.TrimSuffix(last(), "%"))
+		}
+		if err != nil || e.Share < 1 || e.Share > 99 {
+			err = Misnamed("starve: the share of the CPU must be between 1% and 99%, such as 10%")
+		}
+		return words, e, err
+	case cluster.Cut, cluster.Slow, cluster.Throttle, cluster.Reset:
+	default:
+		return words, e, nil
+	}
+	if i := slices.Index(words, "--one-way"); i >= 0 {
+		words, e.OneWay = slices.Delete(words, i, i+1), true
+	}
+	switch f.Verb {
+	case cluster.Slow:
+		if e.Delay, err = time.ParseDuration(last()); err != nil || e.Delay <= 0 {
+			return nil, e, Misnamed("slow: the delay is missing or wrong: write it last, such as kdrill slow broker-1 100ms")
+		}
+	case cluster.Throttle:
+		if e.Rate, err = admin.ParseBytes(last()); err != nil || e.Rate <= 0 {
+			return nil, e, Misnamed("throttle: the limit is missing or wrong: write the bytes per second last, such as kdrill throttle broker-1 1MB")
+		}
+	}
+	if len(words) > 0 {
+		nodes, e.Peers = words[:1], words[1:]
+	}
+	return nodes, e, nil
+}
+
+// Became describes a node after the fault: killed, cut off from broker-2, slowed by 100 ms.
+func (f Fault) Became(e cluster.Extent) string {
+	others := "all others"
+	if len(e.Peers) > 0 {
+		others = list(e.Peers)
+	}
+	to := ""
+	if len(e.Peers) > 0 {
+		to = " between it and " + others
+	}
+	switch f.Verb {
+	case cluster.Cut:
+		if e.OneWay {
+			return "unable to send to " + others
+		}
+		return "cut off from " + others
+	case cluster.Slow:
+		return "slowed by " + admin.Seconds(e.Delay) + to
+	case cluster.Throttle:
+		return "throttled to " + admin.Bytes(e.Rate) + "/s" + to
+	case cluster.Reset:
+		return "lost its connections to " + others
+	case cluster.Starve:
+		return fmt.Sprintf("limited to %d%% of the CPU", e.Share)
+	case cluster.Fill:
+		return "out of disk space"
+	}
+	return f.Past
+}
+
+// imperative returns the fault as a request: Cut broker-1 off from broker-2.
+func (f Fault) imperative(nodes string, e cluster.Extent) string {
+	others, with := "all others", ""
+	if len(e.Peers) > 0 {
+		others = list(e.Peers)
+		with = " with " + others
+	}
+	switch f.Verb {
+	case cluster.Cut:
+		if e.OneWay {
+			return "Block the traffic from " + nodes + " to " + others
+		}
+		return "Cut " + nodes + " off from " + others
+	case cluster.Slow:
+		return "Delay the traffic of " + nodes + with + " by " + admin.Seconds(e.Delay)
+	case cluster.Throttle:
+		return "Limit the traffic of " + nodes + with + " to " + admin.Bytes(e.Rate) + "/s"
+	case cluster.Reset:
+		return "Reset the connections between " + nodes + " and " + others
+	case cluster.Starve:
+		return fmt.Sprintf("Limit %s to %d%% of the CPU", nodes, e.Share)
+	}
+	return "Make the disk look full to " + nodes
+}
+
+// peers returns the words for the other end of links, with the nodes that have a role now instead of the role.
+func peers(ctx context.Context, status cluster.Status, words []string) (peers []string, err error) {
+	for _, word := range words {
+		if !admin.IsRole(word) || cluster.IsGroup(word) { // the supervisor knows the groups
+			peers = append(peers, word)
+			continue
+		}
+		targets, err := Resolve(ctx, status, []string{word})
+		if err != nil {
+			return nil, err
+		}
+		peers = append(peers, Names(targets)...)
+	}
+	return peers, nil
+}
+
+// effect describes the consequences of a fault for a node that keeps running.
+func effect(f Fault, e cluster.Extent) Fact {
+	const undo = "; kdrill heal undoes it"
+	switch {
+	case f.Verb == cluster.Fill:
+		return Fact{"its disk", "the node exits at its next write, and cannot start before kdrill heal", Warn}
+	case CourseOf(f, e) == Isolated:
+		return Fact{"its clients", "can still reach it, although the cluster considers it dead" + undo, Warn}
+	case f.Verb == cluster.Cut:
+		return Fact{"acks=all writes", "wait until unreachable replicas leave the ISR (replica.lag.time.max.ms)" + undo, Plain}
+	case f.Verb == cluster.Reset:
+		return Fact{"", "Nodes repeat interrupted requests over new connections.", Plain}
+	case f.Verb == cluster.Starve:
+		return Fact{"", "It answers clients and other nodes more slowly" + undo + ".", Plain}
+	}
+	return Fact{"", "Replication takes longer, and so do writes with acks=all. Connections to clients are not affected" + undo + ".", Plain}
+}
+
+// ExtentOf returns the extent of a recorded fault.
+func ExtentOf(e admin.Event) cluster.Extent {
+	_, extent, _ := Of(cluster.Verb(e.New)).Read(append([]string{e.Subject}, strings.Fields(e.Extent)...))
+	return extent
+}

@@ -1,0 +1,84 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin/apps"
+	"kdrill/cluster"
+)
+
+// Healer is the supervisor for [Heal]: a [cluster.Client].
+type Healer interface {
+	Nodes
+	Heal(ctx context.Context, by string, nodes ...string) error
+}
+
+// Heal undoes the faults of the named nodes, or all faults. It heals all nodes at once, because some need others to serve, and returns when all of
+// them serve. It reports each node that was not healthy. If the host of a node is unreachable, it heals the others and returns an error.
+func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
+	before, err := supervisor.Status(ctx)
+	if err != nil {
+		return err
+	}
+	if err := supervisor.Heal(ctx, by, nodes...); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, Patience(before))
+	defer cancel()
+	var wrong []error
+	for _, n := range before.Nodes {
+		if len(nodes) > 0 && !slices.Contains(nodes, n.Name) {
+			continue
+		}
+		if n.Removed {
+			wrong = append(wrong, fmt.Errorf("could not heal %s, because its container %s no longer exists: create it again", n.Name, n.Docker))
+			continue
+		}
+		if n.State == cluster.Unseen {
+			wrong = append(wrong, fmt.Errorf("could not heal %s, because its host is unreachable: %s%s", n.Name, n.Reason, selfHealing(before.Attached)))
+			continue
+		}
+		now, err := supervisor.Await(limited, n.Name, func(now cluster.NodeStatus) bool { return now.State == cluster.Serving || failed(n, now) })
+		switch {
+		case ctx.Err() != nil:
+			return fmt.Errorf("interrupted: %s is still starting", n.Name)
+		case err != nil:
+			wrong = append(wrong, fmt.Errorf("%s does not serve after %s: see its log %s", n.Name, Patience(before), n.Log))
+		case now.State != cluster.Serving:
+			wrong = append(wrong, fmt.Errorf("%s: %s", now.Name, now.Failure()))
+		case n.State != cluster.Serving:
+			report(Step{Text: fmt.Sprintf("%s serves again (pid %d)", now.Name, now.PID), Done: &now})
+		case n.Share > 0, n.Full, n.Hurt, len(nodes) > 0 && hasLink(before.Links, n.Name):
+			report(Step{Text: fmt.Sprintf("%s healed (pid %d)", now.Name, now.PID), Done: &now})
+		}
+	}
+	return sentence(wrong)
+}
+
+// HealApplications ends the faults of the proxy, if one runs, and returns their number.
+func HealApplications(ctx context.Context, supervisor Nodes) (ended int, err error) {
+	status, err := supervisor.Status(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if n, found := status.Proxy(); found && n.State == cluster.Serving {
+		return apps.Proxy{Address: n.Address}.Heal(ctx)
+	}
+	return 0, nil
+}
+
+// selfHealing describes how a fault ends on a host that is unreachable.
+func selfHealing(a *cluster.Attached) string {
+	if a == nil || a.ReviveAfter == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (the host undoes the fault %s after its start)", a.ReviveAfter.Round(time.Second))
+}
+
+// hasLink reports whether one of the links belongs to a node.
+func hasLink(links []cluster.Link, node string) bool {
+	return slices.ContainsFunc(links, func(l cluster.Link) bool { return l.From == node || l.To == node })
+}

@@ -1,0 +1,103 @@
+package fault
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// Recorder is the supervisor that records a mark: a [cluster.Client].
+type Recorder interface {
+	Status(context.Context) (cluster.Status, error)
+	Record(context.Context, cluster.Event) error
+}
+
+// Marked is a fault that kdrill did not cause: a pulled plug, a container platform, a chaos tool.
+type Marked struct {
+	Node string    `json:"node"`
+	What string    `json:"what,omitempty"` // a short description
+	Over bool      `json:"over,omitempty"` // it is the end of the fault
+	At   time.Time `json:"at"`
+	By   string    `json:"by"`
+}
+
+func (m Marked) String() string {
+	if m.Over {
+		return m.Node + ": recorded the end of the fault"
+	}
+	return m.Node + ": recorded the fault"
+}
+
+// mostMark limits the description, so that it fits into a line.
+const mostMark = 120
+
+// Mark records a fault, which starts its clock, and returns the name of the node.
+func Mark(ctx context.Context, record Recorder, m Marked) (node string, err error) {
+	if m.What = strings.Join(strings.Fields(m.What), " "); m.What == "" && !m.Over {
+		return "", errors.New(`mark: the description is missing, such as kdrill mark broker-2 "pulled the plug"`)
+	}
+	if len(m.What) > mostMark {
+		return "", fmt.Errorf("the description has %d characters: at most %d are allowed", len(m.What), mostMark)
+	}
+	status, err := record.Status(ctx)
+	if err != nil {
+		return "", err
+	}
+	if node, err = nodeNamed(ctx, status, m.Node); err != nil {
+		return "", err
+	}
+	if m.Over {
+		return node, record.Record(ctx, cluster.Event{At: m.At, Kind: cluster.KindResumed, Subject: node, Note: m.What, By: m.By})
+	}
+	return node, record.Record(ctx, cluster.Event{At: m.At, Kind: cluster.KindFault, Subject: node, New: string(cluster.Mark), Note: m.What, By: m.By})
+}
+
+// nodeNamed returns the name of the node that a word stands for. Without a supervisor that has nodes, the word must be its name.
+func nodeNamed(ctx context.Context, status cluster.Status, word string) (string, error) {
+	if len(status.Nodes) > 0 {
+		targets, err := Resolve(ctx, status, []string{word})
+		switch {
+		case err != nil:
+			return "", err
+		case len(targets) != 1:
+			return "", Misnamed(word + " stands for several nodes: name one")
+		}
+		return targets[0].Name, nil
+	}
+	s := Look(ctx, status)
+	if s == nil {
+		return "", fmt.Errorf("no broker of %s answers, so kdrill cannot check the node name %s: try again later", status.Name, word)
+	}
+	var known []string
+	for i := range s.Brokers {
+		known = append(known, admin.NodeName(s.Brokers[i].ID))
+	}
+	for i := range s.Coordinators {
+		if name := s.KeeperName(i); !strings.HasPrefix(name, "broker-") {
+			known = append(known, name)
+		}
+	}
+	if !slices.Contains(known, word) { // a broker that was already gone may have no replicas
+		known = append(known, fenced(ctx, status)...)
+	}
+	if slices.Contains(known, word) {
+		return word, nil
+	}
+	return "", Misnamed(fmt.Sprintf("%s has no node %q: name one of %s", status.Name, word, strings.Join(known, ", ")))
+}
+
+// fenced returns the registered brokers that do not serve.
+func fenced(ctx context.Context, status cluster.Status) (names []string) {
+	ask(ctx, status, func(ctx context.Context, client *admin.Client) {
+		for _, id := range client.Fenced(ctx) {
+			names = append(names, admin.NodeName(id))
+		}
+	})
+	return names
+}

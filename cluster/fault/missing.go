@@ -1,0 +1,102 @@
+package fault
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/observe"
+	"kdrill/cluster"
+)
+
+// Missing returns the nodes that do not run according to their supervisor. The cluster may still count on them.
+func Missing(status *cluster.Status) (nodes []admin.Missing) {
+	if status == nil || status.Problem != "" { // the status is old
+		return nil
+	}
+	for _, n := range status.Nodes {
+		switch {
+		case !n.Role.Member(), n.State == cluster.Unseen:
+		case !n.State.Runs(), n.State == cluster.Paused:
+			nodes = append(nodes, missing(n))
+		case n.Role == cluster.Broker && Impairment(status, n) == cutOffWord:
+			nodes = append(nodes, admin.Missing{ID: int32(n.ID), Broker: true, Apart: true})
+		}
+	}
+	return nodes
+}
+
+// reachableFirst returns the addresses of the brokers. Those that are missing or cut off come last, because their answers may be old.
+func reachableFirst(status *cluster.Status) []string {
+	out := Missing(status)
+	lost := func(address string) bool {
+		return slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool {
+			return n.Address == address && slices.ContainsFunc(out, func(m admin.Missing) bool { return m.ID == int32(n.ID) })
+		})
+	}
+	return slices.SortedStableFunc(slices.Values(status.Bootstrap), func(a, b string) int {
+		switch {
+		case lost(a) == lost(b):
+			return 0
+		case lost(a):
+			return 1
+		}
+		return -1
+	})
+}
+
+func missing(n cluster.NodeStatus) admin.Missing {
+	if n.Role == cluster.Coordinator {
+		return admin.Missing{ID: -1, Address: n.Address, Halted: n.State == cluster.Paused}
+	}
+	return admin.Missing{ID: int32(n.ID), Address: n.Address, Broker: n.Role == cluster.Broker, Halted: n.State == cluster.Paused}
+}
+
+// CountVoters returns how many nodes vote on the metadata, and how many of these serve.
+func CountVoters(status *cluster.Status) (serving, size int) {
+	for _, n := range status.Nodes {
+		if !Votes(n) {
+			continue
+		}
+		size++
+		if n.State == cluster.Serving {
+			serving++
+		}
+	}
+	return serving, size
+}
+
+// Votes reports whether a node votes on the metadata.
+func Votes(n cluster.NodeStatus) bool {
+	return n.Role == cluster.Coordinator || n.Role == cluster.Controller || n.Voter
+}
+
+// lookTimeoutout is how long to wait for the state of the cluster before a question. It is enough for a healthy cluster on a busy machine.
+const lookTimeout = 10 * time.Second
+
+// Look returns the current state of the cluster, nil if no broker answers.
+func Look(ctx context.Context, status cluster.Status) (s *admin.Snapshot) {
+	brokers := slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker })
+	if len(brokers) > 0 && !slices.ContainsFunc(brokers, func(n cluster.NodeStatus) bool { return n.State == cluster.Serving }) {
+		return nil // without brokers in the status, kdrill did not start them
+	}
+	ask(ctx, status, func(ctx context.Context, client *admin.Client) {
+		if now, err := observe.Once(ctx, client, admin.Interest{Groups: true}); err == nil {
+			s = now
+		}
+	})
+	return s
+}
+
+// ask runs do with a connection to the brokers, if one answers.
+func ask(ctx context.Context, status cluster.Status, do func(context.Context, *admin.Client)) {
+	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+	defer cancel()
+	client, err := admin.Dial(ctx, Observed(status))
+	if err != nil {
+		return
+	}
+	defer client.Close()
+	do(ctx, client)
+}

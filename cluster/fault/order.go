@@ -1,0 +1,149 @@
+package fault
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"kdrill/cluster"
+)
+
+// Nodes is the supervisor that carries out an order: a [cluster.Client].
+type Nodes interface {
+	Status(context.Context) (cluster.Status, error)
+	Do(ctx context.Context, node string, o cluster.Order) error
+	Await(ctx context.Context, node string, holds func(cluster.NodeStatus) bool) (cluster.NodeStatus, error)
+}
+
+// Patience is how long a node of a cluster may take for anything. A JVM on a busy machine needs more time than an embedded node.
+func Patience(status cluster.Status) time.Duration {
+	if strings.Contains(status.Engine, "apache-") || status.Attached != nil {
+		return 5 * time.Minute
+	}
+	return time.Minute
+}
+
+// Step is the progress of an order, in one line.
+type Step struct {
+	Text string // broker-1 restarted (pid 4711); waiting for broker-1 to catch up: orders/0
+	// Done is the node that now shows the effect of the order, nil for any other progress.
+	Done  *cluster.NodeStatus
+	Waits bool // the order continues when what Text describes has ended
+}
+
+// attempt is an order that is being carried out.
+type attempt struct {
+	cluster.Order
+	fault      Fault // the one of its verb
+	supervisor Nodes
+	report     func(Step)
+}
+
+// Do carries out an order on one node after the other, so that each finds the cluster as the one before left it. It returns when the last node
+// shows the effect. Nodes that need no change are reported and left alone; it is an error only if that is true for all. After a failure it
+// continues with the next node, except in a rolling restart.
+func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step)) error {
+	status, err := supervisor.Status(ctx)
+	if err != nil {
+		return err
+	}
+	nodes, err := nodesOf(&status, o.Nodes)
+	if err != nil {
+		return err
+	}
+	o.Timeout = cmp.Or(o.Timeout, Patience(status))
+	a := attempt{Order: o, fault: Of(o.Verb), supervisor: supervisor, report: report}
+	if err := a.permitted(ctx, nodes); err != nil {
+		return err
+	}
+	if a.Extent.Peers, err = peers(ctx, status, o.Extent.Peers); err != nil {
+		return err
+	}
+	if o.Rolling() {
+		return a.roll(ctx, nodes)
+	}
+	var failed, needless []error
+	for _, n := range nodes {
+		err := a.one(ctx, n)
+		switch {
+		case ctx.Err() != nil:
+			return err
+		case err != nil && a.fault.needless(n.State):
+			needless = append(needless, err)
+		case err != nil:
+			failed = append(failed, err)
+		}
+	}
+	if len(needless) == len(nodes) {
+		return sentence(needless)
+	}
+	for _, err := range needless {
+		report(Step{Text: err.Error()})
+	}
+	return sentence(failed)
+}
+
+// nodesOf returns the nodes with these names.
+func nodesOf(status *cluster.Status, names []string) (nodes []cluster.NodeStatus, err error) {
+	for _, name := range names {
+		n, ok := status.Node(name)
+		if !ok {
+			return nil, fmt.Errorf("cluster %s has no node %q", status.Name, name)
+		}
+		nodes = append(nodes, n)
+	}
+	return nodes, nil
+}
+
+// sentence joins errors into one line.
+func sentence(errs []error) (err error) {
+	for _, next := range errs {
+		if err == nil {
+			err = next
+			continue
+		}
+		err = fmt.Errorf("%w; %w", err, next)
+	}
+	return err
+}
+
+// one carries out the order on one node and waits for the effect.
+func (a *attempt) one(ctx context.Context, before cluster.NodeStatus) error {
+	if err := a.supervisor.Do(ctx, before.Name, a.Order); err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, a.Timeout)
+	defer cancel()
+	why := ""
+	now, err := a.supervisor.Await(limited, before.Name, func(n cluster.NodeStatus) bool {
+		if a.fault.done(before, n) {
+			return true
+		}
+		if waits := n.State == cluster.Waiting || n.State == cluster.Starting; waits && n.Reason != why {
+			if why = n.Reason; why != "" {
+				a.report(Step{Text: n.Name + " is " + why, Waits: true})
+			}
+		}
+		return false
+	})
+	switch {
+	case err == nil:
+	case ctx.Err() != nil:
+		return fmt.Errorf("interrupted before %s showed the effect of %s: see kdrill ps", before.Name, a.Verb)
+	case limited.Err() != nil:
+		return fmt.Errorf("%s %s: no effect after %s: see its log %s", a.Verb, before.Name, a.Timeout, before.Log)
+	default:
+		return err
+	}
+	if starts := a.Verb == cluster.Start || a.Verb == cluster.Restart; starts && now.State != cluster.Serving {
+		return fmt.Errorf("%s %s: %s", a.Verb, now.Name, now.Failure())
+	}
+	text := now.Name + " " + a.fault.Became(a.Extent)
+	if pid := cmp.Or(now.PID, before.PID); pid != 0 {
+		text += fmt.Sprintf(" (pid %d)", pid)
+	}
+	a.report(Step{Text: text, Done: &now})
+	return nil
+}

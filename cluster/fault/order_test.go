@@ -1,0 +1,125 @@
+package fault
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/cluster"
+)
+
+// processes are nodes that carry out each order immediately, except for the broken one.
+type processes struct {
+	nodes  []cluster.NodeStatus
+	broken string
+}
+
+func (p *processes) Status(context.Context) (cluster.Status, error) {
+	return cluster.Status{Nodes: slices.Clone(p.nodes)}, nil
+}
+
+func (p *processes) node(name string) *cluster.NodeStatus {
+	return &p.nodes[slices.IndexFunc(p.nodes, func(n cluster.NodeStatus) bool { return n.Name == name })]
+}
+
+func (p *processes) Do(_ context.Context, node string, o cluster.Order) error {
+	n, verb := p.node(node), o.Verb
+	switch {
+	case node == p.broken:
+		return errors.New(node + " is broken")
+	case verb == cluster.Resume && n.State != cluster.Paused:
+		return fmt.Errorf("%s is not paused: it is %s", node, n.State)
+	case verb == cluster.Resume:
+		n.State = cluster.Serving
+	case verb == cluster.Kill:
+		n.State, n.PID = cluster.Exited, 0
+	case verb == cluster.Restart:
+		n.State, n.PID = cluster.Serving, n.PID+100
+	}
+	return nil
+}
+
+func (p *processes) Await(_ context.Context, node string, holds func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {
+	if n := *p.node(node); holds(n) {
+		return n, nil
+	}
+	return cluster.NodeStatus{}, errors.New(node + " did not do it")
+}
+
+func TestAnOrderForSeveralNodesIsDoneToAllThatNeedIt(t *testing.T) {
+	t.Parallel()
+	tests := []struct {
+		name    string
+		verb    cluster.Verb
+		states  []cluster.State
+		reports string
+		err     string
+	}{
+		{"all need it", cluster.Resume, []cluster.State{cluster.Paused, cluster.Paused}, "broker-1 resumed (pid 11), broker-2 resumed (pid 12)", ""},
+		{"the first does not", cluster.Resume, []cluster.State{cluster.Serving, cluster.Paused}, "broker-2 resumed (pid 12), broker-1 is not paused: it is serving", ""},
+		{"none does", cluster.Resume, []cluster.State{cluster.Serving, cluster.Exited}, "", "broker-1 is not paused: it is serving; broker-2 is not paused: it is exited"},
+		{"one fails", cluster.Kill, []cluster.State{cluster.Serving, cluster.Serving, cluster.Serving}, "broker-1 killed (pid 11), broker-2 killed (pid 12)", "broker-3 is broken"},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			p := &processes{broken: "broker-3"}
+			for i, s := range tt.states {
+				p.nodes = append(p.nodes, cluster.NodeStatus{Name: fmt.Sprintf("broker-%d", i+1), State: s, PID: 11 + i})
+			}
+			var reports []string
+			err := Do(t.Context(), p, cluster.Order{Verb: tt.verb, Nodes: namesOf(p.nodes)}, func(s Step) { reports = append(reports, s.Text) })
+			if text := fmt.Sprint(err); strings.Join(reports, ", ") != tt.reports || err == nil != (tt.err == "") || err != nil && text != tt.err {
+				t.Errorf("reported %q, error %q", reports, text)
+			}
+		})
+	}
+}
+
+// slow has a node that waits during its start.
+type slow struct{ processes }
+
+func (s *slow) Await(_ context.Context, node string, holds func(cluster.NodeStatus) bool) (cluster.NodeStatus, error) {
+	now := *s.node(node)
+	before := now
+	before.State, before.Reason = cluster.Starting, "waiting for the end of its last session"
+	for _, n := range []cluster.NodeStatus{before, before, now} {
+		if holds(n) {
+			return n, nil
+		}
+	}
+	return before, errors.New("the wait did not end")
+}
+
+func TestRestartReportsWhatNodeWaitsFor(t *testing.T) {
+	t.Parallel()
+	s := &slow{processes{nodes: []cluster.NodeStatus{{Name: "broker-1", State: cluster.Exited}}}}
+	var reports []string
+	err := Do(t.Context(), s, cluster.Order{Verb: cluster.Restart, Nodes: []string{"broker-1"}}, func(s Step) {
+		reports = append(reports, fmt.Sprint(s.Text, " ", s.Waits))
+	})
+	want := []string{"broker-1 is waiting for the end of its last session true", "broker-1 restarted (pid 100) false"}
+	if err != nil || !slices.Equal(reports, want) {
+		t.Errorf("reported %q, want %q: %v", reports, want, err)
+	}
+}
+
+// Clients do not miss nodes that do not serve, and other nodes may wait for them.
+func TestNodesThatAreDownAreRestartedFirst(t *testing.T) {
+	t.Parallel()
+	p := &processes{}
+	for i, state := range []cluster.State{cluster.Serving, cluster.Exited, cluster.Serving, cluster.Exited} {
+		p.nodes = append(p.nodes, cluster.NodeStatus{Name: fmt.Sprintf("coordinator-%d", i+1), Role: cluster.Coordinator, State: state, PID: 11 + i})
+	}
+	var order []string
+	err := Do(t.Context(), p, cluster.Order{Verb: cluster.Restart, Nodes: namesOf(p.nodes)}, func(s Step) {
+		if s.Done != nil {
+			order = append(order, s.Done.Name)
+		}
+	})
+	if want := []string{"coordinator-2", "coordinator-4", "coordinator-1", "coordinator-3"}; err != nil || !slices.Equal(order, want) {
+		t.Errorf("%v, want %v: %v", order, want, err)
+	}
+}

@@ -1,0 +1,286 @@
+package fault
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// Question asks for confirmation of a fault.
+type Question struct {
+	Title string // Kill broker-2 (SIGKILL, pid 41211)
+	Facts []Fact // the consequences
+	// Warned is true if there are warnings: the user must type the name of the cluster to continue.
+	Warned bool
+}
+
+// Ask returns the question about an order. s is the current state of the cluster, nil if it is unknown.
+func Ask(o cluster.Order, status *cluster.Status, s *admin.Snapshot) (Question, error) {
+	f := Of(o.Verb)
+	nodes, err := nodesOf(status, o.Nodes)
+	if err != nil {
+		return Question{}, err
+	}
+	q := Question{Title: title(f, o, nodes), Facts: append(abroad(f, nodes, status), consequences(f, o.Extent, nodes, s)...)}
+	if all := warnings(f, nodes, status, s); len(all) > 0 {
+		q.Facts, q.Warned = append([]Fact{{"warning", strings.Join(all, "; "), Bad}}, q.Facts...), true // first, so that a small screen shows it
+	}
+	return q, nil
+}
+
+func title(f Fault, o cluster.Order, nodes []cluster.NodeStatus) string {
+	var roles []string
+	for _, word := range o.Words {
+		role := "the " + strings.Replace(word, ":", " of ", 1)
+		if !slices.Contains(o.Nodes, word) && !slices.Contains(roles, role) {
+			roles = append(roles, role)
+		}
+	}
+	if f.KeepsRunning {
+		return strings.Join(append([]string{f.imperative(list(o.Nodes), o.Extent)}, roles...), ", ")
+	}
+	how := f.Signal
+	if len(nodes) == 1 && nodes[0].PID > 0 {
+		how += fmt.Sprintf(", pid %d", nodes[0].PID)
+	}
+	verb := string(f.Verb)
+	text := fmt.Sprintf("%s%s %s (%s)", strings.ToUpper(verb[:1]), verb[1:], list(o.Nodes), how)
+	if f.Verb == cluster.Restart && !slices.ContainsFunc(nodes, runs) {
+		text = "Start " + list(o.Nodes)
+	}
+	return strings.Join(append([]string{text}, roles...), ", ")
+}
+
+func runs(n cluster.NodeStatus) bool { return n.PID > 0 }
+
+// list returns "broker-1, broker-2 and broker-3".
+func list(names []string) string {
+	if len(names) < 2 {
+		return strings.Join(names, "")
+	}
+	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
+}
+
+// consequences returns the effects of a fault on all of its nodes together.
+func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s *admin.Snapshot) []Fact {
+	running := slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return !runs(n) })
+	switch {
+	case len(running) == 0 && len(nodes) > 1:
+		return []Fact{{"", "They are not running: they start and join the cluster again.", Plain}}
+	case len(running) == 0:
+		return []Fact{{"", "It is not running: it starts and joins the cluster again.", Plain}}
+	case CourseOf(f, extent) == KeepsMembership:
+		return []Fact{effect(f, extent)}
+	case f.Verb == cluster.Restart && len(nodes) > 1:
+		facts := []Fact{{"", "One at a time: each node waits until the one before has caught up and the cluster can do without it.", Plain}}
+		if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
+			facts = append(facts, Fact{"clients", "need up to " + toFindLeaders("") + ", each time a broker stops", Plain})
+		}
+		return facts
+	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
+		return []Fact{{"", "The nodes cannot reach each other until it runs again.", Warn}}
+	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
+		return append(silenced(f, running), Fact{"", "The cluster does not need it. Its measurements will have a gap.", Plain})
+	case s == nil || s.Problem != "":
+		return []Fact{{"", "The effect is unknown: no broker answers.", Warn}}
+	}
+	var lost []admin.Missing
+	brokers := 0
+	for _, n := range running {
+		if !n.Role.Member() {
+			continue
+		}
+		lost = append(lost, missing(n))
+		if n.Role == cluster.Broker {
+			brokers++
+		}
+	}
+	b := admin.BlastRadius(s, lost...)
+	var facts []Fact
+	if f.KeepsRunning {
+		facts = append(facts, effect(f, extent))
+	}
+	if brokers > 0 {
+		facts = append(facts, leaders(b)...)
+		facts = append(facts, shortages(b)...)
+		facts = append(facts, clients(f, running, b)...)
+		facts = append(facts, alsoMoves(b)...)
+	}
+	return append(facts, quorum(b.Quorum, s.Ensemble())...)
+}
+
+func leaders(b admin.Blast) []Fact {
+	if len(b.Loses) == 0 {
+		return []Fact{{"leader changes", "none", Plain}}
+	}
+	moves := make([]admin.TopicPartition, len(b.Loses))
+	for i, l := range b.Loses {
+		moves[i] = l.TopicPartition
+	}
+	facts := []Fact{{"leader changes", some(moves), Plain}}
+	var next []string
+	for _, n := range b.NextLeaders() {
+		next = append(next, fmt.Sprintf("%s (%d)", admin.NodeName(n.Broker), n.Partitions))
+	}
+	if len(next) > 0 {
+		facts = append(facts, Fact{"next leader", strings.Join(next, ", "), Plain})
+	}
+	return facts
+}
+
+// clients describes how long the cluster needs, and how much longer clients wait. A write with acks=all waits for every replica in the ISR, also for
+// one that only follows, until the cluster has noticed that the node is missing.
+func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) {
+	if f.Verb == cluster.Stop || f.Verb == cluster.Restart {
+		return []Fact{
+			{"the cluster", "moves its partitions to other brokers before it stops", Plain},
+			{"clients", "need up to " + toFindLeaders(""), Plain},
+		}
+	}
+	var waiting []admin.TopicPartition
+	for _, l := range b.Loses {
+		if l.Next >= 0 {
+			waiting = append(waiting, l.TopicPartition)
+		}
+	}
+	if waiting = append(waiting, b.Followers...); len(waiting) > 0 {
+		needs := "waits until the session ends"
+		if s := nodes[0].Session; s > 0 {
+			needs = "needs about " + admin.Seconds(s)
+		}
+		if b.Quorum != nil && !b.Quorum.Holds() {
+			needs = "needs a quorum first"
+		}
+		facts = append(facts, Fact{"the cluster", needs + "; acks=all writes wait in " + counted(waiting), Plain})
+	}
+	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
+		return append(facts, Fact{"clients", "wait for its responses up to " + unanswered(), Warn})
+	}
+	if slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
+		facts = append(facts, Fact{"clients", "need up to " + toFindLeaders(" more"), Plain})
+	}
+	return facts
+}
+
+func shortages(b admin.Blast) (facts []Fact) {
+	if n := len(b.BelowMinISR); n == 0 {
+		facts = append(facts, Fact{"below min ISR", "none", Plain})
+	} else {
+		short := make([]admin.TopicPartition, n)
+		for i, p := range b.BelowMinISR {
+			short[i] = p.TopicPartition
+		}
+		first := b.BelowMinISR[0]
+		facts = append(facts, Fact{"below min ISR", fmt.Sprintf("%s (%d of %d): writes with acks=all fail", some(short), first.ISR, first.MinISR), Warn})
+	}
+	if len(b.Offline) == 0 {
+		facts = append(facts, Fact{"offline", "none", Plain})
+	} else {
+		facts = append(facts, Fact{"offline", some(b.Offline), Bad})
+	}
+	return facts
+}
+
+func alsoMoves(b admin.Blast) []Fact {
+	var also []string
+	if b.Controller {
+		also = append(also, "the controller")
+	}
+	if n := len(b.Groups); n > 0 {
+		quoted := make([]string, 0, 3)
+		for _, g := range b.Groups[:min(n, 3)] {
+			quoted = append(quoted, fmt.Sprintf("%q", g))
+		}
+		also = append(also, "the coordinator of "+admin.Plural(n, "group")+": "+strings.Join(quoted, ", ")+more(n-3))
+	}
+	if len(also) == 0 {
+		return nil
+	}
+	return []Fact{{"also moves", strings.Join(also, "; "), Plain}}
+}
+
+// quorum describes the nodes that keep the metadata, if the fault affects them.
+func quorum(q *admin.Quorum, ensemble string) []Fact {
+	switch {
+	case q == nil:
+		return nil
+	case !q.Holds():
+		return []Fact{{"quorum", fmt.Sprintf("lost: only %d of %d %s serve, and a failover needs %d", q.Serving, q.Size, ensemble, q.Needed), Bad}}
+	case q.Loses == 0:
+		return nil
+	}
+	facts := []Fact{{"quorum", fmt.Sprintf("remains: %d of %d %s serve, and %d are needed", q.Serving, q.Size, ensemble, q.Needed), Plain}}
+	if q.Leader {
+		return append(facts, Fact{"election", "needed, because it is the leader", Plain})
+	}
+	return append(facts, Fact{"election", "none, because it is not the leader", Plain})
+}
+
+// internal reports whether a topic belongs to Kafka itself.
+func internal(p admin.TopicPartition) bool { return strings.HasPrefix(p.Topic, "__") }
+
+// counted returns the number of partitions, and separately of partitions of internal topics.
+func counted(partitions []admin.TopicPartition) string {
+	own := 0
+	for _, p := range partitions {
+		if internal(p) {
+			own++
+		}
+	}
+	switch {
+	case own == 0:
+		return admin.Plural(len(partitions), "partition")
+	case own == len(partitions):
+		return admin.Plural(own, "internal partition")
+	}
+	return admin.Plural(len(partitions)-own, "partition") + " and " + admin.Plural(own, "internal one")
+}
+
+// some returns the number of partitions and names a few, of the user's own topics if possible.
+func some(partitions []admin.TopicPartition) string {
+	sorted := slices.SortedStableFunc(slices.Values(partitions), func(a, b admin.TopicPartition) int {
+		return cmp.Compare(rank(a), rank(b))
+	})
+	n := len(sorted)
+	if i := slices.IndexFunc(sorted, internal); i > 0 {
+		n = i
+	}
+	names := make([]string, 0, 4)
+	for _, p := range sorted[:min(n, 4)] {
+		names = append(names, p.String())
+	}
+	return counted(partitions) + ": " + strings.Join(names, ", ") + more(n-4)
+}
+
+func rank(p admin.TopicPartition) int {
+	if internal(p) {
+		return 1
+	}
+	return 0
+}
+
+func more(n int) string {
+	if n <= 0 {
+		return ""
+	}
+	return fmt.Sprintf(" and %d more", n)
+}
+
+// silenced describes what a fault does to the groups of consumers.
+func silenced(f Fault, nodes []cluster.NodeStatus) (facts []Fact) {
+	for _, n := range nodes {
+		if n.Group == "" || !f.Verb.Silences() {
+			continue
+		}
+		until := "until its session ends (session.timeout.ms)"
+		if n.Session > 0 {
+			until = "up to " + admin.Seconds(n.Session) + " (session.timeout.ms)"
+		}
+		facts = append(facts, Fact{"its partitions", "wait " + until + ", because it does not leave group " + n.Group, Warn})
+	}
+	return facts
+}

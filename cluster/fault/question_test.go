@@ -1,0 +1,96 @@
+package fault
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// asked returns the title and the facts of a question in lines.
+func (s *stage) asked(verb cluster.Verb, nodes ...string) string {
+	status := s.status
+	status.Nodes = slices.Clone(status.Nodes)
+	for i, name := range nodes {
+		n := &status.Nodes[slices.IndexFunc(status.Nodes, func(n cluster.NodeStatus) bool { return n.Name == name })]
+		if n.State != cluster.Exited {
+			n.PID = 11 + i
+		}
+	}
+	now := s.now
+	question, err := Ask(cluster.Order{Verb: verb, Nodes: nodes}, &status, now.Without(Missing(&s.status)...))
+	if err != nil {
+		return err.Error()
+	}
+	lines := []string{question.Title}
+	for _, f := range question.Facts {
+		lines = append(lines, strings.TrimLeft(f.Name+": "+f.Value, ": "))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func TestAQuestionSaysWhatClientsPay(t *testing.T) {
+	s := newStage()
+	s.withGroup()
+	s.now.Topics = append([]*admin.Topic{{Name: "__consumer_offsets", Partitions: s.now.Topics[0].Partitions}}, s.now.Topics...)
+	tests := []struct {
+		name  string
+		verb  cluster.Verb
+		nodes []string
+		down  []string
+		want  string
+	}{
+		{"a leader, and a follower elsewhere", cluster.Kill, []string{"broker-1"}, nil, `Kill broker-1 (SIGKILL, pid 11)
+leader changes: 1 partition and 1 internal one: orders/0
+next leader: broker-2 (2)
+below min ISR: none
+offline: none
+the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions and 3 internal ones
+clients: need up to 1 s more with Java and librdkafka, 5 s with franz-go
+also moves: the controller`},
+		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
+leader changes: 1 partition and 1 internal one: orders/2
+next leader: broker-1 (2)
+below min ISR: none
+offline: none
+the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions and 3 internal ones
+clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
+		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
+leader changes: 1 partition and 1 internal one: orders/2
+below min ISR: none
+offline: 1 partition and 1 internal one: orders/2
+the cluster: needs a quorum first; acks=all writes wait in 2 partitions and 2 internal ones
+quorum: lost: only 1 of 3 ZooKeeper nodes serve, and a failover needs 2`},
+		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11)
+quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed
+election: none, because it is not the leader`},
+		{"a consumer does not leave its group", cluster.Kill, []string{"reader-1"}, nil, `Kill reader-1 (SIGKILL, pid 11)
+its partitions: wait up to 45.0 s (session.timeout.ms), because it does not leave group billing
+The cluster does not need it. Its measurements will have a gap.`},
+		{"several are restarted one by one", cluster.Restart, []string{"broker-1", "broker-2"}, nil, `Restart broker-1 and broker-2 (SIGTERM, then start)
+One at a time: each node waits until the one before has caught up and the cluster can do without it.
+clients: need up to 1 s with Java and librdkafka, 5 s with franz-go, each time a broker stops`},
+		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
+It is not running: it starts and joins the cluster again.`},
+		{"a controlled shutdown moves leaders first", cluster.Stop, []string{"broker-3"}, nil, `Stop broker-3 (SIGTERM, pid 11)
+leader changes: 1 partition and 1 internal one: orders/2
+next leader: broker-1 (2)
+below min ISR: none
+offline: none
+the cluster: moves its partitions to other brokers before it stops
+clients: need up to 1 s with Java and librdkafka, 5 s with franz-go`},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			for _, name := range tt.down {
+				s.node(name, cluster.Exited, -1)
+				defer s.node(name, cluster.Serving, -1)
+			}
+			if got := s.asked(tt.verb, tt.nodes...); got != tt.want {
+				t.Errorf("%s\nwant\n%s", got, tt.want)
+			}
+		})
+	}
+}

@@ -1,0 +1,199 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/observe"
+	"kdrill/cluster"
+	"kdrill/cluster/engine"
+	"kdrill/internal/majority"
+)
+
+// Misnamed is the error for a word that stands for no node. It says which words do.
+type Misnamed string
+
+func (e Misnamed) Error() string { return string(e) }
+
+// Target is a node and the word that the user named it by: its name, or a role that it has now.
+type Target struct {
+	cluster.NodeStatus
+	Word string
+}
+
+// Resolve returns the nodes that names and roles stand for, each once. The error for an unknown word is [Misnamed].
+func Resolve(ctx context.Context, status cluster.Status, words []string) ([]Target, error) {
+	var targets []Target
+	for _, word := range words {
+		names := []string{word}
+		if strings.Contains(word, ":") && !admin.IsRole(word) {
+			return nil, Misnamed(admin.NoRole(word).Error())
+		}
+		if admin.IsRole(word) {
+			var err error
+			if names, err = nodesWithRole(ctx, status, word); err != nil {
+				return nil, err
+			}
+		}
+		for _, name := range names {
+			n, ok := status.Node(name)
+			if !ok {
+				if status.Attached != nil && !slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool { return n.IsRemote() }) {
+					return nil, Misnamed(fmt.Sprintf("%s: kdrill did not start cluster %s: to cause faults on its nodes, describe them in a targets file (see kdrill targets)", word, status.Name))
+				}
+				return nil, Misnamed(fmt.Sprintf("cluster %s has no node %q: name one of %s, or a role (see --help)", status.Name, word, strings.Join(namesOf(status.Nodes), ", ")))
+			}
+			if !slices.ContainsFunc(targets, func(t Target) bool { return t.Name == name }) {
+				targets = append(targets, Target{n, word})
+			}
+		}
+	}
+	return targets, nil
+}
+
+// Names returns the names of the nodes.
+func Names(targets []Target) []string {
+	names := make([]string, len(targets))
+	for i, t := range targets {
+		names[i] = t.Name
+	}
+	return names
+}
+
+func namesOf(nodes []cluster.NodeStatus) []string {
+	names := make([]string, len(nodes))
+	for i, n := range nodes {
+		names[i] = n.Name
+	}
+	return names
+}
+
+// Observed returns the settings to observe a local cluster.
+func Observed(status cluster.Status) admin.Config {
+	cfg := admin.Config{
+		Bootstrap: reachableFirst(&status), ZooKeeper: status.ZooKeeper, Mode: admin.Mode(status.Mode), Companion: status.ZooKeeperSession, Controllers: status.Quorum, SecuredQuorum: status.QuorumProtocol != "",
+		Missing: Missing(&status),
+	}
+	for _, n := range status.Nodes {
+		if n.Metrics != "" {
+			cfg.Metrics = append(cfg.Metrics, n.Metrics)
+		}
+	}
+	if status.Attached != nil {
+		cfg.Properties = status.Attached.Properties
+	}
+	return cfg
+}
+
+const (
+	coordinatorLeader   = "coordinator-leader"
+	coordinatorMajority = "coordinator-majority"
+	controllerLeader    = "controller-leader"
+)
+
+// nodesWithRole returns the nodes that have a role now.
+func nodesWithRole(ctx context.Context, status cluster.Status, role string) ([]string, error) {
+	switch role {
+	case "brokers":
+		return nodesWhere(status, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }), nil
+	case "coordinators":
+		return nodesWhere(status, Votes), nil
+	case coordinatorMajority:
+		return quorumBreakers(status)
+	}
+	name, err := nodeWithRole(ctx, status, role)
+	return []string{name}, err
+}
+
+func nodesWhere(status cluster.Status, is func(cluster.NodeStatus) bool) (found []string) {
+	for _, n := range status.Nodes {
+		if is(n) {
+			found = append(found, n.Name)
+		}
+	}
+	return found
+}
+
+// quorumBreakers returns the fewest nodes whose loss leaves the cluster without a quorum.
+func quorumBreakers(status cluster.Status) (found []string, err error) {
+	serving, size := CountVoters(&status)
+	for _, n := range status.Nodes {
+		if Votes(n) && n.State == cluster.Serving && majority.Holds(serving-len(found), size) {
+			found = append(found, n.Name)
+		}
+	}
+	if len(found) == 0 {
+		return nil, fmt.Errorf("%s: there is already no quorum, only %d of %d serve: kdrill ps lists them", coordinatorMajority, serving, size)
+	}
+	return found, nil
+}
+
+// nodeWithRole returns the node that has a role now.
+func nodeWithRole(ctx context.Context, status cluster.Status, role string) (string, error) {
+	switch {
+	case role == coordinatorLeader && status.Mode == cluster.KRaft:
+		role = controllerLeader
+	case role == coordinatorLeader:
+		return leadingCoordinator(ctx, status)
+	}
+	client, err := admin.Dial(ctx, Observed(status))
+	if err != nil {
+		return "", err
+	}
+	defer client.Close()
+	node, err := observe.Resolve(ctx, client, role)
+	if err != nil {
+		return "", err
+	}
+	for _, n := range status.Nodes {
+		if n.Role == cluster.Broker && n.ID == int(node.Broker) || n.Role == cluster.Coordinator && n.Address == node.Coordinator ||
+			n.Role == cluster.Controller && n.ID == int(node.Controller) {
+			return n.Name, nil
+		}
+	}
+	if status.Attached != nil {
+		return "", fmt.Errorf("%s: kdrill did not start the node with this role, and no targets file describes it", role)
+	}
+	return "", fmt.Errorf("%s: the node with this role is not in kdrill ps", role)
+}
+
+// leaderPatience is how long a command waits until ZooKeeper has elected a leader.
+const leaderPatience = 30 * time.Second
+
+// leadingCoordinator asks the ZooKeeper nodes themselves, which works without a broker. After a fault, they soon elect a new leader.
+func leadingCoordinator(ctx context.Context, status cluster.Status) (string, error) {
+	var running []cluster.NodeStatus
+	all := 0
+	for _, n := range status.Nodes {
+		if n.Role != cluster.Coordinator {
+			continue
+		}
+		all++
+		if n.State == cluster.Serving || n.State == cluster.Starting {
+			running = append(running, n)
+		}
+	}
+	if len(running) < majority.Of(all) {
+		return "", fmt.Errorf("%s: ZooKeeper cannot elect a leader, because only %d of %d nodes are running: kdrill heal starts the others", coordinatorLeader, len(running), all)
+	}
+	limited, cancel := context.WithTimeout(ctx, leaderPatience)
+	defer cancel()
+	for {
+		for _, n := range running {
+			if mode, err := engine.Mode(limited, n.Address); err == nil && (mode == "leader" || mode == "standalone") {
+				return n.Name, nil
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return "", ctx.Err()
+		case <-limited.Done():
+			return "", fmt.Errorf("%s: ZooKeeper has had no leader for %s: see the logs of its nodes with kdrill logs", coordinatorLeader, leaderPatience)
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+}

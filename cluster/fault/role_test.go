@@ -1,0 +1,46 @@
+package fault
+
+import (
+	"strings"
+	"testing"
+
+	"kdrill/cluster"
+)
+
+func TestARoleMayBeAllNodesOfAKind(t *testing.T) {
+	t.Parallel()
+	targets, err := Resolve(t.Context(), newStage().status, []string{"brokers", "coordinators"})
+	if err != nil || len(targets) != 6 || targets[2].Name != "broker-3" || targets[3].Name != "coordinator-1" {
+		t.Errorf("%+v, %v", targets, err)
+	}
+}
+
+// The role is as many nodes as it takes to lose the quorum, whatever has exited before.
+func TestTheMajorityIsWhatTheQuorumNeeds(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ states, want string }{
+		{"sss", "coordinator-1 coordinator-2"},
+		{"sssss", "coordinator-1 coordinator-2 coordinator-3"},
+		{"ssss", "coordinator-1 coordinator-2"},
+		{"xss", "coordinator-2"},
+		{"s", "coordinator-1"},
+		{"xxs", "coordinator-majority: there is already no quorum, only 1 of 3 serve: kdrill ps lists them"},
+	} {
+		var status cluster.Status
+		for i, s := range tt.states {
+			state := map[rune]cluster.State{'s': cluster.Serving, 'x': cluster.Exited}[s]
+			status.Nodes = append(status.Nodes, cluster.NodeStatus{Name: "coordinator-" + string(rune('1'+i)), Role: cluster.Coordinator, State: state})
+		}
+		targets, err := Resolve(t.Context(), status, []string{"coordinator-majority"})
+		var got []string
+		for _, target := range targets {
+			got = append(got, target.Name)
+		}
+		if err != nil {
+			got = []string{err.Error()}
+		}
+		if strings.Join(got, " ") != tt.want {
+			t.Errorf("%s: %v, want %s", tt.states, got, tt.want)
+		}
+	}
+}

@@ -1,0 +1,214 @@
+package fault
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/observe"
+	"kdrill/cluster"
+	"kdrill/internal/majority"
+)
+
+// rollEvery is the time between two checks during a rolling restart.
+const rollEvery = 200 * time.Millisecond
+
+// roll restarts several nodes one at a time. Each waits until the node before it has caught up and the cluster can do without it. After a
+// failure, the error names the nodes that were not restarted.
+func (a *attempt) roll(ctx context.Context, nodes []cluster.NodeStatus) error {
+	status, err := a.supervisor.Status(ctx)
+	if err != nil {
+		return err
+	}
+	// Nodes that do not serve come first: clients do not miss them, and other nodes may wait for them.
+	nodes = slices.SortedStableFunc(slices.Values(nodes), func(a, b cluster.NodeStatus) int { return serves(a) - serves(b) })
+	topics := hasTopics(ctx, status)
+	for i, n := range nodes {
+		if n.State == cluster.Serving {
+			if err := a.awaitSpare(ctx, nodes[i:], topics); err != nil {
+				return err
+			}
+		}
+		left := nodes[i+1:]
+		if err := a.one(ctx, n); err != nil {
+			if len(left) > 0 {
+				return fmt.Errorf("%w; %s", err, notRestarted(left))
+			}
+			return err
+		}
+		if len(left) > 0 && n.State.Runs() && left[0].State.Runs() {
+			if err := a.awaitInSync(ctx, status, n, left, topics); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func serves(n cluster.NodeStatus) int {
+	if n.State == cluster.Serving {
+		return 1
+	}
+	return 0
+}
+
+// awaitSpare waits until the cluster can do without the next node. Without it, all partitions must have a leader and min.insync.replicas, and the
+// quorum its majority.
+func (a *attempt) awaitSpare(ctx context.Context, left []cluster.NodeStatus, hasTopics bool) error {
+	n := left[0]
+	return a.await(ctx, left, condition{
+		ask: func(ctx context.Context) ([]string, error) {
+			status, err := a.supervisor.Status(ctx)
+			if err != nil {
+				return nil, err
+			}
+			return needed(ctx, status, n, hasTopics)
+		},
+		waiting: n.Name + " is needed, waiting to restart it: ",
+		doubt:   "if the cluster can do without " + n.Name,
+		still: func(needs string) string {
+			return fmt.Sprintf("%s is still needed after %[3]s, for %[2]s: see kdrill ps and kdrill topics, or restart it anyway with kdrill restart %[4]s", n.Name, needs, a.Timeout, n.Name)
+		},
+	})
+}
+
+// needed returns what the cluster would lack without a node.
+func needed(ctx context.Context, status cluster.Status, n cluster.NodeStatus, hasTopics bool) ([]string, error) {
+	needs := quorumNeeds(status, n)
+	if n.Role != cluster.Broker {
+		return needs, nil
+	}
+	client, err := admin.Dial(ctx, Observed(status))
+	if err != nil {
+		return needs, err
+	}
+	defer client.Close()
+	var away []int32
+	for _, other := range status.Nodes {
+		if other.Role == cluster.Broker && other.State != cluster.Serving && other.Name != n.Name {
+			away = append(away, int32(other.ID))
+		}
+	}
+	partitions, err := observe.Needed(ctx, client, int32(n.ID), away, hasTopics)
+	return append(needs, partitions...), err
+}
+
+// quorumNeeds returns the quorum if it needs the node for its majority.
+func quorumNeeds(status cluster.Status, n cluster.NodeStatus) []string {
+	serving, size := CountVoters(&status)
+	if !Votes(n) || serving == size || majority.Holds(serving-1, size) {
+		return nil
+	}
+	return []string{fmt.Sprintf("the quorum, %d of %d serve", serving, size)}
+}
+
+// awaitInSync waits until a restarted node has caught up, so that the cluster can do without the next one.
+func (a *attempt) awaitInSync(ctx context.Context, status cluster.Status, n cluster.NodeStatus, left []cluster.NodeStatus, hasTopics bool) error {
+	if n.Role == cluster.Coordinator || !n.Role.Member() {
+		return nil // a ZooKeeper node that serves has caught up
+	}
+	return a.await(ctx, left, condition{
+		ask:     func(ctx context.Context) ([]string, error) { return behindOnce(ctx, status, n, hasTopics) },
+		waiting: "waiting for " + n.Name + " to catch up: ",
+		doubt:   "if " + n.Name + " has caught up",
+		still: func(behind string) string {
+			return fmt.Sprintf("%s has not caught up after %s, it is not in sync in %s: see kdrill logs %s; continue when kdrill topics shows no under-replicated partitions", n.Name, a.Timeout, behind, n.Name)
+		},
+	})
+}
+
+// condition is something that a rolling restart waits for.
+type condition struct {
+	ask     func(context.Context) ([]string, error) // returns what is missing, nothing if the condition holds
+	waiting string                                  // begins the line that reports what is missing
+	doubt   string                                  // what is unknown while nothing answers
+	still   func(found string) string               // returns the error after the timeout
+}
+
+// await waits for a condition and reports what is missing. After the timeout, the error names the nodes that were not restarted.
+func (a *attempt) await(ctx context.Context, left []cluster.NodeStatus, in condition) error {
+	found, trouble := a.poll(ctx, in.ask, in.waiting)
+	rest := notRestarted(left)
+	switch {
+	case trouble == nil:
+		return nil
+	case ctx.Err() != nil:
+		return errors.New("interrupted: " + rest)
+	case len(found) == 0:
+		return fmt.Errorf("%s: could not find out %s within %s: %w", rest, in.doubt, a.Timeout, trouble)
+	}
+	return fmt.Errorf("%s: %s", rest, in.still(summary(found)))
+}
+
+// poll checks a condition until it holds, and reports each change of what is missing. After the timeout, it returns what was missing last and an
+// error.
+func (a *attempt) poll(ctx context.Context, ask func(context.Context) ([]string, error), waiting string) (last []string, err error) {
+	limited, cancel := context.WithTimeout(ctx, a.Timeout)
+	defer cancel()
+	tick := time.NewTicker(rollEvery)
+	defer tick.Stop()
+	trouble := errors.New("no broker has answered: see kdrill ps")
+	for reported := ""; ; {
+		found, err := ask(limited)
+		switch {
+		case err == nil && len(found) == 0:
+			return nil, nil
+		case err == nil:
+			last = found
+			if now := summary(found); now != reported {
+				reported = now
+				a.report(Step{Text: waiting + now, Waits: true})
+			}
+		case limited.Err() == nil:
+			trouble = err
+		}
+		select {
+		case <-tick.C:
+		case <-limited.Done():
+			return last, trouble
+		}
+	}
+}
+
+// hasTopics reports whether the cluster has topics. A broker that has just started may not know them yet.
+func hasTopics(ctx context.Context, status cluster.Status) bool {
+	client, err := admin.Dial(ctx, Observed(status))
+	if err != nil {
+		return false
+	}
+	defer client.Close()
+	has, _ := observe.HasTopics(ctx, client)
+	return has
+}
+
+func behindOnce(ctx context.Context, status cluster.Status, n cluster.NodeStatus, hasTopics bool) ([]string, error) {
+	client, err := admin.Dial(ctx, Observed(status))
+	if err != nil {
+		return nil, err
+	}
+	defer client.Close()
+	return observe.Behind(ctx, client, int32(n.ID), hasTopics)
+}
+
+// notRestarted names the nodes that were not restarted when a rolling restart ended early.
+func notRestarted(left []cluster.NodeStatus) string {
+	names := namesOf(left)
+	were := "were"
+	if len(names) == 1 {
+		were = "was"
+	}
+	return fmt.Sprintf("%s %s not restarted", summary(names), were)
+}
+
+// summary returns the first few names.
+func summary(names []string) string {
+	const few = 3
+	if len(names) <= few {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:few], ", "), len(names)-few)
+}

@@ -1,0 +1,40 @@
+package recording
+
+import (
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/recording/delta"
+)
+
+// Moment is the state of a cluster at one time.
+type Moment struct {
+	Snapshot *admin.Snapshot
+	Status   *cluster.Status // nil without a supervisor
+}
+
+// At returns the time of the moment.
+func (m Moment) At() time.Time {
+	if m.Snapshot == nil {
+		return time.Time{}
+	}
+	return m.Snapshot.At
+}
+
+// unrecorded are the fields that a recording leaves out: values that only the observer uses, and what could contain secrets or is useless elsewhere, such
+// as the last lines of logs, and paths on this machine.
+var unrecorded = []string{
+	"Snapshot.Sum", "Snapshot.OwnSession", "Snapshot.Sessions", "Snapshot.Since", "Snapshot.EndsAt", "Snapshot.Groups.Partitions.Since",
+	"Status.Directory", "Status.Socket", "Status.PID", "Status.Nodes.Log", "Status.Nodes.Reason", "Status.Attached.Flags", "Status.Attached.Properties",
+}
+
+var codec = delta.New[Moment](unrecorded...)
+
+// complete computes the totals of a moment that was read.
+func (m Moment) complete() Moment {
+	if m.Snapshot != nil {
+		m.Snapshot.Count()
+	}
+	return m
+}

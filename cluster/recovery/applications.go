@@ -1,0 +1,98 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps"
+)
+
+// Felt is how a fault affects an application behind the proxy.
+type Felt struct {
+	Name  string       `json:"name"`
+	Write Interruption `json:"write,omitzero"`
+	Read  Interruption `json:"read,omitzero"`
+}
+
+// Interruption is the time in which an application cannot write, or cannot read.
+type Interruption struct {
+	Since   time.Time     `json:"since,omitzero"`    // zero if it is over
+	Longest time.Duration `json:"longest,omitempty"` // of those that are over
+}
+
+// String describes the effect at a time: billing could not write for 3.9 s.
+func (f Felt) String(now time.Time) string {
+	var parts []string
+	for _, i := range []struct {
+		Interruption
+		does string
+	}{{f.Write, "write"}, {f.Read, "read"}} {
+		switch {
+		case !i.Since.IsZero():
+			parts = append(parts, "has not been able to "+i.does+" for "+admin.Seconds(now.Sub(i.Since)))
+		case i.Longest > 0:
+			parts = append(parts, "could not "+i.does+" for "+admin.Seconds(i.Longest))
+		}
+	}
+	return f.Name + " " + strings.Join(parts, ", ")
+}
+
+// Waits reports whether the application still cannot write or read.
+func (f Felt) Waits() bool { return !f.Write.Since.IsZero() || !f.Read.Since.IsZero() }
+
+// longest returns the longest wait until now.
+func (f Felt) longest(now time.Time) time.Duration {
+	return max(f.Write.Longest, f.Read.Longest, now.Sub(cmp.Or(f.Write.Since, now)), now.Sub(cmp.Or(f.Read.Since, now)))
+}
+
+// WorstApplications returns the applications that had to wait, the longest wait first.
+func (c *Clock) WorstApplications(now time.Time) []Felt {
+	return slices.SortedStableFunc(slices.Values(c.Applications), func(a, b Felt) int { return cmp.Compare(b.longest(now), a.longest(now)) })
+}
+
+// Summary returns the verdict, and what applications felt until now.
+func (c *Clock) Summary(now time.Time) string {
+	text := c.Verdict()
+	const most = 3
+	for i, f := range c.WorstApplications(now) {
+		if i == most {
+			return text + "; " + admin.Plural(len(c.Applications)-most, "more application") + " waited less"
+		}
+		text += "; " + f.String(now)
+	}
+	return text
+}
+
+// felt takes the begin or the end of an application's stall. Stalls that begin after the recovery have another cause and are ignored.
+func (c *Clock) felt(e admin.Event) {
+	began := e.At.Add(-e.Stalled())
+	i := slices.IndexFunc(c.Applications, func(f Felt) bool { return f.Name == e.Subject })
+	if !e.At.After(c.Fault.At) || i < 0 && !c.Open() && began.After(c.OverAt) {
+		return
+	}
+	c.Applications = slices.Clone(c.Applications)
+	if i < 0 {
+		i, c.Applications = len(c.Applications), append(c.Applications, Felt{Name: e.Subject})
+	}
+	at := &c.Applications[i].Write
+	if e.Kind == admin.KindReadStall {
+		at = &c.Applications[i].Read
+	}
+	if at.Since = began; e.New != "" {
+		*at = Interruption{Longest: max(at.Longest, e.Stalled())}
+	}
+}
+
+// forApplications reports whether the fault only affects applications behind the proxy. The cluster then has nothing to recover from.
+func (c *Clock) forApplications() bool { return c.Fault.Subject == admin.Applications }
+
+// whatApplicationsGet describes a fault for applications.
+func (c *Clock) whatApplicationsGet() string {
+	if f, err := apps.ParseFault(strings.Fields(c.Fault.Extent)); err == nil {
+		return f.String()
+	}
+	return "fail " + c.Fault.Extent
+}

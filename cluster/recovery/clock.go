@@ -1,0 +1,266 @@
+package recovery
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+)
+
+// Clock times the recovery of a cluster from one fault.
+type Clock struct {
+	Fault   admin.Event   `json:"fault"`
+	Then    cluster.Verb  `json:"then,omitempty"`    // the latest order for the node while it was down
+	Broker  int32         `json:"broker"`            // -1 for a node that is no broker
+	Session time.Duration `json:"session,omitempty"` // how long the cluster waits for a silent broker, 0 unknown
+	Times
+	Progress
+	// Blocked says why the cluster cannot recover by itself, empty if it can.
+	Blocked string `json:"hindrance,omitempty"`
+	// LastCopies is the number of offline partitions for which only this node has all records.
+	LastCopies int `json:"alone,omitempty"`
+	Interruptions
+	Consumer
+	// OverAt is when the cluster had recovered, zero until then.
+	OverAt time.Time `json:"over_at,omitzero"`
+
+	before before
+	halted time.Duration // the process was paused
+	synced time.Duration // a snapshot first showed the node in sync in all partitions
+
+	wellSince time.Time // see [Clock.missed]
+}
+
+// Times are the steps of a recovery, each with the time since the fault. 0 means not yet.
+type Times struct {
+	Exited     time.Duration `json:"exited,omitempty"`     // the process exited
+	Started    time.Duration `json:"started,omitempty"`    // a new process started; 0 again if it exits
+	Resumed    time.Duration `json:"resumed,omitempty"`    // the node was resumed or healed
+	Detected   time.Duration `json:"detected,omitempty"`   // the cluster noticed: the session ended or leaders began to move
+	Gone       time.Duration `json:"gone,omitempty"`       // the broker is no longer registered
+	Controller time.Duration `json:"controller,omitempty"` // there is a new controller, if it had to move
+	Led        time.Duration `json:"led,omitempty"`        // all partitions have a leader again
+	Outage     time.Duration `json:"outage,omitempty"`     // the longest time that a partition had no leader
+	Quorum     time.Duration `json:"quorum,omitempty"`     // the quorum has a new leader, if it had to elect one
+	Returned   time.Duration `json:"returned,omitempty"`   // the node is a member again
+	InSync     time.Duration `json:"in_sync,omitempty"`    // the node has caught up in all partitions
+
+	// Shorter is the longest outage of the partitions that had a leader much sooner than the others, see Progress.Sooner.
+	Shorter time.Duration `json:"shorter_outage,omitempty"`
+
+	// Unnoticed is true if a paused node resumed before the cluster gave it up: there was no failover.
+	Unnoticed bool `json:"unnoticed,omitempty"`
+	// Heard is true if Detected is when the brokers heard of it. The controllers may have known earlier.
+	Heard bool `json:"heard,omitempty"`
+	// Unseen is true if nothing observed the cluster from before the fault until it was detected. Events are then the only source for the
+	// partitions that the node led.
+	Unseen bool `json:"unseen,omitempty"`
+	// Late is true if the cluster had already given up the node when the fault was recorded, so that the time of the failure is unknown.
+	Late bool `json:"late,omitempty"`
+}
+
+// Progress has the numbers of partitions that are affected and that have recovered.
+type Progress struct {
+	ToLead         int  `json:"to_lead,omitempty"`         // partitions that lost their leader
+	LedAgain       int  `json:"led_again,omitempty"`       // partitions of these with a new leader
+	Sooner         int  `json:"sooner,omitempty"`          // partitions of these whose outage was much shorter than the longest one
+	ToSync         int  `json:"to_sync,omitempty"`         // partitions with a replica on the node
+	Synced         int  `json:"synced,omitempty"`          // partitions of these with the node in their ISR
+	MoveController bool `json:"move_controller,omitempty"` // the node was the controller
+	LedQuorum      bool `json:"presided,omitempty"`        // the node led the quorum that keeps the metadata
+}
+
+// before is the state of the node before the fault.
+type before struct {
+	address string
+	epoch   int64                         // of the broker's registration, 0 unknown
+	lost    map[admin.TopicPartition]span // partitions that lost their leader
+	member  map[admin.TopicPartition]bool // partitions with the node in their ISR, nil if unknown
+	isrs    map[admin.TopicPartition]int  // sizes of the ISRs of its partitions
+}
+
+// span is the time without a leader; to is 0 until there is one.
+type span struct{ from, to time.Duration }
+
+// newClock starts a clock. s is the last snapshot before the fault, nil if there is none.
+func newClock(e admin.Event, s *admin.Snapshot, node cluster.NodeStatus) *Clock {
+	c := &Clock{Fault: e, Broker: -1, Session: node.Session, before: before{address: node.Address, lost: map[admin.TopicPartition]span{}}}
+	if name, ok := strings.CutPrefix(e.Subject, "broker-"); ok {
+		if id, err := strconv.ParseInt(name, 10, 32); err == nil {
+			c.Broker = int32(id)
+		}
+	}
+	if e.New == string(cluster.Reset) {
+		c.Resumed = 1 // it needs no healing
+	}
+	c.Group, c.Late = node.Group, unordered(e)
+	switch {
+	case c.forApplications():
+		return c
+	case s == nil:
+		c.Unseen = true
+		return c
+	case c.Group != "":
+		c.findMember(s)
+		return c
+	}
+	c.MoveController = c.Broker >= 0 && s.Controller == c.Broker
+	if m := c.voter(s); m != nil {
+		c.LedQuorum = m.Leads() && c.course() < fault.Isolated // otherwise no election is expected
+	}
+	if b, ok := s.Broker(c.Broker); ok {
+		c.before.epoch = b.Epoch
+		c.Late = c.Late || c.Marked() && !b.Registered
+	}
+	c.before.member, c.before.isrs = map[admin.TopicPartition]bool{}, map[admin.TopicPartition]int{}
+	for at, p := range s.Replicas(c.Broker) {
+		if p.Leader == c.Broker {
+			c.loseLeader(at, 0)
+		}
+		c.ToSync++
+		c.before.isrs[at] = len(p.ISR)
+		if slices.Contains(p.ISR, c.Broker) {
+			c.before.member[at] = true
+		}
+	}
+	return c
+}
+
+// Marked reports whether kdrill did not cause the fault. The state of the process may then be unknown.
+func (c *Clock) Marked() bool { return c.Fault.New == string(cluster.Mark) }
+
+// Open reports whether the cluster has not recovered yet.
+func (c *Clock) Open() bool { return c.OverAt.IsZero() }
+
+// away reports whether the node is missing, as far as is known.
+func (c *Clock) away() bool { return c.Resumed == 0 && c.Returned == 0 }
+
+// down reports whether the node's process has exited or is paused. Further faults of the node then change nothing for clients, and the clock
+// continues.
+func (c *Clock) down() bool { return c.Open() && c.away() && c.Exited+c.halted > 0 }
+
+// addFault adds another fault of a node that is down.
+func (c *Clock) addFault(fault admin.Event) {
+	if c.forApplications() {
+		c.Fault.Fault, c.Fault.Extent = fault.Fault, fault.Extent
+		return
+	}
+	c.Then, c.Fault.Fault = cluster.Verb(fault.New), fault.Fault
+}
+
+// recovered reports whether the cluster is as it was before the fault.
+func (c *Clock) recovered() bool {
+	if c.forApplications() {
+		return c.Resumed > 0
+	}
+	if c.Broker < 0 {
+		return c.Returned > 0
+	}
+	return c.InSync > 0 || c.Unnoticed
+}
+
+// Took returns the length of the recovery, 0 while it lasts.
+func (c *Clock) Took() time.Duration {
+	switch {
+	case c.Unnoticed, c.forApplications():
+		return c.Resumed
+	case c.Broker < 0:
+		return c.Returned
+	}
+	return c.InSync
+}
+
+// expectsChange reports whether the cluster will soon notice that the node is gone, or that it is back.
+func (c *Clock) expectsChange() bool {
+	back := c.Returned == 0 && (c.Started > c.Exited || c.Resumed > 0)
+	gone := c.Gone == 0 && c.Returned == 0 && !c.Unnoticed // a leader may have moved for another reason
+	if c.Broker < 0 {
+		gone = c.LedQuorum && c.Quorum == 0
+	}
+	return c.Open() && (gone || back) && !c.forApplications()
+}
+
+// Left returns the longest time until the session of the missing broker ends, 0 if it has ended or is unknown.
+func (c *Clock) Left(now time.Time) time.Duration {
+	if c.Detected > 0 || c.Broker < 0 && c.Group == "" || c.course() == fault.Controlled || c.course() == fault.KeepsMembership || c.Resumed > 0 || c.Blocked != "" {
+		return 0
+	}
+	return max(0, c.Session-now.Sub(c.Fault.At))
+}
+
+// loseLeader adds a partition that lost its leader.
+func (c *Clock) loseLeader(at admin.TopicPartition, from time.Duration) {
+	c.before.lost[at] = span{from: from}
+	c.ToLead++
+	c.Led = 0
+}
+
+// foundLeader notes that a partition has a leader again.
+func (c *Clock) foundLeader(at admin.TopicPartition, since time.Duration) {
+	first(&c.Detected, since)
+	lost := c.before.lost[at]
+	lost.to = since
+	if c.course() != fault.Crash { // the node led until it handed over or exited
+		if c.Exited > 0 {
+			lost.from = max(lost.from, c.Exited)
+		} else {
+			lost.from = since
+		}
+	}
+	c.before.lost[at] = lost
+	c.LedAgain++
+	c.Outage = max(c.Outage, since-lost.from)
+	if c.LedAgain == c.ToLead {
+		var outages []time.Duration
+		for _, l := range c.before.lost {
+			c.Led, outages = max(c.Led, l.to), append(outages, l.to-l.from)
+		}
+		c.Sooner, c.Shorter = sooner(outages)
+	}
+}
+
+// sooner divides outages at their greatest difference, if that is a second or more. It returns the number of the shorter ones, and their longest.
+func sooner(outages []time.Duration) (n int, longest time.Duration) {
+	slices.Sort(outages)
+	widest := time.Second
+	for i := 1; i < len(outages); i++ {
+		if gap := outages[i] - outages[i-1]; gap >= widest {
+			widest, n, longest = gap, i, outages[i-1]
+		}
+	}
+	return n, longest
+}
+
+// first sets a time that is not set yet, or is later.
+func first(at *time.Duration, since time.Duration) {
+	if *at == 0 || since < *at {
+		*at = since
+	}
+}
+
+// timeOf returns the time from the fault to an event. If the event has no time of its own, it returns when it was seen.
+func (c *Clock) timeOf(at time.Time, seen time.Duration) time.Duration {
+	if at.After(c.Fault.At) {
+		return min(at.Sub(c.Fault.At), seen)
+	}
+	return seen
+}
+
+// replaced reports whether a registered broker must be a new process, because the session of the old one has ended. This detects a broker that
+// returned while nothing observed the cluster.
+func (c *Clock) replaced(since time.Duration) bool {
+	session := cmp.Or(c.Session, usualSession)
+	return c.Started > c.Exited && c.Exited > 0 && since > c.Exited+session+certain
+}
+
+// usualSession is Apache's default, for a broker with an unknown timeout.
+const usualSession = 18 * time.Second
+
+func (c *Clock) fault() fault.Fault { return fault.Of(cluster.Verb(c.Fault.New)) }
+
+func (c *Clock) course() fault.Course { return fault.CourseOf(c.fault(), fault.ExtentOf(c.Fault)) }

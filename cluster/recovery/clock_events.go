@@ -1,0 +1,101 @@
+package recovery
+
+import (
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster/fault"
+)
+
+// onEvent updates the clock. It ignores events from before the fault.
+func (c *Clock) onEvent(e admin.Event) {
+	since := e.At.Sub(c.Fault.At)
+	if since == 0 && e.Kind == admin.KindExit { // the exit is the fault; 0 would mean that it has not happened
+		since = 1
+	}
+	if since <= 0 {
+		return
+	}
+	switch {
+	case c.Group != "":
+		if e.Subject == c.Fault.Subject {
+			c.onNode(e, since)
+		}
+		return
+	case e.Kind == admin.KindHealed && e.Subject == c.Fault.Subject:
+		first(&c.Resumed, since)
+		return
+	case c.forApplications():
+		return
+	case c.course() == fault.KeepsMembership && c.Gone == 0 && e.Kind != admin.KindSession: // leaders move for another reason
+		return
+	}
+	switch e.Kind {
+	case admin.KindController:
+		if e.Old == c.Fault.Subject && c.Broker >= 0 && c.away() {
+			c.MoveController = true
+			first(&c.Controller, since)
+			first(&c.Detected, since)
+		}
+		if e.Old == c.Fault.Subject && c.Broker < 0 { // a controller of KRaft
+			c.LedQuorum = true
+			first(&c.Quorum, since)
+		}
+	case admin.KindZooKeeperLeader:
+		if e.Old == c.before.address && c.Broker < 0 {
+			c.LedQuorum = true
+			first(&c.Quorum, since)
+		}
+	case admin.KindLeader, admin.KindOffline:
+		c.onLeader(e, since)
+	default:
+		if e.Subject == c.Fault.Subject {
+			c.onNode(e, since)
+		}
+	}
+}
+
+// onNode takes an event of the node itself.
+func (c *Clock) onNode(e admin.Event, since time.Duration) {
+	switch e.Kind {
+	case admin.KindExit:
+		first(&c.Exited, since)
+		c.Started = 0
+		if c.halted > 0 { // it was only resumed to exit
+			c.Resumed, c.Unnoticed = 0, false
+		}
+	case admin.KindStarted:
+		c.Started = since
+	case admin.KindPaused:
+		first(&c.halted, since)
+	case admin.KindResumed:
+		first(&c.Resumed, since)
+	case admin.KindSession:
+		first(&c.Detected, since)
+		first(&c.Gone, since)
+	case admin.KindJoined:
+		first(&c.Returned, since)
+	}
+}
+
+// onLeader takes a change of a leader. Until the controller notices the fault, it may still choose the missing node.
+func (c *Clock) onLeader(e admin.Event, since time.Duration) {
+	at, ok := admin.ParsePartition(e.Subject)
+	if !ok || c.Broker < 0 {
+		return
+	}
+	lost, has := c.before.lost[at]
+	switch {
+	case !has && e.New == c.Fault.Subject && e.Kind == admin.KindLeader && c.away() && c.Detected == 0:
+		c.loseLeader(at, since)
+		return
+	case !has && e.Old == c.Fault.Subject && c.Returned == 0:
+		c.loseLeader(at, 0)
+	case !has || lost.to != 0:
+		return
+	}
+	first(&c.Detected, since)
+	if e.Kind == admin.KindLeader && e.New != "none" {
+		c.foundLeader(at, since)
+	}
+}

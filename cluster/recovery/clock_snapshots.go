@@ -1,0 +1,272 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/internal/majority"
+)
+
+// onSnapshot updates the clock with what no event showed, such as the deletion of a partition, or anything that happened while nothing recorded
+// events.
+func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
+	since := s.At.Sub(c.Fault.At)
+	if since <= 0 {
+		return
+	}
+	if c.Group != "" {
+		c.checkGroup(s, since)
+		return
+	}
+	if c.Broker < 0 {
+		c.checkQuorum(s, node, since)
+		return
+	}
+	b, ok := s.Broker(c.Broker)
+	switch {
+	case ok:
+	case c.Marked() && len(s.Brokers) > 0: // it was gone before the first snapshot, and no partition has a replica on it
+		b = &admin.Broker{ID: c.Broker}
+	default:
+		return
+	}
+	if !b.Registered {
+		c.Late = c.Late || c.Marked() && c.Gone == 0 && c.before.epoch == 0 // no snapshot showed it as a member
+		first(&c.Gone, c.timeOf(b.GoneAt, since))
+		c.Heard = b.Heard
+	}
+	if c.course() == fault.KeepsMembership && c.Gone == 0 {
+		c.checkISRs(s, b, since)
+		return
+	}
+	if c.before.epoch == 0 && b.Registered && c.Gone == 0 {
+		c.before.epoch = b.Epoch
+	}
+	registered := c.before.epoch > 0 && b.Epoch > 0 && b.Epoch != c.before.epoch || c.replaced(since) // again, since the fault
+	if exited := c.Fault.At.Add(c.Exited); node.IsRemote() && c.Exited > 0 && node.Started.After(exited) && b.RegisteredAt.After(exited) {
+		registered = true // while nothing observed the cluster
+	}
+	if b.Registered && c.Returned == 0 && (registered || c.Gone > 0 && since > c.Gone) {
+		c.Returned = c.timeOf(b.RegisteredAt, since)
+	}
+	if c.Returned == 0 && c.Gone == 0 && c.Detected > 0 && c.unharmed(s, b) { // leaders moved, but the cluster did not give the node up
+		c.Returned = c.Resumed
+	}
+	if c.Detected == 0 && (c.Gone > 0 || registered) {
+		c.Detected = cmp.Or(c.Gone, since)
+	}
+	if c.Detected == 0 {
+		c.Unseen = false
+		for at, p := range s.Replicas(c.Broker) {
+			if _, lost := c.before.lost[at]; !lost && p.Leader == c.Broker && c.away() { // no snapshot showed it before the fault
+				c.loseLeader(at, 0)
+			}
+		}
+		c.Unnoticed = c.Unnoticed || c.unharmed(s, b)
+		return
+	}
+	c.checkPartitions(s, since)
+}
+
+// checkPartitions looks for the new leaders of partitions, and for partitions in which the node is in sync again.
+func (c *Clock) checkPartitions(s *admin.Snapshot, since time.Duration) {
+	for at, l := range c.before.lost {
+		if p, exists := s.Partition(at); l.to == 0 && (!exists || p.Leader >= 0 && !slices.Contains(p.Replicas, c.Broker)) { // deleted, or moved away
+			c.foundLeader(at, since)
+		}
+	}
+	c.ToSync, c.Synced = 0, 0
+	dated, last := true, c.Returned
+	for at, p := range s.Replicas(c.Broker) {
+		changed := since
+		if p.ChangedAt.After(c.Fault.At) {
+			changed = p.ChangedAt.Sub(c.Fault.At)
+			last = max(last, changed)
+		}
+		dated = dated && !p.ChangedAt.IsZero()
+		switch l, lost := c.before.lost[at]; {
+		case !lost || l.to != 0 || p.Leader < 0:
+		case p.Leader != c.Broker:
+			c.foundLeader(at, changed)
+		case c.Returned > 0: // no other replica could lead it
+			c.foundLeader(at, c.Returned)
+		}
+		c.ToSync++
+		if slices.Contains(p.ISR, c.Broker) {
+			c.Synced++
+		}
+	}
+	switch {
+	case c.Returned == 0 || c.Synced < c.ToSync || c.LedAgain < c.ToLead:
+		c.synced, c.InSync = 0, 0
+		return
+	case c.synced == 0:
+		c.synced = since
+	}
+	if c.InSync = last; !dated {
+		c.InSync = max(c.synced, c.Returned)
+	}
+}
+
+// checkISRs counts the partitions whose ISRs are complete again, for a fault that does not remove the node from the cluster.
+func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, since time.Duration) {
+	c.ToSync, c.Synced = 0, 0
+	last := c.Resumed
+	for at, p := range s.Replicas(c.Broker) {
+		want, known := c.before.isrs[at]
+		if !known {
+			want = len(p.Replicas)
+		}
+		c.ToSync++
+		if len(p.ISR) >= want {
+			c.Synced++
+		}
+		if p.ChangedAt.After(c.Fault.At) {
+			last = max(last, p.ChangedAt.Sub(c.Fault.At))
+		}
+	}
+	c.InSync = 0
+	if c.Resumed > 0 && c.Synced == c.ToSync && b.Error == "" && since > c.Resumed+certain {
+		c.InSync = last
+	}
+}
+
+// certain is how long after its return a node must be unharmed. The effects of the fault are visible by then.
+const certain = 500 * time.Millisecond
+
+// unharmed reports whether a paused node resumed before the cluster gave it up: it answers, with the same registration, and is in all ISRs that it
+// was in.
+func (c *Clock) unharmed(s *admin.Snapshot, b *admin.Broker) bool {
+	if c.Resumed == 0 || !b.Registered || b.Error != "" || b.Epoch != c.before.epoch || b.Answered.Before(c.Fault.At.Add(c.Resumed+certain)) {
+		return false
+	}
+	for at, p := range s.Replicas(c.Broker) {
+		if !slices.Contains(p.ISR, c.Broker) && (c.before.member == nil || c.before.member[at]) {
+			return false
+		}
+	}
+	return true
+}
+
+// voter returns the node as a member of the quorum that keeps the metadata, nil if it is none.
+func (c *Clock) voter(s *admin.Snapshot) *admin.Coordinator {
+	i := slices.IndexFunc(s.Coordinators, func(m admin.Coordinator) bool {
+		return m.Address == c.before.address && c.before.address != "" || s.Mode == admin.ModeKRaft && s.NameOf(m.ID) == c.Fault.Subject
+	})
+	for at := range s.Coordinators {
+		if i < 0 && c.before.address == "" && s.KeeperName(at) == c.Fault.Subject {
+			i = at
+		}
+	}
+	if i < 0 {
+		return nil
+	}
+	return &s.Coordinators[i]
+}
+
+// checkQuorum looks for a new leader of the quorum, and for the return of the node. It ignores answers from before the node stopped.
+func (c *Clock) checkQuorum(s *admin.Snapshot, node cluster.NodeStatus, since time.Duration) {
+	if node.Name == "" {
+		node = c.stateFromAnswers(s, since)
+	}
+	stopped := max(c.Exited, c.halted)
+	if c.course() >= fault.ExitsLater && c.Exited == 0 {
+		stopped = c.Resumed
+	}
+	if stopped == 0 {
+		return
+	}
+	led := slices.ContainsFunc(s.Coordinators, func(m admin.Coordinator) bool { return m.Leads() && m.Answered.After(c.Fault.At.Add(stopped)) })
+	if c.LedQuorum && c.Quorum == 0 && led {
+		c.Quorum = since
+	}
+	serves := node.Since.Sub(c.Fault.At)
+	if m := c.voter(s); led && m != nil && m.Role != "" && m.Error == "" && node.State == cluster.Serving && (serves >= stopped || c.Resumed > 0) {
+		c.Returned = max(serves, c.Quorum, c.Resumed)
+	}
+}
+
+// stateFromAnswers replaces the status from a supervisor, for a node that kdrill did not start.
+func (c *Clock) stateFromAnswers(s *admin.Snapshot, since time.Duration) cluster.NodeStatus {
+	m := c.voter(s)
+	if m == nil || m.Role == "" || m.Error != "" {
+		first(&c.halted, since)
+		return cluster.NodeStatus{}
+	}
+	if c.halted == 0 && c.Resumed > 0 { // the user marked the end before the first snapshot
+		c.halted = c.Resumed
+	}
+	return cluster.NodeStatus{State: cluster.Serving, Since: s.At}
+}
+
+// missedAfter is how long a node must be well before its open fault counts as missed. Until then, events may still show how it returned.
+const missedAfter = 3 * time.Second
+
+// missed returns why the clock will never see a recovery, empty if it may. In a cluster that kdrill did not start, nodes return while no supervisor
+// runs, are created again together with their cluster, or are removed for good.
+func (c *Clock) missed(s *admin.Snapshot, status *cluster.Status) (why string) {
+	node, known := status.Node(c.Fault.Subject)
+	if status.Attached != nil && !known && c.Broker >= 0 && (!c.Marked() || unordered(c.Fault)) {
+		b, listed := s.Broker(c.Broker)
+		if !listed {
+			b = &admin.Broker{ID: c.Broker, GoneAt: c.Fault.At}
+		}
+		if s.Removed(b) {
+			return c.Fault.Subject + " has no replicas, and counts as removed from the cluster"
+		}
+	}
+	if !node.IsRemote() || c.Marked() || c.recovered() || !c.well(s, node) {
+		c.wellSince = time.Time{}
+		return ""
+	}
+	if c.wellSince.IsZero() {
+		c.wellSince = s.At
+	}
+	wait := missedAfter
+	if s.Mode == admin.ModeZooKeeper && len(s.Coordinators) > 0 && !s.Watching { // ZooKeeper knows when a broker registered, but may be slow
+		wait *= 10
+	}
+	if s.At.Sub(c.wellSince) < wait {
+		return ""
+	}
+	return "kdrill did not observe how " + c.Fault.Subject + " returned"
+}
+
+// well reports whether a node has begun to serve since the fault, and is a full member of the cluster.
+func (c *Clock) well(s *admin.Snapshot, node cluster.NodeStatus) bool {
+	if s.Problem != "" || node.State != cluster.Serving || !node.Since.After(c.Fault.At) {
+		return false
+	}
+	if c.Broker < 0 {
+		m := c.voter(s)
+		return m == nil || m.Role != "" && m.Error == ""
+	}
+	b, ok := s.Broker(c.Broker)
+	return ok && b.Registered && b.Error == "" && b.Answered.After(node.Since) && s.Loads()[c.Broker].Behind == 0
+}
+
+// checkBlocked finds out why the cluster cannot recover from the loss of a broker by itself: there is no quorum, or another broker has to return
+// first.
+func (c *Clock) checkBlocked(status *cluster.Status, s *admin.Snapshot) {
+	c.Blocked, c.LastCopies = "", 0
+	if !c.away() || c.Broker < 0 {
+		return
+	}
+	unsure := slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool { return fault.Votes(n) && n.Unsure() })
+	if serving, size := fault.CountVoters(status); !majority.Holds(serving, size) && !unsure {
+		c.Blocked = fmt.Sprintf("no quorum, so no failover: only %d of %d %s serve", serving, size, s.Ensemble())
+		return
+	}
+	awaited := s.Awaited()
+	if c.LastCopies = awaited[c.Broker]; c.LastCopies > 0 || len(awaited) == 0 {
+		return
+	}
+	first := slices.MaxFunc(slices.Sorted(maps.Keys(awaited)), func(a, b int32) int { return awaited[a] - awaited[b] })
+	c.Blocked = fmt.Sprintf("restart %s first: only it has all records of %s", admin.NodeName(first), admin.Plural(awaited[first], "partition"))
+}

@@ -1,0 +1,99 @@
+package recovery
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster/fault"
+)
+
+// A consumer that is killed or paused does not leave its group. Its partitions wait until the coordinator of the group ends its session and gives them
+// to other members.
+
+// Consumer is the part of a clock for a member of a consumer group.
+type Consumer struct {
+	Group      string `json:"group,omitempty"`
+	Partitions int    `json:"partitions,omitempty"` // the partitions that it read before the fault
+	Empty      bool   `json:"empty,omitempty"`      // the group has no members
+
+	ids []string // of the member before the fault
+}
+
+// checkGroup looks whether the group still counts on the member, and whether others read its partitions.
+func (c *Clock) checkGroup(s *admin.Snapshot, since time.Duration) {
+	g, exists := s.Group(c.Group)
+	switch {
+	case s.GroupsAt.Before(c.Fault.At):
+		return
+	case !exists: // its clients were removed
+		c.Returned = since
+		return
+	case g.Error != "" || g.At.Before(c.Fault.At):
+		return
+	case len(c.ids) == 0 && c.Detected == 0: // no snapshot showed it before the fault
+		c.findMember(s)
+	}
+	if !slices.ContainsFunc(g.Members, func(m admin.Member) bool { return slices.Contains(c.ids, m.ID) }) {
+		first(&c.Detected, since)
+	}
+	c.Empty = len(g.Members) == 0
+	unread := slices.ContainsFunc(c.Unread, func(s Stall) bool { return s.Of == c.Group })
+	if (c.Detected > 0 || c.Resumed > 0) && g.State == "Stable" && !c.Empty && !unread {
+		first(&c.Returned, since)
+	}
+}
+
+// findMember finds the consumer in its group.
+func (c *Clock) findMember(s *admin.Snapshot) {
+	g, exists := s.Group(c.Group)
+	if !exists {
+		return
+	}
+	for _, m := range g.Members {
+		if m.ClientID != c.Fault.Subject {
+			continue
+		}
+		c.ids = append(c.ids, m.ID)
+		for _, partitions := range m.Assigned {
+			c.Partitions += len(partitions)
+		}
+	}
+}
+
+// source names the partitions of the consumer.
+func (c *Clock) source() string {
+	if c.Partitions == 0 {
+		return "its partitions"
+	}
+	return admin.Plural(c.Partitions, "partition")
+}
+
+func (c *Clock) groupSteps() []fault.Fact {
+	group := "group " + c.Group
+	if c.Detected == 0 {
+		return []fault.Fact{{group, "gets no records from " + c.source(), fault.Bad}}
+	}
+	steps := []fault.Fact{{Name: "session ended after", Value: admin.Seconds(c.Detected), Mood: fault.Plain}}
+	if c.Empty {
+		return append(steps, fault.Fact{group, "has no members", fault.Bad})
+	}
+	return append(steps, fault.Fact{group, "gets no records from " + c.source() + " yet", fault.Warn})
+}
+
+func (c *Clock) groupVerdict() string {
+	group := "group " + c.Group
+	switch {
+	case c.Returned == 0 && c.Detected == 0:
+		return group + " gets no records from " + c.source() + " until the session of " + c.Fault.Subject + " ends"
+	case c.Returned == 0 && c.Empty:
+		return group + " has no members"
+	case c.Returned == 0:
+		return group + " gets no records from " + c.source() + " yet"
+	case c.ReadStall > 0:
+		return group + " got no records from " + c.source() + " for " + admin.Seconds(c.ReadStall)
+	case c.Detected > 0:
+		return "its session ended after " + admin.Seconds(c.Detected)
+	}
+	return group + " has all its partitions"
+}

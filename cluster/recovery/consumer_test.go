@@ -1,0 +1,77 @@
+package recovery
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// withGroup adds two consumers of group billing to a stage.
+func (s *stage) withGroup() {
+	for _, name := range []string{"reader-1", "reader-2"} {
+		s.status.Nodes = append(s.status.Nodes, cluster.NodeStatus{Name: name, Role: cluster.Measuring, State: cluster.Serving, Group: "billing", Session: 45 * time.Second, PID: 11})
+	}
+	s.group(-0.2, "Stable", "reader-1", "reader-2")
+}
+
+// group changes the members of billing. Their ids are their names.
+func (s *stage) group(at float64, state string, members ...string) {
+	g := admin.Group{ID: "billing", State: state, At: after(at)}
+	for _, name := range members {
+		g.Members = append(g.Members, admin.Member{ID: name, ClientID: name, Assigned: map[string][]int32{"orders": {0, 1}}})
+	}
+	s.look(at, func() { s.now.Groups, s.now.GroupsAt = []admin.Group{g}, after(at) })
+}
+
+func TestAKilledConsumerKeepsItsPartitions(t *testing.T) {
+	s := newStage()
+	s.withGroup()
+	s.fault(0, "reader-1", cluster.Kill)
+	s.event(0.9, admin.KindReadStall, "billing", "900ms", "")
+	s.group(10, "Stable", "reader-1", "reader-2")
+	c := s.clock(t, "reader-1")
+	if got := c.Verdict(); got != "group billing gets no records from 2 partitions until the session of reader-1 ends" {
+		t.Error(got)
+	}
+	if left := c.Left(after(10)); left != 35*time.Second || c.Remedy() != "" {
+		t.Errorf("%v left, %q", left, c.Remedy())
+	}
+	s.group(46, "PreparingRebalance", "reader-2")
+	if c := s.clock(t, "reader-1"); c.Detected != 46*time.Second || !c.Open() {
+		t.Errorf("%+v", c)
+	}
+	s.event(46.5, admin.KindReadStall, "billing", "", "46.5s")
+	s.group(47, "Stable", "reader-2")
+	if got := s.recovery("reader-1"); got != "47.0 s: group billing got no records from 2 partitions for 46.5 s" {
+		t.Error(got)
+	}
+}
+
+func TestAGroupWithoutMembersWaitsForOne(t *testing.T) {
+	s := newStage()
+	s.withGroup()
+	s.group(-0.1, "Stable", "reader-1")
+	s.fault(0, "reader-1", cluster.Kill)
+	s.group(45, "Empty")
+	c := s.clock(t, "reader-1")
+	if c.Verdict() != "group billing has no members" || c.Remedy() != "R restarts it" {
+		t.Errorf("%q, %q", c.Verdict(), c.Remedy())
+	}
+	s.look(50, func() { s.now.Groups = nil; s.now.GroupsAt = after(50) }) // its clients are removed
+	if s.recovery("reader-1") == "" {
+		t.Error("the fault stays open")
+	}
+}
+
+func TestAPausedConsumerReturnsInTime(t *testing.T) {
+	s := newStage()
+	s.withGroup()
+	s.fault(0, "reader-2", cluster.Pause)
+	s.event(5, admin.KindResumed, "reader-2", "", "")
+	s.group(5.5, "Stable", "reader-1", "reader-2")
+	if got := s.recovery("reader-2"); got != "5.5 s: group billing has all its partitions" {
+		t.Error(got)
+	}
+}

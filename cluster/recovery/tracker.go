@@ -1,0 +1,313 @@
+package recovery
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"iter"
+	"log/slog"
+	"math"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/observe"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/measure"
+	"kdrill/cluster/recording"
+)
+
+// Tracker observes a cluster, records its events and times the recovery from each fault. It reads the recorded timeline first, so that it continues
+// where a supervisor that died has stopped. Its state belongs to the goroutine of Run.
+type Tracker struct {
+	supervisor Supervisor
+	log        *slog.Logger
+	last       *admin.Snapshot
+	clocks     []*Clock         // the newest last, at most one for each node; they are open, or of the last fault or rolling restart
+	events     int              // recorded events that the clocks include
+	shown      json.RawMessage  // the clocks that the supervisor has
+	shownAfter int              // the events that these include
+	changed    <-chan time.Time // fires when the supervisor needs new clocks, nil otherwise
+	settled    <-chan time.Time // fires when all events of a fault have been recorded, nil otherwise
+	overdue    <-chan time.Time // fires when a fault for applications no longer waits until they work again, nil otherwise
+	stopLogs   func()           // stops reading the logs of brokers, nil if nothing reads them
+	memory     memory
+}
+
+// Supervisor is the part of a supervisor that a tracker uses.
+type Supervisor interface {
+	Status() cluster.Status
+	Record(cluster.Event)
+	Observes(session int64)
+	ShowFaults(faults json.RawMessage, events int)
+	Events(ctx context.Context, from int) iter.Seq2[cluster.Event, error]
+	Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error]
+}
+
+const (
+	// settleTime is how long the events of a snapshot may follow it.
+	settleTime = 100 * time.Millisecond
+	// reportTime is how long the record of a fault for applications waits until they work again. Most clients retry within a second or two, and the
+	// proxy is asked twice a second.
+	reportTime = 5 * time.Second
+	// showEvery is the least time between two updates of the supervisor, because thousands of partitions may change at once.
+	showEvery = 50 * time.Millisecond
+)
+
+// NewTracker returns a tracker for a supervisor that serves.
+func NewTracker(supervisor Supervisor, log *slog.Logger) *Tracker {
+	return &Tracker{supervisor: supervisor, log: log}
+}
+
+// Run tracks the cluster until ctx ends. It logs errors and never ends the supervisor.
+func (t *Tracker) Run(ctx context.Context) {
+	defer func() { t.supervisor.ShowFaults(t.shown, math.MaxInt) }() // no status waits for this tracker any more
+	cfg := fault.Observed(t.supervisor.Status())
+	cfg.Log = t.log
+	observer := observe.New(cfg)
+	interest := admin.Interest{Groups: true, AllOffsets: true, LogDirs: true}
+	observer.SetInterest(interest)
+	t.memory = memory{log: t.log, writer: recording.NewWriter(filepath.Join(t.supervisor.Status().Directory, recording.Folder))}
+	defer t.memory.writer.Close()
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		if err := observer.Run(ctx); err != nil && ctx.Err() == nil {
+			t.log.Error("nothing observes the cluster", "err", err)
+		}
+	}()
+	recorded := make(chan cluster.Event)
+	go t.read(ctx, recorded)
+	go measure.Follow(ctx, t.supervisor.Status, t.supervisor.Record)
+	go measure.FollowApplications(ctx, t.supervisor.Status, t.supervisor.Record)
+	for {
+		select {
+		case e := <-observer.Events():
+			if left, unordered := t.leaves(e); unordered {
+				t.supervisor.Record(left)
+			}
+			t.supervisor.Record(cluster.Event(t.addOutage(e)))
+		case s := <-observer.Snapshots():
+			t.onSnapshot(s)
+		case e := <-recorded:
+			t.onEvent(admin.Event(e))
+		case <-t.settled:
+			t.settled = nil
+			t.recordRecoveries(finished)
+		case <-t.overdue:
+			t.recordRecoveries(awaitsReport)
+		case <-t.changed:
+			t.show()
+			t.readLogs(ctx, slices.ContainsFunc(t.clocks, (*Clock).Open))
+			if alert := slices.ContainsFunc(t.clocks, (*Clock).expectsChange); alert != interest.ExactTimes {
+				interest.ExactTimes = alert
+				observer.SetInterest(interest)
+			}
+		case <-ended:
+			return
+		}
+	}
+}
+
+// read sends the recorded events to a channel, and then each new one.
+func (t *Tracker) read(ctx context.Context, recorded chan<- cluster.Event) {
+	for e, err := range t.supervisor.Events(ctx, 0) {
+		if err != nil {
+			t.log.Error("timeline", "err", err)
+			return
+		}
+		select {
+		case recorded <- e:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// affectsCluster reports whether the cluster has to recover from a fault. It does not if the node was a writer or a relay.
+func affectsCluster(fault admin.Event, node cluster.NodeStatus) bool {
+	role := fault.Subject[:max(0, strings.LastIndexByte(fault.Subject, '-'))]
+	return cluster.Role(role).Member() || node.Group != "" || fault.New == string(cluster.Mark)
+}
+
+// onEvent starts a clock for a fault, and sends all other events to the clocks.
+func (t *Tracker) onEvent(e admin.Event) {
+	t.events++
+	switch e.Kind {
+	case admin.KindDown:
+		t.clocks = nil
+	case admin.KindFault:
+		status := t.supervisor.Status()
+		node, _ := status.Node(e.Subject)
+		if !affectsCluster(e, node) && e.Subject != admin.Applications {
+			break
+		}
+		if i := slices.IndexFunc(t.clocks, func(c *Clock) bool {
+			return c.Fault.Subject == e.Subject && (c.down() || c.forApplications() && c.Open())
+		}); i >= 0 && e.New != string(cluster.Mark) {
+			t.clocks[i].addFault(e)
+			break
+		}
+		rolling := rolls(t.clocks, e) // the clocks of a rolling restart stay, to be summed up
+		t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return c.Fault.Subject == e.Subject || !c.Open() && !rolling })
+		before := t.last
+		if before != nil && before.At.After(e.At) {
+			before = nil
+		}
+		t.clocks = append(t.clocks, newClock(e, before, node))
+	case admin.KindRecovered:
+		t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return e.Unmeasured() && c.Fault.Fault == e.Fault })
+		for _, c := range t.clocks {
+			if c.Fault.Fault == e.Fault && c.Open() {
+				c.OverAt = e.At
+			}
+		}
+	default:
+		for _, c := range t.clocks {
+			c.measured(e)
+			if c.Open() {
+				c.onEvent(withoutMissingLeader(e, c, t.clocks))
+			}
+		}
+	}
+	t.update()
+}
+
+// withoutMissingLeader changes an election for one of the clocks: a new leader that is missing, too, counts as none.
+func withoutMissingLeader(e admin.Event, c *Clock, all []*Clock) admin.Event {
+	if e.Kind == admin.KindLeader && slices.ContainsFunc(all, func(o *Clock) bool { return o != c && o.Fault.Subject == e.New && o.Open() && o.away() }) {
+		e.New = "none"
+	}
+	return e
+}
+
+func (t *Tracker) onSnapshot(s *admin.Snapshot) {
+	if s.Controller >= 0 && (t.last == nil || t.last.Controller < 0) {
+		t.log.Info("controller seen", "controller", s.ControllerName(), "epoch", s.ControllerEpoch)
+	}
+	if t.last == nil && s.OwnSession != 0 || t.last != nil && t.last.OwnSession != s.OwnSession {
+		t.supervisor.Observes(s.OwnSession)
+	}
+	t.last = s
+	status := t.supervisor.Status()
+	missing := fault.Missing(&status)
+	var missed []*Clock // they have no times to show
+	for _, c := range t.clocks {
+		if !c.Open() || c.forApplications() {
+			continue
+		}
+		node, _ := status.Node(c.Fault.Subject)
+		others := slices.DeleteFunc(slices.Clone(missing), func(m admin.Missing) bool { return m.ID == c.Broker && m.ID >= 0 })
+		c.onSnapshot(s.Without(others...), node) // other missing nodes cannot take over
+		c.checkBlocked(&status, s.Without(missing...))
+		if why := c.missed(s, &status); why != "" {
+			c.OverAt, missed = s.At, append(missed, c)
+			t.supervisor.Record(cluster.Event{At: s.At, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, Note: why})
+		}
+	}
+	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return slices.Contains(missed, c) })
+	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
+	t.update()
+}
+
+// update schedules the clocks for the supervisor, and the record of finished recoveries.
+func (t *Tracker) update() {
+	if t.settled == nil && slices.ContainsFunc(t.clocks, finished) {
+		t.settled = time.After(settleTime)
+	}
+	if awaits := slices.ContainsFunc(t.clocks, awaitsReport); !awaits {
+		t.overdue = nil
+	} else if t.overdue == nil {
+		t.overdue = time.After(reportTime)
+	}
+	if t.changed == nil && (len(t.clocks) > 0 || t.shown != nil || t.events > t.shownAfter) {
+		t.changed = time.After(showEvery)
+	}
+}
+
+// finished reports whether the recovery can be recorded.
+func finished(c *Clock) bool { return c.Open() && c.recovered() && !awaitsReport(c) }
+
+// awaitsReport reports whether a fault for applications is over, while one of them still waits as far as is known.
+func awaitsReport(c *Clock) bool {
+	return c.Open() && c.recovered() && c.forApplications() && slices.ContainsFunc(c.Applications, Felt.Waits)
+}
+
+// show sends the clocks to the supervisor if they have changed.
+func (t *Tracker) show() {
+	t.changed = nil
+	var now json.RawMessage
+	if len(t.clocks) > 0 {
+		var err error
+		if now, err = json.Marshal(t.clocks); err != nil {
+			t.log.Error("faults are not shown", "err", err)
+			return
+		}
+	}
+	if !bytes.Equal(now, t.shown) || t.events > t.shownAfter {
+		t.shown, t.shownAfter = now, t.events
+		t.supervisor.ShowFaults(now, t.events)
+	}
+}
+
+// recordRecoveries records the recoveries from some faults.
+func (t *Tracker) recordRecoveries(from func(*Clock) bool) {
+	for _, c := range t.clocks {
+		if from(c) {
+			c.OverAt = c.Fault.At.Add(c.Took())
+			t.supervisor.Record(cluster.Event{
+				At: c.OverAt, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, New: admin.Seconds(c.Took()), Note: c.Summary(c.OverAt),
+			})
+		}
+	}
+	t.update()
+}
+
+// addOutage adds to an election how long the partition had no leader. This time begins with the fault, not with its detection.
+func (t *Tracker) addOutage(e admin.Event) admin.Event {
+	if e.Kind != admin.KindLeader || e.Note != "" {
+		return e
+	}
+	at, _ := admin.ParsePartition(e.Subject)
+	for _, c := range slices.Backward(t.clocks) {
+		lost, has := c.before.lost[at]
+		if since := e.At.Sub(c.Fault.At); has && (lost.to == 0 || since <= lost.to) && c.course() == fault.Crash && since > lost.from {
+			e.Note = admin.Seconds(since-lost.from) + " without a leader"
+			return e
+		}
+	}
+	return e
+}
+
+// Clocks returns the open faults of a cluster and the latest recovery, the newest last.
+func Clocks(status *cluster.Status) (clocks []Clock) {
+	if status == nil || len(status.Faults) == 0 || json.Unmarshal(status.Faults, &clocks) != nil {
+		return nil
+	}
+	return clocks
+}
+
+// leaves returns a fault for a broker that leaves a cluster which kdrill did not start, unless a fault explains it. Nothing else would record what
+// happens there. It comes before the event, so that this belongs to it.
+func (t *Tracker) leaves(e admin.Event) (fault cluster.Event, unordered bool) {
+	if e.Kind != admin.KindSession {
+		return fault, false
+	}
+	status := t.supervisor.Status()
+	_, known := status.Node(e.Subject)
+	if status.Attached == nil || known || slices.ContainsFunc(t.clocks, func(c *Clock) bool { return c.Open() && c.Fault.Subject == e.Subject }) {
+		return fault, false
+	}
+	return cluster.Event{At: e.At, Kind: cluster.KindFault, Subject: e.Subject, New: string(cluster.Mark), Note: "left the cluster", By: byRecording}, true
+}
+
+// byRecording is the source of faults that the tracker has recorded itself.
+const byRecording = "recording"
+
+// unordered reports whether the tracker has recorded a fault itself.
+func unordered(fault admin.Event) bool {
+	return fault.New == string(cluster.Mark) && fault.By == byRecording
+}

@@ -1,0 +1,371 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// dies kills broker-1, which leads orders/0, and ends its session.
+func (s *stage) dies() {
+	s.fault(0, "broker-1", cluster.Kill)
+	s.event(2, admin.KindSession, "broker-1", "", "")
+	s.event(2.02, admin.KindController, "controller", "broker-1", "broker-2")
+	s.event(2.1, admin.KindOffline, "orders/0", "broker-1", "none")
+	s.event(2.104, admin.KindLeader, "orders/0", "none", "broker-2")
+	s.look(2.2, func() {
+		s.now.Brokers[0].Registered = false
+		s.partition(0, 2.104, 2, 2, 3)
+		s.partition(1, 2.11, 2, 2, 3)
+		s.partition(2, 2.12, 3, 3, 2)
+	})
+}
+
+func (s *stage) returns() {
+	s.event(5, admin.KindStarted, "broker-1", "", "4711")
+	s.event(5.2, admin.KindJoined, "broker-1", "", "")
+	s.look(5.3, func() { s.now.Brokers[0].Registered, s.now.Brokers[0].Epoch = true, 99 })
+	s.look(5.7, func() {
+		s.partition(0, 5.5, 2, 2, 3, 1)
+		s.partition(1, 5.5, 2, 2, 3, 1)
+		s.partition(2, 5.6, 3, 3, 2, 1)
+	})
+}
+
+func TestAnOutageIsDatedFromTheFault(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	c := s.clock(t, "broker-1")
+	if c.Left(after(0.5)).Seconds() != 1.5 || c.Verdict() != "waiting for the session of broker-1 to end" || c.ToLead != 1 || c.Remedy() != "" {
+		t.Errorf("%+v %q", c, c.Verdict())
+	}
+	elected := s.addOutage(admin.Event{At: after(2.104), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-2"})
+	if elected.Note != "2.1 s without a leader" {
+		t.Errorf("the election says %q", elected.Note)
+	}
+	s.dies()
+	if c = s.clock(t, "broker-1"); c.Verdict() != "1 partition without a leader for 2.1 s; waiting for broker-1" || c.Remedy() != "R restarts it" || s.recovery("broker-1") != "" {
+		t.Errorf("%q, %q, over %q", c.Verdict(), c.Remedy(), s.recovery("broker-1"))
+	}
+	s.returns()
+	if want := "5.6 s: 1 partition without a leader for 2.1 s; away 5.2 s, in sync 400 ms later"; s.recovery("broker-1") != want {
+		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
+	}
+	if c = s.clock(t, "broker-1"); c.Open() || !c.OverAt.Equal(after(5.6)) {
+		t.Errorf("the screen says something else: %+v", c)
+	}
+}
+
+// A supervisor dies during a fault. The next one only knows the recorded events and its own snapshots.
+func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
+	whole := newStage()
+	whole.dies()
+	whole.returns()
+	for _, gap := range []string{"while the session lasts", "after the election"} {
+		s := newStage()
+		next := newStage()
+		next.last = nil
+		next.fault(0, "broker-1", cluster.Kill)
+		if s.dies(); gap == "after the election" {
+			next.event(2, admin.KindSession, "broker-1", "", "")
+			next.event(2.1, admin.KindOffline, "orders/0", "broker-1", "none")
+			next.event(2.104, admin.KindLeader, "orders/0", "none", "broker-2")
+		} else {
+			next.look(1, func() {})
+		}
+		next.look(2.2, func() { next.now.Topics, next.now.Brokers = s.now.Topics, s.now.Brokers })
+		next.returns()
+		if next.recovery("broker-1") != whole.recovery("broker-1") {
+			t.Errorf("%s: %q, want %q", gap, next.recovery("broker-1"), whole.recovery("broker-1"))
+		}
+	}
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.event(1, admin.KindDown, "cluster", "", "")
+	if s.show(); s.shown != nil {
+		t.Errorf("open after the cluster went down: %s", s.shown)
+	}
+}
+
+func TestHalfOfAnEvenEnsembleIsNoQuorum(t *testing.T) {
+	s := newStage()
+	s.status.Nodes = append(s.status.Nodes, cluster.NodeStatus{Name: "coordinator-4", Role: cluster.Coordinator, ID: 4, Address: "z4", State: cluster.Serving, Since: after(-60)})
+	s.fault(0, "broker-1", cluster.Kill)
+	for at, want := range []string{"waiting for the session of broker-1 to end", "no quorum, so no failover: only 2 of 4 ZooKeeper nodes serve"} {
+		s.fault(float64(at)/10+0.1, fmt.Sprintf("coordinator-%d", at+3), cluster.Kill)
+		s.look(0.5, func() {})
+		if c := s.clock(t, "broker-1"); c.Verdict() != want {
+			t.Errorf("%d of 4 were killed: %q, want %q", at+1, c.Verdict(), want)
+		}
+	}
+}
+
+// Nothing observed the cluster during the failover: the broker leads no partitions now, but it may have led some.
+func TestWhatABrokerLedIsNotKnownIfNothingLooked(t *testing.T) {
+	s := newStage()
+	s.last = nil
+	s.fault(0, "broker-1", cluster.Kill)
+	s.event(5, admin.KindStarted, "broker-1", "", "4711")
+	s.look(6, func() {
+		s.now.Brokers[0].Registered = false
+		for id := range 3 {
+			s.partition(id, 2.1, 2, 2, 3)
+		}
+	})
+	s.event(7, admin.KindJoined, "broker-1", "", "")
+	s.look(8, func() {
+		s.now.Brokers[0].Registered, s.now.Brokers[0].Epoch = true, 99
+		for id := range 3 {
+			s.partition(id, 7.5, 2, 2, 3, 1)
+		}
+	})
+	if got, want := s.recovery("broker-1"), "7.5 s: its partitions are unknown; away 7.0 s, in sync 500 ms later"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// A supervisor that has just started does not know the nodes on other hosts yet.
+func TestCoordinatorsThatWereJustFoundAreNotSaidToBeDown(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	for sure, want := range map[bool]string{false: "waiting for the session of broker-1 to end", true: "no quorum, so no failover: only 0 of 3 ZooKeeper nodes serve"} {
+		for i, n := range s.status.Nodes {
+			if n.Role == cluster.Coordinator {
+				s.status.Nodes[i].State, s.status.Nodes[i].SSH, s.status.Nodes[i].Since = cluster.Starting, "kafka1", time.Now()
+				if sure {
+					s.status.Nodes[i].Since = time.Now().Add(-time.Minute)
+				}
+			}
+		}
+		s.look(1, func() {})
+		if c := s.clock(t, "broker-1"); c.Verdict() != want {
+			t.Errorf("sure %v: %q, want %q", sure, c.Verdict(), want)
+		}
+	}
+}
+
+// Two of three brokers are killed one after the other and return in reverse order. Each has its own recovery.
+func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
+	s := newStage()
+	s.dies()
+	s.fault(3, "broker-2", cluster.Kill)
+	s.event(3.5, admin.KindLeader, "orders/2", "broker-3", "broker-2") // the controller does not know yet
+	s.event(5, admin.KindSession, "broker-2", "", "")
+	for id := range 3 {
+		s.event(5.1, admin.KindLeader, s.partitionName(id), "broker-2", "broker-3")
+	}
+	s.look(5.2, func() {
+		s.now.Brokers[1].Registered = false
+		for id := range 3 {
+			s.partition(id, 5.1, 3, 3)
+		}
+	})
+	if c := s.clock(t, "broker-2"); c.ToLead != 3 || c.LedAgain != 3 || c.Outage.Seconds() != 2.1 {
+		t.Errorf("%+v", c)
+	}
+	s.event(6, admin.KindJoined, "broker-2", "", "")
+	s.look(6.5, func() {
+		s.now.Brokers[1].Registered, s.now.Brokers[1].Epoch = true, 98
+		for id := range 3 {
+			s.partition(id, 6.4, 3, 3, 2)
+		}
+	})
+	if got, other := s.recovery("broker-2"), s.recovery("broker-1"); got != "3.4 s: 3 partitions without a leader for 2.1 s; away 3.0 s, in sync 400 ms later" || other != "" {
+		t.Errorf("%q; broker-1 %q", got, other)
+	}
+	s.event(8, admin.KindJoined, "broker-1", "", "")
+	s.look(8.5, func() {
+		s.now.Brokers[0].Registered, s.now.Brokers[0].Epoch = true, 99
+		for id := range 3 {
+			s.partition(id, 8.4, 3, 3, 2, 1)
+		}
+	})
+	if got := s.recovery("broker-1"); got != "8.4 s: 1 partition without a leader for 2.1 s; away 8.0 s, in sync 400 ms later" {
+		t.Errorf("%q", got)
+	}
+}
+
+func (s *stage) partitionName(id int) string {
+	return admin.TopicPartition{Topic: "orders", Partition: int32(id)}.String()
+}
+
+// The effect on clients begins with the first fault, whatever happens to the node while it is down.
+func TestASecondFaultOfANodeThatIsDownGoesOnWithTheClock(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-3", cluster.Pause)
+	s.event(1.6, admin.KindSession, "broker-3", "", "")
+	s.event(1.7, admin.KindLeader, "orders/2", "broker-3", "broker-1")
+	s.fault(3, "broker-3", cluster.Kill)
+	if c := s.clock(t, "broker-3"); c.What() != "broker-3 paused, then killed" || c.Remedy() != "R restarts it" {
+		t.Errorf("%s: %s", c.What(), c.Remedy())
+	}
+	s.event(5, admin.KindStarted, "broker-3", "", "")
+	s.event(5.5, admin.KindJoined, "broker-3", "", "")
+	s.look(6, func() {
+		s.now.Brokers[2].Epoch = 99
+		s.partition(0, 5.6, 1, 1, 2, 3)
+		s.partition(1, 5.6, 2, 1, 2, 3)
+		s.partition(2, 5.6, 1, 1, 2, 3)
+	})
+	if got := s.recovery("broker-3"); got != "5.6 s: 1 partition without a leader for 1.7 s; away 5.5 s, in sync 100 ms later" {
+		t.Error(got)
+	}
+	s.fault(10, "broker-3", cluster.Kill)
+	if c := s.clock(t, "broker-3"); c.What() != "broker-3 killed" || c.Detected != 0 {
+		t.Errorf("a fault of a node that is whole has a clock of its own: %s, %s", c.What(), progress(&c))
+	}
+}
+
+func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {
+	for what, harm := range map[string]func(*stage){
+		"":                       func(*stage) {},
+		"not registered":         func(s *stage) { s.now.Brokers[0].Registered = false },
+		"does not answer":        func(s *stage) { s.now.Brokers[0].Error = "did not answer within 900 ms" },
+		"out of an isr":          func(s *stage) { s.partition(1, 1, 2, 2, 3) },
+		"has not answered since": func(s *stage) { s.now.Brokers[0].Answered = after(1.2) },
+		"answered too soon":      func(s *stage) { s.now.Brokers[0].Answered = after(1.7) },
+		"registration not known": func(s *stage) { s.now.Brokers[0].Epoch = 0 },
+	} {
+		s := newStage()
+		s.fault(0, "broker-1", cluster.Pause)
+		s.look(1, func() {})
+		s.event(1.3, admin.KindResumed, "broker-1", "", "")
+		s.look(2.5, func() { s.now.Brokers[0].Answered = after(2.4); harm(s) })
+		want := ""
+		if what == "" {
+			want = "1.3 s: no failover: paused for 1.3 s"
+		}
+		if got := s.recovery("broker-1"); got != want {
+			t.Errorf("%q: %q", what, got)
+		}
+	}
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Pause)
+	s.event(1.3, admin.KindResumed, "broker-1", "", "")
+	s.look(2.5, func() { s.now.Brokers[0].Answered = after(2.4); s.now.Brokers[0].Epoch++ })
+	if got := s.recovery("broker-1"); !strings.Contains(got, "1 partition without a leader") {
+		t.Errorf("a broker that registered again had lost its session: %q", got)
+	}
+	s = newStage() // nothing tells whether it has clients, or what they felt
+	s.event(0, admin.KindFault, "broker-1", "", string(cluster.Mark))
+	s.event(8.3, admin.KindResumed, "broker-1", "", "")
+	s.look(9.5, func() { s.now.Brokers[0].Answered = after(9.4) })
+	if got := s.recovery("broker-1"); got != "8.3 s: no failover: over after 8.3 s" {
+		t.Errorf("marked: %q", got)
+	}
+}
+
+// A snapshot may show an election before its event arrives.
+func TestNoElectionComesBeforeItsCauseIsDetected(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(2.2, func() { s.now.Brokers[0].Registered = false; s.partition(0, 2.1, 2, 2, 3) })
+	s.event(2.2, admin.KindSession, "broker-1", "", "")
+	if c := s.clock(t, "broker-1"); c.Detected != c.Led || c.Led.Seconds() != 2.1 {
+		t.Errorf("detected after %v, led again after %v", c.Detected, c.Led)
+	}
+}
+
+func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
+	s := newStage()
+	s.event(0, admin.KindFault, "broker-1", "", "restart")
+	s.event(0.1, admin.KindLeader, "orders/0", "broker-1", "broker-2")
+	s.event(0.3, admin.KindExit, "broker-1", "", "status 0")
+	s.event(0.3, admin.KindSession, "broker-1", "", "")
+	s.event(0.5, admin.KindJoined, "broker-1", "", "")
+	s.look(0.8, func() { s.now.Brokers[0].Epoch = 99; s.partition(0, 0.7, 2, 2, 3, 1) })
+	if got := s.recovery("broker-1"); got != "700 ms: 1 partition handed over; away 200 ms, in sync 200 ms later" {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestACoordinatorIsBackWhenItServes(t *testing.T) {
+	for node, want := range map[string]string{
+		"coordinator-1": "4.0 s: it did not lead: no election; away 4.0 s",
+		"coordinator-2": "4.0 s: another leader after 300 ms; away 4.0 s",
+	} {
+		s := newStage()
+		s.fault(0, node, cluster.Kill)
+		s.look(0.1, func() {}) // what the dead said before
+		if node == "coordinator-2" {
+			s.event(0.3, admin.KindZooKeeperLeader, "coordinators", "z2", "z3")
+		}
+		s.look(1, func() {
+			for i := range s.now.Coordinators {
+				s.now.Coordinators[i].Answered = after(1)
+			}
+			s.now.Coordinators[1].Role, s.now.Coordinators[2].Role = "follower", "leader"
+		})
+		if got := s.recovery(node); got != "" {
+			t.Errorf("%s is away: %q", node, got)
+		}
+		s.node(node, cluster.Serving, 4)
+		s.look(4.5, func() { s.now.Coordinators[2].Answered = after(4.4) })
+		if got := s.recovery(node); got != want {
+			t.Errorf("%s: %q, want %q", node, got, want)
+		}
+	}
+}
+
+func TestTheSupervisorKnowsOverWhichSessionItsProgramObserves(t *testing.T) {
+	s := newStage()
+	for _, session := range []int64{0, 5, 5, 7, 0} {
+		s.look(1, func() { s.now.OwnSession = session })
+	}
+	if want := []int64{5, 7, 0}; !slices.Equal(s.sessions, want) {
+		t.Errorf("told %v, want %v", s.sessions, want)
+	}
+}
+
+func TestABrokerThatFilledItsDiskSaysSoFirst(t *testing.T) {
+	s := newStage()
+	s.onEvent(admin.Event{At: after(0), Kind: admin.KindFault, Subject: "broker-3", New: cluster.KindExit, Note: "broker 3: log directory /a/long/path failed: write 0.log: no space left on device; mend the disk"})
+	if c := s.clock(t, "broker-3"); c.What() != "broker-3 died" || c.Reason() != "its disk is full: free some space, then restart it" {
+		t.Errorf("%s: %s", c.What(), c.Reason())
+	}
+}
+
+// Nothing orders faults on a cluster that kdrill did not start. A broker that leaves it is a fault, unless the user has marked one.
+func TestBrokerLeavesAttachedCluster(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*stage)
+		want   bool
+	}{
+		"attached":     {func(*stage) {}, true},
+		"started":      {func(s *stage) { s.status.Attached = nil }, false},
+		"on its hosts": {func(s *stage) { s.status.Nodes = []cluster.NodeStatus{{Name: "broker-1"}} }, false},
+		"marked before": {func(s *stage) {
+			s.onEvent(admin.Event{At: after(-1), Kind: admin.KindFault, Subject: "broker-1", New: "mark", Note: "plug", By: "console"})
+		}, false},
+	} {
+		s := newStage()
+		s.status.Attached, s.status.Nodes = &cluster.Attached{}, nil
+		c.change(s)
+		gone := admin.Event{At: after(0), Kind: admin.KindSession, Subject: "broker-1"}
+		fault, got := s.leaves(gone)
+		if got != c.want {
+			t.Errorf("%s: fault %v, want %v", name, got, c.want)
+		}
+		if !got {
+			continue
+		}
+		s.onEvent(admin.Event(fault))
+		s.onEvent(gone)
+		s.look(0.2, func() { s.now.Brokers[0].Registered = false; s.partition(0, 0.01, 2, 2, 3) })
+		s.event(30, admin.KindJoined, "broker-1", "", "")
+		s.look(30.1, func() { s.now.Brokers[0].Registered, s.now.Brokers[0].Epoch = true, 99 })
+		s.look(31, func() {
+			s.partition(0, 30.9, 2, 2, 3, 1)
+			s.partition(1, 30.9, 2, 2, 3, 1)
+			s.partition(2, 30.9, 3, 3, 2, 1)
+		})
+		if want := "30.9 s: when it failed is unknown, and so is the waiting time of clients; away 30.0 s, in sync 900 ms later"; s.recovery("broker-1") != want {
+			t.Errorf("%q, want %q", s.recovery("broker-1"), want)
+		}
+	}
+}
