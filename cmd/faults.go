@@ -1,160 +1,134 @@
 package cmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/cluster/fault"
+	"kdrill/cluster/drill/history"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/report"
+	"kdrill/cluster/recovery"
+	"kdrill/internal/shell"
 )
 
-const roleHelp = `NODE is a name from "kdrill ps", such as broker-1 or coordinator-1 (a ZooKeeper node), or one of these roles:
+func newFaultList(a *app) *cobra.Command {
+	var reports []string
+	var file string
+	c := &cobra.Command{
+		Use:        "faults [FAULT]",
+		SuggestFor: []string{"incidents", "history"},
+		Short:      "List the faults of a cluster and their effects, or show the report of one",
+		Long: `List the faults and drills of a cluster, the newest first: what happened, how long the recovery took, and which clients had to wait. FAULT is an id from
+this list, and shows the report of this fault.
 
-  controller                    the broker that is the controller
-  leader:TOPIC/PARTITION        the leader of a partition, such as leader:orders/0
-  follower:TOPIC/PARTITION      an in-sync follower of a partition
-  group-coordinator:GROUP       the broker that coordinates a consumer group
-  coordinator-leader            the leader of the ZooKeeper nodes
-  coordinator-majority          just enough ZooKeeper nodes to break the quorum
-  controller-leader             the active KRaft controller
-  brokers                       all brokers
-  coordinators                  all ZooKeeper nodes, or all KRaft controllers`
+The list has the faults that you caused, the nodes that exited on their own, and the faults that "kdrill mark" recorded. It only knows the waits of clients
+that kdrill started, and of applications that use its proxy.
 
-const linksHelp = `The fault affects the connections between the first NODE and the other named nodes (default: all other nodes). Clients can still reach every node.
-The cluster must have been started with "kdrill up --links". To undo the fault, use "kdrill heal".`
-
-// faultExamples shows the arguments of faults that take more than nodes.
-var faultExamples = map[cluster.Verb]string{
-	cluster.Cut:      "  kdrill cut broker-1\n  kdrill cut broker-1 broker-2 --one-way",
-	cluster.Slow:     "  kdrill slow broker-1 100ms\n  kdrill slow broker-1 broker-2 100ms",
-	cluster.Throttle: "  kdrill throttle broker-1 1MB\n  kdrill throttle broker-1 broker-2 1MB",
-	cluster.Starve:   "  kdrill starve broker-1 50%",
-}
-
-// newFaults returns a command for each fault.
-func newFaults(a *app) (all []*cobra.Command) {
-	for _, f := range fault.Faults {
-		var yes, oneWay bool
-		var timeout time.Duration
-		c := &cobra.Command{
-			Use:     string(f.Verb) + " " + cmp.Or(f.Takes, "NODE…"),
-			Short:   f.Does,
-			Long:    f.Does + ".\n\n" + roleHelp,
-			Example: faultExamples[f.Verb],
-			Args:    needNodes,
-			RunE: func(c *cobra.Command, words []string) error {
-				nodes, extent, err := f.Read(words)
-				if err != nil {
-					return misnamed(err)
+Local clusters always record their faults. For a cluster that kdrill did not start (--bootstrap-server), "kdrill record" starts the recording. There, each
+broker that leaves the cluster is a fault.`,
+		Example: "  kdrill faults\n  kdrill faults f3\n  kdrill faults f3 --report f3.html,f3.md\n  kdrill faults --recording monday.kdrill",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			for _, path := range reports {
+				if err := report.Check(path); err != nil {
+					return usageError{err}
 				}
-				extent.OneWay = oneWay
-				return a.fault(c.Context(), cluster.Order{Verb: f.Verb, Words: nodes, Extent: extent, By: "command line", Timeout: timeout}, yes)
-			},
-		}
-		if f.Links() {
-			c.Long += "\n\n" + linksHelp
-			c.Flags().BoolVar(&oneWay, "one-way", false, "affect only the traffic that the first node sends")
-		}
-		c.Flags().DurationVar(&timeout, "timeout", 0, "how long to wait for the effect (default 1m, or 5m with JVMs)")
-		c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
-		all = append(all, c)
+				if len(args) == 0 {
+					return usagef("--report %s: name the fault, such as %s", path, shell.Command("kdrill faults f1").With("--report", path))
+				}
+			}
+			all, err := a.faultHistory(c.Context(), file)
+			if _, partial := errors.AsType[damagedRecording](err); err != nil && !partial {
+				return err
+			}
+			if len(args) == 0 {
+				return errors.Join(a.printFaults(all), err)
+			}
+			return errors.Join(a.printFault(all, args[0], reports), err)
+		},
 	}
-	return all
+	c.Flags().StringSliceVar(&reports, "report", nil, "also write reports to these files; the file extension selects the format: .txt, .md, .json or .html")
+	c.Flags().StringVar(&file, "recording", "", `list the faults of this file from "kdrill record --export"`)
+	return c
 }
 
-func needNodes(c *cobra.Command, nodes []string) error {
-	if len(nodes) == 0 {
-		return usagef("%s: name at least one node; kdrill ps lists them", c.Name())
+// faultHistory returns the faults of the cluster, or those in a file with a recording.
+func (a *app) faultHistory(ctx context.Context, file string) ([]history.Fault, error) {
+	if file != "" {
+		return recordedFaults(file)
 	}
+	client, err := a.record(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if a.foreign() && !client.Recorded() {
+		return nil, fmt.Errorf("this cluster is not recorded, so its faults are unknown: %s starts a recording", strings.TrimSpace("kdrill record "+a.targetFlags()))
+	}
+	source := history.Source{Cluster: client.Name(), Now: time.Now()}
+	if source.Events, err = timelineOf(ctx, client); err != nil {
+		return nil, a.advise(err)
+	}
+	if status, err := client.Status(ctx); err == nil { // without a supervisor, there are no open clocks
+		source.Clocks = recovery.Clocks(&status)
+	}
+	source.Runs, err = savedRuns()
+	return history.Of(source), err
+}
+
+func timelineOf(ctx context.Context, client *cluster.Client) (events []admin.Event, err error) {
+	for e, err := range client.Events(ctx, 0, false) {
+		if err != nil {
+			return nil, err
+		}
+		events = append(events, admin.Event(e))
+	}
+	return events, nil
+}
+
+func savedRuns() ([]play.Run, error) {
+	stateDir, err := cluster.StateDir()
+	if err != nil {
+		return nil, err
+	}
+	return play.Runs(stateDir).All()
+}
+
+func (w *streams) printFaults(all []history.Fault) error {
+	if w.output == "json" {
+		if all == nil {
+			all = []history.Fault{}
+		}
+		return w.printJSON(all)
+	}
+	table := newColumns("FAULT", "BEGAN", "WHAT", "BY", "RECOVERY", "AFFECTED", "LONGEST WAIT")
+	for _, f := range all {
+		table.add(f.ID, f.Began(time.Now()), f.What, f.By, f.Duration(), f.Affected(), f.Wait())
+	}
+	table.print(w.out)
 	return nil
 }
 
-// fault carries out an order for the nodes that its words name.
-func (a *app) fault(ctx context.Context, o cluster.Order, yes bool) error {
-	client, err := a.record(ctx)
+func (w *streams) printFault(all []history.Fault, id string, reports []string) error {
+	f, found := history.Find(all, id)
+	if !found {
+		return usagef("there is no fault %s: kdrill faults lists them", id)
+	}
+	var err error
+	for _, path := range reports {
+		err = errors.Join(err, report.Write(path, f.Run))
+	}
 	if err != nil {
 		return err
 	}
-	status, err := client.Status(ctx)
-	if err != nil {
-		return a.advise(err)
+	if w.output == "json" {
+		return w.printJSON(f.Run)
 	}
-	targets, err := fault.Resolve(ctx, status, o.Words)
-	if err != nil {
-		return misnamed(err)
-	}
-	o.Nodes = fault.Names(targets)
-	remote := slices.ContainsFunc(targets, func(t fault.Target) bool { return t.IsRemote() })
-	if why := status.Attached.Forbids(o.Verb); why != "" && remote {
-		return usagef("%s", why)
-	}
-	if fault.Of(o.Verb).Asks {
-		if slices.ContainsFunc(targets, func(t fault.Target) bool { return affectsCluster(o.Verb, t.Role) }) {
-			if err := a.allowed(); err != nil {
-				return err
-			}
-		}
-		switch {
-		case a.asks(yes):
-			if o.Sure, err = a.askFault(ctx, o, status); err != nil {
-				return err
-			}
-		case !yes && remote:
-			return usagef("%s affects nodes on other hosts, and there is no terminal for a question: add --yes to confirm", o.Verb)
-		}
-	}
-	var unprinted error
-	err = fault.Do(ctx, client, o, func(s fault.Step) {
-		s.Text = a.advice(s.Text)
-		unprinted = errors.Join(unprinted, a.tell(s))
-	})
-	return errors.Join(a.advise(err), unprinted)
-}
-
-// affectsCluster reports whether an order for a node needs the permission to change the cluster. A proxy changes nothing, and neither does the end
-// of a client.
-func affectsCluster(verb cluster.Verb, role cluster.Role) bool {
-	return role != cluster.Proxying && (role != cluster.Measuring || verb == cluster.Restart)
-}
-
-// askFault asks for confirmation. sure is true if there were warnings and the user typed the name of the cluster anyway.
-func (a *app) askFault(ctx context.Context, o cluster.Order, status cluster.Status) (sure bool, err error) {
-	question, err := fault.Ask(o, &status, fault.Look(ctx, status))
-	if err != nil {
-		return false, err
-	}
-	for _, fact := range question.Facts {
-		fmt.Fprintf(a.err, "  %-18s%s\n", fact.Name, a.advice(fact.Value))
-	}
-	if !question.Warned {
-		return false, a.confirm(ctx, false, question.Title+" of cluster "+status.Name+"?")
-	}
-	return true, a.typed(ctx, question.Title+" anyway? Type "+status.Name+" to confirm: ", status.Name)
-}
-
-// misnamed turns an unknown node name into a usage error.
-func misnamed(err error) error {
-	if _, ok := errors.AsType[fault.Misnamed](err); ok {
-		return usageError{err}
-	}
-	return err
-}
-
-// tell prints a completed step to standard output, and progress to standard error.
-func (w *streams) tell(s fault.Step) error {
-	switch {
-	case s.Done == nil:
-		_, err := fmt.Fprintln(w.err, s.Text)
-		return err
-	case w.output == "json":
-		return w.printJSON(s.Done)
-	}
-	_, err := fmt.Fprintln(w.out, s.Text)
-	return err
+	return report.Text(w.out, f.Run)
 }

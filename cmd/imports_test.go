@@ -11,32 +11,30 @@ import (
 	"testing"
 )
 
-// rules contains the packages of this module that a folder may import. The longest matching prefix of the importer
-// applies.
-var rules = []struct {
-	from string
-	may  []string // prefixes
-}{
-	{"kdrill", []string{"kdrill/cmd"}},
-	{"kdrill/cmd", []string{"kdrill"}},
-	{"kdrill/cmd/manual", []string{"kdrill/cmd", "kdrill/tui"}},
-	{"kdrill/tui", []string{"kdrill/tui", "kdrill/admin", "kdrill/cluster", "kdrill/themes"}},
-	{"kdrill/admin", []string{"kdrill/admin", "kdrill/internal/layout", "kdrill/internal/certs", "kdrill/internal/properties", "kdrill/internal/commented"}},
-	{"kdrill/cluster", []string{"kdrill/cluster", "kdrill/internal/commented", "kdrill/internal/properties", "kdrill/internal/shell", "kdrill/internal/spelling"}},
-	{"kdrill/cluster/host", []string{"kdrill/cluster/host", "kdrill/cluster/relay", "kdrill/cluster/remote"}},
-	{"kdrill/cluster/drill", []string{"kdrill/cluster", "kdrill/admin", "kdrill/node/client"}},
-	{"kdrill/node", []string{"kdrill/node"}},
-	{"kdrill/node/client", []string{"kdrill/node", "kdrill/admin/security", "kdrill/admin/waits"}},
-	{"kdrill/node/proxy", []string{"kdrill/node", "kdrill/admin/security", "kdrill/admin/apps", "kdrill/admin/waits"}},
-	{"kdrill/themes", []string{"kdrill/themes"}},
-	{internalFolder, nil},
+// layers lists the folders from the ground floor up. A package belongs to the longest entry that contains it. It may import the packages of its
+// own entry and of earlier ones.
+var layers = []string{
+	"internal",
+	"themes",
+	"admin",
+	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client",
+	"cluster/relay", "cluster/remote", "cluster/host", "cluster", "cluster/engine",
+	"cluster/targets", "cluster/recording", "cluster/measure", "cluster/fault", "cluster/recovery", "cluster/drill",
+	"tui",
+	"cluster/supervise", // everything else uses the supervisor's client
+	"cmd",
+	"", // main.go
 }
 
-// internalFolder contains small packages that import nothing from other folders. Every package may import them.
-const internalFolder = "kdrill/internal"
-
-// majorityPackage defines majorities. Every package may import it.
-const majorityPackage = "kdrill/internal/majority"
+// layerOf returns the index of a package in layers, -1 if it has no place.
+func layerOf(p string) int {
+	for at := strings.TrimPrefix(strings.TrimPrefix(p, "kdrill"), "/"); at != "."; at = path.Dir(at) {
+		if i := slices.Index(layers, at); i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
 
 // observerPackage creates snapshots. The console gets them from its caller, whatever their source.
 const observerPackage = "kdrill/admin/observe"
@@ -49,13 +47,6 @@ var allowedModules = map[string][]string{
 	"kdrill/cluster/recording": {"github.com/klauspost/compress"},
 	"kdrill/themes":            {"charm.land/lipgloss"},
 }
-
-// layers lists the layers of a cluster. Each one may import the earlier ones. Only the packages in only may import the
-// last one.
-var (
-	layers = []string{"kdrill/cluster/host", "kdrill/cluster", "kdrill/cluster/engine", "kdrill/cluster/supervise"}
-	only   = []string{"kdrill/cmd"}
-)
 
 // sharedScreenParts contains common parts of the screens. All packages below tui may import them.
 var sharedScreenParts = []string{"kdrill/tui/ui"}
@@ -107,11 +98,8 @@ func TestImports(t *testing.T) {
 		t.Fatalf("go list found only %d packages", len(all))
 	}
 	for _, p := range all {
-		may := rules[0].may
-		for _, r := range rules[1:] {
-			if under(p.ImportPath, r.from) {
-				may = r.may
-			}
+		if layerOf(p.ImportPath) < 0 {
+			t.Errorf("%s has no place among the layers", p.ImportPath)
 		}
 		for _, imported := range p.Imports {
 			switch {
@@ -127,14 +115,10 @@ func TestImports(t *testing.T) {
 				if modules := allowedModules[folder]; folder != "" && strings.Contains(strings.Split(imported, "/")[0], ".") && !underAny(imported, modules) {
 					t.Errorf("%s imports %s: besides the standard library, it may only import %s", p.ImportPath, imported, strings.Join(modules, ", "))
 				}
-			case under(p.ImportPath, "kdrill/tui") && imported == observerPackage:
+			case under(p.ImportPath, "kdrill/tui") && (imported == observerPackage || under(imported, "kdrill/node")):
 				t.Errorf("%s imports %s: it must get snapshots from its caller", p.ImportPath, imported)
-			case imported != majorityPackage && !under(imported, internalFolder) && !underAny(imported, may):
-				t.Errorf("%s imports %s", p.ImportPath, imported)
-			case slices.Contains(layers, p.ImportPath) && slices.Index(layers, imported) > slices.Index(layers, p.ImportPath):
+			case layerOf(imported) > layerOf(p.ImportPath):
 				t.Errorf("%s imports %s, which is in a higher layer", p.ImportPath, imported)
-			case imported == layers[len(layers)-1] && !slices.Contains(only, p.ImportPath):
-				t.Errorf("%s imports %s: it must use the supervisor's client", p.ImportPath, imported)
 			case isScreen(p.ImportPath) && isScreen(imported) && screenOf(p.ImportPath) != screenOf(imported):
 				t.Errorf("screen %s imports screen %s", p.ImportPath, imported)
 			}
