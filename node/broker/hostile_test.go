@@ -20,6 +20,7 @@ import (
 
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/hostile"
+	"kdrill/node/testkit/seed"
 )
 
 // mostMemory is what a broker may take, whatever is sent to it: 256 MB of large requests, as much of answers that are not read, what is
@@ -42,8 +43,7 @@ func TestAHostileClient(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := seed.New(t)
 	var clients sync.WaitGroup
 	for i := range uint64(8) {
 		h := &hostileClient{t: t, addr: c.brokers[1].addr, r: rand.New(rand.NewPCG(seed, i))}

@@ -21,6 +21,7 @@ import (
 	"kdrill/internal/layout"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/ledger"
+	"kdrill/node/testkit/seed"
 )
 
 // suffering is a cluster that is used while it is hurt.
@@ -90,11 +91,7 @@ func TestPromisesAreKeptWithoutZooKeeper(t *testing.T) {
 }
 
 func (s *suffering) suffer(t *testing.T, more ...fault) {
-	seed := uint64(time.Now().UnixNano())
-	if n, err := strconv.ParseUint(os.Getenv("BROKER_SEED"), 10, 64); err == nil {
-		seed = n
-	}
-	s.chance = rand.New(rand.NewPCG(seed, 1))
+	s.chance = rand.New(rand.NewPCG(seed.New(t), 1))
 	s.raw = s.client(t)
 	s.admin = kadm.NewClient(s.raw)
 	s.create(t, promised, promisedParts, nil)
@@ -105,7 +102,7 @@ func (s *suffering) suffer(t *testing.T, more ...fault) {
 	if err != nil {
 		count = len(faults)
 	}
-	t.Logf("BROKER_SEED=%d chooses these %d faults", seed, count)
+	t.Logf("%d faults", count)
 	for i := range count {
 		fault := faults[i%len(faults)]
 		if i >= len(faults) {

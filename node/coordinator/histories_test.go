@@ -18,6 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/node/testkit/histories"
+	"kdrill/node/testkit/seed"
 )
 
 const (
@@ -291,7 +292,7 @@ func TestHistoriesUnderFaultsAreLinearizable(t *testing.T) {
 		}()
 		wg.Go(func() { h.runClient(id, c, stop) })
 	}
-	v := &faultInjector{e, links, rand.New(rand.NewPCG(uint64(time.Now().UnixNano()), 0))}
+	v := &faultInjector{e, links, rand.New(rand.NewPCG(seed.New(t), 0))}
 	for n := range faults {
 		what := v.inject()
 		h.phase.Add(1)

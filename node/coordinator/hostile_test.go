@@ -22,6 +22,7 @@ import (
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/hostile"
+	"kdrill/node/testkit/seed"
 )
 
 // maxMemory limits the memory of a node, whatever its clients send: 64 MB of large requests, 128 MB of unread replies,
@@ -56,8 +57,7 @@ func TestHostileClients(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := seed.New(t)
 	var clients sync.WaitGroup
 	for i, attack := range []func(*hostileClient){
 		(*hostileClient).sendDamaged, (*hostileClient).sendDamaged, (*hostileClient).setManyWatches, (*hostileClient).leaveRepliesUnread, (*hostileClient).leaveRepliesUnread, (*hostileClient).leaveRequestsUnfinished,

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/testkit/hostile"
+	"kdrill/node/testkit/seed"
 )
 
 // A partition's name becomes the name of a folder. Any client that reaches a broker can send what controllers send.
@@ -72,8 +73,7 @@ func TestATopicsIDForAPartitionThatIsNotHere(t *testing.T) {
 
 // No request that a controller, a follower or a client may send has a handler fail, whatever it says.
 func TestRequestsThatSayAnything(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := seed.New(t)
 	r := rand.New(rand.NewPCG(seed, 0))
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 2)
