@@ -72,13 +72,13 @@ func (c *Clock) source() string {
 func (c *Clock) groupSteps() []fault.Fact {
 	group := "group " + c.Group
 	if c.Detected == 0 {
-		return []fault.Fact{{group, "gets no records from " + c.source(), fault.Bad}}
+		return []fault.Fact{{Name: group, Value: "gets no records from " + c.source(), Mood: fault.Bad}}
 	}
 	steps := []fault.Fact{{Name: "session ended after", Value: admin.Seconds(c.Detected), Mood: fault.Plain}}
 	if c.Empty {
-		return append(steps, fault.Fact{group, "has no members", fault.Bad})
+		return append(steps, fault.Fact{Name: group, Value: "has no members", Mood: fault.Bad})
 	}
-	return append(steps, fault.Fact{group, "gets no records from " + c.source() + " yet", fault.Warn})
+	return append(steps, fault.Fact{Name: group, Value: "gets no records from " + c.source() + " yet", Mood: fault.Warn})
 }
 
 func (c *Clock) groupVerdict() string {
