@@ -29,12 +29,13 @@ func Past(events iter.Seq[admin.Event]) History {
 	away := map[string]time.Time{} // nodes that cannot lead, and since when
 	for e := range events {
 		switch e.Kind {
-		case admin.KindExit, admin.KindPaused:
-			if _, known := away[e.Subject]; !known {
-				away[e.Subject] = e.At
+		case admin.KindExit, admin.KindPaused, admin.KindSession:
+			if _, known := away[e.Subject]; known {
+				break
 			}
-		case admin.KindSession: // the node failed at some time before
-			away[e.Subject] = away[e.Subject]
+			if away[e.Subject] = e.At; e.Kind == admin.KindSession { // the node failed at some time before
+				away[e.Subject] = time.Time{}
+			}
 		case admin.KindStarted, admin.KindResumed, admin.KindJoined:
 			delete(away, e.Subject)
 		case admin.KindOffline, admin.KindLeader, admin.KindISR:
