@@ -39,6 +39,8 @@ ssl.truststore.location=%s
 					on := authorizer.Resource{Type: kmsg.ACLResourceTypeCluster, Name: authorizer.ClusterName, Pattern: kmsg.ACLResourcePatternTypeLiteral}
 					cluster.seed(on.Path(), authorizer.Encode([]authorizer.Entry{{
 						Principal: c.principal, Host: authorizer.AnyHost, Operation: kmsg.ACLOperationClusterAction, Permission: kmsg.ACLPermissionTypeAllow,
+					}, { // the test looks at the brokers' logs
+						Principal: "User:ANONYMOUS", Host: authorizer.AnyHost, Operation: kmsg.ACLOperationDescribe, Permission: kmsg.ACLPermissionTypeAllow,
 					}}))
 				}
 				first, rest, _ := strings.Cut(properties, "\nlog.dirs")
