@@ -38,7 +38,7 @@ func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 	if n.Metrics != 0 {
 		status.Metrics = fmt.Sprintf("http://%s:%d/metrics", host.Loopback, n.Metrics)
 	}
-	status.Older = n.Role.Member() && status.Engine == Embedded && !l.Process.IsZero() && l.API < APIVersion
+	status.Older = (n.Role.Member() && status.Engine == Embedded || n.Role == Proxying) && !l.Process.IsZero() && l.API < APIVersion
 	if status.State == "" {
 		status.State = Stopped
 	}

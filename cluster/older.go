@@ -13,10 +13,10 @@ import (
 )
 
 // APIVersion is the version of the supervisor's API and of run.json. Supervisors of version 1 and before write no version. The oldest treat every request
-// for a new node as one for a broker.
+// for a new node as one for a broker. Those of version 2 cannot restart programs, and record waits without their causes.
 //
 // A client replaces an older supervisor with one of its own release. This does not affect the nodes: they run the older release until they are restarted.
-const APIVersion = 2
+const APIVersion = 3
 
 // supervisorIsOlder reports whether the cluster's last supervisor belongs to an older release.
 func (c *Client) supervisorIsOlder() bool {

@@ -82,7 +82,11 @@ func notServing(s cluster.Status) (names []string) {
 
 // olderNodes returns advice on how to update nodes of an older release, empty if there are none.
 func (a *app) olderNodes(status cluster.Status) string {
-	if len(status.Older()) == 0 {
+	older := status.Older()
+	if n, found := status.Proxy(); found && slices.Equal(older, []string{n.Name}) {
+		return a.advice("the proxy runs an older version of kdrill: kdrill restart " + n.Name + " updates it")
+	}
+	if len(older) == 0 {
 		return ""
 	}
 	restart := "kdrill restart coordinators brokers"

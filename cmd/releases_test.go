@@ -34,7 +34,16 @@ var releases = []struct {
 	{"3b01b2f", "", nil}, // without access rules
 	{"f91f199", "", secured},
 	{"0909d2ed", "", secured},
-	{"0909d2ed", "-kraft", append([]string{"--mode", "kraft", "--set", "broker.authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer"}, secured[2:]...)},
+	{"0909d2ed", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
+}
+
+// securedKRaft returns the flags of a KRaft cluster with access rules.
+func securedKRaft() (flags []string) {
+	for _, role := range []string{"broker.", "controller."} {
+		flags = append(flags, "--set", role+"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+			"--set", role+"super.users=User:ANONYMOUS", "--set", role+"allow.everyone.if.no.acl.found=true")
+	}
+	return flags
 }
 
 // recorded is the folder with clusters of older releases. NAME.tar.gz contains the files, and NAME.txt the data as

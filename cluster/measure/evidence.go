@@ -49,7 +49,7 @@ func (j *judge) requireProxy(names []string, n cluster.NodeStatus, failed time.T
 	unknown := "the waits and errors of " + admin.And(names) + " are unknown"
 	j.Require(proxyObserved, failed.IsZero(), "%s: the proxy exited or was paused at %s", unknown, failed.Local().Format(time.TimeOnly))
 	j.Require(proxyObserved, err == nil || !failed.IsZero(), "%s: %v", unknown, err)
-	j.Require(proxyObserved, !n.Older, "%s: %s runs an older release: restart it", unknown, n.Name)
+	j.Require(proxyObserved, !n.Older, "%s: %s runs an older version of kdrill: restart it", unknown, n.Name)
 	j.ProxyFailed = !failed.IsZero() || err != nil
 	return !j.ProxyFailed && !n.Older
 }
