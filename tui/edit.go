@@ -39,6 +39,7 @@ func (m *Model) edit(o ui.EditRecord) tea.Cmd {
 	if m.cfg.LendKeyboard != nil {
 		takeBack = m.cfg.LendKeyboard()
 	}
+	m.released = true
 	return tea.ExecProcess(editor(file.Name()), func(err error) tea.Msg {
 		takeBack()
 		if err != nil {

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kdrill/admin"
 	"kdrill/tui/ui"
 	"kdrill/tui/ui/uitest"
@@ -157,5 +159,16 @@ func TestHelpNamesTabForKRaft(t *testing.T) {
 		if k, _ := ui.Find(m.keys(), "7"); k.Does != want {
 			t.Errorf("mode %q: the help calls the tab %q, want %q", mode, k.Does, want)
 		}
+	}
+}
+
+func TestContinuedConsoleSetsUpItsTerminalOnce(t *testing.T) {
+	m := New(Config{})
+	if m.suspend() == nil || m.update(continuedMsg{}) != nil {
+		t.Error("after ctrl+z and fg, the terminal must be set up once")
+	}
+	m.update(tea.WindowSizeMsg{Width: 80, Height: 24})
+	if m.update(continuedMsg{}) == nil {
+		t.Error("after another program's SIGSTOP, the terminal was not set up again")
 	}
 }

@@ -97,7 +97,7 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) { return m, m.update(ms
 func (m *Model) update(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
-		m.width, m.height = msg.Width, msg.Height
+		m.width, m.height, m.released = msg.Width, msg.Height, false
 		m.data.Page, m.data.Columns = max(1, m.bodyHeight()-1), m.width
 		return m.toScreen(m.data)
 	case tea.BackgroundColorMsg:
@@ -111,7 +111,7 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 		m.attend()
 		return m.press(msg)
 	case continuedMsg:
-		return restoreTerminal()
+		return m.restoreTerminal()
 	case tea.PasteMsg:
 		m.dialogs.paste(msg)
 	case tea.MouseWheelMsg:

@@ -14,20 +14,21 @@ import (
 	"kdrill/tui/ui"
 )
 
-// released runs a function while the terminal is in its normal mode. The console then sets the terminal up again.
-type released func() error
+// inNormalMode runs a function while the terminal is in its normal mode. The console then sets the terminal up again.
+type inNormalMode func() error
 
-func (r released) Run() error        { return r() }
-func (released) SetStdin(io.Reader)  {}
-func (released) SetStdout(io.Writer) {}
-func (released) SetStderr(io.Writer) {}
+func (r inNormalMode) Run() error        { return r() }
+func (inNormalMode) SetStdin(io.Reader)  {}
+func (inNormalMode) SetStdout(io.Writer) {}
+func (inNormalMode) SetStderr(io.Writer) {}
 
 // suspend returns to the shell. It does not use [tea.Suspend], which waits forever if no shell controls the job, as in "docker run -it".
 func (m *Model) suspend() tea.Cmd {
 	if m.playing() {
 		return m.toast(ui.Toast{Text: "Not suspended: the drill would stop with its faults open.", Role: themes.Warn})
 	}
-	return tea.Exec(released(func() error {
+	m.released = true
+	return tea.Exec(inNormalMode(func() error {
 		continued := make(chan os.Signal, 1)
 		signal.Notify(continued, syscall.SIGCONT)
 		defer signal.Stop(continued)
@@ -43,7 +44,15 @@ func (m *Model) suspend() tea.Cmd {
 // continuedMsg reports that the process was stopped and runs again. The shell has reset the terminal meanwhile.
 type continuedMsg struct{}
 
-func restoreTerminal() tea.Cmd { return tea.Exec(released(func() error { return nil }), nil) }
+// restoreTerminal sets the terminal up again, unless that is already under way. Bubble Tea measures the terminal in the background after each
+// setup, and a second setup during that time is a data race.
+func (m *Model) restoreTerminal() tea.Cmd {
+	if m.released {
+		return nil
+	}
+	m.released = true
+	return tea.Exec(inNormalMode(func() error { return nil }), nil)
+}
 
 // forwardContinues sends a [continuedMsg] for each SIGCONT until ctx ends.
 func forwardContinues(ctx context.Context, send func(tea.Msg)) {

@@ -20,6 +20,7 @@ type terminal struct {
 	ascii         bool   // the terminal does not understand UTF-8
 	colours       colorprofile.Profile
 	theme         themes.Theme
+	released      bool // given to the shell or an editor, and not yet set up and measured again
 }
 
 func newTerminal(cfg Config) terminal {
