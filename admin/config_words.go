@@ -89,18 +89,6 @@ func ConfigWords(config, value string) string {
 	return value
 }
 
-// Words returns the value for readers.
-func (e ConfigEntry) Words() string {
-	words := ConfigWords(e.Name, e.Value)
-	switch {
-	case e.Sensitive && !e.Default:
-		return "hidden"
-	case words == "" || e.Sensitive:
-		return "not set"
-	}
-	return words
-}
-
 var quantity = regexp.MustCompile(`^(\d+(?:\.\d+)?)\s*([A-Za-z]+)$`)
 
 // ParseConfig parses a value with a unit, such as 7d for retention.ms or 1GiB for segment.bytes. It returns all other

@@ -2,11 +2,11 @@ package admin
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
+
+	"kdrill/internal/human"
 )
 
 // Diff returns the events between two snapshots of one cluster, earliest first. A value that was unknown before causes
@@ -114,7 +114,7 @@ func diffBrokers(prev, next *Snapshot, add func(Event)) {
 		if !was.Registered && b.Registered || bounced {
 			e := Event{Kind: KindJoined, Subject: name, At: b.RegisteredAt}
 			if at := cmp.Or(b.RegisteredAt, next.At); !was.GoneAt.IsZero() && at.After(was.GoneAt) {
-				e.Note = "after " + Seconds(at.Sub(was.GoneAt)) + " away"
+				e.Note = "after " + human.Seconds(at.Sub(was.GoneAt)) + " away"
 			}
 			add(e)
 		}
@@ -125,17 +125,6 @@ func diffBrokers(prev, next *Snapshot, add func(Event)) {
 			add(Event{Kind: KindObserver, Subject: name, Note: AnswersAgain})
 		}
 	}
-}
-
-// Seconds formats a duration like a stopwatch: 31 ms, 2.0 s, 1m5s.
-func Seconds(d time.Duration) string {
-	switch {
-	case d < time.Second:
-		return fmt.Sprintf("%d ms", d.Milliseconds())
-	case d < time.Minute:
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	return d.Round(time.Second).String()
 }
 
 func diffController(prev, next *Snapshot, add func(Event)) {

@@ -277,3 +277,9 @@ func BenchmarkDiff(b *testing.B) {
 		}
 	}
 }
+
+func TestNamesOfBrokers(t *testing.T) {
+	if none, list := NodeName(-1), IDs([]int32{1, 3, 2}); none != "none" || list != "1,3,2" {
+		t.Errorf("%q, %q", none, list)
+	}
+}

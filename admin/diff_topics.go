@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kdrill/internal/human"
 )
 
 func diffTopics(prev, next *Snapshot, add func(Event)) {
@@ -38,7 +40,7 @@ func diffTopics(prev, next *Snapshot, add func(Event)) {
 func addDeleted(t *Topic, add func(Event)) { add(Event{Kind: KindTopicDeleted, Subject: t.Name}) }
 
 func addCreated(t *Topic, add func(Event)) {
-	add(Event{At: t.CreatedAt, Kind: KindTopicCreated, Subject: t.Name, New: Plural(len(t.Partitions), "partition")})
+	add(Event{At: t.CreatedAt, Kind: KindTopicCreated, Subject: t.Name, New: human.Plural(len(t.Partitions), "partition")})
 }
 
 // recreated reports whether a topic was deleted and created again with the same name.
@@ -162,7 +164,7 @@ func membersOf(g *Group) string {
 	if g.MemberCount() < 0 {
 		return ""
 	}
-	return Plural(len(g.Members), "member")
+	return human.Plural(len(g.Members), "member")
 }
 
 func diffGroup(was, is *Group, add func(Event)) {
@@ -172,7 +174,7 @@ func diffGroup(was, is *Group, add func(Event)) {
 	if was.Error != "" || is.Error != "" { // one of the answers is incomplete
 		return
 	}
-	a, b := Plural(len(was.Members), "member"), Plural(len(is.Members), "member")
+	a, b := human.Plural(len(was.Members), "member"), human.Plural(len(is.Members), "member")
 	switch {
 	case was.State != is.State:
 		e := Event{At: is.At, Kind: KindGroup, Subject: is.ID, Old: was.State, New: is.State, Note: b}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"kdrill/internal/human"
 )
 
 // Change formats the old and new value: broker-1 -> broker-2, or broker-2 again.
@@ -77,11 +79,11 @@ func (e Event) Stall() string {
 	case e.Kind == KindReadStall && e.New == "":
 		return "not reading"
 	case e.Kind == KindReadStall:
-		return "was not reading for " + Seconds(e.Stalled())
+		return "was not reading for " + human.Seconds(e.Stalled())
 	case e.New == "":
 		return "cannot write"
 	}
-	return "could not write for " + Seconds(e.Stalled())
+	return "could not write for " + human.Seconds(e.Stalled())
 }
 
 // Stalled returns how long clients could not write to a partition or read as a group, or the time so far if they still

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"kdrill/internal/human"
 )
 
 // Readers returns the members that read a partition: at most one, but any number in a share group.
@@ -30,9 +32,9 @@ func (g *Group) Ahead(p GroupLag) int64 {
 // records were lost or the topic was created again.
 func (p GroupLag) Behind() string {
 	if p.End >= 0 && p.Committed > p.End && p.Lag < 0 {
-		return "-" + Count(-p.Lag)
+		return "-" + human.Count(-p.Lag)
 	}
-	return Count(p.Lag)
+	return human.Count(p.Lag)
 }
 
 // Held returns the number of records that members of a share group have received but not acknowledged, or -1 without

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/internal/human"
 	"kdrill/internal/majority"
 )
 
@@ -69,15 +70,15 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 	case s.Problem != "":
 		return Broken, s.Problem
 	case lost && h.Offline > 0:
-		return Broken, fmt.Sprintf("no quorum, %s offline: %s", Plural(h.Offline, "partition"), serve)
+		return Broken, fmt.Sprintf("no quorum, %s offline: %s", human.Plural(h.Offline, "partition"), serve)
 	case lost && s.Bare:
 		return Broken, "no quorum: " + serve
 	case lost:
 		return Broken, "no quorum, nothing can fail over: " + serve
 	case h.Offline > 0:
-		return Broken, Plural(h.Offline, "partition") + " offline" + s.neededBrokers()
+		return Broken, human.Plural(h.Offline, "partition") + " offline" + s.neededBrokers()
 	case h.BelowMinISR > 0:
-		return Broken, Plural(h.BelowMinISR, "partition") + " below min ISR: acks=all is refused"
+		return Broken, human.Plural(h.BelowMinISR, "partition") + " below min ISR: acks=all is refused"
 	case s.Mode == ModeKRaft && s.Controller < 0 && !s.ControllerUnknown():
 		return Degraded, NoLeader
 	case s.Controller < 0 && !s.Bare && !s.ControllerUnknown():
@@ -87,11 +88,11 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 	case len(mute) > 0:
 		return Degraded, fmt.Sprintf("%s %s", names(mute), mustBroker(s, mute[0]).Error)
 	case h.UnderReplicated > 0:
-		return Degraded, Plural(h.UnderReplicated, "partition") + " under-replicated"
+		return Degraded, human.Plural(h.UnderReplicated, "partition") + " under-replicated"
 	case asked && down > 0:
 		return Degraded, serve
 	case s.counted().Opaque > 0:
-		return Unjudged, "the brokers report no replicas of " + Plural(s.counted().Opaque, "partition")
+		return Unjudged, "the brokers report no replicas of " + human.Plural(s.counted().Opaque, "partition")
 	}
 	return Healthy, ""
 }

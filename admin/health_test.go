@@ -3,8 +3,6 @@ package admin
 import (
 	"testing"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 func TestHealthOfOtherServices(t *testing.T) {
@@ -39,16 +37,5 @@ func TestHealthOfOtherServices(t *testing.T) {
 		if h := Check(s.Without(tt.missing...)); string(h.Level)+" "+h.Why != tt.want {
 			t.Errorf("%s: %+v, want %s", tt.name, h, tt.want)
 		}
-	}
-}
-
-func TestWhatAServiceNeverReportsIsNoError(t *testing.T) {
-	s := &Snapshot{Controller: -1, Mode: ModeKRaft, Unread: map[string]string{
-		UnreadController:    Plain(Unsupported(kmsg.NewPtrDescribeQuorumRequest())),
-		"sizes of broker-1": Plain(Unsupported(kmsg.NewPtrDescribeLogDirsRequest())),
-		"sizes of broker-2": "/data: disk error",
-	}}
-	if why := s.WhyUnread(""); len(why) != 1 || why[0] != "sizes of broker-2: /data: disk error" || !s.ControllerUnknown() {
-		t.Errorf("%q", why)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"kdrill/internal/human"
 )
 
 // UnreadController is the name for the controller in [Snapshot.Unread].
@@ -57,7 +59,7 @@ func (s *Snapshot) Ensemble() string {
 // unknown.
 func (s *Snapshot) Standing(id int32) string {
 	is := func(c Coordinator) bool { return c.ID == id }
-	members := fmt.Sprintf("%s, %s", Plural(len(s.Coordinators), "voter"), Plural(len(s.Observers), "observer"))
+	members := fmt.Sprintf("%s, %s", human.Plural(len(s.Coordinators), "voter"), human.Plural(len(s.Observers), "observer"))
 	for _, list := range [][]Coordinator{s.Coordinators, s.Observers} {
 		i := slices.IndexFunc(list, is)
 		if s.Mode != ModeKRaft || i < 0 {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"kdrill/internal/human"
 )
 
 // Totals are the sums over the partitions of a topic.
@@ -44,7 +46,7 @@ func (t *Topic) Holds() string {
 	if n == 1 {
 		unit = strings.TrimSuffix(unit, "s")
 	}
-	return Count(n) + " " + unit
+	return human.Count(n) + " " + unit
 }
 
 func totalsOf(t *Topic) Totals {

@@ -3,6 +3,8 @@ package admin
 import (
 	"strings"
 	"time"
+
+	"kdrill/internal/human"
 )
 
 // Trend describes how a group's lag has changed over half a minute or more. Consumers commit every few seconds, and
@@ -47,15 +49,15 @@ func (t Trend) Words(lag int64, perSecond float64) (words string, worse bool) {
 	case lag == 0:
 		return "keeps up", false
 	case lag < 0 || t.Over == 0:
-		return Unknown, false
+		return human.Unknown, false
 	case t.Still >= TrendOver:
-		return stopped + Age(t.Still), true
+		return stopped + human.Age(t.Still), true
 	case float64(t.Least) <= 2*written:
 		return "keeps up", false
 	case t.Change > steady:
 		return "rising", true
 	case t.Change < -steady:
-		return "falling, done in " + Age(max(time.Second, t.Done().Round(time.Second))), false
+		return "falling, done in " + human.Age(max(time.Second, t.Done().Round(time.Second))), false
 	}
 	return "steady", false
 }

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 )
 
 func newACLCheck(a *app) *cobra.Command {
@@ -58,7 +58,7 @@ unless the answer is yes.`,
 
 // mayDo answers a single question.
 func (a *app) mayDo(c *cobra.Command, q access.Question) error {
-	return a.withClient(c.Context(), func(client *admin.Client) error {
+	return a.withClient(c.Context(), func(client *kclient.Client) error {
 		rules, err := access.ReadRules(c.Context(), client)
 		if err != nil {
 			return err

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/internal/properties"
 	"kdrill/internal/userfile"
@@ -38,7 +38,7 @@ func newBroker(a *app) *cobra.Command {
 func brokerArg(c *cobra.Command, args []string, all bool) (string, error) {
 	switch {
 	case all && len(args) == 0:
-		return admin.AllBrokers, nil
+		return kclient.AllBrokers, nil
 	case all || len(args) != 1:
 		return "", usagef("%s: name one broker, such as broker-1, or use --entity-default for all brokers", c.CommandPath())
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
 )
 
 // completeAccess adds completion to the flags of a command about access.
@@ -28,7 +28,7 @@ func (a *app) completeAccess(c *cobra.Command) *cobra.Command {
 
 // principalNames returns the principals of all access rules and the users that log in with SCRAM.
 func (a *app) principalNames(ctx context.Context) (names []string) {
-	_ = a.withClient(ctx, func(client *admin.Client) error {
+	_ = a.withClient(ctx, func(client *kclient.Client) error {
 		rules, _ := access.List(ctx, client)
 		for _, r := range rules {
 			names = append(names, r.Principal)

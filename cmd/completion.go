@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 	"kdrill/themes"
@@ -62,7 +63,7 @@ func (a *app) nodeNames(ctx context.Context) (names []string) {
 // seen returns a snapshot of the cluster, empty if no broker answers.
 func (a *app) seen(ctx context.Context, interest admin.Interest) *admin.Snapshot {
 	s := &admin.Snapshot{}
-	_ = a.withClient(ctx, func(client *admin.Client) error {
+	_ = a.withClient(ctx, func(client *kclient.Client) error {
 		if now, err := observe.Once(ctx, client, interest); err == nil {
 			s = now
 		}
@@ -74,7 +75,7 @@ func (a *app) seen(ctx context.Context, interest admin.Interest) *admin.Snapshot
 // namesOf returns the first cells of a list.
 func (a *app) namesOf(page inspect.Page) func(context.Context) []string {
 	return func(ctx context.Context) (names []string) {
-		_ = a.withClientFor(ctx, page, func(client *admin.Client) error {
+		_ = a.withClientFor(ctx, page, func(client *kclient.Client) error {
 			l, err := page.Read(ctx, client)
 			if err == nil {
 				for _, r := range l.Rows {
@@ -169,7 +170,7 @@ func (a *app) completeConfigs(c *cobra.Command) {
 
 // configNames returns the names of topic configs with "=". A cluster without topics cannot list them, so the most common ones are built in.
 func (a *app) configNames(ctx context.Context) (names []string) {
-	_ = a.withClient(ctx, func(client *admin.Client) error {
+	_ = a.withClient(ctx, func(client *kclient.Client) error {
 		s, err := observe.Once(ctx, client, admin.Interest{})
 		if err != nil || len(s.Topics) == 0 {
 			return err

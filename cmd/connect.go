@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/admin/ensemble"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/security"
 	"kdrill/cluster"
@@ -77,11 +78,11 @@ func (conn *connection) checkBootstrap() error {
 
 // adminConfig returns the connection settings for the cluster of the global flags. With --zookeeper alone, ZooKeeper provides the addresses of the
 // brokers.
-func (a *app) adminConfig(ctx context.Context) (admin.Config, error) {
+func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	if err := a.settle(); err != nil {
-		return admin.Config{}, err
+		return kclient.Config{}, err
 	}
-	cfg := admin.Config{
+	cfg := kclient.Config{
 		Bootstrap: a.bootstrap, ZooKeeper: a.zookeeper, Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, Metrics: a.metrics,
 		MayChange: a.mayChange(),
 	}
@@ -293,17 +294,17 @@ func (conn *connection) credentials() ([]ensemble.Credential, error) {
 const coldDeadline = 4 * time.Second
 
 // dial connects to the cluster that the flags name.
-func (a *app) dial(ctx context.Context) (*admin.Client, error) {
+func (a *app) dial(ctx context.Context) (*kclient.Client, error) {
 	cfg, err := a.adminConfig(ctx)
 	if err != nil {
 		return nil, err
 	}
-	return admin.Dial(ctx, cfg)
+	return kclient.Dial(ctx, cfg)
 }
 
 // withClientFor is [app.withClient] for a list or an operation. If that needs no broker, the client connects to none, and the cluster may be
 // down.
-func (a *app) withClientFor(ctx context.Context, work any, do func(*admin.Client) error) error {
+func (a *app) withClientFor(ctx context.Context, work any, do func(*kclient.Client) error) error {
 	if !admin.IsOutside(work) {
 		return a.withClient(ctx, do)
 	}
@@ -311,7 +312,7 @@ func (a *app) withClientFor(ctx context.Context, work any, do func(*admin.Client
 	if err != nil {
 		return err
 	}
-	c, err := admin.Open(cfg)
+	c, err := kclient.Open(cfg)
 	if err != nil {
 		return err
 	}
@@ -320,12 +321,12 @@ func (a *app) withClientFor(ctx context.Context, work any, do func(*admin.Client
 }
 
 // outsideConfig is [app.adminConfig] for work that needs no broker. Without a running cluster, it has no addresses of brokers.
-func (a *app) outsideConfig(ctx context.Context) (admin.Config, error) {
+func (a *app) outsideConfig(ctx context.Context) (kclient.Config, error) {
 	if err := a.settle(); err != nil {
-		return admin.Config{}, err
+		return kclient.Config{}, err
 	}
 	if !a.foreign() && a.commandConfig != "" { // the settings are for the other server
-		return admin.Config{Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, MayChange: a.mayChange(), Warn: a.warnOnce()}, nil
+		return kclient.Config{Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, MayChange: a.mayChange(), Warn: a.warnOnce()}, nil
 	}
 	cfg, err := a.adminConfig(ctx)
 	if _, wrong := errors.AsType[usageError](err); wrong {
@@ -335,7 +336,7 @@ func (a *app) outsideConfig(ctx context.Context) (admin.Config, error) {
 }
 
 // withClient runs do with a connection to the cluster that the flags name.
-func (a *app) withClient(ctx context.Context, do func(*admin.Client) error) error {
+func (a *app) withClient(ctx context.Context, do func(*kclient.Client) error) error {
 	c, err := a.dial(ctx)
 	if err != nil {
 		return err
@@ -349,7 +350,7 @@ func (a *app) withClient(ctx context.Context, do func(*admin.Client) error) erro
 }
 
 // understood adds the cause to an error of a cluster that kdrill did not start.
-func (a *app) understood(ctx context.Context, cfg admin.Config, err error) error {
+func (a *app) understood(ctx context.Context, cfg kclient.Config, err error) error {
 	if err == nil || !a.foreign() {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/doctor"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
@@ -293,7 +294,7 @@ const startOver = 10 * time.Second
 const heapGrowth = 120
 
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
-func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target admin.Config) (tui.Outcome, error) {
+func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {
 	memory.Tune(heapGrowth)
 	defer time.AfterFunc(startOver, memory.ForgetStart).Stop()
 	watched := target

@@ -7,29 +7,30 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/doctor"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 )
 
 // kafka is the console's connection to the cluster. It connects on first use, so that the console opens without a broker. A client from
-// [admin.NewClient] does that, too, but gives up sooner and does not explain why no broker answers.
+// [kclient.NewClient] does that, too, but gives up sooner and does not explain why no broker answers.
 type kafka struct {
-	cfg admin.Config
+	cfg kclient.Config
 
 	mu      sync.Mutex
-	client  *admin.Client
-	outside *admin.Client // for work that needs no broker, nil until it is used
+	client  *kclient.Client
+	outside *kclient.Client // for work that needs no broker, nil until it is used
 }
 
 // clientFor returns the client for a list or an operation. It does not wait for a broker if none is needed.
-func (k *kafka) clientFor(ctx context.Context, work any) (*admin.Client, error) {
+func (k *kafka) clientFor(ctx context.Context, work any) (*kclient.Client, error) {
 	if !admin.IsOutside(work) {
 		return k.dial(ctx)
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.outside == nil {
-		c, err := admin.Open(k.cfg)
+		c, err := kclient.Open(k.cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -38,11 +39,11 @@ func (k *kafka) clientFor(ctx context.Context, work any) (*admin.Client, error) 
 	return k.outside, nil
 }
 
-func (k *kafka) dial(ctx context.Context) (*admin.Client, error) {
+func (k *kafka) dial(ctx context.Context) (*kclient.Client, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.client == nil {
-		c, err := admin.Dial(ctx, k.cfg)
+		c, err := kclient.Dial(ctx, k.cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -54,7 +55,7 @@ func (k *kafka) dial(ctx context.Context) (*admin.Client, error) {
 func (k *kafka) close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	for _, c := range []*admin.Client{k.client, k.outside} {
+	for _, c := range []*kclient.Client{k.client, k.outside} {
 		if c != nil {
 			c.Close()
 		}
@@ -109,7 +110,7 @@ func (k *kafka) Follow(ctx context.Context, throttled bool, tell func([]operate.
 	return err
 }
 
-func (k *kafka) TopicConfigs(ctx context.Context, topic string) ([]admin.ConfigEntry, error) {
+func (k *kafka) TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error) {
 	c, err := k.dial(ctx)
 	if err != nil {
 		return nil, err

@@ -12,24 +12,26 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 // zookeeperConfig returns the connection settings for ZooKeeper, from --zookeeper or the local cluster. It works without a running broker. The
 // address is empty for a cluster in KRaft mode.
-func (a *app) zookeeperConfig(ctx context.Context) (admin.Config, error) {
+func (a *app) zookeeperConfig(ctx context.Context) (kclient.Config, error) {
 	if err := a.settle(); err != nil {
-		return admin.Config{}, err
+		return kclient.Config{}, err
 	}
 	if a.zookeeper != "" {
 		access, err := a.zookeeperAccess()
-		return admin.Config{Bootstrap: a.bootstrap, ZooKeeper: a.zookeeper, ZooKeeperAccess: access, AdminPort: strconv.Itoa(int(a.adminPort))}, err
+		return kclient.Config{Bootstrap: a.bootstrap, ZooKeeper: a.zookeeper, ZooKeeperAccess: access, AdminPort: strconv.Itoa(int(a.adminPort))}, err
 	}
 	return a.adminConfig(ctx)
 }
 
 // withZooKeeper runs do with the settings for ZooKeeper, or returns the reason why there are none.
-func (a *app) withZooKeeper(ctx context.Context, do func(admin.Config) error) error {
+func (a *app) withZooKeeper(ctx context.Context, do func(kclient.Config) error) error {
 	cfg, err := a.zookeeperConfig(ctx)
 	if err != nil {
 		return err
@@ -40,7 +42,7 @@ func (a *app) withZooKeeper(ctx context.Context, do func(admin.Config) error) er
 	if cfg.Mode == admin.ModeKRaft {
 		return errNoEnsemble
 	}
-	return a.withClient(ctx, func(client *admin.Client) error {
+	return a.withClient(ctx, func(client *kclient.Client) error {
 		s, err := observe.Once(ctx, client, admin.Interest{Only: []string{}})
 		switch {
 		case err != nil:
@@ -70,7 +72,7 @@ func newCoordinators(a *app) *cobra.Command {
 				return a.printCoordinators(observe.ReadCoordinators(ctx, cfg))
 			}
 			silent := true
-			err = a.withClient(ctx, func(client *admin.Client) error {
+			err = a.withClient(ctx, func(client *kclient.Client) error {
 				s, err := observe.Once(ctx, client, admin.Interest{Only: []string{}})
 				if err != nil {
 					return err
@@ -97,10 +99,10 @@ func (w *streams) printCoordinators(all []admin.Coordinator) error {
 	table := newColumns("ADDRESS", "ROLE", "ZXID", ">LATENCY MS", ">CONNECTIONS", ">OUTSTANDING", ">SYNCED", ">ZNODES", ">WATCHES", "VERSION")
 	for _, c := range all {
 		if c.Role == "" {
-			table.add(c.Address, "silent", admin.Unknown, admin.Unknown, admin.Unknown, admin.Unknown, admin.Unknown, admin.Unknown, admin.Unknown, admin.Unknown)
+			table.add(c.Address, "silent", human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown, human.Unknown)
 			continue
 		}
-		latency, synced, watches := admin.Unknown, "", int64(-1)
+		latency, synced, watches := human.Unknown, "", int64(-1)
 		if c.LatencyAvg >= 0 {
 			latency = strconv.FormatFloat(c.LatencyAvg, 'f', 1, 64)
 		}
@@ -110,8 +112,8 @@ func (w *streams) printCoordinators(all []admin.Coordinator) error {
 				synced = fmt.Sprintf("%d of %d", d.Synced, len(all)-1)
 			}
 		}
-		table.add(c.Address, c.Role, zxid(c.Zxid), latency, admin.Count(int64(c.Connections)),
-			admin.Count(int64(c.Outstanding)), synced, admin.Count(int64(c.Znodes)), admin.Count(watches), c.Version)
+		table.add(c.Address, c.Role, zxid(c.Zxid), latency, human.Count(int64(c.Connections)),
+			human.Count(int64(c.Outstanding)), synced, human.Count(int64(c.Znodes)), human.Count(watches), c.Version)
 	}
 	table.print(w.out)
 	hidden := map[string][]string{}
@@ -151,10 +153,10 @@ func (a *app) printControllers(s *admin.Snapshot) error {
 		if role == "" {
 			role = "silent"
 		}
-		table.add(s.NameOf(c.ID), c.Address, role, admin.Count(c.Zxid), admin.Count(c.Lag), c.Error)
+		table.add(s.NameOf(c.ID), c.Address, role, human.Count(c.Zxid), human.Count(c.Lag), c.Error)
 	}
 	table.print(a.out)
-	fmt.Fprintf(a.out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(s.Agreed(), admin.Unknown))
+	fmt.Fprintf(a.out, "\nepoch %d  features %s\n", s.ControllerEpoch, cmp.Or(s.Agreed(), human.Unknown))
 	return nil
 }
 
@@ -182,7 +184,7 @@ func controllers(members []admin.Coordinator) (all []controller) {
 
 func zxid(n int64) string {
 	if n < 0 {
-		return admin.Unknown
+		return human.Unknown
 	}
 	return "0x" + strconv.FormatInt(n, 16)
 }

@@ -8,9 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -49,14 +50,14 @@ copy are not copied. If the copy fails, the error message contains the --resume 
 				}
 				return usageError{err}
 			}
-			return a.withClient(cmd.Context(), func(from *admin.Client) error {
+			return a.withClient(cmd.Context(), func(from *kclient.Client) error {
 				switch {
 				case dry:
 					return a.copyRecords(cmd.Context(), from, nil, o)
 				case o.Context == "":
 					return a.copyRecords(cmd.Context(), from, from, o)
 				}
-				return a.toContext(o.Context).withClient(cmd.Context(), func(to *admin.Client) error {
+				return a.toContext(o.Context).withClient(cmd.Context(), func(to *kclient.Client) error {
 					return a.copyRecords(cmd.Context(), from, to, o)
 				})
 			})
@@ -84,7 +85,7 @@ func (a *app) toContext(name string) *app {
 }
 
 // copyRecords copies records, and prints how many went to each topic. If to is nil, it copies nothing, and prints how many would go there.
-func (a *app) copyRecords(ctx context.Context, from, to *admin.Client, o operate.CopyRecords) error {
+func (a *app) copyRecords(ctx context.Context, from, to *kclient.Client, o operate.CopyRecords) error {
 	shown := terminal(a.err)
 	ended := a.linger(ctx)
 	done, failed := o.Copy(ctx, from, to, func(far string) {
@@ -119,7 +120,7 @@ func (a *app) printCopied(done records.Copied, what string) error {
 		if done.Records[topic] == 1 {
 			records = "record"
 		}
-		if _, err := fmt.Fprintf(a.out, "%s %s %s %s\n", admin.Count(done.Records[topic]), records, what, topic); err != nil {
+		if _, err := fmt.Fprintf(a.out, "%s %s %s %s\n", human.Count(done.Records[topic]), records, what, topic); err != nil {
 			return err
 		}
 	}
@@ -127,7 +128,7 @@ func (a *app) printCopied(done records.Copied, what string) error {
 		fmt.Fprintln(a.out, "no record matches")
 	}
 	if done.Left > 0 {
-		fmt.Fprintf(a.out, "%s left out: --to or --value returns nothing for them\n", admin.Count(done.Left))
+		fmt.Fprintf(a.out, "%s left out: --to or --value returns nothing for them\n", human.Count(done.Left))
 	}
 	return nil
 }

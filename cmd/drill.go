@@ -8,11 +8,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -49,7 +49,7 @@ func newDrillList(a *app) *cobra.Command {
 					}
 					continue
 				}
-				table.add(name, admin.Count(int64(len(d.Cases))), d.Title)
+				table.add(name, human.Count(int64(len(d.Cases))), d.Title)
 			}
 			if a.output != "json" {
 				table.print(a.out)
@@ -123,7 +123,7 @@ func newDrillCheck(a *app) *cobra.Command {
 			if err != nil {
 				return usageError{err}
 			}
-			_, err = fmt.Fprintf(a.out, "%s has no mistakes: %s\n", args[0], admin.Plural(len(d.Cases), "case"))
+			_, err = fmt.Fprintf(a.out, "%s has no mistakes: %s\n", args[0], human.Plural(len(d.Cases), "case"))
 			return err
 		},
 	}

@@ -9,12 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 )
 
 type drillFlags struct {
@@ -84,9 +84,9 @@ func (a *app) playDrill(ctx context.Context, f drillFlags, name string) (err err
 	told := teller{app: a}
 	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Beside: a.tidyAfter, Tell: told.tell, Ask: func(topics []string) error {
 		if !f.yes && !terminal(a.in) {
-			return usagef("drill run: the drill writes to %s, which already %s: add --yes to confirm", admin.And(topics), exist(topics))
+			return usagef("drill run: the drill writes to %s, which already %s: add --yes to confirm", human.And(topics), exist(topics))
 		}
-		return a.confirm(ctx, f.yes, fmt.Sprintf("The drill writes to %s, which already %s. Continue?", admin.And(topics), exist(topics)))
+		return a.confirm(ctx, f.yes, fmt.Sprintf("The drill writes to %s, which already %s. Continue?", human.And(topics), exist(topics)))
 	}}
 	run, early := player.Play(ctx)
 	err = errors.Join(a.advise(early), end())

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 )
 
@@ -27,7 +28,7 @@ func newElect(a *app) *cobra.Command {
 				}
 				o.Partitions = append(o.Partitions, admin.TopicPartition{Topic: topic, Partition: int32(n)})
 			}
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				if dry {
 					return a.printPlans(cmd.Context(), client, admin.Interest{}, o)
 				}

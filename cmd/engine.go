@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/apache"
+	"kdrill/internal/human"
 )
 
 func newEngine(a *app) *cobra.Command {
@@ -187,7 +187,7 @@ func (a *app) checkEngines(ctx context.Context, engines apache.Store, names []st
 		}
 	}
 	if unfit > 0 {
-		return fmt.Errorf("%s cannot be started yet", admin.Plural(unfit, "engine"))
+		return fmt.Errorf("%s cannot be started yet", human.Plural(unfit, "engine"))
 	}
 	return nil
 }

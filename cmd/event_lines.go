@@ -9,6 +9,7 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
 
@@ -35,7 +36,7 @@ func (l *eventLines) cells(e admin.Event) [6]string {
 	}
 	since := ""
 	if e.Fault != "" && e.Kind != admin.KindFault {
-		since = fmt.Sprintf("%9s", admin.Since(e.Since))
+		since = fmt.Sprintf("%9s", human.Since(e.Since))
 	}
 	tag, subject, change, note := e.Columns()
 	return [6]string{stamp, since, tag, plain.Line(subject), plain.Line(change), plain.Line(note)}

@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 type eventsFlags struct {
@@ -79,7 +81,7 @@ func (a *app) recordedEvents(ctx context.Context, f eventsFlags) error {
 	}
 	if !f.follow {
 		if hidden > 0 && a.output == "text" {
-			fmt.Fprintf(a.err, "%s in internal topics not shown: --internal shows them\n", admin.Plural(hidden, "change"))
+			fmt.Fprintf(a.err, "%s in internal topics not shown: --internal shows them\n", human.Plural(hidden, "change"))
 		}
 		return nil
 	}
@@ -109,7 +111,7 @@ func (a *app) observeEvents(ctx context.Context, f eventsFlags) error {
 	if err != nil {
 		return err
 	}
-	client, err := admin.Dial(ctx, cfg) // fail now if the cluster is unreachable
+	client, err := kclient.Dial(ctx, cfg) // fail now if the cluster is unreachable
 	if err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/internal/human"
 )
 
 func newFail(a *app) *cobra.Command {
@@ -105,7 +105,7 @@ func (a *app) listFaults(ctx context.Context) error {
 		if a.output == "json" {
 			err = a.printJSON(f)
 		} else {
-			_, err = fmt.Fprintf(a.out, "%s (%s so far)\n", f, admin.Plural(f.Hits, "request"))
+			_, err = fmt.Fprintf(a.out, "%s (%s so far)\n", f, human.Plural(f.Hits, "request"))
 		}
 		if err != nil {
 			return err

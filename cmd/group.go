@@ -7,8 +7,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 )
 
 func newGroup(a *app) *cobra.Command {
@@ -28,7 +30,7 @@ func newGroupDescribe(a *app) *cobra.Command {
 		Short: "Show the members of a group and its lag in each partition",
 		Args:  oneArg("name of the group"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				s, err := observe.Once(cmd.Context(), client, admin.Interest{Group: args[0]})
 				if err != nil {
 					return err
@@ -50,7 +52,7 @@ func newGroupDescribe(a *app) *cobra.Command {
 
 func members(g *admin.Group) string {
 	if n := g.MemberCount(); n >= 0 {
-		return admin.Plural(int(n), "member")
+		return human.Plural(int(n), "member")
 	}
 	return "members unknown"
 }
@@ -60,7 +62,7 @@ func (a *app) printGroup(g *admin.Group) {
 	if epochs != "" {
 		epochs += "  "
 	}
-	fmt.Fprintf(a.out, "%s  %s  %s  coordinator %s  %s  %slag %s\n", g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), members(g), epochs, admin.Count(g.Lag))
+	fmt.Fprintf(a.out, "%s  %s  %s  coordinator %s  %s  %slag %s\n", g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), members(g), epochs, human.Count(g.Lag))
 	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", "MEMBER"}
 	if g.Type == admin.Share {
 		heads = append(heads, ">IN FLIGHT", ">DONE AHEAD")
@@ -69,18 +71,18 @@ func (a *app) printGroup(g *admin.Group) {
 	for _, p := range g.Partitions {
 		committed, reader := "none", ""
 		if p.Committed >= 0 {
-			committed = admin.Count(p.Committed)
+			committed = human.Count(p.Committed)
 		}
 		switch readers := g.Readers(p.Topic, p.Partition); len(readers) {
 		case 0:
 		case 1:
 			reader = readers[0].ClientID + " " + readers[0].Host
 		default:
-			reader = admin.Plural(len(readers), "member")
+			reader = human.Plural(len(readers), "member")
 		}
-		cells := []any{p.Topic, p.Partition, committed, admin.Count(p.End), p.Behind(), reader}
+		cells := []any{p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), reader}
 		if g.Type == admin.Share {
-			cells = append(cells, admin.Count(p.Held()), admin.Count(g.Ahead(p)))
+			cells = append(cells, human.Count(p.Held()), human.Count(g.Ahead(p)))
 		}
 		table.add(cells...)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 )
 
@@ -19,7 +19,7 @@ func (f *changing) flags(c *cobra.Command) *cobra.Command {
 }
 
 func (a *app) changes(c *cobra.Command, f changing, o operate.Operation) error {
-	return a.withClientFor(c.Context(), o, func(client *admin.Client) error {
+	return a.withClientFor(c.Context(), o, func(client *kclient.Client) error {
 		return a.change(c.Context(), client, o, f.dry, f.yes)
 	})
 }

@@ -7,7 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 func newGroups(a *app) *cobra.Command {
@@ -17,7 +19,7 @@ func newGroups(a *app) *cobra.Command {
 		Short:      "List consumer groups with their lag",
 		Args:       noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				s, err := observe.Once(cmd.Context(), client, admin.Interest{Groups: true})
 				if err != nil {
 					return err
@@ -28,7 +30,7 @@ func newGroups(a *app) *cobra.Command {
 				}
 				table := newColumns("GROUP", "TYPE", "STATE", "COORDINATOR", ">MEMBERS", ">LAG")
 				for _, g := range s.Groups {
-					table.add(g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), admin.Count(g.MemberCount()), admin.Count(g.Lag))
+					table.add(g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), human.Count(g.MemberCount()), human.Count(g.Lag))
 				}
 				table.print(a.out)
 				if slices.Contains(s.Hidden, admin.HiddenGroups) {

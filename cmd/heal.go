@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 )
 
 func newHeal(a *app) *cobra.Command {
@@ -45,7 +45,7 @@ func (a *app) heal(ctx context.Context, words []string) error {
 	if proxy, _ := status.Proxy(); len(words) == 0 || slices.Contains(fault.Names(targets), proxy.Name) {
 		ended, failed := fault.HealApplications(ctx, client)
 		if healed += ended; ended > 0 && a.output == "text" {
-			fmt.Fprintf(a.out, "%s of applications ended\n", admin.Plural(ended, "fault"))
+			fmt.Fprintf(a.out, "%s of applications ended\n", human.Plural(ended, "fault"))
 		}
 		err = errors.Join(err, failed)
 	}

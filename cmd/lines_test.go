@@ -18,6 +18,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/connect"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/cluster"
@@ -40,7 +41,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.CreateTopic{Topic: dashed, Partitions: 3, ReplicationFactor: 2, Configs: map[string]string{"retention.ms": "-1"}}, []string{dashed}, map[string]string{"partitions": "3", "replication-factor": "2", "config": "[retention.ms=-1]"}},
 		{operate.AlterConfigs{Topic: dashed, Set: map[string]string{"a": quoted}, Unset: []string{"b"}}, []string{dashed}, map[string]string{"delete-config": "[b]"}},
 		{operate.AlterConfigs{Broker: "1", Set: map[string]string{"ssl.key.password": "hunter2"}, Unset: []string{"b"}}, []string{"1"}, map[string]string{"config": "[ssl.key.password=SECRET]", "delete-config": "[b]"}},
-		{operate.AlterConfigs{Broker: admin.AllBrokers, Unset: []string{"b"}}, nil, map[string]string{"entity-default": "true"}},
+		{operate.AlterConfigs{Broker: kclient.AllBrokers, Unset: []string{"b"}}, nil, map[string]string{"entity-default": "true"}},
 		{operate.AddPartitions{Topic: awkward, Total: 6}, []string{awkward}, map[string]string{"partitions": "6"}},
 		{operate.DeleteTopics{Topics: []string{"a", dashed}}, []string{"a", dashed}, map[string]string{"yes": "true"}},
 		{operate.TruncateTopics{Topics: []string{awkward, quoted}}, []string{awkward, quoted}, map[string]string{"yes": "true"}},

@@ -6,14 +6,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/internal/plain"
 )
 
 // list reads a list and prints it.
 func (a *app) list(cmd *cobra.Command, page inspect.Page) error {
-	return a.withClientFor(cmd.Context(), page, func(client *admin.Client) error {
+	return a.withClientFor(cmd.Context(), page, func(client *kclient.Client) error {
 		l, err := page.Read(cmd.Context(), client)
 		if err != nil {
 			return err
@@ -32,7 +32,7 @@ func (a *app) noted(l *inspect.List) *inspect.List {
 
 // describe reads a list and prints the details of its rows.
 func (a *app) describe(cmd *cobra.Command, page inspect.Page) error {
-	return a.withClientFor(cmd.Context(), page, func(client *admin.Client) error {
+	return a.withClientFor(cmd.Context(), page, func(client *kclient.Client) error {
 		l, err := page.Read(cmd.Context(), client)
 		if err != nil {
 			return err

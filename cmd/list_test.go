@@ -11,12 +11,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 )
 
 // elsewhere is a list that needs no broker.
 type elsewhere struct{ admin.NoBroker }
 
-func (elsewhere) Read(context.Context, *admin.Client) (*inspect.List, error) {
+func (elsewhere) Read(context.Context, *kclient.Client) (*inspect.List, error) {
 	return &inspect.List{Columns: []inspect.Column{{Title: "subject"}}, Rows: []inspect.Row{{ID: "a", Cells: []inspect.Cell{{Text: "orders-value"}}}}}, nil
 }
 

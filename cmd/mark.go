@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 )
@@ -103,8 +103,8 @@ func (a *app) record(ctx context.Context) (*cluster.Client, error) {
 }
 
 // clusterID returns the cluster id from the brokers, empty if they have none.
-func clusterID(ctx context.Context, cfg admin.Config) (string, error) {
-	client, err := admin.Dial(ctx, cfg)
+func clusterID(ctx context.Context, cfg kclient.Config) (string, error) {
+	client, err := kclient.Dial(ctx, cfg)
 	if err != nil {
 		return "", err
 	}

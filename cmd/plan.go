@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 )
@@ -18,7 +19,7 @@ func dryRun(c *cobra.Command, dry *bool) {
 }
 
 // change runs an operation. In a terminal, it first shows the changes and asks for confirmation, unless yes is set. With dry, it only shows them.
-func (a *app) change(ctx context.Context, client *admin.Client, o operate.Operation, dry, yes bool) error {
+func (a *app) change(ctx context.Context, client *kclient.Client, o operate.Operation, dry, yes bool) error {
 	return a.agreed(ctx, dry, yes,
 		func() (operate.Plan, error) { return operate.Preview(ctx, client, o) },
 		func() (any, error) { return o.Do(ctx, client) })
@@ -57,7 +58,7 @@ func (a *app) report(done any, err error) error {
 }
 
 // printPlans prints the changes that operations would make now. interest selects the parts of the cluster to read.
-func (a *app) printPlans(ctx context.Context, client *admin.Client, interest admin.Interest, all ...operate.Operation) error {
+func (a *app) printPlans(ctx context.Context, client *kclient.Client, interest admin.Interest, all ...operate.Operation) error {
 	s, err := observe.Once(ctx, client, interest)
 	if err != nil {
 		return err

@@ -10,8 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 )
 
 // produceFlags has the values of the flags.
@@ -53,7 +54,7 @@ key_schema does the same for the key. The field value_base64 contains the origin
 			if err := f.input.Check(); err != nil {
 				return usageError{err}
 			}
-			return a.withClient(cmd.Context(), func(client *admin.Client) error { return a.produce(cmd.Context(), client, f) })
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error { return a.produce(cmd.Context(), client, f) })
 		},
 	}
 	flags := c.Flags()
@@ -70,7 +71,7 @@ key_schema does the same for the key. The field value_base64 contains the origin
 	return c
 }
 
-func (a *app) produce(ctx context.Context, client *admin.Client, f produceFlags) error {
+func (a *app) produce(ctx context.Context, client *kclient.Client, f produceFlags) error {
 	headers, err := headersOf(f.headers)
 	if err != nil {
 		return err
@@ -152,7 +153,7 @@ func (a *app) readRecords(ctx context.Context, input records.Input, send func(re
 	}()
 	defer func() {
 		if uncommitted > 0 {
-			fmt.Fprintf(a.err, "kdrill: not sent: %s whose transaction was aborted or still open. To send them, remove their field \"transaction\".\n", admin.Plural(uncommitted, "record"))
+			fmt.Fprintf(a.err, "kdrill: not sent: %s whose transaction was aborted or still open. To send them, remove their field \"transaction\".\n", human.Plural(uncommitted, "record"))
 		}
 	}()
 	select {
@@ -188,7 +189,7 @@ func (a *app) showProgress(p *records.Producer) (stop func()) {
 			case <-tick.C:
 				s := p.Progress()
 				control(a.err, "\r")
-				fmt.Fprintf(a.err, "%s sent, %s acknowledged ", admin.Count(s.Sent), admin.Count(s.Acked))
+				fmt.Fprintf(a.err, "%s sent, %s acknowledged ", human.Count(s.Sent), human.Count(s.Acked))
 			}
 		}
 	}()
@@ -231,6 +232,6 @@ func (a *app) printSummary(topic string, s records.Summary) error {
 	}
 	rate := float64(s.Acked) / max(s.Elapsed.Seconds(), 0.001)
 	_, err := fmt.Fprintf(a.out, "%s of %s records acknowledged by %s in %.2f s (%.0f/s, %s), median %v, p99 %v\n",
-		admin.Count(s.Acked), admin.Count(s.Sent), topic, s.Elapsed.Seconds(), rate, admin.Bytes(s.Bytes), s.Median.Round(100*time.Microsecond), s.P99.Round(100*time.Microsecond))
+		human.Count(s.Acked), human.Count(s.Sent), topic, s.Elapsed.Seconds(), rate, human.Bytes(s.Bytes), s.Median.Round(100*time.Microsecond), s.P99.Round(100*time.Microsecond))
 	return err
 }

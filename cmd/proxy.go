@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/internal/certs"
+	"kdrill/internal/human"
 	"kdrill/internal/sameuser"
 	"kdrill/internal/userfile"
 	"kdrill/node/proxy"
@@ -252,7 +252,7 @@ func (a *app) printClients(report apps.Report, width int) {
 	}
 	for _, client := range report.Clients {
 		if client.Unread > 0 {
-			fmt.Fprintf(a.out, "%s of %s could not be read, and only passed through the proxy\n", admin.Plural(int(client.Unread), "request"), client.Name())
+			fmt.Fprintf(a.out, "%s of %s could not be read, and only passed through the proxy\n", human.Plural(int(client.Unread), "request"), client.Name())
 		}
 	}
 	a.printDirect(report)

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 )
 
 func newPS(a *app) *cobra.Command {
@@ -53,7 +53,7 @@ func (a *app) ps(ctx context.Context) error {
 	}
 	for _, c := range recovery.Clocks(&status) {
 		if c.Open() {
-			fmt.Fprintf(a.out, "%s %s ago: %s\n", c.What(), admin.Age(status.At.Sub(c.Fault.At)), a.advice(c.Summary(status.At)))
+			fmt.Fprintf(a.out, "%s %s ago: %s\n", c.What(), human.Age(status.At.Sub(c.Fault.At)), a.advice(c.Summary(status.At)))
 		}
 	}
 	if status.Problem != "" {
@@ -108,8 +108,8 @@ func printNodes(out io.Writer, s cluster.Status) {
 	for _, n := range s.Nodes {
 		pid, uptime, rss, cpu := "-", "-", "-", "-"
 		if n.State.Runs() {
-			pid, uptime = fmt.Sprint(n.PID), admin.Age(s.At.Sub(n.Started))
-			rss, cpu = admin.Memory(n.RSS), admin.Age(n.CPU)
+			pid, uptime = fmt.Sprint(n.PID), human.Age(s.At.Sub(n.Started))
+			rss, cpu = human.Memory(n.RSS), human.Age(n.CPU)
 		}
 		exit := cmp.Or(n.Exit, n.Reason, "-")
 		if n.Exit != "" && n.Reason != "" {

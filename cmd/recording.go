@@ -13,10 +13,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/recording"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/tui"
 )
@@ -108,7 +108,7 @@ func (a *app) exportRecording(ctx context.Context, path string) error {
 			Bytes int64  `json:"bytes"`
 		}{path, info.Size()})
 	}
-	_, err = fmt.Fprintf(a.out, "%s written to %s: %s shows the recording\n", admin.Bytes(info.Size()), path, shell.Command("kdrill replay", path))
+	_, err = fmt.Fprintf(a.out, "%s written to %s: %s shows the recording\n", human.Bytes(info.Size()), path, shell.Command("kdrill replay", path))
 	return err
 }
 

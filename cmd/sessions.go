@@ -6,8 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 func newSessions(a *app) *cobra.Command {
@@ -16,7 +17,7 @@ func newSessions(a *app) *cobra.Command {
 		Short: "List ZooKeeper sessions with their owners, timeouts and ephemeral znodes",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.withZooKeeper(cmd.Context(), func(cfg admin.Config) error {
+			return a.withZooKeeper(cmd.Context(), func(cfg kclient.Config) error {
 				all, err := observe.ReadSessions(cmd.Context(), cfg)
 				if err != nil {
 					return fmt.Errorf("sessions: %w", err)
@@ -26,7 +27,7 @@ func newSessions(a *app) *cobra.Command {
 				}
 				table := newColumns("SESSION", "OWNER", ">TIMEOUT", "CONNECTED", "CLIENT", "AT", "EPHEMERALS")
 				for _, s := range all.List {
-					timeout := admin.Unknown
+					timeout := human.Unknown
 					if s.Timeout > 0 {
 						timeout = s.Timeout.String()
 					}

@@ -8,7 +8,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 func newStatus(a *app) *cobra.Command {
@@ -37,7 +39,7 @@ type clusterStatus struct {
 }
 
 func (a *app) status(ctx context.Context) error {
-	return a.withClient(ctx, func(client *admin.Client) error {
+	return a.withClient(ctx, func(client *kclient.Client) error {
 		s, err := observe.Once(ctx, client, admin.Interest{})
 		if err != nil {
 			return err
@@ -89,7 +91,7 @@ func (s clusterStatus) String() string {
 	if s.Why != "" {
 		b.WriteString(": " + s.Why)
 	}
-	fmt.Fprintf(&b, "\n%s, %s with %s", admin.Plural(s.Brokers, "broker"), admin.Plural(s.Topics, "topic"), admin.Plural(s.Partitions, "partition"))
+	fmt.Fprintf(&b, "\n%s, %s with %s", human.Plural(s.Brokers, "broker"), human.Plural(s.Topics, "topic"), human.Plural(s.Partitions, "partition"))
 	if s.Controller != "" {
 		b.WriteString(", controller " + s.Controller)
 	}

@@ -11,8 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -60,7 +61,7 @@ func newTail(a *app) *cobra.Command {
 			if f.values || a.output == "json" {
 				spec.Most = mostPassedOn
 			}
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				t, err := client.Tail(spec)
 				if err != nil {
 					return err
@@ -189,7 +190,7 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool) error {
 			}
 			if r.Cut != (records.Cut{}) {
 				fmt.Fprintf(a.err, "kdrill: record %d of %s/%d has %s, but only %s are shown; to get the complete value, use %s > FILE\n",
-					r.Offset, r.Topic, r.Partition, admin.Bytes(r.Size()), admin.Bytes(int64(r.Held())),
+					r.Offset, r.Topic, r.Partition, human.Bytes(r.Size()), human.Bytes(int64(r.Held())),
 					shell.Command("kdrill tail", r.Topic).With("--record", fmt.Sprintf("%d/%d", r.Partition, r.Offset)))
 			}
 			line, err := a.recordLine(r, values)

@@ -11,8 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 )
 
 func newTopic(a *app) *cobra.Command {
@@ -49,7 +51,7 @@ func newTopicCreate(a *app) *cobra.Command {
 			if err := o.Check(); err != nil {
 				return usageError{err}
 			}
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				if dry {
 					return a.printPlans(cmd.Context(), client, o.Interest(), o)
 				}
@@ -66,7 +68,7 @@ func newTopicCreate(a *app) *cobra.Command {
 	return c
 }
 
-func (a *app) createTopic(ctx context.Context, client *admin.Client, o operate.CreateTopic) error {
+func (a *app) createTopic(ctx context.Context, client *kclient.Client, o operate.CreateTopic) error {
 	if _, err := o.Do(ctx, client); err != nil {
 		return err
 	}
@@ -77,12 +79,12 @@ func (a *app) createTopic(ctx context.Context, client *admin.Client, o operate.C
 	if a.output == "json" {
 		return a.printJSON(newTopicJSON(s, t))
 	}
-	fmt.Fprintf(a.out, "created %s with %s, replication factor %d\n", t.Name, admin.Plural(len(t.Partitions), "partition"), t.Totals().Replicas)
+	fmt.Fprintf(a.out, "created %s with %s, replication factor %d\n", t.Name, human.Plural(len(t.Partitions), "partition"), t.Totals().Replicas)
 	return nil
 }
 
 // describe reads one topic with its configs.
-func describe(ctx context.Context, client *admin.Client, name string) (*admin.Topic, *admin.Snapshot, error) {
+func describe(ctx context.Context, client *kclient.Client, name string) (*admin.Topic, *admin.Snapshot, error) {
 	s, err := observe.Once(ctx, client, admin.Interest{Offsets: []string{name}, LogDirs: true, Configs: name, Only: []string{name}})
 	if err != nil {
 		return nil, nil, err
@@ -100,7 +102,7 @@ func newTopicDescribe(a *app) *cobra.Command {
 		Short: "Show the partitions and configs of a topic",
 		Args:  oneArg("name of the topic"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				t, s, err := describe(cmd.Context(), client, args[0])
 				if err != nil {
 					return err
@@ -118,7 +120,7 @@ func newTopicDescribe(a *app) *cobra.Command {
 
 func (a *app) printTopic(s *admin.Snapshot, t *admin.Topic) {
 	sum := t.Totals()
-	fmt.Fprintf(a.out, "%s  %s  RF %d  min ISR %s  %s  %s", t.Name, admin.Plural(len(t.Partitions), "partition"), sum.Replicas, minISR(t), t.Holds(), admin.Bytes(sum.Size))
+	fmt.Fprintf(a.out, "%s  %s  RF %d  min ISR %s  %s  %s", t.Name, human.Plural(len(t.Partitions), "partition"), sum.Replicas, minISR(t), t.Holds(), human.Bytes(sum.Size))
 	if t.ID != "" {
 		fmt.Fprintf(a.out, "  id %s", t.ID)
 	}
@@ -129,7 +131,7 @@ func (a *app) printTopic(s *admin.Snapshot, t *admin.Topic) {
 		if first := s.Awaits(&p); first >= 0 {
 			leader += ", " + admin.NodeName(first) + " first"
 		}
-		table.add(p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), admin.IDs(p.Out()), admin.Count(p.Start), admin.Count(p.End), admin.Bytes(p.Size))
+		table.add(p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), admin.IDs(p.Out()), human.Count(p.Start), human.Count(p.End), human.Bytes(p.Size))
 	}
 	table.print(a.out)
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
@@ -162,7 +164,7 @@ func newTopicAlter(a *app) *cobra.Command {
 			if len(all) == 0 {
 				return usagef("topic alter: the change is missing: add --partitions, --config name=value or --delete-config name")
 			}
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				if f.dry || a.asks(f.yes) {
 					if err := a.printPlans(cmd.Context(), client, alter.Interest(), all...); err != nil || f.dry {
 						return err
@@ -210,7 +212,7 @@ func newTopicDelete(a *app) *cobra.Command {
 		Args:  someArgs("topic"),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			ctx, o := cmd.Context(), operate.DeleteTopics{Topics: names}
-			return a.withClient(ctx, func(client *admin.Client) error {
+			return a.withClient(ctx, func(client *kclient.Client) error {
 				if dry {
 					return a.printPlans(ctx, client, o.Interest(), o)
 				}
@@ -237,7 +239,7 @@ func newTopicDelete(a *app) *cobra.Command {
 }
 
 // confirmDelete asks the user to type the name of each topic.
-func (a *app) confirmDelete(ctx context.Context, client *admin.Client, o operate.DeleteTopics) error {
+func (a *app) confirmDelete(ctx context.Context, client *kclient.Client, o operate.DeleteTopics) error {
 	if !terminal(a.in) {
 		return usagef("topic delete %s deletes all records, too: add --yes to confirm", strings.Join(o.Topics, " "))
 	}

@@ -12,7 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 )
 
 type moveFlags struct {
@@ -44,7 +46,7 @@ func newTopicMove(a *app) *cobra.Command {
 				return usageError{err}
 			}
 			ctx := cmd.Context()
-			return a.withClient(ctx, func(client *admin.Client) error {
+			return a.withClient(ctx, func(client *kclient.Client) error {
 				switch {
 				case f.list:
 					return a.printMoves(ctx, client)
@@ -124,7 +126,7 @@ func (f moveFlags) parse(topics []string) (o operate.MoveReplicas, err error) {
 }
 
 // move moves replicas and waits until they are in sync.
-func (a *app) move(ctx context.Context, client *admin.Client, o operate.MoveReplicas, wait bool) (string, error) {
+func (a *app) move(ctx context.Context, client *kclient.Client, o operate.MoveReplicas, wait bool) (string, error) {
 	began, err := o.Begin(ctx, client)
 	switch {
 	case err != nil:
@@ -132,13 +134,13 @@ func (a *app) move(ctx context.Context, client *admin.Client, o operate.MoveRepl
 	case len(began) == 0:
 		return "Nothing to do: all replicas are already on these brokers.", nil
 	case !wait:
-		return "Replicas of " + admin.Plural(len(began), "partition") + " are moving. kdrill topic move --list shows the progress, --verify waits for the end.", nil
+		return "Replicas of " + human.Plural(len(began), "partition") + " are moving. kdrill topic move --list shows the progress, --verify waits for the end.", nil
 	}
 	return a.followMoves(ctx, client, began)
 }
 
 // followMoves shows the progress until all moves end, then removes the throttle and checks that the replicas are on the expected brokers.
-func (a *app) followMoves(ctx context.Context, client *admin.Client, began map[admin.TopicPartition][]int32) (string, error) {
+func (a *app) followMoves(ctx context.Context, client *kclient.Client, began map[admin.TopicPartition][]int32) (string, error) {
 	shown := terminal(a.err)
 	err := operate.Follow(ctx, client, func(moving []operate.Moving) {
 		if shown {
@@ -166,10 +168,10 @@ func (a *app) followMoves(ctx context.Context, client *admin.Client, began map[a
 	if began == nil {
 		return "No replicas are moving.", nil
 	}
-	return "Replicas of " + admin.Plural(len(began), "partition") + " moved.", nil
+	return "Replicas of " + human.Plural(len(began), "partition") + " moved.", nil
 }
 
-func (a *app) printMoves(ctx context.Context, client *admin.Client) error {
+func (a *app) printMoves(ctx context.Context, client *kclient.Client) error {
 	moving, err := operate.Moves(ctx, client)
 	if err != nil {
 		return err
@@ -191,7 +193,7 @@ func (a *app) printMoves(ctx context.Context, client *admin.Client) error {
 	}
 	table := newColumns("PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")
 	for _, m := range moving {
-		table.add(m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(admin.IDs(m.Adding), "-"), cmp.Or(admin.IDs(m.Removing), "-"), admin.Bytes(m.Left))
+		table.add(m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(admin.IDs(m.Adding), "-"), cmp.Or(admin.IDs(m.Removing), "-"), human.Bytes(m.Left))
 	}
 	table.print(a.out)
 	return nil

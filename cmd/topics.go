@@ -9,7 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 func newTopics(a *app) *cobra.Command {
@@ -21,7 +23,7 @@ func newTopics(a *app) *cobra.Command {
 			"RECORDS is the number of offsets from the start to the end of all partitions. A compacted topic has fewer records.",
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.withClient(cmd.Context(), func(client *admin.Client) error {
+			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				s, err := observe.Once(cmd.Context(), client, admin.Interest{AllOffsets: true, LogDirs: true})
 				if err != nil {
 					return err
@@ -95,15 +97,15 @@ func (a *app) printTopics(topics []*admin.Topic) {
 	table := newColumns("TOPIC", ">PARTITIONS", ">RF", ">MIN ISR", ">RECORDS", ">SIZE", ">UNDER-REPLICATED", ">OFFLINE")
 	for _, t := range topics {
 		sum := t.Totals()
-		table.add(t.Name, len(t.Partitions), sum.Replicas, minISR(t), admin.Count(sum.Records), admin.Bytes(sum.Size), sum.UnderReplicated, sum.Offline+sum.New)
+		table.add(t.Name, len(t.Partitions), sum.Replicas, minISR(t), human.Count(sum.Records), human.Bytes(sum.Size), sum.UnderReplicated, sum.Offline+sum.New)
 	}
 	table.print(a.out)
 }
 
-// minISR returns min.insync.replicas, or [admin.Unknown].
+// minISR returns min.insync.replicas, or [human.Unknown].
 func minISR(t *admin.Topic) string {
 	if t.MinISR == 0 {
-		return admin.Unknown
+		return human.Unknown
 	}
 	return strconv.Itoa(t.MinISR)
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/apache"
 	"kdrill/cluster/host"
+	"kdrill/internal/human"
 )
 
 // upFlags has the flags that describe a new cluster.
@@ -128,7 +128,7 @@ func (a *app) up(ctx context.Context, f upFlags) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(a.out, "cluster %s %s: %s, %s, %s timing%s\n", status.Name, verb, admin.Plural(len(spec.Role(cluster.Broker)), "broker"), keepers(spec), status.Timing, took)
+	fmt.Fprintf(a.out, "cluster %s %s: %s, %s, %s timing%s\n", status.Name, verb, human.Plural(len(spec.Role(cluster.Broker)), "broker"), keepers(spec), status.Timing, took)
 	fmt.Fprintf(a.out, "bootstrap  %s\n", strings.Join(status.Bootstrap, ","))
 	if why, err := client.PortConflict(); err == nil && why != "" && !f.given("port") {
 		fmt.Fprintf(a.out, "           not on the usual ports: %s\n", why)
@@ -159,11 +159,11 @@ func patience(client *cluster.Client) time.Duration {
 func keepers(spec cluster.Spec) string {
 	switch controllers := len(spec.Role(cluster.Controller)); {
 	case spec.Mode != cluster.KRaft:
-		return admin.Plural(len(spec.Role(cluster.Coordinator)), "ZooKeeper node")
+		return human.Plural(len(spec.Role(cluster.Coordinator)), "ZooKeeper node")
 	case controllers == 0:
 		return "brokers are controllers too"
 	default:
-		return admin.Plural(controllers, "controller")
+		return human.Plural(controllers, "controller")
 	}
 }
 

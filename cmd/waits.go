@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
 
@@ -85,7 +86,7 @@ func (a *app) printWaits(ctx context.Context, clients []apps.Client) error {
 	for _, g := range groups {
 		a.printHanging(g.From.Local().Format(time.TimeOnly)+"  ", g.Headline())
 		for _, p := range g.Parts {
-			a.printHanging(fmt.Sprintf("  %8s  ", admin.Seconds(p.Took())), p.String())
+			a.printHanging(fmt.Sprintf("  %8s  ", human.Seconds(p.Took())), p.String())
 		}
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // warnOnce returns a function that prints each warning once. Several goroutines may call it.
@@ -55,5 +56,5 @@ func (a *app) grants(text string) string {
 	if !a.foreign() {
 		return text
 	}
-	return admin.WithUser(a.settings().User, text)
+	return kclient.WithUser(a.settings().User, text)
 }

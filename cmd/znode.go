@@ -7,14 +7,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/znodes"
+	"kdrill/internal/human"
 )
 
 // withZnodes runs do with a ZooKeeper session.
 func (a *app) withZnodes(ctx context.Context, do func(*znodes.Client) error) error {
-	return a.withZooKeeper(ctx, func(cfg admin.Config) error {
+	return a.withZooKeeper(ctx, func(cfg kclient.Config) error {
 		return zookeeper{znodes.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess}}.with(ctx, do)
 	})
 }
@@ -67,11 +68,11 @@ func (w *streams) printZnodes(nodes []znodes.Node, total int) error {
 		if n.Stat.Modified.UnixMilli() > 0 {
 			modified = n.Stat.Modified.Format(time.DateTime)
 		}
-		table.add(n.Path, n.Stat.Version, admin.Count(int64(n.Stat.Children)), admin.Count(int64(n.Stat.Length)), modified, owner(n.Stat), znodes.Preview(n.Data, 60))
+		table.add(n.Path, n.Stat.Version, human.Count(int64(n.Stat.Children)), human.Count(int64(n.Stat.Length)), modified, owner(n.Stat), znodes.Preview(n.Data, 60))
 	}
 	table.print(w.out)
 	if more := total - len(nodes); more > 0 {
-		fmt.Fprintf(w.err, "%s more are not shown: --limit %d lists all\n", admin.Count(int64(more)), total)
+		fmt.Fprintf(w.err, "%s more are not shown: --limit %d lists all\n", human.Count(int64(more)), total)
 	}
 	return nil
 }
@@ -164,12 +165,12 @@ func (w *streams) printZnode(client *znodes.Client, n znodes.Node, format znodes
 		fact("modified", n.Stat.Modified.Format("2006-01-02 15:04:05.000")+"  zxid "+zxid(n.Stat.Mzxid))
 		fact("created", n.Stat.Created.Format("2006-01-02 15:04:05.000")+"  zxid "+zxid(n.Stat.Czxid))
 	}
-	fact("children", admin.Count(int64(len(n.Children))))
+	fact("children", human.Count(int64(len(n.Children))))
 	for _, acl := range n.ACL {
 		fact("acl", acl.Scheme+":"+acl.ID+" "+acl.Perms)
 	}
 	text, as := znodes.Show(n.Data, format)
-	fact("data", fmt.Sprintf("%s, %s", admin.Bytes(int64(len(n.Data))), as))
+	fact("data", fmt.Sprintf("%s, %s", human.Bytes(int64(len(n.Data))), as))
 	if len(n.Data) > 0 {
 		fmt.Fprintln(w.out, text)
 	}

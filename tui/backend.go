@@ -16,6 +16,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
 
@@ -116,7 +117,7 @@ func (b *backend) perform(ctx context.Context, a ui.Action, at time.Time) (strin
 			return "", errNoCluster
 		}
 		ended, err := b.proxy.Heal(ctx)
-		return ui.Plural(ended, "fault") + " of applications ended.", err
+		return human.Plural(ended, "fault") + " of applications ended.", err
 	case ui.PlayDrill:
 		return b.play(a)
 	case ui.Measure:

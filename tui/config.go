@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/doctor"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/znodes"
@@ -91,7 +92,7 @@ type Kafka interface {
 	Copy(ctx context.Context, o operate.CopyRecords, report func(string)) (done string, err error)
 	// Follow reports the progress of moving replicas until none moves. Then it removes the throttle, if there is one.
 	Follow(ctx context.Context, throttled bool, report func([]operate.Moving)) error
-	TopicConfigs(ctx context.Context, topic string) ([]admin.ConfigEntry, error)
+	TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error)
 	// Inspect reads a list that no snapshot has.
 	Inspect(ctx context.Context, p inspect.Page) (*inspect.List, error)
 	Tail(ctx context.Context, spec records.Spec) (*records.Tail, error)

@@ -18,6 +18,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/doctor"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/waits"
@@ -403,8 +404,8 @@ func (f *fake) Follow(ctx context.Context, throttled bool, tell func([]operate.M
 	return nil
 }
 
-func (f *fake) TopicConfigs(context.Context, string) ([]admin.ConfigEntry, error) {
-	return []admin.ConfigEntry{
+func (f *fake) TopicConfigs(context.Context, string) ([]kclient.ConfigEntry, error) {
+	return []kclient.ConfigEntry{
 		{Name: "cleanup.policy", Value: "delete", Default: true, Source: "default"},
 		{Name: "min.insync.replicas", Value: "2", Source: "topic", Instead: "1", InsteadOf: "default"},
 	}, f.fail

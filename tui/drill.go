@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
+	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
 
@@ -35,7 +36,7 @@ func (f *feed) playing() bool { return f.data.Drill != nil && f.data.Drill.Ended
 // drillLine is at the top of all other screens while a drill runs.
 func (f *feed) drillLine() ui.Line {
 	r := f.data.Drill
-	line := ui.Line{}.Gap(1).Strong("drill " + r.Drill).Dim("   case " + ui.Count(int64(len(r.Cases))) + " of " + ui.Count(int64(r.Planned)))
+	line := ui.Line{}.Gap(1).Strong("drill " + r.Drill).Dim("   case " + human.Count(int64(len(r.Cases))) + " of " + human.Count(int64(r.Planned)))
 	if n := len(r.Cases); n > 0 {
 		line = line.Gap(3).Text(r.Cases[n-1].Name)
 	}

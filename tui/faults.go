@@ -6,9 +6,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -106,7 +106,7 @@ func (b *backend) heal(h ui.Heal) (string, error) {
 			return "", err
 		}
 		if ended > 0 {
-			healed = append(healed, admin.Plural(ended, "fault")+" of applications")
+			healed = append(healed, human.Plural(ended, "fault")+" of applications")
 		}
 	}
 	if len(healed) == 0 {

@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -260,7 +261,7 @@ func (p *past) line(d ui.Data, now time.Time, replay, lanes bool, t themes.Theme
 	}
 	line := ui.Line{}.Gap(1).Add(themes.Warn, word+" ").Strong(d.Moment(p.At()))
 	if !replay {
-		line = line.Dim("  " + admin.Age(max(0, now.Sub(p.At()))) + " ago")
+		line = line.Dim("  " + human.Age(max(0, now.Sub(p.At()))) + " ago")
 	}
 	if p.Damage != "" {
 		line = line.Gap(2).Add(themes.Warn, "damaged")

@@ -14,6 +14,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -75,7 +76,7 @@ func (b *backend) readAgain(ctx context.Context, spec records.Spec, f func(recor
 	tail.Seen = func(p records.Progress) {
 		if time.Since(reported) > time.Second/2 && p.Of > 0 {
 			reported = time.Now()
-			b.send(saveMsg(fmt.Sprintf("%d %%  %s of %s read", p.Searched*100/p.Of, ui.Count(p.Searched), ui.Count(p.Of))))
+			b.send(saveMsg(fmt.Sprintf("%d %%  %s of %s read", p.Searched*100/p.Of, human.Count(p.Searched), human.Count(p.Of))))
 		}
 	}
 	return tail.Each(ctx, f)

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -82,7 +82,7 @@ func (w *stopwatch) lines(t themes.Theme, now time.Time, width int) []ui.Line {
 		lines = append(lines, w.short(&c, now))
 	}
 	if more := len(newest) - mostClocks; more > 0 {
-		lines = append(lines, ui.Line{}.Gap(1).Dim("and "+ui.Plural(more, "more fault")))
+		lines = append(lines, ui.Line{}.Gap(1).Dim("and "+human.Plural(more, "more fault")))
 	}
 	return lines
 }
@@ -103,7 +103,7 @@ func (w *stopwatch) short(c *recovery.Clock, now time.Time) ui.Line {
 func (w *stopwatch) head(c *recovery.Clock, now time.Time) ui.Line {
 	line := ui.Line{}.Gap(1)
 	if !c.Open() {
-		return line.Add(themes.Good, c.What()+", recovered after "+admin.Seconds(c.Took()))
+		return line.Add(themes.Good, c.What()+", recovered after "+human.Seconds(c.Took()))
 	}
 	line = line.Add(themes.Bad, c.What()).Dim("   " + ago(now.Sub(c.Fault.At)))
 	if why := c.Reason(); why != "" {
@@ -143,20 +143,20 @@ func interruptions(c *recovery.Clock, now time.Time) []ui.Line {
 		longest := slices.MinFunc(stalled, func(a, b recovery.Stall) int { return a.Since.Compare(b.Since) })
 		line = line.Gap(3).Text(longest.Of+" ").Add(themes.Bad, what+fmt.Sprintf(" %.1f s", now.Sub(longest.Since).Seconds()))
 		if others := len(stalled) - 1; others > 0 {
-			line = line.Dim(" and " + ui.Plural(others, "more "+more))
+			line = line.Dim(" and " + human.Plural(others, "more "+more))
 		}
 	}
 	add(c.Stalled, "CANNOT WRITE", "partition")
 	add(c.Unread, "NOT READING", "group")
 	if len(c.Stalled) == 0 && c.Stall > 0 {
-		line = line.Gap(3).Text("could not write for " + admin.Seconds(c.Stall))
+		line = line.Gap(3).Text("could not write for " + human.Seconds(c.Stall))
 	}
 	if len(c.Unread) == 0 && c.ReadStall > 0 {
-		line = line.Gap(3).Text("could not read for " + admin.Seconds(c.ReadStall))
+		line = line.Gap(3).Text("could not read for " + human.Seconds(c.ReadStall))
 	}
 	for i, f := range c.WorstApplications(now) {
 		if i == mostApplications {
-			line = line.Dim(" and " + ui.Plural(len(c.Applications)-i, "more application"))
+			line = line.Dim(" and " + human.Plural(len(c.Applications)-i, "more application"))
 			break
 		}
 		if !f.Waits() {
@@ -181,7 +181,7 @@ func ago(d time.Duration) string {
 	if d < time.Minute {
 		return fmt.Sprintf("%.1f s ago", d.Seconds())
 	}
-	return admin.Age(d) + " ago"
+	return human.Age(d) + " ago"
 }
 
 // steps describes the progress of the recovery.

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -176,9 +177,9 @@ func (m *Model) freshness() ui.Line {
 	case s == nil, s.Problem != "" && s.TopicsAt.IsZero():
 		return ui.Styled(themes.Dim, "no answer yet")
 	case m.data.Stale(s.TopicsAt) > 0:
-		return ui.Styled(themes.Warn, admin.Old(m.data.Stale(s.TopicsAt)))
+		return ui.Styled(themes.Warn, human.Old(m.data.Stale(s.TopicsAt)))
 	case m.data.Stale(s.At) > 0:
-		return ui.Styled(themes.Warn, admin.Old(m.data.Stale(s.At)))
+		return ui.Styled(themes.Warn, human.Old(m.data.Stale(s.At)))
 	}
 	return ui.Styled(themes.Dim, "fresh")
 }

@@ -11,7 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -50,12 +51,12 @@ var Limits = []Limit{
 	{Name: "connection_creation_rate", Title: "connections", Of: "the new connections", IP: true, Words: perSecond, parse: parseRate},
 }
 
-func bytesPerSecond(n float64) string { return admin.Bytes(int64(n)) + "/s" }
+func bytesPerSecond(n float64) string { return human.Bytes(int64(n)) + "/s" }
 func percent(n float64) string        { return strconv.FormatFloat(n, 'f', -1, 64) + "%" }
 func perSecond(n float64) string      { return strconv.FormatFloat(n, 'f', -1, 64) + "/s" }
 
 func parseBytes(text string) (float64, error) {
-	n, err := admin.ParseBytes(strings.TrimSuffix(text, "/s"))
+	n, err := human.ParseBytes(strings.TrimSuffix(text, "/s"))
 	return float64(n), err
 }
 
@@ -161,8 +162,8 @@ const (
 )
 
 // Quotas reads all quotas, sorted by client.
-func Quotas(ctx context.Context, c *admin.Client) ([]Quota, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrDescribeClientQuotasRequest() }, admin.Answered)
+func Quotas(ctx context.Context, c *kclient.Client) ([]Quota, error) {
+	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrDescribeClientQuotasRequest() }, kclient.Answered)
 	if err != nil {
 		return nil, err
 	}
@@ -244,13 +245,13 @@ func Effective(all []Quota, of Client, limit string) *Quota {
 }
 
 // Throttle describes the quota that delays the requests of this program, or returns "" if none does. The user may be unknown.
-func Throttle(ctx context.Context, c *admin.Client, user string) string {
+func Throttle(ctx context.Context, c *kclient.Client, user string) string {
 	delay := c.Throttled()
 	if delay == 0 {
 		return ""
 	}
 	const limit = "request_percentage"
-	text, self := "throttled: the brokers delay requests of kdrill by up to "+admin.Seconds(delay), Client{User: cmp.Or(user, "ANONYMOUS"), ClientID: "kdrill"}
+	text, self := "throttled: the brokers delay requests of kdrill by up to "+human.Seconds(delay), Client{User: cmp.Or(user, "ANONYMOUS"), ClientID: "kdrill"}
 	if all, err := Quotas(ctx, c); err == nil {
 		if q := Effective(all, self, limit); q != nil {
 			return fmt.Sprintf("%s, because %s of %s is %s", text, limit, q.Client, LimitWords(limit, q.Limits[limit]))

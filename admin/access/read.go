@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/internal/shell"
 )
 
@@ -22,13 +23,13 @@ var errOff = &admin.OffError{
 }
 
 // List reads all rules, sorted by resource.
-func List(ctx context.Context, c *admin.Client) ([]Rule, error) {
+func List(ctx context.Context, c *kclient.Client) ([]Rule, error) {
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
 		req := kmsg.NewPtrDescribeACLsRequest()
 		req.ResourceType, req.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
 		req.Operation, req.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny
 		return req
-	}, admin.Answered)
+	}, kclient.Answered)
 	if err != nil {
 		return nil, Explain(err)
 	}
@@ -55,7 +56,7 @@ func Explain(err error) error {
 }
 
 // ReadRules reads everything that decides. Settings that cannot be read are unknown.
-func ReadRules(ctx context.Context, c *admin.Client) (Rules, error) {
+func ReadRules(ctx context.Context, c *kclient.Client) (Rules, error) {
 	list, err := List(ctx, c)
 	if err != nil {
 		return Rules{}, err
@@ -69,8 +70,8 @@ func ReadRules(ctx context.Context, c *admin.Client) (Rules, error) {
 const rangesLevel = 32
 
 // matchesRanges reports whether the brokers' release knows address ranges. Older ones store them without effect.
-func matchesRanges(ctx context.Context, c *admin.Client) (bool, error) {
-	resp, err := c.AskAny(ctx, admin.APIVersions, admin.Answered)
+func matchesRanges(ctx context.Context, c *kclient.Client) (bool, error) {
+	resp, err := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
 	if err != nil {
 		return false, err
 	}
@@ -80,7 +81,7 @@ func matchesRanges(ctx context.Context, c *admin.Client) (bool, error) {
 }
 
 // settings reads the authorizer's settings from the first broker that answers.
-func settings(ctx context.Context, c *admin.Client) Settings {
+func settings(ctx context.Context, c *kclient.Client) Settings {
 	const users, open = "super.users", "allow.everyone.if.no.acl.found"
 	m, err := c.Brokers(ctx)
 	if err != nil {
@@ -98,7 +99,7 @@ func settings(ctx context.Context, c *admin.Client) Settings {
 		}
 		var s Settings
 		for _, r := range resp.(*kmsg.DescribeConfigsResponse).Resources {
-			if err = admin.ProtocolError(r.ErrorCode, r.ErrorMessage); err != nil {
+			if err = kclient.ProtocolError(r.ErrorCode, r.ErrorMessage); err != nil {
 				break
 			}
 			for _, config := range r.Configs {
@@ -120,8 +121,8 @@ func settings(ctx context.Context, c *admin.Client) Settings {
 			return s
 		}
 	}
-	if admin.Denied(err) {
+	if kclient.Denied(err) {
 		return Settings{Unread: "you may not read the brokers' configs"}
 	}
-	return Settings{Unread: fmt.Sprintf("the brokers' configs are unknown (%s)", admin.Plain(err))}
+	return Settings{Unread: fmt.Sprintf("the brokers' configs are unknown (%s)", kclient.Plain(err))}
 }

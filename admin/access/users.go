@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Account is a user whose password Kafka stores. Users that log in otherwise, for example with PLAIN, have none.
@@ -48,18 +48,18 @@ func ParseMechanism(text string) (string, error) {
 }
 
 // Accounts reads all users with SCRAM credentials, sorted by name.
-func Accounts(ctx context.Context, c *admin.Client) ([]Account, error) {
+func Accounts(ctx context.Context, c *kclient.Client) ([]Account, error) {
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
 		req := kmsg.NewPtrDescribeUserSCRAMCredentialsRequest()
 		req.Users = []kmsg.DescribeUserSCRAMCredentialsRequestUser{} // Apache's brokers do not answer if they deny a request with null
 		return req
-	}, admin.Answered)
+	}, kclient.Answered)
 	if err != nil {
 		return nil, err
 	}
 	var all []Account
 	for _, r := range resp.(*kmsg.DescribeUserSCRAMCredentialsResponse).Results {
-		if err := admin.ProtocolError(r.ErrorCode, r.ErrorMessage); err != nil {
+		if err := kclient.ProtocolError(r.ErrorCode, r.ErrorMessage); err != nil {
 			return nil, fmt.Errorf("read user %s: %w", r.User, err)
 		}
 		a := Account{User: r.User}

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // Fault is a fault that the proxy applies to requests of applications. The cluster and its other clients are not
@@ -172,7 +172,7 @@ func (f Fault) String() string {
 	case f.Delay > 0:
 		fmt.Fprintf(&b, " wait %s", time.Duration(f.Delay)*time.Millisecond)
 	case f.Rate > 0:
-		fmt.Fprintf(&b, " transfer at most %s a second for each client", admin.Bytes(f.Rate))
+		fmt.Fprintf(&b, " transfer at most %s a second for each client", human.Bytes(f.Rate))
 	case f.Corrupt:
 		b.WriteString(" get corrupt records")
 	case f.UnknownSchema:

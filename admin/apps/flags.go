@@ -15,7 +15,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -82,7 +82,7 @@ func (f *Flags) Fault(what string) (Fault, error) {
 		fault.Times = 1
 	}
 	if f.rate != "" {
-		if fault.Rate, err = admin.ParseBytes(f.rate); err != nil || fault.Rate == 0 {
+		if fault.Rate, err = human.ParseBytes(f.rate); err != nil || fault.Rate == 0 {
 			return fault, fmt.Errorf("--rate %s: must be a number of bytes per second, such as 1MB", f.rate)
 		}
 	}

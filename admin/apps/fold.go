@@ -3,7 +3,7 @@ package apps
 import (
 	"slices"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // ByProcess joins the clients of each process that has more than a few. Frameworks such as Kafka Streams have several for each thread.
@@ -22,7 +22,7 @@ func ByProcess(all []Client) (joined []Client) {
 		}
 		if _, known := index[who]; !known {
 			index[who], joined = len(joined), append(joined, Client{Identity: who, Errors: map[string]int{}})
-			joined[index[who]].Client = admin.Plural(count[who], "client")
+			joined[index[who]].Client = human.Plural(count[who], "client")
 		}
 		sum := &joined[index[who]]
 		sum.Groups, sum.Writes, sum.Reads = union(sum.Groups, c.Groups), union(sum.Writes, c.Writes), union(sum.Reads, c.Reads)

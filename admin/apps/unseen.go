@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/spelling"
 )
 
@@ -15,7 +16,7 @@ func (r Report) Omitted() string {
 	if r.Forgotten == 0 {
 		return ""
 	}
-	return fmt.Sprintf("not shown: %s that had disconnected, and made room for newer ones in the proxy", admin.Plural(r.Forgotten, "client"))
+	return fmt.Sprintf("not shown: %s that had disconnected, and made room for newer ones in the proxy", human.Plural(r.Forgotten, "client"))
 }
 
 // Unseen returns a sentence for each name in a fault that the proxy has not seen yet. Such a fault is valid, since

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // fakeCluster is a broker that reports a given list of brokers.
@@ -76,7 +76,7 @@ func silent(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func examined(t *testing.T, cfg admin.Config) (wrong []string) {
+func examined(t *testing.T, cfg kclient.Config) (wrong []string) {
 	t.Helper()
 	if err := Examine(t.Context(), cfg, func(f Finding) {
 		if f.Wrong != "" {
@@ -105,7 +105,7 @@ func TestAddressesThatBrokersTellAreVisited(t *testing.T) {
 	nothing := silent(t)
 	at := fakeCluster(t, []string{"kafka2.invalid:9092", nothing, nothing})
 	check(
-		t, examined(t, admin.Config{Bootstrap: []string{at}}),
+		t, examined(t, kclient.Config{Bootstrap: []string{at}}),
 		"broker-3 and broker-4 advertise the same address to clients, "+nothing,
 		"broker-2 advertises kafka2.invalid:9092 to clients (advertised.listeners), which this machine cannot resolve: add kafka2.invalid to the DNS",
 		"broker-3 advertises "+nothing+" to clients (advertised.listeners), which is this machine, where nothing listens on the port: ",
@@ -115,7 +115,7 @@ func TestAddressesThatBrokersTellAreVisited(t *testing.T) {
 // TestBrokersOfTwoClustersAreToldApart: each of them has a ZooKeeper of its own, and believes to be alone.
 func TestBrokersOfTwoClustersAreToldApart(t *testing.T) {
 	one, two := fakeCluster(t, nil, kfake.ClusterID("one")), fakeCluster(t, nil, kfake.ClusterID("two"))
-	check(t, examined(t, admin.Config{Bootstrap: []string{one, two}}), two+" belongs to a different cluster than "+one+": give all brokers")
+	check(t, examined(t, kclient.Config{Bootstrap: []string{one, two}}), two+" belongs to a different cluster than "+one+": give all brokers")
 }
 
 // TestUsersWithoutRightsAreToldSo: for them the cluster looks empty.
@@ -126,7 +126,7 @@ func TestUsersWithoutRightsAreToldSo(t *testing.T) {
 	if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	cfg := admin.Config{Bootstrap: []string{at}, Properties: settings}
+	cfg := kclient.Config{Bootstrap: []string{at}, Properties: settings}
 	check(t, examined(t, cfg), "you are not allowed to list topics: grant the permission with kafka-acls --add --allow-principal User:bob --operation Describe --topic '*'")
 	var wrong []string
 	if err := Write(t.Context(), cfg, func(f Finding) { wrong = append(wrong, f.Error()) }); err != nil {
@@ -158,7 +158,7 @@ func TestABrokerIsNotBlamedForATokenThatIsMissing(t *testing.T) {
 		if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		check(t, examined(t, admin.Config{Bootstrap: []string{at}, Properties: settings}), at+" requires a token, but "+want+": check sasl.oauthbearer.token.endpoint.url")
+		check(t, examined(t, kclient.Config{Bootstrap: []string{at}, Properties: settings}), at+" requires a token, but "+want+": check sasl.oauthbearer.token.endpoint.url")
 	}
 }
 
@@ -168,7 +168,7 @@ func TestAControllerIsNotTakenForABroker(t *testing.T) {
 			r.(*kmsg.ApiVersionsResponse).ApiKeys = append(r.(*kmsg.ApiVersionsResponse).ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key)})
 		}
 	})
-	check(t, examined(t, admin.Config{Bootstrap: []string{at}}), at+" is a controller, not a broker: use the port of a broker")
+	check(t, examined(t, kclient.Config{Bootstrap: []string{at}}), at+" is a controller, not a broker: use the port of a broker")
 }
 
 // TestABrokerThatIsTooBusyForTLSIsNotSaidToLackIt: its kernel takes the connection, and it has no time for the handshake.
@@ -182,7 +182,7 @@ func TestABrokerThatIsTooBusyForTLSIsNotSaidToLackIt(t *testing.T) {
 	if err := os.WriteFile(file, []byte("security.protocol=SSL\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	x, err := newExam(admin.Config{Properties: file}, 50*time.Millisecond)
+	x, err := newExam(kclient.Config{Properties: file}, 50*time.Millisecond)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -224,7 +224,7 @@ func TestNotEveryPortWithTLSIsOneOfKafka(t *testing.T) {
 					conn.Close()
 				}
 			}()
-			x, err := newExam(admin.Config{}, patience)
+			x, err := newExam(kclient.Config{}, patience)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -327,7 +327,7 @@ func TestAFileIsKnownByAnyOfItsSettings(t *testing.T) {
 // TestABrokerThatKdrillStoppedIsStartedByIt: nothing is wrong with its configuration.
 func TestABrokerThatKdrillStoppedIsStartedByIt(t *testing.T) {
 	at := silent(t)
-	cfg := admin.Config{Bootstrap: []string{at}, Stopped: func(address string) (string, string) { return "broker-1 of this machine", "kdrill restart broker-1" }}
+	cfg := kclient.Config{Bootstrap: []string{at}, Stopped: func(address string) (string, string) { return "broker-1 of this machine", "kdrill restart broker-1" }}
 	check(t, examined(t, cfg), at+" belongs to broker-1 of this machine, which is not running: start it with kdrill restart broker-1")
 }
 
@@ -389,6 +389,6 @@ func TestLostPacketsAreTakenForAFirewall(t *testing.T) {
 		defer conn.Close()
 	}
 	_, port, _ := net.SplitHostPort(at)
-	explained := Explain(t.Context(), admin.Config{Bootstrap: []string{at}}, errors.New("silence"))
+	explained := Explain(t.Context(), kclient.Config{Bootstrap: []string{at}}, errors.New("silence"))
 	check(t, []string{explained.Error()}, "does not answer within 2.0 s: a firewall drops packets, or the host is down: start the host if it is down; otherwise open port "+port+" in the firewall or security group of 127.0.0.1")
 }

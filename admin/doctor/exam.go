@@ -15,18 +15,20 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/security"
+	"kdrill/internal/human"
 )
 
 // exam is one examination of a cluster.
 type exam struct {
-	cfg      admin.Config
+	cfg      kclient.Config
 	settings security.Settings
 	patience time.Duration // for one connection
 	tell     func(Finding)
 }
 
-func newExam(cfg admin.Config, patience time.Duration) (*exam, error) {
+func newExam(cfg kclient.Config, patience time.Duration) (*exam, error) {
 	x := &exam{cfg: cfg, patience: patience, tell: func(Finding) {}}
 	if cfg.Properties == "" {
 		return x, nil
@@ -64,7 +66,7 @@ func (x *exam) visits(ctx context.Context, places []place) [][]Finding {
 func (x *exam) login(ctx context.Context, address string, meta **kmsg.MetadataResponse) Finding {
 	cfg := x.cfg
 	cfg.Bootstrap, cfg.Deadline, cfg.Explain = []string{address}, x.patience, nil
-	client, err := admin.NewClient(cfg)
+	client, err := kclient.NewClient(cfg)
 	if err != nil {
 		return Finding{Step: "login", At: address, Wrong: err.Error(), Do: "fix this setting"}
 	}
@@ -95,7 +97,7 @@ func (x *exam) login(ctx context.Context, address string, meta **kmsg.MetadataRe
 		return p.wrong("login", "check sasl.oauthbearer.token.endpoint.url, and the client id and secret for a token endpoint, in "+x.cfg.Properties,
 			"requires a token, but %s did not return one (%v)", none.From, plainly(none.Err))
 	}
-	return p.wrong("login", "read the broker's log", "did not return the list of brokers (%s)", admin.Reason(err))
+	return p.wrong("login", "read the broker's log", "did not return the list of brokers (%s)", kclient.Reason(err))
 }
 
 // token returns an error if there is no token for the login. A client would wait for a token endpoint that hangs as
@@ -118,7 +120,7 @@ const patience = 5 * time.Second
 
 // Examine checks each step of connecting to a cluster and calls tell with each finding. It changes nothing in the
 // cluster.
-func Examine(ctx context.Context, cfg admin.Config, tell func(Finding)) error {
+func Examine(ctx context.Context, cfg kclient.Config, tell func(Finding)) error {
 	x, err := newExam(cfg, patience)
 	if err != nil {
 		return err
@@ -136,7 +138,7 @@ func Examine(ctx context.Context, cfg admin.Config, tell func(Finding)) error {
 }
 
 // Write is the optional last step: it creates a topic, writes and reads a record, and deletes the topic.
-func Write(ctx context.Context, cfg admin.Config, tell func(Finding)) error {
+func Write(ctx context.Context, cfg kclient.Config, tell func(Finding)) error {
 	x, err := newExam(cfg, patience)
 	if err != nil {
 		return err
@@ -166,7 +168,7 @@ func (x *exam) enter(ctx context.Context) (first *kmsg.MetadataResponse) {
 		}
 	}
 	if first != nil {
-		x.say(Finding{Step: "cluster", At: from, Found: fmt.Sprintf("%s, %s", cmp.Or(id(first), "without an id"), admin.Plural(len(first.Brokers), "broker"))})
+		x.say(Finding{Step: "cluster", At: from, Found: fmt.Sprintf("%s, %s", cmp.Or(id(first), "without an id"), human.Plural(len(first.Brokers), "broker"))})
 	}
 	return first
 }

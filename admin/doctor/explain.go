@@ -9,14 +9,14 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // glance is how long an explanation waits for a connection. It is short because the user has already waited.
 const glance = 2 * time.Second
 
 // Explain returns the reason why no broker answers, with advice. what is the client's error.
-func Explain(ctx context.Context, cfg admin.Config, what error) error {
+func Explain(ctx context.Context, cfg kclient.Config, what error) error {
 	x, err := newExam(cfg, glance)
 	if err != nil || len(cfg.Bootstrap) == 0 {
 		return what
@@ -40,26 +40,26 @@ func Explain(ctx context.Context, cfg admin.Config, what error) error {
 
 // Understand explains an error in a cluster that accepted its client: a missing permission, or an advertised address
 // that does not work.
-func Understand(ctx context.Context, cfg admin.Config, what error) error {
+func Understand(ctx context.Context, cfg kclient.Config, what error) error {
 	x, err := newExam(cfg, glance)
 	if _, explained := errors.AsType[Finding](what); explained || err != nil || ctx.Err() != nil {
 		return what
 	}
-	if needs, ok := errors.AsType[*admin.PermissionError](what); ok {
-		return admin.InWords(what, strings.Replace(what.Error(), needs.Error(), needs.For(x.settings.User), 1))
+	if needs, ok := errors.AsType[*kclient.PermissionError](what); ok {
+		return kclient.InWords(what, strings.Replace(what.Error(), needs.Error(), needs.For(x.settings.User), 1))
 	}
-	if admin.Denied(what) {
-		return admin.InWords(what, fmt.Sprintf("%s: %s does not have this permission; an administrator can grant it with kafka-acls --add", admin.Plain(what), cmp.Or(x.settings.User, "this user")))
+	if kclient.Denied(what) {
+		return kclient.InWords(what, fmt.Sprintf("%s: %s does not have this permission; an administrator can grant it with kafka-acls --add", kclient.Plain(what), cmp.Or(x.settings.User, "this user")))
 	}
-	if text := admin.WithUser(x.settings.User, what.Error()); text != what.Error() {
-		return admin.InWords(what, text)
+	if text := kclient.WithUser(x.settings.User, what.Error()); text != what.Error() {
+		return kclient.InWords(what, text)
 	}
 	_, dialed := errors.AsType[*net.OpError](what)
 	_, unnamed := errors.AsType[*net.DNSError](what)
 	if late, ok := errors.AsType[timeout](what); !dialed && !unnamed && !(ok && late.Timeout()) {
 		return what
 	}
-	client, err := admin.NewClient(cfg)
+	client, err := kclient.NewClient(cfg)
 	if err != nil {
 		return what
 	}

@@ -13,8 +13,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/ensemble"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -47,7 +49,7 @@ func (x *exam) coordinators(ctx context.Context) {
 
 // topics checks which topics the user can see.
 func (x *exam) topics(ctx context.Context) {
-	client, err := admin.Dial(ctx, x.cfg)
+	client, err := kclient.Dial(ctx, x.cfg)
 	if err != nil {
 		x.say(Finding{Step: "topics", At: "cluster", Wrong: err.Error(), Do: "try again"})
 		return
@@ -62,7 +64,7 @@ func (x *exam) topics(ctx context.Context) {
 		x.say(Finding{Step: "topics", At: "cluster", Wrong: "you are not allowed to list topics", Do: x.grant("Describe", "--topic '*'")})
 		return
 	}
-	x.say(Finding{Step: "topics", At: "cluster", Found: admin.Plural(len(meta.Topics), "topic") + " visible"})
+	x.say(Finding{Step: "topics", At: "cluster", Found: human.Plural(len(meta.Topics), "topic") + " visible"})
 }
 
 // grant returns the command with which an administrator grants a permission.
@@ -80,7 +82,7 @@ func (x *exam) record(ctx context.Context) (f Finding) {
 		}
 		return f
 	}
-	client, err := admin.Dial(ctx, x.cfg)
+	client, err := kclient.Dial(ctx, x.cfg)
 	if err != nil {
 		return failed("could not connect to write a record", err)
 	}
@@ -110,6 +112,6 @@ func (x *exam) record(ctx context.Context) (f Finding) {
 	if err := tail.Each(reading, func(records.Record) error { read++; return nil }); err != nil || read != 1 {
 		return failed("could not read the record", errors.Join(err, reading.Err()))
 	}
-	f.Found = fmt.Sprintf("written after %s, read after %s", admin.Seconds(written), admin.Seconds(time.Since(began)))
+	f.Found = fmt.Sprintf("written after %s, read after %s", human.Seconds(written), human.Seconds(time.Since(began)))
 	return f
 }

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // visit checks a place as a client would, up to the login. The last finding may be a failure.
@@ -34,7 +34,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 		return append(all, x.unreachable(p, port, err))
 	}
 	defer l.Close()
-	all = append(all, Finding{Step: "connection", At: p.address, Found: "connected after " + admin.Seconds(max(time.Since(began), time.Millisecond))})
+	all = append(all, Finding{Step: "connection", At: p.address, Found: "connected after " + human.Seconds(max(time.Since(began), time.Millisecond))})
 	if x.settings.TLS != nil {
 		secured, state, wrong := x.secure(ctx, p, l)
 		if wrong != nil {
@@ -78,7 +78,7 @@ func (x *exam) unreachable(p place, port string, err error) Finding {
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EACCES):
 		return p.wrong("connection", "start the host if it is down; otherwise open port "+port+" in its firewall", "is unreachable (%v)", plainly(err))
 	case errors.Is(err, context.DeadlineExceeded), isNet && timeout.Timeout():
-		return p.wrong("connection", "start the host if it is down; otherwise open port "+port+" in the firewall or security group of "+host, "does not answer within %s: a firewall drops packets, or the host is down", admin.Seconds(x.patience))
+		return p.wrong("connection", "start the host if it is down; otherwise open port "+port+" in the firewall or security group of "+host, "does not answer within %s: a firewall drops packets, or the host is down", human.Seconds(x.patience))
 	}
 	return p.wrong("connection", "check the network between this machine and the broker", "is unreachable (%v)", plainly(err))
 }

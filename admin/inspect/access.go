@@ -3,15 +3,15 @@ package inspect
 import (
 	"context"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
 )
 
 // Access lists what a principal may do.
 type Access struct{ Principal string }
 
 // Read implements Page.
-func (p Access) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Access) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	rules, err := access.ReadRules(ctx, c)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ type Answered struct {
 }
 
 // Read implements Page.
-func (p Verdicts) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Verdicts) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	rules, err := access.ReadRules(ctx, c)
 	if err != nil {
 		return nil, err

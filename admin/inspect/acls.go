@@ -4,15 +4,15 @@ import (
 	"context"
 	"fmt"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
 )
 
 // ACLs lists the access rules of the cluster.
 type ACLs struct{ access.Filter }
 
 // Read implements Page.
-func (p ACLs) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p ACLs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	rules, err := access.List(ctx, c)
 	if err != nil {
 		return nil, err

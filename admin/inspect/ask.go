@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // answer is the response of one broker, or why there is none.
@@ -20,7 +22,7 @@ type answer struct {
 
 // askBrokers sends a request to all brokers at the same time, or only to the named ones. The answers are sorted by broker.
 // It returns an error if none answers.
-func askBrokers(ctx context.Context, c *admin.Client, only []int32, request func() kmsg.Request) ([]answer, error) {
+func askBrokers(ctx context.Context, c *kclient.Client, only []int32, request func() kmsg.Request) ([]answer, error) {
 	m, err := c.Brokers(ctx)
 	if err != nil {
 		return nil, err
@@ -53,5 +55,5 @@ func askBrokers(ctx context.Context, c *admin.Client, only []int32, request func
 
 // silence returns the note about a broker that did not answer.
 func (a answer) silence(what string) string {
-	return admin.Sentence(fmt.Sprintf("%s of %s are unknown: %s", what, admin.NodeName(a.broker), admin.Reason(a.err)))
+	return human.Sentence(fmt.Sprintf("%s of %s are unknown: %s", what, admin.NodeName(a.broker), kclient.Reason(a.err)))
 }

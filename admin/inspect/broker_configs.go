@@ -4,23 +4,23 @@ import (
 	"context"
 	"slices"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // BrokerConfigs lists the configs of a broker, or those that are set for all brokers.
 type BrokerConfigs struct {
-	Broker string // its ID, or [admin.AllBrokers]
+	Broker string // its ID, or [kclient.AllBrokers]
 	All    bool   // also those with their default
 }
 
 // Read implements Page.
-func (p BrokerConfigs) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p BrokerConfigs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	entries, err := c.BrokerConfigs(ctx, p.Broker)
 	if err != nil {
 		return nil, err
 	}
 	list := &List{Columns: []Column{{Title: "config", Max: 56}, {Title: "value", Fill: true}, {Title: "source"}, {Title: "update mode", Priority: 1}}}
-	slices.SortStableFunc(entries, func(a, b admin.ConfigEntry) int { return configRank(a) - configRank(b) })
+	slices.SortStableFunc(entries, func(a, b kclient.ConfigEntry) int { return configRank(a) - configRank(b) })
 	for _, e := range entries {
 		if p.All || !e.Default {
 			list.Rows = append(list.Rows, configRow(e))
@@ -30,14 +30,14 @@ func (p BrokerConfigs) Read(ctx context.Context, c *admin.Client) (*List, error)
 }
 
 // configRank sorts the configs with a value of their own before the defaults.
-func configRank(e admin.ConfigEntry) int {
+func configRank(e kclient.ConfigEntry) int {
 	if e.Default {
 		return 3
 	}
-	return slices.Index([]string{admin.SourceThisBroker, admin.SourceAllBrokers, admin.SourceFile}, e.Source)
+	return slices.Index([]string{kclient.SourceThisBroker, kclient.SourceAllBrokers, kclient.SourceFile}, e.Source)
 }
 
-func configRow(e admin.ConfigEntry) Row {
+func configRow(e kclient.ConfigEntry) Row {
 	name, value := Strong, Strong
 	if e.Default {
 		name, value = Plain, Faint
@@ -50,11 +50,11 @@ func configRow(e admin.ConfigEntry) Row {
 	if text != e.Value && e.Value != "" {
 		r.Facts = append(r.Facts, Fact{Name: "value", Value: e.Value})
 	}
-	r.Facts = append(r.Facts, Fact{Name: "change", Value: map[admin.UpdateMode]string{
-		admin.ReadOnly: "in the broker's file, with a restart", admin.PerBroker: "while running, one broker at a time", admin.ClusterWide: "while running, for this broker or for all",
+	r.Facts = append(r.Facts, Fact{Name: "change", Value: map[kclient.UpdateMode]string{
+		kclient.ReadOnly: "in the broker's file, with a restart", kclient.PerBroker: "while running, one broker at a time", kclient.ClusterWide: "while running, for this broker or for all",
 	}[e.UpdateMode]})
 	if value, from := e.Without(e.Source); from != "" && !e.Default {
-		r.Facts = append(r.Facts, Fact{Name: "otherwise", Value: admin.ConfigEntry{Name: e.Name, Value: value}.Words() + " (" + from + ")"})
+		r.Facts = append(r.Facts, Fact{Name: "otherwise", Value: kclient.ConfigEntry{Name: e.Name, Value: value}.Words() + " (" + from + ")"})
 	}
 	if e.Doc != "" {
 		r.Facts = append(r.Facts, Fact{Value: e.Doc, State: Faint})

@@ -8,7 +8,9 @@ import (
 	"strconv"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 )
 
 // Brokers lists the brokers with the partitions that lack them, for rolling restarts and updates.
@@ -30,7 +32,7 @@ type Broker struct {
 }
 
 // Read implements Page.
-func (Brokers) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	s, err := observe.Once(ctx, c, admin.Interest{})
 	if err != nil {
 		return nil, err
@@ -53,7 +55,7 @@ func (Brokers) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		list.Rows = append(list.Rows, b.row())
 	}
 	if !unread && slices.Contains(s.Hidden, admin.HiddenTopics) {
-		list.Notes = append(list.Notes, "Topics that you are not allowed to see are not considered ("+admin.Grant("Describe", "--topic", "*")+").")
+		list.Notes = append(list.Notes, "Topics that you are not allowed to see are not considered ("+kclient.Grant("Describe", "--topic", "*")+").")
 	}
 	return list, nil
 }
@@ -111,9 +113,9 @@ func (b Broker) row() Row {
 	case !b.Serves:
 		state, restart = Cell{Text: "down", State: Bad}, Cell{Text: "start it", State: Faint}
 	case len(b.Needed) > 0:
-		restart = Cell{Text: "no: " + admin.Plural(len(b.Needed), "partition") + " need it", State: Warn}
+		restart = Cell{Text: "no: " + human.Plural(len(b.Needed), "partition") + " need it", State: Warn}
 	case b.Needed == nil:
-		restart = Cell{Text: admin.Unknown}
+		restart = Cell{Text: human.Unknown}
 	}
 	lacking := Number(int64(len(b.Lacking)))
 	if b.Lacking == nil {
@@ -134,10 +136,10 @@ func (b Broker) row() Row {
 		if !b.Serves {
 			why = "is down"
 		}
-		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("Under-replicated because %s %s:", r.ID, why), State: Warn}, Fact{Value: admin.And(b.Lacking)})
+		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("Under-replicated because %s %s:", r.ID, why), State: Warn}, Fact{Value: human.And(b.Lacking)})
 	}
 	if len(b.Needed) > 0 {
-		r.Facts = append(r.Facts, Fact{Value: "Without this broker, these would have no leader, or fewer replicas in sync than min.insync.replicas:", State: Warn}, Fact{Value: admin.And(b.Needed)})
+		r.Facts = append(r.Facts, Fact{Value: "Without this broker, these would have no leader, or fewer replicas in sync than min.insync.replicas:", State: Warn}, Fact{Value: human.And(b.Needed)})
 	}
 	if len(r.Facts) == 0 && b.Needed != nil {
 		r.Facts = append(r.Facts, Fact{Value: "All its replicas are in sync.", State: Faint})

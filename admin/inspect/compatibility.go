@@ -7,7 +7,9 @@ import (
 	"sync"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/schemas"
+	"kdrill/internal/human"
 )
 
 // Compatibility lists the global compatibility level, and the contexts and subjects with a level of their own.
@@ -32,7 +34,7 @@ func levelRow(subject string, l schemas.Level) LevelRow {
 const mostLevels = 1000
 
 // Read implements Page.
-func (p Compatibility) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Compatibility) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return nil, err
@@ -52,7 +54,7 @@ func (p Compatibility) Read(ctx context.Context, c *admin.Client) (*List, error)
 		return nil, err
 	}
 	if len(subjects) > mostLevels {
-		list.Notes = append(list.Notes, fmt.Sprintf("Only the first %s subjects were read. Name others.", admin.Count(mostLevels)))
+		list.Notes = append(list.Notes, fmt.Sprintf("Only the first %s subjects were read. Name others.", human.Count(mostLevels)))
 		subjects = subjects[:mostLevels]
 	}
 	for _, subject := range subjects {

@@ -10,6 +10,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
 
@@ -20,7 +22,7 @@ type Connectors struct {
 }
 
 // Read implements Page.
-func (p Connectors) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Connectors) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	workers, err := c.Connect()
 	if err != nil {
 		return nil, err
@@ -79,7 +81,7 @@ func connector(c connect.Connector) Row {
 		Cells: []Cell{
 			{Text: c.Name, State: Strong},
 			{Text: c.Type},
-			{Text: cmp.Or(c.State, admin.Unknown), State: stateOf(c.State)},
+			{Text: cmp.Or(c.State, human.Unknown), State: stateOf(c.State)},
 			tasks,
 			{Text: c.Worker, State: Faint},
 			{Text: problem, State: Bad},

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Features lists the features of the cluster, such as metadata.version, with their levels.
@@ -24,7 +25,7 @@ type Feature struct {
 }
 
 // Read implements Page.
-func (Features) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (Features) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	features, notes, err := ReadFeatures(ctx, c)
 	if err != nil {
 		return nil, err
@@ -52,8 +53,8 @@ func (f *Feature) row() Row {
 }
 
 // ReadFeatures returns the features by name, and notes about brokers that did not answer.
-func ReadFeatures(ctx context.Context, c *admin.Client) (all []*Feature, notes []string, err error) {
-	answers, err := askBrokers(ctx, c, nil, admin.APIVersions)
+func ReadFeatures(ctx context.Context, c *kclient.Client) (all []*Feature, notes []string, err error) {
+	answers, err := askBrokers(ctx, c, nil, kclient.APIVersions)
 	if err != nil {
 		return nil, nil, err
 	}

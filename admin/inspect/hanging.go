@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -22,7 +24,7 @@ type Hanging struct {
 const DefaultLonger = 15 * time.Minute
 
 // Read implements Page.
-func (h Hanging) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (h Hanging) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	found, notes, err := h.find(ctx, c, time.Now())
 	if err != nil {
 		return nil, err
@@ -40,7 +42,7 @@ func (h Hanging) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		list.Rows = append(list.Rows, Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []Cell{
 			{Text: p.TopicPartition.String(), State: Strong},
 			Number(p.OpenSince),
-			{Text: admin.Age(age) + " ago", State: Warn, Order: age.Seconds()},
+			{Text: human.Age(age) + " ago", State: Warn, Order: age.Seconds()},
 			{Text: strconv.FormatInt(p.ID, 10), Order: float64(p.ID)},
 			{Text: fmt.Sprint(p.Epoch)},
 			{Text: p.TransactionalID},
@@ -49,7 +51,7 @@ func (h Hanging) Read(ctx context.Context, c *admin.Client) (*List, error) {
 	return list, nil
 }
 
-func (h Hanging) find(ctx context.Context, c *admin.Client, now time.Time) (hanging []Producer, notes []string, err error) {
+func (h Hanging) find(ctx context.Context, c *kclient.Client, now time.Time) (hanging []Producer, notes []string, err error) {
 	var topics []string
 	if h.Topic != "" {
 		topics = append(topics, h.Topic)
@@ -64,16 +66,16 @@ func (h Hanging) find(ctx context.Context, c *admin.Client, now time.Time) (hang
 	}
 	all, problems := describeProducers(ctx, c, at)
 	for _, problem := range problems {
-		notes = append(notes, admin.Sentence("Some partitions could not be searched: "+problem.Error()))
+		notes = append(notes, human.Sentence("Some partitions could not be searched: "+problem.Error()))
 	}
 	open := slices.DeleteFunc(all, func(p Producer) bool { return p.OpenSince < 0 })
 	old := slices.DeleteFunc(slices.Clone(open), func(p Producer) bool { return now.Sub(time.UnixMilli(p.LastWrite)) <= h.Longer })
 	if recent := len(open) - len(old); recent > 0 {
-		notes = append(notes, fmt.Sprintf("%s with a write in the last %s left out: the coordinators may still end them.", admin.Plural(recent, "open transaction"), admin.Age(h.Longer)))
+		notes = append(notes, fmt.Sprintf("%s with a write in the last %s left out: the coordinators may still end them.", human.Plural(recent, "open transaction"), human.Age(h.Longer)))
 	}
 	hanging, unsure, err := Abandoned(ctx, c, old)
 	if unsure > 0 {
-		notes = append(notes, fmt.Sprintf("Whether %s hang is unknown, because you are not allowed to see all transactional IDs (%s).", admin.Plural(unsure, "more open transaction"), GrantTransactions("*")))
+		notes = append(notes, fmt.Sprintf("Whether %s hang is unknown, because you are not allowed to see all transactional IDs (%s).", human.Plural(unsure, "more open transaction"), GrantTransactions("*")))
 	}
 	return hanging, notes, err
 }
@@ -81,7 +83,7 @@ func (h Hanging) find(ctx context.Context, c *admin.Client, now time.Time) (hang
 // Abandoned returns the producers whose open transaction is unknown to its coordinator. If a coordinator does not answer,
 // nothing is certain, and Abandoned returns an error. unsure counts the producers whose transactional ID may be hidden from
 // the user.
-func Abandoned(ctx context.Context, c *admin.Client, open []Producer) (abandoned []Producer, unsure int, err error) {
+func Abandoned(ctx context.Context, c *kclient.Client, open []Producer) (abandoned []Producer, unsure int, err error) {
 	if len(open) == 0 {
 		return nil, 0, nil
 	}
@@ -118,7 +120,7 @@ func Abandoned(ctx context.Context, c *admin.Client, open []Producer) (abandoned
 }
 
 // OpenAt returns the producer whose transaction began at an offset of a partition.
-func OpenAt(ctx context.Context, c *admin.Client, at admin.TopicPartition, offset int64) (p Producer, leader int32, err error) {
+func OpenAt(ctx context.Context, c *kclient.Client, at admin.TopicPartition, offset int64) (p Producer, leader int32, err error) {
 	m, err := c.Metadata(ctx, at.Topic)
 	if err != nil {
 		return p, -1, err

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // The coordinator does not list a transactional ID that the user may not describe. Its transaction may be in use.
@@ -23,7 +23,7 @@ func TestHiddenTransactionsDoNotHang(t *testing.T) {
 			resp.ClusterAuthorizedOperations = 1 << operation
 			return resp, nil, true
 		})
-		c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: fake.ListenAddrs()})
+		c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: fake.ListenAddrs()})
 		if err != nil {
 			t.Fatal(err)
 		}

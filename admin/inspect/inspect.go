@@ -7,12 +7,13 @@ package inspect
 import (
 	"context"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // Page reads a list. It is a value without state. A page that needs no broker embeds [admin.NoBroker].
 type Page interface {
-	Read(ctx context.Context, c *admin.Client) (*List, error)
+	Read(ctx context.Context, c *kclient.Client) (*List, error)
 }
 
 // List is a table of things, in order.
@@ -69,4 +70,4 @@ const (
 )
 
 // Number returns a cell with a number; negative means unknown.
-func Number(n int64) Cell { return Cell{Text: admin.Count(n), Order: float64(n)} }
+func Number(n int64) Cell { return Cell{Text: human.Count(n), Order: float64(n)} }

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // LogDirs lists the log directories of all brokers, or of some of them.
@@ -73,7 +75,7 @@ func (d LogDir) replicas() (n int) {
 }
 
 // Read implements Page.
-func (p LogDirs) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	all, err := askBrokers(ctx, c, p.Brokers, func() kmsg.Request { return kmsg.NewPtrDescribeLogDirsRequest() })
 	if err != nil {
 		return nil, err
@@ -93,7 +95,7 @@ func (p LogDirs) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		dirs = append(dirs, found...)
 	}
 	if len(dirs) == 0 && denied > 0 {
-		return nil, admin.Permission(kerr.ClusterAuthorizationFailed, int16(kmsg.DescribeLogDirs), "")
+		return nil, kclient.Permission(kerr.ClusterAuthorizationFailed, int16(kmsg.DescribeLogDirs), "")
 	}
 	if p.ByTopic {
 		list.Columns = []Column{{Title: "broker"}, {Title: "directory"}, {Title: "topic", Fill: true}, {Title: "replicas", Right: true}, {Title: "size", Right: true}}
@@ -128,8 +130,8 @@ func (p LogDirs) dirsOf(broker int32, resp *kmsg.DescribeLogDirsResponse) (all [
 	var cordoned []string
 	for _, from := range resp.Dirs {
 		d := LogDir{Broker: broker, Dir: from.Dir, Total: from.TotalBytes, Usable: from.UsableBytes, Topics: []DirTopic{}}
-		if err := admin.ProtocolError(from.ErrorCode, nil); err != nil {
-			d.Error = admin.Plain(err)
+		if err := kclient.ProtocolError(from.ErrorCode, nil); err != nil {
+			d.Error = kclient.Plain(err)
 			if errors.Is(err, kerr.KafkaStorageError) {
 				d.Error = "offline after a disk error: see the broker's log"
 			}
@@ -165,7 +167,7 @@ func (p LogDirs) dirsOf(broker int32, resp *kmsg.DescribeLogDirsResponse) (all [
 	return all
 }
 
-func bytesCell(n int64) Cell { return Cell{Text: admin.Bytes(n), Order: float64(n)} }
+func bytesCell(n int64) Cell { return Cell{Text: human.Bytes(n), Order: float64(n)} }
 
 func (d LogDir) row() Row {
 	state, replicas, moving := Cell{Text: "online", State: Good}, Number(int64(d.replicas())), Number(int64(d.future()))
@@ -200,10 +202,10 @@ func (d LogDir) row() Row {
 
 // words describes the size of a topic in a directory, and replicas that are moving there.
 func (t DirTopic) words() string {
-	text := admin.Bytes(t.Size)
+	text := human.Bytes(t.Size)
 	for _, p := range t.Partitions {
 		if p.Future {
-			text += fmt.Sprintf(", %d is moving here (%s behind)", p.Partition, admin.Count(p.Behind))
+			text += fmt.Sprintf(", %d is moving here (%s behind)", p.Partition, human.Count(p.Behind))
 		}
 	}
 	return text

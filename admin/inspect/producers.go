@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // Producers lists the idempotent and transactional producers that have recently written to partitions.
@@ -36,7 +38,7 @@ type Producer struct {
 }
 
 // Read implements Page.
-func (p Producers) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Producers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	m, err := c.Metadata(ctx, p.Topic)
 	if err != nil {
 		return nil, err
@@ -59,10 +61,10 @@ func (p Producers) Read(ctx context.Context, c *admin.Client) (*List, error) {
 		{Title: "transactional id", Fill: true, Priority: 1},
 	}}
 	for _, problem := range problems {
-		list.Notes = append(list.Notes, admin.Sentence("Some producers are unknown: "+problem.Error()))
+		list.Notes = append(list.Notes, human.Sentence("Some producers are unknown: "+problem.Error()))
 	}
 	if err := nameTransactions(ctx, c, all); err != nil {
-		list.Notes = append(list.Notes, admin.Sentence("Some transactional IDs are unknown: "+err.Error()))
+		list.Notes = append(list.Notes, human.Sentence("Some transactional IDs are unknown: "+err.Error()))
 	}
 	slices.SortFunc(all, func(a, b Producer) int {
 		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(b.LastWrite, a.LastWrite))
@@ -79,7 +81,7 @@ func (p Producers) partitions(m *kmsg.MetadataResponse) (map[int32][]admin.Topic
 	at := map[int32][]admin.TopicPartition{}
 	found := 0
 	for _, t := range m.Topics {
-		if err := admin.Permission(admin.ProtocolError(t.ErrorCode, nil), m.Key(), p.Topic); err != nil && p.Topic != "" {
+		if err := kclient.Permission(kclient.ProtocolError(t.ErrorCode, nil), m.Key(), p.Topic); err != nil && p.Topic != "" {
 			return nil, fmt.Errorf("%s: %w", p.Topic, err)
 		}
 		for _, q := range t.Partitions {
@@ -103,7 +105,7 @@ func (p Producers) partitions(m *kmsg.MetadataResponse) (map[int32][]admin.Topic
 }
 
 // describeProducers returns the producers of partitions, and why some are missing.
-func describeProducers(ctx context.Context, c *admin.Client, at map[int32][]admin.TopicPartition) (all []Producer, problems []error) {
+func describeProducers(ctx context.Context, c *kclient.Client, at map[int32][]admin.TopicPartition) (all []Producer, problems []error) {
 	const atOnce = 500 // as in Apache's kafka-transactions
 	for broker, partitions := range at {
 		if broker < 0 {
@@ -139,7 +141,7 @@ func producersIn(resp *kmsg.DescribeProducersResponse) (all []Producer, err erro
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			at := admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}
-			if refused := admin.Permission(admin.ProtocolError(p.ErrorCode, p.ErrorMessage), resp.Key(), t.Topic); refused != nil {
+			if refused := kclient.Permission(kclient.ProtocolError(p.ErrorCode, p.ErrorMessage), resp.Key(), t.Topic); refused != nil {
 				err = fmt.Errorf("%s: %w", at, refused)
 				continue
 			}
@@ -155,7 +157,7 @@ func producersIn(resp *kmsg.DescribeProducersResponse) (all []Producer, err erro
 }
 
 // nameTransactions adds the transactional IDs to producers. It returns an error if a coordinator did not answer.
-func nameTransactions(ctx context.Context, c *admin.Client, all []Producer) error {
+func nameTransactions(ctx context.Context, c *kclient.Client, all []Producer) error {
 	if len(all) == 0 {
 		return nil
 	}
@@ -173,7 +175,7 @@ type owner struct {
 }
 
 // transactionalIDs returns the owners of producer IDs. An error means that some may be missing.
-func transactionalIDs(ctx context.Context, c *admin.Client, all []Producer) (map[int64]owner, error) {
+func transactionalIDs(ctx context.Context, c *kclient.Client, all []Producer) (map[int64]owner, error) {
 	var ids []int64
 	for _, p := range all {
 		ids = append(ids, p.ID)
@@ -188,7 +190,7 @@ func transactionalIDs(ctx context.Context, c *admin.Client, all []Producer) (map
 	})
 	for _, a := range answers {
 		if a.err != nil {
-			err = errors.New(admin.NodeName(a.broker) + " " + admin.Reason(a.err))
+			err = errors.New(admin.NodeName(a.broker) + " " + kclient.Reason(a.err))
 			continue
 		}
 		for _, t := range a.resp.(*kmsg.ListTransactionsResponse).TransactionStates {
@@ -199,14 +201,14 @@ func transactionalIDs(ctx context.Context, c *admin.Client, all []Producer) (map
 }
 
 func (p Producer) row(now time.Time) Row {
-	last := Cell{Text: admin.Unknown, Order: -1}
+	last := Cell{Text: human.Unknown, Order: -1}
 	if p.LastWrite > 0 {
 		age := max(0, now.Sub(time.UnixMilli(p.LastWrite)))
-		last = Cell{Text: admin.Age(age) + " ago", Order: age.Seconds()}
+		last = Cell{Text: human.Age(age) + " ago", Order: age.Seconds()}
 	}
 	transaction := Cell{Text: "none open", State: Faint, Order: -1}
 	if p.OpenSince >= 0 {
-		transaction = Cell{Text: "open since offset " + admin.Count(p.OpenSince), State: Warn, Order: float64(p.OpenSince)}
+		transaction = Cell{Text: "open since offset " + human.Count(p.OpenSince), State: Warn, Order: float64(p.OpenSince)}
 	}
 	return Row{ID: fmt.Sprintf("%s %d", p.TopicPartition, p.ID), Value: p, Cells: []Cell{
 		Number(int64(p.Partition)),

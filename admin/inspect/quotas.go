@@ -3,15 +3,15 @@ package inspect
 import (
 	"context"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
 )
 
 // Quotas lists the quotas of users, client ids and addresses.
 type Quotas struct{}
 
 // Read implements Page.
-func (p Quotas) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Quotas) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	all, err := access.Quotas(ctx, c)
 	if err != nil {
 		return nil, err
@@ -51,7 +51,7 @@ type Effective struct {
 }
 
 // Read implements Page.
-func (p QuotaOf) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p QuotaOf) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	all, err := access.Quotas(ctx, c)
 	if err != nil {
 		return nil, err

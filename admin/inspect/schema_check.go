@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // SchemaCheck is a list with one row if a schema is compatible with a subject. Otherwise reading it fails.
@@ -24,7 +25,7 @@ type CheckRow struct {
 }
 
 // Read implements Page.
-func (p SchemaCheck) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p SchemaCheck) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return nil, err

@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
+	"kdrill/internal/human"
 )
 
 // SchemaTopics lists the topics whose newest records have a schema, and those that a subject is named after.
@@ -34,7 +35,7 @@ const (
 )
 
 // Read implements Page.
-func (p SchemaTopics) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p SchemaTopics) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return nil, err
@@ -59,7 +60,7 @@ func (p SchemaTopics) Read(ctx context.Context, c *admin.Client) (*List, error) 
 		topics = []string{named[0].Topic}
 	}
 	if len(topics) > mostTopics {
-		list.Notes = append(list.Notes, fmt.Sprintf("Only the records of the first %d of %s topics were read.", mostTopics, admin.Count(int64(len(topics)))))
+		list.Notes = append(list.Notes, fmt.Sprintf("Only the records of the first %d of %s topics were read.", mostTopics, human.Count(int64(len(topics)))))
 		topics = topics[:mostTopics]
 	}
 	found, problems := make([][]TopicSchema, len(topics)), make([]error, len(topics))
@@ -67,7 +68,7 @@ func (p SchemaTopics) Read(ctx context.Context, c *admin.Client) (*List, error) 
 	all := slices.Concat(found...)
 	for i, err := range problems {
 		if err != nil {
-			list.Notes = append(list.Notes, admin.Sentence(fmt.Sprintf("The records of %s could not be read: %v", topics[i], err)))
+			list.Notes = append(list.Notes, human.Sentence(fmt.Sprintf("The records of %s could not be read: %v", topics[i], err)))
 		}
 	}
 	all = slices.DeleteFunc(all, func(s TopicSchema) bool { return p.Subject != "" && schemas.SubjectOf(s.Schema) != p.Subject })
@@ -88,7 +89,7 @@ func (p SchemaTopics) Read(ctx context.Context, c *admin.Client) (*List, error) 
 }
 
 // topicNames returns the names of the topics without Kafka's own.
-func topicNames(ctx context.Context, c *admin.Client) (names []string, err error) {
+func topicNames(ctx context.Context, c *kclient.Client) (names []string, err error) {
 	meta, err := c.Metadata(ctx)
 	if err != nil {
 		return nil, err
@@ -116,7 +117,7 @@ func namedAfter(subjects []schemas.Subject, topics []string) (all []TopicSchema)
 }
 
 // newestSchemas returns the schemas of the newest records of a topic.
-func newestSchemas(ctx context.Context, c *admin.Client, topic string) (all []TopicSchema, err error) {
+func newestSchemas(ctx context.Context, c *kclient.Client, topic string) (all []TopicSchema, err error) {
 	ctx, cancel := context.WithTimeout(ctx, topicTime)
 	defer cancel()
 	tail, err := c.Tail(records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: newestRecords}, Partial: true})

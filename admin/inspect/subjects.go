@@ -10,7 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/schemas"
+	"kdrill/internal/human"
 )
 
 // Subjects lists the subjects of the schema registry.
@@ -30,7 +32,7 @@ type SubjectRow struct {
 }
 
 // Read implements Page.
-func (p Subjects) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Subjects) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return nil, err
@@ -59,7 +61,7 @@ func use(s schemas.Subject) schemas.Use {
 
 func subjectRow(s schemas.Subject) Row {
 	row := SubjectRow{Subject: s.Name, Deleted: s.Deleted, Use: use(s)}
-	kind, name := Cell{Text: admin.Unknown, State: Faint}, Cell{Text: s.Name, State: Strong}
+	kind, name := Cell{Text: human.Unknown, State: Faint}, Cell{Text: s.Name, State: Strong}
 	version, id := Number(-1), Number(-1)
 	if s.Latest != nil {
 		row.Type, row.Version, row.ID = s.Latest.Type.String(), s.Latest.Version, s.Latest.ID
@@ -101,7 +103,7 @@ type VersionRow struct {
 }
 
 // Read implements Page.
-func (p Versions) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Versions) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return nil, err
@@ -115,8 +117,8 @@ func (p Versions) Read(ctx context.Context, c *admin.Client) (*List, error) {
 	list := &List{Columns: []Column{{Title: "version", Right: true}, {Title: "id", Right: true}, {Title: "type"}, {Title: "", Fill: true}}}
 	level, err := registry.Compatibility(ctx, p.Subject)
 	if err != nil {
-		level = schemas.Level{Name: admin.Unknown}
-		list.Notes = append(list.Notes, admin.Sentence("The compatibility level is unknown: "+err.Error()))
+		level = schemas.Level{Name: human.Unknown}
+		list.Notes = append(list.Notes, human.Sentence("The compatibility level is unknown: "+err.Error()))
 	}
 	if p.Only == Latest {
 		versions = latest(versions)
@@ -133,7 +135,7 @@ func (p Versions) Read(ctx context.Context, c *admin.Client) (*List, error) {
 			row.Type = ""
 		}
 		if row.ReferencedBy, err = registry.ReferencedBy(ctx, p.Subject, v.Version); err != nil && !v.Deleted {
-			list.Notes = append(list.Notes, admin.Sentence(fmt.Sprintf("It is unknown what refers to version %d: %v", v.Version, err)))
+			list.Notes = append(list.Notes, human.Sentence(fmt.Sprintf("It is unknown what refers to version %d: %v", v.Version, err)))
 		}
 		list.Rows = append(list.Rows, row.row(v.Schema, level))
 	}
@@ -156,7 +158,7 @@ func (v VersionRow) row(schema sr.Schema, l schemas.Level) Row {
 	}
 	number := fmt.Sprint(v.Version)
 	level := l.Name
-	if level != admin.Unknown {
+	if level != human.Unknown {
 		level += ", " + l.Source()
 	}
 	references := make([]string, len(v.References))
@@ -165,7 +167,7 @@ func (v VersionRow) row(schema sr.Schema, l schemas.Level) Row {
 	}
 	id, kind := Cell{Text: fmt.Sprint(v.ID), Order: float64(v.ID)}, Cell{Text: schemas.TypeName(schema.Type)}
 	if v.Problem != "" {
-		id, kind = Number(-1), Cell{Text: admin.Unknown}
+		id, kind = Number(-1), Cell{Text: human.Unknown}
 	}
 	return Row{
 		ID: number, Value: v, Text: schemas.Text(schema),
@@ -188,7 +190,7 @@ type SchemaDiff struct {
 }
 
 // Read implements Page.
-func (p SchemaDiff) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p SchemaDiff) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return nil, err

@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // Transactions lists the transactional IDs of the cluster with their current or last transaction.
@@ -48,7 +50,7 @@ func (t Transaction) Ending() string {
 }
 
 // Read implements Page.
-func (p Transactions) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Transactions) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	all, notes, err := p.find(ctx, c, time.Now())
 	if err != nil {
 		return nil, err
@@ -73,15 +75,15 @@ func (p Transactions) Read(ctx context.Context, c *admin.Client) (*List, error) 
 }
 
 // hidesTransactions reports whether the cluster may hide transactional IDs from the user, because the user does not administer it.
-func hidesTransactions(ctx context.Context, c *admin.Client) bool {
+func hidesTransactions(ctx context.Context, c *kclient.Client) bool {
 	return slices.Contains(c.Hidden(ctx), admin.HiddenTopics)
 }
 
 // GrantTransactions returns the command that allows a user to see a transactional ID, or all of them.
-func GrantTransactions(id string) string { return admin.Grant("Describe", "--transactional-id", id) }
+func GrantTransactions(id string) string { return kclient.Grant("Describe", "--transactional-id", id) }
 
 // NoTransaction returns the error for a transactional ID that is not listed.
-func NoTransaction(ctx context.Context, c *admin.Client, id string) error {
+func NoTransaction(ctx context.Context, c *kclient.Client, id string) error {
 	if hidesTransactions(ctx, c) {
 		return fmt.Errorf("there is no transactional ID %s, or you are not allowed to see it (%s): kdrill transactions lists the others", id, GrantTransactions(id))
 	}
@@ -89,7 +91,7 @@ func NoTransaction(ctx context.Context, c *admin.Client, id string) error {
 }
 
 // find returns the transactions, the longest open ones first, and notes about brokers that did not answer.
-func (p Transactions) find(ctx context.Context, c *admin.Client, now time.Time) (all []Transaction, notes []string, err error) {
+func (p Transactions) find(ctx context.Context, c *kclient.Client, now time.Time) (all []Transaction, notes []string, err error) {
 	answers, err := askBrokers(ctx, c, nil, func() kmsg.Request { return kmsg.NewPtrListTransactionsRequest() })
 	if err != nil {
 		return nil, nil, err
@@ -128,7 +130,7 @@ func (p Transactions) find(ctx context.Context, c *admin.Client, now time.Time) 
 const describedAtOnce = 1000
 
 // describeTransactions asks a coordinator for its transactions. IDs that have expired meanwhile are left out.
-func describeTransactions(ctx context.Context, c *admin.Client, coordinator int32, ids []string) (all []Transaction, err error) {
+func describeTransactions(ctx context.Context, c *kclient.Client, coordinator int32, ids []string) (all []Transaction, err error) {
 	for some := range slices.Chunk(ids, describedAtOnce) {
 		req := kmsg.NewPtrDescribeTransactionsRequest()
 		req.TransactionalIDs = some
@@ -137,7 +139,7 @@ func describeTransactions(ctx context.Context, c *admin.Client, coordinator int3
 			return all, err
 		}
 		for _, s := range resp.(*kmsg.DescribeTransactionsResponse).TransactionStates {
-			if err := admin.Permission(admin.ProtocolError(s.ErrorCode, nil), resp.Key(), s.TransactionalID); errors.Is(err, kerr.TransactionalIDNotFound) {
+			if err := kclient.Permission(kclient.ProtocolError(s.ErrorCode, nil), resp.Key(), s.TransactionalID); errors.Is(err, kerr.TransactionalIDNotFound) {
 				continue
 			} else if err != nil {
 				return all, fmt.Errorf("%s: %w", s.TransactionalID, err)
@@ -165,7 +167,7 @@ func (t Transaction) row() Row {
 	state, age := Cell{Text: t.State, State: Faint}, Cell{Text: "-", State: Faint, Order: -1}
 	timeout := time.Duration(t.Timeout) * time.Millisecond
 	if t.Open() {
-		state.State, age = Plain, Cell{Text: admin.Age(t.age), Order: t.age.Seconds()}
+		state.State, age = Plain, Cell{Text: human.Age(t.age), Order: t.age.Seconds()}
 		if t.age > timeout {
 			age.State = Warn
 		}
@@ -173,14 +175,14 @@ func (t Transaction) row() Row {
 	r := Row{ID: t.ID, Value: t, Cells: []Cell{
 		{Text: t.ID, State: Strong},
 		state, age,
-		{Text: admin.Age(timeout), State: Faint, Order: timeout.Seconds()},
+		{Text: human.Age(timeout), State: Faint, Order: timeout.Seconds()},
 		{Text: admin.NodeName(t.Coordinator), State: Faint},
 		{Text: fmt.Sprint(t.ProducerID), Order: float64(t.ProducerID)},
 		{Text: fmt.Sprint(t.Epoch), State: Faint, Order: float64(t.Epoch)},
 		Number(int64(len(t.Partitions))),
 	}}
 	if len(t.Partitions) > 0 {
-		r.Facts = append(r.Facts, Fact{Name: "writes to", Value: admin.And(t.Partitions)})
+		r.Facts = append(r.Facts, Fact{Name: "writes to", Value: human.And(t.Partitions)})
 	}
 	switch {
 	case t.Open() && t.age > timeout:

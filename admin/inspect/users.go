@@ -4,15 +4,16 @@ import (
 	"context"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // Users lists the users that log in with SCRAM.
 type Users struct{}
 
 // Read implements Page.
-func (p Users) Read(ctx context.Context, c *admin.Client) (*List, error) {
+func (p Users) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	all, err := access.Accounts(ctx, c)
 	if err != nil {
 		return nil, err
@@ -27,7 +28,7 @@ func (Users) List(all []access.Account) *List {
 		var mechanisms, iterations []string
 		for _, c := range a.Credentials {
 			mechanisms = append(mechanisms, c.Mechanism)
-			if text := admin.Count(int64(c.Iterations)); len(iterations) == 0 || iterations[0] != text {
+			if text := human.Count(int64(c.Iterations)); len(iterations) == 0 || iterations[0] != text {
 				iterations = append(iterations, text)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // While no controller leads, a KRaft broker does not answer requests that it forwards to the controller.
@@ -19,7 +20,7 @@ func TestWithoutAControllerBrokersStillAnswer(t *testing.T) {
 	f := newFake(t, 2, kfake.SeedTopics(2, "orders"))
 	f.offering(t, describeQuorum)
 	f.held.Store(describeQuorum)
-	o := observe(t, admin.Config{Bootstrap: f.addrs, Interval: 50 * time.Millisecond}, admin.Everything())
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 50 * time.Millisecond}, admin.Everything())
 	var s *admin.Snapshot
 	for range 20 { // enough to repeat every query
 		var last time.Time
@@ -66,7 +67,7 @@ func TestWhatIsRefusedIsUnknownAndSaysWhy(t *testing.T) {
 		g.Group, g.ErrorCode = "billing", kerr.GroupAuthorizationFailed.Code
 		r.Groups, r.ErrorCode = append(r.Groups, g), g.ErrorCode
 	})
-	if g := look().Groups[0]; g.Lag != -1 || g.Error != "committed offsets: you may not see the offsets: an administrator can allow it with "+admin.Grant("Describe", "--group", "billing") || len(g.Partitions) > 0 {
+	if g := look().Groups[0]; g.Lag != -1 || g.Error != "committed offsets: you may not see the offsets: an administrator can allow it with "+kclient.Grant("Describe", "--group", "billing") || len(g.Partitions) > 0 {
 		t.Errorf("%+v", g)
 	}
 	answering(f, kmsg.NewPtrListGroupsRequest(), func(r *kmsg.ListGroupsResponse) { r.ErrorCode = kerr.CoordinatorNotAvailable.Code })
@@ -89,8 +90,8 @@ func TestWhatIsRefusedIsUnknownAndSaysWhy(t *testing.T) {
 	for what, why := range map[string]string{
 		"groups of broker-0":  kerr.CoordinatorNotAvailable.Description,
 		"sizes of broker-0":   "/data: " + kerr.KafkaStorageError.Description,
-		"offsets of broker-0": "orders/0: you may not see the offsets of the topic: an administrator can allow it with " + admin.Grant("Describe", "--topic", "orders"),
-		"min.insync.replicas": "orders: you may not read the configs: an administrator can allow it with " + admin.Grant("DescribeConfigs", "--topic", "orders"),
+		"offsets of broker-0": "orders/0: you may not see the offsets of the topic: an administrator can allow it with " + kclient.Grant("Describe", "--topic", "orders"),
+		"min.insync.replicas": "orders: you may not read the configs: an administrator can allow it with " + kclient.Grant("DescribeConfigs", "--topic", "orders"),
 	} {
 		if got := s.Unread[what]; got != strings.TrimSuffix(why, ".") {
 			t.Errorf("%s: %q, want %q", what, got, why)

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // BenchmarkFirstRow prints how long it takes from the start of an observer to its first snapshot, with 1,000 topics
@@ -18,7 +19,7 @@ func BenchmarkFirstRow(b *testing.B) {
 	var worst time.Duration
 	for b.Loop() {
 		begun := time.Now()
-		o := New(admin.Config{Bootstrap: f.addrs})
+		o := New(kclient.Config{Bootstrap: f.addrs})
 		o.SetInterest(admin.Everything())
 		ctx, stop := context.WithCancel(b.Context())
 		done := make(chan error, 1)

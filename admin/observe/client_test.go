@@ -12,11 +12,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
-func dial(t *testing.T, f *fake, mode admin.Mode) *admin.Client {
+func dial(t *testing.T, f *fake, mode admin.Mode) *kclient.Client {
 	t.Helper()
-	c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.addrs, Mode: mode, Deadline: time.Minute})
+	c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.addrs, Mode: mode, Deadline: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -64,11 +65,11 @@ func TestRolesResolveToNodes(t *testing.T) {
 }
 
 func TestAClientOfNothingFailsWithWhatToDo(t *testing.T) {
-	_, err := admin.Dial(t.Context(), admin.Config{Bootstrap: []string{"127.0.0.1:1", "no-such-host.invalid:9092"}})
+	_, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: []string{"127.0.0.1:1", "no-such-host.invalid:9092"}})
 	if err == nil || !strings.HasPrefix(err.Error(), "no broker of 127.0.0.1:1,no-such-host.invalid:9092 answers (") || !strings.HasSuffix(err.Error(), "or name another with --bootstrap-server") {
 		t.Errorf("%v", err)
 	}
-	if _, err := admin.Dial(t.Context(), admin.Config{}); err == nil {
+	if _, err := kclient.Dial(t.Context(), kclient.Config{}); err == nil {
 		t.Error("dialled nothing")
 	}
 }
@@ -78,7 +79,7 @@ func TestLogInsOverSASL(t *testing.T) {
 	for password, works := range map[string]bool{"s3cret": true, "wr0ng": false} {
 		path := writeProperties(t, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\n"+
 			`sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="`+password+`";`)
-		c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.addrs, Properties: path, Deadline: 10 * time.Second})
+		c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.addrs, Properties: path, Deadline: 10 * time.Second})
 		if works != (err == nil) {
 			t.Errorf("%s: %v", password, err)
 		}
@@ -88,7 +89,7 @@ func TestLogInsOverSASL(t *testing.T) {
 			t.Errorf("%v", err)
 		}
 	}
-	if _, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.addrs}); err == nil || !strings.Contains(err.Error(), "--command-config") {
+	if _, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.addrs}); err == nil || !strings.Contains(err.Error(), "--command-config") {
 		t.Errorf("without a log-in: %v", err)
 	}
 }

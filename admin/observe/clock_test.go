@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/watch"
 	"kdrill/internal/layout"
 )
@@ -15,7 +16,7 @@ func TestChangesAreDatedByOurClock(t *testing.T) {
 		start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 		ours := func(ms int) time.Time { return start.Add(ahead + time.Duration(ms)*time.Millisecond) }
 		theirs := func(ms int) time.Time { return start.Add(time.Duration(ms) * time.Millisecond) }
-		w := newWorld(admin.Config{ZooKeeper: "z1"})
+		w := newWorld(kclient.Config{ZooKeeper: "z1"})
 		apply := func(ms int, all ...watch.Update) {
 			for _, u := range all {
 				w.applyWatch(u, ours(ms))

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // minISRUnknown returns the topics whose min.insync.replicas is unknown.
@@ -35,7 +35,7 @@ const (
 	configs = "configs" // all configs of one topic
 )
 
-func readMinISR(ctx context.Context, c *admin.Client, topics []string, post func(func(*world))) {
+func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post func(func(*world))) {
 	for chunk := range slices.Chunk(topics, configsAtOnce) {
 		resp, err := c.DescribeConfigs(ctx, chunk, minISRs)
 		if err != nil {
@@ -45,7 +45,7 @@ func readMinISR(ctx context.Context, c *admin.Client, topics []string, post func
 		post(func(w *world) {
 			w.noteUnread(minISRs, nil)
 			for _, r := range resp.Resources {
-				if err := admin.Permission(admin.ProtocolError(r.ErrorCode, r.ErrorMessage), resp.Key(), r.ResourceName); err != nil && !kerr.IsRetriable(err) { // for example, because the topic was just deleted
+				if err := kclient.Permission(kclient.ProtocolError(r.ErrorCode, r.ErrorMessage), resp.Key(), r.ResourceName); err != nil && !kerr.IsRetriable(err) { // for example, because the topic was just deleted
 					w.noteUnread(minISRs, fmt.Errorf("%s: %w", r.ResourceName, err))
 				}
 				if t, ok := w.topics[r.ResourceName]; ok && r.ErrorCode == 0 && len(r.Configs) > 0 && r.Configs[0].Value != nil {
@@ -58,7 +58,7 @@ func readMinISR(ctx context.Context, c *admin.Client, topics []string, post func
 	}
 }
 
-func readConfigs(ctx context.Context, c *admin.Client, topic string, post func(func(*world))) {
+func readConfigs(ctx context.Context, c *kclient.Client, topic string, post func(func(*world))) {
 	entries, err := c.TopicConfigs(ctx, topic)
 	if err != nil {
 		post(func(w *world) { w.noteUnread(configs, err) })
@@ -67,7 +67,7 @@ func readConfigs(ctx context.Context, c *admin.Client, topic string, post func(f
 	own, inherited := map[string]string{}, map[string]string{}
 	for _, e := range entries {
 		switch {
-		case e.Source != admin.SourceTopic:
+		case e.Source != kclient.SourceTopic:
 			inherited[e.Name] = e.Value
 		case e.InsteadOf != "":
 			inherited[e.Name] = e.Instead

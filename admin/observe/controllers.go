@@ -11,13 +11,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Controllers reads the quorum of a KRaft cluster from its controllers, without a broker. Their addresses are in
 // cfg.Controllers or cfg.Bootstrap.
-func Controllers(ctx context.Context, cfg admin.Config) (*admin.Snapshot, error) {
+func Controllers(ctx context.Context, cfg kclient.Config) (*admin.Snapshot, error) {
 	cfg.Bootstrap = slices.Concat(cfg.Controllers, cfg.Bootstrap)
-	c, err := admin.Open(cfg)
+	c, err := kclient.Open(cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +39,7 @@ func Controllers(ctx context.Context, cfg admin.Config) (*admin.Snapshot, error)
 	readMode(ctx, c, look.post)
 	readQuorum(ctx, c, all, look.post)
 	if len(look.world.coordinators) == 0 {
-		return nil, admin.ErrNoController
+		return nil, kclient.ErrNoController
 	}
 	return look.world.snapshot(time.Now()), nil
 }

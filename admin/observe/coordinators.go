@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/ensemble"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // askCoordinator queries a ZooKeeper node, including details if a screen shows them.
@@ -42,7 +43,7 @@ func silent(address string, limit time.Duration, err error) error {
 	if errors.Is(err, ensemble.ErrNoQuorum) || errors.Is(err, ensemble.ErrSilent) {
 		return err
 	}
-	return admin.Unanswered(address, limit, err)
+	return kclient.Unanswered(address, limit, err)
 }
 
 // applyCoordinator processes an answer or an error. A silent node keeps its last values.
@@ -52,7 +53,7 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 		switch {
 		case known.Address != address:
 		case err != nil:
-			known.Error, known.Role = admin.Reason(err), ""
+			known.Error, known.Role = kclient.Reason(err), ""
 		default:
 			if c.Details == nil { // details were not requested
 				c.Details = known.Details

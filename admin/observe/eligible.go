@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // askEligible is the name of this query in observation.busy.
@@ -32,7 +33,7 @@ func (w *world) weak() (names []string) {
 
 // readEligible asks any broker which replicas may lead. Versions of Kafka before 3.8 cannot answer; there, only
 // replicas in sync may lead.
-func readEligible(ctx context.Context, c *admin.Client, topics []string, post func(func(*world))) {
+func readEligible(ctx context.Context, c *kclient.Client, topics []string, post func(func(*world))) {
 	for cursor := (*kmsg.DescribeTopicPartitionsRequestCursor)(nil); len(topics) > 0; {
 		resp, err := c.AskAny(ctx, func() kmsg.Request {
 			req := kmsg.NewPtrDescribeTopicPartitionsRequest()
@@ -43,7 +44,7 @@ func readEligible(ctx context.Context, c *admin.Client, topics []string, post fu
 			}
 			req.Cursor = cursor
 			return req
-		}, admin.Answered)
+		}, kclient.Answered)
 		if err != nil {
 			return
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // fake is a Kafka cluster in this process whose brokers can hang: they accept connections and never answer, as a
@@ -159,7 +160,7 @@ func (c *hangingConn) Close() error {
 }
 
 // observe runs an observer until the test ends.
-func observe(t testing.TB, cfg admin.Config, interest admin.Interest) *Observer {
+func observe(t testing.TB, cfg kclient.Config, interest admin.Interest) *Observer {
 	t.Helper()
 	o := New(cfg)
 	o.SetInterest(interest)

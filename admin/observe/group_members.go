@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // describedGroup is a group from the answer to one of the requests, or the error.
@@ -33,7 +34,7 @@ var describers = map[string]func(names []string) (kmsg.Request, func(kmsg.Respon
 
 // describeGroups reads the members and committed offsets of groups from their coordinator. If a group cannot be
 // described, its Error has the reason.
-func describeGroups(ctx context.Context, c *admin.Client, addr string, coordinator int32, listed []kmsg.ListGroupsResponseGroup) (groups []admin.Group, err error) {
+func describeGroups(ctx context.Context, c *kclient.Client, addr string, coordinator int32, listed []kmsg.ListGroupsResponseGroup) (groups []admin.Group, err error) {
 	byType, states := map[string][]string{}, map[string]string{}
 	for _, g := range listed {
 		kind := strings.ToLower(cmp.Or(g.GroupType, admin.Classic))
@@ -50,7 +51,7 @@ func describeGroups(ctx context.Context, c *admin.Client, addr string, coordinat
 				continue // it was deleted after it was listed
 			}
 			if d.err != nil {
-				d.State, d.Error = states[d.ID], admin.Plain(d.err)
+				d.State, d.Error = states[d.ID], kclient.Plain(d.err)
 			}
 			d.Type, d.Coordinator = kind, coordinator
 			slices.SortFunc(d.Members, func(a, b admin.Member) int { return cmp.Compare(a.ID, b.ID) })
@@ -60,7 +61,7 @@ func describeGroups(ctx context.Context, c *admin.Client, addr string, coordinat
 	return groups, addOffsets(ctx, c, addr, groups)
 }
 
-func describeType(ctx context.Context, c *admin.Client, addr, kind string, names []string) (groups []describedGroup, err error) {
+func describeType(ctx context.Context, c *kclient.Client, addr, kind string, names []string) (groups []describedGroup, err error) {
 	slices.Sort(names)
 	if describe, ok := describers[kind]; !ok {
 		err = fmt.Errorf("kdrill does not know groups of type %s", kind)
@@ -70,7 +71,7 @@ func describeType(ctx context.Context, c *admin.Client, addr, kind string, names
 		switch {
 		case asked == nil:
 			return read(resp), nil
-		case !admin.Refused(asked):
+		case !kclient.Refused(asked):
 			return nil, asked
 		}
 		err = asked
@@ -82,7 +83,7 @@ func describeType(ctx context.Context, c *admin.Client, addr, kind string, names
 }
 
 // addOffsets adds the committed offsets of groups.
-func addOffsets(ctx context.Context, c *admin.Client, addr string, groups []admin.Group) error {
+func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []admin.Group) error {
 	var readers, sharers []string
 	for _, g := range groups {
 		if g.Type == admin.Share {
@@ -106,7 +107,7 @@ func addOffsets(ctx context.Context, c *admin.Client, addr string, groups []admi
 			offsets = shared[g.ID]
 		}
 		if offsets.err != nil {
-			g.Error = "committed offsets: " + admin.Plain(offsets.err)
+			g.Error = "committed offsets: " + kclient.Plain(offsets.err)
 		} else {
 			g.Partitions = lagOf(offsets, g.Members)
 		}
@@ -115,7 +116,7 @@ func addOffsets(ctx context.Context, c *admin.Client, addr string, groups []admi
 }
 
 func newDescribedGroup(id, state, protocol string, code int16, message *string) describedGroup {
-	return describedGroup{admin.Group{ID: id, State: state, Protocol: protocol, Lag: -1, PerSecond: -1}, admin.Permission(admin.ProtocolError(code, message), int16(kmsg.DescribeGroups), id)}
+	return describedGroup{admin.Group{ID: id, State: state, Protocol: protocol, Lag: -1, PerSecond: -1}, kclient.Permission(kclient.ProtocolError(code, message), int16(kmsg.DescribeGroups), id)}
 }
 
 func orEmpty(s *string) string {

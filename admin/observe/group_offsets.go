@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // commits holds the committed offsets of one group, or the error.
@@ -17,7 +18,7 @@ type commits struct {
 }
 
 func (c *commits) take(topic string, partition int32, offset int64, code int16) {
-	if err := admin.Permission(admin.ProtocolError(code, nil), int16(kmsg.OffsetFetch), topic); err != nil {
+	if err := kclient.Permission(kclient.ProtocolError(code, nil), int16(kmsg.OffsetFetch), topic); err != nil {
 		c.err = fmt.Errorf("%s: %w", admin.TopicPartition{Topic: topic, Partition: partition}, err)
 	} else if offset >= 0 {
 		c.offsets[admin.TopicPartition{Topic: topic, Partition: partition}] = offset
@@ -25,7 +26,7 @@ func (c *commits) take(topic string, partition int32, offset int64, code int16) 
 }
 
 // fetchCommits reads the offsets of all groups with one request. Brokers before Kafka 3.0 need one request per group.
-func fetchCommits(ctx context.Context, c *admin.Client, addr string, names []string) (map[string]commits, error) {
+func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string) (map[string]commits, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
@@ -40,7 +41,7 @@ func fetchCommits(ctx context.Context, c *admin.Client, addr string, names []str
 	for i, name := range names {
 		answer, err := c.Ask(ctx, addr, req)
 		switch {
-		case admin.Refused(err):
+		case kclient.Refused(err):
 			all[name] = commits{err: err}
 		case err != nil:
 			return nil, err
@@ -61,7 +62,7 @@ func fetchCommits(ctx context.Context, c *admin.Client, addr string, names []str
 }
 
 func commitsOf(g kmsg.OffsetFetchResponseGroup) commits {
-	c := commits{offsets: map[admin.TopicPartition]int64{}, err: admin.Permission(admin.ProtocolError(g.ErrorCode, nil), int16(kmsg.OffsetFetch), g.Group)}
+	c := commits{offsets: map[admin.TopicPartition]int64{}, err: kclient.Permission(kclient.ProtocolError(g.ErrorCode, nil), int16(kmsg.OffsetFetch), g.Group)}
 	for _, t := range g.Topics {
 		for _, q := range t.Partitions {
 			c.take(t.Topic, q.Partition, q.Offset, q.ErrorCode)
@@ -82,7 +83,7 @@ func oldCommits(resp *kmsg.OffsetFetchResponse) commits {
 
 // fetchShareOffsets reads the positions of share groups: for each partition the first unfinished record, and the number
 // of unfinished records.
-func fetchShareOffsets(ctx context.Context, c *admin.Client, addr string, names []string) (map[string]commits, error) {
+func fetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, names []string) (map[string]commits, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
@@ -98,7 +99,7 @@ func fetchShareOffsets(ctx context.Context, c *admin.Client, addr string, names 
 	}
 	all := map[string]commits{}
 	for _, g := range resp.(*kmsg.DescribeShareGroupOffsetsResponse).Groups {
-		c := commits{offsets: map[admin.TopicPartition]int64{}, lags: map[admin.TopicPartition]int64{}, err: admin.Permission(admin.ProtocolError(g.ErrorCode, g.ErrorMessage), int16(kmsg.OffsetFetch), g.GroupID)}
+		c := commits{offsets: map[admin.TopicPartition]int64{}, lags: map[admin.TopicPartition]int64{}, err: kclient.Permission(kclient.ProtocolError(g.ErrorCode, g.ErrorMessage), int16(kmsg.OffsetFetch), g.GroupID)}
 		for _, t := range g.Topics {
 			for _, p := range t.Partitions {
 				c.take(t.Topic, p.Partition, p.StartOffset, p.ErrorCode)

@@ -5,12 +5,13 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // A broker without a connection to the controller still lists groups that others now coordinate.
 func TestABrokerThatWasGivenUpCoordinatesNothing(t *testing.T) {
 	t.Parallel()
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	w.broker(1).Registered, w.broker(3).Registered = true, true
 	groups := func(coordinator int32) []admin.Group { return []admin.Group{{ID: "billing", Coordinator: coordinator}} }
 	w.applyGroups(3, groups(3), true, time.Now())
@@ -42,7 +43,7 @@ func TestHowManyRecordsAreLeftToRead(t *testing.T) {
 		{"the last records were lost", admin.Partition{Start: 10, End: 100}, 105, -5, unknown},
 		{"offline", admin.Partition{Leader: -1, Start: unknown, End: unknown}, 20, unknown, unknown},
 	} {
-		w := newWorld(admin.Config{})
+		w := newWorld(kclient.Config{})
 		w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{tt.partition, {Start: 10, End: 100}}}
 		w.endsAt["orders"] = []time.Time{read, read}
 		rows := []admin.GroupLag{{Topic: "orders", Committed: tt.committed, Lag: -1}, {Topic: "orders", Partition: 1, Committed: 60, Lag: -1}}
@@ -58,7 +59,7 @@ func TestHowManyRecordsAreLeftToRead(t *testing.T) {
 func TestACommitThatIsNewerThanTheEndIsNotBeyondIt(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{End: 100}}}
 	w.endsAt["orders"] = []time.Time{now}
 	look := func(committed int64, at time.Time) int64 {
@@ -80,7 +81,7 @@ func TestACommitThatIsNewerThanTheEndIsNotBeyondIt(t *testing.T) {
 // The broker returns the lag of a share group. There is none until a member has received a record.
 func TestTheLagOfAShareGroup(t *testing.T) {
 	t.Parallel()
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 100}, {Start: 10, End: 100}}}
 	rows := []admin.GroupLag{{Topic: "orders", Committed: -1, Lag: -1}, {Topic: "orders", Partition: 1, Committed: 60, Lag: 38}}
 	if got := w.lag(admin.Group{Type: admin.Share, Partitions: rows}); got.Lag != 38 || got.Partitions[0].Lag != -1 {
@@ -91,7 +92,7 @@ func TestTheLagOfAShareGroup(t *testing.T) {
 // Offsets of a deleted topic do not count for the lag.
 func TestADeletedTopicHasNoLag(t *testing.T) {
 	t.Parallel()
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 100}}}
 	rows := []admin.GroupLag{{Topic: "deleted", Committed: 5, Lag: -1}, {Topic: "orders", Committed: 60, Lag: -1}}
 	if got := w.lag(admin.Group{Type: admin.Classic, Partitions: rows}); got.Lag != 40 {
@@ -105,7 +106,7 @@ func TestADeletedTopicHasNoLag(t *testing.T) {
 
 // While other screens are open, the ends of partitions are not read. The first lag afterwards is unknown, not 0.
 func TestAnOldEndIsNoLag(t *testing.T) {
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	now := time.Now()
 	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{End: 50}}}
 	for read, want := range map[time.Duration]int64{time.Minute: -1, time.Second: 0} {

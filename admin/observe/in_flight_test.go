@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 func TestRecordsInFlightAreReadOffMetrics(t *testing.T) {
@@ -59,7 +60,7 @@ func TestEachBrokerTellsOfWhatItLeads(t *testing.T) {
 		t.Cleanup(s.Close)
 		return s.URL
 	}
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	post := func(apply func(*world)) { apply(w) }
 	one := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"0\"} 3\n", http.StatusOK)
 	two := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"1\"} 4\n", http.StatusOK)
@@ -77,7 +78,7 @@ func TestEachBrokerTellsOfWhatItLeads(t *testing.T) {
 }
 
 func TestMetricsOfEveryBroker(t *testing.T) {
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	w.brokers = map[int32]*admin.Broker{1: {Host: "kafka1"}, 2: {Host: "kafka2"}, 3: {Host: "fe80::1"}, 4: {Host: "kafka2"}}
 	if urls := w.metricsURLs("workers", []string{"http://{host}:7071/metrics"}); urls != nil {
 		t.Errorf("asked for a group that is not known: %q", urls)

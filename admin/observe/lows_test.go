@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // Records are written at 1,000 a second, and looked at every second.
@@ -75,7 +75,7 @@ func TestTheTrendSurvivesAPause(t *testing.T) {
 			lag := s*1000 + 10 - committed
 			l.note(now, lag, committed)
 			words, _ := l.trend(now).Words(lag, l.pace.perSecond(now))
-			if known := s >= 30 && s <= 60 || s >= 185; known && words != want || !known && words != admin.Unknown {
+			if known := s >= 30 && s <= 60 || s >= 185; known && words != want || !known && words != human.Unknown {
 				t.Errorf("after %d s: %s, want %s", s, words, want)
 			}
 		}

@@ -8,12 +8,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // readMode determines where the cluster keeps its metadata, unless the user has set it, and the features of a KRaft
 // cluster.
-func readMode(ctx context.Context, c *admin.Client, post func(func(*world))) {
-	resp, err := c.AskAny(ctx, admin.APIVersions, admin.Answered)
+func readMode(ctx context.Context, c *kclient.Client, post func(func(*world))) {
+	resp, err := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
 	post(func(w *world) {
 		w.noteUnread(whereMetadataIs, err)
 		if err != nil {
@@ -24,7 +25,7 @@ func readMode(ctx context.Context, c *admin.Client, post func(func(*world))) {
 		if w.mode == admin.ModeUnknown {
 			w.mode = modeOf(versions)
 			if w.mode == admin.ModeKRaft && !offers(versions, describeQuorum) {
-				w.missQuorum(admin.Unsupported(kmsg.NewPtrDescribeQuorumRequest()))
+				w.missQuorum(kclient.Unsupported(kmsg.NewPtrDescribeQuorumRequest()))
 			}
 			w.believeClaimed()
 		}

@@ -1,8 +1,11 @@
 package observe
 
-import "kdrill/admin"
+import (
+	"testing"
 
-import "testing"
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+)
 
 func TestWhatBrokersOfferTellsWhereMetadataIsKept(t *testing.T) {
 	for _, tt := range []struct {
@@ -16,12 +19,12 @@ func TestWhatBrokersOfferTellsWhereMetadataIsKept(t *testing.T) {
 	} {
 		f := newFake(t, 1)
 		f.offering(t, tt.offered...)
-		c, err := admin.NewClient(admin.Config{Bootstrap: f.addrs})
+		c, err := kclient.NewClient(kclient.Config{Bootstrap: f.addrs})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
-		w := newWorld(admin.Config{})
+		w := newWorld(kclient.Config{})
 		readMode(t.Context(), c, func(apply func(*world)) { apply(w) })
 		if w.mode != tt.mode || w.quorumHidden != tt.hidden {
 			t.Errorf("offers %v: mode %q, quorum hidden %v", tt.offered, w.mode, w.quorumHidden)

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // askMoves is the name of this query in observation.busy.
@@ -13,8 +14,8 @@ const askMoves = "moves"
 
 // readMoves reads the partitions that are being moved. A replica that has not arrived yet is out of sync, but that is
 // not a problem.
-func readMoves(ctx context.Context, c *admin.Client, post func(func(*world))) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrListPartitionReassignmentsRequest() }, admin.Answered)
+func readMoves(ctx context.Context, c *kclient.Client, post func(func(*world))) {
+	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrListPartitionReassignmentsRequest() }, kclient.Answered)
 	moves, ok := resp.(*kmsg.ListPartitionReassignmentsResponse)
 	if err != nil || !ok { // without this information, a replica out of sync counts as a problem
 		moves = &kmsg.ListPartitionReassignmentsResponse{}

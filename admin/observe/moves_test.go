@@ -7,11 +7,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // A move is seen when replicas are added, and over when the cluster lists it no longer.
 func TestReplicasOnTheirWayAreNotMissed(t *testing.T) {
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	tell := func(isr ...int32) func(...int32) *admin.Sum {
 		return func(replicas ...int32) *admin.Sum {
 			name, resp := "orders", kmsg.NewPtrMetadataResponse()

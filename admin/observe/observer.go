@@ -11,12 +11,13 @@ import (
 	"kdrill/admin/watch"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Observer watches a cluster and publishes its state. The goroutine of Run owns the state. Anything that waits for a
 // broker or a ZooKeeper node runs in other goroutines and posts its answer.
 type Observer struct {
-	cfg       admin.Config
+	cfg       kclient.Config
 	snapshots chan *admin.Snapshot
 	events    chan admin.Event
 	nudge     chan struct{}
@@ -30,7 +31,7 @@ type Observer struct {
 }
 
 // New creates an observer; Run starts it.
-func New(cfg admin.Config) *Observer {
+func New(cfg kclient.Config) *Observer {
 	cfg = cfg.WithDefaults()
 	o := &Observer{
 		cfg:       cfg,
@@ -102,7 +103,7 @@ func (o *Observer) every() time.Duration {
 // Run observes until ctx ends. It returns an error only for problems that the user has to fix, such as a wrong
 // client.properties.
 func (o *Observer) Run(ctx context.Context) error {
-	client, err := admin.NewClient(o.cfg)
+	client, err := kclient.NewClient(o.cfg)
 	if err != nil {
 		return err
 	}
@@ -127,7 +128,7 @@ func (o *Observer) Run(ctx context.Context) error {
 // observation is the state of a running observer.
 type observation struct {
 	*Observer
-	client  *admin.Client
+	client  *kclient.Client
 	prober  *ensemble.Prober
 	watcher *watch.Watcher // nil without ZooKeeper
 	world   *world

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 func topicNames(n int) []string {
@@ -24,7 +25,7 @@ func topicNames(n int) []string {
 func TestARefreshAsksEachBrokerAFewTimesHoweverManyTopicsThereAre(t *testing.T) {
 	const brokers, topics = 3, 1000
 	f := newFake(t, brokers, kfake.SeedTopics(3, topicNames(topics)...))
-	c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.addrs, Deadline: time.Minute, Hedge: time.Minute})
+	c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.addrs, Deadline: time.Minute, Hedge: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +51,7 @@ func TestARefreshAsksEachBrokerAFewTimesHoweverManyTopicsThereAre(t *testing.T) 
 
 func TestAnObserverTakesANewIntervalWhileItRuns(t *testing.T) {
 	f := newFake(t, 1, kfake.SeedTopics(1, "orders"))
-	o := observe(t, admin.Config{Bootstrap: f.addrs, Interval: time.Hour}, admin.Interest{})
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: time.Hour}, admin.Interest{})
 	last := await(t, o, "the first look", func(s *admin.Snapshot) bool { return !s.TopicsAt.IsZero() }).TopicsAt
 	o.SetInterval(20 * time.Millisecond)
 	for range 3 {
@@ -60,7 +61,7 @@ func TestAnObserverTakesANewIntervalWhileItRuns(t *testing.T) {
 
 func TestAHungBrokerCostsItsOwnColumnOnly(t *testing.T) {
 	f := newFake(t, 3, kfake.SeedTopics(6, "orders"))
-	o := observe(t, admin.Config{Bootstrap: f.addrs, Interval: 100 * time.Millisecond, Deadline: 2 * time.Second}, admin.Everything())
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 100 * time.Millisecond, Deadline: 2 * time.Second}, admin.Everything())
 	full := func(s *admin.Snapshot) bool {
 		topic, ok := s.Topic("orders")
 		if !ok || len(s.Brokers) != 3 {
@@ -99,7 +100,7 @@ func TestTheFirstSnapshotDoesNotWaitForAHungBroker(t *testing.T) {
 	for hung := range 3 {
 		f := newFake(t, 3, kfake.SeedTopics(3, "orders"))
 		f.hung[hung].Store(true)
-		o := observe(t, admin.Config{Bootstrap: f.addrs, Deadline: 10 * time.Second}, admin.Interest{})
+		o := observe(t, kclient.Config{Bootstrap: f.addrs, Deadline: 10 * time.Second}, admin.Interest{})
 		s := await(t, o, "a first snapshot", func(*admin.Snapshot) bool { return true })
 		if len(s.Topics) != 1 || len(s.Topics[0].Partitions) != 3 {
 			t.Errorf("broker %d hung: %+v", hung, s)
@@ -108,7 +109,7 @@ func TestTheFirstSnapshotDoesNotWaitForAHungBroker(t *testing.T) {
 }
 
 func TestAClusterThatIsNotThereIsToldOnceAndFoundLater(t *testing.T) {
-	o := observe(t, admin.Config{Bootstrap: []string{"127.0.0.1:1"}, Interval: 20 * time.Millisecond}, admin.Interest{})
+	o := observe(t, kclient.Config{Bootstrap: []string{"127.0.0.1:1"}, Interval: 20 * time.Millisecond}, admin.Interest{})
 	s := await(t, o, "a problem", func(s *admin.Snapshot) bool { return s.Problem != "" })
 	if want := "no broker of 127.0.0.1:1 answers (127.0.0.1:1 refuses connections): start the cluster, or name another with --bootstrap-server"; s.Problem != want {
 		t.Errorf("problem %q, want %q", s.Problem, want)
@@ -117,7 +118,7 @@ func TestAClusterThatIsNotThereIsToldOnceAndFoundLater(t *testing.T) {
 
 func TestEventsTellWhatTopicsDo(t *testing.T) {
 	f := newFake(t, 3, kfake.SeedTopics(1, "orders"))
-	o := observe(t, admin.Config{Bootstrap: f.addrs, Interval: 20 * time.Millisecond, Deadline: time.Minute}, admin.Everything())
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 20 * time.Millisecond, Deadline: time.Minute}, admin.Everything())
 	await(t, o, "orders", func(s *admin.Snapshot) bool { return len(s.Topics) == 1 })
 
 	leader := f.LeaderFor("orders", 0)
@@ -178,7 +179,7 @@ func TestAGroupsLagIsWhatItHasNotDone(t *testing.T) {
 			defer client.Close()
 			fromStart(t, client, "billing")
 			behind(t, client, kind == admin.Share)
-			o := observe(t, admin.Config{Bootstrap: f.addrs, Interval: 50 * time.Millisecond, Deadline: time.Minute}, admin.Interest{Groups: true})
+			o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 50 * time.Millisecond, Deadline: time.Minute}, admin.Interest{Groups: true})
 			s := await(t, o, "a lag of 7", func(s *admin.Snapshot) bool { return len(s.Groups) == 1 && s.Groups[0].Lag == 7 })
 			g := s.Groups[0]
 			if g.ID != "billing" || g.Type != kind || g.State != "Stable" || len(g.Members) != 1 || g.Error != "" {

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // large is a cluster of 5,000 topics of six partitions, of which everything is known.
 func large() *world {
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	for _, name := range topicNames(5000) {
 		for id := range int32(6) {
 			w.change(name, id, func(p *admin.Partition) {

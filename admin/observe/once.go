@@ -10,11 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Once reads the cluster once, or only the topics in [admin.Interest.Only]. If a broker does not
 // answer, Once waits for it until the deadline, and the snapshot has the reason.
-func Once(ctx context.Context, c *admin.Client, interest admin.Interest) (*admin.Snapshot, error) {
+func Once(ctx context.Context, c *kclient.Client, interest admin.Interest) (*admin.Snapshot, error) {
 	resp, err := metadataOf(ctx, c, interest.Only)
 	if err != nil {
 		return nil, err
@@ -72,7 +73,7 @@ func Once(ctx context.Context, c *admin.Client, interest admin.Interest) (*admin
 func deniedTopic(resp *kmsg.MetadataResponse) error {
 	for _, t := range resp.Topics {
 		if t.Topic != nil && t.ErrorCode == kerr.TopicAuthorizationFailed.Code {
-			return admin.Permission(kerr.TopicAuthorizationFailed, resp.Key(), *t.Topic)
+			return kclient.Permission(kerr.TopicAuthorizationFailed, resp.Key(), *t.Topic)
 		}
 	}
 	return nil
@@ -110,7 +111,7 @@ func (l *look) topics() []string {
 }
 
 // rounds queries every broker and waits for all of them.
-func (l *look) rounds(ctx context.Context, c *admin.Client, fill func(*round)) {
+func (l *look) rounds(ctx context.Context, c *kclient.Client, fill func(*round)) {
 	l.mu.Lock()
 	var rounds []round
 	for id, b := range l.world.brokers {
@@ -130,7 +131,7 @@ func (l *look) rounds(ctx context.Context, c *admin.Client, fill func(*round)) {
 
 // metadataOf requests the metadata of some topics, or of all. A topic that was created a moment ago may be unknown to the broker that answers, so it
 // asks again for a while.
-func metadataOf(ctx context.Context, c *admin.Client, only []string) (*kmsg.MetadataResponse, error) {
+func metadataOf(ctx context.Context, c *kclient.Client, only []string) (*kmsg.MetadataResponse, error) {
 	for tries := 1; ; tries++ {
 		resp, err := c.Metadata(ctx, only...)
 		if err != nil || tries > 5 || len(only) == 0 || !slices.ContainsFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool {

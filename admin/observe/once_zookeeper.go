@@ -10,11 +10,12 @@ import (
 	"kdrill/internal/layout"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // ReadCoordinators queries every ZooKeeper node of cfg once, with details. A node that does not answer is included with
 // the reason. No broker is needed.
-func ReadCoordinators(ctx context.Context, cfg admin.Config) []admin.Coordinator {
+func ReadCoordinators(ctx context.Context, cfg kclient.Config) []admin.Coordinator {
 	cfg = cfg.WithDefaults()
 	w, prober := newWorld(cfg), cfg.Prober()
 	look := &look{world: w}
@@ -30,7 +31,7 @@ func ReadCoordinators(ctx context.Context, cfg admin.Config) []admin.Coordinator
 
 // ReadSessions reads the ZooKeeper sessions once. If no ZooKeeper node lists them, it returns the sessions that own
 // ephemeral znodes. No broker is needed.
-func ReadSessions(ctx context.Context, cfg admin.Config) (admin.Sessions, error) {
+func ReadSessions(ctx context.Context, cfg kclient.Config) (admin.Sessions, error) {
 	cfg = cfg.WithDefaults()
 	w := newWorld(cfg)
 	w.coordinators = ReadCoordinators(ctx, cfg)

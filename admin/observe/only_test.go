@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 func TestALookAtOneTopicAsksForNoOther(t *testing.T) {
@@ -30,7 +31,7 @@ func TestALookAtOneTopicAsksForNoOther(t *testing.T) {
 		}
 		return nil, nil, false
 	})
-	c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.addrs, Deadline: time.Minute})
+	c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.addrs, Deadline: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

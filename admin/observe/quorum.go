@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // askQuorum is the name of this query in observation.busy.
@@ -28,7 +29,7 @@ const deposedWithin = 10 * time.Second
 
 // quorum returns the leader and the positions of the controllers of a KRaft cluster, as reported by any broker. Brokers
 // do not answer while the leader that they know hangs; the voters are then asked directly, if they are known.
-func quorum(ctx context.Context, c *admin.Client, voters []string) (*kmsg.DescribeQuorumResponse, error) {
+func quorum(ctx context.Context, c *kclient.Client, voters []string) (*kmsg.DescribeQuorumResponse, error) {
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
 		req := kmsg.NewPtrDescribeQuorumRequest()
 		t := kmsg.NewDescribeQuorumRequestTopic()
@@ -38,11 +39,11 @@ func quorum(ctx context.Context, c *admin.Client, voters []string) (*kmsg.Descri
 		return req
 	}, func(r kmsg.Response) error {
 		q := r.(*kmsg.DescribeQuorumResponse)
-		if err := admin.Outcome(q); err != nil {
+		if err := kclient.Outcome(q); err != nil {
 			return err
 		}
 		if len(q.Topics) != 1 || len(q.Topics[0].Partitions) != 1 {
-			return admin.ErrEmptyAnswer
+			return kclient.ErrEmptyAnswer
 		}
 		return nil
 	}, voters...)
@@ -51,12 +52,12 @@ func quorum(ctx context.Context, c *admin.Client, voters []string) (*kmsg.Descri
 	case ctx.Err() != nil || untold(err):
 		return nil, err
 	default:
-		return nil, admin.ErrNoController
+		return nil, kclient.ErrNoController
 	}
 	return resp.(*kmsg.DescribeQuorumResponse), nil
 }
 
-func readQuorum(ctx context.Context, c *admin.Client, voters []string, post func(func(*world))) {
+func readQuorum(ctx context.Context, c *kclient.Client, voters []string, post func(func(*world))) {
 	resp, err := quorum(ctx, c, voters)
 	if ctx.Err() != nil {
 		return
@@ -161,7 +162,7 @@ func quorumAddress(resp *kmsg.DescribeQuorumResponse, id int32) string {
 
 // resolveController returns the controller. In KRaft mode that is the leader of the quorum, because brokers report an
 // arbitrary broker as controller there.
-func resolveController(ctx context.Context, c *admin.Client, role string) (Node, error) {
+func resolveController(ctx context.Context, c *kclient.Client, role string) (Node, error) {
 	m, err := c.Brokers(ctx)
 	if err != nil {
 		return Node{}, err
@@ -176,7 +177,7 @@ func resolveController(ctx context.Context, c *admin.Client, role string) (Node,
 			return Node{}, fmt.Errorf("%s: the cluster has no KRaft quorum; its controller is one of the brokers (controller), its coordinators have a leader (coordinator-leader)", role)
 		}
 		if m.ControllerID < 0 {
-			return Node{}, admin.ErrNoController
+			return Node{}, kclient.ErrNoController
 		}
 		return Node{Broker: m.ControllerID}, nil
 	}
@@ -190,7 +191,7 @@ func resolveController(ctx context.Context, c *admin.Client, role string) (Node,
 	leader := resp.Topics[0].Partitions[0].LeaderID
 	switch {
 	case leader < 0:
-		return Node{}, admin.ErrNoController
+		return Node{}, kclient.ErrNoController
 	case slices.ContainsFunc(m.Brokers, func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == leader }):
 		return Node{Broker: leader}, nil
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // described returns an answer to DescribeQuorum with the leader, and the log end and last fetch of each voter.
@@ -41,7 +42,7 @@ func voter(id int32, end int64, fetched time.Time) kmsg.DescribeQuorumResponseTo
 
 func TestTheQuorumOfKRaftStandsWhereCoordinatorsStand(t *testing.T) {
 	now := time.Now()
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	w.applyQuorum(described(102, 5, voter(103, 70, now.Add(-time.Minute)), voter(101, 90, now), voter(102, 100, time.Time{})), now)
 	s := w.snapshot(now)
 	if s.Controller != 102 || s.ControllerEpoch != 5 || s.ControllerName() != "controller-102" {
@@ -75,7 +76,7 @@ func TestAClockThatIsWrongBreaksNoQuorum(t *testing.T) {
 	for _, ahead := range []time.Duration{-time.Hour, -4 * time.Second, 0, 4 * time.Second, time.Hour} {
 		leader := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 		ours := leader.Add(ahead)
-		w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+		w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 		w.applyQuorum(described(101, 5, voter(101, 100, leader), voter(102, 100, leader.Add(-300*time.Millisecond)), voter(103, 70, leader.Add(-20*time.Second))), ours)
 		s := w.snapshot(ours)
 		if h := admin.Check(s); h.Why != "2 of 3 controllers serve" {
@@ -89,7 +90,7 @@ func TestAClockThatIsWrongBreaksNoQuorum(t *testing.T) {
 
 func TestTheQuorumOfKRaftHasEvents(t *testing.T) {
 	now := time.Now()
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	look := func(resp *kmsg.DescribeQuorumResponse) *admin.Snapshot {
 		w.applyQuorum(resp, now)
 		return w.snapshot(now)
@@ -117,7 +118,7 @@ func TestTheQuorumOfKRaftHasEvents(t *testing.T) {
 // Brokers follow the controllers before they are registered; that is no change of the quorum.
 func TestObserversOfTheQuorumHaveNoVote(t *testing.T) {
 	now := time.Now()
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	look := func(observers ...kmsg.DescribeQuorumResponseTopicPartitionReplicaState) *admin.Snapshot {
 		resp := described(101, 5, voter(101, 100, time.Time{}), voter(102, 98, now))
 		resp.Topics[0].Partitions[0].Observers = observers
@@ -145,7 +146,7 @@ func TestObserversOfTheQuorumHaveNoVote(t *testing.T) {
 }
 
 func TestAQuorumThatMayNotBeSeenLeavesTheControllerUnknown(t *testing.T) {
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	resp := kmsg.NewPtrMetadataResponse()
 	b := kmsg.NewMetadataResponseBroker()
 	b.NodeID = 2
@@ -184,7 +185,7 @@ func TestWhatANodeHasNotCaughtUpWith(t *testing.T) {
 }
 
 func TestTheQuorumOfAClusterThatWasCreatedAgainIsAccepted(t *testing.T) {
-	w, now := newWorld(admin.Config{Mode: admin.ModeKRaft}), time.Now()
+	w, now := newWorld(kclient.Config{Mode: admin.ModeKRaft}), time.Now()
 	for _, tt := range []struct {
 		after               time.Duration
 		leader, epoch, want int32

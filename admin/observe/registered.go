@@ -10,13 +10,13 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/internal/layout"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Registered returns the addresses host:port of the brokers that are registered in ZooKeeper. It selects their
 // listeners with the security protocol of cfg.Properties. It waits for ZooKeeper until ctx ends, and returns nothing if
 // there is no Kafka.
-func Registered(ctx context.Context, cfg admin.Config) ([]string, error) {
+func Registered(ctx context.Context, cfg kclient.Config) ([]string, error) {
 	protocol := "PLAINTEXT"
 	if cfg.Properties != "" {
 		secure, err := security.Load(cfg.Properties)

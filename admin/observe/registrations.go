@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // KRaft controllers record a decision before any broker learns of it, and brokers may learn of it late. The end of that
@@ -28,7 +28,7 @@ var metadataID = [16]byte{15: 1}
 // registrations follows the log on the leading controller from its end, and calls changed for each broker whose
 // registration changes. It continues while awaited returns true. It returns an error if that controller no longer leads
 // or cannot be read.
-func registrations(ctx context.Context, c *admin.Client, voters []string, awaited func() bool, changed func(broker int32, at time.Time)) error {
+func registrations(ctx context.Context, c *kclient.Client, voters []string, awaited func() bool, changed func(broker int32, at time.Time)) error {
 	resp, err := quorum(ctx, c, voters)
 	if err != nil {
 		return err
@@ -41,7 +41,7 @@ func registrations(ctx context.Context, c *admin.Client, voters []string, awaite
 		}
 	}
 	if leader == "" || next < 0 {
-		return admin.ErrNoController
+		return kclient.ErrNoController
 	}
 	least := time.Duration(math.MaxInt64) // minimum delay of an answer by the controller's clock, which may differ from ours
 	for awaited() {
@@ -57,7 +57,7 @@ func registrations(ctx context.Context, c *admin.Client, voters []string, awaite
 		}
 		at, got := time.Now(), answer.(*kmsg.FetchResponse)
 		if len(got.Topics) != 1 || len(got.Topics[0].Partitions) != 1 {
-			return admin.ErrEmptyAnswer
+			return kclient.ErrEmptyAnswer
 		}
 		p := got.Topics[0].Partitions[0]
 		if p.DivergingEpoch.Epoch >= 0 || p.SnapshotID.Epoch >= 0 {

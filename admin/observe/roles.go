@@ -16,6 +16,7 @@ import (
 	"kdrill/internal/majority"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // Node is the node that currently has a role.
@@ -27,7 +28,7 @@ type Node struct {
 
 // Resolve returns the node that currently has a role. It does not support majorities, which are several nodes and known
 // to their supervisor.
-func Resolve(ctx context.Context, c *admin.Client, role string) (Node, error) {
+func Resolve(ctx context.Context, c *kclient.Client, role string) (Node, error) {
 	kind, of, _ := strings.Cut(role, ":")
 	switch {
 	case role == "controller", role == "controller-leader":
@@ -43,7 +44,7 @@ func Resolve(ctx context.Context, c *admin.Client, role string) (Node, error) {
 }
 
 // replicaOf returns the leader or a follower of a partition.
-func replicaOf(ctx context.Context, c *admin.Client, kind, partition string) (Node, error) {
+func replicaOf(ctx context.Context, c *kclient.Client, kind, partition string) (Node, error) {
 	at, ok := admin.ParsePartition(partition)
 	if !ok {
 		return Node{}, fmt.Errorf("%s:%s: write %[1]s:TOPIC/PARTITION, such as %[1]s:orders/3", kind, partition)
@@ -56,7 +57,7 @@ func replicaOf(ctx context.Context, c *admin.Client, kind, partition string) (No
 	var found *kmsg.MetadataResponseTopicPartition
 	for _, t := range m.Topics {
 		ours := t.Topic != nil && *t.Topic == at.Topic
-		if err := admin.Permission(admin.ProtocolError(t.ErrorCode, nil), m.Key(), at.Topic); ours && err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
+		if err := kclient.Permission(kclient.ProtocolError(t.ErrorCode, nil), m.Key(), at.Topic); ours && err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) {
 			return Node{}, fmt.Errorf("find the %s of %s: %w", kind, at, err)
 		}
 		for i, p := range t.Partitions {
@@ -98,7 +99,7 @@ func follower(at admin.TopicPartition, p *kmsg.MetadataResponseTopicPartition, l
 	return Node{Broker: slices.MinFunc(followers, func(a, b int32) int { return cmp.Or(weight(a)-weight(b), int(a-b)) })}, nil
 }
 
-func groupCoordinator(ctx context.Context, c *admin.Client, group string) (Node, error) {
+func groupCoordinator(ctx context.Context, c *kclient.Client, group string) (Node, error) {
 	id, addr, err := c.FindCoordinator(ctx, group)
 	if err != nil {
 		return Node{}, fmt.Errorf("find the coordinator of group %s: %w", group, err)
@@ -111,7 +112,7 @@ func groupCoordinator(ctx context.Context, c *admin.Client, group string) (Node,
 
 // mayHave asks the coordinator of a group whether the group exists, because brokers return a coordinator for any name,
 // even a mistyped one. It returns true if the coordinator does not answer.
-func mayHave(ctx context.Context, c *admin.Client, addr, group string) bool {
+func mayHave(ctx context.Context, c *kclient.Client, addr, group string) bool {
 	resp, err := c.Ask(ctx, addr, kmsg.NewPtrListGroupsRequest())
 	if err != nil {
 		return true
@@ -121,7 +122,7 @@ func mayHave(ctx context.Context, c *admin.Client, addr, group string) bool {
 }
 
 // LeadingCoordinator returns the leader of the ZooKeeper nodes. It needs no broker.
-func LeadingCoordinator(ctx context.Context, cfg admin.Config) (Node, error) {
+func LeadingCoordinator(ctx context.Context, cfg kclient.Config) (Node, error) {
 	cfg = cfg.WithDefaults()
 	servers, _ := ensemble.Servers(cfg.ZooKeeper)
 	if len(servers) == 0 {

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // A rolling restart asks two questions before it stops the next broker: whether the cluster needs that broker, and
@@ -19,7 +20,7 @@ import (
 
 // Needed is [admin.Snapshot.Needed] for the brokers' current answers. If hasTopics is set, the cluster is known to have
 // topics, and it is an error if no broker reports any.
-func Needed(ctx context.Context, c *admin.Client, broker int32, away []int32, hasTopics bool) ([]string, error) {
+func Needed(ctx context.Context, c *kclient.Client, broker int32, away []int32, hasTopics bool) ([]string, error) {
 	m, err := agreed(ctx, c, hasTopics)
 	if err != nil {
 		return nil, err
@@ -48,7 +49,7 @@ func Needed(ctx context.Context, c *admin.Client, broker int32, away []int32, ha
 // Behind returns what a node still lacks: its partitions with a replica out of sync, by topic, and in KRaft mode the
 // quorum if the node has a vote. If the result is empty, another node can be stopped as safely as this one. hasTopics
 // is as for [Needed].
-func Behind(ctx context.Context, c *admin.Client, node int32, hasTopics bool) ([]string, error) {
+func Behind(ctx context.Context, c *kclient.Client, node int32, hasTopics bool) ([]string, error) {
 	m, err := agreed(ctx, c, hasTopics)
 	if err != nil {
 		return nil, err
@@ -92,7 +93,7 @@ func behindIn(m *kmsg.MetadataResponse, broker int32) (partitions []string, hold
 }
 
 // HasTopics reports whether the brokers know any topic.
-func HasTopics(ctx context.Context, c *admin.Client) (bool, error) {
+func HasTopics(ctx context.Context, c *kclient.Client) (bool, error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {
 		return false, err
@@ -105,7 +106,7 @@ func HasTopics(ctx context.Context, c *admin.Client) (bool, error) {
 // A broker that was killed and restarted before its session ended stays in the isr that others report, until the
 // controller has handled its absence. The broker itself reports no partitions until the controller has contacted its
 // new process.
-func agreed(ctx context.Context, c *admin.Client, hasTopics bool) (*kmsg.MetadataResponse, error) {
+func agreed(ctx context.Context, c *kclient.Client, hasTopics bool) (*kmsg.MetadataResponse, error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {
 		return nil, err

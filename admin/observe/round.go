@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // round holds the queries to one broker in one refresh: a few requests, however many topics there are.
@@ -27,7 +28,7 @@ type round struct {
 }
 
 // run sends the requests and posts each answer as it arrives. The first unanswered request ends the round.
-func (r round) run(ctx context.Context, c *admin.Client, post func(func(*world))) {
+func (r round) run(ctx context.Context, c *kclient.Client, post func(func(*world))) {
 	steps := r.steps()
 	if len(steps) == 0 {
 		steps = append(steps, step{ask: r.ping})
@@ -42,7 +43,7 @@ func (r round) run(ctx context.Context, c *admin.Client, post func(func(*world))
 // step sends one request. It returns the change to apply, and an error if the answer is incomplete.
 type step struct {
 	what string // the data that is read, in the words of [Snapshot.Unread]
-	ask  func(ctx context.Context, c *admin.Client) (func(*world), error)
+	ask  func(ctx context.Context, c *kclient.Client) (func(*world), error)
 }
 
 func (r round) steps() (steps []step) {
@@ -51,7 +52,7 @@ func (r round) steps() (steps []step) {
 	}
 	offsets := func(wanted asked, which int64) {
 		for _, some := range wanted.pieces(admin.OffsetsAtOnce) {
-			steps = append(steps, step{"offsets", func(ctx context.Context, c *admin.Client) (func(*world), error) {
+			steps = append(steps, step{"offsets", func(ctx context.Context, c *kclient.Client) (func(*world), error) {
 				return r.askOffsets(ctx, c, some, which)
 			}})
 		}
@@ -71,16 +72,16 @@ func (r round) steps() (steps []step) {
 }
 
 // take returns false if the broker did not answer.
-func (r round) take(ctx context.Context, c *admin.Client, post func(func(*world)), s step) bool {
+func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*world)), s step) bool {
 	apply, err := s.ask(ctx, c)
 	if ctx.Err() != nil {
 		return false
 	}
-	at, answers := time.Now(), err == nil || admin.Refused(err)
+	at, answers := time.Now(), err == nil || kclient.Refused(err)
 	post(func(w *world) {
 		b := w.broker(r.broker)
 		if !answers {
-			b.Error = admin.Reason(err)
+			b.Error = kclient.Reason(err)
 			w.noteUnread(s.what+" of "+admin.NodeName(r.broker), nil)
 			return
 		}
@@ -96,8 +97,8 @@ func (r round) take(ctx context.Context, c *admin.Client, post func(func(*world)
 }
 
 // ping only checks that the broker answers.
-func (r round) ping(ctx context.Context, c *admin.Client) (func(*world), error) {
-	_, err := c.Ask(ctx, r.addr, admin.APIVersions())
+func (r round) ping(ctx context.Context, c *kclient.Client) (func(*world), error) {
+	_, err := c.Ask(ctx, r.addr, kclient.APIVersions())
 	return func(*world) {}, err
 }
 
@@ -107,7 +108,7 @@ const (
 	earliest = -2
 )
 
-func (r round) askOffsets(ctx context.Context, c *admin.Client, wanted asked, which int64) (func(*world), error) {
+func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted asked, which int64) (func(*world), error) {
 	req := kmsg.NewPtrListOffsetsRequest()
 	req.ReplicaID = -1
 	req.Topics = make([]kmsg.ListOffsetsRequestTopic, 0, len(wanted))
@@ -149,7 +150,7 @@ func (r round) askOffsets(ctx context.Context, c *admin.Client, wanted asked, wh
 func denied(resp *kmsg.ListOffsetsResponse) error {
 	for _, t := range resp.Topics {
 		for _, q := range t.Partitions {
-			if err := admin.Permission(admin.ProtocolError(q.ErrorCode, nil), resp.Key(), t.Topic); err != nil && !kerr.IsRetriable(err) {
+			if err := kclient.Permission(kclient.ProtocolError(q.ErrorCode, nil), resp.Key(), t.Topic); err != nil && !kerr.IsRetriable(err) {
 				return fmt.Errorf("%s: %w", admin.TopicPartition{Topic: t.Topic, Partition: q.Partition}, err)
 			}
 		}
@@ -193,7 +194,7 @@ func (w *world) reread(topic string, partition int, at time.Time) time.Duration 
 }
 
 // askLogDirs reads the sizes of all replicas on the broker.
-func (r round) askLogDirs(ctx context.Context, c *admin.Client) (func(*world), error) {
+func (r round) askLogDirs(ctx context.Context, c *kclient.Client) (func(*world), error) {
 	resp, err := c.Ask(ctx, r.addr, kmsg.NewPtrDescribeLogDirsRequest())
 	if err != nil {
 		return nil, err
@@ -209,7 +210,7 @@ func (r round) askLogDirs(ctx context.Context, c *admin.Client) (func(*world), e
 }
 
 // askSizes reads the sizes of some partitions.
-func (r round) askSizes(ctx context.Context, c *admin.Client) (func(*world), error) {
+func (r round) askSizes(ctx context.Context, c *kclient.Client) (func(*world), error) {
 	req := kmsg.NewPtrDescribeLogDirsRequest()
 	for _, one := range r.sizes {
 		t := kmsg.NewDescribeLogDirsRequestTopic()
@@ -227,12 +228,12 @@ func (r round) askSizes(ctx context.Context, c *admin.Client) (func(*world), err
 // return no directories at all.
 func failedDir(resp *kmsg.DescribeLogDirsResponse) error {
 	for _, d := range resp.Dirs {
-		if err := admin.ProtocolError(d.ErrorCode, nil); err != nil {
+		if err := kclient.ProtocolError(d.ErrorCode, nil); err != nil {
 			return fmt.Errorf("%s: %w", d.Dir, err)
 		}
 	}
 	if len(resp.Dirs) == 0 {
-		return admin.Permission(kerr.ClusterAuthorizationFailed, resp.Key(), "")
+		return kclient.Permission(kerr.ClusterAuthorizationFailed, resp.Key(), "")
 	}
 	return nil
 }
@@ -266,7 +267,7 @@ func (w *world) applySize(broker int32, topic string, q kmsg.DescribeLogDirsResp
 var readers = []string{"", "consumer", admin.Share, admin.Streams}
 
 // askGroups reads the groups that the broker coordinates.
-func (r round) askGroups(ctx context.Context, c *admin.Client) (func(*world), error) {
+func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), error) {
 	resp, err := c.Ask(ctx, r.addr, kmsg.NewPtrListGroupsRequest())
 	if err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // BenchmarkBrokerGone measures how an observer processes the loss of one of 30 brokers, with the new leaders of its partitions. The time for a
@@ -46,7 +47,7 @@ func BenchmarkBrokerGone(b *testing.B) {
 			before, after := told(-1, 1), told(7, 2)
 			var worked time.Duration
 			for b.Loop() {
-				w, now := newWorld(admin.Config{Mode: admin.ModeKRaft}), time.Now()
+				w, now := newWorld(kclient.Config{Mode: admin.ModeKRaft}), time.Now()
 				w.applyMetadata(before, now)
 				last := w.snapshot(now)
 				begun := time.Now()

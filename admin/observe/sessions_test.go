@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/ensemble"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // TestSessionsAreReadAsFarAsTheirCoordinatorTells: everything with cons and dump, the owners of ephemeral znodes without.
@@ -30,7 +31,7 @@ func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
 		write(t, conn, "/kafka/brokers/ids/7", nil, zk.FlagEphemeral)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		all, err := ReadSessions(ctx, admin.Config{ZooKeeper: address + "/kafka", Deadline: 20 * time.Second})
+		all, err := ReadSessions(ctx, kclient.Config{ZooKeeper: address + "/kafka", Deadline: 20 * time.Second})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +52,7 @@ func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
 
 // TestASilentSessionIsHeardNoMore folds readings into one another: packets that grow, that stay, a connection that is gone.
 func TestASilentSessionIsHeardNoMore(t *testing.T) {
-	w := newWorld(admin.Config{ZooKeeper: "a:1"})
+	w := newWorld(kclient.Config{ZooKeeper: "a:1"})
 	at := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	read := func(after time.Duration, received int64) admin.Session {
 		a := sessionsAnswer{at: at.Add(after), dump: &ensemble.Dump{Sessions: map[int64]time.Duration{5: 6 * time.Second}}, connections: map[string][]ensemble.Connection{"a:1": nil}}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/watch"
 )
 
@@ -30,7 +31,7 @@ func toldBy(epoch, leader int32, id byte, live ...int32) *kmsg.MetadataResponse 
 // A broker without a connection to the controller returns outdated metadata. Newer answers of others take precedence.
 func TestABrokerThatIsCutOffIsNotBelieved(t *testing.T) {
 	now := time.Now()
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	w.applyMetadata(toldBy(5, 2, 1, 2, 3), now)
 	w.applyMetadata(toldBy(4, 1, 1, 1, 2), now.Add(time.Second))
 	s := w.snapshot(now.Add(time.Second))
@@ -49,7 +50,7 @@ func TestABrokerThatIsCutOffIsNotBelieved(t *testing.T) {
 // In a large cluster only the topics on screen are asked about every time. The others stay as they were last seen.
 func TestATopicThatWasNotAskedAboutStays(t *testing.T) {
 	now := time.Now()
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	all, audit := toldBy(5, 2, 1, 1, 2, 3), toldBy(9, 3, 2, 1, 2, 3).Topics[0]
 	audit.Topic = kmsg.StringPtr("audit")
 	all.Topics = append(all.Topics, audit)
@@ -70,7 +71,7 @@ func TestATopicThatWasNotAskedAboutStays(t *testing.T) {
 // Data that ZooKeeper has not returned yet is unknown, not absent. Otherwise all of it would cause events a moment later.
 func TestNothingIsKnownUntilZooKeeperHasToldEverything(t *testing.T) {
 	now := time.Now()
-	w := newWorld(admin.Config{ZooKeeper: "z1:2181"})
+	w := newWorld(kclient.Config{ZooKeeper: "z1:2181"})
 	for _, u := range []watch.Update{watch.Online{Session: 1}, watch.Brokers{IDs: []int32{1}}, watch.Topics{}} {
 		w.applyWatch(u, now)
 		if w.known() {

@@ -8,13 +8,15 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // noteUnread records why data could not be read, or that it was read. Older data stays, with its age.
 func (w *world) noteUnread(what string, err error) {
 	delete(w.unread, what)
 	if err != nil {
-		w.unread[what] = admin.Plain(err)
+		w.unread[what] = kclient.Plain(err)
 	}
 }
 
@@ -22,7 +24,7 @@ func (w *world) noteUnread(what string, err error) {
 func (w *world) noteThrottle(delay time.Duration) {
 	var err error
 	if delay > 0 {
-		err = fmt.Errorf("kdrill is throttled: a quota for request_percentage delays its requests by up to %s", admin.Seconds(delay))
+		err = fmt.Errorf("kdrill is throttled: a quota for request_percentage delays its requests by up to %s", human.Seconds(delay))
 	}
 	w.noteUnread(newestValues, err)
 }
@@ -31,13 +33,13 @@ func (w *world) noteThrottle(delay time.Duration) {
 const newestValues = "newest values"
 
 // readRights determines whether topics and groups may be hidden from the user.
-func readRights(ctx context.Context, c *admin.Client, post func(func(*world))) {
+func readRights(ctx context.Context, c *kclient.Client, post func(func(*world))) {
 	hidden := c.Hidden(ctx)
 	post(func(w *world) {
 		w.hidden = hidden
 		var err error
 		if len(w.topics) == 0 && slices.Contains(hidden, admin.HiddenGroups) {
-			err = admin.ErrNoTopicShown
+			err = kclient.ErrNoTopicShown
 		}
 		w.noteUnread(admin.UnreadTopics, err)
 	})

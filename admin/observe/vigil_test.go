@@ -7,13 +7,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // A late refresh uses the time of an earlier, quick look at the brokers. Leaders move at the moment when a broker is fenced.
 func TestWhatIsSeenLateIsDatedByAGlimpse(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	at := func(ms int) time.Time { return start.Add(time.Duration(ms) * time.Millisecond) }
-	w := newWorld(admin.Config{Mode: admin.ModeKRaft})
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
 	w.applyMetadata(toldBy(4, 1, 1, 1, 2, 3), at(0))
 	last := w.snapshot(at(10))
 	look := func(ms int) map[string]int {
@@ -60,7 +61,7 @@ func TestWhatIsSeenLateIsDatedByAGlimpse(t *testing.T) {
 // Between two refreshes an hour lies here.
 func TestDuringAVigilABrokerIsMissedWithoutARefresh(t *testing.T) {
 	f := newFake(t, 3, kfake.SeedTopics(3, "orders"))
-	o := observe(t, admin.Config{Bootstrap: f.addrs, Interval: time.Hour}, admin.Interest{ExactTimes: true})
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: time.Hour}, admin.Interest{ExactTimes: true})
 	all := await(t, o, "three members", func(s *admin.Snapshot) bool { return s.Members() == 3 && s.Mode != admin.ModeUnknown })
 	gone := all.Brokers[2].ID
 	if err := f.RemoveNode(gone); err != nil {

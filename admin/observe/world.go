@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/ensemble"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // world holds everything known about the cluster. It belongs to one goroutine. Answers change it, and snapshots share
@@ -106,7 +107,7 @@ func (z *zookeeper) decides() bool { return z.online && z.synced }
 // contains nothing new.
 func (w *world) announced() bool { return w.zookeeper.decides() && !w.unwatched }
 
-func newWorld(cfg admin.Config) *world {
+func newWorld(cfg kclient.Config) *world {
 	w := &world{
 		controller: -1, controllerEpoch: -1, claimed: -1, unread: map[string]string{}, glimpses: map[int32]time.Time{}, decided: map[int32]time.Time{}, since: map[admin.TopicPartition]int64{},
 		sum: admin.SumOf(nil), brokers: map[int32]*admin.Broker{}, topics: map[string]*admin.Topic{}, endsAt: map[string][]time.Time{}, groups: map[string]*knownGroup{},

@@ -5,12 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // TestASnapshotDoesNotKeepThoseBeforeIt: an observer runs for weeks.
 func TestASnapshotDoesNotKeepThoseBeforeIt(t *testing.T) {
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	w.controller = 1
 	partitionOf(w.topic("orders"), 2)
 	freed := make(chan struct{})

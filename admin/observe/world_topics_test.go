@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 func TestSnapshotsShareTopicsThatDidNotChange(t *testing.T) {
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	for _, name := range []string{"orders", "payments", "refunds"} {
 		w.change(name, 1, func(p *admin.Partition) { p.Leader, p.LeaderEpoch, p.ISR = 1, 1, []int32{1, 2} })
 	}
@@ -43,7 +44,7 @@ func TestSnapshotsShareTopicsThatDidNotChange(t *testing.T) {
 // TestWhatIsCountedChangeByChangeIsWhatCountingAnewFinds plays random changes.
 func TestWhatIsCountedChangeByChangeIsWhatCountingAnewFinds(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	w := newWorld(admin.Config{})
+	w := newWorld(kclient.Config{})
 	names := topicNames(20)
 	for range 2000 {
 		name := names[random.IntN(len(names))]

@@ -22,6 +22,7 @@ import (
 	"kdrill/node/coordinator"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // serveZooKeeper runs a coordinator with these settings until the test ends.
@@ -125,7 +126,7 @@ func TestWithZooKeeperAnEventCarriesTheTimeOfTheChangeAndComesAtOnce(t *testing.
 	f := newFake(t, 3, kfake.SeedTopics(2, "orders"))
 	address, conn := startCoordinator(t)
 	mirror(t, conn, f, "orders")
-	o := observe(t, admin.Config{Bootstrap: f.addrs, ZooKeeper: address, Interval: time.Hour, Deadline: time.Minute}, admin.Interest{}) // no poll helps
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, ZooKeeper: address, Interval: time.Hour, Deadline: time.Minute}, admin.Interest{}) // no poll helps
 	s := await(t, o, "watches", func(s *admin.Snapshot) bool {
 		return s.Watching && s.Topics[0].Partitions[0].PartitionEpoch == 0 && s.Brokers[2].Epoch > 0
 	})
@@ -186,7 +187,7 @@ func TestWhileZooKeeperTellsOfChangesRefreshesAskForNoTopics(t *testing.T) {
 	f := newFake(t, brokers, kfake.SeedTopics(2, names...))
 	address, conn := startCoordinator(t)
 	mirror(t, conn, f, names...)
-	o := observe(t, admin.Config{Bootstrap: f.addrs, ZooKeeper: address, Interval: 20 * time.Millisecond, Deadline: time.Minute, Hedge: time.Minute}, admin.Interest{})
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, ZooKeeper: address, Interval: 20 * time.Millisecond, Deadline: time.Minute, Hedge: time.Minute}, admin.Interest{})
 	await(t, o, "watches", func(s *admin.Snapshot) bool {
 		return s.Watching && len(s.Topics) == len(names) && s.PartitionCount() == 2*len(names) && s.Topics[99].Partitions[1].PartitionEpoch == 0
 	})
@@ -227,7 +228,7 @@ func TestWhileZooKeeperTellsOfChangesRefreshesAskForNoTopics(t *testing.T) {
 
 func TestWithoutACoordinatorTheBrokersWordCounts(t *testing.T) {
 	f := newFake(t, 3, kfake.SeedTopics(1, "orders"))
-	o := observe(t, admin.Config{Bootstrap: f.addrs, ZooKeeper: "127.0.0.1:1", Interval: 20 * time.Millisecond}, admin.Interest{})
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, ZooKeeper: "127.0.0.1:1", Interval: 20 * time.Millisecond}, admin.Interest{})
 	s := await(t, o, "a coordinator that refuses", func(s *admin.Snapshot) bool { return s.Coordinators[0].Error != "" && len(s.Topics) == 1 })
 	if s.Watching || s.Coordinators[0].Error != "refuses connections" {
 		t.Errorf("%+v", s)
@@ -244,7 +245,7 @@ func TestWithoutACoordinatorTheBrokersWordCounts(t *testing.T) {
 // An ensemble may have no Kafka at all, or not yet.
 func TestZooKeeperAloneIsObserved(t *testing.T) {
 	address, conn := startCoordinator(t)
-	o := observe(t, admin.Config{ZooKeeper: address, Interval: 50 * time.Millisecond}, admin.Interest{Coordinators: true, Sessions: true})
+	o := observe(t, kclient.Config{ZooKeeper: address, Interval: 50 * time.Millisecond}, admin.Interest{Coordinators: true, Sessions: true})
 	first := await(t, o, "a server that serves and the session that looks", func(s *admin.Snapshot) bool {
 		return s.Coordinators[0].Role == "standalone" && s.OwnSession != 0
 	})
@@ -261,7 +262,7 @@ func TestZooKeeperAloneIsObserved(t *testing.T) {
 	}
 	write(t, conn, layout.Broker(1), layout.Encode(registration), zk.FlagEphemeral)
 	await(t, o, "a broker that registers", func(s *admin.Snapshot) bool { return !s.Bare && len(s.Brokers) == 1 && s.Brokers[0].Registered })
-	if found, err := Registered(t.Context(), admin.Config{ZooKeeper: address}); err != nil || !slices.Equal(found, []string{"h:9092"}) {
+	if found, err := Registered(t.Context(), kclient.Config{ZooKeeper: address}); err != nil || !slices.Equal(found, []string{"h:9092"}) {
 		t.Errorf("%v, %v", found, err)
 	}
 	secure := filepath.Join(t.TempDir(), "client.properties")
@@ -269,13 +270,13 @@ func TestZooKeeperAloneIsObserved(t *testing.T) {
 	if err := os.WriteFile(secure, []byte(properties), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if found, err := Registered(t.Context(), admin.Config{ZooKeeper: address, Properties: secure}); err != nil || !slices.Equal(found, []string{"h:9093"}) {
+	if found, err := Registered(t.Context(), kclient.Config{ZooKeeper: address, Properties: secure}); err != nil || !slices.Equal(found, []string{"h:9093"}) {
 		t.Errorf("%v, %v", found, err)
 	}
 }
 
 func TestAZooKeeperThatIsNotThereIsShown(t *testing.T) {
-	o := observe(t, admin.Config{ZooKeeper: "127.0.0.1:1,127.0.0.1:2", Interval: 50 * time.Millisecond}, admin.Interest{})
+	o := observe(t, kclient.Config{ZooKeeper: "127.0.0.1:1,127.0.0.1:2", Interval: 50 * time.Millisecond}, admin.Interest{})
 	s := await(t, o, "why it does not answer", func(s *admin.Snapshot) bool { return s.Coordinators[0].Error != "" && s.Coordinators[1].Error != "" })
 	if h := admin.Check(s); h.Level != admin.Broken || !strings.Contains(h.Why, "no quorum: 0 of 2 ZooKeeper nodes serve") {
 		t.Errorf("%+v", h)

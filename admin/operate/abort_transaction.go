@@ -10,6 +10,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -41,7 +43,7 @@ func (o AbortTransaction) Plan(*admin.Snapshot) (Plan, error) {
 }
 
 // PlanNow implements Current.
-func (o AbortTransaction) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o AbortTransaction) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	plan, err := o.Plan(nil)
 	if err != nil || o.Producer != nil {
 		return plan, err
@@ -54,7 +56,7 @@ func (o AbortTransaction) PlanNow(ctx context.Context, c *admin.Client) (Plan, e
 	case unsure > 0:
 		plan.Cost += " Whether its producer still runs is unknown, because you are not allowed to see its transactional ID (" + inspect.GrantTransactions("*") + ")."
 	case err != nil:
-		plan.Cost += " " + admin.Sentence("Whether its producer still runs is unknown: "+err.Error())
+		plan.Cost += " " + human.Sentence("Whether its producer still runs is unknown: "+err.Error())
 	case len(abandoned) == 0:
 		plan.Cost = "This transaction does not hang: its coordinator will end it. If you abort it here, its producer may still commit the rest, so that only a part of its records is visible. To abort all of it, use kdrill transaction terminate."
 	}
@@ -62,7 +64,7 @@ func (o AbortTransaction) PlanNow(ctx context.Context, c *admin.Client) (Plan, e
 }
 
 // Do implements Operation.
-func (o AbortTransaction) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o AbortTransaction) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	var p inspect.Producer
 	var leader int32
 	var err error
@@ -85,7 +87,7 @@ func (o AbortTransaction) Do(ctx context.Context, c *admin.Client) (string, erro
 	req.Markers = append(req.Markers, marker)
 	resp, err := c.AtLeader(ctx, leader, req)
 	if err == nil {
-		err = admin.Outcome(resp)
+		err = kclient.Outcome(resp)
 	}
 	switch {
 	case errors.Is(err, kerr.InvalidProducerEpoch):
@@ -100,7 +102,7 @@ func (o AbortTransaction) Do(ctx context.Context, c *admin.Client) (string, erro
 }
 
 // leaderOf returns the leader of a partition.
-func leaderOf(ctx context.Context, c *admin.Client, at admin.TopicPartition) (int32, error) {
+func leaderOf(ctx context.Context, c *kclient.Client, at admin.TopicPartition) (int32, error) {
 	m, err := c.Metadata(ctx, at.Topic)
 	if err != nil {
 		return -1, err
@@ -126,14 +128,14 @@ func (o TerminateTransactions) Line() shell.Line {
 // Plan implements Operation.
 func (o TerminateTransactions) Plan(*admin.Snapshot) (plan Plan, err error) {
 	for _, id := range o.IDs {
-		plan.Changes = append(plan.Changes, Change{What: "transaction of " + id, Before: admin.Unknown, After: "aborted"})
+		plan.Changes = append(plan.Changes, Change{What: "transaction of " + id, Before: human.Unknown, After: "aborted"})
 	}
 	plan.Cost = "The present producer gets the error ProducerFenced at its next write, and has to start again."
 	return plan, nil
 }
 
 // PlanNow implements Current.
-func (o TerminateTransactions) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o TerminateTransactions) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	list, err := inspect.Transactions{IDs: o.IDs}.Read(ctx, c)
 	if err != nil {
 		return Plan{}, err
@@ -163,7 +165,7 @@ func (o TerminateTransactions) PlanNow(ctx context.Context, c *admin.Client) (Pl
 
 // Do implements Operation. A new producer with the same transactional ID fences the old one, and its coordinator aborts
 // what was open.
-func (o TerminateTransactions) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o TerminateTransactions) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if _, err := o.PlanNow(ctx, c); err != nil { // the request would create an unknown ID
 		return "", err
 	}
@@ -178,5 +180,5 @@ func (o TerminateTransactions) Do(ctx context.Context, c *admin.Client) (string,
 	if err != nil {
 		return "", err
 	}
-	return "Transactions of " + admin.And(o.IDs) + " terminated.", nil
+	return "Transactions of " + human.And(o.IDs) + " terminated.", nil
 }

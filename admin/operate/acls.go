@@ -8,6 +8,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -21,7 +23,7 @@ func (o AddACLs) Line() shell.Line { return o.Flags(shell.Command("kdrill acl ad
 func (o AddACLs) Plan(*admin.Snapshot) (Plan, error) { return o.plan(access.Rules{}) }
 
 // PlanNow implements Current.
-func (o AddACLs) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o AddACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	if _, err := o.Rules(); err != nil {
 		return Plan{}, err
 	}
@@ -69,9 +71,9 @@ func unguarded(present access.Rules, rules []access.Rule) string {
 	if len(names) == 0 {
 		return ""
 	} else if len(names) > most+1 {
-		names = append(names[:most], admin.Plural(len(names)-most, "other resource"))
+		names = append(names[:most], human.Plural(len(names)-most, "other resource"))
 	}
-	return admin.And(names)
+	return human.And(names)
 }
 
 // firstRule warns if everyone may use resources until they get their first rule, which may also be a denial. It returns
@@ -88,7 +90,7 @@ func firstRule(present access.Rules, added []access.Rule) string {
 }
 
 // Do implements Operation. It repeats the warnings of the plan, which a script does not see.
-func (o AddACLs) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o AddACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	rules, err := o.Rules()
 	if err != nil {
 		return "", err
@@ -108,7 +110,7 @@ func added(rules []access.Rule, done string) string {
 	if len(rules) == 1 {
 		return "Rule " + done + ": " + rules[0].String()
 	}
-	return admin.Plural(len(rules), "rule") + " " + done
+	return human.Plural(len(rules), "rule") + " " + done
 }
 
 // DeleteACLs deletes access rules: those that Exactly describes, or else those that Matching selects.
@@ -138,7 +140,7 @@ func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
 }
 
 // PlanNow implements Current.
-func (o DeleteACLs) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o DeleteACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	present, err := access.ReadRules(ctx, c)
 	if err != nil {
 		return Plan{}, err
@@ -211,7 +213,7 @@ func similar(present, wanted []access.Rule) string {
 }
 
 // Do implements Operation.
-func (o DeleteACLs) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	present, err := access.ReadRules(ctx, c)
 	if err != nil {
 		return "", err

@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -27,7 +29,7 @@ func (o AddPartitions) Interest() admin.Interest { return admin.Interest{Only: [
 
 // Plan implements Operation.
 func (o AddPartitions) Plan(s *admin.Snapshot) (Plan, error) {
-	before := admin.Unknown
+	before := human.Unknown
 	if s != nil {
 		t, ok := s.Topic(o.Topic)
 		if !ok {
@@ -56,7 +58,7 @@ func (o AddPartitions) check(has int) error {
 const mostChecked = 10_000
 
 // CheckNow implements Checked. The brokers check the number, for example with their policy for topics.
-func (o AddPartitions) CheckNow(ctx context.Context, c *admin.Client) error {
+func (o AddPartitions) CheckNow(ctx context.Context, c *kclient.Client) error {
 	if o.Total > mostChecked {
 		return nil
 	}
@@ -64,7 +66,7 @@ func (o AddPartitions) CheckNow(ctx context.Context, c *admin.Client) error {
 }
 
 // send adds the partitions. With check, the brokers only check whether they can.
-func (o AddPartitions) send(ctx context.Context, c *admin.Client, check bool) error {
+func (o AddPartitions) send(ctx context.Context, c *kclient.Client, check bool) error {
 	req := kmsg.NewPtrCreatePartitionsRequest()
 	req.TimeoutMillis, req.ValidateOnly = requestTimeout, check
 	t := kmsg.NewCreatePartitionsRequestTopic()
@@ -77,7 +79,7 @@ func (o AddPartitions) send(ctx context.Context, c *admin.Client, check bool) er
 }
 
 // Do implements Operation. It waits until every partition has a leader.
-func (o AddPartitions) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o AddPartitions) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	m, err := c.Metadata(ctx, o.Topic)
 	if err != nil {
 		return "", err

@@ -14,10 +14,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // planBroker plans changes of a broker's configs, or of those of all brokers.
-func (o AlterConfigs) planBroker(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o AlterConfigs) planBroker(ctx context.Context, c *kclient.Client) (Plan, error) {
 	names := append(slices.Sorted(maps.Keys(o.Set)), o.Unset...)
 	at, err := o.read(ctx, c, names)
 	if err != nil {
@@ -37,19 +39,19 @@ func (o AlterConfigs) planBroker(ctx context.Context, c *admin.Client) (Plan, er
 }
 
 // atBrokers has configs by the ID of their broker.
-type atBrokers map[string][]admin.ConfigEntry
+type atBrokers map[string][]kclient.ConfigEntry
 
-func (a atBrokers) entry(broker, name string) (admin.ConfigEntry, bool) {
-	i := slices.IndexFunc(a[broker], func(e admin.ConfigEntry) bool { return e.Name == name })
+func (a atBrokers) entry(broker, name string) (kclient.ConfigEntry, bool) {
+	i := slices.IndexFunc(a[broker], func(e kclient.ConfigEntry) bool { return e.Name == name })
 	if i < 0 {
-		return admin.ConfigEntry{}, false
+		return kclient.ConfigEntry{}, false
 	}
 	return a[broker][i], true
 }
 
 // read returns the configs of the broker, or of every broker that answers.
-func (o AlterConfigs) read(ctx context.Context, c *admin.Client, names []string) (atBrokers, error) {
-	if o.Broker != admin.AllBrokers {
+func (o AlterConfigs) read(ctx context.Context, c *kclient.Client, names []string) (atBrokers, error) {
+	if o.Broker != kclient.AllBrokers {
 		entries, err := c.BrokerConfigs(ctx, o.Broker, names...)
 		return atBrokers{o.Broker: entries}, err
 	}
@@ -86,9 +88,9 @@ func (o AlterConfigs) changeable(name string, at atBrokers) error {
 		e, known := at.entry(broker, name)
 		switch {
 		case !known:
-		case e.UpdateMode == admin.ReadOnly:
+		case e.UpdateMode == kclient.ReadOnly:
 			return fmt.Errorf("%s cannot be changed while a broker runs: set it in the broker's file, and restart the broker", name)
-		case e.UpdateMode == admin.PerBroker && o.Broker == admin.AllBrokers:
+		case e.UpdateMode == kclient.PerBroker && o.Broker == kclient.AllBrokers:
 			return fmt.Errorf("%s can only be changed for one broker at a time: name the broker", name)
 		}
 	}
@@ -108,7 +110,7 @@ func (o AlterConfigs) present(name string, at atBrokers) present {
 			p.value, p.own = value, true
 		}
 		value, source := e.Without(own)
-		if o.Broker == admin.AllBrokers { // the broker's own value applies in any case
+		if o.Broker == kclient.AllBrokers { // the broker's own value applies in any case
 			value, source = e.Below(own)
 		}
 		if source == "" && e.Source != own {
@@ -131,17 +133,17 @@ func (o AlterConfigs) notes(names []string, at atBrokers) string {
 	var notes []string
 	for _, name := range names {
 		var except []string
-		_, known := admin.ListenerConfig(name) // brokers only list those that are set
+		_, known := kclient.ListenerConfig(name) // brokers only list those that are set
 		known = known || strings.HasSuffix(name, ".throttled.rate") || strings.HasSuffix(name, ".io.max.bytes.per.second")
 		for _, broker := range slices.Sorted(maps.Keys(at)) {
 			e, ok := at.entry(broker, name)
 			known = known || ok
-			if o.Broker == admin.AllBrokers && e.Source == admin.SourceThisBroker {
-				except = append(except, admin.BrokerWords(broker))
+			if o.Broker == kclient.AllBrokers && e.Source == kclient.SourceThisBroker {
+				except = append(except, kclient.BrokerWords(broker))
 			}
 		}
 		if len(except) > 0 {
-			notes = append(notes, fmt.Sprintf("%s has its own value on %s, which stays.", name, admin.And(except)))
+			notes = append(notes, fmt.Sprintf("%s has its own value on %s, which stays.", name, human.And(except)))
 		}
 		if !known {
 			notes = append(notes, fmt.Sprintf("Kafka has no config %s: check the spelling, unless it belongs to a plugin.", name))
@@ -152,13 +154,13 @@ func (o AlterConfigs) notes(names []string, at atBrokers) string {
 
 // sendBroker sends the change to the broker itself, because no other broker accepts it. With check, the broker only checks
 // the new values.
-func (o AlterConfigs) sendBroker(ctx context.Context, c *admin.Client, configs map[string]*string, check bool) error {
+func (o AlterConfigs) sendBroker(ctx context.Context, c *kclient.Client, configs map[string]*string, check bool) error {
 	m, err := c.Brokers(ctx)
 	if err != nil {
 		return err
 	}
 	at, name := m.ControllerID, ""
-	if o.Broker != admin.AllBrokers {
+	if o.Broker != kclient.AllBrokers {
 		id, err := strconv.ParseInt(o.Broker, 10, 32)
 		if err != nil {
 			return fmt.Errorf("%q is not the ID of a broker", o.Broker)
@@ -171,7 +173,7 @@ func (o AlterConfigs) sendBroker(ctx context.Context, c *admin.Client, configs m
 	req := configsRequest(kmsg.ConfigResourceTypeBroker, map[string]map[string]*string{name: configs})
 	req.ValidateOnly = check
 	if err := sendConfigs(ctx, c, at, req); err != nil {
-		if o.Broker == admin.AllBrokers {
+		if o.Broker == kclient.AllBrokers {
 			return fmt.Errorf("alter the configs of all brokers: %w", err)
 		}
 		return fmt.Errorf("alter the configs of %w", err)
@@ -184,7 +186,7 @@ const applyTime = time.Second
 
 // awaitBroker waits until the brokers use the new configs, because a list that is read before would show the old ones. Some brokers report a value in
 // another form, so it is no error if the time is over.
-func (o AlterConfigs) awaitBroker(ctx context.Context, c *admin.Client) {
+func (o AlterConfigs) awaitBroker(ctx context.Context, c *kclient.Client) {
 	ctx, stop := context.WithTimeout(ctx, applyTime)
 	defer stop()
 	again := time.NewTicker(50 * time.Millisecond)
@@ -219,10 +221,10 @@ func (o AlterConfigs) applied(at atBrokers) bool {
 
 // own returns the source of the configs that the operation changes.
 func (o AlterConfigs) own() string {
-	if o.Broker == admin.AllBrokers {
-		return admin.SourceAllBrokers
+	if o.Broker == kclient.AllBrokers {
+		return kclient.SourceAllBrokers
 	}
-	return admin.SourceThisBroker
+	return kclient.SourceThisBroker
 }
 
 // asTopic has the names of topic configs for which a broker's config is the default.

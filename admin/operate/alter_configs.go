@@ -11,7 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -19,7 +21,7 @@ import (
 // source applies: that of the broker, of its file, or the default.
 type AlterConfigs struct {
 	Topic  string
-	Broker string // the ID of a broker or [admin.AllBrokers], if it is not a topic's config
+	Broker string // the ID of a broker or [kclient.AllBrokers], if it is not a topic's config
 	Set    map[string]string
 	Unset  []string
 }
@@ -29,7 +31,7 @@ func (o AlterConfigs) Line() shell.Line {
 	line := shell.Command("kdrill topic alter", o.Topic)
 	switch o.Broker {
 	case "":
-	case admin.AllBrokers:
+	case kclient.AllBrokers:
 		line = shell.Command("kdrill broker alter").Add("--entity-default")
 	default:
 		line = shell.Command("kdrill broker alter", o.Broker)
@@ -40,14 +42,14 @@ func (o AlterConfigs) Line() shell.Line {
 // Owner returns the name of the topic or broker with these configs.
 func (o AlterConfigs) Owner() string {
 	if o.Broker != "" {
-		return admin.BrokerWords(o.Broker)
+		return kclient.BrokerWords(o.Broker)
 	}
 	return o.Topic
 }
 
 // present is what a topic or a broker has for a config now.
 type present struct {
-	value string // [admin.Unknown] if it is unknown
+	value string // [human.Unknown] if it is unknown
 	own   bool   // it is set for this topic or broker
 	// without is the value that applies if there is none of its own. The words also name its source.
 	without, withoutWords string
@@ -63,7 +65,7 @@ func ofTopic(t *admin.Topic, name string) present {
 		p.without, p.withoutWords = value, admin.ConfigWords(name, value)+" (the broker's)"
 	}
 	if p.value, p.own = t.Configs[name]; t.Configs == nil {
-		p.value = admin.Unknown
+		p.value = human.Unknown
 	}
 	return p
 }
@@ -78,12 +80,12 @@ func (o AlterConfigs) changes(now func(name string) present, cost func(name, bef
 	change := func(name, after string, own bool) {
 		p := now(name)
 		reloads := own && isStore(name)
-		if p.value != admin.Unknown && p.own == own && (p.value == after || !own) && !reloads {
+		if p.value != human.Unknown && p.own == own && (p.value == after || !own) && !reloads {
 			return
 		}
 		before := p.value
 		c := Change{What: name + " of " + o.Owner(), Before: admin.ConfigWords(name, before), After: admin.ConfigWords(name, after)}
-		if before != admin.Unknown && !p.own {
+		if before != human.Unknown && !p.own {
 			before, c.Before = p.without, p.withoutWords
 		}
 		if !own {
@@ -118,7 +120,7 @@ func (o AlterConfigs) Interest() admin.Interest {
 // Plan implements Operation. A snapshot has no configs of brokers, so [AlterConfigs.PlanNow] plans their changes.
 func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 	if o.Broker != "" {
-		return o.changes(func(string) present { return present{value: admin.Unknown, withoutWords: admin.Unknown} }, brokerCost)
+		return o.changes(func(string) present { return present{value: human.Unknown, withoutWords: human.Unknown} }, brokerCost)
 	}
 	t := &admin.Topic{}
 	if s != nil {
@@ -133,14 +135,14 @@ func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 	return o.changes(func(name string) present { return ofTopic(t, name) }, func(name, before, after string) string {
 		replicas := t.Totals().Replicas
 		if least, err := strconv.Atoi(after); name == minInSync && err == nil && s != nil && s.Strict && least > replicas {
-			return fmt.Sprintf("Brokers will reject all writes with acks=all, because the partitions have only %s.", admin.Plural(replicas, "replica"))
+			return fmt.Sprintf("Brokers will reject all writes with acks=all, because the partitions have only %s.", human.Plural(replicas, "replica"))
 		}
 		return costOf(name, before, after)
 	})
 }
 
 // PlanNow implements Current. A snapshot has no configs of brokers.
-func (o AlterConfigs) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o AlterConfigs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	if o.Broker != "" {
 		return o.planBroker(ctx, c)
 	}
@@ -156,12 +158,12 @@ func (o AlterConfigs) PlanNow(ctx context.Context, c *admin.Client) (Plan, error
 }
 
 // CheckNow implements Checked. The brokers check the new values, but do not change them.
-func (o AlterConfigs) CheckNow(ctx context.Context, c *admin.Client) error {
+func (o AlterConfigs) CheckNow(ctx context.Context, c *kclient.Client) error {
 	return o.send(ctx, c, true)
 }
 
 // Do implements Operation.
-func (o AlterConfigs) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o AlterConfigs) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	notes := ""
 	if names := slices.Sorted(maps.Keys(o.Set)); o.Broker != "" && len(names) > 0 { // a script does not see the plan
 		if at, err := o.read(ctx, c, names); err == nil {
@@ -174,11 +176,11 @@ func (o AlterConfigs) Do(ctx context.Context, c *admin.Client) (string, error) {
 	if o.Broker != "" {
 		o.awaitBroker(ctx, c)
 	}
-	return sentences(admin.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...))+" of "+o.Owner()+" changed.", notes), nil
+	return sentences(human.And(append(slices.Sorted(maps.Keys(o.Set)), o.Unset...))+" of "+o.Owner()+" changed.", notes), nil
 }
 
 // send changes the configs. With check, the brokers only check the new values.
-func (o AlterConfigs) send(ctx context.Context, c *admin.Client, check bool) error {
+func (o AlterConfigs) send(ctx context.Context, c *kclient.Client, check bool) error {
 	set, err := configValues(o.Set)
 	if err != nil {
 		return err

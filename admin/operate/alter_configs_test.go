@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // The brokers check a new value when it is previewed, and do not change it yet.
@@ -96,7 +96,7 @@ func TestPreviewOnAReadOnlyCluster(t *testing.T) {
 		return nil, nil, false
 	})
 	locked := errors.New("locked")
-	c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.ListenAddrs(), Deadline: time.Minute, MayChange: func() error { return locked }})
+	c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.ListenAddrs(), Deadline: time.Minute, MayChange: func() error { return locked }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/admin/connect"
+	"kdrill/admin/kclient"
 	"kdrill/internal/properties"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
@@ -35,7 +35,7 @@ func (o ConfigureConnector) Line() shell.Line {
 }
 
 // PlanNow implements Current. The worker validates the configuration.
-func (o ConfigureConnector) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o ConfigureConnector) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	workers, err := c.Connect()
 	if err != nil {
 		return Plan{}, err
@@ -71,7 +71,7 @@ func (o ConfigureConnector) stateNote(draft connect.Draft) string {
 }
 
 // Do implements Operation.
-func (o ConfigureConnector) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o ConfigureConnector) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	workers, err := changeConnect(c)
 	if err != nil {
 		return "", err

@@ -6,8 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/admin/connect"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -26,7 +27,7 @@ func (o TurnConnectors) Line() shell.Line {
 }
 
 // PlanNow implements Current.
-func (o TurnConnectors) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o TurnConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	all, err := connectors(ctx, c, o.Names)
 	if err != nil {
 		return Plan{}, err
@@ -44,7 +45,7 @@ func (o TurnConnectors) PlanNow(ctx context.Context, c *admin.Client) (Plan, err
 }
 
 // connectors reads connectors by name.
-func connectors(ctx context.Context, c *admin.Client, names []string) (all []connect.Connector, err error) {
+func connectors(ctx context.Context, c *kclient.Client, names []string) (all []connect.Connector, err error) {
 	workers, err := c.Connect()
 	if err != nil {
 		return nil, err
@@ -60,7 +61,7 @@ func connectors(ctx context.Context, c *admin.Client, names []string) (all []con
 }
 
 // changeConnect returns the client if the user may change the cluster.
-func changeConnect(c *admin.Client) (*connect.Client, error) {
+func changeConnect(c *kclient.Client) (*connect.Client, error) {
 	if err := c.Config().Allowed(); err != nil {
 		return nil, err
 	}
@@ -68,7 +69,7 @@ func changeConnect(c *admin.Client) (*connect.Client, error) {
 }
 
 // Do implements Operation.
-func (o TurnConnectors) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o TurnConnectors) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	workers, err := changeConnect(c)
 	if err != nil {
 		return "", err
@@ -103,7 +104,7 @@ func outcome(now connect.Connector) string {
 		return text + ", but " + strings.Join(failed, "; ") + "."
 	}
 	if len(now.Tasks) > 0 {
-		text += " with " + admin.Plural(len(now.Tasks), "task")
+		text += " with " + human.Plural(len(now.Tasks), "task")
 	}
 	return text + "."
 }
@@ -129,7 +130,7 @@ func (o RestartConnectors) Line() shell.Line {
 }
 
 // PlanNow implements Current.
-func (o RestartConnectors) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o RestartConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	all, err := connectors(ctx, c, o.Names)
 	if err != nil {
 		return Plan{}, err
@@ -155,7 +156,7 @@ func (o RestartConnectors) PlanNow(ctx context.Context, c *admin.Client) (Plan, 
 }
 
 // Do implements Operation.
-func (o RestartConnectors) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o RestartConnectors) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	workers, err := changeConnect(c)
 	if err != nil {
 		return "", err
@@ -190,20 +191,20 @@ func (o DeleteConnectors) Line() shell.Line {
 }
 
 // PlanNow implements Current.
-func (o DeleteConnectors) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o DeleteConnectors) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	all, err := connectors(ctx, c, o.Names)
 	if err != nil {
 		return Plan{}, err
 	}
 	plan := Plan{Cost: "The configuration is lost. The offsets stay: a new connector with the same name continues from there."}
 	for _, is := range all {
-		plan.Changes = append(plan.Changes, Change{What: is.Name, Before: fmt.Sprintf("%s, %s", is.State, admin.Plural(len(is.Tasks), "task")), After: "gone"})
+		plan.Changes = append(plan.Changes, Change{What: is.Name, Before: fmt.Sprintf("%s, %s", is.State, human.Plural(len(is.Tasks), "task")), After: "gone"})
 	}
 	return plan, nil
 }
 
 // Do implements Operation.
-func (o DeleteConnectors) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteConnectors) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	workers, err := changeConnect(c)
 	if err != nil {
 		return "", err
@@ -211,5 +212,5 @@ func (o DeleteConnectors) Do(ctx context.Context, c *admin.Client) (string, erro
 	if err := each(o.Names, func(name string) error { return workers.Delete(ctx, name) }); err != nil {
 		return "", err
 	}
-	return admin.And(o.Names) + " deleted.", nil
+	return human.And(o.Names) + " deleted.", nil
 }

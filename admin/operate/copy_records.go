@@ -12,7 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -142,7 +144,7 @@ func missing(topic string) error {
 }
 
 // Do implements Operation.
-func (o CopyRecords) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o CopyRecords) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	done, err := o.Copy(ctx, c, c, func(string) {}, func(string) {})
 	return Copied(done), err
 }
@@ -152,7 +154,7 @@ func (o CopyRecords) Do(ctx context.Context, c *admin.Client) (string, error) {
 func Copied(done records.Copied) string {
 	var all []string
 	for _, topic := range slices.Sorted(maps.Keys(done.Records)) {
-		all = append(all, admin.Count(done.Records[topic])+" to "+topic)
+		all = append(all, human.Count(done.Records[topic])+" to "+topic)
 	}
 	text := "No record matches."
 	if len(all) > 0 {
@@ -161,14 +163,14 @@ func Copied(done records.Copied) string {
 		text = "No records were copied."
 	}
 	if done.Left > 0 {
-		text += fmt.Sprintf(" %s skipped, because the jq expression returned no topic or value for them.", admin.Count(done.Left))
+		text += fmt.Sprintf(" %s skipped, because the jq expression returned no topic or value for them.", human.Count(done.Left))
 	}
 	return text
 }
 
 // Copy copies records from one cluster to another, or only counts them if to is nil. It reports the progress to tell
 // and lost records to lost. An error says how to continue.
-func (o CopyRecords) Copy(ctx context.Context, from, to *admin.Client, tell, lost func(string)) (records.Copied, error) {
+func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, lost func(string)) (records.Copied, error) {
 	c, spec, err := o.parse(time.Now())
 	if err != nil {
 		return records.Copied{}, err
@@ -190,7 +192,7 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *admin.Client, tell, los
 	done, err := c.Run(ctx, tail, producer, func(done records.Copied, p records.Progress) {
 		if (p.Waits || time.Since(reported) > time.Second/2) && p.Of > 0 {
 			reported = time.Now()
-			far := fmt.Sprintf("%d %%  %s of %s read, %s copied", p.Searched*100/p.Of, admin.Count(p.Searched), admin.Count(p.Of), admin.Count(done.Count()))
+			far := fmt.Sprintf("%d %%  %s of %s read, %s copied", p.Searched*100/p.Of, human.Count(p.Searched), human.Count(p.Of), human.Count(done.Count()))
 			if p.Waits {
 				far += ", waiting for brokers"
 			}
@@ -219,7 +221,7 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *admin.Client, tell, los
 }
 
 // ready makes sure that the target topic exists.
-func (o CopyRecords) ready(ctx context.Context, from, to *admin.Client, topic string) error {
+func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic string) error {
 	m, err := to.Metadata(ctx, topic)
 	if err != nil || len(m.Topics) == 0 || m.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
 		return err

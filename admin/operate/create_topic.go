@@ -16,7 +16,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -99,7 +101,7 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	partitions, factor := "the brokers' default number of partitions", "their default replication factor"
 	if o.Partitions > 0 {
-		partitions = admin.Plural(int(o.Partitions), "partition")
+		partitions = human.Plural(int(o.Partitions), "partition")
 	}
 	if o.ReplicationFactor > 0 {
 		factor = fmt.Sprintf("replication factor %d", o.ReplicationFactor)
@@ -137,7 +139,7 @@ func (o CreateTopic) Interest() admin.Interest {
 }
 
 // complete reads the topic that provides the missing settings, if there is one.
-func (o CreateTopic) complete(ctx context.Context, c *admin.Client) (CreateTopic, error) {
+func (o CreateTopic) complete(ctx context.Context, c *kclient.Client) (CreateTopic, error) {
 	if o.Like == "" {
 		return o, nil
 	}
@@ -156,7 +158,7 @@ func (o CreateTopic) complete(ctx context.Context, c *admin.Client) (CreateTopic
 }
 
 // CheckNow implements Checked. The brokers check the configs, and their policy for new topics.
-func (o CreateTopic) CheckNow(ctx context.Context, c *admin.Client) error {
+func (o CreateTopic) CheckNow(ctx context.Context, c *kclient.Client) error {
 	o, err := o.complete(ctx, c)
 	if err == nil && o.Partitions <= mostChecked {
 		_, err = o.send(ctx, c, true)
@@ -168,7 +170,7 @@ func (o CreateTopic) CheckNow(ctx context.Context, c *admin.Client) error {
 }
 
 // send creates the topic and returns its number of partitions. With check, the brokers only check whether they can.
-func (o CreateTopic) send(ctx context.Context, c *admin.Client, check bool) (partitions int32, err error) {
+func (o CreateTopic) send(ctx context.Context, c *kclient.Client, check bool) (partitions int32, err error) {
 	t := kmsg.NewCreateTopicsRequestTopic()
 	t.Topic, t.NumPartitions, t.ReplicationFactor = o.Topic, cmp.Or(o.Partitions, -1), cmp.Or(o.ReplicationFactor, -1)
 	configs, _ := configValues(o.Configs) // already checked
@@ -187,7 +189,7 @@ func (o CreateTopic) send(ctx context.Context, c *admin.Client, check bool) (par
 }
 
 // Do implements Operation. It waits until every partition has a leader.
-func (o CreateTopic) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err := o.Check(); err != nil {
 		return "", err
 	}
@@ -196,7 +198,7 @@ func (o CreateTopic) Do(ctx context.Context, c *admin.Client) (string, error) {
 		return "", err
 	}
 	if err := o.refuses(); err != nil {
-		offered, unknown := c.AskAny(ctx, admin.APIVersions, admin.Answered)
+		offered, unknown := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
 		if unknown != nil {
 			return "", unknown
 		}

@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -44,14 +46,14 @@ func (o DeleteGroups) Plan(s *admin.Snapshot) (Plan, error) {
 		if err != nil {
 			return Plan{}, err
 		}
-		plan.Changes = append(plan.Changes, Change{What: "group " + name, Before: "offsets in " + admin.Plural(len(g.Partitions), "partition"), After: "deleted"})
+		plan.Changes = append(plan.Changes, Change{What: "group " + name, Before: "offsets in " + human.Plural(len(g.Partitions), "partition"), After: "deleted"})
 	}
 	plan.Cost += streamsState(s, o.Groups, " for its own state: it is not deleted.")
 	return plan, nil
 }
 
 // Do implements Operation. If some groups are refused, the others are still deleted.
-func (o DeleteGroups) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteGroups) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	var deleted []string
 	var refused error
 	for _, name := range o.Groups {
@@ -71,13 +73,13 @@ func (o DeleteGroups) Do(ctx context.Context, c *admin.Client) (string, error) {
 	}
 	switch {
 	case refused != nil && len(deleted) > 0:
-		return "", fmt.Errorf("%w (%s deleted)", refused, admin.And(deleted))
+		return "", fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))
 	case refused != nil:
 		return "", refused
 	case len(deleted) == 1:
 		return "Group " + deleted[0] + " deleted.", nil
 	}
-	return admin.Plural(len(deleted), "group") + " deleted.", nil
+	return human.Plural(len(deleted), "group") + " deleted.", nil
 }
 
 // errNoSuchGroup is the error for a group that certainly does not exist.
@@ -112,10 +114,10 @@ func NoGroup(s *admin.Snapshot, name string) error {
 		return fmt.Errorf("%s is not a consumer group: its protocol type is %q, so it has no offsets or lag", name, protocol)
 	}
 	if silent := silentBrokers(s); len(silent) > 0 {
-		return fmt.Errorf("could not look up group %s: no list of groups from %s", name, admin.And(silent))
+		return fmt.Errorf("could not look up group %s: no list of groups from %s", name, human.And(silent))
 	}
 	if slices.Contains(s.Hidden, admin.HiddenGroups) {
-		return fmt.Errorf("there is no group %s, or you are not allowed to see it (%s): kdrill groups lists the others", name, admin.Grant("Describe", "--group", name))
+		return fmt.Errorf("there is no group %s, or you are not allowed to see it (%s): kdrill groups lists the others", name, kclient.Grant("Describe", "--group", name))
 	}
 	return noSuchGroup(name)
 }
@@ -124,7 +126,7 @@ func NoGroup(s *admin.Snapshot, name string) error {
 func stopped(s *admin.Snapshot, name string) (*admin.Group, error) {
 	g, err := known(s, name)
 	if err == nil && len(g.Members) > 0 {
-		return nil, fmt.Errorf("group %s still has %s (%s): stop them first", name, admin.Plural(len(g.Members), "member"), where(g.Members))
+		return nil, fmt.Errorf("group %s still has %s (%s): stop them first", name, human.Plural(len(g.Members), "member"), where(g.Members))
 	}
 	return g, err
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -36,7 +38,7 @@ func (o DeleteOffsets) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	plan := Plan{Cost: "If the group reads them again, auto.offset.reset decides where it starts."}
 	for _, p := range found {
-		plan.Changes = append(plan.Changes, Change{What: admin.TopicPartition{Topic: p.Topic, Partition: p.Partition}.String(), Before: admin.Count(p.Committed), After: "none"})
+		plan.Changes = append(plan.Changes, Change{What: admin.TopicPartition{Topic: p.Topic, Partition: p.Partition}.String(), Before: human.Count(p.Committed), After: "none"})
 	}
 	return plan, nil
 }
@@ -65,7 +67,7 @@ func (o DeleteOffsets) committed(s *admin.Snapshot) (found []admin.GroupLag, err
 }
 
 // Do implements Operation.
-func (o DeleteOffsets) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteOffsets) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	s, err := observe.Once(ctx, c, o.Interest())
 	if err != nil {
 		return "", err
@@ -89,7 +91,7 @@ func (o DeleteOffsets) Do(ctx context.Context, c *admin.Client) (string, error) 
 	if err != nil {
 		return "", fmt.Errorf("delete offsets of group %s: %w", o.Group, err)
 	}
-	return "Offsets of " + o.Group + " deleted in " + admin.Plural(len(found), "partition") + ".", nil
+	return "Offsets of " + o.Group + " deleted in " + human.Plural(len(found), "partition") + ".", nil
 }
 
 // forget returns the request to delete offsets of a group. Share groups have a request per topic.

@@ -8,8 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/schemas"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -35,7 +36,7 @@ func (o DeleteSchema) Line() shell.Line {
 }
 
 // PlanNow implements Current.
-func (o DeleteSchema) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return Plan{}, err
@@ -50,7 +51,7 @@ func (o DeleteSchema) PlanNow(ctx context.Context, c *admin.Client) (Plan, error
 		for _, v := range versions {
 			change := Change{What: fmt.Sprintf("%s v%d", subject, v.Version), Before: fmt.Sprintf("%s, id %d", schemas.TypeName(v.Type), v.ID), After: "deleted"}
 			if v.Problem != "" {
-				change.Before = admin.Unknown
+				change.Before = human.Unknown
 			}
 			if o.Permanent {
 				change.After = "gone"
@@ -104,14 +105,14 @@ func unused(ctx context.Context, registry *schemas.Registry, subject string, ver
 	for _, v := range versions {
 		users, err := registry.ReferencedBy(ctx, subject, v.Version)
 		if err == nil && len(users) > 0 {
-			return fmt.Errorf("%s refers to %s v%d: delete that first", admin.And(users), subject, v.Version)
+			return fmt.Errorf("%s refers to %s v%d: delete that first", human.And(users), subject, v.Version)
 		}
 	}
 	return nil
 }
 
 // Do implements Operation.
-func (o DeleteSchema) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteSchema) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	registry, err := changeRegistry(c)
 	if err != nil {
 		return "", err
@@ -135,7 +136,7 @@ func (o DeleteSchema) Do(ctx context.Context, c *admin.Client) (string, error) {
 	if o.Permanent {
 		how = "deleted permanently"
 	}
-	return fmt.Sprintf("%s of %s %s.", admin.Plural(count, "version"), admin.And(o.Subjects), how), nil
+	return fmt.Sprintf("%s of %s %s.", human.Plural(count, "version"), human.And(o.Subjects), how), nil
 }
 
 // delete deletes versions softly, then permanently if that is wanted. Registries refuse the second step without the

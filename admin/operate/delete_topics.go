@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -64,7 +66,7 @@ func recordsOf(t *admin.Topic) (n int64, known bool) {
 }
 
 func holds(partitions int, records int64, known bool) string {
-	text := admin.Plural(partitions, "partition") + " with " + admin.AtLeast(records, known) + " record"
+	text := human.Plural(partitions, "partition") + " with " + human.AtLeast(records, known) + " record"
 	if records != 1 || !known {
 		text += "s"
 	}
@@ -73,7 +75,7 @@ func holds(partitions int, records int64, known bool) string {
 
 // Do implements Operation. It waits until the topics are no longer listed. If some are refused, the others are still
 // deleted.
-func (o DeleteTopics) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteTopics) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	var deleted []string
 	var refused error
 	err := c.AtController(ctx, func(ctx context.Context, k *kadm.Client) error {
@@ -85,7 +87,7 @@ func (o DeleteTopics) Do(ctx context.Context, c *admin.Client) (string, error) {
 		for _, name := range o.Topics {
 			t, err := answer.On(name, nil)
 			if err == nil {
-				err = admin.Permission(admin.InWords(t.Err, t.ErrMessage), int16(kmsg.DeleteTopics), name)
+				err = kclient.Permission(kclient.InWords(t.Err, t.ErrMessage), int16(kmsg.DeleteTopics), name)
 			}
 			switch {
 			case err == nil:
@@ -99,7 +101,7 @@ func (o DeleteTopics) Do(ctx context.Context, c *admin.Client) (string, error) {
 		return nil
 	})
 	if err != nil {
-		return "", fmt.Errorf("delete %s: %w", admin.And(o.Topics), err)
+		return "", fmt.Errorf("delete %s: %w", human.And(o.Topics), err)
 	}
 	if len(deleted) > 0 {
 		err = until(ctx, c, strings.Join(deleted, ", ")+": marked for deletion; its files are deleted when all brokers with a replica are running", func(m *kmsg.MetadataResponse) bool {
@@ -113,13 +115,13 @@ func (o DeleteTopics) Do(ctx context.Context, c *admin.Client) (string, error) {
 	}
 	switch {
 	case refused != nil && len(deleted) > 0:
-		return "", fmt.Errorf("%w (%s deleted)", refused, admin.And(deleted))
+		return "", fmt.Errorf("%w (%s deleted)", refused, human.And(deleted))
 	case refused != nil:
 		return "", refused
 	case len(deleted) == 1:
 		return "Topic " + deleted[0] + " deleted.", err
 	}
-	return admin.Plural(len(deleted), "topic") + " deleted.", err
+	return human.Plural(len(deleted), "topic") + " deleted.", err
 }
 
 // NoTopic returns why the snapshot does not contain a topic, which may exist nevertheless.
@@ -128,7 +130,7 @@ func NoTopic(s *admin.Snapshot, name string) error {
 		return fmt.Errorf("could not look up topic %s: %s", name, why)
 	}
 	if slices.Contains(s.Hidden, admin.HiddenTopics) {
-		return fmt.Errorf("there is no topic %s, or you are not allowed to see it (%s): kdrill topics lists the others", name, admin.Grant("Describe", "--topic", name))
+		return fmt.Errorf("there is no topic %s, or you are not allowed to see it (%s): kdrill topics lists the others", name, kclient.Grant("Describe", "--topic", name))
 	}
 	return noSuchTopic(name)
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -69,7 +71,7 @@ type Election struct {
 }
 
 // Do implements Operation.
-func (o Elect) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o Elect) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	elections, err := o.Hold(ctx, c)
 	if err != nil {
 		return "", err
@@ -77,12 +79,12 @@ func (o Elect) Do(ctx context.Context, c *admin.Client) (string, error) {
 	if failed := slices.DeleteFunc(slices.Clone(elections), func(e Election) bool { return e.Error == "" }); len(failed) > 0 {
 		return "", fmt.Errorf("%d of %d elections failed, %s: %s", len(failed), len(elections), failed[0].TopicPartition, failed[0].Error)
 	}
-	return admin.Plural(len(elections), "partition") + " led by the preferred replica.", nil
+	return human.Plural(len(elections), "partition") + " led by the preferred replica.", nil
 }
 
 // Hold runs the elections and returns their results: for all named partitions, or else for those that needed an
 // election.
-func (o Elect) Hold(ctx context.Context, c *admin.Client) ([]Election, error) {
+func (o Elect) Hold(ctx context.Context, c *kclient.Client) ([]Election, error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {
 		return nil, err
@@ -112,7 +114,7 @@ func (o Elect) Hold(ctx context.Context, c *admin.Client) ([]Election, error) {
 		}
 	}
 	if len(preferred) == 0 && slices.Contains(c.Hidden(ctx), admin.HiddenGroups) {
-		return nil, fmt.Errorf("no topic is visible: %w", admin.ErrNoTopicShown)
+		return nil, fmt.Errorf("no topic is visible: %w", kclient.ErrNoTopicShown)
 	}
 	if len(needed) == 0 {
 		return elections, nil
@@ -127,7 +129,7 @@ func (o Elect) Hold(ctx context.Context, c *admin.Client) ([]Election, error) {
 		if r, ok := results[topic][partition]; !ok {
 			e.Error = "the controller's response has no result for it"
 		} else if r.Err != nil && !errors.Is(r.Err, kerr.ElectionNotNeeded) {
-			e.Error = admin.InWords(r.Err, r.ErrMessage).Error()
+			e.Error = kclient.InWords(r.Err, r.ErrMessage).Error()
 		}
 		elections = append(elections, e)
 	})
@@ -137,10 +139,10 @@ func (o Elect) Hold(ctx context.Context, c *admin.Client) ([]Election, error) {
 	return elections, nil
 }
 
-func elect(ctx context.Context, c *admin.Client, needed kadm.TopicsSet) (results kadm.ElectLeadersResults, err error) {
+func elect(ctx context.Context, c *kclient.Client, needed kadm.TopicsSet) (results kadm.ElectLeadersResults, err error) {
 	err = c.AtController(ctx, func(ctx context.Context, k *kadm.Client) error {
 		if results, err = k.ElectLeaders(ctx, kadm.ElectPreferredReplica, needed); err != nil {
-			return admin.Permission(err, int16(kmsg.ElectLeaders), "")
+			return kclient.Permission(err, int16(kmsg.ElectLeaders), "")
 		}
 		for _, partitions := range results {
 			for _, r := range partitions {

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster/testkit/stage"
 )
@@ -21,7 +22,7 @@ import (
 var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 
 // billing is a group that committed offset 4 in each of two partitions, into which a record was written every minute from noon on, ten in all.
-func billing(t *testing.T, opts ...kgo.Opt) (*admin.Client, *kgo.Client) {
+func billing(t *testing.T, opts ...kgo.Opt) (*kclient.Client, *kgo.Client) {
 	t.Helper()
 	f, c := dial(t, kfake.SeedTopics(2, "orders", "bills"))
 	cl, err := kgo.NewClient(append(opts, kgo.SeedBrokers(f.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)

@@ -14,7 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -154,7 +156,7 @@ func (o MoveReplicas) relocations(s *admin.Snapshot) ([]relocation, error) {
 			}
 			if r.to = l.place(at.Topic, p, stays, over, wanted); len(r.to) < wanted {
 				return nil, fmt.Errorf("%s needs %s, but only %s can have one: add a broker (kdrill add broker), or use a lower --replication-factor",
-					at, admin.Plural(wanted, "replica"), brokerNames(r.to))
+					at, human.Plural(wanted, "replica"), brokerNames(r.to))
 			}
 		}
 		all = append(all, r)
@@ -174,7 +176,7 @@ func brokerNames(ids []int32) string {
 	for i, id := range ids {
 		names[i] = admin.NodeName(id)
 	}
-	return admin.And(names)
+	return human.And(names)
 }
 
 // Interest implements Interested.
@@ -215,9 +217,9 @@ func (r relocation) effect(s *admin.Snapshot) string {
 	case len(adding) > 0 && p.Offline():
 		return "has no leader: copying starts when it has one"
 	case len(adding) > 0 && r.size < 0:
-		return "copies " + admin.Unknown
+		return "copies " + human.Unknown
 	case len(adding) > 0:
-		return "copies " + admin.Bytes(r.size*int64(len(adding)))
+		return "copies " + human.Bytes(r.size*int64(len(adding)))
 	}
 	for _, id := range r.to {
 		if b, ok := s.Broker(id); !ok || !b.Registered {
@@ -235,22 +237,22 @@ func (o MoveReplicas) cost(bytes int64, whole bool, copies map[int32]int64) stri
 	text := "No data is copied."
 	switch {
 	case !whole:
-		text = "Copies at least " + admin.Bytes(bytes) + "; the size of some replicas is unknown."
+		text = "Copies at least " + human.Bytes(bytes) + "; the size of some replicas is unknown."
 	case bytes > 0:
-		text = "Copies " + admin.Bytes(bytes) + "."
+		text = "Copies " + human.Bytes(bytes) + "."
 	}
 	most := int64(0)
 	for _, n := range copies {
 		most = max(most, n)
 	}
 	if o.Throttle > 0 && most > o.Throttle {
-		text += " This takes about " + admin.Age(time.Duration(float64(most)/float64(o.Throttle)*float64(time.Second))) + "."
+		text += " This takes about " + human.Age(time.Duration(float64(most)/float64(o.Throttle)*float64(time.Second))) + "."
 	}
 	return text + " Clients are not interrupted."
 }
 
 // CheckNow implements Checked. It refuses a second move, because that would replace the first.
-func (o MoveReplicas) CheckNow(ctx context.Context, c *admin.Client) error {
+func (o MoveReplicas) CheckNow(ctx context.Context, c *kclient.Client) error {
 	moving, err := Moves(ctx, c)
 	if err != nil {
 		return fmt.Errorf("could not check for current moves: %w", err)
@@ -262,16 +264,16 @@ func (o MoveReplicas) CheckNow(ctx context.Context, c *admin.Client) error {
 }
 
 // Do implements Operation. It returns when the controller has started the move; [Follow] reports the progress.
-func (o MoveReplicas) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o MoveReplicas) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	began, err := o.Begin(ctx, c)
 	if err != nil || len(began) == 0 {
 		return "Nothing to do: all replicas are already on these brokers.", err
 	}
-	return "Replicas of " + admin.Plural(len(began), "partition") + " are moving.", nil
+	return "Replicas of " + human.Plural(len(began), "partition") + " are moving.", nil
 }
 
 // Begin starts the move, and returns the future replicas of each partition.
-func (o MoveReplicas) Begin(ctx context.Context, c *admin.Client) (map[admin.TopicPartition][]int32, error) {
+func (o MoveReplicas) Begin(ctx context.Context, c *kclient.Client) (map[admin.TopicPartition][]int32, error) {
 	if err := o.CheckNow(ctx, c); err != nil {
 		return nil, err
 	}
@@ -301,12 +303,12 @@ func (o MoveReplicas) Begin(ctx context.Context, c *admin.Client) (map[admin.Top
 }
 
 // reassign sends assignments to the controller. Its error names the refused ones and counts the others.
-func reassign(ctx context.Context, c *admin.Client, req kadm.AlterPartitionAssignmentsReq) error {
+func reassign(ctx context.Context, c *kclient.Client, req kadm.AlterPartitionAssignmentsReq) error {
 	var answer kadm.AlterPartitionAssignmentsResponses
 	err := c.AtController(ctx, func(ctx context.Context, k *kadm.Client) (err error) {
 		answer, err = k.AlterPartitionAssignments(ctx, req)
 		if refused, ok := errors.AsType[*kadm.ErrAndMessage](err); ok {
-			return admin.Permission(admin.InWords(refused.Err, refused.ErrMessage), int16(kmsg.AlterPartitionAssignments), "")
+			return kclient.Permission(kclient.InWords(refused.Err, refused.ErrMessage), int16(kmsg.AlterPartitionAssignments), "")
 		}
 		return err
 	})
@@ -318,11 +320,11 @@ func reassign(ctx context.Context, c *admin.Client, req kadm.AlterPartitionAssig
 		if r.Err == nil || errors.Is(r.Err, kerr.NoReassignmentInProgress) {
 			done++
 		} else if err == nil {
-			err = fmt.Errorf("%s/%d: %w", r.Topic, r.Partition, admin.InWords(r.Err, r.ErrMessage))
+			err = fmt.Errorf("%s/%d: %w", r.Topic, r.Partition, kclient.InWords(r.Err, r.ErrMessage))
 		}
 	}
 	if err != nil && done > 0 {
-		return fmt.Errorf("%w (%s accepted)", err, admin.Plural(done, "other partition"))
+		return fmt.Errorf("%w (%s accepted)", err, human.Plural(done, "other partition"))
 	}
 	return err
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -49,12 +51,12 @@ func Way(all []Moving) string {
 	if len(all) == 1 {
 		verb = " is moving, "
 	}
-	return admin.Plural(len(all), "partition") + verb + admin.Bytes(left) + " left to copy"
+	return human.Plural(len(all), "partition") + verb + human.Bytes(left) + " left to copy"
 }
 
 // Moves returns the partitions that are being moved, by topic and partition.
-func Moves(ctx context.Context, c *admin.Client) ([]Moving, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrListPartitionReassignmentsRequest() }, admin.Answered)
+func Moves(ctx context.Context, c *kclient.Client) ([]Moving, error) {
+	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrListPartitionReassignmentsRequest() }, kclient.Answered)
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +83,7 @@ type replica struct {
 
 // measure determines how much data new replicas still lack, compared with the largest old one. The amount stays unknown
 // if a broker does not answer.
-func measure(ctx context.Context, c *admin.Client, all []Moving) {
+func measure(ctx context.Context, c *kclient.Client, all []Moving) {
 	wanted := map[int32]map[string][]int32{}
 	for _, m := range all {
 		for _, id := range m.Replicas {
@@ -148,7 +150,7 @@ func (m Moving) left(answered map[int32]bool, sizes map[replica]int64) (left int
 const silent = 30 * time.Second
 
 // Follow reports the progress of all moves every second until they are complete.
-func Follow(ctx context.Context, c *admin.Client, tell func([]Moving)) error {
+func Follow(ctx context.Context, c *kclient.Client, tell func([]Moving)) error {
 	again := time.NewTicker(time.Second)
 	defer again.Stop()
 	for heard := time.Now(); ; {
@@ -173,7 +175,7 @@ func Follow(ctx context.Context, c *admin.Client, tell func([]Moving)) error {
 }
 
 // Arrived returns an error if a partition does not have the replicas that it was supposed to get.
-func Arrived(ctx context.Context, c *admin.Client, began map[admin.TopicPartition][]int32) error {
+func Arrived(ctx context.Context, c *kclient.Client, began map[admin.TopicPartition][]int32) error {
 	topics := map[string]bool{}
 	for at := range began {
 		topics[at.Topic] = true
@@ -222,7 +224,7 @@ func (o CancelMoves) Plan(*admin.Snapshot) (Plan, error) {
 }
 
 // Do implements Operation.
-func (o CancelMoves) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	moving, err := Moves(ctx, c)
 	if err != nil {
 		return "", fmt.Errorf("could not read the list of moves: %w", err)
@@ -242,5 +244,5 @@ func (o CancelMoves) Do(ctx context.Context, c *admin.Client) (string, error) {
 	if len(moving) == 0 {
 		return "No replicas are moving.", nil
 	}
-	return admin.Plural(len(moving), "partition") + " back on the old replicas.", nil
+	return human.Plural(len(moving), "partition") + " back on the old replicas.", nil
 }

@@ -4,9 +4,9 @@
 // key. Its plan is the question asked before it runs, and its command line appears in the console's action log. A new
 // operation needs a file here, a command and a key.
 //
-// Requests are kadm's, but sent by [admin.Client.AtController]: kadm alone would wait for a broker that hangs, and
+// Requests are kadm's, but sent by [kclient.Client.AtController]: kadm alone would wait for a broker that hangs, and
 // would repeat a request that may already have succeeded. Changes of a group go to its coordinator, by
-// [admin.Client.AtGroup]. To check whether a change has reached the whole cluster, the first broker that answers is
+// [kclient.Client.AtGroup]. To check whether a change has reached the whole cluster, the first broker that answers is
 // asked.
 //
 // Operations hold no state. They may run on any goroutine and take as long as they need.
@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/internal/shell"
 )
@@ -30,7 +31,7 @@ type Operation interface {
 	// an error if the operation is impossible.
 	Plan(s *admin.Snapshot) (Plan, error)
 	// Do carries out the operation and describes the result in a sentence.
-	Do(ctx context.Context, c *admin.Client) (done string, err error)
+	Do(ctx context.Context, c *kclient.Client) (done string, err error)
 }
 
 // Interested is an operation whose plan needs more data than every snapshot has.
@@ -38,16 +39,16 @@ type Interested interface{ Interest() admin.Interest }
 
 // Checked is an operation with conditions that no snapshot can show.
 type Checked interface {
-	CheckNow(ctx context.Context, c *admin.Client) error
+	CheckNow(ctx context.Context, c *kclient.Client) error
 }
 
 // Current is an operation whose plan depends on what no snapshot has. PlanNow reads that, and replaces Plan.
 type Current interface {
-	PlanNow(ctx context.Context, c *admin.Client) (Plan, error)
+	PlanNow(ctx context.Context, c *kclient.Client) (Plan, error)
 }
 
 // Preview plans an operation for the current state of the cluster.
-func Preview(ctx context.Context, c *admin.Client, o Operation) (Plan, error) {
+func Preview(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) {
 	if current, ok := o.(Current); ok {
 		return current.PlanNow(ctx, c)
 	}

@@ -11,19 +11,21 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 )
 
 // dial starts a cluster of three brokers in this process.
-func dial(t *testing.T, opts ...kfake.Opt) (*kfake.Cluster, *admin.Client) {
+func dial(t *testing.T, opts ...kfake.Opt) (*kfake.Cluster, *kclient.Client) {
 	t.Helper()
 	f, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(3)}, opts...)...)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(f.Close)
-	c, err := admin.Dial(t.Context(), admin.Config{Bootstrap: f.ListenAddrs(), Deadline: time.Minute})
+	c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: f.ListenAddrs(), Deadline: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +33,7 @@ func dial(t *testing.T, opts ...kfake.Opt) (*kfake.Cluster, *admin.Client) {
 	return f, c
 }
 
-func snapshot(t *testing.T, c *admin.Client) *admin.Snapshot {
+func snapshot(t *testing.T, c *kclient.Client) *admin.Snapshot {
 	t.Helper()
 	s, err := observe.Once(t.Context(), c, admin.Interest{Offsets: []string{"orders"}, Configs: "orders"})
 	if err != nil {
@@ -187,7 +189,7 @@ func TestWhatIsNotKnownIsNotCounted(t *testing.T) {
 	s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 30}, {Start: -1, End: 7}}}}}
 	for want, o := range map[string]Operation{
 		"2 partitions with 20+ records": DeleteTopics{[]string{"orders"}},
-		admin.Unknown:                   AlterConfigs{Topic: "orders", Unset: []string{"retention.ms"}},
+		human.Unknown:                   AlterConfigs{Topic: "orders", Unset: []string{"retention.ms"}},
 	} {
 		if plan, err := o.Plan(s); err != nil || plan.Changes[0].Before != want {
 			t.Errorf("%+v, %v, want %s", plan, err, want)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/internal/shell"
 )
@@ -35,7 +36,7 @@ func (o Produce) Line() shell.Line {
 func (o Produce) Plan(*admin.Snapshot) (Plan, error) { return Plan{}, nil }
 
 // Do implements Operation. It waits until all replicas in sync have the record.
-func (o Produce) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	spec := records.Produce{Topic: o.Topic, Partition: -1, Idempotent: true, Timeout: 10 * time.Second}
 	if o.Partition != nil {
 		spec.Partition = *o.Partition

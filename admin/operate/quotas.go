@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
 	"kdrill/internal/shell"
 )
 
@@ -52,7 +53,7 @@ func (o AlterQuota) Check() error {
 func (o AlterQuota) Plan(*admin.Snapshot) (Plan, error) { return o.plan(nil), o.Check() }
 
 // PlanNow implements Current.
-func (o AlterQuota) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o AlterQuota) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
@@ -64,7 +65,7 @@ func (o AlterQuota) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) 
 }
 
 // present returns the limits that the client has now.
-func (o AlterQuota) present(ctx context.Context, c *admin.Client) (map[string]float64, error) {
+func (o AlterQuota) present(ctx context.Context, c *kclient.Client) (map[string]float64, error) {
 	all, err := access.Quotas(ctx, c)
 	if i := slices.IndexFunc(all, func(q access.Quota) bool { return q.Client == o.Of }); i >= 0 {
 		return all[i].Limits, nil
@@ -105,7 +106,7 @@ func (o AlterQuota) warning() string {
 }
 
 // Do implements Operation.
-func (o AlterQuota) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o AlterQuota) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err := o.Check(); err != nil {
 		return "", err
 	}

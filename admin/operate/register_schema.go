@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/schemas"
 	"kdrill/internal/shell"
 )
@@ -37,7 +38,7 @@ func (o RegisterSchema) Line() shell.Line {
 }
 
 // PlanNow implements Current.
-func (o RegisterSchema) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o RegisterSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return Plan{}, err
@@ -59,7 +60,7 @@ func (o RegisterSchema) PlanNow(ctx context.Context, c *admin.Client) (Plan, err
 }
 
 // Do implements Operation.
-func (o RegisterSchema) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o RegisterSchema) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	registry, err := changeRegistry(c)
 	if err != nil {
 		return "", err
@@ -72,7 +73,7 @@ func (o RegisterSchema) Do(ctx context.Context, c *admin.Client) (string, error)
 }
 
 // changeRegistry returns the registry if the user may change the cluster.
-func changeRegistry(c *admin.Client) (*schemas.Registry, error) {
+func changeRegistry(c *kclient.Client) (*schemas.Registry, error) {
 	if err := c.Config().Allowed(); err != nil {
 		return nil, err
 	}
@@ -99,7 +100,7 @@ func (o SetCompatibility) Line() shell.Line {
 }
 
 // PlanNow implements Current.
-func (o SetCompatibility) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o SetCompatibility) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	registry, err := c.Registry()
 	if err != nil {
 		return Plan{}, err
@@ -135,7 +136,7 @@ func (o SetCompatibility) PlanNow(ctx context.Context, c *admin.Client) (Plan, e
 }
 
 // Do implements Operation.
-func (o SetCompatibility) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o SetCompatibility) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	registry, err := changeRegistry(c)
 	if err != nil {
 		return "", err

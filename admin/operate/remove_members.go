@@ -10,7 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -60,7 +62,7 @@ func (o RemoveMembers) find(s *admin.Snapshot) (found []admin.Member, err error)
 }
 
 // Do implements Operation.
-func (o RemoveMembers) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o RemoveMembers) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	s, err := observe.Once(ctx, c, o.Interest())
 	if err != nil {
 		return "", err
@@ -78,19 +80,19 @@ func (o RemoveMembers) Do(ctx context.Context, c *admin.Client) (string, error) 
 		}
 		req.Group, req.MemberID, req.Members = o.Group, m.ID, append(req.Members, one)
 		_, err := c.AtGroup(ctx, o.Group, req)
-		if errors.Is(err, admin.ErrEmptyAnswer) || errors.Is(err, kerr.UnknownMemberID) && o.hasLeft(ctx, c, m.ID) {
+		if errors.Is(err, kclient.ErrEmptyAnswer) || errors.Is(err, kerr.UnknownMemberID) && o.hasLeft(ctx, c, m.ID) {
 			err = nil
 		}
 		if err != nil {
 			return "", fmt.Errorf("remove %s from group %s: %w", m.ID, o.Group, err)
 		}
 	}
-	return admin.Plural(len(found), "member") + " removed from " + o.Group + ".", nil
+	return human.Plural(len(found), "member") + " removed from " + o.Group + ".", nil
 }
 
 // hasLeft reports whether a member is no longer in the group. Brokers before Kafka 4 also call a member unknown if it uses
 // the consumer protocol of KIP-848.
-func (o RemoveMembers) hasLeft(ctx context.Context, c *admin.Client, id string) bool {
+func (o RemoveMembers) hasLeft(ctx context.Context, c *kclient.Client, id string) bool {
 	s, err := observe.Once(ctx, c, o.Interest())
 	if err != nil {
 		return false

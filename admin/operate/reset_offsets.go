@@ -12,7 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -69,7 +71,7 @@ func placeWords(places []Place) []string {
 	return names
 }
 
-func placeNames(places []Place) string { return admin.And(placeWords(places)) }
+func placeNames(places []Place) string { return human.And(placeWords(places)) }
 
 // Line implements Operation.
 func (o ResetOffsets) Line() shell.Line {
@@ -101,16 +103,16 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 		case err != nil:
 			return Plan{}, err
 		case len(o.Groups) > 1 && len(moves) > 0:
-			plan.Changes = append(plan.Changes, Change{What: "group " + group, After: "new offsets in " + admin.Plural(len(moves), "partition"), Effect: effect(moves...)})
+			plan.Changes = append(plan.Changes, Change{What: "group " + group, After: "new offsets in " + human.Plural(len(moves), "partition"), Effect: effect(moves...)})
 			continue
 		}
 		for _, m := range moves {
-			c := Change{What: m.String(), Before: "none", After: admin.Count(m.to), Effect: effect(m)}
+			c := Change{What: m.String(), Before: "none", After: human.Count(m.to), Effect: effect(m)}
 			if m.from >= 0 {
-				c.Before = admin.Count(m.from)
+				c.Before = human.Count(m.from)
 			}
 			if o.To.Option == ToOffset && m.to != o.To.n {
-				c.Effect = strings.TrimPrefix(c.Effect+", there is no offset "+admin.Count(o.To.n), ", ")
+				c.Effect = strings.TrimPrefix(c.Effect+", there is no offset "+human.Count(o.To.n), ", ")
 			}
 			plan.Changes = append(plan.Changes, c)
 		}
@@ -133,10 +135,10 @@ func effect(moves ...move) string {
 	}
 	var words []string
 	if skips > 0 {
-		words = append(words, "skips "+admin.Count(skips))
+		words = append(words, "skips "+human.Count(skips))
 	}
 	if repeats > 0 {
-		words = append(words, "repeats "+admin.Count(repeats))
+		words = append(words, "repeats "+human.Count(repeats))
 	}
 	return strings.Join(words, ", ")
 }
@@ -211,7 +213,7 @@ func placesIn(s *admin.Snapshot, places []Place) (all []admin.TopicPartition, er
 }
 
 // Do implements Operation.
-func (o ResetOffsets) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o ResetOffsets) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	moved := 0
 	err := each(o.Groups, func(group string) error {
 		n, err := o.reset(ctx, c, group)
@@ -224,15 +226,15 @@ func (o ResetOffsets) Do(ctx context.Context, c *admin.Client) (string, error) {
 	case len(o.Groups) > 1 && moved == 0:
 		return "Nothing to change: the groups already have these offsets.", nil
 	case len(o.Groups) > 1:
-		return admin.Plural(len(o.Groups), "group") + " have new offsets in " + admin.Plural(moved, "partition") + ".", nil
+		return human.Plural(len(o.Groups), "group") + " have new offsets in " + human.Plural(moved, "partition") + ".", nil
 	case moved == 0:
 		return "Nothing to change: group " + o.Groups[0] + " already has these offsets.", nil
 	}
-	return "Group " + o.Groups[0] + " has new offsets in " + admin.Plural(moved, "partition") + ".", nil
+	return "Group " + o.Groups[0] + " has new offsets in " + human.Plural(moved, "partition") + ".", nil
 }
 
 // reset sets the offsets of a group, and returns the number of changed partitions.
-func (o ResetOffsets) reset(ctx context.Context, c *admin.Client, group string) (int, error) {
+func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, group string) (int, error) {
 	o.Groups = []string{group}
 	s, err := observe.Once(ctx, c, o.Interest())
 	if err != nil {
@@ -303,7 +305,7 @@ func inPart(resp kmsg.Response) string {
 	if len(done) == 0 {
 		return ""
 	}
-	return " (" + admin.And(done) + " reset)"
+	return " (" + human.And(done) + " reset)"
 }
 
 // joined replaces the protocol error for a member that joined while the offsets were being set.

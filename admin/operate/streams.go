@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // ofStreams reports whether a topic is internal to the Kafka Streams program of a group. Such names begin with the name
@@ -26,5 +27,5 @@ func streamsState(s *admin.Snapshot, groups []string, says string) string {
 	if len(topics) == 0 {
 		return ""
 	}
-	return " Kafka Streams keeps " + admin.And(topics) + says
+	return " Kafka Streams keeps " + human.And(topics) + says
 }

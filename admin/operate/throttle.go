@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // A throttle limits the data that brokers copy for a move, in the same way as Apache's kafka-reassign-partitions: each
@@ -25,7 +26,7 @@ const (
 
 // throttle first lists the affected replicas in the topics, and then sets the rate of every broker. If the second step
 // fails, [Unthrottle] can still find the throttle.
-func throttle(ctx context.Context, c *admin.Client, all []relocation, rate int64) error {
+func throttle(ctx context.Context, c *kclient.Client, all []relocation, rate int64) error {
 	topics := map[string]map[string]*string{}
 	list := func(r relocation, config string, brokers []int32) {
 		for _, id := range brokers {
@@ -56,7 +57,7 @@ func throttle(ctx context.Context, c *admin.Client, all []relocation, rate int64
 }
 
 // Throttled returns the topics that list throttled replicas.
-func Throttled(ctx context.Context, c *admin.Client) (topics []string, err error) {
+func Throttled(ctx context.Context, c *kclient.Client) (topics []string, err error) {
 	m, err := c.Metadata(ctx)
 	if err != nil {
 		return nil, err
@@ -83,7 +84,7 @@ func Throttled(ctx context.Context, c *admin.Client) (topics []string, err error
 }
 
 // Unthrottle removes the throttle of moves, if there is one.
-func Unthrottle(ctx context.Context, c *admin.Client) error {
+func Unthrottle(ctx context.Context, c *kclient.Client) error {
 	names, err := Throttled(ctx, c)
 	if err != nil || len(names) == 0 {
 		return err
@@ -104,7 +105,7 @@ func Unthrottle(ctx context.Context, c *admin.Client) error {
 
 // setTopics sets configs of topics at the controller. In KRaft mode clients cannot reach it; a broker then forwards the
 // request.
-func setTopics(ctx context.Context, c *admin.Client, all map[string]map[string]*string) error {
+func setTopics(ctx context.Context, c *kclient.Client, all map[string]map[string]*string) error {
 	m, err := c.Brokers(ctx)
 	if err != nil {
 		return err
@@ -114,7 +115,7 @@ func setTopics(ctx context.Context, c *admin.Client, all map[string]map[string]*
 
 // setRates sets the rate of every running broker, or removes it if rate is nil. Each broker accepts only its own
 // settings.
-func setRates(ctx context.Context, c *admin.Client, rate *string) error {
+func setRates(ctx context.Context, c *kclient.Client, rate *string) error {
 	m, err := c.Brokers(ctx)
 	if err != nil {
 		return err
@@ -130,7 +131,7 @@ func setRates(ctx context.Context, c *admin.Client, rate *string) error {
 }
 
 // setConfigs sets configs by resource and name at one broker. Nil values remove them.
-func setConfigs(ctx context.Context, c *admin.Client, at int32, kind kmsg.ConfigResourceType, all map[string]map[string]*string) error {
+func setConfigs(ctx context.Context, c *kclient.Client, at int32, kind kmsg.ConfigResourceType, all map[string]map[string]*string) error {
 	return sendConfigs(ctx, c, at, configsRequest(kind, all))
 }
 
@@ -152,10 +153,10 @@ func configsRequest(kind kmsg.ConfigResourceType, all map[string]map[string]*str
 	return req
 }
 
-func sendConfigs(ctx context.Context, c *admin.Client, at int32, req *kmsg.IncrementalAlterConfigsRequest) error {
+func sendConfigs(ctx context.Context, c *kclient.Client, at int32, req *kmsg.IncrementalAlterConfigsRequest) error {
 	resp, err := c.AtLeader(ctx, at, req)
 	if err == nil {
-		err = admin.Outcome(resp)
+		err = kclient.Outcome(resp)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", admin.NodeName(at), err)

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -44,20 +46,20 @@ func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 }
 
 // Do implements Operation.
-func (o TruncateTopics) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o TruncateTopics) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err := each(o.Topics, func(name string) error { return truncate(ctx, c, name) }); err != nil {
 		return "", err
 	}
 	if len(o.Topics) == 1 {
 		return "Topic " + o.Topics[0] + " is now empty.", nil
 	}
-	return admin.Plural(len(o.Topics), "topic") + " are now empty.", nil
+	return human.Plural(len(o.Topics), "topic") + " are now empty.", nil
 }
 
 // truncation empties one topic. Each partition loses the records that it had when a leader was first asked. If the
 // leader changes, the new one is asked to delete the same records.
 type truncation struct {
-	c     *admin.Client
+	c     *kclient.Client
 	topic string
 	ends  map[int32]int64 // by partition: all records before this offset are deleted
 	empty map[int32]bool  // finished partitions
@@ -67,7 +69,7 @@ type truncation struct {
 // time even after they have lost the leadership.
 const leaderTimeout = 3 * time.Second
 
-func truncate(ctx context.Context, c *admin.Client, topic string) error {
+func truncate(ctx context.Context, c *kclient.Client, topic string) error {
 	t := &truncation{c: c, topic: topic, ends: map[int32]int64{}, empty: map[int32]bool{}}
 	again := time.NewTicker(100 * time.Millisecond)
 	defer again.Stop()
@@ -76,8 +78,8 @@ func truncate(ctx context.Context, c *admin.Client, topic string) error {
 		if err == nil {
 			return nil
 		}
-		if _, passes := errors.AsType[passingError](err); !passes || time.Since(begun) > admin.LeaderPatience {
-			return fmt.Errorf("truncate topic %s: %w (%s emptied)", topic, err, admin.Plural(len(t.empty), "partition"))
+		if _, passes := errors.AsType[passingError](err); !passes || time.Since(begun) > kclient.LeaderPatience {
+			return fmt.Errorf("truncate topic %s: %w (%s emptied)", topic, err, human.Plural(len(t.empty), "partition"))
 		}
 		select {
 		case <-ctx.Done():
@@ -100,7 +102,7 @@ func (t *truncation) try(ctx context.Context) error {
 	}
 	leaders := map[int32][]int32{}
 	for _, topic := range m.Topics {
-		if err := admin.Permission(kerr.ErrorForCode(topic.ErrorCode), m.Key(), t.topic); err != nil {
+		if err := kclient.Permission(kerr.ErrorForCode(topic.ErrorCode), m.Key(), t.topic); err != nil {
 			return orNoSuchTopic(t.topic, err)
 		}
 		for _, p := range topic.Partitions {
@@ -212,7 +214,7 @@ func (t *truncation) judge(p kmsg.DeleteRecordsResponseTopicPartition) error {
 }
 
 func (t *truncation) refusal(partition int32, code int16) error {
-	err := admin.Permission(kerr.ErrorForCode(code), int16(kmsg.DeleteRecords), t.topic)
+	err := kclient.Permission(kerr.ErrorForCode(code), int16(kmsg.DeleteRecords), t.topic)
 	if err == nil {
 		return nil
 	}

@@ -12,6 +12,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -41,7 +43,7 @@ func (o UpdateFeatures) Line() shell.Line {
 func (o UpdateFeatures) Plan(*admin.Snapshot) (Plan, error) { return o.plan(nil) }
 
 // PlanNow implements Current. The cluster checks the change without making it, if its version can.
-func (o UpdateFeatures) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o UpdateFeatures) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	features, _, err := inspect.ReadFeatures(ctx, c)
 	if err != nil {
 		return Plan{}, err
@@ -62,7 +64,7 @@ func (o UpdateFeatures) PlanNow(ctx context.Context, c *admin.Client) (Plan, err
 
 func (o UpdateFeatures) plan(features []*inspect.Feature) (plan Plan, err error) {
 	for _, name := range slices.Sorted(maps.Keys(o.Levels)) {
-		change, level := Change{What: name, Before: admin.Unknown, After: admin.LevelWords(name, o.Levels[name])}, o.Levels[name]
+		change, level := Change{What: name, Before: human.Unknown, After: admin.LevelWords(name, o.Levels[name])}, o.Levels[name]
 		if i := slices.IndexFunc(features, func(f *inspect.Feature) bool { return f.Name == name }); i >= 0 {
 			f := features[i]
 			switch {
@@ -93,8 +95,8 @@ func (o UpdateFeatures) plan(features []*inspect.Feature) (plan Plan, err error)
 }
 
 // canValidate reports whether the cluster can check a change without making it. Older versions would make it.
-func canValidate(ctx context.Context, c *admin.Client) (bool, error) {
-	resp, err := c.AskAny(ctx, admin.APIVersions, admin.Answered)
+func canValidate(ctx context.Context, c *kclient.Client) (bool, error) {
+	resp, err := c.AskAny(ctx, kclient.APIVersions, kclient.Answered)
 	if err != nil {
 		return false, err
 	}
@@ -103,7 +105,7 @@ func canValidate(ctx context.Context, c *admin.Client) (bool, error) {
 	}), nil
 }
 
-func (o UpdateFeatures) send(ctx context.Context, c *admin.Client, check bool) error {
+func (o UpdateFeatures) send(ctx context.Context, c *kclient.Client, check bool) error {
 	const upgrade, safe, unsafe = 1, 2, 3
 	req := kmsg.NewPtrUpdateFeaturesRequest()
 	req.TimeoutMillis, req.ValidateOnly = requestTimeout, check
@@ -118,7 +120,7 @@ func (o UpdateFeatures) send(ctx context.Context, c *admin.Client, check bool) e
 		req.FeatureUpdates = append(req.FeatureUpdates, u)
 	}
 	_, err := c.Change(ctx, req)
-	if errors.Is(err, admin.ErrEmptyAnswer) { // since version 2, a success has no items
+	if errors.Is(err, kclient.ErrEmptyAnswer) { // since version 2, a success has no items
 		err = nil
 	}
 	if err != nil {
@@ -128,7 +130,7 @@ func (o UpdateFeatures) send(ctx context.Context, c *admin.Client, check bool) e
 }
 
 // Do implements Operation.
-func (o UpdateFeatures) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o UpdateFeatures) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err := o.send(ctx, c, false); err != nil {
 		return "", err
 	}

@@ -11,6 +11,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -56,7 +58,7 @@ func (o SetPassword) withDefaults() SetPassword {
 func (o SetPassword) Plan(*admin.Snapshot) (Plan, error) { return o.plan(access.Account{}), o.Check() }
 
 // PlanNow implements Current.
-func (o SetPassword) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o SetPassword) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
@@ -72,7 +74,7 @@ func (o SetPassword) PlanNow(ctx context.Context, c *admin.Client) (Plan, error)
 }
 
 // obstacle returns why the brokers will refuse the login although they store the password. It is empty if no reason is known.
-func (o SetPassword) obstacle(ctx context.Context, c *admin.Client) string {
+func (o SetPassword) obstacle(ctx context.Context, c *kclient.Client) string {
 	if strings.ContainsFunc(o.User, func(r rune) bool { return r > unicode.MaxASCII }) {
 		return "Apache's brokers only accept names in ASCII for SCRAM"
 	}
@@ -83,22 +85,22 @@ func (o SetPassword) obstacle(ctx context.Context, c *admin.Client) string {
 	}
 	broker := strconv.Itoa(int(m.Brokers[0].NodeID))
 	entries, _ := c.BrokerConfigs(ctx, broker) // all, because each listener can have its own value
-	entries = slices.DeleteFunc(entries, func(e admin.ConfigEntry) bool { return !strings.HasSuffix(e.Name, setting) })
-	mayEnable := func(e admin.ConfigEntry) bool {
+	entries = slices.DeleteFunc(entries, func(e kclient.ConfigEntry) bool { return !strings.HasSuffix(e.Name, setting) })
+	mayEnable := func(e kclient.ConfigEntry) bool {
 		return e.Sensitive || slices.ContainsFunc(o.Mechanisms, func(name string) bool { return strings.Contains(strings.ToUpper(e.Value), name) })
 	}
 	if len(entries) == 0 || slices.ContainsFunc(entries, mayEnable) {
 		return ""
 	}
-	return fmt.Sprintf("%s of %s has no %s", setting, admin.BrokerWords(broker), strings.Join(o.Mechanisms, " or "))
+	return fmt.Sprintf("%s of %s has no %s", setting, kclient.BrokerWords(broker), strings.Join(o.Mechanisms, " or "))
 }
 
 func (o SetPassword) plan(present access.Account) (plan Plan) {
 	o = o.withDefaults()
 	for _, mechanism := range o.Mechanisms {
-		change := Change{What: mechanism + " of " + o.User, After: fmt.Sprintf("a new password, %s iterations", admin.Count(int64(o.Iterations)))}
+		change := Change{What: mechanism + " of " + o.User, After: fmt.Sprintf("a new password, %s iterations", human.Count(int64(o.Iterations)))}
 		if i := slices.IndexFunc(present.Credentials, func(c access.Credential) bool { return c.Mechanism == mechanism }); i >= 0 {
-			change.Before = fmt.Sprintf("a password, %s iterations", admin.Count(int64(present.Credentials[i].Iterations)))
+			change.Before = fmt.Sprintf("a password, %s iterations", human.Count(int64(present.Credentials[i].Iterations)))
 			plan.Cost = "Clients with the old password cannot log in any more. Open connections stay."
 		}
 		plan.Changes = append(plan.Changes, change)
@@ -107,7 +109,7 @@ func (o SetPassword) plan(present access.Account) (plan Plan) {
 }
 
 // account returns the stored credentials of a user, without any if there is no such user.
-func account(ctx context.Context, c *admin.Client, user string) (access.Account, error) {
+func account(ctx context.Context, c *kclient.Client, user string) (access.Account, error) {
 	all, err := access.Accounts(ctx, c)
 	if i := slices.IndexFunc(all, func(a access.Account) bool { return a.User == user }); i >= 0 {
 		return all[i], nil
@@ -116,7 +118,7 @@ func account(ctx context.Context, c *admin.Client, user string) (access.Account,
 }
 
 // Do implements Operation.
-func (o SetPassword) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o SetPassword) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if err := o.Check(); err != nil {
 		return "", err
 	}
@@ -134,7 +136,7 @@ func (o SetPassword) Do(ctx context.Context, c *admin.Client) (string, error) {
 	if why := o.obstacle(ctx, c); why != "" {
 		return fmt.Sprintf("User %s has a password, but cannot log in: %s.", o.User, why), nil
 	}
-	return fmt.Sprintf("User %s can log in with %s.", o.User, admin.And(o.Mechanisms)), nil
+	return fmt.Sprintf("User %s can log in with %s.", o.User, human.And(o.Mechanisms)), nil
 }
 
 // DeleteUsers deletes the SCRAM credentials of users.
@@ -157,7 +159,7 @@ func (o DeleteUsers) Plan(*admin.Snapshot) (plan Plan, err error) {
 }
 
 // PlanNow implements Current.
-func (o DeleteUsers) PlanNow(ctx context.Context, c *admin.Client) (Plan, error) {
+func (o DeleteUsers) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	plan := Plan{Cost: "Open connections stay. Access rules and quotas of the user stay, too."}
 	for _, user := range o.Users {
 		mechanisms, err := o.find(ctx, c, user)
@@ -172,7 +174,7 @@ func (o DeleteUsers) PlanNow(ctx context.Context, c *admin.Client) (Plan, error)
 }
 
 // find returns the mechanisms whose credentials will be deleted.
-func (o DeleteUsers) find(ctx context.Context, c *admin.Client, user string) (mechanisms []string, err error) {
+func (o DeleteUsers) find(ctx context.Context, c *kclient.Client, user string) (mechanisms []string, err error) {
 	a, err := account(ctx, c, user)
 	if err != nil {
 		return nil, err
@@ -186,13 +188,13 @@ func (o DeleteUsers) find(ctx context.Context, c *admin.Client, user string) (me
 	case len(a.Credentials) == 0:
 		return nil, fmt.Errorf("there is no user %s that logs in with SCRAM: kdrill users lists them", user)
 	case len(mechanisms) == 0:
-		return nil, fmt.Errorf("user %s has no password for %s", user, admin.And(o.Mechanisms))
+		return nil, fmt.Errorf("user %s has no password for %s", user, human.And(o.Mechanisms))
 	}
 	return mechanisms, nil
 }
 
 // Do implements Operation.
-func (o DeleteUsers) Do(ctx context.Context, c *admin.Client) (string, error) {
+func (o DeleteUsers) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	err := each(o.Users, func(user string) error {
 		mechanisms, err := o.find(ctx, c, user)
 		if err != nil {
@@ -211,10 +213,10 @@ func (o DeleteUsers) Do(ctx context.Context, c *admin.Client) (string, error) {
 		return "", err
 	}
 	if len(o.Mechanisms) > 0 {
-		return "Passwords of " + admin.And(o.Users) + " for " + admin.And(o.Mechanisms) + " deleted.", nil
+		return "Passwords of " + human.And(o.Users) + " for " + human.And(o.Mechanisms) + " deleted.", nil
 	}
 	if len(o.Users) == 1 {
 		return "User " + o.Users[0] + " deleted.", nil
 	}
-	return "Users " + admin.And(o.Users) + " deleted.", nil
+	return "Users " + human.And(o.Users) + " deleted.", nil
 }

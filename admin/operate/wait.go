@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
 
 // patience is how long a change by the controller may take to become visible.
@@ -18,7 +18,7 @@ const requestTimeout = 5000
 
 // until requests metadata of the topics until holds accepts it. otherwise describes the missing condition for the
 // error.
-func until(ctx context.Context, c *admin.Client, otherwise string, holds func(*kmsg.MetadataResponse) bool, topics ...string) error {
+func until(ctx context.Context, c *kclient.Client, otherwise string, holds func(*kmsg.MetadataResponse) bool, topics ...string) error {
 	deadline := time.NewTimer(patience)
 	defer deadline.Stop()
 	again := time.NewTicker(50 * time.Millisecond)

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"kdrill/admin"
 	"kdrill/admin/znodes"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
@@ -207,11 +207,11 @@ func (o DeleteZnode) Plan(now Znode) (Plan, error) {
 	holds := znodes.Preview(now.Data, shown)
 	switch {
 	case !now.Whole:
-		return Plan{}, fmt.Errorf("%s has more than %s znodes below it: delete them in parts", o.Path, admin.Count(int64(now.Subtree)))
+		return Plan{}, fmt.Errorf("%s has more than %s znodes below it: delete them in parts", o.Path, human.Count(int64(now.Subtree)))
 	case len(now.Children) > 0 && !o.Recursive:
 		return Plan{}, fmt.Errorf("%s has children: to delete them, too, add --recursive", o.Path)
 	case now.Subtree > 1:
-		holds = "with " + admin.Plural(now.Subtree-1, "znode") + " below it"
+		holds = "with " + human.Plural(now.Subtree-1, "znode") + " below it"
 	}
 	cost := now.meaning(o.Path) + " Its data is deleted permanently."
 	return Plan{Changes: []Change{{What: o.Path, Before: holds, After: "gone"}}, Cost: strings.TrimSpace(cost)}, nil
@@ -226,5 +226,5 @@ func (o DeleteZnode) Do(ctx context.Context, c *znodes.Client) (ZnodeDone, error
 		return ZnodeDone{"done": "Znode " + o.Path + " deleted.", "deleted": o.Path, "znodes": 1}, c.Delete(ctx, o.Path, o.Version)
 	}
 	n, err := c.DeleteAll(ctx, o.Path)
-	return ZnodeDone{"done": fmt.Sprintf("Znode %s deleted, %s in total.", o.Path, admin.Plural(n, "znode")), "deleted": o.Path, "znodes": n}, err
+	return ZnodeDone{"done": fmt.Sprintf("Znode %s deleted, %s in total.", o.Path, human.Plural(n, "znode")), "deleted": o.Path, "znodes": n}, err
 }

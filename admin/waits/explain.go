@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // Cause is the reason for a part of a wait. It is empty if the reason is unknown.
@@ -154,7 +155,7 @@ func (h History) explainGap(d *division, w Wait, gap period) {
 	switch {
 	case gap.Cause != "":
 	case len(refused) > 0:
-		gap.Part = Part{Cause: Errors, Why: "brokers returned " + admin.And(slices.Sorted(maps.Keys(refused)))}
+		gap.Part = Part{Cause: Errors, Why: "brokers returned " + human.And(slices.Sorted(maps.Keys(refused)))}
 	case !asked.IsZero() && slices.ContainsFunc(d.taken, func(p period) bool { return p.to.Equal(gap.from) && p.Cause != SlowReplica }): // it needs a new leader
 		if asked.Sub(gap.from) > brief {
 			d.take(period{from: gap.from, to: asked, Part: partOf(MetadataAge)})
@@ -218,7 +219,7 @@ func (w Wait) Because() string {
 	texts := make([]string, len(w.Parts))
 	for i, p := range w.Parts {
 		if texts[i] = p.Why; len(w.Parts) > 1 {
-			texts[i] = fmt.Sprintf("for %s, %s", admin.Seconds(p.Took()), p.Why)
+			texts[i] = fmt.Sprintf("for %s, %s", human.Seconds(p.Took()), p.Why)
 		}
 		if p.Settings != "" {
 			texts[i] += " (" + p.Settings + ")"

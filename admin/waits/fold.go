@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // Group is one or several similar waits. The embedded one is the longest.
@@ -61,7 +61,7 @@ func (g Group) Partitions() (names []string) {
 
 // Headline describes the waits in a sentence.
 func (g Group) Headline() string {
-	who, took := andMore(cmp.Or(g.Client, "-"), len(g.clients), "client"), admin.Seconds(g.Took())
+	who, took := andMore(cmp.Or(g.Client, "-"), len(g.clients), "client"), human.Seconds(g.Took())
 	if g.Software != "" && g.Software != OwnClient {
 		who += " (" + g.Software + ")"
 	}
@@ -86,18 +86,18 @@ func andMore(first string, n int, noun string) string {
 	if n <= 1 {
 		return first
 	}
-	return first + " and " + admin.Plural(n-1, "more "+noun)
+	return first + " and " + human.Plural(n-1, "more "+noun)
 }
 
 // Conclusion names the longest of several groups of waits, its main cause, and the settings that would shorten it.
 func Conclusion(groups []Group) string {
 	g := groups[0]
-	text := fmt.Sprintf("The longest of %s took %s, at %s", admin.Plural(len(groups), "wait"), admin.Seconds(g.Took()), g.From.Local().Format(time.TimeOnly))
+	text := fmt.Sprintf("The longest of %s took %s, at %s", human.Plural(len(groups), "wait"), human.Seconds(g.Took()), g.From.Local().Format(time.TimeOnly))
 	if most := g.Main(); most.Cause != "" {
-		text += ": for " + admin.Seconds(most.Took()) + ", " + most.Why
+		text += ": for " + human.Seconds(most.Took()) + ", " + most.Why
 	}
 	if p := g.Avoidable(); p.Settings != "" {
-		return fmt.Sprintf("%s. %s of it depend on %s.", text, admin.Seconds(p.Took()), p.Settings)
+		return fmt.Sprintf("%s. %s of it depend on %s.", text, human.Seconds(p.Took()), p.Settings)
 	}
 	return text + "."
 }

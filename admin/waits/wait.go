@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // Partition is one partition of a topic. Its topic is empty if it is unknown.
@@ -72,7 +73,7 @@ func (w Wait) Overlaps(o Wait) bool { return w.From.Before(o.End()) && o.From.Be
 
 // String describes the wait: 3.9 s to write orders/0.
 func (w Wait) String() string {
-	return fmt.Sprintf("%s to %s %s", admin.Seconds(w.Took()), w.Does, w.Partition)
+	return fmt.Sprintf("%s to %s %s", human.Seconds(w.Took()), w.Does, w.Partition)
 }
 
 func duration(seconds float64) time.Duration {
@@ -136,14 +137,14 @@ func (s Step) String() string {
 	case Replaced:
 		return "the partitions of " + admin.NodeName(s.Broker) + " got other leaders"
 	case Unanswered:
-		return "waited " + admin.Seconds(duration(s.Seconds)) + " for " + admin.NodeName(s.Broker)
+		return "waited " + human.Seconds(duration(s.Seconds)) + " for " + admin.NodeName(s.Broker)
 	case LostConnection:
 		text := "lost the connection to " + admin.NodeName(s.Broker)
 		if s.Broker < 0 {
 			text = "lost its first connection"
 		}
 		if waited := duration(s.Seconds); waited > brief {
-			text += " after " + admin.Seconds(waited) + " without a response"
+			text += " after " + human.Seconds(waited) + " without a response"
 		}
 		return text
 	}

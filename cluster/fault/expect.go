@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 )
 
 // A fault costs clients more time than the cluster. How much depends on the client library: Package waits has the defaults and their sources.
@@ -24,7 +24,7 @@ func toFindLeaders(more string) string {
 		titles[t] = append(titles[t], l.Title)
 	}
 	for i, t := range times {
-		times[i] = t + more + " with " + admin.And(titles[t])
+		times[i] = t + more + " with " + human.And(titles[t])
 		more = ""
 	}
 	return strings.Join(times, ", ")

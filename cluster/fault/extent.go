@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // defaultShare is the share of the CPU for a starved node, in percent.
@@ -47,7 +48,7 @@ func (f Fault) Read(words []string) (nodes []string, e cluster.Extent, err error
 			return nil, e, Misnamed("slow: the delay is missing or wrong: write it last, such as kdrill slow broker-1 100ms")
 		}
 	case cluster.Throttle:
-		if e.Rate, err = admin.ParseBytes(last()); err != nil || e.Rate <= 0 {
+		if e.Rate, err = human.ParseBytes(last()); err != nil || e.Rate <= 0 {
 			return nil, e, Misnamed("throttle: the limit is missing or wrong: write the bytes per second last, such as kdrill throttle broker-1 1MB")
 		}
 	}
@@ -74,9 +75,9 @@ func (f Fault) Became(e cluster.Extent) string {
 		}
 		return "cut off from " + others
 	case cluster.Slow:
-		return "slowed by " + admin.Seconds(e.Delay) + to
+		return "slowed by " + human.Seconds(e.Delay) + to
 	case cluster.Throttle:
-		return "throttled to " + admin.Bytes(e.Rate) + "/s" + to
+		return "throttled to " + human.Bytes(e.Rate) + "/s" + to
 	case cluster.Reset:
 		return "lost its connections to " + others
 	case cluster.Starve:
@@ -101,9 +102,9 @@ func (f Fault) imperative(nodes string, e cluster.Extent) string {
 		}
 		return "Cut " + nodes + " off from " + others
 	case cluster.Slow:
-		return "Delay the traffic of " + nodes + with + " by " + admin.Seconds(e.Delay)
+		return "Delay the traffic of " + nodes + with + " by " + human.Seconds(e.Delay)
 	case cluster.Throttle:
-		return "Limit the traffic of " + nodes + with + " to " + admin.Bytes(e.Rate) + "/s"
+		return "Limit the traffic of " + nodes + with + " to " + human.Bytes(e.Rate) + "/s"
 	case cluster.Reset:
 		return "Reset the connections between " + nodes + " and " + others
 	case cluster.Starve:

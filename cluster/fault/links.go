@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // Links describes the faults between nodes, in one line for all links of a node with the same fault: "broker-3 and coordinator-1: cut". If node is
@@ -55,10 +55,10 @@ func linkFault(l cluster.Link) string {
 	}
 	var all []string
 	if l.Delay > 0 {
-		all = append(all, admin.Seconds(l.Delay)+" late")
+		all = append(all, human.Seconds(l.Delay)+" late")
 	}
 	if l.Rate > 0 {
-		all = append(all, admin.Bytes(l.Rate)+"/s at most")
+		all = append(all, human.Bytes(l.Rate)+"/s at most")
 	}
 	return strings.Join(all, ", ")
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/cluster"
 )
 
@@ -94,7 +95,7 @@ func nodeNamed(ctx context.Context, status cluster.Status, word string) (string,
 
 // fenced returns the registered brokers that do not serve.
 func fenced(ctx context.Context, status cluster.Status) (names []string) {
-	ask(ctx, status, func(ctx context.Context, client *admin.Client) {
+	ask(ctx, status, func(ctx context.Context, client *kclient.Client) {
 		for _, id := range client.Fenced(ctx) {
 			names = append(names, admin.NodeName(id))
 		}

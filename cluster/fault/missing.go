@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 )
@@ -81,7 +82,7 @@ func Look(ctx context.Context, status cluster.Status) (s *admin.Snapshot) {
 	if len(brokers) > 0 && !slices.ContainsFunc(brokers, func(n cluster.NodeStatus) bool { return n.State == cluster.Serving }) {
 		return nil // without brokers in the status, kdrill did not start them
 	}
-	ask(ctx, status, func(ctx context.Context, client *admin.Client) {
+	ask(ctx, status, func(ctx context.Context, client *kclient.Client) {
 		if now, err := observe.Once(ctx, client, admin.Interest{Groups: true}); err == nil {
 			s = now
 		}
@@ -90,10 +91,10 @@ func Look(ctx context.Context, status cluster.Status) (s *admin.Snapshot) {
 }
 
 // ask runs do with a connection to the brokers, if one answers.
-func ask(ctx context.Context, status cluster.Status, do func(context.Context, *admin.Client)) {
+func ask(ctx context.Context, status cluster.Status, do func(context.Context, *kclient.Client)) {
 	ctx, cancel := context.WithTimeout(ctx, lookTimeout)
 	defer cancel()
-	client, err := admin.Dial(ctx, Observed(status))
+	client, err := kclient.Dial(ctx, Observed(status))
 	if err != nil {
 		return
 	}

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // Refused is the error for a fault on other hosts that the cluster could not cope with. The user can type the name of the cluster to cause it
@@ -132,7 +133,7 @@ func warnings(f Fault, nodes []cluster.NodeStatus, status *cluster.Status, s *ad
 		reasons = append(reasons, some(b.Offline)+" would be offline")
 	}
 	if n := len(b.BelowMinISR); n > 0 {
-		reasons = append(reasons, admin.Plural(n, "partition")+" would be below min ISR")
+		reasons = append(reasons, human.Plural(n, "partition")+" would be below min ISR")
 	}
 	voter := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return hit[n.Name] && Votes(n) })
 	if voter && b.Quorum == nil {

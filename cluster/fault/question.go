@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // Question asks for confirmation of a fault.
@@ -150,7 +151,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	if waiting = append(waiting, b.Followers...); len(waiting) > 0 {
 		needs := "waits until the session ends"
 		if s := nodes[0].Session; s > 0 {
-			needs = "needs about " + admin.Seconds(s)
+			needs = "needs about " + human.Seconds(s)
 		}
 		if b.Quorum != nil && !b.Quorum.Holds() {
 			needs = "needs a quorum first"
@@ -195,7 +196,7 @@ func alsoMoves(b admin.Blast) []Fact {
 		for _, g := range b.Groups[:min(n, 3)] {
 			quoted = append(quoted, fmt.Sprintf("%q", g))
 		}
-		also = append(also, "the coordinator of "+admin.Plural(n, "group")+": "+strings.Join(quoted, ", ")+more(n-3))
+		also = append(also, "the coordinator of "+human.Plural(n, "group")+": "+strings.Join(quoted, ", ")+more(n-3))
 	}
 	if len(also) == 0 {
 		return nil
@@ -233,11 +234,11 @@ func counted(partitions []admin.TopicPartition) string {
 	}
 	switch {
 	case own == 0:
-		return admin.Plural(len(partitions), "partition")
+		return human.Plural(len(partitions), "partition")
 	case own == len(partitions):
-		return admin.Plural(own, "internal partition")
+		return human.Plural(own, "internal partition")
 	}
-	return admin.Plural(len(partitions)-own, "partition") + " and " + admin.Plural(own, "internal one")
+	return human.Plural(len(partitions)-own, "partition") + " and " + human.Plural(own, "internal one")
 }
 
 // some returns the number of partitions and names a few, of the user's own topics if possible.
@@ -278,7 +279,7 @@ func silenced(f Fault, nodes []cluster.NodeStatus) (facts []Fact) {
 		}
 		until := "until its session ends (session.timeout.ms)"
 		if n.Session > 0 {
-			until = "up to " + admin.Seconds(n.Session) + " (session.timeout.ms)"
+			until = "up to " + human.Seconds(n.Session) + " (session.timeout.ms)"
 		}
 		facts = append(facts, Fact{"its partitions", "wait " + until + ", because it does not leave group " + n.Group, Warn})
 	}

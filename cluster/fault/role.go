@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
@@ -73,8 +74,8 @@ func namesOf(nodes []cluster.NodeStatus) []string {
 }
 
 // Observed returns the settings to observe a local cluster.
-func Observed(status cluster.Status) admin.Config {
-	cfg := admin.Config{
+func Observed(status cluster.Status) kclient.Config {
+	cfg := kclient.Config{
 		Bootstrap: reachableFirst(&status), ZooKeeper: status.ZooKeeper, Mode: admin.Mode(status.Mode), Companion: status.ZooKeeperSession, Controllers: status.Quorum, SecuredQuorum: status.QuorumProtocol != "",
 		Missing: Missing(&status),
 	}
@@ -140,7 +141,7 @@ func nodeWithRole(ctx context.Context, status cluster.Status, role string) (stri
 	case role == coordinatorLeader:
 		return leadingCoordinator(ctx, status)
 	}
-	client, err := admin.Dial(ctx, Observed(status))
+	client, err := kclient.Dial(ctx, Observed(status))
 	if err != nil {
 		return "", err
 	}

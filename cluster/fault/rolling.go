@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 	"kdrill/internal/majority"
@@ -82,7 +82,7 @@ func needed(ctx context.Context, status cluster.Status, n cluster.NodeStatus, ha
 	if n.Role != cluster.Broker {
 		return needs, nil
 	}
-	client, err := admin.Dial(ctx, Observed(status))
+	client, err := kclient.Dial(ctx, Observed(status))
 	if err != nil {
 		return needs, err
 	}
@@ -176,7 +176,7 @@ func (a *attempt) poll(ctx context.Context, ask func(context.Context) ([]string,
 
 // hasTopics reports whether the cluster has topics. A broker that has just started may not know them yet.
 func hasTopics(ctx context.Context, status cluster.Status) bool {
-	client, err := admin.Dial(ctx, Observed(status))
+	client, err := kclient.Dial(ctx, Observed(status))
 	if err != nil {
 		return false
 	}
@@ -186,7 +186,7 @@ func hasTopics(ctx context.Context, status cluster.Status) bool {
 }
 
 func behindOnce(ctx context.Context, status cluster.Status, n cluster.NodeStatus, hasTopics bool) ([]string, error) {
-	client, err := admin.Dial(ctx, Observed(status))
+	client, err := kclient.Dial(ctx, Observed(status))
 	if err != nil {
 		return nil, err
 	}

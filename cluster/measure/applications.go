@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // onlooker turns the reports of the proxy into events.
@@ -126,7 +127,7 @@ func placeOf(s waits.Wait, others int) string {
 	if others == 0 {
 		return s.Partition.String()
 	}
-	return fmt.Sprintf("%s and %s", s.Partition, admin.Plural(others, "more partition"))
+	return fmt.Sprintf("%s and %s", s.Partition, human.Plural(others, "more partition"))
 }
 
 // failed records the begin of each fault for applications. It reports whether one of them can still affect requests.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // Observation is something that a measurement has to observe before it can hold.
@@ -46,7 +46,7 @@ const proxyObserved = "the proxy observed the whole case"
 
 // requireProxy requires that the proxy has observed the clients with these names all the time. failed is when it was paused or exited, if it did.
 func (j *judge) requireProxy(names []string, n cluster.NodeStatus, failed time.Time, err error) bool {
-	unknown := "the waits and errors of " + admin.And(names) + " are unknown"
+	unknown := "the waits and errors of " + human.And(names) + " are unknown"
 	j.Require(proxyObserved, failed.IsZero(), "%s: the proxy exited or was paused at %s", unknown, failed.Local().Format(time.TimeOnly))
 	j.Require(proxyObserved, err == nil || !failed.IsZero(), "%s: %v", unknown, err)
 	j.Require(proxyObserved, !n.Older, "%s: %s runs an older version of kdrill: restart it", unknown, n.Name)

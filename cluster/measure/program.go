@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 )
 
 // Program is what the proxy has observed of one of the user's own programs. Only the program knows whether records were lost, duplicated or
@@ -69,9 +69,9 @@ func (p Program) String() string {
 		switch {
 		case stall == nil:
 		case *stall == 0:
-			parts = append(parts, fmt.Sprintf("%s %s without a wait", done, admin.Plural(int(records), "record")))
+			parts = append(parts, fmt.Sprintf("%s %s without a wait", done, human.Plural(int(records), "record")))
 		default:
-			parts = append(parts, "could not "+does+" for "+admin.Seconds(time.Duration(*stall)*time.Millisecond))
+			parts = append(parts, "could not "+does+" for "+human.Seconds(time.Duration(*stall)*time.Millisecond))
 		}
 	}
 	add("write", "wrote", p.Written, p.WriteStall)
@@ -90,24 +90,24 @@ func (p Program) String() string {
 			names[i], others = fmt.Sprintf("%d %s", p.Errors[name], name), others-p.Errors[name]
 		}
 		if others > 0 {
-			names = append(names, admin.Plural(others, "other error"))
+			names = append(names, human.Plural(others, "other error"))
 		}
-		parts = append(parts, "got "+admin.And(names))
+		parts = append(parts, "got "+human.And(names))
 	}
 	if p.Lost > 0 {
-		parts = append(parts, "lost "+admin.Plural(p.Lost, "connection"))
+		parts = append(parts, "lost "+human.Plural(p.Lost, "connection"))
 	}
 	if p.Twice > 0 {
-		parts = append(parts, "wrote "+admin.Plural(int(p.Twice), "record")+" twice")
+		parts = append(parts, "wrote "+human.Plural(int(p.Twice), "record")+" twice")
 	}
 	if p.Again != nil && *p.Again > 0 {
-		parts = append(parts, "fetched "+admin.Plural(int(*p.Again), "record")+" again")
+		parts = append(parts, "fetched "+human.Plural(int(*p.Again), "record")+" again")
 	}
 	if p.Skipped != nil && *p.Skipped > 0 {
-		parts = append(parts, "skipped "+admin.Plural(int(*p.Skipped), "record"))
+		parts = append(parts, "skipped "+human.Plural(int(*p.Skipped), "record"))
 	}
 	if p.Restarts > 0 {
-		parts = append(parts, "exited with an error and worked again after "+admin.Plural(p.Restarts, "restart"))
+		parts = append(parts, "exited with an error and worked again after "+human.Plural(p.Restarts, "restart"))
 	}
 	text := p.Name + " " + strings.Join(parts, ", ")
 	if p.Stuck {
@@ -184,7 +184,7 @@ func (v *Verdict) observed(p Program, restarts bool, clients []apps.Client) {
 		v.Failed = append(v.Failed, name+" had not recovered at the end")
 	}
 	if p.Skipped != nil && *p.Skipped > 0 && !own {
-		v.Failed = append(v.Failed, name+" skipped "+admin.Plural(int(*p.Skipped), "record"))
+		v.Failed = append(v.Failed, name+" skipped "+human.Plural(int(*p.Skipped), "record"))
 	}
 	v.Programs = append(v.Programs, p)
 }

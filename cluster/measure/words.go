@@ -5,8 +5,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"kdrill/admin"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 )
 
 // String returns the verdict in lines: the outcome, the counts, and a row for each partition.
@@ -17,7 +17,7 @@ func (v Verdict) String() string {
 		fmt.Fprintf(&out, ": %s", strings.Join(why, "; "))
 	}
 	costs := v.Costs()
-	fmt.Fprintf(&out, "\nsent %s, acknowledged %s, refused %s, unknown %s\n", admin.Count(v.Sent), admin.Count(v.Acknowledged), admin.Count(v.Refused), admin.Count(v.Unknown))
+	fmt.Fprintf(&out, "\nsent %s, acknowledged %s, refused %s, unknown %s\n", human.Count(v.Sent), human.Count(v.Acknowledged), human.Count(v.Refused), human.Count(v.Unknown))
 	fmt.Fprintf(&out, "lost %s, duplicated %s, reordered %s, redelivered to a group %s\n", count(costs.Lost), count(costs.Duplicated), count(costs.Reordered), count(costs.Redelivered))
 	table := tabwriter.NewWriter(&out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "PARTITION\tLOST\tCLUSTER STALL\tCLIENT STALL\tREAD STALL")
@@ -26,7 +26,7 @@ func (v Verdict) String() string {
 		if p.ReadStall != nil {
 			read = because(*p.ReadStall, p.ReadCause)
 		}
-		row := []string{p.Partition, admin.Count(p.Lost), stall(p.ClusterStall), because(p.ClientStall, p.Cause), read}
+		row := []string{p.Partition, human.Count(p.Lost), stall(p.ClusterStall), because(p.ClientStall, p.Cause), read}
 		if p.NoWriter {
 			row[1], row[2] = unmeasured, unmeasured
 		}
@@ -52,7 +52,7 @@ func Titles(like []string) string {
 	for i, name := range like {
 		titles[i] = waits.LibraryNamed(name).Title
 	}
-	return admin.And(titles)
+	return human.And(titles)
 }
 
 // unmeasured is the text for an unknown figure.
@@ -62,7 +62,7 @@ func count(records *int64) string {
 	if records == nil {
 		return unmeasured
 	}
-	return admin.Count(*records)
+	return human.Count(*records)
 }
 
 func because(millis int64, cause waits.Cause) string {

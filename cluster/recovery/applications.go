@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/internal/human"
 )
 
 // Felt is how a fault affects an application behind the proxy.
@@ -32,9 +33,9 @@ func (f Felt) String(now time.Time) string {
 	}{{f.Write, "write"}, {f.Read, "read"}} {
 		switch {
 		case !i.Since.IsZero():
-			parts = append(parts, "has not been able to "+i.does+" for "+admin.Seconds(now.Sub(i.Since)))
+			parts = append(parts, "has not been able to "+i.does+" for "+human.Seconds(now.Sub(i.Since)))
 		case i.Longest > 0:
-			parts = append(parts, "could not "+i.does+" for "+admin.Seconds(i.Longest))
+			parts = append(parts, "could not "+i.does+" for "+human.Seconds(i.Longest))
 		}
 	}
 	return f.Name + " " + strings.Join(parts, ", ")
@@ -59,7 +60,7 @@ func (c *Clock) Summary(now time.Time) string {
 	const most = 3
 	for i, f := range c.WorstApplications(now) {
 		if i == most {
-			return text + "; " + admin.Plural(len(c.Applications)-most, "more application") + " waited less"
+			return text + "; " + human.Plural(len(c.Applications)-most, "more application") + " waited less"
 		}
 		text += "; " + f.String(now)
 	}

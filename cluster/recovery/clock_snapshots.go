@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/internal/majority"
 )
 
@@ -268,5 +269,5 @@ func (c *Clock) checkBlocked(status *cluster.Status, s *admin.Snapshot) {
 		return
 	}
 	first := slices.MaxFunc(slices.Sorted(maps.Keys(awaited)), func(a, b int32) int { return awaited[a] - awaited[b] })
-	c.Blocked = fmt.Sprintf("restart %s first: only it has all records of %s", admin.NodeName(first), admin.Plural(awaited[first], "partition"))
+	c.Blocked = fmt.Sprintf("restart %s first: only it has all records of %s", admin.NodeName(first), human.Plural(awaited[first], "partition"))
 }

@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 )
 
 // A consumer that is killed or paused does not leave its group. Its partitions wait until the coordinator of the group ends its session and gives them
@@ -66,7 +67,7 @@ func (c *Clock) source() string {
 	if c.Partitions == 0 {
 		return "its partitions"
 	}
-	return admin.Plural(c.Partitions, "partition")
+	return human.Plural(c.Partitions, "partition")
 }
 
 func (c *Clock) groupSteps() []fault.Fact {
@@ -74,7 +75,7 @@ func (c *Clock) groupSteps() []fault.Fact {
 	if c.Detected == 0 {
 		return []fault.Fact{{Name: group, Value: "gets no records from " + c.source(), Mood: fault.Bad}}
 	}
-	steps := []fault.Fact{{Name: "session ended after", Value: admin.Seconds(c.Detected), Mood: fault.Plain}}
+	steps := []fault.Fact{{Name: "session ended after", Value: human.Seconds(c.Detected), Mood: fault.Plain}}
 	if c.Empty {
 		return append(steps, fault.Fact{Name: group, Value: "has no members", Mood: fault.Bad})
 	}
@@ -91,9 +92,9 @@ func (c *Clock) groupVerdict() string {
 	case c.Returned == 0:
 		return group + " gets no records from " + c.source() + " yet"
 	case c.ReadStall > 0:
-		return group + " got no records from " + c.source() + " for " + admin.Seconds(c.ReadStall)
+		return group + " got no records from " + c.source() + " for " + human.Seconds(c.ReadStall)
 	case c.Detected > 0:
-		return "its session ended after " + admin.Seconds(c.Detected)
+		return "its session ended after " + human.Seconds(c.Detected)
 	}
 	return group + " has all its partitions"
 }

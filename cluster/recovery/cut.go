@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // A follower truncates its log where it differs from the leader's. This is visible only in the log of the follower:
@@ -32,7 +33,7 @@ func truncation(broker, line string) (e admin.Event, ok bool) {
 		e.At, _ = time.Parse(time.RFC3339, m[1])
 		from, _ := strconv.ParseInt(m[3], 10, 64)
 		to, _ := strconv.ParseInt(m[4], 10, 64)
-		e.Subject, e.New = m[2], admin.Plural(int(from-to), "record")
+		e.Subject, e.New = m[2], human.Plural(int(from-to), "record")
 		if strings.Contains(line, "below its high watermark") {
 			e.Note = "cut off by " + broker + ": committed records, but the new leader did not have them"
 		}

@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // Clients need longer than the cluster: the clock follows their stalls after the recovery. Stalls that begin later have another cause.
@@ -27,7 +28,7 @@ func TestAFaultKeepsWhatClientsFeltOfIt(t *testing.T) {
 	s.onEvent(admin.Event(s.recorded[len(s.recorded)-1]))
 	felt(8, "orders/0", "", "7.9s")
 	felt(9, "orders/2", "300ms", "")
-	if c := s.clock(t, "broker-1"); len(c.Stalled) != 0 || admin.Seconds(c.Stall) != "7.9 s" {
+	if c := s.clock(t, "broker-1"); len(c.Stalled) != 0 || human.Seconds(c.Stall) != "7.9 s" {
 		t.Errorf("%+v, %s", c.Stalled, c.Stall)
 	}
 	s.fault(20, "broker-2", cluster.Pause)
@@ -39,7 +40,7 @@ func TestAFaultKeepsWhatClientsFeltOfIt(t *testing.T) {
 		t.Errorf("%+v", c.Unread)
 	}
 	reads(23, "", "2.9s")
-	if c := s.clock(t, "broker-2"); len(c.Unread) != 0 || admin.Seconds(c.ReadStall) != "2.9 s" || c.Stall != 0 {
+	if c := s.clock(t, "broker-2"); len(c.Unread) != 0 || human.Seconds(c.ReadStall) != "2.9 s" || c.Stall != 0 {
 		t.Errorf("%+v, %s, %s", c.Unread, c.ReadStall, c.Stall)
 	}
 	felt(21, "orders/0", "900ms", "")

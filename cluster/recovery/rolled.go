@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 )
 
 // rollGap is the longest time between the end of one restart and the next one of the same rolling restart.
@@ -70,14 +71,14 @@ func RolledWords(clocks []Clock, sum Clock) (what, effect string) {
 	if slices.ContainsFunc(clocks, func(c Clock) bool { return c.Broker < 0 }) {
 		noun = "node"
 	}
-	what = fmt.Sprintf("%s restarted one at a time, in %s", admin.Plural(len(clocks), noun), admin.Seconds(sum.OverAt.Sub(sum.Fault.At)))
+	what = fmt.Sprintf("%s restarted one at a time, in %s", human.Plural(len(clocks), noun), human.Seconds(sum.OverAt.Sub(sum.Fault.At)))
 	switch {
 	case sum.ToLead == 0:
 		effect = "no partition changed its leader"
 	case sum.Outage == 0:
 		effect = "leaders were handed over " + times(sum.ToLead)
 	default:
-		effect = "leaders were handed over " + times(sum.ToLead) + ", a partition had none for up to " + admin.Seconds(sum.Outage)
+		effect = "leaders were handed over " + times(sum.ToLead) + ", a partition had none for up to " + human.Seconds(sum.Outage)
 	}
 	return what, effect
 }

@@ -18,6 +18,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
 	"kdrill/cluster/recording"
+	"kdrill/internal/human"
 )
 
 // Tracker observes a cluster, records its events and times the recovery from each fault. It reads the recorded timeline first, so that it continues
@@ -259,7 +260,7 @@ func (t *Tracker) recordRecoveries(from func(*Clock) bool) {
 		if from(c) {
 			c.OverAt = c.Fault.At.Add(c.Took())
 			t.supervisor.Record(cluster.Event{
-				At: c.OverAt, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, New: admin.Seconds(c.Took()), Note: c.Summary(c.OverAt),
+				At: c.OverAt, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, New: human.Seconds(c.Took()), Note: c.Summary(c.OverAt),
 			})
 		}
 	}
@@ -275,7 +276,7 @@ func (t *Tracker) addOutage(e admin.Event) admin.Event {
 	for _, c := range slices.Backward(t.clocks) {
 		lost, has := c.before.lost[at]
 		if since := e.At.Sub(c.Fault.At); has && (lost.to == 0 || since <= lost.to) && c.course() == fault.Crash && since > lost.from {
-			e.Note = admin.Seconds(since-lost.from) + " without a leader"
+			e.Note = human.Seconds(since-lost.from) + " without a leader"
 			return e
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 )
 
 // What returns the node and its fault: broker-2 killed.
@@ -45,32 +45,32 @@ func (c *Clock) Steps() (steps []fault.Fact) {
 	case c.course() == fault.KeepsMembership && c.Gone == 0:
 		return c.isrSteps()
 	case c.Detected > 0 && c.Heard:
-		add(fault.Plain, "detected within", admin.Seconds(c.Detected))
+		add(fault.Plain, "detected within", human.Seconds(c.Detected))
 	case c.Detected > 0:
-		add(fault.Plain, "detected", admin.Seconds(c.Detected))
+		add(fault.Plain, "detected", human.Seconds(c.Detected))
 	case c.Resumed > 0:
-		add(fault.Plain, "resumed after", admin.Seconds(c.Resumed))
+		add(fault.Plain, "resumed after", human.Seconds(c.Resumed))
 		add(fault.Warn, "in sync", "not seen yet")
 		return steps
 	default:
 		add(fault.Warn, "detected", "not yet")
 	}
 	if c.MoveController && c.Controller > 0 {
-		add(fault.Plain, "controller", admin.Seconds(c.Controller))
+		add(fault.Plain, "controller", human.Seconds(c.Controller))
 	} else if c.MoveController {
 		add(fault.Warn, "controller", "none yet")
 	}
 	if c.ToLead > 0 {
 		of := fmt.Sprintf("%d of %d led again", c.LedAgain, c.ToLead)
 		if c.Led > 0 {
-			add(fault.Plain, of+" after", admin.Seconds(c.Led))
+			add(fault.Plain, of+" after", human.Seconds(c.Led))
 		} else {
 			add(fault.Bad, of, "")
 		}
 	}
 	switch {
 	case c.InSync > 0:
-		add(fault.Plain, "in sync", admin.Seconds(c.InSync))
+		add(fault.Plain, "in sync", human.Seconds(c.InSync))
 	case c.Returned > 0:
 		add(fault.Warn, "in sync", fmt.Sprintf("%d of %d", c.Synced, c.ToSync))
 	case c.Detected > 0:
@@ -86,7 +86,7 @@ func (c *Clock) isrSteps() []fault.Fact {
 		steps[0].Mood = fault.Warn
 	}
 	if c.Resumed > 0 {
-		steps = append(steps, fault.Fact{Name: "healed after", Value: admin.Seconds(c.Resumed), Mood: fault.Plain})
+		steps = append(steps, fault.Fact{Name: "healed after", Value: human.Seconds(c.Resumed), Mood: fault.Plain})
 	}
 	return steps
 }
@@ -95,7 +95,7 @@ func (c *Clock) quorumSteps() []fault.Fact {
 	var steps []fault.Fact
 	switch {
 	case c.Quorum > 0:
-		steps = append(steps, fault.Fact{Name: "another leader after", Value: admin.Seconds(c.Quorum), Mood: fault.Plain})
+		steps = append(steps, fault.Fact{Name: "another leader after", Value: human.Seconds(c.Quorum), Mood: fault.Plain})
 	case c.LedQuorum:
 		steps = append(steps, fault.Fact{Name: "another leader", Value: "not yet", Mood: fault.Bad})
 	case c.course() >= fault.Isolated:
@@ -140,7 +140,7 @@ func (c *Clock) Remedy() string {
 	}
 	remedy := undo.Key + " " + string(undo.Verb) + "s it"
 	if c.LastCopies > 0 {
-		remedy += ": only it has all records of " + admin.Plural(c.LastCopies, "partition")
+		remedy += ": only it has all records of " + human.Plural(c.LastCopies, "partition")
 	}
 	return remedy
 }
@@ -159,13 +159,13 @@ func (c *Clock) Verdict() string {
 	case c.course() == fault.KeepsMembership && c.Gone == 0:
 		return c.isrVerdict()
 	case c.Unnoticed && c.fault().KeepsRunning:
-		return "no failover: healed after " + admin.Seconds(c.Resumed)
+		return "no failover: healed after " + human.Seconds(c.Resumed)
 	case c.Unnoticed && c.Marked(): // the effect on clients is unknown
-		return "no failover: over after " + admin.Seconds(c.Resumed)
+		return "no failover: over after " + human.Seconds(c.Resumed)
 	case c.Unnoticed:
-		return "no failover: paused for " + admin.Seconds(c.Resumed)
+		return "no failover: paused for " + human.Seconds(c.Resumed)
 	case c.Detected == 0 && c.Resumed > 0:
-		return "resumed after " + admin.Seconds(c.Resumed) + ": waiting for " + c.Fault.Subject + " to answer and catch up"
+		return "resumed after " + human.Seconds(c.Resumed) + ": waiting for " + c.Fault.Subject + " to answer and catch up"
 	case c.Detected == 0 && c.course() == fault.Controlled:
 		return "waiting for " + c.Fault.Subject + " to hand over its partitions"
 	case c.Detected == 0:
@@ -188,13 +188,13 @@ func (c *Clock) outage() string {
 	case c.ToLead == 0:
 		return "it led no partition"
 	case c.Outage == 0:
-		return admin.Plural(c.ToLead, "partition") + " handed over"
+		return human.Plural(c.ToLead, "partition") + " handed over"
 	case c.Sooner > 0 && c.Shorter == 0:
-		return fmt.Sprintf("%s handed over, %d without a leader for %s", admin.Plural(c.Sooner, "partition"), c.ToLead-c.Sooner, admin.Seconds(c.Outage))
+		return fmt.Sprintf("%s handed over, %d without a leader for %s", human.Plural(c.Sooner, "partition"), c.ToLead-c.Sooner, human.Seconds(c.Outage))
 	case c.Sooner > 0:
-		return fmt.Sprintf("%s without a leader for %s, %d for %s", admin.Plural(c.Sooner, "partition"), admin.Seconds(c.Shorter), c.ToLead-c.Sooner, admin.Seconds(c.Outage))
+		return fmt.Sprintf("%s without a leader for %s, %d for %s", human.Plural(c.Sooner, "partition"), human.Seconds(c.Shorter), c.ToLead-c.Sooner, human.Seconds(c.Outage))
 	}
-	return fmt.Sprintf("%s without a leader for %s", admin.Plural(c.ToLead, "partition"), admin.Seconds(c.Outage))
+	return fmt.Sprintf("%s without a leader for %s", human.Plural(c.ToLead, "partition"), human.Seconds(c.Outage))
 }
 
 // absence describes how long the node was away, and how long it took to catch up.
@@ -207,20 +207,20 @@ func (c *Clock) absence() string {
 	case c.Returned == 0:
 		return "waiting for " + c.Fault.Subject
 	case c.InSync == 0:
-		return fmt.Sprintf("away %s, in sync in %d of %d", admin.Seconds(away), c.Synced, c.ToSync)
+		return fmt.Sprintf("away %s, in sync in %d of %d", human.Seconds(away), c.Synced, c.ToSync)
 	}
-	return fmt.Sprintf("away %s, in sync %s later", admin.Seconds(away), admin.Seconds(c.InSync-c.Returned))
+	return fmt.Sprintf("away %s, in sync %s later", human.Seconds(away), human.Seconds(c.InSync-c.Returned))
 }
 
 func (c *Clock) isrVerdict() string {
-	replicated := fmt.Sprintf("%d of %s replicated as before", c.Synced, admin.Plural(c.ToSync, "partition"))
+	replicated := fmt.Sprintf("%d of %s replicated as before", c.Synced, human.Plural(c.ToSync, "partition"))
 	switch {
 	case c.Resumed == 0:
 		return replicated + "; kdrill heal undoes it"
 	case c.InSync == 0:
-		return "healed after " + admin.Seconds(c.Resumed) + ", " + replicated
+		return "healed after " + human.Seconds(c.Resumed) + ", " + replicated
 	}
-	return fmt.Sprintf("healed after %s, in sync %s later", admin.Seconds(c.Resumed), admin.Seconds(c.InSync-c.Resumed))
+	return fmt.Sprintf("healed after %s, in sync %s later", human.Seconds(c.Resumed), human.Seconds(c.InSync-c.Resumed))
 }
 
 func (c *Clock) quorumVerdict() string {
@@ -228,7 +228,7 @@ func (c *Clock) quorumVerdict() string {
 	led := "it did not lead: no election"
 	switch {
 	case c.Quorum > 0:
-		led = "another leader after " + admin.Seconds(c.Quorum)
+		led = "another leader after " + human.Seconds(c.Quorum)
 	case c.LedQuorum:
 		return "waiting for another leader"
 	case runs:
@@ -238,11 +238,11 @@ func (c *Clock) quorumVerdict() string {
 	case runs && c.Returned == 0:
 		return led + "; kdrill heal undoes it"
 	case runs:
-		return led + "; healed after " + admin.Seconds(c.Returned)
+		return led + "; healed after " + human.Seconds(c.Returned)
 	case c.Returned == 0:
 		return led + "; waiting for " + c.Fault.Subject
 	}
-	return led + "; away " + admin.Seconds(c.Returned)
+	return led + "; away " + human.Seconds(c.Returned)
 }
 
 // causes maps errors of the operating system to what the user can do.

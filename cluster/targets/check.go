@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"sync"
 
-	"kdrill/admin"
 	"kdrill/admin/doctor"
+	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 )
@@ -39,9 +39,9 @@ func Check(ctx context.Context, f File) ([]Finding, error) {
 
 // sameCluster returns an error if the brokers that the file names belong to another cluster.
 func sameCluster(ctx context.Context, f File) error {
-	cfg := admin.Config{Bootstrap: f.Bootstrap, Properties: f.Properties}
+	cfg := kclient.Config{Bootstrap: f.Bootstrap, Properties: f.Properties}
 	cfg.Explain = func(ctx context.Context, err error) error { return doctor.Explain(ctx, cfg, err) }
-	client, err := admin.Dial(ctx, cfg)
+	client, err := kclient.Dial(ctx, cfg)
 	if err != nil {
 		return err
 	}

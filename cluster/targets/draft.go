@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 )
@@ -120,7 +120,7 @@ func (d *draft) connect(ctx context.Context) {
 		}
 		ctx, stop := context.WithTimeout(ctx, connectTime)
 		defer stop()
-		client, err := admin.Dial(ctx, admin.Config{Bootstrap: []string{l.address}, Properties: d.settings})
+		client, err := kclient.Dial(ctx, kclient.Config{Bootstrap: []string{l.address}, Properties: d.settings})
 		if err != nil {
 			continue
 		}

@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"kdrill/admin"
 	"kdrill/admin/access"
+	"kdrill/admin/kclient"
 	"kdrill/cluster/testkit/stage"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/need"
@@ -168,7 +168,7 @@ func (c *local) judges(login string, open bool) {
 	for _, name := range names {
 		c.createTopic(name, 1)
 	}
-	client, err := admin.Dial(c.T.Context(), admin.Config{Bootstrap: c.Status().Bootstrap, Deadline: longTimeout})
+	client, err := kclient.Dial(c.T.Context(), kclient.Config{Bootstrap: c.Status().Bootstrap, Deadline: longTimeout})
 	if err != nil {
 		c.T.Fatal(err)
 	}
@@ -186,7 +186,7 @@ func (c *local) judges(login string, open bool) {
 			if err == nil {
 				var resp kmsg.Response
 				if resp, err = client.Ask(c.T.Context(), addr, req); err == nil {
-					err = admin.Outcome(resp)
+					err = kclient.Outcome(resp)
 				}
 			}
 			return err == nil || errors.Is(err, kerr.GroupIDNotFound)
@@ -241,7 +241,7 @@ func randomRule(random *rand.Rand) access.Rule {
 }
 
 // rulesInForce waits until the broker decides by these rules.
-func (c *local) rulesInForce(client *admin.Client, rules []access.Rule) (all access.Rules) {
+func (c *local) rulesInForce(client *kclient.Client, rules []access.Rule) (all access.Rules) {
 	c.T.Helper()
 	eventually(c.T, "the rules are in force", func() bool {
 		var err error
@@ -260,7 +260,7 @@ func (c *local) authorized(user *kgo.Client) map[access.Question]bool {
 	add := func(kind, name string, err error, bits int32, operations ...string) {
 		q := access.Question{Principal: "User:ann", Host: "127.0.0.1", Operation: access.Describe, Type: kind, Name: name}
 		if answers[q] = err == nil; err != nil {
-			if !admin.Denied(err) {
+			if !kclient.Denied(err) {
 				c.T.Fatal(err)
 			}
 			return

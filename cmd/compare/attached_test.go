@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 )
 
@@ -37,7 +38,7 @@ func (f facts) differences(other facts) (differs []string) {
 // compareWithBrokers compares kdrill with another client, on a cluster of which kdrill only knows the brokers.
 func (c *local) compareWithBrokers(mode admin.Mode) {
 	c.T.Helper()
-	cfg := admin.Config{Bootstrap: c.Status().Bootstrap, Interval: 100 * time.Millisecond, Deadline: 5 * time.Second}
+	cfg := kclient.Config{Bootstrap: c.Status().Bootstrap, Interval: 100 * time.Millisecond, Deadline: 5 * time.Second}
 	client, err := kgo.NewClient(kgo.SeedBrokers(cfg.Bootstrap...))
 	if err != nil {
 		c.T.Fatal(err)
@@ -153,7 +154,7 @@ func sorted(ids []int32) []int32 { return slices.Sorted(slices.Values(ids)) }
 // withoutController checks the snapshot while no controller leads: it must contain the brokers.
 func (c *local) withoutController() {
 	c.T.Helper()
-	client, err := admin.Dial(c.T.Context(), admin.Config{Bootstrap: c.Status().Bootstrap, Deadline: 5 * time.Second})
+	client, err := kclient.Dial(c.T.Context(), kclient.Config{Bootstrap: c.Status().Bootstrap, Deadline: 5 * time.Second})
 	if err != nil {
 		c.T.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin"
 	"kdrill/admin/doctor"
+	"kdrill/admin/kclient"
 	"kdrill/node/testkit/authority"
 )
 
@@ -41,7 +41,7 @@ func (s *securedCluster) testDoctor(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			port := s.ports[tt.listener][1]
-			cfg := admin.Config{Bootstrap: []string{fmt.Sprintf("127.0.0.1:%d", port)}}
+			cfg := kclient.Config{Bootstrap: []string{fmt.Sprintf("127.0.0.1:%d", port)}}
 			if tt.listener == "PLAINTEXT" {
 				cfg.Bootstrap = s.seeds()[:1]
 			}
@@ -49,7 +49,7 @@ func (s *securedCluster) testDoctor(t *testing.T) {
 				cfg.Properties = s.Write("client.properties", []byte(tt.settings))
 			}
 			cfg.Explain = func(ctx context.Context, err error) error { return doctor.Explain(ctx, cfg, err) }
-			client, err := admin.Dial(t.Context(), cfg)
+			client, err := kclient.Dial(t.Context(), cfg)
 			switch {
 			case err == nil:
 				client.Close()

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -77,7 +77,7 @@ func (s *Screen) read() {
 }
 
 func row(d ui.Data, w *waits.Group) ui.Row {
-	took := ui.Cell{Text: admin.Seconds(w.Took()), Order: w.Seconds, Role: themes.Strong}
+	took := ui.Cell{Text: human.Seconds(w.Took()), Order: w.Seconds, Role: themes.Strong}
 	if w.Open {
 		took.Role = themes.Bad
 	}
@@ -111,21 +111,21 @@ func (s *Screen) detail(p *ui.Pane) {
 	if !w.Open {
 		p.Note(themes.Strong, w.Headline())
 	} else {
-		p.Note(themes.Bad, fmt.Sprintf("cannot %s %s for %s so far", w.Does, w.Partition, admin.Seconds(w.Took())))
+		p.Note(themes.Bad, fmt.Sprintf("cannot %s %s for %s so far", w.Does, w.Partition, human.Seconds(w.Took())))
 	}
 	for _, part := range w.Parts {
 		lines := ui.Line{}.Text(part.Why).Gap(2).Add(themes.Accent, part.Settings).Wrap(max(p.Width-16, 20))
 		for i, line := range lines {
 			took := ""
 			if i == 0 {
-				took = admin.Seconds(part.Took())
+				took = human.Seconds(part.Took())
 			}
 			p.Lines(append(ui.Line{}.Gap(2).Strong(ui.Fit(took, 8, true)).Gap(2), line...))
 		}
 	}
 	if len(w.Partitions()) > 1 {
 		p.Gap()
-		p.Fact("partitions", ui.And(w.Partitions()), themes.Text)
+		p.Fact("partitions", human.And(w.Partitions()), themes.Text)
 	}
 	p.Steps("Meanwhile", w.Steps)
 }

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -54,13 +55,13 @@ func (s *Screen) detail(p *ui.Pane) {
 	}
 	if p.Left() > 12 {
 		p.Fact("process", c.Process.String(), themes.Text)
-		p.Fact("from", fmt.Sprintf("%s, %s", c.Host, ui.Plural(c.Connections, "connection")), themes.Text)
+		p.Fact("from", fmt.Sprintf("%s, %s", c.Host, human.Plural(c.Connections, "connection")), themes.Text)
 		p.Fact("groups", apps.Some(c.Groups), themes.Text)
-		p.Fact("records", fmt.Sprintf("%s written, %s read", ui.Count(c.Written), ui.Count(c.Read)), themes.Text)
+		p.Fact("records", fmt.Sprintf("%s written, %s read", human.Count(c.Written), human.Count(c.Read)), themes.Text)
 	}
 	for _, f := range p.Apps.Faults {
 		if affects(f, &c) {
-			p.Fact("fault", fmt.Sprintf("%s (%s so far)", f, ui.Plural(f.Hits, "request")), themes.Warn)
+			p.Fact("fault", fmt.Sprintf("%s (%s so far)", f, human.Plural(f.Hits, "request")), themes.Warn)
 		}
 	}
 	p.Fact("waits", awaited(c.Waits), themes.Bad)
@@ -99,7 +100,7 @@ func errors(all map[string]int) string {
 	names := slices.Sorted(maps.Keys(all))
 	slices.SortStableFunc(names, func(a, b string) int { return all[b] - all[a] })
 	for i, name := range names {
-		names[i] = fmt.Sprintf("%s %s", ui.Count(int64(all[name])), name)
+		names[i] = fmt.Sprintf("%s %s", human.Count(int64(all[name])), name)
 	}
 	return strings.Join(names, ", ")
 }

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -96,7 +96,7 @@ func (s *Screen) row(order int, c *apps.Client) ui.Row {
 	if !known {
 		rate = -1
 	}
-	errors := ui.Cell{Text: ui.Count(int64(c.Wrong())), Order: float64(c.Wrong()), Role: themes.Dim}
+	errors := ui.Cell{Text: human.Count(int64(c.Wrong())), Order: float64(c.Wrong()), Role: themes.Dim}
 	if c.Wrong() > 0 {
 		errors.Role = themes.Text
 	}
@@ -108,7 +108,7 @@ func (s *Screen) row(order int, c *apps.Client) ui.Row {
 		{Text: c.User, Role: themes.Dim},
 		{Text: apps.Some(c.Groups), Role: themes.Dim},
 		{Text: c.Does()},
-		{Text: admin.Rate(rate), Order: rate},
+		{Text: human.Rate(rate), Order: rate},
 		latency(c),
 		errors,
 		now,
@@ -120,7 +120,7 @@ func latency(c *apps.Client) ui.Cell {
 	if c.WriteP99 == 0 {
 		return ui.Cell{Text: "-", Role: themes.Faint}
 	}
-	return ui.Cell{Text: admin.Seconds(time.Duration(c.WriteP99 * float64(time.Millisecond))), Order: c.WriteP99}
+	return ui.Cell{Text: human.Seconds(time.Duration(c.WriteP99 * float64(time.Millisecond))), Order: c.WriteP99}
 }
 
 // name returns the client id, after the name of the application if it is known.
@@ -145,13 +145,13 @@ func (s *Screen) now(c *apps.Client) ui.Cell {
 	switch {
 	case len(c.Waits) > 0:
 		w := c.Waits[0]
-		return ui.Cell{Text: "cannot " + w.Does + " " + admin.Seconds(max(w.Took(), s.data.Now.Sub(w.From))), Role: themes.Bad}
+		return ui.Cell{Text: "cannot " + w.Does + " " + human.Seconds(max(w.Took(), s.data.Now.Sub(w.From))), Role: themes.Bad}
 	case c.Connections == 0 && s.hurt(c):
-		return ui.Cell{Text: "no connection " + admin.Age(silent), Role: themes.Bad}
+		return ui.Cell{Text: "no connection " + human.Age(silent), Role: themes.Bad}
 	case c.Connections == 0:
-		return ui.Cell{Text: "left " + admin.Age(silent) + " ago", Role: themes.Faint}
+		return ui.Cell{Text: "left " + human.Age(silent) + " ago", Role: themes.Faint}
 	case silent > quiet:
-		return ui.Cell{Text: "idle " + admin.Age(silent), Role: themes.Dim}
+		return ui.Cell{Text: "idle " + human.Age(silent), Role: themes.Dim}
 	}
 	return ui.Cell{Text: "ok", Role: themes.Good}
 }
@@ -175,7 +175,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	}
 	left = left.Dim("  through ").Text(f.Apps.Address)
 	if age := f.Stale(f.Apps.At); age > 0 {
-		right = right.Add(themes.Warn, admin.Old(age)).Gap(3)
+		right = right.Add(themes.Warn, human.Old(age)).Gap(3)
 	}
 	if f.Apps.Forgotten > 0 {
 		left = left.Dim(fmt.Sprintf("  %d older not shown", f.Apps.Forgotten))
@@ -187,7 +187,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 		right = right.Add(themes.Bad, fmt.Sprintf("%d waiting", n))
 	}
 	if n := len(f.Apps.Faults); n > 0 {
-		right = right.Gap(min(3*len(right), 3)).Add(themes.Warn, ui.Plural(n, "fault")+" active").Gap(3).Add(themes.Key, "H").Dim(" heals")
+		right = right.Gap(min(3*len(right), 3)).Add(themes.Warn, human.Plural(n, "fault")+" active").Gap(3).Add(themes.Key, "H").Dim(" heals")
 	}
 	return left, right
 }

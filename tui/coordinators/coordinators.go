@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/internal/majority"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -140,7 +141,7 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 	case c.Role == "leader" || c.Role == "standalone":
 		role.Role = themes.Accent
 	case c.Untold() && c.Role == "":
-		role = ui.Cell{Text: ui.Unknown, Role: themes.Warn}
+		role = ui.Cell{Text: human.Unknown, Role: themes.Warn}
 	case c.Role == "" && c.Error != "":
 		role = ui.Cell{Text: "silent", Role: themes.Bad}
 	case c.Role == "":
@@ -155,7 +156,7 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 			count(c.Zxid), count(c.Lag), note,
 		}}
 	}
-	synced, watches := ui.Cell{}, ui.Cell{Text: ui.Unknown, Order: -1}
+	synced, watches := ui.Cell{}, ui.Cell{Text: human.Unknown, Order: -1}
 	if d := c.Details; d != nil {
 		watches = count(int64(d.Watches))
 		if d.Synced >= 0 {
@@ -189,7 +190,7 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 func (s *Screen) note(c admin.Coordinator) string {
 	var parts []string
 	if age := s.data.Stale(c.Answered); age > 0 {
-		parts = append(parts, admin.Old(age))
+		parts = append(parts, human.Old(age))
 	}
 	if c.Error != "" {
 		parts = append(parts, c.Error)
@@ -197,11 +198,11 @@ func (s *Screen) note(c admin.Coordinator) string {
 	return strings.Join(parts, ", ")
 }
 
-func count(n int64) ui.Cell { return ui.Cell{Text: ui.Count(n), Order: float64(n)} }
+func count(n int64) ui.Cell { return ui.Cell{Text: human.Count(n), Order: float64(n)} }
 
 func zxid(n int64) string {
 	if n < 0 {
-		return ui.Unknown
+		return human.Unknown
 	}
 	return "0x" + strconv.FormatInt(n, 16)
 }
@@ -211,7 +212,7 @@ func latency(c admin.Coordinator) string {
 	avg := strconv.FormatFloat(c.LatencyAvg, 'f', 1, 64)
 	switch d := c.Details; {
 	case c.LatencyAvg < 0:
-		return ui.Unknown
+		return human.Unknown
 	case d == nil || d.LatencyMax < 0:
 		return avg
 	default:
@@ -304,18 +305,18 @@ func (s *Screen) about(p *ui.Pane) {
 		p.Fact("problem", c.Error, themes.Warn)
 	}
 	if age := p.Stale(c.Answered); age > 0 {
-		p.Fact("last answer", strings.TrimSuffix(admin.Old(age), " old")+" ago, the values above are from that time", themes.Warn)
+		p.Fact("last answer", strings.TrimSuffix(human.Old(age), " old")+" ago, the values above are from that time", themes.Warn)
 	}
 	p.Fact("version", c.Version, themes.Text)
 	if d := c.Details; d != nil {
 		if d.Uptime > 0 {
-			p.Fact("up", admin.Age(d.Uptime), themes.Text)
+			p.Fact("up", human.Age(d.Uptime), themes.Text)
 		}
 		if d.Received >= 0 {
-			p.Fact("packets", ui.Count(d.Received)+" received, "+ui.Count(d.Sent)+" sent", themes.Text)
+			p.Fact("packets", human.Count(d.Received)+" received, "+human.Count(d.Sent)+" sent", themes.Text)
 		}
 		if d.DataBytes >= 0 {
-			p.Fact("data", fmt.Sprintf("%s znodes in %s, %s ephemeral, %s watches", ui.Count(int64(c.Znodes)), admin.Bytes(d.DataBytes), ui.Count(int64(d.Ephemerals)), ui.Count(int64(d.Watches))), themes.Text)
+			p.Fact("data", fmt.Sprintf("%s znodes in %s, %s ephemeral, %s watches", human.Count(int64(c.Znodes)), human.Bytes(d.DataBytes), human.Count(int64(d.Ephemerals)), human.Count(int64(d.Watches))), themes.Text)
 		}
 		p.Fact("unknown", d.Hidden, themes.Dim)
 	}

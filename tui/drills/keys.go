@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -54,11 +55,11 @@ func ask(data ui.Data, d script.Drill, cases []string) *ui.Confirm {
 		n = len(d.Cases)
 	}
 	body := []ui.Line{
-		ui.Plain("It causes faults on nodes of this cluster in " + ui.Plural(n, "case") + ", and heals it after each."),
+		ui.Plain("It causes faults on nodes of this cluster in " + human.Plural(n, "case") + ", and heals it after each."),
 		ui.Plain("Its clients write to temporary topics, which are deleted at the end."),
 	}
 	if len(run.Allowed) > 0 {
-		body = append(body, ui.Styled(themes.Bad, "It also writes to your topics: "+ui.And(run.Allowed)+"."))
+		body = append(body, ui.Styled(themes.Bad, "It also writes to your topics: "+human.And(run.Allowed)+"."))
 	}
 	return &ui.Confirm{
 		Title: "Play " + d.Name, Body: body, Same: data.Line(run),

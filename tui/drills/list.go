@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -64,10 +65,10 @@ func (l *List) Update(msg any) []ui.Request {
 		last, when := ui.Cell{Text: "never", Role: themes.Faint}, ui.Cell{}
 		if r := latest(l.data, l.all.Runs, d); r != nil {
 			last = ui.Cell{Text: outcome(r), Role: look(r.Verdict)}
-			when = ui.Cell{Text: admin.Age(l.data.Now.Sub(r.Began)) + " ago", Role: themes.Dim}
+			when = ui.Cell{Text: human.Age(l.data.Now.Sub(r.Began)) + " ago", Role: themes.Dim}
 		}
 		rows = append(rows, ui.Row{ID: word(d), Cells: []ui.Cell{
-			{Text: d.Name, Role: themes.Strong}, {Text: ui.Count(int64(len(d.Cases))), Order: float64(len(d.Cases))}, last, when, {Text: d.Title, Role: themes.Dim},
+			{Text: d.Name, Role: themes.Strong}, {Text: human.Count(int64(len(d.Cases))), Order: float64(len(d.Cases))}, last, when, {Text: d.Title, Role: themes.Dim},
 		}})
 	}
 	l.table.SetRows(rows, l.data)
@@ -149,7 +150,7 @@ func (l *List) View(f ui.Frame) string {
 		return ui.Note(f, themes.Dim, "Reading the drills.")
 	case l.all.Err != nil:
 		if unset, is := errors.AsType[admin.UnsetError](l.all.Err); is {
-			return ui.Note(f, themes.Dim, admin.Sentence(unset.Error()))
+			return ui.Note(f, themes.Dim, human.Sentence(unset.Error()))
 		}
 		return ui.Note(f, themes.Bad, "Could not read the drills: "+l.all.Err.Error())
 	}

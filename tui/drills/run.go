@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -80,7 +80,7 @@ func (r *Run) fill() {
 		cells := []ui.Cell{{Text: t.Case, Role: themes.Strong}, {Text: t.Verdict, Role: look(t.Outcome)}}
 		for _, cost := range t.Costs {
 			role := themes.Text
-			if cost == "0" || cost == ui.Unknown {
+			if cost == "0" || cost == human.Unknown {
 				role = themes.Faint
 			}
 			cells = append(cells, ui.Cell{Text: cost, Role: role})
@@ -209,14 +209,14 @@ func (r *Run) Title(f ui.Frame) (left, right ui.Line) {
 	case run == nil:
 		return left, ui.Styled(themes.Dim, r.drill().Title)
 	case live:
-		right = ui.Line{}.Dim("playing ").Text(run.Cases[len(run.Cases)-1].Name).Dim("  " + admin.Age(f.Now.Sub(run.Began)))
+		right = ui.Line{}.Dim("playing ").Text(run.Cases[len(run.Cases)-1].Name).Dim("  " + human.Age(f.Now.Sub(run.Began)))
 	default:
-		right = ui.Line{}.Dim(admin.Age(run.Ended.Sub(run.Began)) + ", ").Dim(f.Local(run.Began).Format("2 January 15:04"))
+		right = ui.Line{}.Dim(human.Age(run.Ended.Sub(run.Began)) + ", ").Dim(f.Local(run.Began).Format("2 January 15:04"))
 	}
 	if broken := count(run, measure.Broken); broken > 0 {
 		left = left.Add(themes.Bad, fmt.Sprintf("   %d broken", broken))
 	}
-	left = left.Dim(fmt.Sprintf("   %d of %s held", count(run, measure.Held), ui.Plural(run.Planned, "case")))
+	left = left.Dim(fmt.Sprintf("   %d of %s held", count(run, measure.Held), human.Plural(run.Planned, "case")))
 	if other := r.compared(); other != nil {
 		left = left.Add(themes.Accent, "   in brackets: "+f.Local(other.Began).Format("2 January 15:04"))
 	}

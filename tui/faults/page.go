@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -136,7 +136,7 @@ func (p *Page) View(f ui.Frame) string {
 	pane.Gap()
 	for i, line := range events {
 		if pane.Left() == 1 && i+1 < len(events) {
-			pane.Lines(ui.Line{}.Gap(2).Add(themes.Faint, "enter shows "+admin.Plural(len(events)-i, "more event")))
+			pane.Lines(ui.Line{}.Gap(2).Add(themes.Faint, "enter shows "+human.Plural(len(events)-i, "more event")))
 			break
 		}
 		pane.Lines(ui.Line{}.Gap(1).Dim(line))

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -92,24 +93,24 @@ func (s *Screen) lagRows(g *admin.Group, d ui.Data) []ui.Row {
 		case 1:
 			member.Text = readers[0].Name()
 		default:
-			member.Text = ui.Plural(len(readers), "member")
+			member.Text = human.Plural(len(readers), "member")
 		}
-		committed := ui.Cell{Text: ui.Count(p.Committed), Order: float64(p.Committed)}
+		committed := ui.Cell{Text: human.Count(p.Committed), Order: float64(p.Committed)}
 		if p.Committed < 0 {
 			committed = ui.Cell{Text: "none", Role: themes.Faint, Order: -1}
 		}
 		rows = append(rows, ui.Row{ID: partition(p), Old: old, Cells: []ui.Cell{
 			{Text: partition(p), Role: themes.Strong, Order: float64(i)},
 			committed,
-			{Text: ui.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
+			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
 			{Text: p.Behind(), Order: float64(p.Lag)},
 			ui.Trend(p.Trend, p.Lag, p.PerSecond),
-			{Text: admin.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
+			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
 			member,
 		}})
 		if g.Type == admin.Share {
 			row := &rows[i]
-			row.Cells = append(row.Cells, ui.Cell{Text: ui.Count(p.Held()), Order: float64(p.Held())})
+			row.Cells = append(row.Cells, ui.Cell{Text: human.Count(p.Held()), Order: float64(p.Held())})
 		}
 	}
 	return rows
@@ -134,7 +135,7 @@ func members(g *admin.Group) string {
 	if g.MemberCount() < 0 {
 		return "members unknown"
 	}
-	return ui.Plural(len(g.Members), "member")
+	return human.Plural(len(g.Members), "member")
 }
 
 // View implements ui.Screen.
@@ -168,7 +169,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 		role = themes.Text
 	}
 	if age := f.Stale(g.At); age > 0 {
-		right = right.Add(themes.Warn, admin.Old(age)).Gap(3)
+		right = right.Add(themes.Warn, human.Old(age)).Gap(3)
 	}
 	if g.Type != admin.Classic && f.Wide() {
 		right = right.Dim(g.Type + " group   ")
@@ -178,7 +179,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 		right = right.Dim(epochs).Gap(3)
 	}
 	right = right.Text(members(g)).Gap(3)
-	right = right.Dim("lag ").Text(ui.Count(g.Lag)).Gap(3).Text(admin.Rate(g.PerSecond))
+	right = right.Dim("lag ").Text(human.Count(g.Lag)).Gap(3).Text(human.Rate(g.PerSecond))
 	if f.Wide() {
 		right = right.Gap(3).Dim("coordinator ").Text(admin.NodeName(g.Coordinator))
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -34,7 +35,7 @@ func (s *Screen) detail(p *ui.Pane) {
 			role = themes.Warn
 		}
 		partitions = append(partitions, ui.Row{Cells: []ui.Cell{
-			{Text: fmt.Sprintf("%s/%d", l.Topic, l.Partition)}, {Text: l.Behind()}, {Text: word, Role: role}, {Text: admin.Rate(l.PerSecond), Role: themes.Dim},
+			{Text: fmt.Sprintf("%s/%d", l.Topic, l.Partition)}, {Text: l.Behind()}, {Text: word, Role: role}, {Text: human.Rate(l.PerSecond), Role: themes.Dim},
 		}})
 	}
 	p.Table(p.Left(), partitions, ui.Column{Title: "partition", Min: 12, Fill: true}, ui.Column{Title: "lag", Right: true, Min: 7}, ui.Column{Title: "trend", Min: 8}, ui.Column{Title: "consumes", Right: true, Min: 8})

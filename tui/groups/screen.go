@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -77,17 +78,17 @@ func row(g *admin.Group, d ui.Data) ui.Row {
 	case g.Error != "":
 		note = ui.Cell{Text: g.Error, Role: themes.Warn}
 	case age > 0:
-		note = ui.Cell{Text: admin.Old(age), Role: themes.Faint}
+		note = ui.Cell{Text: human.Old(age), Role: themes.Faint}
 	}
 	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
 		{Text: g.ID, Role: themes.Strong},
 		{Text: g.Type, Role: themes.Dim},
 		{Text: g.State, Role: stateRole(g.State)},
-		{Text: ui.Count(g.MemberCount()), Order: float64(g.MemberCount())},
-		{Text: ui.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
-		{Text: ui.Count(g.Lag), Order: float64(g.Lag)},
+		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
+		{Text: human.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
+		{Text: human.Count(g.Lag), Order: float64(g.Lag)},
 		ui.Trend(g.Trend, g.Lag, g.PerSecond),
-		{Text: admin.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},
+		{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},
 		{Text: admin.NodeName(g.Coordinator), Role: themes.Dim},
 		note,
 	}}
@@ -130,7 +131,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	if rebalancing > 0 {
 		right = right.Add(themes.Warn, fmt.Sprintf("%d rebalancing", rebalancing)).Gap(3)
 	}
-	return left, right.Dim("lag ").Text(ui.AtLeast(f.Snapshot.TotalLag()))
+	return left, right.Dim("lag ").Text(human.AtLeast(f.Snapshot.TotalLag()))
 }
 
 // Keys implements ui.Screen.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"strings"
 
-	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/tui/ui"
 )
@@ -25,7 +25,7 @@ var brokers = Kind{
 		}
 		return []ui.Key{
 			{Keys: "enter e", Does: "show and change the configs of the broker", Hint: "configs", Not: s.None, Act: open("broker", name)},
-			{Keys: "A", Does: "show and change the configs for all brokers", Hint: "configs of all", Else: true, Act: open("broker", admin.AllBrokers)},
+			{Keys: "A", Does: "show and change the configs for all brokers", Hint: "configs of all", Else: true, Act: open("broker", kclient.AllBrokers)},
 		}
 	},
 }
@@ -43,19 +43,19 @@ func brokerID(node string) string { return strings.TrimPrefix(node, "broker-") }
 
 func brokerConfigKeys(s Selection) []ui.Key {
 	of := operate.AlterConfigs{Broker: brokerID(s.Arg)}
-	own := admin.SourceThisBroker
-	if of.Broker == admin.AllBrokers {
-		own = admin.SourceAllBrokers
+	own := kclient.SourceThisBroker
+	if of.Broker == kclient.AllBrokers {
+		own = kclient.SourceAllBrokers
 	}
 	writes := s.Data.Access.NoWrites
 	edit, unset := cmp.Or(writes, s.None), cmp.Or(writes, s.None)
-	var e admin.ConfigEntry
+	var e kclient.ConfigEntry
 	if s.Row != nil {
-		e, _ = s.Row.Value.(admin.ConfigEntry)
+		e, _ = s.Row.Value.(kclient.ConfigEntry)
 		if _, set := e.From(own); !set {
 			unset = cmp.Or(unset, e.Name+" is not set for "+own)
 		}
-		if e.UpdateMode == admin.ReadOnly {
+		if e.UpdateMode == kclient.ReadOnly {
 			edit = cmp.Or(edit, e.Name+" can only be changed in the broker's file, with a restart")
 		}
 	}

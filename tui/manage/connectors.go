@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/connect"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 	"kdrill/internal/userfile"
 	"kdrill/tui/ui"
 )
@@ -49,7 +50,7 @@ func named(names []string) string {
 	if len(names) == 1 {
 		return names[0]
 	}
-	return ui.Plural(len(names), "connector")
+	return human.Plural(len(names), "connector")
 }
 
 func applyConnector(d ui.Data) []ui.Request {

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -179,7 +180,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	}
 	left = s.table.Heading(title)
 	if age := f.Stale(s.at); age > 2*s.every() {
-		right = right.Add(themes.Warn, admin.Old(age))
+		right = right.Add(themes.Warn, human.Old(age))
 	}
 	return left, right
 }
@@ -192,7 +193,7 @@ func (s *Screen) View(f ui.Frame) string {
 	case isOff:
 		return explain(f, off)
 	case isUnset:
-		return ui.Note(f, themes.Dim, admin.Sentence(unset.Error()))
+		return ui.Note(f, themes.Dim, human.Sentence(unset.Error()))
 	case s.list == nil && s.err != nil:
 		return ui.Note(f, themes.Bad, ui.Trouble("Could not read this: "+s.err.Error()))
 	case s.list == nil:
@@ -200,7 +201,7 @@ func (s *Screen) View(f ui.Frame) string {
 	}
 	notes := s.list.Notes
 	if s.err != nil {
-		notes = append([]string{admin.Sentence("Could not read this again: " + s.err.Error())}, notes...)
+		notes = append([]string{human.Sentence("Could not read this again: " + s.err.Error())}, notes...)
 	}
 	if len(notes) == 0 {
 		return s.body(f)

@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
 
@@ -19,7 +20,7 @@ var transactions = Kind{
 			ids = append(ids, r.ID)
 		}
 		return []ui.Key{{Keys: "D", Does: "abort the transaction, and stop its producer from writing", Task: ui.Changing, Hint: "abort", Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-			return []ui.Request{ui.Preview{Title: "Abort " + ui.Plural(len(ids), "transaction"), Verb: "Abort", Of: operate.TerminateTransactions{IDs: ids}}}
+			return []ui.Request{ui.Preview{Title: "Abort " + human.Plural(len(ids), "transaction"), Verb: "Abort", Of: operate.TerminateTransactions{IDs: ids}}}
 		}}}
 	},
 }

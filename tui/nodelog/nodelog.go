@@ -8,7 +8,7 @@ package nodelog
 import (
 	"fmt"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -77,7 +77,7 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Nodes > ").Strong(s.node)
 	shown, all := s.log.Counts()
 	if s.log.Filter() != "" {
-		left = left.Add(themes.Accent, "(/"+s.log.Filter()+")").Dim(fmt.Sprintf("[%s/%s]", ui.Count(int64(shown)), ui.Count(int64(all))))
+		left = left.Add(themes.Accent, "(/"+s.log.Filter()+")").Dim(fmt.Sprintf("[%s/%s]", human.Count(int64(shown)), human.Count(int64(all))))
 	}
 	right = ui.Line{}.Add(s.look.Look, s.look.State)
 	if !s.log.Follow {
@@ -89,7 +89,7 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 // View implements ui.Screen.
 func (s *Screen) View(f ui.Frame) string {
 	if s.err != nil {
-		return ui.Note(f, themes.Bad, admin.Sentence("Could not read the log: "+s.err.Error()))
+		return ui.Note(f, themes.Bad, human.Sentence("Could not read the log: "+s.err.Error()))
 	}
 	return s.log.View(f)
 }

@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -30,16 +31,16 @@ func (s *Screen) detail(p *ui.Pane) {
 		p.Fact("session", fmt.Sprintf("%.1f s until the cluster gives it up", n.Session.Seconds()), themes.Text)
 	}
 	if age := p.Stale(n.Answered); age > 0 {
-		p.Fact("last answer", strings.TrimSuffix(admin.Old(age), " old")+" ago", themes.Warn)
+		p.Fact("last answer", strings.TrimSuffix(human.Old(age), " old")+" ago", themes.Warn)
 	}
 	if !n.Coordinator {
-		p.Fact("on disk", admin.Bytes(n.LogBytes), themes.Text)
+		p.Fact("on disk", human.Bytes(n.LogBytes), themes.Text)
 	}
 	if n.CPU > 0 {
-		p.Fact("cpu", admin.Age(n.CPU), themes.Text)
+		p.Fact("cpu", human.Age(n.CPU), themes.Text)
 	}
 	if n.Restarts > 0 {
-		p.Fact("restarts", ui.Count(int64(n.Restarts)), themes.Text)
+		p.Fact("restarts", human.Count(int64(n.Restarts)), themes.Text)
 	}
 	if p.Snapshot != nil && !n.Coordinator && !p.Snapshot.Large() {
 		p.Table(max(p.Left()/2, 3), led(p.Snapshot, n.ID, p.Left()), ui.Column{Title: "leads", Min: 12, Fill: true}, ui.Column{Title: "partitions", Right: true}, ui.Column{Title: "in", Right: true, Min: 6})
@@ -59,7 +60,7 @@ func led(s *admin.Snapshot, broker int32, n int) (rows []ui.Row) {
 	})
 	for _, t := range busiest {
 		leads, in := part(t, broker)
-		rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: t.Name}, {Text: ui.Count(int64(leads))}, {Text: admin.Rate(in), Role: themes.Dim}}})
+		rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: t.Name}, {Text: human.Count(int64(leads))}, {Text: human.Rate(in), Role: themes.Dim}}})
 	}
 	return rows
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -120,13 +121,13 @@ func row(n ui.Node) ui.Row {
 		{Text: n.State, Role: n.Look},
 		{Text: n.Role, Role: role},
 		some(n.PID > 0, fmt.Sprint(n.PID), float64(n.PID)),
-		some(n.Up > 0, admin.Age(n.Up), n.Up.Seconds()),
-		some(n.RSS > 0, admin.Memory(n.RSS), float64(n.RSS)),
-		some(n.CPU > 0, admin.Age(n.CPU), n.CPU.Seconds()),
+		some(n.Up > 0, human.Age(n.Up), n.Up.Seconds()),
+		some(n.RSS > 0, human.Memory(n.RSS), float64(n.RSS)),
+		some(n.CPU > 0, human.Age(n.CPU), n.CPU.Seconds()),
 		some(n.PID > 0 || n.Restarts > 0, fmt.Sprint(n.Restarts), float64(n.Restarts)),
 		some(broker, fmt.Sprint(n.Leads), float64(n.Leads)),
 		some(broker, fmt.Sprint(n.Holds), float64(n.Holds)),
-		some(broker, admin.Bytes(n.LogBytes), float64(n.LogBytes)),
+		some(broker, human.Bytes(n.LogBytes), float64(n.LogBytes)),
 	}}
 }
 
@@ -177,7 +178,7 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 		rss += n.RSS
 	}
 	if rss > 0 {
-		right = ui.Line{}.Dim("all processes ").Text(admin.Bytes(rss))
+		right = ui.Line{}.Dim("all processes ").Text(human.Bytes(rss))
 	}
 	return s.table.Heading("Nodes"), right
 }

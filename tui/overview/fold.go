@@ -2,7 +2,7 @@ package overview
 
 import (
 	"kdrill/cluster/drill/lanes"
-	"kdrill/tui/ui"
+	"kdrill/internal/human"
 )
 
 // fold joins the lanes of several clients. It shows their waits, and when none of them ran.
@@ -10,7 +10,7 @@ func fold(all []lanes.Lane) []lanes.Lane {
 	if len(all) < 2 {
 		return all
 	}
-	one := lanes.Lane{Name: ui.Plural(len(all), "ended client")}
+	one := lanes.Lane{Name: human.Plural(len(all), "ended client")}
 	away := ranges(all[0], true)
 	var names []string
 	for _, l := range all {
@@ -19,7 +19,7 @@ func fold(all []lanes.Lane) []lanes.Lane {
 		away = overlap(away, ranges(l, true))
 	}
 	one.Spans = append(away, one.Spans...)
-	one.Note = "u shows " + ui.And(names)
+	one.Note = "u shows " + human.And(names)
 	return []lanes.Lane{one}
 }
 

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/lanes"
+	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
 
@@ -50,7 +51,7 @@ func lanesOf(d ui.Data, apart bool) (lately ui.Lanes, ended int) {
 		s.ended = fold(s.ended)
 	}
 	return ui.Lanes{
-		Title: "Last " + admin.Age(max(to.Sub(from), time.Second)), From: from, To: to, At: cursor,
+		Title: "Last " + human.Age(max(to.Sub(from), time.Second)), From: from, To: to, At: cursor,
 		Lanes: slices.Concat(unwritten, s.waiting, s.ofBrokers(), s.nodes, s.waited, s.clients, s.ended),
 		Clock: func(at time.Time) string { return d.Local(at).Format("15:04:05") },
 	}, ended
@@ -141,9 +142,9 @@ func unwritten(all []lanes.Lane) (one, others []lanes.Lane) {
 		return nil, others
 	}
 	slices.SortStableFunc(lane.Spans, func(a, b lanes.Span) int { return cmp.Compare(weight[a.Is], weight[b.Is]) })
-	lane.Note = admin.Seconds(most) + "  " + names[0]
+	lane.Note = human.Seconds(most) + "  " + names[0]
 	if more := len(names) - 1; more > 0 {
-		lane.Note += " and " + ui.Count(int64(more)) + " more"
+		lane.Note += " and " + human.Count(int64(more)) + " more"
 	}
 	return []lanes.Lane{lane}, others
 }

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -38,12 +39,12 @@ func busiest(d ui.Data) (rows []ui.Row) {
 	for _, t := range ui.Greatest(d.Snapshot.Topics, most, rate) {
 		lag := ui.Cell{Text: "-", Role: themes.Dim}
 		if d.Snapshot.GroupsAt.IsZero() {
-			lag.Text = ui.Unknown
+			lag.Text = human.Unknown
 		} else if n, read := d.Snapshot.LagIn(t.Name); read {
-			lag.Text = ui.Count(n)
+			lag.Text = human.Count(n)
 		}
 		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
-			{Text: t.Name}, {Text: ui.Sparkline(d.History(t), spark), Role: themes.Accent}, {Text: admin.Rate(t.PerSecond)}, lag,
+			{Text: t.Name}, {Text: ui.Sparkline(d.History(t), spark), Role: themes.Accent}, {Text: human.Rate(t.PerSecond)}, lag,
 		}})
 	}
 	return rows
@@ -57,7 +58,7 @@ func furthest(d ui.Data) (rows []ui.Row) {
 		if worse {
 			role = themes.Warn
 		}
-		rows = append(rows, ui.Row{ID: g.ID, Old: d.Stale(g.At) > 0, Cells: []ui.Cell{{Text: g.ID}, {Text: ui.Count(g.Lag)}, {Text: word, Role: role}}})
+		rows = append(rows, ui.Row{ID: g.ID, Old: d.Stale(g.At) > 0, Cells: []ui.Cell{{Text: g.ID}, {Text: human.Count(g.Lag)}, {Text: word, Role: role}}})
 	}
 	return rows
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -92,10 +93,10 @@ func usage(nodes []ui.Node) (line ui.Line) {
 		}
 	}
 	if disk > 0 {
-		line = line.Dim("   disk ").Text(admin.Bytes(disk) + more)
+		line = line.Dim("   disk ").Text(human.Bytes(disk) + more)
 	}
 	if memory > 0 {
-		line = line.Dim("   processes ").Text(admin.Bytes(memory))
+		line = line.Dim("   processes ").Text(human.Bytes(memory))
 	}
 	return line
 }
@@ -132,10 +133,10 @@ func row(n ui.Node, most int) ui.Row {
 	}
 	up, leads, bar, in, disk := "", "", 0, "", ""
 	if n.Up > 0 {
-		up = admin.Age(n.Up)
+		up = human.Age(n.Up)
 	}
 	if !n.Coordinator {
-		leads, in, disk = ui.Count(int64(n.Leads)), admin.Rate(n.In), admin.Bytes(n.LogBytes)
+		leads, in, disk = human.Count(int64(n.Leads)), human.Rate(n.In), human.Bytes(n.LogBytes)
 		bar = (n.Leads*barWidth + most - 1) / most
 	}
 	return ui.Row{ID: n.Name, Cells: []ui.Cell{
@@ -144,7 +145,7 @@ func row(n ui.Node, most int) ui.Row {
 		{Text: n.State, Role: n.Look},
 		{Text: n.Role, Role: role},
 		{Text: up, Role: themes.Dim},
-		{Text: admin.Memory(n.RSS), Role: themes.Dim},
+		{Text: human.Memory(n.RSS), Role: themes.Dim},
 		{Text: leads},
 		{Text: strings.Repeat(ui.Block, bar), Role: themes.Accent},
 		{Text: in},
@@ -213,10 +214,10 @@ const titleGap = 5
 func rate(name string, values []float64, whole bool) ui.Line {
 	line := ui.Line{}.Dim(name + " ")
 	if len(values) == 0 {
-		return line.Add(themes.Faint, ui.Unknown)
+		return line.Add(themes.Faint, human.Unknown)
 	}
-	now := admin.Rate(values[len(values)-1])
-	if !whole && now != ui.Unknown {
+	now := human.Rate(values[len(values)-1])
+	if !whole && now != human.Unknown {
 		now += "+"
 	}
 	return line.Text(now).Gap(8-len(now)).Add(themes.Accent, ui.Sparkline(values, rateWidth))
@@ -224,12 +225,12 @@ func rate(name string, values []float64, whole bool) ui.Line {
 
 func totals(f ui.Frame) ui.Line {
 	h := f.Health
-	line := ui.Line{}.Dim("partitions ").Text(ui.Count(int64(f.Snapshot.PartitionCount())))
+	line := ui.Line{}.Dim("partitions ").Text(human.Count(int64(f.Snapshot.PartitionCount())))
 	number := func(name string, n int, role themes.Role) {
 		if n == 0 {
 			role = themes.Text
 		}
-		line = line.Dim("   "+name+" ").Add(role, ui.Count(int64(n)))
+		line = line.Dim("   "+name+" ").Add(role, human.Count(int64(n)))
 	}
 	number("offline", h.Offline, themes.Bad)
 	if f.Narrow() {

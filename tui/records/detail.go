@@ -11,8 +11,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"kdrill/admin"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -43,7 +43,7 @@ func detail(r *records.Record, raw bool, width int, clock func(time.Time) string
 	lines := []ui.Line{
 		pair("partition", fmt.Sprint(r.Partition)).To(30).Dim("offset  ").Text(fmt.Sprint(r.Offset)),
 		when,
-		pair("size", ui.Count(r.Size())+" bytes").To(30).Dim("leader epoch  ").Text(fmt.Sprint(r.LeaderEpoch)),
+		pair("size", human.Count(r.Size())+" bytes").To(30).Dim("leader epoch  ").Text(fmt.Sprint(r.LeaderEpoch)),
 	}
 	if r.ProducerID >= 0 {
 		lines = append(lines, pair("producer", fmt.Sprintf("%d epoch %d", r.ProducerID, r.ProducerEpoch)))
@@ -56,7 +56,7 @@ func detail(r *records.Record, raw bool, width int, clock func(time.Time) string
 		lines = append(lines, ui.Line{}.Gap(2).Dim(string(records.Head([]byte(h.Key), width))+"  ").Text(records.Text(records.Head(h.Value, 4*width))))
 	}
 	if r.Cut.Headers > 0 {
-		lines = append(lines, ui.Line{}.Gap(2).Add(themes.Warn, admin.Bytes(r.Cut.Headers)+" more are not shown"))
+		lines = append(lines, ui.Line{}.Gap(2).Add(themes.Warn, human.Bytes(r.Cut.Headers)+" more are not shown"))
 	}
 	lines = append(lines, nil)
 	lines = append(lines, block("Key", r.Key, r.KeyAs, r.Cut.Key, raw, width)...)
@@ -92,9 +92,9 @@ func block(name string, data []byte, decoded records.Decoded, cut int64, raw boo
 		text, as = plain.Indent(decoded.JSON), decoded.Schema
 		head = data // the decoded value is complete
 	}
-	title = title.Dim(fmt.Sprintf("  %s bytes, %s", ui.Count(size), as))
+	title = title.Dim(fmt.Sprintf("  %s bytes, %s", human.Count(size), as))
 	if more := size - int64(len(head)); more > 0 {
-		title = title.Add(themes.Warn, "  shown: the first "+admin.Bytes(int64(len(head))))
+		title = title.Add(themes.Warn, "  shown: the first "+human.Bytes(int64(len(head))))
 	}
 	lines := []ui.Line{title}
 	for _, l := range ui.Wrap(themes.Warn, decoded.Problem, width-2) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/tui/ui"
 )
@@ -48,7 +49,7 @@ func (s *Screen) save() []ui.Request {
 		return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.offset, b.offset))
 	}) {
 		request.Only = append(request.Only, ui.SaveValue{Topic: s.topic, Partition: id.partition, Offset: id.offset})
-		what = ui.Plural(len(request.Only), "marked record")
+		what = human.Plural(len(request.Only), "marked record")
 	}
 	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter}
 	if s.start.Kind == records.StartLast || s.start.Kind == records.StartEnd {

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"kdrill/admin"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -36,16 +36,16 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 		}
 	}
 	if per := s.rate(f.Data); per >= 0 {
-		right = right.Text(admin.Rate(per)).Gap(2)
+		right = right.Text(human.Rate(per)).Gap(2)
 	}
 	if s.searchedFilter != "" && !s.unfinished() {
-		right = right.Text(ui.Count(s.found)).Dim(" found")
+		right = right.Text(human.Count(s.found)).Dim(" found")
 		if s.start.Kind == records.StartLast && !s.window.begins {
 			right = right.Dim(", older ones above")
 		}
 		return left, right
 	}
-	return left, right.Text(ui.Count(int64(len(s.rows)))).Dim(" here")
+	return left, right.Text(human.Count(int64(len(s.rows)))).Dim(" here")
 }
 
 // searched describes the progress of a search.
@@ -55,12 +55,12 @@ func (s *Screen) searched() ui.Line {
 	if of > 0 {
 		line = ui.Line{}.Add(themes.Warn, fmt.Sprintf("searched %d %%", passed*100/of))
 	}
-	line = line.Gap(2).Text(ui.Count(s.found)).Dim(" found")
+	line = line.Gap(2).Text(human.Count(s.found)).Dim(" found")
 	if s.stream == still {
 		return line.Dim(", stopped: G searches the rest")
 	}
 	if of > 0 {
-		line = line.Dim(fmt.Sprintf(" in %s of %s", ui.Count(passed), ui.Count(of)))
+		line = line.Dim(fmt.Sprintf(" in %s of %s", human.Count(passed), human.Count(of)))
 	}
 	return line
 }

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/znodes"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -111,7 +112,7 @@ func (s *Screen) row(i int, one admin.Session) ui.Row {
 	case admin.Own:
 		owner.Role = themes.Text
 	}
-	timeout := ui.Cell{Text: ui.Unknown, Order: -1, Role: themes.Faint}
+	timeout := ui.Cell{Text: human.Unknown, Order: -1, Role: themes.Faint}
 	if one.Timeout > 0 {
 		timeout = ui.Cell{Text: short(one.Timeout), Order: one.Timeout.Seconds()}
 	}
@@ -211,7 +212,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	}
 	all := &s.data.Snapshot.Sessions
 	if age := f.Stale(all.At); age > 0 {
-		right = right.Add(themes.Warn, admin.Old(age)).Gap(3)
+		right = right.Add(themes.Warn, human.Old(age)).Gap(3)
 	}
 	silent := 0
 	for _, one := range all.List {

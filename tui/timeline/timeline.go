@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -147,7 +148,7 @@ func (s *Screen) row(id string, run ui.Run) ui.Row {
 		subject.Role = themes.Accent
 		clock.Role = themes.Strong
 	case e.Fault != "":
-		since = admin.Since(e.Since)
+		since = human.Since(e.Since)
 		clock.Role = themes.Faint
 	}
 	what := ui.Cell{Text: t.What, Role: t.Look}
@@ -224,7 +225,7 @@ func when(e admin.Event) ui.Line {
 func detail(e admin.Event, note string, width int) []ui.Line {
 	lines := []ui.Line{when(e)}
 	if e.Fault != "" && e.Kind != admin.KindFault {
-		lines = append(lines, ui.Line{}.Dim("since     ").Text(admin.Since(e.Since)+" s after fault "+e.Fault))
+		lines = append(lines, ui.Line{}.Dim("since     ").Text(human.Since(e.Since)+" s after fault "+e.Fault))
 	}
 	if note != "" {
 		lines = append(lines, ui.Line{}.Dim("note      ").Text(note))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -79,7 +80,7 @@ func (s *Screen) beside(p *ui.Pane) {
 	p.Readers(max(p.Left()/3, 4), s.groups.Rows())
 	var changed []ui.Row
 	for _, e := range s.entries {
-		if e.Source != admin.SourceTopic {
+		if e.Source != kclient.SourceTopic {
 			continue
 		}
 		instead := ""

@@ -1,7 +1,7 @@
 package topic
 
 import (
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/tui/ui"
 )
@@ -24,13 +24,13 @@ func (s *Screen) configKeys() []ui.Key {
 	}
 }
 
-func (s *Screen) entry(name string) (admin.ConfigEntry, bool) {
+func (s *Screen) entry(name string) (kclient.ConfigEntry, bool) {
 	for _, e := range s.entries {
 		if e.Name == name {
 			return e, true
 		}
 	}
-	return admin.ConfigEntry{}, false
+	return kclient.ConfigEntry{}, false
 }
 
 // edit opens a form for a new value.

@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -34,7 +36,7 @@ type Screen struct {
 	partitions ui.Table
 	configs    ui.Table
 	groups     ui.Table
-	entries    []admin.ConfigEntry
+	entries    []kclient.ConfigEntry
 	tab        int
 	asked      bool // the configs were requested
 	loaded     bool
@@ -198,12 +200,12 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, lags map[int32]int64) u
 	}
 	lag := ui.Cell{}
 	if n, ok := lags[p.ID]; ok {
-		lag = ui.Cell{Text: ui.Count(n), Order: float64(n)}
+		lag = ui.Cell{Text: human.Count(n), Order: float64(n)}
 		if n == 0 {
 			lag.Role = themes.Dim
 		}
 	}
-	number := func(n int64) ui.Cell { return ui.Cell{Text: ui.Count(n), Order: float64(n)} }
+	number := func(n int64) ui.Cell { return ui.Cell{Text: human.Count(n), Order: float64(n)} }
 	return ui.Row{ID: strconv.Itoa(int(p.ID)), Cells: []ui.Cell{
 		number(int64(p.ID)),
 		leader,
@@ -211,16 +213,16 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, lags map[int32]int64) u
 		{Text: admin.IDs(p.Replicas), Role: themes.Dim},
 		isr,
 		{Text: admin.IDs(p.Out()), Role: themes.Warn},
-		{Text: ui.Count(p.Start), Role: themes.Dim, Order: float64(p.Start)},
+		{Text: human.Count(p.Start), Role: themes.Dim, Order: float64(p.Start)},
 		number(p.End),
-		{Text: admin.Bytes(p.Size), Role: themes.Dim, Order: float64(p.Size)},
-		{Text: admin.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
+		{Text: human.Bytes(p.Size), Role: themes.Dim, Order: float64(p.Size)},
+		{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
 		lag,
 	}, Old: s.data.Stale(s.data.Snapshot.TopicsAt) > 0}
 }
 
 func (s *Screen) fillConfigs() {
-	slices.SortStableFunc(s.entries, func(a, b admin.ConfigEntry) int { return order(a) - order(b) })
+	slices.SortStableFunc(s.entries, func(a, b kclient.ConfigEntry) int { return order(a) - order(b) })
 	rows := make([]ui.Row, len(s.entries))
 	for i, e := range s.entries {
 		name, value := themes.Text, themes.Strong
@@ -233,7 +235,7 @@ func (s *Screen) fillConfigs() {
 }
 
 // order sorts the configs: those that the topic sets come first.
-func order(e admin.ConfigEntry) int {
+func order(e kclient.ConfigEntry) int {
 	if e.Default {
 		return 1
 	}
@@ -398,15 +400,15 @@ func (s *Screen) sums(t *admin.Topic, f ui.Frame) ui.Line {
 	sum := t.Totals()
 	line := ui.Line{}.Text(t.Holds())
 	if !f.Narrow() {
-		line = line.Text("  " + admin.Bytes(sum.Size))
+		line = line.Text("  " + human.Bytes(sum.Size))
 	}
 	if f.Wide() {
-		minimum := ui.Unknown
+		minimum := human.Unknown
 		if t.MinISR > 0 {
 			minimum = strconv.Itoa(t.MinISR)
 		}
 		head := ui.Line{}.Dim("RF ").Text(strconv.Itoa(sum.Replicas)).Dim("   min ISR ").Text(minimum).Gap(3)
-		line = append(head, line...).Text("  " + admin.Rate(t.PerSecond))
+		line = append(head, line...).Text("  " + human.Rate(t.PerSecond))
 		line = line.Add(themes.Accent, " "+ui.Sparkline(f.History(t), 12))
 	}
 	return line
@@ -421,7 +423,7 @@ func (s *Screen) View(f ui.Frame) string {
 	case s.topic() == nil:
 		return ui.Note(f, themes.Warn, "There is no topic "+s.name+" in the cluster. Press esc to go back.")
 	case s.tab == onConfigs && s.err != nil:
-		return ui.Note(f, themes.Bad, admin.Sentence("Could not read the configs: "+s.err.Error()))
+		return ui.Note(f, themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
 	}
 	if s.tab == onConfigs {
 		return ui.About(f, &s.configs, s.meaning)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -18,7 +19,7 @@ func (s *Screen) detail(p *ui.Pane) {
 	}
 	sum := t.Totals()
 	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(t.Name, p.Width-4, true)))
-	p.Lines(ui.Line{}.Gap(2).Text(t.Holds()).Gap(2).Text(admin.Bytes(sum.Size)+"  "+admin.Rate(t.PerSecond)).Gap(1).Add(themes.Accent, ui.Sparkline(p.History(t), 20)))
+	p.Lines(ui.Line{}.Gap(2).Text(t.Holds()).Gap(2).Text(human.Bytes(sum.Size)+"  "+human.Rate(t.PerSecond)).Gap(1).Add(themes.Accent, ui.Sparkline(p.History(t), 20)))
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
 		p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
 	}
@@ -49,7 +50,7 @@ func partitions(t *admin.Topic, n int) (rows []ui.Row) {
 			records = p.End - p.Start
 		}
 		rows = append(rows, ui.Row{Cells: []ui.Cell{
-			{Text: strconv.Itoa(int(p.ID))}, leader, isr, {Text: admin.IDs(p.Out()), Role: themes.Warn}, {Text: ui.Count(records)}, {Text: admin.Rate(p.PerSecond), Role: themes.Dim},
+			{Text: strconv.Itoa(int(p.ID))}, leader, isr, {Text: admin.IDs(p.Out()), Role: themes.Warn}, {Text: human.Count(records)}, {Text: human.Rate(p.PerSecond), Role: themes.Dim},
 		}})
 	}
 	return rows

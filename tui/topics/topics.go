@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -178,13 +179,13 @@ func row(t *admin.Topic) ui.Row {
 		number(unknown(int64(t.MinISR), t.MinISR == 0)),
 		state(sum),
 		number(sum.Records),
-		{Text: admin.Bytes(sum.Size), Role: themes.Dim, Order: float64(sum.Size)},
-		{Text: admin.Rate(t.PerSecond), Order: t.PerSecond},
+		{Text: human.Bytes(sum.Size), Role: themes.Dim, Order: float64(sum.Size)},
+		{Text: human.Rate(t.PerSecond), Order: t.PerSecond},
 	}}
 }
 
 func number(n int64) ui.Cell {
-	c := ui.Cell{Text: ui.Count(n), Order: float64(n)}
+	c := ui.Cell{Text: human.Count(n), Order: float64(n)}
 	if n < 0 {
 		c.Role = themes.Faint
 	}
@@ -284,7 +285,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 		return left, nil
 	}
 	if age := f.Stale(f.Snapshot.TopicsAt); age > 0 {
-		right = ui.Styled(themes.Warn, admin.Old(age))
+		right = ui.Styled(themes.Warn, human.Old(age))
 	}
 	if s.faults {
 		return left, ui.Styled(themes.Accent, "problems only")

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -52,7 +53,7 @@ func NewTopic(d Data) []Request {
 				return operate.CreateTopic{Topic: strings.TrimSpace(v)}.Check()
 			}},
 			{Name: "partitions", Value: "3", Proposed: true, Check: func(v string) error { _, err := whole("partitions", v); return err }},
-			{Name: "replication factor", Value: strconv.Itoa(factor), Proposed: true, Help: Plural(brokers, "broker") + " for replicas", Check: func(v string) error {
+			{Name: "replication factor", Value: strconv.Itoa(factor), Proposed: true, Help: human.Plural(brokers, "broker") + " for replicas", Check: func(v string) error {
 				n, err := whole("replication factor", v)
 				if err == nil && brokers > 0 && n > brokers {
 					err = fmt.Errorf("%d replicas need %d brokers, but there are only %d", n, n, brokers)
@@ -108,7 +109,7 @@ func several(names []string, what string) string {
 	if len(names) == 1 {
 		return names[0]
 	}
-	return Plural(len(names), what)
+	return human.Plural(len(names), what)
 }
 
 // CopyRecords opens a form to copy records of a topic.
@@ -211,7 +212,7 @@ func DropTopics(d Data, names []string) []Request {
 	ask.Type = several(names, "topic")
 	if len(names) > 1 {
 		ask.Title = "Delete " + ask.Type
-		ask.Body = append(Wrap(themes.Strong, And(names), 48), ask.Body...)
+		ask.Body = append(Wrap(themes.Strong, human.And(names), 48), ask.Body...)
 	}
 	return []Request{Ask{ask}}
 }
@@ -222,9 +223,9 @@ func AskElect(d Data, partitions []admin.TopicPartition) []Request {
 	if len(partitions) == 1 {
 		what = partitions[0].String()
 	} else if len(partitions) > 1 {
-		what = Plural(len(partitions), "partition") + " of " + partitions[0].Topic
+		what = human.Plural(len(partitions), "partition") + " of " + partitions[0].Topic
 		if last := partitions[len(partitions)-1].Topic; last != partitions[0].Topic {
-			what = Plural(len(partitions), "partition") + " of the marked topics"
+			what = human.Plural(len(partitions), "partition") + " of the marked topics"
 		}
 	}
 	o := operate.Elect{Partitions: partitions}
@@ -243,7 +244,7 @@ func AskElect(d Data, partitions []admin.TopicPartition) []Request {
 func question(d Data, title string, o operate.Operation, do Choice) *Confirm {
 	plan, err := o.Plan(d.Snapshot)
 	if err != nil {
-		plan.Cost = admin.Sentence("Not possible now: " + err.Error())
+		plan.Cost = human.Sentence("Not possible now: " + err.Error())
 	}
 	do.Act = o
 	return &Confirm{Title: title, Body: []Line{Plain(plan.Cost)}, Same: d.Line(o), Choices: []Choice{do}}

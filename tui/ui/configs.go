@@ -4,11 +4,12 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 )
 
 // EditConfig opens a form for a new value of a config. of says what has the config.
-func EditConfig(d Data, of operate.AlterConfigs, e admin.ConfigEntry) []Request {
+func EditConfig(d Data, of operate.AlterConfigs, e kclient.ConfigEntry) []Request {
 	owner := of.Owner()
 	alter := func(v []string) operate.AlterConfigs {
 		of.Set = map[string]string{e.Name: strings.TrimSpace(v[0])}

@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -109,7 +110,7 @@ func (c *Confirm) Box(f Frame) Box {
 	box := Box{Title: Styled(themes.Strong, c.Title)}
 	body := wrapAll(c.Body, width)
 	if room := max(1, box.room(width, f.Height)-len(ask)); len(body) > room { // the question stays visible
-		body = append(body[:room-1:room-1], Styled(themes.Dim, fmt.Sprintf("and %s more", Plural(len(body)-room+1, "line"))))
+		body = append(body[:room-1:room-1], Styled(themes.Dim, fmt.Sprintf("and %s more", human.Plural(len(body)-room+1, "line"))))
 	}
 	box.Lines = append(body[:len(body):len(body)], ask...)
 	return box

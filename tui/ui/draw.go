@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -13,7 +13,7 @@ func (t *Table) View(f Frame) string {
 	if len(t.shown) == 0 {
 		sentence := t.Empty
 		if len(t.rows) > 0 {
-			sentence = "No row matches " + t.filter.String() + ". Press esc to see all " + Count(int64(len(t.rows))) + "."
+			sentence = "No row matches " + t.filter.String() + ". Press esc to see all " + human.Count(int64(len(t.rows))) + "."
 		}
 		return Note(f, themes.Dim, sentence)
 	}
@@ -234,7 +234,7 @@ func (t *Table) beside(b *strings.Builder, theme themes.Theme, role themes.Role,
 	text = Cut(text, width, true)
 	b.WriteString(theme.Paint(role, text))
 	left := width - Width(text)
-	if text != "" && old != Unknown && left >= Width(old)+1 { // alone, the old value would look like the present one
+	if text != "" && old != human.Unknown && left >= Width(old)+1 { // alone, the old value would look like the present one
 		b.WriteString(theme.Paint(themes.Faint, " "+old))
 		left -= Width(old) + 1
 	}
@@ -251,4 +251,4 @@ func Note(f Frame, role themes.Role, sentence string) string {
 }
 
 // Trouble describes a cluster that cannot be reached.
-func Trouble(problem string) string { return admin.Sentence(problem) + " The console keeps trying." }
+func Trouble(problem string) string { return human.Sentence(problem) + " The console keeps trying." }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 const (
@@ -123,7 +124,7 @@ func unsteady(events []admin.Event) EventText {
 	if who := tally(silent, func(e admin.Event) string { return e.Subject }); strings.Contains(who, ", ") {
 		t.Subject, t.Note = "several brokers", who
 	}
-	t.What = fmt.Sprintf("no answer %d times in %s", len(silent), admin.Age(last.At.Sub(events[0].At)))
+	t.What = fmt.Sprintf("no answer %d times in %s", len(silent), human.Age(last.At.Sub(events[0].At)))
 	if last.Note != admin.AnswersAgain {
 		t.What += ", silent now"
 	}

@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -41,10 +42,10 @@ func Readers(d Data, topic string) (rows []Row) {
 		rows = append(rows, Row{ID: g.ID, Old: d.Stale(g.At) > 0, Cells: []Cell{
 			{Text: g.ID, Role: themes.Strong},
 			{Text: g.State},
-			{Text: Count(part.MemberCount()), Order: float64(part.MemberCount())},
-			{Text: Count(part.Lag), Order: float64(part.Lag)},
+			{Text: human.Count(part.MemberCount()), Order: float64(part.MemberCount())},
+			{Text: human.Count(part.Lag), Order: float64(part.Lag)},
 			Trend(part.Trend, part.Lag, part.PerSecond),
-			{Text: admin.Rate(part.PerSecond), Role: themes.Dim, Order: part.PerSecond},
+			{Text: human.Rate(part.PerSecond), Role: themes.Dim, Order: part.PerSecond},
 		}})
 	}
 	return rows
@@ -72,9 +73,9 @@ func NoReaders(s *admin.Snapshot) string {
 
 // ResetGroups opens a form for the new offsets of groups.
 func ResetGroups(d Data, groups []string) []Request {
-	names := And(groups)
+	names := human.And(groups)
 	if len(groups) > 1 && Width(names) > 40 {
-		names = Plural(len(groups), "group")
+		names = human.Plural(len(groups), "group")
 	}
 	read := func(v []string) (operate.ResetOffsets, error) {
 		o := operate.ResetOffsets{Groups: groups}
@@ -124,5 +125,5 @@ func places(text string) (all []operate.Place, err error) {
 
 // DropGroups asks before it deletes groups.
 func DropGroups(names []string) []Request {
-	return []Request{Preview{Title: "Delete " + Plural(len(names), "group"), Verb: "Delete", Of: operate.DeleteGroups{Groups: names}}}
+	return []Request{Preview{Title: "Delete " + human.Plural(len(names), "group"), Verb: "Delete", Of: operate.DeleteGroups{Groups: names}}}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/cluster/drill/lanes"
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -67,7 +68,7 @@ func (l Lanes) Lines(t themes.Theme, width, height int) []Line {
 	lines := []Line{l.axis(start, chart)}
 	for i, lane := range l.Lanes {
 		if left := len(l.Lanes) - i; len(lines) == height-1 && left > 1 {
-			return append(lines, Line{}.Gap(1).Add(themes.Faint, "and "+Plural(left, "more lane")))
+			return append(lines, Line{}.Gap(1).Add(themes.Faint, "and "+human.Plural(left, "more lane")))
 		}
 		drawn := l.draw(lane, t.Solid(), chart)
 		if len(lane.Level) > 0 {

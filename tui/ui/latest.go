@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -41,7 +42,7 @@ func (p *Pane) Latest(none string, meant func(admin.Event) bool) {
 			line = line.To(43+subjects).Add(themes.Faint, t.Note)
 		}
 		if p.Left() == 1 && i > 0 {
-			line = Justify(line, Line{}.Add(themes.Faint, Count(int64(i))+" earlier").Gap(1), p.Width)
+			line = Justify(line, Line{}.Add(themes.Faint, human.Count(int64(i))+" earlier").Gap(1), p.Width)
 		}
 		p.Lines(line)
 	}

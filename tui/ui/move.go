@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 )
 
 // MovePartition opens a form to choose the brokers for the replicas of a partition.
@@ -52,9 +53,9 @@ func MoveTopics(d Data, topics []string, partitions []int32) []Request {
 		o.Throttle, err = operate.ReadThrottle(v[2])
 		return o, err
 	}
-	what := And(topics)
+	what := human.And(topics)
 	if len(partitions) > 0 {
-		what = Plural(len(partitions), "partition") + " of " + what
+		what = human.Plural(len(partitions), "partition") + " of " + what
 	}
 	return askMove(d, "Spread the replicas of "+what, read,
 		Field{Name: "over brokers", Value: all, Help: "moves as little as possible; spreads leaders, too", Check: checkBrokers},
@@ -89,9 +90,9 @@ func askMove(d Data, title string, read func([]string) (operate.MoveReplicas, er
 func MoveOff(nodes []string) []Request {
 	ids, err := operate.ReadBrokers(strings.Join(nodes, " "))
 	if err != nil {
-		return []Request{Toast{Text: admin.Sentence("Not possible: " + err.Error())}}
+		return []Request{Toast{Text: human.Sentence("Not possible: " + err.Error())}}
 	}
-	return []Request{Preview{Title: "Move all replicas off " + And(nodes), Verb: "Move", Of: operate.MoveReplicas{Off: ids}}}
+	return []Request{Preview{Title: "Move all replicas off " + human.And(nodes), Verb: "Move", Of: operate.MoveReplicas{Off: ids}}}
 }
 
 func checkBrokers(v string) error {

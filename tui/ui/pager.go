@@ -3,6 +3,7 @@ package ui
 import (
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -52,7 +53,7 @@ func (p *Pager) Box(f Frame) Box {
 	end := min(len(lines), top+room)
 	shown := append([]Line{}, lines[top:end]...)
 	if end < len(lines) && len(shown) > 0 {
-		shown[len(shown)-1] = Styled(themes.Faint, "j  "+Plural(len(lines)-end+1, "more line"))
+		shown[len(shown)-1] = Styled(themes.Faint, "j  "+human.Plural(len(lines)-end+1, "more line"))
 	}
 	return Box{Title: Styled(themes.Strong, p.Title), Lines: shown}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -139,7 +140,7 @@ func (p *Pane) Table(most int, rows []Row, columns ...Column) {
 	f.Height = len(rows) + 1
 	p.Draw(t.View(f))
 	if more > 0 && most > 2 {
-		p.Lines(Line{}.Gap(marker).Add(themes.Faint, "and "+Count(int64(more))+" more"))
+		p.Lines(Line{}.Gap(marker).Add(themes.Faint, "and "+human.Count(int64(more))+" more"))
 	}
 }
 

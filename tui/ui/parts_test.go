@@ -9,6 +9,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -202,8 +203,8 @@ func TestASumWithUnknownPartsSaysSo(t *testing.T) {
 		sum   int64
 		whole bool
 		want  string
-	}{{0, true, "0"}, {1204, true, "1,204"}, {1204, false, "1,204+"}, {0, false, Count(-1)}} {
-		if got := AtLeast(c.sum, c.whole); got != c.want {
+	}{{0, true, "0"}, {1204, true, "1,204"}, {1204, false, "1,204+"}, {0, false, human.Count(-1)}} {
+		if got := human.AtLeast(c.sum, c.whole); got != c.want {
 			t.Errorf("%d, whole %t: %s, want %s", c.sum, c.whole, got, c.want)
 		}
 	}

@@ -3,7 +3,7 @@ package ui
 import (
 	"time"
 
-	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/internal/shell"
 	"kdrill/themes"
@@ -91,7 +91,7 @@ type ReadConfigs struct{ Topic string }
 // Configs are all configs of a topic.
 type Configs struct {
 	Topic   string
-	Entries []admin.ConfigEntry
+	Entries []kclient.ConfigEntry
 	Err     error
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -362,9 +363,9 @@ func (t *Table) Heading(name string) Line {
 	shown, all := t.Counts()
 	line := Styled(themes.Strong, name)
 	if !t.filter.Active() {
-		return t.headMarks(line.Dim("[" + Count(int64(all)) + "]"))
+		return t.headMarks(line.Dim("[" + human.Count(int64(all)) + "]"))
 	}
-	line = line.Add(themes.Accent, "(/"+t.filter.String()+")").Dim("[" + Count(int64(shown)) + "/" + Count(int64(all)) + "]")
+	line = line.Add(themes.Accent, "(/"+t.filter.String()+")").Dim("[" + human.Count(int64(shown)) + "/" + human.Count(int64(all)) + "]")
 	if t.filter.Problem() != "" {
 		line = line.Add(themes.Warn, "  "+t.filter.Problem())
 	}
@@ -375,5 +376,5 @@ func (t *Table) headMarks(line Line) Line {
 	if len(t.marked) == 0 {
 		return line
 	}
-	return line.Add(themes.Accent, "  "+Count(int64(len(t.marked)))+" marked")
+	return line.Add(themes.Accent, "  "+human.Count(int64(len(t.marked)))+" marked")
 }

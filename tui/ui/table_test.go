@@ -10,6 +10,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"kdrill/internal/human"
 	"kdrill/themes"
 )
 
@@ -25,7 +26,7 @@ func tableOf(names ...string) (*Table, Data) {
 func rows(state string, names ...string) []Row {
 	var all []Row
 	for i, name := range names {
-		all = append(all, Row{ID: name, Cells: []Cell{{Text: name}, {Text: state}, {Text: Count(int64(i)), Order: float64(i)}}})
+		all = append(all, Row{ID: name, Cells: []Cell{{Text: name}, {Text: state}, {Text: human.Count(int64(i)), Order: float64(i)}}})
 	}
 	return all
 }
@@ -172,9 +173,9 @@ func TestChangedValueFlashesThenFades(t *testing.T) {
 // A dead controller does not look like the leader, and the role of a new one is not in doubt.
 func TestAnOldValueIsOnlyShownBesideAnother(t *testing.T) {
 	for change, want := range map[[2]string]string{
-		{"leader", ""}:         "orders 0",
-		{Unknown, "leader"}:    "orders leader 0",
-		{"follower", "leader"}: "orders leader follower 0",
+		{"leader", ""}:            "orders 0",
+		{human.Unknown, "leader"}: "orders leader 0",
+		{"follower", "leader"}:    "orders leader follower 0",
 	} {
 		table, d := tableOf()
 		table.SetRows(rows(change[0], "orders"), d)

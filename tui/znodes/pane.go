@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/znodes"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -47,7 +47,7 @@ func (s *Screen) about(width int, f ui.Frame) []ui.Line {
 		lines = append(lines, ui.Plain(strings.ReplaceAll(l, "\t", "    ")))
 	}
 	if !e.Whole {
-		lines = append(lines, ui.Styled(themes.Faint, fmt.Sprintf("the first %s of %s", admin.Bytes(int64(len(e.Data))), admin.Bytes(int64(e.Stat.Length)))))
+		lines = append(lines, ui.Styled(themes.Faint, fmt.Sprintf("the first %s of %s", human.Bytes(int64(len(e.Data))), human.Bytes(int64(e.Stat.Length)))))
 	}
 	return lines
 }
@@ -71,7 +71,7 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f ui.Frame) []ui.Line 
 	} else if o := s.owner(st); o.Text != "" {
 		fact("kind", ui.Plain(o.Text))
 	}
-	fact("data", ui.Plain(fmt.Sprintf("%s, %s", admin.Bytes(int64(st.Length)), as)).Dim(fmt.Sprintf("  version %d", st.Version)))
+	fact("data", ui.Plain(fmt.Sprintf("%s, %s", human.Bytes(int64(st.Length)), as)).Dim(fmt.Sprintf("  version %d", st.Version)))
 	if st.Modified.UnixMilli() > 0 {
 		fact("modified", ui.Plain(moment(f.Data, st.Modified)).Dim("  zxid "+znodes.Session(st.Mzxid)))
 	}
@@ -79,7 +79,7 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f ui.Frame) []ui.Line 
 		fact("created", ui.Plain(moment(f.Data, st.Created)).Dim("  zxid "+znodes.Session(st.Czxid)))
 	}
 	if e.Total > 0 || st.Cversion > 0 {
-		fact("children", ui.Plain(ui.Count(int64(e.Total))).Dim(fmt.Sprintf("  version %d  zxid %s", st.Cversion, znodes.Session(st.Pzxid))))
+		fact("children", ui.Plain(human.Count(int64(e.Total))).Dim(fmt.Sprintf("  version %d  zxid %s", st.Cversion, znodes.Session(st.Pzxid))))
 	}
 	for i, a := range e.ACL {
 		name := "acl"

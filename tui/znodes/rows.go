@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/znodes"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -46,7 +47,7 @@ func (s *Screen) add(rows *[]ui.Row, at string, depth int) {
 		s.add(rows, child, depth+1)
 	}
 	if hidden := e.Total - len(shown); hidden > 0 && e.Opened {
-		text := fmt.Sprintf("%s+ %s more", indent(depth+1), ui.Count(int64(hidden)))
+		text := fmt.Sprintf("%s+ %s more", indent(depth+1), human.Count(int64(hidden)))
 		*rows = append(*rows, ui.Row{ID: at + moreMark, Cells: []ui.Cell{{Text: text, Role: themes.Faint}, {}, {}, {}, {}, {}}})
 	}
 }
@@ -91,7 +92,7 @@ func (s *Screen) row(e *znodes.Entry, depth int, open bool) ui.Row {
 	}
 	children := ui.Cell{Order: float64(e.Total)}
 	if e.Total > 0 {
-		children.Text = ui.Count(int64(e.Total))
+		children.Text = human.Count(int64(e.Total))
 	}
 	return ui.Row{ID: e.Path, Old: !s.view.Online, Cells: []ui.Cell{
 		{Text: name, Role: role},

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/operate"
 	"kdrill/admin/znodes"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -157,7 +158,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	}
 	if s.follow != "" {
 		left = left.Add(themes.Accent, "  following "+s.follow)
-		count := ui.Count(int64(s.view.Followed)) + " znodes"
+		count := human.Count(int64(s.view.Followed)) + " znodes"
 		if !s.view.FollowedAll {
 			count = "only the first " + count
 		}
@@ -165,7 +166,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	}
 	switch {
 	case !s.view.Online:
-		age := admin.Old(f.Now.Sub(s.view.At))
+		age := human.Old(f.Now.Sub(s.view.At))
 		right = right.Add(themes.Warn, "no ZooKeeper node answers, "+age)
 	case !f.Narrow():
 		right = right.Dim("through " + ui.CoordinatorName(f.Data, s.view.Server))
@@ -179,7 +180,7 @@ func (s *Screen) View(f ui.Frame) string {
 	case none != "":
 		return ui.Note(f, themes.Dim, none)
 	case s.view == nil && s.err != nil:
-		return ui.Note(f, themes.Bad, admin.Sentence("Could not read the znodes: "+s.err.Error()))
+		return ui.Note(f, themes.Bad, human.Sentence("Could not read the znodes: "+s.err.Error()))
 	case s.view == nil || len(s.view.Entries) == 0:
 		return ui.Note(f, themes.Dim, "Reading the znodes. They appear as soon as a ZooKeeper node answers.")
 	}

@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 )
 
 // fault returns the entry of a single fault. Its run has one case, without promises.
@@ -23,7 +24,7 @@ func (s *Source) fault(i *recovery.Incident) Fault {
 	switch {
 	case !i.Open() && i.Abandoned == "":
 		took := i.OverAt.Sub(i.Fault.At)
-		f.State, f.Took, f.Recovery, end = Recovered, took.Milliseconds(), "Recovered after "+admin.Seconds(took)+": "+i.Recovery+".", i.OverAt
+		f.State, f.Took, f.Recovery, end = Recovered, took.Milliseconds(), "Recovered after "+human.Seconds(took)+": "+i.Recovery+".", i.OverAt
 	case i.Abandoned != "":
 		f.State, f.Recovery, end = Unknown, "The recovery is unknown, because "+i.Abandoned+"."+returned(i), i.Events[len(i.Events)-1].At
 	default:
@@ -62,7 +63,7 @@ func (s *Source) progress(i *recovery.Incident) string {
 	if n < 0 {
 		return "No recovery is recorded." + returned(i)
 	}
-	return "Not recovered yet, after " + admin.Seconds(s.Now.Sub(i.Fault.At)) + ": " + s.Clocks[n].Summary(s.Now) + "."
+	return "Not recovered yet, after " + human.Seconds(s.Now.Sub(i.Fault.At)) + ": " + s.Clocks[n].Summary(s.Now) + "."
 }
 
 // waits returns the times in which partitions had no leader, and in which clients had to wait. Open ones last until end.

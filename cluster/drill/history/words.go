@@ -3,7 +3,7 @@ package history
 import (
 	"time"
 
-	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 // Began returns the time of the fault, with its date unless that is today.
@@ -36,10 +36,10 @@ const mostClients = 2
 func (f *Fault) Affected() string {
 	names := f.Clients
 	if len(names) > mostClients {
-		names = []string{admin.Plural(len(names), "client")}
+		names = []string{human.Plural(len(names), "client")}
 	}
 	if f.Leaderless > 0 {
-		names = append(names[:len(names):len(names)], admin.Plural(f.Leaderless, "partition"))
+		names = append(names[:len(names):len(names)], human.Plural(f.Leaderless, "partition"))
 	}
 	if len(names) == 0 && f.Unobserved {
 		return unknown
@@ -47,7 +47,7 @@ func (f *Fault) Affected() string {
 	if len(names) == 0 {
 		return "none seen"
 	}
-	return admin.And(names)
+	return human.And(names)
 }
 
 // Wait returns the longest time without a leader, or of a waiting client. It is empty if none was observed.
@@ -58,4 +58,4 @@ func (f *Fault) Wait() string {
 	return millis(f.Longest)
 }
 
-func millis(n int64) string { return admin.Seconds(time.Duration(n) * time.Millisecond) }
+func millis(n int64) string { return human.Seconds(time.Duration(n) * time.Millisecond) }

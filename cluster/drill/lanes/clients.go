@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/internal/human"
 )
 
 // Clients returns a lane for each application that had to wait between two times, the longest wait first. Clients with the same name share a lane.
@@ -42,7 +42,7 @@ func Clients(all []apps.Client, from, to time.Time) (lanes []Lane) {
 	}
 	for name, l := range named {
 		slices.SortStableFunc(l.Spans, func(a, b Span) int { return cmp.Or(cmp.Compare(rank(a.Is), rank(b.Is)), a.From.Compare(b.From)) })
-		l.Note = most[name].Does + " " + admin.Seconds(most[name].Took()) + "  " + most[name].Partition.String()
+		l.Note = most[name].Does + " " + human.Seconds(most[name].Took()) + "  " + most[name].Partition.String()
 		lanes = append(lanes, *l)
 	}
 	slices.SortFunc(lanes, func(a, b Lane) int { return cmp.Or(cmp.Compare(longest(b), longest(a)), cmp.Compare(a.Name, b.Name)) })

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/waits"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 )
 
 // Lane is one row.
@@ -42,7 +43,7 @@ func Writes(writes []measure.Answered, from, to time.Time) (l Lane) {
 			most = max(most, w.Took)
 		}
 	}
-	l.Note = "up to " + admin.Seconds(time.Duration(most)*time.Millisecond)
+	l.Note = "up to " + human.Seconds(time.Duration(most)*time.Millisecond)
 	return l
 }
 
@@ -292,7 +293,7 @@ func (l *Lane) note() string {
 			}
 		}
 		if most > 0 {
-			parts = append(parts, strings.TrimSuffix(string(is), " stall")+" "+admin.Seconds(most))
+			parts = append(parts, strings.TrimSuffix(string(is), " stall")+" "+human.Seconds(most))
 		}
 		if why != "" {
 			parts[len(parts)-1] += " (" + why + ")"

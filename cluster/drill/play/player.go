@@ -17,13 +17,14 @@ import (
 	"sync"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 )
 
 // Player runs a drill.
@@ -131,7 +132,7 @@ func (p *Player) sessions(ctx context.Context) (time.Duration, error) {
 	}) {
 		return 0, nil
 	}
-	client, err := admin.Dial(ctx, fault.Observed(p.status))
+	client, err := kclient.Dial(ctx, fault.Observed(p.status))
 	if err != nil {
 		return 0, err
 	}
@@ -149,12 +150,12 @@ func describe(s cluster.Status) string {
 	for _, n := range s.Nodes {
 		count[n.Role]++
 	}
-	parts := []string{admin.Plural(count[cluster.Broker], "broker")}
+	parts := []string{human.Plural(count[cluster.Broker], "broker")}
 	if n := count[cluster.Coordinator]; n > 0 {
-		parts = append(parts, admin.Plural(n, "ZooKeeper node"))
+		parts = append(parts, human.Plural(n, "ZooKeeper node"))
 	}
 	if n := count[cluster.Controller]; n > 0 {
-		parts = append(parts, admin.Plural(n, "controller"))
+		parts = append(parts, human.Plural(n, "controller"))
 	}
 	return strings.Join(append(parts, s.Engine, string(s.Timing)+" timing"), ", ")
 }
@@ -208,7 +209,7 @@ func (p *Player) one(ctx context.Context, c script.Case) (err error) {
 	if made, err = p.topics(ctx, c.Topics); err != nil {
 		return err
 	}
-	p.step("start %s", admin.Plural(len(c.Clients), "client"))
+	p.step("start %s", human.Plural(len(c.Clients), "client"))
 	if len(c.Clients) > 0 {
 		ready, err := p.team().Start(ctx, c.Clients...)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
 	"kdrill/internal/atomicfile"
+	"kdrill/internal/human"
 )
 
 // Run is the result of a drill, which may still be running.
@@ -121,7 +122,7 @@ func (c *Case) lacks(m script.Measure) string {
 	case m == script.Errors:
 		return "a program that uses the proxy"
 	case len(programs) > 0 && m.NeedsWriter():
-		return "a writer of kdrill, which does not know what " + admin.And(programs) + " meant to write: remove this limit, or add a client with produce"
+		return "a writer of kdrill, which does not know what " + human.And(programs) + " meant to write: remove this limit, or add a client with produce"
 	}
 	return "a writer"
 }
@@ -151,7 +152,7 @@ func (c *Case) judge(limits []script.Limit, session time.Duration) {
 		what := string(l.What) + " was measured"
 		c.Require(what, known || again > 0, "%s is unknown without %s", l.What, c.lacks(l.What))
 		c.Require(what, again == 0 || cost > most || cost+again <= most,
-			"programs fetched %s again, and only they know how many of these they had handled", admin.Plural(int(again), "record"))
+			"programs fetched %s again, and only they know how many of these they had handled", human.Plural(int(again), "record"))
 		if cost > most {
 			c.Outcome = measure.Broken
 			c.Why = append(c.Why, fmt.Sprintf("%s %s, at most %s%s", l.What, l.What.Words(cost), l.What.Words(most), note))

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/human"
 )
 
 // Stage runs drills on a cluster for the console.
@@ -54,7 +54,7 @@ func (s Stage) Play(ctx context.Context, name string, cases, allowed []string, t
 	player := Player{Cluster: s.Cluster, Drill: d, Keep: s.Kept, Beside: s.Beside, Tell: tell, Ask: func(topics []string) error {
 		for _, topic := range topics {
 			if !slices.Contains(allowed, topic) {
-				return fmt.Errorf("the drill writes to %s, which now exists: start it again to confirm", admin.And(topics))
+				return fmt.Errorf("the drill writes to %s, which now exists: start it again to confirm", human.And(topics))
 			}
 		}
 		return nil

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
@@ -16,7 +17,7 @@ import (
 
 // permitted asks whether the drill may write to existing topics.
 func (p *Player) permitted(ctx context.Context) error {
-	client, err := admin.Dial(ctx, fault.Observed(p.status))
+	client, err := kclient.Dial(ctx, fault.Observed(p.status))
 	if err != nil {
 		return err
 	}
@@ -44,7 +45,7 @@ func (p *Player) permitted(ctx context.Context) error {
 
 // topics creates the topics of a case and returns the new ones. Existing topics must have the settings of the case.
 func (p *Player) topics(ctx context.Context, topics []script.Topic) (made []string, err error) {
-	client, err := admin.Dial(ctx, fault.Observed(p.status))
+	client, err := kclient.Dial(ctx, fault.Observed(p.status))
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +80,7 @@ func (p *Player) topics(ctx context.Context, topics []script.Topic) (made []stri
 }
 
 // agrees reports whether a topic exists. It returns an error if the topic has other settings than the case.
-func (p *Player) agrees(ctx context.Context, client *admin.Client, t script.Topic) (there bool, err error) {
+func (p *Player) agrees(ctx context.Context, client *kclient.Client, t script.Topic) (there bool, err error) {
 	m, err := client.Metadata(ctx, t.Name)
 	if err != nil || len(m.Topics) == 0 || len(m.Topics[0].Partitions) == 0 {
 		return false, err
@@ -149,7 +150,7 @@ func sweep(ctx context.Context, team measure.Team, topics []string) error {
 	if err != nil {
 		return err
 	}
-	client, err := admin.Dial(ctx, fault.Observed(status))
+	client, err := kclient.Dial(ctx, fault.Observed(status))
 	if err != nil {
 		return err
 	}

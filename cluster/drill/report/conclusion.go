@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 )
 
 // Conclusion says in plain words what a run has shown: whether the promises were kept, and the worst effects on clients.
@@ -34,7 +34,7 @@ func Conclusion(r play.Run) string {
 	text, open := "All promises were kept.", unexamined(r.Cases)
 	switch {
 	case len(broken) > 0:
-		text = "Promises were broken in " + admin.Plural(len(broken), "case") + ": " + admin.And(broken) + "."
+		text = "Promises were broken in " + human.Plural(len(broken), "case") + ": " + human.And(broken) + "."
 	case r.Verdict == "":
 		text = "The drill has not ended."
 	case unclear > 0 || r.Verdict != measure.Held:
@@ -70,7 +70,7 @@ func unexamined(cases []play.Case) string {
 		return ""
 	}
 	slices.Sort(programs)
-	return " Not examined: whether " + admin.And(slices.Compact(programs)) + " lost, duplicated or reordered records" + more + "."
+	return " Not examined: whether " + human.And(slices.Compact(programs)) + " lost, duplicated or reordered records" + more + "."
 }
 
 // EffectsOf describes the worst effects of a case of a run, like [Effects].
@@ -129,7 +129,7 @@ func Effects(cases []play.Case) string {
 		if n == 1 {
 			were = " was "
 		}
-		add(true, admin.Count(n)+" record"+were+damage.what)
+		add(true, human.Count(n)+" record"+were+damage.what)
 	}
 	if last := len(parts) - 1; last > 0 {
 		return strings.Join(parts[:last], ", ") + ", and " + parts[last]
@@ -137,7 +137,7 @@ func Effects(cases []play.Case) string {
 	return strings.Join(parts, "")
 }
 
-func millis(n int64) string { return admin.Seconds(time.Duration(n) * time.Millisecond) }
+func millis(n int64) string { return human.Seconds(time.Duration(n) * time.Millisecond) }
 
 func capital(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 

@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/cluster/drill/lanes"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/human"
 )
 
 //go:embed page.html
@@ -102,7 +102,7 @@ func draw(c play.Case, ended time.Time) picture {
 	for _, l := range c.Lanes(ended) {
 		r := row{Name: l.Name, Note: l.Note}
 		for _, s := range l.Spans {
-			r.Bars = append(r.Bars, bar{x(s.From), max(0.3, x(s.To)-x(s.From)), s.Is, string(s.Is) + " " + admin.Seconds(s.To.Sub(s.From))})
+			r.Bars = append(r.Bars, bar{x(s.From), max(0.3, x(s.To)-x(s.From)), s.Is, string(s.Is) + " " + human.Seconds(s.To.Sub(s.From))})
 		}
 		for i, m := range l.Marks {
 			end := 100.0

@@ -14,6 +14,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 )
 
 // Row is a case in the table, with all of its repetitions.
@@ -157,7 +158,7 @@ func Timeline(c play.Case) (lines []string) {
 func Line(c play.Case, s play.Step) string {
 	since := ""
 	if !c.Began.IsZero() && !s.At.Before(c.Began) {
-		since = admin.Since(s.At.Sub(c.Began))
+		since = human.Since(s.At.Sub(c.Began))
 	}
 	return fmt.Sprintf("%9s  %s", since, s.Text)
 }
@@ -189,9 +190,9 @@ func Headline(r play.Run) string {
 			held++
 		}
 	}
-	text := fmt.Sprintf("%s: %s, %d of %s held", r.Drill, cmp.Or(string(r.Verdict), "running"), held, admin.Plural(r.Planned, "case"))
+	text := fmt.Sprintf("%s: %s, %d of %s held", r.Drill, cmp.Or(string(r.Verdict), "running"), held, human.Plural(r.Planned, "case"))
 	if !r.Ended.IsZero() {
-		text += " in " + admin.Age(r.Ended.Sub(r.Began))
+		text += " in " + human.Age(r.Ended.Sub(r.Began))
 	}
 	return strings.TrimSpace(text)
 }

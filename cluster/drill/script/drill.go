@@ -8,10 +8,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
+	"kdrill/internal/human"
 	"kdrill/internal/strict"
 )
 
@@ -112,9 +112,9 @@ func (m Measure) NeedsWriter() bool {
 // Words returns a value of this measure for people.
 func (m Measure) Words(cost int64) string {
 	if m.Timed() && cost > 0 {
-		return admin.Seconds(time.Duration(cost) * time.Millisecond)
+		return human.Seconds(time.Duration(cost) * time.Millisecond)
 	}
-	return admin.Count(cost)
+	return human.Count(cost)
 }
 
 // reader parses a drill.

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/internal/spelling"
 	"kdrill/internal/strict"
 )
@@ -124,7 +125,7 @@ func (d Drill) Fits(status cluster.Status) error {
 		for _, t := range c.Topics {
 			if brokers := count[cluster.Broker]; t.Replication > brokers && status.Attached == nil {
 				return wrong(t.Line, "topic %s needs %s, but cluster %s has only %s: write replication: %d, or use a larger cluster",
-					t.Name, admin.Plural(t.Replication, "replica"), status.Name, admin.Plural(brokers, "broker"), brokers)
+					t.Name, human.Plural(t.Replication, "replica"), status.Name, human.Plural(brokers, "broker"), brokers)
 			}
 		}
 		for _, s := range c.Steps {

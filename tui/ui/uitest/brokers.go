@@ -3,6 +3,7 @@ package uitest
 import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient"
 )
 
 func brokers() *inspect.List {
@@ -41,7 +42,7 @@ func brokers() *inspect.List {
 }
 
 func brokerConfigs() *inspect.List {
-	row := func(e admin.ConfigEntry, state inspect.State) inspect.Row {
+	row := func(e kclient.ConfigEntry, state inspect.State) inspect.Row {
 		return inspect.Row{ID: e.Name, Value: e, Cells: []inspect.Cell{{Text: e.Name, State: state}, {Text: admin.ConfigWords(e.Name, e.Value), State: state}, {Text: e.Source, State: inspect.Faint}, {Text: string(e.UpdateMode), State: inspect.Faint}}, Facts: []inspect.Fact{
 			{Name: "change", Value: "while running, for this broker or for all"}, {Value: e.Doc, State: inspect.Faint},
 		}}
@@ -49,9 +50,9 @@ func brokerConfigs() *inspect.List {
 	return &inspect.List{
 		Columns: []inspect.Column{{Title: "config", Max: 56}, {Title: "value", Fill: true}, {Title: "source"}, {Title: "update mode", Priority: 1}},
 		Rows: []inspect.Row{
-			row(admin.ConfigEntry{Name: "log.cleaner.threads", Value: "2", Source: admin.SourceThisBroker, UpdateMode: admin.ClusterWide, Doc: "The number of background threads to use for log cleaning"}, inspect.Strong),
-			row(admin.ConfigEntry{Name: "log.dirs", Value: "/var/lib/kafka/data", Source: admin.SourceFile, UpdateMode: admin.ReadOnly}, inspect.Strong),
-			row(admin.ConfigEntry{Name: "log.retention.bytes", Value: "-1", Source: "default", Default: true, UpdateMode: admin.ClusterWide}, inspect.Faint),
+			row(kclient.ConfigEntry{Name: "log.cleaner.threads", Value: "2", Source: kclient.SourceThisBroker, UpdateMode: kclient.ClusterWide, Doc: "The number of background threads to use for log cleaning"}, inspect.Strong),
+			row(kclient.ConfigEntry{Name: "log.dirs", Value: "/var/lib/kafka/data", Source: kclient.SourceFile, UpdateMode: kclient.ReadOnly}, inspect.Strong),
+			row(kclient.ConfigEntry{Name: "log.retention.bytes", Value: "-1", Source: "default", Default: true, UpdateMode: kclient.ClusterWide}, inspect.Faint),
 		},
 	}
 }

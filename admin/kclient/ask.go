@@ -1,0 +1,247 @@
+package kclient
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/human"
+)
+
+// Ask sends a read-only request to the broker at addr. It gives up when the broker has been silent for the deadline.
+func (c *Client) Ask(ctx context.Context, addr string, req kmsg.Request) (kmsg.Response, error) {
+	return c.ask(ctx, &brokerRequest{connKey: connKeyOf(addr, req), limit: c.cfg.Deadline, req: req})
+}
+
+type brokerRequest struct {
+	connKey
+	limit    time.Duration // how long the broker may be silent
+	req      kmsg.Request
+	activity atomic.Pointer[activity] // nil until there is a connection
+}
+
+// silent returns how long the broker has sent nothing since a time.
+func (q *brokerRequest) silent(since time.Time) time.Duration {
+	if activity := q.activity.Load(); activity != nil {
+		return activity.silent(since)
+	}
+	return time.Since(since)
+}
+
+// ask sends a read-only request. If the connection turns out to be dead, it tries another one within the limit.
+func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, error) {
+	begun := time.Now()
+	resp, err := c.send(ctx, q, q.limit)
+	dead := func() bool {
+		return err != nil && ctx.Err() == nil && kgo.IsRetryableBrokerErr(errors.Unwrap(err)) && !errors.Is(err, syscall.ECONNREFUSED)
+	}
+	if left := q.limit - time.Since(begun); dead() && left > 0 {
+		resp, err = c.send(ctx, q, left)
+	}
+	// The client closes a connection that has been silent for long. That may happen shortly before our own limit.
+	if dead() && q.silent(begun) > q.limit*9/10 {
+		err = &unansweredError{addr: q.addr, limit: q.limit, err: context.DeadlineExceeded}
+	} else if e, ok := errors.AsType[*unansweredError](err); ok {
+		e.limit = q.limit
+	}
+	return resp, err
+}
+
+// askWithin is for requests that a broker answers only when it has completed an operation.
+func (c *Client) askWithin(ctx context.Context, limit time.Duration, addr string, req kmsg.Request) (kmsg.Response, error) {
+	return c.send(ctx, &brokerRequest{connKey: connKeyOf(addr, req), req: req}, limit)
+}
+
+func (c *Client) send(ctx context.Context, q *brokerRequest, limit time.Duration) (kmsg.Response, error) {
+	w, err := c.conn(q.connKey)
+	if err != nil {
+		return nil, err
+	}
+	q.activity.Store(w.activity)
+	limited, cancel := w.activity.untilSilent(ctx, limit)
+	defer cancel()
+	resp, err := w.SeedBrokers()[0].Request(limited, q.req)
+	c.release(q.connKey, w, err)
+	if err != nil && ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	if forbidden, ok := errors.AsType[forbiddenError](err); ok { // the request was not sent
+		return nil, forbidden
+	}
+	if old, ok := errors.AsType[*unsupportedError](explainUnsupported(q.req, err)); ok { // the broker has sent its versions
+		c.recordResponse(q.addr, true)
+		return nil, old
+	}
+	c.recordResponse(q.addr, err == nil)
+	if err == nil {
+		c.throttle.apply(resp, w.activity)
+	}
+	if err != nil {
+		if errors.Is(err, context.Canceled) && limited.Err() != nil {
+			err = context.DeadlineExceeded
+		}
+		return nil, &unansweredError{addr: q.addr, limit: limit, err: err}
+	}
+	return resp, refusal(q.req, resp)
+}
+
+// AskAny sends a request that any broker can answer. It starts with the broker that responded last, and asks the next one
+// when the hedge delay passes or a broker fails. It returns the first response that good accepts. The addresses in others
+// are tried after all brokers.
+//
+// A large response is not requested twice in parallel. It is requested from a broker that has just sent a small one, and
+// from the next broker only if that one falls silent.
+func (c *Client) AskAny(ctx context.Context, request func() kmsg.Request, good func(kmsg.Response) error, others ...string) (kmsg.Response, error) {
+	addrs, answered := c.addrs()
+	long := c.isLarge(request())
+	if long && time.Since(answered) > c.cfg.Hedge {
+		if _, err := c.askFirst(ctx, addrs, true, func() kmsg.Request { return metadataOf([]string{}) }, checkJoined); err != nil {
+			return nil, err
+		}
+		addrs, _ = c.addrs()
+	}
+	return c.askFirst(ctx, append(addrs, others...), long, request, good)
+}
+
+// askFirst asks the addresses in turn, and returns the first response that good accepts. long selects the connections for
+// large responses.
+func (c *Client) askFirst(ctx context.Context, addrs []string, long bool, request func() kmsg.Request, good func(kmsg.Response) error) (kmsg.Response, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	type answer struct {
+		resp kmsg.Response
+		err  error
+	}
+	answers := make(chan answer, len(addrs))
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	var failed error
+	var last *brokerRequest
+	var since time.Time
+	for asked, open := 0, 0; ; {
+		next := timer.C
+		if asked == len(addrs) {
+			if open == 0 {
+				return nil, cmp.Or(failed, errNoBroker)
+			}
+			next = nil
+		}
+		select {
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		case <-next:
+			if open > 0 {
+				if wait := c.hedge(last, since); wait > 0 {
+					timer.Reset(wait)
+					continue
+				}
+			}
+			q := &brokerRequest{connKey: connKeyOf(addrs[asked], request()), req: request()}
+			if long {
+				q.kind = largeResponses
+			}
+			if q.limit = c.silenceLimit(q.connKey); !c.isLarge(q.req) {
+				q.limit = min(q.limit, c.silenceLimit(connKeyOf(q.addr, q.req)))
+			}
+			last, since = q, time.Now()
+			asked, open = asked+1, open+1
+			go func() {
+				resp, err := c.ask(ctx, q)
+				answers <- answer{resp, err}
+			}()
+			timer.Reset(c.cfg.Hedge)
+		case a := <-answers:
+			open--
+			if a.err == nil {
+				a.err = good(a.resp)
+			}
+			if a.err == nil {
+				return a.resp, nil
+			}
+			if failed == nil || Refused(a.err) && !Refused(failed) { // the answer of one broker is more informative than the silence of another
+				failed = a.err
+			}
+			timer.Reset(0)
+		}
+	}
+}
+
+// hedge returns how much longer to wait before the next broker is asked. It allows for the round trip, and for all of a
+// large response.
+func (c *Client) hedge(q *brokerRequest, since time.Time) time.Duration {
+	if c.isLarge(q.req) {
+		return c.cfg.Deadline - q.silent(since)
+	}
+	wait := c.cfg.Hedge
+	if activity := q.activity.Load(); activity != nil {
+		wait = min(wait+2*time.Duration(activity.roundTrip.Load()), max(wait, c.cfg.Deadline/2))
+	}
+	return wait - time.Since(since)
+}
+
+// errNoBroker is the error if only the address of ZooKeeper is known.
+var errNoBroker = errors.New("no broker is known: name one with --bootstrap-server host:port")
+
+// Unanswered returns the error for a node that did not answer in time, or not at all because of err.
+func Unanswered(addr string, limit time.Duration, err error) error {
+	return &unansweredError{addr: addr, limit: limit, err: err}
+}
+
+// Reason explains why a node did not answer, without repeating its name.
+func Reason(err error) string {
+	if e, ok := errors.AsType[*unansweredError](err); ok {
+		return e.reason()
+	}
+	return err.Error()
+}
+
+// unansweredError describes a broker that did not answer, in words for users.
+type unansweredError struct {
+	addr  string
+	limit time.Duration
+	err   error
+}
+
+func (e *unansweredError) Unwrap() error { return e.err }
+func (e *unansweredError) Error() string { return e.addr + " " + e.reason() }
+
+// timedOut reports whether an error is a timeout. The broker may still carry out the request.
+func timedOut(err error) bool {
+	netErr, isNet := errors.AsType[net.Error](err)
+	return errors.Is(err, context.DeadlineExceeded) || isNet && netErr.Timeout()
+}
+
+// reason returns the end of a sentence that begins with the broker.
+func (e *unansweredError) reason() string {
+	if named, ok := errors.AsType[*kerr.Error](e.err); ok {
+		return "says " + named.Message
+	}
+	_, isNet := errors.AsType[net.Error](e.err)
+	dns, isDNS := errors.AsType[*net.DNSError](e.err)
+	_, isEOF := errors.AsType[*kgo.ErrFirstReadEOF](e.err)
+	switch {
+	case isDNS && dns.IsNotFound:
+		return "cannot be found: this machine cannot resolve " + dns.Name
+	case errors.Is(e.err, syscall.ECONNREFUSED):
+		return "refuses connections"
+	case timedOut(e.err):
+		return "did not answer within " + human.Seconds(e.limit)
+	case errors.Is(e.err, io.EOF) && !isEOF, errors.Is(e.err, syscall.ECONNRESET), errors.Is(e.err, syscall.EPIPE):
+		return "closed the connection"
+	case isEOF:
+		return "closed the connection at once: does it want TLS or SASL (--command-config)?"
+	case !isNet && kgo.IsRetryableBrokerErr(e.err): // the client library's error for a broken connection
+		return "closed the connection"
+	}
+	return fmt.Sprintf("did not answer: %v", e.err)
+}

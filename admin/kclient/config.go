@@ -1,0 +1,145 @@
+package kclient
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/admin"
+	"kdrill/admin/connect"
+	"kdrill/admin/ensemble"
+	"kdrill/admin/schemas"
+	"kdrill/admin/security"
+)
+
+// Config selects a cluster, and sets timeouts and permissions.
+type Config struct {
+	Bootstrap []string   // host:port of some brokers; optional for an observer if ZooKeeper is set
+	ZooKeeper string     // host:port,…/chroot; empty if there is none
+	Mode      admin.Mode // if already known
+	// ZooKeeperAccess has the credentials for znodes whose ACLs name users, and the TLS settings.
+	ZooKeeperAccess ensemble.Access
+	// AdminPort is the port of ZooKeeper's admin servers (admin.serverPort). Empty means Apache's default.
+	AdminPort string
+	// Companion is the session of the supervisor that observes the same cluster, 0 for none.
+	Companion int64
+	// Controllers are addresses of KRaft's controllers, which can describe the quorum if no broker runs.
+	Controllers []string
+	// SecuredQuorum is set if KRaft's controllers require TLS or a login, so that only brokers can describe them.
+	SecuredQuorum bool
+	// Missing lists nodes that are known to be stopped. A single reading treats them as failed. For an observer, the
+	// list must be updated.
+	Missing []admin.Missing
+	// MayChange is called before each change, and returns an error to forbid it. It may be nil, which allows all
+	// changes.
+	MayChange func() error
+	// Explain returns the reason why no broker answers, given the original error. It may take seconds. With nil, the
+	// original error is shown.
+	Explain func(ctx context.Context, err error) error
+	// Properties is the path of a client.properties for Apache's tools, empty for a plaintext cluster.
+	Properties string
+	// Stopped returns the stopped local node with an address, and the command that starts it, or empty strings. It may
+	// be nil.
+	Stopped func(address string) (node, start string)
+	// Warn receives warnings about settings that work here but not with every client. It may be nil, and must be safe
+	// for concurrent use.
+	Warn     func(string)
+	Registry string // URL of the schema registry; the properties may also contain it
+	Connect  string // URL of a Kafka Connect worker; the properties may also contain it
+	// Metrics are the URLs of the brokers' Prometheus metrics; {host} is replaced by the host of each broker.
+	Metrics  []string
+	Interval time.Duration // between polls of an observer, 1 s if 0
+	Deadline time.Duration // how long a broker may be silent after a request, 900 ms if 0
+	Hedge    time.Duration // delay before another broker gets the same request, 100 ms if 0
+	Log      *slog.Logger  // nil discards the log
+}
+
+// WithDefaults returns the configuration with defaults for unset fields.
+func (c Config) WithDefaults() Config {
+	if c.Interval <= 0 {
+		c.Interval = time.Second
+	}
+	if c.Deadline <= 0 {
+		c.Deadline = 900 * time.Millisecond
+	}
+	if c.Hedge <= 0 {
+		c.Hedge = 100 * time.Millisecond
+	}
+	if c.Log == nil {
+		c.Log = slog.New(slog.DiscardHandler)
+	}
+	return c
+}
+
+// Bare reports whether only ZooKeeper is set, and no broker.
+func (c Config) Bare() bool { return len(c.Bootstrap) == 0 && c.ZooKeeper != "" }
+
+// Prober returns a client for the single servers of the ensemble.
+func (c Config) Prober() *ensemble.Prober {
+	p := ensemble.NewProber()
+	p.AdminPort, p.TLS = cmp.Or(c.AdminPort, p.AdminPort), c.ZooKeeperAccess.TLS
+	return p
+}
+
+// connect returns a client for Kafka Connect.
+func (c Config) connect() (*connect.Client, error) {
+	var secure security.Settings
+	if c.Properties != "" {
+		var err error
+		if secure, err = security.Load(c.Properties); err != nil {
+			return nil, err
+		}
+	}
+	if secure.Connect.URL = cmp.Or(c.Connect, secure.Connect.URL); secure.Connect.URL == "" {
+		return nil, admin.UnsetError("no worker of Kafka Connect is known: name one with --connect URL, or with connect.url in the file of --command-config")
+	}
+	return connect.New(secure.Connect, c.Warn)
+}
+
+// decoder returns the decoder for the cluster's records.
+func (c Config) decoder() (*schemas.Decoder, error) {
+	var secure security.Settings
+	if c.Properties != "" {
+		var err error
+		if secure, err = security.Load(c.Properties); err != nil {
+			return nil, err
+		}
+	}
+	secure.Registry.URL = cmp.Or(c.Registry, secure.Registry.URL)
+	d, err := schemas.New(secure.Registry)
+	if err == nil {
+		d.Warn = c.Warn
+	}
+	return d, err
+}
+
+// clientOptions returns the options for all connections to brokers of the cluster.
+func (c Config) clientOptions() ([]kgo.Opt, error) {
+	opts, dial, err := c.separateOptions()
+	if err != nil {
+		return nil, err
+	}
+	return append(opts, dial(defaultConnectTimeout, nil)), nil
+}
+
+// separateOptions returns the same options, with the one for dialing separately.
+func (c Config) separateOptions() ([]kgo.Opt, dialOption, error) {
+	opts := []kgo.Opt{kgo.ClientID(software), kgo.SoftwareNameAndVersion(software, softwareVersion())}
+	var secure security.Settings
+	if c.Properties != "" {
+		var err error
+		if secure, err = security.Load(c.Properties); err != nil {
+			return nil, nil, err
+		}
+	}
+	for _, name := range secure.Ignored {
+		c.Log.Info("client property has no effect here", "file", c.Properties, "key", name)
+	}
+	if secure.Login != nil {
+		opts = append(opts, kgo.SASL(secure.Login))
+	}
+	return opts, c.dialOption(secure), nil
+}

@@ -1,0 +1,124 @@
+package kclient
+
+import (
+	"net"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// connKey identifies the connection for one kind of requests to a broker. A broker answers the requests of a connection
+// in order, so slow requests have connections of their own and do not delay the others.
+type connKey struct {
+	addr string
+	kind requestKind
+}
+
+type requestKind int
+
+const (
+	ordinary       requestKind = iota
+	forwarded                  // a KRaft broker forwards these to the controller, and holds them for a minute if there is none
+	largeResponses             // responses that grow with the cluster
+)
+
+func connKeyOf(addr string, req kmsg.Request) connKey {
+	_, admin := req.(kmsg.AdminRequest)
+	_, log := req.(*kmsg.FetchRequest) // reading the metadata log from the controller
+	if admin || log {
+		return connKey{addr, forwarded}
+	}
+	return connKey{addr, ordinary}
+}
+
+// controllerTimeout limits how long a forwarded request may wait for a controller. An election takes about as long.
+const controllerTimeout = 2 * time.Second
+
+// silenceLimit returns how long a broker may be silent after a request that any broker can answer.
+func (c *Client) silenceLimit(l connKey) time.Duration {
+	switch l.kind {
+	case forwarded:
+		return controllerTimeout
+	case largeResponses: // a broker needs time to create them
+		return max(c.firstResponse, commandTimeout)
+	}
+	return c.firstResponse
+}
+
+// isLarge reports whether the response grows with the cluster, unless it is known to be small.
+func (c *Client) isLarge(req kmsg.Request) bool {
+	const many = 100
+	switch r := req.(type) {
+	case *kmsg.MetadataRequest:
+		return r.Topics == nil && !c.smallMetadata.Load() || len(r.Topics) > many
+	case *kmsg.DescribeConfigsRequest:
+		return len(r.Resources) > many
+	}
+	return false
+}
+
+// conn is the client for one connection, with its activity.
+type conn struct {
+	*kgo.Client
+	activity *activity
+}
+
+// conn returns a connection; the caller must call release afterwards. Only connections for ordinary requests carry
+// several at once. For other requests, it opens a new one if none is free.
+func (c *Client) conn(l connKey) (*conn, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.conns == nil {
+		return nil, net.ErrClosed
+	}
+	if w, ok := c.conns[l]; ok {
+		if l.kind != ordinary {
+			delete(c.conns, l)
+		}
+		return w, nil
+	}
+	limit, activity := c.silenceLimit(l), newActivity()
+	cl, err := kgo.NewClient(append(slices.Clone(c.opts),
+		kgo.SeedBrokers(l.addr), c.dial(limit, activity), kgo.RequestTimeoutOverhead(limit),
+		kgo.RequestRetries(0), kgo.RetryTimeout(limit),
+	)...)
+	if err != nil {
+		return nil, err
+	}
+	w := &conn{cl, activity}
+	if l.kind == ordinary {
+		c.conns[l] = w
+	}
+	return w, nil
+}
+
+// release keeps a connection open if the next request would not have to wait behind the last one. Connections to a
+// controller are always closed: the client would occasionally request metadata, which a controller does not serve and
+// logs as an error.
+func (c *Client) release(l connKey, w *conn, err error) {
+	if l.kind == ordinary {
+		return
+	}
+	c.mu.Lock()
+	_, another := c.conns[l]
+	keep := err == nil && !another && c.conns != nil && c.isBroker(l.addr)
+	if keep {
+		c.conns[l] = w
+	}
+	c.mu.Unlock()
+	if !keep {
+		w.Close()
+	}
+}
+
+// isBroker reports whether addr is the address of a known broker.
+func (c *Client) isBroker(addr string) bool {
+	for _, known := range c.addresses {
+		if known == addr {
+			return true
+		}
+	}
+	return slices.Contains(c.cfg.Bootstrap, addr)
+}

@@ -1,0 +1,180 @@
+package kclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/human"
+)
+
+// ErrNoController is the error when there has been no controller for a while.
+var ErrNoController = errors.New("the cluster has no controller now: try again in a moment")
+
+// AtController runs do, which sends one request to the controller. If the request was not sent, or the broker replied
+// NOT_CONTROLLER, it looks up the controller and retries, for up to 10 seconds. It never repeats a request that was sent
+// but not answered.
+func (c *Client) AtController(ctx context.Context, do func(context.Context, *kadm.Client) error) error {
+	if err := c.cfg.Allowed(); err != nil {
+		return err
+	}
+	return c.atController(ctx, func(ctx context.Context, cl *kgo.Client) error {
+		k := kadm.NewClient(cl)
+		k.SetTimeoutMillis(int32(operationTimeout.Milliseconds()))
+		return do(ctx, k)
+	})
+}
+
+// Change is [Client.AtController] for a request that kadm does not have. If the broker refused some items of the request,
+// Change returns the response with the first refusal.
+func (c *Client) Change(ctx context.Context, req kmsg.Request) (resp kmsg.Response, err error) {
+	if err := c.cfg.allowedTo(req); err != nil {
+		return nil, err
+	}
+	err = c.atController(ctx, func(ctx context.Context, cl *kgo.Client) (err error) {
+		if resp, err = cl.Request(ctx, req); err != nil {
+			return explainUnsupported(req, err)
+		}
+		if err := refusal(req, resp); err != nil {
+			return err
+		}
+		return Outcome(resp)
+	})
+	if unsure, ok := errors.AsType[unsureError](err); ok && onlyChecks(req) {
+		err = unsure.error
+	}
+	return resp, err
+}
+
+func (c *Client) atController(ctx context.Context, do func(context.Context, *kgo.Client) error) error {
+	deadline := time.NewTimer(2 * operationTimeout)
+	defer deadline.Stop()
+	again := time.NewTicker(150 * time.Millisecond)
+	defer again.Stop()
+	for {
+		sent, err := c.askController(ctx, do)
+		_, retry := errors.AsType[notSentError](err)
+		retry = retry || !sent && !timedOut(err) && (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, ErrNoController) || errors.Is(err, errNotJoined) || kgo.IsRetryableBrokerErr(err))
+		if !retry && !errors.Is(err, kerr.NotController) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-deadline.C:
+			return err
+		case <-again.C:
+		}
+	}
+}
+
+// connectTimeout limits each step of connecting to the controller, until the change is sent. In KRaft mode, metadata names
+// an arbitrary broker as the controller, so the next attempt may get a reachable one.
+const connectTimeout = time.Second
+
+// notSentError reports that the controller was unreachable and received nothing.
+type notSentError struct{ error }
+
+func (e notSentError) Unwrap() error { return e.error }
+
+// askController asks several brokers for the controller if the first is slow, so one hanging broker causes no long delay.
+// sent reports whether the request was sent.
+func (c *Client) askController(ctx context.Context, do func(context.Context, *kgo.Client) error) (sent bool, err error) {
+	m, err := c.Brokers(ctx)
+	if err != nil {
+		return false, err
+	}
+	addr := c.Addr(m.ControllerID)
+	if m.ControllerID < 0 || addr == "" {
+		return false, ErrNoController
+	}
+	limit := operationTimeout + c.cfg.Deadline
+	limited, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	to := sentTo{limit: limit, silence: time.AfterFunc(connectTimeout, func() { cancel(context.DeadlineExceeded) })}
+	defer to.silence.Stop()
+	cl, err := kgo.NewClient(append(slices.Clone(c.opts), kgo.SeedBrokers(addr), kgo.WithHooks(&to),
+		kgo.RequestRetries(0), c.dial(connectTimeout, nil), kgo.RequestTimeoutOverhead(2*limit))...)
+	if err != nil {
+		return false, err
+	}
+	defer cl.Close()
+	if err = do(limited, cl); err != nil && ctx.Err() == nil && limited.Err() != nil {
+		err = context.Cause(limited)
+	}
+	if _, answered := errors.AsType[*kerr.Error](err); err == nil || answered {
+		return true, err
+	}
+	if ctx.Err() != nil {
+		return true, ctx.Err()
+	}
+	broker := to.broker.Load()
+	if broker == nil {
+		return false, notSentError{&unansweredError{addr: addr, limit: connectTimeout, err: err}}
+	}
+	if timedOut(err) {
+		if _, silent := c.Ask(ctx, *broker, APIVersions()); silent == nil {
+			return true, unsureError{fmt.Errorf("%s answers, but the request was not complete after %s, perhaps because no controller leads", *broker, human.Seconds(limit))}
+		}
+	}
+	if errors.Is(err, io.EOF) {
+		err = io.EOF // without kgo.ErrFirstReadEOF, whose message suggests TLS or SASL: this connection had already worked
+	}
+	return true, unsureError{&unansweredError{addr: *broker, limit: limit, err: err}}
+}
+
+// unsureError is the error of a change that the controller may have applied without confirming it.
+type unsureError struct{ error }
+
+func (e unsureError) Error() string {
+	return e.error.Error() + ". The change may have been applied: check before you try again"
+}
+
+func (e unsureError) Unwrap() error { return e.error }
+
+// sentTo records the broker to which the change was sent, and limits how long that broker may be silent. In KRaft mode
+// this may not be the broker we connected to, because metadata names an arbitrary broker as the controller. Discovery and
+// login requests do not count.
+type sentTo struct {
+	broker  atomic.Pointer[string]
+	limit   time.Duration // for the response to the change
+	silence *time.Timer
+}
+
+// OnBrokerConnect implements [kgo.HookBrokerConnect].
+func (s *sentTo) OnBrokerConnect(kgo.BrokerMetadata, time.Duration, net.Conn, error) { s.connects() }
+
+// OnBrokerRead implements [kgo.HookBrokerRead]. On a slow link, the next connection needs the whole limit again.
+func (s *sentTo) OnBrokerRead(kgo.BrokerMetadata, int16, int, time.Duration, time.Duration, error) {
+	s.connects()
+}
+
+// OnBrokerWrite implements [kgo.HookBrokerWrite].
+func (s *sentTo) OnBrokerWrite(to kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
+	switch kmsg.Key(key) {
+	case kmsg.ApiVersions, kmsg.Metadata, kmsg.SASLHandshake, kmsg.SASLAuthenticate:
+		s.connects()
+	default:
+		s.broker.Store(new(net.JoinHostPort(to.Host, strconv.Itoa(int(to.Port)))))
+		s.silence.Reset(s.limit)
+	}
+}
+
+// connects notes a step of connecting. The client may also connect to other brokers after it has sent the change.
+func (s *sentTo) connects() {
+	if s.broker.Load() == nil {
+		s.silence.Reset(connectTimeout)
+	}
+}

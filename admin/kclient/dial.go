@@ -1,0 +1,196 @@
+package kclient
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/admin/security"
+)
+
+// Timeouts limit silence, not duration. Over a slow link the metadata of a large cluster takes seconds to arrive, and a
+// broker that is still sending does not hang.
+
+// defaultConnectTimeout limits how long a broker may take to accept a connection, unless the caller has another limit.
+const defaultConnectTimeout = 2 * time.Second
+
+// dialOption returns the option with which a Kafka client connects to brokers. limit is the time to accept a connection.
+type dialOption func(limit time.Duration, activity *activity) kgo.Opt
+
+// dialOption also passes all connections through the gate if changes of the cluster are restricted.
+func (c Config) dialOption(secure security.Settings) dialOption {
+	return func(limit time.Duration, activity *activity) kgo.Opt {
+		return kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
+			dialer := net.Dialer{Timeout: limit}
+			conn, err := dialer.DialContext(ctx, network, address)
+			if err != nil {
+				return nil, err
+			}
+			activity.received()
+			conn = &idleTimeoutConn{Conn: conn, activity: activity}
+			if config := secure.TLSTo(address, c.Warn); config != nil {
+				if conn, err = tlsHandshake(ctx, conn, config, limit); err != nil {
+					return nil, err
+				}
+			}
+			if c.MayChange != nil {
+				conn = gate{conn, c.Allowed}
+			}
+			return conn, nil
+		})
+	}
+}
+
+// tlsHandshake does the same as [tls.Dialer], but on an existing connection.
+func tlsHandshake(ctx context.Context, conn net.Conn, config *tls.Config, limit time.Duration) (net.Conn, error) {
+	_ = conn.SetDeadline(time.Now().Add(limit))
+	secured := tls.Client(conn, config)
+	if err := secured.HandshakeContext(ctx); err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return secured, conn.SetDeadline(time.Time{})
+}
+
+// idleTimeoutConn is a connection whose deadlines restart with every byte.
+type idleTimeoutConn struct {
+	net.Conn
+	activity *activity
+
+	mu          sync.Mutex
+	read, write time.Duration // 0 for no deadline, or for one that has passed
+}
+
+// SetDeadline implements [net.Conn].
+func (c *idleTimeoutConn) SetDeadline(t time.Time) error {
+	if err := c.SetReadDeadline(t); err != nil {
+		return err
+	}
+	return c.SetWriteDeadline(t)
+}
+
+// SetReadDeadline implements [net.Conn].
+func (c *idleTimeoutConn) SetReadDeadline(t time.Time) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.read = ahead(t)
+	return c.Conn.SetReadDeadline(t)
+}
+
+// SetWriteDeadline implements [net.Conn].
+func (c *idleTimeoutConn) SetWriteDeadline(t time.Time) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.write = ahead(t)
+	return c.Conn.SetWriteDeadline(t)
+}
+
+func ahead(t time.Time) time.Duration {
+	if t.IsZero() {
+		return 0
+	}
+	return max(0, time.Until(t))
+}
+
+// Read implements [net.Conn].
+func (c *idleTimeoutConn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n > 0 {
+		c.activity.received()
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if c.read > 0 {
+			_ = c.Conn.SetReadDeadline(time.Now().Add(c.read))
+		}
+	}
+	return n, err
+}
+
+// Write implements [net.Conn]. It writes in pieces, because the deadline applies to each piece.
+func (c *idleTimeoutConn) Write(b []byte) (written int, err error) {
+	const piece = 64 << 10
+	c.activity.sent()
+	for {
+		n, err := c.Conn.Write(b[:min(piece, len(b))])
+		written, b = written+n, b[n:]
+		if err != nil || len(b) == 0 {
+			return written, err
+		}
+		c.mu.Lock()
+		if c.write > 0 {
+			_ = c.Conn.SetWriteDeadline(time.Now().Add(c.write))
+		}
+		c.mu.Unlock()
+	}
+}
+
+// activity records when a broker last sent something, and its shortest response time. A nil activity records nothing.
+type activity struct {
+	begun        time.Time
+	last, sentAt atomic.Int64 // relative to begun; sentAt is 0 unless a response is expected
+	roundTrip    atomic.Int64 // shortest time from a request to the first byte of its response; 0 unknown
+}
+
+func newActivity() *activity { return &activity{begun: time.Now()} }
+
+// sent records that a request is sent.
+func (p *activity) sent() {
+	if p != nil {
+		p.sentAt.CompareAndSwap(0, int64(time.Since(p.begun)))
+	}
+}
+
+// received records that data has arrived.
+func (p *activity) received() {
+	if p == nil {
+		return
+	}
+	now := int64(time.Since(p.begun))
+	p.last.Store(max(now, p.last.Load()))
+	if asked := p.sentAt.Swap(0); asked > 0 {
+		if trip := p.roundTrip.Load(); trip == 0 || now-asked < trip {
+			p.roundTrip.Store(now - asked)
+		}
+	}
+}
+
+// excuse records that the broker will ignore requests for a while.
+func (p *activity) excuse(delay time.Duration) {
+	p.last.Store(int64(time.Since(p.begun) + min(delay, maxResponseTime)))
+}
+
+// silent returns how long no data has arrived since a time.
+func (p *activity) silent(since time.Time) time.Duration {
+	return min(time.Since(since), time.Since(p.begun)-time.Duration(p.last.Load()))
+}
+
+// maxResponseTime limits the total time for a response, even if data keeps arriving.
+const maxResponseTime = 2 * time.Minute
+
+// untilSilent returns a context that ends when a broker has been silent for the limit.
+func (p *activity) untilSilent(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(ctx, maxResponseTime)
+	begun := time.Now()
+	var mu sync.Mutex // guards the timer until it is set
+	mu.Lock()
+	defer mu.Unlock()
+	var timer *time.Timer
+	timer = time.AfterFunc(limit, func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if left := limit - p.silent(begun); left > 0 && ctx.Err() == nil {
+			timer.Reset(left)
+			return
+		}
+		cancel()
+	})
+	return ctx, func() {
+		timer.Stop()
+		cancel()
+	}
+}

@@ -1,0 +1,123 @@
+package kclient
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+)
+
+// learn remembers the broker addresses from a metadata response.
+func (c *Client) learn(resp *kmsg.MetadataResponse) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, b := range resp.Brokers {
+		c.addresses[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+	}
+}
+
+// recordResponse records whether the broker at addr responded or failed.
+func (c *Client) recordResponse(addr string, ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	delete(c.responded, addr)
+	if ok {
+		c.responded[addr] = time.Now()
+	}
+}
+
+// Addr returns the address of a broker, or "" if it is unknown.
+func (c *Client) Addr(id int32) string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.addresses[id]
+}
+
+// addrs returns the broker addresses, beginning with the one that responded most recently, and the time of that response.
+func (c *Client) addrs() (addrs []string, last time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	addrs = slices.Compact(slices.Sorted(maps.Values(c.addresses)))
+	for _, b := range c.cfg.Bootstrap {
+		if !slices.Contains(addrs, b) {
+			addrs = append(addrs, b)
+		}
+	}
+	slices.SortStableFunc(addrs, func(a, b string) int { return c.responded[b].Compare(c.responded[a]) })
+	if len(addrs) > 0 {
+		last = c.responded[addrs[0]]
+	}
+	return addrs, last
+}
+
+// Metadata returns the metadata of topics, or of all topics if none is named. It returns the
+// first response from any broker.
+func (c *Client) Metadata(ctx context.Context, topics ...string) (*kmsg.MetadataResponse, error) {
+	return c.metadata(ctx, topics)
+}
+
+// Brokers returns only the brokers and the controller.
+func (c *Client) Brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
+	return c.metadata(ctx, []string{})
+}
+
+// metadata requests all topics if topics is nil.
+func (c *Client) metadata(ctx context.Context, topics []string) (*kmsg.MetadataResponse, error) {
+	resp, err := c.AskAny(ctx, func() kmsg.Request { return metadataOf(topics) }, checkJoined)
+	if err != nil {
+		return nil, unreachable(c.cfg.Bootstrap, err)
+	}
+	meta := resp.(*kmsg.MetadataResponse)
+	if c.learn(meta); topics == nil {
+		partitions := 0
+		for i := range meta.Topics {
+			partitions += len(meta.Topics[i].Partitions)
+		}
+		c.smallMetadata.Store(partitions < admin.OffsetsAtOnce)
+	}
+	return meta, nil
+}
+
+func metadataOf(topics []string) *kmsg.MetadataRequest {
+	req := kmsg.NewPtrMetadataRequest()
+	if topics != nil {
+		req.Topics = []kmsg.MetadataRequestTopic{}
+	}
+	for _, t := range topics {
+		topic := kmsg.NewMetadataRequestTopic()
+		topic.Topic = kmsg.StringPtr(t)
+		req.Topics = append(req.Topics, topic)
+	}
+	return req
+}
+
+// checkJoined returns errNotJoined if the metadata lists no brokers.
+func checkJoined(r kmsg.Response) error {
+	if len(r.(*kmsg.MetadataResponse).Brokers) == 0 {
+		return errNotJoined
+	}
+	return nil
+}
+
+// errNotJoined is the error for a broker that has not received any metadata from the controller yet.
+var errNotJoined = errors.New("a broker responds, but has not joined the cluster yet: try again in a moment")
+
+// unreachable returns an error that says what to do when no broker answers.
+func unreachable(bootstrap []string, err error) error {
+	switch {
+	case errors.Is(err, context.Canceled):
+		return err
+	case errors.Is(err, errNotJoined):
+		return errNotJoined
+	}
+	return fmt.Errorf("no broker of %s answers (%w): start the cluster, or name another with --bootstrap-server", strings.Join(bootstrap, ","), err)
+}

@@ -1,0 +1,35 @@
+package admin
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// UnreadSizes begins the names for the sizes of partitions in [Snapshot.Unread].
+const UnreadSizes = "sizes"
+
+// UnreadTopics is a key of [Snapshot.Unread]: no topic is visible, possibly because of a missing permission.
+const UnreadTopics = "topics"
+
+// The possible values in [Snapshot.Hidden].
+const (
+	HiddenTopics = "topics"
+	HiddenGroups = "groups"
+)
+
+// NotSupported begins the reason for a request that a broker does not know.
+const NotSupported = "the broker does not support "
+
+// WhyUnread returns a line for each kind of requested data that is missing, with the reason. only restricts it to one
+// kind, such as groups. It leaves out sizes and the controller if the brokers never report them: nothing has failed, and
+// nothing can be fixed.
+func (s *Snapshot) WhyUnread(only string) (lines []string) {
+	for _, what := range slices.Sorted(maps.Keys(s.Unread)) {
+		optional := what == UnreadController || strings.HasPrefix(what, UnreadSizes)
+		if strings.HasPrefix(what, only) && !(optional && strings.HasPrefix(s.Unread[what], NotSupported)) {
+			lines = append(lines, what+": "+s.Unread[what])
+		}
+	}
+	return lines
+}

@@ -1,0 +1,66 @@
+package human
+
+import (
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Unknown is shown for a value that was never read.
+const Unknown = "?"
+
+// Count formats a number with separated thousands; negative means unknown.
+func Count(n int64) string {
+	if n < 0 {
+		return Unknown
+	}
+	s := strconv.FormatInt(n, 10)
+	for i := len(s) - 3; i > 0; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s
+}
+
+// AtLeast formats a sum that may be incomplete: 1,204+, or ? if no part is known.
+func AtLeast(sum int64, whole bool) string {
+	switch {
+	case whole:
+		return Count(sum)
+	case sum == 0:
+		return Count(-1)
+	}
+	return Count(sum) + "+"
+}
+
+// Plural formats a number of things.
+func Plural(n int, one string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return strconv.Itoa(n) + " " + one + "s"
+}
+
+// Sentence returns a text, such as an error, as a sentence: with a capital letter and one full stop.
+func Sentence(text string) string {
+	first, n := utf8.DecodeRuneInString(text)
+	if word, _, _ := strings.Cut(text, " "); !strings.Contains(word, ":") { // not an address
+		first = unicode.ToUpper(first)
+	}
+	return string(first) + strings.TrimRight(text[n:], ".") + "."
+}
+
+// And joins names for a sentence. Long lists are shortened.
+func And(names []string) string {
+	const named = 12
+	switch n := len(names); {
+	case n == 0:
+		return "nothing"
+	case n == 1:
+		return names[0]
+	case n > named+1:
+		return strings.Join(names[:named], ", ") + " and " + strconv.Itoa(n-named) + " more"
+	default:
+		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
+	}
+}
