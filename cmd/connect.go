@@ -24,7 +24,7 @@ import (
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 // connection has the global flags that select a cluster and describe the way to it.
@@ -155,7 +155,7 @@ func (conn *connection) targetFlags() string {
 }
 
 // serviceFlags returns the flags that select the schema registry and Kafka Connect. A context and a targets file have them.
-func (conn *connection) serviceFlags() (s ui.Services) {
+func (conn *connection) serviceFlags() (s parts.Services) {
 	if conn.named != nil || conn.targets != nil {
 		return s
 	}

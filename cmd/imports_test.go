@@ -16,6 +16,7 @@ import (
 var layers = []string{
 	"internal",
 	"themes",
+	"tui/ui",
 	"admin",
 	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client",
 	"cluster/relay", "cluster/remote", "cluster/host", "cluster", "cluster/engine",
@@ -49,7 +50,7 @@ var allowedModules = map[string][]string{
 }
 
 // sharedScreenParts contains common parts of the screens. All packages below tui may import them.
-var sharedScreenParts = []string{"kdrill/tui/ui"}
+var sharedScreenParts = []string{"kdrill/tui/ui", "kdrill/tui/parts"}
 
 type pkg struct {
 	ImportPath string

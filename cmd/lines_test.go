@@ -23,7 +23,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster"
 	"kdrill/internal/shell"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 // Users copy the command lines that the console shows into a shell. There they must refer to the same objects, even if
@@ -34,7 +34,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 	const person, people = "User:CN=Jo Doe,O=shop", `["User:CN=Jo Doe,O=shop"]`
 	partition, broker := int32(3), int32(2)
 	actions := []struct {
-		action ui.Action
+		action parts.Action
 		names  []string
 		flags  map[string]string
 	}{
@@ -80,18 +80,18 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.DeleteZnode{Path: "/a b", Recursive: true}, []string{"/a b"}, map[string]string{"recursive": "true"}},
 		{cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1"}, Words: []string{"group-coordinator:" + awkward}}, []string{"group-coordinator:" + awkward}, nil},
 		{cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1", "broker-2"}}, []string{"broker-1", "broker-2"}, nil},
-		{ui.Heal{Nodes: []string{"broker-1"}}, []string{"broker-1"}, nil},
-		{ui.HealClients{Proxy: "proxy-1"}, []string{"proxy-1"}, nil},
-		{ui.StartProxy{}, nil, nil},
+		{parts.Heal{Nodes: []string{"broker-1"}}, []string{"broker-1"}, nil},
+		{parts.HealClients{Proxy: "proxy-1"}, []string{"proxy-1"}, nil},
+		{parts.StartProxy{}, nil, nil},
 		{apps.Fault{Request: "fetch", Client: dashed, Group: quoted, Topic: awkward, Delay: 200, Share: 20, Times: 3, For: 30_000}, []string{"fetch"}, map[string]string{"client": dashed, "group": quoted, "topic": awkward, "delay": "200ms", "share": "20%", "times": "3", "for": "30s"}},
 		{apps.Fault{Broker: &broker, Error: "REQUEST_TIMED_OUT", Rate: 1e6, After: true, Times: 1}, []string{"broker-2"}, map[string]string{"error": "REQUEST_TIMED_OUT", "rate": "1000000", "after": "true", "once": "true"}},
-		{ui.Measure{Topic: dashed}, []string{dashed}, nil},
-		{ui.Mark{Node: "broker-2", What: quoted}, []string{"broker-2", quoted}, nil},
-		{ui.PlayDrill{Drill: awkward, Cases: []string{"the leader's death"}}, []string{awkward}, nil},
+		{parts.Measure{Topic: dashed}, []string{dashed}, nil},
+		{parts.Mark{Node: "broker-2", What: quoted}, []string{"broker-2", quoted}, nil},
+		{parts.PlayDrill{Drill: awkward, Cases: []string{"the leader's death"}}, []string{awkward}, nil},
 	}
 	without := actionTypes(t)
 	const file = "/home/o'neil/my file.yaml"
-	data := ui.Data{Flags: "--targets " + shell.Quote(file)}
+	data := parts.Data{Flags: "--targets " + shell.Quote(file)}
 	for _, c := range actions {
 		delete(without, fmt.Sprintf("%T", c.action))
 		line := data.Line(c.action)

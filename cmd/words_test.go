@@ -11,8 +11,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/topics"
-	"kdrill/tui/ui"
 )
 
 // The command and the console show a topic in the same words.
@@ -28,9 +28,9 @@ func TestTopicsHaveSameWordsInConsole(t *testing.T) {
 	var printed bytes.Buffer
 	(&app{streams: streams{out: &printed}}).printTopics(all)
 	screen := topics.New()
-	data := ui.Data{Snapshot: &admin.Snapshot{Topics: all}}
+	data := parts.Data{Snapshot: &admin.Snapshot{Topics: all}}
 	screen.Update(data)
-	drawn := ansi.Strip(screen.View(ui.Frame{Data: data, Theme: themes.New(themes.Plain), Width: 130, Height: 10}))
+	drawn := ansi.Strip(screen.View(parts.Frame{Data: data, Theme: themes.New(themes.Plain), Width: 130, Height: 10}))
 	for _, topic := range all {
 		shell, console := cells(t, printed.String(), topic.Name), cells(t, drawn, topic.Name)
 		for _, value := range shell[:6] { // name, partitions, replicas, min ISR, records, size

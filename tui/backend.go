@@ -17,7 +17,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 // backend is the only part of the console that talks to the cluster. Each action runs on its own goroutine and returns a message.
@@ -81,13 +81,13 @@ func (b *backend) cancel(j job) {
 // actionTimeout is how long a short action may take.
 const actionTimeout = 30 * time.Second
 
-// do carries out an action and returns [ui.Done].
-func (b *backend) do(a ui.Action, at time.Time) tea.Cmd {
+// do carries out an action and returns [parts.Done].
+func (b *backend) do(a parts.Action, at time.Time) tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		result, err := b.perform(ctx, a, at)
-		return ui.Done{Action: a, Result: result, Err: err, At: at}
+		return parts.Done{Action: a, Result: result, Err: err, At: at}
 	}
 }
 
@@ -97,30 +97,30 @@ var (
 )
 
 // perform carries out an action. Actions that may take long ignore ctx: they have their own limits.
-func (b *backend) perform(ctx context.Context, a ui.Action, at time.Time) (string, error) {
+func (b *backend) perform(ctx context.Context, a parts.Action, at time.Time) (string, error) {
 	switch a := a.(type) {
 	case cluster.Order:
 		return b.order(a)
-	case ui.Heal:
+	case parts.Heal:
 		return b.heal(a)
-	case ui.Mark:
+	case parts.Mark:
 		return b.marks.Mark(ctx, fault.Marked{Node: a.Node, What: a.What, Over: a.Over, At: at, By: "console"})
-	case ui.StartProxy:
+	case parts.StartProxy:
 		return b.startProxy(ctx)
 	case apps.Fault:
 		if b.proxy == nil {
 			return "", errNoCluster
 		}
 		return capital(a.String()) + ".", b.proxy.Fail(ctx, a)
-	case ui.HealClients:
+	case parts.HealClients:
 		if b.proxy == nil {
 			return "", errNoCluster
 		}
 		ended, err := b.proxy.Heal(ctx)
 		return human.Plural(ended, "fault") + " of applications ended.", err
-	case ui.PlayDrill:
+	case parts.PlayDrill:
 		return b.play(a)
-	case ui.Measure:
+	case parts.Measure:
 		return b.measure(a)
 	case operate.CopyRecords:
 		return b.copy(a)
@@ -147,7 +147,7 @@ func (b *backend) startProxy(ctx context.Context) (string, error) {
 }
 
 // measure starts or stops the clients that measure.
-func (b *backend) measure(m ui.Measure) (string, error) {
+func (b *backend) measure(m parts.Measure) (string, error) {
 	switch {
 	case b.clients == nil:
 		return "", errors.New("this console cannot start clients for this cluster")
@@ -167,17 +167,17 @@ func (b *backend) copy(o operate.CopyRecords) (string, error) {
 	return b.kafka.Copy(ctx, o, func(progress string) { b.send(copyMsg(progress)) })
 }
 
-// preview plans an operation and returns [ui.Planned].
-func (b *backend) preview(p ui.Preview) tea.Cmd {
+// preview plans an operation and returns [parts.Planned].
+func (b *backend) preview(p parts.Preview) tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		plan, err := b.plan(ctx, p.Of)
-		return ui.Planned{Preview: p, Plan: plan, Err: err}
+		return parts.Planned{Preview: p, Plan: plan, Err: err}
 	}
 }
 
-func (b *backend) plan(ctx context.Context, a ui.Action) (operate.Plan, error) {
+func (b *backend) plan(ctx context.Context, a parts.Action) (operate.Plan, error) {
 	switch o := a.(type) {
 	case operate.OnZnode:
 		if b.znodes == nil {
@@ -193,29 +193,29 @@ func (b *backend) plan(ctx context.Context, a ui.Action) (operate.Plan, error) {
 	return operate.Plan{}, fmt.Errorf("%T: has no plan", a)
 }
 
-// readConfigs reads the configs of a topic and returns [ui.Configs].
+// readConfigs reads the configs of a topic and returns [parts.Configs].
 func (b *backend) readConfigs(topic string) tea.Cmd {
 	return func() tea.Msg {
 		if b.kafka == nil {
-			return ui.Configs{Topic: topic, Err: errNoCluster}
+			return parts.Configs{Topic: topic, Err: errNoCluster}
 		}
 		ctx, cancel := context.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		entries, err := b.kafka.TopicConfigs(ctx, topic)
-		return ui.Configs{Topic: topic, Entries: entries, Err: err}
+		return parts.Configs{Topic: topic, Entries: entries, Err: err}
 	}
 }
 
-// inspect reads a list and returns [ui.Inspected].
-func (b *backend) inspect(r ui.Inspect) tea.Cmd {
+// inspect reads a list and returns [parts.Inspected].
+func (b *backend) inspect(r parts.Inspect) tea.Cmd {
 	return func() tea.Msg {
 		if b.kafka == nil {
-			return ui.Inspected{Name: r.Name, Err: errNoCluster}
+			return parts.Inspected{Name: r.Name, Err: errNoCluster}
 		}
 		ctx, cancel := context.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		list, err := b.kafka.Inspect(ctx, r.Page)
-		return ui.Inspected{Name: r.Name, List: list, Err: err}
+		return parts.Inspected{Name: r.Name, List: list, Err: err}
 	}
 }
 

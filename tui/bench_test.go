@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/testkit/uitest"
 )
 
 // big is a cluster of 5,000 topics with six partitions each.

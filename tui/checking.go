@@ -3,12 +3,13 @@ package tui
 import (
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // checking covers the screen while the changes of an operation are worked out, so that a key for the coming question does not act on the screen
 // below. The form stays visible.
-type checking struct{ of ui.Preview }
+type checking struct{ of parts.Preview }
 
 // checked is the result for an open [checking].
 type checked struct {
@@ -17,7 +18,7 @@ type checked struct {
 }
 
 // preview asks for the changes of an operation.
-func (m *Model) preview(p ui.Preview) tea.Cmd {
+func (m *Model) preview(p parts.Preview) tea.Cmd {
 	c, plan := &checking{p}, m.backend.preview(p)
 	return tea.Batch(m.dialogs.push(c), func() tea.Msg { return checked{c, plan()} }, m.toast(ui.Toast{Text: "Checking the changes."}))
 }
@@ -42,7 +43,7 @@ func (c *checking) Press(k tea.KeyPressMsg) (done bool, requests []ui.Request) {
 }
 
 // Box implements ui.Overlay.
-func (c *checking) Box(f ui.Frame) ui.Box {
+func (c *checking) Box(f ui.Area) ui.Box {
 	if c.of.Form == nil {
 		return ui.Box{Bottom: true}
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/testkit/uitest"
 )
 
 // Keys that are typed while the changes are worked out must not act on the screen below.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/testkit/uitest"
 )
 
 // The command line suggests the clusters that exist when it is opened.

@@ -16,7 +16,7 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 // Config has the cluster to show, the connections to it, and what the user may do.
@@ -26,8 +26,8 @@ type Config struct {
 	// ReadContexts returns what Contexts should be now, nil if it never changes.
 	ReadContexts func(context.Context) []Choice
 
-	Flags    string      // selects this cluster in a command line: "--cluster other"
-	Services ui.Services // select its schema registry and Kafka Connect
+	Flags    string         // selects this cluster in a command line: "--cluster other"
+	Services parts.Services // select its schema registry and Kafka Connect
 
 	Snapshots <-chan *admin.Snapshot // newest wins
 	Events    <-chan admin.Event

@@ -27,8 +27,8 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/themes"
-	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 )
 
 // console replaces the terminal program: it sends messages to the model and runs its commands.
@@ -122,7 +122,7 @@ func (c *console) pass(d time.Duration) {
 }
 
 // data sends a fixture, with its times moved to the present.
-func (c *console) data(d ui.Data) {
+func (c *console) data(d parts.Data) {
 	now := time.Since(uitest.Now) // from the fixture's time to the bubble's
 	if d.Status != nil {
 		s := *d.Status
@@ -138,7 +138,7 @@ func (c *console) data(d ui.Data) {
 				clocks[i].OverAt = clocks[i].OverAt.Add(now)
 			}
 		}
-		shifted := ui.Data{Status: &s}
+		shifted := parts.Data{Status: &s}
 		uitest.Hurt(&shifted, clocks...)
 		c.send(statusMsg(*shifted.Status))
 	}
@@ -295,7 +295,7 @@ func (c *console) znodes() {
 			e.Opened, e.Children = false, nil
 		}
 	}
-	c.send(ui.Znodes{View: v})
+	c.send(parts.Znodes{View: v})
 }
 
 // fake replaces the cluster and notes all actions.

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -86,14 +87,14 @@ func (d *dialogs) keepForm(closed ui.Overlay, requests []ui.Request) {
 		form, ok = before.Overlay.(*ui.Form)
 	}
 	for _, r := range requests {
-		if a, is := r.(ui.Action); ok && is {
+		if a, is := r.(parts.Action); ok && is {
 			d.form, d.action = form, a.Line().String()
 		}
 	}
 }
 
 // formOf returns the form of an action, nil if it had none.
-func (d *dialogs) formOf(a ui.Action) *ui.Form {
+func (d *dialogs) formOf(a parts.Action) *ui.Form {
 	if d.action != a.Line().String() {
 		return nil
 	}
@@ -101,14 +102,14 @@ func (d *dialogs) formOf(a ui.Action) *ui.Form {
 }
 
 // cover draws the overlays over a screen. The rest of the screen becomes grey.
-func (d *dialogs) cover(screen string, f ui.Frame) string {
+func (d *dialogs) cover(screen string, f parts.Frame) string {
 	if len(d.stack) == 0 {
 		return screen
 	}
 	lines := strings.Split(screen, "\n")
 	dimmed := false
 	for _, open := range d.stack {
-		box := open.Box(f)
+		box := open.Box(f.Area())
 		if box.Bottom {
 			coverBottom(lines, box, f)
 			continue
@@ -124,14 +125,14 @@ func (d *dialogs) cover(screen string, f ui.Frame) string {
 	return strings.Join(lines, "\n")
 }
 
-func coverBottom(lines []string, box ui.Box, f ui.Frame) {
+func coverBottom(lines []string, box ui.Box, f parts.Frame) {
 	n := min(len(box.Lines), len(lines))
 	for i, l := range box.Lines[:n] {
 		lines[len(lines)-n+i] = l.Render(f.Theme.Panel(), f.Width)
 	}
 }
 
-func coverMiddle(lines []string, box ui.Box, f ui.Frame) {
+func coverMiddle(lines []string, box ui.Box, f parts.Frame) {
 	rows := box.Render(f.Theme, f.Width, f.Height)
 	if len(rows) == 0 {
 		return

@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/internal/human"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -48,15 +49,15 @@ var errNoDrills = admin.UnsetError("drills need a cluster that kdrill started, o
 func (b *backend) readDrills() tea.Cmd {
 	return func() tea.Msg {
 		if b.drills == nil {
-			return ui.Drills{Err: errNoDrills}
+			return parts.Drills{Err: errNoDrills}
 		}
 		p, err := b.drills.Programme()
-		return ui.Drills{Programme: p, Err: err}
+		return parts.Drills{Programme: p, Err: err}
 	}
 }
 
 // play runs a drill. If the user leaves the console before the end, the console waits until the cluster is healed.
-func (b *backend) play(d ui.PlayDrill) (result string, err error) {
+func (b *backend) play(d parts.PlayDrill) (result string, err error) {
 	if b.drills == nil {
 		return "", errNoDrills
 	}

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -21,7 +22,7 @@ import (
 type edited struct{ operate.Produce }
 
 // edit opens a record in the user's editor. If the result is not a record, the file stays.
-func (m *Model) edit(o ui.EditRecord) tea.Cmd {
+func (m *Model) edit(o parts.EditRecord) tea.Cmd {
 	var text bytes.Buffer
 	if err := json.Indent(&text, o.Record.Draft(true), "", "  "); err != nil {
 		return m.toast(ui.Toast{Text: err.Error(), Role: themes.Bad})
@@ -55,7 +56,7 @@ func editor(path string) *exec.Cmd {
 	return exec.Command("sh", "-c", command+` "$@"`, command, path)
 }
 
-func readEdited(o ui.EditRecord, path string, before []byte, err error) tea.Msg {
+func readEdited(o parts.EditRecord, path string, before []byte, err error) tea.Msg {
 	after, lost := os.ReadFile(path)
 	if err == nil {
 		err = lost
@@ -79,6 +80,6 @@ func readEdited(o ui.EditRecord, path string, before []byte, err error) tea.Msg 
 	return edited{o.Produce}
 }
 
-func unedited(o ui.EditRecord, why string) tea.Msg {
-	return ui.Planned{Preview: ui.Preview{Form: o.Form}, Err: errors.New(why)}
+func unedited(o parts.EditRecord, why string) tea.Msg {
+	return parts.Planned{Preview: parts.Preview{Form: o.Form}, Err: errors.New(why)}
 }

@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -91,7 +92,7 @@ func (b *backend) order(o cluster.Order) (string, error) {
 }
 
 // heal undoes faults as the command line does.
-func (b *backend) heal(h ui.Heal) (string, error) {
+func (b *backend) heal(h parts.Heal) (string, error) {
 	if b.nodes == nil {
 		return "", errNotStarted
 	}

@@ -10,12 +10,12 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 // feed is what the console knows about the cluster.
 type feed struct {
-	data    ui.Data         // what the screens show
+	data    parts.Data      // what the screens show
 	seen    *admin.Snapshot // as the brokers describe the cluster
 	missing []admin.Missing // nodes that do not run, from the supervisor
 	// addresses are those of the brokers, from the supervisor.
@@ -24,12 +24,12 @@ type feed struct {
 	// answers, too.
 	foreign bool
 	// held is newer data that waits while the display is frozen, heldZnodes the newest znodes. Both are nil otherwise.
-	held       *ui.Data
-	heldZnodes *ui.Znodes
+	held       *parts.Data
+	heldZnodes *parts.Znodes
 }
 
 // newest returns the data that new values belong to.
-func (f *feed) newest() *ui.Data {
+func (f *feed) newest() *parts.Data {
 	if f.held != nil {
 		return f.held
 	}
@@ -80,7 +80,7 @@ func (f *feed) freeze() {
 }
 
 // unfreeze shows the newest data again and returns the znodes that came meanwhile, nil for none.
-func (f *feed) unfreeze() *ui.Znodes {
+func (f *feed) unfreeze() *parts.Znodes {
 	shown, znodes := f.data, f.heldZnodes
 	f.data, f.held, f.heldZnodes = *f.held, nil, nil
 	f.data.Now, f.data.Page, f.data.Columns = shown.Now, shown.Page, shown.Columns
@@ -92,7 +92,7 @@ const keptRates = 60
 
 // addRates adds the rates of a snapshot to the history. The empty name has the sum, and no history while nothing can be measured. Topics that
 // never had a rate are left out.
-func addRates(d *ui.Data, s *admin.Snapshot) {
+func addRates(d *parts.Data, s *admin.Snapshot) {
 	sum, known := 0.0, false
 	for _, t := range s.Topics {
 		if t.PerSecond < 0 {

@@ -9,8 +9,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
-	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 )
 
 // TestGoldenScreens draws every screen and dialog in every size.
@@ -59,7 +59,7 @@ func TestGoldenScreens(t *testing.T) {
 		c.browse("/controller")
 		v := uitest.Znodes()
 		v.Online, v.At = false, time.Now().Add(-7*time.Second)
-		c.send(ui.Znodes{View: v})
+		c.send(parts.Znodes{View: v})
 	})
 	golden(t, "znodes-binary", "healthy", func(c *console) { c.browse("/crowd"); c.keys("d") })
 	golden(t, "znode-delete", "healthy", func(c *console) { c.browse("/brokers/ids"); c.keys("D") })

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -67,7 +68,7 @@ func (m *Model) otherKeys() (all []ui.Key) {
 			p.arg = "-" // without a topic, the screen is a list of topics
 		}
 		s := m.newScreen(p)
-		s.Update(ui.Data{Access: m.data.Access})
+		s.Update(parts.Data{Access: m.data.Access})
 		for _, k := range s.Keys() {
 			if k.Task < ui.Navigating {
 				all = append(all, ui.Key{Keys: k.Keys, Hint: k.Hint, Does: o.title + ": " + k.Does, Task: k.Task})
@@ -96,7 +97,7 @@ func (h *help) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 }
 
 // Box implements ui.Overlay.
-func (h *help) Box(f ui.Frame) ui.Box {
+func (h *help) Box(f ui.Area) ui.Box {
 	box := h.Pager.Box(f)
 	if h.typing || h.wanted.Value() != "" {
 		box.Title = append(box.Title.Add(themes.Accent, "  /"), h.wanted.Line(themes.Accent, 30, h.typing)...)

@@ -10,22 +10,22 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 var errNoTimeline = errors.New("this cluster is not recorded")
 
-// readFaults reads the faults until the shown moment, and returns [ui.Faults].
-func (m *Model) readFaults(r ui.ReadFaults) tea.Cmd {
+// readFaults reads the faults until the shown moment, and returns [parts.Faults].
+func (m *Model) readFaults(r parts.ReadFaults) tea.Cmd {
 	source := history.Source{Cluster: m.cfg.Cluster, Clocks: m.stopwatch.clocks, Now: m.data.Local(m.data.Now)}
 	past := m.past.shown()
 	return func() tea.Msg {
 		if m.cfg.Past == nil {
-			return ui.Faults{Err: errNoTimeline}
+			return parts.Faults{Err: errNoTimeline}
 		}
 		events, err := m.cfg.Past.Events()
 		if err != nil {
-			return ui.Faults{Err: err}
+			return parts.Faults{Err: err}
 		}
 		runs, err := m.backend.savedRuns(r.Runs)
 		if source.Events, source.Runs = events, runs; past {
@@ -33,7 +33,7 @@ func (m *Model) readFaults(r ui.ReadFaults) tea.Cmd {
 			source.Events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return !e.At.Before(until) })
 			source.Runs = slices.DeleteFunc(slices.Clone(runs), func(r play.Run) bool { return r.Ended.After(until) })
 		}
-		return ui.Faults{All: history.Of(source), Err: err}
+		return parts.Faults{All: history.Of(source), Err: err}
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/testkit/uitest"
 )
 
 // The list has a fault of the timeline, and enter opens its report.

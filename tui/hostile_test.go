@@ -11,8 +11,9 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/internal/plain"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
 )
 
 // hostile contains escape sequences: one fills the clipboard, one clears the screen, one changes the direction of text.
@@ -70,9 +71,9 @@ func TestTheConsoleObeysNothingThatOthersWrote(t *testing.T) {
 				c.pass(100e6)
 				v := uitest.Znodes()
 				poison(reflect.ValueOf(v).Elem())
-				c.send(ui.Znodes{View: v})
-				c.send(ui.LogLines{Node: p.arg, Lines: []string{"level=WARN msg=x" + hostile}})
-				c.send(ui.Configs{Topic: p.arg, Err: errors.New(hostile)})
+				c.send(parts.Znodes{View: v})
+				c.send(parts.LogLines{Node: p.arg, Lines: []string{"level=WARN msg=x" + hostile}})
+				c.send(parts.Configs{Topic: p.arg, Err: errors.New(hostile)})
 				c.harmless(p.screen)
 				for _, key := range []string{"K", "D", "d", "x", "y", "e", "n", "enter", "c", "?"} {
 					c.keys(key)
@@ -80,7 +81,7 @@ func TestTheConsoleObeysNothingThatOthersWrote(t *testing.T) {
 					c.keys("esc")
 				}
 			}
-			c.run(c.model.onDone(ui.Done{Action: operate.DeleteTopics{Topics: []string{hostile}}, Err: errors.New("refused: " + hostile)}))
+			c.run(c.model.onDone(parts.Done{Action: operate.DeleteTopics{Topics: []string{hostile}}, Err: errors.New("refused: " + hostile)}))
 			c.harmless("a toast")
 			c.run(c.model.goTo(place{screen: "actions"}))
 			c.harmless("the action log")

@@ -16,8 +16,8 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/records"
 	"kdrill/cluster"
-	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 )
 
 // TestJourneys plays the scripts of testdata/journeys: one command a line.
@@ -146,7 +146,7 @@ type sentence string
 
 func (s sentence) Error() string { return string(s) }
 
-func fixture(name string) ui.Data {
+func fixture(name string) parts.Data {
 	switch name {
 	case "quiet":
 		return uitest.Quiet()
@@ -212,7 +212,7 @@ func fixture(name string) ui.Data {
 }
 
 func (c *console) records(n int) {
-	b := ui.Batch{Name: "orders"}
+	b := parts.Batch{Name: "orders"}
 	today := time.Now().UTC().Truncate(24 * time.Hour)
 	at := today.Add(uitest.Now.Sub(uitest.Now.Truncate(24 * time.Hour)))
 	for i := range n {

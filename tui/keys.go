@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -85,10 +86,10 @@ func (m *Model) notRepeatable() string {
 }
 
 func (m *Model) escape() []ui.Request {
-	if s, ok := m.screen().(ui.Marker); ok && s.Unmark() {
+	if s, ok := m.screen().(parts.Marker); ok && s.Unmark() {
 		return nil
 	}
-	if f, ok := m.screen().(ui.Filterable); ok && f.Filter() != "" {
+	if f, ok := m.screen().(parts.Filterable); ok && f.Filter() != "" {
 		f.SetFilter("")
 		return nil
 	}
@@ -110,7 +111,7 @@ func (m *Model) escape() []ui.Request {
 func (m *Model) refresh() []ui.Request {
 	m.backend.refresh()
 	requests := []ui.Request{ui.Toast{Text: "Refreshing."}}
-	if s, ok := m.screen().(ui.Refreshable); ok {
+	if s, ok := m.screen().(parts.Refreshable); ok {
 		requests = append(requests, s.Refresh()...)
 	}
 	return requests

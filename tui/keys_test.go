@@ -9,8 +9,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
 )
 
 func TestTwoKeysNeverClash(t *testing.T) {
@@ -54,12 +55,12 @@ func TestNoVerbPassesOverMarks(t *testing.T) {
 		var said strings.Builder
 		for _, w := range k.Press() {
 			switch w := w.(type) {
-			case ui.Open, ui.Tail: // it only looks
+			case ui.Open, parts.Tail: // it only looks
 			case ui.Ask:
-				for _, line := range w.Overlay.Box(uitest.Frame(uitest.Healthy(), 120, 40)).Lines {
+				for _, line := range w.Overlay.Box(uitest.Frame(uitest.Healthy(), 120, 40).Area()).Lines {
 					said.WriteString(line.String())
 				}
-			case ui.Preview:
+			case parts.Preview:
 				said.WriteString(w.Title + w.Of.Line().String())
 			default:
 				fmt.Fprintf(&said, "%#v", w)
@@ -72,7 +73,7 @@ func TestNoVerbPassesOverMarks(t *testing.T) {
 		s := m.newScreen(p)
 		s.Update(uitest.Healthy())
 		k, ok := ui.Find(s.Keys(), "space")
-		if _, marks := s.(ui.Marker); !ok || !marks || !strings.HasPrefix(k.Does, "mark") {
+		if _, marks := s.(parts.Marker); !ok || !marks || !strings.HasPrefix(k.Does, "mark") {
 			continue
 		}
 		marking++
@@ -98,7 +99,7 @@ func TestNoKeyNearCtrlDDestroys(t *testing.T) {
 				continue
 			}
 			for _, w := range k.Press() {
-				if _, action := w.(ui.Action); action {
+				if _, action := w.(parts.Action); action {
 					t.Errorf("%v: %s does %s", p, name, k.Does)
 				}
 			}
@@ -112,7 +113,7 @@ func TestWhatChangesSomethingIsNotForLooking(t *testing.T) {
 	for _, p := range everyScreen {
 		s := m.newScreen(p)
 		d := uitest.Healthy()
-		d.Access = ui.Access{NoWrites: "locked", NoFaults: "locked"}
+		d.Access = parts.Access{NoWrites: "locked", NoFaults: "locked"}
 		s.Update(d)
 		for _, k := range s.Keys() {
 			if changes := k.Task == ui.Changing || k.Task == ui.Rehearsing; k.Not == "locked" && !changes {

@@ -6,13 +6,14 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/contexts"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Layouts remembers how the user has arranged the screens, also after the console has ended.
 type Layouts interface {
-	Of(contexts.Place) ui.Layout
-	Set(contexts.Place, ui.Layout)
+	Of(contexts.Place) parts.Layout
+	Set(contexts.Place, parts.Layout)
 	// Save writes the changes to a file.
 	Save() error
 }
@@ -35,21 +36,21 @@ func (m *Model) layoutPlace(p place) contexts.Place {
 }
 
 // arrange restores the layout of a new screen.
-func (m *Model) arrange(p place, s ui.Screen) {
+func (m *Model) arrange(p place, s parts.Screen) {
 	if m.cfg.Layouts == nil {
 		return
 	}
-	if _, ok := ui.LayoutOf(s); ok {
-		ui.Arrange(s, m.cfg.Layouts.Of(m.layoutPlace(p)))
+	if _, ok := parts.LayoutOf(s); ok {
+		parts.Arrange(s, m.cfg.Layouts.Of(m.layoutPlace(p)))
 	}
 }
 
 // noteLayout notes the layout of the open screen, so that [Model.keepLayout] finds changes.
-func (m *Model) noteLayout() { m.layout, _ = ui.LayoutOf(m.screen()) }
+func (m *Model) noteLayout() { m.layout, _ = parts.LayoutOf(m.screen()) }
 
 // keepLayout remembers the layout of the open screen if the user has just changed it. A filter counts when it is complete.
 func (m *Model) keepLayout() tea.Cmd {
-	now, ok := ui.LayoutOf(m.screen())
+	now, ok := parts.LayoutOf(m.screen())
 	if !ok || m.cfg.Layouts == nil || m.dialogs.top() != nil || now.Equal(m.layout) {
 		return nil
 	}

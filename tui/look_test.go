@@ -12,8 +12,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
 )
 
 func TestASilentTerminalIsDressedByItsEnvironment(t *testing.T) {

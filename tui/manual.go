@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/manage"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -44,18 +45,18 @@ func lists() (all []place) {
 
 // titles are the names of screens without a tab.
 var titles = map[place]string{
-	{"log", "broker-1"}:      "Log of a node",
-	{"topic", "orders"}:      "A topic",
-	{"group", "billing"}:     "A group",
-	{"records", ""}:          "Records: choose a topic",
-	{"records", "orders"}:    "Records of a topic",
-	{ui.ZnodesScreen, ""}:    "Znodes",
-	{ui.SessionsScreen, ""}:  "Sessions",
-	{"faults", ""}:           "Faults",
-	{"fault", "f1"}:          "A fault",
-	{"drill", "tutorial"}:    "A drill",
-	{"client", "checkout-1"}: "Waits of a client",
-	{"actions", ""}:          "Actions",
+	{"log", "broker-1"}:        "Log of a node",
+	{"topic", "orders"}:        "A topic",
+	{"group", "billing"}:       "A group",
+	{"records", ""}:            "Records: choose a topic",
+	{"records", "orders"}:      "Records of a topic",
+	{parts.ZnodesScreen, ""}:   "Znodes",
+	{parts.SessionsScreen, ""}: "Sessions",
+	{"faults", ""}:             "Faults",
+	{"fault", "f1"}:            "A fault",
+	{"drill", "tutorial"}:      "A drill",
+	{"client", "checkout-1"}:   "Waits of a client",
+	{"actions", ""}:            "Actions",
 }
 
 // KeyTable has the keys of one screen and its parts.
@@ -65,7 +66,7 @@ type KeyTable struct {
 }
 
 // Keys returns the keys of the console and of every screen, for a cluster with this data.
-func Keys(d ui.Data) (console []ui.Key, screens []KeyTable) {
+func Keys(d parts.Data) (console []ui.Key, screens []KeyTable) {
 	m := New(Config{})
 	for _, p := range everyScreen {
 		title := titles[p]
@@ -77,7 +78,7 @@ func Keys(d ui.Data) (console []ui.Key, screens []KeyTable) {
 		}
 		s := m.newScreen(p)
 		s.Update(d)
-		s.Update(ui.Batch{Name: p.arg, Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{{Value: []byte("{}")}}}})
+		s.Update(parts.Batch{Name: p.arg, Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{{Value: []byte("{}")}}}})
 		table := KeyTable{Title: title}
 		for _, press := range []string{"", "right", "right", "enter"} { // the parts of a topic, then an open record
 			k, _ := ui.Find(s.Keys(), press)

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -29,7 +30,7 @@ type Model struct {
 	notice    notice
 	past      past
 	lastFault cluster.Order // caused by this console
-	actions   []ui.Done     // the action log
+	actions   []parts.Done  // the action log
 	outcome   Outcome
 }
 
@@ -48,15 +49,15 @@ func New(cfg Config) *Model {
 		cfg.Interval = time.Second
 	}
 	m := &Model{cfg: cfg, backend: newBackend(cfg), terminal: newTerminal(cfg)}
-	m.screens = map[place]ui.Screen{}
-	m.data = ui.Data{Interval: cfg.Interval, Rates: map[string][]float64{}, Access: access(cfg), Page: 15, Flags: cfg.Flags, Services: cfg.Services}
+	m.screens = map[place]parts.Screen{}
+	m.data = parts.Data{Interval: cfg.Interval, Rates: map[string][]float64{}, Access: access(cfg), Page: 15, Flags: cfg.Flags, Services: cfg.Services}
 	m.goTo(place{screen: "overview"})
 	return m
 }
 
 // access returns why changes and faults are disabled.
-func access(cfg Config) ui.Access {
-	var a ui.Access
+func access(cfg Config) parts.Access {
+	var a parts.Access
 	switch {
 	case cfg.ReadOnly && cfg.Targets:
 		a.NoWrites = notStarted
@@ -143,15 +144,15 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 		return m.toast(msg.Toast)
 	case movedMsg:
 		return m.onMoved(msg)
-	case ui.Done:
+	case parts.Done:
 		return m.onDone(msg)
 	case checked:
 		return m.onChecked(msg)
-	case ui.Planned:
+	case parts.Planned:
 		m.notice = notice{} // removes "Checking the changes."
 		return m.handle(msg.Requests(m.data))
 	case edited:
-		return m.request(ui.AskEdited(m.data, msg.Produce, nil))
+		return m.request(parts.AskEdited(m.data, msg.Produce, nil))
 	case streamed:
 		if msg.ctx.Err() == nil {
 			return m.update(msg.Msg)
@@ -160,9 +161,9 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 		return m.onRun(msg)
 	case examined:
 		return m.onExamined(msg)
-	case ui.Batch, ui.LogLines, ui.Configs, ui.Inspected, ui.Drills, ui.Faults:
+	case parts.Batch, parts.LogLines, parts.Configs, parts.Inspected, parts.Drills, parts.Faults:
 		return m.toScreens(msg)
-	case ui.Znodes:
+	case parts.Znodes:
 		if m.held == nil {
 			return m.toScreens(msg)
 		}
@@ -212,45 +213,45 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 		return m.copyText(r.Text)
 	case ui.Save:
 		return m.backend.save(r)
-	case ui.SaveRecords:
+	case parts.SaveRecords:
 		if err := m.tasks.begin(r); err != nil {
 			return m.refuse(err.Error())
 		}
 		return m.backend.saveRecords(r)
-	case ui.SaveValue:
+	case parts.SaveValue:
 		return m.backend.saveValue(r)
-	case ui.EditRecord:
+	case parts.EditRecord:
 		return m.edit(r)
-	case ui.Tail:
+	case parts.Tail:
 		return m.backend.tail(r.Name, r.Spec)
-	case ui.Untail:
+	case parts.Untail:
 		m.backend.cancel(tailJob(r.Name))
-	case ui.ReadLog:
+	case parts.ReadLog:
 		return m.backend.readLog(r.Node)
-	case ui.Unread:
+	case parts.Unread:
 		m.backend.cancel(logJob(r.Node))
-	case ui.Browse:
+	case parts.Browse:
 		return m.backend.browseZnodes(r.Spec)
-	case ui.Unbrowse:
+	case parts.Unbrowse:
 		m.backend.stopBrowsing()
-	case ui.ReadDrills:
+	case parts.ReadDrills:
 		return m.backend.readDrills()
-	case ui.ReadFaults:
+	case parts.ReadFaults:
 		return m.readFaults(r)
-	case ui.ShowMoment:
+	case parts.ShowMoment:
 		return m.lookInto(r)
-	case ui.StopDrill:
+	case parts.StopDrill:
 		m.backend.cancel(drillTask)
 		return m.toast(ui.Toast{Text: "Stopping the drill and healing the cluster."})
-	case ui.ReadConfigs:
+	case parts.ReadConfigs:
 		return m.backend.readConfigs(r.Topic)
-	case ui.Inspect:
+	case parts.Inspect:
 		return m.backend.inspect(r)
-	case ui.Preview:
+	case parts.Preview:
 		return m.preview(r)
 	case cluster.Order:
 		return m.askFault(r)
-	case ui.Action:
+	case parts.Action:
 		return m.confirmProduction(r)
 	case next:
 		return r()
@@ -270,16 +271,16 @@ type (
 )
 
 // harmless reports whether an action changes nothing in the cluster.
-func harmless(a ui.Action) bool {
+func harmless(a parts.Action) bool {
 	switch a.(type) {
-	case ui.Mark, ui.StartProxy, ui.HealClients:
+	case parts.Mark, parts.StartProxy, parts.HealClients:
 		return true
 	}
 	return false
 }
 
 // confirmProduction asks the user to type the name of a production cluster before a change.
-func (m *Model) confirmProduction(a ui.Action) tea.Cmd {
+func (m *Model) confirmProduction(a parts.Action) tea.Cmd {
 	if !m.cfg.Production || harmless(a) || m.forbidden(a) != "" {
 		return m.do(a)
 	}
@@ -290,12 +291,12 @@ func (m *Model) confirmProduction(a ui.Action) tea.Cmd {
 }
 
 // forbidden returns why an action is not allowed here, empty if it is.
-func (m *Model) forbidden(a ui.Action) string {
+func (m *Model) forbidden(a parts.Action) string {
 	if m.past.shown() {
 		return m.data.Access.NoWrites
 	}
 	switch a.(type) {
-	case cluster.Order, ui.Heal:
+	case cluster.Order, parts.Heal:
 		return m.data.Access.NoFaults
 	case apps.Fault:
 		return m.data.Access.NoClientFaults()
@@ -307,7 +308,7 @@ func (m *Model) forbidden(a ui.Action) string {
 }
 
 // do carries out an action if it is allowed.
-func (m *Model) do(a ui.Action) tea.Cmd {
+func (m *Model) do(a parts.Action) tea.Cmd {
 	if why := m.forbidden(a); why != "" {
 		return m.refuse(why)
 	}
@@ -325,7 +326,7 @@ func (m *Model) refuse(why string) tea.Cmd {
 }
 
 // onDone adds an action to the action log and shows its result.
-func (m *Model) onDone(done ui.Done) tea.Cmd {
+func (m *Model) onDone(done parts.Done) tea.Cmd {
 	var cmd tea.Cmd
 	if first, rest, _ := strings.Cut(done.Result, "\n"); rest != "" {
 		cmd = m.dialogs.push(resultPager(done))
@@ -354,13 +355,13 @@ func (m *Model) onDone(done ui.Done) tea.Cmd {
 
 // onFailed shows the error of an action. If the user typed the action into a form or an editor, this opens again with the
 // same values.
-func (m *Model) onFailed(done ui.Done) tea.Cmd {
+func (m *Model) onFailed(done parts.Done) tea.Cmd {
 	if m.dialogs.top() == nil {
 		if form := m.dialogs.formOf(done.Action); form != nil {
 			return m.dialogs.push(form.Refuse(done.Err))
 		}
 		if o, writes := done.Action.(operate.Produce); writes {
-			return m.request(ui.AskEdited(m.data, o, done.Err))
+			return m.request(parts.AskEdited(m.data, o, done.Err))
 		}
 	}
 	m.backend.refresh()
@@ -368,7 +369,7 @@ func (m *Model) onFailed(done ui.Done) tea.Cmd {
 }
 
 // resultPager shows a result of several lines.
-func resultPager(done ui.Done) *ui.Pager {
+func resultPager(done parts.Done) *ui.Pager {
 	return &ui.Pager{Title: done.Action.Line().String(), Copy: done.Result, Lines: func(int) (all []ui.Line) {
 		for line := range strings.Lines(done.Result) {
 			all = append(all, ui.Plain(strings.TrimSuffix(line, "\n")))
@@ -380,7 +381,7 @@ func resultPager(done ui.Done) *ui.Pager {
 // watch tells the observer what the open screen needs.
 func (m *Model) watch() {
 	interest := admin.Interest{}
-	if s, ok := m.screen().(ui.Interested); ok {
+	if s, ok := m.screen().(parts.Interested); ok {
 		interest = s.Interest()
 	}
 	m.backend.setInterest(interest)

@@ -13,6 +13,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/manage"
 	"kdrill/tui/nodes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -59,9 +60,9 @@ func commands() []command {
 		{"groups group", "all consumer groups, or one", groupNames, opensNamed("groups", "group")},
 		{"records tail", "new records of a topic", topicNames, opens("records")},
 		{"timeline events", "events of the cluster", nil, opens("timeline")},
-		{"zookeeper zk coordinators", "ZooKeeper nodes, or the controllers of KRaft", nil, opens(ui.CoordinatorsScreen)},
+		{"zookeeper zk coordinators", "ZooKeeper nodes, or the controllers of KRaft", nil, opens(parts.CoordinatorsScreen)},
 		{"znodes znode", "all znodes, or one", znodePaths, openZnode},
-		{"sessions", "ZooKeeper sessions and their owners", nil, opens(ui.SessionsScreen)},
+		{"sessions", "ZooKeeper sessions and their owners", nil, opens(parts.SessionsScreen)},
 		{"faults fault", "what happened, who had to wait, and how long", nil, opensNamed("faults", "fault")},
 		{"drills drill", "rehearse failures, and see the results", nil, opensNamed("drills", "drill")},
 		{"clients client applications", "applications that use the proxy, or the waits of one", clientNames, opensNamed("clients", "client")},
@@ -73,14 +74,14 @@ func commands() []command {
 		{"ctx context", "switch to another cluster", clusterNames, (*Model).changeContext},
 		{"heal", "undo all faults, or the faults of a node", nodeNames, func(m *Model, arg string) tea.Cmd {
 			if m.data.Access.NoFaults != "" && arg == "" && len(m.data.Apps.Faults) > 0 {
-				return m.do(ui.HealClients{})
+				return m.do(parts.HealClients{})
 			}
 			if m.data.Access.NoFaults != "" {
 				return m.toast(ui.Toast{Text: "heal: " + m.data.Access.NoFaults, Role: themes.Warn})
 			}
-			return m.do(ui.Heal{Nodes: strings.Fields(arg)})
+			return m.do(parts.Heal{Nodes: strings.Fields(arg)})
 		}},
-		{"elect", "elect the preferred leaders of all partitions", nil, func(m *Model, _ string) tea.Cmd { return m.handle(ui.AskElect(m.data, nil)) }},
+		{"elect", "elect the preferred leaders of all partitions", nil, func(m *Model, _ string) tea.Cmd { return m.handle(parts.AskElect(m.data, nil)) }},
 		{"theme", "change the colours: dark, light or plain", func(*Model) []string { return []string{themes.Dark, themes.Light, themes.Plain} }, (*Model).changeTheme},
 		{"help", "help for this screen", nil, func(m *Model, _ string) tea.Cmd { return m.dialogs.push(m.help()) }},
 		{"quit q", "leave the console", nil, func(m *Model, _ string) tea.Cmd {
@@ -94,7 +95,7 @@ func commands() []command {
 		if node == "" || strings.TrimSpace(what) == "" {
 			return m.toast(ui.Toast{Text: "Name the node and the fault: :mark broker-1 pulled the plug", Role: themes.Warn})
 		}
-		return m.do(ui.Mark{Node: node, What: strings.TrimSpace(what)})
+		return m.do(parts.Mark{Node: node, What: strings.TrimSpace(what)})
 	}})
 	for _, k := range manage.Kinds {
 		if k.Example == "" {
@@ -117,7 +118,7 @@ func (m *Model) measure(topic string) tea.Cmd {
 			missing = "there is no topic " + topic
 		}
 	}
-	key := ui.MeasureKey(m.data, topic, missing)
+	key := parts.MeasureKey(m.data, topic, missing)
 	return m.handle(key.Press())
 }
 
@@ -142,7 +143,7 @@ func nodeNames(m *Model) []string {
 
 // seenNodes returns all nodes, also those that kdrill did not start.
 func seenNodes(m *Model) (names []string) {
-	for _, n := range ui.Nodes(m.data) {
+	for _, n := range parts.Nodes(m.data) {
 		names = append(names, n.Name)
 	}
 	return names
@@ -152,7 +153,7 @@ func openZnode(m *Model, arg string) tea.Cmd {
 	if arg != "" {
 		arg = path.Clean("/" + arg)
 	}
-	return m.goTo(place{ui.ZnodesScreen, arg})
+	return m.goTo(place{parts.ZnodesScreen, arg})
 }
 
 // znodePaths returns suggestions; the user can type any other path.
@@ -392,7 +393,7 @@ func (p *palette) Update(msg tea.Msg) {
 }
 
 // Box implements ui.Overlay.
-func (p *palette) Box(f ui.Frame) ui.Box {
+func (p *palette) Box(f ui.Area) ui.Box {
 	list := p.suggestions()
 	from := max(0, min(p.at-mostSuggestions+1, len(list)-mostSuggestions))
 	shown := list[from:min(from+mostSuggestions, len(list))]

@@ -15,6 +15,7 @@ import (
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -58,11 +59,11 @@ var errUnrecorded = errors.New("this is not part of recordings")
 
 // unrecorded explains why a screen has no past.
 var unrecorded = map[string]string{
-	"log":             "The logs of nodes are not recorded.",
-	"clients":         "The clients of the proxy are not recorded. The Timeline has their waits.",
-	"client":          "The clients of the proxy are not recorded. The Timeline has their waits.",
-	ui.ZnodesScreen:   "The contents of znodes are not recorded.",
-	ui.SessionsScreen: "The sessions of ZooKeeper are not recorded.",
+	"log":                "The logs of nodes are not recorded.",
+	"clients":            "The clients of the proxy are not recorded. The Timeline has their waits.",
+	"client":             "The clients of the proxy are not recorded. The Timeline has their waits.",
+	parts.ZnodesScreen:   "The contents of znodes are not recorded.",
+	parts.SessionsScreen: "The sessions of ZooKeeper are not recorded.",
 }
 
 // unrecorded returns why the open screen cannot show the past, empty if it can or need not.
@@ -83,10 +84,10 @@ func (m *Model) answerPast(r ui.Request) tea.Msg {
 		return nil
 	}
 	switch r := r.(type) {
-	case ui.ReadConfigs:
-		return ui.Configs{Topic: r.Topic, Err: errUnrecorded}
-	case ui.Tail:
-		return ui.Batch{Name: r.Name, Ended: true, Err: errUnrecorded}
+	case parts.ReadConfigs:
+		return parts.Configs{Topic: r.Topic, Err: errUnrecorded}
+	case parts.Tail:
+		return parts.Batch{Name: r.Name, Ended: true, Err: errUnrecorded}
 	}
 	return nil
 }
@@ -188,7 +189,7 @@ func (p *past) scroll(now time.Time, replay bool) {
 	}
 	l := &p.lanes
 	if l.length == 0 {
-		*l = lanes{now, ui.LaneTime}
+		*l = lanes{now, parts.LaneTime}
 	}
 	if at := p.At(); at.After(l.until) || at.Before(l.until.Add(-l.length)) {
 		l.until = at.Add(l.length / 2)
@@ -202,8 +203,8 @@ func (p *past) scroll(now time.Time, replay bool) {
 const leastLanes = 30 * time.Second
 
 // lookInto shows the overview at the begin of a fault that took a while. The lanes are short enough to see its course.
-func (m *Model) lookInto(r ui.ShowMoment) tea.Cmd {
-	length := min(max(3*r.Took, leastLanes), ui.LaneTime)
+func (m *Model) lookInto(r parts.ShowMoment) tea.Cmd {
+	length := min(max(3*r.Took, leastLanes), parts.LaneTime)
 	m.past.lanes = lanes{r.At.Add(length * 5 / 6), length}
 	return tea.Batch(m.goTo(place{screen: "overview"}), m.look(r.At, 0))
 }
@@ -216,7 +217,7 @@ func (m *Model) showPast() {
 	if d.Status != nil {
 		d.Snapshot = d.Snapshot.Without(fault.Missing(d.Status)...)
 	}
-	d.Past = &ui.Past{Since: m.past.From, Until: m.past.lanes.until, Length: m.past.lanes.length, Later: m.past.Later}
+	d.Past = &parts.Past{Since: m.past.From, Until: m.past.lanes.until, Length: m.past.lanes.length, Later: m.past.Later}
 	d.Health = admin.Check(d.Snapshot)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	addRates(&d, d.Snapshot)
@@ -224,7 +225,7 @@ func (m *Model) showPast() {
 	if m.cfg.Replay {
 		why = "this is a recording"
 	}
-	d.Access = ui.Access{NoFaults: why, NoWrites: why}
+	d.Access = parts.Access{NoFaults: why, NoWrites: why}
 	m.data = d
 	m.stopwatch = stopwatch{clocks: recovery.Clocks(d.Status), past: true}
 }
@@ -254,7 +255,7 @@ func (m *Model) renewScreens() {
 }
 
 // line shows the moment within the recording, and the recorded faults. The overview has the moment on its lanes.
-func (p *past) line(d ui.Data, now time.Time, replay, lanes bool, t themes.Theme, width int) ui.Line {
+func (p *past) line(d parts.Data, now time.Time, replay, lanes bool, t themes.Theme, width int) ui.Line {
 	word, back := "PAST", "now"
 	if replay {
 		word, back = "RECORDED", ""

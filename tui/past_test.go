@@ -10,12 +10,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/recording"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
 )
 
 // fakePast has a moment each ten seconds. In the middle, broker-2 was killed.
-type fakePast struct{ moments []ui.Data }
+type fakePast struct{ moments []parts.Data }
 
 func newPast() fakePast {
 	var p fakePast
@@ -117,13 +118,13 @@ func TestNothingChangesThePast(t *testing.T) {
 			for _, k := range c.model.screen().Keys() {
 				if k.Task == ui.Changing && k.Not == "" {
 					for _, r := range k.Press() {
-						if a, ok := r.(ui.Action); ok && c.model.forbidden(a) == "" {
+						if a, ok := r.(parts.Action); ok && c.model.forbidden(a) == "" {
 							t.Errorf("%v: %s changes the past", p, k.Keys)
 						}
 					}
 				}
 			}
-			c.run(c.model.do(ui.StartProxy{}))
+			c.run(c.model.do(parts.StartProxy{}))
 			c.settle()
 			for _, done := range c.fake.actions {
 				t.Errorf("%v: %s", p, done)

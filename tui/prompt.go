@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -11,11 +12,11 @@ import (
 type prompt struct {
 	input  ui.Input
 	before string
-	target ui.Filterable
+	target parts.Filterable
 }
 
 func (m *Model) openFilter() []ui.Request {
-	target := m.screen().(ui.Filterable)
+	target := m.screen().(parts.Filterable)
 	return []ui.Request{ui.Ask{Overlay: &prompt{input: ui.NewInput(target.Filter()), before: target.Filter(), target: target}}}
 }
 
@@ -26,7 +27,7 @@ func (p *prompt) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 		p.target.SetFilter(p.before)
 		return true, nil
 	case "enter":
-		if s, ok := p.target.(ui.Searcher); ok {
+		if s, ok := p.target.(parts.Searcher); ok {
 			requests, ok := s.Search()
 			return ok, requests
 		}
@@ -47,10 +48,10 @@ func (p *prompt) Update(msg tea.Msg) {
 }
 
 // Box implements ui.Overlay.
-func (p *prompt) Box(f ui.Frame) ui.Box {
+func (p *prompt) Box(f ui.Area) ui.Box {
 	line := ui.Line{}.Gap(1).Add(themes.Accent, "/")
 	line = append(line, p.input.Line(themes.Text, max(10, f.Width-50), true)...)
-	if _, ok := p.target.(ui.Searcher); ok {
+	if _, ok := p.target.(parts.Searcher); ok {
 		return ui.Box{Lines: []ui.Line{recordFilters(), line}, Bottom: true}
 	}
 	if f.Width >= 90 {

@@ -19,6 +19,7 @@ import (
 	"kdrill/tui/nodelog"
 	"kdrill/tui/nodes"
 	"kdrill/tui/overview"
+	"kdrill/tui/parts"
 	"kdrill/tui/records"
 	"kdrill/tui/sessions"
 	"kdrill/tui/timeline"
@@ -44,14 +45,14 @@ var tabs = []tab{
 	{"groups", "Groups"},
 	{"records", "Records"},
 	{"timeline", "Timeline"},
-	{ui.CoordinatorsScreen, "ZooKeeper"},
+	{parts.CoordinatorsScreen, "ZooKeeper"},
 	{"drills", "Drills"},
 	{"clients", "Clients"},
 	{"manage", "Manage"},
 }
 
 // parents are the tabs of the screens that have no tab.
-var parents = map[string]string{"topic": "topics", "group": "groups", "log": "nodes", "actions": "overview", "drill": "drills", "faults": "timeline", "fault": "timeline", "client": "clients", ui.ZnodesScreen: ui.CoordinatorsScreen, ui.SessionsScreen: ui.CoordinatorsScreen}
+var parents = map[string]string{"topic": "topics", "group": "groups", "log": "nodes", "actions": "overview", "drill": "drills", "faults": "timeline", "fault": "timeline", "client": "clients", parts.ZnodesScreen: parts.CoordinatorsScreen, parts.SessionsScreen: parts.CoordinatorsScreen}
 
 // parentOf returns the tab of a screen that has none itself.
 func parentOf(screen string) (string, bool) {
@@ -71,7 +72,7 @@ func (p place) tab() string {
 }
 
 // newScreen returns a new screen for a place, nil if there is no screen of that name.
-func (m *Model) newScreen(p place) ui.Screen {
+func (m *Model) newScreen(p place) parts.Screen {
 	switch p.screen {
 	case "overview":
 		return overview.New()
@@ -94,11 +95,11 @@ func (m *Model) newScreen(p place) ui.Screen {
 		return records.New(p.arg)
 	case "timeline":
 		return timeline.New()
-	case ui.CoordinatorsScreen:
+	case parts.CoordinatorsScreen:
 		return coordinators.New()
-	case ui.ZnodesScreen:
+	case parts.ZnodesScreen:
 		return znodes.New(p.arg)
-	case ui.SessionsScreen:
+	case parts.SessionsScreen:
 		return sessions.New()
 	case "drills":
 		return drills.NewList()
@@ -130,14 +131,14 @@ const keptScreens = 40
 type route struct {
 	history []place
 	at      int // the open place in history
-	screens map[place]ui.Screen
-	order   []place   // of screens, the most recently opened last
-	layout  ui.Layout // of the open screen, as it is remembered
+	screens map[place]parts.Screen
+	order   []place      // of screens, the most recently opened last
+	layout  parts.Layout // of the open screen, as it is remembered
 }
 
 func (r *route) here() place { return r.history[r.at] }
 
-func (r *route) screen() ui.Screen { return r.screens[r.here()] }
+func (r *route) screen() parts.Screen { return r.screens[r.here()] }
 
 // load creates the screen of a place if it was not kept. It returns false if there is no such screen.
 func (m *Model) load(p place) bool {
@@ -205,7 +206,7 @@ func (m *Model) leave() tea.Cmd {
 	if len(m.history) == 0 {
 		return nil
 	}
-	if v, ok := m.screen().(ui.Visited); ok {
+	if v, ok := m.screen().(parts.Visited); ok {
 		return m.handle(v.Leave())
 	}
 	return nil
@@ -213,7 +214,7 @@ func (m *Model) leave() tea.Cmd {
 
 func (m *Model) enter() tea.Cmd {
 	cmds := []tea.Cmd{m.toScreen(m.data)}
-	if v, ok := m.screen().(ui.Visited); ok {
+	if v, ok := m.screen().(parts.Visited); ok {
 		cmds = append(cmds, m.handle(v.Enter()))
 	}
 	m.watch()

@@ -13,7 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/tui/testkit/screen"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/testkit/uitest"
 )
 
 // await waits until text is on the screen.

@@ -17,6 +17,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -31,7 +32,7 @@ func (b *backend) save(s ui.Save) tea.Cmd {
 // mostSaved limits the size of a key or a value in a file of records.
 const mostSaved = 64 << 20
 
-func (b *backend) saveRecords(s ui.SaveRecords) tea.Cmd {
+func (b *backend) saveRecords(s parts.SaveRecords) tea.Cmd {
 	save := b.toFile(s.Name, func(w io.Writer) error {
 		ctx := b.start(saveTask)
 		defer b.cancel(saveTask)
@@ -45,7 +46,7 @@ func (b *backend) saveRecords(s ui.SaveRecords) tea.Cmd {
 	return func() tea.Msg { return savedMsg{save().(ui.Toast)} }
 }
 
-func (b *backend) export(ctx context.Context, s ui.SaveRecords, out *records.Export) error {
+func (b *backend) export(ctx context.Context, s parts.SaveRecords, out *records.Export) error {
 	if len(s.Only) == 0 {
 		return b.readAgain(ctx, s.Spec, out.Write)
 	}
@@ -82,7 +83,7 @@ func (b *backend) readAgain(ctx context.Context, spec records.Spec, f func(recor
 	return tail.Each(ctx, f)
 }
 
-func (b *backend) saveValue(s ui.SaveValue) tea.Cmd {
+func (b *backend) saveValue(s parts.SaveValue) tea.Cmd {
 	return b.toFile(fmt.Sprintf("%s-%d-%d.value", s.Topic, s.Partition, s.Offset), func(w io.Writer) error {
 		if b.kafka == nil {
 			return errNoCluster

@@ -13,6 +13,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/records"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -73,10 +74,10 @@ func TestASaveOfRecordsCanBeStopped(t *testing.T) {
 	cluster := silent{asked: make(chan bool)}
 	m.backend.kafka = cluster
 	said := make(chan tea.Msg, 1)
-	save := m.request(ui.SaveRecords{Name: "orders.jsonl"})
+	save := m.request(parts.SaveRecords{Name: "orders.jsonl"})
 	go func() { said <- save() }()
 	<-cluster.asked
-	if m.request(ui.SaveRecords{Name: "orders.csv"}); !strings.Contains(m.notice.Text, "records are already being saved") || m.tasks.notStoppable() != "" {
+	if m.request(parts.SaveRecords{Name: "orders.csv"}); !strings.Contains(m.notice.Text, "records are already being saved") || m.tasks.notStoppable() != "" {
 		t.Errorf("%+v", m.notice)
 	}
 	m.stopTask()

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -16,21 +17,21 @@ import (
 // begins with "not" returns why a key has no effect here, or an empty string if the key works.
 
 func (r *route) notFilterable() string {
-	if _, ok := r.screen().(ui.Filterable); !ok {
+	if _, ok := r.screen().(parts.Filterable); !ok {
 		return "this screen has no rows to filter"
 	}
 	return ""
 }
 
 func (r *route) notSelected() string {
-	if s, ok := r.screen().(ui.Selector); !ok || s.Selection() == "" {
+	if s, ok := r.screen().(parts.Selector); !ok || s.Selection() == "" {
 		return "nothing is selected here"
 	}
 	return ""
 }
 
 func (r *route) notRaw() string {
-	if s, ok := r.screen().(ui.Rawer); !ok || s.Raw() == nil {
+	if s, ok := r.screen().(parts.Rawer); !ok || s.Raw() == nil {
 		return "nothing is selected here"
 	}
 	return ""
@@ -38,7 +39,7 @@ func (r *route) notRaw() string {
 
 // selectedName returns the name of the selected row, or of the screen.
 func (r *route) selectedName() string {
-	if s, ok := r.screen().(ui.Selector); ok && s.Selection() != "" && ui.Width(s.Selection()) < 60 {
+	if s, ok := r.screen().(parts.Selector); ok && s.Selection() != "" && ui.Width(s.Selection()) < 60 {
 		return s.Selection()
 	}
 	return r.here().screen
@@ -46,7 +47,7 @@ func (r *route) selectedName() string {
 
 // chosenName is the title of the menu: the selected row, or how many rows are marked.
 func (r *route) chosenName() string {
-	if s, ok := r.screen().(ui.Chooser); ok && len(s.Chosen()) > 1 {
+	if s, ok := r.screen().(parts.Chooser); ok && len(s.Chosen()) > 1 {
 		return fmt.Sprintf("%d marked", len(s.Chosen()))
 	}
 	return r.selectedName()
@@ -54,7 +55,7 @@ func (r *route) chosenName() string {
 
 // showRaw shows the selected row as JSON.
 func (r *route) showRaw() []ui.Request {
-	text, err := json.MarshalIndent(r.screen().(ui.Rawer).Raw(), "", "  ")
+	text, err := json.MarshalIndent(r.screen().(parts.Rawer).Raw(), "", "  ")
 	if err != nil {
 		return []ui.Request{ui.Toast{Text: err.Error(), Role: themes.Bad}}
 	}
@@ -68,10 +69,10 @@ func (r *route) showRaw() []ui.Request {
 }
 
 func (r *route) copySelection() []ui.Request {
-	if s, ok := r.screen().(ui.Chooser); ok {
+	if s, ok := r.screen().(parts.Chooser); ok {
 		return []ui.Request{ui.Copy{Text: strings.Join(s.Chosen(), "\n")}}
 	}
-	return []ui.Request{ui.Copy{Text: r.screen().(ui.Selector).Selection()}}
+	return []ui.Request{ui.Copy{Text: r.screen().(parts.Selector).Selection()}}
 }
 
 // hasTab reports whether the open screen has a tab. If it has, q quits the console.

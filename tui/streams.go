@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/internal/sleep"
-	"kdrill/tui/ui"
+	"kdrill/tui/parts"
 )
 
 var errNoLogs = errors.New("kdrill did not start this node, so it cannot read its log")
@@ -20,13 +20,13 @@ func tailJob(name string) job { return job{"tail", name} }
 func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 	b.cancel(tailJob(name))
 	if b.kafka == nil {
-		return answer(ui.Batch{Name: name, Ended: true, Err: errNoCluster})
+		return answer(parts.Batch{Name: name, Ended: true, Err: errNoCluster})
 	}
 	ctx := b.start(tailJob(name))
 	return func() tea.Msg {
 		t, err := b.kafka.Tail(ctx, spec)
 		if err != nil {
-			return streamed{ctx, ui.Batch{Name: name, Ended: true, Err: err}}
+			return streamed{ctx, parts.Batch{Name: name, Ended: true, Err: err}}
 		}
 		ended := make(chan error, 1)
 		b.ending.Go(func() { ended <- t.Run(ctx) })
@@ -34,10 +34,10 @@ func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 			if ctx.Err() != nil {
 				continue
 			}
-			b.send(streamed{ctx, ui.Batch{Name: name, Batch: batch}})
+			b.send(streamed{ctx, parts.Batch{Name: name, Batch: batch}})
 			sleep.For(ctx, 3*frameTime)
 		}
-		return streamed{ctx, ui.Batch{Name: name, Ended: true, Err: <-ended}}
+		return streamed{ctx, parts.Batch{Name: name, Ended: true, Err: <-ended}}
 	}
 }
 
@@ -58,7 +58,7 @@ func logJob(node string) job { return job{"log", node} }
 // readLog reads the end of a node's log and follows it.
 func (b *backend) readLog(node string) tea.Cmd {
 	if b.nodes == nil {
-		return answer(ui.LogLines{Node: node, Err: errNoLogs})
+		return answer(parts.LogLines{Node: node, Err: errNoLogs})
 	}
 	ctx := b.start(logJob(node))
 	lines := make(chan string, 256)
@@ -79,11 +79,11 @@ func (b *backend) readLog(node string) tea.Cmd {
 	})
 	return func() tea.Msg {
 		for batch := range batches(ctx, lines) {
-			b.send(ui.LogLines{Node: node, Lines: batch})
+			b.send(parts.LogLines{Node: node, Lines: batch})
 		}
 		select {
 		case err := <-ended:
-			return ui.LogLines{Node: node, Err: err}
+			return parts.LogLines{Node: node, Err: err}
 		default:
 			return nil
 		}

@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -65,7 +66,7 @@ func (t *tasks) begin(r ui.Request) error {
 			return errors.New("records are already being copied, ctrl+x stops this")
 		}
 		t.copying = "starting"
-	case ui.SaveRecords:
+	case parts.SaveRecords:
 		if t.saving != "" {
 			return errors.New("records are already being saved, ctrl+x stops this")
 		}
@@ -75,7 +76,7 @@ func (t *tasks) begin(r ui.Request) error {
 }
 
 // end ends the task of an action, if it was one.
-func (t *tasks) end(a ui.Action) {
+func (t *tasks) end(a parts.Action) {
 	switch a := a.(type) {
 	case cluster.Order:
 		if a.Rolling() {
@@ -183,7 +184,7 @@ func (m *Model) stopTask() []ui.Request {
 	case m.tasks.saving != "":
 		m.backend.cancel(saveTask)
 	default:
-		return []ui.Request{ui.Preview{Title: "Stop these moves", Verb: "Stop the move", Of: operate.CancelMoves{Moving: m.tasks.move.partitions}}}
+		return []ui.Request{parts.Preview{Title: "Stop these moves", Verb: "Stop the move", Of: operate.CancelMoves{Moving: m.tasks.move.partitions}}}
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -46,7 +47,7 @@ func (m *Model) draw() string {
 	title := ui.Justify(append(ui.Line{}.Gap(1), left...), right.Gap(1), m.width)
 	lines = append(lines, title.Render(m.theme, m.width))
 	if why := m.unrecorded(); why != "" {
-		lines = append(lines, ui.Note(f, themes.Dim, why))
+		lines = append(lines, ui.Note(f.Area(), themes.Dim, why))
 	} else {
 		lines = append(lines, m.screen().View(f))
 	}
@@ -83,8 +84,8 @@ func (m *Model) bodyHeight() int {
 	return max(n, 1)
 }
 
-func (m *Model) frame() ui.Frame {
-	return ui.Frame{Data: m.data, Theme: m.theme, Width: m.width, Height: m.bodyHeight()}
+func (m *Model) frame() parts.Frame {
+	return parts.Frame{Data: m.data, Theme: m.theme, Width: m.width, Height: m.bodyHeight()}
 }
 
 // leastHealth is the least number of cells for the health of the cluster.
@@ -236,7 +237,7 @@ func (m *Model) tabTitle(s tab) string {
 
 // longTitle returns the title of a tab. The one of the coordinators depends on where the cluster keeps its metadata.
 func (m *Model) longTitle(s tab) string {
-	if s.name == ui.CoordinatorsScreen && m.data.Snapshot != nil && m.data.Snapshot.Mode == admin.ModeKRaft {
+	if s.name == parts.CoordinatorsScreen && m.data.Snapshot != nil && m.data.Snapshot.Mode == admin.ModeKRaft {
 		return "KRaft"
 	}
 	return s.title

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"kdrill/tui"
+	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
 )
 
 // common is how many screens must share a key, so that the page lists it once under "Lists".

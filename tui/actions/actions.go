@@ -9,19 +9,20 @@ import (
 	"strconv"
 
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen is the action log.
 type Screen struct {
-	data  ui.Data
+	data  parts.Data
 	table ui.Table
-	done  []ui.Done
+	done  []parts.Done
 }
 
 // New returns the screen with the previous actions.
-func New(done []ui.Done) *Screen {
-	s := &Screen{done: append([]ui.Done(nil), done...), table: ui.NewTable(
+func New(done []parts.Done) *Screen {
+	s := &Screen{done: append([]parts.Done(nil), done...), table: ui.NewTable(
 		ui.Column{Title: "time", Min: 8},
 		ui.Column{Title: "", Min: 6},
 		ui.Column{Title: "command line", Min: 30, Fill: true},
@@ -32,10 +33,10 @@ func New(done []ui.Done) *Screen {
 	return s
 }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
 // Selection returns the selected command line.
@@ -54,23 +55,23 @@ func (s *Screen) selected() int {
 	return -1
 }
 
-func result(d ui.Done) ui.Cell {
+func result(d parts.Done) ui.Cell {
 	if d.Err != nil {
 		return ui.Cell{Text: d.Err.Error(), Role: themes.Bad}
 	}
 	return ui.Cell{Text: d.Result, Role: themes.Dim}
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		first := s.data.Now.IsZero()
 		s.data = msg
 		if first {
 			s.fill()
 		}
-	case ui.Done:
+	case parts.Done:
 		s.done = append(s.done, msg)
 		s.fill()
 	}
@@ -86,10 +87,10 @@ func (s *Screen) fill() {
 		}
 		rows[i] = ui.Row{ID: strconv.Itoa(i), Cells: []ui.Cell{{Text: s.data.Clock(d.At)[:8], Role: themes.Dim}, word, {Text: s.data.Line(d.Action)}, result(d)}}
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	none := ""
 	if s.Selection() == "" {
@@ -101,12 +102,12 @@ func (s *Screen) Keys() []ui.Key {
 	return s.table.With(keys)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(ui.Frame) (left, right ui.Line) { return s.table.Heading("Actions"), nil }
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Heading("Actions"), nil }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
-	return ui.About(f, &s.table, func(p *ui.Pane) {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	return parts.About(f, &s.table, func(p *parts.Pane) {
 		if i := s.selected(); i >= 0 {
 			of := result(s.done[i])
 			p.Note(themes.Key, s.Selection())

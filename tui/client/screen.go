@@ -9,13 +9,14 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen lists the waits of a client, the newest first. Waits of several partitions with the same cause share a row.
 type Screen struct {
 	of    string // identity or name of the client
-	data  ui.Data
+	data  parts.Data
 	table ui.Table
 	waits []waits.Group
 	seen  []apps.Client // the clients with this name
@@ -36,9 +37,9 @@ func New(of string) *Screen {
 	)}
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil
 	}
@@ -52,7 +53,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		rows = append(rows, row(d, &s.waits[i]))
 	}
 	s.table.Empty = "This client had no wait of half a second or more."
-	s.table.SetRows(rows, d)
+	s.table.SetRows(rows, d.Now, d.Page)
 	return nil
 }
 
@@ -76,7 +77,7 @@ func (s *Screen) read() {
 	})
 }
 
-func row(d ui.Data, w *waits.Group) ui.Row {
+func row(d parts.Data, w *waits.Group) ui.Row {
 	took := ui.Cell{Text: human.Seconds(w.Took()), Order: w.Seconds, Role: themes.Strong}
 	if w.Open {
 		took.Role = themes.Bad
@@ -90,19 +91,19 @@ func row(d ui.Data, w *waits.Group) ui.Row {
 	}}
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	switch {
 	case len(s.seen) == 0 && f.Apps.Address == "":
-		return ui.Note(f, themes.Dim, "No proxy runs. The screen Clients starts one.")
+		return ui.Note(f.Area(), themes.Dim, "No proxy runs. The screen Clients starts one.")
 	case len(s.seen) == 0:
-		return ui.Note(f, themes.Dim, "No client "+s.of+" has used the proxy since it started.")
+		return ui.Note(f.Area(), themes.Dim, "No client "+s.of+" has used the proxy since it started.")
 	}
-	return ui.About(f, &s.table, s.detail)
+	return parts.About(f, &s.table, s.detail)
 }
 
 // detail shows the parts of the selected wait, its partitions, and the requests of the client meanwhile.
-func (s *Screen) detail(p *ui.Pane) {
+func (s *Screen) detail(p *parts.Pane) {
 	i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() })
 	if i < 0 {
 		return
@@ -130,8 +131,8 @@ func (s *Screen) detail(p *ui.Pane) {
 	p.Steps("Meanwhile", w.Steps)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	name := s.of
 	if len(s.seen) > 0 {
 		name = s.seen[0].Name()
@@ -140,10 +141,10 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 	return append(ui.Line{}.Dim("Clients > "), s.table.Heading(name)...), right
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key { return s.table.Keys() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string {
 	if len(s.seen) == 0 {
 		return ""
@@ -151,13 +152,13 @@ func (s *Screen) Selection() string {
 	return s.seen[0].Name()
 }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() }); i >= 0 {
 		return s.waits[i].Wait

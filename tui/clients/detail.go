@@ -10,12 +10,13 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // begin explains the next step while there are no clients: start the proxy, or use its address.
-func (s *Screen) begin(f ui.Frame) string {
-	p := &ui.Pane{Frame: f}
+func (s *Screen) begin(f parts.Frame) string {
+	p := &parts.Pane{Frame: f}
 	p.Gap()
 	n, found := proxyOf(f.Data)
 	switch {
@@ -44,7 +45,7 @@ func (s *Screen) begin(f ui.Frame) string {
 }
 
 // detail shows the facts about the selected client that do not fit into its row, and its latest steps.
-func (s *Screen) detail(p *ui.Pane) {
+func (s *Screen) detail(p *parts.Pane) {
 	c, ok := s.selected()
 	if !ok {
 		return

@@ -10,12 +10,13 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen lists the clients. The ones that wait come first, and the ones that have disconnected last.
 type Screen struct {
-	data  ui.Data
+	data  parts.Data
 	table ui.Table
 	// faulty shows only clients that wait.
 	faulty bool
@@ -36,9 +37,9 @@ func New() *Screen {
 	)}
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if d, ok := msg.(ui.Data); ok {
+	if d, ok := msg.(parts.Data); ok {
 		s.data = d
 		s.fill()
 	}
@@ -60,7 +61,7 @@ func (s *Screen) fill() {
 		}
 	}
 	s.table.Empty = "No client waits. Press F to see all."
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 // The order of the rows.
@@ -156,16 +157,16 @@ func (s *Screen) now(c *apps.Client) ui.Cell {
 	return ui.Cell{Text: "ok", Role: themes.Good}
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	if len(f.Apps.Clients) == 0 {
 		return s.begin(f)
 	}
-	return ui.About(f, &s.table, s.detail)
+	return parts.About(f, &s.table, s.detail)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Clients")
 	if f.Apps.Address == "" {
 		return left, nil
@@ -201,7 +202,7 @@ func (s *Screen) waiting() (n int) {
 	return n
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	runs, hint := "", "start the proxy"
 	if n, found := proxyOf(s.data); found && n.State.Runs() {
@@ -221,12 +222,12 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	proxy, _ := proxyOf(s.data)
 	return s.table.With([]ui.Key{
-		{Keys: "x", Does: "cause a fault for the client: brokers are gone or slow, requests fail", Task: ui.Rehearsing, Hint: "hurt", Not: hurt, Act: func() []ui.Request { return ui.HurtClient(s.data, c) }},
-		{Keys: "H", Does: "end all faults for clients", Task: ui.Rehearsing, Hint: "heal", Not: heals, Act: func() []ui.Request { return []ui.Request{ui.HealClients{Proxy: proxy.Name}} }},
+		{Keys: "x", Does: "cause a fault for the client: brokers are gone or slow, requests fail", Task: ui.Rehearsing, Hint: "hurt", Not: hurt, Act: func() []ui.Request { return parts.HurtClient(s.data, c) }},
+		{Keys: "H", Does: "end all faults for clients", Task: ui.Rehearsing, Hint: "heal", Not: heals, Act: func() []ui.Request { return []ui.Request{parts.HealClients{Proxy: proxy.Name}} }},
 		{Keys: "enter d", Does: "explain its waits", Hint: "why it waited", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "client", Arg: c.Identity.String()}}
 		}},
-		{Keys: "n", Does: "start the proxy for applications", Task: ui.Rehearsing, Hint: hint, Not: runs, Act: func() []ui.Request { return []ui.Request{ui.StartProxy{}} }},
+		{Keys: "n", Does: "start the proxy for applications", Task: ui.Rehearsing, Hint: hint, Not: runs, Act: func() []ui.Request { return []ui.Request{parts.StartProxy{}} }},
 		{Keys: "F", Does: "show only clients that wait, or all", Act: func() []ui.Request {
 			s.faulty = !s.faulty
 			s.fill()
@@ -236,7 +237,7 @@ func (s *Screen) Keys() []ui.Key {
 }
 
 // proxyOf returns the node of the proxy.
-func proxyOf(d ui.Data) (n cluster.NodeStatus, found bool) {
+func proxyOf(d parts.Data) (n cluster.NodeStatus, found bool) {
 	if d.Status != nil {
 		n, found = d.Status.Proxy()
 	}
@@ -252,7 +253,7 @@ func (s *Screen) selected() (apps.Client, bool) {
 	return apps.Client{}, false
 }
 
-// Selection implements ui.Selector. Without a client, it is the address that applications need.
+// Selection implements parts.Selector. Without a client, it is the address that applications need.
 func (s *Screen) Selection() string {
 	if c, ok := s.selected(); ok {
 		return c.Name()
@@ -260,16 +261,16 @@ func (s *Screen) Selection() string {
 	return s.data.Apps.Address
 }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if c, ok := s.selected(); ok {
 		return c

@@ -17,12 +17,13 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/majority"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen lists the coordinators.
 type Screen struct {
-	data    ui.Data
+	data    parts.Data
 	table   ui.Table
 	kraft   bool
 	members []admin.Coordinator
@@ -66,22 +67,22 @@ func (s *Screen) columns(kraft bool) {
 	s.table.Empty = "No ZooKeeper node is known yet."
 }
 
-// Interest implements ui.Interested. It needs the answers to mntr.
+// Interest implements parts.Interested. It needs the answers to mntr.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Coordinators: true} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if c, ok := s.selected(); ok {
 		return c
@@ -104,14 +105,14 @@ func (s *Screen) selected() (admin.Coordinator, bool) {
 // name returns the name of a node in the list of nodes.
 func (s *Screen) name(c admin.Coordinator) string {
 	if s.kraft {
-		return ui.KRaftName(s.data, c)
+		return parts.KRaftName(s.data, c)
 	}
-	return ui.CoordinatorName(s.data, c.Address)
+	return parts.CoordinatorName(s.data, c.Address)
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok || d.Snapshot == nil {
 		return nil
 	}
@@ -130,7 +131,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 			notes.Min = 10
 		}
 	}
-	s.table.SetRows(rows, d)
+	s.table.SetRows(rows, d.Now, d.Page)
 	return nil
 }
 
@@ -220,26 +221,26 @@ func latency(c admin.Coordinator) string {
 	}
 }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Keys implements ui.Screen. The keys act on the marked nodes, or on the selected one.
+// Keys implements parts.Screen. The keys act on the marked nodes, or on the selected one.
 func (s *Screen) Keys() []ui.Key {
 	node := s.table.Selection()
-	keys := ui.ZooKeeperKeys(s.data, ui.CoordinatorsScreen)
-	faults := ui.FaultKeys(s.data, node, "", "there is no ZooKeeper node yet")
+	keys := parts.ZooKeeperKeys(s.data, parts.CoordinatorsScreen)
+	faults := parts.FaultKeys(s.data, node, "", "there is no ZooKeeper node yet")
 	if s.table.Marked() > 0 {
-		faults = ui.FaultsKeys(s.data, s.table.Chosen())
+		faults = parts.FaultsKeys(s.data, s.table.Chosen())
 	}
 	keys = append(append(keys, faults...),
-		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: ui.NoNode(s.data, node), Act: func() []ui.Request {
+		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "log", Arg: node}}
 		}})
 	return s.table.With(keys)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	name := "ZooKeeper nodes"
 	if s.kraft {
 		name = "Quorum" // the table also has its observers
@@ -277,22 +278,22 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
-	switch none := ui.NoZooKeeper(f.Data); {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch none := parts.NoZooKeeper(f.Data); {
 	case f.Snapshot == nil:
-		return ui.Note(f, themes.Dim, "Looking for ZooKeeper nodes. They appear here as soon as one of them answers.")
+		return ui.Note(f.Area(), themes.Dim, "Looking for ZooKeeper nodes. They appear here as soon as one of them answers.")
 	case len(s.members) > 0:
 	case f.Snapshot.Problem != "":
-		return ui.Note(f, themes.Bad, ui.Trouble(f.Snapshot.Problem))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble(f.Snapshot.Problem))
 	case none != "" && !s.kraft:
-		return ui.Note(f, themes.Dim, none)
+		return ui.Note(f.Area(), themes.Dim, none)
 	}
-	return ui.About(f, &s.table, s.about)
+	return parts.About(f, &s.table, s.about)
 }
 
 // about adds the facts that do not fit into the row.
-func (s *Screen) about(p *ui.Pane) {
+func (s *Screen) about(p *parts.Pane) {
 	c, ok := s.selected()
 	if !ok {
 		return

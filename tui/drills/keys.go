@@ -6,11 +6,12 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // runKey runs a drill, or some of its cases, after a question.
-func runKey(data ui.Data, d script.Drill, none string, cases []string) ui.Key {
+func runKey(data parts.Data, d script.Drill, none string, cases []string) ui.Key {
 	does, hint := "run the drill", "run"
 	if len(cases) > 0 {
 		does, hint = "run the marked cases", "run marked"
@@ -24,19 +25,19 @@ func runKey(data ui.Data, d script.Drill, none string, cases []string) ui.Key {
 	return ui.Key{Keys: "R", Does: does, Task: ui.Rehearsing, Hint: hint, Not: none, Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: ask(data, d, cases)}} }}
 }
 
-func playing(d ui.Data) bool { return d.Drill != nil && d.Drill.Ended.IsZero() }
+func playing(d parts.Data) bool { return d.Drill != nil && d.Drill.Ended.IsZero() }
 
-func stopKey(data ui.Data) ui.Key {
+func stopKey(data parts.Data) ui.Key {
 	not := ""
 	if !playing(data) {
 		not = "no drill is running"
 	}
-	return ui.Key{Keys: "X", Does: "stop the running drill and heal the cluster", Task: ui.Rehearsing, Hint: "stop", Not: not, Act: func() []ui.Request { return []ui.Request{ui.StopDrill{}} }}
+	return ui.Key{Keys: "X", Does: "stop the running drill and heal the cluster", Task: ui.Rehearsing, Hint: "stop", Not: not, Act: func() []ui.Request { return []ui.Request{parts.StopDrill{}} }}
 }
 
 // ask describes what a drill does to the cluster, and names the user's topics that it writes to.
-func ask(data ui.Data, d script.Drill, cases []string) *ui.Confirm {
-	run := ui.PlayDrill{Drill: word(d), Cases: cases}
+func ask(data parts.Data, d script.Drill, cases []string) *ui.Confirm {
+	run := parts.PlayDrill{Drill: word(d), Cases: cases}
 	for _, c := range d.Cases {
 		if len(cases) > 0 && !slices.Contains(cases, c.Name) {
 			continue

@@ -1,6 +1,6 @@
 // Package drills shows rehearsals: [List] has all drills with their last results, and [Run] has one drill while it runs or afterwards.
 //
-// The drills arrive as [ui.Drills] when a screen opens and when a drill ends. The running drill is a part of the data. Both screens run on the root
+// The drills arrive as [parts.Drills] when a screen opens and when a drill ends. The running drill is a part of the data. Both screens run on the root
 // model's goroutine.
 package drills
 
@@ -15,13 +15,14 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // List is the screen with all drills.
 type List struct {
-	data  ui.Data
-	all   ui.Drills
+	data  parts.Data
+	all   parts.Drills
 	read  bool
 	table ui.Table
 }
@@ -39,23 +40,23 @@ func NewList() *List {
 	return l
 }
 
-// Enter implements ui.Visited.
-func (l *List) Enter() []ui.Request { return []ui.Request{ui.ReadDrills{}} }
+// Enter implements parts.Visited.
+func (l *List) Enter() []ui.Request { return []ui.Request{parts.ReadDrills{}} }
 
-// Leave implements ui.Visited.
+// Leave implements parts.Visited.
 func (l *List) Leave() []ui.Request { return nil }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (l *List) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		l.data = msg
-	case ui.Done:
-		if _, ok := msg.Action.(ui.PlayDrill); ok {
-			return []ui.Request{ui.ReadDrills{}}
+	case parts.Done:
+		if _, ok := msg.Action.(parts.PlayDrill); ok {
+			return []ui.Request{parts.ReadDrills{}}
 		}
 		return nil
-	case ui.Drills:
+	case parts.Drills:
 		l.all, l.read = msg, true
 	default:
 		return nil
@@ -71,7 +72,7 @@ func (l *List) Update(msg any) []ui.Request {
 			{Text: d.Name, Role: themes.Strong}, {Text: human.Count(int64(len(d.Cases))), Order: float64(len(d.Cases))}, last, when, {Text: d.Title, Role: themes.Dim},
 		}})
 	}
-	l.table.SetRows(rows, l.data)
+	l.table.SetRows(rows, l.data.Now, l.data.Page)
 	return nil
 }
 
@@ -79,7 +80,7 @@ func (l *List) Update(msg any) []ui.Request {
 func word(d script.Drill) string { return cmp.Or(d.File, d.Name) }
 
 // latest returns the running or the last run of a drill.
-func latest(d ui.Data, kept []play.Run, of script.Drill) *play.Run {
+func latest(d parts.Data, kept []play.Run, of script.Drill) *play.Run {
 	r, all := d.Drill, runsOf(kept, of)
 	if r != nil && (r.Drill != of.Name || r.File != of.File) {
 		r = nil
@@ -118,7 +119,7 @@ func look(o measure.Outcome) themes.Role {
 	return themes.Accent
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (l *List) Keys() []ui.Key {
 	d, none := l.selected()
 	return l.table.With([]ui.Key{
@@ -138,30 +139,30 @@ func (l *List) selected() (d script.Drill, none string) {
 	return d, "no drill is selected"
 }
 
-// Title implements ui.Screen.
-func (l *List) Title(ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (l *List) Title(parts.Frame) (left, right ui.Line) {
 	return l.table.Heading("Drills"), ui.Line{}.Dim("kdrill drill init writes a new one")
 }
 
-// View implements ui.Screen.
-func (l *List) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (l *List) View(f parts.Frame) string {
 	switch {
 	case !l.read:
-		return ui.Note(f, themes.Dim, "Reading the drills.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the drills.")
 	case l.all.Err != nil:
 		if unset, is := errors.AsType[admin.UnsetError](l.all.Err); is {
-			return ui.Note(f, themes.Dim, human.Sentence(unset.Error()))
+			return ui.Note(f.Area(), themes.Dim, human.Sentence(unset.Error()))
 		}
-		return ui.Note(f, themes.Bad, "Could not read the drills: "+l.all.Err.Error())
+		return ui.Note(f.Area(), themes.Bad, "Could not read the drills: "+l.all.Err.Error())
 	}
-	return l.table.View(f)
+	return l.table.View(f.Area())
 }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (l *List) Selection() string { return l.table.Selection() }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (l *List) Filter() string { return l.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (l *List) SetFilter(text string) { l.table.SetFilter(text) }

@@ -12,14 +12,15 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Run is the screen of one drill.
 type Run struct {
 	word    string // its name or file
-	data    ui.Data
-	all     ui.Drills
+	data    parts.Data
+	all     parts.Drills
 	read    bool
 	table   ui.Table
 	watched string // the current case; the cursor follows it until the user moves it
@@ -38,23 +39,23 @@ func NewRun(word string) *Run {
 	return r
 }
 
-// Enter implements ui.Visited.
-func (r *Run) Enter() []ui.Request { return []ui.Request{ui.ReadDrills{}} }
+// Enter implements parts.Visited.
+func (r *Run) Enter() []ui.Request { return []ui.Request{parts.ReadDrills{}} }
 
-// Leave implements ui.Visited.
+// Leave implements parts.Visited.
 func (r *Run) Leave() []ui.Request { return nil }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (r *Run) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		r.data = msg
-	case ui.Done:
-		if _, ok := msg.Action.(ui.PlayDrill); ok {
-			return []ui.Request{ui.ReadDrills{}}
+	case parts.Done:
+		if _, ok := msg.Action.(parts.PlayDrill); ok {
+			return []ui.Request{parts.ReadDrills{}}
 		}
 		return nil
-	case ui.Drills:
+	case parts.Drills:
 		r.all, r.read = msg, true
 	default:
 		return nil
@@ -87,7 +88,7 @@ func (r *Run) fill() {
 		}
 		rows = append(rows, ui.Row{ID: t.Case, Cells: append(cells, ui.Cell{Text: strings.Join(t.Why, "; "), Role: look(t.Outcome)})})
 	}
-	r.table.SetRows(rows, r.data)
+	r.table.SetRows(rows, r.data.Now, r.data.Page)
 	if live && len(shown.Cases) > 0 {
 		if now := shown.Cases[len(shown.Cases)-1].Name; now != r.watched {
 			if r.watched == "" || r.watched == r.table.Selection() {
@@ -144,10 +145,10 @@ func (r *Run) selected() (c play.Case, ok bool) {
 	return c, false
 }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (r *Run) Chosen() []string { return r.table.Chosen() }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (r *Run) Keys() []ui.Key {
 	none, alone := "", ""
 	if _, ok := r.selected(); !ok {
@@ -201,8 +202,8 @@ func (r *Run) save() []ui.Request {
 	return []ui.Request{ui.Save{Name: run.ID + ".html", Text: page.String()}}
 }
 
-// Title implements ui.Screen.
-func (r *Run) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (r *Run) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Strong("Drill  " + r.drill().Name)
 	run, live := r.run()
 	switch {
@@ -232,10 +233,10 @@ func count(r *play.Run, o measure.Outcome) (n int) {
 	return n
 }
 
-// View implements ui.Screen. It draws the cases, and the lanes of the selected one.
-func (r *Run) View(f ui.Frame) string {
+// View implements parts.Screen. It draws the cases, and the lanes of the selected one.
+func (r *Run) View(f parts.Frame) string {
 	if !r.read {
-		return ui.Note(f, themes.Dim, "Reading the drill.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the drill.")
 	}
 	_, rows := r.table.Counts()
 	c, played := r.selected()
@@ -249,24 +250,24 @@ func (r *Run) View(f ui.Frame) string {
 			}
 		}
 		if above.Height = f.Height - len(why); len(why) == 0 {
-			return r.table.View(above)
+			return r.table.View(above.Area())
 		}
 		above.Height = min(rows+1, above.Height)
-		return r.table.View(above) + "\n" + ui.Lines(f.Theme, f.Width, f.Height-above.Height, why...)
+		return r.table.View(above.Area()) + "\n" + ui.Lines(f.Theme, f.Width, f.Height-above.Height, why...)
 	}
 	room := f.Height - above.Height
-	lines := append([]ui.Line{nil}, ui.CaseLines(f, c, ui.Line{}.Strong(ui.Cut(c.Name, f.Width/4, true)), room-1)...)
-	return r.table.View(above) + "\n" + ui.Lines(f.Theme, f.Width, room, lines...)
+	lines := append([]ui.Line{nil}, parts.CaseLines(f, c, ui.Line{}.Strong(ui.Cut(c.Name, f.Width/4, true)), room-1)...)
+	return r.table.View(above.Area()) + "\n" + ui.Lines(f.Theme, f.Width, room, lines...)
 }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (r *Run) Selection() string { return r.table.Selection() }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (r *Run) Filter() string { return r.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (r *Run) SetFilter(text string) { r.table.SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (r *Run) Unmark() bool { return r.table.Unmark() }

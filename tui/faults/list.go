@@ -1,12 +1,13 @@
 // Package faults shows what happened to the cluster: [List] has all faults and drills, and [Page] has the report of one.
 //
-// They arrive as [ui.Faults]. The screens ask for them when they open, when the timeline has grown, and while a fault is open. Both screens run on the
+// They arrive as [parts.Faults]. The screens ask for them when they open, when the timeline has grown, and while a fault is open. Both screens run on the
 // root model's goroutine.
 package faults
 
 import (
 	"kdrill/cluster/drill/history"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -31,14 +32,14 @@ func NewList() *List {
 	return l
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (l *List) Update(msg any) []ui.Request {
 	requests := l.update(msg)
 	rows := make([]ui.Row, len(l.all))
 	for i := range l.all {
 		rows[i] = l.row(&l.all[i])
 	}
-	l.table.SetRows(rows, l.data)
+	l.table.SetRows(rows, l.data.Now, l.data.Page)
 	return requests
 }
 
@@ -68,7 +69,7 @@ func look(s history.State) themes.Role {
 	return themes.Text
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (l *List) Keys() []ui.Key {
 	f, none := l.find(l.table.Selection())
 	if none != "" {
@@ -79,26 +80,26 @@ func (l *List) Keys() []ui.Key {
 	}, keys(f, none)...))
 }
 
-// Title implements ui.Screen.
-func (l *List) Title(ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (l *List) Title(parts.Frame) (left, right ui.Line) {
 	if !l.read || l.err != nil {
 		return ui.Line{}.Strong("Faults"), nil
 	}
 	return l.table.Heading("Faults"), nil
 }
 
-// View implements ui.Screen.
-func (l *List) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (l *List) View(f parts.Frame) string {
 	if missing := l.missing(f); missing != "" {
 		return missing
 	}
-	return l.table.View(f)
+	return l.table.View(f.Area())
 }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (l *List) Selection() string { return l.table.Selection() }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (l *List) Raw() any {
 	if f, none := l.find(l.table.Selection()); none == "" {
 		return f
@@ -106,8 +107,8 @@ func (l *List) Raw() any {
 	return nil
 }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (l *List) Filter() string { return l.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (l *List) SetFilter(text string) { l.table.SetFilter(text) }

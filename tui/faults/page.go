@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -30,7 +31,7 @@ func NewPage(id string) *Page {
 	)}
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (p *Page) Update(msg any) []ui.Request {
 	requests := p.update(msg)
 	f, _ := p.find(p.id)
@@ -40,7 +41,7 @@ func (p *Page) Update(msg any) []ui.Request {
 			rows = append(rows, ui.Row{ID: c.Case, Cells: []ui.Cell{{Text: c.Case, Role: themes.Strong}, {Text: c.Verdict, Role: verdict(c.Outcome)}, {Text: report.EffectsOf(f.Run, c.Case), Role: themes.Dim}}})
 		}
 	}
-	p.cases.SetRows(rows, p.data)
+	p.cases.SetRows(rows, p.data.Now, p.data.Page)
 	return requests
 }
 
@@ -54,7 +55,7 @@ func verdict(o measure.Outcome) themes.Role {
 	return themes.Warn
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (p *Page) Keys() []ui.Key {
 	f, none := p.find(p.id)
 	return p.cases.With(append([]ui.Key{
@@ -85,8 +86,8 @@ func events(f history.Fault) []ui.Request {
 	}}}}
 }
 
-// Title implements ui.Screen.
-func (p *Page) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (p *Page) Title(f parts.Frame) (left, right ui.Line) {
 	fault, none := p.find(p.id)
 	if none != "" {
 		return ui.Line{}.Strong("Fault  " + p.id), nil
@@ -101,16 +102,16 @@ func (p *Page) Title(f ui.Frame) (left, right ui.Line) {
 	return ui.Line{}.Strong("Fault  " + fault.What), right
 }
 
-// View implements ui.Screen.
-func (p *Page) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (p *Page) View(f parts.Frame) string {
 	if missing := p.missing(f); missing != "" {
 		return missing
 	}
 	fault, none := p.find(p.id)
 	if none != "" {
-		return ui.Note(f, themes.Dim, "There is no fault "+p.id+" at this time.")
+		return ui.Note(f.Area(), themes.Dim, "There is no fault "+p.id+" at this time.")
 	}
-	pane := &ui.Pane{Frame: f}
+	pane := &parts.Pane{Frame: f}
 	pane.Note(look(fault.State), report.Conclusion(fault.Run))
 	c, title := p.selected(fault), ui.Line{}
 	if fault.Drill != "" {
@@ -119,10 +120,10 @@ func (p *Page) View(f ui.Frame) string {
 		_, rows := p.cases.Counts()
 		table := f
 		table.Height = max(2, min(rows+1, pane.Left()/2))
-		pane.Draw(p.cases.View(table))
+		pane.Draw(p.cases.View(table.Area()))
 	}
 	pane.Gap()
-	pane.Lines(ui.CaseLines(f, c, title, max(3, min(pane.Left()-3, pane.Left()*2/3)))...)
+	pane.Lines(parts.CaseLines(f, c, title, max(3, min(pane.Left()-3, pane.Left()*2/3)))...)
 	if why := report.Stalls(c); len(why) > 0 && pane.Left() > 2 {
 		pane.Gap()
 		for _, line := range why[:min(len(why), pane.Left()-1)] {
@@ -154,10 +155,10 @@ func (p *Page) selected(f history.Fault) (c play.Case) {
 	return c
 }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (p *Page) Selection() string { return p.id }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (p *Page) Raw() any {
 	if f, none := p.find(p.id); none == "" {
 		return f.Run

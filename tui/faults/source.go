@@ -8,12 +8,13 @@ import (
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/report"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // source has the faults for a screen, and asks for them again when they may have changed.
 type source struct {
-	data  ui.Data
+	data  parts.Data
 	all   []history.Fault
 	err   error
 	read  bool
@@ -25,15 +26,15 @@ type source struct {
 // readAgain is how often an open fault is read, because its recovery proceeds without events.
 const readAgain = time.Second
 
-// Enter implements ui.Visited.
+// Enter implements parts.Visited.
 func (s *source) Enter() []ui.Request { return s.ask(true) }
 
-// Leave implements ui.Visited.
+// Leave implements parts.Visited.
 func (s *source) Leave() []ui.Request { return nil }
 
 func (s *source) ask(runs bool) []ui.Request {
 	s.asked, s.at, s.last = true, s.data.Now, s.latest()
-	return []ui.Request{ui.ReadFaults{Runs: runs}}
+	return []ui.Request{parts.ReadFaults{Runs: runs}}
 }
 
 // latest returns the time of the latest event.
@@ -46,17 +47,17 @@ func (s *source) latest() time.Time {
 
 func (s *source) update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		s.data = msg
 		open := slices.ContainsFunc(s.all, func(f history.Fault) bool { return f.State == history.Open })
 		if s.read && !s.asked && (s.latest() != s.last || open && s.data.Now.Sub(s.at) >= readAgain) {
 			return s.ask(false)
 		}
-	case ui.Done:
-		if _, ok := msg.Action.(ui.PlayDrill); ok {
+	case parts.Done:
+		if _, ok := msg.Action.(parts.PlayDrill); ok {
 			return s.ask(true)
 		}
-	case ui.Faults:
+	case parts.Faults:
 		s.all, s.err, s.read, s.asked = msg.All, msg.Err, true, false
 	}
 	return nil
@@ -71,12 +72,12 @@ func (s *source) find(id string) (f history.Fault, none string) {
 }
 
 // missing returns what to show instead of the faults, empty if they are known.
-func (s *source) missing(f ui.Frame) string {
+func (s *source) missing(f parts.Frame) string {
 	switch {
 	case !s.read:
-		return ui.Note(f, themes.Dim, "Reading the faults.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the faults.")
 	case s.err != nil:
-		return ui.Note(f, themes.Warn, "The faults are unknown: "+s.err.Error())
+		return ui.Note(f.Area(), themes.Warn, "The faults are unknown: "+s.err.Error())
 	}
 	return ""
 }
@@ -85,7 +86,7 @@ func (s *source) missing(f ui.Frame) string {
 func keys(f history.Fault, none string) []ui.Key {
 	return []ui.Key{
 		{Keys: "o", Does: "show the cluster as it was when the fault began; > then shows later moments", Hint: "as it was", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.ShowMoment{At: f.At, Took: time.Duration(f.Took) * time.Millisecond}}
+			return []ui.Request{parts.ShowMoment{At: f.At, Took: time.Duration(f.Took) * time.Millisecond}}
 		}},
 		saveKey(f, none),
 	}

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -22,7 +23,7 @@ const (
 // Screen shows one group.
 type Screen struct {
 	id     string
-	data   ui.Data
+	data   parts.Data
 	tab    int
 	tables [tabs]ui.Table
 	group  *admin.Group // nil if it was not found
@@ -54,9 +55,9 @@ func New(id string) *Screen {
 	return s
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok || d.Snapshot == nil {
 		return nil
 	}
@@ -75,14 +76,14 @@ func (s *Screen) Update(msg any) []ui.Request {
 	if t := &s.tables[lagTab]; g.Type == admin.Share && t.Columns[len(t.Columns)-1].Title != inFlight.Title {
 		t.Columns = append(t.Columns, inFlight)
 	}
-	s.tables[lagTab].SetRows(s.lagRows(g, d), d)
-	s.tables[membersTab].SetRows(memberRows(g, d), d)
+	s.tables[lagTab].SetRows(s.lagRows(g, d), d.Now, d.Page)
+	s.tables[membersTab].SetRows(memberRows(g, d), d.Now, d.Page)
 	return nil
 }
 
 func partition(p admin.GroupLag) string { return fmt.Sprintf("%s/%d", p.Topic, p.Partition) }
 
-func (s *Screen) lagRows(g *admin.Group, d ui.Data) []ui.Row {
+func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
 	old := d.Stale(g.At) > 0
 	rows := make([]ui.Row, 0, len(g.Partitions))
 	for i, p := range g.Partitions {
@@ -104,7 +105,7 @@ func (s *Screen) lagRows(g *admin.Group, d ui.Data) []ui.Row {
 			committed,
 			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
 			{Text: p.Behind(), Order: float64(p.Lag)},
-			ui.Trend(p.Trend, p.Lag, p.PerSecond),
+			parts.Trend(p.Trend, p.Lag, p.PerSecond),
 			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
 			member,
 		}})
@@ -116,7 +117,7 @@ func (s *Screen) lagRows(g *admin.Group, d ui.Data) []ui.Row {
 	return rows
 }
 
-func memberRows(g *admin.Group, d ui.Data) []ui.Row {
+func memberRows(g *admin.Group, d parts.Data) []ui.Row {
 	old := d.Stale(g.At) > 0
 	rows := make([]ui.Row, 0, len(g.Members))
 	for _, m := range g.Members {
@@ -138,19 +139,19 @@ func members(g *admin.Group) string {
 	return human.Plural(len(g.Members), "member")
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	switch {
 	case s.group != nil:
-		return s.tables[s.tab].View(f)
+		return s.tables[s.tab].View(f.Area())
 	case !s.read:
-		return ui.Note(f, themes.Dim, "Reading the group.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the group.")
 	}
-	return ui.Note(f, themes.Dim, "There is no group "+s.id+" now: it was deleted, or its last offsets expired.")
+	return ui.Note(f.Area(), themes.Dim, "There is no group "+s.id+" now: it was deleted, or its last offsets expired.")
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Groups > ")
 	left = append(left, s.tables[s.tab].Heading(s.id)...)
 	g := s.group
@@ -186,7 +187,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	topic, _, _ := strings.Cut(s.tables[lagTab].Selection(), "/")
 	none := ""
@@ -212,16 +213,16 @@ func (s *Screen) Keys() []ui.Key {
 		forget = none
 	}
 	keys = append(keys,
-		ui.Key{Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return ui.ResetGroups(s.data, []string{s.id}) }},
+		ui.Key{Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return parts.ResetGroups(s.data, []string{s.id}) }},
 		ui.Key{Keys: "u", Does: "delete the committed offsets for the topic", Task: ui.Changing, Not: forget, Act: func() []ui.Request {
-			return []ui.Request{ui.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}}}
+			return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}}}
 		}},
 		ui.Key{Keys: "o", Does: "remove the member from the group", Task: ui.Changing, Hint: "remove", Not: cmp.Or(writes, s.notMember()), Act: func() []ui.Request {
-			return []ui.Request{ui.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}}}
+			return []ui.Request{parts.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}}}
 		}},
-		ui.Key{Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return ui.DropGroups([]string{s.id}) }},
+		ui.Key{Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return parts.DropGroups([]string{s.id}) }},
 	)
-	return append(keys, ui.CoordinatorKeys(s.data, s.id, "")...)
+	return append(keys, parts.CoordinatorKeys(s.data, s.id, "")...)
 }
 
 // notMember returns why no member is selected, empty if one is.
@@ -232,22 +233,22 @@ func (s *Screen) notMember() string {
 	return ""
 }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.tables[lagTab], &s.tables[membersTab]} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.tables[s.tab].Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.tables[s.tab].SetFilter(text) }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.tables[s.tab].Selection() }
 
-// Interest implements ui.Interested.
+// Interest implements parts.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Group: s.id} }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if s.group == nil {
 		return nil

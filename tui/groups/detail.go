@@ -7,11 +7,12 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // detail shows the selected group next to the list: its members, and the partitions with the greatest lag.
-func (s *Screen) detail(p *ui.Pane) {
+func (s *Screen) detail(p *parts.Pane) {
 	g, ok := p.Snapshot.Group(s.table.Selection())
 	if !ok {
 		return

@@ -8,12 +8,13 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen lists the groups.
 type Screen struct {
-	data  ui.Data
+	data  parts.Data
 	table ui.Table
 	read  bool // the groups have been read at least once
 	// faulty shows only groups that lag or do not consume.
@@ -38,9 +39,9 @@ func New() *Screen {
 	return s
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if d, ok := msg.(ui.Data); ok && d.Snapshot != nil {
+	if d, ok := msg.(parts.Data); ok && d.Snapshot != nil {
 		s.data = d
 		s.read = s.read || !d.Snapshot.GroupsAt.IsZero() || len(d.Snapshot.WhyUnread("groups")) > 0
 		s.fill()
@@ -66,12 +67,12 @@ func (s *Screen) fill() {
 	if s.faulty {
 		s.table.Empty = "No group lags or rebalances. Press F to see all."
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 const noGroups = "There are no consumer groups. One appears here when a consumer with a group.id joins or commits."
 
-func row(g *admin.Group, d ui.Data) ui.Row {
+func row(g *admin.Group, d parts.Data) ui.Row {
 	note := ui.Cell{}
 	age := d.Stale(g.At)
 	switch {
@@ -87,7 +88,7 @@ func row(g *admin.Group, d ui.Data) ui.Row {
 		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
 		{Text: human.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
 		{Text: human.Count(g.Lag), Order: float64(g.Lag)},
-		ui.Trend(g.Trend, g.Lag, g.PerSecond),
+		parts.Trend(g.Trend, g.Lag, g.PerSecond),
 		{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},
 		{Text: admin.NodeName(g.Coordinator), Role: themes.Dim},
 		note,
@@ -105,19 +106,19 @@ func stateRole(state string) themes.Role {
 	return themes.Warn
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	if f.Snapshot != nil && f.Snapshot.Problem != "" && len(f.Snapshot.Groups) == 0 {
-		return ui.Note(f, themes.Bad, ui.Trouble(f.Snapshot.Problem))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble(f.Snapshot.Problem))
 	}
 	if !s.read {
-		return ui.Note(f, themes.Dim, "Reading the groups of every broker.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the groups of every broker.")
 	}
-	return ui.Beside(f, s.table.View, s.detail)
+	return parts.Beside(f, s.table.View, s.detail)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Groups")
 	if f.Snapshot == nil {
 		return left, nil
@@ -134,7 +135,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right.Dim("lag ").Text(human.AtLeast(f.Snapshot.TotalLag()))
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	keys := []ui.Key{{
 		Keys: "enter d", Does: "open the group", Hint: "open", Not: s.none(),
@@ -144,15 +145,15 @@ func (s *Screen) Keys() []ui.Key {
 	chosen := s.table.Chosen()
 	one, several := ui.Only(chosen, "group")
 	keys = append(keys,
-		ui.Key{Keys: "e", Does: "change the committed offsets of the group, or of the marked groups", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return ui.ResetGroups(s.data, chosen) }},
-		ui.Key{Keys: "D", Does: "delete the group, or the marked groups", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return ui.DropGroups(chosen) }},
+		ui.Key{Keys: "e", Does: "change the committed offsets of the group, or of the marked groups", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return parts.ResetGroups(s.data, chosen) }},
+		ui.Key{Keys: "D", Does: "delete the group, or the marked groups", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return parts.DropGroups(chosen) }},
 		ui.Key{Keys: "F", Does: "show only groups with lag or without consumers, or all", Act: func() []ui.Request {
 			s.faulty = !s.faulty
 			s.fill()
 			return nil
 		}},
 	)
-	keys = append(keys, ui.CoordinatorKeys(s.data, one, several)...)
+	keys = append(keys, parts.CoordinatorKeys(s.data, one, several)...)
 	return s.table.With(keys)
 }
 
@@ -163,28 +164,28 @@ func (s *Screen) none() string {
 	return ""
 }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Interest implements ui.Interested.
+// Interest implements parts.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Groups: true} }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if s.data.Snapshot != nil {
 		if g, ok := s.data.Snapshot.Group(s.table.Selection()); ok {

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -47,11 +48,11 @@ func ruleKeys(s Selection) []ui.Key {
 		}},
 		{Keys: "n", Does: "add a rule", Hint: "new", Task: ui.Changing, Else: true, Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return newRule(s.Data, principal) }},
 		{Keys: "D", Does: "delete the rule", Hint: "delete", Task: ui.Changing, Not: notDeleted, Act: func() []ui.Request {
-			return []ui.Request{ui.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
+			return []ui.Request{parts.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
 		}},
 		{Does: "delete all rules of this principal", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
 			o := operate.DeleteACLs{Matching: access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}}
-			return []ui.Request{ui.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
+			return []ui.Request{parts.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
 		}},
 		{Keys: "a", Does: "ask whether a principal may do something", Hint: "may it?", Else: true, Act: func() []ui.Request { return askAccess(principal) }},
 	}
@@ -120,7 +121,7 @@ func targetsOf(text string) (t access.Targets, err error) {
 var permissions = []string{"allow", "deny"}
 
 // newRule opens a form to add rules.
-func newRule(d ui.Data, principal string) []ui.Request {
+func newRule(d parts.Data, principal string) []ui.Request {
 	read := func(v []string) (o operate.AddACLs, err error) {
 		p, err := access.ParsePrincipal(v[0])
 		if err != nil {
@@ -169,7 +170,7 @@ func newRule(d ui.Data, principal string) []ui.Request {
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{ui.Preview{Title: "Add access rules", Verb: "Add", Of: o, Form: form}}, err
+			return []ui.Request{parts.Preview{Title: "Add access rules", Verb: "Add", Of: o, Form: form}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -60,14 +61,14 @@ func brokerConfigKeys(s Selection) []ui.Key {
 		}
 	}
 	return []ui.Key{
-		{Keys: "e enter", Does: "edit the config", Task: ui.Changing, Hint: "edit", Not: edit, Act: func() []ui.Request { return ui.EditConfig(s.Data, of, e) }},
-		{Keys: "u", Does: "remove the value, so that the file or the default applies", Task: ui.Changing, Hint: "unset", Not: unset, Act: func() []ui.Request { return ui.UnsetConfigs(of, []string{e.Name}) }},
+		{Keys: "e enter", Does: "edit the config", Task: ui.Changing, Hint: "edit", Not: edit, Act: func() []ui.Request { return parts.EditConfig(s.Data, of, e) }},
+		{Keys: "u", Does: "remove the value, so that the file or the default applies", Task: ui.Changing, Hint: "unset", Not: unset, Act: func() []ui.Request { return parts.UnsetConfigs(of, []string{e.Name}) }},
 		{Keys: "n", Does: "set a config by its name", Task: ui.Changing, Hint: "new", Not: writes, Else: true, Act: func() []ui.Request { return newBrokerConfig(s.Data, of) }},
 	}
 }
 
 // newBrokerConfig opens a form for a config that the list does not have, such as one with the prefix of a listener.
-func newBrokerConfig(d ui.Data, of operate.AlterConfigs) []ui.Request {
+func newBrokerConfig(d parts.Data, of operate.AlterConfigs) []ui.Request {
 	alter := func(v []string) operate.AlterConfigs {
 		of.Set = map[string]string{strings.TrimSpace(v[0]): strings.TrimSpace(v[1])}
 		return of
@@ -87,7 +88,7 @@ func newBrokerConfig(d ui.Data, of operate.AlterConfigs) []ui.Request {
 		},
 		Line: func(v []string) string { return d.Line(alter(v)) },
 		Submit: func(v []string) ([]ui.Request, error) {
-			return []ui.Request{ui.Preview{Title: "Set a config of " + of.Owner(), Verb: "Set", Of: alter(v), Form: form}}, nil
+			return []ui.Request{parts.Preview{Title: "Set a config of " + of.Owner(), Verb: "Set", Of: alter(v), Form: form}}, nil
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

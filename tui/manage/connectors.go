@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/internal/userfile"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -26,7 +27,7 @@ var connectors = Kind{
 		writes := cmp.Or(s.Data.Access.NoWrites, s.None)
 		change := func(title, verb string, o operate.Operation, confirm string) func() []ui.Request {
 			return func() []ui.Request {
-				return []ui.Request{ui.Preview{Title: title + " " + named(names), Verb: verb, Of: o, Type: confirm}}
+				return []ui.Request{parts.Preview{Title: title + " " + named(names), Verb: verb, Of: o, Type: confirm}}
 			}
 		}
 		turn := operate.TurnConnectors{Names: names, To: connect.Paused}
@@ -53,7 +54,7 @@ func named(names []string) string {
 	return human.Plural(len(names), "connector")
 }
 
-func applyConnector(d ui.Data) []ui.Request {
+func applyConnector(d parts.Data) []ui.Request {
 	var form *ui.Form
 	form = ui.NewForm(ui.Form{
 		Title:  "Create or change a connector",
@@ -67,7 +68,7 @@ func applyConnector(d ui.Data) []ui.Request {
 				return nil, err
 			}
 			o, err := operate.ParseConnector(path, text, "")
-			return []ui.Request{ui.Preview{Title: "Configure " + o.Name, Verb: "Apply", Of: o, Form: form}}, err
+			return []ui.Request{parts.Preview{Title: "Configure " + o.Name, Verb: "Apply", Of: o, Form: form}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

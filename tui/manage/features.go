@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -27,7 +28,7 @@ var features = Kind{
 }
 
 // changeLevel opens a form for the new level of a feature.
-func changeLevel(d ui.Data, f *inspect.Feature) []ui.Request {
+func changeLevel(d parts.Data, f *inspect.Feature) []ui.Request {
 	read := func(v []string) (operate.UpdateFeatures, error) {
 		level, err := admin.ParseLevel(f.Name, strings.TrimSpace(v[0]))
 		return operate.UpdateFeatures{Levels: map[string]int16{f.Name: level}, Down: level < f.Level}, err
@@ -49,7 +50,7 @@ func changeLevel(d ui.Data, f *inspect.Feature) []ui.Request {
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{ui.Preview{Title: "Change the level of " + f.Name, Verb: "Change", Of: o, Form: form}}, err
+			return []ui.Request{parts.Preview{Title: "Change the level of " + f.Name, Verb: "Change", Of: o, Form: form}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin/inspect"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -36,7 +37,7 @@ type Kind struct {
 
 // Selection is what the keys of a list act on.
 type Selection struct {
-	Data ui.Data
+	Data parts.Data
 	Arg  string         // the subject of the screen
 	Row  *inspect.Row   // under the cursor, nil for none
 	All  []*inspect.Row // the marked rows, or the one under the cursor

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -43,5 +44,5 @@ func cordon(d inspect.LogDir) []ui.Request {
 	} else {
 		o.Set = map[string]string{"cordoned.log.dirs": strings.Join(all, ",")}
 	}
-	return []ui.Request{ui.Preview{Title: title, Verb: verb, Of: o}}
+	return []ui.Request{parts.Preview{Title: title, Verb: verb, Of: o}}
 }

@@ -2,6 +2,7 @@ package manage
 
 import (
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -14,38 +15,38 @@ func NewMenu() *Menu {
 	return m
 }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (m *Menu) Filter() string { return m.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (m *Menu) SetFilter(text string) { m.table.SetFilter(text) }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (m *Menu) Selection() string { return m.table.Selection() }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (m *Menu) Update(msg any) []ui.Request {
-	if d, ok := msg.(ui.Data); ok {
+	if d, ok := msg.(parts.Data); ok {
 		var rows []ui.Row
 		for _, k := range Kinds {
 			if k.Example == "" {
 				rows = append(rows, ui.Row{ID: k.Name, Cells: []ui.Cell{{Text: k.Title, Role: themes.Strong}, {Text: k.Does}}})
 			}
 		}
-		m.table.SetRows(rows, d)
+		m.table.SetRows(rows, d.Now, d.Page)
 	}
 	return nil
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (m *Menu) Keys() []ui.Key {
 	return m.table.With([]ui.Key{{Keys: "enter", Does: "open the list", Hint: "open", Act: func() []ui.Request {
 		return []ui.Request{ui.Open{Screen: m.table.Selection()}}
 	}}})
 }
 
-// Title implements ui.Screen.
-func (m *Menu) Title(ui.Frame) (left, right ui.Line) { return m.table.Heading("Manage"), nil }
+// Title implements parts.Screen.
+func (m *Menu) Title(parts.Frame) (left, right ui.Line) { return m.table.Heading("Manage"), nil }
 
-// View implements ui.Screen.
-func (m *Menu) View(f ui.Frame) string { return m.table.View(f) }
+// View implements parts.Screen.
+func (m *Menu) View(f parts.Frame) string { return m.table.View(f.Area()) }

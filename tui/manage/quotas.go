@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -24,14 +25,14 @@ var quotas = Kind{
 			{Keys: "e enter", Does: "change the quota", Hint: "edit", Task: ui.Changing, Not: not, Act: func() []ui.Request { return setQuota(s.Data, q) }},
 			{Keys: "n", Does: "add a quota", Hint: "new", Task: ui.Changing, Else: true, Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return newQuota(s.Data) }},
 			{Keys: "D", Does: "delete the quota", Hint: "delete", Task: ui.Changing, Not: not, Act: func() []ui.Request {
-				return []ui.Request{ui.Preview{Title: "Delete a quota", Verb: "Delete", Of: operate.AlterQuota{Of: q.Client, All: true}}}
+				return []ui.Request{parts.Preview{Title: "Delete a quota", Verb: "Delete", Of: operate.AlterQuota{Of: q.Client, All: true}}}
 			}},
 		}
 	},
 }
 
 // newQuota asks whom a quota limits, and then for the limits.
-func newQuota(d ui.Data) []ui.Request {
+func newQuota(d parts.Data) []ui.Request {
 	read := func(v []string) (access.Client, error) {
 		of := access.Client{User: strings.TrimPrefix(strings.TrimSpace(v[0]), "User:"), ClientID: strings.TrimSpace(v[1]), IP: strings.TrimSpace(v[2])}
 		for _, name := range []*string{&of.User, &of.ClientID, &of.IP} {
@@ -56,7 +57,7 @@ func newQuota(d ui.Data) []ui.Request {
 }
 
 // setQuota opens a form with the limits of a client. An empty field removes the limit.
-func setQuota(d ui.Data, q access.Quota) []ui.Request {
+func setQuota(d parts.Data, q access.Quota) []ui.Request {
 	var limits []access.Limit
 	var fields []ui.Field
 	for _, l := range access.Limits {
@@ -107,7 +108,7 @@ func setQuota(d ui.Data, q access.Quota) []ui.Request {
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{ui.Preview{Title: title, Verb: "Change", Of: o, Form: form}}, err
+			return []ui.Request{parts.Preview{Title: title, Verb: "Change", Of: o, Form: form}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/schemas"
 	"kdrill/internal/userfile"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -95,14 +96,14 @@ func open(screen, arg string) func() []ui.Request {
 
 // deleteSchema asks before it deletes. For a permanent deletion, the user must type the name.
 func deleteSchema(o operate.DeleteSchema, name string) []ui.Request {
-	p := ui.Preview{Title: "Delete " + name, Verb: "Delete", Of: o}
+	p := parts.Preview{Title: "Delete " + name, Verb: "Delete", Of: o}
 	if o.Permanent {
 		p.Title, p.Type = "Delete "+name+" permanently", name
 	}
 	return []ui.Request{p}
 }
 
-func setCompatibility(d ui.Data, subject string) []ui.Request {
+func setCompatibility(d parts.Data, subject string) []ui.Request {
 	action := func(v []string) operate.SetCompatibility {
 		return operate.SetCompatibility{Subject: subject, Level: strings.ToUpper(strings.TrimSpace(v[0]))}
 	}
@@ -118,13 +119,13 @@ func setCompatibility(d ui.Data, subject string) []ui.Request {
 		}}},
 		Line: func(v []string) string { return d.Line(action(v)) },
 		Submit: func(v []string) ([]ui.Request, error) {
-			return []ui.Request{ui.Preview{Title: "Compatibility of " + subject, Verb: "Set", Of: action(v), Form: form}}, nil
+			return []ui.Request{parts.Preview{Title: "Compatibility of " + subject, Verb: "Set", Of: action(v), Form: form}}, nil
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}
 }
 
-func registerSchema(d ui.Data, subject string) []ui.Request {
+func registerSchema(d parts.Data, subject string) []ui.Request {
 	action := func(v []string) (operate.RegisterSchema, error) {
 		o := operate.RegisterSchema{Subject: strings.TrimSpace(v[0]), File: strings.TrimSpace(v[1])}
 		text, err := userfile.Bytes(o.File)
@@ -156,7 +157,7 @@ func registerSchema(d ui.Data, subject string) []ui.Request {
 			if err == nil && o.Subject == "" {
 				err = errors.New("the subject is missing")
 			}
-			return []ui.Request{ui.Preview{Title: "Register a schema", Verb: "Register", Of: o, Form: form}}, err
+			return []ui.Request{parts.Preview{Title: "Register a schema", Verb: "Register", Of: o, Form: form}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -20,7 +21,7 @@ const readAgain = 5 * time.Second
 type Screen struct {
 	kind  Kind
 	arg   string
-	data  ui.Data
+	data  parts.Data
 	table ui.Table
 	list  *inspect.List // nil until it was read
 	rows  map[string]*inspect.Row
@@ -38,25 +39,25 @@ func New(kind Kind, arg string) *Screen {
 
 func (s *Screen) name() string { return s.kind.Name + " " + s.arg }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if row := s.selected(); row != nil {
 		return row.Value
@@ -66,12 +67,12 @@ func (s *Screen) Raw() any {
 
 func (s *Screen) selected() *inspect.Row { return s.rows[s.table.Selection()] }
 
-// Enter implements ui.Visited.
+// Enter implements parts.Visited.
 func (s *Screen) Enter() []ui.Request {
 	return s.Refresh()
 }
 
-// Leave implements ui.Visited.
+// Leave implements parts.Visited.
 func (s *Screen) Leave() []ui.Request { return nil }
 
 // every returns the time between two readings. After an error, it is short, so that the list returns soon.
@@ -82,7 +83,7 @@ func (s *Screen) every() time.Duration {
 	return cmp.Or(s.kind.Every, readAgain)
 }
 
-// Refresh implements ui.Refreshable.
+// Refresh implements parts.Refreshable.
 func (s *Screen) Refresh() []ui.Request {
 	s.asked = time.Time{}
 	return s.read()
@@ -94,18 +95,18 @@ func (s *Screen) read() []ui.Request {
 		return nil
 	}
 	s.asked = s.data.Now
-	return []ui.Request{ui.Inspect{Name: s.name(), Page: s.kind.Page(s.arg)}}
+	return []ui.Request{parts.Inspect{Name: s.name(), Page: s.kind.Page(s.arg)}}
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		s.data = msg
 		return s.read()
-	case ui.Done:
+	case parts.Done:
 		return s.Refresh()
-	case ui.Inspected:
+	case parts.Inspected:
 		if msg.Name != s.name() {
 			return nil
 		}
@@ -133,7 +134,7 @@ func (s *Screen) take(l *inspect.List) {
 		}
 		rows[i] = ui.Row{ID: r.ID, Cells: cells}
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 func columns(from []inspect.Column) []ui.Column {
@@ -148,7 +149,7 @@ func role(s inspect.State) themes.Role {
 	return [...]themes.Role{inspect.Plain: themes.Text, inspect.Strong: themes.Strong, inspect.Faint: themes.Dim, inspect.Good: themes.Good, inspect.Warn: themes.Warn, inspect.Bad: themes.Bad}[s]
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	var keys []ui.Key
 	if s.kind.Keys != nil {
@@ -169,8 +170,8 @@ func (s *Screen) Keys() []ui.Key {
 	return s.table.With(keys)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	title := s.kind.Title
 	if s.arg != "" {
 		title += " > " + ui.Cut(s.arg, f.Width/2, true)
@@ -185,19 +186,19 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	off, isOff := errors.AsType[*admin.OffError](s.err)
 	unset, isUnset := errors.AsType[admin.UnsetError](s.err)
 	switch {
 	case isOff:
 		return explain(f, off)
 	case isUnset:
-		return ui.Note(f, themes.Dim, human.Sentence(unset.Error()))
+		return ui.Note(f.Area(), themes.Dim, human.Sentence(unset.Error()))
 	case s.list == nil && s.err != nil:
-		return ui.Note(f, themes.Bad, ui.Trouble("Could not read this: "+s.err.Error()))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble("Could not read this: "+s.err.Error()))
 	case s.list == nil:
-		return ui.Note(f, themes.Dim, "Reading.")
+		return ui.Note(f.Area(), themes.Dim, "Reading.")
 	}
 	notes := s.list.Notes
 	if s.err != nil {
@@ -206,7 +207,7 @@ func (s *Screen) View(f ui.Frame) string {
 	if len(notes) == 0 {
 		return s.body(f)
 	}
-	above := &ui.Pane{Frame: f}
+	above := &parts.Pane{Frame: f}
 	above.Height = f.Height / 3
 	for _, note := range notes {
 		above.Note(themes.Warn, note)
@@ -218,8 +219,8 @@ func (s *Screen) View(f ui.Frame) string {
 }
 
 // explain says why the cluster has no such list, and how to try it.
-func explain(f ui.Frame, off *admin.OffError) string {
-	p := &ui.Pane{Frame: f}
+func explain(f parts.Frame, off *admin.OffError) string {
+	p := &parts.Pane{Frame: f}
 	p.Gap()
 	p.Note(themes.Text, off.Why+".")
 	p.Gap()
@@ -228,15 +229,15 @@ func explain(f ui.Frame, off *admin.OffError) string {
 	return p.String()
 }
 
-func (s *Screen) body(f ui.Frame) string {
+func (s *Screen) body(f parts.Frame) string {
 	if row := s.selected(); row == nil || len(row.Facts) == 0 && row.Text == "" && len(s.table.Cut(f.Width)) == 0 {
-		return s.table.View(f)
+		return s.table.View(f.Area())
 	}
-	return ui.About(f, &s.table, s.facts)
+	return parts.About(f, &s.table, s.facts)
 }
 
 // facts shows the details of the selected row.
-func (s *Screen) facts(p *ui.Pane) {
+func (s *Screen) facts(p *parts.Pane) {
 	row := s.selected()
 	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(s.heading(row), p.Width-4, true)))
 	widest := 0

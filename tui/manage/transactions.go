@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -20,7 +21,7 @@ var transactions = Kind{
 			ids = append(ids, r.ID)
 		}
 		return []ui.Key{{Keys: "D", Does: "abort the transaction, and stop its producer from writing", Task: ui.Changing, Hint: "abort", Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-			return []ui.Request{ui.Preview{Title: "Abort " + human.Plural(len(ids), "transaction"), Verb: "Abort", Of: operate.TerminateTransactions{IDs: ids}}}
+			return []ui.Request{parts.Preview{Title: "Abort " + human.Plural(len(ids), "transaction"), Verb: "Abort", Of: operate.TerminateTransactions{IDs: ids}}}
 		}}}
 	},
 }
@@ -51,6 +52,6 @@ func abortKeys(s Selection) []ui.Key {
 		}
 	}
 	return []ui.Key{{Keys: "D", Does: "abort the open transaction in this partition", Task: ui.Changing, Hint: "abort", Not: not, Act: func() []ui.Request {
-		return []ui.Request{ui.Preview{Title: "Abort a transaction", Verb: "Abort", Of: operate.AbortTransaction{TopicPartition: p.TopicPartition, StartOffset: p.OpenSince}}}
+		return []ui.Request{parts.Preview{Title: "Abort a transaction", Verb: "Abort", Of: operate.AbortTransaction{TopicPartition: p.TopicPartition, StartOffset: p.OpenSince}}}
 	}}}
 }

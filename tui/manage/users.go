@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -31,14 +32,14 @@ var users = Kind{
 			{Keys: "n", Does: "create a user", Hint: "new", Task: ui.Changing, Else: true, Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return setPassword(s.Data, "") }},
 			{Keys: "e", Does: "change the password", Hint: "password", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request { return setPassword(s.Data, user) }},
 			{Keys: "D", Does: "delete the user", Hint: "delete", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-				return []ui.Request{ui.Preview{Title: "Delete users", Verb: "Delete", Of: operate.DeleteUsers{Users: names}}}
+				return []ui.Request{parts.Preview{Title: "Delete users", Verb: "Delete", Of: operate.DeleteUsers{Users: names}}}
 			}},
 		}
 	},
 }
 
 // setPassword opens a form to create a user, or to change the password of an existing one.
-func setPassword(d ui.Data, user string) []ui.Request {
+func setPassword(d parts.Data, user string) []ui.Request {
 	read := func(v []string) (operate.SetPassword, error) {
 		o := operate.SetPassword{User: strings.TrimSpace(v[0]), Password: access.Secret(v[1])}
 		if v[1] != v[2] {
@@ -73,7 +74,7 @@ func setPassword(d ui.Data, user string) []ui.Request {
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{ui.Preview{Title: title, Verb: "Set the password", Of: o, Form: form}}, err
+			return []ui.Request{parts.Preview{Title: title, Verb: "Set the password", Of: o, Form: form}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: form}}

@@ -10,14 +10,15 @@ import (
 
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen is the log of one node.
 type Screen struct {
 	node string
-	data ui.Data
-	look ui.Node // the node's state
+	data parts.Data
+	look parts.Node // the node's state
 	log  ui.LogView
 	err  error
 }
@@ -25,20 +26,20 @@ type Screen struct {
 // New returns the screen for a node.
 func New(node string) *Screen { return &Screen{node: node, log: ui.NewLogView()} }
 
-// Enter implements ui.Visited.
+// Enter implements parts.Visited.
 func (s *Screen) Enter() []ui.Request {
 	s.log = ui.NewLogView()
 	s.err = nil
-	return []ui.Request{ui.ReadLog{Node: s.node}}
+	return []ui.Request{parts.ReadLog{Node: s.node}}
 }
 
-// Leave implements ui.Visited.
-func (s *Screen) Leave() []ui.Request { return []ui.Request{ui.Unread{Node: s.node}} }
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request { return []ui.Request{parts.Unread{Node: s.node}} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.log.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.log.SetFilter(text) }
 
 // Selection returns the path of the log.
@@ -47,18 +48,18 @@ func (s *Screen) Selection() string {
 	return n.Log
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		s.data = msg
 		s.log.SetPage(msg.Page)
-		for _, n := range ui.Nodes(msg) {
+		for _, n := range parts.Nodes(msg) {
 			if n.Name == s.node {
 				s.look = n
 			}
 		}
-	case ui.LogLines:
+	case parts.LogLines:
 		if msg.Node == s.node {
 			s.err = msg.Err
 			s.log.Append(msg.Lines...)
@@ -67,13 +68,13 @@ func (s *Screen) Update(msg any) []ui.Request {
 	return nil
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
-	return append(s.log.Keys(s.node+".log"), ui.FaultKeys(s.data, s.node, "", "")...)
+	return append(s.log.Keys(s.node+".log"), parts.FaultKeys(s.data, s.node, "", "")...)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Nodes > ").Strong(s.node)
 	shown, all := s.log.Counts()
 	if s.log.Filter() != "" {
@@ -86,10 +87,10 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	if s.err != nil {
-		return ui.Note(f, themes.Bad, human.Sentence("Could not read the log: "+s.err.Error()))
+		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the log: "+s.err.Error()))
 	}
-	return s.log.View(f)
+	return s.log.View(f.Area())
 }

@@ -8,11 +8,12 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // detail shows the facts about the selected node that do not fit into its row, the busiest topics that it leads, and its latest events.
-func (s *Screen) detail(p *ui.Pane) {
+func (s *Screen) detail(p *parts.Pane) {
 	n, ok := s.selected()
 	if !ok {
 		return

@@ -13,14 +13,15 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen is the list of nodes.
 type Screen struct {
-	data  ui.Data
+	data  parts.Data
 	table ui.Table
-	nodes []ui.Node
+	nodes []parts.Node
 	// faulty shows only nodes with problems.
 	faulty bool
 }
@@ -45,24 +46,24 @@ func New() *Screen {
 	return s
 }
 
-// Interest implements ui.Interested. It needs the sizes, and in smaller clusters the rates of all topics.
+// Interest implements parts.Interested. It needs the sizes, and in smaller clusters the rates of all topics.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{LogDirs: true, AllOffsets: s.data.Snapshot != nil && !s.data.Snapshot.Large()}
 }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
 // Select removes the filter and moves the cursor to a node. It returns false if there is no such node.
@@ -74,16 +75,16 @@ func (s *Screen) Select(node string) bool {
 	return s.table.Selection() == node
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil
 	}
 	if s.data.Snapshot == nil {
 		s.table.Renew() // the first snapshot is no change
 	}
-	s.data, s.nodes = d, ui.Nodes(d)
+	s.data, s.nodes = d, parts.Nodes(d)
 	s.fill()
 	return nil
 }
@@ -100,10 +101,10 @@ func (s *Screen) fill() {
 	if s.faulty {
 		s.table.Empty = "No node has problems. Press F to see all."
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
-func row(n ui.Node) ui.Row {
+func row(n parts.Node) ui.Row {
 	role := themes.Dim
 	if n.Role == "controller" || n.Role == "leader" {
 		role = themes.Accent
@@ -131,48 +132,48 @@ func row(n ui.Node) ui.Row {
 	}}
 }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Keys implements ui.Screen. The keys act on the marked nodes, or on the selected one.
+// Keys implements parts.Screen. The keys act on the marked nodes, or on the selected one.
 func (s *Screen) Keys() []ui.Key {
 	node := s.table.Selection()
 	log := func() []ui.Request { return []ui.Request{ui.Open{Screen: "log", Arg: node}} }
-	keys := ui.FaultKeys(s.data, node, "", "there is no node yet")
+	keys := parts.FaultKeys(s.data, node, "", "there is no node yet")
 	if s.table.Marked() > 0 {
-		keys = ui.FaultsKeys(s.data, s.table.Chosen())
+		keys = parts.FaultsKeys(s.data, s.table.Chosen())
 	}
 	chosen := s.table.Chosen()
 	one, several := ui.Only(chosen, "node")
 	writes := s.data.Access.NoWrites
-	if writes == "" && (len(chosen) == 0 || slices.ContainsFunc(s.nodes, func(n ui.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) })) {
+	if writes == "" && (len(chosen) == 0 || slices.ContainsFunc(s.nodes, func(n parts.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) })) {
 		writes = "only brokers have replicas"
 	}
 	keys = append(keys,
-		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: ui.NoNode(s.data, node), Act: log},
-		ui.MarkKey(s.data, one, several),
-		ui.Key{Keys: "m", Does: "move all replicas away from the broker, or from the marked ones", Task: ui.Rehearsing, Not: writes, Act: func() []ui.Request { return ui.MoveOff(chosen) }},
+		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: log},
+		parts.MarkKey(s.data, one, several),
+		ui.Key{Keys: "m", Does: "move all replicas away from the broker, or from the marked ones", Task: ui.Rehearsing, Not: writes, Act: func() []ui.Request { return parts.MoveOff(chosen) }},
 		ui.Key{Keys: "F", Does: "show only nodes with problems, or all", Act: func() []ui.Request {
 			s.faulty = !s.faulty
 			s.fill()
 			return nil
 		}},
-		ui.Key{Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Hint: "elect preferred", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return ui.AskElect(s.data, nil) }},
+		ui.Key{Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Hint: "elect preferred", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.AskElect(s.data, nil) }},
 		ui.Key{Keys: "e", Does: "show and change the configs of the broker", Hint: "configs", Not: cmp.Or(several, notBroker(s.nodes, one)), Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "broker", Arg: one}} }},
 	)
 	return s.table.With(keys)
 }
 
 // notBroker returns why a node has no configs that brokers report, empty if it has.
-func notBroker(nodes []ui.Node, name string) string {
-	if slices.ContainsFunc(nodes, func(n ui.Node) bool { return n.Name == name && !n.Coordinator }) {
+func notBroker(nodes []parts.Node, name string) string {
+	if slices.ContainsFunc(nodes, func(n parts.Node) bool { return n.Name == name && !n.Coordinator }) {
 		return ""
 	}
 	return "only brokers report their configs"
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	var rss int64
 	for _, n := range s.nodes {
 		rss += n.RSS
@@ -183,24 +184,24 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 	return s.table.Heading("Nodes"), right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	if len(s.nodes) == 0 {
 		if f.Snapshot != nil && f.Snapshot.Problem != "" {
-			return ui.Note(f, themes.Bad, ui.Trouble(f.Snapshot.Problem))
+			return ui.Note(f.Area(), themes.Bad, ui.Trouble(f.Snapshot.Problem))
 		}
-		return ui.Note(f, themes.Dim, "Looking for nodes. They appear here as soon as one of them answers.")
+		return ui.Note(f.Area(), themes.Dim, "Looking for nodes. They appear here as soon as one of them answers.")
 	}
-	return ui.About(f, &s.table, s.detail)
+	return parts.About(f, &s.table, s.detail)
 }
 
-func (s *Screen) selected() (ui.Node, bool) {
-	i := slices.IndexFunc(s.nodes, func(n ui.Node) bool { return n.Name == s.table.Selection() })
+func (s *Screen) selected() (parts.Node, bool) {
+	i := slices.IndexFunc(s.nodes, func(n parts.Node) bool { return n.Name == s.table.Selection() })
 	if i < 0 {
-		return ui.Node{}, false
+		return parts.Node{}, false
 	}
 	return s.nodes[i], true
 }
 
-// Raw implements ui.Rawer.
-func (s *Screen) Raw() any { return ui.RawNode(s.data, s.table.Selection()) }
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any { return parts.RawNode(s.data, s.table.Selection()) }

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -15,11 +16,11 @@ func TestMarksSurviveTheFirstSnapshot(t *testing.T) {
 	s := New()
 	status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", Role: cluster.Broker, ID: 1}, {Name: "broker-2", Role: cluster.Broker, ID: 2}}}
 	now := time.Unix(1000, 0)
-	s.Update(ui.Data{Now: now, Status: status})
+	s.Update(parts.Data{Now: now, Status: status})
 	mark, _ := ui.Find(s.Keys(), "space")
 	mark.Press()
 	mark.Press()
-	s.Update(ui.Data{Now: now, Status: status, Snapshot: &admin.Snapshot{At: now}})
+	s.Update(parts.Data{Now: now, Status: status, Snapshot: &admin.Snapshot{At: now}})
 	if chosen := s.table.Chosen(); !slices.Equal(chosen, []string{"broker-1", "broker-2"}) {
 		t.Errorf("%v", chosen)
 	}

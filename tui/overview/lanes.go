@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/lanes"
 	"kdrill/internal/human"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -22,8 +23,8 @@ const fewBrokers = 9
 // begin with the first event, because nothing is known about the time before it.
 //
 // For a past moment, the lanes also show what happened later, and a cursor at the moment.
-func lanesOf(d ui.Data, apart bool) (lately ui.Lanes, ended int) {
-	events, to, length, cursor := d.Events, d.Now, ui.LaneTime, time.Time{}
+func lanesOf(d parts.Data, apart bool) (lately ui.Lanes, ended int) {
+	events, to, length, cursor := d.Events, d.Now, parts.LaneTime, time.Time{}
 	if d.Past != nil {
 		events, to, length, cursor = slices.Concat(d.Events, d.Past.Later), d.Past.Until, d.Past.Length, d.Now
 	}
@@ -59,7 +60,7 @@ func lanesOf(d ui.Data, apart bool) (lately ui.Lanes, ended int) {
 
 // sorter sorts lanes by what they are about.
 type sorter struct {
-	data    ui.Data
+	data    parts.Data
 	brokers map[string]lanes.Lane
 	nodes   []lanes.Lane // ZooKeeper nodes and controllers with a fault
 	waiting []lanes.Lane // applications

@@ -4,6 +4,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -29,7 +30,7 @@ var groupColumns = []ui.Column{{Title: "Groups", Min: 8, Fill: true}, {Title: "l
 const spark = 6
 
 // busiest returns the topics with the most new records.
-func busiest(d ui.Data) (rows []ui.Row) {
+func busiest(d parts.Data) (rows []ui.Row) {
 	rate := func(t *admin.Topic) float64 {
 		if t.Internal {
 			return ui.Never
@@ -51,7 +52,7 @@ func busiest(d ui.Data) (rows []ui.Row) {
 }
 
 // furthest returns the groups with the greatest lag.
-func furthest(d ui.Data) (rows []ui.Row) {
+func furthest(d parts.Data) (rows []ui.Row) {
 	for _, g := range ui.Greatest(ui.Pointers(d.Snapshot.Groups), most, func(g *admin.Group) float64 { return float64(g.Lag) }) {
 		word, worse := g.Trend.Word(g.Lag, g.PerSecond)
 		role := themes.Dim
@@ -64,9 +65,9 @@ func furthest(d ui.Data) (rows []ui.Row) {
 }
 
 // beside draws the nodes, with the lists next to them if there is room.
-func (s *Screen) beside(f ui.Frame) string {
+func (s *Screen) beside(f parts.Frame) string {
 	if f.Snapshot == nil || len(s.topics) == 0 || f.Width < nodesWidth+topicsWidth {
-		return s.nodes.View(f)
+		return s.nodes.View(f.Area())
 	}
 	nodes, topics, groups := f, f, f
 	groups.Width = 0
@@ -78,11 +79,11 @@ func (s *Screen) beside(f ui.Frame) string {
 	if more := (topics.Width - topicsWidth) / 2; groups.Width > 0 {
 		groups.Width, topics.Width = groups.Width+more, topics.Width-more
 	}
-	parts := []string{s.nodes.View(nodes), list(topics, s.topics, topicColumns, "")}
+	lists := []string{s.nodes.View(nodes.Area()), list(topics, s.topics, topicColumns, "")}
 	if groups.Width > 0 {
-		parts = append(parts, list(groups, s.groups, groupColumns, noGroups(f.Snapshot)))
+		lists = append(lists, list(groups, s.groups, groupColumns, noGroups(f.Snapshot)))
 	}
-	return ui.Join(parts...)
+	return parts.Join(lists...)
 }
 
 // The least numbers of lines that the lanes and the latest events keep.
@@ -92,7 +93,7 @@ const (
 )
 
 // below draws the lists below the nodes if there is no room next to them. The first lanes and events are more important and keep their lines.
-func (s *Screen) below(p *ui.Pane) {
+func (s *Screen) below(p *parts.Pane) {
 	f := p.Frame
 	happened := min(len(s.lately.Lanes), leastLanes) + min(len(s.data.Events), leastEvents) + 5 // with titles and gaps
 	f.Height = min(max(len(s.topics), len(s.groups)), fewest, p.Left()-happened-2) + 1
@@ -103,7 +104,7 @@ func (s *Screen) below(p *ui.Pane) {
 	groups.Width = f.Width * groupsWidth / (topicsWidth + groupsWidth)
 	topics.Width -= groups.Width
 	p.Gap()
-	p.Draw(ui.Join(list(topics, s.topics, topicColumns, ""), list(groups, s.groups, groupColumns, noGroups(f.Snapshot))))
+	p.Draw(parts.Join(list(topics, s.topics, topicColumns, ""), list(groups, s.groups, groupColumns, noGroups(f.Snapshot))))
 }
 
 // noGroups returns why there are no groups.
@@ -117,8 +118,8 @@ func noGroups(s *admin.Snapshot) string {
 	return "No group reads a topic."
 }
 
-func list(f ui.Frame, rows []ui.Row, columns []ui.Column, none string) string {
-	p := ui.Pane{Frame: f}
+func list(f parts.Frame, rows []ui.Row, columns []ui.Column, none string) string {
+	p := parts.Pane{Frame: f}
 	if len(rows) == 0 {
 		p.Head(ui.Line{}.Dim(columns[0].Title))
 		p.Note(themes.Faint, none)

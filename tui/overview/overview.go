@@ -13,12 +13,13 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen is the overview.
 type Screen struct {
-	data   ui.Data
+	data   parts.Data
 	nodes  ui.Table
 	topics []ui.Row  // the busiest
 	groups []ui.Row  // with the greatest lag
@@ -46,17 +47,17 @@ func New() *Screen {
 	)}
 }
 
-// Interest implements ui.Interested. It needs the rates of all topics, the lag of all groups, and the sizes.
+// Interest implements parts.Interested. It needs the rates of all topics, the lag of all groups, and the sizes.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{AllOffsets: true, Groups: true, LogDirs: true}
 }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.nodes.Selection() }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil
 	}
@@ -68,7 +69,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.data = d
 	s.lately, s.ended = lanesOf(d, s.apart)
-	nodes := ui.Nodes(d)
+	nodes := parts.Nodes(d)
 	leads := 1
 	for _, n := range nodes {
 		leads = max(leads, n.Leads)
@@ -77,13 +78,13 @@ func (s *Screen) Update(msg any) []ui.Request {
 	for i, n := range nodes {
 		rows[i] = row(n, leads)
 	}
-	s.nodes.SetRows(rows, d)
+	s.nodes.SetRows(rows, d.Now, d.Page)
 	s.usage = usage(nodes)
 	return nil
 }
 
 // usage returns how much disk and memory the nodes use.
-func usage(nodes []ui.Node) (line ui.Line) {
+func usage(nodes []parts.Node) (line ui.Line) {
 	var disk, memory int64
 	more := ""
 	for _, n := range nodes {
@@ -102,7 +103,7 @@ func usage(nodes []ui.Node) (line ui.Line) {
 }
 
 // lists fills the lists of topics and groups.
-func (s *Screen) lists(d ui.Data) {
+func (s *Screen) lists(d parts.Data) {
 	old := s.data.Snapshot
 	s.topics, s.groups = busiest(d), furthest(d)
 	if old != nil && !d.Snapshot.GroupsAt.After(old.GroupsAt) {
@@ -126,7 +127,7 @@ func (s *Screen) readAt() time.Time {
 // barWidth is the longest bar, for the broker that leads the most partitions.
 const barWidth = 6
 
-func row(n ui.Node, most int) ui.Row {
+func row(n parts.Node, most int) ui.Row {
 	role := themes.Dim
 	if n.Role == "controller" || n.Role == "leader" {
 		role = themes.Accent
@@ -153,7 +154,7 @@ func row(n ui.Node, most int) ui.Row {
 	}}
 }
 
-// Keys implements ui.Screen. The keys act on the selected node.
+// Keys implements parts.Screen. The keys act on the selected node.
 func (s *Screen) Keys() []ui.Key {
 	node, notFolded := s.nodes.Selection(), ""
 	if s.ended < 2 {
@@ -163,18 +164,18 @@ func (s *Screen) Keys() []ui.Key {
 	if len(s.topics) > 0 {
 		topic, noTopic = s.topics[0].ID, ""
 	}
-	keys := ui.FaultKeys(s.data, node, "", "there is no node yet")
+	keys := parts.FaultKeys(s.data, node, "", "there is no node yet")
 	keys = append(keys,
-		ui.Key{Keys: "l", Does: "show the log of the node", Hint: "logs", Not: ui.NoNode(s.data, node), Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "log", Arg: node}} }},
+		ui.Key{Keys: "l", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "log", Arg: node}} }},
 		ui.Key{Keys: "enter", Does: "show details of all nodes", Hint: "open", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "nodes"}} }},
-		ui.MeasureKey(s.data, topic, noTopic),
-		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return ui.NewTopic(s.data) }},
+		parts.MeasureKey(s.data, topic, noTopic),
+		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},
 		ui.Key{Keys: "u", Does: "show each ended client, or all in one line", Not: notFolded, Act: func() []ui.Request {
 			s.apart = !s.apart
 			s.lately, s.ended = lanesOf(s.data, s.apart)
 			return nil
 		}},
-		ui.Key{Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites, Act: func() []ui.Request { return ui.AskElect(s.data, nil) }},
+		ui.Key{Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.AskElect(s.data, nil) }},
 	)
 	for _, k := range s.nodes.Keys() {
 		if !k.Has("s") && !k.Has("S") {
@@ -187,8 +188,8 @@ func (s *Screen) Keys() []ui.Key {
 // rateWidth is the width of a rate's sparkline.
 const rateWidth = 8
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Styled(themes.Strong, "Overview")
 	if snap := f.Snapshot; snap == nil || snap.Problem != "" {
 		return left, nil
@@ -223,7 +224,7 @@ func rate(name string, values []float64, whole bool) ui.Line {
 	return line.Text(now).Gap(8-len(now)).Add(themes.Accent, ui.Sparkline(values, rateWidth))
 }
 
-func totals(f ui.Frame) ui.Line {
+func totals(f parts.Frame) ui.Line {
 	h := f.Health
 	line := ui.Line{}.Dim("partitions ").Text(human.Count(int64(f.Snapshot.PartitionCount())))
 	number := func(name string, n int, role themes.Role) {
@@ -247,17 +248,17 @@ const pastLanes = 7
 // fewest is the least number of lines for the lists next to the nodes.
 const fewest = 8
 
-// View implements ui.Screen. It draws the nodes with the lists, then the lanes, then the latest events.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen. It draws the nodes with the lists, then the lanes, then the latest events.
+func (s *Screen) View(f parts.Frame) string {
 	if f.Snapshot == nil && f.Status == nil {
-		return ui.Note(f, themes.Dim, "Looking for the cluster. Its nodes appear here as soon as one of them answers.")
+		return ui.Note(f.Area(), themes.Dim, "Looking for the cluster. Its nodes appear here as soon as one of them answers.")
 	}
 	if f.Status == nil && f.Snapshot.Problem != "" && len(f.Snapshot.Brokers) == 0 {
-		return ui.Note(f, themes.Bad, ui.Trouble(f.Snapshot.Problem))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble(f.Snapshot.Problem))
 	}
-	p := &ui.Pane{Frame: f}
+	p := &parts.Pane{Frame: f}
 	_, n := s.nodes.Counts()
-	if ui.Splits(f.Width) {
+	if parts.Splits(f.Width) {
 		n = max(n, min(fewest, len(s.topics)))
 	}
 	nodes := f
@@ -294,5 +295,5 @@ func (s *Screen) View(f ui.Frame) string {
 	return p.String()
 }
 
-// Raw implements ui.Rawer.
-func (s *Screen) Raw() any { return ui.RawNode(s.data, s.nodes.Selection()) }
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any { return parts.RawNode(s.data, s.nodes.Selection()) }

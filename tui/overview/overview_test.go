@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"kdrill/themes"
-	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 )
 
 func TestScreens(t *testing.T) {
@@ -25,7 +25,7 @@ func TestScreens(t *testing.T) {
 	without := *empty.Snapshot
 	without.Topics, without.Groups = nil, nil
 	empty.Snapshot = &without
-	states := map[string]ui.Data{"loading": uitest.Empty(), "normal": uitest.Healthy(), "failed": uitest.Failed(), "gone": gone, "hung": hung, "no-topics": empty}
+	states := map[string]parts.Data{"loading": uitest.Empty(), "normal": uitest.Healthy(), "failed": uitest.Failed(), "gone": gone, "hung": hung, "no-topics": empty}
 	for state, data := range states {
 		for _, size := range uitest.Sizes {
 			s := New()

@@ -2,11 +2,12 @@ package overview
 
 import (
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // firstSteps shows what to do with a new cluster, as long as it has no topics.
-func (s *Screen) firstSteps(p *ui.Pane) {
+func (s *Screen) firstSteps(p *parts.Pane) {
 	const lines = 6
 	if f := p.Frame; f.Snapshot == nil || f.Snapshot.Problem != "" || f.Status == nil || len(s.topics) > 0 || f.Access.NoWrites != "" || p.Left() < lines+leastEvents {
 		return

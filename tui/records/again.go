@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -53,11 +54,11 @@ func (s *Screen) another() operate.Produce {
 // again opens a form with the selected record.
 func (s *Screen) again() []ui.Request {
 	r := s.selected()
-	return ui.AskAgain(s.data, fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset), s.another())
+	return parts.AskAgain(s.data, fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset), s.another())
 }
 
 // edit opens the selected record in an editor.
-func (s *Screen) edit() []ui.Request { return []ui.Request{ui.EditRecord{Produce: s.another()}} }
+func (s *Screen) edit() []ui.Request { return []ui.Request{parts.EditRecord{Produce: s.another()}} }
 
 func (s *Screen) notTombstone() string {
 	if r := s.selected(); s.data.Access.NoWrites == "" && (r.Key == nil || r.Cut.Key > 0) {

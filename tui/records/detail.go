@@ -15,6 +15,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -26,7 +27,7 @@ type layout struct {
 	lines  []ui.Line
 }
 
-func (s *Screen) detail(f ui.Frame) []ui.Line {
+func (s *Screen) detail(f parts.Frame) []ui.Line {
 	r := s.selected()
 	if l := &s.cachedLayout; l.lines == nil || l.record != identify(r) || l.raw != s.raw || l.width != f.Width {
 		*l = layout{identify(r), s.raw, f.Width, detail(r, s.raw, f.Width, f.Clock)}

@@ -5,10 +5,10 @@ import (
 	"kdrill/tui/ui"
 )
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.text }
 
-// SetFilter implements ui.Filterable. It applies the filter to the loaded records.
+// SetFilter implements parts.Filterable. It applies the filter to the loaded records.
 func (s *Screen) SetFilter(text string) {
 	if s.filterError = ""; text != s.text {
 		s.text, s.restored = text, ""
@@ -22,7 +22,7 @@ func (s *Screen) SetFilter(text string) {
 	s.show()
 }
 
-// Search implements ui.Searcher. It applies the filter to the whole topic.
+// Search implements parts.Searcher. It applies the filter to the whole topic.
 func (s *Screen) Search() ([]ui.Request, bool) {
 	if s.filterError != "" {
 		return nil, false

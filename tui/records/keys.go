@@ -5,10 +5,11 @@ import (
 	"fmt"
 
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	most := capacity * 2
 	keys := []ui.Key{
@@ -40,7 +41,7 @@ func (s *Screen) Keys() []ui.Key {
 	)
 	return append(append(keys, s.actions()...),
 		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Hint: "save", Act: s.save},
-		ui.Key{Does: "copy the records to another topic, or those that match", Task: ui.Changing, Not: cmp.Or(s.notMarked(), s.data.Access.NoWrites), Act: func() []ui.Request { return ui.CopyRecords(s.data, s.topic, s.text) }},
+		ui.Key{Does: "copy the records to another topic, or those that match", Task: ui.Changing, Not: cmp.Or(s.notMarked(), s.data.Access.NoWrites), Act: func() []ui.Request { return parts.CopyRecords(s.data, s.topic, s.text) }},
 		ui.Key{Keys: "b", Does: "start reading at another place", Hint: "start", Act: s.askStart},
 		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites, Act: s.produce},
 		ui.Key{Keys: "v", Does: "choose columns", Hint: "columns", Act: s.askColumns},
@@ -51,10 +52,10 @@ func (s *Screen) Keys() []ui.Key {
 // produce writes to the topic, or to the only partition that is shown.
 func (s *Screen) produce() []ui.Request {
 	if len(s.partitions) != 1 {
-		return ui.AskProduce(s.data, s.topic)
+		return parts.AskProduce(s.data, s.topic)
 	}
 	title := fmt.Sprintf("Produce one record into %s/%d", s.topic, s.partitions[0])
-	return ui.AskAgain(s.data, title, operate.Produce{Topic: s.topic, Partition: &s.partitions[0]})
+	return parts.AskAgain(s.data, title, operate.Produce{Topic: s.topic, Partition: &s.partitions[0]})
 }
 
 // actions returns the keys for the selected record.

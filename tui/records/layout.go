@@ -2,20 +2,21 @@ package records
 
 import (
 	"kdrill/admin/records"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// Layout implements ui.Arranged.
-func (s *Screen) Layout() ui.Layout {
-	l := ui.Layout{Filter: s.text}
+// Layout implements parts.Arranged.
+func (s *Screen) Layout() parts.Layout {
+	l := parts.Layout{Filter: s.text}
 	for _, c := range s.columns {
 		l.Columns = append(l.Columns, c.String())
 	}
 	return l
 }
 
-// Arrange implements ui.Arranged. It ignores what this release cannot parse.
-func (s *Screen) Arrange(l ui.Layout) {
+// Arrange implements parts.Arranged. It ignores what this release cannot parse.
+func (s *Screen) Arrange(l parts.Layout) {
 	if _, err := records.ParseFilter(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter {
 		s.SetFilter(l.Filter)
 		s.restored = l.Filter

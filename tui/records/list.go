@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -13,7 +14,7 @@ import (
 const mostInRow = 1024
 
 // list draws the titles and the rows around the cursor.
-func (s *Screen) list(f ui.Frame) string {
+func (s *Screen) list(f parts.Frame) string {
 	room := max(f.Height-1, 1)
 	cursor := s.cursor()
 	from := max(min(cursor-room/2, len(s.rows)-room), 0)
@@ -56,7 +57,7 @@ func (s *Screen) widths(rows []*records.Record) []int {
 const mostColumn = 24
 
 // mostKey returns the greatest width of the keys.
-func mostKey(f ui.Frame) int {
+func mostKey(f parts.Frame) int {
 	if f.Wide() {
 		return 24
 	}
@@ -67,7 +68,7 @@ func mostKey(f ui.Frame) int {
 func (s *Screen) measure(read []records.Record) {
 	for i := range read {
 		r := &read[i]
-		if s.keyWidth < mostKey(ui.Frame{Width: 200}) {
+		if s.keyWidth < mostKey(parts.Frame{Width: 200}) {
 			s.keyWidth = max(s.keyWidth, ui.Width(key(r)))
 		}
 		s.offsetWidth = max(s.offsetWidth, len(strconv.FormatInt(r.Offset, 10)))
@@ -80,11 +81,11 @@ func key(r *records.Record) string {
 }
 
 // places returns the widths of offsets and keys.
-func (s *Screen) places(f ui.Frame) (offset, key int) {
+func (s *Screen) places(f parts.Frame) (offset, key int) {
 	return max(s.offsetWidth, 6), min(max(s.keyWidth, 3), mostKey(f))
 }
 
-func (s *Screen) titles(f ui.Frame, times int, widths []int) ui.Line {
+func (s *Screen) titles(f parts.Frame, times int, widths []int) ui.Line {
 	offset, key := s.places(f)
 	line := ui.Line{}.Gap(1).Dim(ui.Fit("p", 4, true)).Gap(2).Dim(ui.Fit("offset", offset, true)).Gap(2)
 	if !f.Narrow() {
@@ -97,7 +98,7 @@ func (s *Screen) titles(f ui.Frame, times int, widths []int) ui.Line {
 	return line.Dim("value")
 }
 
-func (s *Screen) row(r *records.Record, f ui.Frame, times int, widths []int) ui.Line {
+func (s *Screen) row(r *records.Record, f parts.Frame, times int, widths []int) ui.Line {
 	mark := " "
 	if s.marks[identify(r)] {
 		mark = "*"

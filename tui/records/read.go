@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin/records"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -20,7 +21,7 @@ const (
 // pageful is how many records are read at an end of the window.
 const pageful = 1000
 
-// Enter implements ui.Visited. It starts or continues the tail.
+// Enter implements parts.Visited. It starts or continues the tail.
 func (s *Screen) Enter() []ui.Request {
 	away := s.hidden
 	s.hidden = false
@@ -33,7 +34,7 @@ func (s *Screen) Enter() []ui.Request {
 	return nil
 }
 
-// Leave implements ui.Visited. It stops the tail, except during a search that the user has started.
+// Leave implements parts.Visited. It stops the tail, except during a search that the user has started.
 func (s *Screen) Leave() []ui.Request {
 	s.hidden = true
 	if s.searching() && s.restored == "" {
@@ -68,7 +69,7 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	if !s.follow {
 		spec.Max = pageful
 	}
-	return []ui.Request{ui.Tail{Name: s.name, Spec: spec}}
+	return []ui.Request{parts.Tail{Name: s.name, Spec: spec}}
 }
 
 // more reads further records if the selected one is near an end of the window.
@@ -84,7 +85,7 @@ func (s *Screen) more() []ui.Request {
 
 func (s *Screen) stop() []ui.Request {
 	s.stream = still
-	return []ui.Request{ui.Untail{Name: s.name}}
+	return []ui.Request{parts.Untail{Name: s.name}}
 }
 
 // newest selects the latest record and follows new ones.
@@ -106,7 +107,7 @@ func (s *Screen) searching() bool {
 }
 
 // add adds the records of a batch.
-func (s *Screen) add(b ui.Batch) []ui.Request {
+func (s *Screen) add(b parts.Batch) []ui.Request {
 	if b.Ended {
 		was := s.stream
 		if s.stream = still; was == newer {

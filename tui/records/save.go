@@ -11,6 +11,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -31,7 +32,7 @@ func (s *Screen) mark() []ui.Request {
 	return s.choose(s.cursor() + 1)
 }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool {
 	marked := len(s.marks) > 0
 	s.marks = nil
@@ -43,12 +44,12 @@ func (s *Screen) save() []ui.Request {
 	if len(s.rows) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
 	}
-	request := ui.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
+	request := parts.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
 	what := "all matching records, " + s.from()
 	for _, id := range slices.SortedFunc(maps.Keys(s.marks), func(a, b identity) int {
 		return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.offset, b.offset))
 	}) {
-		request.Only = append(request.Only, ui.SaveValue{Topic: s.topic, Partition: id.partition, Offset: id.offset})
+		request.Only = append(request.Only, parts.SaveValue{Topic: s.topic, Partition: id.partition, Offset: id.offset})
 		what = human.Plural(len(request.Only), "marked record")
 	}
 	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter}
@@ -68,7 +69,7 @@ func (s *Screen) save() []ui.Request {
 
 func (s *Screen) saveValue() []ui.Request {
 	r := s.selected()
-	return []ui.Request{ui.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}}
+	return []ui.Request{parts.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}}
 }
 
 // copy opens a menu with the parts of the selected record.

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -15,7 +16,7 @@ type Screen struct {
 	name       string // the topic, or topic/partition
 	topic      string
 	partitions []int32 // the partition, nil for all
-	data       ui.Data
+	data       parts.Data
 	start      records.Start
 	startNote  string // why reading started at another offset than requested
 	stream     stream
@@ -64,12 +65,12 @@ func New(name string) *Screen {
 	return &Screen{name: name, topic: topic, partitions: only, start: lastOnes(100), follow: true, page: 20}
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		s.data, s.page = msg, max(msg.Page, 1)
-	case ui.Batch:
+	case parts.Batch:
 		if msg.Name == s.name {
 			return s.add(msg)
 		}
@@ -152,7 +153,7 @@ func (s *Screen) enter() []ui.Request {
 	return s.choose(s.cursor()) // it stays selected when others arrive
 }
 
-// Selection implements ui.Selector. It returns the value of the record.
+// Selection implements parts.Selector. It returns the value of the record.
 func (s *Screen) Selection() string {
 	if r := s.selected(); r != nil {
 		return string(records.Head(r.ValueAs.Of(r.Value), mostShown))
@@ -160,7 +161,7 @@ func (s *Screen) Selection() string {
 	return ""
 }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if r := s.selected(); r != nil {
 		return r
@@ -168,5 +169,5 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Interest implements ui.Interested. The title shows the topic's write rate.
+// Interest implements parts.Interested. The title shows the topic's write rate.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Offsets: []string{s.topic}} }

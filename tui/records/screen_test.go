@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/records"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -22,8 +23,8 @@ func record(partition int32, offset int64, key, value string) records.Record {
 	}
 }
 
-func batch(from, n int) ui.Batch {
-	var b ui.Batch
+func batch(from, n int) parts.Batch {
+	var b parts.Batch
 	b.Name = "orders"
 	for i := range n {
 		b.Records = append(b.Records, record(0, int64(from+i), fmt.Sprintf("k%d", from+i), fmt.Sprintf(`{"n":%d}`, from+i)))
@@ -32,8 +33,8 @@ func batch(from, n int) ui.Batch {
 	return b
 }
 
-func frame(width, height int) ui.Frame {
-	return ui.Frame{Data: ui.Data{Now: noon, Location: time.UTC}, Theme: themes.New(themes.Plain), Width: width, Height: height}
+func frame(width, height int) parts.Frame {
+	return parts.Frame{Data: parts.Data{Now: noon, Location: time.UTC}, Theme: themes.New(themes.Plain), Width: width, Height: height}
 }
 
 // see returns the screen without styles.
@@ -127,7 +128,7 @@ func TestAnOpenRecordStaysWhenOthersCome(t *testing.T) {
 
 func TestWideRunesKeepTheirColumns(t *testing.T) {
 	s := New("orders")
-	s.Update(ui.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{
+	s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{
 		record(0, 1, "kr-홍길동", "입금"), record(0, 2, "plain", "text"),
 	}}})
 	lines := strings.Split(see(s, 80, 4), "\n")
@@ -163,7 +164,7 @@ func huge(json bool) records.Record {
 func TestAKeyCostsTheSameHoweverLargeTheRecord(t *testing.T) {
 	for _, json := range []bool{false, true} {
 		s := New("orders")
-		s.Update(ui.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(json)}}})
+		s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(json)}}})
 		for _, key := range []string{"enter", "j", "H"} {
 			press(t, s, key)
 			var before, after runtime.MemStats
@@ -184,7 +185,7 @@ func TestAKeyCostsTheSameHoweverLargeTheRecord(t *testing.T) {
 
 func BenchmarkAnOpenRecord(b *testing.B) {
 	s := New("orders")
-	s.Update(ui.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(true)}}})
+	s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(true)}}})
 	s.enter()
 	for b.Loop() {
 		s.View(frame(120, 40))
@@ -233,7 +234,7 @@ func TestTheTitleNamesThePartitionThatIsRead(t *testing.T) {
 	s.Update(nearest)
 	s.readOlder()
 	before := batch(0, 20)
-	s.Update(ui.Batch{Name: "orders/1", Batch: records.Batch{Older: before.Records, Progress: before.Progress}})
+	s.Update(parts.Batch{Name: "orders/1", Batch: records.Batch{Older: before.Records, Progress: before.Progress}})
 	if at := s.selected().Offset; at != 20 {
 		t.Errorf("offset %d is selected", at)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/records"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -19,7 +20,7 @@ type reader struct {
 	*Screen
 	t       *testing.T
 	seeds   kgo.Opt
-	batches chan ui.Batch
+	batches chan parts.Batch
 	stop    context.CancelFunc
 }
 
@@ -57,28 +58,28 @@ func (r *reader) produce(from, to int) {
 func (r *reader) do(requests []ui.Request) {
 	for _, w := range requests {
 		switch w := w.(type) {
-		case ui.Untail:
+		case parts.Untail:
 			r.stop()
 			r.batches = nil
-		case ui.Tail:
+		case parts.Tail:
 			r.stop()
 			ctx, stop := context.WithCancel(r.t.Context())
-			batches := make(chan ui.Batch)
+			batches := make(chan parts.Batch)
 			r.batches, r.stop = batches, stop
 			tail := records.NewTail(w.Spec, r.seeds)
 			ended := make(chan error, 1)
 			go func() { ended <- tail.Run(ctx) }()
 			go func() {
-				send := func(b ui.Batch) {
+				send := func(b parts.Batch) {
 					select {
 					case batches <- b:
 					case <-ctx.Done():
 					}
 				}
 				for b := range tail.Batches() {
-					send(ui.Batch{Name: "orders", Batch: b})
+					send(parts.Batch{Name: "orders", Batch: b})
 				}
-				send(ui.Batch{Name: "orders", Ended: true, Err: <-ended})
+				send(parts.Batch{Name: "orders", Ended: true, Err: <-ended})
 			}()
 		}
 	}

@@ -7,11 +7,12 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Records > ").Strong(ui.Cut(s.topic, f.Width-44, true)) // leave room for the rest of the title
 	if r := s.selected(); s.open && r != nil {
 		return left.Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), nil
@@ -67,7 +68,7 @@ func (s *Screen) searched() ui.Line {
 
 // rate returns how many records are written per second to the topic, or to the only partition that is shown. It is
 // negative if that is unknown.
-func (s *Screen) rate(d ui.Data) float64 {
+func (s *Screen) rate(d parts.Data) float64 {
 	if d.Snapshot == nil {
 		return -1
 	}
@@ -81,8 +82,8 @@ func (s *Screen) rate(d ui.Data) float64 {
 	return topic.PerSecond
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	if s.open && s.selected() != nil {
 		lines := s.detail(f)
 		from := min(s.scroll, max(len(lines)-f.Height, 0))
@@ -104,7 +105,11 @@ func (s *Screen) View(f ui.Frame) string {
 		above = ui.Lines(f.Theme, f.Width, len(lines), lines...) + "\n"
 		f.Height = max(f.Height-len(lines), 2)
 	}
-	return above + ui.Beside(f, s.list, func(p *ui.Pane) {
+	list := func(a ui.Area) string {
+		f.Width = a.Width
+		return s.list(f)
+	}
+	return above + parts.Beside(f, list, func(p *parts.Pane) {
 		inner := p.Frame
 		inner.Width -= 2
 		for _, l := range s.detail(inner) {

@@ -15,12 +15,13 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen lists the sessions.
 type Screen struct {
-	data   ui.Data
+	data   parts.Data
 	table  ui.Table
 	silent bool // show only sessions with a silent client
 }
@@ -41,22 +42,22 @@ func New() *Screen {
 	return s
 }
 
-// Interest implements ui.Interested.
+// Interest implements parts.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Sessions: true} }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if one, ok := s.selected(); ok {
 		return one
@@ -75,9 +76,9 @@ func (s *Screen) selected() (admin.Session, bool) {
 	return admin.Session{}, false
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok || d.Snapshot == nil {
 		return nil
 	}
@@ -98,14 +99,14 @@ func (s *Screen) fill() {
 		}
 		rows = append(rows, s.row(i, one))
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 // isSilent reports whether the client was silent when the sessions were last read.
 func (s *Screen) isSilent(one admin.Session) bool { return one.Silent(s.data.Snapshot.Sessions.At) }
 
 func (s *Screen) row(i int, one admin.Session) ui.Row {
-	owner := ui.Cell{Text: ui.OwnerName(one), Role: themes.Strong, Order: float64(i)}
+	owner := ui.Cell{Text: parts.OwnerName(one), Role: themes.Strong, Order: float64(i)}
 	switch one.Owner {
 	case "":
 		owner = ui.Cell{Text: "a client", Role: themes.Dim, Order: float64(i)}
@@ -119,7 +120,7 @@ func (s *Screen) row(i int, one admin.Session) ui.Row {
 	state, left := s.state(one)
 	at := ""
 	if one.Server != "" {
-		at = ui.CoordinatorName(s.data, one.Server)
+		at = parts.CoordinatorName(s.data, one.Server)
 	}
 	return ui.Row{ID: one.ID.String(), Old: s.data.Stale(s.data.Snapshot.Sessions.At) > 0, Cells: []ui.Cell{
 		owner,
@@ -165,7 +166,7 @@ func ephemerals(paths []string) string {
 	return fmt.Sprintf("%d: %s", len(paths), strings.Join(paths[:min(len(paths), 4)], "  "))
 }
 
-// Keys implements ui.Screen. The keys act on the selected session, or on the broker that owns it.
+// Keys implements parts.Screen. The keys act on the selected session, or on the broker that owns it.
 func (s *Screen) Keys() []ui.Key {
 	one, ok := s.selected()
 	none := ""
@@ -179,9 +180,9 @@ func (s *Screen) Keys() []ui.Key {
 	if s.silent {
 		hint = "all"
 	}
-	keys := append(ui.ZooKeeperKeys(s.data, ui.SessionsScreen),
+	keys := append(parts.ZooKeeperKeys(s.data, parts.SessionsScreen),
 		ui.Key{Keys: "enter d", Does: "show the first ephemeral znode of the session", Hint: "znode", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: ui.ZnodesScreen, Arg: one.Ephemerals[0]}}
+			return []ui.Request{ui.Open{Screen: parts.ZnodesScreen, Arg: one.Ephemerals[0]}}
 		}},
 		ui.Key{Keys: "F", Does: "show only sessions with a silent client, or all", Hint: hint, Act: func() []ui.Request {
 			s.silent = !s.silent
@@ -193,7 +194,7 @@ func (s *Screen) Keys() []ui.Key {
 	if strings.HasPrefix(one.Owner, "broker-") {
 		owner = one.Owner
 	}
-	for _, k := range ui.FaultKeys(s.data, owner, "", why) {
+	for _, k := range parts.FaultKeys(s.data, owner, "", why) {
 		k.Does = strings.Replace(k.Does, "the node", "the broker that owns it", 1)
 		k.Else = true
 		keys = append(keys, k)
@@ -201,8 +202,8 @@ func (s *Screen) Keys() []ui.Key {
 	return s.table.With(keys)
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Sessions")
 	if s.silent {
 		left = left.Add(themes.Accent, "  silent only")
@@ -226,25 +227,25 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
-	switch none := ui.NoZooKeeper(f.Data); {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch none := parts.NoZooKeeper(f.Data); {
 	case f.Snapshot == nil:
-		return ui.Note(f, themes.Dim, "Looking for the cluster.")
+		return ui.Note(f.Area(), themes.Dim, "Looking for the cluster.")
 	case none != "":
-		return ui.Note(f, themes.Dim, none)
+		return ui.Note(f.Area(), themes.Dim, none)
 	case f.Snapshot.Problem != "" && f.Snapshot.Sessions.At.IsZero():
-		return ui.Note(f, themes.Bad, ui.Trouble(f.Snapshot.Problem))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble(f.Snapshot.Problem))
 	case f.Snapshot.Sessions.At.IsZero() && f.Snapshot.Sessions.Error != "":
-		return ui.Note(f, themes.Bad, ui.Trouble("Could not read the sessions: "+f.Snapshot.Sessions.Error))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble("Could not read the sessions: "+f.Snapshot.Sessions.Error))
 	case f.Snapshot.Sessions.At.IsZero():
-		return ui.Note(f, themes.Dim, "Reading the sessions.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the sessions.")
 	}
-	return ui.About(f, &s.table, s.about)
+	return parts.About(f, &s.table, s.about)
 }
 
 // about shows when a silent session ends, its znodes, and what is hidden.
-func (s *Screen) about(p *ui.Pane) {
+func (s *Screen) about(p *parts.Pane) {
 	if hidden := s.data.Snapshot.Sessions.Hidden; hidden != "" {
 		p.Note(themes.Dim, "The list may be incomplete: "+hidden+".")
 		p.Gap()
@@ -255,7 +256,7 @@ func (s *Screen) about(p *ui.Pane) {
 	}
 	head := ui.Line{}.Gap(2).Strong(one.ID.String())
 	if one.Owner != "" {
-		head = head.Dim("  of ").Text(ui.OwnerName(one))
+		head = head.Dim("  of ").Text(parts.OwnerName(one))
 	}
 	if one.Client != "" {
 		head = head.Dim("  from " + one.Client)

@@ -16,12 +16,13 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen is the timeline.
 type Screen struct {
-	data   ui.Data
+	data   parts.Data
 	table  ui.Table
 	events []admin.Event
 	faults bool // show only faults and their effects
@@ -29,7 +30,7 @@ type Screen struct {
 	internal bool
 	hidden   int // the number of internal events that are not shown
 	unfolded bool
-	runs     map[string]ui.Run // by row
+	runs     map[string]parts.Run // by row
 }
 
 // New returns the screen.
@@ -47,10 +48,10 @@ func New() *Screen {
 	return s
 }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) {
 	folded := s.folded()
 	s.table.SetFilter(text)
@@ -65,7 +66,7 @@ func (s *Screen) folded() bool { return !s.unfolded && s.table.Filter() == "" }
 // Selection returns the selected events as lines of JSON.
 func (s *Screen) Selection() string { return s.jsonLines(s.table.Selection()) }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	switch events := s.eventsOf(s.table.Selection()); len(events) {
 	case 0:
@@ -90,9 +91,9 @@ func (s *Screen) jsonLines(row string) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil
 	}
@@ -109,8 +110,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 }
 
 func (s *Screen) fill() {
-	s.hidden, s.runs = 0, map[string]ui.Run{}
-	runs := ui.Fold(s.events, func(e admin.Event) bool {
+	s.hidden, s.runs = 0, map[string]parts.Run{}
+	runs := parts.Fold(s.events, func(e admin.Event) bool {
 		if s.faults && e.Fault == "" {
 			return false
 		}
@@ -121,7 +122,7 @@ func (s *Screen) fill() {
 		return true
 	})
 	rows := make([]ui.Row, 0, len(runs))
-	add := func(id string, run ui.Run) {
+	add := func(id string, run parts.Run) {
 		s.runs[id] = run
 		rows = append(rows, s.row(id, run))
 	}
@@ -131,15 +132,15 @@ func (s *Screen) fill() {
 			continue
 		}
 		for _, i := range run {
-			add(strconv.Itoa(i), ui.Run{i})
+			add(strconv.Itoa(i), parts.Run{i})
 		}
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
-func (s *Screen) row(id string, run ui.Run) ui.Row {
+func (s *Screen) row(id string, run parts.Run) ui.Row {
 	e := s.events[run[0]]
-	t := ui.DescribeAll(s.eventsOf(id))
+	t := parts.DescribeAll(s.eventsOf(id))
 	since, subject := "", ui.Cell{Text: t.Subject}
 	clock := ui.Cell{Text: s.data.Clock(e.At), Role: themes.Dim, Order: float64(run[0])}
 	note := ui.Cell{Text: t.Note, Role: themes.Faint}
@@ -158,7 +159,7 @@ func (s *Screen) row(id string, run ui.Run) ui.Row {
 	return ui.Row{ID: id, Cells: []ui.Cell{clock, {Text: since, Role: themes.Strong}, {Text: t.Tag, Role: themes.Dim}, subject, what, note}}
 }
 
-// Keys implements ui.Screen.
+// Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
 	none := ""
 	if s.table.Selection() == "" {
@@ -198,7 +199,7 @@ func (s *Screen) Keys() []ui.Key {
 // open shows the details of one event, or a list of folded ones.
 func (s *Screen) open() []ui.Request {
 	events := s.eventsOf(s.table.Selection())
-	t := ui.DescribeAll(events)
+	t := parts.DescribeAll(events)
 	pager := &ui.Pager{Title: strings.TrimSpace(t.Subject + "  " + t.What), Copy: s.Selection(), Lines: func(width int) []ui.Line {
 		if len(events) > 1 {
 			return each(s.data, events)
@@ -209,10 +210,10 @@ func (s *Screen) open() []ui.Request {
 }
 
 // each returns a line for each event.
-func each(d ui.Data, events []admin.Event) []ui.Line {
+func each(d parts.Data, events []admin.Event) []ui.Line {
 	lines := []ui.Line{when(events[0]), nil}
 	for _, e := range events {
-		t := ui.Describe(e)
+		t := parts.Describe(e)
 		lines = append(lines, ui.Line{}.Dim(d.Clock(e.At)).Gap(2).Text(ui.Fit(t.Subject, 24, false)).Gap(2).Add(t.Look, t.What).Gap(2).Add(themes.Faint, t.Note))
 	}
 	return lines
@@ -248,8 +249,8 @@ func (s *Screen) export() []ui.Request {
 	return []ui.Request{ui.Save{Name: name, Text: b.String()}}
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	if s.hidden > 0 {
 		right = right.Add(themes.Faint, fmt.Sprintf("%d internal hidden", s.hidden))
 	}
@@ -259,5 +260,5 @@ func (s *Screen) Title(ui.Frame) (left, right ui.Line) {
 	return s.table.Heading("Timeline"), right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string { return s.table.View(f) }
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string { return s.table.View(f.Area()) }

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -33,12 +34,12 @@ const (
 
 // aside reads the details next to the partitions: the configs once, and the records of a partition when the cursor stays on it.
 func (s *Screen) aside() (requests []ui.Request) {
-	if !ui.Splits(s.data.Columns) || s.topic() == nil {
+	if !parts.Splits(s.data.Columns) || s.topic() == nil {
 		return nil
 	}
 	if !s.asked {
 		s.asked = true
-		requests = append(requests, ui.ReadConfigs{Topic: s.name})
+		requests = append(requests, parts.ReadConfigs{Topic: s.name})
 	}
 	if s.tab != onPartitions {
 		return requests
@@ -54,7 +55,7 @@ func (s *Screen) aside() (requests []ui.Request) {
 		return requests
 	}
 	l.of, l.at, l.bounds, l.asked = now, s.data.Now, bounds, true
-	return append(requests, ui.Tail{Name: s.latestName(), Spec: records.Spec{
+	return append(requests, parts.Tail{Name: s.latestName(), Spec: records.Spec{
 		Topic: s.name, Partitions: []int32{p.ID}, Start: records.Start{Kind: records.StartLast, Last: mostLatest}, Max: mostLatest, Most: mostInRow,
 	}})
 }
@@ -62,7 +63,7 @@ func (s *Screen) aside() (requests []ui.Request) {
 func (s *Screen) latestName() string { return "latest of " + s.name }
 
 // take adds records.
-func (l *latest) take(b ui.Batch) {
+func (l *latest) take(b parts.Batch) {
 	if l.got != l.of || l.asked && (b.Ended || len(b.Older)+len(b.Records) > 0) { // the old records stay visible until then
 		l.got, l.asked, l.records, l.problem = l.of, false, nil, ""
 	}
@@ -76,7 +77,7 @@ func (l *latest) take(b ui.Batch) {
 }
 
 // beside shows the groups that read the topic, its own settings, and the last records of the partition.
-func (s *Screen) beside(p *ui.Pane) {
+func (s *Screen) beside(p *parts.Pane) {
 	p.Readers(max(p.Left()/3, 4), s.groups.Rows())
 	var changed []ui.Row
 	for _, e := range s.entries {
@@ -99,7 +100,7 @@ func (s *Screen) beside(p *ui.Pane) {
 	s.records(p)
 }
 
-func (s *Screen) records(p *ui.Pane) {
+func (s *Screen) records(p *parts.Pane) {
 	selected := s.selected()
 	if selected == nil || s.latest.got != s.Selection() {
 		return

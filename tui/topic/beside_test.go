@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"kdrill/admin/records"
-	"kdrill/tui/ui"
-	"kdrill/tui/ui/uitest"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
 )
 
 func TestLatestRecordsAreReadWhereTheCursorRests(t *testing.T) {
@@ -18,7 +18,7 @@ func TestLatestRecordsAreReadWhereTheCursorRests(t *testing.T) {
 		var read []int32
 		d.Now = d.Now.Add(after)
 		for _, w := range s.Update(d) {
-			if tail, ok := w.(ui.Tail); ok {
+			if tail, ok := w.(parts.Tail); ok {
 				read = append(read, tail.Spec.Partitions...)
 			}
 		}
@@ -49,8 +49,8 @@ func TestLatestRecordsAreReadWhereTheCursorRests(t *testing.T) {
 
 func TestLatestRecordsReplaceThoseBefore(t *testing.T) {
 	l := latest{of: "orders/0", asked: true}
-	batch := func(offsets ...int64) ui.Batch {
-		b := ui.Batch{}
+	batch := func(offsets ...int64) parts.Batch {
+		b := parts.Batch{}
 		for _, o := range offsets {
 			b.Records = append(b.Records, records.Record{Offset: o})
 		}
@@ -71,6 +71,6 @@ func TestLatestRecordsReplaceThoseBefore(t *testing.T) {
 	l.take(batch(0, 1))
 	expect(0, 1)
 	l.asked = true // and truncated
-	l.take(ui.Batch{Ended: true})
+	l.take(parts.Batch{Ended: true})
 	expect()
 }

@@ -3,6 +3,7 @@ package topic
 import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -19,7 +20,7 @@ func (s *Screen) configKeys() []ui.Key {
 	return []ui.Key{
 		{Keys: "e enter", Does: "edit the config", Task: ui.Changing, Hint: "edit", Not: not, Act: s.edit},
 		{Keys: "u", Does: "reset the config to the broker's value", Task: ui.Changing, Hint: "unset", Not: unset, Act: func() []ui.Request {
-			return ui.UnsetConfigs(operate.AlterConfigs{Topic: s.name}, []string{name})
+			return parts.UnsetConfigs(operate.AlterConfigs{Topic: s.name}, []string{name})
 		}},
 	}
 }
@@ -39,5 +40,5 @@ func (s *Screen) edit() []ui.Request {
 	if !ok {
 		return nil
 	}
-	return ui.EditConfig(s.data, operate.AlterConfigs{Topic: s.name}, e)
+	return parts.EditConfig(s.data, operate.AlterConfigs{Topic: s.name}, e)
 }

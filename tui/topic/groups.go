@@ -1,8 +1,11 @@
 package topic
 
-import "kdrill/tui/ui"
+import (
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
 
-func newGroups() ui.Table { return ui.NewTable(ui.ReaderColumns()...) }
+func newGroups() ui.Table { return ui.NewTable(parts.ReaderColumns()...) }
 
 func (s *Screen) groupKeys() []ui.Key {
 	group, none := s.groups.Selection(), ""
@@ -15,6 +18,6 @@ func (s *Screen) groupKeys() []ui.Key {
 	}
 	return []ui.Key{
 		{Keys: "enter", Does: "open the group", Hint: "open", Not: none, Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "group", Arg: group}} }},
-		{Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return ui.ResetGroups(s.data, []string{group}) }},
+		{Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return parts.ResetGroups(s.data, []string{group}) }},
 	}
 }

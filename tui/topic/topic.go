@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -32,7 +33,7 @@ var tabNames = [tabs]string{"Partitions", "Configs", "Groups"}
 // Screen is one topic.
 type Screen struct {
 	name       string
-	data       ui.Data
+	data       parts.Data
 	partitions ui.Table
 	configs    ui.Table
 	groups     ui.Table
@@ -68,7 +69,7 @@ func New(name string) *Screen {
 	return s
 }
 
-// Interest implements ui.Interested. It needs the offsets and sizes of the topic, and the groups.
+// Interest implements parts.Interested. It needs the offsets and sizes of the topic, and the groups.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{Offsets: []string{s.name}, LogDirs: true, Groups: true}
 }
@@ -77,19 +78,19 @@ func (s *Screen) table() *ui.Table {
 	return [tabs]*ui.Table{&s.partitions, &s.configs, &s.groups}[s.tab]
 }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.partitions, &s.configs, &s.groups} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table().Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table().SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool { return s.table().Unmark() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string {
 	id := s.table().Selection()
 	if s.tab != onPartitions || id == "" {
@@ -98,7 +99,7 @@ func (s *Screen) Selection() string {
 	return s.name + "/" + id
 }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if e, ok := s.entry(s.configs.Selection()); s.tab == onConfigs && ok {
 		return e
@@ -114,25 +115,25 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		s.data = msg
 		s.fill()
 		return s.aside()
-	case ui.Batch:
+	case parts.Batch:
 		if msg.Name == s.latestName() {
 			s.latest.take(msg)
 		}
-	case ui.Configs:
+	case parts.Configs:
 		if msg.Topic == s.name {
 			s.entries, s.err, s.loaded = msg.Entries, msg.Err, true
 			s.fillConfigs()
 		}
-	case ui.Done:
+	case parts.Done:
 		if s.loaded {
-			return []ui.Request{ui.ReadConfigs{Topic: s.name}}
+			return []ui.Request{parts.ReadConfigs{Topic: s.name}}
 		}
 	}
 	return nil
@@ -160,9 +161,9 @@ func (s *Screen) fill() {
 	for i := range t.Partitions {
 		rows[i] = s.row(t, &t.Partitions[i], lags)
 	}
-	s.partitions.SetRows(rows, s.data)
-	s.groups.Empty = ui.NoReaders(s.data.Snapshot)
-	s.groups.SetRows(ui.Readers(s.data, s.name), s.data)
+	s.partitions.SetRows(rows, s.data.Now, s.data.Page)
+	s.groups.Empty = parts.NoReaders(s.data.Snapshot)
+	s.groups.SetRows(parts.Readers(s.data, s.name), s.data.Now, s.data.Page)
 }
 
 // lags returns the greatest lag of any group by partition.
@@ -231,7 +232,7 @@ func (s *Screen) fillConfigs() {
 		}
 		rows[i] = ui.Row{ID: e.Name, Cells: []ui.Cell{{Text: e.Name, Role: name}, {Text: e.Words(), Role: value}, {Text: e.Source, Role: themes.Dim}}}
 	}
-	s.configs.SetRows(rows, s.data)
+	s.configs.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 // order sorts the configs: those that the topic sets come first.
@@ -243,7 +244,7 @@ func order(e kclient.ConfigEntry) int {
 }
 
 // meaning shows the whole value and the description of the selected config.
-func (s *Screen) meaning(p *ui.Pane) {
+func (s *Screen) meaning(p *parts.Pane) {
 	e, _ := s.entry(s.configs.Selection())
 	p.Note(themes.Text, e.Name)
 	if len(p.Cut) > 0 || admin.ConfigWords(e.Name, e.Value) != e.Value {
@@ -252,7 +253,7 @@ func (s *Screen) meaning(p *ui.Pane) {
 	p.Note(themes.Dim, e.Doc)
 }
 
-// Keys implements ui.Screen. The keys act on the topic, and on the selected partition or config.
+// Keys implements parts.Screen. The keys act on the topic, and on the selected partition or config.
 func (s *Screen) Keys() []ui.Key {
 	keys := []ui.Key{
 		{Keys: "right", Does: "show partitions, configs or groups", Hint: strings.ToLower(tabNames[(s.tab+1)%tabs]), Task: ui.Navigating, Act: func() []ui.Request { return s.turn(1) }},
@@ -270,19 +271,19 @@ func (s *Screen) Keys() []ui.Key {
 	writes := s.data.Access.NoWrites
 	keys = append(keys,
 		ui.Key{Keys: "t", Does: "tail its records", Hint: "tail", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "records", Arg: s.name}} }},
-		ui.MeasureKey(s.data, s.name, ""),
-		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: writes, Act: func() []ui.Request { return ui.AskProduce(s.data, s.name) }},
+		parts.MeasureKey(s.data, s.name, ""),
+		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: writes, Act: func() []ui.Request { return parts.AskProduce(s.data, s.name) }},
 		ui.Key{Keys: "i", Does: "show who writes to it: producers and open transactions", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "producers", Arg: s.name}} }},
-		ui.Key{Keys: "a", Does: "add partitions", Task: ui.Changing, Hint: "add partitions", Not: writes, Act: func() []ui.Request { return ui.AddPartitions(s.data, s.name) }},
-		ui.Key{Keys: "D", Does: "delete the topic", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return ui.DropTopics(s.data, []string{s.name}) }},
+		ui.Key{Keys: "a", Does: "add partitions", Task: ui.Changing, Hint: "add partitions", Not: writes, Act: func() []ui.Request { return parts.AddPartitions(s.data, s.name) }},
+		ui.Key{Keys: "D", Does: "delete the topic", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return parts.DropTopics(s.data, []string{s.name}) }},
 	)
-	return s.table().With(append(keys, ui.TopicKeys(s.data, []string{s.name})...))
+	return s.table().With(append(keys, parts.TopicKeys(s.data, []string{s.name})...))
 }
 
 func (s *Screen) turn(by int) []ui.Request {
 	s.tab = (s.tab + by) % tabs
 	if s.tab == onConfigs && !s.loaded {
-		return []ui.Request{ui.ReadConfigs{Topic: s.name}}
+		return []ui.Request{parts.ReadConfigs{Topic: s.name}}
 	}
 	return s.aside()
 }
@@ -301,7 +302,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 	if not == "" && leader == "" {
 		not = s.name + "/" + chosen + " has no leader"
 	}
-	keys := ui.FaultKeys(s.data, leader, role, not)
+	keys := parts.FaultKeys(s.data, leader, role, not)
 	for i := range keys {
 		keys[i].Does = strings.Replace(keys[i].Does, "the node", "the partition's leader", 1)
 		keys[i].Else = true
@@ -311,10 +312,10 @@ func (s *Screen) partitionKeys() []ui.Key {
 		ui.Key{Keys: "enter", Does: "tail the records of the partition", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "records", Arg: s.Selection()}}
 		}},
-		ui.Key{Keys: "l", Does: "show the log of the leader", Hint: "leader's log", Else: true, Not: ui.NoNode(s.data, leader), Act: func() []ui.Request {
+		ui.Key{Keys: "l", Does: "show the log of the leader", Hint: "leader's log", Else: true, Not: parts.NoNode(s.data, leader), Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "log", Arg: leader}}
 		}},
-		ui.Key{Keys: "E", Does: "elect the preferred leader of the partition, or of the marked ones", Task: ui.Rehearsing, Not: writes, Act: func() []ui.Request { return ui.AskElect(s.data, s.chosen()) }},
+		ui.Key{Keys: "E", Does: "elect the preferred leader of the partition, or of the marked ones", Task: ui.Rehearsing, Not: writes, Act: func() []ui.Request { return parts.AskElect(s.data, s.chosen()) }},
 		ui.Key{Keys: "m", Does: "move replicas to other brokers, also for marked partitions", Task: ui.Rehearsing, Not: writes, Act: s.move},
 	)
 }
@@ -328,7 +329,7 @@ func (s *Screen) leader(id string) (node, role string) {
 	return admin.NodeName(p.Leader), "leader:" + s.name + "/" + id
 }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (s *Screen) Chosen() []string {
 	names := s.table().Chosen()
 	for i := range names {
@@ -352,13 +353,13 @@ func (s *Screen) chosen() (all []admin.TopicPartition) {
 func (s *Screen) move() []ui.Request {
 	all := s.chosen()
 	if len(all) == 1 {
-		return ui.MovePartition(s.data, all[0])
+		return parts.MovePartition(s.data, all[0])
 	}
 	ids := make([]int32, len(all))
 	for i, at := range all {
 		ids[i] = at.Partition
 	}
-	return ui.MoveTopics(s.data, []string{s.name}, ids)
+	return parts.MoveTopics(s.data, []string{s.name}, ids)
 }
 
 func (s *Screen) selected() *admin.Partition { return s.partition(s.partitions.Selection()) }
@@ -376,8 +377,8 @@ func (s *Screen) partition(id string) *admin.Partition {
 	return nil
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Topics > ").Strong(ui.Cut(s.name, f.Width-40, true)).Gap(2) // leave room for the tabs
 	for i, name := range tabNames {
 		role := themes.Faint
@@ -396,7 +397,7 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-func (s *Screen) sums(t *admin.Topic, f ui.Frame) ui.Line {
+func (s *Screen) sums(t *admin.Topic, f parts.Frame) ui.Line {
 	sum := t.Totals()
 	line := ui.Line{}.Text(t.Holds())
 	if !f.Narrow() {
@@ -414,22 +415,22 @@ func (s *Screen) sums(t *admin.Topic, f ui.Frame) ui.Line {
 	return line
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	snap := f.Snapshot
 	switch {
 	case snap == nil:
-		return ui.Note(f, themes.Dim, "Asking the brokers for the topic.")
+		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for the topic.")
 	case s.topic() == nil:
-		return ui.Note(f, themes.Warn, "There is no topic "+s.name+" in the cluster. Press esc to go back.")
+		return ui.Note(f.Area(), themes.Warn, "There is no topic "+s.name+" in the cluster. Press esc to go back.")
 	case s.tab == onConfigs && s.err != nil:
-		return ui.Note(f, themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
+		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
 	}
 	if s.tab == onConfigs {
-		return ui.About(f, &s.configs, s.meaning)
+		return parts.About(f, &s.configs, s.meaning)
 	}
 	if s.tab == onPartitions {
-		return ui.Beside(f, s.partitions.View, s.beside)
+		return parts.Beside(f, s.partitions.View, s.beside)
 	}
-	return s.table().View(f)
+	return s.table().View(f.Area())
 }

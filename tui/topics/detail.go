@@ -8,11 +8,12 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // detail shows the selected topic next to the list: the groups that read it, and its partitions.
-func (s *Screen) detail(p *ui.Pane) {
+func (s *Screen) detail(p *parts.Pane) {
 	t, ok := p.Snapshot.Topic(s.table.Selection())
 	if !ok {
 		return
@@ -24,7 +25,7 @@ func (s *Screen) detail(p *ui.Pane) {
 		p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
 	}
 	if !p.Snapshot.Large() {
-		p.Readers(max(p.Left()/2, 3), ui.Readers(p.Data, t.Name))
+		p.Readers(max(p.Left()/2, 3), parts.Readers(p.Data, t.Name))
 	}
 	p.Table(p.Left(), partitions(t, p.Left()), partitionColumns...)
 }

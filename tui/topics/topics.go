@@ -15,12 +15,13 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Screen is the list of topics.
 type Screen struct {
-	data     ui.Data
+	data     parts.Data
 	table    ui.Table
 	rows     []made
 	spare    spare
@@ -56,7 +57,7 @@ func New() *Screen {
 	return s
 }
 
-// Interest implements ui.Interested. It needs the offsets and sizes of all topics. In a large cluster, it needs the visible topics first, and no
+// Interest implements parts.Interested. It needs the offsets and sizes of all topics. In a large cluster, it needs the visible topics first, and no
 // groups.
 func (s *Screen) Interest() admin.Interest {
 	i := admin.Interest{AllOffsets: true, LogDirs: true}
@@ -64,28 +65,28 @@ func (s *Screen) Interest() admin.Interest {
 	if large {
 		i.Offsets = s.table.InView()
 	}
-	if ui.Splits(s.data.Columns) {
+	if parts.Splits(s.data.Columns) {
 		i.Configs, i.Groups = s.rested, !large
 	}
 	return i
 }
 
-// Tables implements ui.Tabular.
+// Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable.
+// SetFilter implements parts.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements ui.Marker.
+// Unmark implements parts.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if s.data.Snapshot != nil {
 		if t, ok := s.data.Snapshot.Topic(s.table.Selection()); ok {
@@ -95,14 +96,14 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if done, ok := msg.(ui.Done); ok && done.Err == nil {
+	if done, ok := msg.(parts.Done); ok && done.Err == nil {
 		if o, creates := done.Action.(operate.CreateTopic); creates {
 			s.table.Expect(o.Topic)
 		}
 	}
-	d, ok := msg.(ui.Data)
+	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil
 	}
@@ -112,7 +113,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	s.rested = s.table.Selection()
 	same := s.data.Snapshot != nil && d.Snapshot != nil && slices.Equal(s.data.Snapshot.Topics, d.Snapshot.Topics)
 	if s.data = d; same && len(s.rows) > 0 {
-		s.table.SetRows(s.table.Rows(), d)
+		s.table.SetRows(s.table.Rows(), d.Now, d.Page)
 		return nil
 	}
 	s.fill()
@@ -160,7 +161,7 @@ func (s *Screen) fill() {
 			rows = append(rows, one.row)
 		}
 	}
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 // stateColumn is the index of the state. Its order is negative for a problem.
@@ -214,7 +215,7 @@ func state(sum admin.Totals) ui.Cell {
 	return ui.Cell{Text: "in sync", Role: themes.Dim}
 }
 
-// Keys implements ui.Screen. The keys act on the marked topics, or on the selected one.
+// Keys implements parts.Screen. The keys act on the marked topics, or on the selected one.
 func (s *Screen) Keys() []ui.Key {
 	topic := s.table.Selection()
 	none := ""
@@ -231,14 +232,14 @@ func (s *Screen) Keys() []ui.Key {
 		{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: open("topic")},
 		{Keys: "d", Does: "show details of the topic", Not: none, Act: open("topic")},
 		{Keys: "t", Does: "tail its records", Hint: "tail", Not: none, Act: open("records")},
-		ui.MeasureKey(s.data, one, cmp.Or(none, several)),
-		{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: cmp.Or(writes, several), Act: func() []ui.Request { return ui.AskProduce(s.data, one) }},
-		{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return ui.NewTopic(s.data) }},
-		{Keys: "a", Does: "add partitions", Task: ui.Changing, Not: cmp.Or(writes, several), Act: func() []ui.Request { return ui.AddPartitions(s.data, one) }},
-		{Keys: "D", Does: "delete the topic, or the marked topics", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return ui.DropTopics(s.data, chosen) }},
+		parts.MeasureKey(s.data, one, cmp.Or(none, several)),
+		{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: cmp.Or(writes, several), Act: func() []ui.Request { return parts.AskProduce(s.data, one) }},
+		{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},
+		{Keys: "a", Does: "add partitions", Task: ui.Changing, Not: cmp.Or(writes, several), Act: func() []ui.Request { return parts.AddPartitions(s.data, one) }},
+		{Keys: "D", Does: "delete the topic, or the marked topics", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return parts.DropTopics(s.data, chosen) }},
 		{Keys: "E", Does: "elect the preferred leaders of the topic, or of the marked topics", Task: ui.Rehearsing, Not: writes, Act: s.elect},
 		{Keys: "m", Does: "spread replicas or change their number, also for marked topics", Task: ui.Rehearsing, Not: writes, Act: func() []ui.Request {
-			return ui.MoveTopics(s.data, chosen, nil)
+			return parts.MoveTopics(s.data, chosen, nil)
 		}},
 		{Keys: "i", Does: "show or hide internal topics", Hint: "internal", Act: func() []ui.Request {
 			s.internal = !s.internal
@@ -255,7 +256,7 @@ func (s *Screen) Keys() []ui.Key {
 		keys[0] = ui.Key{Keys: "enter", Does: "tail the topic's records", Hint: "tail", Not: none, Act: open("records")}
 		keys[2].Hint = ""
 	}
-	return s.table.With(append(keys, ui.TopicKeys(s.data, chosen)...))
+	return s.table.With(append(keys, parts.TopicKeys(s.data, chosen)...))
 }
 
 func (s *Screen) elect() []ui.Request {
@@ -269,14 +270,14 @@ func (s *Screen) elect() []ui.Request {
 	if len(all) == 0 { // an election without partitions would elect all leaders
 		return nil
 	}
-	return ui.AskElect(s.data, all)
+	return parts.AskElect(s.data, all)
 }
 
-// Chosen implements ui.Chooser.
+// Chosen implements parts.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Topics")
 	if s.pick {
 		left = s.table.Heading("Records of which topic?")
@@ -296,19 +297,19 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
 	switch snap := f.Snapshot; {
 	case snap == nil:
-		return ui.Note(f, themes.Dim, "Asking the brokers for their topics.")
+		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for their topics.")
 	case snap.Problem != "" && len(snap.Topics) == 0:
-		return ui.Note(f, themes.Bad, ui.Trouble(snap.Problem))
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble(snap.Problem))
 	}
 	if why := f.Snapshot.WhyUnread(admin.UnreadTopics); len(why) > 0 && len(f.Snapshot.Topics) == 0 {
-		return ui.Note(f, themes.Warn, "No topics are shown: "+strings.TrimPrefix(why[0], admin.UnreadTopics+": ")+".")
+		return ui.Note(f.Area(), themes.Warn, "No topics are shown: "+strings.TrimPrefix(why[0], admin.UnreadTopics+": ")+".")
 	}
 	if _, all := s.table.Counts(); s.faults && all == 0 {
-		return ui.Note(f, themes.Good, "No topic has problems. Press F to see all.")
+		return ui.Note(f.Area(), themes.Good, "No topic has problems. Press F to see all.")
 	}
-	return ui.Beside(f, s.table.View, s.detail)
+	return parts.Beside(f, s.table.View, s.detail)
 }

@@ -92,7 +92,7 @@ func (c *Confirm) pressTyping(k tea.KeyPressMsg) (bool, []Request) {
 }
 
 // Box implements Overlay.
-func (c *Confirm) Box(f Frame) Box {
+func (c *Confirm) Box(f Area) Box {
 	width := f.Width - 2*boxMargin
 	ask := []Line{nil}
 	if c.Type != "" {

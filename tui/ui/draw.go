@@ -9,7 +9,7 @@ import (
 )
 
 // View draws the titles, and the rows around the cursor.
-func (t *Table) View(f Frame) string {
+func (t *Table) View(f Area) string {
 	if len(t.shown) == 0 {
 		sentence := t.Empty
 		if len(t.rows) > 0 {
@@ -17,7 +17,7 @@ func (t *Table) View(f Frame) string {
 		}
 		return Note(f, themes.Dim, sentence)
 	}
-	widths := t.layout(f.Width - marker - edge)
+	widths := t.layout(f.Width - Indent - edge)
 	var b strings.Builder
 	b.WriteString(t.titles(widths).Render(f.Theme, f.Width))
 	height := f.Height - 1
@@ -74,7 +74,7 @@ func (t *Table) Cut(width int) (cells [][2]string) {
 		return nil
 	}
 	row := t.rows[t.shown[t.at]]
-	for i, w := range t.layout(width - marker - edge) {
+	for i, w := range t.layout(width - Indent - edge) {
 		if text := Clean(row.Cells[i].Text); i > 0 && w > 0 && Width(text) > w {
 			cells = append(cells, [2]string{t.Columns[i].Title, text})
 		}
@@ -124,7 +124,7 @@ func (t *Table) shrink(widths []int, cells int) {
 }
 
 func (t *Table) titles(widths []int) Line {
-	line := Line{}.Gap(marker)
+	line := Line{}.Gap(Indent)
 	first := true
 	for i, c := range t.Columns {
 		if widths[i] == 0 {
@@ -152,10 +152,10 @@ func (t *Table) titles(widths []int) Line {
 }
 
 // row draws one row into b. The console spends most of its time here.
-func (t *Table) row(b *strings.Builder, f Frame, widths []int, index int, selected bool) {
+func (t *Table) row(b *strings.Builder, f Area, widths []int, index int, selected bool) {
 	row := &t.rows[index]
 	theme := f.Theme
-	left := f.Width - marker
+	left := f.Width - Indent
 	role, sign := themes.Text, "  "
 	if selected {
 		theme, role, sign = theme.Selected(), themes.Accent, "> "
@@ -205,7 +205,7 @@ func (t *Table) share(row *Row, widths []int) []int {
 	return widths
 }
 
-func (t *Table) cell(b *strings.Builder, f Frame, theme themes.Theme, row *Row, i, width int) {
+func (t *Table) cell(b *strings.Builder, f Area, theme themes.Theme, row *Row, i, width int) {
 	cell, column := row.Cells[i], t.Columns[i]
 	role := cell.Role
 	if row.Old {
@@ -242,7 +242,7 @@ func (t *Table) beside(b *strings.Builder, theme themes.Theme, role themes.Role,
 }
 
 // Note draws a sentence instead of rows.
-func Note(f Frame, role themes.Role, sentence string) string {
+func Note(f Area, role themes.Role, sentence string) string {
 	lines := []Line{nil}
 	for _, l := range Wrap(role, sentence, max(f.Width-4, 10)) {
 		lines = append(lines, append(Line{}.Gap(2), l...))

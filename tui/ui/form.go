@@ -140,14 +140,16 @@ func (m *Form) end(how func([]string) ([]Request, error)) (bool, []Request) {
 	return true, requests
 }
 
-// Refuse shows an error in the form when it opens again.
+// Refuse shows an error in the form when it opens again; nil removes the last one.
 func (m *Form) Refuse(why error) *Form {
-	m.problem = why.Error()
+	if m.problem = ""; why != nil {
+		m.problem = why.Error()
+	}
 	return m
 }
 
 // Box implements Overlay.
-func (m *Form) Box(f Frame) Box {
+func (m *Form) Box(f Area) Box {
 	label := 0
 	for _, field := range m.Fields {
 		label = max(label, Width(field.Name))

@@ -133,7 +133,7 @@ func onOff(name string, on bool) string {
 }
 
 // View draws the lines above the current position.
-func (v *LogView) View(f Frame) string {
+func (v *LogView) View(f Area) string {
 	if len(v.shown) == 0 {
 		if len(v.lines) > 0 {
 			return Note(f, themes.Dim, "No line matches "+v.filter.String()+".")
@@ -155,7 +155,7 @@ func (v *LogView) View(f Frame) string {
 }
 
 // draw returns the line of the screen for a line of the log, or several lines if it is wrapped.
-func (v *LogView) draw(f Frame, text string) []Line {
+func (v *LogView) draw(f Area, text string) []Line {
 	if text == markLine {
 		return []Line{Styled(themes.Accent, strings.Repeat("- ", f.Width/2))}
 	}
@@ -198,7 +198,7 @@ func split(l Line, width int) (head, rest Line) {
 }
 
 // parse colours the time, the level, the message and the values of a structured line.
-func (v *LogView) parse(f Frame, text string) Line {
+func (v *LogView) parse(f Area, text string) Line {
 	text = Clean(text)
 	stamp, rest, ok := strings.Cut(text, " ")
 	at, err := time.Parse(time.RFC3339Nano, strings.TrimPrefix(stamp, "time="))

@@ -46,7 +46,7 @@ func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
 }
 
 // Box implements Overlay.
-func (m *Menu) Box(f Frame) Box {
+func (m *Menu) Box(f Area) Box {
 	room := max(1, f.Height-8)
 	from := max(0, min(m.at-room+1, len(m.Items)-room))
 	var lines []Line

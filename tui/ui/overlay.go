@@ -11,7 +11,7 @@ type Overlay interface {
 	// Press handles a key. The overlay closes if done is true.
 	Press(k tea.KeyPressMsg) (done bool, requests []Request)
 	// Box draws the overlay for at most f.Width by f.Height cells; the root model places it.
-	Box(f Frame) Box
+	Box(f Area) Box
 	// Keys returns the keys for hints.
 	Keys() []Key
 }

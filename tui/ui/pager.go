@@ -46,7 +46,7 @@ func (p *Pager) Press(k tea.KeyPressMsg) (bool, []Request) {
 }
 
 // Box implements Overlay.
-func (p *Pager) Box(f Frame) Box {
+func (p *Pager) Box(f Area) Box {
 	lines := p.Lines(max(20, min(f.Width-2*boxMargin-4, 110)))
 	room := max(1, f.Height-6)
 	top := min(p.top, max(0, len(lines)-room))

@@ -1,15 +1,8 @@
 package ui
 
-import (
-	"time"
+import "kdrill/themes"
 
-	"kdrill/admin/kclient"
-	"kdrill/admin/records"
-	"kdrill/internal/shell"
-	"kdrill/themes"
-)
-
-// Request is what a screen or a dialog asks the root model for: a value such as [Open], [Tail] or an [Action].
+// Request is what a screen or a dialog asks the root model for: a value such as [Open] or [Toast].
 type Request any
 
 // Open opens a screen. Arg is its subject, such as the name of a topic.
@@ -32,97 +25,3 @@ type Copy struct{ Text string }
 
 // Save writes text to a file in the working directory.
 type Save struct{ Name, Text string }
-
-// SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads them again, because a screen may have only a part of a large
-// record.
-type SaveRecords struct {
-	Name    string
-	Spec    records.Spec // for all matching records
-	Only    []SaveValue  // only these records, if there are any
-	CSV     bool
-	Columns []*records.Expr
-}
-
-// SaveValue writes the complete value of a record to such a file. It reads the record again.
-type SaveValue struct {
-	Topic     string
-	Partition int32
-	Offset    int64
-}
-
-// Spec returns the position of the record.
-func (s SaveValue) Spec() records.Spec {
-	return records.Spec{Topic: s.Topic, Partitions: []int32{s.Partition}, Start: records.Start{Kind: records.StartOffset, Offset: s.Offset}, Max: 1}
-}
-
-// Tail starts reading a topic. The records arrive as [Batch] with the same name. It ends with [Untail], or when another tail with this name starts.
-type Tail struct {
-	Name string
-	Spec records.Spec
-}
-
-// Untail stops a tail.
-type Untail struct{ Name string }
-
-// Batch has records from a tail.
-type Batch struct {
-	Name string // of the tail
-	records.Batch
-	Ended bool
-	Err   error // why it ended early
-}
-
-// ReadLog follows the log of a node. The lines arrive as [LogLines]. It ends with [Unread].
-type ReadLog struct{ Node string }
-
-// Unread stops following the log of a node.
-type Unread struct{ Node string }
-
-// LogLines are lines of a node's log, the oldest first.
-type LogLines struct {
-	Node  string
-	Lines []string
-	Err   error // why it ended, nil while it continues
-}
-
-// ReadConfigs reads all configs of a topic; the answer is [Configs].
-type ReadConfigs struct{ Topic string }
-
-// Configs are all configs of a topic.
-type Configs struct {
-	Topic   string
-	Entries []kclient.ConfigEntry
-	Err     error
-}
-
-// Action is a request that changes something: an [operate.Operation], an [operate.OnZnode], a [cluster.Order] or one of the types below. Line
-// returns the equivalent command line, without secrets.
-type Action interface{ Line() shell.Line }
-
-// Measure starts clients that measure on a twin of a topic, or stops them and shows the verdict.
-type Measure struct {
-	Topic string
-	Like  string // the client library whose waits they imitate, Java if empty
-	Stop  bool
-}
-
-// Line implements Action.
-func (m Measure) Line() shell.Line {
-	if m.Stop {
-		return shell.Command("kdrill client stop")
-	}
-	line := shell.Command("kdrill client start", m.Topic)
-	if m.Like != "" {
-		line = line.Add("--like " + m.Like)
-	}
-	return line
-}
-
-// Done is the result of an action. All screens get it.
-type Done struct {
-	Action Action
-	Err    error
-	Result string // the result of a success; a result of several lines opens in a pager
-	At     time.Time
-	Took   time.Duration
-}

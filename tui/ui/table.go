@@ -44,11 +44,13 @@ type Row struct {
 	Old   bool // its values are old, so all of them are dimmed
 }
 
+// Indent is the number of cells before a row, for the cursor and the mark. Lines beside a table are indented as much.
+const Indent = 2
+
 const (
 	flashFor    = time.Second     // how long a changed value is highlighted
 	rememberFor = 8 * time.Second // how long the old value is visible
 	gap         = 2               // cells between columns
-	marker      = 2               // cells for the cursor and the mark
 	edge        = 1               // free cells at the right end
 )
 
@@ -96,12 +98,12 @@ func NewTable(columns ...Column) Table { return Table{Columns: columns, sort: -1
 
 // SetRows replaces the rows. It highlights the changes in watched columns, unless the previous rows are old because the screen was not open. Rows
 // with the same cells as before cost almost nothing.
-func (t *Table) SetRows(rows []Row, d Data) {
-	t.page = d.Page
+func (t *Table) SetRows(rows []Row, now time.Time, page int) {
+	t.page = page
 	last := t.Stick && t.at >= len(t.shown)-1
-	t.expire(d.Now)
-	recent := d.Now.Sub(t.set) <= rememberFor
-	t.set = d.Now
+	t.expire(now)
+	recent := now.Sub(t.set) <= rememberFor
+	t.set = now
 	changed, aligned := t.changes(rows)
 	if aligned && len(changed) == 0 {
 		t.rows = rows
@@ -111,7 +113,7 @@ func (t *Table) SetRows(rows []Row, d Data) {
 		t.pass = nil
 	}
 	if recent {
-		t.note(rows, changed, aligned, d.Now)
+		t.note(rows, changed, aligned, now)
 	}
 	if !aligned || !t.widen(rows, changed) {
 		t.widest = widest(rows, len(t.Columns))
@@ -353,7 +355,7 @@ func (t *Table) SetFilter(text string) {
 }
 
 // Natural returns the width that all columns need.
-func (t *Table) Natural() int { return marker + t.total(t.widths) + edge }
+func (t *Table) Natural() int { return Indent + t.total(t.widths) + edge }
 
 // Counts returns how many rows match the filter, and how many there are.
 func (t *Table) Counts() (shown, all int) { return len(t.shown), len(t.rows) }

@@ -27,7 +27,7 @@ func TestATableThatKeepsWhatDidNotChangeShowsWhatOneMadeAnewShows(t *testing.T) 
 	for id := range 30 {
 		rows = append(rows, row(id))
 	}
-	d := Data{Now: time.Unix(1000, 0), Page: 20}
+	d := tick{Now: time.Unix(1000, 0), Page: 20}
 	for step := range 3000 {
 		rows = slices.Clone(rows) // the table keeps those it got
 		switch random.IntN(8) {
@@ -51,15 +51,15 @@ func TestATableThatKeepsWhatDidNotChangeShowsWhatOneMadeAnewShows(t *testing.T) 
 			changed.ID, changed.Cells[0] = rows[i].ID, rows[i].Cells[0]
 			rows[i] = changed
 		}
-		kept.SetRows(rows, d)
+		kept.SetRows(rows, d.Now, d.Page)
 		anew := NewTable(columns...)
-		anew.SetRows(rows, d)
+		anew.SetRows(rows, d.Now, d.Page)
 		anew.SetFilter(filter)
 		anew.SortBy(column, down)
 		if got, want := slices.Collect(kept.Shown()), slices.Collect(anew.Shown()); !slices.Equal(got, want) {
 			t.Fatalf("step %d: filter %q, column %d shows\n%v, made anew\n%v", step, filter, column, got, want)
 		}
-		f := Frame{Data: d, Theme: themes.New(themes.Plain), Width: 60, Height: 21}
+		f := Area{Now: d.Now, Theme: themes.New(themes.Plain), Width: 60, Height: 21}
 		anew.Select(kept.Selection())
 		if got, want := kept.View(f), anew.View(f); got != want {
 			t.Fatalf("step %d: shows\n%s\nmade anew\n%s", step, got, want)
@@ -73,9 +73,9 @@ func TestInViewIsWhatTheScreenShowsAndLittleMore(t *testing.T) {
 	for id := range 1000 {
 		rows = append(rows, Row{ID: fmt.Sprint(id), Cells: []Cell{{Text: fmt.Sprint("row-", id, ".")}}})
 	}
-	d := Data{Page: 30}
-	table.SetRows(rows, d)
-	f := Frame{Data: d, Theme: themes.New(themes.Plain), Width: 40, Height: d.Page + 1}
+	d := tick{Page: 30}
+	table.SetRows(rows, d.Now, d.Page)
+	f := Area{Now: d.Now, Theme: themes.New(themes.Plain), Width: 40, Height: d.Page + 1}
 	times, last := 0, []string(nil)
 	for range 1000 {
 		view, in := table.View(f), table.InView()
@@ -112,31 +112,14 @@ func TestExpectedRow(t *testing.T) {
 	}
 	for press, want := range map[string]string{"": "new", "down": "b"} {
 		table := NewTable(Column{Title: "name"})
-		table.SetRows(rows("a", "b", "z"), Data{})
+		table.SetRows(rows("a", "b", "z"), time.Time{}, 0)
 		table.Expect("new")
 		if k, ok := Find(table.Keys(), press); ok {
 			k.Press()
 		}
-		table.SetRows(rows("a", "b", "new", "z"), Data{})
+		table.SetRows(rows("a", "b", "new", "z"), time.Time{}, 0)
 		if got := table.Selection(); got != want {
 			t.Errorf("after %q the cursor is on %s, want %s", press, got, want)
-		}
-	}
-}
-
-// The details next to a table have what is cut in the selected row. They end visibly where their room ends.
-func TestTheDetailsCompleteTheRow(t *testing.T) {
-	table := NewTable(Column{Title: "broker"}, Column{Title: "directory", Min: 9, Fill: true}, Column{Title: "size"})
-	table.SetRows([]Row{{ID: "a", Cells: []Cell{{Text: "broker-1"}, {Text: "/var/lib/kafka/data"}, {Text: "7 MB"}}}}, Data{})
-	for width, want := range map[int]string{60: "[]", 30: "[[directory /var/lib/kafka/data]]"} {
-		f := Frame{Width: width, Height: 6, Theme: themes.New(themes.Plain)}
-		got := About(f, &table, func(p *Pane) {
-			p.Note(themes.Text, fmt.Sprint(p.Cut))
-			p.Note(themes.Text, strings.Repeat("so on ", 40))
-		})
-		lines := strings.Split(got, "\n")
-		if joined := strings.Join(strings.Fields(got), " "); !strings.Contains(joined, want) || len(lines) != 6 || !strings.HasSuffix(strings.TrimSpace(lines[5]), "so on~") && !strings.HasSuffix(strings.TrimSpace(lines[5]), "so~") {
-			t.Errorf("%d columns, want %s:\n%s", width, want, got)
 		}
 	}
 }
@@ -147,9 +130,9 @@ func TestSharedColumnsLendEachOtherRoom(t *testing.T) {
 	for _, cells := range [][2]string{{"broker-1", "fenced"}, {"broker-1 and 2", "x"}, {"x", "no longer alive"}, {"broker-1 and 2", "no longer alive"}} {
 		rows = append(rows, Row{ID: cells[0] + cells[1], Cells: []Cell{{Text: cells[0]}, {Text: cells[1]}}})
 	}
-	table.SetRows(rows, Data{})
+	table.SetRows(rows, time.Time{}, 0)
 	want := "  subject   what     \n> broker-1  fenced   \n  broker-1 and 2  x  \n  x  no longer alive \n  broker-~  no long~ "
-	if got := ansi.Strip(table.View(Frame{Width: 21, Height: 5, Theme: themes.New(themes.Plain)})); got != want {
+	if got := ansi.Strip(table.View(Area{Width: 21, Height: 5, Theme: themes.New(themes.Plain)})); got != want {
 		t.Errorf("\n%s\nwant\n%s", got, want)
 	}
 }
@@ -157,9 +140,9 @@ func TestSharedColumnsLendEachOtherRoom(t *testing.T) {
 // A value is only cut if there is no room for it.
 func TestFreeSpaceIsUsed(t *testing.T) {
 	table := NewTable(Column{Title: "name", Max: 6}, Column{Title: "n"})
-	table.SetRows([]Row{{ID: "a", Cells: []Cell{{Text: "a-long-name"}, {Text: "7"}}}}, Data{})
+	table.SetRows([]Row{{ID: "a", Cells: []Cell{{Text: "a-long-name"}, {Text: "7"}}}}, time.Time{}, 0)
 	for width, want := range map[int]string{40: "a-long-name", 12: "a-lon~"} {
-		if got := table.View(Frame{Width: width, Height: 2, Theme: themes.New(themes.Plain)}); !strings.Contains(got, want) {
+		if got := table.View(Area{Width: width, Height: 2, Theme: themes.New(themes.Plain)}); !strings.Contains(got, want) {
 			t.Errorf("%d columns: %q, want %s", width, got, want)
 		}
 	}

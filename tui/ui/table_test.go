@@ -16,10 +16,16 @@ import (
 
 var noon = time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 
-func tableOf(names ...string) (*Table, Data) {
+// tick has the arguments of SetRows besides the rows.
+type tick struct {
+	Now  time.Time
+	Page int
+}
+
+func tableOf(names ...string) (*Table, tick) {
 	t := NewTable(Column{Title: "name", Min: 6, Fill: true}, Column{Title: "state", Min: 16, Watch: true, Priority: 1}, Column{Title: "n", Right: true, Priority: 2})
-	d := Data{Now: noon, Page: 5}
-	t.SetRows(rows("ok", names...), d)
+	d := tick{Now: noon, Page: 5}
+	t.SetRows(rows("ok", names...), d.Now, d.Page)
 	return &t, d
 }
 
@@ -43,17 +49,17 @@ func press(t *testing.T, table *Table, names ...string) {
 }
 
 func seen(table *Table, now time.Time, width, height int) string {
-	return ansi.Strip(table.View(Frame{Data: Data{Now: now}, Theme: themes.New(themes.Plain), Width: width, Height: height}))
+	return ansi.Strip(table.View(Area{Now: now, Theme: themes.New(themes.Plain), Width: width, Height: height}))
 }
 
 func TestSelectionSticksToTheRowNotToItsPlace(t *testing.T) {
 	table, d := tableOf("b", "c", "d")
 	press(t, table, "j")
-	table.SetRows(rows("ok", "a", "b", "c", "d"), d)
+	table.SetRows(rows("ok", "a", "b", "c", "d"), d.Now, d.Page)
 	if got := table.Selection(); got != "c" {
 		t.Errorf("selected %s after a row came before it, want c", got)
 	}
-	table.SetRows(rows("ok", "a", "b"), d)
+	table.SetRows(rows("ok", "a", "b"), d.Now, d.Page)
 	if got := table.Selection(); got != "b" {
 		t.Errorf("selected %s after its row went, want the row that is left, b", got)
 	}
@@ -61,7 +67,7 @@ func TestSelectionSticksToTheRowNotToItsPlace(t *testing.T) {
 
 func TestCursorStaysOnTopUntilTheUserMovesIt(t *testing.T) {
 	table, d := tableOf("coordinator-1")
-	table.SetRows(rows("ok", "broker-1", "coordinator-1"), d)
+	table.SetRows(rows("ok", "broker-1", "coordinator-1"), d.Now, d.Page)
 	if got := table.Selection(); got != "broker-1" {
 		t.Errorf("selected %s, want the first row", got)
 	}
@@ -71,12 +77,12 @@ func TestStickingTableFollowsItsLastRow(t *testing.T) {
 	table, d := tableOf("a", "b")
 	table.Stick = true
 	press(t, table, "G")
-	table.SetRows(rows("ok", "a", "b", "c"), d)
+	table.SetRows(rows("ok", "a", "b", "c"), d.Now, d.Page)
 	if got := table.Selection(); got != "c" {
 		t.Errorf("selected %s, want the newest", got)
 	}
 	press(t, table, "k")
-	table.SetRows(rows("ok", "a", "b", "c", "d"), d)
+	table.SetRows(rows("ok", "a", "b", "c", "d"), d.Now, d.Page)
 	if got := table.Selection(); got != "b" {
 		t.Errorf("selected %s, want b where the user went", got)
 	}
@@ -156,7 +162,7 @@ func TestColumnsLeaveByPriorityAsItNarrows(t *testing.T) {
 func TestChangedValueFlashesThenFades(t *testing.T) {
 	table, d := tableOf("orders")
 	d.Now = noon.Add(time.Second)
-	table.SetRows(rows("offline", "orders"), d)
+	table.SetRows(rows("offline", "orders"), d.Now, d.Page)
 	if got := seen(table, d.Now.Add(2*time.Second), 60, 3); !strings.Contains(got, "offline ok") {
 		t.Errorf("the old value does not stand beside the new one:\n%s", got)
 	}
@@ -164,7 +170,7 @@ func TestChangedValueFlashesThenFades(t *testing.T) {
 		t.Errorf("the old value is still there:\n%s", got)
 	}
 	d.Now = noon.Add(time.Minute) // other screens were on show meanwhile
-	table.SetRows(rows("ok", "orders"), d)
+	table.SetRows(rows("ok", "orders"), d.Now, d.Page)
 	if got := seen(table, d.Now, 60, 3); strings.Contains(got, "offline") {
 		t.Errorf("a value of a minute ago stands beside the new one:\n%s", got)
 	}
@@ -178,9 +184,9 @@ func TestAnOldValueIsOnlyShownBesideAnother(t *testing.T) {
 		{"follower", "leader"}:    "orders leader follower 0",
 	} {
 		table, d := tableOf()
-		table.SetRows(rows(change[0], "orders"), d)
+		table.SetRows(rows(change[0], "orders"), d.Now, d.Page)
 		d.Now = noon.Add(time.Second)
-		table.SetRows(rows(change[1], "orders"), d)
+		table.SetRows(rows(change[1], "orders"), d.Now, d.Page)
 		_, row, _ := strings.Cut(seen(table, d.Now, 60, 2), "> ")
 		if got := strings.Join(strings.Fields(row), " "); got != want {
 			t.Errorf("%q: %q, want %q", change, got, want)
@@ -231,9 +237,9 @@ func TestWidthsFollowChangedRows(t *testing.T) {
 		{"1", "", "3", ""},
 		{"1", "", "3", "", "5", "five"},
 	} {
-		table.SetRows(rows(cells...), Data{})
+		table.SetRows(rows(cells...), time.Time{}, 0)
 		fresh := NewTable(columns...)
-		fresh.SetRows(rows(cells...), Data{})
+		fresh.SetRows(rows(cells...), time.Time{}, 0)
 		if !slices.Equal(table.widths, fresh.widths) {
 			t.Errorf("%q: widths %v, want %v", cells, table.widths, fresh.widths)
 		}

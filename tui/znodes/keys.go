@@ -9,10 +9,11 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/znodes"
 	"kdrill/internal/shell"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// Keys implements ui.Screen. The keys act on the selected znode.
+// Keys implements parts.Screen. The keys act on the selected znode.
 func (s *Screen) Keys() []ui.Key {
 	e := s.selected()
 	none, noWrite, noDelete := "", s.data.Access.NoWrites, s.data.Access.NoWrites
@@ -52,7 +53,7 @@ func (s *Screen) Keys() []ui.Key {
 		{Keys: "e", Does: "edit the data", Task: ui.Changing, Hint: "edit", Not: noEdit, Act: s.askSet},
 		{Keys: "D", Does: "delete the znode and all znodes below it", Task: ui.Changing, Hint: "delete", Not: noDelete, Act: s.askDelete},
 	}
-	keys = append(keys, ui.ZooKeeperKeys(s.data, ui.ZnodesScreen)...)
+	keys = append(keys, parts.ZooKeeperKeys(s.data, parts.ZnodesScreen)...)
 	keys = s.table.With(keys)
 	for i := range keys { // the selected znode is read in detail
 		if act := keys[i].Act; keys[i].Task == ui.Navigating && act != nil {
@@ -188,7 +189,7 @@ func (s *Screen) askSet() []ui.Request {
 		if v[0] == string(e.Data) {
 			return nil, fmt.Errorf("the znode already has this data")
 		}
-		return []ui.Request{ui.Preview{Title: "Replace the data of " + e.Path, Verb: "Replace", Of: set(v), Form: form}}, nil
+		return []ui.Request{parts.Preview{Title: "Replace the data of " + e.Path, Verb: "Replace", Of: set(v), Form: form}}, nil
 	}
 	return []ui.Request{ui.Ask{Overlay: form}}
 }
@@ -211,7 +212,7 @@ func (s *Screen) askCreate() []ui.Request {
 	})
 	form.Submit = func(v []string) ([]ui.Request, error) {
 		made := create(v)
-		return []ui.Request{ui.Preview{Title: "Create " + made.Path, Verb: "Create", Of: made, Form: form}}, nil
+		return []ui.Request{parts.Preview{Title: "Create " + made.Path, Verb: "Create", Of: made, Form: form}}, nil
 	}
 	return []ui.Request{ui.Ask{Overlay: form}}
 }
@@ -220,5 +221,5 @@ func (s *Screen) askCreate() []ui.Request {
 func (s *Screen) askDelete() []ui.Request {
 	e := s.selected()
 	o := operate.DeleteZnode{Path: e.Path, Version: e.Stat.Version, Recursive: e.Total > 0}
-	return []ui.Request{ui.Preview{Title: "Delete " + e.Path, Verb: "Delete", Of: o, Type: e.Path}}
+	return []ui.Request{parts.Preview{Title: "Delete " + e.Path, Verb: "Delete", Of: o, Type: e.Path}}
 }

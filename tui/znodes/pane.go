@@ -9,11 +9,12 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // pane draws the selected znode, as much as fits.
-func (s *Screen) pane(f ui.Frame) string {
+func (s *Screen) pane(f parts.Frame) string {
 	lines := s.about(max(f.Width-2, 10), f)
 	if len(lines) > f.Height && f.Height > 0 {
 		lines = append(lines[:f.Height-1:f.Height-1], ui.Styled(themes.Faint, "d shows all"))
@@ -25,7 +26,7 @@ func (s *Screen) pane(f ui.Frame) string {
 }
 
 // about returns the lines for a znode: its meaning, its stat and ACL, and its data.
-func (s *Screen) about(width int, f ui.Frame) []ui.Line {
+func (s *Screen) about(width int, f parts.Frame) []ui.Line {
 	e := s.selected()
 	if e == nil {
 		return nil
@@ -52,7 +53,7 @@ func (s *Screen) about(width int, f ui.Frame) []ui.Line {
 	return lines
 }
 
-func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f ui.Frame) []ui.Line {
+func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f parts.Frame) []ui.Line {
 	var lines []ui.Line
 	st := e.Stat
 	fact := func(name string, value ui.Line) {
@@ -92,7 +93,7 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f ui.Frame) []ui.Line 
 }
 
 // moment returns a time of today, or a date and time.
-func moment(d ui.Data, at time.Time) string {
+func moment(d parts.Data, at time.Time) string {
 	if text := d.Clock(at); d.Local(at).Format(time.DateOnly) == d.Local(d.Now).Format(time.DateOnly) {
 		return text
 	}
@@ -103,14 +104,14 @@ func moment(d ui.Data, at time.Time) string {
 func (s *Screen) describe() []ui.Request {
 	e := s.selected()
 	text, _ := znodes.Show(e.Data, s.format)
-	f := ui.Frame{Data: s.data}
+	f := parts.Frame{Data: s.data}
 	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: e.Path, Copy: text, Lines: func(width int) []ui.Line {
 		return s.about(width, f)
 	}}}}
 }
 
 // changes draws the changes of the followed znodes, the newest first.
-func (s *Screen) changes(f ui.Frame) string {
+func (s *Screen) changes(f parts.Frame) string {
 	lines := []ui.Line{ui.Line{}.Gap(1).Dim("changes below " + s.follow)}
 	newest := slices.SortedStableFunc(slices.Values(s.view.Changes), func(a, b znodes.Change) int { return b.At.Compare(a.At) })
 	for _, c := range newest {

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -20,7 +21,7 @@ func (s *Screen) fill() {
 	}
 	var rows []ui.Row
 	s.add(&rows, "/", 0)
-	s.table.SetRows(rows, s.data)
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
 	if s.start != "" {
 		if s.table.Select(s.start); s.table.Selection() == s.start {
 			s.start = ""
@@ -130,7 +131,7 @@ func (s *Screen) ownerOf(session int64) (name, client string) {
 		if client != "" {
 			name = client
 		}
-		if owner := ui.OwnerName(one); owner != "" {
+		if owner := parts.OwnerName(one); owner != "" {
 			return owner, client
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
@@ -24,7 +25,7 @@ const page = 500
 
 // Screen shows znodes.
 type Screen struct {
-	data   ui.Data
+	data   parts.Data
 	table  ui.Table
 	open   map[string]int // the number of visible children of each open znode
 	start  string         // a path to select when it has been read
@@ -61,19 +62,19 @@ func (s *Screen) reveal(at string) {
 	}
 }
 
-// Interest implements ui.Interested. It needs the sessions to name the owners of ephemeral znodes.
+// Interest implements parts.Interested. It needs the sessions to name the owners of ephemeral znodes.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Sessions: true} }
 
-// Enter implements ui.Visited.
+// Enter implements parts.Visited.
 func (s *Screen) Enter() []ui.Request {
 	s.onShow = true
 	return s.browse()
 }
 
-// Leave implements ui.Visited.
+// Leave implements parts.Visited.
 func (s *Screen) Leave() []ui.Request {
 	s.onShow, s.asked = false, znodes.Spec{}
-	return []ui.Request{ui.Unbrowse{}}
+	return []ui.Request{parts.Unbrowse{}}
 }
 
 // browse requests the visible znodes if they have changed.
@@ -86,22 +87,22 @@ func (s *Screen) browse() []ui.Request {
 		return nil
 	}
 	s.asked = spec
-	return []ui.Request{ui.Browse{Spec: spec}}
+	return []ui.Request{parts.Browse{Spec: spec}}
 }
 
-// Filter implements ui.Filterable.
+// Filter implements parts.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements ui.Filterable. Filtered rows show their whole path.
+// SetFilter implements parts.Filterable. Filtered rows show their whole path.
 func (s *Screen) SetFilter(text string) {
 	s.table.SetFilter(text)
 	s.fill()
 }
 
-// Selection implements ui.Selector.
+// Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements ui.Rawer.
+// Raw implements parts.Rawer.
 func (s *Screen) Raw() any {
 	if e := s.selected(); e != nil {
 		return e.Node
@@ -116,16 +117,16 @@ func (s *Screen) selected() *znodes.Entry {
 	return s.view.Entries[s.table.Selection()]
 }
 
-// Update implements ui.Screen.
+// Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case ui.Data:
+	case parts.Data:
 		s.data = msg
 		s.fill()
-	case ui.Znodes:
+	case parts.Znodes:
 		s.take(msg)
 		return s.browse()
-	case ui.Done:
+	case parts.Done:
 		if c, ok := msg.Action.(operate.CreateZnode); ok && msg.Err == nil && !c.Sequential {
 			s.reveal(c.Path)
 			s.start, s.pin = c.Path, c.Path
@@ -135,7 +136,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	return nil
 }
 
-func (s *Screen) take(msg ui.Znodes) {
+func (s *Screen) take(msg parts.Znodes) {
 	if msg.Err != nil {
 		s.err = msg.Err
 		return
@@ -150,8 +151,8 @@ func (s *Screen) take(msg ui.Znodes) {
 	s.fill()
 }
 
-// Title implements ui.Screen.
-func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Znodes")
 	if s.view == nil {
 		return left, nil
@@ -169,20 +170,20 @@ func (s *Screen) Title(f ui.Frame) (left, right ui.Line) {
 		age := human.Old(f.Now.Sub(s.view.At))
 		right = right.Add(themes.Warn, "no ZooKeeper node answers, "+age)
 	case !f.Narrow():
-		right = right.Dim("through " + ui.CoordinatorName(f.Data, s.view.Server))
+		right = right.Dim("through " + parts.CoordinatorName(f.Data, s.view.Server))
 	}
 	return left, right
 }
 
-// View implements ui.Screen.
-func (s *Screen) View(f ui.Frame) string {
-	switch none := ui.NoZooKeeper(f.Data); {
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch none := parts.NoZooKeeper(f.Data); {
 	case none != "":
-		return ui.Note(f, themes.Dim, none)
+		return ui.Note(f.Area(), themes.Dim, none)
 	case s.view == nil && s.err != nil:
-		return ui.Note(f, themes.Bad, human.Sentence("Could not read the znodes: "+s.err.Error()))
+		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the znodes: "+s.err.Error()))
 	case s.view == nil || len(s.view.Entries) == 0:
-		return ui.Note(f, themes.Dim, "Reading the znodes. They appear as soon as a ZooKeeper node answers.")
+		return ui.Note(f.Area(), themes.Dim, "Reading the znodes. They appear as soon as a ZooKeeper node answers.")
 	}
 	log := f
 	log.Height = 0
@@ -199,13 +200,13 @@ func (s *Screen) View(f ui.Frame) string {
 }
 
 // tree draws the table with the selected znode next to it, or below it if there is no room.
-func (s *Screen) tree(f ui.Frame) string {
+func (s *Screen) tree(f parts.Frame) string {
 	table, pane := f, f
 	switch {
 	case f.Wide():
 		pane.Width = f.Width * 2 / 5
 		table.Width = f.Width - pane.Width
-		rows, about := strings.Split(s.table.View(table), "\n"), strings.Split(s.pane(pane), "\n")
+		rows, about := strings.Split(s.table.View(table.Area()), "\n"), strings.Split(s.pane(pane), "\n")
 		for i := range rows {
 			rows[i] += about[i]
 		}
@@ -213,7 +214,7 @@ func (s *Screen) tree(f ui.Frame) string {
 	case f.Height >= 14:
 		pane.Height = f.Height * 2 / 5
 		table.Height = f.Height - pane.Height
-		return s.table.View(table) + "\n" + s.pane(pane)
+		return s.table.View(table.Area()) + "\n" + s.pane(pane)
 	}
-	return s.table.View(f)
+	return s.table.View(f.Area())
 }

@@ -1,0 +1,60 @@
+package parts
+
+import (
+	"kdrill/admin"
+	"kdrill/themes"
+)
+
+// EventText is an event in words, for tables and lists.
+type EventText struct {
+	Tag     string // exit, zk, ctrl, lead, isr … at most six letters
+	Look    themes.Role
+	Subject string
+	What    string // broker-2 -> broker-3
+	Note    string // epoch 3 -> 4
+}
+
+// Describe returns the words and the colour of an event.
+func Describe(e admin.Event) EventText {
+	t := EventText{Look: eventRole(e)}
+	t.Tag, t.Subject, t.What, t.Note = e.Columns()
+	return t
+}
+
+// eventRole returns the colour of an event.
+func eventRole(e admin.Event) themes.Role {
+	switch e.Kind {
+	case admin.KindFault:
+		return themes.Accent
+	case admin.KindOffline, admin.KindBelowMinISR, admin.KindTruncated:
+		return themes.Bad
+	case admin.KindPaused, admin.KindSession:
+		return themes.Warn
+	case admin.KindJoined, admin.KindRecovered:
+		return themes.Good
+	case admin.KindObserver:
+		return themes.Dim
+	case admin.KindExit:
+		if e.New != "status 0" {
+			return themes.Bad
+		}
+	case admin.KindController:
+		if e.New == "none" {
+			return themes.Bad
+		}
+	case admin.KindQuorum:
+		if e.New == "silent" {
+			return themes.Warn
+		}
+	case admin.KindISR:
+		if len(e.New) < len(e.Old) {
+			return themes.Warn
+		}
+	case admin.KindWriteStall:
+		if e.New == "" {
+			return themes.Bad
+		}
+		return themes.Warn
+	}
+	return themes.Text
+}

@@ -1,0 +1,127 @@
+package parts
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/tui/ui"
+)
+
+// FaultKeys are the fault keys for a node. none is the reason if there is no node here. role is set if the user chose a role, not a node.
+func FaultKeys(d Data, node, role, none string) []ui.Key {
+	status, known := d.Node(node)
+	why := func(not string) string {
+		switch {
+		case d.Access.NoFaults != "":
+			return d.Access.NoFaults
+		case node == "":
+			return none
+		case !known:
+			return node + " was not started by kdrill"
+		}
+		return not
+	}
+	running := ""
+	if known && status.PID == 0 {
+		running = node + " is not running: R starts it"
+	}
+	order := cluster.Order{Nodes: []string{node}}
+	if role != "" {
+		order.Words = []string{role}
+	}
+	var keys []ui.Key
+	for _, f := range offered(status.State == cluster.Paused) {
+		k := faultKey(f, "the node", order)
+		if k.Not = why(cmp.Or(running, forbidden(d, status, f.Verb))); f.Verb == cluster.Restart {
+			k.Not = why(forbidden(d, status, f.Verb))
+		}
+		keys = append(keys, k)
+	}
+	return d.Access.faults(append(keys, moreFaults(d, status, why)))
+}
+
+// forbidden returns why the targets file does not allow a fault, empty if it does.
+func forbidden(d Data, n cluster.NodeStatus, verb cluster.Verb) string {
+	if !n.IsRemote() {
+		return ""
+	}
+	return cmp.Or(d.Status.Attached.Forbids(verb), n.Remote().Terms().Cannot[string(verb)])
+}
+
+// offered returns the faults with a key: to pause a node, or to resume a paused one.
+func offered(paused bool) (faults []fault.Fault) {
+	for _, f := range fault.Faults {
+		if f.Key != "" && (f.Verb != cluster.Pause || !paused) && (f.Verb != cluster.Resume || paused) {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
+func faultKey(f fault.Fault, what string, o cluster.Order) ui.Key {
+	o.Verb = f.Verb
+	return ui.Key{Keys: f.Key, Does: fmt.Sprintf("%s %s (%s)", f.Verb, what, f.Signal), Task: ui.Rehearsing, Hint: string(f.Verb), Act: func() []ui.Request { return []ui.Request{o} }}
+}
+
+// FaultsKeys are the fault keys for several nodes.
+func FaultsKeys(d Data, nodes []string) []ui.Key {
+	running, paused, down := 0, 0, "" // nodes that need no change are left alone
+	for _, name := range nodes {
+		switch n, _ := d.Node(name); {
+		case n.State == cluster.Paused:
+			paused++
+			running++
+		case n.PID > 0:
+			running++
+		}
+	}
+	if running == 0 {
+		down = "none of the marked nodes is running: R starts them"
+	}
+	marked := fmt.Sprintf("%d marked nodes", len(nodes))
+	if len(nodes) == 1 {
+		marked = "marked node"
+	}
+	var keys []ui.Key
+	for _, f := range offered(paused == len(nodes)) {
+		k := faultKey(f, "the "+marked, cluster.Order{Nodes: nodes})
+		if k.Not = d.Access.NoFaults; k.Not == "" && f.Verb != cluster.Restart {
+			k.Not = down
+		}
+		keys = append(keys, k)
+	}
+	_, not := ui.Only(nodes, "node")
+	return d.Access.faults(append(keys, ui.Key{Does: moreFaultsDoes, Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoFaults, not)}))
+}
+
+// faults removes the hints of fault keys where faults are not allowed. When the user presses such a key, it says why.
+func (a Access) faults(keys []ui.Key) []ui.Key {
+	for i := range keys {
+		if a.NoFaults != "" {
+			keys[i].Hint = ""
+		}
+	}
+	return keys
+}
+
+// CoordinatorKeys are the fault keys for the coordinator of a consumer group. none is the reason if there is no group here.
+func CoordinatorKeys(d Data, group, none string) []ui.Key {
+	coordinator := ""
+	if group != "" && d.Snapshot != nil {
+		none = "the coordinator of " + group + " is unknown"
+		if g, ok := d.Snapshot.Group(group); ok && g.Coordinator >= 0 {
+			coordinator = admin.NodeName(g.Coordinator)
+		}
+	}
+	keys := FaultKeys(d, coordinator, "group-coordinator:"+group, none)
+	for i := range keys {
+		keys[i].Does = strings.Replace(keys[i].Does, "the node", "the group's coordinator", 1)
+		keys[i].Hint = ""
+	}
+	keys[0].Hint, keys[0].Else = "kill coordinator", true
+	return d.Access.faults(keys)
+}

@@ -1,0 +1,130 @@
+package parts
+
+import (
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// Trend returns a cell that describes how a lag changes.
+func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
+	words, worse := t.Words(lag, perSecond)
+	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}
+	if worse {
+		c.Role = themes.Warn
+	}
+	return c
+}
+
+// ReaderColumns returns the columns of [Readers].
+func ReaderColumns() []ui.Column {
+	return []ui.Column{
+		{Title: "read by", Min: 12, Fill: true},
+		{Title: "state", Min: 6, Priority: 3, Watch: true},
+		{Title: "members", Right: true, Priority: 4},
+		{Title: "lag", Right: true, Min: 7},
+		{Title: "trend", Min: 8},
+		{Title: "consumes", Right: true, Min: 8, Priority: 1},
+	}
+}
+
+// Readers returns a row for each group that reads a topic.
+func Readers(d Data, topic string) (rows []ui.Row) {
+	for i := range d.Snapshot.Groups {
+		g := &d.Snapshot.Groups[i]
+		part, reads := g.In(topic)
+		if !reads {
+			continue
+		}
+		rows = append(rows, ui.Row{ID: g.ID, Old: d.Stale(g.At) > 0, Cells: []ui.Cell{
+			{Text: g.ID, Role: themes.Strong},
+			{Text: g.State},
+			{Text: human.Count(part.MemberCount()), Order: float64(part.MemberCount())},
+			{Text: human.Count(part.Lag), Order: float64(part.Lag)},
+			Trend(part.Trend, part.Lag, part.PerSecond),
+			{Text: human.Rate(part.PerSecond), Role: themes.Dim, Order: part.PerSecond},
+		}})
+	}
+	return rows
+}
+
+// Readers adds the groups that read a topic, the greatest lag first, in at most most lines. If there are none, it says why.
+func (p *Pane) Readers(most int, rows []ui.Row) {
+	if len(rows) == 0 {
+		p.Head(ui.Line{}.Dim(NoReaders(p.Snapshot)))
+		return
+	}
+	p.Table(most, ui.Greatest(rows, most, func(r ui.Row) float64 { return r.Cells[3].Order }), ReaderColumns()...)
+}
+
+// NoReaders returns why no group reads a topic.
+func NoReaders(s *admin.Snapshot) string {
+	if why := s.WhyUnread("groups"); len(why) > 0 {
+		return "Unknown: " + strings.Join(why, "; ")
+	}
+	if s.GroupsAt.IsZero() {
+		return "Reading the groups of every broker."
+	}
+	return "No group reads the topic or has committed an offset in it."
+}
+
+// ResetGroups opens a form for the new offsets of groups.
+func ResetGroups(d Data, groups []string) []ui.Request {
+	names := human.And(groups)
+	if len(groups) > 1 && ui.Width(names) > 40 {
+		names = human.Plural(len(groups), "group")
+	}
+	read := func(v []string) (operate.ResetOffsets, error) {
+		o := operate.ResetOffsets{Groups: groups}
+		var err error
+		if o.To, err = operate.ReadTarget(v[0], d.Now); err != nil {
+			return o, err
+		}
+		o.Only, err = places(v[1])
+		return o, err
+	}
+	var form *ui.Form
+	form = ui.NewForm(ui.Form{
+		Title: "Set the offsets of " + names,
+		Verb:  "preview",
+		Fields: []ui.Field{
+			{
+				Name: "to", Value: "earliest", Proposed: true, Help: "earliest, latest, an offset, -100 or +100 records, 1h for the last hour, or a time: 2006-01-02T15:04 (UTC)",
+				Check: func(v string) error { _, err := operate.ReadTarget(v, d.Now); return err },
+			},
+			{Name: "topics", Help: "orders payments:0,2; empty: all partitions with committed offsets", Check: func(v string) error { _, err := places(v); return err }},
+		},
+		Line: func(v []string) string {
+			o, err := read(v)
+			if err != nil {
+				return ""
+			}
+			return d.Line(o)
+		},
+		Submit: func(v []string) ([]ui.Request, error) {
+			o, err := read(v)
+			return []ui.Request{Preview{Title: "Reset the offsets of " + names, Verb: "Reset", Of: o, Form: form}}, err
+		},
+	})
+	return []ui.Request{ui.Ask{Overlay: form}}
+}
+
+func places(text string) (all []operate.Place, err error) {
+	for word := range strings.FieldsSeq(text) {
+		p, err := operate.ReadPlace(word)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// DropGroups asks before it deletes groups.
+func DropGroups(names []string) []ui.Request {
+	return []ui.Request{Preview{Title: "Delete " + human.Plural(len(names), "group"), Verb: "Delete", Of: operate.DeleteGroups{Groups: names}}}
+}

@@ -1,0 +1,24 @@
+package parts
+
+import (
+	"time"
+
+	"kdrill/cluster/drill/history"
+)
+
+// ReadFaults reads the faults of the cluster until the shown moment; the answer is [Faults].
+type ReadFaults struct {
+	Runs bool // also read the saved runs of drills again
+}
+
+// ShowMoment shows the overview as it was at the begin of a fault.
+type ShowMoment struct {
+	At   time.Time
+	Took time.Duration // until the recovery, 0 if there was none
+}
+
+// Faults has the faults and drills of the cluster, the newest first.
+type Faults struct {
+	All []history.Fault
+	Err error
+}

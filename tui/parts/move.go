@@ -1,0 +1,116 @@
+package parts
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/internal/human"
+	"kdrill/tui/ui"
+)
+
+// MovePartition opens a form to choose the brokers for the replicas of a partition.
+func MovePartition(d Data, at admin.TopicPartition) []ui.Request {
+	p, ok := d.Snapshot.Partition(at)
+	if !ok {
+		return nil
+	}
+	read := func(v []string) (o operate.MoveReplicas, err error) {
+		o = operate.MoveReplicas{Topics: []string{at.Topic}, Partitions: []int32{at.Partition}}
+		if o.To, err = operate.ReadBrokers(v[0]); err == nil {
+			o.Throttle, err = operate.ReadThrottle(v[1])
+		}
+		return o, err
+	}
+	return askMove(d, "Move the replicas of "+at.String(), read,
+		ui.Field{Name: "to brokers", Value: admin.IDs(p.Replicas), Help: "the first one becomes leader; brokers: " + brokers(d), Check: checkBrokers})
+}
+
+// MoveTopics opens a form to spread topics, or some partitions of one, over brokers.
+func MoveTopics(d Data, topics []string, partitions []int32) []ui.Request {
+	all, factor := brokers(d), 0
+	for _, name := range topics {
+		if t, ok := d.Snapshot.Topic(name); ok {
+			factor = max(factor, t.Totals().Replicas)
+		}
+	}
+	read := func(v []string) (o operate.MoveReplicas, err error) {
+		o = operate.MoveReplicas{Topics: topics, Partitions: partitions}
+		if o.Brokers, err = operate.ReadBrokers(v[0]); err != nil {
+			return o, err
+		}
+		n, err := whole("replicas", v[1])
+		if err != nil {
+			return o, err
+		}
+		if n != factor {
+			o.Factor = n
+		}
+		if o.Factor > 0 && v[0] == all { // move as few replicas as possible
+			o.Brokers = nil
+		}
+		o.Throttle, err = operate.ReadThrottle(v[2])
+		return o, err
+	}
+	what := human.And(topics)
+	if len(partitions) > 0 {
+		what = human.Plural(len(partitions), "partition") + " of " + what
+	}
+	return askMove(d, "Spread the replicas of "+what, read,
+		ui.Field{Name: "over brokers", Value: all, Help: "moves as little as possible; spreads leaders, too", Check: checkBrokers},
+		ui.Field{Name: "replicas of each", Value: strconv.Itoa(factor), Proposed: true, Check: func(v string) error { _, err := whole("replicas", v); return err }})
+}
+
+// askMove adds a field for a throttle to a form. The form leads to a preview.
+func askMove(d Data, title string, read func([]string) (operate.MoveReplicas, error), fields ...ui.Field) []ui.Request {
+	fields = append(fields, ui.Field{Name: "throttle", Help: "limit per broker and second, such as 50MB; empty: no limit", Check: func(v string) error {
+		_, err := operate.ReadThrottle(v)
+		return err
+	}})
+	var form *ui.Form
+	form = ui.NewForm(ui.Form{
+		Title: title, Verb: "preview", Fields: fields,
+		Line: func(v []string) string {
+			o, err := read(v)
+			if err != nil {
+				return ""
+			}
+			return d.Line(o)
+		},
+		Submit: func(v []string) ([]ui.Request, error) {
+			o, err := read(v)
+			return []ui.Request{Preview{Title: title, Verb: "Move", Of: o, Form: form}}, err
+		},
+	})
+	return []ui.Request{ui.Ask{Overlay: form}}
+}
+
+// MoveOff asks before it moves all replicas away from brokers.
+func MoveOff(nodes []string) []ui.Request {
+	ids, err := operate.ReadBrokers(strings.Join(nodes, " "))
+	if err != nil {
+		return []ui.Request{ui.Toast{Text: human.Sentence("Not possible: " + err.Error())}}
+	}
+	return []ui.Request{Preview{Title: "Move all replicas off " + human.And(nodes), Verb: "Move", Of: operate.MoveReplicas{Off: ids}}}
+}
+
+func checkBrokers(v string) error {
+	ids, err := operate.ReadBrokers(v)
+	if err == nil && len(ids) == 0 {
+		err = fmt.Errorf("name at least one broker")
+	}
+	return err
+}
+
+// brokers returns the ids of the registered brokers: 1,2,3.
+func brokers(d Data) string {
+	var ids []int32
+	for _, b := range d.Snapshot.Brokers {
+		if b.Registered {
+			ids = append(ids, b.ID)
+		}
+	}
+	return admin.IDs(ids)
+}

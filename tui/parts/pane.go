@@ -1,0 +1,155 @@
+package parts
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// roomy is the least width for a list with details next to it. On narrower terminals, enter opens the row.
+const roomy = 140
+
+// Splits reports whether there is room for details next to a list.
+func Splits(width int) bool { return width >= roomy }
+
+// Beside draws a list, with the details of the selected row next to it if there is room.
+func Beside(f Frame, list func(ui.Area) string, detail func(*Pane)) string {
+	if !Splits(f.Width) {
+		return list(f.Area())
+	}
+	left, right := f.Area(), Pane{Frame: f}
+	right.Width = f.Width * 3 / 8
+	left.Width = f.Width - right.Width
+	detail(&right)
+	return Join(list(left), right.String())
+}
+
+// About draws a table with the details of the selected row next to it, or below it if there is no room.
+func About(f Frame, t *ui.Table, detail func(*Pane)) string {
+	rows, _ := t.Counts()
+	switch {
+	case rows == 0:
+		return t.View(f.Area())
+	case Splits(f.Width):
+		return Beside(f, t.View, func(p *Pane) {
+			p.Cut = t.Cut(f.Width - p.Width)
+			detail(p)
+		})
+	}
+	p := &Pane{Frame: f, Cut: t.Cut(f.Width)}
+	f.Height = min(rows+1, max(f.Height-8, f.Height*3/4))
+	p.Draw(t.View(f.Area()))
+	p.Gap()
+	detail(p)
+	return p.String()
+}
+
+// Join joins drawn parts of the same height side by side.
+func Join(parts ...string) string {
+	rows := strings.Split(parts[0], "\n")
+	for _, part := range parts[1:] {
+		i := 0
+		for line := range strings.SplitSeq(part, "\n") {
+			rows[i] += line
+			i++
+		}
+	}
+	return strings.Join(rows, "\n")
+}
+
+// Pane is a frame that is filled from top to bottom. Lines that do not fit are left out.
+type Pane struct {
+	Frame
+	rows []string
+	Cut  [][2]string // titles and whole values of the cells that are cut in the selected row
+}
+
+// Left returns the number of free lines.
+func (p *Pane) Left() int { return p.Height - len(p.rows) }
+
+// Lines adds lines.
+func (p *Pane) Lines(lines ...ui.Line) {
+	for _, l := range lines {
+		if p.Left() > 0 {
+			p.rows = append(p.rows, l.Render(p.Theme, p.Width))
+		}
+	}
+}
+
+// Gap adds an empty line.
+func (p *Pane) Gap() { p.Lines(nil) }
+
+// Head adds a title after an empty line.
+func (p *Pane) Head(title ui.Line) {
+	if len(p.rows) > 0 {
+		p.Gap()
+	}
+	p.Lines(append(ui.Line{}.Gap(ui.Indent), title...))
+}
+
+// Fact adds a value with its name, unless the value is empty.
+func (p *Pane) Fact(name, value string, role themes.Role) {
+	width := max(14, ui.Width(name)+2)
+	for _, l := range ui.Wrap(role, value, max(p.Width-width-2*ui.Indent, 20)) {
+		p.Lines(append(ui.Line{}.Gap(ui.Indent).Dim(ui.Fit(name, width, false)), l...))
+		name = ""
+	}
+}
+
+// Note adds a sentence. It marks the place where the room ends.
+func (p *Pane) Note(role themes.Role, sentence string) {
+	lines := ui.Wrap(role, sentence, p.Width-2*ui.Indent)
+	if left := p.Left(); left > 0 && left < len(lines) {
+		lines[left-1] = lines[left-1].Add(role, "~")
+	}
+	for _, l := range lines {
+		p.Lines(append(ui.Line{}.Gap(ui.Indent), l...))
+	}
+}
+
+// Draw adds lines that are already drawn in the width of the pane.
+func (p *Pane) Draw(drawn string) {
+	for line := range strings.SplitSeq(drawn, "\n") {
+		if p.Left() > 0 {
+			p.rows = append(p.rows, line)
+		}
+	}
+}
+
+// Table adds rows with their titles after an empty line, in at most most lines.
+func (p *Pane) Table(most int, rows []ui.Row, columns ...ui.Column) {
+	if len(p.rows) > 0 {
+		p.Gap()
+	}
+	if most = min(most, p.Left()); most < 2 || len(rows) == 0 {
+		return
+	}
+	more := 0
+	if len(rows) > most-1 {
+		more = len(rows) - max(most-2, 1)
+		rows = rows[:len(rows)-more]
+	}
+	columns = slices.Clone(columns)
+	columns[0].Title = strings.ToUpper(columns[0].Title[:1]) + columns[0].Title[1:]
+	t := ui.NewTable(columns...)
+	t.Still = true
+	t.SetRows(rows, time.Time{}, 0)
+	f := p.Frame
+	f.Height = len(rows) + 1
+	p.Draw(t.View(f.Area()))
+	if more > 0 && most > 2 {
+		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, "and "+human.Count(int64(more))+" more"))
+	}
+}
+
+// String returns the pane in its full height.
+func (p *Pane) String() string {
+	for p.Left() > 0 {
+		p.Gap()
+	}
+	return strings.Join(p.rows, "\n")
+}

@@ -1,0 +1,201 @@
+package parts
+
+import (
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps"
+	"kdrill/cluster"
+	"kdrill/cluster/drill/play"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// Screen is one page of the console. It has rows, a cursor and a filter. Each call provides the size, the theme, the time and the data.
+type Screen interface {
+	// Update handles new [Data] and the answers to requests.
+	Update(msg any) []ui.Request
+	// View draws exactly f.Height lines of f.Width cells. It changes nothing.
+	View(f Frame) string
+	// Title returns the line above the screen.
+	Title(f Frame) (left, right ui.Line)
+	// Keys returns the current keys, also for help and hints.
+	Keys() []ui.Key
+}
+
+// Filterable is a screen whose rows can be filtered.
+type Filterable interface {
+	Filter() string
+	SetFilter(text string)
+}
+
+// Searcher is a screen that can search for more rows than it has loaded. Search returns false if the filter is wrong, so that the user can correct
+// it.
+type Searcher interface {
+	Search() (requests []ui.Request, ok bool)
+}
+
+// Refreshable is a screen that reads more than snapshots. Refresh reads it now.
+type Refreshable interface {
+	Refresh() []ui.Request
+}
+
+// Interested is a screen that needs more than every snapshot has.
+type Interested interface {
+	Interest() admin.Interest
+}
+
+// Selector returns the name of the selected row.
+type Selector interface {
+	Selection() string
+}
+
+// Marker is a screen on which several rows can be marked.
+type Marker interface {
+	Unmark() bool // reports whether there was a mark
+}
+
+// Chooser returns the names of the marked rows, or of the selected one.
+type Chooser interface {
+	Chosen() []string
+}
+
+// Rawer returns the selected row as a value for JSON.
+type Rawer interface {
+	Raw() any // nil if nothing is selected
+}
+
+// Visited is a screen that needs to know when it is opened and left.
+type Visited interface {
+	Enter() []ui.Request
+	Leave() []ui.Request
+}
+
+// Data is what the console knows. It is immutable.
+type Data struct {
+	Snapshot *admin.Snapshot // nil before the first one
+	Health   admin.Health    // of the snapshot
+	Status   *cluster.Status // nil without a supervisor
+	Events   []admin.Event   // oldest first
+	Apps     apps.View       // the applications that use the proxy
+	Now      time.Time       // of the last tick
+	Access   Access
+	Page     int   // the number of rows that a page key moves
+	Columns  int   // of the terminal
+	Past     *Past // nil while the screens show the present
+	// Drill is the running drill, or the last one that this console has run; nil for none.
+	Drill *play.Run
+	// Rates has the records per second by topic, one value for each snapshot, the oldest first. The empty name has the sum. Topics that never had a
+	// record are missing: use [Data.History].
+	Rates map[string][]float64
+	// Interval is the refresh interval.
+	Interval time.Duration
+	// Flags select this cluster in a command line: "--cluster other". They are empty for the default cluster.
+	Flags string
+	// Services select the schema registry and Kafka Connect in a command line.
+	Services Services
+	// Location is the time zone for the screen, nil to leave times unchanged.
+	Location *time.Location
+}
+
+// Past is the surroundings of a past moment, which is [Data.Now].
+type Past struct {
+	Since  time.Time     // the begin of the recording
+	Until  time.Time     // the end of the time that lanes show
+	Length time.Duration // of this time
+	Later  []admin.Event // after the moment, oldest first
+}
+
+// LaneTime is the time that lanes usually show.
+const LaneTime = 10 * time.Minute
+
+// Access has the reasons why something is not allowed here, empty if it is allowed.
+type Access struct {
+	NoFaults string // why nodes cannot be killed, stopped, paused or restarted
+	NoWrites string // why topics and records cannot be changed
+}
+
+// Frame has everything that a screen needs to draw itself.
+type Frame struct {
+	Data
+	Theme         themes.Theme
+	Width, Height int
+}
+
+// Wide reports whether there is room for more than the necessary.
+func (f Frame) Wide() bool { return f.Width >= 100 }
+
+// Narrow reports whether there is only room for the necessary.
+func (f Frame) Narrow() bool { return f.Width < 72 }
+
+// Node returns the status of a node from the supervisor.
+func (d Data) Node(name string) (cluster.NodeStatus, bool) {
+	if d.Status != nil {
+		for _, n := range d.Status.Nodes {
+			if n.Name == name {
+				return n, true
+			}
+		}
+	}
+	return cluster.NodeStatus{}, false
+}
+
+// none are the rates of a topic without records.
+var none [120]float64
+
+// History returns the rates of a topic, the oldest first.
+func (d Data) History(t *admin.Topic) []float64 {
+	rates, ok := d.Rates[t.Name]
+	if !ok && t.PerSecond >= 0 {
+		n := min(len(d.Rates[""]), len(none))
+		return none[:n:n]
+	}
+	return rates
+}
+
+// Line returns the equivalent command line of an action.
+func (d Data) Line(action Action) string {
+	line := action.Line()
+	return line.Add(d.Flags, d.Services.For(line)).String()
+}
+
+// Stale returns the age of a value if it is older than the values of a healthy cluster, otherwise 0.
+func (d Data) Stale(at time.Time) time.Duration {
+	if at.IsZero() || d.Now.IsZero() {
+		return 0
+	}
+	if age := d.Now.Sub(at); age > max(3*d.Interval, 3*time.Second) {
+		return age
+	}
+	return 0
+}
+
+// Clock returns a time of day with milliseconds.
+func (d Data) Clock(at time.Time) string { return d.Local(at).Format("15:04:05.000") }
+
+// Moment returns a time of today like Clock, and other times with their date; "-" for no time.
+func (d Data) Moment(at time.Time) string {
+	local, now := d.Local(at), d.Local(d.Now)
+	switch {
+	case at.IsZero():
+		return "-"
+	case now.IsZero(), local.Format(time.DateOnly) == now.Format(time.DateOnly):
+		return d.Clock(at)
+	case local.Year() == now.Year():
+		return local.Format("01-02 15:04:05")
+	}
+	return local.Format("2006-01-02 15:04")
+}
+
+// Local returns a time in the user's time zone.
+func (d Data) Local(at time.Time) time.Time {
+	if d.Location == nil {
+		return at
+	}
+	return at.In(d.Location)
+}
+
+// Area returns the frame without its data, for a widget.
+func (f Frame) Area() ui.Area {
+	return ui.Area{Theme: f.Theme, Width: f.Width, Height: f.Height, Now: f.Now, Clock: f.Clock}
+}

@@ -1,0 +1,15 @@
+package ui
+
+import (
+	"time"
+
+	"kdrill/themes"
+)
+
+// Area is the place in which a widget draws itself.
+type Area struct {
+	Theme         themes.Theme
+	Width, Height int
+	Now           time.Time
+	Clock         func(time.Time) string // formats a time of day
+}

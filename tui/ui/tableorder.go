@@ -1,0 +1,40 @@
+package ui
+
+import (
+	"slices"
+	"strings"
+)
+
+// downwards precedes the column of an order with the greatest value first.
+const downwards = "-"
+
+// Order returns the column that the rows are sorted by, empty for the original order.
+func (t *Table) Order() string {
+	switch {
+	case t.sort < 0 || t.sort >= len(t.Columns):
+		return t.pending
+	case t.descending:
+		return downwards + t.Columns[t.sort].Title
+	}
+	return t.Columns[t.sort].Title
+}
+
+// SortAs restores an order. A table without columns does this when it gets them. An unknown column has no effect.
+func (t *Table) SortAs(order string) {
+	if len(t.Columns) == 0 {
+		t.pending = order
+		return
+	}
+	title, down := strings.CutPrefix(order, downwards)
+	if i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Title == title }); i >= 0 && title != "" {
+		t.SortBy(i, down)
+	}
+}
+
+// SetColumns sets the columns of a table that was created without any.
+func (t *Table) SetColumns(columns []Column) {
+	t.Columns = columns
+	order := t.pending
+	t.pending = ""
+	t.SortAs(order)
+}
