@@ -33,7 +33,7 @@ func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 		Restarts: max(0, l.Starts-1), Reason: l.Reason, Share: l.Share, Full: l.Full, Hurt: l.Hurt, Log: filepath.Join(host.NodeFolder(dir, n.Name), host.LogFile),
 	}
 	if n.IsRemote() {
-		status.Engine, status.Place, status.Log = n.Remote().Terms().Name, n.Place, n.Remote().Terms().Log
+		status.Engine, status.Place, status.Log = n.Managed().Terms().Name, n.Place, n.Managed().Terms().Log
 	}
 	if n.Metrics != 0 {
 		status.Metrics = fmt.Sprintf("http://%s:%d/metrics", host.Loopback, n.Metrics)

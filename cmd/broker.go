@@ -14,15 +14,6 @@ import (
 	"kdrill/internal/userfile"
 )
 
-func newBrokers(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   "brokers",
-		Short: "List the brokers: which partitions lack them, and which broker can be restarted now",
-		Args:  noArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return a.list(c, inspect.Brokers{}) },
-	}
-}
-
 func newBroker(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "broker",

@@ -3,7 +3,6 @@ package cmd
 import (
 	"context"
 	"fmt"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -40,8 +39,7 @@ func (a *app) clusters(ctx context.Context) error {
 		fmt.Fprintf(a.err, "there is no local cluster in %s: kdrill up starts one\n", stateDir)
 		return nil
 	}
-	w := tabwriter.NewWriter(a.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "NAME\tSTATE\tNODES\tENGINE\tTIMING\tBOOTSTRAP\tDIRECTORY")
+	table := newColumns("NAME", "STATE", "NODES", "ENGINE", "TIMING", "BOOTSTRAP", "DIRECTORY")
 	for _, s := range all {
 		running := 0
 		for _, n := range s.Status.Nodes {
@@ -53,12 +51,9 @@ func (a *app) clusters(ctx context.Context) error {
 		if s.Presence == cluster.Up && len(s.Status.Bootstrap) > 0 {
 			bootstrap = s.Status.Bootstrap[0]
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d of %d\t%s\t%s\t%s\t%s\n", s.Name, s.Presence, running, len(s.Status.Nodes),
-			s.Status.Engine, s.Status.Timing, bootstrap, s.Status.Directory)
+		table.add(s.Name, s.Presence, fmt.Sprintf("%d of %d", running, len(s.Status.Nodes)), s.Status.Engine, s.Status.Timing, bootstrap, s.Status.Directory)
 	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
+	table.print(a.out)
 	for _, s := range all {
 		if s.Status.Problem != "" {
 			fmt.Fprintf(a.err, "%s: %s\n", s.Name, s.Status.Problem)

@@ -28,6 +28,19 @@ func newColumns(heads ...string) *columns {
 	return c
 }
 
+// printTable prints a row for each value, or all values as a JSON array.
+func printTable[T any](w *streams, values []T, cells func(T) []any, heads ...string) error {
+	if w.output == "json" {
+		return w.printJSON(append([]T{}, values...))
+	}
+	table := newColumns(heads...)
+	for _, v := range values {
+		table.add(cells(v)...)
+	}
+	table.print(w.out)
+	return nil
+}
+
 func (c *columns) add(cells ...any) {
 	row := make([]string, len(c.heads))
 	for i, cell := range cells {

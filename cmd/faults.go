@@ -18,7 +18,7 @@ import (
 	"kdrill/internal/shell"
 )
 
-func newFaultList(a *app) *cobra.Command {
+func newFaults(a *app) *cobra.Command {
 	var reports []string
 	var file string
 	c := &cobra.Command{
@@ -101,18 +101,9 @@ func savedRuns() ([]play.Run, error) {
 }
 
 func (w *streams) printFaults(all []history.Fault) error {
-	if w.output == "json" {
-		if all == nil {
-			all = []history.Fault{}
-		}
-		return w.printJSON(all)
-	}
-	table := newColumns("FAULT", "BEGAN", "WHAT", "BY", "RECOVERY", "AFFECTED", "LONGEST WAIT")
-	for _, f := range all {
-		table.add(f.ID, f.Began(time.Now()), f.What, f.By, f.Duration(), f.Affected(), f.Wait())
-	}
-	table.print(w.out)
-	return nil
+	return printTable(w, all, func(f history.Fault) []any {
+		return []any{f.ID, f.Began(time.Now()), f.What, f.By, f.Duration(), f.Affected(), f.Wait()}
+	}, "FAULT", "BEGAN", "WHAT", "BY", "RECOVERY", "AFFECTED", "LONGEST WAIT")
 }
 
 func (w *streams) printFault(all []history.Fault, id string, reports []string) error {

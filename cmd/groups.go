@@ -25,18 +25,12 @@ func newGroups(a *app) *cobra.Command {
 					return err
 				}
 				defer a.warn(s)
-				if a.output == "json" {
-					return a.printJSON(s.Groups)
+				if slices.Contains(s.Hidden, admin.HiddenGroups) && a.output != "json" {
+					defer fmt.Fprintln(a.err, "kdrill: the list may be incomplete: it only has groups that you are allowed to describe")
 				}
-				table := newColumns("GROUP", "TYPE", "STATE", "COORDINATOR", ">MEMBERS", ">LAG")
-				for _, g := range s.Groups {
-					table.add(g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), human.Count(g.MemberCount()), human.Count(g.Lag))
-				}
-				table.print(a.out)
-				if slices.Contains(s.Hidden, admin.HiddenGroups) {
-					fmt.Fprintln(a.err, "kdrill: the list may be incomplete: it only has groups that you are allowed to describe")
-				}
-				return nil
+				return printTable(&a.streams, s.Groups, func(g admin.Group) []any {
+					return []any{g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), human.Count(g.MemberCount()), human.Count(g.Lag)}
+				}, "GROUP", "TYPE", "STATE", "COORDINATOR", ">MEMBERS", ">LAG")
 			})
 		},
 	}

@@ -37,8 +37,8 @@ var faultExamples = map[cluster.Verb]string{
 	cluster.Starve:   "  kdrill starve broker-1 50%",
 }
 
-// newFaults returns a command for each fault.
-func newFaults(a *app) (all []*cobra.Command) {
+// newFaultCommands returns a command for each fault.
+func newFaultCommands(a *app) (all []*cobra.Command) {
 	for _, f := range fault.Faults {
 		var yes, oneWay bool
 		var timeout time.Duration

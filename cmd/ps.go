@@ -8,7 +8,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -103,8 +102,7 @@ func (a *app) tellOlder(status cluster.Status) {
 }
 
 func printNodes(out io.Writer, s cluster.Status) {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "NAME\tROLE\tID\tENGINE\tSTATE\tPID\tADDRESS\tUPTIME\tRSS\tCPU\tRESTARTS\tLAST EXIT")
+	table := newColumns("NAME", "ROLE", "ID", "ENGINE", "STATE", "PID", "ADDRESS", "UPTIME", "RSS", "CPU", "RESTARTS", "LAST EXIT")
 	for _, n := range s.Nodes {
 		pid, uptime, rss, cpu := "-", "-", "-", "-"
 		if n.State.Runs() {
@@ -115,8 +113,7 @@ func printNodes(out io.Writer, s cluster.Status) {
 		if n.Exit != "" && n.Reason != "" {
 			exit += ": " + n.Reason
 		}
-		fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n",
-			n.Name, n.Role, n.ID, n.Engine, n.State, pid, n.Address, uptime, rss, cpu, n.Restarts, exit)
+		table.add(n.Name, n.Role, n.ID, n.Engine, n.State, pid, n.Address, uptime, rss, cpu, n.Restarts, exit)
 	}
-	w.Flush()
+	table.print(out)
 }

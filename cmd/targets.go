@@ -144,7 +144,7 @@ func (a *app) checkTargets(ctx context.Context, path string) error {
 		} else if len(f.Limits) > 0 {
 			state += ", but " + strings.Join(f.Limits, "; ")
 		}
-		words, returns := f.Remote().Terms(), "stays down"
+		words, returns := f.Managed().Terms(), "stays down"
 		if f.Returns != "" {
 			returns = words.Keeper + " starts it: " + f.Returns
 		}
@@ -163,7 +163,7 @@ func (a *app) checkTargets(ctx context.Context, path string) error {
 // printSudoers prints the missing sudoers lines for each host.
 func (a *app) printSudoers(findings []targets.Finding) {
 	lines := map[string][]string{}
-	hostOf := func(f targets.Finding) string { return f.Remote().Terms().Host }
+	hostOf := func(f targets.Finding) string { return f.Managed().Terms().Host }
 	for _, f := range findings {
 		lines[hostOf(f)] = append(lines[hostOf(f)], f.Sudoers...)
 	}

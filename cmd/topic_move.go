@@ -176,10 +176,7 @@ func (a *app) printMoves(ctx context.Context, client *kclient.Client) error {
 	if err != nil {
 		return err
 	}
-	if a.output == "json" {
-		return a.printJSON(append([]operate.Moving{}, moving...))
-	}
-	if len(moving) == 0 {
+	if len(moving) == 0 && a.output != "json" {
 		throttled, err := operate.Throttled(ctx, client)
 		if err != nil {
 			return err
@@ -191,10 +188,7 @@ func (a *app) printMoves(ctx context.Context, client *kclient.Client) error {
 		_, err = fmt.Fprintln(a.out, a.advice(text))
 		return err
 	}
-	table := newColumns("PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")
-	for _, m := range moving {
-		table.add(m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(admin.IDs(m.Adding), "-"), cmp.Or(admin.IDs(m.Removing), "-"), human.Bytes(m.Left))
-	}
-	table.print(a.out)
-	return nil
+	return printTable(&a.streams, moving, func(m operate.Moving) []any {
+		return []any{m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(admin.IDs(m.Adding), "-"), cmp.Or(admin.IDs(m.Removing), "-"), human.Bytes(m.Left)}
+	}, "PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")
 }

@@ -7,11 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/internal/shell"
 )
 
 func newTransactions(a *app) *cobra.Command {
@@ -50,124 +47,4 @@ func period(flag, text string, unit time.Duration) (time.Duration, error) {
 		return 0, usagef("--%s %s: write a duration such as 90s or 15m", flag, text)
 	}
 	return d, nil
-}
-
-func newTransaction(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "transaction",
-		Short: "Find hanging transactions, and abort transactions",
-		Args:  noArgs,
-		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
-	}
-	c.AddCommand(newFindHanging(a), newTransactionAbort(a), newTransactionTerminate(a))
-	return c
-}
-
-// partitionFlags has the flags that select partitions in Apache's kafka-transactions.
-type partitionFlags struct {
-	topic             string
-	partition, broker int32
-}
-
-func (f *partitionFlags) add(c *cobra.Command) {
-	c.Flags().StringVar(&f.topic, "topic", "", "name of the topic")
-	c.Flags().Int32Var(&f.partition, "partition", -1, "number of the partition")
-}
-
-func newFindHanging(a *app) *cobra.Command {
-	var f partitionFlags
-	var longer string
-	c := &cobra.Command{
-		Use:   "find-hanging",
-		Short: "Find open transactions that no coordinator will end, so that consumers wait for them forever",
-		Long: "Find open transactions that no coordinator will end, so that consumers with isolation.level=read_committed wait for them forever.\n\n" +
-			"By default, this searches all partitions. The options are the same as in Apache's kafka-transactions.",
-		Args: noArgs,
-		RunE: func(c *cobra.Command, _ []string) (err error) {
-			page := inspect.Hanging{Producers: inspect.Producers{Topic: f.topic}}
-			if f.partition >= 0 {
-				if f.topic == "" {
-					return usagef("--partition %d: also name the topic with --topic", f.partition)
-				}
-				page.Partitions = []int32{f.partition}
-			}
-			if f.broker >= 0 {
-				page.Broker = &f.broker
-			}
-			if page.Longer, err = period("max-transaction-timeout", longer, time.Minute); err != nil {
-				return err
-			}
-			return a.list(c, page)
-		},
-	}
-	f.add(c)
-	c.Flags().Int32Var(&f.broker, "broker-id", -1, "only search the replicas of this broker")
-	c.Flags().StringVar(&longer, "max-transaction-timeout", "15m", "only transactions without a write for this long; a number without a unit is in minutes")
-	return c
-}
-
-func newTransactionAbort(a *app) *cobra.Command {
-	var f changing
-	var at partitionFlags
-	var o operate.AbortTransaction
-	var old inspect.Producer
-	c := &cobra.Command{
-		Use:   "abort",
-		Short: "Abort a hanging transaction in a partition",
-		Long: "Abort a hanging transaction in a partition.\n\n" +
-			"kdrill transaction find-hanging lists such transactions. Brokers before Kafka 2.8 need the IDs and epochs instead of --start-offset.\n" +
-			"The options are the same as in Apache's kafka-transactions.",
-		Example: "  kdrill transaction abort --topic orders --partition 3 --start-offset 1204",
-		Args:    noArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			if at.topic == "" || at.partition < 0 {
-				return usagef("transaction abort: name the partition with --topic and --partition")
-			}
-			switch {
-			case old.ID >= 0:
-				o.Producer = &old
-			case o.StartOffset < 0:
-				return usagef("transaction abort: name the transaction with --start-offset; %s lists the open ones", shell.Command("kdrill producers", at.topic))
-			}
-			o.TopicPartition = admin.TopicPartition{Topic: at.topic, Partition: at.partition}
-			return a.changes(c, f, o)
-		},
-	}
-	at.add(c)
-	c.Flags().Int64Var(&o.StartOffset, "start-offset", -1, "first offset of the transaction")
-	c.Flags().Int64Var(&old.ID, "producer-id", -1, "ID of its producer, for old brokers")
-	c.Flags().Int32Var(&old.Epoch, "producer-epoch", 0, "epoch of its producer, for old brokers")
-	c.Flags().Int32Var(&old.CoordinatorEpoch, "coordinator-epoch", 0, "epoch of its coordinator, for old brokers")
-	return f.flags(c)
-}
-
-func newTransactionTerminate(a *app) *cobra.Command {
-	var f changing
-	return f.flags(&cobra.Command{
-		Use:   "terminate TRANSACTIONAL-ID…",
-		Short: "Abort the open transaction of a transactional ID, and stop its producer from writing",
-		Args:  someArgs("transactional ID"),
-		RunE: func(c *cobra.Command, ids []string) error {
-			return a.changes(c, f, operate.TerminateTransactions{IDs: ids})
-		},
-	})
-}
-
-func newProducers(a *app) *cobra.Command {
-	var broker int32
-	c := &cobra.Command{
-		Use:     "producers TOPIC[/PARTITION]",
-		Short:   "List who writes to a topic: producers with their last write and open transaction",
-		Example: "  kdrill producers orders/3",
-		Args:    oneArg("topic or partition, such as orders/3"),
-		RunE: func(c *cobra.Command, args []string) error {
-			page := inspect.ProducersOf(args[0])
-			if broker >= 0 {
-				page.Broker = &broker
-			}
-			return a.list(c, page)
-		},
-	}
-	c.Flags().Int32Var(&broker, "broker-id", -1, "ask this replica instead of the leader")
-	return c
 }

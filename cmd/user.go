@@ -13,20 +13,9 @@ import (
 	"golang.org/x/term"
 
 	"kdrill/admin/access"
-	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/internal/userfile"
 )
-
-func newUsers(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   "users",
-		Short: "List the users that log in with SCRAM",
-		Long:  "List the users that log in with SCRAM. Kafka stores only their passwords. Users that log in with PLAIN, OAUTHBEARER or a certificate are not listed.",
-		Args:  noArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return a.list(c, inspect.Users{}) },
-	}
-}
 
 func newUser(a *app) *cobra.Command {
 	c := &cobra.Command{

@@ -3,7 +3,6 @@ package cmd
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -18,75 +17,6 @@ func (a *app) withZnodes(ctx context.Context, do func(*znodes.Client) error) err
 	return a.withZooKeeper(ctx, func(cfg kclient.Config) error {
 		return zookeeper{znodes.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess}}.with(ctx, do)
 	})
-}
-
-func newZnodes(a *app) *cobra.Command {
-	limit := 1000
-	c := &cobra.Command{
-		Use:   "znodes [PATH]",
-		Short: "List the children of a znode",
-		Args: func(c *cobra.Command, args []string) error {
-			if len(args) > 1 {
-				return usagef("%s takes one path: leave out %q", c.CommandPath(), args[1])
-			}
-			return nil
-		},
-		RunE: func(cmd *cobra.Command, args []string) error {
-			return a.withZnodes(cmd.Context(), func(client *znodes.Client) error {
-				at := client.Chroot()
-				if len(args) > 0 {
-					at = args[0]
-				}
-				if at == "" {
-					at = "/"
-				}
-				if err := znodes.Check(at); err != nil {
-					return usageError{err}
-				}
-				nodes, total, err := client.List(cmd.Context(), at, limit)
-				if err != nil {
-					return err
-				}
-				return a.printZnodes(nodes, total)
-			})
-		},
-	}
-	c.Flags().IntVar(&limit, "limit", limit, "maximum number of znodes to list")
-	return c
-}
-
-func (w *streams) printZnodes(nodes []znodes.Node, total int) error {
-	if w.output == "json" {
-		if nodes == nil {
-			nodes = []znodes.Node{}
-		}
-		return w.printJSON(nodes)
-	}
-	table := newColumns("ZNODE", ">VERSION", ">CHILDREN", ">BYTES", "MODIFIED", "OWNER", "DATA")
-	for _, n := range nodes {
-		modified := ""
-		if n.Stat.Modified.UnixMilli() > 0 {
-			modified = n.Stat.Modified.Format(time.DateTime)
-		}
-		table.add(n.Path, n.Stat.Version, human.Count(int64(n.Stat.Children)), human.Count(int64(n.Stat.Length)), modified, owner(n.Stat), znodes.Preview(n.Data, 60))
-	}
-	table.print(w.out)
-	if more := total - len(nodes); more > 0 {
-		fmt.Fprintf(w.err, "%s more are not shown: --limit %d lists all\n", human.Count(int64(more)), total)
-	}
-	return nil
-}
-
-func owner(s znodes.Stat) string {
-	switch {
-	case s.Owner == 0:
-		return ""
-	case s.Container():
-		return "container"
-	case s.TTL():
-		return "ttl"
-	}
-	return znodes.Session(s.Owner)
 }
 
 func newZnode(a *app) *cobra.Command {

@@ -152,8 +152,8 @@ func abroad(f Fault, nodes []cluster.NodeStatus, status *cluster.Status) (facts 
 		if !n.IsRemote() {
 			continue
 		}
-		host := n.Remote().Terms()
-		facts = append(facts, Fact{"runs", n.Remote().Line(string(f.Verb)), Plain})
+		host := n.Managed().Terms()
+		facts = append(facts, Fact{"runs", n.Managed().Line(string(f.Verb)), Plain})
 		if n.Returns != "" && f.Verb == cluster.Kill {
 			facts = append(facts, Fact{"returns", "immediately: " + host.Keeper + " starts it again (" + n.Returns + ")", Warn})
 		} else if revives {

@@ -30,7 +30,7 @@ import (
 // machine restarts it.
 type container struct{ Place }
 
-func docker(p Place) Remote { return container{p} }
+func docker(p Place) Managed { return container{p} }
 
 var (
 	containerName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)

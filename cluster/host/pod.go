@@ -25,7 +25,7 @@ type inPod struct {
 	namespace, pod, container string // container is empty for the default container of the pod
 }
 
-func pod(p Place) Remote {
+func pod(p Place) Managed {
 	parts := append(strings.SplitN(p.Pod, "/", 3), "", "")
 	return inPod{p, parts[0], parts[1], parts[2]}
 }

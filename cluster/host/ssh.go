@@ -13,7 +13,7 @@ import (
 // unit is a systemd unit on a host that kdrill reaches with ssh.
 type unit struct{ remote.Unit }
 
-func ssh(p Place) Remote {
+func ssh(p Place) Managed {
 	return unit{remote.Unit{SSH: p.SSH, Name: p.Unit}}
 }
 

@@ -61,8 +61,8 @@ func (s *Supervisor) local() []*member {
 	return slices.DeleteFunc(slices.Clone(s.members), func(m *member) bool { return m.IsRemote() })
 }
 
-// remote returns the nodes on other hosts.
-func (s *Supervisor) remote() []*member {
+// targets returns the nodes on other hosts.
+func (s *Supervisor) targets() []*member {
 	return slices.DeleteFunc(slices.Clone(s.members), func(m *member) bool { return !m.IsRemote() })
 }
 

@@ -48,7 +48,7 @@ func (s *Supervisor) permitted(ctx context.Context, o cluster.Order) (release fu
 func (s *Supervisor) hold(ctx context.Context) (release func(), err error) {
 	var reachable []*member
 	err = s.ask(ctx, func() error {
-		for _, m := range s.remote() {
+		for _, m := range s.targets() {
 			if m.State != cluster.Unseen { // unseen nodes count as down
 				reachable = append(reachable, m)
 			}
@@ -62,7 +62,7 @@ func (s *Supervisor) hold(ctx context.Context) (release func(), err error) {
 	reports, releases, errs := make([]host.Report, len(reachable)), make([]func(), len(reachable)), make([]error, len(reachable))
 	for i, m := range reachable {
 		all.Go(func() {
-			reports[i], releases[i], errs[i] = m.Remote().Hold(context.WithoutCancel(ctx), s.name+"-"+m.Name)
+			reports[i], releases[i], errs[i] = m.Managed().Hold(context.WithoutCancel(ctx), s.name+"-"+m.Name)
 		})
 	}
 	all.Wait()

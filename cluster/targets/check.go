@@ -65,7 +65,7 @@ func examine(ctx context.Context, f File, n cluster.Node) Finding {
 	if n.Role == cluster.Coordinator {
 		proof.Cluster = ""
 	}
-	e, err := n.Remote().Examine(ctx, proof)
+	e, err := n.Managed().Examine(ctx, proof)
 	found := Finding{Node: n.Name, Place: n.Place, PID: e.PID, Returns: e.Returns, Silent: e.Silent, Limits: e.Limits, Wrong: e.Wrong, Sudoers: e.Sudoers}
 	if err != nil {
 		found.Wrong = append(found.Wrong, err.Error())

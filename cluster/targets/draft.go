@@ -39,7 +39,7 @@ func Draft(ctx context.Context, found []host.Found, settings string) (string, er
 	var nodes []host.Found
 	for _, n := range found {
 		if len(n.IDs()) == 0 && !n.ZooKeeper() {
-			d.others = append(d.others, n.Remote().Terms().Name)
+			d.others = append(d.others, n.Managed().Terms().Name)
 			continue
 		}
 		nodes = append(nodes, n)

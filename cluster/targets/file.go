@@ -148,7 +148,7 @@ func (f *File) address(n cluster.Node) string {
 		known = strings.Split(hosts, ",")
 	}
 	for _, a := range known {
-		if h, _, err := net.SplitHostPort(a); n.At == "" && err == nil && named(h, n.Remote().Terms().Address) {
+		if h, _, err := net.SplitHostPort(a); n.At == "" && err == nil && named(h, n.Managed().Terms().Address) {
 			return a
 		}
 	}

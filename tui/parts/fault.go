@@ -49,7 +49,7 @@ func forbidden(d Data, n cluster.NodeStatus, verb cluster.Verb) string {
 	if !n.IsRemote() {
 		return ""
 	}
-	return cmp.Or(d.Status.Attached.Forbids(verb), n.Remote().Terms().Cannot[string(verb)])
+	return cmp.Or(d.Status.Attached.Forbids(verb), n.Managed().Terms().Cannot[string(verb)])
 }
 
 // offered returns the faults with a key: to pause a node, or to resume a paused one.

@@ -25,7 +25,7 @@ type Place struct {
 // kinds has all kinds of hosts, each with its keys in a targets file. The first key determines the kind.
 var kinds = []struct {
 	words  []string
-	open   func(Place) Remote
+	open   func(Place) Managed
 	finder Finder // optional
 }{
 	{[]string{"ssh", "unit"}, ssh, Finder{}},
@@ -63,13 +63,13 @@ func (p Place) Valid() error {
 				return fmt.Errorf("%s: remove it, because %s can only be combined with %s", word, k.words[0], strings.Join(k.words[1:], " and "))
 			}
 		}
-		return p.Remote().Valid()
+		return p.Managed().Valid()
 	}
 	return errors.New("the place of the node is missing: add ssh and unit, docker, or pod")
 }
 
-// Remote returns the process at a place.
-func (p Place) Remote() Remote {
+// Managed returns the process at a place.
+func (p Place) Managed() Managed {
 	given := p.given()
 	for _, k := range kinds {
 		if given[k.words[0]] != "" {
@@ -82,9 +82,9 @@ func (p Place) Remote() Remote {
 // IsRemote reports whether systemd, Docker or Kubernetes manages the process instead of the supervisor.
 func (p Place) IsRemote() bool { return p != Place{} }
 
-// Remote is a process that its host manages: systemd, Docker or Kubernetes. A new kind of host needs a file with a type that implements this
+// Managed is a process that its host manages: systemd, Docker or Kubernetes. A new kind of host needs a file with a type that implements this
 // interface, a row in kinds, and its keys in [Place].
-type Remote interface {
+type Managed interface {
 	// Valid returns an error for a wrong value in the place.
 	Valid() error
 	Terms() Terms
@@ -128,7 +128,7 @@ type PreparedFault interface {
 // Proof identifies the node that a process must be.
 type Proof = remote.Node
 
-// Examination is the result of [Remote.Examine].
+// Examination is the result of [Managed.Examine].
 type Examination struct {
 	PID     int
 	Returns string   // setting that restarts the process after an exit, empty if it stays down

@@ -199,15 +199,9 @@ func (a *app) listContexts(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if a.output == "json" {
-		return a.printJSON(all)
-	}
-	table := newColumns("", "NAME", "WHERE", "ACCESS")
-	for _, k := range all {
-		table.add(map[bool]string{true: ">"}[k.InUse], k.Name, k.where(), k.access())
-	}
-	table.print(a.out)
-	return nil
+	return printTable(&a.streams, all, func(k known) []any {
+		return []any{map[bool]string{true: ">"}[k.InUse], k.Name, k.where(), k.access()}
+	}, "", "NAME", "WHERE", "ACCESS")
 }
 
 func (a *app) useContext(ctx context.Context, name string) error {

@@ -20,10 +20,10 @@ import (
 
 // visit follows the nodes on other hosts until ctx ends.
 func (s *Supervisor) visit(ctx context.Context) {
-	for _, m := range s.remote() {
+	for _, m := range s.targets() {
 		m.number, m.cancel = 1, func() {}
 		m.enter(cluster.Unseen)
-		at := m.Remote()
+		at := m.Managed()
 		go func() {
 			for report := range at.Watch(ctx) {
 				s.post(func() { s.updated(m, report) })
@@ -165,11 +165,11 @@ func (s *Supervisor) reach(ctx context.Context, m *member, o cluster.Order) erro
 	if m.Role == cluster.Coordinator {
 		proof.Cluster = ""
 	}
-	prepared, err := m.Remote().Prepare(context.WithoutCancel(ctx), string(verb), was, proof, attached.ReviveAfter)
+	prepared, err := m.Managed().Prepare(context.WithoutCancel(ctx), string(verb), was, proof, attached.ReviveAfter)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", verb, m.Name, err)
 	}
-	fault := cluster.Event{Kind: cluster.KindFault, Subject: m.Name, New: string(verb), Note: m.Remote().Line(string(verb)), By: o.By + ", " + userName()}
+	fault := cluster.Event{Kind: cluster.KindFault, Subject: m.Name, New: string(verb), Note: m.Managed().Line(string(verb)), By: o.By + ", " + userName()}
 	recorded := false
 	err = s.ask(ctx, func() error {
 		m.busy = true
@@ -209,7 +209,7 @@ func userName() string {
 func (s *Supervisor) bring(ctx context.Context, a cluster.Request) error {
 	undo := map[*member]cluster.Verb{}
 	err := s.ask(ctx, func() error {
-		for _, m := range s.remote() {
+		for _, m := range s.targets() {
 			switch named := len(a.Nodes) == 0 || slices.Contains(a.Nodes, m.Name); {
 			case !named || m.State == cluster.Unseen:
 			case m.State == cluster.Paused:

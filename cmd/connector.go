@@ -1,0 +1,105 @@
+package cmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"kdrill/admin/connect"
+	"kdrill/admin/inspect"
+	"kdrill/admin/operate"
+)
+
+func newConnector(a *app) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "connector",
+		Short: "Describe, pause, resume, stop, restart, configure or delete connectors",
+		Args:  noArgs,
+		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	c.AddCommand(
+		newConnectorDescribe(a),
+		newConnectorTurn(a, "pause", connect.Paused, "Pause connectors; their tasks keep their resources"),
+		newConnectorTurn(a, "resume", connect.Running, "Resume paused or stopped connectors"),
+		newConnectorTurn(a, "stop", connect.Stopped, "Stop connectors and end their tasks; resume starts them again"),
+		newConnectorRestart(a), newConnectorApply(a), newConnectorDelete(a),
+	)
+	return c
+}
+
+func newConnectorDescribe(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "describe CONNECTOR",
+		Short: "Show the tasks, errors and configuration of a connector, without secrets",
+		Args:  oneArg("name of the connector"),
+		RunE: func(c *cobra.Command, args []string) error {
+			return a.describe(c, inspect.Connectors{Only: args[0]})
+		},
+	}
+}
+
+func newConnectorTurn(a *app, verb, to, short string) *cobra.Command {
+	var f changing
+	return f.flags(&cobra.Command{
+		Use:   verb + " CONNECTOR…",
+		Short: short,
+		Args:  someArgs("connector"),
+		RunE: func(c *cobra.Command, names []string) error {
+			return a.changes(c, f, operate.TurnConnectors{Names: names, To: to})
+		},
+	})
+}
+
+func newConnectorRestart(a *app) *cobra.Command {
+	var f changing
+	var o operate.RestartConnectors
+	c := &cobra.Command{
+		Use:   "restart CONNECTOR…",
+		Short: "Restart connectors, with --tasks also their tasks",
+		Args:  someArgs("connector"),
+		RunE: func(c *cobra.Command, names []string) error {
+			o.Names = names
+			return a.changes(c, f, o)
+		},
+	}
+	c.Flags().BoolVar(&o.Tasks, "tasks", false, "also restart the tasks")
+	c.Flags().BoolVar(&o.OnlyFailed, "only-failed", false, "restart only what has failed")
+	return f.flags(c)
+}
+
+func newConnectorDelete(a *app) *cobra.Command {
+	var f changing
+	return f.flags(&cobra.Command{
+		Use:   "delete CONNECTOR…",
+		Short: "Delete connectors; their offsets stay",
+		Args:  someArgs("connector"),
+		RunE: func(c *cobra.Command, names []string) error {
+			return a.changes(c, f, operate.DeleteConnectors{Names: names})
+		},
+	})
+}
+
+func newConnectorApply(a *app) *cobra.Command {
+	var f changing
+	var name string
+	c := &cobra.Command{
+		Use:   "apply FILE",
+		Short: "Create a connector from a file, or replace its configuration",
+		Long: "Create a connector from a file, or replace its configuration. The worker checks the configuration first.\n\n" +
+			`The file has the settings, as properties or as JSON such as {"name": "files", "connector.class": …}. It may also have a "name", its "config"` + "\n" +
+			`and an "initial_state", as Kafka Connect's API does. - reads standard input.` + "\n\n" +
+			`You can apply an edited copy of "connector describe --output json": unchanged values with (hidden) keep their secrets.`,
+		Args: oneArg("file"),
+		RunE: func(c *cobra.Command, args []string) error {
+			text, err := a.readFile(args[0])
+			if err != nil {
+				return err
+			}
+			o, err := operate.ParseConnector(args[0], text, name)
+			if err != nil {
+				return usageError{err}
+			}
+			return a.changes(c, f, o)
+		},
+	}
+	c.Flags().StringVar(&name, "name", "", "name of the connector (default: from the file)")
+	return f.flags(c)
+}

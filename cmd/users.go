@@ -1,0 +1,17 @@
+package cmd
+
+import (
+	"github.com/spf13/cobra"
+
+	"kdrill/admin/inspect"
+)
+
+func newUsers(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "users",
+		Short: "List the users that log in with SCRAM",
+		Long:  "List the users that log in with SCRAM. Kafka stores only their passwords. Users that log in with PLAIN, OAUTHBEARER or a certificate are not listed.",
+		Args:  noArgs,
+		RunE:  func(c *cobra.Command, _ []string) error { return a.list(c, inspect.Users{}) },
+	}
+}
