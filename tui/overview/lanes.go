@@ -12,7 +12,6 @@ import (
 	"kdrill/cluster/drill/lanes"
 	"kdrill/internal/human"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
 )
 
 // fewBrokers is how many brokers always have a lane. In larger clusters, only brokers with events have one.
@@ -23,13 +22,13 @@ const fewBrokers = 9
 // begin with the first event, because nothing is known about the time before it.
 //
 // For a past moment, the lanes also show what happened later, and a cursor at the moment.
-func lanesOf(d parts.Data, apart bool) (lately ui.Lanes, ended int) {
+func lanesOf(d parts.Data, apart bool) (lately parts.Lanes, ended int) {
 	events, to, length, cursor := d.Events, d.Now, parts.LaneTime, time.Time{}
 	if d.Past != nil {
 		events, to, length, cursor = slices.Concat(d.Events, d.Past.Later), d.Past.Until, d.Past.Length, d.Now
 	}
 	if len(events) == 0 {
-		return ui.Lanes{}, 0
+		return parts.Lanes{}, 0
 	}
 	from := to.Add(-length)
 	first, _ := slices.BinarySearchFunc(events, from, func(e admin.Event, at time.Time) int { return e.At.Compare(at) })
@@ -51,7 +50,7 @@ func lanesOf(d parts.Data, apart bool) (lately ui.Lanes, ended int) {
 	if ended = len(s.ended); !apart {
 		s.ended = fold(s.ended)
 	}
-	return ui.Lanes{
+	return parts.Lanes{
 		Title: "Last " + human.Age(max(to.Sub(from), time.Second)), From: from, To: to, At: cursor,
 		Lanes: slices.Concat(unwritten, s.waiting, s.ofBrokers(), s.nodes, s.waited, s.clients, s.ended),
 		Clock: func(at time.Time) string { return d.Local(at).Format("15:04:05") },

@@ -21,14 +21,14 @@ import (
 type Screen struct {
 	data   parts.Data
 	nodes  ui.Table
-	topics []ui.Row  // the busiest
-	groups []ui.Row  // with the greatest lag
-	read   []float64 // records per second that groups have read, one value for each reading, the oldest first
-	whole  bool      // read includes all groups
-	lately ui.Lanes  // the latest events
-	ended  int       // clients that ended lately
-	apart  bool      // each of them has its own lane
-	usage  ui.Line   // the disk and the memory that all nodes use
+	topics []ui.Row    // the busiest
+	groups []ui.Row    // with the greatest lag
+	read   []float64   // records per second that groups have read, one value for each reading, the oldest first
+	whole  bool        // read includes all groups
+	lately parts.Lanes // the latest events
+	ended  int         // clients that ended lately
+	apart  bool        // each of them has its own lane
+	usage  ui.Line     // the disk and the memory that all nodes use
 }
 
 // New returns the screen.

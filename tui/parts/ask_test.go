@@ -1,9 +1,11 @@
 package parts
 
 import (
+	"strings"
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/cluster/fault"
 	"kdrill/tui/ui"
 )
 
@@ -35,5 +37,13 @@ func TestAnElectionNamesWhoWouldLead(t *testing.T) {
 	first := AskElect(Data{Snapshot: s, Page: 20}, nil)[0].(ui.Ask).Overlay.(*ui.Confirm).Body[0].String()
 	if want := "leader of orders/1   broker-1 -> broker-2"; first != want {
 		t.Errorf("it says %q, not %q", first, want)
+	}
+}
+
+func TestKeysOfFaultsNeverSortATable(t *testing.T) {
+	for _, f := range fault.Faults {
+		if !strings.Contains(ui.Reserved, f.Key) {
+			t.Errorf("%s has the key %s", f.Verb, f.Key)
+		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 // CaseLines draws the events of a case side by side, after a line with a title and what the strokes mean.
 func CaseLines(f Frame, c play.Case, title ui.Line, height int) []ui.Line {
 	from, to := c.Span(f.Now)
-	chart := ui.Lanes{Lanes: c.Lanes(f.Now), From: from, To: to}
+	chart := Lanes{Lanes: c.Lanes(f.Now), From: from, To: to}
 	head := append(ui.Line{}.Gap(1), title...)
 	if last := len(c.Steps) - 1; c.Ended.IsZero() && last >= 0 {
 		head = head.Dim("   " + c.Steps[last].Text)

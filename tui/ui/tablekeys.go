@@ -1,10 +1,7 @@
 package ui
 
 import (
-	"slices"
 	"strings"
-
-	"kdrill/cluster/fault"
 )
 
 // sortNext sorts by the next column. After the last column, it restores the original order.
@@ -31,10 +28,8 @@ func (t *Table) With(keys []Key) []Key {
 	return append(keys, t.sortKeys(keys)...)
 }
 
-// reserved reports whether a letter is the key of a fault, or has the same meaning on several screens. Such a letter never sorts a table.
-func reserved(letter string) bool {
-	return strings.Contains("CDEFGS", letter) || slices.ContainsFunc(fault.Faults, func(f fault.Fault) bool { return f.Key == letter })
-}
+// Reserved has the letters that cause a fault, or have the same meaning on several screens. They never sort a table.
+const Reserved = "CDEFGKPRSX"
 
 // sortKeys returns a key for each column whose first letter is free.
 func (t *Table) sortKeys(taken []Key) []Key {
@@ -42,7 +37,7 @@ func (t *Table) sortKeys(taken []Key) []Key {
 	free := func(letter string) bool {
 		_, given := letters[letter]
 		_, bound := Find(taken, letter)
-		return !given && !bound && !reserved(letter)
+		return !given && !bound && !strings.Contains(Reserved, letter)
 	}
 	var keys []Key
 	give := func(column int, letter string) {

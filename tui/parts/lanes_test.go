@@ -1,4 +1,4 @@
-package ui
+package parts
 
 import (
 	"fmt"
@@ -8,6 +8,7 @@ import (
 
 	"kdrill/cluster/drill/lanes"
 	"kdrill/themes"
+	"kdrill/tui/ui"
 )
 
 // Each mark is in the cell of its time, also among many others, and a stall begins in the cell of its cause.
@@ -57,7 +58,7 @@ func TestCursorStandsAtItsTime(t *testing.T) {
 				text := ""
 				for _, s := range line {
 					if s.Role == themes.Cursor {
-						found, text = append(found, Width(text)), text+s.Text
+						found, text = append(found, ui.Width(text)), text+s.Text
 						continue
 					}
 					text += s.Text

@@ -1,4 +1,4 @@
-package ui
+package parts
 
 import (
 	"cmp"
@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster/drill/lanes"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/ui"
 )
 
 // Lanes draw events side by side: a row for each affected node, partition or group, with the time from left to right.
@@ -45,13 +46,13 @@ const laneName = 16
 func (l Lanes) Start(width int) int {
 	name := laneName
 	for _, lane := range l.Lanes {
-		name = max(name, min(Width(lane.Name), width/5))
+		name = max(name, min(ui.Width(lane.Name), width/5))
 	}
 	return name + 2
 }
 
 // Lines returns the axis and as many lanes as fit.
-func (l Lanes) Lines(t themes.Theme, width, height int) []Line {
+func (l Lanes) Lines(t themes.Theme, width, height int) []ui.Line {
 	if height < 2 || width < laneName+20 {
 		return nil
 	}
@@ -59,24 +60,24 @@ func (l Lanes) Lines(t themes.Theme, width, height int) []Line {
 	note, chart := 0, width-start
 	for _, lane := range l.Lanes {
 		if width >= 100 {
-			note = min(max(note, Width(lane.Note)), width/3, 44)
+			note = min(max(note, ui.Width(lane.Note)), width/3, 44)
 		}
 	}
 	if note > 0 {
 		chart -= note + 2
 	}
-	lines := []Line{l.axis(start, chart)}
+	lines := []ui.Line{l.axis(start, chart)}
 	for i, lane := range l.Lanes {
 		if left := len(l.Lanes) - i; len(lines) == height-1 && left > 1 {
-			return append(lines, Line{}.Gap(1).Add(themes.Faint, "and "+human.Plural(left, "more lane")))
+			return append(lines, ui.Line{}.Gap(1).Add(themes.Faint, "and "+human.Plural(left, "more lane")))
 		}
 		drawn := l.draw(lane, t.Solid(), chart)
 		if len(lane.Level) > 0 {
 			drawn = l.curve(lane, t.Solid(), chart)
 		}
-		line := append(Line{}.Gap(1).Text(Fit(lane.Name, start-2, false)).Gap(1), drawn...)
+		line := append(ui.Line{}.Gap(1).Text(ui.Fit(lane.Name, start-2, false)).Gap(1), drawn...)
 		if note > 0 {
-			line = line.Gap(2).Dim(Cut(lane.Note, note, true))
+			line = line.Gap(2).Dim(ui.Cut(lane.Note, note, true))
 		}
 		lines = append(lines, line)
 	}
@@ -92,7 +93,7 @@ func (l Lanes) cell(at time.Time, chart int) int {
 // ticks are the possible distances between the labels of the axis.
 var ticks = []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute, 2 * time.Minute, 5 * time.Minute, 15 * time.Minute, time.Hour}
 
-func (l Lanes) axis(start, chart int) Line {
+func (l Lanes) axis(start, chart int) ui.Line {
 	const room = 10
 	whole := l.To.Sub(l.From)
 	every := max(ticks[len(ticks)-1], whole)
@@ -130,7 +131,7 @@ func (l Lanes) axis(start, chart int) Line {
 }
 
 // draw returns the states of a lane, with its marks over them.
-func (l Lanes) draw(lane lanes.Lane, solid bool, chart int) Line {
+func (l Lanes) draw(lane lanes.Lane, solid bool, chart int) ui.Line {
 	cells := slices.Repeat([]stroke{asUsual}, chart)
 	for _, s := range lane.Spans {
 		from, to := l.cell(s.From, chart), l.cell(s.To, chart)
@@ -140,7 +141,7 @@ func (l Lanes) draw(lane lanes.Lane, solid bool, chart int) Line {
 	}
 	l.mark(cells, lane.Marks)
 	l.drawCursor(cells)
-	var line Line
+	var line ui.Line
 	for i := 0; i < chart; {
 		end := i + 1
 		for end < chart && cells[end] == cells[i] {
@@ -157,7 +158,7 @@ func (l Lanes) draw(lane lanes.Lane, solid bool, chart int) Line {
 }
 
 // curve draws the highest value of each period.
-func (l Lanes) curve(lane lanes.Lane, solid bool, chart int) Line {
+func (l Lanes) curve(lane lanes.Lane, solid bool, chart int) ui.Line {
 	values := slices.Repeat([]float64{-1}, 2*chart)
 	top := 0.0
 	for _, v := range lane.Level {
@@ -165,7 +166,7 @@ func (l Lanes) curve(lane lanes.Lane, solid bool, chart int) Line {
 		values[x], top = max(values[x], v.Value), max(top, v.Value)
 	}
 	if solid {
-		return Styled(themes.Accent, Sparkline(values, chart))
+		return ui.Styled(themes.Accent, ui.Sparkline(values, chart))
 	}
 	text := make([]byte, chart)
 	for i := range text {
@@ -175,18 +176,18 @@ func (l Lanes) curve(lane lanes.Lane, solid bool, chart int) Line {
 			text[i] = ' '
 		}
 	}
-	return Styled(themes.Bar, string(text))
+	return ui.Styled(themes.Bar, string(text))
 }
 
 // Legend explains the strokes and letters of the lanes.
-func (l Lanes) Legend(t themes.Theme) Line {
+func (l Lanes) Legend(t themes.Theme) ui.Line {
 	seen := map[lanes.State]bool{}
 	for _, lane := range l.Lanes {
 		for _, s := range lane.Spans {
 			seen[s.Is] = true
 		}
 	}
-	var line Line
+	var line ui.Line
 	for _, is := range slices.SortedFunc(maps.Keys(seen), func(a, b lanes.State) int { return cmp.Compare(a, b) }) {
 		s := strokes[is]
 		glyph := s.letter

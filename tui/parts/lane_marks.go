@@ -1,4 +1,4 @@
-package ui
+package parts
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"kdrill/cluster/drill/lanes"
 	"kdrill/themes"
+	"kdrill/tui/ui"
 )
 
 // letter draws a mark in a single cell.
@@ -76,7 +77,7 @@ func uniform(cells []stroke) bool {
 }
 
 // marksLegend explains the letters of the lanes.
-func (l Lanes) marksLegend() (line Line) {
+func (l Lanes) marksLegend() (line ui.Line) {
 	texts := map[string][]string{}
 	seen := map[string]lanes.Mark{}
 	for _, lane := range l.Lanes {

@@ -1,7 +1,8 @@
-package ui
+package parts
 
 import (
 	"kdrill/themes"
+	"kdrill/tui/ui"
 )
 
 // cursorGlyph draws the cursor, so that it can also be seen without colours.
@@ -16,11 +17,11 @@ func (l Lanes) cursor(chart int) int {
 }
 
 // title returns the first part of the axis: the title, or the time of the cursor.
-func (l Lanes) title(start int) Line {
+func (l Lanes) title(start int) ui.Line {
 	if l.At.IsZero() {
-		return Line{}.Gap(1).Dim(Fit(l.Title, start-2, false))
+		return ui.Line{}.Gap(1).Dim(ui.Fit(l.Title, start-2, false))
 	}
-	return Line{}.Gap(1).Add(themes.Cursor, cursorGlyph).Strong(" " + Fit(l.Clock(l.At), start-4, false))
+	return ui.Line{}.Gap(1).Add(themes.Cursor, cursorGlyph).Strong(" " + ui.Fit(l.Clock(l.At), start-4, false))
 }
 
 // drawCursor draws the cursor over a lane. It hides neither a mark nor a state that has only this cell.
