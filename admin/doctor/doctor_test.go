@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/parallel"
 )
 
 // fakeCluster is a broker that reports a given list of brokers.
@@ -140,6 +141,7 @@ func TestUsersWithoutRightsAreToldSo(t *testing.T) {
 
 // TestABrokerIsNotBlamedForATokenThatIsMissing: the file of the token is not there, or its endpoint is down or hangs.
 func TestABrokerIsNotBlamedForATokenThatIsMissing(t *testing.T) {
+	parallel.InShortRun(t)
 	at := fakeBroker(t, kmsg.SASLHandshake, func(r kmsg.Response) { r.(*kmsg.SASLHandshakeResponse).SupportedMechanisms = []string{"OAUTHBEARER"} })
 	down := silent(t)
 	hangs, err := net.Listen("tcp", "127.0.0.1:0") // the kernel takes connections, and nothing answers them
@@ -368,6 +370,7 @@ func TestTheMyidOfAnotherHostIsNotLookedForHere(t *testing.T) {
 
 // TestLostPacketsAreTakenForAFirewall connects to a listener whose queue is full: the kernel answers nothing, as a security group does.
 func TestLostPacketsAreTakenForAFirewall(t *testing.T) {
+	parallel.InShortRun(t)
 	socket, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/parallel"
 )
 
 func topicNames(n int) []string {
@@ -60,6 +61,7 @@ func TestAnObserverTakesANewIntervalWhileItRuns(t *testing.T) {
 }
 
 func TestAHungBrokerCostsItsOwnColumnOnly(t *testing.T) {
+	parallel.InShortRun(t)
 	f := newFake(t, 3, kfake.SeedTopics(6, "orders"))
 	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 100 * time.Millisecond, Deadline: 2 * time.Second}, admin.Everything())
 	full := func(s *admin.Snapshot) bool {
@@ -117,6 +119,7 @@ func TestAClusterThatIsNotThereIsToldOnceAndFoundLater(t *testing.T) {
 }
 
 func TestEventsTellWhatTopicsDo(t *testing.T) {
+	parallel.InShortRun(t)
 	f := newFake(t, 3, kfake.SeedTopics(1, "orders"))
 	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 20 * time.Millisecond, Deadline: time.Minute}, admin.Everything())
 	await(t, o, "orders", func(s *admin.Snapshot) bool { return len(s.Topics) == 1 })

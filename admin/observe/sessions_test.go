@@ -10,6 +10,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/admin/ensemble"
+	"kdrill/node/testkit/parallel"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -17,6 +18,7 @@ import (
 
 // TestSessionsAreReadAsFarAsTheirCoordinatorTells: everything with cons and dump, the owners of ephemeral znodes without.
 func TestSessionsAreReadAsFarAsTheirCoordinatorTells(t *testing.T) {
+	parallel.InShortRun(t)
 	for words, want := range map[string]struct {
 		timeout   time.Duration
 		connected admin.Connected

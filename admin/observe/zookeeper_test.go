@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -182,6 +183,7 @@ func TestWithZooKeeperAnEventCarriesTheTimeOfTheChangeAndComesAtOnce(t *testing.
 }
 
 func TestWhileZooKeeperTellsOfChangesRefreshesAskForNoTopics(t *testing.T) {
+	parallel.InShortRun(t)
 	const brokers = 3
 	names := topicNames(100)
 	f := newFake(t, brokers, kfake.SeedTopics(2, names...))
@@ -244,6 +246,7 @@ func TestWithoutACoordinatorTheBrokersWordCounts(t *testing.T) {
 
 // An ensemble may have no Kafka at all, or not yet.
 func TestZooKeeperAloneIsObserved(t *testing.T) {
+	parallel.InShortRun(t)
 	address, conn := startCoordinator(t)
 	o := observe(t, kclient.Config{ZooKeeper: address, Interval: 50 * time.Millisecond}, admin.Interest{Coordinators: true, Sessions: true})
 	first := await(t, o, "a server that serves and the session that looks", func(s *admin.Snapshot) bool {

@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/records"
 	"kdrill/internal/human"
+	"kdrill/node/testkit/parallel"
 )
 
 // dial starts a cluster of three brokers in this process.
@@ -44,6 +45,7 @@ func snapshot(t *testing.T, c *kclient.Client) *admin.Snapshot {
 
 // Each operation is planned, done, and seen in the cluster.
 func TestTheLifeOfATopic(t *testing.T) {
+	parallel.InShortRun(t)
 	_, c := dial(t)
 	for _, step := range []struct {
 		o       Operation

@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/node/testkit/parallel"
 )
 
 // copyAll copies the topic orders as c describes.
@@ -141,6 +143,7 @@ func TestACopyToAClusterThatIsGoneEnds(t *testing.T) {
 
 // So does one within a cluster, which waits for more to read.
 func TestACopyWithinAClusterThatIsGoneEnds(t *testing.T) {
+	parallel.InShortRun(t)
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", "twin"))
 	if err != nil {
 		t.Fatal(err)

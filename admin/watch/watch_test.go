@@ -15,6 +15,7 @@ import (
 
 	"kdrill/cluster/testkit/stage"
 	"kdrill/internal/layout"
+	"kdrill/node/testkit/parallel"
 )
 
 // follow runs a watcher until the test ends.
@@ -83,6 +84,7 @@ func putTopic(t *testing.T, conn *zk.Conn, name string, partitions int) {
 }
 
 func TestEveryChangeOfAClustersZnodesGoesUp(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 1)
 	conn := client(t, e.direct...)
 	w := follow(t, Config{Connect: e.addresses[0]})
@@ -133,6 +135,7 @@ func TestEveryChangeOfAClustersZnodesGoesUp(t *testing.T) {
 }
 
 func TestATopicThatIsMadeAgainIsWatchedAgain(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 1)
 	conn := client(t, e.direct...)
 	putTopic(t, conn, "orders", 1)
@@ -148,6 +151,7 @@ func TestATopicThatIsMadeAgainIsWatchedAgain(t *testing.T) {
 }
 
 func TestAHungCoordinatorIsLeftAndNothingIsMissed(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 3)
 	conn := client(t, e.direct...)
 	putTopic(t, conn, "orders", 1)
@@ -247,6 +251,7 @@ func fourLetters(t *testing.T, address, word string) string {
 
 // However fast a topic goes and is made again, the state that stays comes up.
 func TestTheLastOfManyLivesOfATopicIsSeen(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 1)
 	conn := client(t, e.direct...)
 	w := follow(t, Config{Connect: e.addresses[0]})

@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/node/testkit/need"
 )
 
 // record writes a simulated hour with a fault, and returns the stored moments and the exported file.
@@ -74,7 +75,7 @@ func timeline(t testing.TB, dir string, events ...cluster.Event) {
 }
 
 func TestEveryMomentIsReadAsItWasWritten(t *testing.T) {
-	for seed := range uint64(4) {
+	for seed := range need.Rounds[uint64](2, 4) {
 		stored, exported := record(t, seed)
 		if len(stored) < 80 {
 			t.Fatalf("only %d moments are stored", len(stored))

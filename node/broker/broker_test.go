@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // produce writes records first to last-1 and waits until all are acknowledged by all in-sync replicas.
@@ -79,6 +80,7 @@ func TestThreeBrokers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts six processes")
 	}
+	parallel.InShortRun(t)
 	c := startCluster(t, 3, 3)
 	t.Run("what was produced is consumed", c.testProduceAndConsume)
 	t.Run("what is served is what Kafka serves", c.testAPIs)

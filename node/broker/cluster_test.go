@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"net"
@@ -28,6 +27,7 @@ import (
 	"kdrill/node/kraft/server"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/lifeline"
+	"kdrill/node/testkit/parallel"
 	"kdrill/node/testkit/races"
 )
 
@@ -36,7 +36,7 @@ func TestMain(m *testing.M) {
 	roles := map[string]func(context.Context, string, io.Writer) error{"broker": Run, "coordinator": coordinator.Run, "controller": server.Run}
 	run, ok := roles[os.Getenv("KDRILL_TEST_NODE")]
 	if !ok {
-		_ = flag.Set("test.parallel", "4") // clusters mostly wait; -parallel says otherwise
+		parallel.Limit(6)
 		os.Exit(races.Watched{Tests: m}.Run())
 	}
 	if limit, err := strconv.ParseUint(os.Getenv("KDRILL_TEST_FILE_SIZE"), 10, 64); err == nil { // stands for a disk that is full

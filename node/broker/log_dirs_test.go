@@ -11,6 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/parallel"
 )
 
 // TestALogDirectoryFails takes one of a broker's two log directories away while it runs.
@@ -18,6 +20,7 @@ func TestALogDirectoryFails(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts eight processes")
 	}
+	parallel.InShortRun(t)
 	t.Run("with ZooKeeper", func(t *testing.T) {
 		testFailingDirectory(t, func(with func(*testCluster, int32, string) string) *testCluster {
 			return startClusterWith(t, 1, 3, with)

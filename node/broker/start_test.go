@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"kdrill/node/testkit/parallel"
 )
 
 // refused runs a broker that cannot start, in this process, and returns what it says.
@@ -40,6 +42,7 @@ func silent(t *testing.T) string {
 }
 
 func TestABrokerThatCannotStartSaysWhy(t *testing.T) {
+	parallel.InShortRun(t)
 	zookeeper := silent(t)
 	for _, c := range []struct{ name, properties, want string }{
 		{"wrong property", "broker.id=1\nzookeeper.connect=h\nnum.partitions=x", "server.properties:3: num.partitions:"},
@@ -62,6 +65,7 @@ func TestABrokerThatCannotStartSaysWhy(t *testing.T) {
 }
 
 func TestABrokerThatWaitsForZooKeeperCanBeStopped(t *testing.T) {
+	parallel.InShortRun(t)
 	path := filepath.Join(t.TempDir(), "server.properties")
 	text := "broker.id=1\nlisteners=PLAINTEXT://127.0.0.1:0\nzookeeper.connect=" + silent(t)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {

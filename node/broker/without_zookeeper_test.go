@@ -16,6 +16,7 @@ import (
 	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/record"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // startKRaft starts one controller and n brokers, without ZooKeeper and without Apache's nodes.
@@ -63,6 +64,7 @@ kdrill.initial.controllers=%s
 // A cluster of our own nodes without ZooKeeper: records, groups and transactions, while a broker is killed, and then the
 // controller.
 func TestClusterWithoutZooKeeper(t *testing.T) {
+	parallel.InShortRun(t)
 	c := startKRaft(t, 3)
 	create := func(topic string) {
 		t.Helper()
@@ -121,6 +123,7 @@ func TestClusterWithoutZooKeeper(t *testing.T) {
 // The last process of a broker that ended in order has lost no records. So the broker stays eligible as the leader of a
 // partition whose other replicas are gone. A killed one does not.
 func TestOnlyACleanShutdownKeepsLeadersEligible(t *testing.T) {
+	parallel.InShortRun(t)
 	c := startKRaft(t, 2)
 	for _, end := range []struct {
 		signal syscall.Signal

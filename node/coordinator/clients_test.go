@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/parallel"
 )
 
 const kazooJourney = `
@@ -80,6 +81,7 @@ print("journey done")
 `
 
 func TestKazoo(t *testing.T) {
+	parallel.InShortRun(t)
 	need.File(t, "/usr/share/doc/python3-kazoo", "python3-kazoo")
 	python := need.Program(t, "/usr/bin/python3", "python3")
 	e := startEnsemble(t, 3)

@@ -23,6 +23,7 @@ import (
 
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/lifeline"
+	"kdrill/node/testkit/parallel"
 	"kdrill/node/testkit/races"
 )
 
@@ -30,6 +31,7 @@ import (
 func TestMain(m *testing.M) {
 	config := os.Getenv("COORDINATOR_CONFIG")
 	if config == "" {
+		parallel.Limit(8)
 		os.Exit(races.Watched{Tests: m}.Run())
 	}
 	if limit, err := strconv.ParseUint(os.Getenv("COORDINATOR_FILE_LIMIT"), 10, 64); err == nil {

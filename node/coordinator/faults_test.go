@@ -15,6 +15,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/node/coordinator/proto"
+	"kdrill/node/testkit/parallel"
 )
 
 func TestConfigurationErrors(t *testing.T) {
@@ -61,6 +62,7 @@ func TestConfigurationErrors(t *testing.T) {
 }
 
 func TestNodeStopsWhenItCannotWrite(t *testing.T) {
+	parallel.InShortRun(t)
 	e := newEnsemble(t, 1)
 	p := e.nodes[0]
 	p.start("COORDINATOR_FILE_LIMIT=700000") // has the same effect as a full disk
@@ -87,6 +89,7 @@ func TestNodeStopsWhenItCannotWrite(t *testing.T) {
 }
 
 func TestTornLogIsRecovered(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 1)
 	p := e.nodes[0]
 	c, events := client(t, time.Minute, p.client)

@@ -18,6 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/node/testkit/histories"
+	"kdrill/node/testkit/parallel"
 	"kdrill/node/testkit/seed"
 )
 
@@ -28,6 +29,7 @@ const (
 
 // history records the calls and outcomes of all clients in one run.
 type history struct {
+	seed  uint64
 	begun time.Time
 	phase atomic.Int64 // each phase has its own registers, so that a register has few unknown outcomes
 
@@ -44,7 +46,7 @@ func (h *history) add(client int, c histories.Call, o histories.Outcome, start t
 
 // runClient runs one client, which reads, writes and creates until stop is closed.
 func (h *history) runClient(id int, c *zk.Conn, stop <-chan struct{}) {
-	r := rand.New(rand.NewPCG(uint64(id), uint64(h.begun.UnixNano())))
+	r := rand.New(rand.NewPCG(h.seed, uint64(id)+1))
 	known := map[string]int32{}
 	for n := 0; ; n++ {
 		select {
@@ -257,6 +259,7 @@ func tearLog(t testing.TB, p *process) {
 // full. The history of replies must be linearizable, every acknowledged znode must exist at the end, and no session may
 // expire. COORDINATOR_FAULTS=200 makes a long run.
 func TestHistoriesUnderFaultsAreLinearizable(t *testing.T) {
+	parallel.InShortRun(t)
 	faults := 8
 	if n, err := strconv.Atoi(os.Getenv("COORDINATOR_FAULTS")); err == nil {
 		faults = n
@@ -268,7 +271,7 @@ func TestHistoriesUnderFaultsAreLinearizable(t *testing.T) {
 		p.start()
 	}
 	e.leader()
-	h := &history{begun: time.Now()}
+	h := &history{seed: seed.New(t), begun: time.Now()}
 	setup, _ := client(t, 30*time.Second, e.addresses()...)
 	must[string](t)(setup.Create("/made", nil, 0, anyone))
 	must[string](t)(setup.Create("/r", nil, 0, anyone))
@@ -292,7 +295,7 @@ func TestHistoriesUnderFaultsAreLinearizable(t *testing.T) {
 		}()
 		wg.Go(func() { h.runClient(id, c, stop) })
 	}
-	v := &faultInjector{e, links, rand.New(rand.NewPCG(seed.New(t), 0))}
+	v := &faultInjector{e, links, rand.New(rand.NewPCG(h.seed, 0))}
 	for n := range faults {
 		what := v.inject()
 		h.phase.Add(1)

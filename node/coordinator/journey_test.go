@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"kdrill/node/testkit/parallel"
 )
 
 var anyone = zk.WorldACL(zk.PermAll)
@@ -113,6 +115,7 @@ func TestSessionsSurviveLossOfLeader(t *testing.T) {
 }
 
 func TestWritesThroughFollowerSurviveLossOfLeader(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 3)
 	follower := e.anyFollower()
 	c, events := client(t, 30*time.Second, follower.client)
@@ -337,6 +340,7 @@ func TestStateSurvivesRestartOfAllNodes(t *testing.T) {
 }
 
 func TestFollowerFarBehindGetsSnapshot(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 3, "snapCount=50")
 	late := e.anyFollower()
 	late.kill()

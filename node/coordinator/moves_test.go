@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/node/coordinator/proto"
+	"kdrill/node/testkit/parallel"
 )
 
 // A session belongs to the last node to which its client has connected. Requests that the client sent to another node
@@ -64,6 +65,7 @@ func TestMovedSessionDropsOldRequests(t *testing.T) {
 // A client never sees an older state than before. A node that is behind the client's last zxid accepts it only after it
 // has caught up.
 func TestNodeBehindClientRefusesIt(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 3)
 	late, leader := e.anyFollower(), e.leader()
 	c := dial(t, leader.client)

@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"kdrill/node/coordinator/proto"
+	"kdrill/node/testkit/parallel"
 )
 
 // One client writes. Another one, on another node, repeatedly sets a watch and reads, with many requests at a time. It
 // must receive the event for each change before a read shows the change, and no event before the reply that confirms
 // the watch.
 func TestEventArrivesBeforeReadOfChange(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 3)
 	writer := dial(t, e.nodes[0].client)
 	writer.connect(time.Minute)
@@ -75,6 +77,7 @@ func TestEventArrivesBeforeReadOfChange(t *testing.T) {
 
 // Requests of one session are answered in order, whatever their kind.
 func TestRepliesKeepTheOrderOfRequests(t *testing.T) {
+	parallel.InShortRun(t)
 	e := startEnsemble(t, 3)
 	c := dial(t, e.anyFollower().client)
 	c.connect(time.Minute)

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/parallel"
 )
 
 // readOnlyRequest returns the first frame of a client that accepts read-only mode.
@@ -155,6 +156,7 @@ print("read")
 `
 
 func TestKazooReadsWithoutQuorum(t *testing.T) {
+	parallel.InShortRun(t)
 	need.File(t, "/usr/share/doc/python3-kazoo", "python3-kazoo")
 	python := need.Program(t, "/usr/bin/python3", "python3")
 	e := startEnsemble(t, 3, "readonlymode.enabled=true", "maxSessionTimeout=120000")

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/apps"
+	"kdrill/node/testkit/parallel"
 )
 
 // values returns the next n values that a client reads, or an error of the client.
@@ -49,6 +50,7 @@ func TestCorruptRecordsAreNoticedAndNotStored(t *testing.T) {
 }
 
 func TestUnknownSchemas(t *testing.T) {
+	parallel.InShortRun(t)
 	withID := func(id uint32) string { return string(binary.BigEndian.AppendUint32([]byte{0}, id)) + "data" }
 	plain := []string{"text", "", "\x00\x00\x00\x00\x00\x00\x00\x2a", withID(1 << 31)}
 	for name, codec := range map[string]kgo.CompressionCodec{

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // paused returns the port of a broker that accepts connections and never responds.
@@ -40,6 +41,7 @@ func greets(t *testing.T, address string) {
 }
 
 func TestEntryReachesABrokerThatResponds(t *testing.T) {
+	parallel.InShortRun(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
 		t.Fatal(err)

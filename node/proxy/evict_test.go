@@ -9,11 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/apps"
+	"kdrill/node/testkit/parallel"
 )
 
 // A consumer that commits each record reads a record again if its group removes it at the commit. A member that is
 // removed at a heartbeat joins again.
 func TestRemovedConsumers(t *testing.T) {
+	parallel.InShortRun(t)
 	for name, group := range map[string][]kgo.Opt{"classic": nil, "consumer": {kgo.ServerSideBalancer()}} {
 		t.Run(name, func(t *testing.T) {
 			p, connect := through(t)

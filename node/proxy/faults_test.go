@@ -16,13 +16,15 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // through starts a cluster with the topics orders and other, and a proxy for it. connect returns a client that uses the
 // proxy.
 func through(t *testing.T) (p *Proxy, connect func(client string, opts ...kgo.Opt) *kgo.Client) {
 	t.Helper()
-	cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, "orders", "other"))
+	cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, "orders", "other"),
+		kfake.BrokerConfigs(map[string]string{"group.consumer.heartbeat.interval.ms": "100"}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,6 +84,7 @@ func TestFaultsHitMatchingRequests(t *testing.T) {
 // The response is lost after the broker has written the record. A client without idempotence then writes it twice, and
 // one with idempotence writes it once.
 func TestLostResponse(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	plain, idempotent := connect("plain", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())), connect("idempotent")
 	for _, c := range []*kgo.Client{plain, idempotent} {
@@ -147,6 +150,7 @@ func TestFaultsForAShareOfTheRequests(t *testing.T) {
 }
 
 func TestSilenceAndDelayEnd(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	client := connect("billing")
 	if err := client.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr(); err != nil {

@@ -13,10 +13,12 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/internal/certs"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // Every port accepts clients with and without TLS, and faults affect both. The certificate stays after a restart.
 func TestTLS(t *testing.T) {
+	parallel.InShortRun(t)
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(2), kfake.SeedTopics(1, "orders"))
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
 	"kdrill/node/kafka/wire"
+	"kdrill/node/testkit/parallel"
 )
 
 // observed returns the report of a client.
@@ -45,6 +46,7 @@ func TestRecordsThatAreWrittenTwice(t *testing.T) {
 
 // A consumer whose offset is out of range continues at the end and skips records, or begins again.
 func TestRecordsThatAGroupSkipsOrReadsAgain(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	writer := connect("writer")
 	write := func(n int) {

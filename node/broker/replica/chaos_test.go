@@ -10,13 +10,15 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/node/testkit/need"
 )
 
 // An idempotent producer with acks=all and min.insync.replicas=2 writes while brokers are killed, hung and restarted and
 // leaders elected from the isr, as a controller does. Whatever was acknowledged is read back, once, in order, and in the
 // end all logs hold the same bytes.
 func TestNothingAcknowledgedIsLostWhileBrokersFail(t *testing.T) {
-	for seed := range uint64(3) {
+	for seed := range need.Rounds[uint64](1, 3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { chaos(t, rand.New(rand.NewPCG(seed, 1))) })
 		})

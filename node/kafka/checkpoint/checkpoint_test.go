@@ -38,7 +38,7 @@ func TestWriteAndRead(t *testing.T) {
 		{Offset: 3, Epoch: 7, Time: at, Records: [][]byte{[]byte("b"), []byte("c")}},
 		{Offset: 5, Epoch: 7, Time: at, Control: []record.Control{&record.SnapshotFooter{}}},
 	}
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, got, cmp.Comparer(bytes.Equal)); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -15,6 +15,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"kdrill/node/testkit/need"
 )
 
 var me = Identity{ClusterID: "a92pitikTIGH4knMxsjVSg", BrokerID: 1}
@@ -368,7 +370,7 @@ func TestAnEmptyFollowerMayBeginInsideABatch(t *testing.T) {
 
 // The log is compared with a list of batches through random changes, restarts and crashes.
 func TestTheLogBehavesLikeAList(t *testing.T) {
-	for seed := range uint64(30) {
+	for seed := range need.Rounds[uint64](6, 30) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		cfg := small()
 		d := openDir(t, t.TempDir())

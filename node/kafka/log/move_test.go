@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"kdrill/node/testkit/need"
 )
 
 func TestALogMovesToAnotherDirectory(t *testing.T) {
@@ -102,7 +104,7 @@ func TestALogMovesWhileCheckpointsAreWritten(t *testing.T) {
 			}
 		})
 	}
-	for i := range 50 {
+	for i := range need.Rounds(10, 50) {
 		lead(t, l, 0, 1)
 		f, err := l.MoveTo(ds.All()[(i+1)%2])
 		if err == nil {

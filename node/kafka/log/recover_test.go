@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"kdrill/node/testkit/need"
 )
 
 // filled is a log of several segments and its batches' ends.
@@ -102,7 +104,7 @@ func checkDamaged(t *testing.T, path string, intact map[int64][]byte, hit int64,
 }
 
 func TestDamageCostsNothingBeforeItAndReturnsNothingBad(t *testing.T) {
-	for seed := range uint64(150) {
+	for seed := range need.Rounds[uint64](50, 150) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		d := openDir(t, t.TempDir())
 		l, _ := filled(t, d, small())

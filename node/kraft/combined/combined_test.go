@@ -19,6 +19,7 @@ import (
 
 	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // node is a node with both roles that can be started again.
@@ -136,6 +137,7 @@ func produce(ctx context.Context, t *testing.T, c *kgo.Client, value string) {
 
 // One process is a whole cluster. It formats its folder itself, and continues where it ended.
 func TestAlone(t *testing.T) {
+	parallel.InShortRun(t)
 	n := nodes(t, 1, "")[0]
 	for i := range 3 {
 		n.start()
@@ -176,6 +178,7 @@ func TestAlone(t *testing.T) {
 // Three nodes, which log in to each other's controllers over TLS, lose the one whose controller is active, and then a log
 // directory. At last, they end together.
 func TestThree(t *testing.T) {
+	parallel.InShortRun(t)
 	ca := authority.New(t, t.TempDir())
 	all := nodes(t, 3, fmt.Sprintf(`min.insync.replicas=2
 replica.high.watermark.checkpoint.interval.ms=100

@@ -17,6 +17,8 @@ import (
 
 	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
+	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/parallel"
 )
 
 const processVariable = "KDRILL_TEST_QUORUM_NODE"
@@ -141,6 +143,7 @@ func (p *process) kill() {
 // TestKill9 kills the leading process of a quorum six times while it writes. No node may ever see another record at an offset that
 // was committed.
 func TestKill9(t *testing.T) {
+	parallel.InShortRun(t)
 	w := &world{}
 	var voters raft.Voters
 	var all []*process
@@ -183,7 +186,7 @@ func TestKill9(t *testing.T) {
 		}
 	}
 	epoch, leader := follow(1, 1, 2, 3)
-	for range 6 {
+	for range need.Rounds(2, 6) {
 		killed := all[leader-1]
 		killed.kill()
 		began := time.Now()

@@ -19,6 +19,7 @@ import (
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
+	"kdrill/node/testkit/parallel"
 )
 
 // world guards the machines of a test, and lets it wait for a state.
@@ -266,6 +267,7 @@ func TestEachIsKilled(t *testing.T) {
 
 // TestLinger lets records wait for others. Meanwhile, the node answers requests.
 func TestLinger(t *testing.T) {
+	parallel.InShortRun(t)
 	m := newMember(t, &world{changed: make(chan struct{})}, 1)
 	if err := Format(m.path, raft.Voters{m.voter}, slices.Values([][]byte{[]byte("format")})); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
+	"kdrill/node/testkit/parallel"
 )
 
 // says waits for a sentence in the log, and checks that it is there once.
@@ -52,6 +53,7 @@ func TestNodeIDUsedTwice(t *testing.T) {
 }
 
 func TestLostMajority(t *testing.T) {
+	parallel.InShortRun(t)
 	members := three(t)
 	leader := leaderOf(t, members)
 	for _, m := range members {

@@ -14,10 +14,12 @@ import (
 
 	"kdrill/node/kafka/log"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // New controllers join by themselves, without a formatted folder. One that has lost its folder joins again.
 func TestControllersJoin(t *testing.T) {
+	parallel.InShortRun(t)
 	first := format(t, 1)[0]
 	first.start()
 	address, stop := startBroker(t, first.address, 1)

@@ -20,6 +20,7 @@ import (
 
 	"kdrill/node/broker"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // startBroker runs one of our own brokers on a controller. Further properties override the usual ones.
@@ -66,6 +67,7 @@ func runBroker(t *testing.T, config string) (stop func()) {
 
 // A whole cluster of ours, without ZooKeeper and without Java.
 func TestOurBrokers(t *testing.T) {
+	parallel.InShortRun(t)
 	controller := format(t, 1)[0]
 	controller.start()
 	first, _ := startBroker(t, controller.address, 1)
@@ -158,6 +160,7 @@ func await(ctx context.Context, t *testing.T, what string, holds func() bool) {
 
 // A controller that runs registers again when its registration is removed.
 func TestUnregisteredControllersReturn(t *testing.T) {
+	parallel.InShortRun(t)
 	controllers := format(t, 3)
 	var addresses []string
 	for _, c := range controllers {

@@ -26,6 +26,7 @@ import (
 	"kdrill/node/testkit/apache"
 	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 const plainModule = "org.apache.kafka.common.security.plain.PlainLoginModule required "
@@ -241,6 +242,7 @@ func testTokens(t *testing.T, address string) {
 
 // A broker that the controllers refuse ends with one sentence that says what to check.
 func TestRefusedBrokers(t *testing.T) {
+	parallel.InShortRun(t)
 	ca, stranger := authority.New(t, t.TempDir()), authority.New(t, t.TempDir())
 	controllers, common := map[string]*process{}, map[string]string{}
 	for _, protocol := range []string{"SSL", "SASL_SSL"} {

@@ -19,9 +19,20 @@ type T interface {
 
 const required = "KDRILL_REQUIRE_CLIENTS"
 
+// Full reports whether KDRILL_REQUIRE_CLIENTS asks for the full run, with every slow test and long random runs.
+func Full() bool { return os.Getenv(required) != "" }
+
+// Rounds returns the length of a random run or a sweep: long in a [Full] run, and short otherwise.
+func Rounds[N any](short, long N) N {
+	if Full() {
+		return long
+	}
+	return short
+}
+
 // Long skips a slow test unless KDRILL_REQUIRE_CLIENTS is set. It never skips benchmarks.
 func Long(t T, what string) {
-	if _, asked := t.(*testing.B); !asked && os.Getenv(required) == "" {
+	if _, asked := t.(*testing.B); !asked && !Full() {
 		t.Skip(what + " takes long: " + required + "=1 runs this test")
 	}
 }
@@ -48,7 +59,7 @@ func File(t T, path, install string) string {
 }
 
 func missing(t T, what, install string) {
-	if os.Getenv(required) != "" {
+	if Full() {
 		t.Fatal(fmt.Sprintf("%s is missing: install %s", what, install))
 	}
 	t.Skip(fmt.Sprintf("%s is missing: install %s to run this test", what, install))

@@ -1,0 +1,12 @@
+package watch
+
+import (
+	"testing"
+
+	"kdrill/node/testkit/parallel"
+)
+
+func TestMain(m *testing.M) {
+	parallel.Limit(4)
+	m.Run()
+}
