@@ -75,7 +75,7 @@ func checkOnce(t *testing.T, records []*kgo.Record, n int) {
 	}
 }
 
-// TestThreeBrokers runs one cluster of three coordinators and three brokers through its life.
+// TestThreeBrokers shares one cluster of three coordinators and three brokers among tests that leave its nodes running.
 func TestThreeBrokers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts six processes")
@@ -104,13 +104,29 @@ func TestThreeBrokers(t *testing.T) {
 	t.Run("kcat", c.testKcat)
 	t.Run("kcat of earlier times", c.testOldKcat)
 	t.Run("every codec of kcat", c.testCodecs)
-	t.Run("a leader is killed", c.testKilledLeader)
-	t.Run("a leader is stopped", c.testStoppedLeader)
-	t.Run("the controller is killed", c.testKilledController)
+	t.Run("a malformed frame harms nobody", c.testMalformedFrame)
+}
+
+func TestGroupsOnThreeBrokers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts six processes")
+	}
+	parallel.InShortRun(t)
+	c := startCluster(t, 3, 3)
 	t.Run("members of a group cooperate", c.testCooperative)
 	t.Run("a group survives its coordinator", c.testGroup)
 	t.Run("a group of kcats survives its coordinator", c.testKcatGroup)
-	t.Run("a malformed frame harms nobody", c.testMalformedFrame)
+}
+
+func TestThreeBrokersSurviveFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts six processes")
+	}
+	parallel.InShortRun(t)
+	c := startCluster(t, 3, 3)
+	t.Run("a leader is killed", c.testKilledLeader)
+	t.Run("a leader is stopped", c.testStoppedLeader)
+	t.Run("the controller is killed", c.testKilledController)
 	t.Run("a coordinator leader is killed", c.testKilledCoordinator)
 	t.Run("a paused broker comes back", c.testPausedBroker)
 	t.Run("a broker without room on its disk stops", c.testFullDisk)

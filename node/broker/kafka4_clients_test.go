@@ -17,6 +17,7 @@ import (
 // Java's clients of Kafka 4.4 write transactions and read them in a consumer group, while first the coordinator of the group
 // and then that of the transactions is killed. Every record is in the log once, and the group gets all of them.
 func TestJavaClientsOfKafka4(t *testing.T) {
+	need.Long(t, "a JVM")
 	c := startKRaft(t, 3)
 	admin := c.admin(t)
 	if answer, err := admin.CreateTopic(t.Context(), 4, 3, nil, "numbers"); err != nil {

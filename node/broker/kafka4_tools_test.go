@@ -11,10 +11,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/parallel"
 )
 
 // The tools of Kafka 4 send requests that only brokers without ZooKeeper serve. One broker is dead.
 func TestToolsOfKafka4(t *testing.T) {
+	parallel.InShortRun(t)
 	c, _ := startKRaftWith(t, 1, 2, func(_ *testCluster, _ int32, properties string) string {
 		return properties + "transaction.state.log.replication.factor=2\ntransaction.state.log.min.isr=1\n"
 	})

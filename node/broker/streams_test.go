@@ -27,6 +27,7 @@ func wordCount(t *testing.T, version string, args ...string) *exec.Cmd {
 // A word count of Kafka Streams writes each count exactly once, while the active controller is killed again and again. The
 // first time is while the application creates its topics.
 func TestStreamsCountOnceWhileControllersDie(t *testing.T) {
+	need.Long(t, "a JVM")
 	s := &suffering{}
 	s.testCluster, s.controllers = startKRaftWith(t, 3, 3, func(_ *testCluster, _ int32, properties string) string { return properties })
 	s.raw = s.client(t, kgo.RecordPartitioner(kgo.ManualPartitioner()))

@@ -19,6 +19,7 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/parallel"
 )
 
 // TestZnodesAreThoseOfApachesBroker has Apache's broker and ours do the same for clients, each with a part of one ZooKeeper, and
@@ -27,6 +28,7 @@ func TestZnodesAreThoseOfApachesBroker(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a JVM")
 	}
+	parallel.InShortRun(t)
 	ports := freeport.Find(t, 4)
 	c := startClusterWith(t, 1, 0, nil)
 	for i, start := range []func(properties string){

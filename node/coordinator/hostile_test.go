@@ -22,6 +22,7 @@ import (
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/hostile"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/seed"
 )
 
@@ -241,7 +242,7 @@ func (x *hostileClient) setManyWatches() {
 
 // leaveRepliesUnread requests large replies on many connections, and does not read them.
 func (x *hostileClient) leaveRepliesUnread() {
-	x.onConnections(50, func(conn net.Conn) {
+	x.onConnections(need.Rounds(5, 50), func(conn net.Conn) {
 		list := request(proto.OpGetChildren, func(e *proto.Encoder) { e.String("/many"); e.Bool(false) })
 		often := request(proto.OpMultiRead, func(e *proto.Encoder) {
 			for range 30_000 {
@@ -263,12 +264,12 @@ func (x *hostileClient) leaveRepliesUnread() {
 
 // leaveRequestsUnfinished starts large requests on many connections, and does not finish them.
 func (x *hostileClient) leaveRequestsUnfinished() {
-	x.onConnections(500, func(conn net.Conn) { _, _ = conn.Write([]byte{0, 0x0f, 0xff, 0xff, 0}) })
+	x.onConnections(need.Rounds(100, 500), func(conn net.Conn) { _, _ = conn.Write([]byte{0, 0x0f, 0xff, 0xff, 0}) })
 }
 
 // openSilent opens many silent connections.
 func (x *hostileClient) openSilent() {
-	for range 1000 {
+	for range need.Rounds(200, 1000) {
 		conn, err := net.Dial("tcp", x.addr)
 		if err != nil {
 			return

@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	parallel.Limit(10)
+	parallel.Limit(12)
 	m.Run()
 }

@@ -112,6 +112,7 @@ func TestOurBrokers(t *testing.T) {
 
 // Another controller takes over when the active one ends, and knows everything that was committed.
 func TestThreeControllers(t *testing.T) {
+	parallel.InShortRun(t)
 	controllers := format(t, 3)
 	var addresses []string
 	for _, c := range controllers {

@@ -63,6 +63,7 @@ func login(t *testing.T, plaintext string) (properties []string, address string)
 
 // Controllers, brokers and delegation tokens work with each security protocol between the nodes.
 func TestSecuredControllers(t *testing.T) {
+	parallel.InShortRun(t)
 	for _, protocol := range []string{"SASL_SSL", "SSL", "SASL_PLAINTEXT"} {
 		t.Run(protocol, func(t *testing.T) {
 			properties := secured(authority.New(t, t.TempDir()), protocol)
@@ -85,6 +86,7 @@ func TestSecuredControllers(t *testing.T) {
 
 // Brokers log in to the controllers with every mechanism. Those with SCRAM need a user that already exists.
 func TestBrokersLogInToControllers(t *testing.T) {
+	parallel.InShortRun(t)
 	const listener, token = "listener.name.controller.", "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required "
 	properties := secured(authority.New(t, t.TempDir()), "SASL_PLAINTEXT", listener+"sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-512,OAUTHBEARER",
 		listener+"oauthbearer.sasl.jaas.config="+token+`unsecuredLoginStringClaim_sub="node";`,
