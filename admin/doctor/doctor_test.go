@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -161,6 +163,31 @@ func TestABrokerIsNotBlamedForATokenThatIsMissing(t *testing.T) {
 			t.Fatal(err)
 		}
 		check(t, examined(t, kclient.Config{Bootstrap: []string{at}, Properties: settings}), at+" requires a token, but "+want+": check sasl.oauthbearer.token.endpoint.url")
+	}
+}
+
+func TestASlowBrokersRefusalOfALoginIsExplainedAtTheFirstAttempt(t *testing.T) {
+	t.Parallel()
+	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "alice", "right"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer fake.Close()
+	fake.ControlKey(int16(kmsg.SASLAuthenticate), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		fake.KeepControl()
+		fake.SleepControl(func() { <-time.After(glance + glance/4) })
+		answer := r.ResponseKind().(*kmsg.SASLAuthenticateResponse)
+		answer.ErrorCode = kerr.SaslAuthenticationFailed.Code
+		return answer, nil, true
+	})
+	settings := filepath.Join(t.TempDir(), "client.properties")
+	text := "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=a.B required username=alice password=wrong;\n"
+	if err := os.WriteFile(settings, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	err = Explain(t.Context(), kclient.Config{Bootstrap: fake.ListenAddrs(), Properties: settings}, context.DeadlineExceeded)
+	if !strings.Contains(err.Error(), "rejects the login of alice") {
+		t.Error(err)
 	}
 }
 

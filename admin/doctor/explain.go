@@ -22,7 +22,9 @@ func Explain(ctx context.Context, cfg kclient.Config, what error) error {
 		return what
 	}
 	var silent error
-	for i, findings := range x.visits(ctx, named(cfg.Bootstrap)) {
+	visits := x.visits(ctx, named(cfg.Bootstrap))
+	x.patience = 2 * patience // for brokers that have answered: they are alive, and a busy one needs seconds to check a login
+	for i, findings := range visits {
 		last := findings[len(findings)-1]
 		if last.Wrong == "" {
 			last = x.login(ctx, cfg.Bootstrap[i], nil)

@@ -27,6 +27,7 @@ func TestEntranceToApachesBrokers(t *testing.T) {
 	at := func(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 	listeners := fmt.Sprintf("PLAINTEXT://%s,TOKENS://%s,SIMPLE://%s,LOST://", at(own), at(tokens), at(simple))
 	const login = "org.apache.kafka.common.security."
+	c.Wrap = nil // the first error counts, so this broker gets its usual share of the processor
 	args := []string{"up", "--engine", "apache-" + need.Kafka4, "--mode", "kraft", "--brokers", "1", "--coordinators", "0", "--timeout", longTimeout.String(), "--port", fmt.Sprint(own)}
 	for _, setting := range []string{
 		"listeners=" + listeners + at(lost) + ",CONTROLLER://" + at(controller),
@@ -76,11 +77,8 @@ func TestEntranceToApachesBrokers(t *testing.T) {
 		if tt.properties != "" {
 			args = append(args, "--command-config", tt.properties)
 		}
-		command := "kdrill " + strings.Join(args, " ")
-		eventually(t, command+" prints "+tt.want, func() bool { // commands wait for 2 to 5 s, and a new JVM may need longer on a busy machine
-			out, errText, _ := c.Try(args...)
-			t.Logf("%s\n%s%s", command, out, errText)
-			return strings.Contains(out+errText, tt.want)
-		})
+		if out, errText, _ := c.Try(args...); !strings.Contains(out+errText, tt.want) {
+			t.Errorf("kdrill %s\n%s%s\nwant %s", strings.Join(args, " "), out, errText, tt.want)
+		}
 	}
 }
