@@ -88,9 +88,12 @@ func evict(ctx context.Context, client *kgo.Client, group string, clients []stri
 	return err
 }
 
-// removeGroup deletes a group when it is empty. Members that do not answer belong to it until their sessions end.
-func removeGroup(ctx context.Context, client *kgo.Client, name string) error {
+// removeGroup deletes a group when it is empty. It evicts the members of these stopped clients; others belong to it until their sessions end.
+func removeGroup(ctx context.Context, client *kgo.Client, name string, stopped ...string) error {
 	for {
+		if len(stopped) > 0 {
+			_ = evict(ctx, client, name, stopped) // fails while a restarted coordinator loads the group
+		}
 		deleted, err := kadm.NewClient(client).DeleteGroup(ctx, name)
 		if err == nil {
 			err = deleted.Err

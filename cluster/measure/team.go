@@ -456,8 +456,7 @@ func (t Team) remove(ctx context.Context, status cluster.Status, all []Running) 
 	for _, r := range all {
 		err = cmp.Or(err, removeTopics(limited, connection, r.twins()))
 		if r.group() != "" {
-			_ = evict(limited, connection, r.group(), names) // otherwise the sessions have to end first
-			err = cmp.Or(err, removeGroup(limited, connection, r.group()))
+			err = cmp.Or(err, removeGroup(limited, connection, r.group(), names...))
 		}
 	}
 	if err != nil {
