@@ -59,6 +59,10 @@ func StateDir() (string, error) {
 // ProgramPath returns the path of the cluster's copy of the executable.
 func ProgramPath(dir string) string { return filepath.Join(dir, "bin", "kdrill") }
 
+// LinkProgram gives new clusters a hard link instead of a copy of the executable, where that is possible. It is for executables that nothing
+// overwrites while the cluster exists, as in tests.
+var LinkProgram bool
+
 // installProgram copies the executable into the cluster's folder, unless the copy is up to date. Running processes keep the old file.
 func installProgram(dir, executable string) error {
 	to := ProgramPath(dir)
@@ -76,6 +80,9 @@ func installProgram(dir, executable string) error {
 	}
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
+	}
+	if LinkProgram && os.Link(executable, to) == nil {
+		return nil
 	}
 	syscall.ForkLock.RLock() // a child forked during the copy would hold the file open for writing, and running it would fail with ETXTBSY
 	defer syscall.ForkLock.RUnlock()

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/node/testkit/ledger"
+	"kdrill/node/testkit/need"
 )
 
 // Kill one broker after another with SIGKILL while a producer with acks=all and idempotence writes to a topic with
@@ -20,10 +21,7 @@ import (
 // restarts before its session ends.
 func TestNoAcknowledgedRecordIsLost(t *testing.T) {
 	t.Parallel()
-	rounds := 8
-	if testing.Short() {
-		rounds = 3
-	}
+	rounds := need.Rounds(3, 8)
 	const partitions = 3
 	c := startLocal(t)
 	bootstrap := c.Status().Bootstrap

@@ -18,10 +18,11 @@ import (
 
 // TestMain also runs the test binary as kdrill, so that scripts and tests can use it as users do.
 func TestMain(m *testing.M) {
-	_ = flag.Set("test.parallel", "4") // clusters mostly wait, for example for sessions to end; -parallel has precedence
+	_ = flag.Set("test.parallel", "8") // clusters mostly wait, for example for sessions to end; -parallel has precedence
 	programs := map[string]func(){
 		"kdrill": func() {
 			cluster.PortShift, _ = strconv.Atoi(os.Getenv(portShift))
+			cluster.LinkProgram = true
 			os.Exit(Main(os.Args[1:]))
 		},
 	}

@@ -36,6 +36,9 @@ func TestPagesCanBePlayed(t *testing.T) {
 		if blocks := blocksOf(string(text)); len(blocks) > 0 {
 			t.Run(strings.TrimSuffix(filepath.Base(path), ".md"), func(t *testing.T) {
 				t.Parallel()
+				if filepath.Base(path) == "drills.md" {
+					need.Long(t, "a page full of drills")
+				}
 				r := newReader(t)
 				for _, b := range blocks {
 					r.follow(t, b)

@@ -51,10 +51,11 @@ func TestScripts(t *testing.T) {
 			return prepareStory(env)
 		},
 		Condition: func(name string) (bool, error) { // conditions besides testscript's own
-			if name != "links" {
+			holds, known := map[string]bool{"links": host.CanRelay, "full": need.Full()}[name]
+			if !known {
 				return false, fmt.Errorf("unknown condition %s", name)
 			}
-			return host.CanRelay, nil
+			return holds, nil
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
 			"alive":      alive,

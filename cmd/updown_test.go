@@ -21,6 +21,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/testkit/stage"
+	"kdrill/node/testkit/need"
 )
 
 // TestConcurrentUpAndDown runs commands that start and stop the same cluster at the same time, and interrupts and
@@ -31,7 +32,7 @@ func TestConcurrentUpAndDown(t *testing.T) {
 		t.Skip("finds processes in /proc")
 	}
 	t.Parallel()
-	rounds := 5
+	rounds := need.Rounds(2, 5)
 	if n, err := strconv.Atoi(os.Getenv("CLUSTER_FAULTS")); err == nil {
 		rounds = n
 	}
