@@ -177,7 +177,7 @@ func (p *partition) propose(isr []int32) {
 		if id == p.lead.self {
 			q.brokerEpochs[i] = p.r.cfg.BrokerEpoch()
 		} else {
-			q.brokerEpochs[i] = p.lead.remotes[id].brokerEpoch
+			q.brokerEpochs[i] = p.lead.followers[id].brokerEpoch
 		}
 	}
 	p.r.isr.submit(q)

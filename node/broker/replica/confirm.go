@@ -40,14 +40,14 @@ func (p *partition) confirm(c Confirmation, now time.Time) {
 	l := p.lead
 	l.confirmed = now
 	l.replicas, l.isr, l.proposed, l.stalled, l.refusals = slices.Clone(c.Replicas), slices.Clone(c.ISR), nil, 0, 0
-	for id := range l.remotes {
+	for id := range l.followers {
 		if !slices.Contains(l.replicas, id) {
-			delete(l.remotes, id)
+			delete(l.followers, id)
 		}
 	}
 	for _, id := range l.replicas {
-		if _, known := l.remotes[id]; !known && id != l.self {
-			l.remotes[id] = unknownRemote(slices.Contains(l.isr, id), now)
+		if _, known := l.followers[id]; !known && id != l.self {
+			l.followers[id] = unknownFollower(slices.Contains(l.isr, id), now)
 		}
 	}
 	p.r.log.Info("isr set by the controller", "partition", p.String(), "isr", l.isr, "replicas", l.replicas, "partitionEpoch", p.partitionEpoch)

@@ -34,8 +34,8 @@ func TestConfirmedISRCommitsRecords(t *testing.T) {
 		p := c.brokers[1].lookup(k)
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if _, known := p.lead.remotes[3]; !known || len(p.lead.remotes) != 2 {
-			t.Errorf("the leader knows the followers %v", p.lead.remotes)
+		if _, known := p.lead.followers[3]; !known || len(p.lead.followers) != 2 {
+			t.Errorf("the leader knows the followers %v", p.lead.followers)
 		}
 	})
 }

@@ -21,11 +21,11 @@ type leadership struct {
 	refusals   int       // number of such refusals
 	minISR     int       // min.insync.replicas
 	confirmed  time.Time // when the controller last changed the isr without a new leader epoch
-	remotes    map[int32]remote
+	followers  map[int32]follower
 }
 
-// remote is a leader's knowledge of one follower.
-type remote struct {
+// follower is the leader's view of another replica.
+type follower struct {
 	end         int64 // end of its log according to its last fetch; -1 before the first
 	start       int64
 	brokerEpoch int64     // -1 unknown
@@ -35,41 +35,41 @@ type remote struct {
 	rests       *feed // set while it has all records: the feed then has the time of its last fetch
 }
 
-// unknownRemote returns a follower that has not fetched in this leader epoch. A member of the isr gets the whole lag
+// unknownFollower returns a follower that has not fetched in this leader epoch. A member of the isr gets the whole lag
 // time to do so.
-func unknownRemote(inSync bool, now time.Time) remote {
-	r := remote{end: -1, start: -1, brokerEpoch: -1, leaderEnd: -1}
+func unknownFollower(inSync bool, now time.Time) follower {
+	f := follower{end: -1, start: -1, brokerEpoch: -1, leaderEnd: -1}
 	if inSync {
-		r.caughtUp = now
+		f.caughtUp = now
 	}
-	return r
+	return f
 }
 
 // stays returns the follower's state when its leader begins another epoch with its log ending at leaderEnd.
-func (r remote) stays(inSync bool, leaderEnd int64, now time.Time) remote {
-	r.leaderEnd, r.fetched, r.caughtUp, r.rests = leaderEnd, time.Time{}, time.Time{}, nil
+func (f follower) stays(inSync bool, leaderEnd int64, now time.Time) follower {
+	f.leaderEnd, f.fetched, f.caughtUp, f.rests = leaderEnd, time.Time{}, time.Time{}, nil
 	if inSync {
-		r.fetched, r.caughtUp = now, now
+		f.fetched, f.caughtUp = now, now
 	}
-	return r
+	return f
 }
 
 // fetches returns the follower's state after a fetch from offset. If a follower now has everything that the log had at
 // its previous fetch, it was caught up at that time, even if the log always grows.
-func (r remote) fetches(offset, start, brokerEpoch, leaderEnd int64, now time.Time) remote {
+func (f follower) fetches(offset, start, brokerEpoch, leaderEnd int64, now time.Time) follower {
 	switch {
 	case offset >= leaderEnd:
-		r.caughtUp = later(r.caughtUp, now)
-	case r.leaderEnd >= 0 && offset >= r.leaderEnd:
-		r.caughtUp = later(r.caughtUp, r.fetched)
+		f.caughtUp = later(f.caughtUp, now)
+	case f.leaderEnd >= 0 && offset >= f.leaderEnd:
+		f.caughtUp = later(f.caughtUp, f.fetched)
 	}
-	r.end, r.start, r.brokerEpoch, r.rests = offset, start, brokerEpoch, nil
-	r.fetched, r.leaderEnd = now, max(r.leaderEnd, leaderEnd)
-	return r
+	f.end, f.start, f.brokerEpoch, f.rests = offset, start, brokerEpoch, nil
+	f.fetched, f.leaderEnd = now, max(f.leaderEnd, leaderEnd)
+	return f
 }
 
-func (r remote) isCaughtUp(leaderEnd int64, now time.Time, lag time.Duration) bool {
-	return r.end == leaderEnd || now.Sub(r.caughtUp) <= lag
+func (f follower) isCaughtUp(leaderEnd int64, now time.Time, lag time.Duration) bool {
+	return f.end == leaderEnd || now.Sub(f.caughtUp) <= lag
 }
 
 // maximal returns every replica that the controller may consider in sync: the isr and the proposed one.
@@ -87,7 +87,7 @@ func (l *leadership) maximal() []int32 {
 }
 
 // effectiveMinISR returns min.insync.replicas, limited to the number of replicas.
-func (l *leadership) effectiveMinISR() int { return min(l.minISR, len(l.remotes)+1) }
+func (l *leadership) effectiveMinISR() int { return min(l.minISR, len(l.followers)+1) }
 
 // underMinISR reports whether too few replicas are in sync. acks=all is then refused, and the high watermark does not
 // advance.
@@ -99,7 +99,7 @@ func (l *leadership) highWatermark(current, end int64, now time.Time, lag time.D
 		return current
 	}
 	mark := end
-	for id, r := range l.remotes {
+	for id, r := range l.followers {
 		if r.end >= mark {
 			continue
 		}
@@ -117,7 +117,7 @@ func (l *leadership) lagging(end int64, now time.Time, lag time.Duration) []int3
 		if id == l.self {
 			continue
 		}
-		if r, ok := l.remotes[id]; !ok || !r.isCaughtUp(end, now, lag) {
+		if r, ok := l.followers[id]; !ok || !r.isCaughtUp(end, now, lag) {
 			out = append(out, id)
 		}
 	}
@@ -127,7 +127,7 @@ func (l *leadership) lagging(end int64, now time.Time, lag time.Duration) []int3
 // mayJoin reports whether a follower may join the isr: it must be live and have all committed records, including those
 // committed before this leader epoch.
 func (l *leadership) mayJoin(id int32, highWatermark int64, alive func(int32) bool) bool {
-	r, ok := l.remotes[id]
+	r, ok := l.followers[id]
 	return ok && !slices.Contains(l.isr, id) && r.end >= highWatermark && r.end >= l.epochStart && alive(id)
 }
 
@@ -140,11 +140,11 @@ func (l *leadership) nearest(rackOfReader string, offset int64, rack func(int32)
 	}
 	best := int32(-1)
 	for _, id := range l.isr {
-		r, ok := l.remotes[id]
+		r, ok := l.followers[id]
 		if !ok || rack(id) != rackOfReader || r.end < offset || r.start > offset {
 			continue
 		}
-		if best < 0 || ahead(id, r, best, l.remotes[best]) {
+		if best < 0 || ahead(id, r, best, l.followers[best]) {
 			best = id
 		}
 	}
@@ -152,7 +152,7 @@ func (l *leadership) nearest(rackOfReader string, offset int64, rack func(int32)
 }
 
 // ahead reports whether one follower has more records than another, was caught up later, or else has the larger id.
-func ahead(id int32, r remote, otherID int32, other remote) bool {
+func ahead(id int32, r follower, otherID int32, other follower) bool {
 	if r.end != other.end {
 		return r.end > other.end
 	}
@@ -164,7 +164,7 @@ func ahead(id int32, r remote, otherID int32, other remote) bool {
 
 // lowWatermark returns the lowest log start of this log and those of the live followers.
 func (l *leadership) lowWatermark(start int64, alive func(int32) bool) int64 {
-	for id, r := range l.remotes {
+	for id, r := range l.followers {
 		if alive(id) {
 			start = min(start, r.start)
 		}

@@ -19,8 +19,8 @@ var (
 	longAgo = now.Add(-time.Minute)
 )
 
-func leads(isr []int32, remotes map[int32]remote) *leadership {
-	return &leadership{self: 1, isr: isr, minISR: 1, remotes: remotes}
+func leads(isr []int32, followers map[int32]follower) *leadership {
+	return &leadership{self: 1, isr: isr, minISR: 1, followers: followers}
 }
 
 func TestHighWatermark(t *testing.T) {
@@ -31,21 +31,21 @@ func TestHighWatermark(t *testing.T) {
 		mark  int64 // current: 10, the leader's log ends at 100
 	}{
 		{"alone", leads([]int32{1}, nil), all, 100},
-		{"least of the isr", leads([]int32{1, 2, 3}, map[int32]remote{2: {end: 50}, 3: {end: 40}}), all, 40},
-		{"one that lags outside the isr does not count", leads([]int32{1, 2}, map[int32]remote{2: {end: 50}, 3: {end: 40, caughtUp: longAgo}}), all, 50},
-		{"one about to join counts", leads([]int32{1, 2}, map[int32]remote{2: {end: 50}, 3: {end: 40, caughtUp: recent}}), all, 40},
-		{"one about to join that is dead does not", leads([]int32{1, 2}, map[int32]remote{2: {end: 50}, 3: {end: 40, caughtUp: recent}}), nobody, 50},
+		{"least of the isr", leads([]int32{1, 2, 3}, map[int32]follower{2: {end: 50}, 3: {end: 40}}), all, 40},
+		{"one that lags outside the isr does not count", leads([]int32{1, 2}, map[int32]follower{2: {end: 50}, 3: {end: 40, caughtUp: longAgo}}), all, 50},
+		{"one about to join counts", leads([]int32{1, 2}, map[int32]follower{2: {end: 50}, 3: {end: 40, caughtUp: recent}}), all, 40},
+		{"one about to join that is dead does not", leads([]int32{1, 2}, map[int32]follower{2: {end: 50}, 3: {end: 40, caughtUp: recent}}), nobody, 50},
 		{"one whose entry is not confirmed counts", &leadership{
-			self: 1, isr: []int32{1}, proposed: []int32{1, 2}, remotes: map[int32]remote{2: {end: 60}},
+			self: 1, isr: []int32{1}, proposed: []int32{1, 2}, followers: map[int32]follower{2: {end: 60}},
 		}, nobody, 60},
 		{"one whose exit is not confirmed counts", &leadership{
-			self: 1, isr: []int32{1, 2}, proposed: []int32{1}, remotes: map[int32]remote{2: {end: 60}},
+			self: 1, isr: []int32{1, 2}, proposed: []int32{1}, followers: map[int32]follower{2: {end: 60}},
 		}, nobody, 60},
-		{"one that never fetched", leads([]int32{1, 2}, map[int32]remote{2: {end: -1}}), all, 10},
-		{"never back", leads([]int32{1, 2}, map[int32]remote{2: {end: 5}}), all, 10},
-		{"below min isr", &leadership{self: 1, isr: []int32{1}, minISR: 2, remotes: map[int32]remote{2: {caughtUp: longAgo}}}, all, 10},
+		{"one that never fetched", leads([]int32{1, 2}, map[int32]follower{2: {end: -1}}), all, 10},
+		{"never back", leads([]int32{1, 2}, map[int32]follower{2: {end: 5}}), all, 10},
+		{"below min isr", &leadership{self: 1, isr: []int32{1}, minISR: 2, followers: map[int32]follower{2: {caughtUp: longAgo}}}, all, 10},
 		{"min isr beyond the replicas is all of them", &leadership{
-			self: 1, isr: []int32{1, 2}, minISR: 3, remotes: map[int32]remote{2: {end: 70}},
+			self: 1, isr: []int32{1, 2}, minISR: 3, followers: map[int32]follower{2: {end: 70}},
 		}, all, 70},
 	} {
 		if got := test.lead.highWatermark(10, 100, now, lag, test.alive); got != test.mark {
@@ -56,16 +56,16 @@ func TestHighWatermark(t *testing.T) {
 
 func TestLagging(t *testing.T) {
 	for _, test := range []struct {
-		name   string
-		remote remote
-		out    bool // the leader's log ends at 100
+		name     string
+		follower follower
+		out      bool // the leader's log ends at 100
 	}{
-		{"has all, however long ago it fetched", remote{end: 100, caughtUp: longAgo}, false},
-		{"behind, but caught up lately", remote{end: 40, caughtUp: recent}, false},
-		{"behind for too long", remote{end: 99, caughtUp: longAgo}, true},
-		{"behind for just as long as allowed", remote{end: 99, caughtUp: now.Add(-lag)}, false},
+		{"has all, however long ago it fetched", follower{end: 100, caughtUp: longAgo}, false},
+		{"behind, but caught up lately", follower{end: 40, caughtUp: recent}, false},
+		{"behind for too long", follower{end: 99, caughtUp: longAgo}, true},
+		{"behind for just as long as allowed", follower{end: 99, caughtUp: now.Add(-lag)}, false},
 	} {
-		l := leads([]int32{1, 2}, map[int32]remote{2: test.remote})
+		l := leads([]int32{1, 2}, map[int32]follower{2: test.follower})
 		if got := l.lagging(100, now, lag); slices.Contains(got, 2) != test.out {
 			t.Errorf("%s: lagging %v", test.name, got)
 		}
@@ -88,13 +88,13 @@ func TestMayJoin(t *testing.T) {
 		{"high watermark behind the epoch's start", 55, 60, all, false},
 		{"not alive", 50, 30, nobody, false},
 	} {
-		l := leads([]int32{1}, map[int32]remote{2: {end: test.end}})
+		l := leads([]int32{1}, map[int32]follower{2: {end: test.end}})
 		l.epochStart = test.start
 		if got := l.mayJoin(2, 50, test.alive); got != test.ok {
 			t.Errorf("%s: %v", test.name, got)
 		}
 	}
-	if leads([]int32{1, 2}, map[int32]remote{2: {end: 50}}).mayJoin(2, 50, all) {
+	if leads([]int32{1, 2}, map[int32]follower{2: {end: 50}}).mayJoin(2, 50, all) {
 		t.Error("a member joins again")
 	}
 	if leads([]int32{1}, nil).mayJoin(3, 0, all) {
@@ -104,7 +104,7 @@ func TestMayJoin(t *testing.T) {
 
 func TestWhenAFollowerWasCaughtUp(t *testing.T) {
 	at := func(s int) time.Time { return now.Add(time.Duration(s) * time.Second) }
-	r := unknownRemote(true, at(0))
+	r := unknownFollower(true, at(0))
 	for _, step := range []struct {
 		name           string
 		second         int
@@ -129,7 +129,7 @@ func TestWhenAFollowerWasCaughtUp(t *testing.T) {
 }
 
 func TestLowWatermark(t *testing.T) {
-	l := leads([]int32{1, 2}, map[int32]remote{2: {start: 5}, 3: {start: 2}})
+	l := leads([]int32{1, 2}, map[int32]follower{2: {start: 5}, 3: {start: 2}})
 	if got := l.lowWatermark(9, all); got != 2 {
 		t.Error(got)
 	}
@@ -225,7 +225,7 @@ func TestTruncation(t *testing.T) {
 
 func TestNearestReplica(t *testing.T) {
 	rack := func(id int32) string { return map[int32]string{1: "a", 2: "b", 3: "b", 4: "c", 5: "b"}[id] }
-	l := leads([]int32{1, 2, 3, 4}, map[int32]remote{
+	l := leads([]int32{1, 2, 3, 4}, map[int32]follower{
 		2: {end: 100, start: 0, caughtUp: now}, 3: {end: 100, start: 20, caughtUp: now},
 		4: {end: 90, caughtUp: now}, 5: {end: 100, caughtUp: now},
 	})

@@ -102,12 +102,12 @@ func (p *partition) rests(w *want, got *reading, by reader, in *feed) bool {
 	if p.lead == nil || p.failed != nil || p.leaderEpoch != w.epoch || p.end != w.offset || !slices.Contains(p.lead.isr, by.id) {
 		return false
 	}
-	r, ok := p.lead.remotes[by.id]
+	r, ok := p.lead.followers[by.id]
 	if !ok || r.end != w.offset || r.start != w.logStart || r.brokerEpoch != by.brokerEpoch {
 		return false
 	}
 	r.rests = in
-	p.lead.remotes[by.id] = r
+	p.lead.followers[by.id] = r
 	return true
 }
 
@@ -116,11 +116,11 @@ func (p *partition) disturb() {
 	if p.lead == nil {
 		return
 	}
-	for id, r := range p.lead.remotes {
+	for id, r := range p.lead.followers {
 		if r.rests != nil {
 			at := r.rests.lastRequest()
 			r.fetched, r.caughtUp, r.rests = later(r.fetched, at), later(r.caughtUp, at), nil
-			p.lead.remotes[id] = r
+			p.lead.followers[id] = r
 		}
 	}
 }

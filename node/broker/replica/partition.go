@@ -205,18 +205,18 @@ func (p *partition) becomeLeader(lead *leadership, partitionEpoch int32, now tim
 	lead.epochStart = end
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	lead.remotes = make(map[int32]remote, len(lead.replicas))
+	lead.followers = make(map[int32]follower, len(lead.replicas))
 	for _, id := range lead.replicas {
 		if id == lead.self {
 			continue
 		}
 		inSync := slices.Contains(lead.isr, id)
-		lead.remotes[id] = unknownRemote(inSync, now)
+		lead.followers[id] = unknownFollower(inSync, now)
 		if p.lead == nil || lead.epoch != p.leaderEpoch+1 {
 			continue
 		}
-		if known, ok := p.lead.remotes[id]; ok {
-			lead.remotes[id] = known.stays(inSync, end, now)
+		if known, ok := p.lead.followers[id]; ok {
+			lead.followers[id] = known.stays(inSync, end, now)
 		}
 	}
 	p.end, p.lead, p.following = end, lead, false

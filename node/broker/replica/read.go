@@ -102,7 +102,7 @@ func (p *partition) admit(w *want, by reader) (standing, error) {
 		return s, nil
 	}
 	s.limit = p.end
-	known, ok := p.lead.remotes[by.id]
+	known, ok := p.lead.followers[by.id]
 	switch {
 	case !ok: // assigned, but no LeaderAndIsr has arrived yet
 		return s, kerr.UnknownLeaderEpoch
@@ -178,11 +178,11 @@ func (p *partition) followed(w *want, by reader, epoch int32) error {
 	if p.lead == nil || p.leaderEpoch != epoch {
 		return notLeader
 	}
-	before, ok := p.lead.remotes[by.id]
+	before, ok := p.lead.followers[by.id]
 	if !ok {
 		return kerr.UnknownLeaderEpoch
 	}
-	p.lead.remotes[by.id] = before.fetches(w.offset, w.logStart, by.brokerEpoch, p.end, now)
+	p.lead.followers[by.id] = before.fetches(w.offset, w.logStart, by.brokerEpoch, p.end, now)
 	if !by.since.Before(p.lead.confirmed) { // otherwise it says nothing about a follower that was removed meanwhile
 		p.expand(by.id)
 	}

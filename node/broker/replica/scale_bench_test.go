@@ -79,7 +79,7 @@ func (b *broker) everyoneFetched() bool {
 		if p.lead == nil {
 			return false
 		}
-		for _, r := range p.lead.remotes {
+		for _, r := range p.lead.followers {
 			if r.end < 0 {
 				return true
 			}
