@@ -11,7 +11,6 @@ import (
 	"kdrill/node/broker/api"
 	"kdrill/node/broker/group"
 	"kdrill/node/broker/internaltopic"
-	"kdrill/node/broker/kraft"
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/replica"
 	"kdrill/node/broker/share"
@@ -21,6 +20,7 @@ import (
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/loggers"
 	"kdrill/node/kafka/network"
+	"kdrill/node/kafka/observer"
 	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kafka/wire"
@@ -39,7 +39,7 @@ type Broker struct {
 	directoryID func(path string) string // of a log directory; nil with ZooKeeper
 	dirs        *log.Dirs
 
-	beside       kraft.Controller // in this process; zero without one
+	beside       observer.Controller // in this process; zero without one
 	member       membership
 	state        state.Source // of the cluster
 	cache        *metadata.Cache

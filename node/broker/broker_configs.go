@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/node/broker/api"
 	"kdrill/node/broker/replica"
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/settings"
 )
 
@@ -130,10 +130,10 @@ func (b *Broker) FollowConfigs(ctx context.Context, all bool) error {
 		return err
 	}
 	if err := b.relisten(ctx, b.values()); err != nil {
-		return api.Refuse(kerr.InvalidConfig, "written, but the listeners were not changed: %v", err)
+		return refusal.New(kerr.InvalidConfig, "written, but the listeners were not changed: %v", err)
 	}
 	if err := b.renewStores(); err != nil {
-		return api.Refuse(kerr.InvalidConfig, "written, but the stores have changed in the meantime: %v", err)
+		return refusal.New(kerr.InvalidConfig, "written, but the stores have changed in the meantime: %v", err)
 	}
 	return nil
 }
@@ -152,17 +152,17 @@ func (b *Broker) EndRetired() { b.listeners.EndRetired() }
 // CheckConfigs implements [api.Own]. It also binds the listeners that will be added.
 func (b *Broker) CheckConfigs(all bool, now, next map[string]string) (stored map[string]string, err error) {
 	if err := b.settings.CheckAll(now, next, all); err != nil {
-		return nil, api.Refuse(kerr.InvalidRequest, "%v", err)
+		return nil, refusal.New(kerr.InvalidRequest, "%v", err)
 	}
 	if all {
 		if err := b.values().CheckChange(b.values().After(true, next)); err != nil {
-			return nil, api.Refuse(kerr.InvalidRequest, "%v", err)
+			return nil, refusal.New(kerr.InvalidRequest, "%v", err)
 		}
 		return next, nil
 	}
 	plain, stored, err := b.settings.Seal(now, next)
 	if err != nil {
-		return nil, api.Refuse(kerr.InvalidConfig, "%v", err)
+		return nil, refusal.New(kerr.InvalidConfig, "%v", err)
 	}
 	after := b.values().After(false, plain)
 	open := b.listening.Load()
@@ -181,7 +181,7 @@ func (b *Broker) CheckConfigs(all bool, now, next map[string]string) (stored map
 		err = b.listeners.Bind(listening.Listeners)
 	}
 	if err != nil {
-		return nil, api.Refuse(kerr.InvalidRequest, "%v", err)
+		return nil, refusal.New(kerr.InvalidRequest, "%v", err)
 	}
 	return stored, nil
 }

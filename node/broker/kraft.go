@@ -25,7 +25,7 @@ import (
 // kraftMember is the membership of a KRaft cluster.
 type kraftMember struct {
 	*Broker
-	controllers kraft.Controller // those of the cluster, through the one in this process or an observer
+	controllers observer.Controller // those of the cluster, through the one in this process or an observer
 	lifecycle   *kraft.Lifecycle
 	dirIDs      []record.UUID           // in the order of log.dirs
 	placed      chan struct{}           // signals that replicas may have new log directories; has room for one
@@ -46,14 +46,14 @@ func (m *kraftMember) join(ctx context.Context) (clusterID string, source state.
 		}
 	}
 	c := m.controllers
-	m.directoryID = func(path string) string { return state.EncodeID(kraft.DirectoryID(c.ClusterID, s.BrokerID, path)) }
+	m.directoryID = func(path string) string { return state.EncodeID(observer.DirectoryID(c.ClusterID, s.BrokerID, path)) }
 	m.lifecycle = &kraft.Lifecycle{
 		BrokerID: s.BrokerID, ClusterID: c.ClusterID, Describe: m.describe, Dirs: m.directories, Interval: s.Millis("broker.heartbeat.interval.ms"),
 		Ask: c.Ask, Images: c.Images, Log: m.log,
 	}
 	m.placed = make(chan struct{}, 1)
 	for _, path := range s.LogDirs {
-		m.dirIDs = append(m.dirIDs, kraft.DirectoryID(c.ClusterID, s.BrokerID, path))
+		m.dirIDs = append(m.dirIDs, observer.DirectoryID(c.ClusterID, s.BrokerID, path))
 	}
 	if _, err = c.Images.Await(ctx, func(im *image.Image) bool { return im.Version() > 0 }); err != nil {
 		err = context.Cause(ctx)
@@ -62,15 +62,15 @@ func (m *kraftMember) join(ctx context.Context) (clusterID string, source state.
 }
 
 // observe follows the metadata log of controllers in other processes.
-func (m *kraftMember) observe(ctx context.Context) (c kraft.Controller, err error) {
+func (m *kraftMember) observe(ctx context.Context) (c observer.Controller, err error) {
 	s := m.settings
-	clusterID, err := kraft.ClusterID(ctx, s.LogDirs[0], s.Controllers, s.ControllerDialer, m.log)
+	clusterID, err := observer.ClusterID(ctx, s.LogDirs[0], s.Controllers, s.ControllerDialer, m.log)
 	if err != nil {
 		return c, err
 	}
-	images := kraft.NewImages()
+	images := image.NewImages()
 	o := observer.New(observer.Config{
-		ID: s.BrokerID, Directory: kraft.DirectoryID(clusterID, s.BrokerID, s.LogDirs[0]), ClusterID: clusterID, Controllers: s.Controllers,
+		ID: s.BrokerID, Directory: observer.DirectoryID(clusterID, s.BrokerID, s.LogDirs[0]), ClusterID: clusterID, Controllers: s.Controllers,
 		Dialer: s.ControllerDialer, Publish: images.Publish, Log: m.log,
 	})
 	following, stop := context.WithCancel(context.WithoutCancel(ctx)) // also while the broker hands over its leaderships
@@ -81,7 +81,7 @@ func (m *kraftMember) observe(ctx context.Context) (c kraft.Controller, err erro
 			m.refused(err)
 		}
 	}()
-	return kraft.Controller{ClusterID: clusterID, Images: images, Ask: o.Ask, Active: func() bool { return false }}, nil
+	return observer.Controller{ClusterID: clusterID, Images: images, Ask: o.Ask, Active: func() bool { return false }}, nil
 }
 
 // describe returns the listeners and the rack for the registration.

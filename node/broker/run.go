@@ -12,10 +12,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kdrill/internal/memory"
-	"kdrill/node/broker/kraft"
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/loggers"
 	"kdrill/node/kafka/network"
+	"kdrill/node/kafka/observer"
 	"kdrill/node/kafka/settings"
 )
 
@@ -31,11 +31,11 @@ func Run(ctx context.Context, configPath string, out io.Writer) error {
 		all.Named(loggers.Server).Info("these Kafka properties have no effect", "keys", strings.Join(unused, ","))
 	}
 	memory.Tune(50)
-	return RunBeside(ctx, s, all, kraft.Controller{})
+	return RunBeside(ctx, s, all, observer.Controller{})
 }
 
 // RunBeside serves one broker beside the controller in the same process, until ctx ends.
-func RunBeside(ctx context.Context, s *settings.Settings, all *loggers.Loggers, c kraft.Controller) error {
+func RunBeside(ctx context.Context, s *settings.Settings, all *loggers.Loggers, c observer.Controller) error {
 	logger := all.Named(loggers.Server)
 	for _, again := range s.Repeated {
 		logger.Warn(again)

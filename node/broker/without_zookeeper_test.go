@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/node/broker/kraft"
 	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/observer"
 	"kdrill/node/kafka/record"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/parallel"
@@ -161,7 +161,7 @@ func TestOnlyACleanShutdownKeepsLeadersEligible(t *testing.T) {
 
 // A leader does not propose a follower for the ISR that the controllers would refuse, with each fetch again.
 func TestBrokersThatShutDownJoinNoISR(t *testing.T) {
-	m := &kraftMember{controllers: kraft.Controller{Images: kraft.NewImages()}}
+	m := &kraftMember{controllers: observer.Controller{Images: image.NewImages()}}
 	for _, c := range []struct {
 		broker record.RegisterBroker
 		serves bool

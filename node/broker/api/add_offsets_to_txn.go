@@ -6,6 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
 )
 
 // addOffsetsToTxn adds a group's offsets to a transaction. A producer may send this before any client has looked for
@@ -17,12 +19,12 @@ func (b *Broker) addOffsetsToTxn(ctx context.Context, req *kmsg.AddOffsetsToTxnR
 	return b.Transactions.AddOffsetsToTxn(ctx, req)
 }
 
-func guardAddOffsets(a requester, req *kmsg.AddOffsetsToTxnRequest, serve func() *kmsg.AddOffsetsToTxnResponse) *kmsg.AddOffsetsToTxnResponse {
+func guardAddOffsets(a guard.Requester, req *kmsg.AddOffsetsToTxnRequest, serve func() *kmsg.AddOffsetsToTxnResponse) *kmsg.AddOffsetsToTxnResponse {
 	switch {
-	case !a.mayTransaction(toWrite, req.TransactionalID):
-		return denied[*kmsg.AddOffsetsToTxnResponse](req, transactionDenied)
-	case !a.mayGroup(toRead, req.Group):
-		return denied[*kmsg.AddOffsetsToTxnResponse](req, groupDenied)
+	case !a.MayTransaction(toWrite, req.TransactionalID):
+		return refusal.Response[*kmsg.AddOffsetsToTxnResponse](req, transactionDenied)
+	case !a.MayGroup(toRead, req.Group):
+		return refusal.Response[*kmsg.AddOffsetsToTxnResponse](req, groupDenied)
 	}
 	return serve()
 }

@@ -3,19 +3,22 @@ package api
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
 )
 
 // guardAddPartitions adds all topics or none. From version 4 on, only brokers send this request, on behalf of
 // producers.
-func guardAddPartitions(a requester, req *kmsg.AddPartitionsToTxnRequest, serve func() *kmsg.AddPartitionsToTxnResponse) *kmsg.AddPartitionsToTxnResponse {
+func guardAddPartitions(a guard.Requester, req *kmsg.AddPartitionsToTxnRequest, serve func() *kmsg.AddPartitionsToTxnResponse) *kmsg.AddPartitionsToTxnResponse {
 	if req.Version >= 4 {
-		if a.mayCluster(toActForCluster) {
+		if a.MayCluster(toActForCluster) {
 			return serve()
 		}
-		return denied[*kmsg.AddPartitionsToTxnResponse](req, clusterDenied)
+		return refusal.Response[*kmsg.AddPartitionsToTxnResponse](req, clusterDenied)
 	}
-	known := a.mayTransaction(toWrite, req.TransactionalID)
-	_, no := split(req.Topics, func(t *kmsg.AddPartitionsToTxnRequestTopic) bool { return a.mayTopic(toWrite, t.Topic) })
+	known := a.MayTransaction(toWrite, req.TransactionalID)
+	_, no := guard.Split(req.Topics, func(t *kmsg.AddPartitionsToTxnRequestTopic) bool { return a.MayTopic(toWrite, t.Topic) })
 	if known && len(no) == 0 {
 		return serve()
 	}
@@ -25,7 +28,7 @@ func guardAddPartitions(a requester, req *kmsg.AddPartitionsToTxnRequest, serve 
 		switch {
 		case !known:
 			code = transactionDenied
-		case !a.mayTopic(toWrite, t.Topic):
+		case !a.MayTopic(toWrite, t.Topic):
 			code = topicDenied
 		}
 		topic := kmsg.NewAddPartitionsToTxnResponseTopic()

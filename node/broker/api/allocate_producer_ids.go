@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/refusal"
 )
 
 // allocateProducerIDs serves AllocateProducerIds, version 0: the controller reserves a block of ids for the broker.
@@ -18,7 +19,7 @@ func (b *Broker) allocateProducerIDs(ctx context.Context, req *kmsg.AllocateProd
 		response.ProducerIDLen = state.ProducerIDBlock
 		response.ProducerIDStart, err = b.State.TakeProducerIDs(ctx, req.BrokerID)
 	}
-	response.ErrorCode = codeOf(err)
+	response.ErrorCode = refusal.Code(err)
 	return response
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/refusal"
 )
 
 // alterQuotas serves AlterClientQuotas, versions 0 and 1.
@@ -22,7 +23,7 @@ func (b *Broker) alterQuotas(ctx context.Context, req *kmsg.AlterClientQuotasReq
 		}
 		slices.SortFunc(answer.Entity, func(a, b kmsg.AlterClientQuotasResponseEntryEntity) int { return strings.Compare(a.Type, b.Type) }) // like Apache's brokers
 		err := b.alterQuota(ctx, e, entry.Ops, req.ValidateOnly)
-		answer.ErrorCode, answer.ErrorMessage = codeOf(err), textOf(err)
+		answer.ErrorCode, answer.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		resp.Entries = append(resp.Entries, answer)
 	}
 	return resp
@@ -54,15 +55,4 @@ func (b *Broker) alterQuota(ctx context.Context, e quotaEntity, ops []kmsg.Alter
 		return nil
 	})
 	return err
-}
-
-func refuseAlterQuotas(req *kmsg.AlterClientQuotasRequest, resp *kmsg.AlterClientQuotasResponse) {
-	for _, e := range req.Entries {
-		entry := kmsg.NewAlterClientQuotasResponseEntry()
-		entry.ErrorCode = clusterDenied
-		for _, part := range e.Entity {
-			entry.Entity = append(entry.Entity, kmsg.AlterClientQuotasResponseEntryEntity{Type: part.Type, Name: part.Name})
-		}
-		resp.Entries = append(resp.Entries, entry)
-	}
 }

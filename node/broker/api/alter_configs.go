@@ -7,6 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // alterConfigs serves AlterConfigs, versions 0 to 2. Configurations that the request does not list return to their
@@ -14,7 +17,7 @@ import (
 func (b *Broker) alterConfigs(ctx context.Context, req *kmsg.AlterConfigsRequest) *kmsg.AlterConfigsResponse {
 	response := kmsg.NewPtrAlterConfigsResponse()
 	response.Resources = make([]kmsg.AlterConfigsResponseResource, len(req.Resources))
-	each(len(req.Resources), func(i int) {
+	respond.InParallel(len(req.Resources), func(i int) {
 		r, answer := req.Resources[i], &response.Resources[i]
 		err := onlyOnce(i, len(req.Resources), func(j int) entity { return entity{req.Resources[j].ResourceType, req.Resources[j].ResourceName} })
 		if err == nil {
@@ -23,7 +26,7 @@ func (b *Broker) alterConfigs(ctx context.Context, req *kmsg.AlterConfigsRequest
 			})
 		}
 		answer.ResourceType, answer.ResourceName = r.ResourceType, r.ResourceName
-		answer.ErrorCode, answer.ErrorMessage = codeOf(err), textOf(err)
+		answer.ErrorCode, answer.ErrorMessage = refusal.Code(err), refusal.Text(err)
 	})
 	return response
 }
@@ -32,10 +35,10 @@ func replaced(configs []kmsg.AlterConfigsRequestResourceConfig) (map[string]stri
 	next := map[string]string{}
 	for _, c := range configs {
 		if _, twice := next[c.Name]; twice {
-			return nil, Refuse(kerr.InvalidRequest, "%s occurs more than once", c.Name)
+			return nil, refusal.New(kerr.InvalidRequest, "%s occurs more than once", c.Name)
 		}
 		if c.Value == nil {
-			return nil, Refuse(kerr.InvalidRequest, "null value not supported for %s", c.Name)
+			return nil, refusal.New(kerr.InvalidRequest, "null value not supported for %s", c.Name)
 		}
 		next[c.Name] = *c.Value
 	}
@@ -46,26 +49,10 @@ func replaced(configs []kmsg.AlterConfigsRequestResourceConfig) (map[string]stri
 func onlyOnce(i, n int, at func(int) entity) error {
 	for j := range n {
 		if j != i && at(j) == at(i) {
-			return Refuse(kerr.InvalidRequest, "each resource must appear at most once")
+			return refusal.New(kerr.InvalidRequest, "each resource must appear at most once")
 		}
 	}
 	return nil
-}
-
-func guardAlterConfigs(a requester, req *kmsg.AlterConfigsRequest, serve func() *kmsg.AlterConfigsResponse) *kmsg.AlterConfigsResponse {
-	yes, no := split(req.Resources, func(r *kmsg.AlterConfigsRequestResource) bool {
-		may, _ := a.configs(toAlterConfigs, r.ResourceType, r.ResourceName)
-		return may
-	})
-	req.Resources = yes
-	resp := serve()
-	for _, r := range no {
-		answer := kmsg.NewAlterConfigsResponseResource()
-		answer.ResourceType, answer.ResourceName = r.ResourceType, r.ResourceName
-		_, answer.ErrorCode = a.configs(toAlterConfigs, r.ResourceType, r.ResourceName)
-		resp.Resources = append(resp.Resources, answer)
-	}
-	return resp
 }
 
 // thenRetire ends the connections of removed listeners after the request is answered, because the request may have

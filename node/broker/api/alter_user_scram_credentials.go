@@ -10,6 +10,7 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/refusal"
 )
 
 // alterScram serves AlterUserScramCredentials, version 0, on the controller. The changes of one user are made
@@ -27,16 +28,8 @@ func (b *Broker) alterScram(ctx context.Context, req *kmsg.AlterUserSCRAMCredent
 		if err == nil {
 			err = b.Entities.Change(ctx, "users/"+layout.Sanitize(user), changes[user].Apply)
 		}
-		result.ErrorCode, result.ErrorMessage = codeOf(err), textOf(err)
+		result.ErrorCode, result.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		resp.Results = append(resp.Results, result)
 	}
 	return resp
-}
-
-func refuseAlterScram(req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUserSCRAMCredentialsResponse) {
-	for user := range check.SCRAM(req) {
-		result := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
-		result.User, result.ErrorCode = user, clusterDenied
-		resp.Results = append(resp.Results, result)
-	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/wire"
 )
 
@@ -15,7 +16,7 @@ type handler func(context.Context, *wire.Request) kmsg.Response
 // api is a row of the table of requests.
 type api struct {
 	answer handler
-	guard  guard // nil if the handler checks the rules itself, or nothing needs a check
+	guard  guard.Guard // nil if the handler checks the rules itself, or nothing needs a check
 }
 
 // apis returns the table of all supported requests; requests without a row are not advertised. Handlers that use
@@ -29,78 +30,78 @@ func (b *Broker) apis() map[kmsg.Key]api {
 		// records
 		kmsg.Produce:              {b.produce, guardProduce},
 		kmsg.Fetch:                {b.fetch, nil},
-		kmsg.ListOffsets:          {on(b.Replicas.ListOffsets), guarded(guardListOffsets)},
-		kmsg.DeleteRecords:        {on(b.deleteRecords), guarded(guardDeleteRecords)},
-		kmsg.OffsetForLeaderEpoch: {on(b.Replicas.OffsetForLeaderEpoch), guarded(guardOffsetForLeaderEpoch)},
-		kmsg.DescribeProducers:    {on(b.Replicas.DescribeProducers), guarded(guardDescribeProducers)},
+		kmsg.ListOffsets:          {on(b.Replicas.ListOffsets), guard.Typed(guardListOffsets)},
+		kmsg.DeleteRecords:        {on(b.deleteRecords), guard.Typed(guardDeleteRecords)},
+		kmsg.OffsetForLeaderEpoch: {on(b.Replicas.OffsetForLeaderEpoch), guard.Typed(guardOffsetForLeaderEpoch)},
+		kmsg.DescribeProducers:    {on(b.Replicas.DescribeProducers), guard.Typed(guardDescribeProducers)},
 
 		// the cluster and its topics
 		kmsg.Metadata:                   {onFrom(b.metadata), nil},
 		kmsg.DescribeCluster:            {onFrom(b.describeCluster), nil},
-		kmsg.CreateTopics:               {on(b.createTopics), guarded(guardCreateTopics)},
+		kmsg.CreateTopics:               {on(b.createTopics), guard.CreateTopics},
 		kmsg.DeleteTopics:               {onFrom(b.deleteTopics), nil},
-		kmsg.CreatePartitions:           {on(b.createPartitions), guarded(guardCreatePartitions)},
-		kmsg.ElectLeaders:               {on(b.Controller.ElectLeaders), forCluster(toAlter)},
-		kmsg.AlterPartitionAssignments:  {on(b.Controller.AlterPartitionAssignments), forCluster(toAlter)},
-		kmsg.ListPartitionReassignments: {on(b.Controller.ListPartitionReassignments), forCluster(toDescribe)},
-		kmsg.AlterReplicaLogDirs:        {on(b.Replicas.AlterReplicaLogDirs), forClusterEach(toAlter, refuseAlterReplicaLogDirs)},
-		kmsg.DescribeLogDirs:            {on(b.Replicas.DescribeLogDirs), forCluster(toDescribe)},
-		kmsg.UpdateFeatures:             {on(b.updateFeatures), forCluster(toAlter)},
+		kmsg.CreatePartitions:           {on(b.createPartitions), guard.CreatePartitions},
+		kmsg.ElectLeaders:               {on(b.Controller.ElectLeaders), guard.Cluster(toAlter)},
+		kmsg.AlterPartitionAssignments:  {on(b.Controller.AlterPartitionAssignments), guard.Cluster(toAlter)},
+		kmsg.ListPartitionReassignments: {on(b.Controller.ListPartitionReassignments), guard.Cluster(toDescribe)},
+		kmsg.AlterReplicaLogDirs:        {on(b.Replicas.AlterReplicaLogDirs), guard.ClusterEach(toAlter, refuseAlterReplicaLogDirs)},
+		kmsg.DescribeLogDirs:            {on(b.Replicas.DescribeLogDirs), guard.Cluster(toDescribe)},
+		kmsg.UpdateFeatures:             {on(b.updateFeatures), guard.Cluster(toAlter)},
 
 		// configurations
-		kmsg.DescribeConfigs:         {on(b.describeConfigs), guarded(guardDescribeConfigs)},
-		kmsg.AlterConfigs:            {b.thenRetire(on(b.alterConfigs)), guarded(guardAlterConfigs)},
-		kmsg.IncrementalAlterConfigs: {b.thenRetire(on(b.incrementalAlterConfigs)), guarded(guardIncrementalAlterConfigs)},
+		kmsg.DescribeConfigs:         {on(b.describeConfigs), guard.DescribeConfigs},
+		kmsg.AlterConfigs:            {b.thenRetire(on(b.alterConfigs)), guard.AlterConfigs},
+		kmsg.IncrementalAlterConfigs: {b.thenRetire(on(b.incrementalAlterConfigs)), guard.IncrementalAlterConfigs},
 
 		// users and permissions
-		kmsg.DescribeACLs:                 {on(b.describeACLs), forCluster(toDescribe)},
-		kmsg.CreateACLs:                   {on(b.createACLs), forClusterEach(toAlter, refuseCreateACLs)},
-		kmsg.DeleteACLs:                   {on(b.deleteACLs), forClusterEach(toAlter, refuseDeleteACLs)},
-		kmsg.DescribeClientQuotas:         {on(b.describeQuotas), forCluster(toDescribeConfigs)},
-		kmsg.AlterClientQuotas:            {on(b.alterQuotas), forClusterEach(toAlterConfigs, refuseAlterQuotas)},
-		kmsg.DescribeUserSCRAMCredentials: {on(b.describeScram), forCluster(toDescribe)},
-		kmsg.AlterUserSCRAMCredentials:    {on(b.alterScram), forClusterEach(toAlter, refuseAlterScram)},
+		kmsg.DescribeACLs:                 {on(b.describeACLs), guard.Cluster(toDescribe)},
+		kmsg.CreateACLs:                   {on(b.createACLs), guard.CreateACLs},
+		kmsg.DeleteACLs:                   {on(b.deleteACLs), guard.DeleteACLs},
+		kmsg.DescribeClientQuotas:         {on(b.describeQuotas), guard.Cluster(toDescribeConfigs)},
+		kmsg.AlterClientQuotas:            {on(b.alterQuotas), guard.AlterQuotas},
+		kmsg.DescribeUserSCRAMCredentials: {on(b.describeScram), guard.Cluster(toDescribe)},
+		kmsg.AlterUserSCRAMCredentials:    {on(b.alterScram), guard.AlterSCRAM},
 		kmsg.CreateDelegationToken:        {onFrom(b.createToken), nil},
 		kmsg.RenewDelegationToken:         {onFrom(b.renewToken), nil},
 		kmsg.ExpireDelegationToken:        {onFrom(b.expireToken), nil},
 		kmsg.DescribeDelegationToken:      {onFrom(b.describeTokens), nil},
 
 		// groups
-		kmsg.FindCoordinator:        {onFrom(b.findCoordinator), guarded(guardFindCoordinator)},
-		kmsg.JoinGroup:              {onGroup(b.Groups.JoinGroup), guarded(guardJoinGroup)},
-		kmsg.SyncGroup:              {onGroup(b.Groups.SyncGroup), guarded(guardSyncGroup)},
-		kmsg.Heartbeat:              {onGroup(b.Groups.Heartbeat), guarded(guardHeartbeat)},
-		kmsg.LeaveGroup:             {onGroup(b.Groups.LeaveGroup), guarded(guardLeaveGroup)},
-		kmsg.OffsetCommit:           {onGroup(b.Groups.OffsetCommit), guarded(guardOffsetCommit)},
-		kmsg.OffsetFetch:            {onGroup(b.Groups.OffsetFetch), guarded(guardOffsetFetch)},
-		kmsg.OffsetDelete:           {onGroup(b.Groups.OffsetDelete), guarded(guardOffsetDelete)},
-		kmsg.DescribeGroups:         {onFrom(b.describeGroups), guarded(guardDescribeGroups)},
-		kmsg.ListGroups:             {onGroup(b.Groups.ListGroups), guarded(guardListGroups)},
-		kmsg.DeleteGroups:           {onGroup(b.Groups.DeleteGroups), guarded(guardDeleteGroups)},
-		kmsg.ConsumerGroupHeartbeat: {onFrom(b.consumerGroupHeartbeat), guarded(guardConsumerGroupHeartbeat)},
-		kmsg.ConsumerGroupDescribe:  {onFrom(b.consumerGroupDescribe), guarded(guardConsumerGroupDescribe)},
+		kmsg.FindCoordinator:        {onFrom(b.findCoordinator), guard.Typed(guardFindCoordinator)},
+		kmsg.JoinGroup:              {onGroup(b.Groups.JoinGroup), guard.Typed(guardJoinGroup)},
+		kmsg.SyncGroup:              {onGroup(b.Groups.SyncGroup), guard.Typed(guardSyncGroup)},
+		kmsg.Heartbeat:              {onGroup(b.Groups.Heartbeat), guard.Typed(guardHeartbeat)},
+		kmsg.LeaveGroup:             {onGroup(b.Groups.LeaveGroup), guard.Typed(guardLeaveGroup)},
+		kmsg.OffsetCommit:           {onGroup(b.Groups.OffsetCommit), guard.Typed(guardOffsetCommit)},
+		kmsg.OffsetFetch:            {onGroup(b.Groups.OffsetFetch), guard.Typed(guardOffsetFetch)},
+		kmsg.OffsetDelete:           {onGroup(b.Groups.OffsetDelete), guard.Typed(guardOffsetDelete)},
+		kmsg.DescribeGroups:         {onFrom(b.describeGroups), guard.Typed(guardDescribeGroups)},
+		kmsg.ListGroups:             {onGroup(b.Groups.ListGroups), guard.Typed(guardListGroups)},
+		kmsg.DeleteGroups:           {onGroup(b.Groups.DeleteGroups), guard.Typed(guardDeleteGroups)},
+		kmsg.ConsumerGroupHeartbeat: {onFrom(b.consumerGroupHeartbeat), guard.Typed(guardConsumerGroupHeartbeat)},
+		kmsg.ConsumerGroupDescribe:  {onFrom(b.consumerGroupDescribe), guard.Typed(guardConsumerGroupDescribe)},
 
 		// transactions
-		kmsg.InitProducerID:       {on(b.Transactions.InitProducerID), guarded(guardInitProducerID)},
-		kmsg.AddPartitionsToTxn:   {on(b.Transactions.AddPartitionsToTxn), guarded(guardAddPartitions)},
-		kmsg.AddOffsetsToTxn:      {on(b.addOffsetsToTxn), guarded(guardAddOffsets)},
-		kmsg.TxnOffsetCommit:      {onGroup(b.Groups.TxnOffsetCommit), guarded(guardTxnOffsetCommit)},
-		kmsg.EndTxn:               {on(b.Transactions.EndTxn), guarded(guardEndTxn)},
-		kmsg.DescribeTransactions: {on(b.Transactions.DescribeTransactions), guarded(guardDescribeTransactions)},
-		kmsg.ListTransactions:     {on(b.Transactions.ListTransactions), guarded(guardListTransactions)},
+		kmsg.InitProducerID:       {on(b.Transactions.InitProducerID), guard.Typed(guardInitProducerID)},
+		kmsg.AddPartitionsToTxn:   {on(b.Transactions.AddPartitionsToTxn), guard.Typed(guardAddPartitions)},
+		kmsg.AddOffsetsToTxn:      {on(b.addOffsetsToTxn), guard.Typed(guardAddOffsets)},
+		kmsg.TxnOffsetCommit:      {onGroup(b.Groups.TxnOffsetCommit), guard.Typed(guardTxnOffsetCommit)},
+		kmsg.EndTxn:               {on(b.Transactions.EndTxn), guard.Typed(guardEndTxn)},
+		kmsg.DescribeTransactions: {on(b.Transactions.DescribeTransactions), guard.Typed(guardDescribeTransactions)},
+		kmsg.ListTransactions:     {on(b.Transactions.ListTransactions), guard.Typed(guardListTransactions)},
 
 		// between brokers
-		kmsg.LeaderAndISR:        {on(b.leaderAndISR), forCluster(toActForCluster)},
-		kmsg.StopReplica:         {on(b.Replicas.StopReplica), forCluster(toActForCluster)},
-		kmsg.UpdateMetadata:      {on(b.updateMetadata), forCluster(toActForCluster)},
-		kmsg.ControlledShutdown:  {on(b.Controller.ControlledShutdown), forCluster(toActForCluster)},
-		kmsg.WriteTxnMarkers:     {on(b.Replicas.WriteTxnMarkers), guarded(guardMarkers)},
-		kmsg.AlterPartition:      {on(b.Controller.AlterPartition), forCluster(toActForCluster)},
-		kmsg.AllocateProducerIDs: {on(b.allocateProducerIDs), forCluster(toActForCluster)},
+		kmsg.LeaderAndISR:        {on(b.leaderAndISR), guard.Cluster(toActForCluster)},
+		kmsg.StopReplica:         {on(b.Replicas.StopReplica), guard.Cluster(toActForCluster)},
+		kmsg.UpdateMetadata:      {on(b.updateMetadata), guard.Cluster(toActForCluster)},
+		kmsg.ControlledShutdown:  {on(b.Controller.ControlledShutdown), guard.Cluster(toActForCluster)},
+		kmsg.WriteTxnMarkers:     {on(b.Replicas.WriteTxnMarkers), guard.Typed(guardMarkers)},
+		kmsg.AlterPartition:      {on(b.Controller.AlterPartition), guard.Cluster(toActForCluster)},
+		kmsg.AllocateProducerIDs: {on(b.allocateProducerIDs), guard.Cluster(toActForCluster)},
 	}
 	if b.Image != nil {
 		maps.Copy(all, b.shareAPIs())
-		all[kmsg.ListConfigResources] = api{on(b.listConfigResources), forCluster(toDescribeConfigs)}
+		all[kmsg.ListConfigResources] = api{on(b.listConfigResources), guard.Cluster(toDescribeConfigs)}
 		all[kmsg.DescribeTopicPartitions] = api{onFrom(b.describeTopicPartitions), nil}
 	}
 	return all
@@ -119,10 +120,12 @@ var betweenBrokers = map[kmsg.Key]bool{
 func (b *Broker) handle() map[int16]handler {
 	handlers := map[int16]handler{}
 	for key, api := range b.apis() {
-		if api.guard != nil && (b.ACLs != nil || betweenBrokers[key]) {
-			api.answer = api.guard(b, api.answer)
-		}
 		handlers[int16(key)] = api.answer
+		if api.guard != nil && (b.ACLs != nil || betweenBrokers[key]) {
+			handlers[int16(key)] = func(ctx context.Context, r *wire.Request) kmsg.Response {
+				return api.guard(b.requester(r), r, func() kmsg.Response { return api.answer(ctx, r) })
+			}
+		}
 	}
 	if b.Forward != nil {
 		b.forward(handlers)

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/node/broker/state"
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/settings"
 )
 
@@ -55,7 +56,7 @@ func (b *Broker) mayChange(e entity) error {
 			return err
 		}
 		if b.Cache.Current().Topics[e.name] == nil {
-			return Refuse(kerr.UnknownTopicOrPartition, "there is no topic %s", e.name)
+			return refusal.New(kerr.UnknownTopicOrPartition, "there is no topic %s", e.name)
 		}
 		return nil
 	case kmsg.ConfigResourceTypeBroker:
@@ -64,13 +65,13 @@ func (b *Broker) mayChange(e entity) error {
 		}
 		return b.isOwnName(e.name)
 	}
-	return Refuse(kerr.InvalidRequest, "only topics and brokers have configurations that can be changed this way, not resource type %v", e.kind)
+	return refusal.New(kerr.InvalidRequest, "only topics and brokers have configurations that can be changed this way, not resource type %v", e.kind)
 }
 
 // isOwnName returns an error for a change meant for another broker.
 func (b *Broker) isOwnName(name string) error {
 	if name != strconv.Itoa(int(b.Settings.BrokerID)) {
-		return Refuse(kerr.InvalidRequest, "unexpected broker id, expected %d or an empty string, but received %s", b.Settings.BrokerID, name)
+		return refusal.New(kerr.InvalidRequest, "unexpected broker id, expected %d or an empty string, but received %s", b.Settings.BrokerID, name)
 	}
 	return nil
 }

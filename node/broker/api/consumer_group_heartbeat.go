@@ -6,22 +6,24 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
 // consumerGroupHeartbeat serves ConsumerGroupHeartbeat, versions 0 to 1. A regular expression matches only the topics that
 // the sender may describe.
 func (b *Broker) consumerGroupHeartbeat(_ context.Context, r *wire.Request, req *kmsg.ConsumerGroupHeartbeatRequest) *kmsg.ConsumerGroupHeartbeatResponse {
-	a := b.requester(r).withoutLog()
-	return b.Groups.ConsumerGroupHeartbeat(r.ClientID, "/"+r.Conn.Host(), req, func(topic string) bool { return a.mayTopic(toDescribe, topic) })
+	a := b.requester(r).WithoutLog()
+	return b.Groups.ConsumerGroupHeartbeat(r.ClientID, "/"+r.Conn.Host(), req, func(topic string) bool { return a.MayTopic(toDescribe, topic) })
 }
 
-func guardConsumerGroupHeartbeat(a requester, req *kmsg.ConsumerGroupHeartbeatRequest, serve func() *kmsg.ConsumerGroupHeartbeatResponse) *kmsg.ConsumerGroupHeartbeatResponse {
-	if !a.mayGroup(toRead, req.Group) {
-		return denied[*kmsg.ConsumerGroupHeartbeatResponse](req, groupDenied)
+func guardConsumerGroupHeartbeat(a guard.Requester, req *kmsg.ConsumerGroupHeartbeatRequest, serve func() *kmsg.ConsumerGroupHeartbeatResponse) *kmsg.ConsumerGroupHeartbeatResponse {
+	if !a.MayGroup(toRead, req.Group) {
+		return refusal.Response[*kmsg.ConsumerGroupHeartbeatResponse](req, groupDenied)
 	}
-	if slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !a.mayTopic(toDescribe, topic) }) {
-		return denied[*kmsg.ConsumerGroupHeartbeatResponse](req, topicDenied)
+	if slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !a.MayTopic(toDescribe, topic) }) {
+		return refusal.Response[*kmsg.ConsumerGroupHeartbeatResponse](req, topicDenied)
 	}
 	return serve()
 }
@@ -34,7 +36,7 @@ func (b *Broker) consumerGroupDescribe(_ context.Context, r *wire.Request, req *
 		a := b.requester(r)
 		for i := range resp.Groups {
 			if g := &resp.Groups[i]; g.ErrorCode == 0 {
-				g.AuthorizedOperations = a.groupOperations(g.Group)
+				g.AuthorizedOperations = a.GroupOperations(g.Group)
 			}
 		}
 	}
@@ -42,12 +44,12 @@ func (b *Broker) consumerGroupDescribe(_ context.Context, r *wire.Request, req *
 }
 
 // guardConsumerGroupDescribe also hides the members of a group that reads topics which the sender may not describe.
-func guardConsumerGroupDescribe(a requester, req *kmsg.ConsumerGroupDescribeRequest, serve func() *kmsg.ConsumerGroupDescribeResponse) *kmsg.ConsumerGroupDescribeResponse {
-	yes, no := split(req.Groups, func(g *string) bool { return a.mayGroup(toDescribe, *g) })
+func guardConsumerGroupDescribe(a guard.Requester, req *kmsg.ConsumerGroupDescribeRequest, serve func() *kmsg.ConsumerGroupDescribeResponse) *kmsg.ConsumerGroupDescribeResponse {
+	yes, no := guard.Split(req.Groups, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
 	req.Groups = yes
 	resp := serve()
 	for i := range resp.Groups {
-		if g := &resp.Groups[i]; slices.ContainsFunc(g.Members, func(m kmsg.ConsumerGroupDescribeResponseGroupMember) bool { return !a.mayDescribeAll(m) }) {
+		if g := &resp.Groups[i]; slices.ContainsFunc(g.Members, func(m kmsg.ConsumerGroupDescribeResponseGroupMember) bool { return !mayDescribeAll(a, m) }) {
 			hidden := kmsg.NewConsumerGroupDescribeResponseGroup()
 			hidden.Group, hidden.ErrorCode = g.Group, topicDenied
 			*g = hidden
@@ -62,12 +64,12 @@ func guardConsumerGroupDescribe(a requester, req *kmsg.ConsumerGroupDescribeRequ
 }
 
 // mayDescribeAll reports whether the sender may describe all topics of a member.
-func (a requester) mayDescribeAll(m kmsg.ConsumerGroupDescribeResponseGroupMember) bool {
+func mayDescribeAll(a guard.Requester, m kmsg.ConsumerGroupDescribeResponseGroupMember) bool {
 	topics := slices.Clone(m.SubscribedTopics)
 	for _, assigned := range [][]kmsg.AssignmentTopicPartition{m.Assignment.TopicPartitions, m.TargetAssignment.TopicPartitions} {
 		for _, t := range assigned {
 			topics = append(topics, t.Topic)
 		}
 	}
-	return !slices.ContainsFunc(topics, func(topic string) bool { return !a.mayTopic(toDescribe, topic) })
+	return !slices.ContainsFunc(topics, func(topic string) bool { return !a.MayTopic(toDescribe, topic) })
 }

@@ -10,6 +10,8 @@ import (
 
 	"kdrill/node/kafka/authorizer"
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // createACLs serves CreateAcls, versions 0 to 3.
@@ -40,7 +42,7 @@ func (b *Broker) createACLs(ctx context.Context, req *kmsg.CreateACLsRequest) *k
 	}
 	for _, err := range errs {
 		result := kmsg.NewCreateACLsResponseResult()
-		result.ErrorCode, result.ErrorMessage = codeOf(err), textOf(err)
+		result.ErrorCode, result.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		resp.Results = append(resp.Results, result)
 	}
 	return resp
@@ -50,17 +52,9 @@ func (b *Broker) createACLs(ctx context.Context, req *kmsg.CreateACLsRequest) *k
 func (b *Broker) checkACL(on authorizer.Resource, c kmsg.CreateACLsRequestCreation) error {
 	switch {
 	case b.ACLs == nil:
-		return errNoAuthorizer
+		return respond.ErrNoAuthorizer
 	case strings.ContainsAny(on.Name, "/\x00") || on.Name == "." || on.Name == "..":
-		return Refuse(kerr.InvalidRequest, "%q cannot be the name of a znode", on.Name)
+		return refusal.New(kerr.InvalidRequest, "%q cannot be the name of a znode", on.Name)
 	}
 	return check.ACL(c)
-}
-
-func refuseCreateACLs(req *kmsg.CreateACLsRequest, resp *kmsg.CreateACLsResponse) {
-	for range req.Creations {
-		result := kmsg.NewCreateACLsResponseResult()
-		result.ErrorCode = clusterDenied
-		resp.Results = append(resp.Results, result)
-	}
 }

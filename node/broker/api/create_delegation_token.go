@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/token"
 	"kdrill/node/kafka/wire"
 )
@@ -52,7 +53,7 @@ func (b *Broker) tokenRefusal(r *wire.Request) error {
 	}
 	owner, notUser := ownerOf(r, req), func(p kmsg.CreateDelegationTokenRequestRenewer) bool { return p.PrincipalType != token.User }
 	switch {
-	case owner != principalOf(r) && !b.requester(r).may(kmsg.ACLOperationCreateTokens, kmsg.ACLResourceTypeUser, owner.String()):
+	case owner != principalOf(r) && !b.requester(r).May(kmsg.ACLOperationCreateTokens, kmsg.ACLResourceTypeUser, owner.String()):
 		return kerr.DelegationTokenAuthorizationFailed
 	case slices.ContainsFunc(req.Renewers, notUser):
 		return kerr.InvalidPrincipalType
@@ -83,7 +84,7 @@ func (b *Broker) createToken(ctx context.Context, r *wire.Request, req *kmsg.Cre
 	resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = blank.Requester.Type, blank.Requester.Name
 	made, err := b.makeToken(ctx, r, blank, req.MaxLifetimeMillis)
 	if err != nil {
-		resp.ErrorCode, resp.HMAC = codeOf(err), []byte{}
+		resp.ErrorCode, resp.HMAC = refusal.Code(err), []byte{}
 		resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = -1, -1, -1
 		return resp
 	}

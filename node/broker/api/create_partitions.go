@@ -15,6 +15,8 @@ import (
 	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/placement"
 	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // createPartitions serves CreatePartitions, versions 0 to 3, on the controller. It answers when the new partitions have
@@ -28,7 +30,7 @@ func (b *Broker) createPartitions(ctx context.Context, req *kmsg.CreatePartition
 		count[t.Topic]++
 	}
 	response.Topics = make([]kmsg.CreatePartitionsResponseTopic, len(req.Topics))
-	each(len(req.Topics), func(i int) {
+	respond.InParallel(len(req.Topics), func(i int) {
 		t, answer := req.Topics[i], &response.Topics[i]
 		answer.Topic = t.Topic
 		var err error
@@ -36,11 +38,11 @@ func (b *Broker) createPartitions(ctx context.Context, req *kmsg.CreatePartition
 		case !b.Controller.Active():
 			err = kerr.NotController
 		case count[t.Topic] > 1:
-			err = Refuse(kerr.InvalidRequest, "topic %s occurs %d times", t.Topic, count[t.Topic])
+			err = refusal.New(kerr.InvalidRequest, "topic %s occurs %d times", t.Topic, count[t.Topic])
 		default:
 			err = b.addPartitions(ctx, t, req.ValidateOnly)
 		}
-		answer.ErrorCode, answer.ErrorMessage = codeOf(err), textOf(err)
+		answer.ErrorCode, answer.ErrorMessage = refusal.Code(err), refusal.Text(err)
 	})
 	for i := range response.Topics {
 		t := &response.Topics[i]
@@ -48,8 +50,8 @@ func (b *Broker) createPartitions(ctx context.Context, req *kmsg.CreatePartition
 			continue
 		}
 		if b.waitForLeaders(limit, t.Topic, int(req.Topics[i].Count)) != nil {
-			err := Refuse(kerr.RequestTimedOut, "partitions were added to %s, but not all have a leader yet", t.Topic)
-			t.ErrorCode, t.ErrorMessage = codeOf(err), textOf(err)
+			err := refusal.New(kerr.RequestTimedOut, "partitions were added to %s, but not all have a leader yet", t.Topic)
+			t.ErrorCode, t.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		}
 	}
 	return response
@@ -61,12 +63,12 @@ func (b *Broker) addPartitions(ctx context.Context, t kmsg.CreatePartitionsReque
 	}
 	assignment, version, err := b.State.Assignment(ctx, t.Topic)
 	if errors.Is(err, state.ErrMissing) {
-		return Refuse(kerr.UnknownTopicOrPartition, "there is no topic %s", t.Topic)
+		return refusal.New(kerr.UnknownTopicOrPartition, "there is no topic %s", t.Topic)
 	} else if err != nil {
 		return err
 	}
 	if len(assignment.Adding) > 0 || len(assignment.Removing) > 0 {
-		return Refuse(kerr.ReassignmentInProgress, "topic %s is being reassigned", t.Topic)
+		return refusal.New(kerr.ReassignmentInProgress, "topic %s is being reassigned", t.Topic)
 	}
 	live, err := b.State.Brokers(ctx)
 	if err != nil {
@@ -89,14 +91,4 @@ func (b *Broker) addPartitions(ctx context.Context, t kmsg.CreatePartitionsReque
 	}
 	b.Log.Info("partitions added", "topic", t.Topic, "partitions", t.Count)
 	return nil
-}
-
-func guardCreatePartitions(a requester, req *kmsg.CreatePartitionsRequest, serve func() *kmsg.CreatePartitionsResponse) *kmsg.CreatePartitionsResponse {
-	yes, no := split(req.Topics, func(t *kmsg.CreatePartitionsRequestTopic) bool { return a.mayTopic(toAlter, t.Topic) })
-	req.Topics = yes
-	resp := serve()
-	for _, t := range no {
-		resp.Topics = append(resp.Topics, kmsg.CreatePartitionsResponseTopic{Topic: t.Topic, ErrorCode: topicDenied})
-	}
-	return resp
 }

@@ -15,6 +15,8 @@ import (
 	"kdrill/node/broker/state"
 	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // newTopic is a topic to be created.
@@ -54,11 +56,11 @@ func (b *Broker) createEach(ctx context.Context, req *kmsg.CreateTopicsRequest) 
 		count[t.Topic]++
 	}
 	topics, errs := make([]newTopic, len(req.Topics)), make([]error, len(req.Topics))
-	each(len(req.Topics), func(i int) {
+	respond.InParallel(len(req.Topics), func(i int) {
 		t := req.Topics[i]
 		switch n := count[t.Topic]; {
 		case n > 1:
-			errs[i] = Refuse(kerr.InvalidRequest, "topic %s occurs %d times", t.Topic, n)
+			errs[i] = refusal.New(kerr.InvalidRequest, "topic %s occurs %d times", t.Topic, n)
 		case !b.Controller.Active():
 			errs[i] = kerr.NotController
 		default:
@@ -71,7 +73,7 @@ func (b *Broker) createEach(ctx context.Context, req *kmsg.CreateTopicsRequest) 
 // created returns the answer for one topic.
 func (b *Broker) created(name string, topic newTopic, err error) kmsg.CreateTopicsResponseTopic {
 	answer := kmsg.NewCreateTopicsResponseTopic()
-	answer.Topic, answer.ErrorCode, answer.ErrorMessage = name, codeOf(err), textOf(err)
+	answer.Topic, answer.ErrorCode, answer.ErrorMessage = name, refusal.Code(err), refusal.Text(err)
 	answer.NumPartitions, answer.ReplicationFactor = -1, -1
 	if err != nil {
 		return answer
@@ -90,7 +92,7 @@ func (b *Broker) awaitTopics(ctx context.Context, timeoutMillis int32, made map[
 	defer cancel()
 	for i, topic := range made {
 		if b.waitForLeaders(limit, topic.name, len(topic.replicas)) != nil {
-			err := Refuse(kerr.RequestTimedOut, "topic %s was created, but not every partition has a leader yet", topic.name)
+			err := refusal.New(kerr.RequestTimedOut, "topic %s was created, but not every partition has a leader yet", topic.name)
 			response.Topics[i] = b.created(topic.name, newTopic{}, err)
 		}
 	}
@@ -104,7 +106,7 @@ func (b *Broker) createTopic(ctx context.Context, t kmsg.CreateTopicsRequestTopi
 	}
 	for _, c := range t.Configs {
 		if c.Value == nil {
-			return topic, Refuse(kerr.InvalidConfig, "config %s has no value", c.Name)
+			return topic, refusal.New(kerr.InvalidConfig, "config %s has no value", c.Name)
 		}
 		topic.configs[c.Name] = *c.Value
 	}
@@ -134,11 +136,11 @@ func (b *Broker) checkNewName(ctx context.Context, name string) error {
 		return err
 	}
 	if name == check.MetadataTopic {
-		return Refuse(kerr.InvalidRequest, "%s is reserved for the log of the controllers", name)
+		return refusal.New(kerr.InvalidRequest, "%s is reserved for the log of the controllers", name)
 	}
 	cluster := b.Cache.Current()
 	if cluster.Topics[name] != nil {
-		return Refuse(kerr.TopicAlreadyExists, "Topic '%s' already exists.", name)
+		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", name)
 	}
 	if err := check.Collision(name, maps.Keys(cluster.Topics)); err != nil {
 		return err
@@ -148,7 +150,7 @@ func (b *Broker) checkNewName(ctx context.Context, name string) error {
 		return err
 	}
 	if deleting {
-		return Refuse(kerr.TopicAlreadyExists, "Topic '%s' is marked for deletion.", name) // Apache's words: clients wait when they read them
+		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' is marked for deletion.", name) // Apache's words: clients wait when they read them
 	}
 	return nil
 }
@@ -201,32 +203,11 @@ func configured(configs map[string]string) (list []kmsg.CreateTopicsRequestTopic
 	return list
 }
 
-// guardCreateTopics allows all topics to a user that may create any topic. Only users that may describe configurations
-// see those of the new topics.
-func guardCreateTopics(a requester, req *kmsg.CreateTopicsRequest, serve func() *kmsg.CreateTopicsResponse) *kmsg.CreateTopicsResponse {
-	all := a.withoutLog().mayCluster(toCreate)
-	yes, no := split(req.Topics, func(t *kmsg.CreateTopicsRequestTopic) bool { return all || a.mayTopic(toCreate, t.Topic) })
-	req.Topics = yes
-	resp := serve()
-	for i := range resp.Topics {
-		if t := &resp.Topics[i]; t.ErrorCode == 0 && !a.withoutLog().mayTopic(toDescribeConfigs, t.Topic) {
-			t.Configs, t.NumPartitions, t.ReplicationFactor, t.ConfigErrorCode = []kmsg.CreateTopicsResponseTopicConfig{}, -1, -1, topicDenied
-		}
-	}
-	for _, t := range no {
-		topic := kmsg.NewCreateTopicsResponseTopic()
-		topic.Topic, topic.ErrorCode, topic.NumPartitions, topic.ReplicationFactor = t.Topic, topicDenied, -1, -1
-		topic.ErrorMessage = kmsg.StringPtr("Authorization failed.")
-		resp.Topics = append(resp.Topics, topic)
-	}
-	return resp
-}
-
 func (b *Broker) writeTopic(ctx context.Context, t newTopic) error {
 	err := b.State.CreateTopic(ctx, t.name, layout.NewTopicAssignment(state.EncodeID(t.id), t.replicas), t.configs)
 	switch {
 	case errors.Is(err, state.ErrExists):
-		return Refuse(kerr.TopicAlreadyExists, "Topic '%s' already exists.", t.name)
+		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", t.name)
 	case err != nil:
 		return fmt.Errorf("create topic %s: %w", t.name, err)
 	}

@@ -6,6 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // deleteACLs serves DeleteAcls, versions 0 to 3.
@@ -17,8 +19,8 @@ func (b *Broker) deleteACLs(ctx context.Context, req *kmsg.DeleteACLsRequest) *k
 			Principal: q.Principal, Host: q.Host, Operation: q.Operation, Permission: q.PermissionType,
 		}
 		result := kmsg.NewDeleteACLsResponseResult()
-		err := checkFilter(b.ACLs.Current(), f)
-		result.ErrorCode, result.ErrorMessage = codeOf(err), textOf(err)
+		err := respond.CheckFilter(b.ACLs.Current(), f)
+		result.ErrorCode, result.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		if err == nil {
 			for _, l := range b.ACLs.Rules.Load().Select(f) {
 				result.MatchingACLs = append(result.MatchingACLs, b.deleteFrom(ctx, l.Resource, f)...)
@@ -47,16 +49,8 @@ func (b *Broker) deleteFrom(ctx context.Context, on authorizer.Resource, f autho
 		m := kmsg.NewDeleteACLsResponseResultMatchingACL()
 		m.ResourceType, m.ResourceName, m.ResourcePatternType = on.Type, on.Name, on.Pattern
 		m.Principal, m.Host, m.Operation, m.PermissionType = e.Principal, e.Host, e.Operation, e.Permission
-		m.ErrorCode, m.ErrorMessage = codeOf(err), textOf(err)
+		m.ErrorCode, m.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		deleted = append(deleted, m)
 	}
 	return deleted
-}
-
-func refuseDeleteACLs(req *kmsg.DeleteACLsRequest, resp *kmsg.DeleteACLsResponse) {
-	for range req.Filters {
-		result := kmsg.NewDeleteACLsResponseResult()
-		result.ErrorCode = clusterDenied
-		resp.Results = append(resp.Results, result)
-	}
 }

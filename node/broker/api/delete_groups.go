@@ -1,9 +1,13 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardDeleteGroups(a requester, req *kmsg.DeleteGroupsRequest, serve func() *kmsg.DeleteGroupsResponse) *kmsg.DeleteGroupsResponse {
-	yes, no := split(req.Groups, func(g *string) bool { return a.mayGroup(toDelete, *g) })
+	"kdrill/node/kafka/guard"
+)
+
+func guardDeleteGroups(a guard.Requester, req *kmsg.DeleteGroupsRequest, serve func() *kmsg.DeleteGroupsResponse) *kmsg.DeleteGroupsResponse {
+	yes, no := guard.Split(req.Groups, func(g *string) bool { return a.MayGroup(toDelete, *g) })
 	req.Groups = yes
 	resp := serve()
 	for _, g := range no {

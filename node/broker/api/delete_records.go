@@ -7,12 +7,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
+	"kdrill/node/kafka/guard"
 )
 
 // deleteRecords serves DeleteRecords, versions 0 to 2. It refuses internal topics, whose records belong to the
 // coordinators.
 func (b *Broker) deleteRecords(ctx context.Context, req *kmsg.DeleteRecordsRequest) *kmsg.DeleteRecordsResponse {
-	internal, others := split(req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return internaltopic.Is(t.Topic) })
+	internal, others := guard.Split(req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return internaltopic.Is(t.Topic) })
 	req.Topics = others
 	resp := b.Replicas.DeleteRecords(ctx, req)
 	for _, t := range internal {
@@ -28,8 +29,8 @@ func (b *Broker) deleteRecords(ctx context.Context, req *kmsg.DeleteRecordsReque
 	return resp
 }
 
-func guardDeleteRecords(a requester, req *kmsg.DeleteRecordsRequest, serve func() *kmsg.DeleteRecordsResponse) *kmsg.DeleteRecordsResponse {
-	yes, no := split(req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return a.mayTopic(toDelete, t.Topic) })
+func guardDeleteRecords(a guard.Requester, req *kmsg.DeleteRecordsRequest, serve func() *kmsg.DeleteRecordsResponse) *kmsg.DeleteRecordsResponse {
+	yes, no := guard.Split(req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return a.MayTopic(toDelete, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {

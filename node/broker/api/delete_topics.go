@@ -12,7 +12,10 @@ import (
 
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/state"
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 	"kdrill/node/kafka/wire"
 )
 
@@ -29,15 +32,15 @@ func (b *Broker) deleteTopics(ctx context.Context, r *wire.Request, req *kmsg.De
 	defer cancel()
 	ambiguous := namedTwice(asked)
 	response.Topics = make([]kmsg.DeleteTopicsResponseTopic, len(asked))
-	each(len(asked), func(i int) {
+	respond.InParallel(len(asked), func(i int) {
 		t, answer := asked[i], &response.Topics[i]
 		if ambiguous {
-			err := Refuse(kerr.InvalidRequest, "give either the name or the id of a topic, not both")
-			answer.Topic, answer.TopicID, answer.ErrorCode, answer.ErrorMessage = t.Topic, t.TopicID, codeOf(err), textOf(err)
+			err := refusal.New(kerr.InvalidRequest, "give either the name or the id of a topic, not both")
+			answer.Topic, answer.TopicID, answer.ErrorCode, answer.ErrorMessage = t.Topic, t.TopicID, refusal.Code(err), refusal.Text(err)
 			return
 		}
 		name, err := b.topicToDelete(req.Version, t)
-		denied, nameless := a.mayDelete(name)
+		denied, nameless := mayDelete(a, name)
 		if denied != nil && !errors.Is(err, kerr.NotController) && !errors.Is(err, kerr.UnknownTopicID) {
 			err = denied
 		}
@@ -54,7 +57,7 @@ func (b *Broker) deleteTopics(ctx context.Context, r *wire.Request, req *kmsg.De
 		if topic := b.Cache.Current().Topics[name]; topic != nil {
 			answer.TopicID = topic.ID
 		}
-		answer.ErrorCode, answer.ErrorMessage = codeOf(err), textOf(err)
+		answer.ErrorCode, answer.ErrorMessage = refusal.Code(err), refusal.Text(err)
 	})
 	for i := range response.Topics {
 		t := &response.Topics[i]
@@ -63,8 +66,8 @@ func (b *Broker) deleteTopics(ctx context.Context, r *wire.Request, req *kmsg.De
 		}
 		gone := func(c *metadata.Cluster) bool { return c.Topics[*t.Topic] == nil }
 		if b.Cache.Wait(limit, gone) != nil {
-			err := Refuse(kerr.RequestTimedOut, "topic %s is marked for deletion; it is deleted when all its brokers are alive", *t.Topic)
-			t.ErrorCode, t.ErrorMessage = codeOf(err), textOf(err)
+			err := refusal.New(kerr.RequestTimedOut, "topic %s is marked for deletion; it is deleted when all its brokers are alive", *t.Topic)
+			t.ErrorCode, t.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		}
 	}
 	return response
@@ -88,15 +91,15 @@ func (b *Broker) topicToDelete(version int16, t kmsg.DeleteTopicsRequestTopic) (
 		if version < 3 {
 			return name, kerr.InvalidRequest
 		}
-		return name, Refuse(kerr.TopicDeletionDisabled, "delete.topic.enable is false")
+		return name, refusal.New(kerr.TopicDeletionDisabled, "delete.topic.enable is false")
 	case t.Topic == nil:
 		name, ok := b.Cache.Current().TopicName(t.TopicID)
 		if !ok {
-			return "", Refuse(kerr.UnknownTopicID, "no topic has the id %s", state.EncodeID(t.TopicID))
+			return "", refusal.New(kerr.UnknownTopicID, "no topic has the id %s", state.EncodeID(t.TopicID))
 		}
 		return name, nil
 	case b.Cache.Current().Topics[name] == nil:
-		return name, Refuse(kerr.UnknownTopicOrPartition, "there is no topic %s", name)
+		return name, refusal.New(kerr.UnknownTopicOrPartition, "there is no topic %s", name)
 	}
 	return name, nil
 }
@@ -111,11 +114,11 @@ func (b *Broker) markDeleted(ctx context.Context, name string) error {
 
 // mayDelete returns an error if the sender may not delete a topic. Only senders that may describe a topic learn the
 // name that belongs to its id.
-func (a requester) mayDelete(name string) (err error, nameless bool) {
+func mayDelete(a guard.Requester, name string) (err error, nameless bool) {
 	switch {
-	case a.mayTopic(toDelete, name):
+	case a.MayTopic(toDelete, name):
 		return nil, false
-	case !a.withoutLog().mayTopic(toDescribe, name):
+	case !a.WithoutLog().MayTopic(toDescribe, name):
 		return kerr.TopicAuthorizationFailed, true
 	}
 	return kerr.TopicAuthorizationFailed, false

@@ -10,13 +10,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/quota"
+	"kdrill/node/kafka/refusal"
 )
 
 // describeQuotas serves DescribeClientQuotas, versions 0 and 1.
 func (b *Broker) describeQuotas(_ context.Context, req *kmsg.DescribeClientQuotasRequest) *kmsg.DescribeClientQuotasResponse {
 	resp := req.ResponseKind().(*kmsg.DescribeClientQuotasResponse)
 	if err := checkComponents(req.Components); err != nil {
-		resp.ErrorCode, resp.ErrorMessage = codeOf(err), textOf(err)
+		resp.ErrorCode, resp.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		return resp
 	}
 	resp.Entries = []kmsg.DescribeClientQuotasResponseEntry{} // nil means an error
@@ -60,16 +61,16 @@ func checkComponents(components []kmsg.DescribeClientQuotasRequestComponent) err
 	for _, c := range components {
 		switch {
 		case c.EntityType != ofUser && c.EntityType != ofClient && c.EntityType != ofIP:
-			return Refuse(kerr.UnsupportedVersion, "entities have type user, client-id or ip, not %q", c.EntityType)
+			return refusal.New(kerr.UnsupportedVersion, "entities have type user, client-id or ip, not %q", c.EntityType)
 		case seen[c.EntityType]:
-			return Refuse(kerr.InvalidRequest, "%s occurs more than once", c.EntityType)
+			return refusal.New(kerr.InvalidRequest, "%s occurs more than once", c.EntityType)
 		case c.MatchType < matchExact || c.MatchType > matchAny || c.MatchType == matchExact && c.Match == nil:
-			return Refuse(kerr.InvalidRequest, "%s has an unknown match type", c.EntityType)
+			return refusal.New(kerr.InvalidRequest, "%s has an unknown match type", c.EntityType)
 		}
 		seen[c.EntityType] = true
 	}
 	if seen[ofIP] && len(seen) > 1 {
-		return Refuse(kerr.InvalidRequest, "an ip cannot be combined with a user or client-id")
+		return refusal.New(kerr.InvalidRequest, "an ip cannot be combined with a user or client-id")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
@@ -17,17 +18,17 @@ func (b *Broker) describeCluster(_ context.Context, r *wire.Request, req *kmsg.D
 	response := kmsg.NewPtrDescribeClusterResponse()
 	response.ClusterAuthorizedOperations = operationsNotRequested
 	if req.Version >= 1 && req.EndpointType != brokers {
-		err := Refuse(kerr.UnsupportedEndpointType, "Unsupported endpoint type %d", req.EndpointType)
+		err := refusal.New(kerr.UnsupportedEndpointType, "Unsupported endpoint type %d", req.EndpointType)
 		if req.EndpointType == controllers {
-			err = Refuse(kerr.MismatchedEndpointType, "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER")
+			err = refusal.New(kerr.MismatchedEndpointType, "The request was sent to an endpoint of type BROKER, but we wanted an endpoint of type CONTROLLER")
 		}
-		response.ErrorCode, response.ErrorMessage = codeOf(err), textOf(err)
+		response.ErrorCode, response.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		return response
 	}
 	cluster := b.Cache.Current()
 	response.ClusterID, response.ControllerID, response.EndpointType = b.ClusterID, controllerOf(cluster), brokers
 	if req.IncludeClusterAuthorizedOperations {
-		response.ClusterAuthorizedOperations = b.requester(r).clusterOperations()
+		response.ClusterAuthorizedOperations = b.requester(r).ClusterOperations()
 	}
 	for id, broker := range cluster.Brokers {
 		if e, ok := cluster.Endpoint(id, r.Conn.Listener); ok {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/token"
 	"kdrill/node/kafka/wire"
 )
@@ -15,16 +16,16 @@ import (
 func (b *Broker) describeTokens(_ context.Context, r *wire.Request, req *kmsg.DescribeDelegationTokenRequest) *kmsg.DescribeDelegationTokenResponse {
 	resp := req.ResponseKind().(*kmsg.DescribeDelegationTokenResponse)
 	if err := b.tokensOn(r); err != nil {
-		resp.ErrorCode = codeOf(err)
+		resp.ErrorCode = refusal.Code(err)
 		return resp
 	}
-	asks, who := b.requester(r).withoutLog(), principalOf(r)
+	asks, who := b.requester(r).WithoutLog(), principalOf(r)
 	for _, t := range b.Tokens.Cache.All() {
 		wanted := req.Owners == nil || slices.ContainsFunc(req.Owners, func(o kmsg.DescribeDelegationTokenRequestOwner) bool {
 			return t.Concerns(token.Principal{Type: o.PrincipalType, Name: o.PrincipalName})
 		})
-		if wanted && (t.Concerns(who) || asks.may(toDescribe, kmsg.ACLResourceTypeDelegationToken, t.ID) ||
-			asks.may(kmsg.ACLOperationDescribeTokens, kmsg.ACLResourceTypeUser, t.Owner.String())) {
+		if wanted && (t.Concerns(who) || asks.May(toDescribe, kmsg.ACLResourceTypeDelegationToken, t.ID) ||
+			asks.May(kmsg.ACLOperationDescribeTokens, kmsg.ACLResourceTypeUser, t.Owner.String())) {
 			resp.TokenDetails = append(resp.TokenDetails, b.describeToken(t))
 		}
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/wire"
 )
 
@@ -16,15 +17,15 @@ func (b *Broker) describeGroups(ctx context.Context, r *wire.Request, req *kmsg.
 		a := b.requester(r)
 		for i := range resp.Groups {
 			if g := &resp.Groups[i]; g.ErrorCode == 0 {
-				g.AuthorizedOperations = a.groupOperations(g.Group)
+				g.AuthorizedOperations = a.GroupOperations(g.Group)
 			}
 		}
 	}
 	return resp
 }
 
-func guardDescribeGroups(a requester, req *kmsg.DescribeGroupsRequest, serve func() *kmsg.DescribeGroupsResponse) *kmsg.DescribeGroupsResponse {
-	yes, no := split(req.Groups, func(g *string) bool { return a.mayGroup(toDescribe, *g) })
+func guardDescribeGroups(a guard.Requester, req *kmsg.DescribeGroupsRequest, serve func() *kmsg.DescribeGroupsResponse) *kmsg.DescribeGroupsResponse {
+	yes, no := guard.Split(req.Groups, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
 	req.Groups = yes
 	resp := serve()
 	for _, g := range no {

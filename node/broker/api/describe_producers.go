@@ -1,9 +1,13 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardDescribeProducers(a requester, req *kmsg.DescribeProducersRequest, serve func() *kmsg.DescribeProducersResponse) *kmsg.DescribeProducersResponse {
-	yes, no := split(req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool { return a.mayTopic(toRead, t.Topic) })
+	"kdrill/node/kafka/guard"
+)
+
+func guardDescribeProducers(a guard.Requester, req *kmsg.DescribeProducersRequest, serve func() *kmsg.DescribeProducersResponse) *kmsg.DescribeProducersResponse {
+	yes, no := guard.Split(req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {

@@ -25,7 +25,7 @@ func (b *Broker) describeTopicPartitions(_ context.Context, r *wire.Request, req
 	}
 	im, a, all := b.Image(), b.requester(r), len(req.Topics) == 0
 	if all {
-		a = a.withoutLog()
+		a = a.WithoutLog()
 	}
 	var from kmsg.DescribeTopicPartitionsRequestCursor
 	if req.Cursor != nil {
@@ -42,7 +42,7 @@ func (b *Broker) describeTopicPartitions(_ context.Context, r *wire.Request, req
 	for _, name := range names {
 		topic := im.Topic(name)
 		switch {
-		case !a.mayTopic(toDescribe, name):
+		case !a.MayTopic(toDescribe, name):
 			if !all {
 				fail(name, topicDenied)
 			}
@@ -60,7 +60,7 @@ func (b *Broker) describeTopicPartitions(_ context.Context, r *wire.Request, req
 		resp.Topics = append(resp.Topics, kmsg.NewDescribeTopicPartitionsResponseTopic())
 		answer := &resp.Topics[len(resp.Topics)-1]
 		answer.Topic, answer.TopicID, answer.IsInternal = &topic.Name, topic.ID, internaltopic.Is(name)
-		answer.AuthorizedOperations = a.topicOperations(name)
+		answer.AuthorizedOperations = a.TopicOperations(name)
 		first := int32(0)
 		if name == from.Topic {
 			first = from.Partition

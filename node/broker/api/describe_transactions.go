@@ -1,16 +1,20 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/guard"
+)
 
 // guardDescribeTransactions hides topics that the sender may not describe.
-func guardDescribeTransactions(a requester, req *kmsg.DescribeTransactionsRequest, serve func() *kmsg.DescribeTransactionsResponse) *kmsg.DescribeTransactionsResponse {
-	yes, no := split(req.TransactionalIDs, func(id *string) bool { return a.mayTransaction(toDescribe, *id) })
+func guardDescribeTransactions(a guard.Requester, req *kmsg.DescribeTransactionsRequest, serve func() *kmsg.DescribeTransactionsResponse) *kmsg.DescribeTransactionsResponse {
+	yes, no := guard.Split(req.TransactionalIDs, func(id *string) bool { return a.MayTransaction(toDescribe, *id) })
 	req.TransactionalIDs = yes
 	resp := serve()
 	for i := range resp.TransactionStates {
 		s := &resp.TransactionStates[i]
-		s.Topics, _ = split(s.Topics, func(t *kmsg.DescribeTransactionsResponseTransactionStateTopic) bool {
-			return a.withoutLog().mayTopic(toDescribe, t.Topic)
+		s.Topics, _ = guard.Split(s.Topics, func(t *kmsg.DescribeTransactionsResponseTransactionStateTopic) bool {
+			return a.WithoutLog().MayTopic(toDescribe, t.Topic)
 		})
 	}
 	for _, id := range no {

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/refusal"
 )
 
 // describeScram serves DescribeUserScramCredentials, version 0.
@@ -34,11 +35,11 @@ func (b *Broker) describeScram(_ context.Context, req *kmsg.DescribeUserSCRAMCre
 		var err error
 		switch {
 		case count[user] > 1:
-			err, result.CredentialInfos = Refuse(kerr.DuplicateResource, "user %s occurs more than once", user), nil
+			err, result.CredentialInfos = refusal.New(kerr.DuplicateResource, "user %s occurs more than once", user), nil
 		case len(result.CredentialInfos) == 0:
-			err = Refuse(kerr.ResourceNotFound, "user %s has no credential", user)
+			err = refusal.New(kerr.ResourceNotFound, "user %s has no credential", user)
 		}
-		result.ErrorCode, result.ErrorMessage = codeOf(err), textOf(err)
+		result.ErrorCode, result.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		resp.Results = append(resp.Results, result)
 	}
 	return resp

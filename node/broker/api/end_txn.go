@@ -1,10 +1,15 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardEndTxn(a requester, req *kmsg.EndTxnRequest, serve func() *kmsg.EndTxnResponse) *kmsg.EndTxnResponse {
-	if a.mayTransaction(toWrite, req.TransactionalID) {
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
+)
+
+func guardEndTxn(a guard.Requester, req *kmsg.EndTxnRequest, serve func() *kmsg.EndTxnResponse) *kmsg.EndTxnResponse {
+	if a.MayTransaction(toWrite, req.TransactionalID) {
 		return serve()
 	}
-	return denied[*kmsg.EndTxnResponse](req, transactionDenied)
+	return refusal.Response[*kmsg.EndTxnResponse](req, transactionDenied)
 }

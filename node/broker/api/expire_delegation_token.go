@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
@@ -16,7 +17,7 @@ func (b *Broker) expireToken(ctx context.Context, r *wire.Request, req *kmsg.Exp
 		resp.ExpiryTimestamp, err = b.Tokens.Expire(ctx, req.HMAC, principalOf(r), req.ExpiryPeriodMillis)
 	}
 	if err != nil {
-		resp.ErrorCode, resp.ExpiryTimestamp = codeOf(err), -1
+		resp.ErrorCode, resp.ExpiryTimestamp = refusal.Code(err), -1
 	}
 	return resp
 }

@@ -52,15 +52,15 @@ func (b *Broker) mayFetch(r *wire.Request, req *kmsg.FetchRequest) func(topic st
 		follower = req.ReplicaState.ID >= 0
 	}
 	if follower {
-		if a.mayCluster(toActForCluster) {
+		if a.MayCluster(toActForCluster) {
 			return nil
 		}
 		return func(string) bool { return false }
 	}
-	if a.rules == nil {
+	if a.Rules == nil {
 		return nil
 	}
-	return func(topic string) bool { return a.mayTopic(toRead, topic) }
+	return func(topic string) bool { return a.MayTopic(toRead, topic) }
 }
 
 func isFollower(r *wire.Request) bool {

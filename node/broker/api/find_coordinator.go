@@ -9,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
@@ -33,7 +35,7 @@ func (b *Broker) findCoordinator(ctx context.Context, r *wire.Request, req *kmsg
 		if err == nil {
 			answer.NodeID, answer.Host, answer.Port = id, host, port
 		}
-		answer.ErrorCode, answer.ErrorMessage = codeOf(err), textOf(err)
+		answer.ErrorCode, answer.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		if req.Version < 4 {
 			response.NodeID, response.Host, response.Port = answer.NodeID, answer.Host, answer.Port
 			response.ErrorCode, response.ErrorMessage = answer.ErrorCode, answer.ErrorMessage
@@ -50,24 +52,24 @@ func (b *Broker) coordinator(ctx context.Context, listener string, kind int8, ke
 	name := internaltopic.Offsets
 	switch {
 	case kind == transactionCoordinator && key == "":
-		return -1, "", -1, Refuse(kerr.InvalidRequest, "a transactional id cannot be empty")
+		return -1, "", -1, refusal.New(kerr.InvalidRequest, "a transactional id cannot be empty")
 	case kind == transactionCoordinator:
 		name = internaltopic.Transactions
 	case kind == shareCoordinator && b.Shares != nil:
 		if strings.Count(key, ":") < 2 {
-			return -1, "", -1, Refuse(kerr.InvalidRequest, "%q is not the key of a share coordinator: group, topic id and partition", key)
+			return -1, "", -1, refusal.New(kerr.InvalidRequest, "%q is not the key of a share coordinator: group, topic id and partition", key)
 		}
 		name = internaltopic.ShareGroups
 	case kind != groupCoordinator:
-		return -1, "", -1, Refuse(kerr.InvalidRequest, "unknown kind of coordinator %d", kind)
+		return -1, "", -1, refusal.New(kerr.InvalidRequest, "unknown kind of coordinator %d", kind)
 	}
 	cluster := b.Cache.Current()
 	topic := cluster.Topics[name]
 	if topic == nil {
 		if err := b.autoCreate(ctx, name); errors.Is(err, kerr.InvalidReplicationFactor) {
-			return -1, "", -1, Refuse(kerr.CoordinatorNotAvailable, "%s cannot be created: %v", name, err)
+			return -1, "", -1, refusal.New(kerr.CoordinatorNotAvailable, "%s cannot be created: %v", name, err)
 		}
-		return -1, "", -1, Refuse(kerr.CoordinatorNotAvailable, "%s is being created", name)
+		return -1, "", -1, refusal.New(kerr.CoordinatorNotAvailable, "%s is being created", name)
 	}
 	p, ok := topic.Partitions[b.Internals.PartitionFor(name, key)]
 	if !ok {
@@ -80,15 +82,15 @@ func (b *Broker) coordinator(ctx context.Context, listener string, kind int8, ke
 	return p.Leader, e.Host, e.Port, nil
 }
 
-func guardFindCoordinator(a requester, req *kmsg.FindCoordinatorRequest, serve func() *kmsg.FindCoordinatorResponse) *kmsg.FindCoordinatorResponse {
-	may := func(key *string) bool { return a.mayGroup(toDescribe, *key) }
+func guardFindCoordinator(a guard.Requester, req *kmsg.FindCoordinatorRequest, serve func() *kmsg.FindCoordinatorResponse) *kmsg.FindCoordinatorResponse {
+	may := func(key *string) bool { return a.MayGroup(toDescribe, *key) }
 	code := groupDenied
 	switch req.CoordinatorType {
 	case transactionCoordinator:
-		may = func(key *string) bool { return a.mayTransaction(toDescribe, *key) }
+		may = func(key *string) bool { return a.MayTransaction(toDescribe, *key) }
 		code = transactionDenied
 	case shareCoordinator:
-		may = func(*string) bool { return a.mayCluster(toActForCluster) }
+		may = func(*string) bool { return a.MayCluster(toActForCluster) }
 		code = clusterDenied
 	}
 	if req.Version < 4 {
@@ -99,7 +101,7 @@ func guardFindCoordinator(a requester, req *kmsg.FindCoordinatorRequest, serve f
 		resp.NodeID, resp.Port, resp.ErrorCode = -1, -1, code
 		return resp
 	}
-	yes, no := split(req.CoordinatorKeys, may)
+	yes, no := guard.Split(req.CoordinatorKeys, may)
 	req.CoordinatorKeys = yes
 	resp := serve()
 	for _, key := range no {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/wire"
 )
 
@@ -46,12 +47,12 @@ func (b *Broker) forwardConfigs(own handler) handler {
 // inTurn passes the resources of brokers to check, and forwards the accepted ones with all others. asked is the list in the
 // request, which check and forward read; answers returns the list in a response.
 func inTurn[Q, A any](asked *[]Q, of func(*Q) entity, answers func(kmsg.Response) *[]A, result func(*A) (entity, int16), check, forward func() kmsg.Response) kmsg.Response {
-	brokers, rest := split(*asked, func(q *Q) bool {
+	brokers, rest := guard.Split(*asked, func(q *Q) bool {
 		return of(q).kind == kmsg.ConfigResourceTypeBroker || of(q).kind == kmsg.ConfigResourceTypeBrokerLogger
 	})
 	*asked = brokers
 	resp := check()
-	done, accepted := split(*answers(resp), func(a *A) bool {
+	done, accepted := guard.Split(*answers(resp), func(a *A) bool {
 		on, code := result(a)
 		return code != 0 || on.kind == kmsg.ConfigResourceTypeBrokerLogger
 	})

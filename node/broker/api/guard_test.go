@@ -11,6 +11,7 @@ import (
 
 	"kdrill/node/broker/state"
 	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/wire"
 )
 
@@ -31,7 +32,7 @@ func TestEveryRequestIsGuarded(t *testing.T) {
 
 // Members of consumer groups need the right to read the group, and to describe the topics that they name.
 func TestConsumerGroupsNeedRights(t *testing.T) {
-	a := requester{rules: authorizer.New(authorizer.Settings{}), conn: &wire.ConnInfo{Remote: &net.TCPAddr{}}}
+	a := guard.Sender(&wire.ConnInfo{Remote: &net.TCPAddr{}}, authorizer.New(authorizer.Settings{}), nil)
 	heartbeat := kmsg.NewPtrConsumerGroupHeartbeatRequest()
 	heartbeat.Group, heartbeat.SubscribedTopicNames = "g", []string{"orders"}
 	served := false
@@ -48,13 +49,13 @@ func TestConsumerGroupsNeedRights(t *testing.T) {
 	if len(describe.Groups) != 0 || len(got.Groups) != 1 || got.Groups[0].ErrorCode != groupDenied {
 		t.Errorf("describe without a right: %+v", got)
 	}
-	a.rules = nil // everything is allowed, which is also the case for each topic of a member
+	a.Rules = nil // everything is allowed, which is also the case for each topic of a member
 	member := kmsg.NewConsumerGroupDescribeResponseGroupMember()
-	if member.SubscribedTopics = []string{"orders"}; !a.mayDescribeAll(member) {
+	if member.SubscribedTopics = []string{"orders"}; !mayDescribeAll(a, member) {
 		t.Error("a member is hidden, though everything is allowed")
 	}
-	a.rules = authorizer.New(authorizer.Settings{})
-	if a.mayDescribeAll(member) {
+	a.Rules = authorizer.New(authorizer.Settings{})
+	if mayDescribeAll(a, member) {
 		t.Error("a member is shown, though its topic is hidden")
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 	"kdrill/node/kafka/settings"
 )
 
@@ -17,7 +19,7 @@ import (
 func (b *Broker) incrementalAlterConfigs(ctx context.Context, req *kmsg.IncrementalAlterConfigsRequest) *kmsg.IncrementalAlterConfigsResponse {
 	response := kmsg.NewPtrIncrementalAlterConfigsResponse()
 	response.Resources = make([]kmsg.IncrementalAlterConfigsResponseResource, len(req.Resources))
-	each(len(req.Resources), func(i int) {
+	respond.InParallel(len(req.Resources), func(i int) {
 		r, answer := req.Resources[i], &response.Resources[i]
 		err := onlyOnce(i, len(req.Resources), func(j int) entity { return entity{req.Resources[j].ResourceType, req.Resources[j].ResourceName} })
 		switch {
@@ -30,7 +32,7 @@ func (b *Broker) incrementalAlterConfigs(ctx context.Context, req *kmsg.Incremen
 			})
 		}
 		answer.ResourceType, answer.ResourceName = r.ResourceType, r.ResourceName
-		answer.ErrorCode, answer.ErrorMessage = codeOf(err), textOf(err)
+		answer.ErrorCode, answer.ErrorMessage = refusal.Code(err), refusal.Text(err)
 	})
 	return response
 }
@@ -40,21 +42,21 @@ func (b *Broker) increment(e entity, now map[string]string, changes []kmsg.Incre
 	next := maps.Clone(now)
 	for i, c := range changes {
 		if slices.ContainsFunc(changes[:i], func(other kmsg.IncrementalAlterConfigsRequestResourceConfig) bool { return other.Name == c.Name }) {
-			return nil, Refuse(kerr.InvalidRequest, "%s occurs more than once", c.Name)
+			return nil, refusal.New(kerr.InvalidRequest, "%s occurs more than once", c.Name)
 		}
 		if c.Op == kmsg.IncrementalAlterConfigOpDelete {
 			delete(next, c.Name)
 			continue
 		}
 		if c.Value == nil {
-			return nil, Refuse(kerr.InvalidRequest, "null value not supported for %s", c.Name)
+			return nil, refusal.New(kerr.InvalidRequest, "null value not supported for %s", c.Name)
 		}
 		if c.Op == kmsg.IncrementalAlterConfigOpSet {
 			next[c.Name] = *c.Value
 			continue
 		}
 		if d, ok := b.find(e, c.Name); !ok || d.Type != kmsg.ConfigTypeList {
-			return nil, Refuse(kerr.InvalidConfig, "%s is not a list: it can only be set or deleted", c.Name)
+			return nil, refusal.New(kerr.InvalidConfig, "%s is not a list: it can only be set or deleted", c.Name)
 		}
 		value, ok := now[c.Name]
 		if !ok {
@@ -63,20 +65,4 @@ func (b *Broker) increment(e entity, now map[string]string, changes []kmsg.Incre
 		next[c.Name] = strings.Join(check.AlterList(settings.List(value), settings.List(*c.Value), c.Op), ",")
 	}
 	return next, nil
-}
-
-func guardIncrementalAlterConfigs(a requester, req *kmsg.IncrementalAlterConfigsRequest, serve func() *kmsg.IncrementalAlterConfigsResponse) *kmsg.IncrementalAlterConfigsResponse {
-	yes, no := split(req.Resources, func(r *kmsg.IncrementalAlterConfigsRequestResource) bool {
-		may, _ := a.configs(toAlterConfigs, r.ResourceType, r.ResourceName)
-		return may
-	})
-	req.Resources = yes
-	resp := serve()
-	for _, r := range no {
-		answer := kmsg.NewIncrementalAlterConfigsResponseResource()
-		answer.ResourceType, answer.ResourceName = r.ResourceType, r.ResourceName
-		_, answer.ErrorCode = a.configs(toAlterConfigs, r.ResourceType, r.ResourceName)
-		resp.Resources = append(resp.Resources, answer)
-	}
-	return resp
 }

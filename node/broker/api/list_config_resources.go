@@ -8,6 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/refusal"
 )
 
 // listConfigResources serves ListConfigResources, versions 0 and 1: the names of what has configurations. Version 0 only
@@ -26,7 +28,7 @@ func (b *Broker) listConfigResources(ctx context.Context, req *kmsg.ListConfigRe
 	for _, kind := range kinds {
 		names, err := b.configured(ctx, kmsg.ConfigResourceType(kind))
 		if err != nil {
-			return &kmsg.ListConfigResourcesResponse{Version: req.Version, ErrorCode: codeOf(err)}
+			return &kmsg.ListConfigResourcesResponse{Version: req.Version, ErrorCode: refusal.Code(err)}
 		}
 		for _, name := range names {
 			resp.ConfigResources = append(resp.ConfigResources, kmsg.ListConfigResourcesResponseConfigResource{Name: name, Type: kind})
@@ -50,5 +52,5 @@ func (b *Broker) configured(ctx context.Context, kind kmsg.ConfigResourceType) (
 	case kmsg.ConfigResourceTypeGroupConfig:
 		return b.State.Entities(ctx, "groups")
 	}
-	return nil, Refuse(kerr.UnsupportedVersion, "there are no resources of type %v", kind)
+	return nil, refusal.New(kerr.UnsupportedVersion, "there are no resources of type %v", kind)
 }

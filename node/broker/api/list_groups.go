@@ -1,11 +1,15 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardListGroups(a requester, _ *kmsg.ListGroupsRequest, serve func() *kmsg.ListGroupsResponse) *kmsg.ListGroupsResponse {
+	"kdrill/node/kafka/guard"
+)
+
+func guardListGroups(a guard.Requester, _ *kmsg.ListGroupsRequest, serve func() *kmsg.ListGroupsResponse) *kmsg.ListGroupsResponse {
 	resp := serve()
-	if a = a.withoutLog(); !a.mayCluster(toDescribe) {
-		resp.Groups, _ = split(resp.Groups, func(g *kmsg.ListGroupsResponseGroup) bool { return a.mayGroup(toDescribe, g.Group) })
+	if a = a.WithoutLog(); !a.MayCluster(toDescribe) {
+		resp.Groups, _ = guard.Split(resp.Groups, func(g *kmsg.ListGroupsResponseGroup) bool { return a.MayGroup(toDescribe, g.Group) })
 	}
 	return resp
 }

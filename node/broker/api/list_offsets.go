@@ -1,9 +1,13 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardListOffsets(a requester, req *kmsg.ListOffsetsRequest, serve func() *kmsg.ListOffsetsResponse) *kmsg.ListOffsetsResponse {
-	yes, no := split(req.Topics, func(t *kmsg.ListOffsetsRequestTopic) bool { return a.mayTopic(toDescribe, t.Topic) })
+	"kdrill/node/kafka/guard"
+)
+
+func guardListOffsets(a guard.Requester, req *kmsg.ListOffsetsRequest, serve func() *kmsg.ListOffsetsResponse) *kmsg.ListOffsetsResponse {
+	yes, no := guard.Split(req.Topics, func(t *kmsg.ListOffsetsRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {

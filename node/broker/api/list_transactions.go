@@ -1,11 +1,15 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardListTransactions(a requester, _ *kmsg.ListTransactionsRequest, serve func() *kmsg.ListTransactionsResponse) *kmsg.ListTransactionsResponse {
+	"kdrill/node/kafka/guard"
+)
+
+func guardListTransactions(a guard.Requester, _ *kmsg.ListTransactionsRequest, serve func() *kmsg.ListTransactionsResponse) *kmsg.ListTransactionsResponse {
 	resp := serve()
-	resp.TransactionStates, _ = split(resp.TransactionStates, func(s *kmsg.ListTransactionsResponseTransactionState) bool {
-		return a.withoutLog().mayTransaction(toDescribe, s.TransactionalID)
+	resp.TransactionStates, _ = guard.Split(resp.TransactionStates, func(s *kmsg.ListTransactionsResponseTransactionState) bool {
+		return a.WithoutLog().MayTransaction(toDescribe, s.TransactionalID)
 	})
 	return resp
 }

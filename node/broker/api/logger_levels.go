@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/settings"
 )
 
@@ -35,20 +36,20 @@ func (b *Broker) alterLoggers(name string, validateOnly bool, changes []kmsg.Inc
 		_, known := b.Loggers.Levels()[c.Name]
 		switch {
 		case c.Op != kmsg.IncrementalAlterConfigOpSet && c.Op != kmsg.IncrementalAlterConfigOpDelete:
-			return Refuse(kerr.InvalidRequest, "log levels can only be set or deleted")
+			return refusal.New(kerr.InvalidRequest, "log levels can only be set or deleted")
 		case !known:
-			return Refuse(kerr.InvalidConfig, "there is no logger %s, only %s", c.Name, strings.Join(slices.Sorted(maps.Keys(b.Loggers.Levels())), ", "))
+			return refusal.New(kerr.InvalidConfig, "there is no logger %s, only %s", c.Name, strings.Join(slices.Sorted(maps.Keys(b.Loggers.Levels())), ", "))
 		case c.Op == kmsg.IncrementalAlterConfigOpDelete && c.Name == loggers.Root:
-			return Refuse(kerr.InvalidRequest, "the level of the logger root can be set, not deleted")
+			return refusal.New(kerr.InvalidRequest, "the level of the logger root can be set, not deleted")
 		case c.Op == kmsg.IncrementalAlterConfigOpDelete:
 			levels[c.Name] = nil
 			continue
 		case c.Value == nil:
-			return Refuse(kerr.InvalidRequest, "null value not supported for %s", c.Name)
+			return refusal.New(kerr.InvalidRequest, "null value not supported for %s", c.Name)
 		}
 		level, ok := loggers.LevelNames[*c.Value]
 		if !ok {
-			return Refuse(kerr.InvalidConfig, "logger %s cannot have the level %s, only %s", c.Name, *c.Value, strings.Join(slices.Sorted(maps.Keys(loggers.LevelNames)), ", "))
+			return refusal.New(kerr.InvalidConfig, "logger %s cannot have the level %s, only %s", c.Name, *c.Value, strings.Join(slices.Sorted(maps.Keys(loggers.LevelNames)), ", "))
 		}
 		levels[c.Name] = &level
 	}
@@ -64,7 +65,7 @@ func (b *Broker) alterLoggers(name string, validateOnly bool, changes []kmsg.Inc
 
 func (b *Broker) isOwnLogger(name string) error {
 	if name == "" {
-		return Refuse(kerr.InvalidRequest, "loggers belong to one broker: give its id")
+		return refusal.New(kerr.InvalidRequest, "loggers belong to one broker: give its id")
 	}
 	return b.isOwnName(name)
 }

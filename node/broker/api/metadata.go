@@ -11,6 +11,8 @@ import (
 	"kdrill/node/broker/internaltopic"
 	"kdrill/node/broker/metadata"
 	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
@@ -25,7 +27,7 @@ func (b *Broker) metadata(ctx context.Context, r *wire.Request, req *kmsg.Metada
 	response.ControllerID = controllerOf(cluster)
 	response.AuthorizedOperations = operationsNotRequested
 	if req.IncludeClusterAuthorizedOperations {
-		response.AuthorizedOperations = a.clusterOperations()
+		response.AuthorizedOperations = a.ClusterOperations()
 	}
 	for _, id := range slices.Sorted(maps.Keys(cluster.Brokers)) {
 		if e, ok := cluster.Endpoint(id, r.Conn.Listener); ok {
@@ -36,7 +38,7 @@ func (b *Broker) metadata(ctx context.Context, r *wire.Request, req *kmsg.Metada
 	}
 	if req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
 		for _, name := range slices.Sorted(maps.Keys(cluster.Topics)) {
-			if a.withoutLog().mayTopic(toDescribe, name) {
+			if a.WithoutLog().MayTopic(toDescribe, name) {
 				response.Topics = append(response.Topics, describeTopic(cluster, r.Conn.Listener, cluster.Topics[name]))
 			}
 		}
@@ -47,7 +49,7 @@ func (b *Broker) metadata(ctx context.Context, r *wire.Request, req *kmsg.Metada
 	}
 	for i := range response.Topics {
 		if t := &response.Topics[i]; req.IncludeTopicAuthorizedOperations && t.ErrorCode == 0 {
-			t.AuthorizedOperations = a.topicOperations(*t.Topic)
+			t.AuthorizedOperations = a.TopicOperations(*t.Topic)
 		}
 	}
 	return response
@@ -55,7 +57,7 @@ func (b *Broker) metadata(ctx context.Context, r *wire.Request, req *kmsg.Metada
 
 // describeRequested returns the metadata of one topic, given by name or id. A topic that does not exist may be created. A
 // client without Describe permission gets TOPIC_AUTHORIZATION_FAILED, with only the name or id that it sent.
-func (b *Broker) describeRequested(ctx context.Context, a requester, cluster *metadata.Cluster, listener string, t kmsg.MetadataRequestTopic, mayCreate bool) kmsg.MetadataResponseTopic {
+func (b *Broker) describeRequested(ctx context.Context, a guard.Requester, cluster *metadata.Cluster, listener string, t kmsg.MetadataRequestTopic, mayCreate bool) kmsg.MetadataResponseTopic {
 	answer := kmsg.NewMetadataResponseTopic()
 	answer.Topic, answer.TopicID = t.Topic, t.TopicID
 	if t.Topic == nil {
@@ -64,14 +66,14 @@ func (b *Broker) describeRequested(ctx context.Context, a requester, cluster *me
 			answer.ErrorCode = kerr.UnknownTopicID.Code
 			return answer
 		}
-		if !a.mayTopic(toDescribe, name) {
+		if !a.MayTopic(toDescribe, name) {
 			answer.ErrorCode = topicDenied
 			return answer
 		}
 		return describeTopic(cluster, listener, cluster.Topics[name])
 	}
 	answer.TopicID = [16]byte{}
-	if !a.mayTopic(toDescribe, *t.Topic) {
+	if !a.MayTopic(toDescribe, *t.Topic) {
 		answer.ErrorCode = topicDenied
 		return answer
 	}
@@ -82,10 +84,10 @@ func (b *Broker) describeRequested(ctx context.Context, a requester, cluster *me
 		return describeTopic(cluster, listener, topic)
 	case check.TopicName(*t.Topic) != nil:
 		answer.ErrorCode = kerr.InvalidTopicException.Code
-	case mayCreate && !a.withoutLog().mayCluster(toCreate) && !a.mayTopic(toCreate, *t.Topic):
+	case mayCreate && !a.WithoutLog().MayCluster(toCreate) && !a.MayTopic(toCreate, *t.Topic):
 		answer.ErrorCode = topicDenied
 	case mayCreate:
-		answer.ErrorCode = codeOf(b.autoCreate(ctx, *t.Topic))
+		answer.ErrorCode = refusal.Code(b.autoCreate(ctx, *t.Topic))
 	default:
 		answer.ErrorCode = kerr.UnknownTopicOrPartition.Code
 	}

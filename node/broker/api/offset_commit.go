@@ -1,8 +1,12 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardOffsetCommit(a requester, req *kmsg.OffsetCommitRequest, serve func() *kmsg.OffsetCommitResponse) *kmsg.OffsetCommitResponse {
+	"kdrill/node/kafka/guard"
+)
+
+func guardOffsetCommit(a guard.Requester, req *kmsg.OffsetCommitRequest, serve func() *kmsg.OffsetCommitResponse) *kmsg.OffsetCommitResponse {
 	refuse := func(resp *kmsg.OffsetCommitResponse, topics []kmsg.OffsetCommitRequestTopic, code int16) *kmsg.OffsetCommitResponse {
 		for _, t := range topics {
 			topic := kmsg.NewOffsetCommitResponseTopic()
@@ -14,10 +18,10 @@ func guardOffsetCommit(a requester, req *kmsg.OffsetCommitRequest, serve func() 
 		}
 		return resp
 	}
-	if !a.mayGroup(toRead, req.Group) {
+	if !a.MayGroup(toRead, req.Group) {
 		return refuse(answerOf[*kmsg.OffsetCommitResponse](req), req.Topics, groupDenied)
 	}
-	yes, no := split(req.Topics, func(t *kmsg.OffsetCommitRequestTopic) bool { return a.mayTopic(toRead, t.Topic) })
+	yes, no := guard.Split(req.Topics, func(t *kmsg.OffsetCommitRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	if len(yes) == 0 && len(no) > 0 {
 		return refuse(answerOf[*kmsg.OffsetCommitResponse](req), no, topicDenied)
 	}

@@ -1,12 +1,17 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardOffsetDelete(a requester, req *kmsg.OffsetDeleteRequest, serve func() *kmsg.OffsetDeleteResponse) *kmsg.OffsetDeleteResponse {
-	if !a.mayGroup(toDelete, req.Group) {
-		return denied[*kmsg.OffsetDeleteResponse](req, groupDenied)
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
+)
+
+func guardOffsetDelete(a guard.Requester, req *kmsg.OffsetDeleteRequest, serve func() *kmsg.OffsetDeleteResponse) *kmsg.OffsetDeleteResponse {
+	if !a.MayGroup(toDelete, req.Group) {
+		return refusal.Response[*kmsg.OffsetDeleteResponse](req, groupDenied)
 	}
-	yes, no := split(req.Topics, func(t *kmsg.OffsetDeleteRequestTopic) bool { return a.mayTopic(toRead, t.Topic) })
+	yes, no := guard.Split(req.Topics, func(t *kmsg.OffsetDeleteRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {

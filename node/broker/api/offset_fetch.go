@@ -1,22 +1,26 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/guard"
+)
 
 // guardOffsetFetch converts requests before version 8, which contain one group, to the form with several groups.
-func guardOffsetFetch(a requester, req *kmsg.OffsetFetchRequest, serve func() *kmsg.OffsetFetchResponse) *kmsg.OffsetFetchResponse {
+func guardOffsetFetch(a guard.Requester, req *kmsg.OffsetFetchRequest, serve func() *kmsg.OffsetFetchResponse) *kmsg.OffsetFetchResponse {
 	if req.Version >= 8 {
-		groups, refused := split(req.Groups, func(g *kmsg.OffsetFetchRequestGroup) bool { return a.mayGroup(toDescribe, g.Group) })
+		groups, refused := guard.Split(req.Groups, func(g *kmsg.OffsetFetchRequestGroup) bool { return a.MayGroup(toDescribe, g.Group) })
 		denied := map[string][]kmsg.OffsetFetchRequestGroupTopic{}
 		for i := range groups {
 			if g := &groups[i]; g.Topics != nil {
-				g.Topics, denied[g.Group] = split(g.Topics, func(t *kmsg.OffsetFetchRequestGroupTopic) bool { return a.mayTopic(toDescribe, t.Topic) })
+				g.Topics, denied[g.Group] = guard.Split(g.Topics, func(t *kmsg.OffsetFetchRequestGroupTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 			}
 		}
 		req.Groups = groups
 		resp := serve()
 		for i := range resp.Groups {
 			g := &resp.Groups[i]
-			g.Topics, _ = split(g.Topics, func(t *kmsg.OffsetFetchResponseGroupTopic) bool { return a.withoutLog().mayTopic(toDescribe, t.Topic) })
+			g.Topics, _ = guard.Split(g.Topics, func(t *kmsg.OffsetFetchResponseGroupTopic) bool { return a.WithoutLog().MayTopic(toDescribe, t.Topic) })
 			if g.ErrorCode == 0 {
 				g.Topics = append(g.Topics, noOffsets(denied[g.Group])...)
 			}
@@ -28,7 +32,7 @@ func guardOffsetFetch(a requester, req *kmsg.OffsetFetchRequest, serve func() *k
 		}
 		return resp
 	}
-	if !a.mayGroup(toDescribe, req.Group) {
+	if !a.MayGroup(toDescribe, req.Group) {
 		resp := answerOf[*kmsg.OffsetFetchResponse](req)
 		if resp.ErrorCode = groupDenied; req.Version < 2 {
 			resp.Topics = noOffsetsOf(req.Topics, groupDenied)
@@ -37,10 +41,10 @@ func guardOffsetFetch(a requester, req *kmsg.OffsetFetchRequest, serve func() *k
 	}
 	var no []kmsg.OffsetFetchRequestTopic
 	if req.Topics != nil {
-		req.Topics, no = split(req.Topics, func(t *kmsg.OffsetFetchRequestTopic) bool { return a.mayTopic(toDescribe, t.Topic) })
+		req.Topics, no = guard.Split(req.Topics, func(t *kmsg.OffsetFetchRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 	}
 	resp := serve()
-	resp.Topics, _ = split(resp.Topics, func(t *kmsg.OffsetFetchResponseTopic) bool { return a.withoutLog().mayTopic(toDescribe, t.Topic) })
+	resp.Topics, _ = guard.Split(resp.Topics, func(t *kmsg.OffsetFetchResponseTopic) bool { return a.WithoutLog().MayTopic(toDescribe, t.Topic) })
 	resp.Topics = append(resp.Topics, noOffsetsOf(no, topicDenied)...)
 	return resp
 }

@@ -1,12 +1,16 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardOffsetForLeaderEpoch(a requester, req *kmsg.OffsetForLeaderEpochRequest, serve func() *kmsg.OffsetForLeaderEpochResponse) *kmsg.OffsetForLeaderEpochResponse {
-	if a.withoutLog().mayCluster(toActForCluster) {
+	"kdrill/node/kafka/guard"
+)
+
+func guardOffsetForLeaderEpoch(a guard.Requester, req *kmsg.OffsetForLeaderEpochRequest, serve func() *kmsg.OffsetForLeaderEpochResponse) *kmsg.OffsetForLeaderEpochResponse {
+	if a.WithoutLog().MayCluster(toActForCluster) {
 		return serve()
 	}
-	yes, no := split(req.Topics, func(t *kmsg.OffsetForLeaderEpochRequestTopic) bool { return a.mayTopic(toDescribe, t.Topic) })
+	yes, no := guard.Split(req.Topics, func(t *kmsg.OffsetForLeaderEpochRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/broker/internaltopic"
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/wire"
 )
@@ -84,30 +85,28 @@ func takeInternal(req *kmsg.ProduceRequest, clientID string) (refused []kmsg.Pro
 	return refused
 }
 
-// guardProduce does not use [guarded], because requests with acks=0 have no answer.
-func guardProduce(b *Broker, next handler) handler {
-	return func(ctx context.Context, r *wire.Request) kmsg.Response {
-		a, req := b.requester(r), r.Body.(*kmsg.ProduceRequest)
-		code := topicDenied
-		yes, no := split(req.Topics, func(t *kmsg.ProduceRequestTopic) bool { return a.mayTopic(toWrite, t.Topic) })
-		if isTransactional(req) && (req.TransactionID == nil || !a.mayTransaction(toWrite, *req.TransactionID)) {
-			yes, no, code = nil, req.Topics, transactionDenied
-		}
-		if len(no) == 0 {
-			return next(ctx, r)
-		}
-		if req.Acks == 0 {
-			r.HangUp(errNotTaken)
-		}
-		var resp kmsg.Response
-		if len(yes) > 0 {
-			req.Topics = yes
-			resp = next(ctx, r)
-		} else if req.Acks != 0 {
-			resp = answerOf[*kmsg.ProduceResponse](req)
-		}
-		return r.Amend(resp, func(resp kmsg.Response) { refuseProduce(resp.(*kmsg.ProduceResponse), no, code) })
+// guardProduce does not use [guard.Typed], because requests with acks=0 have no answer.
+func guardProduce(a guard.Requester, r *wire.Request, serve func() kmsg.Response) kmsg.Response {
+	req := r.Body.(*kmsg.ProduceRequest)
+	code := topicDenied
+	yes, no := guard.Split(req.Topics, func(t *kmsg.ProduceRequestTopic) bool { return a.MayTopic(toWrite, t.Topic) })
+	if isTransactional(req) && (req.TransactionID == nil || !a.MayTransaction(toWrite, *req.TransactionID)) {
+		yes, no, code = nil, req.Topics, transactionDenied
 	}
+	if len(no) == 0 {
+		return serve()
+	}
+	if req.Acks == 0 {
+		r.HangUp(errNotTaken)
+	}
+	var resp kmsg.Response
+	if len(yes) > 0 {
+		req.Topics = yes
+		resp = serve()
+	} else if req.Acks != 0 {
+		resp = answerOf[*kmsg.ProduceResponse](req)
+	}
+	return r.Amend(resp, func(resp kmsg.Response) { refuseProduce(resp.(*kmsg.ProduceResponse), no, code) })
 }
 
 func refuseProduce(resp *kmsg.ProduceResponse, topics []kmsg.ProduceRequestTopic, code int16) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
@@ -16,7 +17,7 @@ func (b *Broker) renewToken(ctx context.Context, r *wire.Request, req *kmsg.Rene
 		resp.ExpiryTimestamp, err = b.Tokens.Renew(ctx, req.HMAC, principalOf(r), req.RenewTimeMillis)
 	}
 	if err != nil {
-		resp.ErrorCode, resp.ExpiryTimestamp = codeOf(err), -1
+		resp.ErrorCode, resp.ExpiryTimestamp = refusal.Code(err), -1
 	}
 	return resp
 }

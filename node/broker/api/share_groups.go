@@ -7,26 +7,28 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/node/kafka/guard"
+	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/wire"
 )
 
 // shareAPIs returns the requests for share groups (KIP-932).
 func (b *Broker) shareAPIs() map[kmsg.Key]api {
 	return map[kmsg.Key]api{
-		kmsg.ShareGroupHeartbeat:       {b.whileOn(onFrom(b.shareGroupHeartbeat)), guarded(guardShareGroupHeartbeat)},
-		kmsg.ShareGroupDescribe:        {onFrom(b.shareGroupDescribe), guarded(guardShareGroupDescribe)},
-		kmsg.ShareFetch:                {b.whileOn(onFrom(b.shareFetch)), guarded(guardShareFetch)},
-		kmsg.ShareAcknowledge:          {b.whileOn(onFrom(b.shareAcknowledge)), guarded(guardShareAcknowledge)},
-		kmsg.DescribeShareGroupOffsets: {on(b.Groups.DescribeShareGroupOffsets), guarded(guardDescribeShareGroupOffsets)},
-		kmsg.AlterShareGroupOffsets:    {b.whileOn(on(b.Groups.AlterShareGroupOffsets)), guarded(guardAlterShareGroupOffsets)},
-		kmsg.DeleteShareGroupOffsets:   {b.whileOn(on(b.Groups.DeleteShareGroupOffsets)), guarded(guardDeleteShareGroupOffsets)},
+		kmsg.ShareGroupHeartbeat:       {b.whileOn(onFrom(b.shareGroupHeartbeat)), guard.Typed(guardShareGroupHeartbeat)},
+		kmsg.ShareGroupDescribe:        {onFrom(b.shareGroupDescribe), guard.Typed(guardShareGroupDescribe)},
+		kmsg.ShareFetch:                {b.whileOn(onFrom(b.shareFetch)), guard.Typed(guardShareFetch)},
+		kmsg.ShareAcknowledge:          {b.whileOn(onFrom(b.shareAcknowledge)), guard.Typed(guardShareAcknowledge)},
+		kmsg.DescribeShareGroupOffsets: {on(b.Groups.DescribeShareGroupOffsets), guard.Typed(guardDescribeShareGroupOffsets)},
+		kmsg.AlterShareGroupOffsets:    {b.whileOn(on(b.Groups.AlterShareGroupOffsets)), guard.Typed(guardAlterShareGroupOffsets)},
+		kmsg.DeleteShareGroupOffsets:   {b.whileOn(on(b.Groups.DeleteShareGroupOffsets)), guard.Typed(guardDeleteShareGroupOffsets)},
 
 		// Between brokers. Others get an answer without topics.
-		kmsg.InitializeShareGroupState:  {on(b.ShareStates.InitializeShareGroupState), forClusterEach(toActForCluster, func(*kmsg.InitializeShareGroupStateRequest, *kmsg.InitializeShareGroupStateResponse) {})},
-		kmsg.ReadShareGroupState:        {on(b.ShareStates.ReadShareGroupState), forClusterEach(toActForCluster, func(*kmsg.ReadShareGroupStateRequest, *kmsg.ReadShareGroupStateResponse) {})},
-		kmsg.WriteShareGroupState:       {on(b.ShareStates.WriteShareGroupState), forClusterEach(toActForCluster, func(*kmsg.WriteShareGroupStateRequest, *kmsg.WriteShareGroupStateResponse) {})},
-		kmsg.DeleteShareGroupState:      {on(b.ShareStates.DeleteShareGroupState), forClusterEach(toActForCluster, func(*kmsg.DeleteShareGroupStateRequest, *kmsg.DeleteShareGroupStateResponse) {})},
-		kmsg.ReadShareGroupStateSummary: {on(b.ShareStates.ReadShareGroupStateSummary), forClusterEach(toActForCluster, func(*kmsg.ReadShareGroupStateSummaryRequest, *kmsg.ReadShareGroupStateSummaryResponse) {})},
+		kmsg.InitializeShareGroupState:  {on(b.ShareStates.InitializeShareGroupState), guard.ClusterEach(toActForCluster, func(*kmsg.InitializeShareGroupStateRequest, *kmsg.InitializeShareGroupStateResponse) {})},
+		kmsg.ReadShareGroupState:        {on(b.ShareStates.ReadShareGroupState), guard.ClusterEach(toActForCluster, func(*kmsg.ReadShareGroupStateRequest, *kmsg.ReadShareGroupStateResponse) {})},
+		kmsg.WriteShareGroupState:       {on(b.ShareStates.WriteShareGroupState), guard.ClusterEach(toActForCluster, func(*kmsg.WriteShareGroupStateRequest, *kmsg.WriteShareGroupStateResponse) {})},
+		kmsg.DeleteShareGroupState:      {on(b.ShareStates.DeleteShareGroupState), guard.ClusterEach(toActForCluster, func(*kmsg.DeleteShareGroupStateRequest, *kmsg.DeleteShareGroupStateResponse) {})},
+		kmsg.ReadShareGroupStateSummary: {on(b.ShareStates.ReadShareGroupStateSummary), guard.ClusterEach(toActForCluster, func(*kmsg.ReadShareGroupStateSummaryRequest, *kmsg.ReadShareGroupStateSummaryResponse) {})},
 	}
 }
 
@@ -57,7 +59,7 @@ func (b *Broker) ShareState(ctx context.Context, r kmsg.Request) kmsg.Response {
 func (b *Broker) whileOn(next handler) handler {
 	return func(ctx context.Context, r *wire.Request) kmsg.Response {
 		if !b.SharesOn() {
-			return denied[kmsg.Response](r.Body, kerr.UnsupportedVersion.Code)
+			return refusal.Response[kmsg.Response](r.Body, kerr.UnsupportedVersion.Code)
 		}
 		return next(ctx, r)
 	}
@@ -67,12 +69,12 @@ func (b *Broker) shareGroupHeartbeat(_ context.Context, r *wire.Request, req *km
 	return b.Groups.ShareGroupHeartbeat(r.ClientID, "/"+r.Conn.Host(), req)
 }
 
-func guardShareGroupHeartbeat(a requester, req *kmsg.ShareGroupHeartbeatRequest, serve func() *kmsg.ShareGroupHeartbeatResponse) *kmsg.ShareGroupHeartbeatResponse {
-	if !a.mayGroup(toRead, req.GroupID) {
-		return denied[*kmsg.ShareGroupHeartbeatResponse](req, groupDenied)
+func guardShareGroupHeartbeat(a guard.Requester, req *kmsg.ShareGroupHeartbeatRequest, serve func() *kmsg.ShareGroupHeartbeatResponse) *kmsg.ShareGroupHeartbeatResponse {
+	if !a.MayGroup(toRead, req.GroupID) {
+		return refusal.Response[*kmsg.ShareGroupHeartbeatResponse](req, groupDenied)
 	}
-	if slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !a.mayTopic(toDescribe, topic) }) {
-		return denied[*kmsg.ShareGroupHeartbeatResponse](req, topicDenied)
+	if slices.ContainsFunc(req.SubscribedTopicNames, func(topic string) bool { return !a.MayTopic(toDescribe, topic) }) {
+		return refusal.Response[*kmsg.ShareGroupHeartbeatResponse](req, topicDenied)
 	}
 	return serve()
 }
@@ -84,7 +86,7 @@ func (b *Broker) shareGroupDescribe(_ context.Context, r *wire.Request, req *kms
 		a := b.requester(r)
 		for i := range resp.Groups {
 			if g := &resp.Groups[i]; g.ErrorCode == 0 {
-				g.AuthorizedOperations = a.groupOperations(g.GroupID)
+				g.AuthorizedOperations = a.GroupOperations(g.GroupID)
 			}
 		}
 	}
@@ -92,8 +94,8 @@ func (b *Broker) shareGroupDescribe(_ context.Context, r *wire.Request, req *kms
 }
 
 // guardShareGroupDescribe also hides the members of a group that reads topics which the sender may not describe.
-func guardShareGroupDescribe(a requester, req *kmsg.ShareGroupDescribeRequest, serve func() *kmsg.ShareGroupDescribeResponse) *kmsg.ShareGroupDescribeResponse {
-	yes, no := split(req.GroupIDs, func(g *string) bool { return a.mayGroup(toDescribe, *g) })
+func guardShareGroupDescribe(a guard.Requester, req *kmsg.ShareGroupDescribeRequest, serve func() *kmsg.ShareGroupDescribeResponse) *kmsg.ShareGroupDescribeResponse {
+	yes, no := guard.Split(req.GroupIDs, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
 	req.GroupIDs = yes
 	resp := serve()
 	refuse := func(id string, code int16) kmsg.ShareGroupDescribeResponseGroup {
@@ -101,7 +103,7 @@ func guardShareGroupDescribe(a requester, req *kmsg.ShareGroupDescribeRequest, s
 		answer.GroupID, answer.ErrorCode = id, code
 		return answer
 	}
-	hidden := func(topic string) bool { return !a.mayTopic(toDescribe, topic) }
+	hidden := func(topic string) bool { return !a.MayTopic(toDescribe, topic) }
 	for i := range resp.Groups {
 		if g := &resp.Groups[i]; slices.ContainsFunc(g.Members, func(m kmsg.ShareGroupDescribeResponseGroupMember) bool {
 			return slices.ContainsFunc(m.SubscribedTopicNames, hidden)
@@ -118,7 +120,7 @@ func guardShareGroupDescribe(a requester, req *kmsg.ShareGroupDescribeRequest, s
 // mayRead returns the filter for the topics that a sender may read.
 func (b *Broker) mayRead(r *wire.Request) func(topic string) bool {
 	a := b.requester(r)
-	return func(topic string) bool { return a.mayTopic(toRead, topic) }
+	return func(topic string) bool { return a.MayTopic(toRead, topic) }
 }
 
 // shareFetch adds the new leader to the answer if this broker no longer leads a partition.
@@ -155,27 +157,27 @@ func (b *Broker) shareAcknowledge(ctx context.Context, r *wire.Request, req *kms
 	return b.Shares.ShareAcknowledge(ctx, req, b.mayRead(r))
 }
 
-func guardShareFetch(a requester, req *kmsg.ShareFetchRequest, serve func() *kmsg.ShareFetchResponse) *kmsg.ShareFetchResponse {
-	if req.GroupID != nil && !a.mayGroup(toRead, *req.GroupID) {
-		return denied[*kmsg.ShareFetchResponse](req, groupDenied)
+func guardShareFetch(a guard.Requester, req *kmsg.ShareFetchRequest, serve func() *kmsg.ShareFetchResponse) *kmsg.ShareFetchResponse {
+	if req.GroupID != nil && !a.MayGroup(toRead, *req.GroupID) {
+		return refusal.Response[*kmsg.ShareFetchResponse](req, groupDenied)
 	}
 	return serve()
 }
 
-func guardShareAcknowledge(a requester, req *kmsg.ShareAcknowledgeRequest, serve func() *kmsg.ShareAcknowledgeResponse) *kmsg.ShareAcknowledgeResponse {
-	if req.GroupID != nil && !a.mayGroup(toRead, *req.GroupID) {
-		return denied[*kmsg.ShareAcknowledgeResponse](req, groupDenied)
+func guardShareAcknowledge(a guard.Requester, req *kmsg.ShareAcknowledgeRequest, serve func() *kmsg.ShareAcknowledgeResponse) *kmsg.ShareAcknowledgeResponse {
+	if req.GroupID != nil && !a.MayGroup(toRead, *req.GroupID) {
+		return refusal.Response[*kmsg.ShareAcknowledgeResponse](req, groupDenied)
 	}
 	return serve()
 }
 
 // guardDescribeShareGroupOffsets leaves out topics that the sender may not describe.
-func guardDescribeShareGroupOffsets(a requester, req *kmsg.DescribeShareGroupOffsetsRequest, serve func() *kmsg.DescribeShareGroupOffsetsResponse) *kmsg.DescribeShareGroupOffsetsResponse {
-	yes, no := split(req.Groups, func(g *kmsg.DescribeShareGroupOffsetsRequestGroup) bool { return a.mayGroup(toDescribe, g.GroupID) })
+func guardDescribeShareGroupOffsets(a guard.Requester, req *kmsg.DescribeShareGroupOffsetsRequest, serve func() *kmsg.DescribeShareGroupOffsetsResponse) *kmsg.DescribeShareGroupOffsetsResponse {
+	yes, no := guard.Split(req.Groups, func(g *kmsg.DescribeShareGroupOffsetsRequestGroup) bool { return a.MayGroup(toDescribe, g.GroupID) })
 	req.Groups = yes
 	resp := serve()
 	for i := range resp.Groups {
-		resp.Groups[i].Topics, _ = split(resp.Groups[i].Topics, func(t *kmsg.DescribeShareGroupOffsetsResponseGroupTopic) bool { return a.mayTopic(toDescribe, t.Topic) })
+		resp.Groups[i].Topics, _ = guard.Split(resp.Groups[i].Topics, func(t *kmsg.DescribeShareGroupOffsetsResponseGroupTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 	}
 	for _, g := range no {
 		answer := kmsg.NewDescribeShareGroupOffsetsResponseGroup()
@@ -185,11 +187,11 @@ func guardDescribeShareGroupOffsets(a requester, req *kmsg.DescribeShareGroupOff
 	return resp
 }
 
-func guardAlterShareGroupOffsets(a requester, req *kmsg.AlterShareGroupOffsetsRequest, serve func() *kmsg.AlterShareGroupOffsetsResponse) *kmsg.AlterShareGroupOffsetsResponse {
-	if !a.mayGroup(toRead, req.GroupID) {
-		return denied[*kmsg.AlterShareGroupOffsetsResponse](req, groupDenied)
+func guardAlterShareGroupOffsets(a guard.Requester, req *kmsg.AlterShareGroupOffsetsRequest, serve func() *kmsg.AlterShareGroupOffsetsResponse) *kmsg.AlterShareGroupOffsetsResponse {
+	if !a.MayGroup(toRead, req.GroupID) {
+		return refusal.Response[*kmsg.AlterShareGroupOffsetsResponse](req, groupDenied)
 	}
-	yes, no := split(req.Topics, func(t *kmsg.AlterShareGroupOffsetsRequestTopic) bool { return a.mayTopic(toRead, t.Topic) })
+	yes, no := guard.Split(req.Topics, func(t *kmsg.AlterShareGroupOffsetsRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {
@@ -203,11 +205,11 @@ func guardAlterShareGroupOffsets(a requester, req *kmsg.AlterShareGroupOffsetsRe
 	return resp
 }
 
-func guardDeleteShareGroupOffsets(a requester, req *kmsg.DeleteShareGroupOffsetsRequest, serve func() *kmsg.DeleteShareGroupOffsetsResponse) *kmsg.DeleteShareGroupOffsetsResponse {
-	if !a.mayGroup(toDelete, req.GroupID) {
-		return denied[*kmsg.DeleteShareGroupOffsetsResponse](req, groupDenied)
+func guardDeleteShareGroupOffsets(a guard.Requester, req *kmsg.DeleteShareGroupOffsetsRequest, serve func() *kmsg.DeleteShareGroupOffsetsResponse) *kmsg.DeleteShareGroupOffsetsResponse {
+	if !a.MayGroup(toDelete, req.GroupID) {
+		return refusal.Response[*kmsg.DeleteShareGroupOffsetsResponse](req, groupDenied)
 	}
-	yes, no := split(req.Topics, func(t *kmsg.DeleteShareGroupOffsetsRequestTopic) bool { return a.mayTopic(toRead, t.Topic) })
+	yes, no := guard.Split(req.Topics, func(t *kmsg.DeleteShareGroupOffsetsRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	req.Topics = yes
 	resp := serve()
 	for _, t := range no {

@@ -1,8 +1,12 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
 
-func guardTxnOffsetCommit(a requester, req *kmsg.TxnOffsetCommitRequest, serve func() *kmsg.TxnOffsetCommitResponse) *kmsg.TxnOffsetCommitResponse {
+	"kdrill/node/kafka/guard"
+)
+
+func guardTxnOffsetCommit(a guard.Requester, req *kmsg.TxnOffsetCommitRequest, serve func() *kmsg.TxnOffsetCommitResponse) *kmsg.TxnOffsetCommitResponse {
 	refuse := func(resp *kmsg.TxnOffsetCommitResponse, topics []kmsg.TxnOffsetCommitRequestTopic, code int16) *kmsg.TxnOffsetCommitResponse {
 		for _, t := range topics {
 			topic := kmsg.NewTxnOffsetCommitResponseTopic()
@@ -16,12 +20,12 @@ func guardTxnOffsetCommit(a requester, req *kmsg.TxnOffsetCommitRequest, serve f
 	}
 	none := answerOf[*kmsg.TxnOffsetCommitResponse](req)
 	switch {
-	case !a.mayTransaction(toWrite, req.TransactionalID):
+	case !a.MayTransaction(toWrite, req.TransactionalID):
 		return refuse(none, req.Topics, transactionDenied)
-	case !a.mayGroup(toRead, req.Group):
+	case !a.MayGroup(toRead, req.Group):
 		return refuse(none, req.Topics, groupDenied)
 	}
-	yes, no := split(req.Topics, func(t *kmsg.TxnOffsetCommitRequestTopic) bool { return a.mayTopic(toRead, t.Topic) })
+	yes, no := guard.Split(req.Topics, func(t *kmsg.TxnOffsetCommitRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	if len(yes) == 0 && len(no) > 0 {
 		return refuse(none, no, topicDenied)
 	}

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/refusal"
 )
 
 // updateMetadata serves UpdateMetadata.
@@ -17,7 +19,7 @@ func (b *Broker) updateMetadata(_ context.Context, req *kmsg.UpdateMetadataReque
 	}
 	if err != nil {
 		b.Log.Warn("metadata refused", "controller", req.ControllerID, "controller_epoch", req.ControllerEpoch, "broker_epoch", req.BrokerEpoch, "err", err)
-		response.ErrorCode = codeOf(err)
+		response.ErrorCode = refusal.Code(err)
 		return response
 	}
 	b.Replicas.MembersChanged()

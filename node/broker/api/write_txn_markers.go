@@ -1,11 +1,15 @@
 package api
 
-import "github.com/twmb/franz-go/pkg/kmsg"
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/guard"
+)
 
 // guardMarkers allows brokers to write markers, and operators that may alter the cluster to abort a hanging
 // transaction.
-func guardMarkers(a requester, req *kmsg.WriteTxnMarkersRequest, serve func() *kmsg.WriteTxnMarkersResponse) *kmsg.WriteTxnMarkersResponse {
-	if a.rules != nil && a.withoutLog().mayCluster(toAlter) || a.mayCluster(toActForCluster) {
+func guardMarkers(a guard.Requester, req *kmsg.WriteTxnMarkersRequest, serve func() *kmsg.WriteTxnMarkersResponse) *kmsg.WriteTxnMarkersResponse {
+	if a.Rules != nil && a.WithoutLog().MayCluster(toAlter) || a.MayCluster(toActForCluster) {
 		return serve()
 	}
 	resp := answerOf[*kmsg.WriteTxnMarkersResponse](req)

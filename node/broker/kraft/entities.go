@@ -11,8 +11,10 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/kafka/auth"
+	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/persistent"
+	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/record"
 )
 
@@ -76,13 +78,13 @@ func (x *index) update(im *image.Image) {
 	}
 	for c := range persistent.Diff(x.of.Quotas, im.Quotas) {
 		if c.Exists {
-			x.set(quotaEntity(c.New), c.Key.Key, strconv.FormatFloat(c.New.Value, 'f', -1, 64))
+			x.set(quota.Path(c.New), c.Key.Key, strconv.FormatFloat(c.New.Value, 'f', -1, 64))
 		} else {
-			x.remove(quotaEntity(c.Old), c.Key.Key)
+			x.remove(quota.Path(c.Old), c.Key.Key)
 		}
 	}
 	for c := range persistent.Diff(x.of.Credentials, im.Credentials) {
-		entity, key := userEntity(c.Key.User), mechanisms[c.Key.Mechanism]
+		entity, key := userEntity(c.Key.User), check.Mechanisms[c.Key.Mechanism]
 		if !c.Exists {
 			x.remove(entity, key)
 			continue
@@ -114,47 +116,7 @@ func (x *index) config(im *image.Image, entity string) map[string]string {
 	return maps.Clone(x.entities[entity])
 }
 
-// mechanisms are the SCRAM mechanisms by their numbers.
-var mechanisms = map[int8]string{1: auth.ScramSHA256, 2: auth.ScramSHA512}
-
 func userEntity(name string) string { return "users/" + layout.Sanitize(name) }
-
-// quotaEntity returns the entity of a quota.
-func quotaEntity(q *record.ClientQuota) string {
-	var parts []string
-	for _, kind := range []struct{ name, folder string }{{"user", "users"}, {"client-id", "clients"}, {"ip", "ips"}} {
-		for _, e := range q.Entity {
-			if e.EntityType != kind.name {
-				continue
-			}
-			name := layout.DefaultEntity
-			if e.EntityName != nil {
-				name = layout.Sanitize(*e.EntityName)
-			}
-			parts = append(parts, kind.folder, name)
-		}
-	}
-	return strings.Join(parts, "/")
-}
-
-// Quotas calls put with the quotas of each entity that differs between two images.
-func Quotas(old, now *image.Image, put func(entity string, config map[string]string)) {
-	done := ""
-	for c := range persistent.Diff(old.Quotas, now.Quotas) { // sorted by entity
-		if c.Key.Entity == done {
-			continue
-		}
-		done = c.Key.Entity
-		config := map[string]string{}
-		for key, q := range now.Quotas.From(image.QuotaKey{Entity: done}) {
-			if key.Entity != done {
-				break
-			}
-			config[key.Key] = strconv.FormatFloat(q.Value, 'f', -1, 64)
-		}
-		put(quotaEntity(cmp.Or(c.New, c.Old)), config)
-	}
-}
 
 // changedEntities returns the entities whose configuration differs between two images.
 func changedEntities(old, now *image.Image) map[string]bool {
@@ -165,11 +127,7 @@ func changedEntities(old, now *image.Image) map[string]bool {
 		}
 	}
 	for c := range persistent.Diff(old.Quotas, now.Quotas) {
-		q := c.New
-		if q == nil {
-			q = c.Old
-		}
-		changed[quotaEntity(q)] = true
+		changed[quota.Path(cmp.Or(c.New, c.Old))] = true
 	}
 	for c := range persistent.Diff(old.Credentials, now.Credentials) {
 		changed[userEntity(c.Key.User)] = true

@@ -6,12 +6,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/record"
 )
 
 // TestEntities derives the configurations of entities from changing quotas and credentials.
 func TestEntities(t *testing.T) {
-	s := Source{Images: NewImages()}
+	s := Source{Images: image.NewImages()}
 	app := []record.QuotaEntity{{EntityType: "user", EntityName: new("al ice")}, {EntityType: "client-id"}}
 	for _, step := range []struct {
 		change record.Record
@@ -38,7 +39,7 @@ func TestEntities(t *testing.T) {
 
 // A change costs the same however many entities there are. Otherwise a broker falls behind while thousands are changed.
 func TestCostOfAChangedEntity(t *testing.T) {
-	s := Source{Images: NewImages()}
+	s := Source{Images: image.NewImages()}
 	change := func(client int) {
 		quota := &record.ClientQuota{Entity: []record.QuotaEntity{{EntityType: "client-id", EntityName: new(fmt.Sprint(client))}}, Key: "producer_byte_rate", Value: 1}
 		s.Images.Publish(apply(t, s.Images.Newest(), quota))

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/sleep"
+	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/record"
 )
 
@@ -27,7 +28,7 @@ type Lifecycle struct {
 	Previous  int64                                 // epoch of the last process if it closed its logs cleanly, otherwise -1
 	Interval  time.Duration                         // broker.heartbeat.interval.ms
 	Ask       func(context.Context, kmsg.Request) (kmsg.Response, error)
-	Images    *Images
+	Images    *image.Images
 	Log       *slog.Logger
 
 	epoch atomic.Int64 // 0 before the first registration: epochs are offsets after the first records

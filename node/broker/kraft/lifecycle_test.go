@@ -60,7 +60,7 @@ func TestLifecycle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &controllers{old: time.Now().Add(5 * time.Second), leads: true}
 		l := &Lifecycle{
-			BrokerID: 1, Dirs: func() (online, failed []record.UUID) { return nil, nil }, Previous: 7, Interval: 2 * time.Second, Ask: c.ask, Images: NewImages(), Log: slog.New(slog.DiscardHandler),
+			BrokerID: 1, Dirs: func() (online, failed []record.UUID) { return nil, nil }, Previous: 7, Interval: 2 * time.Second, Ask: c.ask, Images: image.NewImages(), Log: slog.New(slog.DiscardHandler),
 			Describe: func() ([]kmsg.BrokerRegistrationRequestListener, *string) { return nil, nil },
 		}
 		began := time.Now()
@@ -145,7 +145,7 @@ func TestUnsupportedFeature(t *testing.T) {
 		t.Fatal(err)
 	}
 	l := &Lifecycle{
-		BrokerID: 1, Dirs: func() (online, failed []record.UUID) { return nil, nil }, Images: NewImages(), Log: slog.New(slog.DiscardHandler),
+		BrokerID: 1, Dirs: func() (online, failed []record.UUID) { return nil, nil }, Images: image.NewImages(), Log: slog.New(slog.DiscardHandler),
 		Describe: func() ([]kmsg.BrokerRegistrationRequestListener, *string) { return nil, nil },
 		Ask: func(context.Context, kmsg.Request) (kmsg.Response, error) {
 			answer := kmsg.NewPtrBrokerRegistrationResponse()

@@ -111,7 +111,7 @@ func TestRoles(t *testing.T) {
 }
 
 func TestSource(t *testing.T) {
-	images := NewImages()
+	images := image.NewImages()
 	s := &Source{Images: images}
 	follow, _ := s.OverridesChange(t.Context())
 	images.Publish(apply(t, image.New(), append(topic(orders, 1, 2), broker(1, false), broker(2, true),

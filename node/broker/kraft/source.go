@@ -21,7 +21,7 @@ import (
 // Source is the state of a KRaft cluster. It reads the newest image. Of the changes, a broker itself asks the controllers
 // only for internal topics and for producer IDs; those of clients are forwarded instead, see [Forwarder].
 type Source struct {
-	Images *Images
+	Images *image.Images
 	Ask    func(context.Context, kmsg.Request) (kmsg.Response, error) // asks the active controller
 	Epoch  func() int64                                               // of the broker's registration
 	Hurry  func()                                                     // sends a heartbeat at once

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"kdrill/internal/layout"
+	"kdrill/node/kafka/record"
 )
 
 // Kind is a kind of limit.
@@ -130,4 +131,22 @@ func (l *Limits) OfAddress(address string) (Limit, bool) {
 		}
 	}
 	return Limit{}, false
+}
+
+// Path returns the path that [Limits.Put] uses for the entity of a quota in the metadata log.
+func Path(q *record.ClientQuota) string {
+	var parts []string
+	for _, kind := range []struct{ name, folder string }{{"user", "users"}, {"client-id", "clients"}, {"ip", "ips"}} {
+		for _, e := range q.Entity {
+			if e.EntityType != kind.name {
+				continue
+			}
+			name := layout.DefaultEntity
+			if e.EntityName != nil {
+				name = layout.Sanitize(*e.EntityName)
+			}
+			parts = append(parts, kind.folder, name)
+		}
+	}
+	return strings.Join(parts, "/")
 }

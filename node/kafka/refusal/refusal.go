@@ -5,8 +5,10 @@ package refusal
 import (
 	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 type refusal struct {
@@ -40,4 +42,11 @@ func Text(err error) *string {
 	}
 	text := err.Error()
 	return &text
+}
+
+// Response returns the response that refuses a whole request with one error code.
+func Response[R kmsg.Response](req kmsg.Request, code int16) R {
+	resp := req.ResponseKind()
+	reflect.ValueOf(resp).Elem().FieldByName("ErrorCode").SetInt(int64(code))
+	return resp.(R)
 }

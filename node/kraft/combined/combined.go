@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"kdrill/node/broker"
-	"kdrill/node/broker/kraft"
 	"kdrill/node/config"
 	"kdrill/node/kafka/loggers"
+	"kdrill/node/kafka/observer"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kraft/server"
 )
@@ -34,7 +34,7 @@ func Or(run Run) Run {
 		if err != nil {
 			return err
 		}
-		return server.RunWith(ctx, configPath, out, func(ctx context.Context, all *loggers.Loggers, c kraft.Controller) error {
+		return server.RunWith(ctx, configPath, out, func(ctx context.Context, all *loggers.Loggers, c observer.Controller) error {
 			return broker.RunBeside(ctx, s, all, c)
 		})
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/sameuser"
-	"kdrill/node/broker/api"
 	"kdrill/node/kafka/authorizer"
+	"kdrill/node/kafka/guard"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/controller"
 	"kdrill/node/kraft/quorum"
@@ -124,13 +124,7 @@ func (s *server) answer(ctx context.Context, r *wire.Request) (resp kmsg.Respons
 		return nil, kerr.NotController // the client tries again
 	}
 	im := s.controller.Image()
-	topicName := func(id [16]byte) string {
-		if t := im.Topics.Get(id); t != nil {
-			return t.Name
-		}
-		return ""
-	}
-	resp = api.Forwarded(ctx, r, s.access.current(im), topicName, s.log, func(ctx context.Context, r *wire.Request) kmsg.Response {
+	resp = guardOf(kmsg.Key(r.Key), im)(guard.Sender(r.Conn, s.access.current(im), s.log), r, func() kmsg.Response {
 		var answer kmsg.Response
 		if answer, err = s.dispatch(ctx, r); err != nil {
 			answer = controller.Refuse(r.Body, err)

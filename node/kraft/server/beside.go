@@ -4,15 +4,15 @@ import (
 	"context"
 	"time"
 
-	"kdrill/node/broker/kraft"
 	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/log"
+	"kdrill/node/kafka/observer"
 	"kdrill/node/kafka/record"
 )
 
 // beside returns what the broker in this process needs.
-func (s *server) beside(dir *log.Dir) kraft.Controller {
-	return kraft.Controller{
+func (s *server) beside(dir *log.Dir) observer.Controller {
+	return observer.Controller{
 		ClusterID: s.settings.ClusterID, Dir: dir, Images: s.images, Ask: s.active.Ask,
 		Active: func() bool { return s.quorum.Leader().ID == s.settings.NodeID },
 	}

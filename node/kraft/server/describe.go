@@ -6,10 +6,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/api"
 	"kdrill/node/kafka/authorizer"
 	"kdrill/node/kafka/record"
 	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 	"kdrill/node/kafka/settings"
 )
 
@@ -19,7 +19,7 @@ import (
 func (s *server) describeConfigs(req *kmsg.DescribeConfigsRequest) kmsg.Response {
 	im, self := s.controller.Image(), strconv.Itoa(int(s.settings.NodeID))
 	values, _ := s.settings.Values.With(im.Config(record.ResourceBroker, self), im.Config(record.ResourceBroker, ""))
-	resp := api.DescribeConfigs(req, func(kind kmsg.ConfigResourceType, name string) ([]settings.Entry, error) {
+	resp := respond.DescribeConfigs(req, func(kind kmsg.ConfigResourceType, name string) ([]settings.Entry, error) {
 		switch {
 		case kind == kmsg.ConfigResourceTypeTopic && im.Topic(name) == nil:
 			return nil, refusal.New(kerr.UnknownTopicOrPartition, "there is no topic %s", name)
@@ -44,7 +44,7 @@ func (s *server) describeACLs(req *kmsg.DescribeACLsRequest) kmsg.Response {
 	if s.access != nil {
 		rules = s.access.current(s.controller.Image())
 	}
-	resp := api.DescribeACLs(rules, req)
+	resp := respond.DescribeACLs(rules, req)
 	resp.SetVersion(req.Version)
 	return resp
 }

@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"kdrill/node/broker/kraft"
+	"kdrill/node/kafka/observer"
 	"kdrill/node/kraft/quorum"
 	"kdrill/node/kraft/quorum/raft"
 )
@@ -66,7 +66,7 @@ func (o *options) format(ctx context.Context, logger *slog.Logger) error {
 	others := slices.DeleteFunc(slices.Clone(o.quorum.Bootstrap), func(at string) bool { return at == own })
 	switch {
 	case len(others) > 0 && o.joins:
-		id, err := kraft.ClusterID(ctx, o.dir, others, o.quorum.Dialer, logger)
+		id, err := observer.ClusterID(ctx, o.dir, others, o.quorum.Dialer, logger)
 		if err != nil {
 			return err
 		}

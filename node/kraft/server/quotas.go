@@ -1,15 +1,17 @@
 package server
 
 import (
+	"cmp"
 	"context"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/broker/kraft"
 	"kdrill/node/kafka/image"
+	"kdrill/node/kafka/persistent"
 	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kafka/wire"
@@ -33,7 +35,21 @@ func newQuotas(v settings.Values) *quotas {
 func (q *quotas) current(im *image.Image) *quota.Quotas {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	kraft.Quotas(q.from, im, q.all.Put)
+	done := ""
+	for c := range persistent.Diff(q.from.Quotas, im.Quotas) { // sorted by entity
+		if c.Key.Entity == done {
+			continue
+		}
+		done = c.Key.Entity
+		config := map[string]string{}
+		for key, limit := range im.Quotas.From(image.QuotaKey{Entity: done}) {
+			if key.Entity != done {
+				break
+			}
+			config[key.Key] = strconv.FormatFloat(limit.Value, 'f', -1, 64)
+		}
+		q.all.Put(quota.Path(cmp.Or(c.New, c.Old)), config)
+	}
 	q.from = im
 	return q.all
 }

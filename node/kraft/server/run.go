@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"kdrill/internal/memory"
-	"kdrill/node/broker/kraft"
+	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/loggers"
 	"kdrill/node/kafka/network"
@@ -30,7 +30,7 @@ func Run(ctx context.Context, configPath string, out io.Writer) error {
 }
 
 // Broker serves the broker of a process that is a controller, too, until ctx ends.
-type Broker func(context.Context, *loggers.Loggers, kraft.Controller) error
+type Broker func(context.Context, *loggers.Loggers, observer.Controller) error
 
 // RunWith is Run for a process that is a broker, too. The controller starts before the broker and stops after it: a broker
 // needs the controllers to register, and to hand over its leaderships.
@@ -84,7 +84,7 @@ func serve(ctx context.Context, o *options, all *loggers.Loggers, broker Broker)
 		return errors.Join(err, dir.Close(false))
 	}
 	s := &server{
-		options: o, controller: c, quorum: node, active: active, images: kraft.NewImages(), access: newAccess(o.settings.Values),
+		options: o, controller: c, quorum: node, active: active, images: image.NewImages(), access: newAccess(o.settings.Values),
 		quotas: newQuotas(o.settings.Values), log: logger,
 	}
 	c.Publish = s.publish
@@ -120,7 +120,7 @@ type server struct {
 	controller *controller.Controller
 	quorum     *quorum.Node
 	active     *observer.Active
-	images     *kraft.Images // the committed states of the cluster
+	images     *image.Images // the committed states of the cluster
 	access     *access
 	quotas     *quotas
 	caughtUp   atomic.Bool // see complete

@@ -1,24 +1,22 @@
-package kraft
+package image
 
 import (
 	"context"
 	"sync"
-
-	"kdrill/node/kafka/image"
 )
 
 // Images holds the newest image of the metadata.
 type Images struct {
 	mu      sync.Mutex
-	newest  *image.Image
+	newest  *Image
 	changed chan struct{}
 }
 
 // NewImages returns images that begin with an empty one.
-func NewImages() *Images { return &Images{newest: image.New(), changed: make(chan struct{})} }
+func NewImages() *Images { return &Images{newest: New(), changed: make(chan struct{})} }
 
 // Publish sets the newest image.
-func (i *Images) Publish(im *image.Image) {
+func (i *Images) Publish(im *Image) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.newest = im
@@ -27,14 +25,14 @@ func (i *Images) Publish(im *image.Image) {
 }
 
 // Newest returns the newest image.
-func (i *Images) Newest() *image.Image {
+func (i *Images) Newest() *Image {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	return i.newest
 }
 
 // Await waits for an image that wanted accepts.
-func (i *Images) Await(ctx context.Context, wanted func(*image.Image) bool) (*image.Image, error) {
+func (i *Images) Await(ctx context.Context, wanted func(*Image) bool) (*Image, error) {
 	for {
 		i.mu.Lock()
 		im, changed := i.newest, i.changed
@@ -52,9 +50,9 @@ func (i *Images) Await(ctx context.Context, wanted func(*image.Image) bool) (*im
 
 // Follow calls take with each pair of consecutive images, beginning with from, until ctx ends. Images that come while
 // take runs are combined.
-func (i *Images) Follow(ctx context.Context, from *image.Image, take func(old, now *image.Image)) error {
+func (i *Images) Follow(ctx context.Context, from *Image, take func(old, now *Image)) error {
 	for {
-		now, err := i.Await(ctx, func(im *image.Image) bool { return im != from })
+		now, err := i.Await(ctx, func(im *Image) bool { return im != from })
 		if err != nil {
 			return err
 		}

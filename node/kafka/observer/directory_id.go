@@ -1,4 +1,4 @@
-package kraft
+package observer
 
 import (
 	"crypto/sha256"

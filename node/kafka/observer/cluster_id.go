@@ -1,4 +1,4 @@
-package kraft
+package observer
 
 import (
 	"context"
@@ -36,7 +36,7 @@ func ClusterID(ctx context.Context, dir string, controllers []string, d wire.Dia
 		if try == 0 {
 			log.Warn("no controller answers yet, trying again", "controller", at, "err", err)
 		}
-		rest := retryPause
+		rest := 100 * time.Millisecond
 		if auth.Refusal(err) != nil {
 			rest = time.Second
 		}
