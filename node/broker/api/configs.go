@@ -10,7 +10,6 @@ import (
 	"kdrill/node/broker/state"
 	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/refusal"
-	"kdrill/node/kafka/settings"
 )
 
 // entity is the owner of a configuration: a topic, a broker, or, with an empty name, all brokers.
@@ -28,24 +27,6 @@ func (e entity) path() string {
 		return "brokers/" + state.AllBrokers
 	}
 	return "brokers/" + e.name
-}
-
-// find returns the definition of one of an entity's configurations.
-func (b *Broker) find(e entity, name string) (settings.Definition, bool) {
-	if e.kind == kmsg.ConfigResourceTypeTopic {
-		return b.Settings.Topics().Find(name)
-	}
-	return b.Settings.FindDynamic(name)
-}
-
-// without returns the start for changes of a list that the entity does not set. For a broker this is the default, as in
-// Kafka: a controller cannot know its server.properties.
-func (b *Broker) without(e entity, name string) string {
-	if e.kind == kmsg.ConfigResourceTypeTopic {
-		return b.Values().TopicDefault(name)
-	}
-	d, _ := b.find(e, name)
-	return d.DefaultText()
 }
 
 // mayChange returns an error if this broker cannot change an entity's configuration.

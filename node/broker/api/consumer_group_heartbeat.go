@@ -45,8 +45,7 @@ func (b *Broker) consumerGroupDescribe(_ context.Context, r *wire.Request, req *
 
 // guardConsumerGroupDescribe also hides the members of a group that reads topics which the sender may not describe.
 func guardConsumerGroupDescribe(a guard.Requester, req *kmsg.ConsumerGroupDescribeRequest, serve func() *kmsg.ConsumerGroupDescribeResponse) *kmsg.ConsumerGroupDescribeResponse {
-	yes, no := guard.Split(req.Groups, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
-	req.Groups = yes
+	no := guard.Keep(&req.Groups, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
 	resp := serve()
 	for i := range resp.Groups {
 		if g := &resp.Groups[i]; slices.ContainsFunc(g.Members, func(m kmsg.ConsumerGroupDescribeResponseGroupMember) bool { return !mayDescribeAll(a, m) }) {

@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -51,46 +50,24 @@ func (b *Broker) tokenRefusal(r *wire.Request) error {
 	if err := b.tokenAllowed(r); err != nil || !create {
 		return err
 	}
-	owner, notUser := ownerOf(r, req), func(p kmsg.CreateDelegationTokenRequestRenewer) bool { return p.PrincipalType != token.User }
-	switch {
-	case owner != principalOf(r) && !b.requester(r).May(kmsg.ACLOperationCreateTokens, kmsg.ACLResourceTypeUser, owner.String()):
+	t, err := token.Requested(req, principalOf(r))
+	if t.Owner != t.Requester && !b.requester(r).May(kmsg.ACLOperationCreateTokens, kmsg.ACLResourceTypeUser, t.Owner.String()) {
 		return kerr.DelegationTokenAuthorizationFailed
-	case slices.ContainsFunc(req.Renewers, notUser):
-		return kerr.InvalidPrincipalType
 	}
-	return nil
-}
-
-// ownerOf returns the user that a new token will represent: the sender, unless the request names another one.
-func ownerOf(r *wire.Request, req *kmsg.CreateDelegationTokenRequest) token.Principal {
-	owner := principalOf(r)
-	if req.OwnerPrincipalName != nil && *req.OwnerPrincipalName != "" {
-		owner.Name = *req.OwnerPrincipalName
-		if req.OwnerPrincipalType != nil {
-			owner.Type = *req.OwnerPrincipalType
-		}
-	}
-	return owner
+	return err
 }
 
 // createToken serves CreateDelegationToken, versions 0 to 3.
 func (b *Broker) createToken(ctx context.Context, r *wire.Request, req *kmsg.CreateDelegationTokenRequest) *kmsg.CreateDelegationTokenResponse {
-	blank := token.Token{Requester: principalOf(r), Owner: ownerOf(r, req)}
-	for _, renewer := range req.Renewers {
-		blank.Renewers = append(blank.Renewers, token.Principal{Type: renewer.PrincipalType, Name: renewer.PrincipalName})
-	}
-	resp := req.ResponseKind().(*kmsg.CreateDelegationTokenResponse)
-	resp.PrincipalType, resp.PrincipalName = blank.Owner.Type, blank.Owner.Name
-	resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = blank.Requester.Type, blank.Requester.Name
+	blank, _ := token.Requested(req, principalOf(r)) // makeToken reports the error, after those about permissions
 	made, err := b.makeToken(ctx, r, blank, req.MaxLifetimeMillis)
 	if err != nil {
-		resp.ErrorCode, resp.HMAC = refusal.Code(err), []byte{}
-		resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = -1, -1, -1
+		blank.Issued, blank.Ends, blank.Max = -1, -1, -1
+		resp := blank.Response(req, []byte{})
+		resp.ErrorCode = refusal.Code(err)
 		return resp
 	}
-	resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = made.Issued, made.Ends, made.Max
-	resp.TokenID, resp.HMAC = made.ID, b.Tokens.Key.HMAC(made.ID)
-	return resp
+	return made.Response(req, b.Tokens.Key.HMAC(made.ID))
 }
 
 func (b *Broker) makeToken(ctx context.Context, r *wire.Request, blank token.Token, most int64) (token.Token, error) {

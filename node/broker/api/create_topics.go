@@ -19,130 +19,51 @@ import (
 	"kdrill/node/kafka/respond"
 )
 
-// newTopic is a topic to be created.
-type newTopic struct {
-	name     string
-	id       [16]byte
-	replicas [][]int32 // for each partition
-	configs  map[string]string
-}
-
 // createTopics serves CreateTopics, versions 0 to 7, on the controller. It answers when this broker knows a leader for
 // every partition of the new topics, or the time is over.
 func (b *Broker) createTopics(ctx context.Context, req *kmsg.CreateTopicsRequest) *kmsg.CreateTopicsResponse {
-	response := kmsg.NewPtrCreateTopicsResponse()
-	response.Topics = make([]kmsg.CreateTopicsResponseTopic, 0, len(req.Topics))
-	topics, errs := b.createEach(ctx, req)
-	made := map[int]newTopic{} // by position in the response
-	seen := map[string]bool{}
-	for i, t := range req.Topics {
-		if seen[t.Topic] { // already answered
-			continue
+	resp := respond.CreateTopics(req, b.Values(), respond.InParallel, func(t kmsg.CreateTopicsRequestTopic) (respond.NewTopic, error) {
+		if !b.Controller.Active() {
+			return respond.NewTopic{}, kerr.NotController
 		}
-		seen[t.Topic] = true
-		if errs[i] == nil && !req.ValidateOnly {
-			made[len(response.Topics)] = topics[i]
-		}
-		response.Topics = append(response.Topics, b.created(t.Topic, topics[i], errs[i]))
-	}
-	b.awaitTopics(ctx, req.TimeoutMillis, made, response)
-	return response
-}
-
-// createEach creates the topics of a request in parallel, and returns the result of each.
-func (b *Broker) createEach(ctx context.Context, req *kmsg.CreateTopicsRequest) ([]newTopic, []error) {
-	count := map[string]int{}
-	for _, t := range req.Topics {
-		count[t.Topic]++
-	}
-	topics, errs := make([]newTopic, len(req.Topics)), make([]error, len(req.Topics))
-	respond.InParallel(len(req.Topics), func(i int) {
-		t := req.Topics[i]
-		switch n := count[t.Topic]; {
-		case n > 1:
-			errs[i] = refusal.New(kerr.InvalidRequest, "topic %s occurs %d times", t.Topic, n)
-		case !b.Controller.Active():
-			errs[i] = kerr.NotController
-		default:
-			topics[i], errs[i] = b.createTopic(ctx, t, req.ValidateOnly)
-		}
+		return b.createTopic(ctx, t, req.ValidateOnly)
 	})
-	return topics, errs
-}
-
-// created returns the answer for one topic.
-func (b *Broker) created(name string, topic newTopic, err error) kmsg.CreateTopicsResponseTopic {
-	answer := kmsg.NewCreateTopicsResponseTopic()
-	answer.Topic, answer.ErrorCode, answer.ErrorMessage = name, refusal.Code(err), refusal.Text(err)
-	answer.NumPartitions, answer.ReplicationFactor = -1, -1
-	if err != nil {
-		return answer
-	}
-	answer.TopicID, answer.NumPartitions, answer.ReplicationFactor = topic.id, int32(len(topic.replicas)), int16(len(topic.replicas[0]))
-	for _, e := range b.Values().DescribeTopic(topic.configs) {
-		c := kmsg.NewCreateTopicsResponseTopicConfig()
-		c.Name, c.Value, c.Source = e.Name, e.Value, int8(e.Source)
-		answer.Configs = append(answer.Configs, c)
-	}
-	return answer
-}
-
-func (b *Broker) awaitTopics(ctx context.Context, timeoutMillis int32, made map[int]newTopic, response *kmsg.CreateTopicsResponse) {
-	limit, cancel := context.WithTimeout(ctx, time.Duration(timeoutMillis)*time.Millisecond)
+	limit, cancel := context.WithTimeout(ctx, time.Duration(req.TimeoutMillis)*time.Millisecond)
 	defer cancel()
-	for i, topic := range made {
-		if b.waitForLeaders(limit, topic.name, len(topic.replicas)) != nil {
-			err := refusal.New(kerr.RequestTimedOut, "topic %s was created, but not every partition has a leader yet", topic.name)
-			response.Topics[i] = b.created(topic.name, newTopic{}, err)
+	for i, t := range resp.Topics {
+		if t.ErrorCode == 0 && !req.ValidateOnly && b.waitForLeaders(limit, t.Topic, int(t.NumPartitions)) != nil {
+			resp.Topics[i] = respond.NotCreated(t.Topic, refusal.New(kerr.RequestTimedOut, "topic %s was created, but not every partition has a leader yet", t.Topic))
 		}
 	}
+	return resp
 }
 
 // createTopic checks one topic and writes it, unless the request is only a check.
-func (b *Broker) createTopic(ctx context.Context, t kmsg.CreateTopicsRequestTopic, validateOnly bool) (newTopic, error) {
-	topic := newTopic{name: t.Topic, id: state.NewID(), configs: map[string]string{}}
+func (b *Broker) createTopic(ctx context.Context, t kmsg.CreateTopicsRequestTopic, validateOnly bool) (topic respond.NewTopic, err error) {
 	if err := b.checkNewName(ctx, t.Topic); err != nil {
 		return topic, err
 	}
-	for _, c := range t.Configs {
-		if c.Value == nil {
-			return topic, refusal.New(kerr.InvalidConfig, "config %s has no value", c.Name)
-		}
-		topic.configs[c.Name] = *c.Value
-	}
-	if err := check.TopicConfigs(b.Settings.Topics(), topic.configs); err != nil {
+	if topic.Configs, err = check.NewTopicConfigs(b.Settings.Topics(), t.Configs); err != nil {
 		return topic, err
 	}
 	live, err := b.State.Brokers(ctx)
 	if err != nil {
 		return topic, err
 	}
-	if topic.replicas, err = b.placeTopic(t, live); err != nil {
+	if topic.Replicas, err = b.placeTopic(t, live); err != nil || validateOnly {
 		return topic, err
 	}
-	if validateOnly {
-		topic.id = [16]byte{}
-		return topic, nil
-	}
-	if err := quota.Change(ctx, len(topic.replicas)); err != nil {
+	if err := quota.Change(ctx, len(topic.Replicas)); err != nil {
 		return topic, err
 	}
-	return topic, b.writeTopic(ctx, topic)
+	topic.ID = state.NewID()
+	return topic, b.writeTopic(ctx, t.Topic, topic)
 }
 
 // checkNewName returns an error if a new topic cannot have this name.
 func (b *Broker) checkNewName(ctx context.Context, name string) error {
-	if err := check.TopicName(name); err != nil {
-		return err
-	}
-	if name == check.MetadataTopic {
-		return refusal.New(kerr.InvalidRequest, "%s is reserved for the log of the controllers", name)
-	}
-	cluster := b.Cache.Current()
-	if cluster.Topics[name] != nil {
-		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", name)
-	}
-	if err := check.Collision(name, maps.Keys(cluster.Topics)); err != nil {
+	topics := b.Cache.Current().Topics
+	if err := check.NewTopicName(name, topics[name] != nil, maps.All(topics)); err != nil {
 		return err
 	}
 	deleting, err := b.State.BeingDeleted(ctx, name)
@@ -203,14 +124,14 @@ func configured(configs map[string]string) (list []kmsg.CreateTopicsRequestTopic
 	return list
 }
 
-func (b *Broker) writeTopic(ctx context.Context, t newTopic) error {
-	err := b.State.CreateTopic(ctx, t.name, layout.NewTopicAssignment(state.EncodeID(t.id), t.replicas), t.configs)
+func (b *Broker) writeTopic(ctx context.Context, name string, t respond.NewTopic) error {
+	err := b.State.CreateTopic(ctx, name, layout.NewTopicAssignment(state.EncodeID(t.ID), t.Replicas), t.Configs)
 	switch {
 	case errors.Is(err, state.ErrExists):
-		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", t.name)
+		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", name)
 	case err != nil:
-		return fmt.Errorf("create topic %s: %w", t.name, err)
+		return fmt.Errorf("create topic %s: %w", name, err)
 	}
-	b.Log.Info("topic created", "topic", t.name, "partitions", len(t.replicas), "replication_factor", len(t.replicas[0]))
+	b.Log.Info("topic created", "topic", name, "partitions", len(t.Replicas), "replication_factor", len(t.Replicas[0]))
 	return nil
 }

@@ -7,8 +7,7 @@ import (
 )
 
 func guardDeleteGroups(a guard.Requester, req *kmsg.DeleteGroupsRequest, serve func() *kmsg.DeleteGroupsResponse) *kmsg.DeleteGroupsResponse {
-	yes, no := guard.Split(req.Groups, func(g *string) bool { return a.MayGroup(toDelete, *g) })
-	req.Groups = yes
+	no := guard.Keep(&req.Groups, func(g *string) bool { return a.MayGroup(toDelete, *g) })
 	resp := serve()
 	for _, g := range no {
 		resp.Groups = append(resp.Groups, kmsg.DeleteGroupsResponseGroup{Group: g, ErrorCode: groupDenied})

@@ -30,8 +30,7 @@ func (b *Broker) deleteRecords(ctx context.Context, req *kmsg.DeleteRecordsReque
 }
 
 func guardDeleteRecords(a guard.Requester, req *kmsg.DeleteRecordsRequest, serve func() *kmsg.DeleteRecordsResponse) *kmsg.DeleteRecordsResponse {
-	yes, no := guard.Split(req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return a.MayTopic(toDelete, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.DeleteRecordsRequestTopic) bool { return a.MayTopic(toDelete, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		topic := kmsg.NewDeleteRecordsResponseTopic()

@@ -23,10 +23,7 @@ import (
 // topics or the time is over.
 func (b *Broker) deleteTopics(ctx context.Context, r *wire.Request, req *kmsg.DeleteTopicsRequest) *kmsg.DeleteTopicsResponse {
 	response := kmsg.NewPtrDeleteTopicsResponse()
-	asked := req.Topics
-	for _, name := range req.TopicNames {
-		asked = append(asked, kmsg.DeleteTopicsRequestTopic{Topic: &name})
-	}
+	asked := respond.TopicsToDelete(req)
 	a := b.requester(r)
 	limit, cancel := context.WithTimeout(ctx, time.Duration(req.TimeoutMillis)*time.Millisecond)
 	defer cancel()

@@ -25,8 +25,7 @@ func (b *Broker) describeGroups(ctx context.Context, r *wire.Request, req *kmsg.
 }
 
 func guardDescribeGroups(a guard.Requester, req *kmsg.DescribeGroupsRequest, serve func() *kmsg.DescribeGroupsResponse) *kmsg.DescribeGroupsResponse {
-	yes, no := guard.Split(req.Groups, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
-	req.Groups = yes
+	no := guard.Keep(&req.Groups, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
 	resp := serve()
 	for _, g := range no {
 		answer := kmsg.NewDescribeGroupsResponseGroup()

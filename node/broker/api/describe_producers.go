@@ -7,8 +7,7 @@ import (
 )
 
 func guardDescribeProducers(a guard.Requester, req *kmsg.DescribeProducersRequest, serve func() *kmsg.DescribeProducersResponse) *kmsg.DescribeProducersResponse {
-	yes, no := guard.Split(req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.DescribeProducersRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		topic := kmsg.NewDescribeProducersResponseTopic()

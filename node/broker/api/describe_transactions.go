@@ -8,8 +8,7 @@ import (
 
 // guardDescribeTransactions hides topics that the sender may not describe.
 func guardDescribeTransactions(a guard.Requester, req *kmsg.DescribeTransactionsRequest, serve func() *kmsg.DescribeTransactionsResponse) *kmsg.DescribeTransactionsResponse {
-	yes, no := guard.Split(req.TransactionalIDs, func(id *string) bool { return a.MayTransaction(toDescribe, *id) })
-	req.TransactionalIDs = yes
+	no := guard.Keep(&req.TransactionalIDs, func(id *string) bool { return a.MayTransaction(toDescribe, *id) })
 	resp := serve()
 	for i := range resp.TransactionStates {
 		s := &resp.TransactionStates[i]

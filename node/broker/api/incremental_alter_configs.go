@@ -3,16 +3,12 @@ package api
 import (
 	"context"
 	"maps"
-	"slices"
-	"strings"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/respond"
-	"kdrill/node/kafka/settings"
 )
 
 // incrementalAlterConfigs serves IncrementalAlterConfigs, versions 0 and 1.
@@ -39,30 +35,15 @@ func (b *Broker) incrementalAlterConfigs(ctx context.Context, req *kmsg.Incremen
 
 // increment applies a list of changes to an entity's configuration.
 func (b *Broker) increment(e entity, now map[string]string, changes []kmsg.IncrementalAlterConfigsRequestResourceConfig) (map[string]string, error) {
+	changed, err := check.Increment(b.Values(), e.kind, now, changes)
+	if err != nil {
+		return nil, err
+	}
 	next := maps.Clone(now)
-	for i, c := range changes {
-		if slices.ContainsFunc(changes[:i], func(other kmsg.IncrementalAlterConfigsRequestResourceConfig) bool { return other.Name == c.Name }) {
-			return nil, refusal.New(kerr.InvalidRequest, "%s occurs more than once", c.Name)
+	for name, value := range changed {
+		if delete(next, name); value != nil {
+			next[name] = *value
 		}
-		if c.Op == kmsg.IncrementalAlterConfigOpDelete {
-			delete(next, c.Name)
-			continue
-		}
-		if c.Value == nil {
-			return nil, refusal.New(kerr.InvalidRequest, "null value not supported for %s", c.Name)
-		}
-		if c.Op == kmsg.IncrementalAlterConfigOpSet {
-			next[c.Name] = *c.Value
-			continue
-		}
-		if d, ok := b.find(e, c.Name); !ok || d.Type != kmsg.ConfigTypeList {
-			return nil, refusal.New(kerr.InvalidConfig, "%s is not a list: it can only be set or deleted", c.Name)
-		}
-		value, ok := now[c.Name]
-		if !ok {
-			value = b.without(e, c.Name)
-		}
-		next[c.Name] = strings.Join(check.AlterList(settings.List(value), settings.List(*c.Value), c.Op), ",")
 	}
 	return next, nil
 }

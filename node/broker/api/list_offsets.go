@@ -7,8 +7,7 @@ import (
 )
 
 func guardListOffsets(a guard.Requester, req *kmsg.ListOffsetsRequest, serve func() *kmsg.ListOffsetsResponse) *kmsg.ListOffsetsResponse {
-	yes, no := guard.Split(req.Topics, func(t *kmsg.ListOffsetsRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.ListOffsetsRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		topic := kmsg.NewListOffsetsResponseTopic()

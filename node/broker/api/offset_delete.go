@@ -11,8 +11,7 @@ func guardOffsetDelete(a guard.Requester, req *kmsg.OffsetDeleteRequest, serve f
 	if !a.MayGroup(toDelete, req.Group) {
 		return refusal.Response[*kmsg.OffsetDeleteResponse](req, groupDenied)
 	}
-	yes, no := guard.Split(req.Topics, func(t *kmsg.OffsetDeleteRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.OffsetDeleteRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		topic := kmsg.NewOffsetDeleteResponseTopic()

@@ -10,8 +10,7 @@ func guardOffsetForLeaderEpoch(a guard.Requester, req *kmsg.OffsetForLeaderEpoch
 	if a.WithoutLog().MayCluster(toActForCluster) {
 		return serve()
 	}
-	yes, no := guard.Split(req.Topics, func(t *kmsg.OffsetForLeaderEpochRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.OffsetForLeaderEpochRequestTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		topic := kmsg.NewOffsetForLeaderEpochResponseTopic()

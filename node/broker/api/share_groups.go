@@ -95,8 +95,7 @@ func (b *Broker) shareGroupDescribe(_ context.Context, r *wire.Request, req *kms
 
 // guardShareGroupDescribe also hides the members of a group that reads topics which the sender may not describe.
 func guardShareGroupDescribe(a guard.Requester, req *kmsg.ShareGroupDescribeRequest, serve func() *kmsg.ShareGroupDescribeResponse) *kmsg.ShareGroupDescribeResponse {
-	yes, no := guard.Split(req.GroupIDs, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
-	req.GroupIDs = yes
+	no := guard.Keep(&req.GroupIDs, func(g *string) bool { return a.MayGroup(toDescribe, *g) })
 	resp := serve()
 	refuse := func(id string, code int16) kmsg.ShareGroupDescribeResponseGroup {
 		answer := kmsg.NewShareGroupDescribeResponseGroup()
@@ -173,8 +172,7 @@ func guardShareAcknowledge(a guard.Requester, req *kmsg.ShareAcknowledgeRequest,
 
 // guardDescribeShareGroupOffsets leaves out topics that the sender may not describe.
 func guardDescribeShareGroupOffsets(a guard.Requester, req *kmsg.DescribeShareGroupOffsetsRequest, serve func() *kmsg.DescribeShareGroupOffsetsResponse) *kmsg.DescribeShareGroupOffsetsResponse {
-	yes, no := guard.Split(req.Groups, func(g *kmsg.DescribeShareGroupOffsetsRequestGroup) bool { return a.MayGroup(toDescribe, g.GroupID) })
-	req.Groups = yes
+	no := guard.Keep(&req.Groups, func(g *kmsg.DescribeShareGroupOffsetsRequestGroup) bool { return a.MayGroup(toDescribe, g.GroupID) })
 	resp := serve()
 	for i := range resp.Groups {
 		resp.Groups[i].Topics, _ = guard.Split(resp.Groups[i].Topics, func(t *kmsg.DescribeShareGroupOffsetsResponseGroupTopic) bool { return a.MayTopic(toDescribe, t.Topic) })
@@ -191,8 +189,7 @@ func guardAlterShareGroupOffsets(a guard.Requester, req *kmsg.AlterShareGroupOff
 	if !a.MayGroup(toRead, req.GroupID) {
 		return refusal.Response[*kmsg.AlterShareGroupOffsetsResponse](req, groupDenied)
 	}
-	yes, no := guard.Split(req.Topics, func(t *kmsg.AlterShareGroupOffsetsRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.AlterShareGroupOffsetsRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		topic := kmsg.NewAlterShareGroupOffsetsResponseTopic()
@@ -209,8 +206,7 @@ func guardDeleteShareGroupOffsets(a guard.Requester, req *kmsg.DeleteShareGroupO
 	if !a.MayGroup(toDelete, req.GroupID) {
 		return refusal.Response[*kmsg.DeleteShareGroupOffsetsResponse](req, groupDenied)
 	}
-	yes, no := guard.Split(req.Topics, func(t *kmsg.DeleteShareGroupOffsetsRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
-	req.Topics = yes
+	no := guard.Keep(&req.Topics, func(t *kmsg.DeleteShareGroupOffsetsRequestTopic) bool { return a.MayTopic(toRead, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		resp.Topics = append(resp.Topics, kmsg.DeleteShareGroupOffsetsResponseTopic{Topic: t.Topic, ErrorCode: topicDenied})

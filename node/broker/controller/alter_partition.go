@@ -7,60 +7,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
-	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/check"
+	"kdrill/node/kafka/record"
 )
 
-// proposal is the ISR that a leader proposes for one partition.
-type proposal struct {
-	from           int32 // the leader
-	leaderEpoch    int32
-	partitionEpoch int32
-	isr            []int32
-	epochs         map[int32]int64 // the broker epochs of the ISR's members, if the leader knows them
-	recoveryState  int8
-}
-
 // judge returns the error code for a proposal, or 0 if it may be written. same is true if the state already matches the
-// proposal, even if the leader has an older partition epoch. KIP-497, KIP-841, KIP-903.
-func judge(s *state, replicas []int32, want proposal, live among, epoch func(int32) int64) (code int16, same bool) {
-	switch {
-	case want.leaderEpoch > s.LeaderEpoch || want.partitionEpoch > s.epoch:
-		return kerr.NotController.Code, false // the leader has a newer controller
-	case want.leaderEpoch < s.LeaderEpoch:
-		return kerr.FencedLeaderEpoch.Code, false
-	case s.Leader != want.from:
-		return kerr.InvalidRequest.Code, false
-	case slices.Equal(want.isr, s.ISR) && want.recoveryState == s.LeaderRecoveryState && want.partitionEpoch <= s.epoch:
+// proposal. Unlike in KRaft, such a proposal succeeds even if the leader has an older partition epoch.
+func judge(s *state, replicas []int32, want check.Proposal, live among, epoch func(int32) int64) (code int16, same bool) {
+	if want.From == s.Leader && want.LeaderEpoch == s.LeaderEpoch && want.PartitionEpoch <= s.epoch &&
+		slices.Equal(want.ISR, s.ISR) && want.RecoveryState == s.LeaderRecoveryState {
 		return 0, true
-	case want.partitionEpoch != s.epoch:
-		return kerr.InvalidUpdateVersion.Code, false
-	case want.recoveryState == recovering && (len(want.isr) > 1 || s.LeaderRecoveryState != recovering):
-		return kerr.InvalidRequest.Code, false
-	case !slices.Contains(want.isr, want.from) || !placement.ProperSet(want.isr, replicas):
-		return kerr.InvalidRequest.Code, false
 	}
-	for _, id := range want.isr {
-		known, ok := want.epochs[id]
-		if !live(id) || ok && known != -1 && known != epoch(id) {
-			return kerr.IneligibleReplica.Code, false
-		}
-	}
-	return 0, false
-}
-
-func proposed(req *kmsg.AlterPartitionRequest, p kmsg.AlterPartitionRequestTopicPartition) proposal {
-	want := proposal{from: req.BrokerID, leaderEpoch: p.LeaderEpoch, partitionEpoch: p.PartitionEpoch, isr: p.NewISR}
-	if req.Version >= 1 {
-		want.recoveryState = p.LeaderRecoveryState
-	}
-	if req.Version >= 3 {
-		want.isr, want.epochs = nil, map[int32]int64{}
-		for _, member := range p.NewEpochISR {
-			want.isr = append(want.isr, member.BrokerID)
-			want.epochs[member.BrokerID] = member.BrokerEpoch
-		}
-	}
-	return want
+	now := record.Partition{Replicas: replicas, Leader: s.Leader, LeaderEpoch: s.LeaderEpoch, PartitionEpoch: s.epoch, LeaderRecoveryState: s.LeaderRecoveryState}
+	return want.Judge(&now, live, epoch), false
 }
 
 // verdict is the result for one partition of an AlterPartition request.
@@ -129,7 +88,7 @@ func (t *term) judgeAll(req *kmsg.AlterPartitionRequest) ([][]verdict, []change)
 				v.code = kerr.UnknownTopicOrPartition.Code
 			default:
 				v.partition = topic.partitions[wish.Partition]
-				want := proposed(req, wish)
+				want := check.Proposed(req, wish)
 				var same bool
 				v.code, same = judge(v.state, v.replicas, want, t.view.able(v.partition), t.view.epoch)
 				if v.code == kerr.IneligibleReplica.Code && req.Version < 2 {
@@ -146,9 +105,9 @@ func (t *term) judgeAll(req *kmsg.AlterPartitionRequest) ([][]verdict, []change)
 }
 
 // accepted returns the new state. Leader and leader epoch stay the same, because only elections raise the epoch.
-func (t *term) accepted(s layout.PartitionState, want proposal) layout.PartitionState {
+func (t *term) accepted(s layout.PartitionState, want check.Proposal) layout.PartitionState {
 	s.Version, s.ControllerEpoch = 1, t.epoch
-	s.ISR, s.LeaderRecoveryState = slices.Clone(want.isr), want.recoveryState
+	s.ISR, s.LeaderRecoveryState = slices.Clone(want.ISR), want.RecoveryState
 	return s
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
+	"kdrill/node/kafka/refusal"
 )
 
 // Config holds the dependencies of a controller.
@@ -130,25 +131,23 @@ func ask[R any](ctx context.Context, c *Controller, name string, handle func(*te
 	return resp, false
 }
 
+// askOrRefuse is ask for responses with an error code, which is NOT_CONTROLLER without an answer.
+func askOrRefuse[Q kmsg.Request, R kmsg.Response](ctx context.Context, c *Controller, name string, req Q, handle func(*term, Q) (R, error)) R {
+	if resp, ok := ask(ctx, c, name, func(t *term) (R, error) { return handle(t, req) }); ok {
+		return resp
+	}
+	return refusal.Response[R](req, kerr.NotController.Code)
+}
+
 // AlterPartition lets a leader change the ISR of its partitions, versions 0 to 3.
 func (c *Controller) AlterPartition(ctx context.Context, req *kmsg.AlterPartitionRequest) *kmsg.AlterPartitionResponse {
-	resp, ok := ask(ctx, c, "AlterPartition", func(t *term) (*kmsg.AlterPartitionResponse, error) { return t.alterPartition(req) })
-	if !ok {
-		resp = req.ResponseKind().(*kmsg.AlterPartitionResponse)
-		resp.ErrorCode = kerr.NotController.Code
-	}
-	return resp
+	return askOrRefuse(ctx, c, "AlterPartition", req, (*term).alterPartition)
 }
 
 // ControlledShutdown moves leadership away from a broker that is about to stop, versions 0 to 3. The response lists the
 // partitions that no other broker can lead.
 func (c *Controller) ControlledShutdown(ctx context.Context, req *kmsg.ControlledShutdownRequest) *kmsg.ControlledShutdownResponse {
-	resp, ok := ask(ctx, c, "ControlledShutdown", func(t *term) (*kmsg.ControlledShutdownResponse, error) { return t.controlledShutdown(req) })
-	if !ok {
-		resp = req.ResponseKind().(*kmsg.ControlledShutdownResponse)
-		resp.ErrorCode = kerr.NotController.Code
-	}
-	return resp
+	return askOrRefuse(ctx, c, "ControlledShutdown", req, (*term).controlledShutdown)
 }
 
 // ElectLeaders elects preferred or unclean leaders, versions 0 to 2.

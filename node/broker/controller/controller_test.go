@@ -14,6 +14,7 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
+	"kdrill/node/kafka/check"
 )
 
 func TestANewTopicGetsLeadersAndEverybodyHearsOfIt(t *testing.T) {
@@ -530,7 +531,7 @@ func TestAnUncleanElectionNeedsPermission(t *testing.T) {
 	c.awaitState("t1", 0, seen{3, 2, []int32{3}})
 	nodes[3].await(t, "it must recover", func(all []kmsg.Request) bool {
 		p := lastLead(all, "t1", 0)
-		return p != nil && p.Leader == 3 && p.LeaderRecoveryState == recovering
+		return p != nil && p.Leader == 3 && p.LeaderRecoveryState == check.Recovering
 	})
 	unclean, handled := int64(0), int64(0)
 	for _, n := range nodes {

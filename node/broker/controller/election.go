@@ -4,11 +4,9 @@ import (
 	"slices"
 
 	"kdrill/internal/layout"
+	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/placement"
 )
-
-// recovering is the value of [layout.PartitionState].LeaderRecoveryState after an election outside the ISR.
-const recovering int8 = 1
 
 // among reports whether a broker belongs to a set, such as the live ones.
 type among func(id int32) bool
@@ -25,7 +23,7 @@ func electOffline(replicas []int32, s layout.PartitionState, live among, unclean
 	if !ok || !unclean {
 		return s, false
 	}
-	s.LeaderRecoveryState = recovering
+	s.LeaderRecoveryState = check.Recovering
 	return led(s, leader, []int32{leader}), true
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"kdrill/internal/layout"
+	"kdrill/node/kafka/check"
 )
 
 func these(ids ...int32) among { return func(id int32) bool { return slices.Contains(ids, id) } }
@@ -15,7 +16,7 @@ func stateOf(leader, epoch int32, isr ...int32) layout.PartitionState {
 
 func recoveringState(leader, epoch int32, isr ...int32) layout.PartitionState {
 	s := stateOf(leader, epoch, isr...)
-	s.LeaderRecoveryState = recovering
+	s.LeaderRecoveryState = check.Recovering
 	return s
 }
 

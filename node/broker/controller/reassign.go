@@ -47,14 +47,7 @@ func arrived(target []int32, s layout.PartitionState, live among) (layout.Partit
 
 // AlterPartitionAssignments starts, changes or cancels reassignments. Version 0.
 func (c *Controller) AlterPartitionAssignments(ctx context.Context, req *kmsg.AlterPartitionAssignmentsRequest) *kmsg.AlterPartitionAssignmentsResponse {
-	resp, ok := ask(ctx, c, "AlterPartitionReassignments", func(t *term) (*kmsg.AlterPartitionAssignmentsResponse, error) {
-		return t.alterAssignments(req)
-	})
-	if !ok {
-		resp = req.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
-		resp.ErrorCode = kerr.NotController.Code
-	}
-	return resp
+	return askOrRefuse(ctx, c, "AlterPartitionReassignments", req, (*term).alterAssignments)
 }
 
 func (t *term) alterAssignments(req *kmsg.AlterPartitionAssignmentsRequest) (*kmsg.AlterPartitionAssignmentsResponse, error) {
@@ -82,14 +75,9 @@ func (t *term) alterAssignments(req *kmsg.AlterPartitionAssignmentsRequest) (*km
 
 // ListPartitionReassignments returns the partitions that are being moved. Version 0.
 func (c *Controller) ListPartitionReassignments(ctx context.Context, req *kmsg.ListPartitionReassignmentsRequest) *kmsg.ListPartitionReassignmentsResponse {
-	resp, ok := ask(ctx, c, "ListPartitionReassignments", func(t *term) (*kmsg.ListPartitionReassignmentsResponse, error) {
+	return askOrRefuse(ctx, c, "ListPartitionReassignments", req, func(t *term, req *kmsg.ListPartitionReassignmentsRequest) (*kmsg.ListPartitionReassignmentsResponse, error) {
 		return t.view.reassignments(req), nil
 	})
-	if !ok {
-		resp = req.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
-		resp.ErrorCode = kerr.NotController.Code
-	}
-	return resp
 }
 
 func (v *view) reassignments(req *kmsg.ListPartitionReassignmentsRequest) *kmsg.ListPartitionReassignmentsResponse {

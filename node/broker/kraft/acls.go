@@ -3,23 +3,17 @@ package kraft
 import (
 	"context"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kdrill/node/kafka/authorizer"
 	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/persistent"
 	"kdrill/node/kafka/record"
 )
 
-func resourceOf(a *record.AccessControlEntry) authorizer.Resource {
-	return authorizer.Resource{Type: kmsg.ACLResourceType(a.ResourceType), Name: a.ResourceName, Pattern: kmsg.ACLResourcePatternType(a.PatternType)}
-}
-
 // ACLs implements [state.Source].
 func (s *Source) ACLs(context.Context) (all []authorizer.Resource, err error) {
 	seen := map[authorizer.Resource]bool{}
 	for _, a := range s.Images.Newest().ACLs.All() {
-		if on := resourceOf(a); !seen[on] {
+		if on, _ := authorizer.FromRecord(a); !seen[on] {
 			seen[on] = true
 			all = append(all, on)
 		}
@@ -30,10 +24,8 @@ func (s *Source) ACLs(context.Context) (all []authorizer.Resource, err error) {
 // ACL implements [state.Source].
 func (s *Source) ACL(_ context.Context, on authorizer.Resource) (entries []authorizer.Entry, err error) {
 	for _, a := range s.Images.Newest().ACLs.All() {
-		if resourceOf(a) == on {
-			entries = append(entries, authorizer.Entry{
-				Principal: a.Principal, Host: a.Host, Operation: kmsg.ACLOperation(a.Operation), Permission: kmsg.ACLPermissionType(a.PermissionType),
-			})
+		if resource, entry := authorizer.FromRecord(a); resource == on {
+			entries = append(entries, entry)
 		}
 	}
 	return entries, nil
@@ -51,7 +43,8 @@ func (s *Source) FollowACLs(ctx context.Context, take func(authorizer.Resource))
 		for c := range persistent.Diff(old.ACLs, now.ACLs) {
 			for _, a := range []*record.AccessControlEntry{c.Old, c.New} {
 				if a != nil {
-					changed[resourceOf(a)] = true
+					on, _ := authorizer.FromRecord(a)
+					changed[on] = true
 				}
 			}
 		}

@@ -74,25 +74,7 @@ func decode(value []byte) (m metadata, err error) {
 type memory map[string]metadata
 
 // read applies the batches in raw bytes.
-func (all memory) read(raw []byte) error {
-	for b, err := range log.Batches(raw) {
-		if err != nil {
-			return err
-		}
-		if b.Control() {
-			continue
-		}
-		for r, err := range b.Records() {
-			if err == nil {
-				err = all.add(r)
-			}
-			if err != nil {
-				return fmt.Errorf("record at %d: %w", r.Offset, err)
-			}
-		}
-	}
-	return nil
-}
+func (all memory) read(raw []byte) error { return log.EachRecord(raw, all.add) }
 
 func (all memory) add(r log.Record) error {
 	if len(r.Key) < 2 {

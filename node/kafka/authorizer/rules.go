@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/kafka/record"
 )
 
 // Resource identifies an access control list. A literal name "*" matches all names.
@@ -232,4 +234,10 @@ func (r *Rules) Operations(who Who, kind kmsg.ACLResourceType, name string) (bit
 		}
 	}
 	return bits
+}
+
+// FromRecord reads an entry in the metadata log of a KRaft cluster.
+func FromRecord(r *record.AccessControlEntry) (Resource, Entry) {
+	return Resource{Type: kmsg.ACLResourceType(r.ResourceType), Name: r.ResourceName, Pattern: kmsg.ACLResourcePatternType(r.PatternType)},
+		Entry{Principal: r.Principal, Host: r.Host, Operation: kmsg.ACLOperation(r.Operation), Permission: kmsg.ACLPermissionType(r.PermissionType)}
 }

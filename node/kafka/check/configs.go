@@ -58,8 +58,44 @@ func GroupConfigs(values settings.Values, overrides map[string]string) error {
 	return nil
 }
 
-// AlterList appends items to a list, or removes them from it.
-func AlterList(now, items []string, op kmsg.IncrementalAlterConfigOp) []string {
+// Increment returns the new values of the configurations that IncrementalAlterConfigs changes, nil for those that it deletes.
+// A list that a broker does not set starts with its default, as in Kafka: a controller cannot know its server.properties.
+func Increment(values settings.Values, kind kmsg.ConfigResourceType, now map[string]string, changes []kmsg.IncrementalAlterConfigsRequestResourceConfig) (map[string]*string, error) {
+	next := map[string]*string{}
+	for _, c := range changes {
+		if _, twice := next[c.Name]; twice {
+			return nil, refusal.New(kerr.InvalidRequest, "%s occurs more than once", c.Name)
+		}
+		switch {
+		case c.Op == kmsg.IncrementalAlterConfigOpDelete:
+			next[c.Name] = nil
+			continue
+		case c.Value == nil:
+			return nil, refusal.New(kerr.InvalidRequest, "null value not supported for %s", c.Name)
+		case c.Op == kmsg.IncrementalAlterConfigOpSet:
+			next[c.Name] = c.Value
+			continue
+		}
+		d, ok := values.FindDynamic(c.Name)
+		if kind == kmsg.ConfigResourceTypeTopic {
+			d, ok = values.Topics().Find(c.Name)
+		}
+		if !ok || d.Type != kmsg.ConfigTypeList {
+			return nil, refusal.New(kerr.InvalidConfig, "%s is not a list: it can only be set or deleted", c.Name)
+		}
+		value, ok := now[c.Name]
+		if !ok && kind == kmsg.ConfigResourceTypeTopic {
+			value = values.TopicDefault(c.Name)
+		} else if !ok {
+			value = d.DefaultText()
+		}
+		next[c.Name] = new(strings.Join(alterList(settings.List(value), settings.List(*c.Value), c.Op), ","))
+	}
+	return next, nil
+}
+
+// alterList appends items to a list, or removes them from it.
+func alterList(now, items []string, op kmsg.IncrementalAlterConfigOp) []string {
 	if op == kmsg.IncrementalAlterConfigOpSubtract {
 		return slices.DeleteFunc(now, func(item string) bool { return slices.Contains(items, item) })
 	}

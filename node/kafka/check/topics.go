@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/refusal"
@@ -26,10 +27,17 @@ func TopicName(name string) error {
 	return nil
 }
 
-// Collision returns an error if a new name differs from an existing one only by . and _. Names of metrics have _ for
-// both.
-func Collision(name string, existing iter.Seq[string]) error {
-	if !strings.ContainsAny(name, "._") {
+// NewTopicName returns an error if a new topic cannot have a name. It must differ from the existing names by more than . and
+// _, because names of metrics have _ for both.
+func NewTopicName[V any](name string, exists bool, existing iter.Seq2[string, V]) error {
+	switch err := TopicName(name); {
+	case err != nil:
+		return err
+	case name == MetadataTopic:
+		return refusal.New(kerr.InvalidRequest, "%s is reserved for the log of the controllers", name)
+	case exists:
+		return refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", name)
+	case !strings.ContainsAny(name, "._"):
 		return nil
 	}
 	metric := strings.ReplaceAll(name, ".", "_")
@@ -56,4 +64,16 @@ func TopicConfigs(table settings.Table, overrides map[string]string) error {
 		}
 	}
 	return nil
+}
+
+// NewTopicConfigs returns the overrides of a new topic, or an error if they are invalid.
+func NewTopicConfigs(table settings.Table, asked []kmsg.CreateTopicsRequestTopicConfig) (map[string]string, error) {
+	configs := map[string]string{}
+	for _, c := range asked {
+		if c.Value == nil {
+			return nil, refusal.New(kerr.InvalidConfig, "config %s has no value", c.Name)
+		}
+		configs[c.Name] = *c.Value
+	}
+	return configs, TopicConfigs(table, configs)
 }

@@ -7,11 +7,10 @@ import (
 
 // DescribeConfigs allows the resources whose configuration the sender may describe.
 var DescribeConfigs = Typed(func(a Requester, req *kmsg.DescribeConfigsRequest, serve func() *kmsg.DescribeConfigsResponse) *kmsg.DescribeConfigsResponse {
-	yes, no := Split(req.Resources, func(r *kmsg.DescribeConfigsRequestResource) bool {
+	no := Keep(&req.Resources, func(r *kmsg.DescribeConfigsRequestResource) bool {
 		may, _ := a.configs(kmsg.ACLOperationDescribeConfigs, r.ResourceType, r.ResourceName)
 		return may
 	})
-	req.Resources = yes
 	resp := serve()
 	for _, r := range no {
 		answer := kmsg.NewDescribeConfigsResponseResource()
@@ -24,11 +23,10 @@ var DescribeConfigs = Typed(func(a Requester, req *kmsg.DescribeConfigsRequest, 
 
 // AlterConfigs allows the resources whose configuration the sender may alter.
 var AlterConfigs = Typed(func(a Requester, req *kmsg.AlterConfigsRequest, serve func() *kmsg.AlterConfigsResponse) *kmsg.AlterConfigsResponse {
-	yes, no := Split(req.Resources, func(r *kmsg.AlterConfigsRequestResource) bool {
+	no := Keep(&req.Resources, func(r *kmsg.AlterConfigsRequestResource) bool {
 		may, _ := a.configs(kmsg.ACLOperationAlterConfigs, r.ResourceType, r.ResourceName)
 		return may
 	})
-	req.Resources = yes
 	resp := serve()
 	for _, r := range no {
 		answer := kmsg.NewAlterConfigsResponseResource()
@@ -41,11 +39,10 @@ var AlterConfigs = Typed(func(a Requester, req *kmsg.AlterConfigsRequest, serve 
 
 // IncrementalAlterConfigs has the rule of [AlterConfigs].
 var IncrementalAlterConfigs = Typed(func(a Requester, req *kmsg.IncrementalAlterConfigsRequest, serve func() *kmsg.IncrementalAlterConfigsResponse) *kmsg.IncrementalAlterConfigsResponse {
-	yes, no := Split(req.Resources, func(r *kmsg.IncrementalAlterConfigsRequestResource) bool {
+	no := Keep(&req.Resources, func(r *kmsg.IncrementalAlterConfigsRequestResource) bool {
 		may, _ := a.configs(kmsg.ACLOperationAlterConfigs, r.ResourceType, r.ResourceName)
 		return may
 	})
-	req.Resources = yes
 	resp := serve()
 	for _, r := range no {
 		answer := kmsg.NewIncrementalAlterConfigsResponseResource()

@@ -124,6 +124,12 @@ func Split[T any](all []T, allowed func(*T) bool) (yes, no []T) {
 	return yes, no
 }
 
+// Keep removes the refused items from a list in a request, and returns them.
+func Keep[T any](list *[]T, allowed func(*T) bool) (refused []T) {
+	*list, refused = Split(*list, allowed)
+	return refused
+}
+
 // Cluster guards a request that needs an operation on the cluster.
 func Cluster(op kmsg.ACLOperation) Guard {
 	return func(a Requester, r *wire.Request, serve func() kmsg.Response) kmsg.Response {

@@ -9,10 +9,9 @@ import (
 // see those of the new topics.
 var CreateTopics = Typed(func(a Requester, req *kmsg.CreateTopicsRequest, serve func() *kmsg.CreateTopicsResponse) *kmsg.CreateTopicsResponse {
 	all := a.WithoutLog().MayCluster(kmsg.ACLOperationCreate)
-	yes, no := Split(req.Topics, func(t *kmsg.CreateTopicsRequestTopic) bool {
+	no := Keep(&req.Topics, func(t *kmsg.CreateTopicsRequestTopic) bool {
 		return all || a.MayTopic(kmsg.ACLOperationCreate, t.Topic)
 	})
-	req.Topics = yes
 	resp := serve()
 	for i := range resp.Topics {
 		if t := &resp.Topics[i]; t.ErrorCode == 0 && !a.WithoutLog().MayTopic(kmsg.ACLOperationDescribeConfigs, t.Topic) {
@@ -32,8 +31,8 @@ var CreateTopics = Typed(func(a Requester, req *kmsg.CreateTopicsRequest, serve 
 // returns the name of a topic, or "".
 func DeleteTopics(topicName func(id [16]byte) string) Guard {
 	return Typed(func(a Requester, req *kmsg.DeleteTopicsRequest, serve func() *kmsg.DeleteTopicsResponse) *kmsg.DeleteTopicsResponse {
-		names, deniedNames := Split(req.TopicNames, func(name *string) bool { return a.MayTopic(kmsg.ACLOperationDelete, *name) })
-		topics, deniedTopics := Split(req.Topics, func(t *kmsg.DeleteTopicsRequestTopic) bool {
+		deniedNames := Keep(&req.TopicNames, func(name *string) bool { return a.MayTopic(kmsg.ACLOperationDelete, *name) })
+		deniedTopics := Keep(&req.Topics, func(t *kmsg.DeleteTopicsRequestTopic) bool {
 			name := topicName(t.TopicID)
 			if t.Topic != nil {
 				name = *t.Topic
@@ -43,7 +42,6 @@ func DeleteTopics(topicName func(id [16]byte) string) Guard {
 		for _, name := range deniedNames {
 			deniedTopics = append(deniedTopics, kmsg.DeleteTopicsRequestTopic{Topic: &name})
 		}
-		req.TopicNames, req.Topics = names, topics
 		resp := serve()
 		for _, t := range deniedTopics {
 			answer := kmsg.NewDeleteTopicsResponseTopic()
@@ -56,8 +54,7 @@ func DeleteTopics(topicName func(id [16]byte) string) Guard {
 
 // CreatePartitions allows the topics that the sender may alter.
 var CreatePartitions = Typed(func(a Requester, req *kmsg.CreatePartitionsRequest, serve func() *kmsg.CreatePartitionsResponse) *kmsg.CreatePartitionsResponse {
-	yes, no := Split(req.Topics, func(t *kmsg.CreatePartitionsRequestTopic) bool { return a.MayTopic(kmsg.ACLOperationAlter, t.Topic) })
-	req.Topics = yes
+	no := Keep(&req.Topics, func(t *kmsg.CreatePartitionsRequestTopic) bool { return a.MayTopic(kmsg.ACLOperationAlter, t.Topic) })
 	resp := serve()
 	for _, t := range no {
 		resp.Topics = append(resp.Topics, kmsg.CreatePartitionsResponseTopic{Topic: t.Topic, ErrorCode: kerr.TopicAuthorizationFailed.Code})

@@ -183,3 +183,24 @@ func Batches(src []byte) iter.Seq2[Batch, error] {
 		}
 	}
 }
+
+// EachRecord calls take with the records of the batches in raw, except for control records.
+func EachRecord(raw []byte, take func(Record) error) error {
+	for b, err := range Batches(raw) {
+		if err != nil {
+			return err
+		}
+		if b.Control() {
+			continue
+		}
+		for r, err := range b.Records() {
+			if err == nil {
+				err = take(r)
+			}
+			if err != nil {
+				return fmt.Errorf("record at %d: %w", r.Offset, err)
+			}
+		}
+	}
+	return nil
+}

@@ -19,7 +19,7 @@ func DescribeACLs(rules *authorizer.Rules, req *kmsg.DescribeACLsRequest) *kmsg.
 		Type: req.ResourceType, Name: req.ResourceName, Pattern: req.ResourcePatternType,
 		Principal: req.Principal, Host: req.Host, Operation: req.Operation, Permission: req.PermissionType,
 	}
-	if err := CheckFilter(rules, f); err != nil {
+	if err := checkFilter(f, rules != nil, ErrNoAuthorizer); err != nil {
 		resp.ErrorCode, resp.ErrorMessage = refusal.Code(err), refusal.Text(err)
 		return resp
 	}
@@ -39,13 +39,40 @@ func DescribeACLs(rules *authorizer.Rules, req *kmsg.DescribeACLsRequest) *kmsg.
 	return resp
 }
 
-// CheckFilter returns an error if a filter cannot select entries.
-func CheckFilter(rules *authorizer.Rules, f authorizer.Filter) error {
+// checkFilter returns disabled without an authorizer, and an error for an invalid filter.
+func checkFilter(f authorizer.Filter, secured bool, disabled error) error {
 	switch {
-	case rules == nil:
-		return ErrNoAuthorizer
+	case !secured:
+		return disabled
 	case !f.Valid():
 		return refusal.New(kerr.InvalidRequest, "the filter has an unknown type, pattern, operation or permission")
 	}
 	return nil
+}
+
+// DeleteACLs serves DeleteAcls, versions 0 to 3. Unless the cluster is secured by an authorizer, each filter gets the error
+// disabled.
+func DeleteACLs(req *kmsg.DeleteACLsRequest, secured bool, disabled error, remove func(authorizer.Filter) []kmsg.DeleteACLsResponseResultMatchingACL) *kmsg.DeleteACLsResponse {
+	resp := req.ResponseKind().(*kmsg.DeleteACLsResponse)
+	for _, q := range req.Filters {
+		f := authorizer.Filter{
+			Type: q.ResourceType, Name: q.ResourceName, Pattern: q.ResourcePatternType,
+			Principal: q.Principal, Host: q.Host, Operation: q.Operation, Permission: q.PermissionType,
+		}
+		err := checkFilter(f, secured, disabled)
+		result := kmsg.DeleteACLsResponseResult{ErrorCode: refusal.Code(err), ErrorMessage: refusal.Text(err)}
+		if err == nil {
+			result.MatchingACLs = remove(f)
+		}
+		resp.Results = append(resp.Results, result)
+	}
+	return resp
+}
+
+// DeletedACL returns the result for an entry that a filter has selected.
+func DeletedACL(on authorizer.Resource, e authorizer.Entry, err error) kmsg.DeleteACLsResponseResultMatchingACL {
+	return kmsg.DeleteACLsResponseResultMatchingACL{
+		ErrorCode: refusal.Code(err), ErrorMessage: refusal.Text(err), ResourceType: on.Type, ResourceName: on.Name, ResourcePatternType: on.Pattern,
+		Principal: e.Principal, Host: e.Host, Operation: e.Operation, PermissionType: e.Permission,
+	}
 }

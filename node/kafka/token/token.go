@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
 	"kdrill/node/kafka/record"
@@ -39,6 +40,35 @@ type Token struct {
 	Requester         Principal   // the user that requested it
 	Renewers          []Principal // users that may renew and expire it, besides the owner
 	Issued, Ends, Max int64       // Ends may be changed, but never exceeds Max
+}
+
+// Requested returns the token that a user asks for, without id and times. It represents that user, unless the request
+// names another owner. The error reports a renewer that is no user.
+func Requested(req *kmsg.CreateDelegationTokenRequest, who Principal) (t Token, err error) {
+	t.Owner, t.Requester = who, who
+	if req.OwnerPrincipalName != nil && *req.OwnerPrincipalName != "" {
+		t.Owner.Name = *req.OwnerPrincipalName
+		if req.OwnerPrincipalType != nil {
+			t.Owner.Type = *req.OwnerPrincipalType
+		}
+	}
+	for _, r := range req.Renewers {
+		if r.PrincipalType != User {
+			return t, kerr.InvalidPrincipalType
+		}
+		t.Renewers = append(t.Renewers, Principal{r.PrincipalType, r.PrincipalName})
+	}
+	return t, nil
+}
+
+// Response returns the response to the request that has created a token.
+func (t Token) Response(req *kmsg.CreateDelegationTokenRequest, hmac []byte) *kmsg.CreateDelegationTokenResponse {
+	resp := req.ResponseKind().(*kmsg.CreateDelegationTokenResponse)
+	resp.PrincipalType, resp.PrincipalName = t.Owner.Type, t.Owner.Name
+	resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = t.Requester.Type, t.Requester.Name
+	resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = t.Issued, t.Ends, t.Max
+	resp.TokenID, resp.HMAC = t.ID, hmac
+	return resp
 }
 
 // Expired reports whether a token has expired.

@@ -8,6 +8,7 @@ import (
 	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/record"
 	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // errNoAuthorizer has Apache's error code for a cluster without access control.
@@ -49,43 +50,15 @@ func (t *term) createACL(c kmsg.CreateACLsRequestCreation) {
 
 // deleteACLs serves DeleteAcls, versions 1 to 3.
 func (t *term) deleteACLs(req *kmsg.DeleteACLsRequest) (*kmsg.DeleteACLsResponse, error) {
-	resp := req.ResponseKind().(*kmsg.DeleteACLsResponse)
-	for _, q := range req.Filters {
-		f := authorizer.Filter{
-			Type: q.ResourceType, Name: q.ResourceName, Pattern: q.ResourcePatternType,
-			Principal: q.Principal, Host: q.Host, Operation: q.Operation, Permission: q.PermissionType,
-		}
-		result := kmsg.NewDeleteACLsResponseResult()
-		switch {
-		case !t.secured():
-			result.ErrorCode, result.ErrorMessage = refusal.Code(errNoAuthorizer), refusal.Text(errNoAuthorizer)
-		case !f.Valid():
-			result.ErrorCode, result.ErrorMessage = kerr.InvalidRequest.Code, new("the filter has an unknown type, pattern, operation or permission")
-		default:
-			result.MatchingACLs = t.deleteMatching(f)
-		}
-		resp.Results = append(resp.Results, result)
-	}
-	return resp, nil
+	return respond.DeleteACLs(req, t.secured(), errNoAuthorizer, t.deleteMatching), nil
 }
 
 func (t *term) deleteMatching(f authorizer.Filter) (deleted []kmsg.DeleteACLsResponseResultMatchingACL) {
 	for id, r := range t.ahead.ACLs.All() {
-		on, e := Entry(r)
-		if !f.Matches(on, e) {
-			continue
+		if on, e := authorizer.FromRecord(r); f.Matches(on, e) {
+			t.write(&record.RemoveAccessControlEntry{ID: id})
+			deleted = append(deleted, respond.DeletedACL(on, e, nil))
 		}
-		t.write(&record.RemoveAccessControlEntry{ID: id})
-		m := kmsg.NewDeleteACLsResponseResultMatchingACL()
-		m.ResourceType, m.ResourceName, m.ResourcePatternType = on.Type, on.Name, on.Pattern
-		m.Principal, m.Host, m.Operation, m.PermissionType = e.Principal, e.Host, e.Operation, e.Permission
-		deleted = append(deleted, m)
 	}
 	return deleted
-}
-
-// Entry returns a record as an entry of a list.
-func Entry(r *record.AccessControlEntry) (authorizer.Resource, authorizer.Entry) {
-	return authorizer.Resource{Type: kmsg.ACLResourceType(r.ResourceType), Name: r.ResourceName, Pattern: kmsg.ACLResourcePatternType(r.PatternType)},
-		authorizer.Entry{Principal: r.Principal, Host: r.Host, Operation: kmsg.ACLOperation(r.Operation), Permission: kmsg.ACLPermissionType(r.PermissionType)}
 }

@@ -3,6 +3,7 @@ package controller
 import (
 	"slices"
 
+	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/placement"
 	"kdrill/node/kafka/record"
 )
@@ -15,9 +16,6 @@ const (
 	preferred                  // the first replica if possible
 	unclean                    // like keepLeader, but rather a replica that has lost records than none
 )
-
-// recovering is the LeaderRecoveryState after an election outside the ISR.
-const recovering int8 = 1
 
 // adjustment computes the record that brings a partition to a wanted state. ISR, eligible leaders and leader follow from
 // each other, so all changes of a partition go through it.
@@ -50,7 +48,7 @@ func (a *adjustment) record() *record.PartitionChange {
 	}
 	switch {
 	case !clean:
-		a.isr, eligible, a.recovery = []int32{leader}, nil, recovering
+		a.isr, eligible, a.recovery = []int32{leader}, nil, check.Recovering
 	case c.Leader == nil && len(placement.Without(a.from.Replicas, a.replicas.All)) > 0:
 		c.Leader = &a.from.Leader // a new epoch fences the removed replicas
 	}

@@ -1,12 +1,10 @@
 package controller
 
 import (
-	"slices"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/record"
 )
 
@@ -42,53 +40,15 @@ func (t *term) alterISR(req *kmsg.AlterPartitionRequest, topicID record.UUID, wi
 	if p == nil {
 		return kerr.UnknownTopicOrPartition.Code
 	}
-	members := wish.NewEpochISR
-	if req.Version < 3 {
-		for _, id := range wish.NewISR {
-			members = append(members, kmsg.AlterPartitionRequestTopicPartitionNewEpochISR{BrokerID: id, BrokerEpoch: -1})
-		}
-	}
-	if code := t.judge(req.BrokerID, p, wish, members); code != 0 {
+	want := check.Proposed(req, wish)
+	if code := want.Judge(p, t.ahead.Active, func(id int32) int64 { return t.ahead.Brokers.Get(id).BrokerEpoch }); code != 0 {
 		return code
 	}
 	a := t.adjustment(topic, p)
-	a.isr, a.recovery = ids(members), wish.LeaderRecoveryState
+	a.isr, a.recovery = want.ISR, want.RecoveryState
 	t.apply(a)
 	if now := t.ahead.Partition(topicID, wish.Partition); now.Leader != req.BrokerID { // it completed a reassignment
 		return kerr.NewLeaderElected.Code
-	}
-	return 0
-}
-
-func ids(members []kmsg.AlterPartitionRequestTopicPartitionNewEpochISR) []int32 {
-	all := make([]int32, len(members))
-	for i, m := range members {
-		all[i] = m.BrokerID
-	}
-	return all
-}
-
-// judge returns the error code for a proposal, or 0. Brokers rely on the order of the checks.
-func (t *term) judge(from int32, p *record.Partition, wish kmsg.AlterPartitionRequestTopicPartition, members []kmsg.AlterPartitionRequestTopicPartitionNewEpochISR) int16 {
-	isr := ids(members)
-	switch {
-	case wish.LeaderEpoch > p.LeaderEpoch, wish.PartitionEpoch > p.PartitionEpoch:
-		return kerr.NotController.Code // the leader knows a newer controller
-	case wish.LeaderEpoch < p.LeaderEpoch:
-		return kerr.FencedLeaderEpoch.Code
-	case from != p.Leader:
-		return kerr.InvalidRequest.Code
-	case wish.PartitionEpoch < p.PartitionEpoch:
-		return kerr.InvalidUpdateVersion.Code
-	case !placement.ProperSet(isr, p.Replicas), !slices.Contains(isr, from):
-		return kerr.InvalidRequest.Code
-	case wish.LeaderRecoveryState == recovering && (len(isr) > 1 || p.LeaderRecoveryState != recovering):
-		return kerr.InvalidRequest.Code
-	}
-	for _, m := range members {
-		if !t.ahead.Active(m.BrokerID) || m.BrokerEpoch != -1 && m.BrokerEpoch != t.ahead.Brokers.Get(m.BrokerID).BrokerEpoch {
-			return kerr.IneligibleReplica.Code
-		}
 	}
 	return 0
 }

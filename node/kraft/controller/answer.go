@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // change answers a request that only the active controller serves.
@@ -86,11 +87,7 @@ func (c *Controller) Answer(ctx context.Context, req kmsg.Request) (kmsg.Respons
 func Refuse(req kmsg.Request, err error) kmsg.Response {
 	resp := req.ResponseKind()
 	if d, ok := req.(*kmsg.DeleteTopicsRequest); ok && d.Version < 6 {
-		whole := *d
-		for _, name := range d.TopicNames {
-			whole.Topics = append(whole.Topics, kmsg.DeleteTopicsRequestTopic{Topic: &name})
-		}
-		req = &whole
+		req = &kmsg.DeleteTopicsRequest{Topics: respond.TopicsToDelete(d)}
 	}
 	out := reflect.ValueOf(resp).Elem()
 	if fail(out, err) {

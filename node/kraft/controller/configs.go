@@ -6,7 +6,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -14,7 +13,6 @@ import (
 	"kdrill/node/kafka/check"
 	"kdrill/node/kafka/record"
 	"kdrill/node/kafka/refusal"
-	"kdrill/node/kafka/settings"
 )
 
 // resource is the owner of a configuration: a topic, a broker, all brokers (an empty name), a group, or a subscription
@@ -34,7 +32,7 @@ func (t *term) incrementalAlterConfigs(ctx context.Context, req *kmsg.Incrementa
 			if seen[on] {
 				return errTwice
 			}
-			next, err := t.increment(on, r.Configs)
+			next, err := check.Increment(t.settings.Values, on.kind, t.ahead.Config(int8(on.kind), on.name), r.Configs)
 			if err != nil {
 				return err
 			}
@@ -81,41 +79,6 @@ func (t *term) alterConfigs(ctx context.Context, req *kmsg.AlterConfigsRequest) 
 		resp.Resources = append(resp.Resources, answer)
 	}
 	return resp, nil
-}
-
-// increment returns the new values of the changed configurations, nil for those without one.
-func (t *term) increment(on resource, changes []kmsg.IncrementalAlterConfigsRequestResourceConfig) (map[string]*string, error) {
-	now, next := t.ahead.Config(int8(on.kind), on.name), map[string]*string{}
-	for _, c := range changes {
-		if _, twice := next[c.Name]; twice {
-			return nil, refusal.New(kerr.InvalidRequest, "%s occurs more than once", c.Name)
-		}
-		switch {
-		case c.Op == kmsg.IncrementalAlterConfigOpDelete:
-			next[c.Name] = nil
-			continue
-		case c.Value == nil:
-			return nil, refusal.New(kerr.InvalidRequest, "null value not supported for %s", c.Name)
-		case c.Op == kmsg.IncrementalAlterConfigOpSet:
-			next[c.Name] = c.Value
-			continue
-		}
-		d, ok := t.settings.Values.FindDynamic(c.Name)
-		if on.kind == kmsg.ConfigResourceTypeTopic {
-			d, ok = t.settings.Values.Topics().Find(c.Name)
-		}
-		if !ok || d.Type != kmsg.ConfigTypeList {
-			return nil, refusal.New(kerr.InvalidConfig, "%s is not a list: it can only be set or deleted", c.Name)
-		}
-		value, ok := now[c.Name]
-		if !ok && on.kind == kmsg.ConfigResourceTypeTopic {
-			value = t.settings.Values.TopicDefault(c.Name)
-		} else if !ok {
-			value = d.DefaultText()
-		}
-		next[c.Name] = new(strings.Join(check.AlterList(settings.List(value), settings.List(*c.Value), c.Op), ","))
-	}
-	return next, nil
 }
 
 // setConfigs writes the changed configurations of a resource. A nil value removes one.

@@ -14,38 +14,22 @@ import (
 	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/record"
 	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // createTopics serves CreateTopics, versions 2 to 7.
 func (t *term) createTopics(ctx context.Context, req *kmsg.CreateTopicsRequest) (*kmsg.CreateTopicsResponse, error) {
-	resp := req.ResponseKind().(*kmsg.CreateTopicsResponse)
-	count := map[string]int{}
-	for _, topic := range req.Topics {
-		count[topic.Topic]++
-	}
-	for _, asked := range req.Topics {
-		n := count[asked.Topic]
-		if n == 0 { // already answered
-			continue
-		}
-		answer := kmsg.NewCreateTopicsResponseTopic()
-		err := refusal.New(kerr.InvalidRequest, "topic %s occurs %d times", asked.Topic, n)
-		if n == 1 {
-			err = t.tryUnless(req.ValidateOnly, func() error { return t.createTopic(ctx, asked, &answer) })
-		}
-		count[asked.Topic] = 0
-		if err != nil {
-			answer = kmsg.NewCreateTopicsResponseTopic()
-			answer.NumPartitions, answer.ReplicationFactor = -1, -1
-		}
-		answer.Topic, answer.ErrorCode, answer.ErrorMessage = asked.Topic, refusal.Code(err), refusal.Text(err)
-		resp.Topics = append(resp.Topics, answer)
-	}
-	return resp, nil
+	return respond.CreateTopics(req, t.settings.Values, respond.InOrder, func(asked kmsg.CreateTopicsRequestTopic) (topic respond.NewTopic, err error) {
+		err = t.tryUnless(req.ValidateOnly, func() error { return t.createTopic(ctx, asked, &topic) })
+		return topic, err
+	}), nil
 }
 
-func (t *term) createTopic(ctx context.Context, asked kmsg.CreateTopicsRequestTopic, answer *kmsg.CreateTopicsResponseTopic) error {
-	configs, err := t.checkNewTopic(asked)
+func (t *term) createTopic(ctx context.Context, asked kmsg.CreateTopicsRequestTopic, created *respond.NewTopic) error {
+	if err := check.NewTopicName(asked.Topic, t.ahead.Topic(asked.Topic) != nil, t.ahead.TopicIDs.All()); err != nil {
+		return err
+	}
+	configs, err := check.NewTopicConfigs(t.settings.Values.Topics(), asked.Configs)
 	if err != nil {
 		return err
 	}
@@ -63,46 +47,8 @@ func (t *term) createTopic(ctx context.Context, asked kmsg.CreateTopicsRequestTo
 		set = append(set, &record.Config{ResourceType: record.ResourceTopic, ResourceName: asked.Topic, Name: key, Value: new(configs[key])})
 	}
 	t.writeConfigs(set)
-	if err := t.writePartitions(id, 0, replicas); err != nil {
-		return err
-	}
-	answer.TopicID, answer.NumPartitions, answer.ReplicationFactor = id, int32(len(replicas)), int16(len(replicas[0]))
-	for _, e := range t.settings.Values.DescribeTopic(configs) {
-		c := kmsg.NewCreateTopicsResponseTopicConfig()
-		c.Name, c.Value, c.Source = e.Name, e.Value, int8(e.Source)
-		answer.Configs = append(answer.Configs, c)
-	}
-	return nil
-}
-
-// checkNewTopic returns the configuration of a new topic.
-func (t *term) checkNewTopic(asked kmsg.CreateTopicsRequestTopic) (map[string]string, error) {
-	switch err := check.TopicName(asked.Topic); {
-	case err != nil:
-		return nil, err
-	case asked.Topic == check.MetadataTopic:
-		return nil, refusal.New(kerr.InvalidRequest, "%s is reserved for the log of the controllers", asked.Topic)
-	case t.ahead.Topic(asked.Topic) != nil:
-		return nil, refusal.New(kerr.TopicAlreadyExists, "Topic '%s' already exists.", asked.Topic)
-	}
-	names := func(yield func(string) bool) {
-		for name := range t.ahead.TopicIDs.All() {
-			if !yield(name) {
-				return
-			}
-		}
-	}
-	if err := check.Collision(asked.Topic, names); err != nil {
-		return nil, err
-	}
-	configs := map[string]string{}
-	for _, c := range asked.Configs {
-		if c.Value == nil {
-			return nil, refusal.New(kerr.InvalidConfig, "config %s has no value", c.Name)
-		}
-		configs[c.Name] = *c.Value
-	}
-	return configs, check.TopicConfigs(t.settings.Values.Topics(), configs)
+	*created = respond.NewTopic{ID: id, Replicas: replicas, Configs: configs}
+	return t.writePartitions(id, 0, replicas)
 }
 
 // place assigns the partitions of a new topic. Fenced brokers get replicas if there are too few others.

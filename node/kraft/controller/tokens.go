@@ -38,34 +38,15 @@ func (c *Controller) AnswerToken(ctx context.Context, req kmsg.Request, who toke
 
 // createToken serves CreateDelegationToken, versions 1 to 3.
 func (t *term) createToken(req *kmsg.CreateDelegationTokenRequest, who token.Principal) (*kmsg.CreateDelegationTokenResponse, error) {
-	id := newID()
-	blank := token.Token{ID: base64.RawURLEncoding.EncodeToString(id[:]), Owner: Owner(req, who), Requester: who}
-	for _, r := range req.Renewers {
-		if r.PrincipalType != token.User {
-			return nil, kerr.InvalidPrincipalType
-		}
-		blank.Renewers = append(blank.Renewers, token.Principal{Type: r.PrincipalType, Name: r.PrincipalName})
+	blank, err := token.Requested(req, who)
+	if err != nil {
+		return nil, err
 	}
-	key := t.settings.TokenKey()
+	id, key := newID(), t.settings.TokenKey()
+	blank.ID = base64.RawURLEncoding.EncodeToString(id[:])
 	made := key.Make(blank, req.MaxLifetimeMillis, time.Now().UnixMilli())
 	t.write(made.Record())
-	resp := req.ResponseKind().(*kmsg.CreateDelegationTokenResponse)
-	resp.PrincipalType, resp.PrincipalName = made.Owner.Type, made.Owner.Name
-	resp.TokenRequesterPrincipalType, resp.TokenRequesterPrincipalName = who.Type, who.Name
-	resp.IssueTimestamp, resp.ExpiryTimestamp, resp.MaxTimestamp = made.Issued, made.Ends, made.Max
-	resp.TokenID, resp.HMAC = made.ID, key.HMAC(made.ID)
-	return resp, nil
-}
-
-// Owner returns the user that a new token will represent: the sender, unless the request names another one.
-func Owner(req *kmsg.CreateDelegationTokenRequest, who token.Principal) token.Principal {
-	if req.OwnerPrincipalName != nil && *req.OwnerPrincipalName != "" {
-		who.Name = *req.OwnerPrincipalName
-		if req.OwnerPrincipalType != nil {
-			who.Type = *req.OwnerPrincipalType
-		}
-	}
-	return who
+	return made.Response(req, key.HMAC(made.ID)), nil
 }
 
 // renewToken serves RenewDelegationToken, versions 1 and 2.

@@ -13,6 +13,7 @@ import (
 	"kdrill/node/kafka/quota"
 	"kdrill/node/kafka/record"
 	"kdrill/node/kafka/refusal"
+	"kdrill/node/kafka/respond"
 )
 
 // newID returns a random id that is not reserved.
@@ -43,11 +44,7 @@ func (t *term) tryUnless(validateOnly bool, change func() error) error {
 // deleteTopics serves DeleteTopics, versions 1 to 6.
 func (t *term) deleteTopics(ctx context.Context, req *kmsg.DeleteTopicsRequest) (*kmsg.DeleteTopicsResponse, error) {
 	resp := req.ResponseKind().(*kmsg.DeleteTopicsResponse)
-	asked := req.Topics
-	for _, name := range req.TopicNames {
-		asked = append(asked, kmsg.DeleteTopicsRequestTopic{Topic: &name})
-	}
-	for _, a := range asked {
+	for _, a := range respond.TopicsToDelete(req) {
 		answer := kmsg.NewDeleteTopicsResponseTopic()
 		answer.Topic, answer.TopicID = a.Topic, a.TopicID
 		topic, err := t.findTopic(a)

@@ -11,7 +11,6 @@ import (
 	"kdrill/node/kafka/persistent"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kafka/wire"
-	"kdrill/node/kraft/controller"
 )
 
 // access has the access control lists of the newest image. It is nil without an authorizer.
@@ -47,7 +46,7 @@ func (a *access) current(im *image.Image) *authorizer.Rules {
 	}
 	lists := map[authorizer.Resource][]authorizer.Entry{}
 	for _, r := range im.ACLs.All() {
-		on, entry := controller.Entry(r)
+		on, entry := authorizer.FromRecord(r)
 		lists[on] = append(lists[on], entry)
 	}
 	a.rules = a.empty

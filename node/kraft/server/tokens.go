@@ -6,10 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/node/kafka/authorizer"
 	"kdrill/node/kafka/token"
 	"kdrill/node/kafka/wire"
-	"kdrill/node/kraft/controller"
 )
 
 // changeToken creates, renews or expires a delegation token. A user without a name, or one that has only a token itself,
@@ -20,9 +18,9 @@ func (s *server) changeToken(ctx context.Context, r *wire.Request) (kmsg.Respons
 		return nil, kerr.DelegationTokenRequestNotAllowed
 	}
 	if req, ok := r.Body.(*kmsg.CreateDelegationTokenRequest); ok && s.access != nil {
-		owner := controller.Owner(req, who)
-		rules, sender := s.access.current(s.controller.Image()), authorizer.Who{Principal: r.Conn.Principal, Host: r.Conn.Host()}
-		if owner != who && !rules.Allowed(sender, kmsg.ACLOperationCreateTokens, kmsg.ACLResourceTypeUser, owner.String()) {
+		t, _ := token.Requested(req, who) // the controller reports the error
+		rules := s.access.current(s.controller.Image())
+		if t.Owner != who && !rules.Allowed(sender(r.Conn), kmsg.ACLOperationCreateTokens, kmsg.ACLResourceTypeUser, t.Owner.String()) {
 			return nil, kerr.DelegationTokenAuthorizationFailed
 		}
 	}

@@ -131,25 +131,7 @@ func (s state) change(start int64, done int32, batches []delivery.Batch) state {
 // memory has the states of one partition of the log while it is read.
 type memory map[Key]*state
 
-func (m memory) read(raw []byte) error {
-	for b, err := range log.Batches(raw) {
-		if err != nil {
-			return err
-		}
-		if b.Control() {
-			continue
-		}
-		for r, err := range b.Records() {
-			if err == nil {
-				err = m.add(r)
-			}
-			if err != nil {
-				return fmt.Errorf("record at %d: %w", r.Offset, err)
-			}
-		}
-	}
-	return nil
-}
+func (m memory) read(raw []byte) error { return log.EachRecord(raw, m.add) }
 
 func (m memory) add(r log.Record) error {
 	in := kbin.Reader{Src: r.Key}
