@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
+	"kdrill/node/kafka/refusal"
 )
 
 const uncleanElection int8 = 1 // ElectLeadersRequest.ElectionType; 0 is preferred
@@ -152,9 +153,7 @@ func electResponse(req *kmsg.ElectLeadersRequest, asked []layout.TopicPartition,
 		}
 		p := kmsg.NewElectLeadersResponseTopicPartition()
 		p.Partition, p.ErrorCode = tp.Partition, codes[tp]
-		if text := errorText(p.ErrorCode); text != "" {
-			p.ErrorMessage = &text
-		}
+		p.ErrorMessage = refusal.Text(kerr.ErrorForCode(p.ErrorCode))
 		resp.Topics[i].Partitions = append(resp.Topics[i].Partitions, p)
 	}
 	return resp

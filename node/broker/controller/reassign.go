@@ -12,6 +12,7 @@ import (
 
 	"kdrill/internal/layout"
 	"kdrill/node/kafka/placement"
+	"kdrill/node/kafka/refusal"
 )
 
 // A reassignment (KIP-455) moves a partition to other replicas in two phases, which are recorded in the topic's znode.
@@ -62,10 +63,7 @@ func (t *term) alterAssignments(req *kmsg.AlterPartitionAssignmentsRequest) (*km
 			if err != nil {
 				return nil, err
 			}
-			if p.ErrorCode = code; code != 0 {
-				text := errorText(code)
-				p.ErrorMessage = &text
-			}
+			p.ErrorCode, p.ErrorMessage = code, refusal.Text(kerr.ErrorForCode(code))
 			topic.Partitions = append(topic.Partitions, p)
 		}
 		resp.Topics = append(resp.Topics, topic)

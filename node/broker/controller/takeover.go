@@ -3,6 +3,7 @@ package controller
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/go-zookeeper/zk"
 
@@ -169,9 +170,7 @@ func (t *term) readTopics() error {
 	var partitions []*partition
 	for _, topic := range topics {
 		t.view.add(topic)
-		for p := range topic.all() {
-			partitions = append(partitions, p)
-		}
+		partitions = slices.AppendSeq(partitions, topic.all())
 	}
 	return parallel(len(partitions), func(i int) (err error) {
 		partitions[i].state, err = t.store.readState(partitions[i])

@@ -7,24 +7,11 @@ import (
 
 // load reads the groups of a partition.
 func (c *Coordinator) load(p *partition) (install func(), err error) {
-	m, err := c.remember(p)
-	return func() { c.install(p, m) }, err
-}
-
-func (c *Coordinator) remember(p *partition) (*memory, error) {
 	m := newMemory()
-	for raw, err := range c.cfg.Store.Read(p.Number) {
-		if err == nil {
-			err = p.Ctx.Err()
-		}
-		if err == nil {
-			err = m.read(raw)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("load groups of __consumer_offsets/%d: %w", p.Number, err)
-		}
+	if err := p.Replay(c.cfg.Store.Read(p.Number), m.read); err != nil {
+		return nil, fmt.Errorf("load groups of __consumer_offsets/%d: %w", p.Number, err)
 	}
-	return m, nil
+	return func() { c.install(p, m) }, nil
 }
 
 // install creates groups from the records read.

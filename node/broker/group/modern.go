@@ -97,6 +97,10 @@ func (c *Coordinator) fence(g *group) {
 	if err == nil {
 		err = c.classicize(g, false)
 	}
+	c.fenceAgainIfFailed(g, err)
+}
+
+func (c *Coordinator) fenceAgainIfFailed(g *group, err error) {
 	if err == nil || errors.Is(err, kerr.NotCoordinator) {
 		return
 	}

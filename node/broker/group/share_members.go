@@ -178,15 +178,7 @@ func (c *Coordinator) fenceShared(g *group) {
 		c.cfg.Log.Info("members removed, they were silent", "group", m.ID, "members", late)
 		return m.Leave(late...), nil
 	})
-	if err == nil || errors.Is(err, kerr.NotCoordinator) {
-		return
-	}
-	c.cfg.Log.Warn("members not removed", "group", g.fsm.id, "err", err)
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.timer != nil && g.fsm.state != dead {
-		g.timer.Reset(retryFence)
-	}
+	c.fenceAgainIfFailed(g, err)
 }
 
 // ShareGroupDescribe (key 77, version 1) describes share groups.

@@ -1,7 +1,9 @@
 package internaltopic
 
 import (
+	"cmp"
 	"context"
+	"iter"
 	"log/slog"
 	"maps"
 	"slices"
@@ -218,4 +220,17 @@ func (ps *Partitions[T]) All() (items []T, loading bool) {
 		}
 	}
 	return items, loading
+}
+
+// Replay passes the batches of a partition's log to read, until this broker stops leading the partition.
+func (p *Partition[T]) Replay(batches iter.Seq2[[]byte, error], read func(raw []byte) error) error {
+	for raw, err := range batches {
+		if err := cmp.Or(err, p.Ctx.Err()); err != nil {
+			return err
+		}
+		if err := read(raw); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -82,6 +82,9 @@ var supported = []record.Feature{
 	{Name: "transaction.version", MaxSupportedVersion: 2},
 }
 
+// Features adds the features of this broker and their finalized levels to a response.
+func Features(im *image.Image, r *kmsg.ApiVersionsResponse) { im.DescribeFeatures(supported, r) }
+
 // retryPause is the pause before a refused registration is repeated.
 const retryPause = 100 * time.Millisecond
 

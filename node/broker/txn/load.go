@@ -4,24 +4,11 @@ import "fmt"
 
 // load reads the transactional ids of a partition.
 func (c *Coordinator) load(p *partition) (install func(), err error) {
-	all, err := c.remember(p)
-	return func() { c.install(p, all) }, err
-}
-
-func (c *Coordinator) remember(p *partition) (memory, error) {
 	all := memory{}
-	for raw, err := range c.cfg.Store.Read(p.Number) {
-		if err == nil {
-			err = p.Ctx.Err()
-		}
-		if err == nil {
-			err = all.read(raw)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("load transactional ids of __transaction_state/%d: %w", p.Number, err)
-		}
+	if err := p.Replay(c.cfg.Store.Read(p.Number), all.read); err != nil {
+		return nil, fmt.Errorf("load transactional ids of __transaction_state/%d: %w", p.Number, err)
 	}
-	return all, nil
+	return func() { c.install(p, all) }, nil
 }
 
 // install creates transactions from the records read, and continues those that are decided but not complete.

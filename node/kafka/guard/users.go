@@ -10,18 +10,14 @@ import (
 // CreateACLs needs the permission to alter the cluster.
 var CreateACLs = ClusterEach(kmsg.ACLOperationAlter, func(req *kmsg.CreateACLsRequest, resp *kmsg.CreateACLsResponse) {
 	for range req.Creations {
-		result := kmsg.NewCreateACLsResponseResult()
-		result.ErrorCode = kerr.ClusterAuthorizationFailed.Code
-		resp.Results = append(resp.Results, result)
+		resp.Results = append(resp.Results, kmsg.CreateACLsResponseResult{ErrorCode: kerr.ClusterAuthorizationFailed.Code})
 	}
 })
 
 // DeleteACLs needs the permission to alter the cluster.
 var DeleteACLs = ClusterEach(kmsg.ACLOperationAlter, func(req *kmsg.DeleteACLsRequest, resp *kmsg.DeleteACLsResponse) {
 	for range req.Filters {
-		result := kmsg.NewDeleteACLsResponseResult()
-		result.ErrorCode = kerr.ClusterAuthorizationFailed.Code
-		resp.Results = append(resp.Results, result)
+		resp.Results = append(resp.Results, kmsg.DeleteACLsResponseResult{ErrorCode: kerr.ClusterAuthorizationFailed.Code})
 	}
 })
 
@@ -40,8 +36,6 @@ var AlterQuotas = ClusterEach(kmsg.ACLOperationAlterConfigs, func(req *kmsg.Alte
 // AlterSCRAM needs the permission to alter the cluster.
 var AlterSCRAM = ClusterEach(kmsg.ACLOperationAlter, func(req *kmsg.AlterUserSCRAMCredentialsRequest, resp *kmsg.AlterUserSCRAMCredentialsResponse) {
 	for user := range check.SCRAM(req) {
-		result := kmsg.NewAlterUserSCRAMCredentialsResponseResult()
-		result.User, result.ErrorCode = user, kerr.ClusterAuthorizationFailed.Code
-		resp.Results = append(resp.Results, result)
+		resp.Results = append(resp.Results, kmsg.AlterUserSCRAMCredentialsResponseResult{User: user, ErrorCode: kerr.ClusterAuthorizationFailed.Code})
 	}
 })

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/node/kafka/record"
 )
 
@@ -19,4 +21,16 @@ func (im *Image) CheckFeatures(node string, supported []record.Feature) error {
 		}
 	}
 	return nil
+}
+
+// DescribeFeatures adds the supported and the finalized levels of features to a response. Clients decide by them which kind of
+// transactions they use, for example.
+func (im *Image) DescribeFeatures(supported []record.Feature, r *kmsg.ApiVersionsResponse) {
+	for _, f := range supported {
+		r.SupportedFeatures = append(r.SupportedFeatures, kmsg.ApiVersionsResponseSupportedFeature{Name: f.Name, MinVersion: f.MinSupportedVersion, MaxVersion: f.MaxSupportedVersion})
+	}
+	r.FinalizedFeaturesEpoch = im.Offset
+	for name, level := range im.Features.All() {
+		r.FinalizedFeatures = append(r.FinalizedFeatures, kmsg.ApiVersionsResponseFinalizedFeature{Name: name, MinVersionLevel: level, MaxVersionLevel: level})
+	}
 }

@@ -48,12 +48,15 @@ func checkFeatures(im *image.Image, features []record.Feature) error {
 }
 
 // fits returns an error if this controller does not understand the records of an image.
-func fits(im *image.Image) error {
+func fits(im *image.Image) error { return im.CheckFeatures("this release", ranges()) }
+
+// ranges returns the supported levels of all features.
+func ranges() []record.Feature {
 	features := make([]record.Feature, len(supported))
 	for i, f := range supported {
 		features[i] = record.Feature{Name: f.name, MinSupportedVersion: f.min, MaxSupportedVersion: f.max}
 	}
-	return im.CheckFeatures("this release", features)
+	return features
 }
 
 // Supported returns the features that this controller supports, for its registration.
@@ -67,12 +70,5 @@ func Supported() []kmsg.ControllerRegistrationRequestFeature {
 
 // Features adds the supported and the finalized levels to the response to ApiVersions.
 func (c *Controller) Features(resp *kmsg.ApiVersionsResponse) {
-	im := c.Image()
-	resp.FinalizedFeaturesEpoch = im.Offset
-	for _, f := range supported {
-		resp.SupportedFeatures = append(resp.SupportedFeatures, kmsg.ApiVersionsResponseSupportedFeature{Name: f.name, MinVersion: f.min, MaxVersion: f.max})
-	}
-	for name, level := range im.Features.All() {
-		resp.FinalizedFeatures = append(resp.FinalizedFeatures, kmsg.ApiVersionsResponseFinalizedFeature{Name: name, MinVersionLevel: level, MaxVersionLevel: level})
-	}
+	c.Image().DescribeFeatures(ranges(), resp)
 }

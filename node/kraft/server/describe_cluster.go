@@ -21,14 +21,14 @@ func (s *server) describeCluster(_ context.Context, r *wire.Request) (kmsg.Respo
 		return nil, refusal.New(kerr.MismatchedEndpointType, "The request was sent to an endpoint of type CONTROLLER, but we wanted an endpoint of type BROKER")
 	}
 	im := s.controller.Image()
-	if who := (authorizer.Who{Principal: r.Conn.Principal, Host: r.Conn.Host()}); s.access != nil && !s.access.mayActForCluster(im, who) &&
+	if who := sender(r.Conn); s.access != nil && !s.access.mayActForCluster(im, who) &&
 		!s.access.current(im).Allowed(who, kmsg.ACLOperationAlter, kmsg.ACLResourceTypeCluster, authorizer.ClusterName) {
 		return nil, kerr.ClusterAuthorizationFailed
 	}
 	resp := req.ResponseKind().(*kmsg.DescribeClusterResponse)
 	resp.ClusterID, resp.EndpointType, resp.ControllerID = s.settings.ClusterID, controllers, s.quorum.Leader().ID
 	resp.ClusterAuthorizedOperations = math.MinInt32 // not asked for
-	if who := (authorizer.Who{Principal: r.Conn.Principal, Host: r.Conn.Host()}); req.IncludeClusterAuthorizedOperations && s.access != nil {
+	if who := sender(r.Conn); req.IncludeClusterAuthorizedOperations && s.access != nil {
 		resp.ClusterAuthorizedOperations = s.access.current(im).Operations(who, kmsg.ACLResourceTypeCluster, authorizer.ClusterName)
 	}
 	for id, c := range im.Controllers.All() {

@@ -86,16 +86,8 @@ func (c *Coordinator) Run(ctx context.Context) error {
 
 func (c *Coordinator) load(p *partition) (install func(), err error) {
 	all := memory{}
-	for raw, err := range c.cfg.Store.Read(p.Number) {
-		if err == nil {
-			err = p.Ctx.Err()
-		}
-		if err == nil {
-			err = all.read(raw)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("load states of __share_group_state/%d: %w", p.Number, err)
-		}
+	if err := p.Replay(c.cfg.Store.Read(p.Number), all.read); err != nil {
+		return nil, fmt.Errorf("load states of __share_group_state/%d: %w", p.Number, err)
 	}
 	return func() {
 		for k, s := range all {
