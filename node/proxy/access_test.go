@@ -130,3 +130,29 @@ func TestForgottenClientsAreCounted(t *testing.T) {
 		t.Errorf("%q, %v", report.Omitted(), err)
 	}
 }
+
+func TestRoutes(t *testing.T) {
+	p, _ := begin(t, t.TempDir(), freeport.One(t), "127.0.0.1:1")
+	for _, tt := range []struct {
+		request string
+		status  int
+		want    string // a part of the body
+	}{
+		{"GET /v1/clients", 200, `"clients"`},
+		{"GET /v1/clients?after=noon", 400, "is not a time"},
+		{"DELETE /v1/faults", 200, `"healed": 0`},
+		{"POST /v1/applications", 415, "Content-Type"},
+		{"DELETE /v1/applications/a%2F%2Fb", 200, `"name": "a//b"`},
+		{"DELETE /v1/applications/..", 200, `"name": ".."`},
+		{"DELETE /v1/applications", 404, `{"error":"there is no DELETE /v1/applications: use`},
+		{"PUT /v1/faults", 404, "there is no PUT /v1/faults"},
+		{"HEAD /v1/faults", 404, "there is no HEAD"},
+		{"GET //v1/faults", 404, "there is no GET //v1/faults"},
+		{"OPTIONS *", 404, "there is no OPTIONS"},
+	} {
+		status, body := p.serve(nil, strings.NewReader(tt.request+" HTTP/1.1\r\nHost: localhost\r\n\r\n"))
+		if status != tt.status || !strings.Contains(body, tt.want) {
+			t.Errorf("%s: %d %s, want %d %s", tt.request, status, body, tt.status, tt.want)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/http"
 	"sync"
 	"time"
 
@@ -32,6 +33,7 @@ type Proxy struct {
 	faults  faults
 	owners  owner.Finder
 	bypass  bypass
+	api     *http.ServeMux
 	newest  []int16 // version that the proxy can read of each request, by its number
 
 	mu      sync.Mutex
@@ -50,7 +52,7 @@ func start(ctx context.Context, s settings, log *slog.Logger) (*Proxy, error) {
 		}
 		p.newest = append(p.newest, most)
 	}
-	p.faults.failover = s.failover
+	p.faults.failover, p.api = s.failover, p.routes()
 	p.ctx, p.stop = context.WithCancel(ctx)
 	saved, err := p.saved()
 	if err != nil {

@@ -1,19 +1,9 @@
 package proxy
 
 import (
-	"bufio"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"maps"
-	"mime"
-	"net"
-	"net/http"
-	"net/url"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -101,118 +91,6 @@ func sorted[V any](set map[string]V) []string {
 	names := slices.AppendSeq([]string{}, maps.Keys(set))
 	slices.Sort(names)
 	return names
-}
-
-// answer serves one HTTP request, and closes the connection.
-func (p *Proxy) answer(conn net.Conn, from io.Reader) {
-	_ = conn.SetDeadline(time.Now().Add(10 * time.Second))
-	status, body := p.serve(conn, from)
-	response := http.Response{
-		StatusCode: status, ProtoMajor: 1, ProtoMinor: 1, Close: true, ContentLength: int64(len(body)),
-		Header: http.Header{"Content-Type": {"application/json"}, "Cache-Control": {"no-store"}, "X-Content-Type-Options": {"nosniff"}},
-		Body:   io.NopCloser(strings.NewReader(body)),
-	}
-	_ = response.Write(conn)
-}
-
-// mostHTTP limits the size of an HTTP request, with its header.
-const mostHTTP = 64 << 10
-
-// serve reads a request, and returns the response.
-func (p *Proxy) serve(conn net.Conn, from io.Reader) (status int, body string) {
-	request, err := http.ReadRequest(bufio.NewReader(io.LimitReader(from, mostHTTP)))
-	if err != nil {
-		return problem(http.StatusBadRequest, "the request is not valid HTTP, or larger than %d bytes", mostHTTP)
-	}
-	defer request.Body.Close() // reads the rest: unread data would reset the connection before the client has the response
-	if err := p.permit(conn); err != nil {
-		return problem(http.StatusForbidden, "%v", err)
-	}
-	return p.page(request)
-}
-
-// problem returns a response with an error.
-func problem(status int, format string, args ...any) (int, string) {
-	text, _ := json.Marshal(map[string]string{"error": fmt.Sprintf(format, args...)})
-	return status, string(text) + "\n"
-}
-
-func (p *Proxy) page(r *http.Request) (status int, body string) {
-	host, _, err := net.SplitHostPort(r.Host)
-	if err != nil {
-		host = strings.Trim(r.Host, "[]")
-	}
-	// A browser must not let other sites read this under a host name that resolves to this machine.
-	if net.ParseIP(host) == nil && host != "localhost" {
-		return problem(http.StatusForbidden, "use localhost or an IP address instead of %q", host)
-	}
-	answer := func(status int, value any) (int, string) {
-		text, err := json.MarshalIndent(value, "", "  ")
-		if err != nil {
-			return problem(http.StatusInternalServerError, "%v", err)
-		}
-		return status, string(text) + "\n"
-	}
-	switch r.Method + " " + r.URL.Path {
-	case "GET /v1/clients":
-		after, now := time.Time{}, time.Now()
-		if text := r.URL.Query().Get("after"); text != "" {
-			var err error
-			if after, err = time.Parse(time.RFC3339, text); err != nil {
-				return problem(http.StatusBadRequest, "after=%s is not a time such as %s", text, now.UTC().Format(time.RFC3339))
-			}
-		}
-		return answer(http.StatusOK, apps.Report{Format: apps.Format, Since: p.since, At: now, Brokers: p.brokerIDs(), Clients: p.clients.report(now, after), Faults: p.faults.active(), Hit: p.faults.hitApplications(), Direct: p.direct(now, !after.IsZero()), Forgotten: int(p.clients.forgotten.Load())})
-	case "GET /v1/faults":
-		return answer(http.StatusOK, p.faults.active())
-	case "DELETE /v1/faults":
-		return answer(http.StatusOK, map[string]int{"healed": p.faults.heal()})
-	case "POST /v1/faults":
-		if p.confirm != "" && r.URL.Query().Get("cluster") != p.confirm {
-			return problem(http.StatusForbidden, "cluster %s is in production or read-only: to cause a fault for its applications, POST to /v1/faults?cluster=%s", p.confirm, url.QueryEscape(p.confirm))
-		}
-		var fields map[string]json.RawMessage
-		if status, err := read(r, &fields); err != nil {
-			return problem(status, "the fault cannot be read: %v", err)
-		}
-		flags, err := apps.FlagsOf(fields)
-		if err != nil {
-			return problem(http.StatusBadRequest, "the fault cannot be read: %v", err)
-		}
-		f, err := flags.Posted()
-		if err == nil {
-			f, err = p.faults.add(p.ctx, f)
-		}
-		if err != nil {
-			return problem(http.StatusUnprocessableEntity, "%v", err)
-		}
-		return answer(http.StatusCreated, f)
-	case "POST /v1/applications":
-		var a apps.Application
-		if status, err := read(r, &a); err != nil {
-			return problem(status, "the application cannot be read: %v", err)
-		}
-		a, err := p.admit(a)
-		if err != nil {
-			return problem(http.StatusUnprocessableEntity, "%v", err)
-		}
-		return answer(http.StatusCreated, a)
-	}
-	if name, ok := strings.CutPrefix(r.URL.Path, "/v1/applications/"); ok && r.Method == http.MethodDelete {
-		p.dismiss(name)
-		return answer(http.StatusOK, apps.Application{Name: name})
-	}
-	return problem(http.StatusNotFound, "there is no %s %s: use GET /v1/clients, POST /v1/applications, DELETE /v1/applications/NAME, or GET, POST and DELETE /v1/faults", r.Method, r.URL.Path)
-}
-
-// read decodes the body of a request. It returns the status for an error.
-func read(r *http.Request, value any) (status int, err error) {
-	if kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type")); kind != "application/json" { // a browser does not let other sites send this type without permission
-		return http.StatusUnsupportedMediaType, errors.New("it needs the header Content-Type: application/json")
-	}
-	body := json.NewDecoder(r.Body)
-	body.DisallowUnknownFields()
-	return http.StatusBadRequest, body.Decode(value)
 }
 
 // errorOf returns the first error code in a response, 0 if there is none.
