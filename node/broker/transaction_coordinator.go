@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/internaltopic"
 	"kdrill/node/broker/metadata"
 	"kdrill/node/broker/replica"
@@ -108,9 +109,7 @@ func (b *Broker) verify(ctx context.Context, v replica.Verification) map[log.Top
 		if !v.Add || try == 5 || !anyConcurrent(wrong) {
 			return wrong
 		}
-		select { // the producer's last transaction is about to end
-		case <-time.After(addPause):
-		case <-ctx.Done():
+		if sleep.For(ctx, addPause) != nil { // the producer's last transaction is about to end
 			return wrong
 		}
 	}

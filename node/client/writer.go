@@ -15,6 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
+
+	"kdrill/internal/sleep"
 )
 
 // writer sends numbered records to all partitions of its topics, at a constant rate.
@@ -110,10 +112,8 @@ func partitionsOf(ctx context.Context, s settings, names []string, log *slog.Log
 		if err := o.failed("describe "+strings.Join(names, " and "), err); err != nil {
 			return nil, err
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, Pulse) != nil {
 			return nil, ctx.Err()
-		case <-time.After(Pulse):
 		}
 	}
 }

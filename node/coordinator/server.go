@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/coordinator/quorum"
 	"kdrill/node/coordinator/session"
@@ -108,10 +109,7 @@ func (s *Server) accept(ctx context.Context, l net.Listener) error {
 		}
 		if err != nil { // most likely out of file descriptors
 			s.log.Warn("cannot accept a client", "err", err)
-			select {
-			case <-time.After(100 * time.Millisecond):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, 100*time.Millisecond)
 			continue
 		}
 		c := newConn(s, nc)

@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"kdrill/internal/sleep"
 )
 
 // gate is a port for one broker. It treats new connections as the broker does: it accepts, refuses or ignores them. Clients have other timeouts and
@@ -279,12 +281,7 @@ func (g *gate) reopen() bool {
 
 // pause waits for a moment. It returns false if ctx is done.
 func pause(ctx context.Context) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(100 * time.Millisecond):
-		return true
-	}
+	return sleep.For(ctx, 100*time.Millisecond) == nil
 }
 
 // isHTTP reports whether a connection starts with an HTTP method. As the size of a Kafka request, these bytes would

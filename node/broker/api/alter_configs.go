@@ -3,13 +3,12 @@ package api
 import (
 	"context"
 
-	"kdrill/node/kafka/wire"
-
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/refusal"
 	"kdrill/node/kafka/respond"
+	"kdrill/node/kafka/wire"
 )
 
 // alterConfigs serves AlterConfigs, versions 0 to 2. Configurations that the request does not list return to their

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/zookeeper"
 	"kdrill/node/kafka/refusal"
 )
@@ -74,9 +75,7 @@ func (c *Controller) Run(ctx context.Context) error {
 			continue
 		}
 		c.Log.Error("controller failed, trying to be elected again", "err", err)
-		select {
-		case <-time.After(failurePause):
-		case <-ctx.Done():
+		if sleep.For(ctx, failurePause) != nil {
 			return nil
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/layout"
+	"kdrill/internal/sleep"
 )
 
 // dialPause is the pause after a failed connection or request.
@@ -113,9 +114,7 @@ func (o *outbox) deliver(ctx context.Context, peer Peer, req kmsg.Request) (Peer
 			o.log.Warn("broker does not answer, trying again until it leaves the cluster", "broker", o.id, "request", kmsg.NameForKey(req.Key()), "err", err)
 			logged = true
 		}
-		select {
-		case <-time.After(dialPause):
-		case <-ctx.Done():
+		if sleep.For(ctx, dialPause) != nil {
 			return nil, nil
 		}
 	}

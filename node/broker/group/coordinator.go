@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/group/consumer"
 	"kdrill/node/broker/group/shared"
 	"kdrill/node/broker/internaltopic"
@@ -86,16 +87,8 @@ func New(cfg Config) *Coordinator {
 // Run expires offsets until the context ends, and then resigns all partitions.
 func (c *Coordinator) Run(ctx context.Context) error {
 	defer c.led.Close()
-	ticker := time.NewTicker(c.cfg.Settings.RetentionCheck)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-			c.expire(time.Now())
-		}
-	}
+	sleep.Every(ctx, c.cfg.Settings.RetentionCheck, func() { c.expire(time.Now()) })
+	return nil
 }
 
 // PartitionFor returns the partition of __consumer_offsets whose leader coordinates a group, or -1 while the topic does

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/internal/sleep"
 )
 
 // Config defines how a coordinator loads and drops its partitions.
@@ -41,14 +43,7 @@ type Partition[T any] struct {
 func (p *Partition[T]) Epoch() int32 { return p.epoch.Load() }
 
 // Rest waits for d, and reports whether the broker still leads the partition then.
-func (p *Partition[T]) Rest(d time.Duration) bool {
-	select {
-	case <-p.Ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
+func (p *Partition[T]) Rest(d time.Duration) bool { return sleep.For(p.Ctx, d) == nil }
 
 // Await waits until the partition is loaded or resigned.
 func (p *Partition[T]) Await(ctx context.Context) error {

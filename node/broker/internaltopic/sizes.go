@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/metadata"
 )
 
@@ -90,10 +91,7 @@ func (t *Sizes) Run(ctx context.Context) error {
 		n, err := t.read(ctx, fresh.Name)
 		if err != nil {
 			t.log.Debug("cannot read the number of partitions, trying again", "topic", fresh.Name, "err", err)
-			select {
-			case <-time.After(retryCount):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, retryCount)
 			continue
 		}
 		t.mu.Lock()

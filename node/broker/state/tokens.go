@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/settings"
 	"kdrill/node/kafka/token"
 )
@@ -83,7 +84,7 @@ func (t *Tokens) Run(ctx context.Context) error {
 	defer sweeping.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	sweeping.Go(func() { t.sweep(ctx) })
+	sweeping.Go(func() { sleep.Every(ctx, t.check, func() { t.sweep(ctx) }) })
 	return t.source.FollowTokens(ctx, func(id string) {
 		if err := t.refresh(ctx, id); err != nil && ctx.Err() == nil {
 			t.log.Error("delegation token not read", "token", id, "err", err)
@@ -93,29 +94,20 @@ func (t *Tokens) Run(ctx context.Context) error {
 
 // sweep removes expired tokens.
 func (t *Tokens) sweep(ctx context.Context) {
-	ticks := time.NewTicker(t.check)
-	defer ticks.Stop()
-	for {
-		select {
-		case <-ticks.C:
-		case <-ctx.Done():
-			return
-		}
-		if !t.expire() {
+	if !t.expire() {
+		return
+	}
+	for _, known := range t.Cache.All() {
+		if !known.Expired(time.Now().UnixMilli()) {
 			continue
 		}
-		for _, known := range t.Cache.All() {
-			if !known.Expired(time.Now().UnixMilli()) {
-				continue
+		if err := t.remove(ctx, known.ID); err != nil {
+			if ctx.Err() == nil {
+				t.log.Error("delegation token not removed, tried again later", "token", known.ID, "err", err)
 			}
-			if err := t.remove(ctx, known.ID); err != nil {
-				if ctx.Err() == nil {
-					t.log.Error("delegation token not removed, tried again later", "token", known.ID, "err", err)
-				}
-				continue
-			}
-			t.log.Info("delegation token expired", "token", known.ID, "owner", known.Owner)
+			continue
 		}
+		t.log.Info("delegation token expired", "token", known.ID, "owner", known.Owner)
 	}
 }
 

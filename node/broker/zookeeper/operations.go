@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
+
+	"kdrill/internal/sleep"
 )
 
 // retryPause is the pause before an operation is repeated. The client itself waits for a connection.
@@ -24,10 +26,8 @@ func do(ctx context.Context, path string, op func() error) error {
 		if answered(err) {
 			return fmt.Errorf("znode %s: %w", path, err)
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, retryPause) != nil {
 			return errors.Join(err, ctx.Err())
-		case <-time.After(retryPause):
 		}
 	}
 }

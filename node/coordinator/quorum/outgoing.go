@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/coordinator/socket"
 )
 
@@ -124,10 +125,7 @@ func (t *transport) send(ctx context.Context, p *peer) {
 			if len(p.connected(nil)) > 0 {
 				t.to.unreachable(p.id)
 			}
-			select {
-			case <-time.After(redialPause):
-			case <-ctx.Done():
-			}
+			_ = sleep.For(ctx, redialPause)
 			continue
 		}
 		t.to.peerUp(p.id)

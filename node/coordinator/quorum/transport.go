@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/coordinator/socket"
 )
 
@@ -147,10 +148,8 @@ func (t *transport) move(addr string) {
 			case !logged:
 				t.log.Error("the other nodes cannot reach this node at its new address: stop the program that uses the port", "address", addr, "err", err)
 			}
-			select {
-			case <-ctx.Done():
+			if sleep.For(ctx, redialPause) != nil {
 				return
-			case <-time.After(redialPause):
 			}
 		}
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/auth"
 	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/record"
@@ -92,10 +93,7 @@ func (o *Observer) Run(ctx context.Context) error {
 		if time.Since(began) > fetchTimeout || errors.Is(err, errMoved) {
 			pause = minPause
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		_ = sleep.For(ctx, pause)
 		pause = min(2*pause, maxPause)
 	}
 	return nil

@@ -148,10 +148,7 @@ func (s *Server) Serve(ctx context.Context, listener net.Listener) error {
 			return fmt.Errorf("listener %s: %w", s.Listener, err)
 		case err != nil: // out of file descriptors, or the client has already disconnected
 			s.Log.Warn("cannot accept a connection", "listener", s.Listener, "err", err)
-			select {
-			case <-ctx.Done():
-			case <-time.After(100 * time.Millisecond):
-			}
+			_ = sleep.For(ctx, 100*time.Millisecond)
 		default:
 			serve := s.enter(ctx, conn)
 			conns.Go(serve)

@@ -67,6 +67,17 @@ func (n *Node) ask(ctx context.Context, body any) (raft.Answer, bool) {
 // foreign reports whether a request belongs to another cluster. Requests without a cluster are welcome.
 func (n *Node) foreign(cluster *string) bool { return cluster != nil && *cluster != n.cfg.ClusterID }
 
+// refusal returns the error code for a request of another cluster, or for one that names more or less than the metadata log.
+func (n *Node) refusal(cluster *string, onlyMetadataLog bool) int16 {
+	switch {
+	case n.foreign(cluster):
+		return inconsistentClusterID
+	case !onlyMetadataLog:
+		return kerr.InvalidRequest.Code
+	}
+	return 0
+}
+
 // leaderNode returns the address of the leader for an answer on a listener. Apache's nodes end if they do not get the
 // address.
 func (n *Node) leaderNode(a raft.Answer, listener string) (raft.Endpoint, bool) {
@@ -83,12 +94,7 @@ func (n *Node) leaderNode(a raft.Answer, listener string) (raft.Endpoint, bool) 
 
 func (n *Node) serveVote(ctx context.Context, listener string, q *kmsg.VoteRequest) kmsg.Response {
 	resp := kmsg.NewPtrVoteResponse()
-	if n.foreign(q.ClusterID) {
-		resp.ErrorCode = inconsistentClusterID
-		return resp
-	}
-	if len(q.Topics) != 1 || len(q.Topics[0].Partitions) != 1 || q.Topics[0].Topic != topic {
-		resp.ErrorCode = kerr.InvalidRequest.Code
+	if resp.ErrorCode = n.refusal(q.ClusterID, len(q.Topics) == 1 && len(q.Topics[0].Partitions) == 1 && q.Topics[0].Topic == topic); resp.ErrorCode != 0 {
 		return resp
 	}
 	p := q.Topics[0].Partitions[0]
@@ -115,12 +121,7 @@ func (n *Node) serveVote(ctx context.Context, listener string, q *kmsg.VoteReque
 
 func (n *Node) serveBegin(ctx context.Context, listener string, q *kmsg.BeginQuorumEpochRequest) kmsg.Response {
 	resp := kmsg.NewPtrBeginQuorumEpochResponse()
-	if n.foreign(q.ClusterID) {
-		resp.ErrorCode = inconsistentClusterID
-		return resp
-	}
-	if len(q.Topics) != 1 || len(q.Topics[0].Partitions) != 1 || q.Topics[0].Topic != topic {
-		resp.ErrorCode = kerr.InvalidRequest.Code
+	if resp.ErrorCode = n.refusal(q.ClusterID, len(q.Topics) == 1 && len(q.Topics[0].Partitions) == 1 && q.Topics[0].Topic == topic); resp.ErrorCode != 0 {
 		return resp
 	}
 	p := q.Topics[0].Partitions[0]
@@ -148,12 +149,7 @@ func (n *Node) serveBegin(ctx context.Context, listener string, q *kmsg.BeginQuo
 
 func (n *Node) serveEnd(ctx context.Context, listener string, q *kmsg.EndQuorumEpochRequest) kmsg.Response {
 	resp := kmsg.NewPtrEndQuorumEpochResponse()
-	if n.foreign(q.ClusterID) {
-		resp.ErrorCode = inconsistentClusterID
-		return resp
-	}
-	if len(q.Topics) != 1 || len(q.Topics[0].Partitions) != 1 || q.Topics[0].Topic != topic {
-		resp.ErrorCode = kerr.InvalidRequest.Code
+	if resp.ErrorCode = n.refusal(q.ClusterID, len(q.Topics) == 1 && len(q.Topics[0].Partitions) == 1 && q.Topics[0].Topic == topic); resp.ErrorCode != 0 {
 		return resp
 	}
 	p := q.Topics[0].Partitions[0]

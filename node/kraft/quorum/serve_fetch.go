@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/kafka/log"
@@ -13,12 +12,7 @@ import (
 
 func (n *Node) serveFetch(ctx context.Context, listener string, q *kmsg.FetchRequest) kmsg.Response {
 	resp := kmsg.NewPtrFetchResponse()
-	if n.foreign(q.ClusterID) {
-		resp.ErrorCode = inconsistentClusterID
-		return resp
-	}
-	if len(q.Topics) != 1 || len(q.Topics[0].Partitions) != 1 || q.Topics[0].TopicID != topicID && q.Topics[0].Topic != topic {
-		resp.ErrorCode = kerr.InvalidRequest.Code
+	if resp.ErrorCode = n.refusal(q.ClusterID, len(q.Topics) == 1 && len(q.Topics[0].Partitions) == 1 && (q.Topics[0].TopicID == topicID || q.Topics[0].Topic == topic)); resp.ErrorCode != 0 {
 		return resp
 	}
 	p, id := q.Topics[0].Partitions[0], q.ReplicaID
@@ -76,12 +70,7 @@ func (n *Node) read(from int64, most int, epoch int32) []byte {
 
 func (n *Node) serveSnapshot(ctx context.Context, listener string, q *kmsg.FetchSnapshotRequest) kmsg.Response {
 	resp := kmsg.NewPtrFetchSnapshotResponse()
-	if n.foreign(q.ClusterID) {
-		resp.ErrorCode = inconsistentClusterID
-		return resp
-	}
-	if len(q.Topics) != 1 || len(q.Topics[0].Partitions) != 1 || q.Topics[0].Topic != topic {
-		resp.ErrorCode = kerr.InvalidRequest.Code
+	if resp.ErrorCode = n.refusal(q.ClusterID, len(q.Topics) == 1 && len(q.Topics[0].Partitions) == 1 && q.Topics[0].Topic == topic); resp.ErrorCode != 0 {
 		return resp
 	}
 	p := q.Topics[0].Partitions[0]

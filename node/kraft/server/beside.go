@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/image"
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/observer"
@@ -62,9 +63,7 @@ func (s *server) runBroker(stop, alive context.Context, run func(context.Context
 func (s *server) letOthersLeave(ctx context.Context) {
 	const most, pause = 3 * time.Second, 10 * time.Millisecond
 	for end := time.Now().Add(most); s.othersLeave() && time.Now().Before(end); {
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if sleep.For(ctx, pause) != nil {
 			return
 		}
 	}

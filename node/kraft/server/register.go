@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/memory"
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/auth"
 	"kdrill/node/kafka/image"
 	"kdrill/node/kraft/controller"
@@ -59,10 +60,8 @@ func (s *server) registerOnce(ctx context.Context, req *kmsg.ControllerRegistrat
 			s.log.Info("waiting for an active controller to register with", "err", err)
 			reported = true
 		}
-		select {
-		case <-ctx.Done():
+		if sleep.For(ctx, 100*time.Millisecond) != nil {
 			return false
-		case <-time.After(100 * time.Millisecond):
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/internaltopic"
 	"kdrill/node/kafka/log"
 )
@@ -72,16 +73,8 @@ func (c *Coordinator) Resign(number int32) { c.led.Resign(number) }
 // Run deletes old records from time to time, until the context ends.
 func (c *Coordinator) Run(ctx context.Context) error {
 	defer c.led.Close()
-	ticker := time.NewTicker(c.cfg.Settings.PruneInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-			c.prune(time.Now())
-		}
-	}
+	sleep.Every(ctx, c.cfg.Settings.PruneInterval, func() { c.prune(time.Now()) })
+	return nil
 }
 
 func (c *Coordinator) load(p *partition) (install func(), err error) {

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/broker/share/delivery"
 	"kdrill/node/kafka/refusal"
 )
@@ -128,9 +129,7 @@ func Retry(ctx context.Context, f func(context.Context) error) error {
 		if err == nil || !temporary(err) {
 			return err
 		}
-		select {
-		case <-time.After(retryPause):
-		case <-ctx.Done():
+		if sleep.For(ctx, retryPause) != nil {
 			return err
 		}
 	}
