@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/parallel"
 )
 
 // The brokers check a new value when it is previewed, and do not change it yet.
@@ -88,6 +89,7 @@ func TestChangeOfBrokerWaitsUntilItIsUsed(t *testing.T) {
 
 // A cluster that must not be changed still checks a change.
 func TestPreviewOnAReadOnlyCluster(t *testing.T) {
+	parallel.InShortRun(t)
 	f, _ := dial(t, kfake.SeedTopics(1, "orders"))
 	var sent []bool
 	f.ControlKey(int16(kmsg.IncrementalAlterConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {

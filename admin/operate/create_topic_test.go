@@ -5,10 +5,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/parallel"
 )
 
 // In a Kafka with ZooKeeper, a name stays in use for a moment after no broker lists the deleted topic any longer.
 func TestATopicIsCreatedOnceTheOneBeforeIsGone(t *testing.T) {
+	parallel.InShortRun(t)
 	f, c := dial(t)
 	refused := 0
 	f.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {

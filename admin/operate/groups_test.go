@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster/testkit/stage"
+	"kdrill/node/testkit/parallel"
 )
 
 var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
@@ -189,6 +190,7 @@ func TestTargetsAreRead(t *testing.T) {
 
 // A share group begins at the end, and is reset to the first record.
 func TestAShareGroupIsReset(t *testing.T) {
+	parallel.InShortRun(t)
 	f, c := dial(t, kfake.SeedTopics(1, "orders"))
 	cl, err := kgo.NewClient(kgo.SeedBrokers(f.ListenAddrs()...), kgo.ShareGroup("workers"), kgo.ConsumeTopics("orders"), kgo.DefaultProduceTopic("orders"))
 	if err != nil {

@@ -130,6 +130,7 @@ func TestWhatABrokerRefusesIsOneSentence(t *testing.T) {
 
 // A broker that says it is not the controller has done nothing; one that closed the connection may have.
 func TestARequestIsSentAgainOnlyIfItDidNothing(t *testing.T) {
+	parallel.InShortRun(t)
 	f, c := dial(t)
 	var asked atomic.Int32
 	f.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {

@@ -9,11 +9,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/parallel"
 )
 
 // While a topic is truncated its leader may step down, which Kafka's brokers report only once the request has timed out,
 // and the next one may know less of what is committed for a moment.
 func TestATopicWhoseLeaderChangesIsTruncated(t *testing.T) {
+	parallel.InShortRun(t)
 	for _, refusal := range []*kerr.Error{kerr.NotLeaderForPartition, kerr.RequestTimedOut, kerr.OffsetOutOfRange, kerr.UnknownTopicOrPartition} {
 		t.Run(refusal.Message, func(t *testing.T) {
 			f, c := dial(t, kfake.SeedTopics(2, "orders"))

@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/need"
 )
 
 // leaderless has brokers say that partition 1 of topic orders has no leader, until the switch is set.
@@ -66,6 +68,9 @@ func TestAPartitionWithoutALeaderKeepsNoOthersFromBeingRead(t *testing.T) {
 		{"this one alone", Spec{Start: Start{Kind: StartBeginning}, Partitions: []int32{1}}, "", "", partition1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
+			if tt.got == "" {
+				need.Long(t, "waiting in vain for a leader")
+			}
 			t.Parallel()
 			tt.spec.Topic = "orders"
 			tail := NewTail(tt.spec, seeds)

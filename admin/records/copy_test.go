@@ -86,6 +86,7 @@ func TestACopyKeepsKeysHeadersAndTimes(t *testing.T) {
 
 // When a copy is stopped, all sent records are written. The copy that continues does not write them again.
 func TestAStoppedCopyIsWrittenOnce(t *testing.T) {
+	parallel.InShortRun(t)
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(2, "orders", "twin"))
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	parallel.Limit(8)
+	parallel.Limit(12)
 	m.Run()
 }

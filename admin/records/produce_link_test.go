@@ -141,6 +141,7 @@ func (l *leader) write(sent []byte) *kerr.Error {
 
 // TestUncertainBatchesAreWrittenOnce, in order, by a leader that recognizes only the last of them.
 func TestUncertainBatchesAreWrittenOnce(t *testing.T) {
+	parallel.InShortRun(t)
 	c, seeds := cluster(t)
 	l := leader{random: rand.New(rand.NewPCG(1, 2)), producer: -1}
 	c.ControlKey(int16(kmsg.Produce), func(r kmsg.Request) (kmsg.Response, error, bool) {

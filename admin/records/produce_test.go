@@ -20,10 +20,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"kdrill/node/testkit/parallel"
 )
 
 // TestABatchHasWhatWasAdded: whatever records are added, readers find them in the batch.
 func TestABatchHasWhatWasAdded(t *testing.T) {
+	parallel.InShortRun(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	text := func() []byte {
 		if n := random.IntN(200) - 20; n >= 0 {
@@ -118,6 +121,7 @@ func (f forgetful) Read(p []byte) (int, error) {
 
 // TestWhatIsSentAgainIsWrittenOnce, and in order, though answers are lost and a partition changes its leader.
 func TestWhatIsSentAgainIsWrittenOnce(t *testing.T) {
+	parallel.InShortRun(t)
 	c, seeds := cluster(t)
 	var reads atomic.Int64
 	dial := kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
@@ -198,6 +202,7 @@ func TestKeysGoWhereOtherClientsSendThem(t *testing.T) {
 }
 
 func TestTheLimitOfATopicIsFollowed(t *testing.T) {
+	parallel.InShortRun(t)
 	c, seeds := cluster(t)
 	client, err := kgo.NewClient(seeds)
 	if err != nil {

@@ -15,6 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/parallel"
 )
 
 func values(list []Record) string {
@@ -128,6 +130,7 @@ func TestASlowReaderGetsTheNewestAndHearsWhatItMissed(t *testing.T) {
 }
 
 func TestATailOfWhatIsNotThere(t *testing.T) {
+	parallel.InShortRun(t)
 	_, seeds := cluster(t)
 	for want, spec := range map[string]Spec{
 		"there is no topic nope: kdrill topics lists all topics": {Topic: "nope"},

@@ -20,6 +20,7 @@ import (
 
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/hostile"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/seed"
 )
 
@@ -45,7 +46,7 @@ func TestAHostileClient(t *testing.T) {
 	}
 	seed := seed.New(t)
 	var clients sync.WaitGroup
-	for i := range uint64(8) {
+	for i := range need.Rounds[uint64](2, 8) {
 		h := &hostileClient{t: t, addr: c.brokers[1].addr, r: rand.New(rand.NewPCG(seed, i))}
 		clients.Go(func() {
 			defer h.leave()
@@ -192,7 +193,7 @@ func (h *hostileClient) send(frame []byte) {
 // records that it takes.
 func sendHuge(t *testing.T, addr string) {
 	var clients sync.WaitGroup
-	for i := range 8 {
+	for i := range need.Rounds(4, 8) {
 		clients.Go(func() {
 			conn, err := net.Dial("tcp", addr)
 			if err != nil {

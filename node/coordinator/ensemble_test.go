@@ -31,7 +31,7 @@ import (
 func TestMain(m *testing.M) {
 	config := os.Getenv("COORDINATOR_CONFIG")
 	if config == "" {
-		parallel.Limit(8)
+		parallel.Limit(10)
 		os.Exit(races.Watched{Tests: m}.Run())
 	}
 	if limit, err := strconv.ParseUint(os.Getenv("COORDINATOR_FILE_LIMIT"), 10, 64); err == nil {

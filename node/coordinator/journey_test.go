@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -104,8 +105,9 @@ func TestSessionsSurviveLossOfLeader(t *testing.T) {
 			t.Errorf("owner %d has another session", i)
 		}
 	}
-	// Wait longer than a timeout: the new leader must not expire any session either.
-	<-time.After(timeout + time.Second)
+	if need.Full() { // wait longer than a timeout: the new leader must not expire any session either
+		<-time.After(timeout + time.Second)
+	}
 	watcher, _ := client(t, timeout, e.leader().client)
 	for _, o := range owners {
 		if found, stat, err := watcher.Exists(o.path); err != nil || !found || stat.EphemeralOwner != o.id {

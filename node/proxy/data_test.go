@@ -30,6 +30,7 @@ func values(ctx context.Context, reader *kgo.Client, n int) (all []string, err e
 }
 
 func TestCorruptRecordsAreNoticedAndNotStored(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	if err := connect("writer").ProduceSync(t.Context(), kgo.StringRecord("ten or more letters")).FirstErr(); err != nil {
 		t.Fatal(err)

@@ -43,6 +43,7 @@ func through(t *testing.T) (p *Proxy, connect func(client string, opts ...kgo.Op
 }
 
 func TestFaultsHitMatchingRequests(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	billing, shop := connect("billing", kgo.RecordRetries(0), kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())), connect("shop")
 	write := func(c *kgo.Client) error { return c.ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr() }
@@ -109,6 +110,7 @@ func TestLostResponse(t *testing.T) {
 
 // The broker commits the transaction, and the client does not hear of it.
 func TestLostResponseToACommit(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	client := connect("billing", kgo.TransactionalID("billing"))
 	if _, err := p.faults.add(t.Context(), apps.Fault{Request: "end-txn", After: true, Times: 1}); err != nil {
@@ -177,6 +179,7 @@ func TestSilenceAndDelayEnd(t *testing.T) {
 }
 
 func TestConsumersGetErrorsOfBrokers(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	if err := connect("writer").ProduceSync(t.Context(), kgo.StringRecord("x")).FirstErr(); err != nil {
 		t.Fatal(err)

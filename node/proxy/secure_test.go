@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -48,7 +49,7 @@ func TestTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, opts := range map[string][]kgo.Opt{"plain": nil, "TLS": {kgo.DialTLSConfig(&tls.Config{RootCAs: trusted})}} {
-		client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(p.entry.address()), kgo.DefaultProduceTopic("orders"))...)
+		client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(p.entry.address()), kgo.DefaultProduceTopic("orders"), kgo.MetadataMinAge(10*time.Millisecond))...)
 		if err != nil {
 			t.Fatal(err)
 		}

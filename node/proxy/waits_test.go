@@ -27,6 +27,7 @@ func observed(t *testing.T, p *Proxy, id string) apps.Client {
 
 // A response is lost after the broker has stored the records. Only a producer that is not idempotent writes them twice.
 func TestRecordsThatAreWrittenTwice(t *testing.T) {
+	parallel.InShortRun(t)
 	p, connect := through(t)
 	plain := connect("plain", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck()))
 	safe := connect("safe")

@@ -1,0 +1,12 @@
+package operate
+
+import (
+	"testing"
+
+	"kdrill/node/testkit/parallel"
+)
+
+func TestMain(m *testing.M) {
+	parallel.Limit(6)
+	m.Run()
+}
