@@ -87,7 +87,7 @@ func (f *file) tokens(options map[string]string) (func(context.Context) (string,
 	if kind := f.get(cloudLogin); kind != "" && kind != "none" {
 		return nil, f.errorf(cloudLogin, "is not supported: set "+tokenURL+" and the client id and secret")
 	}
-	at := f.get(tokenURL)
+	at := cmp.Or(f.get(tokenURL), options["oauth.token.endpoint.uri"]) // options that begin with oauth. are Strimzi's
 	if at == "" {
 		subject := cmp.Or(options["unsecuredLoginStringClaim_sub"], pairs(strings.Fields(f.get(unsecuredToken)), "")["principal"])
 		if subject == "" {
@@ -109,8 +109,9 @@ func (f *file) tokens(options map[string]string) (func(context.Context) (string,
 		}, nil
 	}
 	credentials := clientcredentials.Config{
-		ClientID: cmp.Or(f.get(clientID), f.get(shortID), options["clientId"]), ClientSecret: cmp.Or(f.get(clientSecret), f.get(shortSecret), options["clientSecret"]),
-		TokenURL: at, Scopes: strings.Fields(cmp.Or(f.get(tokenScope), options["scope"])),
+		ClientID:     cmp.Or(f.get(clientID), f.get(shortID), options["clientId"], options["oauth.client.id"]),
+		ClientSecret: cmp.Or(f.get(clientSecret), f.get(shortSecret), options["clientSecret"], options["oauth.client.secret"]),
+		TokenURL:     at, Scopes: strings.Fields(cmp.Or(f.get(tokenScope), options["scope"], options["oauth.scope"])),
 	}
 	if credentials.ClientID == "" || credentials.ClientSecret == "" {
 		return nil, f.errorf("sasl.jaas.config", `needs clientId="…" and clientSecret="…" for the token endpoint`)
@@ -124,13 +125,16 @@ func (f *file) tokens(options map[string]string) (func(context.Context) (string,
 }
 
 // endpoint returns a client for the token endpoint. Its trusted authorities are set by librdkafka's https.ca.*, or by
-// ssl.* in the JAAS line of Java's clients.
+// ssl.* or Strimzi's oauth.ssl.* in the JAAS line of Java's clients.
 func (f *file) endpoint(options map[string]string) (*http.Client, error) {
 	trust := &file{path: f.path, values: options, lines: map[string]int{}}
 	for key := range options {
 		trust.lines[key] = f.lines[jaasConfig]
 	}
 	prefix := "ssl."
+	if _, strimzi := trust.first("oauth.ssl.truststore.location", "oauth.ssl.truststore.certificates"); strimzi != "" {
+		prefix = "oauth.ssl."
+	}
 	if _, own := f.first("https.ca.pem", "https.ca.location"); own != "" {
 		trust, prefix = f, "https."
 	}

@@ -1,6 +1,7 @@
 package security
 
 import (
+	"encoding/pem"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -57,5 +58,26 @@ func TestTokensComeFromWhereApachesClientsTakeThem(t *testing.T) {
 	}
 	if asked > 4 { // two tokens, and a refusal in two styles
 		t.Errorf("the endpoint was asked %d times", asked)
+	}
+}
+
+func TestStrimzisOptionsNameTheEndpointAndItsAuthority(t *testing.T) {
+	idp := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		id, secret, _ := r.BasicAuth()
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `{"access_token": "%s-%s-%s"}`, id, secret, r.FormValue("scope"))
+	}))
+	defer idp.Close()
+	ca := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: idp.Certificate().Raw}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s, err := parse("client.properties", fmt.Appendf(nil, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=a.B required "+
+		`oauth.token.endpoint.uri=%q oauth.client.id="me" oauth.client.secret="s3cret" oauth.scope="kafka" oauth.ssl.truststore.location=%q;`, idp.URL, ca))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, first, err := s.Login.Authenticate(t.Context(), "kafka1:9092"); err != nil || !strings.Contains(string(first), "Bearer me-s3cret-kafka") {
+		t.Errorf("sends %q, %v", first, err)
 	}
 }
