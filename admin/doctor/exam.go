@@ -89,12 +89,14 @@ func (x *exam) login(ctx context.Context, address string, meta **kmsg.MetadataRe
 			f.Found = fmt.Sprintf("%s is logged in with %s", user, x.settings.Login.Name())
 		}
 		return f
+	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.Login != nil && x.settings.Login.Name() == "AWS_MSK_IAM":
+		return p.wrong("login", "check that the credentials have not expired, and that their policy allows kafka-cluster:Connect", "rejects the AWS credentials")
 	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.User == "":
 		return p.wrong("login", "check that the token is signed for this cluster and has not expired; the settings are in "+x.cfg.Properties, "rejects the token")
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
 		return p.wrong("login", "check the user name and password in sasl.jaas.config of "+x.cfg.Properties, "rejects the login of %s: the user name or password is wrong", user)
 	case isNone:
-		return p.wrong("login", "check sasl.oauthbearer.token.endpoint.url, and the client id and secret for a token endpoint, in "+x.cfg.Properties,
+		return p.wrong("login", cmp.Or(none.Advice, "check sasl.oauthbearer.token.endpoint.url, and the client id and secret for a token endpoint,")+" in "+x.cfg.Properties,
 			"requires a token, but %s did not return one (%v)", none.From, plainly(none.Err))
 	}
 	return p.wrong("login", "read the broker's log", "did not return the list of brokers (%s)", kclient.Reason(err))

@@ -39,6 +39,8 @@ const (
 type NoToken struct {
 	From string // a file, or the host of the token endpoint
 	Err  error
+
+	Advice string // what to do, to be followed by "in FILE"; empty for a token endpoint or file
 }
 
 func (e NoToken) Error() string { return fmt.Sprintf("no token from %s: %v", e.From, e.Err) }
@@ -103,7 +105,7 @@ func (f *file) tokens(options map[string]string) (func(context.Context) (string,
 		return func(context.Context) (string, error) { // the program that writes the file also renews the token
 			data, err := userfile.Text(u.Path)
 			if err != nil {
-				return "", NoToken{u.Path, err}
+				return "", NoToken{From: u.Path, Err: err}
 			}
 			return strings.TrimSpace(string(data)), nil
 		}, nil
@@ -158,10 +160,10 @@ func waited(ctx context.Context, host string, source oauth2.TokenSource) (string
 	}()
 	select {
 	case <-ctx.Done():
-		return "", NoToken{host, ctx.Err()}
+		return "", NoToken{From: host, Err: ctx.Err()}
 	case a := <-answers:
 		if a.err != nil {
-			return "", NoToken{host, a.err}
+			return "", NoToken{From: host, Err: a.err}
 		}
 		return a.token.AccessToken, nil
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	mechanisms = "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+	mechanisms = "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM"
 	jaasConfig = "sasl.jaas.config"
 )
 
@@ -19,13 +19,15 @@ func (f *file) sasl() (login sasl.Mechanism, user string, err error) {
 	mechanism = strings.ToUpper(mechanism)
 	switch mechanism {
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
-	case "OAUTHBEARER":
+	case "OAUTHBEARER", "AWS_MSK_IAM":
+		if bearer := mechanism == "OAUTHBEARER"; !bearer || f.wantsIAM() {
+			options, err := f.jaas()
+			return &iam{options: options, bearer: bearer}, "", err
+		}
 		login, err = f.oauth()
 		return login, "", err
 	case "", "GSSAPI":
 		return nil, "", f.errorf(key, "Kerberos (GSSAPI, the default) is not supported; set "+mechanisms)
-	case "AWS_MSK_IAM":
-		return nil, "", f.errorf(key, "AWS_MSK_IAM is not supported; set "+mechanisms)
 	default:
 		return nil, "", f.errorf(key, "must be "+mechanisms)
 	}

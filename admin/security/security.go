@@ -5,7 +5,7 @@
 // keys are ignored with a warning, as in Apache's clients. An error names file, line and key, and never repeats a
 // value.
 //
-// The package holds pure functions and shares no state.
+// The package has no global state. A login keeps its own token or credentials.
 package security
 
 import (

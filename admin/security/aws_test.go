@@ -1,0 +1,83 @@
+package security
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/aws/aws-sdk-go-v2/aws"
+)
+
+// TestIAMSignsWithTheKeysOfAProfileOrRole logs in as far as the first message. The broker's name is only signed.
+func TestIAMSignsWithTheKeysOfAProfileOrRole(t *testing.T) {
+	var assumed atomic.Int32
+	sts := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprintf(w, `<AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>ROLE%d</AccessKeyId><SecretAccessKey>s3cret</SecretAccessKey>
+<SessionToken>a+b</SessionToken><Expiration>%s</Expiration></Credentials></AssumeRoleResult></AssumeRoleResponse>`,
+			assumed.Add(1), time.Now().Add(30*time.Second).UTC().Format(time.RFC3339))
+	}))
+	defer sts.Close()
+	keys := filepath.Join(t.TempDir(), "credentials")
+	if err := os.WriteFile(keys, []byte("[default]\naws_access_key_id=DEFAULT\naws_secret_access_key=s3cret\n[work]\naws_access_key_id=WORK\naws_secret_access_key=s3cret\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") {
+			t.Setenv(name, "")
+		}
+	}
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
+	t.Setenv("AWS_ENDPOINT_URL", sts.URL)
+	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", keys)
+	t.Setenv("AWS_CONFIG_FILE", keys+".none")
+
+	const host = "b-1.shop.c2.kafka.eu-west-1.amazonaws.com"
+	load := func(mechanism, options string) Settings {
+		s, err := parse("client.properties", []byte("security.protocol=SASL_SSL\nsasl.mechanism="+mechanism+"\nsasl.jaas.config=a.B required "+options+";"))
+		if err != nil || s.Warnings != nil {
+			t.Fatal(err, s.Warnings)
+		}
+		return s
+	}
+	for options, ids := range map[string][]string{
+		"":                      {"DEFAULT"},
+		`awsProfileName="work"`: {"WORK"},
+		`awsRoleArn="arn:aws:iam::123456789012:role/ops"`: {"ROLE1", "ROLE2"}, // keys that expire soon are renewed
+	} {
+		s := load("AWS_MSK_IAM", options)
+		for _, id := range ids {
+			_, first, err := s.Login.Authenticate(t.Context(), host+":9098")
+			var sent map[string]string
+			if err := errors.Join(err, json.Unmarshal(first, &sent)); err != nil {
+				t.Fatal(err)
+			}
+			at, _ := time.Parse("20060102T150405Z", sent["x-amz-date"])
+			want, err := presign(t.Context(), aws.Credentials{AccessKeyID: id, SecretAccessKey: "s3cret", SessionToken: sent["x-amz-security-token"]}, host, "eu-west-1", at)
+			if u, _ := url.Parse(want); err != nil || u.Query().Get("X-Amz-Signature") != sent["x-amz-signature"] {
+				t.Errorf("%s: sends %s, but AWS's signer returns %s, %v", options, first, want, err)
+			}
+		}
+	}
+
+	s := load("OAUTHBEARER\nsasl.login.callback.handler.class=software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler", "")
+	_, first, err := s.Login.Authenticate(t.Context(), host+":9098")
+	_, token, _ := strings.Cut(strings.TrimRight(string(first), "\x01"), "Bearer ")
+	if signed, _ := base64.RawURLEncoding.DecodeString(token); !strings.HasPrefix(string(signed), "https://kafka.eu-west-1.amazonaws.com/?Action=kafka-cluster%3AConnect&") {
+		t.Errorf("the token is %q, %v", signed, err)
+	}
+
+	_, _, err = load("AWS_MSK_IAM", `awsProfileName="absent"`).Login.Authenticate(t.Context(), host+":9098")
+	if none, ok := errors.AsType[NoToken](err); !ok || !strings.Contains(none.Error(), "absent") {
+		t.Errorf("an unknown profile: %v", err)
+	}
+}
