@@ -11,7 +11,7 @@ import (
 // used lists the keys with an effect: those of Apache's clients, of Confluent's clients for a schema registry, and of
 // librdkafka.
 var used = []string{
-	"isolation.level",
+	"isolation.level", "sasl.kerberos.service.name", "sasl.kerberos.principal", "sasl.kerberos.keytab",
 	"bootstrap.servers", "security.protocol", "sasl.mechanism", jaasConfig, tokenURL, clientID, clientSecret, tokenScope,
 	"ssl.truststore.location", "ssl.truststore.type", "ssl.truststore.password", "ssl.truststore.certificates",
 	"ssl.keystore.location", "ssl.keystore.type", "ssl.keystore.password", "ssl.keystore.key", "ssl.keystore.certificate.chain",

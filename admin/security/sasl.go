@@ -27,9 +27,10 @@ func (f *file) sasl() (login sasl.Mechanism, user string, err error) {
 		login, err = f.oauth()
 		return login, "", err
 	case "", "GSSAPI":
-		return nil, "", f.errorf(key, "Kerberos (GSSAPI, the default) is not supported; set "+mechanisms)
+		login, err = f.kerberos(key)
+		return login, "", err
 	default:
-		return nil, "", f.errorf(key, "must be "+mechanisms)
+		return nil, "", f.errorf(key, "must be GSSAPI, "+mechanisms)
 	}
 	user, password, err := f.user()
 	if err != nil {
