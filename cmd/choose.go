@@ -74,7 +74,7 @@ func (conn *connection) choose(file *contexts.File, name string) error {
 
 // leave resets the connection flags.
 func (conn *connection) leave() {
-	conn.targetsPath, conn.targets = "", nil
+	conn.targetsPath, conn.targets, conn.mapped, conn.route = "", nil, nil, nil
 	conn.context, conn.named, conn.bootstrap, conn.zookeeper, conn.commandConfig = "", nil, nil, "", ""
 	conn.zookeeperAuth, conn.zookeeperTLS, conn.registry, conn.connect, conn.metrics, conn.adminPort = "", "", "", "", nil, defaultAdminPort
 }

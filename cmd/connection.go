@@ -22,6 +22,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/targets"
 	"kdrill/internal/plain"
+	"kdrill/internal/route"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
 	"kdrill/tui/parts"
@@ -36,6 +37,8 @@ type connection struct {
 	temporary     bool                   // the local cluster is deleted when the command ends
 	given         func(flag string) bool // whether the user gave a global flag
 	bootstrap     []string
+	mapped        []string  // --map
+	route         route.Map // its contents, after readMap
 	zookeeper     string
 	targetsPath   string        // --targets
 	targets       *targets.File // its contents, after settle
@@ -93,7 +96,7 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.adminPort))
 	cfg.Stopped = func(address string) (node, start string) { return stopped(ctx, address) }
 	if a.foreign() {
-		cfg.Warn = a.warnOnce()
+		cfg.Warn, cfg.Route = a.warnOnce(), a.route
 		settings := a.settings()
 		for _, text := range settings.Warnings {
 			cfg.Warn(text)
@@ -184,6 +187,7 @@ func (conn *connection) clusterFlags() string {
 	}
 	if conn.foreign() {
 		add("--bootstrap-server", strings.Join(conn.bootstrap, ","))
+		add("--map", strings.Join(conn.mapped, ","))
 		add("--zookeeper", conn.zookeeper)
 		add("--command-config", conn.commandConfig)
 	} else if conn.cluster != "default" {

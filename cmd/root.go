@@ -136,6 +136,9 @@ func newRoot(a *app) *cobra.Command {
 			if err := refuseEmpty(c, args); err != nil {
 				return err
 			}
+			if err := a.readMap(c); err != nil {
+				return err
+			}
 			if follow, _ := c.Flags().GetBool("follow"); follow {
 				ctx, _ := whileRead(c.Context(), a.out) // ends with the program
 				c.SetContext(ctx)
@@ -159,6 +162,7 @@ func newRoot(a *app) *cobra.Command {
 	flags.StringVar(&a.zookeeperTLS, "zk-tls-config-file", "", "properties file with zookeeper.ssl.* settings, for a ZooKeeper that requires TLS")
 	flags.Uint16Var(&a.adminPort, "zookeeper-admin-port", defaultAdminPort, "port of the AdminServer of each ZooKeeper node (admin.serverPort)")
 	flags.StringVar(&a.commandConfig, "command-config", "", "client.properties file with security settings, such as TLS and login")
+	flags.StringSliceVar(&a.mapped, "map", nil, "reach a broker's advertised address at another one, such as kafka:9092=localhost:29092")
 	flags.StringVar(&a.registry, "registry", "", "URL of the schema registry")
 	flags.StringVar(&a.connect, "connect", "", "URL of a Kafka Connect worker")
 	flags.StringSliceVar(&a.metrics, "metrics", nil, "URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; needed to count the in-flight records of share groups")

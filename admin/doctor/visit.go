@@ -19,7 +19,9 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 	if err != nil {
 		return []Finding{p.wrong("name", "write host:port", "has no port")}
 	}
-	if net.ParseIP(host) == nil {
+	if to, mapped := x.cfg.Route.Lookup(p.address); mapped {
+		all = append(all, Finding{Step: "name", At: p.address, Found: "mapped to " + to})
+	} else if net.ParseIP(host) == nil {
 		resolving, cancel := context.WithTimeout(ctx, x.patience)
 		defer cancel()
 		found, err := net.DefaultResolver.LookupHost(resolving, host)

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/ensemble"
 	"kdrill/admin/schemas"
 	"kdrill/admin/security"
+	"kdrill/internal/route"
 )
 
 // Config selects a cluster, and sets timeouts and permissions.
@@ -20,6 +21,8 @@ type Config struct {
 	Bootstrap []string   // host:port of some brokers; optional for an observer if ZooKeeper is set
 	ZooKeeper string     // host:port,…/chroot; empty if there is none
 	Mode      admin.Mode // if already known
+	// Route has the brokers that are reached at another address than the advertised one.
+	Route route.Map
 	// ZooKeeperAccess has the credentials for znodes whose ACLs name users, and the TLS settings.
 	ZooKeeperAccess ensemble.Access
 	// AdminPort is the port of ZooKeeper's admin servers (admin.serverPort). Empty means Apache's default.

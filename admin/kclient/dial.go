@@ -25,9 +25,8 @@ type dialOption func(limit time.Duration, activity *activity) kgo.Opt
 // dialOption also passes all connections through the gate if changes of the cluster are restricted.
 func (c Config) dialOption(secure security.Settings) dialOption {
 	return func(limit time.Duration, activity *activity) kgo.Opt {
-		return kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
-			dialer := net.Dialer{Timeout: limit}
-			conn, err := dialer.DialContext(ctx, network, address)
+		return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
+			conn, err := c.Route.Dial(ctx, &net.Dialer{Timeout: limit}, address)
 			if err != nil {
 				return nil, err
 			}
