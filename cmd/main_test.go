@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"flag"
 	"maps"
 	"os"
 	"strconv"
@@ -13,12 +12,13 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/testkit/containers"
 	"kdrill/cluster/testkit/stage"
+	"kdrill/node/testkit/parallel"
 	"kdrill/node/testkit/races"
 )
 
 // TestMain also runs the test binary as kdrill, so that scripts and tests can use it as users do.
 func TestMain(m *testing.M) {
-	_ = flag.Set("test.parallel", "8") // clusters mostly wait, for example for sessions to end; -parallel has precedence
+	parallel.Limit(8)
 	programs := map[string]func(){
 		"kdrill": func() {
 			cluster.PortShift, _ = strconv.Atoi(os.Getenv(portShift))

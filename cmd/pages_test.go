@@ -36,8 +36,8 @@ func TestPagesCanBePlayed(t *testing.T) {
 		if blocks := blocksOf(string(text)); len(blocks) > 0 {
 			t.Run(strings.TrimSuffix(filepath.Base(path), ".md"), func(t *testing.T) {
 				t.Parallel()
-				if filepath.Base(path) == "drills.md" {
-					need.Long(t, "a page full of drills")
+				if filepath.Base(path) != "README.md" {
+					need.Long(t, "playing the whole manual")
 				}
 				r := newReader(t)
 				for _, b := range blocks {

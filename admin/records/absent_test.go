@@ -89,6 +89,7 @@ func TestAPartitionWithoutALeaderKeepsNoOthersFromBeingRead(t *testing.T) {
 
 // A tail that follows reads partitions that get a leader again, and partitions that are added.
 func TestFollowsPartitionsThatComeLater(t *testing.T) {
+	need.Long(t, "waiting for new metadata")
 	t.Parallel()
 	c, seeds := cluster(t)
 	send(t, seeds, numbered(0, 6)...)

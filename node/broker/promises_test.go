@@ -83,6 +83,7 @@ var fewFaults = []fault{
 // transactions are there whole or not at all. In the full run, each fault strikes once.
 // BROKER_FAULTS=200 lets that many strike at random.
 func TestPromisesAreKeptUnderFaults(t *testing.T) {
+	need.Long(t, "a random run in a second mode")
 	t.Parallel()
 	s := &suffering{replication: map[int32]*link{}, sessions: map[int32]*link{}}
 	s.testCluster = startClusterWith(t, 3, 3, s.linked)

@@ -224,6 +224,7 @@ func TestClientWithNewerZxidIsRefused(t *testing.T) {
 }
 
 func TestRestoredWatchesReportMissedChanges(t *testing.T) {
+	need.Long(t, "waiting for the timeout of a client")
 	t.Parallel()
 	e := startEnsemble(t, 3)
 	c, events := client(t, 12*time.Second, e.addresses()...) // the client tries the next node after two thirds of the timeout

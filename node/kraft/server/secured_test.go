@@ -26,6 +26,7 @@ import (
 	"kdrill/node/testkit/apache"
 	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -244,7 +245,7 @@ func testTokens(t *testing.T, address string) {
 
 // A broker that the controllers refuse ends with one sentence that says what to check.
 func TestRefusedBrokers(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting until a broker gives up")
 	ca, stranger := authority.New(t, t.TempDir()), authority.New(t, t.TempDir())
 	controllers, common := map[string]*process{}, map[string]string{}
 	for _, protocol := range []string{"SSL", "SASL_SSL"} {
@@ -289,6 +290,7 @@ log.dirs=%s
 
 // A controller that the others refuse ends with such a sentence, too.
 func TestRefusedController(t *testing.T) {
+	need.Long(t, "waiting until a controller gives up")
 	t.Parallel()
 	ca := authority.New(t, t.TempDir())
 	controllers := format(t, 2, secured(ca, "SASL_SSL")...)
