@@ -131,7 +131,7 @@ func TestNothingOfOtherToolsIsDroppedSilently(t *testing.T) {
 	}{
 		"names in any script": {"config", "clusters:\n- {name: 운영, brokers: [a:1]}\n- {name: Łódź, brokers: [a:2]}\n- {name: '***', brokers: [a:3]}\n", "운영 łódź imported", "", ""},
 		"a token":             {"config", "clusters:\n- {name: a, brokers: [a:1], SASL: {mechanism: OAUTHBEARER, token: s3cret}, security-protocol: SASL_SSL}\n", "a", "security.protocol sasl.mechanism sasl.oauthbearer.token.endpoint.url", "import the cluster again when the token has expired"},
-		"Amazon's login":      {"config", "clusters:\n- {name: a, brokers: [a:1], SASL: {mechanism: AWS_MSK_IAM}, security-protocol: SASL_SSL}\n", "a", "security.protocol sasl.mechanism", "AWS_MSK_IAM is not supported"},
+		"Amazon's login":      {"config", "clusters:\n- {name: a, brokers: [a:1], SASL: {mechanism: AWS_MSK_IAM}, security-protocol: SASL_SSL}\n", "a", "security.protocol sasl.mechanism", "it uses your default AWS credentials"},
 		"a login in a URL":    {"config", "clusters:\n- {name: a, brokers: [a:1], schema-registry-url: 'http://anna:s3cret@r:1'}\n", "a", "basic.auth.user.info", ""},
 		"one profile":         {"rpk-profile.yaml", "kafka_api: {brokers: [a:1], sasl: {username: anna, password: s3cret}, tls: {enabled: false}}\nschema_registry: {addresses: [r:1]}\n", "rpk-profile", "security.protocol sasl.mechanism sasl.jaas.config basic.auth.credentials.source", ""},
 		"redpanda.yaml":       {"redpanda.yaml", "rpk: {kafka_api: {brokers: [a:1]}}\n", "redpanda", "", ""},
@@ -141,7 +141,7 @@ func TestNothingOfOtherToolsIsDroppedSilently(t *testing.T) {
 		},
 		"librdkafka's settings": {"kcat.conf", "metadata.broker.list=a:1\n", "kcat", "metadata.broker.list", ""},
 		"UTF-16":                {"client.txt", "\xff\xfeb\x00o\x00o\x00t\x00s\x00t\x00r\x00a\x00p\x00.\x00s\x00e\x00r\x00v\x00e\x00r\x00s\x00=\x00a\x00:\x001\x00", "client", "bootstrap.servers", ""},
-		"Kerberos":              {"client.properties", "bootstrap.servers=a:1\nsecurity.protocol=SASL_SSL\n", "client", "bootstrap.servers security.protocol", "Kerberos (GSSAPI, the default) is not supported"},
+		"Kerberos":              {"client.properties", "bootstrap.servers=a:1\nsecurity.protocol=SASL_SSL\n", "client", "bootstrap.servers security.protocol", "Kerberos (GSSAPI, the default) needs sasl.kerberos.service.name"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

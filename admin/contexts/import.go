@@ -201,7 +201,7 @@ func (l login) settings() (all []Setting, lost []string) {
 		quote := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace
 		switch {
 		case mechanism == "AWS_MSK_IAM":
-			lost = append(lost, "its login AWS_MSK_IAM is not supported: set another login with --command-config")
+			lost = append(lost, "it uses your default AWS credentials: for another profile, set AWS_PROFILE")
 		case mechanism == "OAUTHBEARER" && l.token != "":
 			lost = append(lost, "its token was copied: import the cluster again when the token has expired")
 		case mechanism == "OAUTHBEARER" && l.tokenURL == "":

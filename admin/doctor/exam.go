@@ -91,6 +91,8 @@ func (x *exam) login(ctx context.Context, address string, meta **kmsg.MetadataRe
 		return f
 	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.Login != nil && x.settings.Login.Name() == "AWS_MSK_IAM":
 		return p.wrong("login", "check that the credentials have not expired, and that their policy allows kafka-cluster:Connect", "rejects the AWS credentials")
+	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.Login != nil && x.settings.Login.Name() == "GSSAPI":
+		return p.wrong("login", "check the service name in "+x.cfg.Properties+", and that the clocks of both computers agree", "rejects the Kerberos ticket")
 	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.User == "":
 		return p.wrong("login", "check that the token is signed for this cluster and has not expired; the settings are in "+x.cfg.Properties, "rejects the token")
 	case errors.Is(err, kerr.SaslAuthenticationFailed):

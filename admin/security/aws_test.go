@@ -81,3 +81,13 @@ func TestIAMSignsWithTheKeysOfAProfileOrRole(t *testing.T) {
 		t.Errorf("an unknown profile: %v", err)
 	}
 }
+
+func TestIAMNeedsNoJAASLine(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "client.properties")
+	if err := os.WriteFile(path, []byte("security.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if s, err := Load(path); err != nil || s.Login.Name() != "AWS_MSK_IAM" {
+		t.Errorf("an imported context has no more than this: %v", err)
+	}
+}
