@@ -30,7 +30,8 @@ func EndAll(ctx context.Context, all []Marked, grace time.Duration) error {
 		_ = n.Signal(syscall.SIGKILL)
 	}
 	for _, n := range all {
-		if n.Await(last); n.Alive() {
+		// A process seems to have ended for a moment while one of its threads calls exec. So only the deadline shows that it is left.
+		if n.Await(last); last.Err() != nil && n.Alive() {
 			left = append(left, fmt.Sprintf("%s (pid %d)", n.Name, n.PID))
 		}
 	}
