@@ -12,9 +12,10 @@ type Blast struct {
 	Loses       []LeaderMove     `json:"loses"`     // partitions that lose their leader, by name
 	Followers   []TopicPartition `json:"followers"` // partitions that only lose an in-sync replica
 	BelowMinISR []ShortISR       `json:"below_min_isr"`
-	Offline     []TopicPartition `json:"offline"`    // no replica is left that could lead, or no controller to elect one
-	Controller  bool             `json:"controller"` // the controller moves
-	Groups      []string         `json:"groups"`     // groups whose coordinator moves
+	Offline     []TopicPartition `json:"offline"`           // no replica is left that could lead, or no controller to elect one
+	Unknown     []TopicPartition `json:"unknown,omitempty"` // see [FateUnknown]
+	Controller  bool             `json:"controller"`        // the controller moves
+	Groups      []string         `json:"groups"`            // groups whose coordinator moves
 	// Quorum is the ensemble that keeps the metadata, nil if unknown. Without a quorum there is no failover.
 	Quorum *Quorum `json:"quorum,omitempty"`
 }
@@ -53,20 +54,15 @@ type TopicPartition struct {
 
 // BlastRadius predicts the effect of these nodes failing now, all at once.
 func BlastRadius(s *Snapshot, nodes ...Missing) Blast {
-	var brokers []int32
-	for _, n := range nodes {
-		if _, ok := s.Broker(n.ID); ok {
-			brokers = append(brokers, n.ID)
-		}
-	}
-	b := Blast{Controller: slices.ContainsFunc(nodes, func(n Missing) bool { return n.ID >= 0 && n.ID == s.Controller }), Quorum: s.quorumWithout(nodes)}
+	loss := s.Lose(nodes...)
+	b := Blast{Controller: slices.ContainsFunc(nodes, func(n Missing) bool { return n.ID >= 0 && n.ID == s.Controller }), Quorum: loss.Quorum}
 	for _, t := range s.Topics {
 		for j := range t.Partitions {
-			b.hit(s, t, &t.Partitions[j], brokers)
+			b.add(&loss, t, &t.Partitions[j])
 		}
 	}
 	for _, g := range s.Groups {
-		if slices.Contains(brokers, g.Coordinator) {
+		if slices.Contains(loss.Brokers, g.Coordinator) {
 			b.Groups = append(b.Groups, g.ID)
 		}
 	}
@@ -99,43 +95,24 @@ func (s *Snapshot) asked() bool {
 	return slices.ContainsFunc(s.Coordinators, func(c Coordinator) bool { return !c.Answered.IsZero() || c.Error != "" })
 }
 
-// hit adds the effect on one partition.
-func (b *Blast) hit(s *Snapshot, t *Topic, p *Partition, brokers []int32) {
-	left := without(p.ISR, brokers)
-	if len(left) == len(p.ISR) && !slices.Contains(brokers, p.Leader) {
-		return
-	}
-	at := TopicPartition{t.Name, p.ID}
-	if slices.Contains(brokers, p.Leader) {
-		next := int32(-1)
-		if b.Quorum == nil || b.Quorum.Holds() {
-			next = nextLeader(s, p, brokers)
-		}
-		b.Loses = append(b.Loses, LeaderMove{at, p.Leader, next})
-		if next < 0 {
-			b.Offline = append(b.Offline, at)
-			return
-		}
-	} else {
+// add lists the effect of a loss on one partition.
+func (b *Blast) add(loss *Loss, t *Topic, p *Partition) {
+	e, at := loss.Effect(t, p), TopicPartition{t.Name, p.ID}
+	switch {
+	case e.Fate == Untouched:
+	case slices.Contains(loss.Brokers, p.Leader):
+		b.Loses = append(b.Loses, LeaderMove{at, p.Leader, e.Leader})
+	case e.Fate != GoesOffline:
 		b.Followers = append(b.Followers, at)
 	}
-	if needed := t.Needs(p); len(left) < needed {
-		b.BelowMinISR = append(b.BelowMinISR, ShortISR{at, len(left), needed})
+	switch e.Fate {
+	case GoesOffline:
+		b.Offline = append(b.Offline, at)
+	case StopsWrites:
+		b.BelowMinISR = append(b.BelowMinISR, ShortISR{at, e.ISR, e.MinISR})
+	case FateUnknown:
+		b.Unknown = append(b.Unknown, at)
 	}
-}
-
-// nextLeader returns the broker that the controller elects when brokers fail: the first live and in-sync one in the
-// order of assignment, or -1 if there is none.
-func nextLeader(s *Snapshot, p *Partition, brokers []int32) int32 {
-	for _, id := range p.Replicas {
-		if slices.Contains(brokers, id) || !slices.Contains(p.ISR, id) {
-			continue
-		}
-		if b, ok := s.Broker(id); ok && b.Registered {
-			return id
-		}
-	}
-	return -1
 }
 
 // NextLeaders counts the partitions that each broker takes over, in descending order.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -188,7 +189,7 @@ func TestWithoutAQuorumNothingFailsOver(t *testing.T) {
 	lost := three().Without(Missing{ID: -1, Address: "z1"}, Missing{ID: -1, Address: "z3"})
 	for what, s := range map[string]*Snapshot{"lost before": lost, "lost with a broker that has a vote": combined} {
 		got := BlastRadius(s, Missing{ID: 1})
-		if len(got.Loses) != 1 || got.Loses[0].Next != -1 || len(got.Offline) != 1 || got.Quorum.Holds() {
+		if len(got.Loses) != 1 || got.Loses[0].Next != -1 || !slices.Contains(got.Offline, TopicPartition{"orders", 0}) || got.Quorum.Holds() {
 			t.Errorf("%s: %+v, quorum %+v", what, got, got.Quorum)
 		}
 	}

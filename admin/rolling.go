@@ -7,10 +7,11 @@ import "slices"
 // serve, whether or not the cluster has noticed. Partitions with all their replicas are not listed, because waiting
 // would not make them safer.
 func (s *Snapshot) Needed(broker int32, away []int32) (partitions []string) {
+	loss := Loss{in: s, Brokers: append(slices.Clone(away), broker)}
 	for _, t := range s.Topics {
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
-			if left := without(p.ISR, append(away[:len(away):len(away)], broker)); p.Exposed(broker, away) && len(left) < max(t.Needs(p), 1) {
+			if p.Exposed(broker, away) && loss.Effect(t, p).Fate >= StopsWrites {
 				partitions = append(partitions, TopicPartition{t.Name, p.ID}.String())
 			}
 		}

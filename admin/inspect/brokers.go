@@ -27,8 +27,11 @@ type Broker struct {
 	// Lacking are the partitions that are under-replicated because this broker is down or behind.
 	Lacking []string `json:"lacking"`
 	// Needed are the partitions that would have no leader or too few replicas in sync without this broker, while another
-	// replica is missing. If there are none, the broker can be restarted. It is nil if the topics are unknown.
+	// replica is missing. A rolling restart waits until there are none. It is nil if the topics are unknown.
 	Needed []string `json:"needed"`
+	// Cost is the effect of stopping the broker now, also on partitions that lack no replica. It is nil if the broker does
+	// not serve, or if the topics are unknown.
+	Cost *admin.Cost `json:"cost"`
 }
 
 // Read implements Page.
@@ -50,7 +53,7 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	unread := s.Unread[admin.UnreadTopics] != ""
 	for _, b := range brokersOf(s) {
 		if unread {
-			b.Leads, b.Replicas, b.Lacking, b.Needed = -1, -1, nil, nil
+			b.Leads, b.Replicas, b.Lacking, b.Needed, b.Cost = -1, -1, nil, nil, nil
 		}
 		list.Rows = append(list.Rows, b.row())
 	}
@@ -93,14 +96,20 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 		}
 	}
 	var away []int32
+	var halted []admin.Missing
 	for _, b := range all {
 		if !b.Serves {
-			away = append(away, b.ID)
+			away, halted = append(away, b.ID), append(halted, admin.Missing{ID: b.ID, Broker: true, Halted: true})
 		}
 	}
 	for i := range all {
 		if needed := s.Needed(all[i].ID, away); all[i].Serves && len(needed) > 0 {
 			all[i].Needed = needed
+		}
+	}
+	for _, r := range s.Without(halted...).Risks() {
+		if b := find(r.Brokers[0]); r.Rack == "" && b.Serves {
+			b.Cost = &r.Cost
 		}
 	}
 	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
@@ -112,9 +121,9 @@ func (b Broker) row() Row {
 	switch {
 	case !b.Serves:
 		state, restart = Cell{Text: "down", State: Bad}, Cell{Text: "start it", State: Faint}
-	case len(b.Needed) > 0:
-		restart = Cell{Text: "no: " + human.Plural(len(b.Needed), "partition") + " need it", State: Warn}
-	case b.Needed == nil:
+	case b.Cost != nil && b.Cost.Harms():
+		restart = Cell{Text: "no: " + b.Cost.Harm(), State: Warn}
+	case b.Cost == nil || b.Cost.Unknown > 0:
 		restart = Cell{Text: human.Unknown}
 	}
 	lacking := Number(int64(len(b.Lacking)))
@@ -140,6 +149,12 @@ func (b Broker) row() Row {
 	}
 	if len(b.Needed) > 0 {
 		r.Facts = append(r.Facts, Fact{Value: "Without this broker, these would have no leader, or fewer replicas in sync than min.insync.replicas:", State: Warn}, Fact{Value: human.And(b.Needed)})
+	}
+	if b.Cost != nil && b.Cost.Offline+b.Cost.NoWrites > len(b.Needed) {
+		r.Facts = append(r.Facts, Fact{State: Warn, Value: fmt.Sprintf("While it is stopped, %s, such as %s. kdrill stop %s --dry-run shows the details.", b.Cost.Harm(), b.Cost.Worst, r.ID)})
+	}
+	if b.Cost != nil && b.Cost.Unknown > 0 {
+		r.Facts = append(r.Facts, Fact{State: Warn, Value: "The brokers did not report the ISR or min.insync.replicas of " + human.Plural(b.Cost.Unknown, "partition") + "."})
 	}
 	if len(r.Facts) == 0 && b.Needed != nil {
 		r.Facts = append(r.Facts, Fact{Value: "All its replicas are in sync.", State: Faint})

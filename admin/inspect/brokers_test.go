@@ -33,3 +33,23 @@ func TestBrokersNameThePartitionsThatLackThem(t *testing.T) {
 		t.Errorf("%v, want %v", got, want)
 	}
 }
+
+func TestRestartNowAgreesWithTheQuestionOfAFault(t *testing.T) {
+	s := &admin.Snapshot{Topics: []*admin.Topic{
+		{Name: "audit", MinISR: 1, Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}}},
+		{Name: "ledger", MinISR: 2, Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}}}},
+		{Name: "orders", MinISR: 1, Partitions: []admin.Partition{{Leader: 3, Replicas: []int32{3, 2}, ISR: []int32{3, 2}}}},
+		{Name: "secret", Partitions: []admin.Partition{{Leader: 4, Replicas: []int32{4, 2}, ISR: []int32{4, 2}}}},
+	}}
+	for id := range int32(4) {
+		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Registered: true})
+	}
+	var got []string
+	for _, b := range brokersOf(s) {
+		cells := b.row().Cells
+		got = append(got, cells[len(cells)-1].Text)
+	}
+	if want := []string{"no: 1 partition goes offline, 1 refuses writes", "no: 1 partition refuses writes", "yes", "?"}; !reflect.DeepEqual(got, want) {
+		t.Errorf("%q, want %q", got, want)
+	}
+}

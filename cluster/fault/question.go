@@ -115,12 +115,14 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 }
 
 func leaders(b admin.Blast) []Fact {
-	if len(b.Loses) == 0 {
-		return []Fact{{"leader changes", "none", Plain}}
+	var moves []admin.TopicPartition
+	for _, l := range b.Loses {
+		if l.Next >= 0 {
+			moves = append(moves, l.TopicPartition)
+		}
 	}
-	moves := make([]admin.TopicPartition, len(b.Loses))
-	for i, l := range b.Loses {
-		moves[i] = l.TopicPartition
+	if len(moves) == 0 {
+		return []Fact{{"leader changes", "none", Plain}}
 	}
 	facts := []Fact{{"leader changes", some(moves), Plain}}
 	var next []string
@@ -168,22 +170,37 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 }
 
 func shortages(b admin.Blast) (facts []Fact) {
-	if n := len(b.BelowMinISR); n == 0 {
+	switch {
+	case len(b.BelowMinISR) > 0:
+		facts = append(facts, Fact{"below min ISR", belowMinISR(b.BelowMinISR) + ": writes with acks=all fail", Warn})
+	case len(b.Unknown) == 0:
 		facts = append(facts, Fact{"below min ISR", "none", Plain})
-	} else {
-		short := make([]admin.TopicPartition, n)
-		for i, p := range b.BelowMinISR {
-			short[i] = p.TopicPartition
-		}
-		first := b.BelowMinISR[0]
-		facts = append(facts, Fact{"below min ISR", fmt.Sprintf("%s (%d of %d): writes with acks=all fail", some(short), first.ISR, first.MinISR), Warn})
 	}
-	if len(b.Offline) == 0 {
-		facts = append(facts, Fact{"offline", "none", Plain})
-	} else {
+	if len(b.Unknown) > 0 {
+		facts = append(facts, Fact{"unknown", some(b.Unknown) + ": the brokers did not report their ISR or min.insync.replicas", Warn})
+	}
+	switch {
+	case len(b.Offline) > 0:
 		facts = append(facts, Fact{"offline", some(b.Offline), Bad})
+	case len(b.Unknown) == 0:
+		facts = append(facts, Fact{"offline", "none", Plain})
 	}
 	return facts
+}
+
+// belowMinISR names some partitions with their replicas in sync. A figure that all partitions share is given once.
+func belowMinISR(short []admin.ShortISR) string {
+	partitions := make([]admin.TopicPartition, len(short))
+	figures := make(map[admin.TopicPartition]string, len(short))
+	same := true
+	for i, p := range short {
+		partitions[i], figures[p.TopicPartition] = p.TopicPartition, fmt.Sprintf(" (%d of %d)", p.ISR, p.MinISR)
+		same = same && p.ISR == short[0].ISR && p.MinISR == short[0].MinISR
+	}
+	if same {
+		return some(partitions) + figures[partitions[0]]
+	}
+	return someAs(partitions, func(p admin.TopicPartition) string { return p.String() + figures[p] })
 }
 
 func alsoMoves(b admin.Blast) []Fact {
@@ -243,6 +260,10 @@ func counted(partitions []admin.TopicPartition) string {
 
 // some returns the number of partitions and names a few, of the user's own topics if possible.
 func some(partitions []admin.TopicPartition) string {
+	return someAs(partitions, admin.TopicPartition.String)
+}
+
+func someAs(partitions []admin.TopicPartition, name func(admin.TopicPartition) string) string {
 	sorted := slices.SortedStableFunc(slices.Values(partitions), func(a, b admin.TopicPartition) int {
 		return cmp.Compare(rank(a), rank(b))
 	})
@@ -252,7 +273,7 @@ func some(partitions []admin.TopicPartition) string {
 	}
 	names := make([]string, 0, 4)
 	for _, p := range sorted[:min(n, 4)] {
-		names = append(names, p.String())
+		names = append(names, name(p))
 	}
 	return counted(partitions) + ": " + strings.Join(names, ", ") + more(n-4)
 }

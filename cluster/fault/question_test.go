@@ -34,7 +34,7 @@ func (s *stage) asked(verb cluster.Verb, nodes ...string) string {
 func TestAQuestionSaysWhatClientsPay(t *testing.T) {
 	s := newStage()
 	s.withGroup()
-	s.now.Topics = append([]*admin.Topic{{Name: "__consumer_offsets", Partitions: s.now.Topics[0].Partitions}}, s.now.Topics...)
+	s.now.Topics = append([]*admin.Topic{{Name: "__consumer_offsets", MinISR: 1, Partitions: s.now.Topics[0].Partitions}}, s.now.Topics...)
 	tests := []struct {
 		name  string
 		verb  cluster.Verb
@@ -58,7 +58,7 @@ offline: none
 the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions and 3 internal ones
 clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
 		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
-leader changes: 1 partition and 1 internal one: orders/2
+leader changes: none
 below min ISR: none
 offline: 1 partition and 1 internal one: orders/2
 the cluster: needs a quorum first; acks=all writes wait in 2 partitions and 2 internal ones
@@ -92,5 +92,25 @@ clients: need up to 1 s with Java and librdkafka, 5 s with franz-go`},
 				t.Errorf("%s\nwant\n%s", got, tt.want)
 			}
 		})
+	}
+}
+
+func TestAPartitionHasOneFateAndItsOwnFigure(t *testing.T) {
+	at := func(topic string) admin.TopicPartition { return admin.TopicPartition{Topic: topic} }
+	b := admin.Blast{
+		Loses:   []admin.LeaderMove{{TopicPartition: at("audit"), Leader: 1, Next: -1}, {TopicPartition: at("ledger"), Leader: 1, Next: 2}},
+		Offline: []admin.TopicPartition{at("audit")},
+		BelowMinISR: []admin.ShortISR{
+			{TopicPartition: at("__consumer_offsets"), ISR: 1, MinISR: 2}, {TopicPartition: at("ledger"), ISR: 2, MinISR: 3},
+		},
+	}
+	want := []Fact{
+		{"leader changes", "1 partition: ledger/0", Plain},
+		{"next leader", "broker-2 (1)", Plain},
+		{"below min ISR", "1 partition and 1 internal one: ledger/0 (2 of 3): writes with acks=all fail", Warn},
+		{"offline", "1 partition: audit/0", Bad},
+	}
+	if got := append(leaders(b), shortages(b)...); !slices.Equal(got, want) {
+		t.Errorf("%q, want %q", got, want)
 	}
 }

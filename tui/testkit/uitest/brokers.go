@@ -33,7 +33,7 @@ func brokers() *inspect.List {
 			{Title: "restart now", Fill: true},
 		},
 		Rows: []inspect.Row{
-			row("broker-1", "127.0.0.1:9092", serves, 7, 12, 0, inspect.Cell{Text: "no: 2 partitions need it", State: inspect.Warn},
+			row("broker-1", "127.0.0.1:9092", serves, 7, 12, 0, inspect.Cell{Text: "no: 2 partitions refuse writes", State: inspect.Warn},
 				inspect.Fact{Value: "Without this broker, these would have no leader, or fewer replicas in sync than min.insync.replicas:", State: inspect.Warn}, inspect.Fact{Value: "orders/0 and orders/3"}),
 			row("broker-2", "127.0.0.1:9093", serves, 5, 12, 0, yes),
 			row("broker-3", "127.0.0.1:9094", inspect.Cell{Text: "down", State: inspect.Bad}, 0, 12, 12, inspect.Cell{Text: "start it", State: inspect.Faint}),
