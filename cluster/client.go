@@ -233,7 +233,7 @@ func (c *Client) Await(ctx context.Context, node string, holds func(NodeStatus) 
 	return NodeStatus{}, errors.Join(ctx.Err(), errors.New("the supervisor ended"))
 }
 
-// AddMember adds a broker or a controller to the cluster, starts it and returns its name.
+// AddMember adds a broker, a controller or a schema registry to the cluster, starts it and returns its name.
 func (c *Client) AddMember(ctx context.Context, role Role, by string) (string, error) {
 	spec, err := c.Spec()
 	if err == nil {

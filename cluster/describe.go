@@ -11,7 +11,7 @@ import (
 func Describe(s *Spec, dir string, lives map[string]Life) Status {
 	status := Status{
 		Name: s.Name, Engine: s.engineLabel(), Mode: s.Metadata(), Timing: s.Timing, Restart: s.Restart, Directory: dir,
-		Bootstrap: s.Bootstrap(), Outside: s.Outside(), ZooKeeper: s.ZooKeeper(), Quorum: s.Controllers(), Nodes: []NodeStatus{},
+		Bootstrap: s.Bootstrap(), Outside: s.Outside(), ZooKeeper: s.ZooKeeper(), Registry: s.RegistryURL(), Quorum: s.Controllers(), Nodes: []NodeStatus{},
 	}
 	if protocol := ControllerProtocol(s.Settings[string(Controller)]); protocol != "PLAINTEXT" {
 		status.QuorumProtocol = protocol

@@ -59,8 +59,8 @@ func StateDir() (string, error) {
 // ProgramPath returns the path of the cluster's copy of the executable.
 func ProgramPath(dir string) string { return filepath.Join(dir, "bin", "kdrill") }
 
-// LinkProgram gives new clusters a hard link instead of a copy of the executable, where that is possible. It is for executables that nothing
-// overwrites while the cluster exists, as in tests.
+// LinkProgram gives new clusters a link instead of a copy of the executable: a hard one, or a symbolic one on another file system. It is for
+// executables that nothing overwrites while the cluster exists, as in tests.
 var LinkProgram bool
 
 // installProgram copies the executable into the cluster's folder, unless the copy is up to date. Running processes keep the old file.
@@ -81,7 +81,7 @@ func installProgram(dir, executable string) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 		return err
 	}
-	if LinkProgram && os.Link(executable, to) == nil {
+	if LinkProgram && (os.Link(executable, to) == nil || os.Symlink(executable, to) == nil) {
 		return nil
 	}
 	syscall.ForkLock.RLock() // a child forked during the copy would hold the file open for writing, and running it would fail with ETXTBSY

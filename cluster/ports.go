@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 )
 
@@ -20,6 +21,9 @@ const (
 	controllerPort = 19065
 	proxyPort      = 9040 // the proxy uses the ports after it for the brokers
 )
+
+// registryPort is the port that applications expect. Its last digits are those of clientPort, but the two are 5900 apart.
+const registryPort = 8081
 
 // Offset returns the position of a node's ports in their rows, from 0 on.
 func (n *Node) Offset() int {
@@ -67,6 +71,7 @@ func portRows() []portRow {
 		{Controller, controllerPort, func(n *Node) *int { return &n.Port }},
 		{Broker, controllerPort, func(n *Node) *int { return &n.Quorum }},
 		{Proxying, proxyPort, func(n *Node) *int { return &n.Port }},
+		{Registry, registryPort, func(n *Node) *int { return &n.Port }},
 	}
 }
 
@@ -88,6 +93,9 @@ func (s *Spec) PlacePorts(first int) {
 //
 // claim reserves a port, or any free one for 0, and returns its number. release ends the reservation.
 func ChoosePorts(s *Spec, taken map[int]bool, claim func(int) (int, error), release func(int)) error {
+	if s.AnyPorts {
+		return chooseAny(s, taken, claim)
+	}
 	rows := portRows()
 	shift := 0
 	switch has := func(n Node) bool { return n.Port != 0 }; {
@@ -121,7 +129,9 @@ func ChoosePorts(s *Spec, taken map[int]bool, claim func(int) (int, error), rele
 // usualPorts returns the first port of each row that must be free for a new cluster.
 func (s *Spec) usualPorts() (bases []int) {
 	for _, row := range portRows() {
-		bases = append(bases, row.base+PortShift)
+		if row.role != Registry { // many other programs use its port, which must not move the brokers
+			bases = append(bases, row.base+PortShift)
+		}
 	}
 	if s.Listen != "" {
 		bases = append(bases, Node{Port: BrokerPort + PortShift}.OutsidePort())
@@ -186,7 +196,7 @@ func chooseRow(nodes []*Node, base int, port func(*Node) *int, taken map[int]boo
 		}
 	}
 	for _, n := range nodes {
-		p, err := claimAny(taken, claim)
+		p, err := claimAny(firstFallback, taken, claim)
 		if err != nil {
 			return fmt.Errorf("no free port for %s: %w", n.Name, err)
 		}
@@ -195,8 +205,27 @@ func chooseRow(nodes []*Node, base int, port func(*Node) *int, taken map[int]boo
 	return nil
 }
 
-func claimAny(taken map[int]bool, claim func(int) (int, error)) (port int, err error) {
-	for want := firstFallback; want < endFallback; want++ {
+// chooseAny chooses free ports from a random one on. Otherwise each cluster would get the ports of the one before, and with them its remaining clients.
+func chooseAny(s *Spec, taken map[int]bool, claim func(int) (int, error)) (err error) {
+	const spread = 2000
+	next := firstFallback + rand.IntN(spread)
+	for i := range s.Nodes {
+		for _, port := range s.Nodes[i].Ports() {
+			if *port != 0 {
+				continue
+			}
+			if *port, err = claimAny(next, taken, claim); err != nil {
+				return fmt.Errorf("no free port for %s: %w", s.Nodes[i].Name, err)
+			}
+			next = *port + 1
+		}
+	}
+	return nil
+}
+
+func claimAny(first int, taken map[int]bool, claim func(int) (int, error)) (port int, err error) {
+	err = fmt.Errorf("other clusters have all ports up to %d", endFallback-1)
+	for want := first; want < endFallback; want++ {
 		if taken[want] {
 			continue
 		}

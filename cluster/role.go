@@ -12,6 +12,7 @@ const (
 	Controller  Role = "controller"  // of KRaft
 	Measuring   Role = "client"      // writes or reads records, and measures the effects of faults
 	Proxying    Role = "proxy"       // forwards the traffic of applications, and reports how faults affect them
+	Registry    Role = "registry"    // stores the schemas of records
 	Relaying    Role = "relay"       // forwards the traffic between members, so that links can have faults
 )
 
@@ -22,7 +23,7 @@ type companion struct {
 	carries bool // it starts first and ends last, since members need it to reach each other
 }
 
-var companions = []companion{{role: Measuring}, {role: Proxying, returns: true}, {role: Relaying, returns: true, carries: true}}
+var companions = []companion{{role: Measuring}, {role: Proxying, returns: true}, {role: Registry}, {role: Relaying, returns: true, carries: true}}
 
 // Member reports whether nodes of the role make up the cluster.
 func (r Role) Member() bool { return r == Broker || r == Coordinator || r == Controller }

@@ -39,6 +39,8 @@ type Spec struct {
 	// Without Listen, the cluster is reachable only from this machine.
 	Listen    string `yaml:"listen,omitempty"`
 	Advertise string `yaml:"advertise,omitempty"`
+	// AnyPorts selects free ports instead of the usual ones, for a temporary cluster beside many others.
+	AnyPorts bool `yaml:"any_ports,omitempty"`
 	// Attached is set for a cluster that kdrill did not start.
 	Attached *Attached `yaml:"attached,omitempty"`
 	// Recorded keeps the supervisor of an attached cluster running until the user stops it, so that the recording has no gaps.
@@ -216,6 +218,9 @@ func (s *Spec) Check() error {
 	if b := len(s.Role(Broker)); b < 1 || b > maxNodes {
 		wrong("%d brokers: must be 1 to %d", b, maxNodes)
 	}
+	if r := len(s.Role(Registry)); r > 1 {
+		wrong("%d schema registries: a cluster can have only one", r)
+	}
 	names, ports := map[string]bool{}, map[int]string{0: ""}
 	for _, n := range s.Nodes {
 		switch name, numbered := strings.CutSuffix(n.Name, fmt.Sprintf("-%d", n.ID)); {
@@ -250,7 +255,7 @@ func (n *Node) Ports() []*int {
 		return nil
 	case n.Role == Coordinator:
 		return []*int{&n.Port, &n.Quorum, &n.Election}
-	case !n.Role.Member() && n.Role != Proxying:
+	case !n.Role.Member() && n.Role != Proxying && n.Role != Registry:
 		return nil
 	}
 	ports := []*int{&n.Port}

@@ -100,6 +100,7 @@ type Status struct {
 	Bootstrap []string `json:"bootstrap"`
 	Outside   []string `json:"outside,omitempty"` // addresses of the brokers for containers and other machines
 	ZooKeeper string   `json:"zookeeper,omitempty"`
+	Registry  string   `json:"schema_registry_url,omitempty"`
 	// Attached is set for a cluster that kdrill did not start.
 	Attached *Attached `json:"attached,omitempty"`
 	// ZooKeeperSession is the session with which the supervisor observes the cluster, 0 if there is none.

@@ -16,7 +16,7 @@ func newAdd(a *app) *cobra.Command {
 		Short: "Add nodes to a local cluster",
 		Args:  noArgs,
 		RunE: func(*cobra.Command, []string) error {
-			return usagef("add: the kind of node is missing: use kdrill add broker, or kdrill add controller")
+			return usagef("add: the kind of node is missing: use kdrill add broker, kdrill add controller or kdrill add registry")
 		},
 	}
 	for _, kind := range []struct {
@@ -25,6 +25,7 @@ func newAdd(a *app) *cobra.Command {
 	}{
 		{cluster.Broker, "Add a broker to a local cluster and start it"},
 		{cluster.Controller, "Add a controller to a local cluster in KRaft mode, and start it"},
+		{cluster.Registry, "Add a schema registry to a local cluster and start it"},
 	} {
 		var timeout time.Duration
 		c := &cobra.Command{
@@ -67,6 +68,9 @@ func (a *app) addMember(ctx context.Context, role cluster.Role, timeout time.Dur
 		return fmt.Errorf("%s was added but did not start: %s; kdrill start %s tries again", name, n.Failure(), name)
 	case a.output == "json":
 		return a.printJSON(n)
+	}
+	if role == cluster.Registry {
+		n.Address = "http://" + n.Address
 	}
 	_, err = fmt.Fprintf(a.out, "%s serves on %s (pid %d)\n", n.Name, n.Address, n.PID)
 	return err

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -132,7 +133,7 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	whoStopped := cfg.Stopped
 	cfg = fault.Observed(status)
 	cfg.Stopped = whoStopped
-	cfg.Registry, cfg.Connect, cfg.Metrics = a.registry, a.connect, append(cfg.Metrics, a.metrics...)
+	cfg.Registry, cfg.Connect, cfg.Metrics = cmp.Or(a.registry, cfg.Registry), a.connect, append(cfg.Metrics, a.metrics...)
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.adminPort))
 	if strings.Contains(status.Engine, "apache-") {
 		cfg.Deadline = coldDeadline

@@ -14,13 +14,15 @@ import (
 // layers lists the folders from the ground floor up. A package belongs to the longest entry that contains it. It may import the packages of its
 // own entry and of earlier ones.
 var layers = []string{
+	"sdk", // users link it into their tests
 	"internal",
 	"themes",
 	"tui/ui",
 	"admin",
-	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client",
+	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client", "node/registry",
 	"cluster/relay", "cluster/remote", "cluster/host", "cluster", "cluster/engine",
 	"cluster/targets", "cluster/recording", "cluster/measure", "cluster/fault", "cluster/recovery", "cluster/drill",
+	"cluster/serve",
 	"tui",
 	"cluster/supervise", // everything else uses the supervisor's client
 	"cmd",
@@ -46,6 +48,7 @@ var allowedModules = map[string][]string{
 	"kdrill/cluster":           {"go.yaml.in/yaml"},
 	"kdrill/cluster/measure":   {"go.yaml.in/yaml", "github.com/twmb/franz-go"},
 	"kdrill/cluster/recording": {"github.com/klauspost/compress"},
+	"kdrill/sdk":               {},
 	"kdrill/themes":            {"charm.land/lipgloss"},
 }
 

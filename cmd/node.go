@@ -15,6 +15,7 @@ import (
 	"kdrill/node/kraft/combined"
 	"kdrill/node/kraft/server"
 	"kdrill/node/proxy"
+	schemaregistry "kdrill/node/registry"
 )
 
 func newNode(a *app) *cobra.Command {
@@ -30,6 +31,7 @@ func newNode(a *app) *cobra.Command {
 		runNode(a, "coordinator", "a ZooKeeper node", "zoo.cfg", coordinator.Run),
 		runNode(a, "client", "a writer or reader that measures the effect of faults", "client.properties", client.Run),
 		runNode(a, "proxy", "a proxy for applications", "proxy.properties", proxy.Run),
+		runNode(a, "registry", "a schema registry", "schema-registry.properties", schemaregistry.Run),
 		runNode(a, "relay", "a relay for the connections between nodes", "relay.json", host.RunRelay),
 		newProgram(),
 	)

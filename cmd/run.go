@@ -31,7 +31,9 @@ func newRun(a *app) *cobra.Command {
 		Long: `Run a command, such as a test, with a temporary cluster.
 
 The environment variables BOOTSTRAP_SERVERS and ZOOKEEPER_CONNECT contain the addresses of the cluster. KDRILL_CLUSTER contains its name, so that
-a test can cause faults there, for example with "kdrill kill leader:orders/0".
+a test can cause faults there, for example with "kdrill kill leader:orders/0". With --schemas, SCHEMA_REGISTRY_URL contains the URL of the
+schema registry. kdrill also sets the variables for Spring Boot and Quarkus, such as SPRING_KAFKA_BOOTSTRAP_SERVERS and KAFKA_BOOTSTRAP_SERVERS,
+unless you have set them.
 
 kdrill exits with the status of the command. It always deletes the cluster when the command ends, even if the command or kdrill is killed.
 If kdrill is killed, the command and its child processes get SIGTERM, and SIGKILL 30 seconds later.`,
@@ -92,7 +94,18 @@ func (a *app) run(ctx context.Context, f upFlags, observe bool, words []string) 
 	command.Stdin, command.Stdout, command.Stderr = a.in, stream(a.out), stream(a.err)
 	command.Env = append(os.Environ(),
 		"BOOTSTRAP_SERVERS="+bootstrap, "ZOOKEEPER_CONNECT="+status.ZooKeeper, clusterVariable+"="+a.cluster, contextVariable+"=")
+	command.Env = append(frameworkVariables(bootstrap, status.Registry), command.Env...) // the last value counts, so those of the user stay
 	return statusOf(a.passSignals(command, toRemover))
+}
+
+// frameworkVariables returns the environment variables from which Spring Boot and Quarkus read the addresses of a cluster.
+func frameworkVariables(bootstrap, registry string) []string {
+	all := []string{"SPRING_KAFKA_BOOTSTRAP_SERVERS=" + bootstrap, "KAFKA_BOOTSTRAP_SERVERS=" + bootstrap}
+	if registry == "" {
+		return all
+	}
+	return append(all, "SCHEMA_REGISTRY_URL="+registry, "SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL="+registry,
+		"MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_SCHEMA_REGISTRY_URL="+registry)
 }
 
 // reportClients prints how faults affected the clients of the command. It uses standard error, because standard output

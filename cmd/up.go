@@ -30,6 +30,8 @@ type upFlags struct {
 	set                   []string
 	listen, advertise     string
 	links                 bool
+	schemas               bool
+	forTests              bool // the cluster gets a proxy, and any free ports
 	yes                   bool
 	wait                  bool
 	timeout               time.Duration
@@ -68,6 +70,7 @@ func (f *upFlags) define(flags *pflag.FlagSet) {
 	flags.IntVar(&f.port, "port", 0, "port of broker-1 in a new cluster (default 9092, or 9192, 9292 and so on if ports are in use); all other ports shift by the same amount")
 	flags.StringArrayVar(&f.set, "set", nil, "configuration property of a new cluster, as ROLE.NAME=VALUE or NODE.NAME=VALUE, such as broker.num.partitions=6 or coordinator-1.admin.enableServer=true; may be repeated")
 	flags.BoolVar(&f.links, "links", false, `connect the nodes of a new cluster through a relay, which "kdrill cut", "slow", "throttle" and "reset" require (Linux only)`)
+	flags.BoolVar(&f.schemas, "schemas", false, "start a schema registry with a new cluster")
 	flags.StringVar(&f.listen, "listen", "", "address of this machine, such as 172.17.0.1, on which brokers of a new cluster accept connections from containers and other machines (default: only from this machine)")
 	flags.StringVar(&f.advertise, "advertise", "", "host name that containers and other machines use for this machine, such as host.docker.internal (default: the address of --listen)")
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask for confirmation of --listen")
@@ -135,6 +138,9 @@ func (a *app) up(ctx context.Context, f upFlags) error {
 	}
 	if len(status.Outside) > 0 {
 		fmt.Fprintf(a.out, "outside    %s\n", strings.Join(status.Outside, ","))
+	}
+	if status.Registry != "" {
+		fmt.Fprintf(a.out, "registry   %s\n", status.Registry)
 	}
 	if status.Mode == cluster.KRaft {
 		fmt.Fprintf(a.out, "quorum     %s\n", strings.Join(status.Quorum, ","))
@@ -212,6 +218,15 @@ func (a *app) raise(ctx context.Context, f upFlags, self string) (*cluster.Clien
 		return nil, usagef("--set %w", err)
 	}
 	spec.Listen, spec.Advertise = f.listen, f.advertise
+	if f.schemas {
+		if _, err := spec.AddRegistry(); err != nil {
+			return nil, err
+		}
+	}
+	if f.forTests {
+		spec.AnyPorts = !f.given("port")
+		spec.AddProxy(0, spec.Settings["proxy-1"])
+	}
 	if f.given("port") {
 		spec.PlacePorts(f.port)
 	}
@@ -331,6 +346,7 @@ func (f upFlags) agree(spec cluster.Spec) error {
 		{"port", spec.Role(cluster.Broker)[0].Port, f.port, "stop it and edit its cluster.yaml"},
 		{"restart", string(spec.Restart), f.restart, "stop it and edit its cluster.yaml"},
 		{"links", len(spec.Role(cluster.Relaying)) > 0, f.links, "delete the cluster with kdrill down --purge to start again"},
+		{"schemas", len(spec.Role(cluster.Registry)) > 0, f.schemas, "add a registry with kdrill add registry, or delete the cluster with kdrill down --purge"},
 		{"listen", spec.Listen, f.listen, "stop it and edit its cluster.yaml"},
 		{"advertise", spec.Advertise, f.advertise, "stop it and edit its cluster.yaml"},
 	}

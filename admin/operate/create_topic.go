@@ -241,3 +241,17 @@ func onceGone(ctx context.Context, create func() error) error {
 		}
 	}
 }
+
+// Exists reports whether [CreateTopic] failed because its topic exists.
+func Exists(err error) bool { return errors.Is(err, kerr.TopicAlreadyExists) }
+
+// Matches reports whether a topic has all settings that the operation names.
+func (o CreateTopic) Matches(t *admin.Topic) bool {
+	configs, err := configValues(o.Configs)
+	for name, value := range configs {
+		if t.Configs[name] != value {
+			return false
+		}
+	}
+	return err == nil && (o.Partitions == 0 || int(o.Partitions) == len(t.Partitions)) && (o.ReplicationFactor == 0 || int(o.ReplicationFactor) == t.Totals().Replicas)
+}

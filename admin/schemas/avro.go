@@ -26,14 +26,14 @@ type avroCodec struct {
 	bare bool
 }
 
-func newAvroCodec(text string, references []reference) (c avroCodec, err error) {
-	if c.read, err = parseAvro(text, references, false); err != nil {
+func newAvroCodec(text string, references []Reference) (c avroCodec, err error) {
+	if c.read, err = ParseAvro(text, references, false); err != nil {
 		return c, err
 	}
 	c.bare = c.read.Root().Type == "bytes"
 	writes := avro.WithCustomType(avro.CustomType{Encode: unplain, Decode: native})
-	if c.write, err = parseAvro(text, references, true, writes); err != nil {
-		c.write, err = parseAvro(text, references, false, writes)
+	if c.write, err = ParseAvro(text, references, true, writes); err != nil {
+		c.write, err = ParseAvro(text, references, false, writes)
 	}
 	return c, err
 }

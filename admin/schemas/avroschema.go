@@ -7,15 +7,15 @@ import (
 	"github.com/twmb/avro"
 )
 
-// parseAvro parses a schema as leniently as Java's deserializers. Registered schemas may contain any names and invalid
+// ParseAvro parses a schema as leniently as Java's deserializers. Registered schemas may contain any names and invalid
 // defaults, because registries accepted them for years. An invalid decimal is treated as bytes.
 //
 // Defaults are not needed for reading. When a value is written, the valid ones fill in missing fields.
-func parseAvro(text string, references []reference, defaults bool, opts ...avro.SchemaOpt) (s *avro.Schema, err error) {
+func ParseAvro(text string, references []Reference, defaults bool, opts ...avro.SchemaOpt) (s *avro.Schema, err error) {
 	opts = append(opts, avro.WithLaxNames(func(string) error { return nil }))
 	var types avro.SchemaCache
-	for _, r := range append(references[:len(references):len(references)], reference{text: text}) {
-		if s, err = types.Parse(lenient(r.text, defaults), opts...); err != nil {
+	for _, r := range append(references[:len(references):len(references)], Reference{Text: text}) {
+		if s, err = types.Parse(lenient(r.Text, defaults), opts...); err != nil {
 			return nil, err
 		}
 	}

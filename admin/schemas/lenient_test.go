@@ -91,8 +91,8 @@ func TestProtobufAsJavaHasIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	part := func(name string) []reference {
-		return []reference{{name, `syntax = "proto3"; message Part { string s = 1; }`}}
+	part := func(name string) []Reference {
+		return []Reference{{name, `syntax = "proto3"; message Part { string s = 1; }`}}
 	}
 	any := `syntax = "proto3"; package m; import "google/protobuf/any.proto"; message Box { google.protobuf.Any in = 1; } message Note { int64 n = 1; }`
 	boxed := func(kind, data string) string {
@@ -104,7 +104,7 @@ func TestProtobufAsJavaHasIt(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		schema     string
-		references []reference
+		references []Reference
 		data, json string
 	}{
 		"an import called value.proto": {`syntax = "proto3"; import "value.proto"; message Whole { int32 n = 1; Part p = 2; }`, part("value.proto"), "\x00\x08\x05\x12\x03\x0a\x01z", `{"n":5,"p":{"s":"z"}}`},

@@ -26,8 +26,8 @@ type protobufCodec struct {
 	types *dynamicpb.Types
 }
 
-func newProtobufCodec(ctx context.Context, text string, references []reference) (c protobufCodec, err error) {
-	file, err := compileProto(ctx, text, references)
+func newProtobufCodec(ctx context.Context, text string, references []Reference) (c protobufCodec, err error) {
+	file, err := CompileProto(ctx, text, references)
 	if err != nil {
 		return c, err
 	}

@@ -47,15 +47,15 @@ type protoFiles struct {
 	missing []string          // imports that were not found; they are treated as empty
 }
 
-// compileProto compiles a schema. It omits custom options, because they do not affect the encoding of a message, and
+// CompileProto compiles a schema. It omits custom options, because they do not affect the encoding of a message, and
 // registries accept schemas without the files that define them.
-func compileProto(ctx context.Context, text string, references []reference) (protoreflect.FileDescriptor, error) {
+func CompileProto(ctx context.Context, text string, references []Reference) (protoreflect.FileDescriptor, error) {
 	files := protoFiles{texts: map[string]string{}}
 	for _, r := range references {
-		files.texts[r.name] = r.text
+		files.texts[r.Name] = r.Text
 	}
 	name := "schema"
-	for slices.ContainsFunc(references, func(r reference) bool { return r.name == name }) { // references may have any name
+	for slices.ContainsFunc(references, func(r Reference) bool { return r.Name == name }) { // references may have any name
 		name += "'"
 	}
 	files.texts[name] = text

@@ -193,14 +193,14 @@ func contextOf(subject string) string {
 	return ""
 }
 
-// reference is a schema to which others refer by name.
-type reference struct{ name, text string }
+// Reference is a schema to which others refer by name.
+type Reference struct{ Name, Text string }
 
 const mostReferences = 200
 
 // references returns all schemas that a schema needs, ordered so that each follows the ones that it refers to.
-func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]reference, error) {
-	var all []reference
+func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]Reference, error) {
+	var all []Reference
 	seen := map[sr.SchemaReference]bool{}
 	var add func([]sr.SchemaReference) error
 	add = func(list []sr.SchemaReference) error {
@@ -222,7 +222,7 @@ func (g *Registry) references(ctx context.Context, of sr.SubjectSchema) ([]refer
 			if err := add(found.References); err != nil {
 				return err
 			}
-			all = append(all, reference{r.Name, found.Schema.Schema})
+			all = append(all, Reference{r.Name, found.Schema.Schema})
 		}
 		return nil
 	}

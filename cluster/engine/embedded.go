@@ -24,6 +24,7 @@ var kinds = map[cluster.Role]kind{
 	cluster.Controller:  {plan: planController, serves: controllerServes},
 	cluster.Measuring:   {plan: planClient, serves: wroteServing, personal: true},
 	cluster.Proxying:    {plan: planProxy, serves: wroteServing},
+	cluster.Registry:    {plan: planRegistry, serves: wroteServing},
 	cluster.Relaying:    {plan: planRelay, serves: relayServes},
 }
 

@@ -18,6 +18,9 @@ func planProxy(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	if s.Attached != nil && s.Attached.Confirm {
 		p.set("confirm", "%s", s.Attached.Name)
 	}
+	if s.AnyPorts {
+		p.set("any.ports", "true")
+	}
 	p.set("outside.port", "%d", n.OutsidePort())
 	if s.Attached == nil {
 		p.set("failover.ms", "%s", sessionTimeout(s))

@@ -84,6 +84,8 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		return facts
 	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
 		return []Fact{{"", "The nodes cannot reach each other until it runs again.", Warn}}
+	case len(running) == 1 && running[0].Role == cluster.Registry:
+		return []Fact{{"", "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working.", Warn}}
 	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
 		return append(silenced(f, running), Fact{"", "The cluster does not need it. Its measurements will have a gap.", Plain})
 	case s == nil || s.Problem != "":

@@ -77,7 +77,7 @@ func namesOf(nodes []cluster.NodeStatus) []string {
 func Observed(status cluster.Status) kclient.Config {
 	cfg := kclient.Config{
 		Bootstrap: reachableFirst(&status), ZooKeeper: status.ZooKeeper, Mode: admin.Mode(status.Mode), Companion: status.ZooKeeperSession, Controllers: status.Quorum, SecuredQuorum: status.QuorumProtocol != "",
-		Missing: Missing(&status),
+		Missing: Missing(&status), Registry: status.Registry,
 	}
 	for _, n := range status.Nodes {
 		if n.Metrics != "" {

@@ -30,7 +30,7 @@ var errServerClosed = http.ErrServerClosed
 //	POST /v1/up                     starts every node that does not run
 //	POST /v1/down                   stops everything, and responds when all nodes have ended; ?purge=1 if the files will be deleted then
 //	POST /v1/heal                   undoes the faults of all nodes, or of those in {"nodes": [names]}
-//	POST /v1/nodes                  adds a broker, or with {"name": "reader", "client": {settings}} a measuring client
+//	POST /v1/nodes                  adds a broker, a node with {"role": "registry"}, or with {"name": "reader", "client": {settings}} a measuring client
 //	DELETE /v1/nodes/{name}         removes a client that does not run
 //	POST /v1/nodes/{name}/{verb}    carries out a verb such as kill,
 //	                                with {"extent": {"peers": [names], "delay": nanoseconds, …}}, see [cluster.Extent]

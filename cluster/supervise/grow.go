@@ -28,6 +28,13 @@ func (s *Supervisor) add(a cluster.Request) (string, error) {
 	switch {
 	case a.Role == cluster.Proxying:
 		name = s.spec.AddProxy(a.Port, a.Client).Name
+	case a.Role == cluster.Registry:
+		n, err := s.spec.AddRegistry()
+		if err != nil {
+			s.spec = before
+			return "", err
+		}
+		name = n.Name
 	case a.Client != nil:
 		name = s.spec.AddClient(cmp.Or(a.Name, string(cluster.Measuring)), a.Client).Name
 	case a.Role == "":

@@ -3,8 +3,10 @@ package loopback
 
 import (
 	"errors"
+	"fmt"
 	"net"
 	"strconv"
+	"strings"
 	"sync"
 )
 
@@ -91,4 +93,17 @@ func (p *pair) forward(socket net.Listener) {
 func (p *pair) Close() error {
 	p.stop.Do(func() { close(p.closed) })
 	return errors.Join(p.sockets[0].Close(), p.sockets[1].Close())
+}
+
+// CheckHost returns an error if the Host header of an HTTP request is a name other than localhost. A web page can let its own name resolve to
+// this computer, and could then call servers on loopback from the user's browser.
+func CheckHost(header string) error {
+	host, _, err := net.SplitHostPort(header)
+	if err != nil {
+		host = strings.Trim(header, "[]")
+	}
+	if net.ParseIP(host) == nil && host != "localhost" {
+		return fmt.Errorf("use localhost or an IP address instead of %q", host)
+	}
+	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
+	"kdrill/internal/loopback"
 )
 
 // answer serves one HTTP request, and closes the connection. An http.Server would answer malformed requests without JSON.
@@ -41,13 +42,8 @@ func (p *Proxy) serve(conn net.Conn, from io.Reader) (status int, body string) {
 	if err := p.permit(conn); err != nil {
 		return problem(http.StatusForbidden, "%v", err)
 	}
-	host, _, err := net.SplitHostPort(request.Host)
-	if err != nil {
-		host = strings.Trim(request.Host, "[]")
-	}
-	// A browser must not let other sites read this under a host name that resolves to this machine.
-	if net.ParseIP(host) == nil && host != "localhost" {
-		return problem(http.StatusForbidden, "use localhost or an IP address instead of %q", host)
+	if err := loopback.CheckHost(request.Host); err != nil {
+		return problem(http.StatusForbidden, "%v", err)
 	}
 	return p.route(request)
 }

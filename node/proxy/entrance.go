@@ -132,7 +132,7 @@ func (in *entrance) openGate(id int32, broker string, port int) *gate {
 	p := in.proxy
 	g := newGate(in, id, broker)
 	const near = 90 // higher ids could get the ports of other clusters
-	if port == 0 && id >= 0 && id < near && in.application == "" {
+	if port == 0 && id >= 0 && id < near && in.application == "" && !p.anyPorts {
 		port = in.entry.port + 1 + int(id)
 	}
 	if err := g.open(port); err != nil {

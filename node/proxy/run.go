@@ -33,6 +33,7 @@ const ServingFile = "serving"
 type settings struct {
 	listen    string // host of all ports
 	port      int    // port for applications, as their bootstrap server
+	anyPorts  bool   // the system chooses the ports of brokers, because those after port may belong to other clusters
 	remote    remote
 	bootstrap []string
 	security  security.Settings // for the connections to brokers; only TLS is used, because clients log in themselves
@@ -68,6 +69,7 @@ func load(path string) (settings, error) {
 	if !f.Bool("all.users", false) {
 		s.checkUser = sameuser.Check
 	}
+	s.anyPorts = f.Bool("any.ports", false)
 	s.confirm = f.String("confirm", "")
 	s.failover = f.Millis("failover.ms", usual)
 	s.remote = remote{listen: f.String("outside.listen", ""), port: int(f.Int("outside.port", 0, 0, 65535))}

@@ -1,0 +1,191 @@
+package serve
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/internal/human"
+	"kdrill/internal/sleep"
+)
+
+// arguments is the body of a request for nodes: the words after the verb on a command line.
+type arguments struct {
+	Args []string `json:"args"`
+}
+
+// affected is the answer with the names of the nodes.
+type affected struct {
+	Nodes []string `json:"nodes"`
+}
+
+func (a *API) resolve(ctx context.Context, words []string) ([]string, error) {
+	status, err := a.Cluster.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	targets, err := fault.Resolve(ctx, status, words)
+	return fault.Names(targets), err
+}
+
+// order carries out a verb such as kill, and returns when the nodes show its effect.
+func (a *API) order(r *http.Request) (any, error) {
+	verb := cluster.Verb(r.PathValue("verb"))
+	var verbs []string
+	for _, f := range fault.Faults {
+		verbs = append(verbs, string(f.Verb))
+	}
+	if !slices.Contains(verbs, string(verb)) {
+		return nil, refusal{http.StatusNotFound, fmt.Errorf("there is no fault %q: the faults are %s", verb, human.And(verbs))}
+	}
+	var body arguments
+	if err := read(r, &body); err != nil {
+		return nil, err
+	}
+	o := cluster.Order{Verb: verb, By: by}
+	var err error
+	if o.Words, o.Extent, err = fault.Of(verb).Read(body.Args); err != nil {
+		return nil, err
+	}
+	if len(o.Words) == 0 {
+		return nil, badRequest(fmt.Errorf("%s: name at least one node, such as broker-1 or leader:orders/0", verb))
+	}
+	if o.Nodes, err = a.resolve(r.Context(), o.Words); err != nil {
+		return nil, err
+	}
+	began := time.Now()
+	a.setDisturbed(true)
+	return affected{o.Nodes}, fault.Do(r.Context(), a.Cluster, o, func(s fault.Step) {
+		if s.Done != nil {
+			a.note(began, o.Line().String()+": "+s.Text)
+			began = time.Now()
+		}
+	})
+}
+
+// fail begins a fault for applications. The body has the fields of the proxy's API, or the words after "kdrill fail" as args.
+func (a *API) fail(r *http.Request) (any, error) {
+	var fields map[string]json.RawMessage
+	if err := read(r, &fields); err != nil {
+		return nil, err
+	}
+	f, err := faultOf(fields)
+	if err != nil {
+		return nil, badRequest(fmt.Errorf("the fault cannot be read: %w", err))
+	}
+	began := time.Now()
+	if f, err = a.Proxy.Fail(r.Context(), f); err != nil {
+		return nil, err
+	}
+	a.note(began, f.Line().String())
+	return f, nil
+}
+
+func faultOf(fields map[string]json.RawMessage) (apps.Fault, error) {
+	if fields["args"] == nil {
+		flags, err := apps.FlagsOf(fields)
+		if err != nil {
+			return apps.Fault{}, err
+		}
+		return flags.Posted()
+	}
+	var words []string
+	if len(fields) > 1 || json.Unmarshal(fields["args"], &words) != nil {
+		return apps.Fault{}, errors.New("args must be a list of texts, and the only field")
+	}
+	return apps.ParseFault(words)
+}
+
+func (a *API) setDisturbed(now bool) (before bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	before, a.disturbed = a.disturbed, now
+	return before
+}
+
+// heal undoes the faults of the named nodes. Without names, it undoes all faults, and waits until the cluster has recovered from them.
+func (a *API) heal(r *http.Request) (any, error) {
+	var body arguments
+	if err := read(r, &body); err != nil {
+		return nil, err
+	}
+	ctx, began := r.Context(), time.Now()
+	nodes, err := a.resolve(ctx, body.Args)
+	if err != nil {
+		return nil, err
+	}
+	healed := affected{[]string{}}
+	err = fault.Heal(ctx, a.Cluster, by, func(s fault.Step) {
+		healed.Nodes = append(healed.Nodes, s.Done.Name)
+		a.note(began, "kdrill heal: "+s.Text)
+	}, nodes...)
+	if len(nodes) > 0 {
+		return healed, err
+	}
+	ended, failed := a.Proxy.Heal(ctx)
+	if ended > 0 {
+		a.note(began, "kdrill heal: "+human.Plural(ended, "fault")+" of applications ended")
+	}
+	if err = errors.Join(err, failed); err == nil && (a.setDisturbed(false) || len(healed.Nodes) > 0) {
+		_, err = a.awaitHealthy(ctx, fault.Patience(a.Cluster.Idle()))
+	}
+	return healed, err
+}
+
+func (a *API) health(r *http.Request) (any, error) {
+	text := r.URL.Query().Get("wait")
+	if text == "" {
+		return a.check(r.Context()), nil
+	}
+	timeout, err := time.ParseDuration(text)
+	if err != nil || timeout <= 0 {
+		return nil, badRequest(fmt.Errorf("wait=%s: write a time such as 30s", text))
+	}
+	return a.awaitHealthy(r.Context(), timeout)
+}
+
+func (a *API) awaitHealthy(ctx context.Context, timeout time.Duration) (admin.Health, error) {
+	for deadline := time.Now().Add(timeout); ; sleep.For(ctx, 50*time.Millisecond) {
+		h := a.check(ctx)
+		if h.Level == admin.Healthy || ctx.Err() != nil {
+			return h, ctx.Err()
+		}
+		if time.Now().After(deadline) {
+			return h, refusal{http.StatusGatewayTimeout, fmt.Errorf("the cluster is not healthy after %s: %s", timeout, h.Why)}
+		}
+	}
+}
+
+// check returns the health of the cluster. It includes the processes, because the brokers notice a dead node only after seconds.
+func (a *API) check(ctx context.Context) (h admin.Health) {
+	err := a.withClient(ctx, func(client *kclient.Client) error {
+		s, err := observe.Once(ctx, client, admin.Interest{})
+		if err == nil {
+			h = admin.Check(s)
+		}
+		return err
+	})
+	if err != nil {
+		return admin.Health{Level: admin.Broken, Why: err.Error()}
+	}
+	status, err := a.Cluster.Status(ctx)
+	if err != nil {
+		return admin.Health{Level: admin.Unjudged, Why: err.Error()}
+	}
+	for _, n := range status.Nodes {
+		if n.State != cluster.Serving && n.Role != cluster.Measuring && !h.Impaired() {
+			h.Level, h.Why = admin.Degraded, fmt.Sprintf("%s is %s", n.Name, n.State)
+		}
+	}
+	return h
+}

@@ -1,0 +1,73 @@
+package serve
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/admin/operate"
+	"kdrill/cluster/fault"
+)
+
+// withClient calls do with a connection to the brokers. It bypasses the proxy, so faults of applications do not affect it.
+func (a *API) withClient(ctx context.Context, do func(*kclient.Client) error) error {
+	status, err := a.Cluster.Status(ctx)
+	if err != nil {
+		return err
+	}
+	client, err := kclient.Dial(ctx, fault.Observed(status))
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	return do(client)
+}
+
+// createTopic accepts a topic that already exists in the requested way, because tests may share a cluster.
+func (a *API) createTopic(r *http.Request) (any, error) {
+	var body struct {
+		Name              string            `json:"name"`
+		Partitions        int32             `json:"partitions"`
+		ReplicationFactor int16             `json:"replication_factor"`
+		Configs           map[string]string `json:"configs"`
+	}
+	if err := read(r, &body); err != nil {
+		return nil, err
+	}
+	o := operate.CreateTopic{Topic: body.Name, Partitions: body.Partitions, ReplicationFactor: body.ReplicationFactor, Configs: body.Configs}
+	if err := o.Check(); err != nil {
+		return nil, badRequest(err)
+	}
+	created := false
+	err := a.withClient(r.Context(), func(client *kclient.Client) error {
+		_, err := o.Do(r.Context(), client)
+		if created = err == nil; !operate.Exists(err) {
+			return err
+		}
+		s, unknown := observe.Once(r.Context(), client, admin.Interest{Configs: o.Topic, Only: []string{o.Topic}})
+		if unknown != nil {
+			return errors.Join(err, unknown)
+		}
+		t, ok := s.Topic(o.Topic)
+		if !ok {
+			return err
+		}
+		if !o.Matches(t) {
+			return fmt.Errorf("topic %s already exists with other settings: delete it first, or use another name", o.Topic)
+		}
+		return nil
+	})
+	return map[string]any{"name": o.Topic, "created": created}, err
+}
+
+func (a *API) deleteTopic(r *http.Request) (any, error) {
+	name := r.PathValue("name")
+	return map[string]string{"name": name}, a.withClient(r.Context(), func(client *kclient.Client) error {
+		_, err := operate.DeleteTopics{Topics: []string{name}}.Do(r.Context(), client)
+		return err
+	})
+}

@@ -1,0 +1,147 @@
+package cmd
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"kdrill/admin/apps"
+	"kdrill/cluster"
+	"kdrill/cluster/host"
+	"kdrill/cluster/serve"
+)
+
+func newServe(a *app) *cobra.Command {
+	f := upFlags{forTests: true}
+	var packageVersion string
+	c := &cobra.Command{
+		Use:   "serve",
+		Short: "Run a temporary cluster for tests, until the standard input ends",
+		Long: `Run a temporary cluster for tests, until the standard input ends. kdrill's packages for Go, Python, Java and JavaScript use this command.
+
+The cluster has free ports, a proxy for applications, and a schema registry. When it is ready, kdrill prints one line of JSON with the fields
+format, version, cluster, bootstrap_servers, schema_registry_url and api. It deletes the cluster at the end, even if it is killed.
+
+Only you can use the HTTP API at the URL in api:
+
+  POST   /v1/topics           create a topic: {"name": "orders", "partitions": 3}
+  DELETE /v1/topics/NAME      delete a topic
+  POST   /v1/nodes/FAULT      cause a fault such as kill or pause: {"args": ["leader:orders/0"]}
+  POST   /v1/faults           cause a fault for applications: {"request": "produce", "error": "NOT_ENOUGH_REPLICAS"}
+  POST   /v1/heal             undo all faults, and wait until the cluster has recovered
+  GET    /v1/health?wait=30s  wait until the cluster is healthy
+  GET    /v1/report           describe the faults, and the waits of clients
+  GET    /v1/clients          list the clients`,
+		Example: "  kdrill serve\n  kdrill serve --brokers 1 --schemas=false",
+		Args:    noArgs,
+		RunE: func(c *cobra.Command, _ []string) error {
+			f.given = c.Flags().Changed
+			if err := checkPackage(packageVersion, thisBuild().Version); err != nil {
+				return err
+			}
+			return a.serve(c.Context(), f)
+		},
+	}
+	f.define(c.Flags())
+	// With a controller of its own, the cluster keeps its quorum when a test kills most brokers.
+	for name, value := range map[string]string{"mode": string(cluster.KRaft), "coordinators": "1", "schemas": "true"} {
+		flag := c.Flags().Lookup(name)
+		flag.DefValue = value
+		_ = flag.Value.Set(value) // the values are valid
+	}
+	c.Flags().Lookup("port").Usage = "port of broker-1; all other ports shift by the same amount (default: free ports)"
+	c.Flags().StringVar(&packageVersion, "package-version", "", "version of the package that runs this command; kdrill refuses to start if it is another release")
+	return c
+}
+
+// pseudoVersion matches the versions that Go gives to builds between releases.
+var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}|\+dirty$`)
+
+// checkPackage returns an error if a package and this program are different releases. Builds between releases work with every version.
+func checkPackage(wanted, own string) error {
+	wanted, own = strings.TrimPrefix(wanted, "v"), strings.TrimPrefix(own, "v")
+	for _, v := range []string{wanted, own} {
+		if v == "" || v == "0.0.0" || v == "(devel)" || pseudoVersion.MatchString(v) {
+			return nil
+		}
+	}
+	if wanted != own {
+		return usagef("the program has version %s, but the package has version %s: unset KDRILL_PROGRAM, or set it to a kdrill of version %[2]s", own, wanted)
+	}
+	return nil
+}
+
+func (a *app) serve(ctx context.Context, f upFlags) (err error) {
+	if isNull(a.in) {
+		return usagef("serve: the standard input is %s, so the cluster would end at once: connect a pipe and keep it open, or use kdrill run", os.DevNull)
+	}
+	if err := a.askListen(ctx, f); err != nil {
+		return err
+	}
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	go func() {
+		_, _ = io.Copy(io.Discard, a.in) // an error ends the input, too
+		stop()
+	}()
+	// The name has no process id, because containers can share a state directory.
+	a.cluster, a.settled, cluster.LinkProgram = "serve-"+strings.ToLower(rand.Text()[:8]), true, true
+	_, end, err := a.removeAfter()
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if left := end(); left != nil {
+			err = errors.Join(err, left)
+		}
+	}()
+	client, err := a.startQuietly(ctx, f)
+	if err != nil {
+		return err
+	}
+	status, err := client.Status(ctx)
+	if err != nil {
+		return a.advise(err)
+	}
+	listener, err := net.Listen("tcp", net.JoinHostPort(host.Loopback, "0"))
+	if err != nil {
+		return err
+	}
+	defer listener.Close()
+	proxy, _ := status.Proxy()
+	if err := a.printJSON(serve.Ready{
+		Format: serve.Format, Version: strings.TrimPrefix(thisBuild().Version, "v"), Cluster: a.cluster,
+		Bootstrap: proxy.Address, Registry: status.Registry, API: "http://" + listener.Addr().String(),
+	}); err != nil {
+		return err
+	}
+	api := serve.API{Cluster: client, Proxy: apps.Proxy{Address: proxy.Address}, Waits: a.describeWaits}
+	return api.Serve(ctx, listener)
+}
+
+// isNull reports whether the input is the null device.
+func isNull(in io.Reader) bool {
+	file, ok := in.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	null, missing := os.Stat(os.DevNull)
+	return err == nil && missing == nil && os.SameFile(info, null)
+}
+
+// describeWaits returns the text of "kdrill proxy waits".
+func (a *app) describeWaits(ctx context.Context, clients []apps.Client) (string, error) {
+	var text strings.Builder
+	report := *a
+	report.out, report.err, report.output = &text, &text, "text"
+	err := report.printWaits(ctx, clients)
+	return text.String(), err
+}

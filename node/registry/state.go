@@ -1,0 +1,237 @@
+package registry
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sr"
+
+	"kdrill/admin/schemas"
+	"kdrill/node/registry/compat"
+)
+
+// The limits of a registry.
+const (
+	mostVersions   = 20_000
+	mostBytes      = 256 << 20 // of all versions
+	mostSchema     = 900 << 10 // bytes of a record, which must fit into a batch
+	mostReferences = 200       // of a schema, with those of its references
+)
+
+// version is a version of a subject, as in the topic and in responses.
+type version struct {
+	Subject    string               `json:"subject"`
+	Version    int                  `json:"version"`
+	ID         int                  `json:"id"`
+	GUID       string               `json:"guid,omitempty"`
+	Type       sr.SchemaType        `json:"schemaType,omitempty"` // omitted for Avro
+	References []sr.SchemaReference `json:"references,omitempty"`
+	Schema     string               `json:"schema"`
+	Deleted    bool                 `json:"deleted,omitempty"` // softly
+
+	parsed *compat.Schema // nil until it is needed
+}
+
+// guid derives a GUID from the content of a schema.
+func (v *version) guid() string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%d %v %s", v.Type, v.References, v.Schema))
+	return fmt.Sprintf("%x-%x-%x-%x-%x", sum[:4], sum[4:6], sum[6:8], sum[8:10], sum[10:16])
+}
+
+// key is the key of a record.
+type key struct {
+	Type    string  `json:"keytype"`
+	Subject *string `json:"subject"`
+	Version int     `json:"version,omitempty"`
+	Magic   int     `json:"magic"`
+}
+
+// The types of keys.
+const (
+	schemaKey = "SCHEMA"
+	configKey = "CONFIG"
+	markKey   = "NOOP"
+)
+
+// levelValue is the value of a record with a compatibility level.
+type levelValue struct {
+	Level string `json:"compatibilityLevel"`
+}
+
+// markValue is the value of a record that marks the end of the topic. It keeps the highest id, so that no id is used again after a permanent deletion.
+type markValue struct {
+	LastID int `json:"lastId"`
+}
+
+// record returns a record. A nil value deletes the key.
+func record(k key, value any) *kgo.Record {
+	r := &kgo.Record{}
+	r.Key, _ = json.Marshal(k) // neither can fail
+	if value != nil {
+		r.Value, _ = json.Marshal(value)
+	}
+	return r
+}
+
+func (v *version) key() key { return key{schemaKey, &v.Subject, v.Version, 1} }
+
+func levelKey(subject string) key {
+	if subject == "" {
+		return key{Type: configKey}
+	}
+	return key{Type: configKey, Subject: &subject}
+}
+
+// state is the content of the topic.
+type state struct {
+	subjects map[string][]*version // oldest first
+	levels   map[string]string     // by subject; the empty one has the global level
+	lastID   int
+}
+
+func newState() state { return state{subjects: map[string][]*version{}, levels: map[string]string{}} }
+
+func (s *state) mark() *kgo.Record { return record(key{Type: markKey}, markValue{s.lastID}) }
+
+// apply updates the state with a record. It returns an error for a record that it cannot use.
+func (s *state) apply(r *kgo.Record) error {
+	var k key
+	if err := json.Unmarshal(r.Key, &k); err != nil {
+		return err
+	}
+	subject := *cmp.Or(k.Subject, new(""))
+	var value struct {
+		version
+		levelValue
+		markValue
+	}
+	if r.Value != nil {
+		if err := json.Unmarshal(r.Value, &value); err != nil {
+			return err
+		}
+	}
+	switch k.Type {
+	case markKey:
+		s.lastID = max(s.lastID, value.LastID)
+	case configKey:
+		if s.levels[subject] = value.Level; !isLevel(value.Level) {
+			delete(s.levels, subject)
+		}
+	case schemaKey:
+		all := s.subjects[subject]
+		i, found := slices.BinarySearchFunc(all, k.Version, func(v *version, number int) int { return cmp.Compare(v.Version, number) })
+		if found {
+			all = slices.Delete(all, i, i+1)
+		}
+		if v := &value.version; r.Value != nil {
+			v.Subject, v.Version, v.GUID = subject, k.Version, cmp.Or(v.GUID, v.guid())
+			all, s.lastID = slices.Insert(all, i, v), max(s.lastID, v.ID)
+		}
+		if s.subjects[subject] = all; len(all) == 0 {
+			delete(s.subjects, subject)
+		}
+	default:
+		return fmt.Errorf("the keytype %q is not supported", k.Type)
+	}
+	return nil
+}
+
+// versions returns the versions of a subject, oldest first.
+func (s *state) versions(subject string, deleted bool) []*version {
+	return slices.DeleteFunc(slices.Clone(s.subjects[subject]), func(v *version) bool { return v.Deleted && !deleted })
+}
+
+// all yields the versions of all subjects, sorted.
+func (s *state) all(deleted bool) iter.Seq[*version] {
+	return func(yield func(*version) bool) {
+		for _, subject := range slices.Sorted(maps.Keys(s.subjects)) {
+			for _, v := range s.subjects[subject] {
+				if (deleted || !v.Deleted) && !yield(v) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// latest is the number for the latest version of a subject.
+const latest = -1
+
+// find returns a version of a subject.
+func (s *state) find(subject string, number int, deleted bool) (*version, error) {
+	all := s.versions(subject, deleted)
+	if len(all) == 0 {
+		return nil, noSubject(subject)
+	}
+	if number == latest {
+		return all[len(all)-1], nil
+	}
+	if i := slices.IndexFunc(all, func(v *version) bool { return v.Version == number }); i >= 0 {
+		return all[i], nil
+	}
+	return nil, refuse(versionNotFound, "Version %d not found.", number)
+}
+
+// parse returns the parsed schema of a version.
+func (s *state) parse(ctx context.Context, v *version) (*compat.Schema, error) {
+	if v.parsed != nil {
+		return v.parsed, nil
+	}
+	var references []schemas.Reference
+	seen := map[sr.SchemaReference]bool{}
+	var add func([]sr.SchemaReference) error
+	add = func(list []sr.SchemaReference) error {
+		for _, r := range list {
+			if seen[r] {
+				continue
+			}
+			if seen[r] = true; len(seen) > mostReferences {
+				return fmt.Errorf("it refers to more than %d others", mostReferences)
+			}
+			target, err := s.find(r.Subject, r.Version, true)
+			if err != nil {
+				return fmt.Errorf("it refers to version %d of %s, which does not exist", r.Version, r.Subject)
+			}
+			if err := add(target.References); err != nil {
+				return err
+			}
+			references = append(references, schemas.Reference{Name: r.Name, Text: target.Schema})
+		}
+		return nil
+	}
+	if err := add(v.References); err != nil {
+		return nil, err
+	}
+	parsed, err := compat.Parse(ctx, v.Type, v.Schema, references)
+	if err != nil {
+		return nil, err
+	}
+	v.parsed = parsed
+	return parsed, nil
+}
+
+// same reports whether a stored version has the schema of a parsed one.
+func (s *state) same(ctx context.Context, stored, asked *version) bool {
+	if stored.Type != asked.Type || !slices.Equal(stored.References, asked.References) {
+		return false
+	}
+	parsed, err := s.parse(ctx, stored)
+	return err == nil && parsed.Equal(asked.parsed)
+}
+
+// referrers returns the versions that refer to one of a subject's versions, and are not deleted.
+func (s *state) referrers(subject string, numbers ...int) (all []*version) {
+	for v := range s.all(false) {
+		if slices.ContainsFunc(v.References, func(r sr.SchemaReference) bool { return r.Subject == subject && slices.Contains(numbers, r.Version) }) {
+			all = append(all, v)
+		}
+	}
+	return all
+}
