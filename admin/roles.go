@@ -9,7 +9,7 @@ import (
 // Roles lists the words that select a node by its current role.
 var Roles = []string{
 	"brokers", "coordinators", "controller", "controller-leader", "coordinator-leader", "coordinator-majority",
-	"leader:TOPIC/PARTITION", "follower:TOPIC/PARTITION", "group-coordinator:GROUP",
+	"rack:NAME", "leader:TOPIC/PARTITION", "follower:TOPIC/PARTITION", "group-coordinator:GROUP",
 }
 
 // IsRole reports whether text names a role, and not a node.

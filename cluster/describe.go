@@ -50,7 +50,7 @@ func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 	}
 	switch {
 	case n.Role == Broker && !n.IsRemote():
-		status.Session = s.Session(n)
+		status.Session, status.Rack = s.Session(n), s.SettingsOf(n)[rackSetting]
 	case n.Role == Measuring:
 		status.Group, status.Session = s.Consumer(n.Name)
 	}

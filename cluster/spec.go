@@ -96,8 +96,12 @@ func (s *Spec) add(role Role, id int) Node {
 	return n
 }
 
-// AddBroker appends a broker with the next id.
-func (s *Spec) AddBroker() Node { return s.addNext(Broker) }
+// AddBroker appends a broker with the next id, in the smallest rack if there are racks.
+func (s *Spec) AddBroker() Node {
+	n := s.addNext(Broker)
+	s.joinRack(n)
+	return n
+}
 
 // autoJoin is the property that makes a controller join the running ones.
 const autoJoin = "controller.quorum.auto.join.enable"

@@ -14,6 +14,7 @@ import (
 
 func newFail(a *app) *cobra.Command {
 	var f apps.Flags
+	var dry bool
 	c := &cobra.Command{
 		Use:   "fail [REQUEST | broker-N | brokers | consumer]",
 		Short: "Cause faults for applications that use the proxy, without affecting the cluster",
@@ -47,10 +48,14 @@ REQUEST is one of ` + strings.Join(apps.Requests(), ", "),
 			if err != nil {
 				return usageError{err}
 			}
+			if dry {
+				return a.previewFail(cmd.Context(), fault)
+			}
 			return a.fail(cmd.Context(), fault)
 		},
 	}
 	f.Define(c.Flags())
+	c.Flags().BoolVar(&dry, "dry-run", false, "show the fault without causing it")
 	completion(c, "error", func(args []string) []string {
 		if len(args) == 0 {
 			return nil
@@ -89,6 +94,26 @@ func (a *app) fail(ctx context.Context, fault apps.Fault) error {
 		return a.printJSON(fault)
 	}
 	_, err = fmt.Fprintf(a.out, "%s\n%s\n", fault, a.advice("kdrill heal ends this, kdrill proxy clients shows the effect"))
+	return err
+}
+
+// previewFail prints a fault, and the names in it that the proxy has not seen.
+func (a *app) previewFail(ctx context.Context, fault apps.Fault) error {
+	p, err := a.servingProxy(ctx)
+	if err != nil {
+		return err
+	}
+	report, err := p.Clients(ctx)
+	if err != nil {
+		return err
+	}
+	for _, warning := range report.Unseen(fault) {
+		fmt.Fprintf(a.err, "kdrill: %s\n", warning)
+	}
+	if a.output == "json" {
+		return a.printJSON(fault)
+	}
+	_, err = fmt.Fprintf(a.out, "%s\nnothing was changed (--dry-run)\n", fault)
 	return err
 }
 

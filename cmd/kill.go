@@ -20,6 +20,7 @@ const roleHelp = `NODE is a name from "kdrill ps", such as broker-1 or coordinat
   leader:TOPIC/PARTITION        the leader of a partition, such as leader:orders/0
   follower:TOPIC/PARTITION      an in-sync follower of a partition
   group-coordinator:GROUP       the broker that coordinates a consumer group
+  rack:NAME                     all brokers with this broker.rack, such as rack:b
   coordinator-leader            the leader of the ZooKeeper nodes
   coordinator-majority          just enough ZooKeeper nodes to break the quorum
   controller-leader             the active KRaft controller
@@ -29,8 +30,9 @@ const roleHelp = `NODE is a name from "kdrill ps", such as broker-1 or coordinat
 const linksHelp = `The fault affects the connections between the first NODE and the other named nodes (default: all other nodes). Clients can still reach every node.
 The cluster must have been started with "kdrill up --links". To undo the fault, use "kdrill heal".`
 
-// faultExamples shows the arguments of faults that take more than nodes.
+// faultExamples shows the arguments of some faults.
 var faultExamples = map[cluster.Verb]string{
+	cluster.Kill:     "  kdrill kill broker-1\n  kdrill kill rack:b --dry-run",
 	cluster.Cut:      "  kdrill cut broker-1\n  kdrill cut broker-1 broker-2 --one-way",
 	cluster.Slow:     "  kdrill slow broker-1 100ms\n  kdrill slow broker-1 broker-2 100ms",
 	cluster.Throttle: "  kdrill throttle broker-1 1MB\n  kdrill throttle broker-1 broker-2 1MB",
@@ -40,7 +42,7 @@ var faultExamples = map[cluster.Verb]string{
 // newFaultCommands returns a command for each fault.
 func newFaultCommands(a *app) (all []*cobra.Command) {
 	for _, f := range fault.Faults {
-		var yes, oneWay bool
+		var yes, oneWay, dry bool
 		var timeout time.Duration
 		c := &cobra.Command{
 			Use:     string(f.Verb) + " " + cmp.Or(f.Takes, "NODE…"),
@@ -54,7 +56,11 @@ func newFaultCommands(a *app) (all []*cobra.Command) {
 					return misnamed(err)
 				}
 				extent.OneWay = oneWay
-				return a.fault(c.Context(), cluster.Order{Verb: f.Verb, Words: nodes, Extent: extent, By: "command line", Timeout: timeout}, yes)
+				o := cluster.Order{Verb: f.Verb, Words: nodes, Extent: extent, By: "command line", Timeout: timeout}
+				if dry {
+					return a.previewFault(c.Context(), o)
+				}
+				return a.fault(c.Context(), o, yes)
 			},
 		}
 		if f.Links() {
@@ -63,6 +69,7 @@ func newFaultCommands(a *app) (all []*cobra.Command) {
 		}
 		c.Flags().DurationVar(&timeout, "timeout", 0, "how long to wait for the effect (default 1m, or 5m with JVMs)")
 		c.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+		c.Flags().BoolVar(&dry, "dry-run", false, "show the effect without causing it; this works on any cluster, also without a targets file")
 		all = append(all, c)
 	}
 	return all
@@ -129,9 +136,7 @@ func (a *app) askFault(ctx context.Context, o cluster.Order, status cluster.Stat
 	if err != nil {
 		return false, err
 	}
-	for _, fact := range question.Facts {
-		fmt.Fprintf(a.err, "  %-18s%s\n", fact.Name, a.advice(fact.Value))
-	}
+	a.printFacts(a.err, question.Facts)
 	if !question.Warned {
 		return false, a.confirm(ctx, false, question.Title+" of cluster "+status.Name+"?")
 	}

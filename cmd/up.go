@@ -21,6 +21,7 @@ import (
 // upFlags has the flags that describe a new cluster.
 type upFlags struct {
 	brokers, coordinators int
+	racks                 int
 	timing, restart       string
 	engine                string
 	brokerEngine          string // same as engine if empty
@@ -61,6 +62,7 @@ func newUp(a *app) *cobra.Command {
 func (f *upFlags) define(flags *pflag.FlagSet) {
 	flags.IntVar(&f.brokers, "brokers", 3, "number of brokers in a new cluster")
 	flags.IntVar(&f.coordinators, "coordinators", 3, "number of ZooKeeper nodes in a new cluster, or of controllers in kraft mode")
+	flags.IntVar(&f.racks, "racks", 0, "spread the brokers of a new cluster over this number of racks, named a, b, c and so on")
 	flags.StringVar(&f.timing, "timing", string(cluster.Brisk), "timeouts of a new cluster: brisk (short, so that faults show within seconds) or apache (Apache's defaults)")
 	flags.StringVar(&f.engine, "engine", cluster.Embedded, `Kafka version for a new cluster: embedded (part of kdrill), apache (the newest in "kdrill engine list"), or a name from that list, such as apache-3.9.1`)
 	flags.StringVar(&f.brokerEngine, "broker-engine", "", "like --engine, for the brokers only")
@@ -217,6 +219,11 @@ func (a *app) raise(ctx context.Context, f upFlags, self string) (*cluster.Clien
 	if spec.Settings, err = cluster.ParseSettings(f.set); err != nil {
 		return nil, usagef("--set %w", err)
 	}
+	if f.given("racks") {
+		if err := spec.SpreadOverRacks(f.racks); err != nil {
+			return nil, usagef("--racks %d: %w", f.racks, err)
+		}
+	}
 	spec.Listen, spec.Advertise = f.listen, f.advertise
 	if f.schemas {
 		if _, err := spec.AddRegistry(); err != nil {
@@ -337,6 +344,7 @@ func (f upFlags) agree(spec cluster.Spec) error {
 	}{
 		{"brokers", len(spec.Role(cluster.Broker)), f.brokers, "add brokers with kdrill add broker, or delete the cluster with kdrill down --purge"},
 		{"coordinators", keepers, f.coordinators, "delete the cluster with kdrill down --purge to start again"},
+		{"racks", len(spec.Racks()), f.racks, "delete the cluster with kdrill down --purge to start again"},
 		{"timing", string(spec.Timing), f.timing, "stop it and edit its cluster.yaml, or delete the cluster with kdrill down --purge"},
 		{"engine", spec.Engine, sameEngine(f.engine, spec.Engine), "delete the cluster with kdrill down --purge to start again"},
 		{"broker-engine", broker, sameEngine(f.brokerEngine, broker), "delete the cluster with kdrill down --purge to start again"},

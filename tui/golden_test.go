@@ -35,6 +35,8 @@ func TestGoldenScreens(t *testing.T) {
 	golden(t, "crowded-run", "crowded", func(c *console) { c.keys("6", "enter") })
 	golden(t, "crowded-filter", "crowded", func(c *console) { c.keys("6", "/"); c.typed("invoices/1"); c.keys("enter") })
 	golden(t, "crowded-overview", "crowded", func(*console) {})
+	golden(t, "placement-racks", "racks", func(c *console) { c.keys("2", "p") })
+	golden(t, "placement-what-if", "racks", func(c *console) { c.keys("2", "p", "right", "right") })
 	golden(t, "unreachable", "unreachable", func(*console) {})
 	golden(t, "loading", "", func(*console) {})
 	golden(t, "help", "healthy", func(c *console) { c.keys("?") })

@@ -23,7 +23,7 @@ import (
 // TestJourneys plays the scripts of testdata/journeys: one command a line.
 //
 //	size W H            the terminal's size
-//	data NAME           what the cluster shows: healthy, failed (a broker was killed), dying (the cluster has not noticed yet), second (another is paused, too), measured (clients run), cut (a broker does not reach its coordinators), resumed, unreachable, unlisted, halted, quiet, kraft, proxied (no application uses the proxy yet), applications (they use it, and a broker was killed), hurt (one of them has a fault, too)
+//	data NAME           what the cluster shows: healthy, failed (a broker was killed), dying (the cluster has not noticed yet), second (another is paused, too), measured (clients run), cut (a broker does not reach its coordinators), resumed, unreachable, unlisted, halted, quiet, kraft, racks, proxied (no application uses the proxy yet), applications (they use it, and a broker was killed), hurt (one of them has a fault, too)
 //	keys K…             keys by name
 //	type TEXT           letters
 //	paste TEXT          pasted letters
@@ -162,6 +162,8 @@ func fixture(name string) parts.Data {
 		d := uitest.Applications()
 		d.Apps.Faults = []apps.Fault{{Request: "produce", Client: "checkout-1", Error: "NOT_ENOUGH_REPLICAS", Hits: 12}}
 		return d
+	case "racks":
+		return uitest.Racks()
 	case "crowded":
 		return uitest.Crowded()
 	case "dying":

@@ -15,6 +15,7 @@ var everyScreen = append([]place{
 	{"overview", ""},
 	{"nodes", ""},
 	{"log", "broker-1"},
+	{"placement", ""},
 	{"topics", ""},
 	{"topic", "orders"},
 	{"groups", ""},
@@ -46,6 +47,7 @@ func lists() (all []place) {
 // titles are the names of screens without a tab.
 var titles = map[place]string{
 	{"log", "broker-1"}:        "Log of a node",
+	{"placement", ""}:          "Placement",
 	{"topic", "orders"}:        "A topic",
 	{"group", "billing"}:       "A group",
 	{"records", ""}:            "Records: choose a topic",

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/sahilm/fuzzy"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/themes"
@@ -47,7 +48,11 @@ func causes(verb cluster.Verb) func(*Model, string) tea.Cmd {
 		if err != nil {
 			return m.toast(ui.Toast{Text: capital(err.Error()) + ".", Role: themes.Warn})
 		}
-		return m.askFault(cluster.Order{Verb: verb, Nodes: nodes, Extent: extent})
+		o := cluster.Order{Verb: verb, Nodes: withRacks(m.data.Snapshot, nodes), Extent: extent}
+		if !slices.Equal(o.Nodes, nodes) {
+			o.Words = nodes
+		}
+		return m.askFault(o)
 	}
 }
 
@@ -56,6 +61,7 @@ func commands() []command {
 	list := []command{
 		{"overview", "nodes, leaders, latest events", nil, opens("overview")},
 		{"nodes node", "processes, or one of them", seenNodes, openNode},
+		{"placement whatif", "partitions by broker and rack, or what the loss of one would do", lossNames, opens("placement")},
 		{"topics topic", "all topics, or one", topicNames, opensNamed("topics", "topic")},
 		{"groups group", "all consumer groups, or one", groupNames, opensNamed("groups", "group")},
 		{"records tail", "new records of a topic", topicNames, opens("records")},
@@ -147,6 +153,38 @@ func seenNodes(m *Model) (names []string) {
 		names = append(names, n.Name)
 	}
 	return names
+}
+
+// lossNames returns the racks and brokers that can die.
+func lossNames(m *Model) (names []string) {
+	if s := m.data.Snapshot; s != nil {
+		for _, rack := range s.Racks() {
+			names = append(names, "rack:"+rack.Rack)
+		}
+		for _, b := range s.Brokers {
+			names = append(names, admin.NodeName(b.ID))
+		}
+	}
+	return names
+}
+
+// withRacks replaces each known rack:NAME by its brokers.
+func withRacks(s *admin.Snapshot, words []string) (nodes []string) {
+	if s == nil {
+		return words
+	}
+	racks := s.Racks()
+	for _, word := range words {
+		i := slices.IndexFunc(racks, func(d admin.Domain) bool { return "rack:"+d.Rack == word })
+		if i < 0 {
+			nodes = append(nodes, word)
+			continue
+		}
+		for _, id := range racks[i].Brokers {
+			nodes = append(nodes, admin.NodeName(id))
+		}
+	}
+	return nodes
 }
 
 func openZnode(m *Model, arg string) tea.Cmd {

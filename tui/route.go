@@ -20,6 +20,7 @@ import (
 	"kdrill/tui/nodes"
 	"kdrill/tui/overview"
 	"kdrill/tui/parts"
+	"kdrill/tui/placement"
 	"kdrill/tui/records"
 	"kdrill/tui/sessions"
 	"kdrill/tui/timeline"
@@ -52,7 +53,7 @@ var tabs = []tab{
 }
 
 // parents are the tabs of the screens that have no tab.
-var parents = map[string]string{"topic": "topics", "group": "groups", "log": "nodes", "actions": "overview", "drill": "drills", "faults": "timeline", "fault": "timeline", "client": "clients", parts.ZnodesScreen: parts.CoordinatorsScreen, parts.SessionsScreen: parts.CoordinatorsScreen}
+var parents = map[string]string{"topic": "topics", "group": "groups", "log": "nodes", "placement": "nodes", "actions": "overview", "drill": "drills", "faults": "timeline", "fault": "timeline", "client": "clients", parts.ZnodesScreen: parts.CoordinatorsScreen, parts.SessionsScreen: parts.CoordinatorsScreen}
 
 // parentOf returns the tab of a screen that has none itself.
 func parentOf(screen string) (string, bool) {
@@ -78,6 +79,8 @@ func (m *Model) newScreen(p place) parts.Screen {
 		return overview.New()
 	case "nodes":
 		return nodes.New()
+	case "placement":
+		return placement.New(p.arg)
 	case "log":
 		return nodelog.New(p.arg)
 	case "topics":

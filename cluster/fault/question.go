@@ -37,6 +37,9 @@ func title(f Fault, o cluster.Order, nodes []cluster.NodeStatus) string {
 	var roles []string
 	for _, word := range o.Words {
 		role := "the " + strings.Replace(word, ":", " of ", 1)
+		if rack, is := strings.CutPrefix(word, "rack:"); is {
+			role = "in rack " + rack
+		}
 		if !slices.Contains(o.Nodes, word) && !slices.Contains(roles, role) {
 			roles = append(roles, role)
 		}
@@ -56,7 +59,7 @@ func title(f Fault, o cluster.Order, nodes []cluster.NodeStatus) string {
 	return strings.Join(append([]string{text}, roles...), ", ")
 }
 
-func runs(n cluster.NodeStatus) bool { return n.PID > 0 }
+func runs(n cluster.NodeStatus) bool { return n.PID > 0 || n.State == cluster.Serving }
 
 // list returns "broker-1, broker-2 and broker-3".
 func list(names []string) string {
@@ -81,7 +84,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
 			facts = append(facts, Fact{"clients", "need up to " + toFindLeaders("") + ", each time a broker stops", Plain})
 		}
-		return facts
+		return append(facts, inTurn(running, s)...)
 	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
 		return []Fact{{"", "The nodes cannot reach each other until it runs again.", Warn}}
 	case len(running) == 1 && running[0].Role == cluster.Registry:
@@ -91,29 +94,46 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case s == nil || s.Problem != "":
 		return []Fact{{"", "The effect is unknown: no broker answers.", Warn}}
 	}
-	var lost []admin.Missing
-	brokers := 0
-	for _, n := range running {
-		if !n.Role.Member() {
-			continue
-		}
-		lost = append(lost, missing(n))
-		if n.Role == cluster.Broker {
-			brokers++
-		}
-	}
-	b := admin.BlastRadius(s, lost...)
+	b := admin.BlastRadius(s, members(running)...)
 	var facts []Fact
 	if f.KeepsRunning {
 		facts = append(facts, effect(f, extent))
 	}
-	if brokers > 0 {
+	if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
 		facts = append(facts, leaders(b)...)
 		facts = append(facts, shortages(b)...)
 		facts = append(facts, clients(f, running, b)...)
 		facts = append(facts, alsoMoves(b)...)
 	}
 	return append(facts, quorum(b.Quorum, s.Ensemble())...)
+}
+
+// members returns the running nodes that make up the cluster.
+func members(nodes []cluster.NodeStatus) (lost []admin.Missing) {
+	for _, n := range nodes {
+		if n.Role.Member() && runs(n) {
+			lost = append(lost, missing(n))
+		}
+	}
+	return lost
+}
+
+// inTurn describes what a rolling restart cannot avoid: the partitions that need one broker, however long it waits.
+func inTurn(nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
+	if s == nil || s.Problem != "" {
+		return nil
+	}
+	const most = 3
+	for _, r := range s.Risks() {
+		restarted := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker && n.ID == int(r.Brokers[0]) })
+		if r.Rack == "" && restarted && r.Harms() && len(s.Needed(r.Brokers[0], nil)) == 0 {
+			facts = append(facts, Fact{r.String(), fmt.Sprintf("while it is stopped, %s, such as %s", r.Harm(), r.Worst), Warn})
+		}
+	}
+	if len(facts) > most {
+		facts = append(facts[:most], Fact{"", "There are more such brokers: kdrill brokers lists them.", Warn})
+	}
+	return facts
 }
 
 func leaders(b admin.Blast) []Fact {

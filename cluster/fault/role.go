@@ -28,6 +28,28 @@ type Target struct {
 
 // Resolve returns the nodes that names and roles stand for, each once. The error for an unknown word is [Misnamed].
 func Resolve(ctx context.Context, status cluster.Status, words []string) ([]Target, error) {
+	return resolver{status: status}.resolve(ctx, words)
+}
+
+// resolver finds the nodes that have a role.
+type resolver struct {
+	status cluster.Status
+	client *kclient.Client // nil to connect to the brokers of the status
+}
+
+// connect returns a client, and the function to call after its use.
+func (r resolver) connect(ctx context.Context) (client *kclient.Client, release func(), err error) {
+	if r.client != nil {
+		return r.client, func() {}, nil
+	}
+	if client, err = kclient.Dial(ctx, Observed(r.status)); err != nil {
+		return nil, nil, err
+	}
+	return client, client.Close, nil
+}
+
+func (r resolver) resolve(ctx context.Context, words []string) ([]Target, error) {
+	status := r.status
 	var targets []Target
 	for _, word := range words {
 		names := []string{word}
@@ -36,7 +58,7 @@ func Resolve(ctx context.Context, status cluster.Status, words []string) ([]Targ
 		}
 		if admin.IsRole(word) {
 			var err error
-			if names, err = nodesWithRole(ctx, status, word); err != nil {
+			if names, err = r.nodesWithRole(ctx, word); err != nil {
 				return nil, err
 			}
 		}
@@ -97,7 +119,11 @@ const (
 )
 
 // nodesWithRole returns the nodes that have a role now.
-func nodesWithRole(ctx context.Context, status cluster.Status, role string) ([]string, error) {
+func (r resolver) nodesWithRole(ctx context.Context, role string) ([]string, error) {
+	if rack, is := strings.CutPrefix(role, "rack:"); is {
+		return r.inRack(ctx, rack)
+	}
+	status := r.status
 	switch role {
 	case "brokers":
 		return nodesWhere(status, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }), nil
@@ -106,7 +132,7 @@ func nodesWithRole(ctx context.Context, status cluster.Status, role string) ([]s
 	case coordinatorMajority:
 		return quorumBreakers(status)
 	}
-	name, err := nodeWithRole(ctx, status, role)
+	name, err := r.nodeWithRole(ctx, role)
 	return []string{name}, err
 }
 
@@ -134,18 +160,19 @@ func quorumBreakers(status cluster.Status) (found []string, err error) {
 }
 
 // nodeWithRole returns the node that has a role now.
-func nodeWithRole(ctx context.Context, status cluster.Status, role string) (string, error) {
+func (r resolver) nodeWithRole(ctx context.Context, role string) (string, error) {
+	status := r.status
 	switch {
 	case role == coordinatorLeader && status.Mode == cluster.KRaft:
 		role = controllerLeader
-	case role == coordinatorLeader:
+	case role == coordinatorLeader && r.client == nil:
 		return leadingCoordinator(ctx, status)
 	}
-	client, err := kclient.Dial(ctx, Observed(status))
+	client, release, err := r.connect(ctx)
 	if err != nil {
 		return "", err
 	}
-	defer client.Close()
+	defer release()
 	node, err := observe.Resolve(ctx, client, role)
 	if err != nil {
 		return "", err

@@ -20,6 +20,11 @@ func (s *Screen) detail(p *parts.Pane) {
 	}
 	p.Lines(ui.Line{}.Gap(2).Strong(n.Name).Dim("  " + n.Address))
 	p.Fact("problem", n.Problem, themes.Warn)
+	if p.Snapshot != nil {
+		if b, ok := p.Snapshot.Broker(n.ID); ok {
+			p.Fact("rack", b.Rack, themes.Text)
+		}
+	}
 	p.Fact("quorum", n.Quorum, themes.Text)
 	if status, ok := p.Node(n.Name); ok {
 		for _, line := range fault.Links(p.Status.Links, n.Name) {

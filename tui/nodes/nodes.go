@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -145,12 +146,17 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	chosen := s.table.Chosen()
 	one, several := ui.Only(chosen, "node")
-	writes := s.data.Access.NoWrites
-	if writes == "" && (len(chosen) == 0 || slices.ContainsFunc(s.nodes, func(n parts.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) })) {
-		writes = "only brokers have replicas"
+	noBrokers := ""
+	if len(chosen) == 0 || slices.ContainsFunc(s.nodes, func(n parts.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) }) {
+		noBrokers = "only brokers have replicas"
 	}
+	writes := cmp.Or(s.data.Access.NoWrites, noBrokers)
 	keys = append(keys,
 		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: log},
+		ui.Key{Keys: "p", Does: "show the placement: partitions by broker and rack", Hint: "placement", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "placement"}} }},
+		ui.Key{Keys: "w", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers, Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: "placement", Arg: strings.Join(chosen, " ")}}
+		}},
 		parts.MarkKey(s.data, one, several),
 		ui.Key{Keys: "m", Does: "move all replicas away from the broker, or from the marked ones", Task: ui.Rehearsing, Not: writes, Act: func() []ui.Request { return parts.MoveOff(chosen) }},
 		ui.Key{Keys: "F", Does: "show only nodes with problems, or all", Act: func() []ui.Request {

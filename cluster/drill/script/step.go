@@ -133,6 +133,10 @@ func (d Drill) Fits(status cluster.Status) error {
 				return wrong(s.Line, "%s: cluster %s has no relay between its nodes: use a cluster that was started with kdrill up --links", s.Text, status.Name)
 			}
 			for _, w := range slices.Concat(s.Extent.Peers, s.Nodes) {
+				rack, isRack := strings.CutPrefix(w, "rack:")
+				if isRack && status.Attached == nil && !slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool { return n.Rack == rack && rack != "" }) {
+					return wrong(s.Line, "%s: cluster %s has no rack %s: use a cluster that was started with kdrill up --racks", s.Text, status.Name, rack)
+				}
 				if _, there := status.Node(w); nodeName.MatchString(w) && !there {
 					return wrong(s.Line, "%s: cluster %s has no %s", s.Text, status.Name, w)
 				}

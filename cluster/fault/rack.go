@@ -1,0 +1,55 @@
+package fault
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// inRack returns the brokers of a rack. A supervisor knows the racks of its own brokers, also of those that are down.
+// Other brokers report theirs.
+func (r resolver) inRack(ctx context.Context, rack string) ([]string, error) {
+	racks := map[string][]string{}
+	for _, n := range r.status.Nodes {
+		if n.Rack != "" {
+			racks[n.Rack] = append(racks[n.Rack], n.Name)
+		}
+	}
+	if len(racks) == 0 {
+		client, release, err := r.connect(ctx)
+		if err != nil {
+			return nil, err
+		}
+		defer release()
+		m, err := client.Brokers(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range m.Brokers {
+			if b.Rack != nil && *b.Rack != "" {
+				racks[*b.Rack] = append(racks[*b.Rack], r.brokerName(b.NodeID))
+			}
+		}
+	}
+	switch {
+	case len(racks) == 0:
+		return nil, Misnamed(fmt.Sprintf("rack:%s: no broker of cluster %s has a rack: set broker.rack, or start a new cluster with kdrill up --racks 3", rack, r.status.Name))
+	case racks[rack] == nil:
+		return nil, Misnamed(fmt.Sprintf("rack:%s: cluster %s has no broker in this rack: use %s", rack, r.status.Name, strings.Join(slices.Sorted(maps.Keys(racks)), " or ")))
+	}
+	return racks[rack], nil
+}
+
+func (r resolver) brokerName(id int32) string {
+	for _, n := range r.status.Nodes {
+		if n.Role == cluster.Broker && n.ID == int(id) {
+			return n.Name
+		}
+	}
+	return admin.NodeName(id)
+}

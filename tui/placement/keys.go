@@ -1,0 +1,80 @@
+package placement
+
+import (
+	"cmp"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	none := ""
+	if len(s.rows) == 0 {
+		none = "no partition is selected"
+	}
+	toggle := func(option *bool) func() []ui.Request {
+		return func() []ui.Request {
+			*option, s.selected = !*option, admin.TopicPartition{}
+			s.fill()
+			return nil
+		}
+	}
+	move := func(by int) func() []ui.Request { return func() []ui.Request { return s.move(by) } }
+	page := max(s.data.Page-framing, 1)
+	keys := []ui.Key{
+		{Keys: "right l", Does: "what if the next rack or broker dies? Nothing is changed", Hint: "what if", Act: func() []ui.Request { return s.turn(1) }},
+		{Keys: "left h", Does: "what if the previous rack or broker dies?", Act: func() []ui.Request { return s.turn(-1) }},
+	}
+	return append(append(keys, s.faultKeys()...),
+		ui.Key{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: func() []ui.Request {
+			s.returns = true
+			return []ui.Request{ui.Open{Screen: "topic", Arg: s.topic(s.rows[s.at]).Name}}
+		}},
+		ui.Key{Keys: "v", Does: "show a row for each topic, or for each partition", Hint: "by topic", Act: toggle(&s.byTopic)},
+		ui.Key{Keys: "i", Does: "show all internal topics, or only those with a problem", Act: toggle(&s.internal)},
+		ui.Key{Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.AskElect(s.data, nil) }},
+		ui.Key{Keys: "j down", Does: "next row", Task: ui.Navigating, Act: move(1)},
+		ui.Key{Keys: "k up", Does: "previous row", Task: ui.Navigating, Act: move(-1)},
+		ui.Key{Keys: "g home", Does: "first row", Task: ui.Navigating, Act: move(-len(s.rows))},
+		ui.Key{Keys: "G end", Does: "last row", Task: ui.Navigating, Act: move(len(s.rows))},
+		ui.Key{Keys: "pgdown ctrl+d", Does: "a page down", Task: ui.Navigating, Act: move(page)},
+		ui.Key{Keys: "pgup ctrl+u", Does: "a page up", Task: ui.Navigating, Act: move(-page)},
+	)
+}
+
+// faultKeys returns the keys that cause the chosen loss, or undo it. The map then shows the present, so that the user
+// sees the leaders move.
+func (s *Screen) faultKeys() (keys []ui.Key) {
+	var nodes, words []string
+	for _, id := range s.chosen.Brokers {
+		nodes = append(nodes, admin.NodeName(id))
+	}
+	if s.chosen.Rack != "" {
+		words = []string{"rack:" + s.chosen.Rack}
+	}
+	unchosen := ""
+	if !s.supposes() {
+		unchosen = "no rack or broker is chosen: press right"
+	}
+	for _, k := range parts.FaultsKeys(s.data, nodes) {
+		if k.Keys == "" {
+			continue
+		}
+		verb := cluster.Verb(k.Does[:strings.IndexByte(k.Does, ' ')])
+		if unchosen != "" && verb == cluster.Resume {
+			verb = cluster.Pause
+		}
+		k.Does, k.Hint = string(verb)+" the chosen rack or broker", ""
+		k.Not = cmp.Or(s.data.Access.NoFaults, unchosen, strings.Replace(k.Not, "marked", "chosen", 1))
+		if verb == cluster.Kill && k.Not == "" {
+			k.Hint = "rehearse it"
+		}
+		k.Act = func() []ui.Request { return []ui.Request{cluster.Order{Verb: verb, Nodes: nodes, Words: words}} }
+		keys = append(keys, k)
+	}
+	return keys
+}

@@ -1,0 +1,424 @@
+package placement
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	left = ui.Line{}.Dim("Nodes > ").Strong("Placement")
+	if s.filter.Active() {
+		left = left.Add(themes.Accent, "(/"+s.filter.String()+")")
+	}
+	if s.supposes() {
+		left = left.Gap(3).Add(themes.Accent, "without "+s.chosen.String()).Dim(" (nothing is changed)")
+	}
+	switch {
+	case s.byTopic:
+		right = ui.Line{}.Dim("leaders of each topic   o only followers")
+	case s.supposes():
+		right = ui.Line{}.Dim("L leader  o in sync  x behind  + next leader")
+	default:
+		right = ui.Line{}.Dim("L leader  o in sync  x behind")
+	}
+	if f.Snapshot != nil {
+		if age := f.Stale(f.Snapshot.TopicsAt); age > 0 {
+			right = ui.Styled(themes.Warn, human.Old(age))
+		}
+	}
+	return left, right
+}
+
+// grid is the horizontal layout of the map.
+type grid struct {
+	name, cell, result int      // widths
+	digits             int      // of the longest id, if ids are written downwards because cells are narrow; otherwise 0
+	brokers            []column // those that fit
+	first              int      // the index of the first one
+}
+
+// The widths of the map's parts, in cells.
+const (
+	leastName, mostName = 14, 40
+	leastResult         = 11
+	roomyResult         = 34
+	roomyCell           = 8
+)
+
+// framing is the greatest number of lines above and below the rows.
+const framing = 9
+
+// grid fits the brokers into a width. If there are too many, it keeps the chosen ones in view.
+func (s *Screen) grid(width int) grid {
+	g, least := grid{name: leastName}, 2
+	for _, t := range s.data.Snapshot.Topics {
+		if !t.Internal || s.internal || s.cost.Internal > 0 {
+			g.name = max(g.name, len(t.Name)+4)
+		}
+	}
+	for _, c := range s.brokers {
+		least = max(least, len(strconv.Itoa(int(c.id)))+1)
+	}
+	n := max(len(s.brokers), 1)
+	width -= ui.Indent + 1
+	if leastName+n*least+roomyResult > width && least > 2 {
+		g.digits, least = least-1, 2
+	}
+	g.name = max(leastName, min(g.name, mostName, max(width/5, width-n*least-leastResult)))
+	room := width - g.name
+	g.cell = max(least, min(roomyCell, max((room-roomyResult)/n, min((room-leastResult)/n, 5))))
+	fit := max(1, (room-leastResult)/g.cell)
+	if s.supposes() && fit < len(s.brokers) {
+		g.first = max(0, min(s.columnOf(s.chosen.Brokers[0])-max(fit-len(s.chosen.Brokers), 0)/2, len(s.brokers)-fit))
+	}
+	g.brokers = s.brokers[g.first:min(g.first+fit, len(s.brokers))]
+	g.result = room - len(g.brokers)*g.cell - 1
+	if g.cell > g.digits {
+		g.digits = 0
+	}
+	return g
+}
+
+// line returns a label, a cell for each broker, and a remark.
+func (g grid) line(label ui.Line, cell func(column) (themes.Role, string), remark ui.Line) ui.Line {
+	line := label.Gap(ui.Indent + g.name + 1 - label.Width())
+	for _, c := range g.brokers {
+		role, text := cell(c)
+		line = line.Add(role, ui.Fit(text, g.cell, false))
+	}
+	for len(remark) > 1 && remark.Width() > g.result { // the explanation has no room
+		remark = remark[:len(remark)-1]
+	}
+	return append(line.Gap(1), remark...)
+}
+
+func label(text string) ui.Line { return ui.Line{}.Gap(ui.Indent).Dim(text) }
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch snapshot := s.data.Snapshot; {
+	case snapshot == nil:
+		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for their partitions.")
+	case snapshot.Problem != "" && len(snapshot.Topics) == 0:
+		return ui.Note(f.Area(), themes.Bad, ui.Trouble(snapshot.Problem))
+	}
+	g, p := s.grid(f.Width), &parts.Pane{Frame: f}
+	for _, sentence := range s.summary() {
+		p.Lines(append(ui.Line{}.Gap(ui.Indent), sentence...))
+	}
+	if f.Height > 2*framing {
+		p.Gap()
+	}
+	p.Lines(s.headings(g)...)
+	totals := s.totals(g)
+	totals = totals[:max(0, min(len(totals), p.Left()-3))]
+	room := max(min(p.Left()-len(totals), len(s.rows)), 1)
+	top := max(0, min(s.at-room/2, len(s.rows)-room))
+	loss := s.loss()
+	for i := top; i < min(top+room, len(s.rows)); i++ {
+		theme, sign := f.Theme, "  "
+		if i == s.at {
+			theme, sign = theme.Selected(), "> "
+		}
+		p.Draw(s.row(g, &loss, s.rows[i], sign, f.Now).Render(theme, f.Width))
+	}
+	if len(s.rows) == 0 {
+		p.Lines(label("There are no partitions to show."))
+	}
+	if p.Left() > len(totals) {
+		p.Gap()
+	}
+	p.Lines(totals...)
+	return p.String()
+}
+
+// summary returns the answer for the chosen loss, or else the most expensive loss.
+func (s *Screen) summary() []ui.Line {
+	snapshot := s.data.Snapshot
+	var first ui.Line
+	switch unread := snapshot.WhyUnread(admin.UnreadTopics); {
+	case s.problem != "":
+		first = ui.Styled(themes.Warn, s.problem)
+	case len(unread) > 0:
+		first = ui.Styled(themes.Warn, "The effect of a loss is unknown: "+unread[0])
+	case s.supposes():
+		first = verdict(s.cost)
+		if s.quorum != nil && !s.quorum.Holds() {
+			first = append(ui.Styled(themes.Bad, "The "+snapshot.Ensemble()+" lose their quorum. "), first...)
+		}
+	case s.data.Health.Impaired():
+		first = ui.Styled(themes.Warn, human.Sentence(s.data.Health.Why))
+	default:
+		first = s.worstLoss()
+	}
+	lines := []ui.Line{first}
+	if slices.Contains(snapshot.Hidden, admin.HiddenTopics) {
+		lines = append(lines, ui.Styled(themes.Dim, "Topics that you are not allowed to see are not considered."))
+	}
+	return lines
+}
+
+func verdict(c admin.Cost) (line ui.Line) {
+	switch {
+	case c.Harms() && c.Internal > 0:
+		line = line.Add(themes.Warn, c.Harm()+" ("+human.Count(int64(c.Internal))+" internal). ")
+	case c.Harms():
+		line = line.Add(themes.Warn, c.Harm()+". ")
+	case c.Unknown == 0:
+		line = line.Add(themes.Good, "No partition goes offline or stops accepting writes. ")
+	}
+	if c.Unknown > 0 {
+		line = line.Add(themes.Warn, "The effect on "+human.Plural(c.Unknown, "partition")+" is unknown. ")
+	}
+	if c.Moves == 1 {
+		return line.Text("1 leader moves.")
+	}
+	return line.Text(human.Count(int64(c.Moves)) + " leaders move.")
+}
+
+func (s *Screen) worstLoss() ui.Line {
+	if s.data.Snapshot.Members() == 0 {
+		return ui.Styled(themes.Warn, "No broker is registered.")
+	}
+	worst := slices.MaxFunc(s.risks, func(a, b admin.Risk) int {
+		return slices.Compare([]int{a.Offline, a.NoWrites, a.Unknown, -len(a.Brokers)}, []int{b.Offline, b.NoWrites, b.Unknown, -len(b.Brokers)})
+	})
+	one := "broker"
+	if s.risks[0].Rack != "" {
+		one = "broker or rack"
+	}
+	switch {
+	case worst.Harms():
+		return ui.Line{}.Add(themes.Warn, "Without "+worst.String()+", "+worst.Harm()+".").Dim(" Press right for each loss.")
+	case worst.Unknown > 0:
+		return ui.Styled(themes.Warn, "The effect of a loss is unknown: an ISR or min.insync.replicas is not reported.")
+	}
+	return ui.Styled(themes.Text, "No single "+one+" takes a partition offline or stops its writes.")
+}
+
+func (s *Screen) lost(broker int32) bool { return slices.Contains(s.chosen.Brokers, broker) }
+
+func (s *Screen) down(broker int32) bool {
+	b, ok := s.data.Snapshot.Broker(broker)
+	return !ok || !b.Registered
+}
+
+// headings returns the racks, if there are any, and the brokers.
+func (s *Screen) headings(g grid) (lines []ui.Line) {
+	if slices.ContainsFunc(s.brokers, func(c column) bool { return c.rack != "" }) {
+		line := label("rack").To(ui.Indent + g.name + 1)
+		for i := 0; i < len(g.brokers); {
+			rack, first := g.brokers[i].rack, i
+			for i < len(g.brokers) && g.brokers[i].rack == rack {
+				i++
+			}
+			role, width := themes.Strong, (i-first)*g.cell
+			if rack != "" && rack == s.chosen.Rack {
+				if role = themes.Accent; ui.Width(rack)+2 < width {
+					rack = "[" + rack + "]"
+				}
+			}
+			line = line.Add(role, ui.Fit(shorten(ui.Clean(rack), width-1), width, false))
+		}
+		lines = append(lines, line)
+	}
+	remark := ""
+	if len(g.brokers) < len(s.brokers) {
+		remark = strconv.Itoa(len(g.brokers)) + " of " + strconv.Itoa(len(s.brokers))
+	}
+	for digit := range g.digits - 1 {
+		lines = append(lines, s.ids(g, nil, digit, ""))
+	}
+	return append(lines, s.ids(g, label("broker"), g.digits-1, remark))
+}
+
+// ids returns the ids of the brokers, or one digit of each if they are written downwards.
+func (s *Screen) ids(g grid, name ui.Line, digit int, remark string) ui.Line {
+	return g.line(name, func(c column) (themes.Role, string) {
+		id := strconv.Itoa(int(c.id))
+		if g.digits > 0 {
+			id = ui.Fit(id, g.digits, true)[digit : digit+1]
+		}
+		switch {
+		case s.down(c.id) && len(id)+len(" down") < g.cell:
+			return themes.Bad, id + " down"
+		case s.down(c.id):
+			return themes.Bad, id
+		case s.lost(c.id) && len(id)+2 < g.cell:
+			return themes.Accent, "[" + id + "]"
+		case s.lost(c.id):
+			return themes.Accent, id
+		}
+		return themes.Strong, id
+	}, ui.Styled(themes.Dim, remark))
+}
+
+// shorten keeps the end of a name, where racks and partitions differ from their neighbours.
+func shorten(name string, width int) string {
+	if ui.Width(name) <= width {
+		return name
+	}
+	runes := []rune(name)
+	end := len(runes)
+	for end > 0 && ui.Width(string(runes[end-1:])) <= (width+1)/2 {
+		end--
+	}
+	tail := string(runes[end:])
+	return ui.Cut(name, width-ui.Width(tail), true) + tail
+}
+
+func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time) ui.Line {
+	t, partitions := s.topic(r), s.partitions(r)
+	role := themes.Text
+	if t.Internal {
+		role = themes.Dim
+	}
+	name := ui.Styled(themes.Accent, sign).Add(role, shorten(ui.Clean(s.name(r)), g.name))
+	if r.partition == wholeTopic {
+		return g.line(name, func(c column) (themes.Role, string) { return s.topicCell(partitions, c.id, g.cell) }, s.topicResult(loss, t))
+	}
+	p := &partitions[0]
+	e := loss.Effect(t, p)
+	m, moved := s.moved[s.place(r)]
+	result := s.resultNow(t, p, now)
+	if s.supposes() {
+		result = resultOf(e, p)
+	}
+	return g.line(name, func(c column) (themes.Role, string) {
+		role, mark := themes.Faint, "."
+		switch {
+		case c.id == p.Leader && moved && now.Sub(m.at) < 2*time.Second:
+			role, mark = themes.Flash, "L"
+		case c.id == p.Leader:
+			role, mark = themes.Accent, "L"
+		case c.id == e.Leader:
+			role, mark = themes.Good, "+"
+		case !slices.Contains(p.Replicas, c.id):
+			return role, mark
+		case p.Opaque():
+			role, mark = themes.Dim, human.Unknown
+		case slices.Contains(p.ISR, c.id) && !s.down(c.id):
+			role, mark = themes.Text, "o"
+		default:
+			role, mark = themes.Warn, "x"
+		}
+		if s.lost(c.id) {
+			role = themes.Warn
+		}
+		return role, mark
+	}, result)
+}
+
+// topicCell returns the number of partitions of a topic that a broker leads.
+func (s *Screen) topicCell(partitions []admin.Partition, broker int32, width int) (themes.Role, string) {
+	leads, holds := 0, false
+	for i := range partitions {
+		if partitions[i].Leader == broker {
+			leads++
+		}
+		holds = holds || slices.Contains(partitions[i].Replicas, broker)
+	}
+	role, text := themes.Accent, strconv.Itoa(leads)
+	switch {
+	case !holds:
+		return themes.Faint, "."
+	case leads == 0:
+		role, text = themes.Text, "o"
+	case len(text) >= width:
+		text = "L"
+	}
+	if s.lost(broker) {
+		role = themes.Warn
+	}
+	return role, text
+}
+
+func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
+	var counts [concerns]int
+	for i := range t.Partitions {
+		if p := &t.Partitions[i]; s.supposes() {
+			counts[concernOfFate[loss.Effect(t, p).Fate]]++
+		} else {
+			counts[s.concernNow(t, p)]++
+		}
+	}
+	var texts []string
+	role := themes.Dim
+	for c, words := range [noConcern]string{"offline", "without writes", "unknown", "with a new leader", "with fewer replicas", "not led as preferred"} {
+		if counts[c] == 0 {
+			continue
+		}
+		texts = append(texts, strconv.Itoa(counts[c])+" "+words)
+		if concern(c) <= unknown {
+			role = themes.Warn
+		}
+	}
+	if role == themes.Warn && !s.supposes() {
+		role = themes.Bad
+	}
+	return ui.Styled(role, strings.Join(texts, ", "))
+}
+
+func inSync(isr, needed int) string {
+	return "  " + strconv.Itoa(isr) + " in sync, needs " + strconv.Itoa(needed)
+}
+
+// resultOf describes what the chosen loss does to a partition.
+func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
+	switch e.Fate {
+	case admin.GoesOffline:
+		why := "  no other replica is in sync"
+		switch {
+		case e.ISR > 0:
+			why = "  no quorum elects a leader"
+		case len(p.Replicas) == 1:
+			why = "  the only replica"
+		case len(p.ISR) == len(p.Replicas):
+			why = "  no replica elsewhere"
+		}
+		return ui.Styled(themes.Warn, "OFFLINE  ").Dim(why)
+	case admin.StopsWrites:
+		return ui.Styled(themes.Warn, "NO WRITES").Dim(inSync(e.ISR, e.MinISR))
+	case admin.FateUnknown:
+		return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  ISR or min ISR not reported")
+	case admin.MovesLeader:
+		return ui.Line{}.Text("continues").Dim("  " + admin.NodeName(e.Leader) + " leads")
+	case admin.LosesFollower:
+		return ui.Line{}.Dim("continues  " + strconv.Itoa(e.ISR) + " in sync")
+	}
+	if p.Offline() {
+		return ui.Styled(themes.Bad, "OFFLINE  ").Dim("  already")
+	}
+	return ui.Styled(themes.Faint, "unaffected")
+}
+
+// resultNow describes the present state of a partition.
+func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time) ui.Line {
+	switch s.concernNow(t, p) {
+	case offline:
+		return ui.Styled(themes.Bad, "OFFLINE")
+	case noWrites:
+		return ui.Styled(themes.Bad, "NO WRITES").Dim(inSync(len(p.ISR), t.Needs(p)))
+	case newLeader:
+		m := s.moved[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]
+		what := "moved from " + admin.NodeName(m.from)
+		if m.from < 0 || m.from == p.Leader {
+			what = "has a leader again"
+		}
+		return ui.Line{}.Text(what).Dim(", " + human.Age(now.Sub(m.at)) + " ago")
+	case fewerReplicas:
+		return ui.Styled(themes.Warn, strconv.Itoa(len(p.ISR))+" of "+strconv.Itoa(len(p.Replicas))+" in sync")
+	case notPreferred:
+		return ui.Line{}.Dim("prefers " + admin.NodeName(p.Replicas[0]))
+	}
+	return nil
+}
