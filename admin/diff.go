@@ -29,6 +29,7 @@ func Diff(prev, next *Snapshot) []Event {
 	diffQuorum(prev, next, add)
 	diffTopics(prev, next, add)
 	diffGroups(prev, next, add)
+	diffFindings(&prev.Judgement, &next.Judgement, add)
 	slices.SortStableFunc(events, func(a, b Event) int { return cmp.Or(a.At.Compare(b.At), rank(a.Kind)-rank(b.Kind)) })
 	return events
 }

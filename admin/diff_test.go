@@ -194,7 +194,7 @@ func TestDiffTellsWhatHappened(t *testing.T) {
 			change: func(s *Snapshot) { s.Groups[0].Members, s.Groups[0].Coordinator = s.Groups[0].Members[:1], 3 },
 			want: []Event{
 				{At: base, Kind: KindGroup, Subject: "billing", Old: "broker-2", New: "broker-3", Note: "its coordinator moved"},
-				{At: base, Kind: KindGroup, Subject: "billing", Old: "2 members", New: "1 member", Note: "rebalanced"},
+				{At: base, Kind: KindGroup, Subject: "billing", Old: "2 members", New: "1 member", Note: "rebalanced: m2 left"},
 			},
 		},
 		{

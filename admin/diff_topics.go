@@ -175,18 +175,22 @@ func diffGroup(was, is *Group, add func(Event)) {
 		return
 	}
 	a, b := human.Plural(len(was.Members), "member"), human.Plural(len(is.Members), "member")
+	left, joined := MemberChanges(was.Members, is.Members)
+	who := ""
+	if len(left)+len(joined) > 0 {
+		who = Rebalance{Left: Labels(left), Joined: Labels(joined)}.String()
+	}
 	switch {
 	case was.State != is.State:
 		e := Event{At: is.At, Kind: KindGroup, Subject: is.ID, Old: was.State, New: is.State, Note: b}
 		if a != b {
 			e.Note = a + " -> " + b
 		}
+		if who != "" {
+			e.Note += ": " + who
+		}
 		add(e)
-	case !sameMembers(was, is):
-		add(Event{At: is.At, Kind: KindGroup, Subject: is.ID, Old: a, New: b, Note: "rebalanced"})
+	case who != "":
+		add(Event{At: is.At, Kind: KindGroup, Subject: is.ID, Old: a, New: b, Note: "rebalanced: " + who})
 	}
-}
-
-func sameMembers(a, b *Group) bool {
-	return slices.EqualFunc(a.Members, b.Members, func(x, y Member) bool { return x.ID == y.ID })
 }

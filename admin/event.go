@@ -35,6 +35,7 @@ const (
 	KindPartitions      Kind = "partitions"    // subject topic; Old, New counts
 	KindRecovered       Kind = "recovered"     // subject the fault's node; New the duration, empty if unknown; Note the details
 	KindDown            Kind = "down"          // subject "cluster"; the cluster was stopped, which ends all open faults
+	KindFinding         Kind = "finding"       // subject that of a [Finding]; New its kind when it begins, Old when it ends; Note its summary
 	KindObserver        Kind = "observer"      // kdrill can no longer read the subject, or can read it again; Note has the details
 )
 
@@ -79,7 +80,7 @@ func (e Event) OfApplication() bool { return strings.HasPrefix(e.By, "proxy-") }
 // Internal reports whether the event concerns one partition of an internal topic. A broker has dozens of them, which
 // would hide the user's own partitions.
 func (e Event) Internal() bool {
-	return strings.HasPrefix(e.Subject, "__") && strings.Contains(e.Subject, "/") && e.Kind != KindReadStall && e.Kind != KindGroup && !e.OfApplication()
+	return strings.HasPrefix(e.Subject, "__") && strings.Contains(e.Subject, "/") && e.Kind != KindReadStall && e.Kind != KindGroup && e.Kind != KindFinding && !e.OfApplication()
 }
 
 // Unmeasured reports whether the event closes a fault whose recovery was not observed. Its note has the reason.

@@ -62,6 +62,10 @@ func (e Event) Columns() (tag, subject, change, note string) {
 		if change = "recovered in " + e.New; e.Unmeasured() {
 			change = "the fault is over"
 		}
+	case KindFinding:
+		if change = "no longer " + e.Old; e.New != "" {
+			change, note = e.New+": "+e.Note, ""
+		}
 	case KindDown:
 		change = "taken down"
 	case KindObserver, KindQuorum:
@@ -123,6 +127,8 @@ func tagOf(k Kind) string {
 		return "done"
 	case KindReadStall:
 		return "stall"
+	case KindFinding:
+		return "found"
 	case KindObserver:
 		return "seen"
 	}

@@ -51,6 +51,14 @@ type Snapshot struct {
 	// EndsAt has the time when the end of each partition was read, by topic and partition. It is only set by a single
 	// reading.
 	EndsAt map[string][]time.Time `json:"-"`
+	// GroupsEvery is the time between two readings of all groups if they are too many for every refresh, otherwise 0.
+	GroupsEvery time.Duration `json:"-"`
+	// Observed is the beginning of the history that the snapshot summarises. It is zero for a single reading.
+	Observed time.Time `json:"-"`
+	// Open lists the open transactions by partition. They are only read for findings.
+	Open []OpenTransaction `json:"-"`
+	// Judgement has the findings, if the reader of the cluster asked for them.
+	Judgement Judgement `json:"-"`
 	// Problem explains in one sentence why the whole cluster is unreachable, or is "".
 	Problem string `json:"problem,omitempty"`
 
@@ -103,6 +111,8 @@ type Broker struct {
 	LogBytes   int64     `json:"log_bytes"`       // total of all its log dirs, -1 unknown
 	LogBytesAt time.Time `json:"log_bytes_at"`
 
+	Volume Volume `json:"-"`
+
 	RegisteredAt time.Time `json:"-"` // recorded by the cluster or observed
 	GoneAt       time.Time `json:"-"` // when its registration was first found missing
 	Heard        bool      `json:"-"` // the later of these times comes from brokers, which learn of a change after the controllers
@@ -135,6 +145,9 @@ type Topic struct {
 	Inherited map[string]string `json:"-"`
 	MinISR    int               `json:"min_isr"`            // min.insync.replicas, 0 unknown
 	PerSecond float64           `json:"records_per_second"` // appended records per second, -1 unknown
+
+	Retention Retention `json:"-"` // only read for topics that groups read
+	Spread    Spread    `json:"-"`
 
 	CreatedAt time.Time `json:"-"` // recorded by the cluster, if at all
 	Strict    bool      `json:"-"` // same as [Snapshot.Strict]
@@ -208,16 +221,19 @@ type Group struct {
 	Protocol string `json:"protocol"` // assignment strategy
 	// Epoch grows with every change of members or subscriptions. AssignmentEpoch reaches the same value when partitions
 	// are assigned. Classic groups have neither.
-	Epoch           int32      `json:"epoch,omitempty"`
-	AssignmentEpoch int32      `json:"assignment_epoch,omitempty"`
-	Coordinator     int32      `json:"coordinator"` // broker id, -1 unknown
-	Members         []Member   `json:"members"`
-	Partitions      []GroupLag `json:"partitions"` // by topic, then partition
-	Lag             int64      `json:"lag"`        // sum over all partitions, -1 unknown
-	At              time.Time  `json:"at,omitzero"`
-	Trend           Trend      `json:"trend,omitzero"` // trend of the lag, while it is observed
-	Error           string     `json:"error,omitempty"`
-	PerSecond       float64    `json:"records_per_second"` // consumed records per second, -1 unknown
+	Epoch           int32        `json:"epoch,omitempty"`
+	AssignmentEpoch int32        `json:"assignment_epoch,omitempty"`
+	Coordinator     int32        `json:"coordinator"` // broker id, -1 unknown
+	Members         []Member     `json:"members"`
+	Partitions      []GroupLag   `json:"partitions"` // by topic, then partition
+	Lag             int64        `json:"lag"`        // sum over all partitions, -1 unknown
+	At              time.Time    `json:"at,omitzero"`
+	Trend           Trend        `json:"trend,omitzero"` // trend of the lag, while it is observed
+	Error           string       `json:"error,omitempty"`
+	PerSecond       float64      `json:"records_per_second"` // consumed records per second, -1 unknown
+	BehindMS        int64        `json:"behind_ms"`          // see [Group.Delay]; -1 unknown
+	Missed          int64        `json:"missed"`             // sum over all partitions, -1 unknown
+	History         GroupHistory `json:"-"`
 }
 
 // MemberCount returns the number of members, or -1 if it is unknown.
@@ -254,7 +270,7 @@ func (g *Group) Of(topic string) []GroupLag {
 
 // Sum computes the totals from the partitions.
 func (g *Group) Sum() {
-	g.Lag, _ = LagOf(g.Partitions)
+	g.SumLag()
 	g.Trend, g.PerSecond = Trend{}, -1
 	first := true
 	for i := range g.Partitions {
@@ -270,6 +286,24 @@ func (g *Group) Sum() {
 		} else {
 			g.Trend = g.Trend.Plus(p.Trend)
 		}
+	}
+}
+
+// SumLag computes the totals that change with the ends of the partitions.
+func (g *Group) SumLag() {
+	g.Lag, _ = LagOf(g.Partitions)
+	g.BehindMS, g.Missed = -1, 0
+	if d := g.Delay(); d >= 0 {
+		g.BehindMS = d.Milliseconds()
+	}
+	whole := g.Error == ""
+	for i := range g.Partitions {
+		if p := &g.Partitions[i]; p.counts() {
+			g.Missed, whole = g.Missed+max(p.Missed, 0), whole && p.Missed >= 0
+		}
+	}
+	if g.Missed == 0 && !whole {
+		g.Missed = -1
 	}
 }
 
@@ -364,6 +398,19 @@ type GroupLag struct {
 	Member    string    `json:"member,omitempty"`
 	PerSecond float64   `json:"records_per_second"`  // consumed records per second, -1 unknown
 	InFlight  *int64    `json:"in_flight,omitempty"` // unacknowledged records of a share group; nil without metrics
+
+	// BehindMS is how long the oldest unread record has waited, in milliseconds: 0 if there is none, -1 unknown.
+	BehindMS int64 `json:"behind_ms"`
+	// Missed counts the offsets that were deleted before the group committed them, -1 unknown. It includes Passed.
+	Missed int64 `json:"missed"`
+	// Passed counts the deleted offsets that the group has jumped over lately, the last ones at PassedAt.
+	Passed   int64     `json:"-"`
+	PassedAt time.Time `json:"-"`
+	// DeletedAt is the earliest time at which retention may delete the oldest unread record. It is zero if there is no
+	// such record, if the time is unknown, or if the topic has no retention, which Kept reports.
+	DeletedAt time.Time `json:"deleted_at,omitzero"`
+	Kept      bool      `json:"-"`
+	Next      Next      `json:"-"`
 }
 
 // Coordinator is one ZooKeeper node as reported by itself, or one KRaft controller as reported by the leader of its

@@ -14,6 +14,12 @@ type Trend struct {
 	Least  int64         `json:"least"`  // lowest recent lag
 	Change float64       `json:"change"` // change of the lowest lag, in records per second
 	Still  time.Duration `json:"still"`  // time without a commit although there were unread records
+
+	Held    time.Duration `json:"-"` // the part of Still in which a member could have read the partition
+	Longest time.Duration `json:"-"` // the longest recent Held that ended with an ordinary commit
+	Span    time.Duration `json:"-"` // from the first to the last observed commit
+	Blocked bool          `json:"-"` // an open transaction hides the next record
+	Missed  int64         `json:"-"` // see [GroupLag.Missed]; 0 if it is unknown
 }
 
 // TrendOver is the minimum period of a trend, and the longest time that a healthy consumer may take between commits.
@@ -26,7 +32,11 @@ func (t Trend) Plus(other Trend) Trend {
 	if t.Least > 0 && other.Least > 0 {
 		still = min(t.Still, other.Still)
 	}
-	return Trend{min(t.Over, other.Over), t.Least + other.Least, t.Change + other.Change, still}
+	return Trend{
+		Over: min(t.Over, other.Over), Least: t.Least + other.Least, Change: t.Change + other.Change, Still: still,
+		Held: max(t.Held, other.Held), Longest: max(t.Longest, other.Longest), Span: max(t.Span, other.Span), Missed: t.Missed + other.Missed,
+		Blocked: t.Blocked || other.Blocked,
+	}
 }
 
 // Done returns the time that a group needs to read the remaining records. It returns 0 if there are none, or if the
@@ -44,12 +54,18 @@ func (t Trend) Words(lag int64, perSecond float64) (words string, worse bool) {
 	written := max(0, perSecond+t.Change)
 	steady := max(written/15, 0.05) // a measurement may be up to a second later than the commit
 	switch {
+	case t.Missed > 0: // deleted records lower the lag, which is no recovery
+		return human.Count(t.Missed) + " missed", true
 	case lag == 0 && perSecond <= 0:
 		return "-", false
 	case lag == 0:
 		return "keeps up", false
 	case lag < 0 || t.Over == 0:
 		return human.Unknown, false
+	case t.Still >= TrendOver && t.Blocked:
+		return "open transaction", true
+	case t.Still >= TrendOver && t.Still < 2*t.Longest:
+		return "commits rarely", false
 	case t.Still >= TrendOver:
 		return stopped + human.Age(t.Still), true
 	case float64(t.Least) <= 2*written:

@@ -238,9 +238,7 @@ func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) 
 	cfg.ReadContexts = func(ctx context.Context) []tui.Choice { return withFirst(a.choices(ctx), f.first) }
 	cfg.Contexts = cfg.ReadContexts(ctx)
 	cfg.Flags, cfg.Services = a.clusterFlags(), a.serviceFlags()
-	if f.remember {
-		restoreLayouts(&cfg)
-	}
+	restoreLayouts(&cfg, f.remember)
 	outcome, err := a.show(ctx, cfg, client, target)
 	return outcome, client, err
 }
@@ -300,6 +298,7 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 	watched := target
 	watched.Deadline = 0 // show a hanging broker immediately
 	observer := observe.New(watched)
+	flags := *a // the console may switch clusters while the recording is read
 	connection := &kafka{cfg: target}
 	defer connection.close()
 	cfg.Observer, cfg.Kafka, cfg.Snapshots, cfg.Events = observer, connection, observer.Snapshots(), observer.Events()
@@ -310,6 +309,7 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 	ctx, leave := context.WithCancel(ctx)
 	defer leave()
 	group, ctx := errgroup.WithContext(ctx)
+	observer.Judge(func() *admin.Snapshot { return flags.recorded(ctx) })
 	views := make(chan apps.View, 1)
 	cfg.Apps = views
 	before := &past{ctx: ctx, flags: *a, client: client}

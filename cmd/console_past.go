@@ -47,6 +47,15 @@ func (p *past) Events() ([]admin.Event, error) {
 	return r.Events()
 }
 
+// Lags implements tui.Past.
+func (p *past) Lags(group string, from, to time.Time) ([]admin.LagPoint, error) {
+	r, err := p.open()
+	if err != nil {
+		return nil, err
+	}
+	return r.Lags(group, from, to)
+}
+
 func (p *past) open() (*recording.Recording, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

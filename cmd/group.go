@@ -3,12 +3,13 @@ package cmd
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
+	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 )
@@ -20,18 +21,23 @@ func newGroup(a *app) *cobra.Command {
 		Args:  noArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	c.AddCommand(newGroupDescribe(a), newGroupReset(a), newGroupDelete(a), newGroupDeleteOffsets(a), newGroupRemoveMembers(a))
+	c.AddCommand(newGroupDescribe(a), newGroupReset(a), newGroupSkip(a), newGroupDelete(a), newGroupDeleteOffsets(a), newGroupRemoveMembers(a))
 	return c
 }
 
 func newGroupDescribe(a *app) *cobra.Command {
-	return &cobra.Command{
+	var period time.Duration
+	c := &cobra.Command{
 		Use:   "describe GROUP",
 		Short: "Show the members of a group and its lag in each partition",
-		Args:  oneArg("name of the group"),
+		Long: `Show the members of a group, its lag in each partition, and its findings. The worst partition comes first.
+
+BEHIND is the age of the oldest unread record. DELETED IN is the time until retention may delete that record. MISSED counts the records that were deleted before
+the group committed them; they are not part of the lag.`,
+		Args: oneArg("name of the group"),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
-				s, err := observe.Once(cmd.Context(), client, admin.Interest{Group: args[0]})
+				s, err := a.examine(cmd.Context(), client, admin.Interest{Group: args[0]}, period)
 				if err != nil {
 					return err
 				}
@@ -40,14 +46,24 @@ func newGroupDescribe(a *app) *cobra.Command {
 				if !ok {
 					return operate.NoGroup(s, args[0])
 				}
+				found := a.findings(s.Judgement, func(f *admin.Finding) bool { return f.Kind.OfGroup() && f.Subject == g.ID })
+				unjudged := findings.Unjudged(s, g)
 				if a.output == "json" {
-					return a.printJSON(g)
+					return a.printJSON(struct {
+						*admin.Group
+						Findings []finding `json:"findings"`
+						Unjudged []string  `json:"unjudged"`
+					}{g, found, append([]string{}, unjudged...)})
 				}
 				a.printGroup(g)
+				a.printFindings(found, s.At)
+				a.printUnjudged(unjudged, s)
 				return nil
 			})
 		},
 	}
+	observeFlag(c, &period)
+	return c
 }
 
 func members(g *admin.Group) string {
@@ -63,12 +79,12 @@ func (a *app) printGroup(g *admin.Group) {
 		epochs += "  "
 	}
 	fmt.Fprintf(a.out, "%s  %s  %s  coordinator %s  %s  %slag %s\n", g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), members(g), epochs, human.Count(g.Lag))
-	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", "MEMBER"}
+	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", ">BEHIND", ">DELETED IN", ">MISSED", "MEMBER"}
 	if g.Type == admin.Share {
 		heads = append(heads, ">IN FLIGHT", ">DONE AHEAD")
 	}
 	table := newColumns(heads...)
-	for _, p := range g.Partitions {
+	for _, p := range g.WorstFirst() {
 		committed, reader := "none", ""
 		if p.Committed >= 0 {
 			committed = human.Count(p.Committed)
@@ -80,9 +96,9 @@ func (a *app) printGroup(g *admin.Group) {
 		default:
 			reader = human.Plural(len(readers), "member")
 		}
-		cells := []any{p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), reader}
+		cells := []any{p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), admin.DelayWords(p.Delay()), p.DeletedIn(g.At), human.Count(p.Missed), reader}
 		if g.Type == admin.Share {
-			cells = append(cells, human.Count(p.Held()), human.Count(g.Ahead(p)))
+			cells = append(cells, human.Count(p.Held()), human.Count(g.Ahead(*p)))
 		}
 		table.add(cells...)
 	}

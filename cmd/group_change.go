@@ -1,12 +1,16 @@
 package cmd
 
 import (
+	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/internal/human"
 )
 
 // changing has the flags of a command that shows its changes and asks for confirmation.
@@ -73,6 +77,35 @@ func newGroupReset(a *app) *cobra.Command {
 		}
 		return a.changes(c, f, o)
 	}
+	return f.flags(c)
+}
+
+func newGroupSkip(a *app) *cobra.Command {
+	var f changing
+	var o operate.SkipRecord
+	c := &cobra.Command{
+		Use:   "skip GROUP TOPIC/PARTITION OFFSET",
+		Short: "Let a group skip the record that it is stuck on",
+		Long: `Let a group skip the record at an offset, and all earlier ones that it has not committed. Nothing changes if the group has already passed the record.
+
+Kafka accepts the new offset only while the group has no members. kdrill waits for that moment, so stop or restart the members while the command runs.
+
+  kdrill group skip billing orders/4 42`,
+		Args: cobra.ExactArgs(3),
+		RunE: func(c *cobra.Command, args []string) error {
+			at, ok := admin.ParsePartition(args[1])
+			offset, err := strconv.ParseInt(args[2], 10, 64)
+			if !ok || err != nil || offset < 0 {
+				return usagef("group skip: %s %s is no record: write a partition and an offset, such as orders/4 42", args[1], args[2])
+			}
+			o.Group, o.Position = args[0], admin.Position{TopicPartition: at, Offset: offset}
+			o.Waiting = func(members string) {
+				fmt.Fprintf(a.err, "waiting up to %s for the members to stop: %s\n", human.Age(o.Wait), members)
+			}
+			return a.changes(c, f, o)
+		},
+	}
+	c.Flags().DurationVar(&o.Wait, "wait", operate.SkipWait, "how long to wait for the members of the group to stop")
 	return f.flags(c)
 }
 

@@ -8,13 +8,15 @@ import (
 	"kdrill/tui"
 )
 
-// restoreLayouts lets a console remember how the user arranges its screens. If the file cannot be used, the console shows the reason.
-func restoreLayouts(cfg *tui.Config) {
-	dir, err := contexts.Dir()
-	if err != nil { // without a home folder there is no file
+// restoreLayouts lets a console remember how the user arranges its screens, and which findings are muted. If the file cannot be used, the console shows the reason.
+func restoreLayouts(cfg *tui.Config, remember bool) {
+	layouts, err := loadLayouts()
+	if layouts == nil { // without a home folder there is no file
 		return
 	}
-	layouts, err := contexts.LoadLayouts(dir)
+	if cfg.Mutes = layouts; !remember {
+		return
+	}
 	if err != nil {
 		cfg.Notice = cmp.Or(cfg.Notice, fmt.Sprintf("The filters, columns and sort orders of last time are not available: %v.", err))
 	}

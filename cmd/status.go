@@ -1,32 +1,57 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
 	"kdrill/internal/human"
 )
 
 func newStatus(a *app) *cobra.Command {
-	return &cobra.Command{
+	var f statusFlags
+	c := &cobra.Command{
 		Use:        "status",
 		SuggestFor: []string{"health", "info", "describe"},
-		Short:      "Say whether the cluster is healthy",
+		Short:      "Say whether the cluster is healthy, and what needs attention",
 		Long: `Say whether the cluster is healthy, and name the most serious problem if it is not.
 
 "degraded" means that clients can read and write, but something is missing, such as a broker. "broken" means that some clients cannot read or write, or
 that no failover is possible. "unknown" means that no problem is visible, but the brokers do not report the replicas of some partitions.
 
-The exit status is 1 if the cluster is degraded, broken or unreachable.`,
+Findings follow: a group that loses records, is stuck, falls behind or keeps rebalancing, a topic that one broker would stop, uneven leaders or disks, a hot
+partition, or an open transaction that blocks readers. Urgent ones are in capitals. Some need the history of the cluster. It comes from the recording (kdrill
+record), or from --observe. Without it, the output names what cannot be judged.
+
+The exit status is 1 if the cluster is degraded, broken or unreachable. With --strict, it is also 1 if there is a finding that is not muted.
+
+  kdrill status --strict --observe 1m
+  kdrill status --mute fragile:scratch`,
 		Args: noArgs,
-		RunE: func(c *cobra.Command, _ []string) error { return a.status(c.Context()) },
+		RunE: func(c *cobra.Command, _ []string) error { return a.status(c.Context(), f) },
 	}
+	c.Flags().BoolVar(&f.strict, "strict", false, "exit with status 1 if there is a finding that is not muted")
+	observeFlag(c, &f.observe)
+	c.Flags().StringArrayVar(&f.mute, "mute", nil, "mute a finding for this cluster from now on, also in the console: KIND:SUBJECT; may be repeated")
+	c.Flags().StringArrayVar(&f.unmute, "unmute", nil, "show a muted finding again: KIND:SUBJECT; may be repeated")
+	return c
+}
+
+type statusFlags struct {
+	strict       bool
+	observe      time.Duration
+	mute, unmute []string
+}
+
+func observeFlag(c *cobra.Command, d *time.Duration) {
+	c.Flags().DurationVar(d, "observe", 0, "observe the cluster for this time first, such as 1m, for findings that need a history")
 }
 
 // clusterStatus is the output of kdrill status.
@@ -36,15 +61,22 @@ type clusterStatus struct {
 	Controller string `json:"controller,omitempty"`
 	Topics     int    `json:"topics"`
 	Partitions int    `json:"partitions"`
+
+	Findings []finding `json:"findings"`
+	Unjudged []string  `json:"unjudged"`
 }
 
-func (a *app) status(ctx context.Context) error {
+func (a *app) status(ctx context.Context, f statusFlags) error {
 	return a.withClient(ctx, func(client *kclient.Client) error {
-		s, err := observe.Once(ctx, client, admin.Interest{})
+		if err := cmp.Or(a.mute(f.mute, true), a.mute(f.unmute, false)); err != nil {
+			return err
+		}
+		s, err := a.examine(ctx, client, admin.Everything(), f.observe)
 		if err != nil {
 			return err
 		}
 		status := clusterStatus{Health: admin.Check(s), Topics: len(s.Topics), Partitions: s.PartitionCount()}
+		status.Findings, status.Unjudged = a.findings(s.Judgement, func(*admin.Finding) bool { return true }), append([]string{}, s.Judgement.Unjudged...)
 		for _, b := range s.Brokers {
 			if b.Registered && b.Error == "" {
 				status.Brokers++
@@ -60,8 +92,10 @@ func (a *app) status(ctx context.Context) error {
 			err = a.printJSON(status)
 		} else {
 			_, err = fmt.Fprint(a.out, status)
+			a.printFindings(status.Findings, s.At)
+			a.printUnjudged(status.Unjudged, s)
 		}
-		if err == nil && status.Impaired() {
+		if err == nil && (status.Impaired() || f.strict && slices.ContainsFunc(status.Findings, func(f finding) bool { return !f.Muted })) {
 			return commandStatus(exitFailed)
 		}
 		return err

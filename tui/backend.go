@@ -48,6 +48,7 @@ type job struct{ kind, name string }
 var (
 	restartTask = job{kind: "restart"}
 	copyTask    = job{kind: "copy"}
+	skipTask    = job{kind: "skip"}
 	saveTask    = job{kind: "save"}
 	drillTask   = job{kind: "drill"}
 )
@@ -124,6 +125,16 @@ func (b *backend) perform(ctx context.Context, a parts.Action, at time.Time) (st
 		return b.measure(a)
 	case operate.CopyRecords:
 		return b.copy(a)
+	case operate.SkipRecord:
+		if b.kafka == nil {
+			return "", errNoCluster
+		}
+		defer b.cancel(skipTask)
+		done, err := b.kafka.Do(b.start(skipTask), a)
+		if errors.Is(err, context.Canceled) {
+			return "Stopped waiting for the members of " + a.Group + ".", nil
+		}
+		return done, err
 	case operate.OnZnode:
 		if b.znodes == nil {
 			return "", errNoZooKeeper

@@ -44,6 +44,7 @@ type Config struct {
 	Drills   Drills  // nil without a supervisor
 	Past     Past    // nil if nothing can be recorded
 	Layouts  Layouts // nil to remember nothing
+	Mutes    Mutes   // nil to remember nothing
 	// Replay shows only the past. There is no cluster then.
 	Replay bool
 

@@ -174,7 +174,21 @@ func (c *console) data(d parts.Data) {
 		}
 		s.Groups = slices.Clone(s.Groups)
 		for i := range s.Groups {
-			s.Groups[i].At = s.Groups[i].At.Add(now)
+			g := &s.Groups[i]
+			g.At = g.At.Add(now)
+			g.Partitions, g.History.Rebalances = slices.Clone(g.Partitions), slices.Clone(g.History.Rebalances)
+			for j := range g.Partitions {
+				if p := &g.Partitions[j]; !p.DeletedAt.IsZero() {
+					p.DeletedAt = p.DeletedAt.Add(now)
+				}
+			}
+			for j := range g.History.Rebalances {
+				g.History.Rebalances[j].At = g.History.Rebalances[j].At.Add(now)
+			}
+		}
+		s.Judgement.Findings = slices.Clone(s.Judgement.Findings)
+		for i := range s.Judgement.Findings {
+			s.Judgement.Findings[i].Since = s.Judgement.Findings[i].Since.Add(now)
 		}
 		c.send(snapshotMsg{&s})
 	}

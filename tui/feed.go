@@ -41,6 +41,7 @@ func (f *feed) addSnapshot(s *admin.Snapshot) {
 	f.combine()
 	d := f.newest()
 	addRates(d, d.Snapshot)
+	addLags(d, s)
 }
 
 func (f *feed) addStatus(s *cluster.Status) {

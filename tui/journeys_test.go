@@ -23,12 +23,13 @@ import (
 // TestJourneys plays the scripts of testdata/journeys: one command a line.
 //
 //	size W H            the terminal's size
-//	data NAME           what the cluster shows: healthy, failed (a broker was killed), dying (the cluster has not noticed yet), second (another is paused, too), measured (clients run), cut (a broker does not reach its coordinators), resumed, unreachable, unlisted, halted, quiet, kraft, racks, proxied (no application uses the proxy yet), applications (they use it, and a broker was killed), hurt (one of them has a fault, too)
+//	data NAME           what the cluster shows: healthy, troubled (it has a finding of each kind), failed (a broker was killed), dying (the cluster has not noticed yet), second (another is paused, too), measured (clients run), cut (a broker does not reach its coordinators), resumed, unreachable, unlisted, halted, quiet, kraft, racks, proxied (no application uses the proxy yet), applications (they use it, and a broker was killed), hurt (one of them has a fault, too)
 //	keys K…             keys by name
 //	type TEXT           letters
 //	paste TEXT          pasted letters
 //	wait DURATION       time passes
 //	records N           N records come from the tail of orders
+//	next GROUP          the recorded lag and the next record of a group arrive
 //	znodes              the browser of znodes sends what is shown
 //	fail TEXT           actions fail with this sentence; without a text they succeed again
 //	moving N            replicas move for N seconds once they are looked at
@@ -110,6 +111,10 @@ func (c *console) step(word, rest string) bool {
 	case "records":
 		n, _ := strconv.Atoi(rest)
 		c.records(n)
+	case "next":
+		r := records.Record{Topic: "orders.created", Partition: 4, Offset: 42, Time: uitest.Now, TimeType: "CreateTime", Key: []byte("ORD-10240"), Value: []byte(`{"amount":"NaN"}`)}
+		c.send(parts.Lags{ReadLags: parts.ReadLags{Group: rest}, Points: uitest.StuckLags(time.Now())})
+		c.send(parts.Batch{Name: "next of " + rest, Batch: records.Batch{Records: []records.Record{r}}})
 	case "znodes":
 		c.znodes()
 	case "fail":
@@ -164,6 +169,8 @@ func fixture(name string) parts.Data {
 		return d
 	case "racks":
 		return uitest.Racks()
+	case "troubled":
+		return uitest.Troubled()
 	case "crowded":
 		return uitest.Crowded()
 	case "dying":

@@ -51,6 +51,10 @@ func New(cfg Config) *Model {
 	m := &Model{cfg: cfg, backend: newBackend(cfg), terminal: newTerminal(cfg)}
 	m.screens = map[place]parts.Screen{}
 	m.data = parts.Data{Interval: cfg.Interval, Rates: map[string][]float64{}, Access: access(cfg), Page: 15, Flags: cfg.Flags, Services: cfg.Services}
+	m.data.Lags = map[string][]admin.LagPoint{}
+	if cfg.Mutes != nil {
+		m.data.Muted = cfg.Mutes.Muted(cfg.Cluster)
+	}
 	m.goTo(place{screen: "overview"})
 	return m
 }
@@ -161,7 +165,7 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 		return m.onRun(msg)
 	case examined:
 		return m.onExamined(msg)
-	case parts.Batch, parts.LogLines, parts.Configs, parts.Inspected, parts.Drills, parts.Faults:
+	case parts.Batch, parts.LogLines, parts.Configs, parts.Inspected, parts.Drills, parts.Lags, parts.Faults:
 		return m.toScreens(msg)
 	case parts.Znodes:
 		if m.held == nil {
@@ -238,6 +242,10 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 		return m.backend.readDrills()
 	case parts.ReadFaults:
 		return m.readFaults(r)
+	case parts.ReadLags:
+		return m.readLags(r)
+	case parts.Mute:
+		return m.mute(r)
 	case parts.ShowMoment:
 		return m.lookInto(r)
 	case parts.StopDrill:

@@ -27,7 +27,7 @@ func (m *Model) wheel(w tea.MouseWheelMsg) tea.Cmd {
 
 // click opens the tab under the pointer.
 func (m *Model) click(c tea.MouseClickMsg) tea.Cmd {
-	row := 1 + len(m.banner())
+	const row = 1
 	if c.Button != tea.MouseLeft || m.dialogs.top() != nil || c.Y != row {
 		return nil
 	}

@@ -25,6 +25,8 @@ type Past interface {
 	Look(at time.Time, steps int) (recording.Past, error)
 	// Events returns all recorded events, the oldest first.
 	Events() ([]admin.Event, error)
+	// Lags returns the recorded lag of a group between two times, the oldest first.
+	Lags(group string, from, to time.Time) ([]admin.LagPoint, error)
 }
 
 // past is the recorded moment that the screens show. Newer data waits in feed.held meanwhile.

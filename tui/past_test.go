@@ -41,6 +41,15 @@ func (p fakePast) Events() ([]admin.Event, error) {
 	return p.moments[4].Events, nil
 }
 
+func (p fakePast) Lags(group string, from, to time.Time) (points []admin.LagPoint, err error) {
+	for _, d := range p.moments {
+		if g, ok := d.Snapshot.Group(group); ok && !d.Snapshot.At.Before(from) && !d.Snapshot.At.After(to) {
+			points = append(points, admin.LagPoint{At: d.Snapshot.At, Lag: g.Lag})
+		}
+	}
+	return points, nil
+}
+
 func (p fakePast) Look(at time.Time, steps int) (recording.Past, error) {
 	if len(p.moments) == 0 {
 		return recording.Past{}, recording.ErrEmpty

@@ -17,10 +17,11 @@ import (
 
 // tasks are changes that take long. They continue when the user opens another screen, and ctrl+x stops them.
 type tasks struct {
-	restart *restart
-	move    move
-	copying string // the progress of a copy, empty if there is none
-	saving  string // the progress of a save, empty if there is none
+	restart  *restart
+	move     move
+	copying  string // the progress of a copy, empty if there is none
+	skipping string // the group that is to skip a record, empty if there is none
+	saving   string // the progress of a save, empty if there is none
 }
 
 // restart is a rolling restart.
@@ -66,6 +67,11 @@ func (t *tasks) begin(r ui.Request) error {
 			return errors.New("records are already being copied, ctrl+x stops this")
 		}
 		t.copying = "starting"
+	case operate.SkipRecord:
+		if t.skipping != "" {
+			return errors.New("kdrill already waits for the members of " + t.skipping + ", ctrl+x stops this")
+		}
+		t.skipping = r.Group
 	case parts.SaveRecords:
 		if t.saving != "" {
 			return errors.New("records are already being saved, ctrl+x stops this")
@@ -84,6 +90,8 @@ func (t *tasks) end(a parts.Action) {
 		}
 	case operate.CopyRecords:
 		t.copying = ""
+	case operate.SkipRecord:
+		t.skipping = ""
 	}
 }
 
@@ -115,7 +123,7 @@ func (t *tasks) progress(msg tea.Msg) {
 
 // notStoppable returns why ctrl+x has no effect, or an empty string if there is a task to stop.
 func (t *tasks) notStoppable() string {
-	if t.restart == nil && t.copying == "" && t.saving == "" && len(t.move.partitions) == 0 {
+	if t.restart == nil && t.copying == "" && t.skipping == "" && t.saving == "" && len(t.move.partitions) == 0 {
 		return "no rolling restart, copy, save or move of replicas is in progress"
 	}
 	return ""
@@ -136,6 +144,9 @@ func (t *tasks) lines() (lines []ui.Line) {
 	if t.copying != "" {
 		add("copy", t.copying, " stops")
 	}
+	if t.skipping != "" {
+		add("skip", "waits until "+t.skipping+" has no members: stop or restart them", " stops")
+	}
 	if t.saving != "" {
 		add("save", t.saving, " stops")
 	}
@@ -149,6 +160,8 @@ func (t *tasks) title() string {
 		return "A rolling restart is in progress"
 	case t.copying != "":
 		return "Records are being copied"
+	case t.skipping != "":
+		return "A record is not skipped yet"
 	case t.saving != "":
 		return "Records are being saved"
 	case t.move.throttled:
@@ -161,6 +174,9 @@ func (t *tasks) title() string {
 func (t *tasks) onLeave(verify string) (sentences []string) {
 	if t.copying != "" {
 		sentences = append(sentences, "Leaving stops the copy. Records copied so far stay.")
+	}
+	if t.skipping != "" {
+		sentences = append(sentences, "Leaving stops the wait for the members of "+t.skipping+", and nothing is skipped.")
 	}
 	if t.saving != "" {
 		sentences = append(sentences, "Leaving stops the save, and no file is written.")
@@ -181,6 +197,8 @@ func (m *Model) stopTask() []ui.Request {
 		m.backend.cancel(restartTask)
 	case m.tasks.copying != "":
 		m.backend.cancel(copyTask)
+	case m.tasks.skipping != "":
+		m.backend.cancel(skipTask)
 	case m.tasks.saving != "":
 		m.backend.cancel(saveTask)
 	default:

@@ -28,18 +28,17 @@ func (m *Model) View() tea.View {
 	return v
 }
 
-// draw returns the whole screen: header, open faults and tasks, tabs, title, the open screen, notice, hints.
+// draw returns the whole screen: header, tabs, open faults and tasks, title, the open screen, notice, hints.
 func (m *Model) draw() string {
 	if m.tooSmall() {
 		return m.drawTooSmall()
 	}
-	lines := []string{m.header()}
+	lines := []string{m.header(), m.tabLine().Render(m.theme, m.width)}
 	for _, l := range m.banner() {
 		lines = append(lines, l.Render(m.theme, m.width))
 	}
 	f := m.frame()
 	left, right := m.screen().Title(f)
-	lines = append(lines, m.tabLine().Render(m.theme, m.width))
 	if m.tall() {
 		lines = append(lines, "")
 		lines[len(lines)-1] = m.theme.Paint(themes.Text, ui.Spaces(m.width))
@@ -105,9 +104,10 @@ func (m *Model) header() string {
 		behind = behind.Add(themes.Warn, "  open at "+host)
 	}
 	right := append(ui.Line{}.Gap(3), m.freshness()...).Gap(1)
+	attention := m.attention()
 	left := ui.Line{}.Gap(1).Add(themes.Accent, "kdrill")
 	// The health is most important: a long name is cut for it, and the controller is left out.
-	room := m.width - left.Width() - behind.Width() - right.Width() - leastHealth - 2
+	room := m.width - left.Width() - behind.Width() - right.Width() - attention.Width() - leastHealth - 2
 	left = append(left.Add(m.nameRole(), ui.Cut("  "+m.cfg.Cluster, max(room, 10), true)), behind...)
 	if s := m.data.Snapshot; s != nil && s.Problem == "" && !s.Bare && m.width >= 76 {
 		role := themes.Text
@@ -118,11 +118,12 @@ func (m *Model) header() string {
 			role = themes.Bad
 		}
 		controller := ui.Line{}.Dim("   controller ").Add(role, s.ControllerName())
-		if left.Width()+leastHealth+controller.Width()+right.Width()+2 <= m.width {
+		if left.Width()+attention.Width()+leastHealth+controller.Width()+right.Width()+2 <= m.width {
 			right = append(controller, right...)
 		}
 	}
-	right = append(m.health(m.width-left.Width()-right.Width()-2), right...)
+	right = append(attention, right...)
+	right = append(m.health(m.width-left.Width()-right.Width()-2, len(attention) > 0), right...)
 	if s := m.data.Status; s != nil && s.Engine != "" { // a removed cluster has none
 		engine := "  " + s.Engine + "  " + string(s.Timing) + " timing"
 		if left.Width()+ui.Width(engine)+right.Width()+2 <= m.width {
@@ -144,8 +145,8 @@ func (m *Model) nameRole() themes.Role {
 	return themes.Strong
 }
 
-// health describes the health of the cluster in at most width cells.
-func (m *Model) health(width int) ui.Line {
+// health describes the health of the cluster in at most width cells. Next to findings, it says what is healthy.
+func (m *Model) health(width int, findings bool) ui.Line {
 	s := m.data.Snapshot
 	switch {
 	case s == nil:
@@ -157,6 +158,9 @@ func (m *Model) health(width int) ui.Line {
 	text := string(h.Level)
 	if h.Why != "" {
 		text += ": " + h.Why
+	}
+	if long := "brokers " + text; findings && h.Level == admin.Healthy && len(long) <= width {
+		text = long
 	}
 	text = ui.Cut(text, max(min(width, m.width/2), leastHealth), true)
 	switch h.Level {

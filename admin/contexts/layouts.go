@@ -18,16 +18,17 @@ type Layout struct {
 	Filter  string   `json:"filter,omitempty"`  // of records, as the user typed it
 	Columns []string `json:"columns,omitempty"` // jq expressions for parts of the records
 	Sort    []string `json:"sort,omitempty"`    // the order of each table on the screen, empty for its original order
+	Muted   []string `json:"muted,omitempty"`   // the keys of findings; see [Layouts.Muted]
 }
 
 // Equal reports whether two layouts are the same.
 func (l Layout) Equal(other Layout) bool {
-	return l.Filter == other.Filter && slices.Equal(l.Columns, other.Columns) && slices.Equal(l.Sort, other.Sort)
+	return l.Filter == other.Filter && slices.Equal(l.Columns, other.Columns) && slices.Equal(l.Sort, other.Sort) && slices.Equal(l.Muted, other.Muted)
 }
 
 // empty reports whether the screen looks as if the user had changed nothing.
 func (l Layout) empty() bool {
-	return l.Filter == "" && len(l.Columns) == 0 && !slices.ContainsFunc(l.Sort, func(order string) bool { return order != "" })
+	return l.Filter == "" && len(l.Columns) == 0 && len(l.Muted) == 0 && !slices.ContainsFunc(l.Sort, func(order string) bool { return order != "" })
 }
 
 // Place identifies the screen of a layout.
@@ -119,6 +120,26 @@ func (l *Layouts) Set(p Place, layout Layout) {
 	l.all = put(l.all, placed{p, layout})
 	l.changed[p] = true
 }
+
+// Muted returns the keys of the findings that the user has muted for a cluster.
+func (l *Layouts) Muted(cluster string) []string { return l.Of(mutes(cluster)).Muted }
+
+// Mute mutes a finding of a cluster or unmutes it, and writes the file.
+func (l *Layouts) Mute(cluster, key string, muted bool) error {
+	if now, err := readLayouts(LayoutsPath(l.dir)); err == nil { // another console may have muted other findings
+		if i := slices.IndexFunc(now, func(one placed) bool { return one.Place == mutes(cluster) }); i >= 0 {
+			l.Set(mutes(cluster), now[i].Layout)
+		}
+	}
+	keys := slices.DeleteFunc(slices.Clone(l.Muted(cluster)), func(other string) bool { return other == key })
+	if muted {
+		keys = append(keys, key)
+	}
+	l.Set(mutes(cluster), Layout{Muted: keys})
+	return l.Save()
+}
+
+func mutes(cluster string) Place { return Place{Cluster: cluster, Screen: "findings"} }
 
 // put replaces a layout, and moves it to the end.
 func put(all []placed, one placed) []placed {

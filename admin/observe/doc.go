@@ -7,5 +7,9 @@
 // A refresh costs a few requests per broker, however many topics there are. While ZooKeeper reports every change, the
 // full list of topics is requested rarely, and snapshots share unchanged parts.
 //
+// For findings, the world also remembers a summary of the past: how groups commit and rebalance, when records arrived,
+// and which transactions stay open. [Observer.Judge] and [Examine] read the additional data, continue from a recording,
+// and let package findings draw the conclusions.
+//
 // One goroutine owns the world. Anything that waits for a broker or a coordinator runs beside it and posts its answer.
 package observe

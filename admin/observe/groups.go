@@ -33,16 +33,19 @@ func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
 			}
 		}
 	}
-	return slices.SortedFunc(maps.Values(rows), func(a, b admin.GroupLag) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-	})
+	return slices.SortedFunc(maps.Values(rows), byPartition)
 }
 
 // knownGroup is the last known state of a group.
 type knownGroup struct {
 	admin.Group
 	missing time.Time // when its coordinator stopped listing it
-	lows    map[admin.TopicPartition]*lows
+	lows    []*lows   // of each partition
+	groupPast
+	intact *knownGroup // the last complete reading, if this one has failed
+
+	shown   admin.Group // in the last snapshot
+	shownAt time.Time
 }
 
 // groupGrace is how long a group may be missing from all coordinators, because it may be moving to another one.
@@ -58,14 +61,21 @@ func (w *world) applyGroups(coordinator int32, groups []admin.Group, complete bo
 	for _, g := range groups {
 		listed[g.ID] = true
 		g.At = at
-		known := &knownGroup{Group: g, lows: map[admin.TopicPartition]*lows{}}
-		if before, ok := w.groups[g.ID]; ok {
-			known.lows = before.lows
+		known, before := &knownGroup{Group: g}, w.groups[g.ID]
+		if before != nil && before.Error != "" && before.intact != nil {
+			before = before.intact
 		}
-		known.since(w.groups[g.ID])
-		known.Group = w.lag(known.Group)
-		known.compare()
 		w.groups[g.ID] = known
+		known.since(before)
+		w.addLag(&known.Group)
+		if g.Error != "" && len(g.Partitions) == 0 { // a coordinator that is loading must not erase the history
+			known.intact = before
+			continue
+		}
+		known.noteMembers(before)
+		w.measure(known)
+		known.noteDelay()
+		w.resumeGroup(known)
 	}
 	if !complete {
 		return
@@ -82,73 +92,143 @@ func (w *world) applyGroups(coordinator int32, groups []admin.Group, complete bo
 	}
 }
 
-// since records when the group reached its current offsets.
+// since records when the group reached its current offsets, and keeps the measurements of each partition.
 func (g *knownGroup) since(before *knownGroup) {
-	earlier := map[admin.TopicPartition]admin.GroupLag{}
+	g.lows = make([]*lows, len(g.Partitions))
+	var earlier []admin.GroupLag
 	if before != nil {
-		for _, row := range before.Partitions {
-			earlier[admin.TopicPartition{Topic: row.Topic, Partition: row.Partition}] = row
-		}
+		earlier = before.Partitions
 	}
+	at := 0
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
-		row.Since = g.At
-		if was, ok := earlier[admin.TopicPartition{Topic: row.Topic, Partition: row.Partition}]; ok && was.Committed == row.Committed {
-			row.Since = was.Since
+		for at < len(earlier) && byPartition(earlier[at], *row) < 0 {
+			at++
+		}
+		row.Since, row.Missed = g.At, -1
+		if at == len(earlier) || earlier[at].At() != row.At() {
+			g.lows[i] = &lows{}
+			continue
+		}
+		g.lows[i] = before.lows[at]
+		if earlier[at].Committed == row.Committed {
+			row.Since = earlier[at].Since
 		}
 	}
 }
 
-// compare adds the trends of the lags.
-func (g *knownGroup) compare() {
-	kept := map[admin.TopicPartition]*lows{}
+func byPartition(a, b admin.GroupLag) int {
+	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+}
+
+// measure adds the latest reading of a group to the measurements of its partitions.
+func (w *world) measure(g *knownGroup) {
 	for i := range g.Partitions {
-		row := &g.Partitions[i]
-		at := admin.TopicPartition{Topic: row.Topic, Partition: row.Partition}
-		l := g.lows[at]
-		if l == nil {
-			l = &lows{}
+		row, l := &g.Partitions[i], g.lows[i]
+		p := w.partition(row.At())
+		if p == nil {
+			continue
 		}
-		kept[at] = l
-		l.note(g.At, row.Lag, row.Committed)
-		row.Trend, row.PerSecond = l.trend(g.At), l.pace.perSecond(g.At)
+		unread := row.Lag
+		switch {
+		case row.Next.State == admin.NextNone:
+			unread = 0
+		case row.Lag >= 0 && g.Type != admin.Share: // deleted records must not look like progress
+			unread = max(row.Lag, row.End-row.Committed)
+		}
+		l.loss.note(g.At, row.Committed, p.Start, row.Next.State == admin.NextNone)
+		l.waits.note(g.At, row.Committed, w.condition(g, row, p, unread), g.At.Sub(g.joinedAt) < admin.TrendOver)
+		l.note(g.At, unread, row.Committed)
 	}
-	g.lows = kept
+	g.trends()
+}
+
+// condition returns whether a member could commit in a partition now.
+func (w *world) condition(g *knownGroup, row *admin.GroupLag, p *admin.Partition, unread int64) condition {
+	switch leader := w.brokers[p.Leader]; {
+	case unread == 0, row.Next.State == admin.NextBlocked, row.Committed < 0 && p.End <= p.Start:
+		return nothingToRead
+	case leader == nil || leader.Error != "":
+		return nothingToRead // the partition is unavailable, which is not the group's fault
+	case unread < 0 && row.Committed >= 0, len(g.Members) == 0, row.Member == "" && g.State == "Stable":
+		return noReader
+	}
+	return readable
+}
+
+// trends copies the results of the measurements into the group.
+func (g *knownGroup) trends() {
+	for i := range g.Partitions {
+		row, l := &g.Partitions[i], g.lows[i]
+		row.Trend, row.PerSecond = l.trend(g.At), l.perSecond(g.At)
+		row.Trend.Held, row.Trend.Longest, row.Trend.Span = l.waits.held, l.waits.longest, l.waits.span
+		row.Trend.Blocked = row.Next.State == admin.NextBlocked
+		row.Passed, row.PassedAt = l.loss.passed, l.loss.at
+	}
 	g.Sum()
 }
 
-// lag adds the ends of the partitions and the number of unread records. Without a committed offset that number depends
-// on the consumer, so it stays unknown. Share groups report their own.
+// partition returns a partition for reading, or nil.
+func (w *world) partition(at admin.TopicPartition) *admin.Partition {
+	if t, ok := w.topics[at.Topic]; ok && at.Partition >= 0 && int(at.Partition) < len(t.Partitions) {
+		return &t.Partitions[at.Partition]
+	}
+	return nil
+}
+
+// lag returns a copy of a group with the current ends of its partitions.
 func (w *world) lag(g admin.Group) admin.Group {
 	g.Partitions = slices.Clone(g.Partitions)
+	w.addLag(&g)
+	return g
+}
+
+// addLag adds the ends of the partitions and the number of unread records. Without a committed offset that number depends
+// on the consumer, so it stays unknown. Share groups report their own.
+func (w *world) addLag(g *admin.Group) {
+	g.Trend.Missed = 0
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
-		at := admin.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+		at := row.At()
 		t, ok := w.topics[row.Topic]
 		row.Gone = !ok && !slices.Contains(w.hidden, admin.HiddenTopics)
-		if !ok || int(row.Partition) >= len(t.Partitions) {
+		row.BehindMS, row.DeletedAt = -1, time.Time{}
+		if !ok || row.Partition < 0 || int(row.Partition) >= len(t.Partitions) {
 			continue
 		}
-		p := t.Partitions[row.Partition]
+		p := &t.Partitions[row.Partition]
 		row.End, row.InFlight = p.End, nil
 		if held, ok := w.inFlight[shared{g.ID, at}]; ok {
-			row.InFlight = &held
+			row.InFlight = new(held)
 		}
-		if g.Type == admin.Share {
-			continue
+		if g.Type != admin.Share {
+			row.Lag = w.unreadIn(row, p, g.At)
 		}
-		row.Lag = -1
-		if row.Committed < 0 || row.End < 0 || w.endIsOld(at, g.At) {
-			continue
-		}
-		// Deleted records do not count as unread.
-		row.Lag = max(0, row.End-max(row.Committed, p.Start))
-		if row.Committed > row.End && w.readSince(at, row.Since) {
-			row.Lag = row.End - row.Committed
-		}
+		w.addTimes(g.ID, row, t, p, g.At)
+		g.Trend.Missed += row.Trend.Missed
 	}
-	g.Lag, _ = admin.LagOf(g.Partitions)
-	return g
+	g.SumLag()
+}
+
+// unreadIn returns the lag of a group that was read at a time. Deleted records do not count as unread.
+func (w *world) unreadIn(row *admin.GroupLag, p *admin.Partition, read time.Time) int64 {
+	switch {
+	case row.Committed < 0 || row.End < 0 || w.endIsOld(row.At(), read):
+		return -1
+	case row.Committed > row.End && w.readSince(row.At(), row.Since):
+		return row.End - row.Committed
+	}
+	return max(0, row.End-max(row.Committed, p.Start))
+}
+
+// shown returns a group for a snapshot. Groups that are read rarely change little in between, and share their partitions
+// with the snapshot before.
+func (w *world) shown(g *knownGroup, at time.Time) admin.Group {
+	const endsFollow = time.Second
+	if w.groupsEvery == 0 || g.shownAt.Sub(g.At) < endsFollow || at.Sub(g.shownAt) > w.groupsEvery {
+		g.shown, g.shownAt = w.lag(g.Group), at
+	}
+	return g.shown
 }
 
 // endIsOld reports whether the end of a partition was read long before the offsets of a group, because another screen was

@@ -16,6 +16,11 @@ type lows struct {
 
 	before  low       // lowest lag before a pause in the measurements, because other screens were open
 	resumed time.Time // end of that pause
+
+	recorded admin.Trend // applies until the own measurements have a trend
+	rate     float64     // recorded, too
+	waits    waits
+	loss     loss
 }
 
 // longestPause is the longest pause after which the trend still uses the measurements before it.
@@ -36,7 +41,7 @@ func (l *lows) note(at time.Time, lag, committed int64) {
 	}
 	switch pause := at.Sub(l.spans[0].at); {
 	case pause > longestPause:
-		*l = lows{}
+		*l = lows{waits: l.waits, loss: l.loss}
 	case pause > 2*quarter:
 		l.before, l.resumed = least(l.spans[:2]), at
 		if l.spans[0].lag == 0 { // it is unknown since when there are unread records
@@ -67,12 +72,50 @@ func (l *lows) trend(now time.Time) (t admin.Trend) {
 		before = l.before
 	}
 	if l.begun.IsZero() || before.at.IsZero() || now.Sub(l.begun) < admin.TrendOver {
+		if t = l.recorded; t.Over > 0 {
+			t.Still = now.Sub(l.moved)
+		}
 		return t
 	}
 	elapsed := max(quarter, recent.at.Sub(before.at)).Seconds()
 	t.Least, t.Still = recent.lag, now.Sub(l.moved)
 	t.Over, t.Change = min(now.Sub(l.begun), 4*quarter), float64(recent.lag-before.lag)/elapsed
 	return t
+}
+
+// resume continues the measurements of another observer, which read a partition at a time. The latest measurement of
+// this one was at now.
+func (l *lows) resume(was *admin.GroupLag, at, now time.Time) {
+	l.waits.longest, l.waits.confirmed = max(l.waits.longest, was.Trend.Longest), now
+	l.waits.span = max(l.waits.span, was.Trend.Span)
+	if was.Passed > l.loss.passed {
+		l.loss.passed, l.loss.at = was.Passed, was.PassedAt
+	}
+	if now.Sub(at) > recordedLately {
+		return
+	}
+	l.recorded, l.rate = was.Trend, was.PerSecond
+	if was.Committed == l.last && was.Lag > 0 && was.Next.State != admin.NextNone && l.spans[0].lag > 0 {
+		if moved := at.Add(-was.Trend.Still); moved.Before(l.moved) {
+			l.moved = moved
+		}
+		if was.Trend.Held > 0 {
+			l.waits.held = max(l.waits.held, was.Trend.Held+now.Sub(at))
+		}
+	}
+}
+
+// perSecond returns the speed of the group, -1 if it is unknown.
+func (l *lows) perSecond(now time.Time) float64 {
+	speed := l.pace.perSecond(now)
+	switch {
+	case speed >= 0:
+	case l.waits.held >= admin.TrendOver && l.waits.held >= 2*l.waits.longest:
+		return 0
+	case l.recorded.Over > 0 && now.Sub(l.begun) < admin.TrendOver:
+		return l.rate
+	}
+	return speed
 }
 
 // least returns the lowest of several spans, and the later one of two equal ones.

@@ -26,6 +26,8 @@ type Observer struct {
 	interest admin.Interest
 	interval time.Duration
 
+	recorded func() *admin.Snapshot // see [Observer.Judge]; nil if it does not judge
+
 	companion *atomic.Int64
 	demanded  atomic.Bool // the next refresh reads all topics
 }
@@ -122,6 +124,13 @@ func (o *Observer) Run(ctx context.Context) error {
 		znodes = run.watcher.Updates()
 		run.tasks.Go(func() { _ = run.watcher.Run(ctx) })
 	}
+	if o.recorded != nil {
+		run.world.observed = time.Now()
+		run.start(ctx, askRecording, func(_ context.Context, post func(func(*world))) {
+			s := o.recorded()
+			post(func(w *world) { w.recorded = s })
+		})
+	}
 	return run.loop(ctx, znodes)
 }
 
@@ -141,6 +150,8 @@ type observation struct {
 	turn  turn                 // the next topics whose offsets are read
 
 	topics rare // schedule for reading all topics
+
+	judging time.Duration // time that the last judgement took
 
 	last      *admin.Snapshot
 	pending   []admin.Event
@@ -222,12 +233,14 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) erro
 
 func (o *observation) publish() {
 	now := time.Now()
+	o.world.resume(now)
 	s := o.world.snapshot(now)
 	if !o.world.known() {
 		return
 	}
+	o.judge(s)
 	news := admin.Diff(o.last, s)
-	if slices.ContainsFunc(news, func(e admin.Event) bool { return e.Kind != admin.KindGroup }) {
+	if slices.ContainsFunc(news, func(e admin.Event) bool { return e.Kind != admin.KindGroup && e.Kind != admin.KindFinding }) {
 		o.topics.soon() // more changes may follow
 		if !o.world.announced() && now.Sub(o.topics.asked) > o.every() {
 			o.poke()

@@ -177,3 +177,13 @@ func (w *world) logDirsEvery() time.Duration {
 	const perSecond = 500
 	return max(logDirsEvery, time.Duration(w.sum.Partitions/perSecond)*time.Second)
 }
+
+// with returns the list with another partition.
+func (a asked) with(p admin.TopicPartition) asked {
+	i := slices.IndexFunc(a, func(t askedTopic) bool { return t.topic == p.Topic })
+	if i < 0 {
+		return append(a, askedTopic{p.Topic, []int32{p.Partition}})
+	}
+	a[i].partitions = append(a[i].partitions, p.Partition)
+	return a
+}

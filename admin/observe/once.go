@@ -16,6 +16,11 @@ import (
 // Once reads the cluster once, or only the topics in [admin.Interest.Only]. If a broker does not
 // answer, Once waits for it until the deadline, and the snapshot has the reason.
 func Once(ctx context.Context, c *kclient.Client, interest admin.Interest) (*admin.Snapshot, error) {
+	return once(ctx, c, interest, nil)
+}
+
+// once is [Once]. It calls more, unless that is nil, before it creates the snapshot.
+func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more func(*look)) (*admin.Snapshot, error) {
 	resp, err := metadataOf(ctx, c, interest.Only)
 	if err != nil {
 		return nil, err
@@ -54,6 +59,9 @@ func Once(ctx context.Context, c *kclient.Client, interest admin.Interest) (*adm
 	look.rounds(ctx, c, func(r *round) {
 		r.offsets = wanted.of(r.broker).all()
 		r.starts, r.since, r.logDirs = r.offsets, interest.Since, interest.LogDirs && interest.Only == nil
+		if more != nil && interest.AllOffsets {
+			r.stable = r.offsets
+		}
 		if interest.LogDirs && interest.Only != nil {
 			r.sizes = r.offsets
 		}
@@ -64,6 +72,9 @@ func Once(ctx context.Context, c *kclient.Client, interest admin.Interest) (*adm
 		readMoves(ctx, c, look.post)
 	}
 	readEligible(ctx, c, look.world.weak(), look.post)
+	if more != nil {
+		more(look)
+	}
 	s := look.world.snapshot(time.Now())
 	s.EndsAt, s.OtherGroups = look.world.endsAt, look.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...), ctx.Err()

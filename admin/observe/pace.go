@@ -10,13 +10,15 @@ import (
 // so only the distance between commits reveals its speed.
 type pace struct {
 	offset  int64
-	changes []commit // observed commits, oldest first
-	still   bool     // no record was unread in the last two measurements
+	read    time.Time // of the last measurement
+	changes []commit  // observed commits, oldest first
+	still   bool      // no record was unread in the last two measurements
 }
 
 type commit struct {
 	at     time.Time
 	offset int64
+	slack  time.Duration // since the measurement before: the commit may have happened that much earlier
 }
 
 // over is the period that a pace covers.
@@ -29,12 +31,12 @@ func (p *pace) note(at time.Time, lag, committed int64, first bool) {
 	case first || committed < p.offset: // the offset was reset to an earlier one
 		p.changes = nil
 	case committed > p.offset:
-		p.changes = append(p.changes, commit{at, committed})
-		for len(p.changes) > 2 && at.Sub(p.changes[0].at) > over {
+		p.changes = append(p.changes, commit{at, committed, at.Sub(p.read)})
+		for len(p.changes) > 2 && at.Sub(p.changes[0].at) > over && 5*p.changes[1].slack <= max(at.Sub(p.changes[1].at), over/2) {
 			p.changes = p.changes[1:]
 		}
 	}
-	p.offset = committed
+	p.offset, p.read = committed, at
 }
 
 // perSecond returns the speed, or -1 before two commits were observed, unless no record is unread. It decreases when a
@@ -49,6 +51,9 @@ func (p *pace) perSecond(now time.Time) float64 {
 	}
 	first, last := p.changes[0], p.changes[n-1]
 	elapsed := last.at.Sub(first.at)
+	if elapsed < first.slack && first.slack > 2*time.Second { // the speed could be several times too high
+		return -1
+	}
 	usual, idle := elapsed/time.Duration(n-1), now.Sub(last.at)
 	if idle > max(2*usual, admin.TrendOver) {
 		return 0

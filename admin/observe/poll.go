@@ -14,15 +14,21 @@ import (
 
 // The names of the queries in observation.busy and due.
 const (
-	askMetadata = "metadata"
-	askMode     = "mode"
-	askMinISR   = "min-isr"
-	askConfigs  = "configs"
-	askRights   = "rights"
-	askWhy      = "why"
-	askStarts   = "starts/"
-	askLogDirs  = "log-dirs/"
-	askSizes    = "sizes/"
+	askMetadata  = "metadata"
+	askMode      = "mode"
+	askMinISR    = "min-isr"
+	askConfigs   = "configs"
+	askRights    = "rights"
+	askWhy       = "why"
+	askStarts    = "starts/"
+	askLogDirs   = "log-dirs/"
+	askSizes     = "sizes/"
+	askStable    = "stable/"
+	askGroups    = "groups"
+	askAll       = "all"
+	askProbes    = "probes"
+	askRetention = "retention"
+	askRecording = "recording"
 )
 
 // The intervals for data that changes slowly.
@@ -89,17 +95,22 @@ func (o *observation) poll(ctx context.Context) {
 		kinds.Configs = configs // the topic does not matter
 	}
 	if !reflect.DeepEqual(kinds, o.asked) { // errors of data that is no longer requested are dropped
+		if kinds.Groups && !o.asked.Groups {
+			delete(o.due, askGroups)
+		}
 		o.asked = kinds
 		o.world.forgetUnread()
 	}
 	if interest.Sessions && o.world.mode != admin.ModeKRaft {
 		o.sessions(ctx, now)
 	}
+	interest = o.paced(interest, now)
 	wanted := o.world.offsetsWanted(interest, &o.turn)
 	for id := range o.world.brokers {
 		o.round(ctx, id, interest, wanted.of(id), now)
 	}
 	o.askConfigs(ctx, interest, now)
+	o.askEvidence(ctx, now)
 	if urls := o.world.metricsURLs(interest.Group, o.cfg.Metrics); len(urls) == 0 {
 		o.world.inFlight = nil // it would be outdated when it is shown again
 	} else if o.isDue(askInFlight, inFlightEvery, now) {
@@ -194,6 +205,7 @@ func (o *observation) metadata(ctx context.Context, now time.Time) {
 	}
 	if o.demanded.Swap(false) {
 		o.topics = rare{}
+		delete(o.due, askGroups)
 	}
 	var some []string
 	if !o.topics.due(now, o.every(), o.rest()) {
@@ -267,6 +279,11 @@ func (o *observation) round(ctx context.Context, id int32, interest admin.Intere
 	r := round{broker: id, addr: addr, groups: interest.Groups, group: interest.Group, offsets: wanted.all(), starts: wanted.starts}
 	if len(wanted.always) > 0 && o.isDue(askStarts+key, o.world.startsEvery(wanted.always), now) {
 		r.starts = slices.Concat(wanted.always, wanted.starts)
+	}
+	if o.recorded != nil {
+		if r.stable = wanted.starts; len(wanted.always) > 0 && interest.AllOffsets && o.isDue(askStable+key, stableEvery, now) {
+			r.stable = slices.Concat(wanted.always, wanted.starts)
+		}
 	}
 	if interest.LogDirs {
 		every := o.world.logDirsEvery()

@@ -20,6 +20,7 @@ type round struct {
 	addr    string
 	offsets asked     // partitions led by the broker whose end offsets are needed
 	starts  asked     // partitions of offsets whose log start offsets are needed too
+	stable  asked     // partitions of offsets whose last stable offsets are needed too
 	since   time.Time // if not zero, also read the first offsets at this time
 	logDirs bool      // read the sizes of all its partitions
 	sizes   asked     // read the sizes of these partitions only
@@ -59,6 +60,7 @@ func (r round) steps() (steps []step) {
 	}
 	offsets(r.offsets, latest)
 	offsets(r.starts, earliest)
+	offsets(r.stable, lastStable)
 	if !r.since.IsZero() {
 		offsets(r.offsets, r.since.UnixMilli())
 	}
@@ -106,18 +108,24 @@ func (r round) ping(ctx context.Context, c *kclient.Client) (func(*world), error
 const (
 	latest   = -1
 	earliest = -2
+
+	lastStable = -100 // latest, for readers of committed records; never sent
 )
 
 func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted asked, which int64) (func(*world), error) {
 	req := kmsg.NewPtrListOffsetsRequest()
 	req.ReplicaID = -1
+	timestamp := which
+	if which == lastStable {
+		timestamp, req.IsolationLevel = latest, 1
+	}
 	req.Topics = make([]kmsg.ListOffsetsRequestTopic, 0, len(wanted))
 	for _, one := range wanted {
 		t := kmsg.NewListOffsetsRequestTopic()
 		t.Topic, t.Partitions = one.topic, make([]kmsg.ListOffsetsRequestTopicPartition, 0, len(one.partitions))
 		for _, id := range one.partitions {
 			q := kmsg.NewListOffsetsRequestTopicPartition()
-			q.Partition, q.CurrentLeaderEpoch, q.Timestamp, q.MaxNumOffsets = id, -1, which, 1
+			q.Partition, q.CurrentLeaderEpoch, q.Timestamp, q.MaxNumOffsets = id, -1, timestamp, 1
 			t.Partitions = append(t.Partitions, q)
 		}
 		req.Topics = append(req.Topics, t)
@@ -138,6 +146,8 @@ func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted asked, 
 				case q.ErrorCode != 0:
 				case which >= 0:
 					w.since[admin.TopicPartition{Topic: t.Topic, Partition: q.Partition}] = offset
+				case offset >= 0 && which == lastStable:
+					w.applyStable(admin.TopicPartition{Topic: t.Topic, Partition: q.Partition}, offset, at)
 				case offset >= 0:
 					w.applyOffset(t.Topic, q.Partition, which, offset, at)
 				}
@@ -171,6 +181,7 @@ func (w *world) applyOffset(topic string, partition int32, which, offset int64, 
 		return
 	}
 	elapsed := w.reread(topic, int(partition), at)
+	w.noteEnd(t, known, offset, at, elapsed)
 	if known.End == offset && known.PerSecond == 0 {
 		return // most of thousands do not change
 	}
@@ -203,10 +214,27 @@ func (r round) askLogDirs(ctx context.Context, c *kclient.Client) (func(*world),
 	return func(w *world) {
 		b := w.broker(r.broker)
 		b.LogBytes, b.LogBytesAt = w.applySizes(r.broker, resp.(*kmsg.DescribeLogDirsResponse)), at
+		b.Volume = fullest(resp.(*kmsg.DescribeLogDirsResponse))
 		if failed != nil {
 			b.LogBytes = -1
 		}
 	}, failed
+}
+
+// fullest returns the file system with the least share of free space. Brokers report it since Kafka 3.3.
+func fullest(resp *kmsg.DescribeLogDirsResponse) (v admin.Volume) {
+	for _, d := range resp.Dirs {
+		if d.ErrorCode != 0 || d.TotalBytes <= 0 || d.UsableBytes < 0 || v.Total > 0 && float64(d.UsableBytes)/float64(d.TotalBytes) >= float64(v.Usable)/float64(v.Total) {
+			continue
+		}
+		v = admin.Volume{Total: d.TotalBytes, Usable: d.UsableBytes >> 20 << 20} // rounded, so that a recording does not store every change
+		for _, t := range d.Topics {
+			for _, p := range t.Partitions {
+				v.Logs += p.Size
+			}
+		}
+	}
+	return v
 }
 
 // askSizes reads the sizes of some partitions.

@@ -1,7 +1,6 @@
 package observe
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -37,26 +36,28 @@ type world struct {
 	groups          map[string]*knownGroup
 	groupsAt        time.Time
 	otherGroups     map[string]string // see [admin.Snapshot.OtherGroups]; nil unless this is a single reading
+	groupsEvery     time.Duration     // see [admin.Snapshot.GroupsEvery]
 	inFlight        inFlight
-	coordinators    []admin.Coordinator
-	observers       []admin.Coordinator // KRaft only
-	plaintext       bool                // no part of this cluster is known to be secured
-	problem         string
-	explained       string                         // the reason of problem, if it was determined
-	bare            bool                           // no broker was given: only ZooKeeper is queried
-	quorumHidden    bool                           // this user may not see the KRaft quorum, or its brokers cannot report it
-	claimed         int32                          // the controller according to brokers' metadata; in KRaft mode an arbitrary broker
-	since           map[admin.TopicPartition]int64 // offsets at a given time, -1 for the end
-	features        []admin.Feature
-	wasWeak         bool                // a partition was below min.insync.replicas
-	glimpses        map[int32]time.Time // when brokers joined or left, unconfirmed
-	decided         map[int32]time.Time // the same times according to the KRaft controllers
-	quorumAt        time.Time           // of the last answer about the quorum that was not outdated
-	quorumAsked     bool                // the quorum was queried, successfully or not
-	strict          bool                // see [admin.Snapshot.Strict]
-	clamps          bool                // a broker reported that it is not strict
-	hidden          []string            // data that the user may see only partly
-	unread          map[string]string   // data that could not be read, with the reason
+	past
+	coordinators []admin.Coordinator
+	observers    []admin.Coordinator // KRaft only
+	plaintext    bool                // no part of this cluster is known to be secured
+	problem      string
+	explained    string                         // the reason of problem, if it was determined
+	bare         bool                           // no broker was given: only ZooKeeper is queried
+	quorumHidden bool                           // this user may not see the KRaft quorum, or its brokers cannot report it
+	claimed      int32                          // the controller according to brokers' metadata; in KRaft mode an arbitrary broker
+	since        map[admin.TopicPartition]int64 // offsets at a given time, -1 for the end
+	features     []admin.Feature
+	wasWeak      bool                // a partition was below min.insync.replicas
+	glimpses     map[int32]time.Time // when brokers joined or left, unconfirmed
+	decided      map[int32]time.Time // the same times according to the KRaft controllers
+	quorumAt     time.Time           // of the last answer about the quorum that was not outdated
+	quorumAsked  bool                // the quorum was queried, successfully or not
+	strict       bool                // see [admin.Snapshot.Strict]
+	clamps       bool                // a broker reported that it is not strict
+	hidden       []string            // data that the user may see only partly
+	unread       map[string]string   // data that could not be read, with the reason
 
 	zookeeper zookeeper
 	unwatched bool // the metadata has partitions whose znodes were not read: there may be more than are watched
@@ -112,6 +113,7 @@ func newWorld(cfg kclient.Config) *world {
 		controller: -1, controllerEpoch: -1, claimed: -1, unread: map[string]string{}, glimpses: map[int32]time.Time{}, decided: map[int32]time.Time{}, since: map[admin.TopicPartition]int64{},
 		sum: admin.SumOf(nil), brokers: map[int32]*admin.Broker{}, topics: map[string]*admin.Topic{}, endsAt: map[string][]time.Time{}, groups: map[string]*knownGroup{},
 	}
+	w.past = newPast()
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {
 		w.mode = admin.ModeZooKeeper
@@ -156,16 +158,18 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 		Unread:       maps.Clone(w.unread),
 		Hidden:       w.hidden,
 		Since:        maps.Clone(w.since),
+		GroupsEvery:  w.groupsEvery,
+		Observed:     w.observed,
+		Open:         w.openTransactions(),
 	}
 	s.Sum, s.Unasked, s.Strict = w.sum, w.mode == admin.ModeKRaft && !w.quorumAsked, w.strict
 	w.remember(s)
 	for _, id := range slices.Sorted(maps.Keys(w.brokers)) {
 		s.Brokers = append(s.Brokers, *w.brokers[id])
 	}
-	for _, g := range w.groups {
-		s.Groups = append(s.Groups, w.lag(g.Group))
+	for _, id := range slices.Sorted(maps.Keys(w.groups)) {
+		s.Groups = append(s.Groups, w.shown(w.groups[id], at))
 	}
-	slices.SortFunc(s.Groups, func(a, b admin.Group) int { return cmp.Compare(a.ID, b.ID) })
 	return s
 }
 

@@ -30,6 +30,7 @@ func (w *world) topic(name string) *admin.Topic {
 func (w *world) forgetTopic(name string) {
 	delete(w.topics, name)
 	delete(w.endsAt, name)
+	w.forgetPast(name)
 	w.listed = nil
 }
 

@@ -308,10 +308,12 @@ func inPart(resp kmsg.Response) string {
 	return " (" + human.And(done) + " reset)"
 }
 
+var errJoined = errors.New("a member has joined the group: stop all members first")
+
 // joined replaces the protocol error for a member that joined while the offsets were being set.
 func joined(err error) error {
 	if errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.IllegalGeneration) || errors.Is(err, kerr.RebalanceInProgress) || errors.Is(err, kerr.StaleMemberEpoch) || errors.Is(err, kerr.NonEmptyGroup) {
-		return errors.New("a member has joined the group: stop all members first")
+		return errJoined
 	}
 	return err
 }

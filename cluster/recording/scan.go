@@ -177,7 +177,17 @@ func readEvents(r *cluster.EventReader) (all []admin.Event, err error) {
 }
 
 // moment reads the moment with an index.
-func (f *file) moment(index int) (m Moment, err error) {
+func (f *file) moment(index int) (Moment, error) {
+	m, err := f.replay(index, func(block, *Moment) {})
+	if err != nil {
+		return m, err
+	}
+	return m.complete(), nil
+}
+
+// replay reads the moments from the last complete one up to an index, and calls each for them. The next moment overwrites
+// the one before.
+func (f *file) replay(index int, each func(block, *Moment)) (m Moment, err error) {
 	in, err := os.Open(f.path)
 	if err != nil {
 		return m, err
@@ -201,6 +211,7 @@ func (f *file) moment(index int) (m Moment, err error) {
 		if err != nil {
 			return m, fmt.Errorf("%s: %w", f.path, err)
 		}
+		each(b, &m)
 	}
-	return m.complete(), nil
+	return m, nil
 }

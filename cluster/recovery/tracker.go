@@ -71,7 +71,9 @@ func (t *Tracker) Run(ctx context.Context) {
 	observer := observe.New(cfg)
 	interest := admin.Interest{Groups: true, AllOffsets: true, LogDirs: true}
 	observer.SetInterest(interest)
-	t.memory = memory{log: t.log, writer: recording.NewWriter(filepath.Join(t.supervisor.Status().Directory, recording.Folder))}
+	dir := t.supervisor.Status().Directory
+	observer.Judge(func() *admin.Snapshot { return recording.Latest(dir) }) // continue after a supervisor that died
+	t.memory = memory{log: t.log, writer: recording.NewWriter(filepath.Join(dir, recording.Folder))}
 	defer t.memory.writer.Close()
 	ended := make(chan struct{})
 	go func() {

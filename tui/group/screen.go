@@ -2,8 +2,11 @@ package group
 
 import (
 	"cmp"
-	"fmt"
+	"math"
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
@@ -28,6 +31,10 @@ type Screen struct {
 	tables [tabs]ui.Table
 	group  *admin.Group // nil if it was not found
 	read   bool         // the groups have been read at least once
+
+	findings []*admin.Finding // of this group
+	chart    chart
+	next     next
 }
 
 // inFlight is an additional column for share groups.
@@ -37,31 +44,67 @@ var inFlight = ui.Column{Title: "in flight", Right: true, Min: 9, Priority: 1}
 func New(id string) *Screen {
 	s := &Screen{id: id}
 	s.tables[lagTab] = ui.NewTable(
-		ui.Column{Title: "partition", Min: 12, Fill: true},
-		ui.Column{Title: "committed", Right: true, Min: 9},
-		ui.Column{Title: "end", Right: true, Min: 9, Priority: 2},
-		ui.Column{Title: "lag", Right: true, Min: 8},
-		ui.Column{Title: "trend", Min: 8, Priority: 3},
-		ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 1},
-		ui.Column{Title: "member", Watch: true, Max: 40, Priority: 4},
+		ui.Column{Title: "partition", Min: 12, Fill: true, Whole: true},
+		ui.Column{Title: "committed", Right: true, Min: 9, Priority: 3},
+		ui.Column{Title: "end", Right: true, Min: 7, Priority: 7},
+		ui.Column{Title: "lag", Right: true, Min: 7},
+		ui.Column{Title: "behind", Right: true, Min: 6},
+		ui.Column{Title: "deleted in", Right: true, Priority: 2},
+		ui.Column{Title: "trend", Min: 20, Max: 20, Priority: 1},
+		ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 6},
+		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
 	)
 	s.tables[membersTab] = ui.NewTable(
 		ui.Column{Title: "member", Min: 12, Fill: true},
 		ui.Column{Title: "client", Max: 24, Priority: 2},
 		ui.Column{Title: "host", Max: 24, Priority: 3},
 		ui.Column{Title: "instance", Max: 24, Priority: 4},
-		ui.Column{Title: "reads", Min: 12, Watch: true},
+		ui.Column{Title: "reads", Min: 24, Max: 24, Watch: true},
 	)
 	return s
 }
 
 // Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(parts.Data)
-	if !ok || d.Snapshot == nil {
-		return nil
+	switch msg := msg.(type) {
+	case parts.Data:
+		if s.data = msg; msg.Snapshot != nil {
+			return s.onData(msg)
+		}
+	case parts.Lags:
+		if msg.Group == s.id {
+			s.chart.recorded, s.chart.until = msg.Points, time.Time{}
+			if n := len(msg.Points); n > 0 {
+				s.chart.until = msg.Points[n-1].At
+			}
+		}
+	case parts.Batch:
+		if msg.Name == s.tailName() {
+			return s.onBatch(msg)
+		}
 	}
-	s.data = d
+	return nil
+}
+
+// Enter implements parts.Visited. A group whose worst finding is about its members opens with them.
+func (s *Screen) Enter() []ui.Request {
+	if len(s.findings) > 0 {
+		if s.tab = lagTab; s.findings[0].Kind == admin.Restless {
+			s.tab = membersTab
+		}
+	}
+	return []ui.Request{s.readLags()}
+}
+
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request {
+	s.next = next{}
+	return []ui.Request{parts.Untail{Name: s.tailName()}}
+}
+
+func (s *Screen) onData(d parts.Data) []ui.Request {
+	shown, _ := d.Findings()
+	s.findings = slices.DeleteFunc(shown, func(f *admin.Finding) bool { return !f.Kind.OfGroup() || f.Subject != s.id })
 	s.read = s.read || !d.Snapshot.GroupsAt.IsZero()
 	g, ok := d.Snapshot.Group(s.id)
 	if !ok {
@@ -78,47 +121,79 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.tables[lagTab].SetRows(s.lagRows(g, d), d.Now, d.Page)
 	s.tables[membersTab].SetRows(memberRows(g, d), d.Now, d.Page)
-	return nil
+	return s.readNext(false)
 }
 
-func partition(p admin.GroupLag) string { return fmt.Sprintf("%s/%d", p.Topic, p.Partition) }
-
 func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
-	old := d.Stale(g.At) > 0
+	old := d.StaleGroup(g) > 0
 	rows := make([]ui.Row, 0, len(g.Partitions))
-	for i, p := range g.Partitions {
-		member := ui.Cell{Role: themes.Dim}
-		switch readers := g.Readers(p.Topic, p.Partition); len(readers) {
-		case 0:
+	names := memberNames(g)
+	for _, p := range g.WorstFirst() {
+		member := ui.Cell{Text: names[p.Member], Role: themes.Dim}
+		if g.Type == admin.Share {
+			if readers := len(g.Readers(p.Topic, p.Partition)); readers > 1 {
+				member.Text = human.Plural(readers, "member")
+			}
+		}
+		if member.Text == "" {
 			member = ui.Cell{Text: "none", Role: themes.Faint}
-		case 1:
-			member.Text = readers[0].Name()
-		default:
-			member.Text = human.Plural(len(readers), "member")
 		}
 		committed := ui.Cell{Text: human.Count(p.Committed), Order: float64(p.Committed)}
 		if p.Committed < 0 {
 			committed = ui.Cell{Text: "none", Role: themes.Faint, Order: -1}
 		}
-		rows = append(rows, ui.Row{ID: partition(p), Old: old, Cells: []ui.Cell{
-			{Text: partition(p), Role: themes.Strong, Order: float64(i)},
+		deleted := ui.Cell{Text: p.DeletedIn(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
+		if !p.DeletedAt.IsZero() {
+			if deleted.Order = p.DeletedAt.Sub(d.Now).Seconds(); deleted.Order < p.Delay().Seconds() {
+				deleted.Role = themes.Warn
+			}
+		}
+		name := p.At().String()
+		row := ui.Row{ID: name, Old: old, Cells: []ui.Cell{
+			{Text: name, Role: themes.Strong, Order: float64(position(g, p))},
 			committed,
 			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
 			{Text: p.Behind(), Order: float64(p.Lag)},
+			parts.Delay(p.Delay()),
+			deleted,
 			parts.Trend(p.Trend, p.Lag, p.PerSecond),
 			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
 			member,
-		}})
+		}}
 		if g.Type == admin.Share {
-			row := &rows[i]
 			row.Cells = append(row.Cells, ui.Cell{Text: human.Count(p.Held()), Order: float64(p.Held())})
 		}
+		rows = append(rows, row)
 	}
 	return rows
 }
 
+// position returns the index of a partition in the order of names.
+func position(g *admin.Group, p *admin.GroupLag) int {
+	i, _ := slices.BinarySearchFunc(g.Partitions, p, func(a admin.GroupLag, b *admin.GroupLag) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	return i
+}
+
+// memberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.
+func memberNames(g *admin.Group) map[string]string {
+	counts, names := map[string]int{}, map[string]string{}
+	for i := range g.Members {
+		counts[g.Members[i].Label()]++
+	}
+	for i := range g.Members {
+		m := &g.Members[i]
+		if names[m.ID] = m.Label(); counts[m.Label()] > 1 {
+			id := []rune(m.ID)
+			names[m.ID] += " ~" + string(id[max(0, len(id)-4):])
+		}
+	}
+	return names
+}
+
 func memberRows(g *admin.Group, d parts.Data) []ui.Row {
-	old := d.Stale(g.At) > 0
+	old := d.StaleGroup(g) > 0
 	rows := make([]ui.Row, 0, len(g.Members))
 	for _, m := range g.Members {
 		rows = append(rows, ui.Row{ID: m.ID, Old: old, Cells: []ui.Cell{
@@ -143,11 +218,67 @@ func members(g *admin.Group) string {
 func (s *Screen) View(f parts.Frame) string {
 	switch {
 	case s.group != nil:
-		return s.tables[s.tab].View(f.Area())
+		return s.draw(f)
 	case !s.read:
 		return ui.Note(f.Area(), themes.Dim, "Reading the group.")
 	}
 	return ui.Note(f.Area(), themes.Dim, "There is no group "+s.id+" now: it was deleted, or its last offsets expired.")
+}
+
+// draw shows the chart, the findings, and the table. Below it follows the next record, or the rebalances.
+func (s *Screen) draw(f parts.Frame) string {
+	p := &parts.Pane{Frame: f}
+	if f.Height >= 16 {
+		s.drawChart(p, min(f.Height/6, 8))
+		p.Gap()
+	}
+	for _, found := range s.findings[:min(len(s.findings), max(1, f.Height/8))] {
+		kind := parts.FindingKind(found)
+		line := ui.Line{}.Gap(ui.Indent).Add(kind.Role, ui.Fit(kind.Text, 10, false)).Text(found.Summary)
+		p.Lines(line.Dim("   since " + f.Local(found.Since).Format("15:04:05")))
+	}
+	if len(s.findings) > 0 && f.Height >= 20 {
+		p.Gap()
+	}
+	rows, _ := s.tables[s.tab].Counts()
+	var below []ui.Line
+	if s.tab == membersTab {
+		below = s.rebalances(max(p.Left()/2, p.Left()-max(rows, 1)-2))
+	} else if line := s.nextLine(); line != nil {
+		below = []ui.Line{line}
+	}
+	f.Height = max(p.Left()-len(below), 2)
+	if len(below) > 0 {
+		f.Height = min(f.Height, max(rows, 1)+2)
+	}
+	p.Draw(s.tables[s.tab].View(f.Area()))
+	p.Lines(below...)
+	return p.String()
+}
+
+// rebalances returns the latest rebalances in at most most lines, the newest first. Equal ones share a line.
+func (s *Screen) rebalances(most int) []ui.Line {
+	all := s.group.History.Rebalances
+	if len(all) == 0 || most < 2 {
+		return nil
+	}
+	var order []string
+	counts, last := map[string]int{}, map[string]time.Time{}
+	for _, r := range slices.Backward(all) {
+		what := r.String()
+		if counts[what]++; counts[what] == 1 {
+			order, last[what] = append(order, what), r.At
+		}
+	}
+	lines := []ui.Line{ui.Line{}.Gap(ui.Indent).Dim("Rebalances of the last " + human.Age(max(s.data.Now.Sub(all[0].At), time.Second)))}
+	for _, what := range order[:min(len(order), most-1)] {
+		line := ui.Line{}.Gap(ui.Indent).Dim(s.data.Local(last[what]).Format("15:04:05")).Gap(2).Text(what)
+		if n := counts[what]; n > 1 {
+			line = line.Add(themes.Warn, "  "+strconv.Itoa(n)+" times")
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
 // Title implements parts.Screen.
@@ -169,20 +300,36 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	if g.State == "Stable" {
 		role = themes.Text
 	}
-	if age := f.Stale(g.At); age > 0 {
-		right = right.Add(themes.Warn, human.Old(age)).Gap(3)
+	// The facts are in the order of their importance. Each has its place, and those without room are left out.
+	type fact struct {
+		place int
+		ui.Line
 	}
-	if g.Type != admin.Classic && f.Wide() {
-		right = right.Dim(g.Type + " group   ")
+	var facts []fact
+	if age := f.StaleGroup(g); age > 0 {
+		facts = append(facts, fact{0, ui.Styled(themes.Warn, human.Old(age))})
 	}
-	right = right.Add(role, g.State).Gap(3)
-	if epochs := g.Epochs(); epochs != "" && f.Wide() {
-		right = right.Dim(epochs).Gap(3)
+	facts = append(facts, fact{5, ui.Line{}.Dim("lag ").Text(human.Count(g.Lag))}, fact{2, ui.Styled(role, parts.State(g))})
+	if d := g.Delay(); d >= time.Second {
+		facts = append(facts, fact{6, ui.Plain(human.Age(d)).Dim(" behind")})
 	}
-	right = right.Text(members(g)).Gap(3)
-	right = right.Dim("lag ").Text(human.Count(g.Lag)).Gap(3).Text(human.Rate(g.PerSecond))
-	if f.Wide() {
-		right = right.Gap(3).Dim("coordinator ").Text(admin.NodeName(g.Coordinator))
+	facts = append(facts, fact{4, ui.Plain(members(g))}, fact{7, ui.Plain(human.Rate(g.PerSecond))})
+	if g.Type != admin.Classic {
+		facts = append(facts, fact{1, ui.Line{}.Dim(g.Type + " group")})
+	}
+	if epochs := g.Epochs(); epochs != "" {
+		facts = append(facts, fact{3, ui.Line{}.Dim(epochs)})
+	}
+	facts = append(facts, fact{8, ui.Line{}.Dim("coordinator ").Text(admin.NodeName(g.Coordinator))})
+	const gap = 3
+	room := f.Width - left.Width() - 1
+	facts = slices.DeleteFunc(facts, func(one fact) bool {
+		room -= one.Width() + gap
+		return room < 0
+	})
+	slices.SortFunc(facts, func(a, b fact) int { return a.place - b.place })
+	for i, one := range facts {
+		right = append(right.Gap(min(i, 1)*gap), one.Line...)
 	}
 	return left, right
 }
@@ -195,7 +342,23 @@ func (s *Screen) Keys() []ui.Key {
 		none = "first select a partition on the lag tab"
 	}
 	hint := map[int]string{lagTab: "members", membersTab: "lag"}[s.tab]
-	keys := append(s.tables[s.tab].Keys(),
+	at, noRecord := s.position()
+	keys := s.tables[s.tab].Keys()
+	for i, k := range keys { // the record follows the cursor
+		keys[i].Act = func() []ui.Request { return append(k.Act(), s.readNext(false)...) }
+	}
+	keys = append(keys,
+		ui.Key{Keys: "n", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record", Not: noRecord, Act: func() []ui.Request { return s.readNext(true) }},
+		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
+			if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
+				at.Offset = s.next.record.Offset
+			}
+			return parts.AskSkip(s.id, at)
+		}},
+		ui.Key{Keys: "w", Does: "show the lag of half an hour, or of three hours", Act: func() []ui.Request {
+			s.chart.period = (s.chart.period + 1) % len(periods)
+			return []ui.Request{s.readLags(), ui.Toast{Text: "The chart shows up to " + human.Age(periods[s.chart.period]) + "."}}
+		}},
 		ui.Key{Keys: "right left", Does: "lag or members", Hint: hint, Task: ui.Navigating, Act: func() []ui.Request {
 			s.tab = (s.tab + 1) % tabs
 			return nil

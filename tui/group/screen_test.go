@@ -105,12 +105,14 @@ func TestShareGroupsHaveRecordsInFlight(t *testing.T) {
 	}
 }
 
-// Members of the new protocols have random ids, so the client id has to stand beside them.
+// A member's id is long and random. Its end is only needed to tell members with the same client id apart.
 func TestAPartitionNamesTheClientThatReadsIt(t *testing.T) {
-	for id, want := range map[string]string{"app-7f9c": "app-7f9c", "G_G3mCkDQc2IoNwnP6nX1A": "app G_G3mCkDQc2IoNwnP6nX1A"} {
+	const id = "G_G3mCkDQc2IoNwnP6nX1A"
+	for other, want := range map[string]string{"web": "app  ", "app": "app ~nX1A"} {
 		s, d := New("billing"), data(noon, 5)
 		g := &d.Snapshot.Groups[0]
 		g.Members[0].ID, g.Partitions[0].Member = id, id
+		g.Members = append(g.Members, admin.Member{ID: "other", ClientID: other})
 		s.Update(d)
 		if got := see(s, d); !strings.Contains(got, "  "+want) {
 			t.Errorf("want %s:\n%s", want, got)

@@ -19,6 +19,13 @@ func (s *Screen) detail(p *parts.Pane) {
 	}
 	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(g.ID, p.Width-4, true)))
 	p.Note(themes.Warn, g.Error)
+	found, _ := p.Findings()
+	for _, f := range found {
+		if kind := parts.FindingKind(f); f.Kind.OfGroup() && f.Subject == g.ID {
+			p.Note(kind.Role, kind.Text+": "+f.Summary)
+		}
+	}
+	p.Fact("state", g.State, themes.Text)
 	p.Fact("type", strings.TrimSpace(g.Type+" "+g.Epochs()), themes.Text)
 	p.Fact("assigns by", g.Protocol, themes.Text)
 	p.Fact("coordinator", admin.NodeName(g.Coordinator), themes.Text)
@@ -39,5 +46,5 @@ func (s *Screen) detail(p *parts.Pane) {
 			{Text: fmt.Sprintf("%s/%d", l.Topic, l.Partition)}, {Text: l.Behind()}, {Text: word, Role: role}, {Text: human.Rate(l.PerSecond), Role: themes.Dim},
 		}})
 	}
-	p.Table(p.Left(), partitions, ui.Column{Title: "partition", Min: 12, Fill: true}, ui.Column{Title: "lag", Right: true, Min: 7}, ui.Column{Title: "trend", Min: 8}, ui.Column{Title: "consumes", Right: true, Min: 8})
+	p.Table(p.Left(), partitions, ui.Column{Title: "partition", Min: 12, Fill: true, Whole: true}, ui.Column{Title: "lag", Right: true, Min: 7}, ui.Column{Title: "trend", Min: 8}, ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 1})
 }

@@ -3,6 +3,7 @@ package groups
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"kdrill/admin"
@@ -24,12 +25,13 @@ type Screen struct {
 // New returns the screen.
 func New() *Screen {
 	s := &Screen{table: ui.NewTable(
-		ui.Column{Title: "group", Min: 20, Fill: true},
+		ui.Column{Title: "group", Min: 20, Max: 40, Fill: true, Whole: true},
 		ui.Column{Title: "type", Min: 7, Priority: 6},
-		ui.Column{Title: "state", Min: 6, Watch: true},
+		ui.Column{Title: "state", Min: parts.StateWidth, Watch: true},
 		ui.Column{Title: "members", Right: true, Watch: true, Priority: 3},
 		ui.Column{Title: "partitions", Right: true, Priority: 5},
 		ui.Column{Title: "lag", Right: true, Min: 8},
+		ui.Column{Title: "behind", Right: true, Min: 6, Priority: 1},
 		ui.Column{Title: "trend", Min: 8, Priority: 1},
 		ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 2},
 		ui.Column{Title: "coordinator", Watch: true, Min: 9, Priority: 4},
@@ -55,9 +57,16 @@ func (s *Screen) fill() {
 	}
 	groups := s.data.Snapshot.Groups
 	rows := make([]ui.Row, 0, len(groups))
+	found, _ := s.data.Findings()
+	worst := map[string]*admin.Finding{}
+	for _, f := range slices.Backward(found) {
+		if f.Kind.OfGroup() {
+			worst[f.Subject] = f
+		}
+	}
 	for i := range groups {
-		if g := &groups[i]; !s.faulty || g.Lag > 0 || g.Error != "" || g.State != "Stable" {
-			rows = append(rows, row(g, s.data))
+		if g := &groups[i]; !s.faulty || g.Lag > 0 || worst[g.ID] != nil || g.Error != "" || g.State != "Stable" {
+			rows = append(rows, row(g, worst[g.ID], s.data))
 		}
 	}
 	s.table.Empty = noGroups
@@ -72,23 +81,29 @@ func (s *Screen) fill() {
 
 const noGroups = "There are no consumer groups. One appears here when a consumer with a group.id joins or commits."
 
-func row(g *admin.Group, d parts.Data) ui.Row {
+func row(g *admin.Group, f *admin.Finding, d parts.Data) ui.Row {
 	note := ui.Cell{}
-	age := d.Stale(g.At)
+	age := d.StaleGroup(g)
 	switch {
 	case g.Error != "":
 		note = ui.Cell{Text: g.Error, Role: themes.Warn}
 	case age > 0:
 		note = ui.Cell{Text: human.Old(age), Role: themes.Faint}
 	}
+	trend := parts.Trend(g.Trend, g.Lag, g.PerSecond)
+	if f != nil && (f.Kind != admin.Losing || g.Trend.Missed == 0) {
+		kind := parts.FindingKind(f)
+		trend.Text, trend.Role = kind.Text, kind.Role
+	}
 	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
 		{Text: g.ID, Role: themes.Strong},
 		{Text: g.Type, Role: themes.Dim},
-		{Text: g.State, Role: stateRole(g.State)},
+		{Text: parts.State(g), Role: stateRole(g.State)},
 		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
 		{Text: human.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
 		{Text: human.Count(g.Lag), Order: float64(g.Lag)},
-		parts.Trend(g.Trend, g.Lag, g.PerSecond),
+		parts.Delay(g.Delay()),
+		trend,
 		{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},
 		{Text: admin.NodeName(g.Coordinator), Role: themes.Dim},
 		note,

@@ -104,9 +104,15 @@ func (s *sorter) application(l lanes.Lane) {
 	}
 }
 
-// ofBrokers returns the lanes of all brokers. In large clusters, it omits brokers without events.
+// crowded reports whether findings need the room of idle lanes.
+func (s *sorter) crowded() bool {
+	shown, _ := s.data.Findings()
+	return len(shown) > 0
+}
+
+// ofBrokers returns the lanes of all brokers. In large clusters and next to findings, it omits brokers without events.
 func (s *sorter) ofBrokers() (all []lanes.Lane) {
-	if snap := s.data.Snapshot; snap != nil && len(snap.Brokers) <= fewBrokers {
+	if snap := s.data.Snapshot; snap != nil && len(snap.Brokers) <= fewBrokers && !s.crowded() {
 		for _, b := range snap.Brokers {
 			name := admin.NodeName(b.ID)
 			l := s.brokers[name]

@@ -59,15 +59,17 @@ func furthest(d parts.Data) (rows []ui.Row) {
 		if worse {
 			role = themes.Warn
 		}
-		rows = append(rows, ui.Row{ID: g.ID, Old: d.Stale(g.At) > 0, Cells: []ui.Cell{{Text: g.ID}, {Text: human.Count(g.Lag)}, {Text: word, Role: role}}})
+		rows = append(rows, ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{{Text: g.ID}, {Text: human.Count(g.Lag)}, {Text: word, Role: role}}})
 	}
 	return rows
 }
 
 // beside draws the nodes, with the lists next to them if there is room.
 func (s *Screen) beside(f parts.Frame) string {
+	table := s.nodes
+	table.Blurred = s.attention.focused()
 	if f.Snapshot == nil || len(s.topics) == 0 || f.Width < nodesWidth+topicsWidth {
-		return s.nodes.View(f.Area())
+		return table.View(f.Area())
 	}
 	nodes, topics, groups := f, f, f
 	groups.Width = 0
@@ -79,7 +81,7 @@ func (s *Screen) beside(f parts.Frame) string {
 	if more := (topics.Width - topicsWidth) / 2; groups.Width > 0 {
 		groups.Width, topics.Width = groups.Width+more, topics.Width-more
 	}
-	lists := []string{s.nodes.View(nodes.Area()), list(topics, s.topics, topicColumns, "")}
+	lists := []string{table.View(nodes.Area()), list(topics, s.topics, topicColumns, "")}
 	if groups.Width > 0 {
 		lists = append(lists, list(groups, s.groups, groupColumns, noGroups(f.Snapshot)))
 	}
@@ -92,11 +94,23 @@ const (
 	leastEvents = 4
 )
 
-// below draws the lists below the nodes if there is no room next to them. The first lanes and events are more important and keep their lines.
+// leastRows is the number of topics and groups that keep their lines on a small terminal, except during a fault.
+const leastRows = 3
+
+// listsNeed returns the least number of lines for the lists below the nodes, with their title and gap.
+func (s *Screen) listsNeed(f parts.Frame) int {
+	if len(s.topics) == 0 || f.Width < topicsWidth+groupsWidth || f.Width >= nodesWidth+topicsWidth || f.Past != nil || f.Health.Impaired() {
+		return 0
+	}
+	return min(max(len(s.topics), len(s.groups)), leastRows) + 2
+}
+
+// below draws the lists below the nodes if there is no room next to them. Beyond their least size, the first lanes and events are more important.
 func (s *Screen) below(p *parts.Pane) {
 	f := p.Frame
 	happened := min(len(s.lately.Lanes), leastLanes) + min(len(s.data.Events), leastEvents) + 5 // with titles and gaps
 	f.Height = min(max(len(s.topics), len(s.groups)), fewest, p.Left()-happened-2) + 1
+	f.Height = max(f.Height, min(s.listsNeed(f), p.Left())-1)
 	if len(s.topics) == 0 || f.Width < topicsWidth+groupsWidth || f.Width >= nodesWidth+topicsWidth || f.Height < 2 {
 		return
 	}
@@ -124,6 +138,6 @@ func list(f parts.Frame, rows []ui.Row, columns []ui.Column, none string) string
 		p.Head(ui.Line{}.Dim(columns[0].Title))
 		p.Note(themes.Faint, none)
 	}
-	p.Table(f.Height, rows, columns...)
+	p.Table(f.Height, rows[:min(len(rows), f.Height-1)], columns...)
 	return p.String()
 }

@@ -1,12 +1,13 @@
 // Package overview is the first screen of the console: the state of the cluster at a glance.
 //
-// It shows the nodes, their latest events side by side, and a list of events. Wide terminals also show the busiest topics and the groups with the
+// It shows the findings, the nodes, their latest events side by side, and a list of events. Wide terminals also show the busiest topics and the groups with the
 // greatest lag.
 //
 // Like all screens, it runs on the root model's goroutine.
 package overview
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -19,21 +20,22 @@ import (
 
 // Screen is the overview.
 type Screen struct {
-	data   parts.Data
-	nodes  ui.Table
-	topics []ui.Row    // the busiest
-	groups []ui.Row    // with the greatest lag
-	read   []float64   // records per second that groups have read, one value for each reading, the oldest first
-	whole  bool        // read includes all groups
-	lately parts.Lanes // the latest events
-	ended  int         // clients that ended lately
-	apart  bool        // each of them has its own lane
-	usage  ui.Line     // the disk and the memory that all nodes use
+	data      parts.Data
+	attention attention
+	nodes     ui.Table
+	topics    []ui.Row    // the busiest
+	groups    []ui.Row    // with the greatest lag
+	read      []float64   // records per second that groups have read, one value for each reading, the oldest first
+	whole     bool        // read includes all groups
+	lately    parts.Lanes // the latest events
+	ended     int         // clients that ended lately
+	apart     bool        // each of them has its own lane
+	usage     ui.Line     // the disk and the memory that all nodes use
 }
 
 // New returns the screen.
 func New() *Screen {
-	return &Screen{nodes: ui.NewTable(
+	return &Screen{attention: newAttention(), nodes: ui.NewTable(
 		ui.Column{Title: "Nodes"},
 		ui.Column{Title: "", Priority: 5, Max: 22},
 		ui.Column{Title: "state", Min: 10, Max: 22, Watch: true},
@@ -53,7 +55,12 @@ func (s *Screen) Interest() admin.Interest {
 }
 
 // Selection implements parts.Selector.
-func (s *Screen) Selection() string { return s.nodes.Selection() }
+func (s *Screen) Selection() string {
+	if f := s.attention.selected(); f != nil {
+		return f.Subject
+	}
+	return s.nodes.Selection()
+}
 
 // Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
@@ -68,6 +75,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		s.lists(d)
 	}
 	s.data = d
+	s.attention.fill(d)
 	s.lately, s.ended = lanesOf(d, s.apart)
 	nodes := parts.Nodes(d)
 	leads := 1
@@ -154,7 +162,7 @@ func row(n parts.Node, most int) ui.Row {
 	}}
 }
 
-// Keys implements parts.Screen. The keys act on the selected node.
+// Keys implements parts.Screen. Faults act on the node that was selected last, which their question names.
 func (s *Screen) Keys() []ui.Key {
 	node, notFolded := s.nodes.Selection(), ""
 	if s.ended < 2 {
@@ -165,9 +173,10 @@ func (s *Screen) Keys() []ui.Key {
 		topic, noTopic = s.topics[0].ID, ""
 	}
 	keys := parts.FaultKeys(s.data, node, "", "there is no node yet")
+	found := s.findingKeys()
 	keys = append(keys,
 		ui.Key{Keys: "l", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "log", Arg: node}} }},
-		ui.Key{Keys: "enter", Does: "show details of all nodes", Hint: "open", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "nodes"}} }},
+		found[0],
 		parts.MeasureKey(s.data, topic, noTopic),
 		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},
 		ui.Key{Keys: "u", Does: "show each ended client, or all in one line", Not: notFolded, Act: func() []ui.Request {
@@ -177,12 +186,12 @@ func (s *Screen) Keys() []ui.Key {
 		}},
 		ui.Key{Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.AskElect(s.data, nil) }},
 	)
-	for _, k := range s.nodes.Keys() {
-		if !k.Has("s") && !k.Has("S") {
-			keys = append(keys, k)
-		}
+	if s.attention.focused() { // the hints of the finding come first
+		keys = slices.Concat(found, slices.DeleteFunc(keys, func(k ui.Key) bool { return k.Has("enter") }))
+	} else {
+		keys = append(keys, found[1:]...)
 	}
-	return keys
+	return append(keys, s.cursorKeys()...)
 }
 
 // rateWidth is the width of a rate's sparkline.
@@ -248,7 +257,7 @@ const pastLanes = 7
 // fewest is the least number of lines for the lists next to the nodes.
 const fewest = 8
 
-// View implements parts.Screen. It draws the nodes with the lists, then the lanes, then the latest events.
+// View implements parts.Screen. It draws the findings, the nodes with the lists, then the lanes, then the latest events.
 func (s *Screen) View(f parts.Frame) string {
 	if f.Snapshot == nil && f.Status == nil {
 		return ui.Note(f.Area(), themes.Dim, "Looking for the cluster. Its nodes appear here as soon as one of them answers.")
@@ -257,14 +266,18 @@ func (s *Screen) View(f parts.Frame) string {
 		return ui.Note(f.Area(), themes.Bad, ui.Trouble(f.Snapshot.Problem))
 	}
 	p := &parts.Pane{Frame: f}
+	s.attention.draw(p)
 	_, n := s.nodes.Counts()
 	if parts.Splits(f.Width) {
 		n = max(n, min(fewest, len(s.topics)))
 	}
 	nodes := f
-	nodes.Height = min(n+1, max(f.Height-2, 2))
+	nodes.Height = min(n+1, max(p.Left()-2, 2))
+	if room := p.Left() - s.listsNeed(f); room > 3 && f.Past == nil {
+		nodes.Height = min(nodes.Height, room)
+	}
 	if f.Past != nil { // leave room for the lanes with the cursor
-		nodes.Height = min(n+1, max(f.Height-min(len(s.lately.Lanes)+2, pastLanes), 4))
+		nodes.Height = min(n+1, max(p.Left()-min(len(s.lately.Lanes)+2, pastLanes), 4))
 	}
 	p.Draw(s.beside(nodes))
 	if f.Snapshot != nil && f.Snapshot.Problem != "" {
@@ -278,6 +291,9 @@ func (s *Screen) View(f parts.Frame) string {
 	}
 	s.firstSteps(p)
 	s.below(p)
+	if line := s.attention.remarks(s.data); line != nil && p.Left() > 0 {
+		p.Lines(line)
+	}
 	least, share := 9, p.Left()*2/3
 	if f.Past != nil { // the cursor is more important than the latest events
 		least, share = 4, p.Left()-1
@@ -296,4 +312,9 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // Raw implements parts.Rawer.
-func (s *Screen) Raw() any { return parts.RawNode(s.data, s.nodes.Selection()) }
+func (s *Screen) Raw() any {
+	if f := s.attention.selected(); f != nil {
+		return f
+	}
+	return parts.RawNode(s.data, s.nodes.Selection())
+}

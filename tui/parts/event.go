@@ -34,6 +34,11 @@ func eventRole(e admin.Event) themes.Role {
 		return themes.Good
 	case admin.KindObserver:
 		return themes.Dim
+	case admin.KindFinding:
+		if e.New == "" {
+			return themes.Good
+		}
+		return themes.Warn
 	case admin.KindExit:
 		if e.New != "status 0" {
 			return themes.Bad

@@ -17,11 +17,22 @@ const (
 	foldWithin = 500 * time.Millisecond // longest time between two events of a line
 
 	unsteadyWithin = time.Minute // the same for a broker that answers and does not answer in turn
+
+	rebalancesFrom   = 6 // the same for the events of a group; one rebalance has up to three
+	rebalancesWithin = 2 * time.Minute
 )
 
 // Run is one line of a folded timeline. It has the indices of consecutive events that are the same for different partitions, of brokers that answer
-// and do not answer in turn, or of a single event.
+// and do not answer in turn, of a group that keeps rebalancing, or of a single event.
 type Run []int
+
+// Dated returns the index of the event that gives the line its time and place: the first one, but the last of a group's rebalances.
+func (r Run) Dated(events []admin.Event) int {
+	if events[r[0]].Kind == admin.KindGroup {
+		return r[len(r)-1]
+	}
+	return r[0]
+}
 
 // Of returns the events of the run.
 func (r Run) Of(events []admin.Event) []admin.Event {
@@ -45,8 +56,13 @@ func Fold(events []admin.Event, shown func(admin.Event) bool) []Run {
 		}
 	}
 	var run Run
+	rebalances := repeated(events, shown)
 	for i, e := range events {
-		if !shown(e) {
+		if all, ok := rebalances[i]; ok && all != nil {
+			flush(run)
+			run, runs = nil, append(runs, all)
+			continue
+		} else if ok || !shown(e) {
 			continue
 		}
 		if len(run) > 0 && !alike(events[run[len(run)-1]], e) {
@@ -57,6 +73,52 @@ func Fold(events []admin.Event, shown func(admin.Event) bool) []Run {
 	}
 	flush(run)
 	return runs
+}
+
+// repeated finds the groups that rebalance again and again, whatever happens in between. It returns each run at the index of its last event, and nil
+// for its other events.
+func repeated(events []admin.Event, shown func(admin.Event) bool) map[int]Run {
+	found, open := map[int]Run{}, map[string]Run{}
+	end := func(run Run) {
+		if len(run) < rebalancesFrom {
+			return
+		}
+		for _, i := range run {
+			found[i] = nil
+		}
+		found[run[len(run)-1]] = run
+	}
+	for i := range events {
+		e := &events[i]
+		if e.Kind != admin.KindGroup || e.New == "gone" || strings.HasPrefix(e.New, "broker-") || !shown(*e) {
+			continue
+		}
+		run := open[e.Subject]
+		if n := len(run); n > 0 && (e.At.Sub(events[run[n-1]].At) > rebalancesWithin || e.Fault != events[run[n-1]].Fault) {
+			end(run)
+			run = nil
+		}
+		open[e.Subject] = append(run, i)
+	}
+	for _, run := range open {
+		end(run)
+	}
+	return found
+}
+
+// rebalancing describes the repeated rebalances of a group.
+func rebalancing(events []admin.Event) EventText {
+	last := events[len(events)-1]
+	t := Describe(last)
+	var named []admin.Event
+	for _, e := range events {
+		if _, who, ok := strings.Cut(e.Note, ": "); ok {
+			named = append(named, admin.Event{Note: who})
+		}
+	}
+	t.What = fmt.Sprintf("%d changes in %s, now %s", len(events), human.Age(last.At.Sub(events[0].At)), last.New)
+	t.Note = tally(named, func(e admin.Event) string { return e.Note })
+	return t
 }
 
 // alike reports whether two events can share a line.
@@ -86,6 +148,9 @@ func DescribeAll(events []admin.Event) EventText {
 	}
 	if events[0].Kind == admin.KindObserver {
 		return unsteady(events)
+	}
+	if events[0].Kind == admin.KindGroup {
+		return rebalancing(events)
 	}
 	t.Subject = fmt.Sprintf("%d partitions", len(events))
 	switch events[0].Kind {

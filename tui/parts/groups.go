@@ -20,11 +20,25 @@ func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 	return c
 }
 
+// StateWidth is the width of every [State], so that a rebalance moves no column.
+const StateWidth = 11
+
+// State returns the state of a group in a short word. Kafka's names for a rebalance have up to 19 letters.
+func State(g *admin.Group) string {
+	switch g.State {
+	case "PreparingRebalance":
+		return "Preparing"
+	case "CompletingRebalance", "AwaitingSync":
+		return "Completing"
+	}
+	return g.State
+}
+
 // ReaderColumns returns the columns of [Readers].
 func ReaderColumns() []ui.Column {
 	return []ui.Column{
 		{Title: "read by", Min: 12, Fill: true},
-		{Title: "state", Min: 6, Priority: 3, Watch: true},
+		{Title: "state", Min: StateWidth, Priority: 3, Watch: true},
 		{Title: "members", Right: true, Priority: 4},
 		{Title: "lag", Right: true, Min: 7},
 		{Title: "trend", Min: 8},
@@ -40,9 +54,9 @@ func Readers(d Data, topic string) (rows []ui.Row) {
 		if !reads {
 			continue
 		}
-		rows = append(rows, ui.Row{ID: g.ID, Old: d.Stale(g.At) > 0, Cells: []ui.Cell{
+		rows = append(rows, ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{
 			{Text: g.ID, Role: themes.Strong},
-			{Text: g.State},
+			{Text: State(g)},
 			{Text: human.Count(part.MemberCount()), Order: float64(part.MemberCount())},
 			{Text: human.Count(part.Lag), Order: float64(part.Lag)},
 			Trend(part.Trend, part.Lag, part.PerSecond),

@@ -33,7 +33,7 @@ func (p *Pane) Latest(none string, meant func(admin.Event) bool) {
 		if p.Left() == 0 {
 			return
 		}
-		e, t := recent[run[0]], DescribeAll(run.Of(recent))
+		e, t := recent[run.Dated(recent)], DescribeAll(run.Of(recent))
 		subject := themes.Text
 		if e.Kind == admin.KindFault {
 			subject, t.Look = themes.Accent, themes.Dim

@@ -88,6 +88,10 @@ type Data struct {
 	// Rates has the records per second by topic, one value for each snapshot, the oldest first. The empty name has the sum. Topics that never had a
 	// record are missing: use [Data.History].
 	Rates map[string][]float64
+	// Lags has the lag of each group since the console opened, the oldest first. Each value lasts until the next one.
+	Lags map[string][]admin.LagPoint
+	// Muted has the keys of the findings that the user has muted.
+	Muted []string
 	// Interval is the refresh interval.
 	Interval time.Duration
 	// Flags select this cluster in a command line: "--cluster other". They are empty for the default cluster.

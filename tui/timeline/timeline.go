@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -121,28 +122,30 @@ func (s *Screen) fill() {
 		}
 		return true
 	})
+	if !s.folded() { // the events of a run need not be consecutive
+		each := slices.Sorted(slices.Values(slices.Concat(runs...)))
+		runs = slices.Collect(slices.Chunk(parts.Run(each), 1))
+	}
 	rows := make([]ui.Row, 0, len(runs))
 	add := func(id string, run parts.Run) {
 		s.runs[id] = run
 		rows = append(rows, s.row(id, run))
 	}
 	for _, run := range runs {
-		if len(run) > 1 && s.folded() {
-			add(strconv.Itoa(run[0])+"+", run)
-			continue
+		id := strconv.Itoa(run[0])
+		if len(run) > 1 {
+			id += "+"
 		}
-		for _, i := range run {
-			add(strconv.Itoa(i), parts.Run{i})
-		}
+		add(id, run)
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
 func (s *Screen) row(id string, run parts.Run) ui.Row {
-	e := s.events[run[0]]
+	e := s.events[run.Dated(s.events)]
 	t := parts.DescribeAll(s.eventsOf(id))
 	since, subject := "", ui.Cell{Text: t.Subject}
-	clock := ui.Cell{Text: s.data.Clock(e.At), Role: themes.Dim, Order: float64(run[0])}
+	clock := ui.Cell{Text: s.data.Clock(e.At), Role: themes.Dim, Order: float64(run.Dated(s.events))}
 	note := ui.Cell{Text: t.Note, Role: themes.Faint}
 	switch {
 	case e.Kind == admin.KindFault:
@@ -153,6 +156,9 @@ func (s *Screen) row(id string, run parts.Run) ui.Row {
 		clock.Role = themes.Faint
 	}
 	what := ui.Cell{Text: t.What, Role: t.Look}
+	if e.Kind == admin.KindGroup && (len(run) > 1 && t.Note != "" || strings.Contains(t.Note, ": ")) { // the members are more important than the notes of other events
+		what.Text, note.Text = t.What+", "+t.Note, ""
+	}
 	if e.Kind == admin.KindFault {
 		what.Role = themes.Dim
 	}

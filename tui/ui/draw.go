@@ -28,7 +28,7 @@ func (t *Table) View(f Area) string {
 			b.WriteString(f.Theme.Paint(themes.Text, Spaces(f.Width)))
 			continue
 		}
-		t.row(&b, f, widths, t.shown[top+i], top+i == t.at && !t.Still)
+		t.row(&b, f, widths, t.shown[top+i], top+i == t.at && !t.Still && !t.Blurred)
 	}
 	return b.String()
 }
@@ -37,7 +37,7 @@ func (t *Table) View(f Area) string {
 func (t *Table) layout(width int) []int {
 	widths := append([]int(nil), t.widths...)
 	for i, c := range t.Columns { // a column that fills free space shrinks first
-		if c.Fill {
+		if c.Fill && !c.Whole {
 			widths[i] = max(min(widths[i], max(c.Min, Width(c.Title))), widths[i]-max(0, t.total(widths)-width))
 		}
 	}

@@ -20,6 +20,8 @@ type Column struct {
 	Min   int  // the least width
 	Max   int  // the greatest width, 0 for no limit
 	Fill  bool // the column gets the free space
+	// Whole keeps a filling column from shrinking while a less important column can be left out.
+	Whole bool
 	// Priority decides which columns are left out on a narrow terminal: the highest first. Columns with 0 always stay.
 	Priority int
 	// Watch highlights a changed value and shows the old one next to it for a while.
@@ -72,6 +74,7 @@ type Table struct {
 	Stick   bool   // the cursor starts at the last row and stays there when rows are added
 	Marks   bool   // rows can be marked
 	Still   bool   // the table is next to another one: it has no cursor, and its columns stay together
+	Blurred bool   // the cursor is in another table of the screen
 
 	rows       []Row
 	shown      []int // indices of rows that pass the filter, in order
@@ -312,6 +315,9 @@ func (t *Table) Chosen() []string {
 	}
 	return nil
 }
+
+// First reports whether the cursor is on the first row.
+func (t *Table) First() bool { return t.at == 0 }
 
 // Last reports whether the cursor is on the last row.
 func (t *Table) Last() bool { return t.at >= len(t.shown)-1 }

@@ -1,0 +1,113 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+// The rules that need a history are tested with an observer's world, in package observe.
+
+var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
+
+// clusterOf returns a healthy cluster with a broker in each named rack.
+func clusterOf(racks ...string) *admin.Snapshot {
+	s := &admin.Snapshot{At: noon, TopicsAt: noon, GroupsAt: noon, Observed: noon.Add(-time.Hour), Controller: 1}
+	for i, rack := range racks {
+		s.Brokers = append(s.Brokers, admin.Broker{ID: int32(i + 1), Rack: rack, Registered: true, Answered: noon})
+	}
+	return s
+}
+
+// with adds a topic whose replicas rotate over the first brokers.
+func with(s *admin.Snapshot, name string, partitions, replicas, minISR, brokers int) *admin.Snapshot {
+	t := &admin.Topic{Name: name, MinISR: minISR, Internal: strings.HasPrefix(name, "__")}
+	for i := range partitions {
+		p := admin.Partition{ID: int32(i)}
+		for r := range replicas {
+			p.Replicas = append(p.Replicas, int32((i+r)%brokers+1))
+		}
+		p.Leader, p.ISR = p.Replicas[0], p.Replicas
+		t.Partitions = append(t.Partitions, p)
+	}
+	s.Topics = append(s.Topics, t)
+	slices.SortFunc(s.Topics, func(a, b *admin.Topic) int { return admin.ByName(a, b.Name) })
+	return s
+}
+
+func changed(s *admin.Snapshot, change func(*admin.Snapshot)) *admin.Snapshot {
+	change(s)
+	return s
+}
+
+func TestPlacement(t *testing.T) {
+	three := func() *admin.Snapshot { return with(clusterOf("", "", ""), "orders", 30, 3, 2, 3) }
+	const gb = 1_000_000_000
+	for name, c := range map[string]struct {
+		in   *admin.Snapshot
+		want string
+	}{
+		"three replicas":   {three(), ""},
+		"a single broker":  {with(clusterOf(""), "__consumer_offsets", 50, 1, 1, 1), ""},
+		"a single rack":    {with(clusterOf("a", "a", "a"), "orders", 3, 3, 2, 3), ""},
+		"one replica":      {with(three(), "audit", 1, 1, 1, 3), "fragile:audit false without broker-1, 1 partition goes offline"},
+		"no spare replica": {with(three(), "ledger", 1, 2, 2, 3), "fragile:ledger false without broker-1, 1 partition refuses writes"},
+		"an internal one":  {with(three(), "__consumer_offsets", 3, 1, 1, 3), "fragile:__consumer_offsets true without broker-1, 1 partition goes offline"},
+		"one rack has all": {with(clusterOf("a", "a", "b"), "state", 1, 2, 1, 2), "fragile:state false without rack a, 1 partition goes offline"},
+		"many topics": {changed(three(), func(s *admin.Snapshot) {
+			for i := range 9 {
+				with(s, fmt.Sprint("t", i), 1, 1, 1, 3)
+			}
+		}), "fragile:cluster false without broker-1, 9 partitions go offline"},
+		"during a fault": {changed(three(), func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = []int32{1, 2} }), ""},
+		"after a restart": {changed(three(), func(s *admin.Snapshot) {
+			for i := range s.Topics[0].Partitions {
+				if p := &s.Topics[0].Partitions[i]; p.Leader == 3 {
+					p.Leader = 1
+				}
+			}
+		}), "skewed:leaders false broker-3 leads 0 partitions, should lead 10"},
+		"a new broker":   {with(clusterOf("", "", "", ""), "orders", 60, 3, 2, 3), "skewed:leaders false broker-4 leads 0 partitions, the mean is 15"},
+		"few partitions": {with(clusterOf("", "", "", ""), "orders", 3, 3, 2, 3), ""},
+		"uneven disks":   {changed(three(), func(s *admin.Snapshot) { s.Brokers[0].LogBytes = 9 * gb }), "skewed:disk false broker-1 stores 9.0 GB, the others 0 B each"},
+		"a full disk": {changed(three(), func(s *admin.Snapshot) {
+			s.Brokers[1].Volume = admin.Volume{Total: 100 * gb, Usable: 4 * gb, Logs: 90 * gb}
+		}), "skewed:broker-2 true its disk is 96% full, 4.0 GB are free"},
+		"a crowded laptop": {changed(three(), func(s *admin.Snapshot) { s.Brokers[1].Volume = admin.Volume{Total: 100 * gb, Usable: 4 * gb, Logs: gb} }), ""},
+	} {
+		var got []string
+		for _, f := range Judge(c.in, admin.Judgement{}).Findings {
+			got = append(got, fmt.Sprint(f.Key(), " ", f.Urgent, " ", f.Summary))
+		}
+		if strings.Join(got, "\n") != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestAFindingOutlastsMissingEvidence(t *testing.T) {
+	before := admin.Judgement{At: noon, Findings: []admin.Finding{{Kind: admin.Stuck, Subject: "billing"}, {Kind: admin.Fragile, Subject: "audit"}}}
+	s := with(clusterOf("", ""), "audit", 1, 1, 1, 2)
+	s.Brokers[1].Error = "refuses connections"
+	if got := Judge(s, before); len(got.Findings) != 2 || len(got.Unjudged) == 0 {
+		t.Errorf("while a broker is silent: %+v", got)
+	}
+	if got := Judge(clusterOf("", ""), before); len(got.Findings) != 0 || len(got.Unjudged) != 0 {
+		t.Errorf("after the group and the topic were deleted: %+v", got)
+	}
+}
+
+func TestOneReadingCannotShowThatAGroupIsStuck(t *testing.T) {
+	s := with(clusterOf(""), "orders", 1, 1, 1, 1)
+	s.Observed = time.Time{}
+	row := admin.GroupLag{Topic: "orders", Committed: 42, End: 400, Lag: 358, Member: "m", BehindMS: 600_000, Kept: true, Next: admin.Next{State: admin.NextFound}}
+	s.Groups = []admin.Group{{ID: "billing", State: "Stable", At: noon, Lag: 358, Members: []admin.Member{{ID: "m"}}, Partitions: []admin.GroupLag{row}}}
+	got := Judge(s, admin.Judgement{})
+	if all := strings.Join(got.Unjudged, "\n"); len(got.Findings) > 0 || !strings.Contains(all, "stuck: billing") || !strings.Contains(all, "behind: whether the delay of billing grows") {
+		t.Errorf("%+v", got)
+	}
+}

@@ -1,0 +1,112 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// HangsAfter is the age of an open transaction that counts as hanging. By default, its coordinator aborts it after 60 s,
+// and checks that every 10 s.
+const HangsAfter = 75 * time.Second
+
+// longestTransaction is the default of transaction.max.timeout.ms. Younger transactions may be intended, such as those
+// of Flink, which last from one checkpoint to the next.
+const longestTransaction = 15 * time.Minute
+
+// hanging finds transactions that stay open.
+func (j *judge) hanging() {
+	for _, t := range j.s.Open {
+		p, ok := j.s.Partition(t.TopicPartition)
+		if !ok {
+			continue
+		}
+		observed := t.Seen.Sub(t.Since)
+		f := admin.Finding{
+			Kind: admin.Hanging, Subject: t.TopicPartition.String(), Since: t.Since, Record: &t.Position, Urgent: observed > longestTransaction, Remedy: admin.RemedyAbort,
+			Advice: "If its producer still runs, let it commit, or stop it. Abort only a transaction that no coordinator will end.",
+		}
+		switch {
+		case observed >= HangsAfter:
+			f.Evidence = []string{fmt.Sprintf("The last stable offset has been %d for at least %s.", t.Offset, human.Age(observed))}
+		case !t.Dated.IsZero() && t.Seen.Sub(t.Dated) >= HangsAfter && observed >= time.Second:
+			f.Since = t.Dated
+			f.Evidence = []string{fmt.Sprintf("The last stable offset is %d. The timestamp of that record is %s old.", t.Offset, human.Age(t.Seen.Sub(t.Dated)))}
+		default:
+			if j.observed() < HangsAfter && t.Dated.IsZero() && observed >= time.Second {
+				j.doubt("hanging: the open transaction in %s; that takes 75s of observation", f.Subject)
+			}
+			continue
+		}
+		blocked := j.waitingAt(t.Position)
+		f.Summary = fmt.Sprintf("a transaction is open since offset %d, and hides %s", t.Offset, records(max(1, p.End-t.Offset)))
+		if len(blocked) > 0 {
+			f.Summary += " from " + some(blocked)
+		}
+		f.Evidence = append(f.Evidence, "Consumers with isolation.level=read_committed get no later record until it ends.")
+		j.add(f)
+	}
+}
+
+// waitingAt returns the groups with members that have read everything before an open transaction.
+func (j *judge) waitingAt(at admin.Position) (groups []string) {
+	for i := range j.s.Groups {
+		g := &j.s.Groups[i]
+		if len(g.Members) > 0 && slices.ContainsFunc(g.Of(at.Topic), func(p admin.GroupLag) bool {
+			return p.Partition == at.Partition && p.Committed <= at.Offset && (p.Committed == at.Offset || p.Next.State == admin.NextBlocked)
+		}) {
+			groups = append(groups, g.ID)
+		}
+	}
+	return groups
+}
+
+// The limits for a hot partition.
+const (
+	hotTimes   = 5
+	hotPeriods = 3
+	// A producer without keys sends up to 64 kB to one partition before it chooses again.
+	aloneBytes   = 500_000
+	aloneRecords = 20_000
+)
+
+// beyondBatches reports whether the busiest partition of a topic has got more than a few batches.
+func (j *judge) beyondBatches(t *admin.Topic) bool {
+	p, ok := j.s.Partition(admin.TopicPartition{Topic: t.Name, Partition: t.Spread.Partition})
+	return t.Spread.Total >= aloneRecords || ok && p.End > p.Start && float64(t.Spread.Total)*float64(p.Size)/float64(p.End-p.Start) >= aloneBytes
+}
+
+// hot finds topics in which one partition gets most records. It tolerates bursts, producers without keys that fill one
+// partition after the other, and a few keys that are equally busy.
+func (j *judge) hot() {
+	if j.observed() < hotPeriods*admin.SpreadOver && slices.ContainsFunc(j.s.Topics, func(t *admin.Topic) bool { return !t.Internal && len(t.Partitions) > 1 }) {
+		j.unjudged = append(j.unjudged, "hot, restless: that takes 90s of observation")
+	}
+	for _, t := range j.s.Topics {
+		s := &t.Spread
+		if s.Periods < hotPeriods || len(t.Partitions) < 2 {
+			continue
+		}
+		others := int64(len(t.Partitions) - 1)
+		continues := j.before.Find(admin.Hot, t.Name) != nil
+		if !continues && (s.Records*others < hotTimes*s.Others || s.Shared < hotPeriods && !j.beyondBatches(t)) {
+			continue
+		}
+		f := admin.Finding{
+			Kind: admin.Hot, Subject: t.Name, Since: s.Since, Summary: fmt.Sprintf("partition %d gets all records", s.Partition),
+			Record: &admin.Position{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: s.Partition}, Offset: -1},
+			Evidence: []string{
+				fmt.Sprintf("Within %s, partition %d got %s, and the other %d together %s.", human.Age(s.Over), s.Partition, records(s.Records), others, human.Count(s.Others)),
+				fmt.Sprintf("It has been the busiest partition for at least %s.", human.Age(j.s.At.Sub(s.Since))),
+			},
+			Advice: "Count the keys of its records to find the busy one. More partitions do not help against a single key.",
+		}
+		if s.Others > 0 {
+			f.Summary = fmt.Sprintf("partition %d gets %s times the records of the others", s.Partition, human.Count(s.Records*others/s.Others))
+		}
+		j.add(f)
+	}
+}

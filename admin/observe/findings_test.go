@@ -1,0 +1,333 @@
+package observe
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/findings"
+	"kdrill/admin/kclient"
+)
+
+// day plays a topic with three partitions and one group through a world, second by second, without brokers.
+type day struct {
+	w          *world
+	now        time.Time
+	second     int
+	start, end [3]int64
+	committed  [3]int64
+	members    []string // ids; the part before the colon is the client id
+	markers    bool     // each partition ends with a transaction marker
+	stable     int64    // last stable offset of partition 0, -1 for its end
+
+	last   *admin.Snapshot
+	first  map[admin.FindingKind]int // the second of each kind's first finding
+	events []admin.Event
+}
+
+func newDay() *day {
+	d := &day{now: time.Date(2026, 5, 4, 12, 0, 7, 0, time.UTC), members: []string{"app:1"}, stable: -1}
+	d.reopen(nil)
+	return d
+}
+
+// reopen replaces the observer by a new one.
+func (d *day) reopen(recorded *admin.Snapshot) {
+	d.w, d.first, d.last = newWorld(kclient.Config{}), map[admin.FindingKind]int{}, nil
+	w := d.w
+	w.observed, w.topicsAt, w.controller, w.recorded = d.now, d.now, 1, recorded
+	b := w.broker(1)
+	b.Registered, b.Answered, b.LogBytes = true, d.now, 0
+	t := w.topic("orders")
+	t.MinISR, t.Retention = 1, admin.Retention{Known: true, Time: 24 * time.Hour, Bytes: -1}
+	for i := range int32(3) {
+		p := partitionOf(t, i)
+		p.Leader, p.LeaderEpoch, p.Replicas, p.ISR = 1, 1, []int32{1}, []int32{1}
+	}
+}
+
+// play lets seconds pass. step changes the cluster before each reading.
+func (d *day) play(seconds int, step func(*day)) {
+	for range seconds {
+		d.second, d.now = d.second+1, d.now.Add(time.Second)
+		step(d)
+		d.read()
+	}
+}
+
+func (d *day) read() {
+	w := d.w
+	g := admin.Group{ID: "billing", Type: admin.Classic, State: "Empty"}
+	offsets := commits{offsets: map[admin.TopicPartition]int64{}}
+	for i, id := range slices.Sorted(slices.Values(d.members)) {
+		client, _, _ := strings.Cut(id, ":")
+		g.State, g.Members = "Stable", append(g.Members, admin.Member{ID: id, ClientID: client})
+		if i == 0 {
+			g.Members[0].Assigned = map[string][]int32{"orders": {0, 1, 2}}
+		}
+	}
+	for i, offset := range d.committed {
+		if offset >= 0 {
+			offsets.offsets[admin.TopicPartition{Topic: "orders", Partition: int32(i)}] = offset
+		}
+	}
+	g.Partitions = lagOf(offsets, g.Members)
+	w.applyGroups(1, []admin.Group{g}, true, d.now)
+	for i := range int32(3) {
+		w.applyOffset("orders", i, latest, d.end[i], d.now)
+		w.applyOffset("orders", i, earliest, d.start[i], d.now)
+	}
+	if d.stable >= 0 {
+		w.applyStable(admin.TopicPartition{Topic: "orders"}, d.stable, d.now)
+	}
+	for _, s := range w.probesDue(d.now)[1] {
+		switch p := w.probes[s.Position]; {
+		case s.Partition == 0 && d.stable >= 0 && s.from >= d.stable:
+			p.state = admin.NextBlocked
+		case d.markers && s.from == d.end[s.Partition]-1:
+			p.state, p.offset = admin.NextNone, d.end[s.Partition]
+		default:
+			p.state = admin.NextFound
+		}
+	}
+	w.resume(d.now)
+	w.closePeriods()
+	s := w.snapshot(d.now)
+	w.judgement = findings.Judge(s, w.judgement)
+	s.Judgement = w.judgement
+	for _, f := range s.Judgement.Findings {
+		if _, ok := d.first[f.Kind]; !ok {
+			d.first[f.Kind] = d.second
+		}
+	}
+	d.events = append(d.events, slices.DeleteFunc(admin.Diff(d.last, s), func(e admin.Event) bool { return e.Kind != admin.KindFinding })...)
+	d.last = s
+}
+
+func (d *day) write(n int64) {
+	for i := range d.end {
+		d.end[i] += n
+	}
+}
+
+// commitEvery commits everything at an interval.
+func (d *day) commitEvery(seconds int) {
+	if d.second%seconds == 0 {
+		d.committed = d.end
+	}
+}
+
+func healthy(d *day) { d.write(10); d.commitEvery(5) }
+
+func (d *day) finding(t *testing.T, kind admin.FindingKind, subject string) *admin.Finding {
+	t.Helper()
+	f := d.last.Judgement.Find(kind, subject)
+	if f == nil {
+		t.Fatalf("after %d s, %s is not %s: %+v", d.second, subject, kind, d.last.Judgement)
+	}
+	return f
+}
+
+func TestHealthyApplicationsCauseNoFinding(t *testing.T) {
+	t.Parallel()
+	rarely := func(seconds int) func(*day) {
+		return func(d *day) {
+			if d.second == 1 {
+				d.committed = [3]int64{-1, -1, -1}
+			}
+			d.write(10)
+			d.commitEvery(seconds)
+		}
+	}
+	for name, step := range map[string]func(*day){
+		"a consumer that keeps up":    healthy,
+		"an idle topic":               func(*day) {},
+		"Kafka Streams":               func(d *day) { d.write(10); d.commitEvery(30) },
+		"a sink that commits rarely":  rarely(300),
+		"an abandoned group":          func(d *day) { d.members = nil; d.write(10) },
+		"a marker after the last one": func(d *day) { d.markers, d.end, d.committed = true, [3]int64{8, 8, 8}, [3]int64{7, 7, 7} },
+		"a deleted marker":            func(d *day) { d.start, d.end, d.committed = [3]int64{8, 8, 8}, [3]int64{8, 8, 8}, [3]int64{7, 7, 7} },
+		"a job every minute": func(d *day) {
+			d.write(10)
+			if d.members = nil; d.second%60 < 10 {
+				d.members = []string{fmt.Sprint("job:a", d.second/60), fmt.Sprint("job:b", d.second/60)}[:1+min(d.second%60/3%3, 1)]
+				if d.second%60 > 4 {
+					d.commitEvery(3)
+				}
+			}
+		},
+		"a backlog, one partition after the other": func(d *day) {
+			d.end = [3]int64{4000, 4000, 4000}
+			if i := d.second / 401; i < 3 {
+				d.committed[i] = min(4000, int64(d.second-400*i)*10)
+			}
+		},
+		"a rolling restart": func(d *day) {
+			healthy(d)
+			d.members = nil
+			for i := range 12 {
+				d.members = append(d.members, fmt.Sprint("app:", i, d.second > 60+10*i))
+			}
+		},
+		"scaling up and down": func(d *day) {
+			healthy(d)
+			d.members = nil
+			for i := range max(1, 8-max(d.second/15-8, 8-d.second/15)) {
+				d.members = append(d.members, fmt.Sprint("app:", i))
+			}
+		},
+		"records without keys": func(d *day) { d.end[d.second/100%3] += 8; d.commitEvery(5) },
+		"records that are deleted after each commit": func(d *day) {
+			d.write(10)
+			if d.committed = d.start; d.second > 1 {
+				d.start = d.end // the start is read after the commit
+			}
+		},
+		"short transactions": func(d *day) {
+			healthy(d)
+			d.stable = int64(d.second/20) * 200
+			d.committed[0] = min(d.committed[0], d.stable)
+		},
+	} {
+		d := newDay()
+		d.play(700, step)
+		if len(d.first) > 0 {
+			t.Errorf("%s: findings after these seconds: %v", name, d.first)
+		}
+	}
+}
+
+func stuckAt(offset int64) func(*day) {
+	return func(d *day) { healthy(d); d.committed[1] = min(d.committed[1], offset) }
+}
+
+func TestAStuckPartitionIsFoundWithinAMinute(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	d.play(160, stuckAt(1000))
+	f := d.finding(t, admin.Stuck, "billing")
+	if f.Summary != "orders/1 at 1000, on app" || !f.Urgent || d.now.Sub(f.Since).Round(10*time.Second) != time.Minute {
+		t.Errorf("%+v", f)
+	}
+	if behind := d.last.Groups[0].Partitions[1].Delay(); behind < 59*time.Second || behind > 61*time.Second {
+		t.Errorf("%s behind, want a minute", behind)
+	}
+	d.members = nil // to skip the record
+	d.play(20, func(d *day) { d.write(10) })
+	d.finding(t, admin.Stuck, "billing")
+	d.members = []string{"app:2"}
+	d.play(10, healthy)
+	if len(d.events) != 2 || d.events[0].New != "stuck" || d.events[1].Old != "stuck" {
+		t.Errorf("the timeline has %+v", d.events)
+	}
+	delete(d.first, admin.Stuck) // the repaired failure must not count as the group's rhythm
+	d.play(60, stuckAt(d.committed[1]))
+	d.finding(t, admin.Stuck, "billing")
+}
+
+func TestAGroupWithAnUnknownRhythmIsNotUrgent(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	d.play(60, func(d *day) { d.write(10) })
+	if f := d.finding(t, admin.Stuck, "billing"); f.Urgent || !strings.Contains(f.Summary, "or it commits rarely") {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestANewObserverContinuesTheRecording(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	d.play(400, stuckAt(1000))
+	since := d.finding(t, admin.Stuck, "billing").Since
+	d.reopen(d.last)
+	d.play(3, stuckAt(1000))
+	p := d.last.Groups[0].Partitions[1]
+	if words, _ := p.Trend.Words(p.Lag, p.PerSecond); !strings.HasPrefix(words, "no commit for 5m") || !d.finding(t, admin.Stuck, "billing").Since.Equal(since) {
+		t.Errorf("%s, %+v", words, d.last.Judgement)
+	}
+}
+
+func TestDeletedRecordsAreNoRecovery(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	slow := func(d *day) { d.write(10); d.committed = d.end; d.committed[0] = int64(d.second) }
+	d.play(100, slow)
+	d.start[0] = 600
+	d.play(16, slow)
+	g := d.last.Groups[0]
+	if words, worse := g.Trend.Words(g.Lag, g.PerSecond); g.Missed != 484 || words != "484 missed" || !worse {
+		t.Errorf("missed %d: %s", g.Missed, words)
+	}
+	d.play(60, healthy) // the consumer resets its offset
+	if f := d.finding(t, admin.Losing, "billing"); f.Summary != "484 records were deleted before it read them" || !f.Urgent {
+		t.Errorf("%+v", f)
+	}
+	if d.play(900, healthy); len(d.last.Judgement.Findings) > 0 {
+		t.Errorf("long afterwards: %+v", d.last.Judgement.Findings)
+	}
+}
+
+func TestTroubleIsFound(t *testing.T) {
+	t.Parallel()
+	half := func(d *day) {
+		d.write(10)
+		d.committed = [3]int64{d.end[0] / 2, d.end[1] / 2, d.end[2] / 2}
+	}
+	for _, c := range []struct {
+		kind    admin.FindingKind
+		subject string
+		seconds int
+		step    func(*day)
+		want    string
+	}{
+		{admin.Behind, "billing", 180, half, " behind, 30s more each minute"},
+		{admin.Losing, "billing", 180, func(d *day) { d.w.topic("orders").Retention.Time = time.Hour; half(d) }, "unread records of orders/0 may be deleted in 58m"},
+		{admin.Behind, "billing", 800, func(d *day) {
+			if d.write(10); d.second <= 700 {
+				d.commitEvery(5)
+			} else {
+				d.members = nil
+			}
+		}, "has no members any more"},
+		{admin.Restless, "billing", 60, func(d *day) {
+			if healthy(d); d.second%10 < 5 {
+				d.members = []string{"app:1", fmt.Sprint("web:", d.second/10)}
+			} else {
+				d.members = d.members[:1]
+			}
+		}, "web left and joined 5 times"},
+		{admin.Hot, "orders", 100, func(d *day) { d.end[2] += 90; healthy(d) }, "partition 2 gets 10 times the records of the others"},
+		{admin.Hanging, "orders/0", 100, func(d *day) { healthy(d); d.stable, d.committed[0] = 50, min(d.committed[0], 50) }, "open since offset 50, and hides 950 records from billing"},
+	} {
+		d := newDay()
+		d.play(c.seconds, c.step)
+		if f := d.finding(t, c.kind, c.subject); !strings.Contains(f.Summary, c.want) {
+			t.Errorf("%s: %s, want %s", c.kind, f.Summary, c.want)
+		}
+		if _, ok := d.first[admin.Stuck]; ok {
+			t.Errorf("%s: the group was also called stuck", c.kind)
+		}
+	}
+}
+
+// After a pause, the time of the first commit is unknown. It must not begin the period of a speed.
+func TestTheSpeedAfterAPause(t *testing.T) {
+	t.Parallel()
+	for resume := 100; resume < 105; resume++ {
+		var p pace
+		start := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
+		for s := range 200 {
+			if s > 60 && s < resume {
+				continue
+			}
+			now := start.Add(time.Duration(s) * time.Second)
+			p.note(now, 1, int64(s/5*500), s == 0)
+			if speed := p.perSecond(now); s >= resume && (speed < 80 || speed > 120) {
+				t.Errorf("%d s after a pause: %.0f/s, want 100", s-resume, speed)
+			}
+		}
+	}
+}

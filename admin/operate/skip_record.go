@@ -1,0 +1,133 @@
+package operate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
+	"kdrill/internal/human"
+	"kdrill/internal/shell"
+	"kdrill/internal/sleep"
+)
+
+// SkipRecord commits the offset behind a record that a group cannot process. Kafka accepts this only while the group has
+// no members, so it waits for that moment.
+type SkipRecord struct {
+	Group string
+	admin.Position
+	Wait time.Duration // for the members to stop
+	// Waiting receives the names of the members when the wait begins. It may be nil.
+	Waiting func(members string)
+}
+
+// SkipWait is the default of [SkipRecord.Wait].
+const SkipWait = 2 * time.Minute
+
+// Line implements Operation.
+func (o SkipRecord) Line() shell.Line {
+	line := shell.Command("kdrill group skip", o.Group, o.TopicPartition.String(), strconv.FormatInt(o.Offset, 10))
+	if o.Wait != SkipWait {
+		line = line.Add("--wait " + o.Wait.String())
+	}
+	return line
+}
+
+// Interest implements Interested.
+func (o SkipRecord) Interest() admin.Interest {
+	return admin.Interest{Group: o.Group, Only: []string{o.Topic}}
+}
+
+// Plan implements Operation.
+func (o SkipRecord) Plan(s *admin.Snapshot) (Plan, error) {
+	g, m, err := o.move(s)
+	if err != nil {
+		return Plan{}, err
+	}
+	plan := Plan{Changes: []Change{{What: m.String(), Before: human.Count(m.from), After: human.Count(m.to), Effect: effect(m)}}}
+	plan.Cost = "The group will not process the record. It stays in the topic."
+	if len(g.Members) > 0 {
+		plan.Cost += fmt.Sprintf(" Kafka accepts this only while the group has no members, and it has %d (%s). kdrill waits up to %s for you to stop or restart them.",
+			len(g.Members), where(g.Members), human.Age(o.Wait))
+	}
+	return plan, nil
+}
+
+// move returns the change of the offset. It fails if the group has moved past the record.
+func (o SkipRecord) move(s *admin.Snapshot) (*admin.Group, move, error) {
+	g, err := known(s, o.Group)
+	if err != nil {
+		return nil, move{}, err
+	}
+	p, ok := s.Partition(o.TopicPartition)
+	switch {
+	case !ok:
+		return nil, move{}, noSuchPartition(o.TopicPartition)
+	case p.End < 0:
+		return nil, move{}, fmt.Errorf("the end of %s is unknown: try again when its leader answers", o.TopicPartition)
+	case o.Offset >= p.End:
+		return nil, move{}, fmt.Errorf("%s has no offset %d: it ends before %d", o.TopicPartition, o.Offset, p.End)
+	}
+	for _, row := range g.Of(o.Topic) {
+		switch {
+		case row.Partition != o.Partition || row.Committed < 0:
+		case row.Committed > o.Offset:
+			return nil, move{}, fmt.Errorf("nothing to skip: group %s has already committed %d in %s", o.Group, row.Committed, o.TopicPartition)
+		default:
+			return g, move{o.TopicPartition, row.Committed, o.Offset + 1, p.Start}, nil
+		}
+	}
+	return nil, move{}, fmt.Errorf("group %s has no committed offset in %s: kdrill group reset sets one", o.Group, o.TopicPartition)
+}
+
+// Do implements Operation.
+func (o SkipRecord) Do(ctx context.Context, c *kclient.Client) (string, error) {
+	const every = 250 * time.Millisecond
+	for until := time.Now().Add(o.Wait); ; sleep.For(ctx, every) {
+		s, err := observe.Once(ctx, c, o.Interest())
+		if err != nil {
+			return "", err
+		}
+		g, m, err := o.move(s)
+		if err != nil {
+			return "", err
+		}
+		if _, err = stopped(s, o.Group); err != nil && time.Now().Before(until) {
+			if o.Waiting != nil {
+				o.Waiting(where(g.Members))
+				o.Waiting = nil
+			}
+			continue
+		} else if err != nil {
+			return "", fmt.Errorf("nothing was skipped: %w", err)
+		}
+		req := commit(o.Group, []move{m})
+		if g.Type == admin.Share {
+			req = alterShare(o.Group, []move{m})
+		}
+		switch _, err := c.AtGroup(ctx, o.Group, req); {
+		case err == nil:
+			return fmt.Sprintf("Group %s continues at offset %d of %s.", o.Group, m.to, o.TopicPartition), nil
+		case !errors.Is(joined(err), errJoined) || !time.Now().Before(until):
+			return "", fmt.Errorf("skip a record for group %s: %w", o.Group, joined(err))
+		}
+	}
+}
+
+// RemedyFor returns the operation that helps against a finding, or nil.
+func RemedyFor(f *admin.Finding) Operation {
+	switch {
+	case f.Remedy == admin.RemedyElect:
+		return Elect{}
+	case f.Record == nil:
+	case f.Remedy == admin.RemedySkip:
+		return SkipRecord{Group: f.Subject, Position: *f.Record, Wait: SkipWait}
+	case f.Remedy == admin.RemedyAbort:
+		return AbortTransaction{TopicPartition: f.Record.TopicPartition, StartOffset: f.Record.Offset}
+	}
+	return nil
+}

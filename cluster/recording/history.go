@@ -1,0 +1,60 @@
+package recording
+
+import (
+	"path/filepath"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// Latest returns the last recorded snapshot of a cluster, given its folder. It reads only the newest file that has one,
+// and returns nil if there is none or if it is damaged.
+func Latest(dir string) *admin.Snapshot {
+	parts, _ := filesIn(filepath.Join(dir, Folder))
+	for _, p := range slices.Backward(parts[max(0, len(parts)-2):]) { // the newest file may have just begun
+		f := &file{path: p.path}
+		if _, err := f.scan(true); err != nil || len(f.blocks) == 0 {
+			continue
+		}
+		if m, err := f.moment(len(f.blocks) - 1); err == nil {
+			return m.Snapshot
+		}
+	}
+	return nil
+}
+
+// Lags returns the lag of a group at each recorded moment between two times, the oldest first.
+func (r *Recording) Lags(group string, from, to time.Time) (points []admin.LagPoint, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err := r.refresh(); err != nil {
+		return nil, err
+	}
+	within := func(b block) bool { return !b.at.Before(from) && !b.at.After(to) }
+	for _, f := range r.files {
+		for i := 0; i < len(f.blocks); i++ {
+			if !within(f.blocks[i]) {
+				continue
+			}
+			for i+1 < len(f.blocks) && f.blocks[i+1].first == f.blocks[i].first && within(f.blocks[i+1]) {
+				i++
+			}
+			_, err := f.replay(i, func(b block, m *Moment) {
+				if !within(b) || m.Snapshot == nil {
+					return
+				}
+				point := admin.LagPoint{At: b.at, Lag: -1}
+				if g, ok := m.Snapshot.Group(group); ok {
+					point.Lag = g.Lag
+				}
+				points = append(points, point)
+			})
+			if err != nil {
+				return nil, err
+			}
+		}
+	}
+	slices.SortStableFunc(points, func(a, b admin.LagPoint) int { return a.At.Compare(b.At) })
+	return points, nil
+}

@@ -1,0 +1,105 @@
+package tui
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// Mutes remembers the muted findings of each cluster, also for other consoles and commands.
+type Mutes interface {
+	Muted(cluster string) []string
+	Mute(cluster, key string, muted bool) error
+}
+
+// mute mutes a finding or unmutes it.
+func (m *Model) mute(r parts.Mute) tea.Cmd {
+	keys := slices.DeleteFunc(slices.Clone(m.data.Muted), func(key string) bool { return key == r.Key })
+	text := r.Key + " is no longer muted."
+	if r.Muted {
+		keys, text = append(keys, r.Key), r.Key+" is muted for this cluster. U shows muted findings."
+	}
+	m.data.Muted, m.newest().Muted = keys, keys
+	cmds := []tea.Cmd{m.toScreen(m.data), m.toast(ui.Toast{Text: text})}
+	if store, cluster := m.cfg.Mutes, m.cfg.Cluster; store != nil {
+		cmds = append(cmds, func() tea.Msg {
+			if err := store.Mute(cluster, r.Key, r.Muted); err != nil {
+				return ui.Toast{Text: "This lasts only as long as the console: " + err.Error() + ".", Role: themes.Warn}
+			}
+			return nil
+		})
+	}
+	return tea.Batch(cmds...)
+}
+
+// attention counts the findings for the header. It is empty if there are none.
+func (m *Model) attention() ui.Line {
+	shown, _ := m.data.Findings()
+	if len(shown) == 0 || m.data.Snapshot.Problem != "" {
+		return nil
+	}
+	words, role := " need attention", themes.Text
+	switch {
+	case m.width < 76:
+		words = " to check"
+	case len(shown) == 1:
+		words = " needs attention"
+	}
+	if shown[0].Urgent {
+		role = themes.Warn
+	}
+	return ui.Line{}.Gap(3).Add(role, strconv.Itoa(len(shown))+words)
+}
+
+// readLags reads the recorded lag of a group.
+func (m *Model) readLags(r parts.ReadLags) tea.Cmd {
+	recording := m.cfg.Past
+	if recording == nil {
+		return nil
+	}
+	return func() tea.Msg {
+		points, _ := recording.Lags(r.Group, r.From, r.To) // without a recording, the chart has the console's own readings
+		return parts.Lags{ReadLags: r, Points: points}
+	}
+}
+
+// The console's own history of each group's lag.
+const (
+	lagsEvery = 5 * time.Second
+	keptLags  = 240 // older ones are thinned out
+)
+
+// addLags adds the lags of a snapshot to the history. A lag that stays the same adds nothing.
+func addLags(d *parts.Data, s *admin.Snapshot) {
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		points := d.Lags[g.ID]
+		if n := len(points); n > 0 && (points[n-1].Lag == g.Lag || g.At.Sub(points[n-1].At) < lagsEvery) || n == 0 && g.Lag < 0 {
+			continue
+		}
+		if len(points) == keptLags { // screens hold the old array
+			thinned := make([]admin.LagPoint, 0, keptLags)
+			for i, p := range points {
+				if i >= keptLags/2 || i%2 == 0 {
+					thinned = append(thinned, p)
+				}
+			}
+			points = thinned
+		}
+		d.Lags[g.ID] = append(points, admin.LagPoint{At: g.At, Lag: g.Lag})
+	}
+	if len(d.Lags) > 2*len(s.Groups) {
+		for id := range d.Lags {
+			if _, ok := s.Group(id); !ok {
+				delete(d.Lags, id)
+			}
+		}
+	}
+}

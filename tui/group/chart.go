@@ -1,0 +1,149 @@
+package group
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// periods are the times that the chart can show.
+var periods = []time.Duration{30 * time.Minute, 3 * time.Hour}
+
+// leastPeriod is the shortest time on the chart. A shorter history than the period gets the whole width.
+const leastPeriod = 2 * time.Minute
+
+// chart is the lag of a group over time.
+type chart struct {
+	period   int              // index of periods
+	recorded []admin.LagPoint // until the screen was opened
+	until    time.Time        // the end of the time that the recording was asked for
+}
+
+// readLags returns the request for the recorded lag.
+func (s *Screen) readLags() ui.Request {
+	return parts.ReadLags{Group: s.id, From: s.data.Now.Add(-periods[s.chart.period]), To: s.data.Now}
+}
+
+// points returns the recorded lags, and then the console's own.
+func (s *Screen) points() []admin.LagPoint {
+	all := slices.Clone(s.chart.recorded)
+	if s.data.Past == nil {
+		own := s.data.Lags[s.id]
+		for _, p := range own {
+			if n := len(s.chart.recorded); n == 0 || p.At.After(s.chart.recorded[n-1].At) {
+				all = append(all, p)
+			}
+		}
+	}
+	all = slices.DeleteFunc(all, func(p admin.LagPoint) bool { return p.At.After(s.data.Now) })
+	return append(all, admin.LagPoint{At: s.data.Now, Lag: s.group.Lag})
+}
+
+// axisWidth is the width of the numbers on the left.
+const axisWidth = 9
+
+// drawChart adds the chart in rows lines, and a line for the times and the marks.
+func (s *Screen) drawChart(p *parts.Pane, rows int) {
+	points, now := s.points(), s.data.Now
+	from := now.Add(-periods[s.chart.period])
+	if i := slices.IndexFunc(points, func(p admin.LagPoint) bool { return p.Lag >= 0 }); i >= 0 && points[i].At.After(from) {
+		from = points[i].At
+	}
+	length := max(now.Sub(from).Truncate(time.Minute)+time.Minute, leastPeriod)
+	length = min(length, periods[s.chart.period])
+	from = now.Add(-length)
+	width := p.Width - axisWidth - 3
+	values, top := s.columns(points, from, length, 2*width), 0.0
+	for _, v := range values {
+		top = max(top, v)
+	}
+	for i, row := range ui.Chart(values, top, rows) {
+		label := ""
+		switch i {
+		case 0:
+			label = "lag " + human.Count(int64(top))
+			if len(label) > axisWidth {
+				label = human.Count(int64(top))
+			}
+		case rows - 1:
+			label = "0"
+		}
+		p.Lines(ui.Line{}.Dim(ui.Fit(label, axisWidth, true)).Add(themes.Faint, " |").Add(themes.Accent, row))
+	}
+	p.Lines(append(ui.Line{}.Gap(axisWidth+2), s.axis(from, length, width)...))
+}
+
+// columns returns n values for a time: the greatest lag in each part, or the last one before it. Times without a recording are negative.
+func (s *Screen) columns(points []admin.LagPoint, from time.Time, length time.Duration, n int) []float64 {
+	const recordedEvery = 5 * time.Minute // at least, while the cluster runs
+	values := make([]float64, n)
+	last := admin.LagPoint{Lag: -1}
+	for i := range values {
+		end := from.Add(length * time.Duration(i+1) / time.Duration(n))
+		most := int64(-1)
+		for ; len(points) > 0 && !points[0].At.After(end); points = points[1:] {
+			if last = points[0]; !last.At.Before(from) {
+				most = max(most, last.Lag)
+			}
+		}
+		if most < 0 && (end.Sub(last.At) < recordedEvery || end.After(s.chart.until)) {
+			most = last.Lag
+		}
+		values[i] = float64(most)
+	}
+	return values
+}
+
+// mark is a word below the chart. It begins in the column of its time.
+type mark struct {
+	column int
+	ui.Span
+}
+
+// axis returns the faults, the beginnings of the group's findings, and times where there is room.
+func (s *Screen) axis(from time.Time, length time.Duration, width int) (line ui.Line) {
+	var marks []mark
+	add := func(at time.Time, role themes.Role, texts ...string) {
+		if at.Before(from) || at.After(s.data.Now) {
+			return
+		}
+		for _, text := range texts { // the first that fits
+			column := min(int(float64(at.Sub(from))/float64(length)*float64(width)), width-1)
+			if ui.Width(text) > width-column && ui.Width(text) <= 5 {
+				column = width - ui.Width(text)
+			}
+			if end := column + ui.Width(text); end <= width && !slices.ContainsFunc(marks, func(m mark) bool { return column <= m.column+ui.Width(m.Text) && m.column <= end }) {
+				marks = append(marks, mark{column, ui.Span{Role: role, Text: text}})
+				return
+			}
+		}
+	}
+	for _, f := range s.findings {
+		add(f.Since, themes.Warn, "^"+string(f.Kind), "^")
+	}
+	for _, e := range slices.Backward(s.data.Events) {
+		if e.Kind == admin.KindFault {
+			add(e.At, themes.Bad, "^"+e.New+" "+e.Subject, "^"+e.New, "^")
+		}
+	}
+	add(s.data.Now, themes.Dim, "now")
+	step := time.Minute
+	for _, longer := range []time.Duration{2, 5, 10, 30, 60} {
+		if int(length/step)*12 > width {
+			step = longer * time.Minute
+		}
+	}
+	for at := from.Truncate(step); at.Before(s.data.Now.Add(-step / 2)); at = at.Add(step) {
+		add(at, themes.Dim, s.data.Local(at).Format("15:04"))
+	}
+	slices.SortFunc(marks, func(a, b mark) int { return a.column - b.column })
+	for _, m := range marks {
+		line = append(line.Gap(m.column-line.Width()), m.Span)
+	}
+	return line
+}

@@ -1,0 +1,114 @@
+package parts
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// Mute mutes a finding for this cluster, or unmutes it.
+type Mute struct {
+	Key   string
+	Muted bool
+}
+
+// ReadLags reads the recorded lag of a group; the answer is [Lags].
+type ReadLags struct {
+	Group    string
+	From, To time.Time
+}
+
+// Lags is the recorded lag of a group. It has no points if the cluster is not recorded.
+type Lags struct {
+	ReadLags
+	Points []admin.LagPoint
+}
+
+// Findings returns the findings that the user has not muted, and the muted ones.
+func (d Data) Findings() (shown, muted []*admin.Finding) {
+	if d.Snapshot == nil {
+		return nil, nil
+	}
+	for i := range d.Snapshot.Judgement.Findings {
+		if f := &d.Snapshot.Judgement.Findings[i]; len(d.Muted) > 0 && slices.Contains(d.Muted, f.Key()) {
+			muted = append(muted, f)
+		} else {
+			shown = append(shown, f)
+		}
+	}
+	return shown, muted
+}
+
+// FindingKind returns the kind of a finding for a screen. Urgent ones are in capitals, so that they stand out without colours, too.
+func FindingKind(f *admin.Finding) ui.Cell {
+	switch {
+	case !f.Urgent:
+		return ui.Cell{Text: string(f.Kind), Role: themes.Warn}
+	case f.Kind == admin.Losing || f.Kind == admin.Stuck || f.Kind == admin.Hanging:
+		return ui.Cell{Text: strings.ToUpper(string(f.Kind)), Role: themes.Bad}
+	}
+	return ui.Cell{Text: strings.ToUpper(string(f.Kind)), Role: themes.Warn}
+}
+
+// Evidence opens the evidence of a finding, with the advice and the command that helps.
+func Evidence(d Data, f *admin.Finding) []ui.Request {
+	text := []string{f.Summary, "Since " + d.Local(f.Since).Format("15:04:05") + ", for " + human.Age(d.Now.Sub(f.Since)) + ".", ""}
+	text = append(append(text, f.Evidence...), "", f.Advice)
+	if o := operate.RemedyFor(f); o != nil {
+		text = append(text, d.Line(o))
+	}
+	title := string(f.Kind) + "  " + f.Subject
+	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: title, Copy: title + "\n" + strings.Join(text, "\n"), Lines: func(width int) (lines []ui.Line) {
+		for i, paragraph := range text {
+			role := themes.Text
+			if i == 0 {
+				role = themes.Strong
+			}
+			if lines = append(lines, ui.Wrap(role, paragraph, width)...); paragraph == "" {
+				lines = append(lines, nil)
+			}
+		}
+		return lines
+	}}}}
+}
+
+// AskRemedy asks before the operation that helps against a finding.
+func AskRemedy(d Data, f *admin.Finding) []ui.Request {
+	switch o := operate.RemedyFor(f).(type) {
+	case operate.Elect:
+		return AskElect(d, nil)
+	case operate.SkipRecord:
+		return AskSkip(o.Group, o.Position)
+	case operate.AbortTransaction:
+		return []ui.Request{Preview{Title: "Abort the transaction in " + f.Subject, Verb: "Abort", Of: o}}
+	}
+	return nil
+}
+
+// AskSkip asks before a group skips a record.
+func AskSkip(group string, at admin.Position) []ui.Request {
+	return []ui.Request{Preview{Title: "Let " + group + " skip a record", Verb: "Skip", Of: operate.SkipRecord{Group: group, Position: at, Wait: operate.SkipWait}}}
+}
+
+// Delay returns a cell with a lag in time.
+func Delay(d time.Duration) ui.Cell {
+	c := ui.Cell{Text: admin.DelayWords(d), Role: themes.Dim, Order: d.Seconds()}
+	if d >= admin.TrendOver {
+		c.Role = themes.Text
+	}
+	return c
+}
+
+// StaleGroup is [Data.Stale] for a group. Many groups are read less often than the interval.
+func (d Data) StaleGroup(g *admin.Group) time.Duration {
+	if age := d.Stale(g.At); age > 2*d.Snapshot.GroupsEvery {
+		return age
+	}
+	return 0
+}

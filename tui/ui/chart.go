@@ -1,0 +1,41 @@
+package ui
+
+import "math"
+
+// Chart draws values as a line of braille dots in rows of cells, the top row first. Each cell has two values; negative ones are left out.
+// top is the value of the highest dot.
+func Chart(values []float64, top float64, rows int) []string {
+	// The dots of a braille cell from the bottom up, for its left and its right column.
+	dots := [2][4]rune{{0x40, 0x04, 0x02, 0x01}, {0x80, 0x20, 0x10, 0x08}}
+	cells := make([][]rune, rows)
+	for i := range cells {
+		cells[i] = make([]rune, (len(values)+1)/2)
+	}
+	before := -1
+	for x, v := range values {
+		if v < 0 {
+			before = -1
+			continue
+		}
+		y := 0
+		if top > 0 {
+			y = int(math.Round(min(v/top, 1) * float64(4*rows-1)))
+		}
+		from, to := y, y
+		if before >= 0 { // join the neighbours
+			from, to = min(y, before+1), max(y, before-1)
+		}
+		for dot := from; dot <= to; dot++ {
+			cells[rows-1-dot/4][x/2] |= 0x2800 | dots[x%2][dot%4]
+		}
+		before = y
+	}
+	lines := make([]string, rows)
+	for i, row := range cells {
+		for x := range row {
+			row[x] = max(row[x], ' ')
+		}
+		lines[i] = string(row)
+	}
+	return lines
+}
