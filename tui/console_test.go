@@ -373,6 +373,9 @@ func (f fakeKafka) Do(_ context.Context, o operate.Operation) (string, error) {
 
 // Plan uses the fixture. The members of the group reports have just been stopped.
 func (f fakeKafka) Plan(_ context.Context, o operate.Operation) (operate.Plan, error) {
+	if skip, ok := o.(operate.SkipRecord); ok {
+		return skip.Plan(uitest.Troubled().Snapshot)
+	}
 	if f.planning != nil {
 		<-f.planning
 	}
