@@ -181,6 +181,32 @@ func BenchmarkConsole(b *testing.B) {
 	})
 }
 
+// BenchmarkManyGroups is [BenchmarkConsole] with 1,000 groups, each with offsets in six partitions.
+//
+//	go test ./cmd -run '^$' -bench ManyGroups -benchtime 1x -timeout 30m
+func BenchmarkManyGroups(b *testing.B) {
+	c := startLocal(b)
+	bootstrap := c.Status().Bootstrap
+	createMany(b, bootstrap, 5000, 6, 1)
+	client, err := kgo.NewClient(kgo.SeedBrokers(bootstrap...))
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer client.Close()
+	for i := range 1000 {
+		var offsets kadm.Offsets
+		for p := range int32(6) {
+			offsets.AddOffset(fmt.Sprintf("many-%04d", 5*i), p, 0, -1)
+		}
+		if err := kadm.NewClient(client).CommitAllOffsets(b.Context(), fmt.Sprintf("many-%04d", i), offsets); err != nil {
+			b.Fatal(err)
+		}
+	}
+	for _, screen := range []string{"topics", "overview"} {
+		b.Run(screen, func(b *testing.B) { c.openConsole(b, "--command", screen).costs(b) })
+	}
+}
+
 func (t *console) costs(b *testing.B) {
 	t.await(b, "many-0")
 	<-time.After(2 * time.Minute) // until the console has read everything several times, and knows the rates

@@ -95,8 +95,11 @@ func (a *app) status(ctx context.Context, f statusFlags) error {
 			a.printFindings(status.Findings, s.At)
 			a.printUnjudged(status.Unjudged, s)
 		}
-		if err == nil && (status.Impaired() || f.strict && slices.ContainsFunc(status.Findings, func(f finding) bool { return !f.Muted })) {
+		if err == nil && status.Impaired() {
 			return commandStatus(exitFailed)
+		}
+		if n := len(slices.DeleteFunc(status.Findings, func(f finding) bool { return f.Muted })); err == nil && f.strict && n > 0 {
+			return fmt.Errorf("--strict: the cluster has %s; --mute KIND:SUBJECT accepts one", human.Plural(n, "finding"))
 		}
 		return err
 	})
