@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -135,7 +136,7 @@ func (s *Screen) openNext() []ui.Request {
 		facts = append(facts, [2]string{"problem", problem})
 	}
 	if r.Cut.Value > 0 {
-		facts = append(facts, [2]string{"cut", fmt.Sprintf("kdrill tail %s --record %d/%d prints the whole value", r.Topic, r.Partition, r.Offset)})
+		facts = append(facts, [2]string{"cut", fmt.Sprintf("%s --record %d/%d prints the whole value", shell.Command("kdrill tail", r.Topic), r.Partition, r.Offset)})
 	}
 	var lines []ui.Line
 	linesWidth := 0
