@@ -206,7 +206,12 @@ func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) 
 		if status, err := client.Status(ctx); err == nil && cfg.Notice == "" {
 			cfg.Notice = a.olderNodes(status)
 		}
-		cfg.Drills = play.Stage{Cluster: client, Kept: play.Runs(filepath.Dir(client.Directory())), Beside: a.tidyAfter}
+		cfg.Drills = play.Stage{
+			Cluster: client, Kept: play.Runs(filepath.Dir(client.Directory())), Beside: a.tidyAfter,
+			Temporary: func(ctx context.Context) (*cluster.Client, play.Harness, func() error, error) {
+				return a.harness(ctx, checkCluster())
+			},
+		}
 		cfg.Clients = measure.ByHand{Team: measure.Team{Cluster: client, By: "console", Timeout: patience(client)}}
 	case a.named != nil:
 		cfg.Cluster, cfg.Colour, cfg.Production = a.context, a.named.Colour, a.named.Production

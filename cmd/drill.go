@@ -1,10 +1,7 @@
 package cmd
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 
 	"github.com/spf13/cobra"
 
@@ -96,18 +93,10 @@ func newDrillInit(a *app) *cobra.Command {
 				path = args[0]
 			}
 			text, _ := script.Text(script.First)
-			f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
-			if errors.Is(err, fs.ErrExist) {
-				return fmt.Errorf("%s already exists: name another file", path)
-			}
-			if err != nil {
+			if err := writeNew(path, text); err != nil {
 				return err
 			}
-			_, err = f.Write(text)
-			if err = errors.Join(err, f.Close()); err != nil {
-				return err
-			}
-			_, err = fmt.Fprintf(a.out, "wrote %s: run it with %s\n", path, shell.Command("kdrill drill run", path))
+			_, err := fmt.Fprintf(a.out, "wrote %s: run it with %s\n", path, shell.Command("kdrill drill run", path))
 			return err
 		},
 	}

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,6 +52,18 @@ The exit status is 0 if every case passed, 3 if one failed, and 4 if the result 
 	return c
 }
 
+func (f *drillFlags) check() error {
+	if f.repeat < 1 {
+		return usagef("--repeat %d: must be 1 or more", f.repeat)
+	}
+	for _, path := range f.reports {
+		if err := report.Check(path); err != nil {
+			return usageError{err}
+		}
+	}
+	return nil
+}
+
 func (a *app) playDrill(ctx context.Context, f drillFlags, name string) (err error) {
 	d, err := script.Find(name)
 	if err != nil {
@@ -64,15 +77,16 @@ func (a *app) playDrill(ctx context.Context, f drillFlags, name string) (err err
 			return usagef("--run: %w", err)
 		}
 	}
-	if f.repeat < 1 {
-		return usagef("--repeat %d: must be 1 or more", f.repeat)
-	}
-	for _, path := range f.reports {
-		if err := report.Check(path); err != nil {
-			return usageError{err}
-		}
+	if err := f.check(); err != nil {
+		return err
 	}
 	f.links = f.links || d.HurtsLinks()
+	if d.Subject != nil {
+		if err := cmp.Or(a.mayCheck(d.Subject), a.askListen(ctx, f.upFlags)); err != nil {
+			return err
+		}
+		return a.playSubject(ctx, f, d, nil)
+	}
 	client, end, err := a.stage(ctx, f.upFlags)
 	if err != nil {
 		return err
@@ -156,6 +170,10 @@ func (t *teller) tell(r play.Run) {
 func (w *streams) printRun(r play.Run, earlier *play.Run) error {
 	if w.output == "json" {
 		return w.printJSON(r)
+	}
+	if r.Check != nil && earlier == nil {
+		_, err := fmt.Fprintln(w.out, strings.Join(report.Findings(r), "\n"))
+		return err
 	}
 	heads := []string{"CASE", "VERDICT"}
 	for _, m := range script.Measures {

@@ -26,6 +26,7 @@ func TestMain(m *testing.M) {
 			os.Exit(Main(os.Args[1:]))
 		},
 	}
+	programs["suspect"] = suspect
 	maps.Copy(programs, containers.Programs())
 	testscript.Main(races.Watched{Tests: m}, programs)
 }

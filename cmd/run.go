@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -11,6 +12,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -92,10 +94,13 @@ func (a *app) run(ctx context.Context, f upFlags, observe bool, words []string) 
 	}
 	command := exec.Command(program, words[1:]...)
 	command.Stdin, command.Stdout, command.Stderr = a.in, stream(a.out), stream(a.err)
-	command.Env = append(os.Environ(),
-		"BOOTSTRAP_SERVERS="+bootstrap, "ZOOKEEPER_CONNECT="+status.ZooKeeper, clusterVariable+"="+a.cluster, contextVariable+"=")
-	command.Env = append(frameworkVariables(bootstrap, status.Registry), command.Env...) // the last value counts, so those of the user stay
+	command.Env = slices.Concat(frameworkVariables(bootstrap, status.Registry), os.Environ(), clusterVariables(status, bootstrap)) // the last value counts
 	return statusOf(a.passSignals(command, toRemover))
+}
+
+// clusterVariables returns the environment variables that describe a temporary cluster.
+func clusterVariables(status cluster.Status, bootstrap string) []string {
+	return []string{"BOOTSTRAP_SERVERS=" + bootstrap, "ZOOKEEPER_CONNECT=" + status.ZooKeeper, clusterVariable + "=" + status.Name, contextVariable + "="}
 }
 
 // frameworkVariables returns the environment variables from which Spring Boot and Quarkus read the addresses of a cluster.
@@ -227,12 +232,24 @@ func (a *app) removeAfter() (input io.Writer, end func() error, err error) {
 	}, nil
 }
 
-// endCommandAfter waits for the end of the input from [app.removeAfter], and then ends the command if it still runs.
+// guarded is a line of the input of [app.removeAfter].
+type guarded struct {
+	host.Process
+	AtOnce bool `json:"at_once,omitempty"` // it gets no time to shut down
+}
+
+// endCommandAfter waits for the end of the input from [app.removeAfter], and then ends the commands that still run.
 func endCommandAfter(ctx context.Context, input io.Reader) error {
 	text, _ := io.ReadAll(input) // an error ends the input, too
-	var command host.Process
-	if json.Unmarshal(text, &command) != nil { // it was not started
-		return nil
+	var all []host.Marked
+	grace := host.ProgramGrace
+	for lines := json.NewDecoder(bytes.NewReader(text)); ; {
+		var command guarded
+		if lines.Decode(&command) != nil {
+			return host.EndAll(ctx, all, grace)
+		}
+		if all = append(all, host.Family(command.Process)...); command.AtOnce {
+			grace = 0
+		}
 	}
-	return host.EndAll(ctx, host.Family(command), host.ProgramGrace)
 }

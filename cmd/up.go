@@ -33,6 +33,7 @@ type upFlags struct {
 	links                 bool
 	schemas               bool
 	forTests              bool // the cluster gets a proxy, and any free ports
+	anyPorts              bool // it gets any free ports
 	yes                   bool
 	wait                  bool
 	timeout               time.Duration
@@ -230,8 +231,8 @@ func (a *app) raise(ctx context.Context, f upFlags, self string) (*cluster.Clien
 			return nil, err
 		}
 	}
+	spec.AnyPorts = (f.forTests || f.anyPorts) && !f.given("port")
 	if f.forTests {
-		spec.AnyPorts = !f.given("port")
 		spec.AddProxy(0, spec.Settings["proxy-1"])
 	}
 	if f.given("port") {

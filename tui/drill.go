@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/internal/human"
@@ -18,6 +19,7 @@ import (
 type Drills interface {
 	Programme() (play.Programme, error)
 	Play(ctx context.Context, name string, cases, allowed []string, report func(play.Run)) (play.Run, error)
+	KeepCheck(check.Request) error
 }
 
 // runMsg is the progress of the current drill.
@@ -61,6 +63,11 @@ func (b *backend) play(d parts.PlayDrill) (result string, err error) {
 	if b.drills == nil {
 		return "", errNoDrills
 	}
+	if d.Check != nil {
+		if err := b.drills.KeepCheck(*d.Check); err != nil {
+			return "", err
+		}
+	}
 	ctx := b.start(drillTask)
 	defer b.cancel(drillTask)
 	var run play.Run
@@ -70,6 +77,9 @@ func (b *backend) play(d parts.PlayDrill) (result string, err error) {
 		run, err = b.drills.Play(ctx, d.Drill, d.Cases, d.Allowed, func(r play.Run) { b.send(runMsg(r)) })
 	})
 	<-ended
+	if errors.Is(err, context.Canceled) && run.Check != nil {
+		return "The check was stopped.", nil
+	}
 	if errors.Is(err, context.Canceled) {
 		return "The drill was stopped and the cluster healed.", nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
@@ -43,6 +44,8 @@ func (f *fake) Play(ctx context.Context, name string, cases, allowed []string, t
 	tell(r)
 	return r, err
 }
+
+func (f *fake) KeepCheck(r check.Request) error { return f.note("keep %s", r.Line()) }
 
 // played is a run with these cases. A broker died in each, and records were lost in the last one.
 func played(at time.Time, d script.Drill, cases int) play.Run {

@@ -62,6 +62,7 @@ type asked struct {
 	records    int64             // of a produce request
 	repeatable map[batch]int64   // of a produce request whose response is lost or replaced
 	own        bool              // a request of this proxy, whose response is not for the client
+	tapped     *Request          // what the tap has seen, nil without one
 
 	response []byte        // response of this proxy, which waits for those before it
 	delay    *fault        // that delays the request
@@ -179,8 +180,9 @@ func (e *exchange) requests() (hit bool) {
 		} else if done {
 			continue
 		}
+		tapped, decision := e.askTap(size)
 		frame, err := e.sends.frame(size)
-		if err != nil {
+		if err != nil || decision.Drop {
 			return false
 		}
 		h, rest, err := wire.ParseHeader(frame)
@@ -189,7 +191,8 @@ func (e *exchange) requests() (hit bool) {
 			return false
 		}
 		a := e.sent(h, rest)
-		switch e.applyFault(a, rest) {
+		a.tapped = tapped
+		switch e.applyFault(a, rest, decision.Error) {
 		case answered:
 			e.sends.dropFrame(size)
 			continue
@@ -421,6 +424,9 @@ func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
 		e.app.gets(e, a, response)
 	}
 	e.mu.Unlock()
+	if a.tapped != nil {
+		e.proxy.tap.Response(a.tapped, response)
+	}
 	failedOver := e.failOver(response)
 	changed := e.rewrite(response) || failedOver || a.refusal != nil
 	if fetches(a.Key) {

@@ -183,6 +183,13 @@ func (fs *faults) replaced(from sender, who *client, first func(broker int32, at
 	return gone
 }
 
+// describe returns the current state of a fault.
+func (fs *faults) describe(f *fault) apps.Fault {
+	fs.mu.Lock()
+	defer fs.mu.Unlock()
+	return f.Fault
+}
+
 // miss corrects the number of hits of a fault that had no effect on a request.
 func (fs *faults) miss(f *fault) {
 	fs.mu.Lock()

@@ -25,8 +25,13 @@ const (
 // errHit reports that a fault has ended the connection.
 var errHit = errors.New("a fault ended the connection")
 
-// applyFault applies the fault for a request, if there is one, and registers the request.
-func (e *exchange) applyFault(a *asked, rest []byte) outcome {
+// applyFault applies the fault for a request, if there is one, and registers the request. refusal is the error that the tap has chosen.
+func (e *exchange) applyFault(a *asked, rest []byte, refusal string) outcome {
+	if refusal != "" {
+		if response := e.refuse(a, rest, refusal); response != nil {
+			return e.respond(a, rest, response)
+		}
+	}
 	if response := e.replacedAgain(a, rest); response != nil {
 		return e.respond(a, rest, response)
 	}
@@ -87,12 +92,16 @@ func (e *exchange) fault(now moment, a *asked) *fault {
 	e.mu.Lock()
 	who, app := e.who, e.app
 	e.mu.Unlock()
-	return e.proxy.faults.hit(now, a.Header, e.sender(who, app), func() []waits.Partition {
+	f := e.proxy.faults.hit(now, a.Header, e.sender(who, app), func() []waits.Partition {
 		if fetches(a.Key) && app != nil {
 			return app.fetching(e)
 		}
 		return a.writes
 	})
+	if f != nil && a.tapped != nil {
+		e.proxy.tap.Hit(a.tapped, e.proxy.faults.describe(f))
+	}
+	return f
 }
 
 func (e *exchange) sender(who apps.Identity, app *client) sender {

@@ -15,7 +15,7 @@ import (
 
 // passes reports whether a frame can pass while it arrives. A fault may need all of it, but does not affect frames that are too large for that.
 func (e *exchange) passes(size int) bool {
-	return size > maxRequest || sizeBytes+size > readAhead && !e.proxy.faults.some.Load() && e.gate < standIn
+	return size > maxRequest || sizeBytes+size > readAhead && !e.proxy.faults.some.Load() && e.proxy.tap == nil && e.gate < standIn
 }
 
 // passProduce forwards the next request if it is a large one with records. It reports whether it did.

@@ -45,6 +45,7 @@ type settings struct {
 	file        string        // that these settings come from
 	// checkUser returns an error for a connection of another user. It is nil if the proxy serves all users.
 	checkUser func(local, remote net.Addr) error
+	tap       Tap // of an embedded proxy, otherwise nil
 }
 
 // remote describes the ports for containers and other machines. Without an address to listen on, there are none.

@@ -38,6 +38,9 @@ func stopKey(data parts.Data) ui.Key {
 // ask describes what a drill does to the cluster, and names the user's topics that it writes to.
 func ask(data parts.Data, d script.Drill, cases []string) *ui.Confirm {
 	run := parts.PlayDrill{Drill: word(d), Cases: cases}
+	if d.Subject != nil {
+		return askCheck(d.Subject.Name, run.Line().String(), run)
+	}
 	for _, c := range d.Cases {
 		if len(cases) > 0 && !slices.Contains(cases, c.Name) {
 			continue

@@ -24,6 +24,7 @@ type List struct {
 	data  parts.Data
 	all   parts.Drills
 	read  bool
+	asked string // the id of the last check that was opened
 	table ui.Table
 }
 
@@ -51,6 +52,10 @@ func (l *List) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case parts.Data:
 		l.data = msg
+		if r := msg.Drill; playing(msg) && r.Check != nil && len(r.Cases) == 0 && r.ID != l.asked { // a check has begun, whose drill may be new
+			l.asked = r.ID
+			return []ui.Request{ui.Open{Screen: "drill", Arg: r.File}}
+		}
 	case parts.Done:
 		if _, ok := msg.Action.(parts.PlayDrill); ok {
 			return []ui.Request{parts.ReadDrills{}}
@@ -115,6 +120,8 @@ func look(o measure.Outcome) themes.Role {
 		return themes.Bad
 	case measure.Inconclusive:
 		return themes.Warn
+	case play.NotTested:
+		return themes.Dim
 	}
 	return themes.Accent
 }
@@ -125,6 +132,7 @@ func (l *List) Keys() []ui.Key {
 	return l.table.With([]ui.Key{
 		{Keys: "enter d", Does: "show its cases and results", Hint: "open", Not: none, Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "drill", Arg: word(d)}} }},
 		runKey(l.data, d, none, nil),
+		checkKey(l.data, l.all.Kept),
 		{Keys: "f", Does: "list all faults of the cluster, with who had to wait and how long", Hint: "faults", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "faults"}} }},
 		stopKey(l.data),
 	})

@@ -18,25 +18,32 @@ import (
 
 // Run is the screen of one drill.
 type Run struct {
-	word    string // its name or file
-	data    parts.Data
-	all     parts.Drills
-	read    bool
-	table   ui.Table
-	watched string // the current case; the cursor follows it until the user moves it
-	earlier int    // how many runs back the compared run is, 0 for none
+	word     string // its name or file
+	data     parts.Data
+	all      parts.Drills
+	read     bool
+	table    ui.Table
+	measures []script.Measure // of its columns
+	watched  string           // the current case; the cursor follows it until the user moves it
+	earlier  int              // how many runs back the compared run is, 0 for none
 }
 
 // NewRun returns the screen of a drill.
 func NewRun(word string) *Run {
+	r := &Run{word: word}
+	r.show(script.Measures)
+	return r
+}
+
+// show creates the table, with a column for each measure.
+func (r *Run) show(measures []script.Measure) {
 	columns := []ui.Column{{Title: "case", Min: 20, Max: 40}, {Title: "verdict", Min: 8, Max: 22}}
-	for i, m := range script.Measures {
-		columns = append(columns, ui.Column{Title: string(m), Right: true, Priority: []int{0, 2, 1, 0, 3, 5, 4}[i]})
+	for _, m := range measures {
+		columns = append(columns, ui.Column{Title: string(m), Right: true, Priority: []int{0, 2, 1, 0, 3, 5, 4}[slices.Index(script.Measures, m)]})
 	}
-	r := &Run{word: word, table: ui.NewTable(append(columns, ui.Column{Title: "", Fill: true, Priority: 6})...)}
+	r.measures, r.table = measures, ui.NewTable(append(columns, ui.Column{Title: "", Fill: true, Priority: 6})...)
 	r.table.Marks = true
 	r.table.Empty = "The drill has no cases."
-	return r
 }
 
 // Enter implements parts.Visited.
@@ -57,6 +64,9 @@ func (r *Run) Update(msg any) []ui.Request {
 		return nil
 	case parts.Drills:
 		r.all, r.read = msg, true
+		if r.drill().Subject != nil && len(r.measures) == len(script.Measures) {
+			r.show([]script.Measure{script.Lost, script.Duplicated, script.Reordered})
+		}
 	default:
 		return nil
 	}
@@ -79,8 +89,8 @@ func (r *Run) fill() {
 	}
 	for _, t := range results {
 		cells := []ui.Cell{{Text: t.Case, Role: themes.Strong}, {Text: t.Verdict, Role: look(t.Outcome)}}
-		for _, cost := range t.Costs {
-			role := themes.Text
+		for _, m := range r.measures {
+			cost, role := t.Costs[slices.Index(script.Measures, m)], themes.Text
 			if cost == "0" || cost == human.Unknown {
 				role = themes.Faint
 			}
@@ -181,12 +191,13 @@ func (r *Run) Keys() []ui.Key {
 // open shows all events of a case.
 func (r *Run) open() []ui.Request {
 	c, _ := r.selected()
+	run, _ := r.run()
 	lines := report.Timeline(c)
 	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: c.Name, Copy: strings.Join(lines, "\n"), Lines: func(int) (all []ui.Line) {
 		for _, why := range c.Why {
 			all = append(all, ui.Styled(look(c.Outcome), why))
 		}
-		for _, l := range slices.Concat(report.Programs(c), lines) {
+		for _, l := range slices.Concat(report.Programs(*run, c), lines) {
 			all = append(all, ui.Plain(l))
 		}
 		return all
@@ -209,6 +220,8 @@ func (r *Run) Title(f parts.Frame) (left, right ui.Line) {
 	switch {
 	case run == nil:
 		return left, ui.Styled(themes.Dim, r.drill().Title)
+	case live && len(run.Cases) == 0:
+		right = ui.Line{}.Dim("starting  " + human.Age(f.Now.Sub(run.Began)))
 	case live:
 		right = ui.Line{}.Dim("playing ").Text(run.Cases[len(run.Cases)-1].Name).Dim("  " + human.Age(f.Now.Sub(run.Began)))
 	default:
@@ -241,6 +254,10 @@ func (r *Run) View(f parts.Frame) string {
 	_, rows := r.table.Counts()
 	c, played := r.selected()
 	above := f
+	if run, _ := r.run(); run != nil && run.Check != nil {
+		above.Height = min(rows+1, max(f.Height/2-2, 4))
+		return r.table.View(above.Area()) + "\n" + ui.Lines(f.Theme, f.Width, f.Height-above.Height, checkLines(run, c, f.Width)...)
+	}
 	if above.Height = min(rows+1, max(f.Height/2, 4)); !played {
 		var why []ui.Line
 		if run, _ := r.run(); run != nil && run.Problem != "" { // it failed before its first case

@@ -1,6 +1,7 @@
 package parts
 
 import (
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/internal/shell"
 )
@@ -18,7 +19,8 @@ type Drills struct {
 type PlayDrill struct {
 	Drill   string // name or file
 	Cases   []string
-	Allowed []string // existing topics that the drill may write to
+	Allowed []string       // existing topics that the drill may write to
+	Check   *check.Request // a check whose drill is written to that file first, otherwise nil
 }
 
 // Line implements Action.

@@ -40,6 +40,8 @@ type Player struct {
 	// Beside, if it is not nil, starts a process that cleans up if this one is killed. making must be called before each topic is created, end when
 	// everything is cleaned up.
 	Beside func() (making func(topic string), end func() error, err error)
+	// Harness is for a drill with a subject.
+	Harness Harness
 
 	mu     sync.Mutex // guards run
 	run    Run
@@ -65,7 +67,7 @@ func (p *Player) Play(ctx context.Context) (Run, error) {
 		}
 		r.conclude()
 	})
-	if len(p.run.Cases) > 0 && p.Keep != "" {
+	if (len(p.run.Cases) > 0 || p.run.Check != nil) && p.Keep != "" {
 		err = errors.Join(err, p.Keep.Keep(p.run))
 	}
 	return p.run, err
@@ -94,6 +96,9 @@ func (p *Player) play(ctx context.Context) (wrong error) {
 	if err := recovery.AwaitHealthy(limited, p.Cluster); err != nil {
 		return fmt.Errorf("%w: restart its nodes with kdrill heal", err)
 	}
+	if p.Drill.Subject != nil {
+		return p.checkSubject(ctx, repeat)
+	}
 	if p.session, err = p.sessions(ctx); err != nil {
 		return err
 	}
@@ -108,6 +113,11 @@ func (p *Player) play(ctx context.Context) (wrong error) {
 		p.making = making
 		defer func() { wrong = errors.Join(wrong, end()) }()
 	}
+	return p.each(repeat, func(c script.Case) error { return p.one(ctx, c) })
+}
+
+// each adds each case to the run, and plays it.
+func (p *Player) each(repeat int, play func(script.Case) error) error {
 	for _, c := range p.Drill.Cases {
 		for round := range repeat {
 			if repeat == 1 {
@@ -115,8 +125,11 @@ func (p *Player) play(ctx context.Context) (wrong error) {
 			}
 			p.change(func(r *Run) {
 				r.Cases = append(r.Cases, Case{Name: c.Name, Round: round + 1, Unexamined: c.Unexamined})
+				if r.Check != nil { // its clients are already running
+					r.Cases[len(r.Cases)-1].Began = time.Now()
+				}
 			})
-			if err := p.one(ctx, c); err != nil {
+			if err := play(c); err != nil {
 				p.current(func(c *Case) { c.Why = []string{err.Error()} })
 				return fmt.Errorf("%s: %w", c.Name, err)
 			}

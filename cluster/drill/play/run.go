@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/lanes"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"
@@ -36,6 +37,9 @@ type Run struct {
 	// Recovery describes how the cluster recovered from a fault without a drill. Such a run has no name of a drill, and no promises.
 	Recovery string `json:"recovery,omitempty"`
 	Cases    []Case `json:"cases"` // the cases that have started
+	// Check and Findings belong to a drill with a subject, such as that of kdrill check.
+	Check    *Checked        `json:"check,omitempty"`
+	Findings []check.Finding `json:"findings,omitzero"`
 }
 
 // Case is one case of a run. Measured is nil while its clients run, and if they could not measure anything.
@@ -47,6 +51,8 @@ type Case struct {
 	Outcome measure.Outcome `json:"verdict,omitempty"`
 	Why     []string        `json:"why,omitempty"` // the reasons if it is broken or inconclusive
 	*Measured
+	// Records replaces Measured in a drill with a subject.
+	Records *check.Result `json:"records,omitempty"`
 	// Promised are the limits of the case. Older runs have none.
 	Promised []Promise `json:"promised,omitempty"`
 	// Unexamined are the measures for which a shipped drill has limits that the user's program does not allow to check.
@@ -97,6 +103,9 @@ func (c *Case) Cost(m script.Measure) (cost int64, known bool) {
 }
 
 func (c *Case) costs() measure.Costs {
+	if r := c.Records; r != nil {
+		return measure.Costs{Lost: r.Lost, Duplicated: r.Duplicated, Reordered: r.Reordered}
+	}
 	if c.Measured == nil {
 		return measure.Costs{}
 	}
@@ -177,7 +186,7 @@ func most(l script.Limit, session time.Duration) int64 {
 // conclude sets the verdict of all cases. A broken case is the most important, then an inconclusive one.
 func (r *Run) conclude() {
 	r.Verdict = measure.Held
-	if len(r.Cases) < r.Planned || len(r.Cases) == 0 || r.Problem != "" {
+	if len(r.Cases) < r.Planned || r.Problem != "" || !slices.ContainsFunc(r.Cases, func(c Case) bool { return c.Outcome != NotTested }) {
 		r.Verdict = measure.Inconclusive
 	}
 	for i := range r.Cases {
@@ -190,7 +199,7 @@ func (r *Run) conclude() {
 		case c.Outcome == measure.Broken:
 			r.Verdict = measure.Broken
 			return
-		case c.Outcome != measure.Held:
+		case c.Outcome != measure.Held && c.Outcome != NotTested:
 			r.Verdict = measure.Inconclusive
 		}
 	}
@@ -247,6 +256,11 @@ func (s Store) read(id string) (r Run, err error) {
 	text, err := os.ReadFile(s.path(id))
 	if err == nil {
 		err = json.Unmarshal(text, &r)
+	}
+	for i := range r.Cases {
+		if c := &r.Cases[i]; c.Records != nil { // its costs have the names of measured figures
+			c.Measured = nil
+		}
 	}
 	var head struct{ Format int }
 	if json.Unmarshal(text, &head) == nil && head.Format > Format {

@@ -2,10 +2,13 @@ package play
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"kdrill/cluster"
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
 )
@@ -15,12 +18,15 @@ type Stage struct {
 	Cluster *cluster.Client
 	Kept    Store
 	Beside  func() (making func(topic string), end func() error, err error) // see [Player]
+	// Temporary starts a cluster for a drill with a subject. end deletes it.
+	Temporary func(context.Context) (c *cluster.Client, h Harness, end func() error, err error)
 }
 
 // Programme has the shipped drills, the files that were run before, and all results.
 type Programme struct {
 	Drills []script.Drill
 	Runs   []Run // the newest first
+	Kept   Store
 }
 
 // Programme returns all drills and results. It leaves out files that no longer exist or have errors, but not their results.
@@ -28,7 +34,9 @@ func (s Stage) Programme() (p Programme, err error) {
 	if p.Runs, err = s.Kept.All(); err != nil {
 		return p, err
 	}
-	words := script.Shipped()
+	checks, _ := filepath.Glob(s.Kept.CheckFile("*")) // a folder with a strange name has none
+	words := append(script.Shipped(), checks...)
+	p.Kept = s.Kept
 	for _, r := range p.Runs {
 		if r.File != "" && !slices.Contains(words, r.File) {
 			words = append(words, r.File)
@@ -51,6 +59,9 @@ func (s Stage) Play(ctx context.Context, name string, cases, allowed []string, t
 	if err != nil {
 		return Run{}, err
 	}
+	if d.Subject != nil {
+		return s.check(ctx, d, tell)
+	}
 	player := Player{Cluster: s.Cluster, Drill: d, Keep: s.Kept, Beside: s.Beside, Tell: tell, Ask: func(topics []string) error {
 		for _, topic := range topics {
 			if !slices.Contains(allowed, topic) {
@@ -60,4 +71,20 @@ func (s Stage) Play(ctx context.Context, name string, cases, allowed []string, t
 		return nil
 	}}
 	return player.Play(ctx)
+}
+
+// KeepCheck writes the drill of a check, which [Stage.Play] then finds by [Store.CheckFile].
+func (s Stage) KeepCheck(r check.Request) error {
+	_, err := s.Kept.KeepCheck(r)
+	return err
+}
+
+func (s Stage) check(ctx context.Context, d script.Drill, tell func(Run)) (Run, error) {
+	client, harness, end, err := s.Temporary(ctx)
+	if err != nil {
+		return Run{}, err
+	}
+	player := Player{Cluster: client, Drill: d, Keep: s.Kept, Harness: harness, Tell: tell}
+	run, err := player.Play(ctx)
+	return run, errors.Join(err, end())
 }

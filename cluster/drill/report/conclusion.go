@@ -21,6 +21,9 @@ func Conclusion(r play.Run) string {
 		}
 		return r.Recovery
 	}
+	if r.Check != nil {
+		return checkConclusion(r)
+	}
 	var broken []string
 	unclear := 0
 	for _, c := range r.Cases {

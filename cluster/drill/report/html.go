@@ -27,7 +27,7 @@ var page = template.Must(template.New("page").Parse(pageText))
 func HTML(w io.Writer, r play.Run) error {
 	pictures := make([]picture, len(r.Cases))
 	for i, c := range r.Cases {
-		pictures[i] = draw(c, r.Ended)
+		pictures[i] = draw(r, c)
 		if c.Round <= 1 {
 			pictures[i].Promises = Promises(r, c.Name)
 		}
@@ -90,16 +90,16 @@ type mark struct {
 	Text string
 }
 
-func draw(c play.Case, ended time.Time) picture {
-	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c), Stalls: Stalls(c), Clients: Programs(c), Lines: Timeline(c)}
+func draw(r play.Run, c play.Case) picture {
+	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c), Stalls: Stalls(c), Clients: Programs(r, c), Lines: Timeline(c)}
 	if effects := Effects([]play.Case{c}); effects != "" {
 		p.Effects = capital(effects)
 	}
-	from, to := c.Span(ended)
+	from, to := c.Span(r.Ended)
 	x := func(at time.Time) float64 {
 		return percent(float64(at.Sub(from)) / float64(to.Sub(from)))
 	}
-	for _, l := range c.Lanes(ended) {
+	for _, l := range c.Lanes(r.Ended) {
 		r := row{Name: l.Name, Note: l.Note}
 		for _, s := range l.Spans {
 			r.Bars = append(r.Bars, bar{x(s.From), max(0.3, x(s.To)-x(s.From)), s.Is, string(s.Is) + " " + human.Seconds(s.To.Sub(s.From))})

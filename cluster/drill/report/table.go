@@ -56,17 +56,17 @@ func Table(r play.Run, earlier *play.Run) (rows []Row) {
 				}
 			}
 			add(&row.Why, c.Why)
-			add(&row.Clients, Programs(c))
+			add(&row.Clients, Programs(r, c))
 		}
 		rows = append(rows, row)
 	}
 	return rows
 }
 
-// Programs describes what the proxy observed of the clients in a case, and the output of failed programs.
-func Programs(c play.Case) (lines []string) {
+// Programs describes what the proxy observed of the clients in a case, and the output of failed programs. For a subject, it returns the findings.
+func Programs(r play.Run, c play.Case) (lines []string) {
 	if c.Measured == nil {
-		return nil
+		return findingLines(r, c)
 	}
 	for _, p := range c.Programs {
 		lines = append(lines, p.String())
@@ -91,7 +91,7 @@ func roundsOf(r *play.Run, name string) (rounds []play.Case) {
 
 // verdict returns the worst outcome, and how many repetitions have it.
 func verdict(rounds []play.Case) (worst measure.Outcome, text string) {
-	order := []measure.Outcome{measure.Held, "", measure.Inconclusive, measure.Broken}
+	order := []measure.Outcome{play.NotTested, measure.Held, "", measure.Inconclusive, measure.Broken}
 	count := 0
 	for _, c := range rounds {
 		switch d := cmp.Compare(slices.Index(order, c.Outcome), slices.Index(order, worst)); {

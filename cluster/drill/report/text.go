@@ -29,7 +29,7 @@ func Text(w io.Writer, r play.Run) error {
 		if r.Drill == "" { // the conclusion has the effects
 			lines = Stalls(c)
 		}
-		for _, line := range append(append(lines, c.Why...), Programs(c)...) {
+		for _, line := range append(append(lines, c.Why...), Programs(r, c)...) {
 			fmt.Fprintf(&b, "- %s\n", plain.Line(line))
 		}
 		for _, line := range Timeline(c) {

@@ -172,6 +172,7 @@ type test struct {
 	Time    string `xml:"time,attr"`
 	Broken  *fault `xml:"failure,omitempty"`
 	Unclear *fault `xml:"error,omitempty"`
+	Skipped *fault `xml:"skipped,omitempty"`
 	Out     string `xml:"system-out"`
 }
 
@@ -204,10 +205,12 @@ func JUnit(w io.Writer, r play.Run) error {
 	}
 	s := suite{Name: "drill " + r.Drill, Time: seconds(r.Began, r.Ended), At: r.Began.UTC().Format("2006-01-02T15:04:05")}
 	for _, c := range r.Cases {
-		t := test{Name: title(c), Class: "drill." + r.Drill, Time: seconds(c.Began, c.Ended), Out: strings.Join(slices.Concat(summary(r, c), Programs(c), Timeline(c)), "\n")}
+		t := test{Name: title(c), Class: "drill." + r.Drill, Time: seconds(c.Began, c.Ended), Out: strings.Join(slices.Concat(summary(r, c), Programs(r, c), Timeline(c)), "\n")}
 		why := strings.Join(c.Why, "; ")
 		switch c.Outcome {
 		case measure.Held:
+		case play.NotTested:
+			t.Skipped = because(why)
 		case measure.Broken:
 			t.Broken = because(why)
 			s.Broken++

@@ -23,6 +23,7 @@ func (r *reader) drill(n *yaml.Node) (d Drill) {
 		r.Wrong(n, "the drill has no cases: write cases: {NAME: {do: [kill leader:TOPIC/0, wait 10s, heal]}}")
 		return d
 	}
+	d.Subject, r.inCases = r.checkSubject(&common), true
 	r.Pairs(cases, "cases", func(name string, _, value *yaml.Node) {
 		c := common.clone()
 		c.Name = name
@@ -39,6 +40,7 @@ func (r *reader) drill(n *yaml.Node) (d Drill) {
 		}
 		for _, s := range c.Steps {
 			r.means(s, &c)
+			r.suits(s, d.Subject)
 		}
 		if len(c.Steps) == 0 {
 			r.Wrong(value, "case %q does nothing: write do: [kill leader:TOPIC/0, wait 10s, heal]", name)

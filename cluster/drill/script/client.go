@@ -21,7 +21,10 @@ const (
 
 func (r *reader) client(n *yaml.Node, c *measure.Client) {
 	r.clients[c.Name] = n
-	r.Fields(n, "client "+c.Name, []strict.Field{
+	if r.inCases && r.subject.Name != "" {
+		r.Wrong(n, "client %s: a case cannot change the clients of a drill with a sample: describe %s at the top only", c.Name, r.subject.Name)
+	}
+	r.Fields(n, "client "+c.Name, append([]strict.Field{
 		strict.Key("produce", func(n *yaml.Node) { c.Produce = r.List(n, "produce") }),
 		strict.Key("consume", func(n *yaml.Node) { c.Consume = r.List(n, "consume") }),
 		strict.Key("copy", func(n *yaml.Node) { c.Copy = r.Text(n, "copy") }),
@@ -42,7 +45,7 @@ func (r *reader) client(n *yaml.Node, c *measure.Client) {
 		strict.Key("like", func(n *yaml.Node) { c.Like = r.Text(n, "like") }),
 		strict.Key("acks", func(n *yaml.Node) { c.Acks = r.Text(n, "acks") }),
 		strict.Key("idempotent", func(n *yaml.Node) { c.Idempotent = new(r.Flag(n, "idempotent")) }),
-	}, func(key string, value *yaml.Node) bool {
+	}, r.subjectKeys(c.Name)...), func(key string, value *yaml.Node) bool {
 		if !strings.Contains(key, ".") { // Kafka's own settings have dots
 			return false
 		}

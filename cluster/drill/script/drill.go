@@ -21,6 +21,8 @@ type Drill struct {
 	File  string // the path of the file, empty for a shipped drill
 	Title string // a description in one line
 	Cases []Case
+	// Subject is the program whose records the drill follows, nil if there is none.
+	Subject *Subject
 }
 
 // HurtsLinks reports whether the drill needs a cluster with a relay between the nodes.
@@ -121,6 +123,8 @@ func (m Measure) Words(cost int64) string {
 type reader struct {
 	*strict.Reader
 	clients map[string]*yaml.Node // the last description of each client
+	subject Subject               // has a Name if a client has one of its keys
+	inCases bool                  // the settings for all cases have been read
 }
 
 // Read reads a drill from a file.
@@ -135,7 +139,7 @@ func Read(path string) (Drill, error) {
 // Parse parses the text of a drill. file is the name for errors.
 func Parse(file string, text []byte) (d Drill, err error) {
 	err = strict.Parse(file, text, "drill", "create one with kdrill drill init", func(r *strict.Reader, n *yaml.Node) {
-		d = (&reader{r, map[string]*yaml.Node{}}).drill(n)
+		d = (&reader{Reader: r, clients: map[string]*yaml.Node{}}).drill(n)
 	})
 	if err != nil {
 		return Drill{}, err

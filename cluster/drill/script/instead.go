@@ -13,6 +13,11 @@ const Program = "program"
 // Instead returns the drill with the user's command in place of all its clients. Only kdrill's clients can check some limits, since kdrill
 // does not know what a program meant to write. A shipped drill reports these as unexamined. The user's own limits stay, and cannot hold.
 func (d Drill) Instead(command string) (Drill, error) {
+	if d.Subject != nil {
+		other := *d.Subject
+		other.Run, d.Subject = command, &other
+		return d, nil
+	}
 	d.Cases = slices.Clone(d.Cases)
 	for i := range d.Cases {
 		c := &d.Cases[i]

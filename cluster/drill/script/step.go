@@ -29,6 +29,7 @@ type Step struct {
 	// Extent is the extent of the fault.
 	Extent cluster.Extent
 	Fail   *apps.Fault // a fault for applications and clients, not for nodes
+	Action Action      // a step for the [Subject]
 
 	Line int // of the file
 }
@@ -71,6 +72,12 @@ func (r *reader) step(n *yaml.Node, text string) Step {
 		return s
 	}
 	verb, rest := words[0], words[1:]
+	if action, is, err := parseAction(text, words); is {
+		if s.Action = action; err != nil {
+			r.Wrong(n, "%s: %v", text, err)
+		}
+		return s
+	}
 	switch verb {
 	case "wait":
 		if len(rest) != 1 {
@@ -91,7 +98,7 @@ func (r *reader) step(n *yaml.Node, text string) Step {
 		}
 		return s
 	}
-	verbs := []string{"wait", "heal", failVerb}
+	verbs := append([]string{"wait", "heal", failVerb}, actionVerbs()...)
 	for _, f := range fault.Faults {
 		verbs = append(verbs, string(f.Verb))
 	}
@@ -157,6 +164,7 @@ func (r *reader) means(s Step, c *Case) {
 		kind, of, _ := strings.Cut(w, ":")
 		switch {
 		case nodeName.MatchString(w), c.runs(w):
+		case r.subject.Name != "" && (r.subject.Instance(w) > 0 || admin.IsRole(w)): // its topics are known only when it runs
 		case !admin.IsRole(w):
 			var known []string
 			for _, role := range admin.Roles {

@@ -1,0 +1,176 @@
+package check
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"kdrill/cluster"
+	"kdrill/cluster/drill/script"
+	"kdrill/internal/plain"
+	"kdrill/internal/shell"
+)
+
+// The kinds of programs, as a set.
+const (
+	source = 1 << iota
+	sink
+	processor
+
+	reads  = sink | processor
+	writes = source | processor
+)
+
+// plannedCase is a case of kdrill check. In its texts, @ stands for the name of the program.
+type plannedCase struct {
+	name  string
+	kinds int
+	when  string // completes: 3 records were lost, when …
+	steps string
+}
+
+// planned are the cases. Those that wait for a commit are apart, because a timer for automatic commits starts again with the program, and runs during
+// the cases between them. Those that change the topics or the cluster come last.
+var planned = []plannedCase{
+	{"killed-after-commit", reads, "@ is killed right after a commit", "keep sending, wait for commit, kill @-1"},
+	{"response-lost", writes, "the response to a write is lost", "fail produce --topic $output --after --once, send 30, wait for fault"},
+	{"write-overtaken", writes, "a write is overtaken by the next one", "keep sending, overtake write"},
+	{"killed-while-writing", source, "@ is killed while its writes are unconfirmed", "hold writes, send 30, wait for write, wait 300ms, kill @-1"},
+	{"killed-while-writing", processor, "@ is killed while its writes are unconfirmed", "hold writes, send 30, wait for write, wait for early commit, kill @-1"},
+	{"unreadable-record", reads, "a record is unreadable", "send 30 --unreadable"},
+	{"tombstone", reads, "a record has no value", "send 30 --tombstone"},
+	{"fetch-error", reads, "a fetch gets an unexpected error", "fail fetch --topic $input --error UNKNOWN_SERVER_ERROR --once, send 30, wait for fault"},
+	{"killed-before-commit", reads, "@ is killed right before a commit", "hold commits, send 30, wait for commit, kill @-1"},
+	{"stopped-while-reading", sink, "@ gets SIGTERM with a backlog", "keep sending, wait for fetch, stop @-1"},
+	{"stopped-while-writing", writes, "@ gets SIGTERM while its writes are unconfirmed", "hold writes, send 30, wait for write, stop @-1"},
+	// A program may rightly drop a record that is too large. After TOPIC_AUTHORIZATION_FAILED, librdkafka 2.16 sometimes fails through no fault of the program.
+	{"write-refused", writes, "a write is refused for good", "fail produce --topic $output --error UNKNOWN_SERVER_ERROR --once, send 30, wait for fault"},
+	{"second-instance", reads, "a second instance joins", "keep sending, start @-2, wait for rebalance"},
+	{"offset-out-of-range", reads, "its offset is out of range", "stop @-1, send 6, delete records, send 30, start @-1"},
+	{"partition-added", reads, "a partition is added", "stop @-1, add partition, send 30, start @-1"},
+	{"leader-dies", sink, "the leader of a partition dies", "keep sending, wait for fetch, kill leader:$input/0"},
+	{"leader-dies", writes, "the leader of a partition dies", "keep sending, wait for write, kill leader:$output/0"},
+	{"coordinator-dies", reads, "the coordinator of its group dies", "keep sending, wait for fetch, kill group-coordinator:$group"},
+}
+
+// Cases returns the names of all cases, for any kind of program.
+func Cases() (names []string) {
+	for _, c := range planned {
+		names = append(names, c.name)
+	}
+	return slices.Compact(names)
+}
+
+// situation describes a case, as a clause after "when".
+func situation(name, program string) string {
+	if i := slices.IndexFunc(planned, func(c plannedCase) bool { return c.name == name }); i >= 0 {
+		return "when " + strings.ReplaceAll(planned[i].when, "@", program)
+	}
+	return fmt.Sprintf("in the case %q", name)
+}
+
+// Request is a check that a user has asked for.
+type Request struct {
+	script.Subject
+	ExactlyOnce bool // every duplicate breaks its case
+}
+
+// settings returns the names and values of the settings that are texts. Flags and the keys of a drill have the same names.
+func (s Request) settings() [][2]string {
+	timeout := ""
+	if s.Timeout > 0 {
+		timeout = s.Timeout.String()
+	}
+	all := [][2]string{
+		{"sample", s.Sample}, {"key", s.Key}, {"schema", s.Schema}, {"field", s.Field}, {"input", s.Input}, {"group", s.Group}, {"results", s.Results}, {"post", s.Post}, {"append", s.Append}, {"timeout", timeout},
+	}
+	return slices.DeleteFunc(all, func(setting [2]string) bool { return setting[1] == "" })
+}
+
+// Line returns the command line of the check, for some cases or for all.
+func (s Request) Line(cases ...string) string {
+	line := shell.Command("kdrill check")
+	s.Post = plain.URLs(s.Post)
+	for _, setting := range s.settings() {
+		line = line.With("--"+setting[0], setting[1])
+	}
+	if s.ExactlyOnce {
+		line = line.Add("--exactly-once")
+	}
+	return line.With("--outputs", s.Outputs...).With("--case", cases...).Add("--", s.Run).String()
+}
+
+// Plan returns the file of a drill with all cases that apply to the program.
+func (s Request) Plan() []byte {
+	var b bytes.Buffer
+	fmt.Fprintf(&b, "# Written by kdrill check. Run it with kdrill drill run.\ndrill: does %s lose records?\nclients:\n  %s:\n", s.Name, quoted(s.Name))
+	for _, setting := range append([][2]string{{"run", s.Run}, {"folder", s.Folder}}, s.settings()...) {
+		if setting[1] != "" {
+			fmt.Fprintf(&b, "    %s: %s\n", setting[0], quoted(setting[1]))
+		}
+	}
+	if len(s.Outputs) > 0 {
+		fmt.Fprintf(&b, "    outputs: %s\n", quoted(s.Outputs))
+	}
+	limits, kind := "lost: 0, reordered: 0", processor
+	if s.Source() {
+		kind = source
+	} else if s.Sink() {
+		limits, kind = "lost: 0", sink
+	}
+	if s.ExactlyOnce {
+		limits += ", duplicated: 0"
+	}
+	fmt.Fprintf(&b, "expect: {%s}\ncases:\n", limits)
+	for _, c := range planned {
+		if c.kinds&kind != 0 {
+			fmt.Fprint(&b, strings.ReplaceAll(fmt.Sprintf("  %s: # %s\n    do: [%s]\n", c.name, c.when, c.steps), "@", s.Name))
+		}
+	}
+	return b.Bytes()
+}
+
+// quoted returns a value as JSON, which is YAML, too.
+func quoted(value any) string {
+	var b strings.Builder
+	out := json.NewEncoder(&b)
+	out.SetEscapeHTML(false)
+	_ = out.Encode(value) // texts cannot fail
+	return strings.TrimSpace(b.String())
+}
+
+var (
+	programFile = regexp.MustCompile(`\.(py|[mc]?js|ts|jar|java|rb|php|sh|dll|go|exs?)$`)
+	javaClass   = regexp.MustCompile(`^(?:[a-z]\w*\.)*([A-Z]\w*)$`)
+	notInName   = regexp.MustCompile(`^[^a-z]+|[^a-z0-9_-]+|-[0-9].*`)
+)
+
+// NameOf returns a name for the program of a command: billing for java -jar target/billing-1.0.jar.
+func NameOf(command []string) string {
+	file := filepath.Base(command[max(0, slices.IndexFunc(command, programFile.MatchString))])
+	if i := slices.IndexFunc(command, javaClass.MatchString); i > 0 && filepath.Base(command[0]) == "java" {
+		file = javaClass.FindStringSubmatch(command[i])[1]
+	}
+	name := notInName.ReplaceAllString(strings.ToLower(strings.TrimSuffix(file, filepath.Ext(file))), "")
+	if name = name[:min(len(name), 30)]; name == "" || name == "sh" || name == "bash" || name == "env" || cluster.IsNodeName(name) {
+		return script.Program
+	}
+	return name
+}
+
+// inFolder returns the path of a file that the user has named.
+func inFolder(s *script.Subject, path string) string {
+	if filepath.IsAbs(path) || s.Folder == "" {
+		return path
+	}
+	return filepath.Join(s.Folder, path)
+}
+
+// Warning says what a check does to a program.
+func Warning(name string) string {
+	return "kdrill will kill and restart " + name + " on a temporary cluster. The program will write test records wherever it writes, also outside of Kafka."
+}

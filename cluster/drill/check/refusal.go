@@ -1,0 +1,63 @@
+package check
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/waits"
+	"kdrill/node/kafka/log"
+	"kdrill/node/proxy"
+)
+
+// refusal is a write that a fault has refused for good. The writes that were in flight behind it get the same error, as they would from a broker
+// that fails for a moment. Otherwise the broker would report a gap in their sequence numbers, which ends some idempotent producers without any mistake.
+type refusal struct {
+	err     string
+	until   time.Time
+	batches map[sequence]int32
+}
+
+// sequence identifies the batches that a producer numbers together.
+type sequence struct {
+	waits.Partition
+	producer int64
+	epoch    int16
+}
+
+// sequences returns the first sequence number of each idempotent batch in a request.
+func sequences(r *proxy.Request) map[sequence]int32 {
+	const header = 61
+	all := map[sequence]int32{}
+	if write, ok := r.Body.(*kmsg.ProduceRequest); ok {
+		for _, t := range write.Topics {
+			for _, q := range t.Partitions {
+				if b := log.Batch(q.Records); len(b) >= header && b.Magic() == 2 && b.ProducerID() >= 0 {
+					all[sequence{waits.Partition{Topic: r.Topic(t.Topic, t.TopicID), Number: q.Partition}, b.ProducerID(), b.ProducerEpoch()}] = b.BaseSequence()
+				}
+			}
+		}
+	}
+	return all
+}
+
+// follows reports whether a request continues the numbers of the refused write.
+func (f *refusal) follows(r *proxy.Request) (follows bool) {
+	if time.Now().After(f.until) {
+		return false
+	}
+	batches := sequences(r)
+	for s, first := range batches {
+		if refused, ok := f.batches[s]; ok && first > refused {
+			follows = true
+		} else { // the producer has filled the gap
+			delete(f.batches, s)
+		}
+	}
+	for s, first := range batches {
+		if _, ok := f.batches[s]; follows && !ok { // the request is refused as a whole
+			f.batches[s] = first
+		}
+	}
+	return follows
+}

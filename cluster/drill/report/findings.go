@@ -1,0 +1,164 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kdrill/cluster/drill/check"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/measure"
+	"kdrill/internal/human"
+)
+
+// Label returns the word before a finding: its kind, in capitals if it breaks its case.
+func Label(f check.Finding) string {
+	if f.Fails {
+		return strings.ToUpper(string(f.Kind))
+	}
+	return string(f.Kind)
+}
+
+// LabelWidth is the width of the time or the name with which each line of [Details] begins.
+const LabelWidth = 14
+
+// Details returns the lines below the summary of a finding.
+func Details(f check.Finding) (lines []string) {
+	add := func(name, text string) { lines = append(lines, fmt.Sprintf("%-*s%s", LabelWidth, name, text)) }
+	for _, e := range f.Events {
+		add(e.At.Format("15:04:05.000"), e.Text)
+	}
+	if f.First != nil {
+		add("first record", f.First.String())
+	}
+	for i, line := range f.Output {
+		add(map[bool]string{true: "its output"}[i == 0], line)
+	}
+	add("likely cause", f.Cause)
+	if !f.Fails && f.Kind == check.Duplicated {
+		add("warning", "nothing crashed; duplicates fail a check only with --exactly-once, or with transactions")
+	}
+	add("again", f.Again)
+	return lines
+}
+
+// FindingsOf returns the findings of a case.
+func FindingsOf(r play.Run, c play.Case) []check.Finding {
+	return slices.DeleteFunc(slices.Clone(r.Findings), func(f check.Finding) bool { return f.Case != c.Name || f.Round != c.Round })
+}
+
+// findingLines returns the findings of a case with their details.
+func findingLines(r play.Run, c play.Case) (lines []string) {
+	for _, f := range FindingsOf(r, c) {
+		lines = append(lines, Label(f)+"  "+f.Summary)
+		for _, line := range Details(f) {
+			lines = append(lines, "  "+line)
+		}
+	}
+	return lines
+}
+
+// Findings returns the result of a drill with a subject for a terminal. Of findings with the same kind and cause, only the first has its details.
+func Findings(r play.Run) (lines []string) {
+	add := func(label, text string) { lines = append(lines, fmt.Sprintf("%-12s  %s", label, text)) }
+	if r.Check.Followed != "" {
+		lines = append(lines, r.Check.String(), "")
+	}
+	rest := slices.Clone(r.Findings)
+	slices.SortStableFunc(rest, func(a, b check.Finding) int { return cmp.Compare(Label(a), Label(b)) }) // capitals come first
+	for len(rest) > 0 {
+		first := rest[0]
+		add(Label(first), first.Summary)
+		for _, line := range Details(first) {
+			add("", line)
+		}
+		rest = slices.DeleteFunc(rest[1:], func(f check.Finding) bool {
+			same := Label(f) == Label(first) && f.Cause == first.Cause
+			if same {
+				add("", fmt.Sprintf("%-12s  %s (%s)", "also", f.Summary, f.Case))
+			}
+			return same
+		})
+		lines = append(lines, "")
+	}
+	var held []string
+	rows := Table(r, nil)
+	for _, row := range rows {
+		if row.Outcome == measure.Held {
+			held = append(held, row.Case)
+		}
+	}
+	label := string(measure.Held)
+	for names := range slices.Chunk(held, 4) {
+		add(label, strings.Join(names, ", "))
+		label = ""
+	}
+	for _, row := range rows {
+		if row.Outcome != measure.Held && row.Outcome != measure.Broken && len(row.Why) > 0 && r.Problem == "" || row.Outcome == play.NotTested {
+			add(string(row.Outcome), row.Case+": "+row.Why[0])
+		}
+	}
+	if len(rows) > 0 {
+		lines = append(lines, "")
+	}
+	lines = append(lines, Conclusion(r))
+	if len(r.Check.Output) > 0 {
+		lines = append(lines, "The output of "+r.Check.Program+" ends with:")
+	}
+	for _, line := range r.Check.Output {
+		lines = append(lines, "  "+line)
+	}
+	if r.Verdict != measure.Held && r.Check.Log != "" && len(r.Findings)+len(r.Check.Output) > 0 {
+		lines = append(lines, "More of its output is in "+r.Check.Log)
+	}
+	return append(lines, Headline(r))
+}
+
+// checkConclusion is the [Conclusion] of a drill with a subject.
+func checkConclusion(r play.Run) string {
+	var kinds []string
+	var sent, normal, diverted int64
+	for _, f := range r.Findings {
+		words := map[check.Kind]string{check.Stalled: "stalled", check.CrashLoop: "got into a crash loop"}[f.Kind]
+		if words = cmp.Or(words, string(f.Kind)+" records"); f.Fails && !slices.Contains(kinds, words) {
+			kinds = append(kinds, words)
+		}
+	}
+	for _, c := range r.Cases {
+		if c.Records == nil {
+			continue
+		}
+		sent, diverted = sent+c.Records.Sent, diverted+c.Records.Diverted
+		if n := c.Records.Duplicated; n != nil && !slices.ContainsFunc(FindingsOf(r, c), func(f check.Finding) bool { return f.Kind == check.Duplicated }) {
+			normal += *n
+		}
+	}
+	var parts []string
+	switch name := r.Check.Program; {
+	case len(kinds) > 0:
+		parts = append(parts, name+" "+human.And(kinds)+".")
+	case r.Verdict == "":
+		return "The check has not ended."
+	case r.Verdict != measure.Held && r.Problem == "":
+		parts = append(parts, "Cannot tell whether "+name+" loses records: not enough could be tested.")
+	case r.Verdict != measure.Held:
+	case slices.ContainsFunc(r.Findings, func(f check.Finding) bool { return f.Kind == check.Lost }):
+		parts = append(parts, name+" lost no more records than the drill allows.")
+	default:
+		parts = append(parts, fmt.Sprintf("%s lost none of %s records.", name, human.Count(sent)))
+	}
+	if r.Problem != "" {
+		parts = append(parts, human.Sentence(r.Problem))
+	}
+	if normal > 0 {
+		parts = append(parts, fmt.Sprintf("Duplicates after a crash are normal without transactions: %s here.", human.Count(normal)))
+	}
+	if diverted > 0 {
+		parts = append(parts, human.Plural(int(diverted), "record")+" went to another topic than usual.")
+	}
+	if r.Check.Followed != "" {
+		parts = append(parts, r.Check.Limits())
+	}
+	return strings.Join(parts, " ")
+}

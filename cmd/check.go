@@ -1,0 +1,260 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"kdrill/cluster"
+	"kdrill/cluster/drill/check"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/report"
+	"kdrill/cluster/drill/script"
+	"kdrill/cluster/host"
+	"kdrill/internal/human"
+	"kdrill/internal/shell"
+	"kdrill/internal/spelling"
+)
+
+type checkFlags struct {
+	drillFlags
+	request check.Request
+	save    string
+}
+
+func newCheck(a *app) *cobra.Command {
+	var f checkFlags
+	c := &cobra.Command{
+		Use:   "check --sample FILE [flags] -- COMMAND [ARGUMENT…]",
+		Short: "Find out whether your application loses, duplicates or reorders records",
+		Long: `Find out whether your application loses, duplicates or reorders records.
+
+kdrill starts a temporary cluster and your program, which must connect to the address in the environment variable BOOTSTRAP_SERVERS. It sends copies
+of the sample with a mark in one field, causes a fault at the worst moment, and searches the output for the marks. The program is killed and restarted
+several times, and writes test records wherever it writes.
+
+A program that reads a topic and writes topics needs only --sample. Add --results if it writes elsewhere, and --post or --append if it gets its
+records from elsewhere.
+
+The exit status is 0 if every tested case passed, 3 if one failed, and 4 if kdrill cannot tell.`,
+		Example: "  kdrill check --sample order.json -- java -jar billing.jar\n" +
+			"  kdrill check --sample order.json --results \"sqlite3 shop.db 'select * from orders'\" -- python store.py\n" +
+			"  kdrill check --sample order.json --post http://localhost:8080/orders -- node shop.js",
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return usagef("check: the command is missing: write kdrill check --sample FILE -- COMMAND")
+			}
+			return a.check(c.Context(), f, args)
+		},
+	}
+	flags, s := c.Flags(), &f.request
+	flags.SetInterspersed(false)
+	flags.SortFlags = false
+	flags.StringVar(&s.Sample, "sample", "", `file with one record that the program accepts: its value, or a line of "kdrill tail -o json"`)
+	flags.StringVar(&s.Key, "key", "", "key of the sample, or the name of the field that contains the key (default: a number)")
+	flags.StringVar(&s.Results, "results", "", "shell command that prints the records that the program has stored outside of Kafka")
+	flags.StringVar(&s.Post, "post", "", "URL on this computer at which the program accepts records by POST")
+	flags.StringVar(&s.Append, "append", "", "file from which the program reads records, one in each line")
+	flags.BoolVar(&s.ExactlyOnce, "exactly-once", false, "fail for every duplicate, also after a crash")
+	flags.StringVar(&s.Schema, "schema", "", "file with the Avro, Protobuf or JSON schema with which to encode the sample")
+	flags.StringVar(&s.Field, "field", "", "field of the sample that gets the marks, such as order.id (default: the first one that reaches the output)")
+	flags.StringVar(&s.Input, "input", "", "topic for the sample, if the program reads several")
+	flags.StringSliceVar(&s.Outputs, "outputs", nil, "topics in which every record must arrive (default: those in which it arrives without a fault)")
+	flags.StringVar(&s.Group, "group", "", "consumer group to check, if the program has several")
+	flags.DurationVar(&s.Timeout, "timeout", 0, "how long the program may take to start, or deliver nothing (default: 1m to start; 10s or more, by its pace)")
+	flags.StringArrayVar(&f.only, "case", nil, "run only this case, such as killed-after-commit; may be repeated")
+	flags.IntVar(&f.repeat, "repeat", 1, "number of times to run each case")
+	flags.StringVar(&f.save, "save", "", `also write the drill of this check to a new file, to change it and to run it with "kdrill drill run"`)
+	flags.StringSliceVar(&f.reports, "report", nil, "write reports to these files; the file extension selects the format: .md, .txt, .json, .xml (JUnit) or .html")
+	_ = c.RegisterFlagCompletionFunc("case", cobra.FixedCompletions(check.Cases(), cobra.ShellCompDirectiveNoFileComp))
+	return c
+}
+
+func (a *app) check(ctx context.Context, f checkFlags, command []string) error {
+	if _, err := exec.LookPath(command[0]); err != nil {
+		return usagef("check: %w", err)
+	}
+	s := &f.request
+	var words []string
+	for _, word := range command {
+		words = append(words, shell.Quote(word))
+	}
+	s.Name, s.Run = check.NameOf(command), strings.Join(words, " ")
+	if err := s.Check("--"); err != nil {
+		return usageError{err}
+	}
+	for _, name := range f.only {
+		if !slices.Contains(check.Cases(), name) {
+			return usagef("--case %s: there is no such case: %s", name, spelling.Meant(name, check.Cases()))
+		}
+	}
+	if err := cmp.Or(f.check(), a.mayCheck(&s.Subject, "cluster")); err != nil {
+		return err
+	}
+	stateDir, err := cluster.StateDir()
+	if err != nil {
+		return err
+	}
+	d, err := play.Runs(stateDir).KeepCheck(*s)
+	if err != nil {
+		return err
+	}
+	if d, err = d.Only(f.only...); err != nil {
+		return usagef("--case %w", err)
+	}
+	if f.save != "" {
+		if err := writeNew(f.save, s.Plan()); err != nil {
+			return usagef("--save: %w", err)
+		}
+		fmt.Fprintf(a.err, "wrote %s: run it in this folder with %s\n", f.save, shell.Command("kdrill drill run", f.save))
+	}
+	f.upFlags = checkCluster()
+	return a.playSubject(ctx, f.drillFlags, d, func(name string) string { return s.Line(name) })
+}
+
+// writeNew writes a file that does not exist yet.
+func writeNew(path string, text []byte) error {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
+	if errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s already exists: name another file", path)
+	}
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(text)
+	return errors.Join(err, f.Close())
+}
+
+// checkCluster returns the flags for the cluster of a check. One ZooKeeper node is enough, because no case affects it.
+func checkCluster() (f upFlags) {
+	f.define(pflag.NewFlagSet("", pflag.ContinueOnError))
+	f.coordinators, f.given = 1, func(string) bool { return false }
+	return f
+}
+
+// mayCheck returns an error if a drill with a subject cannot begin. refused are further flags that make no sense with it.
+func (a *app) mayCheck(s *script.Subject, refused ...string) error {
+	for _, flag := range append(refused, "context", "bootstrap-server", "targets", "zookeeper", "registry") {
+		if a.given(flag) {
+			return usagef("--%s: a check uses only its own temporary cluster: leave out this flag", flag)
+		}
+	}
+	if err := check.Validate(s); err != nil {
+		return usageError{err}
+	}
+	return nil
+}
+
+// harness starts a temporary cluster for a drill with a subject. end deletes it, which also happens if this process is killed.
+func (a *app) harness(ctx context.Context, f upFlags) (client *cluster.Client, h play.Harness, end func() error, err error) {
+	own := &app{streams: streams{in: a.in, out: io.Discard, err: io.Discard}} // whichever cluster the user has selected
+	own.cluster, own.settled, own.given = fmt.Sprintf("check-%d", os.Getpid()), true, func(string) bool { return false }
+	f.schemas, f.anyPorts = true, true
+	toRemover, end, err := own.removeAfter()
+	if err != nil {
+		return nil, h, nil, err
+	}
+	var status cluster.Status
+	if client, err = own.startQuietly(ctx, f); err == nil {
+		status, err = client.Status(ctx)
+	}
+	if err != nil {
+		return nil, h, nil, errors.Join(err, end())
+	}
+	var writing sync.Mutex
+	h.Guard = func(p host.Process) {
+		writing.Lock()
+		defer writing.Unlock()
+		_ = json.NewEncoder(toRemover).Encode(guarded{Process: p, AtOnce: true}) // fails only if the other process was killed
+	}
+	h.Registry = status.Registry
+	h.Environment = func(bootstrap string) []string { // the user's own values could lead the program to a real cluster
+		return slices.Concat(os.Environ(), frameworkVariables(bootstrap, status.Registry), clusterVariables(status, bootstrap))
+	}
+	return client, h, end, nil
+}
+
+// playSubject runs a drill with a subject, and prints its findings.
+func (a *app) playSubject(ctx context.Context, f drillFlags, d script.Drill, again func(string) string) error {
+	stateDir, err := cluster.StateDir()
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(a.err, check.Warning(d.Subject.Name))
+	client, harness, end, err := a.harness(ctx, f.upFlags)
+	if err != nil {
+		return err
+	}
+	harness.Again = again
+	progress := checkProgress{out: a.err}
+	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Harness: harness, Tell: progress.show}
+	run, early := player.Play(ctx)
+	if errors.As(early, new(check.Unclear)) { // the result has the reason
+		early = nil
+	}
+	err = errors.Join(early, end())
+	for _, path := range f.reports {
+		err = errors.Join(err, report.Write(path, run))
+	}
+	if len(run.Cases) == 0 && early != nil {
+		return err
+	}
+	if err := errors.Join(a.printRun(run, nil), err); err != nil {
+		return err
+	}
+	return statusOfVerdict(run.Verdict)
+}
+
+// checkProgress prints a line for each case of a check: its name when it begins, and its outcome when it ends.
+type checkProgress struct {
+	out          io.Writer
+	calm, done   bool
+	begun, ended int // cases
+}
+
+func (p *checkProgress) show(r play.Run) {
+	if r.Check == nil || p.done {
+		return
+	}
+	begin := func(number, name string) { fmt.Fprintf(p.out, "%8s  %-22s ", number, name) }
+	if !p.calm {
+		p.calm = true
+		begin("", "without a fault")
+	}
+	if p.begun == 0 && len(r.Cases) > 0 {
+		fmt.Fprintf(p.out, "%-12s %8s\n", "learned", human.Seconds(r.Cases[0].Began.Sub(r.Began)))
+	}
+	for ; p.ended < len(r.Cases); p.ended++ {
+		c := r.Cases[p.ended]
+		if p.begun == p.ended {
+			p.begun++
+			begin(fmt.Sprintf("%d of %d", p.begun, r.Planned), c.Name)
+		}
+		if c.Ended.IsZero() {
+			break
+		}
+		outcome := string(c.Outcome)
+		if found := report.FindingsOf(r, c); len(found) > 0 {
+			outcome = report.Label(found[0])
+		}
+		fmt.Fprintf(p.out, "%-12s %8s\n", outcome, human.Seconds(c.Ended.Sub(c.Began)))
+	}
+	if p.done = !r.Ended.IsZero(); p.done {
+		if p.begun == 0 || p.begun > p.ended {
+			fmt.Fprintln(p.out)
+		}
+		fmt.Fprintln(p.out)
+	}
+}

@@ -1,0 +1,62 @@
+package cmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// suspect is the program "suspect KIND BUG" for the scripts of kdrill check. KIND is sink, which writes the file stored, or processor.
+func suspect() {
+	kind, bug := os.Args[1], os.Args[2]
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	options := []kgo.Opt{
+		kgo.SeedBrokers(os.Getenv("BOOTSTRAP_SERVERS")), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
+		kgo.MetadataMinAge(100 * time.Millisecond), kgo.DefaultProduceTopic("invoices"),
+	}
+	if bug == "repeats" {
+		options = append(options, kgo.DisableIdempotentWrite())
+	}
+	client, err := kgo.NewClient(options...)
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer client.CloseAllowingRebalance()
+	stored, err := os.OpenFile("stored", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for ctx.Err() == nil {
+		polled := client.PollFetches(ctx).Records()
+		commit := func() { _ = client.CommitRecords(context.Background(), polled...) } // without it, the records are repeated
+		if bug == "commits-first" {
+			commit()
+		}
+		var invoices []*kgo.Record
+		for _, r := range polled {
+			var order struct{ ID string }
+			switch err := json.Unmarshal(r.Value, &order); {
+			case err != nil && bug == "crashes":
+				log.Fatal("not an order")
+			case err != nil, bug == "ignores":
+			case kind == "sink":
+				fmt.Fprintln(stored, "billed", order.ID)
+			default:
+				invoices = append(invoices, &kgo.Record{Key: r.Key, Value: []byte("invoice for " + order.ID)})
+			}
+		}
+		if err := client.ProduceSync(context.Background(), invoices...).FirstErr(); err != nil && bug != "ignores-errors" {
+			log.Fatal(err)
+		}
+		commit()
+		client.AllowRebalance()
+	}
+}
