@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,6 +25,7 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
+	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/themes"
@@ -314,7 +316,8 @@ func (c *console) znodes() {
 
 // fake replaces the cluster and notes all actions.
 type fake struct {
-	every    time.Duration // between two looks
+	check    atomic.Pointer[script.Drill] // the last one that was kept
+	every    time.Duration                // between two looks
 	actions  []string
 	interest admin.Interest
 	shown    znodes.Spec // what the browser shows

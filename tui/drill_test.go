@@ -16,11 +16,18 @@ import (
 // Programme returns one drill with one result.
 func (f *fake) Programme() (play.Programme, error) {
 	d, err := script.Find(script.First)
-	return play.Programme{Drills: []script.Drill{d}, Runs: []play.Run{played(time.Now().Add(-time.Hour), d, 2)}}, err
+	drills := []script.Drill{d}
+	if kept := f.check.Load(); kept != nil {
+		drills = append(drills, *kept)
+	}
+	return play.Programme{Drills: drills, Runs: []play.Run{played(time.Now().Add(-time.Hour), d, 2)}}, err
 }
 
 // Play reports the first case, and takes a minute for the second. If it gets two cases, the cluster is not healthy.
 func (f *fake) Play(ctx context.Context, name string, cases, allowed []string, tell func(play.Run)) (play.Run, error) {
+	if kept := f.check.Load(); kept != nil {
+		return playCheck(*kept, tell), nil
+	}
 	_ = f.note("play %s %v %v", name, cases, allowed)
 	d, err := script.Find(name)
 	if err != nil {
@@ -45,7 +52,30 @@ func (f *fake) Play(ctx context.Context, name string, cases, allowed []string, t
 	return r, err
 }
 
-func (f *fake) KeepCheck(r check.Request) error { return f.note("keep %s", r.Line()) }
+func (f *fake) KeepCheck(r check.Request) error {
+	d, err := script.Parse("check", r.Plan())
+	d.Name, d.File = "check-"+r.Name, play.Store("").CheckFile(r.Name)
+	f.check.Store(&d)
+	return errors.Join(err, f.note("keep %s", r.Line()))
+}
+
+// playCheck reports a check that takes a minute, and finds lost records in its first case.
+func playCheck(d script.Drill, tell func(play.Run)) play.Run {
+	r := play.Run{ID: "check-1", Drill: d.Name, File: d.File, Began: time.Now(), Planned: 2, Check: &play.Checked{Profile: check.Profile{Program: d.Subject.Name}}}
+	tell(r)
+	time.Sleep(time.Minute)
+	r.Ended, r.Verdict = time.Now(), measure.Broken
+	r.Check = &play.Checked{Profile: check.Profile{Program: d.Subject.Name, Input: "orders", Outputs: []string{"invoices"}, Followed: `the field "id"`}}
+	r.Cases = []play.Case{
+		{Name: d.Cases[0].Name, Outcome: measure.Broken, Records: &check.Result{Lost: new(int64(3))}},
+		{Name: d.Cases[1].Name, Outcome: measure.Held, Records: &check.Result{Lost: new(int64)}},
+	}
+	r.Findings = []check.Finding{{
+		Kind: check.Lost, Case: d.Cases[0].Name, Fails: true, Summary: "3 of 36 records, when billing is killed right after a commit", Cause: "offsets are committed before the work is done",
+	}}
+	tell(r)
+	return r
+}
 
 // played is a run with these cases. A broker died in each, and records were lost in the last one.
 func played(at time.Time, d script.Drill, cases int) play.Run {

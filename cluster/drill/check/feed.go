@@ -102,10 +102,8 @@ func (s *Session) produce(ctx context.Context, batch []*entry, a script.Action) 
 			case script.Given:
 				what, r.Value = "the given record", []byte(a.Text)
 			}
-			r.Key, r.Headers = s.sample.marked(place{key: true}, s.marker.mark(mostMarks-1), 0).Key, s.sample.Headers // a tombstone must delete no marked record
-			if s.sample.Key == nil {
-				r.Key = nil
-			}
+			const unusedLane = 99 // a tombstone must delete no marked record
+			r.Key, r.Headers = s.sample.key(unusedLane), s.sample.Headers
 			write(r, e.at, func(offset int64) {
 				s.now.extra = &Record{Topic: e.at.Topic, Partition: &e.at.Number, Offset: &offset, Key: string(r.Key), Value: printable(r.Value)}
 				s.note(event{text: fmt.Sprintf("kdrill wrote %s to %s at %d", what, e.at, offset)})

@@ -242,12 +242,17 @@ func fieldsOf(value []byte) (all []place) {
 	return all
 }
 
+// key returns the key of a lane. A binary key is the same for all.
+func (s *sample) key(lane int) []byte {
+	if s.Key == nil || !utf8.Valid(s.Key) {
+		return s.Key
+	}
+	return []byte(varied(string(s.Key), lane))
+}
+
 // marked returns a copy of the sample with a mark, and with the key of a lane.
 func (s *sample) marked(at place, mark string, lane int) records.Record {
-	r := records.Record{Key: s.Key, Value: s.Value, Headers: s.Headers}
-	if s.Key != nil && utf8.Valid(s.Key) {
-		r.Key = []byte(varied(string(s.Key), lane))
-	}
+	r := records.Record{Key: s.key(lane), Value: s.Value, Headers: s.Headers}
 	type change struct {
 		place
 		text []byte
