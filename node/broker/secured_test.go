@@ -198,7 +198,7 @@ func (s *securedCluster) awaitPing(t *testing.T, welcome bool, listener string, 
 		s.eventually(fmt.Sprintf("broker %d lets the client in: %v", id, welcome), func() bool {
 			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 			defer cancel()
-			client := s.client(t, append([]kgo.Opt{kgo.SeedBrokers(fmt.Sprintf("127.0.0.1:%d", port)), kgo.RequestTimeoutOverhead(10 * time.Second), kgo.RetryTimeout(time.Second)}, opts...)...)
+			client := s.client(t, append([]kgo.Opt{kgo.SeedBrokers(fmt.Sprintf("127.0.0.1:%d", port)), kgo.RetryTimeout(time.Second)}, opts...)...)
 			defer client.Close()
 			err := client.Ping(ctx)
 			if !welcome {

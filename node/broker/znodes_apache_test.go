@@ -84,7 +84,7 @@ transaction.state.log.min.isr=1
 // useEverything has a broker write each kind of znode that clients cause.
 func useEverything(t *testing.T, c *testCluster, open, simple string) {
 	t.Helper()
-	client := c.client(t, kgo.SeedBrokers(open), patiently, kgo.TransactionalID("t"))
+	client := c.client(t, kgo.SeedBrokers(open), kgo.TransactionalID("t"))
 	admin := kadm.NewClient(client)
 	two, hour := "2", "3600000"
 	c.eventually(open+" makes a topic", func() bool {
@@ -131,7 +131,7 @@ func useEverything(t *testing.T, c *testCluster, open, simple string) {
 	check("password", err)
 	useACLs(t, client)
 
-	alice := kadm.NewClient(c.client(t, kgo.SeedBrokers(simple), patiently, kgo.SASL(plain.Auth{User: "alice", Pass: "word"}.AsMechanism())))
+	alice := kadm.NewClient(c.client(t, kgo.SeedBrokers(simple), kgo.SASL(plain.Auth{User: "alice", Pass: "word"}.AsMechanism())))
 	_, err = alice.CreateDelegationToken(t.Context(), kadm.CreateDelegationToken{Renewers: []kadm.Principal{{Type: "User", Name: user}}})
 	check("token", err)
 }
