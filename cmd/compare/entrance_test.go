@@ -16,9 +16,6 @@ import (
 // errors for failed logins.
 func TestEntranceToApachesBrokers(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	c := prepare(t, need.Kafka4)
 	// The port for the quorum is 9,973 higher than the first one. It must stay below those of outgoing connections, which begin at 32,768.
 	ports := freeport.Find(t, 40)

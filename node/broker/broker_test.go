@@ -77,9 +77,6 @@ func checkOnce(t *testing.T, records []*kgo.Record, n int) {
 
 // TestThreeBrokers shares one cluster of three coordinators and three brokers among tests that leave its nodes running.
 func TestThreeBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts six processes")
-	}
 	parallel.InShortRun(t)
 	c := startCluster(t, 3, 3)
 	t.Run("what was produced is consumed", c.testProduceAndConsume)
@@ -108,9 +105,6 @@ func TestThreeBrokers(t *testing.T) {
 }
 
 func TestGroupsOnThreeBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts six processes")
-	}
 	parallel.InShortRun(t)
 	c := startCluster(t, 3, 3)
 	t.Run("members of a group cooperate", c.testCooperative)
@@ -119,9 +113,6 @@ func TestGroupsOnThreeBrokers(t *testing.T) {
 }
 
 func TestThreeBrokersSurviveFaults(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts six processes")
-	}
 	parallel.InShortRun(t)
 	c := startCluster(t, 3, 3)
 	t.Run("a leader is killed", c.testKilledLeader)

@@ -87,9 +87,6 @@ func (r *readership) untroubled() {
 }
 
 func TestConsumerGroups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
 	t.Parallel()
 	c := startClusterWith(t, 1, 3, func(_ *testCluster, _ int32, properties string) string { return properties + withConsumerGroups })
 	t.Run("RollingUpgrade", c.testRollingUpgrade)

@@ -24,9 +24,6 @@ share.coordinator.state.topic.min.isr=1
 
 // Each group has its own settings. They decide where a new share group begins, and whether it gets records of aborted transactions.
 func TestSettingsOfGroups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
 	t.Parallel()
 	c, _ := startKRaftWith(t, 1, 1, func(_ *testCluster, _ int32, properties string) string {
 		return properties + withShareGroups + forOneBroker

@@ -126,9 +126,6 @@ func (c *testCluster) testCooperative(t *testing.T) {
 
 // A group of real clients has room for as many as group.max.size says.
 func TestAGroupIsFull(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two processes")
-	}
 	c := startClusterWith(t, 1, 1, func(_ *testCluster, _ int32, properties string) string {
 		return strings.NewReplacer("default.replication.factor=3", "default.replication.factor=1", "min.insync.replicas=2", "min.insync.replicas=1").Replace(properties) +
 			"offsets.topic.replication.factor=1\ngroup.max.size=1\n"

@@ -32,9 +32,6 @@ const mostMemory = 1 << 30
 // broker serves others afterwards, has changed nothing outside its folder, and took no more memory than it may.
 // HOSTILE=10m has it go on for so long.
 func TestAHostileClient(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two processes")
-	}
 	t.Parallel()
 	c := startAlone(t, withConsumerGroups)
 	c.createAlone(t, "orders")

@@ -16,9 +16,6 @@ import (
 // TestWaysBetweenBrokers has brokers prove to each other who they are in the ways that [TestSecuredBrokers] does not. An
 // authorizer sees to it that they have to.
 func TestWaysBetweenBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts four processes")
-	}
 	ca := authority.New(t, t.TempDir())
 	mine := ca.Issue(pkix.Name{CommonName: "broker", Organization: []string{"kdrill"}})
 	for name, c := range map[string]struct{ protocol, principal, properties string }{

@@ -17,9 +17,6 @@ import (
 
 // TestALogDirectoryFails takes one of a broker's two log directories away while it runs.
 func TestALogDirectoryFails(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts eight processes")
-	}
 	parallel.InShortRun(t)
 	t.Run("with ZooKeeper", func(t *testing.T) {
 		testFailingDirectory(t, func(with func(*testCluster, int32, string) string) *testCluster {

@@ -14,9 +14,6 @@ import (
 
 // A broker of Apache's and one of ours replicate each other's partitions, under the controller of either.
 func TestOurBrokerBesideOneOfApaches(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	c := startCluster(t, 1, 1)
 	port := freeport.One(t)
 	c.startApacheBroker(t, fmt.Sprintf("broker.id=2\nlisteners=PLAINTEXT://127.0.0.1:%d\nlog.dirs=%s\nzookeeper.connect=%s\n", port, filepath.Join(c.dir, "apache"), c.zookeeper))

@@ -13,9 +13,6 @@ import (
 
 // Connections that do nothing are no reason for a log to be without files.
 func TestIdleConnectionsLeaveLogsTheirFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two processes")
-	}
 	c := startAlone(t)
 	b := c.brokers[1]
 	c.signal(b, syscall.SIGTERM)

@@ -8,9 +8,6 @@ import (
 )
 
 func TestAPartitionMovesToOtherBrokersWithItsRecords(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts processes")
-	}
 	t.Parallel()
 	c := startCluster(t, 1, 3)
 	const topic = "moving"

@@ -19,9 +19,6 @@ import (
 // TestApachesToolsOnSecuredBrokers administers a secured broker with Apache's own tools: some ask the broker, some read and
 // write the znodes themselves.
 func TestApachesToolsOnSecuredBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts JVMs")
-	}
 	libs := need.Kafka(t, need.Kafka3)
 	s := newSecured(t, 3, "password.encoder.secret="+encoderSecret+"\n")
 	tool := func(input, class string, args ...string) string {

@@ -153,9 +153,6 @@ func scramAs(user, password string) sasl.Mechanism {
 
 // TestSecuredBrokers runs three brokers that authenticate to each other, and clients that do so in every way.
 func TestSecuredBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts four processes")
-	}
 	t.Parallel()
 	s := newSecured(t, 3, "password.encoder.secret="+encoderSecret+"\n")
 	t.Run("brokers replicate by SCRAM over TLS", s.testReplication)

@@ -109,9 +109,6 @@ func (w *workforce) coordinator(topic kadm.TopicID, partition int32) int32 {
 // Members of a share group process records while the leader of a partition is killed, and then the coordinator of a state.
 // No acknowledged record comes again, and none is left out.
 func TestShareGroups(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a cluster")
-	}
 	t.Parallel()
 	c, _ := startKRaftWith(t, 1, 3, func(_ *testCluster, _ int32, properties string) string { return properties + withShareGroups })
 	answer, err := c.admin(t).CreateTopic(t.Context(), 3, 3, map[string]*string{"min.insync.replicas": new("2")}, "jobs")

@@ -48,9 +48,6 @@ func (c *testCluster) startApacheBroker(t *testing.T, properties string) {
 
 // Tokens that our broker made let in at Apache's, those of Apache's at ours, and one that is ended at the other is ended.
 func TestTokensAreThoseOfApachesBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	ports := freeport.Find(t, 3)
 	const common = `
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SIMPLE:SASL_PLAINTEXT

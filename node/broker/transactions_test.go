@@ -151,9 +151,6 @@ func (c *testCluster) transactionCoordinator(t *testing.T, id string) (broker in
 }
 
 func TestTransactionsAreAtomicWhateverIsKilled(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts processes and kills them")
-	}
 	t.Parallel()
 	c := startCluster(t, 1, 3)
 	const topic = "ledger"
@@ -202,9 +199,6 @@ func TestTransactionsAreAtomicWhateverIsKilled(t *testing.T) {
 // A transaction whose outcome is stored, but not told to its partitions, is completed by whoever coordinates it next:
 // also by one that learns of its partitions of the transactions topic before it learns of any other topic.
 func TestADecidedTransactionGetsItsMarkersAfterARestartOfAllBrokers(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts processes and kills them")
-	}
 	t.Parallel()
 	c := startCluster(t, 1, 3)
 	const topic = "ledger"

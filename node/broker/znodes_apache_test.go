@@ -25,9 +25,6 @@ import (
 // TestZnodesAreThoseOfApachesBroker has Apache's broker and ours do the same for clients, each with a part of one ZooKeeper, and
 // compares every znode that is there afterwards.
 func TestZnodesAreThoseOfApachesBroker(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	parallel.InShortRun(t)
 	ports := freeport.Find(t, 4)
 	c := startClusterWith(t, 1, 0, nil)

@@ -27,9 +27,6 @@ var knownDifferences = map[string]string{
 // One script of operations runs against Apache ZooKeeper and against these nodes. The replies and events must be the
 // same, apart from times, session ids and absolute zxids. All other differences are in explained.
 func TestRepliesMatchApacheZooKeeper(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts Apache ZooKeeper")
-	}
 	theirs := playScript(t, startApache(t, 1, superConfig...).nodes[0].client, 2*time.Second)
 	ours := playScript(t, startEnsemble(t, 1, superConfig...).nodes[0].client, time.Minute)
 	for i := range max(len(theirs), len(ours)) {

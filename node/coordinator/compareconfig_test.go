@@ -17,9 +17,6 @@ import (
 // The members of an ensemble change with the same requests, errors and text as in Apache ZooKeeper. The added server
 // never runs, but a majority of the new members does.
 func TestReconfigMatchesApacheZooKeeper(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts Apache ZooKeeper")
-	}
 	settings := []string{"reconfigEnabled=true", "maxSessionTimeout=120000", "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4="}
 	theirs := playReconfig(t, startApache(t, 3, settings...))
 	for range 2 { // Apache's members may elect again after they seem ready, which ends the connection during the script

@@ -263,8 +263,6 @@ func TestHistoriesUnderFaultsAreLinearizable(t *testing.T) {
 	faults := 8
 	if n, err := strconv.Atoi(os.Getenv("COORDINATOR_FAULTS")); err == nil {
 		faults = n
-	} else if testing.Short() {
-		t.Skip("takes ten seconds")
 	}
 	e, links := newLinkedEnsemble(t, 3, "maxSessionTimeout=60000", "snapCount=500")
 	for _, p := range e.nodes {

@@ -34,9 +34,6 @@ const maxMemory = 1 << 30
 // silent connections. The node must serve other clients afterwards, with limited memory. HOSTILE=10m makes them run for
 // ten minutes. The race detector is excluded because it needs several times the memory.
 func TestHostileClients(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes hundreds of megabytes")
-	}
 	admin := freeport.One(t)
 	e := startEnsemble(t, 1, "maxSessionTimeout=60000", fmt.Sprintf("admin.serverPort=%d", admin), "extendedTypesEnabled=true")
 	node := e.nodes[0]

@@ -126,9 +126,6 @@ the earlier session is still open: true`
 	if got := strings.Join(ours, "\n"); got != want {
 		t.Errorf("%s\nwant\n%s", got, want)
 	}
-	if testing.Short() {
-		return
-	}
 	// In this mode, Apache cannot open a session of the ensemble. It accepts new clients only if local sessions are
 	// enabled.
 	settings = append(settings, "JVM=readonlymode.enabled=true", "localSessionsEnabled=true", "localSessionsUpgradingEnabled=true")

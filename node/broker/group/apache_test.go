@@ -13,9 +13,6 @@ import (
 
 // Apache's own DumpLogSegments understands what we store.
 func TestApacheReadsOurRecords(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	tools := need.KafkaTools(t)
 	var batches [][]byte
 	synctest.Test(t, func(t *testing.T) {

@@ -10,9 +10,6 @@ import (
 
 // Apache's own DumpLogSegments reads what we write.
 func TestApacheReadsOurFiles(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	tools := need.KafkaTools(t)
 	d := openDir(t, t.TempDir())
 	l := openLog(t, d, small())

@@ -98,9 +98,6 @@ func TestASecretIsExchanged(t *testing.T) {
 
 // TestApacheReadsPasswords has Kafka's own class decode what is encoded here, and encode what is decoded here.
 func TestApacheReadsPasswords(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts a JVM")
-	}
 	tools := need.KafkaTools(t)
 	for _, algorithm := range []string{aesCBC, aesGCM} {
 		v := valuesOf(t, "password.encoder.secret=open sésame", "password.encoder.cipher.algorithm="+algorithm, "password.encoder.key.length=256")

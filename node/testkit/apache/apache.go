@@ -49,9 +49,6 @@ const timeout = 5 * time.Minute
 // Start starts a cluster and waits until all its brokers serve.
 func Start(t testing.TB, brokers int, properties ...string) *Cluster {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts JVMs")
-	}
 	c := &Cluster{t: t, Dir: t.TempDir(), nodes: map[int32]*node{}, libs: need.Kafka(t, need.Kafka4)}
 	ports := freeport.Find(t, brokers+1)
 	c.Controller = fmt.Sprintf("127.0.0.1:%d", ports[brokers])

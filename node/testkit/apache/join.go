@@ -21,9 +21,6 @@ func Join(t testing.TB, controller string, ids []int32, properties ...string) *C
 // JoinAt is like [Join] with the ports of the brokers by their IDs.
 func JoinAt(t testing.TB, controller string, ports map[int32]int, properties ...string) *Cluster {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("starts JVMs")
-	}
 	c := &Cluster{t: t, Dir: t.TempDir(), Controller: controller, nodes: map[int32]*node{}, libs: need.Kafka(t, need.Kafka4)}
 	t.Cleanup(c.end)
 	for id, port := range ports {
