@@ -14,7 +14,9 @@ import (
 	"strings"
 	"time"
 
+	"kdrill/admin/security"
 	"kdrill/cluster/host"
+	"kdrill/internal/route"
 )
 
 // Attached describes a cluster that kdrill did not start. It has a supervisor that records events and follows faults, as a local cluster does, but
@@ -28,10 +30,21 @@ type Attached struct {
 	Properties string   `yaml:"properties,omitempty"` // path of a client.properties
 	Confirm    bool     `yaml:"confirm,omitempty"`    // it is in production or read-only: the proxy causes faults only for requests with its name
 
+	Route  route.Spec        `yaml:"route,omitempty" json:",omitzero"`
+	Tokens security.Commands `yaml:"tokens,omitempty" json:",omitzero"`
+
 	// From the targets file, empty without one:
 	Allow       []Verb        `yaml:"allow,omitempty"`        // faults; undoing one is always allowed
 	MaxDown     int           `yaml:"max_down,omitempty"`     // how many nodes may be down at once
 	ReviveAfter time.Duration `yaml:"revive_after,omitempty"` // after this time the host itself restores a node
+}
+
+// Security returns the settings for TLS and logins. a may be nil.
+func (a *Attached) Security() (security.Settings, error) {
+	if a == nil {
+		return security.Settings{}, nil
+	}
+	return a.Tokens.Load(a.Properties)
 }
 
 // Forbids returns why a verb is not allowed for the nodes of the cluster, empty if it is allowed.

@@ -11,8 +11,11 @@ import (
 	"sync"
 
 	"kdrill/admin/contexts"
+	"kdrill/admin/schemas"
+	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/internal/plain"
+	"kdrill/internal/route"
 	"kdrill/internal/shell"
 )
 
@@ -68,13 +71,15 @@ func (conn *connection) choose(file *contexts.File, name string) error {
 	if !conn.given("zookeeper-admin-port") && c.AdminPort != 0 {
 		conn.adminPort = c.AdminPort
 	}
+	conn.route, conn.tokens = conn.route.Over(c.Route), conn.tokens.Over(c.Tokens)
 	conn.targetsPath = c.Targets
 	return conn.readTargets()
 }
 
 // leave resets the connection flags.
 func (conn *connection) leave() {
-	conn.targetsPath, conn.targets, conn.mapped, conn.route = "", nil, nil, nil
+	conn.format = schemas.Format{}
+	conn.targetsPath, conn.targets, conn.route, conn.tokens = "", nil, route.Spec{}, security.Commands{}
 	conn.context, conn.named, conn.bootstrap, conn.zookeeper, conn.commandConfig = "", nil, nil, "", ""
 	conn.zookeeperAuth, conn.zookeeperTLS, conn.registry, conn.connect, conn.metrics, conn.adminPort = "", "", "", "", nil, defaultAdminPort
 }
@@ -181,16 +186,17 @@ func (a *app) typeName() error {
 
 // known is a cluster in a list. It contains no secrets.
 type known struct {
-	Name       string   `json:"name"`
-	InUse      bool     `json:"in_use"`
-	Local      bool     `json:"local"`
-	Bootstrap  []string `json:"bootstrap,omitempty"`
-	ZooKeeper  string   `json:"zookeeper,omitempty"`
-	Registry   string   `json:"registry,omitempty"`
-	Connect    string   `json:"connect,omitempty"`
-	ReadOnly   bool     `json:"read_only"`
-	Production bool     `json:"production"`
-	State      string   `json:"state,omitempty"` // of local clusters
+	Name       string     `json:"name"`
+	InUse      bool       `json:"in_use"`
+	Local      bool       `json:"local"`
+	Bootstrap  []string   `json:"bootstrap,omitempty"`
+	ZooKeeper  string     `json:"zookeeper,omitempty"`
+	Registry   string     `json:"registry,omitempty"`
+	Connect    string     `json:"connect,omitempty"`
+	Route      route.Spec `json:"route,omitzero"`
+	ReadOnly   bool       `json:"read_only"`
+	Production bool       `json:"production"`
+	State      string     `json:"state,omitempty"` // of local clusters
 }
 
 // where returns the address of the cluster in a few words.
@@ -201,6 +207,12 @@ func (k known) where() string {
 	text := strings.Join(k.Bootstrap, ",")
 	if text == "" {
 		text = "ZooKeeper " + k.ZooKeeper
+	}
+	switch {
+	case k.Route.PortForward != "":
+		return "Kubernetes " + k.Route.PortForward
+	case k.Route.Tunnels():
+		text += " through " + k.Route.SSH + k.Route.SOCKS
 	}
 	return text
 }
@@ -240,7 +252,7 @@ func (a *app) allClusters(ctx context.Context, file *contexts.File) (all []known
 		c := file.Contexts[name]
 		all = append(all, known{
 			Name: name, InUse: name == inUse, Bootstrap: c.Bootstrap, ZooKeeper: c.ZooKeeper, Registry: plain.URLs(c.Registry), Connect: plain.URLs(c.Connect),
-			ReadOnly: c.Locked(), Production: c.Production,
+			Route: c.Route, ReadOnly: c.Locked(), Production: c.Production,
 		})
 	}
 	return all, err

@@ -18,6 +18,7 @@ import (
 	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/schemas"
 	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
@@ -38,8 +39,9 @@ type connection struct {
 	temporary     bool                   // the local cluster is deleted when the command ends
 	given         func(flag string) bool // whether the user gave a global flag
 	bootstrap     []string
-	mapped        []string  // --map
-	route         route.Map // its contents, after readMap
+	route         route.Spec
+	tokens        security.Commands
+	format        schemas.Format
 	zookeeper     string
 	targetsPath   string        // --targets
 	targets       *targets.File // its contents, after settle
@@ -53,7 +55,9 @@ type connection struct {
 }
 
 // foreign reports whether the flags name a cluster that kdrill did not start.
-func (conn *connection) foreign() bool { return len(conn.bootstrap) > 0 || conn.zookeeper != "" }
+func (conn *connection) foreign() bool {
+	return len(conn.bootstrap) > 0 || conn.zookeeper != "" || conn.route.PortForward != ""
+}
 
 // tidyBootstrap normalizes addresses that Apache's clients accept: with spaces, with the name of a listener in front, or with a comma at the end.
 // Other empty addresses stay and are rejected later, because they may come from an unset variable.
@@ -88,16 +92,20 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	}
 	cfg := kclient.Config{
 		Bootstrap: a.bootstrap, ZooKeeper: a.zookeeper, Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, Metrics: a.metrics,
-		MayChange: a.mayChange(),
+		MayChange: a.mayChange(), Route: route.For(a.route), Tokens: a.tokens,
 	}
 	access, err := a.zookeeperAccess()
 	if err != nil {
 		return cfg, err
 	}
-	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.adminPort))
+	formats, err := a.formats(ctx)
+	if err != nil {
+		return cfg, err
+	}
+	cfg.ZooKeeperAccess, cfg.AdminPort, cfg.Formats = access, strconv.Itoa(int(a.adminPort)), formats
 	cfg.Stopped = func(address string) (node, start string) { return stopped(ctx, address) }
 	if a.foreign() {
-		cfg.Warn, cfg.Route = a.warnOnce(), a.route
+		cfg.Warn = a.warnOnce()
 		settings := a.settings()
 		for _, text := range settings.Warnings {
 			cfg.Warn(text)
@@ -110,7 +118,10 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 		if err := a.checkBootstrap(); err != nil {
 			return cfg, err
 		}
-		if len(a.bootstrap) == 0 {
+		if err := a.openRoute(ctx, &cfg); err != nil {
+			return cfg, unrouted{err}
+		}
+		if len(cfg.Bootstrap) == 0 {
 			looking, cancel := context.WithTimeout(ctx, zookeeperPatience)
 			defer cancel()
 			if cfg.Bootstrap, err = observe.Registered(looking, cfg); err != nil {
@@ -122,6 +133,9 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	if a.commandConfig != "" || a.zookeeperTLS != "" {
 		return cfg, usagef("--zk-tls-config-file and --command-config do not apply to local clusters: name another cluster with --bootstrap-server or --zookeeper")
 	}
+	if flags := a.routeFlags(); len(flags) > 0 {
+		return cfg, usagef("--%s does not apply to local clusters: name another cluster with --bootstrap-server or --zookeeper", flags[0][0])
+	}
 	client, err := a.openLocal()
 	if err != nil {
 		return cfg, err
@@ -132,8 +146,8 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	}
 	whoStopped := cfg.Stopped
 	cfg = fault.Observed(status)
-	cfg.Stopped = whoStopped
 	cfg.Registry, cfg.Connect, cfg.Metrics = cmp.Or(a.registry, cfg.Registry), a.connect, append(cfg.Metrics, a.metrics...)
+	cfg.Stopped, cfg.Formats = whoStopped, formats
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.adminPort))
 	if strings.Contains(status.Engine, "apache-") {
 		cfg.Deadline = coldDeadline
@@ -188,7 +202,9 @@ func (conn *connection) clusterFlags() string {
 	}
 	if conn.foreign() {
 		add("--bootstrap-server", strings.Join(conn.bootstrap, ","))
-		add("--map", strings.Join(conn.mapped, ","))
+		for _, f := range conn.routeFlags() {
+			add("--"+f[0], f[1])
+		}
 		add("--zookeeper", conn.zookeeper)
 		add("--command-config", conn.commandConfig)
 	} else if conn.cluster != "default" {
@@ -212,6 +228,8 @@ func (conn *connection) clusterName() string {
 		return conn.context
 	case len(conn.bootstrap) > 0:
 		return conn.bootstrap[0]
+	case conn.route.PortForward != "":
+		return conn.route.PortForward
 	case conn.zookeeper != "":
 		first, _, _ := strings.Cut(conn.zookeeper, ",")
 		return first
@@ -221,10 +239,7 @@ func (conn *connection) clusterName() string {
 
 // settings returns the settings of --command-config, none if the file has an error: the connection reports it.
 func (conn *connection) settings() security.Settings {
-	if conn.commandConfig == "" {
-		return security.Settings{}
-	}
-	settings, _ := security.Load(conn.commandConfig)
+	settings, _ := conn.tokens.Load(conn.commandConfig)
 	return settings
 }
 
@@ -253,6 +268,11 @@ func stopped(ctx context.Context, address string) (node, start string) {
 // unregistered is the error when ZooKeeper provides no addresses of brokers.
 type unregistered struct{ error }
 
+// unrouted is the error when the tunnel or the token for a cluster is not available.
+type unrouted struct{ error }
+
+func (e unrouted) Unwrap() error { return e.error }
+
 // zookeeperPatience limits the search for brokers in ZooKeeper.
 const zookeeperPatience = 5 * time.Second
 
@@ -261,7 +281,7 @@ const defaultAdminPort = 8080
 
 // zookeeperAccess returns the credentials and TLS settings for ZooKeeper.
 func (a *app) zookeeperAccess() (access ensemble.Access, err error) {
-	access.MayChange = a.mayChange()
+	access.MayChange, access.Route = a.mayChange(), route.For(a.route)
 	if access.Auth, err = a.credentials(); err != nil || a.zookeeperTLS == "" {
 		return access, err
 	}
@@ -330,11 +350,14 @@ func (a *app) outsideConfig(ctx context.Context) (kclient.Config, error) {
 	if err := a.settle(); err != nil {
 		return kclient.Config{}, err
 	}
-	if !a.foreign() && a.commandConfig != "" { // the settings are for the other server
-		return kclient.Config{Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, MayChange: a.mayChange(), Warn: a.warnOnce()}, nil
+	if !a.foreign() && (a.commandConfig != "" || len(a.routeFlags()) > 0) { // the settings are for the other server
+		cfg := kclient.Config{
+			Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, MayChange: a.mayChange(), Warn: a.warnOnce(), Route: route.For(a.route), Tokens: a.tokens,
+		}
+		return cfg, cfg.Route.Open(ctx, terminal(a.err))
 	}
 	cfg, err := a.adminConfig(ctx)
-	if _, wrong := errors.AsType[usageError](err); wrong {
+	if _, wrong := errors.AsType[usageError](err); wrong || route.Failure(err) != nil {
 		return cfg, err
 	}
 	return cfg, nil

@@ -26,6 +26,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"
 	"kdrill/internal/memory"
+	"kdrill/internal/route"
 	"kdrill/themes"
 	"kdrill/tui"
 )
@@ -50,6 +51,7 @@ func addConsole(root *cobra.Command, a *app) {
 	flags.DurationVar(&f.refresh, "refresh", time.Second, "time between updates of the console")
 	flags.StringVar(&f.command, "command", "", `command that selects the first screen, such as "topic orders"; ":" in the console accepts the same commands`)
 	addLook(flags, &f)
+	a.addFormat(flags)
 	flags.BoolVar(&f.remember, "remember", true, "open screens with the filters, columns and sort orders of the last time")
 	flags.StringVar(&f.debug, "debug", "", "file for a debug log of the console's internal events, such as key presses; the contents of records are not logged")
 	root.RunE = func(c *cobra.Command, _ []string) error {
@@ -137,6 +139,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 			before = a.name()
 		}
 		a.leave()
+		route.CloseAll()
 		if outcome.Context == f.first { // restore the flags of the command line
 			*a = given
 		}
@@ -302,9 +305,18 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 	defer time.AfterFunc(startOver, memory.ForgetStart).Stop()
 	watched := target
 	watched.Deadline = 0 // show a hanging broker immediately
+	events := make(chan admin.Event, 256)
+	if target.Fallback != nil {
+		target.Fallback.Warn = func(text string) {
+			select {
+			case events <- admin.Event{At: time.Now(), Kind: admin.KindObserver, Subject: "listeners", Note: text}:
+			default:
+			}
+		}
+	}
 	observer := observe.New(watched)
 	flags := *a // the console may switch clusters while the recording is read
-	connection := &kafka{cfg: target}
+	connection := &kafka{cfg: target, context: a.context}
 	defer connection.close()
 	cfg.Observer, cfg.Kafka, cfg.Snapshots, cfg.Events = observer, connection, observer.Snapshots(), observer.Events()
 	if target.ZooKeeper != "" {
@@ -326,7 +338,6 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 	if client != nil {
 		// The supervisor has its own observer and records all events: the events of this one would be duplicates.
 		group.Go(func() error { return drain(ctx, observer.Events()) })
-		events := make(chan admin.Event, 256)
 		statuses := make(chan cluster.Status, 1)
 		cfg.Events, cfg.Statuses = events, statuses
 		group.Go(func() error {
@@ -340,7 +351,7 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 		group.Go(func() error { follow(ctx, client, events); return nil })
 	}
 	if client == nil {
-		events, statuses := make(chan admin.Event, 256), make(chan cluster.Status, 1)
+		statuses := make(chan cluster.Status, 1)
 		cfg.Events, cfg.Statuses = events, statuses
 		group.Go(func() error { a.followRecord(ctx, observer, statuses, addresses, events); return nil })
 	}

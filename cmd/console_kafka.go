@@ -1,7 +1,11 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
+	"os"
+	"path/filepath"
+	"strings"
 	"sync"
 
 	"kdrill/admin"
@@ -10,12 +14,14 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/admin/schemas"
 )
 
 // kafka is the console's connection to the cluster. It connects on first use, so that the console opens without a broker. A client from
 // [kclient.NewClient] does that, too, but gives up sooner and does not explain why no broker answers.
 type kafka struct {
-	cfg kclient.Config
+	cfg     kclient.Config
+	context string // the name of the cluster, if it has one
 
 	mu      sync.Mutex
 	client  *kclient.Client
@@ -131,6 +137,19 @@ func (k *kafka) Tail(ctx context.Context, spec records.Spec) (*records.Tail, err
 	c, err := k.dial(ctx)
 	if err != nil {
 		return nil, err
+	}
+	if chosen := spec.Schema; chosen != nil {
+		f := schemas.Format{Topic: spec.Topic, Schema: cmp.Or(chosen.File, schemas.NoFormat), Message: chosen.Message}
+		if rest, ok := strings.CutPrefix(f.Schema, "~/"); ok { // no shell has expanded it
+			f.Schema = filepath.Join(os.Getenv("HOME"), rest)
+		}
+		if err := f.Verify(ctx); err != nil {
+			return nil, err
+		}
+		c.UseFormat(f)
+		if err := rememberFormat(k.context, f); err != nil {
+			return nil, err
+		}
 	}
 	return c.Tail(spec)
 }

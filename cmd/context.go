@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/security"
 	"kdrill/internal/plain"
 	"kdrill/internal/shell"
 )
@@ -79,6 +78,8 @@ func newContextAdd(a *app) *cobra.Command {
 	flags.BoolVar(&readOnly, "read-only", true, "disable changes and faults on this cluster")
 	flags.BoolVar(&c.Production, "production", false, "show the name in red, and require typing it before every change")
 	flags.StringVar(&c.Colour, "colour", "", "colour of the name in the console: "+strings.Join(contexts.Colours, ", "))
+	a.addFormat(flags)
+	flags.StringVar(&a.format.Topic, "topic", "", "topics to which --schema or --decoder applies: a name, or a pattern such as 'orders.*' (default: all)")
 	return add
 }
 
@@ -108,8 +109,9 @@ func (a *app) addContext(ctx context.Context, name string, change func(*contexts
 	if err := a.readTargets(); err != nil {
 		return err
 	}
-	if a.commandConfig != "" {
-		if _, err := security.Load(a.commandConfig); err != nil {
+	c.Route, c.Tokens = a.route.Over(c.Route), a.tokens.Over(c.Tokens)
+	if a.commandConfig != "" || a.tokens.Token != "" {
+		if _, err := c.Tokens.Load(cmp.Or(a.commandConfig, c.Properties)); err != nil {
 			return usagef("--command-config: %w", err)
 		}
 	}
@@ -130,7 +132,15 @@ func (a *app) addContext(ctx context.Context, name string, change func(*contexts
 		c.AdminPort = a.adminPort
 	}
 	if len(c.Bootstrap) == 0 && c.Properties != "" { // the file may have the addresses
-		c.Bootstrap = a.settings().Brokers
+		settings, _ := c.Tokens.Load(c.Properties)
+		c.Bootstrap = settings.Brokers
+	}
+	formats, err := a.givenFormat(ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range formats {
+		keepFormat(c, f)
 	}
 	change(c)
 	if err := c.Check(); err != nil {

@@ -64,6 +64,7 @@ copy are not copied. If the copy fails, the error message contains the --resume 
 		},
 	}
 	flags := c.Flags()
+	a.addFormat(flags)
 	flags.StringVar(&o.Route, "to", "", "jq expression that returns the target topic of each record, such as .region")
 	flags.StringVar(&o.Value, "value", "", "jq expression that returns the new value of each record, such as {id, amount}")
 	flags.StringVar(&o.Context, "to-context", "", `name of the target cluster, from "kdrill context list"`)

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/doctor"
+	"kdrill/internal/route"
 )
 
 func newDoctor(a *app) *cobra.Command {
@@ -43,7 +44,7 @@ func (a *app) doctor(ctx context.Context, files []string, write bool) error {
 		}
 	}
 	cfg, err := a.adminConfig(ctx)
-	if err != nil {
+	if err != nil && route.Failure(err) == nil { // the examination reports a tunnel as one of its steps
 		return err
 	}
 	if err := doctor.Examine(ctx, cfg, tell); err != nil {

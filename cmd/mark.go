@@ -77,7 +77,8 @@ func (a *app) record(ctx context.Context) (*cluster.Client, error) {
 		return a.openLocal()
 	}
 	cfg, err := a.adminConfig(ctx)
-	if _, ok := errors.AsType[unregistered](err); err != nil && !ok {
+	_, noBrokers := errors.AsType[unregistered](err)
+	if _, noRoute := errors.AsType[unrouted](err); err != nil && !noBrokers && !noRoute {
 		return nil, err
 	}
 	stateDir, wrong := cluster.StateDir()
@@ -90,7 +91,9 @@ func (a *app) record(ctx context.Context) (*cluster.Client, error) {
 		attached.ZooKeeper = cfg.ZooKeeper
 	}
 	if err == nil {
+		cfg.Fallback.Warn = nil // a console may own the terminal
 		attached.ID, err = clusterID(ctx, cfg)
+		attached.Route, attached.Tokens = cfg.Route.Spec(), cfg.Tokens
 	}
 	if err != nil { // kdrill's own processes can be stopped without the cluster
 		known := cluster.FindAttached(stateDir, attached)

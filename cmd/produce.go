@@ -68,6 +68,7 @@ key_schema does the same for the key. The field value_base64 contains the origin
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
 	flags.BoolVar(&f.spec.Idempotent, "idempotent", true, "prevent duplicates when a record has to be sent again; requires --acks all")
 	flags.DurationVar(&f.spec.Timeout, "timeout", 30*time.Second, "stop trying to send a record after this time")
+	a.addFormat(flags)
 	return c
 }
 
@@ -100,7 +101,7 @@ func (a *app) produce(ctx context.Context, client *kclient.Client, f produceFlag
 		if r.Headers = append(r.Headers, headers...); !at.IsZero() {
 			r.Time = at
 		}
-		if err := client.Encode(ctx, &r); err != nil {
+		if err := client.EncodeFor(ctx, f.spec.Topic, &r); err != nil {
 			return err
 		}
 		p.Send(ctx, r)

@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/internal/certs"
 	"kdrill/internal/human"
@@ -51,7 +50,7 @@ The proxy changes nothing on the cluster, so it also works on read-only clusters
 If the brokers require TLS, the proxy uses the certificates of --command-config. Applications connect to the proxy without TLS, or with TLS after
 "kdrill proxy --tls", and log in as usual.
 
-Only you and root can use the proxy's HTTP API. If the proxy uses a client certificate, this also applies to applications. --all-users allows the other
+Only you and root can use the proxy's HTTP API. If the proxy uses a client certificate or a tunnel, this also applies to applications. --all-users allows the other
 users of this computer.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -193,12 +192,16 @@ func (a *app) startProxy(ctx context.Context, f proxyFlags) error {
 // warnOfUsers reports what others can do with a proxy.
 func (a *app) warnOfUsers(spec *cluster.Spec, name string) {
 	can := "cause faults and read reports"
-	if spec.Attached != nil && spec.Attached.Properties != "" {
-		if s, err := security.Load(spec.Attached.Properties); err == nil && s.HasCertificate() {
-			can = "cause faults, read reports, and use the cluster with your client certificate"
-			if outside := spec.OutsideOfProxy(name); outside != "" {
-				fmt.Fprintf(a.err, "kdrill: every program that reaches %s uses the cluster with your client certificate\n", outside)
-			}
+	with := ""
+	if s, err := spec.Attached.Security(); err == nil && s.HasCertificate() {
+		with = "with your client certificate"
+	} else if spec.Attached != nil && spec.Attached.Route.Tunnels() {
+		with = "through your tunnel"
+	}
+	if with != "" {
+		can = "cause faults, read reports, and use the cluster " + with
+		if outside := spec.OutsideOfProxy(name); outside != "" {
+			fmt.Fprintf(a.err, "kdrill: every program that reaches %s uses the cluster %s\n", outside, with)
 		}
 	}
 	switch {

@@ -18,6 +18,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster"
+	"kdrill/internal/route"
 	"kdrill/node/config"
 )
 
@@ -50,6 +51,7 @@ func Main(args []string) int {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	onSignal(cancel)
+	defer route.CloseAll()
 	var closed atomic.Bool // the reader of a pipe has ended, as head does
 	var unwritten atomic.Pointer[error]
 	checkPipe := func(err error) {
@@ -136,8 +138,8 @@ func newRoot(a *app) *cobra.Command {
 			if err := refuseEmpty(c, args); err != nil {
 				return err
 			}
-			if err := a.readMap(c); err != nil {
-				return err
+			if err := a.route.Check(); err != nil {
+				return usageError{err}
 			}
 			if follow, _ := c.Flags().GetBool("follow"); follow {
 				ctx, _ := whileRead(c.Context(), a.out) // ends with the program
@@ -162,7 +164,7 @@ func newRoot(a *app) *cobra.Command {
 	flags.StringVar(&a.zookeeperTLS, "zk-tls-config-file", "", "properties file with zookeeper.ssl.* settings, for a ZooKeeper that requires TLS")
 	flags.Uint16Var(&a.adminPort, "zookeeper-admin-port", defaultAdminPort, "port of the AdminServer of each ZooKeeper node (admin.serverPort)")
 	flags.StringVar(&a.commandConfig, "command-config", "", "client.properties file with security settings, such as TLS and login")
-	flags.StringSliceVar(&a.mapped, "map", nil, "reach a broker's advertised address at another one, such as kafka:9092=localhost:29092")
+	a.addRoute(flags)
 	flags.StringVar(&a.registry, "registry", "", "URL of the schema registry")
 	flags.StringVar(&a.connect, "connect", "", "URL of a Kafka Connect worker")
 	flags.StringSliceVar(&a.metrics, "metrics", nil, "URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; needed to count the in-flight records of share groups")

@@ -1,30 +1,51 @@
 package cmd
 
 import (
-	"slices"
-	"strings"
+	"context"
+	"fmt"
 
-	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"kdrill/admin/kclient"
 	"kdrill/internal/route"
 )
 
-// mappedCommands lists the commands that apply --map. The others refuse it, because some would ignore it or fail to store it.
-var mappedCommands = []string{"brokers", "doctor", "group", "groups", "produce", "status", "tail", "topic", "topics"}
+// addRoute adds the global flags for the way to a cluster, and for commands that print tokens.
+func (conn *connection) addRoute(flags *pflag.FlagSet) {
+	flags.StringVar(&conn.route.SSH, "ssh", "", "reach the cluster through ssh to this host, which also resolves the names")
+	flags.StringVar(&conn.route.SOCKS, "socks", "", "reach the cluster through the SOCKS5 proxy at host:port, which also resolves the names")
+	flags.StringVar(&conn.route.PortForward, "port-forward", "", "reach the pods of NAMESPACE/CLUSTER through kubectl; --bootstrap-server is then optional")
+	flags.StringSliceVar(&conn.route.Map, "map", nil, "reach an advertised address at another one, such as kafka:9092=localhost:29092")
+	flags.StringVar(&conn.tokens.Token, "token-command", "", "shell command that prints a token for OAUTHBEARER, or the password for PLAIN")
+	flags.StringVar(&conn.tokens.RegistryToken, "registry-token-command", "", "shell command that prints a token for the schema registry")
+}
 
-// readMap checks --map for a command, and sets the route.
-func (conn *connection) readMap(c *cobra.Command) (err error) {
-	if len(conn.mapped) == 0 {
-		return nil
+// routeFlags returns the flags of [connection.addRoute] that are set, as names and values.
+func (conn *connection) routeFlags() [][2]string {
+	all := conn.route.Fields()
+	for _, f := range [][2]string{{"token-command", conn.tokens.Token}, {"registry-token-command", conn.tokens.RegistryToken}} {
+		if f[1] != "" {
+			all = append(all, f)
+		}
 	}
-	if words := strings.Fields(c.CommandPath()); len(words) < 2 || !slices.Contains(mappedCommands, words[1]) {
-		return usagef("--map does not apply to %s: it works with %s", c.CommandPath(), strings.Join(mappedCommands, ", "))
+	return all
+}
+
+// openRoute opens the tunnel to a cluster that kdrill did not start, and gets its token. Both may take longer than a broker may, and ssh may ask for a
+// passphrase.
+func (a *app) openRoute(ctx context.Context, cfg *kclient.Config) (err error) {
+	cfg.Route = cfg.Route.With()
+	cfg.Fallback = &kclient.Fallback{Warn: cfg.Warn}
+	if err := cfg.Route.Open(ctx, terminal(a.err)); err != nil {
+		return err
 	}
-	if len(conn.bootstrap) == 0 {
-		return usagef("--map needs the address of a broker: add --bootstrap-server")
+	if err := cfg.Tokens.Prepare(ctx); err != nil {
+		return fmt.Errorf("%w: run it in a shell, and log in again if it asks for that", err)
 	}
-	if conn.route, err = route.ParseMap(conn.mapped); err != nil {
-		return usagef("--map %w", err)
+	if len(cfg.Bootstrap) == 0 {
+		ctx, cancel := context.WithTimeout(ctx, route.OpenTimeout)
+		defer cancel()
+		cfg.Bootstrap, err = cfg.Route.Brokers(ctx, a.settings().TLS != nil)
 	}
-	return nil
+	return err
 }

@@ -51,6 +51,9 @@ func TestScripts(t *testing.T) {
 			return prepareStory(env)
 		},
 		Condition: func(name string) (bool, error) { // conditions besides testscript's own
+			if name == "mounts" {
+				return exec.Command("unshare", "--mount", "mount", "-t", "tmpfs", "tmpfs", "/run").Run() == nil, nil
+			}
 			holds, known := map[string]bool{"links": host.CanRelay, "full": need.Full()}[name]
 			if !known {
 				return false, fmt.Errorf("unknown condition %s", name)

@@ -94,6 +94,7 @@ func newTail(a *app) *cobra.Command {
 	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
 	flags.BoolVar(&f.values, "values", false, "print only the values: decoded if they have a schema, otherwise unchanged")
 	flags.StringVar(&f.record, "record", "", "print only the value of the record at PARTITION/OFFSET, complete even if it is large")
+	a.addFormat(flags)
 	return c
 }
 

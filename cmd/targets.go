@@ -201,5 +201,7 @@ func (conn *connection) attachTargets() (*cluster.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return cluster.Attach(stateDir, conn.targets.Attached, conn.targets.Nodes...)
+	attached := conn.targets.Attached
+	attached.Route, attached.Tokens = conn.route, conn.tokens
+	return cluster.Attach(stateDir, attached, conn.targets.Nodes...)
 }

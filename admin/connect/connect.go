@@ -51,7 +51,7 @@ func New(s security.Server, warn func(string)) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Client{urls: urls, token: s.Token, http: &http.Client{Transport: security.Transport(s.TLS, warn), Timeout: patience}}, nil
+	return &Client{urls: urls, token: s.Token, http: &http.Client{Transport: s.Transport(warn), Timeout: patience}}, nil
 }
 
 // String returns the URLs of the workers, without logins.

@@ -20,7 +20,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"kdrill/admin/schemas"
+	"kdrill/admin/security"
 	"kdrill/internal/commented"
+	"kdrill/internal/route"
 	"kdrill/internal/userfile"
 )
 
@@ -36,6 +39,12 @@ type Context struct {
 	ZooKeeperTLS  string   `yaml:"zk-tls-config-file,omitempty"`
 	AdminPort     uint16   `yaml:"zookeeper-admin-port,omitempty"`
 	Targets       string   `yaml:"targets,omitempty"` // path of a file that describes its nodes as targets of faults
+
+	Route  route.Spec        `yaml:",inline"`
+	Tokens security.Commands `yaml:",inline"`
+
+	Formats []schemas.Format `yaml:"formats,omitempty"`
+
 	// ReadOnly forbids all changes of the cluster, and so does nil: see [Context.Locked].
 	ReadOnly *bool `yaml:"read-only,omitempty"`
 	// Production requires the user to type the cluster's name before each change.
@@ -52,12 +61,17 @@ func (c *Context) Locked() bool { return c.ReadOnly == nil || *c.ReadOnly }
 // Check returns an error if a context is invalid.
 func (c *Context) Check() error {
 	switch {
-	case len(c.Bootstrap) == 0 && c.ZooKeeper == "":
+	case len(c.Bootstrap) == 0 && c.ZooKeeper == "" && c.Route.PortForward == "":
 		return errors.New("name its brokers with --bootstrap-server host:port,…")
 	case c.Colour != "" && !slices.Contains(Colours, c.Colour):
 		return fmt.Errorf("colour %q: must be %s", c.Colour, strings.Join(Colours, ", "))
 	}
-	return nil
+	for _, f := range c.Formats {
+		if err := f.Check(); err != nil {
+			return err
+		}
+	}
+	return c.Route.Check()
 }
 
 // File holds the contexts of a user.

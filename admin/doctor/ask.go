@@ -121,7 +121,7 @@ func (x *exam) protocolOf(ctx context.Context, address string) string {
 func (x *exam) dial(ctx context.Context, address string) (*line, error) {
 	ctx, cancel := context.WithTimeout(ctx, x.patience)
 	defer cancel()
-	conn, err := x.cfg.Route.Dial(ctx, new(net.Dialer), address)
+	conn, err := x.cfg.Route.Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}

@@ -110,7 +110,7 @@ func TestAddressesThatBrokersTellAreVisited(t *testing.T) {
 	check(
 		t, examined(t, kclient.Config{Bootstrap: []string{at}}),
 		"broker-3 and broker-4 advertise the same address to clients, "+nothing,
-		"broker-2 advertises kafka2.invalid:9092 to clients (advertised.listeners), which this machine cannot resolve: add kafka2.invalid to the DNS",
+		"broker-2 advertises kafka2.invalid:9092 to clients (advertised.listeners), which this machine cannot resolve: give the broker a second listener",
 		"broker-3 advertises "+nothing+" to clients (advertised.listeners), which is this machine, where nothing listens on the port: ",
 	)
 }

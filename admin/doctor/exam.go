@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"slices"
 	"strconv"
@@ -18,6 +19,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	"kdrill/internal/human"
+	"kdrill/internal/route"
 )
 
 // exam is one examination of a cluster.
@@ -29,13 +31,9 @@ type exam struct {
 }
 
 func newExam(cfg kclient.Config, patience time.Duration) (*exam, error) {
-	x := &exam{cfg: cfg, patience: patience, tell: func(Finding) {}}
-	if cfg.Properties == "" {
-		return x, nil
-	}
-	var err error
-	x.settings, err = security.Load(cfg.Properties)
-	return x, err
+	cfg.Fallback = nil // an examination finds what every client finds
+	settings, err := cfg.Security()
+	return &exam{cfg: cfg, settings: settings, patience: patience, tell: func(Finding) {}}, err
 }
 
 func (x *exam) say(all ...Finding) {
@@ -93,13 +91,17 @@ func (x *exam) login(ctx context.Context, address string, meta **kmsg.MetadataRe
 		return p.wrong("login", "check that the credentials have not expired, and that their policy allows kafka-cluster:Connect", "rejects the AWS credentials")
 	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.Login != nil && x.settings.Login.Name() == "GSSAPI":
 		return p.wrong("login", "check the service name in "+x.cfg.Properties+", and that the clocks of both computers agree", "rejects the Kerberos ticket")
+	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.cfg.Tokens.Token != "":
+		return p.wrong("login", "check that --token-command prints a token for this cluster", "rejects the token")
+	case isNone && x.cfg.Tokens.Token != "":
+		return p.wrong("login", "run it in a shell, and log in again if it asks for that", "requires a token, but %s did not return one (%v)", none.From, plainly(none.Err))
 	case errors.Is(err, kerr.SaslAuthenticationFailed) && x.settings.User == "":
 		return p.wrong("login", "check that the token is signed for this cluster and has not expired; the settings are in "+x.cfg.Properties, "rejects the token")
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
 		return p.wrong("login", "check the user name and password in sasl.jaas.config of "+x.cfg.Properties, "rejects the login of %s: the user name or password is wrong", user)
 	case isNone:
 		return p.wrong("login", cmp.Or(none.Advice, "check sasl.oauthbearer.token.endpoint.url, and the client id and secret for a token endpoint,")+" in "+x.cfg.Properties,
-			"requires a token, but %s did not return one (%v)", none.From, plainly(none.Err))
+			"requires a %s, but %s did not return one (%v)", cmp.Or(map[string]string{"GSSAPI": "ticket", "AWS_MSK_IAM": "credential"}[x.settings.Login.Name()], "token"), none.From, plainly(none.Err))
 	}
 	return p.wrong("login", "read the broker's log", "did not return the list of brokers (%s)", kclient.Reason(err))
 }
@@ -130,6 +132,13 @@ func Examine(ctx context.Context, cfg kclient.Config, tell func(Finding)) error 
 		return err
 	}
 	x.tell = tell
+	if name := cfg.Route.Tunnel(); name != "" {
+		if failed := route.Failure(cfg.Route.Blame(ctx, io.EOF, time.Now())); failed != nil {
+			x.say(ofTunnel(failed))
+			return ctx.Err()
+		}
+		x.say(Finding{Step: "tunnel", At: name, Found: "is open"})
+	}
 	x.coordinators(ctx)
 	if len(cfg.Bootstrap) == 0 {
 		return ctx.Err()

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin/kclient"
+	"kdrill/internal/route"
 )
 
 // glance is how long an explanation waits for a connection. It is short because the user has already waited.
@@ -18,7 +19,7 @@ const glance = 2 * time.Second
 // Explain returns the reason why no broker answers, with advice. what is the client's error.
 func Explain(ctx context.Context, cfg kclient.Config, what error) error {
 	x, err := newExam(cfg, glance)
-	if err != nil || len(cfg.Bootstrap) == 0 {
+	if err != nil || len(cfg.Bootstrap) == 0 || route.Failure(what) != nil {
 		return what
 	}
 	var silent error
@@ -46,6 +47,9 @@ func Understand(ctx context.Context, cfg kclient.Config, what error) error {
 	x, err := newExam(cfg, glance)
 	if _, explained := errors.AsType[Finding](what); explained || err != nil || ctx.Err() != nil {
 		return what
+	}
+	if failed := route.Failure(cfg.Route.Blame(ctx, what, time.Now())); failed != nil && !kclient.Refused(what) {
+		return failed
 	}
 	if needs, ok := errors.AsType[*kclient.PermissionError](what); ok {
 		return kclient.InWords(what, strings.Replace(what.Error(), needs.Error(), needs.For(x.settings.User), 1))

@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/plain"
+	"kdrill/internal/route"
 )
 
 // Finding is the result of one step of an examination.
@@ -25,6 +26,11 @@ func (f Finding) String() string {
 		return fmt.Sprintf("%-11s ok     %s", f.Step, plain.Line(f.At+"  "+f.Found))
 	}
 	return fmt.Sprintf("%-11s WRONG  %s\n%-11s do:    %s", f.Step, plain.Line(f.Wrong), "", plain.Line(f.Do))
+}
+
+// ofTunnel returns the finding for a tunnel that has failed.
+func ofTunnel(e *route.Error) Finding {
+	return Finding{Step: "tunnel", At: e.Tunnel, Wrong: e.Tunnel + " " + e.Problem, Do: e.Do}
 }
 
 // place is an address that a client would use, and its source.

@@ -25,8 +25,7 @@ func (x *exam) coordinators(ctx context.Context) {
 	if x.cfg.ZooKeeper == "" {
 		return
 	}
-	prober := ensemble.NewProber()
-	prober.TLS = x.cfg.ZooKeeperAccess.TLS
+	prober := x.cfg.Prober()
 	servers, _ := ensemble.Servers(x.cfg.ZooKeeper)
 	for _, address := range servers {
 		asking, cancel := context.WithTimeout(ctx, x.patience)

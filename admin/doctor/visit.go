@@ -10,7 +10,9 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin/kclient"
 	"kdrill/internal/human"
+	"kdrill/internal/route"
 )
 
 // visit checks a place as a client would, up to the login. The last finding may be a failure.
@@ -21,7 +23,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 	}
 	if to, mapped := x.cfg.Route.Lookup(p.address); mapped {
 		all = append(all, Finding{Step: "name", At: p.address, Found: "mapped to " + to})
-	} else if net.ParseIP(host) == nil {
+	} else if net.ParseIP(host) == nil && x.cfg.Route.Tunnel() == "" {
 		resolving, cancel := context.WithTimeout(ctx, x.patience)
 		defer cancel()
 		found, err := net.DefaultResolver.LookupHost(resolving, host)
@@ -33,7 +35,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 	began := time.Now()
 	l, err := x.dial(ctx, p.address)
 	if err != nil {
-		return append(all, x.unreachable(p, port, err))
+		return append(all, x.unreachable(p, port, x.cfg.Route.Blame(ctx, err, began)))
 	}
 	defer l.Close()
 	all = append(all, Finding{Step: "connection", At: p.address, Found: "connected after " + human.Seconds(max(time.Since(began), time.Millisecond))})
@@ -46,7 +48,9 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 		all = append(all, Finding{Step: "TLS", At: p.address, Found: described(state, host)})
 	}
 	offered, err := l.versions()
-	if err != nil {
+	if late := route.Unreachable(err); late != nil { // Kubernetes connects to the port only after kdrill has connected to the pod
+		return append(all[:len(all)-1], x.unreachable(p, port, late))
+	} else if err != nil {
 		return append(all, x.notPlain(ctx, p, err))
 	}
 	if ofController(offered) {
@@ -57,23 +61,29 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 
 func (x *exam) unknownName(p place, host string) Finding {
 	if p.broker >= 0 {
-		return p.wrong("name", "add "+host+" to the DNS or to /etc/hosts of this machine, or advertise a name that clients can resolve", "this machine cannot resolve")
+		return p.wrong("name", "give the broker a second listener that advertises a name which clients can resolve; for kdrill alone, "+kclient.Unreachable(p.address), "this machine cannot resolve")
 	}
-	return p.wrong("name", "correct the name, or add it to the DNS or to /etc/hosts of this machine", "has an unknown host name")
+	return p.wrong("name", "correct the name, or add it to the DNS or to /etc/hosts of this machine; if only another host knows it, use --ssh or --port-forward", "has an unknown host name")
 }
 
 // unreachable explains why there is no connection.
 func (x *exam) unreachable(p place, port string, err error) Finding {
 	host, _, _ := net.SplitHostPort(p.address)
 	timeout, isNet := errors.AsType[net.Error](err)
+	if failed := route.Failure(err); failed != nil {
+		return ofTunnel(failed)
+	}
+	if dns, ok := errors.AsType[*net.DNSError](err); ok && dns.Server == route.FarEnd {
+		return p.wrong("name", "correct the name, or use a tunnel to a host that knows it", "is unknown at %s", route.FarEnd)
+	}
 	if x.cfg.Stopped != nil && errors.Is(err, syscall.ECONNREFUSED) {
 		if node, start := x.cfg.Stopped(p.address); node != "" {
 			return p.wrong("connection", "start it with "+start, "belongs to %s, which is not running", node)
 		}
 	}
 	switch {
-	case errors.Is(err, syscall.ECONNREFUSED) && p.broker >= 0 && loopback(host):
-		return p.wrong("connection", "start the broker if it runs on this machine; otherwise set advertised.listeners to a name that other machines can resolve", "is this machine, where nothing listens on the port")
+	case errors.Is(err, syscall.ECONNREFUSED) && p.broker >= 0 && loopback(host) && x.cfg.Route.Tunnel() == "":
+		return p.wrong("connection", "start the broker if it runs on this machine; otherwise set advertised.listeners to a name that other machines can resolve, or for kdrill alone, "+kclient.Unreachable(p.address), "is this machine, where nothing listens on the port")
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return p.wrong("connection", "start the broker there, or correct the port. If the broker exits again, read the end of its server.log: often another broker has the same broker.id. "+
 			"If it is running, check the firewall", "refuses connections")

@@ -59,7 +59,9 @@ func (p *Prober) get(ctx context.Context, address, name string) (map[string]any,
 	if err != nil {
 		return nil, err
 	}
-	response, err := client.Do(request)
+	transport := p.Route.Transport()
+	transport.Proxy, transport.DisableKeepAlives = nil, true
+	response, err := transport.RoundTrip(request) // without redirects: an admin server sends none, so they come from another program on that port
 	if err != nil {
 		return nil, err
 	}
@@ -77,12 +79,6 @@ func (p *Prober) get(ctx context.Context, address, name string) (map[string]any,
 		return nil, fmt.Errorf("admin server: %s", problem)
 	}
 	return values, nil
-}
-
-// client does not follow redirects. An admin server sends none, so a redirect comes from another program on that port.
-var client = &http.Client{
-	Transport:     &http.Transport{DisableKeepAlives: true},
-	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
 func parseConnections(values map[string]any) []Connection {

@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"kdrill/internal/route"
+
 	"github.com/go-zookeeper/zk"
 )
 
@@ -43,8 +45,9 @@ type Config struct {
 
 // Access has the credentials of a client, the TLS settings, and the permission for changes.
 type Access struct {
-	Auth []Credential // sent before Event reports the session
-	TLS  *tls.Config  // for the servers' secure port; nil for plain connections
+	Auth  []Credential // sent before Event reports the session
+	TLS   *tls.Config  // for the servers' secure port; nil for plain connections
+	Route *route.Route // nil for direct connections
 	// MayChange is called before each change of a znode, and returns an error to forbid it. Nil allows all changes.
 	MayChange func() error
 }
@@ -72,7 +75,7 @@ func Connect(cfg Config) (*Session, error) {
 		cfg.Event = who.event
 	}
 	h := &hosts{}
-	conn, _, err := zk.Connect(cfg.Servers, cfg.Timeout, zk.WithDialer(dialer(cfg.Timeout, cfg.TLS)), zk.WithLogInfo(false),
+	conn, _, err := zk.Connect(cfg.Servers, cfg.Timeout, zk.WithDialer(dialer(cfg.Timeout, cfg.Access)), zk.WithLogInfo(false),
 		zk.WithLogger(logger{cfg.Log}), zk.WithEventCallback(cfg.Event), zk.WithHostProvider(h))
 	if err != nil {
 		return nil, err
@@ -91,24 +94,16 @@ func (s *Session) Close() {
 
 // dialer limits every wait for an answer. The client library alone would wait ten times longer for the handshake of a
 // server that hangs.
-func dialer(session time.Duration, secure *tls.Config) zk.Dialer {
+func dialer(session time.Duration, to Access) zk.Dialer {
 	return func(_, address string, _ time.Duration) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), min(time.Second, session))
 		defer cancel()
-		conn, err := dial(ctx, address, secure)
+		conn, err := to.Route.DialTLS(ctx, address, to.TLS)
 		if err != nil {
 			return nil, err
 		}
 		return &hasty{Conn: conn, limit: max(session, time.Second)}, nil
 	}
-}
-
-// dial connects to a server, with TLS if secure is not nil.
-func dial(ctx context.Context, address string, secure *tls.Config) (net.Conn, error) {
-	if secure == nil {
-		return new(net.Dialer).DialContext(ctx, "tcp", address)
-	}
-	return (&tls.Dialer{Config: secure}).DialContext(ctx, "tcp", address)
 }
 
 type hasty struct {

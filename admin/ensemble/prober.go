@@ -2,7 +2,6 @@ package ensemble
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -16,8 +15,8 @@ import (
 type Prober struct {
 	// AdminPort is the port on which admin servers are expected.
 	AdminPort string
-	// TLS is used for connections to the servers; nil means plain connections.
-	TLS *tls.Config
+	// Access has the TLS settings and the route.
+	Access
 
 	mu     sync.Mutex
 	admins map[string]adminServer // by address of the server
@@ -40,7 +39,7 @@ func (e *NotAllowedError) Error() string {
 
 // Word sends a four-letter word and returns the whole answer.
 func (p *Prober) Word(ctx context.Context, address, word string) (string, error) {
-	conn, err := dial(ctx, address, p.TLS)
+	conn, err := p.Route.DialTLS(ctx, address, p.TLS)
 	if err != nil {
 		return "", err
 	}

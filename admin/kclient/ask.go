@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/human"
+	"kdrill/internal/route"
 )
 
 // Ask sends a read-only request to the broker at addr. It gives up when the broker has been silent for the deadline.
@@ -70,6 +71,7 @@ func (c *Client) send(ctx context.Context, q *brokerRequest, limit time.Duration
 	q.activity.Store(w.activity)
 	limited, cancel := w.activity.untilSilent(ctx, limit)
 	defer cancel()
+	begun := time.Now()
 	resp, err := w.SeedBrokers()[0].Request(limited, q.req)
 	c.release(q.connKey, w, err)
 	if err != nil && ctx.Err() != nil {
@@ -89,6 +91,9 @@ func (c *Client) send(ctx context.Context, q *brokerRequest, limit time.Duration
 	if err != nil {
 		if errors.Is(err, context.Canceled) && limited.Err() != nil {
 			err = context.DeadlineExceeded
+		}
+		if failed := route.Failure(c.cfg.Route.Blame(ctx, err, begun)); failed != nil {
+			return nil, failed
 		}
 		return nil, &unansweredError{addr: q.addr, limit: limit, err: err}
 	}
@@ -230,10 +235,14 @@ func (e *unansweredError) reason() string {
 	dns, isDNS := errors.AsType[*net.DNSError](e.err)
 	_, isEOF := errors.AsType[*kgo.ErrFirstReadEOF](e.err)
 	switch {
-	case isDNS && dns.IsNotFound:
+	case isDNS && dns.Server == route.FarEnd:
+		return "cannot be found: " + route.FarEnd + " cannot resolve " + dns.Name
+	case isDNS && !dns.IsTimeout:
 		return "cannot be found: this machine cannot resolve " + dns.Name
 	case errors.Is(e.err, syscall.ECONNREFUSED):
 		return "refuses connections"
+	case route.Unreachable(e.err) != nil:
+		return "cannot be reached: " + route.Unreachable(e.err).Error()
 	case timedOut(e.err):
 		return "did not answer within " + human.Seconds(e.limit)
 	case errors.Is(e.err, io.EOF) && !isEOF, errors.Is(e.err, syscall.ECONNRESET), errors.Is(e.err, syscall.EPIPE):

@@ -1,6 +1,7 @@
 package kclient
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,7 +18,6 @@ import (
 	"kdrill/admin/connect"
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
-	"kdrill/admin/security"
 	"kdrill/internal/shell"
 )
 
@@ -102,6 +102,7 @@ func (c *Client) Close() {
 		w.Close()
 	}
 	c.conns = nil
+	c.decoder.Close()
 }
 
 // Config returns the client's configuration including defaults.
@@ -116,14 +117,11 @@ func (c *Client) Tail(spec records.Spec) (*records.Tail, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.cfg.Properties != "" {
-		secure, err := security.Load(c.cfg.Properties)
-		if err != nil {
-			return nil, err
-		}
-		spec.Committed = spec.Committed || secure.Committed
+	secure, err := c.cfg.Security()
+	if err != nil {
+		return nil, err
 	}
-	spec.Decoder = c.decoder
+	spec.Committed, spec.Decoder = spec.Committed || secure.Committed, c.decoder
 	return records.NewTail(spec, append(opts, kgo.SeedBrokers(c.cfg.Bootstrap...))...), nil
 }
 
@@ -148,6 +146,14 @@ func (c *Client) Producer(ctx context.Context, spec records.Produce) (*records.P
 func (c *Client) Encode(ctx context.Context, r *records.Record) error {
 	return c.decoder.Encode(ctx, r)
 }
+
+// EncodeFor is [Client.Encode] for a record that is written to a topic, which may have a format.
+func (c *Client) EncodeFor(ctx context.Context, topic string, r *records.Record) error {
+	return c.decoder.EncodeFor(ctx, cmp.Or(topic, r.Topic), r)
+}
+
+// UseFormat adds a format before those of the configuration.
+func (c *Client) UseFormat(f schemas.Format) { c.decoder.Use(f) }
 
 // checkTarget returns an error if the topic or partition to write to does not exist.
 func (c *Client) checkTarget(ctx context.Context, spec records.Produce) error {

@@ -21,8 +21,10 @@ type Config struct {
 	Bootstrap []string   // host:port of some brokers; optional for an observer if ZooKeeper is set
 	ZooKeeper string     // host:port,…/chroot; empty if there is none
 	Mode      admin.Mode // if already known
-	// Route has the brokers that are reached at another address than the advertised one.
-	Route route.Map
+	// Route opens the connections to brokers and services; nil connects directly. ZooKeeperAccess has its own.
+	Route *route.Route
+	// Fallback replaces advertised addresses that cannot be reached. It may be nil.
+	Fallback *Fallback
 	// ZooKeeperAccess has the credentials for znodes whose ACLs name users, and the TLS settings.
 	ZooKeeperAccess ensemble.Access
 	// AdminPort is the port of ZooKeeper's admin servers (admin.serverPort). Empty means Apache's default.
@@ -44,6 +46,8 @@ type Config struct {
 	Explain func(ctx context.Context, err error) error
 	// Properties is the path of a client.properties for Apache's tools, empty for a plaintext cluster.
 	Properties string
+	// Tokens are the commands that print tokens for logins.
+	Tokens security.Commands
 	// Stopped returns the stopped local node with an address, and the command that starts it, or empty strings. It may
 	// be nil.
 	Stopped func(address string) (node, start string)
@@ -51,11 +55,13 @@ type Config struct {
 	// for concurrent use.
 	Warn     func(string)
 	Registry string // URL of the schema registry; the properties may also contain it
-	Connect  string // URL of a Kafka Connect worker; the properties may also contain it
+	// Formats describe the values that were written without a registry.
+	Formats []schemas.Format
+	Connect string // URL of a Kafka Connect worker; the properties may also contain it
 	// Metrics are the URLs of the brokers' Prometheus metrics; {host} is replaced by the host of each broker.
 	Metrics  []string
 	Interval time.Duration // between polls of an observer, 1 s if 0
-	Deadline time.Duration // how long a broker may be silent after a request, 900 ms if 0
+	Deadline time.Duration // how long a broker may be silent after a request, 900 ms if 0, and 3 s through a tunnel
 	Hedge    time.Duration // delay before another broker gets the same request, 100 ms if 0
 	Log      *slog.Logger  // nil discards the log
 }
@@ -67,6 +73,9 @@ func (c Config) WithDefaults() Config {
 	}
 	if c.Deadline <= 0 {
 		c.Deadline = 900 * time.Millisecond
+		if c.Route.Tunnel() != "" { // a new connection takes several round trips
+			c.Deadline = 3 * time.Second
+		}
 	}
 	if c.Hedge <= 0 {
 		c.Hedge = 100 * time.Millisecond
@@ -83,18 +92,22 @@ func (c Config) Bare() bool { return len(c.Bootstrap) == 0 && c.ZooKeeper != "" 
 // Prober returns a client for the single servers of the ensemble.
 func (c Config) Prober() *ensemble.Prober {
 	p := ensemble.NewProber()
-	p.AdminPort, p.TLS = cmp.Or(c.AdminPort, p.AdminPort), c.ZooKeeperAccess.TLS
+	p.AdminPort, p.Access = cmp.Or(c.AdminPort, p.AdminPort), c.ZooKeeperAccess
 	return p
+}
+
+// Security returns the settings for TLS and logins.
+func (c Config) Security() (security.Settings, error) {
+	s, err := c.Tokens.Load(c.Properties)
+	s.Registry.Route, s.Connect.Route = c.Route, c.Route
+	return s, err
 }
 
 // connect returns a client for Kafka Connect.
 func (c Config) connect() (*connect.Client, error) {
-	var secure security.Settings
-	if c.Properties != "" {
-		var err error
-		if secure, err = security.Load(c.Properties); err != nil {
-			return nil, err
-		}
+	secure, err := c.Security()
+	if err != nil {
+		return nil, err
 	}
 	if secure.Connect.URL = cmp.Or(c.Connect, secure.Connect.URL); secure.Connect.URL == "" {
 		return nil, admin.UnsetError("no worker of Kafka Connect is known: name one with --connect URL, or with connect.url in the file of --command-config")
@@ -104,39 +117,37 @@ func (c Config) connect() (*connect.Client, error) {
 
 // decoder returns the decoder for the cluster's records.
 func (c Config) decoder() (*schemas.Decoder, error) {
-	var secure security.Settings
-	if c.Properties != "" {
-		var err error
-		if secure, err = security.Load(c.Properties); err != nil {
-			return nil, err
-		}
+	secure, err := c.Security()
+	if err != nil {
+		return nil, err
 	}
 	secure.Registry.URL = cmp.Or(c.Registry, secure.Registry.URL)
 	d, err := schemas.New(secure.Registry)
 	if err == nil {
 		d.Warn = c.Warn
+		d.Use(c.Formats...)
 	}
 	return d, err
 }
 
 // clientOptions returns the options for all connections to brokers of the cluster.
 func (c Config) clientOptions() ([]kgo.Opt, error) {
+	if err := c.Fallback.err(); err != nil {
+		return nil, err
+	}
 	opts, dial, err := c.separateOptions()
 	if err != nil {
 		return nil, err
 	}
-	return append(opts, dial(defaultConnectTimeout, nil)), nil
+	return append(opts, dial(max(defaultConnectTimeout, c.Deadline), nil)), nil
 }
 
 // separateOptions returns the same options, with the one for dialing separately.
 func (c Config) separateOptions() ([]kgo.Opt, dialOption, error) {
 	opts := []kgo.Opt{kgo.ClientID(software), kgo.SoftwareNameAndVersion(software, softwareVersion())}
-	var secure security.Settings
-	if c.Properties != "" {
-		var err error
-		if secure, err = security.Load(c.Properties); err != nil {
-			return nil, nil, err
-		}
+	secure, err := c.Security()
+	if err != nil {
+		return nil, nil, err
 	}
 	for _, name := range secure.Ignored {
 		c.Log.Info("client property has no effect here", "file", c.Properties, "key", name)

@@ -2,7 +2,6 @@ package kclient
 
 import (
 	"context"
-	"crypto/tls"
 	"net"
 	"sync"
 	"sync/atomic"
@@ -11,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/security"
+	"kdrill/internal/route"
 )
 
 // Timeouts limit silence, not duration. Over a slow link the metadata of a large cluster takes seconds to arrive, and a
@@ -26,16 +26,20 @@ type dialOption func(limit time.Duration, activity *activity) kgo.Opt
 func (c Config) dialOption(secure security.Settings) dialOption {
 	return func(limit time.Duration, activity *activity) kgo.Opt {
 		return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
-			conn, err := c.Route.Dial(ctx, &net.Dialer{Timeout: limit}, address)
+			connecting, cancel := context.WithTimeout(ctx, limit)
+			defer cancel()
+			conn, err := c.Route.Dial(connecting, address)
 			if err != nil {
 				return nil, err
 			}
 			activity.received()
 			conn = &idleTimeoutConn{Conn: conn, activity: activity}
 			if config := secure.TLSTo(address, c.Warn); config != nil {
-				if conn, err = tlsHandshake(ctx, conn, config, limit); err != nil {
+				_ = conn.SetDeadline(time.Now().Add(limit))
+				if conn, err = route.Secure(ctx, conn, address, config); err != nil {
 					return nil, err
 				}
+				_ = conn.SetDeadline(time.Time{})
 			}
 			if c.MayChange != nil {
 				conn = gate{conn, c.Allowed}
@@ -43,17 +47,6 @@ func (c Config) dialOption(secure security.Settings) dialOption {
 			return conn, nil
 		})
 	}
-}
-
-// tlsHandshake does the same as [tls.Dialer], but on an existing connection.
-func tlsHandshake(ctx context.Context, conn net.Conn, config *tls.Config, limit time.Duration) (net.Conn, error) {
-	_ = conn.SetDeadline(time.Now().Add(limit))
-	secured := tls.Client(conn, config)
-	if err := secured.HandshakeContext(ctx); err != nil {
-		conn.Close()
-		return nil, err
-	}
-	return secured, conn.SetDeadline(time.Time{})
 }
 
 // idleTimeoutConn is a connection whose deadlines restart with every byte.

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/internal/route"
 )
 
 // learn remembers the broker addresses from a metadata response.
@@ -33,6 +34,13 @@ func (c *Client) recordResponse(addr string, ok bool) {
 	if ok {
 		c.responded[addr] = time.Now()
 	}
+}
+
+// hasResponded reports whether the last request to an address got a response.
+func (c *Client) hasResponded(addr string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return !c.responded[addr].IsZero()
 }
 
 // Addr returns the address of a broker, or "" if it is unknown.
@@ -77,6 +85,7 @@ func (c *Client) metadata(ctx context.Context, topics []string) (*kmsg.MetadataR
 		return nil, unreachable(c.cfg.Bootstrap, err)
 	}
 	meta := resp.(*kmsg.MetadataResponse)
+	c.fallBack(ctx, meta)
 	if c.learn(meta); topics == nil {
 		partitions := 0
 		for i := range meta.Topics {
@@ -114,7 +123,7 @@ var errNotJoined = errors.New("a broker responds, but has not joined the cluster
 // unreachable returns an error that says what to do when no broker answers.
 func unreachable(bootstrap []string, err error) error {
 	switch {
-	case errors.Is(err, context.Canceled):
+	case errors.Is(err, context.Canceled), route.Failure(err) != nil:
 		return err
 	case errors.Is(err, errNotJoined):
 		return errNotJoined

@@ -15,6 +15,7 @@ import (
 func askCoordinator(ctx context.Context, prober *ensemble.Prober, address string, details bool, limit time.Duration) (admin.Coordinator, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+	begun := time.Now()
 	s, err := prober.Server(ctx, address, details)
 	hidden := ""
 	if refused, ok := errors.AsType[*ensemble.NotAllowedError](err); ok {
@@ -23,7 +24,7 @@ func askCoordinator(ctx context.Context, prober *ensemble.Prober, address string
 		}
 		hidden = refused.Error()
 	} else if err != nil {
-		return admin.Coordinator{}, silent(address, limit, err)
+		return admin.Coordinator{}, silent(address, limit, prober.Route.Blame(ctx, err, begun))
 	}
 	c := admin.Coordinator{
 		Address: address, Role: s.Role, Version: s.Version, Zxid: s.Zxid, Connections: s.Connections, Outstanding: s.Outstanding,
@@ -51,7 +52,7 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 	for i := range w.coordinators {
 		known := &w.coordinators[i]
 		switch {
-		case known.Address != address:
+		case known.Address != address, w.tunnelFailed(err):
 		case err != nil:
 			known.Error, known.Role = kclient.Reason(err), ""
 		default:
@@ -60,7 +61,7 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 			}
 			*known = c
 			if w.bare { // there is no other source
-				w.topicsAt = c.Answered
+				w.topicsAt, w.problem = c.Answered, ""
 			}
 		}
 	}

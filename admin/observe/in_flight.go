@@ -20,6 +20,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/plain"
+	"kdrill/internal/route"
 )
 
 // askInFlight is the name of this query in observation.busy and due.
@@ -41,7 +42,7 @@ type shared struct {
 
 // readInFlight reads the records in flight of a group from the metrics of all brokers. Each broker reports the
 // partitions that it leads.
-func readInFlight(ctx context.Context, group string, urls []string, post func(func(*world))) {
+func readInFlight(ctx context.Context, over *route.Route, group string, urls []string, post func(func(*world))) {
 	ctx, cancel := context.WithTimeout(ctx, inFlightEvery)
 	defer cancel()
 	type answer struct {
@@ -51,7 +52,7 @@ func readInFlight(ctx context.Context, group string, urls []string, post func(fu
 	answers := make(chan answer)
 	for _, url := range urls {
 		go func() {
-			found, err := scrape(ctx, url)
+			found, err := scrape(ctx, over, url)
 			answers <- answer{found, err}
 		}()
 	}
@@ -97,7 +98,7 @@ const hostOfEach = "{host}"
 
 // scrape reads the records in flight from the Prometheus metrics of one broker. Errors contain the URL without its
 // login.
-func scrape(ctx context.Context, url string) (found inFlight, err error) {
+func scrape(ctx context.Context, over *route.Route, url string) (found inFlight, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", plain.URLs(url), err)
@@ -108,7 +109,8 @@ func scrape(ctx context.Context, url string) (found inFlight, err error) {
 		return nil, errors.New("is not a URL: write http://host:port/path, and escape / and @ in a password")
 	}
 	request.Header.Set("Accept", "text/plain;version=0.0.4")
-	response, err := http.DefaultClient.Do(request)
+	request.Close = true
+	response, err := (&http.Client{Transport: over.Transport()}).Do(request)
 	if err != nil {
 		return nil, errors.Unwrap(err)
 	}

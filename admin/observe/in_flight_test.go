@@ -64,14 +64,14 @@ func TestEachBrokerTellsOfWhatItLeads(t *testing.T) {
 	post := func(apply func(*world)) { apply(w) }
 	one := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"0\"} 3\n", http.StatusOK)
 	two := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"1\"} 4\n", http.StatusOK)
-	readInFlight(context.Background(), "workers", []string{one, two}, post)
+	readInFlight(context.Background(), nil, "workers", []string{one, two}, post)
 	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: make([]admin.Partition, 3)}
 	rows := []admin.GroupLag{{Topic: "orders"}, {Topic: "orders", Partition: 1}, {Topic: "orders", Partition: 2}}
 	rows = w.lag(admin.Group{ID: "workers", Type: admin.Share, Partitions: rows}).Partitions
 	if held := []int64{rows[0].Held(), rows[1].Held(), rows[2].Held()}; !slices.Equal(held, []int64{3, 4, -1}) || len(w.unread) != 0 {
 		t.Errorf("%v, %v", held, w.unread)
 	}
-	readInFlight(context.Background(), "workers", []string{one, serve("", http.StatusForbidden)}, post)
+	readInFlight(context.Background(), nil, "workers", []string{one, serve("", http.StatusForbidden)}, post)
 	if why := w.unread["records in flight"]; !strings.Contains(why, "403 Forbidden") || len(w.inFlight) != 1 {
 		t.Errorf("%q, %v", why, w.inFlight)
 	}
@@ -97,7 +97,7 @@ func TestErrorsOfMetricsHaveNoLogin(t *testing.T) {
 	defer refuses.Close()
 	host := strings.TrimPrefix(refuses.URL, "http://")
 	for _, at := range []string{"http://anna:s3cret@" + host + "/metrics", "http://anna:s3cret/x@" + host, "http://anna:s3cret@127.0.0.1:0/"} {
-		if _, err := scrape(t.Context(), at); err == nil || strings.Contains(err.Error(), "s3cret") || strings.Contains(err.Error(), "anna") {
+		if _, err := scrape(t.Context(), nil, at); err == nil || strings.Contains(err.Error(), "s3cret") || strings.Contains(err.Error(), "anna") {
 			t.Errorf("%s: %v", at, err)
 		}
 	}

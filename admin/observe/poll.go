@@ -114,7 +114,9 @@ func (o *observation) poll(ctx context.Context) {
 	if urls := o.world.metricsURLs(interest.Group, o.cfg.Metrics); len(urls) == 0 {
 		o.world.inFlight = nil // it would be outdated when it is shown again
 	} else if o.isDue(askInFlight, inFlightEvery, now) {
-		o.start(ctx, askInFlight, func(ctx context.Context, post func(func(*world))) { readInFlight(ctx, interest.Group, urls, post) })
+		o.start(ctx, askInFlight, func(ctx context.Context, post func(func(*world))) {
+			readInFlight(ctx, o.cfg.Route, interest.Group, urls, post)
+		})
 	}
 }
 
@@ -231,8 +233,10 @@ func (o *observation) askMetadata(ctx context.Context, some []string, post func(
 		}
 		if err != nil {
 			o.topics = rare{}
-			w.problem = cmp.Or(w.explained, err.Error())
-			o.explain(ctx, err)
+			if !w.tunnelFailed(err) {
+				w.problem = cmp.Or(w.explained, err.Error())
+				o.explain(ctx, err)
+			}
 			if w.clusterID == "" { // the cluster may still be starting, so do not wait for a whole interval
 				time.AfterFunc(min(o.every(), 200*time.Millisecond), o.poke)
 			}

@@ -1,12 +1,12 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"path"
 	"strings"
 
-	"kdrill/admin/security"
 	"kdrill/admin/znodes"
 	"kdrill/internal/layout"
 
@@ -17,14 +17,11 @@ import (
 // listeners with the security protocol of cfg.Properties. It waits for ZooKeeper until ctx ends, and returns nothing if
 // there is no Kafka.
 func Registered(ctx context.Context, cfg kclient.Config) ([]string, error) {
-	protocol := "PLAINTEXT"
-	if cfg.Properties != "" {
-		secure, err := security.Load(cfg.Properties)
-		if err != nil {
-			return nil, err
-		}
-		protocol = secure.Protocol
+	secure, err := cfg.Security()
+	if err != nil {
+		return nil, err
 	}
+	protocol := cmp.Or(secure.Protocol, "PLAINTEXT")
 	client, err := znodes.Dial(ctx, znodes.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess, Log: cfg.Log})
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/route"
 )
 
 // round holds the queries to one broker in one refresh: a few requests, however many topics there are.
@@ -81,6 +82,9 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 	}
 	at, answers := time.Now(), err == nil || kclient.Refused(err)
 	post(func(w *world) {
+		if w.tunnelFailed(err) {
+			return
+		}
 		b := w.broker(r.broker)
 		if !answers {
 			b.Error = kclient.Reason(err)
@@ -96,6 +100,15 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 		}
 	})
 	return answers
+}
+
+// tunnelFailed reports whether an error comes from a tunnel. The state of the nodes behind it is unknown then, so they keep their last values.
+func (w *world) tunnelFailed(err error) bool {
+	failed := route.Failure(err)
+	if failed != nil {
+		w.problem, w.explained = failed.Error(), ""
+	}
+	return failed != nil
 }
 
 // ping only checks that the broker answers.

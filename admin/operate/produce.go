@@ -41,7 +41,7 @@ func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if o.Partition != nil {
 		spec.Partition = *o.Partition
 	}
-	if err := c.Encode(ctx, &o.Record); err != nil {
+	if err := c.EncodeFor(ctx, o.Topic, &o.Record); err != nil {
 		return "", err
 	}
 	p, err := c.Producer(ctx, spec)

@@ -58,6 +58,12 @@ type Decoded struct {
 	Problem string // why decoding failed
 }
 
+// Schema names the schema of values that were written without a registry.
+type Schema struct {
+	File    string // empty for none
+	Message string // of a Protobuf file
+}
+
 // Decoder sets KeyAs and ValueAs of encoded records.
 type Decoder interface {
 	Decode(ctx context.Context, r *Record)

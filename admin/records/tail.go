@@ -44,6 +44,7 @@ type Spec struct {
 	Max        int  // stop after this number of matching records; 0 = no limit
 	Filters    []Filter
 	Decoder    Decoder // nil leaves records undecoded
+	Schema     *Schema // the user's new choice for Topic, which the provider of the Decoder applies; nil for none
 	Buffer     int     // number of records that Batches may buffer for a slow reader; 1000 if 0, and at least Max
 	Committed  bool    // skip records of aborted and open transactions
 	Most       int     // maximum bytes to keep of a key, a value, or all headers; 64 kB if 0

@@ -16,11 +16,21 @@ import (
 // Encode encodes the key and the value of a record that are JSON of a schema. If the record has the bytes of an earlier
 // version, everything that the JSON does not change stays the same. Encode fails if the JSON is ambiguous about that.
 func (d *Decoder) Encode(ctx context.Context, r *records.Record) error {
+	return d.EncodeFor(ctx, r.Topic, r)
+}
+
+// EncodeFor is [Decoder.Encode] with the [Format] of a topic. If there is one, every value is JSON of that format.
+func (d *Decoder) EncodeFor(ctx context.Context, topic string, r *records.Record) error {
 	for _, p := range []part{keyOf(r), valueOf(r)} {
-		if p.as.JSON == nil {
+		var err error
+		if p.as.JSON == nil && (p.kind == "key" || d.formatOf(ctx, topic) == nil) {
 			continue
+		} else if l := d.layoutOf(ctx, topic, p); l != nil {
+			err = l.write(ctx, p)
+		} else if p.as.JSON != nil {
+			err = d.encode(ctx, p)
 		}
-		if err := d.encode(ctx, p); err != nil {
+		if err != nil {
 			return fmt.Errorf("the %s: %w", p.kind, err)
 		}
 	}
@@ -30,7 +40,7 @@ func (d *Decoder) Encode(ctx context.Context, r *records.Record) error {
 func (d *Decoder) encode(ctx context.Context, p part) error {
 	switch {
 	case d.registry == nil && *p.data != nil:
-		return errors.New("it has a schema: name the registry with --registry URL, or remove the JSON to write the bytes in the base64 field")
+		return errors.New("it has a schema: name the registry with --registry URL or the file with --schema, or remove the JSON to write the bytes in the base64 field")
 	case d.registry == nil:
 		return errors.New("it must be encoded with a schema: name the registry with --registry URL")
 	}
@@ -44,7 +54,7 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 		} else if kind == message && equal(text, p.as.JSON) {
 			return p.wrap(s, was)
 		} else if again, err := s.encode(text, kind); err != nil || !s.same(was, again) {
-			return errors.New("JSON cannot express this value completely: to send it unchanged, use kdrill copy without --value")
+			return errIncomplete
 		}
 	}
 	data, err := s.encode(p.as.JSON, message)
@@ -53,6 +63,8 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 	}
 	return p.wrap(s, data)
 }
+
+var errIncomplete = errors.New("JSON cannot express this value completely: to send it unchanged, use kdrill copy without --value")
 
 // equal reports whether two texts are equal as JSON.
 func equal(a, b []byte) bool {

@@ -30,7 +30,7 @@ func (p part) inHeader() (at int, from origin, index []byte) {
 			continue
 		}
 		if id, guid, index, err := new(sr.ConfluentHeader).DecodeIDOrGUID(h.Value); err == nil {
-			return at, origin{id, guid, p.subject()}, index
+			return at, origin{id: id, guid: guid, subject: p.subject()}, index
 		}
 		break // an unrelated header with the same name
 	}

@@ -17,6 +17,9 @@ import (
 // mostNested limits the nesting of message types.
 const mostNested = 32
 
+// idBytes is the size of the id that the library writes before an index.
+const idBytes = 1 + 4
+
 // deepest limits the nesting of messages in a value, as in Java's clients.
 const deepest = 100
 
@@ -86,7 +89,6 @@ func (c protobufCodec) encode(text []byte, name string) ([]byte, error) {
 	if err := (protojson.UnmarshalOptions{Resolver: anyOf(c.types, len(text)), RecursionLimit: deepest}).Unmarshal(text, message); err != nil {
 		return nil, err
 	}
-	const idBytes = 1 + 4 // the library writes them before the index
 	head, err := new(sr.ConfluentHeader).AppendEncode(nil, 0, index)
 	if err != nil {
 		return nil, err

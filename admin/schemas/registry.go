@@ -25,9 +25,11 @@ const (
 
 // Registry is a schema registry. It may have several URLs, and the one that answered last is tried first.
 type Registry struct {
-	urls []security.URL
-	opts []sr.ClientOpt
-	last atomic.Int32
+	urls  []security.URL
+	opts  []sr.ClientOpt
+	http  *http.Client
+	token string
+	last  atomic.Int32
 }
 
 // newRegistry returns a registry without connecting to it. warn is called as in [security.Settings.TLSTo].
@@ -36,8 +38,8 @@ func newRegistry(r security.Server, warn func(string)) (*Registry, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := Registry{urls: urls}
-	g.opts = []sr.ClientOpt{sr.HTTPClient(&http.Client{Transport: bounded{security.Transport(r.TLS, warn)}, Timeout: patience})}
+	g := Registry{urls: urls, http: &http.Client{Transport: bounded{r.Transport(warn)}, Timeout: patience}, token: r.Token}
+	g.opts = []sr.ClientOpt{sr.HTTPClient(g.http)}
 	if r.Token != "" {
 		g.opts = append(g.opts, sr.BearerToken(r.Token))
 	}
@@ -132,9 +134,12 @@ func (g *Registry) isRegistry(ctx context.Context, at security.URL) bool {
 type origin struct {
 	id            int
 	guid, subject string
+	apicurio      string // the kind of an id of Apicurio's own API
 }
 
-func (o origin) String() string { return "schema " + cmp.Or(o.guid, fmt.Sprint(o.id)) }
+func (o origin) String() string {
+	return cmp.Or(o.apicurio, "schema") + " " + cmp.Or(o.guid, fmt.Sprint(o.id))
+}
 
 // find returns a schema, and its subject and version if the registry knows them.
 func (g *Registry) find(ctx context.Context, o origin) (found sr.SubjectSchema, err error) {

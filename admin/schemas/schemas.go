@@ -1,5 +1,5 @@
 // Package schemas converts keys and values with a schema to JSON and back: Avro, Protobuf and JSON Schema with a schema
-// registry. It also decodes Kafka's own records in __consumer_offsets and __transaction_state.
+// registry, or with a [Format] that the user names. It also decodes Kafka's own records in __consumer_offsets and __transaction_state.
 //
 // A key or value from a registry's serializer begins with a zero byte and the id of its schema (int32), or a header of
 // the record names the schema. Each schema is requested once and compiled into a codec. A value that cannot be decoded
@@ -35,6 +35,10 @@ type Decoder struct {
 	silent schema // has an error while the registry does not answer
 	known  map[origin]*schema
 	named  map[string]*schema // by name of the schema, as in [records.Decoded]
+
+	formatsMu sync.Mutex
+	formats   []Format
+	layouts   map[Format]*layout
 }
 
 // schema is a requested schema.
@@ -60,7 +64,7 @@ const again = 10 * time.Second // pause before the registry is asked again for a
 
 // New returns a decoder without waiting for the registry.
 func New(r security.Server) (d *Decoder, err error) {
-	d = &Decoder{known: map[origin]*schema{}, named: map[string]*schema{}}
+	d = &Decoder{known: map[origin]*schema{}, named: map[string]*schema{}, layouts: map[Format]*layout{}}
 	if r.URL != "" {
 		d.registry, err = newRegistry(r, func(text string) {
 			if d.Warn != nil {
@@ -80,6 +84,9 @@ func (d *Decoder) Decode(ctx context.Context, r *records.Record) {
 }
 
 func (d *Decoder) value(ctx context.Context, p part, cut int64) (as records.Decoded) {
+	if l := d.layoutOf(ctx, p.record.Topic, p); l != nil {
+		return l.read(ctx, p, cut)
+	}
 	from, data, ok := p.unwrap()
 	if !ok || *p.data == nil { // the data has no schema
 		return as
@@ -115,10 +122,17 @@ func (d *Decoder) schema(ctx context.Context, from origin) *schema {
 	asking, stop := context.WithTimeout(ctx, patience)
 	defer stop()
 	s := &schema{}
-	found, err := d.registry.find(asking, from)
+	var found sr.SubjectSchema
+	var references []Reference
+	var err error
+	if from.apicurio != "" {
+		found, references, err = d.registry.findApicurio(asking, from)
+	} else {
+		found, err = d.registry.find(asking, from)
+	}
 	silent := !answered(err)
 	if err == nil {
-		s, err = d.compile(asking, from.String(), found)
+		s, err = d.compile(asking, from.String(), found, references...)
 	}
 	if isMissing(err) {
 		err = fmt.Errorf("the registry does not have %s", from)
@@ -136,8 +150,8 @@ func (d *Decoder) schema(ctx context.Context, from origin) *schema {
 	return s
 }
 
-// compile creates the codec of a schema. On an error, the returned schema still has its name.
-func (d *Decoder) compile(ctx context.Context, name string, found sr.SubjectSchema) (s *schema, err error) {
+// compile creates the codec of a schema, with the references that it names and the given ones. On an error, the returned schema still has its name.
+func (d *Decoder) compile(ctx context.Context, name string, found sr.SubjectSchema, given ...Reference) (s *schema, err error) {
 	s = &schema{name: name, id: found.ID, guid: found.GUID}
 	if found.Subject != "" {
 		s.name = fmt.Sprintf("%s v%d", found.Subject, found.Version)
@@ -147,6 +161,7 @@ func (d *Decoder) compile(ctx context.Context, name string, found sr.SubjectSche
 	if err != nil {
 		return s, err
 	}
+	references = append(references, given...)
 	switch found.Type {
 	case sr.TypeAvro:
 		s.codec, err = newAvroCodec(found.Schema.Schema, references)

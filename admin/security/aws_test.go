@@ -18,6 +18,18 @@ import (
 	"github.com/aws/aws-sdk-go-v2/aws"
 )
 
+// isolateAWS hides the credentials of the person who runs the test, and the metadata service.
+func isolateAWS(t *testing.T) {
+	for _, variable := range os.Environ() {
+		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") {
+			t.Setenv(name, "")
+		}
+	}
+	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
+	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull)
+	t.Setenv("AWS_CONFIG_FILE", os.DevNull)
+}
+
 // TestIAMSignsWithTheKeysOfAProfileOrRole logs in as far as the first message. The broker's name is only signed.
 func TestIAMSignsWithTheKeysOfAProfileOrRole(t *testing.T) {
 	var assumed atomic.Int32
@@ -31,19 +43,13 @@ func TestIAMSignsWithTheKeysOfAProfileOrRole(t *testing.T) {
 	if err := os.WriteFile(keys, []byte("[default]\naws_access_key_id=DEFAULT\naws_secret_access_key=s3cret\n[work]\naws_access_key_id=WORK\naws_secret_access_key=s3cret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, variable := range os.Environ() {
-		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "AWS_") {
-			t.Setenv(name, "")
-		}
-	}
-	t.Setenv("AWS_EC2_METADATA_DISABLED", "true")
+	isolateAWS(t)
 	t.Setenv("AWS_ENDPOINT_URL", sts.URL)
 	t.Setenv("AWS_SHARED_CREDENTIALS_FILE", keys)
-	t.Setenv("AWS_CONFIG_FILE", keys+".none")
 
 	const host = "b-1.shop.c2.kafka.eu-west-1.amazonaws.com"
 	load := func(mechanism, options string) Settings {
-		s, err := parse("client.properties", []byte("security.protocol=SASL_SSL\nsasl.mechanism="+mechanism+"\nsasl.jaas.config=a.B required "+options+";"))
+		s, err := new(Commands).parse("client.properties", []byte("security.protocol=SASL_SSL\nsasl.mechanism="+mechanism+"\nsasl.jaas.config=a.B required "+options+";"))
 		if err != nil || s.Warnings != nil {
 			t.Fatal(err, s.Warnings)
 		}

@@ -22,7 +22,7 @@ func TestKerberosNamesTheFileThatItCannotUse(t *testing.T) {
 		"ticketCache=absent":          "cannot read the ticket cache absent",
 		"ticketCache=short":           "ticket cache",
 	} {
-		s, err := parse("client.properties", []byte("security.protocol=SASL_PLAINTEXT\nsasl.jaas.config=a.B required serviceName=kafka "+options+";"))
+		s, err := new(Commands).parse("client.properties", []byte("security.protocol=SASL_PLAINTEXT\nsasl.jaas.config=a.B required serviceName=kafka "+options+";"))
 		if err == nil {
 			_, _, err = s.Login.Authenticate(t.Context(), "localhost:9092")
 		}

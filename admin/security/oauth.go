@@ -83,17 +83,26 @@ func pairs(words []string, prefix string) map[string]string {
 }
 
 func (f *file) tokens(options map[string]string) (func(context.Context) (string, error), error) {
+	if f.token != nil {
+		return f.token.get, nil
+	}
+	if token := options["oauth.access.token"]; token != "" { // options that begin with oauth. are Strimzi's
+		return func(context.Context) (string, error) { return token, nil }, nil
+	}
 	if kind := f.get(grantType); kind != "" && kind != "client_credentials" {
 		return nil, f.errorf(grantType, "must be client_credentials: other values are not supported")
 	}
 	if kind := f.get(cloudLogin); kind != "" && kind != "none" {
 		return nil, f.errorf(cloudLogin, "is not supported: set "+tokenURL+" and the client id and secret")
 	}
-	at := cmp.Or(f.get(tokenURL), options["oauth.token.endpoint.uri"]) // options that begin with oauth. are Strimzi's
+	at := cmp.Or(f.get(tokenURL), options["oauth.token.endpoint.uri"])
+	if path := options["oauth.access.token.location"]; path != "" {
+		at = (&url.URL{Scheme: "file", Path: path}).String()
+	}
 	if at == "" {
 		subject := cmp.Or(options["unsecuredLoginStringClaim_sub"], pairs(strings.Fields(f.get(unsecuredToken)), "")["principal"])
 		if subject == "" {
-			return nil, f.errorf(tokenURL, "is missing; set the URL of the token endpoint, or file:///… of a token")
+			return nil, f.errorf(tokenURL, "is missing; set the URL of the token endpoint, or file:///… of a token, or use --token-command")
 		}
 		return func(context.Context) (string, error) { return unsecured(subject, time.Now()) }, nil
 	}
@@ -114,6 +123,14 @@ func (f *file) tokens(options map[string]string) (func(context.Context) (string,
 		ClientID:     cmp.Or(f.get(clientID), f.get(shortID), options["clientId"], options["oauth.client.id"]),
 		ClientSecret: cmp.Or(f.get(clientSecret), f.get(shortSecret), options["clientSecret"], options["oauth.client.secret"]),
 		TokenURL:     at, Scopes: strings.Fields(cmp.Or(f.get(tokenScope), options["scope"], options["oauth.scope"])),
+	}
+	if audience := options["oauth.audience"]; audience != "" {
+		credentials.EndpointParams = url.Values{"audience": {audience}}
+	}
+	for _, key := range []string{"oauth.refresh.token", "oauth.refresh.token.location", "oauth.password.grant.username", "oauth.client.assertion", "oauth.client.assertion.location"} {
+		if options[key] != "" { // ignoring it would log in as somebody else
+			return nil, f.errorf(jaasConfig, "%s is not supported: use the client id and secret alone, or --token-command", key)
+		}
 	}
 	if credentials.ClientID == "" || credentials.ClientSecret == "" {
 		return nil, f.errorf("sasl.jaas.config", `needs clientId="…" and clientSecret="…" for the token endpoint`)
@@ -144,7 +161,7 @@ func (f *file) endpoint(options map[string]string) (*http.Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &http.Client{Transport: Transport(config, nil)}, nil
+	return &http.Client{Transport: Server{TLS: config}.Transport(nil)}, nil
 }
 
 // waited returns the token of a source. It waits until ctx ends.

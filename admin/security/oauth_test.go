@@ -42,7 +42,7 @@ func TestTokensComeFromWhereApachesClientsTakeThem(t *testing.T) {
 		tokenURL + "=s3cret":                                        "client.properties:3: " + tokenURL + ": must be https",
 		"":                                                          tokenURL + ": is missing",
 	} {
-		s, err := parse("client.properties", []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n"+text))
+		s, err := new(Commands).parse("client.properties", []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n"+text))
 		for range 2 { // a token is kept
 			if err != nil {
 				break
@@ -72,7 +72,7 @@ func TestStrimzisOptionsNameTheEndpointAndItsAuthority(t *testing.T) {
 	if err := os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: idp.Certificate().Raw}), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s, err := parse("client.properties", fmt.Appendf(nil, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=a.B required "+
+	s, err := new(Commands).parse("client.properties", fmt.Appendf(nil, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=a.B required "+
 		`oauth.token.endpoint.uri=%q oauth.client.id="me" oauth.client.secret="s3cret" oauth.scope="kafka" oauth.ssl.truststore.location=%q;`, idp.URL, ca))
 	if err != nil {
 		t.Fatal(err)

@@ -1,6 +1,7 @@
 package security
 
 import (
+	"context"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sasl"
@@ -20,7 +21,7 @@ func (f *file) sasl() (login sasl.Mechanism, user string, err error) {
 	switch mechanism {
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 	case "OAUTHBEARER", "AWS_MSK_IAM":
-		if bearer := mechanism == "OAUTHBEARER"; !bearer || f.wantsIAM() {
+		if bearer := mechanism == "OAUTHBEARER"; !bearer || f.wantsIAM() && f.token == nil {
 			options, err := f.jaas()
 			return &iam{options: options, bearer: bearer}, "", err
 		}
@@ -35,6 +36,12 @@ func (f *file) sasl() (login sasl.Mechanism, user string, err error) {
 	user, password, err := f.user()
 	if err != nil {
 		return nil, "", err
+	}
+	if mechanism == "PLAIN" && user != "" && f.token != nil {
+		return plain.Plain(func(ctx context.Context) (plain.Auth, error) {
+			token, err := f.token.get(ctx)
+			return plain.Auth{User: user, Pass: token}, err
+		}), user, nil
 	}
 	if user == "" || password == "" {
 		return nil, "", f.errorf(jaasConfig, "needs username and password")
@@ -58,7 +65,7 @@ func (f *file) user() (name, password string, err error) {
 		if name == "" {
 			return "", "", f.errorf(jaasConfig, `is missing; set org.apache.kafka.common.security.plain.PlainLoginModule required username="…" password="…";`)
 		}
-		if password == "" {
+		if password == "" && f.token == nil {
 			return "", "", f.errorf("sasl.password", "is missing")
 		}
 		return name, password, nil

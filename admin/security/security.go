@@ -5,15 +5,17 @@
 // keys are ignored with a warning, as in Apache's clients. An error names file, line and key, and never repeats a
 // value.
 //
-// The package has no global state. A login keeps its own token or credentials.
+// A login keeps its own token or credentials. Only the tokens of commands are shared within a process.
 package security
 
 import (
 	"cmp"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 
 	"kdrill/internal/properties"
+	"kdrill/internal/route"
 	"kdrill/internal/userfile"
 )
 
@@ -41,20 +44,35 @@ type Settings struct {
 }
 
 // Load reads the file at path.
-func Load(path string) (Settings, error) {
-	data, err := userfile.Read(path)
-	if err != nil {
-		return Settings{}, err
+func Load(path string) (Settings, error) { return Commands{}.Load(path) }
+
+// Load reads the file at path, and adds the tokens of the commands. Without a path, there is no TLS and no login.
+func (c Commands) Load(path string) (s Settings, err error) {
+	if path != "" {
+		data, err := userfile.Read(path)
+		if err != nil {
+			return s, err
+		}
+		if s, err = c.parse(path, data); err != nil {
+			return s, err
+		}
 	}
-	return parse(path, data)
+	if c.Token != "" && (s.Login == nil || !slices.Contains([]string{"PLAIN", "OAUTHBEARER"}, s.Login.Name())) {
+		return s, errors.New("--token-command needs a file for --command-config with security.protocol=SASL_SSL, and sasl.mechanism=OAUTHBEARER or PLAIN")
+	}
+	if c.RegistryToken != "" {
+		s.Registry.NewToken = commandFor("--registry-token-command", c.RegistryToken).get
+	}
+	return s, nil
 }
 
 // Options returns the options for connections to a broker.
-func (s Settings) Options() (opts []kgo.Opt) {
-	if s.TLS != nil {
-		opts = append(opts, kgo.Dialer(func(ctx context.Context, network, address string) (net.Conn, error) {
-			dialer := &tls.Dialer{NetDialer: &net.Dialer{Timeout: 10 * time.Second}, Config: s.TLSTo(address, nil)}
-			return dialer.DialContext(ctx, network, address)
+func (s Settings) Options(over *route.Route) (opts []kgo.Opt) {
+	if s.TLS != nil || over != nil {
+		opts = append(opts, kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
+			ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+			defer cancel()
+			return over.DialTLS(ctx, address, s.TLSTo(address, nil))
 		}))
 	}
 	if s.Login != nil {
@@ -89,6 +107,7 @@ type file struct {
 	keys   []string // in the order of the file
 	values map[string]string
 	lines  map[string]int
+	token  *tokenCommand // replaces the file's password or source of tokens; nil for none
 }
 
 // errorf returns an error with the position of key. It never contains the value, which may be a secret.
@@ -131,10 +150,13 @@ func read(path string, data []byte) (*file, error) {
 	return f, nil
 }
 
-func parse(path string, data []byte) (Settings, error) {
+func (c Commands) parse(path string, data []byte) (Settings, error) {
 	f, err := read(path, data)
 	if err != nil {
 		return Settings{}, err
+	}
+	if c.Token != "" {
+		f.token = commandFor("--token-command", c.Token)
 	}
 	s := Settings{Brokers: properties.List(cmp.Or(f.get("bootstrap.servers"), f.get("metadata.broker.list")))}
 	s.Ignored, s.Warnings = f.unused()

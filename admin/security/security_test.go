@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -66,7 +67,7 @@ func TestWhatAClientPropertiesAsksFor(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			s, err := parse("client.properties", []byte(tt.text))
+			s, err := new(Commands).parse("client.properties", []byte(tt.text))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -94,7 +95,7 @@ func TestMistakesAreNamedWithLineAndKeyAndWithoutSecrets(t *testing.T) {
 		{"sasl.jaas.config=s3cret \\u12", "client.properties: line 1: four hexadecimal digits must follow \\u"},
 	}
 	for _, tt := range tests {
-		_, err := parse("client.properties", []byte(tt.text))
+		_, err := new(Commands).parse("client.properties", []byte(tt.text))
 		if err == nil || err.Error() != tt.want {
 			t.Errorf("%q:\n%v, want\n%s", tt.text, err, tt.want)
 		}
@@ -152,7 +153,7 @@ func TestSettingsOfOtherClientsLogIn(t *testing.T) {
 		"the environment": plain + "config.providers=env\nconfig.providers.env.class=" + provider + "EnvVarConfigProvider\nsasl.username=alice\nsasl.jaas.config=a.B required username=alice password=\"${env:KAFKA_WORD}\";",
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, err := parse("client.properties", []byte(text))
+			s, err := new(Commands).parse("client.properties", []byte(text))
 			if err != nil || len(s.Warnings) > 0 {
 				t.Fatal(err, s.Warnings)
 			}
@@ -167,7 +168,7 @@ func TestSettingsOfOtherClientsLogIn(t *testing.T) {
 		"config.providers=d\nconfig.providers.d.class=x.DirectoryConfigProvider\nconfig.providers.d.param.allowed.paths=/none\nsasl.jaas.config=a.B required username=${d:" + dir + ":word};": "config.providers.d.param.allowed.paths does not allow this file",
 		"config.providers=d\nconfig.providers.d.class=x.DirectoryConfigProvider\nsasl.jaas.config=a.B required username=${d:" + dir + ":../word};":                                            "config.providers.d.param.allowed.paths does not allow this file",
 	} {
-		if _, err := parse("client.properties", []byte(plain+text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := new(Commands).parse("client.properties", []byte(plain+text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n%v, want %s", text, err, want)
 		}
 	}
@@ -182,7 +183,7 @@ func TestWhatClientsDoNotKnowIsIgnoredWithAWarning(t *testing.T) {
 		"schema.registry.ssl.truststore.location=/none":                                       "client.properties:1: schema.registry.ssl.truststore.location: cannot read the file: no such file or directory; records are shown without their schemas",
 		"ssl.client.auth=required\nconfig.providers=\nrequest.timeout.ms=1\nssl.protocol=TLS": "",
 	} {
-		s, err := parse("client.properties", []byte(text))
+		s, err := new(Commands).parse("client.properties", []byte(text))
 		if err != nil || strings.Join(s.Warnings, "\n") != want {
 			t.Errorf("%s\n%v %q, want %q", text, err, s.Warnings, want)
 		}
@@ -198,16 +199,16 @@ func TestRegistriesAreWhatConfluentsClientsTake(t *testing.T) {
 		"schema.registry.url=http://a\nbearer.auth.token=word":                             {URL: "http://a", Token: "word"},
 		login + "schema.registry.url=http://a\nbasic.auth.credentials.source=SASL_INHERIT": {URL: "http://a", User: "alice:s3cret"},
 	} {
-		s, err := parse("client.properties", []byte(text))
-		if s.Registry.TLS = nil; err != nil || len(s.Warnings) > 0 || s.Registry != want {
+		s, err := new(Commands).parse("client.properties", []byte(text))
+		if s.Registry.TLS = nil; err != nil || len(s.Warnings) > 0 || !reflect.DeepEqual(s.Registry, want) {
 			t.Errorf("%s\n%+v %v %v", text, s.Registry, err, s.Warnings)
 		}
 	}
 }
 
 func TestKafkaConnectHasItsOwnLogin(t *testing.T) {
-	s, err := parse("client.properties", []byte("connect.url=https://a:8083\nconnect.basic.auth.user.info=bob:word\nbasic.auth.user.info=alice:s3cret\nconnect.ssl.endpoint.identification.algorithm=none\n"))
-	if s.Connect.TLS = nil; err != nil || len(s.Warnings)+len(s.Ignored) > 0 || s.Connect != (Server{URL: "https://a:8083", User: "bob:word"}) {
+	s, err := new(Commands).parse("client.properties", []byte("connect.url=https://a:8083\nconnect.basic.auth.user.info=bob:word\nbasic.auth.user.info=alice:s3cret\nconnect.ssl.endpoint.identification.algorithm=none\n"))
+	if s.Connect.TLS = nil; err != nil || len(s.Warnings)+len(s.Ignored) > 0 || !reflect.DeepEqual(s.Connect, Server{URL: "https://a:8083", User: "bob:word"}) {
 		t.Errorf("%+v %v %v %v", s.Connect, err, s.Warnings, s.Ignored)
 	}
 }
@@ -218,7 +219,7 @@ func FuzzParse(f *testing.F) {
 	f.Add("a\\\n=b\n!x\n:c")
 	f.Fuzz(func(t *testing.T, text string) {
 		const secret = "tellnobody"
-		_, err := parse("f", []byte(text+"\nsasl.jaas.config="+secret))
+		_, err := new(Commands).parse("f", []byte(text+"\nsasl.jaas.config="+secret))
 		if err != nil && strings.Contains(err.Error(), secret) && !strings.Contains(text, secret) {
 			t.Errorf("%v", err)
 		}

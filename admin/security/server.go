@@ -1,11 +1,14 @@
 package security
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"net/url"
 	"strings"
+
+	"kdrill/internal/route"
 )
 
 // Server is the address and login of a server with an HTTP API: a schema registry or a Kafka Connect worker.
@@ -13,7 +16,10 @@ type Server struct {
 	URL   string // one or more URLs, separated by commas; empty for none
 	User  string // name:password, empty for none
 	Token string // instead of a user, empty for none
-	TLS   *tls.Config
+	// NewToken replaces Token if it is not nil.
+	NewToken func(context.Context) (string, error)
+	TLS      *tls.Config
+	Route    *route.Route
 }
 
 // URL is one URL of a server. Its login is separate, so that no message shows it.

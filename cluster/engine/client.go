@@ -27,13 +27,23 @@ func planClient(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	p := &properties{}
 	p.set("client.id", "%s", n.Name)
 	p.set("bootstrap.servers", "%s", strings.Join(s.Bootstrap(), ","))
-	if s.Attached != nil && s.Attached.Properties != "" {
-		p.set("command.config", "%s", s.Attached.Properties)
-	}
+	p.setAccess(s.Attached)
 	p.override(settings)
 	return host.Plan{
 		Files: map[string]string{"client.properties": p.String(), servingFile: ""},
 		Args:  []string{"node", "client", "--config", filepath.Join(folder, "client.properties")},
+	}
+}
+
+// setAccess adds the settings with which a client or proxy reaches a cluster that kdrill did not start. a may be nil.
+func (p *properties) setAccess(a *cluster.Attached) {
+	if a == nil {
+		return
+	}
+	for _, f := range append(a.Route.Fields(), [2]string{"command.config", a.Properties}, [2]string{"token.command", a.Tokens.Token}) {
+		if f[1] != "" {
+			p.set(f[0], "%s", f[1])
+		}
 	}
 }
 

@@ -24,9 +24,8 @@ func planProxy(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	p.set("outside.port", "%d", n.OutsidePort())
 	if s.Attached == nil {
 		p.set("failover.ms", "%s", sessionTimeout(s))
-	} else if s.Attached.Properties != "" {
-		p.set("command.config", "%s", s.Attached.Properties)
 	}
+	p.setAccess(s.Attached)
 	p.override(s.SettingsOf(n))
 	return host.Plan{
 		Files: map[string]string{ProxyConfig: p.String(), servingFile: ""},

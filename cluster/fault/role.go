@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/internal/majority"
+	"kdrill/internal/route"
 )
 
 // Misnamed is the error for a word that stands for no node. It says which words do.
@@ -106,8 +107,9 @@ func Observed(status cluster.Status) kclient.Config {
 			cfg.Metrics = append(cfg.Metrics, n.Metrics)
 		}
 	}
-	if status.Attached != nil {
-		cfg.Properties = status.Attached.Properties
+	if a := status.Attached; a != nil {
+		cfg.Properties, cfg.Tokens, cfg.Route = a.Properties, a.Tokens, route.For(a.Route)
+		cfg.ZooKeeperAccess.Route = cfg.Route
 	}
 	return cfg
 }

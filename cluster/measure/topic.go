@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/security"
 	"kdrill/cluster"
+	"kdrill/internal/route"
 )
 
 // Twin returns the name of the topic that clients use instead of the original one. It has the same partitions on the same brokers, and the same
@@ -251,12 +251,12 @@ func topicOf(partition string) string {
 // dial connects to the brokers. The client also gets control records, because one may be the last record of a partition.
 func dial(status cluster.Status, more ...kgo.Opt) (*kgo.Client, error) {
 	options := append(more, kgo.SeedBrokers(status.Bootstrap...), kgo.ClientID("kdrill"), kgo.KeepControlRecords())
-	if a := status.Attached; a != nil && a.Properties != "" {
-		login, err := security.Load(a.Properties)
+	if a := status.Attached; a != nil {
+		login, err := a.Security()
 		if err != nil {
 			return nil, err
 		}
-		options = append(options, login.Options()...)
+		options = append(options, login.Options(route.For(a.Route))...)
 	}
 	return kgo.NewClient(options...)
 }

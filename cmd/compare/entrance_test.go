@@ -12,7 +12,7 @@ import (
 	"kdrill/node/testkit/need"
 )
 
-// TestEntranceToApachesBrokers logs in to one of Apache's brokers with a token and with passwords, and checks kdrill's
+// TestEntranceToApachesBrokers logs in to one of Apache's brokers with a token, with passwords and with Kerberos, and checks kdrill's
 // errors for failed logins.
 func TestEntranceToApachesBrokers(t *testing.T) {
 	t.Parallel()
@@ -20,23 +20,24 @@ func TestEntranceToApachesBrokers(t *testing.T) {
 	// The port for the quorum is 9,973 higher than the first one. It must stay below those of outgoing connections, which begin at 32,768.
 	ports := freeport.Find(t, 40)
 	slices.Sort(ports)
-	own, controller, tokens, simple, lost := ports[0], ports[1], ports[2], ports[3], ports[4]
+	own, controller, tokens, simple, lost, kerberos := ports[0], ports[1], ports[2], ports[3], ports[4], ports[5]
+	realm := startRealm(t)
 	at := func(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
-	listeners := fmt.Sprintf("PLAINTEXT://%s,TOKENS://%s,SIMPLE://%s,LOST://", at(own), at(tokens), at(simple))
+	listeners := fmt.Sprintf("PLAINTEXT://%s,TOKENS://%s,SIMPLE://%s,KERBEROS://%s,LOST://", at(own), at(tokens), at(simple), at(kerberos))
 	const login = "org.apache.kafka.common.security."
 	c.Wrap = nil // the first error counts, so this broker gets its usual share of the processor
 	args := []string{"up", "--engine", "apache-" + need.Kafka4, "--mode", "kraft", "--brokers", "1", "--coordinators", "0", "--timeout", longTimeout.String(), "--port", fmt.Sprint(own)}
-	for _, setting := range []string{
-		"listeners=" + listeners + at(lost) + ",CONTROLLER://" + at(controller),
-		"controller.quorum.bootstrap.servers=" + at(controller),
+	for _, setting := range append(realm.brokerSettings(),
+		"listeners="+listeners+at(lost)+",CONTROLLER://"+at(controller),
+		"controller.quorum.bootstrap.servers="+at(controller),
 		fmt.Sprintf("advertised.listeners=%skafka1.invalid:%d", listeners, lost),
-		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOST:PLAINTEXT,TOKENS:SASL_PLAINTEXT,SIMPLE:SASL_PLAINTEXT",
+		"listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,LOST:PLAINTEXT,TOKENS:SASL_PLAINTEXT,SIMPLE:SASL_PLAINTEXT,KERBEROS:SASL_PLAINTEXT",
 		"listener.name.tokens.sasl.enabled.mechanisms=OAUTHBEARER",
-		"listener.name.tokens.oauthbearer.sasl.jaas.config=" + login + `oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="x";`,
+		"listener.name.tokens.oauthbearer.sasl.jaas.config="+login+`oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="x";`,
 		"listener.name.simple.sasl.enabled.mechanisms=PLAIN",
-		"listener.name.simple.plain.sasl.jaas.config=" + login + `plain.PlainLoginModule required user_alice="alices";`,
+		"listener.name.simple.plain.sasl.jaas.config="+login+`plain.PlainLoginModule required user_alice="alices";`,
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS;User:root",
-	} {
+	) {
 		args = append(args, "--set", "broker."+setting)
 	}
 	c.Run(args...)
@@ -67,7 +68,8 @@ func TestEntranceToApachesBrokers(t *testing.T) {
 		{simple, password("guess"), "rejects the login of alice: the user name or password is wrong", []string{"topics"}},
 		{simple, token("root"), "accepts a login with PLAIN, not with OAUTHBEARER", []string{"topics"}},
 		{own, password("alices"), "does not accept a login", []string{"topics"}},
-		{lost, "", fmt.Sprintf("broker-1 advertises kafka1.invalid:%d to clients (advertised.listeners), which this machine cannot resolve", lost), []string{"tail", "orders"}},
+		{lost, "", fmt.Sprintf("broker-1 advertises kafka1.invalid:%d to clients (advertised.listeners), which this machine cannot resolve", lost), []string{"doctor"}},
+		{lost, "", fmt.Sprintf("kdrill uses broker-1 at %s instead of kafka1.invalid:%d", at(lost), lost), []string{"tail", "orders"}},
 		{own, "", "record      ok ", []string{"doctor", "--write"}},
 	} {
 		args := append(tt.args, "--bootstrap-server", at(tt.port))
@@ -78,4 +80,5 @@ func TestEntranceToApachesBrokers(t *testing.T) {
 			t.Errorf("kdrill %s\n%s%s\nwant %s", strings.Join(args, " "), out, errText, tt.want)
 		}
 	}
+	realm.testLogins(c, at(kerberos))
 }

@@ -105,23 +105,14 @@ func readSettings(f *config.File) (settings, error) {
 	return s, f.Err()
 }
 
-// connectionOptions returns the options for connections to the brokers. The passwords are in the file of
-// command.config, which has the format of Apache's tools.
+// connectionOptions returns the options for connections to the brokers.
 func (s settings) connectionOptions(f *config.File) []kgo.Opt {
 	brokers := f.List("bootstrap.servers")
 	// If a broker is killed during the first request, franz-go assumes that it requires a login, and would drop the
 	// records.
 	opts := []kgo.Opt{kgo.ClientID(s.id), kgo.SeedBrokers(brokers...), kgo.AlwaysRetryEOF()}
-	path := f.String("command.config", "")
-	if path == "" {
-		return opts
-	}
-	login, err := security.Load(path)
-	if err != nil {
-		f.Reject("command.config", "%v", err)
-		return nil
-	}
-	return append(opts, login.Options()...)
+	over, login := security.OfNode(f)
+	return append(opts, login.Options(over)...)
 }
 
 // Brokers returns the bootstrap.servers in a client.properties, or "" if there are none or the file cannot be read.

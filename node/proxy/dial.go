@@ -2,7 +2,6 @@ package proxy
 
 import (
 	"context"
-	"crypto/tls"
 	"io"
 	"math/rand/v2"
 	"net"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/route"
 	"kdrill/node/config"
 )
 
@@ -23,26 +23,21 @@ const (
 
 // dial connects to a broker, with TLS if the cluster requires it.
 func (p *Proxy) dial(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := connect(ctx, address)
-	if err != nil || p.security.TLS == nil {
-		return conn, err
-	}
-	secured := tls.Client(conn, p.security.TLSTo(address, nil))
-	if err := secured.HandshakeContext(ctx); err != nil {
-		conn.Close()
+	conn, err := connect(ctx, p.over, address)
+	if err != nil {
 		return nil, err
 	}
-	return secured, nil
+	return route.Secure(ctx, conn, address, p.security.TLSTo(address, nil))
 }
 
 // connect opens a TCP connection. The system repeats an unanswered attempt at growing intervals, and would reach a host seconds after its return. So
 // short attempts run beside the first one, which only a slow link needs.
-func connect(ctx context.Context, address string) (net.Conn, error) {
+func connect(ctx context.Context, over *route.Route, address string) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	connected, failed := make(chan net.Conn), make(chan error, 1)
-	attempt := func(timeout time.Duration) error {
-		conn, err := (&net.Dialer{Timeout: timeout}).DialContext(ctx, "tcp", address)
+	attempt := func(limited context.Context) error {
+		conn, err := over.Dial(limited, address)
 		if err == nil {
 			select {
 			case connected <- conn:
@@ -53,7 +48,7 @@ func connect(ctx context.Context, address string) (net.Conn, error) {
 		return err
 	}
 	go func() {
-		if err := attempt(0); err != nil {
+		if err := attempt(ctx); err != nil {
 			failed <- err
 		}
 	}()
@@ -66,7 +61,11 @@ func connect(ctx context.Context, address string) (net.Conn, error) {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case <-next:
-			go func() { _ = attempt(nextAttempt) }()
+			go func() {
+				short, cancel := context.WithTimeout(ctx, nextAttempt)
+				defer cancel()
+				_ = attempt(short)
+			}()
 		}
 	}
 }

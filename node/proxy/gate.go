@@ -135,9 +135,9 @@ func (g *gate) forward(client net.Conn) {
 			return
 		}
 	}
-	if g.proxy.security.HasCertificate() && !g.external { // the user has confirmed the ports for other machines
+	if (g.proxy.security.HasCertificate() || g.proxy.over.Tunnel() != "") && !g.external { // the user has confirmed the ports for other machines
 		if err := g.proxy.permit(client); err != nil {
-			g.proxy.log.Warn("connection refused, because the proxy uses a client certificate", "client", client.RemoteAddr(), "err", err)
+			g.proxy.log.Warn("connection refused, because the proxy uses a client certificate or a tunnel", "client", client.RemoteAddr(), "err", err)
 			return
 		}
 	}
@@ -208,7 +208,7 @@ func (g *gate) follow(timeout time.Duration) bool {
 	defer cancel()
 	result := make(chan error, 1)
 	go func() {
-		conn, err := connect(ctx, g.target())
+		conn, err := connect(ctx, g.proxy.over, g.target())
 		if err == nil {
 			conn.Close()
 		}

@@ -22,6 +22,7 @@ import (
 
 	"kdrill/admin/security"
 	"kdrill/internal/memory"
+	"kdrill/internal/route"
 	"kdrill/internal/sameuser"
 	"kdrill/node/config"
 )
@@ -36,6 +37,7 @@ type settings struct {
 	anyPorts  bool   // the system chooses the ports of brokers, because those after port may belong to other clusters
 	remote    remote
 	bootstrap []string
+	over      *route.Route
 	security  security.Settings // for the connections to brokers; only TLS is used, because clients log in themselves
 	// certificate is for applications that use TLS. With nil, they cannot.
 	certificate *tls.Certificate
@@ -85,11 +87,7 @@ func load(path string) (settings, error) {
 			return s, fmt.Errorf("the certificate for applications cannot be used: %w", err)
 		}
 	}
-	if properties := f.String("command.config", ""); properties != "" {
-		if s.security, err = security.Load(properties); err != nil {
-			return s, err
-		}
-	}
+	s.over, s.security = security.OfNode(f)
 	return s, f.Err()
 }
 

@@ -45,6 +45,7 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "b", Does: "start reading at another place", Hint: "start", Act: s.askStart},
 		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites, Act: s.produce},
 		ui.Key{Keys: "v", Does: "choose columns", Hint: "columns", Act: s.askColumns},
+		ui.Key{Keys: "T", Does: "choose a schema file for the values", Act: s.askSchema},
 		ui.Key{Keys: "f", Does: "pause or continue", Hint: "follow", Act: s.toggleFollow},
 	)
 }

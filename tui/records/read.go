@@ -66,6 +66,9 @@ func (s *Screen) readNewer() []ui.Request {
 func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	s.stream = what
 	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, Start: start, Follow: what == newer, Filters: s.filter, Partial: true}
+	if s.schemaChosen {
+		spec.Schema, s.schemaChosen = new(s.schema), false
+	}
 	if !s.follow {
 		spec.Max = pageful
 	}

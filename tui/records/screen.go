@@ -38,6 +38,9 @@ type Screen struct {
 	keyWidth    int // the widest key in cells
 	offsetWidth int
 
+	schema       records.Schema // the last choice of the user
+	schemaChosen bool           // the next tail applies it
+
 	marks          map[identity]bool
 	columns        []*records.Expr
 	cells          map[identity][]string // cached columns

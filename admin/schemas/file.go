@@ -1,0 +1,213 @@
+package schemas
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/bufbuild/protocompile"
+	"github.com/twmb/franz-go/pkg/sr"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protodesc"
+	"google.golang.org/protobuf/reflect/protopath"
+	"google.golang.org/protobuf/reflect/protorange"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/reflect/protoregistry"
+	"google.golang.org/protobuf/types/descriptorpb"
+	"google.golang.org/protobuf/types/dynamicpb"
+
+	"kdrill/internal/userfile"
+)
+
+// loadFile reads an .avsc file, a .proto file with its imports, or a descriptor set. message selects a Protobuf message by its full name or the end
+// of it, and may be empty if there is only one.
+func loadFile(ctx context.Context, path, message string) (*layout, error) {
+	name := filepath.Base(path)
+	load := loadDescriptors
+	switch strings.ToLower(filepath.Ext(path)) {
+	case ".avsc", ".json":
+		if message != "" {
+			return nil, errors.New("--message is only for Protobuf: remove it")
+		}
+		text, err := userfile.Text(path)
+		if err == nil {
+			text, err = userfile.JSON(path, text)
+		}
+		if err != nil {
+			return nil, err
+		}
+		c, err := newAvroCodec(string(text), nil)
+		if err != nil {
+			return nil, fmt.Errorf("%s is not an Avro schema: %w", path, err)
+		}
+		c.bare = false // only Confluent's serializers omit the length
+		return &layout{name: name + ", Avro", codec: c}, nil
+	case ".proto":
+		load = loadProto
+	}
+	files, types, err := load(ctx, path)
+	if err != nil {
+		return nil, err
+	}
+	kind, err := chooseMessage(files, message)
+	if err != nil {
+		return nil, fmt.Errorf("%s %w", path, err)
+	}
+	return messageLayout(name+", Protobuf", protobufCodec{kind.ParentFile(), types}, string(kind.FullName()))
+}
+
+// messageLayout returns the layout of one message of a schema, without an index in front.
+func messageLayout(schema string, of protobufCodec, message string) (*layout, error) {
+	kind, err := chooseMessage([]protoreflect.FileDescriptor{of.FileDescriptor}, message)
+	if err != nil {
+		return nil, err
+	}
+	c := messageCodec{protobufCodec: of, name: string(kind.FullName())}
+	_, index := c.find(c.Messages(), c.name)
+	head, err := new(sr.ConfluentHeader).AppendEncode(nil, 0, index)
+	if err != nil {
+		return nil, err
+	}
+	c.index = slices.Clip(head[idBytes:])
+	return &layout{name: schema + " " + c.name, codec: c}, nil
+}
+
+// loadProto compiles a file. Imports are relative to a root that the file does not name, so they are searched in its folder and those above.
+func loadProto(ctx context.Context, path string) ([]protoreflect.FileDescriptor, *dynamicpb.Types, error) {
+	full, err := filepath.Abs(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	text, err := userfile.Text(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	var builtIn protoFiles
+	onDisk := protocompile.ResolverFunc(func(name string) (protocompile.SearchResult, error) {
+		if name == path {
+			return parseProto(name, string(text))
+		}
+		for dir := filepath.Dir(full); filepath.IsLocal(name) && filepath.Ext(name) == ".proto"; dir = filepath.Dir(dir) {
+			imported, err := userfile.Text(filepath.Join(dir, name))
+			if err == nil {
+				return parseProto(name, string(imported))
+			} else if !errors.Is(err, fs.ErrNotExist) {
+				return protocompile.SearchResult{}, err
+			} else if dir == filepath.Dir(dir) {
+				break
+			}
+		}
+		return builtIn.FindFileByPath(name)
+	})
+	known := protocompile.WithStandardImports(protocompile.CompositeResolver{})
+	compiler := protocompile.Compiler{MaxParallelism: 1, Resolver: protocompile.CompositeResolver{known, onDisk}}
+	compiled, err := compiler.Compile(ctx, path)
+	if err != nil {
+		if builtIn.missing != nil {
+			err = fmt.Errorf("%w; put the import %s into the folder of the file or one above it", err, strings.Join(builtIn.missing, ", "))
+		}
+		return nil, nil, err
+	}
+	return []protoreflect.FileDescriptor{compiled[0]}, typesOf(compiled[0]), nil
+}
+
+func loadDescriptors(_ context.Context, path string) (all []protoreflect.FileDescriptor, _ *dynamicpb.Types, _ error) {
+	data, err := userfile.Bytes(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	var set descriptorpb.FileDescriptorSet
+	if proto.Unmarshal(data, &set) != nil || len(set.File) == 0 {
+		return nil, nil, fmt.Errorf("%s is not a descriptor set: name a .proto file, an .avsc file, or the output of protoc --descriptor_set_out", path)
+	}
+	files, err := protodesc.NewFiles(&set)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w; write it with protoc --include_imports", path, err)
+	}
+	for _, f := range set.File {
+		if file, err := files.FindFileByPath(f.GetName()); err == nil && file.Package().Parent() != "google" {
+			all = append(all, file)
+		}
+	}
+	return all, dynamicpb.NewTypes(files), nil
+}
+
+// chooseMessage returns the only message that a name can mean. Nested messages must be named.
+func chooseMessage(files []protoreflect.FileDescriptor, name string) (protoreflect.MessageDescriptor, error) {
+	var all, matching []string
+	var exact, last protoreflect.MessageDescriptor
+	var visit func(protoreflect.MessageDescriptors)
+	visit = func(in protoreflect.MessageDescriptors) {
+		for i := range in.Len() {
+			kind := in.Get(i)
+			full := string(kind.FullName())
+			if kind.IsMapEntry() {
+				continue
+			}
+			if all = append(all, full); full == name {
+				exact = kind
+			}
+			if name == "" || strings.HasSuffix("."+full, "."+name) {
+				matching, last = append(matching, full), kind
+			}
+			if name != "" {
+				visit(kind.Messages())
+			}
+		}
+	}
+	for _, f := range files {
+		visit(f.Messages())
+	}
+	switch {
+	case exact != nil || len(matching) == 1:
+		return cmp.Or(exact, last), nil
+	case len(all) == 0:
+		return nil, errors.New("has no messages: name the file that defines the message")
+	case len(matching) == 0:
+		return nil, fmt.Errorf("has no message %s: choose one of %s", name, strings.Join(all, ", "))
+	}
+	return nil, fmt.Errorf("has several messages: choose one of %s with --message", strings.Join(matching, ", "))
+}
+
+// messageCodec is the codec of one Protobuf message, whose values have no index in front.
+type messageCodec struct {
+	protobufCodec
+	name  string
+	index []byte
+}
+
+// decode refuses unknown fields: Protobuf keeps a field of the wrong type as one, so most other messages would parse without an error.
+func (c messageCodec) decode(data []byte) ([]byte, string, error) {
+	data = append(c.index, data...)
+	message, _, err := c.message(data)
+	if err == nil {
+		err = protorange.Options{Resolver: new(protoregistry.Types)}.Range(message, func(v protopath.Values) error {
+			if v.Index(-1).Step.Kind() == protopath.UnknownAccessStep {
+				return errors.New("it has a field that the message lacks, or that has another type")
+			}
+			return nil
+		}, nil)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	text, _, err := c.protobufCodec.decode(data)
+	return text, "", err
+}
+
+func (c messageCodec) encode(text []byte, _ string) ([]byte, error) {
+	data, err := c.protobufCodec.encode(text, c.name)
+	if err != nil {
+		return nil, err
+	}
+	return data[len(c.index):], nil
+}
+
+func (c messageCodec) same(a, b []byte) bool {
+	return c.protobufCodec.same(append(c.index, a...), append(c.index, b...))
+}
