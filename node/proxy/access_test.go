@@ -143,6 +143,7 @@ func TestRoutes(t *testing.T) {
 		{"DELETE /v1/faults", 200, `"healed": 0`},
 		{"POST /v1/applications", 415, "Content-Type"},
 		{"DELETE /v1/applications/a%2F%2Fb", 200, `"name": "a//b"`},
+		{"DELETE /v1/applications/a//b", 200, `"name": "a//b"`},
 		{"DELETE /v1/applications/..", 200, `"name": ".."`},
 		{"DELETE /v1/applications", 404, `{"error":"there is no DELETE /v1/applications: use`},
 		{"PUT /v1/faults", 404, "there is no PUT /v1/faults"},

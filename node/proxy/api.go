@@ -99,7 +99,10 @@ func (p *Proxy) routes() *http.ServeMux {
 // route passes a request to its handler. Every other request gets status 404 with JSON, where a ServeMux would redirect,
 // answer 405 or treat HEAD as GET.
 func (p *Proxy) route(r *http.Request) (status int, body string) {
-	r.URL.RawPath = strings.ReplaceAll(r.URL.EscapedPath(), ".", "%2E") // an application may have the name ..
+	r.URL.RawPath = ""
+	if name, ok := strings.CutPrefix(r.URL.Path, "/v1/applications/"); ok { // a ServeMux would clean a name such as .. or a//b
+		r.URL.RawPath = "/v1/applications/" + strings.ReplaceAll(url.PathEscape(name), ".", "%2E")
+	}
 	found, _ := p.api.Handler(r)
 	if _, ok := found.(handler); !ok || r.Method == http.MethodHead {
 		return problem(http.StatusNotFound, "there is no %s %s: use GET /v1/clients, POST /v1/applications, DELETE /v1/applications/NAME, or GET, POST and DELETE /v1/faults", r.Method, r.URL.Path)
