@@ -80,20 +80,23 @@ func (j *judge) stuck(g *admin.Group) {
 		longest, span = max(longest, g.Partitions[i].Trend.Longest), max(span, g.Partitions[i].Trend.Span)
 	}
 	was := j.before.Find(admin.Stuck, g.ID)
+	continues := func(p *admin.GroupLag) bool {
+		return was != nil && was.Record != nil && was.Record.TopicPartition == p.At()
+	}
 	var still []*admin.GroupLag
 	for i := range g.Partitions {
 		p := &g.Partitions[i]
 		// The members must stop before the record can be skipped, and the finding has to outlast that.
-		continues := was != nil && was.Record != nil && was.Record.TopicPartition == p.At() && j.s.At.Sub(g.History.Since) < admin.RebalancesKept
+		stopped := len(g.Members) == 0 && j.s.At.Sub(g.History.Since) < admin.RebalancesKept
 		switch {
-		case p.Lag <= 0 || !read(g, p) && !(continues && len(g.Members) == 0) || p.Next.State == admin.NextNone || p.Next.State == admin.NextBlocked:
+		case p.Lag <= 0 || !read(g, p) && !(stopped && continues(p)) || p.Next.State == admin.NextNone || p.Next.State == admin.NextBlocked:
+		case continues(p) && p.Trend.Held >= StuckAfter: // only a commit ends the finding
+			still = append(still, p)
 		case p.Trend.Held < max(StuckAfter, 2*longest):
 			if j.observed() < StuckAfter && (p.Delay() < 0 || p.Delay() >= StuckAfter) {
 				j.doubt("stuck: %s, with old unread records; that takes 40s of observation", g.ID)
 			}
 		case p.Next.State == admin.NextFound, p.Next.State == admin.NextHidden && p.Lag > 2:
-			still = append(still, p)
-		case continues: // a new observer has not looked at the record yet
 			still = append(still, p)
 		}
 	}
@@ -101,7 +104,7 @@ func (j *judge) stuck(g *admin.Group) {
 		return
 	}
 	busy, keepsUp := progress(g)
-	if still = slices.DeleteFunc(still, func(p *admin.GroupLag) bool { return busy[p.Member] }); len(still) == 0 {
+	if still = slices.DeleteFunc(still, func(p *admin.GroupLag) bool { return busy[p.Member] && !continues(p) }); len(still) == 0 {
 		return
 	}
 	slices.SortStableFunc(still, func(a, b *admin.GroupLag) int { return cmp.Compare(b.Trend.Held/time.Minute, a.Trend.Held/time.Minute) })
@@ -185,7 +188,7 @@ func (j *judge) behind(g *admin.Group) {
 	}
 	now := to
 	for i := range g.Partitions {
-		if p := &g.Partitions[i]; read(g, p) && p.Trend.Held < admin.TrendOver {
+		if p := &g.Partitions[i]; read(g, p) && p.Trend.Held < admin.TrendOver && !p.Trend.Blocked {
 			now = max(now, p.Delay())
 		}
 	}
@@ -275,7 +278,7 @@ func (j *judge) endangered(g *admin.Group, p *admin.GroupLag, troubled bool) boo
 	case left > losesWithin || !troubled && left > delay:
 		return false
 	case p.Trend.Over == 0:
-		j.doubt("losing: whether %s catches up before its records are deleted; that takes 30s of observation", g.ID)
+		j.doubt("losing: whether retention overtakes %s; that takes 30s of observation", g.ID)
 		return false
 	case p.Trend.Held >= max(StuckAfter, 2*p.Trend.Longest):
 		return true

@@ -215,6 +215,10 @@ func TestAStuckPartitionIsFoundWithinAMinute(t *testing.T) {
 	if behind := d.last.Groups[0].Partitions[1].Delay(); behind < 59*time.Second || behind > 61*time.Second {
 		t.Errorf("%s behind, want a minute", behind)
 	}
+	d.w.broker(1).Error = "did not answer"
+	d.play(2, stuckAt(1000))
+	d.w.broker(1).Error = ""
+	d.play(200, func(d *day) { stuckAt(1000)(d); d.start[1] = 1000 })
 	d.members = nil // to skip the record
 	d.play(20, func(d *day) { d.write(10) })
 	d.finding(t, admin.Stuck, "billing")
@@ -243,7 +247,11 @@ func TestANewObserverContinuesTheRecording(t *testing.T) {
 	d.play(400, stuckAt(1000))
 	since := d.finding(t, admin.Stuck, "billing").Since
 	d.reopen(d.last)
-	d.play(3, stuckAt(1000))
+	d.play(1, stuckAt(1000))
+	if still := d.last.Groups[0].Partitions[0].Trend.Still; still > 10*time.Second {
+		t.Errorf("a partition that moves has had no commit for %s", still)
+	}
+	d.play(2, stuckAt(1000))
 	p := d.last.Groups[0].Partitions[1]
 	if words, _ := p.Trend.Words(p.Lag, p.PerSecond); !strings.HasPrefix(words, "no commit for 5m") || !d.finding(t, admin.Stuck, "billing").Since.Equal(since) {
 		t.Errorf("%s, %+v", words, d.last.Judgement)
@@ -300,15 +308,15 @@ func TestTroubleIsFound(t *testing.T) {
 			}
 		}, "web left and joined 5 times"},
 		{admin.Hot, "orders", 100, func(d *day) { d.end[2] += 90; healthy(d) }, "partition 2 gets 10 times the records of the others"},
-		{admin.Hanging, "orders/0", 100, func(d *day) { healthy(d); d.stable, d.committed[0] = 50, min(d.committed[0], 50) }, "open since offset 50, and hides 950 records from billing"},
+		{admin.Hanging, "orders/0", 200, func(d *day) { healthy(d); d.stable, d.committed[0] = 50, min(d.committed[0], 50) }, "open since offset 50, and hides 1,950 records from billing"},
 	} {
 		d := newDay()
 		d.play(c.seconds, c.step)
 		if f := d.finding(t, c.kind, c.subject); !strings.Contains(f.Summary, c.want) {
 			t.Errorf("%s: %s, want %s", c.kind, f.Summary, c.want)
 		}
-		if _, ok := d.first[admin.Stuck]; ok {
-			t.Errorf("%s: the group was also called stuck", c.kind)
+		if _, ok := d.first[admin.Stuck]; ok || c.kind == admin.Hanging && len(d.first) > 1 {
+			t.Errorf("%s: the group was blamed, too: %v", c.kind, d.first)
 		}
 	}
 }

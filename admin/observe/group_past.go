@@ -58,11 +58,11 @@ func (g *knownGroup) noteMembers(before *knownGroup) {
 	h.Rebalances = append(slices.Clip(h.Rebalances), r) // snapshots share the list
 }
 
-// noteDelay adds the delay of the partitions in which the group still commits.
+// noteDelay adds the delay of the partitions in which the group still commits, and which no open transaction blocks.
 func (g *knownGroup) noteDelay() {
 	delay := int64(-1)
 	for i := range g.Partitions {
-		if p := &g.Partitions[i]; p.Committed >= 0 && p.Trend.Held < max(admin.TrendOver, 2*p.Trend.Longest) && (p.Member != "" || g.State != "Stable") {
+		if p := &g.Partitions[i]; p.Committed >= 0 && !p.Trend.Blocked && p.Trend.Held < max(admin.TrendOver, 2*p.Trend.Longest) && (p.Member != "" || g.State != "Stable") {
 			delay = max(delay, p.BehindMS)
 		}
 	}

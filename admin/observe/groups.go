@@ -149,7 +149,7 @@ func (w *world) condition(g *knownGroup, row *admin.GroupLag, p *admin.Partition
 	case unread == 0, row.Next.State == admin.NextBlocked, row.Committed < 0 && p.End <= p.Start:
 		return nothingToRead
 	case leader == nil || leader.Error != "":
-		return nothingToRead // the partition is unavailable, which is not the group's fault
+		return noReader // the partition is unavailable, which is not the group's fault
 	case unread < 0 && row.Committed >= 0, len(g.Members) == 0, row.Member == "" && g.State == "Stable":
 		return noReader
 	}

@@ -72,7 +72,7 @@ func (l *lows) trend(now time.Time) (t admin.Trend) {
 		before = l.before
 	}
 	if l.begun.IsZero() || before.at.IsZero() || now.Sub(l.begun) < admin.TrendOver {
-		if t = l.recorded; t.Over > 0 {
+		if t = l.recorded; t.Over > 0 && !l.begun.IsZero() {
 			t.Still = now.Sub(l.moved)
 		}
 		return t

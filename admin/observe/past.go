@@ -144,6 +144,18 @@ func (w *world) applyStable(in admin.TopicPartition, offset int64, at time.Time)
 	w.open[in] = t
 }
 
+// withOpen adds the partitions of a leader that had an open transaction, unless the list has their topic. In a large
+// cluster, their next turn may be minutes away.
+func (w *world) withOpen(list asked, leader int32) asked {
+	var more asked
+	for at := range w.open {
+		if p := w.partition(at); p != nil && p.Leader == leader && !slices.ContainsFunc(list, func(t askedTopic) bool { return t.topic == at.Topic }) {
+			more = more.with(at)
+		}
+	}
+	return append(list, more...)
+}
+
 // openTransactions lists the open transactions that were read twice. The others are part of the usual traffic.
 func (w *world) openTransactions() (all []admin.OpenTransaction) {
 	for _, t := range w.open {

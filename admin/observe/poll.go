@@ -285,8 +285,8 @@ func (o *observation) round(ctx context.Context, id int32, interest admin.Intere
 		r.starts = slices.Concat(wanted.always, wanted.starts)
 	}
 	if o.recorded != nil {
-		if r.stable = wanted.starts; len(wanted.always) > 0 && interest.AllOffsets && o.isDue(askStable+key, stableEvery, now) {
-			r.stable = slices.Concat(wanted.always, wanted.starts)
+		if r.stable = wanted.starts; interest.AllOffsets && o.isDue(askStable+key, stableEvery, now) {
+			r.stable = o.world.withOpen(slices.Concat(wanted.always, wanted.starts), id)
 		}
 	}
 	if interest.LogDirs {

@@ -81,9 +81,10 @@ type search struct {
 	from    int64
 	bytes   int32
 	waited  time.Time // since its last answer
+	members int       // 1 if the group has any
 }
 
-// probesDue returns the probes to send, by leader. Those that have waited longest come first.
+// probesDue returns the probes to send, by leader. Groups with members come first, and then those that have waited longest.
 func (w *world) probesDue(now time.Time) map[int32][]search {
 	due := map[int32][]search{}
 	for _, g := range w.groups {
@@ -109,7 +110,7 @@ func (w *world) probesDue(now time.Time) map[int32][]search {
 				known.state = admin.NextHidden
 			case known.state == admin.NextBlocked && w.observed.IsZero():
 			default:
-				due[p.Leader] = append(due[p.Leader], search{at, g.ID, w.topics[at.Topic].ID, max(known.offset, p.Start), known.bytes, known.at})
+				due[p.Leader] = append(due[p.Leader], search{at, g.ID, w.topics[at.Topic].ID, max(known.offset, p.Start), known.bytes, known.at, min(len(g.Members), 1)})
 			}
 		}
 	}
@@ -136,7 +137,9 @@ func (w *world) needsProbe(group string, at admin.Position, row *admin.GroupLag,
 
 // affordable returns the searches for one request, which can name a partition only once.
 func affordable(all []search) (some []search) {
-	slices.SortFunc(all, func(a, b search) int { return cmp.Or(a.waited.Compare(b.waited), cmp.Compare(a.Offset, b.Offset)) })
+	slices.SortFunc(all, func(a, b search) int {
+		return cmp.Or(b.members-a.members, a.waited.Compare(b.waited), cmp.Compare(a.Offset, b.Offset))
+	})
 	left, named := int32(mostProbeBytes), map[admin.TopicPartition]bool{}
 	for _, s := range all {
 		if s.bytes <= left && !named[s.TopicPartition] {

@@ -21,11 +21,15 @@ const leastPeriod = 2 * time.Minute
 type chart struct {
 	period   int              // index of periods
 	recorded []admin.LagPoint // until the screen was opened
-	until    time.Time        // the end of the time that the recording was asked for
+	until    time.Time        // of the last recorded lag
+	asked    bool             // the recording was asked since the screen was opened
 }
 
 // readLags returns the request for the recorded lag.
 func (s *Screen) readLags() ui.Request {
+	if s.chart.asked = !s.data.Now.IsZero(); !s.chart.asked { // the console has only just started
+		return nil
+	}
 	return parts.ReadLags{Group: s.id, From: s.data.Now.Add(-periods[s.chart.period]), To: s.data.Now}
 }
 

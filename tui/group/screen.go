@@ -93,12 +93,15 @@ func (s *Screen) Enter() []ui.Request {
 			s.tab = membersTab
 		}
 	}
+	if s.chart.asked && s.data.Past == nil {
+		return nil
+	}
 	return []ui.Request{s.readLags()}
 }
 
 // Leave implements parts.Visited.
 func (s *Screen) Leave() []ui.Request {
-	s.next = next{}
+	s.next, s.chart.asked = next{}, false
 	return []ui.Request{parts.Untail{Name: s.tailName()}}
 }
 
@@ -121,7 +124,11 @@ func (s *Screen) onData(d parts.Data) []ui.Request {
 	}
 	s.tables[lagTab].SetRows(s.lagRows(g, d), d.Now, d.Page)
 	s.tables[membersTab].SetRows(memberRows(g, d), d.Now, d.Page)
-	return s.readNext(false)
+	requests := s.readNext(false)
+	if !s.chart.asked {
+		requests = append(requests, s.readLags())
+	}
+	return requests
 }
 
 func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
