@@ -19,7 +19,7 @@ import (
 
 type tailFlags struct {
 	follow, beginning, values bool
-	committed                 bool
+	committed, allTopics      bool
 	last, max                 int
 	since                     string
 	partitions                []int32
@@ -38,11 +38,26 @@ type fieldPatterns struct {
 func newTail(a *app) *cobra.Command {
 	var f tailFlags
 	c := &cobra.Command{
-		Use:   "tail TOPIC",
-		Short: "Print the last records of a topic; with -f, also print new ones",
+		Use:   "tail TOPIC…",
+		Short: "Print the last records of topics, or search them; with -f, also print new ones",
 		Long: "Print the last 10 records of a topic. To start elsewhere, use -n, --from-beginning, --offset or --since. With -f, also print new records.\n\n" +
+			"The records of several topics, or of --all-topics, are merged by time, and each line begins with its topic.\n\n" +
 			"Records of aborted transactions are marked. To hide them, and records of open transactions, use --committed.\n\n" + filterHelp,
-		Args: oneArg("topic"),
+		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100",
+		Args: func(cmd *cobra.Command, topics []string) error {
+			switch {
+			case f.allTopics && len(topics) > 0:
+				return usagef("--all-topics takes no topic: leave out one of them")
+			case f.allTopics || len(topics) > 1:
+				for _, flag := range []string{"offset", "record", "partition"} {
+					if cmd.Flags().Changed(flag) {
+						return usagef("--%s needs a single topic", flag)
+					}
+				}
+				return nil
+			}
+			return oneArg("topic")(cmd, topics)
+		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var starts []string
 			for _, flag := range []string{"from-beginning", "offset", "since", "last", "record"} {
@@ -53,13 +68,20 @@ func newTail(a *app) *cobra.Command {
 			if len(starts) > 1 {
 				return usagef("%s exclude each other: give one of them", strings.Join(starts, " and "))
 			}
-			spec, err := f.spec(args[0], cmd.Flags().Changed("offset"), time.Now())
+			spec, err := f.spec(args, cmd.Flags().Changed("offset"), time.Now())
 			if err != nil {
 				return err
 			}
 			spec.Most = mostPrinted
 			if f.values || a.output == "json" {
 				spec.Most = mostPassedOn
+			}
+			topicWidth := 0
+			for _, topic := range spec.Topics {
+				topicWidth = max(topicWidth, len(topic))
+			}
+			if spec.AllTopics {
+				topicWidth = usualTopicWidth
 			}
 			return a.withClient(cmd.Context(), func(client *kclient.Client) error {
 				t, err := client.Tail(spec)
@@ -70,12 +92,13 @@ func newTail(a *app) *cobra.Command {
 					_, err := t.Value(cmd.Context(), verbatim(a.out))
 					return err
 				}
-				return a.tail(cmd.Context(), t, f.values)
+				return a.tail(cmd.Context(), t, f.values, topicWidth)
 			})
 		},
 	}
 	flags := c.Flags()
 	flags.BoolVarP(&f.follow, "follow", "f", false, "also print new records until interrupted")
+	flags.BoolVar(&f.allTopics, "all-topics", false, "read all topics, except the internal ones of Kafka")
 	flags.BoolVar(&f.beginning, "from-beginning", false, "start at the first record")
 	flags.IntVarP(&f.last, "last", "n", 10, "number of last records to print; with -f, 0 prints new records only")
 	flags.StringVar(&f.since, "since", "", "print the records since a time, such as 2006-01-02T15:04:05Z or milliseconds since 1970, or from a recent period, such as 10m")
@@ -98,14 +121,22 @@ func newTail(a *app) *cobra.Command {
 	return c
 }
 
+// usualTopicWidth fits the names of most topics. The column grows for a longer one.
+const usualTopicWidth = 24
+
 // Larger keys, values and headers are shortened, so that one record cannot use all memory.
 const (
 	mostPrinted  = 64 << 10 // for people
 	mostPassedOn = 8 << 20  // for programs
 )
 
-func (f tailFlags) spec(topic string, offset bool, now time.Time) (records.Spec, error) {
-	spec := records.Spec{Topic: topic, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
+func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Spec, error) {
+	spec := records.Spec{AllTopics: f.allTopics, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
+	if len(topics) == 1 {
+		spec.Topic = topics[0]
+	} else {
+		spec.Topics = slices.Compact(slices.Sorted(slices.Values(topics)))
+	}
 	switch {
 	case f.last < 0:
 		return spec, usagef("--last %d: must not be negative", f.last)
@@ -166,7 +197,10 @@ func parseFilters(texts []string) (all []records.Filter, err error) {
 	return all, nil
 }
 
-func (a *app) tail(ctx context.Context, t *records.Tail, values bool) error {
+// tail prints the records of a tail. topicWidth is 0 for a single topic. Otherwise, it names the topics in a column of at
+// least this width, and reports the progress of a long search.
+func (a *app) tail(ctx context.Context, t *records.Tail, values bool, topicWidth int) error {
+	several := topicWidth > 0
 	to := a.out
 	if values || a.output == "json" { // JSON has its own escapes
 		to = verbatim(to)
@@ -180,6 +214,9 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool) error {
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	t.Lost = func(problem string) { fmt.Fprintf(a.err, "kdrill: %s\n", problem) }
+	if several && terminal(a.err) {
+		t.Seen = a.searchProgress()
+	}
 	told := map[string]bool{"": true}
 	go func() {
 		err := t.Each(reading, func(r records.Record) error {
@@ -197,6 +234,10 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool) error {
 			line, err := a.recordLine(r, values)
 			if err != nil {
 				return err
+			}
+			if several && !values && a.output != "json" {
+				topicWidth = max(topicWidth, len(r.Topic))
+				line = fmt.Appendf(nil, "%-*s %s", topicWidth, r.Topic, line)
 			}
 			select {
 			case lines <- line:
@@ -225,6 +266,17 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool) error {
 			if err := out.Flush(); err != nil {
 				return err
 			}
+		}
+	}
+}
+
+// searchProgress returns a function that prints the progress of a search every few seconds.
+func (a *app) searchProgress() func(records.Progress) {
+	last := time.Now()
+	return func(p records.Progress) {
+		if !p.Live && p.Of > 0 && time.Since(last) > 3*time.Second {
+			last = time.Now()
+			fmt.Fprintf(a.err, "kdrill: searched %d %% of %s records, %d of %s\n", p.Searched*100/p.Of, human.Count(p.Of), p.TopicsRead, human.Plural(p.Topics, "topic"))
 		}
 	}
 }

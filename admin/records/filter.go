@@ -1,9 +1,13 @@
 package records
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // Filter selects matching records. A record must match all filters of a tail.
@@ -110,4 +114,23 @@ func matchAll(filters []Filter, r *Record) bool {
 		}
 	}
 	return true
+}
+
+// KeyFilter returns the text of a filter for the records with exactly the key of r.
+func KeyFilter(r *Record) string {
+	key := r.KeyAs.searched(r.Key)
+	if !utf8.Valid(key) || bytes.ContainsRune(key, utf8.RuneError) { // a pattern cannot tell such bytes apart
+		quoted, _ := json.Marshal(Text(r.Key))
+		return "$key == " + strings.ReplaceAll(string(quoted), `\"`, `\u0022`)
+	}
+	var pattern strings.Builder
+	for _, c := range string(key) {
+		switch {
+		case c == '&' || !unicode.IsPrint(c) || unicode.IsMark(c):
+			fmt.Fprintf(&pattern, `\x{%x}`, c)
+		default:
+			pattern.WriteString(regexp.QuoteMeta(string(c)))
+		}
+	}
+	return "key:^" + pattern.String() + "$"
 }

@@ -58,12 +58,16 @@ type reading struct {
 // filterBytes is how much of a key, a value or all headers is read for filters, even if less of it is delivered.
 const filterBytes = 8 << 20
 
-// open determines where to begin.
-func (t *Tail) open(ctx context.Context) (*reading, error) {
-	client, err := kgo.NewClient(append(slices.Clone(t.opts),
+func (t *Tail) dial() (*kgo.Client, error) {
+	return kgo.NewClient(append(slices.Clone(t.opts),
 		kgo.DialTimeout(2*time.Second), kgo.RequestTimeoutOverhead(2*time.Second),
 		kgo.MetadataMinAge(100*time.Millisecond), kgo.MetadataMaxAge(10*time.Second),
 	)...)
+}
+
+// open determines where to begin.
+func (t *Tail) open(ctx context.Context) (*reading, error) {
+	client, err := t.dial()
 	if err != nil {
 		return nil, err
 	}

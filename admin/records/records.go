@@ -8,6 +8,9 @@
 // by reading backwards from the end. A [Place] marks where to continue. A [Producer] sends records and returns the
 // acknowledged ones and a summary.
 //
+// A tail of several topics has its own reader, because it must not send a request for each topic. It merges the
+// records by time, or keeps the newest matches; its batches replace each other.
+//
 // Records are untrusted input, and a hundred bytes may unpack to a gigabyte. Batches are therefore unpacked as a
 // stream, one at a time. A record that exceeds the requested size keeps only its beginning, and Cut describes the
 // missing part. The memory for records that wait for a reader is limited. [Tail.Value] writes one value whole, without
@@ -190,4 +193,6 @@ type Progress struct {
 	Begins   bool   // From is the beginning of the topic
 	Waits    bool   // no broker returns records now
 	Problem  string // why records are missing now, in one sentence; empty if none are
+
+	Topics, TopicsRead int // of a tail of several topics
 }

@@ -36,7 +36,11 @@ type Place map[int32]int64
 
 // Spec selects the records of a tail.
 type Spec struct {
-	Topic      string
+	Topic string
+	// Topics or AllTopics replace Topic to read several topics, merged by time. AllTopics leaves out Kafka's internal
+	// ones. Such a tail cannot start at an offset or a place.
+	Topics     []string
+	AllTopics  bool
 	Partitions []int32 // nil = all
 	Start      Start
 	Partial    bool // skip unreadable partitions without an error, and replace a missing offset by the nearest
@@ -50,7 +54,9 @@ type Spec struct {
 	Most       int     // maximum bytes to keep of a key, a value, or all headers; 64 kB if 0
 }
 
-// Tail reads one topic.
+func (s *Spec) several() bool { return s.AllTopics || len(s.Topics) > 0 }
+
+// Tail reads one topic, or several.
 type Tail struct {
 	spec    Spec
 	opts    []kgo.Opt
@@ -78,6 +84,9 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 // the order of their offsets. Existing records are sorted by time over all partitions. Each returns nil if it has read
 // everything requested.
 func (t *Tail) Each(ctx context.Context, f func(Record) error) error {
+	if t.spec.several() {
+		return t.eachOfSeveral(ctx, f)
+	}
 	r, err := t.open(ctx)
 	if err != nil {
 		return err

@@ -1,0 +1,244 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// survey is the current state of the partitions of a search.
+type survey struct {
+	partitions []surveyed
+	err        error
+}
+
+// surveyed is a partition with its leader and offsets.
+type surveyed struct {
+	partitionName
+	topicID [16]byte
+	leader  int32
+	located
+	err error // why its offsets are unknown
+}
+
+// known returns the partitions that need no survey, because they are being read or are finished.
+func (s *search) known() map[partitionName]bool {
+	known := make(map[partitionName]bool, len(s.cursors))
+	for name, c := range s.cursors {
+		known[name] = c.leader != unknown || c.done
+	}
+	return known
+}
+
+// survey requests the leaders of the topics, and the offsets of the partitions that are not known. If strict, a topic that
+// does not exist is an error. It does not use the state of the search, so it can run on another goroutine.
+func (s *search) survey(ctx context.Context, known map[partitionName]bool, strict bool) (v survey) {
+	ctx, cancel := context.WithTimeout(ctx, longestAbsence)
+	defer cancel()
+	topics, err := s.metadata(ctx, strict)
+	if err != nil {
+		return survey{err: err}
+	}
+	for _, t := range topics {
+		if s.spec.AllTopics && t.IsInternal {
+			continue
+		}
+		for _, p := range t.Partitions {
+			name := partitionName{*t.Topic, p.Partition}
+			if !known[name] && (len(s.spec.Partitions) == 0 || slices.Contains(s.spec.Partitions, p.Partition)) {
+				v.partitions = append(v.partitions, surveyed{partitionName: name, topicID: t.TopicID, leader: p.Leader})
+			}
+		}
+	}
+	led := map[int32][]*surveyed{}
+	for i := range v.partitions {
+		if p := &v.partitions[i]; p.leader < 0 {
+			p.err = kerr.LeaderNotAvailable
+		} else {
+			led[p.leader] = append(led[p.leader], p)
+		}
+	}
+	times := []int64{earliest, latest}
+	switch {
+	case s.spec.Start.Kind == StartTime:
+		times = append(times, s.spec.Start.Time.UnixMilli())
+	case !strict && s.spec.Follow: // a partition without a leader is followed from the beginning of the search
+		times = append(times, s.opened.UnixMilli())
+	}
+	var asking sync.WaitGroup
+	for leader, partitions := range led {
+		asking.Go(func() {
+			for some := range slices.Chunk(partitions, 2*partitionsAtOnce) {
+				for _, at := range times {
+					s.locate(ctx, leader, some, at)
+				}
+			}
+		})
+	}
+	asking.Wait()
+	return v
+}
+
+// metadata returns the topics of the search. A broker that has just started, or a new topic, needs a moment.
+func (s *search) metadata(ctx context.Context, strict bool) ([]kmsg.MetadataResponseTopic, error) {
+	request := kmsg.NewPtrMetadataRequest()
+	for _, name := range s.spec.Topics {
+		topic := kmsg.NewMetadataRequestTopic()
+		topic.Topic = &name
+		request.Topics = append(request.Topics, topic)
+	}
+	for tries := 0; ; tries++ {
+		response, err := request.RequestWith(ctx, s.client)
+		if err != nil {
+			return nil, fmt.Errorf("list the topics: %w", err)
+		}
+		topics := slices.DeleteFunc(response.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic == nil })
+		i := slices.IndexFunc(topics, func(t kmsg.MetadataResponseTopic) bool { return len(t.Partitions) == 0 })
+		if i < 0 || !strict || s.spec.AllTopics {
+			return topics, nil
+		}
+		switch err := kerr.ErrorForCode(topics[i].ErrorCode); {
+		case err != nil && !kerr.IsRetriable(err):
+			return nil, fmt.Errorf("tail %s: %w", *topics[i].Topic, err)
+		case tries == 5:
+			return nil, fmt.Errorf("there is no topic %s: kdrill topics lists all topics", *topics[i].Topic)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(betweenAsks):
+		}
+	}
+}
+
+// locate requests one kind of offset of some partitions from their leader.
+func (s *search) locate(ctx context.Context, leader int32, partitions []*surveyed, at int64) {
+	request := kmsg.NewPtrListOffsetsRequest()
+	request.ReplicaID = -1
+	if s.spec.Committed {
+		request.IsolationLevel = 1
+	}
+	asked := make(map[partitionName]*surveyed, len(partitions))
+	for _, p := range partitions {
+		if p.err != nil {
+			continue
+		}
+		if n := len(request.Topics); n == 0 || request.Topics[n-1].Topic != p.topic {
+			topic := kmsg.NewListOffsetsRequestTopic()
+			topic.Topic = p.topic
+			request.Topics = append(request.Topics, topic)
+		}
+		wanted := kmsg.NewListOffsetsRequestTopicPartition()
+		wanted.Partition, wanted.CurrentLeaderEpoch, wanted.Timestamp, wanted.MaxNumOffsets = p.partition, -1, at, 1
+		topic := &request.Topics[len(request.Topics)-1]
+		topic.Partitions, asked[p.partitionName] = append(topic.Partitions, wanted), p
+	}
+	if len(asked) == 0 {
+		return
+	}
+	response, err := request.RequestWith(ctx, s.client.Broker(int(leader)))
+	if err == nil {
+		for _, topic := range response.Topics {
+			for _, sent := range topic.Partitions {
+				name := partitionName{topic.Topic, sent.Partition}
+				if p := asked[name]; p != nil {
+					delete(asked, name)
+					p.take(at, sent)
+				}
+			}
+		}
+	}
+	for _, p := range asked {
+		p.err = cmp.Or(err, errors.New("its leader returned no offset"))
+	}
+}
+
+func (p *surveyed) take(at int64, sent kmsg.ListOffsetsResponseTopicPartition) {
+	offset := sent.Offset
+	if len(sent.OldStyleOffsets) > 0 {
+		offset = sent.OldStyleOffsets[0]
+	}
+	switch p.err = kerr.ErrorForCode(sent.ErrorCode); {
+	case p.err != nil:
+	case at == earliest:
+		p.start = offset
+	case at == latest:
+		p.end, p.since = offset, offset
+	case offset >= 0:
+		p.since = min(offset, p.end)
+	}
+}
+
+// learn applies a survey. later is true for all surveys but the first.
+func (s *search) learn(v survey, later bool) {
+	if v.err != nil { // the next survey tries again, until the missing partitions are abandoned
+		return
+	}
+	for _, p := range v.partitions {
+		c := s.cursors[p.partitionName]
+		if c == nil {
+			if later && !s.live { // it is found again when the existing records are read
+				continue
+			}
+			c = &cursor{partitionName: p.partitionName, leader: unknown, added: later}
+			s.cursors[c.partitionName], s.open = c, append(s.open, c)
+			s.unread[c.topic]++
+			s.topics[c.topic] = true
+		}
+		c.topicID, s.names[p.topicID] = p.topicID, c.topic
+		known, refused := errors.AsType[*kerr.Error](p.err)
+		switch {
+		case c.done:
+		case refused && !known.Retriable:
+			s.abandon(c, p.err.Error())
+		case p.err != nil:
+			c.lose(p.err)
+		case c.located:
+			s.relocate(c, p)
+		default:
+			s.begin(c, p, len(v.partitions))
+		}
+	}
+}
+
+// begin sets the first range of a cursor. The last records are probably spread over all partitions.
+func (s *search) begin(c *cursor, p surveyed, partitions int) {
+	c.leader, c.located, c.missing, c.start, c.end = p.leader, true, absence{}, p.start, p.end
+	c.from, c.until = p.end, p.end
+	switch kind := s.spec.Start.Kind; {
+	case c.added, kind == StartBeginning:
+		c.from = p.start
+	case s.live, kind == StartTime:
+		c.from = p.since
+	case kind == StartLast:
+		size := int64(2*s.keep/partitions + 2)
+		if len(s.spec.Filters) > 0 {
+			size = max(size, firstRange)
+		}
+		c.from = max(p.start, p.end-size)
+		s.of += c.from - p.start
+	}
+	c.next = c.from
+	if !s.live {
+		s.of += c.until - c.from
+		c.done = c.from >= c.until
+	}
+}
+
+// relocate continues to read a partition that was missing. Its first or its last records may be gone.
+func (s *search) relocate(c *cursor, p surveyed) {
+	c.leader = p.leader
+	next := min(max(c.next, p.start), p.end)
+	if next != c.next && (s.live || s.keep == 0) {
+		s.lost(fmt.Sprintf("%s no longer has offset %d: reading continues at %d", c, c.next, next))
+	}
+	c.start, c.end, c.until = max(c.start, p.start), min(c.end, p.end), min(c.until, p.end)
+	c.from = min(c.from, c.until-1)
+	s.advance(c, next)
+}
