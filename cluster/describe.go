@@ -53,6 +53,7 @@ func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 		status.Session, status.Rack = s.Session(n), s.SettingsOf(n)[rackSetting]
 	case n.Role == Measuring:
 		status.Group, status.Session = s.Consumer(n.Name)
+		status.Demo = s.Settings[n.Name][DemoSetting] != ""
 	}
 	return status
 }

@@ -87,6 +87,9 @@ func (s *Spec) Consumer(node string) (group string, session time.Duration) {
 	return settings["group.id"], time.Duration(millis) * time.Millisecond
 }
 
+// DemoSetting names the service of the demo shop that a client runs.
+const DemoSetting = "demo"
+
 // Settings of a client that runs the user's program.
 const (
 	RunSetting     = "run"     // a shell command

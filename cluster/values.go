@@ -67,6 +67,7 @@ type NodeStatus struct {
 	Log        string        `json:"log"`               // path of its log
 	Session    time.Duration `json:"session,omitempty"` // session timeout of a broker, or of a consumer in its group
 	Group      string        `json:"group,omitempty"`   // consumer group of a client that measures
+	Demo       bool          `json:"demo,omitempty"`    // a client that is a service of the demo shop, and measures nothing
 	Share      int           `json:"share,omitempty"`   // percent of the time that a starved node may run
 	Full       bool          `json:"full,omitempty"`    // its disk appears full
 	host.Place               // of a node on another host

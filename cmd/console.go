@@ -209,6 +209,7 @@ func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) 
 		if status, err := client.Status(ctx); err == nil && cfg.Notice == "" {
 			cfg.Notice = a.olderNodes(status)
 		}
+		cfg.Demo = consoleDemo{demoOn(client, "console")}
 		cfg.Drills = play.Stage{
 			Cluster: client, Kept: play.Runs(filepath.Dir(client.Directory())), Beside: a.tidyAfter,
 			Temporary: func(ctx context.Context) (*cluster.Client, play.Harness, func() error, error) {

@@ -11,7 +11,7 @@ const shortHelp = `A terminal console for Kafka that is at its best when a broke
 Usage: kdrill [COMMAND] [FLAGS]; without a command, it opens the console
 
 Commands:
-  up        Start a local cluster
+  up        Start a local cluster; "kdrill demo" adds a small shop to explore
   down      Stop a local cluster
   status    Report whether the cluster is healthy
   doctor    Find out why a cluster is unreachable, and how to fix it

@@ -16,6 +16,7 @@ import (
 	"kdrill/node/kraft/server"
 	"kdrill/node/proxy"
 	schemaregistry "kdrill/node/registry"
+	"kdrill/node/shop"
 )
 
 func newNode(a *app) *cobra.Command {
@@ -30,6 +31,7 @@ func newNode(a *app) *cobra.Command {
 		runNode(a, "controller", "a controller of a cluster without ZooKeeper", "server.properties", combined.Or(server.Run)),
 		runNode(a, "coordinator", "a ZooKeeper node", "zoo.cfg", coordinator.Run),
 		runNode(a, "client", "a writer or reader that measures the effect of faults", "client.properties", client.Run),
+		runNode(a, "shop", "a service of the demo shop", "client.properties", shop.Run),
 		runNode(a, "proxy", "a proxy for applications", "proxy.properties", proxy.Run),
 		runNode(a, "registry", "a schema registry", "schema-registry.properties", schemaregistry.Run),
 		runNode(a, "relay", "a relay for the connections between nodes", "relay.json", host.RunRelay),

@@ -179,7 +179,7 @@ func newRoot(a *app) *cobra.Command {
 		}
 		root.AddCommand(commands...)
 	}
-	group("Local clusters", newUp(a), newPS(a), newLogs(a), newDown(a), newRun(a), newServe(a), newAdd(a), newClusters(a), newEngine(a))
+	group("Local clusters", newUp(a), newDemo(a), newPS(a), newLogs(a), newDown(a), newRun(a), newServe(a), newAdd(a), newClusters(a), newEngine(a))
 	group("Faults", append(newFaultCommands(a), newHeal(a), newMark(a), newTargets(a), newClient(a), newProxy(a), newFail(a), newDrill(a), newCheck(a), newFaults(a))...)
 	group("Kafka", newStatus(a), newTopics(a), newTopic(a), newTail(a), newProduce(a), newCopy(a), newGroups(a), newGroup(a), newElect(a), newEvents(a))
 	group("Access", newACLs(a), newACL(a), newUsers(a), newUser(a), newQuotas(a), newQuota(a))

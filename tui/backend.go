@@ -26,6 +26,7 @@ type backend struct {
 	znodes   Znodes
 	nodes    Nodes
 	clients  Clients
+	demo     Demo
 	drills   Drills
 	marks    Marks
 	proxy    Proxy
@@ -55,7 +56,7 @@ var (
 
 func newBackend(cfg Config) *backend {
 	return &backend{
-		kafka: cfg.Kafka, znodes: cfg.Znodes, nodes: cfg.Nodes, clients: cfg.Clients, drills: cfg.Drills, marks: cfg.Marks, proxy: cfg.Proxy, observer: cfg.Observer,
+		kafka: cfg.Kafka, znodes: cfg.Znodes, nodes: cfg.Nodes, clients: cfg.Clients, demo: cfg.Demo, drills: cfg.Drills, marks: cfg.Marks, proxy: cfg.Proxy, observer: cfg.Observer,
 		ctx: context.Background(), send: func(tea.Msg) {}, running: map[job]context.CancelFunc{},
 	}
 }
@@ -123,6 +124,8 @@ func (b *backend) perform(ctx context.Context, a parts.Action, at time.Time) (st
 		return b.play(a)
 	case parts.Measure:
 		return b.measure(a)
+	case parts.Demo:
+		return b.runDemo(a)
 	case operate.CopyRecords:
 		return b.copy(a)
 	case operate.SkipRecord:
@@ -166,6 +169,17 @@ func (b *backend) measure(m parts.Measure) (string, error) {
 		return b.clients.Stop(b.ctx)
 	}
 	return b.clients.Start(b.ctx, m.Topic, m.Like)
+}
+
+// runDemo starts or removes the demo.
+func (b *backend) runDemo(d parts.Demo) (string, error) {
+	switch {
+	case b.demo == nil:
+		return "", errNotStarted
+	case d.Stop:
+		return "The shop is removed.", b.demo.Stop(b.ctx)
+	}
+	return "The shop is running. Within a minute, the Overview shows what needs attention.", b.demo.Start(b.ctx)
 }
 
 // copy copies records until the end of the topic, or until the user stops it.

@@ -39,6 +39,7 @@ type Config struct {
 	Znodes   Znodes  // nil where no ZooKeeper is known
 	Nodes    Nodes   // nil without a supervisor
 	Clients  Clients // nil without a supervisor
+	Demo     Demo    // nil for a cluster that kdrill did not start
 	Marks    Marks
 	Proxy    Proxy
 	Drills   Drills  // nil without a supervisor
@@ -132,6 +133,12 @@ type Clients interface {
 	Start(ctx context.Context, topic, like string) (string, error)
 	// Stop returns the verdict as text.
 	Stop(ctx context.Context) (string, error)
+}
+
+// Demo starts and removes the shop of the demo.
+type Demo interface {
+	Start(ctx context.Context) error
+	Stop(ctx context.Context) error
 }
 
 // Proxy is the proxy between applications and the cluster.

@@ -47,7 +47,7 @@ type console struct {
 func open(t *testing.T, change func(*Config)) *console {
 	t.Helper()
 	f := &fake{}
-	cfg := Config{Cluster: "default", Theme: themes.Dark, Nodes: f, Clients: f, Marks: f, Proxy: fakeProxy{f}, Drills: f, Kafka: fakeKafka{f}, Znodes: fakeZnodes{f}, Observer: f, MayStop: true, Contexts: []Choice{{"default", "local, up"}, {"other", "kafka1:9092  read-only"}}}
+	cfg := Config{Cluster: "default", Theme: themes.Dark, Nodes: f, Clients: f, Demo: fakeDemo{f}, Marks: f, Proxy: fakeProxy{f}, Drills: f, Kafka: fakeKafka{f}, Znodes: fakeZnodes{f}, Observer: f, MayStop: true, Contexts: []Choice{{"default", "local, up"}, {"other", "kafka1:9092  read-only"}}}
 	cfg.Examine = func(_ context.Context, tell func(doctor.Finding)) error {
 		tell(doctor.Finding{Step: "connection", At: "kafka1:9092", Found: "made"})
 		tell(doctor.Finding{Step: "login", At: "kafka1:9092", Wrong: "kafka1:9092 does not let alice in", Do: "check her password"})
@@ -436,6 +436,12 @@ func (f *fake) Tail(ctx context.Context, _ records.Spec) (*records.Tail, error) 
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
+
+// fakeDemo replaces the demo.
+type fakeDemo struct{ *fake }
+
+func (f fakeDemo) Start(context.Context) error { return f.note("kdrill demo") }
+func (f fakeDemo) Stop(context.Context) error  { return f.note("kdrill demo stop") }
 
 // fakeZnodes replaces ZooKeeper.
 type fakeZnodes struct{ *fake }

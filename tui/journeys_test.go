@@ -23,13 +23,14 @@ import (
 // TestJourneys plays the scripts of testdata/journeys: one command a line.
 //
 //	size W H            the terminal's size
-//	data NAME           what the cluster shows: healthy, troubled (it has a finding of each kind), failed (a broker was killed), dying (the cluster has not noticed yet), second (another is paused, too), measured (clients run), cut (a broker does not reach its coordinators), resumed, unreachable, unlisted, halted, quiet, kraft, racks, proxied (no application uses the proxy yet), applications (they use it, and a broker was killed), hurt (one of them has a fault, too)
+//	data NAME           what the cluster shows: healthy, troubled (it has a finding of each kind), failed (a broker was killed), dying (the cluster has not noticed yet), second (another is paused, too), measured (clients run), cut (a broker does not reach its coordinators), resumed, unreachable, unlisted, halted, quiet, kraft, racks, shop, proxied (no application uses the proxy yet), applications (they use it, and a broker was killed), hurt (one of them has a fault, too)
 //	keys K…             keys by name
 //	type TEXT           letters
 //	paste TEXT          pasted letters
 //	wait DURATION       time passes
 //	records N           N records come from the tail of orders
 //	next GROUP          the recorded lag and the next record of a group arrive
+//	found WHAT          the open search or count gets a batch: order, sample, or half of a search
 //	znodes              the browser of znodes sends what is shown
 //	fail TEXT           actions fail with this sentence; without a text they succeed again
 //	moving N            replicas move for N seconds once they are looked at
@@ -115,6 +116,8 @@ func (c *console) step(word, rest string) bool {
 		r := records.Record{Topic: "orders.created", Partition: 4, Offset: 42, Time: uitest.Now, TimeType: "CreateTime", Key: []byte("ORD-10240"), Value: []byte(`{"amount":"NaN"}`)}
 		c.send(parts.Lags{ReadLags: parts.ReadLags{Group: rest}, Points: uitest.StuckLags(time.Now())})
 		c.send(parts.Batch{Name: "next of " + rest, Batch: records.Batch{Records: []records.Record{r}}})
+	case "found":
+		c.found(rest)
 	case "znodes":
 		c.znodes()
 	case "fail":
@@ -197,6 +200,10 @@ func fixture(name string) parts.Data {
 		d := uitest.Healthy()
 		d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "client-1", Role: cluster.Measuring, ID: 1, State: cluster.Serving})
 		return d
+	case "shop":
+		d := uitest.Healthy()
+		d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "checkout-1", Role: cluster.Measuring, ID: 1, State: cluster.Serving, Demo: true})
+		return d
 	case "moving": // orders/0 gets its third replica
 		d := uitest.Healthy()
 		orders, _ := d.Snapshot.Topic("orders")
@@ -235,4 +242,15 @@ func (c *console) records(n int) {
 	b.Name = "latest of orders"
 	b.Records = slices.DeleteFunc(b.Records, func(r records.Record) bool { return r.Partition != 0 })
 	c.send(b)
+}
+
+func (c *console) found(what string) {
+	b := uitest.Order()
+	switch what {
+	case "sample":
+		b = uitest.Sample()
+	case "half":
+		b.Records, b.Live, b.Searched, b.TopicsRead = b.Records[:1], false, b.Of/2, 1
+	}
+	c.send(parts.Batch{Name: c.model.here().screen + " " + c.model.here().arg, Batch: b})
 }

@@ -55,7 +55,11 @@ func (m *Model) keepLayout() tea.Cmd {
 		return nil
 	}
 	m.layout = now
-	m.cfg.Layouts.Set(m.layoutPlace(m.here()), now)
+	return m.saveLayout(m.layoutPlace(m.here()), now)
+}
+
+func (m *Model) saveLayout(at contexts.Place, l parts.Layout) tea.Cmd {
+	m.cfg.Layouts.Set(at, l)
 	return func() tea.Msg {
 		if err := m.cfg.Layouts.Save(); err != nil {
 			return ui.Toast{Text: capital(err.Error()) + ".", Role: themes.Warn}

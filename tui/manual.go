@@ -22,6 +22,8 @@ var everyScreen = append([]place{
 	{"group", "billing"},
 	{"records", ""},
 	{"records", "orders"},
+	{parts.SearchScreen, "*"},
+	{parts.KeysScreen, "orders"},
 	{"timeline", ""},
 	{"coordinators", ""},
 	{"znodes", ""},
@@ -46,19 +48,21 @@ func lists() (all []place) {
 
 // titles are the names of screens without a tab.
 var titles = map[place]string{
-	{"log", "broker-1"}:        "Log of a node",
-	{"placement", ""}:          "Placement",
-	{"topic", "orders"}:        "A topic",
-	{"group", "billing"}:       "A group",
-	{"records", ""}:            "Records: choose a topic",
-	{"records", "orders"}:      "Records of a topic",
-	{parts.ZnodesScreen, ""}:   "Znodes",
-	{parts.SessionsScreen, ""}: "Sessions",
-	{"faults", ""}:             "Faults",
-	{"fault", "f1"}:            "A fault",
-	{"drill", "tutorial"}:      "A drill",
-	{"client", "checkout-1"}:   "Waits of a client",
-	{"actions", ""}:            "Actions",
+	{"log", "broker-1"}:          "Log of a node",
+	{"placement", ""}:            "Placement",
+	{"topic", "orders"}:          "A topic",
+	{"group", "billing"}:         "A group",
+	{"records", ""}:              "Records: choose a topic",
+	{"records", "orders"}:        "Records of a topic",
+	{parts.ZnodesScreen, ""}:     "Znodes",
+	{parts.SessionsScreen, ""}:   "Sessions",
+	{parts.SearchScreen, "*"}:    "Records of several topics",
+	{parts.KeysScreen, "orders"}: "Records by key",
+	{"faults", ""}:               "Faults",
+	{"fault", "f1"}:              "A fault",
+	{"drill", "tutorial"}:        "A drill",
+	{"client", "checkout-1"}:     "Waits of a client",
+	{"actions", ""}:              "Actions",
 }
 
 // KeyTable has the keys of one screen and its parts.

@@ -31,6 +31,7 @@ type Model struct {
 	past      past
 	lastFault cluster.Order // caused by this console
 	actions   []parts.Done  // the action log
+	filters   filters
 	outcome   Outcome
 }
 
@@ -228,6 +229,8 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 		return m.edit(r)
 	case parts.Tail:
 		return m.backend.tail(r.Name, r.Spec)
+	case parts.AskFilter:
+		return m.handle(m.openFilter())
 	case parts.Untail:
 		m.backend.cancel(tailJob(r.Name))
 	case parts.ReadLog:
@@ -322,6 +325,9 @@ func (m *Model) do(a parts.Action) tea.Cmd {
 	}
 	if err := m.tasks.begin(a); err != nil {
 		return m.refuse(err.Error())
+	}
+	if _, ok := a.(parts.Demo); ok { // it takes seconds
+		return tea.Batch(m.toast(ui.Toast{Text: "Running " + m.data.Line(a) + "."}), m.backend.do(a, m.data.Now))
 	}
 	if o, ok := a.(cluster.Order); ok {
 		m.lastFault = o

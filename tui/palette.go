@@ -65,6 +65,13 @@ func commands() []command {
 		{"topics topic", "all topics, or one", topicNames, opensNamed("topics", "topic")},
 		{"groups group", "all consumer groups, or one", groupNames, opensNamed("groups", "group")},
 		{"records tail", "new records of a topic", topicNames, opens("records")},
+		{"find search", "search the records of all topics: find ORD-10100", nil, func(m *Model, arg string) tea.Cmd {
+			if arg == "" {
+				return m.handle(append(parts.Scope{}.Search(), parts.AskFilter{}))
+			}
+			return tea.Batch(m.rememberFilter(true, arg), m.handle(parts.Scope{Filter: arg}.Search()))
+		}},
+		{"keys", "count the newest records of a topic by key", topicNames, opens(parts.KeysScreen)},
 		{"timeline events", "events of the cluster", nil, opens("timeline")},
 		{"zookeeper zk coordinators", "ZooKeeper nodes, or the controllers of KRaft", nil, opens(parts.CoordinatorsScreen)},
 		{"znodes znode", "all znodes, or one", znodePaths, openZnode},
@@ -73,6 +80,7 @@ func commands() []command {
 		{"drills drill", "rehearse failures, and see the results", nil, opensNamed("drills", "drill")},
 		{"clients client applications", "applications that use the proxy, or the waits of one", clientNames, opensNamed("clients", "client")},
 		{"at", "show the cluster as it was: at 12:04, or at 10m for ten minutes ago", nil, (*Model).lookAt},
+		{"demo", "start a small shop with a problem to find, or remove it", nil, func(m *Model, _ string) tea.Cmd { return m.handle(parts.DemoKey(m.data).Press()) }},
 		{"doctor", "find out why the cluster is unreachable, and how to fix it", nil, (*Model).examine},
 		{"manage admin", "access, brokers, schemas and more", nil, opens("manage")},
 		{"actions", "your changes as command lines", nil, opens("actions")},

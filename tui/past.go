@@ -74,7 +74,7 @@ func (m *Model) unrecorded() string {
 	switch {
 	case !m.past.shown():
 		return ""
-	case at.screen == "records" && at.arg != "":
+	case at.screen == "records" && at.arg != "", at.screen == parts.SearchScreen, at.screen == parts.KeysScreen:
 		return "The contents of topics are not recorded."
 	}
 	return unrecorded[at.screen]

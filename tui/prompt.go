@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"slices"
+
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
@@ -13,11 +15,35 @@ type prompt struct {
 	input  ui.Input
 	before string
 	target parts.Filterable
+
+	history  []string // earlier filters, the oldest first
+	recalled int      // the number of steps back in the history
+	draft    string   // what the user typed before the first step
+	remember func(filter string) tea.Cmd
 }
 
 func (m *Model) openFilter() []ui.Request {
 	target := m.screen().(parts.Filterable)
-	return []ui.Request{ui.Ask{Overlay: &prompt{input: ui.NewInput(target.Filter()), before: target.Filter(), target: target}}}
+	_, ofRecords := target.(parts.Searcher)
+	return []ui.Request{ui.Ask{Overlay: &prompt{
+		input: ui.NewInput(target.Filter()), before: target.Filter(), target: target,
+		history:  slices.DeleteFunc(slices.Clone(*m.earlierFilters(ofRecords)), func(text string) bool { return text == target.Filter() }),
+		remember: func(filter string) tea.Cmd { return m.rememberFilter(ofRecords, filter) },
+	}}}
+}
+
+// recall shows an earlier or a later filter.
+func (p *prompt) recall(steps int) {
+	if p.recalled == 0 {
+		p.draft = p.input.Value()
+	}
+	p.recalled = max(0, min(p.recalled+steps, len(p.history)))
+	text := p.draft
+	if p.recalled > 0 {
+		text = p.history[len(p.history)-p.recalled]
+	}
+	p.input = ui.NewInput(text)
+	p.target.SetFilter(text)
 }
 
 // Press implements ui.Overlay.
@@ -26,12 +52,21 @@ func (p *prompt) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 	case "esc":
 		p.target.SetFilter(p.before)
 		return true, nil
+	case "up", "ctrl+p":
+		p.recall(1)
+		return false, nil
+	case "down", "ctrl+n":
+		p.recall(-1)
+		return false, nil
 	case "enter":
-		if s, ok := p.target.(parts.Searcher); ok {
-			requests, ok := s.Search()
-			return ok, requests
+		var requests []ui.Request
+		if s, searches := p.target.(parts.Searcher); searches {
+			var ok bool
+			if requests, ok = s.Search(); !ok {
+				return false, requests
+			}
 		}
-		return true, nil
+		return true, append(requests, next(func() tea.Cmd { return p.remember(p.input.Value()) }))
 	}
 	if p.input.Key(k) {
 		p.target.SetFilter(p.input.Value())
@@ -52,6 +87,9 @@ func (p *prompt) Box(f ui.Area) ui.Box {
 	line := ui.Line{}.Gap(1).Add(themes.Accent, "/")
 	line = append(line, p.input.Line(themes.Text, max(10, f.Width-50), true)...)
 	if _, ok := p.target.(parts.Searcher); ok {
+		if len(p.history) > 0 && f.Width >= 72 {
+			line = line.Dim("  up recalls earlier filters")
+		}
 		return ui.Box{Lines: []ui.Line{recordFilters(), line}, Bottom: true}
 	}
 	if f.Width >= 90 {

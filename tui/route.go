@@ -53,7 +53,7 @@ var tabs = []tab{
 }
 
 // parents are the tabs of the screens that have no tab.
-var parents = map[string]string{"topic": "topics", "group": "groups", "log": "nodes", "placement": "nodes", "actions": "overview", "drill": "drills", "faults": "timeline", "fault": "timeline", "client": "clients", parts.ZnodesScreen: parts.CoordinatorsScreen, parts.SessionsScreen: parts.CoordinatorsScreen}
+var parents = map[string]string{"topic": "topics", "group": "groups", "log": "nodes", "placement": "nodes", parts.SearchScreen: "records", parts.KeysScreen: "records", "actions": "overview", "drill": "drills", "faults": "timeline", "fault": "timeline", "client": "clients", parts.ZnodesScreen: parts.CoordinatorsScreen, parts.SessionsScreen: parts.CoordinatorsScreen}
 
 // parentOf returns the tab of a screen that has none itself.
 func parentOf(screen string) (string, bool) {
@@ -96,6 +96,10 @@ func (m *Model) newScreen(p place) parts.Screen {
 			return topics.Pick()
 		}
 		return records.New(p.arg)
+	case parts.SearchScreen:
+		return records.NewSearch(p.arg)
+	case parts.KeysScreen:
+		return records.NewKeys(p.arg)
 	case "timeline":
 		return timeline.New()
 	case parts.CoordinatorsScreen:

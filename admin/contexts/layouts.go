@@ -19,16 +19,18 @@ type Layout struct {
 	Columns []string `json:"columns,omitempty"` // jq expressions for parts of the records
 	Sort    []string `json:"sort,omitempty"`    // the order of each table on the screen, empty for its original order
 	Muted   []string `json:"muted,omitempty"`   // the keys of findings; see [Layouts.Muted]
+	History []string `json:"history,omitempty"` // earlier filters of records, the oldest first
 }
 
 // Equal reports whether two layouts are the same.
 func (l Layout) Equal(other Layout) bool {
-	return l.Filter == other.Filter && slices.Equal(l.Columns, other.Columns) && slices.Equal(l.Sort, other.Sort) && slices.Equal(l.Muted, other.Muted)
+	return l.Filter == other.Filter && slices.Equal(l.Columns, other.Columns) && slices.Equal(l.Sort, other.Sort) && slices.Equal(l.Muted, other.Muted) &&
+		slices.Equal(l.History, other.History)
 }
 
 // empty reports whether the screen looks as if the user had changed nothing.
 func (l Layout) empty() bool {
-	return l.Filter == "" && len(l.Columns) == 0 && len(l.Muted) == 0 && !slices.ContainsFunc(l.Sort, func(order string) bool { return order != "" })
+	return l.Filter == "" && len(l.Columns) == 0 && len(l.Muted)+len(l.History) == 0 && !slices.ContainsFunc(l.Sort, func(order string) bool { return order != "" })
 }
 
 // Place identifies the screen of a layout.

@@ -29,9 +29,13 @@ func planClient(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	p.set("bootstrap.servers", "%s", strings.Join(s.Bootstrap(), ","))
 	p.setAccess(s.Attached)
 	p.override(settings)
+	program := "client"
+	if settings[cluster.DemoSetting] != "" {
+		program = "shop"
+	}
 	return host.Plan{
 		Files: map[string]string{"client.properties": p.String(), servingFile: ""},
-		Args:  []string{"node", "client", "--config", filepath.Join(folder, "client.properties")},
+		Args:  []string{"node", program, "--config", filepath.Join(folder, "client.properties")},
 	}
 }
 

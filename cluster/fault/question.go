@@ -90,6 +90,9 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case len(running) == 1 && running[0].Role == cluster.Registry:
 		return []Fact{{"", "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working.", Warn}}
 	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
+		if !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return !n.Demo }) {
+			return append(silenced(f, running), Fact{"", "The cluster does not need it. Its part of the demo shop waits meanwhile.", Plain})
+		}
 		return append(silenced(f, running), Fact{"", "The cluster does not need it. Its measurements will have a gap.", Plain})
 	case s == nil || s.Problem != "":
 		return []Fact{{"", "The effect is unknown: no broker answers.", Warn}}

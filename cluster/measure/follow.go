@@ -47,7 +47,7 @@ func Follow(ctx context.Context, status func() cluster.Status, record func(clust
 func (f *follower) keep(nodes []cluster.NodeStatus) {
 	there := map[string]bool{}
 	for _, n := range nodes {
-		if n.Role != cluster.Measuring {
+		if n.Role != cluster.Measuring || n.Demo {
 			continue
 		}
 		there[n.Name] = true

@@ -30,6 +30,8 @@ type Team struct {
 	Had []string
 	// Course has the faults of a drill, for the verdict.
 	Course Course
+
+	demo bool // its clients are the services of the demo
 }
 
 // Running is one process of a client, which may have exited.
@@ -111,7 +113,7 @@ func (t Team) look(ctx context.Context) (status cluster.Status, all []Running, e
 		return status, nil, err
 	}
 	for _, n := range status.Nodes {
-		if n.Role == cluster.Measuring {
+		if n.Role == cluster.Measuring && n.Demo == t.demo {
 			all = append(all, Running{n, spec.Settings[n.Name]})
 		}
 	}
@@ -443,7 +445,7 @@ func (t Team) remove(ctx context.Context, status cluster.Status, all []Running) 
 	}
 	defer connection.Close()
 	if !answers(limited, connection) && ctx.Err() == nil {
-		next := "restart the brokers with kdrill heal, then repeat kdrill client stop --discard"
+		next := "restart the brokers with kdrill heal, then repeat " + t.discardCommand()
 		if status.Attached != nil {
 			next = "repeat kdrill client stop --discard, or leave it there with kdrill down --purge"
 		}
@@ -460,7 +462,7 @@ func (t Team) remove(ctx context.Context, status cluster.Status, all []Running) 
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("%w: repeat kdrill client stop --discard", err)
+		return fmt.Errorf("%w: repeat %s", err, t.discardCommand())
 	}
 	if err := t.dismiss(limited, all); err != nil {
 		return err

@@ -91,13 +91,13 @@ func (a *attention) remarks(d parts.Data) (line ui.Line) {
 	return line.Gap(ui.Indent).Add(themes.Faint, strings.Join(words, "   "))
 }
 
-// open shows where a finding happens: the group, or the records of the partition. The others have only their evidence.
+// open shows where a finding happens: the group, or the keys of the hot partition. The others have only their evidence.
 func (s *Screen) open(f *admin.Finding) []ui.Request {
 	switch {
 	case f.Kind.OfGroup():
 		return []ui.Request{ui.Open{Screen: "group", Arg: f.Subject}}
 	case f.Kind == admin.Hot && f.Record != nil && s.data.Past == nil:
-		return []ui.Request{ui.Open{Screen: "records", Arg: f.Record.TopicPartition.String()}}
+		return []ui.Request{ui.Open{Screen: parts.KeysScreen, Arg: f.Record.TopicPartition.String()}}
 	}
 	return parts.Evidence(s.data, f)
 }
@@ -124,7 +124,7 @@ func (s *Screen) findingKeys() []ui.Key {
 		mute = "unmute"
 	}
 	return []ui.Key{
-		{Keys: "enter", Does: "open the group or the records of the finding, or the details of all nodes", Hint: "open", Act: func() []ui.Request {
+		{Keys: "enter", Does: "open the group or the hot keys of the finding, or the details of all nodes", Hint: "open", Act: func() []ui.Request {
 			if f == nil {
 				return []ui.Request{ui.Open{Screen: "nodes"}}
 			}

@@ -179,6 +179,7 @@ func (s *Screen) Keys() []ui.Key {
 		found[0],
 		parts.MeasureKey(s.data, topic, noTopic),
 		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},
+		parts.DemoKey(s.data),
 		ui.Key{Keys: "u", Does: "show each ended client, or all in one line", Not: notFolded, Act: func() []ui.Request {
 			s.apart = !s.apart
 			s.lately, s.ended = lanesOf(s.data, s.apart)

@@ -14,6 +14,7 @@ func (s *Screen) firstSteps(p *parts.Pane) {
 	}
 	p.Head(ui.Line{}.Dim("First steps"))
 	for _, step := range [][2]string{
+		{"s", "start a small shop: real records, and a problem to find"},
 		{"n", "create a topic"},
 		{"W", "measure what its clients notice while K kills a broker"},
 		{"8", "run the tutorial: tests of broker, consumer and coordinator failures"},

@@ -11,7 +11,7 @@ import (
 
 // measuring reports whether clients measure the effects of faults.
 func measuring(d Data) bool {
-	return d.Status != nil && slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring })
+	return d.Status != nil && slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring && !n.Demo })
 }
 
 // MeasureKey starts clients that measure on a twin of a topic, or stops them. not says why there is no single topic.

@@ -27,7 +27,7 @@ func (s *Screen) Keys() []ui.Key {
 			ui.Key{Keys: "H", Does: "bytes or text", Hint: "bytes", Act: func() []ui.Request { s.raw = !s.raw; return nil }},
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
 		)
-		return append(keys, s.actions()...)
+		return append(append(keys, followKey(s.selected())), s.actions()...)
 	}
 	if s.searching() && s.restored == "" {
 		keys = append(keys, ui.Key{Keys: "esc", Does: "stop the search", Hint: "stop", Act: s.stop})
@@ -47,7 +47,17 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "v", Does: "choose columns", Hint: "columns", Act: s.askColumns},
 		ui.Key{Keys: "T", Does: "choose a schema file for the values", Act: s.askSchema},
 		ui.Key{Keys: "f", Does: "pause or continue", Hint: "follow", Act: s.toggleFollow},
+		followKey(s.selected()),
+		s.scope().CountKey(""),
 	)
+}
+
+// scope returns the topic or its partition, with the filter.
+func (s *Screen) scope() parts.Scope {
+	if len(s.partitions) == 1 {
+		return parts.Scope{Topics: []string{fmt.Sprintf("%s/%d", s.topic, s.partitions[0])}, Filter: s.searchedFilter}
+	}
+	return parts.Scope{Topics: []string{s.topic}, Filter: s.searchedFilter}
 }
 
 // produce writes to the topic, or to the only partition that is shown.

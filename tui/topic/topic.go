@@ -271,6 +271,7 @@ func (s *Screen) Keys() []ui.Key {
 	writes := s.data.Access.NoWrites
 	keys = append(keys,
 		ui.Key{Keys: "t", Does: "tail its records", Hint: "tail", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "records", Arg: s.name}} }},
+		parts.Scope{Topics: []string{s.name}}.CountKey(""),
 		parts.MeasureKey(s.data, s.name, ""),
 		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: writes, Act: func() []ui.Request { return parts.AskProduce(s.data, s.name) }},
 		ui.Key{Keys: "i", Does: "show who writes to it: producers and open transactions", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "producers", Arg: s.name}} }},

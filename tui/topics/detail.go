@@ -21,6 +21,10 @@ func (s *Screen) detail(p *parts.Pane) {
 	sum := t.Totals()
 	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(t.Name, p.Width-4, true)))
 	p.Lines(ui.Line{}.Gap(2).Text(t.Holds()).Gap(2).Text(human.Bytes(sum.Size)+"  "+human.Rate(t.PerSecond)).Gap(1).Add(themes.Accent, ui.Sparkline(p.History(t), 20)))
+	if s.showsUsage() {
+		written, _ := s.usage.of(t, s.data.Now).cells()
+		p.Fact("last write", written.Text, written.Role)
+	}
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
 		p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
 	}

@@ -25,6 +25,7 @@ type Screen struct {
 	table    ui.Table
 	rows     []made
 	spare    spare
+	usage    usage
 	hidden   int    // the number of internal topics that are not shown
 	internal bool   // internal topics are shown
 	rested   string // the selected topic at the last update, so that moving the cursor requests nothing
@@ -51,14 +52,16 @@ func New() *Screen {
 		ui.Column{Title: "records", Right: true, Priority: 2, Min: 9},
 		ui.Column{Title: "size", Right: true, Priority: 5, Min: 7},
 		ui.Column{Title: "rate", Right: true, Priority: 4, Min: 7},
+		ui.Column{Title: "last write", Right: true, Priority: usagePriority},
+		ui.Column{Title: "read by", Right: true, Min: 8, Priority: usagePriority},
 	)}
 	s.table.Marks = true
 	s.table.Empty = "There are no topics yet. Press n to create the first one."
 	return s
 }
 
-// Interest implements parts.Interested. It needs the offsets and sizes of all topics. In a large cluster, it needs the visible topics first, and no
-// groups.
+// Interest implements parts.Interested. It needs the offsets and sizes of all topics. In a large cluster, it needs the visible topics first, and
+// groups only after the user has asked for the unused topics.
 func (s *Screen) Interest() admin.Interest {
 	i := admin.Interest{AllOffsets: true, LogDirs: true}
 	large := s.data.Snapshot != nil && s.data.Snapshot.Large()
@@ -66,8 +69,9 @@ func (s *Screen) Interest() admin.Interest {
 		i.Offsets = s.table.InView()
 	}
 	if parts.Splits(s.data.Columns) {
-		i.Configs, i.Groups = s.rested, !large
+		i.Configs = s.rested
 	}
+	i.Groups = s.showsUsage()
 	return i
 }
 
@@ -103,6 +107,10 @@ func (s *Screen) Update(msg any) []ui.Request {
 			s.table.Expect(o.Topic)
 		}
 	}
+	if answer, ok := msg.(parts.Inspected); ok && answer.Name == lastWrites {
+		s.usage.take(answer)
+		s.fill()
+	}
 	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil
@@ -112,17 +120,19 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.rested = s.table.Selection()
 	same := s.data.Snapshot != nil && d.Snapshot != nil && slices.Equal(s.data.Snapshot.Topics, d.Snapshot.Topics)
-	if s.data = d; same && len(s.rows) > 0 {
+	showed := s.showsUsage()
+	if s.data = d; same && len(s.rows) > 0 && !showed && !s.showsUsage() {
 		s.table.SetRows(s.table.Rows(), d.Now, d.Page)
 		return nil
 	}
 	s.fill()
-	return nil
+	return s.askUsage()
 }
 
-// made is a row and its topic, which never changes.
+// made is a row with its topic and usage, which never change.
 type made struct {
 	topic *admin.Topic
+	use   use
 	row   ui.Row
 }
 
@@ -143,15 +153,23 @@ func (s *Screen) fill() {
 	rows := slices.Grow(s.spare.rows[:0], len(topics))
 	s.spare = spare{before, old}
 	s.hidden = 0
+	used := s.showsUsage()
+	if used {
+		s.usage.count(s.data.Snapshot)
+		s.usage.noteWrites(s.data.Snapshot, s.data.Now)
+	}
 	for _, t := range topics {
 		for len(before) > 0 && before[0].topic.Name < t.Name {
 			before = before[1:]
 		}
 		one := made{topic: t}
-		if len(before) > 0 && before[0].topic == t {
+		if used {
+			one.use = s.usage.of(t, s.data.Now)
+		}
+		if len(before) > 0 && before[0].topic == t && before[0].use == one.use {
 			one.row = before[0].row
 		} else {
-			one.row = row(t)
+			one.row = row(t, one.use)
 		}
 		s.rows = append(s.rows, one)
 		switch {
@@ -167,7 +185,8 @@ func (s *Screen) fill() {
 // stateColumn is the index of the state. Its order is negative for a problem.
 const stateColumn = 4
 
-func row(t *admin.Topic) ui.Row {
+func row(t *admin.Topic, u use) ui.Row {
+	written, read := u.cells()
 	sum := t.Totals()
 	name := ui.Cell{Text: t.Name}
 	if t.Internal {
@@ -182,6 +201,8 @@ func row(t *admin.Topic) ui.Row {
 		number(sum.Records),
 		{Text: human.Bytes(sum.Size), Role: themes.Dim, Order: float64(sum.Size)},
 		{Text: human.Rate(t.PerSecond), Order: t.PerSecond},
+		written,
+		read,
 	}}
 }
 
@@ -228,10 +249,17 @@ func (s *Screen) Keys() []ui.Key {
 	open := func(screen string) func() []ui.Request {
 		return func() []ui.Request { return []ui.Request{ui.Open{Screen: screen, Arg: topic}} }
 	}
+	tail := func() []ui.Request {
+		if len(chosen) > 1 {
+			return parts.Scope{Topics: chosen}.Search()
+		}
+		return []ui.Request{ui.Open{Screen: "records", Arg: one}}
+	}
 	keys := []ui.Key{
 		{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: open("topic")},
 		{Keys: "d", Does: "show details of the topic", Not: none, Act: open("topic")},
-		{Keys: "t", Does: "tail its records", Hint: "tail", Not: none, Act: open("records")},
+		{Keys: "t", Does: "tail its records, or those of the marked topics", Hint: "tail", Not: none, Act: tail},
+		{Keys: "f", Does: "find records in all topics, or in the marked ones", Hint: "find", Act: s.find},
 		parts.MeasureKey(s.data, one, cmp.Or(none, several)),
 		{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: cmp.Or(writes, several), Act: func() []ui.Request { return parts.AskProduce(s.data, one) }},
 		{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},
@@ -247,16 +275,26 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 	}
+	keys = append(keys, parts.Scope{Topics: chosen}.CountKey(none), ui.Key{Keys: "u", Does: "sort unused topics to the top, or sort by name again", Act: s.unusedFirst})
 	keys = append(keys, ui.Key{Keys: "F", Does: "show only topics with problems, or all", Act: func() []ui.Request {
 		s.faults = !s.faults
 		s.fill()
 		return nil
 	}})
 	if s.pick {
-		keys[0] = ui.Key{Keys: "enter", Does: "tail the topic's records", Hint: "tail", Not: none, Act: open("records")}
+		keys[0] = ui.Key{Keys: "enter", Does: "tail the records of the topic, or of the marked ones", Hint: "tail", Not: none, Act: tail}
 		keys[2].Hint = ""
 	}
 	return s.table.With(append(keys, parts.TopicKeys(s.data, chosen)...))
+}
+
+// find opens the search, and the line for its filter.
+func (s *Screen) find() []ui.Request {
+	var scope parts.Scope
+	if s.table.Marked() > 0 {
+		scope.Topics = s.table.Chosen()
+	}
+	return append(scope.Search(), parts.AskFilter{})
 }
 
 func (s *Screen) elect() []ui.Request {
@@ -311,5 +349,18 @@ func (s *Screen) View(f parts.Frame) string {
 	if _, all := s.table.Counts(); s.faults && all == 0 {
 		return ui.Note(f.Area(), themes.Good, "No topic has problems. Press F to see all.")
 	}
-	return parts.Beside(f, s.table.View, s.detail)
+	p := &parts.Pane{Frame: f}
+	if _, all := s.table.Counts(); s.pick && all > 0 && f.Height > 10 {
+		where := "all topics"
+		if s.table.Marked() > 0 {
+			where = "the marked topics"
+		}
+		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Key, "f").Text(" finds a record in "+where).Gap(3).Add(themes.Key, "space").Dim(" marks topics").Gap(3).Add(themes.Key, "enter").Dim(" tails them"), nil)
+	}
+	if s.usage.wanted && f.Height > 10 {
+		p.Lines(ui.Wrap(themes.Warn, ui.Cut(s.usage.note, f.Width, true), f.Width)...)
+	}
+	f.Height = p.Left()
+	p.Draw(parts.Beside(f, s.table.View, s.detail))
+	return p.String()
 }

@@ -27,6 +27,8 @@ func List(p inspect.Page) *inspect.List {
 		return permissions()
 	case inspect.LogDirs:
 		return logDirs()
+	case inspect.LastWrites:
+		return lastWrites()
 	case inspect.Brokers:
 		return brokers()
 	case inspect.BrokerConfigs:

@@ -23,7 +23,9 @@ func Racks() parts.Data {
 	}
 	placed := func(name string, minISR int, partitions ...[]int32) *admin.Topic {
 		t := Topic(name, len(partitions), 1, false)
-		t.MinISR = minISR
+		if t.MinISR = minISR; name != "orders" && name != "payments" {
+			t.PerSecond = 0
+		}
 		for i, replicas := range partitions {
 			p := &t.Partitions[i]
 			p.Leader, p.Replicas, p.ISR = replicas[0], replicas, replicas

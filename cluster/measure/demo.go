@@ -1,0 +1,161 @@
+package measure
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/cluster"
+	"kdrill/node/shop"
+)
+
+// Demo starts and stops the shop of the demo. Its services are clients of the cluster like those of a [Team], but they
+// measure nothing, and run beside measurements and drills. They use the proxy, which reports their waits.
+type Demo struct{ team Team }
+
+// Demo returns the demo on the cluster of the team.
+func (t Team) Demo() Demo {
+	t.demo = true
+	return Demo{t}
+}
+
+// ErrDemoRuns and ErrNoDemo are the errors for a start or a stop that has nothing to do.
+var (
+	ErrDemoRuns = errors.New("the demo is already running: kdrill demo stop removes it")
+	ErrNoDemo   = errors.New("the demo is not running: kdrill demo starts it")
+)
+
+// Start creates the topics of the shop and starts its services. It returns when they work. After an error, it removes
+// them again.
+func (d Demo) Start(ctx context.Context) ([]Running, error) {
+	t := d.team
+	limited, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+	status, before, err := t.look(limited)
+	switch {
+	case err != nil:
+		return nil, err
+	case status.Attached != nil:
+		return nil, fmt.Errorf("kdrill did not start cluster %s: the demo runs only on local clusters", status.Name)
+	case len(before) > 0:
+		return before, ErrDemoRuns
+	}
+	connection, err := dial(status)
+	if err != nil {
+		return nil, err
+	}
+	defer connection.Close()
+	if err := vacantForShop(limited, connection); err != nil {
+		return nil, err
+	}
+	whole, stop := context.WithTimeout(context.WithoutCancel(ctx), t.Timeout) // so that kdrill knows what it has created
+	defer stop()
+	created, err := createShopTopics(whole, connection, status)
+	var names []string
+	if err == nil {
+		names, err = d.addServices(whole, status)
+	}
+	for _, name := range names {
+		if err == nil {
+			err = t.await(limited, name)
+		}
+	}
+	if err == nil {
+		return t.Look(ctx)
+	}
+	cleanup, end := context.WithTimeout(context.WithoutCancel(ctx), t.Timeout)
+	defer end()
+	return nil, errors.Join(err, t.Discard(cleanup), removeTopics(cleanup, connection, created))
+}
+
+// vacantForShop returns an error if a topic or a group has a name of the shop, because it would be deleted with the shop.
+func vacantForShop(ctx context.Context, connection *kgo.Client) error {
+	admin := kadm.NewClient(connection)
+	topics, err := admin.ListTopics(ctx)
+	if err != nil {
+		return fmt.Errorf("list topics: %w", err)
+	}
+	groups, err := admin.ListGroups(ctx)
+	if err != nil {
+		return fmt.Errorf("list groups: %w", err)
+	}
+	const other = "delete it, or use another cluster: kdrill demo --cluster demo"
+	for _, s := range shop.Services {
+		if _, exists := groups[s.Group()]; exists && s.Group() != "" {
+			return fmt.Errorf("the demo needs the name of group %s: %s", s.Group(), other)
+		}
+		if topics.Has(s.Writes) {
+			return fmt.Errorf("the demo needs the name of topic %s: %s", s.Writes, other)
+		}
+	}
+	return nil
+}
+
+// createShopTopics returns the topics that it has created, also after an error. They survive the loss of a broker if the
+// cluster is large enough, and their retention limits the disk space of a forgotten demo.
+func createShopTopics(ctx context.Context, connection *kgo.Client, status cluster.Status) (created []string, err error) {
+	brokers := len(slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker }))
+	replicas := min(brokers, 3)
+	configs := map[string]*string{"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))), "retention.ms": new("86400000"), "segment.ms": new("3600000")}
+	for _, name := range shop.Topics {
+		topic, err := kadm.NewClient(connection).CreateTopic(ctx, shop.Partitions, int16(replicas), configs, name)
+		if err = cmp.Or(err, topic.Err); err != nil {
+			return created, fmt.Errorf("create topic %s: %w; if brokers are down, kdrill heal starts them", name, err)
+		}
+		created = append(created, name)
+	}
+	return created, nil
+}
+
+// addServices starts the proxy if none runs, and the services.
+func (d Demo) addServices(ctx context.Context, status cluster.Status) (names []string, err error) {
+	_, hadProxy := status.Proxy()
+	proxy, err := d.team.Cluster.OpenProxy(ctx, d.team.By)
+	if err != nil {
+		return nil, fmt.Errorf("the proxy between the shop and the cluster does not start: %w", err)
+	}
+	for i, s := range shop.Services {
+		settings := map[string]string{cluster.DemoSetting: s.Name, "bootstrap.servers": proxy.Address}
+		if s.Reads != "" {
+			settings["consume"], settings["group.id"], settings["session.timeout.ms"] = s.Reads, s.Group(), strconv.FormatInt(shop.SessionTimeout.Milliseconds(), 10)
+		}
+		if i == 0 { // this client keeps the list of things to remove
+			if settings["twins"] = strings.Join(shop.Topics, ","); !hadProxy {
+				settings[openedSetting] = proxy.Name
+			}
+		}
+		name, err := d.team.Cluster.AddClient(ctx, s.Name, settings, d.team.By)
+		if err != nil {
+			return names, err
+		}
+		names = append(names, name)
+	}
+	return names, nil
+}
+
+// Stop stops the services. It removes them with their topics and groups, and the proxy if only they have used it.
+func (d Demo) Stop(ctx context.Context) error {
+	all, err := d.team.Look(ctx)
+	if err == nil && len(all) == 0 {
+		return ErrNoDemo
+	}
+	if err != nil {
+		return err
+	}
+	return d.team.Discard(ctx)
+}
+
+// discardCommand returns the command that removes the clients of the team.
+func (t Team) discardCommand() string {
+	if t.demo {
+		return "kdrill demo stop"
+	}
+	return "kdrill client stop --discard"
+}
