@@ -1,9 +1,11 @@
 package cmd
 
 import (
+	"bufio"
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"log"
 	"os"
 	"os/signal"
@@ -34,6 +36,10 @@ func suspect() {
 	if err != nil {
 		log.Fatal(err)
 	}
+	var out io.Writer = stored
+	if bug == "buffers" {
+		out = bufio.NewWriterSize(stored, 1000)
+	}
 	for ctx.Err() == nil {
 		polled := client.PollFetches(ctx).Records()
 		commit := func() { _ = client.CommitRecords(context.Background(), polled...) } // without it, the records are repeated
@@ -48,7 +54,7 @@ func suspect() {
 				log.Fatal("not an order")
 			case err != nil, bug == "ignores":
 			case kind == "sink":
-				fmt.Fprintln(stored, "billed", order.ID)
+				fmt.Fprintln(out, "billed", order.ID)
 			default:
 				invoices = append(invoices, &kgo.Record{Key: r.Key, Value: []byte("invoice for " + order.ID)})
 			}

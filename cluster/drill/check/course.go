@@ -24,6 +24,7 @@ type course struct {
 	audit                   audit
 	audited                 offsets
 	auditedRequest          any
+	printed                 []string // the end of the output before the program was stopped after the case
 	refusal                 refusal
 	faults                  map[int]string // the steps whose faults have hit no request yet, by their ids
 

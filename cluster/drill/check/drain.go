@@ -49,9 +49,12 @@ func (s *Session) drain(ctx context.Context) (ending, error) {
 		}); err != nil {
 			return waiting, err
 		}
+		if end == passed || end == stalled {
+			end = d.flush(ctx, end)
+		}
 		if end != waiting {
 			s.update(func() {
-				d.drained = end <= passed && d.sentTo == s.instances[0].process && !s.instances[1].process.runs()
+				d.drained = end <= passed && d.sentTo.runs() && !s.instances[1].process.runs()
 				d.broken = end > passed
 			})
 			return end, nil
@@ -114,6 +117,27 @@ func (d *drainage) look(now time.Time) (end ending, again bool) {
 		return unread, false
 	}
 	return waiting, false
+}
+
+// flush stops the program if its last records are missing, because it may keep them in a buffer. It returns how the wait has ended then.
+func (d *drainage) flush(ctx context.Context, end ending) ending {
+	var crashed bool
+	var events int
+	if d.locked(func() bool {
+		crashed, events, d.printed = d.crashed, len(d.events), d.lastOutput()
+		return !slices.ContainsFunc(d.last, d.missing)
+	}) {
+		return end
+	}
+	d.endAll(lastStop + d.startup)
+	err := d.readOutput(ctx, d.stallLimit())
+	d.update(func() {
+		d.crashed, d.events = crashed, d.events[:events] // the stop is no part of the case
+		if err == nil && !slices.ContainsFunc(d.entries[d.first:], d.missing) && !slices.ContainsFunc(d.last, func(e *entry) bool { return e.state != accepted }) {
+			end = complete
+		}
+	})
+	return end
 }
 
 // unfetched reports whether a process that reads has not got one of the last records. It may have begun behind it.
@@ -227,7 +251,9 @@ func (s *Session) judge(name string, end ending) Result {
 			First: s.describeRecord(some[0]), Events: c.story(some[0]), Cause: s.cause(kind, some[0]), Log: s.Log,
 		}
 		if kind == Stalled || kind == CrashLoop {
-			f.First, f.Output = cmp.Or(c.extra, f.First), s.lastOutput()
+			if f.First, f.Output = cmp.Or(c.extra, f.First), c.printed; kind == CrashLoop {
+				f.Output = s.lastOutput()
+			}
 		}
 		r.Findings = append(r.Findings, f)
 	}

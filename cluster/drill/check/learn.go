@@ -61,9 +61,15 @@ func (s *Session) Learn(ctx context.Context) (Profile, error) {
 			s.workers.Go(func() { s.postAll(lane) })
 		}
 	}
+	began := time.Now()
 	calm, err := s.findPlace(ctx)
 	if err != nil {
 		return Profile{}, err
+	}
+	if !s.locked(func() bool { return len(s.entries) == calmRecords }) {
+		if err := s.arriveAlone(ctx, calm[0].place, 2*time.Since(began)); err != nil {
+			return Profile{}, err
+		}
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -100,6 +106,8 @@ func (s *Session) awaitStart(ctx context.Context) error {
 		s.update(func() { connected, reads = !p.asked.IsZero(), len(s.inputs()) > 0 })
 		took := time.Since(p.started)
 		switch {
+		case !p.runs() && !connected && otherBroker.Match(s.endOfOutput(16<<10)):
+			return s.unclear("%s exited with %s, and seems to use another address than kdrill's: it must connect to the one in BOOTSTRAP_SERVERS", s.name, p.exit)
 		case !p.runs():
 			return s.unclear("%s exited with %s before it got a record: it must keep running", s.name, p.exit)
 		case s.Subject.Post != "" && s.listens(), s.Subject.Append != "" && (connected || took > lazy), !s.Subject.Source() && reads:
@@ -115,7 +123,7 @@ func (s *Session) awaitStart(ctx context.Context) error {
 		}
 		if !connected && time.Since(looked) > glance {
 			if looked = time.Now(); s.usesOtherAddress(p) {
-				return s.unclear("%s uses another address than kdrill's: it must connect to the one in BOOTSTRAP_SERVERS", s.name)
+				return s.unclear("%s seems to use another address than kdrill's: it must connect to the one in BOOTSTRAP_SERVERS", s.name)
 			}
 		}
 		if err := sleep.For(ctx, poll); err != nil {
@@ -256,6 +264,20 @@ func (s *Session) findPlace(ctx context.Context) (calm attempt, err error) {
 		return nil, s.unclear("%s", s.whyNot(attempts))
 	}
 	return calm, nil
+}
+
+// arriveAlone returns an error unless records arrive when no others follow. Those of further attempts may have pushed the first ones through a buffer.
+func (s *Session) arriveAlone(ctx context.Context, at place, limit time.Duration) error {
+	batch, err := s.send(ctx, at, script.Action{Count: calmRecords})
+	if err != nil {
+		return err
+	}
+	last := attempt(batch)
+	err = s.await(ctx, max(limit, s.Subject.Timeout), func() bool { return last.arrived() >= len(last.accepted()) })
+	if errors.Is(err, errNever) {
+		return s.unclear("%s delivers records only when further ones follow, so a missing one may be lost or still in its buffer: let it flush after a second, or after each record", s.name)
+	}
+	return err
 }
 
 // calmLimit returns how long to wait for the next mark of a wave. wrote reports whether the output has grown.
