@@ -19,7 +19,7 @@ var layers = []string{
 	"themes",
 	"tui/ui",
 	"admin",
-	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client", "node/shop", "node/registry",
+	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client", "node/shop", "node/registry", "node/container",
 	"cluster/relay", "cluster/remote", "cluster/host", "cluster", "cluster/engine",
 	"cluster/targets", "cluster/recording", "cluster/measure", "cluster/fault", "cluster/recovery", "cluster/drill",
 	"cluster/serve",

@@ -35,6 +35,7 @@ func newNode(a *app) *cobra.Command {
 		runNode(a, "proxy", "a proxy for applications", "proxy.properties", proxy.Run),
 		runNode(a, "registry", "a schema registry", "schema-registry.properties", schemaregistry.Run),
 		runNode(a, "relay", "a relay for the connections between nodes", "relay.json", host.RunRelay),
+		newContainer(a),
 		newProgram(),
 	)
 	return node

@@ -58,6 +58,21 @@ func checked(file *config.File) Values {
 	return v
 }
 
+// Unknown returns the sorted names of the properties that a broker would reject as unknown.
+func Unknown(properties map[string]string) (names []string) {
+	v := valuesFor(properties[rolesKey] != "")
+	for _, key := range slices.Sorted(maps.Keys(properties)) {
+		name := key
+		if strings.HasPrefix(name, ownPrefix) {
+			name, _ = v.ownName(name)
+		}
+		if _, known := v.table.Find(name); !known && !slices.Contains(formatKeys, key) {
+			names = append(names, key)
+		}
+	}
+	return names
+}
+
 // Has reports whether the file sets a property.
 func (v Values) Has(key string) bool { _, ok := v.file[key]; return ok }
 

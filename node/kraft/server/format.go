@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
@@ -47,8 +48,8 @@ func decodeID(text string) (id [16]byte, err error) {
 	return id, err
 }
 
-// format formats a new directory, if the configuration has the first controllers of the cluster, if this is the only one,
-// or if it joins others.
+// format formats a new directory, if the configuration has the id and the voters of the cluster, if this is the only
+// controller, or if it joins others.
 func (o *options) format(ctx context.Context, logger *slog.Logger) error {
 	_, err := os.Stat(filepath.Join(o.dir, metaFile))
 	if !errors.Is(err, fs.ErrNotExist) {
@@ -65,6 +66,8 @@ func (o *options) format(ctx context.Context, logger *slog.Logger) error {
 	self, own := raft.Key{ID: o.settings.NodeID, Directory: directory}, o.quorum.Endpoints[0].Address()
 	others := slices.DeleteFunc(slices.Clone(o.quorum.Bootstrap), func(at string) bool { return at == own })
 	switch {
+	case o.clusterID != "" && len(o.quorum.Voters) > 0: // a static quorum has no voters in its log
+		return errors.Join(os.MkdirAll(o.dir, 0o755), writeMeta(o.dir, o.clusterID, self))
 	case len(others) > 0 && o.joins:
 		id, err := observer.ClusterID(ctx, o.dir, others, o.quorum.Dialer, logger)
 		if err != nil {
@@ -74,5 +77,5 @@ func (o *options) format(ctx context.Context, logger *slog.Logger) error {
 	case len(others) > 0 || len(o.quorum.Bootstrap) == 0:
 		return fmt.Errorf("%s is not formatted: let this controller join the others with controller.quorum.auto.join.enable=true, or let controller.quorum.bootstrap.servers have only %s for a new cluster, or run kafka-storage format", o.dir, own)
 	}
-	return Format(o.dir, encodeID(cluster), self, raft.Voters{{Key: self, Endpoints: o.quorum.Endpoints, MaxVersion: 1}})
+	return Format(o.dir, cmp.Or(o.clusterID, encodeID(cluster)), self, raft.Voters{{Key: self, Endpoints: o.quorum.Endpoints, MaxVersion: 1}})
 }
