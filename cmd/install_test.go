@@ -41,7 +41,7 @@ func TestInstallation(t *testing.T) {
 	run("..", git, "clone", "-q", "--no-hardlinks", ".", clone)
 	// A user without Go unpacks a release archive and installs it with the commands in its README.
 	platform := runtime.GOOS + "/" + runtime.GOARCH
-	run(clone, ".ci/release", version, platform)
+	run(clone, ".ci/release", "--archives-only", version, platform)
 	name := fmt.Sprintf("kdrill-%s-%s", strings.TrimPrefix(version, "v"), strings.ReplaceAll(platform, "/", "-"))
 	run(home, "tar", "-xzf", filepath.Join(clone, "dist", name+".tar.gz"))
 	readme, err := os.ReadFile(filepath.Join(home, name, "README.md"))

@@ -1,6 +1,6 @@
 // Package serve is the HTTP API with which tests control a temporary cluster: topics, faults of nodes and of applications, and a report.
 //
-// The packages in sdk are its clients, and docs/testing.md describes its routes. It uses the same operations and faults as the commands. Each request
+// The packages in sdk are its clients, and docs/api.md describes its routes. It uses the same operations and faults as the commands. Each request
 // has its own goroutine.
 package serve
 

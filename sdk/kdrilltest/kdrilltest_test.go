@@ -1,0 +1,68 @@
+package kdrilltest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestLaunchReportsTheReason(t *testing.T) {
+	folder := t.TempDir()
+	if err := os.WriteFile(filepath.Join(folder, "text"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"text": "noexec", "missing": "set KDRILL_PROGRAM to the path"} {
+		t.Setenv("KDRILL_PROGRAM", filepath.Join(folder, name))
+		if _, err := Launch(); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+// failed is a test that has failed, and keeps its log.
+type failed struct {
+	testing.TB
+	log *string
+}
+
+func (failed) Failed() bool                      { return true }
+func (f failed) Logf(format string, args ...any) { *f.log = fmt.Sprintf(format, args...) }
+
+func TestASharedClusterIsHealedAfterAFailure(t *testing.T) {
+	if os.Getenv("KDRILL_PROGRAM") == "" {
+		t.Skip("it needs a program in KDRILL_PROGRAM, as in .ci/sdk")
+	}
+	if _, err := Launch("--brokers=0"); err == nil || !strings.Contains(err.Error(), "0 brokers") {
+		t.Errorf("a cluster without brokers: %v", err)
+	}
+	kafka := Start(t)
+	var log string
+	t.Run("fails", func(t *testing.T) {
+		if got := kafka.For(failed{t, &log}).Pause("broker-1", "registry-1"); !slices.Equal(got, []string{"broker-1", "registry-1"}) {
+			t.Errorf("paused %v", got)
+		}
+	})
+	if !strings.Contains(log, "registry-1 paused") {
+		t.Errorf("the failed test logged %q", log)
+	}
+	kafka.WaitUntilHealthy(2 * time.Minute)
+}
+
+// BenchmarkLaunch measures the time until a cluster is ready. It needs a program, as in KDRILL_PROGRAM.
+func BenchmarkLaunch(b *testing.B) {
+	for b.Loop() {
+		s, err := Launch()
+		if err != nil {
+			b.Fatal(err)
+		}
+		b.StopTimer()
+		if err := s.Close(); err != nil {
+			b.Fatal(err)
+		}
+		b.StartTimer()
+	}
+}

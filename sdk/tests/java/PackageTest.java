@@ -1,0 +1,66 @@
+package shop;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import kdrill.Kdrill;
+import kdrill.KdrillException;
+import kdrill.KdrillTest;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Tests the package itself. .ci/sdk adds this file to the example. */
+@KdrillTest
+class PackageTest {
+    private static final PrintStream ERR = System.err;
+    private static final ByteArrayOutputStream PRINTED = new ByteArrayOutputStream();
+
+    @BeforeAll
+    static void capture() {
+        System.setErr(new PrintStream(PRINTED, true, UTF_8));
+    }
+
+    @Test
+    void anExceptionHasTheReason(Kdrill kafka) {
+        assertContains("0 brokers", assertThrows(KdrillException.class, () -> Kdrill.start("--brokers=0")).getMessage());
+        assertContains("no node \"b\\\"<ö\"", assertThrows(KdrillException.class, () -> kafka.kill("b\"<ö")).getMessage());
+    }
+
+    @Test
+    void anOwnClusterEnds() {
+        Kdrill kafka = Kdrill.start("--brokers=1", "--schemas=false");
+        try (kafka) {
+            assertEquals("", kafka.getSchemaRegistryAddress());
+            kafka.createTopic("a", 2, 1, Map.of("cleanup.policy", "compact"));
+            kafka.deleteTopic("a");
+        }
+        assertContains("has ended", assertThrows(KdrillException.class, kafka::heal).getMessage());
+    }
+
+    /** An aborted test has an exception like a failed one, but does not fail the build. */
+    @Test
+    void endsWithAnException(Kdrill kafka) {
+        assertEquals(List.of("broker-1", "registry-1"), kafka.pause("broker-1", "registry-1"));
+        abort();
+    }
+
+    @AfterAll
+    static void theFaultsWereReportedAndHealed(Kdrill kafka) {
+        System.setErr(ERR);
+        assertContains("registry-1 paused", PRINTED.toString(UTF_8));
+        kafka.waitUntilHealthy(Duration.ofMinutes(2));
+    }
+
+    private static void assertContains(String part, String text) {
+        assertTrue(text.contains(part), text);
+    }
+}
