@@ -174,8 +174,11 @@ func diffGroup(was, is *Group, add func(Event)) {
 	if was.Error != "" || is.Error != "" { // one of the answers is incomplete
 		return
 	}
-	a, b := human.Plural(len(was.Members), "member"), human.Plural(len(is.Members), "member")
 	left, joined := MemberChanges(was.Members, is.Members)
+	if was.State == is.State && len(left)+len(joined) == 0 {
+		return
+	}
+	a, b := human.Plural(len(was.Members), "member"), human.Plural(len(is.Members), "member")
 	who := ""
 	if len(left)+len(joined) > 0 {
 		who = Rebalance{Left: Labels(left), Joined: Labels(joined)}.String()

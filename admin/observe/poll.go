@@ -281,11 +281,15 @@ func (o *observation) round(ctx context.Context, id int32, interest admin.Intere
 		return
 	}
 	r := round{broker: id, addr: addr, groups: interest.Groups, group: interest.Group, offsets: wanted.all(), starts: wanted.starts}
-	if len(wanted.always) > 0 && o.isDue(askStarts+key, o.world.startsEvery(wanted.always), now) {
+	kind, rarer := key, time.Duration(1)
+	if interest.Groups && o.world.groupsEvery > 0 { // always has the topics of all groups, which are many
+		kind, rarer = key+"/groups", 4
+	}
+	if len(wanted.always) > 0 && o.isDue(askStarts+kind, rarer*o.world.startsEvery(wanted.always), now) {
 		r.starts = slices.Concat(wanted.always, wanted.starts)
 	}
 	if o.recorded != nil {
-		if r.stable = wanted.starts; interest.AllOffsets && o.isDue(askStable+key, stableEvery, now) {
+		if r.stable = wanted.starts; interest.AllOffsets && o.isDue(askStable+kind, rarer*stableEvery, now) {
 			r.stable = o.world.withOpen(slices.Concat(wanted.always, wanted.starts), id)
 		}
 	}
