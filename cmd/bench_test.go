@@ -223,7 +223,7 @@ func (t *console) costs(b *testing.B) {
 	used := t.cpu(b)
 	for i := range waited {
 		at, before := time.Now(), t.read.Load()
-		t.press(b, "j")
+		t.press(b, []string{"j", "k"}[i%2]) // at the end of a short list, j would change nothing
 		for t.read.Load() == before {
 			<-time.After(100 * time.Microsecond)
 		}
