@@ -21,7 +21,7 @@ func TestEntranceToApachesBrokers(t *testing.T) {
 	ports := freeport.Find(t, 40)
 	slices.Sort(ports)
 	own, controller, tokens, simple, lost, kerberos := ports[0], ports[1], ports[2], ports[3], ports[4], ports[5]
-	realm := startRealm(t)
+	realm := startRealm(t, c)
 	at := func(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 	listeners := fmt.Sprintf("PLAINTEXT://%s,TOKENS://%s,SIMPLE://%s,KERBEROS://%s,LOST://", at(own), at(tokens), at(simple), at(kerberos))
 	const login = "org.apache.kafka.common.security."

@@ -20,11 +20,13 @@ type realm struct {
 	env         []string
 }
 
-func startRealm(t *testing.T) *realm {
+// startRealm starts a KDC. Commands of the cluster, and nodes that start later, use it.
+func startRealm(t *testing.T, c *local) *realm {
 	t.Helper()
 	r, address := &realm{t: t, dir: t.TempDir()}, fmt.Sprint("127.0.0.1:", freeport.One(t))
 	config := filepath.Join(r.dir, "krb5.conf")
 	r.keytab, r.env = filepath.Join(r.dir, "keytab"), []string{"KRB5_CONFIG=" + config, "KRB5_KDC_PROFILE=" + config, "KRB5CCNAME=" + filepath.Join(r.dir, "cache")}
+	c.Env = append(append(c.Env, r.env...), "JAVA_TOOL_OPTIONS=-Djava.security.krb5.conf="+config)
 	text := fmt.Sprintf(`[libdefaults]
 default_realm = TEST
 dns_canonicalize_hostname = false
@@ -79,7 +81,6 @@ func (r *realm) brokerSettings() []string {
 
 // testLogins logs in to a broker with the keytab and with the ticket cache, until its ticket expires.
 func (r *realm) testLogins(c *local, address string) {
-	c.Env = append(c.Env, r.env...)
 	login := func(options string) string {
 		path := filepath.Join(r.dir, "client.properties")
 		text := "security.protocol=SASL_PLAINTEXT\nsasl.kerberos.service.name=kafka\nsasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required " + options + ";"
