@@ -127,8 +127,12 @@ func (o *options) readQuorum(file *config.File) {
 		}
 		q.Voters = append(q.Voters, v)
 	}
-	if _, ok := q.Voters.Find(q.ID); !ok && len(q.Voters) > 0 {
+	self, isVoter := q.Voters.Find(q.ID)
+	if !isVoter && len(q.Voters) > 0 {
 		file.Reject("controller.quorum.voters", "does not contain this node, %d", q.ID)
+	}
+	if isVoter && len(q.Endpoints) > 0 && slices.Contains([]string{"", "0.0.0.0", "::"}, q.Endpoints[0].Host) {
+		q.Endpoints[0].Host = self.Endpoints[0].Host // as a leader's address, any of these would send followers to their own machine
 	}
 	o.clusterID = file.String("kdrill.cluster.id", "")
 	for _, item := range file.List("kdrill.initial.controllers") {

@@ -64,3 +64,22 @@ controller.quorum.bootstrap.servers=127.0.0.1:9093,127.0.0.1:9094
 		}
 	}
 }
+
+// Followers connect to the address that their leader names, so it must not mean their own machine.
+func TestAVoterOnAllAddressesNamesItselfAsTheOthersDo(t *testing.T) {
+	for _, host := range []string{"", "0.0.0.0"} {
+		path := filepath.Join(t.TempDir(), "server.properties")
+		text := "process.roles=broker,controller\nnode.id=2\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.voters=1@kafka-1:9093,2@kafka-2:9093\n" +
+			"listeners=PLAINTEXT://:9092,CONTROLLER://" + host + ":9093\nadvertised.listeners=PLAINTEXT://kafka-2:9092\nlog.dirs=" + t.TempDir()
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		o, err := load(path, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := o.quorum.Endpoints[0].Address(); got != "kafka-2:9093" {
+			t.Errorf("CONTROLLER://%s:9093 is advertised as %s", host, got)
+		}
+	}
+}
