@@ -468,8 +468,8 @@ func (c *testCluster) testKilledCoordinator(t *testing.T) {
 
 func (c *testCluster) testPausedBroker(t *testing.T) {
 	c.create(t, "paused", 3, nil)
-	c.pauses = true
-	defer func() { c.pauses = false }()
+	c.timeout = time.Second
+	defer func() { c.timeout = 0 }()
 	client := c.client(t)
 	produce(t, client, "paused", 0, 100)
 	leader := c.partition(t, "paused", 0).Leader

@@ -2,6 +2,7 @@ package broker
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,7 +80,9 @@ type testCluster struct {
 	quorum       string      // properties with the addresses of the controllers
 	coordinators []*testNode // ZooKeeper nodes or controllers
 	brokers      map[int32]*testNode
-	pauses       bool // the test pauses brokers, so its clients give up a request early
+	// timeout is for the requests of clients, 10 s if 0. It is short where brokers are paused or hold requests for a dead controller, and long where
+	// they encode passwords: a request that always takes longer never succeeds.
+	timeout time.Duration
 }
 
 // ample is more time than anything takes on a machine that is well, however busy it is.
@@ -256,16 +259,11 @@ func (c *testCluster) seeds() (addresses []string) {
 // client makes a Kafka client that ends with the test.
 func (c *testCluster) client(t testing.TB, opts ...kgo.Opt) *kgo.Client {
 	t.Helper()
-	// A request that always takes longer than its timeout never succeeds, and a busy machine needs seconds to encode a password.
-	timeout := ample / 2
-	if c.pauses {
-		timeout = time.Second
-	}
 	client, err := kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(c.seeds()...), kgo.MetadataMinAge(50 * time.Millisecond), kgo.RetryTimeout(ample),
 		// A broker that is killed while it is greeted looks like one that wants a login.
 		kgo.AlwaysRetryEOF(),
-		kgo.RequestTimeoutOverhead(timeout), kgo.ProduceRequestTimeout(2 * time.Second),
+		kgo.RequestTimeoutOverhead(cmp.Or(c.timeout, 10*time.Second)), kgo.ProduceRequestTimeout(2 * time.Second),
 	}, opts...)...)
 	if err != nil {
 		t.Fatal(err)

@@ -103,7 +103,7 @@ func TestPromisesAreKeptWithoutZooKeeper(t *testing.T) {
 
 func (s *suffering) suffer(t *testing.T, more ...fault) {
 	s.chance = rand.New(rand.NewPCG(seed.New(t), 1))
-	s.pauses = true
+	s.timeout = time.Second
 	s.raw = s.client(t)
 	s.admin = kadm.NewClient(s.raw)
 	s.create(t, promised, promisedParts, nil)

@@ -88,6 +88,7 @@ listener.name.simple.sasl.enabled.mechanisms=PLAIN
 listener.name.simple.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice's \\"word\\"" user_bob=bobs;
 `, store, filepath.Join(s.Authority.Dir, "ca.pem")) + more
 	})
+	s.timeout = time.Minute
 	return s
 }
 

@@ -64,7 +64,7 @@ delegation.token.secret.key=between brokers
 	c.startApacheBroker(t, fmt.Sprintf("broker.id=2\nlisteners=PLAINTEXT://127.0.0.1:%d,SIMPLE://127.0.0.1:%d\nlog.dirs=%s\nzookeeper.connect=%s\n", ports[1], ports[2], filepath.Join(c.dir, "apache"), c.zookeeper)+common)
 	ours, theirs := fmt.Sprintf("127.0.0.1:%d", ports[0]), fmt.Sprintf("127.0.0.1:%d", ports[2])
 	as := func(address string, opts ...kgo.Opt) *kgo.Client {
-		return c.client(t, append([]kgo.Opt{kgo.SeedBrokers(address)}, opts...)...)
+		return c.client(t, append([]kgo.Opt{kgo.SeedBrokers(address), kgo.RequestTimeoutOverhead(time.Minute)}, opts...)...)
 	}
 	comesIn := func(address string, opt kgo.Opt, code *kerr.Error) func() bool {
 		return func() bool {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -30,7 +31,7 @@ func startKRaft(t testing.TB, n int) *testCluster {
 // reach each controller by a link.
 func startKRaftWith(t testing.TB, controllers, brokers int, with func(c *testCluster, id int32, properties string) string) (c *testCluster, links []*link) {
 	t.Helper()
-	c = &testCluster{t: t, dir: t.TempDir(), brokers: map[int32]*testNode{}}
+	c = &testCluster{t: t, dir: t.TempDir(), brokers: map[int32]*testNode{}, timeout: time.Second}
 	t.Cleanup(c.end)
 	ports := freeport.Find(t, controllers+brokers)
 	var addresses, voters []string

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -81,7 +82,7 @@ transaction.state.log.min.isr=1
 // useEverything has a broker write each kind of znode that clients cause.
 func useEverything(t *testing.T, c *testCluster, open, simple string) {
 	t.Helper()
-	client := c.client(t, kgo.SeedBrokers(open), kgo.TransactionalID("t"))
+	client := c.client(t, kgo.SeedBrokers(open), kgo.RequestTimeoutOverhead(time.Minute), kgo.TransactionalID("t"))
 	admin := kadm.NewClient(client)
 	two, hour := "2", "3600000"
 	c.eventually(open+" makes a topic", func() bool {
@@ -128,7 +129,7 @@ func useEverything(t *testing.T, c *testCluster, open, simple string) {
 	check("password", err)
 	useACLs(t, client)
 
-	alice := kadm.NewClient(c.client(t, kgo.SeedBrokers(simple), kgo.SASL(plain.Auth{User: "alice", Pass: "word"}.AsMechanism())))
+	alice := kadm.NewClient(c.client(t, kgo.SeedBrokers(simple), kgo.RequestTimeoutOverhead(time.Minute), kgo.SASL(plain.Auth{User: "alice", Pass: "word"}.AsMechanism())))
 	_, err = alice.CreateDelegationToken(t.Context(), kadm.CreateDelegationToken{Renewers: []kadm.Principal{{Type: "User", Name: user}}})
 	check("token", err)
 }
