@@ -104,14 +104,8 @@ type inspected struct {
 	}
 }
 
-// dockerTime limits docker commands that normally return immediately.
-const dockerTime = 20 * time.Second
-
 func (c container) run(ctx context.Context, words ...string) ([]byte, error) {
-	ctx, stop := context.WithTimeout(ctx, dockerTime)
-	defer stop()
-	words = c.command(words...)
-	return remote.Output(remote.Command(ctx, words[0], words[1:]...))
+	return remote.Run(ctx, c.command(words...)...)
 }
 
 // ErrNoContainer is the error if the container does not exist.
@@ -265,7 +259,7 @@ func (s dockerFault) Close() error {
 const shown = 2 * time.Second
 
 func (s dockerFault) Do() (Report, error) {
-	ctx, stop := context.WithTimeout(context.Background(), dockerTime)
+	ctx, stop := context.WithTimeout(context.Background(), remote.ActTime)
 	defer stop()
 	i, err := s.inspect(ctx)
 	if now := i.process(); err == nil && now != s.was {
@@ -291,14 +285,14 @@ func (s dockerFault) Do() (Report, error) {
 		_, err := remote.Output(command)
 		ended <- err
 	}()
-	limit := dockerTime
+	limit := remote.ActTime
 	if s.verb == "stop" || s.verb == "restart" {
 		limit = shown
 	}
 	select {
 	case err = <-ended:
 	case <-time.After(limit):
-		if limit == dockerTime {
+		if limit == remote.ActTime {
 			err = ErrUnanswered
 		}
 	}

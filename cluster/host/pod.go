@@ -71,14 +71,8 @@ func (p inPod) inside(container string) remote.Container {
 	return remote.Container{Name: p.pod, Exec: p.command("exec", "-i", p.pod, "--container", container, "--")}
 }
 
-// kubectlTime limits kubectl commands that normally return immediately.
-const kubectlTime = 20 * time.Second
-
 func (p inPod) run(ctx context.Context, words ...string) ([]byte, error) {
-	ctx, stop := context.WithTimeout(ctx, kubectlTime)
-	defer stop()
-	words = p.command(words...)
-	return remote.Output(remote.Command(ctx, words[0], words[1:]...))
+	return remote.Run(ctx, p.command(words...)...)
 }
 
 // podStatus is the output of kubectl get pod.
@@ -288,7 +282,7 @@ func (s podSignal) Do() (Report, error) {
 	if err != nil && (s.verb != "kill" || !errors.Is(err, ErrUnanswered)) {
 		return Report{}, err
 	}
-	ctx, stop := context.WithTimeout(context.Background(), kubectlTime)
+	ctx, stop := context.WithTimeout(context.Background(), remote.ActTime)
 	defer stop()
 	r := s.look(ctx)
 	for s.verb == "kill" && r.Err == nil && r.Process == s.was && ctx.Err() == nil {

@@ -52,8 +52,8 @@ type PreparedFault struct {
 	*talk
 }
 
-// actTime limits the preparation of a fault, and the fault itself.
-const actTime = 20 * time.Second
+// ActTime limits the preparation of a fault, the fault itself, and commands that normally return immediately.
+const ActTime = 20 * time.Second
 
 // Prepare prepares a fault. It checks that the unit's process is the expected one, and makes the host undo the fault after the time revive, even
 // without a connection. verb is kill, stop, pause, resume, start or restart. PID 0 stands for a unit that does not run.
@@ -74,7 +74,7 @@ func (u Unit) Prepare(ctx context.Context, verb string, p Process, n Node, reviv
 func seconds(d time.Duration) string { return strconv.Itoa(int(d.Seconds())) }
 
 func prepare(ctx context.Context, p place, args ...string) (*PreparedFault, error) {
-	t, f, err := call(ctx, p, 2*actTime, "act", args...)
+	t, f, err := call(ctx, p, 2*ActTime, "act", args...)
 	if err != nil {
 		return nil, err
 	}

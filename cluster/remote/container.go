@@ -49,7 +49,7 @@ func (c Container) Watch(ctx context.Context) iter.Seq[Facts] {
 			return
 		}
 		defer func() { time.AfterFunc(time.Second, t.stop); _ = t.Close() }()
-		silent := time.AfterFunc(actTime, t.stop)
+		silent := time.AfterFunc(ActTime, t.stop)
 		defer silent.Stop()
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
@@ -79,7 +79,7 @@ func (c Container) Hold(ctx context.Context, name string) (f Facts, release func
 
 // Identify returns the ids of the node in the container, for [Node.Check], and the settings with its addresses for clients.
 func (c Container) Identify(ctx context.Context) (Facts, error) {
-	ctx, stop := context.WithTimeout(ctx, actTime)
+	ctx, stop := context.WithTimeout(ctx, ActTime)
 	defer stop()
 	return once(ctx, c, "identify")
 }

@@ -25,7 +25,7 @@ const leaveTime = "60"
 // Examine checks, without causing a fault, whether a unit is the expected node, and whether sudo allows all faults. It also checks whether the host
 // could undo a fault on its own. This requires that a process there survives the end of the connection.
 func (u Unit) Examine(ctx context.Context, n Node) (Examination, error) {
-	ctx, stop := context.WithTimeout(ctx, 2*actTime)
+	ctx, stop := context.WithTimeout(ctx, 2*ActTime)
 	defer stop()
 	f, err := once(ctx, u, "check", leaveTime)
 	e := Examination{Facts: f, Silent: f.Get("silent") != ""}

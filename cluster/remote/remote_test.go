@@ -2,9 +2,12 @@ package remote
 
 import (
 	"bufio"
+	"context"
+	"errors"
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 )
 
 func facts(t *testing.T, text string) Facts {
@@ -67,5 +70,14 @@ func TestNoNameBecomesACommand(t *testing.T) {
 	out, err := shown.Output()
 	if want := name + "\n" + name + ".service\n"; err != nil || string(out) != want {
 		t.Errorf("%v %q, want %q", err, out, want)
+	}
+}
+
+func TestACommandThatIsEndedNamesTheReason(t *testing.T) {
+	late := errors.New("no time is left")
+	ctx, stop := context.WithTimeoutCause(t.Context(), 50*time.Millisecond, late)
+	defer stop()
+	if _, err := Run(ctx, "sleep", "600"); !errors.Is(err, late) {
+		t.Errorf("got %v, want %v", err, late)
 	}
 }

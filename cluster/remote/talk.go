@@ -42,6 +42,18 @@ func Output(c *exec.Cmd) ([]byte, error) {
 	return out, installed(err)
 }
 
+// Run is [Output] for a command that normally returns immediately.
+func Run(ctx context.Context, words ...string) ([]byte, error) {
+	late := fmt.Errorf("%s did not answer within %s: check that it works, and try again", words[0], ActTime)
+	ctx, stop := context.WithTimeoutCause(ctx, ActTime, late)
+	defer stop()
+	out, err := Output(Command(ctx, words[0], words[1:]...))
+	if err != nil && ctx.Err() != nil { // the program's own error only says that it was killed
+		err = context.Cause(ctx)
+	}
+	return out, err
+}
+
 // installed explains the error for a missing program.
 func installed(err error) error {
 	if missing, ok := errors.AsType[*exec.Error](err); ok && errors.Is(err, exec.ErrNotFound) {
@@ -113,13 +125,13 @@ func begin(ctx context.Context, p place, limit time.Duration, what string, args 
 	return t, nil
 }
 
-// call starts a script like begin, and returns its first report. It waits at most actTime for it.
+// call starts a script like begin, and returns its first report. It waits at most ActTime for it.
 func call(ctx context.Context, p place, limit time.Duration, what string, args ...string) (*talk, Facts, error) {
 	t, err := begin(ctx, p, limit, what, args...)
 	if err != nil {
 		return nil, nil, err
 	}
-	late := time.AfterFunc(actTime, t.stop)
+	late := time.AfterFunc(ActTime, t.stop)
 	defer late.Stop()
 	f, err := read(t.out)
 	if err != nil {
