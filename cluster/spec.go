@@ -9,12 +9,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	"kdrill/cluster/host"
 	"kdrill/internal/commented"
+	"kdrill/internal/lazy"
 	"kdrill/internal/strict"
 
 	"go.yaml.in/yaml/v3"
@@ -182,13 +182,13 @@ func (s *Spec) Node(name string) (Node, error) {
 	return s.Nodes[i], nil
 }
 
-var validClient = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,30}$`)
+var validClient = lazy.Regexp(`^[a-z][a-z0-9_-]{0,30}$`)
 
-var validName = regexp.MustCompile(`^[a-z0-9][a-z0-9._-]{0,62}$`)
+var validName = lazy.Regexp(`^[a-z0-9][a-z0-9._-]{0,62}$`)
 
 // CheckName returns an error if the name of a cluster is invalid.
 func CheckName(name string) error {
-	if !validName.MatchString(name) {
+	if !validName().MatchString(name) {
 		return fmt.Errorf("cluster name %q: use up to 63 lower-case letters, digits, dots, dashes and underscores", name)
 	}
 	return nil
@@ -228,7 +228,7 @@ func (s *Spec) Check() error {
 	names, ports := map[string]bool{}, map[int]string{0: ""}
 	for _, n := range s.Nodes {
 		switch name, numbered := strings.CutSuffix(n.Name, fmt.Sprintf("-%d", n.ID)); {
-		case n.Role == Measuring && (!numbered || n.ID < 1 || !validClient.MatchString(name) || IsNodeName(name)):
+		case n.Role == Measuring && (!numbered || n.ID < 1 || !validClient().MatchString(name) || IsNodeName(name)):
 			wrong("client %q: the name must be a word, other than a role, and a number, such as reader-1", n.Name)
 		case n.Role != Measuring && (name != string(n.Role) || !numbered || n.ID < 1 || n.Role.Member() && n.Role != Broker && n.Role != s.QuorumRole()):
 			wrong("node %q: must be named after its role and id, such as broker-1 or coordinator-1", n.Name)

@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/sleep"
 )
 
@@ -45,7 +45,7 @@ type Task struct {
 }
 
 // wrapper matches the messages that Kafka Connect and Debezium put around any error.
-var wrapper = regexp.MustCompile(`Tolerance exceeded in error handler|(?i:unrecoverable exception)|exception occurred in the change event producer`)
+var wrapper = lazy.Regexp(`Tolerance exceeded in error handler|(?i:unrecoverable exception)|exception occurred in the change event producer`)
 
 // Reason returns the innermost cause in a stack trace, followed by the outermost message that adds something to it.
 func Reason(trace string) string {
@@ -57,7 +57,7 @@ func Reason(trace string) string {
 	}
 	root := causes[len(causes)-1]
 	for _, outer := range causes {
-		if _, message, ok := strings.Cut(outer, ": "); ok && !strings.Contains(outer, root) && !strings.Contains(root, message) && !wrapper.MatchString(message) {
+		if _, message, ok := strings.Cut(outer, ": "); ok && !strings.Contains(outer, root) && !strings.Contains(root, message) && !wrapper().MatchString(message) {
 			return withoutPackage(root) + " (" + message + ")"
 		}
 	}

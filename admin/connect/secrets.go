@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 // Hidden replaces the values of secrets.
@@ -23,9 +25,9 @@ const secretWords = `(?:passw|passphrase|pwd|\bpass\b|secret|credential|token|ja
 	`(?:api|access|account|shared|sas|encryption|master|ssl|license|subscription|functions?)[._-]?key\b|keystore\.key)`
 
 var (
-	secretName = regexp.MustCompile(`(?i)` + secretWords)
+	secretName = lazy.Regexp(`(?i)` + secretWords)
 	// describing matches names that are about a secret, such as token.enabled. Their values are ordinary words elsewhere.
-	describing = regexp.MustCompile(`(?i)[._-](class|provider|type|source|endpoint|ms|seconds|enabled?|location|path|file|name|mode)$`)
+	describing = lazy.Regexp(`(?i)[._-](class|provider|type|source|endpoint|ms|seconds|enabled?|location|path|file|name|mode)$`)
 	// reference matches the place of a real value, such as ${file:/etc/secrets:password}.
 	reference = regexp.MustCompile(`\$\{[^}]*\}`)
 	// pluginSetting matches settings that name a plugin. Its group is the prefix of the plugin's own settings.
@@ -34,13 +36,13 @@ var (
 
 // embedded has the patterns of secrets within a text. The last group that matches is the secret. If a pattern has
 // several groups, the first is the secret's name.
-var embedded = []*regexp.Regexp{
-	regexp.MustCompile(`-----BEGIN [A-Z ]*PRIVATE KEY-----((?s:.*?))(?:-----END|$)`),
-	regexp.MustCompile(`(?i)(` + secretWords + `[\w.-]*)(?:\\?["']\s*:|\s*=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|\\"(.*?)\\")`), // JSON, JAAS
-	regexp.MustCompile(`(?i)(` + secretWords + `[\w.-]*)=(?:\{((?:[^}]|\}\})*)\}|([^&;\s"'][^&;\s]*))`),                        // URLs, connection strings
-	regexp.MustCompile(`(?i)(?:authorization|api-?key|-key|-token|-secret|cookie)[ \t]*:[ \t]*(?:(?:bearer|basic|token|splunk|apikey) +)?([^\s,|;"']+)`),
-	regexp.MustCompile(`\bBearer +([\w.~+/=-]{8,})`),
-	regexp.MustCompile(`(?i)jdbc:oracle:\w+:[^\s/@]+/("[^"]*"|[^\s]+)@`),
+var embedded = []func() *regexp.Regexp{
+	lazy.Regexp(`-----BEGIN [A-Z ]*PRIVATE KEY-----((?s:.*?))(?:-----END|$)`),
+	lazy.Regexp(`(?i)(` + secretWords + `[\w.-]*)(?:\\?["']\s*:|\s*=)\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|\\"(.*?)\\")`), // JSON, JAAS
+	lazy.Regexp(`(?i)(` + secretWords + `[\w.-]*)=(?:\{((?:[^}]|\}\})*)\}|([^&;\s"'][^&;\s]*))`),                        // URLs, connection strings
+	lazy.Regexp(`(?i)(?:authorization|api-?key|-key|-token|-secret|cookie)[ \t]*:[ \t]*(?:(?:bearer|basic|token|splunk|apikey) +)?([^\s,|;"']+)`),
+	lazy.Regexp(`\bBearer +([\w.~+/=-]{8,})`),
+	lazy.Regexp(`(?i)jdbc:oracle:\w+:[^\s/@]+/("[^"]*"|[^\s]+)@`),
 }
 
 var (
@@ -65,7 +67,8 @@ func replaceEmbedded(text string, replace func(name, secret string) string) stri
 			change(loginName, scheme[1], scheme[1]+at)
 		}
 	}
-	for _, pattern := range embedded {
+	for _, compiled := range embedded {
+		pattern := compiled()
 		for _, at := range slices.Backward(pattern.FindAllStringSubmatchIndex(text, -1)) {
 			name := ""
 			if len(at) > 4 {
@@ -135,7 +138,7 @@ func findSecrets(declared map[string]bool, configs ...map[string]string) *secret
 		for name, value := range config {
 			if declared[name] {
 				s.add("", value)
-			} else if secretName.MatchString(name) {
+			} else if secretName().MatchString(name) {
 				s.names[name] = true
 				s.add(name, value)
 			}
@@ -161,7 +164,7 @@ func (s *secrets) add(name, value string) {
 		_, value, _ = strings.Cut(value, ":")
 	}
 	value = strings.Trim(strings.TrimSpace(value), `"`)
-	if describing.MatchString(name) || onlyReference(value) || strings.EqualFold(value, "true") || strings.EqualFold(value, "false") {
+	if describing().MatchString(name) || onlyReference(value) || strings.EqualFold(value, "true") || strings.EqualFold(value, "false") {
 		return
 	}
 	plain, _ := url.PathUnescape(value)

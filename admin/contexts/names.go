@@ -3,23 +3,23 @@ package contexts
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/plain"
 )
 
 // Names consist of lower-case letters of any script, digits and some punctuation.
 var (
-	valid = regexp.MustCompile(`^[\p{Ll}\p{Lo}\p{Lm}\p{N}][\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]*$`)
-	unfit = regexp.MustCompile(`[^\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]+`)
+	valid = lazy.Regexp(`^[\p{Ll}\p{Lo}\p{Lm}\p{N}][\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]*$`)
+	unfit = lazy.Regexp(`[^\p{Ll}\p{Lo}\p{Lm}\p{M}\p{N}._-]+`)
 )
 
 const longest = 63 // letters
 
 // CheckName returns an error if a name for a context is invalid.
 func CheckName(name string) error {
-	if !valid.MatchString(name) || len([]rune(name)) > longest {
+	if !valid().MatchString(name) || len([]rune(name)) > longest {
 		return fmt.Errorf("cluster name %q: use up to %d lower-case letters, digits, dots, dashes and underscores", name, longest)
 	}
 	return nil
@@ -27,7 +27,7 @@ func CheckName(name string) error {
 
 // Name converts another tool's name to a valid one.
 func Name(other string) string {
-	name := []rune(strings.Trim(unfit.ReplaceAllString(strings.ToLower(other), "-"), "-._"))
+	name := []rune(strings.Trim(unfit().ReplaceAllString(strings.ToLower(other), "-"), "-._"))
 	fit := strings.Trim(string(name[:min(len(name), longest-4)]), "-._") // leaves room for a number
 	if CheckName(fit) != nil {
 		fit = ""

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/shell"
 )
 
@@ -46,7 +46,7 @@ func (o CreateTopic) Line() shell.Line {
 	return withConfigs(line, o.Configs)
 }
 
-var topicName = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
+var topicName = lazy.Regexp(`^[a-zA-Z0-9._-]{1,249}$`)
 
 // Check returns an error, in one sentence, if the topic is invalid in every cluster.
 func (o CreateTopic) Check() error {
@@ -57,7 +57,7 @@ func (o CreateTopic) Check() error {
 		return fmt.Errorf("a topic cannot have the name %s", o.Topic)
 	case len(o.Topic) > 249:
 		return fmt.Errorf("the name of the topic has %d characters: at most 249 are allowed", len(o.Topic))
-	case !topicName.MatchString(o.Topic):
+	case !topicName().MatchString(o.Topic):
 		return fmt.Errorf("topic name %q: only letters, digits, dot, underscore and hyphen are allowed", o.Topic)
 	case o.Partitions < 0:
 		return errors.New("a topic needs at least 1 partition")

@@ -7,10 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"regexp"
 	"strconv"
 
 	"kdrill/admin/records"
+	"kdrill/internal/lazy"
 )
 
 // Encode encodes the key and the value of a record that are JSON of a schema. If the record has the bytes of an earlier
@@ -75,11 +75,11 @@ func equal(a, b []byte) bool {
 
 // schemaName matches the name of a schema: payment-value v3, Avro. Without a version it means the latest one. A schema
 // without a subject is named by its id or GUID.
-var schemaName = regexp.MustCompile(`^(?:schema (\d+)|schema ([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})|(.+?)(?: v(\d+))?)(?:, (?:Avro|JSON Schema|Protobuf ?(\S*)))?$`)
+var schemaName = lazy.Regexp(`^(?:schema (\d+)|schema ([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})|(.+?)(?: v(\d+))?)(?:, (?:Avro|JSON Schema|Protobuf ?(\S*)))?$`)
 
 // SubjectOf returns the subject in the name of a schema, empty if it has none.
 func SubjectOf(name string) string {
-	if parts := schemaName.FindStringSubmatch(name); parts != nil {
+	if parts := schemaName().FindStringSubmatch(name); parts != nil {
 		return parts[3]
 	}
 	return ""
@@ -87,7 +87,7 @@ func SubjectOf(name string) string {
 
 // find returns the schema with a name, and the message in it.
 func (d *Decoder) find(ctx context.Context, name, subject string) (s *schema, message string, err error) {
-	parts := schemaName.FindStringSubmatch(name)
+	parts := schemaName().FindStringSubmatch(name)
 	if parts == nil {
 		return nil, "", fmt.Errorf("%q is not the name of a schema: write a subject, such as orders-value, or orders-value v3", name)
 	}

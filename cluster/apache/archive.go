@@ -12,9 +12,9 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"strings"
 
+	"kdrill/internal/lazy"
 	"kdrill/internal/userfile"
 )
 
@@ -40,7 +40,7 @@ func checkSum(archive, expected string) (sum string, err error) {
 	return sum, nil
 }
 
-var sumDigits = regexp.MustCompile(`^[0-9a-f]{128}$`)
+var sumDigits = lazy.Regexp(`^[0-9a-f]{128}$`)
 
 // parseSum reads "kafka.tgz: 0123 4567 …" in several lines, "0123… kafka.tgz", or the digits alone. It returns an empty sum for an empty text.
 func parseSum(expected string) (string, error) {
@@ -57,7 +57,7 @@ func parseSum(expected string) (string, error) {
 		}
 	}
 	digits := strings.ToLower(strings.Join(strings.Fields(text), ""))
-	if !sumDigits.MatchString(digits) {
+	if !sumDigits().MatchString(digits) {
 		return "", fmt.Errorf("--sha512 %s: give 128 hexadecimal digits, or the .sha512 file of the archive", expected)
 	}
 	return digits, nil

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"sync"
 	"time"
 
 	"kdrill/admin"
@@ -30,7 +31,7 @@ var unrecorded = []string{
 	"Status.Attached.Route", "Status.Attached.Tokens",
 }
 
-var codec = delta.New[Moment](unrecorded...)
+var codec = sync.OnceValue(func() *delta.Codec[Moment] { return delta.New[Moment](unrecorded...) })
 
 // complete computes the totals of a moment that was read.
 func (m Moment) complete() Moment {

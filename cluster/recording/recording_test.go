@@ -193,15 +193,15 @@ func TestDamage(t *testing.T) {
 func TestSmallFilesNeedLittleMemory(t *testing.T) {
 	s := simulate(1, 1, 1, 1)
 	m := s.moment()
-	intact := appendBlock([]byte(title), columns, start, []byte(strings.Join(codec.Columns(), "\n")))
-	intact = appendBlock(intact, whole, start, codec.Diff(&Moment{}, &m))
+	intact := appendBlock([]byte(title), columns, start, []byte(strings.Join(codec().Columns(), "\n")))
+	intact = appendBlock(intact, whole, start, codec().Diff(&Moment{}, &m))
 	block := func(k kind, contents []byte) []byte { return appendBlock(nil, k, start, contents) }
 	named := Moment{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{{Name: strings.Repeat("x", 30<<20)}}}}
 	for name, rest := range map[string][]byte{
 		"events":           bytes.Repeat(block(events, bytes.Repeat([]byte("{}\n"), 2<<20)), 40),
 		"columns":          block(columns, bytes.Repeat([]byte("\n"), 4<<20)),
-		"large moments":    bytes.Repeat(block(change, codec.Diff(&m, &named)), 40),
-		"many differences": bytes.Repeat(block(change, codec.Diff(&m, &m)), 2*mostChain),
+		"large moments":    bytes.Repeat(block(change, codec().Diff(&m, &named)), 40),
+		"many differences": bytes.Repeat(block(change, codec().Diff(&m, &m)), 2*mostChain),
 	} {
 		path := filepath.Join(t.TempDir(), "small")
 		if err := os.WriteFile(path, slices.Concat(intact, rest), 0o600); err != nil {
@@ -333,7 +333,7 @@ func TestNoSecrets(t *testing.T) {
 	m.Status.Nodes[0].Reason, m.Status.Nodes[0].Log = "password=xyzzy", "/home/xyzzy/log"
 	m.Status.Attached = &cluster.Attached{Name: "shop", Flags: "--command-config xyzzy", Properties: "xyzzy"}
 	m.Snapshot.Sessions = admin.Sessions{List: []admin.Session{{Owner: "xyzzy"}}}
-	if diff := codec.Diff(&Moment{}, &m); bytes.Contains(diff, []byte("xyzzy")) || !bytes.Contains(diff, []byte("shop")) {
+	if diff := codec().Diff(&Moment{}, &m); bytes.Contains(diff, []byte("xyzzy")) || !bytes.Contains(diff, []byte("shop")) {
 		t.Errorf("recorded: %q", diff)
 	}
 }

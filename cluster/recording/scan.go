@@ -129,7 +129,7 @@ func (f *file) add(h header, contents []byte) ([]admin.Event, error) {
 		if err != nil {
 			return nil, err
 		}
-		f.decoder = codec.Decoder(strings.Split(string(names), "\n"))
+		f.decoder = codec().Decoder(strings.Split(string(names), "\n"))
 	case events:
 		lines, err := f.unpackLines(contents)
 		if err != nil {

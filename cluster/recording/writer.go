@@ -76,14 +76,14 @@ func (w *Writer) add(m Moment) error {
 		if err := w.next(m.At()); err != nil {
 			return err
 		}
-		data = appendBlock([]byte(title), columns, m.At(), []byte(strings.Join(codec.Columns(), "\n")))
+		data = appendBlock([]byte(title), columns, m.At(), []byte(strings.Join(codec().Columns(), "\n")))
 	}
 	start := len(data)
 	if w.run.moments == 0 || w.run.moments >= mostMoments || w.run.bytes > 4*w.run.whole {
-		data = appendBlock(data, whole, m.At(), codec.Diff(&Moment{}, &m))
+		data = appendBlock(data, whole, m.At(), codec().Diff(&Moment{}, &m))
 		w.run = run{whole: len(data) - start}
 	} else {
-		data = appendBlock(data, change, m.At(), codec.Diff(&w.last, &m))
+		data = appendBlock(data, change, m.At(), codec().Diff(&w.last, &m))
 		w.run.latest = len(data) - start
 		w.run.bytes += w.run.latest
 	}

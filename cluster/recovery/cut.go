@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"context"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 )
 
 // A follower truncates its log where it differs from the leader's. This is visible only in the log of the follower:
@@ -17,8 +17,8 @@ import (
 //	time=… level=INFO msg="follower diverged: its end is cut off" partition=orders/0 from=50 to=0 hw=0
 //	[…] INFO [UnifiedLog partition=orders-0, dir=…] Truncating to offset 0 (kafka.log.UnifiedLog)
 var (
-	ownCut    = regexp.MustCompile(`time=(\S+) .*msg="follower diverged[^"]*" partition=([\w.-]{1,249}/\d{1,9}) from=(\d{1,18}) to=(\d{1,18})`)
-	apacheCut = regexp.MustCompile(`partition=([\w.-]{1,249})-(\d{1,9}), dir=[^\]]*\] Truncating to offset (\d{1,18})\b`)
+	ownCut    = lazy.Regexp(`time=(\S+) .*msg="follower diverged[^"]*" partition=([\w.-]{1,249}/\d{1,9}) from=(\d{1,18}) to=(\d{1,18})`)
+	apacheCut = lazy.Regexp(`partition=([\w.-]{1,249})-(\d{1,9}), dir=[^\]]*\] Truncating to offset (\d{1,18})\b`)
 )
 
 // truncation returns the event of a line in a broker's log. ok is false for all other lines.
@@ -26,7 +26,7 @@ func truncation(broker, line string) (e admin.Event, ok bool) {
 	e = admin.Event{Kind: admin.KindTruncated, Note: "cut off by " + broker + ": at most acknowledged with acks=1"}
 	switch {
 	case strings.Contains(line, "follower diverged"):
-		m := ownCut.FindStringSubmatch(line)
+		m := ownCut().FindStringSubmatch(line)
 		if m == nil {
 			return e, false
 		}
@@ -39,7 +39,7 @@ func truncation(broker, line string) (e admin.Event, ok bool) {
 		}
 		return e, from > to
 	case strings.Contains(line, "] Truncating to offset "):
-		m := apacheCut.FindStringSubmatch(line)
+		m := apacheCut().FindStringSubmatch(line)
 		if m == nil || m[1] == "__cluster_metadata" {
 			return e, false
 		}

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -16,6 +15,7 @@ import (
 
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
+	"kdrill/internal/lazy"
 	"kdrill/internal/plain"
 	"kdrill/internal/sleep"
 )
@@ -91,7 +91,7 @@ func (s *Session) listens() bool {
 }
 
 // otherBroker matches what client libraries print when they cannot reach a broker.
-var otherBroker = regexp.MustCompile(`(?i)NoBrokersAvailable|run out of available brokers|no resolvable bootstrap|` +
+var otherBroker = lazy.Regexp(`(?i)NoBrokersAvailable|run out of available brokers|no resolvable bootstrap|` +
 	`(kafka|broker|bootstrap|node -1|:9092).*(refused|could not be established|failed to resolve|no such host|ENOTFOUND)|(refused|ENOTFOUND).*(kafka|broker|:9092)`)
 
 // awaitStart waits until the program reads a topic or accepts records.
@@ -106,7 +106,7 @@ func (s *Session) awaitStart(ctx context.Context) error {
 		s.update(func() { connected, reads = !p.asked.IsZero(), len(s.inputs()) > 0 })
 		took := time.Since(p.started)
 		switch {
-		case !p.runs() && !connected && otherBroker.Match(s.endOfOutput(16<<10)):
+		case !p.runs() && !connected && otherBroker().Match(s.endOfOutput(16<<10)):
 			return s.unclear("%s exited with %s, and seems to use another address than kdrill's: it must connect to the one in BOOTSTRAP_SERVERS", s.name, p.exit)
 		case !p.runs():
 			return s.unclear("%s exited with %s before it got a record: it must keep running", s.name, p.exit)
@@ -144,16 +144,16 @@ func (s *Session) usesOtherAddress(p *process) bool {
 			return true
 		}
 	}
-	return otherBroker.Match(s.endOfOutput(16 << 10))
+	return otherBroker().Match(s.endOfOutput(16 << 10))
 }
 
 // secondary matches the topics to which a program moves records that it could not handle, and those with the state of Kafka Connect.
-var secondary = regexp.MustCompile(`(?i)(^|[._-])(retry|retries|dlt|dlq|dead-?letters?)($|[._-])|connect.*(offsets|configs|status)`)
+var secondary = lazy.Regexp(`(?i)(^|[._-])(retry|retries|dlt|dlq|dead-?letters?)($|[._-])|connect.*(offsets|configs|status)`)
 
 // inputs returns the topics that may be the input. The caller holds the mutex.
 func (s *Session) inputs() (topics []string) {
 	for at := range s.instances[0].process.reads {
-		if at.Topic == s.Subject.Input || s.Subject.Input == "" && !internal(at.Topic) && !secondary.MatchString(at.Topic) {
+		if at.Topic == s.Subject.Input || s.Subject.Input == "" && !internal(at.Topic) && !secondary().MatchString(at.Topic) {
 			topics = append(topics, at.Topic)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"math"
 	"strings"
+	"sync"
 	"time"
 
 	"kdrill/cluster/drill/lanes"
@@ -20,7 +21,7 @@ import (
 //go:embed page.html
 var pageText string
 
-var page = template.Must(template.New("page").Parse(pageText))
+var page = sync.OnceValue(func() *template.Template { return template.Must(template.New("page").Parse(pageText)) })
 
 // HTML writes a self-contained page: a conclusion, and for each case its promises, the reasons for long stalls, and a chart. The page can be read on a
 // phone and on paper.
@@ -37,7 +38,7 @@ func HTML(w io.Writer, r play.Run) error {
 		rows = append(rows, line{row, EffectsOf(r, row.Case)})
 	}
 	var b bytes.Buffer
-	err := page.Execute(&b, map[string]any{
+	err := page().Execute(&b, map[string]any{
 		"Run": r, "Verdict": capital(cmp.Or(string(r.Verdict), "running")) + ".", "Conclusion": Conclusion(r), "Headline": Headline(r), "Clients": Clients(r),
 		"Heading": Heading(r), "Place": place(r), "Heads": script.Measures, "Rows": rows, "Pictures": pictures,
 	})
