@@ -20,9 +20,9 @@ import (
 // min.insync.replicas=2. All acknowledged records must then be read exactly once and in order. Every other broker
 // restarts before its session ends.
 func TestNoAcknowledgedRecordIsLost(t *testing.T) {
+	need.Long(t, "a run of random faults")
 	t.Parallel()
-	rounds := need.Rounds(3, 8)
-	const partitions = 3
+	const rounds, partitions = 8, 3
 	c := startLocal(t)
 	bootstrap := c.Status().Bootstrap
 	c.Run("topic", "create", "ledger", "--partitions", strconv.Itoa(partitions), "--replication-factor", "3", "--config", "min.insync.replicas=2")

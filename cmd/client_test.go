@@ -16,11 +16,13 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	measuring "kdrill/node/client"
+	"kdrill/node/testkit/need"
 )
 
 // With acks=1, a leader acknowledges records before any other replica has them. Here the follower is paused until the
 // leader is killed, and then becomes leader. The clients must report exactly the records that another reader misses.
 func TestClientsFindRecordsLostWithAcks1(t *testing.T) {
+	need.Long(t, "a cluster that loses records")
 	t.Parallel()
 	c := startLocal(t, "--brokers", "2", "--coordinators", "1", "--set", "coordinator.maxSessionTimeout=120000",
 		"--set", "broker-2.zookeeper.session.timeout.ms=120000", "--set", "broker.replica.lag.time.max.ms=120000")

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/cluster"
+	"kdrill/node/testkit/need"
 	"kdrill/tui/testkit/screen"
 )
 
@@ -190,6 +191,7 @@ func TestConsoleKeepsFlagsOfFirstCluster(t *testing.T) {
 
 // An open console connects to its cluster again after it was deleted and created anew.
 func TestConsoleFindsItsNewCluster(t *testing.T) {
+	need.Long(t, "a second cluster")
 	t.Parallel()
 	small := []string{"--brokers", "1", "--coordinators", "1"}
 	c := startLocal(t, small...)

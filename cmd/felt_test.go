@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
+	"kdrill/node/testkit/need"
 )
 
 // faultReport compares kdrill's report of a fault with the observations of a client.
@@ -116,6 +117,7 @@ func hits(events []cluster.Event, node string) map[string]time.Time {
 
 // A fault hits exactly those partitions that accept no records until the time in kdrill's report.
 func TestReportedPartitionsAreThoseThatStall(t *testing.T) {
+	need.Long(t, "a series of faults")
 	t.Parallel()
 	for _, f := range runFaults(t) {
 		for id := range 6 {

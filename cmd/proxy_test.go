@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/node/testkit/need"
 )
 
 // successGap measures the longest time between two successes.
@@ -49,6 +50,7 @@ func (p *successGap) count() int {
 // An application writes and reads through the proxy while the leader is killed. The proxy must report the same waits
 // that the application measures.
 func TestProxyMeasuresWaitsOfApplications(t *testing.T) {
+	need.Long(t, "a series of faults")
 	t.Parallel()
 	c := startLocal(t)
 	c.Run("topic", "create", "orders", "--partitions", "1", "--replication-factor", "3")

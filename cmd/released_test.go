@@ -129,6 +129,7 @@ type step struct {
 
 // Every command of session.txt has the same exit status as before, and prints all earlier fields.
 func TestReleasedSession(t *testing.T) {
+	need.Long(t, "a session with every released command")
 	t.Parallel()
 	need.Program(t, "kcat", "kcat")
 	c := prepare(t)

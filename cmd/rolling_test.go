@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/node/testkit/need"
 )
 
 // A rolling restart takes the next broker only after the previous one is in sync. If that does not happen, it stops.
 func TestRollingRestartWaitsForISR(t *testing.T) {
+	need.Long(t, "a restart that waits")
 	t.Parallel()
 	c := startLocal(t, "--brokers", "2", "--coordinators", "1")
 	c.Run("topic", "create", "orders", "--partitions", "4", "--replication-factor", "2")
@@ -32,6 +34,7 @@ func TestRollingRestartWaitsForISR(t *testing.T) {
 }
 
 func TestBlockedRollingRestartReportsReason(t *testing.T) {
+	need.Long(t, "a restart that waits")
 	t.Parallel()
 	c := startLocal(t, "--brokers", "2", "--coordinators", "1")
 	c.Run("topic", "create", "orders", "--partitions", "1", "--replication-factor", "2")

@@ -93,6 +93,7 @@ func TestSchemasOfARegistry(t *testing.T) {
 		{command: "schema describe orders-value --version 1", want: "version 1\nused by people-value v1"},
 		{command: "schema describe orders-value --version 7", fails: "orders-value has no version 7"},
 		{command: "schema describe nothing", fails: "there is no subject nothing"},
+		{command: "schema versions orders-value", want: "VERSION ID TYPE\n2 2 Avro\n1 1 Avro"},
 		{command: "schema diff orders-value", want: "VERSION 1 TO 2\n+ {\n+ \"name\": \"note\","},
 		{command: "schema diff acme.Sale", fails: "acme.Sale has no version before 1"},
 		{command: "schema check orders-value order.avsc", want: "orders-value BACKWARD already registered as version 1"},

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/internal/plain"
+	"kdrill/node/testkit/need"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
@@ -57,6 +58,7 @@ func (c *console) harmless(where string) {
 
 // TestTheConsoleObeysNothingThatOthersWrote draws every screen and some dialogs with hostile names.
 func TestTheConsoleObeysNothingThatOthersWrote(t *testing.T) {
+	need.Long(t, "a sweep of all screens")
 	for _, name := range []string{"healthy", "failed", "crowded", "unreachable", "kraft"} {
 		synctest.Test(t, func(t *testing.T) {
 			c := open(t, func(cfg *Config) { cfg.Cluster += hostile })

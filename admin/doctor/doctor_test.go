@@ -20,6 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -143,7 +144,7 @@ func TestUsersWithoutRightsAreToldSo(t *testing.T) {
 
 // TestABrokerIsNotBlamedForATokenThatIsMissing: the file of the token is not there, or its endpoint is down or hangs.
 func TestABrokerIsNotBlamedForATokenThatIsMissing(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	at := fakeBroker(t, kmsg.SASLHandshake, func(r kmsg.Response) { r.(*kmsg.SASLHandshakeResponse).SupportedMechanisms = []string{"OAUTHBEARER"} })
 	down := silent(t)
 	hangs, err := net.Listen("tcp", "127.0.0.1:0") // the kernel takes connections, and nothing answers them
@@ -167,6 +168,7 @@ func TestABrokerIsNotBlamedForATokenThatIsMissing(t *testing.T) {
 }
 
 func TestASlowBrokersRefusalOfALoginIsExplainedAtTheFirstAttempt(t *testing.T) {
+	need.Long(t, "a slow broker")
 	t.Parallel()
 	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.EnableSASL(), kfake.Superuser("PLAIN", "alice", "right"))
 	if err != nil {

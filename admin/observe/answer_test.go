@@ -13,12 +13,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 )
 
 // While no controller leads, a KRaft broker does not answer requests that it forwards to the controller.
 func TestWithoutAControllerBrokersStillAnswer(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	f := newFake(t, 2, kfake.SeedTopics(2, "orders"))
 	f.offering(t, describeQuorum)
 	f.held.Store(describeQuorum)

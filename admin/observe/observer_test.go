@@ -12,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -61,7 +62,7 @@ func TestAnObserverTakesANewIntervalWhileItRuns(t *testing.T) {
 }
 
 func TestAHungBrokerCostsItsOwnColumnOnly(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	f := newFake(t, 3, kfake.SeedTopics(6, "orders"))
 	o := observe(t, kclient.Config{Bootstrap: f.addrs, Interval: 100 * time.Millisecond, Deadline: 2 * time.Second}, admin.Everything())
 	full := func(s *admin.Snapshot) bool {

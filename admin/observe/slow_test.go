@@ -10,12 +10,12 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/node/testkit/link"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 )
 
 // The metadata takes three times as long to arrive as a broker may be silent.
 func TestMetadataThatArrivesSlowlyIsAskedForOnce(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "a slow link")
 	slow := &link.Link{Rate: 50_000, Delay: 20 * time.Millisecond}
 	brokers, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.ListenFn(slow.Listen), kfake.SeedTopics(6, topicNames(500)...))
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 )
 
 // placed is a cluster of brokers, "4!" is down and "1@a" is in rack a, with topics: "orders 1,2 2,3" has two partitions. Each replica
@@ -159,7 +159,7 @@ func TestTheCostOfAMove(t *testing.T) {
 
 // While something moves, another move would take its place.
 func TestAMoveIsBegunWatchedAndCancelled(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "a throttled move")
 	f, c := dial(t, kfake.SeedTopics(2, "orders"))
 	moving := false
 	f.ControlKey(int16(kmsg.ListPartitionReassignments), func(r kmsg.Request) (kmsg.Response, error, bool) {

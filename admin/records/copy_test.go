@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -144,7 +145,7 @@ func TestACopyToAClusterThatIsGoneEnds(t *testing.T) {
 
 // So does one within a cluster, which waits for more to read.
 func TestACopyWithinAClusterThatIsGoneEnds(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders", "twin"))
 	if err != nil {
 		t.Fatal(err)

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/testkit/link"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -86,7 +87,7 @@ func TestBatchesOfAPartitionFollowEachOther(t *testing.T) {
 
 // TestASlowLinkFailsNoRecord: records that take longer than the timeout are written while the leader keeps answering.
 func TestASlowLinkFailsNoRecord(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "a slow link")
 	slow := link.Link{Rate: 4 << 20}
 	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"), kfake.ListenFn(slow.Listen))
 	if err != nil {

@@ -7,6 +7,6 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	parallel.Limit(4)
+	parallel.Limit(8)
 	m.Run()
 }

@@ -5,10 +5,13 @@ import (
 	"net"
 	"testing"
 	"time"
+
+	"kdrill/node/testkit/need"
 )
 
 // A program that is halted accepts nothing. Once its queue is full, new connections get no answer, until it accepts again.
 func TestAFullQueueAnswersNobody(t *testing.T) {
+	need.Long(t, "waiting for a timeout")
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

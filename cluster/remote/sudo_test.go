@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"kdrill/node/testkit/need"
 )
 
 // standIns are programs of a host on which the user is no administrator. As the real one, this sudo lists commands that need a password, and runs
@@ -84,6 +86,7 @@ func returned(t *testing.T, done func() string, before int) {
 
 // A node that was killed stays dead if its host needs a password to start it. "sudo -l" succeeds there all the same.
 func TestNothingIsHurtThatItsHostCannotBringBack(t *testing.T) {
+	need.Long(t, "a sweep of hosts")
 	unit, node := Unit{SSH: "kafka1", Name: "kafka"}, Node{1, "abc"}
 	for _, password := range []string{"", "start", "CONT"} {
 		t.Run("password for "+password, func(t *testing.T) {
@@ -111,6 +114,7 @@ func TestNothingIsHurtThatItsHostCannotBringBack(t *testing.T) {
 }
 
 func TestAFaultThatNeedsAPasswordNamesTheMissingRule(t *testing.T) {
+	need.Long(t, "a sweep of hosts")
 	process, done := onHost(t, "KILL")
 	unit := Unit{SSH: "kafka1", Name: "kafka"}
 	prepared, err := unit.Prepare(t.Context(), "kill", process, Node{1, "abc"}, 3*time.Second)

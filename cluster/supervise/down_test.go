@@ -12,10 +12,12 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/node/testkit/need"
 )
 
 // Each case damages a running cluster in another way.
 func TestDownRemovesADamagedCluster(t *testing.T) {
+	need.Long(t, "a sweep of damages")
 	signal := func(sig syscall.Signal) func(*testing.T, *cluster.Client, cluster.Status) {
 		return func(t *testing.T, _ *cluster.Client, s cluster.Status) {
 			if err := syscall.Kill(s.PID, sig); err != nil {

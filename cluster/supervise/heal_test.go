@@ -9,6 +9,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/node/testkit/need"
 )
 
 func TestHealRestoresPausedKilledAndStoppingNodes(t *testing.T) {
@@ -37,6 +38,7 @@ func TestHealRestoresPausedKilledAndStoppingNodes(t *testing.T) {
 
 // A paused node still gets new connections. One that hangs does not, until it resumes.
 func TestANodeThatHangsAcceptsNothing(t *testing.T) {
+	need.Long(t, "waiting for a timeout")
 	t.Parallel()
 	c := newCluster(t, nil)
 	nodes := up(t, c)

@@ -32,6 +32,7 @@ const mostMemory = 1 << 30
 // broker serves others afterwards, has changed nothing outside its folder, and took no more memory than it may.
 // HOSTILE=10m has it go on for so long.
 func TestAHostileClient(t *testing.T) {
+	need.Long(t, "a sweep of invalid requests")
 	t.Parallel()
 	c := startAlone(t, withConsumerGroups)
 	c.createAlone(t, "orders")
@@ -43,7 +44,7 @@ func TestAHostileClient(t *testing.T) {
 	}
 	seed := seed.New(t)
 	var clients sync.WaitGroup
-	for i := range need.Rounds[uint64](2, 8) {
+	for i := range uint64(8) {
 		h := &hostileClient{t: t, addr: c.brokers[1].addr, r: rand.New(rand.NewPCG(seed, i))}
 		clients.Go(func() {
 			defer h.leave()
@@ -190,7 +191,7 @@ func (h *hostileClient) send(frame []byte) {
 // records that it takes.
 func sendHuge(t *testing.T, addr string) {
 	var clients sync.WaitGroup
-	for i := range need.Rounds(4, 8) {
+	for i := range 8 {
 		clients.Go(func() {
 			conn, err := net.Dial("tcp", addr)
 			if err != nil {

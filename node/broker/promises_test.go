@@ -71,19 +71,11 @@ var faults = []fault{
 	{"rolling restart of the coordinators", (*suffering).rollCoordinators},
 }
 
-// fewFaults replace faults in the short run. They cover brokers, disks, links and coordinators.
-var fewFaults = []fault{
-	{"kill -9 a broker that loses the tails of its logs", (*suffering).tearTails},
-	{"no follower reaches its leader", (*suffering).cutReplication},
-	{"kill -9 the leading coordinator", (*suffering).killLeadingCoordinator},
-	{"kill -9 all coordinators", (*suffering).killAllCoordinators},
-}
-
 // Whatever happens to brokers, coordinators, links and disks: what was acknowledged or read stays, once and in order, and
-// transactions are there whole or not at all. In the full run, each fault strikes once.
+// transactions are there whole or not at all. Each fault strikes once.
 // BROKER_FAULTS=200 lets that many strike at random.
 func TestPromisesAreKeptUnderFaults(t *testing.T) {
-	need.Long(t, "a random run in a second mode")
+	need.Long(t, "a run of random faults")
 	t.Parallel()
 	s := &suffering{replication: map[int32]*link{}, sessions: map[int32]*link{}}
 	s.testCluster = startClusterWith(t, 3, 3, s.linked)
@@ -92,6 +84,7 @@ func TestPromisesAreKeptUnderFaults(t *testing.T) {
 
 // The same with controllers.
 func TestPromisesAreKeptWithoutZooKeeper(t *testing.T) {
+	need.Long(t, "a run of random faults")
 	t.Parallel()
 	s := &suffering{replication: map[int32]*link{}}
 	s.testCluster, s.controllers = startKRaftWith(t, 3, 3, s.linked)
@@ -112,7 +105,6 @@ func (s *suffering) suffer(t *testing.T, more ...fault) {
 	faults := slices.Concat(faults, more)
 	count, err := strconv.Atoi(os.Getenv("BROKER_FAULTS"))
 	if err != nil {
-		faults = need.Rounds(slices.Concat(fewFaults, more), faults)
 		count = len(faults)
 	}
 	t.Logf("%d faults", count)

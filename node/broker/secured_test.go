@@ -154,6 +154,7 @@ func scramAs(user, password string) sasl.Mechanism {
 
 // TestSecuredBrokers runs three brokers that authenticate to each other, and clients that do so in every way.
 func TestSecuredBrokers(t *testing.T) {
+	need.Long(t, "a sweep of all logins")
 	t.Parallel()
 	s := newSecured(t, 3, "password.encoder.secret="+encoderSecret+"\n")
 	t.Run("brokers replicate by SCRAM over TLS", s.testReplication)

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/node/broker/internaltopic"
+	"kdrill/node/testkit/need"
 )
 
 // outcome is what a producer knows of one of its transactions.
@@ -151,6 +152,7 @@ func (c *testCluster) transactionCoordinator(t *testing.T, id string) (broker in
 }
 
 func TestTransactionsAreAtomicWhateverIsKilled(t *testing.T) {
+	need.Long(t, "a run of random faults")
 	t.Parallel()
 	c := startCluster(t, 1, 3)
 	const topic = "ledger"

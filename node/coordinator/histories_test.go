@@ -18,7 +18,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/node/testkit/histories"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/seed"
 )
 
@@ -259,7 +259,7 @@ func tearLog(t testing.TB, p *process) {
 // full. The history of replies must be linearizable, every acknowledged znode must exist at the end, and no session may
 // expire. COORDINATOR_FAULTS=200 makes a long run.
 func TestHistoriesUnderFaultsAreLinearizable(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "a run of random faults")
 	faults := 8
 	if n, err := strconv.Atoi(os.Getenv("COORDINATOR_FAULTS")); err == nil {
 		faults = n

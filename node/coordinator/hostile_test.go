@@ -34,6 +34,7 @@ const maxMemory = 1 << 30
 // silent connections. The node must serve other clients afterwards, with limited memory. HOSTILE=10m makes them run for
 // ten minutes. The race detector is excluded because it needs several times the memory.
 func TestHostileClients(t *testing.T) {
+	need.Long(t, "a sweep of invalid requests")
 	admin := freeport.One(t)
 	e := startEnsemble(t, 1, "maxSessionTimeout=60000", fmt.Sprintf("admin.serverPort=%d", admin), "extendedTypesEnabled=true")
 	node := e.nodes[0]
@@ -239,7 +240,7 @@ func (x *hostileClient) setManyWatches() {
 
 // leaveRepliesUnread requests large replies on many connections, and does not read them.
 func (x *hostileClient) leaveRepliesUnread() {
-	x.onConnections(need.Rounds(5, 50), func(conn net.Conn) {
+	x.onConnections(50, func(conn net.Conn) {
 		list := request(proto.OpGetChildren, func(e *proto.Encoder) { e.String("/many"); e.Bool(false) })
 		often := request(proto.OpMultiRead, func(e *proto.Encoder) {
 			for range 30_000 {
@@ -261,12 +262,12 @@ func (x *hostileClient) leaveRepliesUnread() {
 
 // leaveRequestsUnfinished starts large requests on many connections, and does not finish them.
 func (x *hostileClient) leaveRequestsUnfinished() {
-	x.onConnections(need.Rounds(100, 500), func(conn net.Conn) { _, _ = conn.Write([]byte{0, 0x0f, 0xff, 0xff, 0}) })
+	x.onConnections(500, func(conn net.Conn) { _, _ = conn.Write([]byte{0, 0x0f, 0xff, 0xff, 0}) })
 }
 
 // openSilent opens many silent connections.
 func (x *hostileClient) openSilent() {
-	for range need.Rounds(200, 1000) {
+	for range 1000 {
 		conn, err := net.Dial("tcp", x.addr)
 		if err != nil {
 			return

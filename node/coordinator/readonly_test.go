@@ -11,7 +11,6 @@ import (
 
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/testkit/need"
-	"kdrill/node/testkit/parallel"
 )
 
 // readOnlyRequest returns the first frame of a client that accepts read-only mode.
@@ -153,7 +152,7 @@ print("read")
 `
 
 func TestKazooReadsWithoutQuorum(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	need.File(t, "/usr/share/doc/python3-kazoo", "python3-kazoo")
 	python := need.Program(t, "/usr/bin/python3", "python3")
 	e := startEnsemble(t, 3, "readonlymode.enabled=true", "maxSessionTimeout=120000")

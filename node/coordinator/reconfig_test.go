@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/node/testkit/freeport"
+	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 
 	"github.com/go-zookeeper/zk"
@@ -60,7 +61,7 @@ func (p *process) config(t *testing.T) (text string, stat *zk.Stat) {
 // An ensemble gains a node and an observer, and loses old nodes. No data is lost. After a restart, each node uses the
 // current members, not the ones in its own old file.
 func TestMembersJoinAndLeaveDuringWrites(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "a series of changes")
 	e := startEnsemble(t, 3, reconfigurable...)
 	c, _ := client(t, time.Minute, e.addresses()...)
 	written := 0

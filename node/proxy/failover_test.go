@@ -11,13 +11,13 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 )
 
 // A broker that is gone for one application is replaced, as after a real death: first nothing can be written to its
 // partitions, and then another broker seems to lead them. Other applications notice nothing.
 func TestAnotherBrokerTakesOver(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	cluster, err := kfake.NewCluster(kfake.NumBrokers(3), kfake.SeedTopics(6, "orders"))
 	if err != nil {
 		t.Fatal(err)

@@ -11,12 +11,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/node/testkit/freeport"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 )
 
 // A client that gives up on a request connects again. Its attempt must stay unanswered, as without the proxy.
 func TestPortHangsWithItsBroker(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	broker := paused(t)
 	p, _ := begin(t, t.TempDir(), freeport.One(t), broker.Addr().String())
 	g := p.gateTo(7, broker.Addr().String(), 0)

@@ -15,6 +15,7 @@ import (
 	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
 	"kdrill/node/kafka/check"
+	"kdrill/node/testkit/need"
 )
 
 func TestANewTopicGetsLeadersAndEverybodyHearsOfIt(t *testing.T) {
@@ -556,6 +557,7 @@ func TestAHungBrokerDelaysNobodyElse(t *testing.T) {
 }
 
 func TestAControllerWhoseSessionExpiredWritesNothingAndStandsAgain(t *testing.T) {
+	need.Long(t, "waiting for a timeout")
 	c := newCluster(t)
 	old := c.start(1)
 	c.awaitController(old, 1)

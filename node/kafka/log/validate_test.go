@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/node/testkit/need"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -182,6 +184,7 @@ func TestHeadersOfAProducersBatchAreChecked(t *testing.T) {
 
 // A few bytes cannot take all memory, whatever they say.
 func TestRecordsThatAreSmallOnlyInTheirBatch(t *testing.T) {
+	need.Long(t, "a sweep of the largest batches")
 	now := time.Now().UnixMilli()
 	zeros := make([]byte, maxRecords+1)
 	for codec := int16(1); codec < 5; codec++ {

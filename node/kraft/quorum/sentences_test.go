@@ -10,7 +10,7 @@ import (
 
 	"kdrill/node/kafka/log"
 	"kdrill/node/kraft/quorum/raft"
-	"kdrill/node/testkit/parallel"
+	"kdrill/node/testkit/need"
 )
 
 // says waits for a sentence in the log, and checks that it is there once.
@@ -53,7 +53,7 @@ func TestNodeIDUsedTwice(t *testing.T) {
 }
 
 func TestLostMajority(t *testing.T) {
-	parallel.InShortRun(t)
+	need.Long(t, "waiting for a timeout")
 	members := three(t)
 	leader := leaderOf(t, members)
 	for _, m := range members {
