@@ -1,0 +1,215 @@
+package admin
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// The types of groups, as Kafka names them.
+const (
+	Classic  = "classic"
+	Consumer = "consumer" // KIP-848
+	Share    = "share"    // KIP-932: members share partitions and acknowledge single records
+	Streams  = "streams"  // KIP-1071
+)
+
+// Group is one consumer group.
+type Group struct {
+	ID       string `json:"id"`
+	Type     string `json:"type"`     // classic, consumer, share or streams
+	State    string `json:"state"`    // as Kafka names it: Stable, PreparingRebalance, Empty …
+	Protocol string `json:"protocol"` // assignment strategy
+	// Epoch grows with every change of members or subscriptions. AssignmentEpoch reaches the same value when partitions
+	// are assigned. Classic groups have neither.
+	Epoch           int32        `json:"epoch,omitempty"`
+	AssignmentEpoch int32        `json:"assignment_epoch,omitempty"`
+	Coordinator     int32        `json:"coordinator"` // broker id, -1 unknown
+	Members         []Member     `json:"members"`
+	Partitions      []GroupLag   `json:"partitions"` // by topic, then partition
+	Lag             int64        `json:"lag"`        // sum over all partitions, -1 unknown
+	At              time.Time    `json:"at,omitzero"`
+	Trend           Trend        `json:"trend,omitzero"` // trend of the lag, while it is observed
+	Error           string       `json:"error,omitempty"`
+	PerSecond       float64      `json:"records_per_second"` // consumed records per second, -1 unknown
+	BehindMS        int64        `json:"behind_ms"`          // see [Group.Delay]; -1 unknown
+	Missed          int64        `json:"missed"`             // sum over all partitions, -1 unknown
+	History         GroupHistory `json:"-"`
+}
+
+// MemberCount returns the number of members, or -1 if it is unknown.
+func (g Group) MemberCount() int64 {
+	if g.Error != "" && len(g.Members) == 0 {
+		return -1
+	}
+	return int64(len(g.Members))
+}
+
+// In returns the part of the group that concerns one topic. reads is false if the group neither reads it nor has
+// committed offsets there.
+func (g Group) In(topic string) (part Group, reads bool) {
+	part = g
+	part.Partitions, part.Members = g.Of(topic), nil
+	part.Sum()
+	for _, m := range g.Members {
+		if len(m.Assigned[topic]) > 0 {
+			part.Members = append(part.Members, m)
+		}
+	}
+	return part, len(part.Partitions) > 0
+}
+
+// Of returns the partitions of one topic.
+func (g *Group) Of(topic string) []GroupLag {
+	first, _ := slices.BinarySearchFunc(g.Partitions, topic, func(p GroupLag, topic string) int { return cmp.Compare(p.Topic, topic) })
+	behind := first
+	for behind < len(g.Partitions) && g.Partitions[behind].Topic == topic {
+		behind++
+	}
+	return g.Partitions[first:behind]
+}
+
+// Sum computes the totals from the partitions.
+func (g *Group) Sum() {
+	g.SumLag()
+	g.Trend, g.PerSecond = Trend{}, -1
+	first := true
+	for i := range g.Partitions {
+		p := &g.Partitions[i]
+		if p.PerSecond >= 0 {
+			g.PerSecond = max(g.PerSecond, 0) + p.PerSecond
+		}
+		if !p.counts() {
+			continue
+		}
+		if first {
+			g.Trend, first = p.Trend, false
+		} else {
+			g.Trend = g.Trend.Plus(p.Trend)
+		}
+	}
+}
+
+// SumLag computes the totals that change with the ends of the partitions.
+func (g *Group) SumLag() {
+	g.Lag, _ = LagOf(g.Partitions)
+	g.BehindMS, g.Missed = -1, 0
+	if d := g.Delay(); d >= 0 {
+		g.BehindMS = d.Milliseconds()
+	}
+	whole := g.Error == ""
+	for i := range g.Partitions {
+		if p := &g.Partitions[i]; p.counts() {
+			g.Missed, whole = g.Missed+max(p.Missed, 0), whole && p.Missed >= 0
+		}
+	}
+	if g.Missed == 0 && !whole {
+		g.Missed = -1
+	}
+}
+
+// counts reports whether the partition is part of its group's lag: it has a committed offset, and its topic exists.
+func (p *GroupLag) counts() bool { return p.Committed >= 0 && !p.Gone }
+
+// LagOf returns the number of unread records in all partitions with a committed offset. It returns -1 if there is no
+// such partition, or if a lag is unknown; known is then false.
+func LagOf(partitions []GroupLag) (lag int64, known bool) {
+	lag = -1
+	for i := range partitions {
+		switch p := &partitions[i]; {
+		case !p.counts():
+		case p.Lag < 0:
+			return -1, false
+		default:
+			lag = max(lag, 0) + p.Lag
+		}
+	}
+	return lag, true
+}
+
+// TotalLag returns the sum of all known lags of groups. whole reports whether all are known.
+func (s *Snapshot) TotalLag() (sum int64, whole bool) {
+	whole = true
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		_, known := LagOf(g.Partitions)
+		sum, whole = sum+max(g.Lag, 0), whole && known && g.Error == ""
+	}
+	return sum, whole
+}
+
+// LagIn returns the largest lag of a group in a topic, or -1 if a lag is unknown. read is false if no group reads the
+// topic.
+func (s *Snapshot) LagIn(topic string) (lag int64, read bool) {
+	lag = -1
+	whole := true
+	for i := range s.Groups {
+		partitions := s.Groups[i].Of(topic)
+		one, known := LagOf(partitions)
+		lag, read, whole = max(lag, one), read || len(partitions) > 0, whole && known
+	}
+	if !whole {
+		lag = -1
+	}
+	return lag, read
+}
+
+// ReadPerSecond returns the number of records that all groups read per second, or -1 if it is unknown. whole is false
+// while the rate is unknown for a partition with unread records.
+func (s *Snapshot) ReadPerSecond() (sum float64, whole bool) {
+	sum, whole = -1, true
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		for _, p := range g.Partitions {
+			if p.PerSecond >= 0 {
+				sum = max(sum, 0) + p.PerSecond
+			} else if len(g.Members) > 0 && p.counts() && p.Lag != 0 && p.Trend.Over == 0 {
+				whole = false
+			}
+		}
+	}
+	if sum == 0 && !whole {
+		sum = -1
+	}
+	return sum, whole
+}
+
+// Member is one member of a group.
+type Member struct {
+	ID         string             `json:"id"`
+	ClientID   string             `json:"client_id"`
+	Host       string             `json:"host"`
+	InstanceID string             `json:"instance_id,omitempty"`
+	Assigned   map[string][]int32 `json:"assigned"`          // topic to partitions
+	Target     map[string][]int32 `json:"target,omitempty"`  // its final assignment, if the broker assigns partitions
+	Epoch      int32              `json:"epoch,omitempty"`   // epoch of its current assignment; lower than the group's while partitions move
+	Standby    []string           `json:"standby,omitempty"` // Kafka Streams tasks for which it keeps a copy of the state
+}
+
+// GroupLag is the position of a group in one partition.
+type GroupLag struct {
+	Topic     string    `json:"topic"`
+	Partition int32     `json:"partition"`
+	Committed int64     `json:"committed"` // -1 if no offset is committed
+	End       int64     `json:"end"`       // -1 unknown
+	Lag       int64     `json:"lag"`       // unread records; -1 unknown; negative if the committed offset is beyond the end
+	Gone      bool      `json:"-"`         // the topic no longer exists
+	Since     time.Time `json:"-"`         // when this value of Committed was first read
+	Trend     Trend     `json:"trend,omitzero"`
+	Member    string    `json:"member,omitempty"`
+	PerSecond float64   `json:"records_per_second"`  // consumed records per second, -1 unknown
+	InFlight  *int64    `json:"in_flight,omitempty"` // unacknowledged records of a share group; nil without metrics
+
+	// BehindMS is how long the oldest unread record has waited, in milliseconds: 0 if there is none, -1 unknown.
+	BehindMS int64 `json:"behind_ms"`
+	// Missed counts the offsets that were deleted before the group committed them, -1 unknown. It includes Passed.
+	Missed int64 `json:"missed"`
+	// Passed counts the deleted offsets that the group has jumped over lately, the last ones at PassedAt.
+	Passed   int64     `json:"-"`
+	PassedAt time.Time `json:"-"`
+	// DeletedAt is the earliest time at which retention may delete the oldest unread record. It is zero if there is no
+	// such record, if the time is unknown, or if the topic has no retention, which Kept reports.
+	DeletedAt time.Time `json:"deleted_at,omitzero"`
+	Kept      bool      `json:"-"`
+	Next      Next      `json:"-"`
+}
