@@ -141,7 +141,7 @@ func without(list, other []int32) []int32 {
 }
 
 func diffGroups(prev, next *Snapshot, add func(Event)) {
-	if prev.GroupsAt.IsZero() || next.GroupsAt.IsZero() {
+	if prev.GroupsAt.IsZero() || next.GroupsAt.IsZero() || SameGroups(prev, next) {
 		return
 	}
 	for i := range next.Groups {

@@ -1,8 +1,7 @@
 package admin
 
 import (
-	"cmp"
-	"slices"
+	"sort"
 	"time"
 )
 
@@ -61,7 +60,7 @@ func (g Group) In(topic string) (part Group, reads bool) {
 
 // Of returns the partitions of one topic.
 func (g *Group) Of(topic string) []GroupLag {
-	first, _ := slices.BinarySearchFunc(g.Partitions, topic, func(p GroupLag, topic string) int { return cmp.Compare(p.Topic, topic) })
+	first := sort.Search(len(g.Partitions), func(i int) bool { return g.Partitions[i].Topic >= topic }) // slices.BinarySearchFunc would copy each row
 	behind := first
 	for behind < len(g.Partitions) && g.Partitions[behind].Topic == topic {
 		behind++
@@ -160,8 +159,8 @@ func (s *Snapshot) ReadPerSecond() (sum float64, whole bool) {
 	sum, whole = -1, true
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		for _, p := range g.Partitions {
-			if p.PerSecond >= 0 {
+		for i := range g.Partitions {
+			if p := &g.Partitions[i]; p.PerSecond >= 0 {
 				sum = max(sum, 0) + p.PerSecond
 			} else if len(g.Members) > 0 && p.counts() && p.Lag != 0 && p.Trend.Over == 0 {
 				whole = false
@@ -212,4 +211,9 @@ type GroupLag struct {
 	DeletedAt time.Time `json:"deleted_at,omitzero"`
 	Kept      bool      `json:"-"`
 	Next      Next      `json:"-"`
+}
+
+// SameGroups reports whether two snapshots share their groups. In a large cluster they do until the groups are read again.
+func SameGroups(a, b *Snapshot) bool {
+	return len(a.Groups) == len(b.Groups) && len(a.Groups) > 0 && &a.Groups[0] == &b.Groups[0]
 }

@@ -188,7 +188,11 @@ type supervisorConn struct {
 
 func (a *supervisorConn) Read(b []byte) (int, error) {
 	for {
-		if err := a.SetReadDeadline(time.Now().Add(host.PollEvery)); err != nil {
+		patience := host.PollEvery
+		if a.supervisors != nil { // a stream, or a long request
+			patience = 2 * time.Second
+		}
+		if err := a.SetReadDeadline(time.Now().Add(patience)); err != nil {
 			return 0, err
 		}
 		n, err := a.Conn.Read(b)

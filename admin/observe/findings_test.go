@@ -339,3 +339,22 @@ func TestTheSpeedAfterAPause(t *testing.T) {
 		}
 	}
 }
+
+func TestSnapshotsShareGroupsThatAreReadRarely(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	d.w.groupsEvery = slowestGroups
+	d.play(5, healthy)
+	read := d.w.snapshot(d.now)
+	if later := d.w.snapshot(d.now.Add(100 * time.Millisecond)); !admin.SameGroups(read, later) {
+		t.Error("nothing has changed, but the groups were copied")
+	}
+	d.w.applyOffset("orders", 1, latest, d.end[1]+7, d.now.Add(200*time.Millisecond))
+	if later := d.w.snapshot(d.now.Add(300 * time.Millisecond)); later.Groups[0].Lag != 7 || read.Groups[0].Lag != 0 {
+		t.Errorf("the lag was %d, and is %d after a new end; want 0 and 7", read.Groups[0].Lag, later.Groups[0].Lag)
+	}
+	delete(d.w.groups, "billing")
+	if later := d.w.snapshot(d.now.Add(time.Second)); len(later.Groups) != 0 {
+		t.Errorf("a deleted group stays: %+v", later.Groups)
+	}
+}

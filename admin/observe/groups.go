@@ -12,28 +12,30 @@ import (
 // lagOf lists the partitions that a group has committed or is assigned, by topic and partition. Their ends are not
 // known yet.
 func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
-	rows := map[admin.TopicPartition]admin.GroupLag{}
-	for at, offset := range committed.offsets {
-		lag, ok := committed.lags[at]
-		if !ok {
-			lag = -1
-		}
-		rows[at] = admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Committed: offset, End: -1, Lag: lag, PerSecond: -1}
+	readers := make(map[admin.TopicPartition]string, len(committed.offsets))
+	for at := range committed.offsets {
+		readers[at] = ""
 	}
 	for _, m := range members {
 		for topic, partitions := range m.Assigned {
 			for _, id := range partitions {
-				at := admin.TopicPartition{Topic: topic, Partition: id}
-				row, ok := rows[at]
-				if !ok {
-					row = admin.GroupLag{Topic: topic, Partition: id, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
-				}
-				row.Member = m.ID
-				rows[at] = row
+				readers[admin.TopicPartition{Topic: topic, Partition: id}] = m.ID
 			}
 		}
 	}
-	return slices.SortedFunc(maps.Values(rows), byPartition)
+	rows := slices.Grow([]admin.GroupLag(nil), len(readers))
+	for at, member := range readers {
+		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
+		if offset, ok := committed.offsets[at]; ok {
+			row.Committed = offset
+			if lag, ok := committed.lags[at]; ok {
+				row.Lag = lag
+			}
+		}
+		rows = append(rows, row)
+	}
+	slices.SortFunc(rows, byPartition)
+	return rows
 }
 
 // knownGroup is the last known state of a group.
@@ -221,14 +223,42 @@ func (w *world) unreadIn(row *admin.GroupLag, p *admin.Partition, read time.Time
 	return max(0, row.End-max(row.Committed, p.Start))
 }
 
-// shown returns a group for a snapshot. Groups that are read rarely change little in between, and share their partitions
-// with the snapshot before.
-func (w *world) shown(g *knownGroup, at time.Time) admin.Group {
-	const endsFollow = time.Second
-	if w.groupsEvery == 0 || g.shownAt.Sub(g.At) < endsFollow || at.Sub(g.shownAt) > w.groupsEvery {
-		g.shown, g.shownAt = w.lag(g.Group), at
+// shownGroups returns the groups for a snapshot. Groups that are read rarely change little in between, so snapshots share them.
+func (w *world) shownGroups(at time.Time) []admin.Group {
+	changed := len(w.groups) != len(w.listedGroups) || w.listedGroups == nil
+	for _, g := range w.groups {
+		if w.outdated(g, at) {
+			g.shown, g.shownAt, changed = w.lag(g.Group), at, true
+		}
 	}
-	return g.shown
+	if changed {
+		w.listedGroups = make([]admin.Group, 0, len(w.groups))
+		for _, id := range slices.Sorted(maps.Keys(w.groups)) {
+			w.listedGroups = append(w.listedGroups, w.groups[id].shown)
+		}
+	}
+	return w.listedGroups
+}
+
+// outdated reports whether a group of the last snapshot needs new ends. They arrive just after the group's offsets.
+func (w *world) outdated(g *knownGroup, at time.Time) bool {
+	const endsFollow = time.Second
+	if w.groupsEvery == 0 || at.Sub(g.shownAt) > w.groupsEvery+endsFollow {
+		return true
+	}
+	if g.shownAt.Sub(g.At) >= endsFollow {
+		return false
+	}
+	for i := range g.shown.Partitions {
+		row := &g.shown.Partitions[i]
+		if p := w.partition(row.At()); p == nil || row.Lag != 0 || p.End != row.End {
+			return true
+		}
+	}
+	if at.Sub(g.At) >= endsFollow {
+		g.shownAt = at
+	}
+	return false
 }
 
 // endIsOld reports whether the end of a partition was read long before the offsets of a group, because another screen was

@@ -82,7 +82,7 @@ func (o *observation) judge(s *admin.Snapshot) {
 		return
 	}
 	const share = 1000
-	if s.At.After(w.trusted) && s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), 4*time.Second) {
+	if s.At.After(w.trusted) && s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupsEvery)) {
 		begun := time.Now()
 		w.closePeriods()
 		w.judgement = findings.Judge(s, w.judgement)

@@ -35,6 +35,7 @@ type world struct {
 	endsAt          map[string][]time.Time // when the ends of a topic's partitions were last read
 	groups          map[string]*knownGroup
 	groupsAt        time.Time
+	listedGroups    []admin.Group     // of the last snapshot
 	otherGroups     map[string]string // see [admin.Snapshot.OtherGroups]; nil unless this is a single reading
 	groupsEvery     time.Duration     // see [admin.Snapshot.GroupsEvery]
 	inFlight        inFlight
@@ -146,7 +147,7 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 		TopicsAt: w.topicsAt, GroupsAt: w.groupsAt,
 		Brokers:      make([]admin.Broker, 0, len(w.brokers)),
 		Topics:       w.sealedTopics(),
-		Groups:       make([]admin.Group, 0, len(w.groups)),
+		Groups:       w.shownGroups(at),
 		Coordinators: slices.Clone(w.coordinators),
 		Observers:    slices.Clone(w.observers),
 		Features:     w.features,
@@ -166,9 +167,6 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 	w.remember(s)
 	for _, id := range slices.Sorted(maps.Keys(w.brokers)) {
 		s.Brokers = append(s.Brokers, *w.brokers[id])
-	}
-	for _, id := range slices.Sorted(maps.Keys(w.groups)) {
-		s.Groups = append(s.Groups, w.shown(w.groups[id], at))
 	}
 	return s
 }

@@ -30,7 +30,7 @@ var groupColumns = []ui.Column{{Title: "Groups", Min: 8, Fill: true}, {Title: "l
 const spark = 6
 
 // busiest returns the topics with the most new records.
-func busiest(d parts.Data) (rows []ui.Row) {
+func (s *Screen) busiest(d parts.Data) (rows []ui.Row) {
 	rate := func(t *admin.Topic) float64 {
 		if t.Internal {
 			return ui.Never
@@ -38,17 +38,25 @@ func busiest(d parts.Data) (rows []ui.Row) {
 		return t.PerSecond
 	}
 	for _, t := range ui.Greatest(d.Snapshot.Topics, most, rate) {
-		lag := ui.Cell{Text: "-", Role: themes.Dim}
-		if d.Snapshot.GroupsAt.IsZero() {
-			lag.Text = human.Unknown
-		} else if n, read := d.Snapshot.LagIn(t.Name); read {
-			lag.Text = human.Count(n)
+		if s.lags[t.Name] == "" {
+			s.lags[t.Name] = lagIn(d.Snapshot, t.Name)
 		}
+		lag := ui.Cell{Text: s.lags[t.Name], Role: themes.Dim}
 		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
 			{Text: t.Name}, {Text: ui.Sparkline(d.History(t), spark), Role: themes.Accent}, {Text: human.Rate(t.PerSecond)}, lag,
 		}})
 	}
 	return rows
+}
+
+func lagIn(s *admin.Snapshot, topic string) string {
+	if s.GroupsAt.IsZero() {
+		return human.Unknown
+	}
+	if n, read := s.LagIn(topic); read {
+		return human.Count(n)
+	}
+	return "-"
 }
 
 // furthest returns the groups with the greatest lag.

@@ -23,14 +23,15 @@ type Screen struct {
 	data      parts.Data
 	attention attention
 	nodes     ui.Table
-	topics    []ui.Row    // the busiest
-	groups    []ui.Row    // with the greatest lag
-	read      []float64   // records per second that groups have read, one value for each reading, the oldest first
-	whole     bool        // read includes all groups
-	lately    parts.Lanes // the latest events
-	ended     int         // clients that ended lately
-	apart     bool        // each of them has its own lane
-	usage     ui.Line     // the disk and the memory that all nodes use
+	topics    []ui.Row          // the busiest
+	groups    []ui.Row          // with the greatest lag
+	lags      map[string]string // by topic; it lasts as long as snapshots share their groups
+	read      []float64         // records per second that groups have read, one value for each reading, the oldest first
+	whole     bool              // read includes all groups
+	lately    parts.Lanes       // the latest events
+	ended     int               // clients that ended lately
+	apart     bool              // each of them has its own lane
+	usage     ui.Line           // the disk and the memory that all nodes use
 }
 
 // New returns the screen.
@@ -113,7 +114,10 @@ func usage(nodes []parts.Node) (line ui.Line) {
 // lists fills the lists of topics and groups.
 func (s *Screen) lists(d parts.Data) {
 	old := s.data.Snapshot
-	s.topics, s.groups = busiest(d), furthest(d)
+	if old == nil || !admin.SameGroups(old, d.Snapshot) {
+		s.lags = map[string]string{}
+	}
+	s.topics, s.groups = s.busiest(d), furthest(d)
 	if old != nil && !d.Snapshot.GroupsAt.After(old.GroupsAt) {
 		return
 	}
