@@ -82,7 +82,9 @@ func (o *observation) judge(s *admin.Snapshot) {
 		return
 	}
 	const share = 1000
-	if s.At.After(w.trusted) && s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupsEvery)) {
+	due := s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupsEvery))
+	read := w.groupsEvery > 0 && w.groupsAt.After(w.judgement.At) && s.At.Sub(w.groupsAt) >= o.every()/2 // with the ends that follow them
+	if s.At.After(w.trusted) && (due || read) {
 		begun := time.Now()
 		w.closePeriods()
 		w.judgement = findings.Judge(s, w.judgement)
