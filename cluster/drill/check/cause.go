@@ -61,6 +61,7 @@ var libraries = []library{
 		earlyCommit: "enable.auto.offset.store=false, and store or commit offsets after the work", resetToLatest: "auto.offset.reset=earliest", noReset: "auto.offset.reset=earliest",
 		noFlush: "flush()", ignoredError: "the delivery report", earlyAnswer: "the delivery report", weakAcks: "acks=all",
 		noIdempotence: "enable.idempotence=true", outsideTransaction: "send_offsets_to_transaction", uncommittedWork: "a commit in the revoke callback, and close()",
+		deadConsumer: "the errors from poll(), and a timeout for each call of a transaction",
 	}},
 	{"franz-go", []string{"kgo"}, map[mistake]string{
 		earlyCommit: "DisableAutoCommit, and CommitRecords when all earlier records are done", resetToLatest: "ConsumeResetOffset(NewOffset().AtStart())",
