@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin/waits"
 	"kdrill/cluster/drill/script"
+	"kdrill/cluster/host"
 )
 
 func TestMarksKeepTheShapeOfTheSample(t *testing.T) {
@@ -175,6 +176,29 @@ func TestCommands(t *testing.T) {
 	} {
 		if name, simple := NameOf(strings.Fields(c.line)), withoutShell(c.line) != c.line; name != c.name || simple != c.simple {
 			t.Errorf("%s: name %s, without a shell %t", c.line, name, simple)
+		}
+	}
+}
+
+// Otherwise, the duplicates after its restart would be a finding.
+func TestAnExitCountsAsACrashWhateverStepComesNext(t *testing.T) {
+	for name, next := range map[string]func(*Session, *instance){
+		"start":     func(s *Session, in *instance) { _ = s.start(t.Context(), in) },
+		"kill":      func(s *Session, in *instance) { s.kill(t.Context(), in) },
+		"stop":      func(s *Session, in *instance) { s.terminate(t.Context(), in, time.Second) },
+		"supervise": func(s *Session, _ *instance) { _ = s.supervise(t.Context()) },
+	} {
+		s := &Session{now: newCourse(0), wire: newTraffic(), Config: Config{
+			Subject: &script.Subject{Run: "exit 1"}, Environment: func(string) []string { return nil }, Guard: func(host.Process) {}, Step: func(Event) {},
+		}}
+		in := &s.instances[0]
+		if err := s.start(t.Context(), in); err != nil {
+			t.Fatal(err)
+		}
+		<-in.process.done
+		next(s, in)
+		if <-in.process.done; !s.now.crashed || s.now.exits != 1 {
+			t.Errorf("%s: crashed %v after %d exits, want a crash and one exit", name, s.now.crashed, s.now.exits)
 		}
 	}
 }

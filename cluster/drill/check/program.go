@@ -101,12 +101,12 @@ func (s *Session) launch(c *exec.Cmd) error {
 
 // start starts an instance unless it runs.
 func (s *Session) start(ctx context.Context, in *instance) error {
+	if s.locked(func() bool { in.wanted = true; return in.process.runs() }) {
+		return nil
+	}
 	s.settle(ctx, in)
 	s.mu.Lock() // the tap must know the process before its first request
 	defer s.mu.Unlock()
-	if in.wanted = true; in.process.runs() {
-		return nil
-	}
 	c := s.command(context.Background(), withoutShell(s.Subject.Run), in)
 	c.Stdout, c.Stderr = s.output, s.output
 	if err := s.launch(c); err != nil {
@@ -216,11 +216,6 @@ func (s *Session) supervise(ctx context.Context) error {
 			p := in.process
 			if !in.wanted || p.runs() {
 				return
-			}
-			if !p.signalled {
-				p.signalled, s.now.crashed = true, true
-				s.now.exits++
-				s.note(event{text: s.title(in) + " exited with " + p.exit})
 			}
 			in.wanted = in.number == 1
 			again = in.wanted && time.Since(p.started) > restartDelay

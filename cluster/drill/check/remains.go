@@ -28,8 +28,8 @@ func memberOf(request kmsg.Request) (member, bool) {
 	return member{}, false
 }
 
-// settle does for a process that has ended what the brokers would do after their timeouts, which take up to a minute: it removes its members from
-// their groups, and aborts its open transactions. An error only means that the timeout applies.
+// settle handles the end of a process. It notes an exit that kdrill has not caused. Then it does what the brokers would do after their timeouts, which
+// take up to a minute: it removes the members of the process from their groups, and aborts its open transactions. An error only means that the timeout applies.
 func (s *Session) settle(ctx context.Context, in *instance) {
 	var members []member
 	var producers, groups []string
@@ -38,7 +38,11 @@ func (s *Session) settle(ctx context.Context, in *instance) {
 		if p == nil || p.runs() || p.settled {
 			return
 		}
-		p.settled = true
+		if p.settled = true; !p.signalled {
+			s.now.crashed = true
+			s.now.exits++
+			s.note(event{text: s.title(in) + " exited with " + p.exit})
+		}
 		members, producers = slices.Collect(maps.Keys(p.members)), slices.Collect(maps.Keys(p.producers))
 		if !s.instances[0].process.runs() && !s.instances[1].process.runs() {
 			groups = slices.Clone(s.wire.groups)
