@@ -92,7 +92,7 @@ func Run(ctx context.Context, path string, out io.Writer) error {
 	}
 	defer context.AfterFunc(ctx, func() { server.Close() })()
 	if err := os.WriteFile(filepath.Join(filepath.Dir(path), servingFile), []byte(s.address+"\n"), 0o600); err != nil {
-		return err
+		log.Info("cannot write the file that tells a supervisor of the start", "err", err) // as in a container, which needs none
 	}
 	go memory.ForgetStart()
 	log.Info("registry serves", "address", s.address, "subjects", len(r.state.subjects))

@@ -28,7 +28,27 @@ shows single docker stop --time 120 single
 shows '^0$' docker inspect --format '{{.State.ExitCode}}' single
 shows single docker start single
 eventually 'o-1' kdrill tail orders --bootstrap-server localhost:9092
-docker rm --force single
+
+# A second container is its schema registry.
+printf '%s\n' listeners=http://0.0.0.0:8081 kafkastore.bootstrap.servers=localhost:9092 kafkastore.topic.replication.factor=1 >registry.properties
+chmod a+r registry.properties
+docker run --detach --name registry --network host --cgroup-parent /$group --no-healthcheck --volume "$PWD/registry.properties:/registry.properties:ro" \
+  "$image" kdrill node registry --config /registry.properties
+echo '"string"' >order.avsc
+eventually 'version 1' kdrill schema register orders-value order.avsc --yes --registry http://localhost:8081
+docker rm --force single registry
+
+# The users of a JAAS file can log in.
+echo 'KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required username="ann" password="secret" user_ann="secret"; };' >jaas.conf
+chmod a+r jaas.conf
+node login --volume "$PWD/jaas.conf:/etc/kafka/secrets/jaas.conf:ro" -e KAFKA_OPTS=-Djava.security.auth.login.config=/etc/kafka/secrets/jaas.conf \
+  -e KAFKA_LISTENERS=SASL_PLAINTEXT://:9092,CONTROLLER://:9093 -e KAFKA_ADVERTISED_LISTENERS=SASL_PLAINTEXT://localhost:9092 \
+  -e KAFKA_INTER_BROKER_LISTENER_NAME=SASL_PLAINTEXT -e KAFKA_SASL_ENABLED_MECHANISMS=PLAIN -e KAFKA_SASL_MECHANISM_INTER_BROKER_PROTOCOL=PLAIN
+serves login
+list() { kcat -L -b localhost:9092 -X security.protocol=SASL_PLAINTEXT -X sasl.mechanism=PLAIN -X sasl.username=ann -X "sasl.password=$1"; }
+eventually ' 1 brokers' list secret
+eventually 'Authentication failed' list wrong
+docker rm --force login
 
 # Three nodes with a static quorum, as in the examples for Apache's image.
 for id in 1 2 3; do
