@@ -1,11 +1,7 @@
 package main
 
 import (
-	"fmt"
-	"regexp"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 const enter = "\r"
@@ -18,36 +14,38 @@ func story(s *studio) {
 	s.await(`healthy`)
 	s.hold(20 * time.Second)
 	s.record("broker-dies", func() { brokerDies(s) })
-	s.press(":faults"+enter, `f1 .* killed`)
+	s.press(":faults"+enter, `Faults\[1\]`)
 	s.press(enter, `Recovered after`)
 	s.picture("fault")
 	s.press("6", `Timeline\[`)
 	s.picture("timeline")
 
 	s.run("client", "stop")
-	startShop(s, regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(s.run("proxy")))
-	s.press("4", `billing .* keeps up`)
-	s.press(":group billing"+enter, `orders`)
-	s.hold(10 * time.Second)
-	s.picture("group")
-	s.press(":topic orders"+enter, `Topics > orders`)
-	s.hold(2 * time.Second)
+	s.run("topic", "delete", "orders", "--yes")
+	s.run("demo")
+	s.press(":topic shop.orders"+enter, `Topics > shop.orders`)
+	s.hold(30 * time.Second)
 	s.picture("topic")
-	s.press("t", `amount`)
+	s.press("t", `ORD-`)
 	s.hold(2 * time.Second)
 	s.picture("records")
-	s.press("1", `Nodes`)
-	s.hold(2 * time.Second)
+	s.press(":placement"+enter, `Placement`)
+	s.picture("placement")
+	s.press("1", `STUCK`)
 	s.picture("overview")
+	s.press(":group shop-payments"+enter, `shop.orders`)
+	s.hold(5 * time.Second)
+	s.picture("group")
+	s.press("2", `Nodes`)
 	s.press("K", `\[ Cancel \]`)
 	s.picture("question")
 	s.press("\x1b", `K kill`)
 
-	s.run("kill", "leader:orders/0")
-	s.press("9", `shop`)
+	s.run("kill", "leader:shop.orders/0")
+	s.press("9", `checkout`)
 	s.hold(10 * time.Second)
 	s.run("heal")
-	s.await(`(?s)healthy.*recovered after`)
+	s.await(`recovered after`)
 	s.picture("clients")
 	s.press(enter, `Clients > `)
 	s.picture("waits")
@@ -74,32 +72,4 @@ func brokerDies(s *studio) {
 	s.press(enter, `recovered after`)
 	s.caption.Store("All replicas are in sync again")
 	s.hold(4 * time.Second)
-}
-
-// startShop starts two applications: shop writes orders, and billing reads them.
-func startShop(s *studio, bootstrap string) {
-	shop, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ClientID("shop"), kgo.DefaultProduceTopic("orders"), kgo.WithContext(s.ctx))
-	if err != nil {
-		s.fail(err)
-		return
-	}
-	billing, err := kgo.NewClient(kgo.SeedBrokers(bootstrap), kgo.ClientID("billing"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
-		kgo.AutoCommitInterval(time.Second), kgo.WithContext(s.ctx))
-	if err != nil {
-		s.fail(err)
-		return
-	}
-	go func() {
-		items := []string{"tea", "coffee", "cocoa", "sugar", "honey"}
-		for n := 1; s.ctx.Err() == nil; n++ {
-			value := fmt.Sprintf(`{"order":%d,"item":%q,"amount":%d}`, n, items[n%len(items)], 100+n*37%900)
-			shop.Produce(s.ctx, kgo.KeyStringRecord(fmt.Sprint("customer-", n*7%90), value), nil)
-			s.hold(20 * time.Millisecond)
-		}
-	}()
-	go func() {
-		for s.ctx.Err() == nil {
-			billing.PollFetches(s.ctx)
-		}
-	}()
 }
