@@ -45,7 +45,7 @@ func story(s *studio) {
 	s.press("9", `checkout`)
 	s.hold(10 * time.Second)
 	s.run("heal")
-	s.await(`recovered after`)
+	s.await(`(?s)healthy.*recovered after`)
 	s.picture("clients")
 	s.press(enter, `Clients > `)
 	s.picture("waits")
