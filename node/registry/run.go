@@ -18,6 +18,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"kdrill/admin/schemas"
@@ -91,8 +92,9 @@ func Run(ctx context.Context, path string, out io.Writer) error {
 		BaseContext: func(net.Listener) context.Context { return ctx }, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelWarn),
 	}
 	defer context.AfterFunc(ctx, func() { server.Close() })()
-	if err := os.WriteFile(filepath.Join(filepath.Dir(path), servingFile), []byte(s.address+"\n"), 0o600); err != nil {
-		log.Info("cannot write the file that tells a supervisor of the start", "err", err) // as in a container, which needs none
+	err = os.WriteFile(filepath.Join(filepath.Dir(path), servingFile), []byte(s.address+"\n"), 0o600)
+	if err != nil && !errors.Is(err, os.ErrPermission) && !errors.Is(err, syscall.EROFS) { // a container has no writable folder, and no supervisor
+		return err
 	}
 	go memory.ForgetStart()
 	log.Info("registry serves", "address", s.address, "subjects", len(r.state.subjects))
