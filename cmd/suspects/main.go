@@ -140,7 +140,7 @@ func install(folder string) error {
 		{"venv/bin/pip", "install", "-r", "requirements.txt"},
 		{"npm", "install"},
 		{"mvn", "-q", "dependency:copy-dependencies"},
-		{"javac", "-cp", "target/dependency/*", "-d", "classes", "EarlyCommit.java"},
+		{"javac", "-Xlint:all", "-Werror", "-cp", "target/dependency/*", "-d", "classes", "EarlyCommit.java"},
 	} {
 		if err == nil {
 			err = do(folder, command...)
