@@ -248,8 +248,8 @@ const longestCommit = 65 * time.Second
 // frozen. It examines several commits, to find one that covers a record that is not in the output.
 func (s *Session) awaitCommit(ctx context.Context) error {
 	c, began := s.now, time.Now()
+	s.update(func() { c.audit = armed }) // later only together with a thaw: the next commit may freeze the program at once
 	for examined := 1; ; examined++ {
-		s.update(func() { c.audit = armed })
 		err := s.await(ctx, max(longestCommit, s.Subject.Timeout), func() bool {
 			if c.audit == frozen && !s.instances[0].process.runs() {
 				c.audit = armed
