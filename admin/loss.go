@@ -153,14 +153,14 @@ func (c Cost) Harm() string {
 		if n == 0 {
 			return
 		}
-		count := human.Count(int64(n))
-		if parts == nil {
-			count = human.Plural(n, "partition")
-		}
+		noun, verb := " partitions", many
 		if n == 1 {
-			many = one
+			noun, verb = " partition", one
 		}
-		parts = append(parts, count+" "+many)
+		if parts != nil {
+			noun = ""
+		}
+		parts = append(parts, human.Count(int64(n))+noun+" "+verb)
 	}
 	add(c.Offline, "goes offline", "go offline")
 	add(c.NoWrites, "refuses writes", "refuse writes")
