@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/sleep"
 )
 
 // gateway is the proxy for the console.
@@ -48,7 +49,7 @@ func proxyAddress(s cluster.Status) string {
 // followProxy sends what the proxy reports, once in each interval. The proxy may start, end or move to another address.
 func followProxy(ctx context.Context, addresses <-chan string, every time.Duration, views chan apps.View) {
 	var view apps.View
-	tick := time.NewTicker(every)
+	tick := time.NewTimer(sleep.InStep(every))
 	defer tick.Stop()
 	at := ""
 	for {
@@ -61,7 +62,7 @@ func followProxy(ctx context.Context, addresses <-chan string, every time.Durati
 			}
 			at = now
 		case <-tick.C:
-			if at == "" {
+			if tick.Reset(sleep.InStep(every)); at == "" {
 				continue
 			}
 		}

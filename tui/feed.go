@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/sleep"
 	"kdrill/tui/parts"
 )
 
@@ -140,7 +141,7 @@ func (m *Model) onTick(at time.Time) tea.Cmd {
 	if !m.past.shown() && m.stopwatch.counting(m.data.Now) {
 		return tick(fastTick)
 	}
-	return tick(slowTick)
+	return tick(sleep.InStep(slowTick))
 }
 
 // setTime sets the console's time, which never goes back.

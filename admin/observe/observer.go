@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin/ensemble"
 	"kdrill/admin/watch"
+	"kdrill/internal/sleep"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -76,7 +77,7 @@ func (o *Observer) SetInterval(d time.Duration) {
 	o.poke()
 }
 
-// Refresh reads everything now. The next poll follows after a whole interval.
+// Refresh reads everything now. The next poll follows after about an interval.
 func (o *Observer) Refresh() {
 	o.demanded.Store(true)
 	o.poke()
@@ -189,7 +190,7 @@ func (o *observation) note(urgent bool) {
 }
 
 func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) error {
-	tick := time.NewTicker(o.every())
+	tick := time.NewTimer(sleep.InStep(o.every()))
 	defer tick.Stop()
 	publish := time.NewTimer(0)
 	defer publish.Stop()
@@ -215,9 +216,10 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) erro
 			}
 			o.znode(ctx, u)
 		case <-tick.C:
+			tick.Reset(sleep.InStep(o.every()))
 			o.poll(ctx)
 		case <-o.nudge:
-			tick.Reset(o.every())
+			tick.Reset(sleep.InStep(o.every()))
 			o.poll(ctx)
 		case <-publish.C:
 		}

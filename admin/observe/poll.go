@@ -163,7 +163,7 @@ const partitionsPerSecond = 2000
 // topicsPerSecond is the corresponding limit for topic configs.
 const topicsPerSecond = 50
 
-// rarely is the maximum time between two queries for all topics.
+// rarely is the maximum time between two queries for all topics, unless ZooKeeper reports the changes of a large cluster.
 const rarely = 15 * time.Second
 
 // due reports whether a refresh reads all topics. The pause doubles each time, up to most. The queries may take at most
@@ -185,14 +185,11 @@ func (r *rare) soon() { r.every = 0 }
 
 // rest returns how long topics that are not on screen may go without a refresh.
 func (o *observation) rest() time.Duration {
+	rest := time.Duration(o.world.sum.Partitions) * time.Second / partitionsPerSecond
 	switch {
-	case o.world.announced():
-		return rarely
-	case o.wanted().ExactTimes || o.last == nil:
-		return 0
-	}
-	rest := time.Duration(o.last.Sum.Partitions) * time.Second / partitionsPerSecond
-	if rest <= o.every() {
+	case o.world.announced(): // nothing new is expected
+		return min(max(4*rest, rarely), time.Minute)
+	case o.wanted().ExactTimes || o.last == nil || rest <= o.every():
 		return 0
 	}
 	return min(rest, rarely)
@@ -296,7 +293,7 @@ func (o *observation) round(ctx context.Context, id int32, interest admin.Intere
 	if interest.LogDirs {
 		every := o.world.logDirsEvery()
 		r.logDirs = o.isDue(askLogDirs+key, every, now)
-		if !r.logDirs && every > logDirsEvery && len(wanted.always) > 0 && o.isDue(askSizes+key, logDirsEvery, now) {
+		if !r.logDirs && every > logDirsEvery && len(wanted.always) > 0 && o.isDue(askSizes+kind, rarer*logDirsEvery, now) {
 			r.sizes = wanted.always
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/sleep"
 )
 
 var errServerClosed = http.ErrServerClosed
@@ -178,8 +179,6 @@ func (s *Supervisor) getStatus(w http.ResponseWriter, r *http.Request) error {
 		return writeJSON(w, s.currentStatus())
 	}
 	out := newLines(w)
-	tick := time.NewTicker(measureEvery)
-	defer tick.Stop()
 	for {
 		status, outdated := s.view.get()
 		if err := out.write(s.measure(status)); err != nil {
@@ -187,7 +186,7 @@ func (s *Supervisor) getStatus(w http.ResponseWriter, r *http.Request) error {
 		}
 		select {
 		case <-outdated:
-		case <-tick.C:
+		case <-time.After(sleep.InStep(measureEvery)):
 		case <-s.ended:
 			return nil
 		case <-r.Context().Done():

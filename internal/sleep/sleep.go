@@ -32,3 +32,10 @@ func Every(ctx context.Context, interval time.Duration, f func()) {
 		}
 	}
 }
+
+// InStep returns a pause of about an interval that ends at a whole second of the clock, or at a whole interval if that is shorter. Regular work then
+// happens together, also in different processes. Waking up costs an idle console more than its work.
+func InStep(interval time.Duration) time.Duration {
+	now := time.Now()
+	return now.Add(interval).Round(min(interval, time.Second)).Sub(now)
+}
