@@ -66,6 +66,14 @@ func Age(d time.Duration) string {
 	return fmt.Sprintf("%dd%02dh", s/86400, s/3600%24)
 }
 
+// SteadyAge is [Age] without seconds after the first minute: 4m. A screen with such ages rarely needs to be drawn again.
+func SteadyAge(d time.Duration) string {
+	if d >= time.Minute && d < time.Hour {
+		return fmt.Sprintf("%dm", d/time.Minute)
+	}
+	return Age(d)
+}
+
 // Old formats the age of a value: "12 s old".
 func Old(d time.Duration) string {
 	if d < time.Minute {

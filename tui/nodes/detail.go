@@ -51,9 +51,9 @@ func (s *Screen) detail(p *parts.Pane) {
 	if p.Snapshot != nil && !n.Coordinator && !p.Snapshot.Large() {
 		p.Table(max(p.Left()/2, 3), led(p.Snapshot, n.ID, p.Left()), ui.Column{Title: "leads", Min: 12, Fill: true}, ui.Column{Title: "partitions", Right: true}, ui.Column{Title: "in", Right: true, Min: 6})
 	}
-	p.Latest("Nothing has happened to it since the console opened.", func(e admin.Event) bool {
+	p.Latest("Nothing has happened to it since the console opened.", parts.RecentOf(p.Events, func(e admin.Event) bool {
 		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
-	})
+	}))
 }
 
 // led returns the n busiest topics with partitions that a broker leads.

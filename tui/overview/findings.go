@@ -53,7 +53,7 @@ func (a *attention) fill(d parts.Data) {
 			summary = "muted: " + summary
 		}
 		rows[i] = ui.Row{ID: f.Key(), Old: i >= len(shown), Cells: []ui.Cell{
-			parts.FindingKind(f), {Text: f.Subject, Role: themes.Strong}, {Text: summary}, {Text: human.Age(d.Now.Sub(f.Since)), Role: themes.Dim},
+			parts.FindingKind(f), {Text: f.Subject, Role: themes.Strong}, {Text: summary}, {Text: human.SteadyAge(d.Now.Sub(f.Since)), Role: themes.Dim},
 		}}
 	}
 	a.table.SetRows(rows, d.Now, d.Page)

@@ -38,9 +38,8 @@ func lanesOf(d parts.Data, apart bool) (lately parts.Lanes, ended int) {
 			from = d.Past.Since
 		}
 	}
-	recent := slices.DeleteFunc(slices.Clone(events[first:]), admin.Event.Internal)
 	s := sorter{data: d, brokers: map[string]lanes.Lane{}}
-	unwritten, others := unwritten(lanes.Of(recent, nil, from, to))
+	unwritten, others := unwritten(lanes.Of(events[first:], nil, from, to))
 	for _, l := range others {
 		s.node(l)
 	}
@@ -128,7 +127,7 @@ func (s *sorter) ofBrokers() (all []lanes.Lane) {
 	return all
 }
 
-// unwritten joins the lanes of all partitions that could not be written to, and returns the others unchanged.
+// unwritten joins the lanes of all partitions that could not be written to, except internal ones, and returns the others unchanged.
 func unwritten(all []lanes.Lane) (one, others []lanes.Lane) {
 	lane := lanes.Lane{Name: "cannot write"}
 	var names []string
@@ -136,6 +135,9 @@ func unwritten(all []lanes.Lane) (one, others []lanes.Lane) {
 	for _, l := range all {
 		if !l.Partition {
 			others = append(others, l)
+			continue
+		}
+		if (admin.Event{Subject: l.Name}).Internal() {
 			continue
 		}
 		names = append(names, l.Name)

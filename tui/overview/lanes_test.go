@@ -68,6 +68,24 @@ func TestOrderOfLanes(t *testing.T) {
 	}
 }
 
+func TestLanesLeaveOutInternalPartitions(t *testing.T) {
+	d := crowded()
+	d.Events = append(d.Events, admin.Event{At: d.Now.Add(-time.Second), Kind: admin.KindOffline, Subject: "__consumer_offsets/3", New: "none"})
+	if all, _ := lanesOf(d, false); !strings.HasSuffix(all.Lanes[0].Note, "  orders/0") {
+		t.Errorf("the partitions that cannot be written are %q, want only orders/0", all.Lanes[0].Note)
+	}
+}
+
+func TestLatestFollowsNewEvents(t *testing.T) {
+	d, s := crowded(), New()
+	for _, topic := range []string{"first-topic", "second-topic"} {
+		d.Events = append(d.Events, admin.Event{At: d.Now, Kind: admin.KindTopicCreated, Subject: topic})
+		if s.Update(d); !strings.Contains(s.View(uitest.Frame(d, 200, 50)), topic) {
+			t.Errorf("the screen does not show the creation of %s", topic)
+		}
+	}
+}
+
 // Clients that have ended do not push the topics and groups off the screen.
 func TestCrowdedScreen(t *testing.T) {
 	d := crowded()

@@ -29,6 +29,7 @@ type Screen struct {
 	read      []float64         // records per second that groups have read, one value for each reading, the oldest first
 	whole     bool              // read includes all groups
 	lately    parts.Lanes       // the latest events
+	recent    parts.Recent      // the same as a list
 	ended     int               // clients that ended lately
 	apart     bool              // each of them has its own lane
 	usage     ui.Line           // the disk and the memory that all nodes use
@@ -74,6 +75,9 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	if d.Snapshot != nil {
 		s.lists(d)
+	}
+	if !parts.SameEvents(s.data.Events, d.Events) {
+		s.recent = parts.RecentOf(d.Events, func(e admin.Event) bool { return !e.Internal() })
 	}
 	s.data = d
 	s.attention.fill(d)
@@ -146,7 +150,7 @@ func row(n parts.Node, most int) ui.Row {
 	}
 	up, leads, bar, in, disk := "", "", 0, "", ""
 	if n.Up > 0 {
-		up = human.Age(n.Up)
+		up = human.SteadyAge(n.Up)
 	}
 	if !n.Coordinator {
 		leads, in, disk = human.Count(int64(n.Leads)), human.Rate(n.In), human.Bytes(n.LogBytes)
@@ -311,7 +315,7 @@ func (s *Screen) View(f parts.Frame) string {
 		}
 	}
 	if p.Left() >= 3 {
-		p.Latest("Nothing has happened since the console opened.", func(e admin.Event) bool { return !e.Internal() })
+		p.Latest("Nothing has happened since the console opened.", s.recent)
 	}
 	return p.String()
 }

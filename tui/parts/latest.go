@@ -12,28 +12,55 @@ import (
 // recently limits how many events are searched for the latest ones.
 const recently = 2000
 
-// Latest adds the latest events that match, the newest first. If none matches, it adds the text none.
-func (p *Pane) Latest(none string, meant func(admin.Event) bool) {
+// Recent has the latest events that match, in lines.
+type Recent struct {
+	events []admin.Event
+	runs   []Run
+	texts  map[int]EventText // of the runs that were shown
+}
+
+// text describes a run only once, because it may have thousands of events.
+func (r Recent) text(run int) EventText {
+	t, ok := r.texts[run]
+	if !ok {
+		t = DescribeAll(r.runs[run].Of(r.events))
+		r.texts[run] = t
+	}
+	return t
+}
+
+// RecentOf folds the latest events that match. A screen that is often open keeps the result while [SameEvents] is true.
+func RecentOf(events []admin.Event, meant func(admin.Event) bool) Recent {
+	events = events[max(0, len(events)-recently):]
+	return Recent{events, Fold(events, meant), map[int]EventText{}}
+}
+
+// SameEvents reports whether two lists are the same, not only equal.
+func SameEvents(a, b []admin.Event) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+}
+
+// Latest adds recent events, the newest first. If there is none, it adds the text none.
+func (p *Pane) Latest(none string, r Recent) {
 	subjects, notes := 20, p.Width >= 72
 	if !notes {
 		subjects = 12
 	}
 	p.Head(ui.Line{}.Dim("Latest"))
-	recent := p.Events[max(0, len(p.Events)-recently):]
-	runs := Fold(recent, meant)
+	runs := r.runs
 	if len(runs) == 0 {
 		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, none))
 	}
 	if p.Width >= 100 {
-		for _, run := range runs[max(0, len(runs)-p.Left()):] {
-			subjects = min(max(subjects, ui.Width(DescribeAll(run.Of(recent)).Subject)), 40)
+		for i := max(0, len(runs)-p.Left()); i < len(runs); i++ {
+			subjects = min(max(subjects, ui.Width(r.text(i).Subject)), 40)
 		}
 	}
 	for i, run := range slices.Backward(runs) {
 		if p.Left() == 0 {
 			return
 		}
-		e, t := recent[run.Dated(recent)], DescribeAll(run.Of(recent))
+		e, t := r.events[run.Dated(r.events)], r.text(i)
 		subject := themes.Text
 		if e.Kind == admin.KindFault {
 			subject, t.Look = themes.Accent, themes.Dim
