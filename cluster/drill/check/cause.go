@@ -101,7 +101,7 @@ func (s *Session) mistake(kind Kind, first *entry) mistake {
 	}
 	rules := map[Kind][]rule{
 		Lost: {
-			{!source && !c.wasFetched(first), resetToLatest},
+			{!source && !c.fetchedSince(c.began, first), resetToLatest},
 			{c.early, earlyCommit},
 			{c.refused && !source && c.crashed, earlyCommit},
 			{c.refused || c.unanswered || c.overtaken, ignoredError},

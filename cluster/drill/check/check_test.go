@@ -111,18 +111,24 @@ func TestEndOfACase(t *testing.T) {
 		idle      time.Duration // until the last reading of the output
 		silent    bool
 		exits     int
+		holds     string // where the running process may have the records: memory or topic; "skipped" if none has fetched them
 		want      ending
 	}{
-		"all have arrived":                 {"123", 0, time.Second, false, 0, complete},
-		"it is still working":              {"1", 1, 20 * time.Second, false, 0, waiting},
-		"it sends no more requests":        {"1", 1, 20 * time.Second, true, 0, stalled},
-		"it makes no progress":             {"1", 1, time.Minute, false, 0, stalled},
-		"it has committed past a record":   {"13", 3, 5 * time.Second, false, 0, passed},
-		"a committed record may be late":   {"13", 3, time.Second, false, 0, waiting},
-		"it may repeat an uncommitted one": {"13", 1, 20 * time.Second, false, 0, waiting},
-		"the last record is lost, too":     {"1", 3, time.Minute, false, 0, passed},
-		"one exit is no bug":               {"1", 1, time.Second, false, 1, waiting},
-		"it exits again and again":         {"1", 1, time.Second, false, 3, crashing},
+		"all have arrived":                       {"123", 0, time.Second, false, 0, "memory", complete},
+		"it is still working":                    {"1", 1, 20 * time.Second, false, 0, "memory", waiting},
+		"it sends no more requests":              {"1", 1, 20 * time.Second, true, 0, "memory", stalled},
+		"it makes no progress":                   {"1", 1, time.Minute, false, 0, "memory", stalled},
+		"it has committed past a record":         {"13", 3, 5 * time.Second, false, 0, "memory", passed},
+		"a committed record may be late":         {"13", 3, time.Second, false, 0, "memory", waiting},
+		"the process that had it is dead":        {"13", 3, 2 * time.Second, false, 0, "", passed},
+		"it has begun behind a record":           {"13", 1, 2 * time.Second, false, 0, "skipped", passed},
+		"a record was fetched by a dead process": {"13", 1, 20 * time.Second, false, 0, "", waiting},
+		"a slow worker may have it":              {"13", 3, 2 * time.Second, false, 0, "memory", waiting},
+		"it may be in a topic between":           {"13", 3, 2 * time.Second, false, 0, "topic", waiting},
+		"it may repeat an uncommitted one":       {"13", 1, 20 * time.Second, false, 0, "memory", waiting},
+		"the last record is lost, too":           {"1", 3, time.Minute, false, 0, "memory", passed},
+		"one exit is no bug":                     {"1", 1, time.Second, false, 1, "memory", waiting},
+		"it exits again and again":               {"1", 1, time.Second, false, 3, "memory", crashing},
 	} {
 		began := time.Unix(1000, 0)
 		now := began.Add(c.idle)
@@ -135,11 +141,40 @@ func TestEndOfACase(t *testing.T) {
 		if s.instances[0].process = p; c.silent {
 			p.asked = began
 		}
+		s.now.began = began.Add(-time.Minute)
+		s.now.events = []event{{time: began.Add(-time.Second), kind: fetched, end: 3}}
+		switch c.holds {
+		case "memory":
+			s.now.events[0].time = began
+		case "skipped":
+			s.now.events[0].from = 2
+		case "topic":
+			p.reads = map[waits.Partition]bool{{Topic: "by-customer"}: true}
+		}
 		d := drainage{Session: s, course: s.now, last: s.entries[2:], sent: began, rounds: 3}
 		d.look(began)
 		s.read.began, d.exits = now, c.exits
 		if got, _ := d.look(now); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestOnlyATimerIsNotAwaitedBeforeACommit(t *testing.T) {
+	for name, c := range map[string]struct {
+		arrived string
+		delay   time.Duration // from a fetch to its commit
+		want    bool
+	}{
+		"all have arrived, and a timer commits": {"123", 5 * time.Second, true},
+		"it is still working":                   {"12", 5 * time.Second, false},
+		"it commits after each poll":            {"123", 10 * time.Millisecond, false},
+		"it has not committed yet":              {"123", 0, false},
+	} {
+		s := &Session{Config: Config{Subject: &script.Subject{}}, now: newCourse(0), entries: delivered(map[string]string{"a": c.arrived})}
+		s.expectation, s.wire.commitDelay = expect(delivered(map[string]string{"a": "123"}), false, nil), c.delay
+		if got := s.awaitsTimer(); got != c.want {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }

@@ -146,12 +146,12 @@ func (c *course) story(e *entry) (all []Event) {
 	return all[:min(len(all), mostShown)]
 }
 
-// wasFetched reports whether a broker has returned a record to the program.
-func (c *course) wasFetched(e *entry) bool {
+// fetchedSince reports whether a broker has returned a record to the program since a time. It is true if events are missing.
+func (c *course) fetchedSince(since time.Time, e *entry) bool {
 	for _, v := range c.events {
-		if v.kind == fetched && v.at == e.at && v.from <= e.offset && e.offset < v.end {
+		if v.kind == fetched && v.at == e.at && v.from <= e.offset && e.offset < v.end && !v.time.Before(since) {
 			return true
 		}
 	}
-	return false
+	return len(c.events) >= mostEvents
 }

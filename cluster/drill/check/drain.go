@@ -86,10 +86,15 @@ func (d *drainage) look(now time.Time) (end ending, again bool) {
 	idle := d.read.began.Sub(latest(d.arrived.since, p.started, p.ready))
 	rejected := slices.ContainsFunc(d.last, func(e *entry) bool { return e.state == excused })
 	overtook := !rejected && !slices.ContainsFunc(d.last, d.missing)
-	skipped := len(missing) > 0 && !d.Subject.Source() && !slices.ContainsFunc(missing, func(e *entry) bool { return !d.wire.committed.covers(e) })
+	skipped := len(missing) > 0 && !d.Subject.Source() && !slices.ContainsFunc(missing, func(e *entry) bool {
+		return !d.wire.committed.covers(e) && (!overtook || d.fetchedSince(d.began, e)) // it has not jumped over the record, and may read it again
+	})
 	grace := 2*time.Second + 2*d.latency + d.moment()
-	if !skipped { // it may still repeat a write that has failed
+	switch {
+	case !skipped: // it may still repeat a write that has failed
 		grace += 5 * time.Second
+	case overtook && !d.mayHold(p, missing):
+		grace = d.moment()
 	}
 	switch {
 	case len(missing) == 0 && !rejected:
@@ -101,7 +106,7 @@ func (d *drainage) look(now time.Time) (end ending, again bool) {
 		}
 	case d.exits >= crashLoop:
 		return crashing, false
-	case overtook && idle > grace && !d.awaitsCommit(missing, idle), skipped && d.rounds >= mostRounds && idle > 2*grace:
+	case overtook && idle > grace && (skipped || !d.awaitsCommit(idle)), skipped && d.rounds >= mostRounds && idle > 2*grace:
 		return passed, false
 	case idle > d.idleLimit(p, now):
 		if overtook || skipped {
@@ -142,12 +147,22 @@ func (d *drainage) flush(ctx context.Context, end ending) ending {
 
 // unfetched reports whether a process that reads has not got one of the last records. It may have begun behind it.
 func (d *drainage) unfetched(p *process) bool {
-	return !p.ready.IsZero() && slices.ContainsFunc(d.last, func(e *entry) bool { return d.missing(e) && p.reads[e.at] && !d.wasFetched(e) })
+	return !p.ready.IsZero() && slices.ContainsFunc(d.last, func(e *entry) bool { return d.missing(e) && p.reads[e.at] && !d.fetchedSince(d.began, e) })
 }
 
-// awaitsCommit reports whether a program may still deliver missing records, because it has not committed them.
-func (d *drainage) awaitsCommit(missing []*entry, idle time.Duration) bool {
-	return len(d.wire.committed) > 0 && idle < d.stallLimit() && slices.ContainsFunc(missing, func(e *entry) bool { return !d.wire.committed.covers(e) })
+// mayHold reports whether a running process may still have one of the records: in its memory, or in a further topic that it reads.
+func (d *drainage) mayHold(p *process, some []*entry) bool {
+	for at := range p.reads {
+		if at.Topic != d.input {
+			return true
+		}
+	}
+	return d.instances[1].process.runs() || slices.ContainsFunc(some, func(e *entry) bool { return d.fetchedSince(p.started, e) })
+}
+
+// awaitsCommit reports whether a program that commits offsets may still deliver the records that it has not committed.
+func (d *drainage) awaitsCommit(idle time.Duration) bool {
+	return len(d.wire.committed) > 0 && idle < d.stallLimit()
 }
 
 // idleLimit returns how long a process may deliver nothing.
@@ -172,7 +187,9 @@ func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Ti
 func (s *Session) prepare(ctx context.Context, first script.Step) error {
 	for tries := 0; ; tries++ {
 		var drained, broken, second bool
+		var moment time.Duration
 		s.update(func() {
+			moment = s.moment()
 			drained, broken, second = s.now.drained && s.instances[0].process.runs(), s.now.broken, s.instances[1].process.runs()
 		})
 		switch {
@@ -186,7 +203,7 @@ func (s *Session) prepare(ctx context.Context, first script.Step) error {
 				return err
 			}
 		case second: // the first one would notice only with its next heartbeat that it is alone
-			if s.endAll(lastStop); first.Fault == cluster.Stop && s.Subject.Instance(first.Nodes[0]) == 1 {
+			if s.endAll(moment); first.Fault == cluster.Stop && s.Subject.Instance(first.Nodes[0]) == 1 {
 				return nil
 			}
 		}

@@ -33,17 +33,19 @@ type plannedCase struct {
 	steps string
 }
 
-// planned are the cases. Those that wait for a commit are apart, because a timer for automatic commits starts again with the program, and runs during
-// the cases between them. Those that change the topics or the cluster come last.
+// planned are the cases. A timer for automatic commits starts again with the program, so the two cases that wait for it follow cases that need no
+// restart, and that use this time. The leader dies after the cases that need several leaders. Cases that change the topics come late.
 var planned = []plannedCase{
-	{"killed-after-commit", reads, "@ is killed right after a commit", "keep sending, wait for commit, kill @-1"},
 	{"response-lost", writes, "the response to a write is lost", "fail produce --topic $output --after --once, send 30, wait for fault"},
 	{"write-overtaken", writes, "a write is overtaken by the next one", "keep sending, overtake write"},
-	{"killed-while-writing", source, "@ is killed while its writes are unconfirmed", "hold writes, send 30, wait for write, wait 300ms, kill @-1"},
-	{"killed-while-writing", processor, "@ is killed while its writes are unconfirmed", "hold writes, send 30, wait for write, wait for early commit, kill @-1"},
 	{"unreadable-record", reads, "a record is unreadable", "send 30 --unreadable"},
 	{"tombstone", reads, "a record has no value", "send 30 --tombstone"},
 	{"fetch-error", reads, "a fetch gets an unexpected error", "fail fetch --topic $input --error UNKNOWN_SERVER_ERROR --once, send 30, wait for fault"},
+	{"killed-after-commit", reads, "@ is killed right after a commit", "keep sending, wait for commit, kill @-1"},
+	{"leader-dies", sink, "the leader of a partition dies", "keep sending, wait for fetch, kill leader:$input/0"},
+	{"leader-dies", writes, "the leader of a partition dies", "keep sending, wait for write, kill leader:$output/0"},
+	{"killed-while-writing", source, "@ is killed while its writes are unconfirmed", "hold writes, send 30, wait for write, wait 300ms, kill @-1"},
+	{"killed-while-writing", processor, "@ is killed while its writes are unconfirmed", "hold writes, send 30, wait for write, wait for early commit, kill @-1"},
 	{"killed-before-commit", reads, "@ is killed right before a commit", "hold commits, send 30, wait for commit, kill @-1"},
 	{"stopped-while-reading", sink, "@ gets SIGTERM with a backlog", "keep sending, wait for fetch, stop @-1"},
 	{"stopped-while-writing", writes, "@ gets SIGTERM while its writes are unconfirmed", "hold writes, send 30, wait for write, stop @-1"},
@@ -52,8 +54,6 @@ var planned = []plannedCase{
 	{"second-instance", reads, "a second instance joins", "keep sending, start @-2, wait for rebalance"},
 	{"offset-out-of-range", reads, "its offset is out of range", "stop @-1, send 6, delete records, send 30, start @-1"},
 	{"partition-added", reads, "a partition is added", "stop @-1, add partition, send 30, start @-1"},
-	{"leader-dies", sink, "the leader of a partition dies", "keep sending, wait for fetch, kill leader:$input/0"},
-	{"leader-dies", writes, "the leader of a partition dies", "keep sending, wait for write, kill leader:$output/0"},
 	{"coordinator-dies", reads, "the coordinator of its group dies", "keep sending, wait for fetch, kill group-coordinator:$group"},
 }
 

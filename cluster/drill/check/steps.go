@@ -249,17 +249,19 @@ const longestCommit = 65 * time.Second
 func (s *Session) awaitCommit(ctx context.Context) error {
 	c, began := s.now, time.Now()
 	s.update(func() { c.audit = armed }) // later only together with a thaw: the next commit may freeze the program at once
+	var idle bool
 	for examined := 1; ; examined++ {
 		err := s.await(ctx, max(longestCommit, s.Subject.Timeout), func() bool {
 			if c.audit == frozen && !s.instances[0].process.runs() {
 				c.audit = armed
 			}
-			return c.heldCommit || c.audit == confirmed
+			idle = c.holdCommits != nil && s.awaitsTimer()
+			return idle || c.heldCommit || c.audit == confirmed
 		})
 		if errors.Is(err, errNever) {
 			s.update(func() { s.wire.neverCommits = len(s.wire.committed) == 0 })
 		}
-		if err != nil || s.locked(func() bool { return c.heldCommit }) {
+		if err != nil || idle || s.locked(func() bool { return c.heldCommit }) {
 			return orUntested(err, "%s committed no offset within %s", s.name, human.Age(time.Since(began)))
 		}
 		// A results command may fail because the frozen program holds a lock. It is then in the middle of its work, too.
@@ -276,6 +278,12 @@ func (s *Session) awaitCommit(ctx context.Context) error {
 			return ctx.Err()
 		}
 	}
+}
+
+// awaitsTimer reports whether the program has delivered all records of the case, and has only their commit left to do. The caller holds the mutex.
+func (s *Session) awaitsTimer() bool {
+	all := s.entries[s.now.first:]
+	return s.periodic() && len(all) > 0 && !slices.ContainsFunc(all, func(e *entry) bool { return e.state != accepted || s.missing(e) })
 }
 
 // examinedEnough reports whether the search for an early commit ends. The caller holds the mutex.
@@ -391,7 +399,7 @@ func (s *Session) deleteRecords(ctx context.Context) error {
 	deleted, err := s.admin.DeleteRecords(ctx, ends.Offsets())
 	s.update(func() {
 		for _, e := range s.entries[s.now.first:] {
-			if !s.now.wasFetched(e) {
+			if !s.now.fetchedSince(s.now.began, e) {
 				e.state = excused
 			}
 		}
