@@ -88,11 +88,12 @@ func (j *judge) stuck(g *admin.Group) {
 		p := &g.Partitions[i]
 		// The members must stop before the record can be skipped, and the finding has to outlast that.
 		stopped := len(g.Members) == 0 && j.s.At.Sub(g.History.Since) < admin.RebalancesKept
+		held := p.Trend.Held.Round(time.Second) // a reading that comes a little early must not wait for the next one
 		switch {
 		case p.Lag <= 0 || !read(g, p) && !(stopped && continues(p)) || p.Next.State == admin.NextNone || p.Next.State == admin.NextBlocked:
-		case continues(p) && p.Trend.Held >= StuckAfter: // only a commit ends the finding
+		case continues(p) && held >= StuckAfter: // only a commit ends the finding
 			still = append(still, p)
-		case p.Trend.Held < max(StuckAfter, 2*longest):
+		case held < max(StuckAfter, 2*longest):
 			if j.observed() < StuckAfter && (p.Delay() < 0 || p.Delay() >= StuckAfter) {
 				j.doubt("stuck: %s, with old unread records; that takes 40s of observation", g.ID)
 			}

@@ -232,6 +232,18 @@ func TestAStuckPartitionIsFoundWithinAMinute(t *testing.T) {
 	d.finding(t, admin.Stuck, "billing")
 }
 
+// Many groups are read every 8 s, and a timer is never exact.
+func TestAnEarlyReadingDoesNotDelayAStuckFinding(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	d.play(100, stuckAt(1000))
+	for range time.Minute / slowestGroups {
+		d.now = d.now.Add(slowestGroups - time.Second - 10*time.Millisecond)
+		d.play(1, func(d *day) { d.write(80); d.committed[0], d.committed[2] = d.end[0], d.end[2] })
+	}
+	d.finding(t, admin.Stuck, "billing")
+}
+
 func TestAGroupWithAnUnknownRhythmIsNotUrgent(t *testing.T) {
 	t.Parallel()
 	d := newDay()
