@@ -50,7 +50,7 @@ func lanesOf(d parts.Data, apart bool) (lately parts.Lanes, ended int) {
 		s.ended = fold(s.ended)
 	}
 	return parts.Lanes{
-		Title: "Last " + human.Age(max(to.Sub(from), time.Second)), From: from, To: to, At: cursor,
+		Title: "Last " + human.SteadyAge(max(to.Sub(from), time.Second)), From: from, To: to, At: cursor,
 		Lanes: slices.Concat(unwritten, s.waiting, s.ofBrokers(), s.nodes, s.waited, s.clients, s.ended),
 		Clock: func(at time.Time) string { return d.Local(at).Format("15:04:05") },
 	}, ended
