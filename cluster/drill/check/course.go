@@ -146,12 +146,17 @@ func (c *course) story(e *entry) (all []Event) {
 	return all[:min(len(all), mostShown)]
 }
 
-// fetchedSince reports whether a broker has returned a record to the program since a time. It is true if events are missing.
+// fetchedSince reports whether a broker has returned a record to the program since a time.
 func (c *course) fetchedSince(since time.Time, e *entry) bool {
 	for _, v := range c.events {
 		if v.kind == fetched && v.at == e.at && v.from <= e.offset && e.offset < v.end && !v.time.Before(since) {
 			return true
 		}
 	}
-	return len(c.events) >= mostEvents
+	return false
+}
+
+// mayHaveFetched is [course.fetchedSince], but also true if events are missing.
+func (c *course) mayHaveFetched(since time.Time, e *entry) bool {
+	return len(c.events) >= mostEvents || c.fetchedSince(since, e)
 }

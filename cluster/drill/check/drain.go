@@ -87,7 +87,7 @@ func (d *drainage) look(now time.Time) (end ending, again bool) {
 	rejected := slices.ContainsFunc(d.last, func(e *entry) bool { return e.state == excused })
 	overtook := !rejected && !slices.ContainsFunc(d.last, d.missing)
 	skipped := len(missing) > 0 && !d.Subject.Source() && !slices.ContainsFunc(missing, func(e *entry) bool {
-		return !d.wire.committed.covers(e) && (!overtook || d.fetchedSince(d.began, e)) // it has not jumped over the record, and may read it again
+		return !d.wire.committed.covers(e) && (!overtook || d.mayHaveFetched(d.began, e)) // it has not jumped over the record, and may read it again
 	})
 	grace := 2*time.Second + 2*d.latency + d.moment()
 	switch {
@@ -157,7 +157,7 @@ func (d *drainage) mayHold(p *process, some []*entry) bool {
 			return true
 		}
 	}
-	return d.instances[1].process.runs() || slices.ContainsFunc(some, func(e *entry) bool { return d.fetchedSince(p.started, e) })
+	return d.instances[1].process.runs() || slices.ContainsFunc(some, func(e *entry) bool { return d.mayHaveFetched(p.started, e) })
 }
 
 // awaitsCommit reports whether a program that commits offsets may still deliver the records that it has not committed.
