@@ -1,11 +1,14 @@
 package check
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/sleep"
@@ -81,15 +84,38 @@ func (m member) leave() kmsg.Request {
 	return r
 }
 
+// restoreLeaders returns the leadership to brokers that have restarted. The controller would do this during a later case, whose result would then
+// include the move of a leader or of the group's coordinator.
+func (s *Session) restoreLeaders(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	elected, err := s.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, nil)
+	for topic, partitions := range elected {
+		err = cmp.Or(err, s.awaitLeaders(ctx, topic, 0, func(p kmsg.MetadataResponseTopicPartition) bool {
+			result, asked := partitions[p.Partition]
+			return !asked || result.Err != nil || slices.Index(p.Replicas, p.Leader) == 0
+		}))
+	}
+	if err != nil {
+		return fmt.Errorf("kdrill could not elect the preferred leaders: %w", err)
+	}
+	return nil
+}
+
 // awaitPartitions waits until all brokers know the leaders of at least count partitions of a topic.
 func (s *Session) awaitPartitions(ctx context.Context, topic string, count int) error {
+	return s.awaitLeaders(ctx, topic, count, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Leader >= 0 })
+}
+
+// awaitLeaders waits until all brokers know at least count partitions of a topic, and the right leader of each.
+func (s *Session) awaitLeaders(ctx context.Context, topic string, count int, right func(kmsg.MetadataResponseTopicPartition) bool) error {
 	for _, broker := range s.client.SeedBrokers() {
 		for {
 			request := kmsg.NewPtrMetadataRequest()
 			request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
 			m, err := request.RequestWith(ctx, broker)
 			if err != nil || len(m.Topics) == 1 && len(m.Topics[0].Partitions) >= count && // a broker that is down learns it when it starts
-				!slices.ContainsFunc(m.Topics[0].Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Leader < 0 }) {
+				!slices.ContainsFunc(m.Topics[0].Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return !right(p) }) {
 				break
 			}
 			if err := sleep.For(ctx, poll); err != nil {

@@ -30,7 +30,10 @@ func (s *Session) Play(ctx context.Context, c script.Case, nodes func(script.Ste
 	s.proxy.Heal()
 	if stop := s.now.stopLoad; s.now.signs.broker && err == nil {
 		s.update(func() { s.now.light = true })
-		err = errors.Join(heal(), call(stop))
+		if err = heal(); err == nil {
+			err = s.restoreLeaders(ctx)
+		}
+		err = errors.Join(err, call(stop))
 	} else {
 		err = errors.Join(err, call(stop))
 	}
