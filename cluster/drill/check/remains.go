@@ -90,6 +90,10 @@ func (s *Session) restoreLeaders(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	elected, err := s.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, nil)
+	for err != nil && sleep.For(ctx, 5*poll) == nil { // the killed broker may have been the controller
+		s.client.ForceMetadataRefresh()
+		elected, err = s.admin.ElectLeaders(ctx, kadm.ElectPreferredReplica, nil)
+	}
 	for topic, partitions := range elected {
 		err = cmp.Or(err, s.awaitLeaders(ctx, topic, 0, func(p kmsg.MetadataResponseTopicPartition) bool {
 			result, asked := partitions[p.Partition]
