@@ -61,9 +61,9 @@ func Offsets(batches []byte) (first, end int64) {
 	return b.first, b.end
 }
 
-// AwaitSecondWrite reports whether the client sends another write to a partition of this produce request before the deadline. Only [Tap.Request] may
-// call it.
-func (r *Request) AwaitSecondWrite(deadline time.Time) bool {
+// AwaitSecondWrite reports whether the client sends a suitable write to a partition of this produce request before the deadline. Only [Tap.Request]
+// may call it.
+func (r *Request) AwaitSecondWrite(deadline time.Time, suitable func(*Request) bool) bool {
 	e := r.exchange
 	if e.client.SetReadDeadline(deadline) != nil {
 		return false
@@ -83,7 +83,7 @@ func (r *Request) AwaitSecondWrite(deadline time.Time) bool {
 			return false
 		}
 		next := Request{Body: decode(data[at+sizeBytes:]), exchange: e}
-		if to, _ := next.Writes(); slices.ContainsFunc(to, func(p waits.Partition) bool { return slices.Contains(first, p) }) {
+		if to, _ := next.Writes(); slices.ContainsFunc(to, func(p waits.Partition) bool { return slices.Contains(first, p) }) && suitable(&next) {
 			return true
 		}
 		at = end

@@ -186,14 +186,19 @@ func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Ti
 // prepare makes sure that one instance runs and handles records, whatever the last case has left. first is the next step.
 func (s *Session) prepare(ctx context.Context, first script.Step) error {
 	for tries := 0; ; tries++ {
-		var drained, broken, second bool
+		var drained, broken, second, moved bool
 		var moment time.Duration
 		s.update(func() {
-			moment = s.moment()
+			moment, moved = s.moment(), s.now.broker
 			drained, broken, second = s.now.drained && s.instances[0].process.runs(), s.now.broken, s.instances[1].process.runs()
 		})
+		if moved { // only now, because a client that has not yet noticed the first move of its coordinator may hang after the second
+			if err := s.restoreLeaders(ctx); err != nil {
+				return err
+			}
+		}
 		switch {
-		case drained:
+		case drained && !moved:
 			return nil
 		case tries > 2:
 			return s.unclear("%s no longer delivers records, even after a restart without a fault", s.name)

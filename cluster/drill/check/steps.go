@@ -30,10 +30,7 @@ func (s *Session) Play(ctx context.Context, c script.Case, nodes func(script.Ste
 	s.proxy.Heal()
 	if stop := s.now.stopLoad; s.now.signs.broker && err == nil {
 		s.update(func() { s.now.light = true })
-		if err = heal(); err == nil {
-			err = s.restoreLeaders(ctx)
-		}
-		err = errors.Join(err, call(stop))
+		err = errors.Join(heal(), call(stop))
 	} else {
 		err = errors.Join(err, call(stop))
 	}
@@ -233,15 +230,6 @@ func (s *Session) act(ctx context.Context, a script.Action) error {
 		return ignoreNever(s.await(ctx, s.stallLimit(), func() bool { return len(c.faults) == 0 }))
 	}
 	return nil
-}
-
-func (s *Session) overtake(ctx context.Context) error {
-	c := s.now
-	if err := s.act(ctx, script.Action{Verb: script.AwaitWrite}); err != nil {
-		return err
-	}
-	s.update(func() { c.overtakeUntil, c.disturbed = time.Now().Add(s.moment()), true })
-	return orUntested(s.await(ctx, s.moment()+5*poll, func() bool { return c.overtaken }), "%s never had two writes to a partition in flight", s.name)
 }
 
 // longestCommit is a little more than the longest usual time between commits, that of Kafka Connect.

@@ -124,7 +124,7 @@ func (s tap) Request(r *proxy.Request) proxy.Decision {
 		}
 		return proxy.Decision{Drop: !p.runs()}
 	}
-	if write && time.Now().Before(overtake) && r.AwaitSecondWrite(overtake) && s.locked(func() bool {
+	if write && time.Now().Before(overtake) && r.AwaitSecondWrite(overtake, func(next *proxy.Request) bool { return s.reorders(c, r, next) }) && s.locked(func() bool {
 		first := !c.overtaken
 		if c.overtaken, c.overtakeUntil = true, (time.Time{}); first {
 			s.note(event{text: fmt.Sprintf("a write of %s to %s got %s, while the next one passed", human.Plural(int(count), "record"), to[0], kerr.NotEnoughReplicas.Message)})
