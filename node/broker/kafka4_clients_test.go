@@ -48,6 +48,15 @@ func TestJavaClientsOfKafka4(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	produced := make(chan error, 1)
+	go func() {
+		err := producer.Wait()
+		if err != nil { // the group would wait for ever
+			_ = consumer.Process.Kill()
+		}
+		produced <- err
+	}()
+
 	read := map[string]bool{}
 	var killed *testNode
 	for lines := bufio.NewScanner(out); len(read) < total && lines.Scan(); {
@@ -68,8 +77,8 @@ func TestJavaClientsOfKafka4(t *testing.T) {
 	if len(read) < total {
 		t.Errorf("the group got %d of %d records\n%s", len(read), total, complaints.String())
 	}
-	if err := producer.Wait(); err != nil || !strings.Contains(result.String(), count+" records sent") {
-		t.Errorf("producer: %v\n%s", err, result.String())
+	if err := <-produced; err != nil || !strings.Contains(result.String(), count+" records sent") {
+		t.Fatalf("producer: %v\n%s", err, result.String())
 	}
 	c.eventually("the group has its member, with the new protocol", func() bool {
 		g := c.describeConsumers(t, c.client(t), "readers")

@@ -78,6 +78,35 @@ func TestWhatWasVerifiedHoldsUntilTheTransactionEnds(t *testing.T) {
 	}
 }
 
+// The coordinator is away for the first batch of a new producer, and back for the second.
+func TestABatchDoesNotOvertakeOneThatWasNotVerified(t *testing.T) {
+	for _, version := range []int16{11, 12} {
+		synctest.Test(t, func(t *testing.T) {
+			c := newCluster(t, 1)
+			k := c.create("orders", 0, 1)
+			for i, step := range []struct {
+				sequence    int32
+				coordinator error
+				want        int16
+			}{
+				{0, kerr.CoordinatorNotAvailable, kerr.NotEnoughReplicas.Code},
+				{1, nil, kerr.OutOfOrderSequenceNumber.Code},
+				{0, nil, 0},
+				{1, nil, 0},
+			} {
+				c.brokers[1].cfg.Verify = func(_ context.Context, v Verification) map[log.TopicPartition]error {
+					return map[log.TopicPartition]error{v.Partitions[0]: step.coordinator}
+				}
+				req := produceRequest(k, -1, time.Minute, transactional(producer{id: 7, sequence: step.sequence}, "a"))
+				req.TransactionID, req.Version = kmsg.StringPtr("id"), version
+				if got := c.brokers[1].Produce(t.Context(), req).Topics[0].Partitions[0].ErrorCode; got != step.want {
+					t.Errorf("version %d, write %d: %v, want %v", version, i+1, kerr.ErrorForCode(got), kerr.ErrorForCode(step.want))
+				}
+			}
+		})
+	}
+}
+
 func TestMarkersAreForgottenWithTheirProducers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 1, func(s *Settings) { s.Topic.ProducerIDExpiration = time.Hour })

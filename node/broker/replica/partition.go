@@ -24,8 +24,9 @@ type partition struct {
 	traffic   *traffic // of the topic
 	throttled throttled
 
-	writer  sync.Mutex    // held while the end of the log or the role changes
-	markers map[int64]int // markers appended in this term, by producer, for guards; guarded by writer
+	writer  sync.Mutex            // held while the end of the log or the role changes
+	markers map[int64]int         // markers appended in this term, by producer, for guards; guarded by writer
+	delayed map[int64]batchNumber // of new producers, the first batch that they must send again; guarded by writer
 
 	mu             sync.Mutex // guards the following fields; role changes also need writer
 	topicID        [16]byte

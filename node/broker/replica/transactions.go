@@ -166,6 +166,7 @@ func (p *partition) expireProducers(now time.Time) {
 	p.writer.Lock()
 	defer p.writer.Unlock()
 	p.log.ExpireProducers(now)
+	clear(p.delayed)
 	if len(p.markers) == 0 {
 		return
 	}
@@ -207,7 +208,39 @@ func (r *Replicas) verify(ctx context.Context, req *kmsg.ProduceRequest, parts [
 		case v.Add:
 			a.verified = a.p.guard(v.ProducerID, v.ProducerEpoch)
 		}
+		if a.verified != nil {
+			a.err = a.p.keepOrder(a.records.Batches[0], v.Add, a.err)
+		}
 	}
+}
+
+// batchNumber is the place of a batch among those of its producer.
+type batchNumber struct {
+	epoch    int16
+	sequence int32
+}
+
+// keepOrder returns the error for a batch whose verification has ended with err. The log accepts any sequence number from a new producer. If its first
+// batch must be sent again, the next one would overtake it, and the repetition would fail for good. fromZero is true if each transaction begins at 0.
+func (p *partition) keepOrder(b log.Batch, fromZero bool, err error) error {
+	p.writer.Lock()
+	defer p.writer.Unlock()
+	id, at := b.ProducerID(), batchNumber{b.ProducerEpoch(), b.BaseSequence()}
+	first, waits := p.delayed[id]
+	overtakes := waits && at.epoch == first.epoch && at.sequence > first.sequence || fromZero && at.sequence != 0
+	switch {
+	case p.log.KnowsProducer(id):
+	case err == nil && overtakes:
+		return kerr.OutOfOrderSequenceNumber
+	case err == nil:
+		delete(p.delayed, id)
+	case !overtakes && code(err) == kerr.NotEnoughReplicas.Code:
+		if p.delayed == nil {
+			p.delayed = map[int64]batchNumber{}
+		}
+		p.delayed[id] = at
+	}
+	return err
 }
 
 // Verify asks the coordinator about a transaction in one partition that this broker leads. The guard must be passed to

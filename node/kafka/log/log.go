@@ -228,6 +228,14 @@ func (l *Log) InTransaction(producerID int64, epoch int16) bool {
 	return ok && p.txnFirstOffset >= 0 && p.epoch == epoch
 }
 
+// KnowsProducer reports whether the log can check the sequence numbers of a producer.
+func (l *Log) KnowsProducer(producerID int64) bool {
+	l.write.Lock()
+	defer l.write.Unlock()
+	_, ok := l.ps[producerID]
+	return ok
+}
+
 // ExpireProducers removes producers that were silent for producer.id.expiration.ms.
 func (l *Log) ExpireProducers(now time.Time) {
 	l.write.Lock()
