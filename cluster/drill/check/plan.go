@@ -34,7 +34,7 @@ type plannedCase struct {
 }
 
 // planned are the cases. A timer for automatic commits starts again with the program, so the two cases that wait for it follow cases that need no
-// restart, and that use this time. The leader dies after the cases that need several leaders. Cases that change the topics come late.
+// restart, and that use this time. Cases that change the topics come late.
 var planned = []plannedCase{
 	{"response-lost", writes, "the response to a write is lost", "fail produce --topic $output --after --once, send 30, wait for fault"},
 	{"write-overtaken", writes, "a write is overtaken by the next one", "keep sending, overtake write"},
