@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/cluster/host"
@@ -75,6 +76,11 @@ type NodeStatus struct {
 	Removed    bool          `json:"removed,omitempty"` // its container no longer exists
 	Hurt       bool          `json:"hurt,omitempty"`    // its links have a fault
 	Older      bool          `json:"older,omitempty"`   // it runs an older release until it is restarted
+}
+
+// Finished reports whether a client has ended by itself, with or without an error. The cluster does without it, and nothing has to start it again.
+func (n NodeStatus) Finished() bool {
+	return n.Role == Measuring && (n.State == Exited || n.State == BackOff) && strings.HasPrefix(n.Exit, "status ")
 }
 
 // Failure returns how and why a node ended, or the path of its log.

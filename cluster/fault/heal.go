@@ -16,6 +16,9 @@ type Healer interface {
 	Heal(ctx context.Context, by string, nodes ...string) error
 }
 
+// ClientsEnded is the error of [Heal] if its only problem is that clients have exited after their restart.
+type ClientsEnded struct{ error }
+
 // Heal undoes the faults of the named nodes, or all faults. It heals all nodes at once, because some need others to serve, and returns when all of
 // them serve. It reports each node that was not healthy. If the host of a node is unreachable, it heals the others and returns an error.
 func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
@@ -29,6 +32,7 @@ func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), 
 	limited, cancel := context.WithTimeout(ctx, Patience(before))
 	defer cancel()
 	var wrong []error
+	ended := 0
 	for _, n := range before.Nodes {
 		if len(nodes) > 0 && !slices.Contains(nodes, n.Name) {
 			continue
@@ -47,13 +51,20 @@ func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), 
 			return fmt.Errorf("interrupted: %s is still starting", n.Name)
 		case err != nil:
 			wrong = append(wrong, fmt.Errorf("%s does not serve after %s: see its log %s", n.Name, Patience(before), n.Log))
+		case now.Finished() && n.State.Runs(): // a program may end at any time
 		case now.State != cluster.Serving:
+			if now.Finished() {
+				ended++
+			}
 			wrong = append(wrong, fmt.Errorf("%s: %s", now.Name, now.Failure()))
 		case n.State != cluster.Serving:
 			report(Step{Text: fmt.Sprintf("%s serves again (pid %d)", now.Name, now.PID), Done: &now})
 		case n.Share > 0, n.Full, n.Hurt, len(nodes) > 0 && hasLink(before.Links, n.Name):
 			report(Step{Text: fmt.Sprintf("%s healed (pid %d)", now.Name, now.PID), Done: &now})
 		}
+	}
+	if ended > 0 && ended == len(wrong) {
+		return ClientsEnded{sentence(wrong)}
 	}
 	return sentence(wrong)
 }

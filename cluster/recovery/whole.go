@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -28,7 +27,7 @@ func AwaitHealthy(ctx context.Context, supervisor fault.Nodes) error {
 		} else if err != nil {
 			return err
 		}
-		status.Nodes = slices.DeleteFunc(slices.Clone(status.Nodes), Finished)
+		status.Nodes = slices.DeleteFunc(slices.Clone(status.Nodes), cluster.NodeStatus.Finished)
 		for _, n := range status.Nodes {
 			if fault.IsDown(n.State) || n.State == cluster.Paused {
 				return fmt.Errorf("the cluster is not healthy: %s is %s", n.Name, n.State)
@@ -52,11 +51,6 @@ func AwaitHealthy(ctx context.Context, supervisor fault.Nodes) error {
 func expired(ctx context.Context) bool {
 	deadline, has := ctx.Deadline()
 	return ctx.Err() != nil || has && !time.Now().Before(deadline)
-}
-
-// Finished reports whether a client has ended by itself, with or without an error. The cluster does without it, and nothing has to start it again.
-func Finished(n cluster.NodeStatus) bool {
-	return n.Role == cluster.Measuring && (n.State == cluster.Exited || n.State == cluster.BackOff) && strings.HasPrefix(n.Exit, "status ")
 }
 
 // notHealthy returns why a cluster is not healthy, nil if it is.

@@ -363,14 +363,17 @@ func (p *Player) heal(ctx context.Context) error {
 	}
 	var nodes []string
 	for _, n := range status.Nodes {
-		if !recovery.Finished(n) {
+		// A client without a fault is left out: if it exited just now, it would be started again.
+		working := n.Role == cluster.Measuring && n.State == cluster.Serving && n.Share == 0 && !n.Full && !n.Hurt
+		if !working && !n.Finished() {
 			nodes = append(nodes, n.Name)
 		}
 	}
-	if len(nodes) == len(status.Nodes) {
-		nodes = nil
+	err = fault.Heal(ctx, p.Cluster, p.by(), p.healed, nodes...)
+	if _, ended := errors.AsType[fault.ClientsEnded](err); ended {
+		return nil // the verdict reports their exits
 	}
-	return fault.Heal(ctx, p.Cluster, p.by(), p.healed, nodes...)
+	return err
 }
 
 // fail causes a fault for the clients that use the proxy.
