@@ -73,6 +73,15 @@ func (c *Client) Metadata(ctx context.Context, topics ...string) (*kmsg.Metadata
 	return c.metadata(ctx, topics)
 }
 
+// MetadataOf is like [Client.Metadata], but asks one broker.
+func (c *Client) MetadataOf(ctx context.Context, broker int32, topics ...string) (*kmsg.MetadataResponse, error) {
+	resp, err := c.Ask(ctx, c.Addr(broker), metadataOf(topics))
+	if err != nil {
+		return nil, err
+	}
+	return resp.(*kmsg.MetadataResponse), nil
+}
+
 // Brokers returns only the brokers and the controller.
 func (c *Client) Brokers(ctx context.Context) (*kmsg.MetadataResponse, error) {
 	return c.metadata(ctx, []string{})

@@ -3,11 +3,13 @@ package operate
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/internal/sleep"
 )
 
 // patience is how long a change by the controller may take to become visible.
@@ -23,12 +25,12 @@ func until(ctx context.Context, c *kclient.Client, otherwise string, holds func(
 	defer deadline.Stop()
 	again := time.NewTicker(50 * time.Millisecond)
 	defer again.Stop()
-	// Brokers learn of a change one after the other. Two successes in a row show that most know it.
-	for held := 0; held < 2; {
+	for {
 		if m, err := c.Metadata(ctx, topics...); err == nil && holds(m) {
-			held++
-		} else {
-			held = 0
+			limited, cancel := context.WithTimeout(ctx, spreadTimeout)
+			defer cancel()
+			spread(limited, c, m.Brokers, holds, topics)
+			return nil
 		}
 		select {
 		case <-ctx.Done():
@@ -38,7 +40,29 @@ func until(ctx context.Context, c *kclient.Client, otherwise string, holds func(
 		case <-again.C:
 		}
 	}
-	return nil
+}
+
+// spreadTimeout limits the wait for brokers that lag or hang. The change is made, so they are no error.
+const spreadTimeout = time.Second
+
+// spread waits until each broker that answers knows of a change, because the next command may ask any of them.
+func spread(ctx context.Context, c *kclient.Client, brokers []kmsg.MetadataResponseBroker, holds func(*kmsg.MetadataResponse) bool, topics []string) {
+	var mu sync.Mutex // holds is not safe for concurrent use
+	var waiting sync.WaitGroup
+	for _, b := range brokers {
+		waiting.Go(func() {
+			for {
+				m, err := c.MetadataOf(ctx, b.NodeID, topics...)
+				mu.Lock()
+				done := err != nil || holds(m)
+				mu.Unlock()
+				if done || sleep.For(ctx, 20*time.Millisecond) != nil {
+					return
+				}
+			}
+		})
+	}
+	waiting.Wait()
 }
 
 // led returns the number of partitions with a leader.
