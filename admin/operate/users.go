@@ -67,21 +67,21 @@ func (o SetPassword) PlanNow(ctx context.Context, c *kclient.Client) (Plan, erro
 		return Plan{}, err
 	}
 	plan := o.plan(a)
-	if why := o.withDefaults().obstacle(ctx, c); why != "" {
+	if why, _ := o.withDefaults().obstacle(ctx, c); why != "" {
 		plan.Cost = sentences("The user cannot log in: "+why+".", plan.Cost)
 	}
 	return plan, nil
 }
 
-// obstacle returns why the brokers will refuse the login although they store the password. It is empty if no reason is known.
-func (o SetPassword) obstacle(ctx context.Context, c *kclient.Client) string {
+// obstacle returns why the brokers will refuse the login although they store the password. known is false if their configs could not be read.
+func (o SetPassword) obstacle(ctx context.Context, c *kclient.Client) (why string, known bool) {
 	if strings.ContainsFunc(o.User, func(r rune) bool { return r > unicode.MaxASCII }) {
-		return "Apache's brokers only accept names in ASCII for SCRAM"
+		return "Apache's brokers only accept names in ASCII for SCRAM", true
 	}
 	const setting = "sasl.enabled.mechanisms"
 	m, err := c.Brokers(ctx)
 	if err != nil || len(m.Brokers) == 0 {
-		return ""
+		return "", false
 	}
 	broker := strconv.Itoa(int(m.Brokers[0].NodeID))
 	entries, _ := c.BrokerConfigs(ctx, broker) // all, because each listener can have its own value
@@ -90,9 +90,9 @@ func (o SetPassword) obstacle(ctx context.Context, c *kclient.Client) string {
 		return e.Sensitive || slices.ContainsFunc(o.Mechanisms, func(name string) bool { return strings.Contains(strings.ToUpper(e.Value), name) })
 	}
 	if len(entries) == 0 || slices.ContainsFunc(entries, mayEnable) {
-		return ""
+		return "", len(entries) > 0
 	}
-	return fmt.Sprintf("%s of %s has no %s", setting, kclient.BrokerWords(broker), strings.Join(o.Mechanisms, " or "))
+	return fmt.Sprintf("%s of %s has no %s", setting, kclient.BrokerWords(broker), strings.Join(o.Mechanisms, " or ")), true
 }
 
 func (o SetPassword) plan(present access.Account) (plan Plan) {
@@ -133,8 +133,11 @@ func (o SetPassword) Do(ctx context.Context, c *kclient.Client) (string, error) 
 	if err != nil {
 		return "", fmt.Errorf("set the password of %s: %w", o.User, err)
 	}
-	if why := o.obstacle(ctx, c); why != "" {
+	switch why, known := o.obstacle(ctx, c); {
+	case why != "":
 		return fmt.Sprintf("User %s has a password, but cannot log in: %s.", o.User, why), nil
+	case !known:
+		return fmt.Sprintf("User %s has a password for %s. kdrill could not read which mechanisms the brokers accept.", o.User, human.And(o.Mechanisms)), nil
 	}
 	return fmt.Sprintf("User %s can log in with %s.", o.User, human.And(o.Mechanisms)), nil
 }
