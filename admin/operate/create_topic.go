@@ -207,7 +207,7 @@ func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) 
 		}
 	}
 	partitions := o.Partitions
-	err = onceGone(ctx, func() error {
+	err = OnceGone(ctx, func() error {
 		made, err := o.send(ctx, c, false)
 		if err == nil {
 			partitions = max(partitions, made)
@@ -223,9 +223,9 @@ func (o CreateTopic) Do(ctx context.Context, c *kclient.Client) (string, error) 
 	}, o.Topic)
 }
 
-// onceGone creates a topic as soon as the deletion of the previous one is complete. With ZooKeeper, the name stays in
+// OnceGone creates a topic as soon as the deletion of the previous one is complete. With ZooKeeper, the name stays in
 // use for a moment after the brokers have forgotten the topic.
-func onceGone(ctx context.Context, create func() error) error {
+func OnceGone(ctx context.Context, create func() error) error {
 	deadline := time.Now().Add(patience)
 	again := time.NewTicker(100 * time.Millisecond)
 	defer again.Stop()

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/node/shop"
 )
@@ -105,8 +106,14 @@ func createShopTopics(ctx context.Context, connection *kgo.Client, status cluste
 	replicas := min(brokers, 3)
 	configs := map[string]*string{"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))), "retention.ms": new("86400000"), "segment.ms": new("3600000")}
 	for _, name := range shop.Topics {
-		topic, err := kadm.NewClient(connection).CreateTopic(ctx, shop.Partitions, int16(replicas), configs, name)
-		if err = cmp.Or(err, topic.Err); err != nil {
+		err := operate.OnceGone(ctx, func() error {
+			topic, err := kadm.NewClient(connection).CreateTopic(ctx, shop.Partitions, int16(replicas), configs, name)
+			if err = cmp.Or(err, topic.Err); err != nil && topic.ErrMessage != "" {
+				return fmt.Errorf("%w (%s)", err, topic.ErrMessage)
+			}
+			return err
+		})
+		if err != nil {
 			return created, fmt.Errorf("create topic %s: %w; if brokers are down, kdrill heal starts them", name, err)
 		}
 		created = append(created, name)
