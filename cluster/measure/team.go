@@ -212,7 +212,7 @@ func (t Team) alone(ctx context.Context) error {
 // await waits until a client is ready.
 func (t Team) await(ctx context.Context, name string) error {
 	n, err := t.Cluster.Await(ctx, name, func(n cluster.NodeStatus) bool { return n.State == cluster.Serving || n.State == cluster.Exited })
-	if err == nil && n.State == cluster.Exited {
+	if err == nil && n.State == cluster.Exited && n.Exit != "status 0" { // a short program may already be done
 		return fmt.Errorf("%s did not start: %s", name, n.Failure())
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
