@@ -68,8 +68,8 @@ func Permit(ctx context.Context, status cluster.Status, o cluster.Order) error {
 	var found []string
 	if o.Verb == cluster.Restart { // a rolling restart has already waited until the cluster can do without the node
 		found = tooMany(&status, map[string]bool{nodes[0].Name: true}, 1)
-	} else {
-		found = warnings(Of(o.Verb), nodes, &status, Look(ctx, status))
+	} else if found = warnings(Of(o.Verb), nodes, &status, Look(ctx, status)); len(found) > 0 && len(away(&status, nil)) == 0 {
+		found = warnings(Of(o.Verb), nodes, &status, Look(ctx, status)) // one late response is no reason to refuse
 	}
 	if len(found) > 0 {
 		return Refused{status.Name, found}
