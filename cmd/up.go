@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -402,6 +403,15 @@ func (a *app) awaitServing(ctx context.Context, client *cluster.Client, timeout 
 	if ctx.Err() != nil {
 		return fmt.Errorf("interrupted: cluster %s is still starting; kdrill ps shows its state, kdrill down stops it", client.Name())
 	}
+	// On a busy machine, the time can be over before the first status arrives.
+	late, stop := context.WithTimeout(ctx, 5*time.Second)
+	defer stop()
+	if now, err := client.Passive().Status(late); err == nil {
+		last = now
+	}
+	if done, err := settled(last); done && len(last.Nodes) > 0 {
+		return err
+	}
 	return a.unready(last, timeout)
 }
 
@@ -455,6 +465,9 @@ func (a *app) unready(s cluster.Status, timeout time.Duration) error {
 			}
 			return fmt.Errorf("%w: see its log %s", err, n.Log)
 		}
+	}
+	if i := slices.IndexFunc(s.Nodes, func(n cluster.NodeStatus) bool { return n.State != cluster.Serving }); i >= 0 && a.temporary {
+		return fmt.Errorf("%s does not serve after %s: it is %s", s.Nodes[i].Name, timeout, s.Nodes[i].State)
 	}
 	return fmt.Errorf("the cluster is not ready after %s: kdrill ps shows the state of each node", timeout)
 }
