@@ -131,6 +131,7 @@ func TestConsoleAsAJobOfAShell(t *testing.T) {
 	w.press(`kdrill --read-only=false --command "topic orders" --bootstrap-server `+address+"\n", "Partitions")
 	w.press("\x1a", "ready>")
 	w.press("fg\n", altScreen)
+	w.press("p", "Produce one") // the setup is complete
 
 	var console int
 	conn, _ := w.SyscallConn()
@@ -141,7 +142,6 @@ func TestConsoleAsAJobOfAShell(t *testing.T) {
 	w.after(func() error { return syscall.Kill(console, syscall.SIGSTOP) }, "ready>")
 	w.press("fg\n", altScreen)
 
-	w.press("p", "Produce one")
 	w.press("\x0f", "editing")
 	w.press("\x03", altScreen)
 	w.await("Not written")

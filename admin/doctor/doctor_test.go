@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http/httptest"
@@ -20,6 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/parallel"
 )
@@ -72,12 +74,7 @@ func fakeBroker(t *testing.T, to kmsg.Key, fill func(kmsg.Response)) string {
 // silent is an address where nothing listens.
 func silent(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
+	return fmt.Sprint("127.0.0.1:", freeport.One(t))
 }
 
 func examined(t *testing.T, cfg kclient.Config) (wrong []string) {

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -23,7 +24,7 @@ func TestHiddenTransactionsDoNotHang(t *testing.T) {
 			resp.ClusterAuthorizedOperations = 1 << operation
 			return resp, nil, true
 		})
-		c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: fake.ListenAddrs()})
+		c, err := kclient.Dial(t.Context(), kclient.Config{Bootstrap: fake.ListenAddrs(), Deadline: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}

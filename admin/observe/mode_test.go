@@ -2,6 +2,7 @@ package observe
 
 import (
 	"testing"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -19,7 +20,7 @@ func TestWhatBrokersOfferTellsWhereMetadataIsKept(t *testing.T) {
 	} {
 		f := newFake(t, 1)
 		f.offering(t, tt.offered...)
-		c, err := kclient.NewClient(kclient.Config{Bootstrap: f.addrs})
+		c, err := kclient.NewClient(kclient.Config{Bootstrap: f.addrs, Deadline: time.Minute})
 		if err != nil {
 			t.Fatal(err)
 		}

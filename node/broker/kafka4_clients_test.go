@@ -75,6 +75,7 @@ func TestJavaClientsOfKafka4(t *testing.T) {
 		}
 	}
 	if len(read) < total {
+		_ = consumer.Wait() // its output has ended; this completes its complaints
 		t.Errorf("the group got %d of %d records\n%s", len(read), total, complaints.String())
 	}
 	if err := <-produced; err != nil || !strings.Contains(result.String(), count+" records sent") {

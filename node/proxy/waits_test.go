@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"errors"
 	"math"
 	"testing"
 	"time"
@@ -29,17 +30,26 @@ func observed(t *testing.T, p *Proxy, id string) apps.Client {
 func TestRecordsThatAreWrittenTwice(t *testing.T) {
 	parallel.InShortRun(t)
 	p, connect := through(t)
-	plain := connect("plain", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck()))
-	safe := connect("safe")
+	plain := connect("plain", kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck()), kgo.ManualFlushing())
+	safe := connect("safe", kgo.ManualFlushing())
+	write := func(client *kgo.Client, n int) { // in one batch, if the client knows the topic
+		first := kgo.AbortingFirstErrPromise(client)
+		for range n {
+			client.Produce(t.Context(), kgo.StringRecord("x"), first.Promise())
+		}
+		if err := errors.Join(client.Flush(t.Context()), first.Err()); err != nil {
+			t.Fatal(err)
+		}
+	}
 	for client, twice := range map[*kgo.Client]int64{plain: 3, safe: 0} {
 		id := client.OptValue(kgo.ClientID).(string)
+		write(client, 1)
 		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "produce", Client: id, After: true, Times: 1}); err != nil {
 			t.Fatal(err)
 		}
-		if err := client.ProduceSync(t.Context(), kgo.StringRecord("a"), kgo.StringRecord("b"), kgo.StringRecord("c")).FirstErr(); err != nil {
-			t.Fatal(err)
-		}
-		if c := observed(t, p, id); c.Twice != twice || c.Written != 3 || c.Lost != 1 {
+		write(client, 3)
+		await(t, "the loss is counted", func() bool { return observed(t, p, id).Lost > 0 })
+		if c := observed(t, p, id); c.Twice != twice || c.Written != 4 || c.Lost != 1 {
 			t.Errorf("%s: written %d, twice %d, lost connections %d", id, c.Written, c.Twice, c.Lost)
 		}
 	}
@@ -63,21 +73,19 @@ func TestRecordsThatAGroupSkipsOrReadsAgain(t *testing.T) {
 		reset          kgo.Offset
 		again, skipped bool
 	}{{"first", kgo.NewOffset().AtStart(), true, false}, {"last", kgo.NewOffset().AtEnd(), false, true}} {
-		write(10)
-		reader := connect(tt.id, kgo.ConsumerGroup(tt.id), kgo.ConsumeTopics("orders"), kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()), kgo.ConsumeResetOffset(tt.reset), kgo.FetchMaxWait(100*time.Millisecond))
+		write(100) // each fetch returns one, so some are unread whenever the fault hits
+		reader := connect(tt.id, kgo.ConsumerGroup(tt.id), kgo.ConsumeTopics("orders"), kgo.ConsumeStartOffset(kgo.NewOffset().AtStart()), kgo.ConsumeResetOffset(tt.reset), kgo.FetchMaxWait(100*time.Millisecond),
+			kgo.FetchMaxPartitionBytes(1))
 		for n := 0; n < 10; {
 			n += reader.PollFetches(t.Context()).NumRecords()
 		}
 		if c := observed(t, p, tt.id); c.Again == nil || *c.Again+*c.Skipped != 0 {
 			t.Fatalf("%s, before the fault: %+v", tt.id, c)
 		}
-		reader.PauseFetchTopics("orders")
 		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "fetch", Client: tt.id, Error: "OFFSET_OUT_OF_RANGE", Times: 1}); err != nil {
 			t.Fatal(err)
 		}
-		write(5)
-		reader.ResumeFetchTopics("orders")
-		for deadline := time.Now().Add(10 * time.Second); ; write(1) {
+		for deadline := time.Now().Add(time.Minute); ; write(1) {
 			reader.PollFetches(t.Context())
 			c := observed(t, p, tt.id)
 			if *c.Again > 0 == tt.again && *c.Skipped > 0 == tt.skipped {
