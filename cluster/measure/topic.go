@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/internal/route"
 )
@@ -102,13 +103,16 @@ func create(ctx context.Context, client *kgo.Client, name string, like kadm.Topi
 	}
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Topics = append(req.Topics, t)
-	resp, err := req.RequestWith(ctx, client)
-	if err == nil && len(resp.Topics) == 1 {
-		err = kerr.ErrorForCode(resp.Topics[0].ErrorCode)
-		if message := resp.Topics[0].ErrorMessage; err != nil && message != nil {
-			err = fmt.Errorf("%w: %s", err, *message)
+	err := operate.OnceGone(ctx, func() error {
+		resp, err := req.RequestWith(ctx, client)
+		if err == nil && len(resp.Topics) == 1 {
+			err = kerr.ErrorForCode(resp.Topics[0].ErrorCode)
+			if message := resp.Topics[0].ErrorMessage; err != nil && message != nil {
+				err = fmt.Errorf("%w: %s", err, *message)
+			}
 		}
-	}
+		return err
+	})
 	if errors.Is(err, kerr.TopicAlreadyExists) {
 		return fmt.Errorf("topic %s already exists: delete it if it is from an earlier measurement", t.Topic)
 	}
@@ -250,7 +254,8 @@ func topicOf(partition string) string {
 
 // dial connects to the brokers. The client also gets control records, because one may be the last record of a partition.
 func dial(status cluster.Status, more ...kgo.Opt) (*kgo.Client, error) {
-	options := append(more, kgo.SeedBrokers(status.Bootstrap...), kgo.ClientID("kdrill"), kgo.KeepControlRecords())
+	options := append(more, kgo.SeedBrokers(status.Bootstrap...), kgo.ClientID("kdrill"), kgo.KeepControlRecords(),
+		kgo.MetadataMinAge(100*time.Millisecond)) // by default, an unknown topic is cached for as long as settled waits for it
 	if a := status.Attached; a != nil {
 		login, err := a.Security()
 		if err != nil {
