@@ -244,5 +244,12 @@ func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) 
 	if len(moving) == 0 {
 		return "No replicas are moving.", nil
 	}
+	origins := map[admin.TopicPartition][]int32{}
+	for _, m := range moving {
+		origins[m.TopicPartition] = m.origin()
+	}
+	limited, cancel := context.WithTimeout(ctx, 2*spreadTimeout)
+	defer cancel()
+	_ = Arrived(limited, c, origins) // only for the next command: a move that has just ended is no error
 	return human.Plural(len(moving), "partition") + " back on the old replicas.", nil
 }
