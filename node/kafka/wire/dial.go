@@ -109,13 +109,14 @@ func (c *Client) logIn(ctx context.Context) error {
 	if !c.needsLogin(time.Now()) { // another goroutine has already logged in
 		return nil
 	}
+	began := time.Now() // the broker counts from before its response arrives
 	lifetime, err := c.login(ctx)
 	if err != nil {
 		return err
 	}
 	next := int64(0)
 	if lifetime > 0 { // the protocol requires an early renewal
-		next = time.Now().Add(lifetime * 85 / 100).UnixNano()
+		next = began.Add(lifetime * 85 / 100).UnixNano()
 	}
 	c.expires.Store(next)
 	return nil
