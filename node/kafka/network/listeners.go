@@ -32,6 +32,7 @@ type door struct {
 	socket  net.Listener
 	serve   func(context.Context, net.Listener) error // nil until the listener is open
 	end     context.CancelFunc                        // nil until it is served
+	shared  *sharedClose                              // the socket while it is served
 	retired bool
 }
 
@@ -150,16 +151,28 @@ func (l *Listeners) start(d *door) {
 		limitBacklog(socket, l.backlog)
 	}
 	ctx, end := context.WithCancel(l.serving)
-	d.end = end
+	shared := &sharedClose{Listener: d.socket}
+	d.end, d.shared = end, shared
 	l.running.Go(func() {
 		defer end()
-		if err := d.serve(ctx, d.socket); err != nil && ctx.Err() == nil {
+		if err := d.serve(ctx, shared); err != nil && ctx.Err() == nil {
 			select {
 			case l.failed <- err:
 			default: // only the first error matters
 			}
 		}
 	})
+}
+
+// sharedClose makes every call of Close wait until the port is free, not only the first one.
+type sharedClose struct {
+	net.Listener
+	once sync.Once
+}
+
+func (s *sharedClose) Close() (err error) {
+	s.once.Do(func() { err = s.Listener.Close() })
+	return err
 }
 
 // Retire marks a listener as removed.
@@ -181,6 +194,7 @@ func (l *Listeners) EndRetired() {
 		}
 		if d.end != nil {
 			d.end()
+			d.shared.Close()
 		}
 		d.socket.Close()
 		delete(l.doors, name)
