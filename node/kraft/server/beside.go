@@ -61,12 +61,16 @@ func (s *server) runBroker(stop, alive context.Context, run func(context.Context
 // letOthersLeave waits for brokers that shut down at the same time, for example with the whole cluster: they need a
 // majority of the controllers until their leaderships have moved.
 func (s *server) letOthersLeave(ctx context.Context) {
-	const most, pause = 3 * time.Second, 10 * time.Millisecond
+	const most, pause, lastResponse = 3 * time.Second, 10 * time.Millisecond, 200 * time.Millisecond
+	if !s.othersLeave() {
+		return
+	}
 	for end := time.Now().Add(most); s.othersLeave() && time.Now().Before(end); {
 		if sleep.For(ctx, pause) != nil {
 			return
 		}
 	}
+	_ = sleep.For(ctx, lastResponse) // the last broker is fenced before it gets the permission to end
 }
 
 func (s *server) othersLeave() bool {
