@@ -20,14 +20,20 @@ const (
 // it until its queue is full, and ignores further ones. The connections stay in the queue although this side closes them.
 func FillQueue(ctx context.Context, address string) error {
 	dialer := net.Dialer{Timeout: unanswered}
+	timedOut := false
 	for range mostQueued {
 		conn, err := dialer.DialContext(ctx, "tcp", address)
 		if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() && ctx.Err() == nil {
-			return nil
+			if timedOut {
+				return nil
+			}
+			timedOut = true // a pause of this process also causes one timeout
+			continue
 		}
 		if err != nil {
 			return err
 		}
+		timedOut = false
 		conn.Close()
 	}
 	return fmt.Errorf("%s still accepts connections after %d: lower socket.listen.backlog.size", address, mostQueued)
