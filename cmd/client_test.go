@@ -97,7 +97,7 @@ func place(t testing.TB, c *local, name string, partitions ...[]int32) {
 	if resp, err := req.RequestWith(t.Context(), client); err != nil || resp.Topics[0].ErrorCode != 0 {
 		t.Fatal(err, resp)
 	}
-	eventually(t, name+" is known", func() bool { return strings.Contains(c.Run("topics"), name) })
+	awaitTopic(t, client, name)
 }
 
 // acknowledged returns the numbers of the acknowledged records, from the notes of a writer to a topic with one

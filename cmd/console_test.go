@@ -118,6 +118,7 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	})
 
 	s := c.openTerminalConsole("--command", "nodes")
+	s.waitFor("default  embedded") // faults need the supervisor's status, and only that has the engine
 	s.waitFor("broker-3")
 	s.press("   ")
 	s.waitFor("3 marked")
@@ -138,7 +139,9 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 		}
 	}
 	away := map[string]bool{}
-	for _, e := range c.Events(before.At) {
+	events := c.Events(before.At)
+	slices.SortStableFunc(events, func(a, b cluster.Event) int { return a.At.Compare(b.At) }) // the observer's events are recorded later
+	for _, e := range events {
 		switch e.Kind {
 		case cluster.KindExit:
 			away[e.Subject] = true

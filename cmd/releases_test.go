@@ -207,9 +207,38 @@ func record(t *testing.T, c *stage.Cluster, release, before string) {
 // unchanged waits until clients see the same data as before.
 func unchanged(t *testing.T, c *stage.Cluster, before string) {
 	t.Helper()
-	if after := content(t, c.Status().Bootstrap); after != before {
-		t.Errorf("before:\n%s\nafter:\n%s", before, after)
+	after := before
+	defer func() {
+		if after != before {
+			t.Logf("before:\n%s\nafter:\n%s", before, after)
+		}
+	}()
+	eventually(t, "clients see the same data as before", func() bool {
+		after = content(t, c.Status().Bootstrap)
+		return after == before
+	})
+}
+
+// awaitBrokers waits until holds accepts the response of each seed broker. Brokers learn of a change one by one.
+func awaitBrokers(t testing.TB, client *kgo.Client, what string, req kmsg.Request, holds func(kmsg.Response) bool) {
+	t.Helper()
+	for _, b := range client.SeedBrokers() {
+		eventually(t, what, func() bool {
+			resp, err := b.Request(t.Context(), req)
+			return err == nil && holds(resp)
+		})
 	}
+}
+
+// awaitTopic waits until each seed broker knows a topic and its leaders.
+func awaitTopic(t testing.TB, client *kgo.Client, name string) {
+	t.Helper()
+	awaitBrokers(t, client, "each broker knows "+name, kmsg.NewPtrMetadataRequest(), func(r kmsg.Response) bool {
+		return slices.ContainsFunc(r.(*kmsg.MetadataResponse).Topics, func(topic kmsg.MetadataResponseTopic) bool {
+			return *topic.Topic == name && len(topic.Partitions) > 0 &&
+				!slices.ContainsFunc(topic.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Leader < 0 })
+		})
+	})
 }
 
 func dial(t *testing.T, bootstrap []string, opts ...kgo.Opt) *kgo.Client {
@@ -251,6 +280,11 @@ func fill(t *testing.T, bootstrap []string, rules bool) {
 	offsets.AddOffset("orders", 0, 17, -1)
 	offsets.AddOffset("orders", 1, 4, -1)
 	must(adm.CommitAllOffsets(t.Context(), "billing", offsets))
+	awaitTopic(t, client, "__consumer_offsets")
+	eventually(t, "the last transaction is complete", func() bool {
+		listed, err := adm.ListTransactions(t.Context(), nil, nil)
+		return err == nil && listed["payments"].State == "CompleteCommit"
+	})
 	if !rules {
 		return
 	}
@@ -260,6 +294,13 @@ func fill(t *testing.T, bootstrap []string, rules bool) {
 	for _, c := range created {
 		must(c.Err)
 	}
+	all := kmsg.NewPtrDescribeACLsRequest()
+	all.ResourceType, all.ResourcePatternType = kmsg.ACLResourceTypeAny, kmsg.ACLResourcePatternTypeAny
+	all.Operation, all.PermissionType = kmsg.ACLOperationAny, kmsg.ACLPermissionTypeAny
+	awaitBrokers(t, client, "each broker has the rules", all, func(r kmsg.Response) bool {
+		found := r.(*kmsg.DescribeACLsResponse).Resources
+		return len(found) == 1 && len(found[0].ACLs) == len(created)
+	})
 }
 
 // content returns all data of a cluster that clients can see, one item per line.

@@ -27,7 +27,8 @@ func TestHealRestoresPausedKilledAndStoppingNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := await(t, c, "every node serves", func(s cluster.Status) bool {
-		return !slices.ContainsFunc(s.Nodes, func(n cluster.NodeStatus) bool { return n.State != cluster.Serving })
+		return nodeOf(s, "coordinator-1").PID != nodeOf(before, "coordinator-1").PID && // a killed node serves until its exit is noticed
+			!slices.ContainsFunc(s.Nodes, func(n cluster.NodeStatus) bool { return n.State != cluster.Serving })
 	})
 	for _, n := range now.Nodes {
 		if same := n.PID == nodeOf(before, n.Name).PID; same != (n.Name == "broker-1") {

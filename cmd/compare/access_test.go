@@ -122,9 +122,9 @@ func (c *local) users(login string) {
 	}
 	set("größer")
 	eventually(c.T, "carl can log in", func() bool { return letsIn("größer") })
-	if out := c.Run("users"); !strings.Contains(out, "carl  SCRAM-SHA-256, SCRAM-SHA-512       4,096") {
-		c.T.Error(out)
-	}
+	eventually(c.T, "carl has both mechanisms", func() bool {
+		return strings.Contains(c.Run("users"), "carl  SCRAM-SHA-256, SCRAM-SHA-512       4,096")
+	})
 	set("second")
 	eventually(c.T, "the new password is valid", func() bool { return letsIn("second") })
 	if letsIn("größer") {

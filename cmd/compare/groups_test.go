@@ -27,8 +27,8 @@ func (c *local) groups() {
 			return err == nil && json.Unmarshal([]byte(out), &g) == nil && g.State == "Stable" && len(g.Members) == 1 && len(g.Members[0].Assigned["orders"]) == 3
 		})
 		if kind == admin.Share { // a share group starts at the end
-			c.produceRecord("orders")
 			eventually(c.T, "the records of its member are in flight", func() bool {
+				c.produceRecord("orders") // the first fetch sets the start, so an earlier record is not delivered
 				held := int64(0)
 				if err := json.Unmarshal([]byte(c.Run("group", "describe", "my-share", "-o", "json")), &g); err != nil {
 					c.T.Fatal(err)

@@ -289,16 +289,21 @@ func (c *testCluster) create(t testing.TB, topic string, partitions int32, confi
 func (c *testCluster) awaitPartitions(t testing.TB, topic string, n int) {
 	t.Helper()
 	for _, node := range c.brokers {
-		admin := kadm.NewClient(c.client(t, kgo.SeedBrokers(node.addr), kgo.MetadataMinAge(10*time.Millisecond)))
+		broker := c.client(t, kgo.SeedBrokers(node.addr)).SeedBrokers()[0] // the client would send its second request to any broker
 		c.eventually(fmt.Sprintf("%s knows %d partitions of %s", node.addr, n, topic), func() bool {
-			meta, err := admin.Metadata(t.Context(), topic)
+			request := kmsg.NewPtrMetadataRequest()
+			request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
+			meta, err := request.RequestWith(t.Context(), broker)
+			if err != nil || len(meta.Topics) == 0 {
+				return false
+			}
 			led := 0
-			for _, p := range meta.Topics[topic].Partitions {
+			for _, p := range meta.Topics[0].Partitions {
 				if p.Leader >= 0 {
 					led++
 				}
 			}
-			return err == nil && led == n
+			return led == n
 		})
 	}
 }

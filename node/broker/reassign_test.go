@@ -34,6 +34,11 @@ func TestAPartitionMovesToOtherBrokersWithItsRecords(t *testing.T) {
 		return err == nil && len(left) == 0 && slices.Equal(p.Replicas, to) && slices.Contains(to, p.Leader) && len(p.ISR) == 2
 	})
 	produce(t, client, topic, 500, 600)
+	c.eventually("the old leader has deleted its replica", func() bool {
+		dirs, err := admin.DescribeBrokerLogDirs(t.Context(), from, nil)
+		_, has := dirs.LookupPartition(topic, 0)
+		return err == nil && !has
+	})
 	logs, err := admin.DescribeAllLogDirs(t.Context(), nil)
 	if err != nil {
 		t.Fatal(err)

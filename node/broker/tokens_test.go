@@ -87,13 +87,16 @@ func (s *securedCluster) testTokenEnds(t *testing.T, owner *kadm.Client) {
 		t.Fatal(err)
 	}
 	s.awaitPing(t, false, "SCRAM", s.withToken(made, true)...)
-	s.eventually("the token is gone everywhere", func() bool {
-		all, err := owner.DescribeDelegationTokens(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		return len(all) == 0
-	})
+	for id, port := range s.ports["SIMPLE"] {
+		alice := kadm.NewClient(s.user(t, "alice", kgo.SeedBrokers(fmt.Sprintf("127.0.0.1:%d", port))))
+		s.eventually(fmt.Sprintf("broker %d has removed the token", id), func() bool {
+			all, err := alice.DescribeDelegationTokens(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			return len(all) == 0
+		})
+	}
 	if _, err := owner.RenewDelegationToken(t.Context(), made.HMAC, time.Hour); !errors.Is(err, kerr.DelegationTokenNotFound) {
 		t.Errorf("a token that is gone is renewed: %v", err)
 	}

@@ -190,10 +190,19 @@ func TestConnectionLimitPerAddress(t *testing.T) {
 	writeFile(t, path, strings.Replace(string(b), "maxClientCnxns=0", "maxClientCnxns=2", 1))
 	p.start()
 	p.waitUntilServing()
-	first := dial(t, p.client)
-	first.connect(time.Minute)
-	second := dial(t, p.client)
-	second.connect(time.Minute)
+	admitted := func() (c *rawClient) { // a closed connection counts for a moment longer
+		eventually(t, "a client is admitted", func() bool {
+			c = dial(t, p.client)
+			err := send(c, connectRequest(time.Minute, 0, make([]byte, 16), 0))
+			if err == nil {
+				_, err = c.next()
+			}
+			return err == nil
+		})
+		return c
+	}
+	first := admitted()
+	admitted()
 	third := dial(t, p.client)
 	third.SetReadDeadline(time.Now().Add(time.Minute))
 	if _, err := third.Read(make([]byte, 1)); !strings.Contains(fmt.Sprint(err), "EOF") {

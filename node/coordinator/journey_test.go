@@ -316,7 +316,7 @@ func TestStateSurvivesRestartOfAllNodes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			e := startEnsemble(t, 3, "snapCount=40")
-			c, events := client(t, 30*time.Second, e.addresses()...)
+			c, _ := client(t, 30*time.Second, e.addresses()...)
 			session := c.SessionID()
 			for i := range 150 {
 				must[string](t)(c.Create(fmt.Sprintf("/n%d", i), []byte{byte(i)}, 0, anyone))
@@ -325,11 +325,13 @@ func TestStateSurvivesRestartOfAllNodes(t *testing.T) {
 			for _, p := range e.nodes {
 				p.signal(sig)
 			}
-			waitFor(t, events, zk.StateDisconnected)
 			for _, p := range e.nodes {
 				p.start()
 			}
-			waitFor(t, events, zk.StateHasSession)
+			for _, p := range e.nodes {
+				p.waitUntilServing()
+			}
+			eventually(t, "the client has its session again", func() bool { _, err := c.Sync("/"); return err == nil })
 			for i := range 150 {
 				if data, _, err := c.Get(fmt.Sprintf("/n%d", i)); err != nil || data[0] != byte(i) {
 					t.Fatalf("/n%d: %v %v", i, data, err)

@@ -2,6 +2,7 @@ package coordinator
 
 import (
 	"encoding/binary"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,9 +25,13 @@ func TestEventArrivesBeforeReadOfChange(t *testing.T) {
 	reader.request(proto.OpSync, func(e *proto.Encoder) { e.String("/x") })
 	const writes, batch = 100, 10
 	done := make(chan struct{})
+	var seen atomic.Int32 // the number of versions up to the one that the reader watches
 	go func() {
 		defer close(done)
-		for range writes {
+		for i := range int32(writes) {
+			if i%20 == 0 {
+				eventually(t, "the reader watches the current version", func() bool { return seen.Load() > i })
+			}
 			writer.request(proto.OpSetData, (&proto.SetData{Path: "/x", Data: []byte("v"), Version: -1}).Encode)
 		}
 	}()
@@ -66,6 +71,7 @@ func TestEventArrivesBeforeReadOfChange(t *testing.T) {
 				t.Fatalf("read version %d without an event; the watch was set at version %d", stat.Version, version)
 			}
 			watched, version = true, stat.Version
+			seen.Store(version + 1)
 		}
 	}
 	<-done

@@ -130,6 +130,7 @@ func TestMembersJoinAndLeaveDuringWrites(t *testing.T) {
 		left = e.leader()
 		return !strings.Contains(strings.Join(leaving, " "), fmt.Sprint(left.id))
 	})
+	c, _ = client(t, time.Minute, left.client) // the old client may be connected to a killed node
 	write()
 
 	// Restart all nodes with the files that the change has left.

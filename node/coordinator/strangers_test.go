@@ -52,7 +52,5 @@ func TestOtherUserCannotDeposeLeader(t *testing.T) {
 	if mode := leader.mode(); mode != "leader" {
 		t.Errorf("the leader is now %q", mode)
 	}
-	if !strings.Contains(leader.log.String(), "it comes from a process of user ") {
-		t.Error("the log does not report it")
-	}
+	eventually(t, "the log reports it", func() bool { return strings.Contains(leader.log.String(), "it comes from a process of user ") })
 }

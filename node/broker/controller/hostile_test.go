@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/cluster/testkit/stage"
 	"kdrill/internal/layout"
 	"kdrill/node/broker/zookeeper"
 )
@@ -87,9 +88,7 @@ func TestHostileZnodesAreNamedAndHarmNothingElse(t *testing.T) {
 				}
 			}
 			for _, h := range hostile {
-				if !strings.Contains(said.String(), h.said) {
-					t.Errorf("%s %q: nothing said", h.path, h.data)
-				}
+				stage.Eventually(t, ample, "the log names "+h.path, func() bool { return strings.Contains(said.String(), h.said) })
 			}
 			if strings.Contains(said.String(), "controller failed") || strings.ContainsAny(said.String(), "\x1b\u009b") {
 				t.Errorf("said\n%s", said)

@@ -107,7 +107,7 @@ func client(t *testing.T, all []*node, opts ...kgo.Opt) (context.Context, *kgo.C
 	for _, n := range all {
 		seeds = append(seeds, n.address)
 	}
-	c, err := kgo.NewClient(append(opts, kgo.SeedBrokers(seeds...), kgo.MetadataMinAge(50*time.Millisecond), kgo.AlwaysRetryEOF())...)
+	c, err := kgo.NewClient(append(opts, kgo.SeedBrokers(seeds...), kgo.MetadataMinAge(50*time.Millisecond), kgo.AlwaysRetryEOF(), kgo.UnknownTopicRetries(-1))...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,7 +27,7 @@ func TestQuorumMoves(t *testing.T) {
 	if ours.store.newest() == (raft.Position{}) {
 		t.Error("our node has no snapshot of Apache's leader")
 	}
-	if r := old.request(add(ours.voter, clusterID)).(*kmsg.AddRaftVoterResponse); r.ErrorCode != 0 {
+	if r := old.addWhenCaughtUp(ours.voter); r.ErrorCode != 0 {
 		t.Fatalf("add our node: %d %s", r.ErrorCode, *r.ErrorMessage)
 	}
 	if r := old.request(remove(old.voter)).(*kmsg.RemoveRaftVoterResponse); r.ErrorCode != 0 {

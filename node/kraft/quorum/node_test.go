@@ -19,6 +19,7 @@ import (
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
+	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/parallel"
 )
 
@@ -121,12 +122,7 @@ func (m *member) Write(line []byte) (int, error) {
 
 func newMember(t testing.TB, w *world, id int32) *member {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := uint16(l.Addr().(*net.TCPAddr).Port)
-	l.Close()
+	port := uint16(freeport.One(t))
 	return &member{t: t, machine: &machine{world: w}, path: t.TempDir(), voter: raft.Voter{
 		Key: raft.Key{ID: id, Directory: [16]byte{byte(id)}}, MaxVersion: maxVersion,
 		Endpoints: []raft.Endpoint{{Listener: "CONTROLLER", Host: "127.0.0.1", Port: port}},

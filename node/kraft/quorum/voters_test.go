@@ -2,10 +2,12 @@ package quorum
 
 import (
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/cluster/testkit/stage"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/kraft/quorum/raft"
 )
@@ -49,6 +51,15 @@ func remove(v raft.Voter) *kmsg.RemoveRaftVoterRequest {
 	return q
 }
 
+// addWhenCaughtUp adds a voter. The leader refuses that with a timeout until a fetch shows that the node has its whole log.
+func (m *member) addWhenCaughtUp(v raft.Voter) (r *kmsg.AddRaftVoterResponse) {
+	stage.Eventually(m.t, 2*time.Minute, "the new voter has caught up", func() bool {
+		r = m.request(add(v, clusterID)).(*kmsg.AddRaftVoterResponse)
+		return r.ErrorCode != kerr.RequestTimedOut.Code
+	})
+	return r
+}
+
 // TestVotersChange replaces the leader by a new node.
 func TestVotersChange(t *testing.T) {
 	members := three(t)
@@ -67,7 +78,7 @@ func TestVotersChange(t *testing.T) {
 	if r := leader.request(add(members[1].voter, clusterID)).(*kmsg.AddRaftVoterResponse); r.ErrorCode != kerr.DuplicateVoter.Code {
 		t.Errorf("a voter is added again: %d", r.ErrorCode)
 	}
-	if r := leader.request(add(fourth.voter, clusterID)).(*kmsg.AddRaftVoterResponse); r.ErrorCode != 0 {
+	if r := leader.addWhenCaughtUp(fourth.voter); r.ErrorCode != 0 {
 		t.Fatalf("add: %d %s", r.ErrorCode, *r.ErrorMessage)
 	}
 	if d := leader.describe(); len(d.CurrentVoters) != 4 || len(d.Observers) != 0 {

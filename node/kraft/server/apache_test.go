@@ -58,7 +58,7 @@ func led(a apache.Admin, wanted func(kadm.PartitionDetail) bool) bool {
 
 func produce(t *testing.T, c *apache.Cluster, value string) {
 	t.Helper()
-	client := c.Client(kgo.DefaultProduceTopic("orders"), kgo.RecordDeliveryTimeout(time.Minute))
+	client := c.Client(kgo.DefaultProduceTopic("orders"), kgo.RecordDeliveryTimeout(time.Minute), kgo.UnknownTopicRetries(-1))
 	if err := client.ProduceSync(t.Context(), kgo.StringRecord(value)).FirstErr(); err != nil {
 		t.Fatalf("produce %q: %v", value, err)
 	}

@@ -72,7 +72,7 @@ func TestOurBrokers(t *testing.T) {
 	controller.start()
 	first, _ := startBroker(t, controller.address, 1)
 	second, stop := startBroker(t, controller.address, 2)
-	client, err := kgo.NewClient(kgo.SeedBrokers(first, second), kgo.DefaultProduceTopic("orders"), kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("g"),
+	client, err := kgo.NewClient(kgo.SeedBrokers(first, second), kgo.UnknownTopicRetries(-1), kgo.DefaultProduceTopic("orders"), kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("g"),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.MetadataMinAge(50*time.Millisecond))
 	if err != nil {
 		t.Fatal(err)
