@@ -31,7 +31,11 @@ func startApache(t testing.TB, size int, settings ...string) *ensemble {
 	})
 	command := need.ZooKeeper(t, properties...)
 	command = slices.Insert(command, len(command)-1, flags...)
-	e := newEnsemble(t, size, append([]string{"initLimit=10", "syncLimit=5", "admin.enableServer=false"}, settings...)...)
+	limits := []string{"initLimit=100", "syncLimit=50"} // the usual 20 s and 10 s in short ticks: with 1 s, a new JVM loses its leader
+	if slices.Contains(settings, "tickTime=2000") {
+		limits = []string{"initLimit=10", "syncLimit=5"}
+	}
+	e := newEnsemble(t, size, slices.Concat(limits, []string{"admin.enableServer=false"}, settings)...)
 	for _, p := range e.nodes {
 		p.program = func() *exec.Cmd {
 			return exec.Command(command[0], append(slices.Clone(command[1:]), filepath.Join(p.dir, "zoo.cfg"))...)
