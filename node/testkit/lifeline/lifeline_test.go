@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestMain also runs the test binary as a parent, which starts a child and then waits forever, and as that child.
+// TestMain also runs the test binary as a parent, which waits for its child, and as that child.
 func TestMain(m *testing.M) {
 	switch os.Getenv("LIFELINE_ROLE") {
 	case "parent":
@@ -17,10 +17,7 @@ func TestMain(m *testing.M) {
 		if err := Tie(child); err != nil {
 			panic(err)
 		}
-		if err := child.Start(); err != nil {
-			panic(err)
-		}
-		select {}
+		panic(child.Run()) // the child ends only after this process
 	case "child":
 		Hold()
 		os.Stdout.WriteString("alive\n")
