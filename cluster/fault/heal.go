@@ -51,6 +51,8 @@ func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), 
 			return fmt.Errorf("interrupted: %s is still starting", n.Name)
 		case err != nil:
 			wrong = append(wrong, fmt.Errorf("%s does not serve after %s: see its log %s", n.Name, Patience(before), n.Log))
+		case now.Finished() && n.State == cluster.Paused:
+			report(Step{Text: fmt.Sprintf("%s resumed, and then ended with %s", now.Name, now.Exit), Done: &now})
 		case now.Finished() && n.State.Runs(): // a program may end at any time
 		case now.State != cluster.Serving:
 			if now.Finished() {

@@ -3,6 +3,7 @@ package fault
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 
 	"kdrill/cluster"
@@ -36,7 +37,11 @@ func TestNodesThatExitWhileTheyAreHealed(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			err := Heal(t.Context(), &ending{processes{nodes: tt.nodes}}, "test", func(s Step) { t.Errorf("reported %q", s.Text) })
+			paused, reported := tt.nodes[0].State == cluster.Paused, ""
+			err := Heal(t.Context(), &ending{processes{nodes: tt.nodes}}, "test", func(s Step) { reported += s.Text })
+			if paused != (reported != "") || paused && !strings.HasSuffix(reported, " resumed, and then ended with status 1") {
+				t.Errorf("reported %q", reported)
+			}
 			if _, onlyClients := errors.AsType[ClientsEnded](err); err != nil != tt.fails || onlyClients != tt.onlyClients {
 				t.Errorf("error %v; only clients have ended: %v", err, onlyClients)
 			}
