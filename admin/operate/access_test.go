@@ -6,7 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/admin/access"
+	"kdrill/node/testkit/parallel"
 )
 
 func TestPlansForAccess(t *testing.T) {
@@ -94,5 +98,24 @@ func TestWarningsAboutRules(t *testing.T) {
 		if !strings.HasPrefix(c.got, c.want) || c.want == "" && c.got != "" {
 			t.Errorf("%s: %q, want %q", name, c.got, c.want)
 		}
+	}
+}
+
+func TestALoginIsNotPromisedWithoutTheConfigsOfABroker(t *testing.T) {
+	parallel.InShortRun(t)
+	f, c := dial(t)
+	f.ControlKey(int16(kmsg.DescribeConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		f.KeepControl()
+		resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
+		for _, asked := range r.(*kmsg.DescribeConfigsRequest).Resources {
+			resp.Resources = append(resp.Resources, kmsg.DescribeConfigsResponseResource{
+				ResourceType: asked.ResourceType, ResourceName: asked.ResourceName, ErrorCode: kerr.ClusterAuthorizationFailed.Code,
+			})
+		}
+		return resp, nil, true
+	})
+	done, err := SetPassword{User: "ann", Password: "hunter2", Mechanisms: []string{"SCRAM-SHA-256"}}.Do(t.Context(), c)
+	if want := "User ann has a password for SCRAM-SHA-256. kdrill could not read which mechanisms the brokers accept."; err != nil || done != want {
+		t.Errorf("%q, %v", done, err)
 	}
 }
