@@ -85,7 +85,7 @@ func TestRecordsThatAGroupSkipsOrReadsAgain(t *testing.T) {
 		if _, err := p.faults.add(t.Context(), apps.Fault{Request: "fetch", Client: tt.id, Error: "OFFSET_OUT_OF_RANGE", Times: 1}); err != nil {
 			t.Fatal(err)
 		}
-		for deadline := time.Now().Add(time.Minute); ; write(1) {
+		for deadline := time.Now().Add(10 * time.Second); ; write(1) {
 			reader.PollFetches(t.Context())
 			c := observed(t, p, tt.id)
 			if *c.Again > 0 == tt.again && *c.Skipped > 0 == tt.skipped {
