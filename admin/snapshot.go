@@ -69,6 +69,8 @@ type Snapshot struct {
 	Problem string `json:"problem,omitempty"`
 	// LoginRefused is set if the problem is a refused login, which is not repeated until the user asks for it.
 	LoginRefused bool `json:"login_refused,omitempty"`
+	// ZooKeeperSuspected reports that brokers answer, but not the requests for which they need ZooKeeper.
+	ZooKeeperSuspected bool `json:"zookeeper_suspected,omitempty"`
 
 	// The history of partitions, brokers and configs.
 	Truncations     []Truncation   `json:"-"` // of the last [TruncationsKept], oldest first
