@@ -125,8 +125,10 @@ func use(file *contexts.File, name string) error {
 	if file.Current == name {
 		return nil
 	}
-	file.Current = name
-	return file.Save()
+	return file.Update(func() error {
+		file.Current = name
+		return nil
+	})
 }
 
 // defaultCluster returns the name of the current cluster, empty for the default local one.

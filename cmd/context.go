@@ -99,6 +99,17 @@ func (a *app) addContext(ctx context.Context, name string, change func(*contexts
 	if err != nil {
 		return err
 	}
+	result := "added"
+	if file.Contexts[name] != nil {
+		result = "changed"
+	}
+	if err := file.Update(func() error { return a.putContext(ctx, file, name, change) }); err != nil {
+		return err
+	}
+	return a.done(result, name)
+}
+
+func (a *app) putContext(ctx context.Context, file *contexts.File, name string, change func(*contexts.Context)) error {
 	c, before := file.Contexts[name]
 	if !before {
 		if err := a.freeName(ctx, file, name); err != nil {
@@ -106,6 +117,29 @@ func (a *app) addContext(ctx context.Context, name string, change func(*contexts
 		}
 		c = &contexts.Context{}
 	}
+	if err := a.keepConnection(file, name, c); err != nil {
+		return err
+	}
+	formats, err := a.givenFormat(ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range formats {
+		keepFormat(c, f)
+	}
+	change(c)
+	if err := c.Check(); err != nil {
+		return usagef("context add %s: %w", name, err)
+	}
+	if err := a.keepDestination(ctx, name, c); err != nil {
+		return err
+	}
+	file.Contexts[name] = c
+	return nil
+}
+
+// keepConnection stores the given connection flags in a context.
+func (a *app) keepConnection(file *contexts.File, name string, c *contexts.Context) error {
 	if err := a.readTargets(); err != nil {
 		return err
 	}
@@ -135,25 +169,7 @@ func (a *app) addContext(ctx context.Context, name string, change func(*contexts
 		settings, _ := c.Tokens.Load(c.Properties)
 		c.Bootstrap = settings.Brokers
 	}
-	formats, err := a.givenFormat(ctx)
-	if err != nil {
-		return err
-	}
-	for _, f := range formats {
-		keepFormat(c, f)
-	}
-	change(c)
-	if err := c.Check(); err != nil {
-		return usagef("context add %s: %w", name, err)
-	}
-	if err := a.keepDestination(ctx, name, c); err != nil {
-		return err
-	}
-	file.Contexts[name] = c
-	if err := file.Save(); err != nil {
-		return err
-	}
-	return a.done(map[bool]string{true: "changed", false: "added"}[before], name)
+	return nil
 }
 
 // keepURLs sets the URLs of the schema registry, of Kafka Connect and of the metrics. It moves logins from the URLs to the client properties.
@@ -300,9 +316,27 @@ func (a *app) importContexts(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	all, err := a.allClusters(ctx, file)
+	var added []string
+	err = file.Update(func() (err error) {
+		added, err = a.takeContexts(ctx, file, path, found)
+		return err
+	})
 	if err != nil {
 		return err
+	}
+	for _, name := range added {
+		if err := a.done("added", name); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// takeContexts adds the clusters that were found at path, and returns their names.
+func (a *app) takeContexts(ctx context.Context, file *contexts.File, path string, found []contexts.Found) ([]string, error) {
+	all, err := a.allClusters(ctx, file)
+	if err != nil {
+		return nil, err
 	}
 	taken := map[string][]string{}
 	for _, k := range all {
@@ -329,13 +363,5 @@ func (a *app) importContexts(ctx context.Context, path string) error {
 		taken[name] = f.Bootstrap
 		added = append(added, name)
 	}
-	if err := file.Save(); err != nil {
-		return err
-	}
-	for _, name := range added {
-		if err := a.done("added", name); err != nil {
-			return err
-		}
-	}
-	return nil
+	return added, nil
 }

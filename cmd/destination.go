@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -85,12 +86,18 @@ func (conn *connection) bindAtFirstUse(file *contexts.File, name string) error {
 	if found.Server == "" { // the tunnel will report why
 		return nil
 	}
-	c.Destination.Kube = found
-	c.Destination.Pending = false
-	if conn.warnOf != nil {
-		conn.warnOf(boundNotice(name, found))
-	}
-	return file.Save()
+	return file.Update(func() error {
+		current := cmp.Or(file.Contexts[name], c) // another command may have bound or removed it
+		if current.Destination.Pending {
+			current.Destination.Kube = found
+			current.Destination.Pending = false
+		}
+		c.Destination = current.Destination
+		if conn.warnOf != nil {
+			conn.warnOf(boundNotice(name, c.Destination.Kube))
+		}
+		return nil
+	})
 }
 
 func boundNotice(name string, kube route.Kube) string {

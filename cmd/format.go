@@ -91,6 +91,10 @@ func rememberFormat(name string, f schemas.Format) error {
 	if err != nil || file.Contexts[name] == nil {
 		return err
 	}
-	keepFormat(file.Contexts[name], f)
-	return file.Save()
+	return file.Update(func() error {
+		if c := file.Contexts[name]; c != nil {
+			keepFormat(c, f)
+		}
+		return nil
+	})
 }

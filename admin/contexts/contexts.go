@@ -3,8 +3,8 @@
 // A context replaces the flags of a command line: the address of a cluster, the login, and the allowed changes.
 // [Import] takes over the clusters that other tools have configured.
 //
-// Each change reads the whole file and replaces it. Only the user can read a password in it and the client properties
-// beside it.
+// Each change locks the folder, reads the whole file and replaces it. Only the user can read a password in it and the
+// client properties beside it.
 package contexts
 
 import (
@@ -18,6 +18,7 @@ import (
 
 	"kdrill/admin/schemas"
 	"kdrill/admin/security"
+	"kdrill/internal/atomicfile"
 	"kdrill/internal/route"
 	"kdrill/internal/stored"
 )
@@ -76,7 +77,7 @@ type File struct {
 	Current  string              `yaml:"current,omitempty"` // the cluster for commands that do not name one; empty for the default cluster
 	Contexts map[string]*Context `yaml:"contexts,omitempty"`
 
-	// Unknown has the keys that this release ignores. [File.Save] keeps them.
+	// Unknown has the keys that this release ignores. [File.Update] keeps them.
 	Unknown []stored.UnknownKey `yaml:"-"`
 
 	dir string
@@ -124,8 +125,27 @@ func Load(dir string) (*File, error) {
 	return f, nil
 }
 
-// Save writes the file, readable only by the user. Comments and unknown keys in it are kept.
-func (f *File) Save() error {
+// Update reads the file again, calls change, and writes the result unless that fails. Other processes wait meanwhile, so no change is
+// lost. change must not use contexts that were read earlier, and must not save layouts or call Update.
+func (f *File) Update(change func() error) error {
+	unlock, err := atomicfile.LockFolder(f.dir)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	current, err := Load(f.dir)
+	if err != nil {
+		return err
+	}
+	*f = *current
+	if err := change(); err != nil {
+		return err
+	}
+	return f.save()
+}
+
+// save writes the file, readable only by the user. Comments and unknown keys in it are kept.
+func (f *File) save() error {
 	have, err := readOptional(f.Path())
 	if err != nil {
 		return err
@@ -165,11 +185,14 @@ func (f *File) write(name string, data []byte) error {
 
 // Remove removes a context, and its client properties if kdrill wrote them.
 func (f *File) Remove(name string) error {
-	delete(f.Contexts, name)
-	if f.Current == name {
-		f.Current = ""
-	}
-	if err := f.Save(); err != nil {
+	err := f.Update(func() error {
+		delete(f.Contexts, name)
+		if f.Current == name {
+			f.Current = ""
+		}
+		return nil
+	})
+	if err != nil {
 		return err
 	}
 	for _, path := range []string{f.properties(name), filepath.Join(f.dir, name+tokenSuffix)} {

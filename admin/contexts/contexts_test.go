@@ -82,7 +82,7 @@ func TestImportsAreWhatApachesClientsWouldRead(t *testing.T) {
 			lost += len(f.Lost)
 		}
 	}
-	if err := file.Save(); err != nil {
+	if err := file.save(); err != nil {
 		t.Fatal(err)
 	}
 	if lost != 1 {
@@ -184,7 +184,7 @@ func TestNothingOfOtherToolsIsDroppedSilently(t *testing.T) {
 			if got := strings.Join(keys, " "); got != tt.keys {
 				t.Errorf("properties %s, want %s", got, tt.keys)
 			}
-			if err := file.Save(); err != nil {
+			if err := file.save(); err != nil {
 				t.Fatal(err)
 			}
 			if data, err := os.ReadFile(file.Path()); err != nil || strings.Contains(string(data), "s3cret") {
@@ -264,7 +264,7 @@ func TestALinkedFileStaysALink(t *testing.T) {
 		t.Fatal(err)
 	}
 	file.Current = "new"
-	if err := file.Save(); err != nil {
+	if err := file.save(); err != nil {
 		t.Fatal(err)
 	}
 	if text, err := os.ReadFile(target); err != nil || !strings.Contains(string(text), "current: new") {

@@ -127,7 +127,7 @@ func importProperties(path string, data []byte) ([]Found, error) {
 	return []Found{f}, nil
 }
 
-// Take adds a found cluster under a name; [File.Save] stores it. Client properties and a token are written to files
+// Take adds a found cluster under a name, within [File.Update]. Client properties and a token are written to files
 // beside the contexts.
 func (f *File) Take(name string, found Found) error {
 	c := found.Context

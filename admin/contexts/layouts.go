@@ -6,7 +6,8 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"syscall"
+
+	"kdrill/internal/atomicfile"
 )
 
 // Layout is how the user has arranged a screen of the console.
@@ -63,8 +64,12 @@ func LoadLayouts(dir string) (*Layouts, error) {
 func (l *Layouts) Of(p Place) Layout {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if i := slices.IndexFunc(l.all, func(one placed) bool { return one.Place == p }); i >= 0 {
-		return l.all[i].Layout
+	return layoutAt(l.all, p)
+}
+
+func layoutAt(all []placed, p Place) Layout {
+	if i := slices.IndexFunc(all, func(one placed) bool { return one.Place == p }); i >= 0 {
+		return all[i].Layout
 	}
 	return Layout{}
 }
@@ -82,17 +87,28 @@ func (l *Layouts) Muted(cluster string) []string { return l.Of(mutes(cluster)).M
 
 // Mute mutes a finding of a cluster or unmutes it, and writes the file.
 func (l *Layouts) Mute(cluster, key string, muted bool) error {
-	if now, err := readLayouts(l.dir); err == nil { // another console may have muted other findings
-		if i := slices.IndexFunc(now.Layouts, func(one placed) bool { return one.Place == mutes(cluster) }); i >= 0 {
-			l.Set(mutes(cluster), now.Layouts[i].Layout)
-		}
+	unlock, err := atomicfile.LockFolder(l.dir)
+	if err != nil {
+		return err
 	}
-	keys := slices.DeleteFunc(slices.Clone(l.Muted(cluster)), func(other string) bool { return other == key })
+	defer unlock()
+	file, err := readLayouts(l.dir)
+	if err != nil && !errors.Is(err, errDamaged) {
+		return fmt.Errorf("%s: %w", LayoutsPath(l.dir), err)
+	}
+	entry := placed{Place: mutes(cluster)}
+	entry.Muted = slices.DeleteFunc(layoutAt(file.Layouts, entry.Place).Muted, func(other string) bool { return other == key })
 	if muted {
-		keys = append(keys, key)
+		entry.Muted = append(entry.Muted, key)
 	}
-	l.Set(mutes(cluster), Layout{Muted: keys})
-	return l.Save()
+	file.Layouts = slices.DeleteFunc(put(file.Layouts, entry), placed.isUnused)
+	if err := file.write(l.dir); err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.all = put(l.all, entry)
+	return nil
 }
 
 func mutes(cluster string) Place { return Place{Cluster: cluster, Screen: "findings"} }
@@ -108,7 +124,7 @@ func put(all []placed, one placed) []placed {
 
 // Save writes the changed layouts, and takes over the changes of other consoles. After an error, it does nothing.
 func (l *Layouts) Save() error {
-	unlock, err := lockFolder(l.dir)
+	unlock, err := atomicfile.LockFolder(l.dir)
 	if err == nil {
 		defer unlock()
 	}
@@ -138,7 +154,7 @@ func (l *Layouts) merge() error {
 			file.Layouts = put(file.Layouts, one)
 		}
 	}
-	file.Layouts = slices.DeleteFunc(file.Layouts, func(one placed) bool { return one.empty() && len(one.rest) == 0 })
+	file.Layouts = slices.DeleteFunc(file.Layouts, placed.isUnused)
 	l.all = file.Layouts
 	return file.write(l.dir)
 }
@@ -148,7 +164,7 @@ func ForgetLayouts(dir, cluster string) error {
 	if _, err := os.Stat(LayoutsPath(dir)); err != nil { // nothing is remembered
 		return nil
 	}
-	unlock, err := lockFolder(dir)
+	unlock, err := atomicfile.LockFolder(dir)
 	if err != nil {
 		return err
 	}
@@ -166,24 +182,4 @@ func ForgetLayouts(dir, cluster string) error {
 		return os.Remove(LayoutsPath(dir))
 	}
 	return file.write(dir)
-}
-
-// lockFolder waits until no other process writes layouts. The folder is locked, because the file is replaced.
-func lockFolder(dir string) (unlock func(), err error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, err
-	}
-	f, err := os.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	err = syscall.EINTR
-	for errors.Is(err, syscall.EINTR) {
-		err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX)
-	}
-	if err != nil {
-		f.Close()
-		return nil, fmt.Errorf("lock %s: %w", dir, err)
-	}
-	return func() { f.Close() }, nil
 }

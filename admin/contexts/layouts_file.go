@@ -41,6 +41,8 @@ type placed struct {
 	rest stored.Rest
 }
 
+func (p placed) isUnused() bool { return p.empty() && len(p.rest) == 0 }
+
 // plainPlaced has the fields of placed without its methods for JSON.
 type plainPlaced placed
 
@@ -94,6 +96,24 @@ func (f layoutsFile) write(dir string) error {
 		if indented.Len() <= mostLayouts || len(f.Layouts) == 0 {
 			return (&File{dir: dir}).write(layoutsName, indented.Bytes())
 		}
-		f.Layouts = f.Layouts[len(f.Layouts)/10+1:]
+		fewer := withoutOldest(f.Layouts)
+		if len(fewer) == len(f.Layouts) {
+			return errors.New("there are too many mutes: unmute some, or join them with *, such as unread:test-*")
+		}
+		f.Layouts = fewer
 	}
+}
+
+// withoutOldest leaves out a tenth of the layouts. Mutes stay, because alerts depend on them.
+func withoutOldest(all []placed) []placed {
+	surplus := len(all)/10 + 1
+	var kept []placed
+	for _, one := range all {
+		if surplus > 0 && len(one.Muted) == 0 {
+			surplus--
+			continue
+		}
+		kept = append(kept, one)
+	}
+	return kept
 }

@@ -246,8 +246,10 @@ func (s Store) KeepCheck(r check.Request) (d script.Drill, err error) {
 		return d, err
 	}
 	path, text := s.CheckFile(r.Name), r.Plan()
-	if err = os.MkdirAll(filepath.Dir(path), 0o700); err == nil {
+	unlock, err := atomicfile.LockFolder(filepath.Dir(path))
+	if err == nil {
 		err = atomicfile.Write(path, text, 0o600, false)
+		unlock()
 	}
 	if err == nil { // another check may have replaced the file already
 		d, err = script.Parse(path, text)
