@@ -162,11 +162,6 @@ func (c *Client) Turn(ctx context.Context, name, state string) error {
 	return missing(name, err)
 }
 
-// Restart restarts a connector: with tasks also its tasks, and with onlyFailed only failed parts.
-func (c *Client) Restart(ctx context.Context, name string, tasks, onlyFailed bool) error {
-	return missing(name, c.do(ctx, http.MethodPost, fmt.Sprintf("%s/restart?includeTasks=%t&onlyFailed=%t", at(name), tasks, onlyFailed), nil, nil))
-}
-
 // Delete deletes a connector.
 func (c *Client) Delete(ctx context.Context, name string) error {
 	return missing(name, c.do(ctx, http.MethodDelete, at(name), nil, nil))
