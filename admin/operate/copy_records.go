@@ -29,6 +29,8 @@ type CopyRecords struct {
 	Resume  string // position where an earlier copy ended
 	Context string // name of the target cluster, if it is another one
 	Create  bool   // create missing topics
+
+	counted bool // the plan has shown the number of matches, so its check does not read the topic again
 }
 
 // Line implements Operation.
@@ -97,7 +99,7 @@ func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, er
 		spec.Start = records.Start{Kind: records.StartPlace, Place: place}
 	}
 	for _, text := range o.Filters {
-		filters, err := records.ParseFilter(text)
+		filters, err := records.ParseWriteFilter(text)
 		if err != nil {
 			return c, spec, err
 		}
@@ -143,6 +145,52 @@ func (o CopyRecords) Plan(s *admin.Snapshot) (Plan, error) {
 	plan.Changes = []Change{change}
 	plan.Cost = fmt.Sprintf("Reads from %s: %s. Keys, headers and times do not change.", o.From, holds(len(from.Partitions), n, known))
 	return plan, nil
+}
+
+// PlanNow implements Current. It counts the records that match the filters.
+func (o CopyRecords) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	plan, err := planFromSnapshot(ctx, c, o)
+	needsCount := len(o.Filters) > 0 && len(plan.Changes) > 0 && !o.counted
+	if err != nil || !needsCount {
+		return plan, err
+	}
+	matches, err := o.countMatches(ctx, c, countTimeout)
+	if err != nil {
+		return Plan{}, fmt.Errorf("count the matches in %s: %w", o.From, err)
+	}
+	plan.Changes[0].After = strings.Replace(plan.Changes[0].After, "the records", "the matching records", 1)
+	plan.Cost = sentences(matches, plan.Cost)
+	o.counted = true
+	plan.basis.bound = o
+	return plan, nil
+}
+
+// countTimeout limits how long the question about a large topic is delayed.
+const countTimeout = 5 * time.Second
+
+// countMatches returns sentences with the number of records that would be copied.
+func (o CopyRecords) countMatches(ctx context.Context, c *kclient.Client, timeout time.Duration) (string, error) {
+	counter, spec, err := o.parse(time.Now())
+	if err != nil {
+		return "", err
+	}
+	counter.Encode = c.Encode
+	tail, err := c.Tail(spec)
+	if err != nil {
+		return "", err
+	}
+	var notice string
+	tail.Lost = func(problem string) { notice = strings.TrimSuffix(problem, ".") + "." }
+	limited, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var searched int64
+	found, err := counter.Run(limited, tail, nil, func(_ records.Copied, p records.Progress) { searched = p.Searched })
+	matches := human.Plural(int(found.Count()), "record")
+	if limited.Err() != nil {
+		const partial = "The filter matches at least %s: the count stopped after about %s. --dry-run counts all."
+		return sentences(fmt.Sprintf(partial, matches, human.Count(max(searched, found.Count()))), notice), ctx.Err()
+	}
+	return sentences("The filter matches "+matches+".", notice), err
 }
 
 func missing(topic string) error {

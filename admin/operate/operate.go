@@ -55,6 +55,10 @@ func Preview(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) 
 	if current, ok := o.(Current); ok {
 		return current.PlanNow(ctx, c)
 	}
+	return planFromSnapshot(ctx, c, o)
+}
+
+func planFromSnapshot(ctx context.Context, c *kclient.Client, o Operation) (Plan, error) {
 	if checked, ok := o.(Checked); ok {
 		if err := checked.CheckNow(ctx, c); err != nil {
 			return Plan{}, err

@@ -23,28 +23,35 @@ const (
 	numberFunction  = "_exact_number"
 )
 
-// replaceComparisons replaces the operators in a syntax tree of gojq, which offers no way to visit its nodes.
-func replaceComparisons(node reflect.Value) {
-	switch node.Kind() {
-	case reflect.Pointer:
-		if node.IsNil() {
-			return
-		}
-		replaceComparisons(node.Elem())
-		switch part := node.Interface().(type) {
+// replaceComparisons replaces the operators in a syntax tree.
+func replaceComparisons(root reflect.Value) {
+	visit(root, func(node any) {
+		switch part := node.(type) {
 		case *gojq.Query:
 			replaceComparison(part)
 		case *gojq.Term:
 			keepDigits(part)
 		}
+	})
+}
+
+// visit calls do for each node in a syntax tree of gojq, which offers no such function. Children come before their parent.
+func visit(node reflect.Value, do func(node any)) {
+	switch node.Kind() {
+	case reflect.Pointer:
+		if node.IsNil() {
+			return
+		}
+		visit(node.Elem(), do)
+		do(node.Interface())
 	case reflect.Slice:
 		for _, item := range node.Seq2() {
-			replaceComparisons(item)
+			visit(item, do)
 		}
 	case reflect.Struct:
 		for field, value := range node.Fields() {
 			if field.IsExported() {
-				replaceComparisons(value)
+				visit(value, do)
 			}
 		}
 	}

@@ -22,6 +22,16 @@ type Filter struct {
 // text.
 var expression = regexp.MustCompile(`^(\.[\pL_"\[]|\.\s*\||\$\w|select\(\s*[.$])`)
 
+// isExpression reports whether a condition is jq. After a !, it must also compare or call something: !.log is a pattern.
+func isExpression(text string) bool {
+	if rest, inverse := strings.CutPrefix(text, "!"); inverse {
+		return expression.MatchString(strings.TrimLeft(rest, "( ")) && strings.ContainsAny(rest, "=<>(")
+	}
+	return expression.MatchString(text)
+}
+
+const conjunction = " && "
+
 // ParseFilter parses a filter typed in the console or on the command line. Several conditions are joined by " && ".
 //
 //	입금 완료              a regular expression for key, value or a header, including its spaces
@@ -31,13 +41,12 @@ var expression = regexp.MustCompile(`^(\.[\pL_"\[]|\.\s*\||\$\w|select\(\s*[.$])
 //	.amount > 900          jq, for a value that is JSON or can be decoded
 func ParseFilter(text string) ([]Filter, error) {
 	var all []Filter
-	const and = " && "
-	parts := strings.Split(text, and)
+	parts := strings.Split(text, conjunction)
 	for i := 0; i < len(parts); i++ {
 		part := strings.TrimSpace(parts[i])
-		for expression.MatchString(part) && strings.Count(part, `"`)%2 == 1 && i+1 < len(parts) { // the && is part of a string in the expression
+		for isExpression(part) && strings.Count(part, `"`)%2 == 1 && i+1 < len(parts) { // the && is part of a string in the expression
 			i++
-			part += and + strings.TrimRight(parts[i], " ")
+			part += conjunction + strings.TrimRight(parts[i], " ")
 		}
 		if part == "" {
 			continue
@@ -52,13 +61,19 @@ func ParseFilter(text string) ([]Filter, error) {
 }
 
 func parseCondition(text string) (f Filter, err error) {
-	if expression.MatchString(text) {
-		f.expr, err = ParseExpr(text)
-		return f, err
+	positive, inverse := strings.CutPrefix(text, "!")
+	if isExpression(text) {
+		f.inverse = inverse
+		if f.expr, err = ParseExpr(positive); err != nil {
+			return f, err
+		}
+		return f, checkFilterExpr(positive)
 	}
 	for _, field := range []string{"key", "value", "header"} {
-		if rest, ok := strings.CutPrefix(text, field+":"); ok {
-			return ParsePattern(field, rest)
+		if rest, ok := strings.CutPrefix(positive, field+":"); ok {
+			f, err = ParsePattern(field, rest)
+			f.inverse = f.inverse != inverse
+			return f, err
 		}
 	}
 	return ParsePattern("", text)
@@ -81,7 +96,7 @@ func (f Filter) Quick() bool { return f.expr == nil }
 // Match reports whether the record passes the filter.
 func (f Filter) Match(r *Record) bool {
 	if f.expr != nil {
-		return f.expr.Holds(r)
+		return f.expr.Holds(r) != f.inverse
 	}
 	return f.found(r) != f.inverse
 }

@@ -119,7 +119,7 @@ func CopyRecords(d Data, topic, filter string) []ui.Request {
 		if strings.HasPrefix(o.To, ".") || strings.HasPrefix(o.To, "$") {
 			o.To, o.Route = "", o.To
 		}
-		if v[1] != "" {
+		if strings.TrimSpace(v[1]) != "" {
 			o.Filters = []string{v[1]}
 		}
 		return o

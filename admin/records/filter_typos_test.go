@@ -1,0 +1,29 @@
+package records
+
+import "testing"
+
+func TestTyposDoNotWidenAWrite(t *testing.T) {
+	for _, text := range []string{
+		`.seat=7`, `.seat |= 7`, `.seat += 7`, `.seat + 7`, `.seat //= 7`, `$key="a"`, `select(.seat = 7) | .row`, `!.seat=7`,
+		`.row == 1 and (.seat = 7)`, `.seat == 7 or 8`, `.seat == 7, 8`, `.row == "a" | "b"`, `select(.seat == 7 or -8)`,
+		`.bags | map(. == 7)`, `.bags | length`, `.bags | any(. % 2)`, `window|`, `window || aisle`, `key:`, ` `, `window && `,
+	} {
+		if _, err := ParseWriteFilter(text); err == nil {
+			t.Errorf("%q is accepted", text)
+		}
+	}
+}
+
+func TestFiltersThatResembleTypos(t *testing.T) {
+	r := Record{Key: []byte("ann"), Value: []byte(`{"seat":7,"row":"A=1","bags":[2]}`)}
+	for text, want := range map[string]bool{
+		`.row == "A=1"`: true, `A=1`: true, `.*`: true, `value:^$`: false, `.seat % 2 == 1`: true, `.bags | length > 1`: false,
+		`.row |= ascii_downcase | .row == "a=1"`: true, `select(.seat == 8) | {row}`: false, `.seat as $s | $s > 7`: false,
+		`.vip // true`: true, `!.seat == 7`: false, `!(.seat == 7)`: false, `!.seat == 8`: true,
+		`!key:ann`: false, `!key:bob`: true, `!.eat`: false,
+	} {
+		if filters, err := ParseWriteFilter(text); err != nil || matchAll(filters, &r) != want {
+			t.Errorf("%s: want %t, %v", text, want, err)
+		}
+	}
+}
