@@ -12,6 +12,9 @@ var ErrChanged = errors.New("the cluster changed while the question was open")
 // ChangedNotice precedes a question that is repeated after [ErrChanged].
 const ChangedNotice = "The cluster changed while the question was open. Nothing was done yet."
 
+// keepsChanging is the way out of questions about a value that changes faster than the user answers.
+const keepsChanging = "If this keeps changing, run the command with --yes: it then uses the values of that moment."
+
 // basis is what a confirmation of a plan refers to. The zero value stands for the text of the plan.
 type basis struct {
 	// bound is the operation, limited to the ids, offsets and versions of the plan. It is nil if the operation leaves no choice.
@@ -33,6 +36,8 @@ type basis struct {
 	saysBusy bool
 	// news is the beginning of the plan's cost in a repeated question. It is about the previous question, so it is not compared.
 	news string
+	// repeats counts the earlier questions.
+	repeats int
 }
 
 // Verify returns the operation that carries out a confirmed plan of o, or [ErrChanged]. preview plans an operation for the current state.
@@ -57,6 +62,10 @@ func (p Plan) Replacing(outdated Plan) Plan {
 		if id := outdated.basis.topics[name]; id != "" && id != p.basis.topics[name] { // the two questions may look the same
 			p.basis.news = sentences(p.basis.news, "Topic "+name+" was deleted and created again: this is the new one.")
 		}
+	}
+	p.basis.repeats = outdated.basis.repeats + 1
+	if p.basis.repeats > 1 {
+		p.basis.news = sentences(p.basis.news, keepsChanging)
 	}
 	p.Cost = sentences(p.basis.news, p.Cost)
 	busy := outdated.hasSameFacts(p) && outdated.isOutgrownBy(p)

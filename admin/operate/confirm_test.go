@@ -342,3 +342,45 @@ func TestASkipIsRefusedBeforeItWaits(t *testing.T) {
 		t.Errorf("without the permission to commit: %v", err)
 	}
 }
+
+func TestAResetEndsAlthoughRetentionKeepsDeleting(t *testing.T) {
+	for _, target := range []string{"earliest", "latest", "-30", "5"} {
+		s := newScene(t)
+		expire := run(write(10), TruncateTopics{Topics: justOrders})
+		run(write(100), resetTo("42"))(s)
+		first := s.plan(resetTo(target))
+		expire(s)
+		second := s.plan(resetTo(target)).Replacing(first)
+		expire(s)
+		bound, err := Verify[any](resetTo(target), second, s.preview)
+		s.must(err)
+		run(expire, bound)(s)
+		if got := s.committed(); got != 130 || !strings.Contains(second.Cost, "If retention deletes") {
+			t.Errorf("%s: the group is at %d after %q", target, got, second.Cost)
+		}
+	}
+}
+
+func TestAThirdQuestionNamesTheWayOut(t *testing.T) {
+	plan := Plan{Cost: "It is deleted."}
+	second := plan.Replacing(plan)
+	third := plan.Replacing(second)
+	if second.Cost != plan.Cost || !strings.Contains(third.Cost, "--yes") || !third.hasSameFacts(plan) {
+		t.Errorf("%q, then %q", second.Cost, third.Cost)
+	}
+}
+
+func TestTheQuestionBeforeACopyCountsTheMatches(t *testing.T) {
+	s := newScene(t)
+	write(20)(s)
+	o := CopyRecords{From: "orders", To: "some", Create: true, Filters: []string{"$offset < 7"}}
+	if plan := s.plan(o); !strings.HasPrefix(plan.Cost, "The filter matches 7 records.") {
+		t.Error(plan.Cost)
+	}
+	if text, err := o.countMatches(t.Context(), s.client, 0); err != nil || !strings.Contains(text, "at least") {
+		t.Errorf("without time: %s, %v", text, err)
+	}
+	if done, err := s.try(s.confirm(o, run())); err != nil || done != "Copied: 7 to some." {
+		t.Error(done, err)
+	}
+}

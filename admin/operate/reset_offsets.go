@@ -106,9 +106,10 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 			return Plan{}, err
 		}
 		plan.Warning = sentences(plan.Warning, o.outOfRange(group, moves))
-		moves = slices.DeleteFunc(moves, move.stays)
-		planned[group] = moves
+		planned[group] = slices.Clone(moves)
 		plan.basis.noteTopics(s, moves...)
+		plan.basis.noteOffsets(group, moves)
+		moves = slices.DeleteFunc(moves, move.stays)
 		if len(o.Groups) > 1 && len(moves) > 0 {
 			plan.Changes = append(plan.Changes, Change{What: "group " + group, After: "new offsets in " + human.Plural(len(moves), "partition"), Effect: effect(moves...)})
 			continue
@@ -119,6 +120,8 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 	}
 	plan.Cost = strings.TrimSpace(streamsState(s, o.Groups, " for its own state. Records that are read again are counted there twice, unless you delete these topics first."))
 	plan.Warning = sentences(plan.Warning, plan.Cost)
+	plan.basis.facts = append(plan.basis.facts, plan.Cost)
+	plan.basis.whenBusy = "If retention deletes these offsets meanwhile, the group gets the oldest ones that remain."
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
@@ -171,8 +174,18 @@ func (b *basis) noteTopics(s *admin.Snapshot, moves ...move) {
 	}
 }
 
-// checkMoves returns [ErrChanged] unless planned moves still begin at the committed offsets, and end at offsets that exist.
-func checkMoves(s *admin.Snapshot, committed map[admin.TopicPartition]int64, planned []move) error {
+// noteOffsets notes the committed offsets as facts, and the new ones as values that retention can change.
+func (b *basis) noteOffsets(group string, moves []move) {
+	for _, m := range moves {
+		b.facts = append(b.facts, fmt.Sprintln(group, m.TopicPartition, m.from))
+		b.activity = append(b.activity, strconv.FormatInt(m.to, 10))
+	}
+}
+
+// updateMoves returns planned moves with the start of the log for offsets that were deleted. It returns [ErrChanged] if the group
+// has committed other offsets, or a log has lost its end.
+func updateMoves(s *admin.Snapshot, committed map[admin.TopicPartition]int64, planned []move) ([]move, error) {
+	var moves []move
 	for _, m := range planned {
 		from, ok := committed[m.TopicPartition]
 		if !ok {
@@ -180,13 +193,15 @@ func checkMoves(s *admin.Snapshot, committed map[admin.TopicPartition]int64, pla
 		}
 		to, err := Target{Option: ToOffset, n: m.to}.in(s, m.TopicPartition, from)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if from != m.from || to != m.to {
-			return ErrChanged
+		if from != m.from || to < m.to {
+			return nil, ErrChanged
 		}
+		m.to = to
+		moves = append(moves, m)
 	}
-	return nil
+	return moves, nil
 }
 
 // effect describes the consequences of moves: how many records are skipped, and how many are read again.
@@ -229,7 +244,7 @@ func (o ResetOffsets) targets(s *admin.Snapshot, group string) (moves []move, er
 		}
 	}
 	if o.planned != nil {
-		return slices.Clone(o.planned[group]), checkMoves(s, committed, o.planned[group])
+		return updateMoves(s, committed, o.planned[group])
 	}
 	if len(o.Only) > 0 {
 		if places, err = placesIn(s, o.Only); err != nil {
