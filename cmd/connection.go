@@ -96,6 +96,8 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 		return kclient.Config{}, err
 	}
 	cfg := kclient.Config{
+		ThrottleNotes: throttleNotes(),
+
 		Bootstrap: a.bootstrap, ZooKeeper: a.zookeeper, Properties: a.commandConfig, Registry: a.registry, Connect: a.connect, Metrics: a.metrics,
 		MayChange: a.mayChange(), Route: route.For(a.route), Tokens: a.tokens, Identity: &a.pins().brokers,
 	}
@@ -154,6 +156,7 @@ func (a *app) adminConfig(ctx context.Context) (kclient.Config, error) {
 	cfg.Identity = identity.Expect(cluster.StoredID(client.Directory())) // another cluster may have the port of a stopped broker
 	cfg.Registry, cfg.Connect, cfg.Metrics = cmp.Or(a.registry, cfg.Registry), a.connect, append(cfg.Metrics, a.metrics...)
 	cfg.Stopped, cfg.Formats = whoStopped, formats
+	cfg.ThrottleNotes = throttleNotes()
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.adminPort))
 	if strings.Contains(status.Engine, "apache-") {
 		cfg.Deadline = coldDeadline

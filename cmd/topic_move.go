@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/cluster"
 	"kdrill/internal/human"
 )
 
@@ -24,6 +26,7 @@ type moveFlags struct {
 	throttle             string
 	factor               int
 	list, verify, cancel bool
+	allThrottles         bool
 	wait                 bool
 }
 
@@ -53,7 +56,7 @@ func newTopicMove(a *app) *cobra.Command {
 				case f.cancel:
 					return a.cancelMoves(ctx, client, f.changing)
 				case f.verify:
-					return a.verifyMoves(ctx, client)
+					return a.verifyMoves(ctx, client, f)
 				}
 				p := a.propose(ctx, client, o)
 				p.do = func(bound operate.Operation) error {
@@ -73,6 +76,7 @@ func newTopicMove(a *app) *cobra.Command {
 	flags.BoolVar(&f.wait, "wait", true, "wait until all replicas have moved and are in sync")
 	flags.BoolVar(&f.list, "list", false, "list current moves and the remaining data")
 	flags.BoolVar(&f.verify, "verify", false, "wait until current moves end, then remove their throttle")
+	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that no move has set")
 	flags.BoolVar(&f.cancel, "cancel", false, "cancel all current moves; replicas stay on their old brokers")
 	for _, flag := range []string{"to", "brokers", "off"} {
 		if err := c.RegisterFlagCompletionFunc(flag, a.completeBrokers); err != nil {
@@ -108,11 +112,15 @@ func (f moveFlags) parse(topics []string) (o operate.MoveReplicas, err error) {
 	if o.Throttle, err = operate.ReadThrottle(f.throttle); err != nil {
 		return o, err
 	}
+	if f.allThrottles && !f.verify {
+		return o, errors.New("--all-throttles needs --verify")
+	}
 	if f.factor < 0 {
 		return o, fmt.Errorf("--replication-factor %d: must be at least 1", f.factor)
 	}
 	if f.list || f.verify || f.cancel {
-		if len(topics) > 0 || o.Check() == nil || f.list && f.verify || f.cancel && (f.list || f.verify) {
+		selects := len(topics)+len(o.Partitions)+len(o.To)+len(o.Brokers)+len(o.Off)+o.Factor > 0
+		if selects || f.list && f.verify || f.cancel && (f.list || f.verify) {
 			return o, errors.New("--list, --verify and --cancel apply to all current moves: give only one of them, without topics or other options")
 		}
 		return o, nil
@@ -135,13 +143,27 @@ func (a *app) cancelMoves(ctx context.Context, client *kclient.Client, f changin
 }
 
 // verifyMoves waits for the end of all moves. If it has to remove a throttle then, it checks first that it may.
-func (a *app) verifyMoves(ctx context.Context, client *kclient.Client) error {
-	if throttled, err := operate.Throttled(ctx, client); err == nil && len(throttled) > 0 {
+func (a *app) verifyMoves(ctx context.Context, client *kclient.Client, f moveFlags) error {
+	planned, err := operate.ThrottleRemoval{All: f.allThrottles, DryRun: true}.Run(ctx, client)
+	switch {
+	case f.dry && err != nil:
+		return err
+	case f.dry:
+		return a.printPlan(operate.Plan{Changes: planned.Changes})
+	case len(planned.Changes) > 0:
 		if err := client.Config().Allowed(); err != nil {
 			return fmt.Errorf("--verify has to remove a throttle (--list only shows the moves): %w", err)
 		}
 	}
-	return a.report(a.followMoves(ctx, client, nil))
+	if err := a.followMoves(ctx, client); err != nil {
+		return err
+	}
+	removed, err := operate.ThrottleRemoval{All: f.allThrottles}.Run(ctx, client)
+	if err != nil {
+		return err
+	}
+	a.printWarning(a.advice(removed.String()))
+	return a.report("No replicas are moving.", nil)
 }
 
 // move moves replicas and waits until they are in sync.
@@ -156,11 +178,18 @@ func (a *app) move(ctx context.Context, client *kclient.Client, o operate.MoveRe
 	case !wait:
 		return "Replicas of " + human.Plural(len(began), "partition") + " are moving. kdrill topic move --list shows the progress, --verify waits for the end.", nil
 	}
-	return a.followMoves(ctx, client, began)
+	err = a.followMoves(ctx, client)
+	if err == nil && o.Throttle > 0 {
+		err = operate.Unthrottle(ctx, client)
+	}
+	if err == nil {
+		err = operate.Arrived(ctx, client, began)
+	}
+	return "Replicas of " + human.Plural(len(began), "partition") + " moved.", err
 }
 
-// followMoves shows the progress until all moves end, then removes the throttle and checks that the replicas are on the expected brokers.
-func (a *app) followMoves(ctx context.Context, client *kclient.Client, began map[admin.TopicPartition][]int32) (string, error) {
+// followMoves shows the progress until all moves end.
+func (a *app) followMoves(ctx context.Context, client *kclient.Client) error {
 	shown := terminal(a.err)
 	err := operate.Follow(ctx, client, func(moving []operate.Moving) {
 		if shown {
@@ -174,21 +203,10 @@ func (a *app) followMoves(ctx context.Context, client *kclient.Client, began map
 		control(a.err, "\r\x1b[K")
 	}
 	if errors.Is(err, context.Canceled) {
-		return "", errors.New("interrupted, but the brokers continue the move: kdrill topic move --list shows the progress, --verify waits for the end and removes the throttle, --cancel cancels the move")
+		return errors.New("interrupted, but the brokers continue the move: kdrill topic move --list shows the progress, " +
+			"--verify waits for the end and removes the throttle, --cancel cancels the move")
 	}
-	if err == nil {
-		err = operate.Unthrottle(ctx, client)
-	}
-	if err == nil && began != nil {
-		err = operate.Arrived(ctx, client, began)
-	}
-	if err != nil {
-		return "", err
-	}
-	if began == nil {
-		return "No replicas are moving.", nil
-	}
-	return "Replicas of " + human.Plural(len(began), "partition") + " moved.", nil
+	return err
 }
 
 func (a *app) printMoves(ctx context.Context, client *kclient.Client) error {
@@ -197,13 +215,15 @@ func (a *app) printMoves(ctx context.Context, client *kclient.Client) error {
 		return err
 	}
 	if len(moving) == 0 && a.output != "json" {
-		throttled, err := operate.Throttled(ctx, client)
+		throttles, err := operate.ThrottleRemoval{DryRun: true}.Run(ctx, client)
 		if err != nil {
 			return err
 		}
 		text := "no replicas are moving"
-		if len(throttled) > 0 {
+		if len(throttles.Changes) > 0 {
 			text += ", but a throttle is still set: kdrill topic move --verify removes it"
+		} else if len(throttles.Kept) > 0 {
+			text += ", but a throttle is still set: kdrill topic move --verify --all-throttles removes it"
 		}
 		_, err = fmt.Fprintln(a.out, a.advice(text))
 		return err
@@ -211,4 +231,13 @@ func (a *app) printMoves(ctx context.Context, client *kclient.Client) error {
 	return printTable(&a.streams, moving, func(m operate.Moving) []any {
 		return []any{m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(admin.IDs(m.Adding), "-"), cmp.Or(admin.IDs(m.Removing), "-"), human.Bytes(m.Left)}
 	}, "PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")
+}
+
+// throttleNotes returns the folder for [kclient.Config.ThrottleNotes], or "" if there is none.
+func throttleNotes() string {
+	state, err := cluster.StateDir()
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(state, ".throttles")
 }

@@ -62,6 +62,8 @@ type Config struct {
 	// Formats describe the values that were written without a registry.
 	Formats []schemas.Format
 	Connect string // URL of a Kafka Connect worker; the properties may also contain it
+	// ThrottleNotes is the folder in which moves of replicas note the settings that they must restore. It may be empty.
+	ThrottleNotes string
 	// WithoutRecords forbids reading records for findings.
 	WithoutRecords bool
 	// Metrics are the URLs of the brokers' Prometheus metrics; {host} is replaced by the host of each broker.

@@ -148,7 +148,7 @@ func (o AlterConfigs) topicWarning(s *admin.Snapshot, t *admin.Topic, name strin
 	case !set || s == nil:
 		return ""
 	case name == minInSync:
-		return tooFewReplicas(value, t.Totals().Replicas, s.Strict)
+		return sentences(tooFewReplicas(value, t.Totals().Replicas, s.Strict), tooFewInSync(value, t))
 	case slices.Contains(o.Unset, cleanupPolicy):
 		return withoutEffect(name, t.Inherited[cleanupPolicy])
 	}

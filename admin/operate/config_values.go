@@ -2,6 +2,7 @@ package operate
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -49,7 +50,9 @@ func costOf(name, before, after string) string {
 		if strings.Contains(after, "compact") && !strings.Contains(before, "compact") {
 			return "Only the newest record of each key is kept. Brokers reject records without a key."
 		}
-		if strings.Contains(before, "compact") && !strings.Contains(after, "compact") {
+		endsCompaction := strings.Contains(before, "compact") && !strings.Contains(after, "compact")
+		beginsDeletion := before == "compact" && strings.Contains(after, "delete")
+		if endsCompaction || beginsDeletion {
 			return "Records older than the topic's retention are deleted."
 		}
 	case "unclean.leader.election.enable":
@@ -100,6 +103,16 @@ func tooFewReplicas(minISR string, replicas int, strict bool) string {
 	}
 	return fmt.Sprintf("min.insync.replicas %d acts as %d, because the partitions have only %s.",
 		least, replicas, human.Plural(replicas, "replica"))
+}
+
+// tooFewInSync returns a sentence if a new min.insync.replicas stops writes because replicas are out of sync, or else "".
+func tooFewInSync(minISR string, t *admin.Topic) string {
+	least, err := strconv.Atoi(minISR)
+	isShort := func(p admin.Partition) bool { return len(p.ISR) > 0 && len(p.ISR) < min(least, len(p.Replicas)) }
+	if err != nil || !slices.ContainsFunc(t.Partitions, isShort) {
+		return ""
+	}
+	return "Brokers will reject writes with acks=all at once, because partitions of " + t.Name + " have too few replicas in sync."
 }
 
 // smallestBatch is the size of a batch with one empty record: 61 bytes of header, and 7 of the record.

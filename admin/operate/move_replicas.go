@@ -208,7 +208,9 @@ func (o MoveReplicas) Plan(s *admin.Snapshot) (Plan, error) {
 		plan.basis.noteRelocation(s, r)
 	}
 	if len(all) > 0 {
-		plan.Cost = o.cost(bytes, whole, copies) + " " + cmp.Or(belowMinISR(s, all), "Clients are not interrupted.")
+		risks := moveRisks(s, all)
+		plan.basis.facts = append(plan.basis.facts, risks)
+		plan.Cost = o.cost(bytes, whole, copies) + " " + cmp.Or(risks, "Clients are not interrupted.")
 	}
 	o.planned = all
 	plan.basis.bound = o
@@ -225,15 +227,16 @@ func (b *basis) noteRelocation(s *admin.Snapshot, r relocation) {
 	b.facts = append(b.facts, fmt.Sprint(r.TopicPartition, r.from, r.to, r.effect(s)))
 }
 
-// belowMinISR returns a warning if a partition keeps fewer replicas than its writers need, or else "".
-func belowMinISR(s *admin.Snapshot, all []relocation) string {
-	for _, r := range all {
-		t, _ := s.Topic(r.Topic)
-		if s.Strict && len(r.to) < min(t.MinISR, len(r.from)) {
-			return fmt.Sprintf("Brokers will reject all writes with acks=all to %s: its min.insync.replicas is %d.", r.Topic, t.MinISR)
-		}
+// PlanNow implements Current. A snapshot does not have the throttles.
+func (o MoveReplicas) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	plan, err := planFromSnapshot(ctx, c, o)
+	if err != nil {
+		return Plan{}, err
 	}
-	return ""
+	warning, err := throttle(ctx, c, plan.basis.bound.(MoveReplicas).planned, o.Throttle, true)
+	plan.Cost = sentences(plan.Cost, warning)
+	plan.basis.facts = append(plan.basis.facts, warning)
+	return plan, err
 }
 
 // effect describes notable consequences for one partition.
@@ -313,13 +316,14 @@ func (o MoveReplicas) Begin(ctx context.Context, c *kclient.Client) (began map[a
 		if all, err = o.relocations(s); err != nil || len(all) == 0 {
 			return nil, "", err
 		}
-		warning = belowMinISR(s, all)
+		warning = moveRisks(s, all)
 	}
-	if o.Throttle > 0 {
-		if err := throttle(ctx, c, all, o.Throttle); err != nil {
-			err = fmt.Errorf("no replica was moved, because the brokers rejected the throttle: %w", err)
-			return nil, "", errors.Join(err, Unthrottle(ctx, c))
-		}
+	otherThrottles, err := throttle(ctx, c, all, o.Throttle, false)
+	if err != nil {
+		return nil, "", fmt.Errorf("no replica was moved, because the throttle could not be set: %w", err)
+	}
+	if o.planned == nil {
+		warning = sentences(warning, otherThrottles)
 	}
 	req := kadm.AlterPartitionAssignmentsReq{}
 	began = map[admin.TopicPartition][]int32{}
@@ -328,6 +332,9 @@ func (o MoveReplicas) Begin(ctx context.Context, c *kclient.Client) (began map[a
 		began[r.TopicPartition] = r.to
 	}
 	if err := reassign(ctx, c, req); err != nil {
+		if o.Throttle > 0 && o.CheckNow(ctx, c) == nil { // nothing moves
+			err = errors.Join(err, Unthrottle(ctx, c))
+		}
 		return nil, "", fmt.Errorf("move replicas: %w", err)
 	}
 	return began, warning, nil

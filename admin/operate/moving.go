@@ -247,7 +247,9 @@ func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) 
 		return "", ErrChanged
 	}
 	req := kadm.AlterPartitionAssignmentsReq{}
+	removal := ThrottleRemoval{topics: []string{}}
 	for _, m := range moving {
+		removal.topics = append(removal.topics, m.Topic)
 		req.CancelAssign(m.Topic, m.Partition)
 	}
 	if len(moving) > 0 {
@@ -255,7 +257,7 @@ func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) 
 			return "", fmt.Errorf("cancel moves: %w", err)
 		}
 	}
-	if err := Unthrottle(ctx, c); err != nil {
+	if _, err := removal.Run(ctx, c); err != nil {
 		return "", err
 	}
 	if len(moving) == 0 {

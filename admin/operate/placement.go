@@ -36,6 +36,7 @@ func (t tally) evens(topic string, from, to int32) bool {
 type placement struct {
 	replicas, leads tally
 	racks           map[int32]string
+	running         map[int32]bool
 	over            map[string][]int32 // brokers that receive replicas, by rack
 	least           map[corner]int     // a missing value has not been computed yet
 }
@@ -44,9 +45,10 @@ type placement struct {
 type corner struct{ topic, rack string }
 
 func placementOf(s *admin.Snapshot) placement {
-	l := placement{tally{}, tally{}, map[int32]string{}, map[string][]int32{}, map[corner]int{}}
+	l := placement{tally{}, tally{}, map[int32]string{}, map[int32]bool{}, map[string][]int32{}, map[corner]int{}}
 	for _, b := range s.Brokers {
 		l.racks[b.ID] = b.Rack
+		l.running[b.ID] = b.Registered
 	}
 	for _, t := range s.Topics {
 		for i := range t.Partitions {
@@ -75,10 +77,8 @@ func (l placement) place(topic string, p *admin.Partition, stays func(int32) boo
 			to = append(to, id)
 		}
 	}
-	for len(to) > wanted { // the leader stays; of the others, a replica out of sync is removed first
-		gone := slices.MaxFunc(to[1:], func(a, b int32) int {
-			return cmp.Or(cmp.Compare(lacks(p, a), lacks(p, b)), l.replicas.compare(topic, a, b))
-		})
+	for len(to) > wanted {
+		gone := l.leastUseful(topic, p, to)
 		to = slices.DeleteFunc(to, func(id int32) bool { return id == gone })
 	}
 	for len(to) < wanted {
@@ -91,17 +91,38 @@ func (l placement) place(topic string, p *admin.Partition, stays func(int32) boo
 		}))
 	}
 	if len(to) > 0 && to[0] != p.Replicas[0] {
-		first := slices.MinFunc(to, func(a, b int32) int { return l.leads.compare(topic, a, b) })
+		first := slices.MinFunc(to, func(a, b int32) int {
+			return cmp.Or(falseLast(l.running[a], l.running[b]), l.leads.compare(topic, a, b))
+		})
 		to = leading(to, first)
 	}
 	l.count(topic, to, 1)
 	return to
 }
 
-// lacks returns 1 for a replica that is out of sync.
-func lacks(p *admin.Partition, id int32) int {
-	if slices.Contains(p.ISR, id) {
+// leastUseful returns the replica to remove first. Being in sync counts more than running: the last replica in sync of an offline
+// partition has records that the others lack.
+func (l placement) leastUseful(topic string, p *admin.Partition, replicas []int32) int32 {
+	isComplete := func(id int32) bool {
+		return slices.Contains(p.ISR, id) || p.Eligible != nil && slices.Contains(p.Eligible.Replicas, id)
+	}
+	return slices.MaxFunc(replicas, func(a, b int32) int {
+		return cmp.Or(
+			falseLast(isComplete(a), isComplete(b)),
+			falseLast(l.running[a], l.running[b]),
+			l.shares(replicas, a)-l.shares(replicas, b),
+			falseLast(a == replicas[0], b == replicas[0]),
+			l.replicas.compare(topic, a, b),
+		)
+	})
+}
+
+func falseLast(a, b bool) int {
+	switch {
+	case a == b:
 		return 0
+	case a:
+		return -1
 	}
 	return 1
 }
@@ -147,7 +168,7 @@ func (l placement) even(all []relocation, over []int32, may bool) {
 // lead selects another preferred leader if that makes the numbers more equal.
 func (l placement) lead(r *relocation) bool {
 	for _, id := range r.to[1:] {
-		if l.leads.evens(r.Topic, r.to[0], id) {
+		if l.running[id] && l.leads.evens(r.Topic, r.to[0], id) {
 			l.recount(r, leading(r.to, id))
 			return true
 		}

@@ -2,42 +2,35 @@ package operate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/human"
 )
 
 // A throttle limits the data that brokers copy for a move, in the same way as Apache's kafka-reassign-partitions: each
 // broker has a rate, and each topic lists the affected replicas. It must be removed after the move, because it would
-// slow down a broker that returns later.
+// slow down a broker that returns later. Operators use the same settings, so a move notes what it changes.
 
-const (
-	leaderReplicas   = "leader.replication.throttled.replicas"
-	followerReplicas = "follower.replication.throttled.replicas"
-	leaderRate       = "leader.replication.throttled.rate"
-	followerRate     = "follower.replication.throttled.rate"
-)
+// throttlePlan is what a move changes for its throttle.
+type throttlePlan struct {
+	values  throttleSettings // also those that undo the previous move's throttle
+	changes []throttleChange
+	warning string // about settings of others
+}
 
-// throttle first lists the affected replicas in the topics, and then sets the rate of every broker. If the second step
-// fails, [Unthrottle] can still find the throttle.
-func throttle(ctx context.Context, c *kclient.Client, all []relocation, rate int64) error {
-	topics := map[string]map[string]*string{}
+// throttledReplicas returns the lists that relocations need. There are none if no data is copied.
+func throttledReplicas(all []relocation) map[throttleKey][]string {
+	lists := map[throttleKey][]string{}
 	list := func(r relocation, config string, brokers []int32) {
+		key := throttleKey{Topic: r.Topic, Config: config}
 		for _, id := range brokers {
-			if topics[r.Topic] == nil {
-				topics[r.Topic] = map[string]*string{}
-			}
-			one := fmt.Sprintf("%d:%d", r.Partition, id)
-			if old := topics[r.Topic][config]; old != nil {
-				one = *old + "," + one
-			}
-			topics[r.Topic][config] = &one
+			lists[key] = append(lists[key], fmt.Sprintf("%d:%d", r.Partition, id))
 		}
 	}
 	for _, r := range all {
@@ -46,120 +39,109 @@ func throttle(ctx context.Context, c *kclient.Client, all []relocation, rate int
 			list(r, followerReplicas, adding)
 		}
 	}
-	if len(topics) == 0 { // no data is copied
-		return nil
-	}
-	if err := setTopics(ctx, c, topics); err != nil {
-		return err
-	}
-	value := strconv.FormatInt(rate, 10)
-	return setRates(ctx, c, &value)
+	return lists
 }
 
-// Throttled returns the topics that list throttled replicas.
-func Throttled(ctx context.Context, c *kclient.Client) (topics []string, err error) {
-	m, err := c.Metadata(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var names []string
-	for _, t := range m.Topics {
-		if t.Topic != nil {
-			names = append(names, *t.Topic)
+func planThrottle(now throttleSettings, previous *throttleNote, lists map[throttleKey][]string, rate int64) (throttlePlan, error) {
+	var plan throttlePlan
+	plan.values, plan.changes = previous.undo(now)
+	now = maps.Clone(now)
+	maps.Copy(now, plan.values)
+	for key, replicas := range lists {
+		before, known := now[key]
+		if !known {
+			return plan, fmt.Errorf("could not read the configs of topic %s, which --throttle has to change", key.Topic)
 		}
-	}
-	if len(names) == 0 {
-		return nil, nil
-	}
-	resp, err := c.DescribeConfigs(ctx, names, leaderReplicas, followerReplicas)
-	if err != nil {
-		return nil, fmt.Errorf("could not check for a remaining throttle: %w", err)
-	}
-	for _, r := range resp.Resources {
-		if slices.ContainsFunc(r.Configs, func(e kmsg.DescribeConfigsResponseResourceConfig) bool { return e.Value != nil && *e.Value != "" }) {
-			topics = append(topics, r.ResourceName)
+		after := before
+		if before != allReplicas {
+			after = strings.Trim(before+","+withoutReplicas(strings.Join(replicas, ","), before), ",")
 		}
+		plan.set(key, before, after)
 	}
-	return topics, nil
+	plan.setRates(now, strconv.FormatInt(rate, 10))
+	if previous.path == "" && plan.warning != "" {
+		return plan, errors.New("the cluster has another throttle, and kdrill cannot remember it: set XDG_STATE_HOME to a writable folder")
+	}
+	return plan, nil
 }
 
-// Unthrottle removes the throttle of moves, if there is one.
-func Unthrottle(ctx context.Context, c *kclient.Client) error {
-	names, err := Throttled(ctx, c)
-	if err != nil || len(names) == 0 {
-		return err
+func (p *throttlePlan) set(key throttleKey, before, after string) {
+	p.values[key] = after
+	p.changes = append(p.changes, throttleChange{key, before, after})
+}
+
+func (p *throttlePlan) setRates(now throttleSettings, rate string) {
+	const (
+		restored = "The throttle rate of %s is replaced, and restored after the move."
+		kept     = "The throttle rate of %s is hidden and could not be restored, so it stays and applies instead of --throttle."
+		lost     = "The throttle rate of %s is hidden, and no topic uses it: it is replaced, and removed after the move."
+	)
+	others := now.topics()
+	brokers := map[string][]int32{}
+	for key, before := range now {
+		switch {
+		case !key.isRate():
+		case before == "":
+			p.set(key, "", rate)
+		case before != hiddenRate:
+			p.set(key, before, rate)
+			brokers[restored] = append(brokers[restored], key.Broker)
+		case len(others) > 0:
+			brokers[kept] = append(brokers[kept], key.Broker)
+		default:
+			p.set(key, "", rate)
+			brokers[lost] = append(brokers[lost], key.Broker)
+		}
 	}
-	topics := map[string]map[string]*string{}
-	for _, name := range names {
-		topics[name] = map[string]*string{leaderReplicas: nil, followerReplicas: nil}
+	for _, text := range slices.Sorted(maps.Keys(brokers)) {
+		slices.Sort(brokers[text])
+		p.warning = sentences(p.warning, fmt.Sprintf(text, brokerNames(slices.Compact(brokers[text]))))
 	}
-	err = setRates(ctx, c, nil) // change the topics last, because they show that a throttle must be removed
+	if len(others) > 0 {
+		p.warning = sentences(p.warning, "The move shares its rate with the existing throttle of "+someTopics(others)+".")
+	}
+}
+
+func someTopics(names []string) string {
+	const most = 5
+	if len(names) > most {
+		return strings.Join(names[:most], ", ") + " and " + human.Plural(len(names)-most, "other topic")
+	}
+	return human.And(names)
+}
+
+// throttle limits relocations to a rate, unless that is 0. It returns a warning about other throttles. With dry, it changes nothing.
+func throttle(ctx context.Context, c *kclient.Client, all []relocation, rate int64, dry bool) (warning string, err error) {
+	if rate == 0 {
+		return "", nil
+	}
+	lists := throttledReplicas(all)
+	if len(lists) == 0 {
+		return "", nil
+	}
+	note, err := lockThrottleNote(ctx, c)
+	if err != nil {
+		return "", err
+	}
+	defer note.unlock()
+	now, err := readThrottledReplicas(ctx, c)
 	if err == nil {
-		err = setTopics(ctx, c, topics)
+		err = now.readRates(ctx, c)
 	}
 	if err != nil {
-		return fmt.Errorf("could not remove the throttle everywhere, try again with kdrill topic move --verify: %w", err)
+		return "", err
 	}
-	return nil
-}
-
-// setTopics sets configs of topics at the controller. In KRaft mode clients cannot reach it; a broker then forwards the
-// request.
-func setTopics(ctx context.Context, c *kclient.Client, all map[string]map[string]*string) error {
-	m, err := c.Brokers(ctx)
-	if err != nil {
-		return err
+	plan, err := planThrottle(now, note, lists, rate)
+	if err != nil || dry {
+		return plan.warning, err
 	}
-	return setConfigs(ctx, c, m.ControllerID, kmsg.ConfigResourceTypeTopic, all)
-}
-
-// setRates sets the rate of every running broker, or removes it if rate is nil. Each broker accepts only its own
-// settings.
-func setRates(ctx context.Context, c *kclient.Client, rate *string) error {
-	m, err := c.Brokers(ctx)
-	if err != nil {
-		return err
+	if err := note.replace(plan.changes); err != nil {
+		return "", err
 	}
-	for _, b := range m.Brokers {
-		name := strconv.Itoa(int(b.NodeID))
-		err := setConfigs(ctx, c, b.NodeID, kmsg.ConfigResourceTypeBroker, map[string]map[string]*string{name: {leaderRate: rate, followerRate: rate}})
-		if err != nil {
-			return err
-		}
+	if err := plan.values.write(ctx, c); err != nil {
+		before, _ := note.undo(now)
+		_ = before.write(ctx, c) // it fails at the same place, after it has undone the rest; the note stays for --verify
+		return "", err
 	}
-	return nil
-}
-
-// setConfigs sets configs by resource and name at one broker. Nil values remove them.
-func setConfigs(ctx context.Context, c *kclient.Client, at int32, kind kmsg.ConfigResourceType, all map[string]map[string]*string) error {
-	return sendConfigs(ctx, c, at, configsRequest(kind, all))
-}
-
-func configsRequest(kind kmsg.ConfigResourceType, all map[string]map[string]*string) *kmsg.IncrementalAlterConfigsRequest {
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	for _, name := range slices.Sorted(maps.Keys(all)) {
-		r := kmsg.NewIncrementalAlterConfigsRequestResource()
-		r.ResourceType, r.ResourceName = kind, name
-		for _, config := range slices.Sorted(maps.Keys(all[name])) {
-			one := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
-			one.Name, one.Value = config, all[name][config]
-			if one.Value == nil {
-				one.Op = kmsg.IncrementalAlterConfigOpDelete
-			}
-			r.Configs = append(r.Configs, one)
-		}
-		req.Resources = append(req.Resources, r)
-	}
-	return req
-}
-
-func sendConfigs(ctx context.Context, c *kclient.Client, at int32, req *kmsg.IncrementalAlterConfigsRequest) error {
-	resp, err := c.AtLeader(ctx, at, req)
-	if err == nil {
-		err = kclient.Outcome(resp)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", admin.NodeName(at), err)
-	}
-	return nil
+	return plan.warning, nil
 }

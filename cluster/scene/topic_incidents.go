@@ -34,7 +34,7 @@ func topicIncidents() []Scene {
 			Want: Want{Kind: admin.Throttled, Subject: TheTopic + "|" + AnyBroker, Urgency: Risk, Within: 5 * time.Minute},
 			Demo: &Demo{
 				Symptom: "all is well, but the next broker that restarts will take very long to catch up", Brokers: 3, Undo: removeThrottle,
-				Repair: "The throttle of a move was never removed. Remove it: kdrill topic move --verify",
+				Repair: "The throttle of a move was never removed. Remove it: kdrill topic move --verify --all-throttles",
 			},
 		},
 		{
@@ -91,7 +91,7 @@ func forgetThrottle(s *Stage) {
 	}
 }
 
-func removeThrottle(s *Stage) { s.run("topic", "move", "--verify") }
+func removeThrottle(s *Stage) { s.run("topic", "move", "--verify", "--all-throttles") }
 
 // blockRetention writes three days of records to a topic that keeps them for one. An early record is dated next year.
 func blockRetention(s *Stage) {

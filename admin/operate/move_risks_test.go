@@ -1,0 +1,68 @@
+package operate
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAMoveJudgesItsResult(t *testing.T) {
+	const harmless = "Clients are not interrupted."
+	two := MoveReplicas{Factor: 2}
+	to := func(ids ...int32) MoveReplicas { return MoveReplicas{To: ids} }
+	for _, c := range []struct {
+		brokers, replicas string
+		minISR            int
+		move              MoveReplicas
+		after, want       string
+	}{
+		{"1@x 2@x 3@y", "1,2,3", 1, two, "1,3", harmless},
+		{"1@x 2@x 3@y 4@y 5@z", "1,2,3,4,5", 2, MoveReplicas{Factor: 3}, "1,3,5", harmless},
+		{"1! 2 3", "1,2,3", 1, two, "2,3", harmless},
+		{"1@x 2@x 3!@y", "1,2,3", 1, two, "1,2", "will be in rack x"},
+		{"1@x 2@y 3@x", "1,2", 1, MoveReplicas{Off: []int32{2}}, "1,3", "will be in rack x"},
+		{"1@x 2@y 3@z 4@x", "1,2,3", 1, to(1, 2, 4), "1,2,4", "in only 2 racks"},
+		{"1@x 2@x 3@x", "1,2", 1, to(1, 3), "1,3", harmless},
+		{"1 2 3!", "1,2,3", 1, to(1, 3), "1,3", "loses a replica that is in sync"},
+		{"1 2 3!", "1,2,3", 2, to(1, 3), "1,3", "1 replica in sync, but writes with acks=all need 2"},
+		{"1 2!", "1,2", 1, to(2), "2", "keeps no replica that is in sync"},
+		{"1 2", "1,2", 1, to(2), "2", "offline whenever broker-2 stops"},
+		{"1 2 3", "1,2,3", 2, two, "1,2", "will fail if one of its brokers stops"},
+		{"1 2 3", "1,2,3", 0, two, "1,2", "It is unknown"},
+	} {
+		s := placed(c.brokers, "orders "+c.replicas)
+		s.Topics[0].MinISR = c.minISR
+		c.move.Topics = justOrders
+		plan, err := c.move.Plan(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		isRight := strings.Contains(plan.Cost, c.want) && strings.Contains(plan.Cost, harmless) == (c.want == harmless)
+		if plan.Changes[0].After != c.after || !isRight {
+			t.Errorf("%s on %s: %s, %s", c.move.Line(), c.brokers, plan.Changes[0].After, plan.Cost)
+		}
+	}
+}
+
+func TestAnOfflinePartitionKeepsItsLastReplicaInSync(t *testing.T) {
+	s := placed("1 2 3!", "orders 1,2,3")
+	s.Topics[0].Partitions[0].Leader = -1
+	s.Topics[0].Partitions[0].ISR = []int32{3}
+	if plan, err := (MoveReplicas{Topics: justOrders, Factor: 1}).Plan(s); err != nil || plan.Changes[0].After != "3" {
+		t.Error(plan.Changes, err)
+	}
+}
+
+func TestAChangeOfConfigsJudgesItsResult(t *testing.T) {
+	s := placed("1 2 3!", "orders 1,2,3")
+	s.Topics[0].Configs = map[string]string{cleanupPolicy: "compact"}
+	for _, c := range []struct{ name, value, want string }{
+		{minInSync, "3", "at once"},
+		{minInSync, "2", "while fewer replicas are in sync"},
+		{cleanupPolicy, "compact,delete", "are deleted"},
+	} {
+		plan, err := AlterConfigs{Topic: "orders", Set: map[string]string{c.name: c.value}}.Plan(s)
+		if err != nil || !strings.Contains(plan.Cost, c.want) {
+			t.Errorf("%s=%s: %s, %v", c.name, c.value, plan.Cost, err)
+		}
+	}
+}
