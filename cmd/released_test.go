@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -28,7 +29,7 @@ import (
 //	commands.txt   each command with its flags
 //	session.txt    commands on a cluster, each with its exit status and the fields of its JSON
 //
-// To add a new release: go test ./cmd -run TestReleased -released PATH/TO/kdrill
+// To add a new release, add its commit to [releases], and run: go test ./cmd -run TestReleased -released PATH/TO/kdrill
 const released = "../testdata/released/"
 
 var releasedProgram = flag.String("released", "", "a released program, whose commands, flags, fields and exit statuses are added to testdata/released")
@@ -44,6 +45,12 @@ func TestReleasedCommands(t *testing.T) {
 		lines = slices.DeleteFunc(slices.Compact(offered), func(line string) bool { return line == "" })
 		writeLines(t, file, lines)
 	}
+	checkOffered(t, lines)
+}
+
+// checkOffered checks that this program has the commands and flags in lines of the format of commands.txt.
+func checkOffered(t *testing.T, lines []string) {
+	t.Helper()
 	root := Commands()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -54,21 +61,47 @@ func TestReleasedCommands(t *testing.T) {
 			t.Errorf("the command %s is missing", path)
 			continue
 		}
-		if isFlag && !slices.Contains(flagsOf(c), "--"+wanted) {
-			t.Errorf("%s lacks the flag --%s", path, wanted)
+		if !isFlag {
+			continue
+		}
+		if err := checkFlag(c, wanted); err != nil {
+			t.Errorf("%s: %v", line, err)
 		}
 	}
 }
 
-// flagsOf returns the flags of a command in the format of commands.txt: --last int (-n).
-func flagsOf(c *cobra.Command) (all []string) {
+// releasedFlag matches the name, the type, the value when none is given, and the letter: last int (-n), or strict string[="all"].
+var releasedFlag = regexp.MustCompile(`^([\w-]+)(?: ([^\s[(]+))?(?:\[="?(.*?)"?\])?(?: \(-(\w)\))?$`)
+
+// checkFlag returns an error if a command does not accept a released flag. A flag that was true or false may accept more values now.
+func checkFlag(c *cobra.Command, line string) error {
 	c.InitDefaultHelpFlag()
 	c.InitDefaultVersionFlag()
-	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-		kind, _ := pflag.UnquoteUsage(f)
-		all = append(all, flagLine(f.Name, kind, f.Shorthand))
-	})
-	return all
+	match := releasedFlag.FindStringSubmatch(line)
+	name, kind, implied, short := match[1], match[2], match[3], match[4]
+	f := c.Flag(name)
+	if f == nil {
+		return errors.New("the flag is missing")
+	}
+	if short != "" && f.Shorthand != short {
+		return errors.New("its letter is missing")
+	}
+	if kind == "" {
+		return checkBoolean(c, name)
+	}
+	if now, _ := pflag.UnquoteUsage(f); cmp.Or(now, untyped) != kind || f.NoOptDefVal != implied {
+		return fmt.Errorf("its type is now %q, and without a value it means %q", now, f.NoOptDefVal)
+	}
+	return nil
+}
+
+func checkBoolean(c *cobra.Command, name string) error {
+	for _, value := range []string{"", "=true", "=false", "=1", "=0"} {
+		if err := errors.Join(c.ParseFlags([]string{"--" + name + value}), refuseEmpty(c, nil)); err != nil {
+			return fmt.Errorf("--%s%s: %w", name, value, err)
+		}
+	}
+	return nil
 }
 
 func flagLine(name, kind, short string) string {
@@ -82,7 +115,7 @@ func flagLine(name, kind, short string) string {
 var (
 	helpSection = regexp.MustCompile(`(?m)^(\S.*):\n((?: .*\n?)+)`)
 	helpCommand = regexp.MustCompile(`(?m)^  ([a-z-]+) `)
-	helpFlag    = regexp.MustCompile(`(?m)^ +(?:-(\w), )?--([\w-]+)(?: (\w+))?(?:  |$)`)
+	helpFlag    = regexp.MustCompile(`(?m)^ +(?:-(\w), )?--([\w-]+)(?: (\S+))?(?:  |$)`)
 )
 
 // commandsOf parses a program's help.
@@ -104,7 +137,7 @@ func commandsOf(t *testing.T, program string, path ...string) []string {
 		case "Examples", "Aliases", "Global Flags":
 		case "Flags":
 			for _, f := range helpFlag.FindAllStringSubmatch(section[2], -1) {
-				all = append(all, name+" "+flagLine(f[2], f[3], f[1]))
+				all = append(all, name+" "+flagLine(f[2], typeOfFlag(program, path, f[2], f[3]), f[1]))
 			}
 		default:
 			for _, c := range helpCommand.FindAllStringSubmatch(section[2], -1) {
@@ -115,6 +148,20 @@ func commandsOf(t *testing.T, program string, path ...string) []string {
 		}
 	}
 	return all
+}
+
+// untyped is the type of a flag that takes a value, but has no type in the help.
+const untyped = "value"
+
+// typeOfFlag returns the type that the help shows. Without one, it asks the program whether the flag needs a value.
+func typeOfFlag(program string, path []string, name, shown string) string {
+	if shown != "" || name == "help" {
+		return shown
+	}
+	if exec.Command(program, slices.Concat(path, []string{"--help", "--" + name})...).Run() != nil {
+		return untyped
+	}
+	return ""
 }
 
 // step is a command in session.txt: a shell line after "$ ", or after "~ " if it may be repeated until it has printed
@@ -290,4 +337,15 @@ func writeLines(t *testing.T, file string, lines []string) {
 	if err := os.WriteFile(file, []byte(strings.Join(lines, "\n")+"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// flagsOf returns the flags of a command in the format of commands.txt: --last int (-n).
+func flagsOf(c *cobra.Command) (all []string) {
+	c.InitDefaultHelpFlag()
+	c.InitDefaultVersionFlag()
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		kind, _ := pflag.UnquoteUsage(f)
+		all = append(all, flagLine(f.Name, kind, f.Shorthand))
+	})
+	return all
 }

@@ -12,7 +12,7 @@ import (
 type strictness string
 
 const (
-	strictOff    strictness = ""
+	strictOff    strictness = "false"
 	strictAll    strictness = "all"
 	strictUrgent strictness = "urgent"
 )
