@@ -38,7 +38,8 @@ func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 	if n.Metrics != 0 {
 		status.Metrics = fmt.Sprintf("http://%s:%d/metrics", host.Loopback, n.Metrics)
 	}
-	status.Older = (n.Role.Member() && status.Engine == Embedded || n.Role == Proxying) && !l.Process.IsZero() && l.API < APIVersion
+	runsKdrill := n.Role.Member() && status.Engine == Embedded || n.Role == Proxying
+	status.Older = runsKdrill && !l.Process.IsZero() && l.Build.OlderThan(ThisBuild())
 	if status.State == "" {
 		status.State = Stopped
 	}

@@ -63,7 +63,7 @@ func installProgram(dir, executable string) error {
 	if err != nil {
 		return err
 	}
-	if have, err := os.Stat(to); err == nil && (os.SameFile(have, info) || have.Size() == info.Size() && have.ModTime().Equal(info.ModTime())) {
+	if have, err := os.Stat(to); err == nil && (os.SameFile(have, info) || readBuild(to) == readBuild(executable)) {
 		return nil
 	}
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
@@ -93,6 +93,7 @@ func installProgram(dir, executable string) error {
 // Notes is the content of run.json: the state of the nodes, for the next supervisor.
 type Notes struct {
 	API   int             `json:"api"` // see [APIVersion]
+	Build Build           `json:"build,omitzero"`
 	Nodes map[string]Life `json:"nodes"`
 	Links []Link          `json:"links,omitempty"`
 
@@ -117,6 +118,7 @@ type Life struct {
 	Full     bool         `json:"full,omitempty"`
 	Hurt     bool         `json:"hurt,omitempty"`     // its links have a fault
 	API      int          `json:"api,omitempty"`      // [APIVersion] of the program that its process runs
+	Build    Build        `json:"build,omitzero"`     // of that program
 	Unmarked bool         `json:"unmarked,omitempty"` // the oldest release started its process, without a mark in its environment
 }
 

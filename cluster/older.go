@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"kdrill/cluster/host"
 	"kdrill/internal/atomicfile"
@@ -15,13 +16,33 @@ import (
 // APIVersion is the version of the supervisor's API and of run.json. Supervisors of version 1 and before write no version. The oldest treat every request
 // for a new node as one for a broker. Those of version 2 cannot restart programs, and record waits without their causes.
 //
-// A client replaces an older supervisor with one of its own release. This does not affect the nodes: they run the older release until they are restarted.
+// Raise it only to lock older releases out, when a request changes its meaning. A takeover depends on the [Build].
 const APIVersion = 3
 
-// supervisorIsOlder reports whether the cluster's last supervisor belongs to an older release.
+// supervisorIsOlder reports whether the cluster's last supervisor belongs to an older release. A client replaces it with one of its own
+// release. The nodes run the older release until they are restarted.
 func (c *Client) supervisorIsOlder() bool {
 	r, err := ReadNotes(c.dir)
-	return err == nil && r.Nodes != nil && r.API < APIVersion
+	if err != nil || r.Nodes == nil {
+		return false
+	}
+	if r.API != APIVersion {
+		return r.API < APIVersion
+	}
+	// A process whose executable was removed or overwritten cannot start a supervisor of its own build.
+	return r.Build.OlderThan(ThisBuild()) && readExecutable().ID == ThisBuild().ID
+}
+
+// TakeOver replaces the supervisor if one of an older release runs. The recorder of an attached cluster is such a supervisor, and keeps
+// its settings.
+func (c *Client) TakeOver(ctx context.Context) error {
+	if c.passive || !c.supervisorIsOlder() {
+		return nil
+	}
+	if len(supervisors(c.dir)) == 0 {
+		return nil
+	}
+	return c.replaceSupervisor(ctx)
 }
 
 // tooNew returns an error if the cluster's last supervisor belongs to a newer release. The same request may have another meaning there.
@@ -45,6 +66,8 @@ func (c *Client) replaceSupervisor(ctx context.Context) error {
 	if err := findHalted(c.dir, before); err != nil {
 		return err
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute) // a caller that gives up must not end a recording
+	defer cancel()
 	if err := host.EndAll(ctx, before, host.HardDeadline); err != nil {
 		return err
 	}
@@ -70,6 +93,7 @@ func (c *Client) upgradeFolder(self string) error {
 		r.Nodes[name] = l
 	}
 	r.API, r.Supervisor, r.Socket = APIVersion, host.Process{}, ""
+	r.Build = ThisBuild()
 	data, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return err

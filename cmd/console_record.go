@@ -21,6 +21,7 @@ func (a *app) followRecord(ctx context.Context, observer *observe.Observer, stat
 		for ctx.Err() == nil {
 			if record, err := flags.record(ctx); err == nil {
 				if !flags.readOnly {
+					_ = record.TakeOver(ctx)
 					_, _ = record.ResumeRecording(ctx) // the past shows where a recording has ended
 				}
 				found <- record.Passive()

@@ -88,10 +88,14 @@ func (a *app) checkLogin(ctx context.Context) error {
 }
 
 // resumedRecord is like [app.record]. If the process that records the cluster has died, it reports that and starts another one.
+// It also replaces a process of an older release, whose recording lacks facts that findings need.
 func (a *app) resumedRecord(ctx context.Context) (*cluster.Client, error) {
 	client, err := a.record(ctx)
 	if err != nil {
 		return client, err
+	}
+	if err := client.TakeOver(ctx); err != nil {
+		fmt.Fprintf(a.err, "kdrill: cannot replace the older kdrill that records %s: %v\n", client.Name(), err)
 	}
 	switch died, err := client.ResumeRecording(ctx); {
 	case err != nil:

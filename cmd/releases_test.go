@@ -35,6 +35,9 @@ var releases = []struct {
 	{"f91f199", "", secured},
 	{"0909d2ed", "", secured},
 	{"0909d2ed", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
+	{"b8a91b29", "", secured},
+	{"091a9cf4", "", secured},
+	{"091a9cf4", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
 }
 
 // securedKRaft returns the flags of a KRaft cluster with access rules.
@@ -62,6 +65,7 @@ func TestClustersOfOlderReleases(t *testing.T) {
 	for _, r := range releases {
 		if programs[r.commit] == "" {
 			programs[r.commit] = buildRelease(t, r.commit)
+			checkProgram(t, r.commit, programs[r.commit])
 		}
 		release, program := r.commit+r.mode, programs[r.commit]
 		start := func(t *testing.T) (c *stage.Cluster, running cluster.Status, before string) {
@@ -96,6 +100,9 @@ func TestClustersOfOlderReleases(t *testing.T) {
 			if _, errText, _ := c.Try("ps"); errText != "" {
 				t.Errorf("after the restart ps prints %q", errText)
 			}
+			c.Run("stop", "broker-2", "--yes")
+			c.Run("start", "broker-2", "--empty-disk", "--yes")
+			unchanged(t, c, before)
 		})
 		t.Run(release+" without its supervisor", func(t *testing.T) {
 			c, running, before := start(t)
@@ -118,6 +125,18 @@ func TestClustersOfOlderReleases(t *testing.T) {
 			}
 		})
 	}
+}
+
+// checkProgram compares this release with all that an older program offers.
+func checkProgram(t *testing.T, commit, program string) {
+	t.Helper()
+	t.Run(commit+" program", func(t *testing.T) {
+		offered := commandsOf(t, program)
+		checkOffered(t, offered)
+		if slices.Contains(offered, "kdrill status --mute stringArray") {
+			t.Run("as a guest", func(t *testing.T) { takeOverGuest(t, program) })
+		}
+	})
 }
 
 func TestRecordedClusterOfOlderRelease(t *testing.T) {
@@ -183,7 +202,7 @@ func buildRelease(t *testing.T, commit string) (program string) {
 		t.Skipf("the history of the repository has no %s: %s", commit, out)
 	}
 	program = filepath.Join(dir, "kdrill")
-	build := exec.Command("sh", "-c", `tar -xf source.tar && go build -o "$0" .`, program)
+	build := exec.Command("sh", "-c", `tar -xf source.tar && GOGC=400 go build -ldflags=-w -o "$0" .`, program)
 	build.Dir, build.Env = dir, append(os.Environ(), shared...)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

@@ -92,6 +92,7 @@ func (s *Supervisor) start(m *member) {
 	}
 	m.Process, m.Started, m.Exit, m.child, m.Served = p, time.Now(), nil, true, false
 	m.API, m.Unmarked = cluster.APIVersion, false
+	m.Build = cluster.ThisBuild()
 	m.Starts++
 	m.number++
 	m.enter(cluster.Starting)
@@ -392,6 +393,7 @@ func (s *Supervisor) adopt(before cluster.Notes) {
 		i := slices.IndexFunc(running, func(r host.Marked) bool { return r.Name == m.Name })
 		if i >= 0 && running[i].Process != m.Process {
 			m.Life = cluster.Life{Process: running[i].Process, Wanted: true, Starts: m.Starts + 1, Started: time.Now(), API: cluster.APIVersion}
+			m.Build = cluster.ThisBuild()
 		}
 		switch {
 		case i >= 0:

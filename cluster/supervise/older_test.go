@@ -35,9 +35,9 @@ func TestAnOlderSupervisorIsReplacedAndItsNodesRunOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.API = 0
+	r.Build = cluster.Build{ID: "earlier", Modified: r.Build.Modified.AddDate(0, 0, -1)}
 	for name, l := range r.Nodes {
-		l.API = 0
+		l.Build = r.Build
 		r.Nodes[name] = l
 	}
 	writeNotes(t, c.Directory(), r)

@@ -305,7 +305,7 @@ func (s *Supervisor) Log(ctx context.Context, node string, lines int, follow boo
 // changed writes run.json for the next supervisor, and then publishes the state of the nodes.
 func (s *Supervisor) changed() {
 	defer func() { s.view.set(s.status()) }()
-	r := cluster.Notes{API: cluster.APIVersion, Nodes: map[string]cluster.Life{}, Links: s.links}
+	r := cluster.Notes{API: cluster.APIVersion, Build: cluster.ThisBuild(), Nodes: map[string]cluster.Life{}, Links: s.links}
 	for _, m := range s.members {
 		r.Nodes[m.Name] = m.Life
 	}
