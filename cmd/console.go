@@ -333,6 +333,7 @@ const heapGrowth = 120
 func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {
 	memory.Tune(heapGrowth)
 	defer time.AfterFunc(startOver, memory.ForgetStart).Stop()
+	target.KeepsRunning = true
 	watched := target
 	watched.Deadline = 0 // show a hanging broker immediately
 	events := make(chan admin.Event, 256)

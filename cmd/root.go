@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -46,6 +47,8 @@ type app struct {
 	readOnly bool // the console is read-only and must not start processes
 
 	muteFile string // see --mute-file
+
+	unattendedSince time.Time // see [app.noteUnattended]
 }
 
 // Main runs the command line args (without the program's name) and returns the exit status.
@@ -137,6 +140,7 @@ func newRoot(a *app) *cobra.Command {
 		Args:          noArgs,
 		PersistentPreRunE: func(c *cobra.Command, args []string) error {
 			a.tidyBootstrap()
+			a.noteUnattended(c)
 			if err := refuseEmpty(c, args); err != nil {
 				return err
 			}
@@ -192,6 +196,7 @@ func newRoot(a *app) *cobra.Command {
 	a.complete(root)
 	a.completeFlags(root)
 	addHelp(root)
+	addReadConfigs(root)
 	return root
 }
 

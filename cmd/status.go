@@ -49,6 +49,8 @@ muted. With --strict=urgent, only urgent findings count.
 		"mute findings of this cluster from now on, also in the console: KIND:SUBJECT, where * matches any text; may be repeated")
 	c.Flags().StringArrayVar(&f.unmute, "unmute", nil, "remove a mute: KIND:SUBJECT, as it was given to --mute; may be repeated")
 	a.addMuteFile(c.Flags())
+	c.Flags().BoolVar(&f.isZooKeeperBack, "zookeeper-is-back", false,
+		"read the configs of topics again after an outage of ZooKeeper; not for scripts, since each call in an outage blocks a broker's thread")
 	return c
 }
 
@@ -56,6 +58,8 @@ type statusFlags struct {
 	strict       strictness
 	observe      time.Duration
 	mute, unmute []string
+
+	isZooKeeperBack bool
 }
 
 func observeFlag(c *cobra.Command, d *time.Duration) {
@@ -118,6 +122,9 @@ func (a *app) readStatus(ctx context.Context, client *kclient.Client, f statusFl
 	mutes, err := a.allMutes()
 	if err != nil {
 		return clusterStatus{}, err
+	}
+	if f.isZooKeeperBack {
+		client.ZooKeeperIsBack()
 	}
 	e, err := a.examine(ctx, client, admin.Everything(), f.observe)
 	if err != nil {

@@ -21,14 +21,15 @@ import (
 //
 // After the login, it puts one Metadata request without topics before the first request of the client, and takes the response out again.
 // Requests for which readOnly is true follow at once, so they take no longer. Others wait for the result. readOnly may be nil.
+// throttled gets the delays that a quota announces in these first responses, and may be nil.
 //
 // A controller of KRaft does not serve Metadata, and is not checked. Nor is a broker before Kafka 1.0 that requires a login.
-func (p *Pin) Guard(conn net.Conn, address string, readOnly func(request []byte) bool) net.Conn {
+func (p *Pin) Guard(conn net.Conn, address string, readOnly func(request []byte) bool, throttled func(time.Duration)) net.Conn {
 	if p == nil {
 		return conn
 	}
 	return &guarded{
-		Conn: conn, pin: p, address: address, readOnly: readOnly,
+		Conn: conn, pin: p, address: address, readOnly: readOnly, throttled: throttled,
 		in: bufio.NewReaderSize(conn, 16), checked: make(chan struct{}), metadataVersion: -1,
 	}
 }
@@ -36,9 +37,10 @@ func (p *Pin) Guard(conn net.Conn, address string, readOnly func(request []byte)
 // guarded relies on a client that writes a whole request in one call, and has no other request open during its handshake.
 type guarded struct {
 	net.Conn
-	pin      *Pin
-	address  string
-	readOnly func([]byte) bool
+	pin       *Pin
+	address   string
+	readOnly  func([]byte) bool
+	throttled func(time.Duration)
 
 	reading sync.Mutex // guards in
 	in      *bufio.Reader
@@ -145,6 +147,7 @@ func (g *guarded) readVersions() {
 	if response.ReadFrom(frame[header:]) != nil || response.ErrorCode != 0 {
 		return
 	}
+	g.reportThrottle(response.ThrottleMillis)
 	g.metadataVersion = 0
 	for _, api := range response.ApiKeys {
 		if api.ApiKey == int16(kmsg.Metadata) {
@@ -219,6 +222,9 @@ func (g *guarded) readID() {
 		return
 	}
 	response, err := readMetadata(g.in, version)
+	if err == nil {
+		g.reportThrottle(response.ThrottleMillis)
+	}
 	switch {
 	case err != nil:
 		g.setResult(err)
@@ -228,6 +234,12 @@ func (g *guarded) readID() {
 		g.setResult(net.ErrClosed)
 	default:
 		g.setResult(g.pin.Check(g.address, ""))
+	}
+}
+
+func (g *guarded) reportThrottle(ms int32) {
+	if ms > 0 && g.throttled != nil {
+		g.throttled(time.Duration(ms) * time.Millisecond)
 	}
 }
 

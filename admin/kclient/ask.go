@@ -23,20 +23,25 @@ import (
 
 // Ask sends a read-only request to the broker at addr. It gives up when the broker has been silent for the deadline.
 func (c *Client) Ask(ctx context.Context, addr string, req kmsg.Request) (kmsg.Response, error) {
-	return c.ask(ctx, &brokerRequest{connKey: connKeyOf(addr, req), limit: c.cfg.Deadline, req: req})
+	return c.pass(ctx, &brokerRequest{connKey: connKeyOf(addr, req), limit: c.cfg.Deadline, req: req})
 }
 
 // AskAside is [Client.Ask] for a request that may take a while. It has a connection of its own, so that it delays no other request.
 func (c *Client) AskAside(ctx context.Context, addr string, req kmsg.Request) (kmsg.Response, error) {
 	key := connKey{addr, largeResponses}
-	return c.ask(ctx, &brokerRequest{connKey: key, limit: c.silenceLimit(key), req: req})
+	return c.pass(ctx, &brokerRequest{connKey: key, limit: c.silenceLimit(key), req: req})
 }
 
 type brokerRequest struct {
 	connKey
-	limit    time.Duration // how long the broker may be silent
-	req      kmsg.Request
-	activity atomic.Pointer[activity] // nil until there is a connection
+	limit      time.Duration // how long the broker may be silent
+	deadline   time.Duration // see [deadlines]
+	req        kmsg.Request
+	allowed    kmsg.Request // the part of req that is sent; nil for all of it
+	isSentOnce bool
+	pings      atomic.Int32             // that the broker has answered while the response was overdue
+	isLate     atomic.Bool              // the deadline has passed
+	activity   atomic.Pointer[activity] // nil until there is a connection
 }
 
 // silent returns how long the broker has sent nothing since a time.
@@ -47,10 +52,16 @@ func (q *brokerRequest) silent(since time.Time) time.Duration {
 	return time.Since(since)
 }
 
-// ask sends a read-only request. If the connection turns out to be dead, it tries another one within the limit.
+// ask sends a request. If the connection turns out to be dead, it repeats a read over another one within the limit.
 func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, error) {
 	begun := time.Now()
 	resp, err := c.send(ctx, q, q.limit)
+	if q.isSentOnce {
+		return resp, err
+	}
+	if timedOut(err) && q.isLate.Load() {
+		return nil, &unansweredError{addr: q.addr, limit: q.deadline, err: context.DeadlineExceeded, isLate: true}
+	}
 	dead := func() bool {
 		return err != nil && ctx.Err() == nil && kgo.IsRetryableBrokerErr(errors.Unwrap(err)) && !errors.Is(err, syscall.ECONNREFUSED)
 	}
@@ -68,7 +79,7 @@ func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, erro
 
 // askWithin is for requests that a broker answers only when it has completed an operation.
 func (c *Client) askWithin(ctx context.Context, limit time.Duration, addr string, req kmsg.Request) (kmsg.Response, error) {
-	return c.send(ctx, &brokerRequest{connKey: connKeyOf(addr, req), req: req}, limit)
+	return c.pass(ctx, &brokerRequest{connKey: connKeyOf(addr, req), limit: limit, req: req, isSentOnce: true})
 }
 
 // busyTimeout is the time after which a request is not repeated for a broker that accepts no logins for the moment.
@@ -97,10 +108,15 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 		return nil, err
 	}
 	q.activity.Store(w.activity)
-	limited, cancel := w.activity.untilSilent(ctx, limit)
+	bounded, stop := context.WithTimeout(ctx, max(maxResponseTime, q.deadline))
+	defer stop()
+	limited, cancel := w.activity.untilSilent(bounded, limit)
 	defer cancel()
+	if q.deadline > limit {
+		go c.pingWhileLate(limited, q, w.activity, limit)
+	}
 	begun := time.Now()
-	resp, err := w.SeedBrokers()[0].Request(limited, q.req)
+	resp, err := w.SeedBrokers()[0].Request(limited, cmp.Or(q.allowed, q.req))
 	c.release(q.connKey, w, err)
 	if err != nil && ctx.Err() != nil {
 		return nil, ctx.Err()
@@ -109,10 +125,10 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 		return nil, forbidden
 	}
 	if old, ok := errors.AsType[*unsupportedError](explainUnsupported(q.req, err)); ok { // the broker has sent its versions
-		c.recordResponse(q.addr, true)
+		c.recordResponse(q.addr, nil, nil)
 		return nil, old
 	}
-	c.recordResponse(q.addr, err == nil)
+	c.recordResponse(q.addr, resp, err)
 	if err == nil {
 		c.throttle.apply(resp, w.activity)
 	}
@@ -141,62 +157,67 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 // A large response is not requested twice in parallel. It is requested from a broker that has just sent a small one, and
 // from the next broker only if that one falls silent.
 func (c *Client) AskAny(ctx context.Context, request func() kmsg.Request, good func(kmsg.Response) error, others ...string) (kmsg.Response, error) {
+	if c.mayLoseThreads() && c.costOf(request()) == thread {
+		resp, err := c.askOne(ctx, request)
+		if err != nil {
+			return nil, err
+		}
+		return resp, good(resp)
+	}
 	addrs, answered := c.addrs()
 	long := c.isLarge(request())
 	if long && time.Since(answered) > c.cfg.Hedge {
-		if _, err := c.askFirst(ctx, addrs, true, func() kmsg.Request { return metadataOf([]string{}) }, checkJoined); err != nil {
-			return nil, err
+		if a := c.askFirst(ctx, addrs, true, func() kmsg.Request { return metadataOf([]string{}) }, checkJoined); a.err != nil {
+			return nil, a.err
 		}
 		addrs, _ = c.addrs()
 	}
-	return c.askFirst(ctx, append(addrs, others...), long, request, good)
+	a := c.askFirst(ctx, append(addrs, others...), long, request, good)
+	return a.resp, a.err
+}
+
+// Request implements [kmsg.Requestor] with [Client.AskAny], for code that otherwise has a client of its own.
+func (c *Client) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	return c.AskAny(ctx, func() kmsg.Request { return copyOf(req) }, Answered)
+}
+
+// answer is the result of a request to one broker.
+type answer struct {
+	addr string
+	resp kmsg.Response
+	err  error
 }
 
 // askFirst asks the addresses in turn, and returns the first response that good accepts. long selects the connections for
 // large responses.
-func (c *Client) askFirst(ctx context.Context, addrs []string, long bool, request func() kmsg.Request, good func(kmsg.Response) error) (kmsg.Response, error) {
+func (c *Client) askFirst(ctx context.Context, addrs []string, long bool, request func() kmsg.Request, good func(kmsg.Response) error) answer {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	type answer struct {
-		resp kmsg.Response
-		err  error
-	}
 	answers := make(chan answer, len(addrs))
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	var failed error
 	var last *brokerRequest
 	var since time.Time
-	for asked, open := 0, 0; ; {
+	for asked, open := 0, 0; asked < len(addrs) || open > 0; {
 		next := timer.C
 		if asked == len(addrs) {
-			if open == 0 {
-				return nil, cmp.Or(failed, errNoBroker)
-			}
 			next = nil
 		}
 		select {
 		case <-ctx.Done():
-			return nil, ctx.Err()
+			return answer{err: ctx.Err()}
 		case <-next:
-			if open > 0 {
-				if wait := c.hedge(last, since); wait > 0 {
-					timer.Reset(wait)
-					continue
-				}
+			if wait := c.hedge(last, since); open > 0 && wait > 0 {
+				timer.Reset(wait)
+				continue
 			}
-			q := &brokerRequest{connKey: connKeyOf(addrs[asked], request()), req: request()}
-			if long {
-				q.kind = largeResponses
-			}
-			if q.limit = c.silenceLimit(q.connKey); !c.isLarge(q.req) {
-				q.limit = min(q.limit, c.silenceLimit(connKeyOf(q.addr, q.req)))
-			}
+			q := c.requestToAny(addrs[asked], request(), long)
 			last, since = q, time.Now()
 			asked, open = asked+1, open+1
 			go func() {
-				resp, err := c.ask(ctx, q)
-				answers <- answer{resp, err}
+				resp, err := c.pass(ctx, q)
+				answers <- answer{q.addr, resp, err}
 			}()
 			timer.Reset(c.cfg.Hedge)
 		case a := <-answers:
@@ -205,14 +226,33 @@ func (c *Client) askFirst(ctx context.Context, addrs []string, long bool, reques
 				a.err = good(a.resp)
 			}
 			if a.err == nil {
-				return a.resp, nil
+				return a
 			}
-			if failed == nil || hasReason(a.err) && !hasReason(failed) {
-				failed = a.err
-			}
+			failed = moreInformative(failed, a.err)
 			timer.Reset(0)
 		}
 	}
+	return answer{err: cmp.Or(failed, errNoBroker)}
+}
+
+// requestToAny prepares a request that any broker can answer.
+func (c *Client) requestToAny(addr string, req kmsg.Request, long bool) *brokerRequest {
+	q := &brokerRequest{connKey: connKeyOf(addr, req), req: req}
+	usual := c.silenceLimit(q.connKey)
+	if long {
+		q.kind = largeResponses
+	}
+	if q.limit = c.silenceLimit(q.connKey); !c.isLarge(req) {
+		q.limit = min(q.limit, usual)
+	}
+	return q
+}
+
+func moreInformative(first, second error) error {
+	if first == nil || hasReason(second) && !hasReason(first) {
+		return second
+	}
+	return first
 }
 
 // hasReason reports whether an error is more informative than the silence of a broker.
@@ -223,6 +263,9 @@ func hasReason(err error) bool {
 // hedge returns how much longer to wait before the next broker is asked. It allows for the round trip, and for all of a
 // large response.
 func (c *Client) hedge(q *brokerRequest, since time.Time) time.Duration {
+	if q == nil {
+		return 0
+	}
 	if c.isLarge(q.req) {
 		return c.cfg.Deadline - q.silent(since)
 	}
@@ -254,9 +297,10 @@ func Reason(err error) string {
 
 // unansweredError describes a broker that did not answer, in words for users.
 type unansweredError struct {
-	addr  string
-	limit time.Duration
-	err   error
+	addr   string
+	limit  time.Duration
+	err    error
+	isLate bool // see [Late]
 }
 
 func (e *unansweredError) Unwrap() error { return e.err }
@@ -286,6 +330,8 @@ func (e *unansweredError) reason() string {
 		return "refuses connections"
 	case route.Unreachable(e.err) != nil:
 		return "cannot be reached: " + route.Unreachable(e.err).Error()
+	case e.isLate:
+		return "answers pings, but did not finish a request within " + human.Seconds(e.limit)
 	case timedOut(e.err):
 		return "did not answer within " + human.Seconds(e.limit)
 	case errors.Is(e.err, io.EOF) && !isEOF, errors.Is(e.err, syscall.ECONNRESET), errors.Is(e.err, syscall.EPIPE):

@@ -88,6 +88,28 @@ func (c *Client) FindCoordinator(ctx context.Context, group string) (id int32, a
 	return c.findCoordinator(ctx, groupCoordinator, group)
 }
 
+// noteCoordinators records which topics of coordinators a response shows to exist.
+func (c *Client) noteCoordinators(resp kmsg.Response) {
+	switch r := resp.(type) {
+	case *kmsg.ListGroupsResponse:
+		if len(r.Groups) > 0 {
+			c.hasCoordinators[groupCoordinator].Store(true)
+		}
+	case *kmsg.ListTransactionsResponse:
+		if len(r.TransactionStates) > 0 {
+			c.hasCoordinators[transactionCoordinator].Store(true)
+		}
+	case *kmsg.MetadataResponse:
+		if slices.ContainsFunc(r.Topics, isOffsetsTopic) {
+			c.hasCoordinators[groupCoordinator].Store(true)
+		}
+	}
+}
+
+func isOffsetsTopic(t kmsg.MetadataResponseTopic) bool {
+	return t.Topic != nil && *t.Topic == "__consumer_offsets" && len(t.Partitions) > 0
+}
+
 func (c *Client) findCoordinator(ctx context.Context, kind int8, name string) (id int32, addr string, err error) {
 	resp, err := c.AskAny(ctx, func() kmsg.Request {
 		req := kmsg.NewPtrFindCoordinatorRequest()
@@ -102,6 +124,7 @@ func (c *Client) findCoordinator(ctx context.Context, kind int8, name string) (i
 	if err != nil {
 		return -1, "", err
 	}
+	c.hasCoordinators[kind].Store(true)
 	f := resp.(*kmsg.FindCoordinatorResponse)
 	id, host, port := f.NodeID, f.Host, f.Port
 	for _, answer := range f.Coordinators {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -32,11 +33,27 @@ type Client struct {
 	decoder       *schemas.Decoder
 	smallMetadata atomic.Bool // the metadata of all topics is a small response
 	throttle      throttle
+	refusals      refusals
 
-	mu        sync.Mutex
-	conns     map[connKey]*conn
-	addresses map[int32]string     // by broker
-	responded map[string]time.Time // time of the last response by address, removed after a failure
+	cluster         atomic.Pointer[clusterView] // nil before the first metadata
+	hasCoordinators [2]atomic.Bool              // by kind of coordinator: its topic is known to exist
+	seed            maphash.Seed                // of the order of brokers
+	probed          struct {
+		sync.Mutex
+		state zooKeeperState
+		at    time.Time
+	}
+	lifetime   context.Context // of the requests in the background
+	end        context.CancelFunc
+	background sync.WaitGroup
+
+	mu            sync.Mutex
+	isClosing     bool
+	conns         map[connKey]*conn
+	addresses     map[int32]string     // by broker
+	responded     map[string]time.Time // time of the last response by address, removed after a failure
+	usesZooKeeper map[string]bool      // by address
+	lateDisks     map[string]lateDisk  // by address
 }
 
 // NewClient returns a client without any connection. A request that any broker can answer has the deadline of a single
@@ -63,9 +80,12 @@ func Open(cfg Config) (*Client, error) {
 	for _, key := range []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch} { // only from version 10 on do they identify topics by id
 		versions.SetMaxKeyVersion(int16(key), 9)
 	}
+	lifetime, end := context.WithCancel(context.Background())
 	return &Client{
 		cfg: cfg, opts: append(opts, kgo.MaxVersions(versions)), dial: dial, firstResponse: cfg.Deadline, decoder: decoder,
 		conns: map[connKey]*conn{}, addresses: map[int32]string{}, responded: map[string]time.Time{},
+		usesZooKeeper: map[string]bool{}, lateDisks: map[string]lateDisk{},
+		seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
 	}, nil
 }
 
@@ -94,8 +114,29 @@ func Dial(ctx context.Context, cfg Config) (*Client, error) {
 // that long if none responds. An observer repeats its requests anyway, and therefore reports the error sooner.
 const commandTimeout = 5 * time.Second
 
+// inBackground runs a function that may outlast its caller, but not the client.
+func (c *Client) inBackground(run func(context.Context)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.isClosing {
+		go run(c.lifetime)
+		return
+	}
+	c.background.Go(func() { run(c.lifetime) })
+}
+
+// lastAnswerTimeout is how long a closing client waits for an answer. Without it, the request counts as keeping a thread.
+const lastAnswerTimeout = 500 * time.Millisecond
+
 // Close ends all connections.
 func (c *Client) Close() {
+	c.mu.Lock()
+	c.isClosing = true
+	c.mu.Unlock()
+	timeout := time.AfterFunc(lastAnswerTimeout, c.end)
+	c.background.Wait()
+	timeout.Stop()
+	c.end()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, w := range c.conns {
@@ -142,6 +183,7 @@ func (c *Client) Producer(ctx context.Context, spec records.Produce) (*records.P
 	if err != nil {
 		return nil, err
 	}
+	spec.Configs = c
 	return records.NewProducer(spec, append(opts, kgo.SeedBrokers(c.cfg.Bootstrap...))...)
 }
 

@@ -23,6 +23,15 @@ type Config struct {
 	Bootstrap []string   // host:port of some brokers; optional for an observer if ZooKeeper is set
 	ZooKeeper string     // host:port,…/chroot; empty if there is none
 	Mode      admin.Mode // if already known
+	// Embedded is set if all brokers are kdrill's own, which do not run out of threads.
+	Embedded bool
+	// Memos is the folder in which the processes of a user remember costly requests. Without it, each client only knows its own.
+	Memos string
+	// UnattendedSince is the start of a command that may be a job in a fresh container, and is otherwise zero. Such a command sends no
+	// request that can keep a broker's thread, unless Memos shows an earlier command or ZooKeeper is seen to work.
+	UnattendedSince time.Time
+	// KeepsRunning is set for a console or a recorder, which can wait for the answer that shows the return of ZooKeeper.
+	KeepsRunning bool
 	// Route opens the connections to brokers and services; nil connects directly. ZooKeeperAccess has its own.
 	Route *route.Route
 	// Identity has the id of the cluster, which every connection to a broker must report. Nil accepts every cluster.
@@ -170,6 +179,7 @@ func (c Config) separateOptions() ([]kgo.Opt, dialOption, error) {
 		return nil, nil, err
 	}
 	opts := []kgo.Opt{kgo.ClientID(cmp.Or(secure.ClientID, software)), kgo.SoftwareNameAndVersion(software, softwareVersion())}
+	opts = append(opts, kgo.DisableClientMetrics())
 	for _, name := range secure.Ignored {
 		c.Log.Info("client property has no effect here", "file", c.Properties, "key", name)
 	}

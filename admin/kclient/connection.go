@@ -21,7 +21,8 @@ type requestKind int
 const (
 	ordinary       requestKind = iota
 	forwarded                  // a KRaft broker forwards these to the controller, and holds them for a minute if there is none
-	largeResponses             // responses that grow with the cluster
+	largeResponses             // responses that grow with the cluster, or need a disk or ZooKeeper
+	pings                      // see [Client.pingWhileLate]
 )
 
 func connKeyOf(addr string, req kmsg.Request) connKey {
@@ -29,6 +30,9 @@ func connKeyOf(addr string, req kmsg.Request) connKey {
 	_, log := req.(*kmsg.FetchRequest) // reading the metadata log from the controller
 	if admin || log {
 		return connKey{addr, forwarded}
+	}
+	if cost := costOf(req); cost == storage || cost == thread {
+		return connKey{addr, largeResponses}
 	}
 	return connKey{addr, ordinary}
 }
@@ -80,6 +84,7 @@ func (c *Client) conn(l connKey) (*conn, error) {
 		return w, nil
 	}
 	limit, activity := c.silenceLimit(l), newActivity()
+	activity.throttle = &c.throttle
 	cl, err := kgo.NewClient(append(slices.Clone(c.opts),
 		kgo.SeedBrokers(l.addr), c.dial(limit, activity), kgo.RequestTimeoutOverhead(limit),
 		kgo.RequestRetries(0), kgo.RetryTimeout(limit),

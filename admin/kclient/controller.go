@@ -105,6 +105,31 @@ func (c *Client) askController(ctx context.Context, do func(context.Context, *kg
 	if m.ControllerID < 0 || addr == "" {
 		return false, ErrNoController
 	}
+	defer c.refusals.forget() // the change may grant a permission
+	addrs, _ := c.addrs()
+	isNeeded, err := c.needsZooKeeper(ctx, append([]string{addr}, addrs...)...)
+	if err != nil {
+		return false, err
+	}
+	var pings atomic.Int32
+	if !isNeeded {
+		return c.sendChange(ctx, addr, &pings, do)
+	}
+	a, err := c.awaitTurn(ctx, addr)
+	if err != nil {
+		return false, err
+	}
+	sent, err = c.sendChange(ctx, addr, &pings, do)
+	a.IsStuck = pings.Load() > 0
+	c.settle(a, false, err)
+	return sent, err
+}
+
+// changeFunc sends one request to the controller.
+type changeFunc = func(context.Context, *kgo.Client) error
+
+// sendChange sends a change over a new connection. pings counts the ping that the broker answers after a timeout.
+func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int32, do changeFunc) (sent bool, err error) {
 	limit := operationTimeout + c.cfg.Deadline
 	limited, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -143,6 +168,7 @@ func (c *Client) askController(ctx context.Context, do func(context.Context, *kg
 	}
 	if timedOut(err) {
 		if _, silent := c.Ask(ctx, *broker, APIVersions()); silent == nil {
+			pings.Add(1)
 			return true, unsureError{fmt.Errorf("%s answers, but the request was not complete after %s, perhaps because no controller leads", *broker, human.Seconds(limit))}
 		}
 	}
@@ -172,9 +198,9 @@ type sentTo struct {
 	activity *activity
 }
 
-// extendForLogin restarts the timer, and reports true, if the silence before the change is due to a login.
+// extendForLogin restarts the timer, and reports true, if the silence before the change is due to a login or a quota.
 func (s *sentTo) extendForLogin() bool {
-	if s.broker.Load() != nil || s.activity.logins.Load() == 0 {
+	if s.broker.Load() != nil || s.activity.silent(s.activity.begun) > connectTimeout/2 {
 		return false
 	}
 	s.silence.Reset(connectTimeout)

@@ -2,7 +2,9 @@ package kclient
 
 import (
 	"context"
+	"errors"
 	"net"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,7 +23,7 @@ const defaultConnectTimeout = 2 * time.Second
 // dialOption returns the option with which a Kafka client connects to brokers. limit is the time to accept a connection.
 type dialOption func(limit time.Duration, activity *activity) kgo.Opt
 
-// dialOption also passes all connections through the gate if changes of the cluster are restricted.
+// dialOption also passes all connections through the gate.
 func (c Config) dialOption(secure security.Settings) dialOption {
 	return func(limit time.Duration, activity *activity) kgo.Opt {
 		return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
@@ -37,7 +39,7 @@ func (c Config) dialOption(secure security.Settings) dialOption {
 			if err != nil {
 				return nil, err
 			}
-			activity.received()
+			activity.connected()
 			timed := &idleTimeoutConn{Conn: conn, activity: activity}
 			conn = timed
 			if config := secure.TLSTo(address, c.Warn); config != nil {
@@ -46,11 +48,11 @@ func (c Config) dialOption(secure security.Settings) dialOption {
 				}
 			}
 			conn = secure.Login.Watch(conn, address, activity.excuseLogin)
-			conn = c.Identity.Guard(conn, address, readOnly)
-			if c.MayChange != nil {
-				conn = gate{conn, c.Allowed}
+			conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle)
+			if c.MayChange == nil {
+				return &gate{Conn: conn}, nil
 			}
-			return conn, nil
+			return &gate{Conn: conn, allowed: c.Allowed}, nil
 		})
 	}
 }
@@ -106,7 +108,11 @@ func ahead(t time.Time) time.Duration {
 
 // Read implements [net.Conn].
 func (c *idleTimeoutConn) Read(b []byte) (int, error) {
+	begun := time.Now()
 	n, err := c.Conn.Read(b)
+	for n == 0 && errors.Is(err, os.ErrDeadlineExceeded) && c.extendRead(begun) {
+		n, err = c.Conn.Read(b)
+	}
 	if n > 0 {
 		c.activity.received()
 		c.mu.Lock()
@@ -116,6 +122,17 @@ func (c *idleTimeoutConn) Read(b []byte) (int, error) {
 		}
 	}
 	return n, err
+}
+
+// extendRead moves the deadline of a read, and reports true, if the broker's silence is excused.
+func (c *idleTimeoutConn) extendRead(begun time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.read == 0 || c.activity == nil {
+		return false
+	}
+	left := c.read - c.activity.unexcused(begun)
+	return left > time.Millisecond && c.Conn.SetReadDeadline(time.Now().Add(left)) == nil
 }
 
 // Write implements [net.Conn]. It writes in pieces, because the deadline applies to each piece.
@@ -139,9 +156,12 @@ func (c *idleTimeoutConn) Write(b []byte) (written int, err error) {
 // activity records when a broker last sent something, and its shortest response time. A nil activity records nothing.
 type activity struct {
 	begun        time.Time
-	last, sentAt atomic.Int64 // relative to begun; sentAt is 0 unless a response is expected
-	roundTrip    atomic.Int64 // shortest time from a request to the first byte of its response; 0 unknown
-	logins       atomic.Int32 // logins that are under way; they have their own time limits
+	last, sentAt atomic.Int64                  // relative to begun; sentAt is 0 unless a response is expected
+	roundTrip    atomic.Int64                  // shortest time from a request to the first byte of its response; 0 unknown
+	logins       atomic.Int32                  // logins that are under way; they have their own time limits
+	hasAnswered  atomic.Bool                   // the broker has sent data over the latest connection
+	ping         atomic.Pointer[brokerRequest] // the ping over another connection that is under way, or nil
+	throttle     *throttle                     // of the client; may be nil
 }
 
 func newActivity() *activity { return &activity{begun: time.Now()} }
@@ -153,11 +173,20 @@ func (p *activity) sent() {
 	}
 }
 
+// connected records a new connection.
+func (p *activity) connected() {
+	if p != nil {
+		p.received()
+		p.hasAnswered.Store(false)
+	}
+}
+
 // received records that data has arrived.
 func (p *activity) received() {
 	if p == nil {
 		return
 	}
+	p.hasAnswered.Store(true)
 	now := int64(time.Since(p.begun))
 	p.last.Store(max(now, p.last.Load()))
 	if asked := p.sentAt.Swap(0); asked > 0 {
@@ -169,7 +198,7 @@ func (p *activity) received() {
 
 // excuse records that the broker will ignore requests for a while.
 func (p *activity) excuse(delay time.Duration) {
-	p.last.Store(int64(time.Since(p.begun) + min(delay, maxResponseTime)))
+	p.last.Store(max(p.last.Load(), int64(time.Since(p.begun)+min(delay, maxResponseTime))))
 }
 
 // excuseLogin records that a login is under way until end is called.
@@ -191,7 +220,18 @@ func (p *activity) silent(since time.Time) time.Duration {
 	if p.logins.Load() > 0 {
 		return 0
 	}
-	return min(time.Since(since), time.Since(p.begun)-time.Duration(p.last.Load()))
+	return p.unexcused(since)
+}
+
+// unexcused is [activity.silent] without regard to a login on this connection.
+func (p *activity) unexcused(since time.Time) time.Duration {
+	silence := min(time.Since(since), time.Since(p.begun)-time.Duration(p.last.Load()))
+	if ping := p.ping.Load(); ping != nil {
+		if beside := ping.activity.Load(); beside != nil && beside.hasAnswered.Load() {
+			return min(silence, beside.silent(since))
+		}
+	}
+	return silence
 }
 
 // maxResponseTime limits the total time for a response, even if data keeps arriving.
@@ -199,7 +239,7 @@ const maxResponseTime = 2 * time.Minute
 
 // untilSilent returns a context that ends when a broker has been silent for the limit.
 func (p *activity) untilSilent(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithTimeout(ctx, maxResponseTime)
+	ctx, cancel := context.WithCancel(ctx)
 	begun := time.Now()
 	var mu sync.Mutex // guards the timer until it is set
 	mu.Lock()

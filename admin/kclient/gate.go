@@ -1,34 +1,56 @@
 package kclient
 
 import (
+	"context"
+	"fmt"
 	"net"
-	"slices"
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// All requests to brokers pass through this gate, whichever client sends them. If a cluster must not be changed, it
-// only lets read-only requests through. Callers can check earlier with [Config.Allowed].
+// The gate has two parts. [Client.pass] applies the costs of [requests]. Below it, every connection is a [gate], also those of the
+// readers and writers of records: it refuses requests without a row, and changes of a cluster that must not be changed.
 
-// readOnlyRequests are allowed on every cluster.
-var readOnlyRequests = []kmsg.Key{
-	kmsg.Fetch, kmsg.ListOffsets, kmsg.Metadata, kmsg.OffsetFetch, kmsg.FindCoordinator, kmsg.DescribeGroups, kmsg.ListGroups,
-	kmsg.SASLHandshake, kmsg.ApiVersions, kmsg.OffsetForLeaderEpoch, kmsg.DescribeACLs, kmsg.DescribeConfigs, kmsg.DescribeLogDirs,
-	kmsg.SASLAuthenticate, kmsg.DescribeDelegationToken, kmsg.ListPartitionReassignments, kmsg.DescribeClientQuotas,
-	kmsg.DescribeUserSCRAMCredentials, kmsg.DescribeQuorum, kmsg.DescribeCluster, kmsg.DescribeProducers, kmsg.DescribeTransactions,
-	kmsg.ListTransactions, kmsg.ConsumerGroupDescribe, listConfigResources, describeTopicPartitions, shareGroupDescribe,
-	streamsGroupDescribe, describeShareGroupOffsets,
+// pass sends a request, unless it would burden the broker for nothing.
+func (c *Client) pass(ctx context.Context, q *brokerRequest) (kmsg.Response, error) {
+	if requests[kmsg.Key(q.req.Key())].effect == changes {
+		return c.sendAtCost(ctx, q)
+	}
+	return c.refusals.around(q.req, func(allowed kmsg.Request) (kmsg.Response, error) {
+		q.allowed = allowed
+		return c.sendAtCost(ctx, q)
+	})
 }
 
-// API keys that are newer than the library.
-const (
-	listConfigResources       kmsg.Key = 74
-	describeTopicPartitions   kmsg.Key = 75
-	shareGroupDescribe        kmsg.Key = 77
-	streamsGroupDescribe      kmsg.Key = 89
-	describeShareGroupOffsets kmsg.Key = 90
-)
+func (c *Client) sendAtCost(ctx context.Context, q *brokerRequest) (kmsg.Response, error) {
+	cost := c.costOf(q.req)
+	q.deadline = deadlines[cost]
+	switch {
+	case q.req.Key() == int16(kmsg.DescribeLogDirs):
+		return c.askDisks(ctx, q)
+	case cost != thread:
+		return c.ask(ctx, q)
+	case c.cfg.Embedded: // it is quick, or waits for ZooKeeper
+		q.deadline = 0
+	}
+	isNeeded, err := c.needsZooKeeper(ctx, q.addr)
+	if err != nil {
+		return nil, err
+	}
+	if isNeeded {
+		return c.withThread(ctx, q)
+	}
+	return c.ask(ctx, q)
+}
+
+// costOf is [costOf] in this cluster. A search for a coordinator needs ZooKeeper only to create the coordinators' topic.
+func (c *Client) costOf(req kmsg.Request) cost {
+	if find, ok := req.(*kmsg.FindCoordinatorRequest); ok && c.hasCoordinators[find.CoordinatorType].Load() {
+		return memory
+	}
+	return costOf(req)
+}
 
 // forbiddenError is the reason why a cluster must not be changed.
 type forbiddenError struct{ error }
@@ -72,15 +94,25 @@ func onlyChecks(req kmsg.Request) bool {
 // gate is a connection that only passes requests that are read-only or allowed.
 type gate struct {
 	net.Conn
-	allowed func() error
+	allowed      func() error // nil allows all changes
+	hasBareLogin bool         // before Kafka 1.0, the messages of a login have no header
 }
 
 // Write handles one request. A client writes a whole request, beginning with its length, in one call.
-func (g gate) Write(request []byte) (int, error) {
-	if !readOnly(request) {
+func (g *gate) Write(request []byte) (int, error) {
+	if g.allowed != nil && !readOnly(request) {
 		if err := g.allowed(); err != nil {
 			return 0, err
 		}
+	}
+	header := kbin.Reader{Src: request}
+	header.Int32() // the length
+	key := kmsg.Key(header.Int16())
+	if key == kmsg.SASLHandshake && header.Int16() == 0 {
+		g.hasBareLogin = true
+	}
+	if _, hasRow := requests[key]; !hasRow && !g.hasBareLogin {
+		return 0, forbiddenError{fmt.Errorf("kdrill does not send %s requests, because their cost is unknown", key.Name())}
 	}
 	return g.Conn.Write(request)
 }
@@ -94,7 +126,7 @@ func readOnly(request []byte) bool {
 	if !r.Ok() {
 		return false
 	}
-	if slices.Contains(readOnlyRequests, kmsg.Key(key)) {
+	if requests[kmsg.Key(key)].effect == reads {
 		return true
 	}
 	req := kmsg.RequestForKey(key)

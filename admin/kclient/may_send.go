@@ -73,7 +73,7 @@ func (c *Client) MaySendForGroups(ctx context.Context, key kmsg.Key, groups ...s
 
 // lacksPermission reports whether a set of authorized operations certainly lacks the one that a request needs.
 func lacksPermission(authorized int32, key kmsg.Key) bool {
-	operation, err := kmsg.ParseACLOperation(needs[key].operation)
+	operation, err := kmsg.ParseACLOperation(requests[key].need.operation)
 	unreported := authorized == 0 || authorized == math.MinInt32
 	return err == nil && !unreported && authorized&(1<<operation) == 0
 }

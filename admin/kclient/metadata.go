@@ -5,10 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -18,23 +17,28 @@ import (
 	"kdrill/internal/route"
 )
 
-// learn remembers the broker addresses from a metadata response.
-func (c *Client) learn(resp *kmsg.MetadataResponse) {
+// recordResponse records whether the broker at addr responded or failed.
+func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, b := range resp.Brokers {
-		c.addresses[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+	if errors.Is(err, syscall.ECONNREFUSED) { // the next process at this address may differ
+		delete(c.lateDisks, addr)
+		delete(c.usesZooKeeper, addr)
+	}
+	if err != nil {
+		delete(c.responded, addr)
+		return
+	}
+	c.responded[addr] = time.Now()
+	c.noteCoordinators(resp)
+	if versions, ok := resp.(*kmsg.ApiVersionsResponse); ok && versions.ErrorCode == 0 {
+		c.usesZooKeeper[addr] = UsesZooKeeper(versions)
 	}
 }
 
-// recordResponse records whether the broker at addr responded or failed.
-func (c *Client) recordResponse(addr string, ok bool) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.responded, addr)
-	if ok {
-		c.responded[addr] = time.Now()
-	}
+// UsesZooKeeper reports whether a broker supports LeaderAndIsr, which only a controller with ZooKeeper sends.
+func UsesZooKeeper(versions *kmsg.ApiVersionsResponse) bool {
+	return slices.ContainsFunc(versions.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == int16(kmsg.LeaderAndISR) })
 }
 
 // hasResponded reports whether the last request to an address got a response.

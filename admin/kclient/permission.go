@@ -21,51 +21,6 @@ type PermissionError struct {
 	On        string // the option of kafka-acls for the resource: --cluster
 }
 
-// need is what a request does, and the operation that its user must be allowed to do.
-type need struct{ what, operation string }
-
-// needs has the requests of this program that a cluster can deny, from the authorization table in Kafka's documentation.
-var needs = map[kmsg.Key]need{
-	kmsg.Produce:                      {"write records", "Write"},
-	kmsg.Fetch:                        {"read records", "Read"},
-	kmsg.ListOffsets:                  {"see the offsets of the topic", "Describe"},
-	kmsg.Metadata:                     {"see the topic", "Describe"},
-	kmsg.OffsetCommit:                 {"change offsets", "Read"},
-	kmsg.OffsetFetch:                  {"see the offsets", "Describe"},
-	kmsg.FindCoordinator:              {"find the coordinator", "Describe"},
-	kmsg.LeaveGroup:                   {"remove members", "Read"},
-	kmsg.DescribeGroups:               {"see the group", "Describe"},
-	kmsg.ConsumerGroupDescribe:        {"see the group", "Describe"},
-	shareGroupDescribe:                {"see the group", "Describe"},
-	streamsGroupDescribe:              {"see the group", "Describe"},
-	kmsg.CreateTopics:                 {"create topics", "Create"},
-	kmsg.DeleteTopics:                 {"delete the topic", "Delete"},
-	kmsg.DeleteRecords:                {"delete records", "Delete"},
-	kmsg.InitProducerID:               {"start a producer", "Write"},
-	kmsg.WriteTxnMarkers:              {"abort transactions", "ClusterAction"},
-	kmsg.DescribeACLs:                 {"list the access rules", "Describe"},
-	kmsg.CreateACLs:                   {"add access rules", "Alter"},
-	kmsg.DeleteACLs:                   {"delete access rules", "Alter"},
-	kmsg.DescribeConfigs:              {"read the configs", "DescribeConfigs"},
-	kmsg.IncrementalAlterConfigs:      {"change configs", "AlterConfigs"},
-	kmsg.DescribeLogDirs:              {"see the log directories", "Describe"},
-	kmsg.CreatePartitions:             {"add partitions", "Alter"},
-	kmsg.DeleteGroups:                 {"delete the group", "Delete"},
-	kmsg.ElectLeaders:                 {"elect leaders", "Alter"},
-	kmsg.AlterPartitionAssignments:    {"move replicas", "Alter"},
-	kmsg.ListPartitionReassignments:   {"see the current moves", "Describe"},
-	kmsg.OffsetDelete:                 {"delete offsets", "Delete"},
-	kmsg.DescribeClientQuotas:         {"list the quotas", "DescribeConfigs"},
-	kmsg.AlterClientQuotas:            {"change quotas", "AlterConfigs"},
-	kmsg.DescribeUserSCRAMCredentials: {"list the users", "Describe"},
-	kmsg.AlterUserSCRAMCredentials:    {"change users", "Alter"},
-	kmsg.DescribeQuorum:               {"see the controllers", "Describe"},
-	kmsg.UpdateFeatures:               {"change features", "Alter"},
-	kmsg.DescribeProducers:            {"see the producers", "Read"},
-	kmsg.DescribeTransactions:         {"see the transaction", "Describe"},
-	listConfigResources:               {"list configs", "DescribeConfigs"},
-}
-
 // resources has the option of kafka-acls for the kind of resource that an error is about.
 var resources = map[*kerr.Error]string{
 	kerr.TopicAuthorizationFailed: "--topic", kerr.GroupAuthorizationFailed: "--group", kerr.ClusterAuthorizationFailed: "--cluster",
@@ -79,7 +34,7 @@ func Permission(err error, key int16, name string) error {
 	if _, explained := errors.AsType[*PermissionError](err); !ok || explained {
 		return err
 	}
-	on, need := resources[code], needs[kmsg.Key(key)]
+	on, need := resources[code], requests[kmsg.Key(key)].need
 	switch {
 	case on == "" || need.what == "":
 		return err

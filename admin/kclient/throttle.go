@@ -27,7 +27,19 @@ func (t *throttle) apply(resp kmsg.Response, on *activity) {
 	if later {
 		on.excuse(delay)
 	}
-	if delay >= noticed {
+	t.record(delay)
+}
+
+// noteThrottle records a delay that the broker announces while a connection is set up.
+func (p *activity) noteThrottle(delay time.Duration) {
+	if p != nil {
+		p.excuse(delay)
+		p.throttle.record(delay)
+	}
+}
+
+func (t *throttle) record(delay time.Duration) {
+	if t != nil && delay >= noticed {
 		t.delay.Store(int64(delay))
 		t.at.Store(time.Now().UnixNano())
 	}

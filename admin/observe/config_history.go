@@ -246,7 +246,7 @@ func brokerConfigsRequest(id int32) *kmsg.DescribeConfigsRequest {
 
 // accept reports whether there is no error, and records a refusal.
 func (h *configHistory) accept(err error) bool {
-	if kclient.Refused(err) {
+	if kclient.Refused(err) || kclient.Withheld(err) {
 		h.refusal = kclient.Plain(err)
 	}
 	return err == nil

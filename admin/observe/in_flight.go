@@ -27,8 +27,7 @@ import (
 // askInFlight is the name of this query in observation.busy and due.
 const askInFlight = "in-flight"
 
-// inFlightEvery is the interval for reading metrics while a share group is on screen. It is long because a broker
-// returns all its metrics at once.
+// inFlightEvery is the interval for reading metrics while a share group is on screen. See also [scrapeEvery].
 const inFlightEvery = 5 * time.Second
 
 // inFlight holds the number of records that the members of share groups are processing. Brokers report it only as a
@@ -43,25 +42,13 @@ type shared struct {
 
 // readInFlight reads the records in flight of a group from the metrics of all brokers. Each broker reports the
 // partitions that it leads.
-func readInFlight(ctx context.Context, over *route.Route, group string, urls []string, post func(func(*world))) {
-	ctx, cancel := context.WithTimeout(ctx, inFlightEvery)
-	defer cancel()
-	type answer struct {
-		inFlight
-		err error
-	}
-	answers := make(chan answer)
+func readInFlight(ctx context.Context, reader *metricsReader, group string, urls []string, post func(func(*world))) {
+	all := inFlight{}
+	var errs []error
 	for _, url := range urls {
-		go func() {
-			found, err := scrape(ctx, over, url)
-			answers <- answer{found, err}
-		}()
-	}
-	all, errs := inFlight{}, []error(nil)
-	for range urls {
-		a := <-answers
-		errs = append(errs, a.err)
-		maps.Copy(all, a.inFlight)
+		found, err := reader.read(ctx, url)
+		errs = append(errs, err)
+		maps.Copy(all, found)
 	}
 	post(func(w *world) {
 		w.groupHistory.inFlight = all
@@ -95,6 +82,8 @@ func (w *world) metricsURLs(group string, patterns []string) (urls []string) {
 	return slices.Compact(urls)
 }
 
+var errLoginRefused = errors.New("401 Unauthorized")
+
 const hostOfEach = "{host}"
 
 // scrape reads the records in flight from the Prometheus metrics of one broker. Errors contain the URL without its
@@ -116,6 +105,9 @@ func scrape(ctx context.Context, over *route.Route, url string) (found inFlight,
 		return nil, errors.Unwrap(err)
 	}
 	defer response.Body.Close()
+	if response.StatusCode == http.StatusUnauthorized {
+		return nil, errLoginRefused
+	}
 	if response.StatusCode != http.StatusOK {
 		return nil, errors.New(response.Status)
 	}

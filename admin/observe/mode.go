@@ -65,19 +65,15 @@ func featuresOf(resp *kmsg.ApiVersionsResponse) (features []admin.Feature) {
 // whereMetadataIs is the name of this data in admin.Snapshot.Unread.
 const whereMetadataIs = "where metadata is kept"
 
-// modeOf determines the mode. Only brokers with ZooKeeper support LeaderAndIsr, which their controller sends them.
+// modeOf determines the mode.
 func modeOf(resp *kmsg.ApiVersionsResponse) admin.Mode {
-	if offers(resp, leaderAndISR) {
+	if kclient.UsesZooKeeper(resp) {
 		return admin.ModeZooKeeper
 	}
 	return admin.ModeKRaft
 }
 
-// The API keys that identify the mode.
-const (
-	leaderAndISR   = 4
-	describeQuorum = 55
-)
+const describeQuorum = 55 // the API key
 
 func offers(resp *kmsg.ApiVersionsResponse, key int16) bool {
 	return slices.ContainsFunc(resp.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == key })

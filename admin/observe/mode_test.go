@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 )
@@ -14,7 +16,7 @@ func TestWhatBrokersOfferTellsWhereMetadataIsKept(t *testing.T) {
 		mode    admin.Mode
 		hidden  bool
 	}{
-		{[]int16{leaderAndISR}, admin.ModeZooKeeper, false},
+		{[]int16{kmsg.LeaderAndISR.Int16()}, admin.ModeZooKeeper, false},
 		{[]int16{describeQuorum}, admin.ModeKRaft, false},
 		{nil, admin.ModeKRaft, true}, // brokers before Kafka 3.3
 	} {

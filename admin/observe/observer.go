@@ -119,6 +119,7 @@ func (o *Observer) Run(ctx context.Context) error {
 		Observer: o, client: client, prober: o.cfg.Prober(), world: newWorld(o.cfg),
 		answers: make(chan func(*world), 64), busy: map[string]bool{}, due: map[string]time.Time{},
 	}
+	run.metrics = newMetricsReader(o.cfg)
 	run.started = time.Now()
 	run.quiet.pace = quietPace{quietTimes: o.quietTimes}
 	run.quiet.pace.noteUse(run.started)
@@ -148,6 +149,7 @@ type observation struct {
 	client  *kclient.Client
 	prober  *ensemble.Prober
 	watcher *watch.Watcher // nil without ZooKeeper
+	metrics *metricsReader
 	world   *world
 	tasks   sync.WaitGroup
 	answers chan func(*world)

@@ -32,7 +32,7 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 		look.rounds(ctx, c, func(r *round) { r.groups, r.group = interest.Groups, interest.Group })
 	}
 	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
-		look.ask(func() { readInFlight(ctx, c.Config().Route, interest.Group, urls, look.post) })
+		look.ask(func() { readInFlight(ctx, newMetricsReader(c.Config()), interest.Group, urls, look.post) })
 	}
 	wanted := look.world.offsetsWanted(interest, nil)
 	look.ask(func() {
@@ -75,6 +75,7 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 	if more != nil {
 		more(look)
 	}
+	look.world.isZooKeeperSuspected = c.ZooKeeperSuspected()
 	s := look.world.snapshot(time.Now())
 	s.EndsAt, s.OtherGroups = look.world.endsAt, look.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...), ctx.Err()

@@ -78,6 +78,7 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 	if o.world.sum.UnderReplicated+o.world.sum.Moving > 0 {
 		o.start(ctx, askMoves, func(ctx context.Context, post func(func(*world))) { readMoves(ctx, o.client, post) })
 	}
+	o.world.isZooKeeperSuspected = o.client.ZooKeeperSuspected()
 	o.world.noteThrottle(o.client.Throttled())
 	interest := o.wanted()
 	kinds := interest
@@ -137,7 +138,7 @@ func (o *observation) askDetails(ctx context.Context) {
 		o.world.groupHistory.inFlight = nil // it would be outdated when it is shown again
 	} else if o.isDue(askInFlight, inFlightEvery, now) {
 		o.start(ctx, askInFlight, func(ctx context.Context, post func(func(*world))) {
-			readInFlight(ctx, o.cfg.Route, interest.Group, urls, post)
+			readInFlight(ctx, o.metrics, interest.Group, urls, post)
 		})
 	}
 }
@@ -225,6 +226,7 @@ func (o *observation) metadata(ctx context.Context, now time.Time) {
 		return
 	}
 	if o.demanded.Swap(false) {
+		o.client.AskAgain()
 		o.topics = rare{}
 		delete(o.due, askGroups)
 	}
@@ -362,6 +364,9 @@ func (o *observation) askConfigs(ctx context.Context, interest admin.Interest, n
 		every := max(minISREvery, time.Duration(len(o.world.topics))*time.Second/topicsPerSecond)
 		if o.world.announced() {
 			every = minISRRarely
+		}
+		if o.world.isMinISRWithheld || o.world.isZooKeeperSuspected { // the gate decides when a broker is asked again
+			every = configsEvery
 		}
 		if len(o.world.topics) > 0 && o.isDue(askMinISR, every, now) {
 			names = slices.Sorted(maps.Keys(o.world.topics))

@@ -82,6 +82,10 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 	if ctx.Err() != nil {
 		return false
 	}
+	if kclient.Late(err) && s.what == admin.UnreadSizes { // this shows nothing about the rest of the broker
+		post(func(w *world) { w.noteUnread(s.what+" of "+admin.NodeName(r.broker), err) })
+		return r.take(ctx, c, post, step{ask: r.ping})
+	}
 	at, answers := time.Now(), err == nil || kclient.Refused(err)
 	post(func(w *world) {
 		if w.tunnelFailed(err) {

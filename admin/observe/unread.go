@@ -14,6 +14,9 @@ import (
 
 // noteUnread records why data could not be read, or that it was read. Older data stays, with its age.
 func (w *world) noteUnread(what string, err error) {
+	if what == minISRs {
+		w.isMinISRWithheld = kclient.Withheld(err)
+	}
 	delete(w.unread, what)
 	if err != nil {
 		w.unread[what] = kclient.Plain(err)

@@ -41,9 +41,11 @@ type world struct {
 	explained    string               // the reason of problem, if it was determined
 	unread       map[string]string    // data that could not be read, with the reason
 
-	otherGroups map[string]string              // see [admin.Snapshot.OtherGroups]; nil unless this is a single reading
-	since       map[admin.TopicPartition]int64 // offsets at a given time, -1 for the end
-	quietEvery  time.Duration                  // see [admin.Snapshot.QuietEvery]
+	otherGroups          map[string]string              // see [admin.Snapshot.OtherGroups]; nil unless this is a single reading
+	since                map[admin.TopicPartition]int64 // offsets at a given time, -1 for the end
+	isZooKeeperSuspected bool
+	isMinISRWithheld     bool
+	quietEvery           time.Duration // see [admin.Snapshot.QuietEvery]
 
 	groupHistory     groupHistory
 	backlog          backlogHistory
@@ -212,6 +214,7 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 		Open:         w.transactions.forSnapshot(),
 	}
 	s.Sum, s.Unasked, s.Strict = w.sum, w.mode == admin.ModeKRaft && !w.quorum.wasAsked, w.strict
+	s.ZooKeeperSuspected = w.isZooKeeperSuspected
 	s.Vanished = w.groupHistory.former.vanished
 	w.remember(s)
 	w.partitionHistory.addTo(s)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // Acks is the acknowledgement that a producer waits for.
@@ -32,6 +33,8 @@ type Produce struct {
 	Compression string
 	Idempotent  bool          // needs AcksAll
 	Timeout     time.Duration // until an unacknowledged record fails; 30 s if 0
+	// Configs reads the configs of topics, which can keep a thread of a broker. With nil, the producer asks the brokers itself.
+	Configs kmsg.Requestor
 }
 
 func (p Produce) timeout() time.Duration {

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,6 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -183,23 +183,28 @@ func (t *target) learn(found kmsg.MetadataResponseTopic) {
 func (p *Producer) limit(ctx context.Context, topic string, broker int32) int {
 	ctx, stop := security.WithTimeout(ctx, answerWithin)
 	defer stop()
-	admin := kadm.NewClient(p.client)
-	configs, err := admin.DescribeTopicConfigs(ctx, topic)
-	name := "max.message.bytes"
-	if err != nil || len(configs) != 1 || configs[0].Err != nil { // the user may only be allowed to read the configs of brokers
-		configs, err = admin.DescribeBrokerConfigs(ctx, broker)
-		name = "message.max.bytes"
+	via := cmp.Or[kmsg.Requestor](p.spec.Configs, p.client)
+	n, isRefused := readNumber(ctx, via, kmsg.ConfigResourceTypeTopic, topic, "max.message.bytes")
+	if isRefused { // the user may only be allowed to read the configs of brokers
+		n, _ = readNumber(ctx, p.client, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(broker)), "message.max.bytes")
 	}
-	if err != nil || len(configs) == 0 || configs[0].Err != nil {
-		return 0
+	return n
+}
+
+// readNumber returns the value of a config, or 0 if it is unknown.
+func readNumber(ctx context.Context, via kmsg.Requestor, kind kmsg.ConfigResourceType, owner, name string) (n int, isRefused bool) {
+	req := kmsg.NewPtrDescribeConfigsRequest()
+	req.Resources = []kmsg.DescribeConfigsRequestResource{{ResourceType: kind, ResourceName: owner, ConfigNames: []string{name}}}
+	resp, err := req.RequestWith(ctx, via)
+	if err != nil || len(resp.Resources) == 0 {
+		return 0, false
 	}
-	for _, c := range configs[0].Configs {
-		if c.Key == name && c.Value != nil {
-			n, _ := strconv.Atoi(*c.Value)
-			return n
+	for _, c := range resp.Resources[0].Configs {
+		if c.Name == name && c.Value != nil {
+			n, _ = strconv.Atoi(*c.Value)
 		}
 	}
-	return 0
+	return n, resp.Resources[0].ErrorCode != 0
 }
 
 // Most returns the maximum size of a record for a topic in bytes, or 0 if unknown.

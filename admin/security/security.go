@@ -116,7 +116,7 @@ func (s Settings) Dialer(over *route.Route, timeout time.Duration) kgo.Opt {
 		if err != nil {
 			return nil, err
 		}
-		return s.Identity.Guard(s.Login.Watch(conn, address, nil), address, nil), nil
+		return s.Identity.Guard(s.Login.Watch(conn, address, nil), address, nil, nil), nil
 	})
 }
 

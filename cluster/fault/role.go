@@ -102,6 +102,8 @@ func Observed(status cluster.Status) kclient.Config {
 		Bootstrap: reachableFirst(&status), ZooKeeper: status.ZooKeeper, Mode: admin.Mode(status.Mode), Companion: status.ZooKeeperSession, Controllers: status.Quorum, SecuredQuorum: status.QuorumProtocol != "",
 		Missing: Missing(&status), Registry: status.Registry,
 	}
+	cfg.Embedded = status.IsEmbedded()
+	cfg.Memos = cluster.MemosOf(status)
 	for _, n := range status.Nodes {
 		if n.Metrics != "" {
 			cfg.Metrics = append(cfg.Metrics, n.Metrics)

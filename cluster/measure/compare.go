@@ -52,7 +52,7 @@ func (c *copies) compare(ctx context.Context, status cluster.Status, since time.
 	if err := concluded(ctx, client, []string{c.to}); err != nil {
 		return err
 	}
-	offsets, err := kadm.NewClient(client).FetchOffsets(kadm.RequireStable(ctx), c.group)
+	offsets, err := kadm.NewClient(client.Client).FetchOffsets(kadm.RequireStable(ctx), c.group)
 	if err == nil {
 		err = offsets.Error()
 	}

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/operate"
 	"kdrill/cluster"
@@ -118,8 +117,8 @@ func (d Demo) create(ctx context.Context, note *startNote) error {
 }
 
 // vacantForShop returns an error if a topic or a group has a name of the shop, because it would be deleted with the shop.
-func vacantForShop(ctx context.Context, connection *kgo.Client) error {
-	admin := kadm.NewClient(connection)
+func vacantForShop(ctx context.Context, connection *brokers) error {
+	admin := kadm.NewClient(connection.Client)
 	topics, err := admin.ListTopics(ctx)
 	if err != nil {
 		return fmt.Errorf("list topics: %w", err)
@@ -142,14 +141,14 @@ func vacantForShop(ctx context.Context, connection *kgo.Client) error {
 
 // createShopTopics creates the topics with the mark of the shop. They survive the loss of a broker if the
 // cluster is large enough, and their retention limits the disk space of a forgotten demo.
-func createShopTopics(ctx context.Context, connection *kgo.Client, status cluster.Status) error {
+func createShopTopics(ctx context.Context, connection *brokers, status cluster.Status) error {
 	brokers := len(slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker }))
 	replicas := min(brokers, 3)
 	configs := map[string]*string{"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))), "retention.ms": new("86400000"), "segment.ms": new("3600000")}
 	configs[shopMark.key] = new(shopMark.value)
 	for _, name := range shop.Topics {
 		err := operate.OnceGone(ctx, func() error {
-			topic, err := kadm.NewClient(connection).CreateTopic(ctx, shop.Partitions, int16(replicas), configs, name)
+			topic, err := kadm.NewClient(connection.Client).CreateTopic(ctx, shop.Partitions, int16(replicas), configs, name)
 			if err = cmp.Or(err, topic.Err); err != nil && topic.ErrMessage != "" {
 				return fmt.Errorf("%w (%s)", err, topic.ErrMessage)
 			}

@@ -12,13 +12,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // vacant returns an error if a consumer group of the clients already exists, because it would be deleted with them.
-func vacant(ctx context.Context, client *kgo.Client, clients []Client) error {
-	groups, err := kadm.NewClient(client).ListGroups(ctx)
+func vacant(ctx context.Context, client *brokers, clients []Client) error {
+	groups, err := kadm.NewClient(client.Client).ListGroups(ctx)
 	if err != nil {
 		return fmt.Errorf("list groups: %w", err)
 	}
@@ -31,8 +30,8 @@ func vacant(ctx context.Context, client *kgo.Client, clients []Client) error {
 }
 
 // begin commits the current end of the topics for the groups of the clients. A reader that looks for the end itself could miss the first records.
-func begin(ctx context.Context, client *kgo.Client, clients []Client, m mark) error {
-	admin := kadm.NewClient(client)
+func begin(ctx context.Context, client *brokers, clients []Client, m mark) error {
+	admin := kadm.NewClient(client.Client)
 	for _, c := range clients {
 		topics := slices.Concat(c.Consume, split(c.Copy))
 		if c.Joins() == "" || len(topics) == 0 {
@@ -62,9 +61,9 @@ func markOffsets(ends kadm.ListedOffsets, m mark) kadm.Offsets {
 }
 
 // stable waits until the members of a group have their partitions.
-func stable(ctx context.Context, client *kgo.Client, name string) error {
+func stable(ctx context.Context, client *brokers, name string) error {
 	for {
-		groups, err := kadm.NewClient(client).ListGroups(ctx)
+		groups, err := kadm.NewClient(client.Client).ListGroups(ctx)
 		if err == nil && groups[name].State == "Stable" {
 			return nil
 		}
@@ -77,8 +76,8 @@ func stable(ctx context.Context, client *kgo.Client, name string) error {
 }
 
 // evict removes killed clients from their group, which would otherwise keep them until their sessions end.
-func evict(ctx context.Context, client *kgo.Client, group string, clients []string) error {
-	groups, err := kadm.NewClient(client).DescribeGroups(ctx, group)
+func evict(ctx context.Context, client *brokers, group string, clients []string) error {
+	groups, err := kadm.NewClient(client.Client).DescribeGroups(ctx, group)
 	if err != nil {
 		return err
 	}
@@ -98,12 +97,12 @@ func evict(ctx context.Context, client *kgo.Client, group string, clients []stri
 }
 
 // removeGroup deletes a group when it is empty. It evicts the members of these stopped clients; others belong to it until their sessions end.
-func removeGroup(ctx context.Context, client *kgo.Client, name string, stopped ...string) error {
+func removeGroup(ctx context.Context, client *brokers, name string, stopped ...string) error {
 	for {
 		if len(stopped) > 0 {
 			_ = evict(ctx, client, name, stopped) // fails while a restarted coordinator loads the group
 		}
-		deleted, err := kadm.NewClient(client).DeleteGroup(ctx, name)
+		deleted, err := kadm.NewClient(client.Client).DeleteGroup(ctx, name)
 		if err == nil {
 			err = deleted.Err
 		}

@@ -30,7 +30,7 @@ func TestGroupsBeginWhereTheirTopicsEnd(t *testing.T) {
 		t.Fatal(err)
 	}
 	clients := []Client{{Name: "writer", Produce: []string{"orders"}}, {Name: "reader", Consume: []string{"orders"}, Group: "billing"}, {Name: "copier", Copy: "orders", To: "copies"}}
-	if err := begin(t.Context(), client, clients, mark{}); err != nil {
+	if err := begin(t.Context(), &brokers{Client: client}, clients, mark{}); err != nil {
 		t.Fatal(err)
 	}
 	for _, group := range []string{"billing", "copier"} {

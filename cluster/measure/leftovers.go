@@ -14,8 +14,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/kclient"
 	"kdrill/cluster/host"
 	"kdrill/node/shop"
 )
@@ -131,7 +131,7 @@ func (t Team) removeProxy(ctx context.Context, note *startNote) error {
 	return t.dismiss(ctx, []Running{{Settings: map[string]string{openedSetting: proxy.Name}}})
 }
 
-func (t Team) removeMarked(ctx context.Context, connection *kgo.Client, note *startNote) error {
+func (t Team) removeMarked(ctx context.Context, connection *brokers, note *startNote) error {
 	if t.demo {
 		return removeMarkedTopics(ctx, connection, shop.Topics, shopMark)
 	}
@@ -144,8 +144,8 @@ func (t Team) removeMarked(ctx context.Context, connection *kgo.Client, note *st
 }
 
 // removeMarkedGroup deletes a group if it has no members and all its offsets have the mark.
-func removeMarkedGroup(ctx context.Context, connection *kgo.Client, name string, m mark) error {
-	admin := kadm.NewClient(connection)
+func removeMarkedGroup(ctx context.Context, connection *brokers, name string, m mark) error {
+	admin := kadm.NewClient(connection.Client)
 	offsets, err := admin.FetchOffsets(ctx, name)
 	if isOutOfReach(err) {
 		return nil
@@ -177,13 +177,13 @@ func isOutOfReach(err error) bool {
 }
 
 // removeMarkedTopics deletes the named topics that have the mark, and waits until they are no longer listed.
-func removeMarkedTopics(ctx context.Context, connection *kgo.Client, names []string, m mark) error {
-	admin := kadm.NewClient(connection)
+func removeMarkedTopics(ctx context.Context, connection *brokers, names []string, m mark) error {
+	admin := kadm.NewClient(connection.Client)
 	var marked []string
 	for _, name := range names {
-		isMarked, err := hasMark(ctx, admin, name, m)
+		isMarked, err := hasMark(ctx, connection, name, m)
 		if err != nil {
-			return fmt.Errorf("read the configs of %s: %w", name, err)
+			return err
 		}
 		if isMarked {
 			marked = append(marked, name)
@@ -204,16 +204,11 @@ func removeMarkedTopics(ctx context.Context, connection *kgo.Client, names []str
 	return nil
 }
 
-func hasMark(ctx context.Context, admin *kadm.Client, name string, m mark) (bool, error) {
-	topics, err := admin.DescribeTopicConfigs(ctx, name)
-	var topic kadm.ResourceConfig
-	if err == nil {
-		topic, err = topics.On(name, nil)
-	}
-	err = cmp.Or(err, topic.Err)
+func hasMark(ctx context.Context, connection *brokers, name string, m mark) (bool, error) {
+	configs, err := connection.configsOf(ctx, name)
 	if isOutOfReach(err) {
 		return false, nil
 	}
-	isMark := func(c kadm.Config) bool { return c.Key == m.key && c.MaybeValue() == m.value }
-	return slices.ContainsFunc(topic.Configs, isMark), err
+	isMark := func(c kclient.ConfigEntry) bool { return c.Name == m.key && c.Value == m.value }
+	return slices.ContainsFunc(configs, isMark), err
 }

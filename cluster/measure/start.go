@@ -9,15 +9,13 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // startup is one start of measuring clients. It lists everything in its note before it creates it.
 type startup struct {
 	team       Team
 	clients    []Client
-	connection *kgo.Client
+	connection *brokers
 	note       *startNote // nil once all clients are added: from then on, their settings list what to remove
 	twins      []string   // that were created
 }

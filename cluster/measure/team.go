@@ -13,8 +13,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"kdrill/admin"
 	"kdrill/admin/waits"
 	"kdrill/cluster"
@@ -206,7 +204,7 @@ func (t Team) StartTwin(ctx context.Context, topic string, clients ...Client) ([
 	return nil, errors.Join(err, s.undo(ctx))
 }
 
-func (t Team) dial(ctx context.Context) (*kgo.Client, error) {
+func (t Team) dial(ctx context.Context) (*brokers, error) {
 	status, err := t.Cluster.Status(ctx)
 	if err != nil {
 		return nil, err
@@ -364,7 +362,7 @@ func (t Team) judge(ctx context.Context, status cluster.Status, all []Running) (
 // answering is how long to wait for a broker that answers.
 const answering = 5 * time.Second
 
-func answers(ctx context.Context, connection *kgo.Client) bool {
+func answers(ctx context.Context, connection *brokers) bool {
 	ctx, cancel := context.WithTimeout(ctx, answering)
 	defer cancel()
 	for connection.Ping(ctx) != nil {

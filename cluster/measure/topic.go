@@ -14,9 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
-	"kdrill/cluster"
 )
 
 // Twin returns the name of the topic that clients use instead of the original one. It has the same partitions on the same brokers, and the same
@@ -26,8 +25,8 @@ func Twin(topic string) string { return topic + twin }
 const twin = ".kdrill"
 
 // createTwins creates topics with the settings of another one.
-func createTwins(ctx context.Context, client *kgo.Client, topic string, names []string, m mark) error {
-	admin := kadm.NewClient(client)
+func createTwins(ctx context.Context, client *brokers, topic string, names []string, m mark) error {
+	admin := kadm.NewClient(client.Client)
 	topics, err := admin.ListTopics(ctx, topic)
 	if err == nil {
 		err = topics[topic].Err
@@ -38,46 +37,41 @@ func createTwins(ctx context.Context, client *kgo.Client, topic string, names []
 	if err != nil {
 		return fmt.Errorf("read topic %s: %w", topic, err)
 	}
-	all, err := admin.DescribeTopicConfigs(ctx, topic)
-	var configs kadm.ResourceConfig
-	if err == nil {
-		configs, err = all.On(topic, nil)
-	}
-	if err = cmp.Or(err, configs.Err); err != nil {
-		return fmt.Errorf("read the configs of %s: %w", topic, err)
+	configs, err := client.configsOf(ctx, topic)
+	if err != nil {
+		return err
 	}
 	if !slices.Contains(names, Twin(topic)) && compacts(configs) {
 		return fmt.Errorf("topic %s is compacted, so missing records would say nothing: measure on its twin", topic)
 	}
 	for i, name := range names {
-		if err := create(ctx, client, name, topics[topic], configs.Configs, m); err != nil {
+		if err := create(ctx, client, name, topics[topic], configs, m); err != nil {
 			return cmp.Or(err, removeTopics(ctx, client, names[:i]))
 		}
 	}
 	return nil
 }
 
-func compacts(topic kadm.ResourceConfig) bool {
-	return slices.ContainsFunc(topic.Configs, func(c kadm.Config) bool {
-		return c.Key == "cleanup.policy" && strings.Contains(c.MaybeValue(), "compact")
+func compacts(configs []kclient.ConfigEntry) bool {
+	return slices.ContainsFunc(configs, func(c kclient.ConfigEntry) bool {
+		return c.Name == "cleanup.policy" && strings.Contains(c.Value, "compact")
 	})
 }
 
 // compacted returns which topics are compacted: missing records may have been deleted.
-func compacted(ctx context.Context, client *kgo.Client, topics []string) (map[string]bool, error) {
-	all, err := kadm.NewClient(client).DescribeTopicConfigs(ctx, topics...)
+func compacted(ctx context.Context, client *brokers, topics []string) (map[string]bool, error) {
 	found := map[string]bool{}
-	for _, topic := range all {
-		err = cmp.Or(err, topic.Err)
-		found[topic.Name] = compacts(topic)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read the configs of %s: %w", strings.Join(topics, " and "), err)
+	for _, topic := range topics {
+		configs, err := client.configsOf(ctx, topic)
+		if err != nil {
+			return nil, err
+		}
+		found[topic] = compacts(configs)
 	}
 	return found, nil
 }
 
-func create(ctx context.Context, client *kgo.Client, name string, like kadm.TopicDetail, configs []kadm.Config, m mark) error {
+func create(ctx context.Context, client *brokers, name string, like kadm.TopicDetail, configs []kclient.ConfigEntry, m mark) error {
 	remain := map[string]string{"cleanup.policy": "delete", "retention.ms": "-1", m.key: m.value} // a twin keeps all records
 	t := kmsg.NewCreateTopicsRequestTopic()
 	t.Topic, t.NumPartitions, t.ReplicationFactor = name, -1, -1
@@ -92,8 +86,8 @@ func create(ctx context.Context, client *kgo.Client, name string, like kadm.Topi
 		t.Configs = append(t.Configs, c)
 	}
 	for _, c := range configs {
-		if _, ours := remain[c.Key]; c.Source == kmsg.ConfigSourceDynamicTopicConfig && c.Value != nil && !ours {
-			set(c.Key, *c.Value)
+		if _, ours := remain[c.Name]; c.Source == kclient.SourceTopic && !c.Sensitive && !ours {
+			set(c.Name, c.Value)
 		}
 	}
 	for name, value := range remain {
@@ -121,9 +115,12 @@ func create(ctx context.Context, client *kgo.Client, name string, like kadm.Topi
 }
 
 // removeTopics deletes the topics that exist.
-func removeTopics(ctx context.Context, client *kgo.Client, topics []string) error {
+func removeTopics(ctx context.Context, client *brokers, topics []string) error {
 	for _, name := range topics {
-		deleted, err := kadm.NewClient(client).DeleteTopic(ctx, name)
+		if _, err := client.configsOf(ctx, name); kclient.Withheld(err) { // the deletion needs ZooKeeper, too
+			return err
+		}
+		deleted, err := kadm.NewClient(client.Client).DeleteTopic(ctx, name)
 		if err == nil {
 			err = deleted.Err
 		}
@@ -136,8 +133,8 @@ func removeTopics(ctx context.Context, client *kgo.Client, topics []string) erro
 
 // readBack reads all partitions from a time to their current end, and returns their first offsets. If the client reads only committed records, no
 // transaction may be open.
-func readBack(ctx context.Context, client *kgo.Client, topics []string, since time.Time, found func(partition string, offset int64, value []byte)) (starts map[string]int64, err error) {
-	admin := kadm.NewClient(client)
+func readBack(ctx context.Context, client *brokers, topics []string, since time.Time, found func(partition string, offset int64, value []byte)) (starts map[string]int64, err error) {
+	admin := kadm.NewClient(client.Client)
 	var first, from, ends kadm.ListedOffsets
 	err = settled(ctx, func() (err error) {
 		var err2, err3 error
@@ -207,8 +204,8 @@ func settled(ctx context.Context, ask func() error) error {
 }
 
 // concluded waits until no transaction is open on the topics, because their records are not visible before.
-func concluded(ctx context.Context, client *kgo.Client, topics []string) error {
-	admin := kadm.NewClient(client)
+func concluded(ctx context.Context, client *brokers, topics []string) error {
+	admin := kadm.NewClient(client.Client)
 	for {
 		var stable, ends kadm.ListedOffsets
 		err := settled(ctx, func() (err error) {
@@ -248,19 +245,4 @@ func nameOf(topic string, partition int32) string { return fmt.Sprintf("%s/%d", 
 
 func topicOf(partition string) string {
 	return partition[:max(0, strings.LastIndexByte(partition, '/'))]
-}
-
-// dial connects to the brokers. The client also gets control records, because one may be the last record of a partition.
-func dial(status cluster.Status, more ...kgo.Opt) (*kgo.Client, error) {
-	options := append(more, kgo.SeedBrokers(status.Bootstrap...), kgo.ClientID("kdrill"), kgo.KeepControlRecords(),
-		kgo.MetadataMinAge(100*time.Millisecond)) // by default, an unknown topic is cached for as long as settled waits for it
-	if a := status.Attached; a != nil {
-		login, err := a.Security()
-		if err != nil {
-			return nil, err
-		}
-		login.Identity = identity.Expect(a.ID)
-		options = append(options, login.Options(a.Over())...)
-	}
-	return kgo.NewClient(options...)
 }

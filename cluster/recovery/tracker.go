@@ -70,6 +70,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	defer func() { t.supervisor.ShowFaults(t.shown, math.MaxInt) }() // no status waits for this tracker any more
 	cfg := fault.Observed(t.supervisor.Status())
 	cfg.Log = t.log
+	cfg.KeepsRunning = true
 	observer := observe.New(cfg)
 	if t.supervisor.Status().Attached != nil {
 		observer.AllowQuiet()

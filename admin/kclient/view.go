@@ -1,0 +1,62 @@
+package kclient
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/memo"
+)
+
+// clusterView has the members of the cluster according to the latest metadata. It is immutable.
+type clusterView struct {
+	members       []string // addresses, sorted
+	aliases       []string // bootstrap addresses that no broker has advertised
+	circumstances string   // see [attempt.Circumstances]
+	ledger        *memo.Memo[ledger]
+}
+
+// view returns the members, and requests them if they are unknown.
+func (c *Client) view(ctx context.Context) (*clusterView, error) {
+	if c.cluster.Load() == nil {
+		if _, err := c.Brokers(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return c.cluster.Load(), nil
+}
+
+// learn remembers the brokers of a metadata response.
+func (c *Client) learn(resp *kmsg.MetadataResponse) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	v := &clusterView{aliases: slices.Clone(c.cfg.Bootstrap)}
+	for _, b := range resp.Brokers {
+		c.addresses[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		v.members = append(v.members, c.addresses[b.NodeID])
+	}
+	slices.Sort(v.members)
+	for _, advertised := range c.addresses {
+		v.aliases = slices.DeleteFunc(v.aliases, func(a string) bool { return a == advertised })
+	}
+	v.circumstances = fmt.Sprintf("%d brokers, controller %d", len(v.members), resp.ControllerID)
+	if before := c.cluster.Load(); before != nil {
+		v.ledger = before.ledger
+	} else {
+		id := ""
+		if resp.ClusterID != nil {
+			id = *resp.ClusterID
+		}
+		v.ledger = memo.In[ledger](c.cfg.Memos, "threads", id)
+	}
+	c.cluster.Store(v)
+}
+
+func (v *clusterView) addresses() []string { return slices.Concat(v.members, v.aliases) }
+
+// update changes the ledger. If it cannot be saved, it still limits this client.
+func (v *clusterView) update(change func(*ledger)) { _ = v.ledger.Update(change) }

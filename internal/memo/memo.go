@@ -1,0 +1,114 @@
+// Package memo keeps a small value that the processes of one user share.
+//
+// The value is a JSON file. If that cannot be written, the value lasts as long as the process. A [Memo] is safe for concurrent use.
+package memo
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"time"
+
+	"kdrill/internal/atomicfile"
+)
+
+// Memo is one shared value.
+type Memo[T any] struct {
+	path string // empty without a folder
+
+	mu      sync.Mutex
+	unsaved []byte // the value, while the file cannot be written
+}
+
+// In returns the memo of a kind for a subject, which may be any text. With an empty folder, no other process shares it.
+func In[T any](folder, kind, subject string) *Memo[T] {
+	if folder == "" {
+		return &Memo[T]{}
+	}
+	sum := sha256.Sum256([]byte(subject))
+	return &Memo[T]{path: filepath.Join(folder, kind+"-"+hex.EncodeToString(sum[:16])+".json")}
+}
+
+// Load returns the value. A missing or damaged file gives the zero value.
+func (m *Memo[T]) Load() T {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return decode[T](m.read())
+}
+
+func (m *Memo[T]) read() []byte {
+	if m.unsaved != nil {
+		return m.unsaved
+	}
+	data, _ := os.ReadFile(m.path)
+	return data
+}
+
+func decode[T any](data []byte) T {
+	var value, zero T
+	if json.Unmarshal(data, &value) != nil {
+		return zero
+	}
+	return value
+}
+
+// Update calls change once, while no other process changes the value. An error means that only this process sees the result.
+func (m *Memo[T]) Update(change func(*T)) error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	lock, lockErr := m.lock()
+	if lockErr == nil {
+		defer lock.Close()
+	}
+	before := m.read()
+	value := decode[T](before)
+	change(&value)
+	after, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	if m.unsaved == nil && bytes.Equal(before, after) {
+		return lockErr
+	}
+	m.unsaved = after
+	if lockErr != nil {
+		return lockErr
+	}
+	if err := atomicfile.Write(m.path, after, 0o600, false); err != nil {
+		return err
+	}
+	m.unsaved = nil
+	return nil
+}
+
+// lockTimeout limits the wait for a process that was suspended during an update.
+const lockTimeout = 2 * time.Second
+
+// lock locks the folder until the result is closed.
+func (m *Memo[T]) lock() (*os.File, error) {
+	if m.path == "" {
+		return nil, errors.New("there is no state folder")
+	}
+	if err := os.MkdirAll(filepath.Dir(m.path), 0o700); err != nil {
+		return nil, err
+	}
+	folder, err := os.Open(filepath.Dir(m.path))
+	if err != nil {
+		return nil, err
+	}
+	for begun := time.Now(); ; time.Sleep(2 * time.Millisecond) {
+		err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if err == nil {
+			return folder, nil
+		}
+		if !errors.Is(err, syscall.EWOULDBLOCK) || time.Since(begun) > lockTimeout {
+			return nil, errors.Join(err, folder.Close())
+		}
+	}
+}
