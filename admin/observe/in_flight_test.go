@@ -64,14 +64,14 @@ func TestEachBrokerTellsOfWhatItLeads(t *testing.T) {
 	post := func(apply func(*world)) { apply(w) }
 	one := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"0\"} 3\n", http.StatusOK)
 	two := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"1\"} 4\n", http.StatusOK)
-	readInFlight(context.Background(), nil, "workers", []string{one, two}, post)
+	readInFlight(context.Background(), newMetricsReader(kclient.Config{}), "workers", []string{one, two}, post)
 	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: make([]admin.Partition, 3)}
 	rows := []admin.GroupLag{{Topic: "orders"}, {Topic: "orders", Partition: 1}, {Topic: "orders", Partition: 2}}
 	rows = w.groupHistory.lag(admin.Group{ID: "workers", Type: admin.Share, Partitions: rows}).Partitions
 	if held := []int64{rows[0].Held(), rows[1].Held(), rows[2].Held()}; !slices.Equal(held, []int64{3, 4, -1}) || len(w.unread) != 0 {
 		t.Errorf("%v, %v", held, w.unread)
 	}
-	readInFlight(context.Background(), nil, "workers", []string{one, serve("", http.StatusForbidden)}, post)
+	readInFlight(context.Background(), newMetricsReader(kclient.Config{}), "workers", []string{one, serve("", http.StatusForbidden)}, post)
 	if why := w.unread["records in flight"]; !strings.Contains(why, "403 Forbidden") || len(w.groupHistory.inFlight) != 1 {
 		t.Errorf("%q, %v", why, w.groupHistory.inFlight)
 	}
