@@ -18,9 +18,11 @@ type Blast struct {
 	Groups      []string         `json:"groups"`            // groups whose coordinator moves
 	// Quorum is the ensemble that keeps the metadata, nil if unknown. Without a quorum there is no failover.
 	Quorum *Quorum `json:"quorum,omitempty"`
+	// Failover is the state before the failure.
+	Failover Failover `json:"-"`
 }
 
-// LeaderMove is a partition with its leaders before and after. Next is -1 if there is none.
+// LeaderMove is a partition with its leaders before and after. Next is -1 if there is none, or if it is unknown.
 type LeaderMove struct {
 	TopicPartition
 	Leader int32 `json:"leader"`
@@ -56,6 +58,7 @@ type TopicPartition struct {
 func BlastRadius(s *Snapshot, nodes ...Missing) Blast {
 	loss := s.Lose(nodes...)
 	b := Blast{Controller: slices.ContainsFunc(nodes, func(n Missing) bool { return n.ID >= 0 && n.ID == s.Controller }), Quorum: loss.Quorum}
+	b.Failover = loss.Failover
 	for _, t := range s.Topics {
 		for j := range t.Partitions {
 			b.add(&loss, t, &t.Partitions[j])
@@ -69,7 +72,7 @@ func BlastRadius(s *Snapshot, nodes ...Missing) Blast {
 	return b
 }
 
-// quorumWithout returns the ensemble after nodes have failed, or nil if its members were not queried yet.
+// quorumWithout returns the ensemble after nodes have failed, or nil if the state of its members is unknown.
 func (s *Snapshot) quorumWithout(nodes []Missing) *Quorum {
 	if !s.asked() {
 		return nil
@@ -83,6 +86,9 @@ func (s *Snapshot) quorumWithout(nodes []Missing) *Quorum {
 		case c.serves():
 			q.Serving++
 		}
+	}
+	if s.EnsemblePartial || q.Holds() && s.Failover().State == FailoverLost {
+		return nil
 	}
 	return q
 }
@@ -109,7 +115,9 @@ func (b *Blast) add(loss *Loss, t *Topic, p *Partition) {
 	case GoesOffline:
 		b.Offline = append(b.Offline, at)
 	case StopsWrites:
-		b.BelowMinISR = append(b.BelowMinISR, ShortISR{at, e.ISR, e.MinISR})
+		if e.ISR < e.MinISR {
+			b.BelowMinISR = append(b.BelowMinISR, ShortISR{at, e.ISR, e.MinISR})
+		}
 	case FateUnknown:
 		b.Unknown = append(b.Unknown, at)
 	}

@@ -26,6 +26,7 @@ const (
 // The kinds of incidents, with the meaning of Subject.
 const (
 	Truncated   FindingKind = "truncated"   // subject topic/partition, or topic for several; acknowledged records are gone
+	Unavailable FindingKind = "unavailable" // subject "ZooKeeper" or "controllers"; nothing can fail over
 	Down        FindingKind = "down"        // subject broker; it is gone or hangs
 	Isolated    FindingKind = "isolated"    // subject broker; its followers cannot reach it
 	Slow        FindingKind = "slow"        // subject broker; it is far slower than the others
@@ -44,7 +45,7 @@ const (
 
 // FindingKinds lists all kinds, the most serious first.
 var FindingKinds = []FindingKind{
-	Truncated, Down, Isolated, Slow, Flapping, Failed, Losing, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
+	Truncated, Unavailable, Down, Isolated, Slow, Flapping, Failed, Losing, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
 	Expiring, Unmoved, Throttled, Undeleted, Uncompacted, Multiplying, Fragile, Skewed, Hot,
 }
 

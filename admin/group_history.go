@@ -74,6 +74,7 @@ const (
 type Backlog struct {
 	Oldest    time.Time     // the timestamp of the next record, zero if it is unknown
 	Newest    time.Time     // the greatest timestamp in the partition, zero if it is unknown
+	NewestEnd int64         // the end of a tiered partition when Newest was read, otherwise 0
 	WrittenAt time.Time     // when the last record arrived, zero if it is unknown
 	Shift     time.Duration // by which timestamps are ahead of the arrival, 0 if no difference was observed
 	Estimated bool          // the arrival of the next record was not observed closely

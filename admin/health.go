@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"kdrill/internal/human"
-	"kdrill/internal/majority"
 )
 
 // Level is a level of health.
@@ -56,31 +55,18 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 			mute = append(mute, b.ID)
 		}
 	}
-	serving := 0
-	for _, c := range s.Coordinators {
-		if c.serves() {
-			serving++
-		}
-	}
-	down := len(s.Coordinators) - serving
-	asked := s.asked()
-	lost := asked && !majority.Holds(serving, len(s.Coordinators))
-	serve := fmt.Sprintf("%d of %d %s serve", serving, len(s.Coordinators), s.Ensemble())
+	failover := s.Failover()
 	switch {
 	case s.Problem != "":
 		return Broken, s.Problem
-	case lost && h.Offline > 0:
-		return Broken, fmt.Sprintf("no quorum, %s offline: %s", human.Plural(h.Offline, "partition"), serve)
-	case lost && s.Bare:
-		return Broken, "no quorum: " + serve
-	case lost:
-		return Broken, "no quorum, nothing can fail over: " + serve
+	case failover.State == FailoverLost:
+		return Broken, s.describeLostFailover(failover, h.Offline)
 	case h.Offline > 0:
 		return Broken, human.Plural(h.Offline, "partition") + " offline" + s.neededBrokers(h.Offline)
 	case h.BelowMinISR > 0:
 		return Broken, human.Plural(h.BelowMinISR, "partition") + " below min ISR: acks=all is refused"
-	case s.Mode == ModeKRaft && s.Controller < 0 && !s.ControllerUnknown():
-		return Degraded, NoLeader
+	case failover.State == FailoverDoubtful:
+		return Degraded, failover.Why
 	case s.Controller < 0 && !s.Bare && !s.ControllerUnknown():
 		return Degraded, "no controller"
 	case len(gone) > 0:
@@ -89,8 +75,10 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Degraded, fmt.Sprintf("%s %s", names(mute), mustBroker(s, mute[0]).Error)
 	case h.UnderReplicated > 0:
 		return Degraded, human.Plural(h.UnderReplicated, "partition") + " under-replicated"
-	case asked && down > 0:
-		return Degraded, serve
+	case s.asked() && s.ServingCoordinators() < len(s.Coordinators):
+		return Degraded, s.describeServing()
+	case s.counted().Opaque > 0 && slices.ContainsFunc(s.Topics, func(t *Topic) bool { return t.Storage.Replication != ByISR }):
+		return Unjudged, "Apache's rules for replicas do not apply to " + human.Plural(s.counted().Opaque, "partition")
 	case s.counted().Opaque > 0:
 		return Unjudged, "the brokers report no replicas of " + human.Plural(s.counted().Opaque, "partition")
 	}

@@ -16,8 +16,8 @@ const (
 	Untouched     Fate = iota
 	LosesFollower      // it keeps its leader and accepts writes
 	MovesLeader        // another replica leads it and accepts writes
-	FateUnknown        // the brokers do not report its replicas in sync, or its min.insync.replicas
-	StopsWrites        // it has a leader, but refuses writes with acks=all
+	FateUnknown        // its replication, its min.insync.replicas or the state of the quorum is unknown
+	StopsWrites        // it has a leader, but writes with acks=all fail
 	GoesOffline        // it has no leader
 )
 
@@ -34,13 +34,15 @@ type Effect struct {
 type Loss struct {
 	Brokers []int32
 	Quorum  *Quorum // afterwards, nil if unknown
+	// Failover is the state before the loss.
+	Failover Failover
 
 	in *Snapshot
 }
 
 // Lose returns the loss of these nodes.
 func (s *Snapshot) Lose(nodes ...Missing) Loss {
-	l := Loss{in: s, Quorum: s.quorumWithout(nodes)}
+	l := Loss{in: s, Quorum: s.quorumWithout(nodes), Failover: s.Failover()}
 	for _, n := range nodes {
 		if _, ok := s.Broker(n.ID); ok {
 			l.Brokers = append(l.Brokers, n.ID)
@@ -61,37 +63,65 @@ func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 	switch {
 	case !leads && e.ISR == len(p.ISR):
 		return e
+	case p.Storage.LacksMajority(p.Replicas, l.survives):
+		e.Fate, e.Leader = GoesOffline, -1
+		return e
 	case p.Opaque():
 		e.Fate, e.Leader = FateUnknown, -1
 		return e
 	case leads || p.Offline():
-		e.Fate, e.Leader = MovesLeader, l.elect(p)
-	default:
-		e.Fate = LosesFollower
+		e.Leader = l.elect(p)
 	}
-	switch {
-	case e.Leader < 0:
-		e.Fate = GoesOffline
-	case e.ISR < e.MinISR:
-		e.Fate, e.ISR = StopsWrites, max(e.ISR, 1) // an eligible replica joins the ISR when it is elected
-	case e.MinISR == 0:
-		e.Fate = FateUnknown
+	e.Fate = l.fateOf(p, e)
+	if e.Fate == StopsWrites {
+		e.ISR = max(e.ISR, 1) // an eligible replica joins the ISR when it is elected
+	}
+	isCertain := e.Fate != FateUnknown && l.Failover.State == FailoverWorks
+	if e.Leader != p.Leader && !isCertain {
+		e.Leader = -1
 	}
 	return e
+}
+
+// fateOf judges a partition that loses a replica in sync. e has its leader and ISR afterwards.
+func (l *Loss) fateOf(p *Partition, e Effect) Fate {
+	isHarmed := e.Leader < 0 || e.ISR < e.MinISR
+	mayPromoteObserver := p.observers() > 0 && !l.stopsFailover()
+	switch {
+	case isHarmed && mayPromoteObserver:
+		return FateUnknown
+	case e.Leader < 0:
+		return GoesOffline
+	case isHarmed, l.stopsFailover(): // without a quorum, the leader cannot remove a follower from the ISR
+		return StopsWrites
+	case e.MinISR == 0, l.Failover.State != FailoverWorks:
+		return FateUnknown
+	case e.Leader != p.Leader:
+		return MovesLeader
+	}
+	return LosesFollower
+}
+
+// stopsFailover reports whether the cluster has no quorum after the loss.
+func (l *Loss) stopsFailover() bool {
+	return l.Failover.State == FailoverLost || l.Quorum != nil && !l.Quorum.Holds()
+}
+
+// survives reports whether a broker is a member of the cluster after the loss.
+func (l *Loss) survives(broker int32) bool {
+	b, found := l.in.Broker(broker)
+	return found && b.Registered && !slices.Contains(l.Brokers, broker)
 }
 
 // elect returns the broker that the controller elects: the first live one in the order of assignment that is in sync,
 // or else eligible. It returns -1 if there is none, or no quorum for an election.
 func (l *Loss) elect(p *Partition) int32 {
-	if l.Quorum != nil && !l.Quorum.Holds() {
+	if l.stopsFailover() {
 		return -1
 	}
 	first := func(among []int32) int32 {
 		for _, id := range p.Replicas {
-			if slices.Contains(l.Brokers, id) || !slices.Contains(among, id) {
-				continue
-			}
-			if b, ok := l.in.Broker(id); ok && b.Registered {
+			if slices.Contains(among, id) && l.survives(id) {
 				return id
 			}
 		}
@@ -215,7 +245,13 @@ type Risk struct {
 
 // Risks returns the cost of losing each registered broker, by id, and then each rack, by name. It reads every partition
 // once, so its time grows with the replicas and not with the brokers.
-func (s *Snapshot) Risks() []Risk {
+func (s *Snapshot) Risks() []Risk { return s.risksWith(s.Failover()) }
+
+// PlacementRisks is [Snapshot.Risks] on the assumption that the quorum works before each loss.
+func (s *Snapshot) PlacementRisks() []Risk { return s.risksWith(Failover{}) }
+
+// failureDomains returns an empty risk for each registered broker and each rack.
+func (s *Snapshot) failureDomains() []Risk {
 	var risks []Risk
 	for _, b := range s.Brokers {
 		if b.Registered {
@@ -225,32 +261,38 @@ func (s *Snapshot) Risks() []Risk {
 	for _, rack := range s.Racks() {
 		risks = append(risks, Risk{Domain: rack})
 	}
+	return risks
+}
+
+func (s *Snapshot) risksWith(failover Failover) []Risk {
+	risks := s.failureDomains()
 	losses := make([]Loss, len(risks))
 	domains := map[int32][]int{} // of each broker, as indices of risks
 	for i := range risks {
 		losses[i] = s.Lose(risks[i].Nodes()...)
+		losses[i].Failover = failover
 		risks[i].Quorum = losses[i].Quorum
 		for _, id := range risks[i].Brokers {
 			domains[id] = append(domains[id], i)
 		}
 	}
 	counted := make([]*Partition, len(risks)) // a rack may have several replicas of a partition
+	count := func(t *Topic, p *Partition, broker int32) {
+		for _, i := range domains[broker] {
+			if counted[i] != p {
+				counted[i] = p
+				risks[i].Add(t, p, losses[i].Effect(t, p))
+			}
+		}
+	}
 	for _, t := range s.Topics {
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
-			count := func(broker int32) {
-				for _, i := range domains[broker] {
-					if counted[i] != p {
-						counted[i] = p
-						risks[i].Add(t, p, losses[i].Effect(t, p))
-					}
-				}
-			}
 			if !slices.Contains(p.ISR, p.Leader) {
-				count(p.Leader)
+				count(t, p, p.Leader)
 			}
 			for _, id := range p.ISR {
-				count(id)
+				count(t, p, id)
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 // racked returns brokers 1 and 2 in rack a, 3 and 4 in rack b, and 5 in rack c.
 func racked(topics ...*Topic) *Snapshot {
-	s := &Snapshot{Topics: topics}
+	s := &Snapshot{Topics: topics, Mode: ModeKRaft}
 	for i, rack := range []string{"a", "a", "b", "b", "c"} {
 		s.Brokers = append(s.Brokers, Broker{ID: int32(i + 1), Rack: rack, Registered: true})
 	}
@@ -32,7 +32,7 @@ func TestTheEffectOfLosingARack(t *testing.T) {
 		{placed("leader", 2, 3, 5, 1), Effect{MovesLeader, 5, 2, 2}},
 		{placed("two in the rack", 2, 3, 4, 1), Effect{StopsWrites, 1, 1, 2}},
 		{placed("all in the rack", 1, 3, 4), Effect{GoesOffline, -1, 0, 1}},
-		{placed("min ISR unknown", 0, 3, 1), Effect{FateUnknown, 1, 1, 0}},
+		{placed("min ISR unknown", 0, 3, 1), Effect{FateUnknown, -1, 1, 0}},
 		{changed(placed("no ISR reported", 1, 3), func(p *Partition) { p.ISR = nil }), Effect{FateUnknown, -1, 0, 0}},
 		{changed(placed("the other is behind", 1, 3, 1), func(p *Partition) { p.ISR = []int32{3} }), Effect{GoesOffline, -1, 0, 1}},
 		{changed(placed("the other is eligible", 2, 3, 1), func(p *Partition) {

@@ -72,6 +72,11 @@ type Snapshot struct {
 	// ZooKeeperSuspected reports that brokers answer, but not the requests for which they need ZooKeeper.
 	ZooKeeperSuspected bool `json:"zookeeper_suspected,omitempty"`
 
+	// Further evidence for [Snapshot.Failover].
+	ZooKeeperAnswered time.Time `json:"-"` // when a broker last answered a request for which it needs ZooKeeper
+	LeaderlessSince   time.Time `json:"-"` // since when no KRaft controller answers; zero while one does
+	EnsemblePartial   bool      `json:"-"` // ZooKeeper may have more nodes than Coordinators, so their number proves nothing
+
 	// The history of partitions, brokers and configs.
 	Truncations     []Truncation   `json:"-"` // of the last [TruncationsKept], oldest first
 	FormerEnds      []FormerEnd    `json:"-"` // those that no later leader has confirmed yet
@@ -168,6 +173,7 @@ type Topic struct {
 
 	Retention Retention `json:"-"` // only read for topics that groups read
 	Spread    Spread    `json:"-"`
+	Storage   Storage   `json:"-"`
 
 	CreatedAt time.Time `json:"-"` // recorded by the cluster, if at all
 	Strict    bool      `json:"-"` // same as [Snapshot.Strict]
@@ -194,13 +200,15 @@ type Partition struct {
 
 	EndEpoch    int32 `json:"-"` // the leader epoch in which End was read
 	HasEndEpoch bool  `json:"-"` // false with old brokers, and in recordings of older releases
+
+	Storage Storage `json:"-"` // same as [Topic.Storage]
 }
 
 // Out returns the replicas that are not in sync, in the order of Replicas.
 func (p Partition) Out() []int32 {
 	var out []int32
 	for _, r := range p.Replicas {
-		if !slices.Contains(p.ISR, r) {
+		if p.Lacks(r) {
 			out = append(out, r)
 		}
 	}
@@ -211,7 +219,7 @@ func (p Partition) Out() []int32 {
 func (p *Partition) Same(q *Partition) bool {
 	return p.ID == q.ID && p.Adding == q.Adding && p.Leader == q.Leader && p.LeaderEpoch == q.LeaderEpoch && p.ControllerEpoch == q.ControllerEpoch &&
 		p.PartitionEpoch == q.PartitionEpoch && p.Start == q.Start && p.End == q.End && p.Size == q.Size && p.PerSecond == q.PerSecond &&
-		p.ChangedAt.Equal(q.ChangedAt) && p.EndEpoch == q.EndEpoch && p.HasEndEpoch == q.HasEndEpoch &&
+		p.ChangedAt.Equal(q.ChangedAt) && p.EndEpoch == q.EndEpoch && p.HasEndEpoch == q.HasEndEpoch && p.Storage == q.Storage &&
 		slices.Equal(p.Replicas, q.Replicas) && slices.Equal(p.ISR, q.ISR) && p.Eligible.same(q.Eligible)
 }
 
@@ -221,12 +229,14 @@ func (p Partition) Offline() bool { return p.Leader < 0 }
 // UnderReplicated reports whether a replica is out of sync. As in Kafka, replicas that a move adds do not count until
 // it is complete.
 func (p Partition) UnderReplicated() bool {
-	return len(p.ISR) < len(p.Replicas)-int(p.Adding) && !p.Opaque()
+	return len(p.ISR) < len(p.Replicas)-int(p.Adding)-p.observers() && !p.Opaque()
 }
 
 // Opaque reports whether the partition has a leader, but its replication is not reported. Services that store records elsewhere answer like
-// this. With Apache's brokers, a leader is always in the ISR.
-func (p Partition) Opaque() bool { return p.Leader >= 0 && len(p.ISR) == 0 }
+// this. With Apache's brokers, a leader is always in the ISR. With another [Replication], the reported ISR means nothing.
+func (p Partition) Opaque() bool {
+	return p.Leader >= 0 && (len(p.ISR) == 0 || p.Storage.Replication != ByISR)
+}
 
 // Coordinator is one ZooKeeper node as reported by itself, or one KRaft controller as reported by the leader of its
 // quorum.

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +13,9 @@ const UnreadSizes = "sizes"
 // UnreadTopics is a key of [Snapshot.Unread]: no topic is visible, possibly because of a missing permission.
 const UnreadTopics = "topics"
 
+// UnreadZnodes is a key of [Snapshot.Unread]: the znodes are ignored, because they do not describe the brokers.
+const UnreadZnodes = "znodes"
+
 // The possible values in [Snapshot.Hidden].
 const (
 	HiddenTopics = "topics"
@@ -20,6 +24,9 @@ const (
 
 // NotSupported begins the reason for a request that a broker does not know.
 const NotSupported = "the broker does not support "
+
+// ErrNoNewestRecord is the error for a broker whose ListOffsets cannot find the greatest timestamp (KIP-734).
+var ErrNoNewestRecord = errors.New(NotSupported + "the search for the newest record, which Apache Kafka has since version 3.0")
 
 // WhyUnread returns a line for each kind of requested data that is missing, with the reason. only restricts it to one
 // kind, such as groups. It leaves out sizes and the controller if the brokers never report them: nothing has failed, and

@@ -64,11 +64,11 @@ func (j *judge) harmOf(b *admin.Broker) brokerHarm {
 
 // hasLostRunningFollower reports whether a leader has dropped a broker that answers. Its ISR is then no evidence against a silent one.
 func (j *judge) hasLostRunningFollower(p *admin.Partition) bool {
-	return !p.Offline() && slices.ContainsFunc(p.Replicas, func(id int32) bool { return !slices.Contains(p.ISR, id) && j.runs(id) })
+	return !p.Offline() && slices.ContainsFunc(p.Replicas, func(id int32) bool { return p.Lacks(id) && j.runs(id) })
 }
 
 func (h *brokerHarm) count(t *admin.Topic, p *admin.Partition, broker int32) {
-	isOut := !slices.Contains(p.ISR, broker) && p.UnderReplicated() && !p.Offline()
+	isOut := p.Lacks(broker) && p.UnderReplicated() && !p.Offline()
 	if isOut {
 		h.outOfSync++
 	}
@@ -136,7 +136,7 @@ func (j *judge) describeSilence(f *admin.Finding, b *admin.Broker, h *brokerHarm
 	f.Since = b.History.FailingSince
 	f.Summary = "it does not answer"
 	f.Evidence = []string{"The cluster still counts it as a member, but it " + b.Error + "."}
-	f.Advice = "Look at its log and its host. If it hangs, restart it."
+	f.Advice = j.adviseRestart("Look at its log and its host. If it hangs, restart it.")
 	hasStopped := !b.Answered.IsZero() && !f.Since.IsZero() && j.s.At.Sub(f.Since) >= hangsAfter
 	f.Urgent = f.Urgent || h.led > 0 && (h.outOfSync > 0 || hasStopped)
 	if h.outOfSync > 0 {
@@ -159,7 +159,7 @@ func partitionsThat(n int, singular, plural string) string {
 // electAwayIfPossible returns the remedy if the broker leads a partition that has another replica in sync.
 func (j *judge) electAwayIfPossible(broker int32) admin.Remedy {
 	for _, p := range j.s.Replicas(broker) {
-		if p.Leader == broker && len(p.ISR) > 1 {
+		if p.Leader == broker && len(p.ISR) > 1 && !p.Opaque() {
 			return admin.RemedyElectAway
 		}
 	}

@@ -31,8 +31,9 @@ const (
 func Judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	j := &judge{s: s, before: &before, doubts: map[string][]string{}}
 	if s.Problem != "" || s.TopicsAt.IsZero() {
-		return admin.Judgement{At: s.At, Findings: before.Findings, Unjudged: []string{"everything: no broker answers"}}
+		return admin.Judgement{At: s.At, Findings: withSafeAdvice(s, before.Findings), Unjudged: []string{"everything: no broker answers"}}
 	}
+	j.findUnavailable()
 	j.groups()
 	j.hanging()
 	j.hot()
@@ -42,6 +43,8 @@ func Judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	j.judgePlacement()
 	j.surveyed()
 	j.foldEffects()
+	j.found = withSafeAdvice(s, j.found)
+	j.unjudged = append(j.unjudged, s.WhyUnread(admin.UnreadZnodes)...)
 	if s.ConfigsRefused != "" {
 		j.unjudged = append(j.unjudged, "changes of configs: "+s.ConfigsRefused)
 	}

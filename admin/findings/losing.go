@@ -110,6 +110,9 @@ func (j *judge) isEndangered(g *admin.Group, p *admin.GroupLag, troubled bool) b
 	switch {
 	case p.Lag <= 0 || p.Kept || p.Delay() >= 0 && p.Delay() < admin.TrendOver:
 		return false
+	case p.DeletedAt.IsZero() && j.limitsRemoteSize(p.Topic):
+		j.doubt("losing: %s; retention.bytes includes remote storage, whose size the brokers do not report", g.ID)
+		return false
 	case p.DeletedAt.IsZero():
 		if t, ok := j.s.Topic(p.Topic); ok && working && p.Waits() && p.Lag > 1 && (!t.Retention.Known || p.Delay() < 0) {
 			j.doubt("losing: %s; the age of the unread records or their retention is unknown", g.ID)
@@ -128,6 +131,11 @@ func (j *judge) isEndangered(g *admin.Group, p *admin.GroupLag, troubled bool) b
 		return j.isNearItsEnd(p)
 	}
 	return j.isOvertaken(p)
+}
+
+func (j *judge) limitsRemoteSize(topic string) bool {
+	t, found := j.s.Topic(topic)
+	return found && t.Storage.Remote && t.Retention.Known && t.Retention.Bytes >= 0
 }
 
 // isOvertaken reports whether retention is faster than a group that moves.

@@ -67,7 +67,7 @@ func countLinks(balance map[link]int, p *admin.Partition) {
 	}
 	for _, id := range p.Replicas {
 		switch {
-		case !slices.Contains(p.ISR, id):
+		case p.Lacks(id):
 			balance[link{p.Leader, id}] += 2
 		case id != p.Leader && p.PerSecond > 0:
 			balance[link{p.Leader, id}]--
@@ -90,7 +90,7 @@ func (j *judge) shortageOf(s suspect) shortage {
 			continue
 		case p.Leader == s.broker:
 			short.led++
-		case !slices.Contains(p.ISR, s.broker):
+		case p.Lacks(s.broker):
 			short.follows++
 		default:
 			continue

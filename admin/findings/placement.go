@@ -125,7 +125,7 @@ func minISR(t *admin.Topic) string {
 // harmful returns the brokers and racks whose loss stops partitions, the worst first.
 func (j *judge) harmful(s *admin.Snapshot) []admin.Risk {
 	racks := len(s.Racks())
-	risks := slices.DeleteFunc(s.Risks(), func(r admin.Risk) bool {
+	risks := slices.DeleteFunc(s.PlacementRisks(), func(r admin.Risk) bool {
 		if r.Unknown > 0 && r.Rack == "" {
 			j.doubt("fragile: %s has unknown replicas or min.insync.replicas", "a topic")
 		}
@@ -160,10 +160,15 @@ const (
 	leastMean      = 10
 )
 
+// choosesOwnLeaders reports whether a topic's leaders are uneven on purpose, or ignore the preferred replicas.
+func choosesOwnLeaders(t *admin.Topic) bool {
+	return t.Storage.Replication != admin.ByISR || t.Storage.Observers > 0
+}
+
 // leaders finds brokers that lead far fewer partitions than they should, or than the others.
 func (j *judge) leaders() {
 	s := j.s
-	if s.Members() < 2 {
+	if s.Members() < 2 || slices.ContainsFunc(s.Topics, choosesOwnLeaders) {
 		return
 	}
 	electable := map[int32]int{} // partitions that an election would return to each broker

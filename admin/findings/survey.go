@@ -85,7 +85,8 @@ func (j *judge) uncompacted() {
 			Kind: admin.Uncompacted, Subject: admin.NodeName(broker), Evidence: evidence,
 			Summary: fmt.Sprintf("does not compact %s: %s instead of %s",
 				human.Plural(len(replicas), "partition"), human.Bytes(own), human.Bytes(others)),
-			Advice: "Its log cleaner has probably stopped. Read its log-cleaner.log, check log.cleaner.enable, and restart it.",
+			Advice: j.adviseRestart(
+				"Its log cleaner has probably stopped. Read its log-cleaner.log, check log.cleaner.enable, and restart it."),
 		})
 	}
 }

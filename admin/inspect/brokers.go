@@ -32,6 +32,11 @@ type Broker struct {
 	// Cost is the effect of stopping the broker now, also on partitions that lack no replica. It is nil if the broker does
 	// not serve, or if the topics are unknown.
 	Cost *admin.Cost `json:"cost"`
+	// NoFailover is the reason why the cluster cannot replace the broker now, or why that is unknown. It is empty if it can.
+	NoFailover string `json:"no_failover,omitempty"`
+
+	outage        string // the store of the metadata, if it is lost or suspected
+	holdsMajority bool
 }
 
 // Read implements Page.
@@ -49,7 +54,7 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		{Title: "replicas", Right: true, Priority: 2},
 		{Title: "out of sync", Right: true},
 		{Title: "restart now", Fill: true},
-	}, Notes: s.WhyUnread("")}
+	}, Notes: append(describeFailover(s), s.WhyUnread("")...)}
 	unread := s.Unread[admin.UnreadTopics] != ""
 	for _, b := range brokersOf(s) {
 		if unread {
@@ -63,6 +68,26 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	return list, nil
 }
 
+func newBroker(s *admin.Snapshot, id int32) Broker {
+	failover := s.Failover()
+	b := Broker{ID: id, Lacking: []string{}, Needed: []string{}, NoFailover: failover.Why}
+	if failover.IsOutage() {
+		b.outage = s.MetadataStore()
+	}
+	return b
+}
+
+// describeFailover returns a note unless the cluster is known to be able to fail over.
+func describeFailover(s *admin.Snapshot) []string {
+	switch failover := s.Failover(); {
+	case failover.IsOutage():
+		return []string{human.Sentence(failover.Why) + " " + s.RestartWarning()}
+	case failover.State == admin.FailoverUnknown:
+		return []string{"A restart may be unsafe: " + failover.Why + "."}
+	}
+	return nil
+}
+
 // brokersOf returns all brokers, also those that are only known from their replicas.
 func brokersOf(s *admin.Snapshot) (all []Broker) {
 	at := map[int32]int{}
@@ -70,7 +95,7 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 		i, ok := at[id]
 		if !ok {
 			i = len(all)
-			at[id], all = i, append(all, Broker{ID: id, Lacking: []string{}, Needed: []string{}})
+			at[id], all = i, append(all, newBroker(s, id))
 		}
 		return &all[i]
 	}
@@ -89,7 +114,7 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 			for _, id := range p.Replicas {
 				b := find(id)
 				b.Replicas++
-				if !slices.Contains(p.ISR, id) {
+				if p.Lacks(id) {
 					b.Lacking = append(b.Lacking, admin.TopicPartition{Topic: t.Name, Partition: p.ID}.String())
 				}
 			}
@@ -110,10 +135,19 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 	for _, r := range s.Without(halted...).Risks() {
 		if b := find(r.Brokers[0]); r.Rack == "" && b.Serves {
 			b.Cost = &r.Cost
+			b.noteQuorum(r.Quorum)
 		}
 	}
 	slices.SortFunc(all, func(a, b Broker) int { return int(a.ID) - int(b.ID) })
 	return all
+}
+
+// noteQuorum records that the broker has a vote that the majority needs. after may be nil.
+func (b *Broker) noteQuorum(after *admin.Quorum) {
+	b.holdsMajority = after != nil && !after.Holds()
+	if b.holdsMajority && b.NoFailover == "" {
+		b.NoFailover = "the controllers have no majority without it"
+	}
 }
 
 func (b Broker) row() Row {
@@ -121,9 +155,13 @@ func (b Broker) row() Row {
 	switch {
 	case !b.Serves:
 		state, restart = Cell{Text: "down", State: Bad}, Cell{Text: "start it", State: Faint}
+	case b.outage != "":
+		restart = Cell{Text: "no: check " + b.outage + " first", State: Bad}
 	case b.Cost != nil && b.Cost.Harms():
 		restart = Cell{Text: "no: " + b.Cost.Harm(), State: Warn}
-	case b.Cost == nil || b.Cost.Unknown > 0:
+	case b.holdsMajority:
+		restart = Cell{Text: "no: the quorum needs it", State: Warn}
+	case b.Cost == nil, b.Cost.Unknown > 0, b.NoFailover != "":
 		restart = Cell{Text: human.Unknown}
 	}
 	lacking := Number(int64(len(b.Lacking)))
@@ -153,7 +191,9 @@ func (b Broker) row() Row {
 	if b.Cost != nil && b.Cost.Offline+b.Cost.NoWrites > len(b.Needed) {
 		r.Facts = append(r.Facts, Fact{State: Warn, Value: fmt.Sprintf("While it is stopped, %s, such as %s. kdrill stop %s --dry-run shows the details.", b.Cost.Harm(), b.Cost.Worst, r.ID)})
 	}
-	if b.Cost != nil && b.Cost.Unknown > 0 {
+	if b.NoFailover != "" {
+		r.Facts = append(r.Facts, Fact{State: Warn, Value: human.Sentence(b.NoFailover)})
+	} else if b.Cost != nil && b.Cost.Unknown > 0 {
 		r.Facts = append(r.Facts, Fact{State: Warn, Value: "The brokers did not report the ISR or min.insync.replicas of " + human.Plural(b.Cost.Unknown, "partition") + "."})
 	}
 	if len(r.Facts) == 0 && b.Needed != nil {

@@ -35,7 +35,7 @@ func TestBrokersNameThePartitionsThatLackThem(t *testing.T) {
 }
 
 func TestRestartNowAgreesWithTheQuestionOfAFault(t *testing.T) {
-	s := &admin.Snapshot{Topics: []*admin.Topic{
+	s := &admin.Snapshot{Mode: admin.ModeKRaft, Topics: []*admin.Topic{
 		{Name: "audit", MinISR: 1, Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}}},
 		{Name: "ledger", MinISR: 2, Partitions: []admin.Partition{{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}}}},
 		{Name: "orders", MinISR: 1, Partitions: []admin.Partition{{Leader: 3, Replicas: []int32{3, 2}, ISR: []int32{3, 2}}}},
@@ -51,5 +51,22 @@ func TestRestartNowAgreesWithTheQuestionOfAFault(t *testing.T) {
 	}
 	if want := []string{"no: 1 partition goes offline, 1 refuses writes", "no: 1 partition refuses writes", "yes", "?"}; !reflect.DeepEqual(got, want) {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+func TestRestartNowNeedsAWorkingQuorum(t *testing.T) {
+	voters := []admin.Coordinator{{ID: 1, Role: "follower"}, {ID: 2, Role: "leader"}, {ID: 3, Error: "has not fetched for 9s"}}
+	for want, s := range map[string]*admin.Snapshot{
+		"yes":                                   {Mode: admin.ModeZooKeeper, Watching: true},
+		"?":                                     {Mode: admin.ModeZooKeeper},
+		"no: check ZooKeeper first":             {Mode: admin.ModeZooKeeper, ZooKeeperSuspected: true},
+		"no: check the controller quorum first": {Mode: admin.ModeKRaft, Controller: -1},
+		"no: the quorum needs it":               {Mode: admin.ModeKRaft, Controller: 2, Coordinators: voters},
+	} {
+		s.Brokers = []admin.Broker{{ID: 1, Registered: true}}
+		cells := brokersOf(s)[0].row().Cells
+		if got := cells[len(cells)-1].Text; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
 	}
 }

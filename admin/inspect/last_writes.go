@@ -110,7 +110,7 @@ func askNewest(ctx context.Context, c *kclient.Client, leader int32, partitions 
 		return nil, err
 	}
 	if resp.GetVersion() < newestRecordVersion { // an older broker takes the request for the oldest record
-		return nil, kclient.Unsupported(req)
+		return nil, admin.ErrNoNewestRecord
 	}
 	return resp.(*kmsg.ListOffsetsResponse).Topics, nil
 }

@@ -86,6 +86,7 @@ func (h *backlogHistory) addBacklog(g *admin.Group, row *admin.GroupLag, t *admi
 	if old || row.Committed < 0 { // these times would change in every recorded moment of a group that keeps up
 		row.Backlog.Oldest = stamp
 		row.Backlog.Newest = times.newest
+		row.Backlog.NewestEnd = times.newestEnd
 		row.Backlog.WrittenAt = times.writtenAt()
 	}
 	if row.Committed < 0 || old && mayHaveRead(g, row) {
@@ -180,7 +181,13 @@ func arrivalAt(times *partitionTimes, offset int64, stamp, now time.Time) (arriv
 // deletedAt returns the earliest time at which retention may delete a record, or zero. A broker deletes whole segments,
 // so the record may stay longer.
 func deletedAt(r admin.Retention, p *admin.Partition, offset int64, stamp, arrived, now time.Time) (at time.Time) {
-	if !r.Known || stamp.IsZero() || r.Bytes >= 0 && (p.Size < 0 || arrived.IsZero()) {
+	if !r.Known || stamp.IsZero() {
+		return at
+	}
+	// The size of a tiered partition is never known, which must not hide that its time is running out.
+	expiresSoon := p.Storage.Remote && r.Time >= 0 && stamp.Add(r.Time).Sub(now) < time.Hour
+	lacksSize := r.Bytes >= 0 && (p.Size < 0 || arrived.IsZero())
+	if lacksSize && !expiresSoon {
 		return at
 	}
 	if r.Time >= 0 {

@@ -270,6 +270,7 @@ func (w *world) applyTopicConfigs(resp *kmsg.DescribeConfigsResponse, err error,
 	for i := range resp.Resources {
 		r := &resp.Resources[i]
 		if t := w.topics[r.ResourceName]; t != nil && h.acceptResource(r, t.Name) {
+			w.noteConfigsAnswered(at)
 			values := valuesFrom(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
 			h.apply(admin.ConfigSet{ConfigOwner: topicOwner(t.Name), TopicID: t.ID, Values: values, ReadAt: at})
 		}

@@ -6,9 +6,12 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
 )
 
@@ -18,7 +21,7 @@ func (c *clusterState) minISRUnknown() (names []string) {
 		return nil
 	}
 	for name, t := range c.topics {
-		if t.MinISR == 0 {
+		if t.MinISR == 0 && t.Storage.Replication == admin.ByISR {
 			names = append(names, name)
 		}
 	}
@@ -37,7 +40,7 @@ const (
 
 func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post func(func(*world))) {
 	for chunk := range slices.Chunk(topics, configsAtOnce) {
-		resp, err := c.DescribeConfigs(ctx, chunk, minISRs)
+		resp, err := c.DescribeConfigs(ctx, chunk, admin.WithStorageConfigs(minISRs)...)
 		if err != nil {
 			post(func(w *world) { w.noteUnread(minISRs, err) })
 			return
@@ -48,14 +51,35 @@ func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post fu
 				if err := kclient.Permission(kclient.ProtocolError(r.ErrorCode, r.ErrorMessage), resp.Key(), r.ResourceName); err != nil && !kerr.IsRetriable(err) { // for example, because the topic was just deleted
 					w.noteUnread(minISRs, fmt.Errorf("%s: %w", r.ResourceName, err))
 				}
-				if t, ok := w.topics[r.ResourceName]; ok && r.ErrorCode == 0 && len(r.Configs) > 0 && r.Configs[0].Value != nil {
-					if n, err := strconv.Atoi(*r.Configs[0].Value); err == nil && n != t.MinISR {
-						w.topic(t.Name).MinISR = n
-					}
-				}
+				w.applyNamedConfigs(&r)
 			}
 		})
 	}
+}
+
+// applyNamedConfigs processes a response to a request with [admin.WithStorageConfigs]. It returns the values by name, because some
+// services send more configs than were requested. It returns nil for an error or an unknown topic.
+func (w *world) applyNamedConfigs(r *kmsg.DescribeConfigsResponseResource) map[string]string {
+	t, found := w.topics[r.ResourceName]
+	if !found || r.ErrorCode != 0 {
+		return nil
+	}
+	w.noteConfigsAnswered(time.Now())
+	values := map[string]string{}
+	for _, c := range r.Configs {
+		values[c.Name] = orEmpty(c.Value)
+	}
+	if n, err := strconv.Atoi(values[minISRs]); err == nil && n > 0 && n != t.MinISR {
+		w.topic(t.Name).MinISR = n
+	}
+	if storage := admin.RecogniseStorage(w.clusterID, values); storage != t.Storage {
+		t = w.topic(t.Name)
+		t.Storage = storage
+		for i := range t.Partitions {
+			setStorage(&t.Partitions[i], storage)
+		}
+	}
+	return values
 }
 
 func readConfigs(ctx context.Context, c *kclient.Client, topic string, post func(func(*world))) {

@@ -41,7 +41,10 @@ func askCoordinator(ctx context.Context, prober *ensemble.Prober, address string
 
 // silent returns the error for a node that does not answer, or that answers without serving.
 func silent(address string, limit time.Duration, err error) error {
-	if errors.Is(err, ensemble.ErrNoQuorum) || errors.Is(err, ensemble.ErrSilent) {
+	if errors.Is(err, ensemble.ErrNoQuorum) {
+		return errors.New(admin.NoQuorum)
+	}
+	if errors.Is(err, ensemble.ErrSilent) {
 		return err
 	}
 	return kclient.Unanswered(address, limit, err)
@@ -54,12 +57,16 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 		switch {
 		case known.Address != address, w.tunnelFailed(err):
 		case err != nil:
+			if known.Role != "" { // the majority may have ended with this node
+				w.zookeeper.answeredBrokers = time.Time{}
+			}
 			known.Error, known.Role = kclient.Reason(err), ""
 		default:
 			if c.Details == nil { // details were not requested
 				c.Details = known.Details
 			}
 			*known = c
+			w.zookeeper.isStandalone = c.Role == "standalone"
 			if w.bare { // there is no other source
 				w.topicsAt, w.problem = c.Answered, ""
 			}

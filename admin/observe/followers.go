@@ -55,7 +55,7 @@ func (c *clusterState) replicasToCompare() []replicaSet {
 	for _, t := range c.topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			if len(p.ISR) < 2 || p.PerSecond == 0 || p.End <= 0 {
+			if len(p.ISR) < 2 || p.Opaque() || p.PerSecond == 0 || p.End <= 0 {
 				continue
 			}
 			list := unknown

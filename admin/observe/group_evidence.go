@@ -31,6 +31,7 @@ func (o *observation) askEvidence(ctx context.Context, now time.Time) {
 	if o.recorded == nil {
 		return
 	}
+	o.askUnlisted(ctx)
 	if len(w.transactions.open) > 0 && o.isDue(askOwners, ownersEvery, now) {
 		if q := w.ownerQuery(o.client); q != nil {
 			o.start(ctx, askOwners, q.run)
@@ -245,7 +246,7 @@ func (l *look) readBacklog(ctx context.Context, c *kclient.Client) {
 func (l *look) sizesForRetention(ctx context.Context, c *kclient.Client) {
 	by := wantedBy{}
 	for _, t := range l.world.topics {
-		if t.Retention.Known && t.Retention.Bytes >= 0 {
+		if t.Retention.Known && t.Retention.Bytes >= 0 && !t.Storage.Remote {
 			by.add(t, (*wanted).eachTime, false)
 		}
 	}

@@ -47,6 +47,8 @@ type knownGroup struct {
 	resumed bool             // the recorded history was consulted
 	intact  *knownGroup      // the last complete reading, if this one has failed
 
+	wasSought bool // its offsets were requested after it went missing
+
 	shown   admin.Group // in the last snapshot
 	shownAt time.Time
 }

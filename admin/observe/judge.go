@@ -75,8 +75,12 @@ func Examine(ctx context.Context, c *kclient.Client, interest admin.Interest, re
 	var lastSurvey admin.Survey
 	s, err := once(ctx, c, interest, func(l *look) {
 		w := l.world
-		l.readGroupEvidence(ctx, c, interest)
 		w.recorded = recorded
+		if interest.Groups {
+			l.seekRecordedGroups(ctx, c)
+		}
+		w.backlog.resumeRemote(w.usable())
+		l.readGroupEvidence(ctx, c, interest)
 		w.resume(time.Now())
 		l.watchSuspects(ctx, c, interest)
 		l.readBrokerEvidence(ctx, c, interest)

@@ -22,6 +22,7 @@ func readMode(ctx context.Context, c *kclient.Client, post func(func(*world))) {
 		}
 		versions := resp.(*kmsg.ApiVersionsResponse)
 		w.applyStrictness(!admin.ClampsMinISR(versions))
+		w.dropUnusedZooKeeper(versions)
 		if w.mode == admin.ModeUnknown {
 			w.mode = modeOf(versions)
 			if w.mode == admin.ModeKRaft && !offers(versions, describeQuorum) {
@@ -33,6 +34,18 @@ func readMode(ctx context.Context, c *kclient.Client, post func(func(*world))) {
 			w.features = featuresOf(versions)
 		}
 	})
+}
+
+// dropUnusedZooKeeper believes brokers that use KRaft although the user has named a ZooKeeper, as after a migration.
+func (w *world) dropUnusedZooKeeper(versions *kmsg.ApiVersionsResponse) {
+	usesKRaft := modeOf(versions) == admin.ModeKRaft && offers(versions, describeQuorum)
+	isUnconfirmed := w.mode == admin.ModeZooKeeper && w.zookeeper.isNamedByUser && !w.zookeeper.online
+	if usesKRaft && isUnconfirmed {
+		w.mode = admin.ModeKRaft
+		w.quorum.controller = -1
+		w.quorum.coordinators = nil
+		w.zookeeper.ignored = "the brokers use KRaft, so --zookeeper is ignored"
+	}
 }
 
 // applyStrictness records how the brokers interpret min.insync.replicas. During an upgrade, the newest broker decides.

@@ -129,7 +129,7 @@ func (o *Observer) Run(ctx context.Context) error {
 	defer stop()
 	var znodes <-chan watch.Update
 	if o.cfg.ZooKeeper != "" {
-		run.watcher = watch.New(watch.Config{Connect: o.cfg.ZooKeeper, Access: o.cfg.ZooKeeperAccess, Log: o.cfg.Log})
+		run.watcher = watch.New(run.world.watchConfig(o.cfg))
 		znodes = run.watcher.Updates()
 		run.tasks.Go(func() { _ = run.watcher.Run(ctx) })
 	}

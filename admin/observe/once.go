@@ -30,6 +30,7 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 	if interest.Groups || interest.Group != "" { // groups first, because they determine the topics whose offsets are needed
 		look.world.otherGroups = map[string]string{}
 		look.rounds(ctx, c, func(r *round) { r.groups, r.group = interest.Groups, interest.Group })
+		look.seekNamedGroup(ctx, c, interest.Group)
 	}
 	if urls := look.world.metricsURLs(interest.Group, c.Config().Metrics); len(urls) > 0 {
 		look.ask(func() { readInFlight(ctx, newMetricsReader(c.Config()), interest.Group, urls, look.post) })

@@ -22,6 +22,9 @@ type partitionTimes struct {
 	askedAt      time.Time     // when newest was requested
 	scheduledAt  time.Time     // the same for the latest request, which may be unanswered
 	probedShift  time.Duration // the difference of both clocks at the last probe
+
+	// The ends of a tiered partition at askedAt and scheduledAt. Its greatest timestamp only changes with its end.
+	newestEnd, scheduledEnd int64
 }
 
 // Timestamps count as the time of arrival within these limits. Producers collect and retry records for a while.
@@ -109,6 +112,13 @@ func (h *groupHistory) newestDue(now time.Time, every time.Duration) map[int32]a
 				continue
 			}
 			times.scheduledAt = now
+			if times.newestEnd == p.End {
+				times.askedAt = now
+				continue
+			}
+			if p.Storage.Remote {
+				times.scheduledEnd = p.End
+			}
 			due[p.Leader] = due[p.Leader].with(row.At())
 		}
 	}
@@ -143,6 +153,7 @@ func (h *backlogHistory) applyNewest(at admin.TopicPartition, offset int64, stam
 		return
 	}
 	times.askedAt = times.scheduledAt
+	times.newestEnd = times.scheduledEnd
 	if stamp.Sub(times.askedAt) > mostAhead && offset < times.end()-lastRecords {
 		stamp = time.Time{}
 	}

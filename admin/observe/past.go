@@ -51,6 +51,7 @@ func (w *world) resume(now time.Time) {
 		return
 	}
 	w.resumed = true
+	w.resumeEnsemble(r, now)
 	w.brokerHistory.resume(r, now)
 	w.partitionHistory.resume(r, now)
 	w.resumeConfigs(r)
@@ -87,16 +88,13 @@ func (h *groupHistory) retentionWanted(unknown bool) []string {
 func readRetention(ctx context.Context, c *kclient.Client, topics []string, post func(func(*world))) {
 	const policy, ms, bytes = "cleanup.policy", "retention.ms", "retention.bytes"
 	for chunk := range slices.Chunk(topics, configsAtOnce) {
-		resp, err := c.DescribeConfigs(ctx, chunk, policy, ms, bytes)
+		resp, err := c.DescribeConfigs(ctx, chunk, admin.WithStorageConfigs(policy, ms, bytes)...)
 		if err != nil {
 			return
 		}
 		post(func(w *world) {
 			for _, r := range resp.Resources {
-				values := map[string]string{}
-				for _, c := range r.Configs {
-					values[c.Name] = orEmpty(c.Value)
-				}
+				values := w.applyNamedConfigs(&r)
 				limit, err := strconv.ParseInt(values[ms], 10, 64)
 				t, ok := w.topics[r.ResourceName]
 				if !ok || r.ErrorCode != 0 || err != nil {

@@ -25,6 +25,8 @@ type probe struct {
 	at     time.Time       // of the last answer
 	used   time.Time       // when a group last needed it
 	bytes  int32           // to request next; a broker sends nothing if the first batch is larger
+
+	notBefore time.Time // of the next request
 }
 
 // The limits of probes.
@@ -68,6 +70,8 @@ type search struct {
 	bytes   int32
 	waited  time.Time // since its last answer
 	rank    int       // the lowest is sent first
+
+	isRemote bool // see [admin.Storage]
 }
 
 // The ranks of searches.
@@ -117,7 +121,7 @@ func (h *backlogHistory) searchFor(g *knownGroup, row *admin.GroupLag, p *admin.
 	}
 	known.used = now
 	switch {
-	case known.state == admin.NextFound, known.state == admin.NextNone && known.offset >= p.End:
+	case known.state == admin.NextFound, known.state == admin.NextNone && known.offset >= p.End, now.Before(known.notBefore):
 		return search{}, false
 	case now.Sub(h.refused[at.Topic]) < refusalKept:
 		known.state = admin.NextHidden
@@ -127,7 +131,7 @@ func (h *backlogHistory) searchFor(g *knownGroup, row *admin.GroupLag, p *admin.
 	}
 	s := search{
 		Position: at, group: g.ID, topicID: h.cluster.topics[at.Topic].ID,
-		from: max(known.offset, p.Start), bytes: known.bytes, waited: known.at,
+		from: max(known.offset, p.Start), bytes: known.bytes, waited: known.at, isRemote: p.Storage.Remote,
 	}
 	switch {
 	case len(g.Members) == 0:
@@ -178,6 +182,9 @@ func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches [
 	if committed {
 		req.IsolationLevel = 1
 	}
+	if slices.ContainsFunc(searches, func(s search) bool { return s.isRemote }) {
+		req.MaxWaitMillis = remoteWaitMillis
+	}
 	asked, names := map[admin.TopicPartition]search{}, map[[16]byte]string{}
 	for _, s := range searches {
 		i := slices.IndexFunc(req.Topics, func(t kmsg.FetchRequestTopic) bool { return t.Topic == s.Topic })
@@ -226,6 +233,7 @@ func readProbes(ctx context.Context, c *kclient.Client, leader int32, searches [
 			known.at = at
 			w.backlog.noteProbe(sampled{s.group, s.TopicPartition}, known)
 		}
+		w.backlog.postponeFruitless(searches, results, at)
 	})
 	return fetched
 }

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,6 +81,9 @@ func (w *world) missQuorum(err error) {
 		w.noteUnread(admin.UnreadController, err)
 		return
 	}
+	if w.quorum.leaderlessSince.IsZero() || w.problem != "" { // silent brokers are no evidence against the controllers
+		w.quorum.leaderlessSince = time.Now()
+	}
 	for i := range w.quorum.coordinators {
 		w.quorum.coordinators[i].Role, w.quorum.coordinators[i].Error = "", admin.NoLeader
 	}
@@ -111,6 +115,10 @@ func (w *world) applyQuorum(resp *kmsg.DescribeQuorumResponse, at time.Time) {
 		return // the answer is outdated
 	}
 	w.quorum.readAt = at
+	w.quorum.leaderlessSince = cmp.Or(w.quorum.leaderlessSince, at)
+	if q.LeaderID >= 0 {
+		w.quorum.leaderlessSince = time.Time{}
+	}
 	if w.quorum.controllerEpoch >= 0 && q.LeaderEpoch != w.quorum.controllerEpoch {
 		w.quorum.controllerAt = at
 	}

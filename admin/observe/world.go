@@ -71,6 +71,8 @@ type clusterState struct {
 	strict   bool                   // see [admin.Snapshot.Strict]
 	hidden   []string               // data that the user may see only partly
 	observed time.Time              // see [admin.Snapshot.Observed]; zero while no history is kept
+
+	storage admin.Storage // of topics whose configs are unknown
 }
 
 // quorumState has the controller, and the nodes of ZooKeeper or of the KRaft quorum.
@@ -85,6 +87,8 @@ type quorumState struct {
 	readAt   time.Time // of the last answer about the quorum that was not outdated
 	wasAsked bool      // the quorum was queried, successfully or not
 	isHidden bool      // this user may not see the KRaft quorum, or its brokers cannot report it
+
+	leaderlessSince time.Time // see [admin.Snapshot.LeaderlessSince]
 
 	formerController  *int32
 	formerCoordinator string
@@ -105,6 +109,11 @@ type zookeeper struct {
 	registered      map[int32]bool         // nil until read over this connection
 	topics          map[string]bool        // nil until read
 	states          map[string][]readState // by topic and partition
+
+	isNamedByUser   bool      // no supervisor vouches for the list of nodes and the chroot
+	isStandalone    bool      // its only node has said so
+	ignored         string    // why the znodes are not watched
+	answeredBrokers time.Time // see [admin.Snapshot.ZooKeeperAnswered]
 }
 
 // readState identifies the last reading of a partition's znode, to recognise newer ones.
@@ -157,6 +166,7 @@ func newWorld(cfg kclient.Config) *world {
 		w.zookeeper = zookeeper{configured: true, companion: &atomic.Int64{}, states: map[string][]readState{}}
 		servers, chroot := ensemble.Servers(cfg.ZooKeeper)
 		w.zookeeper.chroot = chroot
+		w.zookeeper.isNamedByUser = cfg.Mode == admin.ModeUnknown
 		w.zookeeper.companion.Store(cfg.Companion)
 		for _, s := range servers {
 			w.quorum.coordinators = append(w.quorum.coordinators, admin.Coordinator{Address: s, Zxid: -1})
@@ -217,6 +227,7 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 	s.ZooKeeperSuspected = w.isZooKeeperSuspected
 	s.Vanished = w.groupHistory.former.vanished
 	w.remember(s)
+	w.addEnsemble(s)
 	w.partitionHistory.addTo(s)
 	w.configHistory.addTo(s)
 	s.FollowersHidden = w.brokerHistory.followersHidden

@@ -39,6 +39,7 @@ func (w *world) applySome(resp *kmsg.MetadataResponse, at time.Time) (listed map
 	}
 	if resp.ClusterID != nil {
 		w.clusterID = *resp.ClusterID
+		w.storage = admin.RecogniseStorage(w.clusterID, nil)
 	}
 	w.applyBrokers(resp, at)
 	w.topicsAt = at
@@ -153,6 +154,10 @@ func (w *world) applyPartition(topic string, p *kmsg.MetadataResponseTopicPartit
 	if p.Partition < 0 || p.Partition > 1_000_000 {
 		return false
 	}
+	if w.storage.LacksMajority(p.Replicas, w.isRegistered) { // the brokers still name its last leader
+		p = new(*p)
+		p.Leader = -1
+	}
 	state, watched := w.zookeeper.state(topic, p.Partition)
 	watched = watched && w.zookeeper.online
 	w.unwatched = w.unwatched || !watched
@@ -166,6 +171,11 @@ func (w *world) applyPartition(topic string, p *kmsg.MetadataResponseTopicPartit
 		}
 	})
 	return watched && p.LeaderEpoch > state.leaderEpoch
+}
+
+func (c *clusterState) isRegistered(broker int32) bool {
+	b := c.brokers[broker]
+	return b != nil && b.Registered
 }
 
 // repeats reports whether a broker's answer about a partition contains nothing new. That is true for most partitions of

@@ -16,7 +16,7 @@ import (
 func (c *clusterState) topic(name string) *admin.Topic {
 	t, ok := c.topics[name]
 	if !ok {
-		t = &admin.Topic{Name: name, PerSecond: -1, Strict: c.strict}
+		t = &admin.Topic{Name: name, PerSecond: -1, Strict: c.strict, Storage: c.storage}
 		c.listed = nil
 	} else if open := t.Open(); open != t {
 		t = open
@@ -62,6 +62,9 @@ func (w *world) change(topic string, id int32, change func(*admin.Partition)) {
 		*p = t.Partitions[id]
 	}
 	change(p)
+	if t != nil {
+		setStorage(p, t.Storage)
+	}
 	if known && isTransition(&t.Partitions[id], p) {
 		w.partitionHistory.noteTransition(t, &t.Partitions[id], p, w.timeOfChange(p))
 	}
@@ -69,6 +72,14 @@ func (w *world) change(topic string, id int32, change func(*admin.Partition)) {
 		*partitionOf(w.topic(topic), id) = *p
 	}
 	*p = admin.Partition{}
+}
+
+// setStorage keeps the size of a tiered partition unknown, because brokers report only its local part.
+func setStorage(p *admin.Partition, storage admin.Storage) {
+	p.Storage = storage
+	if storage.Remote {
+		p.Size = -1
+	}
 }
 
 // sealedTopics returns all topics sorted by name and seals them. A returned list is never modified.

@@ -7,7 +7,13 @@ import (
 	"kdrill/admin/watch"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 )
+
+func (w *world) watchConfig(cfg kclient.Config) watch.Config {
+	isSecond := w.zookeeper.isNamedByUser && !w.bare
+	return watch.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess, Log: cfg.Log, SecondSource: isSecond}
+}
 
 // applyWatch processes the content of a znode.
 func (w *world) applyWatch(u watch.Update, at time.Time) {
@@ -16,8 +22,13 @@ func (w *world) applyWatch(u watch.Update, at time.Time) {
 	switch u := u.(type) {
 	case watch.Online:
 		z.online, z.synced, z.controller, z.registered, z.session = true, false, false, nil, u.Session
+		z.ignored = ""
+	case watch.Ignored:
+		z.ignored = u.Why
+		return
 	case watch.Offline:
 		z.online = false
+		z.answeredBrokers = time.Time{}
 	case watch.Synced:
 		z.synced = true
 		w.prune()

@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
 )
 
 // The special timestamps of ListOffsets.
@@ -68,7 +67,7 @@ func (r *reader) searchAt(
 			return nil, err
 		}
 		if timestamps[some[0].Topic] == newestRecord && resp.GetVersion() < newestRecordVersion {
-			return nil, kclient.Unsupported(req)
+			return nil, admin.ErrNoNewestRecord
 		}
 		for _, topic := range resp.(*kmsg.ListOffsetsResponse).Topics {
 			for _, p := range topic.Partitions {

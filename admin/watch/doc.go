@@ -27,6 +27,9 @@ type Online struct {
 // Offline reports that no ZooKeeper server is connected. The last readings remain the best available.
 type Offline struct{}
 
+// Ignored reports that the znodes are not watched, because they do not describe the cluster. [Online] may follow.
+type Ignored struct{ Why string }
+
 // Synced reports that everything was read once since the last [Online].
 type Synced struct{}
 
@@ -76,6 +79,7 @@ type Configs struct{}
 
 func (Online) update()          {}
 func (Offline) update()         {}
+func (Ignored) update()         {}
 func (Synced) update()          {}
 func (Brokers) update()         {}
 func (Broker) update()          {}

@@ -19,6 +19,9 @@ import (
 
 // Config selects the cluster to watch.
 type Config struct {
+	// SecondSource is set if a user has named both brokers and znodes, which may not belong together.
+	SecondSource bool
+
 	Connect string        // host:port,host:port/chroot
 	Session time.Duration // session timeout requested from ZooKeeper, 2 s if 0; it determines how soon a hung server is abandoned
 	// MaxPartitions limits the watches on partition states, 50,000 if 0. Further partitions are not watched.
@@ -47,6 +50,8 @@ type Watcher struct {
 	connection int              // number of connections so far; everything is read again over each new one
 	seen       map[string]visit // topics and states
 	states     int              // number of states in seen
+
+	wasAccepted bool // the znodes have described the cluster; only Run uses it
 }
 
 // visit is the last reading of a topic or state.
@@ -122,29 +127,40 @@ func (w *Watcher) Run(ctx context.Context) error {
 
 func (w *Watcher) handle(ctx context.Context, e zk.Event) {
 	if e.Type != zk.EventSession {
-		if strings.HasPrefix(e.Path, w.chroot+"/") {
+		if !w.wasAccepted {
+			w.begin(ctx, w.conn.Server())
+		} else if strings.HasPrefix(e.Path, w.chroot+"/") {
 			w.queue.Push(strings.TrimPrefix(e.Path, w.chroot))
 		}
 		return
 	}
 	switch e.State {
 	case zk.StateHasSession:
-		if err := w.conn.CheckCluster(w.chroot); err != nil { // the next connection is checked again
-			w.cfg.Log.Warn("ZooKeeper is not watched", "err", err)
-			return
-		}
-		w.online.Store(true)
-		w.syncing.Store(true)
-		w.mu.Lock()
-		w.connection++
-		w.mu.Unlock()
-		w.send(ctx, Online{Server: e.Server, Session: w.conn.SessionID()})
-		w.queue.Push(layout.Controller, layout.ControllerEpoch, layout.BrokerIDs, layout.Topics, layout.ConfigChanges)
+		w.begin(ctx, e.Server)
 	case zk.StateDisconnected, zk.StateExpired:
 		if w.online.CompareAndSwap(true, false) {
 			w.send(ctx, Offline{})
 		}
 	}
+}
+
+// begin reads everything over a new connection, if the znodes describe the cluster.
+func (w *Watcher) begin(ctx context.Context, server string) {
+	if err := w.checkSource(ctx); err != nil { // the next connection is checked again
+		w.cfg.Log.Warn("ZooKeeper is not watched", "err", err)
+		if w.cfg.SecondSource {
+			w.send(ctx, Ignored{Why: err.Error()})
+		}
+		return
+	}
+	w.wasAccepted = true
+	w.online.Store(true)
+	w.syncing.Store(true)
+	w.mu.Lock()
+	w.connection++
+	w.mu.Unlock()
+	w.send(ctx, Online{Server: server, Session: w.conn.SessionID()})
+	w.queue.Push(layout.Controller, layout.ControllerEpoch, layout.BrokerIDs, layout.Topics, layout.ConfigChanges)
 }
 
 // read is the loop of one reader.

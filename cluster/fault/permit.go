@@ -121,7 +121,8 @@ func warnings(f Fault, nodes []cluster.NodeStatus, status *cluster.Status, s *ad
 	if s == nil || s.Problem != "" {
 		return append(tooMany(status, hit, together), "no broker answers, so the effect of the fault is unknown")
 	}
-	if h := admin.Check(s); len(away(status, hit)) == 0 && h.Level != admin.Healthy {
+	isUnexpected := len(away(status, hit)) == 0 || s.Failover().State == admin.FailoverLost
+	if h := admin.Check(s); isUnexpected && h.Level != admin.Healthy {
 		reasons = append(reasons, "the cluster is not healthy: "+h.Why)
 	}
 	reasons = append(reasons, tooMany(status, hit, together)...)

@@ -124,12 +124,29 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		facts = append(facts, effect(f, extent))
 	}
 	if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
+		facts = append(facts, describeFailover(s)...)
 		facts = append(facts, leaders(b)...)
 		facts = append(facts, shortages(b)...)
 		facts = append(facts, clients(f, running, b)...)
 		facts = append(facts, alsoMoves(b)...)
 	}
+	if b.Quorum == nil && slices.ContainsFunc(running, Votes) {
+		return append(facts, Fact{"quorum", "unknown: kdrill does not see all " + s.Ensemble(), Warn})
+	}
 	return append(facts, quorum(b.Quorum, s.Ensemble())...)
+}
+
+// describeFailover returns a warning unless the cluster is known to be able to replace a broker.
+func describeFailover(s *admin.Snapshot) []Fact {
+	switch failover := s.Failover(); failover.State {
+	case admin.FailoverLost:
+		return []Fact{{"failover", "impossible: " + failover.Why, Bad}, {"", s.RestartWarning(), Bad}}
+	case admin.FailoverDoubtful:
+		return []Fact{{"failover", "doubtful: " + failover.Why, Bad}, {"", s.RestartWarning(), Bad}}
+	case admin.FailoverUnknown:
+		return []Fact{{"failover", "not certain: " + failover.Why, Warn}}
+	}
+	return nil
 }
 
 // members returns the running nodes that make up the cluster.
@@ -147,6 +164,9 @@ func inTurn(nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
 	if s == nil || s.Problem != "" {
 		return nil
 	}
+	if s.Failover().IsOutage() {
+		return describeFailover(s)
+	}
 	const most = 3
 	for _, r := range s.Risks() {
 		restarted := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker && n.ID == int(r.Brokers[0]) })
@@ -157,7 +177,7 @@ func inTurn(nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
 	if len(facts) > most {
 		facts = append(facts[:most], Fact{"", "There are more such brokers: kdrill brokers lists them.", Warn})
 	}
-	return facts
+	return append(describeFailover(s), facts...)
 }
 
 func leaders(b admin.Blast) []Fact {
@@ -166,6 +186,9 @@ func leaders(b admin.Blast) []Fact {
 		if l.Next >= 0 {
 			moves = append(moves, l.TopicPartition)
 		}
+	}
+	if len(moves) == 0 && len(b.Loses) > len(b.Offline) {
+		return []Fact{{noLeaderChanges.Name, "unknown", Warn}}
 	}
 	if len(moves) == 0 {
 		return []Fact{noLeaderChanges}
@@ -184,11 +207,15 @@ func leaders(b admin.Blast) []Fact {
 // clients describes how long the cluster needs, and how much longer clients wait. A write with acks=all waits for every replica in the ISR, also for
 // one that only follows, until the cluster has noticed that the node is missing.
 func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) {
-	if f.Verb == cluster.Stop || f.Verb == cluster.Restart {
+	isControlled := f.Verb == cluster.Stop || f.Verb == cluster.Restart
+	if isControlled && b.Failover.State == admin.FailoverWorks {
 		return []Fact{
 			{"the cluster", "moves its partitions to other brokers before it stops", Plain},
 			{"clients", "need up to " + toFindLeaders(""), Plain},
 		}
+	}
+	if isControlled && !b.Failover.IsOutage() {
+		return nil
 	}
 	var waiting []admin.TopicPartition
 	for _, l := range b.Loses {
@@ -198,6 +225,9 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	}
 	if waiting = append(waiting, b.Followers...); len(waiting) > 0 {
 		needs := failoverTime(cluster.SessionOf(nodes), b.Quorum)
+		if b.Failover.IsOutage() {
+			needs = needsQuorum
+		}
 		facts = append(facts, Fact{"the cluster", needs + "; acks=all writes wait in " + counted(waiting), Plain})
 	}
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
@@ -209,12 +239,14 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	return facts
 }
 
+const needsQuorum = "needs a quorum first"
+
 // failoverTime describes how long the cluster waits for silent brokers. A session of 0 is unknown. A new leader of the quorum begins every
 // session again.
 func failoverTime(session time.Duration, q *admin.Quorum) string {
 	switch {
 	case q != nil && !q.Holds():
-		return "needs a quorum first"
+		return needsQuorum
 	case session == 0:
 		return "waits until the session ends, whose timeout is unknown"
 	case q != nil && q.Leader:
@@ -231,12 +263,16 @@ func shortages(b admin.Blast) (facts []Fact) {
 		facts = append(facts, Fact{"below min ISR", "none", Plain})
 	}
 	if len(b.Unknown) > 0 {
-		facts = append(facts, Fact{"unknown", some(b.Unknown) + ": the brokers did not report their ISR or min.insync.replicas", Warn})
+		why := "the brokers did not report their ISR or min.insync.replicas"
+		if b.Failover.State != admin.FailoverWorks {
+			why = "they need a failover"
+		}
+		facts = append(facts, Fact{"unknown", some(b.Unknown) + ": " + why, Warn})
 	}
 	switch {
 	case len(b.Offline) > 0:
 		facts = append(facts, Fact{"offline", some(b.Offline), Bad})
-	case len(b.Unknown) == 0:
+	case len(b.Unknown) == 0 && b.Failover.State == admin.FailoverWorks:
 		facts = append(facts, Fact{"offline", "none", Plain})
 	}
 	return facts
@@ -258,6 +294,9 @@ func belowMinISR(short []admin.ShortISR) string {
 }
 
 func alsoMoves(b admin.Blast) []Fact {
+	if b.Failover.IsOutage() {
+		return nil
+	}
 	var also []string
 	if b.Controller {
 		also = append(also, "the controller")

@@ -59,6 +59,8 @@ offline: none
 the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions and 3 internal ones
 clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
 		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
+failover: impossible: 1 of 3 ZooKeeper nodes serve
+A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
 below min ISR: none
 offline: 1 partition and 1 internal one: orders/2
@@ -137,6 +139,24 @@ func TestAQuestionShowsTheSessionsOfAllItsBrokers(t *testing.T) {
 		blast := admin.Blast{Followers: []admin.TopicPartition{{Topic: "orders"}}, Quorum: &test.quorum}
 		if got := clients(Of(cluster.Kill), test.nodes, blast)[0].Value; !strings.HasPrefix(got, test.want) {
 			t.Errorf("%q, want %q", got, test.want)
+		}
+	}
+}
+
+func TestAQuestionPromisesNothingWithoutAKnownQuorum(t *testing.T) {
+	for want, change := range map[string]func(*admin.Snapshot){
+		"failover: impossible":  func(s *admin.Snapshot) { s.ZooKeeperSuspected = true },
+		"failover: not certain": func(s *admin.Snapshot) { s.Coordinators, s.Watching = nil, false },
+		"failover: doubtful":    func(s *admin.Snapshot) { s.Mode, s.Controller = admin.ModeKRaft, -1 },
+	} {
+		s := newStage()
+		change(&s.now)
+		for _, verb := range []cluster.Verb{cluster.Kill, cluster.Restart} {
+			got := s.asked(verb, "broker-2")
+			isMade := func(promise string) bool { return strings.Contains(got, promise) }
+			if !isMade(want) || slices.ContainsFunc([]string{"next leader", "offline: none", "moves its partitions"}, isMade) {
+				t.Errorf("want %s, and no promise:\n%s", want, got)
+			}
 		}
 	}
 }

@@ -97,10 +97,12 @@ func needed(ctx context.Context, status cluster.Status, n cluster.NodeStatus, ha
 	return append(needs, partitions...), err
 }
 
-// quorumNeeds returns the quorum if it needs the node for its majority.
+// quorumNeeds returns the quorum if it needs the node for its majority, or if a broker could not register again.
 func quorumNeeds(status cluster.Status, n cluster.NodeStatus) []string {
 	serving, size := CountVoters(&status)
-	if !Votes(n) || serving == size || majority.Holds(serving-1, size) {
+	cannotReturn := n.Role == cluster.Broker && !majority.Holds(serving, size)
+	holdsMajority := Votes(n) && serving < size && !majority.Holds(serving-1, size)
+	if !cannotReturn && !holdsMajority {
 		return nil
 	}
 	return []string{fmt.Sprintf("the quorum, %d of %d serve", serving, size)}

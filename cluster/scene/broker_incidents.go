@@ -90,6 +90,11 @@ func brokerIncidents() []Scene {
 			Want: Want{Kind: admin.Down, Subject: "broker-2", Urgency: Urgent, Alone: true},
 		},
 		{
+			Name: "quorum-lost", Incident: 27, Twin: "rolling-restart", About: "the quorum is lost, and the brokers keep serving",
+			Cluster: threeBrokers(), Change: func(s *Stage) { s.run("kill", "coordinator-majority", "--yes") },
+			Want: Want{Kind: admin.Unavailable, Subject: "controllers", Urgency: Urgent},
+		},
+		{
 			Name: "disk-fills", Incident: 17, Twin: "steady-disk", About: "a disk is half full, and will be full in a quarter of an hour",
 			Cluster: &Cluster{Brokers: 1, DiskSize: smallDisk}, Setup: fillHalfOfDisk,
 			Change: func(s *Stage) {
@@ -113,7 +118,7 @@ func brokerIncidents() []Scene {
 
 // healthyBrokers returns the healthy scenes of brokers, and of the console's own computer.
 func healthyBrokers() []Scene {
-	faults := never(admin.Truncated, admin.Isolated, admin.Flapping, admin.Slow)
+	faults := never(admin.Truncated, admin.Isolated, admin.Flapping, admin.Slow, admin.Unavailable)
 	return []Scene{
 		{
 			Name: "rolling-restart", About: "all brokers are restarted, one at a time", Cluster: threeBrokers(), Want: faults,

@@ -264,6 +264,9 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 			leader = s.name(c) + " leads"
 		}
 	}
+	if s.data.Snapshot.EnsemblePartial {
+		return left, right.Text(fmt.Sprintf("%d of %d named nodes serve", serving, len(s.members)))
+	}
 	role := themes.Text
 	switch {
 	case !majority.Holds(serving, len(s.members)):

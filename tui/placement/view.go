@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -161,6 +162,9 @@ func (s *Screen) summary() []ui.Line {
 		first = s.worstLoss()
 	}
 	lines := []ui.Line{first}
+	if why := snapshot.Failover().Why; why != "" && s.supposes() {
+		lines = append(lines, ui.Styled(themes.Warn, "No failover is certain: "+why+"."))
+	}
 	if slices.Contains(snapshot.Hidden, admin.HiddenTopics) {
 		lines = append(lines, ui.Styled(themes.Dim, "Topics that you are not allowed to see are not considered."))
 	}
@@ -200,7 +204,8 @@ func (s *Screen) worstLoss() ui.Line {
 	case worst.Harms():
 		return ui.Line{}.Add(themes.Warn, "Without "+worst.String()+", "+worst.Harm()+".").Dim(" Press right for each loss.")
 	case worst.Unknown > 0:
-		return ui.Styled(themes.Warn, "The effect of a loss is unknown: an ISR or min.insync.replicas is not reported.")
+		why := cmp.Or(s.data.Snapshot.Failover().Why, "an ISR or min.insync.replicas is not reported")
+		return ui.Styled(themes.Warn, "The effect of a loss is unknown: "+why+".")
 	}
 	return ui.Styled(themes.Text, "No single "+one+" takes a partition offline or stops its writes.")
 }
@@ -308,6 +313,8 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 			role, mark = themes.Dim, human.Unknown
 		case slices.Contains(p.ISR, c.id) && !s.down(c.id):
 			role, mark = themes.Text, "o"
+		case !p.Lacks(c.id) && !s.down(c.id): // an observer
+			role, mark = themes.Dim, human.Unknown
 		default:
 			role, mark = themes.Warn, "x"
 		}
@@ -387,8 +394,14 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 		}
 		return ui.Styled(themes.Warn, "OFFLINE  ").Dim(why)
 	case admin.StopsWrites:
+		if e.ISR >= e.MinISR && len(p.ISR) > 1 {
+			return ui.Styled(themes.Warn, "NO WRITES").Dim("  no quorum shrinks the ISR")
+		}
 		return ui.Styled(themes.Warn, "NO WRITES").Dim(inSync(e.ISR, e.MinISR))
 	case admin.FateUnknown:
+		if e.MinISR > 0 {
+			return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  a failover is not certain")
+		}
 		return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  ISR or min ISR not reported")
 	case admin.MovesLeader:
 		return ui.Line{}.Text("continues").Dim("  " + admin.NodeName(e.Leader) + " leads")

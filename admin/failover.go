@@ -1,0 +1,143 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/internal/human"
+	"kdrill/internal/majority"
+)
+
+// FailoverState is the ability of a cluster to elect leaders, shrink an ISR and register a broker. Worse states are greater.
+type FailoverState uint8
+
+// The states of a [Failover].
+const (
+	FailoverWorks    FailoverState = iota
+	FailoverUnknown                // there is no evidence either way
+	FailoverDoubtful               // there is a sign of an outage, which may have a harmless cause such as an election
+	FailoverLost
+)
+
+// Failover is the judgement of ZooKeeper or the KRaft controllers. Health, findings and the effect of a loss all follow from it.
+type Failover struct {
+	State FailoverState
+	Why   string // a clause; empty if it works
+}
+
+// IsOutage reports whether ZooKeeper or the majority of the controllers is lost or suspected. No broker should be restarted then.
+func (f Failover) IsOutage() bool { return f.State >= FailoverDoubtful }
+
+const (
+	// MajorityLostAfter is the time without a KRaft leader that no election explains. A broker may wait this long for a former leader.
+	MajorityLostAfter = 30 * time.Second
+	// zooKeeperEvidenceLasts is how long [Snapshot.ZooKeeperAnswered] describes the present.
+	zooKeeperEvidenceLasts = time.Minute
+)
+
+// NoQuorum is the Error of a ZooKeeper node that runs without a majority.
+const NoQuorum = "does not serve: it has no quorum"
+
+// Failover judges whether the cluster could react to the loss of a broker now.
+func (s *Snapshot) Failover() Failover {
+	switch {
+	case s.countsNoMajority():
+		return Failover{FailoverLost, s.describeServing()}
+	case s.ZooKeeperSuspected:
+		return Failover{FailoverLost, "the brokers answer, except when they need ZooKeeper"}
+	case s.Mode == ModeKRaft:
+		return s.judgeControllers()
+	case s.Mode == ModeZooKeeper:
+		return s.judgeZooKeeper()
+	}
+	return Failover{FailoverUnknown, "no broker has reported whether it uses ZooKeeper or KRaft"}
+}
+
+func (s *Snapshot) judgeControllers() Failover {
+	switch {
+	case s.Controller >= 0:
+		return Failover{}
+	case s.ControllerUnknown():
+		return Failover{FailoverUnknown, "the brokers have not reported the state of the controllers"}
+	case !s.LeaderlessSince.IsZero() && s.At.Sub(s.LeaderlessSince) >= MajorityLostAfter:
+		return Failover{FailoverLost, NoLeader}
+	}
+	return Failover{FailoverDoubtful, NoLeader}
+}
+
+func (s *Snapshot) judgeZooKeeper() Failover {
+	works := s.ShowsWorkingZooKeeper()
+	serving := s.ServingCoordinators()
+	isMinority := serving > 0 && 2*serving < len(s.Coordinators)
+	hasStoppedBroker := slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.expected })
+	switch {
+	case isMinority: // a node needs some seconds to notice that it has lost its majority
+		return Failover{FailoverUnknown, s.describeServing()}
+	case works && s.Controller < 0 && !hasStoppedBroker: // another broker replaces a stopped controller
+		return Failover{FailoverUnknown, "no broker is the controller"}
+	case works:
+		return Failover{}
+	case !s.asked():
+		return Failover{FailoverUnknown, "the state of ZooKeeper is unknown (--zookeeper shows it)"}
+	case slices.ContainsFunc(s.Coordinators, func(c Coordinator) bool { return c.Error == NoQuorum }):
+		return Failover{FailoverLost, s.describeServing()}
+	}
+	return Failover{FailoverDoubtful, s.describeServing()}
+}
+
+// ShowsWorkingZooKeeper reports whether a node, a session or a broker has just shown that ZooKeeper has a majority.
+func (s *Snapshot) ShowsWorkingZooKeeper() bool {
+	hasAnswered := !s.ZooKeeperAnswered.IsZero() && s.At.Sub(s.ZooKeeperAnswered) < zooKeeperEvidenceLasts
+	return hasAnswered || s.Watching || s.ServingCoordinators() > 0
+}
+
+// ServingCoordinators returns the number of known ZooKeeper nodes or controllers that work.
+func (s *Snapshot) ServingCoordinators() (serving int) {
+	for i := range s.Coordinators {
+		if s.Coordinators[i].serves() {
+			serving++
+		}
+	}
+	return serving
+}
+
+// countsNoMajority reports whether all members of the ensemble are known, and too few of them serve.
+func (s *Snapshot) countsNoMajority() bool {
+	return s.asked() && !s.EnsemblePartial && !majority.Holds(s.ServingCoordinators(), len(s.Coordinators))
+}
+
+func (s *Snapshot) describeServing() string {
+	if s.EnsemblePartial {
+		return fmt.Sprintf("%d of %d named ZooKeeper nodes serve, and there may be others", s.ServingCoordinators(), len(s.Coordinators))
+	}
+	return fmt.Sprintf("%d of %d %s serve", s.ServingCoordinators(), len(s.Coordinators), s.Ensemble())
+}
+
+// describeLostFailover returns the line for the health of a cluster that cannot fail over.
+func (s *Snapshot) describeLostFailover(f Failover, offline int) string {
+	cause := "no quorum"
+	if s.ZooKeeperSuspected && !s.countsNoMajority() {
+		cause = "ZooKeeper seems lost"
+	}
+	switch {
+	case offline > 0:
+		return fmt.Sprintf("%s, %s offline: %s", cause, human.Plural(offline, "partition"), f.Why)
+	case s.Bare:
+		return cause + ": " + f.Why
+	}
+	return cause + ", nothing can fail over: " + f.Why
+}
+
+// MetadataStore returns "ZooKeeper" or "the controller quorum".
+func (s *Snapshot) MetadataStore() string {
+	if s.Mode == ModeKRaft {
+		return "the controller quorum"
+	}
+	return "ZooKeeper"
+}
+
+// RestartWarning returns the sentence that explains why no broker should be restarted during an outage.
+func (s *Snapshot) RestartWarning() string {
+	return "A broker that is stopped now cannot come back before " + s.MetadataStore() + " does, and its partitions get no new leaders."
+}

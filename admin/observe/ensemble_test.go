@@ -1,0 +1,77 @@
+package observe
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+)
+
+func TestZnodesWithoutTheBrokersDoNotOverruleThem(t *testing.T) {
+	address, conn := startCoordinator(t)
+	f := newFake(t, 3, kfake.SeedTopics(1, "orders"))
+	o := observe(t, kclient.Config{Bootstrap: f.addrs, ZooKeeper: address, Interval: 20 * time.Millisecond}, admin.Interest{})
+	await(t, o, "the brokers, and a hint", func(s *admin.Snapshot) bool {
+		return strings.Contains(s.Unread[admin.UnreadZnodes], "chroot") && s.Members() == 3 && len(s.Topics) == 1 && !s.Watching
+	})
+	mirror(t, conn, f, "orders")
+	await(t, o, "watches, once the brokers have registered", func(s *admin.Snapshot) bool {
+		return s.Unread[admin.UnreadZnodes] == "" && s.Members() == 3 && len(s.Topics) == 1 && s.Watching
+	})
+}
+
+func TestNamedZooKeeperNodesMayBeAPartOfTheEnsemble(t *testing.T) {
+	for _, tt := range []struct {
+		named, answers string // an answer without a role is a failure
+		want           admin.FailoverState
+		isCounted      bool
+	}{
+		{"a", "a=standalone", admin.FailoverWorks, true},
+		{"a", "a=standalone a=", admin.FailoverLost, true},
+		{"a", "a=leader", admin.FailoverWorks, false},
+		{"a", "a=follower a=", admin.FailoverDoubtful, false},
+		{"a,b", "a=follower b=", admin.FailoverWorks, false},
+		{"a,b,c", "a=leader b=follower c=", admin.FailoverWorks, true},
+		{"a,b,c", "a=follower b= c=", admin.FailoverUnknown, false},
+		{"a,b,c", "a= b= c=", admin.FailoverLost, true},
+	} {
+		w := newWorld(kclient.Config{Bootstrap: []string{"broker:9092"}, ZooKeeper: tt.named})
+		w.quorum.controller = 1
+		for answer := range strings.FieldsSeq(tt.answers) {
+			host, role, _ := strings.Cut(answer, "=")
+			var err error
+			if role == "" {
+				err = errors.New("refuses connections")
+			}
+			w.applyCoordinator(host+":2181", admin.Coordinator{Address: host + ":2181", Role: role, Answered: time.Now()}, err)
+		}
+		s := w.snapshot(time.Now())
+		if got, counted := s.Failover(), s.Lose().Quorum; got.State != tt.want || (counted != nil) != tt.isCounted {
+			t.Errorf("%s: %+v, quorum %+v", tt.answers, got, counted)
+		}
+	}
+}
+
+func TestASecondReadingConfirmsALostMajority(t *testing.T) {
+	now := time.Now()
+	w := newWorld(kclient.Config{Mode: admin.ModeKRaft})
+	expect := func(want admin.Level) {
+		t.Helper()
+		if h := admin.Check(w.snapshot(now)); h.Level != want {
+			t.Errorf("%+v, want %s", h, want)
+		}
+	}
+	w.missQuorum(kclient.ErrNoController)
+	expect(admin.Degraded)
+	w.resumeEnsemble(&admin.Snapshot{At: now.Add(-5 * time.Minute), LeaderlessSince: now.Add(-5 * time.Minute)}, now)
+	expect(admin.Broken)
+	w.applyQuorum(described(101, 2, voter(101, 9, now)), now)
+	expect(admin.Healthy)
+	w.missQuorum(kclient.ErrNoController)
+	expect(admin.Degraded)
+}

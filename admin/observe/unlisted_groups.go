@@ -1,0 +1,100 @@
+package observe
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+)
+
+// Some services, such as Event Hubs, do not list idle groups. So a group is only missing if it has no offsets either.
+
+const askUnlisted = "unlisted/"
+
+// mostUnlisted limits the groups of one query. Old brokers need a request for each.
+const mostUnlisted = 200
+
+// askUnlisted reads the groups that their coordinators have stopped listing.
+func (o *observation) askUnlisted(ctx context.Context) {
+	byCoordinator := map[int32][]string{}
+	for id, g := range o.world.groups {
+		if !g.missing.IsZero() && !g.wasSought && o.world.hasListedGroups(g.Coordinator) {
+			g.wasSought = !o.busy[askUnlisted+roundKey(g.Coordinator)]
+			byCoordinator[g.Coordinator] = append(byCoordinator[g.Coordinator], id)
+		}
+	}
+	for broker, names := range byCoordinator {
+		o.start(ctx, askUnlisted+roundKey(broker), func(ctx context.Context, post func(func(*world))) {
+			readUnlisted(ctx, o.client, broker, names, post)
+		})
+	}
+}
+
+// seekNamedGroup reads a group if no broker has listed it. It asks each broker, because FindCoordinator can create a topic.
+func (l *look) seekNamedGroup(ctx context.Context, c *kclient.Client, name string) {
+	w := l.world
+	if name == "" || w.otherGroups[name] != "" {
+		return
+	}
+	for _, broker := range w.registeredIDs() {
+		if w.groups[name] == nil && w.hasListedGroups(broker) {
+			readUnlisted(ctx, c, broker, []string{name}, l.post)
+		}
+	}
+}
+
+// seekRecordedGroups reads the groups of the recorded moment that no broker has listed.
+func (l *look) seekRecordedGroups(ctx context.Context, c *kclient.Client) {
+	w := l.world
+	r := w.usable()
+	if r == nil {
+		return
+	}
+	byCoordinator := map[int32][]string{}
+	for i := range r.Groups {
+		if g := &r.Groups[i]; w.groups[g.ID] == nil && w.hasListedGroups(g.Coordinator) {
+			byCoordinator[g.Coordinator] = append(byCoordinator[g.Coordinator], g.ID)
+		}
+	}
+	for broker, names := range byCoordinator {
+		l.ask(func() { readUnlisted(ctx, c, broker, names, l.post) })
+	}
+	l.waiting.Wait()
+}
+
+func (w *world) hasListedGroups(broker int32) bool {
+	return w.answers(broker) && w.unread["groups of "+admin.NodeName(broker)] == ""
+}
+
+// readUnlisted adds those of the named groups that have offsets at a broker.
+func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []string, post func(func(*world))) {
+	names = names[:min(len(names), mostUnlisted)]
+	committed, err := fetchCommits(ctx, c, c.Addr(broker), names)
+	if err != nil { // the rounds report a broker that does not answer
+		return
+	}
+	var existing []kmsg.ListGroupsResponseGroup
+	for _, name := range names {
+		if found := committed[name]; found.err == nil && len(found.offsets) > 0 {
+			existing = append(existing, kmsg.ListGroupsResponseGroup{Group: name})
+		}
+	}
+	groups, err := describeGroups(ctx, c, c.Addr(broker), broker, existing)
+	if err != nil || len(existing) == 0 {
+		return
+	}
+	for _, idle := range existing {
+		if !slices.ContainsFunc(groups, func(g admin.Group) bool { return g.ID == idle.Group }) {
+			groups = append(groups, admin.Group{
+				ID: idle.Group, Type: admin.Classic, State: "Empty", Coordinator: broker, Lag: -1, PerSecond: -1,
+				Partitions: lagOf(committed[idle.Group], nil),
+			})
+		}
+	}
+	at := time.Now()
+	post(func(w *world) { w.groupHistory.apply(broker, groups, false, at) })
+}
