@@ -22,7 +22,7 @@ func (j *judge) findUnavailable() {
 		Kind: admin.Unavailable, Subject: "ZooKeeper", Urgent: failover.State == admin.FailoverLost, Summary: failover.Why,
 		Evidence: []string{
 			s.RestartWarning(),
-			"Running brokers keep serving their partitions, but no leader, ISR, topic or config can change.",
+			"Without a quorum, running brokers keep serving, but no leader, ISR, topic or config can change.",
 		},
 		Advice: "Keep the brokers running. Check the ZooKeeper nodes, and the network between them and the brokers.",
 	}

@@ -259,7 +259,7 @@ func shortages(b admin.Blast) (facts []Fact) {
 	switch {
 	case len(b.BelowMinISR) > 0:
 		facts = append(facts, Fact{"below min ISR", belowMinISR(b.BelowMinISR) + ": writes with acks=all fail", Warn})
-	case len(b.Unknown) == 0:
+	case len(b.Unknown) == 0 && b.Failover.State == admin.FailoverWorks:
 		facts = append(facts, Fact{"below min ISR", "none", Plain})
 	}
 	if len(b.Unknown) > 0 {

@@ -62,7 +62,6 @@ clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s 
 failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
-below min ISR: none
 offline: 1 partition and 1 internal one: orders/2
 the cluster: needs a quorum first; acks=all writes wait in 2 partitions and 2 internal ones
 quorum: lost: only 1 of 3 ZooKeeper nodes serve, and a failover needs 2`},
