@@ -1,0 +1,83 @@
+package compare
+
+import (
+	"bytes"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/creack/pty"
+)
+
+// guest is a user with new folders, who knows only the address of a broker.
+type guest struct {
+	t         *testing.T
+	bootstrap string
+	env       []string
+}
+
+func newGuest(t *testing.T, bootstrap string) *guest {
+	g := &guest{t: t, bootstrap: bootstrap, env: append(os.Environ(), "TERM=xterm-256color")}
+	for _, folder := range []string{"STATE_HOME", "CONFIG_HOME", "CACHE_HOME", "DATA_HOME", "RUNTIME_DIR"} {
+		g.env = append(g.env, "XDG_"+folder+"="+t.TempDir())
+	}
+	return g
+}
+
+func (g *guest) command(args ...string) *exec.Cmd {
+	command := exec.Command("kdrill", append(args, "--bootstrap-server", g.bootstrap)...)
+	command.Env = g.env
+	return command
+}
+
+func (g *guest) run(args ...string) {
+	if out, err := g.command(args...).CombinedOutput(); err != nil {
+		g.t.Errorf("kdrill %s: %v\n%s", args, err, out)
+	}
+}
+
+// runStatus accepts every verdict, but the command must have read the cluster.
+func (g *guest) runStatus() {
+	if out, err := g.command("status", "-o", "json").CombinedOutput(); !bytes.Contains(out, []byte(`"findings"`)) {
+		g.t.Errorf("kdrill status: %v\n%s", err, out)
+	}
+}
+
+func (g *guest) startRecorder() {
+	export := filepath.Join(g.t.TempDir(), "outage.kdrill")
+	g.run("record")
+	g.t.Cleanup(func() {
+		g.run("record", "--export", export) // fails if nothing was recorded
+		g.run("down")
+	})
+}
+
+// openConsole returns when a console shows a broker. The console must stay open until the test ends.
+func (g *guest) openConsole() {
+	output, err := os.Create(filepath.Join(g.t.TempDir(), "console"))
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	console := g.command()
+	terminal, err := pty.StartWithSize(console, &pty.Winsize{Rows: 40, Cols: 120})
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	go func() {
+		defer output.Close()
+		defer terminal.Close()
+		_, _ = io.Copy(output, terminal)
+	}()
+	g.t.Cleanup(func() {
+		_ = console.Process.Kill()
+		if err := console.Wait(); console.ProcessState.Exited() {
+			g.t.Errorf("the console ended early: %v", err)
+		}
+	})
+	eventually(g.t, "the console shows broker-1", func() bool {
+		shown, _ := os.ReadFile(output.Name())
+		return bytes.Contains(shown, []byte("broker-1"))
+	})
+}
