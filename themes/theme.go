@@ -12,24 +12,32 @@ type Role uint8
 
 // The roles. Red marks broken things, amber marks degraded ones. Everything else has calm colours.
 const (
-	Text   Role = iota
-	Strong      // headings, the main value
-	Dim         // labels, units, minor details
-	Faint       // rules, old and missing values
-	Accent      // highlights: the current tab, the marker of the selection, leaders
-	Good        // something has just recovered
-	Warn        // degraded
-	Bad         // broken
-	Flash       // a value that has just changed
-	Key         // a key in a hint
-	Bar         // the filled part of a bar; spaces if the theme has colours
-	Track       // the rest of a bar
-	Cursor      // the cell under the cursor of an input
+	Text      Role = iota
+	Strong         // headings, the main value
+	Dim            // labels, units, minor details
+	Faint          // rules, old and missing values
+	Accent         // highlights: the current tab, the marker of the selection, leaders
+	Good           // something has just recovered
+	Warn           // degraded
+	Bad            // broken
+	Flash          // a value that has just changed
+	Key            // a key in a hint
+	Bar            // the filled part of a bar; spaces if the theme has colours
+	Track          // the rest of a bar
+	Cursor         // the cell under the cursor of an input
+	Border         // of a pane without the focus
+	Changed        // a leader that has taken over
+	GoodBadge      // the verdict in the header, on a solid background
+	WarnBadge
+	BadBadge
 	roles
 )
 
 // names contains the name of each role, for legends.
-var names = [roles]string{"text", "strong", "dim", "faint", "accent", "good", "warn", "bad", "flash", "key", "bar", "track", "cursor"}
+var names = [roles]string{
+	"text", "strong", "dim", "faint", "accent", "good", "warn", "bad", "flash", "key", "bar", "track", "cursor",
+	"border", "changed", "good badge", "warn badge", "bad badge",
+}
 
 // String returns the name of the role.
 func (r Role) String() string { return names[r] }
@@ -65,9 +73,7 @@ type surface uint8
 const (
 	ground   surface = iota
 	selected         // the row under the cursor
-	panel            // overlays and the header
-	caution          // the header, if something is at risk
-	alarm            // the header, if something is urgent
+	panel            // the command line
 	surfaces
 )
 
@@ -88,21 +94,8 @@ func (t Theme) Paint(r Role, text string) string { return t.palette[t.surface][r
 // Selected returns the theme for the row under the cursor.
 func (t Theme) Selected() Theme { t.surface = selected; return t }
 
-// Panel returns the theme for overlays and the header.
+// Panel returns the theme for the command line.
 func (t Theme) Panel() Theme { t.surface = panel; return t }
-
-// Tinted returns the theme for a panel in the colour of Warn or Bad. Other roles leave the panel grey.
-func (t Theme) Tinted(r Role) Theme {
-	switch r {
-	case Bad:
-		t.surface = alarm
-	case Warn:
-		t.surface = caution
-	default:
-		t.surface = panel
-	}
-	return t
-}
 
 // Solid reports whether bars are drawn as spaces with a background colour. Otherwise they are drawn with characters.
 func (t Theme) Solid() bool { return t.solid }
@@ -140,25 +133,25 @@ func New(name string) Theme {
 type colours struct {
 	text, strong, dim, faint, accent, good, warn, bad, track string
 	ground, selected, panel                                  string // backgrounds; empty is the terminal's own
-	caution, alarm                                           string // backgrounds
+	border, changed                                          string
 }
 
 // The greys are nearly neutral, so that terminals with 256 colours also show them as greys.
 var dark = colours{
 	text: "#c8ccd4", strong: "#f2f4f8", dim: "#9b9fa8", faint: "#747982",
 	accent: "#5ec4d6", good: "#8fc98b", warn: "#e0ac5c", bad: "#f0686c", track: "#373b41",
-	selected: "#33373f", panel: "#24262b", caution: "#463a1c", alarm: "#5a1519",
+	selected: "#33373f", panel: "#24262b", border: "#4e5259", changed: "#c79bf2",
 }
 
 var light = colours{
 	text: "#303338", strong: "#0d0e11", dim: "#63676f", faint: "#8a8f99",
 	accent: "#0c7489", good: "#2f7d32", warn: "#9a6200", bad: "#c4262e", track: "#d5dae3",
-	selected: "#dfe3e8", panel: "#eef0f3", caution: "#fdf0c8", alarm: "#ffdcdc",
+	selected: "#dfe3e8", panel: "#eef0f3", border: "#b4b8bf", changed: "#7b3fc4",
 }
 
 func build(name string, c colours) Theme {
 	var p [surfaces][roles]Style
-	for on, background := range [surfaces]string{c.ground, c.selected, c.panel, c.caution, c.alarm} {
+	for on, background := range [surfaces]string{c.ground, c.selected, c.panel} {
 		base := lipgloss.NewStyle()
 		if background != "" {
 			base = base.Background(lipgloss.Color(background))
@@ -167,20 +160,26 @@ func build(name string, c colours) Theme {
 		solid := func(colour string) lipgloss.Style {
 			return lipgloss.NewStyle().Foreground(lipgloss.Color(colour)).Background(lipgloss.Color(colour))
 		}
+		badge := func(colour string) Style { return compile(in(c.panel).Background(lipgloss.Color(colour)).Bold(true)) }
 		p[on] = [roles]Style{
-			Text:   compile(in(c.text)),
-			Strong: compile(in(c.strong).Bold(true)),
-			Dim:    compile(in(c.dim)),
-			Faint:  compile(in(c.faint)),
-			Accent: compile(in(c.accent)),
-			Good:   compile(in(c.good)),
-			Warn:   compile(in(c.warn)),
-			Bad:    compile(in(c.bad).Bold(true)),
-			Flash:  compile(lipgloss.NewStyle().Foreground(lipgloss.Color(c.selected)).Background(lipgloss.Color(c.accent)).Bold(true)),
-			Key:    compile(in(c.strong)),
-			Bar:    compile(solid(c.accent)),
-			Track:  compile(solid(c.track)),
-			Cursor: compile(lipgloss.NewStyle().Reverse(true)),
+			Border:    compile(in(c.border)),
+			Changed:   compile(in(c.changed)),
+			GoodBadge: badge(c.good),
+			WarnBadge: badge(c.warn),
+			BadBadge:  badge(c.bad),
+			Text:      compile(in(c.text)),
+			Strong:    compile(in(c.strong).Bold(true)),
+			Dim:       compile(in(c.dim)),
+			Faint:     compile(in(c.faint)),
+			Accent:    compile(in(c.accent)),
+			Good:      compile(in(c.good)),
+			Warn:      compile(in(c.warn)),
+			Bad:       compile(in(c.bad).Bold(true)),
+			Flash:     compile(lipgloss.NewStyle().Foreground(lipgloss.Color(c.selected)).Background(lipgloss.Color(c.accent)).Bold(true)),
+			Key:       compile(in(c.strong)),
+			Bar:       compile(solid(c.accent)),
+			Track:     compile(solid(c.track)),
+			Cursor:    compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
 	return Theme{Name: name, palette: &p, solid: true}
@@ -198,6 +197,7 @@ func plain() Theme {
 		p[on] = [roles]Style{
 			Text: text, Strong: bold, Dim: text, Faint: weak, Accent: bold, Good: text, Warn: bold,
 			Bad: compile(base.Bold(true).Underline(true)), Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)),
+			Border: weak, Changed: bold, GoodBadge: text, WarnBadge: compile(base.Reverse(true)), BadBadge: compile(base.Reverse(true).Bold(true)),
 			Key: bold, Bar: text, Track: weak, Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
@@ -219,6 +219,8 @@ func basic(name string, accent, warn color.Color) Theme {
 			Text: text, Strong: bold, Dim: text, Faint: compile(in(lipgloss.BrightBlack)), Accent: compile(in(accent)),
 			Good: compile(in(lipgloss.Green)), Warn: compile(in(warn)), Bad: compile(in(lipgloss.Red).Bold(true)),
 			Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)), Key: bold, Bar: compile(in(accent)),
+			Border: compile(in(lipgloss.BrightBlack)), Changed: compile(in(lipgloss.Magenta)), GoodBadge: compile(in(lipgloss.Green).Reverse(true)),
+			WarnBadge: compile(in(warn).Reverse(true)), BadBadge: compile(in(lipgloss.Red).Reverse(true).Bold(true)),
 			Track: compile(in(lipgloss.BrightBlack)), Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}

@@ -114,7 +114,7 @@ func (d *dialogs) cover(screen string, f parts.Frame) string {
 			coverBottom(lines, box, f)
 			continue
 		}
-		if !dimmed {
+		if !dimmed && !box.Low {
 			for i, line := range lines {
 				lines[i] = f.Theme.Paint(themes.Faint, ansi.Strip(line))
 			}
@@ -141,6 +141,9 @@ func coverMiddle(lines []string, box ui.Box, f parts.Frame) {
 	fill := func(cells int) string { return f.Theme.Paint(themes.Faint, ui.Spaces(cells)) }
 	width := ansi.StringWidth(rows[0])
 	x, y := max(0, (f.Width-width)/2), max(0, (len(lines)-len(rows))/2)
+	if box.Low {
+		y = max(0, len(lines)-len(rows)-1)
+	}
 	for i, row := range rows {
 		if y+i >= len(lines) {
 			return

@@ -38,36 +38,15 @@ func (m *Model) mute(r parts.Mute) tea.Cmd {
 	return tea.Batch(cmds...)
 }
 
-// attention counts the findings for the header, and returns the colour of the worst thing in the cluster.
-func (m *Model) attention() (counts ui.Line, worst themes.Role) {
-	s := m.data.Snapshot
-	if s == nil {
-		return nil, themes.Text
-	}
-	if s.Problem != "" {
-		return nil, themes.Bad
-	}
+// countFindings counts the findings that are not muted.
+func (m *Model) countFindings() (urgent, risks int) {
 	shown, _ := m.data.Findings()
-	urgent := 0
 	for _, f := range shown {
 		if f.Urgent {
 			urgent++
 		}
 	}
-	risks := len(shown) - urgent
-	if urgent > 0 {
-		counts = counts.Add(themes.Bad, admin.CountSeverities(urgent, 0))
-	}
-	if risks > 0 && (urgent == 0 || m.width >= 76) {
-		counts = counts.Gap(3*len(counts)).Add(themes.Warn, admin.CountSeverities(0, risks))
-	}
-	switch level := m.data.Health.Level; {
-	case urgent > 0 || level == admin.Broken:
-		return counts, themes.Bad
-	case risks > 0 || level == admin.Degraded:
-		return counts, themes.Warn
-	}
-	return counts, themes.Text
+	return urgent, len(shown) - urgent
 }
 
 // readLags reads the recorded lag of a group.

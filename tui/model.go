@@ -105,7 +105,7 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		m.width, m.height, m.released = msg.Width, msg.Height, false
-		m.data.Page, m.data.Columns = max(1, m.bodyHeight()-1), m.width
+		m.data.Page, m.data.Columns = max(1, m.bodyHeight()-ui.Border-1), m.width
 		return m.toScreen(m.data)
 	case tea.BackgroundColorMsg:
 		if m.light = !msg.IsDark(); m.chosen == "" {
@@ -216,6 +216,9 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 		return m.goTo(place{r.Screen, r.Arg})
 	case parts.ShowNode:
 		return openNode(m, r.Name)
+	case ui.Press:
+		key, _ := ui.Find(m.screen().Keys(), r.Key)
+		return m.handle(key.Press())
 	case ui.Back:
 		return m.back()
 	case ui.Ask:

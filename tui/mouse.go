@@ -25,22 +25,13 @@ func (m *Model) wheel(w tea.MouseWheelMsg) tea.Cmd {
 	return nil
 }
 
-// click opens the tab under the pointer.
+// click acts on the tab, pane, card or row under the pointer.
 func (m *Model) click(c tea.MouseClickMsg) tea.Cmd {
-	const row = 1
-	if c.Button != tea.MouseLeft || m.dialogs.top() != nil || c.Y != row {
+	if c.Button != tea.MouseLeft || m.dialogs.top() != nil || m.tooSmall() {
 		return nil
 	}
-	x := 0
-	at := 0
-	for _, span := range m.tabLine() {
-		x += ui.Width(span.Text)
-		if at < len(tabs) && span.Text == m.tabTitle(tabs[at]) {
-			if c.X < x {
-				return m.goTo(place{screen: tabs[at].name})
-			}
-			at++
-		}
-	}
-	return nil
+	f := m.frame()
+	f.Zones = &ui.Zones{}
+	defer m.watch()
+	return m.handle(f.Zones.Click(m.drawScreen(f), c.X, c.Y))
 }

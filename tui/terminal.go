@@ -72,6 +72,3 @@ func (t *terminal) drawTooSmall() string {
 	text := fmt.Sprintf("The terminal is too small: kdrill needs %dx%d cells, it has %dx%d.", leastWidth, leastHeight, t.width, t.height)
 	return ui.Lines(t.theme, t.width, t.height, ui.Wrap(themes.Text, text, t.width)...)
 }
-
-// tall reports whether there is room for empty lines.
-func (t *terminal) tall() bool { return t.height >= 22 }

@@ -107,7 +107,7 @@ func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Headi
 
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
-	return parts.About(f, &s.table, func(p *parts.Pane) {
+	return parts.About(f, &s.table, func(p *parts.Sheet) {
 		if i := s.selected(); i >= 0 {
 			of := result(s.done[i])
 			p.Note(themes.Key, s.Selection())

@@ -103,7 +103,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // detail shows the parts of the selected wait, its partitions, and the requests of the client meanwhile.
-func (s *Screen) detail(p *parts.Pane) {
+func (s *Screen) detail(p *parts.Sheet) {
 	i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() })
 	if i < 0 {
 		return

@@ -16,7 +16,7 @@ import (
 
 // begin explains the next step while there are no clients: start the proxy, or use its address.
 func (s *Screen) begin(f parts.Frame) string {
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	p.Gap()
 	n, found := proxyOf(f.Data)
 	switch {
@@ -45,7 +45,7 @@ func (s *Screen) begin(f parts.Frame) string {
 }
 
 // detail shows the facts about the selected client that do not fit into its row, and its latest steps.
-func (s *Screen) detail(p *parts.Pane) {
+func (s *Screen) detail(p *parts.Sheet) {
 	c, ok := s.selected()
 	if !ok {
 		return

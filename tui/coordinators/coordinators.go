@@ -296,7 +296,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // about adds the facts that do not fit into the row.
-func (s *Screen) about(p *parts.Pane) {
+func (s *Screen) about(p *parts.Sheet) {
 	c, ok := s.selected()
 	if !ok {
 		return

@@ -111,7 +111,7 @@ func (p *Page) View(f parts.Frame) string {
 	if none != "" {
 		return ui.Note(f.Area(), themes.Dim, "There is no fault "+p.id+" at this time.")
 	}
-	pane := &parts.Pane{Frame: f}
+	pane := &parts.Sheet{Frame: f}
 	pane.Note(look(fault.State), report.Conclusion(fault.Run))
 	c, title := p.selected(fault), ui.Line{}
 	if fault.Drill != "" {

@@ -234,7 +234,7 @@ func (s *Screen) View(f parts.Frame) string {
 
 // draw shows the chart, the findings, and the table. Below it follows the next record, or the rebalances.
 func (s *Screen) draw(f parts.Frame) string {
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	if f.Height >= 16 {
 		s.drawChart(p, min(f.Height/6, 8))
 		p.Gap()

@@ -12,7 +12,7 @@ import (
 )
 
 // detail shows the selected group next to the list: its members, and the partitions with the greatest lag.
-func (s *Screen) detail(p *parts.Pane) {
+func (s *Screen) detail(p *parts.Sheet) {
 	g, ok := p.Snapshot.Group(s.table.Selection())
 	if !ok {
 		return

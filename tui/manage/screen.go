@@ -207,7 +207,7 @@ func (s *Screen) View(f parts.Frame) string {
 	if len(notes) == 0 {
 		return s.body(f)
 	}
-	above := &parts.Pane{Frame: f}
+	above := &parts.Sheet{Frame: f}
 	above.Height = f.Height / 3
 	for _, note := range notes {
 		above.Note(themes.Warn, note)
@@ -220,7 +220,7 @@ func (s *Screen) View(f parts.Frame) string {
 
 // explain says why the cluster has no such list, and how to try it.
 func explain(f parts.Frame, off *admin.OffError) string {
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	p.Gap()
 	p.Note(themes.Text, off.Why+".")
 	p.Gap()
@@ -237,7 +237,7 @@ func (s *Screen) body(f parts.Frame) string {
 }
 
 // facts shows the details of the selected row.
-func (s *Screen) facts(p *parts.Pane) {
+func (s *Screen) facts(p *parts.Sheet) {
 	row := s.selected()
 	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(s.heading(row), p.Width-4, true)))
 	widest := 0

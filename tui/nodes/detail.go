@@ -13,7 +13,7 @@ import (
 )
 
 // detail shows the facts about the selected node that do not fit into its row, the busiest topics that it leads, and its latest events.
-func (s *Screen) detail(p *parts.Pane) {
+func (s *Screen) detail(p *parts.Sheet) {
 	n, ok := s.selected()
 	if !ok {
 		return

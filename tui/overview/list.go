@@ -55,7 +55,7 @@ func (l *list) choose(n int, focused bool) (chosen []int) {
 }
 
 // draw adds rows in the rest of a pane. If some have no room, the last line has what describeHidden returns for them.
-func (l *list) draw(p *parts.Pane, focused bool, describeHidden func(count, inTrouble int) ui.Line) {
+func (l *list) draw(p *parts.Sheet, focused bool, describeHidden func(count, inTrouble int) ui.Line) {
 	if l.length() == 0 || p.Left() == 0 {
 		return
 	}
@@ -90,7 +90,7 @@ func describeMore(count, inTrouble int) ui.Line {
 }
 
 // newPane returns a pane that begins with its title in a rule. With the focus, the rule is double: a terminal may lack colours.
-func newPane(f parts.Frame, title, note ui.Line, focused bool) *parts.Pane {
+func newPane(f parts.Frame, title, note ui.Line, focused bool) *parts.Sheet {
 	stroke := "-"
 	role := themes.Faint
 	if focused {
@@ -103,7 +103,7 @@ func newPane(f parts.Frame, title, note ui.Line, focused bool) *parts.Pane {
 		end = append(end.Gap(1), note...).Add(role, " "+stroke+stroke)
 	}
 	line = line.Add(role, strings.Repeat(stroke, max(f.Width-line.Width()-end.Width()-1, 0)))
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	p.Lines(append(line, end...))
 	return p
 }
@@ -117,6 +117,6 @@ func paneTitle(name string, focused bool) ui.Line {
 }
 
 // addSentence adds a line instead of rows.
-func addSentence(p *parts.Pane, role themes.Role, text string) {
+func addSentence(p *parts.Sheet, role themes.Role, text string) {
 	p.Lines(ui.Line{}.Gap(ui.Indent).Add(role, text))
 }

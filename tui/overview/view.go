@@ -49,7 +49,7 @@ func (s *Screen) View(f parts.Frame) string {
 	if f.Height >= roomyHeight {
 		gap = 1
 	}
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	for _, b := range s.arrange(f, gap) {
 		if b.height == 0 {
 			continue

@@ -16,7 +16,7 @@ type StartProxy struct{}
 func (StartProxy) Line() shell.Line { return shell.Command("kdrill proxy") }
 
 // Steps adds what happened to a client, the newest first. Equal steps in a row share a line, with the time of the last one.
-func (p *Pane) Steps(title string, all []waits.Step) {
+func (p *Sheet) Steps(title string, all []waits.Step) {
 	p.Head(ui.Line{}.Dim(title))
 	if len(all) == 0 {
 		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, "No errors, no lost connections."))

@@ -67,7 +67,7 @@ func Readers(d Data, topic string) (rows []ui.Row) {
 }
 
 // Readers adds the groups that read a topic, the greatest lag first, in at most most lines. If there are none, it says why.
-func (p *Pane) Readers(most int, rows []ui.Row) {
+func (p *Sheet) Readers(most int, rows []ui.Row) {
 	if len(rows) == 0 {
 		p.Head(ui.Line{}.Dim(NoReaders(p.Snapshot)))
 		return

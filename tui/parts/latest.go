@@ -41,7 +41,7 @@ func SameEvents(a, b []admin.Event) bool {
 }
 
 // Latest adds recent events, the newest first. If there is none, it adds the text none.
-func (p *Pane) Latest(none string, r Recent) {
+func (p *Sheet) Latest(none string, r Recent) {
 	p.Head(ui.Line{}.Dim("Latest"))
 	p.LatestLines(none, r)
 }
@@ -49,8 +49,8 @@ func (p *Pane) Latest(none string, r Recent) {
 // Len returns the number of lines.
 func (r Recent) Len() int { return len(r.runs) }
 
-// LatestLines is [Pane.Latest] without a title.
-func (p *Pane) LatestLines(none string, r Recent) {
+// LatestLines is [Sheet.Latest] without a title.
+func (p *Sheet) LatestLines(none string, r Recent) {
 	subjects, notes := 20, p.Width >= 72
 	if !notes {
 		subjects = 12

@@ -18,10 +18,15 @@ type Screen interface {
 	Update(msg any) []ui.Request
 	// View draws exactly f.Height lines of f.Width cells. It changes nothing.
 	View(f Frame) string
-	// Title returns the line above the screen.
+	// Title returns the texts in the top border of the screen.
 	Title(f Frame) (left, right ui.Line)
 	// Keys returns the current keys, also for help and hints.
 	Keys() []ui.Key
+}
+
+// Paned is a screen that draws its own panes. The console puts every other screen into one pane with its title.
+type Paned interface {
+	DrawsPanes()
 }
 
 // Filterable is a screen whose rows can be filtered.
@@ -84,6 +89,8 @@ type Data struct {
 	Page     int   // the number of rows that a page key moves
 	Columns  int   // of the terminal
 	Past     *Past // nil while the screens show the present
+	// NewLeaders has the partitions whose leader has changed in the shown failover.
+	NewLeaders map[admin.TopicPartition]bool
 	// Drill is the running drill, or the last one that this console has run; nil for none.
 	Drill *play.Run
 	// Rates has the records per second by topic, one value for each snapshot, the oldest first. The empty name has the sum. Topics that never had a
@@ -126,6 +133,7 @@ type Frame struct {
 	Data
 	Theme         themes.Theme
 	Width, Height int
+	Zones         *ui.Zones // see [ui.Area]
 }
 
 // Wide reports whether there is room for more than the necessary.
@@ -207,5 +215,12 @@ func (d Data) Local(at time.Time) time.Time {
 
 // Area returns the frame without its data, for a widget.
 func (f Frame) Area() ui.Area {
-	return ui.Area{Theme: f.Theme, Width: f.Width, Height: f.Height, Now: f.Now, Clock: f.Clock}
+	return ui.Area{Theme: f.Theme, Width: f.Width, Height: f.Height, Now: f.Now, Clock: f.Clock, Zones: f.Zones}
+}
+
+// In returns the frame for a part of its area.
+func (f Frame) In(a ui.Area) Frame {
+	f.Width = a.Width
+	f.Height = a.Height
+	return f
 }

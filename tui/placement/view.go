@@ -112,7 +112,7 @@ func (s *Screen) View(f parts.Frame) string {
 	case snapshot.Problem != "" && len(snapshot.Topics) == 0:
 		return ui.Note(f.Area(), themes.Bad, parts.Trouble(snapshot))
 	}
-	g, p := s.grid(f.Width), &parts.Pane{Frame: f}
+	g, p := s.grid(f.Width), &parts.Sheet{Frame: f}
 	for _, sentence := range s.summary() {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent), sentence...))
 	}

@@ -170,7 +170,7 @@ func (s *Keys) Title(f parts.Frame) (left, right ui.Line) {
 
 // View implements parts.Screen.
 func (s *Keys) View(f parts.Frame) string {
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	p.Note(themes.Warn, cmp.Or(s.problem, s.progress.Problem))
 	switch f.Height = p.Left(); {
 	case f.Height < 2:

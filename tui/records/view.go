@@ -109,7 +109,7 @@ func (s *Screen) View(f parts.Frame) string {
 		f.Width = a.Width
 		return s.list(f)
 	}
-	return above + parts.Beside(f, list, func(p *parts.Pane) {
+	return above + parts.Beside(f, list, func(p *parts.Sheet) {
 		inner := p.Frame
 		inner.Width -= 2
 		for _, l := range s.detail(inner) {

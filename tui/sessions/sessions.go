@@ -245,7 +245,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // about shows when a silent session ends, its znodes, and what is hidden.
-func (s *Screen) about(p *parts.Pane) {
+func (s *Screen) about(p *parts.Sheet) {
 	if hidden := s.data.Snapshot.Sessions.Hidden; hidden != "" {
 		p.Note(themes.Dim, "The list may be incomplete: "+hidden+".")
 		p.Gap()

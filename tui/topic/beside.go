@@ -77,7 +77,7 @@ func (l *latest) take(b parts.Batch) {
 }
 
 // beside shows the groups that read the topic, its own settings, and the last records of the partition.
-func (s *Screen) beside(p *parts.Pane) {
+func (s *Screen) beside(p *parts.Sheet) {
 	p.Readers(max(p.Left()/3, 4), s.groups.Rows())
 	var changed []ui.Row
 	for _, e := range s.entries {
@@ -100,7 +100,7 @@ func (s *Screen) beside(p *parts.Pane) {
 	s.records(p)
 }
 
-func (s *Screen) records(p *parts.Pane) {
+func (s *Screen) records(p *parts.Sheet) {
 	selected := s.selected()
 	if selected == nil || s.latest.got != s.Selection() {
 		return

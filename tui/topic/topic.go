@@ -244,7 +244,7 @@ func order(e kclient.ConfigEntry) int {
 }
 
 // meaning shows the whole value and the description of the selected config.
-func (s *Screen) meaning(p *parts.Pane) {
+func (s *Screen) meaning(p *parts.Sheet) {
 	e, _ := s.entry(s.configs.Selection())
 	p.Note(themes.Text, e.Name)
 	if len(p.Cut) > 0 || admin.ConfigWords(e.Name, e.Value) != e.Value {

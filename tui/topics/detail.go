@@ -13,7 +13,7 @@ import (
 )
 
 // detail shows the selected topic next to the list: the groups that read it, and its partitions.
-func (s *Screen) detail(p *parts.Pane) {
+func (s *Screen) detail(p *parts.Sheet) {
 	t, ok := p.Snapshot.Topic(s.table.Selection())
 	if !ok {
 		return

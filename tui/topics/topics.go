@@ -352,7 +352,7 @@ func (s *Screen) View(f parts.Frame) string {
 	if _, all := s.table.Counts(); s.faults && all == 0 {
 		return ui.Note(f.Area(), themes.Good, "No topic has problems. Press F to see all.")
 	}
-	p := &parts.Pane{Frame: f}
+	p := &parts.Sheet{Frame: f}
 	if _, all := s.table.Counts(); s.pick && all > 0 && f.Height > 10 {
 		where := "all topics"
 		if s.table.Marked() > 0 {

@@ -12,4 +12,5 @@ type Area struct {
 	Width, Height int
 	Now           time.Time
 	Clock         func(time.Time) string // formats a time of day
+	Zones         *Zones                 // nil unless the area is drawn for a click
 }

@@ -28,7 +28,7 @@ func (t *Table) View(f Area) string {
 			b.WriteString(f.Theme.Paint(themes.Text, Spaces(f.Width)))
 			continue
 		}
-		t.row(&b, f, widths, t.shown[top+i], top+i == t.at && !t.Still && !t.Blurred)
+		t.clickableRow(&b, f, widths, t.shown[top+i], top+i == t.at && !t.Still && !t.Blurred)
 	}
 	return b.String()
 }
@@ -41,7 +41,7 @@ func (t *Table) ViewRows(f Area, positions []int) string {
 		if i > 0 {
 			b.WriteByte('\n')
 		}
-		t.row(&b, f, widths, t.shown[at], at == t.at && !t.Blurred)
+		t.clickableRow(&b, f, widths, t.shown[at], at == t.at && !t.Blurred)
 	}
 	return b.String()
 }
@@ -164,6 +164,23 @@ func (t *Table) titles(widths []int) Line {
 	return line
 }
 
+// clickableRow draws a row that a click selects. A click on the selected row opens it.
+func (t *Table) clickableRow(b *strings.Builder, f Area, widths []int, index int, selected bool) {
+	if f.Zones == nil || t.Still {
+		t.row(b, f, widths, index, selected)
+		return
+	}
+	var row strings.Builder
+	t.row(&row, f, widths, index, selected)
+	b.WriteString(f.Clickable(row.String(), func() []Request {
+		if selected {
+			return []Request{Press{Key: "enter"}}
+		}
+		t.Select(t.rows[index].ID)
+		return nil
+	}))
+}
+
 // row draws one row into b. The console spends most of its time here.
 func (t *Table) row(b *strings.Builder, f Area, widths []int, index int, selected bool) {
 	row := &t.rows[index]
@@ -242,15 +259,15 @@ func (t *Table) cell(b *strings.Builder, f Area, theme themes.Theme, row *Row, i
 	b.WriteString(theme.Paint(role, Fit(Clean(cell.Text), width, column.Right)))
 }
 
-// beside draws a value, and the previous one next to it if there is room.
+// beside draws a value, and the previous one before it if there is room.
 func (t *Table) beside(b *strings.Builder, theme themes.Theme, role themes.Role, text, old string, width int) {
 	text = Cut(text, width, true)
-	b.WriteString(theme.Paint(role, text))
 	left := width - Width(text)
-	if text != "" && old != human.Unknown && left >= Width(old)+1 { // alone, the old value would look like the present one
-		b.WriteString(theme.Paint(themes.Faint, " "+old))
-		left -= Width(old) + 1
+	if text != "" && old != "" && old != human.Unknown && left >= Width(old)+3 { // alone, the old value would look like the present one
+		b.WriteString(theme.Paint(themes.Faint, old+" "+themes.Arrow+" "))
+		left -= Width(old) + 3
 	}
+	b.WriteString(theme.Paint(role, text))
 	b.WriteString(theme.Paint(themes.Text, Spaces(left)))
 }
 

@@ -1,6 +1,9 @@
 package ui
 
 import (
+	"slices"
+	"strings"
+
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
@@ -24,54 +27,38 @@ type Box struct {
 	Title  Line
 	Lines  []Line
 	Bottom bool // it is at the bottom of the screen instead of in the middle
+	Low    bool // it is a pane above the footer, and the screen above it stays readable
 }
 
 // Armed is sent to an overlay when it has been visible long enough for a key to be meant for it.
 type Armed struct{ ID int }
 
-// Render draws the box with a margin and returns its lines.
+// Render draws the box in a pane, and returns its lines.
 func (b Box) Render(t themes.Theme, width, height int) []string {
-	t = t.Panel()
 	inner := b.Title.Width()
 	for _, l := range b.Lines {
 		inner = max(inner, l.Width())
 	}
-	inner = max(1, min(inner, width-2*boxMargin))
-	rows := make([]string, 0, len(b.Lines)+4)
-	add := func(l Line) {
-		rows = append(rows, append(Line{}.Gap(boxMargin), l...).Render(t, inner+2*boxMargin))
+	if inner = max(1, min(inner, width-2*boxMargin)); b.Low {
+		inner = width - 2*boxMargin
 	}
-	edge := Line(nil)
-	if !t.Solid() {
-		edge = Styled(themes.Faint, dashes(inner))
+	pane := Pane{Focused: true}
+	lines := b.Lines
+	if title := b.Title.Wrap(inner); len(title) > 0 {
+		pane.Title = title[0]
+		lines = slices.Concat(title[1:], lines)
 	}
-	add(edge)
-	if len(b.Title) > 0 {
-		for _, l := range b.Title.Wrap(inner) {
-			add(l)
-		}
-		add(nil)
+	if hasRoom := len(lines)+Border+2 <= height; hasRoom && !b.Low {
+		lines = slices.Concat([]Line{nil}, lines, []Line{nil})
 	}
-	room := height - len(rows) - 1
-	for i, l := range b.Lines {
-		if i >= room {
-			break
-		}
-		add(l)
+	indented := make([]Line, len(lines))
+	for i, l := range lines {
+		indented[i] = append(Line{}.Gap(boxMargin-Margin/2), l...)
 	}
-	add(edge)
-	return rows
+	return strings.Split(pane.Lines(Area{Theme: t, Width: inner + 2*boxMargin, Height: min(len(lines)+Border, height)}, indented...), "\n")
 }
 
 const boxMargin = 3
 
 // room returns the number of lines below the title.
-func (b Box) room(width, height int) int { return height - len(b.Title.Wrap(width)) - 3 }
-
-func dashes(n int) string {
-	line := make([]byte, n)
-	for i := range line {
-		line[i] = '-'
-	}
-	return string(line)
-}
+func (b Box) room(width, height int) int { return height - max(len(b.Title.Wrap(width)), 1) - 1 }

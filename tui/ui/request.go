@@ -25,3 +25,6 @@ type Copy struct{ Text string }
 
 // Save writes text to a file in the working directory.
 type Save struct{ Name, Text string }
+
+// Press acts like a key of the open screen.
+type Press struct{ Key string }

@@ -118,11 +118,27 @@ const mark = "~"
 // Width returns the width of a text in cells.
 func Width(text string) int {
 	for i := range len(text) {
-		if text[i] >= utf8.RuneSelf {
-			return displaywidth.String(text)
+		if text[i] < utf8.RuneSelf {
+			continue
 		}
+		if isSimple(text[i:]) {
+			return utf8.RuneCountInString(text)
+		}
+		return displaywidth.String(text)
 	}
 	return len(text)
+}
+
+// isSimple reports whether a text has only printable ASCII and the characters of borders and charts, which need no tables.
+func isSimple(text string) bool {
+	for _, r := range text {
+		isASCII := ' ' <= r && r <= '~'
+		isDrawing := '─' <= r && r <= '◐' || r == '→' || r == '×' || r == '·'
+		if !isASCII && !isDrawing {
+			return false
+		}
+	}
+	return true
 }
 
 // Cut shortens text to at most width cells and never splits a wide character. If marked is true, the last cell shows that the text was cut.
@@ -166,13 +182,8 @@ func Spaces(n int) string {
 // Clean replaces everything that a terminal would interpret instead of print: control characters, marks that change the direction of text, and invalid
 // UTF-8.
 func Clean(text string) string {
-	for i := 0; ; i++ {
-		if i == len(text) {
-			return text
-		}
-		if c := text[i]; c < ' ' || c >= 0x7f {
-			break
-		}
+	if isSimple(text) {
+		return text
 	}
 	if !utf8.ValidString(text) || strings.ContainsFunc(text, unprintable) {
 		text = strings.Map(func(r rune) rune {

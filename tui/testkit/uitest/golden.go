@@ -117,11 +117,9 @@ func legend(theme themes.Theme) map[string]string {
 		letters, name string
 		theme         themes.Theme
 	}{
-		{"NOPQRSTUVWXYZ", " on red", theme.Tinted(themes.Bad)},
-		{"0123456789+-*", " on amber", theme.Tinted(themes.Warn)},
-		{"ABCDEFGHIJKLM", " on a panel", theme.Panel()},
-		{"nopqrstuvwxyz", " in the selected row", theme.Selected()},
-		{".bcdefghijklm", "", theme},
+		{"ABCDEFGHIJKLMNOPQR", " on a panel", theme.Panel()},
+		{"nopqrstuvwxyz01234", " in the selected row", theme.Selected()},
+		{".bcdefghijklm-*+!#", "", theme},
 	}
 	for _, s := range surfaces {
 		all := themes.All()

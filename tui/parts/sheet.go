@@ -17,11 +17,11 @@ const roomy = 140
 func Splits(width int) bool { return width >= roomy }
 
 // Beside draws a list, with the details of the selected row next to it if there is room.
-func Beside(f Frame, list func(ui.Area) string, detail func(*Pane)) string {
+func Beside(f Frame, list func(ui.Area) string, detail func(*Sheet)) string {
 	if !Splits(f.Width) {
 		return list(f.Area())
 	}
-	left, right := f.Area(), Pane{Frame: f}
+	left, right := f.Area(), Sheet{Frame: f}
 	right.Width = f.Width * 3 / 8
 	left.Width = f.Width - right.Width
 	detail(&right)
@@ -29,18 +29,18 @@ func Beside(f Frame, list func(ui.Area) string, detail func(*Pane)) string {
 }
 
 // About draws a table with the details of the selected row next to it, or below it if there is no room.
-func About(f Frame, t *ui.Table, detail func(*Pane)) string {
+func About(f Frame, t *ui.Table, detail func(*Sheet)) string {
 	rows, _ := t.Counts()
 	switch {
 	case rows == 0:
 		return t.View(f.Area())
 	case Splits(f.Width):
-		return Beside(f, t.View, func(p *Pane) {
+		return Beside(f, t.View, func(p *Sheet) {
 			p.Cut = t.Cut(f.Width - p.Width)
 			detail(p)
 		})
 	}
-	p := &Pane{Frame: f, Cut: t.Cut(f.Width)}
+	p := &Sheet{Frame: f, Cut: t.Cut(f.Width)}
 	f.Height = min(rows+1, max(f.Height-8, f.Height*3/4))
 	p.Draw(t.View(f.Area()))
 	p.Gap()
@@ -61,18 +61,18 @@ func Join(parts ...string) string {
 	return strings.Join(rows, "\n")
 }
 
-// Pane is a frame that is filled from top to bottom. Lines that do not fit are left out.
-type Pane struct {
+// Sheet is a frame that is filled from top to bottom. Lines that do not fit are left out.
+type Sheet struct {
 	Frame
 	rows []string
 	Cut  [][2]string // titles and whole values of the cells that are cut in the selected row
 }
 
 // Left returns the number of free lines.
-func (p *Pane) Left() int { return p.Height - len(p.rows) }
+func (p *Sheet) Left() int { return p.Height - len(p.rows) }
 
 // Lines adds lines.
-func (p *Pane) Lines(lines ...ui.Line) {
+func (p *Sheet) Lines(lines ...ui.Line) {
 	for _, l := range lines {
 		if p.Left() > 0 {
 			p.rows = append(p.rows, l.Render(p.Theme, p.Width))
@@ -81,10 +81,10 @@ func (p *Pane) Lines(lines ...ui.Line) {
 }
 
 // Gap adds an empty line.
-func (p *Pane) Gap() { p.Lines(nil) }
+func (p *Sheet) Gap() { p.Lines(nil) }
 
 // Head adds a title after an empty line.
-func (p *Pane) Head(title ui.Line) {
+func (p *Sheet) Head(title ui.Line) {
 	if len(p.rows) > 0 {
 		p.Gap()
 	}
@@ -92,7 +92,7 @@ func (p *Pane) Head(title ui.Line) {
 }
 
 // Fact adds a value with its name, unless the value is empty.
-func (p *Pane) Fact(name, value string, role themes.Role) {
+func (p *Sheet) Fact(name, value string, role themes.Role) {
 	width := max(14, ui.Width(name)+2)
 	for _, l := range ui.Wrap(role, value, max(p.Width-width-2*ui.Indent, 20)) {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent).Dim(ui.Fit(name, width, false)), l...))
@@ -101,7 +101,7 @@ func (p *Pane) Fact(name, value string, role themes.Role) {
 }
 
 // Note adds a sentence. It marks the place where the room ends.
-func (p *Pane) Note(role themes.Role, sentence string) {
+func (p *Sheet) Note(role themes.Role, sentence string) {
 	lines := ui.Wrap(role, sentence, p.Width-2*ui.Indent)
 	if left := p.Left(); left > 0 && left < len(lines) {
 		lines[left-1] = lines[left-1].Add(role, "~")
@@ -111,8 +111,8 @@ func (p *Pane) Note(role themes.Role, sentence string) {
 	}
 }
 
-// Draw adds lines that are already drawn in the width of the pane.
-func (p *Pane) Draw(drawn string) {
+// Draw adds lines that are already drawn in the width of the sheet.
+func (p *Sheet) Draw(drawn string) {
 	for line := range strings.SplitSeq(drawn, "\n") {
 		if p.Left() > 0 {
 			p.rows = append(p.rows, line)
@@ -121,7 +121,7 @@ func (p *Pane) Draw(drawn string) {
 }
 
 // Table adds rows with their titles after an empty line, in at most most lines.
-func (p *Pane) Table(most int, rows []ui.Row, columns ...ui.Column) {
+func (p *Sheet) Table(most int, rows []ui.Row, columns ...ui.Column) {
 	if len(p.rows) > 0 {
 		p.Gap()
 	}
@@ -146,8 +146,8 @@ func (p *Pane) Table(most int, rows []ui.Row, columns ...ui.Column) {
 	}
 }
 
-// String returns the pane in its full height.
-func (p *Pane) String() string {
+// String returns the sheet in its full height.
+func (p *Sheet) String() string {
 	for p.Left() > 0 {
 		p.Gap()
 	}

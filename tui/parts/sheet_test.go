@@ -16,7 +16,7 @@ func TestTheDetailsCompleteTheRow(t *testing.T) {
 	table.SetRows([]ui.Row{{ID: "a", Cells: []ui.Cell{{Text: "broker-1"}, {Text: "/var/lib/kafka/data"}, {Text: "7 MB"}}}}, time.Time{}, 0)
 	for width, want := range map[int]string{60: "[]", 30: "[[directory /var/lib/kafka/data]]"} {
 		f := Frame{Width: width, Height: 6, Theme: themes.New(themes.Plain)}
-		got := About(f, &table, func(p *Pane) {
+		got := About(f, &table, func(p *Sheet) {
 			p.Note(themes.Text, fmt.Sprint(p.Cut))
 			p.Note(themes.Text, strings.Repeat("so on ", 40))
 		})

@@ -1,0 +1,84 @@
+package parts
+
+import (
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// ReplicaState is the state of one replica. Each has one glyph and one word on all screens.
+type ReplicaState uint8
+
+// The states of a replica.
+const (
+	NoReplica ReplicaState = iota
+	Leads
+	LeadsSinceFailover
+	InSync
+	CatchingUp // its broker works, but it is not in the ISR
+	Out        // its broker does not work
+	Observer   // it is meant to stay out of the ISR
+	UnknownState
+)
+
+var replicaLooks = [...]struct {
+	glyph, word string
+	role        themes.Role
+}{
+	NoReplica:          {themes.Dot, "", themes.Border},
+	Leads:              {themes.Leader, "leader", themes.Accent},
+	LeadsSinceFailover: {themes.NewLeader, "new leader", themes.Changed},
+	InSync:             {themes.InSync, "in sync", themes.Dim},
+	CatchingUp:         {themes.CatchingUp, "catching up", themes.Warn},
+	Out:                {themes.Out, "out", themes.Bad},
+	Observer:           {"+", "observer", themes.Dim},
+	UnknownState:       {"?", "unknown", themes.Faint},
+}
+
+// Glyph returns the sign of a state.
+func (s ReplicaState) Glyph() ui.Span {
+	return ui.Span{Role: replicaLooks[s].role, Text: replicaLooks[s].glyph}
+}
+
+// String returns the word for a state.
+func (s ReplicaState) String() string { return replicaLooks[s].word }
+
+// Legend explains the glyphs of some states.
+func Legend(states ...ReplicaState) (line ui.Line) {
+	for _, s := range states {
+		line = append(line.Gap(2*min(len(line), 1)), s.Glyph()).Dim(" " + s.String())
+	}
+	return line
+}
+
+// Replica returns the state of a partition's replica on a broker.
+func (d *Data) Replica(topic string, p *admin.Partition, broker int32) ReplicaState {
+	if !slices.Contains(p.Replicas, broker) && p.Leader != broker {
+		return NoReplica
+	}
+	b, isKnown := d.Snapshot.Broker(broker)
+	isInSync := slices.Contains(p.ISR, broker)
+	switch {
+	case !isKnown || !b.Registered:
+		return Out
+	case d.Snapshot.Problem != "":
+		return UnknownState
+	case p.Leader == broker && d.NewLeaders[admin.TopicPartition{Topic: topic, Partition: p.ID}]:
+		return LeadsSinceFailover
+	case p.Leader == broker:
+		return Leads
+	case p.Opaque():
+		return UnknownState
+	case b.Error != "" && (!isInSync || p.Offline()):
+		return Out
+	case isInSync:
+		return InSync
+	case p.Offline(): // there is no leader to catch up with
+		return Out
+	case !p.UnderReplicated() && p.Adding == 0:
+		return Observer
+	}
+	return CatchingUp
+}
