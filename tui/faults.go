@@ -47,7 +47,7 @@ func (m *Model) confirmFault(o cluster.Order, confirmed *fault.Question) tea.Cmd
 	if confirmed != nil && confirmed.Covers(question) {
 		return m.do(o)
 	}
-	ask := &ui.Confirm{Title: question.Title, Body: factLines(question.Facts, max(30, min(m.width-10, 76))), Same: m.data.Line(o)}
+	ask := &ui.Confirm{Title: question.Title, Body: factLines(question.Facts, max(30, m.width-6)), Same: m.data.Line(o)}
 	if confirmed != nil {
 		ask.Body = append(parts.ChangedLines(), ask.Body...)
 	}
@@ -57,7 +57,7 @@ func (m *Model) confirmFault(o cluster.Order, confirmed *fault.Question) tea.Cmd
 	verb, _, _ := strings.Cut(question.Title, " ")
 	proceed := func() tea.Cmd { return m.confirmFault(o, &question) }
 	ask.Choices = []ui.Choice{{Name: verb, Danger: true, Act: next(func() tea.Cmd { return m.confirmProduction(o, proceed) })}}
-	return m.dialogs.push(ask)
+	return m.dialogs.push(faultQuestion{ask, predict(o, now)})
 }
 
 // currentNodes returns the nodes of an order. For the roles that screens offer, these are the nodes that have them in s.
@@ -95,7 +95,7 @@ func factLines(facts []fault.Fact, width int) (lines []ui.Line) {
 		if f.Name == "" {
 			left = 0
 		}
-		for i, l := range ui.Wrap(moodRole(f.Mood, themes.Text), f.Value, width-left) {
+		for i, l := range ui.Wrap(parts.MoodRole(f.Mood, themes.Text), f.Value, width-left) {
 			label := ui.Line{}.Dim(ui.Fit(f.Name, left, false))
 			if i > 0 {
 				label = ui.Line{}.Gap(left)

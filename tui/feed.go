@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/admin/findings"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
@@ -60,6 +61,9 @@ func (f *feed) combine() {
 	d := f.newest()
 	d.Snapshot = f.seen.Without(f.missing...)
 	d.Health = admin.Check(d.Snapshot)
+	if d.Snapshot != f.seen && !f.seen.Judgement.At.IsZero() { // the findings must know what the header knows
+		d.Snapshot.Judgement = findings.Judge(d.Snapshot, f.seen.Judgement)
+	}
 }
 
 // keptEvents is how many events the console keeps. The file of the timeline has all of them.
@@ -110,6 +114,9 @@ func addRates(d *parts.Data, s *admin.Snapshot) {
 		return
 	}
 	d.Rates[""] = addRate(d.Rates[""], sum)
+	for id, load := range s.Loads() {
+		d.Rates[parts.RatesOf(id)] = addRate(d.Rates[parts.RatesOf(id)], load.PerSecond)
+	}
 }
 
 // addRate appends a value. Screens hold shorter slices of the same array, which this does not overwrite.
@@ -181,6 +188,7 @@ func (m *Model) refreshScreen() tea.Cmd {
 	if m.held != nil {
 		return nil
 	}
+	m.followFault()
 	return m.toScreen(m.data)
 }
 
@@ -189,12 +197,14 @@ func (m *Model) toggleFreeze() tea.Cmd {
 	switch {
 	case m.past.shown():
 		return m.present()
+	case m.study != nil:
+		return m.endStudy()
 	case m.held == nil:
 		m.freeze()
 		return nil
 	}
 	znodes := m.unfreeze()
-	cmd := m.toScreen(m.data)
+	cmd := m.refreshScreen()
 	if znodes != nil {
 		cmd = tea.Batch(cmd, m.toScreens(*znodes))
 	}

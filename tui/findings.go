@@ -69,10 +69,11 @@ const (
 
 // addLags adds the lags of a snapshot to the history. A lag that stays the same adds nothing.
 func addLags(d *parts.Data, s *admin.Snapshot) {
+	every := min(time.Duration(len(s.Groups))*50*time.Millisecond+time.Second/2, lagsEvery) // a few groups can show a failover
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		points := d.Lags[g.ID]
-		if n := len(points); n > 0 && (points[n-1].Lag == g.Lag || g.At.Sub(points[n-1].At) < lagsEvery) || n == 0 && g.Lag < 0 {
+		if n := len(points); n > 0 && (points[n-1].Lag == g.Lag || g.At.Sub(points[n-1].At) < every) || n == 0 && g.Lag < 0 {
 			continue
 		}
 		if len(points) == keptLags { // screens hold the old array

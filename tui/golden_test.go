@@ -104,7 +104,7 @@ func TestGoldenDays(t *testing.T) {
 	stories := map[string][]string{
 		"calm-day":     nil,
 		"bad-day":      nil,
-		"bad-day last": {"G", "k", "k", "k", "k", "k"},
+		"bad-day last": {"G"},
 		"bad-day all":  {"j", "a"},
 	}
 	for name, keys := range stories {

@@ -32,7 +32,7 @@ func (m *Model) header() string {
 	// The verdict is most important: a long name is cut for it.
 	room := m.width - left.Width() - behind.Width() - age.Width() - 2
 	left = append(left.Add(m.nameRole(), ui.Cut("  "+m.cfg.Cluster, max(room-leastHealth-12, 10), true)), behind...)
-	right := append(age, m.badge(m.width-left.Width()-age.Width()-2)...)
+	right := append(age, m.badge(m.width-left.Width()-age.Width()-3)...).Gap(1)
 	for _, more := range m.particulars() {
 		if left.Width()+ui.Width(more)+right.Width()+4 <= m.width {
 			left = left.Dim("  " + more)
@@ -90,11 +90,13 @@ func (m *Model) verdict() (string, themes.Role) {
 	if urgent > 0 || h.Level == admin.Broken {
 		role = themes.BadBadge
 	}
-	switch {
+	switch waiting := m.data.Story.Waiting(); {
 	case h.Level != admin.Healthy && urgent > 0:
 		return admin.CountSeverities(urgent, 0) + "; " + string(h.Level) + ": " + h.Why, role
 	case h.Level != admin.Healthy:
 		return string(h.Level) + ": " + h.Why, role
+	case len(waiting) > 0 && urgent == 0:
+		return waiting[0].Client + " cannot " + waiting[0].Does, role
 	case urgent+risks > 0:
 		return admin.CountSeverities(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", role
 	}
@@ -104,7 +106,7 @@ func (m *Model) verdict() (string, themes.Role) {
 // freshness returns the age of the data, unless it is current.
 func (m *Model) freshness() ui.Line {
 	switch s := m.data.Snapshot; {
-	case m.past.shown():
+	case m.past.shown(), m.study != nil:
 		return ui.Styled(themes.Warn, "past")
 	case m.held != nil:
 		return ui.Styled(themes.Warn, "frozen")

@@ -20,7 +20,7 @@ func TestFaultsInTheConsole(t *testing.T) {
 		c.keys("w")
 		c.sees("fault-f1.html")
 		c.keys("o")
-		c.sees("Attention", "PAST 12:04:21", "| 12:04:21")
+		c.sees("Leaders and ISR", "PAST 12:04:21", "PAST 12:04:21")
 		c.keys("[")
 		c.keys("<") // nothing had happened yet at the first moment
 		c.keys(":")

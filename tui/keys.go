@@ -56,8 +56,8 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "shift+tab", Does: "previous tab", Task: ui.Navigating, Act: func() []ui.Request { return m.nextTab(-1) }},
 		{Keys: "[", Does: "back in the history", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.travel(-1) })},
 		{Keys: "]", Does: "forward in the history", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.travel(1) })},
-		{Keys: "<", Does: "show the cluster as it was: an earlier moment", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.step(-1) })},
-		{Keys: ">", Does: "a later moment; esc returns to the present", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.step(1) })},
+		{Keys: "<", Does: "an earlier step of the fault, or moment", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.stepFault(-1) })},
+		{Keys: ">", Does: "a later one; esc returns to the present", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.stepFault(1) })},
 		{Keys: "r", Does: "refresh now", Task: ui.Handling, Act: m.refresh},
 		{Keys: "ctrl+r", Does: "change the refresh interval, now " + seconds(m.data.Interval), Task: ui.Handling, Act: m.nextInterval},
 		{Keys: "z", Does: "freeze or continue the display", Task: ui.Handling, Act: do(m.toggleFreeze)},
@@ -67,6 +67,7 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "ctrl+s", Does: "save this screen to a file", Task: ui.Handling, Act: m.saveScreen},
 		{Keys: "@", Does: "action log: your changes as command lines", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "actions"}} }},
 		{Keys: "ctrl+x", Does: "stop a rolling restart after the current node, a copy, a save or a move", Task: ui.Rehearsing, Not: m.tasks.notStoppable(), Act: m.stopTask},
+		m.undoKey(),
 		{Keys: ".", Does: "repeat the last fault", Task: ui.Rehearsing, Not: m.notRepeatable(), Act: func() []ui.Request { return []ui.Request{m.lastFault} }},
 	}
 	for i, t := range tabs {
@@ -93,11 +94,14 @@ func (m *Model) escape() []ui.Request {
 		f.SetFilter("")
 		return nil
 	}
+	if m.study != nil {
+		return []ui.Request{next(m.endStudy)}
+	}
 	if m.past.shown() && !m.cfg.Replay {
 		return []ui.Request{next(m.present)}
 	}
-	if m.stopwatch.dismiss(m.data.Now) {
-		return nil
+	if m.here().screen == "overview" && m.stopwatch.dismiss(m.data.Now) {
+		return []ui.Request{next(m.refreshScreen)}
 	}
 	if m.hasTab() {
 		if m.here().screen == "overview" {

@@ -29,6 +29,7 @@ type Model struct {
 	stopwatch stopwatch
 	notice    notice
 	past      past
+	study     *study        // nil unless a step of a fault is shown
 	lastFault cluster.Order // caused by this console
 	actions   []parts.Done  // the action log
 	filters   filters
@@ -53,6 +54,7 @@ func New(cfg Config) *Model {
 	m.screens = map[place]parts.Screen{}
 	m.data = parts.Data{Interval: cfg.Interval, Rates: map[string][]float64{}, Access: access(cfg), Page: 15, Flags: cfg.Flags, Services: cfg.Services}
 	m.data.Lags = map[string][]admin.LagPoint{}
+	m.data.Columns = m.width
 	m.data.SharedMutes = cfg.SharedMutes
 	if cfg.Mutes != nil {
 		m.data.Muted = cfg.Mutes.Muted(cfg.Cluster)

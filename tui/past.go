@@ -35,14 +35,7 @@ type past struct {
 	asked          int // numbers the requests for a moment: only the latest one counts
 	looking        bool
 	more           int       // steps that the user wants meanwhile
-	lanes          lanes     // the time on the lanes of the overview, which stay while the cursor moves on them
 	present        stopwatch // of the present
-}
-
-// lanes is the time that lanes show. Its end is zero if it has not been chosen.
-type lanes struct {
-	until  time.Time
-	length time.Duration
 }
 
 type pastMsg struct {
@@ -96,7 +89,7 @@ func (m *Model) answerPast(r ui.Request) tea.Msg {
 
 // clock returns the present time, which passes while the screens show the past.
 func (m *Model) clock() *time.Time {
-	if m.past.shown() {
+	if m.past.shown() || m.study != nil {
 		return &m.held.Now
 	}
 	return &m.data.Now
@@ -137,7 +130,6 @@ func (m *Model) lookAt(arg string) tea.Cmd {
 	if arg == "now" && !m.cfg.Replay {
 		return m.present()
 	}
-	m.past.lanes = lanes{}
 	now := *m.clock()
 	if m.cfg.Replay {
 		now = m.past.To
@@ -156,7 +148,6 @@ func (m *Model) onPast(msg pastMsg) tea.Cmd {
 	more := m.past.more
 	m.past.looking, m.past.more = false, 0
 	if msg.err != nil {
-		m.past.lanes = lanes{}
 		return m.toast(ui.Toast{Text: capital(msg.err.Error()) + ".", Role: themes.Warn})
 	}
 	var notice tea.Cmd
@@ -170,6 +161,7 @@ func (m *Model) onPast(msg pastMsg) tea.Cmd {
 	if notice == nil {
 		notice = m.reportGap(msg.Past)
 	}
+	notice = tea.Batch(notice, m.endStudy())
 	if m.held == nil {
 		m.freeze()
 	}
@@ -178,7 +170,6 @@ func (m *Model) onPast(msg pastMsg) tea.Cmd {
 		m.past.present = m.stopwatch
 	}
 	m.past.Past = msg.Past
-	m.past.scroll(m.held.Now, m.cfg.Replay)
 	m.showPast()
 	cmd := tea.Batch(notice, m.enter())
 	if more != 0 {
@@ -187,30 +178,8 @@ func (m *Model) onPast(msg pastMsg) tea.Cmd {
 	return cmd
 }
 
-// scroll moves the lanes if the moment is not on them. Then it is in their middle.
-func (p *past) scroll(now time.Time, replay bool) {
-	if replay {
-		now = p.To
-	}
-	l := &p.lanes
-	if l.length == 0 {
-		*l = lanes{now, parts.LaneTime}
-	}
-	if at := p.At(); at.After(l.until) || at.Before(l.until.Add(-l.length)) {
-		l.until = at.Add(l.length / 2)
-	}
-	if l.until.After(now) {
-		l.until = now
-	}
-}
-
-// leastLanes is the shortest time on the lanes.
-const leastLanes = 30 * time.Second
-
-// lookInto shows the overview at the begin of a fault that took a while. The lanes are short enough to see its course.
+// lookInto shows the overview at the begin of a fault.
 func (m *Model) lookInto(r parts.ShowMoment) tea.Cmd {
-	length := min(max(3*r.Took, leastLanes), parts.LaneTime)
-	m.past.lanes = lanes{r.At.Add(length * 5 / 6), length}
 	return tea.Batch(m.goTo(place{screen: "overview"}), m.look(r.At, 0))
 }
 
@@ -222,8 +191,7 @@ func (m *Model) showPast() {
 	if d.Status != nil {
 		d.Snapshot = d.Snapshot.Without(fault.Missing(d.Status)...)
 	}
-	d.Past = &parts.Past{Since: m.past.From, Until: m.past.lanes.until, Length: m.past.lanes.length, Later: m.past.Later}
-	d.Past.Gaps = gapSpans(m.past.Past, m.held.Now)
+	d.IsPast = true
 	d.Health = admin.Check(d.Snapshot)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	addRates(&d, d.Snapshot)
@@ -233,7 +201,8 @@ func (m *Model) showPast() {
 	}
 	d.Access = parts.Access{NoFaults: why, NoWrites: why}
 	m.data = d
-	m.stopwatch = stopwatch{clocks: recovery.Clocks(d.Status), past: true}
+	m.stopwatch = stopwatch{clocks: recovery.Clocks(d.Status)}
+	m.followFault()
 }
 
 // present returns to the present.
@@ -243,7 +212,7 @@ func (m *Model) present() tea.Cmd {
 		return nil
 	}
 	m.data.Now = m.held.Now
-	m.past.Past, m.past.lanes = recording.Past{}, lanes{}
+	m.past.Past = recording.Past{}
 	m.renewScreens()
 	m.stopwatch = m.past.present
 	m.stopwatch.clocks = recovery.Clocks(m.held.Status)
@@ -260,8 +229,8 @@ func (m *Model) renewScreens() {
 	}
 }
 
-// line shows the moment within the recording, and the recorded faults. The overview has the moment on its lanes.
-func (p *past) line(d parts.Data, now time.Time, replay, lanes bool, t themes.Theme, width int) ui.Line {
+// line shows the moment within the recording, and the recorded faults.
+func (p *past) line(d parts.Data, now time.Time, replay bool, t themes.Theme, width int) ui.Line {
 	word, back := "PAST", "now"
 	if replay {
 		word, back = "RECORDED", ""
@@ -278,12 +247,6 @@ func (p *past) line(d parts.Data, now time.Time, replay, lanes bool, t themes.Th
 		keys = keys.Gap(2).Add(themes.Key, "esc").Dim(" " + back)
 	}
 	from, to := d.Local(p.From).Format("15:04"), d.Local(p.To).Format("15:04")
-	if recorded := "  recorded from " + from + " to " + to; lanes {
-		if line.Width()+len(recorded)+keys.Width() < width {
-			line = line.Dim(recorded)
-		}
-		return append(line, keys...)
-	}
 	room := width - line.Width() - keys.Width() - len(from) - len(to) - 6
 	if room < 10 {
 		return append(line, keys...)

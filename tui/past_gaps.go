@@ -5,7 +5,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	drawn "kdrill/cluster/drill/lanes"
 	"kdrill/cluster/recording"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -25,16 +24,4 @@ func (m *Model) reportGap(p recording.Past) tea.Cmd {
 		}
 	}
 	return nil
-}
-
-// gapSpans returns the times without a recording, for lanes.
-func gapSpans(p recording.Past, now time.Time) []drawn.Span {
-	var spans []drawn.Span
-	for _, gap := range p.Gaps {
-		spans = append(spans, drawn.Span{From: gap.From, To: gap.To, Is: drawn.Unrecorded})
-	}
-	if p.Ended {
-		spans = append(spans, drawn.Span{From: p.To, To: now, Is: drawn.Unrecorded})
-	}
-	return spans
 }

@@ -202,17 +202,3 @@ func TestGoldenPast(t *testing.T) {
 		}
 	}
 }
-
-// The lanes stay while the cursor moves on them, and follow it when it leaves them.
-func TestLanesFollowTheCursor(t *testing.T) {
-	now := uitest.Now
-	p := past{}
-	for _, step := range []struct{ at, until time.Duration }{{-time.Minute, 0}, {-9 * time.Minute, 0}, {-11 * time.Minute, -6 * time.Minute}, {-7 * time.Minute, -6 * time.Minute}, {-2 * time.Minute, 0}} {
-		s := *uitest.Snapshot()
-		s.At = now.Add(step.at)
-		p.Snapshot = &s
-		if p.scroll(now, false); !p.lanes.until.Equal(now.Add(step.until)) {
-			t.Errorf("at %v, the lanes end at %v, want %v", step.at, p.lanes.until.Sub(now), step.until)
-		}
-	}
-}

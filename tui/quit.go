@@ -57,7 +57,7 @@ func (m *Model) interrupt() tea.Cmd {
 	switch {
 	case asked:
 		return tea.Quit
-	case m.stopwatch.running():
+	case m.stopwatch.running() && m.data.Status != nil:
 		title = "A fault is open: " + m.stopwatch.what()
 		body = append(body, ui.Plain("The recovery is still recorded: "+m.commandLine("kdrill events")+" shows it."))
 	case title == "" && m.playing():

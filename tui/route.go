@@ -220,6 +220,9 @@ func (m *Model) leave() tea.Cmd {
 }
 
 func (m *Model) enter() tea.Cmd {
+	if m.study != nil { // only the Overview can show a step
+		return tea.Batch(m.endStudy(), m.enter())
+	}
 	cmds := []tea.Cmd{m.toScreen(m.data)}
 	if v, ok := m.screen().(parts.Visited); ok {
 		cmds = append(cmds, m.handle(v.Enter()))

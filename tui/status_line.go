@@ -23,15 +23,18 @@ func (m *Model) statusLines() (lines []ui.Line) {
 
 // activity describes the shown moment, or else the running tasks and the faults.
 func (m *Model) activity() (line ui.Line) {
+	if m.study != nil {
+		return m.study.line(m.width)
+	}
 	if m.past.shown() {
-		return m.past.line(m.data, *m.clock(), m.cfg.Replay, m.here().screen == "overview", m.theme, m.width)
+		return m.past.line(m.data, *m.clock(), m.cfg.Replay, m.theme, m.width)
 	}
 	all := m.tasks.lines()
 	if m.playing() && m.here().screen != "drill" {
 		all = append(all, m.drillLine())
 	}
-	for _, part := range append(all, m.stopwatch.lines(m.theme, m.data.Now, m.width)...) {
+	for _, part := range all {
 		line = append(line.Gap(2*min(len(line), 1)), part...)
 	}
-	return line
+	return append(line, m.faultStatus(m.width-line.Width())...)
 }

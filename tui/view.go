@@ -64,5 +64,9 @@ func (m *Model) drawBody(f parts.Frame) string {
 func (m *Model) bodyHeight() int { return max(m.height-4, 1) }
 
 func (m *Model) frame() parts.Frame {
-	return parts.Frame{Data: m.data, Theme: m.theme, Width: m.width, Height: m.bodyHeight()}
+	f := parts.Frame{Data: m.data, Theme: m.theme, Width: m.width, Height: m.bodyHeight()}
+	if question, isOpen := m.dialogs.top().(faultQuestion); isOpen {
+		f.Predicted = question.predicted
+	}
+	return f
 }

@@ -36,7 +36,7 @@ func (s *Screen) readLags() ui.Request {
 // points returns the recorded lags, and then the console's own.
 func (s *Screen) points() []admin.LagPoint {
 	all := slices.Clone(s.chart.recorded)
-	if s.data.Past == nil {
+	if !s.data.IsPast {
 		own := s.data.Lags[s.id]
 		for _, p := range own {
 			if n := len(s.chart.recorded); n == 0 || p.At.After(s.chart.recorded[n-1].At) {

@@ -58,7 +58,7 @@ func (s *Screen) position() (at admin.Position, not string) {
 // standsStill reports whether the selected partition is worth reading without a key.
 func (s *Screen) standsStill() bool {
 	p := s.selected()
-	return p != nil && s.data.Past == nil && (p.Next.State == admin.NextFound || p.Trend.Held >= admin.TrendOver)
+	return p != nil && !s.data.IsPast && (p.Next.State == admin.NextFound || p.Trend.Held >= admin.TrendOver)
 }
 
 // readNext returns the request for the next record if it is needed and was not asked for.

@@ -93,7 +93,7 @@ func (s *Screen) Enter() []ui.Request {
 			s.tab = membersTab
 		}
 	}
-	if s.chart.asked && s.data.Past == nil {
+	if s.chart.asked && !s.data.IsPast {
 		return nil
 	}
 	return []ui.Request{s.readLags()}

@@ -3,7 +3,6 @@ package overview
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -15,11 +14,12 @@ import (
 // attention is the list of findings. It has a row for each subject, and in the full list one for each finding.
 type attention struct {
 	list
-	byRow     map[string][]*admin.Finding // the worst first
-	shown     []*admin.Finding            // those that are not muted
-	muted     int
-	showMuted bool
-	full      bool // the user has opened the full list
+	byRow       map[string][]*admin.Finding // the worst first
+	shown       []*admin.Finding            // those that are not muted
+	muted       int
+	unexplained string // why the cluster is broken, if no urgent finding or fault shows it
+	showMuted   bool
+	full        bool // the user has opened the full list
 }
 
 func newAttention() attention {
@@ -49,6 +49,11 @@ func (a *attention) fill(d parts.Data) {
 		rows = append(rows, a.addRows(d, muted, true)...)
 	}
 	a.table.SetRows(rows, d.Now, d.Page)
+	a.unexplained = ""
+	isShownByFault := d.Story != nil && len(rows) == 0
+	if d.Health.Level == admin.Broken && d.Snapshot.Problem == "" && len(a.trouble) == 0 && !isShownByFault {
+		a.unexplained = "broken: " + d.Health.Why
+	}
 }
 
 // addRows assigns findings to rows, and returns these rows.
@@ -78,15 +83,23 @@ func (a *attention) addRows(d parts.Data, findings []*admin.Finding, muted bool)
 		if n := len(a.byRow[id]) - 1; n > 0 {
 			others = "+" + strconv.Itoa(n)
 		}
-		rows[i] = ui.Row{ID: id, Old: muted, Cells: []ui.Cell{
+		rows[i] = ui.Row{ID: id, Old: muted || d.Snapshot.Problem != "", Cells: []ui.Cell{
 			severity,
 			{Text: f.Subject, Role: themes.Strong},
-			{Text: parts.FindingKind(f).Text + ": " + f.Summary},
+			{Text: parts.FindingKind(f).Text + ": " + summaryOf(d, f)},
 			{Text: others, Role: themes.Warn},
 			{Text: human.SteadyAge(d.Now.Sub(f.Since)), Role: themes.Dim},
 		}}
 	}
 	return rows
+}
+
+// summaryOf returns the summary of a finding, or only its age if it cannot be checked again.
+func summaryOf(d parts.Data, f *admin.Finding) string {
+	if d.Snapshot.Problem != "" {
+		return "not checked for " + human.Age(d.Now.Sub(d.Snapshot.TopicsAt))
+	}
+	return f.Summary
 }
 
 func severityOf(f *admin.Finding) ui.Cell {
@@ -110,41 +123,31 @@ func (a *attention) worstBySubject(of subjectType) map[string]*admin.Finding {
 // drawFindings draws the pane of the findings.
 func (s *Screen) drawFindings(f parts.Frame) string {
 	a := &s.attention
-	focused := s.focus() == findingsPane
-	title := paneTitle("Attention", focused)
+	pane := ui.Titled("Attention")
+	pane.Focused = s.focus() == findingsPane
+	pane.Note = a.remarks(f.Data)
 	if a.fillsScreen() {
-		title = a.table.Heading("All findings")
+		pane.Title = a.table.Heading("All findings")
 	}
-	p := newPane(f, title, a.remarks(f.Data), focused)
-	_, all := a.table.Counts()
-	switch {
-	case all > 0 && a.length() == 0:
-		addSentence(p, themes.Dim, "No finding matches. Press esc to see all.")
-	case all == 0:
-		role, text := describeCalm(f.Data)
-		addSentence(p, role, text)
-	}
-	a.draw(p, focused, a.describeHidden)
-	return p.String()
+	return s.drawPane(f, pane, findingsPane, func(p *parts.Sheet) {
+		switch _, all := a.table.Counts(); {
+		case all > 0 && a.length() == 0:
+			addSentence(p, themes.Dim, "No finding matches. Press esc to see all.")
+		case a.unexplained != "" && (p.Left() > 1 || all == 0):
+			addSentence(p, themes.Bad, a.unexplained)
+		case all == 0:
+			addSentence(p, themes.Dim, "There are no findings.")
+		}
+		a.draw(p, pane.Focused, a.describeHidden)
+	})
 }
 
-// describeCalm returns the sentence that stands instead of findings. Good news needs a judgement and a healthy cluster.
-func describeCalm(d parts.Data) (themes.Role, string) {
-	switch {
-	case d.Snapshot == nil:
-		return themes.Dim, "Looking for the brokers."
-	case d.Snapshot.Problem != "":
-		return themes.Dim, "Nothing can be judged."
-	case d.Health.Level == admin.Broken:
-		return themes.Bad, string(d.Health.Level) + ": " + d.Health.Why
-	case d.Health.Level != admin.Healthy:
-		return themes.Warn, string(d.Health.Level) + ": " + d.Health.Why
-	case d.Snapshot.Judgement.At.IsZero():
-		return themes.Dim, "Nothing has been judged yet."
-	case len(d.Snapshot.Judgement.Unjudged) > 0:
-		return themes.Text, "No findings. Not judged: " + strings.Join(d.Snapshot.Judgement.Unjudged, "; ")
+// wanted is [list.wanted] with the line about the health.
+func (a *attention) wanted() int {
+	if a.unexplained != "" && a.length() > 0 {
+		return a.list.wanted() + 1
 	}
-	return themes.Good, "Nothing needs attention."
+	return a.list.wanted()
 }
 
 func (a *attention) describeHidden(count, urgent int) (line ui.Line) {
@@ -165,7 +168,7 @@ func (a *attention) describeHidden(count, urgent int) (line ui.Line) {
 // remarks counts the muted findings and what is not judged, with the keys that show them.
 func (a *attention) remarks(d parts.Data) (line ui.Line) {
 	if a.muted > 0 && !a.showMuted {
-		line = line.Add(themes.Key, "U").Dim(" " + human.Count(int64(a.muted)) + " muted")
+		line = line.Add(themes.Key, "v").Dim(" " + human.Count(int64(a.muted)) + " muted")
 	}
 	if d.Snapshot == nil || d.Snapshot.Problem != "" || len(d.Snapshot.Judgement.Unjudged) == 0 {
 		return line

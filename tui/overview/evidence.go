@@ -41,7 +41,7 @@ func headline(f *admin.Finding, role themes.Role) ui.Line {
 	return ui.Styled(severityOf(f).Role, string(f.Kind)+": ").Add(role, ui.Clean(f.Summary))
 }
 
-func wrap(line ui.Line, width int) []ui.Line { return line.Wrap(width - ui.Indent - 1) }
+func wrap(line ui.Line, width int) []ui.Line { return line.Wrap(width - ui.Margin) }
 
 func (e explanation) height() int {
 	return len(e.summary) + len(e.evidence) + len(e.advice) + len(e.remedy)
@@ -73,11 +73,11 @@ func (e explanation) fit(height int) (lines []ui.Line, cut bool) {
 // drawEvidence draws the pane about the selected row of the findings.
 func (s *Screen) drawEvidence(f parts.Frame) string {
 	findings := s.attention.selected()
-	if len(findings) == 0 {
-		return newPane(f, ui.Plain("Evidence"), nil, false).String()
+	if len(findings) == 0 || f.Snapshot.Problem != "" {
+		return ui.Titled("Evidence").Lines(f.Area())
 	}
 	worst := findings[0]
-	lines, cut := explain(f.Data, findings, f.Width).fit(f.Height - 1)
+	lines, cut := explain(f.Data, findings, f.Width).fit(f.Height - ui.Border)
 	clock := time.TimeOnly
 	if f.Now.Sub(worst.Since) >= 12*time.Hour {
 		clock = "2006-01-02 15:04"
@@ -86,9 +86,5 @@ func (s *Screen) drawEvidence(f parts.Frame) string {
 	if cut {
 		note = note.Gap(3).Add(themes.Key, "d").Dim(" more")
 	}
-	p := newPane(f, ui.Styled(themes.Strong, ui.Cut(ui.Clean(worst.Subject), f.Width-8, true)), note, false)
-	for _, line := range lines {
-		p.Lines(append(ui.Line{}.Gap(ui.Indent), line...))
-	}
-	return p.String()
+	return ui.Pane{Title: ui.Styled(themes.Strong, worst.Subject), Note: note}.Lines(f.Area(), lines...)
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/bits"
 	"slices"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -17,10 +18,11 @@ const mostRows = 12
 
 func newGroups() list {
 	return list{table: ui.NewTable(
-		ui.Column{Min: 10, Fill: true, Whole: true},
-		ui.Column{Right: true, Priority: 2}, // lag
-		ui.Column{Right: true, Priority: 1}, // lag in time
-		ui.Column{Min: 8},
+		ui.Column{Min: 6, Max: 28},
+		ui.Column{Priority: 2},              // trend
+		ui.Column{Right: true, Min: 4},      // lag
+		ui.Column{Right: true, Priority: 3}, // lag in time
+		ui.Column{Min: 11, Fill: true, Whole: true},
 	)}
 }
 
@@ -31,9 +33,15 @@ func (s *Screen) fillGroups(d parts.Data) {
 	}
 	worst := s.attention.worstBySubject(aGroup)
 	s.groups.trouble = map[string]themes.Role{}
+	shown := ui.Greatest(ui.Pointers(all), mostRows, func(g *admin.Group) float64 { return rank(g, worst[g.ID]) })
+	trendWidth := min(d.Columns/5, 40)
+	for _, g := range shown {
+		const otherCells = 29
+		trendWidth = max(min(trendWidth, d.Columns*12/25-otherCells-ui.Width(g.ID)), 3)
+	}
 	var rows []ui.Row
-	for _, g := range ui.Greatest(ui.Pointers(all), mostRows, func(g *admin.Group) float64 { return rank(g, worst[g.ID]) }) {
-		rows = append(rows, groupRow(d, g, worst[g.ID]))
+	for _, g := range shown {
+		rows = append(rows, groupRow(d, g, worst[g.ID], trendWidth))
 	}
 	for id, f := range worst {
 		s.groups.trouble[id] = severityOf(f).Role
@@ -57,7 +65,7 @@ func rank(g *admin.Group, f *admin.Finding) float64 {
 	return float64(delayStep*delays) + math.Floor(math.Log10(float64(max(g.Lag/1000, 1))))
 }
 
-func groupRow(d parts.Data, g *admin.Group, f *admin.Finding) ui.Row {
+func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui.Row {
 	word, worse := g.Trend.Word(g.Lag, g.PerSecond)
 	state := ui.Cell{Text: word, Role: themes.Dim}
 	switch {
@@ -65,6 +73,8 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding) ui.Row {
 		state = parts.FindingKind(f)
 	case g.Error != "":
 		state = ui.Cell{Text: "unknown", Role: themes.Warn}
+	case word == human.Unknown && g.Lag >= 0: // the trend needs a longer observation
+		state.Text = ""
 	case worse:
 		state.Role = themes.Warn
 	}
@@ -72,18 +82,51 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding) ui.Row {
 	if delay := g.Delay(); delay >= admin.TrendOver {
 		behind = human.SteadyAge(delay) + " behind"
 	}
-	lag := ui.Cell{Text: "lag " + ui.Fit(human.Count(g.Lag), max(len(human.Count(g.Lag)), 5), true), Role: themes.Dim}
-	return ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{{Text: g.ID}, lag, {Text: behind}, state}}
+	at := d.Now
+	lag := g.Lag
+	if d.Story != nil && d.Story.Cursor != nil {
+		at = d.Story.Cursor.At
+		lag = int64(lagsUntil(d.Lags[g.ID], at, 1)[0])
+		state = ui.Cell{}
+	}
+	if f == nil {
+		state = d.Progress(g, state)
+	}
+	const usualLag = 20
+	trend := ui.Cell{Text: ui.Trend(lagsUntil(d.Lags[g.ID], at, trendWidth), max(usualLag, 5*g.PerSecond), trendWidth), Role: themes.Accent}
+	if state.Role == themes.Warn || state.Role == themes.Bad {
+		trend.Role = themes.Warn
+	}
+	cells := []ui.Cell{{Text: g.ID}, trend, {Text: human.Count(lag), Role: themes.Strong}, {Text: behind}, state}
+	return ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: cells}
+}
+
+// lagsUntil returns the lag at n times until a moment, or -1 where it is unknown.
+func lagsUntil(points []admin.LagPoint, end time.Time, n int) []float64 {
+	const perCell = 2 * time.Second
+	lags := slices.Repeat([]float64{-1}, n)
+	for i := n - 1; i >= 0; i-- {
+		for len(points) > 0 && points[len(points)-1].At.After(end) {
+			points = points[:len(points)-1]
+		}
+		if len(points) > 0 {
+			lags[i] = float64(points[len(points)-1].Lag)
+		}
+		end = end.Add(-1).Truncate(perCell)
+	}
+	return lags
 }
 
 func (s *Screen) drawGroups(f parts.Frame) string {
-	focused := s.focus() == groupsPane
-	p := newPane(f, paneTitle("Groups, worst first", focused), nil, focused)
-	if s.groups.length() == 0 {
-		addSentence(p, themes.Faint, explainNoGroups(f.Snapshot))
-	}
-	s.groups.draw(p, focused, describeMore)
-	return p.String()
+	pane := ui.Titled("Lag")
+	pane.Note = ui.Styled(themes.Faint, "unread records")
+	pane.Focused = s.focus() == groupsPane
+	return s.drawPane(f, pane, groupsPane, func(p *parts.Sheet) {
+		if s.groups.length() == 0 {
+			addSentence(p, themes.Faint, explainNoGroups(f.Snapshot))
+		}
+		s.groups.draw(p, pane.Focused, describeMore)
+	})
 }
 
 func explainNoGroups(s *admin.Snapshot) string {

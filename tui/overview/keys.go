@@ -34,10 +34,6 @@ func (s *Screen) open() []ui.Request {
 }
 
 func (s *Screen) clusterKeys() []ui.Key {
-	notFolded := ""
-	if s.ended < 2 {
-		notFolded = "fewer than two clients have ended in the last minutes"
-	}
 	topic, noTopic := s.measuredTopic()
 	return []ui.Key{
 		parts.MeasureKey(s.data, topic, noTopic),
@@ -46,11 +42,6 @@ func (s *Screen) clusterKeys() []ui.Key {
 			Act: func() []ui.Request { return parts.NewTopic(s.data) },
 		},
 		parts.DemoKey(s.data),
-		{Keys: "u", Does: "show each ended client, or all in one line", Not: notFolded, Act: func() []ui.Request {
-			s.apart = !s.apart
-			s.lately, s.ended = lanesOf(s.data, s.apart)
-			return nil
-		}},
 		{
 			Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites,
 			Act: func() []ui.Request { return parts.AskElect(nil) },
@@ -92,7 +83,7 @@ func (s *Screen) nodeKeys() []ui.Key {
 			keys[i].Hint = ""
 		}
 		keys[i].Act = func() []ui.Request {
-			s.chosen = s.focus() // a finding that the fault causes must not take the cursor from the node
+			s.choose(s.focus()) // a finding that the fault causes must not take the cursor from the node
 			return k.Act()
 		}
 	}
@@ -164,9 +155,9 @@ func (s *Screen) listKeys() []ui.Key {
 	}
 	return []ui.Key{
 		all,
-		{Keys: "U", Does: "show or hide muted findings", Act: func() []ui.Request {
+		{Keys: "v", Does: "show or hide muted findings", Act: func() []ui.Request {
 			a.showMuted = !a.showMuted
-			s.chosen = findingsPane
+			s.choose(findingsPane)
 			a.fill(s.data)
 			return nil
 		}},
@@ -181,7 +172,7 @@ func (s *Screen) toggleFullList() []ui.Request {
 	atTop := a.table.First()
 	a.full = !a.fillsScreen()
 	s.SetFilter("")
-	s.chosen = findingsPane
+	s.choose(findingsPane)
 	if len(selected) > 0 && !atTop {
 		a.table.Select(selected[0].Key())
 		a.table.Select(subjectOf(selected[0]).String())
@@ -203,61 +194,4 @@ func (s *Screen) showUnjudged() []ui.Request {
 		}
 		return lines
 	}}}}
-}
-
-// cursorKeys returns the keys that move the cursor within a pane, and to another one.
-func (s *Screen) cursorKeys() []ui.Key {
-	keys := []ui.Key{
-		{Keys: "right", Does: "next pane", Hint: "pane", Task: ui.Navigating, Act: func() []ui.Request { return s.moveFocus(1) }},
-		{Keys: "left", Does: "previous pane", Task: ui.Navigating, Act: func() []ui.Request { return s.moveFocus(panes - 1) }},
-	}
-	for _, k := range s.nodes.table.Keys() {
-		if name := k.Shown(); name != "s" && name != "S" {
-			k.Act = func() []ui.Request { return s.moveCursor(name) }
-			keys = append(keys, k)
-		}
-	}
-	return keys
-}
-
-// moveFocus moves the focus by steps, until it is on a pane with rows.
-func (s *Screen) moveFocus(step pane) []ui.Request {
-	next := s.focus()
-	for range panes {
-		if next = (next + step) % panes; s.list(next).length() > 0 {
-			s.chosen = next
-			break
-		}
-	}
-	return nil
-}
-
-// moveCursor handles a key of a table. The cursor continues from the findings to the nodes, and returns to the findings from every pane.
-func (s *Screen) moveCursor(key string) []ui.Request {
-	focus := s.focus()
-	table := &s.list(focus).table
-	down := key == "j" || key == "ctrl+d" || key == "pgdown"
-	switch {
-	case s.attention.fillsScreen():
-		s.press(findingsPane, key)
-	case key == "g" && focus <= nodesPane:
-		s.press(nodesPane, key)
-		s.press(findingsPane, key)
-	case key == "G" && focus == findingsPane:
-		s.press(nodesPane, key)
-	case focus == findingsPane && down && table.Last():
-		s.press(nodesPane, "g")
-	case focus != findingsPane && !down && key != "G" && key != "g" && table.First() && s.attention.length() > 0:
-		s.press(findingsPane, "G")
-	default:
-		s.press(focus, key)
-	}
-	return nil
-}
-
-// press chooses a pane, and passes a key to its table. A new finding does not take the cursor from a chosen pane.
-func (s *Screen) press(p pane, key string) {
-	s.chosen = p
-	k, _ := ui.Find(s.list(p).table.Keys(), key)
-	k.Press()
 }

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"slices"
-	"strings"
 
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -22,8 +21,8 @@ func (l *list) length() int {
 	return shown
 }
 
-// wanted returns the number of lines for the title and all rows, or for a sentence instead of them.
-func (l *list) wanted() int { return 1 + max(l.length()+min(l.unlisted, 1), 1) }
+// wanted returns the number of lines for the border and all rows, or for a sentence instead of them.
+func (l *list) wanted() int { return ui.Border + max(l.length()+min(l.unlisted, 1), 1) }
 
 // choose returns the positions of at most n rows: that of the cursor, those in trouble, and then the neighbours of the cursor.
 func (l *list) choose(n int, focused bool) (chosen []int) {
@@ -60,13 +59,11 @@ func (l *list) draw(p *parts.Sheet, focused bool, describeHidden func(count, inT
 		return
 	}
 	room := p.Left()
-	if l.wanted()-1 > room {
-		room = max(room-1, 1)
+	if l.wanted()-ui.Border > room && room > 2 {
+		room--
 	}
 	chosen := l.choose(room, focused)
-	table := l.table
-	table.Blurred = !focused
-	p.Draw(table.ViewRows(p.Area(), chosen))
+	p.Draw(l.table.ViewRows(p.Area(), chosen, focused))
 	hidden := l.length() - len(chosen) + l.unlisted
 	if hidden == 0 {
 		return
@@ -87,33 +84,6 @@ func describeMore(count, inTrouble int) ui.Line {
 		return line.Add(themes.Warn, ", "+human.Count(int64(inTrouble))+" in trouble")
 	}
 	return line
-}
-
-// newPane returns a pane that begins with its title in a rule. With the focus, the rule is double: a terminal may lack colours.
-func newPane(f parts.Frame, title, note ui.Line, focused bool) *parts.Sheet {
-	stroke := "-"
-	role := themes.Faint
-	if focused {
-		stroke = "="
-		role = themes.Accent
-	}
-	line := append(ui.Line{}.Gap(1).Add(role, stroke+stroke+" "), title...).Gap(1)
-	var end ui.Line
-	if len(note) > 0 && line.Width()+note.Width()+8 <= f.Width {
-		end = append(end.Gap(1), note...).Add(role, " "+stroke+stroke)
-	}
-	line = line.Add(role, strings.Repeat(stroke, max(f.Width-line.Width()-end.Width()-1, 0)))
-	p := &parts.Sheet{Frame: f}
-	p.Lines(append(line, end...))
-	return p
-}
-
-// paneTitle returns the name of a pane in the colour of its rule.
-func paneTitle(name string, focused bool) ui.Line {
-	if focused {
-		return ui.Styled(themes.Accent, name)
-	}
-	return ui.Plain(name)
 }
 
 // addSentence adds a line instead of rows.

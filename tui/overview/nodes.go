@@ -1,9 +1,11 @@
 package overview
 
 import (
+	"slices"
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -13,8 +15,8 @@ import (
 func newNodes() list {
 	return list{table: ui.NewTable(
 		ui.Column{},
-		ui.Column{Min: 8, Max: 22, Watch: true, Fill: true, Whole: true},
-		ui.Column{Priority: 2, Watch: true},         // role
+		ui.Column{Min: 8, Max: 22},
+		ui.Column{Priority: 2},                      // role
 		ui.Column{Priority: 1},                      // leads
 		ui.Column{Priority: 6},                      // its bar
 		ui.Column{Priority: 3, Right: true, Min: 6}, // rate
@@ -32,17 +34,24 @@ func (s *Screen) fillNodes(d parts.Data) {
 	}
 	worst := s.attention.worstBySubject(aNode)
 	s.nodes.trouble = map[string]themes.Role{}
-	s.unwell = 0
-	rows := make([]ui.Row, len(nodes))
-	for i, n := range nodes {
-		if n.Look != themes.Text {
-			s.unwell++
-		}
+	s.brokers, s.voters, s.clients = nil, nil, nil
+	for _, n := range nodes {
 		n = withFinding(n, worst[n.Name])
+		switch status, isSupervised := d.Node(n.Name); {
+		case !n.Coordinator:
+			s.brokers = append(s.brokers, n)
+		case !isSupervised || status.Role.Member():
+			s.voters = append(s.voters, n)
+		case status.Role == cluster.Measuring || n.Look != themes.Text:
+			s.clients = append(s.clients, n)
+		}
+	}
+	var rows []ui.Row
+	for _, n := range slices.Concat(s.brokers, s.voters, s.clients) {
 		if n.Look == themes.Warn || n.Look == themes.Bad {
 			s.nodes.trouble[n.Name] = n.Look
 		}
-		rows[i] = nodeRow(n, mostLeads)
+		rows = append(rows, nodeRow(n, mostLeads))
 	}
 	s.nodes.table.SetRows(rows, d.Now, d.Page)
 	s.usage = usage(nodes)
@@ -50,7 +59,7 @@ func (s *Screen) fillNodes(d parts.Data) {
 
 // withFinding lets a finding replace the state of a node that looks well.
 func withFinding(n parts.Node, f *admin.Finding) parts.Node {
-	if f != nil && n.Look == themes.Text {
+	if f != nil && f.Kind != admin.Down && n.Look == themes.Text {
 		n.State = string(f.Kind)
 		n.Look = severityOf(f).Role
 	}
@@ -58,7 +67,7 @@ func withFinding(n parts.Node, f *admin.Finding) parts.Node {
 }
 
 // barWidth is the longest bar, for the broker that leads the most partitions.
-const barWidth = 6
+const barWidth = 12
 
 func nodeRow(n parts.Node, mostLeads int) ui.Row {
 	role := themes.Dim
@@ -71,7 +80,7 @@ func nodeRow(n parts.Node, mostLeads int) ui.Row {
 	}
 	if !n.Coordinator {
 		leads = "leads " + ui.Fit(human.Count(int64(n.Leads)), len(human.Count(int64(mostLeads))), true)
-		bar = strings.Repeat(ui.Block, (n.Leads*barWidth+mostLeads-1)/mostLeads)
+		bar = strings.Repeat(themes.Filled, (n.Leads*barWidth+mostLeads-1)/mostLeads)
 		in = human.Rate(n.In)
 		disk = human.Bytes(n.LogBytes)
 	}
@@ -105,11 +114,4 @@ func usage(nodes []parts.Node) (line ui.Line) {
 		line = line.Dim("   processes ").Text(human.Bytes(memory))
 	}
 	return line
-}
-
-func (s *Screen) drawNodes(f parts.Frame) string {
-	focused := s.focus() == nodesPane
-	p := newPane(f, paneTitle("Nodes", focused), nil, focused)
-	s.nodes.draw(p, focused, describeMore)
-	return p.String()
 }

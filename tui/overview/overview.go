@@ -1,18 +1,20 @@
-// Package overview is the first screen of the console: the worst first, and its evidence beside it.
+// Package overview is the first screen of the console: a picture of the cluster, its latest fault, and what needs attention.
 //
-// It consists of titled panes. Four of them are lists, and one of these has the focus: findings, nodes, groups and topics. Update fills
-// the lists from the console's data. View divides the room among the panes, and each list chooses the rows that matter most.
+// One of four lists has the focus: findings, nodes, groups or topics. The nodes of a small cluster are drawn as cards. Update fills the
+// lists from the console's data, and View divides the room among the panes.
 //
 // Like all screens, it runs on the root model's goroutine.
 package overview
 
 import (
 	"kdrill/admin"
+	"kdrill/cluster/fault"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// pane names a list that can have the focus, in the order of the arrow keys.
+// pane names a list that can have the focus.
 type pane int
 
 const (
@@ -26,20 +28,23 @@ const (
 // Screen is the overview.
 type Screen struct {
 	data      parts.Data
-	chosen    pane // by the user; see [Screen.focus]
+	chosen    pane // see [Screen.focus]
+	hasChosen bool
 	attention attention
 	nodes     list
-	unwell    int              // nodes that do not serve as usual
-	groups    list             // the worst
-	topics    list             // the busiest
-	lags      map[string]int64 // by topic; it lasts as long as snapshots share their groups
-	read      []float64        // records per second that groups have read, one value for each reading, the oldest first
-	whole     bool             // read includes all groups
-	lately    parts.Lanes      // the latest events
-	recent    parts.Recent     // the same as a list
-	ended     int              // clients that ended lately
-	apart     bool             // each of them has its own lane
-	usage     ui.Line          // the disk and the memory that all nodes use
+	groups    list // the worst
+	topics    list // the busiest
+
+	brokers, voters, clients []parts.Node // the rows of nodes
+
+	ownTopics  int // that are not internal
+	cardTopics []*admin.Topic
+	lags       map[string]int64 // by topic; it lasts as long as snapshots share their groups
+	readRate   string
+	meaning    fault.Fact // of the state after a fault
+	changes    []failover.Change
+	recent     parts.Recent
+	usage      ui.Line // the disk and the memory that all nodes use
 }
 
 // New returns the screen.
@@ -56,12 +61,12 @@ func (s *Screen) list(p pane) *list {
 	return [panes]*list{&s.attention.list, &s.nodes, &s.groups, &s.topics}[p]
 }
 
-// focus returns the pane with the cursor. Until the user chooses another one, it is on the findings whenever there are any.
+// focus returns the pane with the cursor. Until the user chooses another one, it is on the findings if there are any, and no fault.
 func (s *Screen) focus() pane {
 	switch {
 	case s.attention.fillsScreen():
 		return findingsPane
-	case s.list(s.chosen).length() == 0:
+	case s.list(s.chosen).length() == 0, !s.hasChosen && s.data.Story != nil:
 		return nodesPane
 	}
 	return s.chosen
@@ -131,18 +136,21 @@ func (s *Screen) Update(msg any) []ui.Request {
 	s.attention.fill(d)
 	s.fillGroups(d)
 	s.fillTopics(d)
-	s.addReadRate(d)
 	s.fillNodes(d)
 	if !parts.SameEvents(s.data.Events, d.Events) {
 		s.recent = parts.RecentOf(d.Events, isNews)
+		s.changes = failover.Changes(d.Events, mostChanges)
 	}
 	s.data = d
-	s.lately, s.ended = lanesOf(d, s.apart)
+	if d.Story != nil {
+		s.meaning = d.Story.Meaning(d.Snapshot, d.Health)
+	}
 	return nil
 }
 
 // isNews reports whether an event belongs to the latest ones. The beginning of a finding would repeat its row.
 func isNews(e admin.Event) bool {
 	beginsFinding := e.Kind == admin.KindFinding && e.New != ""
-	return !e.Internal() && !beginsFinding
+	hasOwnPane := e.Kind == admin.KindISR || e.Kind == admin.KindLeader
+	return !e.Internal() && !beginsFinding && !hasOwnPane
 }

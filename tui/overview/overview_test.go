@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"kdrill/cluster/recovery"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
 )
@@ -29,6 +31,8 @@ func TestScreens(t *testing.T) {
 	for state, data := range states {
 		for _, size := range uitest.Sizes {
 			s := New()
+			data.Columns = size[0]
+			data.Story = failover.Of(recovery.Clocks(data.Status), data.Events)
 			s.Update(data)
 			f := uitest.Frame(data, size[0], size[1])
 			uitest.Golden(t, fmt.Sprintf("%s-%dx%d", state, size[0], size[1]), themes.New(themes.Dark), size[0], size[1], s.View(f))

@@ -6,25 +6,27 @@ import (
 	"kdrill/tui/ui"
 )
 
-// stepsBand shows what to do with a new cluster, as long as it has no topics.
-func (s *Screen) stepsBand(f parts.Frame) *band {
-	answers := f.Snapshot != nil && f.Snapshot.Problem == ""
-	changeable := f.Status != nil && f.Access.NoWrites == ""
-	if !answers || !changeable || s.topics.length() > 0 {
-		return &band{}
-	}
-	return &band{least: stepsLines, wanted: stepsLines, draw: drawSteps}
+// invitesSteps reports whether the cluster is the user's own, and nothing is written to it.
+func (s *Screen) invitesSteps(d parts.Data) bool {
+	isChangeable := d.Status != nil && d.Status.Attached == nil && d.Access.NoWrites == ""
+	return isChangeable && len(s.clients) == 0 && !hasTraffic(d)
 }
 
-func drawSteps(f parts.Frame) string {
-	p := newPane(f, ui.Plain("First steps"), nil, false)
-	for _, step := range [][2]string{
-		{"s", "start a small shop: real records, and a problem to find"},
-		{"n", "create a topic"},
-		{"W", "measure what its clients notice while K kills a broker"},
-		{"8", "run the tutorial: tests of broker, consumer and coordinator failures"},
-	} {
-		p.Lines(ui.Line{}.Gap(2).Add(themes.Key, step[0]).Gap(2).Text(step[1]))
+func (s *Screen) drawSteps(f parts.Frame) string {
+	steps := [][2]string{{"n", "create a topic: its replicas appear on the brokers above"}}
+	if s.ownTopics > 0 {
+		steps = [][2]string{{"W", "start a writer and a reader, which report how long they wait"}}
 	}
-	return p.String()
+	steps = append(steps,
+		[2]string{parts.DemoKey(f.Data).Shown(), "or start a small shop, with topics, writers and readers"},
+		[2]string{"K", "kill the selected broker, and watch the others take over"},
+		[2]string{"8", "run the tutorial: broker, consumer and ZooKeeper failures"},
+	)
+	lines := make([]ui.Line, max(0, f.Height-ui.Border-len(steps))/2)
+	for _, step := range steps {
+		lines = append(lines, ui.Styled(themes.Accent, " "+step[0]).Gap(2).Text(step[1]))
+	}
+	pane := ui.Titled("First steps")
+	pane.Footer = s.attention.remarks(f.Data)
+	return pane.Lines(f.Area(), lines...)
 }

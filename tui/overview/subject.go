@@ -50,7 +50,7 @@ func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
 		topic = f.Record.Topic
 	}
 	_, topicExists := d.Snapshot.Topic(topic)
-	live := d.Past == nil
+	live := !d.IsPast
 	switch is := subjectOf(f).is; {
 	case is == aGroup:
 		return open("group", f.Subject)

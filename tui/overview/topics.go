@@ -17,9 +17,6 @@ func newTopics() list {
 	)}
 }
 
-// spark is the width of a topic's sparkline.
-const spark = 6
-
 func (s *Screen) fillTopics(d parts.Data) {
 	var all []*admin.Topic
 	if d.Snapshot != nil {
@@ -28,6 +25,7 @@ func (s *Screen) fillTopics(d parts.Data) {
 	old := s.data.Snapshot
 	if d.Snapshot != nil && (old == nil || s.lags == nil || !admin.SameGroups(old, d.Snapshot)) {
 		s.lags = d.Snapshot.LagsByTopic()
+		s.readRate = describeReadRate(d.Snapshot)
 	}
 	own := 0
 	rate := func(t *admin.Topic) float64 {
@@ -41,10 +39,15 @@ func (s *Screen) fillTopics(d parts.Data) {
 	for _, t := range ui.Greatest(all, mostRows, rate) {
 		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
 			{Text: t.Name},
-			{Text: sparkline(d.History(t), spark), Role: themes.Accent},
+			{Text: ui.Trend(d.History(t), 2*t.PerSecond, d.Columns/8), Role: themes.Accent},
 			{Text: human.Rate(t.PerSecond)},
 			{Text: s.describeLag(t.Name), Role: themes.Dim},
 		}})
+	}
+	s.ownTopics = own
+	s.cardTopics = nil
+	if own <= mostCardTopics {
+		s.cardTopics = chooseCardTopics(all)
 	}
 	s.topics.unlisted = own - len(rows)
 	s.topics.table.SetRows(rows, d.Now, d.Page)
@@ -60,13 +63,14 @@ func (s *Screen) describeLag(topic string) string {
 }
 
 func (s *Screen) drawTopics(f parts.Frame) string {
-	focused := s.focus() == topicsPane
-	p := newPane(f, paneTitle("Busiest topics", focused), nil, focused)
-	if s.topics.length() == 0 {
-		addSentence(p, themes.Faint, explainNoTopics(f.Snapshot))
-	}
-	s.topics.draw(p, focused, describeMore)
-	return p.String()
+	pane := ui.Titled("Busiest topics")
+	pane.Focused = s.focus() == topicsPane
+	return s.drawPane(f, pane, topicsPane, func(p *parts.Sheet) {
+		if s.topics.length() == 0 {
+			addSentence(p, themes.Faint, explainNoTopics(f.Snapshot))
+		}
+		s.topics.draw(p, pane.Focused, describeMore)
+	})
 }
 
 func explainNoTopics(s *admin.Snapshot) string {

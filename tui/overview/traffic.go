@@ -2,132 +2,57 @@ package overview
 
 import (
 	"slices"
-	"time"
 
+	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// rateWidth is the width of a sparkline in the title.
-const rateWidth = 8
-
-// addReadRate adds the records per second that groups read, once for each reading of the groups.
-func (s *Screen) addReadRate(d parts.Data) {
-	var before time.Time
-	if s.data.Snapshot != nil {
-		before = s.data.Snapshot.GroupsAt
-	}
-	if d.Snapshot == nil || s.data.Snapshot != nil && !d.Snapshot.GroupsAt.After(before) {
-		return
-	}
-	if d.Snapshot.GroupsAt.Sub(before) > time.Minute {
-		s.read = nil // the screen was not open
-	}
-	sum, whole := d.Snapshot.ReadPerSecond()
-	s.read = append(s.read[max(0, len(s.read)-2*rateWidth):], sum)
-	s.whole = whole
-}
-
-// sparkline returns "" if the latest values are flat, or too few to have a shape.
-func sparkline(values []float64, width int) string {
-	values = values[max(0, len(values)-2*width):]
-	if len(values) < width || slices.Min(values) >= 0.6*slices.Max(values) {
-		return ""
-	}
-	return ui.Sparkline(values, width)
-}
-
-// titleGap is the free space in the title's line.
-const titleGap = 5
-
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
-	left = ui.Styled(themes.Strong, "Overview")
-	if snap := f.Snapshot; snap == nil || snap.Problem != "" {
-		return left, nil
-	}
-	right = totals(f)
-	fits := func(left, right ui.Line) bool { return left.Width()+right.Width()+titleGap <= f.Width }
-	if in := rate("in", f.Rates[""], true, f.Wide()); len(f.Rates[""]) > 0 && fits(in, right) {
-		left = in
-		if both := append(in, rate("   groups read", s.read, s.whole, f.Wide())...); len(s.read) > 0 && fits(both, right) {
-			left = both
-		}
-	}
-	if more := append(right, s.usage...); fits(left, more) {
-		right = more
-	}
-	return left, right
-}
-
-// rate returns the last value, and on wide terminals the room for a sparkline. An incomplete value gets a "+".
-func rate(name string, values []float64, whole, wide bool) ui.Line {
-	line := ui.Line{}.Dim(name + " ")
-	if len(values) == 0 {
-		return line.Add(themes.Faint, human.Unknown)
-	}
-	now := human.Rate(values[len(values)-1])
-	if !whole && now != human.Unknown {
-		now += "+"
-	}
-	if !wide {
-		return line.Text(now)
-	}
-	return line.Text(now).Gap(8-len(now)).Add(themes.Accent, ui.Fit(sparkline(values, rateWidth), rateWidth, false))
-}
-
-func totals(f parts.Frame) ui.Line {
-	h := f.Health
-	line := ui.Line{}.Dim("partitions ").Text(human.Count(int64(f.Snapshot.PartitionCount())))
-	number := func(name string, n int, role themes.Role) {
-		if n == 0 {
-			role = themes.Text
-		}
-		line = line.Dim("   "+name+" ").Add(role, human.Count(int64(n)))
-	}
-	number("offline", h.Offline, themes.Bad)
-	if f.Narrow() {
-		return line
-	}
-	number("below min ISR", h.BelowMinISR, themes.Bad)
-	number("under-replicated", h.UnderReplicated, themes.Warn)
-	return line
-}
-
-// hasTraffic reports whether a chart of the written records has something to show.
+// hasTraffic reports whether records were written lately.
 func hasTraffic(d parts.Data) bool {
-	rates := d.Rates[""]
-	return d.Past == nil && len(rates) > 1 && slices.Max(rates) > 0
+	return slices.ContainsFunc(d.Rates[""], func(rate float64) bool { return rate > 0 })
 }
-
-// chartRates is the number of rates in the width of the chart.
-const chartRates = 60
 
 // drawTraffic draws the records that were written since the console opened, the latest at the right.
-func drawTraffic(f parts.Frame) string {
-	const scaleWidth = 7
+func (s *Screen) drawTraffic(f parts.Frame) string {
+	const scaleWidth, shownRates = 7, 60
+	pane := ui.Titled("Traffic")
 	rates := f.Rates[""]
-	top := slices.Max(rates)
-	p := newPane(f, ui.Plain("Records written"), ui.Styled(themes.Dim, "now "+human.Rate(rates[len(rates)-1])), false)
-	dots := make([]float64, 2*(f.Width-ui.Indent-scaleWidth-2))
+	if s.attention.length() == 0 {
+		pane.Footer = s.attention.remarks(f.Data)
+	}
+	if len(rates) == 0 {
+		return pane.Lines(f.Area(), ui.Styled(themes.Faint, "No rate has been measured yet."))
+	}
+	pane.Note = ui.Styled(themes.Dim, "written ").Text(human.Rate(rates[len(rates)-1])).Dim("   read ").Text(s.readRate)
+	pane.Note = ui.FirstFitting(f.Width-16, slices.Concat(pane.Note, s.usage), pane.Note)
+	if !hasTraffic(f.Data) {
+		return pane.Lines(f.Area(), ui.Styled(themes.Faint, "No record has been written lately."))
+	}
+	dots := make([]float64, 2*max(f.Width-ui.Margin-scaleWidth-1, 1))
 	for x := range dots {
-		at := float64(len(rates)-1) - float64(len(dots)-1-x)*(chartRates-1)/float64(len(dots)-1)
-		dots[x] = interpolate(rates, at)
+		dots[x] = interpolate(rates, float64(len(rates)-1)-float64(len(dots)-1-x)*(shownRates-1)/float64(len(dots)-1))
 	}
-	rows := ui.Chart(dots, top, p.Left())
+	top := slices.Max(rates) * 5 / 4
+	rows := ui.Chart(dots, top, max(f.Height-ui.Border, 1))
+	scale := map[int]string{len(rows) - 1: "0"}
+	scale[0] = human.Rate(top)
+	var lines []ui.Line
 	for i, row := range rows {
-		scale := ""
-		switch i {
-		case 0:
-			scale = human.Rate(top)
-		case len(rows) - 1:
-			scale = "0"
-		}
-		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, ui.Fit(scale, scaleWidth, true)).Gap(1).Add(themes.Accent, row))
+		lines = append(lines, ui.Styled(themes.Faint, ui.Fit(scale[i], scaleWidth, true)).Gap(1).Add(themes.Accent, row))
 	}
-	return p.String()
+	return pane.Lines(f.Area(), lines...)
+}
+
+// describeReadRate returns the records per second that all groups read. An incomplete value gets a "+".
+func describeReadRate(s *admin.Snapshot) string {
+	sum, isWhole := s.ReadPerSecond()
+	if rate := human.Rate(sum); isWhole || rate == human.Unknown {
+		return rate
+	}
+	return human.Rate(sum) + "+"
 }
 
 // interpolate returns the value between two others, or -1 before the first one.

@@ -6,245 +6,166 @@ import (
 	"kdrill/tui/ui"
 )
 
-// The least widths of a terminal for panes side by side.
+// The least sizes of the screen for further panes.
 const (
-	twoLists       = 76
-	evidenceBeside = 110
-	threeLists     = 116
+	evidenceBeside = 150 // cells
+	topicsBelow    = 30  // lines
 )
 
-// The numbers of lines of panes, with their titles.
+// leastPane is the height of a pane with one line.
+const leastPane = ui.Border + 1
+
+// The ranks of panes. The brokers have rank 0.
 const (
-	leastList     = 3
-	leastEvidence = 5
-	usualEvidence = 9
-	leastLanes    = 4
-	usualLanes    = 8
-	leastLatest   = 3
-	usualLatest   = 6
-	leastChart    = 5
-	stepsLines    = 5
+	urgentRank = iota + 1
+	mainRank
+	changesRank
+	minorRank
+	lastRank
 )
 
-// roomyHeight is the least height at which an empty line separates the panes.
-const roomyHeight = 30
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
 
-// band is a row of panes across the screen.
-type band struct {
-	least  int // lines without which it is left out
-	wanted int
-	draw   func(parts.Frame) string
-	height int
+// Title implements parts.Screen.
+func (*Screen) Title(parts.Frame) (left, right ui.Line) {
+	return ui.Styled(themes.Strong, "Overview"), nil
 }
 
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
-	if f.Snapshot == nil && f.Status == nil {
-		return ui.Note(f.Area(), themes.Dim, "Looking for the cluster. Its nodes appear here as soon as one of them answers.")
+	note := func(role themes.Role, text string) string {
+		return ui.Titled("Overview").Around(f.Area(), ui.Note(f.Area().Inside(), role, text))
 	}
-	if f.Status == nil && f.Snapshot.Problem != "" && len(f.Snapshot.Brokers) == 0 {
-		return ui.Note(f.Area(), themes.Bad, parts.Trouble(f.Snapshot))
+	switch {
+	case f.Snapshot == nil && f.Status == nil:
+		return note(themes.Dim, "Looking for the cluster. Its nodes appear here as soon as one of them answers.")
+	case f.Status == nil && f.Snapshot.Problem != "" && len(f.Snapshot.Brokers) == 0:
+		return note(themes.Bad, parts.Trouble(f.Snapshot))
+	case s.attention.fillsScreen():
+		return s.drawFindingsWithEvidence(f)
 	}
-	gap := 0
-	if f.Height >= roomyHeight {
-		gap = 1
+	rest := []ui.Slot{problemsSlot(f), s.changesSlot(f), s.topicsSlot(f)}
+	perRow := s.cardsPerRow(f.Width, f.Height)
+	if perRow == 0 {
+		racks := ui.Slot{Least: min(max(f.Height/4, leastPane), s.nodes.wanted()+3), Draw: f.Draws(s.drawRacks)}
+		return ui.Rows(f.Area(), append([]ui.Slot{s.findingsSlot(f), racks, s.mainSlot(f)}, rest...)...)
 	}
-	p := &parts.Sheet{Frame: f}
-	for _, b := range s.arrange(f, gap) {
-		if b.height == 0 {
-			continue
+	cards := s.cardsSlot(f, perRow)
+	rows := (len(s.brokers) + perRow - 1) / perRow
+	hiddenTopics := s.ownTopics - (cards.Least/rows - leastPane)
+	return ui.Rows(f.Area(), append([]ui.Slot{cards, s.stripSlot(f, hiddenTopics), s.mainSlot(f), s.findingsSlot(f)}, rest...)...)
+}
+
+// mainSlot has the fault. On a calm day, it has the first steps or the traffic.
+func (s *Screen) mainSlot(f parts.Frame) ui.Slot {
+	switch {
+	case f.Story != nil:
+		wanted := s.faultHeight(f)
+		if f.Height >= topicsBelow {
+			wanted = max(wanted+1, 9)
 		}
-		if gap > 0 && p.Left() < f.Height {
-			p.Gap()
+		return ui.Slot{Least: min(wanted, max(f.Height/3, leastPane)), Wanted: wanted, Rank: mainRank, Draw: f.Draws(s.drawFault)}
+	case s.attention.length() > 0 && f.Height < 40, f.Snapshot == nil, f.Snapshot.Problem != "":
+		return ui.Slot{}
+	case s.invitesSteps(f.Data):
+		return ui.Slot{Least: leastPane + 1, Wanted: min(f.Height/3, 9), Rank: mainRank, Draw: f.Draws(s.drawSteps)}
+	}
+	return ui.Slot{Least: leastPane + 1, Wanted: min(f.Height/3, 9), Grow: 1, Rank: minorRank, Draw: f.Draws(s.drawTraffic)}
+}
+
+// findingsSlot has the findings. Beside a fault, risks yield their room, and the evidence needs the cursor.
+func (s *Screen) findingsSlot(f parts.Frame) ui.Slot {
+	a := &s.attention
+	if a.length() == 0 && a.unexplained == "" {
+		return ui.Slot{}
+	}
+	slot := ui.Slot{Least: leastPane, Wanted: a.wanted(), Rank: urgentRank, Draw: f.Draws(s.drawFindings)}
+	switch {
+	case f.Story == nil && a.length() > 0 || s.focus() == findingsPane:
+		slot.Draw = f.Draws(s.drawFindingsWithEvidence)
+		slot.Least = min(slot.Wanted, leastPane+2)
+		slot.Wanted = max(slot.Wanted, 10)
+		if f.Width < evidenceBeside {
+			slot.Wanted = a.wanted() + 8
 		}
-		area := f
-		area.Height = b.height
-		p.Draw(b.draw(area))
+	case f.Story != nil && f.Height < topicsBelow: // the header counts them, and the arrow keys reach them
+		return ui.Slot{}
+	case f.Story != nil:
+		slot.Rank = changesRank
+		slot.Wanted = min(slot.Wanted, f.Height/6)
 	}
-	return p.String()
+	return slot
 }
 
-// room hands out the lines of the screen.
-type room struct {
-	left int
-	gap  int // lines before each band
-}
-
-// grant lets a band grow to a height, as far as there is room.
-func (r *room) grant(b *band, height int) {
-	cost := 0
-	if b.height == 0 {
-		cost = r.gap
+func (s *Screen) drawFindingsWithEvidence(f parts.Frame) string {
+	findings := f.Draws(s.drawFindings)
+	evidence := f.Draws(s.drawEvidence)
+	if f.Width >= evidenceBeside {
+		return ui.Columns(f.Area(), ui.Slot{Grow: 3, Draw: findings}, ui.Slot{Grow: 2, Draw: evidence})
 	}
-	height = min(height, b.wanted, b.height+r.left-cost)
-	if height <= b.height || height < min(b.least, b.wanted) {
-		return
-	}
-	r.left -= height - b.height + cost
-	b.height = height
-}
-
-// arrange returns the bands from top to bottom, with their heights. The order of the grants is the order of importance.
-func (s *Screen) arrange(f parts.Frame, gap int) []*band {
-	r := &room{left: f.Height + gap, gap: gap}
-	findings := s.findingsBand(f)
-	if s.attention.fillsScreen() {
-		findings.height = f.Height
-		return []*band{findings}
-	}
-	problems := problemsBand(f)
-	lists, moreLists := s.listBands(f)
-	steps := s.stepsBand(f)
-	lanes := s.lanesBand()
-	latest := &band{least: leastLatest, wanted: 1 + max(s.recent.Len(), 1), draw: s.drawLatest}
-	chart := &band{least: leastChart, draw: drawTraffic}
-	if hasTraffic(f.Data) {
-		chart.wanted = f.Height / 3
-	}
-
-	r.grant(lists, leastList)
-	r.grant(problems, problems.wanted)
-	if f.Past != nil { // the lanes have the cursor of the time
-		r.grant(lanes, leastLanes)
-	}
-	r.grant(findings, max(f.Height*2/3, leastEvidence+4))
-	r.grant(lists, s.unwell+2)
-	r.grant(findings, f.Height*5/6)
-	r.grant(lists, min(lists.wanted, 4))
-	r.grant(moreLists, 4)
-	r.grant(steps, stepsLines)
-	r.grant(lanes, leastLanes)
-	r.grant(latest, leastLatest)
-	r.grant(lists, 9)
-	r.grant(lanes, usualLanes)
-	r.grant(latest, usualLatest)
-	for _, b := range []*band{lists, moreLists, lanes, chart, findings, latest} {
-		r.grant(b, b.wanted)
-	}
-	return []*band{findings, problems, lists, moreLists, steps, chart, lanes, latest}
-}
-
-// findingsBand has the findings, with the evidence beside or below them. Its height does not depend on the cursor.
-func (s *Screen) findingsBand(f parts.Frame) *band {
 	rows := s.attention.wanted()
-	switch {
-	case s.attention.length() == 0 && f.Height < 12 && !s.attention.fillsScreen():
-		return &band{} // the header has the health
-	case s.attention.length() == 0:
-		return &band{least: 2, wanted: 2, draw: s.drawFindings}
-	case f.Width >= evidenceBeside:
-		return &band{least: 2, wanted: max(rows, usualEvidence), draw: func(f parts.Frame) string {
-			return drawColumns(f, column{s.drawFindings, 64}, column{s.drawEvidence, 36})
-		}}
-	}
-	return &band{least: 2, wanted: rows + leastEvidence + 1, draw: s.drawFindingsAboveEvidence}
+	return ui.Rows(f.Area(), ui.Slot{Least: min(rows, 8), Wanted: rows, Draw: findings}, ui.Slot{Least: 5, Draw: evidence})
 }
 
-func (s *Screen) drawFindingsAboveEvidence(f parts.Frame) string {
-	const leastRows = 5
-	above, below := f, f
-	above.Height = min(s.attention.wanted(), max(f.Height-leastEvidence, leastRows))
-	below.Height = f.Height - above.Height
-	if below.Height < 3 {
-		return s.drawFindings(f)
+// changesSlot has the changes of leaders and ISRs beside the lag.
+func (s *Screen) changesSlot(f parts.Frame) ui.Slot {
+	right := s.drawGroups
+	if s.focus() == topicsPane && !s.hasTopicsBelow(f) {
+		right = s.drawTopics
 	}
-	return s.drawFindings(above) + "\n" + s.drawEvidence(below)
+	slot := ui.Slot{Least: max(leastPane, min(f.Height/4, 6)), Grow: 2, Rank: changesRank, Draw: sideBySide(f, s.drawChanges, right)}
+	if s.focus() >= groupsPane {
+		slot.Rank = 0
+	}
+	return slot
 }
 
-// listBands returns the nodes, groups and topics. On a narrow terminal they need a second band, or share their places.
-func (s *Screen) listBands(f parts.Frame) (first, second *band) {
-	first = &band{least: 2, wanted: s.nodes.wanted(), draw: s.drawNodes}
-	second = &band{least: leastList}
-	busy := max(s.groups.wanted(), s.topics.wanted())
-	crowded := s.attention.length() > 0 || f.Height < 12 || f.Past != nil
-	groupsOrTopics := s.drawGroups
-	if s.focus() == topicsPane {
-		groupsOrTopics = s.drawTopics
-	}
-	switch {
-	case s.groups.length()+s.topics.length() == 0:
-	case f.Width >= threeLists:
-		first.wanted = max(first.wanted, busy)
-		first.draw = func(f parts.Frame) string {
-			return drawColumns(f, column{s.drawNodes, 41}, column{s.drawGroups, 35}, column{s.drawTopics, 24})
-		}
-	case f.Width >= twoLists && crowded:
-		first.wanted = max(first.wanted, busy)
-		first.draw = func(f parts.Frame) string { return drawColumns(f, column{s.drawNodes, 52}, column{groupsOrTopics, 48}) }
-	case f.Width >= twoLists:
-		second.wanted = busy
-		second.draw = func(f parts.Frame) string { return drawColumns(f, column{s.drawGroups, 52}, column{s.drawTopics, 48}) }
-	case s.focus() >= groupsPane:
-		first.wanted = busy
-		first.draw = groupsOrTopics
-	default:
-		second.wanted = s.groups.wanted()
-		second.draw = s.drawGroups
-	}
-	return first, second
+func (s *Screen) hasTopicsBelow(f parts.Frame) bool {
+	return f.Height >= 40 || f.Height >= topicsBelow && f.Story == nil && s.attention.length() == 0
 }
 
-// column is a pane with its share of the width.
-type column struct {
-	draw    func(parts.Frame) string
-	percent int
-}
-
-func drawColumns(f parts.Frame, columns ...column) string {
-	drawn := make([]string, len(columns))
-	left := f.Width
-	for i, c := range columns {
-		area := f
-		area.Width = f.Width * c.percent / 100
-		if i == len(columns)-1 {
-			area.Width = left
-		}
-		left -= area.Width
-		drawn[i] = c.draw(area)
+func (s *Screen) topicsSlot(f parts.Frame) ui.Slot {
+	if !s.hasTopicsBelow(f) {
+		return ui.Slot{}
 	}
-	return parts.Join(drawn...)
+	return ui.Slot{Least: 6, Grow: 2, Rank: lastRank, Draw: sideBySide(f, s.drawLatest, s.drawTopics)}
 }
 
-// problemsBand has the reasons why the cluster, or a part of it, cannot be read.
-func problemsBand(f parts.Frame) *band {
+func sideBySide(f parts.Frame, left, right func(parts.Frame) string) func(ui.Area) string {
+	return func(a ui.Area) string {
+		return ui.Columns(a, ui.Slot{Grow: 13, Draw: f.Draws(left)}, ui.Slot{Grow: 12, Draw: f.Draws(right)})
+	}
+}
+
+// problemsSlot has the reasons why the cluster, or a part of it, cannot be read.
+func problemsSlot(f parts.Frame) ui.Slot {
 	if f.Snapshot == nil {
-		return &band{}
+		return ui.Slot{}
 	}
 	var lines []ui.Line
 	if f.Snapshot.Problem != "" {
-		for _, line := range ui.Wrap(themes.Bad, parts.Trouble(f.Snapshot), f.Width-2*ui.Indent) {
-			lines = append(lines, append(ui.Line{}.Gap(ui.Indent), line...))
+		lines = ui.Wrap(themes.Bad, parts.Trouble(f.Snapshot), f.Width-ui.Margin)
+	} else if f.Story == nil || f.Status == nil { // a fault that kdrill caused needs no further reasons
+		for _, why := range f.Snapshot.WhyUnread("") {
+			lines = append(lines, ui.Wrap(themes.Warn, why, f.Width-ui.Margin)...)
 		}
 	}
-	for _, why := range f.Snapshot.WhyUnread("") {
-		lines = append(lines, ui.Line{}.Gap(ui.Indent).Dim("Unknown   ").Add(themes.Warn, why))
+	if len(lines) == 0 {
+		return ui.Slot{}
 	}
-	return &band{least: 1, wanted: min(len(lines), max(f.Height/3, 4)), draw: func(f parts.Frame) string {
-		return ui.Lines(f.Theme, f.Width, f.Height, lines...)
-	}}
+	draw := func(a ui.Area) string { return ui.Titled("Unknown").Lines(a, lines...) }
+	return ui.Slot{Least: leastPane, Wanted: ui.Border + min(len(lines), max(f.Height/6, 3)), Rank: mainRank, Draw: draw}
 }
 
-func (s *Screen) lanesBand() *band {
-	if len(s.lately.Lanes) == 0 {
-		return &band{}
-	}
-	return &band{least: 3, wanted: len(s.lately.Lanes) + 2, draw: func(f parts.Frame) string {
-		p := newPane(f, ui.Plain("Events side by side"), trimStart(s.lately.Legend(f.Theme)), false)
-		p.Lines(s.lately.Lines(f.Theme, f.Width-1, p.Left())...)
-		return p.String()
-	}}
-}
-
-// trimStart removes the gap at the start of a line.
-func trimStart(line ui.Line) ui.Line {
-	if len(line) > 0 && line[0].Text == ui.Spaces(len(line[0].Text)) {
-		return line[1:]
-	}
-	return line
+// drawPane draws a pane that a click gives the focus.
+func (s *Screen) drawPane(f parts.Frame, frame ui.Pane, which pane, fill func(*parts.Sheet)) string {
+	return f.Area().Clickable(f.Fill(frame, fill), func() []ui.Request {
+		s.choose(which)
+		return nil
+	})
 }
 
 func (s *Screen) drawLatest(f parts.Frame) string {
-	p := newPane(f, ui.Plain("Latest"), nil, false)
-	p.LatestLines("Nothing has happened since the console opened.", s.recent)
-	return p.String()
+	return f.Fill(ui.Titled("Latest"), func(p *parts.Sheet) { p.LatestLines("Nothing has happened since the console opened.", s.recent) })
 }

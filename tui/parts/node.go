@@ -20,6 +20,7 @@ type Node struct {
 	Coordinator bool  // any node that is no broker
 	ID          int32 // broker id, -1 for coordinators
 	Address     string
+	Rack        string
 	State       string // in sync, paused, exited by signal 9 …
 	Look        themes.Role
 	Role        string // controller, leader, follower; empty otherwise
@@ -147,7 +148,9 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 		switch s.State {
 		case cluster.Exited, cluster.BackOff:
 			n.Look = themes.Bad
-			if s.Exit != "" {
+			if s.Exit == "signal 9" && s.State == cluster.Exited {
+				n.State = "killed"
+			} else if s.Exit != "" {
 				n.State += " " + s.Exit
 			}
 		case cluster.Stopped:
@@ -161,6 +164,7 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 // fromBroker adds what the cluster knows about a broker.
 func (n *Node) fromBroker(d Data, b *admin.Broker, held map[int32]admin.Load) {
 	n.LogBytes, n.Answered = b.LogBytes, b.Answered
+	n.Rack = b.Rack
 	has := held[b.ID]
 	n.Leads, n.Holds, n.In = has.Leads, has.Replicas, has.PerSecond
 	if has.Rated == 0 && has.Leads > 0 {
@@ -170,14 +174,14 @@ func (n *Node) fromBroker(d Data, b *admin.Broker, held map[int32]admin.Load) {
 	case d.Snapshot.Removed(b):
 		n.State, n.Look = "removed", themes.Dim
 	case !b.Registered:
-		n.State, n.Look = "not registered", themes.Bad
+		n.State, n.Look = "down", themes.Bad
 	case b.Error != "":
 		n.State, n.Look, n.Problem = "does not answer", themes.Warn, b.Error
 		if d.Snapshot.LoginRefused {
 			n.State = "no login"
 		}
 	case has.Behind > 0:
-		n.State, n.Look = fmt.Sprintf("behind in %d", has.Behind), themes.Warn
+		n.State, n.Look = CatchingUp.String(), themes.Warn
 	default:
 		n.State, n.Look = "in sync", themes.Text
 	}

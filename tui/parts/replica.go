@@ -54,20 +54,21 @@ func Legend(states ...ReplicaState) (line ui.Line) {
 }
 
 // Replica returns the state of a partition's replica on a broker.
-func (d *Data) Replica(topic string, p *admin.Partition, broker int32) ReplicaState {
+func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) ReplicaState {
 	if !slices.Contains(p.Replicas, broker) && p.Leader != broker {
 		return NoReplica
 	}
 	b, isKnown := d.Snapshot.Broker(broker)
 	isInSync := slices.Contains(p.ISR, broker)
+	former, leader := d.Leaders(t, p)
 	switch {
-	case !isKnown || !b.Registered:
+	case !isKnown || !b.Registered, d.Predicted != nil && slices.Contains(d.Predicted.Loss.Brokers, broker):
 		return Out
 	case d.Snapshot.Problem != "":
 		return UnknownState
-	case p.Leader == broker && d.NewLeaders[admin.TopicPartition{Topic: topic, Partition: p.ID}]:
+	case leader == broker && former != broker:
 		return LeadsSinceFailover
-	case p.Leader == broker:
+	case leader == broker:
 		return Leads
 	case p.Opaque():
 		return UnknownState

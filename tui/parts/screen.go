@@ -1,14 +1,15 @@
 package parts
 
 import (
+	"strconv"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/cluster"
-	"kdrill/cluster/drill/lanes"
 	"kdrill/cluster/drill/play"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/ui"
 )
 
@@ -86,11 +87,14 @@ type Data struct {
 	Apps     apps.View       // the applications that use the proxy
 	Now      time.Time       // of the last tick
 	Access   Access
-	Page     int   // the number of rows that a page key moves
-	Columns  int   // of the terminal
-	Past     *Past // nil while the screens show the present
-	// NewLeaders has the partitions whose leader has changed in the shown failover.
-	NewLeaders map[admin.TopicPartition]bool
+	Page     int  // the number of rows that a page key moves
+	Columns  int  // of the terminal
+	IsPast   bool // Now is a recorded moment
+	// Story is the shown fault, or nil. FormerLeaders has the leaders before it, of the partitions that have changed.
+	Story         *failover.Story
+	FormerLeaders map[admin.TopicPartition]int32
+	// Predicted is only set in a [Frame], while the question before a fault is open.
+	Predicted *Prediction
 	// Drill is the running drill, or the last one that this console has run; nil for none.
 	Drill *play.Run
 	// Rates has the records per second by topic, one value for each snapshot, the oldest first. The empty name has the sum. Topics that never had a
@@ -109,18 +113,6 @@ type Data struct {
 	// Location is the time zone for the screen, nil to leave times unchanged.
 	Location *time.Location
 }
-
-// Past is the surroundings of a past moment, which is [Data.Now].
-type Past struct {
-	Since  time.Time     // the begin of the recording
-	Until  time.Time     // the end of the time that lanes show
-	Length time.Duration // of this time
-	Later  []admin.Event // after the moment, oldest first
-	Gaps   []lanes.Span  // the times without a recording
-}
-
-// LaneTime is the time that lanes usually show.
-const LaneTime = 10 * time.Minute
 
 // Access has the reasons why something is not allowed here, empty if it is allowed.
 type Access struct {
@@ -156,6 +148,9 @@ func (d Data) Node(name string) (cluster.NodeStatus, bool) {
 
 // none are the rates of a topic without records.
 var none [120]float64
+
+// RatesOf returns the key of a broker in [Data.Rates]. No topic has such a name.
+func RatesOf(broker int32) string { return "/" + strconv.Itoa(int(broker)) }
 
 // History returns the rates of a topic, the oldest first.
 func (d Data) History(t *admin.Topic) []float64 {
@@ -223,4 +218,16 @@ func (f Frame) In(a ui.Area) Frame {
 	f.Width = a.Width
 	f.Height = a.Height
 	return f
+}
+
+// Draws returns a function for a [ui.Slot].
+func (f Frame) Draws(draw func(Frame) string) func(ui.Area) string {
+	return func(a ui.Area) string { return draw(f.In(a)) }
+}
+
+// Fill draws a pane with the lines that fill adds.
+func (f Frame) Fill(pane ui.Pane, fill func(*Sheet)) string {
+	sheet := &Sheet{Frame: f.In(f.Area().Inside())}
+	fill(sheet)
+	return pane.Around(f.Area(), sheet.String())
 }

@@ -44,7 +44,7 @@ const (
 // showsUsage reports whether the screen reads the usage. In a large cluster, that costs the brokers too much to do it
 // unasked.
 func (s *Screen) showsUsage() bool {
-	return s.data.Snapshot != nil && s.data.Past == nil && (s.usage.wanted || !s.data.Snapshot.Large())
+	return s.data.Snapshot != nil && !s.data.IsPast && (s.usage.wanted || !s.data.Snapshot.Large())
 }
 
 // askUsage requests the last writes if they are due.

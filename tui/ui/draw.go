@@ -34,14 +34,14 @@ func (t *Table) View(f Area) string {
 }
 
 // ViewRows draws the rows at some positions, without titles.
-func (t *Table) ViewRows(f Area, positions []int) string {
+func (t *Table) ViewRows(f Area, positions []int, focused bool) string {
 	widths := t.layout(f.Width - Indent - edge)
 	var b strings.Builder
 	for i, at := range positions {
 		if i > 0 {
 			b.WriteByte('\n')
 		}
-		t.clickableRow(&b, f, widths, t.shown[at], at == t.at && !t.Blurred)
+		t.clickableRow(&b, f, widths, t.shown[at], at == t.at && focused)
 	}
 	return b.String()
 }

@@ -258,3 +258,27 @@ func Wrap(role themes.Role, text string, width int) []Line {
 	}
 	return lines
 }
+
+// Cut returns at most width cells of the line.
+func (l Line) Cut(width int) Line {
+	for i, s := range l {
+		if Width(s.Text) > width {
+			return append(l[:i:i], Span{s.Role, Cut(s.Text, width, true)})
+		}
+		width -= Width(s.Text)
+	}
+	return l
+}
+
+// CutMiddle shortens a name to at most width cells. It keeps the end, where similar names usually differ.
+func CutMiddle(name string, width int) string {
+	if Width(name) <= width {
+		return name
+	}
+	end := name
+	for end != "" && Width(end) > width/2 {
+		_, size := utf8.DecodeRuneInString(end)
+		end = end[size:]
+	}
+	return Cut(name, width-Width(end), true) + end
+}

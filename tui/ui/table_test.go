@@ -163,7 +163,7 @@ func TestChangedValueFlashesThenFades(t *testing.T) {
 	table, d := tableOf("orders")
 	d.Now = noon.Add(time.Second)
 	table.SetRows(rows("offline", "orders"), d.Now, d.Page)
-	if got := seen(table, d.Now.Add(2*time.Second), 60, 3); !strings.Contains(got, "offline ok") {
+	if got := seen(table, d.Now.Add(2*time.Second), 60, 3); !strings.Contains(got, "ok → offline") {
 		t.Errorf("the old value does not stand beside the new one:\n%s", got)
 	}
 	if got := seen(table, d.Now.Add(9*time.Second), 60, 3); strings.Contains(got, "ok") {
@@ -181,7 +181,7 @@ func TestAnOldValueIsOnlyShownBesideAnother(t *testing.T) {
 	for change, want := range map[[2]string]string{
 		{"leader", ""}:            "orders 0",
 		{human.Unknown, "leader"}: "orders leader 0",
-		{"follower", "leader"}:    "orders leader follower 0",
+		{"voter", "leader"}:       "orders voter → leader 0",
 	} {
 		table, d := tableOf()
 		table.SetRows(rows(change[0], "orders"), d.Now, d.Page)

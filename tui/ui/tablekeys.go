@@ -29,7 +29,7 @@ func (t *Table) With(keys []Key) []Key {
 }
 
 // Reserved has the letters that cause a fault, or have the same meaning on several screens. They never sort a table.
-const Reserved = "CDEFGKPRSX"
+const Reserved = "CDEFGKPRSUX"
 
 // sortKeys returns a key for each column whose first letter is free.
 func (t *Table) sortKeys(taken []Key) []Key {

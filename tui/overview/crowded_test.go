@@ -42,40 +42,6 @@ func crowded() parts.Data {
 	return d
 }
 
-// What is wrong now comes first, what has ended shares the last lane, and idle nodes have none.
-func TestOrderOfLanes(t *testing.T) {
-	d := crowded()
-	for apart, want := range map[bool]string{
-		false: "cannot write, shop, broker-2, coordinator-3, mail, 3 ended clients",
-		true:  "cannot write, shop, broker-2, coordinator-3, mail, writer-1, reader-1, import",
-	} {
-		all, ended := lanesOf(d, apart)
-		var names []string
-		for _, l := range all.Lanes {
-			names = append(names, l.Name)
-		}
-		if got := strings.Join(names, ", "); got != want || ended != 3 {
-			t.Errorf("apart %v: %s, %d ended, want %s", apart, got, ended, want)
-		}
-	}
-	all, _ := lanesOf(d, false)
-	var spans []string
-	for _, s := range all.Lanes[len(all.Lanes)-1].Spans {
-		spans = append(spans, fmt.Sprintf("%s %v to %v", s.Is, d.Now.Sub(s.From).Seconds(), d.Now.Sub(s.To).Seconds()))
-	}
-	if got, want := strings.Join(spans, ", "), "client stall 60 to 55"; got != want {
-		t.Errorf("the ended clients: %s, want %s", got, want)
-	}
-}
-
-func TestLanesLeaveOutInternalPartitions(t *testing.T) {
-	d := crowded()
-	d.Events = append(d.Events, admin.Event{At: d.Now.Add(-time.Second), Kind: admin.KindOffline, Subject: "__consumer_offsets/3", New: "none"})
-	if all, _ := lanesOf(d, false); !strings.HasSuffix(all.Lanes[0].Note, "  orders/0") {
-		t.Errorf("the partitions that cannot be written are %q, want only orders/0", all.Lanes[0].Note)
-	}
-}
-
 func TestLatestFollowsNewEvents(t *testing.T) {
 	d, s := crowded(), New()
 	for _, topic := range []string{"first-topic", "second-topic"} {

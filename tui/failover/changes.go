@@ -1,0 +1,69 @@
+package failover
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// Change is what has happened to one partition at about one time. The texts are empty for a value that has not changed.
+type Change struct {
+	At                   time.Time
+	Partition            admin.TopicPartition
+	OldLeader, NewLeader string
+	OldISR, NewISR       string
+}
+
+// wavePause separates two waves of changes.
+const wavePause = time.Second
+
+// Changes returns the changes of the user's partitions: the newest wave first, and in it the new leaders first. It stops after
+// the wave with which there are enough.
+func Changes(events []admin.Event, enough int) (all []Change) {
+	wave := map[string]*Change{}
+	var last time.Time
+	for _, e := range slices.Backward(events) {
+		if !changesLeader(e) && e.Kind != admin.KindISR || e.Internal() {
+			continue
+		}
+		if last.Sub(e.At) > wavePause {
+			if all = appendWave(all, wave); len(all) >= enough {
+				return all
+			}
+			clear(wave)
+		}
+		last = e.At
+		if wave[e.Subject] == nil {
+			at, _ := admin.ParsePartition(e.Subject)
+			wave[e.Subject] = &Change{At: e.At, Partition: at}
+		}
+		wave[e.Subject].addEarlier(e)
+	}
+	return appendWave(all, wave)
+}
+
+// addEarlier extends a change into the past, unless that would undo it.
+func (c *Change) addEarlier(e admin.Event) {
+	switch {
+	case e.Kind == admin.KindISR && len(e.Old) != len(c.NewISR):
+		c.OldISR = e.Old
+		c.NewISR = cmp.Or(c.NewISR, e.New)
+	case changesLeader(e) && e.Old != c.NewLeader:
+		c.OldLeader = e.Old
+		c.NewLeader = cmp.Or(c.NewLeader, e.New)
+	}
+}
+
+func appendWave(all []Change, wave map[string]*Change) []Change {
+	first := len(all)
+	for _, c := range wave {
+		all = append(all, *c)
+	}
+	slices.SortFunc(all[first:], func(a, b Change) int {
+		leadersFirst := cmp.Compare(min(len(b.NewLeader), 1), min(len(a.NewLeader), 1))
+		return cmp.Or(leadersFirst, cmp.Compare(a.Partition.Topic, b.Partition.Topic), cmp.Compare(a.Partition.Partition, b.Partition.Partition))
+	})
+	return all
+}

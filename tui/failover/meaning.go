@@ -1,0 +1,102 @@
+package failover
+
+import (
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/internal/human"
+)
+
+// Meaning returns what the state of the cluster means for its clients: a verdict of a few words, and its reason.
+func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
+	bad := func(verdict, reason string) fault.Fact {
+		return fault.Fact{Name: verdict, Value: reason, Mood: fault.Bad}
+	}
+	risk := func(verdict, reason string) fault.Fact {
+		return fault.Fact{Name: verdict, Value: reason, Mood: fault.Warn}
+	}
+	isUnnoticed := s.Broker >= 0 && s.StopsProcess() && !s.Happened(s.Detected) && !s.Happened(s.Resumed)
+	switch waiting := s.Waiting(); {
+	case snap == nil || snap.Problem != "":
+		return bad("No broker answers.", "The state of the partitions is unknown.")
+	case h.Offline > 0:
+		return bad("Reads and writes stop", "in "+human.Plural(h.Offline, "partition")+" without a leader. "+whenLed(snap))
+	case h.BelowMinISR > 0:
+		return bad("Writes with acks=all fail", "in "+human.Plural(h.BelowMinISR, "partition")+" with too few replicas in sync.")
+	case snap.Failover().State == admin.FailoverLost:
+		return bad("Nothing can fail over:", snap.Failover().Why+". If a broker dies now, its partitions get no new leader.")
+	case isUnnoticed && s.ToSync > 0:
+		return risk("Writes with acks=all wait", "until the cluster notices, and removes "+s.Fault.Subject+" from the ISR.")
+	case s.Group != "" && !s.Happened(s.Returned):
+		return risk("Records wait:", s.whenRead())
+	case len(waiting) > 0:
+		return risk(waiting[0].Client+" cannot "+waiting[0].Does+",", "although every partition has a leader.")
+	case s.Open() && !s.StopsProcess() && !s.Marked(), slices.ContainsFunc(snap.Brokers, isSilent):
+		return risk("Every partition has a leader.", "Only a client can show whether it is served in time.")
+	case h.UnderReplicated > 0:
+		return risk(margin(snap))
+	case h.Level != admin.Healthy:
+		return risk("Every partition has a leader,", "but "+h.Why+".")
+	}
+	return fault.Fact{Name: "Writes work.", Value: "Every partition has a leader, and all replicas are in sync."}
+}
+
+func isSilent(b admin.Broker) bool { return b.Registered && b.Error != "" }
+
+// StopsProcess reports whether the fault ends or halts its node.
+func (s *Story) StopsProcess() bool {
+	return slices.Contains([]cluster.Verb{cluster.Kill, cluster.Stop, cluster.Pause, cluster.Restart}, cluster.Verb(s.Fault.New))
+}
+
+func whenLed(snap *admin.Snapshot) string {
+	if snap.Failover().State == admin.FailoverLost {
+		return "No leader can be elected: " + snap.Failover().Why + "."
+	}
+	var names []string
+	for id := range snap.Awaited() {
+		names = append(names, admin.NodeName(id))
+	}
+	if slices.Sort(names); len(names) > 0 {
+		return human.And(names) + " must return: no other replica has all records."
+	}
+	return "A replica in sync will take over."
+}
+
+func (s *Story) whenRead() string {
+	switch {
+	case s.Empty:
+		return "group " + s.Group + " has no members."
+	case s.Happened(s.Detected):
+		return "group " + s.Group + " assigns the partitions to its other members."
+	}
+	return "group " + s.Group + " keeps the partitions for " + s.Fault.Subject + " until its session ends."
+}
+
+// margin describes the partition that can lose the fewest further replicas.
+func margin(snap *admin.Snapshot) (verdict, reason string) {
+	inSync, required := 0, 0
+	for _, t := range snap.Topics {
+		if t.Totals().UnderReplicated == 0 {
+			continue
+		}
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			if t.Needs(p) == 0 {
+				return "Every partition has a leader.", "Some lack a replica, and their min ISR is unknown."
+			}
+			isTighter := required == 0 || len(p.ISR)-t.Needs(p) < inSync-required
+			if p.UnderReplicated() && isTighter {
+				inSync = len(p.ISR)
+				required = t.Needs(p)
+			}
+		}
+	}
+	reason = fmt.Sprintf("Replicas in sync: %d, required: %d. ", inSync, required)
+	if inSync == required {
+		return "Writes work.", reason + "If one more fails, writes with acks=all stop."
+	}
+	return "Writes work.", reason + fmt.Sprintf("%d more may fail.", inSync-required)
+}

@@ -1,0 +1,159 @@
+package failover
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
+)
+
+// Step is a moment of a story.
+type Step struct {
+	At         time.Time
+	Text       string
+	Number, Of int
+}
+
+// together is the time within which steps with the same text are one.
+const together = 500 * time.Millisecond
+
+// Steps returns the moments at which something happened, beginning with the fault.
+func (s *Story) Steps() []Step {
+	all := []Step{{At: s.Fault.At, Text: s.What()}}
+	for _, e := range s.Events {
+		if text := describe(e); text != "" {
+			all = append(all, Step{At: e.At, Text: text})
+		}
+	}
+	for _, w := range s.Waits {
+		if !w.Open {
+			all = append(all, Step{At: w.End(), Text: w.Client + " can " + w.Does + " again"})
+		}
+	}
+	slices.SortStableFunc(all[1:], func(a, b Step) int { return a.At.Compare(b.At) })
+	var steps []Step
+	next := map[string]time.Time{}
+	for _, step := range slices.Backward(all) {
+		if later, has := next[step.Text]; !has || later.Sub(step.At) > together {
+			steps = append(steps, step)
+		}
+		next[step.Text] = step.At
+	}
+	slices.Reverse(steps)
+	for i := range steps {
+		steps[i].Number = i + 1
+		steps[i].Of = len(steps)
+	}
+	return steps
+}
+
+// describe returns the text of an event's step, or "" if it is none.
+func describe(e admin.Event) string {
+	switch e.Kind {
+	case admin.KindSession:
+		return "the cluster notices that " + e.Subject + " is down"
+	case admin.KindController:
+		return "the controller is now " + e.New
+	case admin.KindZooKeeperLeader:
+		return "the leader of ZooKeeper is now " + e.New
+	case admin.KindOffline:
+		return "partitions lose their leader"
+	case admin.KindLeader:
+		return "partitions get new leaders"
+	case admin.KindISR:
+		if strings.Count(e.New, ",") > strings.Count(e.Old, ",") {
+			return "replicas are in sync again"
+		}
+		return "replicas leave the ISR"
+	case admin.KindStarted, admin.KindResumed, admin.KindHealed, admin.KindJoined, admin.KindRecovered:
+		return e.Subject + " has " + e.Kind
+	}
+	return ""
+}
+
+// Rewind returns the cluster at a step: its members, leaders and ISRs. now and status are those of the story's end; status may be nil.
+func (s *Story) Rewind(to Step, now *admin.Snapshot, status *cluster.Status) (*admin.Snapshot, *cluster.Status) {
+	then := *now
+	then.Brokers = slices.Clone(now.Brokers)
+	then.Topics = slices.Clone(now.Topics)
+	then.Judgement = admin.Judgement{}
+	copied := map[string]*admin.Topic{}
+	for _, e := range slices.Backward(s.Events) {
+		if e.At.After(to.At) {
+			undo(&then, e, copied)
+		}
+	}
+	for _, t := range copied {
+		t.Seal()
+	}
+	then.Sum = admin.SumOf(then.Topics)
+	if status == nil {
+		return &then, nil
+	}
+	earlier := *status
+	earlier.Nodes = slices.Clone(status.Nodes)
+	for i := range earlier.Nodes {
+		for _, c := range s.All {
+			rewindNode(&earlier.Nodes[i], &c, to.At)
+		}
+	}
+	return then.Without(fault.Missing(&earlier)...), &earlier
+}
+
+func rewindNode(n *cluster.NodeStatus, c *recovery.Clock, at time.Time) {
+	since := at.Sub(c.Fault.At)
+	switch {
+	case n.Name != c.Fault.Subject || since < 0:
+	case c.Exited > 0 && since < c.Started:
+		n.State = cluster.Exited
+		n.PID = 0
+	case c.Fault.New == string(cluster.Pause) && since < c.Resumed:
+		n.State = cluster.Paused
+	}
+}
+
+func undo(s *admin.Snapshot, e admin.Event, copied map[string]*admin.Topic) {
+	switch e.Kind {
+	case admin.KindSession, admin.KindJoined:
+		if b, ok := s.Broker(brokerID(e.Subject)); ok {
+			b.Registered = e.Kind == admin.KindSession
+		}
+	case admin.KindController:
+		if s.Mode != admin.ModeKRaft {
+			s.Controller = brokerID(e.Old)
+		}
+	case admin.KindLeader, admin.KindOffline:
+		editable(s, e.Subject, copied).Leader = brokerID(e.Old)
+	case admin.KindISR:
+		editable(s, e.Subject, copied).ISR = parseIDs(e.Old)
+	}
+}
+
+// editable returns a partition that no other snapshot shares. For a deleted partition, changes have no effect.
+func editable(s *admin.Snapshot, name string, copied map[string]*admin.Topic) *admin.Partition {
+	at, _ := admin.ParsePartition(name)
+	if _, exists := s.Partition(at); !exists {
+		return &admin.Partition{}
+	}
+	if copied[at.Topic] == nil {
+		i, _ := slices.BinarySearchFunc(s.Topics, at.Topic, admin.ByName)
+		t := *s.Topics[i]
+		t.Seal()
+		s.Topics[i] = t.Open()
+		copied[at.Topic] = s.Topics[i]
+	}
+	return &copied[at.Topic].Partitions[at.Partition]
+}
+
+func parseIDs(list string) (ids []int32) {
+	for word := range strings.SplitSeq(list, ",") {
+		if id := brokerID(word); id >= 0 {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}

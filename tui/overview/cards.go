@@ -1,0 +1,180 @@
+package overview
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// The limits of cards. A larger cluster is drawn by rack.
+const (
+	leastCardWidth = 20
+	mostCardTopics = 30
+	twoRowsHeight  = 30 // of the screen
+)
+
+// cardsPerRow returns how many cards are side by side, or 0 if the cluster is too large for cards.
+func (s *Screen) cardsPerRow(width, height int) int {
+	n := len(s.brokers)
+	switch {
+	case s.ownTopics > mostCardTopics:
+		return 0
+	case n*leastCardWidth <= width:
+		return n
+	case height >= twoRowsHeight && (n+1)/2*leastCardWidth <= width:
+		return (n + 1) / 2
+	}
+	return 0
+}
+
+// cardsSlot has the brokers. Its height depends only on the terminal and the topics, so that no fault moves a card.
+func (s *Screen) cardsSlot(f parts.Frame, perRow int) ui.Slot {
+	rows := slices.Collect(slices.Chunk(s.brokers, perRow))
+	const numbersAndSummary = 2
+	most := max(f.Height*(2+len(rows))/9/len(rows), ui.Border+1)
+	height := len(rows) * min(ui.Border+numbersAndSummary+s.ownTopics, most)
+	return ui.Slot{Least: height, Draw: func(a ui.Area) string {
+		var all []ui.Slot
+		for _, row := range rows {
+			cards := slices.Repeat([]ui.Slot{{Grow: 1, Draw: drawNothing}}, perRow)
+			for i, n := range row {
+				cards[i].Draw = func(a ui.Area) string {
+					return a.Clickable(s.drawCard(f.In(a), n, f.Width/perRow), s.selectNode(n.Name))
+				}
+			}
+			all = append(all, ui.Slot{Grow: 1, Draw: func(a ui.Area) string { return ui.Columns(a, cards...) }})
+		}
+		return ui.Rows(a, all...)
+	}}
+}
+
+func drawNothing(a ui.Area) string { return ui.Lines(a.Theme, a.Width, a.Height) }
+
+// drawCard draws a broker with its replicas. All cards arrange them for the same width.
+func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int) string {
+	pane := ui.Titled(n.Name)
+	pane.Focused = s.isSelected(n.Name)
+	state, age := describeNode(f.Data, n)
+	if state.Role == themes.Bad || state.Role == themes.Warn {
+		pane.Mood = state.Role
+	}
+	room := f.Width - ui.Width(n.Name) - 8
+	if pane.Note = ui.FirstFitting(room, ui.Line{state}.Add(state.Role, age), ui.Line{state}); pane.Note.Width() > room {
+		pane.Footer = ui.Styled(state.Role, ui.Cut(state.Text, f.Width-5, true))
+	} else if pane.Focused && n.PID == 0 && f.Access.NoFaults == "" && f.Predicted == nil {
+		pane.Footer = ui.Hint("R", "start")
+	}
+	lines := s.replicaLines(f, n.ID, width-ui.Margin, f.Height-ui.Border-1)
+	return pane.Lines(f.Area(), append(lines, s.summary(f, n))...)
+}
+
+// describeNode returns the state of a node if that is worth a word, and the age of its fault.
+func describeNode(d parts.Data, n parts.Node) (state ui.Span, age string) {
+	if d.Predicted != nil && slices.Contains(d.Predicted.Nodes, n.Name) {
+		return ui.Span{Role: themes.Bad, Text: "if " + d.Predicted.Became}, ""
+	}
+	if n.Look == themes.Text {
+		return ui.Span{Role: themes.Dim, Text: n.Role}, ""
+	}
+	isPresent := d.Story == nil || d.Story.Cursor == nil
+	if status, ok := d.Node(n.Name); ok && status.State != cluster.Serving && status.State != cluster.Starting && isPresent {
+		age = " " + human.Age(max(d.Now.Sub(status.Since), 0)) + " ago"
+	}
+	if n.Look == themes.Dim {
+		n.Look = themes.Warn
+	}
+	return ui.Span{Role: n.Look, Text: n.State}, age
+}
+
+// replicaLines returns a line for each topic with room, with a glyph for each partition.
+func (s *Screen) replicaLines(f parts.Frame, broker int32, width, height int) (lines []ui.Line) {
+	topics := s.cardTopics[:min(len(s.cardTopics), max(height, 0))]
+	nameWidth, partitions := 0, 0
+	for _, t := range topics {
+		nameWidth = max(nameWidth, ui.Width(t.Name)+1)
+		partitions = max(partitions, len(t.Partitions))
+	}
+	nameWidth = min(nameWidth, max(width-partitions, width/2))
+	step := max(1, min((width-nameWidth)/max(partitions, 1), 3))
+	if height > len(topics) && len(topics) > 0 {
+		lines = append(lines, ui.Line{}.Gap(nameWidth).Add(themes.Faint, numbers(min(partitions, width-nameWidth), step)))
+	}
+	for _, t := range topics {
+		line := ui.Plain(ui.Fit(ui.CutMiddle(t.Name, nameWidth-1), nameWidth, false))
+		for i := range min(len(t.Partitions), width-nameWidth+1) {
+			glyph := f.Replica(t, &t.Partitions[i], broker).Glyph()
+			line = line.Add(glyph.Role, ui.Spaces(step-1)+glyph.Text)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// numbers returns the numbers of partitions in columns, or their last digits.
+func numbers(n, step int) string {
+	var b strings.Builder
+	for i := range n {
+		if step < 3 {
+			i %= 10
+		}
+		b.WriteString(ui.Fit(strconv.Itoa(i), step, true))
+	}
+	return b.String()
+}
+
+// summary returns how many of the user's partitions a broker leads, and the records that it receives.
+func (s *Screen) summary(f parts.Frame, n parts.Node) ui.Line {
+	if len(s.cardTopics) == 0 {
+		return ui.Styled(themes.Faint, n.Address)
+	}
+	before, now := s.countLeaders(&f.Data, n.ID)
+	line := ui.Styled(themes.Dim, "leads ")
+	if before != now {
+		line = line.Dim(human.Count(before) + " " + themes.Arrow + " ")
+	}
+	line = line.Strong(human.Count(now))
+	isPresent := f.Story == nil || f.Story.Cursor == nil
+	if rates := f.Rates[parts.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && now > 0 && isPresent {
+		const leadsWidth, rateWidth = 14, 7
+		width := f.Width - ui.Margin
+		trend := ui.Styled(themes.Accent, ui.Trend(rates, 1, min(width-leadsWidth-rateWidth-1, 30)))
+		return ui.Justify(line, trend.Text(ui.Fit(human.Rate(n.In), rateWidth, true)), width)
+	}
+	return line
+}
+
+// countLeaders returns the partitions that a broker led before the fault, and those that it leads.
+func (s *Screen) countLeaders(d *parts.Data, broker int32) (before, now int64) {
+	for _, t := range s.cardTopics {
+		for i := range t.Partitions {
+			former, present := d.Leaders(t, &t.Partitions[i])
+			if former == broker {
+				before++
+			}
+			if present == broker {
+				now++
+			}
+		}
+	}
+	return before, now
+}
+
+// chooseCardTopics returns the topics that are not internal. Those of tools come last, and a small card leaves them out.
+func chooseCardTopics(all []*admin.Topic) []*admin.Topic {
+	own := slices.DeleteFunc(slices.Clone(all), func(t *admin.Topic) bool { return t.Internal })
+	isAuxiliary := func(t *admin.Topic) int {
+		if strings.HasPrefix(t.Name, "_") || strings.HasSuffix(t.Name, ".kdrill") {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(own, func(a, b *admin.Topic) int { return isAuxiliary(a) - isAuxiliary(b) })
+	return own
+}

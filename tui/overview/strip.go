@@ -1,0 +1,133 @@
+package overview
+
+import (
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// stripSlot has the lines below the cards: the ZooKeeper nodes or controllers with the legend, and the clients that kdrill runs.
+func (s *Screen) stripSlot(f parts.Frame, hiddenTopics int) ui.Slot {
+	height := 1
+	if len(s.clients) > 0 && f.Height >= twoRowsHeight {
+		height = 2
+	}
+	return ui.Slot{Least: height, Draw: func(a ui.Area) string {
+		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, describeSpare(f.Data), legends(f.Data, hiddenTopics))
+		isOnClient := slices.ContainsFunc(s.clients, func(n parts.Node) bool { return s.isSelected(n.Name) })
+		switch {
+		case a.Height > 1:
+			return quorum + "\n" + s.drawChips(f, "Clients", s.clients, nil, []ui.Line{nil})
+		case isOnClient:
+			return s.drawChips(f, "Clients", s.clients, nil, []ui.Line{nil})
+		}
+		return quorum
+	}}
+}
+
+func quorumName(s *admin.Snapshot) string {
+	if s != nil && s.Mode == admin.ModeKRaft {
+		return "KRaft"
+	}
+	return "ZooKeeper"
+}
+
+// legends returns the explanations of the glyphs, the longest first.
+func legends(d parts.Data, hiddenTopics int) []ui.Line {
+	whole := parts.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
+	short := parts.Legend(parts.Leads, parts.InSync)
+	if d.Story != nil || d.Predicted != nil {
+		short = parts.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.Out)
+	}
+	all := []ui.Line{whole, short, short[:5], nil}
+	if hiddenTopics > 0 {
+		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
+		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short)}, all...)
+	}
+	return all
+}
+
+// describeSpare returns how many more nodes of the quorum may fail.
+func describeSpare(d parts.Data) ui.Line {
+	if d.Snapshot == nil {
+		return nil
+	}
+	loss := d.Snapshot.Lose()
+	if d.Predicted != nil {
+		loss = d.Predicted.Loss
+	}
+	switch q := loss.Quorum; {
+	case loss.Failover.State == admin.FailoverLost, q != nil && !q.Holds():
+		return ui.Styled(themes.Bad, "no quorum")
+	case q == nil, loss.Failover.State != admin.FailoverWorks:
+		return ui.Styled(themes.Faint, "state unknown")
+	case q.Serving == q.Needed && q.Serving < q.Size:
+		return ui.Styled(themes.Warn, "none may fail")
+	case q.Serving == q.Needed:
+		return ui.Styled(themes.Dim, "none may fail")
+	default:
+		return ui.Styled(themes.Dim, human.Count(int64(q.Serving-q.Needed))+" may fail")
+	}
+}
+
+// drawChips draws a line with a word for each node. At its right end is the first of some notes that fits.
+func (s *Screen) drawChips(f parts.Frame, label string, nodes []parts.Node, after ui.Line, notes []ui.Line) string {
+	var b strings.Builder
+	left := f.Width
+	draw := func(l ui.Line) string {
+		width := min(l.Width(), left)
+		left -= width
+		return l.Render(f.Theme, width)
+	}
+	b.WriteString(draw(ui.Styled(themes.Dim, "  "+label)))
+	chips := make([]ui.Line, len(nodes))
+	first, width := 0, 0
+	for i, n := range nodes {
+		chips[i] = s.chip(f, n)
+		for width += chips[i].Width(); s.isSelected(n.Name) && width > left && first < i; first++ {
+			width -= chips[first].Width()
+		}
+	}
+	for i := first; i < len(nodes); i++ {
+		b.WriteString(f.Area().Clickable(draw(chips[i]), s.selectNode(nodes[i].Name)))
+	}
+	b.WriteString(draw(append(ui.Line{}.Gap(2), after...)))
+	b.WriteString(draw(ui.Justify(nil, slices.Clone(ui.FirstFitting(left-3, notes...)).Gap(1), left)))
+	return b.String()
+}
+
+func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
+	glyph := parts.InSync.Glyph()
+	name := strings.TrimPrefix(strings.TrimPrefix(n.Name, "coordinator-"), "controller-")
+	isClient := name == n.Name
+	state, _ := describeNode(f.Data, n)
+	switch {
+	case n.State == "unknown":
+		glyph = parts.UnknownState.Glyph()
+	case state.Role != themes.Dim:
+		glyph = ui.Span{Role: state.Role, Text: themes.Out}
+	case isClient:
+		glyph = ui.Span{Role: themes.Good, Text: themes.Node}
+	case n.Role == "leader" || n.Role == "standalone":
+		glyph = parts.Leads.Glyph()
+	}
+	chip := ui.Line{glyph}
+	if f.Wide() || isClient || s.isSelected(n.Name) {
+		chip = chip.Text(" " + name)
+	}
+	if state.Role != themes.Dim && f.Wide() {
+		chip = chip.Add(state.Role, " "+state.Text)
+	}
+	if s.isSelected(n.Name) {
+		return ui.Plain(" ").Add(themes.Flash, "["+chip.String()+"]")
+	}
+	if f.Wide() {
+		return append(ui.Plain("  "), chip...).Gap(1)
+	}
+	return append(ui.Plain(" "), chip...)
+}

@@ -1,0 +1,88 @@
+package parts
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/waits"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/failover"
+	"kdrill/tui/ui"
+)
+
+// Prediction is the expected result of a fault whose question is open.
+type Prediction struct {
+	Nodes  []string
+	Became string // killed, paused
+	Loss   admin.Loss
+}
+
+// Leaders returns the leader of a partition before the shown or predicted fault, and the one after it.
+func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int32) {
+	if d.Predicted != nil {
+		return p.Leader, d.Predicted.Loss.Effect(t, p).Leader
+	}
+	if former, hasChanged := d.FormerLeaders[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]; hasChanged {
+		return former, p.Leader
+	}
+	return p.Leader, p.Leader
+}
+
+// Progress returns the cell about a group's progress: the one from its commits, unless the console knows better.
+func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
+	isWaiting := func(w waits.Wait) bool { return w.Client == g.ID && w.Does == waits.Read }
+	lacksLeader := func(l admin.GroupLag) bool {
+		p, exists := d.Snapshot.Partition(admin.TopicPartition{Topic: l.Topic, Partition: l.Partition})
+		return exists && p.Offline()
+	}
+	switch {
+	case slices.ContainsFunc(d.Story.Waiting(), isWaiting):
+		return ui.Cell{Text: "cannot read", Role: themes.Bad}
+	case d.Snapshot.Problem != "" || d.StaleGroup(g) > 0:
+		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
+	case d.Health.Offline > 0 && slices.ContainsFunc(g.Partitions, lacksLeader):
+		return ui.Cell{Text: "no leader", Role: themes.Bad}
+	}
+	return byCommits
+}
+
+// FaultLine describes a fault in one line, the most important facts first.
+func FaultLine(c *recovery.Clock, now time.Time) ui.Line {
+	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Age(max(now.Sub(c.Fault.At), 0)) + " ago")
+	if !c.Open() {
+		line = ui.Styled(themes.Good, c.What()+", recovered after "+human.Seconds(c.Took()))
+	}
+	if open := failover.OpenWaits(c); len(open) > 0 {
+		w := slices.MinFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
+		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+" for "+human.Seconds(now.Sub(w.From)))
+	}
+	switch left := c.Left(now); {
+	case !c.Open():
+		return line.Gap(3).Text(c.Verdict())
+	case c.Blocked != "":
+		return line.Gap(3).Add(themes.Warn, c.Blocked)
+	case left > 0:
+		return line.Gap(3).Dim("its session ends in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
+	case c.Returned > 0 && c.Broker >= 0:
+		return line.Gap(3).Add(themes.Warn, fmt.Sprintf("catching up: %d of %d in sync", c.Synced, c.ToSync))
+	case c.Led > 0 && !c.Late:
+		return line.Gap(3).Dim("new leaders after ").Strong(human.Seconds(c.Led))
+	}
+	return line
+}
+
+// MoodRole returns the colour of a fact; plain is the one for ordinary facts.
+func MoodRole(m fault.Mood, plain themes.Role) themes.Role {
+	switch m {
+	case fault.Bad:
+		return themes.Bad
+	case fault.Warn:
+		return themes.Warn
+	}
+	return plain
+}
