@@ -67,6 +67,9 @@ const (
 	longestWait = 30 * time.Second
 )
 
+// UnknownDelay is reported when a broker refuses the version of ApiVersions. That response has no field for the delay of a quota.
+const UnknownDelay time.Duration = -1
+
 // Write implements [net.Conn].
 func (g *guarded) Write(request []byte) (int, error) {
 	if g.isChecked() {
@@ -145,6 +148,9 @@ func (g *guarded) readVersions() {
 	}
 	response := kmsg.ApiVersionsResponse{Version: request.Version}
 	if response.ReadFrom(frame[header:]) != nil || response.ErrorCode != 0 {
+		if g.throttled != nil {
+			g.throttled(UnknownDelay)
+		}
 		return
 	}
 	g.reportThrottle(response.ThrottleMillis)

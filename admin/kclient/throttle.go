@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/identity"
 )
 
 // A quota limits how long the requests of a client may keep a broker busy. The broker answers a client that exceeds it, but
@@ -32,7 +34,12 @@ func (t *throttle) apply(resp kmsg.Response, on *activity) {
 
 // noteThrottle records a delay that the broker announces while a connection is set up.
 func (p *activity) noteThrottle(delay time.Duration) {
-	if p != nil {
+	const longestByDefault = time.Second // quota.window.size.seconds
+	switch {
+	case p == nil:
+	case delay == identity.UnknownDelay:
+		p.excuse(longestByDefault)
+	default:
 		p.excuse(delay)
 		p.throttle.record(delay)
 	}
