@@ -45,7 +45,10 @@ var outages = []outage{
 	{name: "zookeeper", mode: "zookeeper", brokers: 1, coordinators: 1, begin: (*unsupervised).loseZooKeeper},
 	{name: "majority", mode: "kraft", brokers: 1, coordinators: 3, begin: (*unsupervised).loseMajority},
 	{name: "paused-broker", mode: "zookeeper", brokers: 2, coordinators: 1, begin: (*unsupervised).pauseBroker},
-	{name: "log-dir", mode: "zookeeper", brokers: 1, coordinators: 1, begin: (*unsupervised).failLogDir, twoLogDirs: true, lostPartitions: 1},
+	{
+		name: "log-dir", mode: "zookeeper", brokers: 1, coordinators: 1, begin: (*unsupervised).failLogDir,
+		twoLogDirs: true, lostPartitions: 1,
+	},
 	{name: "quota", mode: "kraft", brokers: 1, begin: (*unsupervised).useUpQuota},
 }
 
