@@ -105,7 +105,7 @@ func (e Event) Stalled() time.Duration {
 func tagOf(k Kind) string {
 	switch k {
 	case KindSession: // with ZooKeeper or with the KRaft controllers
-		return "gone"
+		return "down"
 	case KindZooKeeperLeader:
 		return "zk"
 	case KindController:

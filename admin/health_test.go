@@ -19,13 +19,13 @@ func TestHealthOfOtherServices(t *testing.T) {
 		missing []Missing
 		want    string
 	}{
-		{"an empty broker has just left", []func(*Snapshot){left(time.Second)}, nil, "degraded broker-2 is gone"},
+		{"an empty broker has just left", []func(*Snapshot){left(time.Second)}, nil, "degraded broker-2 is down"},
 		{"an empty broker was scaled away", []func(*Snapshot){left(time.Hour)}, nil, "healthy "},
-		{"its supervisor misses it", []func(*Snapshot){left(time.Hour)}, []Missing{{ID: 2, Broker: true}}, "degraded broker-2 is gone"},
-		{"it still has a replica", []func(*Snapshot){left(time.Hour), reports([]int32{1, 2}, []int32{1})}, nil, "degraded broker-2 is gone"},
+		{"its supervisor misses it", []func(*Snapshot){left(time.Hour)}, []Missing{{ID: 2, Broker: true}}, "degraded broker-2 is down"},
+		{"it still has a replica", []func(*Snapshot){left(time.Hour), reports([]int32{1, 2}, []int32{1})}, nil, "degraded broker-2 is down"},
 		{"no replicas are reported", []func(*Snapshot){reports(nil, nil)}, nil, "unknown the brokers report no replicas of 1 partition"},
 		{"no ISR is reported", []func(*Snapshot){reports([]int32{1}, nil)}, nil, "unknown the brokers report no replicas of 1 partition"},
-		{"a visible problem comes first", []func(*Snapshot){reports(nil, nil), left(time.Second)}, nil, "degraded broker-2 is gone"},
+		{"a visible problem comes first", []func(*Snapshot){reports(nil, nil), left(time.Second)}, nil, "degraded broker-2 is down"},
 	} {
 		s := &Snapshot{
 			At: now, Mode: ModeZooKeeper, Controller: 1, Brokers: []Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true}},

@@ -159,19 +159,19 @@ func DelayWords(d time.Duration) string {
 	return human.Age(d)
 }
 
-// DeletedIn formats the time until retention may delete the next unread record.
-func (p *GroupLag) DeletedIn(now time.Time) string {
+// RetentionLeft formats the time until retention may delete the next unread record.
+func (p *GroupLag) RetentionLeft(now time.Time) string {
 	switch {
 	case p.Delay() == 0 || p.Committed < 0:
 		return "-"
 	case p.Kept:
-		return "never"
+		return "unlimited"
 	case p.DeletedAt.IsZero():
 		return human.Unknown
 	case !p.DeletedAt.After(now):
-		return "any time"
+		return "none"
 	}
-	return human.Age(p.DeletedAt.Sub(now))
+	return human.Period(p.DeletedAt.Sub(now))
 }
 
 // Trouble ranks a partition of a group, 0 if it keeps up. The rank changes rarely, so that sorted rows keep their places.

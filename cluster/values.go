@@ -19,6 +19,17 @@ const (
 	Apache Timing = "apache"
 )
 
+// Words describes a profile to a reader who does not know its name.
+func (t Timing) Words() string {
+	switch t {
+	case Brisk:
+		return "short timeouts"
+	case Apache:
+		return "Apache's timeouts"
+	}
+	return "its own timeouts"
+}
+
 // Metadata is the mode of a cluster: where it keeps its metadata.
 type Metadata string
 

@@ -32,7 +32,7 @@ func newGroupDescribe(a *app) *cobra.Command {
 		Short: "Show the members of a group and its lag in each partition",
 		Long: `Show the members of a group, its lag in each partition, and its findings. The worst partition comes first.
 
-BEHIND is the age of the oldest unread record. DELETED IN is the time until retention may delete that record. MISSED counts the records that were deleted before
+BEHIND is the age of the oldest unread record. RETENTION LEFT is the time until retention may delete that record. MISSED counts the records that were deleted before
 the group committed them; they are not part of the lag.`,
 		Args: oneArg("name of the group"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -84,7 +84,7 @@ func (a *app) printGroup(g *admin.Group) {
 		epochs += "  "
 	}
 	fmt.Fprintf(a.out, "%s  %s  %s  coordinator %s  %s  %slag %s\n", g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), members(g), epochs, human.Count(g.Lag))
-	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", ">BEHIND", ">DELETED IN", ">MISSED", "MEMBER"}
+	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", ">BEHIND", ">RETENTION LEFT", ">MISSED", "MEMBER"}
 	if g.Type == admin.Share {
 		heads = append(heads, ">IN FLIGHT", ">DONE AHEAD")
 	}
@@ -101,7 +101,7 @@ func (a *app) printGroup(g *admin.Group) {
 		default:
 			reader = human.Plural(len(readers), "member")
 		}
-		cells := []any{p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), admin.DelayWords(p.Delay()), p.DeletedIn(g.At), human.Count(p.Missed), reader}
+		cells := []any{p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), admin.DelayWords(p.Delay()), p.RetentionLeft(g.At), human.Count(p.Missed), reader}
 		if g.Type == admin.Share {
 			cells = append(cells, human.Count(p.Held()), human.Count(g.Ahead(*p)))
 		}

@@ -51,12 +51,12 @@ func TestStatusLeadsWithTheWorst(t *testing.T) {
 	urgent := finding{Finding: admin.Finding{Urgent: true}}
 	muted := finding{Finding: urgent.Finding, Muted: true}
 	healthy := admin.Health{Level: admin.Healthy}
-	degraded := admin.Health{Level: admin.Degraded, Why: "broker-2 is gone"}
+	degraded := admin.Health{Level: admin.Degraded, Why: "broker-2 is down"}
 	for want, status := range map[string]clusterStatus{
 		"healthy\n0 brokers":                         {Health: healthy, Findings: []finding{muted}},
 		"healthy\n0 brokers, 0 topics":               {Health: healthy, Findings: []finding{{}}},
 		"shop: 1 urgent, 2 risks\n0 brokers":         {Health: healthy, Findings: []finding{urgent, {}, {}}},
-		"shop: 1 urgent\ndegraded: broker-2 is gone": {Health: degraded, Findings: []finding{urgent}},
+		"shop: 1 urgent\ndegraded: broker-2 is down": {Health: degraded, Findings: []finding{urgent}},
 	} {
 		if got := status.summary("shop"); !strings.HasPrefix(got, want) {
 			t.Errorf("%q, want %q", got, want)

@@ -103,7 +103,7 @@ func (j *judge) findDown(b *admin.Broker) {
 	f := admin.Finding{Kind: admin.Down, Subject: admin.NodeName(b.ID), Urgent: h.offline+h.refusing > 0}
 	if isGone {
 		f.Since = b.GoneAt
-		f.Summary = "it is gone"
+		f.Summary = "it is down"
 		replicas := human.Plural(j.s.Loads()[b.ID].Replicas, "replica")
 		f.Evidence = []string{"The cluster no longer counts it as a member. It has " + replicas + "."}
 		f.Advice = "Look at its log and its host, and start it again."

@@ -139,7 +139,6 @@ func (j *judge) noteUnjudgedSpeed() {
 	if len(j.s.Topics) == 0 {
 		return
 	}
-	j.unjudged = append(j.unjudged, "slow: the speed of writes, because kdrill writes nothing")
 	if j.s.FollowersHidden {
 		j.unjudged = append(j.unjudged, "slow: the delay of followers, because they do not report their offsets")
 	}

@@ -326,7 +326,7 @@ func describeStandstill(g *admin.Group, all []standstill) *admin.Finding {
 	}
 	reason, otherwise := explainStandstill(first)
 	if otherwise != "" {
-		f.Summary += "; or it " + otherwise
+		f.Summary += "; harmless if it " + otherwise
 	}
 	if len(all) == 1 {
 		f.Advice = "Look at the member's log, and at the next record: the member may be unable to process it."
@@ -349,7 +349,7 @@ func explainStandstill(s *standstill) (reason, otherwise string) {
 	case s.mayDrop:
 		return "It commits in other partitions. A sink connector that drops records, such as tombstones, looks the same.", "drops records"
 	case s.Committed < 0:
-		return "A member that begins at the latest offset, or keeps its offsets elsewhere, looks the same.", "needs none"
+		return "A member that begins at the latest offset, or keeps its offsets elsewhere, looks the same.", "does not use commits"
 	case s.topic.keepsUp > 0 && s.unread() <= 2*s.topic.step:
 		return keepsUp + " A consumer that commits after a number of records looks the same.", "commits by size"
 	case s.topic.keepsUp > 0 && s.observed, s.knowsRhythm():

@@ -53,7 +53,7 @@ func (j *judge) unread(g *admin.Group) *admin.Finding {
 		f.Advice = "Check the topics to which its members subscribe, and their permissions."
 	}
 	if !f.Urgent && len(g.Members) == 0 {
-		f.Summary += "; or it runs from time to time"
+		f.Summary += "; harmless if it runs from time to time"
 	}
 	f.Evidence = append(describeAbsence(g, f.Urgent), piled...)
 	return f

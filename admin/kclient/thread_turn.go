@@ -22,8 +22,8 @@ func Withheld(err error) bool {
 }
 
 const (
-	errOutage withheldError = "not requested: ZooKeeper does not serve, and each request would keep a broker's thread until it does; " +
-		"restore ZooKeeper, or correct --zookeeper"
+	errOutage withheldError = "not requested: no node of --zookeeper serves, " +
+		"and each request would keep a broker's thread until one does; restore ZooKeeper, or correct --zookeeper"
 	errUnattended withheldError = "not requested in a first call without a terminal, because that can block a broker while ZooKeeper is down; " +
 		"call again with the same state folder, or add --zookeeper or --read-configs"
 )

@@ -246,7 +246,7 @@ func TestAGroupWithAnUnknownRhythmIsNotUrgent(t *testing.T) {
 	t.Parallel()
 	d := newDay()
 	d.play(60, func(d *day) { d.write(10) })
-	if f := d.finding(t, admin.Stuck, "billing"); f.Urgent || !strings.Contains(f.Summary, "or it commits rarely") {
+	if f := d.finding(t, admin.Stuck, "billing"); f.Urgent || !strings.Contains(f.Summary, "harmless if it commits rarely") {
 		t.Errorf("%+v", f)
 	}
 }

@@ -350,11 +350,11 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 	s.fault(3, "coordinator-1", cluster.Kill)
 	s.fault(3, "coordinator-3", cluster.Kill)
 	s.look(3.1, func() {})
-	if c := s.clock(t, "broker-1"); c.Remedy() != "no quorum, so no failover: only 1 of 3 ZooKeeper nodes serve" {
-		t.Errorf("%q", c.Remedy())
+	if c := s.clock(t, "broker-1"); c.Blocked != "no quorum, so no failover: only 1 of 3 ZooKeeper nodes serve" {
+		t.Errorf("%q", c.Blocked)
 	}
-	if c := s.clock(t, "coordinator-1"); c.Remedy() != "R restarts it" {
-		t.Errorf("%q", c.Remedy())
+	if c := s.clock(t, "coordinator-1"); !c.Waits() || c.Blocked != "" {
+		t.Errorf("waits %v, blocked by %q", c.Waits(), c.Blocked)
 	}
 	s.node("coordinator-1", cluster.Serving, 4)
 	s.fault(5, "broker-2", cluster.Kill)
@@ -367,9 +367,12 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 	s.fault(8, "broker-3", cluster.Kill)
 	s.event(10, admin.KindSession, "broker-3", "", "")
 	s.look(10.1, func() { s.now.Brokers[2].Registered = false })
-	for node, want := range map[string]string{"broker-1": "restart broker-3 first: only it has all records of 3 partitions", "broker-3": "R restarts it: only it has all records of 3 partitions"} {
-		if c := s.clock(t, node); c.Remedy() != want {
-			t.Errorf("%s: %q, want %q", node, c.Remedy(), want)
+	for node, want := range map[string]string{"broker-1": "restart broker-3 first: only it has all records of 3 partitions", "broker-3": ""} {
+		if c := s.clock(t, node); c.Blocked != want {
+			t.Errorf("%s: %q, want %q", node, c.Blocked, want)
 		}
+	}
+	if c := s.clock(t, "broker-3"); !c.Waits() || c.LastCopies != 3 {
+		t.Errorf("waits %v, with the last copies of %d partitions", c.Waits(), c.LastCopies)
 	}
 }

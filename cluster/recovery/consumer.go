@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 )
 
@@ -68,18 +67,6 @@ func (c *Clock) source() string {
 		return "its partitions"
 	}
 	return human.Plural(c.Partitions, "partition")
-}
-
-func (c *Clock) groupSteps() []fault.Fact {
-	group := "group " + c.Group
-	if c.Detected == 0 {
-		return []fault.Fact{{Name: group, Value: "gets no records from " + c.source(), Mood: fault.Bad}}
-	}
-	steps := []fault.Fact{{Name: "session ended after", Value: human.Seconds(c.Detected), Mood: fault.Plain}}
-	if c.Empty {
-		return append(steps, fault.Fact{Name: group, Value: "has no members", Mood: fault.Bad})
-	}
-	return append(steps, fault.Fact{Name: group, Value: "gets no records from " + c.source() + " yet", Mood: fault.Warn})
 }
 
 func (c *Clock) groupVerdict() string {

@@ -35,8 +35,8 @@ func TestAKilledConsumerKeepsItsPartitions(t *testing.T) {
 	if got := c.Verdict(); got != "group billing gets no records from 2 partitions until the session of reader-1 ends" {
 		t.Error(got)
 	}
-	if left := c.Left(after(10)); left != 35*time.Second || c.Remedy() != "" {
-		t.Errorf("%v left, %q", left, c.Remedy())
+	if left := c.Left(after(10)); left != 35*time.Second || c.Waits() {
+		t.Errorf("%v left, waits %v", left, c.Waits())
 	}
 	s.group(46, "PreparingRebalance", "reader-2")
 	if c := s.clock(t, "reader-1"); c.Detected != 46*time.Second || !c.Open() {
@@ -56,8 +56,8 @@ func TestAGroupWithoutMembersWaitsForOne(t *testing.T) {
 	s.fault(0, "reader-1", cluster.Kill)
 	s.group(45, "Empty")
 	c := s.clock(t, "reader-1")
-	if c.Verdict() != "group billing has no members" || c.Remedy() != "R restarts it" {
-		t.Errorf("%q, %q", c.Verdict(), c.Remedy())
+	if c.Verdict() != "group billing has no members" || !c.Waits() {
+		t.Errorf("%q, waits %v", c.Verdict(), c.Waits())
 	}
 	s.look(50, func() { s.now.Groups = nil; s.now.GroupsAt = after(50) }) // its clients are removed
 	if s.recovery("reader-1") == "" {

@@ -51,8 +51,8 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 		s.partition(0, 2.1, 2, 2, 3)
 	})
 	c := s.clock(t, "broker-1")
-	if c.Verdict() != "1 partition handed over; waiting for broker-1" || c.Remedy() != ":heal undoes it" {
-		t.Errorf("%q, %q", c.Verdict(), c.Remedy())
+	if c.Verdict() != "1 partition handed over; waiting for broker-1" || !c.Open() || c.Resumed != 0 {
+		t.Errorf("%q, open %v", c.Verdict(), c.Open())
 	}
 	if fault.Missing(&s.status) != nil {
 		t.Errorf("a broker that runs is missing: %v", fault.Missing(&s.status))

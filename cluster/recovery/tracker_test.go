@@ -41,7 +41,7 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)
 	c := s.clock(t, "broker-1")
-	if c.Left(after(0.5)).Seconds() != 1.5 || c.Verdict() != "waiting for the session of broker-1 to end" || c.ToLead != 1 || c.Remedy() != "" {
+	if c.Left(after(0.5)).Seconds() != 1.5 || c.Verdict() != "waiting for the session of broker-1 to end" || c.ToLead != 1 || c.Waits() {
 		t.Errorf("%+v %q", c, c.Verdict())
 	}
 	elected := s.addOutage(admin.Event{At: after(2.104), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-2"})
@@ -49,8 +49,8 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 		t.Errorf("the election says %q", elected.Note)
 	}
 	s.dies()
-	if c = s.clock(t, "broker-1"); c.Verdict() != "1 partition without a leader for 2.1 s; waiting for broker-1" || c.Remedy() != "R restarts it" || s.recovery("broker-1") != "" {
-		t.Errorf("%q, %q, over %q", c.Verdict(), c.Remedy(), s.recovery("broker-1"))
+	if c = s.clock(t, "broker-1"); c.Verdict() != "1 partition without a leader for 2.1 s; waiting for broker-1" || !c.Waits() || s.recovery("broker-1") != "" {
+		t.Errorf("%q, waits %v, over %q", c.Verdict(), c.Waits(), s.recovery("broker-1"))
 	}
 	s.returns()
 	if want := "5.6 s: 1 partition without a leader for 2.1 s; away 5.2 s, in sync 400 ms later"; s.recovery("broker-1") != want {
@@ -201,8 +201,8 @@ func TestASecondFaultOfANodeThatIsDownGoesOnWithTheClock(t *testing.T) {
 	s.event(1.6, admin.KindSession, "broker-3", "", "")
 	s.event(1.7, admin.KindLeader, "orders/2", "broker-3", "broker-1")
 	s.fault(3, "broker-3", cluster.Kill)
-	if c := s.clock(t, "broker-3"); c.What() != "broker-3 paused, then killed" || c.Remedy() != "R restarts it" {
-		t.Errorf("%s: %s", c.What(), c.Remedy())
+	if c := s.clock(t, "broker-3"); c.What() != "broker-3 paused, then killed" || !c.Waits() {
+		t.Errorf("%s: waits %v", c.What(), c.Waits())
 	}
 	s.event(5, admin.KindStarted, "broker-3", "", "")
 	s.event(5.5, admin.KindJoined, "broker-3", "", "")

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -25,90 +24,6 @@ func (c *Clock) What() string {
 	return what
 }
 
-// Steps returns the progress of the recovery, each step with the time since the fault.
-func (c *Clock) Steps() (steps []fault.Fact) {
-	add := func(mood fault.Mood, name, value string) {
-		steps = append(steps, fault.Fact{Name: name, Value: value, Mood: mood})
-	}
-	switch {
-	case c.forApplications():
-		add(fault.Plain, "the cluster", "not affected")
-		return steps
-	case c.Group != "":
-		return c.groupSteps()
-	case c.Broker < 0:
-		return c.quorumSteps()
-	}
-	switch {
-	case c.Late:
-		add(fault.Plain, "detected", "before it was recorded")
-	case c.course() == fault.KeepsMembership && c.Gone == 0:
-		return c.isrSteps()
-	case c.Detected > 0 && c.Heard:
-		add(fault.Plain, "detected within", human.Seconds(c.Detected))
-	case c.Detected > 0:
-		add(fault.Plain, "detected", human.Seconds(c.Detected))
-	case c.Resumed > 0:
-		add(fault.Plain, "resumed after", human.Seconds(c.Resumed))
-		add(fault.Warn, "in sync", "not seen yet")
-		return steps
-	default:
-		add(fault.Warn, "detected", "not yet")
-	}
-	if c.MoveController && c.Controller > 0 {
-		add(fault.Plain, "controller", human.Seconds(c.Controller))
-	} else if c.MoveController {
-		add(fault.Warn, "controller", "none yet")
-	}
-	if c.ToLead > 0 {
-		of := fmt.Sprintf("%d of %d led again", c.LedAgain, c.ToLead)
-		if c.Led > 0 {
-			add(fault.Plain, of+" after", human.Seconds(c.Led))
-		} else {
-			add(fault.Bad, of, "")
-		}
-	}
-	switch {
-	case c.InSync > 0:
-		add(fault.Plain, "in sync", human.Seconds(c.InSync))
-	case c.Returned > 0:
-		add(fault.Warn, "in sync", fmt.Sprintf("%d of %d", c.Synced, c.ToSync))
-	case c.Detected > 0:
-		add(fault.Warn, "in sync", "not yet")
-	}
-	return steps
-}
-
-// isrSteps are the steps of a fault that does not remove the node from the cluster.
-func (c *Clock) isrSteps() []fault.Fact {
-	steps := []fault.Fact{{Name: "replicated as before", Value: fmt.Sprintf("%d of %d", c.Synced, c.ToSync), Mood: fault.Plain}}
-	if c.Synced < c.ToSync {
-		steps[0].Mood = fault.Warn
-	}
-	if c.Resumed > 0 {
-		steps = append(steps, fault.Fact{Name: "healed after", Value: human.Seconds(c.Resumed), Mood: fault.Plain})
-	}
-	return steps
-}
-
-func (c *Clock) quorumSteps() []fault.Fact {
-	var steps []fault.Fact
-	switch {
-	case c.Quorum > 0:
-		steps = append(steps, fault.Fact{Name: "another leader after", Value: human.Seconds(c.Quorum), Mood: fault.Plain})
-	case c.LedQuorum:
-		steps = append(steps, fault.Fact{Name: "another leader", Value: "not yet", Mood: fault.Bad})
-	case c.course() >= fault.Isolated:
-		steps = append(steps, fault.Fact{Name: "election", Value: "none", Mood: fault.Plain})
-	default:
-		steps = append(steps, fault.Fact{Name: "election", Value: "none, it did not lead", Mood: fault.Plain})
-	}
-	if c.fault().KeepsRunning {
-		return append(steps, fault.Fact{Name: "healed", Value: "not yet", Mood: fault.Warn})
-	}
-	return append(steps, fault.Fact{Name: "serves again", Value: "not yet", Mood: fault.Warn})
-}
-
 // Waits reports whether the user has to do something: the cluster has done everything that it can.
 func (c *Clock) Waits() bool {
 	switch {
@@ -121,28 +36,6 @@ func (c *Clock) Waits() bool {
 		return c.Returned == 0
 	}
 	return c.Detected > 0 && (c.LedAgain >= c.ToLead || c.LastCopies > 0) && c.away()
-}
-
-// Remedy returns what the user has to do, such as the key that restarts the node. It is empty while there is nothing to do.
-func (c *Clock) Remedy() string {
-	if c.Open() && c.Blocked != "" {
-		return c.Blocked
-	}
-	if c.Open() && (c.fault().KeepsRunning || c.forApplications()) && c.Resumed == 0 {
-		return ":heal undoes it"
-	}
-	if !c.Open() || !c.Waits() || c.Started > 0 {
-		return ""
-	}
-	undo := fault.Of(fault.Of(cmp.Or(c.Then, cluster.Verb(c.Fault.New))).Undo)
-	if undo.Key == "" {
-		return ""
-	}
-	remedy := undo.Key + " " + string(undo.Verb) + "s it"
-	if c.LastCopies > 0 {
-		remedy += ": only it has all records of " + human.Plural(c.LastCopies, "partition")
-	}
-	return remedy
 }
 
 // Verdict summarizes the recovery in one line: how long partitions had no leader, how long the node was away, and how long it took to catch up.
@@ -171,7 +64,7 @@ func (c *Clock) Verdict() string {
 	case c.Detected == 0:
 		return "waiting for the session of " + c.Fault.Subject + " to end"
 	case c.LedAgain < c.ToLead:
-		return fmt.Sprintf("%d of %d led again", c.LedAgain, c.ToLead)
+		return fmt.Sprintf("new leaders for %d of %s", c.LedAgain, human.Plural(c.ToLead, "partition"))
 	}
 	return c.outage() + "; " + c.absence()
 }

@@ -75,7 +75,7 @@ func brokerIncidents() []Scene {
 			},
 		},
 		{
-			Name: "broker-gone", Incident: 16, Twin: "rolling-restart", About: "a broker is gone, and a group waits for it",
+			Name: "broker-gone", Incident: 16, Twin: "rolling-restart", About: "a broker is down, and a group waits for it",
 			Cluster: threeBrokers(), Change: func(s *Stage) { loseOnlyReplica(s, "kill") },
 			Want: Want{Kind: admin.Down, Subject: "broker-2", Urgency: Urgent, Alone: true},
 			Demo: &Demo{

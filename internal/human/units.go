@@ -66,6 +66,18 @@ func Age(d time.Duration) string {
 	return fmt.Sprintf("%dd%02dh", s/86400, s/3600%24)
 }
 
+// Period is [Age], but in whole days or years if it is long: 6 days. It rounds down.
+func Period(d time.Duration) string {
+	const day, year = 24 * time.Hour, 365 * 24 * time.Hour
+	switch {
+	case d >= 2*year:
+		return Plural(int(d/year), "year")
+	case d >= 2*day:
+		return Plural(int(d/day), "day")
+	}
+	return Age(d)
+}
+
 // SteadyAge is [Age] without seconds after the first minute: 4m. A screen with such ages rarely needs to be drawn again.
 func SteadyAge(d time.Duration) string {
 	if d >= time.Minute && d < time.Hour {

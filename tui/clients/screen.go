@@ -222,7 +222,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	proxy, _ := proxyOf(s.data)
 	return s.table.With([]ui.Key{
-		{Keys: "x", Does: "cause a fault for the client: brokers are gone or slow, requests fail", Task: ui.Rehearsing, Hint: "hurt", Not: hurt, Act: func() []ui.Request { return parts.HurtClient(s.data, c) }},
+		{Keys: "x", Does: "cause a fault for the client: brokers are down or slow, requests fail", Task: ui.Rehearsing, Hint: "cause a fault", Not: hurt, Act: func() []ui.Request { return parts.HurtClient(s.data, c) }},
 		{Keys: "H", Does: "end all faults for clients", Task: ui.Rehearsing, Hint: "heal", Not: heals, Act: func() []ui.Request { return []ui.Request{parts.HealClients{Proxy: proxy.Name}} }},
 		{Keys: "enter d", Does: "explain its waits", Hint: "why it waited", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "client", Arg: c.Identity.String()}}

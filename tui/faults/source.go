@@ -86,7 +86,7 @@ func (s *source) missing(f parts.Frame) string {
 func keys(f history.Fault, none string) []ui.Key {
 	return []ui.Key{
 		{Keys: "o", Does: "show the cluster as it was when the fault began; > then shows later moments", Hint: "as it was", Not: none, Act: func() []ui.Request {
-			return []ui.Request{parts.ShowMoment{At: f.At, Took: time.Duration(f.Took) * time.Millisecond}}
+			return []ui.Request{parts.ShowMoment{At: f.At}}
 		}},
 		saveKey(f, none),
 	}

@@ -49,7 +49,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "end", Right: true, Min: 7, Priority: 7},
 		ui.Column{Title: "lag", Right: true, Min: 7},
 		ui.Column{Title: "behind", Right: true, Min: 6},
-		ui.Column{Title: "deleted in", Right: true, Priority: 2},
+		ui.Column{Title: "retention left", Right: true, Priority: 2},
 		ui.Column{Title: "trend", Min: 20, Max: 20, Priority: 1},
 		ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
@@ -149,7 +149,7 @@ func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
 		if p.Committed < 0 {
 			committed = ui.Cell{Text: "none", Role: themes.Faint, Order: -1}
 		}
-		deleted := ui.Cell{Text: p.DeletedIn(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
+		deleted := ui.Cell{Text: p.RetentionLeft(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
 		if !p.DeletedAt.IsZero() {
 			if deleted.Order = p.DeletedAt.Sub(d.Now).Seconds(); deleted.Order < p.Delay().Seconds() {
 				deleted.Role = themes.Warn

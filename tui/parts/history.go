@@ -13,8 +13,7 @@ type ReadFaults struct {
 
 // ShowMoment shows the overview as it was at the begin of a fault.
 type ShowMoment struct {
-	At   time.Time
-	Took time.Duration // until the recovery, 0 if there was none
+	At time.Time
 }
 
 // Faults has the faults and drills of the cluster, the newest first.

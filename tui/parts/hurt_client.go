@@ -43,8 +43,8 @@ func HurtClient(d Data, c apps.Client) []ui.Request {
 		member = "it is in no group"
 	}
 	return []ui.Request{ui.Ask{Overlay: &ui.Menu{Title: "What happens to " + c.Name() + "?", Items: []ui.Key{
-		{Keys: "a", Does: "all brokers are gone", Act: fault(apps.Fault{})},
-		{Keys: "b", Does: "a broker is gone", Act: chooseBroker(d, c, apps.Fault{})},
+		{Keys: "a", Does: "all brokers are down", Act: fault(apps.Fault{})},
+		{Keys: "b", Does: "a broker is down", Act: chooseBroker(d, c, apps.Fault{})},
 		{Keys: "h", Does: "a broker hangs", Act: chooseBroker(d, c, apps.Fault{Silent: true})},
 		{Keys: "w", Does: "its writes fail with an error", Not: writes, Act: chooseError(d, c, "produce")},
 		{Keys: "r", Does: "its reads fail with an error", Not: reads, Act: chooseError(d, c, "fetch")},

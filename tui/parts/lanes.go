@@ -32,7 +32,6 @@ var asUsual = stroke{"\u2812", "=", themes.Faint}
 
 var strokes = map[lanes.State]stroke{
 	lanes.Away:         {"\u2802", "-", themes.Dim},
-	lanes.Unrecorded:   {"?", "?", themes.Dim},
 	lanes.Halted:       {"\u2806", "_", themes.Warn},
 	lanes.Leaderless:   {"\u283f", "x", themes.Bad},
 	lanes.ClusterStall: {"\u283f", "x", themes.Bad},

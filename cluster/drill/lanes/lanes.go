@@ -59,13 +59,12 @@ type State string
 
 // The states: of nodes, of partitions, of groups.
 const (
-	Away         State = "away"          // the process does not run, or has not joined yet
-	Halted       State = "halted"        // the process is paused
+	Away         State = "down"          // the process does not run, or has not joined yet
+	Halted       State = "paused"        // the process is paused
 	Leaderless   State = "no leader"     // nothing can be written or read
 	ClientStall  State = "client stall"  // a client could not write
 	ClusterStall State = "cluster stall" // no client was able to write
 	ReadStall    State = "read stall"    // a group got no records
-	Unrecorded   State = "unrecorded"    // nothing is known
 )
 
 // Mark is a single event: an order for a node, or its new role.

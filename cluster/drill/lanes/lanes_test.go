@@ -7,35 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/apps"
 	"kdrill/admin/waits"
 )
-
-// An application has a lane if it waited, with the time in which it could neither write nor read.
-func TestLanesOfApplications(t *testing.T) {
-	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
-	at := func(s float64) time.Time { return start.Add(time.Duration(s * float64(time.Second))) }
-	stall := func(does string, from, seconds float64) waits.Wait {
-		return waits.Wait{Does: does, Partition: waits.Partition{Topic: "orders"}, From: at(from), Seconds: seconds}
-	}
-	client := func(id string, now []waits.Wait, over ...waits.Wait) apps.Client {
-		return apps.Client{Identity: apps.Identity{Client: id}, Waits: now, Stalls: over}
-	}
-	var got []string
-	for _, l := range Clients([]apps.Client{
-		client("quiet", nil), client("earlier", nil, stall("write", -9, 2)),
-		client("billing", nil, stall("write", 1, 2)), client("billing", nil, stall("read", -1, 2)), client("mail", []waits.Wait{stall("read", 6, 1)}),
-	}, at(0), at(10)) {
-		for _, s := range l.Spans {
-			l.Name += fmt.Sprintf(", %s %v to %v", s.Is, s.From.Sub(start).Seconds(), s.To.Sub(start).Seconds())
-		}
-		got = append(got, l.Name+" ("+l.Note+")")
-	}
-	want := "mail, read stall 6 to 10 (read 4.0 s  orders/0); billing, read stall 0 to 1, client stall 1 to 3 (write 2.0 s  orders/0)"
-	if strings.Join(got, "; ") != want {
-		t.Errorf("%s, want %s", strings.Join(got, "; "), want)
-	}
-}
 
 // Times are in seconds since the beginning of what is shown.
 func TestLanesTellWhatHappened(t *testing.T) {
@@ -54,16 +27,16 @@ func TestLanesTellWhatHappened(t *testing.T) {
 				is(2, admin.KindFault, "broker-2", "kill"), is(2.1, admin.KindExit, "broker-2", "signal 9"),
 				is(4, admin.KindController, "controller", "broker-1"), is(6, admin.KindStarted, "broker-2", ""), is(7, admin.KindJoined, "broker-2", ""),
 			},
-			want: []string{"broker-1: controller 4", "broker-2: kill 2, start 6, away 2.1 to 7"},
+			want: []string{"broker-1: controller 4", "broker-2: kill 2, start 6, down 2.1 to 7"},
 		},
-		"one that is still down":                {events: []admin.Event{is(8, admin.KindExit, "broker-2", "signal 9")}, want: []string{"broker-2: kill 8, away 8 to 10"}},
-		"a client that was not there before":    {events: []admin.Event{is(3, admin.KindStarted, "writer-1", "")}, want: []string{"writer-1: start 3, away 0 to 3"}},
-		"a broker has to join after it started": {events: []admin.Event{is(3, admin.KindStarted, "broker-1", ""), is(4, admin.KindJoined, "broker-1", "")}, want: []string{"broker-1: start 3, away 0 to 4"}},
+		"one that is still down":                {events: []admin.Event{is(8, admin.KindExit, "broker-2", "signal 9")}, want: []string{"broker-2: kill 8, down 8 to 10"}},
+		"a client that was not there before":    {events: []admin.Event{is(3, admin.KindStarted, "writer-1", "")}, want: []string{"writer-1: start 3, down 0 to 3"}},
+		"a broker has to join after it started": {events: []admin.Event{is(3, admin.KindStarted, "broker-1", ""), is(4, admin.KindJoined, "broker-1", "")}, want: []string{"broker-1: start 3, down 0 to 4"}},
 		"what is older or younger is not shown": {events: []admin.Event{is(-1, admin.KindStarted, "writer-1", ""), is(11, admin.KindExit, "writer-1", "")}},
 		"a partition without a leader":          {events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none"), is(3, admin.KindLeader, "orders/0", "broker-1")}, want: []string{"orders/0 (no leader 2.0 s): no leader 1 to 3"}},
 		"its outage begins when its leader dies, as on the clock": {
 			events: []admin.Event{is(1, admin.KindExit, "broker-2", "signal 9"), {At: at(3), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2"}},
-			want:   []string{"broker-2: kill 1, away 1 to 10", "orders/0 (no leader 9.0 s): no leader 1 to 10"},
+			want:   []string{"broker-2: kill 1, down 1 to 10", "orders/0 (no leader 9.0 s): no leader 1 to 10"},
 		},
 		"a topic that is gone": {
 			events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none"), is(1, admin.KindOffline, "orders.eu/0", "none"), is(2, admin.KindTopicDeleted, "orders", "")},

@@ -182,7 +182,7 @@ func describe(s cluster.Status) string {
 	if n := count[cluster.Controller]; n > 0 {
 		parts = append(parts, human.Plural(n, "controller"))
 	}
-	return strings.Join(append(parts, s.Engine, string(s.Timing)+" timing"), ", ")
+	return strings.Join(append(parts, s.Engine, s.Timing.Words()), ", ")
 }
 
 func (p *Player) by() string { return "drill " + p.Drill.Name }
