@@ -119,7 +119,7 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	})
 
 	s := c.openTerminalConsole("--command", "nodes")
-	s.waitFor("default  embedded") // faults need the supervisor's status, and only that has the engine
+	s.waitFor("default  127.0.0.1:") // faults need the supervisor's status, and only that has the engine
 	s.waitFor("broker-3")
 	s.press("   ")
 	s.waitFor("3 marked")
@@ -160,7 +160,7 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	// Both of these brokers are needed while the third one is down. The restart waits, and can be cancelled.
 	c.Run("kill", "broker-1")
 	s.press("2")
-	s.waitFor("exited signal 9")
+	s.waitFor("killed")
 	s.press("\x1b")
 	eventually(t, "no node is marked", func() bool { return !strings.Contains(s.String(), "marked") })
 	s.press("gj  R")
@@ -183,7 +183,7 @@ func TestConsoleKeepsFlagsOfFirstCluster(t *testing.T) {
 	s := c.openTerminalConsole("--bootstrap-server", here, "--registry", "http://schemas:8081", "--read-only=false", "--command", "topics")
 	s.waitFor("orders")
 	s.press("Cdefault\r")
-	s.waitFor("default  embedded")
+	s.waitFor("default  127.0.0.1:")
 	s.press("C" + here + "\r")
 	s.waitFor("kdrill  " + here)
 	s.press("3")

@@ -23,7 +23,7 @@ var mayDial = map[string][]string{
 	"the route itself": {"internal/route"},
 	"the dialer is built from the route": {
 		"admin/kclient", "admin/ensemble/connect.go", "admin/records/produce.go", "admin/records/reading.go",
-		"cluster/measure/topic.go", "node/client", "node/shop",
+		"cluster/measure/brokers.go", "node/client", "node/shop",
 	},
 	"servers, which connect to their own peers": {"node/broker", "node/coordinator", "node/kafka", "node/kraft", "node/registry"},
 	"kdrill's own processes on this computer": {

@@ -58,11 +58,15 @@ func (f *feed) combine() {
 	if f.seen == nil {
 		return
 	}
-	d := f.newest()
-	d.Snapshot = f.seen.Without(f.missing...)
+	judge(f.newest(), f.seen, f.missing)
+}
+
+// judge sets the snapshot, its health and its findings from the same facts.
+func judge(d *parts.Data, seen *admin.Snapshot, missing []admin.Missing) {
+	d.Snapshot = seen.Without(missing...)
 	d.Health = admin.Check(d.Snapshot)
-	if d.Snapshot != f.seen && !f.seen.Judgement.At.IsZero() { // the findings must know what the header knows
-		d.Snapshot.Judgement = findings.Judge(d.Snapshot, f.seen.Judgement)
+	if d.Snapshot != seen && !seen.Judgement.At.IsZero() {
+		d.Snapshot.Judgement = findings.Judge(d.Snapshot, seen.Judgement)
 	}
 }
 

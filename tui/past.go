@@ -188,11 +188,12 @@ func (m *Model) showPast() {
 	d := *m.held
 	d.Page, d.Columns = m.data.Page, m.data.Columns
 	d.Snapshot, d.Status, d.Events, d.Now = m.past.Snapshot, m.past.Status, m.past.Events, m.past.At()
+	var missing []admin.Missing
 	if d.Status != nil {
-		d.Snapshot = d.Snapshot.Without(fault.Missing(d.Status)...)
+		missing = fault.Missing(d.Status)
 	}
 	d.IsPast = true
-	d.Health = admin.Check(d.Snapshot)
+	judge(&d, d.Snapshot, missing)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	addRates(&d, d.Snapshot)
 	why := notNow

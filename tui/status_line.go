@@ -11,7 +11,9 @@ func (m *Model) statusLines() (lines []ui.Line) {
 	if s := m.data.Status; s != nil && s.Problem != "" {
 		notices = ui.Wrap(themes.Warn, ui.Trouble(s.Problem), m.width-2)
 	}
-	notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.width-2)...)
+	if story := m.data.Story; story == nil || m.notice.Text != story.What()+"." { // the status line has that
+		notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.width-2)...)
+	}
 	for _, l := range notices[:min(len(notices), m.height/2)] {
 		lines = append(lines, append(ui.Line{}.Gap(1), l...))
 	}

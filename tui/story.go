@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -161,6 +162,11 @@ func (m *Model) faultStatus(width int) ui.Line {
 	}
 	if m.undoKey().Not == "" && m.tasks.restart == nil && !m.playing() && m.dialogs.top() == nil {
 		undo = ui.Styled(themes.Flash, " U ").Text(" restores " + m.lastingFault() + " ")
+	}
+	for i := len(line) - 1; i > 0 && line.Width()+undo.Width()+2 > width; i-- {
+		if isGap := strings.TrimSpace(line[i].Text) == ""; isGap { // a fact is left out whole
+			line = line[:i]
+		}
 	}
 	if len(undo) == 0 {
 		return line

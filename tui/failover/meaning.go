@@ -23,7 +23,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 	case snap == nil || snap.Problem != "":
 		return bad("No broker answers.", "The state of the partitions is unknown.")
 	case h.Offline > 0:
-		return bad("Reads and writes stop", "in "+human.Plural(h.Offline, "partition")+" without a leader. "+whenLed(snap))
+		return bad("Reads and writes stop", "in "+human.Plural(h.Offline, "partition")+" without a leader"+internalOffline(snap)+". "+whenLed(snap))
 	case h.BelowMinISR > 0:
 		return bad("Writes with acks=all fail", "in "+human.Plural(h.BelowMinISR, "partition")+" with too few replicas in sync.")
 	case snap.Failover().State == admin.FailoverLost:
@@ -38,10 +38,26 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 		return risk("Every partition has a leader.", "Only a client can show whether it is served in time.")
 	case h.UnderReplicated > 0:
 		return risk(margin(snap))
+	case s.Broker < 0 && s.Open() && snap.Failover().State == admin.FailoverWorks && h.Level == admin.Degraded:
+		return risk("Writes work.", "A majority of the "+snap.Ensemble()+" is enough: "+h.Why+".")
 	case h.Level != admin.Healthy:
 		return risk("Every partition has a leader,", "but "+h.Why+".")
 	}
 	return fault.Fact{Name: "Writes work.", Value: "Every partition has a leader, and all replicas are in sync."}
+}
+
+// internalOffline counts the offline partitions that no card shows.
+func internalOffline(snap *admin.Snapshot) string {
+	n := 0
+	for _, t := range snap.Topics {
+		if t.Internal {
+			n += t.Totals().Offline
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d internal)", n)
 }
 
 func isSilent(b admin.Broker) bool { return b.Registered && b.Error != "" }

@@ -16,6 +16,7 @@ import (
 // The limits of cards. A larger cluster is drawn by rack.
 const (
 	leastCardWidth = 20
+	leastTrend     = 4 // cells
 	mostCardTopics = 30
 	twoRowsHeight  = 30 // of the screen
 )
@@ -144,7 +145,10 @@ func (s *Screen) summary(f parts.Frame, n parts.Node) ui.Line {
 	if rates := f.Rates[parts.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && now > 0 && isPresent {
 		const leadsWidth, rateWidth = 14, 7
 		width := f.Width - ui.Margin
-		trend := ui.Styled(themes.Accent, ui.Trend(rates, 1, min(width-leadsWidth-rateWidth-1, 30)))
+		var trend ui.Line
+		if cells := min(width-leadsWidth-rateWidth-1, 30); cells >= leastTrend {
+			trend = ui.Styled(themes.Accent, ui.Trend(rates, 2*n.In, cells))
+		}
 		return ui.Justify(line, trend.Text(ui.Fit(human.Rate(n.In), rateWidth, true)), width)
 	}
 	return line

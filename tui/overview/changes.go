@@ -35,6 +35,11 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 			break
 		}
 	}
+	for i, c := range shown {
+		if f.Story != nil && c.At.Before(f.Story.Fault.At) {
+			lines[i] = ui.Styled(themes.Faint, lines[i].String())
+		}
+	}
 	return pane.Lines(f.Area(), lines...)
 }
 
@@ -103,6 +108,9 @@ func totals(f parts.Frame, width int) (line ui.Line) {
 	add(f.Health.Offline, "offline", themes.Bad)
 	add(f.Health.BelowMinISR, "below min ISR", themes.Bad)
 	add(f.Health.UnderReplicated, "under-replicated", themes.Warn)
+	if note := ", with internal topics"; len(line) > 0 && line.Width()+len(note) <= width {
+		return line.Add(themes.Faint, note)
+	}
 	if len(line) == 0 && f.Health.Level == admin.Healthy && f.Snapshot.PartitionCount() > 0 {
 		return ui.Styled(themes.Dim, "all replicas are in sync")
 	}

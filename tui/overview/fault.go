@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -46,6 +47,11 @@ func (s *Screen) meaningLines(f parts.Frame) []ui.Line {
 	line := ui.Styled(parts.MoodRole(s.meaning.Mood, themes.Good), s.meaning.Name).Text(" " + s.meaning.Value)
 	if why := f.Story.Reason(); why != "" && f.Story.Open() {
 		line = line.Add(themes.Bad, " "+human.Sentence(why))
+	}
+	if s.meaning.Mood == fault.Plain && f.Story.Broker >= 0 && f.Access.NoWrites == "" {
+		if before, now := s.countLeaders(&f.Data, f.Story.Broker); now < before {
+			line = append(line.Gap(1), ui.Hint("E", "moves the leaders back.")...)
+		}
 	}
 	return line.Wrap(f.Width - ui.Margin)
 }

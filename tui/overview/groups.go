@@ -22,7 +22,7 @@ func newGroups() list {
 		ui.Column{Priority: 2},              // trend
 		ui.Column{Right: true, Min: 4},      // lag
 		ui.Column{Right: true, Priority: 3}, // lag in time
-		ui.Column{Min: 11, Fill: true, Whole: true},
+		ui.Column{Min: 8, Fill: true, Whole: true},
 	)}
 }
 
@@ -37,7 +37,7 @@ func (s *Screen) fillGroups(d parts.Data) {
 	trendWidth := min(d.Columns/5, 40)
 	for _, g := range shown {
 		const otherCells = 29
-		trendWidth = max(min(trendWidth, d.Columns*12/25-otherCells-ui.Width(g.ID)), 3)
+		trendWidth = max(min(trendWidth, d.Columns/2-otherCells-ui.Width(g.ID)), leastTrend)
 	}
 	var rows []ui.Row
 	for _, g := range shown {
@@ -82,17 +82,15 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui
 	if delay := g.Delay(); delay >= admin.TrendOver {
 		behind = human.SteadyAge(delay) + " behind"
 	}
-	at := d.Now
+	at := shownTime(d)
 	lag := g.Lag
 	if d.Story != nil && d.Story.Cursor != nil {
-		at = d.Story.Cursor.At
 		lag = int64(lagsUntil(d.Lags[g.ID], at, 1)[0])
 		state = ui.Cell{}
 	}
 	if f == nil {
 		state = d.Progress(g, state)
 	}
-	const usualLag = 20
 	trend := ui.Cell{Text: ui.Trend(lagsUntil(d.Lags[g.ID], at, trendWidth), max(usualLag, 5*g.PerSecond), trendWidth), Role: themes.Accent}
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
@@ -101,9 +99,11 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui
 	return ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: cells}
 }
 
+// lagCell is the time of one cell in a chart of the lag.
+const lagCell = 2 * time.Second
+
 // lagsUntil returns the lag at n times until a moment, or -1 where it is unknown.
 func lagsUntil(points []admin.LagPoint, end time.Time, n int) []float64 {
-	const perCell = 2 * time.Second
 	lags := slices.Repeat([]float64{-1}, n)
 	for i := n - 1; i >= 0; i-- {
 		for len(points) > 0 && points[len(points)-1].At.After(end) {
@@ -112,7 +112,7 @@ func lagsUntil(points []admin.LagPoint, end time.Time, n int) []float64 {
 		if len(points) > 0 {
 			lags[i] = float64(points[len(points)-1].Lag)
 		}
-		end = end.Add(-1).Truncate(perCell)
+		end = end.Add(-1).Truncate(lagCell)
 	}
 	return lags
 }
@@ -126,7 +126,38 @@ func (s *Screen) drawGroups(f parts.Frame) string {
 			addSentence(p, themes.Faint, explainNoGroups(f.Snapshot))
 		}
 		s.groups.draw(p, pane.Focused, describeMore)
+		if id := s.groups.table.Selection(); id != "" && p.Left() >= 2 {
+			drawLag(p, id)
+		}
 	})
+}
+
+// usualLag is the least height of a chart of the lag.
+const usualLag = 20
+
+// drawLag fills the rest of a pane with the lag of one group.
+func drawLag(p *parts.Sheet, group string) {
+	width := p.Width - 2*ui.Indent
+	lags := lagsUntil(p.Lags[group], shownTime(p.Data), max(width, 1))
+	most := slices.Max(lags)
+	if most <= 0 {
+		return
+	}
+	if p.Left() > 3 {
+		span := human.Age(time.Duration(width) * lagCell)
+		p.Head(ui.Styled(themes.Faint, "at most "+human.Count(int64(most))+" in the last "+span+": "+group))
+	}
+	for _, row := range ui.Bars(lags, usualLag, width, p.Left()) {
+		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Accent, row))
+	}
+}
+
+// shownTime returns the time of the shown step of a fault, or else the console's.
+func shownTime(d parts.Data) time.Time {
+	if d.Story != nil && d.Story.Cursor != nil {
+		return d.Story.Cursor.At
+	}
+	return d.Now
 }
 
 func explainNoGroups(s *admin.Snapshot) string {

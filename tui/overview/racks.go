@@ -19,7 +19,7 @@ func (s *Screen) drawRacks(f parts.Frame) string {
 		pane.Note = ui.Styled(themes.Dim, fmt.Sprintf("%d of %d up", f.Snapshot.Members(), len(s.brokers)))
 	}
 	return s.drawPane(f, pane, nodesPane, func(p *parts.Sheet) {
-		if cells := s.rackLines(p.Frame); len(cells) < p.Left() {
+		if cells := s.rackLines(p.Frame); len(cells)+min(len(s.nodes.trouble), 1) < p.Left() {
 			p.Lines(cells...)
 		}
 		s.nodes.draw(p, pane.Focused, describeMore)

@@ -14,19 +14,24 @@ import (
 // stripSlot has the lines below the cards: the ZooKeeper nodes or controllers with the legend, and the clients that kdrill runs.
 func (s *Screen) stripSlot(f parts.Frame, hiddenTopics int) ui.Slot {
 	height := 1
-	if len(s.clients) > 0 && f.Height >= twoRowsHeight {
+	hasRoom := f.Height >= twoRowsHeight || f.Height >= 20 && f.Story == nil
+	if len(s.clients) > 0 && hasRoom {
 		height = 2
 	}
 	return ui.Slot{Least: height, Draw: func(a ui.Area) string {
 		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, describeSpare(f.Data), legends(f.Data, hiddenTopics))
 		isOnClient := slices.ContainsFunc(s.clients, func(n parts.Node) bool { return s.isSelected(n.Name) })
+		p := &parts.Sheet{Frame: f.In(a)}
 		switch {
-		case a.Height > 1:
-			return quorum + "\n" + s.drawChips(f, "Clients", s.clients, nil, []ui.Line{nil})
+		case height > 1:
+			p.Draw(quorum)
+			fallthrough
 		case isOnClient:
-			return s.drawChips(f, "Clients", s.clients, nil, []ui.Line{nil})
+			p.Draw(s.drawChips(f, "Clients", s.clients, nil, []ui.Line{nil}))
+		default:
+			p.Draw(quorum)
 		}
-		return quorum
+		return p.String()
 	}}
 }
 

@@ -1,6 +1,8 @@
 package overview
 
 import (
+	"time"
+
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -48,7 +50,10 @@ func (s *Screen) View(f parts.Frame) string {
 	rest := []ui.Slot{problemsSlot(f), s.changesSlot(f), s.topicsSlot(f)}
 	perRow := s.cardsPerRow(f.Width, f.Height)
 	if perRow == 0 {
-		racks := ui.Slot{Least: min(max(f.Height/4, leastPane), s.nodes.wanted()+3), Draw: f.Draws(s.drawRacks)}
+		cells := len(s.rackLines(f.In(f.Area().Inside())))
+		needed := leastPane + cells + min(len(s.nodes.trouble), 3)
+		racks := ui.Slot{Least: max(min(needed, f.Height/3), leastPane), Draw: f.Draws(s.drawRacks)}
+		racks.Least = max(racks.Least, min(s.nodes.wanted()+cells, f.Height/4))
 		return ui.Rows(f.Area(), append([]ui.Slot{s.findingsSlot(f), racks, s.mainSlot(f)}, rest...)...)
 	}
 	cards := s.cardsSlot(f, perRow)
@@ -89,13 +94,21 @@ func (s *Screen) findingsSlot(f parts.Frame) ui.Slot {
 		if f.Width < evidenceBeside {
 			slot.Wanted = a.wanted() + 8
 		}
-	case f.Story != nil && f.Height < topicsBelow: // the header counts them, and the arrow keys reach them
+	case f.Story != nil && f.Height < topicsBelow && s.yieldsToFault(f.Data): // the header counts them, and the arrow keys reach them
 		return ui.Slot{}
 	case f.Story != nil:
-		slot.Rank = changesRank
 		slot.Wanted = min(slot.Wanted, f.Height/6)
 	}
 	return slot
+}
+
+// yieldsToFault reports whether a fault is so new that a small screen has no room for findings.
+func (s *Screen) yieldsToFault(d parts.Data) bool {
+	age := d.Now.Sub(d.Story.Fault.At)
+	if len(s.attention.trouble) > 0 {
+		return age < 10*time.Second
+	}
+	return age < time.Minute
 }
 
 func (s *Screen) drawFindingsWithEvidence(f parts.Frame) string {
@@ -115,6 +128,9 @@ func (s *Screen) changesSlot(f parts.Frame) ui.Slot {
 		right = s.drawTopics
 	}
 	slot := ui.Slot{Least: max(leastPane, min(f.Height/4, 6)), Grow: 2, Rank: changesRank, Draw: sideBySide(f, s.drawChanges, right)}
+	if s.findingsSlot(f).Draw != nil && f.Height < topicsBelow {
+		slot.Least = leastPane
+	}
 	if s.focus() >= groupsPane {
 		slot.Rank = 0
 	}
@@ -134,7 +150,7 @@ func (s *Screen) topicsSlot(f parts.Frame) ui.Slot {
 
 func sideBySide(f parts.Frame, left, right func(parts.Frame) string) func(ui.Area) string {
 	return func(a ui.Area) string {
-		return ui.Columns(a, ui.Slot{Grow: 13, Draw: f.Draws(left)}, ui.Slot{Grow: 12, Draw: f.Draws(right)})
+		return ui.Columns(a, ui.Slot{Grow: 1, Draw: f.Draws(left)}, ui.Slot{Grow: 1, Draw: f.Draws(right)})
 	}
 }
 

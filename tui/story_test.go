@@ -1,0 +1,91 @@
+package tui
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/admin"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/ui"
+)
+
+func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, func(cfg *Config) { cfg.Nodes = nil })
+		c.send(tea.WindowSizeMsg{Width: 140, Height: 40})
+		d := uitest.Failed()
+		c.send(snapshotMsg{d.Snapshot})
+		c.send(eventsMsg(uitest.Fault()[2:]))
+		c.sees("Failover: broker-2: left the cluster", "1 new leader", "the time of the failure is unknown", "leader 2 → 3")
+		c.send(eventsMsg{{At: uitest.Now, Kind: admin.KindJoined, Subject: "broker-2"}})
+		c.sees("catching up: 0 of 26 in sync")
+		c.send(snapshotMsg{uitest.Snapshot()})
+		c.sees("in sync again after", "all replicas are in sync")
+	})
+}
+
+func TestCardsRowsAndTabsCanBeClicked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.send(tea.WindowSizeMsg{Width: 120, Height: 40})
+		c.data(uitest.Healthy())
+		for _, step := range [][2]string{
+			{"broker-3", "┏━ broker-3"}, {"reports", "> reports"}, {"reports", "Groups > reports"}, {"3 Topics", "Topics["}, {"payments", "> payments"},
+		} {
+			before, _, _ := strings.Cut(c.screen(), step[0])
+			lines := strings.Split(before, "\n")
+			c.send(tea.MouseClickMsg{X: ui.Width(lines[len(lines)-1]), Y: len(lines) - 1, Button: tea.MouseLeft})
+			c.sees(step[1])
+		}
+	})
+}
+
+// huge returns 100 brokers in four racks with 100,000 partitions. broker-12 is down.
+func huge() *admin.Snapshot {
+	s := uitest.Snapshot()
+	model := s.Brokers[0]
+	s.Brokers, s.Topics = nil, nil
+	for id := range int32(100) {
+		model.ID = id + 1
+		model.Rack = "zone-" + string('a'+id%4)
+		s.Brokers = append(s.Brokers, model)
+	}
+	for n := range 1000 {
+		topic := &admin.Topic{Name: fmt.Sprintf("topic-%03d", n), MinISR: 2}
+		for id := range int32(100) {
+			replicas := []int32{id + 1, (id+1)%100 + 1, (id+2)%100 + 1}
+			topic.Partitions = append(topic.Partitions, admin.Partition{ID: id, Leader: id + 1, Replicas: replicas, ISR: replicas})
+		}
+		s.Topics = append(s.Topics, topic)
+	}
+	s.Count()
+	return s.Without(admin.Missing{ID: 12, Broker: true})
+}
+
+func TestGoldenHundredBrokers(t *testing.T) {
+	s := huge()
+	golden(t, "overview-huge", "", func(c *console) { c.send(snapshotMsg{s}) })
+}
+
+func TestTheOverviewFillsEverySizeExactly(t *testing.T) {
+	for _, name := range []string{"healthy", "second", "troubled", "applications", "racks", "unreachable"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			c.data(fixture(name))
+			for i := range 130 {
+				width := leastWidth + i
+				height := leastHeight + i*7%41
+				c.model.update(tea.WindowSizeMsg{Width: width, Height: height})
+				lines := strings.Split(c.screen(), "\n")
+				if len(lines) != height || slices.ContainsFunc(lines, func(l string) bool { return ui.Width(l) != width }) {
+					t.Fatalf("%s in %dx%d:\n%s", name, width, height, c.screen())
+				}
+			}
+		})
+	}
+}
