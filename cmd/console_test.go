@@ -119,7 +119,7 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	})
 
 	s := c.openTerminalConsole("--command", "nodes")
-	s.waitFor("default  127.0.0.1:") // faults need the supervisor's status, and only that has the engine
+	s.waitFor("default  127.0.0.1:") // faults need the supervisor's status, and only that has the address
 	s.waitFor("broker-3")
 	s.press("   ")
 	s.waitFor("3 marked")

@@ -56,7 +56,7 @@ var allowedModules = map[string][]string{
 }
 
 // sharedScreenParts contains common parts of the screens. All packages below tui may import them.
-var sharedScreenParts = []string{"kdrill/tui/ui", "kdrill/tui/parts"}
+var sharedScreenParts = []string{"kdrill/tui/ui", "kdrill/tui/parts", "kdrill/tui/failover"}
 
 type pkg struct {
 	ImportPath string

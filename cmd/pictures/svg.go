@@ -93,6 +93,7 @@ func (f frame) shapes() (all []shape) {
 		runs(line, dotColour, func(x int, cells uv.Line, stroke string) {
 			all = append(all, shape{1, fmt.Sprintf(`<path d="%s" stroke="%s" stroke-width="2" stroke-dasharray="2"/>`, dots(x, y, cells), stroke)})
 		})
+		runs(line, strokeKey, func(x int, cells uv.Line, _ string) { all = append(all, shape{1, strokes(x, y, cells)}) })
 		// A space between two words is part of the text. Longer gaps end it, because SVG would shorten them.
 		line = slices.Clone(line)
 		for i := 1; i+1 < len(line); i++ {
@@ -148,7 +149,7 @@ func hex(c color.Color) string {
 
 // textStyle returns the attributes of a cell's text, empty for spaces and charts.
 func textStyle(c uv.Cell) string {
-	if c.Content == " " || dotColour(c) != "" {
+	if c.Content == " " || dotColour(c) != "" || strokeKey(c) != "" {
 		return ""
 	}
 	fill, _ := colours(c)
