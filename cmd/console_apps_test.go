@@ -56,7 +56,7 @@ func TestConsoleHurtsOneApplication(t *testing.T) {
 	eventually(t, "the application waits", row("billing", "cannot write"))
 	s.press("\x1b")
 	eventually(t, "the other application does not wait", row("shop", " ok"))
-	s.press("H")
+	s.press("u")
 	eventually(t, "the application writes again", row("billing", " ok"))
 	s.press("/billing\r\r")
 	s.waitFor("Clients > billing")

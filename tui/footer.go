@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"slices"
 
 	"kdrill/tui/ui"
@@ -8,14 +9,23 @@ import (
 
 // footer has the hints.
 func (m *Model) footer() string {
-	keys := m.screen().Keys()
-	always := append(ui.Hint("x", "more").Gap(3), ui.Hint("?", "help")...)
-	if top := m.dialogs.top(); top != nil {
-		keys = top.Keys()
-		always = nil
-	} else {
-		keys = append(keys, slices.DeleteFunc(m.keys(), func(k ui.Key) bool { return k.Shown() == "?" || k.Not != "" })...)
-	}
+	keys, always := m.hintedKeys()
 	hints := append(ui.Line{}.Gap(1), ui.Hints(keys, m.width-always.Width()-5)...)
 	return ui.Justify(hints, always.Gap(1), m.width).Render(m.theme, m.width)
+}
+
+// hintedKeys returns the keys that compete for the footer, and the hints that it never drops.
+func (m *Model) hintedKeys() (keys []ui.Key, always ui.Line) {
+	if top := m.dialogs.top(); top != nil {
+		return top.Keys(), nil
+	}
+	keys = m.screen().Keys()
+	for _, k := range m.keys() {
+		if _, isTaken := ui.Find(keys, k.Shown()); !isTaken {
+			keys = append(keys, k)
+		}
+	}
+	menu, _ := ui.Find(keys, "x")
+	always = append(ui.Hint("x", cmp.Or(menu.Hint, "more")).Gap(3), ui.Hint("?", "help")...)
+	return slices.DeleteFunc(keys, func(k ui.Key) bool { return k.Has("x") || k.Has("?") }), always
 }

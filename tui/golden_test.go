@@ -36,11 +36,11 @@ func TestGoldenScreens(t *testing.T) {
 	golden(t, "crowded-run", "crowded", func(c *console) { c.keys("6", "enter") })
 	golden(t, "crowded-filter", "crowded", func(c *console) { c.keys("6", "/"); c.typed("invoices/1"); c.keys("enter") })
 	golden(t, "crowded-overview", "crowded", func(*console) {})
-	golden(t, "placement-racks", "racks", func(c *console) { c.keys("2", "p") })
-	golden(t, "placement-what-if", "racks", func(c *console) { c.keys("2", "p", "right", "right") })
+	golden(t, "placement-racks", "racks", func(c *console) { c.keys("2", "v") })
+	golden(t, "placement-what-if", "racks", func(c *console) { c.keys("2", "v", "right", "right") })
 	golden(t, "search-found", "healthy", func(c *console) { c.keys("5", "f"); c.typed("ORD-10100"); c.keys("enter"); c.found("order") })
 	golden(t, "keys-counted", "healthy", func(c *console) { c.keys("3", "#"); c.found("sample") })
-	golden(t, "topics-unused", "racks", func(c *console) { c.keys("3", "u") })
+	golden(t, "topics-unused", "racks", func(c *console) { c.keys("3", "o") })
 	golden(t, "unreachable", "unreachable", func(*console) {})
 	golden(t, "loading", "", func(*console) {})
 	golden(t, "help", "healthy", func(c *console) { c.keys("?") })
@@ -105,7 +105,7 @@ func TestGoldenDays(t *testing.T) {
 		"calm-day":     nil,
 		"bad-day":      nil,
 		"bad-day last": {"G"},
-		"bad-day all":  {"j", "a"},
+		"bad-day all":  {"j", "A"},
 	}
 	for name, keys := range stories {
 		for _, size := range [][2]int{{60, 16}, {80, 24}, {120, 40}, {200, 50}} {

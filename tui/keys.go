@@ -25,14 +25,19 @@ func (m *Model) pressed(k tea.KeyPressMsg) tea.Cmd {
 	if k.String() == "ctrl+z" {
 		return m.suspend()
 	}
+	if k.String() == "ctrl+l" {
+		return repaint()
+	}
 	if m.dialogs.top() != nil {
 		return m.handle(m.dialogs.press(k))
 	}
 	if key, ok := ui.Find(m.screen().Keys(), k.String()); ok {
 		return m.handle(key.Press())
 	}
-	key, _ := ui.Find(m.keys(), k.String())
-	return m.handle(key.Press())
+	if key, ok := ui.Find(m.keys(), k.String()); ok {
+		return m.handle(key.Press())
+	}
+	return m.handle(ui.ExplainMove(m.screen().Keys(), k.String()))
 }
 
 // keys returns the keys of the console itself.
@@ -58,6 +63,7 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "]", Does: "forward in the history", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.travel(1) })},
 		{Keys: "<", Does: "an earlier step of the fault, or moment", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.stepFault(-1) })},
 		{Keys: ">", Does: "a later one; esc returns to the present", Task: ui.Navigating, Act: do(func() tea.Cmd { return m.stepFault(1) })},
+		{Keys: "ctrl+l", Does: "repaint the screen", Task: ui.Handling},
 		{Keys: "r", Does: "refresh now", Task: ui.Handling, Act: m.refresh},
 		{Keys: "ctrl+r", Does: "change the refresh interval, now " + seconds(m.data.Interval), Task: ui.Handling, Act: m.nextInterval},
 		{Keys: "z", Does: "freeze or continue the display", Task: ui.Handling, Act: do(m.toggleFreeze)},

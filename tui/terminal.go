@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 
 	"kdrill/internal/plain"
@@ -72,3 +73,6 @@ func (t *terminal) drawTooSmall() string {
 	text := fmt.Sprintf("The terminal is too small: kdrill needs %dx%d cells, it has %dx%d.", leastWidth, leastHeight, t.width, t.height)
 	return ui.Lines(t.theme, t.width, t.height, ui.Wrap(themes.Text, text, t.width)...)
 }
+
+// repaint measures the terminal, and draws every cell again.
+func repaint() tea.Cmd { return tea.Batch(tea.RequestWindowSize, tea.ClearScreen) }

@@ -19,6 +19,7 @@ func keysPage() string {
 	var out strings.Builder
 	out.WriteString(generated + "# Keys of the console\n\n")
 	out.WriteString("`?` lists the keys of the open screen; `/` in this list searches the keys of all screens. `x` opens a menu of all actions on the screen. Some rare actions are only in this menu: their key in the tables below is `x`. If a table has a key twice, its effect depends on the open tab or record. If a key has no effect at the moment, the console says why.\n\n")
+	writeChangingKeys(&out)
 	out.WriteString("## Everywhere\n\n" + keys(console))
 	shared, own := split(screens)
 	out.WriteString("## Lists\n\nThese keys work on every screen with rows. Capital letters sort by a column.\n\n" + keys(shared))
@@ -100,3 +101,12 @@ const typing = `## Questions and forms
 With ` + "`--mouse`" + `, the wheel moves the cursor and a click opens a tab. To select text with the mouse, hold shift.
 
 `
+
+func writeChangingKeys(out *strings.Builder) {
+	var keys []string
+	for _, k := range ui.ChangingKeys {
+		keys = append(keys, "`"+k.Keys+"` "+k.Does)
+	}
+	out.WriteString("Only these keys lead to a change of the cluster: " + strings.Join(keys, "; ") + ". ")
+	out.WriteString("All other letters only look, on every screen. Menus and dialogs show their own keys.\n\n")
+}

@@ -188,7 +188,8 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		right = right.Add(themes.Bad, fmt.Sprintf("%d waiting", n))
 	}
 	if n := len(f.Apps.Faults); n > 0 {
-		right = right.Gap(min(3*len(right), 3)).Add(themes.Warn, human.Plural(n, "fault")+" active").Gap(3).Add(themes.Key, "H").Dim(" heals")
+		right = right.Gap(min(3*len(right), 3)).Add(themes.Warn, human.Plural(n, "fault")+" active")
+		right = right.Gap(3).Add(themes.Key, "u").Dim(" heals")
 	}
 	return left, right
 }
@@ -223,7 +224,10 @@ func (s *Screen) Keys() []ui.Key {
 	proxy, _ := proxyOf(s.data)
 	return s.table.With([]ui.Key{
 		{Keys: "x", Does: "cause a fault for the client: brokers are down or slow, requests fail", Task: ui.Rehearsing, Hint: "cause a fault", Not: hurt, Act: func() []ui.Request { return parts.HurtClient(s.data, c) }},
-		{Keys: "H", Does: "end all faults for clients", Task: ui.Rehearsing, Hint: "heal", Not: heals, Act: func() []ui.Request { return []ui.Request{parts.HealClients{Proxy: proxy.Name}} }},
+		{
+			Keys: "u", Was: "H", Does: "end all faults for clients", Task: ui.Rehearsing, Hint: "heal", Not: heals,
+			Act: func() []ui.Request { return []ui.Request{parts.HealClients{Proxy: proxy.Name}} },
+		},
 		{Keys: "enter d", Does: "explain its waits", Hint: "why it waited", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "client", Arg: c.Identity.String()}}
 		}},

@@ -355,7 +355,10 @@ func (s *Screen) Keys() []ui.Key {
 		keys[i].Act = func() []ui.Request { return append(k.Act(), s.readNext(false)...) }
 	}
 	keys = append(keys,
-		ui.Key{Keys: "n", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record", Not: noRecord, Act: func() []ui.Request { return s.readNext(true) }},
+		ui.Key{
+			Keys: "v", Was: "n", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record",
+			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
+		},
 		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
 			if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
 				at.Offset = s.next.record.Offset
@@ -387,9 +390,14 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "u", Does: "delete the committed offsets for the topic", Task: ui.Changing, Not: forget, Act: func() []ui.Request {
 			return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}}}
 		}},
-		ui.Key{Keys: "o", Does: "remove the member from the group", Task: ui.Changing, Hint: "remove", Not: cmp.Or(writes, s.notMember()), Act: func() []ui.Request {
-			return []ui.Request{parts.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}}}
-		}},
+		ui.Key{
+			Keys: "m", Was: "o", Does: "remove the member from the group", Task: ui.Changing, Hint: "remove",
+			Not: cmp.Or(writes, s.notMember()),
+			Act: func() []ui.Request {
+				remove := operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}
+				return []ui.Request{parts.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: remove}}
+			},
+		},
 		ui.Key{Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return parts.DropGroups([]string{s.id}) }},
 	)
 	return append(keys, parts.CoordinatorKeys(s.data, s.id, "")...)

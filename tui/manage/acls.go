@@ -55,7 +55,10 @@ func ruleKeys(s Selection) []ui.Key {
 			o := operate.DeleteACLs{Matching: access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}}
 			return []ui.Request{parts.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
 		}},
-		{Keys: "a", Does: "ask whether a principal may do something", Hint: "may it?", Else: true, Act: func() []ui.Request { return askAccess(principal) }},
+		{
+			Keys: "A", Was: "a", Does: "ask whether a principal may do something", Hint: "may it?", Else: true,
+			Act: func() []ui.Request { return askAccess(principal) },
+		},
 	}
 }
 
@@ -75,7 +78,10 @@ var principalAccess = Kind{
 	Keys: func(s Selection) []ui.Key {
 		principal, _, _ := strings.Cut(s.Arg, " on ")
 		return []ui.Key{
-			{Keys: "a", Does: "ask whether a principal may do something", Hint: "may it?", Else: true, Act: func() []ui.Request { return askAccess(principal) }},
+			{
+				Keys: "A", Was: "a", Does: "ask whether a principal may do something", Hint: "may it?", Else: true,
+				Act: func() []ui.Request { return askAccess(principal) },
+			},
 			{Keys: "n", Does: "add a rule", Hint: "new rule", Task: ui.Changing, Else: true, Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return newRule(s.Data, principal) }},
 		}
 	},

@@ -25,7 +25,10 @@ var brokers = Kind{
 			name = s.Row.ID
 		}
 		return []ui.Key{
-			{Keys: "enter e", Does: "show and change the configs of the broker", Hint: "configs", Not: s.None, Act: open("broker", name)},
+			{
+				Keys: "enter e", Does: "show and change the configs of the broker", Task: ui.Changing, Hint: "configs", Not: s.None,
+				Act: open("broker", name),
+			},
 			{Keys: "A", Does: "show and change the configs for all brokers", Hint: "configs of all", Else: true, Act: open("broker", kclient.AllBrokers)},
 		}
 	},

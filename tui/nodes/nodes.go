@@ -154,7 +154,10 @@ func (s *Screen) Keys() []ui.Key {
 	writes := cmp.Or(s.data.Access.NoWrites, noBrokers)
 	keys = append(keys,
 		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: log},
-		ui.Key{Keys: "p", Does: "show the placement: partitions by broker and rack", Hint: "placement", Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "placement"}} }},
+		ui.Key{
+			Keys: "v", Was: "p", Does: "show the placement: partitions by broker and rack", Hint: "placement",
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "placement"}} },
+		},
 		ui.Key{Keys: "w", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: "placement", Arg: strings.Join(chosen, " ")}}
 		}},
@@ -170,7 +173,10 @@ func (s *Screen) Keys() []ui.Key {
 			Not: s.data.Access.NoWrites,
 			Act: func() []ui.Request { return parts.AskElect(nil) },
 		},
-		ui.Key{Keys: "e", Does: "show and change the configs of the broker", Hint: "configs", Not: cmp.Or(several, notBroker(s.nodes, one)), Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "broker", Arg: one}} }},
+		ui.Key{
+			Keys: "e", Does: "show and change the configs of the broker", Task: ui.Changing, Hint: "configs", Not: cmp.Or(several, notBroker(s.nodes, one)),
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "broker", Arg: one}} },
+		},
 	)
 	return s.table.With(append(keys, s.repairKeys(one, several)...))
 }

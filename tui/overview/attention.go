@@ -162,7 +162,7 @@ func (a *attention) describeHidden(count, urgent int) (line ui.Line) {
 	if a.fillsScreen() {
 		return line
 	}
-	return line.Add(themes.Key, "a").Dim(" shows all")
+	return line.Add(themes.Key, "A").Dim(" shows all")
 }
 
 // remarks counts the muted findings and what is not judged, with the keys that show them.

@@ -112,7 +112,7 @@ func repairable(findings []*admin.Finding) *admin.Finding {
 func (s *Screen) findingKeys() []ui.Key {
 	evidence := ui.Key{Keys: "d", Does: "show the evidence of the finding, and advice"}
 	repair := ui.Key{Keys: "e", Does: "repair the finding: skip the record, end the transaction, or elect leaders", Task: ui.Changing}
-	mute := ui.Key{Keys: "m", Does: "mute the finding for this cluster, or unmute it"}
+	mute := ui.Key{Keys: "h", Was: "m", Does: "mute the finding for this cluster, or unmute it"}
 	f := s.finding()
 	if f == nil {
 		keys := []ui.Key{evidence, repair, mute}
@@ -146,7 +146,7 @@ func (s *Screen) findingKeys() []ui.Key {
 // listKeys returns the keys that choose which findings are listed.
 func (s *Screen) listKeys() []ui.Key {
 	a := &s.attention
-	all := ui.Key{Keys: "a", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
+	all := ui.Key{Keys: "A", Was: "a", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
 	switch {
 	case a.fillsScreen():
 		all.Hint = "overview"

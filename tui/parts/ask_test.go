@@ -1,7 +1,6 @@
 package parts
 
 import (
-	"strings"
 	"testing"
 
 	"kdrill/admin"
@@ -46,7 +45,7 @@ func TestAnElectionNamesWhoWouldLead(t *testing.T) {
 
 func TestKeysOfFaultsNeverSortATable(t *testing.T) {
 	for _, f := range fault.Faults {
-		if !strings.Contains(ui.Reserved, f.Key) {
+		if f.Key != "" && !ui.MayChange(f.Key) {
 			t.Errorf("%s has the key %s", f.Verb, f.Key)
 		}
 	}

@@ -18,10 +18,10 @@ const (
 func ZooKeeperKeys(d Data, here string) []ui.Key {
 	none := NoZooKeeper(d)
 	var keys []ui.Key
-	for _, k := range []struct{ key, screen, does, hint string }{
-		{"m", CoordinatorsScreen, "ZooKeeper nodes: roles and progress", "members"},
-		{"b", ZnodesScreen, "browse znodes", "browse"},
-		{"o", SessionsScreen, "sessions and their owners", "sessions"},
+	for _, k := range []struct{ key, was, screen, does, hint string }{
+		{"i", "m", CoordinatorsScreen, "ZooKeeper nodes: roles and progress", "members"},
+		{"b", "", ZnodesScreen, "browse znodes", "browse"},
+		{"o", "", SessionsScreen, "sessions and their owners", "sessions"},
 	} {
 		if k.screen == here {
 			continue
@@ -30,10 +30,10 @@ func ZooKeeperKeys(d Data, here string) []ui.Key {
 		if k.screen != CoordinatorsScreen {
 			not = none
 		}
-		if d.Snapshot != nil && d.Snapshot.Mode == admin.ModeKRaft && not != "" {
-			k.hint = ""
-		}
-		keys = append(keys, ui.Key{Keys: k.key, Does: k.does, Hint: k.hint, Not: not, Task: ui.Navigating, Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: k.screen}} }})
+		keys = append(keys, ui.Key{
+			Keys: k.key, Was: k.was, Does: k.does, Hint: k.hint, Not: not, Task: ui.Navigating,
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: k.screen}} },
+		})
 	}
 	return keys
 }

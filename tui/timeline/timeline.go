@@ -192,12 +192,12 @@ func (s *Screen) Keys() []ui.Key {
 			s.fill()
 			return nil
 		}},
-		{Keys: "u", Does: "show every event, or one line for similar ones", Hint: fold, Act: func() []ui.Request {
+		{Keys: "v", Was: "u", Does: "show every event, or one line for similar ones", Hint: fold, Act: func() []ui.Request {
 			s.unfolded = !s.unfolded
 			s.fill()
 			return nil
 		}},
-		{Keys: "e", Does: "export these events to a file", Hint: "export", Not: none, Act: s.export},
+		{Keys: "w", Was: "e", Does: "export these events to a file", Hint: "export", Not: none, Act: s.export},
 	}
 	return s.table.With(keys)
 }

@@ -261,7 +261,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	switch s.tab {
 	case onPartitions:
-		keys[0].Keys, keys[0].Does, keys[0].Task = "e right", "show and change its configs", ui.Looking
+		keys[0].Keys, keys[0].Does, keys[0].Task = "e right", "show and change its configs", ui.Changing
 		keys = append(keys, s.partitionKeys()...)
 	case onConfigs:
 		keys = append(keys, s.configKeys()...)

@@ -278,7 +278,8 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 	}
-	keys = append(keys, parts.Scope{Topics: chosen}.CountKey(none), ui.Key{Keys: "u", Does: "sort unused topics to the top, or sort by name again", Act: s.unusedFirst})
+	keys = append(keys, parts.Scope{Topics: chosen}.CountKey(none))
+	keys = append(keys, ui.Key{Keys: "o", Was: "u", Does: "sort unused topics to the top, or sort by name again", Act: s.unusedFirst})
 	keys = append(keys, ui.Key{Keys: "F", Does: "show only topics with problems, or all", Act: func() []ui.Request {
 		s.faults = !s.faults
 		s.fill()

@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"slices"
 	"strings"
 
 	"kdrill/themes"
@@ -10,6 +9,7 @@ import (
 // Key is something that a screen or the console can do, with its keys. Help, hints and the dispatch of keys use the same list.
 type Key struct {
 	Keys string // separated by spaces; hints show the first one
+	Was  string // its keys in an earlier release, which now point to it
 	Does string // the text in help: "kill the node"
 	Hint string // the text in the footer: "kill"; empty for none
 	Not  string // why the key has no effect now, empty if it works
@@ -68,48 +68,6 @@ func (k Key) Press() []Request {
 		return nil
 	}
 	return k.Act()
-}
-
-// rank is 0 for keys that act on the selected row.
-func (k Key) rank() int {
-	if k.Task >= Navigating || k.Else {
-		return 1
-	}
-	return 0
-}
-
-// Hints returns a line with the keys that have a hint. The keys for the selected row come first.
-func Hints(keys []Key, width int) Line {
-	var line Line
-	used := 0
-	keys = slices.Clone(keys)
-	slices.SortStableFunc(keys, func(a, b Key) int { return a.rank() - b.rank() })
-	for _, k := range keys {
-		if k.Hint == "" {
-			continue
-		}
-		role := themes.Dim
-		if k.Not != "" {
-			role = themes.Faint
-		}
-		w := Width(k.Shown()) + 1 + Width(k.Hint)
-		if used > 0 {
-			w += 3
-		}
-		if used+w > width {
-			break
-		}
-		if used > 0 {
-			line = line.Gap(3)
-		}
-		used += w
-		if k.Not != "" {
-			line = line.Add(themes.Faint, k.Shown()+" "+k.Hint)
-			continue
-		}
-		line = line.Add(themes.Key, k.Shown()).Add(role, " "+k.Hint)
-	}
-	return line
 }
 
 // Clashes returns keys that occur twice.

@@ -113,7 +113,7 @@ func (v *LogView) Keys(name string) []Key {
 		{Keys: "w", Does: "wrap long lines", Hint: onOff("wrap", v.Wrap), Act: toggle(&v.Wrap)},
 		{Keys: "t", Does: "show times", Hint: onOff("times", v.Stamps), Act: toggle(&v.Stamps)},
 		{Keys: "s", Does: "save these lines to a file", Hint: "save", Act: func() []Request { return []Request{Save{Name: name, Text: v.Text()}} }},
-		{Keys: "m", Does: "draw a mark", Hint: "mark", Act: func() []Request { v.marks++; v.Append(markLine); return nil }},
+		{Keys: "b", Was: "m", Does: "draw a mark", Hint: "mark", Act: func() []Request { v.marks++; v.Append(markLine); return nil }},
 		{Keys: "j down", Does: "one line down", Task: Navigating, Act: move(one(1))},
 		{Keys: "k up", Does: "one line up", Task: Navigating, Act: move(one(-1))},
 		{Keys: "ctrl+d", Does: "half a page down", Task: Navigating, Act: move(func() int { return max(page()/2, 1) })},

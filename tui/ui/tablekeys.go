@@ -28,8 +28,8 @@ func (t *Table) With(keys []Key) []Key {
 	return append(keys, t.sortKeys(keys)...)
 }
 
-// Reserved has the letters that cause a fault, or have the same meaning on several screens. They never sort a table.
-const Reserved = "CDEFGKPRSUX"
+// neverSorts has the letters that have the same meaning on several screens.
+const neverSorts = "CFGS"
 
 // sortKeys returns a key for each column whose first letter is free.
 func (t *Table) sortKeys(taken []Key) []Key {
@@ -37,7 +37,8 @@ func (t *Table) sortKeys(taken []Key) []Key {
 	free := func(letter string) bool {
 		_, given := letters[letter]
 		_, bound := Find(taken, letter)
-		return !given && !bound && !strings.Contains(Reserved, letter)
+		isReserved := MayChange(letter) || strings.Contains(neverSorts, letter)
+		return !given && !bound && !isReserved
 	}
 	var keys []Key
 	give := func(column int, letter string) {
@@ -79,7 +80,10 @@ func (t *Table) Keys() []Key {
 		{Keys: "ctrl+u", Does: "half a page up", Task: Navigating, Act: move(func() int { return -max(page()/2, 1) })},
 		{Keys: "pgdown ctrl+f", Does: "a page down", Task: Navigating, Act: move(page)},
 		{Keys: "pgup ctrl+b", Does: "a page up", Task: Navigating, Act: move(func() int { return -page() })},
-		{Keys: "s", Does: "sort by the next column", Task: Navigating, Act: func() []Request { t.sortNext(); return nil }},
+		{
+			Keys: "s", Was: t.formerSortKeys(), Does: "sort by the next column", Task: Navigating,
+			Act: func() []Request { t.sortNext(); return nil },
+		},
 		{Keys: "S", Does: "reverse the order", Task: Navigating, Act: func() []Request {
 			if t.sort < 0 {
 				t.sort = 0
@@ -89,4 +93,14 @@ func (t *Table) Keys() []Key {
 			return nil
 		}},
 	}
+}
+
+// formerSortKeys returns the letters that sorted this table before they were reserved for changes.
+func (t *Table) formerSortKeys() (letters string) {
+	for _, c := range t.Columns {
+		if strings.IndexAny(c.Title, "mnw") == 0 {
+			letters += strings.ToUpper(c.Title[:1]) + " "
+		}
+	}
+	return letters
 }

@@ -1,0 +1,59 @@
+package ui
+
+import "slices"
+
+const hintGap = 3
+
+// mainKeys keep their hints longest, the first one longest of all.
+var mainKeys = []string{"esc", "enter", "K", "+", "e", "n", "W", "-", "R"}
+
+// rank is 0 for keys that act on the selected row.
+func (k Key) rank() int {
+	if k.Task >= Navigating || k.Else {
+		return 1
+	}
+	return 0
+}
+
+// importance is higher for keys that keep their hints longer.
+func (k Key) importance() int {
+	if i := slices.Index(mainKeys, k.Shown()); i >= 0 {
+		return len(mainKeys) - i
+	}
+	return 0
+}
+
+// Hints returns a line with the keys that have a hint and work now. The keys for the selected row come first.
+// If the line is too long, it loses the least important hints.
+func Hints(keys []Key, width int) (line Line) {
+	keys = slices.DeleteFunc(slices.Clone(keys), func(k Key) bool { return k.Hint == "" || k.Not != "" })
+	slices.SortStableFunc(keys, func(a, b Key) int { return a.rank() - b.rank() })
+	for len(keys) > 0 && hintsWidth(keys) > width {
+		least := leastImportant(keys)
+		keys = slices.Delete(keys, least, least+1)
+	}
+	for i, k := range keys {
+		if i > 0 {
+			line = line.Gap(hintGap)
+		}
+		line = append(line, Hint(k.Shown(), k.Hint)...)
+	}
+	return line
+}
+
+func hintsWidth(keys []Key) (width int) {
+	for _, k := range keys {
+		width += Width(k.Shown()) + 1 + Width(k.Hint) + hintGap
+	}
+	return width - hintGap
+}
+
+// leastImportant returns an index. Among equally important keys, it is the last one.
+func leastImportant(keys []Key) (least int) {
+	for i, k := range keys {
+		if k.importance() <= keys[least].importance() {
+			least = i
+		}
+	}
+	return least
+}
