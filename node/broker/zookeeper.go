@@ -48,7 +48,7 @@ func (m *zookeeperMember) assemble() {
 	m.registration = newRegistration(m.zk, s.BrokerID, m.describe, m.runs, patience(s.ZooKeeper.SessionTimeout), m.log)
 	m.controller = controller.New(controller.Config{
 		BrokerID: s.BrokerID, ZK: m.zk, Registered: m.registration.Registered, Dial: m.dialRegistered,
-		Settings: controllerSettings(s), Log: m.loggers.Named(loggers.Controller),
+		Settings: controllerSettings(s), Log: m.loggers.Named(loggers.Controller), LoadConfigs: m.configs.Load,
 		UncleanLeaderElection: func() bool { return m.values().Bool("unclean.leader.election.enable") },
 	})
 }

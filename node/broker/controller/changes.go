@@ -158,6 +158,9 @@ func (t *term) startPartitions(partitions []*partition) error {
 	if waiting > 0 {
 		t.log.Warn("new partitions have no leader yet, none of their replicas is live", "partitions", waiting)
 	}
+	if err := t.loadOwnConfigs(partitions); err != nil {
+		t.log.Warn("cannot read the configurations of new topics yet", "err", err)
+	}
 	topics := slices.Sorted(maps.Keys(changes))
 	err := parallel(len(topics), func(i int) error { return t.store.createStates(changes[topics[i]]) })
 	for _, topic := range topics {
@@ -170,6 +173,20 @@ func (t *term) startPartitions(partitions []*partition) error {
 		}
 	}
 	return err
+}
+
+// loadOwnConfigs lets this broker read the configurations of those partitions that have a replica on it.
+func (t *term) loadOwnConfigs(partitions []*partition) error {
+	if t.loadConfigs == nil {
+		return nil
+	}
+	topics := map[string]bool{}
+	for _, p := range partitions {
+		if slices.Contains(p.replicas, t.id) {
+			topics[p.Topic] = true
+		}
+	}
+	return t.loadConfigs(t.ctx, topics)
 }
 
 // topicsChanged handles topics that were created, or deleted by another program.

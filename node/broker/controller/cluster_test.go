@@ -31,6 +31,8 @@ type cluster struct {
 	settings Settings
 	log      *slog.Logger // of all brokers, if it is not that of the test
 
+	loadConfigs func(context.Context, map[string]bool) error
+
 	mu    sync.Mutex
 	nodes map[int32]*node // the newest of each id
 }
@@ -129,6 +131,7 @@ func (c *cluster) start(id int32) *node {
 	c.register(n)
 	n.Controller = New(Config{
 		BrokerID: id, ZK: &zookeeper.Session{Conn: n.conn}, Settings: c.settings, Log: cmp.Or(c.log, testLog(c.t, id)),
+		LoadConfigs: c.loadConfigs,
 		Dial: func(_ context.Context, b layout.BrokerRegistration) (Peer, error) {
 			c.mu.Lock()
 			defer c.mu.Unlock()

@@ -29,7 +29,10 @@ type Config struct {
 	// UncleanLeaderElection returns the current unclean.leader.election.enable for topics without an override. If nil,
 	// the value in Settings applies.
 	UncleanLeaderElection func() bool
-	Log                   *slog.Logger
+	// LoadConfigs lets this broker read the configurations of topics before their partitions start; optional. ZooKeeper answers a session
+	// in order, so a later read would wait for the controller's next writes. With slow disks, the broker would then miss the ISR.
+	LoadConfigs func(ctx context.Context, topics map[string]bool) error
+	Log         *slog.Logger
 }
 
 // Peer is a connection to a broker. The controller sends one request at a time and sets its version.

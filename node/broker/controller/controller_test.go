@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strconv"
@@ -598,4 +599,24 @@ func TestAControllerWhoseZnodeIsDeletedResigns(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.awaitController(one, 2)
+}
+
+// Afterwards, the read could wait behind the writes for the next topic.
+func TestTheControllerReadsConfigsBeforeItsReplicasStart(t *testing.T) {
+	c := newCluster(t)
+	hadStarted := make(chan bool, 1)
+	c.loadConfigs = func(_ context.Context, topics map[string]bool) error {
+		if !topics["t1"] {
+			return nil
+		}
+		exists, _, err := c.zk.Exists(layout.State("t1", 0))
+		hadStarted <- exists || err != nil
+		return errors.New("a failed read must not stop the partition")
+	}
+	c.awaitController(c.start(1), 1)
+	c.createTopic("t1", []int32{1})
+	c.awaitState("t1", 0, seen{1, 0, []int32{1}})
+	if len(hadStarted) == 0 || <-hadStarted {
+		t.Error("the partition has started before its configuration was read")
+	}
 }

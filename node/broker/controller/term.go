@@ -34,6 +34,8 @@ type term struct {
 	dial      func(context.Context, layout.BrokerRegistration) (Peer, error)
 	log       *slog.Logger
 
+	loadConfigs func(context.Context, map[string]bool) error // see [Config]
+
 	id       int32
 	epoch    int32
 	store    *store
@@ -51,7 +53,7 @@ type event struct {
 func newTerm(ctx context.Context, c *Controller, epoch, epochVersion int32) *term {
 	t := &term{
 		events: make(chan event), settings: c.Settings, unclean: c.UncleanLeaderElection, elections: &c.elections, dial: c.Dial, log: c.Log, id: c.BrokerID, epoch: epoch,
-		view: newView(), batch: newBatch(), outboxes: map[int32]*outbox{},
+		view: newView(), batch: newBatch(), outboxes: map[int32]*outbox{}, loadConfigs: c.LoadConfigs,
 	}
 	t.ctx, t.cancel = context.WithCancelCause(ctx)
 	t.store = &store{Session: c.ZK, ctx: t.ctx, version: epochVersion}
