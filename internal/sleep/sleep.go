@@ -39,3 +39,9 @@ func InStep(interval time.Duration) time.Duration {
 	now := time.Now()
 	return now.Add(interval).Round(min(interval, time.Second)).Sub(now)
 }
+
+// UntilMultiple returns the time until the clock shows the next multiple of an interval. Unlike [InStep], it never exceeds the interval.
+func UntilMultiple(interval time.Duration) time.Duration {
+	now := time.Now()
+	return now.Add(interval).Truncate(interval).Sub(now)
+}

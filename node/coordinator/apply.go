@@ -83,6 +83,7 @@ func (s *Server) notifyWatchers(r *state.Result) {
 	}
 	if o := r.Opened; o != nil {
 		s.tracker.Open(o.ID, time.Duration(o.TimeoutMs)*time.Millisecond)
+		s.rescheduleExpiry()
 		if old := s.sessions[o.ID]; old != nil {
 			delete(s.sessions, o.ID)
 			old.kill()
@@ -117,6 +118,7 @@ func (s *Server) Restore(snapshot io.Reader) error {
 	s.tracker.Clear()
 	for _, o := range m.Sessions() {
 		s.tracker.Open(o.ID, time.Duration(o.TimeoutMs)*time.Millisecond)
+		s.rescheduleExpiry()
 	}
 	// Watched znodes may have changed without an event. Clients reconnect, and report the last zxid that they saw.
 	s.dropAll()
@@ -139,6 +141,7 @@ func (s *Server) Up(role quorum.Role) {
 		return
 	}
 	s.role = role
+	s.rescheduleExpiry()
 	if role.Leading() {
 		s.tracker.Renew()
 		s.stats.leading.Store(time.Now().UnixMilli())

@@ -41,6 +41,8 @@ type Server struct {
 	warnedOfFiles sync.Once
 	manyReads     sync.Mutex // allows one multiRead at a time, because its answer may be large
 
+	deadlinesChanged chan struct{} // see rescheduleExpiry; has room for one
+
 	mu              sync.RWMutex
 	addr            string // address for clients
 	clientListener  clientListener
@@ -62,7 +64,7 @@ func newServer(s *settings, log *slog.Logger, addr string) *Server {
 	now := time.Now()
 	srv := &Server{
 		cfg: s, log: log, addr: addr, started: now, downAt: now, clientListener: newClientListener(), fileVersion: s.version,
-		tracker: session.New(pauseLimit(s)), watches: newWatches(),
+		tracker: session.New(pauseLimit(s)), watches: newWatches(), deadlinesChanged: make(chan struct{}, 1),
 		machine: state.New(s.membership()), sessions: map[int64]*conn{}, up: make(chan struct{}),
 		conns: map[*conn]struct{}{}, perHost: map[string]int{},
 	}
@@ -174,41 +176,41 @@ func (s *Server) dropAll() {
 // of its clients proves nothing.
 func pauseLimit(s *settings) time.Duration { return max(s.tick, time.Second) }
 
-// watchSessions reports signs of life to the leader in batches. On the leader it ends the sessions that have expired.
+// watchSessions ends the sessions that have expired while this node leads. Otherwise it reports signs of life to the leader in batches.
 func (s *Server) watchSessions(ctx context.Context) {
-	// A new session expires after the minimum timeout at the earliest, and so does every session after a change of
-	// leader.
-	longest := min(s.cfg.minSession/2, pauseLimit(s.cfg)/2)
-	collect := min(100*time.Millisecond, s.cfg.minSession/16)
-	timer := time.NewTimer(longest)
-	defer timer.Stop()
+	reportEvery := min(100*time.Millisecond, s.cfg.minSession/16)
+	var reportedAt time.Time
 	for {
 		s.mu.RLock()
 		role := s.role
 		s.mu.RUnlock()
 		touched := s.tracker.TouchedSignal()
+		var expiry <-chan time.Time
 		if role.Leading() {
+			s.expireSessions()
 			touched = nil
+			expiry = time.After(max(s.tracker.Next(sleep.UntilMultiple(pauseLimit(s.cfg)/2)), time.Millisecond))
 		}
 		select {
 		case <-ctx.Done():
 			return
-		case <-timer.C:
-			s.expireSessions()
+		case <-expiry:
+		case <-s.deadlinesChanged:
 		case <-touched:
-			select {
-			case <-ctx.Done():
+			if sleep.For(ctx, reportEvery-time.Since(reportedAt)) != nil {
 				return
-			case <-time.After(collect):
 			}
 			s.reportTouched()
-			continue
+			reportedAt = time.Now()
 		}
-		next := longest
-		if role.Leading() {
-			next = max(s.tracker.Next(longest), time.Millisecond)
-		}
-		timer.Reset(next)
+	}
+}
+
+// rescheduleExpiry wakes watchSessions after a new session or role.
+func (s *Server) rescheduleExpiry() {
+	select {
+	case s.deadlinesChanged <- struct{}{}:
+	default:
 	}
 }
 

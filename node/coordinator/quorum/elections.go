@@ -25,6 +25,8 @@ func (n *Node) runTicks() {
 	for range passed {
 		n.tick()
 	}
+	n.reconcile()
+	n.publish()
 }
 
 // slowestElections limits how often the time of an election doubles.
@@ -33,7 +35,12 @@ const slowestElections = 5
 // tickRaft advances the time for Raft and an early election. A vote only counts when it is on the disk, so without a leader the time stands
 // still while this node writes one. The disks of others may be slower, so the time of an election doubles with each failed one.
 func (n *Node) tickRaft() {
-	if n.lead == 0 {
+	switch {
+	case n.follows(): // see checkSilentLeader
+		return
+	case n.lead == n.cfg.ID && n.ticks%heartbeatTicks >= raftHeartbeatTicks:
+		return
+	case n.lead == 0:
 		failed := min(max(n.term, n.lastLedTerm+1)-n.lastLedTerm-1, slowestElections)
 		if n.syncingVotes > 0 || n.ticks%(1<<failed) != 0 {
 			return

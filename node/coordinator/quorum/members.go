@@ -82,17 +82,6 @@ func (n *Node) isMember(id uint64) bool {
 	return votes || listens || will
 }
 
-// checkSilentLeader detects a silent leader on a node without a vote, which never starts an election.
-func (n *Node) checkSilentLeader() {
-	if n.lead == 0 || n.lead == n.cfg.ID || n.ticks-n.lastHeard[n.lead] <= 2*n.cfg.ElectionTicks {
-		return
-	}
-	if _, votes := n.rn.Status().Config.Voters.IDs()[n.cfg.ID]; !votes {
-		n.rn.ForgetLeader()
-		n.updateLeader()
-	}
-}
-
 // reconcile proposes the next step from Raft's current members to the wanted ones.
 func (n *Node) reconcile() {
 	if n.state != raft.StateLeader || n.change.want == nil {

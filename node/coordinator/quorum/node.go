@@ -29,8 +29,8 @@ type Config struct {
 	Applier  Applier
 	Log      *slog.Logger
 
-	Tick          time.Duration // Raft's unit of time; a heartbeat every two
-	ElectionTicks int           // an election begins when the leader is silent for this time to twice this time
+	Tick          time.Duration // Raft's unit of time; see heartbeatTicks
+	ElectionTicks int           // the least silence of a leader before an election, and the least time for one
 	SnapshotCount uint64        // entries between snapshots
 	SnapshotBytes int           // a snapshot is also due after this many bytes; for a large state, see stateShare
 }
@@ -78,10 +78,9 @@ type Node struct {
 	turns       turns
 	running     atomic.Bool     // turns can run
 	workCtx     context.Context // context of everything that a turn starts
-	slowTicks   atomic.Bool     // several ticks pass at once, see chooseTicks
-	fastTicks   chan struct{}   // signals that slowTicks has ended
-	failed      chan error      // the error that stopped the turns
-	transferred chan struct{}   // closed when another node has taken over from this leader
+	clock       clock
+	failed      chan error    // the error that stopped the turns
+	transferred chan struct{} // closed when another node has taken over from this leader
 
 	// The remaining fields belong to the goroutine that runs the turn.
 	rn              *raft.RawNode
@@ -90,6 +89,7 @@ type Node struct {
 	state           raft.StateType
 	ticks           int
 	lostAt          int  // tick at which the leader was lost
+	leaderDeadline  int  // tick at which a follower gives up its leader
 	serving         bool // the applier is up, or has a task that calls Up
 	catchingUp      bool
 	pendingTicks    int             // passed ticks that are not processed yet, see addTicks
@@ -123,7 +123,7 @@ type Status struct {
 func New(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, inbox: newMailbox[func()](), writes: newMailbox[*raftpb.Message](), applies: newMailbox[task](),
-		outbox: outbox{node: cfg.ID}, failed: make(chan error, 1), fastTicks: make(chan struct{}, 1), transferred: make(chan struct{}),
+		outbox: outbox{node: cfg.ID}, failed: make(chan error, 1), transferred: make(chan struct{}),
 		connected: map[uint64]bool{}, lastHeard: map[uint64]int{}, sendingSnapshot: map[uint64]bool{},
 		reads: reads{question: uint64(time.Now().UnixNano())},
 	}
@@ -132,6 +132,7 @@ func New(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	n.clock = clock{tick: cfg.Tick, stride: 1, deliver: func() { n.do(func() { n.addTicks(n.clock.take()) }) }}
 	n.applier = applier{node: n, origins: map[uint64]*origin{}, conf: conf}
 	n.turns.turn, n.turns.after = n.safeTurn, n.applier.wake
 	n.applier.turns.turn, n.applier.turns.after = n.applier.turn, func() {}
@@ -142,7 +143,7 @@ func New(cfg Config) (*Node, error) {
 		}
 	}
 	n.rn, err = raft.NewRawNode(&raft.Config{
-		ID: cfg.ID, ElectionTick: cfg.ElectionTicks, HeartbeatTick: heartbeatTicks, Storage: cfg.Store, Applied: index,
+		ID: cfg.ID, ElectionTick: cfg.ElectionTicks, HeartbeatTick: raftHeartbeatTicks, Storage: cfg.Store, Applied: index,
 		AsyncStorageWrites: true, MaxSizePerMsg: 1 << 20, MaxInflightMsgs: 256, MaxUncommittedEntriesSize: 64 << 20,
 		CheckQuorum: true, PreVote: true, StepDownOnRemoval: true, Logger: raftLogger{cfg.Log},
 	})
@@ -193,20 +194,16 @@ func (n *Node) Run(ctx context.Context) error {
 	return errors.Join(err, n.cfg.Store.Close())
 }
 
-// heartbeatTicks is the number of ticks between two heartbeats.
-const heartbeatTicks = 2
-
 // batchBytes limits how much is proposed at once.
 const batchBytes = 1 << 20
 
 // handoverTimeout limits how long a stopping leader waits for its successor.
 const handoverTimeout = 500 * time.Millisecond
 
-// loop handles the timer and the end of ctx.
+// loop runs the clock, and handles the end of ctx.
 func (n *Node) loop(ctx, workCtx context.Context) error {
-	timer := time.NewTimer(n.cfg.Tick)
-	defer timer.Stop()
-	ticks := 1
+	n.clock.start()
+	defer n.clock.stop()
 	n.do(func() {
 		if n.voters() == 1 {
 			n.rn.Campaign()
@@ -216,14 +213,6 @@ func (n *Node) loop(ctx, workCtx context.Context) error {
 	var handover <-chan time.Time
 	for {
 		select {
-		case <-timer.C:
-			passed := ticks
-			n.do(func() { n.addTicks(passed) })
-			ticks = n.nextTicks()
-			timer.Reset(time.Duration(ticks) * n.cfg.Tick)
-		case <-n.fastTicks:
-			ticks = 1
-			timer.Reset(n.cfg.Tick / 2) // the average remainder of a tick
 		case <-leave:
 			leave, handover = nil, time.After(handoverTimeout)
 			n.do(n.leave)
@@ -235,29 +224,6 @@ func (n *Node) loop(ctx, workCtx context.Context) error {
 			return nil
 		case <-workCtx.Done():
 			return nil
-		}
-	}
-}
-
-// nextTicks returns the number of ticks until the next wake-up. A node with a healthy leader needs no tick between two
-// heartbeats. fastTicks wakes it when that changes.
-func (n *Node) nextTicks() int {
-	if n.slowTicks.Load() {
-		return heartbeatTicks
-	}
-	return 1
-}
-
-// chooseTicks updates slowTicks.
-func (n *Node) chooseTicks() {
-	slow := n.serving && n.lead != 0 && n.campaignAt == 0 && n.ticks-n.lastHeard[n.lead] <= 2*heartbeatTicks
-	if n.lead == n.cfg.ID {
-		slow = n.serving
-	}
-	if was := n.slowTicks.Swap(slow); was && !slow {
-		select {
-		case n.fastTicks <- struct{}{}:
-		default:
 		}
 	}
 }
@@ -327,7 +293,7 @@ func (n *Node) turn(ctx context.Context) {
 		n.cfg.Store.Discard(name)
 	}
 	n.newSnapshots = nil
-	n.chooseTicks()
+	n.clock.setStride(n.stride())
 	n.transport.flush() // send before writing to disk, so that the other nodes write at the same time
 	if n.writing {
 		n.writing = false
@@ -350,8 +316,6 @@ func (n *Node) tick() {
 		n.transfer(n.lostLog)
 	}
 	n.checkSilentLeader()
-	n.reconcile()
-	n.publish()
 }
 
 // publish updates the status. It runs with every tick, so it avoids Raft's own Status, which would copy the messages in

@@ -72,6 +72,7 @@ func (n *Node) received(m *raftpb.Message) {
 		if err := n.rn.Step(m); err != nil && !errors.Is(err, raft.ErrProposalDropped) {
 			n.cfg.Log.Debug("raft message", "type", m.GetType(), "from", m.GetFrom(), "err", err)
 		}
+		n.noteLeaderAlive(m)
 	})
 }
 
@@ -82,6 +83,7 @@ func (n *Node) touched(sessions []int64) {
 func (n *Node) peerUp(id uint64) {
 	n.do(func() {
 		n.connected[id] = true
+		n.greet(id)
 		n.campaignSoon(0)
 		if id == n.lead {
 			n.outbox.resend()
@@ -103,9 +105,7 @@ func (n *Node) peerLost(id uint64) {
 func (n *Node) peerDown(id uint64) {
 	n.do(func() {
 		if id == n.lead && n.state == raft.StateFollower {
-			n.rn.ForgetLeader()
-			n.updateLeader()
-			n.campaignSoon(id)
+			n.giveUpLeader()
 		}
 	})
 }

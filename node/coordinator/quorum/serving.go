@@ -37,6 +37,7 @@ func (n *Node) leaderChanged() {
 		n.lostLog, n.change = 0, change{}
 	}
 	n.lastHeard[n.lead] = n.ticks
+	n.leaderDeadline = n.ticks + n.pendingTicks + n.cfg.ElectionTicks + heartbeatGraceTicks
 	n.outbox.resend()
 	n.reads.repeat(n)
 	switch {

@@ -1,0 +1,99 @@
+package quorum
+
+import (
+	"sync"
+	"time"
+)
+
+// clock is the source of ticks. It delivers several at once if the node allows that, because waking up costs an idle node more than its
+// work. A timer that fires late delivers only one stride, so a pause of the process does not count. It is safe for concurrent use.
+type clock struct {
+	tick    time.Duration
+	deliver func() // reports that there are ticks to take
+
+	mu      sync.Mutex
+	stride  int         // ticks between two deliveries
+	due     int         // ticks that were delivered, and are not taken yet
+	timer   *time.Timer // nil unless the clock runs
+	counted time.Time   // the end of the last tick that was delivered or taken
+}
+
+func (c *clock) start() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.counted = time.Now()
+	c.schedule(c.tick)
+}
+
+func (c *clock) stop() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.timer.Stop()
+	c.timer = nil
+}
+
+// setStride sets the number of ticks between two deliveries.
+func (c *clock) setStride(ticks int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if ticks == c.stride {
+		return
+	}
+	c.stride = ticks
+	switch {
+	case c.timer == nil:
+	case ticks == 1:
+		c.counted = time.Now().Add(-c.tick / 2) // the average remainder of a tick
+		c.schedule(c.untilDelivery())
+	default:
+		c.schedule(c.untilDelivery())
+	}
+}
+
+// take returns the ticks that have passed, and postpones the next delivery. A node that is awake anyway saves a wake-up with it.
+func (c *clock) take() int {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.timer != nil {
+		c.count(int(time.Since(c.counted).Round(c.tick) / c.tick))
+	}
+	ticks := min(c.due, c.stride)
+	c.due = 0
+	return ticks
+}
+
+// count adds ticks that have passed, and begins a stride. The caller holds mu, as for the following methods.
+func (c *clock) count(ticks int) {
+	if ticks <= 0 {
+		return
+	}
+	c.due += ticks
+	c.counted = c.counted.Add(time.Duration(ticks) * c.tick)
+	if time.Since(c.counted) > c.tick/2 {
+		c.counted = time.Now()
+	}
+	c.schedule(c.untilDelivery())
+}
+
+func (c *clock) untilDelivery() time.Duration {
+	return time.Duration(c.stride)*c.tick - time.Since(c.counted)
+}
+
+// schedule replaces the timer. After a Reset, Go's runtime would still wake up at the former time.
+func (c *clock) schedule(after time.Duration) {
+	if c.timer != nil {
+		c.timer.Stop()
+	}
+	var timer *time.Timer
+	timer = time.AfterFunc(after, func() {
+		c.mu.Lock()
+		if c.timer != timer {
+			c.mu.Unlock()
+			return
+		}
+		c.count(c.stride)
+		c.mu.Unlock()
+		c.deliver()
+	})
+	c.timer = timer
+}
