@@ -3,7 +3,9 @@
 package host
 
 import (
+	"context"
 	"os"
+	"os/signal"
 	"strconv"
 	"strings"
 	"sync"
@@ -13,6 +15,14 @@ import (
 
 // PollEvery is how often the supervisor checks its processes. Each check reads a few small files.
 const PollEvery = 200 * time.Millisecond
+
+// WatchChildren returns a channel that signals when a child process halts, continues or exits, until ctx ends.
+func WatchChildren(ctx context.Context) <-chan os.Signal {
+	changed := make(chan os.Signal, 1)
+	signal.Notify(changed, syscall.SIGCHLD)
+	context.AfterFunc(ctx, func() { signal.Stop(changed) })
+	return changed
+}
 
 var bootID = sync.OnceValue(func() string {
 	id, _ := os.ReadFile("/proc/sys/kernel/random/boot_id")

@@ -3,6 +3,7 @@
 package host
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"strconv"
@@ -12,6 +13,9 @@ import (
 
 // PollEvery is how often the supervisor checks its processes. Each check runs ps.
 const PollEvery = time.Second
+
+// WatchChildren returns nil on this system, because the exit of ps would cause the next check.
+func WatchChildren(context.Context) <-chan os.Signal { return nil }
 
 // psColumns are the columns for [parsePS]. lstart comes last, because it has five words.
 const psColumns = "pid=,state=,rss=,time=,lstart="

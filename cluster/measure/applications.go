@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/internal/human"
+	"kdrill/internal/sleep"
 )
 
 // onlooker turns the reports of the proxy into events.
@@ -42,6 +43,7 @@ func FollowApplications(ctx context.Context, status func() cluster.Status, recor
 	var view apps.View
 	for {
 		now := status()
+		pause := time.Second
 		if n, found := now.Proxy(); found && n.State == cluster.Serving {
 			next, err := apps.Proxy{Address: n.Address}.Next(ctx, view)
 			if err == nil {
@@ -49,6 +51,7 @@ func FollowApplications(ctx context.Context, status func() cluster.Status, recor
 				o.look(now.Name, next)
 			}
 			view = next
+			pause = lookEvery
 		} else if o.proxy != "" { // its faults and connections have ended with it
 			o.look(now.Name, apps.View{Report: apps.Report{At: time.Now()}})
 			o.proxy = ""
@@ -56,7 +59,7 @@ func FollowApplications(ctx context.Context, status func() cluster.Status, recor
 		select {
 		case <-ctx.Done():
 			return
-		case <-time.After(lookEvery):
+		case <-time.After(sleep.UntilMultiple(pause)):
 		}
 	}
 }

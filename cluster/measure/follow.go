@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/waits"
 	"kdrill/cluster"
+	"kdrill/internal/sleep"
 	"kdrill/node/client"
 )
 
@@ -30,7 +31,7 @@ func Follow(ctx context.Context, status func() cluster.Status, record func(clust
 	defer f.keep(nil)
 	for {
 		f.keep(status().Nodes)
-		pause := 10 * client.Pulse
+		pause := sleep.UntilMultiple(10 * client.Pulse)
 		if len(f.journals) > 0 {
 			f.look()
 			pause = client.Pulse

@@ -36,6 +36,7 @@ type Tracker struct {
 	overdue    <-chan time.Time // fires when a fault for applications no longer waits until they work again, nil otherwise
 	stopLogs   func()           // stops reading the logs of brokers, nil if nothing reads them
 	memory     memory
+	pace       idlePace
 }
 
 // Supervisor is the part of a supervisor that a tracker uses.
@@ -72,9 +73,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	cfg.Log = t.log
 	cfg.KeepsRunning = true
 	observer := observe.New(cfg)
-	if t.supervisor.Status().Attached != nil {
-		observer.AllowQuiet()
-	}
+	t.allowSlowerPace(observer, cfg.WithDefaults().Interval)
 	interest := admin.Interest{Groups: true, AllOffsets: true, LogDirs: true}
 	observer.SetInterest(interest)
 	dir := t.supervisor.Status().Directory
@@ -129,6 +128,15 @@ func (t *Tracker) Run(ctx context.Context) {
 	}
 }
 
+// allowSlowerPace spares a cluster that kdrill did not start, and the processor beside a local one.
+func (t *Tracker) allowSlowerPace(observer *observe.Observer, interval time.Duration) {
+	if t.supervisor.Status().Attached != nil {
+		observer.AllowQuiet()
+		return
+	}
+	t.pace = idlePace{usual: interval, setInterval: observer.SetInterval, activeAt: time.Now()}
+}
+
 // read sends the recorded events to a channel, and then each new one.
 func (t *Tracker) read(ctx context.Context, from int, recorded chan<- cluster.Event) {
 	for e, err := range t.supervisor.Events(ctx, from) {
@@ -153,6 +161,7 @@ func affectsCluster(fault admin.Event, node cluster.NodeStatus) bool {
 // onEvent starts a clock for a fault, and sends all other events to the clocks.
 func (t *Tracker) onEvent(e admin.Event) {
 	t.events++
+	t.pace.noteActivity(time.Now())
 	switch e.Kind {
 	case admin.KindDown:
 		t.clocks = nil
@@ -209,6 +218,10 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		t.supervisor.Observes(s.OwnSession)
 	}
 	t.last = s
+	if slices.ContainsFunc(t.clocks, (*Clock).Open) {
+		t.pace.noteActivity(s.At)
+	}
+	t.pace.noteSnapshot(s)
 	status := t.supervisor.Status()
 	missing := fault.Missing(&status)
 	var missed []*Clock // they have no times to show

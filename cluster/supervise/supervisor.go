@@ -62,6 +62,8 @@ type Supervisor struct {
 	ended   chan struct{} // closed when Run stops taking calls
 	serving chan struct{} // closed when the API serves
 	view    view
+
+	childChanged <-chan os.Signal // see [host.WatchChildren]
 }
 
 // New returns a supervisor for a cluster that exists in the state directory.
@@ -122,6 +124,7 @@ func (s *Supervisor) Run(ctx context.Context) error {
 	s.changed()
 	api := s.serve(ctx, listener)
 	close(s.serving)
+	s.childChanged = host.WatchChildren(ctx)
 	s.loop(ctx)
 	cluster.RemoveSocket(s.dir, s.socket)
 	if s.down {
@@ -189,7 +192,7 @@ func (s *Supervisor) chooseMetricsPorts(spec *cluster.Spec) {
 // loop runs in the goroutine that owns the nodes.
 func (s *Supervisor) loop(ctx context.Context) {
 	defer close(s.ended)
-	poll := time.NewTicker(host.PollEvery)
+	poll := time.NewTimer(s.untilPoll())
 	defer poll.Stop()
 	for !s.down {
 		select {
@@ -197,8 +200,11 @@ func (s *Supervisor) loop(ctx context.Context) {
 			return
 		case call := <-s.calls:
 			call()
+		case <-s.childChanged:
+			s.poll()
 		case <-poll.C:
 			s.poll()
+			poll.Reset(s.untilPoll())
 			if s.unreachable() {
 				return
 			}

@@ -201,6 +201,7 @@ func (l *Lifecycle) Run(ctx context.Context) error {
 			wait = min(wait, 50*time.Millisecond)
 		default:
 			l.setState(nil)
+			wait = sleep.UntilMultiple(wait) // together with the fetches, which saves a wake-up
 		}
 		timer := time.NewTimer(wait)
 		select {

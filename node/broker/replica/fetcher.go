@@ -11,6 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/sleep"
 )
 
 // fetchPause is the first pause after a failure. Each further one is twice as long, up to replica.fetch.backoff.ms.
@@ -103,10 +105,16 @@ func (f *fetcher) run(ctx context.Context) {
 			f.sleep(ctx, next)
 			continue
 		}
-		if err := f.fetch(ctx, due, whole, min(next, f.r.cfg.Settings.FetchWaitMax)); err != nil && ctx.Err() == nil {
+		if err := f.fetch(ctx, due, whole, min(next, f.maxWait())); err != nil && ctx.Err() == nil {
 			f.failed(ctx, err)
 		}
 	}
+}
+
+// maxWait returns how long the leader may wait for records. The waits of all fetchers end together, which saves wake-ups.
+func (f *fetcher) maxWait() time.Duration {
+	limit := f.r.cfg.Settings.FetchWaitMax
+	return min(sleep.UntilMultiple(limit)+time.Millisecond, limit) // the request rounds down to milliseconds
 }
 
 // due returns the partitions to fetch now, by name, and the time until the next one is due. Within a session, the

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"kdrill/internal/sleep"
 	"kdrill/node/kafka/log"
 	"kdrill/node/kafka/quota"
 )
@@ -182,7 +183,7 @@ func (r *Replicas) every(ctx context.Context, d time.Duration, do func(now time.
 		case now := <-after:
 			do(now)
 			took := time.Since(now)
-			rest = max(d-took, 4*took)
+			rest = max(sleep.UntilMultiple(d), 4*took) // an idle broker wakes up once for all its tasks
 		case <-ctx.Done():
 			stop()
 			return

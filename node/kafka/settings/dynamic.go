@@ -28,6 +28,10 @@ func throttles() Table {
 		LogDirsThrottle + line + "Limit in bytes per second for the data that this broker copies between its log directories.\n")
 }
 
+func isThrottle(name string) bool {
+	return name == FollowerThrottle || name == LeaderThrottle || name == LogDirsThrottle
+}
+
 // dynamic returns the sorted properties that may change while a broker runs, in addition to the defaults for topics.
 func dynamic() []string {
 	return []string{
@@ -112,7 +116,7 @@ func (s *Settings) Stored() string {
 // Dynamic reports whether a broker's property may change while it runs, or a listener's property while the listener is
 // open.
 func (v Values) Dynamic(name string) bool {
-	if _, ok := throttles().Find(name); ok {
+	if isThrottle(name) {
 		return true
 	}
 	if strings.HasPrefix(name, ownPrefix) {

@@ -78,7 +78,7 @@ func (v Values) DescribeBroker() []Entry {
 			of, _ = v.ownName(of)
 		}
 		e := Entry{Definition: d, Synonyms: v.given(d.Name, of), ReadOnly: !v.Dynamic(d.Name)}
-		if len(e.Synonyms) == 0 && slices.ContainsFunc(throttles(), func(t Definition) bool { return t.Name == d.Name }) {
+		if len(e.Synonyms) == 0 && isThrottle(d.Name) {
 			continue
 		}
 		if d.Default != nil {
