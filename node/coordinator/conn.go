@@ -158,7 +158,7 @@ func isDisconnect(err error) bool {
 
 func (c *conn) read(ctx context.Context) error {
 	c.nc.SetReadDeadline(time.Now().Add(helloTimeout))
-	r := bufio.NewReaderSize(c.nc, 4<<10)
+	r := bufio.NewReaderSize(socket.NewIn(c.nc), 4<<10)
 	first, err := r.Peek(4)
 	if err != nil {
 		return err

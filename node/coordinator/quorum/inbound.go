@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/internal/sameuser"
+	"kdrill/node/coordinator/socket"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -71,16 +72,7 @@ func (t *transport) unread() (marks []mark) {
 }
 
 // hasUnread reports whether the operating system has unread bytes for the connection.
-func (in *inbound) hasUnread() (waits bool) {
-	if in.raw == nil {
-		return false
-	}
-	in.raw.Control(func(fd uintptr) {
-		n, _, err := syscall.Recvfrom(int(fd), make([]byte, 1), syscall.MSG_PEEK|syscall.MSG_DONTWAIT)
-		waits = err == nil && n > 0
-	})
-	return waits
-}
+func (in *inbound) hasUnread() bool { return in.raw != nil && socket.HasUnread(in.raw) }
 
 // allRead reports whether everything up to marks has been read.
 func allRead(marks []mark) bool {
@@ -133,7 +125,7 @@ func (t *transport) receive(ctx context.Context, conn net.Conn) error {
 	}()
 	in := t.addInbound(conn)
 	defer t.removeInbound(in)
-	r := bufio.NewReaderSize(conn, 32<<10)
+	r := bufio.NewReaderSize(socket.NewIn(conn), 32<<10)
 	for {
 		kind, body, err := readFrame(r)
 		in.busy.Store(true)

@@ -2,7 +2,7 @@
 //
 // Bytes queued with [Out.Put] are sent by the next [Out.Flush], in as few writes as possible, on the goroutine that
 // calls it: waking another goroutine takes longer than the write. Only if the other side does not accept everything at
-// once does a new goroutine send the rest.
+// once does a new goroutine send the rest. [NewIn] returns the receiving side.
 package socket
 
 import (
@@ -110,7 +110,7 @@ func (o *Out) tryWrite(b []byte) (n int) {
 		return 0
 	}
 	o.raw.Write(func(fd uintptr) bool {
-		n, _ = syscall.Write(int(fd), b) // drain gets the same error again
+		n, _ = write(fd, b) // drain gets the same error again
 		return true
 	})
 	return max(n, 0)
