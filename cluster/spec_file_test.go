@@ -18,6 +18,7 @@ func TestEveryKeyHasAFormat(t *testing.T) {
 			attached.confirm attached.allow attached.max_down attached.revive_after`,
 		2: `any_ports attached.route attached.route.ssh attached.route.socks attached.route.port-forward attached.route.map
 			attached.tokens attached.tokens.token-command attached.tokens.registry-token-command`,
+		3: "attached.kubectl attached.kubectl.context attached.kubectl.kubeconfig attached.kubectl.server",
 	})
 }
 

@@ -13,7 +13,6 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/cluster"
-	"kdrill/themes"
 )
 
 // completionTime limits how long a shell waits for names.
@@ -144,7 +143,7 @@ func (a *app) completeFlags(root *cobra.Command) {
 	for flag, names := range map[string]func(context.Context) []string{
 		"cluster": a.localNames,
 		"context": a.clusterNames,
-		"theme":   func(context.Context) []string { return []string{themes.Dark, themes.Light, themes.Plain} },
+		"theme":   func(context.Context) []string { return themeCatalog().Names() },
 		"output":  func(context.Context) []string { return []string{"text", "json"} },
 	} {
 		if err := root.RegisterFlagCompletionFunc(flag, completeWith(names)); err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // settable are the flags of the console whose defaults the user can set in a file.
-var settable = []string{"theme", "mouse", "refresh", "read-only", "remember"}
+var settable = []string{"theme", "mouse", "refresh", "read-only", "remember", "glyphs"}
 
 // applySettings sets flags that the command line does not contain to the values in the user's file.
 func (w *streams) applySettings(flags *pflag.FlagSet) error {

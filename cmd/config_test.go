@@ -21,7 +21,7 @@ func TestSettingsFile(t *testing.T) {
 		{"only comments", "# theme: light\n", "refresh    1s", 0},
 		{"misspelt name", "theem: light\n", "unknown setting theem: did you mean theme?", exitUsage},
 		{"setting of another release", "sound: off\ntheme: light\n", `line 1: "sound" is ignored`, 0},
-		{"wrong value", "theme: purple\n", "theme purple: must be dark, light or plain", exitUsage},
+		{"wrong value", "theme: purple\n", "theme purple: must be a file, or one of dark, light", exitUsage},
 		{"no unit", "refresh: 2\n", `missing unit in duration "2"`, exitUsage},
 		{"no boolean", "mouse: perhaps\n", "mouse: must be true or false", exitUsage},
 		{"newer file", "format: 9\ntheme: light\n", "newer version of kdrill", exitUsage},

@@ -28,7 +28,6 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
-	"kdrill/themes"
 	"kdrill/tui"
 )
 
@@ -39,6 +38,8 @@ type consoleFlags struct {
 	mayChange       bool // --read-only=false was given
 	refresh         time.Duration
 	command, theme  string
+	themeGiven      bool // on the command line
+	glyphs          string
 	debug           string // a file
 	notice          string // shown when the console opens
 	first           string // the cluster that the console opened first
@@ -60,6 +61,7 @@ func addConsole(root *cobra.Command, a *app) {
 		if err := a.applySettings(flags); err != nil {
 			return err
 		}
+		f.themeGiven = flags.Changed("theme")
 		f.mayChange = flags.Changed("read-only") && !f.readOnly
 		return a.console(c.Context(), f)
 	}
@@ -67,12 +69,14 @@ func addConsole(root *cobra.Command, a *app) {
 
 // addLook adds the flags for the look of the console.
 func addLook(flags *pflag.FlagSet, f *consoleFlags) {
-	flags.StringVar(&f.theme, "theme", "", "colours of the console: dark, light or plain (default: chosen to match the terminal)")
+	flags.StringVar(&f.theme, "theme", "", "colours of the console: a name such as dark, light or plain, or a base16 file "+
+		"(default: chosen to match the terminal)")
+	flags.StringVar(&f.glyphs, "glyphs", tui.AutoGlyphs, "frames and symbols of the console: unicode, ascii, or auto to ask the terminal")
 	flags.BoolVar(&f.mouse, "mouse", false, "enable the mouse in the console")
 }
 
 func (f consoleFlags) check() error {
-	for name, value := range map[string]string{"theme": f.theme, "refresh": f.refresh.String()} {
+	for name, value := range map[string]string{"theme": f.theme, "glyphs": f.glyphs, "refresh": f.refresh.String()} {
 		if err := checkLook(name, value); err != nil {
 			return usagef("--%w", err)
 		}
@@ -84,8 +88,10 @@ func (f consoleFlags) check() error {
 func checkLook(flag, value string) error {
 	switch flag {
 	case "theme":
-		if !slices.Contains([]string{"", themes.Dark, themes.Light, themes.Plain}, value) {
-			return fmt.Errorf("theme %s: must be dark, light or plain", value)
+		return checkTheme(value)
+	case "glyphs":
+		if !slices.Contains([]string{"", tui.AutoGlyphs, tui.UnicodeGlyphs, tui.ASCIIGlyphs}, value) {
+			return fmt.Errorf("glyphs %s: must be auto, unicode or ascii", value)
 		}
 	case "refresh":
 		if every, err := time.ParseDuration(value); err != nil || every < 100*time.Millisecond {
@@ -199,8 +205,10 @@ func (a *app) turnTo(name string) error {
 // openConsole shows one cluster until the user leaves it. The client is nil for a cluster that kdrill did not start.
 func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) (tui.Outcome, *cluster.Client, error) {
 	cfg := tui.Config{
-		ReadOnly: f.readOnly || a.foreign() && !f.mayChange, Theme: f.theme, Mouse: f.mouse, Command: f.command, Interval: f.refresh, Debug: debug, Notice: f.notice,
+		ReadOnly: f.readOnly || a.foreign() && !f.mayChange,
+		Command:  f.command, Interval: f.refresh, Debug: debug, Notice: f.notice,
 	}
+	f.applyLook(&cfg, a.named)
 	var client *cluster.Client
 	switch {
 	case a.targets != nil && !f.readOnly && (a.named == nil || !a.named.Locked()):

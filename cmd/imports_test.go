@@ -52,7 +52,7 @@ var allowedModules = map[string][]string{
 	"kdrill/cluster/scene":       {"github.com/twmb/franz-go"},
 	"kdrill/cluster/serve":       {"github.com/twmb/franz-go"},
 	"kdrill/sdk":                 {},
-	"kdrill/themes":              {"charm.land/lipgloss"},
+	"kdrill/themes":              {"charm.land/lipgloss", "github.com/lucasb-eyer/go-colorful", "go.yaml.in/yaml"},
 }
 
 // sharedScreenParts contains common parts of the screens. All packages below tui may import them.

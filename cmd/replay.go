@@ -47,10 +47,12 @@ func (a *app) replay(ctx context.Context, path string, f consoleFlags) error {
 	if err := a.needsTerminal(); err != nil {
 		return err
 	}
-	_, err = a.runOnTerminal(ctx, tui.Config{
+	cfg := tui.Config{
 		Cluster: recordedName(latest, path), Past: r, Replay: true, ReadOnly: true, Why: "this is a recording",
-		Theme: f.theme, Mouse: f.mouse, Interval: f.refresh,
-	})
+		Interval: f.refresh,
+	}
+	f.applyLook(&cfg, nil)
+	_, err = a.runOnTerminal(ctx, cfg)
 	return err
 }
 

@@ -30,6 +30,7 @@ var twins = map[string]string{
 	Leader + NewLeader + InSync + CatchingUp + Out: "@*o%x",
 	Node + Arrow + Pointer + Dot:                   "#>^.",
 	Stopped + Waits:                                "!:",
+	"…":                                            "~",
 	Levels:                                         "__--==##",
 	"╭╮╰╯" + Rule + Upright:                        "++++-|",
 	"┏┓┗┛" + Works + "┃":                           "####=#",
@@ -46,9 +47,21 @@ var twinOf = func() map[rune]rune {
 }()
 
 // WithoutGlyphs replaces the glyphs in a drawn screen by their twins in ASCII. All other text stays.
-func WithoutGlyphs(screen string) string {
+func WithoutGlyphs(screen string) string { return replaceGlyphs(screen, twinOf) }
+
+// namedGlyphs are the glyphs that the file of a theme can replace.
+var namedGlyphs = map[string]string{
+	"leader": Leader, "new-leader": NewLeader, "in-sync": InSync, "catching-up": CatchingUp, "out": Out,
+	"node": Node, "arrow": Arrow, "pointer": Pointer, "stopped": Stopped, "waits": Waits,
+	"frame": "╭╮╰╯" + Rule + Upright, "focused-frame": "┏┓┗┛" + Works + "┃",
+}
+
+func replaceGlyphs(screen string, replacements map[rune]rune) string {
+	if len(replacements) == 0 {
+		return screen
+	}
 	return strings.Map(func(r rune) rune {
-		if twin, ok := twinOf[r]; ok {
+		if twin, ok := replacements[r]; ok {
 			return twin
 		}
 		return r

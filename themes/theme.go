@@ -81,15 +81,24 @@ const (
 type Theme struct {
 	Name    string
 	surface surface
-	palette *[surfaces][roles]Style
+	palette *palette
 	solid   bool // bars are painted with background colours
 }
 
+// palette is shared by the surfaces of a theme.
+type palette struct {
+	styles      [surfaces][roles]Style
+	ground      Style // of cells without a style; empty on the terminal's own background
+	glyphs      map[rune]rune
+	hasDarkText bool
+	description string
+}
+
 // Style returns the style of a role.
-func (t Theme) Style(r Role) Style { return t.palette[t.surface][r] }
+func (t Theme) Style(r Role) Style { return t.palette.styles[t.surface][r] }
 
 // Paint renders text in the style of a role.
-func (t Theme) Paint(r Role, text string) string { return t.palette[t.surface][r].Render(text) }
+func (t Theme) Paint(r Role, text string) string { return t.palette.styles[t.surface][r].Render(text) }
 
 // Selected returns the theme for the row under the cursor.
 func (t Theme) Selected() Theme { t.surface = selected; return t }
@@ -113,45 +122,59 @@ const (
 	BasicLight = "basic-light"
 )
 
-// New returns the theme with a name, or the dark theme if the name is unknown.
+// New returns the built-in theme with a name, or the dark theme if the name is unknown.
 func New(name string) Theme {
 	switch name {
-	case Light:
-		return build(Light, light)
 	case Plain:
 		return plain()
 	case Basic:
 		return basic(Basic, lipgloss.Cyan, lipgloss.Yellow)
 	case BasicLight:
 		return basic(BasicLight, lipgloss.Blue, lipgloss.Magenta)
-	default:
-		return build(Dark, dark)
 	}
+	data, err := builtin.ReadFile("builtin/" + name + ".yaml")
+	if err != nil {
+		return New(Dark)
+	}
+	theme, err := Parse(name, data)
+	if err != nil {
+		panic(err) // a test parses every embedded file
+	}
+	return theme
 }
 
-// colours holds the colours of a palette.
-type colours struct {
-	text, strong, dim, faint, accent, good, warn, bad, track string
-	ground, selected, panel                                  string // backgrounds; empty is the terminal's own
-	border, changed                                          string
+// Finish gives a drawn screen the theme's own glyphs and background. It paints cells, and changes no setting of the terminal.
+func (t Theme) Finish(screen string) string {
+	screen = replaceGlyphs(screen, t.palette.glyphs)
+	ground := t.palette.ground
+	if ground.open == "" {
+		return screen
+	}
+	screen = strings.ReplaceAll(screen, ground.end, ground.end+ground.open)
+	return ground.open + strings.ReplaceAll(screen, "\n", ground.end+"\n"+ground.open) + ground.end
 }
 
-// The greys are nearly neutral, so that terminals with 256 colours also show them as greys.
-var dark = colours{
-	text: "#c8ccd4", strong: "#f2f4f8", dim: "#9b9fa8", faint: "#747982",
-	accent: "#5ec4d6", good: "#8fc98b", warn: "#e0ac5c", bad: "#f0686c", track: "#373b41",
-	selected: "#33373f", panel: "#24262b", border: "#4e5259", changed: "#c79bf2",
+// Description returns a few words about the theme, or "". They may come from a user's file.
+func (t Theme) Description() string { return t.palette.description }
+
+// Simplified returns the theme that replaces t on a terminal with sixteen colours, where its background is not painted.
+func (t Theme) Simplified(onLight bool) Theme {
+	if t.Name == Plain || t.Name == Basic || t.Name == BasicLight {
+		return t
+	}
+	if t.palette.ground.open == "" {
+		onLight = t.palette.hasDarkText
+	}
+	if onLight {
+		return New(BasicLight)
+	}
+	return New(Basic)
 }
 
-var light = colours{
-	text: "#303338", strong: "#0d0e11", dim: "#63676f", faint: "#8a8f99",
-	accent: "#0c7489", good: "#2f7d32", warn: "#9a6200", bad: "#c4262e", track: "#d5dae3",
-	selected: "#dfe3e8", panel: "#eef0f3", border: "#b4b8bf", changed: "#7b3fc4",
-}
-
-func build(name string, c colours) Theme {
+func build(name string, s scheme) Theme {
+	c := s.colours
 	var p [surfaces][roles]Style
-	for on, background := range [surfaces]string{c.ground, c.selected, c.panel} {
+	for on, background := range [surfaces]string{"", c.selected, c.panel} {
 		base := lipgloss.NewStyle()
 		if background != "" {
 			base = base.Background(lipgloss.Color(background))
@@ -182,7 +205,11 @@ func build(name string, c colours) Theme {
 			Cursor:    compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
-	return Theme{Name: name, palette: &p, solid: true}
+	shared := &palette{styles: p, glyphs: s.glyphs, description: s.description, hasDarkText: isDark(c.text)}
+	if c.ground != "" {
+		shared.ground = compile(lipgloss.NewStyle().Foreground(lipgloss.Color(c.text)).Background(lipgloss.Color(c.ground)))
+	}
+	return Theme{Name: name, palette: shared, solid: true}
 }
 
 // plain returns a theme without colours. It uses only bold, faint, underline and reverse.
@@ -201,7 +228,7 @@ func plain() Theme {
 			Key: bold, Bar: text, Track: weak, Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
-	return Theme{Name: Plain, palette: &p}
+	return Theme{Name: Plain, palette: &palette{styles: p, description: "no colours"}}
 }
 
 // basic returns a theme with the terminal's own sixteen colours, which the user can choose. Its surfaces are the same
@@ -224,5 +251,5 @@ func basic(name string, accent, warn color.Color) Theme {
 			Track: compile(in(lipgloss.BrightBlack)), Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
-	return Theme{Name: name, palette: &p}
+	return Theme{Name: name, palette: &palette{styles: p}}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 func TestGreysStayGreyIn256Colours(t *testing.T) {
-	for name, c := range map[string]colours{Dark: dark, Light: light} {
+	for name, c := range map[string]colours{Dark: builtinColours(t, Dark), Light: builtinColours(t, Light)} {
 		for _, grey := range []string{c.text, c.strong, c.dim, c.faint, c.track, c.selected, c.panel} {
 			r, g, b, _ := colorprofile.ANSI256.Convert(lipgloss.Color(grey)).RGBA()
 			if r != g || g != b {

@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/themes"
 	"kdrill/tui/parts"
 )
 
@@ -69,7 +70,9 @@ type Config struct {
 	Colour     string // the colour of the cluster's name: red, amber, green, blue; empty for none
 	// MayStop lets the user stop the cluster when leaving the console.
 	MayStop  bool
-	Theme    string // dark, light, plain; empty asks the terminal
+	Theme    string // a name in Themes, or a file; empty asks the terminal
+	Themes   themes.Catalog
+	Glyphs   string // empty for [AutoGlyphs]
 	Mouse    bool
 	Notice   string // a sentence about what happened before the start, empty for none
 	Command  string // a command to run at the start: "topic orders"

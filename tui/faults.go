@@ -6,7 +6,6 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
@@ -36,7 +35,7 @@ func (m *Model) askFault(o cluster.Order) tea.Cmd {
 func (m *Model) confirmFault(o cluster.Order, confirmed *fault.Question) tea.Cmd {
 	now := m.newest() // the display may be frozen
 	var err error
-	if o.Nodes, err = currentNodes(now.Snapshot, o); err != nil {
+	if o.Nodes, err = m.currentNodes(o); err != nil {
 		return m.refuse(err.Error())
 	}
 	question, err := fault.Ask(o, now.Status, now.Snapshot)
@@ -58,31 +57,6 @@ func (m *Model) confirmFault(o cluster.Order, confirmed *fault.Question) tea.Cmd
 	proceed := func() tea.Cmd { return m.confirmFault(o, &question) }
 	ask.Choices = []ui.Choice{{Name: verb, Danger: true, Act: next(func() tea.Cmd { return m.confirmProduction(o, proceed) })}}
 	return m.dialogs.push(faultQuestion{ask, predict(o, now)})
-}
-
-// currentNodes returns the nodes of an order. For the roles that screens offer, these are the nodes that have them in s.
-func currentNodes(s *admin.Snapshot, o cluster.Order) ([]string, error) {
-	if s == nil || len(o.Words) == 0 {
-		return o.Nodes, nil
-	}
-	holder := int32(-1)
-	switch role, of, _ := strings.Cut(o.Words[0], ":"); role {
-	case "leader":
-		at, _ := admin.ParsePartition(of)
-		if p, ok := s.Partition(at); ok {
-			holder = p.Leader
-		}
-	case "group-coordinator":
-		if g, ok := s.Group(of); ok {
-			holder = g.Coordinator
-		}
-	default:
-		return withRacks(s, o.Words), nil
-	}
-	if holder < 0 {
-		return nil, fmt.Errorf("no broker is known to be %s now", o.Words[0])
-	}
-	return []string{admin.NodeName(holder)}, nil
 }
 
 func capital(word string) string { return strings.ToUpper(word[:1]) + word[1:] }

@@ -26,6 +26,9 @@ func (m *Model) hintedKeys() (keys []ui.Key, always ui.Line) {
 		}
 	}
 	menu, _ := ui.Find(keys, "x")
+	if menu.Not != "" {
+		menu.Hint = ""
+	}
 	always = append(ui.Hint("x", cmp.Or(menu.Hint, "more")).Gap(3), ui.Hint("?", "help")...)
 	return slices.DeleteFunc(keys, func(k ui.Key) bool { return k.Has("x") || k.Has("?") }), always
 }

@@ -89,10 +89,7 @@ const (
 // Init implements tea.Model.
 func (m *Model) Init() tea.Cmd {
 	m.watch()
-	cmds := []tea.Cmd{tick(0), m.started()}
-	if m.chosen == "" {
-		cmds = append(cmds, tea.RequestBackgroundColor)
-	}
+	cmds := []tea.Cmd{tick(0), m.started(), tea.RequestBackgroundColor, m.measureGlyphs()}
 	m.greet(m.cfg.Notice)
 	if m.cfg.Command != "" {
 		cmds = append(cmds, m.command(m.cfg.Command))
@@ -106,13 +103,16 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) { return m, m.update(ms
 func (m *Model) update(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
-		m.width, m.height, m.released = msg.Width, msg.Height, false
+		resized := m.resize(msg)
 		m.data.Page, m.data.Columns = max(1, m.bodyHeight()-ui.Border-1), m.width
-		return m.toScreen(m.data)
+		return tea.Batch(m.toScreen(m.data), resized)
+	case resizedMsg:
+		return m.onResized(msg)
+	case tea.CursorPositionMsg:
+		return m.onGlyphsMeasured(msg)
 	case tea.BackgroundColorMsg:
-		if m.light = !msg.IsDark(); m.chosen == "" {
-			m.applyTheme()
-		}
+		m.light = !msg.IsDark()
+		m.applyTheme()
 	case tea.ColorProfileMsg:
 		m.colours = msg.Profile
 		m.applyTheme()

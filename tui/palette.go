@@ -48,7 +48,10 @@ func causes(verb cluster.Verb) func(*Model, string) tea.Cmd {
 		if err != nil {
 			return m.toast(ui.Toast{Text: capital(err.Error()) + ".", Role: themes.Warn})
 		}
-		o := cluster.Order{Verb: verb, Nodes: withRacks(m.data.Snapshot, nodes), Extent: extent}
+		o := cluster.Order{Verb: verb, Extent: extent}
+		if o.Nodes, err = m.resolve(nodes); err != nil {
+			return m.refuse(err.Error())
+		}
 		if !slices.Equal(o.Nodes, nodes) {
 			o.Words = nodes
 		}
@@ -84,21 +87,13 @@ func commands() []command {
 		{"doctor", "find out why the cluster is unreachable, and how to fix it", nil, (*Model).examine},
 		{"manage admin", "access, brokers, schemas and more", nil, opens("manage")},
 		{"actions", "your changes as command lines", nil, opens("actions")},
-		{"logs log", "the log of a node", nodeNames, opensNamed("nodes", "log")},
+		{"logs log", "the log of a node", nodesAndRoles, (*Model).openLog},
 		{"ctx context", "switch to another cluster", clusterNames, (*Model).changeContext},
-		{"heal", "undo all faults, or the faults of a node", nodeNames, func(m *Model, arg string) tea.Cmd {
-			if m.data.Access.NoFaults != "" && arg == "" && len(m.data.Apps.Faults) > 0 {
-				return m.do(parts.HealClients{})
-			}
-			if m.data.Access.NoFaults != "" {
-				return m.toast(ui.Toast{Text: "heal: " + m.data.Access.NoFaults, Role: themes.Warn})
-			}
-			return m.do(parts.Heal{Nodes: strings.Fields(arg)})
-		}},
+		{"heal", "undo all faults, or the faults of a node", nodesAndRoles, (*Model).heal},
 		{"elect", "elect the preferred leaders of all partitions", nil, func(m *Model, _ string) tea.Cmd {
 			return m.handle(parts.AskElect(nil))
 		}},
-		{"theme", "change the colours: dark, light or plain", func(*Model) []string { return []string{themes.Dark, themes.Light, themes.Plain} }, (*Model).changeTheme},
+		{"theme", "change the colours, with a preview: a name, or a base16 file", themeNames, (*Model).changeTheme},
 		{"help", "help for this screen", nil, func(m *Model, _ string) tea.Cmd { return m.dialogs.push(m.help()) }},
 		{"quit q", "leave the console", nil, func(m *Model, _ string) tea.Cmd {
 			m.goTo(place{screen: "overview"})
@@ -120,7 +115,7 @@ func commands() []command {
 	}
 	for _, f := range fault.Faults {
 		if f.Key != "" || f.KeepsRunning {
-			list = append(list, command{string(f.Verb), f.Does, nodeNames, causes(f.Verb)})
+			list = append(list, command{string(f.Verb), f.Does, nodesAndRoles, causes(f.Verb)})
 		}
 	}
 	return list
@@ -178,25 +173,6 @@ func lossNames(m *Model) (names []string) {
 	return names
 }
 
-// withRacks replaces each known rack:NAME by its brokers.
-func withRacks(s *admin.Snapshot, words []string) (nodes []string) {
-	if s == nil {
-		return words
-	}
-	racks := s.Racks()
-	for _, word := range words {
-		i := slices.IndexFunc(racks, func(d admin.Domain) bool { return "rack:"+d.Rack == word })
-		if i < 0 {
-			nodes = append(nodes, word)
-			continue
-		}
-		for _, id := range racks[i].Brokers {
-			nodes = append(nodes, admin.NodeName(id))
-		}
-	}
-	return nodes
-}
-
 func openZnode(m *Model, arg string) tea.Cmd {
 	if arg != "" {
 		arg = path.Clean("/" + arg)
@@ -247,15 +223,6 @@ func clientNames(m *Model) (names []string) {
 	return slices.Compact(names)
 }
 
-func (m *Model) changeTheme(arg string) tea.Cmd {
-	if !slices.Contains([]string{themes.Dark, themes.Light, themes.Plain}, arg) {
-		return m.toast(ui.Toast{Text: "The theme must be dark, light or plain.", Role: themes.Warn})
-	}
-	m.chosen = arg
-	m.applyTheme()
-	return nil
-}
-
 // command runs a line that the user typed.
 func (m *Model) command(line string) tea.Cmd {
 	word, arg, _ := strings.Cut(strings.TrimSpace(strings.TrimPrefix(line, ":")), " ")
@@ -290,6 +257,7 @@ func (m *Model) openPalette(text string) func() []ui.Request {
 type suggestion struct {
 	text, does string
 	line       string // the command that it runs
+	action     next   // replaces the command; nil for none
 }
 
 const mostSuggestions = 8
@@ -307,7 +275,7 @@ func (p *palette) suggestions() []suggestion {
 		names := strings.Fields(o.names)
 		if !has {
 			if slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(n, word) }) {
-				list = append(list, suggestion{names[0], o.does, names[0]})
+				list = append(list, suggestion{text: names[0], does: o.does, line: names[0]})
 			}
 			continue
 		}
@@ -318,11 +286,11 @@ func (p *palette) suggestions() []suggestion {
 			continue
 		}
 		for _, a := range closest(arg, o.args(p.m)) {
-			list = append(list, suggestion{word + " " + a, p.m.where(word, a), word + " " + a})
+			list = append(list, suggestion{text: word + " " + a, does: p.m.where(word, a), line: word + " " + a})
 		}
 	}
 	if !known && strings.TrimSpace(value) != "" {
-		list = append(list, p.m.jumps(value)...)
+		list = append(list, p.m.namesAndActions(value)...)
 	}
 	p.of, p.made = value, list
 	return list
@@ -346,7 +314,7 @@ func (m *Model) jumps(typed string) (list []suggestion) {
 		if does == "ctx" {
 			does = "cluster  " + m.where("ctx", names[at])
 		}
-		list = append(list, suggestion{names[at], does, words[at] + " " + names[at]})
+		list = append(list, suggestion{text: names[at], does: does, line: words[at] + " " + names[at]})
 	}
 	return list
 }
@@ -384,6 +352,12 @@ func nearest(typed string, names []string) (all []int) {
 
 // Press implements ui.Overlay.
 func (p *palette) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
+	done, requests := p.press(k)
+	p.previewTheme(done)
+	return done, requests
+}
+
+func (p *palette) press(k tea.KeyPressMsg) (bool, []ui.Request) {
 	list := p.suggestions()
 	switch k.String() {
 	case "esc":
@@ -404,7 +378,7 @@ func (p *palette) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 		p.at = max(p.at-1, 0)
 		return false, nil
 	case "enter":
-		return true, []ui.Request{next(func() tea.Cmd { return p.m.command(p.line(list)) })}
+		return true, []ui.Request{next(func() tea.Cmd { return p.run(list) })}
 	}
 	if p.input.Key(k) {
 		p.at = 0
@@ -427,7 +401,9 @@ func (p *palette) line(list []suggestion) string {
 		return typed
 	}
 	exact := slices.ContainsFunc(list, func(s suggestion) bool { return s.line == typed })
-	if exact && p.at == 0 {
+	_, arg, _ := strings.Cut(typed, " ")
+	isComplete := exact || admin.IsRole(arg) // a similar role is another node
+	if isComplete && p.at == 0 {
 		return typed
 	}
 	return list[min(p.at, len(list)-1)].line
@@ -463,6 +439,9 @@ func (p *palette) Box(f ui.Area) ui.Box {
 		}
 		lines = append(lines, line.Dim("  "+s.does))
 	}
+	if theme := p.m.previewed; theme != nil && p.at-from < len(lines) {
+		lines[p.at-from] = lines[p.at-from].Dim(ui.Clean(theme.Description()))
+	}
 	line := ui.Line{}.Gap(1).Add(themes.Accent, ":")
 	lines = append(lines, append(line, p.input.Line(themes.Text, max(10, f.Width-30), true)...))
 	return ui.Box{Lines: lines, Bottom: true}
@@ -470,3 +449,17 @@ func (p *palette) Box(f ui.Area) ui.Box {
 
 // Keys implements ui.Overlay.
 func (p *palette) Keys() []ui.Key { return nil }
+
+func (m *Model) heal(arg string) tea.Cmd {
+	if m.data.Access.NoFaults != "" && arg == "" && len(m.data.Apps.Faults) > 0 {
+		return m.do(parts.HealClients{})
+	}
+	if m.data.Access.NoFaults != "" {
+		return m.toast(ui.Toast{Text: "heal: " + m.data.Access.NoFaults, Role: themes.Warn})
+	}
+	nodes, err := m.resolve(strings.Fields(arg))
+	if err != nil {
+		return m.refuse(err.Error())
+	}
+	return m.do(parts.Heal{Nodes: nodes})
+}

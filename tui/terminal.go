@@ -1,12 +1,16 @@
 package tui
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+	"unicode/utf8"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
+	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/internal/plain"
 	"kdrill/themes"
@@ -16,18 +20,27 @@ import (
 // terminal has the size and the colours of the user's terminal.
 type terminal struct {
 	width, height int
-	chosen        string // the theme that the user chose, empty for one that suits the terminal
-	light         bool   // the background is light
-	ascii         bool   // the terminal does not understand UTF-8
+	chosen        *themes.Theme // nil for one that suits the terminal
+	previewed     *themes.Theme // under the cursor of the command line, or nil
+	asciiGlyphs   bool          // frames and symbols are ASCII, while other text stays
+	resizes       int
+	light         bool // the background is light
+	ascii         bool // the terminal does not understand UTF-8
 	colours       colorprofile.Profile
 	theme         themes.Theme
 	released      bool // given to the shell or an editor, and not yet set up and measured again
 }
 
 func newTerminal(cfg Config) terminal {
-	return terminal{
-		width: 80, height: 24, chosen: cfg.Theme, light: lightBackground(cfg.Environment), ascii: plain.NeedsASCII(cfg.Environment), theme: themes.New(cfg.Theme),
+	t := terminal{
+		width: 80, height: 24, light: lightBackground(cfg.Environment),
+		ascii: plain.NeedsASCII(cfg.Environment), asciiGlyphs: cfg.Glyphs == ASCIIGlyphs,
 	}
+	if theme, err := cfg.Themes.Load(cfg.Theme); err == nil { // the caller reports a bad theme
+		t.chosen = &theme
+	}
+	t.applyTheme()
+	return t
 }
 
 // lightBackground reports whether COLORFGBG ends with a light background. Some terminals set this variable. If a terminal answers a query for its
@@ -40,23 +53,21 @@ func lightBackground(environment []string) bool {
 
 // applyTheme sets the chosen theme, or one for the background. If the terminal has too few colours for it, a simpler theme replaces it.
 func (t *terminal) applyTheme() {
-	name := t.chosen
-	if name == "" {
-		name = themes.Dark
-		if t.light {
-			name = themes.Light
-		}
+	switch chosen := cmp.Or(t.previewed, t.chosen); {
+	case chosen != nil:
+		t.theme = *chosen
+	case t.light:
+		t.theme = themes.New(themes.Light)
+	default:
+		t.theme = themes.New(themes.Dark)
 	}
-	switch {
-	case t.colours == colorprofile.Unknown || t.colours > colorprofile.ANSI:
-	case t.colours < colorprofile.ANSI:
-		name = themes.Plain
-	case name == themes.Dark:
-		name = themes.Basic
-	case name == themes.Light:
-		name = themes.BasicLight
+	switch t.colours {
+	case colorprofile.ANSI:
+		t.theme = t.theme.Simplified(t.light)
+	case colorprofile.ASCII, colorprofile.NoTTY:
+		t.theme = themes.New(themes.Plain)
 	}
-	if t.theme = themes.New(name); t.ascii {
+	if t.ascii || t.asciiGlyphs {
 		t.theme = t.theme.WithoutSolid()
 	}
 }
@@ -76,3 +87,71 @@ func (t *terminal) drawTooSmall() string {
 
 // repaint measures the terminal, and draws every cell again.
 func repaint() tea.Cmd { return tea.Batch(tea.RequestWindowSize, tea.ClearScreen) }
+
+// resizePause is the time without a new size after which resizing has ended.
+const resizePause = 150 * time.Millisecond
+
+// resizedMsg has the number of a change of the size.
+type resizedMsg int
+
+// resize stores a size. A frame for the previous size may still be on its way and wrap, so the last change is followed by a repaint.
+func (t *terminal) resize(size tea.WindowSizeMsg) tea.Cmd {
+	t.width, t.height, t.released = size.Width, size.Height, false
+	t.resizes++
+	if t.resizes == 1 {
+		return nil
+	}
+	msg := resizedMsg(t.resizes)
+	return tea.Tick(resizePause, func(time.Time) tea.Msg { return msg })
+}
+
+func (t *terminal) onResized(msg resizedMsg) tea.Cmd {
+	if int(msg) != t.resizes {
+		return nil
+	}
+	return tea.ClearScreen
+}
+
+// The values of [Config.Glyphs].
+const (
+	AutoGlyphs    = "auto"
+	UnicodeGlyphs = "unicode"
+	ASCIIGlyphs   = "ascii"
+)
+
+// sampleGlyphs have an ambiguous width. Some terminals widen only the symbols, and not the frames.
+const sampleGlyphs = themes.Rule + themes.Leader
+
+func (m *Model) measuresGlyphs() bool {
+	return !m.ascii && cmp.Or(m.cfg.Glyphs, AutoGlyphs) == AutoGlyphs
+}
+
+// measureGlyphs writes the sample, asks for the position of the cursor, and erases the sample. Nothing waits for the answer.
+func (m *Model) measureGlyphs() tea.Cmd {
+	if !m.measuresGlyphs() {
+		return nil
+	}
+	const lastRow = 9999 // in the first row, the answer looks like the key F3
+	question := ansi.CursorPosition(1, lastRow) + sampleGlyphs + ansi.RequestCursorPositionReport + ansi.EraseLineLeft
+	return tea.Sequence(tea.Raw(ansi.SaveCursor+question+ansi.RestoreCursor), tea.ClearScreen)
+}
+
+func (m *Model) onGlyphsMeasured(cursor tea.CursorPositionMsg) tea.Cmd {
+	if !m.measuresGlyphs() || cursor.X <= utf8.RuneCountInString(sampleGlyphs) {
+		return nil
+	}
+	m.asciiGlyphs = true
+	m.applyTheme()
+	return tea.ClearScreen
+}
+
+// finish adapts a drawn screen to the terminal and the theme.
+func (t *terminal) finish(screen string) string {
+	if t.ascii || t.asciiGlyphs {
+		screen = themes.WithoutGlyphs(screen)
+	}
+	if t.ascii {
+		screen = plain.ASCII(screen)
+	}
+	return t.theme.Finish(screen)
+}

@@ -13,11 +13,11 @@ import (
 
 // View implements tea.Model.
 func (m *Model) View() tea.View {
-	v := tea.NewView(m.draw())
+	v := tea.NewView(m.finish(m.draw()))
 	v.AltScreen = true
 	v.WindowTitle = ui.Clean("kdrill " + m.cfg.Cluster)
 	if m.ascii {
-		v.Content, v.WindowTitle = plain.ASCII(themes.WithoutGlyphs(v.Content)), plain.ASCII(v.WindowTitle)
+		v.WindowTitle = plain.ASCII(v.WindowTitle)
 	}
 	if m.cfg.Mouse {
 		v.MouseMode = tea.MouseModeCellMotion

@@ -48,6 +48,8 @@ type Context struct {
 	// Production requires the user to type the cluster's name before each change.
 	Production bool   `yaml:"production,omitempty"`
 	Colour     string `yaml:"colour,omitempty"` // of the name in the console, one of Colours
+	// Theme is the name or the file of the console's theme for this cluster.
+	Theme string `yaml:"theme,omitempty" format:"4"`
 }
 
 // Colours are the possible colours of a name.

@@ -15,6 +15,7 @@ func TestEveryKeyHasAFormat(t *testing.T) {
 			contexts.read-only contexts.production contexts.colour`,
 		2: `contexts.ssh contexts.socks contexts.port-forward contexts.map contexts.token-command contexts.registry-token-command
 			contexts.formats contexts.formats.topic contexts.formats.schema contexts.formats.message contexts.formats.decoder`,
+		3: "contexts.formats.key-schema contexts.formats.key-message",
 	})
 	storedtest.CheckKeys[layoutsFile](t, "json", storedtest.Released{
 		1: "format layouts layouts.cluster layouts.topic layouts.screen layouts.filter layouts.columns layouts.sort layouts.history",
@@ -45,6 +46,27 @@ func TestLayoutsKeepUnknownKeysAndGetTheirFormat(t *testing.T) {
 		data, err := os.ReadFile(LayoutsPath(dir))
 		if got := strings.Join(strings.Fields(string(data)), ""); err != nil || got != step.want {
 			t.Errorf("%v\n%s\nwant\n%s", err, got, step.want)
+		}
+	}
+}
+
+func TestOnlyAThemeNeedsFormat4(t *testing.T) {
+	file := &File{dir: t.TempDir()}
+	const old = "format: 3\ncontexts:\n  prod:\n    bootstrap-server: [a:1]\n    formats: [{topic: t, key-schema: /k.avsc}]\n"
+	if err := os.WriteFile(file.Path(), []byte(old), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct{ theme, want string }{{"ember", "format: 4"}, {"", "format: 3"}} {
+		err := file.Update(func() error {
+			file.Contexts["prod"].Theme = step.theme
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		data, err := os.ReadFile(file.Path())
+		if !strings.Contains(string(data), step.want) || !strings.Contains(string(data), "/k.avsc") {
+			t.Errorf("theme %q: want %s and the old keys: %v\n%s", step.theme, step.want, err, data)
 		}
 	}
 }

@@ -63,7 +63,7 @@ func replicaOf(ctx context.Context, c *kclient.Client, kind, partition string) (
 		for i, p := range t.Partitions {
 			switch {
 			case ours:
-				led[p.Leader] += 1 << 20
+				led[p.Leader] += ownTopicWeight
 			case !t.IsInternal:
 				led[p.Leader]++
 			}
@@ -76,23 +76,26 @@ func replicaOf(ctx context.Context, c *kclient.Client, kind, partition string) (
 	case found == nil:
 		return Node{}, fmt.Errorf("there is no partition %s: kdrill topics lists all topics with their partitions", at)
 	case kind == "follower":
-		return follower(at, found, led, m.ControllerID)
+		return follower(at, found.Leader, found.ISR, led, m.ControllerID)
 	case found.Leader < 0:
 		return Node{}, fmt.Errorf("%s is offline: it has no leader", at)
 	}
 	return Node{Broker: found.Leader}, nil
 }
 
+// ownTopicWeight makes a leadership in the topic of a role count more than all others together.
+const ownTopicWeight = 1 << 20
+
 // follower selects the in-sync follower whose failure shows most about followers: the one that leads the fewest
 // partitions. Of two equal ones, it avoids the controller.
-func follower(at admin.TopicPartition, p *kmsg.MetadataResponseTopicPartition, led map[int32]int, controller int32) (Node, error) {
+func follower(at admin.TopicPartition, leader int32, isr []int32, led map[int32]int, controller int32) (Node, error) {
 	weight := func(id int32) int {
 		if id == controller {
 			return 2*led[id] + 1
 		}
 		return 2 * led[id]
 	}
-	followers := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == p.Leader })
+	followers := slices.DeleteFunc(slices.Clone(isr), func(id int32) bool { return id == leader })
 	if len(followers) == 0 {
 		return Node{}, fmt.Errorf("no follower of %s is in sync", at)
 	}

@@ -69,7 +69,7 @@ func Suppose(ctx context.Context, client *kclient.Client, name string, o cluster
 		return Preview{}, nil, errors.New("the effect is unknown, because the topics cannot be read: " + why)
 	}
 	status := statusOf(name, s)
-	targets, err := resolver{status, client}.resolve(ctx, o.Words)
+	targets, err := resolver{status: status, client: client}.resolve(ctx, o.Words)
 	if err != nil {
 		return Preview{}, nil, err
 	}

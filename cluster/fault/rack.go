@@ -21,19 +21,9 @@ func (r resolver) inRack(ctx context.Context, rack string) ([]string, error) {
 		}
 	}
 	if len(racks) == 0 {
-		client, release, err := r.connect(ctx)
-		if err != nil {
+		var err error
+		if racks, err = r.reportedRacks(ctx); err != nil {
 			return nil, err
-		}
-		defer release()
-		m, err := client.Brokers(ctx)
-		if err != nil {
-			return nil, err
-		}
-		for _, b := range m.Brokers {
-			if b.Rack != nil && *b.Rack != "" {
-				racks[*b.Rack] = append(racks[*b.Rack], r.brokerName(b.NodeID))
-			}
 		}
 	}
 	switch {
@@ -52,4 +42,32 @@ func (r resolver) brokerName(id int32) string {
 		}
 	}
 	return admin.NodeName(id)
+}
+
+// reportedRacks returns the names of the brokers by the rack that they report.
+func (r resolver) reportedRacks(ctx context.Context) (map[string][]string, error) {
+	racks := map[string][]string{}
+	if r.seen != nil {
+		for _, domain := range r.seen.Racks() {
+			for _, id := range domain.Brokers {
+				racks[domain.Rack] = append(racks[domain.Rack], r.brokerName(id))
+			}
+		}
+		return racks, nil
+	}
+	client, release, err := r.connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	m, err := client.Brokers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, b := range m.Brokers {
+		if b.Rack != nil && *b.Rack != "" {
+			racks[*b.Rack] = append(racks[*b.Rack], r.brokerName(b.NodeID))
+		}
+	}
+	return racks, nil
 }

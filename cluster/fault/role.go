@@ -32,10 +32,19 @@ func Resolve(ctx context.Context, status cluster.Status, words []string) ([]Targ
 	return resolver{status: status}.resolve(ctx, words)
 }
 
+// ResolveSeen is [Resolve] with the roles in a snapshot. It sends no request.
+func ResolveSeen(status cluster.Status, seen *admin.Snapshot, words []string) ([]Target, error) {
+	if seen == nil {
+		seen = &admin.Snapshot{Controller: -1}
+	}
+	return resolver{status: status, seen: seen}.resolve(context.Background(), words)
+}
+
 // resolver finds the nodes that have a role.
 type resolver struct {
 	status cluster.Status
 	client *kclient.Client // nil to connect to the brokers of the status
+	seen   *admin.Snapshot // nil to ask the cluster
 }
 
 // connect returns a client, and the function to call after its use.
@@ -171,15 +180,10 @@ func (r resolver) nodeWithRole(ctx context.Context, role string) (string, error)
 	switch {
 	case role == coordinatorLeader && status.Mode == cluster.KRaft:
 		role = controllerLeader
-	case role == coordinatorLeader && r.client == nil:
+	case role == coordinatorLeader && r.client == nil && r.seen == nil:
 		return leadingCoordinator(ctx, status)
 	}
-	client, release, err := r.connect(ctx)
-	if err != nil {
-		return "", err
-	}
-	defer release()
-	node, err := observe.Resolve(ctx, client, role)
+	node, err := r.findHolder(ctx, role)
 	if err != nil {
 		return "", err
 	}
@@ -193,6 +197,18 @@ func (r resolver) nodeWithRole(ctx context.Context, role string) (string, error)
 		return "", fmt.Errorf("%s: kdrill did not start the node with this role, and no targets file describes it", role)
 	}
 	return "", fmt.Errorf("%s: the node with this role is not in kdrill ps", role)
+}
+
+func (r resolver) findHolder(ctx context.Context, role string) (observe.Node, error) {
+	if r.seen != nil {
+		return observe.ResolveSeen(r.seen, role)
+	}
+	client, release, err := r.connect(ctx)
+	if err != nil {
+		return observe.Node{}, err
+	}
+	defer release()
+	return observe.Resolve(ctx, client, role)
 }
 
 // leaderPatience is how long a command waits until ZooKeeper has elected a leader.

@@ -20,6 +20,8 @@ func keysPage() string {
 	out.WriteString(generated + "# Keys of the console\n\n")
 	out.WriteString("`?` lists the keys of the open screen; `/` in this list searches the keys of all screens. `x` opens a menu of all actions on the screen. Some rare actions are only in this menu: their key in the tables below is `x`. If a table has a key twice, its effect depends on the open tab or record. If a key has no effect at the moment, the console says why.\n\n")
 	writeChangingKeys(&out)
+	out.WriteString("`:` finds commands, names and actions, such as `:create topic`. ")
+	out.WriteString("Faults take the same roles as in the shell, such as `:kill follower:orders/0`.\n\n")
 	out.WriteString("## Everywhere\n\n" + keys(console))
 	shared, own := split(screens)
 	out.WriteString("## Lists\n\nThese keys work on every screen with rows. Capital letters sort by a column.\n\n" + keys(shared))

@@ -87,7 +87,7 @@ func TestDecodeReportsWhatItCannotUse(t *testing.T) {
 	for text, want := range map[string]string{
 		"owner: al\ninsurance:\n  since: 1\n":  `[line 2: "insurance" is ignored`,
 		"ships:\n- name: a\n  sonra: [x]\n":    "line 3: field sonra not found: did you mean sonar?",
-		"format: 4\nowner: {name: al}\n":       "a newer version of kdrill wrote this file (format 4",
+		"format: 99\nowner: {name: al}\n":      "a newer version of kdrill wrote this file (format 99",
 		"format: two\n":                        "line 1: format: must be a positive number",
 		"office: {berths: hunter2}\n":          "a value of the wrong type",
 		"format: 3\nships: [{name: a}] # ok\n": "[] <nil>",
@@ -100,7 +100,7 @@ func TestDecodeReportsWhatItCannotUse(t *testing.T) {
 }
 
 func TestANewerFileIsNeverReplaced(t *testing.T) {
-	if got, err := UpdateYAML([]byte("format: 4\n"), &fleet{}); err == nil {
+	if got, err := UpdateYAML([]byte("format: 99\n"), &fleet{}); err == nil {
 		t.Errorf("replaced by %q", got)
 	}
 }

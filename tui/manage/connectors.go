@@ -41,7 +41,8 @@ var connectors = Kind{
 			{Keys: "R", Does: "restart the connector, or the marked ones, with their tasks", Task: ui.Changing, Hint: "restart", Not: writes, Act: change("Restart", "Restart", operate.RestartConnectors{Names: names, Tasks: true}, "")},
 			{
 				Keys: "a", Was: "F", Does: "restart only what has failed", Task: ui.Changing, Hint: "restart failed", Not: writes,
-				Act: change("Restart what has failed of", "Restart", operate.RestartConnectors{Names: names, Tasks: true, OnlyFailed: true}, ""),
+				Act: change("Restart what has failed of", "Restart",
+					operate.RestartConnectors{Names: names, Tasks: true, OnlyFailed: true}, ""),
 			},
 			{Keys: "n", Does: "create or change a connector from a file", Task: ui.Changing, Hint: "new", Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return applyConnector(s.Data) }},
 			{Keys: "D", Does: "delete the connector, or the marked ones", Task: ui.Changing, Hint: "delete", Not: writes, Act: change("Delete", "Delete", operate.DeleteConnectors{Names: names}, named(names))},

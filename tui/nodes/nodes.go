@@ -174,7 +174,8 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return parts.AskElect(nil) },
 		},
 		ui.Key{
-			Keys: "e", Does: "show and change the configs of the broker", Task: ui.Changing, Hint: "configs", Not: cmp.Or(several, notBroker(s.nodes, one)),
+			Keys: "e", Does: "show and change the configs of the broker", Task: ui.Changing, Hint: "configs",
+			Not: cmp.Or(several, notBroker(s.nodes, one)),
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "broker", Arg: one}} },
 		},
 	)

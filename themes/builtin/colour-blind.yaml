@@ -1,0 +1,16 @@
+description: blue, yellow and orange instead of green and red
+colours:
+  background: "#16181c"
+  text: "#d0d3d8"
+  strong: "#ffffff"
+  dim: "#a2a6ad"
+  faint: "#7c8088"
+  accent: "#b4e4f4"
+  good: "#5aa2ff"
+  warn: "#f5e960"
+  bad: "#f57a38"
+  changed: "#e0a8d8"
+  border: "#54585f"
+  track: "#383b40"
+  selected: "#2e3136"
+  panel: "#222428"

@@ -1,0 +1,16 @@
+description: a dark red background, for production
+colours:
+  background: "#2a1215"
+  text: "#ead6d2"
+  strong: "#fff4f0"
+  dim: "#bfa09c"
+  faint: "#967572"
+  accent: "#8cc8e0"
+  good: "#a4d08c"
+  warn: "#f0c060"
+  bad: "#ff8a80"
+  changed: "#d8a8f0"
+  border: "#70464a"
+  track: "#4e2c30"
+  selected: "#48262a"
+  panel: "#371b1e"

@@ -1,0 +1,16 @@
+description: white and bright colours on black
+colours:
+  background: "#000000"
+  text: "#ffffff"
+  strong: "#ffffff"
+  dim: "#e0e0e0"
+  faint: "#c0c0c0"
+  accent: "#4df0ff"
+  good: "#66ff80"
+  warn: "#ffe033"
+  bad: "#ffa0a0"
+  changed: "#f0b0ff"
+  border: "#a8a8a8"
+  track: "#585858"
+  selected: "#303030"
+  panel: "#1c1c1c"

@@ -1,0 +1,16 @@
+description: dark ink on warm white
+colours:
+  background: "#faf5e9"
+  text: "#38332b"
+  strong: "#17140f"
+  dim: "#635b4d"
+  faint: "#878070"
+  accent: "#14608a"
+  good: "#2c6a2a"
+  warn: "#845200"
+  bad: "#b02226"
+  changed: "#7238b0"
+  border: "#bdb39e"
+  track: "#dcd3be"
+  selected: "#e8e0cc"
+  panel: "#f2ebda"
