@@ -62,6 +62,9 @@ func newContextAdd(a *app) *cobra.Command {
 			"  kdrill context add prod --bootstrap-server kafka:9093 --command-config client.properties --production",
 		Args: oneArg("name"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if c.Theme == "none" {
+				c.Theme = ""
+			}
 			if err := checkTheme(c.Theme); err != nil {
 				return usagef("--%w", err)
 			}
@@ -83,7 +86,7 @@ func newContextAdd(a *app) *cobra.Command {
 	flags := add.Flags()
 	flags.BoolVar(&readOnly, "read-only", true, "disable changes and faults on this cluster")
 	flags.BoolVar(&c.Production, "production", false, "show the name in red, and require typing it before every change")
-	flags.StringVar(&c.Theme, "theme", "", `theme of the console for this cluster: a name such as ember, or a file; "" removes it`)
+	flags.StringVar(&c.Theme, "theme", "", "theme of the console for this cluster: a name such as ember, or a file; none removes it")
 	flags.StringVar(&c.Colour, "colour", "", "colour of the name in the console: "+strings.Join(contexts.Colours, ", "))
 	a.addFormat(flags)
 	flags.StringVar(&a.format.Topic, "topic", "", "topics to which --schema or --decoder applies: a name, or a pattern such as 'orders.*' (default: all)")
