@@ -231,7 +231,7 @@ func (m *Model) renewScreens() {
 }
 
 // line shows the moment within the recording, and the recorded faults.
-func (p *past) line(d parts.Data, now time.Time, replay bool, t themes.Theme, width int) ui.Line {
+func (p *past) line(d parts.Data, now time.Time, replay bool, width int) ui.Line {
 	word, back := "PAST", "now"
 	if replay {
 		word, back = "RECORDED", ""
@@ -253,19 +253,15 @@ func (p *past) line(d parts.Data, now time.Time, replay bool, t themes.Theme, wi
 		return append(line, keys...)
 	}
 	line = line.Gap(2).Dim(from).Gap(1)
-	line = append(line, p.bar(t, room)...)
+	line = append(line, p.bar(room)...)
 	return append(line.Gap(1).Dim(to), keys...)
 }
 
 // bar draws the time of the recording with its gaps, its faults and the moment.
-func (p *past) bar(t themes.Theme, width int) (line ui.Line) {
-	usual := "-"
-	if t.Solid() {
-		usual = "\u2812"
-	}
+func (p *past) bar(width int) (line ui.Line) {
 	cells := make([]ui.Span, width)
 	for i := range cells {
-		cells[i] = ui.Span{Role: themes.Faint, Text: usual}
+		cells[i] = ui.Span{Role: themes.Faint, Text: themes.Works}
 	}
 	cell := func(at time.Time) int {
 		whole := max(p.To.Sub(p.From), 1)
@@ -277,9 +273,9 @@ func (p *past) bar(t themes.Theme, width int) (line ui.Line) {
 		}
 	}
 	for _, at := range p.Faults {
-		cells[cell(at)] = ui.Span{Role: themes.Bad, Text: "x"}
+		cells[cell(at)] = ui.Span{Role: themes.Bad, Text: themes.Out}
 	}
-	cells[cell(p.At())] = ui.Span{Role: themes.Accent, Text: "|"}
+	cells[cell(p.At())] = ui.Span{Role: themes.Accent, Text: themes.Pointer}
 	for _, c := range cells {
 		if n := len(line); n > 0 && line[n-1].Role == c.Role {
 			line[n-1].Text += c.Text

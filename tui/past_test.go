@@ -129,7 +129,7 @@ func TestGapsOfARecordingAreShown(t *testing.T) {
 		c.keys("<", "<")
 		c.sees("Nothing was recorded between 12:04:31 and 12:05:11", "???")
 		c.keys("3")
-		c.sees("|????")
+		c.sees("▲????")
 	})
 }
 

@@ -29,7 +29,7 @@ func (m *Model) activity() (line ui.Line) {
 		return m.study.line(m.width)
 	}
 	if m.past.shown() {
-		return m.past.line(m.data, *m.clock(), m.cfg.Replay, m.theme, m.width)
+		return m.past.line(m.data, *m.clock(), m.cfg.Replay, m.width)
 	}
 	all := m.tasks.lines()
 	if m.playing() && m.here().screen != "drill" {

@@ -52,12 +52,10 @@ func (m *Model) drawBody(f parts.Frame) string {
 		return m.screen().View(f)
 	}
 	inside := f.In(f.Area().Inside())
-	pane := ui.Pane{Focused: true}
-	pane.Title, pane.Note = m.screen().Title(inside)
 	if why != "" {
-		return pane.Around(f.Area(), ui.Note(inside.Area(), themes.Dim, why))
+		return parts.Notice(f, m.screen(), themes.Dim, why)
 	}
-	return pane.Around(f.Area(), m.screen().View(inside))
+	return parts.MainPane(f, m.screen()).Around(f.Area(), m.screen().View(inside))
 }
 
 // bodyHeight returns the number of lines for the open screen.

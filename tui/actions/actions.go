@@ -105,13 +105,22 @@ func (s *Screen) Keys() []ui.Key {
 // Title implements parts.Screen.
 func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Heading("Actions"), nil }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
-	return parts.About(f, &s.table, func(p *parts.Sheet) {
-		if i := s.selected(); i >= 0 {
-			of := result(s.done[i])
-			p.Note(themes.Key, s.Selection())
-			p.Note(of.Role, of.Text)
-		}
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
+}
+
+func (s *Screen) detail(d *parts.Detail) {
+	i := s.selected()
+	if i < 0 {
+		return
+	}
+	of := result(s.done[i])
+	d.Text(ui.Titled("Command and result"), parts.WidePane, func(p *parts.Sheet) {
+		p.Note(themes.Key, s.Selection())
+		p.Note(of.Role, of.Text)
 	})
 }

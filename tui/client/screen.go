@@ -91,24 +91,32 @@ func row(d parts.Data, w *waits.Group) ui.Row {
 	}}
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch {
 	case len(s.seen) == 0 && f.Apps.Address == "":
-		return ui.Note(f.Area(), themes.Dim, "No proxy runs. The screen Clients starts one.")
+		return parts.Notice(f, s, themes.Dim, "No proxy runs. The screen Clients starts one.")
 	case len(s.seen) == 0:
-		return ui.Note(f.Area(), themes.Dim, "No client "+s.of+" has used the proxy since it started.")
+		return parts.Notice(f, s, themes.Dim, "No client "+s.of+" has used the proxy since it started.")
 	}
-	return parts.About(f, &s.table, s.detail)
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
 
 // detail shows the parts of the selected wait, its partitions, and the requests of the client meanwhile.
-func (s *Screen) detail(p *parts.Sheet) {
+func (s *Screen) detail(d *parts.Detail) {
 	i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() })
 	if i < 0 {
 		return
 	}
 	w := &s.waits[i]
+	d.Text(ui.Titled("Why it waited"), parts.WidePane, func(p *parts.Sheet) { addCauses(p, w) })
+	d.Steps("Meanwhile", w.Steps)
+}
+
+func addCauses(p *parts.Sheet, w *waits.Group) {
 	if !w.Open {
 		p.Note(themes.Strong, w.Headline())
 	} else {
@@ -128,7 +136,6 @@ func (s *Screen) detail(p *parts.Sheet) {
 		p.Gap()
 		p.Fact("partitions", human.And(w.Partitions()), themes.Text)
 	}
-	p.Steps("Meanwhile", w.Steps)
 }
 
 // Title implements parts.Screen.

@@ -15,20 +15,19 @@ import (
 )
 
 // begin explains the next step while there are no clients: start the proxy, or use its address.
-func (s *Screen) begin(f parts.Frame) string {
-	p := &parts.Sheet{Frame: f}
+func begin(p *parts.Sheet) {
 	p.Gap()
-	n, found := proxyOf(f.Data)
+	n, found := proxyOf(p.Data)
 	switch {
-	case f.Apps.Address != "":
+	case p.Apps.Address != "":
 		p.Note(themes.Text, "No application has used the proxy yet. Use this address as its bootstrap server, and change nothing else:")
 		p.Gap()
-		p.Lines(ui.Line{}.Gap(4).Strong(f.Apps.Address).Gap(4).Add(themes.Key, "c").Dim(" copies it"))
+		p.Lines(ui.Line{}.Gap(4).Strong(p.Apps.Address).Gap(4).Add(themes.Key, "c").Dim(" copies it"))
 		p.Gap()
 		p.Note(themes.Dim, "Each application then appears here, with its errors and waits when a broker fails.")
-		if len(f.Apps.Direct) > 0 {
+		if len(p.Apps.Direct) > 0 {
 			p.Gap()
-			p.Note(themes.Warn, "Connected to brokers without the proxy: "+direct(f.Apps.Direct)+".")
+			p.Note(themes.Warn, "Connected to brokers without the proxy: "+direct(p.Apps.Direct)+".")
 		}
 	case found && n.State.Runs():
 		p.Note(themes.Text, "The proxy is starting.")
@@ -41,24 +40,21 @@ func (s *Screen) begin(f parts.Frame) string {
 			p.Note(themes.Warn, "The last one ended: "+n.Failure())
 		}
 	}
-	return p.String()
 }
 
 // detail shows the facts about the selected client that do not fit into its row, and its latest steps.
-func (s *Screen) detail(p *parts.Sheet) {
+func (s *Screen) detail(d *parts.Detail) {
 	c, ok := s.selected()
 	if !ok {
 		return
 	}
-	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(name(&c), max(p.Width/2, 20), true)).Dim("  " + c.Software))
+	d.Text(parts.Named(name(&c), c.Software), parts.MediumPane, func(p *parts.Sheet) { addFacts(p, c) })
+	d.Steps("Latest events", c.Steps)
+}
+
+func addFacts(p *parts.Sheet, c apps.Client) {
 	if p.Stale(p.Apps.At) > 0 {
 		p.Fact("no report", p.Apps.Problem, themes.Warn)
-	}
-	if p.Left() > 12 {
-		p.Fact("process", c.Process.String(), themes.Text)
-		p.Fact("from", fmt.Sprintf("%s, %s", c.Host, human.Plural(c.Connections, "connection")), themes.Text)
-		p.Fact("groups", apps.Some(c.Groups), themes.Text)
-		p.Fact("records", fmt.Sprintf("%s written, %s read", human.Count(c.Written), human.Count(c.Read)), themes.Text)
 	}
 	for _, f := range p.Apps.Faults {
 		if affects(f, &c) {
@@ -70,7 +66,10 @@ func (s *Screen) detail(p *parts.Sheet) {
 	if longest, found := c.Longest(); found {
 		p.Fact("longest wait", longest.String()+", at "+p.Clock(longest.From), themes.Text)
 	}
-	p.Steps("Latest", c.Steps)
+	p.Fact("process", c.Process.String(), themes.Text)
+	p.Fact("from", fmt.Sprintf("%s, %s", c.Host, human.Plural(c.Connections, "connection")), themes.Text)
+	p.Fact("groups", apps.Some(c.Groups), themes.Text)
+	p.Fact("records", fmt.Sprintf("%s written, %s read", human.Count(c.Written), human.Count(c.Read)), themes.Text)
 }
 
 // direct names the processes that do not use the proxy.

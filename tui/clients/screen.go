@@ -157,12 +157,15 @@ func (s *Screen) now(c *apps.Client) ui.Cell {
 	return ui.Cell{Text: "ok", Role: themes.Good}
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	if len(f.Apps.Clients) == 0 {
-		return s.begin(f)
+		return f.Fill(parts.MainPane(f, s), begin)
 	}
-	return parts.About(f, &s.table, s.detail)
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
 
 // Title implements parts.Screen.

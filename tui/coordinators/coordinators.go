@@ -281,27 +281,37 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch none := parts.NoZooKeeper(f.Data); {
 	case f.Snapshot == nil:
-		return ui.Note(f.Area(), themes.Dim, "Looking for ZooKeeper nodes. They appear here as soon as one of them answers.")
+		return parts.Notice(f, s, themes.Dim, "Looking for ZooKeeper nodes. They appear here as soon as one of them answers.")
 	case len(s.members) > 0:
 	case f.Snapshot.Problem != "":
-		return ui.Note(f.Area(), themes.Bad, parts.Trouble(f.Snapshot))
+		return parts.Notice(f, s, themes.Bad, parts.Trouble(f.Snapshot))
 	case none != "" && !s.kraft:
-		return ui.Note(f.Area(), themes.Dim, none)
+		return parts.Notice(f, s, themes.Dim, none)
 	}
-	return parts.About(f, &s.table, s.about)
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.about, Reserved: f.Height / 3}.Draw(f)
 }
 
 // about adds the facts that do not fit into the row.
-func (s *Screen) about(p *parts.Sheet) {
+func (s *Screen) about(d *parts.Detail) {
 	c, ok := s.selected()
 	if !ok {
 		return
 	}
-	p.Lines(ui.Line{}.Gap(2).Strong(s.name(c)).Dim("  " + c.Address))
+	name := s.name(c)
+	d.Text(parts.Named(name, c.Address), parts.MediumPane, func(p *parts.Sheet) { s.addFacts(p, c) })
+	d.Latest(func(e admin.Event) bool {
+		return e.Subject == name || e.Kind == admin.KindZooKeeperLeader || e.Kind == admin.KindQuorum
+	})
+}
+
+func (s *Screen) addFacts(p *parts.Sheet, c admin.Coordinator) {
 	if s.kraft {
 		p.Fact("quorum", s.data.Snapshot.Standing(c.ID), themes.Text)
 		p.Fact("features", s.data.Snapshot.Agreed(), themes.Text)
@@ -309,7 +319,7 @@ func (s *Screen) about(p *parts.Sheet) {
 		p.Fact("problem", c.Error, themes.Warn)
 	}
 	if age := p.Stale(c.Answered); age > 0 {
-		p.Fact("last answer", strings.TrimSuffix(human.Old(age), " old")+" ago, the values above are from that time", themes.Warn)
+		p.Fact("last answer", strings.TrimSuffix(human.Old(age), " old")+" ago, its values are from that time", themes.Warn)
 	}
 	p.Fact("version", c.Version, themes.Text)
 	if d := c.Details; d != nil {

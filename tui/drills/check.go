@@ -79,7 +79,7 @@ func askCheck(name, line string, run parts.PlayDrill) *ui.Confirm {
 
 // checkLines returns the findings of a case, or else its steps, and the conclusion of the run.
 func checkLines(run *play.Run, c play.Case, width int) []ui.Line {
-	lines := []ui.Line{nil}
+	var lines []ui.Line
 	add := func(role themes.Role, label, text string) {
 		for _, l := range ui.Wrap(role, text, width-2-len(label)) {
 			lines = append(lines, append(ui.Line{}.Gap(1).Dim(label), l...))

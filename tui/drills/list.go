@@ -109,7 +109,7 @@ func outcome(r *play.Run) string {
 	if r.Ended.IsZero() {
 		return fmt.Sprintf("case %d of %d", len(r.Cases), r.Planned)
 	}
-	return string(r.Verdict)
+	return parts.Verdict(string(r.Verdict))
 }
 
 func look(o measure.Outcome) themes.Role {
@@ -152,18 +152,21 @@ func (l *List) Title(parts.Frame) (left, right ui.Line) {
 	return l.table.Heading("Drills"), ui.Line{}.Dim("kdrill drill init writes a new one")
 }
 
+// DrawsPanes implements parts.Paned.
+func (*List) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (l *List) View(f parts.Frame) string {
 	switch {
 	case !l.read:
-		return ui.Note(f.Area(), themes.Dim, "Reading the drills.")
+		return parts.Notice(f, l, themes.Dim, "Reading the drills.")
 	case l.all.Err != nil:
 		if unset, is := errors.AsType[admin.UnsetError](l.all.Err); is {
-			return ui.Note(f.Area(), themes.Dim, human.Sentence(unset.Error()))
+			return parts.Notice(f, l, themes.Dim, human.Sentence(unset.Error()))
 		}
-		return ui.Note(f.Area(), themes.Bad, "Could not read the drills: "+l.all.Err.Error())
+		return parts.Notice(f, l, themes.Bad, "Could not read the drills: "+l.all.Err.Error())
 	}
-	return l.table.View(f.Area())
+	return parts.List{Pane: parts.MainPane(f, l), Table: &l.table, Detail: l.detail}.Draw(f)
 }
 
 // Selection implements parts.Selector.

@@ -88,7 +88,7 @@ func (r *Run) fill() {
 		}
 	}
 	for _, t := range results {
-		cells := []ui.Cell{{Text: t.Case, Role: themes.Strong}, {Text: t.Verdict, Role: look(t.Outcome)}}
+		cells := []ui.Cell{{Text: t.Case, Role: themes.Strong}, {Text: parts.Verdict(t.Verdict), Role: look(t.Outcome)}}
 		for _, m := range r.measures {
 			cost, role := t.Costs[slices.Index(script.Measures, m)], themes.Text
 			if cost == "0" || cost == human.Unknown {
@@ -198,7 +198,7 @@ func (r *Run) open() []ui.Request {
 			all = append(all, ui.Styled(look(c.Outcome), why))
 		}
 		for _, l := range slices.Concat(report.Programs(*run, c), lines) {
-			all = append(all, ui.Plain(l))
+			all = append(all, ui.Plain(parts.WithArrows(l)))
 		}
 		return all
 	}}}}
@@ -230,7 +230,7 @@ func (r *Run) Title(f parts.Frame) (left, right ui.Line) {
 	if broken := count(run, measure.Broken); broken > 0 {
 		left = left.Add(themes.Bad, fmt.Sprintf("   %d broken", broken))
 	}
-	left = left.Dim(fmt.Sprintf("   %d of %s held", count(run, measure.Held), human.Plural(run.Planned, "case")))
+	left = left.Dim(fmt.Sprintf("   %d of %s passed", count(run, measure.Held), human.Plural(run.Planned, "case")))
 	if other := r.compared(); other != nil {
 		left = left.Add(themes.Accent, "   in brackets: "+f.Local(other.Began).Format("2 January 15:04"))
 	}
@@ -246,35 +246,15 @@ func count(r *play.Run, o measure.Outcome) (n int) {
 	return n
 }
 
-// View implements parts.Screen. It draws the cases, and the lanes of the selected one.
+// DrawsPanes implements parts.Paned.
+func (*Run) DrawsPanes() {}
+
+// View implements parts.Screen.
 func (r *Run) View(f parts.Frame) string {
 	if !r.read {
-		return ui.Note(f.Area(), themes.Dim, "Reading the drill.")
+		return parts.Notice(f, r, themes.Dim, "Reading the drill.")
 	}
-	_, rows := r.table.Counts()
-	c, played := r.selected()
-	above := f
-	if run, _ := r.run(); run != nil && run.Check != nil {
-		above.Height = min(rows+1, max(f.Height/2-2, 4))
-		return r.table.View(above.Area()) + "\n" + ui.Lines(f.Theme, f.Width, f.Height-above.Height, checkLines(run, c, f.Width)...)
-	}
-	if above.Height = min(rows+1, max(f.Height/2, 4)); !played {
-		var why []ui.Line
-		if run, _ := r.run(); run != nil && run.Problem != "" { // it failed before its first case
-			why = append(why, nil)
-			for _, l := range ui.Wrap(themes.Bad, run.Problem, f.Width-2) {
-				why = append(why, append(ui.Line{}.Gap(1), l...))
-			}
-		}
-		if above.Height = f.Height - len(why); len(why) == 0 {
-			return r.table.View(above.Area())
-		}
-		above.Height = min(rows+1, above.Height)
-		return r.table.View(above.Area()) + "\n" + ui.Lines(f.Theme, f.Width, f.Height-above.Height, why...)
-	}
-	room := f.Height - above.Height
-	lines := append([]ui.Line{nil}, parts.CaseLines(f, c, ui.Line{}.Strong(ui.Cut(c.Name, f.Width/4, true)), room-1)...)
-	return r.table.View(above.Area()) + "\n" + ui.Lines(f.Theme, f.Width, room, lines...)
+	return parts.List{Pane: parts.MainPane(f, r), Table: &r.table, Detail: r.detail, Reserved: f.Height * 3 / 5}.Draw(f)
 }
 
 // Selection implements parts.Selector.

@@ -6,6 +6,7 @@ package faults
 
 import (
 	"kdrill/cluster/drill/history"
+	"kdrill/cluster/drill/report"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -88,12 +89,27 @@ func (l *List) Title(parts.Frame) (left, right ui.Line) {
 	return l.table.Heading("Faults"), nil
 }
 
+// DrawsPanes implements parts.Paned.
+func (*List) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (l *List) View(f parts.Frame) string {
-	if missing := l.missing(f); missing != "" {
+	if missing := l.missing(f, l); missing != "" {
 		return missing
 	}
-	return l.table.View(f.Area())
+	return parts.List{Pane: parts.MainPane(f, l), Table: &l.table, Detail: l.detail}.Draw(f)
+}
+
+func (l *List) detail(d *parts.Detail) {
+	fault, none := l.find(l.table.Selection())
+	if none != "" {
+		return
+	}
+	d.Sentence(fault.What, look(fault.State), report.Conclusion(fault.Run))
+	if len(fault.Run.Cases) == 1 {
+		d.Lanes(lanesTitle, fault.Run.Cases[0])
+		d.Course(fault.Run.Cases[0])
+	}
 }
 
 // Selection implements parts.Selector.

@@ -8,7 +8,6 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/measure"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -38,7 +37,11 @@ func (p *Page) Update(msg any) []ui.Request {
 	var rows []ui.Row
 	if f.Drill != "" {
 		for _, c := range report.Table(f.Run, nil) {
-			rows = append(rows, ui.Row{ID: c.Case, Cells: []ui.Cell{{Text: c.Case, Role: themes.Strong}, {Text: c.Verdict, Role: verdict(c.Outcome)}, {Text: report.EffectsOf(f.Run, c.Case), Role: themes.Dim}}})
+			rows = append(rows, ui.Row{ID: c.Case, Cells: []ui.Cell{
+				{Text: c.Case, Role: themes.Strong},
+				{Text: parts.Verdict(c.Verdict), Role: verdict(c.Outcome)},
+				{Text: report.EffectsOf(f.Run, c.Case), Role: themes.Dim},
+			}})
 		}
 	}
 	p.cases.SetRows(rows, p.data.Now, p.data.Page)
@@ -77,7 +80,7 @@ func events(f history.Fault) []ui.Request {
 				continue
 			}
 			if strings.HasPrefix(line, " ") { // an event
-				lines = append(lines, ui.Plain(ui.Cut(line, width, true)))
+				lines = append(lines, ui.Plain(ui.Cut(parts.WithArrows(line), width, true)))
 				continue
 			}
 			lines = append(lines, ui.Wrap(themes.Text, line, width)...)
@@ -102,48 +105,37 @@ func (p *Page) Title(f parts.Frame) (left, right ui.Line) {
 	return ui.Line{}.Strong("Fault  " + fault.What), right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Page) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (p *Page) View(f parts.Frame) string {
-	if missing := p.missing(f); missing != "" {
+	if missing := p.missing(f, p); missing != "" {
 		return missing
 	}
 	fault, none := p.find(p.id)
 	if none != "" {
-		return ui.Note(f.Area(), themes.Dim, "There is no fault "+p.id+" at this time.")
+		return parts.Notice(f, p, themes.Dim, "There is no fault "+p.id+" at this time.")
 	}
-	pane := &parts.Sheet{Frame: f}
-	pane.Note(look(fault.State), report.Conclusion(fault.Run))
-	c, title := p.selected(fault), ui.Line{}
-	if fault.Drill != "" {
-		title = title.Strong(ui.Cut(c.Name, f.Width/4, true))
-		pane.Gap()
-		_, rows := p.cases.Counts()
-		table := f
-		table.Height = max(2, min(rows+1, pane.Left()/2))
-		pane.Draw(p.cases.View(table.Area()))
+	conclusion := ui.Wrap(look(fault.State), report.Conclusion(fault.Run), f.Width-ui.Border-2*ui.Indent)
+	c := p.selected(fault)
+	if fault.Drill == "" {
+		d := &parts.Detail{Frame: f}
+		d.Text(parts.MainPane(f, p), parts.WidePane, func(sheet *parts.Sheet) { sheet.Indented(conclusion...) })
+		d.Lanes(lanesTitle, c)
+		d.Course(c)
+		return d.Draw(f.Area())
 	}
-	pane.Gap()
-	pane.Lines(parts.CaseLines(f, c, title, max(3, min(pane.Left()-3, pane.Left()*2/3)))...)
-	if why := report.Stalls(c); len(why) > 0 && pane.Left() > 2 {
-		pane.Gap()
-		for _, line := range why[:min(len(why), pane.Left()-1)] {
-			pane.Note(themes.Text, line)
-		}
+	list := parts.List{Pane: parts.MainPane(f, p), Table: &p.cases, Reserved: f.Height / 2}
+	list.Above = conclusion[:min(len(conclusion), f.Height/3)]
+	list.Detail = func(d *parts.Detail) {
+		d.Lanes(c.Name, c)
+		d.Course(c)
 	}
-	events := report.Timeline(c)
-	if pane.Left() < 3 {
-		return pane.String()
-	}
-	pane.Gap()
-	for i, line := range events {
-		if pane.Left() == 1 && i+1 < len(events) {
-			pane.Lines(ui.Line{}.Gap(2).Add(themes.Faint, "enter shows "+human.Plural(len(events)-i, "more event")))
-			break
-		}
-		pane.Lines(ui.Line{}.Gap(1).Dim(line))
-	}
-	return pane.String()
+	return list.Draw(f)
 }
+
+const lanesTitle = "What happened"
 
 // selected returns the case that is drawn.
 func (p *Page) selected(f history.Fault) (c play.Case) {

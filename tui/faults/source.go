@@ -72,12 +72,12 @@ func (s *source) find(id string) (f history.Fault, none string) {
 }
 
 // missing returns what to show instead of the faults, empty if they are known.
-func (s *source) missing(f parts.Frame) string {
+func (s *source) missing(f parts.Frame, screen parts.Screen) string {
 	switch {
 	case !s.read:
-		return ui.Note(f.Area(), themes.Dim, "Reading the faults.")
+		return parts.Notice(f, screen, themes.Dim, "Reading the faults.")
 	case s.err != nil:
-		return ui.Note(f.Area(), themes.Warn, "The faults are unknown: "+s.err.Error())
+		return parts.Notice(f, screen, themes.Warn, "The faults are unknown: "+s.err.Error())
 	}
 	return ""
 }

@@ -77,7 +77,7 @@ func (s *Screen) drawChart(p *parts.Sheet, rows int) {
 		case rows - 1:
 			label = "0"
 		}
-		p.Lines(ui.Line{}.Dim(ui.Fit(label, axisWidth, true)).Add(themes.Faint, " |").Add(themes.Accent, row))
+		p.Lines(ui.Line{}.Dim(ui.Fit(label, axisWidth, true)).Add(themes.Faint, " "+themes.Upright).Add(themes.Accent, row))
 	}
 	p.Lines(append(ui.Line{}.Gap(axisWidth+2), s.axis(from, length, width)...))
 }
@@ -128,11 +128,11 @@ func (s *Screen) axis(from time.Time, length time.Duration, width int) (line ui.
 		}
 	}
 	for _, f := range s.findings {
-		add(f.Since, themes.Warn, "^"+string(f.Kind), "^")
+		add(f.Since, themes.Warn, themes.Pointer+string(f.Kind), themes.Pointer)
 	}
 	for _, e := range slices.Backward(s.data.Events) {
 		if e.Kind == admin.KindFault {
-			add(e.At, themes.Bad, "^"+e.New+" "+e.Subject, "^"+e.New, "^")
+			add(e.At, themes.Bad, themes.Pointer+e.New+" "+e.Subject, themes.Pointer+e.New, themes.Pointer)
 		}
 	}
 	add(s.data.Now, themes.Dim, "now")

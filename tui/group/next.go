@@ -105,7 +105,7 @@ func (s *Screen) nextLine() ui.Line {
 	if at, not := s.position(); not != "" || at != s.next.at {
 		return nil
 	}
-	line := ui.Line{}.Gap(ui.Indent).Dim("next  ")
+	var line ui.Line
 	r := s.next.record
 	if r == nil {
 		return line.Add(themes.Faint, cmp.Or(s.next.problem, "reading"))

@@ -163,7 +163,7 @@ func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
 			{Text: p.Behind(), Order: float64(p.Lag)},
 			parts.Delay(p.Delay()),
 			deleted,
-			parts.Trend(p.Trend, p.Lag, p.PerSecond),
+			d.ProgressIn(g, []admin.GroupLag{*p}, parts.Trend(p.Trend, p.Lag, p.PerSecond)),
 			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
 			member,
 		}}
@@ -208,7 +208,7 @@ func memberRows(g *admin.Group, d parts.Data) []ui.Row {
 			{Text: m.ClientID},
 			{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
 			{Text: m.InstanceID, Role: themes.Dim},
-			{Text: m.Reads()},
+			{Text: parts.WithArrows(m.Reads())},
 		}})
 	}
 	return rows
@@ -221,53 +221,52 @@ func members(g *admin.Group) string {
 	return human.Plural(len(g.Members), "member")
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch {
 	case s.group != nil:
 		return s.draw(f)
 	case !s.read:
-		return ui.Note(f.Area(), themes.Dim, "Reading the group.")
+		return parts.Notice(f, s, themes.Dim, "Reading the group.")
 	}
-	return ui.Note(f.Area(), themes.Dim, "There is no group "+s.id+" now: it was deleted, or its last offsets expired.")
+	return parts.Notice(f, s, themes.Dim, "There is no group "+s.id+" now: it was deleted, or its last offsets expired.")
 }
 
-// draw shows the chart, the findings, and the table. Below it follows the next record, or the rebalances.
+// draw shows the findings and the table, with the details around them.
 func (s *Screen) draw(f parts.Frame) string {
-	p := &parts.Sheet{Frame: f}
-	if f.Height >= 16 {
-		s.drawChart(p, min(f.Height/6, 8))
-		p.Gap()
-	}
+	list := parts.List{Pane: parts.MainPane(f, s), Table: &s.tables[s.tab], Detail: s.detail, Reserved: f.Height * 2 / 5}
 	for _, found := range s.findings[:min(len(s.findings), max(1, f.Height/8))] {
 		kind := parts.FindingKind(found)
-		line := ui.Line{}.Gap(ui.Indent).Add(kind.Role, ui.Fit(kind.Text, 10, false)).Text(found.Summary)
-		p.Lines(line.Dim("   since " + f.Local(found.Since).Format("15:04:05")))
+		line := ui.Styled(kind.Role, ui.Fit(kind.Text, 10, false)).Text(found.Summary)
+		list.Above = append(list.Above, line.Dim("   since "+f.Local(found.Since).Format("15:04:05")))
 	}
-	if len(s.findings) > 0 && f.Height >= 20 {
-		p.Gap()
-	}
-	rows, _ := s.tables[s.tab].Counts()
-	var below []ui.Line
-	if s.tab == membersTab {
-		below = s.rebalances(max(p.Left()/2, p.Left()-max(rows, 1)-2))
-	} else if line := s.nextLine(); line != nil {
-		below = []ui.Line{line}
-	}
-	f.Height = max(p.Left()-len(below), 2)
-	if len(below) > 0 {
-		f.Height = min(f.Height, max(rows, 1)+2)
-	}
-	p.Draw(s.tables[s.tab].View(f.Area()))
-	p.Lines(below...)
-	return p.String()
+	return list.Draw(f)
 }
 
-// rebalances returns the latest rebalances in at most most lines, the newest first. Equal ones share a line.
-func (s *Screen) rebalances(most int) []ui.Line {
+// detail shows the next record or the rebalances, the chart, and the events.
+func (s *Screen) detail(d *parts.Detail) {
+	if s.tab == membersTab {
+		s.addRebalances(d)
+	} else if line := s.nextLine(); line != nil {
+		d.Text(ui.Titled("Next record"), parts.WidePane, func(p *parts.Sheet) { p.Indented(line) })
+	}
+	d.Chart(parts.Named("Lag", "unread records"), parts.WidePane, d.Height/3, func(p *parts.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
+	if d.Height >= eventsFromHeight {
+		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
+	}
+}
+
+// eventsFromHeight leaves the room of a smaller screen to the chart.
+const eventsFromHeight = 30
+
+// addRebalances adds the latest rebalances, the newest first. Equal ones share a line.
+func (s *Screen) addRebalances(d *parts.Detail) {
 	all := s.group.History.Rebalances
-	if len(all) == 0 || most < 2 {
-		return nil
+	if len(all) == 0 {
+		return
 	}
 	var order []string
 	counts, last := map[string]int{}, map[string]time.Time{}
@@ -277,15 +276,16 @@ func (s *Screen) rebalances(most int) []ui.Line {
 			order, last[what] = append(order, what), r.At
 		}
 	}
-	lines := []ui.Line{ui.Line{}.Gap(ui.Indent).Dim("Rebalances of the last " + human.Age(max(s.data.Now.Sub(all[0].At), time.Second)))}
-	for _, what := range order[:min(len(order), most-1)] {
+	var lines []ui.Line
+	for _, what := range order {
 		line := ui.Line{}.Gap(ui.Indent).Dim(s.data.Local(last[what]).Format("15:04:05")).Gap(2).Text(what)
 		if n := counts[what]; n > 1 {
 			line = line.Add(themes.Warn, "  "+strconv.Itoa(n)+" times")
 		}
 		lines = append(lines, line)
 	}
-	return lines
+	pane := ui.Titled("Rebalances of the last " + human.Age(max(s.data.Now.Sub(all[0].At), time.Second)))
+	d.Text(pane, parts.WidePane, func(p *parts.Sheet) { p.Lines(lines...) })
 }
 
 // Title implements parts.Screen.
@@ -296,13 +296,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	if g == nil {
 		return left, nil
 	}
-	for i, name := range []string{"lag", "members"} {
-		role := themes.Dim
-		if i == s.tab {
-			role = themes.Accent
-		}
-		left = left.Gap(2).Add(role, name)
-	}
+	left = append(left.Gap(2), parts.SubTabs(s.tab, "lag", "members")...)
 	role := themes.Warn
 	if g.State == "Stable" {
 		role = themes.Text
@@ -329,7 +323,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	}
 	facts = append(facts, fact{8, ui.Line{}.Dim("coordinator ").Text(admin.NodeName(g.Coordinator))})
 	const gap = 3
-	room := f.Width - left.Width() - 1
+	room := f.Width - left.Width() - gap
 	facts = slices.DeleteFunc(facts, func(one fact) bool {
 		room -= one.Width() + gap
 		return room < 0

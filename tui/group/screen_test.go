@@ -26,7 +26,7 @@ func data(at time.Time, lags ...int64) parts.Data {
 }
 
 func see(s *Screen, d parts.Data) string {
-	view := s.View(parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 120, Height: 10})
+	view := s.View(parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 122, Height: 20})
 	var out strings.Builder
 	skip := false
 	for _, r := range view {
@@ -39,7 +39,8 @@ func see(s *Screen, d parts.Data) string {
 			out.WriteRune(r)
 		}
 	}
-	return out.String()
+	_, belowTitle, _ := strings.Cut(out.String(), "\n")
+	return strings.ReplaceAll(belowTitle, "┃", "")
 }
 
 func TestLagSaysWhatBecomesOfIt(t *testing.T) {

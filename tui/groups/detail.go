@@ -1,7 +1,6 @@
 package groups
 
 import (
-	"fmt"
 	"strings"
 
 	"kdrill/admin"
@@ -11,15 +10,21 @@ import (
 	"kdrill/tui/ui"
 )
 
-// detail shows the selected group next to the list: its members, and the partitions with the greatest lag.
-func (s *Screen) detail(p *parts.Sheet) {
-	g, ok := p.Snapshot.Group(s.table.Selection())
+// detail shows the selected group: its findings, the partitions with the greatest lag, its members and its events.
+func (s *Screen) detail(d *parts.Detail) {
+	g, ok := d.Snapshot.Group(s.table.Selection())
 	if !ok {
 		return
 	}
-	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(g.ID, p.Width-4, true)))
+	found, _ := d.Findings()
+	d.Text(ui.Titled(g.ID), parts.MediumPane, func(p *parts.Sheet) { addFacts(p, g, found) })
+	d.Table("Greatest lag", len(g.Partitions), partitionRows(d, g), partitionColumns...)
+	d.Table("Members", len(g.Members), memberRows(g.Members[:min(len(g.Members), d.Height)]), memberColumns...)
+	d.Latest(func(e admin.Event) bool { return e.Subject == g.ID })
+}
+
+func addFacts(p *parts.Sheet, g *admin.Group, found []*admin.Finding) {
 	p.Note(themes.Warn, g.Error)
-	found, _ := p.Findings()
 	for _, f := range found {
 		if kind := parts.FindingKind(f); f.Kind.OfGroup() && f.Subject == g.ID {
 			p.Note(kind.Role, kind.Text+": "+f.Summary)
@@ -29,22 +34,43 @@ func (s *Screen) detail(p *parts.Sheet) {
 	p.Fact("type", strings.TrimSpace(g.Type+" "+g.Epochs()), themes.Text)
 	p.Fact("assigns by", g.Protocol, themes.Text)
 	p.Fact("coordinator", admin.NodeName(g.Coordinator), themes.Text)
-	var members []ui.Row
-	for i := range g.Members {
-		m := &g.Members[i]
-		members = append(members, ui.Row{Cells: []ui.Cell{{Text: m.ClientID}, {Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim}, {Text: m.Reads(), Role: themes.Dim}}})
-	}
-	p.Table(max(p.Left()/2, 3), members, ui.Column{Title: "member", Min: 12, Max: 24}, ui.Column{Title: "host", Max: 18, Priority: 1}, ui.Column{Title: "reads", Min: 12, Fill: true})
-	var partitions []ui.Row
-	for _, l := range ui.Greatest(ui.Pointers(g.Partitions), p.Left(), func(l *admin.GroupLag) float64 { return float64(l.Lag) }) {
-		word, worse := l.Trend.Word(l.Lag, l.PerSecond)
-		role := themes.Dim
-		if worse {
-			role = themes.Warn
-		}
-		partitions = append(partitions, ui.Row{Cells: []ui.Cell{
-			{Text: fmt.Sprintf("%s/%d", l.Topic, l.Partition)}, {Text: l.Behind()}, {Text: word, Role: role}, {Text: human.Rate(l.PerSecond), Role: themes.Dim},
+}
+
+var partitionColumns = []ui.Column{
+	{Title: "partition", Min: 12, Fill: true, Whole: true},
+	{Title: "lag", Right: true, Min: 7},
+	{Title: "trend", Min: 14},
+	{Title: "consumes", Right: true, Min: 8, Priority: 1},
+}
+
+func partitionRows(d *parts.Detail, g *admin.Group) (rows []ui.Row) {
+	for _, l := range ui.Greatest(ui.Pointers(g.Partitions), d.Height, func(l *admin.GroupLag) float64 { return float64(l.Lag) }) {
+		trend := parts.Trend(l.Trend, l.Lag, l.PerSecond)
+		trend.Text, _ = l.Trend.Word(l.Lag, l.PerSecond)
+		rows = append(rows, ui.Row{Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{
+			{Text: l.At().String()},
+			{Text: l.Behind()},
+			d.ProgressIn(g, []admin.GroupLag{*l}, trend),
+			{Text: human.Rate(l.PerSecond), Role: themes.Dim},
 		}})
 	}
-	p.Table(p.Left(), partitions, ui.Column{Title: "partition", Min: 12, Fill: true, Whole: true}, ui.Column{Title: "lag", Right: true, Min: 7}, ui.Column{Title: "trend", Min: 8}, ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 1})
+	return rows
+}
+
+var memberColumns = []ui.Column{
+	{Title: "client", Min: 12, Max: 24},
+	{Title: "host", Max: 18, Priority: 1},
+	{Title: "reads", Min: 12, Fill: true},
+}
+
+func memberRows(members []admin.Member) (rows []ui.Row) {
+	for i := range members {
+		m := &members[i]
+		rows = append(rows, ui.Row{Cells: []ui.Cell{
+			{Text: m.ClientID},
+			{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
+			{Text: parts.WithArrows(m.Reads()), Role: themes.Dim},
+		}})
+	}
+	return rows
 }

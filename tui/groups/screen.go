@@ -87,13 +87,16 @@ func row(g *admin.Group, f *admin.Finding, d parts.Data) ui.Row {
 	switch {
 	case g.Error != "":
 		note = ui.Cell{Text: g.Error, Role: themes.Warn}
-	case age > 0:
+	case age > 0 && f != nil: // otherwise the trend has the age
 		note = ui.Cell{Text: human.Old(age), Role: themes.Faint}
 	}
 	trend := parts.Trend(g.Trend, g.Lag, g.PerSecond)
 	if f != nil && (f.Kind != admin.Losing || g.Trend.Missed == 0) {
 		kind := parts.FindingKind(f)
 		trend.Text, trend.Role = kind.Text, kind.Role
+	}
+	if f == nil {
+		trend = d.Progress(g, trend)
 	}
 	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
 		{Text: g.ID, Role: themes.Strong},
@@ -121,15 +124,18 @@ func stateRole(state string) themes.Role {
 	return themes.Warn
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	if f.Snapshot != nil && f.Snapshot.Problem != "" && len(f.Snapshot.Groups) == 0 {
-		return ui.Note(f.Area(), themes.Bad, parts.Trouble(f.Snapshot))
+		return parts.Notice(f, s, themes.Bad, parts.Trouble(f.Snapshot))
 	}
 	if !s.read {
-		return ui.Note(f.Area(), themes.Dim, "Reading the groups of every broker.")
+		return parts.Notice(f, s, themes.Dim, "Reading the groups of every broker.")
 	}
-	return parts.Beside(f, s.table.View, s.detail)
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail}.Draw(f)
 }
 
 // Title implements parts.Screen.

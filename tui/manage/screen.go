@@ -186,66 +186,67 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	off, isOff := errors.AsType[*admin.OffError](s.err)
 	unset, isUnset := errors.AsType[admin.UnsetError](s.err)
 	switch {
 	case isOff:
-		return explain(f, off)
+		return f.Fill(parts.MainPane(f, s), func(p *parts.Sheet) { explain(p, off) })
 	case isUnset:
-		return ui.Note(f.Area(), themes.Dim, human.Sentence(unset.Error()))
+		return parts.Notice(f, s, themes.Dim, human.Sentence(unset.Error()))
 	case s.list == nil && s.err != nil:
-		return ui.Note(f.Area(), themes.Bad, parts.ReadTrouble(s.err))
+		return parts.Notice(f, s, themes.Bad, parts.ReadTrouble(s.err))
 	case s.list == nil:
-		return ui.Note(f.Area(), themes.Dim, "Reading.")
+		return parts.Notice(f, s, themes.Dim, "Reading.")
 	}
 	notes := s.list.Notes
 	if s.err != nil {
 		notes = append([]string{human.Sentence("Could not read this again: " + s.err.Error())}, notes...)
 	}
-	if len(notes) == 0 {
-		return s.body(f)
-	}
-	above := &parts.Sheet{Frame: f}
-	above.Height = f.Height / 3
+	list := parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}
 	for _, note := range notes {
-		above.Note(themes.Warn, note)
+		list.Above = append(list.Above, ui.Wrap(themes.Warn, note, f.Width-ui.Border-2*ui.Indent)...)
 	}
-	used := f.Height/3 - above.Left()
-	above.Height = used
-	f.Height -= used
-	return above.String() + "\n" + s.body(f)
+	list.Above = list.Above[:min(len(list.Above), f.Height/3)]
+	return list.Draw(f)
 }
 
 // explain says why the cluster has no such list, and how to try it.
-func explain(f parts.Frame, off *admin.OffError) string {
-	p := &parts.Sheet{Frame: f}
+func explain(p *parts.Sheet, off *admin.OffError) {
 	p.Gap()
 	p.Note(themes.Text, off.Why+".")
 	p.Gap()
 	p.Note(themes.Dim, "To try it on a local cluster:")
 	p.Note(themes.Key, off.Try.String())
-	return p.String()
 }
 
-func (s *Screen) body(f parts.Frame) string {
-	if row := s.selected(); row == nil || len(row.Facts) == 0 && row.Text == "" && len(s.table.Cut(f.Width)) == 0 {
-		return s.table.View(f.Area())
-	}
-	return parts.About(f, &s.table, s.facts)
-}
-
-// facts shows the details of the selected row.
-func (s *Screen) facts(p *parts.Sheet) {
+// detail shows the cut cells, the facts and the text of the selected row.
+func (s *Screen) detail(d *parts.Detail) {
 	row := s.selected()
-	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(s.heading(row), p.Width-4, true)))
-	widest := 0
+	if row == nil {
+		return
+	}
 	var facts []inspect.Fact
-	for _, cell := range p.Cut {
+	for _, cell := range d.Cut {
 		facts = append(facts, inspect.Fact{Name: cell[0], Value: cell[1]})
 	}
 	facts = append(facts, row.Facts...)
+	if len(facts) > 0 {
+		d.Text(ui.Titled(s.heading(row)), parts.MediumPane, func(p *parts.Sheet) { addFacts(p, facts) })
+	}
+	if row.Text != "" {
+		pane := ui.Titled("Text")
+		pane.Footer = ui.Hint("enter", "shows all")
+		d.Text(pane, parts.MediumPane, func(p *parts.Sheet) { addText(p, row.Text) })
+	}
+}
+
+func addFacts(p *parts.Sheet, facts []inspect.Fact) {
+	widest := 0
 	for _, fact := range facts {
 		widest = max(widest, ui.Width(fact.Name))
 	}
@@ -256,11 +257,10 @@ func (s *Screen) facts(p *parts.Sheet) {
 			p.Fact(ui.Fit(fact.Name, min(widest, p.Width/2), false), fact.Value, role(fact.State))
 		}
 	}
-	if row.Text == "" {
-		return
-	}
-	p.Gap()
-	for text := range strings.SplitSeq(row.Text, "\n") {
+}
+
+func addText(p *parts.Sheet, whole string) {
+	for text := range strings.SplitSeq(whole, "\n") {
 		if p.Left() == 0 {
 			break
 		}

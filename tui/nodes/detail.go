@@ -13,12 +13,36 @@ import (
 )
 
 // detail shows the facts about the selected node that do not fit into its row, the busiest topics that it leads, and its latest events.
-func (s *Screen) detail(p *parts.Sheet) {
+func (s *Screen) detail(d *parts.Detail) {
 	n, ok := s.selected()
 	if !ok {
 		return
 	}
-	p.Lines(ui.Line{}.Gap(2).Strong(n.Name).Dim("  " + n.Address))
+	where := n.Address
+	if n.PID > 0 {
+		where += fmt.Sprintf("  pid %d", n.PID)
+	}
+	width := parts.MediumPane
+	if n.Look != themes.Text { // problems are long
+		width = parts.WidePane
+	}
+	d.Text(parts.Named(n.Name, where), width, func(p *parts.Sheet) { addFacts(p, n) })
+	if d.Snapshot != nil && !n.Coordinator && !d.Snapshot.Large() {
+		rows, total := led(d.Snapshot, n.ID, d.Height)
+		d.Table("Leads", total, rows, ledColumns...)
+	}
+	d.Latest(func(e admin.Event) bool {
+		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
+	})
+}
+
+var ledColumns = []ui.Column{
+	{Title: "topic", Min: 12, Fill: true},
+	{Title: "partitions", Right: true},
+	{Title: "writes", Right: true, Min: 7},
+}
+
+func addFacts(p *parts.Sheet, n parts.Node) {
 	p.Fact("problem", n.Problem, themes.Warn)
 	if p.Snapshot != nil {
 		if b, ok := p.Snapshot.Broker(n.ID); ok {
@@ -48,18 +72,13 @@ func (s *Screen) detail(p *parts.Sheet) {
 	if n.Restarts > 0 {
 		p.Fact("restarts", human.Count(int64(n.Restarts)), themes.Text)
 	}
-	if p.Snapshot != nil && !n.Coordinator && !p.Snapshot.Large() {
-		p.Table(max(p.Left()/2, 3), led(p.Snapshot, n.ID, p.Left()), ui.Column{Title: "leads", Min: 12, Fill: true}, ui.Column{Title: "partitions", Right: true}, ui.Column{Title: "in", Right: true, Min: 6})
-	}
-	p.Latest("Nothing has happened to it since the console opened.", parts.RecentOf(p.Events, func(e admin.Event) bool {
-		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
-	}))
 }
 
-// led returns the n busiest topics with partitions that a broker leads.
-func led(s *admin.Snapshot, broker int32, n int) (rows []ui.Row) {
+// led returns the n busiest topics with partitions that a broker leads, and the number of all such topics.
+func led(s *admin.Snapshot, broker int32, n int) (rows []ui.Row, total int) {
 	busiest := ui.Greatest(s.Topics, n, func(t *admin.Topic) float64 {
 		if leads, in := part(t, broker); leads > 0 {
+			total++
 			return in
 		}
 		return ui.Never
@@ -68,7 +87,7 @@ func led(s *admin.Snapshot, broker int32, n int) (rows []ui.Row) {
 		leads, in := part(t, broker)
 		rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: t.Name}, {Text: human.Count(int64(leads))}, {Text: human.Rate(in), Role: themes.Dim}}})
 	}
-	return rows
+	return rows, total
 }
 
 // part returns how many partitions of a topic a broker leads, and the records per second in these, -1 unknown.

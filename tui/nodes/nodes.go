@@ -32,17 +32,17 @@ type Screen struct {
 func New() *Screen {
 	s := &Screen{table: ui.NewTable(
 		ui.Column{Title: "node", Min: 14},
-		ui.Column{Title: "address", Priority: 4, Max: 28},
+		ui.Column{Title: "address", Priority: 5, Max: 28},
 		ui.Column{Title: "state", Min: 16, Max: 26, Watch: true, Fill: true},
 		ui.Column{Title: "role", Min: 10, Priority: 1, Watch: true},
-		ui.Column{Title: "pid", Right: true, Priority: 3},
-		ui.Column{Title: "up", Right: true, Priority: 2, Min: 6},
-		ui.Column{Title: "rss", Right: true, Priority: 3, Min: 4},
+		ui.Column{Title: "pid", Right: true, Priority: 7},
+		ui.Column{Title: "up", Right: true, Priority: 3, Min: 6},
+		ui.Column{Title: "rss", Right: true, Priority: 6, Min: 4},
 		ui.Column{Title: "cpu", Right: true, Priority: 8, Min: 6},
 		ui.Column{Title: "restarts", Right: true, Priority: 9},
-		ui.Column{Title: "leads", Right: true, Priority: 5},
-		ui.Column{Title: "holds", Right: true, Priority: 6},
-		ui.Column{Title: "on disk", Right: true, Priority: 7, Min: 7},
+		ui.Column{Title: "leads", Right: true, Priority: 1},
+		ui.Column{Title: "holds", Right: true, Priority: 2},
+		ui.Column{Title: "on disk", Right: true, Priority: 4, Min: 7},
 	)}
 	s.table.Marks = true
 	return s
@@ -228,15 +228,18 @@ func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	return s.table.Heading("Nodes"), right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	if len(s.nodes) == 0 {
 		if f.Snapshot != nil && f.Snapshot.Problem != "" {
-			return ui.Note(f.Area(), themes.Bad, parts.Trouble(f.Snapshot))
+			return parts.Notice(f, s, themes.Bad, parts.Trouble(f.Snapshot))
 		}
-		return ui.Note(f.Area(), themes.Dim, "Looking for nodes. They appear here as soon as one of them answers.")
+		return parts.Notice(f, s, themes.Dim, "Looking for nodes. They appear here as soon as one of them answers.")
 	}
-	return parts.About(f, &s.table, s.detail)
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
 
 func (s *Screen) selected() (parts.Node, bool) {

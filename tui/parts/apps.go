@@ -16,8 +16,11 @@ type StartProxy struct{}
 func (StartProxy) Line() shell.Line { return shell.Command("kdrill proxy") }
 
 // Steps adds what happened to a client, the newest first. Equal steps in a row share a line, with the time of the last one.
-func (p *Sheet) Steps(title string, all []waits.Step) {
-	p.Head(ui.Line{}.Dim(title))
+func (d *Detail) Steps(title string, all []waits.Step) {
+	d.Text(ui.Titled(title), WidePane, func(p *Sheet) { addSteps(p, all) })
+}
+
+func addSteps(p *Sheet, all []waits.Step) {
 	if len(all) == 0 {
 		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, "No errors, no lost connections."))
 	}

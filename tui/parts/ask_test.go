@@ -38,7 +38,7 @@ func TestAnElectionNamesWhoWouldLead(t *testing.T) {
 	plan, err := preview.Of.(operate.Elect).Plan(s)
 	question := Planned{Preview: preview, Plan: plan, Err: err}.Requests(Data{Page: 20})[0]
 	first := question.(ui.Ask).Overlay.(*ui.Confirm).Body[0].String()
-	if want := "leader of orders/1   broker-1 -> broker-2"; first != want {
+	if want := "leader of orders/1   broker-1 → broker-2"; first != want {
 		t.Errorf("it says %q, not %q", first, want)
 	}
 }

@@ -1,6 +1,8 @@
 package parts
 
 import (
+	"strings"
+
 	"kdrill/admin"
 	"kdrill/themes"
 )
@@ -18,8 +20,20 @@ type EventText struct {
 func Describe(e admin.Event) EventText {
 	t := EventText{Look: eventRole(e)}
 	t.Tag, t.Subject, t.What, t.Note = e.Columns()
+	t.What = strings.Replace(t.What, e.Old+plainArrow+e.New, e.Old+arrow+e.New, 1)
+	if e.Kind != admin.KindFault { // its note is the user's text
+		t.Note = WithArrows(t.Note)
+	}
 	return t
 }
+
+const (
+	plainArrow = " -> "
+	arrow      = " " + themes.Arrow + " "
+)
+
+// WithArrows gives the console's arrows to a text that the command line also prints.
+func WithArrows(text string) string { return strings.ReplaceAll(text, plainArrow, arrow) }
 
 // eventRole returns the colour of an event.
 func eventRole(e admin.Event) themes.Role {

@@ -20,6 +20,13 @@ func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 	return c
 }
 
+// ProgressIn is [Data.Progress] for some partitions of a group.
+func (d *Data) ProgressIn(g *admin.Group, partitions []admin.GroupLag, byCommits ui.Cell) ui.Cell {
+	part := *g
+	part.Partitions = partitions
+	return d.Progress(&part, byCommits)
+}
+
 // StateWidth is the width of every [State], so that a rebalance moves no column.
 const StateWidth = 11
 
@@ -59,7 +66,7 @@ func Readers(d Data, topic string) (rows []ui.Row) {
 			{Text: State(g)},
 			{Text: human.Count(part.MemberCount()), Order: float64(part.MemberCount())},
 			{Text: human.Count(part.Lag), Order: float64(part.Lag)},
-			Trend(part.Trend, part.Lag, part.PerSecond),
+			d.ProgressIn(g, part.Partitions, Trend(part.Trend, part.Lag, part.PerSecond)),
 			{Text: human.Rate(part.PerSecond), Role: themes.Dim, Order: part.PerSecond},
 		}})
 	}

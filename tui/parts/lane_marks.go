@@ -19,7 +19,7 @@ type letter struct{ text, letter string }
 var letters = []letter{{"kill", "K"}, {"stop", "X"}, {"pause", "P"}, {"hang", "H"}, {"restart", "R"}, {"end", "E"}, {"controller", "C"}, {"start", "s"}, {"resume", "r"}}
 
 // otherFault draws faults without a letter, such as cut.
-const otherFault = "!"
+const otherFault = "F"
 
 // letterOf returns the letter of a mark and its place in the order of importance.
 func letterOf(m lanes.Mark) (string, int) {
@@ -62,7 +62,7 @@ func (l Lanes) mark(cells []stroke, marks []lanes.Mark) {
 			}
 		}
 		for j := range len(text) {
-			cells[x+j] = stroke{text[j : j+1], text[j : j+1], roleOf(m)}
+			cells[x+j] = stroke{text[j : j+1], roleOf(m)}
 		}
 	}
 }

@@ -15,48 +15,45 @@ import (
 
 // Lanes draw events side by side: a row for each affected node, partition or group, with the time from left to right.
 type Lanes struct {
-	Title    string // beside the axis
 	Lanes    []lanes.Lane
 	From, To time.Time
-	Clock    func(time.Time) string // returns the labels of the axis; nil labels it with the time since From
-	At       time.Time              // the cursor, zero for none
 }
 
-// stroke draws a state: in braille, or in letters on terminals without colours.
+// stroke is one cell of a lane.
 type stroke struct {
-	dots, letter string
-	role         themes.Role
+	glyph string
+	role  themes.Role
 }
 
-var asUsual = stroke{"\u2812", "=", themes.Faint}
+var asUsual = stroke{themes.Works, themes.Faint}
 
 var strokes = map[lanes.State]stroke{
-	lanes.Away:         {"\u2802", "-", themes.Dim},
-	lanes.Halted:       {"\u2806", "_", themes.Warn},
-	lanes.Leaderless:   {"\u283f", "x", themes.Bad},
-	lanes.ClusterStall: {"\u283f", "x", themes.Bad},
-	lanes.ClientStall:  {"\u2836", "~", themes.Warn},
-	lanes.ReadStall:    {"\u2824", "r", themes.Warn},
+	lanes.Away:         {themes.Out, themes.Bad},
+	lanes.Halted:       {themes.Dot, themes.Warn},
+	lanes.Leaderless:   {themes.Stopped, themes.Bad},
+	lanes.ClusterStall: {themes.Stopped, themes.Bad},
+	lanes.ClientStall:  {themes.Waits, themes.Warn},
+	lanes.ReadStall:    {themes.Waits, themes.Warn},
 }
 
 // laneName is the least width of a lane's name. Wide terminals show longer names.
 const laneName = 16
 
-// Start returns the first column of the lanes.
-func (l Lanes) Start(width int) int {
+// start returns the first column of the lanes.
+func (l Lanes) start(width int) int {
 	name := laneName
 	for _, lane := range l.Lanes {
 		name = max(name, min(ui.Width(lane.Name), width/5))
 	}
-	return name + 2
+	return name + ui.Indent + 1
 }
 
 // Lines returns the axis and as many lanes as fit.
-func (l Lanes) Lines(t themes.Theme, width, height int) []ui.Line {
+func (l Lanes) Lines(width, height int) []ui.Line {
 	if height < 2 || width < laneName+20 {
 		return nil
 	}
-	start := l.Start(width)
+	start := l.start(width)
 	note, chart := 0, width-start
 	for _, lane := range l.Lanes {
 		if width >= 100 {
@@ -69,13 +66,13 @@ func (l Lanes) Lines(t themes.Theme, width, height int) []ui.Line {
 	lines := []ui.Line{l.axis(start, chart)}
 	for i, lane := range l.Lanes {
 		if left := len(l.Lanes) - i; len(lines) == height-1 && left > 1 {
-			return append(lines, ui.Line{}.Gap(1).Add(themes.Faint, "and "+human.Plural(left, "more lane")))
+			return append(lines, ui.Line{}.Gap(ui.Indent).Add(themes.Faint, "and "+human.Plural(left, "more lane")))
 		}
-		drawn := l.draw(lane, t.Solid(), chart)
+		drawn := l.draw(lane, chart)
 		if len(lane.Level) > 0 {
-			drawn = l.curve(lane, t.Solid(), chart)
+			drawn = l.curve(lane, chart)
 		}
-		line := append(ui.Line{}.Gap(1).Text(ui.Fit(lane.Name, start-2, false)).Gap(1), drawn...)
+		line := append(ui.Line{}.Gap(ui.Indent).Text(ui.Fit(lane.Name, start-ui.Indent-1, false)).Gap(1), drawn...)
 		if note > 0 {
 			line = line.Gap(2).Dim(ui.Cut(lane.Note, note, true))
 		}
@@ -103,35 +100,15 @@ func (l Lanes) axis(start, chart int) ui.Line {
 			break
 		}
 	}
-	at := l.From
-	if l.Clock != nil {
-		at = at.Truncate(every).Add(every)
-	}
-	line, cursor := l.title(start), l.cursor(chart)
-	put := func(x int, role themes.Role, text string) { line = line.Gap(start+x-line.Width()).Add(role, text) }
-	for ; at.Before(l.To) && l.cell(at, chart) <= chart-room; at = at.Add(every) {
-		label := at.Sub(l.From).String()
-		if l.Clock != nil {
-			label = l.Clock(at)
-		}
-		x := l.cell(at, chart)
-		if cursor >= x && cursor <= x+len(label) { // it hides the label
-			continue
-		}
-		if cursor >= 0 && cursor < x {
-			put(cursor, themes.Cursor, cursorGlyph)
-			cursor = -1
-		}
-		put(x, themes.Faint, label)
-	}
-	if cursor >= 0 {
-		put(cursor, themes.Cursor, cursorGlyph)
+	var line ui.Line
+	for at := l.From; at.Before(l.To) && l.cell(at, chart) <= chart-room; at = at.Add(every) {
+		line = line.Gap(start+l.cell(at, chart)-line.Width()).Add(themes.Faint, at.Sub(l.From).String())
 	}
 	return line
 }
 
 // draw returns the states of a lane, with its marks over them.
-func (l Lanes) draw(lane lanes.Lane, solid bool, chart int) ui.Line {
+func (l Lanes) draw(lane lanes.Lane, chart int) ui.Line {
 	cells := slices.Repeat([]stroke{asUsual}, chart)
 	for _, s := range lane.Spans {
 		from, to := l.cell(s.From, chart), l.cell(s.To, chart)
@@ -140,47 +117,30 @@ func (l Lanes) draw(lane lanes.Lane, solid bool, chart int) ui.Line {
 		}
 	}
 	l.mark(cells, lane.Marks)
-	l.drawCursor(cells)
 	var line ui.Line
 	for i := 0; i < chart; {
 		end := i + 1
 		for end < chart && cells[end] == cells[i] {
 			end++
 		}
-		glyph := cells[i].letter
-		if solid {
-			glyph = cells[i].dots
-		}
-		line = line.Add(cells[i].role, strings.Repeat(glyph, end-i))
+		line = line.Add(cells[i].role, strings.Repeat(cells[i].glyph, end-i))
 		i = end
 	}
 	return line
 }
 
 // curve draws the highest value of each period.
-func (l Lanes) curve(lane lanes.Lane, solid bool, chart int) ui.Line {
-	values := slices.Repeat([]float64{-1}, 2*chart)
-	top := 0.0
+func (l Lanes) curve(lane lanes.Lane, chart int) ui.Line {
+	values := slices.Repeat([]float64{-1}, chart)
 	for _, v := range lane.Level {
-		x := min(l.cell(v.At, 2*chart), 2*chart-1)
-		values[x], top = max(values[x], v.Value), max(top, v.Value)
+		x := min(l.cell(v.At, chart), chart-1)
+		values[x] = max(values[x], v.Value)
 	}
-	if solid {
-		return ui.Styled(themes.Accent, ui.Sparkline(values, chart))
-	}
-	text := make([]byte, chart)
-	for i := range text {
-		v := max(values[2*i], values[2*i+1])
-		text[i] = " _-=^"[int(min(max(v, 0)/max(top, 1)*4+1, 4))]
-		if v < 0 {
-			text[i] = ' '
-		}
-	}
-	return ui.Styled(themes.Bar, string(text))
+	return ui.Styled(themes.Accent, ui.Trend(values, 1, chart))
 }
 
 // Legend explains the strokes and letters of the lanes.
-func (l Lanes) Legend(t themes.Theme) ui.Line {
+func (l Lanes) Legend() ui.Line {
 	seen := map[lanes.State]bool{}
 	for _, lane := range l.Lanes {
 		for _, s := range lane.Spans {
@@ -190,11 +150,8 @@ func (l Lanes) Legend(t themes.Theme) ui.Line {
 	var line ui.Line
 	for _, is := range slices.SortedFunc(maps.Keys(seen), func(a, b lanes.State) int { return cmp.Compare(a, b) }) {
 		s := strokes[is]
-		glyph := s.letter
-		if t.Solid() {
-			glyph = s.dots
-		}
-		line = line.Gap(2).Add(s.role, strings.Repeat(glyph, 2)).Dim(" " + string(is))
+		line = line.Gap(2).Add(s.role, s.glyph).Dim(" " + string(is))
 	}
-	return append(line, l.marksLegend()...)
+	line = append(line, l.marksLegend()...)
+	return line[min(len(line), 1):] // without the first gap
 }

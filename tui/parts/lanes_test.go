@@ -8,7 +8,6 @@ import (
 
 	"kdrill/cluster/drill/lanes"
 	"kdrill/themes"
-	"kdrill/tui/ui"
 )
 
 // Each mark is in the cell of its time, also among many others, and a stall begins in the cell of its cause.
@@ -18,16 +17,16 @@ func TestMarksStandAtTheirTimes(t *testing.T) {
 	mark := func(seconds int, text string) lanes.Mark {
 		return lanes.Mark{At: at(seconds), Text: text, Done: text != "controller"}
 	}
-	const whole, start = 600, laneName + 2
+	const whole, start = 600, laneName + 3
 	marks := []lanes.Mark{mark(0, "start"), mark(70, "kill"), mark(84, "start"), mark(98, "pause"), mark(112, "resume"), mark(126, "stop"), mark(140, "restart"), mark(155, "controller"), mark(400, "cut"), mark(599, "kill")}
-	letters := "sKsPrXRC!K"
+	letters := "sKsPrXRCFK"
 	for _, width := range []int{80, 120, 160} {
 		l := Lanes{From: from, To: at(whole), Lanes: []lanes.Lane{
 			{Name: "broker-1", Marks: marks, Spans: []lanes.Span{{From: at(70), To: at(84), Is: lanes.Away}}},
 			{Name: "cannot write", Spans: []lanes.Span{{From: at(70), To: at(84), Is: lanes.ClientStall}}},
 		}}
-		lines := l.Lines(themes.New(themes.Plain), width, 10)
-		drawn, stalled := []rune(lines[1].String()), []rune(lines[2].String())
+		lines := l.Lines(width, 10)
+		drawn, stalled := []rune(themes.WithoutGlyphs(lines[1].String())), []rune(themes.WithoutGlyphs(lines[2].String()))
 		chart := width - start
 		for i, m := range marks {
 			column := start + int(m.At.Sub(from).Seconds())*chart/whole
@@ -35,54 +34,15 @@ func TestMarksStandAtTheirTimes(t *testing.T) {
 				t.Errorf("%d columns: no %s of second %v in column %d: %s", width, m.Text, m.At.Sub(from).Seconds(), column, string(drawn))
 			}
 		}
-		if cause, effect := strings.IndexRune(string(drawn), 'K'), strings.IndexRune(string(stalled), '~'); cause != effect {
+		if cause, effect := strings.IndexRune(string(drawn), 'K'), strings.IndexRune(string(stalled), ':'); cause != effect {
 			t.Errorf("%d columns: the kill is in column %d, the stall in column %d", width, cause, effect)
-		}
-	}
-}
-
-// The cursor is in the column of its time on the axis and on each lane. It hides no mark.
-func TestCursorStandsAtItsTime(t *testing.T) {
-	from := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
-	at := func(seconds int) time.Time { return from.Add(time.Duration(seconds) * time.Second) }
-	const whole, start = 600, laneName + 2
-	for _, width := range []int{80, 120, 160} {
-		for _, seconds := range []int{0, 1, 59, 70, 84, 299, 300, 455, 599, 600} {
-			l := Lanes{From: from, To: at(whole), At: at(seconds), Clock: func(at time.Time) string { return at.Format(time.TimeOnly) }, Lanes: []lanes.Lane{
-				{Name: "broker-1", Marks: []lanes.Mark{{At: at(70), Text: "kill", Done: true}, {At: at(300), Text: "controller"}}, Spans: []lanes.Span{{From: at(70), To: at(84), Is: lanes.Away}}},
-				{Name: "broker-2"},
-			}}
-			column := start + min(seconds*(width-start)/whole, width-start-1)
-			for i, line := range l.Lines(themes.New(themes.Dark), width, 10) {
-				var found []int
-				text := ""
-				for _, s := range line {
-					if s.Role == themes.Cursor {
-						found, text = append(found, ui.Width(text)), text+s.Text
-						continue
-					}
-					text += s.Text
-				}
-				if i == 0 { // the title names the time, and begins with the same sign
-					if !strings.HasPrefix(text, " | "+at(seconds).Format(time.TimeOnly)) {
-						t.Errorf("%d columns: the axis begins with %q", width, text[:start])
-					}
-					found = found[1:]
-				}
-				if len(found) != 1 || found[0] != column {
-					t.Errorf("%d columns, line %d: the cursor at second %d is in columns %v, not in %d: %s", width, i, seconds, found, column, text)
-				}
-				if i == 1 && (!strings.Contains(text, "K") || !strings.Contains(text, "C")) {
-					t.Errorf("%d columns: the cursor at second %d hides a mark: %s", width, seconds, text)
-				}
-			}
 		}
 	}
 }
 
 // A mark is a word where it hides nothing. Of marks in the same cell, the most important one remains.
 func TestMarksHideNothing(t *testing.T) {
-	const start = laneName + 2
+	const start = laneName + 3
 	from := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	at := func(cell int) time.Time { return from.Add(time.Duration(cell) * time.Second) }
 	away := func(from, to int) []lanes.Span { return []lanes.Span{{From: at(from), To: at(to), Is: lanes.Away}} }
@@ -93,17 +53,17 @@ func TestMarksHideNothing(t *testing.T) {
 		want  string
 	}{
 		{nil, []lanes.Mark{mark(2, "kill")}, "==Kill=============="},
-		{away(2, 7), []lanes.Mark{mark(2, "kill")}, "==Kill-============="},
-		{away(2, 6), []lanes.Mark{mark(2, "kill")}, "==K---=============="},
-		{away(2, 7), []lanes.Mark{mark(2, "kill"), mark(6, "start")}, "==K---start========="},
+		{away(2, 7), []lanes.Mark{mark(2, "kill")}, "==Killx============="},
+		{away(2, 6), []lanes.Mark{mark(2, "kill")}, "==Kxxx=============="},
+		{away(2, 7), []lanes.Mark{mark(2, "kill"), mark(6, "start")}, "==Kxxxstart========="},
 		{nil, []lanes.Mark{mark(3, "start"), mark(3, "stop"), mark(3, "controller")}, "===Stop============="},
 		{nil, []lanes.Mark{mark(2, "restart"), mark(3, "start")}, "==Rs================"},
 		{nil, []lanes.Mark{mark(15, "start")}, "===============s===="},
-		{nil, []lanes.Mark{mark(2, "pulled the plug"), mark(4, "전원")}, "==!=!==============="},
+		{nil, []lanes.Mark{mark(2, "pulled the plug"), mark(4, "전원")}, "==F=F==============="},
 		{nil, []lanes.Mark{mark(20, "kill")}, "===================K"},
 	} {
 		l := Lanes{From: from, To: at(20), Lanes: []lanes.Lane{{Marks: c.marks, Spans: c.spans}}}
-		got := l.Lines(themes.New(themes.Plain), start+20, 2)[1].String()[start:]
+		got := themes.WithoutGlyphs(l.Lines(start+20, 2)[1].String())[start:]
 		if got != c.want {
 			t.Errorf("%s: %s, want %s", fmt.Sprint(c.marks), got, c.want)
 		}

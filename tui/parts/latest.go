@@ -40,16 +40,18 @@ func SameEvents(a, b []admin.Event) bool {
 	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
 
-// Latest adds recent events, the newest first. If there is none, it adds the text none.
-func (p *Sheet) Latest(none string, r Recent) {
-	p.Head(ui.Line{}.Dim("Latest"))
-	p.LatestLines(none, r)
+// Latest adds a pane with the recent events that match, the newest first.
+func (d *Detail) Latest(meant func(admin.Event) bool) {
+	const usualLines = 4
+	d.Chart(ui.Titled("Latest events"), WidePane, usualLines, func(p *Sheet) {
+		p.LatestLines("No event of it is known.", RecentOf(p.Events, meant))
+	})
 }
 
 // Len returns the number of lines.
 func (r Recent) Len() int { return len(r.runs) }
 
-// LatestLines is [Sheet.Latest] without a title.
+// LatestLines adds recent events, the newest first. If there is none, it adds the text none.
 func (p *Sheet) LatestLines(none string, r Recent) {
 	subjects, notes := 20, p.Width >= 72
 	if !notes {

@@ -112,16 +112,17 @@ func changes(all []operate.Change, most int) (lines []ui.Line) {
 	stacked := what+before+after > tableWidth
 	for _, c := range shown {
 		if stacked {
-			lines = append(lines, ui.Line{}.Strong(c.What), ui.Line{}.Dim("  now   ").Text(c.Before), ui.Line{}.Dim("  then  ").Text(c.After).Gap(3).Add(themes.Warn, c.Effect))
+			lines = append(lines, ui.Line{}.Strong(c.What), ui.Line{}.Dim("  now   ").Text(c.Before),
+				ui.Line{}.Dim("  then  ").Text(c.After).Gap(3).Add(themes.Warn, WithArrows(c.Effect)))
 			continue
 		}
 		line := ui.Line{}.Strong(ui.Fit(c.What, what, false)).Gap(3)
 		if before > 0 {
-			line = line.Dim(ui.Fit(c.Before, before, true)).Dim(" -> ")
+			line = line.Dim(ui.Fit(c.Before, before, true)).Dim(arrow)
 		}
 		line = line.Text(ui.Fit(c.After, after, true))
 		if c.Effect != "" {
-			line = line.Gap(3).Add(themes.Warn, c.Effect)
+			line = line.Gap(3).Add(themes.Warn, WithArrows(c.Effect))
 		}
 		lines = append(lines, line)
 	}

@@ -64,8 +64,9 @@ func Join(parts ...string) string {
 // Sheet is a frame that is filled from top to bottom. Lines that do not fit are left out.
 type Sheet struct {
 	Frame
-	rows []string
-	Cut  [][2]string // titles and whole values of the cells that are cut in the selected row
+	rows       []string
+	onlyCounts bool        // the lines are not drawn
+	Cut        [][2]string // titles and whole values of the cells that are cut in the selected row
 }
 
 // Left returns the number of free lines.
@@ -74,9 +75,21 @@ func (p *Sheet) Left() int { return p.Height - len(p.rows) }
 // Lines adds lines.
 func (p *Sheet) Lines(lines ...ui.Line) {
 	for _, l := range lines {
-		if p.Left() > 0 {
+		switch {
+		case p.Left() <= 0:
+			return
+		case p.onlyCounts:
+			p.rows = append(p.rows, "")
+		default:
 			p.rows = append(p.rows, l.Render(p.Theme, p.Width))
 		}
+	}
+}
+
+// Indented adds lines that begin where the rows of a table do.
+func (p *Sheet) Indented(lines ...ui.Line) {
+	for _, l := range lines {
+		p.Lines(append(ui.Line{}.Gap(ui.Indent), l...))
 	}
 }
 
@@ -94,7 +107,7 @@ func (p *Sheet) Head(title ui.Line) {
 // Fact adds a value with its name, unless the value is empty.
 func (p *Sheet) Fact(name, value string, role themes.Role) {
 	width := max(14, ui.Width(name)+2)
-	for _, l := range ui.Wrap(role, value, max(p.Width-width-2*ui.Indent, 20)) {
+	for _, l := range ui.Wrap(role, value, max(p.Width-width-ui.Indent-1, 12)) {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent).Dim(ui.Fit(name, width, false)), l...))
 		name = ""
 	}

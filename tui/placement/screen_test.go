@@ -46,8 +46,9 @@ func TestALargeClusterShowsTheChosenBrokerAndItsWorstPartition(t *testing.T) {
 		if len(lines) != size[1] {
 			t.Errorf("%v: %d lines", size, len(lines))
 		}
-		i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, ">") })
-		if size[0] >= 80 && (i < 1 || !strings.Contains(lines[i], "0059/9") || !strings.Contains(lines[i], "OFFLINE") || !strings.Contains(lines[i], " L ")) {
+		i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "┃>") })
+		if size[0] >= 80 && (i < 1 || !strings.Contains(lines[i], "0059/9") || !strings.Contains(lines[i], "OFFLINE") ||
+			!strings.Contains(lines[i], " ● ")) {
 			t.Errorf("%v: the first row is not the offline partition of broker-30", size)
 		}
 	}

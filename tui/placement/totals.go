@@ -63,7 +63,7 @@ func (s *Screen) total(g grid, name string, format func(int64) string, role them
 		case fits:
 			return role, format(v)
 		default:
-			return role, string([]rune(ui.Sparkline([]float64{float64(v), float64(v), float64(most), float64(most)}, 2))[:1])
+			return role, ui.Trend([]float64{float64(v)}, float64(most), 1)
 		}
 	}, remark)
 }

@@ -23,14 +23,6 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	if s.supposes() {
 		left = left.Gap(3).Add(themes.Accent, "without "+s.chosen.String()).Dim(" (nothing is changed)")
 	}
-	switch {
-	case s.byTopic:
-		right = ui.Line{}.Dim("leaders of each topic   o only followers")
-	case s.supposes():
-		right = ui.Line{}.Dim("L leader  o in sync  x behind  + next leader")
-	default:
-		right = ui.Line{}.Dim("L leader  o in sync  x behind")
-	}
 	if f.Snapshot != nil {
 		if age := f.Stale(f.Snapshot.TopicsAt); age > 0 {
 			right = ui.Styled(themes.Warn, human.Old(age))
@@ -104,15 +96,28 @@ func (g grid) line(label ui.Line, cell func(column) (themes.Role, string), remar
 
 func label(text string) ui.Line { return ui.Line{}.Gap(ui.Indent).Dim(text) }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch snapshot := s.data.Snapshot; {
 	case snapshot == nil:
-		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for their partitions.")
+		return parts.Notice(f, s, themes.Dim, "Asking the brokers for their partitions.")
 	case snapshot.Problem != "" && len(snapshot.Topics) == 0:
-		return ui.Note(f.Area(), themes.Bad, parts.Trouble(snapshot))
+		return parts.Notice(f, s, themes.Bad, parts.Trouble(snapshot))
 	}
-	g, p := s.grid(f.Width), &parts.Sheet{Frame: f}
+	pane := parts.MainPane(f, s)
+	pane.Footer = parts.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
+	if s.byTopic {
+		pane.Footer = ui.Line{}.Dim("leaders of each topic   " + themes.InSync + " only followers")
+	}
+	return f.Fill(pane, s.addMap)
+}
+
+func (s *Screen) addMap(p *parts.Sheet) {
+	f := p.Frame
+	g := s.grid(f.Width)
 	for _, sentence := range s.summary() {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent), sentence...))
 	}
@@ -139,7 +144,6 @@ func (s *Screen) View(f parts.Frame) string {
 		p.Gap()
 	}
 	p.Lines(totals...)
-	return p.String()
 }
 
 // summary returns the answer for the chosen loss, or else the most expensive loss.
@@ -299,29 +303,21 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 		result = resultOf(e, p)
 	}
 	return g.line(name, func(c column) (themes.Role, string) {
-		role, mark := themes.Faint, "."
+		state := s.data.Replica(t, p, c.id)
+		if s.supposes() && state == parts.LeadsSinceFailover {
+			state = parts.Leads
+		}
+		if s.supposes() && c.id == e.Leader && c.id != p.Leader {
+			state = parts.LeadsSinceFailover
+		}
+		glyph := state.Glyph()
 		switch {
+		case s.lost(c.id) && state != parts.NoReplica:
+			glyph.Role = themes.Warn
 		case c.id == p.Leader && moved && now.Sub(m.at) < 2*time.Second:
-			role, mark = themes.Flash, "L"
-		case c.id == p.Leader:
-			role, mark = themes.Accent, "L"
-		case c.id == e.Leader:
-			role, mark = themes.Good, "+"
-		case !slices.Contains(p.Replicas, c.id):
-			return role, mark
-		case p.Opaque():
-			role, mark = themes.Dim, human.Unknown
-		case slices.Contains(p.ISR, c.id) && !s.down(c.id):
-			role, mark = themes.Text, "o"
-		case !p.Lacks(c.id) && !s.down(c.id): // an observer
-			role, mark = themes.Dim, human.Unknown
-		default:
-			role, mark = themes.Warn, "x"
+			glyph.Role = themes.Flash
 		}
-		if s.lost(c.id) {
-			role = themes.Warn
-		}
-		return role, mark
+		return glyph.Role, glyph.Text
 	}, result)
 }
 
@@ -337,11 +333,11 @@ func (s *Screen) topicCell(partitions []admin.Partition, broker int32, width int
 	role, text := themes.Accent, strconv.Itoa(leads)
 	switch {
 	case !holds:
-		return themes.Faint, "."
+		return themes.Border, themes.Dot
 	case leads == 0:
-		role, text = themes.Text, "o"
+		role, text = themes.Dim, themes.InSync
 	case len(text) >= width:
-		text = "L"
+		text = themes.Leader
 	}
 	if s.lost(broker) {
 		role = themes.Warn

@@ -227,45 +227,57 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch none := parts.NoZooKeeper(f.Data); {
 	case f.Snapshot == nil:
-		return ui.Note(f.Area(), themes.Dim, "Looking for the cluster.")
+		return parts.Notice(f, s, themes.Dim, "Looking for the cluster.")
 	case none != "":
-		return ui.Note(f.Area(), themes.Dim, none)
+		return parts.Notice(f, s, themes.Dim, none)
 	case f.Snapshot.Problem != "" && f.Snapshot.Sessions.At.IsZero():
-		return ui.Note(f.Area(), themes.Bad, parts.Trouble(f.Snapshot))
+		return parts.Notice(f, s, themes.Bad, parts.Trouble(f.Snapshot))
 	case f.Snapshot.Sessions.At.IsZero() && f.Snapshot.Sessions.Error != "":
-		return ui.Note(f.Area(), themes.Bad, ui.Trouble("Could not read the sessions: "+f.Snapshot.Sessions.Error))
+		return parts.Notice(f, s, themes.Bad, ui.Trouble("Could not read the sessions: "+f.Snapshot.Sessions.Error))
 	case f.Snapshot.Sessions.At.IsZero():
-		return ui.Note(f.Area(), themes.Dim, "Reading the sessions.")
+		return parts.Notice(f, s, themes.Dim, "Reading the sessions.")
 	}
-	return parts.About(f, &s.table, s.about)
+	list := parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.about, Reserved: f.Height / 3}
+	if hidden := f.Snapshot.Sessions.Hidden; hidden != "" {
+		list.Above = ui.Wrap(themes.Dim, "The list may be incomplete: "+hidden+".", f.Width-ui.Border-2*ui.Indent)
+	}
+	return list.Draw(f)
 }
 
-// about shows when a silent session ends, its znodes, and what is hidden.
-func (s *Screen) about(p *parts.Sheet) {
-	if hidden := s.data.Snapshot.Sessions.Hidden; hidden != "" {
-		p.Note(themes.Dim, "The list may be incomplete: "+hidden+".")
-		p.Gap()
-	}
+// about shows when a silent session ends, and its znodes.
+func (s *Screen) about(d *parts.Detail) {
 	one, ok := s.selected()
 	if !ok {
 		return
 	}
-	head := ui.Line{}.Gap(2).Strong(one.ID.String())
+	head := ui.Line{}.Strong(one.ID.String())
 	if one.Owner != "" {
 		head = head.Dim("  of ").Text(parts.OwnerName(one))
 	}
 	if one.Client != "" {
 		head = head.Dim("  from " + one.Client)
 	}
-	p.Lines(head)
+	d.Text(ui.Pane{Title: head}, parts.WidePane, func(p *parts.Sheet) { s.addFacts(p, one) })
+	if one.Owner != "" {
+		d.Latest(func(e admin.Event) bool { return e.Subject == one.Owner })
+	}
+}
+
+func (s *Screen) addFacts(p *parts.Sheet, one admin.Session) {
 	if left := one.Left(p.Now); s.isSilent(one) && one.Timeout > 0 && !one.HeardAt.IsZero() {
 		bar := ui.Line{}.Gap(2).Dim("ends within  ")
-		bar = append(bar, ui.Bar(p.Theme, max(10, min(p.Width-40, 48)), 1-left.Seconds()/one.Timeout.Seconds())...)
+		bar = append(bar, ui.Bar(max(10, min(p.Width-40, 48)), 1-left.Seconds()/one.Timeout.Seconds())...)
 		p.Lines(bar.Strong(fmt.Sprintf("  %.1f s", left.Seconds())))
+	}
+	if len(one.Ephemerals) == 0 {
+		p.Note(themes.Faint, "No ephemeral znode of it is known.")
 	}
 	for _, path := range one.Ephemerals {
 		line := ui.Line{}.Gap(2).Text(path)

@@ -208,7 +208,7 @@ func (s *Screen) open() []ui.Request {
 	t := parts.DescribeAll(events)
 	pager := &ui.Pager{Title: strings.TrimSpace(t.Subject + "  " + t.What), Copy: s.Selection(), Lines: func(width int) []ui.Line {
 		if len(events) > 1 {
-			return each(s.data, events)
+			return append([]ui.Line{when(events[0]), nil}, each(s.data, events)...)
 		}
 		return detail(events[0], t.Note, width)
 	}}
@@ -217,7 +217,7 @@ func (s *Screen) open() []ui.Request {
 
 // each returns a line for each event.
 func each(d parts.Data, events []admin.Event) []ui.Line {
-	lines := []ui.Line{when(events[0]), nil}
+	var lines []ui.Line
 	for _, e := range events {
 		t := parts.Describe(e)
 		lines = append(lines, ui.Line{}.Dim(d.Clock(e.At)).Gap(2).Text(ui.Fit(t.Subject, 24, false)).Gap(2).Add(t.Look, t.What).Gap(2).Add(themes.Faint, t.Note))
@@ -266,5 +266,29 @@ func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	return s.table.Heading("Timeline"), right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string { return s.table.View(f.Area()) }
+func (s *Screen) View(f parts.Frame) string {
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.addSelected}.Draw(f)
+}
+
+// addSelected shows the events of a folded row, or the history of a single event's subject.
+func (s *Screen) addSelected(d *parts.Detail) {
+	run := s.runs[s.table.Selection()]
+	if len(run) == 0 {
+		return
+	}
+	events := run[:min(len(run), d.Height)].Of(s.events)
+	if len(run) > 1 {
+		d.Text(ui.Titled(human.Plural(len(run), "event")), parts.WidePane, func(p *parts.Sheet) { p.Indented(each(d.Data, events)...) })
+		return
+	}
+	t := parts.Describe(events[0])
+	d.Text(parts.Named(t.Subject, d.Moment(events[0].At)), parts.WidePane, func(p *parts.Sheet) {
+		p.Note(t.Look, t.What)
+		p.Note(themes.Dim, t.Note)
+	})
+	d.Latest(func(e admin.Event) bool { return e.Subject == events[0].Subject })
+}

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -12,26 +13,58 @@ import (
 	"kdrill/tui/ui"
 )
 
-// detail shows the selected topic next to the list: the groups that read it, and its partitions.
-func (s *Screen) detail(p *parts.Sheet) {
-	t, ok := p.Snapshot.Topic(s.table.Selection())
+// detail shows the selected topic: its partitions, the groups that read it, its writes and its events.
+func (s *Screen) detail(d *parts.Detail) {
+	t, ok := d.Snapshot.Topic(s.table.Selection())
 	if !ok {
 		return
 	}
-	sum := t.Totals()
-	p.Lines(ui.Line{}.Gap(2).Strong(ui.Cut(t.Name, p.Width-4, true)))
-	p.Lines(ui.Line{}.Gap(2).Text(t.Holds()).Gap(2).Text(human.Bytes(sum.Size)+"  "+human.Rate(t.PerSecond)).Gap(1).Add(themes.Accent, ui.Sparkline(p.History(t), 20)))
+	d.Table("Partitions of "+t.Name, len(t.Partitions), partitions(t, d.Height), partitionColumns...)
+	const chartLines = 4
+	d.Chart(parts.Named("Writes", human.Rate(t.PerSecond)), chartWidth, chartLines, func(p *parts.Sheet) { s.addWrites(p, t) })
+	if !d.Snapshot.Large() {
+		addReaders(d, t)
+	}
+	if len(t.Configs) > 0 {
+		d.Text(ui.Titled("Configs"), parts.MediumPane, func(p *parts.Sheet) {
+			for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
+				p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
+			}
+		})
+	}
+	d.Latest(func(e admin.Event) bool {
+		topic, _, _ := strings.Cut(e.Subject, "/")
+		return topic == t.Name && e.Kind != admin.KindGroup
+	})
+}
+
+// chartWidth fits beside the partitions in 80 columns.
+const chartWidth = 26
+
+func (s *Screen) addWrites(p *parts.Sheet, t *admin.Topic) {
+	p.Note(themes.Text, t.Holds()+", "+human.Bytes(t.Totals().Size))
 	if s.showsUsage() {
 		written, _ := s.usage.of(t, s.data.Now).cells()
-		p.Fact("last write", written.Text, written.Role)
+		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
 	}
-	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
-		p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
+	const mostLines = 4
+	for p.Left() > mostLines {
+		p.Gap()
 	}
-	if !p.Snapshot.Large() {
-		p.Readers(max(p.Left()/2, 3), parts.Readers(p.Data, t.Name))
+	for _, bars := range ui.Bars(p.History(t), 1, p.Width-2*ui.Indent, p.Left()) {
+		p.Indented(ui.Styled(themes.Accent, bars))
 	}
-	p.Table(p.Left(), partitions(t, p.Left()), partitionColumns...)
+}
+
+func addReaders(d *parts.Detail, t *admin.Topic) {
+	const lagColumn = 3
+	rows := parts.Readers(d.Data, t.Name)
+	if len(rows) == 0 {
+		d.Sentence("Groups", themes.Dim, parts.NoReaders(d.Snapshot))
+		return
+	}
+	worst := ui.Greatest(rows, d.Height, func(r ui.Row) float64 { return r.Cells[lagColumn].Order })
+	d.Table("Groups", len(rows), worst, parts.ReaderColumns()...)
 }
 
 var partitionColumns = []ui.Column{

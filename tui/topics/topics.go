@@ -44,7 +44,7 @@ func Pick() *Screen {
 // New returns the screen.
 func New() *Screen {
 	s := &Screen{table: ui.NewTable(
-		ui.Column{Title: "topic", Min: 24, Max: 60, Fill: true},
+		ui.Column{Title: "topic", Min: 22, Max: 60, Fill: true},
 		ui.Column{Title: "partitions", Right: true},
 		ui.Column{Title: "RF", Right: true, Priority: 3},
 		ui.Column{Title: "min ISR", Right: true, Priority: 6},
@@ -68,12 +68,15 @@ func (s *Screen) Interest() admin.Interest {
 	if large {
 		i.Offsets = s.table.InView()
 	}
-	if parts.Splits(s.data.Columns) {
+	if s.data.Columns >= configsFromWidth {
 		i.Configs = s.rested
 	}
 	i.Groups = s.showsUsage()
 	return i
 }
+
+// configsFromWidth is the width from which the detail has room for the configs of a topic. They cost a request.
+const configsFromWidth = 140
 
 // Tables implements parts.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
@@ -339,32 +342,35 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch snap := f.Snapshot; {
 	case snap == nil:
-		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for their topics.")
+		return parts.Notice(f, s, themes.Dim, "Asking the brokers for their topics.")
 	case snap.Problem != "" && len(snap.Topics) == 0:
-		return ui.Note(f.Area(), themes.Bad, parts.Trouble(snap))
+		return parts.Notice(f, s, themes.Bad, parts.Trouble(snap))
 	}
 	if why := f.Snapshot.WhyUnread(admin.UnreadTopics); len(why) > 0 && len(f.Snapshot.Topics) == 0 {
-		return ui.Note(f.Area(), themes.Warn, "No topics are shown: "+strings.TrimPrefix(why[0], admin.UnreadTopics+": ")+".")
+		return parts.Notice(f, s, themes.Warn, "No topics are shown: "+strings.TrimPrefix(why[0], admin.UnreadTopics+": ")+".")
 	}
 	if _, all := s.table.Counts(); s.faults && all == 0 {
-		return ui.Note(f.Area(), themes.Good, "No topic has problems. Press F to see all.")
+		return parts.Notice(f, s, themes.Good, "No topic has problems. Press F to see all.")
 	}
-	p := &parts.Sheet{Frame: f}
-	if _, all := s.table.Counts(); s.pick && all > 0 && f.Height > 10 {
+	list := parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail}
+	if s.pick {
 		where := "all topics"
 		if s.table.Marked() > 0 {
 			where = "the marked topics"
 		}
-		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Key, "f").Text(" finds a record in "+where).Gap(3).Add(themes.Key, "space").Dim(" marks topics").Gap(3).Add(themes.Key, "enter").Dim(" tails them"), nil)
+		find := ui.Hint("f", "finds a record in "+where)
+		all := slices.Concat(find.Gap(3), ui.Hint("space", "marks topics").Gap(3), ui.Hint("enter", "tails them"))
+		list.Pane.Footer = ui.FirstFitting(f.Width-ui.Margin-1, all, find)
 	}
-	if s.usage.wanted && f.Height > 10 {
-		p.Lines(ui.Wrap(themes.Warn, ui.Cut(s.usage.note, f.Width, true), f.Width)...)
+	if s.usage.wanted && f.Height > 12 {
+		list.Above = []ui.Line{ui.Styled(themes.Warn, s.usage.note)}
 	}
-	f.Height = p.Left()
-	p.Draw(parts.Beside(f, s.table.View, s.detail))
-	return p.String()
+	return list.Draw(f)
 }

@@ -8,15 +8,12 @@ import (
 )
 
 // Bar is a horizontal bar of width cells, filled by a fraction between 0 and 1.
-func Bar(t themes.Theme, width int, fraction float64) Line {
+func Bar(width int, fraction float64) Line {
 	full := max(0, min(int(fraction*float64(width)+0.5), width))
 	if fraction > 0 && full == 0 && width > 0 {
 		full = 1
 	}
-	if t.Solid() {
-		return Line{{themes.Bar, Spaces(full)}, {themes.Track, Spaces(width - full)}}
-	}
-	return Line{{themes.Bar, strings.Repeat("#", full)}, {themes.Track, strings.Repeat(".", width-full)}}
+	return Line{{themes.Accent, strings.Repeat(themes.Filled, full)}, {themes.Border, strings.Repeat(themes.Rule, width-full)}}
 }
 
 // Block is one cell of a thin bar. In adjacent rows, these bars stay apart.

@@ -157,7 +157,7 @@ func (v *LogView) View(f Area) string {
 // draw returns the line of the screen for a line of the log, or several lines if it is wrapped.
 func (v *LogView) draw(f Area, text string) []Line {
 	if text == markLine {
-		return []Line{Styled(themes.Accent, strings.Repeat("- ", f.Width/2))}
+		return []Line{Styled(themes.Accent, strings.Repeat(themes.Rule, f.Width))}
 	}
 	line := v.parse(f, text)
 	if !v.Wrap {

@@ -363,6 +363,9 @@ func (t *Table) SetFilter(text string) {
 // Natural returns the width that all columns need.
 func (t *Table) Natural() int { return Indent + t.total(t.widths) + edge }
 
+// Uncut returns the width from which no cell is cut.
+func (t *Table) Uncut() int { return Indent + t.total(t.whole) + edge }
+
 // Counts returns how many rows match the filter, and how many there are.
 func (t *Table) Counts() (shown, all int) { return len(t.shown), len(t.rows) }
 

@@ -1,6 +1,7 @@
 package znodes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,44 +14,44 @@ import (
 	"kdrill/tui/ui"
 )
 
-// pane draws the selected znode, as much as fits.
-func (s *Screen) pane(f parts.Frame) string {
-	lines := s.about(max(f.Width-2, 10), f)
-	if len(lines) > f.Height && f.Height > 0 {
-		lines = append(lines[:f.Height-1:f.Height-1], ui.Styled(themes.Faint, "d shows all"))
+// detail shows the changes of the followed znodes, and the selected znode.
+func (s *Screen) detail(d *parts.Detail) {
+	if s.follow != "" {
+		d.Chart(ui.Titled("Changes below "+s.follow), parts.WidePane, d.Height/6, s.addChanges)
 	}
-	for i, l := range lines {
-		lines[i] = append(ui.Line{}.Gap(1), l...)
-	}
-	return ui.Lines(f.Theme, f.Width, f.Height, lines...)
-}
-
-// about returns the lines for a znode: its meaning, its stat and ACL, and its data.
-func (s *Screen) about(width int, f parts.Frame) []ui.Line {
 	e := s.selected()
 	if e == nil {
-		return nil
+		return
 	}
-	lines := ui.Wrap(themes.Strong, e.Path, width)
+	facts, data := s.about(e, parts.MediumPane-ui.Margin, d.Frame)
+	pane := ui.Titled(e.Path)
+	pane.Footer = ui.Hint("d", "shows all")
+	d.Text(pane, parts.MediumPane, func(p *parts.Sheet) { p.Indented(facts...) })
+	if len(data) > 0 {
+		d.Text(ui.Titled("Data"), parts.MediumPane, func(p *parts.Sheet) { p.Indented(data[:min(len(data), p.Height)]...) })
+	}
+}
+
+// about returns the lines for a znode: its meaning, stat and ACL, and its data.
+func (s *Screen) about(e *znodes.Entry, width int, f parts.Frame) (facts, data []ui.Line) {
 	if means := znodes.Meaning(s.view.Chroot, e.Path); means != "" {
-		lines = append(lines, ui.Styled(themes.Dim, means))
+		facts = append(facts, ui.Styled(themes.Dim, means))
 	}
 	if e.Error != "" {
-		return append(lines, ui.Wrap(themes.Warn, e.Error, width)...)
+		return append(facts, ui.Wrap(themes.Warn, e.Error, width)...), nil
 	}
 	text, as := znodes.Show(e.Data, s.format)
-	lines = append(lines, s.facts(e, as, f)...)
-	lines = append(lines, nil)
+	facts = append(facts, s.facts(e, as, f)...)
 	if len(e.Data) == 0 {
-		return append(lines, ui.Styled(themes.Faint, "no data"))
+		return facts, []ui.Line{ui.Styled(themes.Faint, "no data")}
 	}
 	for l := range strings.SplitSeq(text, "\n") {
-		lines = append(lines, ui.Plain(strings.ReplaceAll(l, "\t", "    ")))
+		data = append(data, ui.Plain(strings.ReplaceAll(l, "\t", "    ")))
 	}
 	if !e.Whole {
-		lines = append(lines, ui.Styled(themes.Faint, fmt.Sprintf("the first %s of %s", human.Bytes(int64(len(e.Data))), human.Bytes(int64(e.Stat.Length)))))
+		data = append(data, ui.Styled(themes.Faint, "the first "+human.Bytes(int64(len(e.Data)))+" of "+human.Bytes(int64(e.Stat.Length))))
 	}
-	return lines
+	return facts, data
 }
 
 func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f parts.Frame) []ui.Line {
@@ -106,27 +107,26 @@ func (s *Screen) describe() []ui.Request {
 	text, _ := znodes.Show(e.Data, s.format)
 	f := parts.Frame{Data: s.data}
 	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: e.Path, Copy: text, Lines: func(width int) []ui.Line {
-		return s.about(width, f)
+		facts, data := s.about(cmp.Or(s.selected(), e), width, f)
+		return slices.Concat(ui.Wrap(themes.Strong, e.Path, width), facts, []ui.Line{nil}, data)
 	}}}}
 }
 
-// changes draws the changes of the followed znodes, the newest first.
-func (s *Screen) changes(f parts.Frame) string {
-	lines := []ui.Line{ui.Line{}.Gap(1).Dim("changes below " + s.follow)}
+// addChanges adds the changes of the followed znodes, the newest first.
+func (s *Screen) addChanges(p *parts.Sheet) {
 	newest := slices.SortedStableFunc(slices.Values(s.view.Changes), func(a, b znodes.Change) int { return b.At.Compare(a.At) })
 	for _, c := range newest {
-		if len(lines) >= f.Height || c.Path != s.follow && !strings.HasPrefix(c.Path, strings.TrimSuffix(s.follow, "/")+"/") {
+		if p.Left() == 0 || c.Path != s.follow && !strings.HasPrefix(c.Path, strings.TrimSuffix(s.follow, "/")+"/") {
 			continue
 		}
 		role := map[znodes.What]themes.Role{znodes.Created: themes.Good, znodes.Deleted: themes.Warn}[c.What]
-		line := ui.Line{}.Gap(1).Dim(f.Clock(c.At)).Gap(2).Add(role, ui.Fit(string(c.What), 7, false)).Gap(2).Text(c.Path)
+		line := ui.Line{}.Dim(p.Clock(c.At)).Gap(2).Add(role, ui.Fit(string(c.What), 7, false)).Gap(2).Text(c.Path)
 		if c.What != znodes.Deleted {
 			line = line.Dim(fmt.Sprintf("  version %d  ", c.Node.Stat.Version)).Dim(znodes.Preview(c.Node.Data, 120))
 		}
-		lines = append(lines, line)
+		p.Indented(line)
 	}
-	if len(lines) == 1 {
-		lines = append(lines, ui.Line{}.Gap(1).Add(themes.Faint, "nothing yet"))
+	if p.Left() == p.Height {
+		p.Note(themes.Faint, "nothing yet")
 	}
-	return ui.Lines(f.Theme, f.Width, f.Height, lines...)
 }

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"path"
 	"reflect"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
@@ -175,46 +174,18 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	switch none := parts.NoZooKeeper(f.Data); {
 	case none != "":
-		return ui.Note(f.Area(), themes.Dim, none)
+		return parts.Notice(f, s, themes.Dim, none)
 	case s.view == nil && s.err != nil:
-		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the znodes: "+s.err.Error()))
+		return parts.Notice(f, s, themes.Bad, human.Sentence("Could not read the znodes: "+s.err.Error()))
 	case s.view == nil || len(s.view.Entries) == 0:
-		return ui.Note(f.Area(), themes.Dim, "Reading the znodes. They appear as soon as a ZooKeeper node answers.")
+		return parts.Notice(f, s, themes.Dim, "Reading the znodes. They appear as soon as a ZooKeeper node answers.")
 	}
-	log := f
-	log.Height = 0
-	if s.follow != "" {
-		log.Height = max(3, f.Height/3)
-	}
-	top := f
-	top.Height = f.Height - log.Height
-	drawn := s.tree(top)
-	if log.Height > 0 {
-		drawn += "\n" + s.changes(log)
-	}
-	return drawn
-}
-
-// tree draws the table with the selected znode next to it, or below it if there is no room.
-func (s *Screen) tree(f parts.Frame) string {
-	table, pane := f, f
-	switch {
-	case f.Wide():
-		pane.Width = f.Width * 2 / 5
-		table.Width = f.Width - pane.Width
-		rows, about := strings.Split(s.table.View(table.Area()), "\n"), strings.Split(s.pane(pane), "\n")
-		for i := range rows {
-			rows[i] += about[i]
-		}
-		return strings.Join(rows, "\n")
-	case f.Height >= 14:
-		pane.Height = f.Height * 2 / 5
-		table.Height = f.Height - pane.Height
-		return s.table.View(table.Area()) + "\n" + s.pane(pane)
-	}
-	return s.table.View(f.Area())
+	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height * 2 / 5}.Draw(f)
 }
