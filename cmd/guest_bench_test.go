@@ -47,6 +47,7 @@ func BenchmarkGuest(b *testing.B) {
 	for b.Loop() {
 		<-time.After(time.Minute)
 		measureGuests(b, "attended", 30*time.Second, viewer)
+		b.ReportMetric(shown.rss(b)/1e6, "attended-MB-rss")
 		<-time.After(time.Until(opened.Add(2 * time.Minute)))
 		measureGuests(b, "idle", 2*time.Minute, viewer, recorder)
 	}

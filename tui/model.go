@@ -34,6 +34,7 @@ type Model struct {
 	actions   []parts.Done  // the action log
 	filters   filters
 	outcome   Outcome
+	last      lastFrame
 }
 
 // Messages from outside the console.
@@ -98,7 +99,10 @@ func (m *Model) Init() tea.Cmd {
 }
 
 // Update implements tea.Model.
-func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) { return m, m.update(msg) }
+func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	m.last.isCurrent = m.changesNothing(msg)
+	return m, m.update(msg)
+}
 
 func (m *Model) update(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -11,8 +12,29 @@ import (
 	"kdrill/tui/ui"
 )
 
+// lastFrame is the frame on the terminal.
+type lastFrame struct {
+	view      tea.View
+	at        time.Time // of the console's clock
+	isCurrent bool      // the last message has changed nothing in it
+}
+
 // View implements tea.Model.
 func (m *Model) View() tea.View {
+	if !m.last.isCurrent {
+		m.last = lastFrame{view: m.newView(), at: *m.clock()}
+	}
+	return m.last.view
+}
+
+// changesNothing reports whether a message needs no frame. Without a fault, a tick only changes ages, which are whole seconds.
+func (m *Model) changesNothing(msg tea.Msg) bool {
+	at, isTick := msg.(tickMsg)
+	isCalm := m.data.Story == nil && m.notice.Text == ""
+	return isTick && isCalm && time.Time(at).Sub(m.last.at) < slowTick
+}
+
+func (m *Model) newView() tea.View {
 	v := tea.NewView(m.finish(m.draw()))
 	v.AltScreen = true
 	v.WindowTitle = ui.Clean("kdrill " + m.cfg.Cluster)

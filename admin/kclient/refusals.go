@@ -3,6 +3,7 @@ package kclient
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -115,7 +116,7 @@ func (r *refusals) record(req kmsg.Request, resp kmsg.Response) {
 		r.deny(resp, wholeSubject(req), code)
 		return
 	}
-	if !hasItems(req, resp) {
+	if !hasItems(req, resp) || isFreeOfErrors(resp) {
 		return
 	}
 	codes := map[string]int16{}
@@ -133,6 +134,14 @@ func (r *refusals) record(req kmsg.Request, resp kmsg.Response) {
 			r.deny(resp, subjectOf(item), code)
 		}
 	}
+}
+
+// isFreeOfErrors spares the reflection for the offsets of thousands of topics in each refresh.
+func isFreeOfErrors(resp kmsg.Response) bool {
+	offsets, ok := resp.(*kmsg.ListOffsetsResponse)
+	return ok && !slices.ContainsFunc(offsets.Topics, func(t kmsg.ListOffsetsResponseTopic) bool {
+		return len(t.Partitions) > 0 && t.Partitions[0].ErrorCode != 0
+	})
 }
 
 func (r *refusals) deny(resp kmsg.Response, subject string, code int16) {

@@ -52,9 +52,12 @@ func New() *Screen {
 	return &Screen{attention: newAttention(), nodes: newNodes(), groups: newGroups(), topics: newTopics()}
 }
 
-// Interest implements parts.Interested. It needs the rates of all topics, the lag of all groups, and the sizes.
+// Interest implements parts.Interested. It needs the lag of all groups, the rates of all topics, and the sizes. The findings read
+// the last two every few seconds. That is enough without cards, unless the cluster is so large that they need many turns.
 func (s *Screen) Interest() admin.Interest {
-	return admin.Interest{AllOffsets: true, Groups: true, LogDirs: true}
+	const turns = 2
+	isCovered := s.ownTopics > mostCardTopics && s.data.Snapshot.PartitionCount() <= turns*admin.OffsetsAtOnce
+	return admin.Interest{AllOffsets: !isCovered, Groups: true, LogDirs: !isCovered}
 }
 
 func (s *Screen) list(p pane) *list {

@@ -72,7 +72,9 @@ func (l Line) String() string {
 
 // Render draws the line in exactly width cells. A longer line is cut and gets a mark.
 func (l Line) Render(t themes.Theme, width int) string {
+	const styleBytes = 32
 	var b strings.Builder
+	b.Grow(max(width, 0) + styleBytes*(len(l)+1))
 	left := width
 	for i, s := range l {
 		text := Clean(s.Text)
