@@ -58,8 +58,9 @@ func (c *Client) leastBurdenedFirst(ctx context.Context) ([]string, error) {
 		return nil, err
 	}
 	l := v.ledger.Load()
+	burden := func(addr string) int { return max(len(l.at(addr)), l.stuckAt(v.ids[addr])) }
 	addrs := slices.SortedFunc(slices.Values(v.members), func(a, b string) int {
-		return cmp.Or(cmp.Compare(len(l.at(a)), len(l.at(b))), cmp.Compare(maphash.String(c.seed, a), maphash.String(c.seed, b)))
+		return cmp.Or(cmp.Compare(burden(a), burden(b)), cmp.Compare(maphash.String(c.seed, a), maphash.String(c.seed, b)))
 	})
 	return append(addrs, v.aliases...), nil
 }

@@ -13,7 +13,8 @@ type ledger struct {
 
 // attempt is a request that needs ZooKeeper and has no answer.
 type attempt struct {
-	Broker string    `json:"broker"` // its address
+	Broker string    `json:"broker"`       // its address
+	ID     string    `json:"id,omitempty"` // of the broker, which may have an address for each listener
 	At     time.Time `json:"at"`
 	// AwaitedUntil is renewed by the process that waits for the answer.
 	AwaitedUntil time.Time `json:"awaited_until,omitzero"`
@@ -58,6 +59,16 @@ func (l *ledger) at(brokers ...string) []attempt {
 	return slices.DeleteFunc(slices.Clone(l.Unanswered), func(a attempt) bool { return !slices.Contains(brokers, a.Broker) })
 }
 
+// stuckAt counts the stuck attempts at all listeners of a broker.
+func (l *ledger) stuckAt(id string) (n int) {
+	for _, a := range l.Unanswered {
+		if id != "" && a.ID == id && a.IsStuck {
+			n++
+		}
+	}
+	return n
+}
+
 // admit decides about a request, and records it if it may be sent.
 func (l *ledger) admit(a applicant) verdict {
 	l.Unanswered = slices.DeleteFunc(l.Unanswered, func(old attempt) bool { return a.At.Sub(old.At).Abs() > attemptsKept })
@@ -69,6 +80,9 @@ func (l *ledger) admit(a applicant) verdict {
 }
 
 func (l *ledger) decide(a applicant) verdict {
+	if l.stuckAt(a.ID) >= mostThreads {
+		return withhold
+	}
 	open := l.at(a.brokers...)
 	if len(open) == 0 {
 		return sendNow

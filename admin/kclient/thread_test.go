@@ -209,3 +209,14 @@ func TestADayWithoutZooKeeperCostsABrokerAtMostTwoThreads(t *testing.T) {
 		t.Errorf("requests were sent in the minutes %v", got)
 	}
 }
+
+func TestTheListenersOfABrokerShareItsLimit(t *testing.T) {
+	var l ledger
+	for i, want := range []verdict{sendNow, sendNow, withhold} {
+		listener := "kafka-1:" + strconv.Itoa(9092+i)
+		a := applicant{attempt: attempt{Broker: listener, ID: "1", At: time.Now(), IsStuck: true}, brokers: []string{listener}, members: 1}
+		if got := l.admit(a); got != want {
+			t.Errorf("%s: verdict %d, want %d", listener, got, want)
+		}
+	}
+}

@@ -58,7 +58,7 @@ func (c *Client) awaitTurn(ctx context.Context, addr string) (attempt, error) {
 func (c *Client) apply(v *clusterView, addr string, state zooKeeperState) (_ attempt, decided verdict, err error) {
 	now := time.Now()
 	a := applicant{brokers: v.addresses(), members: len(v.members), willStay: c.cfg.KeepsRunning}
-	a.attempt = attempt{Broker: addr, At: now, AwaitedUntil: now.Add(awaitedFor), Circumstances: v.circumstances}
+	a.attempt = attempt{Broker: addr, ID: v.ids[addr], At: now, AwaitedUntil: now.Add(awaitedFor), Circumstances: v.circumstances}
 	a.SawZooKeeper = state == zooKeeperServes
 	needsMemory := !c.cfg.UnattendedSince.IsZero() && !a.SawZooKeeper
 	unsaved := v.ledger.Update(func(l *ledger) {
@@ -71,7 +71,7 @@ func (c *Client) apply(v *clusterView, addr string, state zooKeeperState) (_ att
 			return
 		}
 		if decided = l.admit(a); decided == withhold {
-			err = errStuck(l.at(a.brokers...)[0])
+			err = errStuck(l.Unanswered[0])
 		}
 	})
 	if unsaved != nil && needsMemory {
@@ -96,7 +96,7 @@ func (c *Client) ZooKeeperSuspected() bool {
 // ZooKeeperIsBack forgets the unanswered requests, on the user's word.
 func (c *Client) ZooKeeperIsBack() {
 	if v := c.cluster.Load(); v != nil && c.mayLoseThreads() {
-		v.update(func(l *ledger) { l.release(v.addresses()...) })
+		v.update(func(l *ledger) { l.Unanswered = nil })
 	}
 }
 

@@ -14,9 +14,10 @@ import (
 
 // clusterView has the members of the cluster according to the latest metadata. It is immutable.
 type clusterView struct {
-	members       []string // addresses, sorted
-	aliases       []string // bootstrap addresses that no broker has advertised
-	circumstances string   // see [attempt.Circumstances]
+	members       []string          // addresses, sorted
+	ids           map[string]string // of the members, by address
+	aliases       []string          // bootstrap addresses that no broker has advertised
+	circumstances string            // see [attempt.Circumstances]
 	ledger        *memo.Memo[ledger]
 }
 
@@ -34,9 +35,10 @@ func (c *Client) view(ctx context.Context) (*clusterView, error) {
 func (c *Client) learn(resp *kmsg.MetadataResponse) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	v := &clusterView{aliases: slices.Clone(c.cfg.Bootstrap)}
+	v := &clusterView{aliases: slices.Clone(c.cfg.Bootstrap), ids: map[string]string{}}
 	for _, b := range resp.Brokers {
 		c.addresses[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		v.ids[c.addresses[b.NodeID]] = strconv.Itoa(int(b.NodeID))
 		v.members = append(v.members, c.addresses[b.NodeID])
 	}
 	slices.Sort(v.members)
