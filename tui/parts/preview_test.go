@@ -19,7 +19,7 @@ func TestAQuestionShowsWholeNames(t *testing.T) {
 		c := ui.Confirm{Title: "Delete topic " + prefix + "03-changelog", Body: changes(changed, 10), Type: prefix + "03-changelog", Choices: []ui.Choice{{Name: "Delete"}}}
 		var shown strings.Builder
 		for _, row := range c.Box(ui.Area{Width: size[0], Height: size[1]}).Render(themes.New(themes.Plain), size[0], size[1]) {
-			shown.WriteString(strings.TrimSpace(ansi.Strip(row)))
+			shown.WriteString(strings.Trim(ansi.Strip(row), " ┃━┏┓┗┛"))
 		}
 		for _, want := range []string{"Delete topic " + prefix + "03-changelog", "Type " + prefix + "03-changelog", "Cancel"} {
 			if got := strings.ReplaceAll(shown.String(), " ", ""); !strings.Contains(got, strings.ReplaceAll(want, " ", "")) {

@@ -1,0 +1,89 @@
+package tui
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/cluster/recording"
+)
+
+// contradictions has pairs of statements that no frame may have both of.
+var contradictions = [][2]string{
+	{`cannot read`, `keeps up`},
+	{`cannot (read|write)|killed \d+s ago|paused \d+s ago`, ` healthy `},
+	{`partitions? offline|below min ISR:|unreachable`, `still work|Writes work`},
+	{`under-replicated|unreachable|broken:.*offline`, `all replicas are in sync`},
+	{`cannot write`, `Writes work`},
+	{`broken: no quorum`, `may fail`},
+	{`unreachable`, `keeps up`},
+	{`killed`, `killed +in sync|broker-\d none`},
+}
+
+// TestNoFrameOfRecordedFaultsContradictsItself plays a recording of a real cluster with a writer and two readers. A leader is killed
+// and restarted. Then a reader is killed, a follower paused, and the ZooKeeper majority and all brokers are killed, and all is healed.
+func TestNoFrameOfRecordedFaultsContradictsItself(t *testing.T) {
+	moments := recordedMoments(t, "testdata/faults.kdrill")
+	seen := map[string]bool{}
+	for _, at := range []place{{screen: "overview"}, {screen: "nodes"}, {screen: "groups"}, {"topic", "orders.kdrill"}} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			c.send(tea.WindowSizeMsg{Width: 120, Height: 40})
+			c.model.goTo(at)
+			sent := 0
+			for _, moment := range moments {
+				for _, msg := range []tea.Msg{statusMsg(*moment.Status), eventsMsg(moment.Events[sent:]), snapshotMsg{moment.Snapshot}} {
+					c.model.update(msg)
+					checkFrame(t, c.screen(), seen)
+				}
+				sent = len(moment.Events)
+			}
+		})
+	}
+	for _, pair := range contradictions {
+		if !seen[pair[0]] {
+			t.Errorf("no frame has %q", pair[0])
+		}
+	}
+}
+
+func checkFrame(t *testing.T, screen string, seen map[string]bool) {
+	t.Helper()
+	screen = datedEvent.ReplaceAllString(screen, "")
+	for _, pair := range contradictions {
+		first := regexp.MustCompile(pair[0]).FindString(screen)
+		if first == "" {
+			continue
+		}
+		seen[pair[0]] = true
+		if second := regexp.MustCompile(pair[1]).FindString(screen); second != "" {
+			t.Fatalf("%q beside %q:\n%s", first, second, screen)
+		}
+	}
+}
+
+// datedEvent matches the lines of earlier events, which begin with their time.
+var datedEvent = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d{3}[^│┃\n]*`)
+
+func recordedMoments(t *testing.T, path string) (all []recording.Past) {
+	t.Helper()
+	r, err := recording.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer r.Close()
+	moment, err := r.Look(time.Unix(1<<40, 0), 0)
+	for err == nil && moment.At().After(moment.From) {
+		all = append(all, moment)
+		moment, err = r.Look(moment.At().Add(-1), 0)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	slices.Reverse(all)
+	return all
+}
