@@ -22,7 +22,12 @@ func TestHealthOfOtherServices(t *testing.T) {
 		{"an empty broker has just left", []func(*Snapshot){left(time.Second)}, nil, "degraded broker-2 is down"},
 		{"an empty broker was scaled away", []func(*Snapshot){left(time.Hour)}, nil, "healthy "},
 		{"its supervisor misses it", []func(*Snapshot){left(time.Hour)}, []Missing{{ID: 2, Broker: true}}, "degraded broker-2 is down"},
-		{"it still has a replica", []func(*Snapshot){left(time.Hour), reports([]int32{1, 2}, []int32{1})}, nil, "degraded broker-2 is down"},
+		{
+			"it still has a replica",
+			[]func(*Snapshot){left(time.Hour), reports([]int32{1, 2}, []int32{1})},
+			nil,
+			"degraded broker-2 is down",
+		},
 		{"no replicas are reported", []func(*Snapshot){reports(nil, nil)}, nil, "unknown the brokers report no replicas of 1 partition"},
 		{"no ISR is reported", []func(*Snapshot){reports([]int32{1}, nil)}, nil, "unknown the brokers report no replicas of 1 partition"},
 		{"a visible problem comes first", []func(*Snapshot){reports(nil, nil), left(time.Second)}, nil, "degraded broker-2 is down"},

@@ -15,7 +15,10 @@ func TestHealthNamesTheWorstOnly(t *testing.T) {
 		why    string
 	}{
 		{"all is well", func(*Snapshot) {}, Healthy, ""},
-		{"a broker is gone", func(s *Snapshot) { s.Brokers[1].Registered = false; partition(s, 0).ISR = []int32{1, 3} }, Degraded, "broker-2 is down"},
+		{
+			"a broker is gone", func(s *Snapshot) { s.Brokers[1].Registered = false; partition(s, 0).ISR = []int32{1, 3} }, Degraded,
+			"broker-2 is down",
+		},
 		{"a broker hangs", func(s *Snapshot) { s.Brokers[1].Error = "did not answer within 900 ms" }, Degraded, "broker-2 did not answer within 900 ms"},
 		{"a replica lags", func(s *Snapshot) { partition(s, 0).ISR = []int32{1, 3} }, Degraded, "1 partition under-replicated"},
 		{"a replica that a move adds is on its way", func(s *Snapshot) { p := partition(s, 0); p.ISR, p.Adding = []int32{1, 3}, 1 }, Healthy, ""},

@@ -32,7 +32,8 @@ func newGroupDescribe(a *app) *cobra.Command {
 		Short: "Show the members of a group and its lag in each partition",
 		Long: `Show the members of a group, its lag in each partition, and its findings. The worst partition comes first.
 
-BEHIND is the age of the oldest unread record. RETENTION LEFT is the time until retention may delete that record. MISSED counts the records that were deleted before
+BEHIND is the age of the oldest unread record. RETENTION LEFT is the time until retention may delete that record.
+MISSED counts the records that were deleted before
 the group committed them; they are not part of the lag.`,
 		Args: oneArg("name of the group"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -101,7 +102,10 @@ func (a *app) printGroup(g *admin.Group) {
 		default:
 			reader = human.Plural(len(readers), "member")
 		}
-		cells := []any{p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), admin.DelayWords(p.Delay()), p.RetentionLeft(g.At), human.Count(p.Missed), reader}
+		cells := []any{
+			p.Topic, p.Partition, committed, human.Count(p.End), p.Behind(), admin.DelayWords(p.Delay()),
+			p.RetentionLeft(g.At), human.Count(p.Missed), reader,
+		}
 		if g.Type == admin.Share {
 			cells = append(cells, human.Count(p.Held()), human.Count(g.Ahead(*p)))
 		}

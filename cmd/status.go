@@ -50,7 +50,7 @@ muted. With --strict=urgent, only urgent findings count.
 	c.Flags().StringArrayVar(&f.unmute, "unmute", nil, "remove a mute: KIND:SUBJECT, as it was given to --mute; may be repeated")
 	a.addMuteFile(c.Flags())
 	c.Flags().BoolVar(&f.isZooKeeperBack, "zookeeper-is-back", false,
-		"read the configs of topics again after an outage of ZooKeeper; not for scripts, since each call in an outage blocks a broker's thread")
+		"read the configs of topics again after a ZooKeeper outage; not for scripts: each call in an outage blocks a broker's thread")
 	return c
 }
 

@@ -16,7 +16,7 @@ func addReadConfigs(root *cobra.Command) {
 	for _, name := range repeatedCommands {
 		if c, _, err := root.Find(strings.Fields(name)); err == nil {
 			c.Flags().Bool(readConfigsFlag, false,
-				"read the configs of topics also in a first call without a terminal; without ZooKeeper, each such call blocks a broker's thread")
+				"read topic configs also in a first call without a terminal; without ZooKeeper, each such call blocks a broker's thread")
 		}
 	}
 }

@@ -139,7 +139,8 @@ func (a *app) up(ctx context.Context, f upFlags) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(a.out, "cluster %s %s: %s, %s, %s%s\n", status.Name, verb, human.Plural(len(spec.Role(cluster.Broker)), "broker"), keepers(spec), status.Timing.Words(), took)
+	fmt.Fprintf(a.out, "cluster %s %s: %s, %s, %s%s\n", status.Name, verb, human.Plural(len(spec.Role(cluster.Broker)), "broker"),
+		keepers(spec), status.Timing.Words(), took)
 	fmt.Fprintf(a.out, "bootstrap  %s\n", strings.Join(status.Bootstrap, ","))
 	if why, err := client.PortConflict(); err == nil && why != "" && !f.given("port") {
 		fmt.Fprintf(a.out, "           not on the usual ports: %s\n", why)

@@ -224,8 +224,9 @@ func plain() Theme {
 		p[on] = [roles]Style{
 			Text: text, Strong: bold, Dim: text, Faint: weak, Accent: bold, Good: text, Warn: bold,
 			Bad: compile(base.Bold(true).Underline(true)), Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)),
-			Border: weak, Changed: bold, GoodBadge: text, WarnBadge: compile(base.Reverse(true)), BadBadge: compile(base.Reverse(true).Bold(true)),
-			Key: bold, Bar: text, Track: weak, Cursor: compile(lipgloss.NewStyle().Reverse(true)),
+			Border: weak, Changed: bold, GoodBadge: text, WarnBadge: compile(base.Reverse(true)),
+			BadBadge: compile(base.Reverse(true).Bold(true)),
+			Key:      bold, Bar: text, Track: weak, Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
 	return Theme{Name: Plain, palette: &palette{styles: p, description: "no colours"}}
@@ -246,7 +247,8 @@ func basic(name string, accent, warn color.Color) Theme {
 			Text: text, Strong: bold, Dim: text, Faint: compile(in(lipgloss.BrightBlack)), Accent: compile(in(accent)),
 			Good: compile(in(lipgloss.Green)), Warn: compile(in(warn)), Bad: compile(in(lipgloss.Red).Bold(true)),
 			Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)), Key: bold, Bar: compile(in(accent)),
-			Border: compile(in(lipgloss.BrightBlack)), Changed: compile(in(lipgloss.Magenta)), GoodBadge: compile(in(lipgloss.Green).Reverse(true)),
+			Border: compile(in(lipgloss.BrightBlack)), Changed: compile(in(lipgloss.Magenta)),
+			GoodBadge: compile(in(lipgloss.Green).Reverse(true)),
 			WarnBadge: compile(in(warn).Reverse(true)), BadBadge: compile(in(lipgloss.Red).Reverse(true).Bold(true)),
 			Track: compile(in(lipgloss.BrightBlack)), Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}

@@ -139,7 +139,8 @@ func (m *Model) drawTabs(a ui.Area) string {
 	}
 	var b strings.Builder
 	for i, label := range labels {
-		b.WriteString(a.Clickable(label.Render(m.theme, label.Width()), func() []ui.Request { return []ui.Request{ui.Open{Screen: tabs[i].name}} }))
+		open := func() []ui.Request { return []ui.Request{ui.Open{Screen: tabs[i].name}} }
+		b.WriteString(a.Clickable(label.Render(m.theme, label.Width()), open))
 	}
 	return b.String() + ui.Line{}.Render(m.theme, m.width-width)
 }

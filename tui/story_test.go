@@ -35,7 +35,11 @@ func TestCardsRowsAndTabsCanBeClicked(t *testing.T) {
 		c.send(tea.WindowSizeMsg{Width: 120, Height: 40})
 		c.data(uitest.Healthy())
 		for _, step := range [][2]string{
-			{"broker-3", "┏━ broker-3"}, {"reports", "> reports"}, {"reports", "Groups > reports"}, {"3 Topics", "Topics["}, {"payments", "> payments"},
+			{"broker-3", "┏━ broker-3"},
+			{"reports", "> reports"},
+			{"reports", "Groups > reports"},
+			{"3 Topics", "Topics["},
+			{"payments", "> payments"},
 		} {
 			before, _, _ := strings.Cut(c.screen(), step[0])
 			lines := strings.Split(before, "\n")

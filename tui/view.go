@@ -65,7 +65,10 @@ func (m *Model) drawScreen(f parts.Frame) string {
 	for range len(status) - 1 { // a long notice covers the last rows
 		body = body[:max(0, strings.LastIndexByte(body, '\n'))]
 	}
-	return strings.Join([]string{m.header(), m.drawTabs(f.Area()), body, ui.Lines(m.theme, m.width, len(status), status...), m.footer()}, "\n")
+	return strings.Join([]string{
+		m.header(), m.drawTabs(f.Area()), body, ui.Lines(m.theme, m.width, len(status), status...),
+		m.footer(),
+	}, "\n")
 }
 
 func (m *Model) drawBody(f parts.Frame) string {

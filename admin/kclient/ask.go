@@ -190,7 +190,9 @@ type answer struct {
 
 // askFirst asks the addresses in turn, and returns the first response that good accepts. long selects the connections for
 // large responses.
-func (c *Client) askFirst(ctx context.Context, addrs []string, long bool, request func() kmsg.Request, good func(kmsg.Response) error) answer {
+func (c *Client) askFirst(
+	ctx context.Context, addrs []string, long bool, request func() kmsg.Request, good func(kmsg.Response) error,
+) answer {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers := make(chan answer, len(addrs))

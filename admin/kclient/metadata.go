@@ -38,7 +38,9 @@ func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
 
 // UsesZooKeeper reports whether a broker supports LeaderAndIsr, which only a controller with ZooKeeper sends.
 func UsesZooKeeper(versions *kmsg.ApiVersionsResponse) bool {
-	return slices.ContainsFunc(versions.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool { return k.ApiKey == int16(kmsg.LeaderAndISR) })
+	return slices.ContainsFunc(versions.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
+		return k.ApiKey == int16(kmsg.LeaderAndISR)
+	})
 }
 
 // hasResponded reports whether the last request to an address got a response.

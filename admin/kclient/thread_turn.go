@@ -24,12 +24,13 @@ func Withheld(err error) bool {
 const (
 	errOutage withheldError = "not requested: no node of --zookeeper serves, " +
 		"and each request would keep a broker's thread until one does; restore ZooKeeper, or correct --zookeeper"
-	errUnattended withheldError = "not requested in a first call without a terminal, because that can block a broker while ZooKeeper is down; " +
+	errUnattended withheldError = "not requested in a first call without a terminal, " +
+		"because that can block a broker while ZooKeeper is down; " +
 		"call again with the same state folder, or add --zookeeper or --read-configs"
 )
 
 func errStuck(a attempt) error {
-	return withheldError(fmt.Sprintf("a request that needs ZooKeeper has had no answer since %s, and more of them could block the brokers; "+
+	return withheldError(fmt.Sprintf("a request that needs ZooKeeper has had no answer since %s, and more could block the brokers; "+
 		"when ZooKeeper works, kdrill status --zookeeper-is-back tries again", a.At.Local().Format(time.TimeOnly)))
 }
 

@@ -22,7 +22,10 @@ type brokers struct {
 func dial(status cluster.Status, more ...kgo.Opt) (*brokers, error) {
 	options := append(more, kgo.SeedBrokers(status.Bootstrap...), kgo.ClientID("kdrill"), kgo.KeepControlRecords(),
 		kgo.MetadataMinAge(100*time.Millisecond)) // by default, an unknown topic is cached for as long as settled waits for it
-	cfg := kclient.Config{Bootstrap: status.Bootstrap, Embedded: status.IsEmbedded(), Memos: cluster.MemosOf(status), Deadline: 5 * time.Second}
+	cfg := kclient.Config{
+		Bootstrap: status.Bootstrap, Embedded: status.IsEmbedded(), Memos: cluster.MemosOf(status),
+		Deadline: 5 * time.Second,
+	}
 	if a := status.Attached; a != nil {
 		login, err := a.Security()
 		if err != nil {

@@ -23,7 +23,7 @@ func (j *judge) compare(ctx context.Context, status cluster.Status, topics []str
 		return nil, err
 	}
 	defer client.Close()
-	if starts, err = readBack(ctx, client, topics, since, j.found); err != nil {
+	if starts, err = readBack(ctx, client.Client, topics, since, j.found); err != nil {
 		return nil, fmt.Errorf("read %s: %w", strings.Join(topics, " and "), err)
 	}
 	written := slices.Clone(topics)
@@ -60,7 +60,7 @@ func (c *copies) compare(ctx context.Context, status cluster.Status, since time.
 		return err
 	}
 	offsets.Each(func(o kadm.OffsetResponse) { c.committed[nameOf(o.Topic, o.Partition)] = o.At })
-	_, err = readBack(ctx, client, []string{c.to}, since, func(_ string, _ int64, value []byte) {
+	_, err = readBack(ctx, client.Client, []string{c.to}, since, func(_ string, _ int64, value []byte) {
 		if partition, offset, ok := clients.ParseCopy(value); ok {
 			c.copied(partition, offset)
 		}

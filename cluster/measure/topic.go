@@ -133,8 +133,8 @@ func removeTopics(ctx context.Context, client *brokers, topics []string) error {
 
 // readBack reads all partitions from a time to their current end, and returns their first offsets. If the client reads only committed records, no
 // transaction may be open.
-func readBack(ctx context.Context, client *brokers, topics []string, since time.Time, found func(partition string, offset int64, value []byte)) (starts map[string]int64, err error) {
-	admin := kadm.NewClient(client.Client)
+func readBack(ctx context.Context, client *kgo.Client, topics []string, since time.Time, found func(partition string, offset int64, value []byte)) (starts map[string]int64, err error) {
+	admin := kadm.NewClient(client)
 	var first, from, ends kadm.ListedOffsets
 	err = settled(ctx, func() (err error) {
 		var err2, err3 error

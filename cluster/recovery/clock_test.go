@@ -367,7 +367,10 @@ func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 	s.fault(8, "broker-3", cluster.Kill)
 	s.event(10, admin.KindSession, "broker-3", "", "")
 	s.look(10.1, func() { s.now.Brokers[2].Registered = false })
-	for node, want := range map[string]string{"broker-1": "restart broker-3 first: only it has all records of 3 partitions", "broker-3": ""} {
+	for node, want := range map[string]string{
+		"broker-1": "restart broker-3 first: only it has all records of 3 partitions",
+		"broker-3": "",
+	} {
 		if c := s.clock(t, node); c.Blocked != want {
 			t.Errorf("%s: %q, want %q", node, c.Blocked, want)
 		}

@@ -49,7 +49,8 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 		t.Errorf("the election says %q", elected.Note)
 	}
 	s.dies()
-	if c = s.clock(t, "broker-1"); c.Verdict() != "1 partition without a leader for 2.1 s; waiting for broker-1" || !c.Waits() || s.recovery("broker-1") != "" {
+	if c = s.clock(t, "broker-1"); c.Verdict() != "1 partition without a leader for 2.1 s; waiting for broker-1" ||
+		!c.Waits() || s.recovery("broker-1") != "" {
 		t.Errorf("%q, waits %v, over %q", c.Verdict(), c.Waits(), s.recovery("broker-1"))
 	}
 	s.returns()

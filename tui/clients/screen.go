@@ -226,7 +226,10 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	proxy, _ := proxyOf(s.data)
 	return s.table.With([]ui.Key{
-		{Keys: "x", Does: "cause a fault for the client: brokers are down or slow, requests fail", Task: ui.Rehearsing, Hint: "cause a fault", Not: hurt, Act: func() []ui.Request { return parts.HurtClient(s.data, c) }},
+		{
+			Keys: "x", Does: "cause a fault for the client: brokers are down or slow, requests fail", Task: ui.Rehearsing,
+			Hint: "cause a fault", Not: hurt, Act: func() []ui.Request { return parts.HurtClient(s.data, c) },
+		},
 		{
 			Keys: "u", Was: "H", Does: "end all faults for clients", Task: ui.Rehearsing, Hint: "heal", Not: heals,
 			Act: func() []ui.Request { return []ui.Request{parts.HealClients{Proxy: proxy.Name}} },

@@ -63,7 +63,8 @@ func appendWave(all []Change, wave map[string]*Change) []Change {
 	}
 	slices.SortFunc(all[first:], func(a, b Change) int {
 		leadersFirst := cmp.Compare(min(len(b.NewLeader), 1), min(len(a.NewLeader), 1))
-		return cmp.Or(leadersFirst, cmp.Compare(a.Partition.Topic, b.Partition.Topic), cmp.Compare(a.Partition.Partition, b.Partition.Partition))
+		return cmp.Or(leadersFirst, cmp.Compare(a.Partition.Topic, b.Partition.Topic),
+			cmp.Compare(a.Partition.Partition, b.Partition.Partition))
 	})
 	return all
 }

@@ -23,7 +23,8 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 	case snap == nil || snap.Problem != "":
 		return bad("No broker answers.", "The state of the partitions is unknown.")
 	case h.Offline > 0:
-		return bad("Reads and writes stop", "in "+human.Plural(h.Offline, "partition")+" without a leader"+internalOffline(snap)+". "+whenLed(snap))
+		return bad("Reads and writes stop",
+			"in "+human.Plural(h.Offline, "partition")+" without a leader"+internalOffline(snap)+". "+whenLed(snap))
 	case h.BelowMinISR > 0:
 		return bad("Writes with acks=all fail", "in "+human.Plural(h.BelowMinISR, "partition")+" with too few replicas in sync.")
 	case snap.Failover().State == admin.FailoverLost:

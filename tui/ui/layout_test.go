@@ -11,7 +11,12 @@ import (
 
 func TestSlotsShareTheRoomByRank(t *testing.T) {
 	draw := func(Area) string { return "" }
-	slots := []Slot{{Least: 3, Wanted: 6, Draw: draw}, {Least: 4, Grow: 1, Rank: 2, Draw: draw}, {Least: 3, Grow: 2, Rank: 1, Draw: draw}, {}}
+	slots := []Slot{
+		{Least: 3, Wanted: 6, Draw: draw},
+		{Least: 4, Grow: 1, Rank: 2, Draw: draw},
+		{Least: 3, Grow: 2, Rank: 1, Draw: draw},
+		{},
+	}
 	for total, want := range map[int][]int{2: {2, 0, 0, 0}, 7: {4, 0, 3, 0}, 10: {3, 4, 3, 0}, 19: {6, 6, 7, 0}} {
 		if got := Share(total, slots...); !slices.Equal(got, want) {
 			t.Errorf("%d: got %v, want %v", total, got, want)

@@ -29,9 +29,18 @@ func TestLanesTellWhatHappened(t *testing.T) {
 			},
 			want: []string{"broker-1: controller 4", "broker-2: kill 2, start 6, down 2.1 to 7"},
 		},
-		"one that is still down":                {events: []admin.Event{is(8, admin.KindExit, "broker-2", "signal 9")}, want: []string{"broker-2: kill 8, down 8 to 10"}},
-		"a client that was not there before":    {events: []admin.Event{is(3, admin.KindStarted, "writer-1", "")}, want: []string{"writer-1: start 3, down 0 to 3"}},
-		"a broker has to join after it started": {events: []admin.Event{is(3, admin.KindStarted, "broker-1", ""), is(4, admin.KindJoined, "broker-1", "")}, want: []string{"broker-1: start 3, down 0 to 4"}},
+		"one that is still down": {
+			events: []admin.Event{is(8, admin.KindExit, "broker-2", "signal 9")},
+			want:   []string{"broker-2: kill 8, down 8 to 10"},
+		},
+		"a client that was not there before": {
+			events: []admin.Event{is(3, admin.KindStarted, "writer-1", "")},
+			want:   []string{"writer-1: start 3, down 0 to 3"},
+		},
+		"a broker has to join after it started": {events: []admin.Event{
+			is(3, admin.KindStarted, "broker-1", ""),
+			is(4, admin.KindJoined, "broker-1", ""),
+		}, want: []string{"broker-1: start 3, down 0 to 4"}},
 		"what is older or younger is not shown": {events: []admin.Event{is(-1, admin.KindStarted, "writer-1", ""), is(11, admin.KindExit, "writer-1", "")}},
 		"a partition without a leader":          {events: []admin.Event{is(1, admin.KindOffline, "orders/0", "none"), is(3, admin.KindLeader, "orders/0", "broker-1")}, want: []string{"orders/0 (no leader 2.0 s): no leader 1 to 3"}},
 		"its outage begins when its leader dies, as on the clock": {

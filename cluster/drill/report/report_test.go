@@ -95,7 +95,10 @@ func TestEveryReportTellsTheSameAndIsWellFormed(t *testing.T) {
 	if err := xml.Unmarshal(junit.Bytes(), &s); err != nil || s.Tests != 3 || s.Broken != 1 || s.Unclear != 1 || s.Cases[1].Broken.Text != "cluster stall 3.4 s, at most 3.0 s" || s.Cases[2].Unclear.Message != "inconclusive: a *reason* with _marks_" || s.Cases[0].Time != "12.000" {
 		t.Errorf("%v %+v", err, s)
 	}
-	for _, want := range []string{`class="cluster-stall"`, `class="read-stall"`, `class="down"`, "cluster 3.4 s", `<polyline points="`, "up to 3.4 s", "&lt;script&gt;alert"} {
+	for _, want := range []string{
+		`class="cluster-stall"`, `class="read-stall"`, `class="down"`, "cluster 3.4 s",
+		`<polyline points="`, "up to 3.4 s", "&lt;script&gt;alert",
+	} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("the page has no %q", want)
 		}
