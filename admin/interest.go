@@ -14,6 +14,8 @@ type Interest struct {
 	Configs    string    // every config of one topic, into Topic.Configs
 	Only       []string  // topics that observe.Once reads, nil for all; observers ignore it
 
+	Replicas []TopicPartition // the end of each replica of these partitions, into Snapshot.ReplicaEnds; only observers use it
+
 	Coordinators bool // details of every ZooKeeper node
 	Sessions     bool // ZooKeeper's sessions with their owners
 	ExactTimes   bool // measure to 25 ms when brokers or controllers join or leave

@@ -81,6 +81,7 @@ type Snapshot struct {
 	Truncations     []Truncation   `json:"-"` // of the last [TruncationsKept], oldest first
 	FormerEnds      []FormerEnd    `json:"-"` // those that no later leader has confirmed yet
 	LostCommits     []LostCommit   `json:"-"` // by group and partition
+	ReplicaEnds     ReplicaEnds    `json:"-"` // of the partitions in [Interest.Replicas]
 	FollowersHidden bool           `json:"-"` // followers do not report the ends of their logs
 	ConfigSets      []ConfigSet    `json:"-"` // by name; only read for findings
 	ConfigChanges   []ConfigChange `json:"-"` // oldest first

@@ -27,7 +27,7 @@ func newClient(a *app) *cobra.Command {
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	c.AddCommand(newClientStart(a), newClientStop(a))
+	c.AddCommand(newClientStart(a), newClientAdd(a), newClientStop(a))
 	return c
 }
 

@@ -134,6 +134,8 @@ func (b *backend) perform(ctx context.Context, a parts.Action, at time.Time) (st
 		return b.play(a)
 	case parts.Measure:
 		return b.measure(a)
+	case parts.AddClient:
+		return b.addClient(a)
 	case parts.Demo:
 		return b.runDemo(a)
 	case operate.CopyRecords:
@@ -170,11 +172,20 @@ func (b *backend) startProxy(ctx context.Context) (string, error) {
 	return "Applications reach the cluster at " + address + ".", err
 }
 
+var errNoClients = errors.New("this console cannot start clients for this cluster")
+
+func (b *backend) addClient(a parts.AddClient) (string, error) {
+	if b.clients == nil {
+		return "", errNoClients
+	}
+	return b.clients.Add(b.ctx, a.Topic, a.IsWriter)
+}
+
 // measure starts or stops the clients that measure.
 func (b *backend) measure(m parts.Measure) (string, error) {
 	switch {
 	case b.clients == nil:
-		return "", errors.New("this console cannot start clients for this cluster")
+		return "", errNoClients
 	case m.Stop:
 		return b.clients.Stop(b.ctx)
 	}

@@ -145,6 +145,8 @@ type Marks interface {
 type Clients interface {
 	// Start returns a description of the clients. They wait like a client library, by default like Java.
 	Start(ctx context.Context, topic, like string) (string, error)
+	// Add starts one consumer or writer on the topic itself, and describes it.
+	Add(ctx context.Context, topic string, isWriter bool) (string, error)
 	// Stop returns the verdict as text.
 	Stop(ctx context.Context) (string, error)
 }

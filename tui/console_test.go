@@ -348,6 +348,10 @@ func (f *fake) Start(_ context.Context, topic, _ string) (string, error) {
 	return "client-1 writes.", f.note("start clients on %s", topic)
 }
 
+func (f *fake) Add(_ context.Context, topic string, isWriter bool) (string, error) {
+	return "client-1 runs.", f.note("add a client to %s, writer: %t", topic, isWriter)
+}
+
 func (f *fake) Stop(context.Context) (string, error) {
 	return "orders: broken: acknowledged records are lost: 257\nsent 1,200\n", f.note("stop clients")
 }

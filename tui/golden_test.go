@@ -80,7 +80,7 @@ func TestGoldenScreens(t *testing.T) {
 	golden(t, "overview-applications", "applications", func(*console) {})
 	golden(t, "clients-hurt", "hurt", func(c *console) { c.keys("9", "j", "x") })
 	golden(t, "client-waits", "applications", func(c *console) { c.run(c.model.goTo(place{"client", "checkout-1"})) })
-	golden(t, "configs", "healthy", func(c *console) { c.run(c.model.goTo(place{"topic", "orders"})); c.settle(); c.keys("right") })
+	golden(t, "configs", "healthy", func(c *console) { c.run(c.model.goTo(place{"topic", "orders"})); c.settle(); c.keys("v") })
 }
 
 func golden(t *testing.T, name, data string, set func(*console)) {

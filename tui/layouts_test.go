@@ -32,7 +32,7 @@ func TestLayoutsLastLongerThanTheConsole(t *testing.T) {
 		c.sees("vpartition")
 		c.run(c.model.goTo(place{"topic", "orders"}))
 		c.keys("s", "s")
-		c.sees("leader^")
+		c.sees("broker-1^")
 		c.run(c.model.goTo(place{"records", "orders/0"}))
 		c.keys("/")
 		c.typed("fraud")
@@ -51,7 +51,7 @@ func TestLayoutsLastLongerThanTheConsole(t *testing.T) {
 			sees string
 		}{
 			{place{"topics", ""}, "vpartition"},
-			{place{"topic", "orders"}, "leader^"},
+			{place{"topic", "orders"}, "broker-1^"},
 			{place{"records", "orders"}, "This filter is from last time. Press esc to show all records."},
 			{place{"brokers", ""}, "broker^"},
 		} {
@@ -60,7 +60,7 @@ func TestLayoutsLastLongerThanTheConsole(t *testing.T) {
 			c.sees(tt.sees)
 		}
 		c.run(c.model.goTo(place{"topic", "payments"}))
-		if strings.Contains(c.screen(), "leader^") {
+		if strings.Contains(c.screen(), "broker-1^") {
 			t.Error("another topic has the same order")
 		}
 	})

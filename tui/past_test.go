@@ -108,7 +108,7 @@ func TestPast(t *testing.T) {
 		c.sees("PAST 12:03:51")
 		c.keys("3", "enter")
 		c.sees("orders", "PAST")
-		c.keys("right")
+		c.keys("v")
 		c.sees("this is not part of recordings")
 		c.keys("esc")
 		if c.model.past.shown() {

@@ -21,6 +21,7 @@ type brokerHistory struct {
 	electedAt     time.Time                 // the last change of any partition's leader
 	lateAt        time.Time                 // when a follower was last found late
 
+	replicaEnds     admin.ReplicaEnds
 	followersHidden bool // followers do not report the ends of their logs
 }
 

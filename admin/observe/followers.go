@@ -168,21 +168,26 @@ func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logE
 	var asking sync.WaitGroup
 	for id, partitions := range wanted {
 		asking.Go(func() {
-			req := offsetsRequest(partitions, latest)
-			req.ReplicaID = debuggingReplica
-			resp, err := c.Ask(ctx, c.Addr(id), req)
+			ends, err := readLogEndsOf(ctx, c, id, partitions)
 			mu.Lock()
 			defer mu.Unlock()
-			switch {
-			case err == nil:
-				all[id] = offsetsIn(resp.(*kmsg.ListOffsetsResponse))
-			case kclient.Refused(err):
-				all[id] = nil
+			if err == nil || kclient.Refused(err) {
+				all[id] = ends
 			}
 		})
 	}
 	asking.Wait()
 	return all
+}
+
+func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions asked) (map[admin.TopicPartition]int64, error) {
+	req := offsetsRequest(partitions, latest)
+	req.ReplicaID = debuggingReplica
+	resp, err := c.Ask(ctx, c.Addr(broker), req)
+	if err != nil {
+		return nil, err
+	}
+	return offsetsIn(resp.(*kmsg.ListOffsetsResponse)), nil
 }
 
 func offsetsIn(resp *kmsg.ListOffsetsResponse) map[admin.TopicPartition]int64 {

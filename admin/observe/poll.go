@@ -82,6 +82,7 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 	o.world.noteThrottle(o.client.Throttled())
 	interest := o.wanted()
 	kinds := interest
+	kinds.Replicas = nil
 	if kinds.Configs != "" {
 		kinds.Configs = configs // the topic does not matter
 	}
@@ -130,6 +131,7 @@ func (o *observation) askDetails(ctx context.Context) {
 	interest := o.wanted()
 	o.askEpochEnds(ctx, now)
 	o.compareFollowers(ctx, now)
+	o.askReplicaEnds(ctx, interest.Replicas)
 	o.askConfigSets(ctx, now)
 	o.askConfigs(ctx, interest, now)
 	o.askEvidence(ctx, now)

@@ -230,6 +230,7 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 	w.addEnsemble(s)
 	w.partitionHistory.addTo(s)
 	w.configHistory.addTo(s)
+	s.ReplicaEnds = w.brokerHistory.replicaEnds
 	s.FollowersHidden = w.brokerHistory.followersHidden
 	for _, id := range slices.Sorted(maps.Keys(w.brokers)) {
 		s.Brokers = append(s.Brokers, *w.brokers[id])

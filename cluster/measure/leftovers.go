@@ -29,9 +29,19 @@ var shopMark = mark{key: "segment.jitter.ms", value: "4217"}
 // twinMarkKey is a config that differs between a twin and its original anyway.
 const twinMarkKey = "retention.bytes"
 
+const exabyte = 1_000_000_000_000_000_000
+
+// IsMark reports whether a config of a topic only marks it as a twin or as a part of the demo.
+func IsMark(topic, name, value string) bool {
+	if strings.HasSuffix(topic, twin) && name == twinMarkKey {
+		size, err := strconv.ParseInt(value, 10, 64)
+		return err == nil && size/exabyte == 1
+	}
+	return slices.Contains(shop.Topics, strings.TrimSuffix(topic, twin)) && shopMark == mark{name, value}
+}
+
 // newMarkValue returns a size that no partition reaches. It is random, because other computers may measure on the same cluster.
 func newMarkValue() string {
-	const exabyte = 1_000_000_000_000_000_000
 	return strconv.FormatInt(exabyte+rand.Int64N(exabyte), 10)
 }
 

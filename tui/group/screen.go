@@ -134,7 +134,7 @@ func (s *Screen) onData(d parts.Data) []ui.Request {
 func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
 	old := d.StaleGroup(g) > 0
 	rows := make([]ui.Row, 0, len(g.Partitions))
-	names := memberNames(g)
+	names := parts.MemberNames(g)
 	for _, p := range g.WorstFirst() {
 		member := ui.Cell{Text: names[p.Member], Role: themes.Dim}
 		if g.Type == admin.Share {
@@ -181,22 +181,6 @@ func position(g *admin.Group, p *admin.GroupLag) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return i
-}
-
-// memberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.
-func memberNames(g *admin.Group) map[string]string {
-	counts, names := map[string]int{}, map[string]string{}
-	for i := range g.Members {
-		counts[g.Members[i].Label()]++
-	}
-	for i := range g.Members {
-		m := &g.Members[i]
-		if names[m.ID] = m.Label(); counts[m.Label()] > 1 {
-			id := []rune(m.ID)
-			names[m.ID] += " ~" + string(id[max(0, len(id)-4):])
-		}
-	}
-	return names
 }
 
 func memberRows(g *admin.Group, d parts.Data) []ui.Row {

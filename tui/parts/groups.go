@@ -149,3 +149,19 @@ func places(text string) (all []operate.Place, err error) {
 func DropGroups(names []string) []ui.Request {
 	return []ui.Request{Preview{Title: "Delete " + human.Plural(len(names), "group"), Verb: "Delete", Of: operate.DeleteGroups{Groups: names}}}
 }
+
+// MemberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.
+func MemberNames(g *admin.Group) map[string]string {
+	counts, names := map[string]int{}, map[string]string{}
+	for i := range g.Members {
+		counts[g.Members[i].Label()]++
+	}
+	for i := range g.Members {
+		m := &g.Members[i]
+		if names[m.ID] = m.Label(); counts[m.Label()] > 1 {
+			id := []rune(m.ID)
+			names[m.ID] += " ~" + string(id[max(0, len(id)-4):])
+		}
+	}
+	return names
+}

@@ -30,7 +30,10 @@ func AskMeasure(d Data, topic string) []ui.Request {
 		stop := Measure{Stop: true}
 		return []ui.Request{ui.Ask{Overlay: &ui.Confirm{
 			Title: "Stop the measuring clients", Same: d.Line(stop), Choices: []ui.Choice{{Name: "Stop", Act: stop}},
-			Body: []ui.Line{ui.Plain("kdrill reads their records back, and reports interruptions and lost records."), ui.Plain("Their topic and their group are deleted.")},
+			Body: []ui.Line{
+				ui.Plain("kdrill reads their records back, and reports interruptions and lost records."),
+				ui.Plain("The topics and groups that were created for them are deleted."),
+			},
 		}}}
 	}
 	start := Measure{Topic: topic}

@@ -93,6 +93,21 @@ func (m Measure) Line() shell.Line {
 	return line
 }
 
+// AddClient starts one consumer or writer on a topic itself.
+type AddClient struct {
+	Topic    string
+	IsWriter bool
+}
+
+// Line implements Action.
+func (a AddClient) Line() shell.Line {
+	line := shell.Command("kdrill client add", a.Topic)
+	if a.IsWriter {
+		return line.Add("--writer")
+	}
+	return line
+}
+
 // Done is the result of an action. All screens get it.
 type Done struct {
 	Action Action

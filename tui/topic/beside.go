@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/cluster/measure"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -76,12 +77,15 @@ func (l *latest) take(b parts.Batch) {
 	l.records = slices.Clone(l.records[max(0, len(l.records)-mostLatest):])
 }
 
-// beside shows the groups that read the topic, its own settings, and the last records of the partition.
+func (s *Screen) drawContent(f parts.Frame) string {
+	return f.Fill(ui.Titled("Settings and records"), s.beside)
+}
+
+// beside shows the topic's own settings, and the last records of the partition.
 func (s *Screen) beside(p *parts.Sheet) {
-	p.Readers(max(p.Left()/3, 4), s.groups.Rows())
 	var changed []ui.Row
 	for _, e := range s.entries {
-		if e.Source != kclient.SourceTopic {
+		if e.Source != kclient.SourceTopic || measure.IsMark(s.name, e.Name, e.Value) {
 			continue
 		}
 		instead := ""

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -28,6 +29,9 @@ func (s *Screen) detail(d *parts.Detail) {
 	if len(t.Configs) > 0 {
 		d.Text(ui.Titled("Configs"), parts.MediumPane, func(p *parts.Sheet) {
 			for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
+				if measure.IsMark(t.Name, name, t.Configs[name]) {
+					continue
+				}
 				p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
 			}
 		})

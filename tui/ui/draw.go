@@ -33,6 +33,13 @@ func (t *Table) View(f Area) string {
 	return b.String()
 }
 
+// ViewAs draws the table with other cells for the same rows.
+func (t *Table) ViewAs(f Area, rows []Row) string {
+	other := *t
+	other.rows = rows
+	return other.View(f)
+}
+
 // ViewRows draws the rows at some positions, without titles.
 func (t *Table) ViewRows(f Area, positions []int, focused bool) string {
 	widths := t.layout(f.Width - Indent - edge)
@@ -173,7 +180,7 @@ func (t *Table) clickableRow(b *strings.Builder, f Area, widths []int, index int
 	var row strings.Builder
 	t.row(&row, f, widths, index, selected)
 	b.WriteString(f.Clickable(row.String(), func() []Request {
-		if selected {
+		if selected && t.Cells == nil {
 			return []Request{Press{Key: "enter"}}
 		}
 		t.Select(t.rows[index].ID)
@@ -205,7 +212,11 @@ func (t *Table) row(b *strings.Builder, f Area, widths []int, index int, selecte
 		}
 		first = false
 		left -= w
-		t.cell(b, f, theme, row, i, w)
+		if t.Cells == nil {
+			t.cell(b, f, theme, row, i, w)
+		} else {
+			t.selectableCell(b, f, theme, row, i, w)
+		}
 	}
 	if left > 0 {
 		b.WriteString(theme.Paint(themes.Text, Spaces(left)))

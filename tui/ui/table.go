@@ -75,6 +75,8 @@ type Table struct {
 	Marks   bool   // rows can be marked
 	Still   bool   // the table is next to another one: it has no cursor, and its columns stay together
 	Blurred bool   // the cursor is in another table of the screen
+	// Cells lets the cursor also move sideways, nil for whole rows.
+	Cells CellCursor
 
 	rows       []Row
 	shown      []int // indices of rows that pass the filter, in order

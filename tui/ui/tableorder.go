@@ -38,3 +38,14 @@ func (t *Table) SetColumns(columns []Column) {
 	t.pending = ""
 	t.SortAs(order)
 }
+
+// ChangeColumns replaces the columns, and keeps the cursor, the marks and the order. [Table.SetRows] must follow.
+func (t *Table) ChangeColumns(columns []Column) {
+	if slices.Equal(columns, t.Columns) {
+		return
+	}
+	t.pending = t.Order()
+	t.sort = -1
+	t.rows, t.shown, t.pass, t.changed = nil, nil, nil, nil
+	t.SetColumns(columns)
+}

@@ -1,0 +1,58 @@
+package observe
+
+import (
+	"context"
+	"maps"
+	"strconv"
+	"time"
+
+	"kdrill/admin"
+)
+
+// askEnds is the name of this query in observation.busy.
+const askEnds = "replica ends"
+
+// askReplicaEnds asks each broker for the ends of its replicas of the shown partitions, in one request.
+func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPartition) {
+	if len(shown) == 0 {
+		o.world.brokerHistory.replicaEnds = nil
+	}
+	if o.world.brokerHistory.followersHidden {
+		return
+	}
+	for broker, partitions := range o.world.reachableReplicas(shown) {
+		o.start(ctx, askEnds+strconv.Itoa(int(broker)), func(ctx context.Context, post func(func(*world))) {
+			if ends, err := readLogEndsOf(ctx, o.client, broker, partitions); err == nil {
+				at := time.Now()
+				post(func(w *world) { w.brokerHistory.noteReplicaEnds(broker, ends, at) })
+			}
+		})
+	}
+}
+
+// reachableReplicas returns the replicas of some partitions by broker, without brokers that do not answer.
+func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]asked {
+	byBroker := map[int32]asked{}
+	for _, at := range partitions {
+		p := w.partition(at)
+		if p == nil || p.Opaque() {
+			continue
+		}
+		for _, broker := range p.Replicas {
+			if w.answers(broker) {
+				byBroker[broker] = byBroker[broker].with(at)
+			}
+		}
+	}
+	return byBroker
+}
+
+func (h *brokerHistory) noteReplicaEnds(broker int32, offsets map[admin.TopicPartition]int64, at time.Time) {
+	all := admin.ReplicaEnds{} // snapshots share the old map
+	maps.Copy(all, h.replicaEnds)
+	all[broker] = make(map[admin.TopicPartition]admin.ReplicaEnd, len(offsets))
+	for partition, offset := range offsets {
+		all[broker][partition] = admin.ReplicaEnd{Offset: offset, At: at}
+	}
+	h.replicaEnds = all
+}

@@ -1,0 +1,34 @@
+package observe
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+func TestOnlyAnsweringBrokersAreAskedForTheShownReplicas(t *testing.T) {
+	w := newShift().w
+	w.topics["bills"] = &admin.Topic{Name: "bills", Partitions: []admin.Partition{
+		{ID: 0, Leader: 3, Replicas: []int32{3, 1}},
+		{ID: 1, Leader: 1, Replicas: []int32{1, 2}},
+	}}
+	w.broker(2).Error = "does not answer"
+	got := w.reachableReplicas([]admin.TopicPartition{{Topic: "bills", Partition: 1}, {Topic: "deleted"}})
+	if want := (map[int32]asked{1: {{"bills", []int32{1}}}}); !reflect.DeepEqual(got, want) {
+		t.Errorf("asked %v, want %v", got, want)
+	}
+}
+
+func TestANewEndChangesNeitherSnapshotsNorOtherBrokers(t *testing.T) {
+	var h brokerHistory
+	at := admin.TopicPartition{Topic: "bills"}
+	h.noteReplicaEnds(1, map[admin.TopicPartition]int64{at: 5}, time.Time{})
+	h.noteReplicaEnds(2, map[admin.TopicPartition]int64{at: 5}, time.Time{})
+	published := h.replicaEnds
+	h.noteReplicaEnds(2, map[admin.TopicPartition]int64{at: 9}, time.Time{})
+	if published[2][at].Offset != 5 || h.replicaEnds[1][at].Offset != 5 || h.replicaEnds[2][at].Offset != 9 {
+		t.Errorf("published %v, now %v", published, h.replicaEnds)
+	}
+}

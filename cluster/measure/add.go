@@ -1,0 +1,114 @@
+package measure
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"kdrill/cluster"
+)
+
+// Add starts one consumer or writer on a topic itself, and describes it. A further consumer joins the group of the first one.
+// If such a client has ended, it is started again instead.
+func (h ByHand) Add(ctx context.Context, topic string, isWriter bool) (string, error) {
+	c := Client{Name: "consumer", Consume: []string{topic}, Group: topic + ".readers"}
+	if isWriter {
+		c = Client{Name: "writer", Produce: []string{topic}}
+	}
+	added, err := h.join(ctx, c)
+	if err == nil && len(added) == 0 {
+		added, err = h.StartTwin(ctx, topic, c)
+	}
+	if err != nil {
+		return "", err
+	}
+	return Doing(added) + ".", nil
+}
+
+// join adds a client to the existing ones. Without any, it does nothing.
+func (t Team) join(ctx context.Context, c Client) ([]Running, error) {
+	note, err := t.lockNote(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer note.unlock()
+	if _, err := t.removeLeftovers(ctx, note); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+	all, err := t.Look(ctx)
+	if err != nil || len(all) == 0 {
+		return nil, err
+	}
+	added, err := t.startBeside(ctx, c, all)
+	if err != nil {
+		return nil, err
+	}
+	return []Running{added}, t.await(ctx, added.Name)
+}
+
+func (t Team) startBeside(ctx context.Context, c Client, all []Running) (added Running, err error) {
+	added.Settings = c.configuration()
+	added.Settings["since"] = all[0].Settings["since"]
+	peers := slices.DeleteFunc(slices.Clone(all), func(r Running) bool { return r.task() != added.task() })
+	ended := slices.IndexFunc(peers, func(r Running) bool { return r.State == cluster.Stopped || r.State == cluster.Exited })
+	switch {
+	case ended >= 0:
+		return peers[ended], t.Cluster.Do(ctx, peers[ended].Name, cluster.Order{Verb: cluster.Restart, By: t.By})
+	case len(peers) > 0:
+		added.Settings = maps.Clone(peers[0].Settings)
+		for _, ofFirst := range []string{"twins", "probe", "group.instance.id", openedSetting} {
+			delete(added.Settings, ofFirst)
+		}
+	case len(c.Produce) > 0:
+		added.Settings["probe"] = "true"
+		fallthrough
+	default:
+		if err := t.prepareFirst(ctx, c, added.Settings["since"]); err != nil {
+			return added, err
+		}
+	}
+	added.Name, err = t.Cluster.AddClient(context.WithoutCancel(ctx), c.Name, added.Settings, t.By)
+	return added, err
+}
+
+// task is the same for clients that read and write the same topics.
+func (r Running) task() [3]string {
+	return [3]string{r.Settings["produce"], r.Settings["consume"], r.Settings["to"]}
+}
+
+// prepareFirst checks the topic of a client without peers. A new group begins at the start of the measurement, because the
+// verdict expects it to read all records since then.
+func (t Team) prepareFirst(ctx context.Context, c Client, since string) error {
+	millis, err := strconv.ParseInt(since, 10, 64)
+	if err != nil {
+		return fmt.Errorf("read the start time of the clients: %w", err)
+	}
+	connection, err := t.dial(ctx)
+	if err != nil {
+		return err
+	}
+	defer connection.Close()
+	topic := slices.Concat(c.Produce, c.Consume)[0]
+	if err := createTwins(ctx, connection, topic, nil, mark{}); err != nil { // without names, it only checks the topic
+		return err
+	}
+	admin := kadm.NewClient(connection.Client)
+	starts, err := admin.ListOffsetsAfterMilli(ctx, millis, topic)
+	if err = cmp.Or(err, starts.Error()); err != nil {
+		return fmt.Errorf("read the offsets of topic %s: %w", topic, err)
+	}
+	if c.Joins() == "" {
+		return nil
+	}
+	if err := vacant(ctx, connection, []Client{c}); err != nil {
+		return err
+	}
+	return settled(ctx, func() error { return admin.CommitAllOffsets(ctx, c.Joins(), starts.Offsets()) })
+}

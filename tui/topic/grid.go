@@ -1,0 +1,200 @@
+package topic
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+const (
+	firstReplicaColumn = 1
+	replicaWidth       = len("[o catching up]")
+	trendWidth         = 10
+)
+
+// grid is the arrangement of the replicas in the table of partitions.
+type grid struct {
+	brokers  []int32 // of the columns; nil if they are too many, so that the columns are the replicas in their order
+	columns  int
+	hasWords bool // beside the glyphs
+}
+
+func gridOf(t *admin.Topic) (g grid) {
+	const mostBrokers, mostWithWords = 4, 3 // they fit into the narrowest terminal
+	for i := range t.Partitions {
+		g.columns = max(g.columns, len(t.Partitions[i].Replicas))
+		for _, id := range t.Partitions[i].Replicas {
+			if at, isListed := slices.BinarySearch(g.brokers, id); !isListed {
+				g.brokers = slices.Insert(g.brokers, at, id)
+			}
+		}
+	}
+	if len(g.brokers) > max(g.columns, mostBrokers) {
+		return grid{columns: g.columns}
+	}
+	g.columns = len(g.brokers)
+	g.hasWords = g.columns <= mostWithWords
+	return g
+}
+
+func (g grid) brokersOf(p *admin.Partition) []int32 {
+	if g.brokers == nil {
+		return p.Replicas
+	}
+	return g.brokers
+}
+
+func (s *Screen) columns() []ui.Column {
+	all := []ui.Column{{Title: "#", Right: true, Min: 2}}
+	for i := range s.grid.columns {
+		c := ui.Column{Title: " replica " + strconv.Itoa(i+1)}
+		if s.grid.brokers != nil {
+			c.Title = " " + admin.NodeName(s.grid.brokers[i])
+		}
+		if s.grid.hasWords {
+			c.Min = replicaWidth
+		}
+		all = append(all, c)
+	}
+	const name, move, roomForMove = len("x consumer-1"), len("consumer-1 > consumer-2"), 120
+	width := max(name, move-max(roomForMove-s.data.Columns, 0)) // it grows cell by cell, so that it displaces no column
+	reader := ui.Column{Title: "read by", Priority: 2, Min: width, Max: width, Watch: true}
+	lag := "lag"
+	if len(s.readers) > 1 {
+		lag = "max lag"
+	}
+	return append(all,
+		ui.Column{Title: "ISR", Priority: 3, Min: 5},
+		ui.Column{Title: "end", Right: true, Priority: 4, Min: 6},
+		ui.Column{Title: "writes", Priority: 5},
+		ui.Column{Title: "rate", Right: true, Priority: 7, Min: 6},
+		ui.Column{Title: lag, Right: true, Priority: 1, Min: 5},
+		reader,
+		ui.Column{Title: "size", Right: true, Priority: 6, Min: 7},
+		ui.Column{Title: "start", Right: true, Priority: 8},
+		ui.Column{Title: "leader", Priority: 9},
+		ui.Column{Title: "epoch", Right: true, Priority: 10},
+		ui.Column{Title: "replicas", Priority: 11},
+	)
+}
+
+func (s *Screen) rows(d *parts.Data, t *admin.Topic) []ui.Row {
+	lags := s.lags()
+	members := s.membersByPartition()
+	rows := make([]ui.Row, len(t.Partitions))
+	for i := range t.Partitions {
+		p := &t.Partitions[i]
+		cells := append(make([]ui.Cell, 0, len(s.partitions.Columns)), number(int64(p.ID), themes.Text))
+		for column := range s.grid.columns {
+			cells = append(cells, s.grid.cell(d, t, p, column))
+		}
+		rows[i] = ui.Row{ID: strconv.Itoa(int(p.ID)), Old: d.Stale(d.Snapshot.TopicsAt) > 0, Cells: append(cells,
+			ui.Cell{Text: admin.IDs(p.ISR), Role: isrRole(t, p)},
+			number(p.End, themes.Text),
+			s.writes.cell(p),
+			ui.Cell{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
+			lags[p.ID],
+			members[p.ID],
+			ui.Cell{Text: human.Bytes(p.Size), Role: themes.Dim, Order: float64(p.Size)},
+			number(p.Start, themes.Dim),
+			ui.Cell{Text: admin.NodeName(p.Leader), Role: themes.Dim},
+			number(int64(p.LeaderEpoch), themes.Dim),
+			ui.Cell{Text: admin.IDs(p.Replicas), Role: themes.Dim},
+		)}
+	}
+	return rows
+}
+
+func (g grid) cell(d *parts.Data, t *admin.Topic, p *admin.Partition, column int) ui.Cell {
+	brokers := g.brokersOf(p)
+	if column >= len(brokers) {
+		return ui.Cell{}
+	}
+	state := d.Replica(t, p, brokers[column])
+	label := ""
+	switch {
+	case g.brokers == nil:
+		label = admin.NodeName(brokers[column])
+	case g.hasWords:
+		label = state.String()
+	}
+	return ui.Cell{Text: " " + state.Glyph().Text + " " + label + " ", Role: state.Glyph().Role, Order: float64(state)}
+}
+
+func number(n int64, role themes.Role) ui.Cell {
+	return ui.Cell{Text: human.Count(n), Role: role, Order: float64(n)}
+}
+
+func isrRole(t *admin.Topic, p *admin.Partition) themes.Role {
+	switch {
+	case p.Offline() || t.ISRShortfall(p) != "":
+		return themes.Bad
+	case p.UnderReplicated():
+		return themes.Warn
+	}
+	return themes.Text
+}
+
+// lags returns the greatest lag of any group by partition.
+func (s *Screen) lags() map[int32]ui.Cell {
+	lags := map[int32]ui.Cell{}
+	for _, g := range s.readers {
+		for _, p := range g.Of(s.name) {
+			if old, ok := lags[p.Partition]; !ok || float64(p.Lag) > old.Order {
+				lags[p.Partition] = number(p.Lag, s.groupRole(g, themes.Text))
+			}
+		}
+	}
+	return lags
+}
+
+// writes has the latest rates of the partitions in view, one for each refresh.
+type writes struct {
+	at    time.Time
+	rates map[int32][]float64
+}
+
+func (w *writes) sample(d *parts.Data, shown []admin.TopicPartition) {
+	every := max(d.Interval, time.Second)
+	now := d.Now.Truncate(every)
+	if now.Equal(w.at) {
+		return
+	}
+	if now.Before(w.at) || now.Sub(w.at) > trendWidth*every {
+		w.rates = nil
+	}
+	next := make(map[int32][]float64, len(shown))
+	for _, at := range shown {
+		p, exists := d.Snapshot.Partition(at)
+		if !exists {
+			continue
+		}
+		rate := p.PerSecond
+		if p.Offline() || d.Snapshot.Problem != "" {
+			rate = -1
+		}
+		old := w.rates[p.ID]
+		next[p.ID] = append(old[max(0, len(old)-trendWidth):], rate)
+	}
+	*w = writes{at: now, rates: next}
+}
+
+func (w *writes) cell(p *admin.Partition) ui.Cell {
+	if p.Offline() {
+		return ui.Cell{Text: ui.Fit("no leader", trendWidth, false), Role: themes.Bad}
+	}
+	return ui.Cell{Text: w.trend(p.ID), Role: themes.Accent, Order: p.PerSecond}
+}
+
+func (w *writes) trend(partition int32) string {
+	if len(w.rates[partition]) == 0 {
+		return ui.Spaces(trendWidth)
+	}
+	return ui.Trend(w.rates[partition], 1.4*slices.Max(w.rates[partition]), trendWidth) // lower bars keep the rows apart
+}
