@@ -34,7 +34,8 @@ func (s *Screen) ownEvents() (own []admin.Event) {
 			isOwn = true
 		case admin.KindGroup:
 			isOwn = slices.ContainsFunc(s.readers, func(g *admin.Group) bool { return g.ID == e.Subject })
-		case admin.KindLeader, admin.KindOffline, admin.KindISR, admin.KindTruncated, admin.KindLost, admin.KindConfig, admin.KindPartitions:
+		case admin.KindLeader, admin.KindOffline, admin.KindISR, admin.KindTruncated, admin.KindLost, admin.KindConfig,
+			admin.KindPartitions:
 			isOwn = topic == s.name
 		}
 		if isOwn {
