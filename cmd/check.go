@@ -21,6 +21,7 @@ import (
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/host"
+	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/spelling"
@@ -77,14 +78,18 @@ The exit status is 0 if every tested case held, 3 if one is broken, and 4 if kdr
 	flags.StringVar(&s.Append, "append", "", "file from which the program reads records, one in each line")
 	flags.IntVar(&s.Port, "port", 0, "port of localhost to which the program always connects, such as 9092; it must be free")
 	flags.BoolVar(&s.ExactlyOnce, "exactly-once", false, "fail for every duplicate, also after a crash")
+	flags.BoolVar(&s.AnyOrder, "any-order", false, "accept reordered records, for example those that pass a retry topic")
 	flags.StringVar(&s.Schema, "schema", "", "file with the Avro, Protobuf or JSON schema with which to encode the sample")
+	flags.BoolVar(&s.NoRegistry, "no-registry", false, "encode the sample as plain Avro or Protobuf, without the id of a schema registry")
+	flags.StringVar(&s.Message, "message", "", "with --no-registry: Protobuf message of the sample, if the file has several")
 	flags.StringVar(&s.Field, "field", "",
 		"field of the sample that gets the tags, such as order.id (default: the first one that reaches the output)")
 	flags.StringVar(&s.Input, "input", "", "topic for the sample, if the program reads several")
 	flags.StringSliceVar(&s.Outputs, "outputs", nil, "topics in which every record must arrive (default: those in which it arrives without a fault)")
-	flags.StringVar(&s.Group, "group", "", "consumer group to check, if the program has several")
+	flags.StringVar(&s.Group, "group", "", "check only this consumer group (default: each stage of a pipeline)")
 	flags.DurationVar(&s.Timeout, "timeout", 0, "how long the program may take to start, or deliver nothing (default: 1m, and 40s or more)")
 	flags.DurationVar(&s.Late, "late", 0, "how long to wait for missing records after the last case (default: --timeout, or 30s or more)")
+	flags.DurationVar(&s.RefuseFor, "refuse-for", 0, "how long the case write-refused keeps refusing a write (default: 16s or more)")
 	flags.StringArrayVar(&f.only, "case", nil, "run only this case, such as killed-after-commit; may be repeated")
 	flags.IntVar(&f.repeat, "repeat", 1, "number of times to run each case")
 	flags.StringVar(&f.save, "save", "", `also write the drill of this check to a new file, to change it and to run it with "kdrill drill run"`)
@@ -100,7 +105,8 @@ func (a *app) check(ctx context.Context, f checkFlags, command []string) error {
 		return usagef("check: %w", err)
 	}
 	s := &f.request
-	s.Name = check.NameOf(program.Words)
+	folder, _ := os.Getwd() // without it, the program gets a general name
+	s.Name = check.NameIn(folder, program.Words)
 	s.Run = program.Script(checkVariables())
 	s.Typed = program.String()
 	if err := refuseOwnAddress(program, s.Port); err != nil {
@@ -302,12 +308,12 @@ func (p *checkProgress) show(r play.Run) {
 		if c.Ended.IsZero() {
 			break
 		}
-		fmt.Fprintf(p.out, "%-12s %8s\n", preliminaryOutcome(r, c), human.Seconds(c.Ended.Sub(c.Began)))
+		fmt.Fprintf(p.out, "%-12s %8s%s\n", preliminaryOutcome(r, c), human.Seconds(c.Ended.Sub(c.Began)), describeExits(c))
 	}
 	if r.Check.Waiting != "" && !p.waiting {
-		p.waiting = true
 		fmt.Fprintln(p.out, r.Check.Waiting+" (--late changes this time).")
 	}
+	p.waiting = r.Check.Waiting != ""
 	if p.done = !r.Ended.IsZero(); p.done {
 		if p.begun == 0 || p.begun > p.ended {
 			fmt.Fprintln(p.out)
@@ -323,5 +329,15 @@ func preliminaryOutcome(r play.Run, c play.Case) string {
 	if found := report.FindingsOf(r, c); len(found) > 0 {
 		return report.Label(found[0])
 	}
+	if c.Outcome == measure.Held { // a late copy can still break it
+		return "ok so far"
+	}
 	return string(c.Outcome)
+}
+
+func describeExits(c play.Case) string {
+	if c.Records == nil || c.Records.Exits == 0 {
+		return ""
+	}
+	return "  restarted after " + human.Plural(c.Records.Exits, "exit")
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster"
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
@@ -109,6 +110,9 @@ func newDrillCheck(a *app) *cobra.Command {
 		Args:  oneArg("file of a drill"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			d, err := script.Find(args[0])
+			if err == nil && d.Subject != nil {
+				err = check.ValidateFiles(d.Subject)
+			}
 			if err != nil {
 				return usageError{err}
 			}

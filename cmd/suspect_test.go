@@ -17,15 +17,20 @@ import (
 )
 
 // suspect is the program "suspect KIND BUG" for the scripts of kdrill check. KIND is sink, which writes the file stored, or processor.
+// A group, an input and an output may follow.
 func suspect() {
 	kind, bug := os.Args[1], os.Args[2]
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	address := cmp.Or(os.Getenv("SUSPECT_BROKERS"), os.Getenv("BOOTSTRAP_SERVERS"))
+	group, input, output := "billing", "orders", "invoices"
+	if len(os.Args) > 3 {
+		group, input, output = os.Args[3], os.Args[4], os.Args[5]
+	}
 	options := []kgo.Opt{
-		kgo.SeedBrokers(address), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
+		kgo.SeedBrokers(address), kgo.ConsumerGroup(group), kgo.ConsumeTopics(input),
 		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
-		kgo.MetadataMinAge(100 * time.Millisecond), kgo.DefaultProduceTopic("invoices"),
+		kgo.MetadataMinAge(100 * time.Millisecond), kgo.DefaultProduceTopic(output),
 	}
 	if bug == "repeats" {
 		options = append(options, kgo.DisableIdempotentWrite())
@@ -59,13 +64,26 @@ func suspect() {
 			case kind == "sink":
 				fmt.Fprintln(out, "billed", order.ID)
 			default:
-				invoices = append(invoices, &kgo.Record{Key: r.Key, Value: []byte("invoice for " + order.ID)})
+				invoices = append(invoices, &kgo.Record{Key: r.Key, Value: fmt.Appendf(nil, `{"id":%q}`, order.ID)})
 			}
 		}
-		if err := client.ProduceSync(context.Background(), invoices...).FirstErr(); err != nil && bug != "ignores-errors" {
+		if err := writeInvoices(client, bug, invoices); err != nil {
 			log.Fatal(err)
 		}
 		commit()
 		client.AllowRebalance()
+	}
+}
+
+func writeInvoices(client *kgo.Client, bug string, invoices []*kgo.Record) error {
+	for attempt := 1; ; attempt++ {
+		err := client.ProduceSync(context.Background(), invoices...).FirstErr()
+		hasGivenUp := bug == "ignores-errors" || bug == "gives-up" && attempt == 3
+		switch {
+		case err == nil, hasGivenUp:
+			return nil
+		case bug != "gives-up" && bug != "keeps-trying":
+			return err
+		}
 	}
 }

@@ -108,6 +108,9 @@ func checkLines(run *play.Run, c play.Case, width int) []ui.Line {
 	if !run.Ended.IsZero() {
 		add(look(run.Verdict), "", report.Conclusion(*run))
 	}
+	for _, line := range report.Unchecked(*run) {
+		add(themes.Dim, "", line)
+	}
 	for _, line := range run.Check.Output {
 		add(themes.Dim, "  ", line)
 	}

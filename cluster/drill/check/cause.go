@@ -1,6 +1,9 @@
 package check
 
-import "kdrill/admin/library"
+import (
+	"kdrill/admin/library"
+	"kdrill/internal/human"
+)
 
 // mistake is a usual cause of findings.
 type mistake int
@@ -28,6 +31,10 @@ const (
 	commitAtShutdown
 	fixedPartitions
 	unsavedProgress
+	limitedRetries
+	ignoredCommit
+	droppedRetry
+	retryTopic
 	unknown
 )
 
@@ -54,6 +61,10 @@ var mistakes = map[mistake]string{
 	commitAtShutdown:    "the shutdown commits the offsets of unfinished records: commit only records whose output is confirmed",
 	fixedPartitions:     "the program does not start with a further partition: topics that it joins may need the same number",
 	unsavedProgress:     "the program exits before it has saved which records are written, and writes them again after its start",
+	limitedRetries:      "a failed write is repeated, and then dropped: keep retrying, exit without a commit, or write a dead letter",
+	ignoredCommit:       "the program ignores its committed offset: do not seek to the end at the start, and keep the same group id",
+	droppedRetry:        "a record in a retry topic is committed without its output: deliver it, or write a dead letter",
+	retryTopic:          "later records overtake one in a retry topic: retry in place, or accept this with --any-order",
 	unknown:             "unknown: see the events and the output of the program",
 }
 
@@ -77,9 +88,27 @@ var remedies = map[mistake]library.Mistake{
 // likelyCause returns the cause of a finding, with the advice for the program's library.
 func (e *evidence) likelyCause(kind Kind, first *SentRecord) string {
 	m := e.findMistake(kind, first)
-	used := library.Of(e.history.Profile.Software)
-	if remedy, ok := remedies[m]; ok && used.Advice[remedy] != "" {
-		return mistakes[m] + ". With " + used.Title + ": " + used.Advice[remedy]
+	cause := mistakes[m] + e.history.Profile.adviceOn(m)
+	if stop := e.history.lastStop(first); kind == Lost && stop != "" {
+		return cause + ". The record had reached " + stop
 	}
-	return mistakes[m]
+	if m == retryTopic {
+		return cause + ". Records passed through " + human.And(e.history.retryTopicsOf(e.records...))
+	}
+	return cause
+}
+
+// adviceOn returns a further sentence with the remedy in the program's framework or library, empty if there is none.
+func (p *Profile) adviceOn(m mistake) string {
+	var title, advice string
+	if p.Framework == spring {
+		title, advice = spring, springAdvice[m]
+	} else if remedy, ok := remedies[m]; ok {
+		used := library.Of(p.Software)
+		title, advice = used.Title, used.Advice[remedy]
+	}
+	if advice == "" {
+		return ""
+	}
+	return ". With " + title + ": " + advice
 }

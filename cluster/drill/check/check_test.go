@@ -2,6 +2,7 @@ package check
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -90,8 +91,8 @@ func TestOnlyWholeNumbersAreMarks(t *testing.T) {
 
 func TestPlansAreValidDrills(t *testing.T) {
 	for want, s := range map[int]script.Subject{
-		15: {Outputs: []string{"a", "b"}, Key: "#1: x", Timeout: time.Minute, Group: "g", Input: "in"},
-		12: {Results: `sqlite3 "$DB" 'select * from orders'`},
+		15: {Outputs: []string{"a", "b"}, Key: "#1: x", Timeout: time.Minute, Group: "g", Input: "in", RefuseFor: time.Second},
+		12: {Results: `sqlite3 "$DB" 'select * from orders'`, Schema: "a.proto", NoRegistry: true, Message: "Order"},
 		6:  {Post: "http://localhost:8080/orders?a=1&b=2"},
 	} {
 		s.Name, s.Run, s.Sample = "no", "python 'my app.py'", "order.json"
@@ -113,10 +114,10 @@ func TestCommands(t *testing.T) {
 		{"java -jar target/billing-1.0.jar", "billing", true},
 		{"python3 Store_Orders.py 'a;b'", "store_orders", true},
 		{"java -cp lib/kafka.jar com.example.Shipping", "shipping", true},
-		{"./gradlew run", "gradlew", true},
+		{"./gradlew run", "program", true},
 		{"sh -c ./broker", "program", true},
 		{"PORT=1 node 2.js", "program", false},
-		{"make && ./shop", "make", false},
+		{"make && ./shop", "program", false},
 	} {
 		if name, simple := NameOf(strings.Fields(c.line)), withoutShell(c.line) != c.line; name != c.name || simple != c.simple {
 			t.Errorf("%s: name %s, without a shell %t", c.line, name, simple)
@@ -175,5 +176,21 @@ func TestTopicsOfAProgram(t *testing.T) {
 	got := topicsInSettings("OUT_TOPIC=a ./ship --topics b,c --port 1", []string{"topic=d", "HOME=/e"})
 	if !slices.Equal(got, []string{"a", "b", "c", "d"}) {
 		t.Errorf("the settings name %v", got)
+	}
+}
+
+// Otherwise, the errors during the death of a broker would look like a wrong address.
+func TestAStageIgnoresTheOutputOfEarlierOnes(t *testing.T) {
+	folder := t.TempDir()
+	for _, line := range []string{"broker: connection refused\n", "started\n"} {
+		log, err := openProgramLog(folder, &secret.Set{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = log.file.WriteString(line)
+		got := string(log.tail(100))
+		if err := errors.Join(err, log.keepAndClose("")); err != nil || got != line {
+			t.Errorf("got %q and %v, want %q", got, err, line)
+		}
 	}
 }

@@ -2,9 +2,12 @@ package check
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -22,11 +25,33 @@ type codec struct {
 	decoder *schemas.Decoder // nil without a registry
 	schema  *sr.Schema       // of the sample, nil if it has none
 	subject string
+
+	plain     *schemas.Decoder // for values without the header of a registry, nil unless the sample is one
+	isEncoded bool             // the sample needs no encoding, because the program has written it
+}
+
+// The formats of [codec.plain], which it knows as topics. The schema of an output is unknown, so both are tried.
+const (
+	likeSample  = "sample"
+	anyProtobuf = "protobuf"
+)
+
+func newPlainDecoder(s *script.Subject) (*schemas.Decoder, error) {
+	format := schemas.Format{Topic: likeSample, Schema: inFolder(s, s.Schema), Message: s.Message}
+	if !format.IsFile() {
+		return nil, fmt.Errorf("--schema %s: name a file", s.Schema)
+	}
+	d, err := schemas.New(security.Server{})
+	if err != nil {
+		return nil, err
+	}
+	d.Use(format, schemas.Format{Topic: anyProtobuf, Schema: schemas.ByNumbers})
+	return d, format.Verify(context.Background())
 }
 
 // readSchema returns the schema of the sample, nil if it has none.
 func readSchema(s *script.Subject) (*sr.Schema, error) {
-	if s.Schema == "" {
+	if s.Schema == "" || s.NoRegistry {
 		return nil, nil
 	}
 	text, err := userfile.Text(inFolder(s, s.Schema))
@@ -39,6 +64,11 @@ func readSchema(s *script.Subject) (*sr.Schema, error) {
 
 func newCodec(s *script.Subject, registry string) (c *codec, err error) {
 	c = &codec{}
+	if s.NoRegistry {
+		if c.plain, err = newPlainDecoder(s); err != nil {
+			return nil, err
+		}
+	}
 	switch c.schema, err = readSchema(s); {
 	case err != nil:
 	case registry != "":
@@ -51,7 +81,7 @@ func newCodec(s *script.Subject, registry string) (c *codec, err error) {
 
 // register registers the schema of the sample for a topic.
 func (c *codec) register(ctx context.Context, topic string) error {
-	if c.schema == nil {
+	if c.schema == nil || c.isEncoded {
 		return nil
 	}
 	registered, err := c.decoder.Registry().Register(ctx, topic+"-value", *c.schema)
@@ -59,12 +89,16 @@ func (c *codec) register(ctx context.Context, topic string) error {
 	return err
 }
 
-func (c *codec) encode(ctx context.Context, r *records.Record) error {
-	if c.schema == nil {
-		return nil
+func (c *codec) encode(ctx context.Context, r *records.Record) (err error) {
+	switch {
+	case c.isEncoded:
+	case c.plain != nil:
+		err = c.plain.EncodeFor(ctx, likeSample, r)
+	case c.schema != nil:
+		r.ValueAs, r.Value = records.Encoded(r.Value, c.subject), nil
+		err = c.decoder.Encode(ctx, r)
 	}
-	r.ValueAs, r.Value = records.Encoded(r.Value, c.subject), nil
-	if err := c.decoder.Encode(ctx, r); err != nil {
+	if err != nil {
 		return fmt.Errorf("the sample: %w", err)
 	}
 	return nil
@@ -72,7 +106,7 @@ func (c *codec) encode(ctx context.Context, r *records.Record) error {
 
 // unreadable returns a value that the program cannot decode.
 func (c *codec) unreadable(sample []byte) []byte {
-	if c.schema != nil {
+	if c.schema != nil || c.plain != nil {
 		sample = nil
 	}
 	return unreadable(sample)
@@ -88,7 +122,53 @@ func (c *codec) text(ctx context.Context, from *kgo.Record) ([]byte, error) {
 	if c.decoder != nil {
 		c.decoder.Decode(ctx, &r)
 	}
-	return bytes.Join(append([][]byte{decoded(r.ValueAs, r.Value), decoded(r.KeyAs, r.Key)}, headers...), []byte("\n")), ctx.Err()
+	lines := append([][]byte{decoded(r.ValueAs, r.Value), decoded(r.KeyAs, r.Key)}, headers...)
+	if r.ValueAs.JSON == nil && !json.Valid(r.Value) {
+		lines = append(lines, c.guessTexts(ctx, r.Value)...)
+	}
+	return bytes.Join(lines, []byte("\n")), ctx.Err()
+}
+
+// guessTexts returns further readings of a value whose format is unknown.
+func (c *codec) guessTexts(ctx context.Context, value []byte) (texts [][]byte) {
+	if c.plain != nil || !isText(value) {
+		texts = append(texts, marksInBinary(value))
+	}
+	if c.plain == nil {
+		return texts
+	}
+	for _, format := range []string{likeSample, anyProtobuf} {
+		r := records.Record{Topic: format, Value: value}
+		c.plain.Decode(ctx, &r)
+		texts = append(texts, r.ValueAs.JSON)
+	}
+	return texts
+}
+
+// keepUsablePlaces removes the places whose marks do not survive the encoding, such as an enum or a float.
+func (c *codec) keepUsablePlaces(ctx context.Context, s *sample) error {
+	var first error
+	s.places = slices.DeleteFunc(s.places, func(at place) bool {
+		err := c.tryPlace(ctx, s, at)
+		first = cmp.Or(first, err)
+		return err != nil
+	})
+	if len(s.places) == 0 {
+		return first
+	}
+	return nil
+}
+
+func (c *codec) tryPlace(ctx context.Context, s *sample, at place) error {
+	r := s.marked(at, trialMarker.mark(0), 0)
+	if err := c.encode(ctx, &r); err != nil {
+		return err
+	}
+	text, err := c.text(ctx, kafkaRecord(r, "", 0))
+	if err == nil && !hasTrialMark(text) {
+		return fmt.Errorf("the sample: its schema changes a tag in %s: choose a text or a whole number with --field", at)
+	}
+	return err
 }
 
 // decoded returns data as a text in which a mark can be found.

@@ -146,7 +146,7 @@ func (d *drain) canRepeatRejected(now time.Time) bool {
 // mayHaveLostProbes reports whether further probes are needed to distinguish a loss of the last records from a stall.
 func (d *drain) mayHaveLostProbes(now time.Time) bool {
 	// The rounds are limited, because probes that arrive in other partitions count as progress.
-	if d.probeRounds >= 2*mostProbeRounds || min(d.quiet.total, now.Sub(d.probedAt)) <= d.pace.moment() {
+	if d.probeRounds >= 2*mostProbeRounds || min(d.quiet.total, now.Sub(d.probedAt)) <= d.pace.moment()+2*d.pace.perRecord {
 		return false
 	}
 	p := d.mainProcess()

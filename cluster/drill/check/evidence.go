@@ -1,8 +1,10 @@
 package check
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -10,6 +12,8 @@ import (
 type evidence struct {
 	*Phase
 	history    *History
+	owner      int                  // the number of its case, or of the last case before it; 0 before the first one
+	reported   map[*SentRecord]bool // as lost or undelivered
 	records    []*SentRecord
 	duplicates []*SentRecord // that this phase has caused, also of earlier records
 	crashedAt  time.Time     // zero if neither the program nor a broker crashed
@@ -19,25 +23,34 @@ type evidence struct {
 
 func gatherEvidence(h *History) []*evidence {
 	phases := make([]*evidence, len(h.Phases))
+	owner := 0
 	for i, p := range h.Phases {
+		owner = cmp.Or(p.Case, owner)
 		phases[i] = &evidence{
-			Phase: p, history: h, records: h.recordsOf(i),
+			Phase: p, history: h, records: h.recordsOf(i), owner: owner, reported: map[*SentRecord]bool{},
 			crashedAt:     p.timeOfFirst(processExited, processKilled, shutdownFailed, brokerFailed),
 			interruptedAt: p.timeOfFirst(processStarted, leadersRestored),
 		}
 	}
 	for i, e := range phases {
-		if e.Case == 0 {
-			continue
-		}
 		for _, r := range filter(e.records, (*SentRecord).isAccepted) {
-			if seen, duplicated := h.Expected.duplicatedAt(r); duplicated {
-				cause := phaseOfDuplicate(phases[i:], seen)
-				cause.duplicates = append(cause.duplicates, r)
-			}
+			assignDuplicates(phases[i:], r)
 		}
 	}
 	return phases
+}
+
+// assignDuplicates adds a record of the first of these phases to each phase that has repeated it.
+func assignDuplicates(phases []*evidence, r *SentRecord) {
+	last := -1
+	for _, seen := range phases[0].history.Expected.duplicatedAt(r) {
+		cause, isExplained := phaseOfDuplicate(phases[last+1:], seen)
+		if !isExplained && last >= 0 {
+			continue
+		}
+		last += 1 + cause
+		phases[last].duplicates = append(phases[last].duplicates, r)
+	}
 }
 
 func (p *Phase) timeOfFirst(kinds ...factKind) time.Time {
@@ -47,34 +60,47 @@ func (p *Phase) timeOfFirst(kinds ...factKind) time.Time {
 	return time.Time{}
 }
 
-// phaseOfDuplicate returns the phase that explains a duplicate of a record from the first of these phases. A program that commits by a
-// timer repeats the records of earlier cases after a crash, which is no fault of those cases.
-func phaseOfDuplicate(phases []*evidence, seen time.Time) *evidence {
+// phaseOfDuplicate returns the index of the last crash before a duplicate, or else of the last interruption. A program that commits by
+// a timer repeats the records of earlier cases after a crash, which is no fault of those cases. Without either, it is the record's own
+// case, or the phase in which the duplicate arrived.
+func phaseOfDuplicate(phases []*evidence, seen time.Time) (index int, isExplained bool) {
 	precedes := func(t time.Time) bool { return !t.IsZero() && t.Before(seen) }
-	cause := phases[0]
-	for _, e := range phases {
+	crash, interruption, arrival := -1, -1, 0
+	for i, e := range phases {
+		if e.owner == 0 {
+			continue
+		}
 		if precedes(e.crashedAt) {
-			return e
+			crash = i
 		}
 		if precedes(e.interruptedAt) {
-			cause = e
+			interruption = i
+		}
+		if phases[0].Case == 0 && precedes(e.Began) {
+			arrival = i
 		}
 	}
-	return cause
+	switch {
+	case crash >= 0:
+		return crash, true
+	case interruption >= 0:
+		return interruption, true
+	}
+	return arrival, false
 }
 
 func (e *evidence) crashed() bool { return !e.crashedAt.IsZero() }
 
 // missing returns the records that the program has accepted, and not delivered until the end of the history.
 func (e *evidence) missing() []*SentRecord {
-	return filter(e.records, func(r *SentRecord) bool { return r.isAccepted() && e.history.Expected.isMissing(r) })
+	return filter(e.records, func(r *SentRecord) bool { return r.isAccepted() && e.history.isMissing(r) })
 }
 
 // undeliveredInTime returns the records from a serial number on that had not arrived when the phase's wait ended. It prefers those that
 // the program has accepted: a source may also refuse all records.
 func (e *evidence) undeliveredInTime(first int) []*SentRecord {
 	undelivered := filter(e.records, func(r *SentRecord) bool {
-		return r.Serial >= first && !e.history.Expected.isDelivered(r.asOf(e.Wait.Ended))
+		return r.Serial >= first && !e.history.isDelivered(r.asOf(e.Wait.Ended))
 	})
 	if owed := filter(undelivered, (*SentRecord).isAccepted); len(owed) > 0 {
 		return owed
@@ -87,12 +113,21 @@ func (e *evidence) mayArriveLate(r *SentRecord) bool {
 	return e.history.Profile.Source || e.history.Fetched.contains(r)
 }
 
+func (e *evidence) caseName() string { return e.history.Cases[e.owner-1].Name }
+
 // situation describes the phase, as the end of a sentence.
 func (e *evidence) situation() string {
 	if e.NotTested != "" {
 		return "although the fault of this case never came"
 	}
-	text := situation(e.history.Cases[e.Case-1].Name, e.history.Profile.Program)
+	if e.Case == 0 {
+		return "while kdrill restored the program and the cluster after " + e.caseName()
+	}
+	stage := e.history.Stage
+	text := situation(strings.TrimSuffix(e.caseName(), stage.suffix()), e.history.Profile.Program)
+	if stage != nil {
+		text += ", in the stage that reads " + stage.String()
+	}
 	if e.Output != "" {
 		text += " (topic " + e.Output + ")"
 	}

@@ -36,35 +36,26 @@ func (o Output) countCopies(r *SentRecord) (n int) {
 
 func (o Output) lacks(r *SentRecord) bool { return o.countCopies(r) < max(1, o.Copies) }
 
-// isMissing reports whether a record has still to arrive somewhere.
-func (x *Expectation) isMissing(r *SentRecord) bool { return r.State != excused && !x.isDelivered(r) }
-
-func (x *Expectation) isDelivered(r *SentRecord) bool { return x.isComplete(r) || x.isDiverted(r) }
-
 func (x *Expectation) isComplete(r *SentRecord) bool {
 	return !slices.ContainsFunc(x.Outputs, func(o Output) bool { return o.lacks(r) })
 }
 
-// isDiverted reports whether the program has kept a record in another topic, because it could not deliver it.
-func (x *Expectation) isDiverted(r *SentRecord) bool {
-	inOtherTopic := func(c Copy) bool { return c.Topic != "" && !slices.Contains(x.UsualTopics, c.Topic) }
-	return slices.ContainsFunc(r.Copies, inOtherTopic) && !x.isComplete(r)
-}
-
-// duplicatedAt returns when an output first had more copies of a record than usual.
-func (x *Expectation) duplicatedAt(r *SentRecord) (seen time.Time, duplicated bool) {
+// duplicatedAt returns the times at which an output got more copies of a record than usual, in their order.
+func (x *Expectation) duplicatedAt(r *SentRecord) (seen []time.Time) {
 	for _, o := range x.Outputs {
 		count := 0
 		for _, c := range r.Copies {
-			if o.contains(c) {
-				count++
+			if !o.contains(c) {
+				continue
 			}
+			count++
 			if o.Copies > 0 && count > o.Copies {
-				return c.Seen, true
+				seen = append(seen, c.Seen)
 			}
 		}
 	}
-	return time.Time{}, false
+	slices.SortFunc(seen, time.Time.Compare)
+	return seen
 }
 
 // reordered returns the records that have arrived only before an earlier record of their key.

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"encoding/hex"
 	"slices"
 	"strings"
 	"time"
@@ -8,7 +9,8 @@ import (
 	"kdrill/cluster/drill/script"
 )
 
-// History is what a check has observed. It contains no verdict, no secret, and no record of the program's output.
+// History is what a check has observed. It contains no verdict and no secret. Of the program's records, it has only the
+// samples of further stages.
 type History struct {
 	Format int     `json:"format"`
 	Run    RunInfo `json:"run"`
@@ -16,6 +18,8 @@ type History struct {
 	Profile  Profile           `json:"profile"`
 	Expected Expectation       `json:"expected"`
 	Writers  map[string]Writer `json:"writers,omitempty"` // by topic
+	Readers  map[string]Reader `json:"readers,omitempty"` // by topic
+	Groups   []string          `json:"groups,omitempty"`  // that it has joined, in the order of their first use
 	Marker   marker            `json:"marker"`
 	// Templates has a record for each lane, with the mark of serial number 0.
 	Templates []Record `json:"templates,omitempty"`
@@ -27,6 +31,9 @@ type History struct {
 
 	// LateWait is the last wait, for the missing records of all cases. It is nil until then.
 	LateWait *Wait `json:"late_wait,omitempty"`
+
+	Stage  *Stage     `json:"stage,omitempty"`  // nil for the first one
+	Stages []*History `json:"stages,omitempty"` // the further ones, in the history of the first
 }
 
 // RunInfo identifies the run of a history.
@@ -71,6 +78,9 @@ type Phase struct {
 	BadRecord   *Record   `json:"bad_record,omitempty"` // that was not made from the sample
 	NotTested   string    `json:"not_tested,omitempty"` // why the moment of a step never came
 	Wait        Wait      `json:"wait,omitzero"`
+
+	RefusedTries int           `json:"refused_tries,omitempty"` // of one record
+	RefusedFor   time.Duration `json:"refused_ns,omitempty"`    // 0 if the program has ended the refusal by its reaction
 }
 
 // Wait is the state in which a wait for records has ended.
@@ -149,6 +159,7 @@ const (
 	commitHeld        factKind = "commit-held"
 	commitWasEarly    factKind = "early-commit" // it covered a record that was not in the output
 	writeRefused      factKind = "write-refused"
+	refusalEnded      factKind = "refusal-ended"
 	responseLost      factKind = "response-lost"
 	writeOvertaken    factKind = "write-overtaken"
 	writeUnreplicated factKind = "write-unreplicated"
@@ -226,7 +237,8 @@ func (h *History) recordsOf(phase int) []*SentRecord {
 func (h *History) describe(r *SentRecord) *Record {
 	var described Record
 	if r.Lane < len(h.Templates) {
-		withMark := strings.NewReplacer(h.Marker.mark(0), h.Marker.mark(r.Serial))
+		old, mark := h.Marker.mark(0), h.Marker.mark(r.Serial)
+		withMark := strings.NewReplacer(old, mark, hex.EncodeToString([]byte(old)), hex.EncodeToString([]byte(mark)))
 		described.Key = withMark.Replace(h.Templates[r.Lane].Key)
 		described.Value = withMark.Replace(h.Templates[r.Lane].Value)
 	}

@@ -14,11 +14,14 @@ import (
 )
 
 const (
-	historyFormat = 3 // the first release with histories has this format
+	historyFormat = 4
+	// formatWithoutReaders is the first one. It lacks only keys, so its verdict names what it cannot show.
+	formatWithoutReaders = 3
 
 	mostHistoryBytes = 64 << 20 // about 250,000 records
 	mostPhases       = 5000
 	mostOutputs      = 100
+	mostNames        = 5000 // of topics and groups
 	mostRanges       = 1000 // of a partition
 )
 
@@ -69,21 +72,42 @@ func parseHistory(text []byte) (*History, error) {
 	if newer := stored.CheckFormat(h.Format, historyFormat); newer != nil {
 		return nil, newer
 	}
-	if err != nil || h.Format != historyFormat || len(h.Phases) == 0 {
+	if err != nil || h.Format < formatWithoutReaders || len(h.Phases) == 0 {
 		return nil, errors.New("it is no history of a check: use the file history.json that kdrill check has named")
 	}
 	if len(h.Phases) > mostPhases {
 		return nil, ErrHistoryTooLarge
 	}
-	if !h.hasValidRecords() || !h.hasValidPhases() || !h.hasUsualSize() {
+	if !h.isValid() || !h.hasValidStages() {
 		return nil, errors.New("the history is damaged: repeat the check")
 	}
 	return h, nil
 }
 
+func (h *History) isValid() bool {
+	lacksOutputs := len(h.Cases) > 0 && len(h.Expected.Outputs) == 0 // every record would count as delivered
+	if lacksOutputs || len(h.Phases) == 0 || len(h.Phases) > mostPhases {
+		return false
+	}
+	return h.hasValidRecords() && h.hasValidPhases() && h.hasUsualSize()
+}
+
+func (h *History) hasValidStages() bool {
+	for _, further := range h.Stages {
+		isStage := further != nil && further.Stage != nil && len(further.Stages) == 0
+		if !isStage || !further.isValid() {
+			return false
+		}
+	}
+	return len(h.Stages) <= mostStages
+}
+
 func (h *History) hasValidRecords() bool {
 	for serial, r := range h.Records {
 		if r == nil || r.Serial != serial || r.Lane < 0 {
+			return false
+		}
+		if !slices.Contains([]recordState{queued, accepted, excused}, r.State) {
 			return false
 		}
 	}
@@ -110,7 +134,7 @@ func (h *History) hasValidPhases() bool {
 			return false
 		}
 	}
-	return true
+	return h.Phases[0].FirstRecord == 0
 }
 
 // hasUsualSize limits the lists that [Judge] searches for each record.
@@ -119,6 +143,13 @@ func (h *History) hasUsualSize() bool {
 		if len(ranges) > mostRanges {
 			return false
 		}
+	}
+	names := len(h.Groups) + len(h.Writers)
+	for _, reader := range h.Readers {
+		names += 1 + len(reader.Groups)
+	}
+	if names > mostNames {
+		return false
 	}
 	hasManyTopics := func(o Output) bool { return len(o.Topics) > mostOutputs }
 	if slices.ContainsFunc(h.Expected.Outputs, hasManyTopics) || len(h.Cases) > mostPhases {

@@ -17,7 +17,7 @@ type Verdict struct {
 	Outcome  measure.Outcome
 	Why      string        // it is inconclusive, if no case shows that
 	Profile  Profile       // with what was not checked
-	Cases    []CaseVerdict // one for each case of the history
+	Cases    []CaseVerdict // one for each case of the history, and of its further stages
 	Findings []Finding
 }
 
@@ -32,19 +32,33 @@ type CaseVerdict struct {
 // Judge returns the verdict for a history, which may be unfinished. It reads nothing else, and does not change the history.
 func Judge(h *History) Verdict {
 	v := Verdict{Profile: profileOf(h), Findings: []Finding{}}
-	phases := gatherEvidence(h)
+	var phases []*evidence
+	var infos []CaseInfo
+	for _, stage := range h.withStages() {
+		own := gatherEvidence(stage)
+		v.addCases(stage, own)
+		infos = append(infos, stage.Cases...)
+		if len(stage.Cases) > 0 {
+			phases = append(phases, own...)
+		}
+	}
+	v.Profile.Unchecked = listUnchecked(h, phases)
+	v.Outcome, v.Why = judgeRun(&h.Run, infos, v.Cases)
+	return v
+}
+
+// addCases judges the cases of one stage.
+func (v *Verdict) addCases(h *History, phases []*evidence) {
 	for i, info := range h.Cases {
 		if info.Ended.IsZero() {
 			v.Cases = append(v.Cases, CaseVerdict{Outcome: measure.Inconclusive})
 			continue
 		}
-		passes := slices.DeleteFunc(slices.Clone(phases), func(e *evidence) bool { return e.Case != i+1 })
+		passes := slices.DeleteFunc(slices.Clone(phases), func(e *evidence) bool { return e.owner != i+1 })
 		judged, findings := judgeCase(info, &h.Profile, countRecords(passes))
 		v.Cases = append(v.Cases, judged)
 		v.Findings = append(v.Findings, findings...)
 	}
-	v.Outcome, v.Why = judgeRun(h, v.Cases)
-	return v
 }
 
 // profileOf adds to the profile what only the whole history shows.
@@ -58,6 +72,11 @@ func profileOf(h *History) Profile {
 			p.WeakAcks = append(slices.Clip(p.WeakAcks), fmt.Sprintf("%s with acks=%d", topic, w.Acks))
 		}
 	}
+	for _, stage := range h.Stages {
+		if len(stage.Cases) > 0 {
+			p.Stages = append(slices.Clip(p.Stages), profileOf(stage))
+		}
+	}
 	return p
 }
 
@@ -66,6 +85,12 @@ func countRecords(passes []*evidence) *Result {
 	total := &Result{Lost: new(int64), Duplicated: new(int64), Reordered: new(int64)}
 	for _, e := range passes {
 		r := e.applyRules()
+		if e.Case == 0 { // it can only add to the figures of its case
+			r.Lost = cmp.Or(r.Lost, new(int64))
+			r.Reordered = new(int64)
+			r.Crashed = false
+		}
+		total.Exits += r.Exits
 		total.Sent += r.Sent
 		total.Diverted += r.Diverted
 		total.Pending += r.Pending
@@ -159,15 +184,15 @@ func doubtsAbout(result *Result, program *Profile, limits []Limit) (doubts []str
 }
 
 // judgeRun returns the outcome of all cases. A broken case is the most important, then an inconclusive one.
-func judgeRun(h *History, cases []CaseVerdict) (_ measure.Outcome, why string) {
+func judgeRun(run *RunInfo, infos []CaseInfo, cases []CaseVerdict) (_ measure.Outcome, why string) {
 	count := map[measure.Outcome]int{}
 	var killPlanned, killTested bool
 	for i, c := range cases {
 		count[c.Outcome]++
-		killPlanned = killPlanned || h.Cases[i].PlansKill
-		killTested = killTested || h.Cases[i].PlansKill && c.Outcome != NotTested
+		killPlanned = killPlanned || infos[i].PlansKill
+		killTested = killTested || infos[i].PlansKill && c.Outcome != NotTested
 	}
-	endedEarly := len(cases) < h.Run.Planned || h.Run.Problem != ""
+	endedEarly := len(cases) < run.Planned || run.Problem != ""
 	switch {
 	case count[measure.Broken] > 0:
 		return measure.Broken, ""

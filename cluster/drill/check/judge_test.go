@@ -30,8 +30,9 @@ func threeRecords(first int) (all []*SentRecord) {
 
 // addCase adds a case of ten seconds with three records, of which the last one is the probe.
 func addCase(h *History, arrived string, kinds ...factKind) {
-	n := len(h.Cases)
-	p := &Phase{Case: n + 1, FirstRecord: 3 * n, Wait: Wait{Ended: second(10*n + 9), Limit: time.Minute, FirstProbe: 3*n + 2}}
+	n := len(h.Phases)
+	p := &Phase{Case: len(h.Cases) + 1, Began: second(10 * n), FirstRecord: 3 * n}
+	p.Wait = Wait{Ended: second(10*n + 9), Limit: time.Minute, FirstProbe: 3*n + 2}
 	for _, kind := range kinds {
 		p.Facts = append(p.Facts, Fact{At: second(10*n + 1), Kind: kind})
 	}
@@ -166,8 +167,9 @@ func TestRecordsAreComparedWithTheCalmRun(t *testing.T) {
 	} {
 		x := learnExpectation(delivered(c.calm), false, nil)
 		all := delivered(c.faulty)
-		_, duplicated := x.duplicatedAt(all[0])
-		if missing := len(filter(all, x.isMissing)); missing != c.missing || duplicated || len(x.reordered(all)) > 0 {
+		duplicated := len(x.duplicatedAt(all[0])) > 0
+		h := History{Expected: x}
+		if missing := len(filter(all, h.isMissing)); missing != c.missing || duplicated || len(x.reordered(all)) > 0 {
 			t.Errorf("%s: %d missing, duplicated %t, reordered %v", name, missing, duplicated, x.reordered(all))
 		}
 	}

@@ -14,7 +14,7 @@ type lateWait struct {
 func newLateWait(s *state) *lateWait {
 	w := &lateWait{state: s}
 	for _, e := range gatherEvidence(&s.history) {
-		if e.Case > 0 && e.applyRules().Pending > 0 {
+		if e.owner > 0 && e.applyRules().Pending > 0 {
 			w.missing = append(w.missing, filter(e.missing(), e.mayArriveLate)...)
 		}
 	}

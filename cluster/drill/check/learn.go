@@ -22,6 +22,9 @@ func (s *Session) Learn(ctx context.Context) (Profile, error) {
 	if err := s.feeder.codec.register(ctx, st.input); err != nil {
 		return Profile{}, err
 	}
+	if err := s.feeder.codec.keepUsablePlaces(ctx, s.feeder.sample); err != nil {
+		return Profile{}, err
+	}
 	_ = s.output.read(ctx, st.currentPace().stallLimit()) // chooses unused marks; a command may fail until the first record is stored
 	s.workers.Go(func() { s.output.keepReading(s.ctx) })
 	if st.subject.Post != "" {
@@ -34,8 +37,10 @@ func (s *Session) Learn(ctx context.Context) (Profile, error) {
 	if err != nil {
 		return Profile{}, err
 	}
+	printed := s.program.log.tail(1 << 20)
 	st.update(func() {
 		st.adopt(found)
+		st.history.Profile.Framework = frameworkOf(st.traffic.software, st.subject.Run, printed)
 		st.beginPhase(0, "")
 	})
 	s.leftover.needsProbes = len(calm.attempts) > 1 // the program may still be busy with the others
@@ -60,10 +65,11 @@ func (a *attempt) arrived() int {
 
 // calmRun finds a place whose marks all reach the output without a fault.
 type calmRun struct {
-	state    *state
-	program  *program
-	feeder   *feeder
-	attempts []*attempt
+	state      *state
+	program    *program
+	feeder     *feeder
+	attempts   []*attempt
+	longestGap time.Duration // before a delivery
 }
 
 // run tries the most promising place alone, because a mark in another field may make a record invalid.
@@ -121,20 +127,48 @@ func (c *calmRun) awaitAttempt(ctx context.Context, limit func() time.Duration) 
 	s := c.state
 	var quiet quietTime
 	progress := -1
-	err = c.program.awaitAtMost(ctx, 10*s.currentPace().stallLimit(), func() bool {
+	end := time.Now().Add(10 * s.currentPace().stallLimit())
+	err = c.program.await(ctx, noLimit, func() bool {
+		if time.Since(end) > time.Duration(len(s.history.Records))*c.longestGap { // it keeps repeating records
+			return true
+		}
 		if now := c.countProgress(); now > progress {
 			progress = now
+			c.longestGap = max(c.longestGap, quiet.total)
 			quiet.restart(time.Now())
 		}
 		quiet.advance(s.reading.began)
 		if found = c.completeAttempt(); found != nil {
 			s.pace.latency = found.completeAt.Sub(found.sent)
-			return quiet.total > 300*time.Millisecond+min(s.pace.latency/2, time.Second) // further copies may follow
+			return quiet.total > c.timeForFurtherCopies(found)
 		}
 		isUnreadable := s.reading.problem != nil && time.Since(quiet.until) > limit()
-		return c.keepsExiting() || quiet.total > limit() || isUnreadable
+		return c.keepsExiting() || quiet.total > max(limit(), c.timeForSlowWork()) || isUnreadable
 	})
 	return found, err
+}
+
+// timeForFurtherCopies returns how long to wait when all records have reached one output.
+func (c *calmRun) timeForFurtherCopies(a *attempt) time.Duration {
+	s := c.state
+	hasAll := func(topic string) bool { return !slices.ContainsFunc(a.owed(), Output{Topics: []string{topic}}.lacks) }
+	mayLeadToMore := func(topic string) bool { return s.history.reads(topic) || !hasAll(topic) }
+	if len(s.history.Groups) > 1 || slices.ContainsFunc(topicsOf(a.records), mayLeadToMore) {
+		return 2*s.pace.moment() + 2*c.longestGap
+	}
+	return 300*time.Millisecond + min(s.pace.latency/2, time.Second)
+}
+
+// timeForSlowWork returns how long a program may take for its next record. Records for other places would only lengthen its queue.
+func (c *calmRun) timeForSlowWork() time.Duration {
+	const longestFirstRecord = 20 * time.Second
+	s := c.state
+	first := c.attempts[0]
+	hasUncommittedWork := s.group() != "" && !every(first.records, s.traffic.committed.covers)
+	if len(c.attempts) == 1 && first.arrived() == 0 && hasUncommittedWork {
+		return longestFirstRecord
+	}
+	return 3 * c.longestGap
 }
 
 // countProgress returns a number that grows when a record is accepted, rejected or delivered.
@@ -226,10 +260,13 @@ func (c *calmRun) checkArrivalAlone(ctx context.Context, at place, limit time.Du
 // adopt sets what the records of the run without a fault have shown.
 func (s *state) adopt(calm *attempt) {
 	s.place = calm.place
+	s.calmProcess = s.mainProcess()
+	s.pace.learnTimePerRecord(calm.owed(), s.lanes())
 	s.history.Expected = s.expectationOf(calm)
 	p := Profile{
 		Program: s.subject.Name, Software: s.traffic.software, Input: cmp.Or(s.input, sourceOf(s.subject)), Source: s.subject.Source(),
 		Group: s.group(), Prints: s.history.Profile.Prints, Transactions: s.traffic.transactions, Followed: s.place.String(),
+		PerRecord: s.pace.perRecord,
 	}
 	outputs := s.history.Expected.Outputs
 	compared := 0
@@ -238,6 +275,7 @@ func (s *state) adopt(calm *attempt) {
 		compared += n
 		p.Outputs = append(p.Outputs, o.Topics...)
 	}
+	p.Transactions = p.Transactions && !s.hasStageWithoutTransactions(p.Outputs)
 	if !slices.ContainsFunc(outputs, func(o Output) bool { return o.Copies > 0 }) {
 		p.NoDuplicates = "the number of copies varies without a fault"
 	}

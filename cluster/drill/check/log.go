@@ -17,6 +17,7 @@ import (
 type programLog struct {
 	file    *os.File
 	secrets *secret.Set
+	start   int64 // earlier stages have printed what precedes it
 }
 
 func openProgramLog(folder string, secrets *secret.Set) (*programLog, error) {
@@ -24,22 +25,31 @@ func openProgramLog(folder string, secrets *secret.Set) (*programLog, error) {
 		return nil, err
 	}
 	file, err := os.OpenFile(filepath.Join(folder, "output.log"), os.O_CREATE|os.O_APPEND|os.O_RDWR, 0o600)
-	return &programLog{file, secrets}, err
+	if err != nil {
+		return nil, err
+	}
+	start, err := file.Seek(0, io.SeekEnd)
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return &programLog{file, secrets, start}, nil
 }
 
-// tail returns the last bytes that the program has printed.
-func (l *programLog) tail(most int64) []byte {
+// tail returns the last bytes that the program has printed in this session.
+func (l *programLog) tail(most int64) []byte { return l.tailAfter(l.start, most) }
+
+func (l *programLog) tailAfter(start, most int64) []byte {
 	info, err := l.file.Stat()
 	if err != nil {
 		return nil
 	}
-	text, _ := io.ReadAll(io.NewSectionReader(l.file, max(0, info.Size()-most), most))
+	text, _ := io.ReadAll(io.NewSectionReader(l.file, max(start, info.Size()-most), most))
 	return text
 }
 
 // linesFrom returns the complete lines that follow a position, up to a limit.
 func (l *programLog) linesFrom(position int64) ([]byte, error) {
-	text, err := io.ReadAll(io.NewSectionReader(l.file, position, mostResults))
+	text, err := io.ReadAll(io.NewSectionReader(l.file, l.start+position, mostResults))
 	if end := bytes.LastIndexByte(text, '\n') + 1; end > 0 || len(text) < mostResults {
 		text = text[:end]
 	}
@@ -53,7 +63,7 @@ func (l *programLog) lastLines() []string { return lastLines(l.tail(64<<10), 6, 
 func (l *programLog) keepAndClose(path string) error {
 	var err error
 	if path != "" {
-		text := escapeSequence().ReplaceAll(l.tail(1<<20), nil)
+		text := escapeSequence().ReplaceAll(l.tailAfter(0, 1<<20), nil)
 		err = errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, text, 0o600))
 	}
 	return errors.Join(err, l.file.Close())

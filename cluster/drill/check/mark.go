@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"kdrill/internal/lazy"
 )
 
 // A mark has nine digits: three for the run, and six for the record. Digits fit into texts, UUIDs and 32-bit numbers, and survive a change of case.
@@ -21,6 +23,8 @@ const (
 type marker int
 
 func newMarker() marker { return marker(100 + rand.IntN(900)) }
+
+func (m marker) next() marker { return 100 + (m-99)%900 }
 
 // unusedMarker avoids the marks of earlier runs in a text.
 func unusedMarker(text []byte) marker {
@@ -55,6 +59,27 @@ func (m marker) find(text []byte) iter.Seq[int] {
 			}
 		}
 	}
+}
+
+// trialMarker makes the mark with which kdrill tests that it would find its marks again.
+const trialMarker marker = 987
+
+func hasTrialMark(text []byte) bool {
+	return slices.Contains(slices.Collect(trialMarker.find(text)), 0)
+}
+
+var digitRun = lazy.Regexp(`[0-9]{10,}`)
+
+// marksInBinary returns the possible marks in numbers that are a little too long. In Avro and Protobuf, the bytes beside a text may
+// happen to be digits.
+func marksInBinary(data []byte) (text []byte) {
+	const mostNeighbours = 3
+	for _, run := range digitRun().FindAll(data, -1) {
+		for ; len(run) >= markDigits && len(run) <= markDigits+mostNeighbours; run = run[1:] {
+			text = fmt.Appendf(text, "%s ", run[:markDigits])
+		}
+	}
+	return text
 }
 
 var (

@@ -55,7 +55,7 @@ func (r *stepRunner) awaitCommit(ctx context.Context) error {
 	began := time.Now()
 	s.update(func() { s.traps.audit = auditArmed }) // later only together with a thaw: the next commit may freeze the program at once
 	for examined := 1; ; examined++ {
-		err := r.program.await(ctx, max(longestCommitDelay, s.subject.Timeout), s.hasReachedCommit)
+		err := r.program.await(ctx, max(longestCommitDelay+2*s.currentPace().latency, s.subject.Timeout), s.hasReachedCommit)
 		if errors.Is(err, errTimeIsOver) {
 			s.update(func() { s.traffic.neverCommits = len(s.traffic.committed) == 0 })
 		}
@@ -111,7 +111,8 @@ func (s *state) examinedEnough(commits int, took time.Duration) bool {
 
 // noteEarlyCommit reports whether offsets cover records that are not in the output, and records this.
 func (s *state) noteEarlyCommit(commit offsets) bool {
-	n := len(filter(s.phaseRecords(), func(r *SentRecord) bool { return commit.covers(r) && s.isMissing(r) }))
+	isUnfinished := func(r *SentRecord) bool { return s.isMissing(r) && s.history.lastStop(r) == "" }
+	n := len(filter(filter(s.phaseRecords(), commit.covers), isUnfinished))
 	if n > 0 {
 		s.note(commitWasEarly, "the committed offsets covered "+human.Plural(n, "record")+" that had not reached the output")
 	}

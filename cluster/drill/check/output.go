@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -37,12 +38,14 @@ type outputReader struct {
 	positions   map[waits.Partition]int64
 	logPosition int64
 	keyNumbers  map[string]int
+	samples     map[string]*sample // by topic, for further stages
 }
 
 func newOutputReader(g *program, c *codec) *outputReader {
 	return &outputReader{
 		state: g.state, cluster: g.cluster, program: g, codec: c,
 		turn: make(chan struct{}, 1), positions: map[waits.Partition]int64{}, keyNumbers: map[string]int{},
+		samples: map[string]*sample{},
 	}
 }
 
@@ -248,6 +251,7 @@ func (o *outputReader) searchRecords(ctx context.Context, records []*kgo.Record)
 	now := time.Now()
 	for i, r := range records {
 		s.addCopies(texts[i], Copy{Route{r.Topic, r.Partition, o.numberKey(r.Key)}, r.Offset, now})
+		o.learnFromCalmRecord(r, texts[i])
 	}
 	if n := len(texts); n > 0 && !s.subject.Sink() {
 		value, _, _ := bytes.Cut(texts[n-1], []byte("\n"))
@@ -255,6 +259,36 @@ func (o *outputReader) searchRecords(ctx context.Context, records []*kgo.Record)
 		s.reading.example = o.lastLine(value[:min(len(value), 1000)])
 	}
 	return nil
+}
+
+// learnFromCalmRecord keeps a sample of each topic that gets records without a fault. A slow stage may write its topic only after the
+// first case has begun, which must not make it one for dead letters.
+func (o *outputReader) learnFromCalmRecord(r *kgo.Record, text []byte) {
+	s := o.state
+	h := &s.history
+	for serial := range h.Marker.find(text) {
+		if serial >= len(h.recordsOf(0)) {
+			continue
+		}
+		if s.calmProcess == s.mainProcess() && h.Records[serial].place == s.place && !s.phase.has(writeRefused) {
+			h.Expected.UsualTopics = with(h.Expected.UsualTopics, r.Topic)
+		}
+		if o.samples[r.Topic] != nil {
+			continue
+		}
+		if found := sampleFrom(r, h.Marker.mark(serial)); found != nil {
+			o.samples[r.Topic] = found
+		}
+	}
+}
+
+// skipEarlierStages lets the reading begin at the end of all topics.
+func (o *outputReader) skipEarlierStages(ctx context.Context) error {
+	ends, err := o.cluster.admin.ListEndOffsets(ctx)
+	ends.Each(func(end kadm.ListedOffset) {
+		o.positions[waits.Partition{Topic: end.Topic, Number: end.Partition}] = max(0, end.Offset)
+	})
+	return err
 }
 
 // numberKey keeps the keys of the output out of the history.

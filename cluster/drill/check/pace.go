@@ -2,6 +2,7 @@ package check
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -11,6 +12,8 @@ const poll = 20 * time.Millisecond
 // pace has the times of a program. The limits grow with them, so that a slow program or a busy machine causes no finding.
 type pace struct {
 	timeout, late time.Duration // of the user, 0 for the defaults
+	refusal       time.Duration // the same
+	perRecord     time.Duration // the usual time between two deliveries, 0 unless the program is slow
 	startup       time.Duration // from the start of the process until it was ready
 	latency       time.Duration // from the sending of the calm records until all had arrived
 }
@@ -28,6 +31,42 @@ func (p pace) lateLimit() time.Duration {
 	return cmp.Or(p.late, p.timeout, 30*time.Second+p.moment()+2*p.latency)
 }
 
+// refusalLimit returns how long a write is refused. It outlasts the ten attempts of Spring, and pauses of 1, 2, 4 and 8 s.
+func (p pace) refusalLimit() time.Duration { return cmp.Or(p.refusal, 16*time.Second+12*p.perRecord) }
+
+// sized reduces a usual number of records to those that a slow program handles in ten seconds, but keeps one for each lane.
+func (p pace) sized(count, lanes int) int {
+	if p.perRecord == 0 || count > calmRecords {
+		return count
+	}
+	return min(count, max(lanes, int(10*time.Second/p.perRecord)))
+}
+
+// learnTimePerRecord recognises a slow program by the median gap between its deliveries. One that collects batches has few long gaps.
+func (p *pace) learnTimePerRecord(calm []*SentRecord, lanes int) {
+	const slow = 400 * time.Millisecond
+	var arrivals []time.Time
+	for _, r := range calm {
+		if n := len(r.Copies); n > 0 {
+			arrivals = append(arrivals, r.Copies[n-1].Seen)
+		}
+	}
+	if len(arrivals) < 2 {
+		return
+	}
+	slices.SortFunc(arrivals, time.Time.Compare)
+	var gaps []time.Duration
+	for i, at := range arrivals[1:] {
+		gaps = append(gaps, at.Sub(arrivals[i]))
+	}
+	slices.Sort(gaps)
+	if median := gaps[len(gaps)/2]; median > slow {
+		p.perRecord = median
+		p.latency -= median * time.Duration(len(calm)-p.sized(len(calm), lanes))
+		p.latency = max(p.latency, median*time.Duration(lanes))
+	}
+}
+
 // moment returns how long to wait for something that the program does at once, or never.
 func (p pace) moment() time.Duration {
 	return min(max(time.Second, p.startup+p.latency), 3*time.Second)
@@ -35,6 +74,9 @@ func (p pace) moment() time.Duration {
 
 // backlog returns the number of records that the program handles in about half a second.
 func (p pace) backlog() int {
+	if p.perRecord > 0 {
+		return lightLoad / 2
+	}
 	return min(max(int(calmRecords*time.Second/2/max(p.latency, time.Millisecond)), 18), 120)
 }
 

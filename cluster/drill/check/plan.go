@@ -6,12 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/plain"
 	"kdrill/internal/secret"
@@ -58,8 +56,7 @@ var planned = []plannedCase{
 	},
 	{"stopped-while-reading", sink, "@ gets SIGTERM with a backlog", "keep sending, wait for fetch, stop @-1"},
 	{"stopped-while-writing", writes, "@ gets SIGTERM while its writes are unconfirmed", "hold writes, send 30, wait for write, stop @-1"},
-	// A program may rightly drop a record that is too large. After TOPIC_AUTHORIZATION_FAILED, librdkafka 2.16 sometimes fails through no fault of the program.
-	{"write-refused", writes, "a write is refused for good", "fail produce --topic $output --error UNKNOWN_SERVER_ERROR --once, send 30, wait for fault"},
+	{"write-refused", writes, "a write is refused for good", "refuse write, send 30, wait for retries"},
 	{outageCase, reads | writes, "its store is unavailable", "keep sending"},
 	{"second-instance", reads, "a second instance joins", "keep sending, start @-2, wait for rebalance"},
 	{"offset-out-of-range", reads, "its offset is out of range", "stop @-1, send 6, delete records, send 30, start @-1"},
@@ -90,6 +87,7 @@ func situation(name, program string) string {
 type Request struct {
 	script.Subject
 	ExactlyOnce bool   // every duplicate breaks its case
+	AnyOrder    bool   // reordered records break no case
 	Outage      string // the command that makes the store unavailable while it runs
 	Typed       string // the command as it follows "--"; empty if the user has given Run itself
 }
@@ -106,6 +104,10 @@ func (s Request) settings() [][2]string {
 	if s.Late > 0 {
 		all = append(all, [2]string{"late", s.Late.String()})
 	}
+	if s.RefuseFor > 0 {
+		all = append(all, [2]string{"refuse-for", s.RefuseFor.String()})
+	}
+	all = append(all, [2]string{"message", s.Message})
 	if s.Port != 0 {
 		all = append(all, [2]string{"port", strconv.Itoa(s.Port)})
 	}
@@ -121,6 +123,12 @@ func (s Request) Line(cases ...string) string {
 	}
 	if s.Outage != "" {
 		line = line.With("--outage", s.Outage)
+	}
+	if s.NoRegistry {
+		line = line.Add("--no-registry")
+	}
+	if s.AnyOrder {
+		line = line.Add("--any-order")
 	}
 	if s.ExactlyOnce {
 		line = line.Add("--exactly-once")
@@ -154,16 +162,16 @@ func (s Request) Plan() []byte {
 	if len(s.Outputs) > 0 {
 		fmt.Fprintf(&b, "    outputs: %s\n", quoted(s.Outputs))
 	}
-	limits, kind := "lost: 0, reordered: 0", processor
+	if s.NoRegistry {
+		b.WriteString("    no-registry: true\n")
+	}
+	kind := processor
 	if s.Source() {
 		kind = source
 	} else if s.Sink() {
-		limits, kind = "lost: 0", sink
+		kind = sink
 	}
-	if s.ExactlyOnce {
-		limits += ", duplicated: 0"
-	}
-	fmt.Fprintf(&b, "expect: {%s}\ncases:\n", limits)
+	fmt.Fprintf(&b, "expect: {%s}\ncases:\n", s.limits())
 	for _, c := range planned {
 		if c.kinds&kind == 0 || c.name == outageCase && s.Outage == "" {
 			continue
@@ -175,6 +183,17 @@ func (s Request) Plan() []byte {
 		fmt.Fprintf(&b, "  %s: # %s\n    do: [%s]\n", c.name, strings.ReplaceAll(c.when, "@", s.Name), steps)
 	}
 	return b.Bytes()
+}
+
+func (s Request) limits() string {
+	limits := "lost: 0"
+	if !s.Sink() && !s.AnyOrder {
+		limits += ", reordered: 0"
+	}
+	if s.ExactlyOnce {
+		limits += ", duplicated: 0"
+	}
+	return limits
 }
 
 // sinkCases has the cases that replace those for writes if a program only prints its records.
@@ -219,25 +238,6 @@ func quoted(value any) string {
 	out.SetEscapeHTML(false)
 	_ = out.Encode(value) // texts cannot fail
 	return strings.TrimSpace(b.String())
-}
-
-var (
-	programFile = regexp.MustCompile(`\.(py|[mc]?js|ts|jar|java|rb|php|sh|dll|go|exs?)$`)
-	javaClass   = regexp.MustCompile(`^(?:[a-z]\w*\.)*([A-Z]\w*)$`)
-	notInName   = regexp.MustCompile(`^[^a-z]+|[^a-z0-9_-]+|-[0-9].*`)
-)
-
-// NameOf returns a name for the program of a command: billing for java -jar target/billing-1.0.jar.
-func NameOf(command []string) string {
-	file := filepath.Base(command[max(0, slices.IndexFunc(command, programFile.MatchString))])
-	if i := slices.IndexFunc(command, javaClass.MatchString); i > 0 && filepath.Base(command[0]) == "java" {
-		file = javaClass.FindStringSubmatch(command[i])[1]
-	}
-	name := notInName.ReplaceAllString(strings.ToLower(strings.TrimSuffix(file, filepath.Ext(file))), "")
-	if name = name[:min(len(name), 30)]; name == "" || name == "sh" || name == "bash" || name == "env" || cluster.IsNodeName(name) {
-		return script.Program
-	}
-	return name
 }
 
 // inFolder returns the path of a file that the user has named.

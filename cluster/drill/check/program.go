@@ -176,7 +176,7 @@ func (s *state) remainsOf(p *process) remains {
 		}
 	}
 	if !s.mainProcess().runs() && !s.secondProcess().runs() {
-		left.abandonedGroups = slices.Clone(s.traffic.groups)
+		left.abandonedGroups = slices.Clone(s.history.Groups)
 	}
 	return left
 }
@@ -185,6 +185,7 @@ func (s *state) remainsOf(p *process) remains {
 func (g *program) restartIfExited(ctx context.Context) error {
 	const shortestRestartGap = 500 * time.Millisecond
 	in := g.first()
+	g.state.update(g.state.endScriptWithoutService)
 	g.cleanUp(ctx, g.second())
 	g.cleanUp(ctx, in)
 	if g.state.holds(func() bool { return in.wanted && time.Since(in.process.started) > shortestRestartGap }) {

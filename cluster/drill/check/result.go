@@ -25,6 +25,11 @@ type Profile struct {
 	NoOrder      string   `json:"order_not_checked,omitempty"`
 	NoOutage     bool     `json:"outage_not_checked,omitempty"` // no case has made its store unavailable
 	WeakAcks     []string `json:"weak_acks,omitempty"`          // invoices with acks=1
+
+	Framework string        `json:"framework,omitempty"`
+	PerRecord time.Duration `json:"per_record_ns,omitempty"` // 0 unless it is so slow that the cases are smaller
+	Stages    []Profile     `json:"stages,omitempty"`        // the further ones that were tested
+	Unchecked []Unchecked   `json:"not_checked,omitempty"`
 }
 
 // promisesExactlyOnce reports whether the program copies between topics in transactions, which it would not need otherwise.
@@ -33,11 +38,22 @@ func (p *Profile) promisesExactlyOnce() bool {
 	return copiesTopics && p.Transactions && p.NoDuplicates == ""
 }
 
-// String describes the program in two sentences.
+// String describes the program and its stages.
 func (p *Profile) String() string {
-	text := p.Program + " reads " + p.Input
+	text := p.Program + p.describeFlow() + ". Followed: " + p.Followed + "."
+	for _, stage := range p.Stages {
+		text += " A further stage" + stage.describeFlow() + "."
+	}
+	if p.PerRecord > 0 {
+		text += " It needs " + human.Seconds(p.PerRecord) + " for a record, so the cases are smaller."
+	}
+	return text
+}
+
+func (p *Profile) describeFlow() string {
+	text := " reads " + p.Input
 	if p.Source {
-		text = p.Program + " gets records from " + p.Input
+		text = " gets records from " + p.Input
 	}
 	if p.Group != "" {
 		text += " as group " + p.Group
@@ -53,7 +69,7 @@ func (p *Profile) String() string {
 	if p.Transactions {
 		text += " in transactions"
 	}
-	return text + ". Followed: " + p.Followed + "."
+	return text
 }
 
 // Limits returns a sentence on what the marks cannot show.
@@ -82,6 +98,7 @@ type Result struct {
 	Reordered  *int64 `json:"reordered,omitempty"`
 	Diverted   int64  `json:"diverted,omitempty"` // written to another topic instead, such as one for dead letters
 	Crashed    bool   `json:"crashed,omitempty"`  // the program or a broker was killed, or the program failed
+	Exits      int    `json:"exits,omitempty"`    // of the program on its own
 	Pending    int64  `json:"pending,omitempty"`  // missing, while they may still come late
 	// NotTested says why the moment of the fault never came. Doubt says why the records could not be counted.
 	NotTested string    `json:"not_tested,omitempty"`

@@ -26,13 +26,30 @@ var rules = []rule{
 	countReordered,
 }
 
+// rulesBetweenCases apply to the records with which kdrill tests that the program works again.
+var rulesBetweenCases = []rule{countDuplicates, recordsWereSkipped, recordsMayStillArrive, countLosses}
+
+// recordsWereSkipped applies if kdrill has not waited for the records, or has moved the program past them.
+func recordsWereSkipped(e *evidence, _ *Result) bool {
+	return e.Wait.Ended.IsZero() || e.Wait.Unreadable != "" || e.stoppedWorking()
+}
+
 func (e *evidence) applyRules() Result {
 	owed := filter(e.records, (*SentRecord).isAccepted)
 	r := Result{
-		Sent: int64(len(owed)), Diverted: int64(len(filter(owed, e.history.Expected.isDiverted))),
+		Sent: int64(len(owed)), Diverted: int64(len(filter(owed, e.history.isDiverted))),
 		Crashed: e.crashed(), NotTested: e.NotTested,
 	}
-	for _, apply := range rules {
+	for _, f := range e.Facts {
+		if f.Kind == processExited {
+			r.Exits++
+		}
+	}
+	applicable := rules
+	if e.Case == 0 {
+		applicable = rulesBetweenCases
+	}
+	for _, apply := range applicable {
 		if apply(e, &r) {
 			break
 		}
@@ -138,8 +155,14 @@ func recordsMayStillArrive(e *evidence, r *Result) bool {
 }
 
 func countLosses(e *evidence, r *Result) bool {
-	missing := e.missing()
+	missing := slices.DeleteFunc(e.missing(), e.history.awaitsRetry)
 	r.Lost = new(int64(len(missing)))
+	if waiting := filter(e.missing(), e.history.awaitsRetry); len(waiting) > 0 {
+		r.Doubt = fmt.Sprintf("%s still wait in %s: raise --late", e.share(waiting), human.And(e.history.retryTopicsOf(waiting...)))
+		if len(missing) == 0 {
+			r.Lost = nil
+		}
+	}
 	e.addFinding(r, Lost, missing, e.share(missing))
 	return false
 }
@@ -172,7 +195,12 @@ func (e *evidence) addFinding(r *Result, kind Kind, records []*SentRecord, summa
 	f := Finding{
 		Kind: kind, Records: int64(len(records)), Of: int64(e.total(records)), Summary: summary + ", " + e.situation(),
 		First: e.history.describe(first), Events: e.story(first), Cause: e.likelyCause(kind, first), Log: e.history.Run.Log,
-		afterCrash: e.crashed(),
+		afterCrash: e.crashed() || e.Case == 0,
+	}
+	if kind != Duplicated && kind != Reordered {
+		for _, sent := range records {
+			e.reported[sent] = true
+		}
 	}
 	if kind == Stalled || kind == CrashLoop {
 		f.First = cmp.Or(e.BadRecord, f.First)

@@ -3,6 +3,7 @@ package check
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -31,10 +32,13 @@ type place struct {
 	key      bool
 	header   int // from 1
 	rank     int
+	oldMark  string // stands for all places that have this mark
 }
 
 func (p place) String() string {
 	switch {
+	case p.oldMark != "":
+		return "the tag in a record of the earlier stage"
 	case p.key:
 		return "the key"
 	case p.header > 0:
@@ -55,21 +59,34 @@ const (
 
 const (
 	mostSample = 16 << 10 // bytes; a case may send 20,000 copies
-	mostPlaces = 8        // that are tried
+	mostPlaces = 8        // that are tried, besides the key
 	// defaultKey is a text, a JSON value and four bytes long, so that the usual deserializers accept it.
 	defaultKey = "1001"
 )
 
-// Validate returns an error if the files of a subject cannot be used.
+// Validate returns an error if the files or the port of a subject cannot be used.
 func Validate(s *script.Subject) error {
-	_, err := readSample(s)
-	if err == nil {
+	if err := ValidateFiles(s); err != nil {
+		return err
+	}
+	return checkPort(s)
+}
+
+// ValidateFiles returns an error if the sample or the schema of a subject cannot be used.
+func ValidateFiles(s *script.Subject) error {
+	sample, err := readSample(s)
+	if err != nil {
+		return err
+	}
+	if !s.NoRegistry {
 		_, err = readSchema(s)
+		return err
 	}
-	if err == nil {
-		err = checkPort(s)
+	c, err := newCodec(s, "")
+	if err != nil {
+		return err
 	}
-	return err
+	return c.keepUsablePlaces(context.Background(), sample)
 }
 
 func readSample(s *script.Subject) (*sample, error) {
@@ -190,21 +207,41 @@ func (s *sample) useKey(key string) {
 
 // choose keeps the place that the user has named, or else the most promising ones.
 func (s *sample) choose(field string) error {
+	isNamed := func(p place) bool { return p.name == field }
+	wasFound := slices.ContainsFunc(s.places, isNamed)
+	s.places = slices.DeleteFunc(s.places, s.hidesMark)
 	var names []string
 	for _, p := range s.places {
 		names = append(names, p.name)
 	}
 	switch i := slices.Index(names, field); {
+	case wasFound && i < 0:
+		return fmt.Errorf("a tag in its field %q would look like a part of a number: choose another field, or change its value", field)
 	case len(names) == 0:
 		return fmt.Errorf("it has no text or number that could take a tag: use a record with an id")
 	case field == "":
-		s.places = s.places[:min(len(s.places), mostPlaces)]
+		tried := min(len(s.places), mostPlaces)
+		s.places = append(s.places[:tried], slices.DeleteFunc(s.places[tried:], func(p place) bool { return !s.isKey(p) })...)
 	case i < 0:
 		return fmt.Errorf("it has no field %q with a text or a whole number: %s", field, spelling.Meant(field, names))
 	default:
 		s.places = s.places[i : i+1]
 	}
 	return nil
+}
+
+func (s *sample) isKey(p place) bool { return p.key || s.keyField != nil && *s.keyField == p }
+
+// hidesMark reports whether kdrill would not find a mark in a place, such as one behind the dot of "1.5".
+func (s *sample) hidesMark(p place) bool {
+	r := s.marked(p, trialMarker.mark(0), 0)
+	switch {
+	case p.key:
+		return !hasTrialMark(r.Key)
+	case p.header > 0:
+		return !hasTrialMark(r.Headers[p.header-1].Value)
+	}
+	return !hasTrialMark(r.Value)
 }
 
 func (s *sample) text(p place) []byte { return s.Value[p.from:p.to] }
@@ -277,6 +314,9 @@ func fieldsOf(value []byte) (all []place) {
 
 // marked returns a copy of the sample with a mark, and with the key of a lane.
 func (s *sample) marked(at place, mark string, lane int) records.Record {
+	if at.oldMark != "" {
+		return s.withNewMark(at.oldMark, mark, lane)
+	}
 	r := records.Record{Key: s.key(lane), Value: s.Value, Headers: s.Headers}
 	type change struct {
 		place

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 // Config describes where a program is checked.
 type Config struct {
 	Subject   *script.Subject
+	Stage     *Stage      // nil for the first one
 	Run       RunInfo     // its Log is the file that keeps the end of the program's output, empty for none
 	Secrets   *secret.Set // are hidden in the quoted output of the program and of other commands
 	Bootstrap []string    // all brokers of a cluster that exists only for this check
@@ -65,12 +67,21 @@ func Open(ctx context.Context, c Config) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.Stage != nil {
+		c.Subject = c.Stage.subjectOf(*c.Subject)
+		sample = cmp.Or(c.Stage.sample, sample)
+		codec.isEncoded = c.Stage.sample != nil
+	}
 	log, err := openProgramLog(c.Folder, c.Secrets)
 	if err != nil {
 		return nil, err
 	}
 	s := &Session{state: newState(c.Subject, c.Step), brokers: c.Brokers}
 	s.state.history.Run = c.Run
+	s.state.history.Stage = c.Stage
+	if c.Stage != nil {
+		s.state.history.Marker = c.Stage.marker
+	}
 	if s.cluster, err = dialCluster(c.Bootstrap); err != nil {
 		return nil, errors.Join(err, log.keepAndClose(""))
 	}
@@ -78,13 +89,18 @@ func Open(ctx context.Context, c Config) (*Session, error) {
 	s.feeder = &feeder{state: s.state, cluster: s.cluster, sample: sample, codec: codec, secrets: c.Secrets}
 	s.output = newOutputReader(s.program, codec)
 	s.ctx, s.cancel = context.WithCancel(ctx)
-	t := &tap{ctx: s.ctx, state: s.state, cluster: s.cluster, likelyTopics: topicsInSettings(c.Subject.Run, c.Environment(""))}
+	t := &tap{ctx: s.ctx, state: s.state, cluster: s.cluster, codec: codec}
+	t.likelyTopics = topicsInSettings(c.Subject.Run, c.Environment(""))
 	if s.proxy, err = proxy.Embed(s.ctx, c.Bootstrap, c.Folder, t); err != nil {
 		s.cancel()
 		s.cluster.client.Close()
 		return nil, errors.Join(err, log.keepAndClose(""))
 	}
-	if err := s.admitInstances(); err != nil {
+	err = s.admitInstances()
+	if err == nil && c.Stage != nil {
+		err = errors.Join(s.cluster.restoreLeaders(ctx), s.output.skipEarlierStages(ctx))
+	}
+	if err != nil {
 		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
@@ -124,8 +140,16 @@ func (s *Session) Close() error {
 func (s *Session) History() *History { return &s.state.history }
 
 // VerdictSoFar judges the history of an open session. Later cases may add duplicates, and missing records may still arrive.
-func (s *Session) VerdictSoFar() Verdict {
-	return read(s.state, func() Verdict { return Judge(&s.state.history) })
+// earlier is the history of the stages before this one, nil if there are none.
+func (s *Session) VerdictSoFar(earlier *History) Verdict {
+	return read(s.state, func() Verdict {
+		if earlier == nil {
+			return Judge(&s.state.history)
+		}
+		all := *earlier
+		all.Stages = append(slices.Clip(all.Stages), &s.state.history)
+		return Judge(&all)
+	})
 }
 
 // Play runs a case, and waits until its records have arrived or the program has continued without them. again is the command that
@@ -289,8 +313,10 @@ func (s *Session) skipSentRecords(ctx context.Context) error {
 	if st.input == "" {
 		return nil
 	}
-	if err := s.cluster.skipRecords(ctx, st.input, read(st, st.group)); err != nil {
-		return fmt.Errorf("kdrill could not skip the records of the last case: %w", err)
+	for _, group := range read(st, func() []string { return with(st.traffic.parallelGroups[st.input], st.group()) }) {
+		if err := s.cluster.skipRecords(ctx, st.input, group); err != nil {
+			return fmt.Errorf("kdrill could not skip the records of the last case: %w", err)
+		}
 	}
 	return nil
 }
@@ -316,5 +342,8 @@ func (s *Session) Finish(ctx context.Context, announce func(records int, limit t
 		return err
 	}
 	s.stopAndRead(ctx)
+	if s.leftover.needsSkip {
+		_ = s.skipSentRecords(ctx) // otherwise, a further stage is reported as not checked
+	}
 	return ctx.Err()
 }

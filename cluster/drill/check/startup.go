@@ -120,7 +120,7 @@ func (f firstStart) isReady(p *process, connected bool) bool {
 
 func (s *state) startTakesTooLong(p *process) bool {
 	took := time.Since(p.started)
-	onlyWrites := len(s.history.Writers) > 0 && len(s.traffic.groups) == 0 && s.subject.Timeout == 0
+	onlyWrites := len(s.history.Writers) > 0 && len(s.history.Groups) == 0 && s.subject.Timeout == 0
 	return took > s.pace.startLimit() || onlyWrites && took > 10*time.Second
 }
 
@@ -199,7 +199,7 @@ func (f firstStart) findInput(ctx context.Context) error {
 		return err
 	}
 	limit := 3*time.Second + s.currentPace().startup // it may have assigned itself some partitions
-	if s.holds(func() bool { return len(s.traffic.groups) > 0 }) {
+	if s.holds(func() bool { return len(s.history.Groups) > 0 }) {
 		limit = s.currentPace().startLimit()
 	}
 	var partitions []int32

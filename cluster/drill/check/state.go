@@ -15,24 +15,27 @@ type state struct {
 	report  func(Event)     // never changes
 
 	sync.Mutex
-	history    History
-	phase      *Phase // the last one of the history
-	traps      *traps // of this phase
-	pace       pace
-	input      string  // the topic
-	partitions []int32 // of the input that the program reads
-	place      place   // of the marks
-	instances  [script.Instances]instance
-	traffic    traffic
-	reading    lastReading
-	exits      int    // of the program on its own, since its last delivery
-	rejection  string // the last response of a source that was no success
+	history     History
+	phase       *Phase // the last one of the history
+	traps       *traps // of this phase
+	pace        pace
+	input       string   // the topic
+	partitions  []int32  // of the input that the program reads
+	place       place    // of the marks
+	calmProcess *process // that has handled the records without a fault
+	instances   [script.Instances]instance
+	traffic     traffic
+	reading     lastReading
+	exits       int    // of the program on its own, since its last delivery
+	rejection   string // the last response of a source that was no success
 }
 
 func newState(subject *script.Subject, report func(Event)) *state {
-	s := &state{subject: subject, report: report, traffic: newTraffic(), pace: pace{timeout: subject.Timeout, late: subject.Late}}
+	s := &state{subject: subject, report: report, traffic: newTraffic()}
+	s.pace = pace{timeout: subject.Timeout, late: subject.Late, refusal: subject.RefuseFor}
 	s.history = History{
 		Profile: Profile{Program: subject.Name}, Marker: newMarker(), Writers: map[string]Writer{}, Fetched: offsetRanges{},
+		Readers: map[string]Reader{},
 	}
 	s.beginPhase(0, "")
 	return s
@@ -85,7 +88,7 @@ func (s *state) noteQuietly(f Fact) {
 // phaseRecords returns the records that were sent in this phase.
 func (s *state) phaseRecords() []*SentRecord { return s.history.Records[s.phase.FirstRecord:] }
 
-func (s *state) isMissing(r *SentRecord) bool { return s.history.Expected.isMissing(r) }
+func (s *state) isMissing(r *SentRecord) bool { return s.history.isMissing(r) }
 
 // mainProcess returns the last process of the first instance.
 func (s *state) mainProcess() *process { return s.instances[0].process }
@@ -98,7 +101,7 @@ func (s *state) group() string {
 	if s.subject.Source() {
 		return ""
 	}
-	return cmp.Or(s.subject.Group, s.traffic.committer, cmp.Or(s.traffic.groups...))
+	return cmp.Or(s.subject.Group, s.traffic.committer, cmp.Or(s.history.Readers[s.input].Groups...), cmp.Or(s.history.Groups...))
 }
 
 // isTarget reports whether this phase's faults are meant for a topic.

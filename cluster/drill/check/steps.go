@@ -83,6 +83,9 @@ func (r *stepRunner) runAll(ctx context.Context, steps []script.Step) error {
 	if unhit := read(s, func() []string { return slices.Sorted(maps.Values(s.traps.unhitFaults)) }); len(unhit) > 0 {
 		return untested(unhit[0] + " hit no request")
 	}
+	if s.holds(func() bool { return s.traps.retries != nil && s.traps.retries.writer == nil }) {
+		return untested("refuse write hit no request")
+	}
 	return nil
 }
 
@@ -95,7 +98,7 @@ func stepUses(step script.Step, variable string, verbs ...script.Verb) bool {
 }
 
 func needsOutput(step script.Step) bool {
-	return stepUses(step, "$output", script.AwaitWrite, script.Overtake)
+	return stepUses(step, "$output", script.AwaitWrite, script.Overtake, script.RefuseWrite)
 }
 
 // whyImpossible returns what keeps the moment of a step from coming, as far as the program's traffic has shown.
@@ -206,7 +209,15 @@ func (r *stepRunner) runAction(ctx context.Context, step script.Step) (err error
 	s := r.state
 	switch step.Action.Verb {
 	case script.Send:
+		step.Action.Count = read(s, func() int { return s.pace.sized(step.Action.Count, s.lanes()) })
 		_, err = r.feeder.send(ctx, step.Action)
+	case script.RefuseWrite:
+		s.update(func() {
+			s.traps.retries = &retryTrap{topic: s.targetTopic(), tries: map[int]int{}}
+			s.traps.disturbed = true
+		})
+	case script.AwaitRetries:
+		return r.awaitRetries(ctx)
 	case script.Load:
 		if r.load == nil {
 			r.load = r.feeder.startLoad(ctx)

@@ -40,12 +40,16 @@ func (e *evidence) causesOfLoss(first *SentRecord) []suspicion {
 	if program.Group == "" {
 		progressWasEarly = earlyPosition
 	}
+	wasSkipped := !program.Source && e.wasSkippedByReset(first)
 	return []suspicion{
-		{!program.Source && e.wasSkippedByReset(first), resetToLatest},
+		{len(e.history.retryTopicsOf(first)) > 0, droppedRetry},
+		{wasSkipped && e.hadValidCommit(first), ignoredCommit},
+		{wasSkipped, resetToLatest},
 		{writer.Acks == 0 && (writeFailed || e.has(processKilled, processTerminated)), noAcks},
 		{writer.Acks == 1 && e.has(brokerFailed), weakAcks},
 		{e.has(commitWasEarly), earlyCommit},
 		{e.has(writeRefused) && restarted && !program.Source, progressWasEarly},
+		{e.RefusedTries > 1, limitedRetries},
 		{writeFailed && len(program.Outputs) > 0, ignoredError},
 		{e.wasCommittedAtShutdown(first), commitAtShutdown},
 		{e.has(processTerminated) && (program.Source || len(program.Outputs) > 0), noFlush},
@@ -91,6 +95,25 @@ func (e *evidence) wasSkippedByReset(r *SentRecord) bool {
 	return false
 }
 
+// hadValidCommit reports whether the program had committed an offset from which it would have reached a record.
+func (e *evidence) hadValidCommit(r *SentRecord) (isValid bool) {
+	phases := e.history.Phases
+	for _, p := range phases[:slices.Index(phases, e.Phase)+1] {
+		for _, f := range p.Facts {
+			switch {
+			case f.Kind == recordsDeleted:
+				isValid = false
+			case f.Partition != r.Partition:
+			case f.Kind == offsetOutOfRange:
+				isValid = false
+			case f.Kind == offsetCommitted && f.End > 0 && f.End <= r.Offset:
+				isValid = true
+			}
+		}
+	}
+	return isValid
+}
+
 func (e *evidence) causesOfDuplicates() []suspicion {
 	program := &e.history.Profile
 	retried := e.has(responseLost, writeOvertaken)
@@ -107,6 +130,7 @@ func (e *evidence) causesOfDuplicates() []suspicion {
 
 func (e *evidence) causesOfDisorder() []suspicion {
 	return []suspicion{
+		{len(e.history.retryTopicsOf(e.records...)) > 0, retryTopic},
 		{e.has(writeOvertaken, responseLost, brokerFailed) && !e.isIdempotent(), noIdempotence},
 		{e.has(writeOvertaken, responseLost, writeRefused) && e.isIdempotent(), ownRetry},
 	}

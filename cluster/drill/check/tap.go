@@ -21,6 +21,7 @@ type tap struct {
 	ctx     context.Context
 	state   *state
 	cluster *testCluster
+	codec   *codec
 	// likelyTopics are created for a program that asks for all topics, and so never names those that it misses.
 	likelyTopics []string
 }
@@ -38,6 +39,7 @@ func (s *state) senderOf(r *proxy.Request) *process {
 // Request implements [proxy.Tap].
 func (t *tap) Request(r *proxy.Request) proxy.Decision {
 	t.cluster.createTopics(t.ctx, t.topicsNeededBy(r.Body)...)
+	serials := t.serialsForRetryTrap(r)
 	s := t.state
 	s.Lock()
 	p := s.senderOf(r)
@@ -46,7 +48,7 @@ func (t *tap) Request(r *proxy.Request) proxy.Decision {
 		return proxy.Decision{Drop: true}
 	}
 	s.observeRequest(p, r)
-	if s.traps.refusal.follows(r) {
+	if s.traps.refusal.follows(r) || s.trapRetry(p, r, serials) {
 		defer s.Unlock()
 		return proxy.Decision{Error: s.traps.refusal.err, Topic: s.traps.refusal.topic}
 	}

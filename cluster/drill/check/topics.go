@@ -50,3 +50,6 @@ func topicsInSettings(command string, environment []string) (topics []string) {
 	slices.Sort(topics)
 	return slices.DeleteFunc(slices.Compact(topics), isInternal)
 }
+
+// deadLetterTopic matches the usual names of a topic in which failed records stay.
+var deadLetterTopic = lazy.Regexp(`(?i)(^|[._-])(dlt|dlq|dead[._-]?letters?|parking[._-]?lot)($|[._-])`)

@@ -15,10 +15,11 @@ import (
 // traffic is what the requests of all processes of the program have shown.
 type traffic struct {
 	software          string
-	groups            []string // in the order of their first use
-	committer         string   // the group that has committed offsets of the input
+	parallelGroups    map[string][]string // by topic, those in which one process has read it, if these are several
+	committer         string              // the group that has committed offsets of the input
 	listsAllTopics    bool
 	transactions      bool
+	transactional     []string // the topics that were written in transactions
 	hasInternalTopics bool
 	// owners has the process that has last initialised each transactional id.
 	owners map[string]*process
@@ -33,7 +34,7 @@ type traffic struct {
 }
 
 func newTraffic() traffic {
-	return traffic{committed: offsets{}, furthest: offsets{}, owners: map[string]*process{}}
+	return traffic{committed: offsets{}, furthest: offsets{}, owners: map[string]*process{}, parallelGroups: map[string][]string{}}
 }
 
 // activity is what the requests of one process have shown.
@@ -44,7 +45,9 @@ type activity struct {
 	gotRecordsAt     time.Time // when it last got records of the input
 	uncommittedSince time.Time // when it fetched the oldest record that it has not committed
 
-	firstOffsets map[string]offsets // by the topics that it reads
+	firstOffsets map[string]offsets  // by the topics that it reads
+	groups       map[string][]string // by the same topics
+	services     map[string]*service // by group
 	fetched      offsetRanges
 	members      map[member]bool
 	transactions map[string]offsets // by transactional id, the offsets in the open transaction
@@ -53,6 +56,7 @@ type activity struct {
 func newActivity() activity {
 	return activity{
 		firstOffsets: map[string]offsets{}, fetched: offsetRanges{}, members: map[member]bool{}, transactions: map[string]offsets{},
+		groups: map[string][]string{}, services: map[string]*service{},
 	}
 }
 
@@ -60,9 +64,11 @@ func newActivity() activity {
 func (s *state) observeRequest(p *process, r *proxy.Request) {
 	p.lastRequest = time.Now()
 	s.traffic.software = cmp.Or(s.traffic.software, r.Software)
+	s.observeReaders(p, r)
 	if m, ok := memberOf(r.Body); ok {
-		if !slices.Contains(s.traffic.groups, m.group) {
-			s.traffic.groups = append(s.traffic.groups, m.group)
+		s.history.Groups = with(s.history.Groups, m.group)
+		if r.PID > 0 {
+			p.services[m.group] = &service{r.PID, p.lastRequest}
 		}
 		if m.id != "" {
 			p.members[m] = true
@@ -111,6 +117,7 @@ func (s *state) observeReading(p *process, topic string, partition int32, offset
 	}
 	if p.firstOffsets[topic] == nil {
 		p.firstOffsets[topic] = offsets{}
+		s.observeReader(p, topic)
 	}
 	p.firstOffsets[topic][partition] = offset
 	s.traffic.hasInternalTopics = s.traffic.hasInternalTopics || isGokaState(topic)
@@ -130,6 +137,9 @@ func (s *state) observeProduce(r *proxy.Request, body *kmsg.ProduceRequest) {
 			w = w.weakest(earlier)
 		}
 		s.history.Writers[b.Topic] = w
+		if body.TransactionID != nil {
+			s.traffic.transactional = with(s.traffic.transactional, b.Topic)
+		}
 		s.traffic.hasInternalTopics = s.traffic.hasInternalTopics || isInternal(b.Topic)
 	}
 	if to, count := r.Writes(); len(to) > 0 {
@@ -154,6 +164,10 @@ func (s *state) observeTransactionalOffsets(p *process, r *proxy.Request, body *
 // observeCommitter reports whether a commit concerns the input, and records its group if it does.
 func (s *state) observeCommitter(group, topic string) bool {
 	if topic != s.input || cmp.Or(s.subject.Group, group) != group {
+		return false
+	}
+	chosen := cmp.Or(s.history.Profile.Group, group)
+	if parallel := s.traffic.parallelGroups[topic]; group != chosen && slices.Contains(parallel, chosen) { // it is another stage
 		return false
 	}
 	s.traffic.committer = group

@@ -24,6 +24,7 @@ type traps struct {
 
 	overtakeUntil time.Time
 	refusal       refusal
+	retries       *retryTrap     // nil unless a write is to be refused for good
 	unhitFaults   map[int]string // the texts of the steps, by the ids of their faults
 	disturbed     bool           // there was a fault, so the program's times are not its own
 }
@@ -73,6 +74,7 @@ func (s *state) release() {
 			*gate = nil
 		}
 	}
+	s.traps.retries = nil
 	s.traps.audit = auditOff
 	s.traps.auditedRequest = nil
 	s.traps.overtakeUntil = time.Time{}

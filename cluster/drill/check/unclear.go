@@ -61,10 +61,12 @@ func (c *calmRun) explainPartialArrival(best *attempt) string {
 	case len(s.subject.Outputs) > 0 && best.arrived() == len(best.records):
 		const text = "%s writes %s, and not every record to %s: correct --outputs"
 		return fmt.Sprintf(text, name, human.And(s.writtenTopics()), human.And(s.subject.Outputs))
-	case best.arrived() <= s.lanes() && !s.subject.Source():
-		return fmt.Sprintf("%s: if %s keeps one record for each key, add --key %s, so that all keys differ", counted, name, best.place.name)
+	case best.arrived() <= s.lanes() && !s.subject.Source() && best.place.oldMark == "":
+		return fmt.Sprintf("%s: if %s keeps one record for each key, add --key %s, so that all keys differ; "+
+			"if it is slow, raise --timeout", counted, name, best.place.name)
 	}
-	const text = "%s: if %s filters, merges or batches records, use a sample and a --field that it passes on one by one"
+	const text = "%s: if %s filters, merges or batches records, use a sample and a --field that it passes on one by one; " +
+		"if it is slow, raise --timeout"
 	return fmt.Sprintf(text, counted, name)
 }
 

@@ -1,10 +1,8 @@
 package play
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,12 +12,9 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/host"
-	"kdrill/cluster/measure"
 	"kdrill/cluster/recovery"
 	"kdrill/internal/atomicfile"
-	"kdrill/internal/human"
 	"kdrill/internal/secret"
-	"kdrill/internal/shell"
 )
 
 // NotTested is the outcome of a case whose moment never came.
@@ -63,13 +58,19 @@ func (p *Player) checkSubject(ctx context.Context, repeat int) error {
 	if err != nil {
 		return err
 	}
-	err = p.recordHistory(ctx, session, repeat)
+	recorder := stageRecorder{player: p, drill: p.Drill, repeat: repeat}
+	err = recorder.record(ctx, session, nil)
+	closed := session.Close()
+	history := session.History()
+	if err == nil && closed == nil {
+		recorder.first = history
+		err = recorder.recordFurther(ctx, config, session.Stages())
+	}
 	unclear, _ := errors.AsType[check.Unclear](err)
 	if ctx.Err() != nil {
 		err = interrupted{}
 	}
-	err = errors.Join(err, session.Close())
-	history := session.History()
+	err = errors.Join(err, closed)
 	history.Run.Ended = time.Now()
 	history.Run.Planned = p.run.Planned
 	history.Run.Output = unclear.Output
@@ -115,53 +116,6 @@ func (b checkedBrokers) Heal(ctx context.Context) error {
 	return recovery.AwaitHealthy(limited, b.player.Cluster)
 }
 
-// recordHistory runs the program without a fault, and then in each case.
-func (p *Player) recordHistory(ctx context.Context, session *check.Session, repeat int) error {
-	profile, err := session.Learn(ctx)
-	if err != nil {
-		return err
-	}
-	var plannedAs map[string]string
-	if profile.Prints {
-		if p.Drill.Cases, plannedAs, err = check.CasesForPrinter(p.Drill); err != nil {
-			return err
-		}
-	}
-	p.change(func(r *Run) {
-		r.Planned = len(p.Drill.Cases) * repeat
-		r.changeCheck(func(c *Checked) { c.Profile = profile })
-	})
-	err = p.each(repeat, func(c script.Case) error { return p.checkCase(ctx, session, c, cmp.Or(plannedAs[c.Name], c.Name)) })
-	if err != nil {
-		return err
-	}
-	return session.Finish(ctx, func(records int, limit time.Duration) {
-		text := fmt.Sprintf("Waiting up to %s for %s that may come late", human.Age(limit), human.Plural(records, "record"))
-		p.change(func(r *Run) { r.changeCheck(func(c *Checked) { c.Waiting = text }) })
-	})
-}
-
-// checkCase plays a case, and shows the preliminary verdict. plannedAs is its name in the drill.
-func (p *Player) checkCase(ctx context.Context, session *check.Session, c script.Case, plannedAs string) error {
-	p.meant = map[string][]string{}
-	p.course = measure.Course{Topics: map[string]string{}}
-	again := shell.Command("kdrill drill run", cmp.Or(p.Drill.File, p.Drill.Name)).With("--case", plannedAs).String()
-	if p.Harness.Again != nil {
-		again = p.Harness.Again(plannedAs)
-	}
-	var round int
-	p.current(func(now *Case) { round = now.Round })
-	if err := p.follow(ctx, func() error { return session.Play(ctx, c, round, again) }); err != nil {
-		return err
-	}
-	verdict := session.VerdictSoFar()
-	p.change(func(r *Run) {
-		r.Cases[len(r.Cases)-1].Ended = time.Now()
-		r.adoptCases(verdict)
-	})
-	return nil
-}
-
 // changeCheck changes a copy, because a reported run must not change.
 func (r *Run) changeCheck(change func(*Checked)) {
 	r.Check = new(*r.Check)
@@ -202,19 +156,27 @@ func JudgeHistory(path string) (Run, error) {
 		return Run{}, err
 	}
 	r := Run{ID: h.Run.ID, Drill: h.Run.Drill, Title: h.Run.Title, Cluster: h.Run.Cluster, Began: h.Run.Began, Planned: h.Run.Planned}
+	r.Cases = casesOf(h)
+	for _, stage := range h.Stages {
+		r.Cases = append(r.Cases, casesOf(stage)...)
+	}
+	r.adoptFinal(h, path)
+	return r, nil
+}
+
+func casesOf(h *check.History) (cases []Case) {
 	for _, c := range h.Cases {
-		r.Cases = append(r.Cases, Case{Name: c.Name, Round: c.Round, Began: c.Began, Ended: c.Ended})
+		cases = append(cases, Case{Name: c.Name, Round: c.Round, Began: c.Began, Ended: c.Ended})
 	}
 	for _, phase := range h.Phases {
 		for _, f := range phase.Facts {
 			if phase.Case > 0 && f.Text != "" {
-				c := &r.Cases[phase.Case-1]
+				c := &cases[phase.Case-1]
 				c.Steps = append(c.Steps, Step{f.At, f.Text})
 			}
 		}
 	}
-	r.adoptFinal(h, path)
-	return r, nil
+	return cases
 }
 
 // keepHistory returns the path of the file, empty if the store keeps nothing or the history is too large.

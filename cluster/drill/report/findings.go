@@ -40,6 +40,9 @@ func Details(f check.Finding) (lines []string) {
 	if !f.Fails && f.Kind == check.Duplicated {
 		add("warning", "nothing crashed; duplicates fail a check only with --exactly-once, or with transactions")
 	}
+	if !f.Fails && f.Kind == check.Reordered {
+		add("warning", "this check accepts the changed order")
+	}
 	add("again", f.Again)
 	return lines
 }
@@ -66,21 +69,14 @@ func Findings(r play.Run) (lines []string) {
 	if r.Check.Followed != "" {
 		lines = append(lines, r.Check.String(), "")
 	}
-	rest := slices.Clone(r.Findings)
-	slices.SortStableFunc(rest, func(a, b check.Finding) int { return cmp.Compare(Label(a), Label(b)) }) // capitals come first
-	for len(rest) > 0 {
-		first := rest[0]
-		add(Label(first), first.Summary)
-		for _, line := range Details(first) {
+	for _, d := range defectsOf(r) {
+		add(d.Label, d.Summary)
+		for _, line := range d.Details {
 			add("", line)
 		}
-		rest = slices.DeleteFunc(rest[1:], func(f check.Finding) bool {
-			same := Label(f) == Label(first) && f.Cause == first.Cause
-			if same {
-				add("", fmt.Sprintf("%-12s  %s (%s)", "also", f.Summary, f.Case))
-			}
-			return same
-		})
+		for _, also := range d.Also {
+			add("", fmt.Sprintf("%-12s  %s", "also", also))
+		}
 		lines = append(lines, "")
 	}
 	var held []string
@@ -101,6 +97,9 @@ func Findings(r play.Run) (lines []string) {
 			add(string(row.Outcome), row.Case+": "+row.Why[0])
 		}
 	}
+	for _, u := range r.Check.Unchecked {
+		add("not checked", u.String())
+	}
 	if len(rows) > 0 {
 		lines = append(lines, "")
 	}
@@ -118,6 +117,14 @@ func Findings(r play.Run) (lines []string) {
 		lines = append(lines, "To judge this run again: "+shell.Command("kdrill check").With("--history", r.Check.History).String())
 	}
 	return append(lines, Headline(r))
+}
+
+// Unchecked returns a sentence for each topic, group and set of records that a check has seen and not judged.
+func Unchecked(r play.Run) (lines []string) {
+	for _, u := range cmp.Or(r.Check, &play.Checked{}).Unchecked {
+		lines = append(lines, "Not checked: "+u.String()+".")
+	}
+	return lines
 }
 
 // checkConclusion is the [Conclusion] of a drill with a subject.
@@ -159,6 +166,7 @@ func checkConclusion(r play.Run) string {
 	if normal > 0 {
 		parts = append(parts, fmt.Sprintf("Duplicates after a crash are normal without transactions: %s here.", human.Count(normal)))
 	}
+	parts = append(parts, describeRecoveries(r)...)
 	if diverted > 0 {
 		parts = append(parts, human.Plural(int(diverted), "record")+" went to another topic than usual.")
 	}
@@ -169,4 +177,40 @@ func checkConclusion(r play.Run) string {
 		parts = append(parts, r.Check.Limits())
 	}
 	return strings.Join(parts, " ")
+}
+
+// describeRecoveries returns a sentence on the cases that held although the program exited, if there are any.
+func describeRecoveries(r play.Run) []string {
+	var names []string
+	for _, c := range r.Cases {
+		hasRecovered := c.Outcome == measure.Held && c.Records != nil && c.Records.Exits > 0
+		if hasRecovered && !slices.Contains(names, c.Name) {
+			names = append(names, c.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"It exited in " + human.And(names) + ", and recovered after a restart."}
+}
+
+// defect is the first of the findings with one kind and cause.
+type defect struct {
+	check.Finding
+	Label   string
+	Details []string
+	Also    []string // the summaries of the others
+}
+
+// defectsOf returns the defects of a run, those that break a case first.
+func defectsOf(r play.Run) (all []defect) {
+	for _, f := range r.Findings {
+		if i := slices.IndexFunc(all, func(d defect) bool { return d.Label == Label(f) && d.Cause == f.Cause }); i >= 0 {
+			all[i].Also = append(all[i].Also, fmt.Sprintf("%s (%s)", f.Summary, f.Case))
+		} else {
+			all = append(all, defect{Finding: f, Label: Label(f), Details: Details(f)})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b defect) int { return cmp.Compare(a.Label, b.Label) }) // capitals come first
+	return all
 }

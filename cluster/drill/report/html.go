@@ -8,6 +8,7 @@ import (
 	"html/template"
 	"io"
 	"math"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -41,11 +42,20 @@ func HTML(w io.Writer, r play.Run) error {
 	err := page().Execute(&b, map[string]any{
 		"Run": r, "Verdict": capital(cmp.Or(string(r.Verdict), "running")) + ".", "Conclusion": Conclusion(r), "Headline": Headline(r), "Clients": Clients(r),
 		"Heading": Heading(r), "Place": place(r), "Heads": script.Measures, "Rows": rows, "Pictures": pictures,
+		"Title": asSentence(r.Title), "Defects": defectsOf(r),
+		"HasCharts": slices.ContainsFunc(pictures, func(p picture) bool { return len(p.Lanes) > 0 }),
 	})
 	if err != nil {
 		return err
 	}
 	return emit(w, b.Bytes())
+}
+
+func asSentence(text string) string {
+	if text == "" || strings.ContainsAny(text[len(text)-1:], ".?!") {
+		return text
+	}
+	return text + "."
 }
 
 // line is a case in the first table.
@@ -95,6 +105,10 @@ func draw(r play.Run, c play.Case) picture {
 	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c), Stalls: Stalls(c), Clients: Programs(r, c), Lines: Timeline(c)}
 	if effects := Effects([]play.Case{c}); effects != "" {
 		p.Effects = capital(effects)
+	}
+	if r.Check != nil { // the page begins with its findings
+		p.Lines = append(p.Clients, p.Lines...)
+		p.Clients = nil
 	}
 	from, to := c.Span(r.Ended)
 	x := func(at time.Time) float64 {

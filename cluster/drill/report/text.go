@@ -20,6 +20,9 @@ func Text(w io.Writer, r play.Run) error {
 	if r.Problem != "" {
 		fmt.Fprintf(&b, "It ended early: %s\n", plain.Line(r.Problem))
 	}
+	for _, line := range Unchecked(r) {
+		fmt.Fprintln(&b, plain.Line(line))
+	}
 	for _, c := range r.Cases {
 		fmt.Fprintln(&b)
 		if r.Drill != "" {

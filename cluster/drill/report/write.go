@@ -73,6 +73,9 @@ func Markdown(w io.Writer, r play.Run) error {
 	if r.Problem != "" {
 		fmt.Fprintf(&b, "\nIt ended early: %s\n", cell(r.Problem))
 	}
+	for _, line := range Unchecked(r) {
+		fmt.Fprintf(&b, "\n%s\n", cell(line))
+	}
 	rows := Table(r, nil)
 	if r.Drill != "" {
 		fmt.Fprintf(&b, "\n| case | verdict | %s |\n|---|---|%s\n", heads(), strings.Repeat("--:|", len(script.Measures)))
@@ -164,6 +167,7 @@ type suite struct {
 	Time    string   `xml:"time,attr"`
 	At      string   `xml:"timestamp,attr"`
 	Cases   []test   `xml:"testcase"`
+	Out     string   `xml:"system-out,omitempty"`
 }
 
 type test struct {
@@ -226,6 +230,9 @@ func JUnit(w io.Writer, r play.Run) error {
 	if r.Problem != "" && s.Unclear == 0 {
 		s.Cases = append(s.Cases, test{Name: "all cases", Class: "drill." + r.Drill, Time: "0", Unclear: because("it ended early: " + r.Problem)})
 		s.Unclear++
+	}
+	if r.Check != nil {
+		s.Out = strings.Join(append([]string{Conclusion(r)}, Unchecked(r)...), "\n")
 	}
 	s.Tests = len(s.Cases)
 	text, err := xml.MarshalIndent(s, "", "  ")

@@ -26,6 +26,7 @@ const (
 	HoldWrites       Verb = "hold writes"
 	HoldCommits      Verb = "hold commits"
 	Overtake         Verb = "overtake write"
+	RefuseWrite      Verb = "refuse write"
 	AddPartition     Verb = "add partition"
 	DeleteRecords    Verb = "delete records"
 	Command          Verb = "run"
@@ -34,11 +35,15 @@ const (
 	AwaitWrite       Verb = "wait for write"
 	AwaitFetch       Verb = "wait for fetch"
 	AwaitFault       Verb = "wait for fault"
+	AwaitRetries     Verb = "wait for retries"
 	AwaitRebalance   Verb = "wait for rebalance"
 )
 
 // plainVerbs are the actions without arguments.
-var plainVerbs = []Verb{Load, HoldWrites, HoldCommits, Overtake, AddPartition, DeleteRecords, AwaitCommit, AwaitEarlyCommit, AwaitWrite, AwaitFetch, AwaitFault, AwaitRebalance}
+var plainVerbs = []Verb{
+	Load, HoldWrites, HoldCommits, Overtake, RefuseWrite, AddPartition, DeleteRecords,
+	AwaitCommit, AwaitEarlyCommit, AwaitWrite, AwaitFetch, AwaitFault, AwaitRebalance, AwaitRetries,
+}
 
 // Extra is a record that is not made from the sample.
 type Extra string

@@ -26,6 +26,9 @@ type Subject struct {
 	Key    string // the key of the sample, or the field that contains it
 	Schema string // the file with the schema of the sample's value
 
+	NoRegistry bool   // the value is encoded without the header of a schema registry
+	Message    string // of a Protobuf file, for such a value
+
 	Results string // the command that prints what a sink has stored
 	Post    string // the URL at which a source accepts records
 	Append  string // the file that a source reads
@@ -40,6 +43,8 @@ type Subject struct {
 
 	Timeout time.Duration // how long the program may start, or make no progress; 0 for the defaults
 	Late    time.Duration // how long to wait for missing records after the last case; 0 for Timeout, or else the default
+
+	RefuseFor time.Duration // how long the step "wait for retries" keeps refusing a write; 0 for the default
 }
 
 // Source reports whether the program gets its records from outside of Kafka.
@@ -90,6 +95,12 @@ func (s *Subject) Check(dashes string) error {
 		return wrong("--outputs and --results exclude each other: the records are counted in one place")
 	case s.Timeout < 0:
 		return wrong("--timeout must not be negative")
+	case s.NoRegistry && s.Schema == "":
+		return wrong("--no-registry needs --schema: name the file with the Avro or Protobuf schema")
+	case s.Message != "" && !s.NoRegistry:
+		return wrong("--message needs --no-registry: with a registry, the sample is the first message of its file")
+	case s.RefuseFor < 0:
+		return wrong("--refuse-for must not be negative")
 	case s.Late < 0:
 		return wrong("--late must not be negative")
 	case s.Port < 0 || s.Port > math.MaxUint16:
@@ -131,6 +142,9 @@ func (r *reader) subjectKeys(client string) (keys []strict.Field) {
 	text("folder", &s.Folder)
 	add("outputs", func(n *yaml.Node) { s.Outputs = r.List(n, "outputs") })
 	add("port", func(n *yaml.Node) { s.Port = r.Number(n, "port", 1, math.MaxUint16) })
+	text("message", &s.Message)
+	add("no-registry", func(n *yaml.Node) { s.NoRegistry = r.Flag(n, "no-registry") })
+	add("refuse-for", func(n *yaml.Node) { s.RefuseFor = r.Time(n, "refuse-for") })
 	add("late", func(n *yaml.Node) { s.Late = r.Time(n, "late") })
 	add("timeout", func(n *yaml.Node) { s.Timeout = r.Time(n, "timeout") })
 	return keys
