@@ -40,8 +40,8 @@ func (r result) String() string {
 		}
 		parts = append(parts, fmt.Sprintf("%s in `%s`", what, f.Case))
 	}
-	if len(parts) == 0 {
-		return fmt.Sprintf("held in %d of %d cases", r.Held, r.Cases)
+	if len(parts) > 0 {
+		return strings.Join(parts, ", ")
 	}
-	return strings.Join(parts, ", ")
+	return fmt.Sprintf("held in all %d cases with a verdict", r.Held)
 }
