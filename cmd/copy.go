@@ -18,7 +18,7 @@ import (
 // newCopy returns the command that copies records.
 func newCopy(a *app) *cobra.Command {
 	var o operate.CopyRecords
-	var dry bool
+	var dry, yes bool
 	c := &cobra.Command{
 		Use:   "copy FROM [TOPIC]",
 		Short: "Copy records to another topic or cluster",
@@ -30,18 +30,25 @@ the target topic there has the same name as the source, unless you name another 
 Keys, headers and timestamps do not change. With --value, each new value is encoded with the schema of the old one. Records that arrive during the
 copy are not copied. If the copy fails, the error message contains the --resume flag that continues it.
 
+--back sends the dead letters of Spring, Kafka Connect, Kafka Streams and Quarkus to the topics and partitions that their headers name,
+without the headers about the failure. In a terminal, it first lists these topics and their groups, and asks.
+
 ` + filterHelp,
 		Example: "  kdrill copy orders orders-copy --filter '.amount > 900'\n" +
 			"  kdrill copy peter-log --to .beat.hostname --create\n" +
+			"  kdrill copy orders.DLT --back --filter Timeout\n" +
 			"  kdrill copy orders --to-context staging --since 1h",
-		Args: func(_ *cobra.Command, args []string) error {
+		Args: func(cmd *cobra.Command, args []string) error {
+			if o.Back {
+				return oneArg("topic")(cmd, args)
+			}
 			if len(args) == 0 || len(args) > 2 || len(args) == 2 && o.Route != "" || len(args) == 1 && o.Route+o.Context == "" {
 				return usagef("name the topic to copy, and its target: another topic, --to or --to-context")
 			}
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if o.From = args[0]; o.Route == "" {
+			if o.From = args[0]; o.Route == "" && !o.Back {
 				o.To = args[len(args)-1]
 			}
 			if err := o.Check(); err != nil {
@@ -52,6 +59,8 @@ copy are not copied. If the copy fails, the error message contains the --resume 
 			}
 			return a.withClient(cmd.Context(), func(from *kclient.Client) error {
 				switch {
+				case o.Back:
+					return a.sendBack(cmd.Context(), from, o, changing{dry: dry, yes: yes})
 				case dry:
 					return a.copyRecords(cmd.Context(), from, nil, o)
 				case o.Context == "":
@@ -72,8 +81,18 @@ copy are not copied. If the copy fails, the error message contains the --resume 
 	flags.StringVar(&o.Since, "since", "", "copy only records since a time, such as 2006-01-02T15:04:05Z, or from a recent period, such as 1h")
 	flags.StringVar(&o.Resume, "resume", "", "continue a failed copy from the position in its error message, such as 0:1500,1:1498")
 	flags.BoolVar(&o.Create, "create", false, "create missing target topics, with the same number of partitions as FROM")
+	flags.BoolVar(&o.Back, "back", false, "send dead letters back to their original topics")
+	flags.BoolVar(&yes, "yes", false, "do not ask for confirmation of --back")
 	flags.BoolVar(&dry, "dry-run", false, "count the matching records without copying them")
 	return c
+}
+
+func (a *app) sendBack(ctx context.Context, client *kclient.Client, o operate.CopyRecords, f changing) error {
+	p := a.propose(ctx, client, o)
+	p.do = func(bound operate.Operation) error {
+		return a.copyRecords(ctx, client, client, bound.(operate.CopyRecords))
+	}
+	return a.change(ctx, client, p, f)
 }
 
 // toContext returns an app for another cluster, with the same input and output.
@@ -106,13 +125,17 @@ func (a *app) copyRecords(ctx context.Context, from, to *kclient.Client, o opera
 	if to == nil {
 		what = "would be copied to"
 	}
-	if err := a.printCopied(done, what); err != nil {
+	whyLeft := "--to or --value returns nothing for them"
+	if o.Back {
+		whyLeft = "their headers name no original topic"
+	}
+	if err := a.printCopied(done, what, whyLeft); err != nil {
 		return err
 	}
 	return failed
 }
 
-func (a *app) printCopied(done records.Copied, what string) error {
+func (a *app) printCopied(done records.Copied, what, whyLeft string) error {
 	if a.output == "json" {
 		return a.printJSON(map[string]any{"records": done.Records, "left_out": done.Left, "at": done.At.String()})
 	}
@@ -129,7 +152,7 @@ func (a *app) printCopied(done records.Copied, what string) error {
 		fmt.Fprintln(a.out, "no record matches")
 	}
 	if done.Left > 0 {
-		fmt.Fprintf(a.out, "%s left out: --to or --value returns nothing for them\n", human.Count(done.Left))
+		fmt.Fprintf(a.out, "%s left out: %s\n", human.Count(done.Left), whyLeft)
 	}
 	return nil
 }

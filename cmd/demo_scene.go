@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -79,7 +80,7 @@ func (a *app) runScene(ctx context.Context, name string, hint bool) error {
 		return err
 	}
 	fmt.Fprintf(a.out, "the shop has an incident: %s\n", s.Demo.Symptom)
-	fmt.Fprintln(a.out, a.advice("kdrill status names the cause within two minutes, and so does the console"))
+	fmt.Fprintln(a.out, a.advice(cmp.Or(s.Demo.Clue, "kdrill status names the cause within two minutes, and so does the console")))
 	fmt.Fprintln(a.out, shell.Command("kdrill demo", s.Name), "--hint shows the repair")
 	_, err := fmt.Fprintln(a.out, a.advice("kdrill demo stop removes the shop and its faults"))
 	return err

@@ -20,6 +20,7 @@ import (
 type tailFlags struct {
 	follow, beginning, values bool
 	committed, allTopics      bool
+	latest                    bool
 	last, max                 int
 	since                     string
 	partitions                []int32
@@ -68,6 +69,9 @@ func newTail(a *app) *cobra.Command {
 			if len(starts) > 1 {
 				return usagef("%s exclude each other: give one of them", strings.Join(starts, " and "))
 			}
+			if err := f.checkLatest(starts); err != nil {
+				return err
+			}
 			spec, err := f.spec(args, cmd.Flags().Changed("offset"), time.Now())
 			if err != nil {
 				return err
@@ -92,7 +96,7 @@ func newTail(a *app) *cobra.Command {
 					_, err := t.Value(cmd.Context(), verbatim(a.out))
 					return err
 				}
-				return a.tail(cmd.Context(), t, f.values, topicWidth)
+				return a.tail(cmd.Context(), t, f, topicWidth)
 			})
 		},
 	}
@@ -114,6 +118,7 @@ func newTail(a *app) *cobra.Command {
 		f.patterns = append(f.patterns, fieldPatterns{flag.field, flags.StringArray(flag.name, nil, flag.usage)})
 	}
 	flags.BoolVar(&f.committed, "committed", false, "hide records of aborted and open transactions, as a consumer with isolation.level=read_committed does")
+	flags.BoolVar(&f.latest, "latest", false, "read the whole topic, and print only the latest value of each key that is not deleted")
 	flags.IntVar(&f.max, "max", 0, "stop after this number of records")
 	flags.BoolVar(&f.values, "values", false, "print only the values: decoded if they have a schema, otherwise unchanged")
 	flags.StringVar(&f.record, "record", "", "print only the value of the record at PARTITION/OFFSET, complete even if it is large")
@@ -130,8 +135,17 @@ const (
 	mostPassedOn = 8 << 20  // for programs
 )
 
+func (f tailFlags) checkLatest(starts []string) error {
+	isPartial := slices.Contains(starts, "--last") || f.record != ""
+	if f.latest && (f.follow || isPartial) {
+		return usagef("--latest reads to the end before it prints: leave out --follow, --last and --record")
+	}
+	return nil
+}
+
 func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Spec, error) {
 	spec := records.Spec{AllTopics: f.allTopics, Partitions: f.partitions, Follow: f.follow, Max: f.max, Committed: f.committed}
+	spec.Latest = f.latest
 	if len(topics) == 1 {
 		spec.Topic = topics[0]
 	} else {
@@ -150,7 +164,7 @@ func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Sp
 		return spec, usagef("--offset %d: add the partition with --partition", f.offset)
 	case offset:
 		spec.Start = records.Start{Kind: records.StartOffset, Offset: f.offset}
-	case f.beginning:
+	case f.beginning, f.latest && f.since == "":
 		spec.Start.Kind = records.StartBeginning
 	case f.since != "":
 		at, err := records.ParseTime(f.since, now)
@@ -183,7 +197,10 @@ const filterHelp = `A filter has one of these forms. A leading ! selects the rec
 
   REGEX                   the key, the value or a header matches
   key:REGEX               the key matches; value:REGEX and header:NAME=REGEX work the same way
-  .amount > 900           a jq expression on the value is true; it can use $key, $headers, $partition, $offset and $time`
+  .amount > 900           a jq expression on the value is true; it can use $key, $headers, $partition, $offset and $time
+  $origin == "orders"     a dead letter is from this topic; $cause is its root cause
+
+Text that is no regular expression, such as +49, matches itself.`
 
 // parseFilters reads --filter, which may be repeated.
 func parseFilters(texts []string) (all []records.Filter, err error) {
@@ -199,7 +216,8 @@ func parseFilters(texts []string) (all []records.Filter, err error) {
 
 // tail prints the records of a tail. topicWidth is 0 for a single topic. Otherwise, it names the topics in a column of at
 // least this width, and reports the progress of a long search.
-func (a *app) tail(ctx context.Context, t *records.Tail, values bool, topicWidth int) error {
+func (a *app) tail(ctx context.Context, t *records.Tail, f tailFlags, topicWidth int) error {
+	values := f.values
 	several := topicWidth > 0
 	to := a.out
 	if values || a.output == "json" { // JSON has its own escapes
@@ -214,13 +232,18 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool, topicWidth
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	t.Lost = func(problem string) { fmt.Fprintf(a.err, "kdrill: %s\n", problem) }
-	if several && terminal(a.err) {
-		t.Seen = a.searchProgress()
+	var skipped records.Skipped
+	report := a.searchProgress(several && terminal(a.err))
+	t.Seen = func(p records.Progress) {
+		skipped = p.Skipped
+		report(p)
 	}
+	found := false
 	told := map[string]bool{"": true}
 	keepTypes := a.typeKeeper()
 	go func() {
 		err := t.Each(reading, func(r records.Record) error {
+			found = true
 			for _, problem := range []string{r.KeyAs.Problem, r.ValueAs.Problem} {
 				if !told[problem] {
 					told[problem] = true
@@ -250,6 +273,9 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool, topicWidth
 				return reading.Err()
 			}
 		})
+		if err == nil && !found {
+			a.explainMiss(skipped, f.filters)
+		}
 		close(lines)
 		ended <- err
 	}()
@@ -274,6 +300,15 @@ func (a *app) tail(ctx context.Context, t *records.Tail, values bool, topicWidth
 	}
 }
 
+// explainMiss reports a search without a match, and the filter that was probably meant.
+func (a *app) explainMiss(skipped records.Skipped, filters []string) {
+	if correction := skipped.Correct(strings.Join(filters, " && ")); correction != "" {
+		fmt.Fprintf(a.err, "kdrill: %s; %s\n", skipped, shell.Command("try").With("--filter", correction))
+	} else if skipped.Count > 0 {
+		fmt.Fprintf(a.err, "kdrill: %s\n", skipped)
+	}
+}
+
 // typeKeeper returns a function that changes the JSON of a value so that produce writes the same types again. It warns
 // about the first value for which that is impossible.
 func (a *app) typeKeeper() func(*records.Record) {
@@ -295,10 +330,11 @@ func (a *app) typeKeeper() func(*records.Record) {
 }
 
 // searchProgress returns a function that prints the progress of a search every few seconds.
-func (a *app) searchProgress() func(records.Progress) {
+func (a *app) searchProgress(shown bool) func(records.Progress) {
 	last := time.Now()
 	return func(p records.Progress) {
-		if !p.Live && p.Of > 0 && time.Since(last) > 3*time.Second {
+		isSearching := !p.Live && p.Of > 0
+		if shown && isSearching && time.Since(last) > 3*time.Second {
 			last = time.Now()
 			fmt.Fprintf(a.err, "kdrill: searched %d %% of %s records, %d of %s\n", p.Searched*100/p.Of, human.Count(p.Of), p.TopicsRead, human.Plural(p.Topics, "topic"))
 		}

@@ -99,7 +99,7 @@ func (w *streams) printZnode(client *znodes.Client, n znodes.Node, format znodes
 	for _, acl := range n.ACL {
 		fact("acl", acl.Scheme+":"+acl.ID+" "+acl.Perms)
 	}
-	text, as := znodes.Show(n.Data, format)
+	text, as := znodes.ShowUnpacked(n.Data, format)
 	fact("data", fmt.Sprintf("%s, %s", human.Bytes(int64(len(n.Data))), as))
 	if len(n.Data) > 0 {
 		fmt.Fprintln(w.out, text)

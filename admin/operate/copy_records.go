@@ -29,8 +29,10 @@ type CopyRecords struct {
 	Resume  string // position where an earlier copy ended
 	Context string // name of the target cluster, if it is another one
 	Create  bool   // create missing topics
+	Back    bool   // send dead letters to their original topics
 
-	counted bool // the plan has shown the number of matches, so its check does not read the topic again
+	until   records.Place // the end of the dead letters that the plan has counted
+	counted bool          // the plan has shown the number of matches, so its check does not read the topic again
 }
 
 // Line implements Operation.
@@ -43,6 +45,9 @@ func (o CopyRecords) Line() shell.Line {
 		if value != "" {
 			line = line.With(name, value)
 		}
+	}
+	if o.Back {
+		line = line.Add("--back")
 	}
 	flag("--to", o.Route)
 	flag("--value", o.Value)
@@ -65,14 +70,24 @@ func (o CopyRecords) Check() error {
 	return err
 }
 
-func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, err error) {
-	c.Topic = o.To
-	spec = records.Spec{Topic: o.From, Start: records.Start{Kind: records.StartBeginning}, Most: mostCopied}
+func (o CopyRecords) checkTarget() error {
 	switch {
+	case o.Back && (o.To+o.Route+o.Value+o.Context != "" || o.Create):
+		return errors.New("--back sends records unchanged to their origin: leave out TOPIC, --to, --to-context, --value and --create")
+	case o.Back:
 	case (o.To == "") == (o.Route == ""):
-		return c, spec, errors.New("name the topic to copy to, or a jq expression that returns it for each record")
+		return errors.New("name the topic to copy to, or a jq expression that returns it for each record")
 	case o.To == o.From && o.Context == "":
-		return c, spec, fmt.Errorf("cannot copy %s to itself: name another topic, or another cluster with --to-context", o.To)
+		return fmt.Errorf("cannot copy %s to itself: name another topic, or another cluster with --to-context", o.To)
+	}
+	return nil
+}
+
+func (o CopyRecords) parse(now time.Time) (c records.Copy, spec records.Spec, err error) {
+	c = records.Copy{Topic: o.To, Back: o.Back, Until: o.until}
+	spec = records.Spec{Topic: o.From, Start: records.Start{Kind: records.StartBeginning}, Most: mostCopied}
+	if err := o.checkTarget(); err != nil {
+		return c, spec, err
 	}
 	if o.Route != "" {
 		if c.Route, err = records.ParseExpr(o.Route); err != nil {
@@ -149,6 +164,9 @@ func (o CopyRecords) Plan(s *admin.Snapshot) (Plan, error) {
 
 // PlanNow implements Current. It counts the records that match the filters.
 func (o CopyRecords) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	if o.Back {
+		return o.planBack(ctx, c)
+	}
 	plan, err := planFromSnapshot(ctx, c, o)
 	needsCount := len(o.Filters) > 0 && len(plan.Changes) > 0 && !o.counted
 	if err != nil || !needsCount {
@@ -217,7 +235,7 @@ func Copied(done records.Copied) string {
 		text = "No records were copied."
 	}
 	if done.Left > 0 {
-		text += fmt.Sprintf(" %s skipped, because the jq expression returned no topic or value for them.", human.Count(done.Left))
+		text += fmt.Sprintf(" %s skipped, because no topic or value was found for them.", human.Count(done.Left))
 	}
 	return text
 }
@@ -236,7 +254,7 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 	}
 	var producer *records.Producer
 	if to != nil {
-		if producer, err = to.Producer(ctx, records.Produce{Partition: -1, Idempotent: true}); err != nil {
+		if producer, err = to.Producer(ctx, records.Produce{Partition: -1, Idempotent: true, KeepPartitions: o.Back}); err != nil {
 			return records.Copied{}, err
 		}
 		c.Ready = func(ctx context.Context, topic string) error { return o.ready(ctx, from, to, topic) }
@@ -267,15 +285,27 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 	case len(done.Records) == 0 || to == nil:
 		return done, fmt.Errorf("copy %s: %w", o.From, err)
 	}
-	end := "."
-	if strings.HasSuffix(err.Error(), end) { // brokers' messages end with a full stop
-		end = ""
-	}
-	return done, fmt.Errorf("copy %s: %w%s Repeat the command with --resume %s to continue. Records after that point may be copied twice", o.From, err, end, done.At)
+	return done, &PartialCopy{At: done.At, cause: fmt.Errorf("copy %s: %w", o.From, err)}
+}
+
+// PartialCopy is the error of a copy that can continue at a place.
+type PartialCopy struct {
+	At    records.Place
+	cause error
+}
+
+func (e *PartialCopy) Unwrap() error { return e.cause }
+
+func (e *PartialCopy) Error() string {
+	const text = "%s. Repeat the command with --resume %s to continue. Records after that point may be copied twice"
+	return fmt.Sprintf(text, strings.TrimSuffix(e.cause.Error(), "."), e.At) // brokers' messages end with a full stop
 }
 
 // ready makes sure that the target topic exists.
 func (o CopyRecords) ready(ctx context.Context, from, to *kclient.Client, topic string) error {
+	if err := o.checkOrigin(topic); o.Back && err != nil {
+		return err
+	}
 	m, err := to.Metadata(ctx, topic)
 	if err != nil || len(m.Topics) == 0 || m.Topics[0].ErrorCode != kerr.UnknownTopicOrPartition.Code {
 		return err

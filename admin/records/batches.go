@@ -17,6 +17,12 @@ const cadence = 40 * time.Millisecond
 // Run reads until ctx ends or, without Follow, until the end of the topic. Batches delivers the records.
 func (t *Tail) Run(ctx context.Context) error {
 	defer close(t.batches)
+	if t.spec.Latest {
+		return t.runLatest(ctx)
+	}
+	if !t.spec.ActivityUntil.IsZero() {
+		return t.runActivity(ctx)
+	}
 	if t.spec.several() {
 		return t.runSeveral(ctx)
 	}

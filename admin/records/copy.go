@@ -17,6 +17,8 @@ type Copy struct {
 	Topic string // empty: Route returns it
 	Route *Expr
 	Value *Expr // returns the new value; nil keeps the value
+	Back  bool  // send dead letters to their origin, without the headers about the failure
+	Until Place // only records before it are copied; nil for all
 
 	Encode func(ctx context.Context, r *Record) error    // encodes a new value with the schema of the old one
 	Ready  func(ctx context.Context, topic string) error // called before the first record for a topic
@@ -132,6 +134,9 @@ func (r *copying) add(ctx context.Context, next Record) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+	if r.Until != nil && next.Offset >= r.Until[next.Partition] {
+		return nil
+	}
 	if r.next = next; r.Route != nil || r.Value != nil {
 		r.before = next
 	}
@@ -188,6 +193,9 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 	if r.Cut != (Cut{}) {
 		return false, fmt.Errorf("%s/%d offset %d is too large to be copied", r.Topic, r.Partition, r.Offset)
 	}
+	if c.Back {
+		return r.returnToOrigin(), nil
+	}
 	topic := c.Topic
 	if c.Route != nil {
 		if topic = c.Route.Cell(r); topic == "" || topic == "null" {
@@ -195,6 +203,7 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 		}
 	}
 	if c.Value != nil && r.Value != nil { // tombstones do not change
+		r.ValueAs.Unpacked = nil // the new value would not be compressed
 		value, ok := c.Value.First(r)
 		if !ok {
 			return false, nil
@@ -205,6 +214,15 @@ func (c Copy) change(ctx context.Context, r *Record) (bool, error) {
 	}
 	r.Topic = topic
 	return true, nil
+}
+
+// returnToOrigin converts a dead letter to its original. It returns false if the headers name no topic.
+func (r *Record) returnToOrigin() bool {
+	letter, _ := r.DeadLetter()
+	r.Topic = letter.Topic
+	r.Partition = letter.Partition
+	r.Headers = slices.DeleteFunc(slices.Clone(r.Headers), Header.AboutFailure)
+	return letter.Topic != ""
 }
 
 // put sets the new value of a record. Kafka's own records are written as JSON, because no other program has their schema.

@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"context"
 	"encoding/hex"
 	"encoding/json"
 	"unicode"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/internal/packed"
 	"kdrill/internal/plain"
 )
 
@@ -29,7 +31,24 @@ func (d Decoded) Line(data []byte) []byte {
 	if isMisfit && isBinary() {
 		return hex.AppendEncode([]byte("0x"), data)
 	}
-	return d.Of(data)
+	if d.JSON != nil {
+		return Readable(d.JSON)
+	}
+	return data
+}
+
+// decode applies the decoder to a record, and unpacks a value without a schema.
+func (s *Spec) decode(ctx context.Context, r *Record) {
+	if s.Decoder != nil {
+		s.Decoder.Decode(ctx, r)
+	}
+	if r.ValueAs.JSON != nil || r.ValueAs.Problem != "" || r.Cut.Value > 0 {
+		return
+	}
+	var err error
+	if r.ValueAs.Unpacked, r.ValueAs.Packing, err = packed.Open(r.Value); err != nil {
+		r.ValueAs.Problem = err.Error()
+	}
 }
 
 // jsonRecord is a record as a line of JSON. A key or value is a string if it is text, otherwise base64, and null if it

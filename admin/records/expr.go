@@ -16,16 +16,21 @@ import (
 )
 
 // Expr is a jq expression that is applied to the value of a record. The variables $key, $headers, $topic, $partition,
-// $offset and $time are available, too.
+// $offset and $time are available, too, and $cause and $origin for a dead letter.
 type Expr struct {
 	text  string
 	code  *gojq.Code
 	about bool // it uses variables
 
-	mismatch atomic.Pointer[string] // the first comparison of values that have no order
+	parse   func([]byte) (any, error)
+	mayLoop bool
+	words   []string // its names and strings, quoted
+
+	mismatch    atomic.Pointer[string] // the first comparison of values that have no order
+	hasMetOther atomic.Bool            // a value was not JSON
 }
 
-var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time"}
+var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin"}
 
 // ParseExpr parses an expression. Its error contains the position of the mistake.
 func ParseExpr(text string) (*Expr, error) {
@@ -37,7 +42,10 @@ func ParseExpr(text string) (*Expr, error) {
 		}
 		return nil, fmt.Errorf("expression %s: %w", text, err)
 	}
-	e := &Expr{text: text, about: strings.Contains(text, "$")}
+	e := &Expr{text: text, about: strings.Contains(text, "$"), parse: parseJSON, mayLoop: mayLoop(query), words: wordsOf(query)}
+	if used := new(usedFields); used.collect(query) {
+		e.parse = used.parse
+	}
 	replaceComparisons(reflect.ValueOf(query))
 	e.code, err = gojq.Compile(query, gojq.WithVariables(variables),
 		gojq.WithFunction(compareFunction, 3, 3, e.compare), gojq.WithFunction(numberFunction, 1, 1, exactNumber))
@@ -103,7 +111,7 @@ func (e *Expr) Blind(r *Record) string {
 		return ""
 	case r.Cut.Value > 0:
 		why = "it is too large"
-	case why == "" && json.Valid(r.Value):
+	case why == "" && isJSON(r.ValueAs.Content(r.Value)):
 		return ""
 	case why == "":
 		why = "it is not JSON"
@@ -111,9 +119,21 @@ func (e *Expr) Blind(r *Record) string {
 	return fmt.Sprintf("%s cannot be applied to all values, for example not to record %d in %s/%d: %s", e, r.Offset, r.Topic, r.Partition, why)
 }
 
+// wasBlind is [Expr.Blind] for a record that a filter has skipped. It does not parse every value a second time.
+func (e *Expr) wasBlind(r *Record) string {
+	isWhole := r.ValueAs.Problem == "" && r.Cut.Value == 0
+	if isWhole && !e.hasMetOther.Load() && e.mismatch.Load() == nil {
+		return ""
+	}
+	return e.Blind(r)
+}
+
 func (e *Expr) values(r *Record) func(func(any) bool) {
 	return func(yield func(any) bool) {
-		value, err := parseJSON(r.ValueAs.Of(r.Value))
+		value, err := e.parse(r.ValueAs.Content(r.Value))
+		if err != nil && r.Value != nil {
+			e.hasMetOther.Store(true)
+		}
 		if err != nil && !e.about {
 			return
 		}
@@ -121,7 +141,7 @@ func (e *Expr) values(r *Record) func(func(any) bool) {
 		if e.about {
 			about = r.about()
 		}
-		ctx, stop := context.WithTimeout(context.Background(), longest)
+		ctx, stop := e.limitTime()
 		defer stop()
 		results := e.code.RunWithContext(ctx, value, about...)
 		for {
@@ -131,6 +151,13 @@ func (e *Expr) values(r *Record) func(func(any) bool) {
 			}
 		}
 	}
+}
+
+func (e *Expr) limitTime() (context.Context, context.CancelFunc) {
+	if e.mayLoop {
+		return context.WithTimeout(context.Background(), longest)
+	}
+	return context.Background(), func() {}
 }
 
 // about returns the values of the variables.
@@ -146,8 +173,16 @@ func (r *Record) about() []any {
 	headers := map[string]any{}
 	for _, h := range r.Headers {
 		headers[h.Key] = Text(h.Value)
+		if _, isNumber := h.number(); isNumber && h.AboutFailure() {
+			headers[h.Key] = h.Text()
+		}
 	}
-	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at}
+	var cause, origin any
+	if letter, ok := r.DeadLetter(); ok {
+		cause = letter.Cause()
+		origin = letter.Topic
+	}
+	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin}
 }
 
 // parseJSON parses one JSON value. Numbers keep their digits.

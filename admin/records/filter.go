@@ -15,12 +15,13 @@ type Filter struct {
 	field   string // key, value, header, or empty for any of them
 	pattern *regexp.Regexp
 	inverse bool
+	literal bool  // the text is no regular expression
 	expr    *Expr // used instead of a pattern
 }
 
 // expression matches the beginning of an expression: .name, ."name", .[, . |, $name or select(. All other input is
 // text.
-var expression = regexp.MustCompile(`^(\.[\pL_"\[]|\.\s*\||\$\w|select\(\s*[.$])`)
+var expression = regexp.MustCompile(`^(\.[\pL_"\[]|\.\s*\||\$[A-Za-z_]|select\(\s*[.$])`)
 
 // isExpression reports whether a condition is jq. After a !, it must also compare or call something: !.log is a pattern.
 func isExpression(text string) bool {
@@ -65,6 +66,9 @@ func parseCondition(text string) (f Filter, err error) {
 	if isExpression(text) {
 		f.inverse = inverse
 		if f.expr, err = ParseExpr(positive); err != nil {
+			if corrected := correctQuotes(positive); corrected != "" {
+				err = fmt.Errorf("%w; try %s", err, strings.Replace(text, positive, corrected, 1))
+			}
 			return f, err
 		}
 		return f, checkFilterExpr(positive)
@@ -80,12 +84,16 @@ func parseCondition(text string) (f Filter, err error) {
 }
 
 // ParsePattern parses a regular expression for the key, the value or a header, or for any of them if field is empty. A
-// leading ! inverts it.
+// leading ! inverts it. Text that is no regular expression, such as +49, matches itself.
 func ParsePattern(field, text string) (f Filter, err error) {
 	f.field = field
 	text, f.inverse = strings.CutPrefix(text, "!")
 	if f.pattern, err = regexp.Compile(text); err != nil {
-		return f, fmt.Errorf("filter %q is not a regular expression: %w", text, err)
+		f.literal = true
+		f.pattern, err = regexp.Compile(regexp.QuoteMeta(text))
+	}
+	if err != nil {
+		return f, fmt.Errorf("filter %q: %w", text, err)
 	}
 	return f, nil
 }
@@ -104,18 +112,52 @@ func (f Filter) Match(r *Record) bool {
 func (f Filter) found(r *Record) bool {
 	switch f.field {
 	case "key":
-		return f.pattern.Match(r.KeyAs.searched(r.Key))
+		return f.finds(r.KeyAs.searched(r.Key))
 	case "value":
-		return f.pattern.Match(r.ValueAs.searched(r.Value))
+		return f.finds(r.ValueAs.searched(r.Value))
 	case "header":
 		return f.inHeaders(r)
 	}
-	return f.pattern.Match(r.KeyAs.searched(r.Key)) || f.pattern.Match(r.ValueAs.searched(r.Value)) || f.inHeaders(r)
+	return f.finds(r.KeyAs.searched(r.Key)) || f.finds(r.ValueAs.searched(r.Value)) || f.inHeaders(r)
+}
+
+// finds reports whether the pattern matches data as it is stored, or as it is displayed.
+func (f Filter) finds(data []byte) bool {
+	if f.pattern.Match(data) {
+		return true
+	}
+	if !hasEscapes(data) {
+		return false
+	}
+	readable := Readable(data)
+	return f.pattern.Match(readable) || hasEscapes(readable) && f.pattern.Match(unescaped(readable))
+}
+
+// Places returns the start and the end of each match in a displayed key, value or header. For an expression, these are its strings
+// and the names of its fields.
+func (f Filter) Places(field, text string) [][]int {
+	switch {
+	case f.inverse || f.field != "" && f.field != field:
+		return nil
+	case f.expr == nil:
+		return f.pattern.FindAllStringIndex(text, -1)
+	}
+	var places [][]int
+	for _, word := range f.expr.words {
+		if at := strings.Index(text, word); at >= 0 {
+			places = append(places, []int{at, at + len(word)})
+		}
+	}
+	return places
 }
 
 func (f Filter) inHeaders(r *Record) bool {
 	for _, h := range r.Headers {
 		if f.pattern.MatchString(h.Key + "=" + string(h.Value)) {
+			return true
+		}
+		_, isNumber := h.number()
+		if (isNumber || hasEscapes(h.Value)) && f.pattern.MatchString(h.Key+"="+h.Text()) {
 			return true
 		}
 	}

@@ -49,7 +49,6 @@ func TestWhatAFilterMatches(t *testing.T) {
 
 func TestAWrongFilterSaysWhere(t *testing.T) {
 	for text, want := range map[string]string{
-		"key:(":              `filter "(" is not a regular expression: error parsing regexp: missing closing ): ` + "`(`",
 		".amount >":          `expression .amount >: unexpected EOF behind ".amount >"`,
 		".amount > > 900":    `expression .amount > > 900: unexpected token ">" behind ".amount > "`,
 		".amount | nonsense": `expression .amount | nonsense: function not defined: nonsense/0`,
@@ -72,7 +71,7 @@ func TestAPatternIsOneRegularExpression(t *testing.T) {
 	if f, err := ParsePattern("", "^.amount$"); err != nil || !f.Match(&r) {
 		t.Errorf("any field: %v", err)
 	}
-	if _, err := ParsePattern("value", "["); err == nil {
-		t.Error("[ is taken for a regular expression")
+	if f, err := ParsePattern("value", "["); err != nil || !f.Match(&Record{Value: []byte("a[0]")}) {
+		t.Errorf("[ is not searched as text: %v", err)
 	}
 }

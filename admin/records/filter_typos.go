@@ -104,6 +104,9 @@ func ParseWriteFilter(text string) ([]Filter, error) {
 	if slices.ContainsFunc(all, Filter.needsNoText) {
 		return nil, fmt.Errorf("filter %q matches every record, because a pattern or one side of a | can be empty", text)
 	}
+	if slices.ContainsFunc(all, func(f Filter) bool { return f.literal && f.inverse }) { // a typo would select every record
+		return nil, fmt.Errorf(`filter %q is not a regular expression: after !, write \ before characters such as + and (`, text)
+	}
 	return all, err
 }
 

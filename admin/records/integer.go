@@ -29,5 +29,5 @@ func (d Decoded) searched(data []byte) []byte {
 	if n, ok := Integer(data); ok && d.JSON == nil {
 		return strconv.AppendInt(nil, n, 10)
 	}
-	return d.Of(data)
+	return d.Content(data)
 }

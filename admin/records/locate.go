@@ -98,6 +98,23 @@ const (
 	earliest = -2
 )
 
+func (r *reading) listOffsets(ctx context.Context, leader int32, partitions []int32, at int64) (*kmsg.ListOffsetsResponse, error) {
+	request := kmsg.NewPtrListOffsetsRequest()
+	request.ReplicaID = -1
+	if r.spec.Committed {
+		request.IsolationLevel = 1
+	}
+	topic := kmsg.NewListOffsetsRequestTopic()
+	topic.Topic = r.spec.Topic
+	for _, p := range partitions {
+		wanted := kmsg.NewListOffsetsRequestTopicPartition()
+		wanted.Partition, wanted.CurrentLeaderEpoch, wanted.Timestamp, wanted.MaxNumOffsets = p, -1, at, 1
+		topic.Partitions = append(topic.Partitions, wanted)
+	}
+	request.Topics = append(request.Topics, topic)
+	return request.RequestWith(ctx, r.client.Broker(int(leader)))
+}
+
 // offsets queries one leader for some partitions.
 func (r *reading) offsets(ctx context.Context, leader int32, partitions []int32, since int64) (found map[int32]located, missing map[int32]error) {
 	found, missing = map[int32]located{}, map[int32]error{}
@@ -106,20 +123,7 @@ func (r *reading) offsets(ctx context.Context, leader int32, partitions []int32,
 		times = append(times, since)
 	}
 	for _, at := range times {
-		request := kmsg.NewPtrListOffsetsRequest()
-		request.ReplicaID = -1
-		if r.spec.Committed {
-			request.IsolationLevel = 1
-		}
-		topic := kmsg.NewListOffsetsRequestTopic()
-		topic.Topic = r.spec.Topic
-		for _, p := range partitions {
-			wanted := kmsg.NewListOffsetsRequestTopicPartition()
-			wanted.Partition, wanted.CurrentLeaderEpoch, wanted.Timestamp, wanted.MaxNumOffsets = p, -1, at, 1
-			topic.Partitions = append(topic.Partitions, wanted)
-		}
-		request.Topics = append(request.Topics, topic)
-		response, err := request.RequestWith(ctx, r.client.Broker(int(leader)))
+		response, err := r.listOffsets(ctx, leader, partitions, at)
 		if err != nil {
 			for _, p := range partitions {
 				missing[p] = err

@@ -33,6 +33,8 @@ type Produce struct {
 	Compression string
 	Idempotent  bool          // needs AcksAll
 	Timeout     time.Duration // until an unacknowledged record fails; 30 s if 0
+	// KeepPartitions writes each record to its own Partition, if the topic has it. Brokers before Kafka 0.11 choose by key.
+	KeepPartitions bool
 	// Configs reads the configs of topics, which can keep a thread of a broker. With nil, the producer asks the brokers itself.
 	Configs kmsg.Requestor
 }

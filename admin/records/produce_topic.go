@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
@@ -66,6 +67,8 @@ func (p *Producer) choose(t *target, r *Record) (*lane, error) {
 	case at >= n:
 		return nil, noPartition(t, at)
 	case at >= 0:
+	case p.spec.KeepPartitions && r.Partition >= 0 && int(r.Partition) < n:
+		at = int(r.Partition)
 	case r.Key != nil:
 		p.hashed.Key = r.Key
 		at = p.byKey.Partition(&p.hashed, n)
@@ -276,4 +279,9 @@ func (p *Producer) identify(ctx context.Context) (identity, error) {
 		return nobody, err
 	}
 	return identity{response.ProducerID, response.ProducerEpoch}, nil
+}
+
+// PartitionOf returns the partition that a [Producer] chooses for a key.
+func PartitionOf(key []byte, partitions int) int32 {
+	return int32(kgo.StickyKeyPartitioner(nil).ForTopic("").Partition(&kgo.Record{Key: key}, partitions))
 }

@@ -20,6 +20,8 @@ const election = 2 * time.Second
 // reading is the state of a running tail. The goroutine of run owns it; other goroutines only query brokers and send
 // their answers.
 type reading struct {
+	skipped Skipped
+
 	spec     Spec
 	client   *kgo.Client
 	topic    kadm.TopicDetail
@@ -102,11 +104,12 @@ func (r *reading) lost(problem string) {
 
 // passedBy reports once why a record may have been skipped although it should match.
 func (r *reading) passedBy(record *Record) {
+	r.skipped.add(record)
 	for _, f := range r.spec.Filters {
 		if f.expr == nil || r.blind != "" {
 			continue
 		}
-		if r.blind = f.expr.Blind(record); r.blind != "" && r.tell != nil {
+		if r.blind = f.expr.wasBlind(record); r.blind != "" && r.tell != nil {
 			r.tell(r.blind)
 		}
 	}

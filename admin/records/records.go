@@ -64,6 +64,10 @@ type Decoded struct {
 	Typed func() (text []byte, ambiguous string)
 	// FromLine marks data that was a line of input. Unlike JSON, a line cannot tell an empty value from a tombstone.
 	FromLine bool
+
+	// Unpacked is the content of a value that its producer has compressed. It is only displayed and searched, and never written.
+	Unpacked []byte
+	Packing  string // gzip or zstd
 }
 
 // Schema names the schema of values that were written without a registry.
@@ -85,15 +89,23 @@ func (d Decoded) Of(data []byte) []byte {
 	return data
 }
 
-// Text is like Of, but readable: data that could not be decoded becomes hex, and Java's numbers are decoded.
+// Content is like Of, but unpacks data.
+func (d Decoded) Content(data []byte) []byte {
+	if d.Unpacked != nil {
+		return d.Unpacked
+	}
+	return d.Of(data)
+}
+
+// Text is like Content, but readable: data that could not be decoded becomes hex, and Java's numbers are decoded.
 func (d Decoded) Text(data []byte) string {
 	if n, ok := Integer(data); ok && d.JSON == nil {
 		return strconv.FormatInt(n, 10)
 	}
-	if d.JSON == nil && d.Problem != "" {
+	if d.JSON == nil && d.Unpacked == nil && d.Problem != "" {
 		return "0x" + hex.EncodeToString(data)
 	}
-	return Text(d.Of(data))
+	return Text(Readable(d.Content(data)))
 }
 
 // Cut has the numbers of bytes that were omitted because a record is too large.
@@ -125,12 +137,16 @@ func (r Record) At() time.Time {
 
 // Size returns the number of bytes of key, value and headers, including omitted ones.
 func (r Record) Size() int64 {
-	return int64(r.Held()-len(r.KeyAs.JSON)-len(r.ValueAs.JSON)) + r.Cut.Key + r.Cut.Value + r.Cut.Headers
+	return int64(r.Held()-r.decodedSize()) + r.Cut.Key + r.Cut.Value + r.Cut.Headers
+}
+
+func (r Record) decodedSize() int {
+	return len(r.KeyAs.JSON) + len(r.ValueAs.JSON) + len(r.ValueAs.Unpacked)
 }
 
 // Held returns the number of bytes in memory.
 func (r Record) Held() int {
-	n := len(r.Key) + len(r.Value) + len(r.KeyAs.JSON) + len(r.ValueAs.JSON)
+	n := len(r.Key) + len(r.Value) + r.decodedSize()
 	for _, h := range r.Headers {
 		n += len(h.Key) + len(h.Value)
 	}
@@ -151,6 +167,10 @@ func (r *Record) cut(most int) {
 		if len(d.JSON) > most {
 			*d = Decoded{Schema: d.Schema, Problem: "it is too large to be shown decoded"}
 		}
+	}
+	if len(r.ValueAs.Unpacked) > most {
+		r.ValueAs.Unpacked = bytes.Clone(Head(r.ValueAs.Unpacked, most))
+		r.ValueAs.Problem = "only the beginning of its unpacked value is shown"
 	}
 	if len(r.Key) > most || len(r.Value) > most { // these functions hold the whole data
 		r.KeyAs.Typed = nil
@@ -191,6 +211,8 @@ type Batch struct {
 	Missed  int64     // matching records that were dropped because the reader was slower than the topic; they are older than these
 	At      time.Time // when it was created
 	Progress
+
+	Activity *Activity // the result for [Spec.ActivityUntil]
 }
 
 // Progress is the progress of a tail.
@@ -202,6 +224,8 @@ type Progress struct {
 	Begins   bool   // From is the beginning of the topic
 	Waits    bool   // no broker returns records now
 	Problem  string // why records are missing now, in one sentence; empty if none are
+
+	Skipped Skipped
 
 	Topics, TopicsRead int // of a tail of several topics
 }

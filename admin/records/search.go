@@ -56,6 +56,7 @@ type search struct {
 	seen         func()
 
 	refusals refusals
+	skipped  Skipped
 }
 
 // partitionName identifies a partition.

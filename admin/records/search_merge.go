@@ -15,13 +15,12 @@ func (s *search) examine(ctx context.Context, c *cursor, r *Record) error {
 	if c.oldest.IsZero() || r.Time.Before(c.oldest) {
 		c.oldest = r.Time
 	}
-	if s.spec.Decoder != nil {
-		s.spec.Decoder.Decode(ctx, r)
-	}
+	s.spec.decode(ctx, r)
 	if !matchAll(s.spec.Filters, r) {
+		s.skipped.add(r)
 		for _, f := range s.spec.Filters {
 			if f.expr != nil && !s.blind {
-				if why := f.expr.Blind(r); why != "" {
+				if why := f.expr.wasBlind(r); why != "" {
 					s.blind = true
 					s.lost(why)
 				}
@@ -137,6 +136,7 @@ func (s *search) pass(r Record) error {
 
 func (s *search) progress() Progress {
 	p := Progress{Searched: s.searched, Of: s.of, Live: s.live, Begins: !s.dropped, Problem: s.problem, Topics: len(s.topics)}
+	p.Skipped = s.skipped
 	if p.TopicsRead = p.Topics; !s.live {
 		p.TopicsRead -= len(s.unread)
 	}

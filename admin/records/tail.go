@@ -52,6 +52,11 @@ type Spec struct {
 	Buffer     int     // number of records that Batches may buffer for a slow reader; 1000 if 0, and at least Max
 	Committed  bool    // skip records of aborted and open transactions
 	Most       int     // maximum bytes to keep of a key, a value, or all headers; 64 kB if 0
+
+	// Latest keeps the last committed record of each key that is not deleted. Filters apply to that record. It cannot follow.
+	Latest bool
+	// ActivityUntil makes [Tail.Run] deliver the [Activity] up to this time instead of records. Start must be zero.
+	ActivityUntil time.Time
 }
 
 func (s *Spec) several() bool { return s.AllTopics || len(s.Topics) > 0 }
@@ -84,6 +89,9 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 // the order of their offsets. Existing records are sorted by time over all partitions. Each returns nil if it has read
 // everything requested.
 func (t *Tail) Each(ctx context.Context, f func(Record) error) error {
+	if t.spec.Latest {
+		return t.eachLatest(ctx, f)
+	}
 	if t.spec.several() {
 		return t.eachOfSeveral(ctx, f)
 	}
@@ -219,9 +227,7 @@ func (r *reading) step(ctx context.Context, take func(Record) error) error {
 		var record Record // declared here because the decoder needs its address, so that a record costs no allocation
 		err := r.read(ctx, a, func(next Record) error {
 			record = next
-			if r.spec.Decoder != nil {
-				r.spec.Decoder.Decode(ctx, &record)
-			}
+			r.spec.decode(ctx, &record)
 			if !matchAll(r.spec.Filters, &record) {
 				r.passedBy(&record)
 				return nil
@@ -249,6 +255,7 @@ func (r *reading) pass(record Record, f func(Record) error) error {
 // progress returns the progress of the tail. Waiting records count as not yet delivered.
 func (r *reading) progress() Progress {
 	p := Progress{From: r.from, To: r.until, Searched: r.searched, Of: r.of, Begins: maps.Equal(r.from, r.starts), Live: r.live, Waits: r.waits(), Problem: r.problem()}
+	p.Skipped = r.skipped
 	if p.To != nil {
 		return p
 	}

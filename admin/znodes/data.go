@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"kdrill/internal/packed"
 	"kdrill/internal/plain"
 )
 
@@ -37,6 +38,16 @@ func Show(data []byte, as Format) (string, Format) {
 		}
 	}
 	return strings.TrimSuffix(hex.Dump(data), "\n"), Hex
+}
+
+// ShowUnpacked is [Show] for reading only: it unpacks gzip and zstd unless hex is requested. The format then names both.
+func ShowUnpacked(data []byte, as Format) (string, Format) {
+	content, packing, _ := packed.Open(data) // data that cannot be unpacked is shown as hex
+	if content == nil || as == Hex {
+		return Show(data, as)
+	}
+	text, format := Show(content, as)
+	return text, format + " in " + Format(packing)
 }
 
 // indented returns data as JSON with one field per line. A bare number or word counts as text.

@@ -46,6 +46,7 @@ type Cluster struct {
 // Demo has what "kdrill demo" needs in addition.
 type Demo struct {
 	Symptom string // what the shop's owner notices
+	Clue    string // where to look, if no finding names the cause
 	Repair  string // the solution
 	Brokers int    // the number of brokers that the Change needs, 0 for any
 	// Undo removes what the Change leaves outside the shop's topics and groups. It may be nil.
@@ -78,7 +79,7 @@ func All() []Scene {
 
 // Demos returns the scenes that the shop can stage.
 func Demos() []Scene {
-	return slices.DeleteFunc(All(), func(s Scene) bool { return s.Demo == nil })
+	return append(slices.DeleteFunc(All(), func(s Scene) bool { return s.Demo == nil }), deadLetters())
 }
 
 // Find returns the scene with a name.

@@ -130,7 +130,7 @@ func (s *Screen) openNext() []ui.Request {
 		facts[0][1] = s.data.Local(r.Time).Format(time.DateTime + ".000")
 	}
 	for _, h := range r.Headers {
-		facts = append(facts, [2]string{"header", h.Key + "=" + records.Text(h.Value)})
+		facts = append(facts, [2]string{"header", h.Key + "=" + h.Text()})
 	}
 	if problem := cmp.Or(r.KeyAs.Problem, r.ValueAs.Problem); problem != "" {
 		facts = append(facts, [2]string{"problem", problem})

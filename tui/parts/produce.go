@@ -39,6 +39,11 @@ func AskProduce(d Data, topic string) []ui.Request {
 
 // AskAgain opens a form to write a record, with the values of another one.
 func AskAgain(d Data, title string, o operate.Produce) []ui.Request {
+	return AskRecord(d, title, o, func(o operate.Produce, _ *ui.Form) ui.Request { return o })
+}
+
+// AskRecord is [AskAgain] with a function that returns the request for the typed record.
+func AskRecord(d Data, title string, o operate.Produce, write func(operate.Produce, *ui.Form) ui.Request) []ui.Request {
 	var headers []string
 	for _, h := range o.Record.Headers {
 		headers = append(headers, h.Key+"="+string(h.Value))
@@ -78,7 +83,7 @@ func AskAgain(d Data, title string, o operate.Produce) []ui.Request {
 			if err == nil && v[0] == "" && v[1] == "" {
 				err = errors.New("it has neither a key nor a value")
 			}
-			return []ui.Request{o}, err
+			return []ui.Request{write(o, form)}, err
 		},
 		Other: ui.Key{Keys: "ctrl+o", Hint: "$EDITOR"},
 		Else: func(v []string) ([]ui.Request, error) {

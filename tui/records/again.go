@@ -64,7 +64,7 @@ func (s *Screen) original() *records.Record {
 // again opens a form with the selected record.
 func (s *Screen) again() []ui.Request {
 	r := s.selected()
-	return parts.AskAgain(s.data, fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset), s.another())
+	return s.askProduce(fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset), s.another())
 }
 
 // edit opens the selected record in an editor.

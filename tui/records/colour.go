@@ -1,8 +1,10 @@
 package records
 
 import (
+	"slices"
 	"strings"
 
+	"kdrill/admin/records"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -35,4 +37,61 @@ func quoted(text string) int {
 		}
 	}
 	return 0
+}
+
+// highlight marks the matches of filters in a line of a key, a value or a header.
+func highlight(line ui.Line, field string, filters []records.Filter) ui.Line {
+	if len(filters) == 0 {
+		return line
+	}
+	text := line.String()
+	trimmed := strings.TrimLeft(text, " ") // so that ^ matches
+	marked := make([]bool, len(text))
+	for _, f := range filters {
+		for _, place := range f.Places(field, trimmed) {
+			for i := place[0]; i < place[1]; i++ {
+				marked[len(text)-len(trimmed)+i] = true
+			}
+		}
+	}
+	return markBytes(line, marked)
+}
+
+func markBytes(line ui.Line, marked []bool) (out ui.Line) {
+	for _, span := range line {
+		for text := span.Text; text != ""; {
+			role := span.Role
+			if marked[0] {
+				role = themes.WarnBadge
+			}
+			end := slices.Index(marked[:len(text)], !marked[0])
+			if end < 0 {
+				end = len(text)
+			}
+			out = out.Add(role, text[:end])
+			text = text[end:]
+			marked = marked[end:]
+		}
+	}
+	return out
+}
+
+// breakLine breaks a line at a width, and indents its continuations. Unlike [ui.Line.Wrap], it keeps every space.
+func breakLine(line ui.Line, width, indent int) (lines []ui.Line) {
+	width = max(width, indent+2)
+	if line.Width() <= width {
+		return []ui.Line{line}
+	}
+	var current ui.Line
+	for _, span := range line {
+		for text := span.Text; text != ""; {
+			part := ui.Cut(text, width-current.Width(), false)
+			current = current.Add(span.Role, part)
+			if text = text[len(part):]; text != "" {
+				lines = append(lines, current)
+				current = ui.Line{}.Gap(indent)
+			}
+		}
+	}
+	return append(lines, current)
 }

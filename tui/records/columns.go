@@ -1,6 +1,7 @@
 package records
 
 import (
+	"strconv"
 	"strings"
 
 	"kdrill/admin/records"
@@ -26,13 +27,17 @@ func (s *Screen) askColumns() []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: ui.NewForm(ui.Form{
 		Title: "Columns", Verb: "show",
 		Fields: []ui.Field{{
-			Name: "jq, separated by spaces", Value: strings.Join(before, " "), Help: ".amount .customer.name $headers.source",
+			Name: "jq, separated by spaces", Value: strings.Join(before, " "),
+			Help:  ".amount .customer.name $headers.source; empty: all fields",
 			Check: func(text string) error { _, err := parse(text); return err },
 		}},
 		Submit: func(v []string) ([]ui.Request, error) {
 			all, err := parse(v[0])
 			if err == nil {
-				s.columns, s.cells, s.columnsProblem = all, map[identity][]string{}, ""
+				s.columns = all
+				s.columnsProblem = ""
+				s.rawRows = false
+				s.reshape()
 				for _, r := range s.rows {
 					s.explainEmpty(r)
 				}
@@ -54,22 +59,36 @@ func (s *Screen) explainEmpty(r *records.Record) {
 // mostCells limits how many records have cached columns.
 const mostCells = 1000
 
-// cell returns the columns of a record. They are cached, because a screen is drawn many times a second.
-func (s *Screen) cell(r *records.Record) []string {
-	if len(s.columns) == 0 {
-		return nil
+// fields returns the cells of a record. They are cached, because a screen is drawn many times a second.
+func (s *Screen) fields(r *records.Record) []records.Field {
+	if fields, ok := s.cells[identify(r)]; ok {
+		return fields
 	}
-	id := identify(r)
-	if cells, ok := s.cells[id]; ok {
-		return cells
+	if s.cells == nil || len(s.cells) > mostCells {
+		s.cells = map[identity][]records.Field{}
 	}
-	if len(s.cells) > mostCells {
-		clear(s.cells)
+	fields := s.readFields(r)
+	for i := range fields {
+		fields[i].Text = cellText(fields[i].Text)
 	}
-	cells := make([]string, len(s.columns))
-	for i, c := range s.columns {
-		cells[i] = string(records.Head([]byte(c.Cell(r)), mostInRow))
-	}
-	s.cells[id] = cells
-	return cells
+	s.cells[identify(r)] = fields
+	return fields
 }
+
+func (s *Screen) readFields(r *records.Record) (fields []records.Field) {
+	for _, c := range s.columns {
+		text := c.Cell(r)
+		_, err := strconv.ParseFloat(text, 64)
+		fields = append(fields, records.Field{Path: c.String(), Text: text, IsNumber: err == nil})
+	}
+	if len(fields) > 0 || len(r.Value) > mostShown {
+		return fields
+	}
+	if letter, ok := r.DeadLetter(); ok {
+		fields = append(fields, records.Field{Path: causePath, Text: letter.Exception})
+	}
+	return append(fields, r.Fields()...)
+}
+
+// cellText returns a copy of the beginning of a text, so that the rest can be freed.
+func cellText(text string) string { return ui.Clean(string(records.Head([]byte(text), mostInCell))) }

@@ -21,13 +21,13 @@ type Keys struct {
 	counts map[string]*keyCount // by the ID of their row
 }
 
-// keyCount is a key with its records in the sample.
+// keyCount is a key, or the value of a field, with its records in the sample.
 type keyCount struct {
-	id      string
-	newest  *records.Record
-	records int
-	bytes   int64
-	places  []admin.TopicPartition
+	id             string
+	oldest, newest *records.Record
+	records        int
+	bytes          int64
+	places         []admin.TopicPartition
 }
 
 // sampleSize is the number of records that are counted.
@@ -68,19 +68,16 @@ func (s *Keys) Update(msg any) []ui.Request {
 // shareWidth is the length of the bar of a key that all records have.
 const shareWidth = 16
 
-func (s *Keys) fill() {
-	s.counts = map[string]*keyCount{}
-	var all []*keyCount
-	for i := range s.found {
-		r := &s.found[i]
-		id := "=" + string(r.Key)
-		if r.Key == nil {
-			id = "none"
-		}
-		c := s.counts[id]
+// countBy groups records, the largest group first.
+func countBy(list []*records.Record, idOf func(*records.Record) string) (all []*keyCount) {
+	byID := map[string]*keyCount{}
+	for _, r := range list {
+		id := idOf(r)
+		c := byID[id]
 		if c == nil {
-			c = &keyCount{id: id}
-			s.counts[id], all = c, append(all, c)
+			c = &keyCount{id: id, oldest: r}
+			byID[id] = c
+			all = append(all, c)
 		}
 		c.newest, c.records, c.bytes = r, c.records+1, c.bytes+r.Size()
 		if at := (admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}); len(c.places) <= mostPlaces && !slices.Contains(c.places, at) {
@@ -88,21 +85,44 @@ func (s *Keys) fill() {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *keyCount) int { return b.records - a.records })
+	return all
+}
+
+// shareCells returns the number of records, their share, and a bar.
+func (c *keyCount) shareCells(total int) []ui.Cell {
+	share := float64(c.records) / float64(total)
+	return []ui.Cell{
+		{Text: human.Count(int64(c.records)), Order: float64(c.records)},
+		{Text: fmt.Sprintf("%.1f %%", 100*share), Order: share},
+		{Text: strings.Repeat(themes.Filled, int(share*shareWidth+0.5)), Role: themes.Accent, Order: share},
+	}
+}
+
+func keyID(r *records.Record) string {
+	if r.Key == nil {
+		return "none"
+	}
+	return "=" + string(r.Key)
+}
+
+func (s *Keys) fill() {
+	sample := make([]*records.Record, len(s.found))
+	for i := range sample {
+		sample[i] = &s.found[i]
+	}
+	all := countBy(sample, keyID)
+	s.counts = map[string]*keyCount{}
 	rows := make([]ui.Row, len(all))
 	for i, c := range all {
+		s.counts[c.id] = c
 		name := ui.Cell{Text: ui.Cut(key(c.newest), 48, true), Role: themes.Accent}
 		if len(c.newest.Key) == 0 {
 			name = ui.Cell{Text: map[bool]string{true: "no key", false: "empty key"}[c.newest.Key == nil], Role: themes.Faint}
 		}
-		share := float64(c.records) / float64(len(s.found))
-		rows[i] = ui.Row{ID: c.id, Cells: []ui.Cell{
-			name,
-			{Text: human.Count(int64(c.records)), Order: float64(c.records)},
-			{Text: fmt.Sprintf("%.1f %%", 100*share), Order: share},
-			{Text: strings.Repeat(ui.Block, int(share*shareWidth+0.5)), Role: themes.Accent, Order: share},
+		rows[i] = ui.Row{ID: c.id, Cells: slices.Concat([]ui.Cell{name}, c.shareCells(len(sample)), []ui.Cell{
 			{Text: human.Bytes(c.bytes), Role: themes.Dim, Order: float64(c.bytes)},
 			{Text: c.where(), Role: themes.Dim},
-		}}
+		})}
 	}
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -21,22 +22,51 @@ import (
 
 // layout caches the lines of an open record, because a screen is drawn many times a second.
 type layout struct {
-	record identity
-	raw    bool
-	width  int
-	lines  []ui.Line
+	of    layoutKey
+	lines []ui.Line
+}
+
+type layoutKey struct {
+	record    identity
+	raw, open bool
+	width     int
+	filter    string
 }
 
 func (s *Screen) detail(f parts.Frame) []ui.Line {
-	r := s.selected()
-	if l := &s.cachedLayout; l.lines == nil || l.record != identify(r) || l.raw != s.raw || l.width != f.Width {
-		*l = layout{identify(r), s.raw, f.Width, detail(r, s.raw, f.Width, f.Clock)}
+	p := page{record: s.selected(), raw: s.raw && s.open, width: f.Width - ui.Margin, filters: s.filter}
+	of := layoutKey{identify(p.record), p.raw, s.open, p.width, s.text}
+	switch {
+	case s.cachedLayout.lines != nil && s.cachedLayout.of == of:
+	case s.open:
+		s.cachedLayout = layout{of, p.whole(f.Clock)}
+	default:
+		s.cachedLayout = layout{of, p.preview()}
 	}
 	return s.cachedLayout.lines
 }
 
-// detail returns a record in lines of at most width cells: its position, headers, key and value. With raw, it shows bytes instead of text.
-func detail(r *records.Record, raw bool, width int, clock func(time.Time) string) []ui.Line {
+// page shows a record in lines of at most width cells. With raw, it shows bytes instead of text.
+type page struct {
+	record  *records.Record
+	raw     bool
+	width   int
+	filters []records.Filter
+}
+
+// preview begins with the value, since its pane may have only a few lines.
+func (p page) preview() []ui.Line {
+	r := p.record
+	lines := slices.Concat(p.failure(), p.block("Value", r.Value, r.ValueAs, r.Cut.Value), p.block("Key", r.Key, r.KeyAs, r.Cut.Key))
+	if len(r.Headers) == 0 {
+		return lines
+	}
+	return append(lines, p.headers()...)
+}
+
+// whole returns the failure, position, headers, key and value.
+func (p page) whole(clock func(time.Time) string) []ui.Line {
+	r := p.record
 	when := pair("time", "none")
 	if r.Dated() {
 		when = pair("time", r.Time.Format("2006-01-02 ")+clock(r.Time)).Gap(2).Dim(r.TimeType)
@@ -52,17 +82,43 @@ func detail(r *records.Record, raw bool, width int, clock func(time.Time) string
 	if r.Transaction != "" {
 		lines = append(lines, ui.Line{}.Dim(ui.Fit("transaction", 13, false)).Add(themes.Warn, r.Transaction))
 	}
-	lines = append(lines, nil, heading("Headers", len(r.Headers)))
+	blank := []ui.Line{nil}
+	if failure := p.failure(); failure != nil {
+		lines = slices.Concat(failure, blank, lines)
+	}
+	return slices.Concat(lines, blank, p.headers(), blank,
+		p.block("Key", r.Key, r.KeyAs, r.Cut.Key), blank, p.block("Value", r.Value, r.ValueAs, r.Cut.Value))
+}
+
+func (p page) headers() []ui.Line {
+	r := p.record
+	letter, _ := r.DeadLetter()
+	lines := []ui.Line{heading("Headers", len(r.Headers))}
 	for _, h := range r.Headers {
-		lines = append(lines, ui.Line{}.Gap(2).Dim(string(records.Head([]byte(h.Key), width))+"  ").Text(records.Text(records.Head(h.Value, 4*width))))
+		name := ui.Line{}.Gap(2).Dim(ui.Clean(h.Key) + "  ")
+		below := ""
+		switch {
+		case p.raw:
+			below = hex.Dump(h.Value)
+		case letter.Trace != "" && letter.Trace == string(h.Value):
+			name = append(name, ui.Hint("s", "shows "+human.Plural(strings.Count(strings.TrimSpace(letter.Trace), "\n")+1, "line"))...)
+		case isParagraph(h.Value):
+			below = string(h.Value)
+		default:
+			name = name.Text(ui.Clean(h.Text()))
+		}
+		lines = append(lines, breakLine(highlight(name, "header", p.filters), p.width, 4)...)
+		lines = append(lines, p.textLines("header", below, false)...)
 	}
 	if r.Cut.Headers > 0 {
 		lines = append(lines, ui.Line{}.Gap(2).Add(themes.Warn, human.Bytes(r.Cut.Headers)+" more are not shown"))
 	}
-	lines = append(lines, nil)
-	lines = append(lines, block("Key", r.Key, r.KeyAs, r.Cut.Key, raw, width)...)
-	lines = append(lines, nil)
-	return append(lines, block("Value", r.Value, r.ValueAs, r.Cut.Value, raw, width)...)
+	return lines
+}
+
+// isParagraph reports whether data is text with several lines.
+func isParagraph(data []byte) bool {
+	return utf8.Valid(data) && bytes.ContainsRune(data, '\n') && !bytes.ContainsRune(data, 0)
 }
 
 func pair(label, value string) ui.Line {
@@ -77,11 +133,11 @@ func heading(name string, n int) ui.Line {
 const mostShown = 64 << 10
 
 // block shows JSON with indents, other text unchanged, and everything else in hex. Of a large value, it shows the beginning.
-func block(name string, data []byte, decoded records.Decoded, cut int64, raw bool, width int) []ui.Line {
+func (p page) block(name string, data []byte, decoded records.Decoded, cut int64) []ui.Line {
 	head := records.Head(data, mostShown)
 	_, isNumber := records.Integer(data)
 	size := int64(len(data)) + cut
-	text, as := body(head, int64(len(head)) < size, raw || decoded.JSON == nil && decoded.Problem != "" && !isNumber)
+	text, as := body(head, int64(len(head)) < size, p.raw || decoded.JSON == nil && decoded.Problem != "" && !isNumber)
 	title := ui.Line{}.Add(themes.Strong, name)
 	switch {
 	case data == nil:
@@ -89,31 +145,36 @@ func block(name string, data []byte, decoded records.Decoded, cut int64, raw boo
 	case size == 0:
 		return []ui.Line{title.Dim("  empty")}
 	}
-	if decoded.JSON != nil && !raw {
-		text, as = plain.Indent(decoded.JSON), decoded.Schema
+	if decoded.JSON != nil && !p.raw {
+		text, as = plain.Indent(records.Readable(decoded.JSON)), decoded.Schema
 		head = data // the decoded value is complete
 	}
-	title = title.Dim(fmt.Sprintf("  %s bytes, %s", human.Count(size), as))
+	packing := ""
+	if decoded.Unpacked != nil && !p.raw {
+		text, as = body(decoded.Unpacked, decoded.Problem != "", false)
+		packing = " in " + decoded.Packing
+	}
+	title = title.Dim(fmt.Sprintf("  %s bytes, %s", human.Count(size), as+packing))
 	if more := size - int64(len(head)); more > 0 {
 		title = title.Add(themes.Warn, "  shown: the first "+human.Bytes(int64(len(head))))
 	}
 	lines := []ui.Line{title}
-	for _, l := range ui.Wrap(themes.Warn, decoded.Problem, width-2) {
+	for _, l := range ui.Wrap(themes.Warn, decoded.Problem, p.width-2) {
 		lines = append(lines, append(ui.Line{}.Gap(2), l...))
 	}
-	for line := range strings.Lines(text) {
-		line = strings.TrimRight(strings.ReplaceAll(line, "\t", "    "), "\r\n")
-		if as != asHex && as != asText && ui.Width(line) <= width-2 {
-			lines = append(lines, coloured(line))
-			continue
+	return append(lines, p.textLines(strings.ToLower(name), text, as != asHex && as != asText)...)
+}
+
+func (p page) textLines(field, text string, isJSON bool) (lines []ui.Line) {
+	for row := range strings.Lines(text) {
+		row = ui.Clean(strings.TrimRight(strings.ReplaceAll(row, "\t", "    "), "\r\n"))
+		var line ui.Line
+		if isJSON {
+			line = coloured(row)
+		} else {
+			line = line.Gap(2).Text(row)
 		}
-		for first := true; first || line != ""; first = false {
-			part := ui.Cut(line, max(width-2, 1), false)
-			lines = append(lines, ui.Line{}.Gap(2).Text(part))
-			if line = line[len(part):]; part == "" {
-				break
-			}
-		}
+		lines = append(lines, breakLine(highlight(line, field, p.filters), p.width, 2)...)
 	}
 	return lines
 }
@@ -133,7 +194,7 @@ func body(data []byte, cut, raw bool) (text, as string) {
 	case raw || !utf8.Valid(data):
 		return hex.Dump(data), asHex
 	case structured(data, cut):
-		return plain.Indent(data), "JSON"
+		return plain.Indent(records.Readable(data)), "JSON"
 	}
 	return string(data), asText
 }

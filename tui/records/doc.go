@@ -5,6 +5,8 @@
 // reads them again later, so that memory is limited. While the user types a filter, it applies to the window. After enter, a new window has the
 // matching records of the topic.
 //
+// The columns and the counted values are derived from the window. The chart over time comes from a second tail, which reads no records.
+//
 // Two more screens read several topics at once: [Search] keeps the newest matches, and [Keys] counts them by key.
 //
 // Everything runs on the root model's goroutine.

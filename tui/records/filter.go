@@ -2,6 +2,7 @@ package records
 
 import (
 	"kdrill/admin/records"
+	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
 
@@ -37,10 +38,27 @@ func (s *Screen) Search() ([]ui.Request, bool) {
 func (s *Screen) unfilter() []ui.Request {
 	r, follow, start := s.selected(), s.follow, s.start
 	s.SetFilter("")
-	if r == nil || follow {
+	if r == nil || follow || s.latest {
 		return s.restart(start)
 	}
 	requests := s.restart(records.Start{Kind: records.StartTime, Time: r.Time})
 	s.chosen = identify(r)
 	return requests
+}
+
+// explainMiss looks for a better filter after a search without a match.
+func (s *Screen) explainMiss() {
+	if len(s.rows) == 0 && s.skipped.Count == 0 {
+		s.skipped = s.progress.Skipped
+		s.correction = s.skipped.Correct(s.searchedFilter)
+	}
+}
+
+// describeMiss describes a search without a match.
+func describeMiss(skipped records.Skipped, correction string) string {
+	text := "No record matches, of " + human.Count(skipped.Count) + " that were read."
+	if correction != "" {
+		return text + " Press enter to search for: " + correction
+	}
+	return text
 }

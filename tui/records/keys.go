@@ -3,14 +3,21 @@ package records
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
-	"kdrill/admin/operate"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
+	if s.focus == onValues {
+		return s.valueKeys()
+	}
+	if s.focus == onStrip {
+		return s.stripKeys()
+	}
 	most := capacity * 2
 	keys := []ui.Key{
 		{Keys: "down j", Does: "next record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(1) }},
@@ -23,10 +30,11 @@ func (s *Screen) Keys() []ui.Key {
 		keys = append(keys,
 			ui.Key{Keys: "right l", Does: "next record", Hint: "next", Act: func() []ui.Request { return s.choose(s.cursor() + 1) }},
 			ui.Key{Keys: "left h", Does: "previous record", Hint: "previous", Act: func() []ui.Request { return s.choose(s.cursor() - 1) }},
-			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: func() []ui.Request { s.open = false; return nil }},
+			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: s.closeRecord},
 			ui.Key{Keys: "H", Does: "bytes or text", Hint: "bytes", Act: func() []ui.Request { s.raw = !s.raw; return nil }},
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
 		)
+		keys = append(keys, s.deadLetterKeys(s.selected())...)
 		return append(append(keys, followKey(s.selected())), s.actions()...)
 	}
 	if s.searching() && s.restored == "" {
@@ -37,7 +45,9 @@ func (s *Screen) Keys() []ui.Key {
 	keys = append(keys,
 		ui.Key{Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest},
 		ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter},
-		ui.Key{Keys: "space", Does: "mark the record, to save it with others", Hint: "mark", Act: s.mark},
+	)
+	keys = append(append(keys, s.viewKeys()...),
+		ui.Key{Keys: "space", Does: "mark the record, to save or send back several", Hint: "mark", Act: s.mark},
 	)
 	return append(append(keys, s.actions()...),
 		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Hint: "save", Act: s.save},
@@ -60,13 +70,40 @@ func (s *Screen) scope() parts.Scope {
 	return parts.Scope{Topics: []string{s.topic}, Filter: s.searchedFilter}
 }
 
-// produce writes to the topic, or to the only partition that is shown.
-func (s *Screen) produce() []ui.Request {
-	if len(s.partitions) != 1 {
-		return parts.AskProduce(s.data, s.topic)
+func (s *Screen) fieldKeys() []ui.Key {
+	return []ui.Key{
+		{Keys: "right l", Does: "next field", Hint: "field", Act: func() []ui.Request { return s.moveField(1) }},
+		{Keys: "left h", Does: "previous field", Act: func() []ui.Request { return s.moveField(-1) }},
 	}
-	title := fmt.Sprintf("Produce one record into %s/%d", s.topic, s.partitions[0])
-	return parts.AskAgain(s.data, title, operate.Produce{Topic: s.topic, Partition: &s.partitions[0]})
+}
+
+// viewKeys returns the keys that show the records in another way.
+func (s *Screen) viewKeys() []ui.Key {
+	count := ui.Key{Keys: "=", Does: "count the values of the selected field", Hint: "count", Act: s.openValues}
+	var keys []ui.Key
+	if r := s.selected(); r != nil {
+		keys = s.deadLetterKeys(r)
+	} else {
+		count.Not = "no record is loaded"
+	}
+	return slices.Concat(keys, s.fieldKeys(), []ui.Key{
+		count,
+		{Keys: "t", Does: "choose a time in the chart", Hint: "time", Act: s.openStrip},
+		{Keys: "V", Does: "raw values or fields", Hint: "raw", Act: func() []ui.Request {
+			s.rawRows = !s.rawRows
+			return nil
+		}},
+		{Keys: "L", Does: "only the latest value of each key, or all records", Hint: "latest", Act: s.toggleLatest},
+	})
+}
+
+// closeRecord returns to the list, or from an original to its dead letter.
+func (s *Screen) closeRecord() []ui.Request {
+	if strings.HasSuffix(s.name, fmt.Sprint("@", s.chosen.offset)) {
+		return []ui.Request{ui.Back{}}
+	}
+	s.open = false
+	return nil
 }
 
 // actions returns the keys for the selected record.

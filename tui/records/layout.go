@@ -17,6 +17,9 @@ func (s *Screen) Layout() parts.Layout {
 
 // Arrange implements parts.Arranged. It ignores what this release cannot parse.
 func (s *Screen) Arrange(l parts.Layout) {
+	if s.wanted != nil { // a filter could hide that record
+		return
+	}
 	if _, err := records.ParseFilter(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter {
 		s.SetFilter(l.Filter)
 		s.restored = l.Filter
@@ -26,7 +29,6 @@ func (s *Screen) Arrange(l parts.Layout) {
 			s.columns = append(s.columns, e)
 		}
 	}
-	s.cells = map[identity][]string{}
 }
 
 // reminder explains a restored filter until the user changes it. Otherwise, a topic could seem to be empty.

@@ -32,7 +32,7 @@ func TestLayoutIsRestored(t *testing.T) {
 
 func TestUnusableLayoutIsIgnored(t *testing.T) {
 	for _, l := range []parts.Layout{
-		{Filter: "key:("},
+		{Filter: ".a >"},
 		{Filter: "a\x1b[2Jb"},
 		{Columns: []string{".a |", "\x1b]0;x\a"}},
 	} {

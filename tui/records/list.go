@@ -2,7 +2,9 @@ package records
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"kdrill/admin/records"
 	"kdrill/themes"
@@ -13,45 +15,88 @@ import (
 // mostInRow limits the bytes of a key or a value in a row.
 const mostInRow = 1024
 
-// list draws the titles and the rows around the cursor.
-func (s *Screen) list(f parts.Frame) string {
+// grid has the widths of the list's columns in one frame, 0 for those without room.
+type grid struct {
+	offset, time, key int
+	columns           []*column
+	widths            []int
+	hidden            int  // fields without room
+	hasValue          bool // the whole value follows the fields
+}
+
+const (
+	columnGap      = 2
+	partitionWidth = 3
+)
+
+func (s *Screen) arrange(f parts.Frame, rows []*records.Record) grid {
+	g := grid{key: min(max(s.keyWidth, len("key")), mostKey(f)), columns: s.shownColumns()}
+	g.hasValue = len(s.columns) > 0 || !slices.ContainsFunc(g.columns, func(c *column) bool { return c.path != causePath })
+	room := f.Width - 1 - g.key - columnGap
+	if !f.Narrow() {
+		for _, r := range rows {
+			g.time = max(g.time, len("15:04:05.000"), len(f.Moment(r.At())))
+		}
+		room -= g.time + columnGap
+	}
+	offset := max(s.offsetWidth, len("offset"))
+	if position := partitionWidth + offset + 2*columnGap; neededWidth(g.columns)+position <= room {
+		g.offset = offset
+		room -= position
+	}
+	g.fit(room, min(s.field, len(g.columns)))
+	return g
+}
+
+func neededWidth(columns []*column) (width int) {
+	for _, c := range columns {
+		width += min(c.width(), mostColumn) + columnGap
+	}
+	return width
+}
+
+// fit keeps the columns that have room, including the selected one. Long texts get the remaining room.
+func (g *grid) fit(room, selected int) {
+	first := 0
+	for first < selected-1 && neededWidth(g.columns[first:selected]) > room {
+		first++
+	}
+	end := min(first+1, len(g.columns))
+	for end < len(g.columns) && neededWidth(g.columns[first:end+1]) <= room {
+		end++
+	}
+	g.hidden = len(g.columns) - (end - first)
+	g.columns = g.columns[first:end]
+	room -= neededWidth(g.columns)
+	if g.hasValue {
+		room /= 2
+	}
+	for _, c := range g.columns {
+		extra := max(0, min(c.width()-mostColumn, room))
+		room -= extra
+		g.widths = append(g.widths, min(c.width(), mostColumn)+extra)
+	}
+}
+
+// list draws the titles and the rows around the cursor. It also returns the number of fields without room.
+func (s *Screen) list(f parts.Frame) (drawn string, hidden int) {
 	room := max(f.Height-1, 1)
 	cursor := s.cursor()
 	from := max(min(cursor-room/2, len(s.rows)-room), 0)
-	if s.follow {
-		from = max(len(s.rows)-room, 0)
-	}
 	rows := s.rows[from:min(from+room, len(s.rows))]
-	widths, times := s.widths(rows), 12
-	for _, r := range rows {
-		times = max(times, len(f.Moment(r.At())))
-	}
-	out := s.titles(f, times, widths).Render(f.Theme, f.Width)
-	for i := range room {
-		out += "\n"
-		if i >= len(rows) {
-			out += ui.Line{}.Render(f.Theme, f.Width)
-			continue
-		}
+	g := s.arrange(f, rows)
+	lines := []string{s.titles(g).Render(f.Theme, f.Width)}
+	for i, r := range rows {
 		theme := f.Theme
 		if from+i == cursor {
 			theme = theme.Selected()
 		}
-		out += s.row(rows[i], f, times, widths).Render(theme, f.Width)
+		lines = append(lines, f.Area().Clickable(s.row(r, f, g).Render(theme, f.Width), func() []ui.Request {
+			s.focusList()
+			return s.choose(from + i)
+		}))
 	}
-	return out
-}
-
-// widths returns the widths of the chosen columns.
-func (s *Screen) widths(rows []*records.Record) []int {
-	widths := make([]int, len(s.columns))
-	for i, c := range s.columns {
-		widths[i] = min(ui.Width(c.String()), mostColumn)
-		for _, r := range rows {
-			widths[i] = min(max(widths[i], ui.Width(ui.Clean(s.cell(r)[i]))), mostColumn)
-		}
-	}
-	return widths
+	return strings.Join(lines, "\n"), g.hidden
 }
 
 const mostColumn = 24
@@ -65,7 +110,8 @@ func mostKey(f parts.Frame) int {
 }
 
 // measure widens the columns of keys and offsets. They never shrink, because they would otherwise move with every record.
-func (s *Screen) measure(read []records.Record) {
+func (s *Screen) measure(read []records.Record, isNew bool) {
+	s.learnShape(read, isNew)
 	for i := range read {
 		r := &read[i]
 		if s.keyWidth < mostKey(parts.Frame{Width: 200}) {
@@ -73,6 +119,9 @@ func (s *Screen) measure(read []records.Record) {
 		}
 		s.offsetWidth = max(s.offsetWidth, len(strconv.FormatInt(r.Offset, 10)))
 		s.explainEmpty(r)
+		if r.At().After(s.strip.newest) {
+			s.strip.newest = r.Time
+		}
 	}
 }
 
@@ -80,49 +129,79 @@ func key(r *records.Record) string {
 	return ui.Clean(head(r.KeyAs, r.Key))
 }
 
-// places returns the widths of offsets and keys.
-func (s *Screen) places(f parts.Frame) (offset, key int) {
-	return max(s.offsetWidth, 6), min(max(s.keyWidth, 3), mostKey(f))
+// begin returns the cells before the key.
+func (g grid) begin(mark, partition, offset, time string) ui.Line {
+	line := ui.Styled(themes.Accent, mark)
+	if g.offset > 0 {
+		line = line.Dim(fmt.Sprintf("%*s%*s", partitionWidth, partition, g.offset+columnGap, offset)).Gap(columnGap)
+	}
+	if g.time > 0 {
+		line = line.Dim(ui.Fit(time, g.time+columnGap, false))
+	}
+	return line
 }
 
-func (s *Screen) titles(f parts.Frame, times int, widths []int) ui.Line {
-	offset, key := s.places(f)
-	line := ui.Line{}.Gap(1).Dim(ui.Fit("p", 4, true)).Gap(2).Dim(ui.Fit("offset", offset, true)).Gap(2)
-	if !f.Narrow() {
-		line = line.Dim(ui.Fit("time", times+2, false))
+func (s *Screen) titles(g grid) ui.Line {
+	line := g.begin(" ", "p", "offset", "time")
+	add := func(path, title string, width int, right bool) {
+		role := themes.Dim
+		mark := " "
+		if path == s.selectedPath() && len(g.columns) > 0 {
+			role = themes.Strong
+			mark = themes.Dot
+		}
+		line = line.Add(role, ui.Fit(ui.CutMiddle(title, width)+mark, width+1, right)).Gap(columnGap - 1)
 	}
-	line = line.Dim(ui.Fit("key", key+2, false))
-	for i, c := range s.columns {
-		line = line.Dim(ui.Fit(c.String(), widths[i]+2, false))
+	add(keyPath, "key", g.key, false)
+	for i, c := range g.columns {
+		add(c.path, c.title, g.widths[i], c.isNumeric())
 	}
-	return line.Dim("value")
+	if g.hasValue {
+		return line.Dim("value")
+	}
+	return line
 }
 
-func (s *Screen) row(r *records.Record, f parts.Frame, times int, widths []int) ui.Line {
+func (s *Screen) row(r *records.Record, f parts.Frame, g grid) ui.Line {
 	mark := " "
 	if s.marks[identify(r)] {
 		mark = "*"
 	}
-	offset, keys := s.places(f)
-	line := ui.Line{}.Add(themes.Accent, mark).Dim(ui.Fit(fmt.Sprint(r.Partition), 4, true)).Gap(2).Text(ui.Fit(fmt.Sprint(r.Offset), offset, true)).Gap(2)
-	if !f.Narrow() {
-		line = line.Dim(ui.Fit(f.Moment(r.At()), times+2, false))
-	}
-	line = line.Add(themes.Accent, ui.Fit(key(r), keys, false)).Gap(2)
-	for i, cell := range s.cell(r) {
-		line = line.Text(ui.Fit(ui.Clean(cell), widths[i], false)).Gap(2)
-	}
+	line := g.begin(mark, fmt.Sprint(r.Partition), fmt.Sprint(r.Offset), f.Moment(r.At()))
+	line = line.Add(themes.Accent, ui.Fit(key(r), g.key, false)).Gap(columnGap)
 	if r.Transaction != "" {
-		line = line.Add(themes.Warn, r.Transaction).Gap(2)
+		line = line.Add(themes.Warn, r.Transaction).Gap(columnGap)
 	}
-	if r.Value == nil {
+	cells, hasFields := g.cells(s.fields(r))
+	line = append(line, highlight(cells, "value", s.filter)...)
+	switch {
+	case r.Value == nil:
 		return line.Add(themes.Faint, "tombstone")
+	case hasFields && !g.hasValue:
+		return line
 	}
-	return line.Text(ui.Clean(head(r.ValueAs, r.Value)))
+	return append(line, highlight(ui.Plain(ui.Clean(head(r.ValueAs, r.Value))), "value", s.filter)...)
+}
+
+// cells returns the cells of a record up to its last one, and whether any of them is from its value.
+func (g grid) cells(fields []records.Field) (line ui.Line, hasFields bool) {
+	blank := 0
+	for i, c := range g.columns {
+		at := slices.IndexFunc(fields, func(f records.Field) bool { return f.Path == c.path })
+		if at < 0 {
+			blank += g.widths[i] + columnGap
+			continue
+		}
+		line = line.Gap(blank).Text(c.format(fields[at], g.widths[i]) + ui.Spaces(columnGap))
+		blank = 0
+		hasFields = hasFields || c.path != causePath
+	}
+	return line, hasFields
 }
 
 // head returns the beginning of a key or a value.
 func head(as records.Decoded, data []byte) string {
 	as.JSON = records.Head(as.JSON, mostInRow)
+	as.Unpacked = records.Head(as.Unpacked, mostInRow)
 	return as.Text(records.Head(data, mostInRow))
 }

@@ -26,7 +26,7 @@ func (s *Screen) Enter() []ui.Request {
 	away := s.hidden
 	s.hidden = false
 	switch {
-	case s.window.to == nil && (!away || s.restored != ""):
+	case s.window.to == nil && (!away || s.restored != "" || s.latest):
 		return s.restart(s.start)
 	case s.follow && s.stream == still:
 		return s.readNewer()
@@ -50,6 +50,12 @@ func (s *Screen) restart(start records.Start) []ui.Request {
 	s.progress, s.searchedFilter, s.open, s.cachedLayout = records.Progress{}, s.text, false, layout{}
 	s.chosen = identity{partition: -1} // the first record
 	s.follow = start.Kind == records.StartLast || start.Kind == records.StartEnd
+	s.latest = s.latest && !s.follow
+	s.pausedAt = nil
+	s.skipped = records.Skipped{}
+	s.correction = ""
+	s.sampled = false
+	s.focusList()
 	return s.read(newer, start)
 }
 
@@ -69,7 +75,10 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	if s.schemaChosen {
 		spec.Schema, s.schemaChosen = new(s.schema), false
 	}
-	if !s.follow {
+	if s.latest {
+		spec.Latest = true
+		spec.Buffer = capacity
+	} else if !s.follow {
 		spec.Max = pageful
 	}
 	return []ui.Request{parts.Tail{Name: s.name, Spec: spec}}
@@ -78,6 +87,7 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 // more reads further records if the selected one is near an end of the window.
 func (s *Screen) more() []ui.Request {
 	switch at := s.cursor(); {
+	case s.latest:
 	case at < s.page && !s.window.begins && s.stream != older:
 		return s.readOlder()
 	case at >= len(s.rows)-s.page && s.stream == still:
@@ -93,6 +103,9 @@ func (s *Screen) stop() []ui.Request {
 
 // newest selects the latest record and follows new ones.
 func (s *Screen) newest() []ui.Request {
+	if s.latest {
+		return s.choose(len(s.rows) - 1)
+	}
 	s.waiting = 0
 	if s.stream == newer && s.progress.Live {
 		s.follow = true
@@ -137,8 +150,8 @@ func (s *Screen) add(b parts.Batch) []ui.Request {
 		return s.stop() // they are read when the user scrolls there
 	}
 	before := len(s.rows)
-	s.measure(b.Older)
-	s.measure(b.Records)
+	s.measure(b.Older, false)
+	s.measure(b.Records, b.Live && !reached)
 	s.count(b.Batch)
 	if s.stream == older || len(s.window.records) == 0 || len(b.Older) > 0 {
 		s.window.prepend(b.Batch)

@@ -11,6 +11,8 @@ import (
 // Refresh implements parts.Refreshable. It reads again what could not be read or decoded, for example after a refused login.
 func (s *Screen) Refresh() []ui.Request {
 	switch {
+	case s.latest:
+		return s.restart(s.start)
 	case slices.ContainsFunc(s.window.records, isUndecoded):
 		s.rewind()
 	case s.problem == "":

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -46,13 +45,11 @@ func (s *Screen) save() []ui.Request {
 	}
 	request := parts.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
 	what := "all matching records, " + s.from()
-	for _, id := range slices.SortedFunc(maps.Keys(s.marks), func(a, b identity) int {
-		return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.offset, b.offset))
-	}) {
+	for _, id := range slices.SortedFunc(maps.Keys(s.marks), identity.compare) {
 		request.Only = append(request.Only, parts.SaveValue{Topic: s.topic, Partition: id.partition, Offset: id.offset})
 		what = human.Plural(len(request.Only), "marked record")
 	}
-	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter}
+	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter, Latest: s.latest}
 	if s.start.Kind == records.StartLast || s.start.Kind == records.StartEnd {
 		request.Spec.Start = records.Start{Kind: records.StartPlace, Place: maps.Clone(s.window.from)}
 		if request.Only == nil {
@@ -63,7 +60,7 @@ func (s *Screen) save() []ui.Request {
 	table.CSV, table.Name = true, s.topic+".csv"
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Save "+what, []ui.Key{
 		{Keys: "w", Does: "as lines of JSON", Act: func() []ui.Request { return []ui.Request{request} }},
-		{Keys: "c", Does: "as CSV, with the columns shown (=1+1 is saved as '=1+1)", Act: func() []ui.Request { return []ui.Request{table} }},
+		{Keys: "c", Does: "as CSV, with your columns (=1+1 is saved as '=1+1)", Act: func() []ui.Request { return []ui.Request{table} }},
 	})}}
 }
 
@@ -87,7 +84,7 @@ func (s *Screen) copy() []ui.Request {
 	}
 	var headers strings.Builder
 	for _, h := range r.Headers {
-		fmt.Fprintf(&headers, "%s=%s\n", h.Key, records.Text(h.Value))
+		fmt.Fprintf(&headers, "%s=%s\n", h.Key, h.Text())
 	}
 	whole, _ := json.Marshal(r)
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Copy", []ui.Key{

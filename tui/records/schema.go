@@ -17,7 +17,8 @@ func (s *Screen) askSchema() []ui.Request {
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			s.schema, s.schemaChosen = records.Schema{File: strings.TrimSpace(v[0]), Message: strings.TrimSpace(v[1])}, true
-			s.cells = map[identity][]string{}
+			s.window = window{}
+			s.reshape()
 			return s.restart(s.start), nil
 		},
 	})}}

@@ -1,11 +1,13 @@
 package records
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -43,8 +45,26 @@ type Screen struct {
 
 	marks          map[identity]bool
 	columns        []*records.Expr
-	cells          map[identity][]string // cached columns
-	columnsProblem string                // why some columns are empty
+	cells          map[identity][]records.Field // cached columns
+	columnsProblem string                       // why some columns are empty
+
+	shape   shape
+	field   int  // the selected column, 0 for the key
+	rawRows bool // the list shows values instead of fields
+	latest  bool // the list has the latest value of each key
+	focus   focus
+	values  distribution
+	strip   strip
+
+	pausedAt   records.Place   // the end of the window when follow was switched off
+	skipped    records.Skipped // by a search without a match
+	correction string          // the likely filter, after a search without a match
+
+	hasDeadLetters bool
+	sampled        bool                // older ones were read to count their causes
+	interrupted    operate.CopyRecords // continues sending them back
+	sentNote       string
+	wanted         *int64 // the offset to open as soon as it is read
 
 	open         bool // the selected record is open
 	scroll       int  // its first line
@@ -57,15 +77,35 @@ type Screen struct {
 	problem  string // why reading ended
 }
 
-// New returns the screen of "topic" or "topic/partition". It starts with the latest records.
+// focus is the pane that gets the keys.
+type focus int
+
+const (
+	onList focus = iota
+	onValues
+	onStrip
+)
+
+// New returns the screen of "topic" or "topic/partition", which starts with the latest records, or of "topic/partition@offset".
 func New(name string) *Screen {
+	place, position, _ := strings.Cut(name, "@")
+	s := newTail(place)
+	s.name = name
+	if offset, err := strconv.ParseInt(position, 10, 64); err == nil && s.partitions != nil {
+		s.start = records.Start{Kind: records.StartOffset, Offset: offset}
+		s.wanted = &offset
+	}
+	return s
+}
+
+func newTail(name string) *Screen {
 	topic, only := name, []int32(nil)
 	if i := strings.LastIndexByte(name, '/'); i >= 0 {
 		if p, err := strconv.ParseInt(name[i+1:], 10, 32); err == nil {
 			topic, only = name[:i], []int32{int32(p)}
 		}
 	}
-	return &Screen{name: name, topic: topic, partitions: only, start: lastOnes(100), follow: true, page: 20}
+	return &Screen{topic: topic, partitions: only, start: lastOnes(100), follow: true, page: 20}
 }
 
 // Update implements parts.Screen.
@@ -73,12 +113,40 @@ func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case parts.Data:
 		s.data, s.page = msg, max(msg.Page, 1)
+		return s.readStripOnce()
+	case parts.Done:
+		s.noteSent(msg)
 	case parts.Batch:
-		if msg.Name == s.name {
-			return s.add(msg)
+		switch {
+		case msg.Name == s.stripName():
+			s.addStrip(msg)
+		case msg.Name != s.name:
+		case s.latest:
+			s.addLatest(msg)
+		default:
+			return append(s.addAndExamine(msg), s.readStripOnce()...)
 		}
 	}
 	return nil
+}
+
+// addAndExamine adds a batch, and updates everything that is derived from the records.
+func (s *Screen) addAndExamine(b parts.Batch) []ui.Request {
+	wasLive := s.progress.Live
+	requests := s.add(b)
+	if len(b.Older)+len(b.Records) > 0 {
+		s.recount(wasLive && len(b.Older) == 0)
+	}
+	s.openWanted()
+	if wasLive || !s.progress.Live {
+		return requests
+	}
+	s.explainMiss()
+	if s.hasDeadLetters && !s.sampled && len(requests) == 0 {
+		s.sampled = true
+		return s.loadSample()
+	}
+	return requests
 }
 
 // show lists the loaded records that match the typed filter. jq expressions may be slow, so they apply only when the user starts a search.
@@ -125,6 +193,10 @@ func (s *Screen) choose(to int) []ui.Request {
 		return nil
 	}
 	to = min(max(to, 0), len(s.rows)-1)
+	if s.follow {
+		s.pausedAt = maps.Clone(s.window.to)
+	}
+	s.widenFor(s.rows[to])
 	s.follow, s.chosen, s.scroll = false, identify(s.rows[to]), 0
 	return s.more()
 }
@@ -142,6 +214,9 @@ func (s *Screen) move(by int) []ui.Request {
 }
 
 func (s *Screen) toggleFollow() []ui.Request {
+	if s.latest {
+		return s.toggleLatest()
+	}
 	if !s.follow {
 		return s.newest()
 	}
@@ -149,6 +224,9 @@ func (s *Screen) toggleFollow() []ui.Request {
 }
 
 func (s *Screen) enter() []ui.Request {
+	if s.selected() == nil && s.correction != "" {
+		return s.searchFor(s.correction)
+	}
 	if s.selected() == nil {
 		return nil
 	}

@@ -131,7 +131,7 @@ func TestWideRunesKeepTheirColumns(t *testing.T) {
 	s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{
 		record(0, 1, "kr-홍길동", "입금"), record(0, 2, "plain", "text"),
 	}}})
-	lines := strings.Split(see(s, 80, 4), "\n")
+	lines := strings.Split(see(s, 80, 6), "\n")[1:]
 	column := func(line, text string) int { return ui.Width(line[:strings.Index(line, text)]) }
 	if column(lines[1], "입금") != column(lines[2], "text") {
 		t.Errorf("\n%s\n%s", lines[1], lines[2])
@@ -200,7 +200,7 @@ func TestColumnsSayWhyTheyShowNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.columns, s.cells = []*records.Expr{column}, map[identity][]string{}
+	s.columns = []*records.Expr{column}
 	const why = "for example not to record 3 in orders/0: it is not JSON"
 	if got := see(s, 140, 10); strings.Contains(got, why) {
 		t.Errorf("\n%s", got)
@@ -239,7 +239,8 @@ func TestTheTitleNamesThePartitionThatIsRead(t *testing.T) {
 		t.Errorf("offset %d is selected", at)
 	}
 	left, _ = s.Title(frame(80, 24))
-	if got, want := see(s, 80, 24), "orders/0 has no offset 10: the nearest is 20"; !strings.HasPrefix(got, want) || left.String() != "Records > orders  partition 0 from offset 20" {
+	const want = "orders/0 has no offset 10: the nearest is 20"
+	if got := see(s, 80, 24); !strings.Contains(got, want) || left.String() != "Records > orders  partition 0 from offset 20  paused" {
 		t.Errorf("%s\n%s", left, got)
 	}
 }

@@ -19,6 +19,7 @@ type Search struct {
 	newest
 	text        string // the typed filter; the scope has the one that was searched
 	filterError string
+	correction  string // the likely filter, after a search without a match
 	table       ui.Table
 	rows        map[string]*records.Record // by the ID of their row
 
@@ -63,6 +64,7 @@ func (s *Search) Refresh() []ui.Request {
 		last = mostFound / 5
 	}
 	s.opened = nil
+	s.correction = ""
 	defer s.fill()
 	return s.start(last, 0, s.partitions() <= admin.OffsetsAtOnce) // waiting for new records in more partitions would load the brokers
 }
@@ -105,7 +107,11 @@ func (s *Search) Search() ([]ui.Request, bool) {
 
 // Update implements parts.Screen.
 func (s *Search) Update(msg any) []ui.Request {
+	wasLive := s.progress.Live
 	changed, requests := s.update(msg)
+	if !wasLive && s.progress.Live && len(s.found) == 0 {
+		s.correction = s.progress.Skipped.Correct(s.scope.Filter)
+	}
 	if changed {
 		s.fill()
 	}
@@ -204,7 +210,7 @@ func (s *Search) Keys() []ui.Key {
 		scroll := func(by int) func() []ui.Request {
 			return func() []ui.Request { s.scroll = max(0, min(s.scroll+by, len(s.lines)-s.data.Page)); return nil }
 		}
-		return append(keys,
+		return append(keys, traceKey(r),
 			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: show(nil)},
 			ui.Key{Keys: "H", Does: "bytes or text", Hint: "bytes", Act: func() []ui.Request { s.raw, s.lines = !s.raw, nil; return nil }},
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: func() []ui.Request {
@@ -219,6 +225,9 @@ func (s *Search) Keys() []ui.Key {
 	count := s.scope.CountKey("")
 	count.Hint = "count by key"
 	keys = append([]ui.Key{{Keys: "enter", Does: "open the record", Hint: "open", Not: none, Act: show(r)}}, keys...)
+	if r == nil && s.correction != "" {
+		keys[0] = ui.Key{Keys: "enter", Does: "search with the corrected filter", Hint: "correct", Act: s.correct}
+	}
 	keys = append(keys, count, ui.Key{Keys: "w", Does: "save these records as lines of JSON", Not: none, Act: s.save})
 	switch {
 	case s.searching():
@@ -227,6 +236,12 @@ func (s *Search) Keys() []ui.Key {
 		keys = append(keys, ui.Key{Keys: "esc", Does: "go back", Task: ui.Navigating, Act: func() []ui.Request { return []ui.Request{ui.Back{}} }})
 	}
 	return append(keys, slices.DeleteFunc(s.table.Keys(), func(k ui.Key) bool { return k.Has("s") || k.Has("S") })...)
+}
+
+func (s *Search) correct() []ui.Request {
+	s.text = s.correction
+	s.scope.Filter = s.correction
+	return s.Refresh()
 }
 
 // save reads the records again, because the screen may have only a part of a large one.
@@ -257,7 +272,9 @@ func (s *Search) Title(f parts.Frame) (left, right ui.Line) {
 func (s *Search) View(f parts.Frame) string {
 	if s.opened != nil {
 		if s.lines == nil || s.width != f.Width {
-			s.lines, s.width = detail(s.opened, s.raw, f.Width, f.Clock), f.Width
+			filters, _ := records.ParseFilter(s.scope.Filter) // it was checked before the search
+			s.lines = page{record: s.opened, raw: s.raw, width: f.Width, filters: filters}.whole(f.Clock)
+			s.width = f.Width
 		}
 		return ui.Lines(f.Theme, f.Width, f.Height, s.lines[min(s.scroll, max(len(s.lines)-f.Height, 0)):]...)
 	}
@@ -283,8 +300,8 @@ func (s *Search) empty() string {
 		return "No match yet. Press esc to stop the search."
 	case !s.progress.Live:
 		return "No match before the search was stopped. Press r to start it again."
-	case s.running:
-		return "No record matches. New matches will appear here."
+	case s.running && s.correction == "":
+		return describeMiss(s.progress.Skipped, "") + " New matches will appear here."
 	}
-	return "No record matches."
+	return describeMiss(s.progress.Skipped, s.correction)
 }

@@ -2,6 +2,7 @@ package records
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -37,6 +38,10 @@ func (s *Screen) ask(title string, field ui.Field, read func(text string) (recor
 			if err != nil {
 				return nil, err
 			}
+			if !slices.Equal(s.partitions, spec.Partitions) {
+				s.strip = strip{allowed: s.strip.allowed}
+			}
+			s.wanted = nil
 			s.partitions = spec.Partitions
 			return s.restart(spec.Start), nil
 		},

@@ -175,8 +175,8 @@ func TestAFilterSearchesTheWholeTopic(t *testing.T) {
 	r.press("j")
 	r.until("the search goes on", func() bool { return len(r.rows) == 1 && r.number() == 11_999 })
 
-	r.SetFilter("key:(")
-	if requests, ok := r.Search(); ok || requests != nil || r.Filter() != "key:(" {
+	r.SetFilter(".a >")
+	if requests, ok := r.Search(); ok || requests != nil || r.Filter() != ".a >" {
 		t.Errorf("a wrong filter is searched or forgotten: %v", requests)
 	}
 }

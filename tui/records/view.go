@@ -3,6 +3,8 @@ package records
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"kdrill/admin/records"
 	"kdrill/internal/human"
@@ -21,7 +23,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		left = left.Gap(2).Dim(from)
 	}
 	if s.text != "" {
-		left = left.Gap(2).Add(themes.Accent, "/"+s.text)
+		left = left.Gap(2).Add(themes.Accent, ui.Cut("/"+ui.Clean(s.text), max(f.Width-left.Width()-30, 16), true))
 	}
 	switch {
 	case s.unfinished():
@@ -30,10 +32,12 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		left = left.Gap(2).Add(themes.Bad, "ended")
 	case s.follow:
 		left = left.Gap(2).Add(themes.Good, "following")
-	case s.stream == newer && s.progress.Live:
+	case s.latest:
+		left = left.Gap(2).Add(themes.Warn, "latest of each key")
+	case len(s.rows) > 0:
 		left = left.Gap(2).Add(themes.Warn, "paused")
-		if s.waiting > 0 {
-			left = left.Dim(fmt.Sprintf(", %d new", s.waiting))
+		if n := s.newRecords(); n > 0 {
+			left = left.Dim(", " + human.Count(n) + " new")
 		}
 	}
 	if per := s.rate(f.Data); per >= 0 {
@@ -46,7 +50,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		}
 		return left, right
 	}
-	return left, right.Text(human.Count(int64(len(s.rows)))).Dim(" here")
+	return left, right.Text(human.Count(int64(len(s.rows)))).Dim(" loaded")
 }
 
 // searched describes the progress of a search.
@@ -82,40 +86,100 @@ func (s *Screen) rate(d parts.Data) float64 {
 	return topic.PerSecond
 }
 
+// newRecords returns the number of records since the pause. Without a filter, that includes those which no tail has read.
+func (s *Screen) newRecords() (n int64) {
+	topic := s.described()
+	if topic == nil || s.searchedFilter != "" {
+		return int64(s.waiting)
+	}
+	for _, p := range topic.Partitions {
+		if before, ok := s.pausedAt[p.ID]; ok {
+			n += max(p.End-before, 0)
+		}
+	}
+	return max(n, int64(s.waiting))
+}
+
+// DrawsPanes implements parts.Paned.
+func (s *Screen) DrawsPanes() {}
+
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	if s.open && s.selected() != nil {
-		lines := s.detail(f)
-		from := min(s.scroll, max(len(lines)-f.Height, 0))
-		return ui.Lines(f.Theme, f.Width, f.Height, lines[from:]...)
+		return s.drawOpen(f)
 	}
-	var lines []ui.Line
-	for _, problem := range []string{s.reminder(), s.filterError, s.startNote, s.problem, cmp.Or(s.progress.Problem, s.columnsProblem)} {
-		lines = append(lines, ui.Wrap(themes.Warn, problem, f.Width)...)
+	list := ui.Slot{Least: 9, Grow: 3, Draw: f.Draws(s.drawList)}
+	preview := ui.Slot{Least: 7, Grow: 1, Rank: 2, Draw: f.Draws(s.drawPreview)}
+	if len(s.rows) == 0 {
+		preview.Draw = nil
+	}
+	const wideEnough, previewWidth = 160, 40
+	if f.Width < wideEnough {
+		return ui.Rows(f.Area(), s.stripSlot(f), s.valuesSlot(f), list, preview)
+	}
+	both := ui.Slot{Least: list.Least, Grow: 1, Draw: func(a ui.Area) string {
+		return ui.Columns(a, ui.Slot{Least: wideEnough - previewWidth, Grow: 1, Draw: list.Draw},
+			ui.Slot{Least: previewWidth, Grow: 1, Draw: preview.Draw})
+	}}
+	return ui.Rows(f.Area(), s.stripSlot(f), s.valuesSlot(f), both)
+}
+
+func (s *Screen) drawOpen(f parts.Frame) string {
+	pane := ui.Pane{Focused: true}
+	pane.Title, pane.Note = s.Title(f)
+	lines := s.detail(f)
+	beyond := max(len(lines)-f.Area().Inside().Height, 0)
+	if s.scroll < beyond {
+		pane.Footer = ui.Hint("j", human.Plural(beyond-s.scroll, "more line"))
+	}
+	return pane.Lines(f.Area(), lines[min(s.scroll, beyond):]...)
+}
+
+// drawPreview draws the selected record. In a low and wide pane, its lines continue in further columns.
+func (s *Screen) drawPreview(f parts.Frame) string {
+	const leastColumn = 36
+	r := s.selected()
+	pane := ui.Titled(fmt.Sprintf("Partition %d, offset %d", r.Partition, r.Offset))
+	rest := s.detail(f)
+	lines := make([]ui.Line, f.Area().Inside().Height)
+	for at := 0; len(rest) > 0 && len(lines) > 0; {
+		part := rest[:min(len(rest), len(lines))]
+		widest := slices.MaxFunc(part, func(a, b ui.Line) int { return a.Width() - b.Width() }).Width()
+		if at > 0 && at+widest > f.Width-ui.Margin {
+			pane.Footer = ui.Hint("enter", human.Plural(len(rest), "more line"))
+			break
+		}
+		for i, line := range part {
+			lines[i] = append(lines[i].Gap(at-lines[i].Width()), line...)
+		}
+		at += (widest/leastColumn + 1) * leastColumn
+		rest = rest[len(part):]
+	}
+	return pane.Lines(f.Area(), lines...)
+}
+
+func (s *Screen) drawList(f parts.Frame) string {
+	pane := ui.Pane{Focused: s.focus == onList}
+	pane.Title, pane.Note = s.Title(f)
+	var notes []ui.Line
+	unreadable := cmp.Or(s.progress.Problem, s.columnsProblem)
+	for _, note := range []string{s.reminder(), s.filterError, s.startNote, s.sentNote, s.problem, unreadable} {
+		notes = append(notes, ui.Wrap(themes.Warn, note, f.Width-ui.Margin)...)
 	}
 	if len(s.rows) == 0 {
-		lines = append(lines, nil)
-		for _, l := range ui.Wrap(themes.Dim, s.empty(), f.Width-4) {
-			lines = append(lines, append(ui.Line{}.Gap(2), l...))
-		}
-		return ui.Lines(f.Theme, f.Width, f.Height, lines...)
+		return pane.Lines(f.Area(), append(append(notes, nil), ui.Wrap(themes.Dim, s.empty(), f.Width-ui.Margin)...)...)
 	}
-	above := ""
-	if len(lines) > 0 {
-		above = ui.Lines(f.Theme, f.Width, len(lines), lines...) + "\n"
-		f.Height = max(f.Height-len(lines), 2)
+	inside := f.In(f.Area().Inside())
+	var above strings.Builder
+	for _, note := range notes {
+		above.WriteString(append(ui.Plain(" "), note...).Render(f.Theme, inside.Width) + "\n")
 	}
-	list := func(a ui.Area) string {
-		f.Width = a.Width
-		return s.list(f)
+	inside.Height -= len(notes)
+	list, hidden := s.list(inside)
+	if hidden > 0 {
+		pane.Footer = ui.Hint("left right", human.Plural(hidden, "more field"))
 	}
-	return above + parts.Beside(f, list, func(p *parts.Sheet) {
-		inner := p.Frame
-		inner.Width -= 2
-		for _, l := range s.detail(inner) {
-			p.Lines(append(ui.Line{}.Gap(2), l...))
-		}
-	})
+	return pane.Around(f.Area(), above.String()+list)
 }
 
 func (s *Screen) empty() string {
@@ -130,8 +194,12 @@ func (s *Screen) empty() string {
 		return "No loaded record matches. Press enter to search the topic."
 	case s.unfinished() && s.stream == still:
 		return "No match before the search was stopped. Press j to continue it, esc to show all records."
+	case s.correction != "" || s.latest && s.progress.Live:
+		return describeMiss(s.skipped, s.correction)
 	case s.searchedFilter != "":
-		return "No record matches. New matches will appear here. Press esc to show all records."
+		return describeMiss(s.skipped, "") + " New matches will appear here. Press esc to show all records."
+	case s.latest:
+		return "Reading the whole topic. Press L to stop."
 	case !s.progress.Live && s.stream != still:
 		return "Looking for records."
 	}

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -20,6 +21,10 @@ type identity struct {
 }
 
 func identify(r *records.Record) identity { return identity{r.Partition, r.Offset} }
+
+func (a identity) compare(b identity) int {
+	return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.offset, b.offset))
+}
 
 // window is a part of a topic: all matching records between two positions, the oldest first.
 type window struct {

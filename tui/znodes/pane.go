@@ -40,7 +40,7 @@ func (s *Screen) about(e *znodes.Entry, width int, f parts.Frame) (facts, data [
 	if e.Error != "" {
 		return append(facts, ui.Wrap(themes.Warn, e.Error, width)...), nil
 	}
-	text, as := znodes.Show(e.Data, s.format)
+	text, as := znodes.ShowUnpacked(e.Data, s.format)
 	facts = append(facts, s.facts(e, as, f)...)
 	if len(e.Data) == 0 {
 		return facts, []ui.Line{ui.Styled(themes.Faint, "no data")}

@@ -1,0 +1,114 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// Activity is the number of a topic's offsets in equal periods. Compaction and transactions leave offsets without a record.
+type Activity struct {
+	From   time.Time
+	Period time.Duration
+	Counts []int64
+}
+
+// Start returns the beginning of a period.
+func (a *Activity) Start(period int) time.Time { return a.From.Add(time.Duration(period) * a.Period) }
+
+// PeriodOf returns the period that is nearest to a time.
+func (a *Activity) PeriodOf(at time.Time) int {
+	return int(max(0, min(at.Sub(a.From)/a.Period, time.Duration(len(a.Counts)-1))))
+}
+
+const (
+	// MostTimeSearches limits the searches for an [Activity] in all partitions together. Each one may read a disk.
+	MostTimeSearches = 2000
+	mostPeriods      = 56
+	leastPeriods     = 4
+)
+
+// runActivity is [Tail.Run] for [Spec.ActivityUntil].
+func (t *Tail) runActivity(ctx context.Context) error {
+	r, err := t.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer r.close()
+	if len(r.left) > 0 || len(r.next) == 0 {
+		return errors.New("some partitions cannot be read")
+	}
+	activity, err := r.activity(ctx)
+	if err == nil {
+		t.batches <- Batch{Activity: activity, At: time.Now()}
+	}
+	return err
+}
+
+func (r *reading) activity(ctx context.Context) (*Activity, error) {
+	periods := min(mostPeriods, MostTimeSearches/len(r.next))
+	if periods < leastPeriods {
+		return nil, fmt.Errorf("%d partitions need too many searches: read a single one", len(r.next))
+	}
+	before, oldest, err := r.searchTime(ctx, time.UnixMilli(0))
+	if err != nil {
+		return nil, err
+	}
+	if oldest.IsZero() {
+		return nil, errors.New("the brokers report no times")
+	}
+	period := max(r.spec.ActivityUntil.Sub(oldest), 0) / time.Duration(periods)
+	a := &Activity{From: oldest, Period: period.Truncate(time.Millisecond) + time.Millisecond, Counts: make([]int64, periods)}
+	for i := range a.Counts {
+		after := r.next
+		if i < periods-1 && !maps.Equal(before, after) {
+			if after, _, err = r.searchTime(ctx, a.Start(i+1)); err != nil {
+				return nil, err
+			}
+		}
+		for partition, offset := range after {
+			a.Counts[i] += max(offset-before[partition], 0)
+		}
+		before = after
+	}
+	return a, nil
+}
+
+// searchTime returns the first offsets at or after a time, and the oldest of their times. It sends one request at a time, and none
+// after a failure, so that a slow disk keeps at most one thread of a broker.
+func (r *reading) searchTime(ctx context.Context, at time.Time) (found Place, oldest time.Time, err error) {
+	led := map[int32][]int32{}
+	for partition, leader := range r.leaders {
+		led[leader] = append(led[leader], partition)
+	}
+	var answers []kmsg.ListOffsetsResponseTopicPartition
+	for leader, partitions := range led {
+		response, err := r.listOffsets(ctx, leader, partitions, at.UnixMilli())
+		if err != nil {
+			return nil, oldest, err
+		}
+		if len(response.Topics) != 1 || len(response.Topics[0].Partitions) != len(partitions) {
+			return nil, oldest, fmt.Errorf("broker-%d left out partitions", leader)
+		}
+		answers = append(answers, response.Topics[0].Partitions...)
+	}
+	found = maps.Clone(r.next)
+	for _, p := range answers {
+		if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
+			return nil, oldest, err
+		}
+		if p.Offset < 0 || p.Timestamp < 0 {
+			continue
+		}
+		found[p.Partition] = min(p.Offset, found[p.Partition])
+		if oldest.IsZero() || p.Timestamp < oldest.UnixMilli() {
+			oldest = time.UnixMilli(p.Timestamp)
+		}
+	}
+	return found, oldest, nil
+}

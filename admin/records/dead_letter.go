@@ -1,0 +1,166 @@
+package records
+
+import (
+	"cmp"
+	"encoding/binary"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kdrill/internal/lazy"
+)
+
+// DeadLetter is what the headers of a record report about its failure. Every producer can write such headers.
+type DeadLetter struct {
+	Framework string
+	Topic     string // of the original record, empty if unknown
+	Partition int32  // -1 if unknown
+	Offset    int64  // -1 if unknown
+	Exception string // the root cause: "ArithmeticException: / by zero"
+	Frame     string // where the root cause was thrown, empty if unknown
+	Trace     string
+}
+
+// framework has the names of a framework's headers, without their prefix. Of several names, the first one that is present counts.
+type framework struct {
+	name, prefix, origin  string
+	class, message, trace []string
+	others                []string // prefixes of further headers about the failure
+	isSpring              bool     // numbers are binary, and each retry topic adds an origin after the first one
+}
+
+func spring(prefix string, others ...string) framework {
+	return framework{
+		name: "Spring", prefix: prefix, origin: "original-", isSpring: true,
+		class:   []string{"exception-cause-fqcn", "exception-fqcn", "key-exception-fqcn"},
+		message: []string{"exception-message", "key-exception-message"},
+		trace:   []string{"exception-stacktrace", "key-exception-stacktrace"},
+		others:  append(others, prefix+"original-", prefix+"exception-", prefix+"key-exception-", "springDeserializerException"),
+	}
+}
+
+// The names are from KafkaHeaders, DeadLetterQueueReporter, ExceptionHandlerUtils and SmallRye's KafkaDeadLetterQueue.
+var frameworks = []framework{
+	spring("kafka_", "retry_topic-", "kafka_dlt-"),
+	spring("kafka_dlt-", "retry_topic-"),
+	{
+		name: "Kafka Connect", prefix: "__connect.errors.",
+		class: []string{"exception.class.name"}, message: []string{"exception.message"}, trace: []string{"exception.stacktrace"},
+	},
+	{
+		name: "Kafka Streams", prefix: "__streams.errors.",
+		class: []string{"exception"}, message: []string{"message"}, trace: []string{"stacktrace"},
+	},
+	{
+		name: "Quarkus", prefix: "dead-letter-", others: []string{"deserialization-failure-", "delayed-retry-"},
+		class: []string{"cause-class-name", "exception-class-name"}, message: []string{"cause", "reason"},
+	},
+}
+
+// owns reports whether a header is about the failure.
+func (f framework) owns(h Header) bool {
+	begins := func(prefix string) bool { return strings.HasPrefix(h.Key, prefix) }
+	return !f.isSpring && begins(f.prefix) || slices.ContainsFunc(f.others, begins)
+}
+
+func (f framework) names(h Header, name string) bool {
+	rest, ok := strings.CutPrefix(h.Key, f.prefix)
+	return ok && rest == name
+}
+
+func (f framework) last(r *Record, names ...string) string {
+	for _, name := range names {
+		for _, h := range slices.Backward(r.Headers) {
+			if f.names(h, name) {
+				return string(h.Value)
+			}
+		}
+	}
+	return ""
+}
+
+func (f framework) original(r *Record, name string) string {
+	if !f.isSpring {
+		return f.last(r, name)
+	}
+	if i := slices.IndexFunc(r.Headers, func(h Header) bool { return f.names(h, f.origin+name) }); i >= 0 {
+		return r.Headers[i].Text()
+	}
+	return ""
+}
+
+func parsePosition(text string, bits int) int64 {
+	n, err := strconv.ParseInt(text, 10, bits)
+	if err != nil {
+		return -1
+	}
+	return max(n, -1)
+}
+
+// DeadLetter returns the failure that the headers report, if any.
+func (r *Record) DeadLetter() (DeadLetter, bool) {
+	for _, f := range frameworks {
+		d := DeadLetter{Framework: f.name, Topic: f.original(r, "topic"), Trace: f.last(r, f.trace...)}
+		summary := strings.Trim(f.last(r, f.class...)+": "+f.last(r, f.message...), ": ")
+		if cmp.Or(d.Topic, d.Trace, summary) == "" {
+			continue
+		}
+		d.Partition = int32(parsePosition(f.original(r, "partition"), 32))
+		d.Offset = parsePosition(f.original(r, "offset"), 64)
+		d.Exception, d.Frame = rootCause(cmp.Or(d.Trace, summary, "unknown cause"))
+		return d, true
+	}
+	return DeadLetter{}, false
+}
+
+var (
+	javaPackage = lazy.Regexp(`^(?:[a-z_]\w*\.)+([A-Z])`)
+	changingID  = lazy.Regexp(`\b[0-9a-f]{8}[0-9a-f-]*\b|\d+(\.\d+)?`)
+)
+
+// rootCause returns the last exception of a stack trace, and its first frame. Suppressed exceptions are indented, so they do not count.
+func rootCause(trace string) (exception, frame string) {
+	const causedBy, longestLine = "\nCaused by: ", 500
+	if at := strings.LastIndex(trace, causedBy); at >= 0 {
+		trace = trace[at+len(causedBy):]
+	}
+	firstLine := func(text string) string {
+		line, _, _ := strings.Cut(text, "\n")
+		return strings.ToValidUTF8(strings.TrimSpace(line[:min(len(line), longestLine)]), "")
+	}
+	_, frames, _ := strings.Cut(trace, "\n\tat ")
+	return javaPackage().ReplaceAllString(firstLine(trace), "$1"), firstLine(frames)
+}
+
+// Cause returns the root cause with # for the numbers and ids in its message, so that similar failures form a group.
+func (d DeadLetter) Cause() string {
+	const longestMessage = 80
+	class, message, ok := strings.Cut(d.Exception, ": ")
+	if !ok {
+		return class
+	}
+	return class + ": " + string(Head(changingID().ReplaceAll([]byte(message), []byte("#")), longestMessage))
+}
+
+// AboutFailure reports whether a framework adds this header to dead letters.
+func (h Header) AboutFailure() bool {
+	return slices.ContainsFunc(frameworks, func(f framework) bool { return f.owns(h) })
+}
+
+var springNumber = lazy.Regexp(`^kafka_(dlt-)?original-(offset|timestamp)$`)
+
+// number decodes a binary number. The name of some headers leaves no doubt that they are one.
+func (h Header) number() (int64, bool) {
+	if len(h.Value) == 8 && h.Value[0] == 0 && springNumber().MatchString(h.Key) {
+		return int64(binary.BigEndian.Uint64(h.Value)), true
+	}
+	return Integer(h.Value)
+}
+
+// Text returns the value as the user reads it.
+func (h Header) Text() string {
+	if n, ok := h.number(); ok {
+		return strconv.FormatInt(n, 10)
+	}
+	return Text(Readable(h.Value))
+}

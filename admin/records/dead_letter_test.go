@@ -1,0 +1,42 @@
+package records
+
+import (
+	"bytes"
+	"os"
+	"testing"
+)
+
+func TestDeadLettersOfFourFrameworks(t *testing.T) {
+	data, err := os.ReadFile("testdata/dead-letters.jsonl")
+	if err != nil || bytes.Count(data, []byte("\n")) != 4 {
+		t.Fatalf("%s, %v", data, err)
+	}
+	for line := range bytes.Lines(data) {
+		r, err := ParseDraft(line)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, _ := r.DeadLetter()
+		want := DeadLetter{string(r.Key), "bills", 1, 16707, "ArithmeticException: / by zero", got.Frame, got.Trace}
+		if got != want || !passes(t, `header:offset=16707 && $origin == "bills" && $cause == `+Literal(got.Cause()), r) {
+			t.Errorf("%s: %+v", r.Key, got)
+		}
+		r.Headers = append(r.Headers, Header{"kafka_correlationId", nil})
+		if !r.returnToOrigin() || len(r.Headers) != 1 {
+			t.Errorf("%s goes back with the headers %q", r.Key, r.Headers)
+		}
+	}
+}
+
+func TestSimilarFailuresHaveOneCause(t *testing.T) {
+	for trace, want := range map[string]string{
+		"a.Outer: x\nCaused by: a.Http503: order 17 took 2.5 s\n\tat a.B.c": "Http503: order # took # s",
+		"a.Gone: user 123e4567-e89b-12d3-a456-426614174000":                 "Gone: user #",
+		"a.First\r\n\tSuppressed: a.Second\r\n\tCaused by: a.Third":         "First",
+	} {
+		r := Record{Headers: []Header{{"kafka_exception-stacktrace", []byte(trace)}}}
+		if letter, _ := r.DeadLetter(); letter.Cause() != want || r.returnToOrigin() {
+			t.Errorf("%q, want %q without an origin", letter.Cause(), want)
+		}
+	}
+}

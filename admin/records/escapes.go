@@ -1,0 +1,76 @@
+package records
+
+import (
+	"bytes"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// Readable replaces the escapes that JSON does not need, such as \u00fc and \/, by their characters. It also takes the beginning of
+// JSON, and returns other data unchanged.
+func Readable(data []byte) []byte {
+	return replaceEscapes(data, func(r rune) bool { return r != '"' && r != '\\' && unicode.IsGraphic(r) })
+}
+
+// unescaped replaces all escapes, so that strings read as they do in a column. The result is no JSON.
+func unescaped(data []byte) []byte { return replaceEscapes(data, func(rune) bool { return true }) }
+
+func hasEscapes(data []byte) bool {
+	return bytes.IndexByte(data, '\\') >= 0 && strings.IndexByte(`{["`, bytes.TrimSpace(data)[0]) >= 0
+}
+
+func replaceEscapes(data []byte, replaces func(rune) bool) []byte {
+	if !hasEscapes(data) {
+		return data
+	}
+	out := make([]byte, 0, len(data))
+	for {
+		at := bytes.IndexByte(data, '\\')
+		if at < 0 {
+			return append(out, data...)
+		}
+		out = append(out, data[:at]...)
+		r, size := readEscape(data[at:])
+		if r != utf8.RuneError && replaces(r) {
+			out = utf8.AppendRune(out, r)
+		} else {
+			out = append(out, data[at:at+size]...)
+		}
+		data = data[at+size:]
+	}
+}
+
+const codeSize = len(`\u0000`)
+
+// readEscape returns the character of the escape at the start of data, or [utf8.RuneError].
+func readEscape(data []byte) (r rune, size int) {
+	if len(data) > 1 {
+		if i := strings.IndexByte(`"\/bfnrt`, data[1]); i >= 0 {
+			return rune("\"\\/\b\f\n\r\t"[i]), 2
+		}
+	}
+	r = readCode(data)
+	size = codeSize
+	if utf16.IsSurrogate(r) {
+		r = utf16.DecodeRune(r, readCode(data[codeSize:]))
+		size += codeSize
+	}
+	if r == utf8.RuneError {
+		return r, 1
+	}
+	return r, size
+}
+
+func readCode(data []byte) rune {
+	if len(data) < codeSize || string(data[:2]) != `\u` {
+		return utf8.RuneError
+	}
+	code, err := strconv.ParseUint(string(data[2:codeSize]), 16, 16)
+	if err != nil {
+		return utf8.RuneError
+	}
+	return rune(code)
+}

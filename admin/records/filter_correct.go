@@ -1,0 +1,128 @@
+package records
+
+import (
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"kdrill/internal/human"
+	"kdrill/internal/lazy"
+)
+
+// Skipped describes the records that did not match the filters of a tail.
+type Skipped struct {
+	Count  int64
+	sample []Record // only grows, so copies may share it
+}
+
+func (s *Skipped) add(r *Record) {
+	const sampleSize, largest = 200, 16 << 10
+	s.Count++
+	if len(s.sample) < sampleSize && r.Held() <= largest {
+		s.sample = append(s.sample, *r)
+	}
+}
+
+// String describes a search without a match.
+func (s Skipped) String() string { return "no match in " + human.Plural(int(s.Count), "record") }
+
+// Correct returns the filter that the user probably meant by one without a match, or "".
+func (s Skipped) Correct(filter string) string {
+	var fields []Field
+	for i := range s.sample {
+		fields = append(fields, s.sample[i].Fields()...)
+	}
+	conditions := strings.Split(filter, conjunction)
+	for i, text := range conditions {
+		if !strings.HasPrefix(text, "!") && !s.matches(text) {
+			conditions[i] = s.correctCondition(text, fields)
+		}
+	}
+	corrected := strings.Join(conditions, conjunction)
+	if _, err := ParseFilter(corrected); err != nil || corrected == filter || s.Count == 0 {
+		return ""
+	}
+	return corrected
+}
+
+// matches reports whether a pattern matches the sample. It runs no expression, which could be slow.
+func (s Skipped) matches(condition string) bool {
+	f, err := parseCondition(condition)
+	return err == nil && f.Quick() && slices.ContainsFunc(s.sample, func(r Record) bool { return f.Match(&r) })
+}
+
+var (
+	comparison  = lazy.Regexp(`^\.?([\w.]+)\s*(==|!=|>=|<=|[=:<>])\s*("[^"]*"|'[^']*'|[^"'=<>|]+)$`)
+	fieldPath   = lazy.Regexp(`\B(\.[A-Za-z_]\w*)+`)
+	fieldPrefix = lazy.Regexp(`^(key|value|header):`)
+)
+
+func (s Skipped) correctCondition(text string, fields []Field) string {
+	prefix := fieldPrefix().FindString(text)
+	if parts := comparison().FindStringSubmatch(text); parts != nil && prefix == "" {
+		if field, ok := findField(fields, "."+parts[1]); ok {
+			return correctComparison(field, parts[2], parts[3], fields)
+		}
+	}
+	if isExpression(text) {
+		return fieldPath().ReplaceAllStringFunc(text, func(path string) string {
+			field, _ := findField(fields, path)
+			return field.Path
+		})
+	}
+	pattern := strings.Trim(text[len(prefix):], `'"`)
+	literal := regexp.QuoteMeta(pattern)
+	for _, candidate := range []string{pattern, literal, "(?i)" + pattern, "(?i)" + literal} {
+		if s.matches(prefix + candidate) {
+			return prefix + candidate
+		}
+	}
+	hasLetters := strings.ToLower(pattern) != strings.ToUpper(pattern)
+	if isPartial := s.Count > int64(len(s.sample)); isPartial && hasLetters && pattern == literal {
+		return prefix + "(?i)" + pattern
+	}
+	return text
+}
+
+// findField returns the field with a path, or else with that path in another letter case or inside another object.
+func findField(fields []Field, path string) (Field, bool) {
+	for _, fits := range []func(Field) bool{
+		func(f Field) bool { return f.Path == path },
+		func(f Field) bool { return strings.EqualFold(f.Path, path) },
+		func(f Field) bool { return strings.HasSuffix(strings.ToLower(f.Path), strings.ToLower(path)) },
+	} {
+		if i := slices.IndexFunc(fields, fits); i >= 0 {
+			return fields[i], true
+		}
+	}
+	return Field{Path: path}, false
+}
+
+func correctComparison(field Field, operator, typed string, fields []Field) string {
+	if operator == "=" || operator == ":" {
+		operator = "=="
+	}
+	value := strings.Trim(typed, `'"`)
+	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Path == field.Path && strings.EqualFold(f.Text, value) }); i >= 0 {
+		value = fields[i].Text
+	}
+	isNumber := json.Valid([]byte(value)) && (field.IsNumber || strings.ContainsAny(operator, "<>"))
+	isConstant := slices.Contains([]string{"true", "false", "null"}, value)
+	if !isNumber && !isConstant && !isExpression(typed) {
+		value = Literal(value)
+	}
+	return field.Path + " " + operator + " " + value
+}
+
+// correctQuotes returns a valid expression for one with single quotes or none around its text, or "".
+func correctQuotes(text string) string {
+	corrected := strings.ReplaceAll(text, "'", `"`)
+	if parts := comparison().FindStringSubmatch(text); parts != nil {
+		corrected = correctComparison(Field{Path: "." + parts[1]}, parts[2], parts[3], nil)
+	}
+	if _, err := ParseExpr(corrected); err != nil {
+		return ""
+	}
+	return corrected
+}
