@@ -30,3 +30,10 @@ func refuseEmpty(c *cobra.Command, args []string) (err error) {
 	}
 	return err
 }
+
+// isChosen reports whether a flag was given. A switch with the value false, as in --to-latest=false, chooses nothing.
+func isChosen(c *cobra.Command, name string) bool {
+	flag := c.Flags().Lookup(name)
+	isOff := flag.Value.Type() == "bool" && flag.Value.String() == "false"
+	return flag.Changed && !isOff
+}

@@ -50,11 +50,10 @@ func newGroupReset(a *app) *cobra.Command {
 			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.",
 		Args: someArgs("group"),
 	}
-	var earliest, latest bool
 	values := map[string]*string{}
 	value := func(option, usage string) { values[option] = c.Flags().String(option, "", usage) }
-	c.Flags().BoolVar(&earliest, operate.ToEarliest, false, "move to the first record")
-	c.Flags().BoolVar(&latest, operate.ToLatest, false, "move to the end, to read only new records")
+	c.Flags().Bool(operate.ToEarliest, false, "move to the first record")
+	c.Flags().Bool(operate.ToLatest, false, "move to the end, to read only new records")
 	value(operate.ToOffset, "move to this offset")
 	value(operate.ToDatetime, "move to the first record at or after a time, such as 2006-01-02T15:04:05 (UTC, unless it has a time zone)")
 	value(operate.ByDuration, "move to the first record of a recent period, such as 90m or PT1H30M")
@@ -64,7 +63,7 @@ func newGroupReset(a *app) *cobra.Command {
 	c.RunE = func(c *cobra.Command, args []string) error {
 		o := operate.ResetOffsets{Groups: args}
 		for _, option := range options {
-			if !c.Flags().Changed(option) {
+			if !isChosen(c, option) {
 				continue
 			}
 			if o.To.Option != "" {

@@ -62,7 +62,7 @@ func newTail(a *app) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var starts []string
 			for _, flag := range []string{"from-beginning", "offset", "since", "last", "record"} {
-				if cmd.Flags().Changed(flag) {
+				if isChosen(cmd, flag) {
 					starts = append(starts, "--"+flag)
 				}
 			}

@@ -118,13 +118,48 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 			plan.Changes = append(plan.Changes, o.describe(m))
 		}
 	}
+	created, err := o.findNewGroups(s)
+	if err != nil {
+		return Plan{}, err
+	}
 	plan.Cost = strings.TrimSpace(streamsState(s, o.Groups, " for its own state. Records that are read again are counted there twice, unless you delete these topics first."))
 	plan.Warning = sentences(plan.Warning, plan.Cost)
+	plan.Cost = sentences(describeNewGroups(created), plan.Cost)
 	plan.basis.facts = append(plan.basis.facts, plan.Cost)
 	plan.basis.whenBusy = "If retention deletes these offsets meanwhile, the group gets the oldest ones that remain."
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
+}
+
+// findNewGroups returns the groups that the reset creates. Beside an existing group, it refuses a name that looks like a part of --topic.
+func (o ResetOffsets) findNewGroups(s *admin.Snapshot) ([]string, error) {
+	created := slices.DeleteFunc(slices.Clone(o.Groups), func(name string) bool {
+		_, exists := s.Group(name)
+		return exists
+	})
+	if len(created) == len(o.Groups) {
+		return created, nil
+	}
+	for _, name := range created {
+		topic, _, _ := strings.Cut(name, ":")
+		_, isTopic := s.Topic(topic)
+		if isTopic || strings.Trim(name, "0123456789,") == "" {
+			return nil, fmt.Errorf("there is no group %s, and it looks like a topic or partition: "+
+				"write --topic TOPIC:0,1 for each topic, or reset this group alone to create it", name)
+		}
+	}
+	return created, nil
+}
+
+func describeNewGroups(names []string) string {
+	switch len(names) {
+	case 0:
+		return ""
+	case 1:
+		return "Group " + names[0] + " is new."
+	}
+	return "Groups " + human.And(names) + " are new."
 }
 
 func (o ResetOffsets) describe(m move) Change {
@@ -300,31 +335,41 @@ func placesIn(s *admin.Snapshot, places []Place) (all []admin.TopicPartition, er
 // Do implements Operation.
 func (o ResetOffsets) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	moved := 0
+	var created []string
 	err := each(o.Groups, func(group string) error {
-		n, err := o.reset(ctx, c, group)
+		single := o
+		single.Groups = []string{group}
+		s, err := observe.Once(ctx, c, single.Interest())
+		if err != nil {
+			return err
+		}
+		if _, exists := s.Group(group); !exists {
+			created = append(created, group)
+		}
+		n, err := o.reset(ctx, c, s, group)
 		moved += n
 		return err
 	})
-	switch {
-	case err != nil:
+	if err != nil {
 		return "", err
-	case len(o.Groups) > 1 && moved == 0:
-		return "Nothing to change: the groups already have these offsets.", nil
-	case len(o.Groups) > 1:
-		return human.Plural(len(o.Groups), "group") + " have new offsets in " + human.Plural(moved, "partition") + ".", nil
-	case moved == 0:
-		return "Nothing to change: group " + o.Groups[0] + " already has these offsets.", nil
 	}
-	return "Group " + o.Groups[0] + " has new offsets in " + human.Plural(moved, "partition") + ".", nil
+	return sentences(o.describeResult(moved), describeNewGroups(created)), nil
+}
+
+func (o ResetOffsets) describeResult(moved int) string {
+	switch {
+	case len(o.Groups) > 1 && moved == 0:
+		return "Nothing to change: the groups already have these offsets."
+	case len(o.Groups) > 1:
+		return human.Plural(len(o.Groups), "group") + " have new offsets in " + human.Plural(moved, "partition") + "."
+	case moved == 0:
+		return "Nothing to change: group " + o.Groups[0] + " already has these offsets."
+	}
+	return "Group " + o.Groups[0] + " has new offsets in " + human.Plural(moved, "partition") + "."
 }
 
 // reset sets the offsets of a group, and returns the number of changed partitions.
-func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, group string) (int, error) {
-	o.Groups = []string{group}
-	s, err := observe.Once(ctx, c, o.Interest())
-	if err != nil {
-		return 0, err
-	}
+func (o ResetOffsets) reset(ctx context.Context, c *kclient.Client, s *admin.Snapshot, group string) (int, error) {
 	moves, err := o.targets(s, group)
 	moves = slices.DeleteFunc(moves, move.stays)
 	if err != nil || len(moves) == 0 {
