@@ -103,8 +103,11 @@ func Examine(ctx context.Context, cfg kclient.Config, tell func(Finding)) error 
 		}
 		x.say(Finding{Step: "tunnel", At: name, Found: "is open"})
 	}
-	x.coordinators(ctx)
+	hasZooKeeper := x.coordinators(ctx)
 	if meta := x.enter(ctx); meta != nil {
+		if hasZooKeeper {
+			x.checkChroot(ctx)
+		}
 		x.listeners(ctx, meta)
 		x.topics(ctx)
 	}

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/security"
@@ -21,10 +22,10 @@ import (
 	"kdrill/internal/shell"
 )
 
-// coordinators checks every ZooKeeper server that the user named.
-func (x *exam) coordinators(ctx context.Context) {
+// coordinators checks every ZooKeeper server that the user named, and reports whether any answers.
+func (x *exam) coordinators(ctx context.Context) (answers bool) {
 	if x.cfg.ZooKeeper == "" {
-		return
+		return false
 	}
 	prober := x.cfg.Prober()
 	servers, _ := ensemble.Servers(x.cfg.ZooKeeper)
@@ -33,6 +34,7 @@ func (x *exam) coordinators(ctx context.Context) {
 		s, err := prober.Server(asking, address, false)
 		cancel()
 		_, shy := errors.AsType[*ensemble.NotAllowedError](err)
+		answers = answers || shy || err == nil
 		switch {
 		case shy:
 			x.say(Finding{Step: "ZooKeeper", At: address, Found: "answers"})
@@ -45,6 +47,21 @@ func (x *exam) coordinators(ctx context.Context) {
 			x.say(Finding{Step: "ZooKeeper", At: address, Found: cmp.Or(s.Role, "answers")})
 		}
 	}
+	return answers
+}
+
+// checkChroot reports a ZooKeeper path without registrations. Call it only if a broker runs. Unreadable znodes prove nothing.
+func (x *exam) checkChroot(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, x.patience)
+	defer cancel()
+	if brokers, err := observe.Registered(ctx, x.cfg); err != nil || len(brokers) > 0 {
+		return
+	}
+	_, chroot := ensemble.Servers(x.cfg.ZooKeeper)
+	x.say(Finding{
+		Step: "ZooKeeper", At: x.cfg.ZooKeeper, Wrong: "no broker is registered below " + cmp.Or(chroot, "/"),
+		Do: "give --zookeeper the servers and the chroot of the brokers' zookeeper.connect",
+	})
 }
 
 // topics checks which topics the user can see.
