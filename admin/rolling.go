@@ -11,7 +11,7 @@ func (s *Snapshot) Needed(broker int32, away []int32) (partitions []string) {
 	for _, t := range s.Topics {
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
-			if p.Exposed(broker, away) && loss.Effect(t, p).Fate >= StopsWrites {
+			if p.Exposed(broker, away) && loss.mayHarm(t, p) {
 				partitions = append(partitions, TopicPartition{t.Name, p.ID}.String())
 			}
 		}
@@ -19,7 +19,14 @@ func (s *Snapshot) Needed(broker int32, away []int32) (partitions []string) {
 	return partitions
 }
 
+// mayHarm reports whether a partition stops accepting writes, or accepts them only if an observer is promoted.
+func (l *Loss) mayHarm(t *Topic, p *Partition) bool {
+	e := l.Effect(t, p)
+	needsObserver := p.observers() > 0 && e.ISR < max(1, e.MinISR)
+	return e.Fate >= StopsWrites || needsObserver
+}
+
 // Exposed reports whether a broker is in sync while another replica is not, or does not serve.
 func (p Partition) Exposed(broker int32, away []int32) bool {
-	return slices.Contains(p.ISR, broker) && len(without(p.ISR, away)) < len(p.Replicas)
+	return slices.Contains(p.ISR, broker) && len(without(p.ISR, away)) < len(p.Replicas)-p.observers()
 }

@@ -22,6 +22,8 @@ func TestWhoCannotBeSparedIsKnownBeforeItIsTaken(t *testing.T) {
 		{"it has no replica", func(s *Snapshot) { *partition(s, 1) = Partition{Leader: 2, Replicas: []int32{2, 3}, ISR: []int32{2}} }, nil, nil},
 		{"one replica, wherever it is", func(s *Snapshot) { *partition(s, 1) = Partition{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}} }, nil, nil},
 		{"another has just died and the cluster has not noticed", func(*Snapshot) {}, []int32{3}, []string{"orders/0", "orders/1", "orders/2"}},
+		{"only an observer is out", func(s *Snapshot) { withObserver(s, 2, 1) }, nil, nil},
+		{"only an observer would be left", func(s *Snapshot) { withObserver(s, 1) }, nil, []string{"orders/0"}},
 		{"a dead one that has no replica", func(*Snapshot) {}, []int32{4}, nil},
 	}
 	for _, tt := range tests {
@@ -33,4 +35,8 @@ func TestWhoCannotBeSparedIsKnownBeforeItIsTaken(t *testing.T) {
 			}
 		})
 	}
+}
+
+func withObserver(s *Snapshot, isr ...int32) {
+	*partition(s, 0) = Partition{Leader: 1, Replicas: []int32{1, 2, 3}, ISR: isr, Storage: Storage{Synchronous: 2, Observers: 1}}
 }

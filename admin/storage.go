@@ -22,7 +22,7 @@ const (
 // recognises other services.
 type Storage struct {
 	Replication Replication
-	Remote      bool  // some records are in an object store: brokers report only the local size, and reads are slow and billed
+	Remote      bool // some records are in an object store: brokers report only the local size, and reads are slow and billed
 	Observers   int8 // replicas that stay out of the ISR on purpose
 	Synchronous int8 // the other replicas, if there are observers
 }
@@ -99,4 +99,10 @@ func (p *Partition) Lacks(broker int32) bool {
 		return false
 	}
 	return slices.Contains(p.Replicas[:len(p.Replicas)-observers], broker) && !slices.Contains(p.ISR, broker)
+}
+
+// IsObserver reports whether a replica stays out of the ISR on purpose.
+func (p *Partition) IsObserver(broker int32) bool {
+	isOutside := slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker)
+	return isOutside && !p.Opaque() && !p.Lacks(broker)
 }

@@ -55,6 +55,10 @@ func Behind(ctx context.Context, c *kclient.Client, node int32, hasTopics bool) 
 		return nil, err
 	}
 	behind, holds := behindIn(m, node)
+	if len(behind) > 0 {
+		observed := observedBy(ctx, c, m, node)
+		behind = slices.DeleteFunc(behind, func(partition string) bool { return observed[partition] })
+	}
 	if holds && !slices.ContainsFunc(m.Brokers, func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == node }) {
 		behind = append([]string{"its registration"}, behind...)
 	}
@@ -73,6 +77,24 @@ func Behind(ctx context.Context, c *kclient.Client, node int32, hasTopics bool) 
 		}
 	}
 	return behind, nil
+}
+
+// observedBy returns the partitions in which a broker is an observer. A topic whose configs cannot be read has none.
+func observedBy(ctx context.Context, c *kclient.Client, m *kmsg.MetadataResponse, broker int32) map[string]bool {
+	var topics []string
+	eachPartition(m, func(at admin.TopicPartition, p *kmsg.MetadataResponseTopicPartition) {
+		if slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker) {
+			topics = append(topics, at.Topic)
+		}
+	})
+	look := &look{world: newWorld(c.Config())}
+	look.world.applyMetadata(m, time.Now())
+	readMinISR(ctx, c, slices.Compact(topics), look.post)
+	observed := map[string]bool{}
+	for at, p := range look.world.snapshot(time.Now()).Replicas(broker) {
+		observed[at.String()] = p.IsObserver(broker)
+	}
+	return observed
 }
 
 // behindIn lists the partitions in which a broker is out of sync. holds reports whether it has any replica.
