@@ -34,7 +34,8 @@ var describers = map[string]func(names []string) (kmsg.Request, func(kmsg.Respon
 
 // describeGroups reads the members and committed offsets of groups from their coordinator. If a group cannot be
 // described, its Error has the reason.
-func describeGroups(ctx context.Context, c *kclient.Client, addr string, coordinator int32, listed []kmsg.ListGroupsResponseGroup) (groups []admin.Group, err error) {
+func (r round) describeGroups(ctx context.Context, c *kclient.Client, listed []kmsg.ListGroupsResponseGroup) ([]admin.Group, error) {
+	var groups []admin.Group
 	byType, states := map[string][]string{}, map[string]string{}
 	for _, g := range listed {
 		kind := strings.ToLower(cmp.Or(g.GroupType, admin.Classic))
@@ -42,7 +43,7 @@ func describeGroups(ctx context.Context, c *kclient.Client, addr string, coordin
 		states[g.Group] = g.GroupState
 	}
 	for _, kind := range slices.Sorted(maps.Keys(byType)) {
-		some, err := describeType(ctx, c, addr, kind, byType[kind])
+		some, err := describeType(ctx, c, r.addr, kind, byType[kind])
 		if err != nil {
 			return nil, err
 		}
@@ -53,12 +54,12 @@ func describeGroups(ctx context.Context, c *kclient.Client, addr string, coordin
 			if d.err != nil {
 				d.State, d.Error = states[d.ID], kclient.Plain(d.err)
 			}
-			d.Type, d.Coordinator = kind, coordinator
+			d.Type, d.Coordinator = kind, r.broker
 			slices.SortFunc(d.Members, func(a, b admin.Member) int { return cmp.Compare(a.ID, b.ID) })
 			groups = append(groups, d.Group)
 		}
 	}
-	return groups, addOffsets(ctx, c, addr, groups)
+	return groups, addOffsets(ctx, c, r.addr, groups, r.commits)
 }
 
 func describeType(ctx context.Context, c *kclient.Client, addr, kind string, names []string) (groups []describedGroup, err error) {
@@ -83,16 +84,18 @@ func describeType(ctx context.Context, c *kclient.Client, addr, kind string, nam
 }
 
 // addOffsets adds the committed offsets of groups.
-func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []admin.Group) error {
+func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []admin.Group, filter commitFilter) error {
+	only := namedPartitions{}
 	var readers, sharers []string
 	for _, g := range groups {
 		if g.Type == admin.Share {
 			sharers = append(sharers, g.ID)
 		} else {
 			readers = append(readers, g.ID)
+			only[g.ID] = filter.partitionsOf(&g)
 		}
 	}
-	committed, err := fetchCommits(ctx, c, addr, readers)
+	committed, err := fetchCommits(ctx, c, addr, readers, only)
 	if err != nil {
 		return err
 	}
@@ -106,6 +109,7 @@ func addOffsets(ctx context.Context, c *kclient.Client, addr string, groups []ad
 		if g.Type == admin.Share {
 			offsets = shared[g.ID]
 		}
+		filter.note(g, offsets, only[g.ID] == nil)
 		if offsets.err != nil {
 			g.Error = "committed offsets: " + kclient.Plain(offsets.err)
 		} else {

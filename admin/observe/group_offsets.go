@@ -44,18 +44,39 @@ func (c *commits) take(topic string, partition int32, offset int64, code int16) 
 	}
 }
 
+// namedPartitions has partitions by group and topic. A group without a value stands for all its topics.
+type namedPartitions map[string]map[string][]int32
+
+// request returns a request for the offsets of groups. Its old versions have only the first group.
+func (n namedPartitions) request(groups ...string) *kmsg.OffsetFetchRequest {
+	req := kmsg.NewPtrOffsetFetchRequest()
+	for _, name := range groups {
+		g := kmsg.NewOffsetFetchRequestGroup()
+		g.Group = name
+		if n[name] != nil {
+			g.Topics = []kmsg.OffsetFetchRequestGroupTopic{}
+		}
+		for topic, ids := range n[name] {
+			g.Topics = append(g.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: topic, Partitions: ids})
+		}
+		req.Groups = append(req.Groups, g)
+	}
+	req.Group = groups[0]
+	if n[req.Group] != nil {
+		req.Topics = []kmsg.OffsetFetchRequestTopic{}
+	}
+	for topic, ids := range n[req.Group] {
+		req.Topics = append(req.Topics, kmsg.OffsetFetchRequestTopic{Topic: topic, Partitions: ids})
+	}
+	return req
+}
+
 // fetchCommits reads the offsets of all groups with one request. Brokers before Kafka 3.0 need one request per group.
-func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string) (map[string]commits, error) {
+func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []string, only namedPartitions) (map[string]commits, error) {
 	if len(names) == 0 {
 		return nil, nil
 	}
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Group = names[0]
-	for _, name := range names {
-		g := kmsg.NewOffsetFetchRequestGroup()
-		g.Group, g.Topics = name, nil
-		req.Groups = append(req.Groups, g)
-	}
+	req := only.request(names...)
 	all := map[string]commits{}
 	for i, name := range names {
 		answer, err := c.Ask(ctx, addr, req)
@@ -73,8 +94,7 @@ func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []s
 			all[name] = oldCommits(answer.(*kmsg.OffsetFetchResponse))
 		}
 		if i+1 < len(names) {
-			req = kmsg.NewPtrOffsetFetchRequest()
-			req.Group = names[i+1]
+			req = only.request(names[i+1])
 		}
 	}
 	return all, nil

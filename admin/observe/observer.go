@@ -162,6 +162,8 @@ type observation struct {
 	topics rare // schedule for reading all topics
 	quiet  quietState
 
+	commitScopes commitScopes
+
 	started     time.Time
 	surveysFrom time.Time     // zero until the first snapshot
 	judging     time.Duration // time that the last judgement took

@@ -229,6 +229,7 @@ func (o *observation) metadata(ctx context.Context, now time.Time) {
 	}
 	if o.demanded.Swap(false) {
 		o.client.AskAgain()
+		o.commitScopes.forgetUntil(now)
 		o.topics = rare{}
 		delete(o.due, askGroups)
 	}
@@ -312,6 +313,7 @@ func (o *observation) explain(ctx context.Context, err error) {
 func roundKey(broker int32) string { return strconv.Itoa(int(broker)) }
 
 func (o *observation) startRound(ctx context.Context, r round) {
+	r.commits = o.commitScopes.filterFor(o.last)
 	o.start(ctx, roundKey(r.broker), func(ctx context.Context, post func(func(*world))) { r.run(ctx, o.client, post) })
 }
 

@@ -29,6 +29,7 @@ type round struct {
 	sizes   asked     // read the sizes of these partitions only
 	groups  bool
 	group   string // read only this group
+	commits commitFilter
 }
 
 // run sends the requests and posts each answer as it arrives. The first unanswered request ends the round.
@@ -382,7 +383,7 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 		}
 		return others[g.Group] != "" || !r.groups && g.Group != r.group
 	})
-	groups, err := describeGroups(ctx, c, r.addr, r.broker, listed)
+	groups, err := r.describeGroups(ctx, c, listed)
 	if err != nil {
 		return nil, err
 	}

@@ -73,7 +73,7 @@ func (w *world) hasListedGroups(broker int32) bool {
 // readUnlisted adds those of the named groups that have offsets at a broker.
 func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []string, post func(func(*world))) {
 	names = names[:min(len(names), mostUnlisted)]
-	committed, err := fetchCommits(ctx, c, c.Addr(broker), names)
+	committed, err := fetchCommits(ctx, c, c.Addr(broker), names, nil)
 	if err != nil { // the rounds report a broker that does not answer
 		return
 	}
@@ -83,7 +83,7 @@ func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []
 			existing = append(existing, kmsg.ListGroupsResponseGroup{Group: name})
 		}
 	}
-	groups, err := describeGroups(ctx, c, c.Addr(broker), broker, existing)
+	groups, err := round{broker: broker, addr: c.Addr(broker)}.describeGroups(ctx, c, existing)
 	if err != nil || len(existing) == 0 {
 		return
 	}
