@@ -96,7 +96,7 @@ func (j *judge) throttled() {
 	f := admin.Finding{
 		Kind: admin.Throttled, Summary: "its replication is throttled, but no replica moves",
 		Evidence: []string{throttleWords(throttles[0]), "A broker that returns catches up at that rate, and may never be in sync again."},
-		Advice:   "If a move has left the throttle behind, remove it with kdrill topic move --verify.",
+		Advice:   "If a move has left the throttle behind, remove it with kdrill topic move --verify --all-throttles.",
 	}
 	var topics []string
 	for _, t := range throttles {
