@@ -37,7 +37,8 @@ type Loss struct {
 	// Failover is the state before the loss.
 	Failover Failover
 
-	in *Snapshot
+	in     *Snapshot
+	silent []int32 // see [Snapshot.IsSilent]
 }
 
 // Lose returns the loss of these nodes.
@@ -48,20 +49,28 @@ func (s *Snapshot) Lose(nodes ...Missing) Loss {
 			l.Brokers = append(l.Brokers, n.ID)
 		}
 	}
+	for i := range s.Brokers {
+		if id := s.Brokers[i].ID; s.IsSilent(id) {
+			l.silent = append(l.silent, id)
+		}
+	}
 	return l
 }
 
 // Effect returns the state of a partition of t after the loss.
 func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 	e := Effect{Leader: p.Leader, MinISR: t.Needs(p)}
+	losesReplica := false
 	for _, id := range p.ISR {
-		if !slices.Contains(l.Brokers, id) {
+		if slices.Contains(l.Brokers, id) {
+			losesReplica = true
+		} else if !slices.Contains(l.silent, id) {
 			e.ISR++
 		}
 	}
 	leads := slices.Contains(l.Brokers, p.Leader)
 	switch {
-	case !leads && e.ISR == len(p.ISR):
+	case !leads && !losesReplica:
 		return e
 	case p.Storage.LacksMajority(p.Replicas, l.survives):
 		e.Fate, e.Leader = GoesOffline, -1
@@ -69,7 +78,7 @@ func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 	case p.Opaque():
 		e.Fate, e.Leader = FateUnknown, -1
 		return e
-	case leads || p.Offline():
+	case leads, p.Offline(), slices.Contains(l.silent, p.Leader):
 		e.Leader = l.elect(p)
 	}
 	e.Fate = l.fateOf(p, e)
@@ -107,10 +116,11 @@ func (l *Loss) stopsFailover() bool {
 	return l.Failover.State == FailoverLost || l.Quorum != nil && !l.Quorum.Holds()
 }
 
-// survives reports whether a broker is a member of the cluster after the loss.
+// survives reports whether a broker serves after the loss.
 func (l *Loss) survives(broker int32) bool {
 	b, found := l.in.Broker(broker)
-	return found && b.Registered && !slices.Contains(l.Brokers, broker)
+	isAway := slices.Contains(l.Brokers, broker) || slices.Contains(l.silent, broker)
+	return found && b.Registered && !isAway
 }
 
 // elect returns the broker that the controller elects: the first live one in the order of assignment that is in sync,
@@ -245,10 +255,10 @@ type Risk struct {
 
 // Risks returns the cost of losing each registered broker, by id, and then each rack, by name. It reads every partition
 // once, so its time grows with the replicas and not with the brokers.
-func (s *Snapshot) Risks() []Risk { return s.risksWith(s.Failover()) }
+func (s *Snapshot) Risks() []Risk { return s.risksWith(s.Lose()) }
 
-// PlacementRisks is [Snapshot.Risks] on the assumption that the quorum works before each loss.
-func (s *Snapshot) PlacementRisks() []Risk { return s.risksWith(Failover{}) }
+// PlacementRisks is [Snapshot.Risks] on the assumption that the quorum works and all members answer before each loss.
+func (s *Snapshot) PlacementRisks() []Risk { return s.risksWith(Loss{}) }
 
 // failureDomains returns an empty risk for each registered broker and each rack.
 func (s *Snapshot) failureDomains() []Risk {
@@ -264,13 +274,14 @@ func (s *Snapshot) failureDomains() []Risk {
 	return risks
 }
 
-func (s *Snapshot) risksWith(failover Failover) []Risk {
+func (s *Snapshot) risksWith(before Loss) []Risk {
 	risks := s.failureDomains()
 	losses := make([]Loss, len(risks))
 	domains := map[int32][]int{} // of each broker, as indices of risks
 	for i := range risks {
 		losses[i] = s.Lose(risks[i].Nodes()...)
-		losses[i].Failover = failover
+		losses[i].Failover = before.Failover
+		losses[i].silent = before.silent
 		risks[i].Quorum = losses[i].Quorum
 		for _, id := range risks[i].Brokers {
 			domains[id] = append(domains[id], i)

@@ -74,3 +74,19 @@ func BenchmarkRisks(b *testing.B) {
 		s.Risks()
 	}
 }
+
+func TestASilentBrokerIsNoSurvivor(t *testing.T) {
+	s := &Snapshot{Mode: ModeKRaft}
+	s.Brokers = []Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true, Error: "refuses connections"}, {ID: 3, Registered: true}}
+	loss := s.Lose(Missing{ID: 3})
+	for topic, want := range map[*Topic]Effect{
+		placed("short", 2, 1, 2, 3):  {StopsWrites, 1, 1, 2},
+		placed("next", 1, 3, 2, 1):   {MovesLeader, 1, 1, 1},
+		placed("last", 1, 2, 3):      {GoesOffline, -1, 0, 1},
+		placed("elsewhere", 1, 1, 2): {Untouched, 1, 1, 1},
+	} {
+		if got := loss.Effect(topic, &topic.Partitions[0]); got != want {
+			t.Errorf("%s: %+v, want %+v", topic.Name, got, want)
+		}
+	}
+}

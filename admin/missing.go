@@ -114,7 +114,7 @@ func (t *Topic) without(brokers []int32) *Topic {
 // leader as soon as there is a controller.
 func (s *Snapshot) Awaits(p *Partition) int32 {
 	id := p.awaits()
-	if b, ok := s.Broker(id); ok && b.Registered && b.Error == "" {
+	if s.Serves(id) {
 		return -1
 	}
 	return id

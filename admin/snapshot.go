@@ -149,6 +149,19 @@ type Broker struct {
 // Answers reports whether the broker answered its last request.
 func (b Broker) Answers() bool { return b.Error == "" && !b.Answered.IsZero() }
 
+// Serves reports whether a broker is a member of the cluster, and has not failed to answer.
+func (s *Snapshot) Serves(broker int32) bool {
+	b, found := s.Broker(broker)
+	return found && b.Registered && b.Error == ""
+}
+
+// IsSilent reports whether a member of the cluster does not answer. A dead broker stays registered and in each ISR until its session
+// ends, so no plan may rely on a silent one.
+func (s *Snapshot) IsSilent(broker int32) bool {
+	b, found := s.Broker(broker)
+	return found && b.Registered && b.Error != ""
+}
+
 // Members returns the number of brokers that are currently members of the cluster.
 func (s *Snapshot) Members() (n int) {
 	for _, b := range s.Brokers {

@@ -71,7 +71,7 @@ func (a *app) elect(c *cobra.Command, partitions []admin.TopicPartition, f elect
 		return a.changes(c, f.changing, operate.ElectAway{Broker: brokers[0], Partitions: partitions})
 	}
 	o := operate.Elect{Partitions: partitions}
-	return a.withClient(c.Context(), func(client *kclient.Client) error {
+	return a.withStatusClient(c.Context(), func(client *kclient.Client) error {
 		if f.dry {
 			return a.printPlans(c.Context(), client, admin.Interest{}, o)
 		}

@@ -21,7 +21,7 @@ func (a *app) previewFault(ctx context.Context, o cluster.Order) error {
 		return usageError{cluster.NoDisk(o.Words[0])}
 	}
 	if a.foreign() && a.targets == nil {
-		return a.withClient(ctx, func(client *kclient.Client) error {
+		return a.withStatusClient(ctx, func(client *kclient.Client) error {
 			p, s, err := fault.Suppose(ctx, client, a.clusterName(), o)
 			if err != nil {
 				return misnamed(err)

@@ -99,15 +99,20 @@ func (a *app) status(ctx context.Context, f statusFlags) error {
 // from cron wakes an operator, so a short pause of a broker or of this computer must not count as a failure.
 const statusDeadline = 4 * time.Second
 
-func (a *app) connectAndReadStatus(ctx context.Context, f statusFlags) (status clusterStatus, err error) {
+// withStatusClient is [app.withClient] for commands that judge whether brokers are up.
+func (a *app) withStatusClient(ctx context.Context, do func(*kclient.Client) error) error {
 	cfg, err := a.adminConfig(ctx)
 	if err != nil {
-		return status, err
+		return err
 	}
 	if a.foreign() {
 		cfg.Deadline = statusDeadline
 	}
-	err = a.withClientOf(ctx, cfg, func(client *kclient.Client) (err error) {
+	return a.withClientOf(ctx, cfg, do)
+}
+
+func (a *app) connectAndReadStatus(ctx context.Context, f statusFlags) (status clusterStatus, err error) {
+	err = a.withStatusClient(ctx, func(client *kclient.Client) (err error) {
 		status, err = a.readStatus(ctx, client, f)
 		return err
 	})

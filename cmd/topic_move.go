@@ -49,7 +49,7 @@ func newTopicMove(a *app) *cobra.Command {
 				return usageError{err}
 			}
 			ctx := cmd.Context()
-			return a.withClient(ctx, func(client *kclient.Client) error {
+			return a.withStatusClient(ctx, func(client *kclient.Client) error {
 				switch {
 				case f.list:
 					return a.printMoves(ctx, client)

@@ -37,6 +37,7 @@ type Broker struct {
 
 	outage        string // the store of the metadata, if it is lost or suspected
 	holdsMajority bool
+	isSilent      bool
 }
 
 // Read implements Page.
@@ -70,7 +71,7 @@ func (Brokers) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 
 func newBroker(s *admin.Snapshot, id int32) Broker {
 	failover := s.Failover()
-	b := Broker{ID: id, Lacking: []string{}, Needed: []string{}, NoFailover: failover.Why}
+	b := Broker{ID: id, Lacking: []string{}, Needed: []string{}, NoFailover: failover.Why, isSilent: s.IsSilent(id)}
 	if failover.IsOutage() {
 		b.outage = s.MetadataStore()
 	}
@@ -101,7 +102,7 @@ func brokersOf(s *admin.Snapshot) (all []Broker) {
 	}
 	for _, b := range s.Brokers {
 		found := find(b.ID)
-		found.Rack, found.Serves = b.Rack, b.Registered && b.Error == ""
+		found.Rack, found.Serves = b.Rack, s.Serves(b.ID)
 		if b.Host != "" {
 			found.Address = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
 		}
@@ -153,6 +154,9 @@ func (b *Broker) noteQuorum(after *admin.Quorum) {
 func (b Broker) row() Row {
 	state, restart := Cell{Text: "serves", State: Good}, Cell{Text: "yes", State: Good}
 	switch {
+	case b.isSilent:
+		state = Cell{Text: "silent", State: Bad}
+		restart = Cell{Text: "check it: it may still run", State: Faint}
 	case !b.Serves:
 		state, restart = Cell{Text: "down", State: Bad}, Cell{Text: "start it", State: Faint}
 	case b.outage != "":
@@ -181,7 +185,7 @@ func (b Broker) row() Row {
 	if len(b.Lacking) > 0 {
 		why := "is behind"
 		if !b.Serves {
-			why = "is down"
+			why = "is " + state.Text
 		}
 		r.Facts = append(r.Facts, Fact{Value: fmt.Sprintf("Under-replicated because %s %s:", r.ID, why), State: Warn}, Fact{Value: human.And(b.Lacking)})
 	}
@@ -196,7 +200,7 @@ func (b Broker) row() Row {
 	} else if b.Cost != nil && b.Cost.Unknown > 0 {
 		r.Facts = append(r.Facts, Fact{State: Warn, Value: "The brokers did not report the ISR or min.insync.replicas of " + human.Plural(b.Cost.Unknown, "partition") + "."})
 	}
-	if len(r.Facts) == 0 && b.Needed != nil {
+	if len(r.Facts) == 0 && b.Needed != nil && !b.isSilent {
 		r.Facts = append(r.Facts, Fact{Value: "All its replicas are in sync.", State: Faint})
 	}
 	return r

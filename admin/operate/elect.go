@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -52,7 +53,7 @@ func (o Elect) Plan(s *admin.Snapshot) (Plan, error) {
 	for _, t := range s.Topics {
 		for _, p := range t.Partitions {
 			at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
-			if needsElection(&p) && o.includes(at) {
+			if needsElection(s, &p) && o.includes(at) {
 				planned[at] = true
 				plan.Changes = append(plan.Changes, Change{What: "leader of " + at.String(), Before: admin.NodeName(p.Leader), After: admin.NodeName(p.Replicas[0])})
 			}
@@ -61,14 +62,18 @@ func (o Elect) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := requirePartitions(s, o.Partitions); err != nil {
 		return Plan{}, err
 	}
+	plan.Cost = sentences(describeOutage(s), plan.Cost)
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
 }
 
 // needsElection reports whether the preferred replica could lead a partition, but does not.
-func needsElection(p *admin.Partition) bool {
-	return len(p.Replicas) > 0 && p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0])
+func needsElection(s *admin.Snapshot, p *admin.Partition) bool {
+	if len(p.Replicas) == 0 || s.IsSilent(p.Replicas[0]) {
+		return false
+	}
+	return p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0])
 }
 
 func requirePartitions(s *admin.Snapshot, partitions []admin.TopicPartition) error {
@@ -138,6 +143,7 @@ func (o Elect) Hold(ctx context.Context, c *kclient.Client) ([]Election, error) 
 	if len(preferred) == 0 && slices.Contains(c.Hidden(ctx), admin.HiddenGroups) {
 		return nil, fmt.Errorf("no topic is visible: %w", kclient.ErrNoTopicShown)
 	}
+	elections = append(elections, withdrawSilent(needed, preferred, pingCandidates(ctx, c, m, needed))...)
 	if len(needed) == 0 {
 		return elections, nil
 	}
@@ -159,6 +165,49 @@ func (o Elect) Hold(ctx context.Context, c *kclient.Client) ([]Election, error) 
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return elections, nil
+}
+
+// pingCandidates returns the errors of the preferred replicas that the controller would elect, but that do not answer.
+func pingCandidates(ctx context.Context, c *kclient.Client, m *kmsg.MetadataResponse, needed kadm.TopicsSet) map[int32]error {
+	candidates := map[int32]bool{}
+	for _, t := range m.Topics {
+		for _, p := range t.Partitions {
+			if t.Topic != nil && needed.Lookup(*t.Topic, p.Partition) && slices.Contains(p.ISR, p.Replicas[0]) {
+				candidates[p.Replicas[0]] = true
+			}
+		}
+	}
+	var mu sync.Mutex
+	var asking sync.WaitGroup
+	silent := map[int32]error{}
+	for _, b := range m.Brokers {
+		if !candidates[b.NodeID] {
+			continue
+		}
+		asking.Go(func() {
+			_, err := c.Ask(ctx, c.Addr(b.NodeID), kclient.APIVersions())
+			mu.Lock()
+			defer mu.Unlock()
+			silent[b.NodeID] = err
+		})
+	}
+	asking.Wait()
+	return silent
+}
+
+// withdrawSilent removes the partitions whose preferred replica is silent from needed, and returns them as failed elections.
+func withdrawSilent(needed kadm.TopicsSet, preferred map[admin.TopicPartition]int32, silent map[int32]error) (failed []Election) {
+	for _, t := range needed.Sorted() {
+		for _, id := range t.Partitions {
+			at := admin.TopicPartition{Topic: t.Topic, Partition: id}
+			if err := silent[preferred[at]]; err != nil {
+				needed.Delete(t.Topic, id)
+				why := admin.NodeName(preferred[at]) + " " + kclient.Reason(err)
+				failed = append(failed, Election{TopicPartition: at, Leader: preferred[at], Needed: true, Error: why})
+			}
+		}
+	}
+	return failed
 }
 
 // firstRefusal returns the error of the first partition whose election failed.

@@ -54,7 +54,7 @@ func (o ElectAway) Plan(s *admin.Snapshot) (Plan, error) {
 		change.Effect = "replicas " + admin.IDs(r.from) + " -> " + admin.IDs(r.to)
 		plan.Changes = append(plan.Changes, change)
 	}
-	plan.Warning = o.describeKept()
+	plan.Warning = sentences(describeOutage(s), o.describeKept())
 	plan.Cost = sentences(plan.Warning, plan.Cost)
 	plan.basis.bound = o
 	return plan, nil
@@ -79,7 +79,7 @@ func (o ElectAway) bind(s *admin.Snapshot) (ElectAway, error) {
 		if !named || p.Leader != o.Broker && p.Replicas[0] != o.Broker {
 			continue
 		}
-		next, found := chooseSuccessor(p, o.Broker, leads)
+		next, found := chooseSuccessor(s, p, o.Broker, leads)
 		if !found {
 			if p.Leader == o.Broker {
 				o.kept++
@@ -96,15 +96,15 @@ func (o ElectAway) bind(s *admin.Snapshot) (ElectAway, error) {
 }
 
 // chooseSuccessor returns the replica that leads instead of a broker, and counts it in leads. It chooses the least busy one.
-func chooseSuccessor(p *admin.Partition, broker int32, leads map[int32]int) (next int32, found bool) {
+func chooseSuccessor(s *admin.Snapshot, p *admin.Partition, broker int32, leads map[int32]int) (next int32, found bool) {
 	if p.Offline() || p.Adding > 0 {
 		return 0, false
 	}
 	if p.Leader != broker {
-		return p.Leader, true
+		return p.Leader, s.Serves(p.Leader)
 	}
 	for _, id := range p.Replicas {
-		able := id != broker && slices.Contains(p.ISR, id)
+		able := id != broker && slices.Contains(p.ISR, id) && s.Serves(id)
 		if able && (!found || leads[id] < leads[next]) {
 			next = id
 			found = true

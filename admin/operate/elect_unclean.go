@@ -65,7 +65,7 @@ const uncleanCost = "Records that the new leader lacks are lost for good, even i
 	"the other replicas delete them when they return. To lose nothing, start a replica that was in sync instead."
 
 func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
-	plan := Plan{Cost: uncleanCost}
+	plan := Plan{Cost: sentences(describeOutage(s), uncleanCost)}
 	for _, c := range all {
 		change := Change{What: "leader of " + c.String(), Before: "none", After: admin.NodeName(c.broker), Effect: c.describeLoss(s)}
 		plan.Changes = append(plan.Changes, change)
@@ -83,10 +83,6 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 	if err := requirePartitions(s, o.Partitions); err != nil {
 		return nil, err
 	}
-	runs := func(id int32) bool {
-		b, found := s.Broker(id)
-		return found && b.Registered
-	}
 	all := []candidate{}
 	var stranded error
 	for _, t := range s.Topics {
@@ -96,10 +92,10 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 			if !p.Offline() || len(o.Partitions) > 0 && !named {
 				continue
 			}
-			if i := slices.IndexFunc(p.Replicas, runs); i >= 0 {
-				all = append(all, candidate{TopicPartition: at, broker: p.Replicas[i], end: -1})
+			if broker, err := firstMember(s, at, p.Replicas); err == nil {
+				all = append(all, candidate{TopicPartition: at, broker: broker, end: -1})
 			} else if stranded == nil {
-				stranded = fmt.Errorf("no replica of %s is running: start one of %s", at, brokerNames(p.Replicas))
+				stranded = err
 			}
 		}
 	}
@@ -107,6 +103,19 @@ func (o ElectUnclean) findCandidates(s *admin.Snapshot) ([]candidate, error) {
 		return all, stranded
 	}
 	return all, nil
+}
+
+// firstMember returns the first registered replica, or an error if it does not answer.
+func firstMember(s *admin.Snapshot, at admin.TopicPartition, replicas []int32) (int32, error) {
+	for _, id := range replicas {
+		if s.Serves(id) {
+			return id, nil
+		}
+		if s.IsSilent(id) {
+			return 0, fmt.Errorf("%s would lead %s, but does not answer: wait until it does, or leaves the cluster", admin.NodeName(id), at)
+		}
+	}
+	return 0, fmt.Errorf("no replica of %s is running: start one of %s", at, brokerNames(replicas))
 }
 
 // describeLoss returns what is known about the lost records. Only the missing leader knows them all, but a commit proves some.

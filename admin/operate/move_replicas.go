@@ -130,13 +130,13 @@ func (o MoveReplicas) relocations(s *admin.Snapshot) ([]relocation, error) {
 	}
 	var over []int32 // the running brokers
 	for _, b := range s.Brokers {
-		if b.Registered && !slices.Contains(o.Off, b.ID) && (len(o.Brokers) == 0 || slices.Contains(o.Brokers, b.ID)) {
+		if s.Serves(b.ID) && !slices.Contains(o.Off, b.ID) && (len(o.Brokers) == 0 || slices.Contains(o.Brokers, b.ID)) {
 			over = append(over, b.ID)
 		}
 	}
 	for _, id := range o.Brokers {
 		if !slices.Contains(over, id) && !slices.Contains(o.Off, id) {
-			return nil, notThere(id)
+			return nil, notThere(s, id)
 		}
 	}
 	stays := func(id int32) bool {
@@ -148,8 +148,8 @@ func (o MoveReplicas) relocations(s *admin.Snapshot) ([]relocation, error) {
 		p, _ := s.Partition(at)
 		r := relocation{TopicPartition: at, from: p.Replicas, to: o.To, size: p.Size}
 		for _, id := range r.adding() {
-			if b, ok := s.Broker(id); !ok || !b.Registered {
-				return nil, notThere(id)
+			if !s.Serves(id) {
+				return nil, notThere(s, id)
 			}
 		}
 		if len(o.To) == 0 {
@@ -167,10 +167,14 @@ func (o MoveReplicas) relocations(s *admin.Snapshot) ([]relocation, error) {
 	if len(o.To) == 0 {
 		l.even(all, over, len(o.Brokers) > 0)
 	}
-	return slices.DeleteFunc(all, func(r relocation) bool { return slices.Equal(r.from, r.to) }), nil
+	all = slices.DeleteFunc(all, func(r relocation) bool { return slices.Equal(r.from, r.to) })
+	return all, requireSurvivors(s, all)
 }
 
-func notThere(broker int32) error {
+func notThere(s *admin.Snapshot, broker int32) error {
+	if b, _ := s.Broker(broker); s.IsSilent(broker) {
+		return fmt.Errorf("%s %s: wait until it answers, or name another broker", admin.NodeName(broker), b.Error)
+	}
 	return fmt.Errorf("%s is currently not a member of the cluster: start it, or name another broker", admin.NodeName(broker))
 }
 
@@ -252,7 +256,10 @@ func (r relocation) effect(s *admin.Snapshot) string {
 		return "copies " + human.Bytes(r.size*int64(len(adding)))
 	}
 	for _, id := range r.to {
-		if b, ok := s.Broker(id); !ok || !b.Registered {
+		if s.IsSilent(id) {
+			return admin.NodeName(id) + " does not answer"
+		}
+		if !s.Serves(id) {
 			return admin.NodeName(id) + " is down"
 		}
 	}

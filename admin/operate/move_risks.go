@@ -13,6 +13,7 @@ type moveResult struct {
 	relocation
 	partition *admin.Partition
 	racks     map[int32]string
+	wasInSync int
 	inSync    int // afterwards
 	minISR    int // 0 unknown
 	needed    int // replicas in sync that acks=all needs afterwards, 0 unknown
@@ -22,7 +23,7 @@ type moveResult struct {
 func moveRisks(s *admin.Snapshot, all []relocation) string {
 	rules := []func(moveResult) string{moveResult.riskNow, moveResult.riskOfBrokerLoss, moveResult.riskOfRackLoss, moveResult.unknownRisk}
 	results := moveResults(s, all)
-	var warnings []string
+	warnings := []string{describeOutage(s)}
 	for _, rule := range rules {
 		var found []string
 		for _, r := range results {
@@ -57,15 +58,57 @@ func moveResults(s *admin.Snapshot, all []relocation) []moveResult {
 		if !s.Strict {
 			result.needed = min(t.MinISR, len(r.to))
 		}
-		for _, id := range r.to {
-			if p.Opaque() || slices.Contains(p.ISR, id) || !slices.Contains(r.from, id) {
-				result.inSync++
-			}
-		}
+		result.wasInSync = countLiveCopies(s, p, p.ISR)
+		result.inSync = countLiveCopies(s, p, r.to)
 		results = append(results, result)
 	}
 	slices.SortStableFunc(results, func(a, b moveResult) int { return (a.inSync - a.needed) - (b.inSync - b.needed) })
 	return results
+}
+
+// countLiveCopies counts the brokers that serve, and have all records of a partition or get them by a move.
+func countLiveCopies(s *admin.Snapshot, p *admin.Partition, brokers []int32) (n int) {
+	for _, id := range brokers {
+		isComplete := p.Opaque() || slices.Contains(p.ISR, id) || !slices.Contains(p.Replicas, id)
+		if isComplete && s.Serves(id) {
+			n++
+		}
+	}
+	return n
+}
+
+// requireSurvivors refuses moves that rely on a broker that may be dead. While the controller takes it for in sync, such a move ends
+// at once and deletes the other copies.
+func requireSurvivors(s *admin.Snapshot, all []relocation) error {
+	for _, r := range all {
+		for _, id := range r.to {
+			if !s.Serves(id) && r.reliesOn(s, id) {
+				return fmt.Errorf("%s would depend on a broker that may be dead: %w", r, notThere(s, id))
+			}
+		}
+	}
+	return nil
+}
+
+// reliesOn reports whether a broker that does not serve would replace a live copy or the leader.
+func (r relocation) reliesOn(s *admin.Snapshot, broker int32) bool {
+	p, _ := s.Partition(r.TopicPartition)
+	left := countLiveCopies(s, p, r.to)
+	losesCopy := left < countLiveCopies(s, p, r.from)
+	if !s.IsSilent(broker) {
+		return losesCopy && left == 0
+	}
+	changesLeader := r.to[0] != r.from[0] || !p.Offline() && !slices.Contains(r.to, p.Leader)
+	return losesCopy || changesLeader && r.to[0] == broker
+}
+
+// describeOutage returns a warning if the quorum that has to store a move or an election is lost or suspected.
+func describeOutage(s *admin.Snapshot) string {
+	failover := s.Failover()
+	if !failover.IsOutage() {
+		return ""
+	}
+	return fmt.Sprintf("Leaders and replicas cannot change without %s: %s.", s.MetadataStore(), failover.Why)
 }
 
 func (r moveResult) shrinks() bool { return len(r.to) < len(r.from) }
@@ -80,7 +123,7 @@ func (r moveResult) riskNow() string {
 	case r.inSync < r.needed:
 		const text = "%s will have %s in sync, but writes with acks=all need %d: they fail, or the move does not end."
 		return fmt.Sprintf(text, r, human.Plural(r.inSync, "replica"), r.needed)
-	case r.inSync < min(len(r.to), len(r.partition.ISR)):
+	case r.inSync < min(len(r.to), r.wasInSync):
 		return fmt.Sprintf("%s loses a replica that is in sync, and keeps one that is not.", r)
 	}
 	return ""

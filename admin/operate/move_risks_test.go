@@ -1,8 +1,15 @@
 package operate
 
 import (
+	"errors"
+	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
 )
 
 func TestAMoveJudgesItsResult(t *testing.T) {
@@ -24,7 +31,7 @@ func TestAMoveJudgesItsResult(t *testing.T) {
 		{"1@x 2@x 3@x", "1,2", 1, to(1, 3), "1,3", harmless},
 		{"1 2 3!", "1,2,3", 1, to(1, 3), "1,3", "loses a replica that is in sync"},
 		{"1 2 3!", "1,2,3", 2, to(1, 3), "1,3", "1 replica in sync, but writes with acks=all need 2"},
-		{"1 2!", "1,2", 1, to(2), "2", "keeps no replica that is in sync"},
+		{"1! 2!", "1,2", 1, to(2), "2", "keeps no replica that is in sync"},
 		{"1 2", "1,2", 1, to(2), "2", "offline whenever broker-2 stops"},
 		{"1 2 3", "1,2,3", 2, two, "1,2", "will fail if one of its brokers stops"},
 		{"1 2 3", "1,2,3", 0, two, "1,2", "It is unknown"},
@@ -64,5 +71,64 @@ func TestAChangeOfConfigsJudgesItsResult(t *testing.T) {
 		if err != nil || !strings.Contains(plan.Cost, c.want) {
 			t.Errorf("%s=%s: %s, %v", c.name, c.value, plan.Cost, err)
 		}
+	}
+}
+
+func TestNoPlanReliesOnASilentBroker(t *testing.T) {
+	to := func(ids ...int32) MoveReplicas { return MoveReplicas{Topics: justOrders, To: ids} }
+	const refused = "broker-2 refuses connections"
+	for _, c := range []struct {
+		replicas string
+		leader   int32
+		o        Operation
+		want     string
+	}{
+		{"1,2,3", 1, MoveReplicas{Topics: justOrders, Factor: 2}, "1,2,3 1,3"},
+		{"1", 1, MoveReplicas{Topics: justOrders, Factor: 2}, "1 1,3"},
+		{"1,2", 1, to(1, 2, 3), "1,2 1,2,3"},
+		{"1,2", 1, to(2), refused},
+		{"1,2", 1, to(2, 1), refused},
+		{"1,2,3", 1, to(1, 2), refused},
+		{"1", 1, to(1, 2), refused},
+		{"1,4", 1, to(4), "broker-4 is currently not a member"},
+		{"1,2,3", 1, ElectAway{Broker: 1}, "broker-1 broker-3"},
+		{"1,2", 1, ElectAway{Broker: 1}, "no leader can move"},
+		{"2,1", 1, Elect{}, "[] <nil>"},
+		{"4,2,1", -1, ElectUnclean{}, "broker-2 would lead orders/0"},
+	} {
+		s := placed("1 2 3 4!", "orders "+c.replicas)
+		s.Brokers[1].Error = "refuses connections"
+		s.Topics[0].Partitions[0].Leader = c.leader
+		plan, err := c.o.Plan(s)
+		if got := fmt.Sprint(plan.Changes, err); !strings.Contains(got, c.want) {
+			t.Errorf("%s on %s: %s", c.o.Line(), c.replicas, got)
+		}
+	}
+}
+
+func TestASilentBrokerGetsNoElection(t *testing.T) {
+	needed := kadm.TopicsSet{}
+	needed.Add("orders", 0)
+	failed := withdrawSilent(needed, map[admin.TopicPartition]int32{{Topic: "orders"}: 2}, map[int32]error{2: errors.New("hangs")})
+	if len(needed) > 0 || len(failed) != 1 || failed[0].Error != "broker-2 hangs" {
+		t.Error(needed, failed)
+	}
+}
+
+func TestPlansNameAnOutageOfTheQuorum(t *testing.T) {
+	s := placed("1 2", "orders 1,2")
+	s.ZooKeeperSuspected = true
+	for _, o := range []Operation{MoveReplicas{Topics: justOrders, To: []int32{2, 1}}, Elect{}, ElectAway{Broker: 1}, ElectUnclean{}} {
+		plan, err := o.Plan(s)
+		if err != nil || !strings.Contains(plan.Cost, "without ZooKeeper") || strings.Contains(plan.Cost, "not interrupted") {
+			t.Errorf("%s: %s, %v", o.Line(), plan.Cost, err)
+		}
+	}
+}
+
+func TestADeletedTopicHasNotArrived(t *testing.T) {
+	m := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("orders")}}}
+	if got := describeMisplaced(m, map[admin.TopicPartition][]int32{{Topic: "orders"}: {1}}); !strings.Contains(got, "deleted") {
+		t.Errorf("%q", got)
 	}
 }

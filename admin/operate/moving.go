@@ -186,24 +186,36 @@ func Arrived(ctx context.Context, c *kclient.Client, began map[admin.TopicPartit
 	}
 	lost := ""
 	err := until(ctx, c, "not there", func(m *kmsg.MetadataResponse) bool {
-		lost = ""
-		for _, t := range m.Topics {
-			for _, p := range t.Partitions {
-				if t.Topic == nil {
-					continue
-				}
-				at := admin.TopicPartition{Topic: *t.Topic, Partition: p.Partition}
-				if to, ok := began[at]; ok && !slices.Equal(to, p.Replicas) {
-					lost = fmt.Sprintf("the replicas of %s are on %s, not on %s: the move was cancelled or replaced by another one", at, admin.IDs(p.Replicas), admin.IDs(to))
-				}
-			}
-		}
+		lost = describeMisplaced(m, began)
 		return lost == ""
 	}, names...)
 	if err != nil && lost != "" {
 		return errors.New(lost)
 	}
 	return err
+}
+
+// describeMisplaced describes a partition that is missing or has other replicas than wanted. It returns "" if there is none.
+func describeMisplaced(m *kmsg.MetadataResponse, wanted map[admin.TopicPartition][]int32) string {
+	actual := map[admin.TopicPartition][]int32{}
+	for _, t := range m.Topics {
+		for _, p := range t.Partitions {
+			if t.Topic != nil {
+				actual[admin.TopicPartition{Topic: *t.Topic, Partition: p.Partition}] = p.Replicas
+			}
+		}
+	}
+	for at, to := range wanted {
+		replicas, exists := actual[at]
+		if !exists {
+			return fmt.Sprintf("the brokers no longer list %s: its topic was probably deleted during the move", at)
+		}
+		if !slices.Equal(to, replicas) {
+			const text = "the replicas of %s are on %s, not on %s: the move was cancelled or replaced by another one"
+			return fmt.Sprintf(text, at, admin.IDs(replicas), admin.IDs(to))
+		}
+	}
+	return ""
 }
 
 // CancelMoves cancels all moves, so that all partitions keep their previous replicas.

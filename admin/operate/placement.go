@@ -48,7 +48,7 @@ func placementOf(s *admin.Snapshot) placement {
 	l := placement{tally{}, tally{}, map[int32]string{}, map[int32]bool{}, map[string][]int32{}, map[corner]int{}}
 	for _, b := range s.Brokers {
 		l.racks[b.ID] = b.Rack
-		l.running[b.ID] = b.Registered
+		l.running[b.ID] = s.Serves(b.ID)
 	}
 	for _, t := range s.Topics {
 		for i := range t.Partitions {

@@ -125,6 +125,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	}
 	if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
 		facts = append(facts, describeFailover(s)...)
+		facts = append(facts, describeSilent(s, members(running))...)
 		facts = append(facts, leaders(b)...)
 		facts = append(facts, shortages(b)...)
 		facts = append(facts, clients(f, running, b)...)
@@ -147,6 +148,21 @@ func describeFailover(s *admin.Snapshot) []Fact {
 		return []Fact{{"failover", "not certain: " + failover.Why, Warn}}
 	}
 	return nil
+}
+
+// describeSilent names the other brokers that the prediction does not count on.
+func describeSilent(s *admin.Snapshot, lost []admin.Missing) []Fact {
+	var names []string
+	for _, b := range s.Brokers {
+		isLost := slices.ContainsFunc(lost, func(m admin.Missing) bool { return m.ID == b.ID })
+		if s.IsSilent(b.ID) && !isLost {
+			names = append(names, admin.NodeName(b.ID))
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []Fact{{"no answer", human.And(names) + ": counted as down", Warn}}
 }
 
 // members returns the running nodes that make up the cluster.
