@@ -18,7 +18,7 @@ import (
 )
 
 // The size of the terminal. A picture of this width fits a page on GitHub without being scaled.
-const cols, rows = 100, 27
+const cols, rows = 110, 30
 
 // studio runs kdrill and collects pictures. The first error cancels ctx, after which all methods do nothing.
 type studio struct {
