@@ -81,7 +81,10 @@ func laneLines(f parts.Frame, height int) (lines []ui.Line) {
 	for _, l := range all {
 		nameWidth = min(max(nameWidth, ui.Width(l.name)), f.Width/5)
 	}
-	causeWidth := min(max(f.Width-92, 0), 36)
+	causeWidth := 0
+	if f.Wide() {
+		causeWidth = min(f.Width/4, 44)
+	}
 	a := newAxis(story, all, now, max(f.Width-ui.Margin-nameWidth-resultWidth-causeWidth-3, 6))
 	cursor := -1
 	if story.Cursor != nil {
@@ -96,7 +99,7 @@ func laneLines(f parts.Frame, height int) (lines []ui.Line) {
 	}
 	for _, l := range shown {
 		line := slices.Concat(ui.Plain(ui.Fit(l.name, nameWidth, false)+" "), a.draw(l, cursor).Gap(2), l.result)
-		if causeWidth >= 8 {
+		if causeWidth > 0 {
 			line = line.Gap(resultWidth - l.result.Width()).Dim(l.cause)
 		}
 		lines = append(lines, line)

@@ -144,11 +144,11 @@ func drawLag(p *parts.Sheet, group string) {
 		return
 	}
 	if p.Left() > 3 {
-		span := human.Age(time.Duration(width) * lagCell)
+		span := human.Age(time.Duration(width-slices.IndexFunc(lags, func(lag float64) bool { return lag >= 0 })) * lagCell)
 		p.Head(ui.Styled(themes.Faint, "at most "+human.Count(int64(most))+" in the last "+span+": "+group))
 	}
 	for _, row := range ui.Bars(lags, usualLag, width, p.Left()) {
-		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Accent, row))
+		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Border, row))
 	}
 }
 

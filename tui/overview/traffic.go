@@ -31,12 +31,12 @@ func (s *Screen) drawTraffic(f parts.Frame) string {
 	if !hasTraffic(f.Data) {
 		return pane.Lines(f.Area(), ui.Styled(themes.Faint, "No record has been written lately."))
 	}
-	columns := make([]float64, max(f.Width-ui.Margin-scaleWidth-1, 2))
+	columns := make([]float64, 2*max(f.Width-ui.Margin-scaleWidth-1, 1))
 	for x := range columns {
 		columns[x] = interpolate(rates, float64(len(rates)-1)-float64(len(columns)-1-x)*(shownRates-1)/float64(len(columns)-1))
 	}
 	top := slices.Max(rates) * 3 / 2
-	rows := ui.Bars(columns, top, len(columns), max(f.Height-ui.Border, 1))
+	rows := ui.Chart(columns, top, max(f.Height-ui.Border, 1))
 	scale := map[int]string{len(rows) - 1: "0"}
 	scale[0] = human.Rate(top)
 	var lines []ui.Line

@@ -67,8 +67,8 @@ func (s *Screen) mainSlot(f parts.Frame) ui.Slot {
 	switch {
 	case f.Story != nil:
 		wanted := s.faultHeight(f)
-		if f.Height >= topicsBelow {
-			wanted = max(wanted+1, 9)
+		if hasRoomForAGap := f.Height >= 24; hasRoomForAGap {
+			wanted++
 		}
 		return ui.Slot{Least: min(wanted, max(f.Height/3, leastPane)), Wanted: wanted, Rank: mainRank, Draw: f.Draws(s.drawFault)}
 	case s.attention.length() > 0 && f.Height < 40, f.Snapshot == nil, f.Snapshot.Problem != "":
