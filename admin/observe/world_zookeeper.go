@@ -12,7 +12,7 @@ import (
 
 func (w *world) watchConfig(cfg kclient.Config) watch.Config {
 	isSecond := w.zookeeper.isNamedByUser && !w.bare
-	return watch.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess, Log: cfg.Log, SecondSource: isSecond}
+	return watch.Config{Connect: cfg.ZooKeeper, Access: cfg.ZooKeeperAccess, Log: cfg.Log, SecondSource: isSecond, Brokers: cfg.Identity}
 }
 
 // applyWatch processes the content of a znode.

@@ -3,6 +3,7 @@ package watch
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"time"
 
@@ -25,14 +26,27 @@ func (w *Watcher) checkSource(ctx context.Context) error {
 		const text = "no broker is registered below %s: does --zookeeper have the chroot of the brokers' zookeeper.connect?"
 		return fmt.Errorf(text, cmp.Or(w.chroot, "/"))
 	}
+	if id := w.readClusterID(); hasBrokers && id != "" && id != w.cfg.Brokers.ID() {
+		return fmt.Errorf("the znodes belong to another cluster (id %s instead of %s): check --zookeeper and its chroot", id,
+			w.cfg.Brokers.ID())
+	}
 	return w.conn.CheckCluster(w.chroot)
 }
 
-// awaitClusterID reports whether the brokers name their cluster within a moment. The first id is binding, so an id from the wrong
-// znodes would lock them out.
+// readClusterID returns the id in the znodes, or "" if it cannot be read.
+func (w *Watcher) readClusterID() string {
+	var found layout.ClusterIdentity
+	data, _, err := w.conn.Get(w.chroot + layout.ClusterID)
+	if err != nil || json.Unmarshal(data, &found) != nil {
+		return ""
+	}
+	return found.ID
+}
+
+// awaitClusterID reports whether the brokers name their cluster within a moment.
 func (w *Watcher) awaitClusterID(ctx context.Context) bool {
 	const headStart, pause = 5 * time.Second, 20 * time.Millisecond
-	pin := w.cfg.Access.Identity
+	pin := w.cfg.Brokers
 	if pin == nil {
 		return false
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/admin/ensemble"
+	"kdrill/admin/identity"
 	"kdrill/internal/layout"
 )
 
@@ -21,6 +22,7 @@ import (
 type Config struct {
 	// SecondSource is set if a user has named both brokers and znodes, which may not belong together.
 	SecondSource bool
+	Brokers      *identity.Pin // the id that the brokers report; may be nil
 
 	Connect string        // host:port,host:port/chroot
 	Session time.Duration // session timeout requested from ZooKeeper, 2 s if 0; it determines how soon a hung server is abandoned
