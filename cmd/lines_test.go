@@ -47,6 +47,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.DeleteTopics{Topics: []string{"a", dashed}}, []string{"a", dashed}, map[string]string{"yes": "true"}},
 		{operate.TruncateTopics{Topics: []string{awkward, quoted}}, []string{awkward, quoted}, map[string]string{"yes": "true"}},
 		{operate.MoveReplicas{Topics: []string{dashed}, Brokers: []int32{1, 2}, Throttle: 50}, []string{dashed}, map[string]string{"brokers": "1,2", "throttle": "50"}},
+		{parts.AddClient{Topic: dashed, IsWriter: true}, []string{dashed}, map[string]string{"writer": "true"}},
 		{operate.CancelMoves{}, nil, map[string]string{"cancel": "true"}},
 		{operate.CopyRecords{From: dashed, To: awkward, Filters: []string{quoted, "-x"}, Create: true}, []string{dashed, awkward}, map[string]string{"create": "true"}},
 		{operate.CopyRecords{From: "a", Route: ".beat.hostname", Since: "1h"}, []string{"a"}, map[string]string{"to": ".beat.hostname", "since": "1h"}},

@@ -48,7 +48,7 @@ func TestTopicsHaveSameWordsInConsole(t *testing.T) {
 func cells(t *testing.T, table, name string) []string {
 	t.Helper()
 	for line := range strings.Lines(table) {
-		line = strings.TrimSpace(strings.TrimPrefix(line, ">"))
+		line = strings.Trim(line, "┃> \n")
 		if strings.HasPrefix(line, name) {
 			return regexp.MustCompile(` {2,}`).Split(line, -1)
 		}

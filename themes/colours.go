@@ -8,9 +8,9 @@ import (
 
 // colours holds the colours of a palette, each as #rrggbb.
 type colours struct {
-	text, strong, dim, faint, accent, good, warn, bad, track string
-	ground, selected, panel                                  string // backgrounds; empty is the terminal's own
-	border, changed                                          string
+	text, strong, dim, faint, accent, good, warn, bad string
+	ground, selected, panel                           string // backgrounds; empty is the terminal's own
+	border, changed                                   string
 }
 
 // byName returns the fields by their names in files.
@@ -18,7 +18,7 @@ func (c *colours) byName() map[string]*string {
 	return map[string]*string{
 		"text": &c.text, "strong": &c.strong, "dim": &c.dim, "faint": &c.faint,
 		"accent": &c.accent, "good": &c.good, "warn": &c.warn, "bad": &c.bad, "changed": &c.changed,
-		"background": &c.ground, "selected": &c.selected, "panel": &c.panel, "border": &c.border, "track": &c.track,
+		"background": &c.ground, "selected": &c.selected, "panel": &c.panel, "border": &c.border,
 	}
 }
 
@@ -53,7 +53,6 @@ func fromBase16(base map[string]string) (colours, error) {
 		ground:   ground,
 		panel:    mix(ground, text, 0.07),
 		selected: selected,
-		track:    mix(ground, text, 0.2),
 		border:   mix(ground, text, 0.35),
 		faint:    raiseContrast(mix(ground, text, 0.55), ink, ground, markContrast),
 		dim:      readable(mix(ground, text, 0.78)),

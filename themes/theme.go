@@ -22,8 +22,6 @@ const (
 	Bad            // broken
 	Flash          // a value that has just changed
 	Key            // a key in a hint
-	Bar            // the filled part of a bar; spaces if the theme has colours
-	Track          // the rest of a bar
 	Cursor         // the cell under the cursor of an input
 	Border         // of a pane without the focus
 	Changed        // a leader that has taken over
@@ -35,7 +33,7 @@ const (
 
 // names contains the name of each role, for legends.
 var names = [roles]string{
-	"text", "strong", "dim", "faint", "accent", "good", "warn", "bad", "flash", "key", "bar", "track", "cursor",
+	"text", "strong", "dim", "faint", "accent", "good", "warn", "bad", "flash", "key", "cursor",
 	"border", "changed", "good badge", "warn badge", "bad badge",
 }
 
@@ -82,7 +80,6 @@ type Theme struct {
 	Name    string
 	surface surface
 	palette *palette
-	solid   bool // bars are painted with background colours
 }
 
 // palette is shared by the surfaces of a theme.
@@ -105,12 +102,6 @@ func (t Theme) Selected() Theme { t.surface = selected; return t }
 
 // Panel returns the theme for the command line.
 func (t Theme) Panel() Theme { t.surface = panel; return t }
-
-// Solid reports whether bars are drawn as spaces with a background colour. Otherwise they are drawn with characters.
-func (t Theme) Solid() bool { return t.solid }
-
-// WithoutSolid returns the theme for a terminal that only has ASCII characters for charts.
-func (t Theme) WithoutSolid() Theme { t.solid = false; return t }
 
 // The names of the themes.
 const (
@@ -180,9 +171,6 @@ func build(name string, s scheme) Theme {
 			base = base.Background(lipgloss.Color(background))
 		}
 		in := func(colour string) lipgloss.Style { return base.Foreground(lipgloss.Color(colour)) }
-		solid := func(colour string) lipgloss.Style {
-			return lipgloss.NewStyle().Foreground(lipgloss.Color(colour)).Background(lipgloss.Color(colour))
-		}
 		badge := func(colour string) Style { return compile(in(c.panel).Background(lipgloss.Color(colour)).Bold(true)) }
 		p[on] = [roles]Style{
 			Border:    compile(in(c.border)),
@@ -200,8 +188,6 @@ func build(name string, s scheme) Theme {
 			Bad:       compile(in(c.bad).Bold(true)),
 			Flash:     compile(lipgloss.NewStyle().Foreground(lipgloss.Color(c.selected)).Background(lipgloss.Color(c.accent)).Bold(true)),
 			Key:       compile(in(c.strong)),
-			Bar:       compile(solid(c.accent)),
-			Track:     compile(solid(c.track)),
 			Cursor:    compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
@@ -209,7 +195,7 @@ func build(name string, s scheme) Theme {
 	if c.ground != "" {
 		shared.ground = compile(lipgloss.NewStyle().Foreground(lipgloss.Color(c.text)).Background(lipgloss.Color(c.ground)))
 	}
-	return Theme{Name: name, palette: shared, solid: true}
+	return Theme{Name: name, palette: shared}
 }
 
 // plain returns a theme without colours. It uses only bold, faint, underline and reverse.
@@ -226,7 +212,7 @@ func plain() Theme {
 			Bad: compile(base.Bold(true).Underline(true)), Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)),
 			Border: weak, Changed: bold, GoodBadge: text, WarnBadge: compile(base.Reverse(true)),
 			BadBadge: compile(base.Reverse(true).Bold(true)),
-			Key:      bold, Bar: text, Track: weak, Cursor: compile(lipgloss.NewStyle().Reverse(true)),
+			Key:      bold, Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
 	return Theme{Name: Plain, palette: &palette{styles: p, description: "no colours"}}
@@ -246,11 +232,11 @@ func basic(name string, accent, warn color.Color) Theme {
 		p[on] = [roles]Style{
 			Text: text, Strong: bold, Dim: text, Faint: compile(in(lipgloss.BrightBlack)), Accent: compile(in(accent)),
 			Good: compile(in(lipgloss.Green)), Warn: compile(in(warn)), Bad: compile(in(lipgloss.Red).Bold(true)),
-			Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)), Key: bold, Bar: compile(in(accent)),
+			Flash: compile(lipgloss.NewStyle().Reverse(true).Bold(true)), Key: bold,
 			Border: compile(in(lipgloss.BrightBlack)), Changed: compile(in(lipgloss.Magenta)),
 			GoodBadge: compile(in(lipgloss.Green).Reverse(true)),
 			WarnBadge: compile(in(warn).Reverse(true)), BadBadge: compile(in(lipgloss.Red).Reverse(true).Bold(true)),
-			Track: compile(in(lipgloss.BrightBlack)), Cursor: compile(lipgloss.NewStyle().Reverse(true)),
+			Cursor: compile(lipgloss.NewStyle().Reverse(true)),
 		}
 	}
 	return Theme{Name: name, palette: &palette{styles: p}}

@@ -67,9 +67,6 @@ func (t *terminal) applyTheme() {
 	case colorprofile.ASCII, colorprofile.NoTTY:
 		t.theme = themes.New(themes.Plain)
 	}
-	if t.ascii || t.asciiGlyphs {
-		t.theme = t.theme.WithoutSolid()
-	}
 }
 
 // The console needs at least this size.

@@ -11,6 +11,5 @@ colours:
   bad: "#f57a38"
   changed: "#e0a8d8"
   border: "#54585f"
-  track: "#383b40"
   selected: "#2e3136"
   panel: "#222428"

@@ -11,6 +11,5 @@ colours:
   bad: "#f0686c"
   changed: "#c79bf2"
   border: "#4e5259"
-  track: "#373b41"
   selected: "#33373f"
   panel: "#24262b"

@@ -11,6 +11,5 @@ colours:
   bad: "#ff8a80"
   changed: "#d8a8f0"
   border: "#70464a"
-  track: "#4e2c30"
   selected: "#48262a"
   panel: "#371b1e"

@@ -11,6 +11,5 @@ colours:
   bad: "#ffa0a0"
   changed: "#f0b0ff"
   border: "#a8a8a8"
-  track: "#585858"
   selected: "#303030"
   panel: "#1c1c1c"

@@ -11,6 +11,5 @@ colours:
   bad: "#c4262e"
   changed: "#7b3fc4"
   border: "#b4b8bf"
-  track: "#d5dae3"
   selected: "#dfe3e8"
   panel: "#eef0f3"

@@ -11,6 +11,5 @@ colours:
   bad: "#b02226"
   changed: "#7238b0"
   border: "#bdb39e"
-  track: "#dcd3be"
   selected: "#e8e0cc"
   panel: "#f2ebda"

@@ -73,15 +73,6 @@ func Readers(d Data, topic string) (rows []ui.Row) {
 	return rows
 }
 
-// Readers adds the groups that read a topic, the greatest lag first, in at most most lines. If there are none, it says why.
-func (p *Sheet) Readers(most int, rows []ui.Row) {
-	if len(rows) == 0 {
-		p.Head(ui.Line{}.Dim(NoReaders(p.Snapshot)))
-		return
-	}
-	p.Table(most, ui.Greatest(rows, most, func(r ui.Row) float64 { return r.Cells[3].Order }), ReaderColumns()...)
-}
-
 // NoReaders returns why no group reads a topic.
 func NoReaders(s *admin.Snapshot) string {
 	if why := s.WhyUnread("groups"); len(why) > 0 {

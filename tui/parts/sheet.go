@@ -10,63 +10,11 @@ import (
 	"kdrill/tui/ui"
 )
 
-// roomy is the least width for a list with details next to it. On narrower terminals, enter opens the row.
-const roomy = 140
-
-// Splits reports whether there is room for details next to a list.
-func Splits(width int) bool { return width >= roomy }
-
-// Beside draws a list, with the details of the selected row next to it if there is room.
-func Beside(f Frame, list func(ui.Area) string, detail func(*Sheet)) string {
-	if !Splits(f.Width) {
-		return list(f.Area())
-	}
-	left, right := f.Area(), Sheet{Frame: f}
-	right.Width = f.Width * 3 / 8
-	left.Width = f.Width - right.Width
-	detail(&right)
-	return Join(list(left), right.String())
-}
-
-// About draws a table with the details of the selected row next to it, or below it if there is no room.
-func About(f Frame, t *ui.Table, detail func(*Sheet)) string {
-	rows, _ := t.Counts()
-	switch {
-	case rows == 0:
-		return t.View(f.Area())
-	case Splits(f.Width):
-		return Beside(f, t.View, func(p *Sheet) {
-			p.Cut = t.Cut(f.Width - p.Width)
-			detail(p)
-		})
-	}
-	p := &Sheet{Frame: f, Cut: t.Cut(f.Width)}
-	f.Height = min(rows+1, max(f.Height-8, f.Height*3/4))
-	p.Draw(t.View(f.Area()))
-	p.Gap()
-	detail(p)
-	return p.String()
-}
-
-// Join joins drawn parts of the same height side by side.
-func Join(parts ...string) string {
-	rows := strings.Split(parts[0], "\n")
-	for _, part := range parts[1:] {
-		i := 0
-		for line := range strings.SplitSeq(part, "\n") {
-			rows[i] += line
-			i++
-		}
-	}
-	return strings.Join(rows, "\n")
-}
-
 // Sheet is a frame that is filled from top to bottom. Lines that do not fit are left out.
 type Sheet struct {
 	Frame
 	rows       []string
-	onlyCounts bool        // the lines are not drawn
-	Cut        [][2]string // titles and whole values of the cells that are cut in the selected row
+	onlyCounts bool // the lines are not drawn
 }
 
 // Left returns the number of free lines.

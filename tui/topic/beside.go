@@ -28,14 +28,15 @@ type latest struct {
 }
 
 const (
-	mostLatest = 10              // the number of records to read
-	readAgain  = 5 * time.Second // the least time between two requests
-	mostInRow  = 256             // the greatest size of a key or a value
+	contentBeside = 140             // the least width for the pane with settings and records
+	mostLatest    = 10              // the number of records to read
+	readAgain     = 5 * time.Second // the least time between two requests
+	mostInRow     = 256             // the greatest size of a key or a value
 )
 
 // aside reads the details next to the partitions: the configs once, and the records of a partition when the cursor stays on it.
 func (s *Screen) aside() (requests []ui.Request) {
-	if !parts.Splits(s.data.Columns) || s.topic() == nil {
+	if s.data.Columns < contentBeside || s.topic() == nil {
 		return nil
 	}
 	if !s.asked {

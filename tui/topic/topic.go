@@ -207,14 +207,12 @@ func (s *Screen) order(e kclient.ConfigEntry) int {
 	return 0
 }
 
-// meaning shows the whole value and the description of the selected config.
-func (s *Screen) meaning(p *parts.Sheet) {
+func (s *Screen) meaning(d *parts.Detail) {
 	e, _ := s.entry(s.configs.Selection())
-	p.Note(themes.Text, e.Name)
-	if len(p.Cut) > 0 || admin.ConfigWords(e.Name, e.Value) != e.Value {
+	d.Text(ui.Titled(e.Name), parts.WidePane, func(p *parts.Sheet) {
 		p.Fact("value", e.Value, themes.Text)
-	}
-	p.Note(themes.Dim, e.Doc)
+		p.Note(themes.Dim, e.Doc)
+	})
 }
 
 // Keys implements parts.Screen. The keys act on the topic, and on the selected partition or config.

@@ -60,7 +60,7 @@ func (s *Screen) lowest(f parts.Frame, room int) ui.Slot {
 		return ui.Slot{}
 	}
 	panes := []ui.Slot{{Least: 36, Grow: 1, Draw: f.Draws(s.drawMembers)}, {Least: 44, Grow: 1, Draw: f.Draws(s.drawChanges)}}
-	if parts.Splits(f.Width) {
+	if f.Width >= contentBeside {
 		panes[0].Wanted = 44
 		panes[1].Wanted = 52
 		panes = append(panes, ui.Slot{Least: 44, Grow: 3, Draw: f.Draws(s.drawContent)})
@@ -73,6 +73,9 @@ func (s *Screen) drawTab(f parts.Frame) string {
 	pane.Title, pane.Note = s.Title(f)
 	if t := s.topic(); t != nil {
 		pane.Footer = s.sums(t, f.Width-ui.Margin-1)
+		if s.tab == onConfigs && s.err == nil {
+			return parts.List{Pane: pane, Table: &s.configs, Detail: s.meaning, Reserved: 6}.Draw(f)
+		}
 	}
 	return pane.Around(f.Area(), s.drawTable(f.In(f.Area().Inside())))
 }
@@ -85,8 +88,6 @@ func (s *Screen) drawTable(f parts.Frame) string {
 		return ui.Note(f.Area(), themes.Warn, "There is no topic "+s.name+" in the cluster. Press esc to go back.")
 	case s.tab == onConfigs && s.err != nil:
 		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
-	case s.tab == onConfigs:
-		return parts.About(f, &s.configs, s.meaning)
 	case s.tab == onPartitions && f.Predicted != nil:
 		return s.partitions.ViewAs(f.Area(), s.rows(&f.Data, s.topic()))
 	}

@@ -16,44 +16,6 @@ func Bar(width int, fraction float64) Line {
 	return Line{{themes.Accent, strings.Repeat(themes.Filled, full)}, {themes.Border, strings.Repeat(themes.Rule, width-full)}}
 }
 
-// Block is one cell of a thin bar. In adjacent rows, these bars stay apart.
-const Block = "\u2836"
-
-// Sparkline draws values as braille dots, the oldest first, two in a cell. The greatest value has four dots. If there are too many values, it
-// leaves out the oldest.
-func Sparkline(values []float64, width int) string {
-	if len(values) > 2*width {
-		values = values[len(values)-2*width:]
-	}
-	top := 0.0
-	for _, v := range values {
-		top = max(top, v)
-	}
-	height := func(i int) int {
-		if i < 0 || values[i] < 0 {
-			return 0
-		}
-		if top == 0 || values[i] == 0 {
-			return 1
-		}
-		return max(1, int(values[i]/top*4+0.5))
-	}
-	// The dots of a braille cell from the bottom up, for its left and its right column.
-	left, right := [5]rune{0, 0x40, 0x44, 0x46, 0x47}, [5]rune{0, 0x80, 0xa0, 0xb0, 0xb8}
-	cells := make([]rune, 0, width)
-	for i := len(values) - 2*width; i < len(values); i += 2 {
-		dots := rune(0)
-		dots |= left[height(i)]
-		dots |= right[height(i+1)]
-		if dots == 0 {
-			cells = append(cells, ' ')
-			continue
-		}
-		cells = append(cells, 0x2800|dots)
-	}
-	return string(cells)
-}
-
 var levels = []rune(" " + themes.Levels)
 
 // Bars draws a column for each of the latest values, in rows of width cells, the top row first. A negative value is unknown, and stays

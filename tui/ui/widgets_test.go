@@ -103,20 +103,16 @@ func TestInputEditsWhatReadersTakeForOneCharacter(t *testing.T) {
 	}
 }
 
-func TestSparklineScalesToItsGreatestValue(t *testing.T) {
-	if got := Sparkline([]float64{0, 1, 2, 3, 4, -1}, 3); got != "⣀⣴⡇" {
-		t.Errorf("got %s", got)
-	}
-	if got := Sparkline([]float64{5}, 2); got != " ⢸" {
-		t.Errorf("one value: %q", got)
-	}
-	if got := Sparkline(nil, 3); got != "   " {
-		t.Errorf("nothing: %q", got)
+func TestATrendScalesToItsGreatestValue(t *testing.T) {
+	for least, want := range map[float64]string{0: " ▁▁▄▇ ", 14: " ▁▁▂▄ "} {
+		if got := Trend([]float64{0, 1, 4, 7, -1}, least, 6); got != want {
+			t.Errorf("at least %g: got %q, want %q", least, got, want)
+		}
 	}
 }
 
-func TestNoGlyphHasTwoWidths(t *testing.T) {
-	drawn := Sparkline([]float64{1, 2, 3, 4, 0}, 4) + mark + Block
+func TestNoTwinOfAGlyphHasTwoWidths(t *testing.T) {
+	drawn := themes.WithoutGlyphs(themes.Levels + mark + Chart([]float64{1, 2, 3}, 3, 1)[0])
 	for _, r := range drawn {
 		if r > 0x7e && (r < 0x2800 || r > 0x28ff) {
 			t.Errorf("%q (%U) is neither ASCII nor braille", r, r)

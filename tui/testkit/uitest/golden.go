@@ -117,9 +117,9 @@ func legend(theme themes.Theme) map[string]string {
 		letters, name string
 		theme         themes.Theme
 	}{
-		{"ABCDEFGHIJKLMNOPQR", " on a panel", theme.Panel()},
-		{"nopqrstuvwxyz01234", " in the selected row", theme.Selected()},
-		{".bcdefghijklm-*+!#", "", theme},
+		{"ABCDEFGHIJMNOPQR", " on a panel", theme.Panel()},
+		{"nopqrstuvwz01234", " in the selected row", theme.Selected()},
+		{".bcdefghijm-*+!#", "", theme},
 	}
 	for _, s := range surfaces {
 		all := themes.All()
