@@ -28,6 +28,9 @@ func (m *Model) pressed(k tea.KeyPressMsg) tea.Cmd {
 	if k.String() == "ctrl+l" {
 		return repaint()
 	}
+	if m.tooSmall() { // the user would not see what a key does
+		return nil
+	}
 	if m.dialogs.top() != nil {
 		return m.handle(m.dialogs.press(k))
 	}

@@ -78,7 +78,8 @@ const (
 func (t *terminal) tooSmall() bool { return t.width < leastWidth || t.height < leastHeight }
 
 func (t *terminal) drawTooSmall() string {
-	text := fmt.Sprintf("The terminal is too small: kdrill needs %dx%d cells, it has %dx%d.", leastWidth, leastHeight, t.width, t.height)
+	text := fmt.Sprintf("The terminal is too small: kdrill needs %dx%d cells, it has %dx%d. ctrl+c quits.",
+		leastWidth, leastHeight, t.width, t.height)
 	return ui.Lines(t.theme, t.width, t.height, ui.Wrap(themes.Text, text, t.width)...)
 }
 

@@ -12,8 +12,12 @@ func TestOnlyAnsweringBrokersAreAskedForTheShownReplicas(t *testing.T) {
 	w := newShift().w
 	w.topics["bills"] = &admin.Topic{Name: "bills", Partitions: []admin.Partition{
 		{ID: 0, Leader: 3, Replicas: []int32{3, 1}},
-		{ID: 1, Leader: 1, Replicas: []int32{1, 2}},
+		{ID: 1, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}},
 	}}
+	for _, id := range []int32{1, 2} {
+		w.broker(id).Registered = true
+		w.broker(id).Answered = time.Now()
+	}
 	w.broker(2).Error = "does not answer"
 	got := w.reachableReplicas([]admin.TopicPartition{{Topic: "bills", Partition: 1}, {Topic: "deleted"}})
 	if want := (map[int32]asked{1: {{"bills", []int32{1}}}}); !reflect.DeepEqual(got, want) {

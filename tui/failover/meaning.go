@@ -44,6 +44,9 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 	case h.Level != admin.Healthy:
 		return risk("Every partition has a leader,", "but "+h.Why+".")
 	}
+	if s.Group != "" {
+		return fault.Fact{Name: "Reads work.", Value: "Group " + s.Group + " is stable again."}
+	}
 	return fault.Fact{Name: "Writes work.", Value: "Every partition has a leader, and all replicas are in sync."}
 }
 
@@ -89,7 +92,7 @@ func (s *Story) whenRead() string {
 	case s.Happened(s.Detected):
 		return "group " + s.Group + " assigns the partitions to its other members."
 	}
-	return "group " + s.Group + " keeps the partitions for " + s.Fault.Subject + " until its session ends."
+	return "group " + s.Group + " keeps " + s.Fault.Subject + "'s partitions for it until its session ends."
 }
 
 // margin describes the partition that can lose the fewest further replicas.
@@ -111,9 +114,9 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 			}
 		}
 	}
-	reason = fmt.Sprintf("Replicas in sync: %d, required: %d. ", inSync, required)
+	reason = fmt.Sprintf("They need %s in sync, and have %d", human.Plural(required, "replica"), inSync)
 	if inSync == required {
-		return "Writes work.", reason + "If one more fails, writes with acks=all stop."
+		return "Writes work.", reason + ". If one more fails, writes with acks=all stop."
 	}
-	return "Writes work.", reason + fmt.Sprintf("%d more may fail.", inSync-required)
+	return "Writes work.", reason + fmt.Sprintf(", so %d more may fail.", inSync-required)
 }

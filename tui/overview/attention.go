@@ -176,5 +176,5 @@ func (a *attention) remarks(d parts.Data) (line ui.Line) {
 	if len(line) > 0 {
 		line = line.Gap(3)
 	}
-	return line.Add(themes.Key, "i").Dim(" " + human.Count(int64(len(d.Snapshot.Judgement.Unjudged))) + " not judged")
+	return line.Add(themes.Key, "i").Dim(" what is not checked yet")
 }

@@ -61,7 +61,10 @@ func changeLines(f parts.Frame, changes []failover.Change, withWords, withTime b
 		leader, isr = "leader ", "ISR "
 	}
 	if withTime {
-		addColumn(func(c failover.Change) ui.Line { return ui.Styled(themes.Faint, timeOf(f.Data, c.At)) })
+		addColumn(func(c failover.Change) ui.Line {
+			return ui.Styled(themes.Faint,
+				ui.Fit(timeOf(f.Data, c.At), len(time.TimeOnly), true))
+		})
 	}
 	addColumn(func(c failover.Change) ui.Line { return ui.Plain(ui.CutMiddle(c.Partition.String(), f.Width*2/5)) })
 	addColumn(func(c failover.Change) ui.Line {

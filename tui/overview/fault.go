@@ -34,7 +34,9 @@ func (s *Screen) drawFault(f parts.Frame) string {
 	pane.Footer = append(append(pane.Footer, waiting).Dim(" client waits  "), works).Dim(" works")
 	room := f.Height - ui.Border
 	meaning := s.meaningLines(f)
-	meaning = meaning[:min(len(meaning), max(room-2, 1))]
+	if most := max(room-2, 1); len(meaning) > most {
+		meaning = append(meaning[:most-1], meaning[most-1].Dim(" ~"))
+	}
 	lines := laneLines(f, room-len(meaning))
 	others := otherFaults(f.Data)
 	if len(lines)+len(meaning)+len(others) < room {

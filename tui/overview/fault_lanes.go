@@ -94,6 +94,8 @@ func nodeLane(s *failover.Story, now time.Duration) lane {
 		l.result = ui.Styled(themes.Warn, "starting")
 	case left > 0:
 		l.result = timed(themes.Warn, "its session ends in", left.Round(100*time.Millisecond))
+	case s.Detected > 0 && !s.Late && (s.Heard || s.Group != ""): // kdrill has learnt it later
+		l.result = timed(themes.Text, "noticed within", s.Detected)
 	case s.Detected > 0 && !s.Late:
 		l.result = timed(themes.Text, "noticed after", s.Detected)
 	case s.Fault.Subject == admin.Applications:
@@ -148,8 +150,8 @@ func clientLane(s *failover.Story, w waits.Wait, now time.Duration) lane {
 		if part.Cause == waits.NoLeader || part.Cause == waits.OneReplica {
 			l.add(at, at+part.Took(), noLeader)
 		}
-		if part.Cause != "" && !slices.Contains(causes, string(part.Cause)) {
-			causes = append(causes, string(part.Cause))
+		if part.Cause != "" && !slices.Contains(causes, causeWords(part.Cause)) {
+			causes = append(causes, causeWords(part.Cause))
 		}
 		at += part.Took()
 	}
@@ -157,4 +159,10 @@ func clientLane(s *failover.Story, w waits.Wait, now time.Duration) lane {
 	l.result = timed(themes.Text, "could not "+w.Does+" for", w.Took())
 	l.cause = cmp.Or(strings.Join(causes, ", "), "cause unknown")
 	return l
+}
+
+// causeWords returns a cause for a reader who does not know the settings of clients.
+func causeWords(cause waits.Cause) string {
+	plain := map[waits.Cause]string{waits.MetadataAge: "found it late", waits.RetryBackoff: "retried late"}
+	return cmp.Or(plain[cause], string(cause))
 }

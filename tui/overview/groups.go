@@ -139,6 +139,9 @@ const usualLag = 20
 func drawLag(p *parts.Sheet, group string) {
 	width := p.Width - 2*ui.Indent
 	lags := lagsUntil(p.Lags[group], shownTime(p.Data), max(width, 1))
+	if g, exists := p.Snapshot.Group(group); exists && shownTime(p.Data).Equal(p.Now) {
+		lags[len(lags)-1] = float64(g.Lag)
+	}
 	most := slices.Max(lags)
 	if most <= 0 {
 		return

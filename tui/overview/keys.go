@@ -36,6 +36,7 @@ func (s *Screen) open() []ui.Request {
 func (s *Screen) clusterKeys() []ui.Key {
 	topic, noTopic := s.measuredTopic()
 	return []ui.Key{
+		parts.AddClientKey(s.data, topic, noTopic),
 		parts.MeasureKey(s.data, topic, noTopic),
 		{
 			Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic", Not: s.data.Access.NoWrites,

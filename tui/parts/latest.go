@@ -75,7 +75,8 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 		if e.Kind == admin.KindFault {
 			subject, t.Look = themes.Accent, themes.Dim
 		}
-		line := ui.Line{}.Gap(ui.Indent).Dim(p.Clock(e.At)).Gap(2).Add(subject, ui.Fit(t.Subject, subjects, false)).Gap(2).Add(t.Look, t.What)
+		line := ui.Line{}.Gap(ui.Indent).Dim(p.Clock(e.At)).Gap(2).Add(subject,
+			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What)
 		if t.Note != "" && notes {
 			line = line.To(43+subjects).Add(themes.Faint, t.Note)
 		}

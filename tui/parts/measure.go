@@ -18,7 +18,7 @@ func measuring(d Data) bool {
 func MeasureKey(d Data, topic, not string) ui.Key {
 	k := ui.Key{Keys: "W", Does: "measure how faults affect its clients, or stop and see the verdict", Hint: "measure", Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not)}
 	if measuring(d) {
-		k.Hint, k.Not = "verdict", d.Access.NoWrites
+		k.Hint, k.Not = "stop measuring", d.Access.NoWrites
 	}
 	k.Act = func() []ui.Request { return AskMeasure(d, topic) }
 	return k
@@ -48,4 +48,12 @@ func AskMeasure(d Data, topic string) []ui.Request {
 			ui.Plain("They wait as long as clients of " + library.Imitated()[0].Title + ", or of another library."),
 		},
 	}}}
+}
+
+// AddClientKey opens a topic, and asks there which client to start. not says why there is no single topic.
+func AddClientKey(d Data, topic, not string) ui.Key {
+	return ui.Key{
+		Keys: "+", Does: "start a consumer or a writer", Hint: "start a client", Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
+		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: "topic", Arg: topic}, ui.Press{Key: "+"}} },
+	}
 }

@@ -49,8 +49,10 @@ func (s *Screen) clientKeys() []ui.Key {
 func (s *Screen) askStart() []ui.Request {
 	consumer := parts.AddClient{Topic: s.name}
 	writer := parts.AddClient{Topic: s.name, IsWriter: true}
-	reads := ui.Wrap(themes.Text, "A consumer reads new records. Further ones join its group, and share the partitions.", questionWidth)
-	writes := ui.Wrap(themes.Text, "A writer adds test records. They stay in the topic, and all its consumers receive them.", questionWidth)
+	reads := ui.Wrap(themes.Text,
+		"A consumer reads the records since the first client started. Further ones share the partitions.", questionWidth)
+	writes := ui.Wrap(themes.Text,
+		"A writer adds test records and probes. They stay in the topic, and its consumers receive them.", questionWidth)
 	write := ui.Choice{Name: "Writer", Act: writer}
 	if isForeign := s.data.Status == nil || s.data.Status.Attached != nil; isForeign {
 		write.Act = ui.Ask{Overlay: &ui.Confirm{

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -30,6 +31,8 @@ var tabNames = [tabs]string{"Partitions", "Configs", "Groups"}
 
 // Screen is one topic.
 type Screen struct {
+	configsAt time.Time // of the last answer; zero while one is awaited
+
 	name       string
 	data       parts.Data
 	partitions ui.Table
@@ -133,7 +136,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		s.anchorCursor()
 		s.data = msg
 		s.fill()
-		return s.aside()
+		return append(s.aside(), s.refreshConfigs()...)
 	case parts.Batch:
 		if msg.Name == s.latestName() {
 			s.latest.take(msg)
@@ -141,6 +144,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	case parts.Configs:
 		if msg.Topic == s.name {
 			s.entries, s.err, s.loaded = msg.Entries, msg.Err, true
+			s.configsAt = s.data.Now
 			s.fillConfigs()
 		}
 	case parts.Done:
@@ -149,6 +153,15 @@ func (s *Screen) Update(msg any) []ui.Request {
 		}
 	}
 	return nil
+}
+
+// refreshConfigs reads the shown configs again, some seconds after the last answer.
+func (s *Screen) refreshConfigs() []ui.Request {
+	if s.tab != onConfigs || s.configsAt.IsZero() || s.data.Now.Sub(s.configsAt) < readAgain {
+		return nil
+	}
+	s.configsAt = time.Time{}
+	return []ui.Request{parts.ReadConfigs{Topic: s.name}}
 }
 
 // topic returns the latest state, nil if it is unknown.

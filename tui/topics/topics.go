@@ -263,6 +263,7 @@ func (s *Screen) Keys() []ui.Key {
 		{Keys: "d", Does: "show details of the topic", Not: none, Act: open("topic")},
 		{Keys: "t", Does: "tail its records, or those of the marked topics", Hint: "tail", Not: none, Act: tail},
 		{Keys: "f", Does: "find records in all topics, or in the marked ones", Hint: "find", Act: s.find},
+		parts.AddClientKey(s.data, one, cmp.Or(none, several)),
 		parts.MeasureKey(s.data, one, cmp.Or(none, several)),
 		{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: cmp.Or(writes, several), Act: func() []ui.Request { return parts.AskProduce(s.data, one) }},
 		{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},

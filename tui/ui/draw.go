@@ -21,7 +21,7 @@ func (t *Table) View(f Area) string {
 	var b strings.Builder
 	b.WriteString(t.titles(widths).Render(f.Theme, f.Width))
 	height := f.Height - 1
-	top := max(0, min(t.at-height/2, len(t.shown)-height))
+	top := t.top(height)
 	for i := range height {
 		b.WriteByte('\n')
 		if top+i >= len(t.shown) {
@@ -171,6 +171,15 @@ func (t *Table) titles(widths []int) Line {
 	return line
 }
 
+// top returns the position of the first row in view. The cursor is in the middle, or in the line of the last click.
+func (t *Table) top(height int) int {
+	above := height / 2
+	if 0 < t.clickedLine && t.clickedLine <= height {
+		above = t.clickedLine - 1
+	}
+	return max(0, min(t.at-above, len(t.shown)-height))
+}
+
 // clickableRow draws a row that a click selects. A click on the selected row opens it.
 func (t *Table) clickableRow(b *strings.Builder, f Area, widths []int, index int, selected bool) {
 	if f.Zones == nil || t.Still {
@@ -183,7 +192,9 @@ func (t *Table) clickableRow(b *strings.Builder, f Area, widths []int, index int
 		if selected && t.Cells == nil {
 			return []Request{Press{Key: "enter"}}
 		}
+		top := t.top(f.Height - 1)
 		t.Select(t.rows[index].ID)
+		t.clickedLine = t.at - top + 1
 		return nil
 	}))
 }

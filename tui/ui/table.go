@@ -73,8 +73,11 @@ type Table struct {
 	Empty   string // a sentence for a table without rows
 	Stick   bool   // the cursor starts at the last row and stays there when rows are added
 	Marks   bool   // rows can be marked
-	Still   bool   // the table is next to another one: it has no cursor, and its columns stay together
-	Blurred bool   // the cursor is in another table of the screen
+
+	clickedLine int // from 1; 0 before the first click
+
+	Still   bool // the table is next to another one: it has no cursor, and its columns stay together
+	Blurred bool // the cursor is in another table of the screen
 	// Cells lets the cursor also move sideways, nil for whole rows.
 	Cells CellCursor
 
