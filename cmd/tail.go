@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"time"
@@ -219,14 +220,11 @@ func parseFilters(texts []string) (all []records.Filter, err error) {
 func (a *app) tail(ctx context.Context, t *records.Tail, f tailFlags, topicWidth int) error {
 	values := f.values
 	several := topicWidth > 0
+	namesTopics := several && !values && a.output != "json"
 	to := a.out
 	if values || a.output == "json" { // JSON has its own escapes
 		to = verbatim(to)
 	}
-	out := bufio.NewWriter(to)
-	defer out.Flush()
-	quiet := time.NewTicker(50 * time.Millisecond)
-	defer quiet.Stop()
 	lines := make(chan []byte) // unbuffered, because lines may be large
 	ended := make(chan error, 1)
 	reading, stop := context.WithCancel(ctx)
@@ -244,17 +242,7 @@ func (a *app) tail(ctx context.Context, t *records.Tail, f tailFlags, topicWidth
 	go func() {
 		err := t.Each(reading, func(r records.Record) error {
 			found = true
-			for _, problem := range []string{r.KeyAs.Problem, r.ValueAs.Problem} {
-				if !told[problem] {
-					told[problem] = true
-					fmt.Fprintf(a.err, "kdrill: could not decode record %d of %s/%d: %s\n", r.Offset, r.Topic, r.Partition, problem)
-				}
-			}
-			if r.Cut != (records.Cut{}) {
-				fmt.Fprintf(a.err, "kdrill: record %d of %s/%d has %s, but only %s are shown; to get the complete value, use %s > FILE\n",
-					r.Offset, r.Topic, r.Partition, human.Bytes(r.Size()), human.Bytes(int64(r.Held())),
-					shell.Command("kdrill tail", r.Topic).With("--record", fmt.Sprintf("%d/%d", r.Partition, r.Offset)))
-			}
+			a.warnOfRecord(&r, told)
 			if values {
 				keepTypes(&r)
 			}
@@ -262,7 +250,7 @@ func (a *app) tail(ctx context.Context, t *records.Tail, f tailFlags, topicWidth
 			if err != nil {
 				return err
 			}
-			if several && !values && a.output != "json" {
+			if namesTopics {
 				topicWidth = max(topicWidth, len(r.Topic))
 				line = fmt.Appendf(nil, "%-*s %s", topicWidth, r.Topic, line)
 			}
@@ -279,6 +267,31 @@ func (a *app) tail(ctx context.Context, t *records.Tail, f tailFlags, topicWidth
 		close(lines)
 		ended <- err
 	}()
+	return printLines(to, lines, ended)
+}
+
+// warnOfRecord reports that a record is cut or cannot be decoded. reported has the problems that need no further warning.
+func (a *app) warnOfRecord(r *records.Record, reported map[string]bool) {
+	for _, problem := range []string{r.KeyAs.Problem, r.ValueAs.Problem} {
+		if !reported[problem] {
+			reported[problem] = true
+			fmt.Fprintf(a.err, "kdrill: could not decode record %d of %s/%d: %s\n", r.Offset, r.Topic, r.Partition, problem)
+		}
+	}
+	if r.Cut != (records.Cut{}) {
+		fmt.Fprintf(a.err, "kdrill: record %d of %s/%d has %s, but only %s are shown; "+
+			"to get the complete value, use %s > FILE\n",
+			r.Offset, r.Topic, r.Partition, human.Bytes(r.Size()), human.Bytes(int64(r.Held())),
+			shell.Command("kdrill tail", r.Topic).With("--record", fmt.Sprintf("%d/%d", r.Partition, r.Offset)))
+	}
+}
+
+// printLines prints lines until their channel is closed, and then returns the error of the reader.
+func printLines(to io.Writer, lines <-chan []byte, ended <-chan error) error {
+	out := bufio.NewWriter(to)
+	defer out.Flush()
+	quiet := time.NewTicker(50 * time.Millisecond)
+	defer quiet.Stop()
 	for {
 		select {
 		case line, ok := <-lines:
