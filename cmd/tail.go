@@ -2,10 +2,12 @@ package cmd
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"regexp/syntax"
 	"slices"
 	"strings"
 	"time"
@@ -185,13 +187,22 @@ func (f tailFlags) spec(topics []string, offset bool, now time.Time) (records.Sp
 	for _, p := range f.patterns {
 		for _, text := range *p.texts {
 			filter, err := records.ParsePattern(p.field, text)
-			if err != nil {
+			if err = cmp.Or(err, checkBrackets(p.field, text)); err != nil {
 				return spec, usageError{err}
 			}
 			spec.Filters = append(spec.Filters, filter)
 		}
 	}
 	return spec, nil
+}
+
+// checkBrackets refuses a pattern whose class of characters is not closed. In a script, such a typo would find nothing and succeed.
+func checkBrackets(flag, pattern string) error {
+	_, err := syntax.Parse(pattern, syntax.Perl)
+	if wrong, ok := errors.AsType[*syntax.Error](err); ok && wrong.Code == syntax.ErrMissingBracket {
+		return fmt.Errorf(`--%s %q is not a regular expression: close the bracket, or write \[ to search for one`, flag, pattern)
+	}
+	return nil
 }
 
 const filterHelp = `A filter has one of these forms. A leading ! selects the records that do not match.
