@@ -160,7 +160,8 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	// Both of these brokers are needed while the third one is down. The restart waits, and can be cancelled.
 	c.Run("kill", "broker-1")
 	s.press("2")
-	s.waitFor("killed")
+	s.waitFor("3 marked")
+	s.waitFor("  killed  ") // in its row; the status line of every screen has the word, too
 	s.press("\x1b")
 	eventually(t, "no node is marked", func() bool { return !strings.Contains(s.String(), "marked") })
 	s.press("gj  R")
