@@ -202,7 +202,8 @@ func buildRelease(t *testing.T, commit string) (program string) {
 		t.Skipf("the history of the repository has no %s: %s", commit, out)
 	}
 	program = filepath.Join(dir, "kdrill")
-	build := exec.Command("sh", "-c", `tar -xf source.tar && GOGC=400 go build -ldflags=-w -o "$0" .`, program)
+	const quickly = `GOGC=400 go build -gcflags='kdrill/...=-N -l -dwarf=false' -ldflags=-w` // its speed does not matter
+	build := exec.Command("sh", "-c", `tar -xf source.tar && `+quickly+` -o "$0" .`, program)
 	build.Dir, build.Env = dir, append(os.Environ(), shared...)
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)

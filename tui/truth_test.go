@@ -51,16 +51,26 @@ func TestNoFrameOfRecordedFaultsContradictsItself(t *testing.T) {
 	}
 }
 
+var patterns = func() map[string]*regexp.Regexp {
+	compiled := map[string]*regexp.Regexp{}
+	for _, pair := range contradictions {
+		for _, text := range pair {
+			compiled[text] = regexp.MustCompile(text)
+		}
+	}
+	return compiled
+}()
+
 func checkFrame(t *testing.T, screen string, seen map[string]bool) {
 	t.Helper()
 	screen = datedEvent.ReplaceAllString(screen, "")
 	for _, pair := range contradictions {
-		first := regexp.MustCompile(pair[0]).FindString(screen)
+		first := patterns[pair[0]].FindString(screen)
 		if first == "" {
 			continue
 		}
 		seen[pair[0]] = true
-		if second := regexp.MustCompile(pair[1]).FindString(screen); second != "" {
+		if second := patterns[pair[1]].FindString(screen); second != "" {
 			t.Fatalf("%q beside %q:\n%s", first, second, screen)
 		}
 	}
