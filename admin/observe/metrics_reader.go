@@ -47,12 +47,12 @@ func newMetricsReader(cfg kclient.Config) *metricsReader {
 // read scrapes a URL if that is due, and otherwise returns the last result.
 func (r *metricsReader) read(ctx context.Context, url string) (inFlight, error) {
 	timeout := scrapeTimeout
-	if r.cfg.Embedded {
+	if r.cfg.Local {
 		timeout = inFlightEvery
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if r.cfg.Embedded {
+	if r.cfg.Local {
 		return scrape(ctx, r.cfg.Route, url)
 	}
 	if r.last[url] == nil {

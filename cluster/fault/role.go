@@ -112,6 +112,7 @@ func Observed(status cluster.Status) kclient.Config {
 		Missing: Missing(&status), Registry: status.Registry,
 	}
 	cfg.Embedded = status.IsEmbedded()
+	cfg.Local = status.Attached == nil
 	cfg.Memos = cluster.MemosOf(status)
 	for _, n := range status.Nodes {
 		if n.Metrics != "" {
