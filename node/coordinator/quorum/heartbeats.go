@@ -54,8 +54,12 @@ func (n *Node) noteLeaderAlive(m *raftpb.Message) {
 
 // checkSilentLeader gives up a leader whose timeout has passed.
 func (n *Node) checkSilentLeader() {
-	if n.follows() && n.ticks >= n.leaderDeadline {
-		n.giveUpLeader()
+	if !n.follows() || n.ticks < n.leaderDeadline {
+		return
+	}
+	n.giveUpLeader()
+	if n.campaignAt == 0 { // it reaches no majority, and Raft's own timeout would only begin now
+		n.campaignAt = n.ticks + 1
 	}
 }
 
