@@ -6,10 +6,12 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/cluster/recovery"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/ui"
 )
@@ -92,4 +94,15 @@ func TestTheOverviewFillsEverySizeExactly(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnOlderOpenFaultForbidsGoodNewsAboutWrites(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := uitest.Failed()
+		filled := admin.Event{At: uitest.Now.Add(-time.Minute), Kind: admin.KindFault, Subject: "broker-3", New: "fill"}
+		uitest.Hurt(&d, recovery.Clock{Fault: filled, Broker: 3}, uitest.Killed())
+		c := open(t, nil)
+		c.data(d)
+		c.sees("Failover: broker-2 killed", "Only a client can show")
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 )
 
@@ -35,7 +36,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 		return risk("Records wait:", s.whenRead())
 	case len(waiting) > 0:
 		return risk(waiting[0].Client+" cannot "+waiting[0].Does+",", "although every partition has a leader.")
-	case s.Open() && !s.StopsProcess() && !s.Marked(), slices.ContainsFunc(snap.Brokers, isSilent):
+	case slices.ContainsFunc(s.All, mayHarmUnseen), slices.ContainsFunc(snap.Brokers, isSilent):
 		return risk("Every partition has a leader.", "Only a client can show whether it is served in time.")
 	case h.UnderReplicated > 0:
 		return risk(margin(snap))
@@ -62,6 +63,12 @@ func internalOffline(snap *admin.Snapshot) string {
 		return ""
 	}
 	return fmt.Sprintf(" (%d internal)", n)
+}
+
+// mayHarmUnseen reports whether a fault can stop clients while leaders and ISRs look well, as a full disk does.
+func mayHarmUnseen(c recovery.Clock) bool {
+	s := Story{Clock: c}
+	return s.Open() && !s.StopsProcess() && !s.Marked()
 }
 
 func isSilent(b admin.Broker) bool { return b.Registered && b.Error != "" }
@@ -118,5 +125,5 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 	if inSync == required {
 		return "Writes work.", reason + ". If one more fails, writes with acks=all stop."
 	}
-	return "Writes work.", reason + fmt.Sprintf(", so %d more may fail.", inSync-required)
+	return "Writes work.", reason + "."
 }
