@@ -22,6 +22,15 @@ type ConfigSet struct {
 	TopicID string
 	Values  map[string]string // see [HiddenValue] and [DigestPrefix]
 	ReadAt  time.Time
+
+	// InternalReplicas has the replication factor with which a broker creates each of the [InternalTopicFactors], also by default.
+	InternalReplicas map[string]int
+}
+
+// InternalTopicFactors names the config with the replication factor of each topic that brokers create at its first use.
+var InternalTopicFactors = map[string]string{
+	"__consumer_offsets":  "offsets.topic.replication.factor",
+	"__transaction_state": "transaction.state.log.replication.factor",
 }
 
 // A recording may be passed on, so a [ConfigSet] has no secrets, paths or other long values.

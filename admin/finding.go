@@ -8,52 +8,6 @@ import (
 	"kdrill/internal/human"
 )
 
-// FindingKind is the type of a [Finding].
-type FindingKind string
-
-// The kinds of findings, with the meaning of Subject.
-const (
-	Losing   FindingKind = "losing"   // subject group; records were deleted before it read them, or will be
-	Stuck    FindingKind = "stuck"    // subject group; a partition's commit stands still
-	Hanging  FindingKind = "hanging"  // subject topic/partition; an open transaction blocks readers
-	Behind   FindingKind = "behind"   // subject group; it falls further behind in time
-	Restless FindingKind = "restless" // subject group; it keeps rebalancing
-	Fragile  FindingKind = "fragile"  // subject topic, or "cluster" for many; one broker or rack would stop partitions
-	Skewed   FindingKind = "skewed"   // subject "leaders", "disk", or a broker whose disk fills up
-	Hot      FindingKind = "hot"      // subject topic; one partition gets most of its records
-)
-
-// The kinds of incidents, with the meaning of Subject.
-const (
-	Truncated   FindingKind = "truncated"   // subject topic/partition, or topic for several; acknowledged records are gone
-	Unavailable FindingKind = "unavailable" // subject "ZooKeeper" or "controllers"; nothing can fail over
-	Down        FindingKind = "down"        // subject broker; it is gone or hangs
-	Isolated    FindingKind = "isolated"    // subject broker; its followers cannot reach it
-	Slow        FindingKind = "slow"        // subject broker; it is far slower than the others
-	Flapping    FindingKind = "flapping"    // subject broker; it keeps dropping out of the ISR
-	Failed      FindingKind = "failed"      // subject connector; it or one of its tasks has failed
-	Unconsumed  FindingKind = "unread"      // subject group; it no longer reads a topic that is still written
-	Rewound     FindingKind = "rewound"     // subject group; its offsets went back or are gone
-	Silent      FindingKind = "silent"      // subject topic; it was busy, and gets no records
-	Expiring    FindingKind = "expiring"    // subject broker, or "login"; its certificate ends soon
-	Unmoved     FindingKind = "unmoved"     // subject topic; a move of its replicas copies nothing
-	Throttled   FindingKind = "throttled"   // subject topic or broker; a throttle remains without a move
-	Undeleted   FindingKind = "undeleted"   // subject topic; retention does not delete its old records
-	Uncompacted FindingKind = "uncompacted" // subject broker; its log cleaner has stopped
-	Multiplying FindingKind = "multiplying" // subject topic; it has more and more producers
-)
-
-// FindingKinds lists all kinds, the most serious first.
-var FindingKinds = []FindingKind{
-	Truncated, Unavailable, Down, Isolated, Slow, Flapping, Failed, Losing, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
-	Expiring, Unmoved, Throttled, Undeleted, Uncompacted, Multiplying, Fragile, Skewed, Hot,
-}
-
-// OfGroup reports whether the subject of this kind is a group.
-func (k FindingKind) OfGroup() bool {
-	return slices.Contains([]FindingKind{Losing, Unconsumed, Stuck, Behind, Restless, Rewound}, k)
-}
-
 // Remedy names an operation that helps against a finding. Package operate has the operations.
 type Remedy string
 
@@ -65,6 +19,7 @@ const (
 
 	RemedyElectAway Remedy = "elect-away" // other leaders than the broker in [Finding.Subject]
 	RemedyTerminate Remedy = "terminate"  // the transaction of [Finding.TransactionalID], at its coordinator
+	RemedyReset     Remedy = "reset"      // the offsets in [Finding.Partitions], to the oldest records that remain
 )
 
 // Finding is a conclusion about a cluster that needs attention. Kind and subject identify it.
@@ -81,7 +36,17 @@ type Finding struct {
 	Remedy   Remedy    `json:"-"`                // empty if kdrill has no operation for it
 
 	TransactionalID string `json:"transactional_id,omitempty"` // the owner of an open transaction, if it is known
+	CausedBy        string `json:"caused_by,omitempty"`        // the key of the finding that explains this one
+
+	// Stopped reports that work stands still. In a risk, a healthy application may explain that.
+	Stopped bool `json:"-"`
+	// Alias is a second key that mutes the finding. Many risks with one alias share a line, see [Fold].
+	Alias      string           `json:"-"`
+	Partitions []TopicPartition `json:"-"` // for [RemedyReset]
 }
+
+// AbandonedGroups is the [Finding.Alias] of the risks of groups that ended long ago.
+const AbandonedGroups = "unread:abandoned-groups"
 
 // Position is an offset in a partition.
 type Position struct {
@@ -99,6 +64,9 @@ type Judgement struct {
 	Unjudged []string  // what cannot be judged yet, with the reason
 
 	Shared []SharedDoubt // all subjects of the lines in Unjudged that several share
+
+	// Unchecked has the findings of a much older judgement whose subjects could not be read since. They only supply beginnings.
+	Unchecked []Finding
 }
 
 // CountSeverities formats the numbers of urgent findings and of risks, except for zeros: 2 urgent, 1 risk.
@@ -129,15 +97,29 @@ func diffFindings(prev, next *Judgement, add func(Event)) {
 	if prev.At.IsZero() || !next.At.After(prev.At) {
 		return
 	}
-	recorded := func(j *Judgement, f *Finding) bool { return f != nil && j.At.Sub(f.Since) >= recordedAfter }
-	for i := range next.Findings {
-		if f := &next.Findings[i]; recorded(next, f) && !recorded(prev, prev.Find(f.Kind, f.Subject)) {
+	before, wasRecorded := recordedFindings(prev)
+	after, isRecorded := recordedFindings(next)
+	for _, f := range after {
+		if isRecorded[f.Key()] && !wasRecorded[f.Key()] {
 			add(Event{Kind: KindFinding, Subject: f.Subject, New: string(f.Kind), Note: f.Summary})
 		}
 	}
-	for i := range prev.Findings {
-		if f := &prev.Findings[i]; recorded(prev, f) && next.Find(f.Kind, f.Subject) == nil {
+	for _, f := range before {
+		if _, continues := isRecorded[f.Key()]; wasRecorded[f.Key()] && !continues {
 			add(Event{Kind: KindFinding, Subject: f.Subject, Old: string(f.Kind), Note: "after " + human.Age(next.At.Sub(f.Since))})
 		}
 	}
+}
+
+// recordedFindings returns the lines of a judgement, and for each key whether it has a line that is old enough for the timeline.
+func recordedFindings(j *Judgement) (lines []*Finding, isRecorded map[string]bool) {
+	isRecorded = map[string]bool{}
+	for i := range j.Findings {
+		isRecorded[j.Findings[i].Key()] = false
+	}
+	lines = j.Lines()
+	for _, f := range lines {
+		isRecorded[f.Key()] = j.At.Sub(f.Since) >= recordedAfter
+	}
+	return lines, isRecorded
 }

@@ -20,6 +20,8 @@ type GroupHistory struct {
 	Pause     time.Duration // the longest time without activity beyond that
 	KeptUpAt  time.Time     // since when it keeps up without a pause, zero if it does not
 	KeptUpFor time.Duration // the longest such time
+
+	RebalancingSince time.Time // the first of the readings in a row that found it rebalancing, otherwise zero
 }
 
 // The extent of a [GroupHistory].
@@ -152,4 +154,5 @@ type OffsetChange struct {
 	TopicPartition
 	TopicID  string
 	From, To int64 // To is -1 if the offset has disappeared
+	WasLeft  bool  // before its group disappeared, records had piled up without a member
 }

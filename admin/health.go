@@ -56,6 +56,7 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		}
 	}
 	failover := s.Failover()
+	misdirected := s.Misdirected()
 	switch {
 	case s.Problem != "":
 		return Broken, s.Problem
@@ -65,6 +66,8 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Broken, human.Plural(h.Offline, "partition") + " offline" + s.neededBrokers(h.Offline)
 	case h.BelowMinISR > 0:
 		return Broken, human.Plural(h.BelowMinISR, "partition") + " below min ISR: acks=all is refused"
+	case len(misdirected) > 0:
+		return Broken, misdirected[0].String()
 	case failover.State == FailoverDoubtful:
 		return Degraded, failover.Why
 	case s.Controller < 0 && !s.Bare && !s.ControllerUnknown():

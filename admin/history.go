@@ -70,6 +70,7 @@ func Labels(members []*Member) (labels []string) {
 type Next struct {
 	State  NextState
 	Offset int64 // for [NextFound] and [NextBlocked]
+	Bytes  int64 // of its key, value and headers, without compression; 0 if they are unknown
 }
 
 // NextState is what a look at the log behind a committed offset has shown.

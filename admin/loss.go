@@ -275,6 +275,29 @@ func (s *Snapshot) failureDomains() []Risk {
 }
 
 func (s *Snapshot) risksWith(before Loss) []Risk {
+	risks, add := s.riskCounter(before)
+	for _, t := range s.Topics {
+		add(t)
+	}
+	return risks
+}
+
+// TopicRisks yields the [Snapshot.PlacementRisks] of each topic by itself. The next topic overwrites the list.
+func (s *Snapshot) TopicRisks(yield func(*Topic, []Risk) bool) {
+	risks, add := s.riskCounter(Loss{})
+	for _, t := range s.Topics {
+		add(t)
+		if !yield(t, risks) {
+			return
+		}
+		for i := range risks {
+			risks[i].Cost = Cost{}
+		}
+	}
+}
+
+// riskCounter returns a risk without costs for each domain, and a function that adds the costs of a topic.
+func (s *Snapshot) riskCounter(before Loss) ([]Risk, func(*Topic)) {
 	risks := s.failureDomains()
 	losses := make([]Loss, len(risks))
 	domains := map[int32][]int{} // of each broker, as indices of risks
@@ -296,7 +319,7 @@ func (s *Snapshot) risksWith(before Loss) []Risk {
 			}
 		}
 	}
-	for _, t := range s.Topics {
+	return risks, func(t *Topic) {
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
 			if !slices.Contains(p.ISR, p.Leader) {
@@ -307,5 +330,4 @@ func (s *Snapshot) risksWith(before Loss) []Risk {
 			}
 		}
 	}
-	return risks
 }

@@ -14,7 +14,8 @@ type Mutes []string
 func (m Mutes) Match(f *Finding) string {
 	for _, pattern := range m {
 		kind, subject, _ := strings.Cut(pattern, ":")
-		if matchesPattern(kind, string(f.Kind)) && matchesPattern(subject, f.Subject) {
+		isAlias := f.Alias != "" && pattern == f.Alias
+		if isAlias || matchesPattern(kind, string(f.Kind)) && matchesPattern(subject, f.Subject) {
 			return pattern
 		}
 	}

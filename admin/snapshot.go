@@ -139,6 +139,8 @@ type Broker struct {
 	Volume  Volume        `json:"-"`
 	History BrokerHistory `json:"-"`
 
+	FailedDirs []string `json:"-"` // log directories for which it reports a storage error
+
 	RegisteredAt time.Time `json:"-"` // recorded by the cluster or observed
 	GoneAt       time.Time `json:"-"` // when its registration was first found missing
 	Heard        bool      `json:"-"` // the later of these times comes from brokers, which learn of a change after the controllers
@@ -216,6 +218,8 @@ type Partition struct {
 	HasEndEpoch bool  `json:"-"` // false with old brokers, and in recordings of older releases
 
 	Storage Storage `json:"-"` // same as [Topic.Storage]
+
+	OfflineReplicas []int32 `json:"-"` // on brokers that are down, or in log directories that have failed
 }
 
 // Out returns the replicas that are not in sync, in the order of Replicas.
@@ -234,7 +238,8 @@ func (p *Partition) Same(q *Partition) bool {
 	return p.ID == q.ID && p.Adding == q.Adding && p.Leader == q.Leader && p.LeaderEpoch == q.LeaderEpoch && p.ControllerEpoch == q.ControllerEpoch &&
 		p.PartitionEpoch == q.PartitionEpoch && p.Start == q.Start && p.End == q.End && p.Size == q.Size && p.PerSecond == q.PerSecond &&
 		p.ChangedAt.Equal(q.ChangedAt) && p.EndEpoch == q.EndEpoch && p.HasEndEpoch == q.HasEndEpoch && p.Storage == q.Storage &&
-		slices.Equal(p.Replicas, q.Replicas) && slices.Equal(p.ISR, q.ISR) && p.Eligible.same(q.Eligible)
+		slices.Equal(p.Replicas, q.Replicas) && slices.Equal(p.ISR, q.ISR) && p.Eligible.same(q.Eligible) &&
+		slices.Equal(p.OfflineReplicas, q.OfflineReplicas)
 }
 
 // Offline reports whether the partition has no leader.

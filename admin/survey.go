@@ -1,6 +1,10 @@
 package admin
 
-import "time"
+import (
+	"cmp"
+	"slices"
+	"time"
+)
 
 // Survey has the facts about a cluster that change slowly and need requests of their own. Package survey reads them about once a
 // minute. A survey is immutable, and the next one continues it.
@@ -12,6 +16,14 @@ type Survey struct {
 	Oversized    []OversizedReplica
 	Writes       []Writes // by topic
 	Failures     []ConnectorFailure
+
+	IdleConnectors []IdleConnector
+	WorkersError   string // why the named workers of Kafka Connect cannot be read, or ""
+
+	Quotas   []ReadQuota // only read while a group with members is behind
+	QuotasAt time.Time
+	Grants   []Grant // sorted by [GrantKey.Compare]; empty without an authorizer
+	GrantsAt time.Time
 	// Gaps has the parts that could not be read.
 	Gaps []SurveyGap
 }
@@ -106,6 +118,47 @@ type ConnectorFailure struct {
 	Failed []FailedTask
 }
 
+// IdleConnector is a connector that should run, but has no tasks, or some without a worker.
+type IdleConnector struct {
+	Name       string
+	Group      string // of a sink, otherwise empty
+	Tasks      int
+	Unassigned int
+}
+
+// ReadQuota is the consumer_byte_rate of a user, a client id or both, on each broker.
+type ReadQuota struct {
+	User, ClientID string
+	PerSecond      float64
+}
+
+// GrantKey names an operation on a topic or group.
+type GrantKey struct {
+	Type, Name, Operation string // as in package access
+}
+
+// Compare orders grants.
+func (k GrantKey) Compare(other GrantKey) int {
+	return cmp.Or(cmp.Compare(k.Type, other.Type), cmp.Compare(k.Name, other.Name), cmp.Compare(k.Operation, other.Operation))
+}
+
+// Grant has the principals that the ACLs name for an operation. Super users need no ACL.
+type Grant struct {
+	GrantKey
+	Allowed, Denied   []string
+	Lost              []string // they were allowed at LostAfter, and no longer at LostAt
+	LostAfter, LostAt time.Time
+}
+
+// Grant returns the principals of an operation. found is false if they are unknown.
+func (s *Survey) Grant(key GrantKey) (g Grant, found bool) {
+	i, found := slices.BinarySearchFunc(s.Grants, key, func(g Grant, key GrantKey) int { return g.Compare(key) })
+	if !found {
+		return Grant{}, false
+	}
+	return s.Grants[i], true
+}
+
 // FailedTask is a task of a connector, or the connector itself.
 type FailedTask struct {
 	ID        int // -1 for the connector
@@ -139,6 +192,8 @@ const (
 	SilentAfter = 2 * time.Minute
 	// SilentAtMost is the time after which a quiet topic counts as idle.
 	SilentAtMost = 24 * time.Hour
+	// SuspectAfter is the wait of a group, or the pause of a topic, from which quotas and ACLs are examined.
+	SuspectAfter = 20 * time.Second
 	// FarAhead is the distance of a timestamp from the present that a slightly wrong clock does not explain.
 	FarAhead = time.Hour
 )

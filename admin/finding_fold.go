@@ -1,0 +1,97 @@
+package admin
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kdrill/internal/human"
+)
+
+// MostAlike is the number of risks with one [Finding.Alias] that get a line each.
+const MostAlike = 3
+
+// mostFolded is the number of findings that the evidence of a shared line names.
+const mostFolded = 5
+
+// Fold returns the lines that show findings: an effect becomes evidence of its cause, and many risks with one alias share a line.
+// It follows the mutes, so the effect of a muted cause has its own line. It changes none of the findings.
+func Fold(unmuted []*Finding) []*Finding { return foldAlike(foldEffects(unmuted)) }
+
+// Lines is [Fold] without mutes.
+func (j *Judgement) Lines() []*Finding {
+	all := make([]*Finding, len(j.Findings))
+	for i := range all {
+		all[i] = &j.Findings[i]
+	}
+	return Fold(all)
+}
+
+func foldEffects(all []*Finding) []*Finding {
+	effects := map[string][]*Finding{}
+	for _, f := range all {
+		if f.CausedBy != "" {
+			effects[f.CausedBy] = append(effects[f.CausedBy], f)
+		}
+	}
+	if len(effects) == 0 {
+		return all
+	}
+	lines := slices.Clone(all)
+	isShown := map[string]bool{}
+	for i, f := range all {
+		if results := effects[f.Key()]; len(results) > 0 {
+			cause := *f
+			cause.Evidence = slices.Concat(f.Evidence, listFindings("As a result, ", results))
+			lines[i] = &cause
+			isShown[f.Key()] = true
+		}
+	}
+	return slices.DeleteFunc(lines, func(f *Finding) bool { return isShown[f.CausedBy] })
+}
+
+func foldAlike(all []*Finding) []*Finding {
+	alike := map[string][]*Finding{}
+	for _, f := range all {
+		if f.Alias != "" && !f.Urgent {
+			alike[f.Alias] = append(alike[f.Alias], f)
+		}
+	}
+	var lines []*Finding
+	for _, f := range all {
+		switch others := alike[f.Alias]; {
+		case f.Urgent || len(others) <= MostAlike:
+			lines = append(lines, f)
+		case f == others[0]:
+			lines = append(lines, sharedLine(others))
+		}
+	}
+	return lines
+}
+
+func sharedLine(all []*Finding) *Finding {
+	first := all[0]
+	kind, subject, _ := strings.Cut(first.Alias, ":")
+	line := &Finding{Kind: FindingKind(kind), Subject: subject, Alias: first.Alias, Since: first.Since, Advice: first.Advice}
+	subjects := map[string]bool{}
+	for _, f := range all {
+		subjects[f.Subject] = true
+	}
+	count := human.Plural(len(subjects), string(first.Kind.Subject()))
+	line.Summary = fmt.Sprintf("%s, such as %s: %s", count, first.Subject, first.Summary)
+	line.Evidence = listFindings("", all)
+	return line
+}
+
+// IsShared reports whether a line of [Fold] stands for many findings.
+func (f *Finding) IsShared() bool { return f.Alias != "" && f.Alias == f.Key() }
+
+func listFindings(prefix string, all []*Finding) (lines []string) {
+	for i, f := range all {
+		if more := len(all) - i; i == mostFolded && more > 1 {
+			return append(lines, "and "+human.Count(int64(more))+" more")
+		}
+		lines = append(lines, fmt.Sprintf("%s%s is %s: %s", prefix, f.Subject, f.Kind, f.Summary))
+	}
+	return lines
+}
