@@ -87,6 +87,12 @@ const busyTimeout = 3 * time.Second
 
 // send sends a request. If the broker is too busy for a login, it has not seen the request, and send tries again.
 func (c *Client) send(ctx context.Context, q *brokerRequest, limit time.Duration) (kmsg.Response, error) {
+	if c.cfg.Shortcut != nil {
+		if resp := c.cfg.Shortcut(q.addr, cmp.Or(q.allowed, q.req)); resp != nil {
+			c.recordResponse(q.addr, resp, nil)
+			return resp, refusal(q.req, resp)
+		}
+	}
 	begun := time.Now()
 	for {
 		resp, err := c.sendOnce(ctx, q, limit)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
@@ -36,6 +37,8 @@ type Config struct {
 	KeepsRunning bool
 	// Route opens the connections to brokers and services; nil connects directly. ZooKeeperAccess has its own.
 	Route *route.Route
+	// Shortcut lets a model of a cluster answer a request without a connection. If it is nil or returns nil, the request is sent.
+	Shortcut func(addr string, req kmsg.Request) kmsg.Response
 	// Identity has the id of the cluster, which every connection to a broker must report. Nil accepts every cluster.
 	Identity *identity.Pin
 	// Fallback replaces advertised addresses that cannot be reached. It may be nil.

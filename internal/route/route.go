@@ -104,7 +104,8 @@ func normal(address string) string {
 // Route opens connections. It is safe for concurrent use.
 type Route struct {
 	spec   Spec
-	tunnel *tunnel // nil for direct connections
+	tunnel *tunnel  // nil for direct connections
+	dial   DialFunc // nil for the network of this computer
 
 	mu     sync.Mutex
 	mapped map[string]string
@@ -133,11 +134,18 @@ func For(s Spec) *Route {
 	return routes[key]
 }
 
+// DialFunc opens a connection to an address.
+type DialFunc func(ctx context.Context, address string) (net.Conn, error)
+
+// Over returns a route through another network, such as one in memory.
+func Over(dial DialFunc) *Route { return &Route{dial: dial} }
+
 // With returns a route with the same tunnel and further pairs. Unlike a nil Route, it can learn more of them with [Route.Add].
 func (r *Route) With(pairs ...string) *Route {
 	other := &Route{spec: r.Spec()}
 	if r != nil {
 		other.tunnel = r.tunnel
+		other.dial = r.dial
 	}
 	other.add(append(other.spec.Map, pairs...)...)
 	return other
@@ -211,6 +219,9 @@ func (r *Route) Dial(ctx context.Context, address string) (net.Conn, error) {
 	}
 	if r.Tunnel() != "" {
 		return r.tunnel.connect(ctx, address)
+	}
+	if r != nil && r.dial != nil {
+		return r.dial(ctx, address)
 	}
 	return new(net.Dialer).DialContext(ctx, "tcp", address)
 }
