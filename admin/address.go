@@ -4,6 +4,8 @@ import (
 	"net"
 	"slices"
 	"strconv"
+
+	"kdrill/internal/human"
 )
 
 // Address returns the address that the broker advertises to this client.
@@ -16,7 +18,11 @@ type SharedAddress struct {
 }
 
 func (a SharedAddress) String() string {
-	return names(a.Brokers) + " advertise the same address to clients, " + a.Address
+	var all []string
+	for _, id := range a.Brokers {
+		all = append(all, NodeName(id))
+	}
+	return human.And(all) + " advertise the same address to clients, " + a.Address
 }
 
 // SharedAddresses returns the addresses that several members of a cluster advertise.

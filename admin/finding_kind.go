@@ -45,8 +45,9 @@ const (
 
 // FindingKinds lists all kinds, the most serious first. Those from [Expiring] on describe a condition, not an incident.
 var FindingKinds = []FindingKind{
-	Truncated, Unavailable, Down, Isolated, Slow, Flapping, Failed, Losing, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
-	Expiring, Unmoved, Throttled, Undeleted, Uncompacted, Multiplying, Fragile, Skewed, Hot,
+	Unreachable, Truncated, Unavailable, Damaged, Down, Isolated, Slow, Flapping, Offline, Full, Failed, Idle, Denied, Refused, Losing,
+	Rebalancing, Limited, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
+	Expiring, Uncreatable, Unmoved, Throttled, Undeleted, Uncompacted, Multiplying, Fragile, Skewed, Hot,
 }
 
 // IsIncident reports whether findings of this kind describe an event with a beginning, and not a lasting condition.

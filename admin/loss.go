@@ -255,10 +255,13 @@ type Risk struct {
 
 // Risks returns the cost of losing each registered broker, by id, and then each rack, by name. It reads every partition
 // once, so its time grows with the replicas and not with the brokers.
-func (s *Snapshot) Risks() []Risk { return s.risksWith(s.Lose()) }
-
-// PlacementRisks is [Snapshot.Risks] on the assumption that the quorum works and all members answer before each loss.
-func (s *Snapshot) PlacementRisks() []Risk { return s.risksWith(Loss{}) }
+func (s *Snapshot) Risks() []Risk {
+	risks, add := s.riskCounter(s.Lose())
+	for _, t := range s.Topics {
+		add(t)
+	}
+	return risks
+}
 
 // failureDomains returns an empty risk for each registered broker and each rack.
 func (s *Snapshot) failureDomains() []Risk {
@@ -274,15 +277,8 @@ func (s *Snapshot) failureDomains() []Risk {
 	return risks
 }
 
-func (s *Snapshot) risksWith(before Loss) []Risk {
-	risks, add := s.riskCounter(before)
-	for _, t := range s.Topics {
-		add(t)
-	}
-	return risks
-}
-
-// TopicRisks yields the [Snapshot.PlacementRisks] of each topic by itself. The next topic overwrites the list.
+// TopicRisks yields the [Snapshot.Risks] of each topic by itself, on the assumption that the quorum works and all members answer.
+// The next topic overwrites the list.
 func (s *Snapshot) TopicRisks(yield func(*Topic, []Risk) bool) {
 	risks, add := s.riskCounter(Loss{})
 	for _, t := range s.Topics {

@@ -39,14 +39,44 @@ func (a *app) findings(j admin.Judgement, mutes admin.Mutes, match func(*admin.F
 	return all
 }
 
-// countFindings counts the findings that are not muted.
+// foldFindings returns the lines for the findings that are not muted.
+func foldFindings(all []finding) (lines []finding) {
+	var unmuted []*admin.Finding
+	commands := map[string]string{}
+	for i := range all {
+		if f := &all[i]; !f.Muted {
+			unmuted = append(unmuted, &f.Finding)
+			commands[f.Key()] = f.Command
+		}
+	}
+	for _, f := range admin.Fold(unmuted) {
+		lines = append(lines, finding{Finding: *f, Command: commands[f.Key()]})
+	}
+	return lines
+}
+
+// describeStoppedWork names the first subjects whose work stands still, or returns "".
+func describeStoppedWork(all []finding) string {
+	const most = 3
+	var subjects []string
+	for _, f := range foldFindings(all) {
+		if f.Stopped && !slices.Contains(subjects, f.Subject) {
+			subjects = append(subjects, f.Subject)
+		}
+		if len(subjects) > most {
+			subjects[most] = "others"
+			break
+		}
+	}
+	return plain.Line(human.And(subjects))
+}
+
+// countFindings counts the lines for the findings that are not muted.
 func countFindings(all []finding) (urgent, risks int) {
-	for _, f := range all {
-		switch {
-		case f.Muted:
-		case f.Urgent:
+	for _, f := range foldFindings(all) {
+		if f.Urgent {
 			urgent++
-		default:
+		} else {
 			risks++
 		}
 	}
@@ -62,7 +92,7 @@ const (
 // describeFindings returns each finding with its evidence and advice. Muted findings share a line.
 func describeFindings(all []finding, now time.Time) string {
 	var b strings.Builder
-	shown := slices.DeleteFunc(slices.Clone(all), func(f finding) bool { return f.Muted })
+	shown := foldFindings(all)
 	for i, f := range shown {
 		if i <= mostExplained {
 			b.WriteString("\n")

@@ -195,10 +195,12 @@ func (s clusterStatus) summary(name string) string {
 	if urgent > 0 {
 		lines = append(lines, plain.Line(name)+": "+admin.CountSeverities(urgent, risks))
 	}
-	switch {
+	switch stopped := describeStoppedWork(s.Findings); {
 	case s.Level != admin.Healthy:
 		lines = append(lines, string(s.Level)+": "+s.Why)
-	case urgent == 0: // scripts compare this line, so risks do not change it
+	case urgent == 0 && stopped != "":
+		lines = append(lines, "the brokers work, but "+stopped+" may have stopped")
+	case urgent == 0: // scripts compare this line, so other risks do not change it
 		lines = append(lines, "healthy")
 	}
 	size := human.Plural(s.Brokers, "broker") + ", " + human.Plural(s.Topics, "topic") + " with " + human.Plural(s.Partitions, "partition")

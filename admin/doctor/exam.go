@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -166,19 +165,17 @@ func id(m *kmsg.MetadataResponse) string {
 // listeners checks the addresses that brokers advertise.
 func (x *exam) listeners(ctx context.Context, meta *kmsg.MetadataResponse) {
 	var places []place
-	by := map[string]int32{}
+	var brokers []admin.Broker
 	slices.SortFunc(meta.Brokers, func(a, b kmsg.MetadataResponseBroker) int { return cmp.Compare(a.NodeID, b.NodeID) })
-	for _, b := range meta.Brokers {
-		p := place{net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))), b.NodeID}
-		if other, taken := by[p.address]; taken {
-			x.say(Finding{
-				Step: "listener", At: p.address, Wrong: fmt.Sprintf("%s and %s advertise the same address to clients, %s", admin.NodeName(other), admin.NodeName(b.NodeID), p.address),
-				Do: "give each broker its own advertised.listeners in server.properties",
-			})
-			continue
-		}
-		by[p.address] = b.NodeID
-		places = append(places, p)
+	for _, member := range meta.Brokers {
+		b := admin.Broker{ID: member.NodeID, Host: member.Host, Port: member.Port, Registered: true}
+		brokers = append(brokers, b)
+		places = append(places, place{b.Address(), b.ID})
+	}
+	for _, shared := range admin.SharedAddresses(brokers) {
+		const advice = "give each broker its own advertised.listeners in server.properties"
+		x.say(Finding{Step: "listener", At: shared.Address, Wrong: shared.String(), Do: advice})
+		places = slices.DeleteFunc(places, func(p place) bool { return slices.Contains(shared.Brokers[1:], p.broker) })
 	}
 	for i, findings := range x.visits(ctx, places) {
 		last := findings[len(findings)-1]

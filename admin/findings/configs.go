@@ -26,15 +26,15 @@ var (
 )
 
 // describeChanges returns a line for each relevant config that was changed just before a finding began, the latest first.
-func (j *judge) describeChanges(f *admin.Finding) []string {
+func describeChanges(s *admin.Snapshot, f *admin.Finding) []string {
 	var lines []string
-	for _, c := range slices.Backward(j.s.ConfigChanges) {
+	for _, c := range slices.Backward(s.ConfigChanges) {
 		cameJustBefore := !c.After.After(f.Since) && f.Since.Sub(c.At) <= changedWithin
-		if !cameJustBefore || !j.isRelevant(c, f) {
+		if !cameJustBefore || !isRelevant(s, c, f) {
 			continue
 		}
 		before, after := c.Words()
-		lines = append(lines, fmt.Sprintf("%s of %s was changed from %s to %s, %s.", c.Config, c.Name, before, after, j.describeTimeOf(c)))
+		lines = append(lines, fmt.Sprintf("%s of %s was changed from %s to %s, %s.", c.Config, c.Name, before, after, describeTimeOf(s, c)))
 		if len(lines) == mostChanges {
 			break
 		}
@@ -43,44 +43,44 @@ func (j *judge) describeChanges(f *admin.Finding) []string {
 }
 
 // describeTimeOf returns when a change happened, as precisely as the two readings allow.
-func (j *judge) describeTimeOf(c admin.ConfigChange) string {
-	latest := j.s.At.Sub(c.At)
-	earliest := human.Age(j.s.At.Sub(c.After))
+func describeTimeOf(s *admin.Snapshot, c admin.ConfigChange) string {
+	latest := s.At.Sub(c.At)
+	earliest := human.Age(s.At.Sub(c.After))
 	if latest < time.Minute {
 		return "within the last " + earliest
 	}
 	return human.Age(latest) + " to " + earliest + " ago"
 }
 
-func (j *judge) isRelevant(c admin.ConfigChange, f *admin.Finding) bool {
+func isRelevant(s *admin.Snapshot, c admin.ConfigChange, f *admin.Finding) bool {
 	hasPart := func(parts []string) bool {
 		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(c.Config, part) })
 	}
-	broker := slices.IndexFunc(j.s.Brokers, func(b admin.Broker) bool { return admin.NodeName(b.ID) == f.Subject })
-	isAboutBroker := broker >= 0 && !f.Kind.OfGroup()
+	broker := slices.IndexFunc(s.Brokers, func(b admin.Broker) bool { return admin.NodeName(b.ID) == f.Subject })
+	isAboutBroker := broker >= 0 && f.Kind.Subject() == admin.OfBroker
 	switch {
 	case isAboutBroker && c.IsTopic:
-		return hasPart(mattersToBrokers) && j.hasReplica(c.Name, j.s.Brokers[broker].ID)
+		return hasPart(mattersToBrokers) && hasReplica(s, c.Name, s.Brokers[broker].ID)
 	case isAboutBroker:
 		return c.Name == f.Subject || c.Name == admin.AllBrokers
 	case c.IsTopic:
-		return j.concernsTopic(f, c.Name)
+		return concernsTopic(s, f, c.Name)
 	}
 	return hasPart(mattersToClients)
 }
 
-func (j *judge) hasReplica(topic string, broker int32) bool {
-	t, found := j.s.Topic(topic)
+func hasReplica(s *admin.Snapshot, topic string, broker int32) bool {
+	t, found := s.Topic(topic)
 	return found && slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return slices.Contains(p.Replicas, broker) })
 }
 
-func (j *judge) concernsTopic(f *admin.Finding, topic string) bool {
+func concernsTopic(s *admin.Snapshot, f *admin.Finding, topic string) bool {
 	switch {
 	case f.Record != nil:
 		return f.Record.Topic == topic
 	case f.Kind.OfGroup():
-		g, found := j.s.Group(f.Subject)
+		g, found := s.Group(f.Subject)
 		return found && len(g.Of(topic)) > 0
 	}
-	return f.Subject == topic || f.Kind == admin.Fragile && f.Subject == cluster
+	return f.Subject == topic
 }

@@ -1,151 +1,68 @@
-// Package findings draws conclusions from a snapshot: which groups lose records or are stuck, which topics would not
-// survive a broker, and so on.
+// Package findings draws conclusions from a snapshot. Every finding takes the same steps:
 //
-// [Judge] is a pure function. The history that it needs is part of the snapshot, where an observer has summarised it. So
-// the console, the timeline, a recording and "kdrill status" agree.
+//  1. Package rules detects signals in the snapshot.
+//  2. The tracker continues the findings of the judgement before: their beginnings and their urgency.
+//  3. One table relates effects to their causes, and deletes nothing.
+//  4. They are ranked.
 //
-// A false alarm costs more than a late one. Each rule therefore names the healthy behaviour that it must tolerate, and
-// missing evidence goes to [admin.Judgement.Unjudged] instead of a finding.
+// Each reader then applies its [admin.Mutes], and only then [admin.Fold]. [Judge] is a pure function, and the history that it needs is
+// part of the snapshot. So the console, the timeline, a recording and "kdrill status" agree.
 package findings
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
-	"time"
 
 	"kdrill/admin"
-	"kdrill/internal/human"
+	"kdrill/admin/findings/rules"
 )
 
-// The limits of a judgement.
-const (
-	mostOfKind   = 100 // findings
-	mostEvidence = 12  // lines of a list
-)
-
-// Judge returns the findings of a snapshot. before is the previous judgement, or zero. It supplies the beginning of each
-// finding, and keeps those whose evidence cannot be read at the moment.
+// Judge returns the findings of a snapshot. before is the previous judgement, of any age, or zero.
 func Judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
-	j := &judge{s: s, before: &before, doubts: map[string][]string{}}
-	if s.Problem != "" || s.TopicsAt.IsZero() {
-		return admin.Judgement{At: s.At, Findings: withSafeAdvice(s, before.Findings), Unjudged: []string{"everything: no broker answers"}}
+	report := rules.Detect(s)
+	signals, unchecked := track(s, report, &before)
+	relate(s, signals)
+	j := admin.Judgement{At: s.At, Unchecked: unchecked}
+	isOutage := s.Failover().IsOutage()
+	for _, signal := range signals {
+		f := withExcuse(signal)
+		if isOutage {
+			withholdUnsafeAdvice(s, &f)
+		}
+		j.Findings = append(j.Findings, f)
 	}
-	j.findUnavailable()
-	j.groups()
-	j.hanging()
-	j.hot()
-	j.findTruncations()
-	j.findSickBrokers()
-	j.findFullDisks()
-	j.judgePlacement()
-	j.surveyed()
-	j.foldEffects()
-	j.found = withSafeAdvice(s, j.found)
-	j.unjudged = append(j.unjudged, s.WhyUnread(admin.UnreadZnodes)...)
-	if s.ConfigsRefused != "" {
-		j.unjudged = append(j.unjudged, "changes of configs: "+s.ConfigsRefused)
-	}
-	return j.result()
+	rank(j.Findings, s.At)
+	j.Unjudged, j.Shared = report.Unjudged()
+	return j
 }
 
 // Unjudged returns what cannot be judged about one group.
 func Unjudged(s *admin.Snapshot, g *admin.Group) []string {
-	j := &judge{s: s, before: &s.Judgement, doubts: map[string][]string{}}
-	j.group(g)
-	return j.result().Unjudged
+	lines, _ := rules.DetectInGroup(s, g).Unjudged()
+	return lines
 }
 
-// judge collects the conclusions about one snapshot.
-type judge struct {
-	s        *admin.Snapshot
-	before   *admin.Judgement
-	found    []admin.Finding
-	causes   []cause // of some of these findings
-	unjudged []string
-	doubts   map[string][]string // subjects by sentence, which has a %s for them
+// withExcuse returns the finding of a signal. A risk names the healthy behaviour that looks the same.
+func withExcuse(signal *rules.Signal) admin.Finding {
+	f := signal.Finding
+	if !f.Urgent && signal.Excuse != "" {
+		f.Summary += "; " + signal.Excuse
+	}
+	if !f.Urgent && signal.Caveat != "" {
+		f.Evidence = append([]string{signal.Caveat}, f.Evidence...)
+	}
+	return f
 }
 
-// add adds a finding. One that continues keeps its beginning.
-func (j *judge) add(f admin.Finding) {
-	if was := j.before.Find(f.Kind, f.Subject); was != nil {
-		f.Since = was.Since
-	} else if f.Since.IsZero() {
-		f.Since = j.s.At
-	}
-	f.Evidence = slices.Insert(f.Evidence, min(len(f.Evidence), 1), j.describeChanges(&f)...)
-	if more := len(f.Evidence) - mostEvidence; more > 1 {
-		f.Evidence = append(f.Evidence[:mostEvidence], fmt.Sprintf("and %s more", human.Count(int64(more))))
-	}
-	j.found = append(j.found, f)
-}
+// The findings whose advice stops a broker or needs a controller.
+var (
+	kindsThatNeedFailover    = []admin.FindingKind{admin.Down, admin.Slow, admin.Flapping, admin.Uncompacted, admin.Damaged, admin.Uncreatable}
+	remediesThatNeedFailover = []admin.Remedy{admin.RemedyElect, admin.RemedyElectAway}
+)
 
-// keep takes over earlier findings.
-func (j *judge) keep(which func(*admin.Finding) bool) {
-	for i := range j.before.Findings {
-		if f := &j.before.Findings[i]; which(f) {
-			j.found = append(j.found, *f)
-		}
+// withholdUnsafeAdvice replaces advice that would fail during an outage of the metadata, or make it worse.
+func withholdUnsafeAdvice(s *admin.Snapshot, f *admin.Finding) {
+	if slices.Contains(kindsThatNeedFailover, f.Kind) || slices.Contains(remediesThatNeedFailover, f.Remedy) {
+		f.Advice = "Check " + s.MetadataStore() + " first. " + s.RestartWarning()
+		f.Remedy = ""
 	}
-}
-
-// doubt notes that a subject cannot be judged. Subjects with the same sentence share a line.
-func (j *judge) doubt(sentence, subject string) {
-	if all := j.doubts[sentence]; len(all) == 0 || all[len(all)-1] != subject {
-		j.doubts[sentence] = append(all, subject)
-	}
-}
-
-// observed returns the length of the history.
-func (j *judge) observed() time.Duration {
-	if j.s.Observed.IsZero() {
-		return 0
-	}
-	return j.s.At.Sub(j.s.Observed)
-}
-
-func (j *judge) result() admin.Judgement {
-	slices.SortStableFunc(j.found, func(a, b admin.Finding) int {
-		if a.Urgent != b.Urgent {
-			if a.Urgent {
-				return -1
-			}
-			return 1
-		}
-		return cmp.Or(slices.Index(admin.FindingKinds, a.Kind)-slices.Index(admin.FindingKinds, b.Kind), cmp.Compare(a.Subject, b.Subject))
-	})
-	counts := map[admin.FindingKind]int{}
-	found := slices.DeleteFunc(j.found, func(f admin.Finding) bool {
-		counts[f.Kind]++
-		if counts[f.Kind] > mostOfKind {
-			j.doubt(fmt.Sprintf("%s: only the first %d findings are listed, not %%s", f.Kind, mostOfKind), f.Subject)
-		}
-		return counts[f.Kind] > mostOfKind
-	})
-	var shared []admin.SharedDoubt
-	for _, sentence := range slices.Sorted(maps.Keys(j.doubts)) {
-		line := fmt.Sprintf(sentence, some(j.doubts[sentence]))
-		shared = append(shared, admin.SharedDoubt{Line: line, Sentence: sentence, Subjects: j.doubts[sentence]})
-		j.unjudged = append(j.unjudged, line)
-	}
-	slices.Sort(j.unjudged)
-	return admin.Judgement{At: j.s.At, Findings: found, Unjudged: j.unjudged, Shared: shared}
-}
-
-// some joins the first names, and counts the others.
-func some(names []string) string {
-	const most = 3
-	if len(names) > most+1 {
-		return strings.Join(names[:most], ", ") + " and " + human.Count(int64(len(names)-most)) + " more"
-	}
-	return human.And(names)
-}
-
-func records(n int64) string {
-	if n == 1 {
-		return "1 record"
-	}
-	return human.Count(n) + " records"
 }

@@ -12,6 +12,8 @@ import (
 
 // The rules that need a history are tested with an observer's world, in package observe.
 
+const offsetsTopic = "__consumer_offsets"
+
 var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 
 // clusterOf returns a healthy cluster with a broker in each named rack.
@@ -70,7 +72,7 @@ func TestPlacement(t *testing.T) {
 			for i := range 9 {
 				with(s, fmt.Sprint("t", i), 1, 1, 1, 3)
 			}
-		}), "fragile:cluster false without broker-1, 9 partitions go offline"},
+		}), "fragile:cluster false 9 topics, such as t0: without broker-1, 1 partition goes offline"},
 		"during a fault": {
 			changed(three(), func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = []int32{1, 2} }),
 			"slow:broker-3 false it runs, but is out of sync in 1 partition",
@@ -109,11 +111,11 @@ func TestPlacement(t *testing.T) {
 		"uneven disks":   {changed(three(), func(s *admin.Snapshot) { s.Brokers[0].LogBytes = 9 * gb }), "skewed:disk false broker-1 stores 9.0 GB, the others 0 B each"},
 		"a full disk": {changed(three(), func(s *admin.Snapshot) {
 			s.Brokers[1].Volume = admin.Volume{Total: 100 * gb, Usable: 4 * gb, Logs: 90 * gb}
-		}), "skewed:broker-2 true its disk is 96% full, 4.0 GB are free"},
+		}), "full:broker-2 true its disk is 96% full, 4.0 GB are free"},
 		"a crowded laptop": {changed(three(), func(s *admin.Snapshot) { s.Brokers[1].Volume = admin.Volume{Total: 100 * gb, Usable: 4 * gb, Logs: gb} }), ""},
 	} {
 		var got []string
-		for _, f := range Judge(c.in, admin.Judgement{}).Findings {
+		for _, f := range new(Judge(c.in, admin.Judgement{})).Lines() {
 			got = append(got, fmt.Sprint(f.Key(), " ", f.Urgent, " ", f.Summary))
 		}
 		if strings.Join(got, "\n") != c.want {

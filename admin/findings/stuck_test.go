@@ -32,6 +32,7 @@ func TestASinkConnectorThatStopsEverywhereIsUrgent(t *testing.T) {
 	for i := range g.Partitions {
 		stop(&g.Partitions[i])
 		g.Partitions[i].Trend.Span = time.Hour
+		g.Partitions[i].Trend.Held = 6 * time.Minute
 	}
 	if got := summarize(Judge(s, admin.Judgement{})); !strings.HasPrefix(got, "stuck:connect-s3 urgent=true remedy= ") {
 		t.Error(got)

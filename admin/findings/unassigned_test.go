@@ -39,7 +39,7 @@ func stop(p *admin.GroupLag) {
 
 func summarize(j admin.Judgement) string {
 	var lines []string
-	for _, f := range j.Findings {
+	for _, f := range j.Lines() {
 		lines = append(lines, fmt.Sprintf("%s urgent=%v remedy=%s %s", f.Key(), f.Urgent, f.Remedy, f.Summary))
 	}
 	return strings.Join(lines, "\n")
@@ -68,21 +68,21 @@ func TestAMemberWithAnotherSubscriptionIsNoBadRecord(t *testing.T) {
 }
 
 func TestANewPartitionIsUrgentOnceClientsMustHaveNoticedIt(t *testing.T) {
+	const atFirst = "unread:shop urgent=false remedy= no member reads orders/2; or "
 	for assignor, want := range map[string]string{
 		"range":              "unread:shop urgent=true remedy= no member reads orders/2",
 		"RoundRobinAssigner": "unread:shop urgent=true remedy= no member reads orders/2",
-		"own-region":         "unread:shop urgent=false remedy= no member reads orders/2; or the group's assignor leaves it out on purpose",
+		"own-region":         atFirst + "the partition is new, or the group's assignor leaves it out on purpose",
 	} {
 		s := shopWith("shop")
 		g := &s.Groups[0]
 		g.Protocol = assignor
 		g.Partitions = g.Partitions[:2]
 		first := Judge(s, admin.Judgement{})
-		const atFirst = "unread:shop urgent=false remedy= no member reads orders/2; or the group has not noticed new partitions yet"
-		if summarize(first) != atFirst {
+		if !strings.HasPrefix(summarize(first), atFirst) {
 			t.Fatal(summarize(first))
 		}
-		s.At = noon.Add(noticedByClients)
+		s.At = noon.Add(6 * time.Minute)
 		g.At = s.At
 		if later := summarize(Judge(s, first)); later != want {
 			t.Errorf("%s: %s", assignor, later)

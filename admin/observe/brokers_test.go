@@ -183,7 +183,7 @@ func (s *shift) judge() {
 // found returns the findings about partitions and brokers, the urgent ones with an exclamation mark.
 func (s *shift) found() string {
 	var lines []string
-	for _, f := range s.last.Judgement.Findings {
+	for _, f := range s.last.Judgement.Lines() {
 		mark := ""
 		if f.Urgent {
 			mark = "!"
@@ -352,7 +352,7 @@ var brokerIncidents = map[string]struct {
 		s.gone = []int32{1}
 		s.dropFrom(1)
 		s.elect(0, -1, 500, 1)
-	}, "!down:broker-1 it is down; 1 partition is offline"},
+	}, "!down:broker-1 it serves nothing; 1 partition is offline"},
 	"replication is late": {
 		func(s *shift) { s.markLate(3, replicaLink{1, 2}, replicaLink{2, 1}, replicaLink{2, 3}) },
 		"slow:broker-2 replication is late, and writes with acks=all wait for it",
@@ -363,11 +363,11 @@ var brokerIncidents = map[string]struct {
 	},
 	"a disk fills": {
 		func(s *shift) { s.fill(50, 10, func(int) float64 { return 1 }) },
-		"skewed:broker-2 its disk is 60% full, 40 GB are free, 40m",
+		"full:broker-2 its disk is 60% full, 40 GB are free, 40m",
 	},
 	"a full disk fills": {
 		func(s *shift) { s.fill(87, 3, func(int) float64 { return 1 }) },
-		"!skewed:broker-2 its disk is 90% full, 10 GB are free, 10m",
+		"!full:broker-2 its disk is 90% full, 10 GB are free, 10m",
 	},
 }
 
@@ -472,7 +472,7 @@ func TestAConsoleBlamesNoFollowerBeforeAllBrokersHaveAnswered(t *testing.T) {
 	first := *s.last
 	first.Brokers = slices.Clone(first.Brokers)
 	first.Brokers[0].Answered = time.Time{}
-	if got := findings.Judge(&first, admin.Judgement{}).Findings; len(got) > 0 {
+	if got := findings.Judge(&first, admin.Judgement{}).Findings; len(got) != 1 || got[0].Key() != "refused:ledger" {
 		t.Errorf("before broker-1 has answered: %v", got)
 	}
 	if got := s.found(); !strings.HasPrefix(got, "!isolated:broker-2") {

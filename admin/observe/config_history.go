@@ -284,11 +284,24 @@ func (h *configHistory) applyBroker(id int32, withShared bool, resp *kmsg.Descri
 	configs := resp.Resources[0].Configs
 	own := valuesFrom(configs, kmsg.ConfigSourceStaticBrokerConfig)
 	maps.Copy(own, valuesFrom(configs, kmsg.ConfigSourceDynamicBrokerConfig))
-	h.apply(admin.ConfigSet{ConfigOwner: brokerOwner(id), Values: own, ReadAt: at})
+	h.apply(admin.ConfigSet{ConfigOwner: brokerOwner(id), Values: own, ReadAt: at, InternalReplicas: internalReplicas(configs)})
 	if withShared {
 		shared := valuesFrom(configs, kmsg.ConfigSourceDynamicDefaultBrokerConfig)
 		h.apply(admin.ConfigSet{ConfigOwner: admin.ConfigOwner{Name: admin.AllBrokers}, Values: shared, ReadAt: at})
 	}
+}
+
+// internalReplicas returns [admin.ConfigSet.InternalReplicas].
+func internalReplicas(configs []kmsg.DescribeConfigsResponseResourceConfig) map[string]int {
+	factors := map[string]int{}
+	for topic, name := range admin.InternalTopicFactors {
+		for _, c := range configs {
+			if c.Name == name {
+				factors[topic], _ = strconv.Atoi(orEmpty(c.Value)) // 0 for a hidden value
+			}
+		}
+	}
+	return factors
 }
 
 // valuesFrom returns the configs that are set at one source.

@@ -135,7 +135,7 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 	w := l.world
 	for _, pause := range []time.Duration{firstPause, admin.CommitsWithin - firstPause} {
 		suspects := w.groupHistory.suspects(pause == firstPause)
-		if len(suspects) == 0 || sleep.For(ctx, pause) != nil {
+		if len(suspects) == 0 && !w.groupHistory.hasNewRebalance() || sleep.For(ctx, pause) != nil {
 			return
 		}
 		l.readGroupsAgain(ctx, c, interest)
@@ -146,6 +146,18 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 			g.shownAt = time.Time{}
 		}
 	}
+}
+
+// hasNewRebalance reports whether a group rebalances, and was not watched for as long as that usually takes.
+func (h *groupHistory) hasNewRebalance() bool {
+	hasWaited := func(p admin.GroupLag) bool { return p.Waits() && p.Waited() >= admin.SuspectAfter }
+	for _, g := range h.cluster.groups {
+		mayBeHeld := len(g.Partitions) == 0 || slices.ContainsFunc(g.Partitions, hasWaited)
+		if g.Rebalancing() && mayBeHeld && g.At.Sub(g.History.RebalancingSince) < admin.CommitsWithin {
+			return true
+		}
+	}
+	return false
 }
 
 // suspects returns the partitions with old unread records whose group was not seen to commit or to stand still.

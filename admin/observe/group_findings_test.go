@@ -66,6 +66,10 @@ func TestAnOutageIsNoRhythmAndOffersNoSkip(t *testing.T) {
 	d.play(100, healthy)
 	for outage := range 2 {
 		d.play(90, func(d *day) { d.write(10) })
+		if f := d.finding(t, admin.Stuck, "billing"); f.Urgent || !f.Stopped {
+			t.Errorf("outage %d, while it may be a long job: %+v", outage, f)
+		}
+		d.play(230, func(d *day) { d.write(10) })
 		if f := d.finding(t, admin.Stuck, "billing"); !f.Urgent || f.Remedy != "" {
 			t.Errorf("outage %d: %+v", outage, f)
 		}

@@ -181,6 +181,7 @@ func (h *groupHistory) noteCaughtUp(g *knownGroup) {
 func (g *knownGroup) noteActivity(before *knownGroup) {
 	h := &g.History
 	h.HadMembers = h.HadMembers || len(g.Members) > 0
+	g.noteRebalancing(before)
 	committed := before != nil && g.hasCommitted()
 	rare := before != nil && g.At.Sub(before.At) > recordedLately
 	if (committed || g.HasReaders()) && before != nil && !before.HasReaders() {
@@ -204,6 +205,17 @@ func (g *knownGroup) noteActivity(before *knownGroup) {
 		h.KeptUpAt = time.Time{}
 	}
 	g.noteKeepingUp()
+}
+
+// noteRebalancing records since when the group rebalances. Two distant readings with a commit between them have seen two rebalances.
+func (g *knownGroup) noteRebalancing(before *knownGroup) {
+	h := &g.History
+	switch {
+	case !g.Rebalancing():
+		h.RebalancingSince = time.Time{}
+	case h.RebalancingSince.IsZero(), before != nil && g.At.Sub(before.At) > quarter && g.hasCommitted():
+		h.RebalancingSince = g.At
+	}
 }
 
 // hasCommitted reports whether the latest reading has shown a commit.

@@ -59,7 +59,10 @@ func (o *observation) judge(s *admin.Snapshot) {
 	due := s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupHistory.every))
 	hasEnds := s.At.Sub(w.groupHistory.readAt) >= o.every()/2 // they follow the groups
 	read := w.groupHistory.every > 0 && w.groupHistory.readAt.After(w.judgement.At) && hasEnds
-	if s.At.After(w.trusted) && (due || read) {
+	health := admin.Check(s).Level
+	hasBroken := health == admin.Broken && w.health != health // an urgent finding explains that in the same snapshot
+	if hasBroken || s.At.After(w.trusted) && (due || read || health != w.health) {
+		w.health = health
 		begun := time.Now()
 		w.partitionHistory.closePeriods()
 		w.judgement = findings.Judge(s, w.judgement)

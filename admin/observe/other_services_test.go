@@ -56,7 +56,7 @@ func TestApachesRulesOnlyJudgeApachesReplication(t *testing.T) {
 		w.applyNamedConfigs(new(configsOfOrders(tt.config, tt.value, minISRs, "1")))
 		s := w.snapshot(now)
 		got := fmt.Sprint(admin.Check(s).Level, " ", s.Topics[0].Partitions[0].Out())
-		for _, f := range findings.Judge(s, admin.Judgement{}).Findings {
+		for _, f := range new(findings.Judge(s, admin.Judgement{})).Lines() {
 			got += " " + f.Key()
 		}
 		if got != tt.want || s.Topics[0].MinISR != 1 {

@@ -18,7 +18,8 @@ type past struct {
 	recorded  *admin.Snapshot // the latest moment of another observer, until it is too old
 	resumed   bool            // its topics and transactions were taken over
 	judgement admin.Judgement
-	trusted   time.Time // until then, the recorded judgement applies, because the own readings are incomplete
+	health    admin.Level // at that judgement
+	trusted   time.Time   // until then, the recorded judgement applies, because the own readings are incomplete
 }
 
 // forgetPast removes the history of a deleted topic.
@@ -57,10 +58,12 @@ func (w *world) resume(now time.Time) {
 	w.resumeConfigs(r)
 	w.groupHistory.resume(r)
 	w.transactions.resume(r)
+	w.judgement = r.Judgement
 	if now.Sub(r.At) > recordedLately {
 		return
 	}
-	w.observed, w.judgement, w.trusted = r.Observed, r.Judgement, now.Add(2*max(backgroundEvery, r.GroupsEvery))
+	w.observed = r.Observed
+	w.trusted = now.Add(2 * max(backgroundEvery, r.GroupsEvery))
 	for _, t := range r.Topics {
 		if own, ok := w.topics[t.Name]; ok && own.ID == t.ID && t.Spread.Periods > 0 {
 			w.topic(t.Name).Spread = t.Spread

@@ -37,7 +37,10 @@ func (f *formerGroups) miss(g *knownGroup) {
 	var lost []admin.OffsetChange
 	for i := range g.Partitions {
 		if row := &g.Partitions[i]; row.Committed > 0 && len(lost) < admin.MostOffsetChanges {
-			lost = append(lost, admin.OffsetChange{TopicPartition: row.At(), TopicID: g.commits[i].topicID, From: row.Committed, To: -1})
+			lost = append(lost, admin.OffsetChange{
+				TopicPartition: row.At(), TopicID: g.commits[i].topicID, From: row.Committed, To: -1,
+				WasLeft: len(g.Members) == 0 && row.Waited() >= time.Minute,
+			})
 		}
 	}
 	if len(lost) > 0 {

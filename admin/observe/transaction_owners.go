@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/findings"
+	"kdrill/admin/findings/rules"
 	"kdrill/admin/kclient"
 	"kdrill/internal/sleep"
 )
@@ -78,7 +78,7 @@ func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
 	known := q.describeTransactions(ctx, producers)
 	owners := q.ownersOf(producers, known)
 	suspicious := func(o admin.TransactionOwner) bool {
-		return o.Orphaned || !o.Started.IsZero() && o.AskedAt.Sub(o.Started) >= min(o.Timeout, findings.HangsAfter)
+		return o.Orphaned || !o.Started.IsZero() && o.AskedAt.Sub(o.Started) >= min(o.Timeout, rules.HangsAfter)
 	}
 	if slices.ContainsFunc(slices.Collect(maps.Values(owners)), suspicious) {
 		q.checkVisibility(ctx)

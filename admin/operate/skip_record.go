@@ -163,6 +163,8 @@ func RemedyFor(f *admin.Finding) Operation {
 		}
 	case f.Remedy == admin.RemedyTerminate:
 		return TerminateTransactions{IDs: []string{f.TransactionalID}}
+	case f.Remedy == admin.RemedyReset && len(f.Partitions) > 0:
+		return ResetOffsets{Groups: []string{f.Subject}, To: Target{Option: ToEarliest}, Only: placesOfPartitions(f.Partitions)}
 	case f.Record == nil:
 	case f.Remedy == admin.RemedySkip:
 		return SkipRecord{Group: f.Subject, Position: *f.Record, Wait: SkipWait}
@@ -170,4 +172,16 @@ func RemedyFor(f *admin.Finding) Operation {
 		return AbortTransaction{TopicPartition: f.Record.TopicPartition, StartOffset: f.Record.Offset}
 	}
 	return nil
+}
+
+// placesOfPartitions returns a place for each topic of some sorted partitions.
+func placesOfPartitions(all []admin.TopicPartition) (places []Place) {
+	for i, at := range all {
+		if i == 0 || at.Topic != all[i-1].Topic {
+			places = append(places, Place{Topic: at.Topic})
+		}
+		last := &places[len(places)-1]
+		last.Partitions = append(last.Partitions, at.Partition)
+	}
+	return places
 }

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
+	"kdrill/admin/kclient"
 )
 
 // workerTimeout limits how long a worker of Kafka Connect may delay a survey.
@@ -18,18 +19,18 @@ const workerTimeout = 5 * time.Second
 // sinkPrefix begins the default name of the group of a sink connector.
 const sinkPrefix = "connect-"
 
-// connectorFailures returns the connectors that have failed. If no worker answers, the last known ones remain.
-func (r *reader) connectorFailures(ctx context.Context) []admin.ConnectorFailure {
+// readConnectors adds the connectors that do no work to a survey. If no worker answers, the last known failures remain.
+func (r *reader) readConnectors(ctx context.Context, next *admin.Survey) {
 	workers, err := r.client.Connect()
 	if _, unset := errors.AsType[admin.UnsetError](err); unset {
 		if slices.ContainsFunc(r.cluster.Groups, func(g admin.Group) bool { return strings.HasPrefix(g.ID, sinkPrefix) }) {
 			r.noteGap(admin.Failed, "connectors", errors.New("no worker is known: name one with --connect URL"))
 		}
-		return nil
+		return
 	}
 	if err != nil {
 		r.noteGap(admin.Failed, "connectors", err)
-		return nil
+		return
 	}
 	defer workers.Close()
 	ctx, cancel := context.WithTimeout(ctx, workerTimeout)
@@ -37,15 +38,30 @@ func (r *reader) connectorFailures(ctx context.Context) []admin.ConnectorFailure
 	connectors, err := workers.Connectors(ctx)
 	if err != nil {
 		r.noteGap(admin.Failed, "connectors", err)
-		return r.before.Failures
+		next.Failures = r.before.Failures
+		next.WorkersError = kclient.Reason(err)
+		return
 	}
-	var failures []admin.ConnectorFailure
 	for _, c := range connectors {
-		if failure := failureOf(c); len(failure.Failed) > 0 {
-			failures = append(failures, failure)
+		failure := failureOf(c)
+		idle := admin.IdleConnector{Name: c.Name, Group: failure.Group, Tasks: len(c.Tasks), Unassigned: countUnassigned(c)}
+		shouldRun := c.State == connect.Running || c.State == connect.Unassigned
+		switch {
+		case len(failure.Failed) > 0:
+			next.Failures = append(next.Failures, failure)
+		case shouldRun && (idle.Tasks == 0 || idle.Unassigned > 0):
+			next.IdleConnectors = append(next.IdleConnectors, idle)
 		}
 	}
-	return failures
+}
+
+func countUnassigned(c connect.Connector) (n int) {
+	for _, task := range c.Tasks {
+		if task.State == connect.Unassigned {
+			n++
+		}
+	}
+	return n
 }
 
 func failureOf(c connect.Connector) admin.ConnectorFailure {

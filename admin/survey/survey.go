@@ -1,5 +1,5 @@
 // Package survey reads the facts about a cluster that change slowly and need requests of their own: certificates, the progress of
-// moves, throttles, the sizes of compacted replicas, the last writes and the producers of topics, and connectors.
+// moves, throttles, the sizes of compacted replicas, the last writes and the producers of topics, connectors, quotas and ACLs.
 //
 // [Take] continues the survey before it, which is part of a snapshot. So a console, a recording and single readings from cron all
 // keep the same history. A survey sends a few requests to each broker, fetches no records, and draws no conclusions: package
@@ -33,8 +33,12 @@ func Take(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admi
 	next := admin.Survey{At: r.now}
 	var parts sync.WaitGroup
 	parts.Go(func() { next.Certificates = r.certificates(ctx) })
-	parts.Go(func() { next.Failures = r.connectorFailures(ctx) })
-	parts.Go(func() { next.Writes = r.writes(ctx) })
+	parts.Go(func() { r.readConnectors(ctx, &next) })
+	parts.Go(func() { next.Quotas, next.QuotasAt = r.quotas(ctx) })
+	parts.Go(func() {
+		next.Writes = r.writes(ctx)
+		next.Grants, next.GrantsAt = r.grants(ctx, next.Writes)
+	})
 	parts.Go(func() {
 		sizes := r.replicaSizes(ctx)
 		next.Copies = r.copies(ctx, sizes)

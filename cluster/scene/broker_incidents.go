@@ -100,7 +100,7 @@ func brokerIncidents() []Scene {
 			Change: func(s *Stage) {
 				s.produce(producer{topic: s.named("videos"), perSecond: 2, edit: padded(100_000), options: uncompressed()})
 			},
-			Want: Want{Kind: admin.Skewed, Subject: "broker-1", Mention: `\b(in|within) (about )?\d+ ?[smh]|\d[smh] (is )?left`},
+			Want: Want{Kind: admin.Full, Subject: "broker-1", Mention: `\b(in|within) (about )?\d+ ?[smh]|\d[smh] (is )?left`},
 		},
 		{
 			Name: "skewed-leaders", Incident: 26, Twin: "clean-election", About: "a broker leads none of its preferred partitions",

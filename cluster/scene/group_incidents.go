@@ -79,12 +79,12 @@ func groupIncidents() []Scene {
 		{
 			Name: "database-down", Incident: 8, Twin: "rare-commits", About: "a consumer's database is down, so all partitions stand still",
 			Change: func(s *Stage) { s.outage.Lock() },
-			Want:   Want{Kind: admin.Stuck, Subject: TheGroup, Urgency: Urgent},
+			Want:   Want{Kind: admin.Stuck, Subject: TheGroup}, // for five minutes, a long job looks the same
 		},
 		{
 			Name: "second-outage", Incident: 9, Twin: "rare-commits", About: "the same group has a second outage",
 			Setup: surviveOutage, Change: func(s *Stage) { s.outage.Lock() },
-			Want: Want{Kind: admin.Stuck, Subject: TheGroup, Urgency: Urgent},
+			Want: Want{Kind: admin.Stuck, Subject: TheGroup}, // for five minutes, a long job looks the same
 		},
 		{
 			Name: "retention-overtakes", Incident: 10, Twin: "short-retention",

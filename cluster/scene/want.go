@@ -108,7 +108,7 @@ func (s Scene) Objection(f Finding, changed bool) string {
 		return "false alarm"
 	case wanted && w.Urgency == Risk:
 		return "urgent, but only a risk"
-	case !wanted && w.Alone && changed:
+	case !wanted && w.Alone && changed && f.CausedBy == "":
 		return "second alarm"
 	}
 	return ""

@@ -1,7 +1,7 @@
 // Manual writes the reference of kdrill from its code: manual pages for a release, or the Markdown pages of commands and keys.
 //
 //	go run ./cmd/manual FOLDER              a manual page for each command
-//	go run ./cmd/manual -markdown docs      commands.md and keys.md
+//	go run ./cmd/manual -markdown docs      commands.md, keys.md and thresholds.md
 package main
 
 import (
@@ -16,7 +16,7 @@ import (
 )
 
 func main() {
-	markdown := flag.Bool("markdown", false, "write commands.md and keys.md")
+	markdown := flag.Bool("markdown", false, "write commands.md, keys.md and thresholds.md")
 	flag.Parse()
 	if flag.NArg() != 1 {
 		fmt.Fprintln(os.Stderr, "usage: go run ./cmd/manual [-markdown] FOLDER")
@@ -39,7 +39,7 @@ func manualPages(folder string) error {
 }
 
 // pages are the generated files in docs.
-var pages = map[string]func() string{"commands.md": commandsPage, "keys.md": keysPage}
+var pages = map[string]func() string{"commands.md": commandsPage, "keys.md": keysPage, "thresholds.md": thresholdsPage}
 
 func markdownPages(folder string) error {
 	for name, text := range pages {

@@ -44,6 +44,9 @@ func (a *attention) fill(d parts.Data) {
 	a.muted = len(muted)
 	a.byRow = make(map[string][]*admin.Finding, len(shown))
 	a.trouble = map[string]themes.Role{}
+	if !a.fillsScreen() {
+		shown = admin.Fold(shown)
+	}
 	rows := a.addRows(d, shown, false)
 	if a.showMuted {
 		rows = append(rows, a.addRows(d, muted, true)...)
@@ -83,7 +86,7 @@ func (a *attention) addRows(d parts.Data, findings []*admin.Finding, muted bool)
 		if n := len(a.byRow[id]) - 1; n > 0 {
 			others = "+" + strconv.Itoa(n)
 		}
-		rows[i] = ui.Row{ID: id, Old: muted || d.Snapshot.Problem != "", Cells: []ui.Cell{
+		rows[i] = ui.Row{ID: id, Old: muted || isUnchecked(d, f), Cells: []ui.Cell{
 			severity,
 			{Text: f.Subject, Role: themes.Strong},
 			{Text: parts.FindingKind(f).Text + ": " + summaryOf(d, f)},
@@ -94,9 +97,14 @@ func (a *attention) addRows(d parts.Data, findings []*admin.Finding, muted bool)
 	return rows
 }
 
+// isUnchecked reports whether a finding is from the time before the cluster became unreachable.
+func isUnchecked(d parts.Data, f *admin.Finding) bool {
+	return d.Snapshot.Problem != "" && f.Summary != d.Snapshot.Problem
+}
+
 // summaryOf returns the summary of a finding, or only its age if it cannot be checked again.
 func summaryOf(d parts.Data, f *admin.Finding) string {
-	if d.Snapshot.Problem != "" {
+	if isUnchecked(d, f) {
 		return "not checked for " + human.Age(d.Now.Sub(d.Snapshot.TopicsAt))
 	}
 	return f.Summary
@@ -110,7 +118,7 @@ func severityOf(f *admin.Finding) ui.Cell {
 }
 
 // worstBySubject returns the most serious finding of each subject of a type.
-func (a *attention) worstBySubject(of subjectType) map[string]*admin.Finding {
+func (a *attention) worstBySubject(of admin.SubjectType) map[string]*admin.Finding {
 	worst := map[string]*admin.Finding{}
 	for _, f := range slices.Backward(a.shown) {
 		if s := subjectOf(f); s.is == of {

@@ -31,7 +31,7 @@ func (s *Screen) fillGroups(d parts.Data) {
 	if d.Snapshot != nil {
 		all = d.Snapshot.Groups
 	}
-	worst := s.attention.worstBySubject(aGroup)
+	worst := s.attention.worstBySubject(admin.OfGroup)
 	s.groups.trouble = map[string]themes.Role{}
 	shown := ui.Greatest(ui.Pointers(all), mostRows, func(g *admin.Group) float64 { return rank(g, worst[g.ID]) })
 	trendWidth := min(d.Columns/5, 40)

@@ -70,7 +70,7 @@ func (s *Screen) nodeKeys() []ui.Key {
 	none := "there is no node yet"
 	noLog := parts.NoNode(s.data, node)
 	f := s.finding()
-	elsewhere := s.focus() != nodesPane && (f == nil || subjectOf(f).is != aNode)
+	elsewhere := s.focus() != nodesPane && (f == nil || subjectOf(f).is != admin.OfBroker)
 	if elsewhere {
 		node = ""
 		none = "the cursor is not on a node: the arrow keys move it there"
@@ -95,6 +95,7 @@ var remedyHints = map[admin.Remedy]string{
 	admin.RemedySkip:      "skip the record",
 	admin.RemedyElect:     "elect",
 	admin.RemedyElectAway: "move its leaders",
+	admin.RemedyReset:     "reset the offsets",
 	admin.RemedyAbort:     "abort",
 	admin.RemedyTerminate: "end the transaction",
 }
@@ -138,6 +139,9 @@ func (s *Screen) findingKeys() []ui.Key {
 		mute.Not = "the file of --mute-file mutes it with " + shared + ": remove that line"
 	case own == f.Pattern():
 		mute.Hint = "unmute"
+	case own != "" && own == f.Alias:
+		mute.Hint = "unmute"
+		mute.Act = func() []ui.Request { return []ui.Request{parts.Mute{Key: own}} }
 	case own != "":
 		mute.Not = "the pattern " + own + " mutes it: kdrill status --unmute removes a pattern"
 	}

@@ -32,7 +32,7 @@ func (s *Screen) fillNodes(d parts.Data) {
 	for _, n := range nodes {
 		mostLeads = max(mostLeads, n.Leads)
 	}
-	worst := s.attention.worstBySubject(aNode)
+	worst := s.attention.worstBySubject(admin.OfBroker)
 	s.nodes.trouble = map[string]themes.Role{}
 	s.brokers, s.voters, s.clients = nil, nil, nil
 	for _, n := range nodes {

@@ -1,7 +1,6 @@
 package overview
 
 import (
-	"slices"
 	"strings"
 
 	"kdrill/admin"
@@ -11,36 +10,23 @@ import (
 
 // subject is what a finding is about. A group and a topic may have the same name.
 type subject struct {
-	is   subjectType
+	is   admin.SubjectType
 	name string
 }
 
-type subjectType string
-
-const (
-	aGroup     subjectType = "group"
-	aNode      subjectType = "node"
-	aConnector subjectType = "connector"
-	aTopic     subjectType = "topic" // or a partition, or a word such as "leaders"
-)
-
 func (s subject) String() string { return string(s.is) + " " + s.name }
 
-// kindsOfBrokers may have a broker as their subject.
-var kindsOfBrokers = []admin.FindingKind{
-	admin.Down, admin.Isolated, admin.Slow, admin.Flapping, admin.Expiring, admin.Throttled, admin.Uncompacted, admin.Skewed,
-}
-
 func subjectOf(f *admin.Finding) subject {
-	switch {
-	case f.Kind.OfGroup():
-		return subject{aGroup, f.Subject}
-	case f.Kind == admin.Failed:
-		return subject{aConnector, f.Subject}
-	case slices.Contains(kindsOfBrokers, f.Kind) && strings.HasPrefix(f.Subject, "broker-"):
-		return subject{aNode, f.Subject}
+	if f.IsShared() || f.Kind == admin.Expiring && f.Subject == admin.Login {
+		return subject{admin.OfCluster, f.Subject}
 	}
-	return subject{aTopic, f.Subject}
+	if f.Kind == admin.Skewed && strings.HasPrefix(f.Subject, "broker-") { // a full disk in the recording of an earlier release
+		return subject{admin.OfBroker, f.Subject}
+	}
+	if f.Kind.Subject() == admin.OfPartition {
+		return subject{admin.OfTopic, f.Subject}
+	}
+	return subject{f.Kind.Subject(), f.Subject}
 }
 
 // openSubject shows where a finding happens. A subject without a screen has only the evidence.
@@ -52,17 +38,17 @@ func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
 	_, topicExists := d.Snapshot.Topic(topic)
 	live := !d.IsPast
 	switch is := subjectOf(f).is; {
-	case is == aGroup:
+	case is == admin.OfGroup:
 		return open("group", f.Subject)
-	case is == aNode:
+	case is == admin.OfBroker:
 		return []ui.Request{parts.ShowNode{Name: f.Subject}}
-	case is == aConnector && live:
+	case is == admin.OfConnector && live:
 		return open("connectors", "")
 	case f.Kind == admin.Hot && f.Record != nil && live:
 		return open(parts.KeysScreen, f.Record.String())
 	case f.Kind == admin.Skewed, f.Kind == admin.Fragile && !topicExists:
 		return open("placement", "")
-	case is == aTopic && topicExists && f.Kind != admin.Expiring:
+	case is == admin.OfTopic && topicExists:
 		return open("topic", topic)
 	}
 	return parts.Evidence(d, f)

@@ -96,6 +96,10 @@ func AskRemedy(f *admin.Finding) []ui.Request {
 		return AskElectAway(o.Broker)
 	case operate.SkipRecord:
 		return AskSkip(o.Group, o.Position)
+	case operate.ResetOffsets:
+		return []ui.Request{Preview{Title: "Reset the offsets of " + f.Subject, Verb: "Reset", Of: o}}
+	case operate.TerminateTransactions:
+		return []ui.Request{Preview{Title: "End the transaction of " + f.TransactionalID, Verb: "End", Of: o}}
 	case operate.AbortTransaction:
 		return []ui.Request{Preview{Title: "Abort the transaction in " + f.Subject, Verb: "Abort", Of: o}}
 	}

@@ -1,0 +1,45 @@
+package findings
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// ageSteps separate recent trouble from older one. They are coarse, so that rows rarely change their places.
+var ageSteps = []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour}
+
+// rank sorts findings: urgent ones first, then recent incidents, lasting conditions, and abandoned groups.
+func rank(all []admin.Finding, now time.Time) {
+	slices.SortFunc(all, func(a, b admin.Finding) int {
+		return cmp.Or(
+			classOf(&a)-classOf(&b),
+			ageStep(&a, now)-ageStep(&b, now),
+			slices.Index(admin.FindingKinds, a.Kind)-slices.Index(admin.FindingKinds, b.Kind),
+			cmp.Compare(a.Subject, b.Subject),
+		)
+	})
+}
+
+func classOf(f *admin.Finding) int {
+	const urgent, effect, risk, abandoned = 0, 1, 2, 3
+	switch {
+	case f.Urgent && f.CausedBy == "":
+		return urgent
+	case f.Urgent:
+		return effect
+	case f.Alias == admin.AbandonedGroups:
+		return abandoned
+	}
+	return risk
+}
+
+func ageStep(f *admin.Finding, now time.Time) int {
+	if !f.Kind.IsIncident() {
+		return len(ageSteps)
+	}
+	step, _ := slices.BinarySearch(ageSteps, now.Sub(f.Since))
+	return step
+}

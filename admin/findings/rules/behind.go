@@ -1,0 +1,66 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+var behind = Rule{
+	Kind: admin.Behind, group: findBehind,
+	When: when("A group commits, but is at least %s behind, and that has grown for %s or since the last reading.",
+		admin.TrendOver, (behindSteps-1)*admin.ProgressStep),
+	Twin: "the saw teeth between two commits; a backlog that gets older, but shrinks",
+}
+
+// findBehind is never urgent: the work continues, and a large batch of records causes the same.
+func findBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
+	steps, least := comparableSteps(g)
+	if len(steps) == 0 {
+		if g.HasReaders() && g.Lag > 0 && observed(s) < ObserveFor && (g.Delay() < 0 || g.Delay() >= admin.TrendOver) {
+			out.doubt("behind: whether the delay of %s grows; that takes "+human.Age(ObserveFor)+" of observation", g.ID)
+		}
+		return
+	}
+	from := steps[0]
+	to := steps[len(steps)-1]
+	over := to.At.Sub(from.At)
+	grown := to.Delay - from.Delay
+	if to.Delay < least || g.Lag <= 0 || grown <= 0 || !g.HasReaders() && hasEnded(g) || hasMirroredOffsets(s, g) {
+		return
+	}
+	eachMinute := max(time.Second, time.Duration(float64(grown)/over.Minutes()))
+	f := admin.Finding{
+		Kind: admin.Behind, Subject: g.ID, Since: from.At,
+		Summary: fmt.Sprintf("%s behind, %s more each minute", human.Age(max(to.Delay, movingDelay(g))), human.Age(eachMinute)),
+		Evidence: []string{fmt.Sprintf("Its delay grew from %s to %s within %s. The lag is %s.",
+			human.Age(from.Delay), human.Age(to.Delay), human.Age(over), records(g.Lag))},
+		Advice: "Add members, up to the number of partitions, or let each one process records faster.",
+	}
+	if g.PerSecond >= 0 && g.Trend.Change > 0 {
+		rates := fmt.Sprintf("It reads %s, and producers write %s.", human.Rate(g.PerSecond), human.Rate(g.PerSecond+g.Trend.Change))
+		f.Evidence = append(f.Evidence, rates)
+	}
+	members := fmt.Sprintf("It has %s for %s.", human.Plural(len(g.Members), "member"), human.Plural(len(g.Partitions), "partition"))
+	if len(g.Members) >= len(g.Partitions) {
+		f.Advice = "Let each member process records faster. More members need more partitions."
+	}
+	if len(g.Members) == 0 {
+		members = "It commits without members, as Flink and Spark do."
+		f.Advice = "Let the job read with more tasks, or process records faster."
+	}
+	f.Evidence = append(f.Evidence, members)
+	out.add(f).IsWeak = !delayGrows(g)
+}
+
+// movingDelay returns the greatest delay of the partitions in which a group commits.
+func movingDelay(g *admin.Group) (most time.Duration) {
+	for i := range g.Partitions {
+		if p := &g.Partitions[i]; !p.GivenUp && p.Trend.Still < admin.TrendOver && !p.Trend.Blocked {
+			most = max(most, p.Delay())
+		}
+	}
+	return most
+}

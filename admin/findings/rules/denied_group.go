@@ -1,0 +1,43 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/admin/access"
+	"kdrill/internal/human"
+)
+
+var deniedGroup = Rule{
+	Kind: admin.Denied, group: findDeniedGroup, needsSurvey: true,
+	When: when("A group has not read for %s, and lost an ACL for itself or its topic then. "+
+		"For %s, it is enough that no ACL allows it, or that one denies it.", admin.SuspectAfter, deniedFor),
+	Twin: "a group that reads without an ACL; a removed ACL that was not in use",
+}
+
+func findDeniedGroup(out *Report, s *admin.Snapshot, g *admin.Group) {
+	if len(s.Survey.Grants) == 0 {
+		return
+	}
+	p := longestStandstill(g)
+	if p == nil || p.Waited() < max(admin.SuspectAfter, 2*p.Trend.Longest, 2*g.History.Pause, 2*g.History.Interval) {
+		return
+	}
+	if slices.ContainsFunc(g.Of(p.Topic), func(other admin.GroupLag) bool { return isMoving(&other) }) {
+		return
+	}
+	stoppedAt := g.At.Add(-p.Waited())
+	d, found := denialOf(s, admin.GrantKey{Type: access.Group, Name: g.ID, Operation: access.Read}, stoppedAt)
+	if !found {
+		d, found = denialOf(s, admin.GrantKey{Type: access.Topic, Name: p.Topic, Operation: access.Read}, stoppedAt)
+	}
+	if !found {
+		return
+	}
+	waits := fmt.Sprintf("The next record of %s has waited for %s.", p.At(), human.Age(p.Waited()))
+	signal := d.add(out, admin.Finding{Kind: admin.Denied, Subject: g.ID, Since: stoppedAt, Evidence: []string{waits}})
+	if d.isChanged {
+		signal.Reach.Groups = []string{g.ID}
+	}
+}

@@ -1,0 +1,26 @@
+package rules
+
+import (
+	"kdrill/admin"
+	"kdrill/admin/access"
+	"kdrill/internal/human"
+)
+
+var deniedWrites = Rule{
+	Kind: admin.Refused, writes: findDeniedWrites,
+	When: when("A topic has had no record for %s, and lost an ACL for writing then. "+
+		"For %s, it is enough that no ACL allows it, or that one denies it.", admin.SuspectAfter, deniedFor),
+	Twin: "a topic that is written without an ACL",
+}
+
+func findDeniedWrites(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes) {
+	quiet := s.Survey.At.Sub(w.QuietSince())
+	if w.DatedEnd != t.End() || quiet < admin.SuspectAfter || quiet > admin.SilentAtMost {
+		return
+	}
+	d, found := denialOf(s, admin.GrantKey{Type: access.Topic, Name: t.Name, Operation: access.Write}, w.QuietSince())
+	if found && !hasIrregularWrites(t.Name) {
+		pause := "It has had no record for " + human.Age(quiet) + "."
+		d.add(out, admin.Finding{Kind: admin.Refused, Subject: t.Name, Since: w.QuietSince(), Evidence: []string{pause}})
+	}
+}

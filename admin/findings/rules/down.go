@@ -1,0 +1,79 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// hangsAfter is the silence from which a broker counts as hanging. The cluster gives up a dead broker sooner.
+const hangsAfter = 30 * time.Second
+
+var down = Rule{
+	Kind: admin.Down, broker: findDown,
+	When: when("A broker with replicas has left the cluster, or does not answer. Urgent if partitions have stopped, or writes are "+
+		"refused; or if it still leads after %s of silence, or after other leaders have dropped it.", hangsAfter),
+	Twin: "a rolling restart, and a broker that only kdrill cannot reach, are risks",
+}
+
+func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
+	isGone := !b.Registered && s.Loads()[b.ID].Replicas > 0
+	if !isGone && !s.IsSilent(b.ID) {
+		return
+	}
+	h := harmOf(s, b)
+	f := admin.Finding{Kind: admin.Down, Subject: admin.NodeName(b.ID), Urgent: h.offline+h.refusing > 0}
+	if isGone {
+		f.Since = b.GoneAt
+		f.Summary = "it serves nothing"
+		replicas := human.Plural(s.Loads()[b.ID].Replicas, "replica")
+		f.Evidence = []string{"The cluster no longer counts it as a member. It has " + replicas + "."}
+		f.Advice = "Look at its log and its host, and start it again."
+	} else {
+		describeSilence(s, &f, b, &h)
+	}
+	if len(h.Partitions) > 0 {
+		h.Coordinators[b.ID] = true
+	} else if isGone {
+		f.Summary += "; all its partitions still work"
+	}
+	h.describe(s, &f)
+	f.Evidence = append(f.Evidence, describeLastDisk(b)...)
+	signal := out.add(f)
+	if f.Urgent { // otherwise it is not known to stop anything
+		signal.Reach = h.Reach
+	}
+}
+
+// describeSilence fills in the finding about a member of the cluster that does not answer.
+func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *brokerHarm) {
+	f.Since = b.History.FailingSince
+	f.Summary = "it does not answer"
+	f.Evidence = []string{"The cluster still counts it as a member, but it " + b.Error + "."}
+	f.Advice = adviseRestart(s, "Look at its log and its host. If it hangs, restart it.")
+	hasStopped := !b.Answered.IsZero() && !f.Since.IsZero() && s.At.Sub(f.Since) >= hangsAfter
+	f.Urgent = f.Urgent || h.led > 0 && (h.outOfSync > 0 || hasStopped)
+	if h.outOfSync > 0 {
+		f.Evidence = append(f.Evidence, "Other leaders have dropped it from the ISR of "+human.Plural(h.outOfSync, "partition")+".")
+	} else {
+		f.Evidence = append(f.Evidence, "No leader has dropped it from an ISR, so perhaps only this computer cannot reach it.")
+	}
+	if h.outOfSync == 0 && wasNeverReached(b) {
+		f.Advice = "Check that clients can reach its advertised address, " + b.Address() + " (advertised.listeners, kdrill doctor). " +
+			"If it has died, the cluster drops it within a minute."
+	}
+	if f.Urgent {
+		f.Remedy = electAwayIfPossible(s, b.ID)
+	}
+}
+
+// describeLastDisk returns a line if the disk of a broker was full when it last answered.
+func describeLastDisk(b *admin.Broker) []string {
+	n := len(b.History.Disk)
+	if n == 0 || usedShare(b.History.Disk[n-1].Volume) < fullShare {
+		return nil
+	}
+	return []string{fmt.Sprintf("Its disk was %d%% full when it was last read.", int(100*usedShare(b.History.Disk[n-1].Volume)))}
+}

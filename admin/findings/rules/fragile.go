@@ -1,0 +1,97 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+var fragile = Rule{
+	Kind: admin.Fragile, cluster: findFragile,
+	When: when("The loss of one broker or rack would stop a topic. Urgent if one broker would stop an internal topic. " +
+		"Like `skewed`, it is not judged again while the cluster is degraded."),
+	Twin: "a single broker or rack, where no placement would help",
+}
+
+// placementUnjudged is the note of the rules that need all replicas where they belong.
+const placementUnjudged = "fragile, skewed: the cluster is not healthy"
+
+func findFragile(out *Report, s *admin.Snapshot) {
+	isImpaired := admin.Check(s).Impaired()
+	out.cannotCheck(func(f *admin.Finding) bool {
+		t, exists := s.Topic(f.Subject)
+		return f.Kind == admin.Fragile && exists && (t.Internal || !f.Urgent) && (isImpaired || t.Totals().Moving > 0)
+	})
+	if isImpaired {
+		out.note(placementUnjudged)
+		return
+	}
+	all := fragileTopics(out, s)
+	for _, f := range all {
+		if len(all) > admin.MostAlike {
+			f.Alias = "fragile:cluster"
+		}
+		out.add(f)
+	}
+}
+
+func fragileTopics(out *Report, s *admin.Snapshot) (all []admin.Finding) {
+	if s.Members() < 2 {
+		return nil
+	}
+	racks := len(s.Racks())
+	for t, risks := range s.TopicRisks {
+		if t.Totals().Moving > 0 {
+			out.doubt("fragile: the replicas of %s are moving", t.Name)
+		} else if worst := harmful(out, risks, racks); len(worst) > 0 {
+			all = append(all, fragility(t, worst))
+		}
+	}
+	return all
+}
+
+// harmful returns the brokers and racks whose loss stops partitions, the worst first.
+func harmful(out *Report, all []admin.Risk, racks int) (risks []admin.Risk) {
+	for _, r := range all {
+		if r.Unknown > 0 && r.Rack == "" {
+			out.doubt("fragile: %s has unknown replicas or min.insync.replicas", "a topic")
+		}
+		if r.Harms() && (r.Rack == "" || racks > 1 && len(r.Brokers) > 1) {
+			risks = append(risks, r)
+		}
+	}
+	slices.SortStableFunc(risks, func(a, b admin.Risk) int {
+		return cmp.Or(compareBools(a.Rack != "", b.Rack != ""), cmp.Compare(b.Offline, a.Offline), cmp.Compare(b.NoWrites, a.NoWrites))
+	})
+	return risks
+}
+
+// fragility describes some risks, of which there is at least one. It is urgent for internal topics, because all groups
+// or transactions depend on them.
+func fragility(t *admin.Topic, risks []admin.Risk) admin.Finding {
+	replicas := human.Plural(t.Totals().Replicas, "replica")
+	f := admin.Finding{
+		Kind: admin.Fragile, Subject: t.Name, Summary: fmt.Sprintf("without %s, %s", risks[0].Domain, risks[0].Harm()),
+		Evidence: []string{fmt.Sprintf("The topic has %s, and min.insync.replicas is %s.", replicas, minISR(t))},
+		Advice:   "Add replicas or spread them over the racks (kdrill topic move), and keep min.insync.replicas below their number.",
+	}
+	for _, r := range risks {
+		line := fmt.Sprintf("without %s, %s, such as %s", r.Domain, r.Harm(), r.Worst)
+		if r.Quorum != nil && !r.Quorum.Holds() {
+			line += "; no quorum remains"
+		}
+		f.Urgent = f.Urgent || r.Internal > 0 && r.Rack == ""
+		f.Evidence = append(f.Evidence, line)
+	}
+	return f
+}
+
+func minISR(t *admin.Topic) string {
+	if t.MinISR == 0 {
+		return "unknown"
+	}
+	return fmt.Sprint(t.MinISR)
+}

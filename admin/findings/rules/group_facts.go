@@ -1,0 +1,154 @@
+package rules
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// ObserveFor is the length of the history with which the rules for groups can judge.
+const ObserveFor = 2 * time.Minute
+
+// observed returns the length of the history.
+func observed(s *admin.Snapshot) time.Duration {
+	if s.Observed.IsZero() {
+		return 0
+	}
+	return s.At.Sub(s.Observed)
+}
+
+// read reports whether a member has the partition, or may get it in the current rebalance. Offsets of a topic that the
+// group has given up remain for days.
+func read(g *admin.Group, p *admin.GroupLag) bool {
+	return p.Member != "" || g.Rebalancing() && !p.GivenUp
+}
+
+// readerOf names the members that read a partition, or returns "".
+func readerOf(g *admin.Group, p *admin.GroupLag) string {
+	readers := g.Readers(p.Topic, p.Partition)
+	if len(readers) == 0 {
+		return ""
+	}
+	return some(admin.Labels(readers))
+}
+
+// hasJustJoined reports whether a member has joined a group within a time. For the empty id, any member counts.
+func hasJustJoined(g *admin.Group, member string, within time.Duration) bool {
+	return slices.ContainsFunc(g.History.Joins, func(j admin.Join) bool {
+		return (member == "" || j.Member == member) && g.At.Sub(j.At) < within
+	})
+}
+
+// isMoving reports whether a partition's commits advance.
+func isMoving(p *admin.GroupLag) bool {
+	return p.Rhythm.Fresh || p.PerSecond > 0 && p.Trend.Held < admin.TrendOver
+}
+
+// isNear reports whether the commit of a partition is at its end, and has not only just finished a backlog.
+func isNear(p *admin.GroupLag) bool {
+	const lately = admin.TrendOver / 2
+	if p.PerSecond > 0 && p.Trend.Change <= -p.PerSecond/2 {
+		return false
+	}
+	if p.Delay() < 0 {
+		return p.Lag <= max(1, p.Rhythm.Step)
+	}
+	return p.Delay() < lately+p.Trend.Held && p.Rhythm.Usual <= p.Trend.Longest+lately
+}
+
+func keepsUp(p *admin.GroupLag) bool {
+	return p.Rhythm.Fresh && p.Rhythm.Commits > 1 && isNear(p) && p.Delay() < admin.TrendOver/2
+}
+
+// hasEnded reports whether a group without readers has not committed for longer than usual.
+func hasEnded(g *admin.Group) bool {
+	h := &g.History
+	return h.ActiveAt.IsZero() || g.At.Sub(h.ActiveAt) >= max(unreadAfter, 2*h.Interval) && !committedSinceLongAgo(g)
+}
+
+// committedSinceLongAgo reports whether the group has committed between two rare readings, and was behind at the first.
+func committedSinceLongAgo(g *admin.Group) bool {
+	for i := range g.Partitions {
+		r := &g.Partitions[i].Rhythm
+		if r.Fresh && r.Slack > admin.SteadyWithin && r.Usual > admin.SteadyWithin {
+			return true
+		}
+	}
+	return false
+}
+
+// pileOf returns the partition of a topic with the oldest unread record, or nil, the lag, and the time of the last write.
+func pileOf(rows []admin.GroupLag) (first *admin.GroupLag, lag int64, written time.Time) {
+	for i := range rows {
+		p := &rows[i]
+		mayBeMarkers := p.Lag <= 2 && p.Next.State != admin.NextFound
+		if !p.Waits() || mayBeMarkers {
+			continue
+		}
+		lag += p.Lag
+		if p.Backlog.WrittenAt.After(written) {
+			written = p.Backlog.WrittenAt
+		}
+		if first == nil || p.Waited() > first.Waited() {
+			first = p
+		}
+	}
+	return first, lag, written
+}
+
+// isStillWritten reports whether records have kept arriving for most of the time in which the first one has waited.
+func isStillWritten(g *admin.Group, first *admin.GroupLag, written time.Time) bool {
+	return !written.IsZero() && g.At.Sub(written) <= min(first.Waited()/2, 24*time.Hour)
+}
+
+// membersByID finds the members of a group.
+type membersByID map[string]*admin.Member
+
+func indexMembers(g *admin.Group) membersByID {
+	all := make(membersByID, len(g.Members))
+	for i := range g.Members {
+		all[g.Members[i].ID] = &g.Members[i]
+	}
+	return all
+}
+
+// ignore reports whether a partition is assigned to a member that does not subscribe to its topic.
+func (all membersByID) ignore(p *admin.GroupLag) bool {
+	m := all[p.Member]
+	return m != nil && m.Ignores(p.Topic)
+}
+
+// longestStandstill returns the partition without a recent commit whose next record has waited longest, or nil.
+func longestStandstill(g *admin.Group) (longest *admin.GroupLag) {
+	for i := range g.Partitions {
+		p := &g.Partitions[i]
+		if p.Waits() && !p.GivenUp && !isMoving(p) && (longest == nil || p.Waited() > longest.Waited()) {
+			longest = p
+		}
+	}
+	return longest
+}
+
+// abandonedAfter is the absence from which a group no longer counts as recent trouble.
+const abandonedAfter = 24 * time.Hour
+
+// isAbandoned reports whether a group ended long ago. If retention has deleted its next records, their number dates its end.
+func isAbandoned(g *admin.Group) bool {
+	if len(g.Members) > 0 {
+		return false
+	}
+	if !g.History.ActiveAt.IsZero() {
+		return g.At.Sub(g.History.ActiveAt) >= abandonedAfter
+	}
+	p := longestStandstill(g)
+	return p == nil || p.Waited().Hours()*float64(p.Lag+max(p.Missed, 0))/float64(p.Lag) >= abandonedAfter.Hours()
+}
+
+// bytesPerRecord returns the mean size of a partition's records on disk, or 0 if it is unknown.
+func bytesPerRecord(p *admin.Partition) float64 {
+	if p.Size <= 0 || p.Start < 0 || p.End <= p.Start {
+		return 0
+	}
+	return float64(p.Size) / float64(p.End-p.Start)
+}

@@ -1,0 +1,136 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/internal/shell"
+)
+
+// losesWithin is how far ahead a loss is predicted.
+const losesWithin = 6 * time.Hour
+
+var losing = Rule{
+	Kind: admin.Losing, group: findLosing,
+	When: when("Records were deleted unread, or will be within %s. Urgent if a working group has missed records, has stopped, or is "+
+		"about to be overtaken. A group that stands before the start of the log is offered a reset.", losesWithin),
+	Twin: "deleted markers and aborted records; a topic that the group has given up; a renamed group",
+}
+
+func findLosing(out *Report, s *admin.Snapshot, g *admin.Group) {
+	f := admin.Finding{
+		Kind: admin.Losing, Subject: g.ID, Advice: "Raise the retention of the topic (kdrill topic alter), or let the group read faster.",
+	}
+	missed := addLosses(&f, s, g)
+	first := firstEndangered(out, s, g)
+	if missed == 0 && first == nil || hasMirroredOffsets(s, g) || successorOf(s, g).isCertain {
+		return
+	}
+	if first != nil {
+		f.Evidence = append(f.Evidence, describeDanger(s, first))
+	}
+	f.Summary = records(missed) + " were deleted before it read them"
+	if missed == 0 {
+		f.Summary = fmt.Sprintf("unread records of %s may be deleted %s", first.At(), in(s, first.DeletedAt))
+		f.Urgent = delayGrows(g) && isNearItsEnd(s, first) && (g.HasReaders() || !hasEnded(g))
+	}
+	if len(g.Members) == 0 {
+		noteMissingMembers(&f, g)
+	}
+	if isAbandoned(g) {
+		f.Alias = admin.AbandonedGroups
+	} else {
+		offerReset(&f, g)
+	}
+	out.add(f).IsUnchanged = func(*admin.Position) bool { return missed > 0 && g.HasReaders() }
+}
+
+// addLosses adds the evidence for deleted records, and returns their number.
+func addLosses(f *admin.Finding, s *admin.Snapshot, g *admin.Group) (missed int64) {
+	for i := range g.Partitions {
+		if p := &g.Partitions[i]; p.Trend.Missed > 0 && !p.GivenUp {
+			missed += p.Missed
+			f.Urgent = f.Urgent || isLossCertain(g, p) || p.Member != "" && hasJustStarted(s, g)
+			f.Evidence = append(f.Evidence, describeLoss(s, p)...)
+		}
+	}
+	return missed
+}
+
+// offerReset adds the remedy for a group that stands before the start of a log. It skips no record that still exists.
+func offerReset(f *admin.Finding, g *admin.Group) {
+	if slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return isMoving(&p) }) {
+		return
+	}
+	for i := range g.Partitions {
+		if p := &g.Partitions[i]; p.Trend.Missed > p.Passed && !p.GivenUp {
+			f.Partitions = append(f.Partitions, p.At())
+		}
+	}
+	if len(f.Partitions) == 0 {
+		return
+	}
+	f.Stopped = true
+	f.Advice = "Its offset is out of range: depending on auto.offset.reset, a member fails there or skips more. "
+	if len(g.Members) > 0 || len(g.History.Joins) > 1 {
+		f.Remedy = admin.RemedyReset
+		f.Advice += "Stop the members, and move the group to the oldest record that remains."
+		return
+	}
+	f.Advice += "If the group is still needed, move it to the oldest record that remains: " + describeReset(g.ID, f.Partitions)
+}
+
+// describeReset returns the command for the partitions of the first topic.
+func describeReset(group string, all []admin.TopicPartition) string {
+	var ids []string
+	for _, at := range all {
+		if at.Topic == all[0].Topic {
+			ids = append(ids, fmt.Sprint(at.Partition))
+		}
+	}
+	return shell.Command("kdrill group reset", group).With("--topic", all[0].Topic+":"+strings.Join(ids, ",")).Add("--to-earliest").String()
+}
+
+func noteMissingMembers(f *admin.Finding, g *admin.Group) {
+	f.Summary += "; it has no members"
+	if hasEnded(g) {
+		f.Advice = "Start its members, or raise the retention of the topic. If the group is no longer needed, delete it."
+	}
+}
+
+// isLossCertain reports whether a group that is at work has missed records. In a log that is empty now, the deleted
+// offsets may have been aborted records, or records that a member has read and not committed yet.
+func isLossCertain(g *admin.Group, p *admin.GroupLag) bool {
+	atWork := p.Member != "" || !g.History.HadMembers && p.Rhythm.Fresh && p.Rhythm.Slack == 0
+	return atWork && (p.Lag > 0 || p.Passed > 0)
+}
+
+// hasJustStarted reports whether the first members of a group were seen to join a moment ago. They cannot have read what is deleted.
+func hasJustStarted(s *admin.Snapshot, g *admin.Group) bool {
+	const firstReadings, firstAssignment = 5 * time.Second, 15 * time.Second
+	wasObserved := !s.Observed.IsZero() && g.History.Since.Sub(s.Observed) > firstReadings
+	return wasObserved && g.At.Sub(g.History.Since) < firstAssignment
+}
+
+func describeLoss(s *admin.Snapshot, p *admin.GroupLag) (lines []string) {
+	if gap := p.Missed - p.Passed; gap > 0 {
+		lines = append(lines, fmt.Sprintf("%s: committed %d, but the log now begins at %d", p.At(), p.Committed, p.Committed+gap))
+	}
+	if p.Passed > 0 {
+		ago := human.Age(s.At.Sub(p.PassedAt))
+		lines = append(lines, fmt.Sprintf("%s: the group jumped over %s, the last ones %s ago", p.At(), records(p.Passed), ago))
+	}
+	return lines
+}
+
+func describeDanger(s *admin.Snapshot, p *admin.GroupLag) string {
+	age := "the next record is " + human.Age(p.Waited()) + " old"
+	if stamped := s.At.Sub(p.Backlog.Oldest); !p.Backlog.Oldest.IsZero() && stamped > p.Delay()+admin.TrendOver {
+		age = "the timestamp of the next record is " + human.Age(stamped) + " old"
+	}
+	return fmt.Sprintf("%s: %s, and retention may delete it %s", p.At(), age, in(s, p.DeletedAt))
+}

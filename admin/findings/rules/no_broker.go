@@ -1,0 +1,21 @@
+package rules
+
+import (
+	"kdrill/admin"
+)
+
+var noBroker = Rule{
+	Kind: admin.Unreachable, cluster: findNoBroker,
+	When: when("No broker answers. Urgent."),
+	Twin: "a console that is still connecting",
+}
+
+func findNoBroker(out *Report, s *admin.Snapshot) {
+	if s.Problem != "" {
+		out.add(admin.Finding{
+			Kind: admin.Unreachable, Subject: "cluster", Urgent: true, Summary: s.Problem,
+			Evidence: []string{"Nothing else can be checked."},
+			Advice:   "Check whether the brokers run. kdrill doctor tests the address, the network and the login.",
+		})
+	}
+}

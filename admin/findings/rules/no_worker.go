@@ -1,0 +1,29 @@
+package rules
+
+import (
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// workersReturnWithin is the time for a restart of Kafka Connect.
+const workersReturnWithin = 2 * time.Minute
+
+var noWorker = Rule{
+	Kind: admin.Unreachable, cluster: findNoWorker,
+	When: when("No worker of `--connect` can be read. Urgent after %s.", workersReturnWithin),
+	Twin: "one of several workers restarts",
+}
+
+func findNoWorker(out *Report, s *admin.Snapshot) {
+	if s.Survey.WorkersError == "" {
+		return
+	}
+	signal := out.add(admin.Finding{
+		Kind: admin.Unreachable, Subject: "connect", Stopped: true, Summary: "no worker of Kafka Connect can be read",
+		Evidence: []string{human.Sentence(s.Survey.WorkersError)},
+		Advice:   "Check whether the workers run, and the address and the login of --connect.",
+	})
+	signal.UrgentAfter = workersReturnWithin
+}

@@ -1,0 +1,174 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// The times that a running broker gets to catch up.
+const (
+	afterStart = time.Minute
+	afterDrop  = 30 * time.Second
+)
+
+var outOfSync = Rule{
+	Kind: admin.Isolated, cluster: findOutOfSync,
+	When: when("The followers of a broker run, but are out of sync. A broker that only fails as a follower for %s is `slow`. "+
+		"Brokers get %s after their start. Urgent if writes are refused.", afterDrop, afterStart),
+	Twin: "replicas that a move adds; a broker that has just started",
+}
+
+func findOutOfSync(out *Report, s *admin.Snapshot) {
+	if admin.Check(s).UnderReplicated == 0 || awaitsFirstResponse(s) {
+		return
+	}
+	for _, blamed := range findSuspects(brokenLinks(s)) {
+		addIsolated(out, s, blamed)
+		if len(blamed.followers) == 0 {
+			addOutOfSync(out, s, blamed)
+		}
+	}
+}
+
+// awaitsFirstResponse reports whether an observer has just started, and has not heard from every broker yet. Without the links of
+// that broker, the blame for an isolated leader would fall on its other follower.
+func awaitsFirstResponse(s *admin.Snapshot) bool {
+	const firstRound = 10 * time.Second
+	isPending := func(b admin.Broker) bool { return b.Registered && b.Error == "" && b.Answered.IsZero() }
+	return !s.Observed.IsZero() && observed(s) < firstRound && slices.ContainsFunc(s.Brokers, isPending)
+}
+
+// brokenLinks returns the links between running brokers on which most partitions are out of sync. Partitions without
+// new records do not count, because their followers stay in the ISR without fetching.
+func brokenLinks(s *admin.Snapshot) map[link]bool {
+	balance := map[link]int{}
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			countLinks(balance, &t.Partitions[i])
+		}
+	}
+	broken := map[link]bool{}
+	for l, n := range balance {
+		follower, _ := s.Broker(l.follower)
+		if n > 0 && runs(s, l.leader) && runs(s, l.follower) && s.At.Sub(follower.RegisteredAt) > afterStart {
+			broken[l] = true
+		}
+	}
+	return broken
+}
+
+// countLinks adds 2 for each follower that is out of sync, and subtracts 1 for each that keeps up with new records.
+func countLinks(balance map[link]int, p *admin.Partition) {
+	if p.Offline() || p.Opaque() || p.Adding > 0 {
+		return
+	}
+	for _, id := range p.Replicas {
+		switch {
+		case p.Lacks(id):
+			balance[link{p.Leader, id}] += 2
+		case id != p.Leader && p.PerSecond > 0:
+			balance[link{p.Leader, id}]--
+		}
+	}
+}
+
+// shortage counts the partitions that lack a replica because of a suspect.
+type shortage struct {
+	Reach        // those that refuse writes
+	led, follows int
+	example      admin.TopicPartition
+}
+
+func shortageOf(s *admin.Snapshot, blamed suspect) shortage {
+	short := shortage{Reach: Reach{Peers: blamed.peers()}}
+	for at, p := range s.Replicas(blamed.broker) {
+		switch {
+		case !p.UnderReplicated() || p.Offline():
+			continue
+		case p.Leader == blamed.broker:
+			short.led++
+		case p.Lacks(blamed.broker):
+			short.follows++
+		default:
+			continue
+		}
+		if t, _ := s.Topic(at.Topic); t.ISRShortfall(p) != "" {
+			if short.example.Topic == "" || short.example.Topic == offsetsTopic {
+				short.example = at
+			}
+			short.include(at.Topic, p)
+		}
+	}
+	return short
+}
+
+// describeRefusals adds the partitions that refuse writes to a finding, which they make urgent.
+func describeRefusals(s *admin.Snapshot, f *admin.Finding, short *shortage) {
+	n := len(short.Partitions)
+	if n == 0 {
+		return
+	}
+	f.Urgent = true
+	f.Summary += "; " + partitionsThat(n, "refuses writes", "refuse writes")
+	line := fmt.Sprintf("%s below min.insync.replicas, such as %s.", partitionsThat(n, "is", "are"), short.example)
+	f.Evidence = slices.Concat(f.Evidence, []string{line}, describeWaiting(s, &short.Reach))
+}
+
+func addIsolated(out *Report, s *admin.Snapshot, blamed suspect) {
+	short := shortageOf(s, blamed)
+	f := admin.Finding{
+		Kind: admin.Isolated, Subject: admin.NodeName(blamed.broker), Remedy: electAwayIfPossible(s, blamed.broker),
+		Summary: "it is cut off from " + brokerNames(blamed.peers()),
+		Advice:  "Check the network and the listeners between the brokers. Stopping it now may take partitions offline.",
+	}
+	if len(blamed.followers) > 0 {
+		const text = "It leads %s whose ISR has lost %s, although all these brokers run."
+		f.Evidence = append(f.Evidence, fmt.Sprintf(text, human.Plural(short.led, "partition"), brokerNames(blamed.followers)))
+	}
+	describeRefusals(s, &f, &short)
+	if short.follows > 0 {
+		f.Evidence = append(f.Evidence, "As a follower, it is out of sync in "+human.Plural(short.follows, "partition")+".")
+	}
+	f.Evidence = append(f.Evidence, blamed.describePair()...)
+	signal := out.add(f)
+	signal.Reach = short.Reach
+	signal.IsWeak = len(blamed.followers) == 0 // its leaders may have been moved away
+}
+
+// addOutOfSync adds a broker that only fails as a follower.
+func addOutOfSync(out *Report, s *admin.Snapshot, blamed suspect) {
+	b, _ := s.Broker(blamed.broker)
+	short := shortageOf(s, blamed)
+	f := admin.Finding{
+		Kind: admin.Slow, Subject: admin.NodeName(blamed.broker),
+		Summary:  "it runs, but is out of sync in " + human.Plural(short.follows, "partition"),
+		Evidence: slices.Concat([]string{"It does not keep up with " + brokerNames(blamed.leaders) + "."}, blamed.describePair()),
+		Advice:   "After a restart, wait until it has caught up. Otherwise check its log, its disk, its network and replication throttles.",
+	}
+	if n := len(b.History.Drops); n > 0 {
+		f.Since = b.History.Drops[n-1].At
+	}
+	if f.Since.IsZero() && observed(s) < afterDrop && leadsNothing(s, blamed.broker) {
+		f.Kind = admin.Down
+		f.Summary = "it runs, but leads nothing, and is out of sync in " + human.Plural(short.follows, "partition")
+		f.Evidence = []string{"It is shutting down, has just started, or cannot keep up with " + brokerNames(blamed.leaders) + "."}
+	}
+	describeRefusals(s, &f, &short)
+	signal := out.add(f)
+	signal.Reach = short.Reach
+	signal.IsWeak = !f.Urgent && s.At.Sub(f.Since) < afterDrop
+}
+
+// leadsNothing reports whether a broker leads no partition, which is also true of a healthy one during its restart.
+func leadsNothing(s *admin.Snapshot, broker int32) bool {
+	for _, p := range s.Replicas(broker) {
+		if p.Leader == broker {
+			return false
+		}
+	}
+	return true
+}

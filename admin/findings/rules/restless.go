@@ -1,0 +1,135 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// The limits for a group that keeps rebalancing.
+const (
+	briefMembers   = 3
+	idleRebalances = 10
+	calmAfter      = 2 * time.Minute
+)
+
+var restless = Rule{
+	Kind: admin.Restless, group: findRestless,
+	When: when("A member joined and left %d times within %s, or the same members rebalanced %d times. Urgent if others stayed, or work has "+
+		"stopped. With less than %s of history, one change of the members without a commit for %s is a suspicion.",
+		briefMembers, admin.RebalancesKept, idleRebalances, ObserveFor, admin.StuckAfter),
+	Twin: "scaling; a deployment and its rollback; jobs whose members come and go, as long as they commit",
+}
+
+// churn summarises the rebalances of a group.
+type churn struct {
+	worst   string // the member that has left most often soon after joining
+	ofWorst int
+	brief   int // rebalances in which such members left
+	changes int
+	unseen  int
+	emptied bool
+}
+
+func churnOf(all []admin.Rebalance) (c churn) {
+	counts := map[string]int{}
+	for _, r := range all {
+		c.changes += len(r.Left) + len(r.Joined)
+		c.unseen += r.Unseen
+		c.emptied = c.emptied || r.Members == 0
+		for _, name := range slices.Compact(slices.Sorted(slices.Values(r.Brief))) { // members that leave together cause one rebalance
+			counts[name]++
+			if counts[name] > c.ofWorst {
+				c.worst = name
+				c.ofWorst = counts[name]
+			}
+		}
+		if len(r.Brief) > 0 {
+			c.brief++
+		}
+	}
+	return c
+}
+
+func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
+	all := g.History.Rebalances
+	if len(all) == 0 || s.At.Sub(all[len(all)-1].At) > calmAfter {
+		return
+	}
+	c := churnOf(all)
+	over := human.Age(max(s.At.Sub(all[0].At), time.Second))
+	stalled := g.Lag > 0 && g.Trend.Held >= max(admin.StuckAfter, 2*g.Trend.Longest)
+	f := admin.Finding{
+		Kind: admin.Restless, Subject: g.ID, Since: all[0].At, Stopped: stalled,
+		Advice: "Look at the member's log. It may crash, or take longer than max.poll.interval.ms for its records.",
+	}
+	switch {
+	case c.emptied && !stalled && !mayChurnUnseen(s, g):
+		return
+	case returns(all, c.worst) >= briefMembers && c.ofWorst >= briefMembers*replacedMembers(g, c.worst, stalled):
+		f.Summary = fmt.Sprintf("%s left and joined %d times in %s", c.worst, c.ofWorst, over)
+		f.Urgent = hasLastingMember(g) && !c.emptied
+	case c.brief >= briefMembers*max(2, replacedMembers(g, "", stalled)) && returns(all, "") >= 2*briefMembers:
+		f.Summary = fmt.Sprintf("new members left again %d times in %s, such as %s", c.brief, over, c.worst)
+	case c.changes == 0 && len(all) >= idleRebalances:
+		f.Summary = fmt.Sprintf("rebalanced %d times in %s, with the same members", len(all)+c.unseen, over)
+		f.Advice = "Look for a member that keeps changing its subscription, or that misses its heartbeats."
+	case c.unseen >= idleRebalances+c.changes:
+		f.Summary = "its epoch shows about " + human.Plural(len(all)+c.unseen, "rebalance") + " within minutes"
+	case mayChurnUnseen(s, g):
+		f.Summary = "its members change, and records have waited for " + human.Age(longestStandstill(g).Waited())
+		f.Advice += observeLonger(s)
+		f.Stopped = true
+	default:
+		return
+	}
+	f.Urgent = f.Urgent || stalled && g.Trend.Span >= admin.RhythmAfter
+	for _, r := range slices.Backward(all) {
+		f.Evidence = append(f.Evidence, human.Age(s.At.Sub(r.At))+" ago: "+r.String())
+	}
+	out.add(f)
+}
+
+// replacedMembers counts the recent members with a label, or with any for "". Replicas of a service share their client id, so a
+// deployment replaces one label several times. Without commits, every replacement counts.
+func replacedMembers(g *admin.Group, label string, stalled bool) int {
+	n := 0
+	for i := range g.Members {
+		if m := &g.Members[i]; !stalled && (label == "" || m.Label() == label) && hasJustJoined(g, m.ID, admin.RebalancesKept) {
+			n++
+		}
+	}
+	return max(n, 1)
+}
+
+// mayChurnUnseen reports whether a short history has a change of the members, and no commit in spite of old records. A member that
+// leaves on purpose commits first, and the first member of a job may still be starting.
+func mayChurnUnseen(s *admin.Snapshot, g *admin.Group) bool {
+	hasChanged := slices.ContainsFunc(g.History.Rebalances, func(r admin.Rebalance) bool {
+		return len(r.Left) > 0 || len(r.Joined) > 0 && s.Observed.IsZero()
+	})
+	hasCommitted := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Rhythm.Commits > 0 })
+	p := longestStandstill(g)
+	return hasChanged && !hasCommitted && p != nil && p.Waited() >= admin.StuckAfter && p.Trend.Still < ObserveFor
+}
+
+// hasLastingMember reports whether a member has stayed through all recent rebalances.
+func hasLastingMember(g *admin.Group) bool {
+	return slices.ContainsFunc(g.Members, func(m admin.Member) bool { return !hasJustJoined(g, m.ID, admin.RebalancesKept) })
+}
+
+// returns counts how often a member joined after one with its name had left, plus one. For the empty name, any member
+// counts. A group that grows and then shrinks has no returns.
+func returns(all []admin.Rebalance, name string) int {
+	has := func(names []string) bool { return len(names) > 0 && (name == "" || slices.Contains(names, name)) }
+	n, away := 1, false
+	for _, r := range all {
+		if away = away || has(r.Brief); away && has(r.Joined) {
+			n, away = n+1, false
+		}
+	}
+	return n
+}

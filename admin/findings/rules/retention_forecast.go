@@ -1,0 +1,89 @@
+package rules
+
+import (
+	"time"
+
+	"kdrill/admin"
+)
+
+// firstEndangered returns the partition in which a group will lose records first, or nil.
+func firstEndangered(out *Report, s *admin.Snapshot, g *admin.Group) (first *admin.GroupLag) {
+	if g.Lag == 0 {
+		return nil
+	}
+	isSlowing := delayGrows(g)
+	hasLeft := !g.HasReaders() && hasEnded(g)
+	for i := range g.Partitions {
+		p := &g.Partitions[i]
+		standsStill := read(g, p) && p.Lag > max(2, p.Rhythm.Unit) && p.Trend.Held >= max(admin.StuckAfter, 2*p.Trend.Longest)
+		pilesUp := hasLeft && p.Waited() >= max(unreadAfter, 2*g.History.Pause) &&
+			(isStillWritten(g, p, p.Backlog.WrittenAt) || g.History.KeptUpFor >= serviceAfter)
+		isTroubled := isSlowing && !hasLeft || standsStill || pilesUp
+		if !p.GivenUp && isEndangered(out, s, g, p, isTroubled) && (first == nil || p.DeletedAt.Before(first.DeletedAt)) {
+			first = p
+		}
+	}
+	return first
+}
+
+// isNearItsEnd reports whether the next record has spent three quarters of its time in the log, by its timestamp.
+func isNearItsEnd(s *admin.Snapshot, p *admin.GroupLag) bool {
+	age := p.Waited()
+	if !p.Backlog.Oldest.IsZero() {
+		age = s.At.Sub(p.Backlog.Oldest)
+	}
+	return p.DeletedAt.Sub(s.At) < min(age/3, time.Hour)
+}
+
+// isEndangered reports whether retention will reach a group's next record at the present rates. troubled reports that the
+// group is stuck, falls behind or has ended.
+func isEndangered(out *Report, s *admin.Snapshot, g *admin.Group, p *admin.GroupLag, troubled bool) bool {
+	left := p.DeletedAt.Sub(s.At)
+	working := read(g, p) || !hasEnded(g)
+	switch {
+	case p.Lag <= 0 || p.Kept || p.Delay() >= 0 && p.Delay() < admin.TrendOver:
+		return false
+	case p.DeletedAt.IsZero() && limitsRemoteSize(s, p.Topic):
+		out.doubt("losing: %s; retention.bytes includes remote storage, whose size the brokers do not report", g.ID)
+		return false
+	case p.DeletedAt.IsZero():
+		if t, ok := s.Topic(p.Topic); ok && working && p.Waits() && p.Lag > 1 && (!t.Retention.Known || p.Delay() < 0) {
+			out.doubt("losing: %s; the age of the unread records or their retention is unknown", g.ID)
+		}
+		return false
+	case !working: // records that are overdue are in a segment that is still open, perhaps for days
+		return left > 0 && left < min(p.Waited(), time.Hour) || troubled && isNearItsEnd(s, p)
+	case left > losesWithin, p.Waited() < admin.TrendOver, !troubled && !isNearItsEnd(s, p):
+		return false
+	case p.Trend.Held >= max(admin.StuckAfter, 2*p.Trend.Longest):
+		return true
+	case p.Trend.Over == 0 || p.PerSecond < 0:
+		if !isNearItsEnd(s, p) {
+			out.doubt("losing: whether retention overtakes %s; that takes 30s of observation", g.ID)
+		}
+		return isNearItsEnd(s, p)
+	}
+	return isOvertaken(s, p)
+}
+
+func limitsRemoteSize(s *admin.Snapshot, topic string) bool {
+	t, found := s.Topic(topic)
+	return found && t.Storage.Remote && t.Retention.Known && t.Retention.Bytes >= 0
+}
+
+// isOvertaken reports whether retention is faster than a group that moves.
+func isOvertaken(s *admin.Snapshot, p *admin.GroupLag) bool {
+	left := p.DeletedAt.Sub(s.At)
+	if p.PerSecond <= 0 {
+		return false
+	}
+	if p.Trend.Change > 0 { // the delay grows by the share of each second that the group lacks
+		return left.Seconds()*(p.PerSecond+p.Trend.Change)/p.Trend.Change <= losesWithin.Seconds()
+	}
+	// A backlog with similar timestamps expires at once, perhaps before the group has reached its end.
+	if p.Backlog.Oldest.IsZero() || p.Backlog.Newest.IsZero() {
+		return false
+	}
+	leftForLast := left + p.Backlog.Newest.Sub(p.Backlog.Oldest)
+	return float64(p.Lag)/p.PerSecond > max(leftForLast, admin.TrendOver).Seconds()
+}

@@ -1,0 +1,56 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+var rewound = Rule{
+	Kind: admin.Rewound, group: findRewound,
+	When: when("The offsets of a group went back or disappeared. It lasts %s.", admin.RewindKept),
+	Twin: "a topic that was created again; a replay on purpose is a risk",
+}
+
+func findRewound(out *Report, s *admin.Snapshot, g *admin.Group) {
+	addRewind(out, s, g.ID, g.History.Rewind, "lost its offsets")
+}
+
+// addRewind adds the finding for a recent rewind. The offsets of a deleted topic disappear with it, so these do not count.
+func addRewind(out *Report, s *admin.Snapshot, group string, r admin.Rewind, lost string) {
+	if len(r.Partitions) == 0 || s.At.Sub(r.At) > admin.RewindKept {
+		return
+	}
+	changes := slices.DeleteFunc(slices.Clone(r.Partitions), func(c admin.OffsetChange) bool {
+		t, exists := s.Topic(c.Topic)
+		return !exists || t.ID != c.TopicID
+	})
+	if len(changes) == 0 {
+		return
+	}
+	f := admin.Finding{Kind: admin.Rewound, Subject: group, Since: r.At}
+	var repeated int64
+	var topics []string
+	for _, c := range changes {
+		topics = append(topics, c.Topic)
+		if c.To < 0 {
+			f.Evidence = append(f.Evidence, fmt.Sprintf("%s: the committed offset %d has disappeared", c.TopicPartition, c.From))
+			continue
+		}
+		repeated += c.From - c.To
+		f.Evidence = append(f.Evidence, fmt.Sprintf("%s: the committed offset went from %d to %d", c.TopicPartition, c.From, c.To))
+	}
+	where := some(slices.Compact(slices.Sorted(slices.Values(topics))))
+	f.Summary = fmt.Sprintf("%s for %s; they have expired, or were deleted", lost, where)
+	f.Advice = "Unless that was intended, restore them with kdrill group reset. Otherwise auto.offset.reset decides where it begins."
+	if repeated > 0 {
+		f.Summary = fmt.Sprintf("went back by %s in %s, and repeats its work", records(repeated), where)
+		f.Advice = "Unless this is a replay on purpose, stop its members, and set the earlier offsets with kdrill group reset."
+	}
+	if len(r.Partitions) >= admin.MostOffsetChanges {
+		f.Summary = "at least " + human.Plural(len(changes), "partition") + ": " + f.Summary
+	}
+	out.add(f)
+}

@@ -1,0 +1,51 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// A topic was busy if it got this many records a second for this time.
+const (
+	busyPerSecond = 1
+	busyFor       = time.Minute
+)
+
+// A silence is reported for so many times as long as the writes before it, and at least for this time.
+const (
+	timesTheRun = 4
+	remembered  = 20 * time.Minute
+)
+
+var silent = Rule{
+	Kind: admin.Silent, writes: findSilent, needsSurvey: true,
+	When: when("At least %d record a second for %s, then none for %s. It lasts %d times as long as the writes, between %s and %s. "+
+		"Needs Kafka 3.0.", busyPerSecond, busyFor, admin.SilentAfter, timesTheRun, remembered, admin.SilentAtMost),
+	Twin: "bursts; old timestamps; a topic that paused half as long on the day before. A job that has run once is a risk",
+}
+
+func findSilent(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes) {
+	before := w.Before
+	if before.For < busyFor || t.End() != w.End || hasIrregularWrites(t.Name) {
+		return
+	}
+	quiet := s.At.Sub(w.QuietSince())
+	rate := float64(before.Records) / before.For.Seconds()
+	usual := quiet < max(admin.SilentAfter, 2*before.LongestPause)
+	forgotten := quiet > min(max(remembered, timesTheRun*before.For), admin.SilentAtMost)
+	if totals := t.Totals(); rate < busyPerSecond || usual || forgotten || totals.Offline+totals.BelowMinISR > 0 {
+		return
+	}
+	out.add(admin.Finding{
+		Kind: admin.Silent, Subject: t.Name, Since: w.QuietSince(), Stopped: true,
+		Summary: fmt.Sprintf("no record for %s, after %s before", human.Age(quiet), human.Rate(rate)),
+		Evidence: []string{
+			fmt.Sprintf("It got %s in the %s before, without a long pause.", records(before.Records), human.Age(before.For)),
+			"All its partitions have a leader and enough replicas in sync.",
+		},
+		Advice: "Check its producers, and their permissions and quotas. kdrill producers lists the last ones.",
+	})
+}

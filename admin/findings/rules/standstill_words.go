@@ -1,0 +1,99 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+func describeStandstill(out *Report, s *admin.Snapshot, g *admin.Group, all []standstill) *Signal {
+	first := &all[0]
+	signal := out.add(admin.Finding{
+		Kind: admin.Stuck, Subject: g.ID, Since: g.At.Add(-first.duration()), Urgent: first.urgent, Stopped: true,
+		Record: &admin.Position{TopicPartition: first.At(), Offset: max(first.Committed, first.Next.Offset)},
+		Advice: "Look at the members' logs, and at the systems that they write to, such as a database.",
+	})
+	signal.Summary = fmt.Sprintf("%s at %d", first.At(), signal.Record.Offset)
+	if first.Committed < 0 {
+		signal.Summary = fmt.Sprintf("%s before its first commit", first.At())
+	}
+	if member := readerOf(g, first.GroupLag); member != "" {
+		signal.Summary += ", on " + member
+	}
+	if len(all) > 1 {
+		signal.Summary += ", and " + human.Plural(len(all)-1, "more partition")
+	} else {
+		signal.Advice = "Look at the member's log, and at the next record: the member may be unable to process it."
+	}
+	if !first.observed {
+		signal.Advice += " Its batches may also take longer than max.poll.interval.ms." + observeLonger(s)
+	}
+	reason, otherwise := explainStandstill(first)
+	if otherwise == "" {
+		signal.Evidence = []string{reason}
+	} else {
+		signal.Excuse = "harmless if it " + otherwise
+		signal.Caveat = reason
+	}
+	for i := range all {
+		signal.Evidence = append(signal.Evidence, all[i].describe())
+	}
+	return signal
+}
+
+// The sizes from which a record may exceed a limit. Clients and brokers accept about 1 MB by default.
+const (
+	largeRecord   = 900_000
+	unusualRecord = 50_000
+	unusualTimes  = 10
+)
+
+// noteLargeRecord reports whether the next record is large, and then adds that to a signal. The record is good, so a skip would lose it.
+func noteLargeRecord(signal *Signal, s *admin.Snapshot, still *standstill) bool {
+	size := still.Next.Bytes
+	p, found := s.Partition(still.At())
+	isUnusual := found && size >= unusualRecord && float64(size) >= unusualTimes*bytesPerRecord(p)
+	if size < largeRecord && !isUnusual {
+		return false
+	}
+	signal.Summary += "; the next record is large: " + human.Bytes(size)
+	signal.Advice = "Look for a size error in the member's log. Raise the limit that it names, such as max.request.size of its producer, " +
+		"max.message.bytes of the topic that it writes, or max.partition.fetch.bytes."
+	return true
+}
+
+// explainStandstill returns the main evidence, and for a risk what a healthy consumer may be doing instead.
+func explainStandstill(s *standstill) (reason, otherwise string) {
+	keepsUp := "The group keeps up in " + human.Plural(s.topic.keepsUp, "other partition") + "."
+	switch {
+	case s.urgent && s.topic.keepsUp > 0:
+		return keepsUp, ""
+	case s.urgent:
+		return "Until then, records waited at most " + human.Age(max(s.Trend.Longest, time.Second)) + " for a commit.", ""
+	case s.mayDrop:
+		return "It commits in other partitions. A sink connector that drops records, such as tombstones, looks the same.", "drops records"
+	case s.Committed < 0:
+		return "A member that begins at the latest offset, or keeps its offsets elsewhere, looks the same.", "does not use commits"
+	case s.topic.keepsUp > 0 && s.unread() <= 2*s.topic.step:
+		return keepsUp + " A consumer that commits after a number of records looks the same.", "commits by size"
+	case s.topic.keepsUp > 0 && s.observed, s.knowsRhythm():
+		return "The standstill is still short. A restart, a long job or a pause on purpose looks the same.", "pauses"
+	}
+	return "Its rhythm is not known yet. A consumer that commits rarely, or holds records, looks the same.", "commits rarely"
+}
+
+func (s *standstill) describe() string {
+	switch {
+	case s.Committed < 0 && s.observed:
+		return fmt.Sprintf("%s: no commit for at least %s, in which %s arrived", s.At(), human.Age(s.Trend.Held), records(s.unread()))
+	case s.Committed < 0:
+		return fmt.Sprintf("%s: no commit, although its records reach offset %d", s.At(), s.End)
+	}
+	line := fmt.Sprintf("%s: committed %d for at least %s, %s unread", s.At(), s.Committed, human.Age(s.Trend.Held), records(s.Lag))
+	if s.Delay() > s.Trend.Held+admin.TrendOver {
+		line += ", the oldest for " + human.Age(s.Delay())
+	}
+	return line
+}

@@ -1,0 +1,129 @@
+package rules
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// The times for which a healthy member may be silent.
+const (
+	// A member that has ended keeps its partitions until its session times out: after 45 s by default.
+	silentMember = 75 * time.Second
+	// Static members have longer sessions, in which they may be restarting.
+	silentStaticMember = 5*time.Minute + silentMember
+	// A member may work on one job for max.poll.interval.ms: five minutes by default.
+	longestJob = 5*time.Minute + 15*time.Second
+)
+
+var stuck = Rule{
+	Kind: admin.Stuck, group: findStuck,
+	When: when("A partition with a member and an unread record has had no commit for %s, and for twice the usual wait. "+
+		"If other partitions keep up, or it committed for %s before, that is urgent: at once if its member commits elsewhere; "+
+		"after %s if members crash, or several stopped together; otherwise after %s. "+
+		"A skip is offered only if the evidence singles out one record of ordinary size.",
+		admin.StuckAfter, admin.RhythmAfter, silentMember, longestJob),
+	Twin: "rare commits, once one was seen; commits by size; markers and aborted records; a member in another backlog; own changelogs. " +
+		"A long job, a group that never commits and a sink that drops records are risks",
+}
+
+func findStuck(out *Report, s *admin.Snapshot, g *admin.Group) {
+	members := activityOf(g)
+	all, excused := findStandstills(out, s, g, members)
+	isWeak := len(all) == 0
+	if isWeak {
+		all = excused
+	}
+	if len(all) == 0 {
+		return
+	}
+	together := haveAllStoppedTogether(all, members)
+	for i := range all {
+		still := &all[i]
+		still.mayDrop = isSink(g) && commitsBeside(g, still)
+		still.urgent = !isWeak && !still.mayDrop && still.contradictsHabits(g) && still.Trend.Held >= graceOf(g, still, members, together)
+	}
+	slices.SortStableFunc(all, func(a, b standstill) int {
+		return cmp.Or(compareBools(b.urgent, a.urgent), cmp.Compare(b.duration()/time.Minute, a.duration()/time.Minute))
+	})
+	signal := describeStandstill(out, s, g, all)
+	signal.IsWeak = isWeak
+	signal.IsUnchanged = func(at *admin.Position) bool {
+		return slices.ContainsFunc(slices.Concat(all, excused), func(still standstill) bool { return still.standsAt(at) })
+	}
+	if noteLargeRecord(signal, s, &all[0]) || isSink(g) {
+		return
+	}
+	// The members must stop before the record can be skipped, and the remedy has to outlast that.
+	signal.KeepsRemedy = !slices.ContainsFunc(all[1:], func(still standstill) bool { return still.observed })
+	if isOneRecord(g, all, members) {
+		signal.Remedy = admin.RemedySkip
+		signal.Advice = "Look at the record, and at the member's log. If the member cannot process the record, skip it."
+	}
+}
+
+// graceOf returns for how long a healthy member may leave a partition alone.
+func graceOf(g *admin.Group, still *standstill, members activity, together bool) time.Duration {
+	member := members.byID[still.Member]
+	switch {
+	case members.keepsUp[still.Member]:
+		return 0
+	case together, hasOutlastedMembers(g, still):
+		return silentMember
+	case member != nil && member.InstanceID != "":
+		return silentStaticMember
+	}
+	return longestJob
+}
+
+// haveAllStoppedTogether reports whether several members stopped at the same time, and none works. Restarts and jobs take turns.
+func haveAllStoppedTogether(all []standstill, members activity) bool {
+	silence := map[string]time.Duration{}
+	for i := range all {
+		silence[all[i].Member] = max(silence[all[i].Member], all[i].Waited())
+	}
+	times := slices.Collect(maps.Values(silence))
+	return len(times) > 1 && len(members.keepsUp)+len(members.busy) == 0 && slices.Max(times)-slices.Min(times) < admin.TrendOver/2
+}
+
+// hasOutlastedMembers reports whether members have come and gone during a standstill, and one of their successors has the partition.
+func hasOutlastedMembers(g *admin.Group, still *standstill) bool {
+	departures := 0
+	for _, r := range g.History.Rebalances {
+		if len(r.Brief) > 0 && g.At.Sub(r.At) < still.Trend.Still {
+			departures++
+		}
+	}
+	return departures > 1 && hasJustJoined(g, still.Member, still.Trend.Still)
+}
+
+// isOneRecord reports whether the evidence singles out the next record of the first partition. If a member is silent in all its
+// partitions, a long job or a failure of its database looks the same, and a skip would destroy a good record.
+func isOneRecord(g *admin.Group, all []standstill, members activity) bool {
+	first := &all[0]
+	if !first.urgent || first.Committed < 0 || first.Next.State != admin.NextFound || first.topic.keepsUp == 0 {
+		return false
+	}
+	return members.keepsUp[first.Member] || len(all) == 1 && hasOutlastedMembers(g, first)
+}
+
+// commitsBeside reports whether the group has committed in another partition of the topic during a standstill.
+func commitsBeside(g *admin.Group, s *standstill) bool {
+	return slices.ContainsFunc(g.Of(s.Topic), func(p admin.GroupLag) bool {
+		waitsBriefly := p.Lag > 0 && p.Rhythm.Commits > 0 && p.Trend.Held < s.Trend.Held/2
+		return p.Partition != s.Partition && (isMoving(&p) || waitsBriefly)
+	})
+}
+
+func compareBools(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}

@@ -1,0 +1,63 @@
+package rules
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/lazy"
+)
+
+// succession is the evidence that another group continues the work of one that has ended.
+type succession struct {
+	by        string // empty without a successor
+	isCertain bool
+}
+
+// handoverWithin is the greatest distance between the start of a successor and the end of the group before it.
+const handoverWithin = 10 * time.Minute
+
+// releaseWord matches the parts of a group's name that differ between two releases of an application.
+var releaseWord = lazy.Regexp(`(?i)(^|[._-])(blue|green|old|new|next|canary|v\d+([._-]\d+)*|[0-9a-f]{7,})\b`)
+
+// successorOf finds a group that keeps up in all topics of one without members, and that has its name or began when it ended.
+func successorOf(s *admin.Snapshot, g *admin.Group) (found succession) {
+	if len(g.Members) > 0 {
+		return found
+	}
+	application := releaseWord().ReplaceAllString(g.ID, "")
+	for i := range s.Groups {
+		next := &s.Groups[i]
+		if len(next.Members) == 0 || !keepsUpInTopicsOf(next, g) {
+			continue
+		}
+		sharesName := application == releaseWord().ReplaceAllString(next.ID, "")
+		tookOver := beganAtEndOf(next, g)
+		if sharesName && (tookOver || g.History.ActiveAt.IsZero()) {
+			return succession{by: next.ID, isCertain: true}
+		}
+		if sharesName || tookOver {
+			found.by = next.ID
+		}
+	}
+	return found
+}
+
+func keepsUpInTopicsOf(next, g *admin.Group) bool {
+	waits := func(p admin.GroupLag) bool { return p.Member == "" || p.Waited() >= admin.StuckAfter && !isMoving(&p) }
+	for rows := range g.ByTopic {
+		if own := next.Of(rows[0].Topic); !rows[0].GivenUp && (len(own) == 0 || slices.ContainsFunc(own, waits)) {
+			return false
+		}
+	}
+	return true
+}
+
+// beganAtEndOf reports whether a group had its first members at about the end of another, which was observed for longer.
+func beganAtEndOf(next, g *admin.Group) bool {
+	began := next.History.Since
+	ended := g.History.ActiveAt
+	hasRestarted := next.History.Interval+next.History.Pause > 0
+	isYounger := began.Sub(ended.Add(-g.History.KeptUpFor)) > admin.TrendOver
+	return !ended.IsZero() && !hasRestarted && isYounger && began.Sub(ended).Abs() <= handoverWithin
+}

@@ -1,0 +1,28 @@
+package rules
+
+import (
+	"kdrill/admin"
+)
+
+var throttled = Rule{
+	Kind: admin.Throttled, cluster: findThrottled, needsSurvey: true,
+	When: when("The replication of a topic is throttled, although no replica moves."),
+	Twin: "a throttled move",
+}
+
+func findThrottled(out *Report, s *admin.Snapshot) {
+	all := s.Survey.Throttles
+	if s.Moving() > 0 || len(s.Survey.Copies) > 0 {
+		return
+	}
+	for _, t := range all {
+		signal := out.add(admin.Finding{
+			Kind: admin.Throttled, Subject: t.Topic, Summary: "its replication is throttled, but no replica moves",
+			Evidence: []string{throttleWords(t), "A broker that returns catches up at that rate, and may never be in sync again."},
+			Advice:   "If a move has left the throttle behind, remove it with kdrill topic move --verify --all-throttles.",
+		})
+		if len(all) > admin.MostAlike {
+			signal.Alias = "throttled:" + admin.NodeName(all[0].Brokers[0])
+		}
+	}
+}

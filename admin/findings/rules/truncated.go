@@ -1,0 +1,157 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+var truncated = Rule{
+	Kind: admin.Truncated, cluster: findTruncations,
+	When: when("Acknowledged records are gone. It lasts %s, or while a group has committed beyond the end. "+
+		"Urgent, unless the only evidence is an unclean election, or a commit that a person may have set.", admin.TruncationsKept),
+	Twin: "a clean election; a topic that was created again",
+}
+
+// partitionLoss is the evidence that one partition has lost records.
+type partitionLoss struct {
+	truncations []admin.Truncation
+	commits     []admin.LostCommit
+}
+
+// certain returns the least number of records that are proven to be gone, and the first of their offsets.
+func (l *partitionLoss) certain() (lost, from int64) {
+	from = -1
+	for _, t := range l.truncations {
+		lost += t.Lost()
+		if t.Lost() > 0 {
+			from = t.From
+		}
+	}
+	for _, c := range l.commits {
+		isProven := c.Proof == admin.ReadBeforeEnd || from >= 0 && c.LogEnd == from
+		if isProven && c.Offset-c.LogEnd > lost {
+			lost = c.Offset - c.LogEnd
+			from = c.LogEnd
+		}
+	}
+	return lost, from
+}
+
+func findTruncations(out *Report, s *admin.Snapshot) {
+	topics := map[string]map[int32]*partitionLoss{}
+	lossOf := func(at admin.TopicPartition) *partitionLoss {
+		if topics[at.Topic] == nil {
+			topics[at.Topic] = map[int32]*partitionLoss{}
+		}
+		if topics[at.Topic][at.Partition] == nil {
+			topics[at.Topic][at.Partition] = &partitionLoss{}
+		}
+		return topics[at.Topic][at.Partition]
+	}
+	for _, t := range s.Truncations {
+		loss := lossOf(t.TopicPartition)
+		loss.truncations = append(loss.truncations, t)
+	}
+	for _, c := range s.LostCommits {
+		loss := lossOf(c.TopicPartition)
+		loss.commits = append(loss.commits, c)
+	}
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		addTruncated(out, topic, topics[topic])
+	}
+	const usualCheck = 5 * time.Second
+	for _, end := range s.FormerEnds {
+		p, found := s.Partition(end.TopicPartition)
+		if found && (!runs(s, p.Leader) || s.At.Sub(end.Since) > usualCheck || p.End < end.Offset) {
+			out.doubt("truncated: whether the next leaders of %s have all records", end.Topic)
+		}
+	}
+}
+
+func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
+	f := admin.Finding{Kind: admin.Truncated, Subject: topic}
+	c := Reach{Partitions: map[admin.TopicPartition]bool{}}
+	var lost int64
+	var all partitionLoss
+	for _, id := range slices.Sorted(maps.Keys(losses)) {
+		at := admin.TopicPartition{Topic: topic, Partition: id}
+		n, from := losses[id].certain()
+		lost += n
+		c.Partitions[at] = true
+		all.truncations = append(all.truncations, losses[id].truncations...)
+		all.commits = append(all.commits, losses[id].commits...)
+		if len(losses) == 1 {
+			f.Subject = at.String()
+			f.Record = &admin.Position{TopicPartition: at, Offset: from}
+		}
+	}
+	for _, t := range all.truncations {
+		f.Evidence = append(f.Evidence, describeTruncation(t))
+		if f.Since.IsZero() || t.At.Before(f.Since) {
+			f.Since = t.At
+		}
+	}
+	for _, commit := range all.commits {
+		c.Groups = append(c.Groups, commit.Group)
+		f.Evidence = append(f.Evidence, describeLostCommit(commit, losses[commit.Partition]))
+	}
+	f.Urgent = lost > 0
+	f.Summary, f.Advice = summarizeLoss(lost, &all)
+	if len(losses) > 1 {
+		f.Summary += ", in " + human.Plural(len(losses), "partition")
+	}
+	if f.Urgent {
+		out.add(f).Reach = c
+		return
+	}
+	out.add(f)
+}
+
+func summarizeLoss(lost int64, all *partitionLoss) (summary, advice string) {
+	const resend = "Let the producers send them again. If a former leader is still stopped, copy its log directory before you start it: " +
+		"it deletes these records when it returns."
+	const reset = "Its members may skip records or read some twice. Set its offsets (kdrill group reset)."
+	switch {
+	case lost == 1:
+		return "at least 1 acknowledged record is lost", resend
+	case lost > 1:
+		return "at least " + human.Count(lost) + " acknowledged records are lost", resend
+	case len(all.truncations) > 0:
+		return "an unclean election may have lost records", "Find out whether records are missing. " + resend
+	}
+	first := all.commits[0]
+	offsets := human.Plural(int(first.Offset-first.LogEnd), "offset")
+	return fmt.Sprintf("%s has committed %s that the log does not have", first.Group, offsets), reset
+}
+
+func describeTruncation(t admin.Truncation) string {
+	leader := admin.NodeName(t.Leader)
+	if t.Lost() == 0 {
+		return fmt.Sprintf("%s: %s became the leader although it was not in sync", t.TopicPartition, leader)
+	}
+	line := fmt.Sprintf("%s: the end went back from %d to %d", t.TopicPartition, t.To, t.From)
+	switch {
+	case t.Unclean:
+		return line + ", when " + leader + " became the leader although it was not in sync"
+	case t.From == 0:
+		return line + "; " + leader + " became the leader with an empty log"
+	}
+	return line + "; the leader is " + leader
+}
+
+func describeLostCommit(c admin.LostCommit, loss *partitionLoss) string {
+	line := fmt.Sprintf("%s: %s has committed %d", c.TopicPartition, c.Group, c.Offset)
+	lost, _ := loss.certain()
+	switch {
+	case lost > 0:
+		return fmt.Sprintf("%s, but those records now end at %d", line, c.LogEnd)
+	case c.Proof == admin.NoElection:
+		return fmt.Sprintf("%s, but the log ends at %d. The topic was created again, or the offset was set by hand.", line, c.LogEnd)
+	}
+	return fmt.Sprintf("%s, but those records end at %d. The others are lost, or the offset was set by hand.", line, c.LogEnd)
+}

@@ -1,0 +1,51 @@
+package rules
+
+import (
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// electsWithin is the time that an observer grants the controllers for an election.
+const electsWithin = 10 * time.Second
+
+var unavailable = Rule{
+	Kind: admin.Unavailable, cluster: findUnavailable,
+	When: when("ZooKeeper or the majority of the controllers is doubtful. Urgent if it is lost, or no controller has answered for %s. "+
+		"A console waits %s first.", admin.MajorityLostAfter, electsWithin),
+	Twin: "an election of the controllers",
+}
+
+func findUnavailable(out *Report, s *admin.Snapshot) {
+	failover := s.Failover()
+	if !failover.IsOutage() {
+		return
+	}
+	f := admin.Finding{
+		Kind: admin.Unavailable, Subject: "ZooKeeper", Urgent: failover.State == admin.FailoverLost, Summary: failover.Why,
+		Evidence: []string{
+			s.RestartWarning(),
+			"Without a quorum, running brokers keep serving, but no leader, ISR, topic or config can change.",
+		},
+		Advice: "Keep the brokers running. Check the ZooKeeper nodes, and the network between them and the brokers.",
+	}
+	if s.Mode == admin.ModeKRaft {
+		f.Subject = "controllers"
+		f.Since = s.LeaderlessSince
+		f.Advice = "Keep the brokers running. Start the stopped controllers, and check the network between them and the brokers."
+	}
+	if s.Mode == admin.ModeKRaft && !f.Urgent {
+		if !s.Observed.IsZero() && s.At.Sub(f.Since) < electsWithin {
+			return
+		}
+		f.Evidence = append(f.Evidence, "An election looks the same, but ends within "+human.Age(admin.MajorityLostAfter)+".")
+		f.Advice += observeLonger(s)
+	}
+	for i, c := range s.Coordinators {
+		if c.Error != "" && !c.Untold() {
+			f.Evidence = append(f.Evidence, s.KeeperName(i)+" "+c.Error+".")
+		}
+	}
+	out.add(f)
+}

@@ -1,0 +1,145 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// The limits for a group that no longer reads.
+const (
+	unreadAfter = time.Minute
+	// A group that has kept up for this time is a service. A job works through its backlog and ends.
+	serviceAfter = 3 * time.Minute
+	// No earlier pause excuses a group that has kept up for this time.
+	lastingServiceAfter = 30 * time.Minute
+)
+
+var unread = Rule{
+	Kind: admin.Unconsumed, group: findUnread,
+	When: when("Records have piled up for %s, and the group has no readers. Urgent if it was seen to keep up for %s, and has no successor. "+
+		"After %s, it counts as abandoned.", unreadAfter, serviceAfter, abandonedAfter),
+	Twin: "commits without members; a job with a known rhythm; console consumers and names with a UUID; a renamed group; mirrored offsets",
+}
+
+func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
+	if g.HasReaders() {
+		noteGivenUp(out, g)
+		return
+	}
+	h := &g.History
+	isService := h.KeptUpFor >= serviceAfter
+	oldest, piled := findPiles(out, g, isService)
+	haveWritesEnded := oldest == nil
+	if haveWritesEnded {
+		oldest, piled = findPiles(out, g, true)
+	}
+	if oldest == nil || !hasEnded(g) {
+		return
+	}
+	away := timeAway(g, oldest.Waited())
+	withinRhythm := away < 2*h.Pause
+	if away < max(unreadAfter, 2*h.Interval) || withinRhythm && !isService {
+		return
+	}
+	successor := successorOf(s, g)
+	if successor.isCertain || hasMirroredOffsets(s, g) {
+		out.doubt("unread: %s; a successor or another cluster seems to do the work", g.ID)
+		return
+	}
+	// Records that began to arrive long after the group had left are the next batch of a job.
+	interrupted := !h.ActiveAt.IsZero() && g.At.Sub(h.ActiveAt)-oldest.Waited() < 5*time.Minute
+	urgent := isService && interrupted && (!withinRhythm || h.KeptUpFor >= lastingServiceAfter) && successor.by == ""
+	signal := out.add(admin.Finding{
+		Kind: admin.Unconsumed, Subject: g.ID, Since: g.At.Add(-away), Urgent: urgent,
+		Summary:  fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away)),
+		Record:   &admin.Position{TopicPartition: oldest.At(), Offset: max(oldest.Committed, oldest.Next.Offset)},
+		Evidence: append(describeAbsence(g, urgent), piled...),
+	})
+	signal.IsWeak = haveWritesEnded
+	explainAbsence(signal, g, successor)
+}
+
+func explainAbsence(signal *Signal, g *admin.Group, successor succession) {
+	signal.Stopped = !isAbandoned(g)
+	switch {
+	case len(g.Members) > 0:
+		signal.Advice = "Check the topics to which its members subscribe, and their permissions."
+	case isAbandoned(g):
+		signal.Alias = admin.AbandonedGroups
+		signal.Advice = "Start its application again. If the group is no longer needed, delete it."
+	case successor.by != "":
+		signal.Excuse = "harmless if " + successor.by + " has replaced it"
+		signal.Advice = "Unless it was replaced, start its application again."
+	default:
+		signal.Excuse = "harmless if it runs from time to time"
+		signal.Advice = "Start its application again. If that runs, look at its log: its members may crash, or exceed max.poll.interval.ms."
+	}
+}
+
+// timeAway returns for how long a group has not read. Its first unread record dates an end that was not observed.
+func timeAway(g *admin.Group, waited time.Duration) time.Duration {
+	if g.History.ActiveAt.IsZero() {
+		return waited
+	}
+	return min(waited, g.At.Sub(g.History.ActiveAt))
+}
+
+// findPiles returns the partition with the oldest unread record, or nil, and a line for each topic. Unless always is set,
+// only topics count that are still written.
+func findPiles(out *Report, g *admin.Group, always bool) (oldest *admin.GroupLag, lines []string) {
+	for rows := range g.ByTopic {
+		first, lag, written := pileOf(rows)
+		switch {
+		case first == nil, first.GivenUp:
+			continue
+		case first.Waited() < unreadAfter && first.Delay() < 0, written.IsZero() && first.Waited() >= unreadAfter && !always:
+			out.doubt("unread: whether records pile up for %s, which has no readers; that takes 1m of observation", g.ID)
+			continue
+		case !always && !isStillWritten(g, first, written):
+			continue
+		}
+		line := fmt.Sprintf("%s: %s unread, the oldest for %s", first.Topic, records(lag), human.Age(first.Waited()))
+		if !written.IsZero() {
+			line += fmt.Sprintf("; the last one arrived %s ago", human.Age(max(time.Second, g.At.Sub(written))))
+		}
+		lines = append(lines, line)
+		if oldest == nil || first.Waited() > oldest.Waited() {
+			oldest = first
+		}
+	}
+	return oldest, lines
+}
+
+func describeAbsence(g *admin.Group, urgent bool) []string {
+	h := &g.History
+	var lines []string
+	switch {
+	case len(g.Members) > 0:
+		lines = append(lines, fmt.Sprintf("It has %s, but none has a partition.", human.Plural(len(g.Members), "member")))
+	case h.ActiveAt.IsZero():
+		lines = append(lines, "It has no members, and no commit was observed.")
+	case h.HadMembers:
+		lines = append(lines, fmt.Sprintf("It has no members, and was last seen at work %s ago.", human.Age(g.At.Sub(h.ActiveAt))))
+	default:
+		lines = append(lines, fmt.Sprintf("It commits without members, and was last seen at work %s ago.", human.Age(g.At.Sub(h.ActiveAt))))
+	}
+	if urgent {
+		return append(lines, fmt.Sprintf("Before, it had kept up for at least %s.", human.Age(h.KeptUpFor)))
+	}
+	return lines
+}
+
+// noteGivenUp notes a topic that is still written, but that no member reads. Its reader may have been a separate application.
+func noteGivenUp(out *Report, g *admin.Group) {
+	for rows := range g.ByTopic {
+		if !rows[0].GivenUp {
+			continue
+		}
+		if first, _, written := pileOf(rows); first != nil && isStillWritten(g, first, written) {
+			out.doubt("unread: whether %s has given up one of its topics on purpose", g.ID)
+		}
+	}
+}

@@ -1,0 +1,22 @@
+package rules
+
+import (
+	"slices"
+
+	"kdrill/admin"
+)
+
+var vanished = Rule{
+	Kind: admin.Rewound, cluster: findVanished,
+	When: when("A group has disappeared with its offsets. It lasts %s.", admin.RewindKept),
+	Twin: "the deletion of a group whose records were piling up, unless it returns",
+}
+
+func findVanished(out *Report, s *admin.Snapshot) {
+	for _, v := range s.Vanished {
+		wasLeft := slices.ContainsFunc(v.Offsets.Partitions, func(c admin.OffsetChange) bool { return c.WasLeft })
+		if _, returned := s.Group(v.ID); !returned && !wasLeft {
+			addRewind(out, s, v.ID, v.Offsets, "is gone with its offsets")
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package rules
+
+import (
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// some joins the first names, and counts the others.
+func some(names []string) string {
+	const most = 3
+	if len(names) > most+1 {
+		return strings.Join(names[:most], ", ") + " and " + human.Count(int64(len(names)-most)) + " more"
+	}
+	return human.And(names)
+}
+
+func records(n int64) string {
+	if n == 1 {
+		return "1 record"
+	}
+	return human.Count(n) + " records"
+}
+
+func partitionsThat(n int, singular, plural string) string {
+	if n == 1 {
+		return "1 partition " + singular
+	}
+	return human.Plural(n, "partition") + " " + plural
+}
+
+func brokerNames(ids []int32) string {
+	var names []string
+	for _, id := range ids {
+		names = append(names, admin.NodeName(id))
+	}
+	return some(names)
+}
+
+// in formats a time in the future.
+func in(s *admin.Snapshot, at time.Time) string {
+	if !at.After(s.At) {
+		return "at any time"
+	}
+	return "in " + human.Age(at.Sub(s.At))
+}
+
+// observeLonger returns a sentence that begins with a space if the history is too short to confirm a suspicion, and otherwise "".
+func observeLonger(s *admin.Snapshot) string {
+	if observed(s) >= ObserveFor {
+		return ""
+	}
+	return " For more evidence, run kdrill status --observe " + human.Age(ObserveFor) + "."
+}
+
+// adviseRestart returns advice that includes the restart of a broker, with a condition unless a failover is known to work.
+func adviseRestart(s *admin.Snapshot, advice string) string {
+	if s.Failover().State == admin.FailoverWorks {
+		return advice
+	}
+	return "Make sure that " + s.MetadataStore() + " works, because no broker can start without it. " + advice
+}

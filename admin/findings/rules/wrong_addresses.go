@@ -1,0 +1,43 @@
+package rules
+
+import (
+	"fmt"
+
+	"kdrill/admin"
+)
+
+var wrongAddresses = Rule{
+	Kind: admin.Unreachable, cluster: findWrongAddresses,
+	When: when("The bootstrap address answers, but no advertised one; or brokers hide each other behind one address. Urgent."),
+	Twin: "a service that reaches all leaders through one address",
+}
+
+// Addresses is the subject of the findings about advertised addresses.
+const Addresses = "addresses"
+
+func findWrongAddresses(out *Report, s *admin.Snapshot) {
+	f := admin.Finding{Kind: admin.Unreachable, Subject: Addresses, Urgent: true}
+	if shared := s.Misdirected(); len(shared) > 0 {
+		f.Summary = shared[0].String()
+		f.Evidence = []string{"A request for one of them reaches another, so clients cannot use its partitions."}
+		f.Advice = "Give each broker its own address in advertised.listeners."
+		out.add(f)
+		return
+	}
+	for i := range s.Brokers {
+		b := &s.Brokers[i]
+		if b.Registered && !wasNeverReached(b) {
+			return
+		}
+		if b.Registered {
+			f.Evidence = append(f.Evidence, fmt.Sprintf("%s advertises %s, which %s.", admin.NodeName(b.ID), b.Address(), b.Error))
+		}
+	}
+	if len(f.Evidence) > 0 && !s.Watched { // with ZooKeeper's list of the brokers, no bootstrap address need have answered
+		f.Summary = "the bootstrap address answers, but no advertised address does"
+		f.Advice = "Set advertised.listeners to addresses that clients here can reach. kdrill doctor tests each one."
+		out.add(f)
+	}
+}
+
+func wasNeverReached(b *admin.Broker) bool { return b.Error != "" && b.Answered.IsZero() }

@@ -1,0 +1,103 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/findings/rules"
+	"kdrill/internal/human"
+)
+
+// key identifies a finding.
+type key struct {
+	kind    admin.FindingKind
+	subject string
+}
+
+func keyOf(f *admin.Finding) key { return key{f.Kind, f.Subject} }
+
+const (
+	// describesPresent is the greatest age of a judgement whose findings are shown although they cannot be checked again.
+	describesPresent = 15 * time.Minute
+	// readingTakes is the time before a snapshot in which a beginning only means "first observed".
+	readingTakes = 15 * time.Second
+	mostEvidence = 12 // lines
+)
+
+// track returns one signal for each current finding. unchecked has the earlier findings that are too old to show, but have not ended.
+func track(s *admin.Snapshot, report *rules.Report, before *admin.Judgement) (current []*rules.Signal, unchecked []admin.Finding) {
+	all := slices.Concat(before.Findings, before.Unchecked)
+	earlier := make(map[key]*admin.Finding, len(all))
+	for i := range all {
+		earlier[keyOf(&all[i])] = &all[i]
+	}
+	places := map[key]int{}
+	for _, signal := range report.Signals {
+		k := keyOf(&signal.Finding)
+		if !follow(signal, earlier[k], before.At, s.At) {
+			continue
+		}
+		completeEvidence(s, signal)
+		if place, isTaken := places[k]; !isTaken {
+			places[k] = len(current)
+			current = append(current, signal)
+		} else if signal.Urgent && !current[place].Urgent {
+			current[place] = signal
+		}
+	}
+	for i, f := range all {
+		switch _, continues := places[keyOf(&f)]; {
+		case continues || report.CouldCheck(&f):
+		case i < len(before.Findings) && s.At.Sub(before.At) <= describesPresent:
+			f.CausedBy = ""
+			current = append(current, &rules.Signal{Finding: f})
+		default:
+			unchecked = append(unchecked, f)
+		}
+	}
+	return current, unchecked
+}
+
+// follow gives a signal the beginning and the urgency of the finding that it continues. was is that finding at the time then, or nil.
+// It returns false if the signal is too weak for a finding.
+func follow(signal *rules.Signal, was *admin.Finding, then, now time.Time) bool {
+	if signal.Since.IsZero() {
+		signal.Since = now
+	}
+	if was == nil || isAnother(signal, was, then, now) {
+		return !signal.IsWeak
+	}
+	signal.Since = was.Since
+	if signal.UrgentAfter > 0 && now.Sub(was.Since) >= signal.UrgentAfter {
+		signal.Urgent = true
+	}
+	if signal.IsUnchanged == nil {
+		return true
+	}
+	if !was.Urgent || !signal.IsUnchanged(was.Record) {
+		return !signal.IsWeak
+	}
+	signal.Urgent = true
+	if signal.KeepsRemedy && was.Remedy != "" && *was.Record == *signal.Record {
+		signal.Remedy = was.Remedy
+		signal.Advice = was.Advice
+	}
+	return true
+}
+
+// isAnother reports whether the trouble began after the judgement before, or ages in another partition.
+func isAnother(signal *rules.Signal, was *admin.Finding, then, now time.Time) bool {
+	hasMoved := signal.Record != nil && was.Record != nil && signal.Record.TopicPartition != was.Record.TopicPartition
+	return signal.Since.After(then) && now.Sub(signal.Since) > readingTakes || signal.UrgentAfter > 0 && hasMoved
+}
+
+// completeEvidence adds the configs that changed just before the beginning, and limits the length.
+func completeEvidence(s *admin.Snapshot, signal *rules.Signal) {
+	lines := slices.Insert(signal.Evidence, min(len(signal.Evidence), 1), describeChanges(s, &signal.Finding)...)
+	if more := len(lines) - mostEvidence; more > 1 {
+		lines = append(lines[:mostEvidence:mostEvidence], fmt.Sprintf("and %s more", human.Count(int64(more))))
+	}
+	signal.Evidence = lines
+}

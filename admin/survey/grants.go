@@ -1,0 +1,116 @@
+package survey
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/access"
+)
+
+const (
+	// stoppedLately is how long the end of some work makes each survey read the ACLs.
+	stoppedLately = 5 * time.Minute
+	// mostPrincipals limits each list of a grant.
+	mostPrincipals = 50
+)
+
+// grants returns who may write and read each topic and group, and when that was read. A console reads the ACLs at its start, and
+// then only after some work has stopped.
+func (r *reader) grants(ctx context.Context, writes []admin.Writes) ([]admin.Grant, time.Time) {
+	isKnown := !r.cluster.Observed.IsZero() && !r.before.GrantsAt.IsZero()
+	if isKnown && !r.hasWorkStopped(writes) {
+		return r.before.Grants, r.before.GrantsAt
+	}
+	list, err := access.List(ctx, r.client)
+	if err != nil {
+		if _, isOff := errors.AsType[*admin.OffError](err); !isOff && r.hasWorkStopped(writes) {
+			r.noteGap(admin.Denied, "ACLs", err)
+		}
+		return nil, r.now
+	}
+	rules := rulesByResource{}
+	for _, rule := range list {
+		rules[rule.Resource] = append(rules[rule.Resource], rule)
+	}
+	var all []admin.Grant
+	add := func(resourceType, name, operation string) {
+		all = append(all, r.continueGrant(rules.grant(admin.GrantKey{Type: resourceType, Name: name, Operation: operation})))
+	}
+	for i := range r.cluster.Groups {
+		add(access.Group, r.cluster.Groups[i].ID, access.Read)
+	}
+	for _, t := range r.cluster.Topics {
+		add(access.Topic, t.Name, access.Read)
+		add(access.Topic, t.Name, access.Write)
+	}
+	return all, r.now
+}
+
+func (r *reader) hasWorkStopped(writes []admin.Writes) bool {
+	hasPaused := func(w admin.Writes) bool {
+		quiet := r.now.Sub(w.QuietSince())
+		return w.DatedEnd == w.End && quiet >= admin.SuspectAfter && quiet < stoppedLately
+	}
+	hasStopped := func(g admin.Group) bool { return hasWaited(&g, stoppedLately) }
+	return slices.ContainsFunc(writes, hasPaused) || slices.ContainsFunc(r.cluster.Groups, hasStopped)
+}
+
+type rulesByResource map[access.Resource][]access.Rule
+
+// matching returns the rules for a name, for all names, and for each of its prefixes.
+func (all rulesByResource) matching(key admin.GrantKey) []access.Rule {
+	rules := slices.Concat(
+		all[access.Resource{Type: key.Type, Name: key.Name, Pattern: access.Literal}],
+		all[access.Resource{Type: key.Type, Name: access.Any, Pattern: access.Literal}],
+	)
+	for i := range len(key.Name) {
+		rules = append(rules, all[access.Resource{Type: key.Type, Name: key.Name[:i+1], Pattern: access.Prefixed}]...)
+	}
+	return rules
+}
+
+// grant returns the principals of an operation. A rule that denies only some hosts leaves the others their permission.
+func (all rulesByResource) grant(key admin.GrantKey) admin.Grant {
+	g := admin.Grant{GrantKey: key}
+	for _, rule := range all.matching(key) {
+		switch {
+		case rule.Operation != key.Operation && rule.Operation != access.All:
+		case rule.Permission == access.Allow:
+			g.Allowed = append(g.Allowed, rule.Principal)
+		case rule.Host == access.Any:
+			g.Denied = append(g.Denied, rule.Principal)
+		}
+	}
+	g.Denied = firstPrincipals(g.Denied)
+	g.Allowed = firstPrincipals(slices.DeleteFunc(g.Allowed, func(principal string) bool { return includes(g.Denied, principal) }))
+	return g
+}
+
+func includes(principals []string, one string) bool {
+	return slices.Contains(principals, one) || slices.Contains(principals, access.Everyone)
+}
+
+func firstPrincipals(all []string) []string {
+	slices.Sort(all)
+	all = slices.Compact(all)
+	return slices.Clone(all[:min(len(all), mostPrincipals)])
+}
+
+// continueGrant adds the principals that have lost the permission since the survey before, or had lost it then.
+func (r *reader) continueGrant(g admin.Grant) admin.Grant {
+	was, _ := r.before.Grant(g.GrantKey)
+	mayBeAllowed := func(principal string) bool { return includes(g.Allowed, principal) || len(g.Allowed) == mostPrincipals }
+	if lost := slices.DeleteFunc(slices.Clone(was.Allowed), mayBeAllowed); len(lost) > 0 {
+		g.Lost = lost
+		g.LostAfter = r.before.GrantsAt
+		g.LostAt = r.now
+		return g
+	}
+	g.Lost = slices.DeleteFunc(slices.Clone(was.Lost), mayBeAllowed)
+	g.LostAfter = was.LostAfter
+	g.LostAt = was.LostAt
+	return g
+}
