@@ -68,6 +68,9 @@ func describeStoppedWork(all []finding) string {
 			break
 		}
 	}
+	if len(subjects) == 0 {
+		return ""
+	}
 	return plain.Line(human.And(subjects))
 }
 

@@ -78,3 +78,20 @@ func TestAMuteFileHasCommentsAndToleratesNewerKinds(t *testing.T) {
 		t.Errorf("the warnings are %q", warnings)
 	}
 }
+
+func TestTheFirstLineNamesStoppedWork(t *testing.T) {
+	stopped := admin.Finding{Kind: admin.Unconsumed, Subject: "billing", Stopped: true}
+	for _, c := range []struct {
+		found finding
+		want  string
+	}{
+		{finding{Finding: admin.Finding{Kind: admin.Hot, Subject: "clicks"}}, "healthy"},
+		{finding{Finding: stopped, Muted: true}, "healthy"},
+		{finding{Finding: stopped}, "the brokers work, but billing may have stopped"},
+	} {
+		status := clusterStatus{Health: admin.Health{Level: admin.Healthy}, Findings: []finding{c.found}}
+		if got, _, _ := strings.Cut(status.summary("shop"), "\n"); got != c.want {
+			t.Errorf("%q, want %q", got, c.want)
+		}
+	}
+}
