@@ -14,46 +14,51 @@ import (
 )
 
 // answer is the response of one broker, or why there is none.
-type answer struct {
+type answer[T any] struct {
 	broker int32
-	resp   kmsg.Response
+	resp   T
 	err    error
 }
 
 // askBrokers sends a request to all brokers at the same time, or only to the named ones. The answers are sorted by broker.
 // It returns an error if none answers.
-func askBrokers(ctx context.Context, c *kclient.Client, only []int32, request func() kmsg.Request) ([]answer, error) {
+func askBrokers(ctx context.Context, c *kclient.Client, only []int32, request func() kmsg.Request) ([]answer[kmsg.Response], error) {
+	return readBrokers(ctx, c, only, func(send kclient.Sender) (kmsg.Response, error) { return send(ctx, request()) })
+}
+
+// readBrokers is [askBrokers] for a function that sends the request.
+func readBrokers[T any](ctx context.Context, c *kclient.Client, only []int32, read func(kclient.Sender) (T, error)) ([]answer[T], error) {
 	m, err := c.Brokers(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var all []answer
+	var all []answer[T]
 	for _, b := range m.Brokers {
 		if len(only) == 0 || slices.Contains(only, b.NodeID) {
-			all = append(all, answer{broker: b.NodeID})
+			all = append(all, answer[T]{broker: b.NodeID})
 		}
 	}
 	for _, id := range only {
-		if !slices.ContainsFunc(all, func(a answer) bool { return a.broker == id }) {
+		if !slices.ContainsFunc(all, func(a answer[T]) bool { return a.broker == id }) {
 			return nil, fmt.Errorf("there is no broker %d now", id)
 		}
 	}
-	slices.SortFunc(all, func(a, b answer) int { return int(a.broker) - int(b.broker) })
+	slices.SortFunc(all, func(a, b answer[T]) int { return int(a.broker) - int(b.broker) })
 	var asking sync.WaitGroup
 	for i := range all {
 		asking.Go(func() {
 			a := &all[i]
-			a.resp, a.err = c.Ask(ctx, c.Addr(a.broker), request())
+			a.resp, a.err = read(c.To(c.Addr(a.broker)))
 		})
 	}
 	asking.Wait()
-	if !slices.ContainsFunc(all, func(a answer) bool { return a.err == nil }) && len(all) > 0 {
+	if !slices.ContainsFunc(all, func(a answer[T]) bool { return a.err == nil }) && len(all) > 0 {
 		return nil, all[0].err
 	}
 	return all, ctx.Err()
 }
 
 // silence returns the note about a broker that did not answer.
-func (a answer) silence(what string) string {
+func (a answer[T]) silence(what string) string {
 	return human.Sentence(fmt.Sprintf("%s of %s are unknown: %s", what, admin.NodeName(a.broker), kclient.Reason(a.err)))
 }

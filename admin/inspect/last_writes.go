@@ -7,11 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 )
 
 // LastWrites lists the topics with the newest timestamp of their records. It needs Kafka 3.0.
@@ -22,12 +20,6 @@ type LastWrite struct {
 	Topic string    `json:"topic"`
 	At    time.Time `json:"at,omitzero"` // zero if the topic has no record with a time
 }
-
-// The timestamp for the newest record of a partition (KIP-734), and the version of ListOffsets that introduced it.
-const (
-	newestRecord        = -3
-	newestRecordVersion = 7
-)
 
 // Read implements Page.
 func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
@@ -54,15 +46,13 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		}
 		asking.Go(func() {
 			for some := range slices.Chunk(partitions, admin.OffsetsAtOnce) {
-				topics, err := askNewest(ctx, c, leader, some)
+				results, err := listoffsets.Query{Partitions: slices.Values(some), Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
 				mu.Lock()
 				failed = cmp.Or(failed, err)
-				for _, t := range topics {
-					for _, p := range t.Partitions {
-						if kerr.ErrorForCode(p.ErrorCode) == nil {
-							unread[t.Topic]--
-							newest[t.Topic] = max(newest[t.Topic], p.Timestamp)
-						}
+				for r := range results.All {
+					if r.ErrorCode == 0 {
+						unread[r.Topic]--
+						newest[r.Topic] = max(newest[r.Topic], r.Time().UnixMilli())
 					}
 				}
 				mu.Unlock()
@@ -90,27 +80,4 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 	}
 	slices.SortFunc(list.Rows, func(a, b Row) int { return cmp.Compare(a.ID, b.ID) })
 	return list, nil
-}
-
-// askNewest requests the newest record of partitions from their leader. Those of a topic are adjacent.
-func askNewest(ctx context.Context, c *kclient.Client, leader int32, partitions []admin.TopicPartition) ([]kmsg.ListOffsetsResponseTopic, error) {
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID = -1
-	for _, at := range partitions {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != at.Topic {
-			req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: at.Topic})
-		}
-		p := kmsg.NewListOffsetsRequestTopicPartition()
-		p.Partition, p.CurrentLeaderEpoch, p.Timestamp = at.Partition, -1, newestRecord
-		topic := &req.Topics[len(req.Topics)-1]
-		topic.Partitions = append(topic.Partitions, p)
-	}
-	resp, err := c.Ask(ctx, c.Addr(leader), req)
-	if err != nil {
-		return nil, err
-	}
-	if resp.GetVersion() < newestRecordVersion { // an older broker takes the request for the oldest record
-		return nil, admin.ErrNoNewestRecord
-	}
-	return resp.(*kmsg.ListOffsetsResponse).Topics, nil
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -76,26 +75,20 @@ func (d LogDir) replicas() (n int) {
 
 // Read implements Page.
 func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	all, err := askBrokers(ctx, c, p.Brokers, func() kmsg.Request { return kmsg.NewPtrDescribeLogDirsRequest() })
+	all, err := readBrokers(ctx, c, p.Brokers, func(send kclient.Sender) (kclient.LogDirs, error) {
+		return kclient.ReadLogDirs(ctx, send, nil)
+	})
 	if err != nil {
 		return nil, err
 	}
 	list := &List{}
 	var dirs []LogDir
-	denied := 0
 	for _, a := range all {
 		if a.err != nil {
 			list.Notes = append(list.Notes, a.silence("The directories"))
 			continue
 		}
-		found := p.dirsOf(a.broker, a.resp.(*kmsg.DescribeLogDirsResponse))
-		if len(found) == 0 { // without the permission, brokers before Kafka 3.2 return none
-			denied++
-		}
-		dirs = append(dirs, found...)
-	}
-	if len(dirs) == 0 && denied > 0 {
-		return nil, kclient.Permission(kerr.ClusterAuthorizationFailed, int16(kmsg.DescribeLogDirs), "")
+		dirs = append(dirs, p.dirsOf(a.broker, a.resp)...)
 	}
 	if p.ByTopic {
 		list.Columns = []Column{{Title: "broker"}, {Title: "directory"}, {Title: "topic", Fill: true}, {Title: "replicas", Right: true}, {Title: "size", Right: true}}
@@ -126,7 +119,7 @@ func (p LogDirs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 }
 
 // dirsOf returns the directories in a response.
-func (p LogDirs) dirsOf(broker int32, resp *kmsg.DescribeLogDirsResponse) (all []LogDir) {
+func (p LogDirs) dirsOf(broker int32, resp kclient.LogDirs) (all []LogDir) {
 	var cordoned []string
 	for _, from := range resp.Dirs {
 		d := LogDir{Broker: broker, Dir: from.Dir, Total: from.TotalBytes, Usable: from.UsableBytes, Topics: []DirTopic{}}
@@ -136,7 +129,7 @@ func (p LogDirs) dirsOf(broker int32, resp *kmsg.DescribeLogDirsResponse) (all [
 				d.Error = "offline after a disk error: see the broker's log"
 			}
 		}
-		if resp.Version >= 5 {
+		if resp.KnowsCordons {
 			d.Cordoned = &from.IsCordoned
 			if from.IsCordoned {
 				cordoned = append(cordoned, from.Dir)

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/kclient"
 )
 
 // Brokers report an offline directory without its replicas, and replicas that move twice: where they are and where they will be.
@@ -20,7 +22,7 @@ func TestDirectoriesWithOfflineAndMovingReplicas(t *testing.T) {
 		}
 		return d
 	}
-	resp := &kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{
+	resp := kclient.LogDirs{Dirs: []kmsg.DescribeLogDirsResponseDir{
 		dir("/a", 0, partition(0, 1000, 0, false), partition(1, 5000, 0, false)),
 		dir("/b", 0, partition(1, 2000, 30, true)),
 		dir("/c", kerr.KafkaStorageError.Code),

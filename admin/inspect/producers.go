@@ -113,22 +113,12 @@ func describeProducers(ctx context.Context, c *kclient.Client, at map[int32][]ad
 			continue
 		}
 		for some := range slices.Chunk(partitions, atOnce) {
-			req := kmsg.NewPtrDescribeProducersRequest()
-			for _, p := range some {
-				if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
-					t := kmsg.NewDescribeProducersRequestTopic()
-					t.Topic = p.Topic
-					req.Topics = append(req.Topics, t)
-				}
-				t := &req.Topics[len(req.Topics)-1]
-				t.Partitions = append(t.Partitions, p.Partition)
-			}
-			resp, err := c.Ask(ctx, c.Addr(broker), req)
+			described, err := kclient.ReadProducers(ctx, c.To(c.Addr(broker)), slices.Values(some))
 			if err != nil {
 				problems = append(problems, err)
 				break
 			}
-			found, err := producersIn(resp.(*kmsg.DescribeProducersResponse))
+			found, err := producersIn(described)
 			if all = append(all, found...); err != nil {
 				problems = append(problems, err)
 			}
@@ -137,20 +127,17 @@ func describeProducers(ctx context.Context, c *kclient.Client, at map[int32][]ad
 	return all, problems
 }
 
-func producersIn(resp *kmsg.DescribeProducersResponse) (all []Producer, err error) {
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			at := admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}
-			if refused := kclient.Permission(kclient.ProtocolError(p.ErrorCode, p.ErrorMessage), resp.Key(), t.Topic); refused != nil {
-				err = fmt.Errorf("%s: %w", at, refused)
-				continue
-			}
-			for _, a := range p.ActiveProducers {
-				all = append(all, Producer{
-					TopicPartition: at, ID: a.ProducerID, Epoch: a.ProducerEpoch, LastSequence: a.LastSequence, LastWrite: a.LastTimestamp,
-					CoordinatorEpoch: a.CoordinatorEpoch, OpenSince: a.CurrentTxnStartOffset,
-				})
-			}
+func producersIn(partitions []kclient.PartitionProducers) (all []Producer, err error) {
+	for _, p := range partitions {
+		if p.Err != nil {
+			err = fmt.Errorf("%s: %w", p.TopicPartition, p.Err)
+			continue
+		}
+		for _, a := range p.Active {
+			all = append(all, Producer{
+				TopicPartition: p.TopicPartition, ID: a.ProducerID, Epoch: a.ProducerEpoch, LastSequence: a.LastSequence,
+				LastWrite: a.LastTimestamp, CoordinatorEpoch: a.CoordinatorEpoch, OpenSince: a.CurrentTxnStartOffset,
+			})
 		}
 	}
 	return all, err

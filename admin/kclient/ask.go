@@ -32,6 +32,14 @@ func (c *Client) AskAside(ctx context.Context, addr string, req kmsg.Request) (k
 	return c.pass(ctx, &brokerRequest{connKey: key, limit: c.silenceLimit(key), req: req})
 }
 
+// Sender sends a request to one broker.
+type Sender func(context.Context, kmsg.Request) (kmsg.Response, error)
+
+// To returns [Client.Ask] for one address.
+func (c *Client) To(addr string) Sender {
+	return func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) { return c.Ask(ctx, addr, req) }
+}
+
 type brokerRequest struct {
 	connKey
 	limit      time.Duration // how long the broker may be silent

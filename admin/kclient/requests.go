@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/listoffsets"
 )
 
 // effect is what a request does to the cluster.
@@ -143,8 +145,7 @@ func isTopic(r kmsg.DescribeConfigsRequestResource) bool {
 }
 
 func searchesByTime(t kmsg.ListOffsetsRequestTopic) bool {
-	const newestRecord = -3
 	return slices.ContainsFunc(t.Partitions, func(p kmsg.ListOffsetsRequestTopicPartition) bool {
-		return p.Timestamp >= 0 || p.Timestamp == newestRecord
+		return p.Timestamp >= 0 || p.Timestamp == listoffsets.Newest
 	})
 }

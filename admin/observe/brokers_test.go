@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 )
 
 // ledger is the topic of a [shift].
@@ -121,8 +122,9 @@ func (s *shift) read() {
 	s.readGroup()
 	for i, l := range s.logs {
 		if w.mayAnswer(l.leader) {
-			listed := &kmsg.ListOffsetsResponseTopicPartition{Offset: l.end - l.hidden, LeaderEpoch: l.epoch}
-			w.applyListed(admin.TopicPartition{Topic: ledger, Partition: int32(i)}, listed, latest, s.now.Add(time.Millisecond))
+			at := admin.TopicPartition{Topic: ledger, Partition: int32(i)}
+			listed := listoffsets.Result{TopicPartition: at, Offset: l.end - l.hidden, LeaderEpoch: l.epoch}
+			w.applyListed(listed, latest, s.now.Add(time.Millisecond))
 		}
 	}
 	w.resume(s.now)

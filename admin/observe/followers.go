@@ -7,19 +7,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 	"kdrill/internal/sleep"
 )
 
 // A follower may stay in the ISR and still delay every write. Each replica reports the end of its own log to a client with
 // a special replica id. If a follower lacks a record some time after its leader has reported it, it is late. The distance
 // between kdrill and a broker only makes that time longer, so a far broker is never taken for a late one.
-
-// debuggingReplica is the replica id with which ListOffsets also works on followers.
-const debuggingReplica = -2
 
 // askFollowers is the name of this query in observation.busy and due.
 const askFollowers = "followers"
@@ -181,23 +177,15 @@ func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logE
 }
 
 func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions asked) (map[admin.TopicPartition]int64, error) {
-	req := offsetsRequest(partitions, latest)
-	req.ReplicaID = debuggingReplica
-	resp, err := c.Ask(ctx, c.Addr(broker), req)
+	results, err := listoffsets.Query{Partitions: partitions.each, Time: latest, OfReplica: true}.Read(ctx, c.To(c.Addr(broker)))
 	if err != nil {
 		return nil, err
 	}
-	return offsetsIn(resp.(*kmsg.ListOffsetsResponse)), nil
-}
-
-func offsetsIn(resp *kmsg.ListOffsetsResponse) map[admin.TopicPartition]int64 {
 	offsets := map[admin.TopicPartition]int64{}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			if p.ErrorCode == 0 && p.Offset >= 0 {
-				offsets[admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = p.Offset
-			}
+	for r := range results.All {
+		if r.ErrorCode == 0 && r.Offset >= 0 {
+			offsets[r.TopicPartition] = r.Offset
 		}
 	}
-	return offsets
+	return offsets, nil
 }

@@ -15,6 +15,17 @@ type askedTopic struct {
 	partitions []int32
 }
 
+// each yields the partitions.
+func (a asked) each(yield func(admin.TopicPartition) bool) {
+	for _, t := range a {
+		for _, id := range t.partitions {
+			if !yield(admin.TopicPartition{Topic: t.topic, Partition: id}) {
+				return
+			}
+		}
+	}
+}
+
 // pieces splits a long list into several requests.
 func (a asked) pieces(most int) (pieces []asked) {
 	n, from := 0, 0

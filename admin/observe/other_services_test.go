@@ -13,6 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 )
 
 // configsOfOrders returns the configs of the topic orders from names and values.
@@ -108,7 +109,7 @@ func TestRemoteStorageIsReadOnceAndHasNoKnownSize(t *testing.T) {
 	f.Control(func(r kmsg.Request) (kmsg.Response, error, bool) {
 		f.KeepControl()
 		list, isList := r.(*kmsg.ListOffsetsRequest)
-		if r.Key() == int16(kmsg.Fetch) || isList && list.Topics[0].Partitions[0].Timestamp == newestRecord {
+		if r.Key() == int16(kmsg.Fetch) || isList && list.Topics[0].Partitions[0].Timestamp == listoffsets.Newest {
 			t.Errorf("records were read again: %+v", r)
 		}
 		return nil, nil, false

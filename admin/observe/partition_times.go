@@ -5,10 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 )
 
 // partitionTimes has both clocks of a partition's records: their arrivals, and samples of their timestamps.
@@ -94,12 +93,6 @@ func (t *partitionTimes) writtenAt() time.Time {
 	return t.newest
 }
 
-// The timestamp for the newest record of a partition (KIP-734), and the version of ListOffsets that introduced it.
-const (
-	newestRecord        = -3
-	newestRecordVersion = 7
-)
-
 // newestDue returns the partitions with unread records whose greatest timestamp is older than every, by leader.
 func (h *groupHistory) newestDue(now time.Time, every time.Duration) map[int32]asked {
 	due := map[int32]asked{}
@@ -128,17 +121,14 @@ func (h *groupHistory) newestDue(now time.Time, every time.Duration) map[int32]a
 // readNewest reads the greatest timestamps of a leader's partitions. The answer contains no records.
 func readNewest(ctx context.Context, c *kclient.Client, leader int32, wanted asked, post func(func(*world))) {
 	for _, some := range wanted.pieces(admin.OffsetsAtOnce) {
-		resp, err := c.Ask(ctx, c.Addr(leader), offsetsRequest(some, newestRecord))
-		if err != nil || resp.GetVersion() < newestRecordVersion { // an older broker takes it for the oldest record
+		results, err := listoffsets.Query{Partitions: some.each, Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
+		if err != nil {
 			return
 		}
 		post(func(w *world) {
-			for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
-				for _, q := range t.Partitions {
-					if q.ErrorCode == 0 && q.Timestamp > 0 {
-						at := admin.TopicPartition{Topic: t.Topic, Partition: q.Partition}
-						w.backlog.applyNewest(at, q.Offset, time.UnixMilli(q.Timestamp))
-					}
+			for r := range results.All {
+				if r.ErrorCode == 0 && r.Timestamp > 0 {
+					w.backlog.applyNewest(r.TopicPartition, r.Offset, r.Time())
 				}
 			}
 		})

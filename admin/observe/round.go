@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 	"kdrill/admin/security"
 	"kdrill/internal/route"
 )
@@ -130,98 +132,77 @@ func (w *world) tunnelFailed(err error) bool {
 
 // ping only checks that the broker answers.
 func (r round) ping(ctx context.Context, c *kclient.Client) (func(*world), error) {
-	_, noteTime, err := r.askTimed(ctx, c, kclient.APIVersions())
-	return noteTime, err
+	begun := time.Now()
+	if _, err := c.Ask(ctx, r.addr, kclient.APIVersions()); err != nil {
+		return nil, err
+	}
+	return r.timeResponse(c, begun), nil
 }
 
-// askTimed sends a request that costs the broker little. It also returns the change that records its response time.
-func (r round) askTimed(ctx context.Context, c *kclient.Client, req kmsg.Request) (kmsg.Response, func(*world), error) {
-	begun := time.Now()
-	resp, err := c.Ask(ctx, r.addr, req)
+// timeResponse returns the change that records the response time of a request that costs the broker little.
+func (r round) timeResponse(c *kclient.Client, begun time.Time) func(*world) {
 	took := time.Since(begun)
-	isUsable := err == nil && c.Throttled() == 0
-	return resp, func(w *world) {
+	isUsable := c.Throttled() == 0
+	return func(w *world) {
 		if isUsable {
 			w.brokerHistory.noteResponse(w.broker(r.broker), took)
 		}
-	}, err
+	}
 }
 
-// The timestamps for the ends of a log.
+// The offsets that a round reads, besides those at a time.
 const (
-	latest   = -1
-	earliest = -2
+	latest   = listoffsets.Latest
+	earliest = listoffsets.Earliest
 
 	lastStable = -100 // latest, for readers of committed records; never sent
 )
 
-func offsetsRequest(wanted asked, which int64) *kmsg.ListOffsetsRequest {
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID = -1
-	timestamp := which
-	if which == lastStable {
-		timestamp, req.IsolationLevel = latest, 1
-	}
-	req.Topics = make([]kmsg.ListOffsetsRequestTopic, 0, len(wanted))
-	for _, one := range wanted {
-		t := kmsg.NewListOffsetsRequestTopic()
-		t.Topic, t.Partitions = one.topic, make([]kmsg.ListOffsetsRequestTopicPartition, 0, len(one.partitions))
-		for _, id := range one.partitions {
-			q := kmsg.NewListOffsetsRequestTopicPartition()
-			q.Partition, q.CurrentLeaderEpoch, q.Timestamp, q.MaxNumOffsets = id, -1, timestamp, 1
-			t.Partitions = append(t.Partitions, q)
-		}
-		req.Topics = append(req.Topics, t)
-	}
-	return req
-}
-
 func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted asked, which int64) (func(*world), error) {
-	resp, noteTime, err := r.askTimed(ctx, c, offsetsRequest(wanted, which))
+	query := listoffsets.Query{Partitions: wanted.each, Time: which}
+	if which == lastStable {
+		query.Time = latest
+		query.Committed = true
+	}
+	begun := time.Now()
+	results, err := query.Read(ctx, c.To(r.addr))
 	if err != nil {
 		return nil, err
 	}
+	noteTime := r.timeResponse(c, begun)
 	at := time.Now()
 	return func(w *world) {
 		if which == latest {
 			noteTime(w)
 		}
-		for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
-			for _, q := range t.Partitions {
-				w.applyListed(admin.TopicPartition{Topic: t.Topic, Partition: q.Partition}, &q, which, at)
-			}
+		for result := range results.All {
+			w.applyListed(result, which, at)
 		}
-	}, denied(resp.(*kmsg.ListOffsetsResponse))
+	}, denied(results)
 }
 
 // applyListed processes the offset of one partition in a response.
-func (w *world) applyListed(in admin.TopicPartition, q *kmsg.ListOffsetsResponseTopicPartition, which int64, at time.Time) {
-	offset := q.Offset
-	if len(q.OldStyleOffsets) > 0 {
-		offset = q.OldStyleOffsets[0]
-	}
+func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 	switch {
-	case q.ErrorCode != 0:
+	case r.ErrorCode != 0:
 	case which >= 0:
-		w.since[in] = offset
-	case offset < 0:
+		w.since[r.TopicPartition] = r.Offset
+	case r.Offset < 0:
 	case which == lastStable:
-		w.transactions.applyStable(in, offset, at)
+		w.transactions.applyStable(r.TopicPartition, r.Offset, at)
 	case which == latest:
-		w.noteEndEpoch(in, offset, q.LeaderEpoch, at)
+		w.noteEndEpoch(r.TopicPartition, r.Offset, r.LeaderEpoch, at)
 		fallthrough
 	default:
-		w.applyOffset(in.Topic, in.Partition, which, offset, at)
+		w.applyOffset(r.Topic, r.Partition, which, r.Offset, at)
 	}
 }
 
 // denied returns why an offset is missing. It ignores errors that only mean a change of the partition's leader.
-func denied(resp *kmsg.ListOffsetsResponse) error {
-	for _, t := range resp.Topics {
-		for _, q := range t.Partitions {
-			if err := kclient.Permission(kclient.ProtocolError(q.ErrorCode, nil), resp.Key(), t.Topic); err != nil && !kerr.IsRetriable(err) {
-				return fmt.Errorf("%s: %w", admin.TopicPartition{Topic: t.Topic, Partition: q.Partition}, err)
-			}
+func denied(results listoffsets.Results) error {
+	for r := range results.All {
+		if err := kerr.ErrorForCode(r.ErrorCode); err != nil && !kerr.IsRetriable(err) {
+			return fmt.Errorf("%s: %w", r.TopicPartition, kclient.Permission(err, int16(kmsg.ListOffsets), r.Topic))
 		}
 	}
 	return nil
@@ -265,89 +246,37 @@ func (c *clusterState) reread(topic string, partition int, at time.Time) time.Du
 
 // askLogDirs reads the sizes of all replicas on the broker.
 func (r round) askLogDirs(ctx context.Context, c *kclient.Client) (func(*world), error) {
-	resp, err := c.Ask(ctx, r.addr, kmsg.NewPtrDescribeLogDirsRequest())
-	if err != nil {
-		return nil, err
-	}
-	at, failed := time.Now(), failedDir(resp.(*kmsg.DescribeLogDirsResponse))
-	return func(w *world) {
+	dirs, err := kclient.ReadLogDirs(ctx, c.To(r.addr), nil)
+	at := time.Now()
+	return func(w *world) { // a refusal makes the values unknown
+		w.applyLogDirs(r.broker, dirs)
 		b := w.broker(r.broker)
-		b.LogBytes, b.LogBytesAt = w.applySizes(r.broker, resp.(*kmsg.DescribeLogDirsResponse)), at
-		b.Volume = fullest(resp.(*kmsg.DescribeLogDirsResponse))
-		b.History.Disk = addDiskUsage(b.History.Disk, admin.DiskUsage{At: at, Volume: b.Volume})
-		if failed != nil {
-			b.LogBytes = -1
+		b.LogBytes = dirs.Bytes()
+		b.Volume = dirs.Fullest()
+		if err == nil {
+			b.LogBytesAt = at
+			b.History.Disk = addDiskUsage(b.History.Disk, admin.DiskUsage{At: at, Volume: b.Volume})
 		}
-	}, failed
-}
-
-// fullest returns the file system with the least share of free space. Brokers report it since Kafka 3.3.
-func fullest(resp *kmsg.DescribeLogDirsResponse) (v admin.Volume) {
-	for _, d := range resp.Dirs {
-		if d.ErrorCode != 0 || d.TotalBytes <= 0 || d.UsableBytes < 0 || v.Total > 0 && float64(d.UsableBytes)/float64(d.TotalBytes) >= float64(v.Usable)/float64(v.Total) {
-			continue
-		}
-		v = admin.Volume{Total: d.TotalBytes, Usable: d.UsableBytes >> 20 << 20} // rounded, so that a recording does not store every change
-		for _, t := range d.Topics {
-			for _, p := range t.Partitions {
-				v.Logs += p.Size
-			}
-		}
-	}
-	return v
+	}, cmp.Or(err, dirs.Err())
 }
 
 // askSizes reads the sizes of some partitions.
 func (r round) askSizes(ctx context.Context, c *kclient.Client) (func(*world), error) {
-	req := kmsg.NewPtrDescribeLogDirsRequest()
-	for _, one := range r.sizes {
-		t := kmsg.NewDescribeLogDirsRequestTopic()
-		t.Topic, t.Partitions = one.topic, one.partitions
-		req.Topics = append(req.Topics, t)
-	}
-	resp, err := c.Ask(ctx, r.addr, req)
+	dirs, err := kclient.ReadLogDirs(ctx, c.To(r.addr), r.sizes.each)
 	if err != nil {
 		return nil, err
 	}
-	return func(w *world) { w.applySizes(r.broker, resp.(*kmsg.DescribeLogDirsResponse)) }, failedDir(resp.(*kmsg.DescribeLogDirsResponse))
+	return func(w *world) { w.applyLogDirs(r.broker, dirs) }, dirs.Err()
 }
 
-// failedDir returns why the sizes of some log directories are missing. Without permission, brokers before Kafka 3.2
-// return no directories at all.
-func failedDir(resp *kmsg.DescribeLogDirsResponse) error {
-	for _, d := range resp.Dirs {
-		if err := kclient.ProtocolError(d.ErrorCode, nil); err != nil {
-			return fmt.Errorf("%s: %w", d.Dir, err)
+// applyLogDirs processes the failed directories of a broker, and the sizes of the partitions that it leads.
+func (w *world) applyLogDirs(broker int32, dirs kclient.LogDirs) {
+	w.broker(broker).FailedDirs = dirs.Failed()
+	for at, size := range dirs.Sizes {
+		if p := w.partition(at); p != nil && p.Leader == broker && p.Size != size {
+			w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.Size = size })
 		}
 	}
-	if len(resp.Dirs) == 0 {
-		return kclient.Permission(kerr.ClusterAuthorizationFailed, resp.Key(), "")
-	}
-	return nil
-}
-
-// applySizes processes the sizes of replicas and returns their sum.
-func (w *world) applySizes(broker int32, resp *kmsg.DescribeLogDirsResponse) (total int64) {
-	for i := range resp.Dirs {
-		if resp.Dirs[i].ErrorCode != 0 {
-			continue
-		}
-		for _, t := range resp.Dirs[i].Topics {
-			for _, q := range t.Partitions {
-				total += q.Size
-				w.applySize(broker, t.Topic, q)
-			}
-		}
-	}
-	return total
-}
-
-func (w *world) applySize(broker int32, topic string, q kmsg.DescribeLogDirsResponseDirTopicPartition) {
-	t, ok := w.topics[topic]
-	if !ok || q.IsFuture || int(q.Partition) >= len(t.Partitions) || q.Partition < 0 || t.Partitions[q.Partition].Leader != broker || t.Partitions[q.Partition].Size == q.Size {
-		return
-	}
-	w.change(topic, q.Partition, func(p *admin.Partition) { p.Size = q.Size })
 }
 
 // readers are the protocol types of groups that read topics. Other groups, such as Kafka Connect's workers, only

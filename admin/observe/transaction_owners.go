@@ -65,7 +65,7 @@ func (w *world) ownerQuery(c *kclient.Client) *ownerQuery {
 
 // openProducer is the producer of a partition's oldest open transaction.
 type openProducer struct {
-	kmsg.DescribeProducersResponseTopicPartitionActiveProducer
+	kclient.ActiveProducer
 	err error // why it is unknown
 }
 
@@ -131,36 +131,26 @@ func continueOwner(was, is admin.TransactionOwner) admin.TransactionOwner {
 func (q *ownerQuery) describeProducers(ctx context.Context) map[admin.TopicPartition]openProducer {
 	all := map[admin.TopicPartition]openProducer{}
 	for leader, partitions := range q.byLeader {
-		req := kmsg.NewPtrDescribeProducersRequest()
-		for _, t := range partitions {
-			req.Topics = append(req.Topics, kmsg.DescribeProducersRequestTopic{Topic: t.topic, Partitions: t.partitions})
+		described, err := kclient.ReadProducers(ctx, q.client.To(q.client.Addr(leader)), partitions.each)
+		for at := range partitions.each {
+			all[at] = openProducer{err: cmp.Or(err, kclient.ErrEmptyAnswer)}
 		}
-		resp, err := q.client.Ask(ctx, q.client.Addr(leader), req)
-		for _, t := range partitions {
-			for _, id := range t.partitions {
-				all[admin.TopicPartition{Topic: t.topic, Partition: id}] = openProducer{err: cmp.Or(err, kclient.ErrEmptyAnswer)}
-			}
-		}
-		if described, ok := resp.(*kmsg.DescribeProducersResponse); ok {
-			q.readProducers(described, all)
+		for _, p := range described {
+			q.noteOpenProducer(p, all)
 		}
 	}
 	return all
 }
 
-func (q *ownerQuery) readProducers(resp *kmsg.DescribeProducersResponse, all map[admin.TopicPartition]openProducer) {
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			at := admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}
-			delete(all, at)
-			if err := kclient.Permission(kclient.ProtocolError(p.ErrorCode, p.ErrorMessage), resp.Key(), t.Topic); err != nil {
-				all[at] = openProducer{err: err}
-			}
-			for _, producer := range p.ActiveProducers {
-				if producer.CurrentTxnStartOffset >= 0 && producer.CurrentTxnStartOffset <= q.offsets[at] {
-					all[at] = openProducer{DescribeProducersResponseTopicPartitionActiveProducer: producer}
-				}
-			}
+func (q *ownerQuery) noteOpenProducer(p kclient.PartitionProducers, all map[admin.TopicPartition]openProducer) {
+	at := p.TopicPartition
+	delete(all, at)
+	if p.Err != nil {
+		all[at] = openProducer{err: p.Err}
+	}
+	for _, producer := range p.Active {
+		if producer.CurrentTxnStartOffset >= 0 && producer.CurrentTxnStartOffset <= q.offsets[at] {
+			all[at] = openProducer{ActiveProducer: producer}
 		}
 	}
 }

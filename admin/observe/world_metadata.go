@@ -166,6 +166,9 @@ func (w *world) applyPartition(topic string, p *kmsg.MetadataResponseTopicPartit
 	}
 	w.change(topic, p.Partition, func(known *admin.Partition) {
 		w.replicas(known, p.Replicas)
+		if !slices.Equal(known.OfflineReplicas, p.OfflineReplicas) {
+			known.OfflineReplicas = w.interned(p.OfflineReplicas)
+		}
 		if !watched {
 			w.applyLeader(known, p)
 		}
@@ -181,7 +184,9 @@ func (c *clusterState) isRegistered(broker int32) bool {
 // repeats reports whether a broker's answer about a partition contains nothing new. That is true for most partitions of
 // a large cluster.
 func repeats(known *admin.Partition, p *kmsg.MetadataResponseTopicPartition) bool {
-	return p.ErrorCode == 0 && p.Leader == known.Leader && p.LeaderEpoch == known.LeaderEpoch && slices.Equal(p.ISR, known.ISR) && slices.Equal(p.Replicas, known.Replicas)
+	sameLeader := p.ErrorCode == 0 && p.Leader == known.Leader && p.LeaderEpoch == known.LeaderEpoch
+	sameReplicas := slices.Equal(p.Replicas, known.Replicas) && slices.Equal(p.OfflineReplicas, known.OfflineReplicas)
+	return sameLeader && sameReplicas && slices.Equal(p.ISR, known.ISR)
 }
 
 // replicas sets the brokers to which a partition is assigned.

@@ -1,16 +1,18 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 	"kdrill/admin/observe"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -142,9 +144,6 @@ func (c candidate) describeLoss(s *admin.Snapshot) string {
 	return "loses an unknown number of records"
 }
 
-// debuggingReplica is the replica id with which a broker reports the offsets of partitions that it does not lead.
-const debuggingReplica = -2
-
 // readLogEnds sets the end of each candidate whose broker reports it.
 func readLogEnds(ctx context.Context, c *kclient.Client, all []candidate) {
 	byBroker := map[int32]map[admin.TopicPartition]*candidate{}
@@ -162,27 +161,15 @@ func readLogEnds(ctx context.Context, c *kclient.Client, all []candidate) {
 }
 
 func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, candidates map[admin.TopicPartition]*candidate) {
-	byTopic := map[string][]kmsg.ListOffsetsRequestTopicPartition{}
-	for at := range candidates {
-		p := kmsg.NewListOffsetsRequestTopicPartition()
-		p.Partition = at.Partition
-		p.Timestamp = -1
-		byTopic[at.Topic] = append(byTopic[at.Topic], p)
-	}
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID = debuggingReplica
-	for topic, partitions := range byTopic {
-		req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: topic, Partitions: partitions})
-	}
-	resp, err := c.Ask(ctx, c.Addr(broker), req)
+	partitions := slices.SortedFunc(maps.Keys(candidates), func(a, b admin.TopicPartition) int { return cmp.Compare(a.Topic, b.Topic) })
+	query := listoffsets.Query{Partitions: slices.Values(partitions), Time: listoffsets.Latest, OfReplica: true}
+	results, err := query.Read(ctx, c.To(c.Addr(broker)))
 	if err != nil {
 		return
 	}
-	for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
-		for _, p := range t.Partitions {
-			if found := candidates[admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}]; found != nil && p.ErrorCode == 0 {
-				found.end = p.Offset
-			}
+	for r := range results.All {
+		if found := candidates[r.TopicPartition]; found != nil && r.ErrorCode == 0 {
+			found.end = r.Offset
 		}
 	}
 }

@@ -84,43 +84,30 @@ type replica struct {
 // measure determines how much data new replicas still lack, compared with the largest old one. The amount stays unknown
 // if a broker does not answer.
 func measure(ctx context.Context, c *kclient.Client, all []Moving) {
-	wanted := map[int32]map[string][]int32{}
+	wanted := map[int32][]admin.TopicPartition{}
 	for _, m := range all {
 		for _, id := range m.Replicas {
-			if wanted[id] == nil {
-				wanted[id] = map[string][]int32{}
-			}
-			wanted[id][m.Topic] = append(wanted[id][m.Topic], m.Partition)
+			wanted[id] = append(wanted[id], m.TopicPartition)
 		}
 	}
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	answered, sizes := map[int32]bool{}, map[replica]int64{}
-	for id, topics := range wanted {
+	for id, partitions := range wanted {
 		addr := c.Addr(id)
 		if addr == "" {
 			continue
 		}
 		asking.Go(func() {
-			req := kmsg.NewPtrDescribeLogDirsRequest()
-			for name, partitions := range topics {
-				req.Topics = append(req.Topics, kmsg.DescribeLogDirsRequestTopic{Topic: name, Partitions: partitions})
-			}
-			resp, err := c.Ask(ctx, addr, req)
+			dirs, err := kclient.ReadLogDirs(ctx, c.To(addr), slices.Values(partitions))
 			if err != nil {
 				return
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			for _, dir := range resp.(*kmsg.DescribeLogDirsResponse).Dirs {
-				answered[id] = answered[id] || dir.ErrorCode == 0
-				for _, t := range dir.Topics {
-					for _, p := range t.Partitions {
-						if !p.IsFuture {
-							sizes[replica{admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}, id}] = p.Size
-						}
-					}
-				}
+			answered[id] = slices.ContainsFunc(dirs.Dirs, func(d kmsg.DescribeLogDirsResponseDir) bool { return d.ErrorCode == 0 })
+			for at, size := range dirs.Sizes {
+				sizes[replica{at, id}] = size
 			}
 		})
 	}

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 	"kdrill/admin/observe"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -208,40 +209,20 @@ func (t *truncation) at(ctx context.Context, leader int32, partitions []int32) e
 
 // findEnds asks a leader for the ends of the committed records, where they are unknown.
 func (t *truncation) findEnds(ctx context.Context, leader int32, partitions []int32) error {
-	const latest = -1
-	topic := kmsg.NewListOffsetsRequestTopic()
-	topic.Topic = t.topic
-	for _, id := range partitions {
-		if _, known := t.ends[id]; !known {
-			p := kmsg.NewListOffsetsRequestTopicPartition()
-			p.Partition, p.Timestamp, p.MaxNumOffsets = id, latest, 1
-			topic.Partitions = append(topic.Partitions, p)
+	unknown := slices.DeleteFunc(slices.Clone(partitions), func(id int32) bool {
+		_, known := t.ends[id]
+		return known
+	})
+	send := func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+		return t.c.AtLeader(ctx, leader, req)
+	}
+	results, err := listoffsets.Query{Partitions: listoffsets.InTopic(t.topic, unknown), Time: listoffsets.Latest}.Read(ctx, send)
+	for r := range results.All {
+		if refused := t.refusal(r.Partition, r.ErrorCode); refused != nil {
+			err = refused
+			continue
 		}
-	}
-	if len(topic.Partitions) == 0 {
-		return nil
-	}
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID, req.Topics = -1, append(req.Topics, topic)
-	answer, err := t.c.AtLeader(ctx, leader, req)
-	if err != nil {
-		return err
-	}
-	resp, ok := answer.(*kmsg.ListOffsetsResponse)
-	if !ok {
-		return errors.New("the broker sent an unexpected response")
-	}
-	for _, topic := range resp.Topics {
-		for _, p := range topic.Partitions {
-			if refused := t.refusal(p.Partition, p.ErrorCode); refused != nil {
-				err = refused
-				continue
-			}
-			t.ends[p.Partition] = p.Offset
-			if len(p.OldStyleOffsets) > 0 {
-				t.ends[p.Partition] = p.OldStyleOffsets[0]
-			}
-		}
+		t.ends[r.Partition] = r.Offset
 	}
 	return err
 }

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/listoffsets"
 )
 
 // Activity is the number of a topic's offsets in equal periods. Compaction and transactions leave offsets without a record.
@@ -86,16 +88,17 @@ func (r *reading) searchTime(ctx context.Context, at time.Time) (found Place, ol
 	for partition, leader := range r.leaders {
 		led[leader] = append(led[leader], partition)
 	}
-	var answers []kmsg.ListOffsetsResponseTopicPartition
+	var answers []listoffsets.Result
 	for leader, partitions := range led {
 		response, err := r.listOffsets(ctx, leader, partitions, at.UnixMilli())
 		if err != nil {
 			return nil, oldest, err
 		}
-		if len(response.Topics) != 1 || len(response.Topics[0].Partitions) != len(partitions) {
+		results := slices.Collect(response.All)
+		if len(results) != len(partitions) {
 			return nil, oldest, fmt.Errorf("broker-%d left out partitions", leader)
 		}
-		answers = append(answers, response.Topics[0].Partitions...)
+		answers = append(answers, results...)
 	}
 	found = maps.Clone(r.next)
 	for _, p := range answers {

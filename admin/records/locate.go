@@ -11,8 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/listoffsets"
 	"kdrill/admin/security"
 )
 
@@ -94,25 +94,13 @@ func (r *reading) locate(ctx context.Context, leaders map[int32]int32, since int
 
 // The timestamps for the ends of a log.
 const (
-	latest   = -1
-	earliest = -2
+	latest   = listoffsets.Latest
+	earliest = listoffsets.Earliest
 )
 
-func (r *reading) listOffsets(ctx context.Context, leader int32, partitions []int32, at int64) (*kmsg.ListOffsetsResponse, error) {
-	request := kmsg.NewPtrListOffsetsRequest()
-	request.ReplicaID = -1
-	if r.spec.Committed {
-		request.IsolationLevel = 1
-	}
-	topic := kmsg.NewListOffsetsRequestTopic()
-	topic.Topic = r.spec.Topic
-	for _, p := range partitions {
-		wanted := kmsg.NewListOffsetsRequestTopicPartition()
-		wanted.Partition, wanted.CurrentLeaderEpoch, wanted.Timestamp, wanted.MaxNumOffsets = p, -1, at, 1
-		topic.Partitions = append(topic.Partitions, wanted)
-	}
-	request.Topics = append(request.Topics, topic)
-	return request.RequestWith(ctx, r.client.Broker(int(leader)))
+func (r *reading) listOffsets(ctx context.Context, leader int32, partitions []int32, at int64) (listoffsets.Results, error) {
+	query := listoffsets.Query{Partitions: listoffsets.InTopic(r.spec.Topic, partitions), Time: at, Committed: r.spec.Committed}
+	return query.Read(ctx, r.client.Broker(int(leader)).Request)
 }
 
 // offsets queries one leader for some partitions.
@@ -130,29 +118,21 @@ func (r *reading) offsets(ctx context.Context, leader int32, partitions []int32,
 			}
 			return nil, missing
 		}
-		for _, topic := range response.Topics {
-			for _, p := range topic.Partitions {
-				if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-					missing[p.Partition] = err
-					continue
-				}
-				offset := p.Offset
-				if len(p.OldStyleOffsets) > 0 {
-					offset = p.OldStyleOffsets[0]
-				}
-				is := found[p.Partition]
-				switch at {
-				case earliest:
-					is.start = offset
-				case latest:
-					is.end, is.since = offset, offset
-				default:
-					if offset >= 0 {
-						is.since = min(offset, is.end)
-					}
-				}
-				found[p.Partition] = is
+		for p := range response.All {
+			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
+				missing[p.Partition] = err
+				continue
 			}
+			is := found[p.Partition]
+			switch {
+			case at == earliest:
+				is.start = p.Offset
+			case at == latest:
+				is.end, is.since = p.Offset, p.Offset
+			case p.Offset >= 0:
+				is.since = min(p.Offset, is.end)
+			}
+			found[p.Partition] = is
 		}
 	}
 	for _, p := range partitions {

@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
+	"kdrill/admin/listoffsets"
 	"kdrill/admin/security"
 )
 
@@ -121,39 +123,21 @@ func (s *search) metadata(ctx context.Context, strict bool) ([]kmsg.MetadataResp
 
 // locate requests one kind of offset of some partitions from their leader.
 func (s *search) locate(ctx context.Context, leader int32, partitions []*surveyed, at int64) {
-	request := kmsg.NewPtrListOffsetsRequest()
-	request.ReplicaID = -1
-	if s.spec.Committed {
-		request.IsolationLevel = 1
-	}
-	asked := make(map[partitionName]*surveyed, len(partitions))
+	asked := make(map[admin.TopicPartition]*surveyed, len(partitions))
+	names := make([]admin.TopicPartition, 0, len(partitions))
 	for _, p := range partitions {
-		if p.err != nil {
-			continue
+		if p.err == nil {
+			name := admin.TopicPartition{Topic: p.topic, Partition: p.partition}
+			names = append(names, name)
+			asked[name] = p
 		}
-		if n := len(request.Topics); n == 0 || request.Topics[n-1].Topic != p.topic {
-			topic := kmsg.NewListOffsetsRequestTopic()
-			topic.Topic = p.topic
-			request.Topics = append(request.Topics, topic)
-		}
-		wanted := kmsg.NewListOffsetsRequestTopicPartition()
-		wanted.Partition, wanted.CurrentLeaderEpoch, wanted.Timestamp, wanted.MaxNumOffsets = p.partition, -1, at, 1
-		topic := &request.Topics[len(request.Topics)-1]
-		topic.Partitions, asked[p.partitionName] = append(topic.Partitions, wanted), p
 	}
-	if len(asked) == 0 {
-		return
-	}
-	response, err := request.RequestWith(ctx, s.client.Broker(int(leader)))
-	if err == nil {
-		for _, topic := range response.Topics {
-			for _, sent := range topic.Partitions {
-				name := partitionName{topic.Topic, sent.Partition}
-				if p := asked[name]; p != nil {
-					delete(asked, name)
-					p.take(at, sent)
-				}
-			}
+	query := listoffsets.Query{Partitions: slices.Values(names), Time: at, Committed: s.spec.Committed}
+	results, err := query.Read(ctx, s.client.Broker(int(leader)).Request)
+	for sent := range results.All {
+		if p := asked[sent.TopicPartition]; p != nil {
+			delete(asked, sent.TopicPartition)
+			p.take(at, sent)
 		}
 	}
 	for _, p := range asked {
@@ -161,11 +145,8 @@ func (s *search) locate(ctx context.Context, leader int32, partitions []*surveye
 	}
 }
 
-func (p *surveyed) take(at int64, sent kmsg.ListOffsetsResponseTopicPartition) {
+func (p *surveyed) take(at int64, sent listoffsets.Result) {
 	offset := sent.Offset
-	if len(sent.OldStyleOffsets) > 0 {
-		offset = sent.OldStyleOffsets[0]
-	}
 	switch p.err = kerr.ErrorForCode(sent.ErrorCode); {
 	case p.err != nil:
 	case at == earliest:

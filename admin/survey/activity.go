@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/listoffsets"
 	"kdrill/internal/human"
 	"kdrill/internal/sleep"
 )
@@ -116,7 +117,7 @@ func (r *reader) confirmQuiet(ctx context.Context, topics []*admin.Writes) []*ad
 	if len(topics) == 0 || sleep.For(ctx, confirmQuietFor-time.Since(r.now)) != nil {
 		return nil
 	}
-	results := r.search(ctx, timestampsOf(topics, func(*admin.Writes) int64 { return endOfLog }))
+	results := r.search(ctx, timestampsOf(topics, func(*admin.Writes) int64 { return listoffsets.Latest }))
 	return slices.DeleteFunc(topics, func(w *admin.Writes) bool {
 		var end int64
 		for _, p := range results[w.Topic] {

@@ -6,20 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/listoffsets"
 )
-
-// The special timestamps of ListOffsets.
-const (
-	endOfLog     = -1
-	newestRecord = -3 // KIP-734
-)
-
-// newestRecordVersion is the version of ListOffsets that knows [newestRecord]. An older broker would return its oldest record.
-const newestRecordVersion = 7
 
 // found is the result of a search in a partition.
 type found struct {
@@ -61,47 +53,19 @@ func (r *reader) searchAt(
 ) (map[admin.TopicPartition]found, error) {
 	answers := map[admin.TopicPartition]found{}
 	for some := range slices.Chunk(partitions, admin.OffsetsAtOnce) {
-		req := searchRequest(some, timestamps)
-		resp, err := r.ask(ctx, broker, req)
+		results, err := listoffsets.Query{Partitions: slices.Values(some), TimeByTopic: timestamps}.Read(ctx, r.senderTo(broker))
 		if err != nil {
 			return nil, err
 		}
-		if timestamps[some[0].Topic] == newestRecord && resp.GetVersion() < newestRecordVersion {
-			return nil, admin.ErrNoNewestRecord
-		}
-		for _, topic := range resp.(*kmsg.ListOffsetsResponse).Topics {
-			for _, p := range topic.Partitions {
-				if kerr.ErrorForCode(p.ErrorCode) == nil {
-					answers[admin.TopicPartition{Topic: topic.Topic, Partition: p.Partition}] = found{p.Offset, timeOf(p.Timestamp)}
-				}
+		for result := range results.All {
+			if result.ErrorCode == 0 {
+				answers[result.TopicPartition] = found{result.Offset, result.Time()}
 			}
 		}
 	}
 	return answers, nil
 }
 
-func searchRequest(partitions []admin.TopicPartition, timestamps map[string]int64) *kmsg.ListOffsetsRequest {
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID = -1
-	for _, at := range partitions {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != at.Topic {
-			req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: at.Topic})
-		}
-		p := kmsg.NewListOffsetsRequestTopicPartition()
-		p.Partition = at.Partition
-		p.Timestamp = timestamps[at.Topic]
-		topic := &req.Topics[len(req.Topics)-1]
-		topic.Partitions = append(topic.Partitions, p)
-	}
-	return req
-}
-
-// lastDate is the latest time that can be stored and printed. Producers that send microseconds or nanoseconds exceed it.
-var lastDate = time.Date(9999, time.January, 1, 0, 0, 0, 0, time.UTC)
-
-func timeOf(timestamp int64) time.Time {
-	if timestamp <= 0 {
-		return time.Time{}
-	}
-	return time.UnixMilli(min(timestamp, lastDate.UnixMilli()))
+func (r *reader) senderTo(broker int32) kclient.Sender {
+	return func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) { return r.ask(ctx, broker, req) }
 }

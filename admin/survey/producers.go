@@ -2,12 +2,12 @@ package survey
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -55,17 +55,14 @@ func (r *reader) countProducers(ctx context.Context, all []admin.Writes) {
 		r.noteGap(admin.Multiplying, human.Plural(left, "topic"), reason)
 		due = due[:mostSampledTopics]
 	}
-	requests := r.producerRequests(due)
-	responses := askBrokers(r, admin.Multiplying, func(broker int32) (kmsg.Response, error) {
-		if requests[broker] == nil {
-			return kmsg.NewPtrDescribeProducersResponse(), nil
-		}
-		return r.ask(ctx, broker, requests[broker])
+	sample := r.samplePartitions(due)
+	answers := askBrokers(r, admin.Multiplying, func(broker int32) ([]kclient.PartitionProducers, error) {
+		return kclient.ReadProducers(ctx, r.senderTo(broker), slices.Values(sample[broker]))
 	})
-	described := map[string][]kmsg.DescribeProducersResponseTopicPartition{}
-	for _, resp := range responses {
-		for _, topic := range resp.(*kmsg.DescribeProducersResponse).Topics {
-			described[topic.Topic] = append(described[topic.Topic], topic.Partitions...)
+	described := map[string][]kclient.PartitionProducers{}
+	for _, partitions := range answers {
+		for _, p := range partitions {
+			described[p.Topic] = append(described[p.Topic], p)
 		}
 	}
 	for _, w := range due {
@@ -74,25 +71,17 @@ func (r *reader) countProducers(ctx context.Context, all []admin.Writes) {
 	}
 }
 
-// producerRequests returns a request for each leader. The sample of a topic begins at the partition of its newest record.
-func (r *reader) producerRequests(topics []*admin.Writes) map[int32]*kmsg.DescribeProducersRequest {
-	requests := map[int32]*kmsg.DescribeProducersRequest{}
+// samplePartitions returns some partitions by leader. The sample of a topic begins at the partition of its newest record.
+func (r *reader) samplePartitions(topics []*admin.Writes) map[int32][]admin.TopicPartition {
+	led := map[int32][]admin.TopicPartition{}
 	for _, w := range topics {
 		t, _ := r.cluster.Topic(w.Topic)
 		for i := range min(len(t.Partitions), sampledPartitions) {
 			p := &t.Partitions[(int(w.Newest.Partition)+i)%len(t.Partitions)]
-			if requests[p.Leader] == nil {
-				requests[p.Leader] = kmsg.NewPtrDescribeProducersRequest()
-			}
-			req := requests[p.Leader]
-			if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != t.Name {
-				req.Topics = append(req.Topics, kmsg.DescribeProducersRequestTopic{Topic: t.Name})
-			}
-			topic := &req.Topics[len(req.Topics)-1]
-			topic.Partitions = append(topic.Partitions, p.ID)
+			led[p.Leader] = append(led[p.Leader], admin.TopicPartition{Topic: t.Name, Partition: p.ID})
 		}
 	}
-	return requests
+	return led
 }
 
 // producer is the state of a producer in all examined partitions of a topic.
@@ -102,14 +91,14 @@ type producer struct {
 }
 
 // briefProducers counts the producers that wrote a few records within [briefWindow] before the newest one.
-func briefProducers(partitions []kmsg.DescribeProducersResponseTopicPartition) admin.BriefProducers {
+func briefProducers(partitions []kclient.PartitionProducers) admin.BriefProducers {
 	producers := map[int64]producer{}
 	var newest int64
 	for _, p := range partitions {
-		if err := kclient.ProtocolError(p.ErrorCode, p.ErrorMessage); err != nil && !kerr.IsRetriable(err) {
-			return admin.BriefProducers{Error: kclient.Plain(err)}
+		if code, ok := errors.AsType[*kerr.Error](p.Err); ok && !code.Retriable { // without the topic's name, so that topics share a reason
+			return admin.BriefProducers{Error: kclient.Plain(code)}
 		}
-		for _, active := range p.ActiveProducers {
+		for _, active := range p.Active {
 			known := producers[active.ProducerID]
 			known.lastTimestamp = max(known.lastTimestamp, active.LastTimestamp)
 			// With Kafka 4, every transaction raises the epoch and begins its sequence again.

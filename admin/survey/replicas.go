@@ -2,12 +2,10 @@ package survey
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -21,29 +19,9 @@ func (r *reader) replicaSizes(ctx context.Context) replicaSizes {
 		return nil
 	}
 	return askBrokers(r, admin.Uncompacted, func(broker int32) (map[admin.TopicPartition]int64, error) {
-		resp, err := r.ask(ctx, broker, kmsg.NewPtrDescribeLogDirsRequest())
-		if err != nil {
-			return nil, err
-		}
-		return sizesIn(resp.(*kmsg.DescribeLogDirsResponse))
+		dirs, err := kclient.ReadLogDirs(ctx, r.senderTo(broker), nil)
+		return maps.Collect(dirs.Sizes), err
 	})
-}
-
-func sizesIn(resp *kmsg.DescribeLogDirsResponse) (map[admin.TopicPartition]int64, error) {
-	if len(resp.Dirs) == 0 { // how brokers before Kafka 3.2 refuse
-		return nil, kclient.Permission(kerr.ClusterAuthorizationFailed, resp.Key(), "")
-	}
-	sizes := map[admin.TopicPartition]int64{}
-	for _, dir := range resp.Dirs {
-		for _, topic := range dir.Topics {
-			for _, replica := range topic.Partitions {
-				if !replica.IsFuture {
-					sizes[admin.TopicPartition{Topic: topic.Topic, Partition: replica.Partition}] = replica.Size
-				}
-			}
-		}
-	}
-	return sizes, nil
 }
 
 // Healthy replicas of a compacted partition differ, because each broker rolls and cleans its log at its own time.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/listoffsets"
 	"kdrill/internal/human"
 )
 
@@ -65,7 +66,7 @@ func (r *reader) dateNewest(ctx context.Context, all []admin.Writes) {
 		reason := fmt.Errorf("one reading looks up the last write of %s partitions", human.Count(mostDated))
 		r.noteGap(admin.Silent, human.Plural(left, "topic"), reason)
 	}
-	results := r.search(ctx, timestampsOf(asked, func(*admin.Writes) int64 { return newestRecord }))
+	results := r.search(ctx, timestampsOf(asked, func(*admin.Writes) int64 { return listoffsets.Newest }))
 	for _, w := range asked {
 		partitions, ok := results[w.Topic]
 		if !ok {
