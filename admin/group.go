@@ -35,6 +35,9 @@ type Group struct {
 	BehindMS        int64        `json:"behind_ms"`          // see [Group.Delay]; -1 unknown
 	Missed          int64        `json:"missed"`             // sum over all partitions, -1 unknown
 	History         GroupHistory `json:"-"`
+
+	// MaybeUnread counts the records beyond Lag in partitions without a commit. A member that begins at the latest offset skips them.
+	MaybeUnread int64 `json:"maybe_unread,omitempty"`
 }
 
 // MemberCount returns the number of members, or -1 if it is unknown.
@@ -50,6 +53,10 @@ func (g Group) MemberCount() int64 {
 func (g Group) In(topic string) (part Group, reads bool) {
 	part = g
 	part.Partitions, part.Members = g.Of(topic), nil
+	part.MaybeUnread = 0
+	for i := range part.Partitions {
+		part.MaybeUnread += part.Partitions[i].MaybeUnread
+	}
 	part.Sum()
 	for _, m := range g.Members {
 		if len(m.Assigned[topic]) > 0 {
@@ -115,12 +122,14 @@ func (g *Group) SumLag() {
 // counts reports whether the partition is part of its group's lag: it has a committed offset, and its topic exists.
 func (p *GroupLag) counts() bool { return p.Committed >= 0 && !p.Gone }
 
-// LagOf returns the number of unread records in all partitions with a committed offset. It returns -1 if there is no
-// such partition, or if a lag is unknown; known is then false.
+// LagOf returns the number of records that are known to be unread. It returns -1 if no partition has a committed offset,
+// or if a lag is unknown; known is then false.
 func LagOf(partitions []GroupLag) (lag int64, known bool) {
 	lag = -1
 	for i := range partitions {
 		switch p := &partitions[i]; {
+		case p.Uncommitted > 0:
+			lag = max(lag, 0) + p.Uncommitted
 		case !p.counts():
 		case p.Lag < 0:
 			return -1, false
@@ -231,6 +240,13 @@ type GroupLag struct {
 	Kept      bool      `json:"-"`
 	Next      Next      `json:"-"`
 
+	// Uncommitted counts the records that have arrived while a member had the partition, before its first commit. They are part of
+	// the group's lag, although Lag is -1. MaybeUnread counts the other records of such a partition.
+	Uncommitted int64 `json:"uncommitted,omitempty"`
+	MaybeUnread int64 `json:"maybe_unread,omitempty"`
+	// EmptyUntil is the end of the offsets from Committed on that were seen to hold only markers and aborted records, or 0.
+	EmptyUntil int64 `json:"-"`
+
 	// LeaderEpoch is the epoch of the last record before Committed, as the client has committed it, or -1.
 	LeaderEpoch int32 `json:"-"`
 
@@ -239,6 +255,12 @@ type GroupLag struct {
 	Rhythm  Rhythm  `json:"-"`
 	Backlog Backlog `json:"-"`
 }
+
+// FirstUnread returns the first offset that may have held an unread record. It needs a committed offset.
+func (p *GroupLag) FirstUnread() int64 { return max(p.Committed, p.EmptyUntil) }
+
+// FirstKept returns [GroupLag.FirstUnread], or the start of the log if the group has missed records.
+func (p *GroupLag) FirstKept() int64 { return p.FirstUnread() + max(0, p.Missed-p.Passed) }
 
 // SameGroups reports whether two snapshots share their groups. In a large cluster they do until the groups are read again.
 func SameGroups(a, b *Snapshot) bool {

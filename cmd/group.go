@@ -84,7 +84,8 @@ func (a *app) printGroup(g *admin.Group) {
 	if epochs != "" {
 		epochs += "  "
 	}
-	fmt.Fprintf(a.out, "%s  %s  %s  coordinator %s  %s  %slag %s\n", g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), members(g), epochs, human.Count(g.Lag))
+	fmt.Fprintf(a.out, "%s  %s  %s  coordinator %s  %s  %slag %s\n",
+		g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), members(g), epochs, g.Behind())
 	heads := []string{"TOPIC", ">#", ">COMMITTED", ">END", ">LAG", ">BEHIND", ">RETENTION LEFT", ">MISSED", "MEMBER"}
 	if g.Type == admin.Share {
 		heads = append(heads, ">IN FLIGHT", ">DONE AHEAD")

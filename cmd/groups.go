@@ -29,7 +29,7 @@ func newGroups(a *app) *cobra.Command {
 					defer fmt.Fprintln(a.err, "kdrill: the list may be incomplete: it only has groups that you are allowed to describe")
 				}
 				return printTable(&a.streams, s.Groups, func(g admin.Group) []any {
-					return []any{g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), human.Count(g.MemberCount()), human.Count(g.Lag)}
+					return []any{g.ID, g.Type, g.State, admin.NodeName(g.Coordinator), human.Count(g.MemberCount()), g.Behind()}
 				}, "GROUP", "TYPE", "STATE", "COORDINATOR", ">MEMBERS", ">LAG")
 			})
 		},

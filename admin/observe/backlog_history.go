@@ -64,6 +64,7 @@ func (h *backlogHistory) addBacklog(g *admin.Group, row *admin.GroupLag, t *admi
 	row.Next = admin.Next{}
 	row.Backlog = admin.Backlog{}
 	row.Kept = t.Retention.Known && t.Retention.Time < 0 && t.Retention.Bytes < 0
+	h.noteEmptyOffsets(row, p)
 	addMissed(row, p)
 	if row.Lag == 0 && row.Committed >= 0 {
 		row.BehindMS = 0
@@ -99,6 +100,21 @@ func (h *backlogHistory) addBacklog(g *admin.Group, row *admin.GroupLag, t *admi
 	row.DeletedAt = deletedAt(t.Retention, p, at.Offset, stamp, arrived, g.At)
 }
 
+// noteEmptyOffsets remembers the offsets in which a probe has found no record, because nothing shows that after their deletion.
+func (h *backlogHistory) noteEmptyOffsets(row *admin.GroupLag, p *admin.Partition) {
+	if p.End >= 0 && p.End < row.EmptyUntil { // the log was cut, or is another one
+		row.EmptyUntil = 0
+	}
+	isIntact := row.Committed >= 0 && p.Start <= row.FirstUnread()
+	if !isIntact || p.End <= row.FirstUnread() {
+		return
+	}
+	found := h.probes[admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, p.Start)}]
+	if found != nil && found.offset > row.FirstUnread() {
+		row.EmptyUntil = min(found.offset, p.End)
+	}
+}
+
 // addMissed adds the offsets that were deleted before the group committed them.
 func addMissed(row *admin.GroupLag, p *admin.Partition) {
 	row.Trend.Missed = 0
@@ -106,7 +122,7 @@ func addMissed(row *admin.GroupLag, p *admin.Partition) {
 		return
 	}
 	// A start that was read after the commit proves nothing: Kafka Streams deletes what it has just committed.
-	if gap := max(0, p.Start-row.Committed); row.Missed < 0 || gap < row.Missed {
+	if gap := max(0, p.Start-row.FirstUnread()); row.Missed < 0 || gap < row.Missed {
 		row.Missed = gap
 	}
 	row.Missed += row.Passed
@@ -254,7 +270,7 @@ func (t *partitionTimes) restore(rows []recordedRow) time.Time {
 		if row.Backlog.WrittenAt.After(t.grewAt) {
 			t.grewAt = row.Backlog.WrittenAt
 		}
-		offset := max(row.Committed+max(0, row.Missed-row.Passed), row.Next.Offset)
+		offset := max(row.FirstKept(), row.Next.Offset)
 		arrived := row.read.Add(-row.Delay())
 		observed := row.Delay() > 0 && !row.Backlog.Estimated
 		if !observed || offset < t.end() || arrived.Before(from) {

@@ -2,7 +2,6 @@ package observe
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -94,7 +93,7 @@ func (l *look) readGroupEvidence(ctx context.Context, c *kclient.Client, interes
 	if owners != nil {
 		l.ask(func() { owners.run(ctx, l.post) })
 	}
-	l.readBacklog(ctx, c)
+	l.readBacklog(ctx, c, mostFetches)
 	l.waiting.Wait()
 	if !interest.LogDirs {
 		l.sizesForRetention(ctx, c)
@@ -139,7 +138,7 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 			return
 		}
 		l.readGroupsAgain(ctx, c, interest)
-		l.readBacklog(ctx, c)
+		l.readBacklog(ctx, c, leastFetches)
 		l.compareClocks(ctx, c, suspects)
 		for _, g := range w.groups {
 			w.groupHistory.addLag(&g.Group)
@@ -225,33 +224,6 @@ func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions 
 		})
 	}
 	asking.Wait()
-}
-
-// readBacklog reads the greatest timestamps, and sends probes until all have a result, but only a few to each broker.
-func (l *look) readBacklog(ctx context.Context, c *kclient.Client) {
-	const most = 6
-	var asking sync.WaitGroup
-	l.post(func(w *world) {
-		for leader, partitions := range w.groupHistory.newestDue(time.Now(), time.Second) {
-			if w.answers(leader) {
-				asking.Go(func() { readNewest(ctx, c, leader, partitions, l.post) })
-			}
-		}
-	})
-	for range most {
-		var due map[int32][]search
-		l.post(func(w *world) {
-			due = w.groupHistory.probesDue(time.Now())
-			maps.DeleteFunc(due, func(leader int32, _ []search) bool { return !w.answers(leader) })
-		})
-		for leader, searches := range due {
-			asking.Go(func() { readProbes(ctx, c, leader, searches, l.post) })
-		}
-		asking.Wait()
-		if len(due) == 0 {
-			return
-		}
-	}
 }
 
 // sizesForRetention reads the sizes of the topics whose retention depends on them.

@@ -121,6 +121,9 @@ func (g *knownGroup) since(before *knownGroup) {
 		}
 		g.commits[i] = before.commits[at]
 		row.GivenUp = earlier[at].GivenUp
+		if earlier[at].Committed <= row.Committed && row.Committed < earlier[at].EmptyUntil {
+			row.EmptyUntil = max(row.EmptyUntil, earlier[at].EmptyUntil)
+		}
 		if earlier[at].Committed == row.Committed {
 			row.Since = earlier[at].Since
 		}
@@ -153,7 +156,7 @@ func (h *groupHistory) measure(g *knownGroup) {
 		if leader := h.cluster.brokers[p.Leader]; now.condition == readable && (leader == nil || leader.Error != "") {
 			now.condition = noReader // the partition is unavailable, which is not the group's fault
 		}
-		l.loss.note(g.At, row.Committed, p.Start, row.Next.State == admin.NextNone)
+		l.loss.note(g.At, row.Committed, p.Start-row.FirstUnread(), row.Next.State == admin.NextNone)
 		l.waits.note(now)
 		if row.Committed >= 0 {
 			l.note(g.At, now.unread, row.Committed)
@@ -168,7 +171,7 @@ func readingOf(g *admin.Group, row *admin.GroupLag, firstEnd int64) waitReading 
 	switch {
 	case row.Committed < 0:
 		r.unread = max(0, row.End-firstEnd)
-	case row.Next.State == admin.NextNone, mayHaveRead(g, row):
+	case row.Next.State == admin.NextNone, mayHaveRead(g, row), row.Lag == 0 && row.EmptyUntil == row.End:
 		r.unread = 0
 	case row.Lag >= 0 && g.Type != admin.Share: // deleted records must not look like progress
 		r.unread = max(row.Lag, row.End-row.Committed)
@@ -231,6 +234,7 @@ func (c *clusterState) partition(at admin.TopicPartition) *admin.Partition {
 func (h *groupHistory) lag(g admin.Group) admin.Group {
 	g.Partitions = slices.Clone(g.Partitions)
 	h.addLag(&g)
+	h.cluster.addUncommitted(&g)
 	return g
 }
 

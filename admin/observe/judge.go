@@ -82,7 +82,7 @@ func Examine(ctx context.Context, c *kclient.Client, interest admin.Interest, re
 		if interest.Groups {
 			l.seekRecordedGroups(ctx, c)
 		}
-		w.backlog.resumeRemote(w.usable())
+		w.backlog.resumeProbes(w.usable())
 		l.readGroupEvidence(ctx, c, interest)
 		w.resume(time.Now())
 		l.watchSuspects(ctx, c, interest)

@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/records"
 )
 
 // probe is a look at the headers of the batches behind an offset. It finds the time of the next record, and lag that
@@ -27,6 +28,11 @@ type probe struct {
 	bytes  int32           // to request next; a broker sends nothing if the first batch is larger
 
 	notBefore time.Time // of the next request
+
+	size       int64    // see [admin.Next.Bytes]
+	isCut      bool     // the broker has sent only a part of the record's batch
+	isRecorded bool     // the result comes from an earlier reading, and compaction may have removed the record since
+	age        ageClass // while the record is unknown
 }
 
 // The limits of probes.
@@ -45,7 +51,7 @@ func (p *probe) next(end int64) admin.Next {
 	if p == nil || p.state == admin.NextNone && p.offset < end {
 		return admin.Next{}
 	}
-	return admin.Next{State: p.state, Offset: p.offset}
+	return admin.Next{State: p.state, Offset: p.offset, Bytes: p.size}
 }
 
 // sample is the record at a group's last probe in a partition.
@@ -71,18 +77,33 @@ type search struct {
 	waited  time.Time // since its last answer
 	rank    int       // the lowest is sent first
 
-	isRemote bool // see [admin.Storage]
+	isRemote  bool     // see [admin.Storage]
+	isForSize bool     // the record is known, except for its size
+	later     []search // in the same partition; the response may cover them, too
 }
 
 // The ranks of searches.
 const (
 	mayBeStuck = iota
 	hasMembers
+	stoppedThisHour
 	hasNoMembers
+	keepsUp
+	stoppedLongAgo
+	isKnown
 )
 
 // probesDue returns the probes to send, by leader.
 func (h *groupHistory) probesDue(now time.Time) map[int32][]search {
+	due := h.openSearches(now)
+	for leader, all := range due {
+		due[leader] = affordable(all, mostProbeBytes)
+	}
+	return due
+}
+
+// openSearches returns all searches that are due, by leader.
+func (h *groupHistory) openSearches(now time.Time) map[int32][]search {
 	due := map[int32][]search{}
 	if h.backlog.forbidden {
 		return due
@@ -101,9 +122,6 @@ func (h *groupHistory) probesDue(now time.Time) map[int32][]search {
 	}
 	maps.DeleteFunc(h.backlog.probes, func(_ admin.Position, p *probe) bool { return p.used.Before(now) })
 	maps.DeleteFunc(h.backlog.samples, func(_ sampled, s sample) bool { return now.Sub(s.at) > time.Hour })
-	for leader, all := range due {
-		due[leader] = affordable(all, mostProbeBytes)
-	}
 	return due
 }
 
@@ -120,8 +138,10 @@ func (h *backlogHistory) searchFor(g *knownGroup, row *admin.GroupLag, p *admin.
 		h.probes[at] = known
 	}
 	known.used = now
+	isForSize := known.isCut && !p.Storage.Remote && h.mayBlock(g, row, known, now)
+	isComplete := known.state == admin.NextFound && !known.isRecorded && !isForSize
 	switch {
-	case known.state == admin.NextFound, known.state == admin.NextNone && known.offset >= p.End, now.Before(known.notBefore):
+	case isComplete, known.state == admin.NextNone && known.offset >= p.End, now.Before(known.notBefore):
 		return search{}, false
 	case now.Sub(h.refused[at.Topic]) < refusalKept:
 		known.state = admin.NextHidden
@@ -132,14 +152,39 @@ func (h *backlogHistory) searchFor(g *knownGroup, row *admin.GroupLag, p *admin.
 	s := search{
 		Position: at, group: g.ID, topicID: h.cluster.topics[at.Topic].ID,
 		from: max(known.offset, p.Start), bytes: known.bytes, waited: known.at, isRemote: p.Storage.Remote,
-	}
-	switch {
-	case len(g.Members) == 0:
-		s.rank = hasNoMembers
-	case row.Trend.Held < max(quarter, row.Trend.Longest) || known.state == admin.NextBlocked:
-		s.rank = hasMembers
+		rank: rankOf(g, row, known), isForSize: isForSize,
 	}
 	return s, true
+}
+
+// mayBlock reports whether a record is so old that the members of a group may be unable to process it.
+func (h *backlogHistory) mayBlock(g *knownGroup, row *admin.GroupLag, record *probe, now time.Time) bool {
+	if len(g.Members) == 0 {
+		return false
+	}
+	if h.cluster.observed.IsZero() {
+		return now.Sub(record.dated) >= admin.TrendOver
+	}
+	return row.Trend.Held >= max(admin.TrendOver, row.Trend.Longest)
+}
+
+func rankOf(g *knownGroup, row *admin.GroupLag, known *probe) int {
+	isEmpty := len(g.Members) == 0
+	switch {
+	case known.isRecorded && (isEmpty || known.size > 0):
+		return isKnown
+	case known.age == secondsOld:
+		return keepsUp
+	case isEmpty && known.age == minutesOld:
+		return stoppedThisHour
+	case isEmpty && known.age == daysOld:
+		return stoppedLongAgo
+	case isEmpty:
+		return hasNoMembers
+	case row.Trend.Held < max(quarter, row.Trend.Longest) || known.state == admin.NextBlocked:
+		return hasMembers
+	}
+	return mayBeStuck
 }
 
 // needsProbe reports whether the readings of a partition's end say too little about a group's next record.
@@ -161,15 +206,19 @@ func byUrgency(a, b search) int {
 // affordable returns the most urgent searches for one request, which can name a partition only once.
 func affordable(all []search, bytes int32) (some []search) {
 	slices.SortFunc(all, byUrgency)
-	named := map[admin.TopicPartition]bool{}
+	named := map[admin.TopicPartition]int{}
 	for i, s := range all {
 		if i == 0 { // a broker sends the first batch of a request whole, whatever the limit
 			s.bytes = min(s.bytes, bytes/2)
 		}
-		if s.bytes <= bytes && !named[s.TopicPartition] {
+		at, isNamed := named[s.TopicPartition]
+		switch {
+		case isNamed && s.from > some[at].from:
+			some[at].later = append(some[at].later, s)
+		case !isNamed && s.bytes <= bytes:
+			named[s.TopicPartition] = len(some)
 			some = append(some, s)
 			bytes -= s.bytes
-			named[s.TopicPartition] = true
 		}
 	}
 	return some
@@ -214,28 +263,47 @@ func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches [
 
 // readProbes sends the probes of one leader, and returns the size of the records that it got.
 func readProbes(ctx context.Context, c *kclient.Client, leader int32, searches []search, post func(func(*world))) (fetched int) {
+	var sizer records.Sizer
+	defer sizer.Close()
 	results := map[admin.Position]probe{}
+	covered := slices.Clone(searches)
 	fetchHeads(ctx, c, leader, searches, true, func(s search, sent *kmsg.FetchResponseTopicPartition) {
-		results[s.Position] = probeOf(s, sent)
+		results[s.Position] = probeOf(s, sent, &sizer)
 		fetched += len(sent.RecordBatches)
+		for _, later := range s.later {
+			if result := probeOf(later, sent, &sizer); result.size > 0 {
+				results[later.Position] = result
+				covered = append(covered, later)
+			}
+		}
 	})
 	at := time.Now()
 	post(func(w *world) {
-		for _, s := range searches {
-			known := w.backlog.probes[s.Position]
-			if known == nil {
-				continue
-			}
-			if result, ok := results[s.Position]; ok {
-				result.used = known.used
-				*known = result
-			}
-			known.at = at
-			w.backlog.noteProbe(sampled{s.group, s.TopicPartition}, known)
-		}
+		w.backlog.applyProbes(covered, results, at)
 		w.backlog.postponeFruitless(searches, results, at)
 	})
 	return fetched
+}
+
+func (h *backlogHistory) applyProbes(searches []search, results map[admin.Position]probe, at time.Time) {
+	for _, s := range searches {
+		known := h.probes[s.Position]
+		if known == nil {
+			continue
+		}
+		result, isAnswered := results[s.Position]
+		switch {
+		case !isAnswered:
+		case known.state == admin.NextFound && result.state == admin.NextUnknown:
+			known.bytes = max(known.bytes, result.bytes)
+		default:
+			result.used = known.used
+			result.age = known.age
+			*known = result
+		}
+		known.at = at
+		h.noteProbe(sampled{s.group, s.TopicPartition}, known)
+	}
 }
 
 // noteProbe keeps what a probe shows about later positions.
@@ -250,7 +318,7 @@ func (h *backlogHistory) noteProbe(at sampled, p *probe) {
 }
 
 // probeOf evaluates the answer to a search.
-func probeOf(s search, sent *kmsg.FetchResponseTopicPartition) probe {
+func probeOf(s search, sent *kmsg.FetchResponseTopicPartition, sizer *records.Sizer) probe {
 	p := probe{offset: s.from, bytes: s.bytes}
 	if err := kerr.ErrorForCode(sent.ErrorCode); err != nil {
 		if !kerr.IsRetriable(err) && sent.ErrorCode != kerr.OffsetOutOfRange.Code {
@@ -258,10 +326,11 @@ func probeOf(s search, sent *kmsg.FetchResponseTopicPartition) probe {
 		}
 		return p
 	}
-	var found bool
-	switch p.offset, p.dated, found = firstRecord(sent, s.from); {
-	case found:
+	var batch []byte
+	switch p.offset, p.dated, batch = firstRecord(sent, s.from); {
+	case batch != nil:
 		p.state = admin.NextFound
+		p.measure(batch, s, sizer)
 	case p.offset >= sent.HighWatermark:
 		p.state = admin.NextNone
 	case sent.LastStableOffset >= 0 && p.offset >= sent.LastStableOffset:
@@ -270,6 +339,22 @@ func probeOf(s search, sent *kmsg.FetchResponseTopicPartition) probe {
 		p.bytes = min(8*s.bytes, mostProbeBytes)
 	}
 	return p
+}
+
+// measure adds the size of the record. If its batch is incomplete, it prepares one more search.
+func (p *probe) measure(batch []byte, s search, sizer *records.Sizer) {
+	switch size := batchSize(batch); {
+	case batch[formatAt] < 2: // messages before Kafka 0.11
+	case size <= int64(len(batch)):
+		p.size = sizer.Size(batch[:size], p.offset)
+	case !s.isForSize:
+		p.isCut = true
+		p.bytes = int32(min(size, mostProbeBytes))
+	}
+}
+
+func batchSize(batch []byte) int64 {
+	return lengthEnd + int64(int32(binary.BigEndian.Uint32(batch[lengthAt:])))
 }
 
 // The header of a record batch. Messages of older formats share the fields up to the format.
@@ -289,9 +374,9 @@ const (
 	controlBatch       = 1 << 5
 )
 
-// firstRecord returns the first offset from a given one that a consumer would receive, and the time of its batch. If
-// the batches have none, it returns the offset after them.
-func firstRecord(sent *kmsg.FetchResponseTopicPartition, from int64) (offset int64, dated time.Time, found bool) {
+// firstRecord returns the first offset from a given one that a consumer would receive, the time of its batch, and the
+// response from that batch on. If the batches have none, it returns the offset after them, and nil.
+func firstRecord(sent *kmsg.FetchResponseTopicPartition, from int64) (offset int64, dated time.Time, batch []byte) {
 	data, aborted := sent.RecordBatches, slices.Clone(sent.AbortedTransactions)
 	number := func(at int) int64 { return int64(binary.BigEndian.Uint64(data[at:])) }
 	date := func(at int) (t time.Time) {
@@ -303,11 +388,11 @@ func firstRecord(sent *kmsg.FetchResponseTopicPartition, from int64) (offset int
 	for len(data) >= messageTimeAt+8 {
 		switch data[formatAt] {
 		case 0:
-			return from, dated, true
+			return from, dated, data
 		case 1:
-			return from, date(messageTimeAt), true
+			return from, date(messageTimeAt), data
 		}
-		size := lengthEnd + int64(int32(binary.BigEndian.Uint32(data[lengthAt:])))
+		size := batchSize(data)
 		if len(data) < headerEnd || size < headerEnd {
 			break
 		}
@@ -321,9 +406,9 @@ func firstRecord(sent *kmsg.FetchResponseTopicPartition, from int64) (offset int
 			aborted = slices.DeleteFunc(aborted, ofAborted)
 		case end <= from, binary.BigEndian.Uint32(data[countAt:]) == 0:
 		case attributes&transactionalBatch == 0 || !slices.ContainsFunc(aborted, ofAborted):
-			return max(from, first), date(maxTimeAt), true
+			return max(from, first), date(maxTimeAt), data
 		}
 		from, data = max(from, end), data[min(size, int64(len(data))):]
 	}
-	return from, dated, false
+	return from, dated, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/records"
 )
 
 func TestTheNextRecordOfAConsumer(t *testing.T) {
@@ -40,12 +41,12 @@ func TestTheNextRecordOfAConsumer(t *testing.T) {
 		"a large batch":       {kmsg.FetchResponseTopicPartition{HighWatermark: 20, LastStableOffset: 20}, admin.Next{Offset: 10}},
 		"no permission":       {kmsg.FetchResponseTopicPartition{ErrorCode: 29}, admin.Next{State: admin.NextHidden, Offset: 10}},
 	} {
-		p := probeOf(search{from: 10, bytes: probeBytes}, &c.sent)
+		p := probeOf(search{from: 10, bytes: probeBytes}, &c.sent, &records.Sizer{})
 		if got := (admin.Next{State: p.state, Offset: p.offset}); got != c.want || p.state == admin.NextFound && p.dated.IsZero() {
 			t.Errorf("%s: %+v, want %+v", name, p, c.want)
 		}
 		for n := range c.sent.RecordBatches { // a broker cuts the last batch anywhere
-			firstRecord(&kmsg.FetchResponseTopicPartition{RecordBatches: c.sent.RecordBatches[:n]}, 10)
+			probeOf(search{from: 10}, &kmsg.FetchResponseTopicPartition{RecordBatches: c.sent.RecordBatches[:n]}, &records.Sizer{})
 		}
 	}
 }

@@ -17,44 +17,6 @@ const (
 	remoteWaitMillis = 500
 )
 
-// resumeRemote takes over the timestamps that a recorded moment has from tiered topics. r may be nil.
-func (h *backlogHistory) resumeRemote(r *admin.Snapshot) {
-	if r == nil {
-		return
-	}
-	for i := range r.Groups {
-		for j := range r.Groups[i].Partitions {
-			h.resumeRemoteRow(r, &r.Groups[i].Partitions[j])
-		}
-	}
-}
-
-func (h *backlogHistory) resumeRemoteRow(r *admin.Snapshot, row *admin.GroupLag) {
-	p := h.cluster.partition(row.At())
-	was, found := r.Partition(row.At())
-	if p == nil || !found {
-		return
-	}
-	t := h.cluster.topics[row.Topic]
-	recorded, _ := r.Topic(row.Topic)
-	isRemote := p.Storage.Remote || was.Storage.Remote
-	isSameLog := t.ID == recorded.ID && p.LeaderEpoch == was.LeaderEpoch && p.End >= was.End
-	if !isRemote || !isSameLog {
-		return
-	}
-	isDated := row.Next.State == admin.NextFound && !row.Backlog.Oldest.IsZero()
-	if isDated || row.Next.State == admin.NextNone {
-		at := admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, was.Start)}
-		h.probes[at] = &probe{state: row.Next.State, offset: row.Next.Offset, dated: row.Backlog.Oldest, at: r.At, bytes: probeBytes}
-	}
-	if !row.Backlog.Newest.IsZero() && row.Backlog.NewestEnd == p.End {
-		times := h.track(t, p.ID)
-		times.newest = row.Backlog.Newest
-		times.newestOffset = p.End - 1
-		times.newestEnd = p.End
-	}
-}
-
 // postponeFruitless delays the remote searches of a request if none has advanced. A broker may serve only one of them at a time.
 func (h *backlogHistory) postponeFruitless(searches []search, results map[admin.Position]probe, now time.Time) {
 	hasAdvanced := func(s search) bool {

@@ -161,8 +161,8 @@ type loss struct {
 // lossKept is how long a jump over deleted offsets is reported.
 const lossKept = 15 * time.Minute
 
-// note adds a measurement. empty reports that no record was unread.
-func (l *loss) note(at time.Time, committed, start int64, empty bool) {
+// note adds a measurement. deleted counts the unread offsets before the start of the log. empty reports that no record was unread.
+func (l *loss) note(at time.Time, committed, deleted int64, empty bool) {
 	if at.Sub(l.at) > lossKept {
 		l.passed, l.at = 0, time.Time{}
 	}
@@ -178,6 +178,6 @@ func (l *loss) note(at time.Time, committed, start int64, empty bool) {
 		l.step /= 2 // it has stopped, so it no longer works through fetched records
 	}
 	if l.committed, l.gap = committed, 0; committed >= 0 && !empty {
-		l.gap = max(0, start-committed)
+		l.gap = max(0, deleted)
 	}
 }

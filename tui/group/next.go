@@ -52,7 +52,7 @@ func (s *Screen) position() (at admin.Position, not string) {
 	case p.Lag <= 0 || p.Next.State == admin.NextNone:
 		return at, "no unread record is known in " + p.At().String()
 	}
-	return admin.Position{TopicPartition: p.At(), Offset: max(p.Committed+max(0, p.Missed-p.Passed), p.Next.Offset)}, ""
+	return admin.Position{TopicPartition: p.At(), Offset: max(p.FirstKept(), p.Next.Offset)}, ""
 }
 
 // standsStill reports whether the selected partition is worth reading without a key.

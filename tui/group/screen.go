@@ -294,7 +294,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	if age := f.StaleGroup(g); age > 0 {
 		facts = append(facts, fact{0, ui.Styled(themes.Warn, human.Old(age))})
 	}
-	facts = append(facts, fact{5, ui.Line{}.Dim("lag ").Text(human.Count(g.Lag))}, fact{2, ui.Styled(role, parts.State(g))})
+	facts = append(facts, fact{5, ui.Line{}.Dim("lag ").Text(g.Behind())}, fact{2, ui.Styled(role, parts.State(g))})
 	if d := g.Delay(); d >= time.Second {
 		facts = append(facts, fact{6, ui.Plain(human.Age(d)).Dim(" behind")})
 	}

@@ -104,7 +104,7 @@ func row(g *admin.Group, f *admin.Finding, d parts.Data) ui.Row {
 		{Text: parts.State(g), Role: stateRole(g.State)},
 		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
 		{Text: human.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
-		{Text: human.Count(g.Lag), Order: float64(g.Lag)},
+		{Text: g.Behind(), Order: float64(g.Lag)},
 		parts.Delay(g.Delay()),
 		trend,
 		{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},

@@ -117,8 +117,8 @@ func hasJustStarted(s *admin.Snapshot, g *admin.Group) bool {
 }
 
 func describeLoss(s *admin.Snapshot, p *admin.GroupLag) (lines []string) {
-	if gap := p.Missed - p.Passed; gap > 0 {
-		lines = append(lines, fmt.Sprintf("%s: committed %d, but the log now begins at %d", p.At(), p.Committed, p.Committed+gap))
+	if p.Missed > p.Passed {
+		lines = append(lines, fmt.Sprintf("%s: committed %d, but the log now begins at %d", p.At(), p.Committed, p.FirstKept()))
 	}
 	if p.Passed > 0 {
 		ago := human.Age(s.At.Sub(p.PassedAt))
