@@ -110,3 +110,12 @@ func TestEveryKindHasARuleWithThresholdsAndATwin(t *testing.T) {
 		}
 	}
 }
+
+func TestEffectsKeepTheirCauseWhileNoBrokerAnswers(t *testing.T) {
+	s := with(clusterOf("", ""), "orders", 2, 1, 1, 2).Without(admin.Missing{ID: 2, Broker: true})
+	j := Judge(s, admin.Judgement{})
+	s.Problem = "no broker answers"
+	if got := shown(Judge(s, j)); got != "unreachable:cluster down:broker-2" {
+		t.Error(got)
+	}
+}

@@ -2,6 +2,7 @@ package findings
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -63,6 +64,7 @@ func relate(s *admin.Snapshot, all []*rules.Signal) {
 		g.causes[effect] = g.findCause(effect)
 	}
 	for _, effect := range all {
+		effect.CausedBy = ""
 		if cause := g.root(effect); cause != effect {
 			explain(cause, effect)
 		}
@@ -94,6 +96,10 @@ func (g *graph) root(signal *rules.Signal) *rules.Signal {
 }
 
 func (g *graph) findCause(effect *rules.Signal) *rules.Signal {
+	kind, subject, _ := strings.Cut(effect.CausedBy, ":") // a finding that cannot be checked again keeps its cause
+	if cause := g.byKey[key{admin.FindingKind(kind), subject}]; cause != nil && g.root(cause) != effect {
+		return cause
+	}
 	for _, r := range relations {
 		for _, cause := range g.candidates(r, effect) {
 			if (r.holds == nil || r.holds(g, cause, effect)) && g.root(cause) != effect {

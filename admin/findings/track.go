@@ -51,7 +51,6 @@ func track(s *admin.Snapshot, report *rules.Report, before *admin.Judgement) (cu
 		switch _, continues := places[keyOf(&f)]; {
 		case continues || report.CouldCheck(&f):
 		case i < len(before.Findings) && s.At.Sub(before.At) <= describesPresent:
-			f.CausedBy = ""
 			current = append(current, &rules.Signal{Finding: f})
 		default:
 			unchecked = append(unchecked, f)

@@ -55,7 +55,9 @@ func (r *reader) hasWorkStopped(writes []admin.Writes) bool {
 		return w.DatedEnd == w.End && quiet >= admin.SuspectAfter && quiet < stoppedLately
 	}
 	hasStopped := func(g admin.Group) bool { return hasWaited(&g, stoppedLately) }
-	return slices.ContainsFunc(writes, hasPaused) || slices.ContainsFunc(r.cluster.Groups, hasStopped)
+	blamesACLs := func(f admin.Finding) bool { return f.Kind == admin.Denied || f.Kind == admin.Refused && f.Stopped }
+	return slices.ContainsFunc(writes, hasPaused) || slices.ContainsFunc(r.cluster.Groups, hasStopped) ||
+		slices.ContainsFunc(r.cluster.Judgement.Findings, blamesACLs)
 }
 
 type rulesByResource map[access.Resource][]access.Rule
