@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/internal/human"
+	"kdrill/internal/memory"
 	"kdrill/internal/shell"
 )
 
@@ -140,8 +141,11 @@ const (
 
 func (f tailFlags) checkLatest(starts []string) error {
 	isPartial := slices.Contains(starts, "--last") || f.record != ""
-	if f.latest && (f.follow || isPartial) {
-		return usagef("--latest reads to the end before it prints: leave out --follow, --last and --record")
+	switch {
+	case f.latest && f.follow:
+		return usagef("--latest cannot follow, because it prints only at the end of the topic: leave out --latest or -f (--follow)")
+	case f.latest && isPartial:
+		return usagef("--latest reads the whole topic: leave out -n (--last) and --record; --max limits the output")
 	}
 	return nil
 }
@@ -229,6 +233,7 @@ func parseFilters(texts []string) (all []records.Filter, err error) {
 // tail prints the records of a tail. topicWidth is 0 for a single topic. Otherwise, it names the topics in a column of at
 // least this width, and reports the progress of a long search.
 func (a *app) tail(ctx context.Context, t *records.Tail, f tailFlags, topicWidth int) error {
+	memory.Tune(heapGrowth) // a search keeps so little that it would collect garbage after every fetch
 	values := f.values
 	several := topicWidth > 0
 	namesTopics := several && !values && a.output != "json"

@@ -20,6 +20,8 @@ type batchReader struct {
 	most  int                  // maximum bytes to keep of a key, a value, or all headers
 	lost  func(problem string) // receives a sentence about records that cannot be read
 
+	headerLimit int // replaces most for headers if it is larger
+
 	committed bool    // skip records of aborted transactions
 	pending   bool    // an earlier transaction is still open
 	aborted   aborted // the aborted transactions of the response
@@ -163,7 +165,7 @@ func (b *batchReader) record(batch *kmsg.RecordBatch, from int64) (Record, error
 		} else {
 			r.Value, r.Cut.Value = c.bytes(b.most)
 		}
-		r.Headers, r.Cut.Headers = c.headers(b.most)
+		r.Headers, r.Cut.Headers = c.headers(max(b.most, b.headerLimit))
 	}
 	c.skip(c.left)
 	return r, c.err

@@ -118,9 +118,11 @@ var (
 	changingID  = lazy.Regexp(`\b[0-9a-f]{8}[0-9a-f-]*\b|\d+(\.\d+)?`)
 )
 
+const causedBy = "\nCaused by: "
+
 // rootCause returns the last exception of a stack trace, and its first frame. Suppressed exceptions are indented, so they do not count.
 func rootCause(trace string) (exception, frame string) {
-	const causedBy, longestLine = "\nCaused by: ", 500
+	const longestLine = 500
 	if at := strings.LastIndex(trace, causedBy); at >= 0 {
 		trace = trace[at+len(causedBy):]
 	}

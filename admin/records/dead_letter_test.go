@@ -3,7 +3,10 @@ package records
 import (
 	"bytes"
 	"os"
+	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 func TestDeadLettersOfFourFrameworks(t *testing.T) {
@@ -38,5 +41,45 @@ func TestSimilarFailuresHaveOneCause(t *testing.T) {
 		if letter, _ := r.DeadLetter(); letter.Cause() != want || r.returnToOrigin() {
 			t.Errorf("%q, want %q without an origin", letter.Cause(), want)
 		}
+	}
+}
+
+func longTrace() []byte {
+	return []byte("a.Outer" + strings.Repeat("\n\tat a.B.c(B.java:1)", 10_000) + "\nCaused by: a.Root")
+}
+
+func TestALongStackTraceIsReadWhole(t *testing.T) {
+	_, seeds := cluster(t)
+	client, err := kgo.NewClient(seeds)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	letter := &kgo.Record{Topic: "orders", Headers: []kgo.RecordHeader{{Key: "kafka_exception-stacktrace", Value: longTrace()}}}
+	if err := client.ProduceSync(t.Context(), letter).FirstErr(); err != nil {
+		t.Fatal(err)
+	}
+	for _, spec := range []Spec{{Topic: "orders"}, {AllTopics: true}} {
+		spec.Start.Kind = StartBeginning
+		if got, _ := collect(t, spec, seeds)[0].DeadLetter(); got.Trace != string(longTrace()) {
+			t.Errorf("%+v: %d bytes with the cause %s", spec, len(got.Trace), got.Cause())
+		}
+	}
+}
+
+func TestManyLongStackTracesAreCutToTheirRootCause(t *testing.T) {
+	trace := longTrace()
+	var waiting order
+	for range 1000 {
+		waiting.add(Record{Value: []byte("unpaid"), Headers: []Header{{"kafka_exception-stacktrace", trace}}})
+	}
+	size := waiting.oldest().Size()
+	waiting.keep(0, 1000, 64<<10)
+	r := waiting.takeOldest()
+	if letter, _ := r.DeadLetter(); letter.Cause() != "Root" || string(r.Value) != "unpaid" {
+		t.Errorf("%q with the cause %s", r.Value, letter.Cause())
+	}
+	if waiting.weight > mostHeld || r.Size() != size {
+		t.Errorf("%d bytes wait, and a record of %d bytes reports %d", waiting.weight, size, r.Size())
 	}
 }

@@ -23,6 +23,7 @@ type Expr struct {
 	about bool // it uses variables
 
 	parse   func([]byte) (any, error)
+	direct  direct // nil if it needs gojq
 	mayLoop bool
 	words   []string // its names and strings, quoted
 
@@ -52,6 +53,7 @@ func ParseExpr(text string) (*Expr, error) {
 	if err != nil {
 		return nil, fmt.Errorf("expression %s: %w", text, err)
 	}
+	e.direct = e.compileDirect(query)
 	return e, nil
 }
 
@@ -64,7 +66,7 @@ const longest = time.Second
 // Holds reports whether the result of the expression is neither false nor null.
 func (e *Expr) Holds(r *Record) bool {
 	for value := range e.values(r) {
-		if value != nil && value != false {
+		if isTrue(value) {
 			return true
 		}
 	}
@@ -137,18 +139,27 @@ func (e *Expr) values(r *Record) func(func(any) bool) {
 		if err != nil && !e.about {
 			return
 		}
-		about := make([]any, len(variables))
-		if e.about {
-			about = r.about()
+		if e.direct == nil {
+			e.run(r, value, yield)
+		} else if result, ok := e.direct(value); ok {
+			yield(result)
 		}
-		ctx, stop := e.limitTime()
-		defer stop()
-		results := e.code.RunWithContext(ctx, value, about...)
-		for {
-			value, more := results.Next()
-			if _, failed := value.(error); !more || failed || !yield(value) {
-				return
-			}
+	}
+}
+
+// run passes the results of gojq to yield, up to the first error.
+func (e *Expr) run(r *Record, input any, yield func(any) bool) {
+	about := make([]any, len(variables))
+	if e.about {
+		about = r.about()
+	}
+	ctx, stop := e.limitTime()
+	defer stop()
+	results := e.code.RunWithContext(ctx, input, about...)
+	for {
+		value, more := results.Next()
+		if _, failed := value.(error); !more || failed || !yield(value) {
+			return
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+	"unsafe"
 
 	"github.com/itchyny/gojq"
 	"github.com/tidwall/gjson"
@@ -69,7 +70,8 @@ func (u usedFields) parse(data []byte) (value any, err error) {
 		return parseJSON(data)
 	}
 	object := make(map[string]any, len(u))
-	gjson.ParseBytes(data).ForEach(func(name, field gjson.Result) bool {
+	text := unsafe.String(unsafe.SliceData(data), len(data)) // the bytes of a record never change
+	gjson.Parse(text).ForEach(func(name, field gjson.Result) bool {
 		if slices.Contains(u, name.Str) {
 			object[name.Str], err = parseField(field)
 		}

@@ -17,6 +17,9 @@ type Filter struct {
 	inverse bool
 	literal bool  // the text is no regular expression
 	expr    *Expr // used instead of a pattern
+
+	// Only patterns that look like copied hex or indented JSON are applied to these forms. Otherwise, 42 would match most binary data.
+	seeksHex, seeksIndented bool
 }
 
 // expression matches the beginning of an expression: .name, ."name", .[, . |, $name or select(. All other input is
@@ -88,6 +91,8 @@ func parseCondition(text string) (f Filter, err error) {
 func ParsePattern(field, text string) (f Filter, err error) {
 	f.field = field
 	text, f.inverse = strings.CutPrefix(text, "!")
+	f.seeksHex = strings.Contains(text, "0x")
+	f.seeksIndented = strings.Contains(text, `": `)
 	if f.pattern, err = regexp.Compile(text); err != nil {
 		f.literal = true
 		f.pattern, err = regexp.Compile(regexp.QuoteMeta(text))
@@ -112,14 +117,28 @@ func (f Filter) Match(r *Record) bool {
 func (f Filter) found(r *Record) bool {
 	switch f.field {
 	case "key":
-		return f.finds(r.KeyAs.searched(r.Key))
+		return f.inPart(r.KeyAs, r.Key)
 	case "value":
-		return f.finds(r.ValueAs.searched(r.Value))
+		return f.inPart(r.ValueAs, r.Value)
 	case "header":
 		return f.inHeaders(r)
 	}
-	return f.finds(r.KeyAs.searched(r.Key)) || f.finds(r.ValueAs.searched(r.Value)) || f.inHeaders(r)
+	return f.inPart(r.KeyAs, r.Key) || f.inPart(r.ValueAs, r.Value) || f.inHeaders(r)
 }
+
+func (f Filter) inPart(as Decoded, data []byte) bool {
+	text := as.searched(data)
+	if f.finds(text) {
+		return true
+	}
+	if f.seeksIndented && isJSON(text) && f.finds([]byte(spaceAfterNames.Replace(string(text)))) {
+		return true
+	}
+	isHex := f.seeksHex && (as.Problem != "" || !utf8.Valid(text))
+	return isHex && f.pattern.MatchString(as.Text(data))
+}
+
+var spaceAfterNames = strings.NewReplacer(`\"`, `\"`, `": `, `": `, `":`, `": `)
 
 // finds reports whether the pattern matches data as it is stored, or as it is displayed.
 func (f Filter) finds(data []byte) bool {
@@ -157,7 +176,8 @@ func (f Filter) inHeaders(r *Record) bool {
 			return true
 		}
 		_, isNumber := h.number()
-		if (isNumber || hasEscapes(h.Value)) && f.pattern.MatchString(h.Key+"="+h.Text()) {
+		mayReadDifferently := isNumber || f.seeksHex || hasEscapes(h.Value)
+		if mayReadDifferently && f.pattern.MatchString(h.Key+"="+h.Text()) {
 			return true
 		}
 	}
@@ -189,5 +209,6 @@ func KeyFilter(r *Record) string {
 			pattern.WriteString(regexp.QuoteMeta(string(c)))
 		}
 	}
-	return "key:^" + pattern.String() + "$"
+	exact := strings.NewReplacer("0x", "0[x]", `": `, `":[ ]`) // other keys may be displayed like this one
+	return "key:^" + exact.Replace(pattern.String()) + "$"
 }

@@ -73,6 +73,8 @@ func FuzzShortcutsKeepTheMeaning(f *testing.F) {
 		}
 		r := &Record{Value: data}
 		texts := []string{".a", ".a > 2", ".a[.b]", `"\(.b)"`, ".a | length", ".a as $x | .b", ".a and length > 1", `."b"`, ".c // .b"}
+		texts = append(texts, ".a.c", ".a.c.d", ".a.c? // 1", ".a.c?", ".a.c == 1 or .b", ".b or .a.c", `.b == "c" and (.a.c != 3.5)`,
+			".a <= .b", ".a == 3.5", ".a > 3.49999999999999999999", ".a > -1", ".x.y != true", `.b == "\(.b)"`, ".a == null", "(.a).c")
 		for _, text := range texts {
 			e, err := ParseExpr(text)
 			if err != nil {
@@ -80,6 +82,7 @@ func FuzzShortcutsKeepTheMeaning(f *testing.F) {
 			}
 			quick := slices.Collect(e.values(r))
 			e.parse = parseJSON
+			e.direct = nil
 			if whole := slices.Collect(e.values(r)); !reflect.DeepEqual(quick, whole) {
 				t.Errorf("%s: %v, want %v", text, quick, whole)
 			}
@@ -104,6 +107,19 @@ func TestCompressedValuesAreUnpackedWithinALimit(t *testing.T) {
 			if !bytes.Equal(r.ValueAs.Line(r.Value), value) {
 				t.Error("an export has other bytes")
 			}
+		}
+	}
+}
+
+func TestASearchFindsCopiedHexAndIndentedJSON(t *testing.T) {
+	r := Record{Key: []byte("\xca\xfe\x42"), Value: []byte(`{"to":"Zo\u00eb","n": 7}`), Headers: []Header{{"id", []byte("\xbe\xef")}}}
+	for filter, want := range map[string]bool{
+		"0xcafe42": true, "key:^0xcafe": true, "header:id=0xbeef": true, "cafe": false, "value:0x7b": false,
+		`"to": "Zoë"`: true, `"n": 7`: true, `"n": [^7]`: false, `!"to": "Zoë"`: false,
+		KeyFilter(&Record{Key: []byte("0xcafe42")}): false,
+	} {
+		if passes(t, filter, r) != want {
+			t.Errorf("%s: want %v", filter, want)
 		}
 	}
 }

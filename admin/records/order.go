@@ -100,6 +100,7 @@ func (o *order) keep(partition int32, n, most int) {
 		for _, list := range o.lists {
 			for i := range list {
 				list[i].cut(most)
+				list[i].cutHeaders(most)
 				o.weight += list[i].Held()
 			}
 		}

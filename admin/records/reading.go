@@ -80,6 +80,7 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 		older: func([]Record) {}, found: func() error { return nil }, seen: func(Progress) {}, tell: t.Lost,
 	}
 	r.batches = batchReader{topic: t.spec.Topic, committed: t.spec.Committed, most: t.spec.Most, lost: r.lost, in: bufio.NewReaderSize(nil, 64<<10)}
+	r.batches.headerLimit = t.spec.headerLimit
 	if len(t.spec.Filters) > 0 {
 		r.batches.most = max(t.spec.Most, filterBytes)
 	}

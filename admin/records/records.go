@@ -179,6 +179,22 @@ func (r *Record) cut(most int) {
 	r.Key, r.Value = shorten(r.Key, &r.Cut.Key), shorten(r.Value, &r.Cut.Value)
 }
 
+// cutHeaders shortens each name and value with more than most bytes. Of a stack trace, it keeps the root cause.
+func (r *Record) cutHeaders(most int) {
+	for i, h := range r.Headers {
+		if len(h.Key) <= most && len(h.Value) <= most {
+			continue
+		}
+		kept := h.Value
+		if h.AboutFailure() {
+			kept = kept[max(bytes.LastIndex(kept, []byte(causedBy)), 0):]
+		}
+		short := Header{Key: string(Head([]byte(h.Key), most)), Value: bytes.Clone(Head(kept, most))}
+		r.Cut.Headers += int64(len(h.Key) + len(h.Value) - len(short.Key) - len(short.Value))
+		r.Headers[i] = short
+	}
+}
+
 // Head returns the beginning of data, with at most most bytes and without splitting a rune.
 func Head(data []byte, most int) []byte {
 	if len(data) <= most {

@@ -113,6 +113,7 @@ func (t *Tail) openSearch(ctx context.Context) (*search, error) {
 		answers: make(chan searchAnswer), left: map[partitionName]string{}, tell: t.Lost, seen: func() {}, opened: time.Now(),
 	}
 	s.batches = batchReader{committed: t.spec.Committed, most: t.spec.Most, lost: s.lost, in: bufio.NewReaderSize(nil, 64<<10)}
+	s.batches.headerLimit = t.spec.headerLimit
 	if len(t.spec.Filters) > 0 {
 		s.batches.most = max(t.spec.Most, filterBytes)
 	}

@@ -51,12 +51,14 @@ type Spec struct {
 	Schema     *Schema // the user's new choice for Topic, which the provider of the Decoder applies; nil for none
 	Buffer     int     // number of records that Batches may buffer for a slow reader; 1000 if 0, and at least Max
 	Committed  bool    // skip records of aborted and open transactions
-	Most       int     // maximum bytes to keep of a key, a value, or all headers; 64 kB if 0
+	Most       int     // maximum bytes to keep of a key, a value, or all headers; if 0, 64 kB and 1 MB of headers
 
 	// Latest keeps the last committed record of each key that is not deleted. Filters apply to that record. It cannot follow.
 	Latest bool
 	// ActivityUntil makes [Tail.Run] deliver the [Activity] up to this time instead of records. Start must be zero.
 	ActivityUntil time.Time
+
+	headerLimit int // a stack trace may be long, and its root cause is at the end
 }
 
 func (s *Spec) several() bool { return s.AllTopics || len(s.Topics) > 0 }
@@ -81,6 +83,7 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 	spec.Buffer = max(spec.Buffer, spec.Max)
 	if spec.Most <= 0 {
 		spec.Most = 64 << 10
+		spec.headerLimit = 1 << 20
 	}
 	return &Tail{spec: spec, opts: opts, batches: make(chan Batch, 1)}
 }

@@ -43,7 +43,10 @@ func (p part) unwrap() (from origin, data []byte, ok bool) {
 		return from, slices.Concat(index, *p.data), true
 	}
 	id, data, err := new(sr.ConfluentHeader).DecodeID(*p.data)
-	return origin{id: id, subject: p.subject()}, data, err == nil && id != 0 // ids begin at 1; small numbers written by Java would look like id 0
+	if err != nil || id == 0 { // ids begin at 1; small numbers written by Java would look like id 0
+		return origin{}, nil, false
+	}
+	return origin{id: id, subject: p.subject()}, data, true
 }
 
 // wrap writes the output of a codec. A schema named in a header stays there.

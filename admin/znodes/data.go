@@ -40,11 +40,16 @@ func Show(data []byte, as Format) (string, Format) {
 	return strings.TrimSuffix(hex.Dump(data), "\n"), Hex
 }
 
-// ShowUnpacked is [Show] for reading only: it unpacks gzip and zstd unless hex is requested. The format then names both.
+// ShowUnpacked is [Show] for reading only: it unpacks gzip and zstd unless hex is requested. The format then names both, or why the
+// data stays packed.
 func ShowUnpacked(data []byte, as Format) (string, Format) {
-	content, packing, _ := packed.Open(data) // data that cannot be unpacked is shown as hex
-	if content == nil || as == Hex {
+	content, packing, err := packed.Open(data)
+	if packing == "" || as == Hex {
 		return Show(data, as)
+	}
+	if err != nil {
+		text, format := Show(data, Hex)
+		return text, format + "; " + Format(err.Error())
 	}
 	text, format := Show(content, as)
 	return text, format + " in " + Format(packing)

@@ -125,8 +125,11 @@ func (s *Screen) actions() []ui.Key {
 
 // notMarked returns why an action is not possible while records are marked.
 func (s *Screen) notMarked() string {
-	if len(s.marks) > 0 && !s.open {
-		return "marked records can only be saved: press w to save them, esc to clear the marks"
+	switch {
+	case len(s.marks) == 0 || s.open:
+		return ""
+	case s.hasDeadLetters:
+		return "records are marked: press R to send them back, w to save them, esc to clear the marks"
 	}
-	return ""
+	return "marked records can only be saved: press w to save them, esc to clear the marks"
 }

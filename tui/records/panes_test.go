@@ -187,6 +187,27 @@ func TestMatchesAreMarkedAcrossColours(t *testing.T) {
 	}
 }
 
+func TestLongAndBinaryHeadersAreShownWhole(t *testing.T) {
+	for value, want := range map[string]string{
+		strings.Repeat("token", 40_000) + "end": strings.Repeat("token", 40_000) + "end",
+		strings.Repeat("입금", 200):               strings.Repeat("입금", 200),
+		strings.Repeat("\xff\x00", 300):         "0x" + strings.Repeat("ff00", 300),
+		strings.Repeat("line\n", 50) + "end":    strings.Repeat("line", 50) + "end",
+	} {
+		r := records.Record{Headers: []records.Header{{Key: "h", Value: []byte(value)}}}
+		var shown strings.Builder
+		for _, line := range (page{record: &r, width: 57}).headers() {
+			if line.Width() > 57 {
+				t.Fatalf("the pane would cut %q", line.String())
+			}
+			shown.WriteString(strings.TrimSpace(line.String()))
+		}
+		if !strings.HasSuffix(shown.String(), want) {
+			t.Errorf("%.20q is shown in %d bytes, want %d", value, shown.Len(), len(want))
+		}
+	}
+}
+
 // BenchmarkAKeyOnABusyTopic measures the longest wait of a key: a full batch arrives first.
 func BenchmarkAKeyOnABusyTopic(b *testing.B) {
 	next := batch(0, 1000)

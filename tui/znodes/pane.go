@@ -40,7 +40,7 @@ func (s *Screen) about(e *znodes.Entry, width int, f parts.Frame) (facts, data [
 	if e.Error != "" {
 		return append(facts, ui.Wrap(themes.Warn, e.Error, width)...), nil
 	}
-	text, as := znodes.ShowUnpacked(e.Data, s.format)
+	text, as := s.showData(e)
 	facts = append(facts, s.facts(e, as, f)...)
 	if len(e.Data) == 0 {
 		return facts, []ui.Line{ui.Styled(themes.Faint, "no data")}
@@ -52,6 +52,14 @@ func (s *Screen) about(e *znodes.Entry, width int, f parts.Frame) (facts, data [
 		data = append(data, ui.Styled(themes.Faint, "the first "+human.Bytes(int64(len(e.Data)))+" of "+human.Bytes(int64(e.Stat.Length))))
 	}
 	return facts, data
+}
+
+// showData unpacks only complete data, because a beginning would be reported as damaged.
+func (s *Screen) showData(e *znodes.Entry) (string, znodes.Format) {
+	if !e.Whole {
+		return znodes.Show(e.Data, s.format)
+	}
+	return znodes.ShowUnpacked(e.Data, s.format)
 }
 
 func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f parts.Frame) []ui.Line {
@@ -104,7 +112,7 @@ func moment(d parts.Data, at time.Time) string {
 // describe shows the complete znode in a pager.
 func (s *Screen) describe() []ui.Request {
 	e := s.selected()
-	text, _ := znodes.Show(e.Data, s.format)
+	text, _ := s.showData(e)
 	f := parts.Frame{Data: s.data}
 	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: e.Path, Copy: text, Lines: func(width int) []ui.Line {
 		facts, data := s.about(cmp.Or(s.selected(), e), width, f)
