@@ -89,6 +89,16 @@ func (f framework) original(r *Record, name string) string {
 	return ""
 }
 
+// summary returns the class and the message. SmallRye repeats the class of a cause that has no message, so the next message is used.
+func (f framework) summary(r *Record) string {
+	class := f.last(r, f.class...)
+	message := f.last(r, f.message...)
+	if message == class {
+		message = f.last(r, f.message[1:]...)
+	}
+	return strings.Trim(class+": "+message, ": ")
+}
+
 func parsePosition(text string, bits int) int64 {
 	n, err := strconv.ParseInt(text, 10, bits)
 	if err != nil {
@@ -101,7 +111,7 @@ func parsePosition(text string, bits int) int64 {
 func (r *Record) DeadLetter() (DeadLetter, bool) {
 	for _, f := range frameworks {
 		d := DeadLetter{Framework: f.name, Topic: f.original(r, "topic"), Trace: f.last(r, f.trace...)}
-		summary := strings.Trim(f.last(r, f.class...)+": "+f.last(r, f.message...), ": ")
+		summary := f.summary(r)
 		if cmp.Or(d.Topic, d.Trace, summary) == "" {
 			continue
 		}
@@ -113,9 +123,14 @@ func (r *Record) DeadLetter() (DeadLetter, bool) {
 	return DeadLetter{}, false
 }
 
+// codePattern matches the numbers that distinguish failures: "HTTP 503", "statusCode=400", "404 Not Found", "[502]" or "ORA-00060".
+const codePattern = `(?i:http(/[\d.]+)?|status|code|error|errno|sqlstate|returned|response)[ :="\[(]{0,3}\d{1,5}\b|` +
+	`\b[45]\d\d [A-Z][a-z]+|^\[?[45]\d\d(\]| ?:)|\bORA-\d+`
+
 var (
 	javaPackage = lazy.Regexp(`^(?:[a-z_]\w*\.)+([A-Z])`)
-	changingID  = lazy.Regexp(`\b[0-9a-f]{8}[0-9a-f-]*\b|\d+(\.\d+)?`)
+	errorCode   = lazy.Regexp(codePattern)
+	changingID  = lazy.Regexp(codePattern + `|\b[0-9a-f]{8}[0-9a-f-]*\b|\d+(\.\d+)?`)
 )
 
 const causedBy = "\nCaused by: "
@@ -123,25 +138,47 @@ const causedBy = "\nCaused by: "
 // rootCause returns the last exception of a stack trace, and its first frame. Suppressed exceptions are indented, so they do not count.
 func rootCause(trace string) (exception, frame string) {
 	const longestLine = 500
-	if at := strings.LastIndex(trace, causedBy); at >= 0 {
-		trace = trace[at+len(causedBy):]
-	}
 	firstLine := func(text string) string {
 		line, _, _ := strings.Cut(text, "\n")
 		return strings.ToValidUTF8(strings.TrimSpace(line[:min(len(line), longestLine)]), "")
 	}
-	_, frames, _ := strings.Cut(trace, "\n\tat ")
-	return javaPackage().ReplaceAllString(firstLine(trace), "$1"), firstLine(frames)
+	chain := strings.Split(trace, causedBy)
+	exception = javaPackage().ReplaceAllString(firstLine(chain[len(chain)-1]), "$1")
+	note := ""
+	for _, link := range slices.Backward(chain) { // Java omits the frames that a cause shares with its wrapper
+		if _, frames, ok := strings.Cut(link, "\n\tat "); ok {
+			return exception, firstLine(frames) + note
+		}
+		note = ", where it was wrapped"
+	}
+	return exception, ""
 }
 
-// Cause returns the root cause with # for the numbers and ids in its message, so that similar failures form a group.
+// Cause returns the root cause with # for the numbers and ids in its message, so that similar failures form a group. It keeps
+// error codes, because a retry helps with only some of them.
 func (d DeadLetter) Cause() string {
 	const longestMessage = 80
 	class, message, ok := strings.Cut(d.Exception, ": ")
 	if !ok {
 		return class
 	}
-	return class + ": " + string(Head(changingID().ReplaceAll([]byte(message), []byte("#")), longestMessage))
+	message = changingID().ReplaceAllStringFunc(message, func(number string) string {
+		if strings.Trim(number, "0123456789abcdef.-") != "" {
+			return number
+		}
+		return "#"
+	})
+	head := string(Head([]byte(message), longestMessage))
+	if head == message {
+		return class + ": " + message
+	}
+	head += "~"
+	for _, code := range errorCode().FindAllString(message, -1) {
+		if !strings.Contains(head, code) {
+			head += " " + code
+		}
+	}
+	return class + ": " + head
 }
 
 // AboutFailure reports whether a framework adds this header to dead letters.

@@ -36,6 +36,10 @@ func TestSimilarFailuresHaveOneCause(t *testing.T) {
 		"a.Outer: x\nCaused by: a.Http503: order 17 took 2.5 s\n\tat a.B.c": "Http503: order # took # s",
 		"a.Gone: user 123e4567-e89b-12d3-a456-426614174000":                 "Gone: user #",
 		"a.First\r\n\tSuppressed: a.Second\r\n\tCaused by: a.Third":         "First",
+		"a.Api: order 503 got HTTP 400 after 500 ms":                        "Api: order # got HTTP 400 after # ms",
+		"a.Api: 503 Service Unavailable from /o/404":                        "Api: 503 Service Unavailable from /o/#",
+		"a.Api: [502] during GET, statusCode=7":                             "Api: [502] during GET, statusCode=7",
+		"a.Api: " + strings.Repeat("x", 90) + " status 429":                 "Api: " + strings.Repeat("x", 80) + "~ status 429",
 	} {
 		r := Record{Headers: []Header{{"kafka_exception-stacktrace", []byte(trace)}}}
 		if letter, _ := r.DeadLetter(); letter.Cause() != want || r.returnToOrigin() {
@@ -48,14 +52,15 @@ func longTrace() []byte {
 	return []byte("a.Outer" + strings.Repeat("\n\tat a.B.c(B.java:1)", 10_000) + "\nCaused by: a.Root")
 }
 
-func TestALongStackTraceIsReadWhole(t *testing.T) {
+func TestManyAndLongHeadersAreReadWhole(t *testing.T) {
 	_, seeds := cluster(t)
 	client, err := kgo.NewClient(seeds)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer client.Close()
-	letter := &kgo.Record{Topic: "orders", Headers: []kgo.RecordHeader{{Key: "kafka_exception-stacktrace", Value: longTrace()}}}
+	letter := &kgo.Record{Topic: "orders", Headers: make([]kgo.RecordHeader, 4000)}
+	letter.Headers = append(letter.Headers, kgo.RecordHeader{Key: "kafka_exception-stacktrace", Value: longTrace()})
 	if err := client.ProduceSync(t.Context(), letter).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
@@ -81,5 +86,35 @@ func TestManyLongStackTracesAreCutToTheirRootCause(t *testing.T) {
 	}
 	if waiting.weight > mostHeld || r.Size() != size {
 		t.Errorf("%d bytes wait, and a record of %d bytes reports %d", waiting.weight, size, r.Size())
+	}
+}
+
+func TestEmptyHeadersCountAgainstTheMemory(t *testing.T) {
+	r := Record{Headers: make([]Header, 30_000)}
+	before := r.Held()
+	r.cutHeaders(0)
+	if before < 1<<20 || r.Held() != 0 {
+		t.Errorf("%d bytes, then %d", before, r.Held())
+	}
+	for filter, warns := range map[string]bool{"header:last": true, "last": true, "$headers.last": true, "key:last": false} {
+		filters, _ := ParseFilter(filter)
+		if why := whyBlind(filters, &r); strings.Contains(why, "too large") != warns {
+			t.Errorf("%s: %q", filter, why)
+		}
+	}
+}
+
+func TestAWrapperSuppliesWhatItsCauseLacks(t *testing.T) {
+	_, frame := rootCause("a.A\n\tat a.Outer\nCaused by: a.B\n\tat a.Pay\n\tat a.Run\nCaused by: a.C\n\t... 2 more")
+	if frame != "a.Pay, where it was wrapped" {
+		t.Error(frame)
+	}
+	r := Record{Headers: []Header{
+		{"dead-letter-cause-class-name", []byte("a.Mute")},
+		{"dead-letter-cause", []byte("a.Mute")},
+		{"dead-letter-reason", []byte("in Mail#send")},
+	}}
+	if letter, _ := r.DeadLetter(); letter.Exception != "Mute: in Mail#send" {
+		t.Error(letter.Exception)
 	}
 }

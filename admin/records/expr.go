@@ -16,7 +16,7 @@ import (
 )
 
 // Expr is a jq expression that is applied to the value of a record. The variables $key, $headers, $topic, $partition,
-// $offset and $time are available, too, and $cause and $origin for a dead letter.
+// $offset, $time and $tombstone are available, too, and $cause and $origin for a dead letter.
 type Expr struct {
 	text  string
 	code  *gojq.Code
@@ -31,7 +31,7 @@ type Expr struct {
 	hasMetOther atomic.Bool            // a value was not JSON
 }
 
-var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin"}
+var variables = []string{"$key", "$headers", "$topic", "$partition", "$offset", "$time", "$cause", "$origin", "$tombstone"}
 
 // ParseExpr parses an expression. Its error contains the position of the mistake.
 func ParseExpr(text string) (*Expr, error) {
@@ -193,7 +193,7 @@ func (r *Record) about() []any {
 		cause = letter.Cause()
 		origin = letter.Topic
 	}
-	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin}
+	return []any{key, headers, r.Topic, int(r.Partition), int(r.Offset), at, cause, origin, r.Value == nil}
 }
 
 // parseJSON parses one JSON value. Numbers keep their digits.

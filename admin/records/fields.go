@@ -91,13 +91,19 @@ func (f *fields) copy(w io.Writer) int64 {
 	return written
 }
 
-// mostHeaders limits the stored headers of a record.
-const mostHeaders = 1000
+const (
+	usualHeaders = 1000 // the memory for further ones counts against the limits
+	headerBytes  = 40   // of an empty header in memory
+)
+
+// mostHeaders returns the number of headers to keep within a size.
+func mostHeaders(size int) int { return min(usualHeaders+size/headerBytes, 1<<20) }
 
 // headers reads the headers. It returns the first ones, limited to a total size, and the number of skipped bytes.
 func (f *fields) headers(most int) (headers []Header, cut int64) {
+	limit := mostHeaders(most)
 	for n := f.varint(); n > 0 && f.err == nil; n-- {
-		if most <= 0 || len(headers) == mostHeaders {
+		if most <= 0 || len(headers) == limit {
 			return headers, f.left // all remaining bytes, including lengths
 		}
 		name, cutName := f.bytes(most)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -176,8 +177,11 @@ func (f Filter) inHeaders(r *Record) bool {
 			return true
 		}
 		_, isNumber := h.number()
-		mayReadDifferently := isNumber || f.seeksHex || hasEscapes(h.Value)
-		if mayReadDifferently && f.pattern.MatchString(h.Key+"="+h.Text()) {
+		isHex := f.seeksHex && (isNumber || !utf8.Valid(h.Value))
+		if isHex && f.pattern.MatchString(fmt.Sprintf("%s=%#x", h.Key, h.Value)) {
+			return true
+		}
+		if (isNumber || hasEscapes(h.Value)) && f.pattern.MatchString(h.Key+"="+h.Text()) {
 			return true
 		}
 	}
@@ -191,6 +195,22 @@ func matchAll(filters []Filter, r *Record) bool {
 		}
 	}
 	return true
+}
+
+// whyBlind returns why the filters may have skipped a record although it matches, or "".
+func whyBlind(filters []Filter, r *Record) string {
+	for _, f := range filters {
+		if f.expr == nil {
+			continue
+		}
+		if why := f.expr.wasBlind(r); why != "" {
+			return why
+		}
+	}
+	if r.Cut != (Cut{}) && slices.ContainsFunc(filters, func(f Filter) bool { return f.field != "key" || r.Cut.Key > 0 }) {
+		return fmt.Sprintf("some records are too large to be searched whole, such as record %d in %s/%d", r.Offset, r.Topic, r.Partition)
+	}
+	return ""
 }
 
 // KeyFilter returns the text of a filter for the records with exactly the key of r.

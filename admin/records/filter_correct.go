@@ -55,10 +55,29 @@ func (s Skipped) matches(condition string) bool {
 var (
 	comparison  = lazy.Regexp(`^\.?([\w.]+)\s*(==|!=|>=|<=|[=:<>])\s*("[^"]*"|'[^']*'|[^"'=<>|]+)$`)
 	fieldPath   = lazy.Regexp(`\B(\.[A-Za-z_]\w*)+`)
+	noValue     = lazy.Regexp(`(?i)^(value:)?(tombstones?|null|\.\s*==\s*null)$`)
 	fieldPrefix = lazy.Regexp(`^(key|value|header):`)
 )
 
+// correctLabel returns the filter for a text that the console shows although no record contains it, or "".
+func (s Skipped) correctLabel(text string) string {
+	isInCause := func(r Record) bool {
+		letter, ok := r.DeadLetter()
+		return ok && strings.Contains(letter.Cause(), text)
+	}
+	switch {
+	case noValue().MatchString(text):
+		return "$tombstone"
+	case text != "" && slices.ContainsFunc(s.sample, isInCause):
+		return "$cause | contains(" + Literal(text) + ")"
+	}
+	return ""
+}
+
 func (s Skipped) correctCondition(text string, fields []Field) string {
+	if meant := s.correctLabel(text); meant != "" {
+		return meant
+	}
 	prefix := fieldPrefix().FindString(text)
 	if parts := comparison().FindStringSubmatch(text); parts != nil && prefix == "" {
 		if field, ok := findField(fields, "."+parts[1]); ok {

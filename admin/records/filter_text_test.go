@@ -123,3 +123,17 @@ func TestASearchFindsCopiedHexAndIndentedJSON(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchForALabelOffersItsFilter(t *testing.T) {
+	labelled := Record{Headers: []Header{{"kafka_exception-stacktrace", []byte("a.Late: after 5 s")}}}
+	var skipped Skipped
+	skipped.add(&labelled)
+	for _, typed := range []string{"tombstone", ". == null", "after # s"} {
+		filter := skipped.Correct(typed)
+		for _, other := range []string{"", "null"} {
+			if !passes(t, filter, labelled) || passes(t, filter, Record{Value: []byte(other)}) {
+				t.Errorf("%s: %q", typed, filter)
+			}
+		}
+	}
+}

@@ -27,10 +27,8 @@ type latestRecords struct {
 
 func (l *latestRecords) skip(r *Record) {
 	l.skipped.add(r)
-	for _, f := range l.spec.Filters {
-		if f.expr != nil && l.blind == "" {
-			l.blind = f.expr.wasBlind(r)
-		}
+	if l.blind == "" {
+		l.blind = whyBlind(l.spec.Filters, r)
 	}
 }
 

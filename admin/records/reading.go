@@ -106,12 +106,10 @@ func (r *reading) lost(problem string) {
 // passedBy reports once why a record may have been skipped although it should match.
 func (r *reading) passedBy(record *Record) {
 	r.skipped.add(record)
-	for _, f := range r.spec.Filters {
-		if f.expr == nil || r.blind != "" {
-			continue
-		}
-		if r.blind = f.expr.wasBlind(record); r.blind != "" && r.tell != nil {
-			r.tell(r.blind)
-		}
+	if r.blind != "" {
+		return
+	}
+	if r.blind = whyBlind(r.spec.Filters, record); r.blind != "" && r.tell != nil {
+		r.tell(r.blind)
 	}
 }

@@ -23,6 +23,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/hex"
+	"slices"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -62,6 +63,8 @@ type Decoded struct {
 	// Typed returns JSON that is encoded with the same types again, or nil if JSON is. Unlike JSON, it may name the branches
 	// of Avro's unions. ambiguous describes a value whose type is lost nevertheless. Typed may be nil.
 	Typed func() (text []byte, ambiguous string)
+	// Order returns the top-level fields in the order of the schema, because JSON has them sorted by name. It may be nil.
+	Order func() []string
 	// FromLine marks data that was a line of input. Unlike JSON, a line cannot tell an empty value from a tombstone.
 	FromLine bool
 
@@ -137,16 +140,17 @@ func (r Record) At() time.Time {
 
 // Size returns the number of bytes of key, value and headers, including omitted ones.
 func (r Record) Size() int64 {
-	return int64(r.Held()-r.decodedSize()) + r.Cut.Key + r.Cut.Value + r.Cut.Headers
+	return int64(r.Held()-r.overhead()) + r.Cut.Key + r.Cut.Value + r.Cut.Headers
 }
 
-func (r Record) decodedSize() int {
-	return len(r.KeyAs.JSON) + len(r.ValueAs.JSON) + len(r.ValueAs.Unpacked)
+// overhead returns the bytes in memory that the topic does not store.
+func (r Record) overhead() int {
+	return len(r.KeyAs.JSON) + len(r.ValueAs.JSON) + len(r.ValueAs.Unpacked) + max(len(r.Headers)-usualHeaders, 0)*headerBytes
 }
 
 // Held returns the number of bytes in memory.
 func (r Record) Held() int {
-	n := len(r.Key) + len(r.Value) + r.decodedSize()
+	n := len(r.Key) + len(r.Value) + r.overhead()
 	for _, h := range r.Headers {
 		n += len(h.Key) + len(h.Value)
 	}
@@ -181,6 +185,12 @@ func (r *Record) cut(most int) {
 
 // cutHeaders shortens each name and value with more than most bytes. Of a stack trace, it keeps the root cause.
 func (r *Record) cutHeaders(most int) {
+	if limit := mostHeaders(most); len(r.Headers) > limit {
+		for _, h := range r.Headers[limit:] {
+			r.Cut.Headers += int64(max(len(h.Key)+len(h.Value), 1))
+		}
+		r.Headers = slices.Clone(r.Headers[:limit])
+	}
 	for i, h := range r.Headers {
 		if len(h.Key) <= most && len(h.Value) <= most {
 			continue

@@ -18,13 +18,12 @@ func (s *search) examine(ctx context.Context, c *cursor, r *Record) error {
 	s.spec.decode(ctx, r)
 	if !matchAll(s.spec.Filters, r) {
 		s.skipped.add(r)
-		for _, f := range s.spec.Filters {
-			if f.expr != nil && !s.blind {
-				if why := f.expr.wasBlind(r); why != "" {
-					s.blind = true
-					s.lost(why)
-				}
-			}
+		if s.blind {
+			return nil
+		}
+		if why := whyBlind(s.spec.Filters, r); why != "" {
+			s.blind = true
+			s.lost(why)
 		}
 		return nil
 	}

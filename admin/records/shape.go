@@ -2,6 +2,7 @@ package records
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"github.com/tidwall/gjson"
@@ -27,7 +28,24 @@ func (r *Record) Fields() []Field {
 	if !IsObject(data) {
 		return nil
 	}
-	return appendFields(nil, "", gjson.ParseBytes(data), fieldDepth)
+	fields := appendFields(nil, "", gjson.ParseBytes(data), fieldDepth)
+	if r.ValueAs.Order != nil {
+		sortFields(fields, r.ValueAs.Order())
+	}
+	return fields
+}
+
+// sortFields sorts by the first name of each path. Other names come last.
+func sortFields(fields []Field, names []string) {
+	ranks := make(map[string]int, len(names))
+	for i, name := range names {
+		ranks[name] = i - len(names)
+	}
+	rank := func(f Field) int {
+		name, _, _ := strings.Cut(f.Path[1:], ".")
+		return ranks[name]
+	}
+	slices.SortStableFunc(fields, func(a, b Field) int { return rank(a) - rank(b) })
 }
 
 var identifier = lazy.Regexp(`^[A-Za-z_]\w*$`)

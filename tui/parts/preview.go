@@ -17,6 +17,8 @@ type Preview struct {
 	Of    Action   // an [operate.Operation] or an [operate.OnZnode]
 	Form  *ui.Form // where the user typed it, nil for none
 	Type  string   // a text that the user must type to confirm, empty for none
+	// Warning is shown above the plan. It may be empty.
+	Warning string
 	// Needless explains a plan without changes. It may be empty.
 	Needless string
 	// Outdated is the plan of the previous question, if the cluster changed while that was open.
@@ -84,6 +86,7 @@ func (p Planned) Requests(d Data) []ui.Request {
 	if p.Plan.Cost != "" {
 		body = append(append(body, nil), ui.Wrap(themes.Text, p.Plan.Cost, max(54, body[0].Width()))...)
 	}
+	body = append(ui.Wrap(themes.Warn, p.Warning, 54), body...)
 	if repeated {
 		body = append(ChangedLines(), body...)
 	}
@@ -111,6 +114,10 @@ func changes(all []operate.Change, most int) (lines []ui.Line) {
 	}
 	stacked := what+before+after > tableWidth
 	for _, c := range shown {
+		if stacked && before == 0 {
+			lines = append(lines, ui.Line{}.Strong(c.What), ui.Line{}.Gap(2).Text(c.After).Gap(3).Add(themes.Warn, WithArrows(c.Effect)))
+			continue
+		}
 		if stacked {
 			lines = append(lines, ui.Line{}.Strong(c.What), ui.Line{}.Dim("  now   ").Text(c.Before),
 				ui.Line{}.Dim("  then  ").Text(c.After).Gap(3).Add(themes.Warn, WithArrows(c.Effect)))

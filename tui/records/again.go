@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -26,20 +27,13 @@ func (s *Screen) notEdited() string {
 	return ""
 }
 
-// notAgain returns why the selected record does not fit into a form, empty if it does.
-func (s *Screen) notAgain() string {
-	if not := s.notEdited(); not != "" {
-		return not
-	}
-	r := s.selected()
+// fitsForm reports whether the lines of a form can hold a record without changing it.
+func fitsForm(r *records.Record) bool {
 	lines := len(r.Value) == 0 || !inLine(r.KeyAs.Of(r.Key)) || !inLine(r.ValueAs.Of(r.Value))
 	for _, h := range r.Headers {
 		lines = lines || h.Value == nil || !inLine(h.Value) || strings.Contains(h.Key, "=") || strings.Contains(string(h.Value), "; ")
 	}
-	if lines {
-		return "it is not a single line of text: press e to edit it"
-	}
-	return ""
+	return !lines
 }
 
 // inLine reports whether a text fits into a single line of input.
@@ -61,10 +55,19 @@ func (s *Screen) original() *records.Record {
 	return &records.Record{Partition: r.Partition, Key: r.Key, KeyAs: r.KeyAs}
 }
 
-// again opens a form with the selected record.
+// again opens a form with the selected record. If the record does not fit, it offers to send it unchanged.
 func (s *Screen) again() []ui.Request {
 	r := s.selected()
-	return s.askProduce(fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset), s.another())
+	o := s.another()
+	title := fmt.Sprintf("Send %s/%d offset %d again", s.topic, r.Partition, r.Offset)
+	if fitsForm(r) {
+		return s.askProduce(title, o)
+	}
+	const text = "Its key, its value or a header does not fit into a line of text. To change the record, cancel and press e."
+	return parts.AskIfPermitted(o, &ui.Confirm{
+		Title: title, Same: s.data.Line(o), Body: ui.Wrap(themes.Text, text, 54),
+		Choices: []ui.Choice{{Name: "Send it unchanged", Act: o}},
+	})
 }
 
 // edit opens the selected record in an editor.

@@ -122,11 +122,15 @@ func (s *Screen) sendBack(filter string) []ui.Request {
 		o.Filters = append(o.Filters, fmt.Sprint("$partition == ", s.partitions[0]))
 	}
 	title := "Send dead letters back"
+	warning := ""
 	if s.interrupted.Resume != "" && slices.Equal(o.Filters, s.interrupted.Filters) {
 		o = s.interrupted
 		title = "Continue to send dead letters back"
+	} else if s.sentAt != "" {
+		warning = "You already sent dead letters from here at " + s.sentAt + ". If they match again, they are sent twice."
 	}
-	return []ui.Request{parts.Preview{Title: title, Verb: "Send back", Of: o, Needless: "No matching record names an original topic."}}
+	const needless = "No matching record names an original topic."
+	return []ui.Request{parts.Preview{Title: title, Verb: "Send back", Of: o, Warning: warning, Needless: needless}}
 }
 
 // noteSent remembers where an interrupted run can continue.
@@ -135,13 +139,16 @@ func (s *Screen) noteSent(done parts.Done) {
 	if !ok || !o.Back || o.From != s.topic {
 		return
 	}
+	at := s.data.Local(done.At).Format("15:04:05")
 	if partial, ok := errors.AsType[*operate.PartialCopy](done.Err); ok {
 		o.Resume = partial.At.String()
 		s.interrupted = o
+		s.sentAt = at
 		s.sentNote = "Sending back was interrupted. " + done.Result + " To continue, send the same selection again."
 	} else if done.Err == nil {
 		s.interrupted = operate.CopyRecords{}
-		s.sentNote = "Sent back at " + s.data.Local(done.At).Format("15:04:05") + ". " + done.Result + " The dead letters stay here."
+		s.sentNote = "Sent back at " + at + ". " + done.Result + " The dead letters stay here."
+		s.sentAt = at
 		s.marks = nil
 	}
 }

@@ -22,8 +22,9 @@ import (
 
 // layout caches the lines of an open record, because a screen is drawn many times a second.
 type layout struct {
-	of    layoutKey
-	lines []ui.Line
+	of     layoutKey
+	lines  []ui.Line
+	hidden int // lines without room
 }
 
 type layoutKey struct {
@@ -39,9 +40,9 @@ func (s *Screen) detail(f parts.Frame) []ui.Line {
 	switch {
 	case s.cachedLayout.lines != nil && s.cachedLayout.of == of:
 	case s.open:
-		s.cachedLayout = layout{of, p.whole(f.Clock)}
+		s.cachedLayout = layout{of: of, lines: p.whole(f.Clock)}
 	default:
-		s.cachedLayout = layout{of, p.preview()}
+		s.cachedLayout = layout{of: of, lines: p.preview()}
 	}
 	return s.cachedLayout.lines
 }
@@ -74,7 +75,7 @@ func (p page) whole(clock func(time.Time) string) []ui.Line {
 	lines := []ui.Line{
 		pair("partition", fmt.Sprint(r.Partition)).To(30).Dim("offset  ").Text(fmt.Sprint(r.Offset)),
 		when,
-		pair("size", human.Count(r.Size())+" bytes").To(30).Dim("leader epoch  ").Text(fmt.Sprint(r.LeaderEpoch)),
+		pair("size", countBytes(r.Size())).To(30).Dim("leader epoch  ").Text(fmt.Sprint(r.LeaderEpoch)),
 	}
 	if r.ProducerID >= 0 {
 		lines = append(lines, pair("producer", fmt.Sprintf("%d epoch %d", r.ProducerID, r.ProducerEpoch)))
@@ -94,14 +95,24 @@ func (p page) headers() []ui.Line {
 	r := p.record
 	letter, _ := r.DeadLetter()
 	lines := []ui.Line{heading("Headers", len(r.Headers))}
+	if r.Cut.Headers > 0 {
+		lines[0] = lines[0].Gap(2).Add(themes.Warn, human.Bytes(r.Cut.Headers)+" more are not shown")
+	}
 	for _, h := range r.Headers {
 		name := ui.Line{}.Gap(2).Dim(ui.Clean(h.Key) + "  ")
 		below := ""
+		_, isNumber := records.Integer(h.Value)
 		switch {
+		case h.Value == nil:
+			name = name.Add(themes.Faint, "(null)")
+		case len(h.Value) == 0:
+			name = name.Add(themes.Faint, "(empty)")
 		case p.raw:
 			below = hex.Dump(h.Value)
 		case letter.Trace != "" && letter.Trace == string(h.Value):
 			name = append(name, ui.Hint("s", "shows "+human.Plural(strings.Count(strings.TrimSpace(letter.Trace), "\n")+1, "line"))...)
+		case isNumber && !h.AboutFailure():
+			name = name.Text(h.Text()).Dim(fmt.Sprintf("  if %#x is a number", h.Value))
 		case isParagraph(h.Value):
 			below = string(h.Value)
 		default:
@@ -110,15 +121,19 @@ func (p page) headers() []ui.Line {
 		lines = append(lines, breakLine(highlight(name, "header", p.filters), p.width, 4)...)
 		lines = append(lines, p.textLines("header", below, false)...)
 	}
-	if r.Cut.Headers > 0 {
-		lines = append(lines, ui.Line{}.Gap(2).Add(themes.Warn, human.Bytes(r.Cut.Headers)+" more are not shown"))
-	}
 	return lines
 }
 
 // isParagraph reports whether data is text with several lines.
 func isParagraph(data []byte) bool {
 	return utf8.Valid(data) && bytes.ContainsRune(data, '\n') && !bytes.ContainsRune(data, 0)
+}
+
+func countBytes(n int64) string {
+	if n == 1 {
+		return "1 byte"
+	}
+	return human.Count(n) + " bytes"
 }
 
 func pair(label, value string) ui.Line {
@@ -154,11 +169,14 @@ func (p page) block(name string, data []byte, decoded records.Decoded, cut int64
 		text, as = body(decoded.Unpacked, decoded.Problem != "", false)
 		packing = " in " + decoded.Packing
 	}
-	title = title.Dim(fmt.Sprintf("  %s bytes, %s", human.Count(size), as+packing))
+	title = title.Dim(fmt.Sprintf("  %s, %s", countBytes(size), as+packing))
 	if more := size - int64(len(head)); more > 0 {
 		title = title.Add(themes.Warn, "  shown: the first "+human.Bytes(int64(len(head))))
 	}
 	lines := []ui.Line{title}
+	if isNumber && decoded.Problem != "" {
+		decoded.Problem = "If this is no number: " + decoded.Problem
+	}
 	for _, l := range ui.Wrap(themes.Warn, decoded.Problem, p.width-2) {
 		lines = append(lines, append(ui.Line{}.Gap(2), l...))
 	}
@@ -191,7 +209,7 @@ func body(data []byte, cut, raw bool) (text, as string) {
 	switch {
 	case isNumber && !raw:
 		return strconv.FormatInt(number, 10), "a number"
-	case raw || !utf8.Valid(data):
+	case raw, !utf8.Valid(data), bytes.ContainsRune(data, 0):
 		return hex.Dump(data), asHex
 	case structured(data, cut):
 		return plain.Indent(records.Readable(data)), "JSON"

@@ -56,7 +56,7 @@ func (s *Screen) explainMiss() {
 
 // describeMiss describes a search without a match.
 func describeMiss(skipped records.Skipped, correction string) string {
-	text := "No record matches, of " + human.Count(skipped.Count) + " that were read."
+	text := "No record matches, of " + human.Count(skipped.Count) + " read."
 	if correction != "" {
 		return text + " Press enter to search for: " + correction
 	}

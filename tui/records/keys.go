@@ -18,7 +18,7 @@ func (s *Screen) Keys() []ui.Key {
 	if s.focus == onStrip {
 		return s.stripKeys()
 	}
-	most := capacity * 2
+	const most = 1 << 24 // more than any number of rows or lines
 	keys := []ui.Key{
 		{Keys: "down j", Does: "next record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(1) }},
 		{Keys: "up k", Does: "previous record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-1) }},
@@ -30,6 +30,7 @@ func (s *Screen) Keys() []ui.Key {
 		keys = append(keys,
 			ui.Key{Keys: "right l", Does: "next record", Hint: "next", Act: func() []ui.Request { return s.choose(s.cursor() + 1) }},
 			ui.Key{Keys: "left h", Does: "previous record", Hint: "previous", Act: func() []ui.Request { return s.choose(s.cursor() - 1) }},
+			ui.Key{Keys: "end G", Does: "last line", Task: ui.Navigating, Act: func() []ui.Request { return s.move(most) }},
 			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: s.closeRecord},
 			ui.Key{Keys: "H", Does: "bytes or text", Hint: "bytes", Act: func() []ui.Request { s.raw = !s.raw; return nil }},
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
@@ -112,7 +113,7 @@ func (s *Screen) actions() []ui.Key {
 		return nil
 	}
 	keys := []ui.Key{
-		{Keys: "a", Does: "send the record again, edited", Task: ui.Changing, Hint: "send again", Not: s.notAgain(), Act: s.again},
+		{Keys: "a", Does: "send the record again, edited", Task: ui.Changing, Hint: "send again", Not: s.notEdited(), Act: s.again},
 		{Keys: "c", Does: "copy the value, the key, the headers, all", Hint: "copy", Act: s.copy},
 		{Keys: "e", Does: "edit it in $EDITOR and send it again", Task: ui.Changing, Not: s.notEdited(), Act: s.edit},
 		{Keys: "D", Does: "write a tombstone for its key", Task: ui.Changing, Not: s.notTombstone(), Act: s.tombstone},

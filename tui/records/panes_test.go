@@ -2,6 +2,7 @@ package records
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -205,6 +206,50 @@ func TestLongAndBinaryHeadersAreShownWhole(t *testing.T) {
 		if !strings.HasSuffix(shown.String(), want) {
 			t.Errorf("%.20q is shown in %d bytes, want %d", value, shown.Len(), len(want))
 		}
+	}
+}
+
+func TestARecordWithBinaryPartsIsShownAndSentAsItIs(t *testing.T) {
+	b := batchOf(0, "@o@\x00\x00\x00\x00\x00")
+	r := &b.Records[0]
+	r.Key = []byte("k")
+	r.Headers = []records.Header{{Key: "a"}, {Key: "b", Value: []byte{}}, {Key: "c", Value: []byte{0xff, 0xff, 0xff, 0xfe}}}
+	s := opened(b)
+	press(t, s, "enter")
+	shows(t, s, "a  (null)", "b  (empty)", "-2  if 0xfffffffe is a number", "1 byte,", "40 6f 40 00")
+	question := requestOf(s, "a").(parts.IfPermitted).Then.(ui.Ask).Overlay.(*ui.Confirm)
+	sent := question.Choices[0].Act.(operate.Produce).Record
+	if !reflect.DeepEqual(sent, records.Record{Key: r.Key, Value: r.Value, Headers: r.Headers}) {
+		t.Errorf("%+v", sent)
+	}
+}
+
+func TestAnOpenRecordScrollsToItsEndAndBack(t *testing.T) {
+	s := opened(batchOf(0, strings.Repeat("line\n", 200)+"the end"))
+	for _, step := range [][2]string{{"enter", "more lines"}, {"G", "the end"}, {"j", "the end"}, {"k", " 1 more line"}, {"g", "Headers"}} {
+		press(t, s, step[0])
+		shows(t, s, step[1])
+	}
+}
+
+func TestAnOptionalObjectHasNoColumnOfNulls(t *testing.T) {
+	s := opened(batchOf(0, `{"to":null,"note":null}`, `{"to":{"city":"Oslo"},"note":null}`))
+	if c := s.shownColumns(); len(c) != 2 || c[0].title+" "+c[1].title != "note to.city" {
+		t.Error(see(s, 100, 20))
+	}
+}
+
+func TestTheQuestionWarnsOfASecondSend(t *testing.T) {
+	s := opened(deadLetters())
+	press(t, s, "=")
+	plan := operate.Plan{Changes: []operate.Change{{What: strings.Repeat("long", 16), After: "gets 2 records"}}}
+	for _, warns := range []bool{false, true} {
+		preview := requestOf(s, "R").(parts.Preview)
+		question := parts.Planned{Preview: preview, Plan: plan}.Requests(s.data)[0].(ui.Ask).Overlay.(*ui.Confirm)
+		if text := fmt.Sprint(question.Body); strings.Contains(text, "already sent") != warns || strings.Contains(text, "now") {
+			t.Error(text)
+		}
+		s.Update(parts.Done{Action: preview.Of, At: noon})
 	}
 }
 

@@ -64,6 +64,7 @@ type Screen struct {
 	sampled        bool                // older ones were read to count their causes
 	interrupted    operate.CopyRecords // continues sending them back
 	sentNote       string
+	sentAt         string // the time of the last run, empty before the first one
 	wanted         *int64 // the offset to open as soon as it is read
 
 	open         bool // the selected record is open
@@ -204,6 +205,9 @@ func (s *Screen) choose(to int) []ui.Request {
 // move moves the cursor by rows, or scrolls an open record by lines.
 func (s *Screen) move(by int) []ui.Request {
 	if s.open {
+		if s.cachedLayout.of.open {
+			s.scroll = min(s.scroll, s.cachedLayout.hidden)
+		}
 		s.scroll = max(s.scroll+by, 0)
 		return nil
 	}

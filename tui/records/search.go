@@ -218,6 +218,8 @@ func (s *Search) Keys() []ui.Key {
 			}},
 			ui.Key{Keys: "down j", Does: "next line", Task: ui.Navigating, Act: scroll(1)},
 			ui.Key{Keys: "up k", Does: "previous line", Task: ui.Navigating, Act: scroll(-1)},
+			ui.Key{Keys: "home g", Does: "first line", Task: ui.Navigating, Act: scroll(-s.scroll)},
+			ui.Key{Keys: "end G", Does: "last line", Task: ui.Navigating, Act: scroll(len(s.lines))},
 			ui.Key{Keys: "pgdown ctrl+d", Does: "a page down", Task: ui.Navigating, Act: scroll(s.data.Page)},
 			ui.Key{Keys: "pgup ctrl+u", Does: "a page up", Task: ui.Navigating, Act: scroll(-s.data.Page)},
 		)

@@ -18,9 +18,10 @@ const (
 type column struct {
 	path            string // in jq
 	title           string
-	text            int // cells of its widest text
-	whole, fraction int // cells of its numbers before and from the decimal point
-	records         int // how many measured records have it
+	text            int  // cells of its widest text
+	whole, fraction int  // cells of its numbers before and from the decimal point
+	records         int  // how many measured records have it
+	hasValue        bool // other than null
 }
 
 func titleOf(path string) string {
@@ -63,6 +64,7 @@ type shape struct {
 	candidates []*column
 	byPath     map[string]*column
 	records    int
+	isChosen   bool // by the user
 }
 
 const (
@@ -80,6 +82,7 @@ func (s *shape) add(fields []records.Field, isNew bool) {
 			continue
 		}
 		c.records++
+		c.hasValue = c.hasValue || f.Text != "null"
 		if f.IsNumber || !isSettled || !slices.Contains(s.columns, c) {
 			c.widen(f)
 		}
@@ -104,10 +107,19 @@ func (s *shape) choose() {
 		return
 	}
 	for _, c := range s.candidates {
-		if 5*c.records >= s.records && !slices.Contains(s.columns, c) {
+		isDue := s.isFrequent(c) && !slices.Contains(s.columns, c)
+		if isDue && !s.isAbsentObject(c) {
 			s.columns = append(s.columns, c)
 		}
 	}
+}
+
+func (s *shape) isFrequent(c *column) bool { return 5*c.records >= s.records }
+
+// isAbsentObject reports whether a column would only have the nulls of an optional object, whose fields are columns themselves.
+func (s *shape) isAbsentObject(c *column) bool {
+	isInside := func(other *column) bool { return s.isFrequent(other) && strings.HasPrefix(other.path, c.path+".") }
+	return !c.hasValue && !s.isChosen && slices.ContainsFunc(s.candidates, isInside)
 }
 
 // learnShape measures a sample of the records, so that a busy topic costs no more than a quiet one.
@@ -124,6 +136,7 @@ func (s *Screen) learnShape(read []records.Record, isNew bool) {
 			_, s.hasDeadLetters = read[i].DeadLetter()
 		}
 	}
+	s.shape.isChosen = len(s.columns) > 0
 	s.shape.choose()
 }
 

@@ -129,6 +129,7 @@ func (s *Screen) drawOpen(f parts.Frame) string {
 	pane.Title, pane.Note = s.Title(f)
 	lines := s.detail(f)
 	beyond := max(len(lines)-f.Area().Inside().Height, 0)
+	s.cachedLayout.hidden = beyond
 	if s.scroll < beyond {
 		pane.Footer = ui.Hint("j", human.Plural(beyond-s.scroll, "more line"))
 	}
