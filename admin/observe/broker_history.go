@@ -182,7 +182,7 @@ func resumeRecentBroker(b, recorded *admin.Broker, now time.Time) {
 	if b.Answered.IsZero() && !recorded.History.FailingSince.IsZero() {
 		b.History.FailingSince = recorded.History.FailingSince
 	}
-	if b.Error != "" && b.Answered.IsZero() {
+	if b.Error != "" && b.Answered.IsZero() && b.Address() == recorded.Address() {
 		b.Answered = recorded.Answered
 	}
 	if !b.Registered && !recorded.Registered && b.GoneAt.IsZero() {

@@ -59,11 +59,18 @@ func (w *world) resume(now time.Time) {
 	w.groupHistory.resume(r)
 	w.transactions.resume(r)
 	w.judgement = r.Judgement
+	hasOwnPeriod := w.observed.IsZero() && now.Sub(r.At) >= admin.SpreadOver
+	if hasOwnPeriod {
+		w.partitionHistory.closePeriodsSince(r)
+	}
 	if now.Sub(r.At) > recordedLately {
 		return
 	}
 	w.observed = r.Observed
 	w.trusted = now.Add(2 * max(backgroundEvery, r.GroupsEvery))
+	if hasOwnPeriod {
+		return
+	}
 	for _, t := range r.Topics {
 		if own, ok := w.topics[t.Name]; ok && own.ID == t.ID && t.Spread.Periods > 0 {
 			w.topic(t.Name).Spread = t.Spread

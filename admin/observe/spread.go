@@ -53,6 +53,27 @@ func (h *partitionHistory) closePeriods() {
 	}
 }
 
+// closePeriodsSince takes the time between a recorded moment and a single reading as one period.
+func (h *partitionHistory) closePeriodsSince(r *admin.Snapshot) {
+	for _, was := range r.Topics {
+		t := h.cluster.topics[was.Name]
+		isSame := t != nil && t.ID == was.ID && len(t.Partitions) == len(was.Partitions)
+		if !isSame || t.Internal || len(t.Partitions) < 2 {
+			continue
+		}
+		if was.End() < 0 || t.End() <= was.End() {
+			continue
+		}
+		period := writePeriod{since: r.At}
+		for i := range t.Partitions {
+			period.records = append(period.records, max(0, t.Partitions[i].End-was.Partitions[i].End))
+		}
+		if spread, _ := period.spread(was.Spread, h.cluster.topicsAt); spread != t.Spread {
+			h.cluster.topic(t.Name).Spread = spread
+		}
+	}
+}
+
 // spread evaluates a period that ends at a time. written is false if it had no records.
 func (p *writePeriod) spread(before admin.Spread, end time.Time) (s admin.Spread, written bool) {
 	var second int64

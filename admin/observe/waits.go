@@ -135,7 +135,7 @@ func restoreWaits(was *admin.GroupLag, last waitReading) waits {
 	}
 	switch {
 	case was.Rhythm.Fresh:
-		w.commitAt = last.at.Add(-was.Trend.Held)
+		w.commitAt = last.at.Add(-max(was.Trend.Held, was.Trend.Still))
 	case was.Rhythm.Commits > 0:
 		w.commitAt = last.at.Add(-max(was.Trend.Held, quarter))
 	}
