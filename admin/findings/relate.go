@@ -34,6 +34,7 @@ var relations = []relation{
 	{causes: kinds{admin.Fragile}, effects: kinds{admin.Refused}, isSameSubject: true, holds: (*graph).reaches},
 	{causes: kinds{admin.Damaged, admin.Down, admin.Isolated}, effects: stoppedWork, holds: (*graph).reaches},
 	{causes: kinds{admin.Flapping, admin.Slow}, effects: kinds{admin.Refused, admin.Behind, admin.Restless}, holds: (*graph).reaches},
+	{causes: kinds{admin.Refused}, effects: kinds{admin.Silent}, isSameSubject: true},
 	{causes: kinds{admin.Truncated}, effects: kinds{admin.Rewound}, holds: (*graph).reaches},
 
 	{causes: kinds{admin.Truncated, admin.Failed, admin.Idle}, effects: waitingGroup, holds: (*graph).namesGroup},

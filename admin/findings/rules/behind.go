@@ -31,6 +31,9 @@ func findBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
 	if to.Delay < least || g.Lag <= 0 || grown <= 0 || !g.HasReaders() && hasEnded(g) || hasMirroredOffsets(s, g) {
 		return
 	}
+	if g.Lag < steps[len(steps)-2].Lag { // the rest of a burst gets older, but the group catches up
+		return
+	}
 	eachMinute := max(time.Second, time.Duration(float64(grown)/over.Minutes()))
 	f := admin.Finding{
 		Kind: admin.Behind, Subject: g.ID, Since: from.At,

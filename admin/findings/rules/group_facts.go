@@ -40,8 +40,12 @@ func hasJustJoined(g *admin.Group, member string, within time.Duration) bool {
 	})
 }
 
-// isMoving reports whether a partition's commits advance.
+// isMoving reports whether a partition's commits advance. A commit between two rare readings may have been its last one.
 func isMoving(p *admin.GroupLag) bool {
+	keptUpLongAgo := p.Rhythm.Slack > admin.SteadyWithin && p.Rhythm.Usual < admin.TrendOver
+	if keptUpLongAgo && p.Trend.Held >= admin.CommitsWithin {
+		return false
+	}
 	return p.Rhythm.Fresh || p.PerSecond > 0 && p.Trend.Held < admin.TrendOver
 }
 

@@ -46,7 +46,12 @@ func findLosing(out *Report, s *admin.Snapshot, g *admin.Group) {
 	} else {
 		offerReset(&f, g)
 	}
-	out.add(f).IsUnchanged = func(*admin.Position) bool { return missed > 0 && g.HasReaders() }
+	signal := out.add(f)
+	isInUse := g.HasReaders() || len(g.History.Joins) > 0 // a member that crashes is absent in between
+	signal.IsUnchanged = func(*admin.Position) bool { return missed > 0 && isInUse }
+	if g.Lag == 0 && g.HasReaders() {
+		signal.Excuse = "harmless if these were markers or aborted records"
+	}
 }
 
 // addLosses adds the evidence for deleted records, and returns their number.
@@ -76,7 +81,7 @@ func offerReset(f *admin.Finding, g *admin.Group) {
 	}
 	f.Stopped = true
 	f.Advice = "Its offset is out of range: depending on auto.offset.reset, a member fails there or skips more. "
-	if len(g.Members) > 0 || len(g.History.Joins) > 1 {
+	if len(g.Members) > 0 && g.Lag > 0 || len(g.History.Joins) > 1 {
 		f.Remedy = admin.RemedyReset
 		f.Advice += "Stop the members, and move the group to the oldest record that remains."
 		return

@@ -53,7 +53,7 @@ func isEndangered(out *Report, s *admin.Snapshot, g *admin.Group, p *admin.Group
 		return false
 	case !working: // records that are overdue are in a segment that is still open, perhaps for days
 		return left > 0 && left < min(p.Waited(), time.Hour) || troubled && isNearItsEnd(s, p)
-	case left > losesWithin, p.Waited() < admin.TrendOver, !troubled && !isNearItsEnd(s, p):
+	case left > losesWithin, p.Waited() < admin.TrendOver && !isNearItsEnd(s, p), !troubled && !isNearItsEnd(s, p):
 		return false
 	case p.Trend.Held >= max(admin.StuckAfter, 2*p.Trend.Longest):
 		return true
