@@ -20,7 +20,6 @@ type day struct {
 	start, end [3]int64
 	committed  [3]int64
 	members    []string // ids; the part before the colon is the client id
-	static     bool     // each member's client id is also its instance id
 	markers    bool     // each partition ends with a transaction marker
 	stable     int64    // last stable offset of partition 0, -1 for its end
 
@@ -66,9 +65,6 @@ func (d *day) read() {
 	for i, id := range slices.Sorted(slices.Values(d.members)) {
 		client, _, _ := strings.Cut(id, ":")
 		g.State, g.Members = "Stable", append(g.Members, admin.Member{ID: id, ClientID: client})
-		if d.static {
-			g.Members[i].InstanceID = client
-		}
 		if i == 0 {
 			g.Members[0].Assigned = map[string][]int32{"orders": {0, 1, 2}}
 		}
@@ -242,14 +238,6 @@ func TestAnEarlyReadingDoesNotDelayAStuckFinding(t *testing.T) {
 	d.finding(t, admin.Stuck, "billing")
 }
 
-func TestAGroupWithAnUnknownRhythmIsNotUrgent(t *testing.T) {
-	t.Parallel()
-	d := newDay()
-	d.play(60, func(d *day) { d.write(10) })
-	if f := d.finding(t, admin.Stuck, "billing"); f.Urgent || !strings.Contains(f.Summary, "harmless if it commits rarely") {
-		t.Errorf("%+v", f)
-	}
-}
 
 func TestANewObserverContinuesTheRecording(t *testing.T) {
 	t.Parallel()
@@ -331,20 +319,6 @@ func TestTroubleIsFound(t *testing.T) {
 	}
 }
 
-func TestAStaticMemberIsRestlessOnlyInACrashLoop(t *testing.T) {
-	t.Parallel()
-	for lifetime, want := range map[int]bool{20: true, 70: false} {
-		d := newDay()
-		d.static = true
-		d.play(290, func(d *day) {
-			healthy(d)
-			d.members = []string{"app:1", fmt.Sprint("web:", d.second/lifetime)}
-		})
-		if _, got := d.first[admin.Restless]; got != want {
-			t.Errorf("a restart every %d s: restless is %v, want %v", lifetime, got, want)
-		}
-	}
-}
 
 // After a pause, the time of the first commit is unknown. It must not begin the period of a speed.
 func TestTheSpeedAfterAPause(t *testing.T) {

@@ -77,34 +77,8 @@ func TestAnOutageIsNoRhythmAndOffersNoSkip(t *testing.T) {
 	}
 }
 
-func TestOneBadRecordCanBeSkipped(t *testing.T) {
-	t.Parallel()
-	d := newDay()
-	d.play(160, stuckAt(1000))
-	if f := d.finding(t, admin.Stuck, "billing"); f.Remedy != admin.RemedySkip {
-		t.Errorf("%+v", f)
-	}
-}
 
-func TestAMemberIsStuckBeforeItsFirstCommit(t *testing.T) {
-	t.Parallel()
-	d := newDay()
-	d.play(60, stuckAt(-1))
-	if f := d.finding(t, admin.Stuck, "billing"); f.Record.Partition != 1 || !f.Urgent || f.Remedy != "" {
-		t.Errorf("%+v", f)
-	}
-}
 
-func TestAGroupGoesBack(t *testing.T) {
-	t.Parallel()
-	d := newDay()
-	d.play(100, healthy)
-	d.committed = [3]int64{}
-	d.play(1, func(*day) {})
-	if f := d.finding(t, admin.Rewound, "billing"); f.Urgent || f.Summary != "went back by 3,000 records in orders, and repeats its work" {
-		t.Errorf("%+v", f)
-	}
-}
 
 func TestAGroupThatStartsAfterItsRecordsWereDeletedHasLostThem(t *testing.T) {
 	t.Parallel()

@@ -1,0 +1,43 @@
+// Package timelines has the cases of the rules for findings. It only has tests.
+//
+// A case in testdata describes a cluster, what happens to it, and the lines that "kdrill status" must show:
+//
+//	case bad-record: one bad record stops one partition
+//	twin commits-by-size
+//	     topic orders
+//	     group billing
+//	0s   group billing stops-in=orders/1
+//	want first    1m stuck billing "orders/1"
+//	want 5s,1m,5m 2m STUCK billing "group skip"
+//
+// The test plays it in virtual time, on a model that answers Kafka's requests in memory. The real client, observer and rules look at
+// the model in four ways: "first" calls have no history, and the calls every "5s", "1m" and "5m" each continue the stored snapshot of
+// the call before. The long tests follow healthy cases four times as far. Each way has a goroutine, and a mutex guards the model.
+//
+//	go test ./admin/findings/timelines -run Timelines/bad-record -v    # prints each change of the lines
+//
+// # Events
+//
+//	[TIME [every PERIOD]] NOUN [NAME] SETTING...
+//
+// The incident begins at 0s. A line without a time applies from the beginning: half an hour earlier, or at the earliest event. The
+// nouns are cluster, broker, topic, group, acl, quota and connector. The first line with a name creates its object, and old-{200}
+// stands for 200 names. A setting with a dot is a config of Kafka. The method "settings" of each noun lists the others. By default,
+// a cluster has one broker, a topic has three partitions with 4 records a second each, and a group keeps up with the topic "orders".
+//
+// # Expectations
+//
+//	want WAYS TIME KIND SUBJECT ["TEXT"] [!"TEXT"] [on-top]
+//	want WAYS TIME nothing ["TEXT"]
+//	may  WAYS TIME KIND SUBJECT ["TEXT"]
+//	until TIME
+//
+// WAYS is a list, "history" for all but the first calls, or "all". An urgent KIND is in capitals. "want" applies to the first call
+// from TIME on. Each TEXT must be in the line's summary, evidence, advice or command, or with "!" in none. For "nothing", it must be
+// in the list of what was not judged. "may" tolerates a line from TIME on. "until" makes all ways last at least so long.
+//
+// Every call is checked. A wanted line may appear from 0s on, and as a risk before it is urgent. Any other line is wrong, and so is a
+// destructive command that no TEXT names, and a broken cluster without an urgent line.
+//
+// A case with a "twin" is an incident, and needs an expectation for each way. Its twin is a healthy case that resembles it.
+package timelines

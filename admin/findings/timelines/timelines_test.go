@@ -1,0 +1,82 @@
+package timelines
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+)
+
+func TestTimelines(t *testing.T) {
+	for _, c := range readTimelines(t) {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			for _, mistake := range play(t, c) {
+				t.Error(mistake)
+			}
+		})
+	}
+}
+
+func (c *timeline) wants(kind admin.FindingKind) bool {
+	return slices.ContainsFunc(c.expectations, func(e expectation) bool { return e.isRequired && strings.EqualFold(e.label, string(kind)) })
+}
+
+func TestEveryKindHasAnIncident(t *testing.T) {
+	all := readTimelines(t)
+	for _, kind := range admin.FindingKinds {
+		if !slices.ContainsFunc(all, func(c *timeline) bool { return c.twin != "" && c.wants(kind) }) {
+			t.Errorf("no case with a twin wants the finding %s", kind)
+		}
+	}
+}
+
+func TestEveryIncidentHasAHealthyTwinAndAllWays(t *testing.T) {
+	all := readTimelines(t)
+	for _, c := range all {
+		if c.twin == "" {
+			continue
+		}
+		if !slices.ContainsFunc(all, func(twin *timeline) bool { return twin.name == c.twin && twin.twin == "" }) {
+			t.Errorf("%s: its twin %s is no healthy case", c.name, c.twin)
+		}
+		for _, w := range ways {
+			if !slices.ContainsFunc(c.expectations, func(e expectation) bool { return e.isRequired && e.way == w.name }) {
+				t.Errorf("%s wants nothing of the way %s", c.name, w.name)
+			}
+		}
+	}
+}
+
+func TestHealthyCasesTolerateOnlyHarmlessRisks(t *testing.T) {
+	for _, c := range readTimelines(t) {
+		for _, e := range c.expectations {
+			isAlarming := e.label != strings.ToLower(e.label) || destructive.MatchString(e.source)
+			if c.twin == "" && isAlarming {
+				t.Errorf("%s has no twin, so it is healthy, but: %s", c.name, e.source)
+			}
+		}
+	}
+}
+
+func TestWrongExpectationsFail(t *testing.T) {
+	const stuck = "case stuck\ntwin other\ntopic orders\ngroup billing\n0s group billing stops-in=orders/1\n"
+	for expectation, want := range map[string]string{
+		`want 5s 1m nothing`:                                "not met",
+		`want 5s 5s STUCK billing "group skip"`:             "not met",
+		`want 5s 1m STUCK billing "group skip" "orders/2"`:  "not met",
+		`want 5s 1m STUCK billing "group skip" !"orders/1"`: "not met",
+		`want 5s 1m STUCK billing`:                          "unexpected: STUCK billing group skip",
+		`may 5s 1m stuck billing "group skip"`:              "unexpected: STUCK billing",
+		`may 5s 2m STUCK billing "group skip"`:              "unexpected: STUCK billing",
+	} {
+		cases, err := parse(stuck + expectation)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(play(t, cases[0]), "\n"); !strings.Contains(got, want) {
+			t.Errorf("%s: the mistakes lack %q:\n%s", expectation, want, got)
+		}
+	}
+}
