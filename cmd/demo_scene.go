@@ -35,13 +35,13 @@ type demoScene struct {
 }
 
 func describeScene(s scene.Scene) demoScene {
-	return demoScene{Name: s.Name, Symptom: s.Demo.Symptom, Repair: s.Demo.Repair}
+	return demoScene{Name: s.Name, Symptom: s.Symptom, Repair: s.Repair}
 }
 
 func completeScenes(_ *cobra.Command, args []string, _ string) (names []string, _ cobra.ShellCompDirective) {
 	if len(args) == 0 {
 		for _, s := range scene.Demos() {
-			names = append(names, s.Name+"\t"+s.Demo.Symptom)
+			names = append(names, s.Name+"\t"+s.Symptom)
 		}
 	}
 	return names, cobra.ShellCompDirectiveNoFileComp
@@ -52,7 +52,7 @@ func (a *app) listScenes() error {
 	table := newColumns("SCENE", "SYMPTOM")
 	for _, s := range scene.Demos() {
 		all = append(all, describeScene(s))
-		table.add(s.Name, s.Demo.Symptom)
+		table.add(s.Name, s.Symptom)
 	}
 	if a.output == "json" {
 		return a.printJSON(all)
@@ -76,11 +76,11 @@ func (a *app) runScene(ctx context.Context, name string, hint bool) error {
 		return a.printJSON(describeScene(s))
 	}
 	if hint {
-		_, err := fmt.Fprintln(a.out, a.advice(s.Demo.Repair))
+		_, err := fmt.Fprintln(a.out, a.advice(s.Repair))
 		return err
 	}
-	fmt.Fprintf(a.out, "the shop has an incident: %s\n", s.Demo.Symptom)
-	fmt.Fprintln(a.out, a.advice(cmp.Or(s.Demo.Clue, "kdrill status names the cause within two minutes, and so does the console")))
+	fmt.Fprintf(a.out, "the shop has an incident: %s\n", s.Symptom)
+	fmt.Fprintln(a.out, a.advice(cmp.Or(s.Clue, "kdrill status names the cause within two minutes, and so does the console")))
 	fmt.Fprintln(a.out, shell.Command("kdrill demo", s.Name), "--hint shows the repair")
 	_, err := fmt.Fprintln(a.out, a.advice("kdrill demo stop removes the shop and its faults"))
 	return err
@@ -90,11 +90,10 @@ func (a *app) stageScene(ctx context.Context, s scene.Scene) error {
 	if err := a.localForDemo(); err != nil {
 		return err
 	}
-	needsLinks := s.Cluster != nil && s.Cluster.Links
-	if needsLinks && runtime.GOOS != "linux" {
+	if s.Links && runtime.GOOS != "linux" {
 		return usagef("scene %s disturbs the network, which works only on Linux: kdrill demo --list shows other scenes", s.Name)
 	}
-	client, err := a.raiseLocalWith(ctx, needsLinks)
+	client, err := a.raiseLocalWith(ctx, s.Links)
 	if err != nil {
 		return err
 	}
@@ -129,12 +128,12 @@ func checkSceneFits(s scene.Scene, client *cluster.Client, stage *scene.Stage) e
 		return err
 	}
 	hasSeparateQuorum := len(spec.Role(cluster.Coordinator))+len(spec.Role(cluster.Controller)) > 0
-	switch wanted := s.Demo.Brokers; {
+	switch wanted := s.Brokers; {
 	case wanted > 0 && (stage.Brokers != wanted || !hasSeparateQuorum):
 		return fmt.Errorf("scene %s needs %d brokers that are not controllers: %s", s.Name, wanted, otherDemoCluster)
-	case s.Cluster == nil:
+	case !s.HarmsBrokers:
 		return nil
-	case s.Cluster.Links && len(spec.Role(cluster.Relaying)) == 0:
+	case s.Links && len(spec.Role(cluster.Relaying)) == 0:
 		return fmt.Errorf("scene %s disturbs the network, but the cluster was started without --links: %s", s.Name, otherDemoCluster)
 	}
 	others := slices.DeleteFunc(stage.Topics(), func(name string) bool { return slices.Contains(shop.Topics, name) })
@@ -174,7 +173,7 @@ func openStage(ctx context.Context, client *cluster.Client) (*scene.Stage, error
 // removeShop undoes the faults of the shop's scene, and removes the shop.
 func removeShop(ctx context.Context, demo measure.Demo, client *cluster.Client) error {
 	s, found := scene.Find(scene.Demos(), demo.RunningScene(ctx))
-	if !found || s.Demo.Undo == nil {
+	if !found || s.Undo == nil {
 		return demo.Stop(ctx)
 	}
 	stage, err := openStage(ctx, client)
@@ -182,6 +181,6 @@ func removeShop(ctx context.Context, demo measure.Demo, client *cluster.Client) 
 		return err
 	}
 	defer stage.Close()
-	s.Demo.Undo(stage)
+	s.Undo(stage)
 	return errors.Join(stage.Err(), demo.Stop(ctx))
 }

@@ -32,7 +32,7 @@ var mayDial = map[string][]string{
 		"node/proxy/fixed.go",
 	},
 	"the program under test, and its temporary cluster": {"cluster/drill/check"},
-	"scenes are staged on local clusters only":          {"cluster/scene"},
+	"scenes are staged on local clusters only":          {"cluster/scene", "cmd/scoreboard/scenes"},
 	"AWS is contacted directly":                         {"admin/schemas/glue_registry.go"},
 	"only tests use it":                                 {"cmd/compare", "node/testkit", "testdata"},
 }

@@ -1,85 +1,111 @@
-// Package scene stages incidents, and healthy situations that resemble them, with real clients on a local cluster.
+// Package scene stages the incidents of "kdrill demo" on a local cluster.
 //
-// A [Scene] is a value. Its Setup creates a healthy state, its Change causes the incident, and its [Want] describes the finding that
-// kdrill must report. The program cmd/scoreboard plays all scenes and judges them from outside. "kdrill demo SCENE" applies the
-// Change of a scene to the shop. No scene knows the rules of package findings.
+// A [Scene] is a value, whose Change causes the incident in the shop. The program cmd/scoreboard plays these scenes and many more
+// with its own clients, and uses the steps of a [Stage] for them.
 //
-// The steps of a scene run in one goroutine. Its clients run in others, until its [Stage] is closed.
+// The steps of a stage are safe for concurrent use.
 package scene
 
 import (
 	"slices"
-	"strings"
-	"time"
 
-	"kdrill/admin"
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Scene is one situation.
+// Scene is one incident.
 type Scene struct {
-	Name     string
-	Incident int    // its number in the manual, 0 for a healthy scene
-	About    string // what happens
-	Twin     string // the healthy scene that resembles an incident
-	// Cluster describes a cluster for this scene alone. Scenes without one share a cluster and run at the same time.
-	Cluster *Cluster
-	// Setup creates the healthy state, and leaves its clients running. Nil means [Stage.StartApplication].
-	Setup func(*Stage)
-	// Change causes the incident, or the harmless event of a healthy scene. It may be nil.
-	Change func(*Stage)
-	Want   Want
-	// Demo is set if the shop can take the place of the Setup. The Change must then leave no client running.
-	Demo *Demo
-}
-
-// Cluster describes the cluster of a scene.
-type Cluster struct {
-	Brokers  int
-	Racks    int
-	Links    bool     // the scene disturbs the connections between nodes
-	Settings []string // for "kdrill up --set"
-	DiskSize int      // bytes of a separate volume for broker-1, 0 for none
-	// Prepare runs before the cluster starts, and returns further settings. It may change [Stage.Access], and may be nil.
-	Prepare func(*Stage) []string
-}
-
-// Demo has what "kdrill demo" needs in addition.
-type Demo struct {
+	Name    string
 	Symptom string // what the shop's owner notices
 	Clue    string // where to look, if no finding names the cause
 	Repair  string // the solution
-	Brokers int    // the number of brokers that the Change needs, 0 for any
+
+	Brokers      int // the number of brokers that the Change needs, 0 for any
+	HarmsBrokers bool
+	Links        bool // it disturbs the connections between nodes
+
+	// Change causes the incident. It leaves no client running.
+	Change func(*Stage)
 	// Undo removes what the Change leaves outside the shop's topics and groups. It may be nil.
 	Undo func(*Stage)
 }
 
-// Healthy reports whether kdrill must stay calm.
-func (s Scene) Healthy() bool { return s.Incident == 0 }
-
-// Topic returns the name of the scene's main topic outside the demo.
-func (s Scene) Topic() string { return s.Name + ".orders" }
-
-// Group returns the name of the scene's main group outside the demo.
-func (s Scene) Group() string { return s.Name + ".billing" }
-
-// Owns reports whether a finding is about this scene. On the shared cluster, all names of a scene begin with its own.
-func (s Scene) Owns(f admin.Finding) bool {
-	return s.Cluster != nil || strings.HasPrefix(f.Subject, s.Name+".")
-}
-
-// Limit returns the time within which kdrill must name the incident.
-func (s Scene) Limit() time.Duration { return max(s.Want.Within, 2*time.Minute) }
-
-// All returns the incidents by their numbers, and then the healthy scenes.
-func All() []Scene {
-	incidents := slices.Concat(groupIncidents(), brokerIncidents(), topicIncidents(), serviceIncidents())
-	slices.SortStableFunc(incidents, func(a, b Scene) int { return a.Incident - b.Incident })
-	return slices.Concat(incidents, healthyConsumers(), healthyProducers(), healthyTopics(), healthyBrokers(), healthyServices())
-}
-
-// Demos returns the scenes that the shop can stage.
+// Demos returns all scenes.
 func Demos() []Scene {
-	return append(slices.DeleteFunc(All(), func(s Scene) bool { return s.Demo == nil }), deadLetters())
+	const lostForGood = "The records cannot be restored: the orders must be sent again from their source. "
+	return []Scene{
+		{
+			Name: "unclean-election", HarmsBrokers: true,
+			Change:  electUnclean,
+			Symptom: "all brokers run again after an outage, but confirmed orders are missing", Brokers: 3, Undo: heal,
+			Repair: "broker-3 was elected while it was out of sync. " + lostForGood + "Next time, wait for a broker that was in sync",
+		},
+		{
+			Name: "empty-disk", HarmsBrokers: true,
+			Change:  loseLastReplica,
+			Symptom: "a disk was replaced, and old orders are missing", Brokers: 3, Undo: heal,
+			Repair: "broker-1 was the last replica in sync of shop.orders/0, and returned without its data. " + lostForGood +
+				"Run kdrill start payments-1, and prevent it with three replicas and min.insync.replicas=2",
+		},
+		{
+			Name:    "service-gone",
+			Change:  func(s *Stage) { s.StopConsumer() },
+			Symptom: "orders arrive, but none is paid",
+			Repair:  "The group shop-payments has no members. Start its process again: kdrill start payments-1",
+		},
+		{
+			Name: "bad-record",
+			Change: func(s *Stage) {
+				s.Send(&kgo.Record{Topic: s.Topic, Partition: 1, Key: []byte("ORD-0"), Value: []byte(`<order id="ORD-0"/>`)})
+			},
+			Symptom: "some orders are never paid",
+			Repair: "A record in shop.orders/1 is not JSON. Run kdrill stop payments-1, then the command " +
+				"that kdrill status prints, then kdrill start payments-1",
+		},
+		{
+			Name:    "dead-transaction",
+			Change:  abandonTransaction,
+			Symptom: "some orders are not paid, although no process reports an error",
+			Repair:  "A producer has died in a transaction. End it at its coordinator: kdrill transaction terminate shop.importer",
+			Undo:    func(s *Stage) { s.fenceProducer(s.Named("importer")) },
+		},
+		{
+			Name: "isolated-leader", HarmsBrokers: true, Links: true,
+			Change: func(s *Stage) {
+				s.Run("cut", "broker-1", "broker-2", "broker-3", "--yes")
+				s.awaitShrunk(1)
+			},
+			Symptom: "all brokers run, but a third of the orders are refused", Brokers: 3, Undo: heal,
+			Repair: "broker-1 cannot reach the other brokers. kdrill stop broker-1 does not help, because only it is in sync. " +
+				"Restore its network: kdrill heal",
+		},
+		{
+			Name: "slow-broker", HarmsBrokers: true, Links: true,
+			Change:  func(s *Stage) { s.Run("slow", "broker-2", "brokers", "800ms", "--yes") },
+			Symptom: "every order takes seconds, although all replicas are in sync", Brokers: 3, Undo: heal,
+			Repair: "The network of broker-2 is slow, and each write waits for it. Take it out with kdrill stop broker-2, " +
+				"or restore its network: kdrill heal",
+		},
+		{
+			Name: "broker-gone", HarmsBrokers: true,
+			Change:  func(s *Stage) { LoseOnlyReplica(s, "kill") },
+			Symptom: "some orders are refused", Brokers: 3, Undo: heal,
+			Repair: "broker-2 is down, and has the only replica of shop.orders/0. Run kdrill start broker-2, " +
+				"then kdrill topic move shop.orders --replication-factor 3",
+		},
+		{
+			Name: "forgotten-throttle", HarmsBrokers: true,
+			Change:  forgetThrottle,
+			Symptom: "all is well, but the next broker that restarts will take very long to catch up", Brokers: 3, Undo: removeThrottle,
+			Repair: "The throttle of a move was never removed. Remove it: kdrill topic move --verify --all-throttles",
+		},
+		{
+			Name:    "strict-isr",
+			Change:  func(s *Stage) { s.AlterTopic("min.insync.replicas=3") },
+			Symptom: "all is well, but the next restart of a broker will stop all orders", Brokers: 3,
+			Repair: "min.insync.replicas was raised to 3. Lower it: kdrill topic alter shop.orders --config min.insync.replicas=2",
+		},
+		deadLetters(),
+	}
 }
 
 // Find returns the scene with a name.

@@ -9,18 +9,24 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 	"kdrill/internal/route"
 	"kdrill/tui/overview"
 )
 
-func configFor(a scene.Access) kclient.Config {
+func configFor(a scenes.Access) kclient.Config {
 	return kclient.Config{Bootstrap: a.Bootstrap, Properties: a.Properties, Connect: a.Connect, Route: route.For(route.Spec{Map: a.Map})}
 }
 
-// runConsole observes a cluster as a console does that shows the Overview and has no recording. It prints a tape with each judgement.
+// judgement is a line of the console's output.
+type judgement struct {
+	At       time.Time
+	Findings []scenes.Finding
+}
+
+// runConsole observes a cluster as a console does that shows the Overview and has no recording. It prints each judgement.
 func runConsole(ctx context.Context, accessJSON string, out io.Writer) error {
-	var access scene.Access
+	var access scenes.Access
 	if err := json.Unmarshal([]byte(accessJSON), &access); err != nil {
 		return err
 	}
@@ -30,7 +36,7 @@ func runConsole(ctx context.Context, accessJSON string, out io.Writer) error {
 	observer.Judge(func() *admin.Snapshot { return nil })
 	ended := make(chan error, 1)
 	go func() { ended <- observer.Run(ctx) }()
-	t := tape{out: out}
+	encoder := json.NewEncoder(out)
 	for judged := (time.Time{}); ; {
 		select {
 		case s := <-observer.Snapshots():
@@ -38,7 +44,7 @@ func runConsole(ctx context.Context, accessJSON string, out io.Writer) error {
 				continue
 			}
 			judged = s.Judgement.At
-			if err := t.add(s); err != nil {
+			if err := encoder.Encode(judgement{s.At, withCommands(s.Judgement)}); err != nil {
 				return err
 			}
 		case <-observer.Events():
@@ -49,16 +55,4 @@ func runConsole(ctx context.Context, accessJSON string, out io.Writer) error {
 			return err
 		}
 	}
-}
-
-// readOnce reads a cluster as kdrill status does without a history.
-func readOnce(ctx context.Context, a scene.Access) (*admin.Snapshot, error) {
-	cfg := configFor(a)
-	cfg.Deadline = 30 * time.Second // the fixture needs an answer, however busy this computer is
-	client, err := kclient.Dial(ctx, cfg)
-	if err != nil {
-		return nil, err
-	}
-	defer client.Close()
-	return observe.Examine(ctx, client, admin.Everything(), nil)
 }

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 )
 
 // command returns a command that runs as a user with a home folder of its own.
@@ -40,7 +40,7 @@ func outputOf(c *exec.Cmd) (string, error) {
 }
 
 // outside returns the arguments of a command with the flags by which an operator reaches a cluster.
-func outside(a scene.Access, args ...string) []string {
+func outside(a scenes.Access, args ...string) []string {
 	args = append(args, "--bootstrap-server", strings.Join(a.Bootstrap, ","))
 	flags := map[string]string{"--command-config": a.Properties, "--connect": a.Connect, "--map": strings.Join(a.Map, ",")}
 	for flag, value := range flags {
@@ -52,11 +52,11 @@ func outside(a scene.Access, args ...string) []string {
 }
 
 // readStatus returns the findings of "kdrill status". Its exit status does not matter, because incidents make it fail.
-func (o *options) readStatus(ctx context.Context, home string, a scene.Access) ([]scene.Finding, error) {
+func (o *options) readStatus(ctx context.Context, home string, a scenes.Access) ([]scenes.Finding, error) {
 	out, err := o.kdrill(ctx, home, outside(a, "status", "-o", "json")...)
 	var status struct {
-		Level    string          `json:"level"`
-		Findings []scene.Finding `json:"findings"`
+		Level    string           `json:"level"`
+		Findings []scenes.Finding `json:"findings"`
 	}
 	if json.Unmarshal([]byte(out), &status) != nil || status.Level == "" {
 		return nil, fmt.Errorf("status has printed no result: %v", err)

@@ -1,4 +1,4 @@
-// Command scoreboard plays the scenes of package scene on local clusters, and prints whether kdrill names each incident and stays calm
+// Command scoreboard plays the scenes of package scenes on local clusters, and prints whether kdrill names each incident and stays calm
 // in each healthy scene. It fails if a result is wrong.
 //
 //	go run ./cmd/scoreboard
@@ -6,7 +6,7 @@
 //	go run ./cmd/scoreboard -engine apache -kafka FOLDER
 //	go run ./cmd/scoreboard -soak 1h
 //
-// kdrill sees each cluster from outside, through --bootstrap-server, in three ways: single readings without a history, a console that is
+// kdrill sees each cluster from outside, through --bootstrap-server, in three ways: first calls without a history, a console that is
 // opened after the incident, and a recording that began before it. Each cluster has one goroutine for each way and each scene.
 package main
 
@@ -27,7 +27,7 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 )
 
 // options are the flags.
@@ -37,7 +37,6 @@ type options struct {
 	engine      string
 	kafkaJars   string
 	connectJars string
-	fixtures    string
 	results     string
 	only        string
 	port        int
@@ -58,7 +57,6 @@ func main() {
 	flag.StringVar(&o.connectJars, "connect", "", "folder with the jars of Kafka Connect and its connectors for files")
 	flag.StringVar(&o.program, "kdrill", "", "the program to test (default: build it); the console is always this source tree's")
 	flag.StringVar(&o.folder, "folder", "", "folder that keeps the clusters' logs and recordings (default: a temporary one)")
-	flag.StringVar(&o.fixtures, "fixtures", "", "write the snapshots to this folder, such as cmd/scoreboard/testdata")
 	flag.StringVar(&o.results, "results", "", "add the results to this file, and print the manual's table of all that it has")
 	flag.IntVar(&o.port, "port", 20100, "first port; each cluster needs "+strconv.Itoa(portsPerCluster))
 	flag.IntVar(&o.parallel, "parallel", 2*runtime.NumCPU(), "number of clusters at the same time; too many starve the clients")
@@ -82,7 +80,7 @@ func main() {
 }
 
 func run(ctx context.Context, o options) error {
-	scenes, err := o.chooseScenes()
+	chosen, err := o.chooseScenes()
 	if err != nil {
 		return err
 	}
@@ -95,7 +93,7 @@ func run(ctx context.Context, o options) error {
 	if err := o.prepare(ctx); err != nil {
 		return err
 	}
-	plays := planPlays(o, scenes)
+	plays := planPlays(o, chosen)
 	if o.soak > 0 {
 		o.parallel = len(plays)
 	}
@@ -124,23 +122,23 @@ func run(ctx context.Context, o options) error {
 	return errors.Join(err, printMistakes(os.Stdout, scores))
 }
 
-func (o *options) chooseScenes() ([]scene.Scene, error) {
+func (o *options) chooseScenes() ([]scenes.Scene, error) {
 	pattern, err := regexp.Compile("^(" + o.only + ")$")
 	if err != nil {
 		return nil, fmt.Errorf("-only: %w", err)
 	}
-	scenes := slices.DeleteFunc(scene.All(), func(s scene.Scene) bool {
-		chosen := o.only == "" || slices.ContainsFunc(labelsOf(s), pattern.MatchString)
-		return !chosen || o.soak > 0 && !s.Healthy()
+	chosen := slices.DeleteFunc(scenes.All(), func(s scenes.Scene) bool {
+		isChosen := o.only == "" || slices.ContainsFunc(labelsOf(s), pattern.MatchString)
+		return !isChosen || o.soak > 0 && !s.Healthy()
 	})
-	if len(scenes) == 0 {
-		return nil, fmt.Errorf("-only %q matches no scene: their names are in cluster/scene", o.only)
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("-only %q matches no scene: their names are in cmd/scoreboard/scenes", o.only)
 	}
-	return scenes, nil
+	return chosen, nil
 }
 
 // labelsOf returns the words by which -only chooses a scene.
-func labelsOf(s scene.Scene) []string {
+func labelsOf(s scenes.Scene) []string {
 	labels := []string{s.Name, strconv.Itoa(s.Incident), "own"}
 	if s.Healthy() {
 		labels[1] = "healthy"

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 	"kdrill/internal/sleep"
 )
 
@@ -23,24 +24,24 @@ const warmUp = 75 * time.Second
 type play struct {
 	options
 	name    string
-	cluster scene.Cluster
+	cluster scenes.Cluster
 	board   *board
-	stages  []*scene.Stage // by the index of board.scores
+	stages  []*scenes.Stage // by the index of board.scores
 	watch   *watch
 	soaked  soakResult
 }
 
 // planPlays returns the shared cluster and the clusters of single scenes, the longest first.
-func planPlays(o options, scenes []scene.Scene) (plays []*play) {
-	shared := slices.DeleteFunc(slices.Clone(scenes), func(s scene.Scene) bool { return s.Cluster != nil })
+func planPlays(o options, chosen []scenes.Scene) (plays []*play) {
+	shared := slices.DeleteFunc(slices.Clone(chosen), func(s scenes.Scene) bool { return s.Cluster != nil })
 	if len(shared) > 0 {
-		plays = append(plays, &play{name: "shared", cluster: scene.Cluster{Brokers: 3}, board: newBoard(append(shared, sharedCluster))})
+		plays = append(plays, &play{name: "shared", cluster: scenes.Cluster{Brokers: 3}, board: newBoard(append(shared, sharedCluster))})
 	}
-	scenes = slices.Clone(scenes)
-	slices.SortStableFunc(scenes, func(a, b scene.Scene) int { return cmp.Compare(b.Limit(), a.Limit()) })
-	for _, s := range scenes {
+	chosen = slices.Clone(chosen)
+	slices.SortStableFunc(chosen, func(a, b scenes.Scene) int { return cmp.Compare(b.Limit(), a.Limit()) })
+	for _, s := range chosen {
 		if s.Cluster != nil {
-			plays = append(plays, &play{name: s.Name, cluster: *s.Cluster, board: newBoard([]scene.Scene{s})})
+			plays = append(plays, &play{name: s.Name, cluster: *s.Cluster, board: newBoard([]scenes.Scene{s})})
 		}
 	}
 	for i, p := range plays {
@@ -72,7 +73,7 @@ func (p *play) run(ctx context.Context) {
 		err = p.stageAll(ctx)
 	}
 	for i, s := range p.board.scores {
-		if i < len(p.stages) {
+		if i < len(p.stages) && s.repair == "" {
 			s.failure = cmp.Or(s.failure, p.stages[i].Err())
 		}
 		s.failure = cmp.Or(s.failure, err)
@@ -81,11 +82,6 @@ func (p *play) run(ctx context.Context) {
 	for _, s := range p.board.scores {
 		if p.soak == 0 {
 			p.logf("%s", s.summary())
-		}
-	}
-	if err == nil && p.fixtures != "" && p.soak == 0 {
-		if err := p.watch.fixture.save(filepath.Join(p.fixtures, p.name+fixtureSuffix), p.board); err != nil {
-			p.logf("the fixture is not written: %v", err)
 		}
 	}
 }
@@ -97,6 +93,11 @@ func (p *play) stageAll(ctx context.Context) error {
 		return err
 	}
 	p.watch.access = p.stages[0].Access
+	p.forEachScene(func(s *score, stage *scenes.Stage) {
+		if s.Past != nil {
+			s.Past(stage)
+		}
+	})
 	if p.soak > 0 {
 		return p.runSoak(ctx)
 	}
@@ -118,7 +119,8 @@ func (p *play) stageAll(ctx context.Context) error {
 			return err
 		}
 	}
-	p.watch.keepReading(ctx)
+	p.board.close()
+	p.forEachScene(p.repair)
 	return nil
 }
 
@@ -128,9 +130,11 @@ func (p *play) createStages(ctx context.Context) {
 		bootstrap = append(bootstrap, fmt.Sprint("127.0.0.1:", p.port+i))
 	}
 	for _, s := range p.board.scores {
-		p.stages = append(p.stages, scene.NewStage(ctx, scene.Config{
+		p.stages = append(p.stages, scenes.NewStage(ctx, scene.Config{
 			Name: s.Name, Topic: s.Topic(), Group: s.Group(), Bootstrap: bootstrap, Brokers: p.cluster.Brokers, Kdrill: p.own,
-			Folder: p.home("files"), SparePort: p.port + portsPerCluster - 1, KafkaJars: p.kafkaJars, ConnectJars: p.connectJars,
+		}, scenes.Equipment{
+			IsApache: p.engine != "embedded",
+			Folder:   p.home("files"), SparePort: p.port + portsPerCluster - 1, KafkaJars: p.kafkaJars, ConnectJars: p.connectJars,
 			Suspend: func(d time.Duration) { p.watch.suspend(ctx, d) },
 		}))
 	}
@@ -154,8 +158,12 @@ func (p *play) startCluster(ctx context.Context) error {
 			return fmt.Errorf("add the engine: %w", err)
 		}
 	}
+	mode := "kraft"
+	if c.ZooKeeper {
+		mode = "zookeeper"
+	}
 	words := []string{
-		p.program, "up", "--engine", p.engine, "--mode", "kraft", "--timing", "apache", "--coordinators", "1", "--timeout", "5m",
+		p.program, "up", "--engine", p.engine, "--mode", mode, "--timing", "apache", "--coordinators", "1", "--timeout", "5m",
 		"--port", strconv.Itoa(p.port), "--brokers", strconv.Itoa(c.Brokers), "--links=" + strconv.FormatBool(c.Links),
 	}
 	if c.Racks > 0 {
@@ -166,7 +174,7 @@ func (p *play) startCluster(ctx context.Context) error {
 		settings = append(settings, "broker-1.log.dirs="+filepath.Join(volume, "data"))
 		mount := withVolume(volume, c.DiskSize)
 		if _, err := outputOf(p.command(ctx, p.home("owner"), append(mount, "true")...)); err != nil {
-			return fmt.Errorf("it needs a volume of its own (%v): %w", err, scene.ErrNotStaged)
+			return fmt.Errorf("it needs a volume of its own (%v): %w", err, scenes.ErrNotStaged)
 		}
 		words = slices.Concat(mount, words)
 	}
@@ -186,7 +194,7 @@ func withVolume(folder string, size int) []string {
 }
 
 // forEachScene runs a step of all scenes at the same time.
-func (p *play) forEachScene(step func(*score, *scene.Stage)) {
+func (p *play) forEachScene(step func(*score, *scenes.Stage)) {
 	var steps sync.WaitGroup
 	for i, s := range p.board.scores {
 		steps.Go(func() { step(s, p.stages[i]) })
@@ -195,7 +203,7 @@ func (p *play) forEachScene(step func(*score, *scene.Stage)) {
 }
 
 func (p *play) setUp() {
-	p.forEachScene(func(s *score, stage *scene.Stage) {
+	p.forEachScene(func(s *score, stage *scenes.Stage) {
 		if s.Setup == nil {
 			stage.StartApplication()
 		} else {
@@ -206,7 +214,7 @@ func (p *play) setUp() {
 
 func (p *play) change() {
 	p.board.beginChange(time.Now())
-	p.forEachScene(func(s *score, stage *scene.Stage) {
+	p.forEachScene(func(s *score, stage *scenes.Stage) {
 		if s.Change != nil {
 			s.Change(stage)
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 	"kdrill/internal/sleep"
 )
 
@@ -62,7 +62,7 @@ func printSoak(out io.Writer, plays []*play) error {
 				continue
 			}
 			fmt.Fprintf(out, "- `%s`: %v\n", s.Name, s.failure)
-			if !errors.Is(s.failure, scene.ErrNotStaged) {
+			if !errors.Is(s.failure, scenes.ErrNotStaged) {
 				broken++
 			}
 		}

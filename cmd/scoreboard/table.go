@@ -11,20 +11,36 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 )
 
 // The words of the table.
 const (
 	calm      = "calm"
 	allCalm   = calm + " / " + calm + " / " + calm
-	notStaged = "not staged"
+	unnamed   = "no"
+	notPlayed = "not played"
 )
 
 // outcome is the result of one scene on one engine.
 type outcome struct {
 	Finding string `json:"finding,omitempty"` // the label that the recording has shown
 	Ways    string `json:"ways"`
+
+	FalseRisks []string `json:"false_risks,omitempty"`
+	Repair     string   `json:"repair,omitempty"`
+	Recovered  bool     `json:"recovered,omitempty"`
+}
+
+func (o outcome) cell() string {
+	text := cmp.Or(o.Ways, notPlayed)
+	if len(o.FalseRisks) > 0 {
+		text = strings.TrimPrefix(text+"; false risk: "+strings.Join(o.FalseRisks, ", "), allCalm+"; ")
+	}
+	if o.Repair != "" && !o.Recovered {
+		text += "; **no recovery**"
+	}
+	return strings.ReplaceAll(text, allCalm, calm)
 }
 
 // outcomes has the latest result of each scene that was staged, by engine and name.
@@ -64,27 +80,29 @@ func mergeResults(path, engine string, scores []*score) (outcomes, error) {
 	return all, os.WriteFile(path, append(data, '\n'), 0o644)
 }
 
-// table returns the Markdown for the manual: a row for each incident, and one for all healthy scenes with the same results.
+// table returns the Markdown for the manual: the totals, a row for each incident, and one for all healthy scenes with the same results.
 func (all outcomes) table() string {
-	incidents := []string{"| incident | what happens | finding | embedded | Apache |", "| --- | --- | --- | --- | --- |"}
+	incidents := []string{"| incident | what happens | finding | embedded | Apache | repair |", "| --- | --- | --- | --- | --- | --- |"}
 	var healthy []string // the different results
 	names := map[string][]string{}
-	for _, s := range append(scene.All(), sharedCluster) {
+	for _, s := range append(scenes.All(), sharedCluster) {
 		embedded := all["embedded"][s.Name]
 		apache := all["apache"][s.Name]
-		cells := cmp.Or(embedded.Ways, notStaged) + " | " + cmp.Or(apache.Ways, notStaged)
+		cells := embedded.cell() + " | " + apache.cell()
 		if !s.Healthy() {
 			finding := cmp.Or(apache.Finding, embedded.Finding)
-			incidents = append(incidents, fmt.Sprintf("| %d `%s` | %s | %s | %s |", s.Incident, s.Name, s.About, finding, cells))
+			repair := cmp.Or(apache.Repair, embedded.Repair)
+			row := fmt.Sprintf("| %d `%s` | %s | %s | %s | %s |", s.Incident, s.Name, s.About, finding, cells, repair)
+			incidents = append(incidents, row)
 			continue
 		}
-		cells = strings.ReplaceAll(cells, allCalm, calm)
 		if !slices.Contains(healthy, cells) {
 			healthy = append(healthy, cells)
 		}
 		names[cells] = append(names[cells], "`"+s.Name+"`")
 	}
-	lines := slices.Concat(incidents, []string{"", "| healthy scenes | embedded | Apache |", "| --- | --- | --- |"})
+	lines := slices.Concat(all.totals(), []string{""}, incidents)
+	lines = append(lines, "", "| healthy scenes | embedded | Apache |", "| --- | --- | --- |")
 	for _, cells := range healthy {
 		lines = append(lines, fmt.Sprintf("| %s | %s |", strings.Join(names[cells], ", "), cells))
 	}
@@ -97,19 +115,16 @@ func printMistakes(out io.Writer, scores []*score) error {
 		if s.failure != nil {
 			fmt.Fprintf(out, "- `%s`: %v\n", s.Name, s.failure)
 			unstaged++
-			if !errors.Is(s.failure, scene.ErrNotStaged) {
+			if !errors.Is(s.failure, scenes.ErrNotStaged) {
 				failed++
 			}
 			continue
 		}
-		isRight := true
-		for w := range wayCount {
-			if mistake := s.mistake(w); mistake != "" {
-				fmt.Fprintf(out, "- `%s`, %s: %s\n", s.Name, w, mistake)
-				isRight = false
-			}
+		mistakes := s.mistakes()
+		for _, mistake := range mistakes {
+			_, _ = fmt.Fprintf(out, "- `%s`, %s\n", s.Name, mistake)
 		}
-		if isRight {
+		if len(mistakes) == 0 {
 			right++
 		} else {
 			wrong++

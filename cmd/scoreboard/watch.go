@@ -12,10 +12,9 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
-	"kdrill/cluster/scene"
+	"kdrill/cmd/scoreboard/scenes"
 	"kdrill/internal/sleep"
 )
 
@@ -25,8 +24,7 @@ const statusEvery = 15 * time.Second
 // watch looks at the cluster of a play from outside, and passes the findings to its board.
 type watch struct {
 	play    *play
-	access  scene.Access
-	fixture fixture
+	access  scenes.Access
 	running sync.WaitGroup
 
 	recorderFolder string
@@ -61,9 +59,9 @@ func (w *watch) startRecording(ctx context.Context) error {
 	w.recorderFolder = filepath.Dir(started.Folder)
 	var last time.Time
 	w.repeat(ctx, 2*time.Second, func() {
-		if s := recording.Latest(w.recorderFolder); s != nil && s.At.After(last) {
-			last = s.At
-			w.addSnapshot(recorded, s)
+		if s := recording.Latest(w.recorderFolder); s != nil && s.Judgement.At.After(last) {
+			last = s.Judgement.At
+			w.play.board.add(recorded, s.At, withCommands(s.Judgement))
 		}
 	})
 	return nil
@@ -75,13 +73,6 @@ func (w *watch) stopRecording(ctx context.Context) {
 	}
 	if _, err := w.play.kdrill(ctx, w.play.home("recorder"), outside(w.access, "down")...); err != nil {
 		w.play.logf("the recording does not stop: %v", err)
-	}
-}
-
-func (w *watch) addSnapshot(way way, s *admin.Snapshot) {
-	if !s.Judgement.At.IsZero() {
-		w.play.board.add(way, s.At, withCommands(s.Judgement))
-		w.fixture.add(way, s)
 	}
 }
 
@@ -111,7 +102,7 @@ func (w *watch) startReadings(ctx context.Context) {
 			w.play.logf("%v", err)
 			return
 		}
-		w.runStatus(ctx, oneReading, home)
+		w.runStatus(ctx, firstCall, home)
 	})
 }
 
@@ -135,17 +126,21 @@ func (w *watch) startConsole(ctx context.Context, early bool) {
 		w.earlyConsole.Store(process)
 	}
 	w.running.Go(func() {
-		err := readTape(out, func(s *admin.Snapshot) {
-			if early {
-				w.play.board.add(console, s.At, withCommands(s.Judgement))
-			} else {
-				w.addSnapshot(console, s)
-			}
-		})
+		err := w.followConsole(out)
 		if ended := wait(); ctx.Err() == nil {
 			w.play.logf("the console has ended: %v, %v", err, ended)
 		}
 	})
+}
+
+func (w *watch) followConsole(out io.Reader) error {
+	for decoder := json.NewDecoder(out); ; {
+		var j judgement
+		if err := decoder.Decode(&j); err != nil {
+			return err
+		}
+		w.play.board.add(console, j.At, j.Findings)
+	}
 }
 
 func (w *watch) launchConsole(ctx context.Context) (out io.Reader, process *os.Process, wait func() error, err error) {
@@ -198,17 +193,4 @@ func (w *watch) recorderPID(ctx context.Context) (int, error) {
 		err = fmt.Errorf("it reports the process id %d", status.PID)
 	}
 	return status.PID, err
-}
-
-// keepReading adds the snapshot of a single reading to the fixture, which kdrill status does not print.
-func (w *watch) keepReading(ctx context.Context) {
-	if w.play.fixtures == "" {
-		return
-	}
-	s, err := readOnce(ctx, w.access)
-	if err != nil {
-		w.fixture.fail(fmt.Errorf("read the cluster once: %w", err))
-		return
-	}
-	w.fixture.add(oneReading, s)
 }

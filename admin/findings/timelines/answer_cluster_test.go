@@ -99,7 +99,8 @@ func (m *model) describeCluster(req *kmsg.MetadataRequest, resp *kmsg.MetadataRe
 		}
 	}
 	for name, t := range m.topics {
-		if req.Topics == nil || slices.ContainsFunc(req.Topics, func(asked kmsg.MetadataRequestTopic) bool { return *asked.Topic == name }) {
+		isNamed := func(asked kmsg.MetadataRequestTopic) bool { return *asked.Topic == name }
+		if req.Topics == nil || slices.ContainsFunc(req.Topics, isNamed) {
 			resp.Topics = append(resp.Topics, t.describe())
 		}
 	}
