@@ -34,7 +34,7 @@ More: "kdrill help all" lists all commands, "kdrill help COMMAND" explains one.
 
 // addHelp shortens the help of the root command, and moves the complete one to "help all".
 func addHelp(root *cobra.Command) {
-	complete := root.HelpFunc()
+	complete := wrappedHelp(root.HelpFunc())
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
 		if c == root {
 			fmt.Fprint(c.OutOrStdout(), shortHelp)

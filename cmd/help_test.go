@@ -3,6 +3,9 @@ package cmd
 import (
 	"strings"
 	"testing"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
 )
 
 func helpText(t *testing.T, args ...string) string {
@@ -55,5 +58,42 @@ func TestHelpAllListsEverything(t *testing.T) {
 		if name, _, _ := strings.Cut(flag, " "); !strings.Contains(text, name+" ") {
 			t.Errorf("the flag %s is missing", name)
 		}
+	}
+}
+
+func TestAllHelpFitsEightyColumns(t *testing.T) {
+	t.Parallel()
+	check := func(name, text string) {
+		for line := range strings.SplitSeq(text, "\n") {
+			if utf8.RuneCountInString(line) > 80 {
+				t.Errorf("%s: too wide: %s", name, line)
+			}
+		}
+	}
+	check("help all", helpText(t, "help", "all"))
+	var visit func(*cobra.Command)
+	visit = func(c *cobra.Command) {
+		var out strings.Builder
+		c.SetOut(&out)
+		c.HelpFunc()(c, nil)
+		check(c.CommandPath(), out.String())
+		for word := range strings.FieldsSeq(c.Long + " " + c.Example) {
+			if c.HasParent() && !strings.Contains(out.String(), word) {
+				t.Errorf("%s: %q is lost or split", c.CommandPath(), word)
+			}
+		}
+		for _, child := range c.Commands() {
+			visit(child)
+		}
+	}
+	visit(Commands())
+}
+
+func TestWrappedExamplesCanBePasted(t *testing.T) {
+	filter := "'" + strings.Repeat(".a > 1 and ", 5) + "true'"
+	got := wrapHelp("Usage:\nExamples:\n  kdrill tail orders --filter " + filter + "  # large ones\n  kdrill ps")
+	want := "Usage:\nExamples:\n  # large ones\n  kdrill tail orders --filter \\\n    " + filter + "\n  kdrill ps"
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }

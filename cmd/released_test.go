@@ -115,7 +115,7 @@ func flagLine(name, kind, short string) string {
 var (
 	helpSection = regexp.MustCompile(`(?m)^(\S.*):\n((?: .*\n?)+)`)
 	helpCommand = regexp.MustCompile(`(?m)^  ([a-z-]+) `)
-	helpFlag    = regexp.MustCompile(`(?m)^ +(?:-(\w), )?--([\w-]+)(?: (\S+))?(?:  |$)`)
+	helpFlag    = regexp.MustCompile(`(?m)^ {2,6}(?:-(\w), )?--([\w-]+)(?: (\S+))?(?:  |$)`)
 )
 
 // commandsOf parses a program's help.
