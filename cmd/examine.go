@@ -3,7 +3,9 @@ package cmd
 import (
 	"cmp"
 	"context"
+	"encoding/base64"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -47,7 +49,9 @@ const runningRecording = time.Minute
 // findHistory returns the snapshot that an examination continues, or nil: the latest moment of the recording, or the last reading.
 func (a *app) findHistory(ctx context.Context, client *kclient.Client) (history *admin.Snapshot, keep func(*admin.Snapshot) error) {
 	history = a.recorded(ctx)
-	if !a.foreign() || history != nil && time.Since(history.At) < runningRecording {
+	isStarting := history == nil && !a.foreign()
+	isRunning := history != nil && time.Since(history.At) < runningRecording
+	if isStarting || isRunning {
 		return history, nil
 	}
 	stateDir, err := cluster.StateDir()
@@ -62,12 +66,45 @@ func (a *app) findHistory(ctx context.Context, client *kclient.Client) (history 
 	if members.ClusterID != nil {
 		clusterID = cmp.Or(*members.ClusterID, clusterID)
 	}
-	file := recording.LastReadingOf(stateDir, clusterID, a.loginName())
-	last := file.Load(time.Now())
-	if last != nil && sharesBroker(last, members) && (history == nil || last.At.After(history.At)) {
+	address := fmt.Sprint(slices.Sorted(slices.Values(client.Config().Bootstrap)), a.route)
+	file := recording.LastReadingOf(stateDir, clusterID, a.loginName(), address)
+	last := findLastReading(ctx, client, file, members)
+	if last != nil && (history == nil || last.At.After(history.At)) {
 		history = last
 	}
 	return history, file.Save
+}
+
+// findLastReading returns the newest reading of a cluster, or nil. It may have been taken through another address.
+func findLastReading(ctx context.Context, c *kclient.Client, own recording.LastReading, members *kmsg.MetadataResponse) *admin.Snapshot {
+	for _, file := range own.Namesakes() {
+		last := file.Load(time.Now())
+		if last == nil || !sharesBroker(last, members) {
+			continue
+		}
+		if file == own || mayShareTopic(ctx, c, last) {
+			return last
+		}
+	}
+	return nil
+}
+
+// mayShareTopic compares the ids of a few topics. Behind tunnels, different clusters may advertise the same addresses.
+func mayShareTopic(ctx context.Context, c *kclient.Client, s *admin.Snapshot) bool {
+	const sampled = 10
+	names := map[string]string{} // by id
+	for _, t := range s.Topics {
+		if t.ID != "" && len(names) < sampled {
+			names[t.ID] = t.Name
+		}
+	}
+	if len(names) == 0 { // brokers before Kafka 2.8 have no ids
+		return len(s.Topics) > 0
+	}
+	now, err := c.Metadata(ctx, slices.Collect(maps.Values(names))...)
+	return err == nil && slices.ContainsFunc(now.Topics, func(t kmsg.MetadataResponseTopic) bool {
+		return names[base64.RawURLEncoding.EncodeToString(t.TopicID[:])] != ""
+	})
 }
 
 // loginName returns a text that differs between the logins of a cluster. It has no secret.

@@ -3,6 +3,7 @@ package cmd
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -28,7 +29,8 @@ func (a *app) allMutes() (admin.Mutes, error) {
 	for _, warning := range warnings {
 		a.printWarning(plain.Line(warning))
 	}
-	return append(shared, a.mutedFindings()...), err
+	a.sharedMutes = shared
+	return append(slices.Clip(shared), a.mutedFindings()...), err
 }
 
 // readMuteFile returns the patterns of a file that a team shares, or none for an empty path. An unknown kind is only a warning: a
@@ -54,6 +56,8 @@ func readMuteFile(path string) (mutes admin.Mutes, warnings []string, err error)
 		}
 		if admin.CheckMutedKind(pattern) != nil {
 			warnings = append(warnings, fmt.Sprintf("%s:%d: no finding has this kind, so the line mutes nothing", path, number))
+		} else if why := whyNeverMatched(pattern); why != "" {
+			warnings = append(warnings, fmt.Sprintf("%s:%d: the line mutes nothing: %s", path, number, why))
 		}
 		if mutes = append(mutes, pattern); len(mutes) > mostSharedMutes {
 			return nil, nil, usagef("%s has more than %d mutes: join some with *, such as unread:test-*", path, mostSharedMutes)
@@ -72,6 +76,7 @@ func (a *app) mute(texts []string, muted bool) error {
 		if err != nil {
 			return usageError{err}
 		}
+		a.warnOfUselessChange(pattern, muted)
 		layouts, err := loadLayouts()
 		if err == nil {
 			err = layouts.Mute(a.name(), pattern, muted)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/internal/route"
 	"kdrill/node/config"
@@ -46,7 +47,8 @@ type app struct {
 	streams
 	readOnly bool // the console is read-only and must not start processes
 
-	muteFile string // see --mute-file
+	muteFile    string      // see --mute-file
+	sharedMutes admin.Mutes // of muteFile, which may be a pipe that can be read only once
 
 	unattendedSince time.Time // see [app.noteUnattended]
 }

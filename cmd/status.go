@@ -33,7 +33,7 @@ The health is about brokers and partitions. "degraded" means that clients can re
 the brokers do not report the replicas of some partitions.
 
 The exit status is 1 if the cluster is degraded, broken or unreachable. With --strict, it is also 1 if there is a finding that is not
-muted. With --strict=urgent, only urgent findings count.
+muted. With --strict=urgent, only urgent findings count. Both also fail if the reading cannot be stored for the next call.
 
 -o prometheus prints health, lag and findings for the textfile collector of Prometheus' node exporter.`,
 		Example: "  kdrill status --strict=urgent\n  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
@@ -78,6 +78,8 @@ type clusterStatus struct {
 	Unjudged  []string      `json:"unjudged"`   // a line for each reason, which names only the first subjects
 	NotJudged []admin.Doubt `json:"not_judged"` // an entry for each subject
 
+	HistoryError string `json:"history_error,omitempty"` // why the next call cannot continue this reading
+
 	snapshot *admin.Snapshot
 }
 
@@ -92,7 +94,7 @@ func (a *app) status(ctx context.Context, f statusFlags) error {
 	if err == nil && status.Impaired() {
 		return commandStatus(exitFailed)
 	}
-	return cmp.Or(err, f.strict.check(status.Findings))
+	return cmp.Or(err, f.strict.check(status))
 }
 
 // statusDeadline is how long a broker of a foreign cluster may be silent. A console asks again a second later, but the exit status
@@ -136,9 +138,12 @@ func (a *app) readStatus(ctx context.Context, client *kclient.Client, f statusFl
 		return clusterStatus{}, err
 	}
 	s := e.Snapshot
-	judgement := s.Judgement
+	a.warnOfIdleMutes(f.mute, s)
+	judgement := withSpentBudgets(s)
+	var historyError string
 	if e.keep != nil {
 		if err := e.keep(s); err != nil {
+			historyError = err.Error()
 			why := fmt.Sprintf("changes until the next call: this reading cannot be kept (%v); XDG_STATE_HOME selects another folder", err)
 			judgement.Unjudged = append(slices.Clip(judgement.Unjudged), why)
 		}
@@ -146,7 +151,7 @@ func (a *app) readStatus(ctx context.Context, client *kclient.Client, f statusFl
 	status := clusterStatus{
 		Health: admin.Check(s), Topics: len(s.Topics), Partitions: s.PartitionCount(), snapshot: s,
 		Findings: a.findings(judgement, mutes, func(*admin.Finding) bool { return true }),
-		Unjudged: append([]string{}, judgement.Unjudged...), NotJudged: judgement.AllDoubts(),
+		Unjudged: append([]string{}, judgement.Unjudged...), NotJudged: judgement.AllDoubts(), HistoryError: historyError,
 	}
 	for _, b := range s.Brokers {
 		if b.Registered && b.Error == "" {

@@ -58,6 +58,7 @@ func writeMetrics(w io.Writer, cluster string, status clusterStatus, now time.Ti
 	g.declare("up", "1 if the cluster could be read.")(oneIf(status.snapshot != nil))
 	g.declare("status_timestamp_seconds", "When these values were read.")(float64(now.Unix()))
 	if status.snapshot != nil {
+		g.declare("history_stored", "1 if the next call can continue this reading.")(oneIf(status.HistoryError == ""))
 		g.addHealth(status)
 		g.addFindings(status)
 		g.addGroups(status.snapshot)
@@ -123,6 +124,7 @@ func (g *gauges) addFindings(status clusterStatus) {
 func (g *gauges) addGroups(s *admin.Snapshot) {
 	members := g.declare("group_members", "Members of a group.")
 	records := g.declare("group_lag_records", "Unread records of a group.")
+	maybeUnread := g.declare("group_maybe_unread_records", "Further records in partitions in which a group has not committed.")
 	seconds := g.declare("group_lag_seconds", "How long the oldest unread record of a group has waited.")
 	for i := range s.Groups {
 		group := &s.Groups[i]
@@ -132,6 +134,7 @@ func (g *gauges) addGroups(s *admin.Snapshot) {
 		members(float64(group.MemberCount()), "group", group.ID)
 		if group.Lag >= 0 {
 			records(float64(group.Lag), "group", group.ID)
+			maybeUnread(float64(group.MaybeUnread), "group", group.ID)
 		}
 		if delay := group.Delay(); delay >= 0 {
 			seconds(delay.Seconds(), "group", group.ID)

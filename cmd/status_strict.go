@@ -36,14 +36,18 @@ func (s *strictness) Set(text string) error {
 	return nil
 }
 
-// check returns an error if one of the findings counts.
-func (s strictness) check(findings []finding) error {
-	urgent, risks := countFindings(findings)
+// check returns an error if one of the findings counts, or if the next call cannot find those that need a history.
+func (s strictness) check(status clusterStatus) error {
+	urgent, risks := countFindings(status.Findings)
+	isOn := s == strictAll || s == strictUrgent
 	switch {
 	case s == strictUrgent && urgent > 0:
 		return fmt.Errorf("--strict=urgent: the cluster has %s; --mute KIND:SUBJECT accepts one", human.Plural(urgent, "urgent finding"))
 	case s == strictAll && urgent+risks > 0:
 		return fmt.Errorf("--strict: the cluster has %s; --mute KIND:SUBJECT accepts one", human.Plural(urgent+risks, "finding"))
+	case isOn && status.HistoryError != "":
+		const advice = "free some space, or set XDG_STATE_HOME to a writable folder"
+		return fmt.Errorf("--strict: the history cannot be stored, so outages may be missed (%s); %s", status.HistoryError, advice)
 	}
 	return nil
 }

@@ -194,6 +194,9 @@ func (q *ownerQuery) askCoordinator(ctx context.Context, addr string, producers 
 		return nil, err
 	}
 	described := resp.(*kmsg.DescribeTransactionsResponse).TransactionStates
+	if len(listed.TransactionStates) > mostOwners {
+		err = fmt.Errorf("one reading describes %d transactions of a coordinator", mostOwners)
+	}
 	for _, t := range described {
 		err = cmp.Or(err, kclient.ProtocolError(t.ErrorCode, nil))
 	}

@@ -3,6 +3,7 @@ package observe
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -225,8 +226,13 @@ func (l *look) findLosses(ctx context.Context, c *kclient.Client) {
 		}
 		asking.Wait()
 	}
-	l.world.checkLosses(time.Now())
+	if len(l.world.checkLosses(time.Now())) > 0 {
+		l.world.noteUnread(UnreadOldCommits, fmt.Errorf("one reading looks for lost records in %d epochs of a partition", mostRequests))
+	}
 }
+
+// UnreadOldCommits is a key of [admin.Snapshot.Unread]: a single reading has not compared all commits with the logs.
+const UnreadOldCommits = "some commits from earlier leader epochs"
 
 func readEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries []epochQuery, post func(func(*world))) {
 	addr := c.Addr(leader)

@@ -15,8 +15,8 @@ import (
 
 const askUnlisted = "unlisted/"
 
-// mostUnlisted limits the groups of one query. Old brokers need a request for each.
-const mostUnlisted = 200
+// unlistedAtOnce limits the groups in one request.
+const unlistedAtOnce = 200
 
 // askUnlisted reads the groups that their coordinators have stopped listing.
 func (o *observation) askUnlisted(ctx context.Context) {
@@ -72,10 +72,17 @@ func (w *world) hasListedGroups(broker int32) bool {
 
 // readUnlisted adds those of the named groups that have offsets at a broker.
 func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []string, post func(func(*world))) {
-	names = names[:min(len(names), mostUnlisted)]
+	for some := range slices.Chunk(names, unlistedAtOnce) {
+		if readSomeUnlisted(ctx, c, broker, some, post) != nil { // the rounds report a broker that does not answer
+			return
+		}
+	}
+}
+
+func readSomeUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []string, post func(func(*world))) error {
 	committed, err := fetchCommits(ctx, c, c.Addr(broker), names, nil)
-	if err != nil { // the rounds report a broker that does not answer
-		return
+	if err != nil {
+		return err
 	}
 	var existing []kmsg.ListGroupsResponseGroup
 	for _, name := range names {
@@ -85,7 +92,7 @@ func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []
 	}
 	groups, err := round{broker: broker, addr: c.Addr(broker)}.describeGroups(ctx, c, existing)
 	if err != nil || len(existing) == 0 {
-		return
+		return err
 	}
 	for _, idle := range existing {
 		if !slices.ContainsFunc(groups, func(g admin.Group) bool { return g.ID == idle.Group }) {
@@ -97,4 +104,5 @@ func readUnlisted(ctx context.Context, c *kclient.Client, broker int32, names []
 	}
 	at := time.Now()
 	post(func(w *world) { w.groupHistory.apply(broker, groups, false, at) })
+	return nil
 }

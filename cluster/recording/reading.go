@@ -20,18 +20,38 @@ import (
 // The limits of the last readings.
 const (
 	readingsKept     = 8 * 24 * time.Hour // a weekly job still finds its reading
-	mostReadings     = 64
+	mostReadings     = 256
 	mostReadingBytes = 16 << 20
+	mostFolderBytes  = 1 << 30
 )
 
 // LastReading is the file in which a command leaves its snapshot of a cluster for the next command. It is a recording with one moment.
 // Several processes may use it at the same time.
-type LastReading struct{ path string }
+type LastReading struct {
+	path   string
+	prefix string // of the names of all files with the same cluster id and login
+}
 
 // LastReadingOf returns the file of a cluster. Each login has its own, because another one may be allowed to see more, or less.
-func LastReadingOf(stateDir, clusterID, login string) LastReading {
+// So has each address, because clusters that were set up from one image or example share their id.
+func LastReadingOf(stateDir, clusterID, login, address string) LastReading {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q %q", clusterID, login))
-	return LastReading{filepath.Join(stateDir, ".readings", hex.EncodeToString(sum[:16])+suffix)}
+	place := sha256.Sum256([]byte(address))
+	prefix := hex.EncodeToString(sum[:16])
+	name := prefix + "-" + hex.EncodeToString(place[:8]) + suffix
+	return LastReading{filepath.Join(stateDir, ".readings", name), prefix}
+}
+
+// Namesakes returns the existing files with the same cluster id and login, the newest first. They include those of other
+// addresses, and the file of earlier releases, which has no address.
+func (r LastReading) Namesakes() (all []LastReading) {
+	dir := filepath.Dir(r.path)
+	for _, f := range listReadings(dir) {
+		if strings.HasPrefix(f.Name(), r.prefix) {
+			all = append(all, LastReading{filepath.Join(dir, f.Name()), r.prefix})
+		}
+	}
+	return all
 }
 
 // Load returns the snapshot. It returns nil if the file is missing, damaged, too old, from the future, or another user's.
@@ -116,8 +136,8 @@ func isOwn(info fs.FileInfo) bool {
 	return ok && int(stat.Uid) == os.Geteuid()
 }
 
-// pruneReadings removes the readings that are too old or too many. The next call repeats what fails.
-func pruneReadings(dir string, now time.Time) {
+// listReadings returns the files of a folder, the newest first.
+func listReadings(dir string) []fs.FileInfo {
 	entries, _ := os.ReadDir(dir)
 	var files []fs.FileInfo
 	for _, e := range entries {
@@ -126,8 +146,15 @@ func pruneReadings(dir string, now time.Time) {
 		}
 	}
 	slices.SortFunc(files, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
-	for i, f := range files {
-		if i >= mostReadings || now.Sub(f.ModTime()) > readingsKept {
+	return files
+}
+
+// pruneReadings removes the readings that are too old or too many. The next call repeats what fails.
+func pruneReadings(dir string, now time.Time) {
+	var total int64
+	for i, f := range listReadings(dir) {
+		total += min(f.Size(), mostReadingBytes)
+		if i >= mostReadings || total > mostFolderBytes || now.Sub(f.ModTime()) > readingsKept {
 			_ = os.Remove(filepath.Join(dir, f.Name()))
 		}
 	}

@@ -15,7 +15,7 @@ import (
 func savedReading(t *testing.T, dir, clusterID string) (LastReading, time.Time) {
 	t.Helper()
 	at := time.Now().Truncate(time.Second)
-	r := LastReadingOf(dir, clusterID, "ann")
+	r := LastReadingOf(dir, clusterID, "ann", "a:9092")
 	if err := r.Save(&admin.Snapshot{At: at, ClusterID: clusterID}); err != nil {
 		t.Error(err)
 	}
@@ -29,8 +29,9 @@ func TestAReadingBeginsAHistory(t *testing.T) {
 		t.Errorf("a day later: %+v", s)
 	}
 	for name, s := range map[string]*admin.Snapshot{
-		"another cluster":        LastReadingOf(dir, "two", "ann").Load(at),
-		"another login":          LastReadingOf(dir, "../one", "bob").Load(at),
+		"another cluster":        LastReadingOf(dir, "two", "ann", "a:9092").Load(at),
+		"another login":          LastReadingOf(dir, "../one", "bob", "a:9092").Load(at),
+		"another address":        LastReadingOf(dir, "../one", "ann", "b:9092").Load(at),
 		"a month later":          r.Load(at.Add(30 * 24 * time.Hour)),
 		"the clock was set back": r.Load(at.Add(-time.Hour)),
 	} {
@@ -95,8 +96,20 @@ func TestRootLeavesTheHomeOfAUserAlone(t *testing.T) {
 	if err := os.Chown(home, 4711, 4711); err != nil {
 		t.Skip("only root can give a folder away")
 	}
-	err := LastReadingOf(filepath.Join(home, "state"), "one", "").Save(&admin.Snapshot{At: time.Now()})
+	err := LastReadingOf(filepath.Join(home, "state"), "one", "", "a:9092").Save(&admin.Snapshot{At: time.Now()})
 	if left, _ := os.ReadDir(home); err == nil || len(left) > 0 {
 		t.Errorf("%v, and the home has %v", err, left)
+	}
+}
+
+func TestTheReadingOfAnEarlierReleaseIsANamesake(t *testing.T) {
+	dir := t.TempDir()
+	r, at := savedReading(t, dir, "one")
+	savedReading(t, dir, "two")
+	if err := os.Rename(r.path, filepath.Join(dir, ".readings", "a1b7654478a29ee6e234aab344df4146"+suffix)); err != nil {
+		t.Fatal(err)
+	}
+	if all := r.Namesakes(); len(all) != 1 || all[0].Load(at).ClusterID != "one" {
+		t.Errorf("namesakes: %v", all)
 	}
 }

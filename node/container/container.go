@@ -5,6 +5,7 @@ package container
 
 import (
 	"cmp"
+	"crypto/rand"
 	"errors"
 	"io/fs"
 	"maps"
@@ -26,7 +27,7 @@ const (
 	secretsFolder = "/etc/kafka/secrets"
 )
 
-// defaultClusterID is the one of Apache's image, so that containers without CLUSTER_ID form a cluster.
+// defaultClusterID is the one of Apache's image, so that several controllers without CLUSTER_ID form a cluster.
 const defaultClusterID = "5L6g3nShT-eMCtK--X86sw"
 
 // notProperties matches the variables that configure a JVM or its log.
@@ -77,13 +78,23 @@ func Read(environment []string, readFile func(string) ([]byte, error)) (Properti
 		p.setDefaults(Properties{"listener.security.protocol.map": strings.Replace(singleNode["listener.security.protocol.map"], "CONTROLLER", names[0], 1)})
 	}
 	if p.HasRole("controller") {
-		id := cmp.Or(strings.TrimSpace(variables["CLUSTER_ID"]), defaultClusterID) // Apache's nodes accept any text, too
+		id := cmp.Or(strings.TrimSpace(variables["CLUSTER_ID"]), p.newClusterID()) // Apache's nodes accept any text, too
 		if len(id) > math.MaxInt16 {
 			return nil, config.Errorf("CLUSTER_ID has %d bytes, but Kafka's protocol allows %d: use a shorter one", len(id), math.MaxInt16)
 		}
 		p["kdrill.cluster.id"] = id
 	}
 	return p, errors.Join(p.readStores(readFile), p.readLogin(variables["KAFKA_OPTS"], readFile))
+}
+
+// newClusterID returns the id for an empty log directory. The only controller of a cluster has no other one to agree with, and
+// its brokers ask it.
+func (p Properties) newClusterID() string {
+	if len(properties.List(p["controller.quorum.voters"])) != 1 {
+		return defaultClusterID
+	}
+	const letters = 21 // and a last one that completes 16 bytes in base64
+	return rand.Text()[:letters] + "A"
 }
 
 // unifyIDs sets the name of the id that the node reads. For Apache's nodes, broker.id and node.id are synonyms.

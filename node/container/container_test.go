@@ -23,7 +23,9 @@ func TestRead(t *testing.T) {
 		want        Properties
 		listener    string
 	}{
-		{"", nil, Properties{"process.roles": "broker,controller", "controller.quorum.voters": "1@localhost:9093", "kdrill.cluster.id": defaultClusterID}, "127.0.0.1:9092 PLAINTEXT"},
+		{"", nil, Properties{
+			"process.roles": "broker,controller", "controller.quorum.voters": "1@localhost:9093",
+		}, "127.0.0.1:9092 PLAINTEXT"},
 		{"KAFKA_NODE_ID=7 KAFKA_A_B__C___D=x=y KAFKA_HEAP_OPTS=-Xmx1g CLUSTER_ID=AAAAAAAAAAAAAAAAAAAAAQ", nil, Properties{
 			"controller.quorum.voters": "7@localhost:9093", "a.b_c-d": "x=y", "heap.opts": "", "kdrill.cluster.id": "AAAAAAAAAAAAAAAAAAAAAQ",
 		}, "127.0.0.1:9092 PLAINTEXT"},
@@ -78,5 +80,25 @@ func TestDropUnknown(t *testing.T) {
 	}
 	if got := strings.Join(p.DropUnknown(), " "); got != "security.protocol service.host" || p["service.host"] != "" {
 		t.Errorf("dropped %q, and left %v", got, p)
+	}
+}
+
+func TestOnlySeveralControllersShareAnID(t *testing.T) {
+	for environment, isShared := range map[string]bool{
+		"": false,
+		"KAFKA_PROCESS_ROLES=controller KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093":          false,
+		"KAFKA_PROCESS_ROLES=controller KAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9093,2@b:9093": true,
+	} {
+		ids := map[string]bool{}
+		for range 2 {
+			p, err := read(environment, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ids[p["kdrill.cluster.id"]] = true
+		}
+		if (len(ids) == 1) != isShared {
+			t.Errorf("%q: %v", environment, ids)
+		}
 	}
 }

@@ -1,0 +1,19 @@
+package cmd
+
+import (
+	"testing"
+
+	"kdrill/admin"
+)
+
+func TestGroupsWithoutAnAgeAreNotJudged(t *testing.T) {
+	s := &admin.Snapshot{Groups: []admin.Group{
+		{ID: "dated", Partitions: []admin.GroupLag{{Lag: 3, BehindMS: 900}}},
+		{ID: "hidden", Partitions: []admin.GroupLag{{Lag: 3, BehindMS: -1, Next: admin.Next{State: admin.NextHidden}}}},
+		{ID: "left out", Partitions: []admin.GroupLag{{}, {Lag: 3, BehindMS: -1}}},
+	}}
+	j := withSpentBudgets(s)
+	if doubts := j.AllDoubts(); len(doubts) != 1 || doubts[0].Subject != "left out" {
+		t.Errorf("%+v", doubts)
+	}
+}

@@ -1,0 +1,82 @@
+package cmd
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+)
+
+// startNamesake starts a broker with a group that has read everything, and the same cluster id as all others. rewind resets the group.
+func startNamesake(t *testing.T) (address string, rewind func()) {
+	t.Helper()
+	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID("example"), kfake.SeedTopics(1, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(broker.Close)
+	address = broker.ListenAddrs()[0]
+	run := func(args ...string) {
+		c := commandAt(t.TempDir(), address, args...)
+		c.Stdin = strings.NewReader(strings.Repeat("x\n", 5000))
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %v\n%s", args, err, out)
+		}
+	}
+	run("produce", "orders")
+	run("group", "reset", "billing", "--topic", "orders", "--to-latest")
+	return address, func() { run("group", "reset", "billing", "--to-earliest") }
+}
+
+func commandAt(state, address string, args ...string) *exec.Cmd {
+	c := exec.Command("kdrill", append(args, "--bootstrap-server", address)...)
+	c.Env = append(os.Environ(), "XDG_STATE_HOME="+state, "XDG_CONFIG_HOME="+filepath.Dir(state))
+	return c
+}
+
+func TestClustersWithOneIDKeepTheirHistories(t *testing.T) {
+	t.Parallel()
+	state := t.TempDir()
+	expect := func(address string, isRewound bool) {
+		t.Helper()
+		out, err := commandAt(state, address, "status").CombinedOutput()
+		if err != nil || strings.Contains(string(out), "billing  rewound") != isRewound {
+			t.Fatalf("%v, want a rewind: %v\n%s", err, isRewound, out)
+		}
+	}
+	first, rewind := startNamesake(t)
+	second, _ := startNamesake(t)
+	expect(first, false)
+	expect(second, false)
+	rewind()
+	expect(first, true)
+	expect(second, false)
+	expect(strings.Replace(first, "127.0.0.1", "localhost", 1), true)
+}
+
+func TestALostHistoryFailsStrict(t *testing.T) {
+	t.Parallel()
+	address, _ := startNamesake(t)
+	file := filepath.Join(t.TempDir(), "no folder")
+	if err := os.WriteFile(file, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		state, strict string
+		status        int
+		stored        string
+	}{
+		{t.TempDir(), "all", 0, "1"}, {file, "false", 0, "0"}, {file, "all", 1, "0"}, {file, "urgent", 1, "0"},
+	} {
+		status := commandAt(c.state, address, "status", "--strict="+c.strict, "-o", "prometheus")
+		out, _ := status.CombinedOutput()
+		metric := fmt.Sprintf("kdrill_history_stored{cluster=%q} %s", address, c.stored)
+		if status.ProcessState.ExitCode() != c.status || !strings.Contains(string(out), metric) {
+			t.Errorf("%+v: %v\n%s", c, status.ProcessState, out)
+		}
+	}
+}
