@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -23,6 +24,7 @@ import (
 //
 //	<!-- not played: WHY -->           needs another host or program
 //	<!-- file: NAME -->                the content of a file for later commands
+//	<!-- output: REMARK -->            lines that the block before prints in this order, with any numbers; … is any text
 //	<!-- status: N -->                 the expected exit status
 //	<!-- terminal: TEXT => KEYS; … --> run on a terminal, and press the keys after each text
 func TestPagesCanBePlayed(t *testing.T) {
@@ -97,6 +99,7 @@ func blocksOf(page string) (all []pageBlock) {
 type pageReader struct {
 	home, bootstrap string
 	environment     []string
+	output          string // of the last commands
 }
 
 func newReader(t *testing.T) *pageReader {
@@ -138,6 +141,9 @@ func (r *pageReader) follow(t *testing.T, b pageBlock) {
 			t.Fatal(err)
 		}
 		return
+	case "output":
+		r.expectOutput(t, text)
+		return
 	case "terminal":
 		r.atTerminal(t, text, b.value)
 		return
@@ -157,8 +163,31 @@ func (r *pageReader) follow(t *testing.T, b pageBlock) {
 	if c.ProcessState == nil || c.ProcessState.ExitCode() != status {
 		t.Fatalf("%v, want exit status %d:\n%s\n%s", err, status, text, out)
 	}
+	r.output = string(out)
 	if m := printed.FindSubmatch(out); m != nil && r.bootstrap == "" { // later ones belong to other clusters
 		r.bootstrap = string(m[1])
+	}
+}
+
+var shownNumber = regexp.MustCompile(`(\d+([.,]\d+)*( ?(ms|s)\b|m)?)+`)
+
+// expectOutput compares the output of the last commands with the lines that a page shows.
+func (r *pageReader) expectOutput(t *testing.T, shown string) {
+	t.Helper()
+	withoutNumbers := func(line string) string {
+		return shownNumber.ReplaceAllString(strings.Join(strings.Fields(line), " "), "0")
+	}
+	rest := strings.Split(r.output, "\n")
+	for line := range strings.Lines(shown) {
+		if line == "…\n" {
+			continue
+		}
+		pattern := regexp.MustCompile("^" + strings.ReplaceAll(regexp.QuoteMeta(withoutNumbers(line)), "…", ".*") + "$")
+		i := slices.IndexFunc(rest, func(got string) bool { return pattern.MatchString(withoutNumbers(got)) })
+		if i < 0 {
+			t.Fatalf("the page shows\n%sbut the output is\n%s", line, r.output)
+		}
+		rest = rest[i+1:]
 	}
 }
 
