@@ -27,7 +27,8 @@ func BenchmarkFollow(b *testing.B) {
 	for b.Loop() {
 		for i := range 150 {
 			<-time.After(300*time.Millisecond + time.Duration(i)*time.Millisecond) // out of step with frames and batches
-			waited = append(waited, t.timeRawValues(b).Seconds()*1e3)
+			waited = append(waited, t.timeEffect(b, "V", `{"id"`).Seconds()*1e3)
+			t.timeEffect(b, "V", "to.city") // two keys within one frame would draw nothing
 			resident = append(resident, t.rss(b)/1e6)
 		}
 	}
@@ -42,15 +43,14 @@ func BenchmarkFollow(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// timeRawValues waits for the effect of V, because new records cause output all the time. It then shows the fields again.
-func (t *console) timeRawValues(b *testing.B) time.Duration {
-	defer t.press(b, "V")
+// timeEffect returns the time from a key to a text, because new records cause other output all the time.
+func (t *console) timeEffect(b *testing.B, key, text string) time.Duration {
 	t.mu.Lock()
 	t.text = nil
 	t.mu.Unlock()
 	pressed := time.Now()
-	t.press(b, "V")
-	t.await(b, `{"id"`)
+	t.press(b, key)
+	t.await(b, text)
 	return time.Since(pressed)
 }
 
