@@ -25,6 +25,15 @@ import (
 // ErrNoController is the error when there has been no controller for a while.
 var ErrNoController = errors.New("the cluster has no controller now: try again in a moment")
 
+// ExplainNotController replaces the text of NOT_CONTROLLER. The other brokers respond with it while a dead controller is still registered.
+func ExplainNotController(err error) error {
+	if !errors.Is(err, kerr.NotController) {
+		return err
+	}
+	return InWords(err, "no broker answers as the controller. A dead controller is replaced when its session ends: "+
+		"try again then, or find the cause with kdrill status")
+}
+
 // AtController runs do, which sends one request to the controller. If the request was not sent, or the broker replied
 // NOT_CONTROLLER, it looks up the controller and retries, for up to 10 seconds. It never repeats a request that was sent
 // but not answered.
@@ -79,7 +88,7 @@ func (c *Client) atController(ctx context.Context, do func(context.Context, *kgo
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-deadline.Done():
-			return err
+			return ExplainNotController(err)
 		case <-again.C:
 		}
 	}

@@ -58,7 +58,7 @@ func Way(all []Moving) string {
 func Moves(ctx context.Context, c *kclient.Client) ([]Moving, error) {
 	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrListPartitionReassignmentsRequest() }, kclient.Answered)
 	if err != nil {
-		return nil, err
+		return nil, kclient.ExplainNotController(err)
 	}
 	var all []Moving
 	for _, t := range resp.(*kmsg.ListPartitionReassignmentsResponse).Topics {

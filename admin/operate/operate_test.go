@@ -327,3 +327,18 @@ func TestLinesAreForAShell(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingControllerIsExplained(t *testing.T) {
+	parallel.InShortRun(t)
+	f, c := dial(t)
+	f.ControlKey(int16(kmsg.ListPartitionReassignments), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		f.KeepControl()
+		resp := r.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
+		resp.ErrorCode = kerr.NotController.Code
+		return resp, nil, true
+	})
+	_, err := Moves(t.Context(), c)
+	if err == nil || strings.Contains(err.Error(), "NOT_CONTROLLER") || !strings.Contains(err.Error(), "try again") {
+		t.Errorf("got %v", err)
+	}
+}
