@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/idle"
 	"kdrill/internal/logfile"
 	"kdrill/node/broker"
 	"kdrill/node/client"
@@ -27,9 +28,10 @@ func newNode(a *app) *cobra.Command {
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	node.AddCommand(
-		runNode(a, "broker", "a broker", "server.properties", combined.Or(broker.Run)),
-		runNode(a, "controller", "a controller of a cluster without ZooKeeper", "server.properties", combined.Or(server.Run)),
-		runNode(a, "coordinator", "a ZooKeeper node", "zoo.cfg", coordinator.Run),
+		runNode(a, "broker", "a broker", "server.properties", limitWhileIdle(combined.Or(broker.Run))),
+		runNode(a, "controller", "a controller of a cluster without ZooKeeper", "server.properties",
+			limitWhileIdle(combined.Or(server.Run))),
+		runNode(a, "coordinator", "a ZooKeeper node", "zoo.cfg", limitWhileIdle(coordinator.Run)),
 		runNode(a, "client", "a writer or reader that measures the effect of faults", "client.properties", client.Run),
 		runNode(a, "shop", "a service of the demo shop", "client.properties", shop.Run),
 		runNode(a, "proxy", "a proxy for applications", "proxy.properties", proxy.Run),
@@ -41,8 +43,17 @@ func newNode(a *app) *cobra.Command {
 	return node
 }
 
+type nodeFunc = func(ctx context.Context, configPath string, out io.Writer) error
+
+// limitWhileIdle is for nodes that wake up regularly even without clients.
+func limitWhileIdle(run nodeFunc) nodeFunc {
+	return func(ctx context.Context, configPath string, out io.Writer) error {
+		return run(ctx, configPath, idle.Start(ctx).WatchLog(out))
+	}
+}
+
 // runNode returns the command for one role; file is the usual name of its configuration.
-func runNode(a *app, role, what, file string, run func(ctx context.Context, configPath string, out io.Writer) error) *cobra.Command {
+func runNode(a *app, role, what, file string, run nodeFunc) *cobra.Command {
 	var path, log string
 	c := &cobra.Command{
 		Use:   role + " --config " + file,

@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/cluster/supervise"
+	"kdrill/internal/idle"
 	"kdrill/internal/logfile"
 )
 
@@ -59,10 +60,19 @@ func (a *app) supervise(ctx context.Context, path string) error {
 	group.Go(func() error {
 		select {
 		case <-supervisor.Serving():
+			go limitBetweenEvents(ctx, supervisor)
 			recovery.NewTracker(supervisor, log).Run(ctx)
 		case <-ctx.Done():
 		}
 		return nil
 	})
 	return group.Wait()
+}
+
+// limitBetweenEvents limits an idle supervisor to one processor, until the next event such as a fault.
+func limitBetweenEvents(ctx context.Context, supervisor *supervise.Supervisor) {
+	limiter := idle.Start(ctx)
+	for range supervisor.Events(ctx, -1) {
+		limiter.NoteWork()
+	}
 }

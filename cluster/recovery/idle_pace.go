@@ -9,7 +9,7 @@ import (
 
 const (
 	idleAfter    = 10 * time.Second
-	idleInterval = 3 * time.Second
+	idleInterval = 6 * time.Second
 )
 
 // idlePace lets the tracker poll an unused local cluster less often. It needs ZooKeeper's watches, which still report each change of

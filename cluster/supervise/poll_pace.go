@@ -20,6 +20,13 @@ func (s *Supervisor) untilPoll() time.Duration {
 	return sleep.UntilMultiple(restingPollEvery)
 }
 
+// isResting reports whether a regular poll can omit the processes: all of them serve, and the system reports their changes.
+func (s *Supervisor) isResting() bool {
+	return s.childChanged != nil && !slices.ContainsFunc(s.local(), func(m *member) bool {
+		return s.needsPolls(m) || m.State != cluster.Serving
+	})
+}
+
 // needsPolls reports whether a node was adopted, or has a log that the supervisor must limit.
 func (s *Supervisor) needsPolls(m *member) bool {
 	if m.Process.IsZero() {

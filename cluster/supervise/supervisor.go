@@ -203,7 +203,9 @@ func (s *Supervisor) loop(ctx context.Context) {
 		case <-s.childChanged:
 			s.poll()
 		case <-poll.C:
-			s.poll()
+			if !s.isResting() {
+				s.poll()
+			}
 			poll.Reset(s.untilPoll())
 			if s.unreachable() {
 				return

@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"time"
 
-	"kdrill/node/coordinator/socket"
+	"kdrill/internal/socket"
 )
 
 // object is a JSON object.

@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"kdrill/internal/socket"
 	"kdrill/node/coordinator/proto"
-	"kdrill/node/coordinator/socket"
 )
 
 const (
@@ -158,7 +158,7 @@ func isDisconnect(err error) bool {
 
 func (c *conn) read(ctx context.Context) error {
 	c.nc.SetReadDeadline(time.Now().Add(helloTimeout))
-	r := bufio.NewReaderSize(socket.NewIn(c.nc), 4<<10)
+	r := bufio.NewReaderSize(socket.Direct(c.nc), 4<<10)
 	first, err := r.Peek(4)
 	if err != nil {
 		return err

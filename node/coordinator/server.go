@@ -14,10 +14,10 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"kdrill/internal/sleep"
+	"kdrill/internal/socket"
 	"kdrill/node/coordinator/proto"
 	"kdrill/node/coordinator/quorum"
 	"kdrill/node/coordinator/session"
-	"kdrill/node/coordinator/socket"
 	"kdrill/node/coordinator/state"
 )
 

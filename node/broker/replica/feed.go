@@ -164,7 +164,7 @@ func (f *fetch) subscribe(s *session, from int) {
 // follow serves a follower's session. It reads the partitions with news, and waits for more until there are records or
 // the time is up.
 func (f *fetch) follow(ctx context.Context, r *Replicas, s *session, wait time.Duration) {
-	late, stop := timer(wait)
+	late, stop := timer(alignWait(wait))
 	defer stop()
 	for over := wait <= 0; ; {
 		f.readAll()

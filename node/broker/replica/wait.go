@@ -132,3 +132,12 @@ func timer(d time.Duration) (<-chan time.Time, func() bool) {
 	t := time.NewTimer(d)
 	return t.C, t.Stop
 }
+
+// alignWait shortens a follower's long wait by a few milliseconds, so that an idle leader answers all followers in one wake-up.
+func alignWait(wait time.Duration) time.Duration {
+	const grid = 10 * time.Millisecond
+	if wait < 10*grid {
+		return wait
+	}
+	return time.Until(time.Now().Add(wait).Truncate(grid))
+}

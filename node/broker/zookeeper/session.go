@@ -14,6 +14,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
+	"kdrill/internal/socket"
 	"kdrill/node/kafka/settings"
 )
 
@@ -71,7 +72,7 @@ func open(ctx context.Context, to settings.ZooKeeper, log *slog.Logger) (*Sessio
 		if to.Chroot != "" {
 			layers = append(layers, newChrooted(to.Chroot))
 		}
-		return newFramed(&impatient{Conn: conn, limit: limit}, layers...), nil
+		return newFramed(&impatient{Conn: socket.Direct(conn), limit: limit}, layers...), nil
 	}
 	s.mu.Lock() // events must wait until the fields are set
 	conn, _, err := zk.Connect(to.Servers, to.SessionTimeout, zk.WithLogger(logger{log}),

@@ -3,6 +3,8 @@ package quorum
 import (
 	"sync"
 	"time"
+
+	"kdrill/internal/alarm"
 )
 
 // clock is the source of ticks. It delivers several at once if the node allows that, because waking up costs an idle node more than its
@@ -11,24 +13,26 @@ type clock struct {
 	tick    time.Duration
 	deliver func() // reports that there are ticks to take
 
-	mu      sync.Mutex
-	stride  int         // ticks between two deliveries
-	due     int         // ticks that were delivered, and are not taken yet
-	timer   *time.Timer // nil unless the clock runs
-	counted time.Time   // the end of the last tick that was delivered or taken
+	mu        sync.Mutex
+	stride    int         // ticks between two deliveries
+	due       int         // ticks that were delivered, and are not taken yet
+	timer     alarm.Alarm // nil unless the clock runs
+	counted   time.Time   // the end of the last tick that was delivered or taken
+	deliverAt time.Time
 }
 
-func (c *clock) start() {
+func (c *clock) start(newAlarm func(ring func()) alarm.Alarm) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.counted = time.Now()
+	c.timer = newAlarm(c.expire)
 	c.schedule(c.tick)
 }
 
 func (c *clock) stop() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.timer.Stop()
+	c.timer.Close()
 	c.timer = nil
 }
 
@@ -79,21 +83,20 @@ func (c *clock) untilDelivery() time.Duration {
 	return time.Duration(c.stride)*c.tick - time.Since(c.counted)
 }
 
-// schedule replaces the timer. After a Reset, Go's runtime would still wake up at the former time.
 func (c *clock) schedule(after time.Duration) {
-	if c.timer != nil {
-		c.timer.Stop()
-	}
-	var timer *time.Timer
-	timer = time.AfterFunc(after, func() {
-		c.mu.Lock()
-		if c.timer != timer {
-			c.mu.Unlock()
-			return
-		}
+	c.deliverAt = time.Now().Add(after)
+	c.timer.Set(after)
+}
+
+// expire delivers a stride, unless the clock was stopped or postponed meanwhile. It takes mu itself.
+func (c *clock) expire() {
+	c.mu.Lock()
+	isDue := c.timer != nil && !time.Now().Before(c.deliverAt)
+	if isDue {
 		c.count(c.stride)
-		c.mu.Unlock()
+	}
+	c.mu.Unlock()
+	if isDue {
 		c.deliver()
-	})
-	c.timer = timer
+	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+
+	"kdrill/internal/alarm"
 )
 
 // startFollower returns node 2 with a running clock, and the number of times that the clock has woken it. Node 1 leads.
@@ -23,7 +25,7 @@ func startFollower(t *testing.T) (*Node, *atomic.Int64) {
 		wakeUps.Add(1)
 		deliver()
 	}
-	n.clock.start()
+	n.clock.start(alarm.Runtime)
 	t.Cleanup(n.clock.stop)
 	receiveAndWait(n, heartbeat(1, 2, 1), 0)
 	return n, wakeUps

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"kdrill/internal/sameuser"
-	"kdrill/node/coordinator/socket"
+	"kdrill/internal/socket"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
@@ -125,7 +125,7 @@ func (t *transport) receive(ctx context.Context, conn net.Conn) error {
 	}()
 	in := t.addInbound(conn)
 	defer t.removeInbound(in)
-	r := bufio.NewReaderSize(socket.NewIn(conn), 32<<10)
+	r := bufio.NewReaderSize(socket.Direct(conn), 32<<10)
 	for {
 		kind, body, err := readFrame(r)
 		in.busy.Store(true)

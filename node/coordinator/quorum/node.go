@@ -16,6 +16,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 	"golang.org/x/sync/errgroup"
 
+	"kdrill/internal/alarm"
 	"kdrill/node/coordinator/store"
 )
 
@@ -202,7 +203,7 @@ const handoverTimeout = 500 * time.Millisecond
 
 // loop runs the clock, and handles the end of ctx.
 func (n *Node) loop(ctx, workCtx context.Context) error {
-	n.clock.start()
+	n.clock.start(alarm.System)
 	defer n.clock.stop()
 	n.do(func() {
 		if n.voters() == 1 {

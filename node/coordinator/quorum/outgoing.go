@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"kdrill/internal/sleep"
-	"kdrill/node/coordinator/socket"
+	"kdrill/internal/socket"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"kdrill/internal/sleep"
-	"kdrill/node/coordinator/socket"
+	"kdrill/internal/socket"
 )
 
 // receiver handles the events of the transport.

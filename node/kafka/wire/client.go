@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/socket"
 )
 
 // maxResponse limits the size of a reply.
@@ -52,7 +54,7 @@ type result struct {
 // NewClient returns a client for an existing connection.
 func NewClient(conn net.Conn, clientID string) *Client {
 	c := &Client{
-		conn: conn, formatter: kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID)), done: make(chan struct{}),
+		conn: socket.Direct(conn), formatter: kmsg.NewRequestFormatter(kmsg.FormatterClientID(clientID)), done: make(chan struct{}),
 	}
 	c.expires.Store(never)
 	go c.readReplies()

@@ -20,6 +20,7 @@ import (
 
 	"kdrill/internal/sameuser"
 	"kdrill/internal/sleep"
+	"kdrill/internal/socket"
 )
 
 // Request is one request for a handler.
@@ -193,6 +194,7 @@ func (s *Server) serveConn(ctx context.Context, conn net.Conn, stay Stay) {
 		return
 	}
 	defer secured.Close()
+	secured = socket.Direct(secured)
 	c := &served{Server: s, conn: secured, stay: stay, in: bufio.NewReaderSize(secured, 32<<10), info: info}
 	if s.Security.SASL != nil {
 		c.auth = s.Security.SASL(info)
@@ -395,7 +397,11 @@ func (c *served) replyFetch(correlationID int32, response *kmsg.FetchResponse) e
 	frame.appendFetch(response)
 	buffers := frame.buffers()
 	err := c.conn.SetWriteDeadline(c.idleDeadline())
-	if err == nil {
+	switch {
+	case err != nil:
+	case len(buffers) == 1: // see [socket.Direct]
+		_, err = c.conn.Write(buffers[0])
+	default:
 		_, err = buffers.WriteTo(c.conn)
 	}
 	c.write.keep(c.Memory, frame.text)

@@ -1,8 +1,8 @@
-// Package socket writes to connections without ever waiting for the other side.
+// Package socket reads and writes connections with few wake-ups of threads.
 //
 // Bytes queued with [Out.Put] are sent by the next [Out.Flush], in as few writes as possible, on the goroutine that
 // calls it: waking another goroutine takes longer than the write. Only if the other side does not accept everything at
-// once does a new goroutine send the rest. [NewIn] returns the receiving side.
+// once does a new goroutine send the rest. So [Out] never waits for the other side. [Direct] returns a connection that does.
 package socket
 
 import (
