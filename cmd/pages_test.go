@@ -194,7 +194,7 @@ func (r *pageReader) expectOutput(t *testing.T, shown string) {
 var keyNames = map[string]string{"enter": "\r", "ctrl+s": "\x13"}
 
 // atTerminal runs commands on a terminal. After each expected text it presses the next keys. "answer NAME" selects the
-// answer to a question.
+// answer to a question. The short run omits steps that begin with "[full]".
 func (r *pageReader) atTerminal(t *testing.T, text, steps string) {
 	t.Helper()
 	c := r.command("bash", "-euo", "pipefail", "-c", text)
@@ -217,6 +217,10 @@ func (r *pageReader) atTerminal(t *testing.T, text, steps string) {
 		tty.Close()
 	})
 	for step := range strings.SplitSeq(steps, "; ") {
+		step, isLong := strings.CutPrefix(step, "[full] ")
+		if isLong && !need.Full() {
+			continue
+		}
 		if answer, isAnswer := strings.CutPrefix(step, "answer "); isAnswer {
 			s.answer(answer)
 			continue

@@ -27,6 +27,7 @@ import (
 	"kdrill/cluster/host"
 	"kdrill/cluster/testkit/containers"
 	"kdrill/cluster/testkit/stage"
+	"kdrill/internal/disk"
 	"kdrill/node/testkit/need"
 	"kdrill/tui/testkit/screen"
 )
@@ -95,6 +96,10 @@ func prepareStory(env *testscript.Env) error {
 	env.Setenv("XDG_STATE_HOME", filepath.Join(env.WorkDir, "state"))
 	env.Setenv("XDG_CONFIG_HOME", filepath.Join(env.WorkDir, "config"))
 	env.Setenv("JAVA_HOME", "") // a script may set it
+	if !need.Full() {
+		env.Setenv(disk.NoSync, "1") // a killed process loses nothing without syncs
+		env.Setenv("GOGC", "200")    // most commands then end before their first collection
+	}
 	env.Values[story{}] = env
 	env.Defer(func() {
 		if t, ok := env.T().(testing.TB); ok && t.Failed() {

@@ -75,7 +75,7 @@ func timeline(t testing.TB, dir string, events ...cluster.Event) {
 }
 
 func TestEveryMomentIsReadAsItWasWritten(t *testing.T) {
-	for seed := range need.Rounds[uint64](2, 4) {
+	for seed := range need.Rounds[uint64](1, 4) {
 		stored, exported := record(t, seed)
 		if len(stored) < 80 {
 			t.Fatalf("only %d moments are stored", len(stored))
@@ -176,7 +176,7 @@ func TestDamage(t *testing.T) {
 			t.Errorf("damage at byte %d of %d leaves only %d moments", at, len(data), readable)
 		}
 	}
-	for at := 0; at < len(data); at += 1 + at/30 {
+	for at := 0; at < len(data); at += 1 + at/need.Rounds(8, 30) {
 		changed := bytes.Clone(data)
 		changed[at] ^= 0x11
 		open(changed, at)

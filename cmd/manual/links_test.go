@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/yuin/goldmark"
@@ -66,14 +67,29 @@ func checkLink(from, link string) error {
 		_, err := os.Stat(target)
 		return err
 	}
-	source, err := os.ReadFile(target)
+	anchors, err := readAnchors(target)
 	if err != nil {
 		return err
 	}
-	if !slices.Contains(parseMarkdown(source).anchors, address.Fragment) {
+	if !slices.Contains(anchors, address.Fragment) {
 		return fmt.Errorf("%s has no such heading", target)
 	}
 	return nil
+}
+
+var anchorsByPath sync.Map
+
+func readAnchors(path string) ([]string, error) {
+	if known, ok := anchorsByPath.Load(path); ok {
+		return known.([]string), nil
+	}
+	source, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	anchors := parseMarkdown(source).anchors
+	anchorsByPath.Store(path, anchors)
+	return anchors, nil
 }
 
 // filesOf returns the repository's files with one of these extensions, without those that builds create.
@@ -145,7 +161,11 @@ func TestNamedPagesExist(t *testing.T) {
 	t.Parallel()
 	readme := filepath.Join(repository, "README.md")
 	for _, path := range filesOf(t, ".go", ".py", ".java", ".js", ".ts", ".md", ".yml", ".yaml") {
-		for _, name := range pageName.FindAllString(read(t, path), -1) {
+		text := read(t, path)
+		if !strings.Contains(text, "docs/") { // much faster than the pattern
+			continue
+		}
+		for _, name := range pageName.FindAllString(text, -1) {
 			if err := checkLink(readme, name); err != nil {
 				t.Errorf("%s names %s: %v", path, name, err)
 			}

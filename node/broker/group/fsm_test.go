@@ -9,12 +9,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/need"
 )
 
 // Random members come, go, fall silent and repeat themselves. Whatever happens, the group keeps its invariants, and once
 // everybody behaves it settles.
 func TestTheStateMachineKeepsItsInvariants(t *testing.T) {
-	for seed := range uint64(300) {
+	for seed := range need.Rounds[uint64](60, 300) {
 		r := rand.New(rand.NewPCG(seed, 3))
 		now := time.UnixMilli(0)
 		g := newFSM("g", 3*time.Second, now)

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/node/testkit/need"
 )
 
 // quietSession reports whether no partition in the session of broker 1's only follower has news.
@@ -33,6 +35,7 @@ func TestAFollowerIsToldWhatEndsTheQuiet(t *testing.T) {
 			c.settle()
 		}
 		k := all[3]
+		quiet := need.Rounds(11*time.Minute, time.Hour)
 		remove := func(offset int64) {
 			req := kmsg.NewPtrDeleteRecordsRequest()
 			req.Version, req.TimeoutMillis = 2, 10_000
@@ -46,7 +49,7 @@ func TestAFollowerIsToldWhatEndsTheQuiet(t *testing.T) {
 			do   func()
 			most time.Duration
 		}{
-			{"nothing for an hour", func() { time.Sleep(time.Hour) }, time.Hour},
+			{"nothing for long", func() { time.Sleep(quiet) }, quiet},
 			{"a record", func() { c.mustProduce(1, k, -1, "as soon as it is there") }, 10 * time.Millisecond},
 			{"records go", func() { remove(1) }, 3 * c.settings.FetchWaitMax},
 			{"another epoch", func() {

@@ -11,6 +11,7 @@ import (
 
 	"kdrill/node/kafka/record"
 	"kdrill/node/testkit/hostile"
+	"kdrill/node/testkit/need"
 )
 
 // apply applies records that must fit.
@@ -128,7 +129,7 @@ func TestRandomRecords(t *testing.T) {
 		&record.RemoveUserSCRAMCredential{}, &record.AccessControlEntry{}, &record.DelegationToken{}, &record.RemoveDelegationToken{}, &record.RegisterController{},
 	}
 	one, many, group := New(), New(), []record.Record(nil)
-	for i := range 3000 {
+	for i := range need.Rounds(1000, 3000) {
 		v := reflect.New(reflect.TypeOf(kinds[r.IntN(len(kinds))]).Elem())
 		hostile.Fill(v.Elem(), r, "", "a", "b")
 		smallIDs(v.Elem(), r)

@@ -394,14 +394,15 @@ func TestThrottledReplicas(t *testing.T) {
 }
 
 func TestEveryDefaultIsAllowed(t *testing.T) {
-	for _, d := range slices.Concat(Broker(), Topic(), KRaft(), KRaftTopic()) {
+	kraft := KRaft()
+	for _, d := range slices.Concat(Broker(), Topic(), kraft, KRaftTopic()) {
 		if d.Default == nil || *d.Default == "" {
 			continue
 		}
 		if err := d.Check(*d.Default); err != nil {
 			t.Errorf("%s: default %v", d.Name, err)
 		}
-		if _, ok := KRaft().Find(d.Broker); d.Broker != "" && !ok {
+		if _, ok := kraft.Find(d.Broker); d.Broker != "" && !ok {
 			t.Errorf("%s comes from %s, which is no property of a broker", d.Name, d.Broker)
 		}
 	}

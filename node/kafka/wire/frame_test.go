@@ -10,12 +10,13 @@ import (
 
 func TestReadPayload(t *testing.T) {
 	for _, size := range []int{0, 1, 100, firstRead, firstRead + 1, 5*firstRead + 7} {
+		want := make([]byte, size)
+		for i := range want {
+			want[i] = byte(i * 31)
+		}
+		sent := append(bytes.Clone(want), "next"...)
 		for _, room := range []int{0, 50, firstRead, 3 * firstRead} {
-			want := make([]byte, size)
-			for i := range want {
-				want[i] = byte(i * 31)
-			}
-			in := bytes.NewReader(append(bytes.Clone(want), "next"...))
+			in := bytes.NewReader(sent)
 			buf := make([]byte, room)
 			got, err := readPayload(in, buf, size)
 			if err != nil || !bytes.Equal(got, want) {

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"kdrill/node/testkit/need"
 )
 
 // catalogue is a set of topics with their numbers of partitions.
@@ -288,7 +290,7 @@ func (w *world) reload() {
 // Whatever members do, a partition never has two owners, and in the end each one has an owner. A new coordinator goes on
 // from the log at any time.
 func TestEachPartitionHasOneOwner(t *testing.T) {
-	for seed := range uint64(60) {
+	for seed := range need.Rounds[uint64](10, 60) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			w := &world{
 				t: t, random: rand.New(rand.NewPCG(seed, 848)), group: withSession("g"), now: time.UnixMilli(1),

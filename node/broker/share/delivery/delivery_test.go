@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/node/testkit/need"
 )
 
 func TestCombine(t *testing.T) {
@@ -190,7 +192,7 @@ const records = 200
 // Members come, go and fall silent, changes are not stored, and leaders are replaced. No finished record comes again, no
 // record has two members, and none is left out.
 func TestNoRecordIsLostOrFinishedTwice(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range need.Rounds[uint64](15, 100) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := &trial{
 				T: t, Rand: rand.New(rand.NewPCG(seed, 1)), Partition: New(0, nil), limits: Limits{Deliveries: 4, Records: 50}, now: time.Unix(0, 0),
