@@ -3,6 +3,7 @@ package themes
 import (
 	"fmt"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/lucasb-eyer/go-colorful"
 )
 
@@ -24,6 +25,7 @@ func (c *colours) byName() map[string]*string {
 
 const (
 	black = "#000000"
+	red   = "#e00000"
 	white = "#ffffff"
 )
 
@@ -49,6 +51,10 @@ func fromBase16(base map[string]string) (colours, error) {
 	text := raiseContrast(base["base05"], ink, ground, textContrast)
 	selected := mix(ground, text, 0.15)
 	readable := func(colour string) string { return raiseContrast(colour, ink, selected, markContrast) }
+	bad, warn := readable(base["base08"]), readable(base["base0a"])
+	if isSameIn256(bad, warn) {
+		bad = readable(mix(bad, red, 0.7))
+	}
 	return colours{
 		ground:   ground,
 		panel:    mix(ground, text, 0.07),
@@ -58,13 +64,16 @@ func fromBase16(base map[string]string) (colours, error) {
 		dim:      readable(mix(ground, text, 0.78)),
 		text:     readable(text),
 		strong:   readable(mix(text, ink, 0.5)),
-		bad:      readable(base["base08"]),
-		warn:     readable(base["base0a"]),
+		bad:      bad,
+		warn:     warn,
 		good:     readable(base["base0b"]),
 		accent:   readable(base["base0d"]),
 		changed:  readable(base["base0e"]),
 	}, nil
 }
+
+// isSameIn256 reports whether a terminal with 256 colours shows two colours as one.
+func isSameIn256(a, b string) bool { return ansi.Convert256(rgb(a)) == ansi.Convert256(rgb(b)) }
 
 // raiseContrast adds as little ink to a colour as the contrast with a background needs.
 func raiseContrast(colour, ink, background string, least float64) string {

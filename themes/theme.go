@@ -3,6 +3,7 @@ package themes
 import (
 	"image/color"
 	"strings"
+	"sync"
 
 	"charm.land/lipgloss/v2"
 )
@@ -97,6 +98,15 @@ func (t Theme) Style(r Role) Style { return t.palette.styles[t.surface][r] }
 // Paint renders text in the style of a role.
 func (t Theme) Paint(r Role, text string) string { return t.palette.styles[t.surface][r].Render(text) }
 
+// PaintTo is [Theme.Paint] without a string for each piece of a frame.
+func (t Theme) PaintTo(b *strings.Builder, r Role, text string) {
+	if style := &t.palette.styles[t.surface][r]; text != "" {
+		b.WriteString(style.open)
+		b.WriteString(text)
+		b.WriteString(style.end)
+	}
+}
+
 // Selected returns the theme for the row under the cursor.
 func (t Theme) Selected() Theme { t.surface = selected; return t }
 
@@ -123,6 +133,9 @@ func New(name string) Theme {
 	case BasicLight:
 		return basic(BasicLight, lipgloss.Blue, lipgloss.Magenta)
 	}
+	if theme, isParsed := parsed.Load(name); isParsed {
+		return theme.(Theme)
+	}
 	data, err := builtin.ReadFile("builtin/" + name + ".yaml")
 	if err != nil {
 		return New(Dark)
@@ -131,8 +144,12 @@ func New(name string) Theme {
 	if err != nil {
 		panic(err) // a test parses every embedded file
 	}
+	parsed.Store(name, theme)
 	return theme
 }
+
+// parsed has built-in themes by name. A console asks for its theme again after each answer of the terminal.
+var parsed sync.Map
 
 // Finish gives a drawn screen the theme's own glyphs and background. It paints cells, and changes no setting of the terminal.
 func (t Theme) Finish(screen string) string {
