@@ -12,6 +12,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/internal/sleep"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 )
 
@@ -100,7 +101,7 @@ func (f *feed) unfreeze() *parts.Znodes {
 const keptRates = 60
 
 // addRates adds the rates of a snapshot to the history. The empty name has the sum, and no history while nothing can be measured. Topics that
-// never had a rate are left out.
+// never had a rate are left out, and so are internal topics in the sums.
 func addRates(d *parts.Data, s *admin.Snapshot) {
 	sum, known := 0.0, false
 	for _, t := range s.Topics {
@@ -108,7 +109,9 @@ func addRates(d *parts.Data, s *admin.Snapshot) {
 			continue
 		}
 		known = true
-		sum += t.PerSecond
+		if !t.Internal {
+			sum += t.PerSecond
+		}
 		if t.PerSecond > 0 || len(d.Rates) > 1 && d.Rates[t.Name] != nil {
 			d.Rates[t.Name] = addRate(d.History(t), t.PerSecond)
 		}
@@ -118,7 +121,11 @@ func addRates(d *parts.Data, s *admin.Snapshot) {
 		return
 	}
 	d.Rates[""] = addRate(d.Rates[""], sum)
+	internal := failover.InternalTotals(s).By
 	for id, load := range s.Loads() {
+		if load.PerSecond > 0 {
+			load.PerSecond = max(load.PerSecond-max(internal[id].PerSecond, 0), 0)
+		}
 		d.Rates[parts.RatesOf(id)] = addRate(d.Rates[parts.RatesOf(id)], load.PerSecond)
 	}
 }

@@ -20,7 +20,7 @@ func (m *Model) hintedKeys() (keys []ui.Key, always ui.Line) {
 		return top.Keys(), nil
 	}
 	keys = m.screen().Keys()
-	for _, k := range m.keys() {
+	for _, k := range []ui.Key{m.commandKey(), m.filterKey(), m.quitKey()} {
 		if _, isTaken := ui.Find(keys, k.Shown()); !isTaken {
 			keys = append(keys, k)
 		}

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -85,6 +86,7 @@ func (m *Model) verdict() (string, themes.Role) {
 		return "unreachable", themes.BadBadge
 	}
 	h := m.data.Health
+	h.Why = failover.WhyWithInternal(s, h)
 	urgent, risks := m.countFindings()
 	role := themes.WarnBadge
 	if urgent > 0 || h.Level == admin.Broken {
@@ -96,7 +98,7 @@ func (m *Model) verdict() (string, themes.Role) {
 	case h.Level != admin.Healthy:
 		return string(h.Level) + ": " + h.Why, role
 	case len(waiting) > 0 && urgent == 0:
-		return waiting[0].Client + " cannot " + waiting[0].Does, role
+		return waiting[0].Client + " cannot " + waiting[0].Does + failover.UnreadShare(&m.data.Story.Clock, waiting[0]), role
 	case urgent+risks > 0:
 		return admin.CountSeverities(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", role
 	}

@@ -52,12 +52,12 @@ func (m *Model) keys() []ui.Key {
 		return func() []ui.Request { return []ui.Request{next(f)} }
 	}
 	keys := []ui.Key{
-		{Keys: ":", Does: "command line", Task: ui.Navigating, Hint: "command", Act: m.openPalette("")},
+		m.commandKey(),
 		{Keys: "C", Does: "switch to another cluster", Task: ui.Navigating, Act: m.openPalette("ctx ")},
-		{Keys: "/", Does: "filter rows: a regular expression, ! inverts, -f fuzzy", Task: ui.Navigating, Hint: "filter", Not: m.notFilterable(), Act: m.openFilter},
+		m.filterKey(),
 		{Keys: "?", Does: "help for this screen", Task: ui.Handling, Hint: "help", Act: open(func() ui.Overlay { return m.help() })},
 		{Keys: "esc", Does: "clear marks or filter, or go back", Task: ui.Handling, Act: m.escape},
-		{Keys: "q", Does: "go back, or quit", Task: ui.Handling, Hint: m.quitHint(), Act: m.quit},
+		m.quitKey(),
 		{Keys: "ctrl+c", Does: "quit at once", Task: ui.Handling},
 		{Keys: "ctrl+z", Does: "return to the shell; fg continues", Task: ui.Handling},
 		{Keys: "tab", Does: "next tab", Task: ui.Navigating, Act: func() []ui.Request { return m.nextTab(1) }},
@@ -83,6 +83,21 @@ func (m *Model) keys() []ui.Key {
 		keys = append(keys, ui.Key{Keys: t.key(i), Does: m.longTitle(t), Task: ui.Navigating, Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: t.name}} }})
 	}
 	return keys
+}
+
+func (m *Model) commandKey() ui.Key {
+	return ui.Key{Keys: ":", Does: "command line", Task: ui.Navigating, Hint: "command", Act: m.openPalette("")}
+}
+
+func (m *Model) filterKey() ui.Key {
+	return ui.Key{
+		Keys: "/", Does: "filter rows: a regular expression, ! inverts, -f fuzzy", Task: ui.Navigating,
+		Hint: "filter", Not: m.notFilterable(), Act: m.openFilter,
+	}
+}
+
+func (m *Model) quitKey() ui.Key {
+	return ui.Key{Keys: "q", Does: "go back, or quit", Task: ui.Handling, Hint: m.quitHint(), Act: m.quit}
 }
 
 func (m *Model) notRepeatable() string {

@@ -114,6 +114,8 @@ func (m *Model) update(msg tea.Msg) tea.Cmd {
 		return m.onResized(msg)
 	case tea.CursorPositionMsg:
 		return m.onGlyphsMeasured(msg)
+	case tea.ModeReportMsg:
+		m.onModeReport(msg)
 	case tea.BackgroundColorMsg:
 		m.light = !msg.IsDark()
 		m.applyTheme()

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -36,7 +37,11 @@ type move struct {
 	followed   bool
 	seen       bool // replicas have moved since the console follows them
 	throttled  bool // the console has set a throttle, and removes it at the end
+	cancelled  bool // by this console
 }
+
+// ErrNotArrived is the error of a move that has ended without evidence that its replicas are on their new brokers.
+var ErrNotArrived = errors.New("the move has ended")
 
 // Messages about tasks.
 type (
@@ -72,6 +77,8 @@ func (t *tasks) begin(r ui.Request) error {
 			return errors.New("kdrill already waits for the members of " + t.skipping + ", ctrl+x stops this")
 		}
 		t.skipping = r.Group
+	case operate.CancelMoves:
+		t.move.cancelled = t.move.followed
 	case parts.SaveRecords:
 		if t.saving != "" {
 			return errors.New("records are already being saved, ctrl+x stops this")
@@ -234,6 +241,13 @@ func (m *Model) onMoved(msg movedMsg) tea.Cmd {
 	switch {
 	case errors.Is(msg.err, context.Canceled):
 		return nil
+	case errors.Is(msg.err, ErrNotArrived) && was.throttled == msg.unthrottled:
+		if !was.cancelled {
+			m.tasks.move.throttled = false
+			return m.toast(ui.Toast{Text: human.Sentence(msg.err.Error()), Role: themes.Bad})
+		}
+	case errors.Is(msg.err, ErrNotArrived): // another move has set a throttle meanwhile
+		return m.follow()
 	case msg.err != nil && (moved || msg.unthrottled):
 		return m.toast(ui.Toast{Text: msg.err.Error(), Role: themes.Bad})
 	case msg.err != nil:

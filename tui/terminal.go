@@ -23,6 +23,7 @@ type terminal struct {
 	chosen        *themes.Theme // nil for one that suits the terminal
 	previewed     *themes.Theme // under the cursor of the command line, or nil
 	asciiGlyphs   bool          // frames and symbols are ASCII, while other text stays
+	joinsEmoji    bool          // the terminal measures whole graphemes
 	resizes       int
 	light         bool // the background is light
 	ascii         bool // the terminal does not understand UTF-8
@@ -143,8 +144,18 @@ func (m *Model) onGlyphsMeasured(cursor tea.CursorPositionMsg) tea.Cmd {
 	return tea.ClearScreen
 }
 
+// onModeReport notes whether the renderer can switch the terminal to whole graphemes.
+func (t *terminal) onModeReport(report tea.ModeReportMsg) {
+	if report.Mode == ansi.ModeUnicodeCore {
+		t.joinsEmoji = report.Value.IsSet() || report.Value == ansi.ModeReset
+	}
+}
+
 // finish adapts a drawn screen to the terminal and the theme.
 func (t *terminal) finish(screen string) string {
+	if !t.joinsEmoji {
+		screen = ui.SimplifyEmoji(screen)
+	}
 	if t.ascii || t.asciiGlyphs {
 		screen = themes.WithoutGlyphs(screen)
 	}

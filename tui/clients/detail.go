@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/admin/waits"
+	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -49,7 +50,22 @@ func (s *Screen) detail(d *parts.Detail) {
 		return
 	}
 	d.Text(parts.Named(name(&c), c.Software), parts.MediumPane, func(p *parts.Sheet) { addFacts(p, c) })
+	addOwnClients(d)
 	d.Steps("Latest events", c.Steps)
+}
+
+// addOwnClients lists the clients that kdrill runs, unless the proxy knows them.
+func addOwnClients(d *parts.Detail) {
+	var rows []ui.Row
+	for _, n := range parts.Nodes(d.Data) {
+		status, _ := d.Node(n.Name)
+		isListed := slices.ContainsFunc(d.Apps.Clients, func(c apps.Client) bool { return c.Client == n.Name || c.Application == n.Name })
+		if status.Role == cluster.Measuring && !isListed {
+			rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: n.Name}, {Text: n.State, Role: n.Look}, {Text: status.Group}}})
+		}
+	}
+	columns := []ui.Column{{Title: "client", Min: 12}, {Title: "state", Min: 12}, {Title: "group", Min: 16, Fill: true}}
+	d.Table("Started by kdrill", len(rows), rows, columns...)
 }
 
 func addFacts(p *parts.Sheet, c apps.Client) {

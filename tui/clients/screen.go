@@ -163,7 +163,10 @@ func (*Screen) DrawsPanes() {}
 // View implements parts.Screen.
 func (s *Screen) View(f parts.Frame) string {
 	if len(f.Apps.Clients) == 0 {
-		return f.Fill(parts.MainPane(f, s), begin)
+		d := &parts.Detail{Frame: f}
+		d.Text(parts.MainPane(f, s), parts.WidePane, begin)
+		addOwnClients(d)
+		return d.Draw(f.Area())
 	}
 	return parts.List{Pane: parts.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
@@ -171,6 +174,9 @@ func (s *Screen) View(f parts.Frame) string {
 // Title implements parts.Screen.
 func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Clients")
+	if len(f.Apps.Clients) == 0 { // the cluster may have others
+		left = ui.Styled(themes.Strong, "Clients")
+	}
 	if f.Apps.Address == "" {
 		return left, nil
 	}

@@ -25,9 +25,10 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 		return bad("No broker answers.", "The state of the partitions is unknown.")
 	case h.Offline > 0:
 		return bad("Reads and writes stop",
-			"in "+human.Plural(h.Offline, "partition")+" without a leader"+internalOffline(snap)+". "+whenLed(snap))
+			"in "+human.Plural(h.Offline, "partition")+" without a leader"+InternalNote(InternalTotals(snap).Offline)+". "+whenLed(snap))
 	case h.BelowMinISR > 0:
-		return bad("Writes with acks=all fail", "in "+human.Plural(h.BelowMinISR, "partition")+" with too few replicas in sync.")
+		internal := InternalNote(InternalTotals(snap).BelowMinISR)
+		return bad("Writes with acks=all fail", "in "+human.Plural(h.BelowMinISR, "partition")+internal+" with too few replicas in sync.")
 	case snap.Failover().State == admin.FailoverLost:
 		return bad("Nothing can fail over:", snap.Failover().Why+". If a broker dies now, its partitions get no new leader.")
 	case isUnnoticed && s.ToSync > 0:
@@ -49,20 +50,6 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health) fault.Fact {
 		return fault.Fact{Name: "Reads work.", Value: "Group " + s.Group + " is stable again."}
 	}
 	return fault.Fact{Name: "Writes work.", Value: "Every partition has a leader, and all replicas are in sync."}
-}
-
-// internalOffline counts the offline partitions that no card shows.
-func internalOffline(snap *admin.Snapshot) string {
-	n := 0
-	for _, t := range snap.Topics {
-		if t.Internal {
-			n += t.Totals().Offline
-		}
-	}
-	if n == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (%d internal)", n)
 }
 
 // mayHarmUnseen reports whether a fault can stop clients while leaders and ISRs look well, as a full disk does.

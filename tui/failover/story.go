@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/waits"
 	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
 )
 
 // Story is one fault with its effects.
@@ -98,6 +99,14 @@ func OpenWaits(c *recovery.Clock) (all []waits.Wait) {
 		add(c.Group, waits.Read, c.Fault.At)
 	}
 	return all
+}
+
+// UnreadShare returns the text that follows "cannot read" if a wait is for the partitions of a failed consumer, and otherwise "".
+func UnreadShare(c *recovery.Clock, w waits.Wait) string {
+	if w.Client != c.Group || w.Does != waits.Read || c.Partitions == 0 {
+		return ""
+	}
+	return " " + human.Plural(c.Partitions, "partition")
 }
 
 // Waiting returns the clients that cannot write or read at the shown time. The story may be nil.

@@ -108,7 +108,9 @@ func (l *List) detail(d *parts.Detail) {
 	d.Sentence(fault.What, look(fault.State), report.Conclusion(fault.Run))
 	if len(fault.Run.Cases) == 1 {
 		d.Lanes(lanesTitle, fault.Run.Cases[0])
-		d.Course(fault.Run.Cases[0])
+		if hasRoomBesideLanes := d.Height >= 30; hasRoomBesideLanes {
+			d.Course(fault.Run.Cases[0])
+		}
 	}
 }
 

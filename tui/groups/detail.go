@@ -20,6 +20,11 @@ func (s *Screen) detail(d *parts.Detail) {
 	d.Text(ui.Titled(g.ID), parts.MediumPane, func(p *parts.Sheet) { addFacts(p, g, found) })
 	d.Table("Greatest lag", len(g.Partitions), partitionRows(d, g), partitionColumns...)
 	d.Table("Members", len(g.Members), memberRows(g.Members[:min(len(g.Members), d.Height)]), memberColumns...)
+	const chartFromHeight = 30
+	if period := d.LagPeriod(g.ID); period > 0 && d.Height >= chartFromHeight {
+		pane := parts.Named("Peak lag", "last "+human.SteadyAge(period))
+		d.Chart(pane, parts.WidePane, d.Height/4, func(p *parts.Sheet) { p.PlotLag(g.ID) })
+	}
 	d.Latest(func(e admin.Event) bool { return e.Subject == g.ID })
 }
 

@@ -31,6 +31,11 @@ func (s *Screen) detail(d *parts.Detail) {
 		rows, total := led(d.Snapshot, n.ID, d.Height)
 		d.Table("Leads", total, rows, ledColumns...)
 	}
+	if rates := d.Rates[parts.RatesOf(n.ID)]; !n.Coordinator && len(rates) > 0 && d.Width >= 3*parts.MediumPane {
+		const chartLines = 6
+		pane := parts.Named("Writes", human.Rate(rates[len(rates)-1]))
+		d.Chart(pane, parts.MediumPane, chartLines, func(p *parts.Sheet) { p.PlotRates(rates) })
+	}
 	d.Latest(func(e admin.Event) bool {
 		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
 	})

@@ -15,6 +15,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -217,13 +218,17 @@ func notBroker(nodes []parts.Node, name string) string {
 }
 
 // Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	var rss int64
 	for _, n := range s.nodes {
 		rss += n.RSS
 	}
 	if rss > 0 {
 		right = ui.Line{}.Dim("all processes ").Text(human.Bytes(rss))
+	}
+	if note := failover.WithInternal(f.Snapshot); note != "" {
+		const headingWidth = 20
+		right = ui.FirstFitting(f.Width-headingWidth, append(ui.Styled(themes.Faint, note).Gap(3*min(len(right), 1)), right...), right)
 	}
 	return s.table.Heading("Nodes"), right
 }

@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -70,7 +71,7 @@ func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int) string {
 	if pane.Note = ui.FirstFitting(room, ui.Line{state}.Add(state.Role, age), ui.Line{state}); pane.Note.Width() > room {
 		pane.Footer = ui.Styled(state.Role, ui.Cut(state.Text, f.Width-5, true))
 	} else if pane.Focused && n.PID == 0 && f.Access.NoFaults == "" && f.Predicted == nil {
-		pane.Footer = ui.Hint("R", "start")
+		pane.Footer = ui.Hint("R", "restart")
 	}
 	lines := s.replicaLines(f, n.ID, width-ui.Margin, f.Height-ui.Border-1)
 	return pane.Lines(f.Area(), append(lines, s.summary(f, n))...)
@@ -113,9 +114,30 @@ func (s *Screen) replicaLines(f parts.Frame, broker int32, width, height int) (l
 			glyph := f.Replica(t, &t.Partitions[i], broker).Glyph()
 			line = line.Add(glyph.Role, ui.Spaces(step-1)+glyph.Text)
 		}
+		if width-nameWidth-step*partitions >= shareWidth {
+			line = ui.Justify(line, describeShare(&f.Data, t, broker), f.Width-ui.Margin)
+		}
 		lines = append(lines, line)
 	}
 	return lines
+}
+
+// shareWidth is the room that a card needs for [describeShare].
+const shareWidth = 24
+
+// describeShare returns in words what the glyphs of a topic show.
+func describeShare(d *parts.Data, t *admin.Topic, broker int32) ui.Line {
+	counts := map[parts.ReplicaState]int{}
+	for i := range t.Partitions {
+		counts[d.Replica(t, &t.Partitions[i], broker)]++
+	}
+	for _, state := range []parts.ReplicaState{parts.UnknownState, parts.Out, parts.CatchingUp} {
+		if counts[state] > 0 {
+			return ui.Styled(themes.Faint, fmt.Sprintf("%d %s", counts[state], state))
+		}
+	}
+	leads := counts[parts.Leads] + counts[parts.LeadsSinceFailover]
+	return ui.Styled(themes.Faint, fmt.Sprintf("leads %d, follows %d", leads, counts[parts.InSync]))
 }
 
 // numbers returns the numbers of partitions in columns, or their last digits.
@@ -145,11 +167,12 @@ func (s *Screen) summary(f parts.Frame, n parts.Node) ui.Line {
 	if rates := f.Rates[parts.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && now > 0 && isPresent {
 		const leadsWidth, rateWidth = 14, 7
 		width := f.Width - ui.Margin
+		rate := rates[len(rates)-1]
 		var trend ui.Line
-		if cells := min(width-leadsWidth-rateWidth-1, 30); cells >= leastTrend {
-			trend = ui.Styled(themes.Accent, ui.Trend(rates, 2*n.In, cells))
+		if cells := min(width-leadsWidth-rateWidth-1, 60); cells >= leastTrend {
+			trend = ui.Styled(themes.Accent, ui.Trend(rates, 2*rate, cells))
 		}
-		return ui.Justify(line, trend.Text(ui.Fit(human.Rate(n.In), rateWidth, true)), width)
+		return ui.Justify(line, trend.Text(ui.Fit(human.Rate(rate), rateWidth, true)), width)
 	}
 	return line
 }

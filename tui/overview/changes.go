@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -61,26 +62,31 @@ func changeLines(f parts.Frame, changes []failover.Change, withWords, withTime b
 		leader, isr = "leader ", "ISR "
 	}
 	if withTime {
-		addColumn(func(c failover.Change) ui.Line {
-			return ui.Styled(themes.Faint,
-				ui.Fit(timeOf(f.Data, c.At), len(time.TimeOnly), true))
-		})
+		addColumn(func(c failover.Change) ui.Line { return ui.Styled(themes.Faint, timeOf(f.Data, c.At)) })
 	}
 	addColumn(func(c failover.Change) ui.Line { return ui.Plain(ui.CutMiddle(c.Partition.String(), f.Width*2/5)) })
-	addColumn(func(c failover.Change) ui.Line {
-		role := themes.Changed
-		if c.NewLeader == admin.NodeName(-1) {
-			role = themes.Bad
-		}
-		return transition(leader, strings.TrimPrefix(c.OldLeader, "broker-"), strings.TrimPrefix(c.NewLeader, "broker-"), role)
-	})
-	addColumn(func(c failover.Change) ui.Line {
-		if len(c.NewISR) > len(c.OldISR) {
-			return transition(isr, c.OldISR, c.NewISR, themes.Good)
-		}
-		return transition(isr, c.OldISR, c.NewISR, themes.Warn)
-	})
+	if slices.ContainsFunc(changes, func(c failover.Change) bool { return c.NewLeader != "" && c.NewISR != "" }) || !withWords {
+		addColumn(func(c failover.Change) ui.Line { return leaderChange(leader, c) })
+		addColumn(func(c failover.Change) ui.Line { return isrChange(isr, c) })
+	} else {
+		addColumn(func(c failover.Change) ui.Line { return append(leaderChange(leader, c), isrChange(isr, c)...) })
+	}
 	return lines
+}
+
+func leaderChange(label string, c failover.Change) ui.Line {
+	role := themes.Changed
+	if c.NewLeader == admin.NodeName(-1) {
+		role = themes.Bad
+	}
+	return transition(label, strings.TrimPrefix(c.OldLeader, "broker-"), strings.TrimPrefix(c.NewLeader, "broker-"), role)
+}
+
+func isrChange(label string, c failover.Change) ui.Line {
+	if len(c.NewISR) > len(c.OldISR) {
+		return transition(label, c.OldISR, c.NewISR, themes.Good)
+	}
+	return transition(label, c.OldISR, c.NewISR, themes.Warn)
 }
 
 func transition(label, old, now string, role themes.Role) ui.Line {
@@ -103,17 +109,19 @@ func totals(f parts.Frame, width int) (line ui.Line) {
 	if f.Snapshot == nil || f.Snapshot.Problem != "" || f.Health.Level == admin.Unjudged {
 		return nil
 	}
-	add := func(n int, what string, role themes.Role) {
-		if text := human.Count(int64(n)) + " " + what; n > 0 && line.Width()+len(text)+2 <= width {
-			line = line.Gap(2*min(len(line), 1)).Add(role, text)
+	internal := failover.InternalTotals(f.Snapshot)
+	add := func(n, ofInternal int, what string, role themes.Role) {
+		count := ui.Styled(role, human.Count(int64(n))+" "+what).Add(themes.Faint, failover.InternalNote(ofInternal))
+		if len(line) == 0 {
+			count = ui.FirstFitting(width, count, count[:1])
+		}
+		if gap := 2 * min(len(line), 1); n > 0 && line.Width()+gap+count.Width() <= width {
+			line = append(line.Gap(gap), count...)
 		}
 	}
-	add(f.Health.Offline, "offline", themes.Bad)
-	add(f.Health.BelowMinISR, "below min ISR", themes.Bad)
-	add(f.Health.UnderReplicated, "under-replicated", themes.Warn)
-	if note := ", with internal topics"; len(line) > 0 && line.Width()+len(note) <= width {
-		return line.Add(themes.Faint, note)
-	}
+	add(f.Health.Offline, internal.Offline, "offline", themes.Bad)
+	add(f.Health.BelowMinISR, internal.BelowMinISR, "below min ISR", themes.Bad)
+	add(f.Health.UnderReplicated, internal.UnderReplicated, "under-replicated", themes.Warn)
 	if len(line) == 0 && f.Health.Level == admin.Healthy && f.Snapshot.PartitionCount() > 0 {
 		return ui.Styled(themes.Dim, "all replicas are in sync")
 	}

@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -101,6 +102,9 @@ func laneLines(f parts.Frame, height int) (lines []ui.Line) {
 	}
 	for _, l := range shown {
 		line := slices.Concat(ui.Plain(ui.Fit(l.name, nameWidth, false)+" "), a.draw(l, cursor).Gap(2), l.result)
+		if l.countsPartitions {
+			l.cause = failover.WithInternal(f.Snapshot)
+		}
 		if causeWidth > 0 {
 			line = line.Gap(resultWidth - l.result.Width()).Dim(l.cause)
 		}

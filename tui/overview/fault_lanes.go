@@ -21,6 +21,8 @@ type lane struct {
 	parts  []lanePart
 	result ui.Line
 	cause  string // follows the result if there is room
+
+	countsPartitions bool // in its result
 }
 
 type lanePart struct {
@@ -88,6 +90,7 @@ func nodeLane(s *failover.Story, now time.Duration) lane {
 		l.result = timed(themes.Good, "in sync again after", s.InSync)
 	case back > 0 && s.Open() && s.Broker >= 0:
 		l.result = ui.Styled(themes.Warn, fmt.Sprintf("catching up: %d of %d in sync", s.Synced, s.ToSync))
+		l.countsPartitions = true
 	case back > 0:
 		l.result = timed(themes.Good, "back after", back)
 	case s.Started > 0:
@@ -122,6 +125,7 @@ func leadersLane(s *failover.Story, now time.Duration) lane {
 	case s.Open() && (s.StopsProcess() || s.Gone > 0):
 		l.add(0, now, noLeader)
 		l.result = ui.Styled(themes.Bad, human.Plural(s.ToLead-s.LedAgain, "leader")+" missing")
+		l.countsPartitions = true
 	}
 	return l
 }
@@ -142,6 +146,9 @@ func clientLane(s *failover.Story, w waits.Wait, now time.Duration) lane {
 	if w.Open {
 		l.add(from, now, waiting)
 		l.result = timed(themes.Bad, "cannot "+w.Does+" for", max(now-from, 0))
+		if share := failover.UnreadShare(&s.Clock, w); share != "" {
+			l.cause = s.Fault.Subject + "'s" + share
+		}
 		return l
 	}
 	var causes []string

@@ -82,16 +82,17 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui
 	if delay := g.Delay(); delay >= admin.TrendOver {
 		behind = human.SteadyAge(delay) + " behind"
 	}
-	at := shownTime(d)
+	at := d.ShownTime()
 	lag := g.Lag
 	if d.Story != nil && d.Story.Cursor != nil {
-		lag = int64(lagsUntil(d.Lags[g.ID], at, 1)[0])
+		lag = int64(parts.LagsUntil(d.Lags[g.ID], at, lagCell, 1)[0])
 		state = ui.Cell{}
 	}
 	if f == nil {
 		state = d.Progress(g, state)
 	}
-	trend := ui.Cell{Text: ui.Trend(lagsUntil(d.Lags[g.ID], at, trendWidth), max(usualLag, 5*g.PerSecond), trendWidth), Role: themes.Accent}
+	lags := parts.LagsUntil(d.Lags[g.ID], at, lagCell, trendWidth)
+	trend := ui.Cell{Text: ui.Trend(lags, max(parts.UsualLag, 5*g.PerSecond), trendWidth), Role: themes.Accent}
 	if state.Role == themes.Warn || state.Role == themes.Bad {
 		trend.Role = themes.Warn
 	}
@@ -102,21 +103,6 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui
 // lagCell is the time of one cell in a chart of the lag.
 const lagCell = 2 * time.Second
 
-// lagsUntil returns the lag at n times until a moment, or -1 where it is unknown.
-func lagsUntil(points []admin.LagPoint, end time.Time, n int) []float64 {
-	lags := slices.Repeat([]float64{-1}, n)
-	for i := n - 1; i >= 0; i-- {
-		for len(points) > 0 && points[len(points)-1].At.After(end) {
-			points = points[:len(points)-1]
-		}
-		if len(points) > 0 {
-			lags[i] = float64(points[len(points)-1].Lag)
-		}
-		end = end.Add(-1).Truncate(lagCell)
-	}
-	return lags
-}
-
 func (s *Screen) drawGroups(f parts.Frame) string {
 	pane := ui.Titled("Lag")
 	pane.Note = ui.Styled(themes.Faint, "unread records")
@@ -126,41 +112,8 @@ func (s *Screen) drawGroups(f parts.Frame) string {
 			addSentence(p, themes.Faint, explainNoGroups(f.Snapshot))
 		}
 		s.groups.draw(p, pane.Focused, describeMore)
-		if id := s.groups.table.Selection(); id != "" && p.Left() >= 2 {
-			drawLag(p, id)
-		}
+		p.AddLag(s.groups.table.Selection())
 	})
-}
-
-// usualLag is the least height of a chart of the lag.
-const usualLag = 20
-
-// drawLag fills the rest of a pane with the lag of one group.
-func drawLag(p *parts.Sheet, group string) {
-	width := p.Width - 2*ui.Indent
-	lags := lagsUntil(p.Lags[group], shownTime(p.Data), max(width, 1))
-	if g, exists := p.Snapshot.Group(group); exists && shownTime(p.Data).Equal(p.Now) {
-		lags[len(lags)-1] = float64(g.Lag)
-	}
-	most := slices.Max(lags)
-	if most <= 0 {
-		return
-	}
-	if p.Left() > 3 {
-		span := human.Age(time.Duration(width-slices.IndexFunc(lags, func(lag float64) bool { return lag >= 0 })) * lagCell)
-		p.Head(ui.Styled(themes.Faint, "at most "+human.Count(int64(most))+" in the last "+span+": "+group))
-	}
-	for _, row := range ui.Bars(lags, usualLag, width, p.Left()) {
-		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Border, row))
-	}
-}
-
-// shownTime returns the time of the shown step of a fault, or else the console's.
-func shownTime(d parts.Data) time.Time {
-	if d.Story != nil && d.Story.Cursor != nil {
-		return d.Story.Cursor.At
-	}
-	return d.Now
 }
 
 func explainNoGroups(s *admin.Snapshot) string {

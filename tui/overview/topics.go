@@ -36,10 +36,16 @@ func (s *Screen) fillTopics(d parts.Data) {
 		return t.PerSecond
 	}
 	var rows []ui.Row
-	for _, t := range ui.Greatest(all, mostRows, rate) {
+	shown := ui.Greatest(all, mostRows, rate)
+	const otherCells, longestTrend = 30, 60
+	trendWidth := longestTrend
+	for _, t := range shown {
+		trendWidth = max(min(trendWidth, d.Columns/2-otherCells-ui.Width(t.Name)), leastTrend)
+	}
+	for _, t := range shown {
 		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
 			{Text: t.Name},
-			{Text: ui.Trend(d.History(t), 2*t.PerSecond, d.Columns/8), Role: themes.Accent},
+			{Text: ui.Trend(d.History(t), 2*t.PerSecond, trendWidth), Role: themes.Accent},
 			{Text: human.Rate(t.PerSecond)},
 			{Text: s.describeLag(t.Name), Role: themes.Dim},
 		}})

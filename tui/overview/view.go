@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/themes"
@@ -59,7 +60,11 @@ func (s *Screen) View(f parts.Frame) string {
 	cards := s.cardsSlot(f, perRow)
 	rows := (len(s.brokers) + perRow - 1) / perRow
 	hiddenTopics := s.ownTopics - (cards.Least/rows - leastPane)
-	return ui.Rows(f.Area(), append([]ui.Slot{cards, s.stripSlot(f, hiddenTopics), s.mainSlot(f), s.findingsSlot(f)}, rest...)...)
+	middle := []ui.Slot{s.findingsSlot(f), s.mainSlot(f)}
+	if f.Story != nil {
+		slices.Reverse(middle)
+	}
+	return ui.Rows(f.Area(), slices.Concat([]ui.Slot{cards, s.stripSlot(f, hiddenTopics)}, middle, rest)...)
 }
 
 // mainSlot has the fault. On a calm day, it has the first steps or the traffic.

@@ -21,11 +21,17 @@ func Describe(e admin.Event) EventText {
 	t := EventText{Look: eventRole(e)}
 	t.Tag, t.Subject, t.What, t.Note = e.Columns()
 	t.What = strings.Replace(t.What, e.Old+plainArrow+e.New, e.Old+arrow+e.New, 1)
+	if e.Kind == admin.KindReadStall {
+		t.What = readStallWords.Replace(t.What)
+	}
 	if e.Kind != admin.KindFault { // its note is the user's text
 		t.Note = WithArrows(t.Note)
 	}
 	return t
 }
+
+// readStallWords gives an event the words of the fault's lanes.
+var readStallWords = strings.NewReplacer("was not reading", "could not read", "not reading", "cannot read")
 
 const (
 	plainArrow = " -> "
@@ -69,7 +75,7 @@ func eventRole(e admin.Event) themes.Role {
 		if len(e.New) < len(e.Old) {
 			return themes.Warn
 		}
-	case admin.KindWriteStall:
+	case admin.KindWriteStall, admin.KindReadStall:
 		if e.New == "" {
 			return themes.Bad
 		}

@@ -55,7 +55,7 @@ func (r Recent) Len() int { return len(r.runs) }
 func (p *Sheet) LatestLines(none string, r Recent) {
 	subjects, notes := 20, p.Width >= 72
 	if !notes {
-		subjects = 12
+		subjects = max(12, p.Width/4)
 	}
 	runs := r.runs
 	if len(runs) == 0 {

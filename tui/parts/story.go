@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
+	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
@@ -42,13 +43,47 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	}
 	switch {
 	case slices.ContainsFunc(d.Story.Waiting(), isWaiting):
-		return ui.Cell{Text: "cannot read", Role: themes.Bad}
+		return d.describeUnread(g)
 	case d.Snapshot.Problem != "" || d.StaleGroup(g) > 0:
 		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
 	case d.Health.Offline > 0 && slices.ContainsFunc(g.Partitions, lacksLeader):
 		return ui.Cell{Text: "no leader", Role: themes.Bad}
 	}
 	return byCommits
+}
+
+// describeUnread returns the cell of a group that waits. While a stable group keeps a failed consumer, only its partitions wait.
+func (d *Data) describeUnread(g *admin.Group) ui.Cell {
+	cell := ui.Cell{Text: "cannot read", Role: themes.Bad}
+	failed := map[string]bool{}
+	for _, m := range g.Members {
+		if d.HasFailed(g, m) {
+			failed[m.ID] = true
+		}
+	}
+	hasOtherCause := g.Rebalancing() || d.Health.Impaired()
+	if len(failed) == 0 || hasOtherCause {
+		return cell
+	}
+	unread := 0
+	for i := range g.Partitions {
+		if member := g.Partitions[i].Member; member == "" || failed[member] {
+			unread++
+		}
+	}
+	if unread == 0 {
+		return ui.Cell{Text: "has a reader", Role: themes.Dim}
+	}
+	if unread < len(g.Partitions) {
+		cell.Text = fmt.Sprintf("%d of %d wait", unread, len(g.Partitions))
+	}
+	return cell
+}
+
+// HasFailed reports whether the process of a member is dead or paused. Its group keeps it until its session ends.
+func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
+	n, _ := d.Node(m.ClientID)
+	return n.Group == g.ID && (n.PID == 0 || n.State == cluster.Paused)
 }
 
 // FaultLine describes a fault in one line, the most important facts first.
@@ -59,7 +94,7 @@ func FaultLine(c *recovery.Clock, now time.Time) ui.Line {
 	}
 	if open := failover.OpenWaits(c); len(open) > 0 {
 		w := slices.MinFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
-		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+" for "+human.Seconds(now.Sub(w.From)))
+		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+failover.UnreadShare(c, w)+" for "+human.Seconds(now.Sub(w.From)))
 	}
 	switch left := c.Left(now); {
 	case !c.Open():

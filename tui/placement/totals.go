@@ -6,6 +6,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/ui"
 )
 
@@ -20,8 +21,9 @@ func (s *Screen) totals(g grid) []ui.Line {
 	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
 		preferred = ui.Line{}.Dim("not in sync")
 	}
+	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
 	return []ui.Line{
-		s.total(g, "leads", human.Count, themes.Text, nil, func(c column) int64 { return int64(loads[c.id].Leads) }),
+		s.total(g, "leads", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
 		s.total(g, "should lead", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
 		s.total(g, "disk", human.Memory, themes.Text, nil, func(c column) int64 {
 			if b, ok := snapshot.Broker(c.id); ok {

@@ -112,7 +112,7 @@ func (s *Screen) View(f parts.Frame) string {
 	if s.byTopic {
 		pane.Footer = ui.Line{}.Dim("leaders of each topic   " + themes.InSync + " only followers")
 	}
-	return f.Fill(pane, s.addMap)
+	return s.drawWithDetail(f, f.Draws(func(f parts.Frame) string { return f.Fill(pane, s.addMap) }))
 }
 
 func (s *Screen) addMap(p *parts.Sheet) {

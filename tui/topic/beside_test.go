@@ -1,6 +1,7 @@
 package topic
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/ui"
 )
 
 func TestLatestRecordsAreReadWhereTheCursorRests(t *testing.T) {
@@ -73,4 +75,27 @@ func TestLatestRecordsReplaceThoseBefore(t *testing.T) {
 	l.asked = true // and truncated
 	l.take(parts.Batch{Ended: true})
 	expect()
+}
+
+func TestShownConfigsAreReadAgainAfterTheirAnswer(t *testing.T) {
+	s, d := New("orders"), uitest.Healthy()
+	d.Columns = 80
+	expect := func(what string, after time.Duration, want bool) {
+		t.Helper()
+		d.Now = d.Now.Add(after)
+		if got := slices.Contains(s.Update(d), ui.Request(parts.ReadConfigs{Topic: "orders"})); got != want {
+			t.Errorf("%s: read is %t", what, got)
+		}
+	}
+	s.Update(d)
+	s.tab = onConfigs
+	s.Update(parts.Configs{Topic: "orders"})
+	expect("just answered", time.Second, false)
+	expect("a while later", readAgain, true)
+	expect("the broker hangs", time.Minute, false)
+	s.Update(parts.Configs{Topic: "orders", Err: context.DeadlineExceeded})
+	expect("after an error", readAgain, true)
+	s.Update(parts.Configs{Topic: "orders"})
+	s.tab = onPartitions
+	expect("another tab", time.Minute, false)
 }

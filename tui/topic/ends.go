@@ -106,6 +106,11 @@ func scaleOf(offsets []int64, width int) scale {
 	for i := 0; step*(steps-1) < high-low && step < mostStep; i++ {
 		step *= [...]int64{2, 5}[i%2]
 	}
+	for _, shorter := range []int64{25, 10, 5} { // a new log also fills the width
+		if high <= steps*shorter {
+			step = shorter
+		}
+	}
 	first := max(0, high-steps*step)
 	return scale{first: first, last: first + steps*step, step: step, width: width}
 }

@@ -226,6 +226,10 @@ func describe(e admin.Event, nameWidth int) ui.Line {
 		return line.Dim("leader "+e.Old+arrow).Add(themes.Changed, e.New)
 	case admin.KindISR:
 		return line.Dim("ISR "+e.Old+arrow).Add(text.Look, e.New)
+	case admin.KindGroup:
+		if strings.HasPrefix(e.New, "broker-") {
+			return line.Dim("coordinator now ").Text(e.New)
+		}
 	}
 	return line.Add(text.Look, strings.ReplaceAll(text.What, " -> ", arrow))
 }

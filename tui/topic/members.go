@@ -50,8 +50,7 @@ func (s *Screen) membersOf(g *admin.Group) (all []member) {
 	names := parts.MemberNames(g)
 	for _, m := range g.Members {
 		name := ui.Cell{Text: names[m.ID], Role: s.groupRole(g, themes.Text)}
-		// A group keeps a dead member until its session ends.
-		if n, _ := s.data.Node(m.ClientID); n.Group == g.ID && (n.PID == 0 || n.State == cluster.Paused) {
+		if s.data.HasFailed(g, m) {
 			name = ui.Cell{Text: themes.Out + " " + name.Text, Role: themes.Bad}
 		}
 		all = append(all, member{names[m.ID], name, m.Assigned[s.name]})
@@ -96,12 +95,20 @@ func (s *Screen) drawMembers(f parts.Frame) string {
 	for _, g := range s.readers[:min(len(s.readers), f.Height)] {
 		lines = append(lines, s.groupLines(g, width)...)
 	}
-	return pane.Lines(f.Area(), lines...)
+	if len(lines) > 0 && lines[len(lines)-1] == nil {
+		lines = lines[:len(lines)-1]
+	}
+	return f.Fill(pane, func(p *parts.Sheet) {
+		for _, line := range lines {
+			p.Lines(append(ui.Line{}.Gap(1), line...))
+		}
+		p.AddLag(s.readers[0].ID)
+	})
 }
 
 func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
 	part, _ := g.In(s.name)
-	progress := s.data.Progress(g, parts.Trend(part.Trend, part.Lag, part.PerSecond))
+	progress := s.data.ProgressIn(g, part.Partitions, parts.Trend(part.Trend, part.Lag, part.PerSecond))
 	if progress.Text == human.Unknown {
 		progress.Text = ""
 	}

@@ -21,25 +21,26 @@ func (s *Screen) detail(d *parts.Detail) {
 		return
 	}
 	d.Table("Partitions of "+t.Name, len(t.Partitions), partitions(t, d.Height), partitionColumns...)
-	const chartLines = 4
+	chartLines := max(4, d.Height/4)
 	d.Chart(parts.Named("Writes", human.Rate(t.PerSecond)), chartWidth, chartLines, func(p *parts.Sheet) { s.addWrites(p, t) })
 	if !d.Snapshot.Large() {
 		addReaders(d, t)
 	}
-	if len(t.Configs) > 0 {
-		d.Text(ui.Titled("Configs"), parts.MediumPane, func(p *parts.Sheet) {
-			for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
-				if measure.IsMark(t.Name, name, t.Configs[name]) {
-					continue
-				}
-				p.Fact(name, admin.ConfigWords(name, t.Configs[name]), themes.Text)
-			}
-		})
-	}
+	addConfigs(d, t)
 	d.Latest(func(e admin.Event) bool {
 		topic, _, _ := strings.Cut(e.Subject, "/")
 		return topic == t.Name && e.Kind != admin.KindGroup
 	})
+}
+
+func addConfigs(d *parts.Detail, t *admin.Topic) {
+	var rows []ui.Row
+	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
+		if value := t.Configs[name]; !measure.IsMark(t.Name, name, value) {
+			rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: name, Role: themes.Dim}, {Text: admin.ConfigWords(name, value)}}})
+		}
+	}
+	d.Table("Configs", len(rows), rows, ui.Column{Title: "name"}, ui.Column{Title: "value", Max: 30, Fill: true})
 }
 
 // chartWidth fits beside the partitions in 80 columns.
@@ -51,13 +52,7 @@ func (s *Screen) addWrites(p *parts.Sheet, t *admin.Topic) {
 		written, _ := s.usage.of(t, s.data.Now).cells()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
 	}
-	const mostLines = 4
-	for p.Left() > mostLines {
-		p.Gap()
-	}
-	for _, bars := range ui.Bars(p.History(t), 1, p.Width-2*ui.Indent, p.Left()) {
-		p.Indented(ui.Styled(themes.Accent, bars))
-	}
+	p.PlotRates(p.History(t))
 }
 
 func addReaders(d *parts.Detail, t *admin.Topic) {

@@ -18,8 +18,10 @@ func (t *Table) View(f Area) string {
 		return Note(f, themes.Dim, sentence)
 	}
 	widths := t.layout(f.Width - Indent - edge)
+	columns := t.spread(widths)
 	var b strings.Builder
-	b.WriteString(t.titles(widths).Render(f.Theme, f.Width))
+	b.Grow(max(f.Height, 0) * t.rowBytes(f))
+	b.WriteString(t.titles(columns).Render(f.Theme, f.Width))
 	height := f.Height - 1
 	top := t.top(height)
 	for i := range height {
@@ -28,7 +30,7 @@ func (t *Table) View(f Area) string {
 			b.WriteString(f.Theme.Paint(themes.Text, Spaces(f.Width)))
 			continue
 		}
-		t.clickableRow(&b, f, widths, t.shown[top+i], top+i == t.at && !t.Still && !t.Blurred)
+		t.clickableRow(&b, f, columns, t.shown[top+i], top+i == t.at && !t.Still && !t.Blurred)
 	}
 	return b.String()
 }
@@ -44,14 +46,18 @@ func (t *Table) ViewAs(f Area, rows []Row) string {
 func (t *Table) ViewRows(f Area, positions []int, focused bool) string {
 	widths := t.layout(f.Width - Indent - edge)
 	var b strings.Builder
+	b.Grow(len(positions) * t.rowBytes(f))
 	for i, at := range positions {
 		if i > 0 {
 			b.WriteByte('\n')
 		}
-		t.clickableRow(&b, f, widths, t.shown[at], at == t.at && focused)
+		t.clickableRow(&b, f, spacing{widths, gap}, t.shown[at], at == t.at && focused)
 	}
 	return b.String()
 }
+
+// rowBytes estimates the size of a drawn row with its styles.
+func (t *Table) rowBytes(f Area) int { return max(f.Width, 0) + 48*(len(t.Columns)+1) }
 
 // layout returns the width of each column, 0 for a column that has no room.
 func (t *Table) layout(width int) []int {
@@ -143,7 +149,8 @@ func (t *Table) shrink(widths []int, cells int) {
 	}
 }
 
-func (t *Table) titles(widths []int) Line {
+func (t *Table) titles(columns spacing) Line {
+	widths := columns.widths
 	line := Line{}.Gap(Indent)
 	first := true
 	for i, c := range t.Columns {
@@ -151,7 +158,7 @@ func (t *Table) titles(widths []int) Line {
 			continue
 		}
 		if !first {
-			line = line.Gap(gap)
+			line = line.Gap(columns.gap)
 		}
 		first = false
 		if i != t.sort {
@@ -181,13 +188,13 @@ func (t *Table) top(height int) int {
 }
 
 // clickableRow draws a row that a click selects. A click on the selected row opens it.
-func (t *Table) clickableRow(b *strings.Builder, f Area, widths []int, index int, selected bool) {
+func (t *Table) clickableRow(b *strings.Builder, f Area, columns spacing, index int, selected bool) {
 	if f.Zones == nil || t.Still {
-		t.row(b, f, widths, index, selected)
+		t.row(b, f, columns, index, selected)
 		return
 	}
 	var row strings.Builder
-	t.row(&row, f, widths, index, selected)
+	t.row(&row, f, columns, index, selected)
 	b.WriteString(f.Clickable(row.String(), func() []Request {
 		if selected && t.Cells == nil {
 			return []Request{Press{Key: "enter"}}
@@ -200,7 +207,7 @@ func (t *Table) clickableRow(b *strings.Builder, f Area, widths []int, index int
 }
 
 // row draws one row into b. The console spends most of its time here.
-func (t *Table) row(b *strings.Builder, f Area, widths []int, index int, selected bool) {
+func (t *Table) row(b *strings.Builder, f Area, columns spacing, index int, selected bool) {
 	row := &t.rows[index]
 	theme := f.Theme
 	left := f.Width - Indent
@@ -211,15 +218,15 @@ func (t *Table) row(b *strings.Builder, f Area, widths []int, index int, selecte
 	if t.marked[row.ID] {
 		role, sign = themes.Accent, sign[:1]+"*"
 	}
-	b.WriteString(theme.Paint(role, sign))
+	theme.PaintTo(b, role, sign)
 	first := true
-	for i, w := range t.share(row, widths) {
+	for i, w := range t.share(row, columns.widths) {
 		if w == 0 {
 			continue
 		}
 		if !first {
-			b.WriteString(theme.Paint(themes.Text, Spaces(min(gap, left))))
-			left -= gap
+			theme.PaintTo(b, themes.Text, Spaces(min(columns.gap, left)))
+			left -= columns.gap
 		}
 		first = false
 		left -= w
@@ -230,14 +237,14 @@ func (t *Table) row(b *strings.Builder, f Area, widths []int, index int, selecte
 		}
 	}
 	if left > 0 {
-		b.WriteString(theme.Paint(themes.Text, Spaces(left)))
+		theme.PaintTo(b, themes.Text, Spaces(left))
 	}
 }
 
 // share lets a cell of a row use the room that its neighbour does not need, if its column is [Column.Shared].
 func (t *Table) share(row *Row, widths []int) []int {
 	cloned := false
-	for i, c := range t.Columns {
+	for i, c := range slices.Backward(t.Columns) { // a text first grows to the right, so that its beginning stays
 		if !c.Shared || widths[i] == 0 || i+1 == len(widths) || widths[i+1] == 0 {
 			continue
 		}
@@ -278,7 +285,7 @@ func (t *Table) cell(b *strings.Builder, f Area, theme themes.Theme, row *Row, i
 			}
 		}
 	}
-	b.WriteString(theme.Paint(role, Fit(Clean(cell.Text), width, column.Right)))
+	theme.PaintTo(b, role, Fit(Clean(cell.Text), width, column.Right))
 }
 
 // beside draws a value, and the previous one before it if there is room.
@@ -286,11 +293,11 @@ func (t *Table) beside(b *strings.Builder, theme themes.Theme, role themes.Role,
 	text = Cut(text, width, true)
 	left := width - Width(text)
 	if text != "" && old != "" && old != human.Unknown && left >= Width(old)+3 { // alone, the old value would look like the present one
-		b.WriteString(theme.Paint(themes.Faint, old+" "+themes.Arrow+" "))
+		theme.PaintTo(b, themes.Faint, old+" "+themes.Arrow+" ")
 		left -= Width(old) + 3
 	}
-	b.WriteString(theme.Paint(role, text))
-	b.WriteString(theme.Paint(themes.Text, Spaces(left)))
+	theme.PaintTo(b, role, text)
+	theme.PaintTo(b, themes.Text, Spaces(left))
 }
 
 // Note draws a sentence instead of rows.

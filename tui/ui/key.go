@@ -35,6 +35,9 @@ func (t Task) String() string {
 
 // Has reports whether pressed is one of the keys.
 func (k Key) Has(pressed string) bool {
+	if !strings.Contains(k.Keys, pressed) {
+		return false
+	}
 	for name := range strings.FieldsSeq(k.Keys) {
 		if name == pressed {
 			return true

@@ -81,15 +81,15 @@ func (l Line) Render(t themes.Theme, width int) string {
 		w := Width(text)
 		if w > left || (w == left && hasText(l[i+1:])) {
 			text = Cut(text, left, true)
-			b.WriteString(t.Paint(s.Role, text))
+			t.PaintTo(&b, s.Role, text)
 			left -= Width(text)
 			break
 		}
-		b.WriteString(t.Paint(s.Role, text))
+		t.PaintTo(&b, s.Role, text)
 		left -= w
 	}
 	if left > 0 {
-		b.WriteString(t.Paint(themes.Text, Spaces(left)))
+		t.PaintTo(&b, themes.Text, Spaces(left))
 	}
 	return b.String()
 }
@@ -136,7 +136,8 @@ func isSimple(text string) bool {
 	for _, r := range text {
 		isASCII := ' ' <= r && r <= '~'
 		isDrawing := '─' <= r && r <= '◐' || r == '→' || r == '×' || r == '·'
-		if !isASCII && !isDrawing {
+		isBraille := '\u2800' <= r && r <= '\u28ff'
+		if !isASCII && !isDrawing && !isBraille {
 			return false
 		}
 	}
@@ -234,7 +235,7 @@ func Lines(t themes.Theme, width, height int, lines ...Line) string {
 		if i < len(lines) {
 			b.WriteString(lines[i].Render(t, width))
 		} else {
-			b.WriteString(t.Paint(themes.Text, Spaces(width)))
+			t.PaintTo(&b, themes.Text, Spaces(width))
 		}
 	}
 	return b.String()

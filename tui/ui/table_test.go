@@ -245,3 +245,39 @@ func TestWidthsFollowChangedRows(t *testing.T) {
 		}
 	}
 }
+
+func TestAClickInAScrolledListSelectsTheRowAndKeepsItsLine(t *testing.T) {
+	var names []string
+	for i := range 100 {
+		names = append(names, fmt.Sprintf("row-%02d", i))
+	}
+	const width, height = 40, 9
+	for _, from := range []string{"row-02", "row-50", "row-99"} {
+		for y := 1; y < height; y++ {
+			table, _ := tableOf(names...)
+			table.Select(from)
+			click := func() []Request {
+				a := Area{Theme: themes.New(themes.Plain), Width: width, Height: height, Zones: &Zones{}}
+				return a.Zones.Click(table.View(a), 5, y)
+			}
+			line := strings.Split(seen(table, noon, width, height), "\n")[y]
+			click()
+			if !strings.Contains(line, table.Selection()) {
+				t.Errorf("a click on %q selects %s", line, table.Selection())
+			}
+			if got := click(); !slices.Equal(got, []Request{Press{Key: "enter"}}) {
+				t.Errorf("a second click on %q: %v", line, got)
+			}
+		}
+	}
+}
+
+func TestSimplifiedEmojiKeepTheirWidthOnEveryTerminal(t *testing.T) {
+	for text, want := range map[string]string{
+		"a👩\u200d🚀b": "a👩b", "❤\ufe0f|": "❤ |", "👍🏽": "👍", "주문 e\u0301 ه\u200d": "주문 e\u0301 ه\u200d",
+	} {
+		if got := SimplifyEmoji(text); got != want || ansi.StringWidthWc(got) != Width(text) {
+			t.Errorf("%q becomes %q, want %q", text, got, want)
+		}
+	}
+}

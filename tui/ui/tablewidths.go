@@ -1,5 +1,7 @@
 package ui
 
+import "slices"
+
 // widest returns the width of the widest cell in each column.
 func widest(rows []Row, columns int) []int {
 	widths := make([]int, columns)
@@ -48,4 +50,28 @@ func (t *Table) measure() {
 			t.widths[i] = min(t.widths[i], max(c.Max, Width(c.Title)))
 		}
 	}
+}
+
+// spacing has the widths of the columns, and the cells between two of them.
+type spacing struct {
+	widths []int
+	gap    int
+}
+
+// spread moves free room from the filling column into all gaps, so that a name is not far from its values. The column keeps room for
+// longer texts, so that they move nothing.
+func (t *Table) spread(widths []int) spacing {
+	const leastKept, keptStep, mostAdded = 40, 20, 8
+	fill := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Fill })
+	if fill < 0 || t.Columns[fill].Shared || t.total(widths[fill+1:]) == 0 {
+		return spacing{widths, gap}
+	}
+	gaps := -1
+	for _, width := range widths {
+		gaps += min(width, 1)
+	}
+	kept := max(leastKept, (t.whole[fill]/keptStep+1)*keptStep)
+	added := min(max(widths[fill]-kept, 0)/max(gaps, 1), mostAdded)
+	widths[fill] -= added * gaps
+	return spacing{widths, gap + added}
 }

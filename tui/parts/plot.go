@@ -1,0 +1,147 @@
+package parts
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// scaleWidth is the room for the numbers at the left of a plot.
+const scaleWidth = 8
+
+// plotPoints returns the number of values that fill the width of a plot.
+func (p *Sheet) plotPoints() int { return 2 * max(p.Width-scaleWidth-3, 1) }
+
+// plot fills the rest of the sheet with a curve and its scale.
+func (p *Sheet) plot(values []float64, top float64, topLabel string) {
+	rows := ui.Chart(values, top, max(p.Left(), 1))
+	labels := make([]string, len(rows))
+	labels[len(rows)-1] = "0"
+	labels[0] = topLabel
+	for i, row := range rows {
+		scale := ui.Styled(themes.Faint, ui.Fit(labels[i], scaleWidth, true)).Add(themes.Border, " "+themes.Upright)
+		p.Lines(scale.Add(themes.Accent, row))
+	}
+}
+
+// PlotRates fills the rest of the sheet with records per second, the latest at the right.
+func (p *Sheet) PlotRates(rates []float64) {
+	const leastShown = 15
+	if len(rates) == 0 {
+		return
+	}
+	values := make([]float64, p.plotPoints())
+	step := float64(max(len(rates), leastShown)-1) / float64(len(values))
+	for x := range values {
+		values[x] = interpolate(rates, float64(len(rates)-1)-float64(len(values)-1-x)*step)
+	}
+	top := roundUp(slices.Max(rates))
+	p.plot(values, top, human.Rate(top))
+}
+
+// interpolate returns the value between two others, or -1 before the first one.
+func interpolate(values []float64, at float64) float64 {
+	if at < 0 {
+		return -1
+	}
+	i := int(at)
+	next := values[min(i+1, len(values)-1)]
+	return values[i] + (next-values[i])*(at-float64(i))
+}
+
+// roundUp returns the next of 1, 2, 5, 10, 20 and so on, so that a scale rarely changes.
+func roundUp(value float64) float64 {
+	round := 1.0
+	for i := 0; round < value; i++ {
+		round *= [...]float64{2, 2.5, 2}[i%3]
+	}
+	return round
+}
+
+// UsualLag is the least height of a chart of the lag.
+const UsualLag = 20
+
+// LagPeriod returns the time that [Sheet.PlotLag] shows, 0 if no lag of the group is known.
+func (d *Data) LagPeriod(group string) time.Duration {
+	const longest = 5 * time.Minute
+	points := d.Lags[group]
+	if len(points) == 0 || points[0].At.After(d.ShownTime()) {
+		return 0
+	}
+	return min(d.ShownTime().Sub(points[0].At).Truncate(time.Minute)+time.Minute, longest)
+}
+
+// AddLag fills the rest of the sheet with the lag of a group and a caption, if there is room.
+func (p *Sheet) AddLag(group string) {
+	const leastLines = 4
+	if period := p.LagPeriod(group); period > 0 && p.Left() >= leastLines {
+		p.Head(ui.Styled(themes.Faint, "peak lag, last "+human.SteadyAge(period)+": "+group))
+		p.PlotLag(group)
+	}
+}
+
+// PlotLag fills the rest of the sheet with the peaks of the lag that the console has seen of a group.
+func (p *Sheet) PlotLag(group string) {
+	n := p.plotPoints()
+	points := p.Lags[group]
+	if g, exists := p.Snapshot.Group(group); exists {
+		latest := admin.LagPoint{At: g.At, Lag: g.Lag}
+		if p.StaleGroup(g) > 0 {
+			latest.Lag = -1
+		}
+		points = append(slices.Clip(points), latest)
+	}
+	lags := LagsUntil(peaks(points), p.ShownTime(), p.LagPeriod(group)/time.Duration(n), n)
+	top := roundUp(max(slices.Max(lags), UsualLag))
+	label := human.Count(int64(top))
+	if len(label) > scaleWidth {
+		label = human.Count(int64(top/1e6)) + "M"
+	}
+	p.plot(lags, top, label)
+}
+
+// peaks gives each point the greatest lag of the seconds before it. The lag itself drops with every commit, which hides its trend.
+func peaks(points []admin.LagPoint) []admin.LagPoint {
+	const betweenCommits = 6 * time.Second // Kafka's default is 5 s
+	all := make([]admin.LagPoint, 0, len(points))
+	for i, point := range points {
+		peak := point
+		for j := i - 1; j >= 0 && point.Lag >= 0 && point.At.Sub(points[j].At) < betweenCommits; j-- {
+			peak.Lag = max(peak.Lag, points[j].Lag)
+		}
+		all = append(all, peak)
+		point.At = point.At.Add(betweenCommits)
+		if staysLong := i+1 < len(points) && points[i+1].At.After(point.At); staysLong {
+			all = append(all, point)
+		}
+	}
+	return all
+}
+
+// LagsUntil returns the lag at n times until a moment, or -1 where it is unknown.
+func LagsUntil(points []admin.LagPoint, end time.Time, step time.Duration, n int) []float64 {
+	lags := slices.Repeat([]float64{-1}, n)
+	for i := n - 1; i >= 0; i-- {
+		for len(points) > 0 && points[len(points)-1].At.After(end) {
+			points = points[:len(points)-1]
+		}
+		if len(points) == 0 {
+			break
+		}
+		lags[i] = float64(points[len(points)-1].Lag)
+		end = end.Add(-1).Truncate(step)
+	}
+	return lags
+}
+
+// ShownTime returns the time of the shown step of a fault, or else the console's.
+func (d *Data) ShownTime() time.Time {
+	if d.Story != nil && d.Story.Cursor != nil {
+		return d.Story.Cursor.At
+	}
+	return d.Now
+}
