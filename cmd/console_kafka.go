@@ -3,6 +3,8 @@ package cmd
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
+	"kdrill/tui"
 )
 
 // kafka is the console's connection to the cluster. It connects on first use, so that the console opens without a broker. A client from
@@ -118,13 +121,23 @@ func (k *kafka) Copy(ctx context.Context, o operate.CopyRecords, tell func(strin
 
 func (k *kafka) Follow(ctx context.Context, throttled bool, tell func([]operate.Moving)) error {
 	c, err := k.dial(ctx)
+	goals := map[admin.TopicPartition][]int32{}
 	if err == nil {
-		err = operate.Follow(ctx, c, tell)
+		err = operate.Follow(ctx, c, func(all []operate.Moving) {
+			maps.Copy(goals, operate.Goals(all))
+			tell(all)
+		})
 	}
 	if err == nil && throttled {
 		err = operate.Unthrottle(ctx, c)
 	}
-	return err
+	if err != nil || len(goals) == 0 {
+		return err
+	}
+	if err := operate.Arrived(ctx, c, goals); err != nil {
+		return fmt.Errorf("%w: %w", tui.ErrNotArrived, err)
+	}
+	return nil
 }
 
 func (k *kafka) TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error) {

@@ -37,6 +37,15 @@ func (m Moving) goal() []int32 {
 	return slices.DeleteFunc(slices.Clone(m.Replicas), func(id int32) bool { return slices.Contains(m.Removing, id) })
 }
 
+// Goals returns the replicas of each partition after its move, for [Arrived].
+func Goals(all []Moving) map[admin.TopicPartition][]int32 {
+	goals := map[admin.TopicPartition][]int32{}
+	for _, m := range all {
+		goals[m.TopicPartition] = m.goal()
+	}
+	return goals
+}
+
 // Way summarises the progress: "3 partitions move, 1.2 GB left to copy".
 func Way(all []Moving) string {
 	left := int64(0)
