@@ -90,7 +90,12 @@ func (r Running) Does() string {
 	case source != "":
 		return fmt.Sprintf("%s reads %s as group %s", r.Name, source, r.group())
 	}
-	return fmt.Sprintf("%s writes %s records a second to %s with acks=%s", r.Name, r.Settings["rate"], strings.Join(r.topics(), " and "), r.Settings["acks"])
+	topics := strings.Join(r.topics(), " and ")
+	writes := fmt.Sprintf("%s writes %s records a second to %s with acks=%s", r.Name, r.Settings["rate"], topics, r.Settings["acks"])
+	if r.Settings["probe"] == "true" {
+		writes += " (and up to 20 probes a second to each partition)"
+	}
+	return writes
 }
 
 // Left names the topics and groups that were created for the clients.
