@@ -17,10 +17,13 @@ type groupHistory struct {
 	listed   []admin.Group // of the last snapshot
 	every    time.Duration // see [admin.Snapshot.GroupsEvery]
 	inFlight inFlight
+
+	draft        []admin.GroupLag // never part of a snapshot
+	searchCounts map[int32]int    // of the last time, by leader
 }
 
 func newGroupHistory(cluster *clusterState, backlog *backlogHistory) groupHistory {
-	return groupHistory{cluster: cluster, backlog: backlog, former: newFormerGroups()}
+	return groupHistory{cluster: cluster, backlog: backlog, former: newFormerGroups(), searchCounts: map[int32]int{}}
 }
 
 // The limits of a group's history.

@@ -101,7 +101,12 @@ func fetchCommits(ctx context.Context, c *kclient.Client, addr string, names []s
 }
 
 func commitsOf(g kmsg.OffsetFetchResponseGroup) commits {
-	c := commits{offsets: map[admin.TopicPartition]int64{}, err: kclient.Permission(kclient.ProtocolError(g.ErrorCode, nil), int16(kmsg.OffsetFetch), g.Group)}
+	partitions := 0
+	for _, t := range g.Topics {
+		partitions += len(t.Partitions)
+	}
+	c := commits{offsets: make(map[admin.TopicPartition]int64, partitions)}
+	c.err = kclient.Permission(kclient.ProtocolError(g.ErrorCode, nil), int16(kmsg.OffsetFetch), g.Group)
 	for _, t := range g.Topics {
 		for _, q := range t.Partitions {
 			c.take(t.Topic, q.Partition, q.Offset, q.ErrorCode)

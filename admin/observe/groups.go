@@ -24,7 +24,8 @@ func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
 		}
 	}
 	rows := slices.Grow([]admin.GroupLag(nil), len(readers))
-	for at, member := range readers {
+	for _, at := range slices.SortedFunc(maps.Keys(readers), comparePartitions) { // rows are too large to sort quickly
+		member := readers[at]
 		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
 		if offset, ok := committed.offsets[at]; ok {
 			row.Committed = offset
@@ -35,7 +36,6 @@ func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
 		}
 		rows = append(rows, row)
 	}
-	slices.SortFunc(rows, byPartition)
 	return rows
 }
 
@@ -110,7 +110,7 @@ func (g *knownGroup) since(before *knownGroup) {
 	at := 0
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
-		for at < len(earlier) && byPartition(earlier[at], *row) < 0 {
+		for at < len(earlier) && comparePartitions(earlier[at].At(), row.At()) < 0 {
 			at++
 		}
 		row.Since, row.Missed = g.At, -1
@@ -130,7 +130,9 @@ func (g *knownGroup) since(before *knownGroup) {
 	}
 }
 
-func byPartition(a, b admin.GroupLag) int {
+func byPartition(a, b admin.GroupLag) int { return comparePartitions(a.At(), b.At()) }
+
+func comparePartitions(a, b admin.TopicPartition) int {
 	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 }
 
@@ -231,10 +233,21 @@ func (c *clusterState) partition(at admin.TopicPartition) *admin.Partition {
 }
 
 // lag returns a copy of a group with the current ends of its partitions.
-func (h *groupHistory) lag(g admin.Group) admin.Group {
-	g.Partitions = slices.Clone(g.Partitions)
+func (h *groupHistory) lag(g admin.Group) admin.Group { return h.lagSharing(g, nil) }
+
+// lagSharing is [groupHistory.lag], but shares the rows of an earlier snapshot if they are the same.
+func (h *groupHistory) lagSharing(g admin.Group, earlier []admin.GroupLag) admin.Group {
+	if len(g.Partitions) > 0 {
+		h.draft = append(h.draft[:0], g.Partitions...)
+		g.Partitions = h.draft
+	}
 	h.addLag(&g)
 	h.cluster.addUncommitted(&g)
+	if len(earlier) > 0 && slices.Equal(g.Partitions, earlier) {
+		g.Partitions = earlier
+	} else {
+		g.Partitions = slices.Clone(g.Partitions)
+	}
 	return g
 }
 
@@ -283,7 +296,7 @@ func (h *groupHistory) forSnapshot(at time.Time) []admin.Group {
 	changed := len(h.cluster.groups) != len(h.listed) || h.listed == nil
 	for _, g := range h.cluster.groups {
 		if h.outdated(g, at) {
-			g.shown, g.shownAt, changed = h.lag(g.Group), at, true
+			g.shown, g.shownAt, changed = h.lagSharing(g.Group, g.shown.Partitions), at, true
 		}
 	}
 	if changed {

@@ -183,8 +183,8 @@ func (o *observation) settle() time.Duration {
 	return min(max(least, share*o.cost), most)
 }
 
-// gather is how long a snapshot waits for other answers of the same poll.
-const gather = 100 * time.Millisecond
+// gather is how long a snapshot waits for other answers of the same poll. It leaves time to draw a change within 100 ms.
+const gather = 60 * time.Millisecond
 
 // wait returns the time until the next snapshot.
 func (o *observation) wait(now time.Time) time.Duration {

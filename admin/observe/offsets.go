@@ -48,7 +48,12 @@ type wanted struct {
 	starts asked // partitions of turn whose log start offsets are requested too
 }
 
-func (w *wanted) all() asked { return slices.Concat(w.always, w.turn) }
+func (w *wanted) all() asked {
+	if len(w.turn) == 0 {
+		return slices.Clip(w.always)
+	}
+	return slices.Concat(w.always, w.turn)
+}
 
 // wantedBy has the requests by broker.
 type wantedBy map[int32]*wanted

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -33,7 +34,7 @@ func (p *pace) note(at time.Time, lag, committed int64, first bool) {
 	case committed > p.offset:
 		p.changes = append(p.changes, commit{at, committed, at.Sub(p.read)})
 		for len(p.changes) > 2 && at.Sub(p.changes[0].at) > over && p.isPreciseFrom(p.changes[1], at) {
-			p.changes = p.changes[1:]
+			p.changes = slices.Delete(p.changes, 0, 1)
 		}
 	}
 	p.offset, p.read = committed, at

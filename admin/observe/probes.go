@@ -97,6 +97,7 @@ const (
 func (h *groupHistory) probesDue(now time.Time) map[int32][]search {
 	due := h.openSearches(now)
 	for leader, all := range due {
+		h.searchCounts[leader] = len(all)
 		due[leader] = affordable(all, mostProbeBytes)
 	}
 	return due
@@ -116,7 +117,8 @@ func (h *groupHistory) openSearches(now time.Time) map[int32][]search {
 				continue
 			}
 			if s, ok := h.backlog.searchFor(g, row, p, now); ok {
-				due[p.Leader] = append(due[p.Leader], s)
+				expected := max(h.searchCounts[p.Leader]-len(due[p.Leader]), 0)
+				due[p.Leader] = append(slices.Grow(due[p.Leader], expected), s)
 			}
 		}
 	}
@@ -234,7 +236,7 @@ func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches [
 	if slices.ContainsFunc(searches, func(s search) bool { return s.isRemote }) {
 		req.MaxWaitMillis = remoteWaitMillis
 	}
-	asked, names := map[admin.TopicPartition]search{}, map[[16]byte]string{}
+	asked, names := make(map[admin.TopicPartition]search, len(searches)), map[[16]byte]string{}
 	for _, s := range searches {
 		i := slices.IndexFunc(req.Topics, func(t kmsg.FetchRequestTopic) bool { return t.Topic == s.Topic })
 		if i < 0 {
@@ -265,7 +267,7 @@ func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches [
 func readProbes(ctx context.Context, c *kclient.Client, leader int32, searches []search, post func(func(*world))) (fetched int) {
 	var sizer records.Sizer
 	defer sizer.Close()
-	results := map[admin.Position]probe{}
+	results := make(map[admin.Position]probe, len(searches))
 	covered := slices.Clone(searches)
 	fetchHeads(ctx, c, leader, searches, true, func(s search, sent *kmsg.FetchResponseTopicPartition) {
 		results[s.Position] = probeOf(s, sent, &sizer)
