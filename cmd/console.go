@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -335,10 +336,11 @@ func (a *app) choices(ctx context.Context) (choices []tui.Choice) {
 const startOver = 10 * time.Second
 
 // heapGrowth is the GOGC value of a console: a compromise between memory and the CPU time of an idle console.
-const heapGrowth = 120
+const heapGrowth = 60
 
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
 func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {
+	runtime.MemProfileRate = 0 // only the supervisor serves profiles
 	memory.Tune(heapGrowth)
 	defer time.AfterFunc(startOver, memory.ForgetStart).Stop()
 	target.KeepsRunning = true

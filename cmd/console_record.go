@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"kdrill/admin"
@@ -34,7 +35,8 @@ func (a *app) followRecord(ctx context.Context, observer *observe.Observer, stat
 		}
 	}()
 	var watched <-chan cluster.Status
-	var last time.Time // of the last event from this console's observer
+	var followEvents func() // most clusters never have a recorder
+	var last time.Time      // of the last event from this console's observer
 	recording := false
 	pass := func(e admin.Event) {
 		select {
@@ -48,13 +50,14 @@ func (a *app) followRecord(ctx context.Context, observer *observe.Observer, stat
 			return
 		case record := <-found:
 			watched = record.Watch(ctx)
-			go follow(ctx, record, recorded)
+			followEvents = sync.OnceFunc(func() { go follow(ctx, record, recorded) })
 		case s, ok := <-watched:
 			before := recording
 			if recording = ok && s.Problem == ""; !recording {
 				s = cluster.Status{At: s.At}
 			}
 			if recording || before {
+				followEvents()
 				observer.Beside(s.ZooKeeperSession)
 				newest(proxies, proxyAddress(s))
 				newest(statuses, s)

@@ -34,10 +34,7 @@ const (
 //
 //	go test ./cmd -run '^$' -bench Guest -benchtime 1x -timeout 20m
 func BenchmarkGuest(b *testing.B) {
-	c := startLocal(b, append([]string{"--mode", "kraft", "--timing", "apache"}, strings.Fields(os.Getenv("KDRILL_BENCH_UP"))...)...)
-	bootstrap := c.Status().Bootstrap
-	createMany(b, bootstrap, guestGroups, guestPartitions, 2)
-	runLaggingGroups(b, bootstrap)
+	c, bootstrap := startBusyCluster(b)
 	recorder := startGuestRecorder(b, bootstrap)
 	viewer := newMeteredProcess(b, "console", bootstrap)
 	shown := c.openConsole(b, viewer.flags...)
@@ -60,6 +57,14 @@ func BenchmarkGuest(b *testing.B) {
 	b.ReportMetric(time.Since(paused).Seconds(), "s-to-show-a-hang")
 	b.ReportMetric(0, "ns/op")
 	c.Run("resume", "broker-2")
+}
+
+func startBusyCluster(b *testing.B) (c *local, bootstrap []string) {
+	c = startLocal(b, append([]string{"--mode", "kraft", "--timing", "apache"}, strings.Fields(os.Getenv("KDRILL_BENCH_UP"))...)...)
+	bootstrap = c.Status().Bootstrap
+	createMany(b, bootstrap, guestGroups, guestPartitions, 2)
+	runLaggingGroups(b, bootstrap)
+	return c, bootstrap
 }
 
 // meteredProcess is a process of kdrill that reaches each broker through a relay of its own.
@@ -203,6 +208,8 @@ type countingRelay struct {
 	mu       sync.Mutex
 	requests map[string]int
 	fetched  int
+	// onResponse is called for each response, with the lock held. It may be nil.
+	onResponse func([]byte)
 }
 
 func startCountingRelay(b *testing.B, broker string) *countingRelay {
@@ -235,6 +242,9 @@ func (r *countingRelay) forward(client net.Conn, address string) {
 	go r.copyFrames(client, broker, func(response []byte) {
 		if fetches[string(response[:4])] {
 			r.fetched += len(response)
+		}
+		if r.onResponse != nil {
+			r.onResponse(response)
 		}
 	})
 	r.copyFrames(broker, client, func(request []byte) {

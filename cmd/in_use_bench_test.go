@@ -1,0 +1,100 @@
+package cmd
+
+import (
+	"bytes"
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// BenchmarkInUse measures a console with 3,000 partitions for a minute, before it becomes quiet: without clients, and on the cluster of
+// [BenchmarkGuest]. The programs in KDRILL_BENCH_PROGRAMS run side by side; the default is the test program, which is larger than kdrill.
+//
+//	KDRILL_BENCH_PROGRAMS=/path/to/kdrill go test ./cmd -run '^$' -bench InUse -benchtime 1x
+func BenchmarkInUse(b *testing.B) {
+	b.Run("Calm", func(b *testing.B) {
+		c := startLocal(b, "--mode", "kraft", "--timing", "apache")
+		createMany(b, c.Status().Bootstrap, 500, 6, 2)
+		measureInUse(b, c, c.Status().Bootstrap)
+	})
+	b.Run("Lagging", func(b *testing.B) {
+		c, bootstrap := startBusyCluster(b)
+		measureInUse(b, c, bootstrap)
+	})
+}
+
+func measureInUse(b *testing.B, c *local, bootstrap []string) {
+	const settling, period = 30 * time.Second, time.Minute
+	var guests []*meteredProcess
+	var consoles []*console
+	for program := range strings.FieldsSeq(cmp.Or(os.Getenv("KDRILL_BENCH_PROGRAMS"), "kdrill")) {
+		guest := newMeteredProcess(b, filepath.Base(program), bootstrap)
+		shown := c.openConsoleOf(b, program, guest.flags...)
+		defer shown.end(b)
+		guest.pid = shown.command.Process.Pid
+		guests = append(guests, guest)
+		consoles = append(consoles, shown)
+	}
+	for b.Loop() {
+		<-time.After(settling)
+		measureGuests(b, "attended", period, guests...)
+	}
+	for i, shown := range consoles {
+		b.ReportMetric(shown.rss(b)/1e6, "attended-"+guests[i].name+"-MB-rss")
+	}
+	b.ReportMetric(0, "ns/op")
+}
+
+// BenchmarkChangeToScreen measures the time from the first response of a broker that names a new topic to its name on the terminal,
+// on the cluster of [BenchmarkGuest].
+//
+//	go test ./cmd -run '^$' -bench ChangeToScreen -benchtime 1x
+func BenchmarkChangeToScreen(b *testing.B) {
+	c, bootstrap := startBusyCluster(b)
+	viewer := newMeteredProcess(b, "console", bootstrap)
+	shown := c.openConsole(b, append(viewer.flags, "--command", "topics")...)
+	defer shown.end(b)
+	shown.await(b, "many-0")
+	var times []time.Duration
+	for b.Loop() {
+		for letter := 'Z'; letter > 'E'; letter-- {
+			topic := strings.Repeat(string(letter)+string(letter-1), 5) // it differs in each cell from the rows that it displaces
+			received := viewer.watchResponses(topic)
+			created := make(chan struct{})
+			go func() {
+				defer close(created)
+				c.Run("topic", "create", topic, "--partitions", "1")
+			}()
+			shown.await(b, topic)
+			times = append(times, time.Since(<-received))
+			<-created
+		}
+	}
+	slices.Sort(times)
+	b.ReportMetric(times[len(times)/2].Seconds()*1e3, "ms-p50")
+	b.ReportMetric(slices.Max(times).Seconds()*1e3, "ms-max")
+	b.ReportMetric(0, "ns/op")
+}
+
+// watchResponses returns a channel with the time of the first response that contains a text.
+func (g *meteredProcess) watchResponses(text string) <-chan time.Time {
+	received := make(chan time.Time, 1)
+	note := func(response []byte) {
+		if bytes.Contains(response, []byte(text)) {
+			select {
+			case received <- time.Now():
+			default:
+			}
+		}
+	}
+	for _, relay := range g.relays {
+		relay.mu.Lock()
+		relay.onResponse = note
+		relay.mu.Unlock()
+	}
+	return received
+}
