@@ -2,8 +2,8 @@ package themes
 
 import (
 	"fmt"
+	"slices"
 
-	"github.com/charmbracelet/x/ansi"
 	"github.com/lucasb-eyer/go-colorful"
 )
 
@@ -52,7 +52,7 @@ func fromBase16(base map[string]string) (colours, error) {
 	selected := mix(ground, text, 0.15)
 	readable := func(colour string) string { return raiseContrast(colour, ink, selected, markContrast) }
 	bad, warn := readable(base["base08"]), readable(base["base0a"])
-	if isSameIn256(bad, warn) {
+	if cubeCell(bad) == cubeCell(warn) {
 		bad = readable(mix(bad, red, 0.7))
 	}
 	return colours{
@@ -72,8 +72,14 @@ func fromBase16(base map[string]string) (colours, error) {
 	}, nil
 }
 
-// isSameIn256 reports whether a terminal with 256 colours shows two colours as one.
-func isSameIn256(a, b string) bool { return ansi.Convert256(rgb(a)) == ansi.Convert256(rgb(b)) }
+// cubeCell returns the nearest colour in the cube of a terminal with 256 colours, whose levels are 0, 95, 135, 175, 215 and 255.
+func cubeCell(colour string) (cell [3]int) {
+	r, g, b := rgb(colour).RGB255()
+	for i, value := range []uint8{r, g, b} {
+		cell[i], _ = slices.BinarySearch([]uint8{47, 114, 154, 194, 234}, value)
+	}
+	return cell
+}
 
 // raiseContrast adds as little ink to a colour as the contrast with a background needs.
 func raiseContrast(colour, ink, background string, least float64) string {

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
 func builtinColours(t *testing.T, name string) colours {
@@ -110,7 +112,7 @@ func TestBrokenAndDegradedDifferIn256Colours(t *testing.T) {
 	browns := strings.NewReplacer("001100", "f6f6f6", "001105", "181818", "001108", "9c5a02", "001110", "c48218")
 	for _, text := range []string{greyScheme("base%02X: %s\n"), browns.Replace(greyScheme("base%02X: %s\n"))} {
 		s, err := parseScheme([]byte(text))
-		if err != nil || isSameIn256(s.colours.bad, s.colours.warn) {
+		if err != nil || ansi.Convert256(rgb(s.colours.bad)) == ansi.Convert256(rgb(s.colours.warn)) {
 			t.Errorf("%+v, %v", s.colours, err)
 		}
 	}
