@@ -29,8 +29,14 @@ func findDeniedGroup(out *Report, s *admin.Snapshot, g *admin.Group) {
 	}
 	stoppedAt := g.At.Add(-p.Waited())
 	d, found := denialOf(s, admin.GrantKey{Type: access.Group, Name: g.ID, Operation: access.Read}, stoppedAt)
-	if !found {
-		d, found = denialOf(s, admin.GrantKey{Type: access.Topic, Name: p.Topic, Operation: access.Read}, stoppedAt)
+	ofTopic, isTopicDenied := denialOf(s, admin.GrantKey{Type: access.Topic, Name: p.Topic, Operation: access.Read}, stoppedAt)
+	switch {
+	case !isTopicDenied || d.isChanged:
+	case found && !ofTopic.isChanged:
+		d.summary += ", and " + ofTopic.summary
+	default:
+		d = ofTopic
+		found = true
 	}
 	if !found {
 		return

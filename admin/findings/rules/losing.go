@@ -81,7 +81,8 @@ func offerReset(f *admin.Finding, g *admin.Group) {
 	}
 	f.Stopped = true
 	f.Advice = "Its offset is out of range: depending on auto.offset.reset, a member fails there or skips more. "
-	if len(g.Members) > 0 && g.Lag > 0 || len(g.History.Joins) > 1 {
+	standsStill := len(g.Members) > 0 && g.Lag > 0 && g.Trend.Held >= admin.CommitsWithin
+	if standsStill || len(g.History.Joins) > 1 {
 		f.Remedy = admin.RemedyReset
 		f.Advice += "Stop the members, and move the group to the oldest record that remains."
 		return
