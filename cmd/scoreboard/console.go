@@ -15,7 +15,10 @@ import (
 )
 
 func configFor(a scenes.Access) kclient.Config {
-	return kclient.Config{Bootstrap: a.Bootstrap, Properties: a.Properties, Connect: a.Connect, Route: route.For(route.Spec{Map: a.Map})}
+	return kclient.Config{
+		Bootstrap: a.Bootstrap, Properties: a.Properties, Connect: a.Connect,
+		Route: route.For(route.Spec{Map: a.Map}).With(), Fallback: &kclient.Fallback{},
+	}
 }
 
 // judgement is a line of the console's output.

@@ -15,6 +15,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -101,6 +102,8 @@ func run(ctx context.Context, o options) error {
 	var running sync.WaitGroup
 	for _, p := range plays {
 		slots <- struct{}{}
+		p.port = nextFreePorts(o.port)
+		o.port = p.port + portsPerCluster
 		running.Go(func() {
 			p.run(ctx)
 			<-slots
@@ -120,6 +123,19 @@ func run(ctx context.Context, o options) error {
 	all, err := mergeResults(o.results, o.engine, scores)
 	fmt.Println(all.table())
 	return errors.Join(err, printMistakes(os.Stdout, scores))
+}
+
+// nextFreePorts returns the first port of a cluster. It passes over ports that are in use, for example by outgoing connections.
+func nextFreePorts(first int) int {
+	for port := first; port < first+portsPerCluster; port++ {
+		listener, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", port))
+		if err == nil {
+			_ = listener.Close()
+		} else if errors.Is(err, syscall.EADDRINUSE) {
+			first = port + 1
+		}
+	}
+	return first
 }
 
 func (o *options) chooseScenes() ([]scenes.Scene, error) {

@@ -44,9 +44,8 @@ func planPlays(o options, chosen []scenes.Scene) (plays []*play) {
 			plays = append(plays, &play{name: s.Name, cluster: *s.Cluster, board: newBoard([]scenes.Scene{s})})
 		}
 	}
-	for i, p := range plays {
+	for _, p := range plays {
 		p.options = o
-		p.port += i * portsPerCluster
 		if o.verbose {
 			p.board.log = p.logf
 		}

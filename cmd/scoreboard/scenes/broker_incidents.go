@@ -187,6 +187,7 @@ func flap(s *Stage) {
 	s.stopFault = s.repeat(4*time.Second, func() {
 		s.Run("cut", "broker-3", "broker-1", "--yes")
 		s.AwaitDropped(3)
+		s.Pass(3 * time.Second) // a shorter drop may lie between two polls
 		s.Run("heal")
 		s.AwaitInSync()
 	})
