@@ -7,6 +7,7 @@ type FindingKind string
 
 // The kinds of findings.
 const (
+	Aborted     FindingKind = "aborted"
 	Behind      FindingKind = "behind"
 	Damaged     FindingKind = "damaged"
 	Denied      FindingKind = "denied"
@@ -22,6 +23,7 @@ const (
 	Isolated    FindingKind = "isolated"
 	Limited     FindingKind = "limited"
 	Losing      FindingKind = "losing"
+	Misdated    FindingKind = "misdated"
 	Multiplying FindingKind = "multiplying"
 	Offline     FindingKind = "offline"
 	Rebalancing FindingKind = "rebalancing"
@@ -45,8 +47,8 @@ const (
 
 // FindingKinds lists all kinds, the most serious first. Those from [Expiring] on describe a condition, not an incident.
 var FindingKinds = []FindingKind{
-	Unreachable, Truncated, Unavailable, Damaged, Down, Isolated, Slow, Flapping, Offline, Full, Failed, Idle, Denied, Refused, Losing,
-	Rebalancing, Limited, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
+	Unreachable, Truncated, Unavailable, Damaged, Down, Isolated, Slow, Flapping, Offline, Full, Failed, Idle, Denied, Refused, Misdated,
+	Losing, Aborted, Rebalancing, Limited, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
 	Expiring, Uncreatable, Unmoved, Throttled, Undeleted, Uncompacted, Multiplying, Fragile, Skewed, Hot,
 }
 

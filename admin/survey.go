@@ -86,7 +86,7 @@ type Writes struct {
 	Timestamp time.Time // of that record, zero for none
 	DatedEnd  int64     // End when they were read
 	DatedAt   time.Time
-	// Retention is the topic's limit by time. It is only read if Timestamp lies far in the future, and is otherwise 0.
+	// Retention is the topic's limit by time. It is only read if Timestamp lies far in the future or in 1970, and is otherwise 0.
 	Retention time.Duration
 
 	Before    Activity // before the topic became quiet
@@ -108,7 +108,21 @@ type BriefProducers struct {
 	Over  time.Duration // between the first and the last of their records
 	All   int           // the producers that the examined partitions remember
 	Error string
+
+	Restarted RestartedProducer
 }
+
+// RestartedProducer is the producer with an epoch above 0 that has written to a topic last. It is zero if there is none.
+type RestartedProducer struct {
+	Epoch     int32
+	Partition int32
+	Offsets   int64 // that it has filled there in this epoch
+	IsSuspect bool  // its epoch has risen, and the log was not examined yet
+	Aborts    int   // the transactions at the end of the partition, if all of them were aborted
+}
+
+// IsFrom1970 reports whether the newest timestamp is as small as a time in seconds.
+func (w *Writes) IsFrom1970() bool { return w.Timestamp.UTC().Year() == 1970 }
 
 // ConnectorFailure is a connector of Kafka Connect that has failed, or has failed tasks.
 type ConnectorFailure struct {

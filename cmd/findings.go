@@ -59,8 +59,8 @@ func foldFindings(all []finding) (lines []finding) {
 func describeStoppedWork(all []finding) string {
 	const most = 3
 	var subjects []string
-	for _, f := range foldFindings(all) {
-		if f.Stopped && !slices.Contains(subjects, f.Subject) {
+	for _, f := range all {
+		if f.Stopped && !f.Muted && !slices.Contains(subjects, f.Subject) {
 			subjects = append(subjects, f.Subject)
 		}
 		if len(subjects) > most {

@@ -134,7 +134,7 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 	w := l.world
 	for _, pause := range []time.Duration{firstPause, admin.CommitsWithin - firstPause} {
 		suspects := w.groupHistory.suspects(pause == firstPause)
-		if len(suspects) == 0 && !w.groupHistory.hasNewRebalance() || sleep.For(ctx, pause) != nil {
+		if len(suspects) == 0 && !w.groupHistory.hasUnwatchedMembers() || sleep.For(ctx, pause) != nil {
 			return
 		}
 		l.readGroupsAgain(ctx, c, interest)
@@ -147,10 +147,15 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 	}
 }
 
-// hasNewRebalance reports whether a group rebalances, and was not watched for as long as that usually takes.
-func (h *groupHistory) hasNewRebalance() bool {
+// hasUnwatchedMembers reports whether a group rebalances or has static members, and was not watched for some seconds. Two processes
+// with one instance id replace each other without a rebalance.
+func (h *groupHistory) hasUnwatchedMembers() bool {
 	hasWaited := func(p admin.GroupLag) bool { return p.Waits() && p.Waited() >= admin.SuspectAfter }
 	for _, g := range h.cluster.groups {
+		isStatic := len(g.Members) > 0 && g.Members[0].InstanceID != ""
+		if isStatic && !g.resumed && g.At.Sub(g.History.Since) < admin.CommitsWithin {
+			return true
+		}
 		mayBeHeld := len(g.Partitions) == 0 || slices.ContainsFunc(g.Partitions, hasWaited)
 		if g.Rebalancing() && mayBeHeld && g.At.Sub(g.History.RebalancingSince) < admin.CommitsWithin {
 			return true

@@ -7,7 +7,6 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
-	"kdrill/admin/survey"
 )
 
 // Judge adds findings to the snapshots. The observer then reads all groups, offsets and sizes every few seconds, whatever
@@ -94,7 +93,7 @@ func Examine(ctx context.Context, c *kclient.Client, interest admin.Interest, re
 		return nil, err
 	}
 	if interest.AllOffsets {
-		s.Survey = survey.Take(ctx, c, s, lastSurvey)
+		s.Survey = takeSurvey(ctx, c, s, lastSurvey)
 	}
 	s.Judgement = findings.Judge(s, before)
 	return s, nil

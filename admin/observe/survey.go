@@ -27,7 +27,7 @@ func (o *observation) askSurvey(ctx context.Context, now time.Time) {
 	}
 	before := o.world.lastSurvey()
 	o.start(ctx, askSurvey, func(ctx context.Context, post func(func(*world))) {
-		next := survey.Take(ctx, o.client, s, before)
+		next := takeSurvey(ctx, o.client, s, before)
 		post(func(w *world) { w.survey = next })
 	})
 }

@@ -66,9 +66,28 @@ func (r *reader) countProducers(ctx context.Context, all []admin.Writes) {
 		}
 	}
 	for _, w := range due {
+		was := w.Producers.Restarted
 		w.Producers = briefProducers(described[w.Topic])
+		w.Producers.Restarted = restartedProducer(described[w.Topic], was)
 		w.Producers.At = r.now
 	}
+}
+
+// restartedProducer returns the latest writer with an epoch above 0. was is the result of the survey before.
+func restartedProducer(partitions []kclient.PartitionProducers, was admin.RestartedProducer) (latest admin.RestartedProducer) {
+	const firstAndMarker = 2
+	var wroteAt int64
+	for _, p := range partitions {
+		for _, active := range p.Active {
+			if active.ProducerEpoch > 0 && active.LastTimestamp > wroteAt {
+				wroteAt = active.LastTimestamp
+				offsets := int64(active.LastSequence) + firstAndMarker
+				latest = admin.RestartedProducer{Epoch: active.ProducerEpoch, Partition: p.Partition, Offsets: offsets}
+			}
+		}
+	}
+	latest.IsSuspect = latest.Epoch > 1 && (latest.Epoch != was.Epoch || was.IsSuspect || was.Aborts > 0)
+	return latest
 }
 
 // samplePartitions returns some partitions by leader. The sample of a topic begins at the partition of its newest record.

@@ -86,12 +86,12 @@ func (r *reader) dateNewest(ctx context.Context, all []admin.Writes) {
 	}
 }
 
-// readRetention reads the retention of the topics that have a record from the future.
+// readRetention reads the retention of the topics that have a record from the future, or only records from 1970.
 func (r *reader) readRetention(ctx context.Context, all []admin.Writes) {
 	const retentionMS = "retention.ms"
 	var names []string
 	for i := range all {
-		if all[i].Timestamp.Sub(r.now) > admin.FarAhead {
+		if all[i].Timestamp.Sub(r.now) > admin.FarAhead || all[i].IsFrom1970() {
 			names = append(names, all[i].Topic)
 		}
 	}

@@ -1,7 +1,9 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -34,28 +36,42 @@ func findBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
 	if g.Lag < steps[len(steps)-2].Lag { // the rest of a burst gets older, but the group catches up
 		return
 	}
+	hasMoved := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return isMoving(&p) })
+	if !hasMoved && grown >= over*95/100 { // it stands still, or waits for its next commit
+		return
+	}
 	eachMinute := max(time.Second, time.Duration(float64(grown)/over.Minutes()))
 	f := admin.Finding{
 		Kind: admin.Behind, Subject: g.ID, Since: from.At,
 		Summary: fmt.Sprintf("%s behind, %s more each minute", human.Age(max(to.Delay, movingDelay(g))), human.Age(eachMinute)),
 		Evidence: []string{fmt.Sprintf("Its delay grew from %s to %s within %s. The lag is %s.",
 			human.Age(from.Delay), human.Age(to.Delay), human.Age(over), records(g.Lag))},
-		Advice: "Add members, up to the number of partitions, or let each one process records faster.",
 	}
 	if g.PerSecond >= 0 && g.Trend.Change > 0 {
 		rates := fmt.Sprintf("It reads %s, and producers write %s.", human.Rate(g.PerSecond), human.Rate(g.PerSecond+g.Trend.Change))
 		f.Evidence = append(f.Evidence, rates)
 	}
-	members := fmt.Sprintf("It has %s for %s.", human.Plural(len(g.Members), "member"), human.Plural(len(g.Partitions), "partition"))
-	if len(g.Members) >= len(g.Partitions) {
-		f.Advice = "Let each member process records faster. More members need more partitions."
-	}
-	if len(g.Members) == 0 {
-		members = "It commits without members, as Flink and Spark do."
-		f.Advice = "Let the job read with more tasks, or process records faster."
-	}
-	f.Evidence = append(f.Evidence, members)
+	adviseOnSpeed(&f, g)
 	out.add(f).IsWeak = !delayGrows(g)
+}
+
+// adviseOnSpeed adds how a group's work is spread, and what would make it faster.
+func adviseOnSpeed(f *admin.Finding, g *admin.Group) {
+	spread := fmt.Sprintf("It has %s for %s.", human.Plural(len(g.Members), "member"), human.Plural(len(g.Partitions), "partition"))
+	worst := slices.MaxFunc(g.Partitions, func(a, b admin.GroupLag) int { return cmp.Compare(a.Lag, b.Lag) })
+	switch {
+	case len(g.Of(worst.Topic)) > 1 && worst.Lag >= g.Lag*9/10 && isMoving(&worst):
+		f.Summary += ", nearly all in " + worst.At().String()
+		f.Advice = "One busy key or one slow member is the likely cause, so more members or partitions do not help. Count the keys there."
+	case len(g.Members) == 0:
+		spread = "It commits without members, as Flink and Spark do."
+		f.Advice = "Let the job read with more tasks, or process records faster."
+	case len(g.Members) >= len(g.Partitions):
+		f.Advice = "Let each member process records faster. Further members would get no partition."
+	default:
+		f.Advice = "Add members, up to the number of partitions, or let each one process records faster."
+	}
+	f.Evidence = append(f.Evidence, spread)
 }
 
 // movingDelay returns the greatest delay of the partitions in which a group commits.

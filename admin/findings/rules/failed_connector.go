@@ -5,6 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 )
 
 var failedConnector = Rule{
@@ -18,7 +19,8 @@ func findFailedConnectors(out *Report, s *admin.Snapshot) {
 		first := c.Failed[0]
 		f := admin.Finding{
 			Kind: admin.Failed, Subject: c.Name, Urgent: true, Summary: "the connector has failed",
-			Advice: "Kafka Connect does not restart it. Remove the cause, and restart it with kdrill connector restart.",
+			Advice: "Kafka Connect does not restart it. Remove the cause, and run " +
+				shell.Command("kdrill connector restart", c.Name).Add("--tasks", "--only-failed").String(),
 		}
 		if first.ID >= 0 {
 			f.Summary = fmt.Sprintf("%d of %s failed", len(c.Failed), human.Plural(c.Tasks, "task"))

@@ -156,3 +156,10 @@ func bytesPerRecord(p *admin.Partition) float64 {
 	}
 	return float64(p.Size) / float64(p.End-p.Start)
 }
+
+// isFirstCall reports whether a single reading has only its own seconds of a group's history.
+func isFirstCall(s *admin.Snapshot, g *admin.Group) bool {
+	steps := g.History.Progress
+	hasPast := len(steps) > 0 && g.At.Sub(steps[0].At) > admin.StuckAfter
+	return s.Observed.IsZero() && g.At.Sub(g.History.Since) < admin.TrendOver/2 && !hasPast
+}

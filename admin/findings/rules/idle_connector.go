@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 )
 
 // reassignedWithin is a little more than the default of scheduled.rebalance.max.delay.ms, for which Connect waits for a lost worker.
@@ -30,7 +31,8 @@ func findIdleConnectors(out *Report, s *admin.Snapshot) {
 		}
 		signal.Summary = fmt.Sprintf("%d of %s UNASSIGNED", c.Unassigned, human.Plural(c.Tasks, "task"))
 		signal.Evidence = []string{"No worker runs such a task. By default, Kafka Connect waits five minutes for a worker that has left."}
-		signal.Advice = "Check that all workers run and reach each other. Then restart the task with kdrill connector restart."
+		signal.Advice = "Check that all workers run and reach each other. Then run " +
+			shell.Command("kdrill connector restart", c.Name).Add("--tasks").String()
 		signal.UrgentAfter = reassignedWithin
 	}
 }

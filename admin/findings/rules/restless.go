@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -21,7 +22,7 @@ var restless = Rule{
 	When: when("A member joined and left %d times within %s, or the same members rebalanced %d times. Urgent if others stayed, or work has "+
 		"stopped. With less than %s of history, one change of the members without a commit for %s is a suspicion.",
 		briefMembers, admin.RebalancesKept, idleRebalances, ObserveFor, admin.StuckAfter),
-	Twin: "scaling; a deployment and its rollback; jobs whose members come and go, as long as they commit",
+	Twin: "scaling; a deployment and its rollback; workers that are replaced every few minutes; jobs whose members come and go, as long as they commit",
 }
 
 // churn summarises the rebalances of a group.
@@ -32,6 +33,8 @@ type churn struct {
 	changes int
 	unseen  int
 	emptied bool
+
+	firstBrief, lastBrief time.Time
 }
 
 func churnOf(all []admin.Rebalance) (c churn) {
@@ -49,6 +52,8 @@ func churnOf(all []admin.Rebalance) (c churn) {
 		}
 		if len(r.Brief) > 0 {
 			c.brief++
+			c.firstBrief = cmp.Or(c.firstBrief, r.At)
+			c.lastBrief = r.At
 		}
 	}
 	return c
@@ -67,7 +72,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		Advice: "Look at the member's log. It may crash, or take longer than max.poll.interval.ms for its records.",
 	}
 	switch {
-	case c.emptied && !stalled && !mayChurnUnseen(s, g):
+	case c.emptied && !stalled && !mayChurnUnseen(s, g), isRecycled(g, c):
 		return
 	case returns(all, c.worst) >= briefMembers && c.ofWorst >= briefMembers*replacedMembers(g, c.worst, stalled):
 		f.Summary = fmt.Sprintf("%s left and joined %d times in %s", c.worst, c.ofWorst, over)
@@ -83,14 +88,40 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		f.Summary = "its members change, and records have waited for " + human.Age(longestStandstill(g).Waited())
 		f.Advice += observeLonger(s)
 		f.Stopped = true
+	case isFirstCall(s, g) && replacedInstance(g) != "":
+		f.Summary = "its static member " + replacedInstance(g) + " was replaced during this call; harmless if it has restarted once"
+		f.Advice += observeLonger(s)
 	default:
 		return
+	}
+	if id := replacedInstance(g); id != "" {
+		f.Advice = "Check that only one process has the group.instance.id " + id + ": two would keep fencing each other. " + f.Advice
 	}
 	f.Urgent = f.Urgent || stalled && g.Trend.Span >= admin.RhythmAfter
 	for _, r := range slices.Backward(all) {
 		f.Evidence = append(f.Evidence, human.Age(s.At.Sub(r.At))+" ago: "+r.String())
 	}
 	out.add(f)
+}
+
+// recycledAfter is the lifetime from which members seem to be replaced on purpose, if their group keeps up.
+const recycledAfter = 80 * time.Second
+
+func isRecycled(g *admin.Group, c churn) bool {
+	lives := c.ofWorst/replacedMembers(g, c.worst, false) - 1
+	isCurrent := g.Delay() >= 0 && g.Delay() < admin.TrendOver
+	return isCurrent && lives > 0 && c.lastBrief.Sub(c.firstBrief) >= time.Duration(lives)*recycledAfter && !hasLastingMember(g)
+}
+
+// replacedInstance returns the instance id of a static member that another process has just taken over, or "".
+func replacedInstance(g *admin.Group) string {
+	last := g.History.Rebalances[len(g.History.Rebalances)-1]
+	for i := range g.Members {
+		if id := g.Members[i].InstanceID; id != "" && slices.Contains(last.Left, id) {
+			return id
+		}
+	}
+	return ""
 }
 
 // replacedMembers counts the recent members with a label, or with any for "". Replicas of a service share their client id, so a

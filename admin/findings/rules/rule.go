@@ -20,9 +20,9 @@ import (
 var All = []*Rule{
 	&noBroker, &wrongAddresses, &noWorker, &truncated, &unavailable,
 	&damaged, &down, &outOfSync, &lateReplication, &slowResponses, &flapping, &offline, &tooFewInSync, &fullDisk,
-	&failedConnector, &idleConnector, &deniedGroup, &deniedWrites,
-	&losing, &rebalancing, &limited, &unassigned, &unread, &stuck, &hanging, &behind, &restless, &rewound, &vanished, &silent,
-	&expiring, &uncreatable, &unmoved, &throttled, &undeleted, &uncompacted, &multiplying,
+	&failedConnector, &idleConnector, &deniedGroup, &deniedWrites, &misdated, &aborted,
+	&losing, &rebalancing, &limited, &unassigned, &unread, &stuck, &hanging, &behind, &farBehind, &restless, &rewound, &vanished, &silent,
+	&expiring, &uncreatable, &blockedMove, &unmoved, &throttled, &undeleted, &uncompacted, &multiplying,
 	&unwritable, &fragile, &unevenLeaders, &unevenSizes, &hot,
 }
 

@@ -27,10 +27,14 @@ var stuck = Rule{
 		"A skip is offered only if the evidence singles out one record of ordinary size.",
 		admin.StuckAfter, admin.RhythmAfter, silentMember, longestJob),
 	Twin: "rare commits, once one was seen; commits by size; markers and aborted records; a member in another backlog; own changelogs. " +
-		"A long job, a group that never commits and a sink that drops records are risks",
+		"A long job and a sink that drops records are risks. So is a group without any commit, until its members have outlasted a job",
 }
 
 func findStuck(out *Report, s *admin.Snapshot, g *admin.Group) {
+	if keepsNoOffsets(g) {
+		out.doubt("stuck: %s, which has never committed; it seems to keep its offsets elsewhere", g.ID)
+		return
+	}
 	members := activityOf(g)
 	all, excused := findStandstills(out, s, g, members)
 	isWeak := len(all) == 0
@@ -61,8 +65,15 @@ func findStuck(out *Report, s *admin.Snapshot, g *admin.Group) {
 	signal.KeepsRemedy = !slices.ContainsFunc(all[1:], func(still standstill) bool { return still.observed })
 	if isOneRecord(g, all, members) {
 		signal.Remedy = admin.RemedySkip
-		signal.Advice = "Look at the record, and at the member's log. If the member cannot process the record, skip it."
+		signal.Advice = "Restart the member, which may have paused the partition. If it stops at the same record, look at that, and skip it."
 	}
+}
+
+// keepsNoOffsets reports whether the same members have stayed without any commit for longer than a blocked one can.
+func keepsNoOffsets(g *admin.Group) bool {
+	hasCommitted := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Committed >= 0 })
+	hasWaited := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Trend.Held >= longestJob })
+	return !hasCommitted && hasWaited && len(g.History.Rebalances) == 0
 }
 
 // graceOf returns for how long a healthy member may leave a partition alone.

@@ -85,6 +85,7 @@ func (m *model) fetch(b *broker, req *kmsg.FetchRequest, resp *kmsg.FetchRespons
 				one.HighWatermark = p.end
 				one.LastStableOffset = p.stable()
 				one.LogStartOffset = p.start
+				one.AbortedTransactions = p.abortedFrom(asked.FetchOffset)
 				one.RecordBatches = p.encode(asked.FetchOffset, p.endOn(b, req.IsolationLevel), int64(asked.PartitionMaxBytes), isFirst)
 			}
 			isFirst = isFirst && len(one.RecordBatches) == 0
@@ -92,6 +93,11 @@ func (m *model) fetch(b *broker, req *kmsg.FetchRequest, resp *kmsg.FetchRespons
 		}
 		resp.Topics = append(resp.Topics, fetched)
 	}
+}
+
+func (p *partition) abortedFrom(offset int64) []kmsg.FetchResponseTopicPartitionAbortedTransaction {
+	earlier, _ := slices.BinarySearch(p.abortedUntil, offset)
+	return make([]kmsg.FetchResponseTopicPartitionAbortedTransaction, len(p.abortedUntil)-earlier)
 }
 
 // encode returns the batches up to the first one with records. Of several records, it only has the header. Only the first batch of a
@@ -165,7 +171,7 @@ func (p *partition) producers() (all []producer) {
 	t := p.topic
 	if open := t.transaction; open != nil {
 		all = append(all, producer{
-			ProducerID: int64(t.id), CurrentTxnStartOffset: p.stable(),
+			ProducerID: int64(t.id), ProducerEpoch: int32(len(p.abortedUntil)), CurrentTxnStartOffset: p.stable(),
 			LastSequence: int32((open.wroteAt - open.began).Seconds()), LastTimestamp: t.model.timestamp(open.wroteAt + t.clock),
 		})
 	}

@@ -31,6 +31,7 @@ type topic struct {
 	rates                []float64
 	recordBytes          int64
 	clock, producerEvery time.Duration
+	checkEvery           time.Duration
 	transaction          *transaction // nil if none is open
 
 	movesTo               int32
@@ -51,6 +52,7 @@ type partition struct {
 	name          string
 	leader        int32
 	replicas, isr []int32
+	abortedUntil  []int64
 	epochEnds     []int64
 
 	batches           []batch
@@ -91,6 +93,7 @@ func (t *topic) settings(s settings) configs {
 	s.action("abandon", func() { t.transaction.isAbandoned = true }, "its producer dies, and others keep writing")
 	s.action("short-timeout", func() { t.transaction.timeout = time.Minute }, "its timeout is 1 minute instead of 15")
 	s.action("commit", func() { t.endTransaction(false) }, "ends the transaction")
+	s.duration("retention-check", &t.checkEvery, "the time between two checks of its retention")
 	s.action("abort", func() { t.endTransaction(true) }, "ends the transaction")
 	s.action("delete", func() { delete(t.model.topics, t.name) }, "also deletes its committed offsets")
 	return t.configs
@@ -141,7 +144,7 @@ func (t *topic) pass(step time.Duration) {
 	const retentionEvery = 10 * time.Second
 	for i, p := range t.partitions {
 		p.write(t.model.share(t.rates[i%len(t.rates)], step))
-		if t.model.now%retentionEvery == 0 && t.config("cleanup.policy") == "delete" {
+		if t.model.now%cmp.Or(t.checkEvery, retentionEvery) == 0 && t.config("cleanup.policy") == "delete" {
 			p.applyRetention()
 		}
 	}
@@ -199,6 +202,9 @@ func (t *topic) endTransaction(aborts bool) {
 	for _, p := range t.partitions {
 		for i := p.find(p.stable()); i < len(p.batches); i++ {
 			p.batches[i].isHidden = aborts
+		}
+		if aborts {
+			p.abortedUntil = append(p.abortedUntil, p.end)
 		}
 		p.add(batch{count: 1, isHidden: true})
 	}

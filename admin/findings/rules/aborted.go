@@ -1,0 +1,32 @@
+package rules
+
+import (
+	"fmt"
+
+	"kdrill/admin"
+)
+
+const leastAborts = 3
+
+var aborted = Rule{
+	Kind: admin.Aborted, writes: findAborted, needsSurvey: true,
+	When: when("The epoch of a producer has risen, and the end of a partition has %d aborted transactions and no other record.", leastAborts),
+	Twin: "a producer that aborts some of its transactions; the epochs of Kafka 4, which rise with each transaction",
+}
+
+func findAborted(out *Report, _ *admin.Snapshot, t *admin.Topic, w *admin.Writes) {
+	newest := w.Producers.Restarted
+	if newest.Aborts < leastAborts {
+		return
+	}
+	at := admin.TopicPartition{Topic: t.Name, Partition: newest.Partition}
+	out.add(admin.Finding{
+		Kind: admin.Aborted, Subject: t.Name, Stopped: true, Summary: "its transactions are aborted, so readers get no new records",
+		Evidence: []string{
+			fmt.Sprintf("%s ends with %d aborted transactions, and no committed record between them.", at, newest.Aborts),
+			fmt.Sprintf("Its producer has the epoch %d. Each start or timeout raises that, and aborts the open transaction.", newest.Epoch),
+		},
+		Advice: "Look at the producer's log. It may crash before each commit, exceed transaction.timeout.ms, " +
+			"or share its transactional.id with another producer. kdrill transactions lists the ids.",
+	})
+}

@@ -1,0 +1,37 @@
+package rules
+
+import (
+	"fmt"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+const farBehindAfter = time.Minute
+
+var farBehind = Rule{
+	Kind: admin.Behind, group: findFarBehind,
+	When: when("Without a history: a group commits, but is %s behind in a partition that is still written.", farBehindAfter),
+	Twin: "the rest of a batch; a retry topic. A group that catches up is a risk until the next call",
+}
+
+func findFarBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
+	if !isFirstCall(s, g) {
+		return
+	}
+	for _, p := range g.WorstFirst() {
+		isWritten := g.At.Sub(p.Backlog.WrittenAt) < admin.TrendOver
+		if p.Delay() < farBehindAfter || !isMoving(p) || !isWritten || hasIrregularWrites(p.Topic) {
+			continue
+		}
+		f := admin.Finding{
+			Kind: admin.Behind, Subject: g.ID, Summary: human.Age(p.Delay()) + " behind",
+			Evidence: []string{fmt.Sprintf("It commits, and %s is still written. The lag is %s.", p.At(), records(g.Lag))},
+		}
+		adviseOnSpeed(&f, g)
+		f.Advice += observeLonger(s)
+		out.add(f).Excuse = "harmless if it is catching up"
+		return
+	}
+}

@@ -1,0 +1,53 @@
+package observe
+
+import (
+	"context"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/survey"
+)
+
+// takeSurvey is [survey.Take] with the facts for which records must be fetched.
+func takeSurvey(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) admin.Survey {
+	next := survey.Take(ctx, c, s, before)
+	if !c.Config().WithoutRecords {
+		countAborts(ctx, c, s, &next)
+	}
+	return next
+}
+
+// The extent of a look at the end of a log.
+const (
+	lastTransactions = 5
+	leastLastOffsets = 20
+	lastBytes        = 8 * probeBytes
+)
+
+// countAborts looks at the last transactions in the topics whose producer has a new epoch.
+func countAborts(ctx context.Context, c *kclient.Client, s *admin.Snapshot, taken *admin.Survey) {
+	due := map[int32][]search{}
+	producers := map[string]*admin.RestartedProducer{}
+	for i := range taken.Writes {
+		w := &taken.Writes[i]
+		producer := &w.Producers.Restarted
+		at := admin.TopicPartition{Topic: w.Topic, Partition: producer.Partition}
+		p, exists := s.Partition(at)
+		if !producer.IsSuspect || !exists || p.Storage.Remote || p.Start < 0 || !s.Serves(p.Leader) {
+			continue
+		}
+		from := max(p.Start, p.End-max(leastLastOffsets, lastTransactions*producer.Offsets))
+		due[p.Leader] = append(due[p.Leader], search{Position: admin.Position{TopicPartition: at}, topicID: w.ID, from: from, bytes: lastBytes})
+		producers[w.Topic] = producer
+	}
+	for leader, searches := range due {
+		fetchHeads(ctx, c, leader, affordable(searches, mostProbeBytes), true, func(s search, sent *kmsg.FetchResponseTopicPartition) {
+			producers[s.Topic].IsSuspect = false
+			if end, _, record := firstRecord(sent, s.from); record == nil && sent.ErrorCode == 0 && end >= sent.LastStableOffset {
+				producers[s.Topic].Aborts = len(sent.AbortedTransactions)
+			}
+		})
+	}
+}
