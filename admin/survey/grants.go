@@ -13,6 +13,8 @@ import (
 const (
 	// stoppedLately is how long the end of some work makes each survey read the ACLs.
 	stoppedLately = 5 * time.Minute
+	// fruitlessEvery is the interval for a cluster without an authorizer, and a login that may not read the ACLs.
+	fruitlessEvery = 30 * time.Minute
 	// mostPrincipals limits each list of a grant.
 	mostPrincipals = 50
 )
@@ -21,12 +23,17 @@ const (
 // then only after some work has stopped.
 func (r *reader) grants(ctx context.Context, writes []admin.Writes) ([]admin.Grant, time.Time) {
 	isKnown := !r.cluster.Observed.IsZero() && !r.before.GrantsAt.IsZero()
-	if isKnown && !r.hasWorkStopped(writes) {
+	wasFruitless := len(r.before.Grants) == 0 && r.now.Sub(r.before.GrantsAt) < fruitlessEvery
+	if isKnown && (wasFruitless || !r.hasWorkStopped(writes)) {
+		r.keepGaps(admin.Denied)
 		return r.before.Grants, r.before.GrantsAt
+	}
+	if len(r.cluster.Topics) == 0 {
+		return nil, time.Time{}
 	}
 	list, err := access.List(ctx, r.client)
 	if err != nil {
-		if _, isOff := errors.AsType[*admin.OffError](err); !isOff && r.hasWorkStopped(writes) {
+		if _, isOff := errors.AsType[*admin.OffError](err); !isOff {
 			r.noteGap(admin.Denied, "ACLs", err)
 		}
 		return nil, r.now

@@ -10,8 +10,9 @@ import (
 	"kdrill/admin/access"
 )
 
-// quotasEvery is the interval for quotas while a group stays behind. With ZooKeeper, reading them needs a thread of a broker.
-const quotasEvery = 50 * time.Second
+// quotasEvery is the interval for quotas while a group stays behind for another reason.
+// With ZooKeeper, reading them needs a thread of a broker.
+const quotasEvery = 5 * time.Minute
 
 // quotas returns the quotas for reading, and when they were read. Only a group that is behind needs them.
 func (r *reader) quotas(ctx context.Context) ([]admin.ReadQuota, time.Time) {
@@ -19,7 +20,8 @@ func (r *reader) quotas(ctx context.Context) ([]admin.ReadQuota, time.Time) {
 	if !slices.ContainsFunc(r.cluster.Groups, isBehind) {
 		return nil, time.Time{}
 	}
-	if !r.cluster.Observed.IsZero() && r.now.Sub(r.before.QuotasAt) < quotasEvery {
+	isBlamed := slices.ContainsFunc(r.cluster.Judgement.Findings, func(f admin.Finding) bool { return f.Kind == admin.Limited })
+	if !isBlamed && !r.cluster.Observed.IsZero() && r.now.Sub(r.before.QuotasAt) < quotasEvery {
 		return r.before.Quotas, r.before.QuotasAt
 	}
 	all, err := access.Quotas(ctx, r.client)

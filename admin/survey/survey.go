@@ -9,6 +9,7 @@ package survey
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -69,6 +70,15 @@ func (r *reader) noteGap(kind admin.FindingKind, subject string, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.gaps = append(r.gaps, admin.SurveyGap{Kind: kind, Subject: subject, Reason: kclient.Reason(err)})
+}
+
+// keepGaps repeats the gaps of a kind whose facts are not read again.
+func (r *reader) keepGaps(kind admin.FindingKind) {
+	for _, gap := range r.before.Gaps {
+		if gap.Kind == kind {
+			r.noteGap(kind, gap.Subject, errors.New(gap.Reason))
+		}
+	}
 }
 
 // serves reports whether a broker answered its last request. The others would only delay the survey.
