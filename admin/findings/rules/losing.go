@@ -79,7 +79,7 @@ func offerReset(f *admin.Finding, g *admin.Group) {
 	if len(f.Partitions) == 0 {
 		return
 	}
-	f.Stopped = true
+	f.Stopped = g.Lag > 0
 	f.Advice = "Its offset is out of range: depending on auto.offset.reset, a member fails there or skips more. "
 	standsStill := len(g.Members) > 0 && g.Lag > 0 && g.Trend.Held >= admin.CommitsWithin
 	if standsStill || len(g.History.Joins) > 1 {
