@@ -21,7 +21,16 @@ func springKafka(version string) member {
 	return member{name: "spring-kafka", version: version, runtime: java("WithSpring", "org.springframework.kafka:spring-kafka:"+version)}
 }
 
-// The bugs are ag2ai/faststream#1748 and spring-projects/spring-kafka#3276. The last row is Spring's default error handler.
+func asyncSarama(version string) member {
+	return member{name: "Sarama async", version: version, readsFile: true, runtime: runtime{
+		install: "echo 'module async' >go.mod && GOWORK=off go get github.com/IBM/sarama@v" + version,
+		build:   `cd "$INTO" && cp "$PROGRAMS/sarama_async/main.go" . && GOWORK=off go build`,
+		start:   `"$INTO/async"`,
+	}}
+}
+
+// The bugs are ag2ai/faststream#1748, IBM/sarama#2619 and spring-projects/spring-kafka#3276. The last row is Spring's default error
+// handler.
 func TestCheckTellsVersionsApart(t *testing.T) {
 	kdrill := *builtKdrill
 	if kdrill == "" {
@@ -36,6 +45,8 @@ func TestCheckTellsVersionsApart(t *testing.T) {
 	}{
 		{fastStream("0.5.20"), "safe", "write-refused", "lost"},
 		{fastStream("0.5.23"), "safe", "write-refused", "held"},
+		{asyncSarama("1.43.3"), "safe", "write-overtaken", "reordered"},
+		{asyncSarama("1.62.0"), "safe", "write-overtaken", "not tested"}, // it never has a second write in flight
 		{springKafka("3.2.4"), "safe", "write-refused", "lost"},
 		{springKafka("3.3.0"), "safe", "write-refused", "held"},
 		{springKafka("3.3.0"), "defaults", "write-refused", "lost"},
