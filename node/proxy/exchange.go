@@ -437,8 +437,10 @@ func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
 	if e.app != nil && !a.lost() {
 		e.app.gets(e, a, response)
 	}
+	software := e.who.Software // this request may have revealed it
 	e.mu.Unlock()
 	if a.tapped != nil {
+		a.tapped.Software = software
 		e.proxy.tap.Response(a.tapped, response)
 	}
 	failedOver := e.failOver(response)

@@ -35,6 +35,11 @@ const (
 	ignoredCommit
 	droppedRetry
 	retryTopic
+	deadStage
+	shortCommit
+	mismatchedOffsets
+	droppedAtFailover
+	noGroup
 	unknown
 )
 
@@ -42,7 +47,7 @@ var mistakes = map[mistake]string{
 	earlyCommit:         "offsets are committed before the work is done: commit only records whose output is confirmed",
 	resetToLatest:       "a partition without a valid committed offset is read from its end",
 	noFlush:             "the program ends before its work is confirmed: finish it, and flush the producer, before the exit",
-	ignoredError:        "the error of a write is ignored: check the result of each write",
+	ignoredError:        "the error of a write is ignored: check the result of each write, and do not just log a failure",
 	earlyAnswer:         "a record counts as done before the broker has confirmed it: wait for the confirmation",
 	weakAcks:            "with acks=1, the leader confirms a write before its followers have it",
 	droppedPoll:         "after an error, the other records of the same poll are skipped: handle the error for each record",
@@ -65,6 +70,11 @@ var mistakes = map[mistake]string{
 	ignoredCommit:       "the program ignores its committed offset: do not seek to the end at the start, and keep the same group id",
 	droppedRetry:        "a record in a retry topic is committed without its output: deliver it, or write a dead letter",
 	retryTopic:          "later records overtake one in a retry topic: retry in place, or accept this with --any-order",
+	deadStage:           "one consumer sends no more heartbeats, but its process lives: exit, or create a new client",
+	shortCommit:         "the offset of the last finished record is committed, so it is read again: commit that offset plus 1",
+	mismatchedOffsets:   "the offsets in a transaction do not match its writes: put each record's output and offset into the same one",
+	droppedAtFailover:   "a write is dropped when its leader changes: check the result of each write, or else suspect the library",
+	noGroup:             "the program has no consumer group, and starts at the end of its input: set a group id, and commit after the work",
 	unknown:             "unknown: see the events and the output of the program",
 }
 
@@ -75,12 +85,14 @@ var remedies = map[mistake]library.Mistake{
 	resetToLatest:      library.ResetToLatest,
 	noFlush:            library.NoFlush,
 	ignoredError:       library.IgnoredError,
+	droppedAtFailover:  library.IgnoredError,
 	earlyAnswer:        library.EarlyAnswer,
 	weakAcks:           library.WeakAcks,
 	noIdempotence:      library.NoIdempotence,
 	outsideTransaction: library.OutsideTransaction,
 	uncommittedWork:    library.UncommittedWork,
 	deadConsumer:       library.DeadConsumer,
+	deadStage:          library.DeadConsumer,
 	noReset:            library.NoReset,
 	noAcks:             library.WeakAcks,
 }
@@ -92,6 +104,13 @@ func (e *evidence) likelyCause(kind Kind, first *SentRecord) string {
 	if stop := e.history.lastStop(first); kind == Lost && stop != "" {
 		return cause + ". The record had reached " + stop
 	}
+	if kind == Stalled && len(e.Wait.Backlogs) > 0 {
+		var names []string
+		for _, b := range e.Wait.Backlogs {
+			names = append(names, b.String())
+		}
+		return cause + ". Records wait for " + human.And(names)
+	}
 	if m == retryTopic {
 		return cause + ". Records passed through " + human.And(e.history.retryTopicsOf(e.records...))
 	}
@@ -101,9 +120,12 @@ func (e *evidence) likelyCause(kind Kind, first *SentRecord) string {
 // adviceOn returns a further sentence with the remedy in the program's framework or library, empty if there is none.
 func (p *Profile) adviceOn(m mistake) string {
 	var title, advice string
-	if p.Framework == spring {
+	switch remedy, hasRemedy := remedies[m]; {
+	case p.Framework == spring:
 		title, advice = spring, springAdvice[m]
-	} else if remedy, ok := remedies[m]; ok {
+	case hasRemedy && p.Framework != "":
+		title, advice = p.Framework, "it controls the client, so look for an option or a newer version of the framework"
+	case hasRemedy:
 		used := library.Of(p.Software)
 		title, advice = used.Title, used.Advice[remedy]
 	}

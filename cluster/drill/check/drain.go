@@ -73,8 +73,9 @@ func (d *drain) decide(now time.Time) drainDecision {
 		return d.decideWhenComplete(now)
 	}
 	overtaken := !rejected && !slices.ContainsFunc(d.probes, d.isMissing)
-	skipped := len(missing) > 0 && every(missing, func(r *SentRecord) bool { return d.isSkipped(r, overtaken) })
 	wait := d.describe(now)
+	mayBeSkipped := len(missing) > 0 && len(wait.Backlogs) == 0
+	skipped := mayBeSkipped && every(missing, func(r *SentRecord) bool { return d.isSkipped(r, overtaken) })
 	switch {
 	case d.phase.isCrashLoop(&wait):
 		return giveUp
@@ -185,6 +186,7 @@ func (d *drain) describe(now time.Time) Wait {
 	w := Wait{
 		Ended: now, Quiet: d.quiet.total, Limit: d.quietLimit(), Exits: d.exits, ExitingFor: d.sinceDelivery.total,
 		Committed: maps.Clone(d.traffic.committed), FirstProbe: d.probes[0].Serial,
+		Backlogs: d.backlogsOf(filter(d.probes, d.isMissing), now),
 	}
 	if p := d.mainProcess(); !p.lastRequest.IsZero() {
 		w.Silent = now.Sub(p.lastRequest)

@@ -29,6 +29,8 @@ type History struct {
 	Records []*SentRecord `json:"records"` // by serial number
 	Fetched offsetRanges  `json:"fetched"` // everything that brokers have returned to the program
 
+	CommitsInTransactions bool `json:"commits_in_transactions,omitempty"` // offsets of the input
+
 	// LateWait is the last wait, for the missing records of all cases. It is nil until then.
 	LateWait *Wait `json:"late_wait,omitempty"`
 
@@ -81,6 +83,7 @@ type Phase struct {
 
 	RefusedTries int           `json:"refused_tries,omitempty"` // of one record
 	RefusedFor   time.Duration `json:"refused_ns,omitempty"`    // 0 if the program has ended the refusal by its reaction
+	SharesClient bool          `json:"shares_client,omitempty"` // with another group, whose fetch may have got the fault
 }
 
 // Wait is the state in which a wait for records has ended.
@@ -98,6 +101,7 @@ type Wait struct {
 	FirstProbe int           `json:"first_probe,omitempty"` // serial number of the last records, one for each lane
 	Unreadable string        `json:"unreadable,omitempty"`  // why the output could not be read
 	Printed    []string      `json:"last_output,omitempty"` // by the program, if records are missing
+	Backlogs   []Backlog     `json:"backlogs,omitempty"`    // with missing probes
 }
 
 func (w *Wait) timedOut() bool { return w.Limit > 0 && w.Quiet >= w.Limit }

@@ -68,6 +68,9 @@ func TestJudge(t *testing.T) {
 	then := func(all ...Fact) func(*History) { return func(h *History) { h.Phases[0].Facts = all } }
 	signal := Fact{Kind: processTerminated}
 	commit := Fact{Kind: offsetCommitted, End: 3}
+	fetch := Fact{Kind: recordsFetched, End: 3}
+	short := Fact{Kind: offsetCommitted, End: 2}
+	resume := Fact{Kind: readingBegan, From: 2}
 	exit := Fact{Kind: shutdownSucceeded}
 	for _, c := range []struct {
 		name, arrived string
@@ -98,7 +101,8 @@ func TestJudge(t *testing.T) {
 		}, broken, CrashLoop, fixedPartitions},
 		{"acks=0", "13", facts{writeRefused}, writes(Writer{}), broken, Lost, noAcks},
 		{"acks=1", "13", facts{brokerFailed}, writes(Writer{Acks: 1}), broken, Lost, weakAcks},
-		{"acks=all", "13", facts{brokerFailed}, same, broken, Lost, ignoredError},
+		{"acks=all", "13", facts{brokerFailed}, same, broken, Lost, droppedAtFailover},
+		{"the preferred leader returns", "13", facts{leadersRestored}, same, broken, Lost, droppedAtFailover},
 		{"retry", "1123", facts{responseLost}, writes(Writer{Acks: allAcks}), held, Duplicated, noIdempotence},
 		{"late duplicate of an idempotent writer", "123", facts{responseLost}, later("1"), held, Duplicated, ownRetry},
 		{"an outbox repeats its records after a stop", "1123", facts{processTerminated}, func(h *History) {
@@ -112,6 +116,12 @@ func TestJudge(t *testing.T) {
 		{"transactions", "1123", facts{processKilled}, func(h *History) {
 			h.Profile.Transactions = true
 		}, broken, Duplicated, outsideTransaction},
+		{"offsets in the transaction", "1123", facts{processKilled}, func(h *History) {
+			h.Profile.Transactions = true
+			h.CommitsInTransactions = true
+		}, broken, Duplicated, mismatchedOffsets},
+		{"a commit without plus 1", "1233", nil, then(fetch, short, signal, resume), held, Duplicated, shortCommit},
+		{"the last commit was not made", "1233", nil, then(fetch, short, signal, resume, commit), held, Duplicated, uncommittedWork},
 		{"overtaken", "213", facts{writeOvertaken}, writes(Writer{Acks: allAcks}), broken, Reordered, noIdempotence},
 		{"a repetition restores the order", "2123", facts{processKilled}, same, held, "", 0},
 		{"stalled", "1", facts{fetchFailed}, timesOut, broken, Stalled, endlessWait},

@@ -37,14 +37,24 @@ func (s *Session) Learn(ctx context.Context) (Profile, error) {
 	if err != nil {
 		return Profile{}, err
 	}
-	printed := s.program.log.tail(1 << 20)
 	st.update(func() {
 		st.adopt(found)
-		st.history.Profile.Framework = frameworkOf(st.traffic.software, st.subject.Run, printed)
 		st.beginPhase(0, "")
 	})
+	s.recognizeFramework()
 	s.leftover.needsProbes = len(calm.attempts) > 1 // the program may still be busy with the others
-	return st.history.Profile, nil
+	err = s.chooseGroup(ctx)
+	return st.history.Profile, err
+}
+
+// recognizeFramework is also called after a failure, because some frameworks appear only in a stack trace.
+func (s *Session) recognizeFramework() {
+	st := s.state
+	printed := s.program.log.tail(1 << 20)
+	st.update(func() {
+		p := &st.history.Profile
+		p.Framework = cmp.Or(p.Framework, frameworkOf(st.traffic.software, st.subject.Run, printed))
+	})
 }
 
 // attempt has the records with a mark in one place.

@@ -172,10 +172,8 @@ func (s *state) whyNoSecondInstance() string {
 
 // killsLeaderOfWeakWriter reports whether a step kills the leader of an output to which the program writes without acks=all.
 func (s *state) killsLeaderOfWeakWriter(step script.Step) bool {
-	topic := s.targetTopic()
-	writer, wrote := s.history.Writers[topic]
-	killsLeader := step.Fault == cluster.Kill && slices.Equal(step.Nodes, []string{"leader:" + topic + "/0"})
-	return killsLeader && wrote && writer.Acks != allAcks
+	writer, wrote := s.history.Writers[s.targetTopic()]
+	return s.killsLeaderOfOutput(step) && wrote && writer.Acks != allAcks
 }
 
 // killLeaderBeforeReplication kills the leader of the next write when only it has stored that write. A kill at any other time would

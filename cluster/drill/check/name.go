@@ -15,6 +15,8 @@ var (
 	programFile = lazy.Regexp(`\.(py|[mc]?js|ts|jar|java|rb|php|sh|dll|go|exs?)$`)
 	javaClass   = lazy.Regexp(`^(?:[a-z]\w*\.)*([A-Z]\w*)$`)
 	notInName   = lazy.Regexp(`^[^a-z]+|[^a-z0-9_-]+|-[0-9].*`)
+	// entryPoint matches a file whose name many applications have. Its group is the application's folder.
+	entryPoint = lazy.Regexp(`([^/]+)/(?:(?:src|dist|build)/)*(?:main|index|__main__)\.\w+$`)
 	// wrapper matches the programs that start an application.
 	wrapper = lazy.Regexp(`^(p?npm|npx|yarn|bun|deno|node|python[0-9.]*|uvx?|poetry|pipenv|uvicorn|faststream|faust|` +
 		`java|mvnw?|gradlew?|sbt|go|cargo|dotnet|bundle|mix|make)$`)
@@ -27,7 +29,11 @@ func NameOf(command []string) string { return NameIn("", command) }
 
 // NameIn is [NameOf] for a command in a folder. The folder names the application behind a command such as npm start.
 func NameIn(folder string, command []string) string {
-	file := filepath.Base(command[max(0, slices.IndexFunc(command, programFile().MatchString))])
+	path := command[max(0, slices.IndexFunc(command, programFile().MatchString))]
+	file := filepath.Base(path)
+	if parent := entryPoint().FindStringSubmatch(filepath.Join(folder, path)); parent != nil {
+		file = parent[1]
+	}
 	if i := slices.IndexFunc(command, javaClass().MatchString); i > 0 && filepath.Base(command[0]) == "java" {
 		file = javaClass().FindStringSubmatch(command[i])[1]
 	}

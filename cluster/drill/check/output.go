@@ -267,7 +267,7 @@ func (o *outputReader) learnFromCalmRecord(r *kgo.Record, text []byte) {
 	s := o.state
 	h := &s.history
 	for serial := range h.Marker.find(text) {
-		if serial >= len(h.recordsOf(0)) {
+		if serial >= max(len(h.recordsOf(0)), s.calmEnd) {
 			continue
 		}
 		if s.calmProcess == s.mainProcess() && h.Records[serial].place == s.place && !s.phase.has(writeRefused) {

@@ -12,6 +12,7 @@ import (
 type Reader struct {
 	Groups    []string `json:"groups,omitempty"`    // in the order of their first use
 	Committed offsets  `json:"committed,omitempty"` // the greatest that it has sent
+	Programs  []string `json:"programs,omitempty"`  // that have read it without a group
 }
 
 // with adds the names that a list lacks.
@@ -50,6 +51,11 @@ func (s *state) observeReaders(p *process, r *proxy.Request) {
 	commit := func(group, topic string, partition int32, offset int64) {
 		committed := s.observeReader(p, topic, group).Committed
 		committed[partition] = max(committed[partition], offset)
+		at := Subscription{topic, group}
+		if s.traffic.commits[at] == nil {
+			s.traffic.commits[at] = offsets{}
+		}
+		s.traffic.commits[at][partition] = max(s.traffic.commits[at][partition], offset)
 	}
 	switch body := r.Body.(type) {
 	case *kmsg.OffsetCommitRequest:

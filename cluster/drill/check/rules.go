@@ -119,7 +119,9 @@ func (e *evidence) isStalled() bool {
 	if !e.Wait.timedOut() {
 		return false
 	}
-	return !every(e.undeliveredInTime(e.Wait.FirstProbe), e.Wait.Committed.covers)
+	probes := e.undeliveredInTime(e.Wait.FirstProbe)
+	waitInStage := len(probes) > 0 && len(e.Wait.Backlogs) > 0
+	return waitInStage || !every(probes, e.Wait.Committed.covers)
 }
 
 // startWasTooSlow keeps a restart on a busy machine from looking like a stall.

@@ -112,6 +112,7 @@ func TestWrappersDoNotNameTheProgram(t *testing.T) {
 	for line, want := range map[string]string{
 		"npm start": "shop", "./mvnw spring-boot:run": "shop", "go run .": "shop", "go run ./cmd/billing": "billing",
 		"python3 -m billing.main": "billing", "uv run store.py": "store", "./ship": "ship",
+		"node dist/src/main.js": "shop", "python3 billing/main.py": "billing",
 	} {
 		if got := NameIn("/src/Shop", strings.Fields(line)); got != want {
 			t.Errorf("%s: got %s, want %s", line, got, want)

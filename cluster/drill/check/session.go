@@ -204,6 +204,9 @@ func (s *Session) endPhase(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if decision != allArrived {
+		s.recognizeFramework()
+	}
 	phase := st.phase
 	var mayBeBuffered bool
 	st.update(func() {

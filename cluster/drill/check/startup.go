@@ -206,7 +206,8 @@ func (f firstStart) findInput(ctx context.Context) error {
 	err = f.program.awaitAtMost(ctx, limit, func() bool {
 		topics = s.possibleInputs()
 		partitions = slices.Sorted(maps.Keys(s.mainProcess().firstOffsets[input]))
-		return len(partitions) >= len(described[input].Partitions)
+		awaitsGroup := s.history.Stage != nil && s.subject.Group != "" && !slices.Contains(s.history.Groups, s.subject.Group)
+		return len(partitions) >= len(described[input].Partitions) && !awaitsGroup
 	})
 	switch {
 	case err != nil:

@@ -23,6 +23,7 @@ type state struct {
 	partitions  []int32  // of the input that the program reads
 	place       place    // of the marks
 	calmProcess *process // that has handled the records without a fault
+	calmEnd     int      // the serial number behind these records
 	instances   [script.Instances]instance
 	traffic     traffic
 	reading     lastReading

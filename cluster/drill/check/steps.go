@@ -170,6 +170,8 @@ func (r *stepRunner) runStep(ctx context.Context, step script.Step) error {
 		return r.controlInstance(ctx, &s.instances[number-1], step.Fault)
 	case s.holds(func() bool { return s.killsLeaderOfWeakWriter(step) }):
 		return r.killLeaderBeforeReplication(ctx)
+	case s.holds(func() bool { return s.killsLeaderOfOutput(step) }):
+		step = r.sparingCoordinator(ctx, step)
 	}
 	return r.disturbBrokers(ctx, step)
 }
@@ -199,6 +201,10 @@ func (r *stepRunner) armFault(f apps.Fault, text string) error {
 	s := r.state
 	s.Lock() // the fault may hit at once
 	defer s.Unlock()
+	isForInput := f.Request == "fetch" && f.Topic == s.input
+	if isForInput && f.Group+f.Client == "" {
+		f.Group = s.aimAtGroup()
+	}
 	f, err := r.proxy.Fail(f)
 	s.traps.unhitFaults[f.ID] = text
 	s.traps.disturbed = true

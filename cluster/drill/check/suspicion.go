@@ -17,7 +17,7 @@ func (e *evidence) findMistake(kind Kind, first *SentRecord) mistake {
 	case Lost:
 		suspicions = e.causesOfLoss(first)
 	case Duplicated:
-		suspicions = e.causesOfDuplicates()
+		suspicions = e.causesOfDuplicates(first)
 	case Reordered:
 		suspicions = e.causesOfDisorder()
 	case Stalled, CrashLoop:
@@ -44,12 +44,14 @@ func (e *evidence) causesOfLoss(first *SentRecord) []suspicion {
 	return []suspicion{
 		{len(e.history.retryTopicsOf(first)) > 0, droppedRetry},
 		{wasSkipped && e.hadValidCommit(first), ignoredCommit},
+		{wasSkipped && program.Group == "" && !e.has(offsetOutOfRange), noGroup},
 		{wasSkipped, resetToLatest},
 		{writer.Acks == 0 && (writeFailed || e.has(processKilled, processTerminated)), noAcks},
 		{writer.Acks == 1 && e.has(brokerFailed), weakAcks},
 		{e.has(commitWasEarly), earlyCommit},
 		{e.has(writeRefused) && restarted && !program.Source, progressWasEarly},
 		{e.RefusedTries > 1, limitedRetries},
+		{e.has(brokerFailed, leadersRestored) && len(program.Outputs) > 0, droppedAtFailover},
 		{writeFailed && len(program.Outputs) > 0, ignoredError},
 		{e.wasCommittedAtShutdown(first), commitAtShutdown},
 		{e.has(processTerminated) && (program.Source || len(program.Outputs) > 0), noFlush},
@@ -114,10 +116,34 @@ func (e *evidence) hadValidCommit(r *SentRecord) (isValid bool) {
 	return isValid
 }
 
-func (e *evidence) causesOfDuplicates() []suspicion {
+// commitsOneShort reports whether the commits of a partition have reached the last fetched record, and never passed it.
+func (h *History) commitsOneShort(partition int32) (isShort bool) {
+	var fetchedEnd int64
+	for _, p := range h.Phases {
+		for _, f := range p.Facts {
+			switch {
+			case f.Partition != partition:
+			case f.Kind == recordsFetched:
+				fetchedEnd = max(fetchedEnd, f.End)
+			case f.Kind == offsetCommitted && f.End >= fetchedEnd:
+				return false
+			case f.Kind == offsetCommitted && f.End == fetchedEnd-1:
+				isShort = true
+			}
+		}
+	}
+	return isShort
+}
+
+func (e *evidence) causesOfDuplicates(first *SentRecord) []suspicion {
 	program := &e.history.Profile
 	retried := e.has(responseLost, writeOvertaken)
+	resumesAtFirst := func(f Fact) bool {
+		return f.Kind == readingBegan && f.Partition == first.Partition && f.From == first.Offset
+	}
 	return []suspicion{
+		{slices.ContainsFunc(e.Facts, resumesAtFirst) && e.history.commitsOneShort(first.Partition), shortCommit},
+		{e.crashed() && e.history.CommitsInTransactions, mismatchedOffsets},
 		{e.crashed() && program.Transactions && !program.Source, outsideTransaction},
 		{retried && !e.isIdempotent(), noIdempotence},
 		{e.has(brokerFailed) && !e.isIdempotent(), noIdempotence},
@@ -138,11 +164,13 @@ func (e *evidence) causesOfDisorder() []suspicion {
 
 func (e *evidence) causesOfStandstill(kind Kind) []suspicion {
 	const longestHeartbeatGap = 15 * time.Second
+	isSilent := func(b Backlog) bool { return b.Silent > longestHeartbeatGap }
 	return []suspicion{
 		{e.has(badRecordSent), poison},
 		{e.has(recordsDeleted), noReset},
 		{kind == CrashLoop && e.has(partitionAdded), fixedPartitions},
 		{kind == Stalled && e.Wait.Silent > longestHeartbeatGap, deadConsumer},
+		{kind == Stalled && slices.ContainsFunc(e.Wait.Backlogs, isSilent), deadStage},
 		{kind == Stalled, endlessWait},
 	}
 }

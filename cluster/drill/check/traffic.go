@@ -23,6 +23,8 @@ type traffic struct {
 	hasInternalTopics bool
 	// owners has the process that has last initialised each transactional id.
 	owners map[string]*process
+	// commits has the greatest offsets that each group has sent.
+	commits map[Subscription]offsets
 
 	committed    offsets
 	furthest     offsets       // the greatest that were ever committed
@@ -34,7 +36,10 @@ type traffic struct {
 }
 
 func newTraffic() traffic {
-	return traffic{committed: offsets{}, furthest: offsets{}, owners: map[string]*process{}, parallelGroups: map[string][]string{}}
+	return traffic{
+		committed: offsets{}, furthest: offsets{}, owners: map[string]*process{}, parallelGroups: map[string][]string{},
+		commits: map[Subscription]offsets{},
+	}
 }
 
 // activity is what the requests of one process have shown.
@@ -47,7 +52,8 @@ type activity struct {
 
 	firstOffsets map[string]offsets  // by the topics that it reads
 	groups       map[string][]string // by the same topics
-	services     map[string]*service // by group
+	services     map[serviceID]*service
+	consumers    map[string]consumer // by group
 	fetched      offsetRanges
 	members      map[member]bool
 	transactions map[string]offsets // by transactional id, the offsets in the open transaction
@@ -56,7 +62,7 @@ type activity struct {
 func newActivity() activity {
 	return activity{
 		firstOffsets: map[string]offsets{}, fetched: offsetRanges{}, members: map[member]bool{}, transactions: map[string]offsets{},
-		groups: map[string][]string{}, services: map[string]*service{},
+		groups: map[string][]string{}, services: map[serviceID]*service{}, consumers: map[string]consumer{},
 	}
 }
 
@@ -65,10 +71,11 @@ func (s *state) observeRequest(p *process, r *proxy.Request) {
 	p.lastRequest = time.Now()
 	s.traffic.software = cmp.Or(s.traffic.software, r.Software)
 	s.observeReaders(p, r)
+	p.observeConsumer(r)
 	if m, ok := memberOf(r.Body); ok {
 		s.history.Groups = with(s.history.Groups, m.group)
 		if r.PID > 0 {
-			p.services[m.group] = &service{r.PID, p.lastRequest}
+			p.services[serviceID{group: m.group}] = &service{r.PID, p.lastRequest}
 		}
 		if m.id != "" {
 			p.members[m] = true
@@ -105,6 +112,7 @@ func (s *state) observeFetch(p *process, r *proxy.Request, body *kmsg.FetchReque
 	p.lastFetch = p.lastRequest
 	for _, t := range body.Topics {
 		topic := r.Topic(t.Topic, t.TopicID)
+		s.observeFetcher(p, r.Process, topic)
 		for _, q := range t.Partitions {
 			s.observeReading(p, topic, q.Partition, q.FetchOffset)
 		}
@@ -154,6 +162,7 @@ func (s *state) observeTransactionalOffsets(p *process, r *proxy.Request, body *
 		if !s.observeCommitter(body.Group, r.Topic(t.Topic, t.TopicID)) {
 			continue
 		}
+		s.history.CommitsInTransactions = true
 		for _, q := range t.Partitions {
 			open[q.Partition] = q.Offset
 		}
@@ -197,6 +206,7 @@ func (s *state) commitOf(p *process, r *proxy.Request) offsets {
 
 // observeResponse records what a response shows.
 func (s *state) observeResponse(p *process, r *proxy.Request, response kmsg.Response) {
+	s.traffic.software = cmp.Or(s.traffic.software, r.Software)
 	switch body := response.(type) {
 	case *kmsg.JoinGroupResponse:
 		if m, ok := memberOf(r.Body); ok && body.MemberID != "" {

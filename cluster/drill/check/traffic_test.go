@@ -62,3 +62,14 @@ func TestOnlyTheProcessThatAskedGetsRecords(t *testing.T) {
 		}
 	}
 }
+
+// The proxy recognises KafkaJS by its first Metadata request, which may be the last one of that connection.
+func TestSoftwareIsLearnedAtAResponse(t *testing.T) {
+	s := newState(&script.Subject{}, nil)
+	r := &proxy.Request{Body: &kmsg.MetadataRequest{}}
+	r.Software = "kafkajs"
+	(&tap{state: s}).Response(r, &kmsg.MetadataResponse{})
+	if s.traffic.software != r.Software {
+		t.Errorf("got %q", s.traffic.software)
+	}
+}

@@ -53,8 +53,8 @@ func listUnchecked(h *History, phases []*evidence) []Unchecked {
 		return nil
 	}
 	c := coverageOf(h)
-	all := slices.Concat(c.uncheckedOutputs(), c.uncheckedReaders(), uncheckedInStages(h))
-	all = slices.Concat(all, uncheckedRetries(phases), uncheckedRecords(phases))
+	all := slices.Concat(c.uncheckedOutputs(), c.uncheckedReaders(), c.uncheckedPrograms(), uncheckedInStages(h))
+	all = slices.Concat(all, uncheckedFetches(phases), uncheckedRetries(phases), uncheckedRecords(phases))
 	if h.Format == formatWithoutReaders {
 		all = append(all, Unchecked{What: "further groups and retry topics", Why: "an older version of kdrill recorded this history"})
 	}
@@ -104,11 +104,11 @@ func (c coverage) uncheckedReaders() (all []Unchecked) {
 		groups := c.readers[topic]
 		subscribed = with(subscribed, groups...)
 		if len(groups) == 0 && !c.hasTested(topic, "") {
-			all = append(all, Unchecked{Topic: topic, What: "the consumer of " + topic, Why: c.whyUntested(topic, "")})
+			all = append(all, Unchecked{Topic: topic, What: Subscription{Topic: topic}.String(), Why: c.whyUntested(topic, "")})
 		}
 		for _, group := range groups {
 			if !c.hasTested(topic, group) {
-				what := fmt.Sprintf("the group %s on %s", group, topic)
+				what := Subscription{topic, group}.String()
 				all = append(all, Unchecked{Topic: topic, Group: group, What: what, Why: c.whyUntested(topic, group)})
 			}
 		}
@@ -116,6 +116,18 @@ func (c coverage) uncheckedReaders() (all []Unchecked) {
 	for _, group := range c.groups {
 		if !slices.Contains(subscribed, group) && !c.hasTested(c.first.Profile.Input, group) {
 			all = append(all, Unchecked{Group: group, What: "the group " + group, Why: "its topics are unknown"})
+		}
+	}
+	return all
+}
+
+// uncheckedPrograms returns the consumers that share an input without a group, so that kdrill cannot find the output of each.
+func (c coverage) uncheckedPrograms() (all []Unchecked) {
+	for _, h := range c.tested {
+		topic := h.Profile.Input
+		if programs := h.Readers[topic].Programs; len(programs) > 1 {
+			why := "they read " + topic + " without a group, and only their common output was followed"
+			all = append(all, Unchecked{Topic: topic, What: "each of " + human.And(programs) + " alone", Why: why})
 		}
 	}
 	return all
@@ -159,11 +171,25 @@ func uncheckedInStages(first *History) (all []Unchecked) {
 	return all
 }
 
+// uncheckedFetches returns the groups whose fetches the proxy cannot distinguish from those of another group.
+func uncheckedFetches(phases []*evidence) (all []Unchecked) {
+	for _, e := range phases {
+		at := Subscription{e.history.Profile.Input, e.history.Profile.Group}
+		u := Unchecked{Topic: at.Topic, Group: at.Group, What: "a failed fetch of " + at.String()}
+		u.Why = "another group has the same client.id, and may have got the error"
+		if e.SharesClient && !slices.Contains(all, u) {
+			all = append(all, u)
+		}
+	}
+	return all
+}
+
 // uncheckedRetries returns the time for which a program has outlasted a refusal.
 func uncheckedRetries(phases []*evidence) []Unchecked {
 	var times []time.Duration
 	for _, e := range phases {
-		if e.RefusedFor > 0 && len(e.missing()) == 0 {
+		hasRecovered := len(e.missing()) == 0 && !e.stoppedWorking()
+		if e.RefusedFor > 0 && hasRecovered {
 			times = append(times, e.RefusedFor)
 		}
 	}
@@ -194,6 +220,8 @@ func (e *evidence) whyUnjudged(r *SentRecord) string {
 	switch {
 	case !r.isAccepted() && e.history.Profile.Source:
 		return "the program did not accept them"
+	case r.State == excused && e.owner == 0:
+		return "kdrill moved a group past them, to find its output"
 	case r.State == excused:
 		return "kdrill deleted them unread"
 	case e.owner == 0:

@@ -52,7 +52,8 @@ func randomHistory(random *rand.Rand) *History {
 			deliver(h.Records[3:], topic, oneOf(random, "", "2", "123"), second(12))
 		}
 		if random.IntN(2) == 0 {
-			h.Readers[topic] = Reader{oneOf(random, nil, []string{"g"}, []string{"g", "h"}), offsets{0: oneOf[int64](random, 0, 1e9)}}
+			groups := oneOf(random, nil, []string{"g"}, []string{"g", "h"})
+			h.Readers[topic] = Reader{Groups: groups, Committed: offsets{0: oneOf[int64](random, 0, 1e9)}}
 		}
 	}
 	h.Groups = oneOf(random, nil, []string{"idle"})
@@ -138,6 +139,15 @@ func TestNothingUntestedHolds(t *testing.T) {
 			addCase(h, "13", writeRefused)
 			h.Phases[2].RefusedTries = 10
 			h.Profile.Framework = frameworkOf("apache-kafka-java 3.8.1", "java -jar a.jar", []byte(" :: Spring Boot :: "))
+		}},
+		{broken, "With arroyo: it controls the client", func(h *History) {
+			addCase(h, "13", processKilled)
+			h.Profile.Framework = frameworkOf("librdkafka", "python3 a.py", []byte(`File "/v/site-packages/arroyo/a.py"`))
+		}},
+		{broken, "has no consumer group", func(h *History) {
+			addCase(h, "3", processKilled)
+			h.Profile.Group = ""
+			h.Fetched = nil
 		}},
 		{broken, "ignores its committed offset", func(h *History) {
 			addCase(h, "3", processKilled)

@@ -107,6 +107,9 @@ func (s *stageRecorder) checkCase(ctx context.Context, session *check.Session, c
 	var round int
 	p.current(func(now *Case) { round = now.Round })
 	if err := p.follow(ctx, func() error { return session.Play(ctx, c, round, again) }); err != nil {
+		if ctx.Err() != nil {
+			return interrupted{}
+		}
 		return err
 	}
 	verdict := session.VerdictSoFar(s.first)

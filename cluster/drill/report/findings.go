@@ -87,8 +87,8 @@ func Findings(r play.Run) (lines []string) {
 		}
 	}
 	label := string(measure.Held)
-	for names := range slices.Chunk(held, 4) {
-		add(label, strings.Join(names, ", "))
+	for _, names := range joinInLines(held) {
+		add(label, names)
 		label = ""
 	}
 	for _, row := range rows {
@@ -117,6 +117,19 @@ func Findings(r play.Run) (lines []string) {
 		lines = append(lines, "To judge this run again: "+shell.Command("kdrill check").With("--history", r.Check.History).String())
 	}
 	return append(lines, Headline(r))
+}
+
+// joinInLines lists names in lines that fit into 100 columns behind a label.
+func joinInLines(names []string) (lines []string) {
+	const width = 100 - LabelWidth
+	for _, name := range names {
+		if last := len(lines) - 1; last >= 0 && len(lines[last]+", "+name) <= width {
+			lines[last] += ", " + name
+		} else {
+			lines = append(lines, name)
+		}
+	}
+	return lines
 }
 
 // Unchecked returns a sentence for each topic, group and set of records that a check has seen and not judged.

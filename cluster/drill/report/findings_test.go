@@ -21,3 +21,11 @@ func TestMissingRecordsAreReportedAfterAnEarlyEnd(t *testing.T) {
 		t.Errorf("each reason should appear once:\n%s", text)
 	}
 }
+
+func TestLongNamesOfCasesAreWrapped(t *testing.T) {
+	long := "killed-while-writing@" + strings.Repeat("x", 40)
+	got := strings.Join(joinInLines([]string{"tombstone", long, long}), "\n")
+	if want := "tombstone, " + long + "\n" + long; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

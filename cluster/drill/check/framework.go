@@ -10,11 +10,17 @@ const spring = "Spring"
 // springTrace matches Spring's banner, loggers and jars. Its requests are those of Java's client.
 var springTrace = lazy.Regexp(`:: Spring Boot ::|org\.springframework|\bo\.s\.k(afka)?\.|spring-(kafka|boot)`)
 
+// pythonFramework matches the loggers and the stack traces of frameworks that override the settings of their client.
+var pythonFramework = lazy.Regexp(`(?:-packages/|\[)(quixstreams|arroyo)\b`)
+
 // frameworkOf returns the framework that a program's command and output show, empty if it is unknown.
 func frameworkOf(software, command string, printed []byte) string {
 	hasTrace := springTrace().MatchString(command) || springTrace().Match(printed)
 	if hasTrace && library.Of(software).Name == "java" {
 		return spring
+	}
+	if found := pythonFramework().FindSubmatch(printed); found != nil {
+		return string(found[1])
 	}
 	return ""
 }
@@ -27,6 +33,7 @@ var springAdvice = map[mistake]string{
 	commitAtShutdown:   springAwaitsSend,
 	noFlush:            "call send(…).get() before the method returns",
 	ignoredError:       "call send(…).get(), and let its exception leave the method",
+	droppedAtFailover:  "send(…).get()",
 	earlyAnswer:        "send(…).get()",
 	limitedRetries:     "DefaultErrorHandler drops a record after ten attempts: use an endless BackOff or a DeadLetterPublishingRecoverer",
 	poison:             "ErrorHandlingDeserializer",
