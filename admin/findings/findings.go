@@ -22,6 +22,7 @@ func Judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	signals, unchecked := track(s, report, &before)
 	relate(s, signals)
 	j := admin.Judgement{At: s.At, Unchecked: unchecked}
+	j.Findings = slices.Grow(j.Findings, len(signals))
 	isOutage := s.Failover().IsOutage()
 	for _, signal := range signals {
 		f := withExcuse(signal)

@@ -14,12 +14,12 @@ var ageSteps = []time.Duration{time.Hour, 6 * time.Hour, 24 * time.Hour}
 // rank sorts findings: urgent ones first, then recent incidents, lasting conditions, and abandoned groups.
 func rank(all []admin.Finding, now time.Time) {
 	slices.SortFunc(all, func(a, b admin.Finding) int {
-		return cmp.Or(
-			classOf(&a)-classOf(&b),
-			ageStep(&a, now)-ageStep(&b, now),
-			slices.Index(admin.FindingKinds, a.Kind)-slices.Index(admin.FindingKinds, b.Kind),
-			cmp.Compare(a.Subject, b.Subject),
-		)
+		order := classOf(&a) - classOf(&b)
+		if order == 0 && (a.Kind != b.Kind || !a.Since.Equal(b.Since)) { // thousands of topics may share both
+			byKind := slices.Index(admin.FindingKinds, a.Kind) - slices.Index(admin.FindingKinds, b.Kind)
+			order = cmp.Or(ageStep(&a, now)-ageStep(&b, now), byKind)
+		}
+		return cmp.Or(order, cmp.Compare(a.Subject, b.Subject))
 	})
 }
 

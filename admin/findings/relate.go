@@ -56,13 +56,15 @@ type graph struct {
 
 // relate names the first cause of each effect. That cause is as urgent as its effects, and has the only remedy.
 func relate(s *admin.Snapshot, all []*rules.Signal) {
-	g := &graph{s, map[key]*rules.Signal{}, map[admin.FindingKind][]*rules.Signal{}, map[*rules.Signal]*rules.Signal{}}
+	g := &graph{s, make(map[key]*rules.Signal, len(all)), map[admin.FindingKind][]*rules.Signal{}, map[*rules.Signal]*rules.Signal{}}
 	for _, signal := range all {
 		g.byKey[keyOf(&signal.Finding)] = signal
 		g.byKind[signal.Kind] = append(g.byKind[signal.Kind], signal)
 	}
 	for _, effect := range all {
-		g.causes[effect] = g.findCause(effect)
+		if cause := g.findCause(effect); cause != nil {
+			g.causes[effect] = cause
+		}
 	}
 	for _, effect := range all {
 		effect.CausedBy = ""

@@ -28,12 +28,12 @@ const (
 
 // track returns one signal for each current finding. unchecked has the earlier findings that are too old to show, but have not ended.
 func track(s *admin.Snapshot, report *rules.Report, before *admin.Judgement) (current []*rules.Signal, unchecked []admin.Finding) {
-	all := slices.Concat(before.Findings, before.Unchecked)
+	all := append(slices.Clip(before.Findings), before.Unchecked...)
 	earlier := make(map[key]*admin.Finding, len(all))
 	for i := range all {
 		earlier[keyOf(&all[i])] = &all[i]
 	}
-	places := map[key]int{}
+	places := make(map[key]int, len(report.Signals))
 	for _, signal := range report.Signals {
 		k := keyOf(&signal.Finding)
 		if !follow(signal, earlier[k], before.At, s.At) {
@@ -47,13 +47,14 @@ func track(s *admin.Snapshot, report *rules.Report, before *admin.Judgement) (cu
 			current[place] = signal
 		}
 	}
-	for i, f := range all {
-		switch _, continues := places[keyOf(&f)]; {
-		case continues || report.CouldCheck(&f):
+	for i := range all {
+		f := &all[i]
+		switch _, continues := places[keyOf(f)]; {
+		case continues || report.CouldCheck(f):
 		case i < len(before.Findings) && s.At.Sub(before.At) <= describesPresent:
-			current = append(current, &rules.Signal{Finding: f})
+			current = append(current, &rules.Signal{Finding: *f})
 		default:
-			unchecked = append(unchecked, f)
+			unchecked = append(unchecked, *f)
 		}
 	}
 	return current, unchecked
