@@ -73,14 +73,22 @@ func sharedLine(all []*Finding) *Finding {
 	first := all[0]
 	kind, subject, _ := strings.Cut(first.Alias, ":")
 	line := &Finding{Kind: FindingKind(kind), Subject: subject, Alias: first.Alias, Since: first.Since, Advice: first.Advice}
-	subjects := map[string]bool{}
-	for _, f := range all {
-		subjects[f.Subject] = true
-	}
-	count := human.Plural(len(subjects), string(first.Kind.Subject()))
+	count := human.Plural(countSubjects(all), string(first.Kind.Subject()))
 	line.Summary = fmt.Sprintf("%s, such as %s: %s", count, first.Subject, first.Summary)
 	line.Evidence = listFindings("", all)
 	return line
+}
+
+// countSubjects counts the different subjects. Findings of one kind have one each.
+func countSubjects(all []*Finding) int {
+	if !slices.ContainsFunc(all, func(f *Finding) bool { return f.Kind != all[0].Kind }) {
+		return len(all)
+	}
+	subjects := make(map[string]bool, len(all))
+	for _, f := range all {
+		subjects[f.Subject] = true
+	}
+	return len(subjects)
 }
 
 // IsShared reports whether a line of [Fold] stands for many findings.

@@ -42,7 +42,7 @@ func (a *attention) fill(d parts.Data) {
 	shown, muted := d.Findings()
 	a.shown = shown
 	a.muted = len(muted)
-	a.byRow = make(map[string][]*admin.Finding, len(shown))
+	a.byRow = make(map[string][]*admin.Finding, len(a.byRow))
 	a.trouble = map[string]themes.Role{}
 	if !a.fillsScreen() {
 		shown = admin.Fold(shown)

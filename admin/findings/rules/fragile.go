@@ -29,16 +29,15 @@ func findFragile(out *Report, s *admin.Snapshot) {
 		out.note(placementUnjudged)
 		return
 	}
-	all := fragileTopics(out, s)
+	all := addFragileTopics(out, s)
 	for _, f := range all {
 		if len(all) > admin.MostAlike {
 			f.Alias = "fragile:cluster"
 		}
-		out.add(f)
 	}
 }
 
-func fragileTopics(out *Report, s *admin.Snapshot) (all []admin.Finding) {
+func addFragileTopics(out *Report, s *admin.Snapshot) (all []*Signal) {
 	if s.Members() < 2 {
 		return nil
 	}
@@ -47,15 +46,16 @@ func fragileTopics(out *Report, s *admin.Snapshot) (all []admin.Finding) {
 		if t.Totals().Moving > 0 {
 			out.doubt("fragile: the replicas of %s are moving", t.Name)
 		} else if worst := harmful(out, risks, racks); len(worst) > 0 {
-			all = append(all, fragility(t, worst))
+			all = append(all, out.add(fragility(t, worst)))
 		}
 	}
 	return all
 }
 
 // harmful returns the brokers and racks whose loss stops partitions, the worst first.
-func harmful(out *Report, all []admin.Risk, racks int) (risks []admin.Risk) {
-	for _, r := range all {
+func harmful(out *Report, all []admin.Risk, racks int) (risks []*admin.Risk) {
+	for i := range all {
+		r := &all[i]
 		if r.Unknown > 0 && r.Rack == "" {
 			out.doubt("fragile: %s has unknown replicas or min.insync.replicas", "a topic")
 		}
@@ -63,7 +63,7 @@ func harmful(out *Report, all []admin.Risk, racks int) (risks []admin.Risk) {
 			risks = append(risks, r)
 		}
 	}
-	slices.SortStableFunc(risks, func(a, b admin.Risk) int {
+	slices.SortStableFunc(risks, func(a, b *admin.Risk) int {
 		return cmp.Or(compareBools(a.Rack != "", b.Rack != ""), cmp.Compare(b.Offline, a.Offline), cmp.Compare(b.NoWrites, a.NoWrites))
 	})
 	return risks
@@ -71,7 +71,7 @@ func harmful(out *Report, all []admin.Risk, racks int) (risks []admin.Risk) {
 
 // fragility describes some risks, of which there is at least one. It is urgent for internal topics, because all groups
 // or transactions depend on them.
-func fragility(t *admin.Topic, risks []admin.Risk) admin.Finding {
+func fragility(t *admin.Topic, risks []*admin.Risk) admin.Finding {
 	replicas := human.Plural(t.Totals().Replicas, "replica")
 	f := admin.Finding{
 		Kind: admin.Fragile, Subject: t.Name, Summary: fmt.Sprintf("without %s, %s", risks[0].Domain, risks[0].Harm()),
