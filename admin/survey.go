@@ -17,6 +17,8 @@ type Survey struct {
 	Writes       []Writes // by topic
 	Failures     []ConnectorFailure
 
+	Rerouted []string // the brokers that only answer at a bootstrap address, such as "broker-1 at A instead of B"
+
 	IdleConnectors []IdleConnector
 	WorkersError   string // why the named workers of Kafka Connect cannot be read, or ""
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/findings/rules"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
@@ -60,8 +61,12 @@ func describeStoppedWork(all []finding) string {
 	const most = 3
 	var subjects []string
 	for _, f := range all {
-		if f.Stopped && !f.Muted && !slices.Contains(subjects, f.Subject) {
-			subjects = append(subjects, f.Subject)
+		subject := f.Subject
+		if f.Kind == admin.Unreachable && subject == rules.Addresses {
+			subject = "their clients"
+		}
+		if f.Stopped && !f.Muted && !slices.Contains(subjects, subject) {
+			subjects = append(subjects, subject)
 		}
 		if len(subjects) > most {
 			subjects[most] = "others"

@@ -56,7 +56,7 @@ func withExcuse(signal *rules.Signal) admin.Finding {
 
 // The findings whose advice stops a broker or needs a controller.
 var (
-	kindsThatNeedFailover    = []admin.FindingKind{admin.Down, admin.Slow, admin.Flapping, admin.Uncompacted, admin.Damaged, admin.Uncreatable}
+	kindsThatNeedFailover    = kinds{admin.Down, admin.Slow, admin.Flapping, admin.Uncompacted, admin.Damaged, admin.Uncreatable}
 	remediesThatNeedFailover = []admin.Remedy{admin.RemedyElect, admin.RemedyElectAway}
 )
 

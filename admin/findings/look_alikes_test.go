@@ -107,6 +107,9 @@ var lookAlikes = map[string]struct {
 		g.Partitions[0].Kept = false
 		g.Partitions[0].DeletedAt = noon.Add(time.Minute)
 	}, "!losing:shop !unread:shop"},
+	"only kdrill knows another address of the broker": {func(s *admin.Snapshot, _ *admin.Group) {
+		s.Survey.Rerouted = []string{"broker-1 at localhost:9092 instead of kafka:9092"}
+	}, "unreachable:addresses"},
 	"a failed directory stops no partition": {func(s *admin.Snapshot, _ *admin.Group) {
 		s.Brokers[0].FailedDirs = []string{"/disk-b"}
 	}, "damaged:broker-1"},

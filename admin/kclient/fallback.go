@@ -27,6 +27,7 @@ type Fallback struct {
 	tried       time.Time
 	unreachable error // if no broker can be reached in any way
 	warned      string
+	replaced    []string
 }
 
 const (
@@ -38,6 +39,16 @@ const (
 // Unreachable is the advice for an advertised address that cannot be reached.
 func Unreachable(address string) string {
 	return "reach it with --map " + address + "=HOST:PORT, --ssh HOST or --port-forward NAMESPACE/CLUSTER"
+}
+
+// Replaced describes each broker that is reached at another address than its advertised one. f may be nil.
+func (f *Fallback) Replaced() []string {
+	if f == nil {
+		return nil
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.replaced
 }
 
 // err returns why no advertised address can be reached, if that is certain. f may be nil.
@@ -87,6 +98,7 @@ func (c *Client) fallBack(ctx context.Context, meta *kmsg.MetadataResponse) {
 		}
 	}
 	f.tried = time.Now()
+	f.replaced = slices.Concat(f.replaced, replaced)
 	var sentences []string
 	if len(replaced) > 0 {
 		sentences = append(sentences, "the advertised addresses cannot be reached, so kdrill uses "+strings.Join(replaced, ", ")+": other clients need a second listener")

@@ -39,7 +39,8 @@ func countAborts(ctx context.Context, c *kclient.Client, s *admin.Snapshot, take
 			continue
 		}
 		from := max(p.Start, p.End-max(leastLastOffsets, lastTransactions*producer.Offsets))
-		due[p.Leader] = append(due[p.Leader], search{Position: admin.Position{TopicPartition: at}, topicID: w.ID, from: from, bytes: lastBytes})
+		last := search{Position: admin.Position{TopicPartition: at}, topicID: w.ID, from: from, bytes: lastBytes}
+		due[p.Leader] = append(due[p.Leader], last)
 		producers[w.Topic] = producer
 	}
 	for leader, searches := range due {

@@ -31,7 +31,7 @@ func Interval(last *admin.Survey, moving bool) time.Duration {
 // Take surveys the cluster of a snapshot. before is the last survey of this cluster, or zero.
 func Take(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) admin.Survey {
 	r := &reader{client: c, cluster: s, before: before, now: time.Now()}
-	next := admin.Survey{At: r.now}
+	next := admin.Survey{At: r.now, Rerouted: c.Config().Fallback.Replaced()}
 	var parts sync.WaitGroup
 	parts.Go(func() { next.Certificates = r.certificates(ctx) })
 	parts.Go(func() { r.readConnectors(ctx, &next) })

@@ -10,7 +10,8 @@ const leastAborts = 3
 
 var aborted = Rule{
 	Kind: admin.Aborted, writes: findAborted, needsSurvey: true,
-	When: when("The epoch of a producer has risen, and the end of a partition has %d aborted transactions and no other record.", leastAborts),
+	When: when("The epoch of a producer has risen, and the end of a partition has %d aborted transactions and no other record.",
+		leastAborts),
 	Twin: "a producer that aborts some of its transactions; the epochs of Kafka 4, which rise with each transaction",
 }
 

@@ -32,7 +32,8 @@ func findDamaged(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		Kind: admin.Damaged, Subject: admin.NodeName(b.ID), Urgent: len(harm.Partitions) > 0,
 		Summary:  "its log directory " + some(b.FailedDirs) + " has failed",
 		Evidence: []string{"The broker runs. The cluster lists " + human.Plural(lost, "offline replica") + " on it."},
-		Advice:   adviseRestart(s, "Repair the disk or free its space, and then restart the broker. Keep its files while a partition is offline."),
+		Advice: adviseRestart(s,
+			"Repair the disk or free its space, and then restart the broker. Keep its files while a partition is offline."),
 	}
 	if len(b.FailedDirs) == 0 {
 		if lost == 0 {

@@ -114,7 +114,9 @@ func judgeTransaction(out *Report, s *admin.Snapshot, t *admin.OpenTransaction) 
 }
 
 // judgeCoordinated completes the finding for a transaction that its coordinator knows. Its producer has been silent for a time.
-func judgeCoordinated(out *Report, s *admin.Snapshot, f admin.Finding, t *admin.OpenTransaction, silent time.Duration) (admin.Finding, bool) {
+func judgeCoordinated(
+	out *Report, s *admin.Snapshot, f admin.Finding, t *admin.OpenTransaction, silent time.Duration,
+) (admin.Finding, bool) {
 	o := &t.Owner
 	age := o.AskedAt.Sub(o.Started)
 	f.Since = o.Started

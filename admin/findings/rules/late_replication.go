@@ -66,7 +66,7 @@ func findLate(out *Report, s *admin.Snapshot) {
 			f.Evidence = append(f.Evidence, fmt.Sprintf("It often needs over %s to copy from %s.", limit, brokerNames(blamed.leaders)))
 		}
 		if len(blamed.followers) > 0 {
-			f.Evidence = append(f.Evidence, fmt.Sprintf("Its records often need over %s to reach %s.", limit, brokerNames(blamed.followers)))
+			f.Evidence = append(f.Evidence, "Its records often need over "+limit+" to reach "+brokerNames(blamed.followers)+".")
 		}
 		f.Evidence = slices.Concat(f.Evidence, blamed.describePair(), describeResponses(s, blamed.broker))
 		signal := out.add(f)

@@ -20,8 +20,10 @@ func findMisdated(out *Report, _ *admin.Snapshot, t *admin.Topic, w *admin.Write
 	const evidence = "The newest timestamp is %d, at offset %d of %s. retention.ms is %s."
 	out.add(admin.Finding{
 		Kind: admin.Misdated, Subject: t.Name, Record: &w.Newest,
-		Summary:  "its timestamps lie in 1970, so retention deletes new records at its next check",
-		Evidence: []string{fmt.Sprintf(evidence, w.Timestamp.UnixMilli(), w.Newest.Offset, w.Newest.TopicPartition, human.Age(w.Retention))},
-		Advice:   "Let the producer send milliseconds instead of seconds, or set message.timestamp.type=LogAppendTime (kdrill topic alter).",
+		Summary: "its timestamps lie in 1970, so retention deletes new records at its next check",
+		Evidence: []string{
+			fmt.Sprintf(evidence, w.Timestamp.UnixMilli(), w.Newest.Offset, w.Newest.TopicPartition, human.Age(w.Retention)),
+		},
+		Advice: "Let the producer send milliseconds instead of seconds, or set message.timestamp.type=LogAppendTime for the topic.",
 	})
 }

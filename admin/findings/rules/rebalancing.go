@@ -36,7 +36,8 @@ func findRebalancing(out *Report, s *admin.Snapshot, g *admin.Group) {
 		Kind: admin.Rebalancing, Subject: g.ID, Since: since, Stopped: true, Urgent: p != nil && min(lasts, p.Trend.Held) >= silentMember,
 		Summary: "a rebalance does not end, probably because a member is blocked",
 		Evidence: []string{
-			fmt.Sprintf("It has been rebalancing for at least %s, with %s: %s.", human.Age(lasts), human.Plural(len(g.Members), "member"), g.State),
+			fmt.Sprintf("It has been rebalancing for at least %s, with %s: %s.",
+				human.Age(lasts), human.Plural(len(g.Members), "member"), g.State),
 			waits,
 		},
 		Advice: "The group waits up to max.poll.interval.ms for each member. Restart the one that no longer polls. " +

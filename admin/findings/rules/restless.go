@@ -19,10 +19,12 @@ const (
 
 var restless = Rule{
 	Kind: admin.Restless, group: findRestless,
-	When: when("A member joined and left %d times within %s, or the same members rebalanced %d times. Urgent if others stayed, or work has "+
-		"stopped. With less than %s of history, one change of the members without a commit for %s is a suspicion.",
+	When: when("A member joined and left %d times within %s, or the same members rebalanced %d times. Urgent if others stayed, "+
+		"or work has stopped. With less than %s of history, one change of the members "+
+		"without a commit for %s is a suspicion.",
 		briefMembers, admin.RebalancesKept, idleRebalances, ObserveFor, admin.StuckAfter),
-	Twin: "scaling; a deployment and its rollback; workers that are replaced every few minutes; jobs whose members come and go, as long as they commit",
+	Twin: "scaling; a deployment and its rollback; workers that are replaced every few minutes; " +
+		"jobs whose members come and go, as long as they commit",
 }
 
 // churn summarises the rebalances of a group.

@@ -65,7 +65,8 @@ func findStuck(out *Report, s *admin.Snapshot, g *admin.Group) {
 	signal.KeepsRemedy = !slices.ContainsFunc(all[1:], func(still standstill) bool { return still.observed })
 	if isOneRecord(g, all, members) {
 		signal.Remedy = admin.RemedySkip
-		signal.Advice = "Restart the member, which may have paused the partition. If it stops at the same record, look at that, and skip it."
+		signal.Advice = "Restart the member, which may have paused the partition. " +
+			"If it stops at the same record, look at that, and skip it."
 	}
 }
 

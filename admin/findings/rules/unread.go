@@ -19,7 +19,8 @@ const (
 
 var unread = Rule{
 	Kind: admin.Unconsumed, group: findUnread,
-	When: when("Records have piled up for %s, and the group has no readers. Urgent if it was seen to keep up for %s, and has no successor. "+
+	When: when("Records have piled up for %s, and the group has no readers. "+
+		"Urgent if it was seen to keep up for %s, and has no successor. "+
 		"After %s, it counts as abandoned.", unreadAfter, serviceAfter, abandonedAfter),
 	Twin: "commits without members; a job with a known rhythm; console consumers and names with a UUID; a renamed group; mirrored offsets",
 }

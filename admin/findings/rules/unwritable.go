@@ -19,8 +19,10 @@ func findUnwritable(out *Report, _ *admin.Snapshot, t *admin.Topic) {
 	}
 	signal := out.add(admin.Finding{
 		Kind: admin.Fragile, Subject: t.Name, Urgent: true, Summary: "it refuses every write with acks=all",
-		Evidence: []string{fmt.Sprintf("It has %s, and min.insync.replicas is %d.", human.Plural(t.Totals().Replicas, "replica"), t.MinISR)},
-		Advice:   "Lower min.insync.replicas (kdrill topic alter), or add replicas (kdrill topic move).",
+		Evidence: []string{
+			fmt.Sprintf("It has %s, and min.insync.replicas is %d.", human.Plural(t.Totals().Replicas, "replica"), t.MinISR),
+		},
+		Advice: "Lower min.insync.replicas (kdrill topic alter), or add replicas (kdrill topic move).",
 	})
 	for i := range t.Partitions {
 		signal.Reach.include(t.Name, &t.Partitions[i])

@@ -8,7 +8,8 @@ import (
 
 var wrongAddresses = Rule{
 	Kind: admin.Unreachable, cluster: findWrongAddresses,
-	When: when("The bootstrap address answers, but no advertised one; or brokers hide each other behind one address. Urgent."),
+	When: when("The bootstrap address answers, but no advertised one; or brokers hide each other behind one address. " +
+		"Urgent, unless kdrill reaches the brokers at their bootstrap addresses, as with Compose."),
 	Twin: "a service that reaches all leaders through one address",
 }
 
@@ -24,6 +25,15 @@ func findWrongAddresses(out *Report, s *admin.Snapshot) {
 		out.add(f)
 		return
 	}
+	f.Summary = "the bootstrap address answers, but no advertised address does"
+	f.Advice = "Set advertised.listeners to addresses that clients here can reach. kdrill doctor tests each one."
+	if len(s.Survey.Rerouted) > 0 {
+		f.Urgent = false
+		f.Stopped = true
+		f.Evidence = []string{"kdrill uses " + some(s.Survey.Rerouted) + ". Other clients do not."}
+		out.add(f).Excuse = "harmless if all clients run in the brokers' network"
+		return
+	}
 	for i := range s.Brokers {
 		b := &s.Brokers[i]
 		if b.Registered && !wasNeverReached(b) {
@@ -34,8 +44,6 @@ func findWrongAddresses(out *Report, s *admin.Snapshot) {
 		}
 	}
 	if len(f.Evidence) > 0 && !s.Watched { // with ZooKeeper's list of the brokers, no bootstrap address need have answered
-		f.Summary = "the bootstrap address answers, but no advertised address does"
-		f.Advice = "Set advertised.listeners to addresses that clients here can reach. kdrill doctor tests each one."
 		out.add(f)
 	}
 }
