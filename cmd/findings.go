@@ -65,7 +65,7 @@ func describeStoppedWork(all []finding) string {
 		if f.Kind == admin.Unreachable && subject == rules.Addresses {
 			subject = "their clients"
 		}
-		if f.Stopped && !f.Muted && !slices.Contains(subjects, subject) {
+		if f.Stopped && !f.Muted && f.Kind.Subject() != admin.OfBroker && !slices.Contains(subjects, subject) {
 			subjects = append(subjects, subject)
 		}
 		if len(subjects) > most {

@@ -204,7 +204,7 @@ func (s clusterStatus) summary(name string) string {
 	case s.Level != admin.Healthy:
 		lines = append(lines, string(s.Level)+": "+s.Why)
 	case urgent == 0 && stopped != "":
-		lines = append(lines, "the brokers work, but "+stopped+" may have stopped")
+		lines = append(lines, "the brokers answer, but "+stopped+" may have stopped")
 	case urgent == 0: // scripts compare this line, so other risks do not change it
 		lines = append(lines, "healthy")
 	}

@@ -87,7 +87,7 @@ func TestTheFirstLineNamesStoppedWork(t *testing.T) {
 	}{
 		{finding{Finding: admin.Finding{Kind: admin.Hot, Subject: "clicks"}}, "healthy"},
 		{finding{Finding: stopped, Muted: true}, "healthy"},
-		{finding{Finding: stopped}, "the brokers work, but billing may have stopped"},
+		{finding{Finding: stopped}, "the brokers answer, but billing may have stopped"},
 	} {
 		status := clusterStatus{Health: admin.Health{Level: admin.Healthy}, Findings: []finding{c.found}}
 		if got, _, _ := strings.Cut(status.summary("shop"), "\n"); got != c.want {

@@ -21,6 +21,7 @@ type relation struct {
 var (
 	sickBroker   = kinds{admin.Damaged, admin.Down, admin.Flapping, admin.Isolated, admin.Slow}
 	waitingGroup = kinds{admin.Stuck, admin.Unconsumed, admin.Behind, admin.Restless, admin.Rebalancing}
+	delayedWork  = kinds{admin.Refused, admin.Behind, admin.Restless, admin.Rebalancing}
 	stoppedWork  = append(kinds{admin.Offline, admin.Refused, admin.Hanging, admin.Silent, admin.Unmoved}, waitingGroup...)
 )
 
@@ -33,7 +34,7 @@ var relations = []relation{
 
 	{causes: kinds{admin.Fragile}, effects: kinds{admin.Refused}, isSameSubject: true, holds: (*graph).reaches},
 	{causes: kinds{admin.Damaged, admin.Down, admin.Isolated}, effects: stoppedWork, holds: (*graph).reaches},
-	{causes: kinds{admin.Flapping, admin.Slow}, effects: kinds{admin.Refused, admin.Behind, admin.Restless}, holds: (*graph).reaches},
+	{causes: kinds{admin.Flapping, admin.Slow}, effects: delayedWork, holds: (*graph).reaches},
 	{causes: kinds{admin.Refused}, effects: kinds{admin.Silent}, isSameSubject: true},
 	{causes: kinds{admin.Truncated}, effects: kinds{admin.Rewound}, holds: (*graph).reaches},
 

@@ -3,7 +3,6 @@ package inspect
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -123,12 +122,7 @@ func (p LogDirs) dirsOf(broker int32, resp kclient.LogDirs) (all []LogDir) {
 	var cordoned []string
 	for _, from := range resp.Dirs {
 		d := LogDir{Broker: broker, Dir: from.Dir, Total: from.TotalBytes, Usable: from.UsableBytes, Topics: []DirTopic{}}
-		if err := kclient.ProtocolError(from.ErrorCode, nil); err != nil {
-			d.Error = kclient.Plain(err)
-			if errors.Is(err, kerr.KafkaStorageError) {
-				d.Error = "offline after a disk error: see the broker's log"
-			}
-		}
+		d.Error = describeDirError(from.ErrorCode)
 		if resp.KnowsCordons {
 			d.Cordoned = &from.IsCordoned
 			if from.IsCordoned {
@@ -158,6 +152,16 @@ func (p LogDirs) dirsOf(broker int32, resp kclient.LogDirs) (all []LogDir) {
 	}
 	slices.SortFunc(all, func(a, b LogDir) int { return cmp.Compare(a.Dir, b.Dir) })
 	return all
+}
+
+func describeDirError(code int16) string {
+	switch code {
+	case 0:
+		return ""
+	case kerr.KafkaStorageError.Code:
+		return "offline after a disk error: see the broker's log"
+	}
+	return kclient.Plain(kclient.ProtocolError(code, nil))
 }
 
 func bytesCell(n int64) Cell { return Cell{Text: human.Bytes(n), Order: float64(n)} }

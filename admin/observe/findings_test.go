@@ -238,7 +238,6 @@ func TestAnEarlyReadingDoesNotDelayAStuckFinding(t *testing.T) {
 	d.finding(t, admin.Stuck, "billing")
 }
 
-
 func TestANewObserverContinuesTheRecording(t *testing.T) {
 	t.Parallel()
 	d := newDay()
@@ -318,7 +317,6 @@ func TestTroubleIsFound(t *testing.T) {
 		}
 	}
 }
-
 
 // After a pause, the time of the first commit is unknown. It must not begin the period of a speed.
 func TestTheSpeedAfterAPause(t *testing.T) {

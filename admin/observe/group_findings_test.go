@@ -77,9 +77,6 @@ func TestAnOutageIsNoRhythmAndOffersNoSkip(t *testing.T) {
 	}
 }
 
-
-
-
 func TestAGroupThatStartsAfterItsRecordsWereDeletedHasLostThem(t *testing.T) {
 	t.Parallel()
 	d := newDay()

@@ -6,7 +6,7 @@ import (
 	"kdrill/admin"
 )
 
-const leastAborts = 3
+const leastAborts = 2
 
 var aborted = Rule{
 	Kind: admin.Aborted, writes: findAborted, needsSurvey: true,

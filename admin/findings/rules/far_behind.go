@@ -30,7 +30,7 @@ func findFarBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
 			Evidence: []string{fmt.Sprintf("It commits, and %s is still written. The lag is %s.", p.At(), records(g.Lag))},
 		}
 		adviseOnSpeed(&f, g)
-		f.Advice += observeLonger(s)
+		f.Advice = "First look for errors and repeated work in the members' logs. " + f.Advice + observeLonger(s)
 		out.add(f).Excuse = "harmless if it is catching up"
 		return
 	}

@@ -2,6 +2,8 @@ package rules
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -39,7 +41,7 @@ func findSilent(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes)
 	if totals := t.Totals(); rate < busyPerSecond || usual || forgotten || totals.Offline+totals.BelowMinISR > 0 {
 		return
 	}
-	out.add(admin.Finding{
+	signal := out.add(admin.Finding{
 		Kind: admin.Silent, Subject: t.Name, Since: w.QuietSince(), Stopped: true,
 		Summary: fmt.Sprintf("no record for %s, after %s before", human.Age(quiet), human.Rate(rate)),
 		Evidence: []string{
@@ -47,5 +49,14 @@ func findSilent(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes)
 			"All its partitions have a leader and enough replicas in sync.",
 		},
 		Advice: "Check its producers, and their permissions and quotas. kdrill producers lists the last ones.",
+	})
+	if isCompacted(s, t.Name) {
+		signal.Advice = "The topic is compacted, so brokers refuse records without a key. " + signal.Advice
+	}
+}
+
+func isCompacted(s *admin.Snapshot, topic string) bool {
+	return slices.ContainsFunc(s.ConfigSets, func(set admin.ConfigSet) bool {
+		return set.IsTopic && set.Name == topic && strings.Contains(set.Values["cleanup.policy"], "compact")
 	})
 }
