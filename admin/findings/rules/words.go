@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 )
 
 // some joins the first names, and counts the others.
@@ -52,7 +53,7 @@ func observeLonger(s *admin.Snapshot) string {
 	if observed(s) >= ObserveFor {
 		return ""
 	}
-	return " For more evidence, run kdrill status --observe " + human.Age(ObserveFor) + "."
+	return " For more evidence, run " + shell.Command("kdrill status").With("--observe", human.Age(ObserveFor)).String() + "."
 }
 
 // adviseRestart returns advice that includes the restart of a broker, with a condition unless a failover is known to work.
