@@ -30,8 +30,16 @@ func ExplainNotController(err error) error {
 	if !errors.Is(err, kerr.NotController) {
 		return err
 	}
-	return InWords(err, "no broker answers as the controller. A dead controller is replaced when its session ends: "+
-		"try again then, or find the cause with kdrill status")
+	return InWords(err, "no broker answers as the controller. "+deadControllerAdvice)
+}
+
+const deadControllerAdvice = "A dead controller is replaced when its session ends: try again then, or find the cause with kdrill status"
+
+func explainLastAttempt(err error) error {
+	if _, isUnsent := errors.AsType[notSentError](err); isUnsent {
+		return fmt.Errorf("nothing was changed, because the controller cannot be reached: %w. %s", err, deadControllerAdvice)
+	}
+	return ExplainNotController(err)
 }
 
 // AtController runs do, which sends one request to the controller. If the request was not sent, or the broker replied
@@ -88,7 +96,7 @@ func (c *Client) atController(ctx context.Context, do func(context.Context, *kgo
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-deadline.Done():
-			return ExplainNotController(err)
+			return explainLastAttempt(err)
 		case <-again.C:
 		}
 	}

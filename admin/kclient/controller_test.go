@@ -2,8 +2,12 @@ package kclient
 
 import (
 	"context"
+	"errors"
+	"io"
 	"net"
 	"strconv"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -74,5 +78,15 @@ func TestSlowChangeIsAwaited(t *testing.T) {
 	defer c.Close()
 	if _, err := c.Change(t.Context(), kmsg.NewPtrIncrementalAlterConfigsRequest()); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestOnlyAnUnsentChangeIsCalledUnchanged(t *testing.T) {
+	unsent := explainLastAttempt(notSentError{syscall.ECONNREFUSED})
+	if !errors.Is(unsent, syscall.ECONNREFUSED) || !strings.HasPrefix(unsent.Error(), "nothing was changed") {
+		t.Error(unsent)
+	}
+	if sent := explainLastAttempt(unsureError{io.EOF}); strings.Contains(sent.Error(), "nothing was changed") {
+		t.Error(sent)
 	}
 }
