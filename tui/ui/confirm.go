@@ -128,6 +128,7 @@ func (c *Confirm) prompt(width int) []Line {
 	return append(ask.Wrap(width), c.typed.Line(themes.Text, width, true))
 }
 
+// buttons marks an action as chosen only when enter would confirm it.
 func (c *Confirm) buttons() Line {
 	cancel := c.Cancel
 	if cancel == "" {
@@ -135,7 +136,7 @@ func (c *Confirm) buttons() Line {
 	}
 	line := button(cancel, c.at == 0 && (c.Type == "" || c.typed.Value() != c.Type), false)
 	for i, choice := range c.Choices {
-		chosen := c.at == i+1 || (c.Type != "" && c.typed.Value() == c.Type)
+		chosen := c.armed && c.at == i+1 || (c.Type != "" && c.typed.Value() == c.Type)
 		line = append(line.Gap(2), button(choice.Name, chosen, choice.Danger)...)
 	}
 	return line

@@ -54,6 +54,18 @@ func TestConfirmNeedsToBeSeenFirst(t *testing.T) {
 	}
 }
 
+func TestAnActionLooksChosenOnlyWhenEnterConfirmsIt(t *testing.T) {
+	question := &Confirm{Choices: []Choice{{Name: "Start"}}}
+	question.PreferAction()
+	for _, isArmed := range []bool{false, true} {
+		looksChosen := strings.Contains(question.buttons().String(), "[ Start ]")
+		if confirms, _ := question.Press(key("enter")); confirms != isArmed || looksChosen != isArmed {
+			t.Errorf("armed %t: it looks chosen %t, enter confirms %t", isArmed, looksChosen, confirms)
+		}
+		question.Update(Armed{})
+	}
+}
+
 func TestFormSaysWhatIsWrongAndStaysOpen(t *testing.T) {
 	form := NewForm(Form{
 		Verb:   "create",
