@@ -171,6 +171,8 @@ func (p *GroupLag) RetentionLeft(now time.Time) string {
 		return human.Unknown
 	case !p.DeletedAt.After(now):
 		return "none"
+	case p.DeletedAt.After(now.AddDate(1, 0, 0)): // a forecast from the rate of writes is not that exact
+		return "over a year"
 	}
 	return human.Period(p.DeletedAt.Sub(now))
 }

@@ -53,7 +53,7 @@ const axisWidth = 9
 
 // drawChart adds the chart in rows lines, and a line for the times and the marks.
 func (s *Screen) drawChart(p *parts.Sheet, rows int) {
-	points, now := s.points(), s.data.Now
+	points, now := parts.Peaks(s.points()), s.data.Now
 	from := now.Add(-periods[s.chart.period])
 	if i := slices.IndexFunc(points, func(p admin.LagPoint) bool { return p.Lag >= 0 }); i >= 0 && points[i].At.After(from) {
 		from = points[i].At

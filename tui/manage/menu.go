@@ -1,6 +1,7 @@
 package manage
 
 import (
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -49,4 +50,28 @@ func (m *Menu) Keys() []ui.Key {
 func (m *Menu) Title(parts.Frame) (left, right ui.Line) { return m.table.Heading("Manage"), nil }
 
 // View implements parts.Screen.
-func (m *Menu) View(f parts.Frame) string { return m.table.View(f.Area()) }
+func (m *Menu) View(f parts.Frame) string {
+	return parts.List{Pane: parts.MainPane(f, m), Table: &m.table, Detail: m.detail}.Draw(f)
+}
+
+// DrawsPanes implements parts.Paned.
+func (m *Menu) DrawsPanes() {}
+
+// detail shows what the selected list offers. Its rows are only read when it is opened, because that costs requests.
+func (m *Menu) detail(d *parts.Detail) {
+	kind, found := Find(m.table.Selection())
+	if !found {
+		return
+	}
+	d.Text(parts.Named(kind.Title, ":"+kind.Name), parts.MediumPane, func(p *parts.Sheet) {
+		p.Note(themes.Text, human.Sentence(kind.Does))
+		if kind.Keys == nil {
+			return
+		}
+		name := "there you can"
+		for _, key := range kind.Keys(Selection{Data: p.Data, None: "the list is not open"}) {
+			p.Fact(name, key.Does, themes.Text)
+			name = ""
+		}
+	})
+}

@@ -24,6 +24,9 @@ func Describe(e admin.Event) EventText {
 	if e.Kind == admin.KindReadStall {
 		t.What = readStallWords.Replace(t.What)
 	}
+	if e.Kind == admin.KindReadStall || e.Kind == admin.KindWriteStall {
+		t.Tag = "wait"
+	}
 	if e.Kind != admin.KindFault { // its note is the user's text
 		t.Note = WithArrows(t.Note)
 	}

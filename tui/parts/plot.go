@@ -95,7 +95,7 @@ func (p *Sheet) PlotLag(group string) {
 		}
 		points = append(slices.Clip(points), latest)
 	}
-	lags := LagsUntil(peaks(points), p.ShownTime(), p.LagPeriod(group)/time.Duration(n), n)
+	lags := LagsUntil(Peaks(points), p.ShownTime(), p.LagPeriod(group)/time.Duration(n), n)
 	top := roundUp(max(slices.Max(lags), UsualLag))
 	label := human.Count(int64(top))
 	if len(label) > scaleWidth {
@@ -104,8 +104,8 @@ func (p *Sheet) PlotLag(group string) {
 	p.plot(lags, top, label)
 }
 
-// peaks gives each point the greatest lag of the seconds before it. The lag itself drops with every commit, which hides its trend.
-func peaks(points []admin.LagPoint) []admin.LagPoint {
+// Peaks gives each point the greatest lag of the seconds before it. The lag itself drops with every commit, which hides its trend.
+func Peaks(points []admin.LagPoint) []admin.LagPoint {
 	const betweenCommits = 6 * time.Second // Kafka's default is 5 s
 	all := make([]admin.LagPoint, 0, len(points))
 	for i, point := range points {

@@ -86,7 +86,8 @@ func (s *Screen) drawContent(f parts.Frame) string {
 func (s *Screen) beside(p *parts.Sheet) {
 	var changed []ui.Row
 	for _, e := range s.entries {
-		if e.Source != kclient.SourceTopic || measure.IsMark(s.name, e.Name, e.Value) {
+		changesNothing := e.InsteadOf != "" && e.Instead == e.Value
+		if e.Source != kclient.SourceTopic || changesNothing || measure.IsMark(s.name, e.Name, e.Value) {
 			continue
 		}
 		instead := ""

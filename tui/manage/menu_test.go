@@ -1,0 +1,24 @@
+package manage
+
+import (
+	"strings"
+	"testing"
+
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
+)
+
+func TestTheMenuDescribesEachListWithoutReadingIt(t *testing.T) {
+	for _, data := range []parts.Data{{}, uitest.Healthy()} {
+		menu := NewMenu()
+		if requests := menu.Update(data); len(requests) > 0 {
+			t.Errorf("it sends %v", requests)
+		}
+		for _, kind := range Kinds {
+			menu.table.Select(kind.Name)
+			if view := menu.View(uitest.Frame(data, 120, 40)); kind.Example == "" && !strings.Contains(view, ":"+kind.Name) {
+				t.Errorf("%s has no detail:\n%s", kind.Name, view)
+			}
+		}
+	}
+}
