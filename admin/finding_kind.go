@@ -14,6 +14,7 @@ const (
 	Down        FindingKind = "down"
 	Expiring    FindingKind = "expiring"
 	Failed      FindingKind = "failed"
+	Failing     FindingKind = "failing"
 	Flapping    FindingKind = "flapping"
 	Fragile     FindingKind = "fragile"
 	Full        FindingKind = "full"
@@ -48,7 +49,7 @@ const (
 // FindingKinds lists all kinds, the most serious first. Those from [Expiring] on describe a condition, not an incident.
 var FindingKinds = []FindingKind{
 	Unreachable, Truncated, Unavailable, Damaged, Down, Isolated, Slow, Flapping, Offline, Full, Failed, Idle, Denied, Refused, Misdated,
-	Losing, Aborted, Rebalancing, Limited, Unconsumed, Stuck, Hanging, Behind, Restless, Rewound, Silent,
+	Losing, Aborted, Rebalancing, Limited, Unconsumed, Stuck, Hanging, Failing, Behind, Restless, Rewound, Silent,
 	Expiring, Uncreatable, Unmoved, Throttled, Undeleted, Uncompacted, Multiplying, Fragile, Skewed, Hot,
 }
 

@@ -156,3 +156,6 @@ type OffsetChange struct {
 	From, To int64 // To is -1 if the offset has disappeared
 	WasLeft  bool  // before its group disappeared, records had piled up without a member
 }
+
+// MostVanished limits [Snapshot.Vanished].
+const MostVanished = 200

@@ -214,6 +214,7 @@ type Partition struct {
 	Size            int64     `json:"size"`               // bytes on its leader, -1 unknown
 	PerSecond       float64   `json:"records_per_second"` // -1 unknown
 
+	StartEpoch  int32 `json:"-"` // the leader epoch in which the record at Start was written, 0 if it is unknown
 	EndEpoch    int32 `json:"-"` // the leader epoch in which End was read
 	HasEndEpoch bool  `json:"-"` // false with old brokers, and in recordings of older releases
 
@@ -239,7 +240,7 @@ func (p *Partition) Same(q *Partition) bool {
 		p.PartitionEpoch == q.PartitionEpoch && p.Start == q.Start && p.End == q.End && p.Size == q.Size && p.PerSecond == q.PerSecond &&
 		p.ChangedAt.Equal(q.ChangedAt) && p.EndEpoch == q.EndEpoch && p.HasEndEpoch == q.HasEndEpoch && p.Storage == q.Storage &&
 		slices.Equal(p.Replicas, q.Replicas) && slices.Equal(p.ISR, q.ISR) && p.Eligible.same(q.Eligible) &&
-		slices.Equal(p.OfflineReplicas, q.OfflineReplicas)
+		slices.Equal(p.OfflineReplicas, q.OfflineReplicas) && p.StartEpoch == q.StartEpoch
 }
 
 // Offline reports whether the partition has no leader.

@@ -93,6 +93,8 @@ type Writes struct {
 
 	Before    Activity // before the topic became quiet
 	Producers BriefProducers
+
+	DeadLetters int64 // the records of the last minute, if the name of the topic suggests dead letters
 }
 
 // Activity describes the records that a topic got without a long pause until its newest one, by their timestamps.

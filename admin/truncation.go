@@ -98,3 +98,6 @@ func markLosses(events []Event, truncations []Truncation) {
 		}
 	}
 }
+
+// MostTruncations limits [Snapshot.Truncations]. A broker with an empty disk may have had thousands of partitions.
+const MostTruncations = 2000

@@ -146,3 +146,14 @@ func TestOneReadingCannotShowThatAGroupIsStuck(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestAFullListOfLossesIsReportedAsIncomplete(t *testing.T) {
+	for missing, want := range []int{2, 0} {
+		s := clusterOf("")
+		s.Vanished = slices.Repeat([]admin.VanishedGroup{{Offsets: admin.Rewind{At: noon}}}, admin.MostVanished-missing)
+		s.Truncations = make([]admin.Truncation, admin.MostTruncations-missing)
+		if got := strings.Join(Judge(s, admin.Judgement{}).Unjudged, "\n"); strings.Count(got, "remembers the last") != want {
+			t.Errorf("with room for %d more: %q", missing, got)
+		}
+	}
+}

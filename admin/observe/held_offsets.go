@@ -14,7 +14,7 @@ import (
 // offsetsTopic stores the commits of groups, including those within transactions.
 const offsetsTopic = "__consumer_offsets"
 
-// mostWaitingGroups limits the groups that are examined for one open transaction.
+// mostWaitingGroups limits the groups of one request.
 const mostWaitingGroups = 100
 
 // waitingGroups are groups whose commits are stored in a partition with an open transaction.
@@ -35,11 +35,12 @@ func (w *world) findWaitingGroups(in admin.TopicPartition, leader int32) []waiti
 			names = append(names, id)
 		}
 	}
-	if len(names) == 0 {
-		return nil
-	}
 	slices.Sort(names)
-	return []waitingGroups{{in: in, coordinator: leader, names: names[:min(len(names), mostWaitingGroups)]}}
+	var all []waitingGroups
+	for some := range slices.Chunk(names, mostWaitingGroups) {
+		all = append(all, waitingGroups{in: in, coordinator: leader, names: some})
+	}
+	return all
 }
 
 // offsetsPartition returns the partition that stores a group. Brokers choose it by Java's hash code of the name.
@@ -69,7 +70,7 @@ func (q *ownerQuery) addHeldGroups(ctx context.Context, owners map[admin.TopicPa
 		if err != nil { // the groups then keep their own findings
 			continue
 		}
-		owner.Holds = unstableGroups(resp.(*kmsg.OffsetFetchResponse))
+		owner.Holds = append(owner.Holds, unstableGroups(resp.(*kmsg.OffsetFetchResponse))...)
 		owners[waiting.in] = owner
 	}
 }

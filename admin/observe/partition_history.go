@@ -29,9 +29,6 @@ type partitionEpoch struct {
 	epoch int32
 }
 
-// mostTruncations limits the list. A broker with an empty disk may have had thousands of partitions.
-const mostTruncations = 2000
-
 // deletionSpreads is how long brokers may still report the offsets of a deleted topic.
 const deletionSpreads = time.Minute
 
@@ -116,7 +113,7 @@ func (h *partitionHistory) addTruncation(t admin.Truncation) {
 		t.Unclean = t.Unclean || h.truncations[i].Leader == t.Leader
 		h.truncations = withoutFunc(h.truncations, isCause)
 	}
-	h.truncations = append(h.truncations[max(0, len(h.truncations)+1-mostTruncations):], t) // appending changes no shared element
+	h.truncations = append(h.truncations[max(0, len(h.truncations)+1-admin.MostTruncations):], t) // this changes no shared element
 }
 
 // isTransition reports whether the leader or the ISR of a partition has changed.

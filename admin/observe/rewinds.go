@@ -25,7 +25,6 @@ func newFormerGroups() formerGroups {
 // The limits for lost offsets.
 const (
 	leastRewind  = 10 // offsets
-	mostVanished = 200
 	vanishedKept = 24 * time.Hour
 )
 
@@ -81,7 +80,7 @@ func (h *groupHistory) noteVanished(now time.Time) {
 		}
 		clear(f.missing)
 	}
-	all = all[max(0, len(all)-mostVanished):]
+	all = all[max(0, len(all)-admin.MostVanished):]
 	slices.SortStableFunc(all, func(a, b admin.VanishedGroup) int {
 		return cmp.Or(a.Offsets.At.Compare(b.Offsets.At), cmp.Compare(a.ID, b.ID))
 	})

@@ -192,9 +192,16 @@ func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 		w.transactions.applyStable(r.TopicPartition, r.Offset, at)
 	case which == latest:
 		w.noteEndEpoch(r.TopicPartition, r.Offset, r.LeaderEpoch, at)
-		fallthrough
-	default:
 		w.applyOffset(r.Topic, r.Partition, which, r.Offset, at)
+	default:
+		w.noteStartEpoch(r.TopicPartition, max(r.LeaderEpoch, 0))
+		w.applyOffset(r.Topic, r.Partition, which, r.Offset, at)
+	}
+}
+
+func (w *world) noteStartEpoch(at admin.TopicPartition, epoch int32) {
+	if p := w.partition(at); p != nil && p.End > 0 && p.StartEpoch != epoch {
+		w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.StartEpoch = epoch })
 	}
 }
 

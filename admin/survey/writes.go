@@ -31,6 +31,7 @@ func (r *reader) writes(ctx context.Context) []admin.Writes {
 	r.readRetention(ctx, all)
 	r.readActivity(ctx, all)
 	r.countProducers(ctx, all)
+	r.countDeadLetters(ctx, all)
 	return all
 }
 

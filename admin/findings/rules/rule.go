@@ -18,10 +18,11 @@ import (
 
 // All lists the rules. Of two equally urgent signals with one key, that of the earlier rule counts.
 var All = []*Rule{
-	&noBroker, &wrongAddresses, &noWorker, &truncated, &unavailable,
+	&noBroker, &wrongAddresses, &noWorker, &truncated, &emptied, &unavailable,
 	&damaged, &down, &outOfSync, &lateReplication, &slowResponses, &flapping, &offline, &tooFewInSync, &fullDisk,
-	&failedConnector, &idleConnector, &deniedGroup, &deniedWrites, &misdated, &aborted,
-	&losing, &rebalancing, &limited, &unassigned, &unread, &stuck, &hanging, &behind, &farBehind, &restless, &rewound, &vanished, &silent,
+	&failedConnector, &idleConnector, &deniedGroup, &deniedWrites, &misdated, &aborted, &failing,
+	&losing, &rebalancing, &limited, &unassigned, &unread, &wrongTopic, &stuck, &hanging,
+	&behind, &farBehind, &restless, &rewound, &vanished, &silent,
 	&expiring, &uncreatable, &blockedMove, &unmoved, &throttled, &undeleted, &uncompacted, &multiplying,
 	&unwritable, &fragile, &unevenLeaders, &unevenSizes, &hot,
 }

@@ -64,6 +64,9 @@ func findTruncations(out *Report, s *admin.Snapshot) {
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		addTruncated(out, topic, topics[topic])
 	}
+	if len(s.Truncations) >= admin.MostTruncations {
+		out.note("truncated: further partitions may have lost records; kdrill remembers the last " + human.Count(admin.MostTruncations))
+	}
 	const usualCheck = 5 * time.Second
 	for _, end := range s.FormerEnds {
 		p, found := s.Partition(end.TopicPartition)

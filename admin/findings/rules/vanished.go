@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 var vanished = Rule{
@@ -13,6 +14,9 @@ var vanished = Rule{
 }
 
 func findVanished(out *Report, s *admin.Snapshot) {
+	if len(s.Vanished) >= admin.MostVanished && s.At.Sub(s.Vanished[0].Offsets.At) <= admin.RewindKept {
+		out.note("rewound: further groups may be gone; kdrill remembers the last " + human.Count(admin.MostVanished))
+	}
 	for _, v := range s.Vanished {
 		wasLeft := slices.ContainsFunc(v.Offsets.Partitions, func(c admin.OffsetChange) bool { return c.WasLeft })
 		if _, returned := s.Group(v.ID); !returned && !wasLeft {

@@ -34,6 +34,9 @@ func (m *model) listOffsets(b *broker, req *kmsg.ListOffsetsRequest, resp *kmsg.
 			one := kmsg.ListOffsetsResponseTopicPartition{Partition: asked.Partition, ErrorCode: code}
 			if p != nil {
 				one.LeaderEpoch = p.epoch()
+				if asked.Timestamp == earliest {
+					one.LeaderEpoch = p.startEpoch()
+				}
 				one.Offset, one.Timestamp = p.search(asked.Timestamp, p.endOn(b, req.IsolationLevel))
 			}
 			listed.Partitions = append(listed.Partitions, one)

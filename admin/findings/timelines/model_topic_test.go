@@ -86,6 +86,8 @@ func (t *topic) settings(s settings) configs {
 	s.withNumber("write", t.writeEverywhere, "writes so many records to each partition")
 	s.withNumber("write-large", func(bytes int64) { t.partitions[0].add(batch{count: 1, bytes: bytes}) }, "one record in partition 0")
 	s.withNumber("loses", t.lose, "new leaders lack so many of the last records")
+	s.action("empty-disk", func() { t.partitions[0].empty() }, "the leader of partition 0 returns without its log")
+	s.action("restart", func() { t.partitions[0].elect(t.partitions[0].leader) }, "it returns with its log")
 	s.withNumber("keep", t.keep, "deletes all but so many offsets of each partition")
 	s.withNumber("move-to", t.beginMove, "adds a replica on a broker")
 	s.number("copy-rate", &t.copyRate, "the bytes a second of that move")
@@ -230,6 +232,17 @@ func (p *partition) add(b batch) {
 	p.batches = append(p.batches, b)
 	p.end += b.count
 	p.bytes += b.bytes
+}
+
+func (p *partition) empty() {
+	p.batches = nil
+	p.start, p.end, p.bytes = 0, 0, 0
+	p.elect(p.leader)
+}
+
+func (p *partition) startEpoch() int32 {
+	later, _ := slices.BinarySearch(p.epochEnds, p.start+1)
+	return int32(later)
 }
 
 func (p *partition) applyRetention() {

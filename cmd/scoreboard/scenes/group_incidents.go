@@ -49,6 +49,11 @@ func groupIncidents() []Scene {
 			Change: func(s *Stage) { s.produce(producer{perSecond: 5 * rate}) },
 			Want:   Want{Kind: admin.Behind, Subject: TheGroup},
 		},
+	}
+}
+
+func stoppedGroupIncidents() []Scene {
+	return []Scene{
 		{
 			Name: "no-first-commit", Incident: 6, Twin: "empty-partitions", About: "a member is stuck before its first commit",
 			Setup: func(s *Stage) {

@@ -66,7 +66,8 @@ func (s Scene) Limit() time.Duration { return max(s.Want.Within, 2*time.Minute) 
 // All returns the incidents by their numbers, and then the healthy scenes.
 func All() []Scene {
 	incidents := slices.Concat(
-		groupIncidents(), brokerIncidents(), topicIncidents(), serviceIncidents(), memberIncidents(), settingIncidents(),
+		groupIncidents(), stoppedGroupIncidents(), brokerIncidents(), topicIncidents(),
+		serviceIncidents(), memberIncidents(), settingIncidents(),
 	)
 	slices.SortStableFunc(incidents, func(a, b Scene) int { return a.Incident - b.Incident })
 	return slices.Concat(
