@@ -27,6 +27,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"
+	"kdrill/internal/idle"
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
 	"kdrill/tui"
@@ -336,7 +337,7 @@ func (a *app) choices(ctx context.Context) (choices []tui.Choice) {
 const startOver = 10 * time.Second
 
 // heapGrowth is the GOGC value of a console: a compromise between memory and the CPU time of an idle console.
-const heapGrowth = 60
+const heapGrowth = 50
 
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
 func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {
@@ -369,6 +370,7 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 
 	ctx, leave := context.WithCancel(ctx)
 	defer leave()
+	idle.Start(ctx)
 	group, ctx := errgroup.WithContext(ctx)
 	observer.Judge(func() *admin.Snapshot { return flags.recorded(ctx) })
 	views := make(chan apps.View, 1)

@@ -49,7 +49,7 @@ func measureInUse(b *testing.B, c *local, bootstrap []string) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// BenchmarkChangeToScreen measures the time from the first response of a broker that names a new topic to its name on the terminal,
+// BenchmarkChangeToScreen measures the time from the first metadata that names a new topic to its name on the terminal,
 // on the cluster of [BenchmarkGuest].
 //
 //	go test ./cmd -run '^$' -bench ChangeToScreen -benchtime 1x
@@ -80,11 +80,12 @@ func BenchmarkChangeToScreen(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// watchResponses returns a channel with the time of the first response that contains a text.
+// watchResponses returns a channel with the time of the first metadata that contains a text. Only metadata has the brokers'
+// hosts. The sizes of logs can name a new topic earlier, but without its leaders.
 func (g *meteredProcess) watchResponses(text string) <-chan time.Time {
 	received := make(chan time.Time, 1)
 	note := func(response []byte) {
-		if bytes.Contains(response, []byte(text)) {
+		if bytes.Contains(response, []byte(text)) && bytes.Contains(response, []byte("127.0.0.1")) {
 			select {
 			case received <- time.Now():
 			default:

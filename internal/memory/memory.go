@@ -66,7 +66,7 @@ func room(was int64, lasted time.Duration) int64 {
 	switch {
 	case lasted < time.Second:
 		return min(2*was, Room)
-	case lasted > 5*time.Second:
+	case lasted > 3*time.Second:
 		return max(was/2, minRoom)
 	}
 	return was

@@ -38,7 +38,7 @@ func TestRoomFollowsWork(t *testing.T) {
 		{100 * time.Millisecond, Room},
 		{100 * time.Millisecond, Room},
 		{3 * time.Second, Room},
-		{time.Minute, Room / 2},
+		{4 * time.Second, Room / 2},
 		{2 * time.Minute, Room / 4},
 		{2 * time.Minute, minRoom},
 		{2 * time.Minute, minRoom},
