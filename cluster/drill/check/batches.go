@@ -1,6 +1,7 @@
 package check
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -61,21 +62,44 @@ func fetchedOffsets(data []byte) (from, end int64) {
 	return records[0].Offset, records[len(records)-1].Offset + 1
 }
 
-// shareKey reports whether two produce requests have a record with the same key for the same partition.
-func shareKey(first, second *proxy.Request) bool {
-	type keyInPartition struct {
-		waits.Partition
-		key string
-	}
-	keys := map[keyInPartition]bool{}
-	for _, b := range batchesOf(first) {
-		for _, record := range b.records() {
-			keys[keyInPartition{b.Partition, string(record.Key)}] = true
+// keyOfLane has the records whose order is judged: they have the same key in the input, and in one partition of the output.
+type keyOfLane struct {
+	waits.Partition
+	key  string
+	lane int
+}
+
+// shareKey reports whether two produce requests have records whose order is judged.
+func (t *tap) shareKey(first, second *proxy.Request) bool {
+	earlier := t.keysOf(first)
+	for key := range t.keysOf(second) {
+		if earlier[key] {
+			return true
 		}
 	}
-	return slices.ContainsFunc(batchesOf(second), func(b writtenBatch) bool {
-		return slices.ContainsFunc(b.records(), func(r *kgo.Record) bool { return keys[keyInPartition{b.Partition, string(r.Key)}] })
-	})
+	return false
+}
+
+func (t *tap) keysOf(r *proxy.Request) map[keyOfLane]bool {
+	sent := read(t.state, func() []*SentRecord { return t.state.history.Records })
+	keys := map[keyOfLane]bool{}
+	for _, b := range batchesOf(r) {
+		for _, record := range b.records() {
+			for serial := range t.serialsIn(b.Topic, record) {
+				if serial < len(sent) {
+					keys[keyOfLane{b.Partition, string(record.Key), sent[serial].Lane}] = true
+				}
+			}
+		}
+	}
+	return keys
+}
+
+// serialsIn returns the serial numbers in a written record. It may ask the registry, so the state must not be locked.
+func (t *tap) serialsIn(topic string, record *kgo.Record) iter.Seq[int] {
+	record.Topic = topic
+	text, _ := t.codec.text(t.ctx, record) // fails only at the end of the session
+	return t.state.history.Marker.find(text)
 }
 
 // unansweredWrite is a write that the broker has stored, and whose response was lost. Its retry makes the duplicates.

@@ -36,9 +36,7 @@ func (t *tap) serialsForRetryTrap(r *proxy.Request) (serials []int) {
 			continue
 		}
 		for _, record := range b.records() {
-			record.Topic = b.Topic
-			text, _ := t.codec.text(t.ctx, record) // fails only at the end of the session
-			serials = slices.AppendSeq(serials, s.history.Marker.find(text))
+			serials = slices.AppendSeq(serials, t.serialsIn(b.Topic, record))
 		}
 	}
 	return serials

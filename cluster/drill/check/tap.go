@@ -177,7 +177,7 @@ func (t *tap) letOvertake(traps *traps, r *proxy.Request, until time.Time) bool 
 func (t *tap) wouldReorder(traps *traps, first, second *proxy.Request) bool {
 	s := t.state
 	ignoresOrder := s.holds(func() bool { return s.history.Profile.NoOrder != "" }) // the fault can still cause a loss
-	if ignoresOrder || shareKey(first, second) {
+	if ignoresOrder || t.shareKey(first, second) {
 		return true
 	}
 	s.update(func() {
