@@ -22,10 +22,11 @@ type Survey struct {
 	IdleConnectors []IdleConnector
 	WorkersError   string // why the named workers of Kafka Connect cannot be read, or ""
 
-	Quotas   []ReadQuota // only read while a group with members is behind
-	QuotasAt time.Time
-	Grants   []Grant // sorted by [GrantKey.Compare]; empty without an authorizer
-	GrantsAt time.Time
+	Quotas    []ReadQuota // only read while a group with members is behind
+	QuotasAt  time.Time
+	QuotasFor []string // the groups that were behind then, sorted
+	Grants    []Grant  // sorted by [GrantKey.Compare]; empty without an authorizer
+	GrantsAt  time.Time
 	// Gaps has the parts that could not be read.
 	Gaps []SurveyGap
 }

@@ -14,28 +14,45 @@ import (
 // With ZooKeeper, reading them needs a thread of a broker.
 const quotasEvery = 5 * time.Minute
 
-// quotas returns the quotas for reading, and when they were read. Only a group that is behind needs them.
-func (r *reader) quotas(ctx context.Context) ([]admin.ReadQuota, time.Time) {
-	isBehind := func(g admin.Group) bool { return len(g.Members) > 0 && hasWaited(&g, math.MaxInt64) }
-	if !slices.ContainsFunc(r.cluster.Groups, isBehind) {
-		return nil, time.Time{}
+// readQuotas adds the quotas for reading. Only a group that is behind needs them, and each further one may have got a new quota.
+func (r *reader) readQuotas(ctx context.Context, next *admin.Survey) {
+	var behind []string
+	for i := range r.cluster.Groups {
+		if g := &r.cluster.Groups[i]; len(g.Members) > 0 && hasWaited(g, math.MaxInt64) {
+			behind = append(behind, g.ID)
+		}
 	}
-	isBlamed := slices.ContainsFunc(r.cluster.Judgement.Findings, func(f admin.Finding) bool { return f.Kind == admin.Limited })
-	if !isBlamed && !r.cluster.Observed.IsZero() && r.now.Sub(r.before.QuotasAt) < quotasEvery {
-		return r.before.Quotas, r.before.QuotasAt
+	if len(behind) == 0 {
+		return
+	}
+	slices.Sort(behind)
+	if !r.areQuotasDue(behind) {
+		next.Quotas = r.before.Quotas
+		next.QuotasAt = r.before.QuotasAt
+		next.QuotasFor = r.before.QuotasFor
+		return
 	}
 	all, err := access.Quotas(ctx, r.client)
 	if err != nil {
 		r.noteGap(admin.Limited, "quotas", err)
-		return nil, time.Time{}
+		return
 	}
-	var limits []admin.ReadQuota
 	for _, q := range all {
 		if rate, isSet := q.Limits["consumer_byte_rate"]; isSet {
-			limits = append(limits, admin.ReadQuota{User: q.User, ClientID: q.ClientID, PerSecond: rate})
+			next.Quotas = append(next.Quotas, admin.ReadQuota{User: q.User, ClientID: q.ClientID, PerSecond: rate})
 		}
 	}
-	return limits, r.now
+	next.QuotasAt = r.now
+	next.QuotasFor = behind
+}
+
+func (r *reader) areQuotasDue(behind []string) bool {
+	hasNewGroup := slices.ContainsFunc(behind, func(id string) bool {
+		_, wasBehind := slices.BinarySearch(r.before.QuotasFor, id)
+		return !wasBehind
+	})
+	isBlamed := slices.ContainsFunc(r.cluster.Judgement.Findings, func(f admin.Finding) bool { return f.Kind == admin.Limited })
+	return hasNewGroup || isBlamed || r.cluster.Observed.IsZero() || r.now.Sub(r.before.QuotasAt) >= quotasEvery
 }
 
 // hasWaited reports whether a record of a group has waited for longer than is usual, and for less than a limit.

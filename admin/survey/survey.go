@@ -35,7 +35,7 @@ func Take(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admi
 	var parts sync.WaitGroup
 	parts.Go(func() { next.Certificates = r.certificates(ctx) })
 	parts.Go(func() { r.readConnectors(ctx, &next) })
-	parts.Go(func() { next.Quotas, next.QuotasAt = r.quotas(ctx) })
+	parts.Go(func() { r.readQuotas(ctx, &next) })
 	parts.Go(func() {
 		next.Writes = r.writes(ctx)
 		next.Grants, next.GrantsAt = r.grants(ctx, next.Writes)

@@ -86,6 +86,11 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		f.Advice = "Look for a member that keeps changing its subscription, or that misses its heartbeats."
 	case c.unseen >= idleRebalances+c.changes:
 		f.Summary = "its epoch shows about " + human.Plural(len(all)+c.unseen, "rebalance") + " within minutes"
+	case mayChurnUnseen(s, g) && hasOnlyStarted(all):
+		f.Kind = admin.Unconsumed
+		f.Summary = "it had no members until now, and has not committed yet; harmless if it runs from time to time"
+		f.Advice += observeLonger(s)
+		f.Stopped = true
 	case mayChurnUnseen(s, g):
 		f.Summary = "its members change, and records have waited for " + human.Age(longestStandstill(g).Waited())
 		f.Advice += observeLonger(s)
@@ -141,12 +146,20 @@ func replacedMembers(g *admin.Group, label string, stalled bool) int {
 // mayChurnUnseen reports whether a short history has a change of the members, and no commit in spite of old records. A member that
 // leaves on purpose commits first, and the first member of a job may still be starting.
 func mayChurnUnseen(s *admin.Snapshot, g *admin.Group) bool {
-	hasChanged := slices.ContainsFunc(g.History.Rebalances, func(r admin.Rebalance) bool {
-		return len(r.Left) > 0 || len(r.Joined) > 0 && s.Observed.IsZero()
-	})
 	hasCommitted := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Rhythm.Commits > 0 })
 	p := longestStandstill(g)
-	return hasChanged && !hasCommitted && p != nil && p.Waited() >= admin.StuckAfter && p.Trend.Still < ObserveFor
+	if hasCommitted || p == nil || p.Waited() < admin.StuckAfter || p.Trend.Still >= ObserveFor {
+		return false
+	}
+	return slices.ContainsFunc(g.History.Rebalances, func(r admin.Rebalance) bool {
+		leftWork := len(r.Left) > 0 && p.Waited()-g.At.Sub(r.At) > admin.CommitsWithin
+		return leftWork || len(r.Joined) > 0 && s.Observed.IsZero()
+	})
+}
+
+// hasOnlyStarted reports whether the only change of a group was that its first members joined.
+func hasOnlyStarted(all []admin.Rebalance) bool {
+	return len(all) == 1 && len(all[0].Left) == 0 && all[0].Members == len(all[0].Joined)
 }
 
 // hasLastingMember reports whether a member has stayed through all recent rebalances.

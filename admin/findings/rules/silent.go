@@ -31,7 +31,8 @@ var silent = Rule{
 
 func findSilent(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes) {
 	before := w.Before
-	if before.For < busyFor || t.End() != w.End || hasIrregularWrites(t.Name) {
+	isBackfill := w.GrewAfter.Sub(w.Timestamp) > admin.FarAhead // its timestamps do not show how steadily it arrived
+	if before.For < busyFor || isBackfill || t.End() != w.End || hasIrregularWrites(t.Name) {
 		return
 	}
 	quiet := s.At.Sub(w.QuietSince())
