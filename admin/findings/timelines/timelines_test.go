@@ -9,8 +9,11 @@ import (
 )
 
 func TestTimelines(t *testing.T) {
-	for _, c := range readTimelines(t) {
+	for i, c := range readTimelines(t) {
 		t.Run(c.name, func(t *testing.T) {
+			if testing.Short() && i%5 != 0 {
+				t.Skip("-short plays every fifth case")
+			}
 			t.Parallel()
 			for _, mistake := range play(t, c) {
 				t.Error(mistake)
