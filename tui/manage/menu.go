@@ -68,7 +68,7 @@ func (m *Menu) detail(d *parts.Detail) {
 		if kind.Keys == nil {
 			return
 		}
-		name := "there you can"
+		name := "actions"
 		for _, key := range kind.Keys(Selection{Data: p.Data, None: "the list is not open"}) {
 			p.Fact(name, key.Does, themes.Text)
 			name = ""
