@@ -237,7 +237,8 @@ func (s *Screen) detail(d *parts.Detail) {
 	} else if line := s.nextLine(); line != nil {
 		d.Text(ui.Titled("Next record"), parts.WidePane, func(p *parts.Sheet) { p.Indented(line) })
 	}
-	d.Chart(parts.Named("Peak lag", "unread records"), parts.WidePane, d.Height/3, func(p *parts.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
+	pane := parts.Named("Peak lag", "unread records")
+	d.Chart(pane, parts.WidePane, d.Height/3, func(p *parts.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
 	if d.Height >= eventsFromHeight {
 		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
 	}
