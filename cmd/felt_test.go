@@ -97,10 +97,10 @@ func hits(events []cluster.Event, node string) map[string]time.Time {
 	return hit
 }
 
-// A fault hits exactly those partitions that accept no records until the time in kdrill's report.
+// A fault hits exactly those partitions that accept no records until the time in kdrill's report. The test runs alone,
+// because a client that waits for the processor cannot tell short stalls apart.
 func TestReportedPartitionsAreThoseThatStall(t *testing.T) {
 	need.Long(t, "a series of faults")
-	t.Parallel()
 	for _, f := range measureFaults(t) {
 		for id := range 6 {
 			partition := fmt.Sprintf("%s/%d", measure.Twin(measuredTopic), id)

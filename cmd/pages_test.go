@@ -104,7 +104,8 @@ type pageReader struct {
 
 func newReader(t *testing.T) *pageReader {
 	home := t.TempDir()
-	r := &pageReader{home: home, environment: append(os.Environ(), portShift+"="+nextLowPorts(), "HOME="+home, "XDG_STATE_HOME="+home+"/.state", "XDG_CONFIG_HOME="+home+"/.config", "EDITOR=true", "TERM=xterm-256color")}
+	r := &pageReader{home: home, environment: append(os.Environ(), portShift+"="+lowPorts.lend(t.Cleanup),
+		"HOME="+home, "XDG_STATE_HOME="+home+"/.state", "XDG_CONFIG_HOME="+home+"/.config", "EDITOR=true", "TERM=xterm-256color")}
 	t.Cleanup(func() {
 		specs, _ := filepath.Glob(home + "/.state/kdrill/*/cluster.yaml")
 		for _, spec := range specs {

@@ -89,7 +89,7 @@ var stories atomic.Int32
 // stopped and started again. Clusters of other scripts do not use its ports meanwhile.
 func prepareStory(env *testscript.Env) error {
 	env.Setenv("PORT", strconv.Itoa(10_112+(os.Getpid()+int(stories.Add(1)))%99*100))
-	env.Setenv(portShift, nextPorts())
+	env.Setenv(portShift, usualPorts.lend(env.Defer))
 	env.Setenv("HOME", env.WorkDir)
 	env.Setenv("TMPDIR", os.TempDir()) // clusters of all scripts reserve their ports there
 	env.Setenv("GORACE", os.Getenv("GORACE"))
