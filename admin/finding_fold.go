@@ -92,7 +92,7 @@ func countSubjects(all []*Finding) int {
 }
 
 // IsShared reports whether a line of [Fold] stands for many findings.
-func (f *Finding) IsShared() bool { return f.Alias != "" && f.Alias == f.Key() }
+func (f *Finding) IsShared() bool { return strings.HasSuffix(f.Alias, f.Subject) && f.Alias == f.Key() }
 
 func listFindings(prefix string, all []*Finding) (lines []string) {
 	for i, f := range all {

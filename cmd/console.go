@@ -336,7 +336,7 @@ func (a *app) choices(ctx context.Context) (choices []tui.Choice) {
 const startOver = 10 * time.Second
 
 // heapGrowth is the GOGC value of a console: a compromise between memory and the CPU time of an idle console.
-const heapGrowth = 50
+const heapGrowth = 60
 
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
 func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {

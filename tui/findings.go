@@ -41,7 +41,7 @@ func (m *Model) mute(r parts.Mute) tea.Cmd {
 // countFindings counts the findings that are not muted.
 func (m *Model) countFindings() (urgent, risks int) {
 	shown, _ := m.data.Findings()
-	shown = admin.Fold(shown)
+	shown = m.folded.Fold(shown)
 	for _, f := range shown {
 		if f.Urgent {
 			urgent++

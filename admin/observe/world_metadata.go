@@ -108,6 +108,7 @@ func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) {
 		w.forgetTopic(name) // its epochs start from the beginning
 	}
 	topic := w.topic(name)
+	topic.Partitions = slices.Grow(topic.Partitions, max(0, len(t.Partitions)-len(topic.Partitions)))
 	topic.Internal = t.IsInternal
 	if len(id) > 0 {
 		topic.ID = string(id)

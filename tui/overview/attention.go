@@ -16,6 +16,7 @@ type attention struct {
 	list
 	byRow       map[string][]*admin.Finding // the worst first
 	shown       []*admin.Finding            // those that are not muted
+	folded      parts.FoldCache
 	muted       int
 	unexplained string // why the cluster is broken, if no urgent finding or fault shows it
 	showMuted   bool
@@ -45,7 +46,7 @@ func (a *attention) fill(d parts.Data) {
 	a.byRow = make(map[string][]*admin.Finding, len(a.byRow))
 	a.trouble = map[string]themes.Role{}
 	if !a.fillsScreen() {
-		shown = admin.Fold(shown)
+		shown = a.folded.Fold(shown)
 	}
 	rows := a.addRows(d, shown, false)
 	if a.showMuted {

@@ -1,6 +1,7 @@
 package parts
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -34,6 +35,7 @@ func (d Data) Findings() (shown, muted []*admin.Finding) {
 	if d.Snapshot == nil {
 		return nil, nil
 	}
+	shown = slices.Grow(shown, len(d.Snapshot.Judgement.Findings))
 	for i := range d.Snapshot.Judgement.Findings {
 		if f := &d.Snapshot.Judgement.Findings[i]; d.Muted.Match(f) != "" || d.SharedMutes.Match(f) != "" {
 			muted = append(muted, f)
@@ -42,6 +44,17 @@ func (d Data) Findings() (shown, muted []*admin.Finding) {
 		}
 	}
 	return shown, muted
+}
+
+// FoldCache keeps the last result of [admin.Fold]. Many frames share a judgement, which may have thousands of findings.
+type FoldCache struct{ unmuted, lines []*admin.Finding }
+
+// Fold is [admin.Fold].
+func (c *FoldCache) Fold(unmuted []*admin.Finding) []*admin.Finding {
+	if !slices.Equal(unmuted, c.unmuted) {
+		*c = FoldCache{unmuted, admin.Fold(unmuted)}
+	}
+	return c.lines
 }
 
 // FindingKind returns the kind of a finding for a screen. Urgent ones are in capitals, so that they stand out without colours, too.
