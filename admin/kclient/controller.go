@@ -37,7 +37,7 @@ const deadControllerAdvice = "A dead controller is replaced when its session end
 
 func explainLastAttempt(err error) error {
 	if _, isUnsent := errors.AsType[notSentError](err); isUnsent {
-		return fmt.Errorf("nothing was changed, because the controller cannot be reached: %w. %s", err, deadControllerAdvice)
+		return fmt.Errorf("the request was not sent, because the controller cannot be reached: %w. %s", err, deadControllerAdvice)
 	}
 	return ExplainNotController(err)
 }

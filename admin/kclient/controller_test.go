@@ -81,12 +81,12 @@ func TestSlowChangeIsAwaited(t *testing.T) {
 	}
 }
 
-func TestOnlyAnUnsentChangeIsCalledUnchanged(t *testing.T) {
+func TestOnlyAnUnsentChangeIsCalledUnsent(t *testing.T) {
 	unsent := explainLastAttempt(notSentError{syscall.ECONNREFUSED})
-	if !errors.Is(unsent, syscall.ECONNREFUSED) || !strings.HasPrefix(unsent.Error(), "nothing was changed") {
+	if !errors.Is(unsent, syscall.ECONNREFUSED) || !strings.HasPrefix(unsent.Error(), "the request was not sent") {
 		t.Error(unsent)
 	}
-	if sent := explainLastAttempt(unsureError{io.EOF}); strings.Contains(sent.Error(), "nothing was changed") {
+	if sent := explainLastAttempt(unsureError{io.EOF}); strings.Contains(sent.Error(), "the request was not sent") {
 		t.Error(sent)
 	}
 }
