@@ -54,9 +54,10 @@ func offsetsPartition(group string, partitions int) int32 {
 
 // addHeldGroups asks the coordinators which groups have offsets that wait for the end of a transaction.
 func (q *ownerQuery) addHeldGroups(ctx context.Context, owners map[admin.TopicPartition]admin.TransactionOwner) {
+	hasFailed := map[int32]bool{} // by coordinator
 	for _, waiting := range q.waiting {
 		owner, isOpen := owners[waiting.in]
-		if !isOpen {
+		if !isOpen || hasFailed[waiting.coordinator] {
 			continue
 		}
 		req := kmsg.NewPtrOffsetFetchRequest()
@@ -68,6 +69,7 @@ func (q *ownerQuery) addHeldGroups(ctx context.Context, owners map[admin.TopicPa
 		}
 		resp, err := q.client.Ask(ctx, q.client.Addr(waiting.coordinator), req)
 		if err != nil { // the groups then keep their own findings
+			hasFailed[waiting.coordinator] = true
 			continue
 		}
 		owner.Holds = append(owner.Holds, unstableGroups(resp.(*kmsg.OffsetFetchResponse))...)
