@@ -63,7 +63,7 @@ func addWrongTopic(out *Report, g *admin.Group, topic, similar string) {
 		signal.Advice += " If they are right, create the topic."
 		return
 	}
-	signal.Evidence = []string{fmt.Sprintf("%s has a similar name and gets records, but no group reads it.", similar)}
+	signal.Evidence = []string{fmt.Sprintf("%s has a similar name and gets records, but no listed group reads it.", similar)}
 }
 
 // writtenWithoutGroup returns the topics that get records and have no group, by the stems of their names.
