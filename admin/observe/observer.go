@@ -25,6 +25,8 @@ type Observer struct {
 	mu       sync.Mutex
 	interest admin.Interest
 	interval time.Duration
+	// interestDue is the time of the refresh for the latest interest.
+	interestDue time.Time
 
 	recorded func() *admin.Snapshot // see [Observer.Judge]; nil if it does not judge
 
@@ -61,12 +63,22 @@ func (o *Observer) Snapshots() <-chan *admin.Snapshot { return o.snapshots }
 // Events returns the channel of events, in order. It supports one reader. If that falls far behind, it loses the oldest ones.
 func (o *Observer) Events() <-chan admin.Event { return o.events }
 
-// SetInterest sets the data to read from now on, and refreshes at once.
+// interestPause is the shortest time between two refreshes for a new interest. A key that is held down changes it with each row.
+const interestPause = 250 * time.Millisecond
+
+// SetInterest sets the data to read from now on, and refreshes at once. Changes that follow each other quickly share a refresh.
 func (o *Observer) SetInterest(i admin.Interest) {
 	o.mu.Lock()
+	defer o.mu.Unlock()
 	o.interest = i
-	o.mu.Unlock()
-	o.poke()
+	switch since := time.Since(o.interestDue); {
+	case since >= interestPause || i.ExactTimes:
+		o.interestDue = time.Now()
+		o.poke()
+	case since >= 0:
+		o.interestDue = o.interestDue.Add(interestPause)
+		time.AfterFunc(time.Until(o.interestDue), o.poke)
+	}
 }
 
 // SetInterval sets the time between two polls, and refreshes at once.
@@ -179,12 +191,12 @@ type observation struct {
 // settle returns the minimum time between two snapshots. Answers that arrive together are then shown together, and a
 // cluster with many partitions uses a limited share of the processor.
 func (o *observation) settle() time.Duration {
-	const least, most, share = 15 * time.Millisecond, 100 * time.Millisecond, 10
+	const least, most, share = 15 * time.Millisecond, gather, 10
 	return min(max(least, share*o.cost), most)
 }
 
 // gather is how long a snapshot waits for other answers of the same poll. It leaves time to draw a change within 100 ms.
-const gather = 60 * time.Millisecond
+const gather = 40 * time.Millisecond
 
 // wait returns the time until the next snapshot.
 func (o *observation) wait(now time.Time) time.Duration {

@@ -81,23 +81,27 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 	o.world.isZooKeeperSuspected = o.client.ZooKeeperSuspected()
 	o.world.noteThrottle(o.client.Throttled())
 	interest := o.wanted()
-	kinds := interest
-	kinds.Replicas = nil
-	if kinds.Configs != "" {
-		kinds.Configs = configs // the topic does not matter
-	}
-	if !reflect.DeepEqual(kinds, o.asked) { // errors of data that is no longer requested are dropped
-		if kinds.Groups && !o.asked.Groups {
-			delete(o.due, askGroups)
-		}
-		o.asked = kinds
-		o.world.forgetUnread()
-	}
+	o.noteInterest(interest)
 	if interest.Sessions && o.world.mode != admin.ModeKRaft {
 		o.sessions(ctx, now)
 	}
 	interest = o.paced(interest, now)
 	askBrokers(ctx, o.planRounds(interest, now))
+}
+
+// noteInterest drops the errors of data that is no longer requested.
+func (o *observation) noteInterest(interest admin.Interest) {
+	kinds := interest
+	kinds.Replicas = nil
+	if kinds.Configs != "" {
+		kinds.Configs = configs // the topic does not matter
+	}
+	if !reflect.DeepEqual(kinds, o.asked) {
+		o.asked = kinds
+		if o.world.forgetUnread() { // without its error, an incomplete list of groups would look whole
+			delete(o.due, askGroups)
+		}
+	}
 }
 
 func (o *observation) askModeAndQuorum(ctx context.Context, now time.Time) {

@@ -101,13 +101,18 @@ func (o *observation) afterAnswer(ctx context.Context) {
 	o.startStages(ctx)
 	switch {
 	case !o.quiet.pace.isQuiet:
-		o.note(o.last == nil)
+		o.note(o.hasNewRows())
 	case o.world.hasFailure():
 		o.noteTrouble("a broker does not answer")
 		o.note(true)
 	case len(o.busy) == 0:
 		o.finishQuietRound()
 	}
+}
+
+// hasNewRows reports whether the next snapshot is the first one, or has other topics, or the first groups.
+func (o *observation) hasNewRows() bool {
+	return o.last == nil || o.world.listed == nil || len(o.last.Groups) == 0 && len(o.world.groups) > 0
 }
 
 func (o *observation) finishQuietRound() {

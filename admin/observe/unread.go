@@ -48,9 +48,11 @@ func readRights(ctx context.Context, c *kclient.Client, post func(func(*world)))
 	})
 }
 
-// forgetUnread drops the errors of data that is not always requested.
-func (w *world) forgetUnread() {
+// forgetUnread drops the errors of data that is not always requested, and reports whether there were any.
+func (w *world) forgetUnread() bool {
+	before := len(w.unread)
 	maps.DeleteFunc(w.unread, func(what, _ string) bool {
 		return what != admin.UnreadController && what != whereMetadataIs && what != minISRs && what != admin.UnreadTopics
 	})
+	return len(w.unread) < before
 }
