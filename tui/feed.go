@@ -28,8 +28,6 @@ type feed struct {
 	// held is newer data that waits while the display is frozen, heldZnodes the newest znodes. Both are nil otherwise.
 	held       *parts.Data
 	heldZnodes *parts.Znodes
-
-	folded parts.FoldCache
 }
 
 // newest returns the data that new values belong to.

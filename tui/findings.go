@@ -40,8 +40,7 @@ func (m *Model) mute(r parts.Mute) tea.Cmd {
 
 // countFindings counts the findings that are not muted.
 func (m *Model) countFindings() (urgent, risks int) {
-	shown, _ := m.data.Findings()
-	shown = m.folded.Fold(shown)
+	shown := m.data.Findings().Folded
 	for _, f := range shown {
 		if f.Urgent {
 			urgent++

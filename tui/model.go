@@ -55,6 +55,7 @@ func New(cfg Config) *Model {
 	m.screens = map[place]parts.Screen{}
 	m.data = parts.Data{Interval: cfg.Interval, Rates: map[string][]float64{}, Access: access(cfg), Page: 15, Flags: cfg.Flags, Services: cfg.Services}
 	m.data.Lags = map[string][]admin.LagPoint{}
+	m.data.FindingCache = &parts.FindingCache{}
 	m.data.Columns = m.width
 	m.data.SharedMutes = cfg.SharedMutes
 	if cfg.Mutes != nil {

@@ -106,8 +106,7 @@ func (s *Screen) Leave() []ui.Request {
 }
 
 func (s *Screen) onData(d parts.Data) []ui.Request {
-	shown, _ := d.Findings()
-	s.findings = slices.DeleteFunc(shown, func(f *admin.Finding) bool { return !f.Kind.OfGroup() || f.Subject != s.id })
+	s.findings = d.Findings().ByGroup[s.id]
 	s.read = s.read || !d.Snapshot.GroupsAt.IsZero()
 	g, ok := d.Snapshot.Group(s.id)
 	if !ok {

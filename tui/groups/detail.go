@@ -16,7 +16,7 @@ func (s *Screen) detail(d *parts.Detail) {
 	if !ok {
 		return
 	}
-	found, _ := d.Findings()
+	found := d.Findings().ByGroup[g.ID]
 	d.Text(ui.Titled(g.ID), parts.MediumPane, func(p *parts.Sheet) { addFacts(p, g, found) })
 	d.Table("Greatest lag", len(g.Partitions), partitionRows(d, g), partitionColumns...)
 	d.Table("Members", len(g.Members), memberRows(g.Members[:min(len(g.Members), d.Height)]), memberColumns...)
@@ -31,9 +31,8 @@ func (s *Screen) detail(d *parts.Detail) {
 func addFacts(p *parts.Sheet, g *admin.Group, found []*admin.Finding) {
 	p.Note(themes.Warn, g.Error)
 	for _, f := range found {
-		if kind := parts.FindingKind(f); f.Kind.OfGroup() && f.Subject == g.ID {
-			p.Note(kind.Role, kind.Text+": "+f.Summary)
-		}
+		kind := parts.FindingKind(f)
+		p.Note(kind.Role, kind.Text+": "+f.Summary)
 	}
 	p.Fact("state", g.State, themes.Text)
 	p.Fact("type", strings.TrimSpace(g.Type+" "+g.Epochs()), themes.Text)

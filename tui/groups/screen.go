@@ -3,7 +3,6 @@ package groups
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"kdrill/admin"
@@ -20,6 +19,7 @@ type Screen struct {
 	read  bool // the groups have been read at least once
 	// faulty shows only groups that lag or do not consume.
 	faulty bool
+	totals ui.Line
 }
 
 // New returns the screen.
@@ -46,6 +46,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	if d, ok := msg.(parts.Data); ok && d.Snapshot != nil {
 		s.data = d
 		s.read = s.read || !d.Snapshot.GroupsAt.IsZero() || len(d.Snapshot.WhyUnread("groups")) > 0
+		s.totals = describeTotals(d.Snapshot)
 		s.fill()
 	}
 	return nil
@@ -57,16 +58,10 @@ func (s *Screen) fill() {
 	}
 	groups := s.data.Snapshot.Groups
 	rows := make([]ui.Row, 0, len(groups))
-	found, _ := s.data.Findings()
-	worst := map[string]*admin.Finding{}
-	for _, f := range slices.Backward(found) {
-		if f.Kind.OfGroup() {
-			worst[f.Subject] = f
-		}
-	}
+	found := s.data.Findings().ByGroup
 	for i := range groups {
-		if g := &groups[i]; !s.faulty || g.Lag > 0 || worst[g.ID] != nil || g.Error != "" || g.State != "Stable" {
-			rows = append(rows, row(g, worst[g.ID], s.data))
+		if g := &groups[i]; !s.faulty || g.Lag > 0 || found[g.ID] != nil || g.Error != "" || g.State != "Stable" {
+			rows = append(rows, row(g, parts.Worst(found[g.ID]), s.data))
 		}
 	}
 	s.table.Empty = noGroups
@@ -139,21 +134,19 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
-	left = s.table.Heading("Groups")
-	if f.Snapshot == nil {
-		return left, nil
-	}
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Heading("Groups"), s.totals }
+
+func describeTotals(s *admin.Snapshot) (line ui.Line) {
 	rebalancing := 0
-	for _, g := range f.Snapshot.Groups {
-		if stateRole(g.State) == themes.Warn {
+	for i := range s.Groups {
+		if stateRole(s.Groups[i].State) == themes.Warn {
 			rebalancing++
 		}
 	}
 	if rebalancing > 0 {
-		right = right.Add(themes.Warn, fmt.Sprintf("%d rebalancing", rebalancing)).Gap(3)
+		line = line.Add(themes.Warn, fmt.Sprintf("%d rebalancing", rebalancing)).Gap(3)
 	}
-	return left, right.Dim("lag ").Text(human.AtLeast(f.Snapshot.TotalLag()))
+	return line.Dim("lag ").Text(human.AtLeast(s.TotalLag()))
 }
 
 // Keys implements parts.Screen.

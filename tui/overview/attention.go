@@ -1,7 +1,6 @@
 package overview
 
 import (
-	"slices"
 	"strconv"
 
 	"kdrill/admin"
@@ -15,8 +14,6 @@ import (
 type attention struct {
 	list
 	byRow       map[string][]*admin.Finding // the worst first
-	shown       []*admin.Finding            // those that are not muted
-	folded      parts.FoldCache
 	muted       int
 	unexplained string // why the cluster is broken, if no urgent finding or fault shows it
 	showMuted   bool
@@ -40,17 +37,17 @@ func (a *attention) fillsScreen() bool { return a.full || a.table.Filter() != ""
 func (a *attention) selected() []*admin.Finding { return a.byRow[a.table.Selection()] }
 
 func (a *attention) fill(d parts.Data) {
-	shown, muted := d.Findings()
-	a.shown = shown
-	a.muted = len(muted)
+	found := d.Findings()
+	shown := found.Shown
+	a.muted = len(found.Muted)
 	a.byRow = make(map[string][]*admin.Finding, len(a.byRow))
 	a.trouble = map[string]themes.Role{}
 	if !a.fillsScreen() {
-		shown = a.folded.Fold(shown)
+		shown = found.Folded
 	}
 	rows := a.addRows(d, shown, false)
 	if a.showMuted {
-		rows = append(rows, a.addRows(d, muted, true)...)
+		rows = append(rows, a.addRows(d, found.Muted, true)...)
 	}
 	a.table.SetRows(rows, d.Now, d.Page)
 	a.unexplained = ""
@@ -116,17 +113,6 @@ func severityOf(f *admin.Finding) ui.Cell {
 		return ui.Cell{Text: "URGENT", Role: themes.Bad}
 	}
 	return ui.Cell{Text: "risk", Role: themes.Warn}
-}
-
-// worstBySubject returns the most serious finding of each subject of a type.
-func (a *attention) worstBySubject(of admin.SubjectType) map[string]*admin.Finding {
-	worst := map[string]*admin.Finding{}
-	for _, f := range slices.Backward(a.shown) {
-		if s := subjectOf(f); s.is == of {
-			worst[s.name] = f
-		}
-	}
-	return worst
 }
 
 // drawFindings draws the pane of the findings.

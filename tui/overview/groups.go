@@ -31,9 +31,9 @@ func (s *Screen) fillGroups(d parts.Data) {
 	if d.Snapshot != nil {
 		all = d.Snapshot.Groups
 	}
-	worst := s.attention.worstBySubject(admin.OfGroup)
+	found := d.Findings().ByGroup
 	s.groups.trouble = map[string]themes.Role{}
-	shown := ui.Greatest(ui.Pointers(all), mostRows, func(g *admin.Group) float64 { return rank(g, worst[g.ID]) })
+	shown := ui.Greatest(ui.Pointers(all), mostRows, func(g *admin.Group) float64 { return rank(g, parts.Worst(found[g.ID])) })
 	trendWidth := min(d.Columns/5, 40)
 	for _, g := range shown {
 		const otherCells = 29
@@ -41,10 +41,10 @@ func (s *Screen) fillGroups(d parts.Data) {
 	}
 	var rows []ui.Row
 	for _, g := range shown {
-		rows = append(rows, groupRow(d, g, worst[g.ID], trendWidth))
+		rows = append(rows, groupRow(d, g, parts.Worst(found[g.ID]), trendWidth))
 	}
-	for id, f := range worst {
-		s.groups.trouble[id] = severityOf(f).Role
+	for id, findings := range found {
+		s.groups.trouble[id] = severityOf(parts.Worst(findings)).Role
 	}
 	s.groups.unlisted = len(all) - len(rows)
 	s.groups.table.SetRows(rows, d.Now, d.Page)

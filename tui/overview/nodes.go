@@ -32,11 +32,11 @@ func (s *Screen) fillNodes(d parts.Data) {
 	for _, n := range nodes {
 		mostLeads = max(mostLeads, n.Leads)
 	}
-	worst := s.attention.worstBySubject(admin.OfBroker)
+	found := d.Findings().ByBroker
 	s.nodes.trouble = map[string]themes.Role{}
 	s.brokers, s.voters, s.clients = nil, nil, nil
 	for _, n := range nodes {
-		n = withFinding(n, worst[n.Name])
+		n = withFinding(n, parts.Worst(found[n.Name]))
 		switch status, isSupervised := d.Node(n.Name); {
 		case !n.Coordinator:
 			s.brokers = append(s.brokers, n)

@@ -16,18 +16,7 @@ type subject struct {
 
 func (s subject) String() string { return string(s.is) + " " + s.name }
 
-func subjectOf(f *admin.Finding) subject {
-	if f.IsShared() || f.Kind == admin.Expiring && f.Subject == admin.Login {
-		return subject{admin.OfCluster, f.Subject}
-	}
-	if f.Kind == admin.Skewed && strings.HasPrefix(f.Subject, "broker-") { // a full disk in the recording of an earlier release
-		return subject{admin.OfBroker, f.Subject}
-	}
-	if f.Kind.Subject() == admin.OfPartition {
-		return subject{admin.OfTopic, f.Subject}
-	}
-	return subject{f.Kind.Subject(), f.Subject}
-}
+func subjectOf(f *admin.Finding) subject { return subject{parts.SubjectTypeOf(f), f.Subject} }
 
 // openSubject shows where a finding happens. A subject without a screen has only the evidence.
 func openSubject(d parts.Data, f *admin.Finding) []ui.Request {

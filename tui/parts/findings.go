@@ -1,7 +1,6 @@
 package parts
 
 import (
-	"slices"
 	"strings"
 	"time"
 
@@ -28,33 +27,6 @@ type ReadLags struct {
 type Lags struct {
 	ReadLags
 	Points []admin.LagPoint
-}
-
-// Findings returns the findings that the user has not muted, and the muted ones.
-func (d Data) Findings() (shown, muted []*admin.Finding) {
-	if d.Snapshot == nil {
-		return nil, nil
-	}
-	shown = slices.Grow(shown, len(d.Snapshot.Judgement.Findings))
-	for i := range d.Snapshot.Judgement.Findings {
-		if f := &d.Snapshot.Judgement.Findings[i]; d.Muted.Match(f) != "" || d.SharedMutes.Match(f) != "" {
-			muted = append(muted, f)
-		} else {
-			shown = append(shown, f)
-		}
-	}
-	return shown, muted
-}
-
-// FoldCache keeps the last result of [admin.Fold]. Many frames share a judgement, which may have thousands of findings.
-type FoldCache struct{ unmuted, lines []*admin.Finding }
-
-// Fold is [admin.Fold].
-func (c *FoldCache) Fold(unmuted []*admin.Finding) []*admin.Finding {
-	if !slices.Equal(unmuted, c.unmuted) {
-		*c = FoldCache{unmuted, admin.Fold(unmuted)}
-	}
-	return c.lines
 }
 
 // FindingKind returns the kind of a finding for a screen. Urgent ones are in capitals, so that they stand out without colours, too.

@@ -104,6 +104,7 @@ type Data struct {
 	Lags map[string][]admin.LagPoint
 	// Muted has the user's own mutes, and SharedMutes those of the team's file.
 	Muted, SharedMutes admin.Mutes
+	FindingCache       *FindingCache // may be nil
 	// Interval is the refresh interval.
 	Interval time.Duration
 	// Flags select this cluster in a command line: "--cluster other". They are empty for the default cluster.
