@@ -51,6 +51,7 @@ require (
 	golang.org/x/tools v0.54.0
 	google.golang.org/genproto v0.0.0-20261202194610-22e8acf14972
 	google.golang.org/protobuf v1.36.12
+	maragu.dev/gomponents v1.4.0
 	software.sslmate.com/src/go-pkcs12 v0.8.0
 )
 

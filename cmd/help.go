@@ -50,7 +50,6 @@ func addHelp(root *cobra.Command) {
 		Args:  noArgs,
 		Run: func(*cobra.Command, []string) {
 			root.InitDefaultHelpFlag()
-			root.InitDefaultVersionFlag()
 			complete(root, nil)
 		},
 	})

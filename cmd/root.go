@@ -77,6 +77,9 @@ func Main(args []string) int {
 	root.SetOut(a.out)
 	root.SetErr(a.err)
 	err := root.ExecuteContext(ctx)
+	if errors.Is(err, errVersionWanted) {
+		_, err = fmt.Fprintln(out, version())
+	}
 	out.flush()
 	if closed.Load() {
 		return exitClosed
@@ -138,8 +141,6 @@ func newRoot(a *app) *cobra.Command {
 		Short:         "A terminal console for Kafka that is at its best when a broker dies",
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		Version:       version(),
-		Args:          noArgs,
 		PersistentPreRunE: func(c *cobra.Command, args []string) error {
 			a.tidyBootstrap()
 			a.noteUnattended(c)
@@ -176,7 +177,7 @@ func newRoot(a *app) *cobra.Command {
 	flags.StringSliceVar(&a.metrics, "metrics", nil, "URL of the brokers' Prometheus metrics, such as http://{host}:7071/metrics, where {host} stands for each broker's host; needed to count the in-flight records of share groups")
 	flags.StringVarP(&a.output, "output", "o", "text", "output format: text or json; status also has prometheus")
 	addConsole(root, a)
-	root.SetVersionTemplate("{{.Version}}\n")
+	addVersionFlag(root)
 	group := func(title string, commands ...*cobra.Command) {
 		id := strings.ToLower(title)
 		root.AddGroup(&cobra.Group{ID: id, Title: title + ":"})

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"runtime"
 	"runtime/debug"
@@ -38,6 +39,20 @@ func thisBuild() build {
 func version() string {
 	b := thisBuild()
 	return fmt.Sprintf("kdrill %s (%s, %s)", b.Version, b.Go, b.Platform)
+}
+
+// errVersionWanted ends the root command before it checks anything else, as pflag.ErrHelp does.
+var errVersionWanted = errors.New("the version was requested")
+
+// addVersionFlag adds --version. Cobra's own flag needs a template, for which the linker would keep all unused methods of the program.
+func addVersionFlag(root *cobra.Command) {
+	isWanted := root.Flags().BoolP("version", "v", false, "print the version of kdrill")
+	root.Args = func(c *cobra.Command, args []string) error {
+		if *isWanted {
+			return errVersionWanted
+		}
+		return noArgs(c, args)
+	}
 }
 
 func newVersion(a *app) *cobra.Command {

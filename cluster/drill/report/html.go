@@ -4,29 +4,41 @@ import (
 	"bytes"
 	"cmp"
 	_ "embed"
-	"fmt"
-	"html/template"
 	"io"
-	"math"
 	"slices"
 	"strings"
-	"sync"
-	"time"
 
-	"kdrill/cluster/drill/lanes"
+	g "maragu.dev/gomponents"
+	h "maragu.dev/gomponents/html"
+
+	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
-	"kdrill/internal/human"
 )
 
-//go:embed page.html
-var pageText string
+//go:embed page.css
+var pageStyle string
 
-var page = sync.OnceValue(func() *template.Template { return template.Must(template.New("page").Parse(pageText)) })
-
-// HTML writes a self-contained page: a conclusion, and for each case its promises, the reasons for long stalls, and a chart. The page can be read on a
-// phone and on paper.
+// HTML writes a self-contained page: a conclusion, and for each case its promises, the reasons for long stalls, and a chart.
+// The page can be read on a phone and on paper.
+//
+// It uses no template: templates call methods by name, so the linker would keep all unused methods of the program.
 func HTML(w io.Writer, r play.Run) error {
+	head := h.Head(
+		h.Meta(h.Charset("utf-8")),
+		h.Meta(h.Name("viewport"), h.Content("width=device-width, initial-scale=1")),
+		h.TitleEl(g.Text(Heading(r))),
+		h.StyleEl(g.Raw(pageStyle)),
+	)
+	var b bytes.Buffer
+	if err := h.Doctype(h.HTML(h.Lang("en"), head, pageBody(r))).Render(&b); err != nil {
+		return err
+	}
+	b.WriteByte('\n')
+	return emit(w, b.Bytes())
+}
+
+func pageBody(r play.Run) g.Node {
 	pictures := make([]picture, len(r.Cases))
 	for i, c := range r.Cases {
 		pictures[i] = draw(r, c)
@@ -34,21 +46,35 @@ func HTML(w io.Writer, r play.Run) error {
 			pictures[i].Promises = Promises(r, c.Name)
 		}
 	}
-	var rows []line
-	for _, row := range Table(r, nil) {
-		rows = append(rows, line{row, EffectsOf(r, row.Case)})
+	isDrill := r.Drill != ""
+	hasCharts := slices.ContainsFunc(pictures, func(p picture) bool { return len(p.Lanes) > 0 })
+	verdict := h.B(h.Class(string(r.Verdict)), g.Text(capital(cmp.Or(string(r.Verdict), "running"))+"."))
+	rows := Table(r, nil)
+	return h.Body(
+		h.H1(g.Text(Heading(r))),
+		h.P(h.Class("conclusion"), g.If(isDrill, g.Group{verdict, g.Text(" ")}), g.Text(Conclusion(r))),
+		h.P(h.Class("faint"), g.Text(introduction(r))),
+		g.Map(defectsOf(r), defectSection),
+		checkSection(r),
+		g.If(isDrill, verdictTable(r, rows)),
+		g.Map(pictures, func(p picture) g.Node { return caseSection(p, isDrill) }),
+		g.If(hasCharts, chartLegend()),
+		g.If(isDrill, figureSection(rows)),
+	)
+}
+
+func introduction(r play.Run) string {
+	text := Headline(r) + ". " + place(r) + "."
+	if r.Drill != "" && r.Title != "" {
+		text = asSentence(r.Title) + " " + text
 	}
-	var b bytes.Buffer
-	err := page().Execute(&b, map[string]any{
-		"Run": r, "Verdict": capital(cmp.Or(string(r.Verdict), "running")) + ".", "Conclusion": Conclusion(r), "Headline": Headline(r), "Clients": Clients(r),
-		"Heading": Heading(r), "Place": place(r), "Heads": script.Measures, "Rows": rows, "Pictures": pictures,
-		"Title": asSentence(r.Title), "Defects": defectsOf(r),
-		"HasCharts": slices.ContainsFunc(pictures, func(p picture) bool { return len(p.Lanes) > 0 }),
-	})
-	if err != nil {
-		return err
+	if clients := Clients(r); clients != "" {
+		text += " " + clients
 	}
-	return emit(w, b.Bytes())
+	if r.Problem != "" {
+		text += " It ended early: " + r.Problem
+	}
+	return text
 }
 
 func asSentence(text string) string {
@@ -58,116 +84,82 @@ func asSentence(text string) string {
 	return text + "."
 }
 
-// line is a case in the first table.
-type line struct {
-	Row
-	Effects string
+func defectSection(d defect) g.Node {
+	class := "inconclusive"
+	if d.Fails {
+		class = "broken"
+	}
+	return g.Group{
+		h.H2(h.Span(h.Class(class), g.Text(d.Label)), g.Text(" "+d.Summary)),
+		h.P(h.B(g.Text("Likely cause:")), g.Text(" "+d.Cause+".")),
+		g.If(len(d.Also) > 0, h.Ul(each(h.Li, d.Also, g.Text("Also ")))),
+		details("events, first record and command", d.Details, false),
+	}
 }
 
-// picture is a case with its chart. Positions and widths are in percent of the chart.
-type picture struct {
-	Title    string
-	Outcome  string
-	Effects  string
-	Why      []string
-	Promises []Kept
-	Stalls   []string
-	Clients  []string
-	Lanes    []row
-	Ticks    []mark
-	Faults   []mark // drawn across all lanes
-	Lines    []string
-	Evidence string
+func checkSection(r play.Run) g.Node {
+	if r.Check == nil {
+		return nil
+	}
+	var section g.Group
+	if unchecked := r.Check.Unchecked; len(unchecked) > 0 {
+		items := g.Map(unchecked, func(u check.Unchecked) g.Node { return h.Li(g.Text(u.String())) })
+		section = append(section, h.H2(g.Text("Not checked")), h.Ul(items))
+	}
+	if r.Check.Followed != "" {
+		section = append(section, h.H2(g.Text("Cases")), h.P(g.Text(r.Check.String())))
+	}
+	return section
 }
 
-type row struct {
-	Name, Note string
-	Bars       []bar
-	Marks      []mark
-	Curve      string // points of a line
+func verdictTable(r play.Run, rows []Row) g.Node {
+	return h.Table(titleRow("case", "verdict", "what clients noticed"), g.Map(rows, func(row Row) g.Node {
+		verdict := h.Td(h.Class("verdict "+string(row.Outcome)), g.Text(row.Verdict))
+		return h.Tr(textCells(row.Case), verdict, textCells(EffectsOf(r, row.Case)))
+	}))
 }
 
-type bar struct {
-	X, Width float64
-	Is       lanes.State
-	Title    string
+func caseSection(p picture, isDrill bool) g.Node {
+	return g.Group{
+		g.If(isDrill, h.H2(g.Text(p.Title+" "), h.Small(h.Class(p.Outcome), g.Text(p.Outcome)))),
+		g.If(isDrill && p.Effects != "", h.P(g.Text(p.Effects+"."))),
+		each(h.P, p.Why, h.Class("broken")),
+		g.If(len(p.Promises) > 0, promiseTable(p.Promises)),
+		g.If(len(p.Stalls) > 0, h.Ul(each(h.Li, p.Stalls))),
+		each(h.P, p.Clients),
+		g.If(p.Evidence != "", h.P(h.Class("faint"), g.Text(p.Evidence))),
+		g.If(len(p.Lanes) > 0, chart(p)),
+		details("timeline", p.Lines, !isDrill),
+	}
 }
 
-// Class returns the CSS class of the state.
-func (b bar) Class() string { return strings.ReplaceAll(string(b.Is), " ", "-") }
-
-type mark struct {
-	X    float64
-	Text string
+func promiseTable(promises []Kept) g.Node {
+	return h.Table(titleRow("promise", "promised", "measured", ""), g.Map(promises, func(k Kept) g.Node {
+		outcome := string(k.Outcome)
+		return h.Tr(textCells(k.What, k.Promised, k.Measured), h.Td(h.Class(outcome), g.Text(outcome)))
+	}))
 }
 
-func draw(r play.Run, c play.Case) picture {
-	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c), Stalls: Stalls(c), Clients: Programs(r, c), Lines: Timeline(c)}
-	if effects := Effects([]play.Case{c}); effects != "" {
-		p.Effects = capital(effects)
+func figureSection(rows []Row) g.Node {
+	titles := []string{"case", "verdict"}
+	for _, m := range script.Measures {
+		titles = append(titles, string(m))
 	}
-	if r.Check != nil { // the page begins with its findings
-		p.Lines = append(p.Clients, p.Lines...)
-		p.Clients = nil
-	}
-	from, to := c.Span(r.Ended)
-	x := func(at time.Time) float64 {
-		return percent(float64(at.Sub(from)) / float64(to.Sub(from)))
-	}
-	for _, l := range c.Lanes(r.Ended) {
-		r := row{Name: l.Name, Note: l.Note}
-		for _, s := range l.Spans {
-			r.Bars = append(r.Bars, bar{x(s.From), max(0.3, x(s.To)-x(s.From)), s.Is, string(s.Is) + " " + human.Seconds(s.To.Sub(s.From))})
-		}
-		for i, m := range l.Marks {
-			end := 100.0
-			if i+1 < len(l.Marks) {
-				end = x(l.Marks[i+1].At)
-			}
-			r.Marks = append(r.Marks, worded(mark{x(m.At), m.Text}, end))
-			if m.Done {
-				p.Faults = append(p.Faults, mark{x(m.At), m.Text})
-			}
-		}
-		r.Curve = curve(l.Level, x)
-		p.Lanes = append(p.Lanes, r)
-	}
-	whole := to.Sub(from)
-	for since := time.Duration(0); since < whole*19/20; since += tick(whole) { // the last label needs room
-		p.Ticks = append(p.Ticks, mark{x(from.Add(since)), since.String()})
-	}
-	return p
+	table := h.Table(titleRow(titles...), g.Map(rows, func(row Row) g.Node {
+		return h.Tr(textCells(row.Case), h.Td(h.Class(string(row.Outcome)), g.Text(row.Verdict)), textCells(row.Costs...))
+	}))
+	return g.Group{h.H2(g.Text("All figures")), h.Div(h.Class("figures"), table)}
 }
 
-// percent returns a part of the whole with a precision that is enough for a screen.
-func percent(part float64) float64 { return math.Round(min(1, max(0, part))*10000) / 100 }
-
-// letterWidth is the width of a letter on a phone, in percent of the chart.
-const letterWidth = 2
-
-// worded leaves out the text of a mark if there is no room for it until end.
-func worded(m mark, end float64) mark {
-	if m.X+float64(len(m.Text)+1)*letterWidth > end {
-		m.Text = ""
-	}
-	return m
+func details(summary string, lines []string, isOpen bool) g.Node {
+	return h.Details(g.If(isOpen, g.Attr("open")), h.Summary(g.Text(summary)), h.Pre(g.Text(strings.Join(lines, "\n"))))
 }
 
-// curve draws values on a logarithmic scale, because they range from a millisecond to seconds.
-func curve(levels []lanes.Level, x func(time.Time) float64) string {
-	var points strings.Builder
-	for _, l := range levels {
-		fmt.Fprintf(&points, "%.2f,%.1f ", x(l.At), 16-min(4*math.Log10(1+l.Value), 16))
-	}
-	return points.String()
-}
+func titleRow(titles ...string) g.Node { return h.Tr(each(h.Th, titles)) }
 
-// tick returns the distance between the labels of the time axis.
-func tick(whole time.Duration) time.Duration {
-	for _, every := range []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 30 * time.Second, time.Minute} {
-		if whole/every <= 12 {
-			return every
-		}
-	}
-	return max(whole/12, time.Minute).Round(time.Minute)
+func textCells(texts ...string) g.Node { return each(h.Td, texts) }
+
+// each returns an element for each text. All of them begin with the shared nodes.
+func each(element func(...g.Node) g.Node, texts []string, shared ...g.Node) g.Node {
+	return g.Map(texts, func(text string) g.Node { return element(g.Group(shared), g.Text(text)) })
 }
