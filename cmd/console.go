@@ -333,10 +333,10 @@ func (a *app) choices(ctx context.Context) (choices []tui.Choice) {
 
 // startOver is the time within which a console reads the whole cluster once. This takes much more memory than keeping the result, so
 // the console then returns memory to the system.
-const startOver = 10 * time.Second
+const startOver = 20 * time.Second
 
 // heapGrowth is the GOGC value of a console: a compromise between memory and the CPU time of an idle console.
-const heapGrowth = 60
+const heapGrowth = 50
 
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
 func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {

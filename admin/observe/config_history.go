@@ -328,7 +328,7 @@ var (
 // storedValue returns a value as in [admin.ConfigSet.Values]. A secret gets no digest, which would help to guess it.
 func storedValue(name, value string, sensitive bool) string {
 	switch {
-	case sensitive, secret.IsName(name) && !ordinaryValue().MatchString(value):
+	case sensitive, !ordinaryValue().MatchString(value) && secret.IsName(name):
 		return admin.HiddenValue
 	case value == "":
 		return `""`

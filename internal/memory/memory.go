@@ -37,9 +37,10 @@ func Tune(minPercent int) {
 type pace struct {
 	minPercent int // minimum growth in percent
 	room       int64
-	percent    int       // current setting of the runtime
-	cycles     uint64    // number of collections caused by a grown heap
-	at         time.Time // time of the last one
+	percent    int           // current setting of the runtime
+	cycles     uint64        // number of collections caused by a grown heap
+	at         time.Time     // time of the last one
+	lasted     time.Duration // between the last two
 }
 
 // adjustLater adjusts the pace after the next collection. A finalizer signals that.
@@ -49,7 +50,9 @@ func (p pace) adjustLater() {
 		metrics.Read(sample)
 		if cycles := sample[1].Value.Uint64(); cycles != p.cycles {
 			now := time.Now()
-			p.room = room(p.room, now.Sub(p.at))
+			lasted := now.Sub(p.at)
+			p.room = room(p.room, p.lasted, lasted)
+			p.lasted = lasted
 			p.cycles, p.at = cycles, now
 		}
 		next := percent(p.minPercent, p.room, int64(sample[0].Value.Uint64()))
@@ -61,10 +64,11 @@ func (p pace) adjustLater() {
 	})
 }
 
-// room returns the next room, given the previous one and the time between the last two collections.
-func room(was int64, lasted time.Duration) int64 {
+// room returns the next room, given the previous one and the last two pauses between collections. A single burst
+// does not enlarge it.
+func room(was int64, before, lasted time.Duration) int64 {
 	switch {
-	case lasted < time.Second:
+	case max(before, lasted) < time.Second:
 		return min(2*was, Room)
 	case lasted > 3*time.Second:
 		return max(was/2, minRoom)

@@ -28,11 +28,13 @@ func TestPercent(t *testing.T) {
 
 func TestRoomFollowsWork(t *testing.T) {
 	size := int64(minRoom)
+	var before time.Duration
 	for _, c := range []struct {
 		lasted time.Duration
 		want   int64
 	}{
 		{10 * time.Second, minRoom},
+		{100 * time.Millisecond, minRoom},
 		{100 * time.Millisecond, 2 * minRoom},
 		{100 * time.Millisecond, 4 * minRoom},
 		{100 * time.Millisecond, Room},
@@ -43,8 +45,9 @@ func TestRoomFollowsWork(t *testing.T) {
 		{2 * time.Minute, minRoom},
 		{2 * time.Minute, minRoom},
 	} {
-		if size = room(size, c.lasted); size != c.want {
+		if size = room(size, before, c.lasted); size != c.want {
 			t.Errorf("after %s: %d bytes, want %d", c.lasted, size, c.want)
 		}
+		before = c.lasted
 	}
 }
