@@ -54,7 +54,7 @@ func compareVersions(b *testing.B, programs []string, topics int) {
 }
 
 func compareFirstRows(b *testing.B, open func(*testing.B, int) *console) {
-	const starts = 15
+	const starts = 31
 	var times [2][]time.Duration
 	for i := range 2 * starts {
 		begun := time.Now()
@@ -66,12 +66,15 @@ func compareFirstRows(b *testing.B, open func(*testing.B, int) *console) {
 }
 
 func compareKeys(b *testing.B, consoles [2]*console, keys [2]string) {
-	const presses = 100
+	const turns, presses = 10, 20
 	<-time.After(20 * time.Second) // until both have read everything
 	var times [2][]time.Duration
-	for i := range 2 * presses {
-		times[i%2] = append(times[i%2], consoles[i%2].timeKey(b, keys[i/2%2]))
-		<-time.After(40*time.Millisecond + time.Duration(i)*time.Millisecond/10) // out of step with the frames
+	for turn := range 2 * turns {
+		for i := range presses {
+			times[turn%2] = append(times[turn%2], consoles[turn%2].timeKey(b, keys[i%2]))
+			<-time.After(80*time.Millisecond + time.Duration(i)*time.Millisecond) // out of step with the frames
+		}
+		<-time.After(500 * time.Millisecond) // the requests after a key must not delay the other program
 	}
 	reportMedians(b, "key", times)
 	for _, shown := range consoles {
