@@ -50,13 +50,14 @@ func measureInUse(b *testing.B, c *local, bootstrap []string) {
 }
 
 // BenchmarkChangeToScreen measures the time from the first metadata that names a new topic to its name on the terminal,
-// on the cluster of [BenchmarkGuest].
+// on the cluster of [BenchmarkGuest]. KDRILL_BENCH_LAUNCHER can give the console a core that the cluster and its clients do not use.
 //
-//	go test ./cmd -run '^$' -bench ChangeToScreen -benchtime 1x
+//	KDRILL_BENCH_LAUNCHER='taskset -c 1' taskset -c 0 go test ./cmd -run '^$' -bench ChangeToScreen -benchtime 1x
 func BenchmarkChangeToScreen(b *testing.B) {
 	c, bootstrap := startBusyCluster(b)
 	viewer := newMeteredProcess(b, "console", bootstrap)
-	shown := c.openConsole(b, append(viewer.flags, "--command", "topics")...)
+	command := slices.Concat(strings.Fields(os.Getenv("KDRILL_BENCH_LAUNCHER")), []string{"kdrill", "--command", "topics"}, viewer.flags)
+	shown := c.openConsoleOf(b, command[0], command[1:]...)
 	defer shown.end(b)
 	shown.await(b, "many-0")
 	var times []time.Duration
