@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"sort"
 	"time"
 )
 
@@ -309,7 +310,7 @@ func (s *Snapshot) Topic(name string) (*Topic, bool) {
 
 // Broker returns a broker by id.
 func (s *Snapshot) Broker(id int32) (*Broker, bool) {
-	i, ok := slices.BinarySearchFunc(s.Brokers, id, func(b Broker, id int32) int { return cmp.Compare(b.ID, id) })
+	i, ok := sort.Find(len(s.Brokers), func(i int) int { return cmp.Compare(id, s.Brokers[i].ID) }) // it copies no broker
 	if !ok {
 		return nil, false
 	}

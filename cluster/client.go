@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/sleep"
 )
 
 // Client sends requests to the supervisor of one cluster. If the supervisor has died, the next call starts another, which adopts the nodes. If the
@@ -312,10 +313,18 @@ func (c *Client) Watch(ctx context.Context) <-chan Status {
 				last = s
 				send(s)
 			}
-			host.Wait(ctx, 500*time.Millisecond)
+			host.Wait(ctx, c.watchPause())
 		}
 	}()
 	return statuses
+}
+
+// watchPause returns the time until the next attempt. A passive client may wait for days, so it wakes up together with the observer.
+func (c *Client) watchPause() time.Duration {
+	if c.passive {
+		return sleep.UntilMultiple(time.Second)
+	}
+	return 500 * time.Millisecond
 }
 
 // Idle returns the status of the cluster as if it were down. It only reads the spec.
@@ -407,7 +416,7 @@ func (c *Client) request(ctx context.Context, method, path string, in any) (*htt
 }
 
 func (c *Client) send(ctx context.Context, method, path string, in any) (*http.Response, error) {
-	if c.passive && host.Missing(socketPath(c.dir)) && !c.hasProcesses() { // a quick answer, since an open console asks several times a second
+	if c.passive && host.Missing(socketPath(c.dir)) && !c.hasProcesses() { // a quick answer, since an open console asks every second
 		return nil, c.downError()
 	}
 	body, err := json.Marshal(in)

@@ -27,6 +27,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"
+	"kdrill/internal/idle"
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
 	"kdrill/tui"
@@ -369,6 +370,7 @@ func (a *app) show(ctx context.Context, cfg tui.Config, client *cluster.Client, 
 
 	ctx, leave := context.WithCancel(ctx)
 	defer leave()
+	idle.Start(ctx, idle.ConsoleCPU)
 	group, ctx := errgroup.WithContext(ctx)
 	observer.Judge(func() *admin.Snapshot { return flags.recorded(ctx) })
 	views := make(chan apps.View, 1)

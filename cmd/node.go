@@ -48,7 +48,7 @@ type nodeFunc = func(ctx context.Context, configPath string, out io.Writer) erro
 // limitWhileIdle is for nodes that wake up regularly even without clients.
 func limitWhileIdle(run nodeFunc) nodeFunc {
 	return func(ctx context.Context, configPath string, out io.Writer) error {
-		return run(ctx, configPath, idle.Start(ctx).WatchLog(out))
+		return run(ctx, configPath, idle.Start(ctx, idle.NodeCPU).WatchLog(out))
 	}
 }
 

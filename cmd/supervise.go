@@ -71,7 +71,7 @@ func (a *app) supervise(ctx context.Context, path string) error {
 
 // limitBetweenEvents limits an idle supervisor to one processor, until the next event such as a fault.
 func limitBetweenEvents(ctx context.Context, supervisor *supervise.Supervisor) {
-	limiter := idle.Start(ctx)
+	limiter := idle.Start(ctx, idle.NodeCPU)
 	for _, err := range supervisor.Events(ctx, -1) {
 		if err != nil { // the limiter still notices work by its processor time
 			return

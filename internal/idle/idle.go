@@ -21,19 +21,26 @@ import (
 
 const (
 	checkInterval = time.Second
-	maxIdleCPU    = 20 * time.Millisecond // in an interval
-	idleChecks    = 5                     // idle intervals in a row before the limit begins
+	idleChecks    = 5 // idle intervals in a row before the limit begins
+)
+
+// The processor time in a second up to which a process is idle.
+const (
+	NodeCPU    = 20 * time.Millisecond
+	ConsoleCPU = 100 * time.Millisecond // it reads the cluster in bursts
 )
 
 // Limiter sets and lifts the limit.
 type Limiter struct {
+	maxIdleCPU time.Duration
+
 	mu            sync.Mutex
 	idleIntervals int // in a row
 }
 
 // Start returns a limiter that watches the process until ctx ends.
-func Start(ctx context.Context) *Limiter {
-	l := &Limiter{}
+func Start(ctx context.Context, maxIdleCPU time.Duration) *Limiter {
+	l := &Limiter{maxIdleCPU: maxIdleCPU}
 	if os.Getenv("GOMAXPROCS") == "" {
 		go l.watch(ctx)
 	}
@@ -55,7 +62,7 @@ func (l *Limiter) watch(ctx context.Context) {
 }
 
 func (l *Limiter) noteInterval(cpu time.Duration) {
-	if cpu > maxIdleCPU {
+	if cpu > l.maxIdleCPU {
 		l.NoteWork()
 		return
 	}

@@ -10,9 +10,9 @@ import (
 func TestOnlyAnIdleProcessIsLimited(t *testing.T) {
 	runtime.SetDefaultGOMAXPROCS()
 	all := runtime.GOMAXPROCS(0)
-	var l Limiter
+	l := Limiter{maxIdleCPU: NodeCPU}
 	for name, work := range map[string]func(){
-		"processor time": func() { l.noteInterval(2 * maxIdleCPU) },
+		"processor time": func() { l.noteInterval(2 * NodeCPU) },
 		"a log line":     func() { slog.New(slog.NewTextHandler(l.WatchLog(io.Discard), nil)).Info("leader lost") },
 	} {
 		expect := func(want int, when string) {
@@ -22,7 +22,7 @@ func TestOnlyAnIdleProcessIsLimited(t *testing.T) {
 		}
 		for range idleChecks {
 			expect(all, "briefly without")
-			l.noteInterval(maxIdleCPU / 10)
+			l.noteInterval(NodeCPU / 10)
 		}
 		expect(1, "without")
 		work()
