@@ -66,6 +66,7 @@ type Times struct {
 // Progress has the numbers of partitions that are affected and that have recovered.
 type Progress struct {
 	ToLead         int  `json:"to_lead,omitempty"`         // partitions that lost their leader
+	Internal       int  `json:"internal,omitempty"`        // partitions of these in internal topics
 	LedAgain       int  `json:"led_again,omitempty"`       // partitions of these with a new leader
 	Sooner         int  `json:"sooner,omitempty"`          // partitions of these whose outage was much shorter than the longest one
 	ToSync         int  `json:"to_sync,omitempty"`         // partitions with a replica on the node
@@ -195,8 +196,16 @@ func (c *Clock) Left(now time.Time) time.Duration {
 // loseLeader adds a partition that lost its leader.
 func (c *Clock) loseLeader(at admin.TopicPartition, from time.Duration) {
 	c.before.lost[at] = span{from: from}
-	c.ToLead++
+	c.CountLostLeader(at.Topic)
 	c.Led = 0
+}
+
+// CountLostLeader counts a partition of a topic that lost its leader.
+func (p *Progress) CountLostLeader(topic string) {
+	p.ToLead++
+	if strings.HasPrefix(topic, "__") {
+		p.Internal++
+	}
 }
 
 // foundLeader notes that a partition has a leader again.

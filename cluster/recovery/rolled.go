@@ -40,8 +40,10 @@ func Rolled(clocks []Clock) (sum Clock, rolled bool) {
 	}
 	sum.Stalled, sum.Unread = clocks[len(clocks)-1].Stalled, clocks[len(clocks)-1].Unread
 	sum.ToLead = 0
+	sum.Internal = 0
 	for _, c := range clocks {
 		sum.ToLead += c.ToLead
+		sum.Internal += c.Internal
 	}
 	return sum, true
 }

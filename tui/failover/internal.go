@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 )
 
@@ -45,4 +46,13 @@ func WhyWithInternal(s *admin.Snapshot, h admin.Health) string {
 		return strings.Replace(h.Why, " offline", " offline"+InternalNote(internal.Offline), 1)
 	}
 	return strings.Replace(h.Why, " is refused", " is refused"+InternalNote(internal.BelowMinISR), 1)
+}
+
+// VerdictWithInternal returns the verdict of a recovery. If that counts all lost leaders, it says how many are internal.
+func VerdictWithInternal(c *recovery.Clock) string {
+	count := human.Plural(c.ToLead, "partition")
+	if rest, counts := strings.CutPrefix(c.Verdict(), count); counts {
+		return count + InternalNote(c.Internal) + rest
+	}
+	return c.Verdict()
 }

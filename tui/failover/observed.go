@@ -2,6 +2,7 @@ package failover
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -72,7 +73,8 @@ func follow(c *recovery.Clock, events []admin.Event) (lastEntry time.Duration) {
 		}
 		if changesLeader(e) && e.Old == c.Fault.Subject && c.Returned == 0 {
 			leaderless[e.Subject] = true
-			c.ToLead++
+			topic, _, _ := strings.Cut(e.Subject, "/")
+			c.CountLostLeader(topic)
 		}
 		switch {
 		case e.Kind == admin.KindLeader && leaderless[e.Subject]:

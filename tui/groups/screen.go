@@ -86,12 +86,10 @@ func row(g *admin.Group, f *admin.Finding, d parts.Data) ui.Row {
 		note = ui.Cell{Text: human.Old(age), Role: themes.Faint}
 	}
 	trend := parts.Trend(g.Trend, g.Lag, g.PerSecond)
-	if f != nil && (f.Kind != admin.Losing || g.Trend.Missed == 0) {
-		kind := parts.FindingKind(f)
-		trend.Text, trend.Role = kind.Text, kind.Role
-	}
 	if f == nil {
 		trend = d.Progress(g, trend)
+	} else {
+		trend = parts.WithFinding(trend, g.Trend, f)
 	}
 	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
 		{Text: g.ID, Role: themes.Strong},

@@ -27,6 +27,29 @@ func (d *Data) ProgressIn(g *admin.Group, partitions []admin.GroupLag, byCommits
 	return d.Progress(&part, byCommits)
 }
 
+// ProgressInTopic is [Data.Progress] for one topic of a group. A finding there has the same word as in the list of groups.
+func (d *Data) ProgressInTopic(g *admin.Group, topic string) ui.Cell {
+	part, _ := g.In(topic)
+	trend := Trend(part.Trend, part.Lag, part.PerSecond)
+	isOnlyTopic := len(part.Partitions) == len(g.Partitions)
+	for _, f := range d.Findings().ByGroup[g.ID] {
+		if isOnlyTopic || f.Record != nil && f.Record.Topic == topic {
+			return WithFinding(trend, part.Trend, f)
+		}
+	}
+	return d.ProgressIn(g, part.Partitions, trend)
+}
+
+// WithFinding replaces the words of a trend by the kind of a finding. A count of missed records stays, because it says more.
+func WithFinding(cell ui.Cell, trend admin.Trend, f *admin.Finding) ui.Cell {
+	if f.Kind == admin.Losing && trend.Missed > 0 {
+		return cell
+	}
+	kind := FindingKind(f)
+	kind.Order = cell.Order
+	return kind
+}
+
 // StateWidth is the width of every [State], so that a rebalance moves no column.
 const StateWidth = 11
 
@@ -66,7 +89,7 @@ func Readers(d Data, topic string) (rows []ui.Row) {
 			{Text: State(g)},
 			{Text: human.Count(part.MemberCount()), Order: float64(part.MemberCount())},
 			{Text: human.Count(part.Lag), Order: float64(part.Lag)},
-			d.ProgressIn(g, part.Partitions, Trend(part.Trend, part.Lag, part.PerSecond)),
+			d.ProgressInTopic(g, topic),
 			{Text: human.Rate(part.PerSecond), Role: themes.Dim, Order: part.PerSecond},
 		}})
 	}

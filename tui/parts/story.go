@@ -3,6 +3,7 @@ package parts
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -98,7 +99,11 @@ func FaultLine(c *recovery.Clock, now time.Time) ui.Line {
 	}
 	switch left := c.Left(now); {
 	case !c.Open():
-		return line.Gap(3).Text(c.Verdict())
+		outage, absence, hasBoth := strings.Cut(failover.VerdictWithInternal(c), "; ")
+		line = line.Gap(3).Text(outage)
+		if hasBoth {
+			line = line.Gap(3).Text(absence)
+		}
 	case c.Blocked != "":
 		return line.Gap(3).Add(themes.Warn, c.Blocked)
 	case left > 0:

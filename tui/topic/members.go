@@ -108,7 +108,7 @@ func (s *Screen) drawMembers(f parts.Frame) string {
 
 func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
 	part, _ := g.In(s.name)
-	progress := s.data.ProgressIn(g, part.Partitions, parts.Trend(part.Trend, part.Lag, part.PerSecond))
+	progress := s.data.ProgressInTopic(g, s.name)
 	if progress.Text == human.Unknown {
 		progress.Text = ""
 	}
