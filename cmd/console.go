@@ -278,7 +278,6 @@ func (a *app) openConsole(ctx context.Context, f consoleFlags, debug io.Writer) 
 	}
 	cfg.Examine = func(ctx context.Context, tell func(doctor.Finding)) error { return doctor.Examine(ctx, target, tell) }
 	cfg.ReadContexts = func(ctx context.Context) []tui.Choice { return withFirst(a.choices(ctx), f.first) }
-	cfg.Contexts = cfg.ReadContexts(ctx)
 	cfg.Flags, cfg.Services = a.clusterFlags(), a.serviceFlags()
 	restoreLayouts(&cfg, f.remember)
 	shareMutes(&cfg, a.muteFile)

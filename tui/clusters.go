@@ -56,7 +56,11 @@ func (m *Model) reopen() tea.Cmd {
 	return tea.Quit
 }
 
+// clusterNames reads the clusters when they are first needed. That asks each local one, which would delay the first row.
 func clusterNames(m *Model) []string {
+	if m.cfg.Contexts == nil && m.cfg.ReadContexts != nil {
+		m.cfg.Contexts = m.cfg.ReadContexts(m.backend.ctx)
+	}
 	var names []string
 	for _, c := range m.cfg.Contexts {
 		names = append(names, c.Name)

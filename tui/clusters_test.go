@@ -84,3 +84,17 @@ func TestNoticeOfTheStartStaysUntilAKey(t *testing.T) {
 		}
 	})
 }
+
+func TestOtherClustersAreReadOnlyWhenNeeded(t *testing.T) {
+	for command, want := range map[string]string{"topics": "", "ctx other": "other"} {
+		isRead := false
+		m := New(Config{Command: command, ReadContexts: func(context.Context) []Choice {
+			isRead = true
+			return []Choice{{Name: "other"}}
+		}})
+		m.Init()
+		if m.outcome.Context != want || isRead != (want != "") {
+			t.Errorf("%s: switches to %q, has read the clusters: %v", command, m.outcome.Context, isRead)
+		}
+	}
+}

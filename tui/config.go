@@ -28,7 +28,7 @@ type Config struct {
 	OtherAnswers func() bool
 	// Recreated reports whether the local cluster was deleted and created again. It is nil for other clusters.
 	Recreated func() bool
-	// ReadContexts returns what Contexts should be now, nil if it never changes.
+	// ReadContexts returns what Contexts should be now, nil if it never changes. With it, Contexts may be nil.
 	ReadContexts func(context.Context) []Choice
 
 	Flags    string         // selects this cluster in a command line: "--cluster other"
