@@ -233,7 +233,7 @@ func (w *world) applyOffset(topic string, partition int32, which, offset int64, 
 		return // most of thousands do not change
 	}
 	w.change(topic, partition, func(p *admin.Partition) {
-		p.PerSecond, p.End = rate(p.PerSecond, p.End, offset, elapsed), offset
+		p.PerSecond, p.End = rate(p.PerSecond, p.End, offset, elapsed, w.shortestPause), offset
 	})
 }
 

@@ -46,6 +46,7 @@ type world struct {
 	isZooKeeperSuspected bool
 	isMinISRWithheld     bool
 	quietEvery           time.Duration // see [admin.Snapshot.QuietEvery]
+	shortestPause        time.Duration // between two regular refreshes
 
 	groupHistory     groupHistory
 	backlog          backlogHistory
@@ -160,6 +161,7 @@ func newWorld(cfg kclient.Config) *world {
 	w.brokerHistory = newBrokerHistory(cluster)
 	w.partitionHistory = newPartitionHistory(cluster, &w.brokerHistory)
 	w.configHistory = newConfigHistory()
+	w.shortestPause = min(cfg.Interval, time.Second) / 2
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {
 		w.mode = admin.ModeZooKeeper

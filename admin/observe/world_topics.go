@@ -106,16 +106,21 @@ func (c *clusterState) sealedTopics() []*admin.Topic {
 	return c.listed
 }
 
-// rate returns the smoothed growth of a count per second, or -1 after a single reading.
-func rate(before float64, from, to int64, elapsed time.Duration) float64 {
+// rate returns the smoothed growth of a count per second, or -1 after a single reading. Readings that are closer than
+// usual count less, because a few milliseconds between two records show a peak, or nothing.
+func rate(before float64, from, to int64, elapsed, usual time.Duration) float64 {
 	if from < 0 || to < 0 || elapsed <= 0 {
 		return before
 	}
 	now := max(0, float64(to-from)) / elapsed.Seconds()
+	share := elapsed.Seconds() / max(elapsed, usual).Seconds()
+	if before < 0 && share < 0.5 {
+		return before
+	}
 	if before < 0 {
 		return now
 	}
-	smooth := 0.4*before + 0.6*now
+	smooth := before + 0.6*share*(now-before)
 	if smooth < 0.05 {
 		return 0
 	}
