@@ -49,7 +49,10 @@ type mark struct {
 }
 
 func draw(r play.Run, c play.Case) picture {
-	p := picture{Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c), Stalls: Stalls(c), Clients: Programs(r, c), Lines: Timeline(c)}
+	p := picture{
+		Title: title(c), Outcome: string(c.Outcome), Why: c.Why, Evidence: Evidence(c),
+		Stalls: Stalls(c), Clients: Programs(r, c), Lines: Timeline(c),
+	}
 	if effects := Effects([]play.Case{c}); effects != "" {
 		p.Effects = capital(effects)
 	}

@@ -182,7 +182,8 @@ func TestPromisesBesideFigures(t *testing.T) {
 	if err := errors.Join(Markdown(&markdown, r), HTML(&page, r)); err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(markdown.String(), "| cluster stall | at most 3.0 s | 1.6 s to 3.4 s | broken |") || !strings.Contains(page.String(), "<td>at most 3.0 s</td><td>1.6 s to 3.4 s") {
+	if !strings.Contains(markdown.String(), "| cluster stall | at most 3.0 s | 1.6 s to 3.4 s | broken |") ||
+		!strings.Contains(page.String(), "<td>at most 3.0 s</td><td>1.6 s to 3.4 s") {
 		t.Errorf("the reports do not show the promises:\n%s", &markdown)
 	}
 }
