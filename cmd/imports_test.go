@@ -45,14 +45,15 @@ const observerPackage = "kdrill/admin/observe"
 // allowedModules contains the modules that a folder may use besides the standard library. The longest matching name
 // applies. Folders without an entry may use any module.
 var allowedModules = map[string][]string{
-	"kdrill/cluster":             {"go.yaml.in/yaml"},
-	"kdrill/cluster/drill/check": {"github.com/twmb/franz-go"},
-	"kdrill/cluster/measure":     {"go.yaml.in/yaml", "github.com/twmb/franz-go"},
-	"kdrill/cluster/recording":   {"github.com/klauspost/compress"},
-	"kdrill/cluster/scene":       {"github.com/twmb/franz-go"},
-	"kdrill/cluster/serve":       {"github.com/twmb/franz-go"},
-	"kdrill/sdk":                 {},
-	"kdrill/themes":              {"charm.land/lipgloss", "github.com/lucasb-eyer/go-colorful", "go.yaml.in/yaml"},
+	"kdrill/cluster":              {"go.yaml.in/yaml"},
+	"kdrill/cluster/drill/check":  {"github.com/twmb/franz-go"},
+	"kdrill/cluster/drill/report": {"maragu.dev/gomponents"},
+	"kdrill/cluster/measure":      {"go.yaml.in/yaml", "github.com/twmb/franz-go"},
+	"kdrill/cluster/recording":    {"github.com/klauspost/compress"},
+	"kdrill/cluster/scene":        {"github.com/twmb/franz-go"},
+	"kdrill/cluster/serve":        {"github.com/twmb/franz-go"},
+	"kdrill/sdk":                  {},
+	"kdrill/themes":               {"charm.land/lipgloss", "github.com/lucasb-eyer/go-colorful", "go.yaml.in/yaml"},
 }
 
 // sharedScreenParts contains common parts of the screens. All packages below tui may import them.
