@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/creack/pty"
+
+	"kdrill/tui/testkit/screen"
 )
 
 // guest is a user with new folders, who knows only the address of a broker.
@@ -56,28 +58,25 @@ func (g *guest) startRecorder() {
 
 // openConsole returns when a console shows a broker. The console must stay open until the test ends.
 func (g *guest) openConsole() {
-	output, err := os.Create(filepath.Join(g.t.TempDir(), "console"))
-	if err != nil {
-		g.t.Fatal(err)
-	}
+	const columns, rows = 120, 40
+	shown := screen.New(columns, rows)
 	console := g.command()
-	terminal, err := pty.StartWithSize(console, &pty.Winsize{Rows: 40, Cols: 120})
+	terminal, err := pty.StartWithSize(console, &pty.Winsize{Rows: rows, Cols: columns})
 	if err != nil {
 		g.t.Fatal(err)
 	}
 	go func() {
-		defer output.Close()
 		defer terminal.Close()
-		_, _ = io.Copy(output, terminal)
+		_, _ = io.Copy(shown, terminal)
 	}()
 	g.t.Cleanup(func() {
+		if g.t.Failed() {
+			g.t.Logf("the console shows:\n%s", shown)
+		}
 		_ = console.Process.Kill()
 		if err := console.Wait(); console.ProcessState.Exited() {
 			g.t.Errorf("the console ended early: %v", err)
 		}
 	})
-	eventually(g.t, "the console shows broker-1", func() bool {
-		shown, _ := os.ReadFile(output.Name())
-		return bytes.Contains(shown, []byte("broker-1"))
-	})
+	eventually(g.t, "the console shows broker-1", func() bool { return shown.Shows("broker-1") })
 }
