@@ -31,6 +31,9 @@ func (d *Data) ProgressIn(g *admin.Group, partitions []admin.GroupLag, byCommits
 func (d *Data) ProgressInTopic(g *admin.Group, topic string) ui.Cell {
 	part, _ := g.In(topic)
 	trend := Trend(part.Trend, part.Lag, part.PerSecond)
+	if d.isOutdated(g) {
+		return d.ProgressIn(g, part.Partitions, trend)
+	}
 	isOnlyTopic := len(part.Partitions) == len(g.Partitions)
 	for _, f := range d.Findings().ByGroup[g.ID] {
 		if isOnlyTopic || f.Record != nil && f.Record.Topic == topic {

@@ -19,6 +19,11 @@ func TestATopicNamesTheFindingsOfItsReaders(t *testing.T) {
 			t.Errorf("%s: %q", topic, got)
 		}
 	}
+	d.Snapshot.Problem = "no broker answers"
+	d.Now = g.At.Add(20 * time.Second)
+	if got := d.ProgressInTopic(g, "orders").Text; got != "20 s old" {
+		t.Errorf("a finding that cannot be checked again hides its age: %q", got)
+	}
 }
 
 func TestARecoveryCountsThePartitionsThatNoCardShows(t *testing.T) {

@@ -45,12 +45,16 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	switch {
 	case slices.ContainsFunc(d.Story.Waiting(), isWaiting):
 		return d.describeUnread(g)
-	case d.Snapshot.Problem != "" || d.StaleGroup(g) > 0:
+	case d.isOutdated(g):
 		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
 	case d.Health.Offline > 0 && slices.ContainsFunc(g.Partitions, lacksLeader):
 		return ui.Cell{Text: "no leader", Role: themes.Bad}
 	}
 	return byCommits
+}
+
+func (d *Data) isOutdated(g *admin.Group) bool {
+	return d.Snapshot.Problem != "" || d.StaleGroup(g) > 0
 }
 
 // describeUnread returns the cell of a group that waits. While a stable group keeps a failed consumer, only its partitions wait.
