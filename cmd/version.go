@@ -55,6 +55,14 @@ func addVersionFlag(root *cobra.Command) {
 	}
 }
 
+// untilVersionFlag drops what follows a leading --version. Cobra would pass the flag to a command that does not know it.
+func untilVersionFlag(args []string) []string {
+	if len(args) > 1 && (args[0] == "--version" || args[0] == "-v") {
+		return args[:1]
+	}
+	return args
+}
+
 func newVersion(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
