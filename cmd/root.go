@@ -72,7 +72,7 @@ func Main(args []string) int {
 	defer problems.flush()
 	a := &app{streams: streams{in: os.Stdin, out: out, err: problems}}
 	root := newRoot(a)
-	root.SetArgs(untilVersionFlag(args))
+	root.SetArgs(withoutCommandAfterVersion(root, args))
 	root.SetIn(a.in)
 	root.SetOut(a.out)
 	root.SetErr(a.err)

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 )
@@ -55,12 +57,16 @@ func addVersionFlag(root *cobra.Command) {
 	}
 }
 
-// untilVersionFlag drops what follows a leading --version. Cobra would pass the flag to a command that does not know it.
-func untilVersionFlag(args []string) []string {
-	if len(args) > 1 && (args[0] == "--version" || args[0] == "-v") {
-		return args[:1]
+// withoutCommandAfterVersion drops the word after the root's --version. Cobra would pass the flag to a command that does not know it.
+func withoutCommandAfterVersion(root *cobra.Command, args []string) []string {
+	next := 1 + slices.IndexFunc(args, func(arg string) bool { return arg == "--version" || arg == "-v" })
+	if next == 0 || next == len(args) || strings.HasPrefix(args[next], "-") {
+		return args
 	}
-	return args
+	if owner, _, err := root.Find(args[:next]); err != nil || owner != root {
+		return args
+	}
+	return slices.Concat(args[:next], args[next+1:])
 }
 
 func newVersion(a *app) *cobra.Command {
