@@ -378,7 +378,11 @@ func (s *Screen) Keys() []ui.Key {
 		},
 		ui.Key{Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return parts.DropGroups([]string{s.id}) }},
 	)
-	return append(keys, parts.CoordinatorKeys(s.data, s.id, "")...)
+	keys = append(keys, parts.CoordinatorKeys(s.data, s.id, "")...)
+	if s.group == nil {
+		return ui.WithoutHints(keys)
+	}
+	return keys
 }
 
 // notMember returns why no member is selected, empty if one is.

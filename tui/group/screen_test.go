@@ -82,6 +82,9 @@ func TestAGroupThatIsGoneIsSaidSo(t *testing.T) {
 	if got := see(s, d); !strings.Contains(got, "no group other") {
 		t.Errorf("\n%s", got)
 	}
+	if hints := ui.Hints(s.Keys(), 200); len(hints) > 0 {
+		t.Errorf("the footer offers %s", hints)
+	}
 }
 
 func TestKeysDoNotClash(t *testing.T) {

@@ -258,7 +258,11 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return parts.DropTopics([]string{s.name}) },
 		},
 	)
-	return s.table().With(append(keys, parts.TopicKeys(s.data, []string{s.name})...))
+	keys = s.table().With(append(keys, parts.TopicKeys(s.data, []string{s.name})...))
+	if s.topic() == nil {
+		return ui.WithoutHints(keys) // they still work, because a new topic may be missing from the snapshot
+	}
+	return keys
 }
 
 func (s *Screen) turn(by int) []ui.Request {

@@ -122,3 +122,11 @@ func TestBarsKeepTheirWidthAtAnyOffset(t *testing.T) {
 		}
 	}
 }
+
+func TestAMissingTopicHasNoHints(t *testing.T) {
+	s := New("gone")
+	expectTexts(t, s, uitest.Healthy(), "There is no topic gone")
+	if hints := ui.Hints(s.Keys(), 200); len(hints) > 0 {
+		t.Errorf("the footer offers %s", hints)
+	}
+}

@@ -41,6 +41,15 @@ func Hints(keys []Key, width int) (line Line) {
 	return line
 }
 
+// WithoutHints returns keys that the footer does not show.
+func WithoutHints(keys []Key) []Key {
+	keys = slices.Clone(keys)
+	for i := range keys {
+		keys[i].Hint = ""
+	}
+	return keys
+}
+
 func hintsWidth(keys []Key) (width int) {
 	for _, k := range keys {
 		width += Width(k.Shown()) + 1 + Width(k.Hint) + hintGap
