@@ -116,7 +116,7 @@ func rebalancing(events []admin.Event) EventText {
 			named = append(named, admin.Event{Note: who})
 		}
 	}
-	t.What = fmt.Sprintf("%d changes in %s, now %s", len(events), human.Age(last.At.Sub(events[0].At)), last.New)
+	t.What = fmt.Sprintf("%s after %d changes in %s", last.New, len(events), human.Age(last.At.Sub(events[0].At)))
 	t.Note = tally(named, func(e admin.Event) string { return e.Note })
 	return t
 }

@@ -76,7 +76,7 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			subject, t.Look = themes.Accent, themes.Dim
 		}
 		line := ui.Line{}.Gap(ui.Indent).Dim(p.Clock(e.At)).Gap(2).Add(subject,
-			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What)
+			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What).CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
 			line = line.To(43+subjects).Add(themes.Faint, t.Note)
 		}

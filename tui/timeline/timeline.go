@@ -41,7 +41,7 @@ func New() *Screen {
 		ui.Column{Title: "fault", Right: true, Min: 8, Priority: 1},
 		ui.Column{Title: "", Min: 5, Priority: 2},
 		ui.Column{Title: "subject", Min: 14, Max: 24, Shared: true},
-		ui.Column{Title: "what", Min: 24, Fill: true, Shared: true},
+		ui.Column{Title: "what", Min: 24, Fill: true, Shared: true, HasChanges: true},
 		ui.Column{Title: "", Max: 30, Priority: 3},
 	)}
 	s.table.Stick = true

@@ -202,7 +202,7 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 			break
 		}
 		if change := describe(e, f.Width/3); change != nil {
-			lines = append(lines, append(ui.Styled(themes.Faint, s.timeOf(e.At)).Gap(2), change...))
+			lines = append(lines, append(ui.Styled(themes.Faint, s.timeOf(e.At)).Gap(2), change...).CutOldValue(f.Width-ui.Margin))
 		}
 	}
 	if len(lines) == 0 {

@@ -285,6 +285,9 @@ func (t *Table) cell(b *strings.Builder, f Area, theme themes.Theme, row *Row, i
 			}
 		}
 	}
+	if column.HasChanges {
+		cell.Text = Plain(cell.Text).CutOldValue(width).String()
+	}
 	theme.PaintTo(b, role, Fit(Clean(cell.Text), width, column.Right))
 }
 

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -284,4 +285,21 @@ func CutMiddle(name string, width int) string {
 		end = end[size:]
 	}
 	return Cut(name, width-Width(end), true) + end
+}
+
+// CutOldValue shortens the word before the first arrow until the word after it fits, so that a change keeps its new value in view.
+func (l Line) CutOldValue(width int) Line {
+	const arrow = " " + themes.Arrow + " "
+	i := slices.IndexFunc(l, func(s Span) bool { return strings.Contains(s.Text, arrow) })
+	if i < 0 {
+		return l
+	}
+	before, after, _ := strings.Cut(l[i].Text, arrow)
+	label := before[:strings.LastIndex(before, " ")+1]
+	old := before[len(label):]
+	_, rest, _ := strings.Cut(after+l[i+1:].String(), " ")
+	excess := l.Width() - Width(rest) - width
+	l = slices.Clone(l)
+	l[i].Text = label + Cut(old, max(Width(old)-excess, 1), true) + arrow + after
+	return l
 }

@@ -29,6 +29,8 @@ type Column struct {
 	// Shared lets a cell use the room that the next cell of its row does not need, and the other way round. It is for texts, whose beginnings need not
 	// be aligned.
 	Shared bool
+	// HasChanges keeps the new value of a change in view, with [Line.CutOldValue].
+	HasChanges bool
 }
 
 // Cell is one value.
