@@ -43,7 +43,7 @@ func (e Event) Columns() (tag, subject, change, note string) {
 	case KindBelowMinISR:
 		change = "below min ISR, " + e.New
 	case KindTruncated:
-		change = e.New + " are gone"
+		change = goneRecords(e.New)
 	case KindLost:
 		change = "lost " + e.New
 	case KindConfig:
@@ -80,6 +80,13 @@ func (e Event) Columns() (tag, subject, change, note string) {
 		note = strings.TrimLeft(fmt.Sprintf("%s, epoch %d -> %d", note, e.OldEpoch, e.NewEpoch), ", ")
 	}
 	return tagOf(e.Kind), subject, change, note
+}
+
+func goneRecords(records string) string {
+	if records == "1 record" {
+		return records + " is gone"
+	}
+	return records + " are gone"
 }
 
 // Stall describes how clients were affected by a partition, or in a group.
