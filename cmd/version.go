@@ -63,6 +63,9 @@ func withoutCommandAfterVersion(root *cobra.Command, args []string) []string {
 	if next == 0 || next == len(args) || strings.HasPrefix(args[next], "-") {
 		return args
 	}
+	if strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) { // Find does not know this command yet
+		return args
+	}
 	if owner, _, err := root.Find(args[:next]); err != nil || owner != root {
 		return args
 	}
