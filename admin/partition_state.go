@@ -81,7 +81,7 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 		return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
 	}
 	if i := slices.IndexFunc(p.ISR, j.missesChanges); i >= 0 && p.UnderReplicated() {
-		return causedBy(j.broker(p.ISR[i]), ConditionUnknown, theBroker+" is cut off from the controller, and may use an older ISR")
+		return j.withOlderISR(p.ISR[i])
 	}
 	if t.MinISR == 0 && (p.UnderReplicated() || t.Strict) {
 		return unknownState("min.insync.replicas is unknown")
@@ -104,6 +104,10 @@ func (j States) missesChanges(id int32) bool {
 	return slices.Contains(b.cutFrom, j.in.Controller) || b.isCutFromVoter && j.in.Mode == ModeKRaft
 }
 
+func (j States) withOlderISR(id int32) PartitionState {
+	return causedBy(j.broker(id), ConditionUnknown, theBroker+" is cut off from the controller, and may use an older ISR")
+}
+
 // changedAt returns when a partition last lost or gained a replica in sync, also if the cluster has not noticed that yet.
 func (j States) changedAt(p *Partition) time.Time {
 	if len(p.lingering) > 0 {
@@ -113,6 +117,10 @@ func (j States) changedAt(p *Partition) time.Time {
 }
 
 func (j States) belowMinISR(p *Partition, needed int) PartitionState {
+	mayStillFetch := func(id int32) bool { return j.broker(id).IsCutOff() }
+	if j.missesChanges(p.Leader) && slices.ContainsFunc(p.Out(), mayStillFetch) {
+		return j.withOlderISR(p.Leader)
+	}
 	reason := fmt.Sprintf("acks=all needs %d replicas in sync, and has %d", needed, len(p.ISR))
 	return PartitionState{Condition: TooFewInSync, Since: j.changedAt(p), reason: reason}
 }

@@ -48,6 +48,14 @@ func TestTheStateOfAPartition(t *testing.T) {
 		"unknown: broker-3 is cut off from the controller, and may use an older ISR": {
 			change: func(s *Snapshot, p *Partition) { s.Controller, p.ISR = 2, []int32{1, 3} }, missing: []Missing{cut(3, 2)},
 		},
+		"unknown: broker-1 is cut off from the controller, and may use an older ISR": { // it still counts broker-3, which still fetches
+			change: func(s *Snapshot, p *Partition) {
+				s.Controller = 2
+				s.Brokers[2].Registered = false
+				p.ISR = []int32{1}
+			},
+			missing: []Missing{cut(1, 2), {ID: 3, Broker: true, Apart: true}},
+		},
 		"waits_for_election: a replica in sync can take over only if the controller quorum works": {
 			change:  func(s *Snapshot, _ *Partition) { s.Mode, s.Controller, s.Coordinators = ModeKRaft, -1, nil },
 			missing: []Missing{killed(1)},

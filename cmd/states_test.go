@@ -52,7 +52,7 @@ func TestStatesAgreeWithAClient(t *testing.T) {
 // claims has "works", "unknown" or the words for a failure, by partition.
 type claims map[string]string
 
-type stateScore struct{ judged, unknown, falseWorks, falseAlarms int }
+type stateScore struct{ judged, unknown, falseWorks, falseAlarms, usableStaleLeaders int }
 
 type stateTrial struct {
 	*localCluster
@@ -152,7 +152,8 @@ func (r *stateTrial) judge(source, partition, claim string, isUsable bool) {
 	switch {
 	case claim == "unknown":
 		score.unknown++
-	case claim == admin.StaleLeader.Words(1): // only a client with old metadata finds it
+	case claim == admin.StaleLeader.Words(1) && isUsable: // only a client with that broker's metadata finds it
+		score.usableStaleLeaders++
 	case claim == "works" && !isUsable:
 		score.falseWorks++
 		r.T.Errorf("%s: %s works, but the client cannot use it\n%s", source, partition, r.console)
