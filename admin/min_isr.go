@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -44,4 +45,20 @@ func (s *Snapshot) MayRefuseWrites(t *Topic, p *Partition) bool {
 // KnowsMinISR reports whether min.insync.replicas is known for each topic that lacks replicas.
 func (s *Snapshot) KnowsMinISR() bool {
 	return !slices.ContainsFunc(s.Topics, func(t *Topic) bool { return t.MinISR == 0 && t.Totals().UnderReplicated > 0 })
+}
+
+// RecallMinISR returns a topic with the min.insync.replicas of a recent recording, or the topic itself if the value may have changed. It
+// cannot change during one loss of the quorum.
+func (s *Snapshot) RecallMinISR(t *Topic, recorded *Snapshot) *Topic {
+	if recorded == nil || recorded.ClusterID != s.ClusterID || s.At.Sub(recorded.At) > time.Minute {
+		return t
+	}
+	was, found := recorded.Topic(t.Name)
+	if !found || was.ID != t.ID || s.Failover().State != FailoverLost || recorded.Failover().State != FailoverLost {
+		return t
+	}
+	recalled := *t
+	recalled.sealed = false
+	recalled.MinISR = was.MinISR
+	return &recalled
 }

@@ -129,6 +129,9 @@ func showTopic(ctx context.Context, a *cli.App, client *kclient.Client, name str
 		return err
 	}
 	defer a.Warn(s)
+	if t.MinISR == 0 && s.Failover().State == admin.FailoverLost {
+		t = s.RecallMinISR(t, a.Recorded(ctx))
+	}
 	if !client.Config().WithoutPast && t.End() > 0 {
 		s.TopicPasts = []admin.TopicPast{lookback.Read(ctx, client, s, nil, []string{name}).Topic(t)}
 	}
