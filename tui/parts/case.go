@@ -18,7 +18,7 @@ func Verdict(text string) string { return strings.Replace(text, string(measure.H
 // WithWaits returns a text about measures in the console's words. Files and commands call a wait a stall.
 func WithWaits(text string) string {
 	for _, m := range script.Measures {
-		text = strings.ReplaceAll(text, string(m), strings.Replace(string(m), "stall", "wait", 1))
+		text = strings.ReplaceAll(text, string(m), m.InConsole())
 	}
 	return text
 }

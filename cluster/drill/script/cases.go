@@ -122,37 +122,41 @@ func with(settings map[string]string, key, value string) map[string]string {
 // expect parses limits. The value "any" removes a limit of the drill.
 func (r *reader) expect(n *yaml.Node, c *Case) {
 	limits := append(slices.Clone(Measures), Errors, Offline, Refusing)
-	known := make([]strict.Field, len(limits))
-	for i, m := range limits {
-		known[i] = strict.Key(string(m), func(n *yaml.Node) {
-			c.Expect = slices.DeleteFunc(c.Expect, func(l Limit) bool { return l.What == m })
-			value := r.Text(n, string(m))
-			if value == "any" {
-				return
-			}
-			limit := Limit{What: m}
-			if m.Timed() {
-				limit.Most, limit.Sessions = r.stall(n, m, value)
-			} else if most, err := strconv.ParseInt(value, 10, 64); err != nil || most < 0 {
-				r.Wrong(n, "%s: %q: write the greatest number of %s, or any", m, value, m.unit())
-			} else {
-				limit.Most = most
-			}
-			c.Expect = append(c.Expect, limit)
-		})
+	var known []strict.Field
+	for _, m := range limits {
+		for _, name := range slices.Compact([]string{string(m), m.InConsole()}) {
+			known = append(known, strict.Key(name, func(n *yaml.Node) { r.limit(n, c, m, name) }))
+		}
 	}
 	r.Fields(n, "expect", known, nil)
 }
 
+func (r *reader) limit(n *yaml.Node, c *Case, m Measure, name string) {
+	c.Expect = slices.DeleteFunc(c.Expect, func(l Limit) bool { return l.What == m })
+	value := r.Text(n, name)
+	if value == "any" {
+		return
+	}
+	limit := Limit{What: m}
+	if m.Timed() {
+		limit.Most, limit.Sessions = r.stall(n, name, value)
+	} else if most, err := strconv.ParseInt(value, 10, 64); err != nil || most < 0 {
+		r.Wrong(n, "%s: %q: write the greatest number of %s, or any", m, value, m.unit())
+	} else {
+		limit.Most = most
+	}
+	c.Expect = append(c.Expect, limit)
+}
+
 // stall parses a limit for a stall: a time, or a number of sessions.
-func (r *reader) stall(n *yaml.Node, m Measure, value string) (most int64, sessions float64) {
+func (r *reader) stall(n *yaml.Node, name, value string) (most int64, sessions float64) {
 	number, counted := strings.CutSuffix(strings.TrimSuffix(value, "s"), " session")
 	if !counted {
-		return r.Duration(n, string(m), value).Milliseconds(), 0
+		return r.Duration(n, name, value).Milliseconds(), 0
 	}
 	sessions, err := strconv.ParseFloat(number, 64)
 	if err != nil || !(sessions > 0 && sessions <= mostSessions) {
-		r.Wrong(n, "%s: %q is not a time: write for example 3s, or 1.5 sessions", m, value)
+		r.Wrong(n, "%s: %q is not a time: write for example 3s, or 1.5 sessions", name, value)
 	}
 	return 0, sessions
 }

@@ -136,6 +136,9 @@ func (m Measure) unit() string {
 // Measures are the measures in tables, in their order.
 var Measures = []Measure{ClusterStall, ClientStall, ReadStall, Lost, Duplicated, Reordered, Redelivered}
 
+// InConsole returns the name that the console shows, such as "client wait". Files accept it, too.
+func (m Measure) InConsole() string { return strings.Replace(string(m), "stall", "wait", 1) }
+
 // Timed reports whether the measure is a time.
 func (m Measure) Timed() bool { return m == ClusterStall || m == ClientStall || m == ReadStall }
 

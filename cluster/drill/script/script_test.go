@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -142,5 +143,19 @@ func TestLimitsWithAProgram(t *testing.T) {
 		if c := with.Cases[0]; err != nil || len(c.Expect) != kept || len(c.Unexamined) != 4-kept {
 			t.Errorf("%q: limits %v, unexamined %v, %v", file, c.Expect, c.Unexamined, err)
 		}
+	}
+}
+
+func TestALimitHasItsNameInTheConsoleToo(t *testing.T) {
+	t.Parallel()
+	d, err := Parse("d.yaml", []byte(`drill: d
+topics: {orders: {partitions: 2}}
+clients: {writer: {produce: orders}}
+expect: {client stall: 1s}
+cases:
+  a: {do: [kill broker-1, heal], expect: {client wait: 2s}}
+`))
+	if err != nil || !slices.Equal(d.Cases[0].Expect, []Limit{{ClientStall, 2000, 0}}) {
+		t.Errorf("%+v, %v", d, err)
 	}
 }
