@@ -43,7 +43,7 @@ var reasons = map[Cause]string{
 	RequestTimeout: "the client waited for a response of the old leader",
 	MetadataAge:    "the client did not ask for new metadata",
 	RetryBackoff:   "the client waited before it tried again",
-	SessionTimeout: "no consumer of the group read the partition, since the last one was gone",
+	SessionTimeout: "the group had not yet replaced its missing consumer",
 }
 
 // Words returns a cause for a reader who does not know the settings of clients.

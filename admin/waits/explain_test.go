@@ -127,7 +127,7 @@ func TestExplain(t *testing.T) {
 		"a consumer that dies, until another one takes over": {
 			Wait{Seconds: 45, Software: "confluent-kafka-go 2.6.0", Steps: []Step{asked(1), {At: at(45), What: Unread, Partition: &orders}}},
 			nil,
-			"no consumer of the group read the partition, since the last one was gone (session.timeout.ms)",
+			"the group had not yet replaced its missing consumer (session.timeout.ms)",
 		},
 	} {
 		tt.wait.Partition, tt.wait.From = orders, began
