@@ -88,7 +88,7 @@ func (c *Client) conn(l connKey) (*conn, error) {
 	activity.throttle = &c.throttle
 	cl, err := kgo.NewClient(append(slices.Clone(c.opts),
 		kgo.SeedBrokers(l.addr), c.dial(limit, activity), kgo.RequestTimeoutOverhead(limit),
-		kgo.RequestRetries(0), kgo.RetryTimeout(limit),
+		kgo.RequestRetries(0), kgo.RetryTimeout(limit), kgo.ConnIdleTimeout(keptIdle),
 	)...)
 	if err != nil {
 		return nil, err
@@ -123,6 +123,9 @@ func (c *Client) release(l connKey, w *conn, err error) {
 
 // keptConns limits the free connections of a kind to a broker. A console regularly reads the metadata and the sizes of logs together.
 const keptConns = 2
+
+// keptIdle outlasts the pause between a console's reads of configs, which would otherwise log in again each time.
+const keptIdle = 45 * time.Second
 
 func closeConns(all []*conn) {
 	for _, w := range all {

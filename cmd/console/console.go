@@ -373,6 +373,9 @@ const startOver = 20 * time.Second
 // heapGrowth is the GOGC value of a console: a compromise between memory and the CPU time of an idle console.
 const heapGrowth = 50
 
+// heapRoom halves the collections of a small heap. They would take a fifth of the processor time with 3,000 partitions.
+const heapRoom = 6 << 20
+
 // asEvents returns a function that puts notices on the timeline, unless it is busy.
 func asEvents(events chan<- admin.Event, subject string) func(string) {
 	return func(text string) {
@@ -386,7 +389,7 @@ func asEvents(events chan<- admin.Event, subject string) func(string) {
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
 func show(ctx context.Context, a *cli.App, cfg tui.Config, client *cluster.Client, target kclient.Config) (tui.Outcome, error) {
 	runtime.MemProfileRate = 0 // only the supervisor serves profiles
-	memory.Tune(heapGrowth)
+	memory.TuneWithRoom(heapGrowth, heapRoom)
 	defer time.AfterFunc(startOver, memory.ForgetStart).Stop()
 	target.KeepsRunning = true
 	events := make(chan admin.Event, 256)

@@ -23,19 +23,23 @@ const minRoom = Room / 8
 
 // Tune adjusts the pace of garbage collection now and after each collection, and returns memory after bursts of work.
 // The heap may always grow by at least the given percentage.
-func Tune(minPercent int) {
+func Tune(minPercent int) { TuneWithRoom(minPercent, minRoom) }
+
+// TuneWithRoom is [Tune] for a process that allocates steadily. Its heap may also always grow by a number of bytes.
+func TuneWithRoom(minPercent int, leastRoom int64) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
 	allocated, held := heap()
 	idleCheck{allocated: allocated, baseHeap: held}.watch()
-	p := pace{minPercent: minPercent, room: minRoom, percent: 100, at: time.Now()} // the runtime's initial value
+	p := pace{minPercent: minPercent, leastRoom: leastRoom, room: minRoom, percent: 100, at: time.Now()} // the runtime's initial value
 	p.adjustLater()
 }
 
 // pace determines how far the heap may grow until the next collection.
 type pace struct {
 	minPercent int // minimum growth in percent
+	leastRoom  int64
 	room       int64
 	percent    int           // current setting of the runtime
 	cycles     uint64        // number of collections caused by a grown heap
@@ -55,7 +59,7 @@ func (p pace) adjustLater() {
 			p.lasted = lasted
 			p.cycles, p.at = cycles, now
 		}
-		next := percent(p.minPercent, p.room, int64(sample[0].Value.Uint64()))
+		next := percent(p.minPercent, max(p.room, p.leastRoom), int64(sample[0].Value.Uint64()))
 		if d := next - p.percent; d < -p.percent/8 || d > p.percent/8 || next == p.minPercent && d != 0 { // small differences are ignored, because changing the setting stops the world
 			debug.SetGCPercent(next)
 			p.percent = next
