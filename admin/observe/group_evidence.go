@@ -153,8 +153,7 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 func (h *groupHistory) hasUnwatchedMembers() bool {
 	hasWaited := func(p admin.GroupLag) bool { return p.Waits() && p.Waited() >= admin.SuspectAfter }
 	for _, g := range h.cluster.groups {
-		isStatic := len(g.Members) > 0 && g.Members[0].InstanceID != ""
-		if isStatic && !g.resumed && g.At.Sub(g.History.Since) < admin.CommitsWithin {
+		if hasStaticMembers(&g.Group) && !g.resumed && g.At.Sub(g.History.Since) < admin.CommitsWithin {
 			return true
 		}
 		mayBeHeld := len(g.Partitions) == 0 || slices.ContainsFunc(g.Partitions, hasWaited)

@@ -47,7 +47,8 @@ func (p *lookbackPlan) addSuspects(withUndated bool) {
 	}
 	for i := range p.cluster.Groups {
 		switch g := &p.cluster.Groups[i]; {
-		case g.Error != "" || g.Lag <= 0 || g.Type == admin.Share || slices.Contains(p.named, g):
+		case g.Error != "" || g.Type == admin.Share || slices.Contains(p.named, g):
+		case g.Lag <= 0 && !hasStaticMembers(g): // these can replace each other without any lag
 		case len(g.Members) == 0 && admin.IsThrowawayGroup(g.ID):
 		case needsPast(g), p.cluster.Observed.IsZero() && g.History.Past == nil && hasJustLostMember(g):
 			p.suspects = append(p.suspects, g)
@@ -58,6 +59,10 @@ func (p *lookbackPlan) addSuspects(withUndated bool) {
 	slices.SortStableFunc(p.suspects, func(a, b *admin.Group) int {
 		return cmp.Or(pastReadAt(a).Compare(pastReadAt(b)), cmp.Compare(a.LongestWait(), b.LongestWait()))
 	})
+}
+
+func hasStaticMembers(g *admin.Group) bool {
+	return len(g.Members) > 0 && g.Members[0].InstanceID != ""
 }
 
 func pastReadAt(g *admin.Group) time.Time {

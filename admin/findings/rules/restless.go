@@ -99,7 +99,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		f.Summary = "its members change, and records have waited for " + human.Age(longestStandstill(g).Waited())
 		f.Advice += observeLonger(s)
 		f.Stopped = true
-	case isFirstCall(s, g) && replacedInstance(g) != "":
+	case isFirstCall(s, g) && replacedInstance(g) != "" && !hasRestartedOnce(g):
 		f.Summary = "its static member " + replacedInstance(g) + " was replaced during this call; harmless if it has restarted once"
 		f.Advice += observeLonger(s)
 	default:
@@ -135,6 +135,17 @@ func replacedInstance(g *admin.Group) string {
 		}
 	}
 	return ""
+}
+
+// hasRestartedOnce reports whether the group's log shows that the replaced static member had run for a while.
+func hasRestartedOnce(g *admin.Group) bool {
+	all := g.History.Rebalances
+	from := all[len(all)-1].At.Add(-time.Minute)
+	if past := g.History.Past; past == nil || past.CommitsFrom.IsZero() || past.CommitsFrom.After(from) {
+		return false
+	}
+	id := replacedInstance(g)
+	return !slices.ContainsFunc(all[:len(all)-1], func(r admin.Rebalance) bool { return r.At.After(from) && slices.Contains(r.Left, id) })
 }
 
 // replacedMembers counts the recent members with a label, or with any for "". Replicas of a service share their client id, so a
