@@ -55,7 +55,10 @@ func (r *reader) continueWrites(t *admin.Topic) (admin.Writes, bool) {
 
 // isDateDue reports whether the newest record of a topic has changed, and may matter: the topic may have become quiet.
 func (r *reader) isDateDue(w *admin.Writes) bool {
-	return w.DatedEnd != w.End && (r.now.Sub(w.GrewAfter) >= admin.SilentAfter || r.now.Sub(w.DatedAt) >= datedEvery)
+	const manyRecords = 60
+	t, _ := r.cluster.Topic(w.Topic)
+	hasJustStopped := !r.cluster.Observed.IsZero() && t.PerSecond == 0 && w.End-w.DatedEnd >= manyRecords
+	return w.DatedEnd != w.End && (hasJustStopped || r.now.Sub(w.GrewAfter) >= admin.SilentAfter || r.now.Sub(w.DatedAt) >= datedEvery)
 }
 
 // dateNewest looks up the records with the greatest timestamps, first in the topics that have waited longest.
