@@ -1,6 +1,9 @@
 package admin
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // BrokerHistory is what an observer remembers about a broker. Snapshots share its lists.
 type BrokerHistory struct {
@@ -45,4 +48,11 @@ const LateAfter = 200 * time.Millisecond
 type DiskUsage struct {
 	At time.Time
 	Volume
+}
+
+// AwaitsFirstResponse reports whether an observer has just started, and has not heard from every broker yet.
+func (s *Snapshot) AwaitsFirstResponse() bool {
+	const firstRound = 10 * time.Second
+	isPending := func(b Broker) bool { return b.Registered && b.Error == "" && b.Answered.IsZero() }
+	return !s.Observed.IsZero() && s.At.Sub(s.Observed) < firstRound && slices.ContainsFunc(s.Brokers, isPending)
 }

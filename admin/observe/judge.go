@@ -54,6 +54,9 @@ func (o *observation) judge(s *admin.Snapshot) {
 	if o.recorded == nil || o.busy[askRecording] {
 		return
 	}
+	if w.judgement.At.IsZero() && s.AwaitsFirstResponse() && s.At.Sub(o.started) < time.Second { // effects would lack their cause
+		return
+	}
 	const share = 1000
 	due := s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupHistory.every))
 	hasEnds := s.At.Sub(w.groupHistory.readAt) >= o.every()/2 // they follow the groups

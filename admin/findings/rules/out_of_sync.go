@@ -23,7 +23,7 @@ var outOfSync = Rule{
 }
 
 func findOutOfSync(out *Report, s *admin.Snapshot) {
-	if admin.Check(s).UnderReplicated == 0 || awaitsFirstResponse(s) {
+	if admin.Check(s).UnderReplicated == 0 || s.AwaitsFirstResponse() { // a missing link would put the blame on a follower
 		return
 	}
 	for _, blamed := range findSuspects(brokenLinks(s)) {
@@ -32,14 +32,6 @@ func findOutOfSync(out *Report, s *admin.Snapshot) {
 			addOutOfSync(out, s, blamed)
 		}
 	}
-}
-
-// awaitsFirstResponse reports whether an observer has just started, and has not heard from every broker yet. Without the links of
-// that broker, the blame for an isolated leader would fall on its other follower.
-func awaitsFirstResponse(s *admin.Snapshot) bool {
-	const firstRound = 10 * time.Second
-	isPending := func(b admin.Broker) bool { return b.Registered && b.Error == "" && b.Answered.IsZero() }
-	return !s.Observed.IsZero() && observed(s) < firstRound && slices.ContainsFunc(s.Brokers, isPending)
 }
 
 // brokenLinks returns the links between running brokers on which most partitions are out of sync. Partitions without
