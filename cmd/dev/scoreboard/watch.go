@@ -188,7 +188,7 @@ func (w *watch) recorderPID(ctx context.Context) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	status, err := client.Status(ctx)
+	status, err := client.Passive().Status(ctx) // an active client would replace the recorder with this program
 	if err == nil && status.PID <= 0 {
 		err = fmt.Errorf("it reports the process id %d", status.PID)
 	}
