@@ -99,6 +99,9 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 		if !answers {
 			b.Error = r.reason(err)
 			noteFailure(b, at)
+			for p := range r.offsets.each {
+				w.forgetRate(p)
+			}
 			b.History.HasTimedOut = errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
 			w.noteUnread(s.what+" of "+admin.NodeName(r.broker), nil)
 			return
@@ -196,6 +199,8 @@ func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted asked, 
 // applyListed processes the offset of one partition in a response.
 func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 	switch {
+	case r.ErrorCode != 0 && which == latest: // below min ISR, a new leader reports no end until a follower returns
+		w.forgetRate(r.TopicPartition)
 	case r.ErrorCode != 0:
 	case which >= 0:
 		w.since[r.TopicPartition] = r.Offset
@@ -208,6 +213,13 @@ func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 	default:
 		w.noteStartEpoch(r.TopicPartition, max(r.LeaderEpoch, 0))
 		w.applyOffset(r.Topic, r.Partition, which, r.Offset, at)
+	}
+}
+
+// forgetRate keeps the last rate of a partition from looking steady while its end cannot be read.
+func (w *world) forgetRate(at admin.TopicPartition) {
+	if p := w.partition(at); p != nil && p.PerSecond > 0 {
+		w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.PerSecond = -1 })
 	}
 }
 
