@@ -214,7 +214,7 @@ func (b *backend) savePlan(s parts.SavePlan) tea.Cmd {
 			return first
 		}
 		second := b.save(ui.Save{Name: operate.BackFile(s.Name), Text: back})().(ui.Toast)
-		second.Text = first.Text + ". The way back: " + second.Text
+		second.Text = first.Text + ". The way back: " + strings.TrimPrefix(second.Text, "Saved to ")
 		return second
 	}
 }

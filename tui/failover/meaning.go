@@ -135,6 +135,7 @@ func (s *Story) whenRead() string {
 // margin describes the partition that can lose the fewest further replicas.
 func margin(snap *admin.Snapshot) (verdict, reason string) {
 	inSync, required := 0, 0
+	weakest := ""
 	for _, t := range snap.Topics {
 		if t.Totals().UnderReplicated == 0 {
 			continue
@@ -145,10 +146,15 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 			if p.UnderReplicated() && isTighter {
 				inSync = len(p.ISR)
 				required = t.Needs(p)
+				weakest = t.Name
 			}
 		}
 	}
-	reason = fmt.Sprintf("They need %s in sync, and have %d", human.Counted(required, "replica"), inSync)
+	subject := "They"
+	if slices.ContainsFunc(snap.Topics, func(t *admin.Topic) bool { return !t.Internal && t.MinISR != required }) {
+		subject = "In " + weakest + ", they"
+	}
+	reason = fmt.Sprintf("%s need %s in sync, and have %d", subject, human.Counted(required, "replica"), inSync)
 	if inSync == 1 {
 		return "Writes work.", reason + ". If that one fails, reads and writes stop."
 	}

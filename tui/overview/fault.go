@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
@@ -41,11 +42,18 @@ func (s *Screen) drawFault(f parts.Frame) string {
 		meaning = append(meaning[:most-1], meaning[most-1].Dim(" ~"))
 	}
 	lines := laneLines(f, room-len(meaning))
+	if slices.ContainsFunc(lines, hasUnknownCell) {
+		pane.Footer = append(pane.Footer.Gap(2), unknown).Dim(" unknown")
+	}
 	others := otherFaults(f.Data)
 	if len(lines)+len(meaning)+len(others) < room {
 		lines = append(lines, nil)
 	}
 	return pane.Lines(f.Area(), slices.Concat(lines, meaning, others)...)
+}
+
+func hasUnknownCell(line ui.Line) bool {
+	return slices.ContainsFunc(line, func(s ui.Span) bool { return s.Role == unknown.Role && strings.HasPrefix(s.Text, unknown.Text) })
 }
 
 func (s *Screen) meaningLines(f parts.Frame) []ui.Line {

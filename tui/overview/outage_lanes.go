@@ -58,7 +58,7 @@ func (l *lane) addOutage(d *parts.Data, o failover.Outage) {
 	l.topic = o.Partitions[0].Topic
 	l.name = l.topic
 	if topics := len(byTopic(o.Partitions)); topics > 1 {
-		l.name = ui.CutMiddle(l.topic, 12) + " +" + human.Count(int64(topics-1))
+		l.name = human.Counted(topics, "topic")
 	}
 }
 

@@ -175,6 +175,7 @@ func (s *Screen) columns(all []broker, bars scale, width int) []column {
 func (s *Screen) drawBrokers(f parts.Frame) string {
 	all := s.brokers()
 	bars := newScale(all)
+	bars.isDone = s.draft == nil && s.data.Move.Percent == 100
 	room := max(1, f.Height-ui.Border-1)
 	pane := parts.MainPane(f, s)
 	pane.Focused = s.onBrokers
@@ -211,8 +212,9 @@ func (s *Screen) drawBrokers(f parts.Frame) string {
 
 // scale draws the bars of all brokers alike.
 type scale struct {
-	title string // what the bars measure
-	top   int64
+	title  string // what the bars measure
+	top    int64
+	isDone bool
 }
 
 const (
@@ -231,11 +233,11 @@ func newScale(all []broker) scale {
 	}
 	switch {
 	case bytes == 0 || slices.ContainsFunc(all, func(b broker) bool { return b.After.Bytes < 0 }):
-		return scale{ofReplicas, max(replicas, 1)}
+		return scale{title: ofReplicas, top: max(replicas, 1)}
 	case disk > 3*bytes || slices.ContainsFunc(all, func(b broker) bool { return b.Free < 0 }):
-		return scale{ofBytes, bytes}
+		return scale{title: ofBytes, top: bytes}
 	}
-	return scale{ofDisks, max(disk, bytes)}
+	return scale{title: ofDisks, top: max(disk, bytes)}
 }
 
 func (s scale) draw(b broker, width int) ui.Line {
@@ -245,6 +247,9 @@ func (s scale) draw(b broker, width int) ui.Line {
 		return s.bar(bytes, 0, width)
 	case ofDisks:
 		return s.bar(bytes, b.Before.Bytes+b.Free, width)
+	}
+	if s.isDone { // only bytes are counted during a move
+		return s.bar(share{stays: int64(b.After.Replicas)}, 0, width)
 	}
 	stays := int64(min(b.Before.Replicas, b.After.Replicas))
 	return s.bar(share{stays: stays, arrives: int64(b.After.Replicas) - stays, leaves: int64(b.Before.Replicas) - stays}, 0, width)
