@@ -115,6 +115,8 @@ func describeRecords(c *play.Case) string {
 		text += " Without idempotence, a broker does not recognise a write that is sent again."
 	case c.Duplicated == 0 && c.Lesson.LosesResponse && len(c.Doubts) == 0 && allWriters(c, isIdempotent):
 		text += " The write without a response was sent again, and the broker recognised it by its sequence number."
+	case c.Redelivered > 0 && aspectOf(c) == script.AboutReads:
+		text += " The groups got " + human.Count(c.Redelivered) + " again: a new reader begins at the last commit."
 	}
 	return text
 }

@@ -21,7 +21,7 @@ cases:
     do: [wait 5s]
   a follower dies:
     text: >
-      {leader:topic-a/0} leads partition 0 of topic-a, and {follower:topic-a/0} follows it. The leader and the followers that keep
+      {leader:topic-a/0} leads partition 0 of topic-a, and {follower:topic-a/0} follows it, but may lead others. The leader and the followers that keep
       up are the in-sync replicas, or ISR. The writer uses acks=all, so the leader acknowledges a record only when the whole ISR has it.
     question: What will the writer notice when {follower:topic-a/0} is killed, and repaired 10 s later?
     do: [kill follower:topic-a/0, wait 10s, heal]
@@ -45,12 +45,14 @@ cases:
   one coordinator dies:
     title: one node of the quorum dies
     text: >
-      The ZooKeeper nodes, named coordinators here, store which brokers are alive, and the leader and ISR of each partition. With KRaft, controllers do that.
+      A few further nodes store which brokers are alive, and the leader and ISR of each partition: KRaft's controllers, or the
+      ZooKeeper nodes, which kdrill names coordinators.
       They work as long as a majority of them runs, which is called a quorum. Records never pass through them.
     question: What will the writer notice when their leader, {coordinator-leader}, is killed?
     do: [kill coordinator-leader, wait 5s, heal]
     expect: {cluster stall: 0s}
   no quorum, then a leader:
+    title: a leader dies without a quorum
     text: >
       This case first kills {coordinator-majority}, so there is no quorum. The brokers keep their tasks, but each change of a leader
       or an ISR must be stored by a quorum.
