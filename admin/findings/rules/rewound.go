@@ -3,6 +3,7 @@ package rules
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -18,14 +19,18 @@ func findRewound(out *Report, s *admin.Snapshot, g *admin.Group) {
 	addRewind(out, s, g.ID, g.History.Rewind, "lost its offsets")
 }
 
+// deletionShowsWithin is the longest time between two readings of all topics. Until then, an observer may still list a deleted one.
+const deletionShowsWithin = 15 * time.Second
+
 // addRewind adds the finding for a recent rewind. The offsets of a deleted topic disappear with it, so these do not count.
 func addRewind(out *Report, s *admin.Snapshot, group string, r admin.Rewind, lost string) {
 	if len(r.Partitions) == 0 || s.At.Sub(r.At) > admin.RewindKept {
 		return
 	}
+	mayBeDeleted := !s.Observed.IsZero() && s.At.Sub(r.At) < deletionShowsWithin
 	changes := slices.DeleteFunc(slices.Clone(r.Partitions), func(c admin.OffsetChange) bool {
 		t, exists := s.Topic(c.Topic)
-		return !exists || t.ID != c.TopicID
+		return !exists || t.ID != c.TopicID || c.To < 0 && mayBeDeleted
 	})
 	if len(changes) == 0 {
 		return
