@@ -21,6 +21,9 @@ const fetchPause = 20 * time.Millisecond
 // racePause is the step by which pauses grow while a follower has a newer state than its leader, up to fetchPause.
 const racePause = 2 * time.Millisecond
 
+// longestRace ends these short pauses. Thousands of followers would keep their leaders too busy to catch up.
+const longestRace = 2 * time.Second
+
 // fetcher copies partitions from one leader: it fetches, appends, and fetches from the new end. Only its goroutine
 // writes the logs of its partitions, as long as they follow in the epoch with which they were added.
 type fetcher struct {
@@ -46,13 +49,14 @@ type fetcher struct {
 
 // pursuit is one partition that a fetcher follows.
 type pursuit struct {
-	p       *partition
-	topicID [16]byte
-	epoch   int32     // leader epoch
-	rest    time.Time // do not fetch before this time
-	pause   time.Duration
-	logged  int16 // last logged error code
-	level   bool  // had all committed records of its leader at the last fetch
+	p        *partition
+	topicID  [16]byte
+	epoch    int32     // leader epoch
+	rest     time.Time // do not fetch before this time
+	pause    time.Duration
+	failedAt time.Time // the first of the errors in a row
+	logged   int16     // last logged error code
+	level    bool      // had all committed records of its leader at the last fetch
 
 	asked progress // progress in the last request for it
 	round int      // round of the session with that request

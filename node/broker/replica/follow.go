@@ -52,7 +52,10 @@ var errMoved = errors.New("partition has a new leader epoch")
 
 // rest pauses a partition after an error, and logs the error if it is a new one.
 func (f *fetcher) rest(q *pursuit, err error) {
-	q.pause = pause(q.pause, err, f.r.cfg.Settings.FetchBackoff)
+	if q.pause == 0 {
+		q.failedAt = time.Now()
+	}
+	q.pause = pause(q.pause, time.Since(q.failedAt), err, f.r.cfg.Settings.FetchBackoff)
 	f.mu.Lock()
 	q.rest, f.steady = time.Now().Add(q.pause), false
 	f.mu.Unlock()
@@ -64,10 +67,12 @@ func (f *fetcher) rest(q *pursuit, err error) {
 
 // pause returns the next pause after err; last is the previous one. If the leader does not know this epoch or topic
 // yet, it will soon, because the controller sent both LeaderAndIsr at the same time.
-func pause(last time.Duration, err error, longest time.Duration) time.Duration {
+func pause(last, failing time.Duration, err error, longest time.Duration) time.Duration {
 	switch code(err) {
 	case kerr.UnknownLeaderEpoch.Code, kerr.UnknownTopicID.Code, kerr.UnknownTopicOrPartition.Code, notLeader.Code:
-		return min(last+racePause, fetchPause, longest)
+		if failing < longestRace {
+			return min(last+racePause, fetchPause, longest)
+		}
 	}
 	return min(max(2*last, fetchPause), longest)
 }
