@@ -17,7 +17,7 @@ import (
 const (
 	memoryPerNode     = 25 << 20
 	memoryPerReplica  = 16 << 10
-	memoryPerMetadata = 2 << 10
+	memoryPerMetadata = 1 << 10
 )
 
 // Fits returns an error if the copy needs more than the free memory.

@@ -51,15 +51,18 @@ func (s *Shape) pace(spec *cluster.Spec) map[string]string {
 	case wait <= 2*briskWait:
 		wait = min(wait, briskWait)
 	default:
-		session := cluster.ZooKeeperSession.Key
-		if s.Mode == cluster.KRaft {
-			session = cluster.KRaftSession.Key
-			configs["controller.quorum.fetch.timeout.ms"] = strconv.Itoa(longSession / 2)
+		key, session := cluster.ZooKeeperSession.Key, longSession
+		if s.Mode == cluster.KRaft { // the controller serves all brokers with the processor share of one, and each fencing adds work
+			key, session = cluster.KRaftSession.Key, max(longSession, 4*wait)
+			configs["broker.heartbeat.interval.ms"] = strconv.Itoa(session / 8)
+			configs["controller.quorum.fetch.timeout.ms"] = strconv.Itoa(session / 2)
+			configs["controller.quorum.request.timeout.ms"] = strconv.Itoa(session / 4)
 		}
-		configs[session] = strconv.Itoa(longSession)
+		configs[key] = strconv.Itoa(session)
 		configs["controller.socket.timeout.ms"] = "30000" // Apache's default
 		configs[replicaLag] = strconv.Itoa(2 * wait)
-		s.note("A copy of this size has longer default timeouts, such as %s=%d and %s=%d.", session, longSession, replicaLag, 2*wait)
+		configs["replica.fetch.backoff.ms"] = strconv.Itoa(wait / 2) // followers retry until a leader has learnt of a new partition
+		s.note("A copy of this size has longer default timeouts, such as %s=%d and %s=%d.", key, session, replicaLag, 2*wait)
 	}
 	configs[fetchWait] = strconv.Itoa(wait)
 	configs["replica.high.watermark.checkpoint.interval.ms"] = "5000" // Apache's default

@@ -201,3 +201,14 @@ func TestLargeCopiesFetchLessOften(t *testing.T) {
 		expect(t, fmt.Sprint(test), []string{configs[fetchWait], configs[replicaLag]}, []string{test.wait, test.lag})
 	}
 }
+
+func TestTheSessionsOfALargeKRaftCopyOutlastABusyController(t *testing.T) {
+	var p Partition
+	for id := range int32(9900) {
+		p.Replicas = append(p.Replicas, id)
+	}
+	s := Shape{Mode: cluster.KRaft, Topics: []Topic{{Partitions: []Partition{p}}}}
+	configs := s.pace(new(cluster.NewKRaftSpec("copy", 1, 1, cluster.Brisk)))
+	expect(t, "heartbeat", configs["broker.heartbeat.interval.ms"], "5000")
+	expect(t, "note", strings.Contains(fmt.Sprint(s.Notes), cluster.KRaftSession.Key+"=40000"), true)
+}
