@@ -27,7 +27,8 @@ func addRewind(out *Report, s *admin.Snapshot, group string, r admin.Rewind, los
 	if len(r.Partitions) == 0 || s.At.Sub(r.At) > admin.RewindKept {
 		return
 	}
-	mayBeDeleted := !s.Observed.IsZero() && s.At.Sub(r.At) < deletionShowsWithin
+	isSingleReading := s.EndsAt != nil // it has just read the topics, also if it continues a recording
+	mayBeDeleted := !s.Observed.IsZero() && !isSingleReading && s.At.Sub(r.At) < deletionShowsWithin
 	changes := slices.DeleteFunc(slices.Clone(r.Partitions), func(c admin.OffsetChange) bool {
 		t, exists := s.Topic(c.Topic)
 		return !exists || t.ID != c.TopicID || c.To < 0 && mayBeDeleted
