@@ -9,7 +9,7 @@ import (
 // nameOf returns a short name for a command line, without its other arguments. For an interpreter or a JVM it includes
 // the program that runs there: java Billing, python app.py.
 func nameOf(words []string) string {
-	if len(words) == 0 {
+	if len(words) == 0 || words[0] == "" {
 		return ""
 	}
 	program := path.Base(words[0])

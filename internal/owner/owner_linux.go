@@ -133,18 +133,10 @@ func (f *Finder) lookUp(inodes []string) (pids map[string]int, missing map[strin
 func (f *Finder) find(missing map[string]bool, pids map[string]int) {
 	for pid := range processes(slices.Clone(f.recent)) {
 		sockets := socketsOf(pid)
-		if i := slices.IndexFunc(sockets, func(inode string) bool { return missing[inode] }); i >= 0 {
-			for inode := sockets[i]; ; { // a child has the sockets of its parent, at least while it starts
-				parent := parentOf(pid)
-				inherited := socketsOf(parent)
-				if !slices.Contains(inherited, inode) {
-					break
-				}
-				pid, sockets = parent, inherited
-			}
-		} else if !slices.Contains(f.recent, pid) {
+		if !slices.Contains(f.recent, pid) && !slices.ContainsFunc(sockets, func(inode string) bool { return missing[inode] }) {
 			continue
 		}
+		sockets = withoutInherited(pid, sockets)
 		f.remember(pid, slices.Values(sockets))
 		for _, inode := range sockets {
 			if missing[inode] {
@@ -207,6 +199,20 @@ func socketsOf(pid int) (inodes []string) {
 		}
 	}
 	return inodes
+}
+
+// withoutInherited removes the sockets that a process shares with its parent. A child has all of them while it starts.
+func withoutInherited(pid int, sockets []string) []string {
+	parent := parentOf(pid)
+	if parent == 0 && !Runs(pid) { // it ended after its sockets were read, so any of them may be inherited
+		return nil
+	}
+	inherited := socketsOf(parent)
+	slices.Sort(inherited)
+	return slices.DeleteFunc(sockets, func(inode string) bool {
+		_, found := slices.BinarySearch(inherited, inode)
+		return found
+	})
 }
 
 // parentOf returns the id of the parent of a process, 0 if it is unknown.

@@ -8,7 +8,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 )
 
 func TestOwners(t *testing.T) {
@@ -99,7 +101,9 @@ func BenchmarkPeer(b *testing.B) {
 	}
 }
 
-func TestAnInheritedSocketBelongsToTheParent(t *testing.T) {
+// connection returns the client's socket and the server's end of a new connection within this process.
+func connection(t *testing.T) (*os.File, net.Conn) {
+	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -114,19 +118,58 @@ func TestAnInheritedSocketBelongsToTheParent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer accepted.Close()
+	t.Cleanup(func() { _ = accepted.Close() })
 	file, err := client.(*net.TCPConn).File()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer file.Close()
+	t.Cleanup(func() { _ = file.Close() })
+	return file, accepted
+}
+
+// startChild starts a process that inherits sockets, and returns its id and a function that ends it.
+func startChild(t *testing.T, sockets ...*os.File) (pid int, end func()) {
+	t.Helper()
 	child := exec.Command("sleep", "600")
-	child.ExtraFiles = []*os.File{file}
+	child.ExtraFiles = sockets
 	if err := child.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _, _ = child.Process.Kill(), child.Wait() }()
-	if got := new(Finder).Peer(accepted); got.PID != os.Getpid() {
-		t.Errorf("%+v, want process %d", got, os.Getpid())
+	return child.Process.Pid, func() { _, _ = child.Process.Kill(), child.Wait() }
+}
+
+func TestAnInheritedSocketBelongsToTheParent(t *testing.T) {
+	shared, sharedPeer := connection(t)
+	handedOver, handedOverPeer := connection(t)
+	child, end := startChild(t, shared, handedOver)
+	defer end()
+	_ = handedOver.Close()
+
+	var knowsChild Finder
+	if got := knowsChild.Peer(handedOverPeer); got.PID != child {
+		t.Errorf("the socket that only the child has belongs to %+v, want process %d", got, child)
+	}
+	for name, f := range map[string]*Finder{"first search": {}, "after finding the child": &knowsChild} {
+		if got := f.Peer(sharedPeer); got.PID != os.Getpid() {
+			t.Errorf("%s: %+v, want process %d", name, got, os.Getpid())
+		}
+	}
+}
+
+func TestAChildThatEndsDuringTheSearchOwnsNothing(t *testing.T) {
+	socket, peer := connection(t)
+	copies := slices.Repeat([]*os.File{socket}, 400) // so that reading them takes a while
+	for round := range 100 {
+		_, end := startChild(t, copies...)
+		ended := make(chan struct{})
+		time.AfterFunc(time.Duration(round)*20*time.Microsecond, func() {
+			end()
+			close(ended)
+		})
+		got := new(Finder).Peer(peer)
+		<-ended
+		if got.PID != os.Getpid() {
+			t.Fatalf("round %d: %+v, want process %d", round, got, os.Getpid())
+		}
 	}
 }

@@ -16,7 +16,7 @@ func TestNameOf(t *testing.T) {
 		"./billing --password secret":    "billing",
 		"":                               "",
 	} {
-		if got := nameOf(strings.Fields(line)); got != want {
+		if got := nameOf(strings.Split(line, " ")); got != want {
 			t.Errorf("%s: %q, want %q", line, got, want)
 		}
 	}
