@@ -14,6 +14,8 @@ type History struct {
 	events    []admin.Event
 	bySubject map[string][]int // indices of events, by partition, topic or allPartitions
 	faults    []period         // for applications
+	starting  map[string]int   // the index of each broker's start, until it serves
+	premature map[int]bool     // indices of the starts after which an event shows when the broker served
 }
 
 // allPartitions is the subject of events that may concern any partition.
@@ -29,8 +31,9 @@ type period struct {
 
 // Past returns the history in the events of a cluster.
 func Past(events iter.Seq[admin.Event]) History {
-	h := History{bySubject: map[string][]int{}}
+	h := History{bySubject: map[string][]int{}, starting: map[string]int{}, premature: map[int]bool{}}
 	for e := range events {
+		h.followStart(&e)
 		switch subject, changesState := subjectOf(&e); {
 		case changesState:
 			h.bySubject[subject] = append(h.bySubject[subject], len(h.events))
@@ -45,6 +48,22 @@ func Past(events iter.Seq[admin.Event]) History {
 		}
 	}
 	return h
+}
+
+// followStart finds the end of a broker's start, which may have to wait for its old session. In KRaft, a quick registration can go
+// unseen, so the first answer becomes one.
+func (h History) followStart(e *admin.Event) {
+	start, isStarting := h.starting[e.Subject]
+	switch {
+	case e.Kind == admin.KindStarted && parseBroker(e.Subject) >= 0:
+		h.starting[e.Subject] = len(h.events)
+	case isStarting && (e.Kind == admin.KindJoined || e.Note == admin.AnswersAgain):
+		e.Kind = admin.KindJoined
+		h.premature[start] = true
+		delete(h.starting, e.Subject)
+	case e.Kind == admin.KindFault, e.Kind == admin.KindExit:
+		delete(h.starting, e.Subject)
+	}
 }
 
 // subjectOf returns the key of an event in History.bySubject.

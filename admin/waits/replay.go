@@ -23,12 +23,20 @@ type replay struct {
 	onlyReplica string  // its name, while a partition with one replica is offline
 
 	missing map[int32]admin.Missing
-	away    map[int32]time.Time // since when a broker cannot serve; zero if only the end of its session is known
-	exited  map[int32]bool      // until the broker joins again
+	away    map[int32]absence
 
 	judged   []period // the last one still lasts
 	revealed []period // failures that only their repair has shown, such as a follower that leaves the ISR
 }
+
+// absence is a time in which a broker cannot serve. It is kept a little longer, since its effects may be reported after its end.
+type absence struct {
+	from   time.Time // zero if only the end of the session is known
+	to     time.Time // zero while it lasts
+	exited bool
+}
+
+func (a absence) isOver() bool { return !a.to.IsZero() }
 
 // outages returns the periods in which a partition did not work.
 func (h History) outages(at Partition) []period {
@@ -38,9 +46,10 @@ func (h History) outages(at Partition) []period {
 	}
 	r := replay{
 		topic: at.Topic, leader: unnamedLeader, judged: []period{{}},
-		missing: map[int32]admin.Missing{}, away: map[int32]time.Time{}, exited: map[int32]bool{},
+		missing: map[int32]admin.Missing{}, away: map[int32]absence{},
 	}
 	order := slices.Concat(own, h.bySubject[at.Topic], h.bySubject[allPartitions])
+	order = slices.DeleteFunc(order, func(i int) bool { return h.premature[i] })
 	slices.Sort(order)
 	for _, i := range order {
 		e := &h.events[i]
@@ -55,23 +64,25 @@ func (h History) outages(at Partition) []period {
 }
 
 func (r *replay) applyToBroker(e *admin.Event) {
+	maps.DeleteFunc(r.away, func(_ int32, a absence) bool { return a.isOver() && e.At.Sub(a.to) > polled })
 	id := parseBroker(e.Subject)
-	_, isAway := r.away[id]
+	a, isKnown := r.away[id]
 	switch e.Kind {
 	case admin.KindSession:
-		if !isAway {
-			r.away[id] = time.Time{}
-		}
+		r.away[id] = a
 	case admin.KindExit, admin.KindPaused:
 		r.missing[id] = admin.Missing{ID: id, Broker: true, Halted: e.Kind == admin.KindPaused}
-		r.exited[id] = e.Kind == admin.KindExit
-		if !isAway {
-			r.away[id] = e.At
+		if !isKnown || a.isOver() {
+			a = absence{from: e.At}
 		}
+		a.exited = e.Kind == admin.KindExit
+		r.away[id] = a
 	case admin.KindStarted, admin.KindResumed, admin.KindJoined:
 		delete(r.missing, id)
-		delete(r.away, id)
-		r.exited[id] = r.exited[id] && e.Kind != admin.KindJoined
+		if isKnown {
+			a.to = e.At
+			r.away[id] = a
+		}
 	}
 }
 
@@ -101,10 +112,10 @@ func (r *replay) changeLeader(e *admin.Event) {
 		r.onlyReplica = e.Old
 	}
 	old := parseBroker(e.Old)
-	since, hadFailed := r.away[old]
+	failure, hadFailed := r.away[old]
 	isHandover := !hadFailed && old >= 0 && r.leader >= 0 // it leaves no gap
 	if !wasOffline && !isHandover {
-		r.revealed = append(r.revealed, period{from: since, seen: e.At, to: e.At, Part: r.withoutLeader()})
+		r.revealed = append(r.revealed, period{from: failure.from, seen: e.At, to: e.At, Part: r.withoutLeader()})
 	}
 }
 
@@ -113,12 +124,17 @@ func (r *replay) changeISR(e *admin.Event) {
 	if len(r.isr) >= r.minISR {
 		r.minISR = 0
 	}
-	left := slices.DeleteFunc(parseIDs(e.Old), func(id int32) bool { return slices.Contains(r.isr, id) })
+	before := parseIDs(e.Old)
+	hasCaughtUp := func(id int32, a absence) bool {
+		return a.isOver() && slices.Contains(r.isr, id) && !slices.Contains(before, id)
+	}
+	maps.DeleteFunc(r.away, hasCaughtUp)
+	left := slices.DeleteFunc(before, func(id int32) bool { return slices.Contains(r.isr, id) })
 	if strings.Contains(e.Note, "no longer a replica") {
 		return
 	}
 	for _, id := range left {
-		r.revealed = append(r.revealed, period{from: r.away[id], seen: e.At, to: e.At, Part: r.awaiting(id)})
+		r.revealed = append(r.revealed, period{from: r.away[id].from, seen: e.At, to: e.At, Part: r.awaiting(id)})
 	}
 }
 
@@ -167,7 +183,7 @@ func (r *replay) withoutLeader() Part {
 }
 
 func (r *replay) awaiting(follower int32) Part {
-	if r.exited[follower] {
+	if r.away[follower].exited {
 		return partOf(DeadReplica)
 	}
 	return partOf(SlowReplica)

@@ -260,10 +260,10 @@ func (c *Clock) timeOf(at time.Time, seen time.Duration) time.Duration {
 }
 
 // replaced reports whether a registered broker must be a new process, because the session of the old one has ended. This detects a broker that
-// returned while nothing observed the cluster.
-func (c *Clock) replaced(since time.Duration) bool {
+// returned while nothing observed the cluster. The time alone does not prove it, since no session ends without a quorum.
+func (c *Clock) replaced(b *admin.Broker, since time.Duration) bool {
 	restarted := c.Started > c.Exited && c.Exited > 0
-	return restarted && c.Session > 0 && since > c.Exited+c.Session+certain
+	return restarted && b.Error == "" && c.Session > 0 && since > c.Exited+c.Session+certain
 }
 
 func (c *Clock) fault() fault.Fault { return fault.Of(cluster.Verb(c.Fault.New)) }

@@ -49,7 +49,7 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 	if c.before.epoch == 0 && b.Registered && c.Gone == 0 {
 		c.before.epoch = b.Epoch
 	}
-	registered := c.before.epoch > 0 && b.Epoch > 0 && b.Epoch != c.before.epoch || c.replaced(since) // again, since the fault
+	registered := c.before.epoch > 0 && b.Epoch > 0 && b.Epoch != c.before.epoch || c.replaced(b, since) // again, since the fault
 	if exited := c.Fault.At.Add(c.Exited); node.IsRemote() && c.Exited > 0 && node.Started.After(exited) && b.RegisteredAt.After(exited) {
 		registered = true // while nothing observed the cluster
 	}

@@ -1,0 +1,48 @@
+package waits
+
+import (
+	"slices"
+	"testing"
+
+	"kdrill/admin"
+)
+
+// Without a quorum, nothing replaces a dead broker. It starts again at 7 s, and its old session ends at 9 s.
+func TestARestartBeforeTheFailover(t *testing.T) {
+	const noLeader, deadFollower = "the cluster had no leader for the partition", "the leader waited until a dead follower left the ISR"
+	var (
+		named    = event(-60, admin.KindLeader, "orders/0", "broker-3", "broker-2")
+		killed   = event(0, admin.KindExit, "broker-2", "", "")
+		started  = event(7, admin.KindStarted, "broker-2", "", "")
+		expired  = event(9, admin.KindSession, "broker-2", "", "")
+		joined   = event(9, admin.KindJoined, "broker-2", "", "")
+		answers  = admin.Event{At: at(9), Kind: admin.KindObserver, Subject: "broker-2", Note: admin.AnswersAgain}
+		elected  = event(9.1, admin.KindLeader, "orders/0", "broker-2", "broker-1")
+		left     = event(9.1, admin.KindISR, "orders/0", "2,1,3", "1,3")
+		caughtUp = event(9.2, admin.KindISR, "orders/0", "1,3", "1,3,2")
+		handover = event(20, admin.KindLeader, "orders/0", "broker-2", "broker-1")
+	)
+	for name, tt := range map[string]struct {
+		seconds float64
+		events  []admin.Event
+		want    string
+	}{
+		"the leader registers first":  {9.2, []admin.Event{killed, started, expired, joined, elected, left, caughtUp}, noLeader},
+		"the leader is fenced unseen": {9.2, []admin.Event{killed, started, answers, elected}, noLeader},
+		"the leader stays":            {9.2, []admin.Event{named, killed, started, expired, joined}, noLeader},
+		"a follower":                  {9.2, []admin.Event{killed, started, expired, joined, left, caughtUp}, deadFollower},
+		"a later handover is no failover": {
+			20,
+			[]admin.Event{named, killed, started, expired, joined, handover},
+			"for 9.0 s, " + noLeader + "; for 11.0 s, the reason is unknown",
+		},
+		"an unseen return excuses nothing after the start": {
+			20, []admin.Event{named, killed, started}, "for 7.0 s, " + noLeader + "; for 13.0 s, the reason is unknown",
+		},
+	} {
+		wait := Wait{Partition: orders, From: began, Seconds: tt.seconds}
+		if got := Past(slices.Values(tt.events)).Explain(wait).Because(); got != tt.want {
+			t.Errorf("%s:\n%s\nwant\n%s", name, got, tt.want)
+		}
+	}
+}
