@@ -2,8 +2,11 @@ package overview
 
 import (
 	"fmt"
+	"strings"
 	"testing"
+	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster/recovery"
 	"kdrill/themes"
 	"kdrill/tui/failover"
@@ -37,5 +40,29 @@ func TestScreens(t *testing.T) {
 			f := uitest.Frame(data, size[0], size[1])
 			uitest.Golden(t, fmt.Sprintf("%s-%dx%d", state, size[0], size[1]), themes.New(themes.Dark), size[0], size[1], s.View(f))
 		}
+	}
+}
+
+func TestAZooKeeperWithUnknownNodesIsJudgedByItsLastAnswer(t *testing.T) {
+	for age, want := range map[time.Duration]string{time.Second: "answered recently", time.Hour: "state unknown"} {
+		data := uitest.Healthy()
+		data.Snapshot.Coordinators = nil
+		data.Snapshot.Watching = false
+		data.Snapshot.ZooKeeperAnswered = data.Snapshot.At.Add(-age)
+		if got := describeSpare(data).String(); got != want {
+			t.Errorf("after %s: %q, want %q", age, got, want)
+		}
+	}
+}
+
+func TestAShortTopicNameLeavesRoomForTheLag(t *testing.T) {
+	data := uitest.Healthy()
+	data.Columns = 120
+	data.Snapshot.Topics = []*admin.Topic{uitest.Topic("t", 1, 3, false)}
+	data.Snapshot.Groups = []admin.Group{{ID: "g", Partitions: []admin.GroupLag{{Topic: "t", Lag: 63}}}}
+	s := New()
+	s.Update(data)
+	if view := s.View(uitest.Frame(data, data.Columns, 40)); !strings.Contains(view, "lag    63") {
+		t.Error(view)
 	}
 }

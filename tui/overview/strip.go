@@ -69,8 +69,10 @@ func describeSpare(d parts.Data) ui.Line {
 	switch q := loss.Quorum; {
 	case loss.Failover.State == admin.FailoverLost, q != nil && !q.Holds():
 		return ui.Styled(themes.Bad, "no quorum")
-	case q == nil, loss.Failover.State != admin.FailoverWorks:
+	case loss.Failover.State != admin.FailoverWorks:
 		return ui.Styled(themes.Faint, "state unknown")
+	case q == nil: // its nodes are unknown
+		return ui.Styled(themes.Dim, "answered recently")
 	case q.Serving == q.Needed && q.Serving < q.Size:
 		return ui.Styled(themes.Warn, "all are needed")
 	case q.Serving == q.Needed:

@@ -8,9 +8,11 @@ import (
 	"kdrill/tui/ui"
 )
 
+const leastTopicWidth = 10
+
 func newTopics() list {
 	return list{table: ui.NewTable(
-		ui.Column{Min: 10, Fill: true, Whole: true},
+		ui.Column{Min: leastTopicWidth, Fill: true, Whole: true},
 		ui.Column{Priority: 1}, // sparkline
 		ui.Column{Right: true, Min: 6},
 		ui.Column{Right: true, Priority: 2}, // lag
@@ -40,7 +42,8 @@ func (s *Screen) fillTopics(d parts.Data) {
 	const otherCells, longestTrend = 30, 60
 	trendWidth := longestTrend
 	for _, t := range shown {
-		trendWidth = max(min(trendWidth, d.Columns/2-otherCells-ui.Width(t.Name)), leastTrend)
+		nameWidth := max(ui.Width(t.Name), leastTopicWidth)
+		trendWidth = max(min(trendWidth, d.Columns/2-otherCells-nameWidth), leastTrend)
 	}
 	for _, t := range shown {
 		rows = append(rows, ui.Row{ID: t.Name, Cells: []ui.Cell{
