@@ -4,8 +4,10 @@ package host
 
 import (
 	"context"
+	"maps"
 	"os"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -45,6 +47,7 @@ func FindMarked(dir string) (found []Marked) {
 			return nil
 		}
 	}
+	names := map[int]string{}
 	for line := range strings.Lines(string(out)) {
 		f := strings.Fields(line)
 		_, rest, ok := strings.Cut(line, " "+markVariable+"=")
@@ -53,9 +56,13 @@ func FindMarked(dir string) (found []Marked) {
 			continue
 		}
 		pid, _ := strconv.Atoi(f[0])
-		if p, err := Identify(pid); err == nil && (Vital{leads: f[0] == f[1]}).meant(name) {
-			found = append(found, Marked{p, name})
+		if (Vital{leads: f[0] == f[1]}).meant(name) {
+			names[pid] = name
 		}
+	}
+	running := Look(slices.Collect(maps.Keys(names))...)
+	for _, pid := range slices.Sorted(maps.Keys(running)) {
+		found = append(found, Marked{Process{PID: pid, Identity: running[pid].Identity}, names[pid]})
 	}
 	return found
 }
