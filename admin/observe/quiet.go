@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -33,7 +34,7 @@ const askPing = "ping/"
 type quietState struct {
 	pace        quietPace
 	stages      []func(context.Context) // the rest of a round; each begins when the brokers have answered the one before
-	unpublished bool                    // the latest quiet round has no snapshot yet
+	unpublished bool                    // the latest quiet round has no complete snapshot yet
 	witnesses   []string                // the topics that pings check
 	pingCount   int
 	ration      fetchRation
@@ -115,11 +116,21 @@ func (o *observation) hasNewRows() bool {
 	return o.last == nil || o.world.listed == nil || len(o.last.Groups) == 0 && len(o.world.groups) > 0
 }
 
+// finishQuietRound schedules the snapshot of a round. Answers that are still missing get another one.
 func (o *observation) finishQuietRound() {
 	if o.quiet.unpublished && len(o.quiet.stages) == 0 {
-		o.quiet.unpublished = false
+		o.quiet.unpublished = o.awaitsMoreThanPings()
 		o.note(true)
 	}
+}
+
+func (o *observation) awaitsMoreThanPings() bool {
+	for query := range o.busy {
+		if !strings.HasPrefix(query, askPing) {
+			return true
+		}
+	}
+	return false
 }
 
 // askInStages reads the offsets of all brokers before the groups. The ends of the last round would hide a part of the lag.

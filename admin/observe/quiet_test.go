@@ -232,3 +232,20 @@ func TestOnlyRepeatedRebalancesNeedTheQuickPace(t *testing.T) {
 		}
 	}
 }
+
+// Pings cannot find a change that a late answer has already stored.
+func TestALateAnswerOfAQuietRoundGetsASnapshot(t *testing.T) {
+	for pending, want := range map[string]bool{askMetadata: true, askQuorum: true, askPing + "1": false} {
+		o := &observation{world: newWorld(kclient.Config{}), busy: map[string]bool{pending: true}}
+		o.quiet.pace.isQuiet = true
+		o.quiet.unpublished = true
+		o.finishQuietRound() // the next ping is due
+		o.changed = time.Time{}
+
+		delete(o.busy, pending)
+		o.afterAnswer(t.Context())
+		if isScheduled := !o.changed.IsZero(); isScheduled != want {
+			t.Errorf("after %s, a snapshot is scheduled: %t, want %t", pending, isScheduled, want)
+		}
+	}
+}
