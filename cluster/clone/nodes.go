@@ -127,13 +127,13 @@ func votersOf(s *admin.Snapshot) []admin.Coordinator {
 func (s *Shape) addQuorumRacks(from *admin.Snapshot, o Options) {
 	s.QuorumRacks = map[int32]string{}
 	voters := votersOf(from)
+	if len(voters) != len(s.Quorum) {
+		voters = nil
+	}
 	racks := slices.DeleteFunc(fault.Domains(o.Status, from), func(d admin.Domain) bool { return d.Rack == "" })
-	for i, id := range s.Quorum {
-		if len(voters) != len(s.Quorum) {
-			break
-		}
-		if at := slices.IndexFunc(racks, func(d admin.Domain) bool { return d.Has(voters[i], from.Mode) }); at >= 0 {
-			s.QuorumRacks[id] = racks[at].Rack
+	for i, voter := range voters {
+		if at := slices.IndexFunc(racks, func(d admin.Domain) bool { return d.Has(voter, from.Mode) }); at >= 0 {
+			s.QuorumRacks[s.Quorum[i]] = racks[at].Rack
 		}
 	}
 	if isIncomplete := len(racks) > 0 && len(s.QuorumRacks) < len(s.Quorum); isIncomplete && !o.QuorumInRacks {

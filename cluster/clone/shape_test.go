@@ -228,3 +228,13 @@ func TestTheQuorumKeepsItsRacks(t *testing.T) {
 	shape.Apply(&spec)
 	expect(t, "the rack of controller-206", spec.Role(cluster.Controller)[0].Rack, "b")
 }
+
+func TestGroupsWithoutACoordinatorAreMissed(t *testing.T) {
+	const warning = "Groups may be missing, because no broker leads 1 partition of __consumer_offsets."
+	for leader, isMissed := range map[int32]bool{0: false, -1: true} {
+		original := shop()
+		original.Topics[0].Partitions[0].Leader = leader
+		notes := strings.Join(mustShape(t, original, Options{}).Notes, "\n")
+		expect(t, warning, strings.Contains(notes, warning), isMissed)
+	}
+}
