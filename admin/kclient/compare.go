@@ -1,6 +1,7 @@
 package kclient
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net"
@@ -57,7 +58,8 @@ func (c *Client) CompareMetadata(ctx context.Context, first *kmsg.MetadataRespon
 	return newest.metadata, c.findRunning(ctx, dropped, newest.holders)
 }
 
-// askForMembers returns the members that each address lists. It does not wait long, because a hanging broker would delay the reading.
+// askForMembers returns the members that each address lists. A hanging broker would delay the reading, so it waits only a short
+// time for a minority. If most brokers are slow, the link is, and they get the whole deadline.
 func (c *Client) askForMembers(ctx context.Context, addrs []string) map[string]map[int32]string {
 	answers := make(chan answer, len(addrs))
 	for _, addr := range addrs {
@@ -66,12 +68,16 @@ func (c *Client) askForMembers(ctx context.Context, addrs []string) map[string]m
 			answers <- answer{addr, resp, err}
 		})
 	}
-	limited, cancel := context.WithTimeout(ctx, c.cfg.Deadline/4)
-	defer cancel()
+	var lastCall <-chan time.Time
 	lists := map[string]map[int32]string{}
-	for range addrs {
+	for awaited := len(addrs); awaited > 0; awaited-- {
+		if lastCall == nil && countBrokers(lists) > awaited {
+			lastCall = time.After(c.cfg.Deadline / 4)
+		}
 		select {
-		case <-limited.Done():
+		case <-ctx.Done():
+			return lists
+		case <-lastCall:
 			return lists
 		case a := <-answers:
 			if resp, ok := a.resp.(*kmsg.MetadataResponse); a.err == nil && ok && c.describesThisCluster(resp) {
@@ -80,6 +86,16 @@ func (c *Client) askForMembers(ctx context.Context, addrs []string) map[string]m
 		}
 	}
 	return lists
+}
+
+// countBrokers counts the addresses that list themselves. Any other one may be a second name of the same broker.
+func countBrokers(lists map[string]map[int32]string) (brokers int) {
+	for addr, members := range lists {
+		if slices.Contains(slices.Collect(maps.Values(members)), addr) {
+			brokers++
+		}
+	}
+	return brokers
 }
 
 func (c *Client) describesThisCluster(resp *kmsg.MetadataResponse) bool {
@@ -144,13 +160,10 @@ func (o *opinion) outvotesMembersOf(other *opinion) bool {
 
 // countNewerEpochs returns the number of partitions with a greater leader epoch in a, less those with a greater one in b.
 func countNewerEpochs(a, b *kmsg.MetadataResponse) (lead int) {
-	others := leaderEpochs(b)
-	for partition, epoch := range leaderEpochs(a) {
-		switch other, isShared := others[partition]; {
-		case isShared && epoch > other:
-			lead++
-		case isShared && epoch < other:
-			lead--
+	others := partitionsOf(b)
+	for at, p := range partitionsOf(a) {
+		if other := others[at]; other != nil {
+			lead += cmp.Compare(p.LeaderEpoch, other.LeaderEpoch)
 		}
 	}
 	return lead
@@ -162,16 +175,16 @@ type partitionKey struct {
 	partition int32
 }
 
-func leaderEpochs(resp *kmsg.MetadataResponse) map[partitionKey]int32 {
-	epochs := map[partitionKey]int32{}
+func partitionsOf(resp *kmsg.MetadataResponse) map[partitionKey]*kmsg.MetadataResponseTopicPartition {
+	partitions := map[partitionKey]*kmsg.MetadataResponseTopicPartition{}
 	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
+		for i, p := range t.Partitions {
 			if t.Topic != nil {
-				epochs[partitionKey{*t.Topic, t.TopicID, p.Partition}] = p.LeaderEpoch
+				partitions[partitionKey{*t.Topic, t.TopicID, p.Partition}] = &t.Partitions[i]
 			}
 		}
 	}
-	return epochs
+	return partitions
 }
 
 // findRunning returns the brokers that take themselves for members, although none of the witnesses lists them.

@@ -26,10 +26,11 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 		return nil, err
 	}
 	var cutOff []int32
-	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
-		resp = freshestMetadata(ctx, c, resp, interest.Only)
-	} else if interest.Only == nil {
+	if interest.Only == nil {
 		resp, cutOff = c.CompareMetadata(ctx, resp)
+	}
+	if interest.EachBroker || slices.ContainsFunc(c.Config().Missing, isCutFromPeer) {
+		resp = c.MetadataOfLeaders(ctx, resp, interest.Only)
 	}
 	look, prober := &look{world: newWorld(c.Config())}, c.Config().Prober()
 	if interest.Groups && interest.Only != nil {

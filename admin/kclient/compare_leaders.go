@@ -1,0 +1,41 @@
+package kclient
+
+import (
+	"context"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// MetadataOfLeaders asks each broker in first for some topics, or for all. It returns the answer with the newest leaders, in which
+// each ISR is the one that the partition's leader reports. That also finds a broker that misses changes, but is still a member.
+func (c *Client) MetadataOfLeaders(ctx context.Context, first *kmsg.MetadataResponse, topics []string) *kmsg.MetadataResponse {
+	answers := make([]*kmsg.MetadataResponse, len(first.Brokers))
+	var asking sync.WaitGroup
+	for i, b := range first.Brokers {
+		asking.Go(func() { answers[i], _ = c.MetadataOf(ctx, b.NodeID, topics...) }) // a later request reports a silent broker
+	}
+	asking.Wait()
+	newest := first
+	for _, other := range answers {
+		if other != nil && c.describesThisCluster(other) && countNewerEpochs(other, newest) > 0 {
+			newest = other
+		}
+	}
+	for i, own := range answers {
+		if own != nil {
+			takeOwnISRs(newest, own, first.Brokers[i].NodeID)
+		}
+	}
+	return newest
+}
+
+// takeOwnISRs copies the ISRs of the partitions that a broker leads from its own answer. An ISR changes without a new epoch.
+func takeOwnISRs(into, own *kmsg.MetadataResponse, broker int32) {
+	known := partitionsOf(into)
+	for at, p := range partitionsOf(own) {
+		if same := known[at]; same != nil && p.Leader == broker && same.Leader == broker && p.LeaderEpoch == same.LeaderEpoch {
+			same.ISR = p.ISR
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package kclient
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// witness is a broker with its own idea of the cluster.
+type witness struct {
+	members []int32
+	leader  int32
+	epoch   int32
+	isr     []int32
+	delay   time.Duration
+}
+
+func (w witness) after(delay time.Duration) witness {
+	w.delay = delay
+	return w
+}
+
+func (w witness) answer() *kmsg.MetadataResponse {
+	time.Sleep(w.delay)
+	resp := kmsg.NewPtrMetadataResponse()
+	for _, id := range w.members {
+		resp.Brokers = append(resp.Brokers, kmsg.MetadataResponseBroker{NodeID: id, Host: fmt.Sprintf("b%d.invalid", id), Port: 9092})
+	}
+	only := kmsg.MetadataResponseTopicPartition{Leader: w.leader, LeaderEpoch: w.epoch, ISR: w.isr}
+	resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("parcels"), Partitions: []kmsg.MetadataResponseTopicPartition{only}}}
+	return resp
+}
+
+// askFirstWitness returns a client that knows broker 1 by a second name, and the metadata of that broker.
+func askFirstWitness(t *testing.T, brokers []witness) (*Client, *kmsg.MetadataResponse) {
+	t.Helper()
+	byAddress := map[string]witness{"kafka.invalid:9092": brokers[0]}
+	for i, b := range brokers {
+		byAddress[fmt.Sprintf("b%d.invalid:9092", i+1)] = b
+	}
+	c := clientOf(t, Config{
+		Bootstrap: []string{"kafka.invalid:9092"}, Deadline: 4 * time.Second,
+		Shortcut: func(addr string, _ kmsg.Request) kmsg.Response { return byAddress[addr].answer() },
+	})
+	first, err := c.Metadata(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, first
+}
+
+func TestBrokersAreComparedOverSlowLinksToo(t *testing.T) {
+	const slow = 3 * time.Second
+	before := witness{members: []int32{1, 2, 3}, leader: 1}
+	since := witness{members: []int32{2, 3}, leader: 2, epoch: 1}
+	for name, scene := range map[string]struct {
+		brokers []witness
+		leader  int32
+		cutOff  []int32
+		most    time.Duration
+	}{
+		"all agree":                 {[]witness{before, before, before}, 1, nil, 0},
+		"one hangs":                 {[]witness{before, before, before.after(slow)}, 1, nil, time.Second},
+		"the first is cut off":      {[]witness{before, since, since}, 2, []int32{1}, rejoinTime},
+		"and the others are remote": {[]witness{before, since.after(slow), since.after(slow)}, 2, []int32{1}, 4*slow + rejoinTime},
+		"a second name is no second broker": {
+			[]witness{{members: []int32{1, 2}, leader: 1}, {members: []int32{2}, leader: 2, epoch: 1, delay: slow}},
+			2,
+			[]int32{1},
+			4*slow + rejoinTime,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, first := askFirstWitness(t, scene.brokers)
+				begun := time.Now()
+				current, cutOff := c.CompareMetadata(t.Context(), first)
+				leader := current.Topics[0].Partitions[0].Leader
+				if leader != scene.leader || !slices.Equal(cutOff, scene.cutOff) || time.Since(begun) > scene.most {
+					t.Errorf("after %s, the leader is %d, and %v are cut off", time.Since(begun), leader, cutOff)
+				}
+			})
+		})
+	}
+}
+
+func TestTheNewestLeaderReportsTheISR(t *testing.T) {
+	all := []int32{1, 2, 3}
+	c, first := askFirstWitness(t, []witness{
+		{members: all, leader: 1, isr: all},
+		{members: all, leader: 3, epoch: 1, isr: []int32{2, 3}},
+		{members: all, leader: 3, epoch: 1, isr: []int32{3}},
+	})
+	if p := c.MetadataOfLeaders(t.Context(), first, nil).Topics[0].Partitions[0]; p.Leader != 3 || !slices.Equal(p.ISR, []int32{3}) {
+		t.Errorf("got %+v", p)
+	}
+}
