@@ -3,6 +3,7 @@ package kclient
 import (
 	"cmp"
 	"context"
+	"iter"
 	"maps"
 	"net"
 	"slices"
@@ -136,7 +137,7 @@ func haveSameIDs(a, b map[int32]string) bool {
 
 // compareOpinions is positive if a is newer. The loss of a broker that led nothing may change no epoch.
 func compareOpinions(a, b *opinion) int {
-	lead := countNewerEpochs(a.metadata, b.metadata)
+	lead := countNewerEpochs(a.metadata, maps.Collect(partitionsOf(b.metadata)))
 	switch {
 	case lead != 0:
 		return lead
@@ -159,10 +160,9 @@ func (o *opinion) outvotesMembersOf(other *opinion) bool {
 }
 
 // countNewerEpochs returns the number of partitions with a greater leader epoch in a, less those with a greater one in b.
-func countNewerEpochs(a, b *kmsg.MetadataResponse) (lead int) {
-	others := partitionsOf(b)
+func countNewerEpochs(a *kmsg.MetadataResponse, b partitionIndex) (lead int) {
 	for at, p := range partitionsOf(a) {
-		if other := others[at]; other != nil {
+		if other := b[at]; other != nil {
 			lead += cmp.Compare(p.LeaderEpoch, other.LeaderEpoch)
 		}
 	}
@@ -175,16 +175,18 @@ type partitionKey struct {
 	partition int32
 }
 
-func partitionsOf(resp *kmsg.MetadataResponse) map[partitionKey]*kmsg.MetadataResponseTopicPartition {
-	partitions := map[partitionKey]*kmsg.MetadataResponseTopicPartition{}
-	for _, t := range resp.Topics {
-		for i, p := range t.Partitions {
-			if t.Topic != nil {
-				partitions[partitionKey{*t.Topic, t.TopicID, p.Partition}] = &t.Partitions[i]
+type partitionIndex map[partitionKey]*kmsg.MetadataResponseTopicPartition
+
+func partitionsOf(resp *kmsg.MetadataResponse) iter.Seq2[partitionKey, *kmsg.MetadataResponseTopicPartition] {
+	return func(yield func(partitionKey, *kmsg.MetadataResponseTopicPartition) bool) {
+		for _, t := range resp.Topics {
+			for i, p := range t.Partitions {
+				if t.Topic != nil && !yield(partitionKey{*t.Topic, t.TopicID, p.Partition}, &t.Partitions[i]) {
+					return
+				}
 			}
 		}
 	}
-	return partitions
 }
 
 // findRunning returns the brokers that take themselves for members, although none of the witnesses lists them.

@@ -2,6 +2,7 @@ package kclient
 
 import (
 	"context"
+	"maps"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -17,24 +18,28 @@ func (c *Client) MetadataOfLeaders(ctx context.Context, first *kmsg.MetadataResp
 	}
 	asking.Wait()
 	newest := first
+	known := maps.Collect(partitionsOf(newest))
 	for _, other := range answers {
-		if other != nil && c.describesThisCluster(other) && countNewerEpochs(other, newest) > 0 {
+		if other != nil && c.describesThisCluster(other) && countNewerEpochs(other, known) > 0 {
 			newest = other
+			known = maps.Collect(partitionsOf(newest))
 		}
 	}
 	for i, own := range answers {
 		if own != nil {
-			takeOwnISRs(newest, own, first.Brokers[i].NodeID)
+			takeOwnISRs(known, own, first.Brokers[i].NodeID)
 		}
 	}
 	return newest
 }
 
 // takeOwnISRs copies the ISRs of the partitions that a broker leads from its own answer. An ISR changes without a new epoch.
-func takeOwnISRs(into, own *kmsg.MetadataResponse, broker int32) {
-	known := partitionsOf(into)
+func takeOwnISRs(into partitionIndex, own *kmsg.MetadataResponse, broker int32) {
 	for at, p := range partitionsOf(own) {
-		if same := known[at]; same != nil && p.Leader == broker && same.Leader == broker && p.LeaderEpoch == same.LeaderEpoch {
+		if p.Leader != broker {
+			continue
+		}
+		if same := into[at]; same != nil && same.Leader == broker && p.LeaderEpoch == same.LeaderEpoch {
 			same.ISR = p.ISR
 		}
 	}
