@@ -19,6 +19,7 @@ func TestEveryKeyHasAFormat(t *testing.T) {
 		2: `any_ports attached.route attached.route.ssh attached.route.socks attached.route.port-forward attached.route.map
 			attached.tokens attached.tokens.token-command attached.tokens.registry-token-command`,
 		3: "attached.kubectl attached.kubectl.context attached.kubectl.kubeconfig attached.kubectl.server",
+		5: "quorum_in_racks retired copy_of copy_of.name copy_of.at nodes.position nodes.host nodes.rack",
 	})
 }
 
