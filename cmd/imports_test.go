@@ -3,7 +3,13 @@ package cmd
 import (
 	"encoding/json"
 	"errors"
+	"go/importer"
+	"go/token"
+	"go/types"
 	"io"
+	"iter"
+	"maps"
+	"os"
 	"os/exec"
 	"path"
 	"slices"
@@ -68,20 +74,23 @@ type pkg struct {
 	ImportPath string
 	Doc        string
 	Imports    []string
+	Deps       []string
+}
+
+func goList(t *testing.T, args ...string) string {
+	t.Helper()
+	out, err := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...).Output()
+	if err != nil {
+		t.Fatalf("go list: %v", err)
+	}
+	return string(out)
 }
 
 // packages lists all packages. Their paths start with kdrill, even if the module was published under another path.
 func packages(t *testing.T) []pkg {
 	t.Helper()
-	list := func(args ...string) string {
-		out, err := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...).Output()
-		if err != nil {
-			t.Fatalf("go list: %v", err)
-		}
-		return string(out)
-	}
-	module := strings.TrimSpace(list("-m"))
-	out := strings.ReplaceAll(list("-json=ImportPath,Doc,Imports", module+"/..."), `"`+module, `"kdrill`)
+	module := strings.TrimSpace(goList(t, "-m"))
+	out := strings.ReplaceAll(goList(t, "-json=ImportPath,Doc,Imports,Deps", module+"/..."), `"`+module, `"kdrill`)
 	var all []pkg
 	for dec := json.NewDecoder(strings.NewReader(out)); ; {
 		var p pkg
@@ -118,6 +127,8 @@ func TestImports(t *testing.T) {
 			switch {
 			case isScreen(p.ImportPath) && under(imported, "charm.land/bubbletea"):
 				t.Errorf("%s imports %s: a screen returns requests, and only the root model turns them into commands", p.ImportPath, imported)
+			case under(p.ImportPath, "kdrill/tui") && (imported == kafkaClientPackage || imported == kafkaAdminPackage):
+				t.Errorf("%s imports %s: the console reaches Kafka only through the interfaces in its Config", p.ImportPath, imported)
 			case !under(imported, "kdrill"):
 				folder := ""
 				for name := range allowedModules {
@@ -137,6 +148,89 @@ func TestImports(t *testing.T) {
 			}
 		}
 	}
+}
+
+const (
+	kafkaClientPackage = "github.com/twmb/franz-go/pkg/kgo"
+	kafkaAdminPackage  = "github.com/twmb/franz-go/pkg/kadm"
+)
+
+func TestRulesDependOnNoKafkaClient(t *testing.T) {
+	for _, p := range packages(t) {
+		isRule := p.ImportPath == "kdrill/admin/findings" || p.ImportPath == "kdrill/admin/findings/rules"
+		if isRule && slices.Contains(p.Deps, kafkaClientPackage) {
+			t.Errorf("%s depends on %s: it must draw its conclusions from a snapshot alone", p.ImportPath, kafkaClientPackage)
+		}
+	}
+}
+
+// costlyTypes have generic fields. The compiler compiles their methods again in every package that reaches the type through the
+// fields and method signatures of an imported type, also unexported ones. For kgo.Client, that takes 0.25 s.
+var costlyTypes = []string{kafkaClientPackage + ".Client", "github.com/pierrec/lz4/v4.Reader", "github.com/twmb/avro.Schema", "sync.Map"}
+
+func TestWidelyImportedTypesHideCostlyOnes(t *testing.T) {
+	files := map[string]string{}
+	listed := goList(t, "-export", "-f", "{{.ImportPath}} {{.Export}}", "../admin/...", "../tui/...", "../cluster", "./cli")
+	for line := range strings.Lines(listed) {
+		name, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		files[name] = file
+	}
+	compiled := importer.ForCompiler(token.NewFileSet(), "gc", func(name string) (io.ReadCloser, error) { return os.Open(files[name]) })
+	seen := map[string]bool{}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		p, err := compiled.Import(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, declared := range p.Scope().Names() {
+			if o, isType := p.Scope().Lookup(declared).(*types.TypeName); isType && o.Exported() {
+				checkReachedTypes(t, o.Type(), "", seen)
+			}
+		}
+	}
+}
+
+func checkReachedTypes(t *testing.T, typ types.Type, way string, seen map[string]bool) {
+	if named, isNamed := types.Unalias(typ).(*types.Named); isNamed {
+		name := named.String()
+		if slices.Contains(costlyTypes, name) {
+			t.Errorf("%s is reached by%s: put it behind an interface, or turn the method into a function", name, way)
+			return
+		}
+		if seen[name] {
+			return
+		}
+		seen[name] = true
+		way += " " + path.Base(name)
+	}
+	for _, part := range partsOf(typ) {
+		checkReachedTypes(t, part.Type(), strings.TrimSuffix(way+"."+part.Name(), "."), seen)
+	}
+}
+
+// partsOf returns the fields, methods, parameters and elements of a type.
+func partsOf(typ types.Type) (parts []types.Object) {
+	unnamed := func(t types.Type) types.Object { return types.NewVar(token.NoPos, nil, "", t) }
+	switch t := types.Unalias(typ).(type) {
+	case *types.Named:
+		return append(objectsOf(t.Methods()), unnamed(t.Underlying()))
+	case *types.Struct:
+		return objectsOf(t.Fields())
+	case *types.Interface:
+		return objectsOf(t.Methods())
+	case *types.Signature:
+		return append(objectsOf(t.Params().Variables()), objectsOf(t.Results().Variables())...)
+	case interface{ Elem() types.Type }:
+		return []types.Object{unnamed(t.Elem())}
+	}
+	return nil
+}
+
+func objectsOf[O types.Object](all iter.Seq[O]) (objects []types.Object) {
+	for o := range all {
+		objects = append(objects, o)
+	}
+	return objects
 }
 
 // A noun without its own entry in the layers serves only the root command.

@@ -2,16 +2,15 @@ package access
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -161,14 +160,10 @@ const (
 	ipEntity     = "ip"
 )
 
-// Quotas reads all quotas, sorted by client.
-func Quotas(ctx context.Context, c *kclient.Client) ([]Quota, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request { return kmsg.NewPtrDescribeClientQuotasRequest() }, kclient.Answered)
-	if err != nil {
-		return nil, err
-	}
+// QuotasIn returns the quotas of a response, sorted by client.
+func QuotasIn(resp *kmsg.DescribeClientQuotasResponse) []Quota {
 	var all []Quota
-	for _, entry := range resp.(*kmsg.DescribeClientQuotasResponse).Entries {
+	for _, entry := range resp.Entries {
 		q := Quota{Limits: map[string]float64{}}
 		for _, e := range entry.Entity {
 			name := Default
@@ -192,7 +187,7 @@ func Quotas(ctx context.Context, c *kclient.Client) ([]Quota, error) {
 	slices.SortFunc(all, func(a, b Quota) int {
 		return cmp.Or(cmp.Compare(a.IP, b.IP), cmp.Compare(a.User, b.User), cmp.Compare(a.ClientID, b.ClientID))
 	})
-	return all, nil
+	return all
 }
 
 // QuotaChange returns the request to set and remove limits of a client.
@@ -244,19 +239,12 @@ func Effective(all []Quota, of Client, limit string) *Quota {
 	return nil
 }
 
-// Throttle describes the quota that delays the requests of this program, or returns "" if none does. The user may be unknown.
-func Throttle(ctx context.Context, c *kclient.Client, user string) string {
-	delay := c.Throttled()
-	if delay == 0 {
-		return ""
-	}
+// DescribeThrottle names the quota that delays the requests of this program, which is the client self. all may be unknown.
+func DescribeThrottle(delay time.Duration, self Client, all []Quota) string {
 	const limit = "request_percentage"
 	text := "throttled: the brokers delay requests of kdrill by up to " + human.Seconds(delay)
-	self := Client{User: cmp.Or(user, "ANONYMOUS"), ClientID: c.Config().ClientID()}
-	if all, err := Quotas(ctx, c); err == nil {
-		if q := Effective(all, self, limit); q != nil {
-			return fmt.Sprintf("%s, because %s of %s is %s", text, limit, q.Client, LimitWords(limit, q.Limits[limit]))
-		}
+	if q := Effective(all, self, limit); q != nil {
+		return fmt.Sprintf("%s, because %s of %s is %s", text, limit, q.Client, LimitWords(limit, q.Limits[limit]))
 	}
 	return fmt.Sprintf("%s, because of a quota for %s: %s shows it", text, limit, self.Flags(shell.Command("kdrill quotas")))
 }

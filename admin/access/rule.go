@@ -1,7 +1,7 @@
 // Package access answers who may do what in a cluster. It has the rules of access control lists (ACLs) and decides by
 // them as Kafka's authorizers do.
 //
-// [Read] gets the rules and the authorizer's settings from the cluster. [Options] are the options of Apache's
+// Package kclient reads the rules and the authorizer's settings from the cluster. [Options] are the options of Apache's
 // kafka-acls, which become rules. [Filter] selects rules. [Rules.Decide] answers a question, with the rule that decides.
 //
 // All types are values. Names are spelled as in Apache's tools: Read, Allow, transactional-id.

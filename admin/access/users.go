@@ -2,7 +2,6 @@ package access
 
 import (
 	"cmp"
-	"context"
 	"crypto/pbkdf2"
 	"crypto/rand"
 	"crypto/sha256"
@@ -12,8 +11,6 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"kdrill/admin/kclient"
 )
 
 // Account is a user whose password Kafka stores. Users that log in otherwise, for example with PLAIN, have none.
@@ -47,30 +44,14 @@ func ParseMechanism(text string) (string, error) {
 	return "", fmt.Errorf("there is no mechanism %q: write %s", text, strings.Join(Mechanisms[1:], " or "))
 }
 
-// Accounts reads all users with SCRAM credentials, sorted by name.
-func Accounts(ctx context.Context, c *kclient.Client) ([]Account, error) {
-	resp, err := c.AskAny(ctx, func() kmsg.Request {
-		req := kmsg.NewPtrDescribeUserSCRAMCredentialsRequest()
-		req.Users = []kmsg.DescribeUserSCRAMCredentialsRequestUser{} // Apache's brokers do not answer if they deny a request with null
-		return req
-	}, kclient.Answered)
-	if err != nil {
-		return nil, err
+// AccountIn returns the user of a result, with its credentials sorted by mechanism.
+func AccountIn(r kmsg.DescribeUserSCRAMCredentialsResponseResult) Account {
+	a := Account{User: r.User}
+	for _, info := range r.CredentialInfos {
+		a.Credentials = append(a.Credentials, Credential{Mechanism: nameOf(Mechanisms, info.Mechanism), Iterations: info.Iterations})
 	}
-	var all []Account
-	for _, r := range resp.(*kmsg.DescribeUserSCRAMCredentialsResponse).Results {
-		if err := kclient.ProtocolError(r.ErrorCode, r.ErrorMessage); err != nil {
-			return nil, fmt.Errorf("read user %s: %w", r.User, err)
-		}
-		a := Account{User: r.User}
-		for _, info := range r.CredentialInfos {
-			a.Credentials = append(a.Credentials, Credential{Mechanism: nameOf(Mechanisms, info.Mechanism), Iterations: info.Iterations})
-		}
-		slices.SortFunc(a.Credentials, func(a, b Credential) int { return cmp.Compare(a.Mechanism, b.Mechanism) })
-		all = append(all, a)
-	}
-	slices.SortFunc(all, func(a, b Account) int { return cmp.Compare(a.User, b.User) })
-	return all, nil
+	slices.SortFunc(a.Credentials, func(a, b Credential) int { return cmp.Compare(a.Mechanism, b.Mechanism) })
+	return a
 }
 
 // Secret is a password. It is never printed.

@@ -43,7 +43,8 @@ type Client struct {
 	http  *http.Client
 	last  atomic.Int32 // the worker that answered last
 
-	passwords sync.Map // for each class of a plugin, the names of its settings with the type PASSWORD
+	mu        sync.Mutex
+	passwords map[string][]string // for each class of a plugin, the names of its settings with the type PASSWORD
 }
 
 // New returns a client without connecting to a worker. warn is called as in [security.Settings.TLSTo].

@@ -50,8 +50,11 @@ func (c *Client) secrets(ctx context.Context, configs ...map[string]string) (*se
 
 // passwordsOf returns the settings of a plugin that have the type PASSWORD. Workers before Kafka 3.2 report none.
 func (c *Client) passwordsOf(ctx context.Context, class string) (names []string, err error) {
-	if known, ok := c.passwords.Load(class); ok {
-		return known.([]string), nil
+	c.mu.Lock()
+	known, ok := c.passwords[class]
+	c.mu.Unlock()
+	if ok {
+		return known, nil
 	}
 	var definitions []struct{ Name, Type string }
 	err = c.do(ctx, http.MethodGet, "/connector-plugins/"+url.PathEscape(class)+"/config", nil, &definitions)
@@ -63,7 +66,12 @@ func (c *Client) passwordsOf(ctx context.Context, class string) (names []string,
 			names = append(names, d.Name)
 		}
 	}
-	c.passwords.Store(class, names)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.passwords == nil {
+		c.passwords = map[string][]string{}
+	}
+	c.passwords[class] = names
 	return names, nil
 }
 

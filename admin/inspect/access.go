@@ -12,7 +12,7 @@ type Access struct{ Principal string }
 
 // Read implements Page.
 func (p Access) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	rules, err := access.ReadRules(ctx, c)
+	rules, err := c.AccessRules(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -55,7 +55,7 @@ type Answered struct {
 
 // Read implements Page.
 func (p Verdicts) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	rules, err := access.ReadRules(ctx, c)
+	rules, err := c.AccessRules(ctx)
 	if err != nil {
 		return nil, err
 	}

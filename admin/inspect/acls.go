@@ -13,7 +13,7 @@ type ACLs struct{ access.Filter }
 
 // Read implements Page.
 func (p ACLs) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	rules, err := access.List(ctx, c)
+	rules, err := c.ACLs(ctx)
 	if err != nil {
 		return nil, err
 	}

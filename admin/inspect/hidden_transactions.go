@@ -22,7 +22,7 @@ const arbitraryID = "kdrill-permission-check"
 // lists without an error, also for a user who administers the cluster. But they refuse to describe such an ID, before they look for it.
 // All IDs that match the same rules get the same decision, so one ID for each pattern in the rules covers them all.
 func checkAllVisible(ctx context.Context, c *kclient.Client) error {
-	rules, unread := access.ListOfType(ctx, c, kmsg.ACLResourceTypeTransactionalId)
+	rules, unread := c.ACLsOfType(ctx, kmsg.ACLResourceTypeTransactionalId)
 	if _, noAuthorizer := errors.AsType[*admin.OffError](unread); noAuthorizer {
 		unread = nil
 	}

@@ -12,7 +12,7 @@ type Quotas struct{}
 
 // Read implements Page.
 func (p Quotas) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	all, err := access.Quotas(ctx, c)
+	all, err := c.Quotas(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ type Effective struct {
 
 // Read implements Page.
 func (p QuotaOf) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	all, err := access.Quotas(ctx, c)
+	all, err := c.Quotas(ctx)
 	if err != nil {
 		return nil, err
 	}

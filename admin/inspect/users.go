@@ -14,7 +14,7 @@ type Users struct{}
 
 // Read implements Page.
 func (p Users) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	all, err := access.Accounts(ctx, c)
+	all, err := c.Accounts(ctx)
 	if err != nil {
 		return nil, err
 	}

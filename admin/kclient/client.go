@@ -19,6 +19,7 @@ import (
 	"kdrill/admin/connect"
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
+	"kdrill/admin/security"
 	"kdrill/internal/shell"
 )
 
@@ -27,8 +28,8 @@ import (
 // that error. It is safe for concurrent use.
 type Client struct {
 	cfg           Config
-	opts          []kgo.Opt // without the option for dialing
-	dial          dialOption
+	secure        security.Settings
+	versions      *kversion.Versions
 	firstResponse time.Duration // time limit of a request that any broker can answer
 	decoder       *schemas.Decoder
 	smallMetadata atomic.Bool // the metadata of all topics is a small response
@@ -67,7 +68,7 @@ func NewClient(cfg Config) (*Client, error) {
 // Open is like [NewClient], but accepts a configuration without brokers, for work that is [Outside].
 func Open(cfg Config) (*Client, error) {
 	cfg = cfg.WithDefaults()
-	opts, dial, err := cfg.separateOptions()
+	secure, err := cfg.clientSecurity()
 	if err != nil {
 		return nil, err
 	}
@@ -81,7 +82,7 @@ func Open(cfg Config) (*Client, error) {
 	}
 	lifetime, end := context.WithCancel(context.Background())
 	return &Client{
-		cfg: cfg, opts: append(opts, kgo.MaxVersions(versions)), dial: dial, firstResponse: cfg.Deadline, decoder: decoder,
+		cfg: cfg, secure: secure, versions: versions, firstResponse: cfg.Deadline, decoder: decoder,
 		conns: map[connKey][]*conn{}, addresses: map[int32]string{}, responded: map[string]time.Time{},
 		usesZooKeeper: map[string]bool{}, lateDisks: map[string]lateDisk{},
 		seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
@@ -154,7 +155,7 @@ const operationTimeout = 5 * time.Second
 
 // Tail returns a reader of one topic.
 func (c *Client) Tail(spec records.Spec) (*records.Tail, error) {
-	opts, err := c.cfg.clientOptions()
+	opts, err := clientOptions(c.cfg)
 	if err != nil {
 		return nil, err
 	}
@@ -179,7 +180,7 @@ func (c *Client) Producer(ctx context.Context, spec records.Produce) (*records.P
 			return nil, err
 		}
 	}
-	opts, err := c.cfg.clientOptions()
+	opts, err := clientOptions(c.cfg)
 	if err != nil {
 		return nil, err
 	}

@@ -184,31 +184,36 @@ func (c Config) decoder() (*schemas.Decoder, error) {
 }
 
 // clientOptions returns the options for all connections to brokers of the cluster.
-func (c Config) clientOptions() ([]kgo.Opt, error) {
+func clientOptions(c Config) ([]kgo.Opt, error) {
 	if err := c.Fallback.err(); err != nil {
 		return nil, err
 	}
-	opts, dial, err := c.separateOptions()
+	secure, err := c.clientSecurity()
 	if err != nil {
 		return nil, err
 	}
-	opts = append(opts, kgo.WithHooks(routeWarner{c.Warn}))
-	return append(opts, dial(max(defaultConnectTimeout, c.Deadline), nil)), nil
+	dial := dialOption(c, secure, max(defaultConnectTimeout, c.Deadline), nil)
+	return append(loginOptions(secure), kgo.WithHooks(routeWarner{c.Warn}), dial), nil
 }
 
-// separateOptions returns the same options, with the one for dialing separately.
-func (c Config) separateOptions() ([]kgo.Opt, dialOption, error) {
+// clientSecurity is [Config.Security] for a new client. It logs the properties that are ignored.
+func (c Config) clientSecurity() (security.Settings, error) {
 	secure, err := c.Security()
 	if err != nil {
-		return nil, nil, err
+		return security.Settings{}, err
 	}
-	opts := []kgo.Opt{kgo.ClientID(cmp.Or(secure.ClientID, software)), kgo.SoftwareNameAndVersion(software, softwareVersion())}
-	opts = append(opts, kgo.DisableClientMetrics())
 	for _, name := range secure.Ignored {
 		c.Log.Info("client property has no effect here", "file", c.Properties, "key", name)
 	}
+	return secure, nil
+}
+
+// loginOptions returns the options with which a client identifies itself.
+func loginOptions(secure security.Settings) []kgo.Opt {
+	opts := []kgo.Opt{kgo.ClientID(cmp.Or(secure.ClientID, software)), kgo.SoftwareNameAndVersion(software, softwareVersion())}
+	opts = append(opts, kgo.DisableClientMetrics())
 	if secure.Login != nil {
 		opts = append(opts, kgo.SASL(secure.Login))
 	}
-	return opts, c.dialOption(secure), nil
+	return opts
 }

@@ -65,8 +65,16 @@ func (c *Client) isLarge(req kmsg.Request) bool {
 
 // conn is the client for one connection, with its activity.
 type conn struct {
-	*kgo.Client
+	broker   kmsg.Requestor
+	close    func()
 	activity *activity
+}
+
+// newBrokerClient returns a client of franz-go that starts at one broker, and repeats no request.
+func newBrokerClient(c *Client, addr string, connectLimit time.Duration, activity *activity, more ...kgo.Opt) (*kgo.Client, error) {
+	dial := dialOption(c.cfg, c.secure, connectLimit, activity)
+	opts := append(loginOptions(c.secure), kgo.MaxVersions(c.versions), kgo.SeedBrokers(addr), kgo.RequestRetries(0), dial)
+	return kgo.NewClient(append(opts, more...)...)
 }
 
 // conn returns a connection; the caller must call release afterwards. Only connections for ordinary requests carry
@@ -86,14 +94,12 @@ func (c *Client) conn(l connKey) (*conn, error) {
 	}
 	limit, activity := c.silenceLimit(l), newActivity()
 	activity.throttle = &c.throttle
-	cl, err := kgo.NewClient(append(slices.Clone(c.opts),
-		kgo.SeedBrokers(l.addr), c.dial(limit, activity), kgo.RequestTimeoutOverhead(limit),
-		kgo.RequestRetries(0), kgo.RetryTimeout(limit), kgo.ConnIdleTimeout(keptIdle),
-	)...)
+	cl, err := newBrokerClient(c, l.addr, limit, activity,
+		kgo.RequestTimeoutOverhead(limit), kgo.RetryTimeout(limit), kgo.ConnIdleTimeout(keptIdle))
 	if err != nil {
 		return nil, err
 	}
-	w := &conn{cl, activity}
+	w := &conn{broker: cl.SeedBrokers()[0], close: cl.Close, activity: activity}
 	if l.kind == ordinary {
 		c.conns[l] = []*conn{w}
 	}
@@ -129,7 +135,7 @@ const keptIdle = 45 * time.Second
 
 func closeConns(all []*conn) {
 	for _, w := range all {
-		w.Close()
+		w.close()
 	}
 }
 

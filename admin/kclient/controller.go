@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"slices"
 	"strconv"
 	"sync/atomic"
 	"syscall"
@@ -45,19 +44,29 @@ func explainLastAttempt(err error) error {
 // AtController runs do, which sends one request to the controller. If the request was not sent, or the broker replied
 // NOT_CONTROLLER, it looks up the controller and retries, for up to 10 seconds. It never repeats a request that was sent
 // but not answered.
-func (c *Client) AtController(ctx context.Context, do func(context.Context, *kadm.Client) error) error {
+func (c *Client) AtController(ctx context.Context, do func(context.Context, Controller) error) error {
 	if err := c.cfg.Allowed(); err != nil {
 		return err
 	}
-	return c.atController(ctx, true, withAdmin(do))
+	return c.atController(ctx, true, do)
 }
 
-func withAdmin(do func(context.Context, *kadm.Client) error) changeFunc {
-	return func(ctx context.Context, cl *kgo.Client) error {
-		k := kadm.NewClient(cl)
-		k.SetTimeoutMillis(int32(operationTimeout.Milliseconds()))
-		return do(ctx, k)
-	}
+// Controller sends a request to the controller. Its other methods are those of [kadm.Client].
+type Controller interface {
+	kmsg.Requestor
+	ElectLeaders(context.Context, kadm.ElectLeadersHow, kadm.TopicsSet) (kadm.ElectLeadersResults, error)
+	AlterPartitionAssignments(context.Context, kadm.AlterPartitionAssignmentsReq) (kadm.AlterPartitionAssignmentsResponses, error)
+}
+
+type adminClient struct {
+	kmsg.Requestor
+	*kadm.Client
+}
+
+func newAdminClient(cl *kgo.Client) adminClient {
+	k := kadm.NewClient(cl)
+	k.SetTimeoutMillis(int32(operationTimeout.Milliseconds()))
+	return adminClient{cl, k}
 }
 
 // Change is [Client.AtController] for a request that kadm does not have. If the broker refused some items of the request,
@@ -66,7 +75,7 @@ func (c *Client) Change(ctx context.Context, req kmsg.Request) (resp kmsg.Respon
 	if err := c.cfg.allowedTo(req); err != nil {
 		return nil, err
 	}
-	err = c.atController(ctx, true, func(ctx context.Context, cl *kgo.Client) (err error) {
+	err = c.atController(ctx, true, func(ctx context.Context, cl Controller) (err error) {
 		if resp, err = cl.Request(ctx, req); err != nil {
 			return explainUnsupported(req, err)
 		}
@@ -151,7 +160,7 @@ func (c *Client) askController(ctx context.Context, isRationed bool, do changeFu
 }
 
 // changeFunc sends one request to the controller.
-type changeFunc = func(context.Context, *kgo.Client) error
+type changeFunc = func(context.Context, Controller) error
 
 // sendChange sends a change over a new connection. pings counts the ping that the broker answers after a timeout.
 func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int32, do changeFunc) (sent bool, err error) {
@@ -166,13 +175,12 @@ func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int3
 	})
 	to.connects()
 	defer to.silence.Stop()
-	cl, err := kgo.NewClient(append(slices.Clone(c.opts), kgo.SeedBrokers(addr), kgo.WithHooks(&to),
-		kgo.RequestRetries(0), c.dial(connectTimeout, to.activity), kgo.RequestTimeoutOverhead(2*limit))...)
+	cl, err := newBrokerClient(c, addr, connectTimeout, to.activity, kgo.WithHooks(&to), kgo.RequestTimeoutOverhead(2*limit))
 	if err != nil {
 		return false, err
 	}
 	defer cl.Close()
-	if err = do(limited, cl); err != nil && ctx.Err() == nil && limited.Err() != nil {
+	if err = do(limited, newAdminClient(cl)); err != nil && ctx.Err() == nil && limited.Err() != nil {
 		err = context.Cause(limited)
 	}
 	if _, answered := errors.AsType[*kerr.Error](err); err == nil || answered {

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -50,8 +49,8 @@ func TestAnotherBrokerIsAskedWhereTheControllerIsOutOfReach(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if err := c.AtController(t.Context(), func(ctx context.Context, a *kadm.Client) error {
-		_, err := a.CreateTopic(ctx, 1, 1, nil, "orders")
+	if err := c.AtController(t.Context(), func(ctx context.Context, a Controller) error {
+		_, err := a.(adminClient).CreateTopic(ctx, 1, 1, nil, "orders")
 		return err
 	}); err != nil {
 		t.Error(err)

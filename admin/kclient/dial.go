@@ -20,41 +20,37 @@ import (
 // defaultConnectTimeout limits how long a broker may take to accept a connection, unless the caller has another limit.
 const defaultConnectTimeout = 2 * time.Second
 
-// dialOption returns the option with which a Kafka client connects to brokers. limit is the time to accept a connection.
-type dialOption func(limit time.Duration, activity *activity) kgo.Opt
-
-// dialOption also passes all connections through the gate.
-func (c Config) dialOption(secure security.Settings) dialOption {
-	return func(limit time.Duration, activity *activity) kgo.Opt {
-		return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
-			if err := c.Identity.Rejected(address); err != nil {
+// dialOption returns the option with which a Kafka client connects to brokers, and passes all connections through the gate.
+// limit is the time to accept a connection.
+func dialOption(c Config, secure security.Settings, limit time.Duration, activity *activity) kgo.Opt {
+	return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
+		if err := c.Identity.Rejected(address); err != nil {
+			return nil, err
+		}
+		if err := awaitLogin(ctx, secure.Login, address, activity); err != nil {
+			return nil, err
+		}
+		connecting, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		conn, err := c.Route.Dial(connecting, address)
+		if err != nil {
+			return nil, err
+		}
+		activity.connected()
+		timed := &idleTimeoutConn{Conn: conn, activity: activity}
+		conn = timed
+		if config := secure.TLSTo(address, c.Warn); config != nil {
+			if conn, err = startTLS(ctx, timed, address, config, limit); err != nil {
 				return nil, err
 			}
-			if err := awaitLogin(ctx, secure.Login, address, activity); err != nil {
-				return nil, err
-			}
-			connecting, cancel := context.WithTimeout(ctx, limit)
-			defer cancel()
-			conn, err := c.Route.Dial(connecting, address)
-			if err != nil {
-				return nil, err
-			}
-			activity.connected()
-			timed := &idleTimeoutConn{Conn: conn, activity: activity}
-			conn = timed
-			if config := secure.TLSTo(address, c.Warn); config != nil {
-				if conn, err = startTLS(ctx, timed, address, config, limit); err != nil {
-					return nil, err
-				}
-			}
-			conn = secure.Login.Watch(conn, address, activity.excuseLogin)
-			conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle)
-			if c.MayChange == nil {
-				return &gate{Conn: conn}, nil
-			}
-			return &gate{Conn: conn, allowed: c.Allowed}, nil
-		})
-	}
+		}
+		conn = secure.Login.Watch(conn, address, activity.excuseLogin)
+		conn = c.Identity.Guard(conn, address, readOnly, activity.noteThrottle)
+		if c.MayChange == nil {
+			return &gate{Conn: conn}, nil
+		}
+		return &gate{Conn: conn, allowed: c.Allowed}, nil
+	})
 }
 
 // awaitLogin waits until a login at a broker may start. That time does not count as the broker's silence.

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -37,9 +36,9 @@ func replaceCluster(t *testing.T, old *kfake.Cluster) {
 func TestNothingChangesAnotherClusterAtTheSameAddress(t *testing.T) {
 	for name, change := range map[string]func(ctx context.Context, c *Client, replace func()) error{
 		"at the controller": func(ctx context.Context, c *Client, replace func()) error {
-			return c.AtController(ctx, func(ctx context.Context, k *kadm.Client) error {
+			return c.AtController(ctx, func(ctx context.Context, k Controller) error {
 				replace() // after the last look at the metadata
-				_, err := k.DeleteTopics(ctx, "orders")
+				_, err := k.(adminClient).DeleteTopics(ctx, "orders")
 				return err
 			})
 		},
@@ -50,7 +49,7 @@ func TestNothingChangesAnotherClusterAtTheSameAddress(t *testing.T) {
 		},
 		"by a producer": func(ctx context.Context, c *Client, replace func()) error {
 			replace()
-			opts, err := c.cfg.clientOptions()
+			opts, err := clientOptions(c.cfg)
 			if err != nil {
 				return err
 			}

@@ -65,13 +65,12 @@ type digesterKey struct{}
 
 // roundTrip sends a request, and decodes its response.
 func (w *conn) roundTrip(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
-	broker := w.SeedBrokers()[0]
 	d, wantsDigest := ctx.Value(digesterKey{}).(*digester)
 	metadata, isMetadata := req.(*kmsg.MetadataRequest)
 	if !wantsDigest || !isMetadata || metadata.Topics != nil {
-		return broker.Request(ctx, req)
+		return w.broker.Request(ctx, req)
 	}
-	resp, err := broker.Request(ctx, digestRequest{metadata, d.known})
+	resp, err := w.broker.Request(ctx, digestRequest{metadata, d.known})
 	if err != nil {
 		return nil, err
 	}

@@ -63,11 +63,11 @@ func (c *Client) Reassign(ctx context.Context, req kadm.AlterPartitionAssignment
 		for _, a := range some {
 			part.Assign(a.topic, a.partition, a.replicas)
 		}
-		return c.atController(ctx, startsMove, withAdmin(func(ctx context.Context, k *kadm.Client) error {
+		return c.atController(ctx, startsMove, func(ctx context.Context, k Controller) error {
 			answered, err := k.AlterPartitionAssignments(ctx, part)
 			addAnswers(answers, answered)
 			return err
-		}))
+		})
 	}
 	addrs, _ := c.addrs()
 	if isNeeded, _ := c.needsZooKeeper(ctx, addrs...); !isNeeded {

@@ -39,7 +39,7 @@ func (o AddACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
 	if err := o.Check(); err != nil {
 		return Plan{}, err
 	}
-	present, err := access.ReadRules(ctx, c)
+	present, err := c.AccessRules(ctx)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -109,7 +109,7 @@ func (o AddACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
 		return "", err
 	}
 	warning := ""
-	if present, err := access.ReadRules(ctx, c); err == nil {
+	if present, err := c.AccessRules(ctx); err == nil {
 		warning = warnings(present, rules)
 	}
 	if _, err := c.Change(ctx, access.Creation(rules)); err != nil {
@@ -156,7 +156,7 @@ func (o DeleteACLs) Plan(*admin.Snapshot) (plan Plan, err error) {
 
 // PlanNow implements Current.
 func (o DeleteACLs) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	present, err := access.ReadRules(ctx, c)
+	present, err := c.AccessRules(ctx)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -232,7 +232,7 @@ func similar(present, wanted []access.Rule) string {
 
 // Do implements Operation.
 func (o DeleteACLs) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	present, err := access.ReadRules(ctx, c)
+	present, err := c.AccessRules(ctx)
 	if err != nil {
 		return "", err
 	}

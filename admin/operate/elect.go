@@ -224,7 +224,7 @@ func firstRefusal(results kadm.ElectLeadersResults) error {
 
 func elect(ctx context.Context, c *kclient.Client, how kadm.ElectLeadersHow, needed kadm.TopicsSet) (kadm.ElectLeadersResults, error) {
 	var results kadm.ElectLeadersResults
-	err := c.AtController(ctx, func(ctx context.Context, k *kadm.Client) (err error) {
+	err := c.AtController(ctx, func(ctx context.Context, k kclient.Controller) (err error) {
 		if results, err = k.ElectLeaders(ctx, how, needed); err != nil {
 			return kclient.Permission(err, int16(kmsg.ElectLeaders), "")
 		}

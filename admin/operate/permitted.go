@@ -6,7 +6,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
 )
 
@@ -52,7 +51,7 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 	case MoveReplicas, CancelMoves, SteerMoves:
 		return c.MaySendForCluster(ctx, kmsg.AlterPartitionAssignments)
 	case SetPassword, DeleteUsers:
-		if _, err := access.Accounts(ctx, c); kclient.Denied(err) { // Alter includes Describe
+		if _, err := c.Accounts(ctx); kclient.Denied(err) { // Alter includes Describe
 			return kclient.Permission(kerr.ClusterAuthorizationFailed, int16(kmsg.AlterUserSCRAMCredentials), "")
 		}
 		return c.MaySendForCluster(ctx, kmsg.AlterUserSCRAMCredentials)
@@ -68,7 +67,7 @@ func mayCommit(ctx context.Context, c *kclient.Client, groups, topics []string) 
 }
 
 func mayChangeRules(ctx context.Context, c *kclient.Client, key kmsg.Key) error {
-	if _, err := access.ListOfType(ctx, c, kmsg.ACLResourceTypeCluster); kclient.Denied(err) { // Alter includes Describe
+	if _, err := c.ACLsOfType(ctx, kmsg.ACLResourceTypeCluster); kclient.Denied(err) { // Alter includes Describe
 		return kclient.Permission(kerr.ClusterAuthorizationFailed, int16(key), "")
 	}
 	return c.MaySendForCluster(ctx, key)

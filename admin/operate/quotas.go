@@ -69,7 +69,7 @@ func (o AlterQuota) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error
 
 // present returns the limits that the client has now.
 func (o AlterQuota) present(ctx context.Context, c *kclient.Client) (map[string]float64, error) {
-	all, err := access.Quotas(ctx, c)
+	all, err := c.Quotas(ctx)
 	if i := slices.IndexFunc(all, func(q access.Quota) bool { return q.Client == o.Of }); i >= 0 {
 		return all[i].Limits, nil
 	}

@@ -111,7 +111,7 @@ func (o SetPassword) plan(present access.Account) (plan Plan) {
 
 // account returns the stored credentials of a user, without any if there is no such user.
 func account(ctx context.Context, c *kclient.Client, user string) (access.Account, error) {
-	all, err := access.Accounts(ctx, c)
+	all, err := c.Accounts(ctx)
 	if i := slices.IndexFunc(all, func(a access.Account) bool { return a.User == user }); i >= 0 {
 		return all[i], nil
 	}

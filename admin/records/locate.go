@@ -31,14 +31,14 @@ type look struct {
 // look requests the leaders of the topic, and the ends of partitions that are not known yet. since is in milliseconds,
 // or -1 if it is not needed.
 func (r *reading) look(ctx context.Context, known map[int32]bool, since int64) look {
-	topics, err := kadm.NewClient(r.client).ListTopicsWithInternal(ctx, r.spec.Topic)
+	topics, err := r.client.DescribeTopic(ctx, r.spec.Topic)
 	// A broker that has just started does not know the topics yet.
 	for tries := 0; tries < 5 && err == nil && errors.Is(topics[r.spec.Topic].Err, kerr.UnknownTopicOrPartition); tries++ {
 		select {
 		case <-ctx.Done():
 		case <-time.After(betweenAsks):
 		}
-		topics, err = kadm.NewClient(r.client).ListTopicsWithInternal(ctx, r.spec.Topic)
+		topics, err = r.client.DescribeTopic(ctx, r.spec.Topic)
 	}
 	detail := topics[r.spec.Topic]
 	switch {

@@ -47,7 +47,7 @@ func (p Produce) timeout() time.Duration {
 }
 
 // options returns the options of the client, or an error for an invalid setting.
-func (p Produce) options() ([]kgo.Opt, error) {
+func produceOptions(p Produce) ([]kgo.Opt, error) {
 	opts := []kgo.Opt{
 		kgo.DialTimeout(2 * time.Second), kgo.ProduceRequestTimeout(overdue), kgo.MetadataMinAge(100 * time.Millisecond),
 		kgo.RequestTimeoutOverhead(min(10*time.Second, p.timeout())), // on a slow link, a batch and its response take longer
@@ -96,7 +96,7 @@ func (p Produce) compressor() (kgo.Compressor, error) {
 // has written them, so that a retry changes neither the order nor the number of records.
 type Producer struct {
 	spec       Produce
-	client     *kgo.Client // connections and leaders
+	client     kafkaClient // connections and leaders
 	compressor kgo.Compressor
 	begun      time.Time
 	ctx        context.Context // of all requests
@@ -153,7 +153,7 @@ type Written struct {
 
 // NewProducer creates a producer whose connections use these options.
 func NewProducer(spec Produce, opts ...kgo.Opt) (*Producer, error) {
-	own, err := spec.options()
+	own, err := produceOptions(spec)
 	if err != nil {
 		return nil, err
 	}
@@ -165,7 +165,7 @@ func NewProducer(spec Produce, opts ...kgo.Opt) (*Producer, error) {
 		return nil, err
 	}
 	own = append(own, kgo.WithCompressor(p.compressor), kgo.WithHooks(p))
-	if p.client, err = kgo.NewClient(append(slices.Clone(opts), own...)...); err != nil {
+	if p.client, err = newKafkaClient(opts, own...); err != nil {
 		return nil, err
 	}
 	p.moved.L = &p.mu

@@ -3,7 +3,6 @@ package records
 import (
 	"bufio"
 	"context"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -24,7 +23,7 @@ type reading struct {
 	selector *selector
 
 	spec     Spec
-	client   *kgo.Client
+	client   kafkaClient
 	topic    kadm.TopicDetail
 	batches  batchReader
 	next     Place // the next offset to read
@@ -63,11 +62,11 @@ type reading struct {
 // filterBytes is how much of a key, a value or all headers is read for filters, even if less of it is delivered.
 const filterBytes = 8 << 20
 
-func (t *Tail) dial() (*kgo.Client, error) {
-	return kgo.NewClient(append(slices.Clone(t.opts),
+func dialForReading(opts []kgo.Opt) (kafkaClient, error) {
+	return newKafkaClient(opts,
 		kgo.DialTimeout(2*time.Second), kgo.RequestTimeoutOverhead(2*time.Second),
 		kgo.MetadataMinAge(100*time.Millisecond), kgo.MetadataMaxAge(10*time.Second),
-	)...)
+	)
 }
 
 // open determines where to begin.

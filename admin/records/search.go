@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/internal/sleep"
@@ -24,7 +23,7 @@ import (
 // the newest matches.
 type search struct {
 	spec    Spec
-	client  *kgo.Client
+	client  kafkaClient
 	batches batchReader
 
 	cursors  map[partitionName]*cursor

@@ -67,7 +67,7 @@ func (s *Spec) several() bool { return s.AllTopics || len(s.Topics) > 0 }
 // Tail reads one topic, or several.
 type Tail struct {
 	spec    Spec
-	opts    []kgo.Opt
+	dial    func() (kafkaClient, error)
 	batches chan Batch
 
 	// Lost receives a sentence about records that cannot be read or searched. It may be nil.
@@ -86,7 +86,8 @@ func NewTail(spec Spec, opts ...kgo.Opt) *Tail {
 		spec.Most = 64 << 10
 		spec.headerLimit = 1 << 20
 	}
-	return &Tail{spec: spec, opts: opts, batches: make(chan Batch, 1)}
+	dial := func() (kafkaClient, error) { return dialForReading(opts) }
+	return &Tail{spec: spec, dial: dial, batches: make(chan Batch, 1)}
 }
 
 // Each calls f for every matching record until ctx ends, the end is reached or f fails. Records of a partition are in

@@ -24,8 +24,14 @@ const (
 // others.
 type unpacker struct {
 	gzip gzip.Reader
-	lz4  *lz4.Reader
+	lz4  lz4Reader
 	zstd *zstd.Decoder
+}
+
+// lz4Reader is an [lz4.Reader], whose generic tables each importing package would compile again.
+type lz4Reader interface {
+	io.Reader
+	Reset(io.Reader)
 }
 
 func (u *unpacker) close() {

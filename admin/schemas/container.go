@@ -176,28 +176,28 @@ type containerCodec struct {
 // containerSchemas caches compiled schemas by their text, because the records of a topic repeat a few of them.
 type containerSchemas struct {
 	mu     sync.Mutex
-	codecs map[string]avroCodec
+	codecs map[string]codec
 }
 
-func (c *containerSchemas) compile(text []byte) (avroCodec, error) {
+func compileContainerSchema(c *containerSchemas, text []byte) (avroCodec, error) {
 	if len(text) > mostContainerSchema {
 		return avroCodec{}, fmt.Errorf("it is larger than %d MB", mostContainerSchema>>20)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if codec, ok := c.codecs[string(text)]; ok {
-		return codec, nil
+	if cached, ok := c.codecs[string(text)].(avroCodec); ok {
+		return cached, nil
 	}
-	codec, err := newAvroCodec(string(text), nil)
+	compiled, err := newAvroCodec(string(text), nil)
 	if err != nil {
-		return codec, err
+		return compiled, err
 	}
-	codec.bare = false
+	compiled.bare = false
 	if c.codecs == nil || len(c.codecs) == mostCachedSchemas {
-		c.codecs = map[string]avroCodec{}
+		c.codecs = map[string]codec{}
 	}
-	c.codecs[string(text)] = codec
-	return codec, nil
+	c.codecs[string(text)] = compiled
+	return compiled, nil
 }
 
 // layoutOf returns the layout of a container file, or nil for other data.
@@ -225,7 +225,7 @@ func (c *containerSchemas) layoutOf(data []byte) *layout {
 	var err error
 	if s.err != nil {
 		l.err = fmt.Errorf("the header of its Avro container file: %w", s.err)
-	} else if codec.objects, err = c.compile(schema); err != nil {
+	} else if codec.objects, err = compileContainerSchema(c, schema); err != nil {
 		l.err = fmt.Errorf("the schema of its Avro container file: %w", err)
 	}
 	count, _, _ := codec.eachBlock(data, func([]byte) ([]byte, error) { return nil, nil })

@@ -139,7 +139,7 @@ func TestIAMLogsInToAServerThatVerifies(t *testing.T) {
 	local := route.For(route.Spec{Map: []string{mskHost + ":9098=" + l.Addr().String()}})
 	for _, properties := range []string{iamLogin, iamAsOAuth} {
 		for secret, want := range map[string]error{"s3cret": nil, "wrong": kerr.SaslAuthenticationFailed} {
-			client, err := kgo.NewClient(append(withKeys(t, secret, properties).Options(local), kgo.SeedBrokers(mskHost+":9098"))...)
+			client, err := kgo.NewClient(append(Options(withKeys(t, secret, properties), local), kgo.SeedBrokers(mskHost+":9098"))...)
 			if err != nil {
 				t.Fatal(err)
 			}

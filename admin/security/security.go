@@ -86,9 +86,9 @@ func (c Commands) read(path string) (Settings, error) {
 }
 
 // Options returns the options for connections to a broker.
-func (s Settings) Options(over *route.Route) (opts []kgo.Opt) {
+func Options(s Settings, over *route.Route) (opts []kgo.Opt) {
 	if !s.IsPlain(over) || s.Identity != nil {
-		opts = append(opts, s.Dialer(over, 10*time.Second))
+		opts = append(opts, Dialer(s, over, 10*time.Second))
 	}
 	if s.Login != nil {
 		opts = append(opts, kgo.SASL(s.Login))
@@ -102,7 +102,7 @@ func (s Settings) IsPlain(over *route.Route) bool {
 }
 
 // Dialer returns the option with which a client connects to brokers.
-func (s Settings) Dialer(over *route.Route, timeout time.Duration) kgo.Opt {
+func Dialer(s Settings, over *route.Route, timeout time.Duration) kgo.Opt {
 	return kgo.Dialer(func(ctx context.Context, _, address string) (net.Conn, error) {
 		if err := s.Identity.Rejected(address); err != nil {
 			return nil, err

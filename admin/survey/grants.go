@@ -31,7 +31,7 @@ func (r *reader) grants(ctx context.Context, writes []admin.Writes) ([]admin.Gra
 	if len(r.cluster.Topics) == 0 {
 		return nil, time.Time{}
 	}
-	list, err := access.List(ctx, r.client)
+	list, err := r.client.ACLs(ctx)
 	if err != nil {
 		if _, isOff := errors.AsType[*admin.OffError](err); !isOff {
 			r.noteGap(admin.Denied, "ACLs", err)

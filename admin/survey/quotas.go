@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
 )
 
 // quotasEvery is the interval for quotas while a group stays behind for another reason.
@@ -32,7 +31,7 @@ func (r *reader) readQuotas(ctx context.Context, next *admin.Survey) {
 		next.QuotasFor = r.before.QuotasFor
 		return
 	}
-	all, err := access.Quotas(ctx, r.client)
+	all, err := r.client.Quotas(ctx)
 	if err != nil {
 		r.noteGap(admin.Limited, "quotas", err)
 		return

@@ -90,7 +90,7 @@ func (t Team) prepareFirst(ctx context.Context, c Client, since string) error {
 	if err != nil {
 		return fmt.Errorf("read the start time of the clients: %w", err)
 	}
-	connection, err := t.dial(ctx)
+	connection, err := dialTeam(ctx, t)
 	if err != nil {
 		return err
 	}

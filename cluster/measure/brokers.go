@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin/identity"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security"
 	"kdrill/cluster"
 )
 
@@ -36,7 +37,7 @@ func dial(status cluster.Status, more ...kgo.Opt) (*brokers, error) {
 		cfg.Tokens = a.Tokens
 		cfg.Route = a.Over()
 		cfg.Identity = login.Identity
-		options = append(options, login.Options(a.Over())...)
+		options = append(options, security.Options(login, a.Over())...)
 	}
 	gated, err := kclient.Open(cfg)
 	if err != nil {

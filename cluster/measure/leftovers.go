@@ -92,12 +92,12 @@ func (t Team) removeAll(ctx context.Context, note *startNote) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
 	defer cancel()
-	connection, err := t.dial(ctx)
+	connection, err := dialTeam(ctx, t)
 	if err != nil {
 		return err
 	}
 	defer connection.Close()
-	if err := t.removeMarked(ctx, connection, note); err != nil {
+	if err := removeMarked(ctx, t, connection, note); err != nil {
 		return fmt.Errorf("%w: if brokers are down, kdrill heal starts them; then repeat the command", err)
 	}
 	return note.clear()
@@ -141,7 +141,7 @@ func (t Team) removeProxy(ctx context.Context, note *startNote) error {
 	return t.dismiss(ctx, []Running{{Settings: map[string]string{openedSetting: proxy.Name}}})
 }
 
-func (t Team) removeMarked(ctx context.Context, connection *brokers, note *startNote) error {
+func removeMarked(ctx context.Context, t Team, connection *brokers, note *startNote) error {
 	if t.demo {
 		return removeMarkedTopics(ctx, connection, shop.Topics, shopMark)
 	}

@@ -40,7 +40,7 @@ func (t Team) prepareStart(ctx context.Context, clients []Client) (_ *startup, e
 	if err := t.alone(ctx); err != nil {
 		return nil, err
 	}
-	if s.connection, err = t.dial(ctx); err != nil {
+	if s.connection, err = dialTeam(ctx, t); err != nil {
 		return nil, err
 	}
 	for _, group := range t.Had {

@@ -223,7 +223,7 @@ func (t Team) StartTwin(ctx context.Context, topic string, clients ...Client) ([
 	return nil, errors.Join(err, s.undo(ctx))
 }
 
-func (t Team) dial(ctx context.Context) (*brokers, error) {
+func dialTeam(ctx context.Context, t Team) (*brokers, error) {
 	status, err := t.Cluster.Status(ctx)
 	if err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ unless the answer is yes.`,
 // mayDo answers a single question.
 func mayDo(a *cli.App, c *cobra.Command, q access.Question) error {
 	return a.WithClient(c.Context(), func(client *kclient.Client) error {
-		rules, err := access.ReadRules(c.Context(), client)
+		rules, err := client.AccessRules(c.Context())
 		if err != nil {
 			return err
 		}

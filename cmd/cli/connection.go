@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/admin/ensemble"
@@ -397,7 +396,7 @@ func (a *App) WithClientOf(ctx context.Context, cfg kclient.Config, do func(*kcl
 	}
 	defer c.Close()
 	err = do(c)
-	if quota := access.Throttle(ctx, c, a.Settings().User); quota != "" {
+	if quota := c.DescribeThrottle(ctx, a.Settings().User); quota != "" {
 		fmt.Fprintln(a.Err, "kdrill: "+quota)
 	}
 	return understood(ctx, &a.Connection, c.Config(), err)

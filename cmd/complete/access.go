@@ -28,11 +28,11 @@ func AccessFlags(a *cli.App, c *cobra.Command) *cobra.Command {
 // principalNames returns the principals of all access rules and the users that log in with SCRAM.
 func principalNames(ctx context.Context, a *cli.App) (names []string) {
 	_ = a.WithClient(ctx, func(client *kclient.Client) error {
-		rules, _ := access.List(ctx, client)
+		rules, _ := client.ACLs(ctx)
 		for _, r := range rules {
 			names = append(names, r.Principal)
 		}
-		users, _ := access.Accounts(ctx, client)
+		users, _ := client.Accounts(ctx)
 		for _, u := range users {
 			names = append(names, "User:"+u.User)
 		}

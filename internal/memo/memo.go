@@ -12,6 +12,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"sync"
 	"syscall"
@@ -22,30 +23,48 @@ import (
 )
 
 // Memo is one shared value.
-type Memo[T any] struct {
+type Memo[T any] struct{ file *file }
+
+// In returns the memo of a kind for a subject, which may be any text. With an empty folder, no other process shares it.
+func In[T any](folder, kind, subject string) *Memo[T] {
+	return &Memo[T]{newFile(folder, kind, subject)}
+}
+
+// Load returns the value. A missing or damaged file gives the zero value.
+func (m *Memo[T]) Load() (value T) {
+	m.file.load(&value)
+	return value
+}
+
+// Update calls change once, while no other process changes the value. An error means that only this process sees the result.
+func (m *Memo[T]) Update(change func(*T)) error {
+	var value T
+	return m.file.update(&value, func() { change(&value) })
+}
+
+// file does the work of a [Memo]. It is not generic, because each package that reaches a memo compiles its methods again.
+type file struct {
 	path string // empty without a folder
 
 	mu      sync.Mutex
 	unsaved []byte // the value, while the file cannot be written
 }
 
-// In returns the memo of a kind for a subject, which may be any text. With an empty folder, no other process shares it.
-func In[T any](folder, kind, subject string) *Memo[T] {
+func newFile(folder, kind, subject string) *file {
 	if folder == "" {
-		return &Memo[T]{}
+		return &file{}
 	}
 	sum := sha256.Sum256([]byte(subject))
-	return &Memo[T]{path: filepath.Join(folder, kind+"-"+hex.EncodeToString(sum[:16])+".json")}
+	return &file{path: filepath.Join(folder, kind+"-"+hex.EncodeToString(sum[:16])+".json")}
 }
 
-// Load returns the value. A missing or damaged file gives the zero value.
-func (m *Memo[T]) Load() T {
+func (m *file) load(pointer any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return decode[T](m.read())
+	decode(m.read(), pointer)
 }
 
-func (m *Memo[T]) read() []byte {
+func (m *file) read() []byte {
 	if m.unsaved != nil {
 		return m.unsaved
 	}
@@ -53,16 +72,14 @@ func (m *Memo[T]) read() []byte {
 	return data
 }
 
-func decode[T any](data []byte) T {
-	var value, zero T
-	if json.Unmarshal(data, &value) != nil {
-		return zero
+// decode leaves the zero value if the data is damaged.
+func decode(data []byte, pointer any) {
+	if json.Unmarshal(data, pointer) != nil {
+		reflect.ValueOf(pointer).Elem().SetZero()
 	}
-	return value
 }
 
-// Update calls change once, while no other process changes the value. An error means that only this process sees the result.
-func (m *Memo[T]) Update(change func(*T)) error {
+func (m *file) update(pointer any, change func()) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	lock, lockErr := m.lock()
@@ -73,8 +90,9 @@ func (m *Memo[T]) Update(change func(*T)) error {
 	if lockErr == nil {
 		lockErr = m.checkFormat()
 	}
-	value := decode[T](before)
-	change(&value)
+	decode(before, pointer)
+	change()
+	value := reflect.ValueOf(pointer).Elem().Interface()
 	after, err := stored.EncodeJSON(value, stored.Rest{"format": strconv.AppendInt(nil, int64(stored.NeededFormat(value)), 10)})
 	if err != nil {
 		return err
@@ -93,16 +111,18 @@ func (m *Memo[T]) Update(change func(*T)) error {
 	return nil
 }
 
-func (m *Memo[T]) checkFormat() error {
+func (m *file) checkFormat() error {
 	data, _ := os.ReadFile(m.path)
-	return stored.CheckFormat(decode[struct{ Format int }](data).Format, stored.Newest)
+	var header struct{ Format int }
+	decode(data, &header)
+	return stored.CheckFormat(header.Format, stored.Newest)
 }
 
 // lockTimeout limits the wait for a process that was suspended during an update.
 const lockTimeout = 2 * time.Second
 
 // lock locks the folder until the result is closed.
-func (m *Memo[T]) lock() (*os.File, error) {
+func (m *file) lock() (*os.File, error) {
 	if m.path == "" {
 		return nil, errors.New("there is no state folder")
 	}

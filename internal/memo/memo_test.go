@@ -20,11 +20,11 @@ func TestTheFileHasTheLowestFormatThatHoldsItsValue(t *testing.T) {
 		{before: `{"count":1}`, guest: "ann", want: `{"count":2,"format":5,"guest":"ann"}`},
 		{before: `{"count":1,"format":99}`, want: `{"count":1,"format":99}`, isRefused: true},
 	} {
-		if err := os.WriteFile(m.path, []byte(step.before), 0o600); err != nil {
+		if err := os.WriteFile(m.file.path, []byte(step.before), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		err := m.Update(func(v *visits) { *v = visits{v.Count + 1, step.guest} })
-		if got, _ := os.ReadFile(m.path); string(got) != step.want || (err != nil) != step.isRefused || m.Load().Count != 2 {
+		if got, _ := os.ReadFile(m.file.path); string(got) != step.want || (err != nil) != step.isRefused || m.Load().Count != 2 {
 			t.Errorf("%s became %s and %+v: %v", step.before, got, m.Load(), err)
 		}
 	}

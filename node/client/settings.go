@@ -79,11 +79,11 @@ func readSettings(f *config.File) (settings, error) {
 	f.String("opened", "")
 	f.Bool(KeepGroupSetting, false)
 	over, login := security.OfNode(f)
-	s.connection = append(s.connectionOptions(f), login.Options(over)...)
+	s.connection = append(s.connectionOptions(f), security.Options(login, over)...)
 	like := imitation(library.Named(f.OneOf("like", library.Names()...)))
 	s.options = append(slices.Clone(s.connection), like.options(f, len(s.consume) > 0)...)
 	if login.Identity != nil && login.IsPlain(over) { // a dialer replaces the timeout in the options
-		s.options = append(s.options, login.Dialer(over, like.connectTimeout()))
+		s.options = append(s.options, security.Dialer(login, over, like.connectTimeout()))
 	}
 	if proxy := f.List("proxy"); len(proxy) > 0 { // it sees what the client feels; the probe measures the cluster itself
 		s.options = append(s.options, kgo.SeedBrokers(proxy...), kgo.Dialer((&net.Dialer{Timeout: like.connectTimeout()}).DialContext))

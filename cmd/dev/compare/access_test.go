@@ -245,7 +245,7 @@ func (c *local) rulesInForce(client *kclient.Client, rules []access.Rule) (all a
 	c.T.Helper()
 	eventually(c.T, "the rules are in force", func() bool {
 		var err error
-		if all, err = access.ReadRules(c.T.Context(), client); err != nil {
+		if all, err = client.AccessRules(c.T.Context()); err != nil {
 			c.T.Fatal(err)
 		}
 		return slices.Equal(all.List, rules)
