@@ -119,6 +119,9 @@ func FindAttached(stateDir string, a Attached) (found []Attached) {
 // Attached reports whether kdrill did not start the cluster.
 func (c *Client) Attached() bool { return c.attached != nil }
 
+// Attachment returns what was passed to [Attach], or nil for a local cluster.
+func (c *Client) Attachment() *Attached { return c.attached }
+
 // Recorded reports whether the cluster has recorded events.
 func (c *Client) Recorded() bool { return !host.Missing(filepath.Join(c.dir, TimelineFile)) }
 

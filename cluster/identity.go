@@ -1,29 +1,17 @@
 package cluster
 
 import (
-	"os"
-	"path/filepath"
-	"regexp"
-
+	"kdrill/admin/identity"
 	"kdrill/cluster/host"
 )
 
-var storedID = regexp.MustCompile(`(?m)^cluster\.id=(\S+)`)
+// StoredID returns the id that the nodes of the local cluster in dir have stored. See [identity.Stored].
+func StoredID(dir string) string { return identity.Stored(host.NodeFolder(dir, "")) }
 
-// StoredID returns the id that the brokers of the local cluster in dir have stored. It is empty before their first start, and if they
-// disagree.
-func StoredID(dir string) (id string) {
-	files, _ := filepath.Glob(filepath.Join(host.NodeFolder(dir, "broker-*"), "data", "meta.properties"))
-	for _, file := range files {
-		text, _ := os.ReadFile(file)
-		found := storedID.FindSubmatch(text)
-		if found == nil {
-			continue
-		}
-		if id != "" && id != string(found[1]) {
-			return ""
-		}
-		id = string(found[1])
+// Identity returns a new pin that accepts only this cluster. Every client of kdrill that uses the addresses of a status needs one.
+func (s *Status) Identity() *identity.Pin {
+	if s.Attached != nil {
+		return identity.Expect(s.Attached.ID)
 	}
-	return id
+	return identity.Local(host.NodeFolder(s.Directory, ""))
 }

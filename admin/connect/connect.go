@@ -68,6 +68,15 @@ func (c *Client) String() string {
 	return strings.Join(all, ",")
 }
 
+// KafkaClusterID returns the id of the Kafka cluster of the worker that answers, or "" if the worker does not report it (KIP-238).
+func (c *Client) KafkaClusterID(ctx context.Context) (string, error) {
+	var root struct {
+		ID string `json:"kafka_cluster_id"`
+	}
+	err := c.do(ctx, http.MethodGet, "/", nil, &root)
+	return root.ID, err
+}
+
 // RefusedError is a worker's answer to a request that it did not carry out.
 type RefusedError struct {
 	Status  int    `json:"-"` // of HTTP

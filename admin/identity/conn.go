@@ -236,7 +236,7 @@ func (g *guarded) readID() {
 		g.setResult(err)
 	case response.ClusterID != nil && *response.ClusterID != "":
 		g.setResult(g.pin.Check(g.address, *response.ClusterID))
-	case len(response.Brokers) == 0 && g.pin.ID() != "": // it is starting, and the client will connect again
+	case len(response.Brokers) == 0 && !g.pin.takesAnyID(): // it is starting, and the client will connect again
 		g.setResult(net.ErrClosed)
 	default:
 		g.setResult(g.pin.Check(g.address, ""))

@@ -18,10 +18,12 @@ import (
 
 // Pin has the id of a cluster. The zero value takes the first id that it checks.
 //
-// Its errors are a [*route.Error]: the way to the cluster has failed, and the state of the cluster itself is unknown.
+// Its errors are a [*MismatchError], which wraps a [*route.Error]: the way to the cluster has failed, and the state of the cluster itself
+// is unknown.
 type Pin struct {
 	mu       sync.Mutex
 	id       string
+	nodes    string               // see [Local]
 	rejected map[string]rejection // by address
 }
 
@@ -40,8 +42,19 @@ func (p *Pin) ID() string {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.readStoredID()
 	return p.id
 }
+
+// readStoredID completes the pin of a local cluster whose nodes had not stored their id yet. p.mu is held.
+func (p *Pin) readStoredID() {
+	if p.id == "" && p.nodes != "" {
+		p.id = Stored(p.nodes)
+	}
+}
+
+// takesAnyID reports whether the pin still takes its id from the first server.
+func (p *Pin) takesAnyID() bool { return p.nodes == "" && p.ID() == "" }
 
 // Others returns the ids of the other clusters that have answered at an address, unless the right one has answered there since.
 func (p *Pin) Others() (ids []string) {
@@ -63,8 +76,12 @@ func (p *Pin) Check(address, id string) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.id = cmp.Or(p.id, id)
-	if p.id == id {
+	p.readStoredID()
+	if p.nodes == "" {
+		p.id = cmp.Or(p.id, id)
+	}
+	isUnprovable := p.nodes != "" && p.id == ""
+	if p.id == id && !isUnprovable {
 		delete(p.rejected, address)
 		return nil
 	}
@@ -92,9 +109,19 @@ func (p *Pin) Rejected(address string) error {
 }
 
 func (p *Pin) newError(address, id string) error {
+	return &MismatchError{Address: address, Found: cmp.Or(id, "unknown"), Expected: cmp.Or(p.id, "one that the nodes have stored")}
+}
+
+// MismatchError is the error for an address that leads to another cluster.
+type MismatchError struct{ Address, Found, Expected string }
+
+func (e *MismatchError) Error() string { return e.Unwrap().Error() }
+
+// Unwrap returns a [*route.Error].
+func (e *MismatchError) Unwrap() error {
 	return &route.Error{
 		Tunnel:  "another cluster",
-		Problem: fmt.Sprintf("answers at %s (id %s instead of %s)", address, cmp.Or(id, "unknown"), p.id),
+		Problem: fmt.Sprintf("answers at %s (id %s instead of %s)", e.Address, e.Found, e.Expected),
 		Do:      "kdrill does not use it; restore the address, or name that cluster in a new command",
 	}
 }

@@ -49,6 +49,8 @@ type Config struct {
 	Shortcut func(addr string, req kmsg.Request) kmsg.Response
 	// Identity has the id of the cluster, which every connection to a broker must report. Nil accepts every cluster.
 	Identity *identity.Pin
+	// Copy is nil unless the cluster is a local copy of another one.
+	Copy *Copy
 	// Fallback replaces advertised addresses that cannot be reached. It may be nil.
 	Fallback *Fallback
 	// ZooKeeperAccess has the credentials for znodes whose ACLs name users, and the TLS settings.

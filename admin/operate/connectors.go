@@ -65,7 +65,11 @@ func changeConnect(ctx context.Context, c *kclient.Client) (*connect.Client, err
 	if err := c.AllowedOutside(ctx); err != nil {
 		return nil, err
 	}
-	return c.Connect()
+	workers, err := c.Connect()
+	if err != nil {
+		return nil, err
+	}
+	return workers, c.Config().Copy.CheckConnect(ctx, workers)
 }
 
 // Do implements Operation.

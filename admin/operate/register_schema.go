@@ -77,7 +77,11 @@ func changeRegistry(ctx context.Context, c *kclient.Client) (*schemas.Registry, 
 	if err := c.AllowedOutside(ctx); err != nil {
 		return nil, err
 	}
-	return c.Registry()
+	registry, err := c.Registry()
+	if err != nil {
+		return nil, err
+	}
+	return registry, c.Config().Copy.CheckRegistry(registry)
 }
 
 // SetCompatibility sets the compatibility level of a subject, or the global one.

@@ -284,6 +284,15 @@ func (g *Registry) String() string {
 	return strings.Join(all, ",")
 }
 
+// Addresses returns the host of each URL, with its port if the URL has one.
+func (g *Registry) Addresses() []string {
+	all := make([]string, len(g.urls))
+	for i, at := range g.urls {
+		all[i] = at.Host
+	}
+	return all
+}
+
 // Before returns the version before another one.
 func (g *Registry) Before(ctx context.Context, subject string, version int) (int, error) {
 	numbers, err := call(ctx, g, func(ctx context.Context, c *sr.Client) ([]int, error) { return c.SubjectVersions(ctx, subject) })

@@ -24,8 +24,6 @@ func OfNode(f NodeFile) (*route.Route, Settings) {
 	if err != nil {
 		f.Reject("command.config", "%v", err)
 	}
-	if id := f.String("expected.cluster.id", ""); id != "" {
-		login.Identity = identity.Expect(id)
-	}
+	login.Identity = identity.OfNode(f)
 	return route.For(spec), login
 }

@@ -88,13 +88,19 @@ func (c Commands) read(path string) (Settings, error) {
 // Options returns the options for connections to a broker.
 func Options(s Settings, over *route.Route) (opts []kgo.Opt) {
 	if !s.IsPlain(over) || s.Identity != nil {
-		opts = append(opts, Dialer(s, over, 10*time.Second))
+		opts = append(opts, Dialer(s, over, dialTimeout))
 	}
 	if s.Login != nil {
 		opts = append(opts, kgo.SASL(s.Login))
 	}
 	return opts
 }
+
+// PinnedDialer returns the option with which a client without route, TLS and login connects only to the cluster of a pin.
+func PinnedDialer(pin *identity.Pin) kgo.Opt { return Dialer(Settings{Identity: pin}, nil, dialTimeout) }
+
+// dialTimeout is the default of franz-go.
+const dialTimeout = 10 * time.Second
 
 // IsPlain reports whether connections need no route, TLS or login.
 func (s Settings) IsPlain(over *route.Route) bool {

@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
+	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/sleep"
@@ -41,6 +42,7 @@ func (s *Shape) Build(ctx context.Context, nodes *cluster.Client, timeout time.D
 		kgo.SeedBrokers(status.Bootstrap...), kgo.ClientID("kdrill-copy"), kgo.DisableClientMetrics(), kgo.MetadataMinAge(pollEvery),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.DisableIdempotentWrite(),
 		kgo.ProduceRequestTimeout(time.Minute), kgo.UnknownTopicRetries(-1), kgo.AlwaysRetryEOF(),
+		security.PinnedDialer(status.Identity()),
 	)
 	if err != nil {
 		return err

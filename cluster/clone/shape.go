@@ -8,8 +8,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"kdrill/admin"
@@ -78,8 +80,20 @@ type Options struct {
 	Traffic  bool     // start clients; the snapshot needs rates, from a recording or from [MeasureRates]
 	Stopped  []int32  // brokers that are down after a clean shutdown
 
+	Addresses     []string        // at which the user reaches the original and its services, beside those in the snapshot
 	Status        *cluster.Status // of the original's supervisor, which may know the racks of the quorum; it may be nil
 	QuorumInRacks bool            // the user puts the quorum into racks
+}
+
+// addressesOf returns the addresses of the nodes of a cluster.
+func addressesOf(s *admin.Snapshot) (addresses []string) {
+	for _, b := range s.Brokers {
+		addresses = append(addresses, net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))))
+	}
+	for _, c := range s.Coordinators {
+		addresses = append(addresses, c.Address)
+	}
+	return addresses
 }
 
 // ShapeOf returns the shape of a cluster.
@@ -92,6 +106,7 @@ func ShapeOf(s *admin.Snapshot, o Options) (*Shape, error) {
 		return nil, err
 	}
 	shape := &Shape{Origin: cluster.Origin{Name: o.Name, At: s.At}}
+	shape.Origin.Remember(slices.Concat(o.Addresses, addressesOf(s))...)
 	shape.noteUnread(s)
 	shape.addTopics(topics)
 	shape.addBrokers(s)

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"kdrill/admin/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 )
@@ -21,7 +22,7 @@ func planClient(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 		return host.Plan{
 			Files: map[string]string{servingFile: "it was started\n"}, // a user's program cannot report that it serves
 			Args:  []string{"node", "program", "--run=" + run, "--folder=" + cmp.Or(settings[cluster.FolderSetting], folder)},
-			Env:   []string{"BOOTSTRAP_SERVERS=" + cmp.Or(settings[cluster.ProxySetting], strings.Join(s.Bootstrap(), ","))},
+			Env:   s.ProgramVariables(cmp.Or(settings[cluster.ProxySetting], strings.Join(s.Bootstrap(), ","))),
 		}
 	}
 	p := &properties{}
@@ -29,6 +30,7 @@ func planClient(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	p.set("bootstrap.servers", "%s", strings.Join(s.Bootstrap(), ","))
 	p.setAccess(s.Attached)
 	p.override(settings)
+	p.expectCluster(s, folder)
 	program := "client"
 	if settings[cluster.DemoSetting] != "" {
 		program = "shop"
@@ -50,13 +52,22 @@ func (p *properties) setAccess(a *cluster.Attached) {
 		{"kube-server", a.Kube.Server},
 		{"command.config", a.Properties},
 		{"token.command", a.Tokens.Token},
-		{"expected.cluster.id", a.ID},
 	}
 	for _, f := range append(a.Route.Fields(), others...) {
 		if f[1] != "" {
 			p.set(f[0], "%s", f[1])
 		}
 	}
+}
+
+// expectCluster names the only cluster that the node in a folder may use. It must follow the user's settings, so that it overrides them.
+func (p *properties) expectCluster(s *cluster.Spec, folder string) {
+	if s.Attached != nil {
+		p.set(identity.IDSetting, "%s", s.Attached.ID)
+		p.set(identity.NodesSetting, "")
+		return
+	}
+	p.set(identity.NodesSetting, "%s", filepath.Dir(folder))
 }
 
 // wroteServing returns nil once a node has written to servingFile.

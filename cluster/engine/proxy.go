@@ -27,6 +27,7 @@ func planProxy(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	}
 	p.setAccess(s.Attached)
 	p.override(s.SettingsOf(n))
+	p.expectCluster(s, folder)
 	return host.Plan{
 		Files: map[string]string{ProxyConfig: p.String(), servingFile: ""},
 		Args:  []string{"node", "proxy", "--config", filepath.Join(folder, ProxyConfig)},

@@ -15,6 +15,7 @@ func planRegistry(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 	p.set("kafkastore.bootstrap.servers", "%s", strings.Join(s.Bootstrap(), ","))
 	p.set("kafkastore.topic.replication.factor", "%d", min(3, len(s.Role(cluster.Broker))))
 	p.override(s.SettingsOf(n))
+	p.expectCluster(s, folder)
 	return host.Plan{
 		Files: map[string]string{file: p.String(), servingFile: ""},
 		Args:  []string{"node", "registry", "--config", filepath.Join(folder, file)},

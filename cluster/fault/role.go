@@ -140,6 +140,7 @@ func Observed(status cluster.Status) kclient.Config {
 		Missing: Missing(&status), Registry: status.Registry,
 	}
 	cfg.Embedded = status.IsEmbedded()
+	cfg.Identity = status.Identity()
 	cfg.Local = status.Attached == nil
 	cfg.Memos = cluster.MemosOf(status)
 	for _, n := range status.Nodes {
@@ -149,7 +150,6 @@ func Observed(status cluster.Status) kclient.Config {
 	}
 	if a := status.Attached; a != nil {
 		cfg.Properties, cfg.Tokens, cfg.Route = a.Properties, a.Tokens, a.Over()
-		cfg.Identity = identity.Expect(a.ID)
 		cfg.ZooKeeperAccess.Route = cfg.Route
 		cfg.ZooKeeperAccess.Identity = new(identity.Pin)
 	}

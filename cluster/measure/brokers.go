@@ -7,7 +7,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/identity"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	"kdrill/cluster"
@@ -27,18 +26,19 @@ func dial(status cluster.Status, more ...kgo.Opt) (*brokers, error) {
 		Bootstrap: status.Bootstrap, Embedded: status.IsEmbedded(), Memos: cluster.MemosOf(status),
 		Deadline: 5 * time.Second,
 	}
-	if a := status.Attached; a != nil {
-		login, err := a.Security()
-		if err != nil {
-			return nil, err
-		}
-		login.Identity = identity.Expect(a.ID)
+	a := status.Attached
+	login, err := a.Security()
+	if err != nil {
+		return nil, err
+	}
+	login.Identity = status.Identity()
+	cfg.Identity = login.Identity
+	if a != nil {
 		cfg.Properties = a.Properties
 		cfg.Tokens = a.Tokens
 		cfg.Route = a.Over()
-		cfg.Identity = login.Identity
-		options = append(options, security.Options(login, a.Over())...)
 	}
+	options = append(options, security.Options(login, a.Over())...)
 	gated, err := kclient.Open(cfg)
 	if err != nil {
 		return nil, err

@@ -55,11 +55,13 @@ type ByHand struct{ Team }
 
 // Start starts the chosen clients, and describes them.
 func (h ByHand) Start(ctx context.Context, c Choice) (string, error) {
+	var sentences []string
+	h.Warn = func(text string) { sentences = append(sentences, text) }
 	running, err := h.StartTwin(ctx, c.Topic, c.Clients()...)
 	if err != nil {
 		return "", err
 	}
-	return Doing(running) + ".", nil
+	return strings.Join(append(sentences, Doing(running)), ". ") + ".", nil
 }
 
 // Doing describes what clients do, without a full stop.

@@ -40,7 +40,14 @@ func (t Team) prepareStart(ctx context.Context, clients []Client) (_ *startup, e
 	if err := t.alone(ctx); err != nil {
 		return nil, err
 	}
-	if s.connection, err = dialTeam(ctx, t); err != nil {
+	status, err := t.Cluster.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if s.clients, err = t.moveToCopy(status, clients); err != nil {
+		return nil, err
+	}
+	if s.connection, err = dial(status); err != nil {
 		return nil, err
 	}
 	for _, group := range t.Had {

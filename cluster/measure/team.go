@@ -31,6 +31,8 @@ type Team struct {
 	Had []string
 	// Course has the faults of a drill, for the verdict.
 	Course Course
+	// Warn receives a sentence about each client whose settings name another cluster than the copy, before it starts. It may be nil.
+	Warn func(string)
 
 	demo bool // its clients are the services of the demo
 }

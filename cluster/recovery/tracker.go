@@ -71,6 +71,9 @@ func NewTracker(supervisor Supervisor, log *slog.Logger) *Tracker {
 func (t *Tracker) Run(ctx context.Context) {
 	defer func() { t.supervisor.ShowFaults(t.shown, math.MaxInt) }() // no status waits for this tracker any more
 	cfg := fault.Observed(t.supervisor.Status())
+	if cfg.Local {
+		cfg.Identity = nil // the tracker only reads, and the cluster gets a new id if all its disks are emptied
+	}
 	cfg.Log = t.log
 	cfg.KeepsRunning = true
 	observer := observe.New(cfg)

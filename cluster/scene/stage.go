@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/identity"
+	"kdrill/admin/security"
 	"kdrill/internal/sleep"
 )
 
@@ -23,6 +25,7 @@ type Config struct {
 	Topic     string
 	Group     string // reads Topic
 	Bootstrap []string
+	Identity  *identity.Pin // nil accepts every cluster
 	Brokers   int
 	// Kdrill runs a command of kdrill on the local cluster, and returns its output.
 	Kdrill func(ctx context.Context, args ...string) (string, error)
@@ -74,6 +77,9 @@ func (s *Stage) Named(suffix string) string { return s.Name + "." + suffix }
 // Connect returns a new client. It panics if the options contradict each other, which is a mistake in a scene.
 func (s *Stage) Connect(options ...kgo.Opt) *kgo.Client {
 	common := []kgo.Opt{kgo.SeedBrokers(s.Bootstrap...), kgo.AlwaysRetryEOF(), kgo.MetadataMinAge(time.Second), kgo.DisableClientMetrics()}
+	if s.Identity != nil {
+		common = append(common, security.PinnedDialer(s.Identity))
+	}
 	client, err := kgo.NewClient(slices.Concat(common, options)...)
 	if err != nil {
 		panic(err)

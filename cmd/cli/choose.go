@@ -24,7 +24,7 @@ import (
 // the current one.
 
 // ContextVariable is the environment variable with the default of --context.
-const ContextVariable = "KDRILL_CONTEXT"
+const ContextVariable = cluster.ContextVariable
 
 // ErrOnlyParses ends a command whose arguments were only to be checked.
 var ErrOnlyParses = errors.New("the command has no cluster")
@@ -214,7 +214,7 @@ func typeName(a *App) error {
 }
 
 // ClusterVariable is the environment variable with the default of --cluster.
-const ClusterVariable = "KDRILL_CLUSTER"
+const ClusterVariable = cluster.ClusterVariable
 
 // ReadTargets sets the connection flags from the file of --targets.
 func (conn *Connection) ReadTargets() error {

@@ -16,7 +16,6 @@ import (
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/admin/ensemble"
-	"kdrill/admin/identity"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/schemas"
@@ -134,9 +133,9 @@ func (a *App) AdminConfig(ctx context.Context) (kclient.Config, error) {
 	}
 	whoStopped := cfg.Stopped
 	cfg = fault.Observed(status)
-	cfg.Identity = identity.Expect(cluster.StoredID(client.Directory())) // another cluster may have the port of a stopped broker
 	cfg.Registry, cfg.Connect, cfg.Metrics = cmp.Or(a.Registry, cfg.Registry), a.Connect, append(cfg.Metrics, a.Metrics...)
 	cfg.Supervisor = client
+	cfg.Copy = describeCopy(a)
 	cfg.Stopped, cfg.Formats = whoStopped, formats
 	cfg.ThrottleNotes = throttleNotes()
 	cfg.ZooKeeperAccess, cfg.AdminPort = access, strconv.Itoa(int(a.AdminPort))
@@ -368,7 +367,7 @@ func outsideConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	if !a.Foreign() && (a.CommandConfig != "" || len(a.RouteFlags()) > 0) { // the settings are for the other server
 		cfg := kclient.Config{
 			Properties: a.CommandConfig, Registry: a.Registry, Connect: a.Connect, MayChange: changeCheck(a), Warn: warnOnce(&a.Streams),
-			Route: route.For(a.Route), Tokens: a.Tokens,
+			Route: route.For(a.Route), Tokens: a.Tokens, Copy: describeCopy(a),
 		}
 		return cfg, cfg.Route.Open(ctx, IsTerminal(a.Err))
 	}
@@ -376,7 +375,25 @@ func outsideConfig(ctx context.Context, a *App) (kclient.Config, error) {
 	if _, wrong := errors.AsType[UsageError](err); wrong || route.Failure(err) != nil {
 		return cfg, err
 	}
+	cfg.Copy = describeCopy(a) // also if it is down
 	return cfg, nil
+}
+
+// describeCopy returns nil unless the chosen cluster is a copy.
+func describeCopy(a *App) *kclient.Copy {
+	if a.Foreign() {
+		return nil
+	}
+	client, _ := a.OpenLocal() // a registry can be used without a cluster
+	if client == nil {
+		return nil
+	}
+	spec, err := client.Spec()
+	if err != nil || spec.CopyOf == nil {
+		return nil
+	}
+	status := client.Idle()
+	return &kclient.Copy{Name: spec.Name, Identity: status.Identity(), ListensAt: spec.ListensAt}
 }
 
 // WithClient runs do with a connection to the cluster that the flags name.

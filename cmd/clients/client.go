@@ -109,6 +109,7 @@ func startClients(ctx context.Context, a *cli.App, choice measure.Choice) error 
 	if err := a.Allowed(); err != nil {
 		return err
 	}
+	team.Warn = a.PrintWarning
 	running, err := team.StartTwin(ctx, choice.Topic, choice.Clients()...)
 	if err != nil {
 		return a.Advise(err)

@@ -327,7 +327,7 @@ func configureCluster(ctx context.Context, a *cli.App, f consoleFlags, cfg *tui.
 		cfg.Drills = play.Stage{
 			Cluster: client, Kept: play.Runs(filepath.Dir(client.Directory())),
 			Operator: drill.Operator{App: *a},
-			Beside:   func() (func(string), func() error, error) { return drill.TidyAfter(&a.Connection) },
+			Beside:   func() (func(string), func() error, error) { return drill.TidyAfter(&a.Connection, client) },
 			Temporary: func(ctx context.Context) (*cluster.Client, play.Harness, func() error, error) {
 				return drill.Harness(ctx, &a.Streams, drill.CheckCluster())
 			},

@@ -249,7 +249,7 @@ func Harness(ctx context.Context, w *cli.Streams, f local.UpFlags) (client *clus
 	}
 	h.Registry = status.Registry
 	h.Environment = func(bootstrap string) []string { // the user's own values could lead the program to a real cluster
-		return slices.Concat(os.Environ(), local.FrameworkVariables(bootstrap, status.Registry), local.ClusterVariables(status, bootstrap))
+		return slices.Concat(os.Environ(), cluster.FrameworkVariables(bootstrap, status.Registry), cluster.Variables(status, bootstrap))
 	}
 	return client, h, end, nil
 }

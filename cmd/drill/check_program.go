@@ -8,7 +8,6 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
-	"kdrill/cmd/local"
 	"kdrill/internal/plain"
 	"kdrill/internal/secret"
 	"kdrill/internal/shell"
@@ -18,8 +17,8 @@ import (
 func checkVariables() []string {
 	const anyValue = "-"
 	names := []string{"KDRILL_INSTANCE"}
-	for name := range local.ValuesOf(slices.Concat(local.FrameworkVariables(anyValue, anyValue),
-		local.ClusterVariables(cluster.Status{}, anyValue))) {
+	for name := range cluster.ValuesOf(slices.Concat(cluster.FrameworkVariables(anyValue, anyValue),
+		cluster.Variables(cluster.Status{}, anyValue))) {
 		names = append(names, name)
 	}
 	return names

@@ -128,7 +128,7 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) (err 
 	}
 	told := teller{out: a.Err}
 	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Tell: told.tell}
-	player.Beside = func() (func(string), func() error, error) { return TidyAfter(&a.Connection) }
+	player.Beside = func() (func(string), func() error, error) { return TidyAfter(&a.Connection, client) }
 	player.Operator = Operator{*a}
 	player.AskPermanent = func(lines []string) error { return askPermanent(ctx, a, f.Yes, lines) }
 	player.Ask = func(topics []string) error { return askTopics(ctx, a, f.Yes || a.Temporary, topics) }

@@ -3,15 +3,18 @@ package drill
 import (
 	"bufio"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cmd/cli"
 )
@@ -23,29 +26,56 @@ func newDrillTidy(a *cli.App) *cobra.Command {
 		Hidden: true,
 		Short:  "Wait for the end of a drill, and clean up if its process is killed",
 		Args:   cli.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			var topics []string
-			for lines := bufio.NewScanner(a.In); lines.Scan(); {
-				if lines.Text() == tidied {
-					return nil
-				}
-				topics = append(topics, lines.Text())
-			}
-			client, err := a.OpenLocal()
-			if err != nil {
-				return err
-			}
-			return play.Tidy(context.WithoutCancel(c.Context()), client, topics)
-		},
+		RunE:   func(c *cobra.Command, _ []string) error { return tidy(c.Context(), a) },
 	}
+}
+
+// tidy reads the topics of a drill until its input ends. The first line may describe a cluster that kdrill did not start.
+func tidy(ctx context.Context, a *cli.App) error {
+	var topics []string
+	open := a.OpenLocal
+	for lines := bufio.NewScanner(a.In); lines.Scan(); {
+		switch line := lines.Text(); {
+		case line == tidied:
+			return nil
+		case strings.HasPrefix(line, "{"):
+			open = func() (*cluster.Client, error) { return attach(line) }
+		default:
+			topics = append(topics, line)
+		}
+	}
+	client, err := open()
+	if err != nil {
+		return err
+	}
+	return play.Tidy(context.WithoutCancel(ctx), client, topics)
+}
+
+// attach returns the client for a [cluster.Attached] in JSON.
+func attach(description string) (*cluster.Client, error) {
+	var attached cluster.Attached
+	if err := json.Unmarshal([]byte(description), &attached); err != nil {
+		return nil, err
+	}
+	stateDir, err := cluster.StateDir()
+	if err != nil {
+		return nil, err
+	}
+	return cluster.Attach(stateDir, attached)
 }
 
 // tidied is the last line of input after a complete drill: there is nothing to clean up. No topic can have this name.
 const tidied = "."
 
-// sameCluster returns the flags that select the same cluster in another process.
+// isKnownByAddress reports whether the cluster has neither local nodes nor targets.
+func isKnownByAddress(conn *cli.Connection) bool { return conn.Foreign() && conn.Targets == nil }
+
+// sameCluster returns the flags that select the same cluster in another process. A cluster that is known by its address is described in
+// the input instead, with its id.
 func sameCluster(conn *cli.Connection) []string {
 	switch {
+	case isKnownByAddress(conn):
+		return nil
 	case conn.Named != nil:
 		return []string{"--context", conn.Context}
 	case conn.Targets != nil:
@@ -60,7 +90,7 @@ func sameCluster(conn *cli.Connection) []string {
 
 // TidyAfter starts a process that heals the cluster and deletes the topics of a drill if this process is killed. Call making before
 // creating a topic, and end after the drill has cleaned up.
-func TidyAfter(conn *cli.Connection) (making func(topic string), end func() error, err error) {
+func TidyAfter(conn *cli.Connection, client *cluster.Client) (making func(topic string), end func() error, err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, nil, err
@@ -70,6 +100,9 @@ func TidyAfter(conn *cli.Connection) (making func(topic string), end func() erro
 	life, err := beside.StdinPipe()
 	if err == nil {
 		err = beside.Start()
+	}
+	if err == nil && isKnownByAddress(conn) {
+		err = json.NewEncoder(life).Encode(client.Attachment())
 	}
 	if err != nil {
 		return nil, nil, err

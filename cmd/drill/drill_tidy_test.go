@@ -17,6 +17,7 @@ func TestDrillCleansUpItsOwnCluster(t *testing.T) {
 		flags []string
 	}{
 		{"local", cli.App{Connection: cli.Connection{Cluster: "mine"}}, []string{"--cluster", "mine"}},
+		{"address", cli.App{Connection: cli.Connection{Cluster: "default", Bootstrap: []string{"kafka:9092"}}}, nil},
 		{"targets", cli.App{Connection: cli.Connection{
 			Cluster: "default", TargetsPath: "staging.yaml", Targets: &targets.File{},
 		}}, []string{"--targets", "staging.yaml"}},

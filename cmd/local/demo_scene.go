@@ -163,9 +163,10 @@ func openStage(ctx context.Context, client *cluster.Client) (*scene.Stage, error
 		}
 		return string(out), nil
 	}
+	status := client.Idle()
 	stage := scene.NewStage(ctx, scene.Config{
 		Name: "shop", Topic: shop.Orders, Group: "shop-payments", Kdrill: runKdrill,
-		Bootstrap: spec.Bootstrap(), Brokers: len(spec.Role(cluster.Broker)),
+		Bootstrap: spec.Bootstrap(), Identity: status.Identity(), Brokers: len(spec.Role(cluster.Broker)),
 	})
 	stage.UseNodes("checkout-1", "payments-1")
 	return stage, nil

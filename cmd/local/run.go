@@ -90,43 +90,13 @@ func run(ctx context.Context, a *cli.App, f UpFlags, observe bool, words []strin
 		bootstrap = n.Address
 		defer proxy.ReportClients(ctx, a, filepath.Base(program.Words[0]))
 	}
-	defaults := FrameworkVariables(bootstrap, status.Registry)
-	values := ValuesOf(slices.Concat(defaults, ClusterVariables(status, bootstrap)))
+	defaults := cluster.FrameworkVariables(bootstrap, status.Registry)
+	values := cluster.ValuesOf(slices.Concat(defaults, cluster.Variables(status, bootstrap)))
 	words = program.Expand(values)
 	command := exec.Command(words[0], words[1:]...)
 	command.Stdin, command.Stdout, command.Stderr = a.In, cli.FileOf(a.Out), cli.FileOf(a.Err)
-	command.Env = slices.Concat(defaults, os.Environ(), ClusterVariables(status, bootstrap)) // the last value counts
+	command.Env = slices.Concat(defaults, os.Environ(), cluster.Variables(status, bootstrap)) // the last value counts
 	return statusOf(passSignals(&a.Streams, command, toRemover))
-}
-
-// ClusterVariables returns the environment variables that describe a temporary cluster.
-func ClusterVariables(status cluster.Status, bootstrap string) []string {
-	return []string{
-		"BOOTSTRAP_SERVERS=" + bootstrap, "ZOOKEEPER_CONNECT=" + status.ZooKeeper,
-		cli.ClusterVariable + "=" + status.Name, cli.ContextVariable + "=",
-	}
-}
-
-// FrameworkVariables returns the environment variables from which Spring Boot and Quarkus read the addresses of a cluster.
-func FrameworkVariables(bootstrap, registry string) []string {
-	var all []string
-	for _, name := range []string{
-		"KAFKA_BOOTSTRAP_SERVERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS",
-		"SPRING_KAFKA_PRODUCER_BOOTSTRAP_SERVERS", "SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS", "SPRING_KAFKA_STREAMS_BOOTSTRAP_SERVERS",
-		"SPRING_CLOUD_STREAM_KAFKA_BINDER_BROKERS", "SPRING_CLOUD_STREAM_KAFKA_STREAMS_BINDER_BROKERS",
-	} {
-		all = append(all, name+"="+bootstrap)
-	}
-	if registry == "" {
-		return all
-	}
-	for _, prefix := range []string{
-		"", "MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_", "SPRING_KAFKA_PROPERTIES_",
-		"SPRING_KAFKA_PRODUCER_PROPERTIES_", "SPRING_KAFKA_CONSUMER_PROPERTIES_", "SPRING_KAFKA_STREAMS_PROPERTIES_",
-	} {
-		all = append(all, prefix+"SCHEMA_REGISTRY_URL="+registry)
-	}
-	return all
 }
 
 // StartQuietly starts a cluster and waits until it serves. It shows progress only on a terminal, to keep the output of the command clean.
@@ -244,14 +214,4 @@ func endCommandAfter(ctx context.Context, input io.Reader) error {
 			grace = 0
 		}
 	}
-}
-
-// ValuesOf returns the variables of an environment by name. The last value counts.
-func ValuesOf(environment []string) map[string]string {
-	values := map[string]string{}
-	for _, entry := range environment {
-		name, value, _ := strings.Cut(entry, "=")
-		values[name] = value
-	}
-	return values
 }

@@ -195,11 +195,13 @@ func (c *copying) plan(ctx context.Context) error {
 	} else {
 		c.report("reading the original")
 	}
-	original, name, err := c.read(ctx)
+	original, err := c.read(ctx)
 	if err != nil {
 		return err
 	}
+	name := original.name
 	options.Name = name
+	options.Addresses = original.addresses
 	options.Status = original.Status
 	if f.shape, err = clone.ShapeOf(original.Snapshot, options); err != nil {
 		return fmt.Errorf("cannot copy %s: %w", name, err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,7 +17,14 @@ import (
 )
 
 // source reads the original of a copy.
-type source func(context.Context) (m recording.Moment, name string, err error)
+type source func(context.Context) (reading, error)
+
+// reading is the state of an original.
+type reading struct {
+	recording.Moment
+	name      string
+	addresses []string // with which the user reaches it and its services
+}
 
 // findSource interprets --like. The name of a cluster takes precedence over a file, and a file over an address.
 func (l likeFlags) findSource(original cli.App) (source, error) {
@@ -59,7 +67,7 @@ func isKnownCluster(name string) (bool, error) {
 }
 
 func (l likeFlags) readRunning(original *cli.App) source {
-	return func(ctx context.Context) (m recording.Moment, name string, err error) {
+	return func(ctx context.Context) (m reading, err error) {
 		cfg, err := original.AdminConfig(ctx)
 		if err == nil {
 			cfg.Deadline = clone.ReadDeadline
@@ -72,10 +80,14 @@ func (l likeFlags) readRunning(original *cli.App) source {
 			})
 		}
 		if err != nil { // otherwise its advice would get the flags of the copy
-			return m, "", errors.New(original.Advice(err.Error()))
+			return m, errors.New(original.Advice(err.Error()))
 		}
 		m.Status = localStatus(ctx, original)
-		return m, original.Name(), nil
+		m.name = original.Name()
+		settings := original.Settings()
+		services := []string{cfg.ZooKeeper, cfg.Registry, cfg.Connect, settings.Registry.URL, settings.Connect.URL}
+		m.addresses = slices.Concat(cfg.Bootstrap, settings.Brokers, services)
+		return m, nil
 	}
 }
 
@@ -95,23 +107,23 @@ func localStatus(ctx context.Context, a *cli.App) *cluster.Status {
 	return &status
 }
 
-func (l likeFlags) readRecording(context.Context) (m recording.Moment, name string, err error) {
+func (l likeFlags) readRecording(context.Context) (m reading, err error) {
 	r, past, err := recording.OpenAtEnd(l.source)
 	if err != nil {
-		return m, "", cli.Usagef("--like %s: %w", l.source, err)
+		return m, cli.Usagef("--like %s: %w", l.source, err)
 	}
 	defer r.Close()
 	if l.at == "" {
-		return past.Moment, past.ClusterName(l.source), nil
+		return reading{Moment: past.Moment, name: past.ClusterName(l.source)}, nil
 	}
 	at, err := records.ParseTime(l.at, past.To.Local())
 	if err != nil {
-		return m, "", cli.Usagef("--at: %w", err)
+		return m, cli.Usagef("--at: %w", err)
 	}
 	if at.Before(past.From.Truncate(time.Second)) || at.After(past.To) {
-		return m, "", cli.Usagef("--at %s: the recording begins at %s, and ends at %s",
+		return m, cli.Usagef("--at %s: the recording begins at %s, and ends at %s",
 			l.at, past.From.Local().Format(time.DateTime), past.To.Local().Format(time.DateTime))
 	}
 	past, err = r.Look(at, 0)
-	return past.Moment, past.ClusterName(l.source), err
+	return reading{Moment: past.Moment, name: past.ClusterName(l.source)}, err
 }

@@ -3,7 +3,6 @@ package client
 import (
 	"errors"
 	"fmt"
-	"net"
 	"regexp"
 	"slices"
 	"strings"
@@ -86,7 +85,8 @@ func readSettings(f *config.File) (settings, error) {
 		s.options = append(s.options, security.Dialer(login, over, like.connectTimeout()))
 	}
 	if proxy := f.List("proxy"); len(proxy) > 0 { // it sees what the client feels; the probe measures the cluster itself
-		s.options = append(s.options, kgo.SeedBrokers(proxy...), kgo.Dialer((&net.Dialer{Timeout: like.connectTimeout()}).DialContext))
+		direct := security.Settings{Identity: login.Identity}
+		s.options = append(s.options, kgo.SeedBrokers(proxy...), security.Dialer(direct, nil, like.connectTimeout()))
 	}
 	switch {
 	case len(s.consume) > 0:

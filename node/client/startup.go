@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/admin/identity"
 	"kdrill/admin/security"
 )
 
@@ -67,11 +68,15 @@ func (s *startup) succeeded() { s.done = true }
 func refusal(tried string, err error) error {
 	certificate, distrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	_, plain := errors.AsType[tls.RecordHeaderError](err)
+	other, isOther := errors.AsType[*identity.MismatchError](err)
 	login := security.Failure(err)
 	notAllowed := func(right string) error {
 		return fmt.Errorf("its user is not allowed to %s: that requires %s", tried, right)
 	}
 	switch {
+	case isOther:
+		return fmt.Errorf("%s leads to another cluster (id %s instead of %s): check bootstrap.servers, also in the file of command.config",
+			other.Address, other.Found, other.Expected)
 	case distrusted:
 		return fmt.Errorf("it does not trust the brokers: %w", certificate)
 	case plain:

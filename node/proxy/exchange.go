@@ -382,7 +382,11 @@ func (e *exchange) answer(size int) error {
 	if fetches(a.Key) {
 		e.limitRate(a, size)
 	}
-	response := e.received(a, frame)
+	response, err := e.received(a, frame)
+	if err != nil {
+		e.proxy.log.Error("connection closed", "err", err)
+		return err
+	}
 	if a.lost() {
 		e.mu.Lock()
 		e.pending = append([]*asked{a}, e.pending...) // as the client sees it
@@ -411,10 +415,10 @@ func (e *exchange) answered() {
 	e.mu.Unlock()
 }
 
-// received reads a response. It returns a changed one, or nil if the response passes as it is.
-func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
+// received reads a response. It returns a changed one, or nil if the response passes as it is. An error ends the connection.
+func (e *exchange) received(a *asked, frame []byte) (kmsg.Response, error) {
 	if !readResponses[a.Key] && a.refusal == nil {
-		return nil
+		return nil, nil
 	}
 	response, err := wire.ParseResponse(a.Key, responseVersion(a, frame), frame)
 	if a.repeatable != nil && err == nil && errorOf(response) == 0 {
@@ -425,7 +429,10 @@ func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
 	}
 	if err != nil {
 		e.proxy.log.Warn("a response cannot be read", "request", a.Header, "err", err)
-		return nil
+		return nil, nil
+	}
+	if err := e.checkCluster(response); err != nil {
+		return nil, err
 	}
 	if a.split != nil {
 		a.split.complete(response)
@@ -449,9 +456,18 @@ func (e *exchange) received(a *asked, frame []byte) kmsg.Response {
 		changed = e.damage(a, response) || changed
 	}
 	if !changed {
+		return nil, nil
+	}
+	return response, nil
+}
+
+// checkCluster returns an error for the metadata of another cluster, so that no application learns of its brokers.
+func (e *exchange) checkCluster(response kmsg.Response) error {
+	m, ok := response.(*kmsg.MetadataResponse)
+	if !ok || m.ClusterID == nil || *m.ClusterID == "" { // an old version of the response, or a broker that is starting
 		return nil
 	}
-	return response
+	return e.proxy.security.Identity.Check(e.broker.RemoteAddr().String(), *m.ClusterID)
 }
 
 // responseVersion is the version of a response. A broker answers ApiVersions in version 0 if it does not know the version of the request.

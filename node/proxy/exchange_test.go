@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
+	pins "kdrill/admin/identity"
 	"kdrill/node/kafka/wire"
 )
 
@@ -238,4 +239,15 @@ func TestClientsGetErrorsThatTheyKnow(t *testing.T) {
 	if classic, newer := forMember("STALE_MEMBER_EPOCH", false), forMember("ILLEGAL_GENERATION", true); classic != "ILLEGAL_GENERATION" || newer != "STALE_MEMBER_EPOCH" {
 		t.Errorf("a classic member gets %s, a newer one %s", classic, newer)
 	}
+}
+
+func TestTheBrokersOfAnotherClusterAreWithheld(t *testing.T) {
+	p, client, broker, _ := relayed(t)
+	p.security.Identity = pins.Expect("dev")
+	request := &kmsg.MetadataRequest{Version: 4}
+	roundTrip(t, client, broker, request, &kmsg.MetadataResponse{ClusterID: new("dev")})
+	send(t, client, request, 8)
+	nextFrame(t, broker)
+	write(t, broker, wire.AppendFrame(nil, 8, &kmsg.MetadataResponse{Version: 4, ClusterID: new("live")}))
+	closes(t, client)
 }

@@ -38,7 +38,7 @@ type settings struct {
 	remote    remote
 	bootstrap []string
 	over      *route.Route
-	security  security.Settings // for the connections to brokers; only TLS is used, because clients log in themselves
+	security  security.Settings // for the connections to brokers; only TLS and the id are used, because clients log in themselves
 	// certificate is for applications that use TLS. With nil, they cannot.
 	certificate *tls.Certificate
 	confirm     string        // name of the cluster, which faults must contain; empty if they need none

@@ -22,6 +22,7 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin/identity"
 	"kdrill/admin/schemas"
 	"kdrill/internal/loopback"
 	"kdrill/internal/memory"
@@ -35,6 +36,7 @@ const servingFile = "serving"
 type settings struct {
 	address   string
 	bootstrap []string
+	cluster   *identity.Pin
 	topic     string
 	replicas  int16
 	timeout   time.Duration // of a change
@@ -54,6 +56,7 @@ func load(path string) (settings, error) {
 	for _, address := range f.List("kafkastore.bootstrap.servers") {
 		s.bootstrap = append(s.bootstrap, strings.TrimPrefix(address, "PLAINTEXT://"))
 	}
+	s.cluster = identity.OfNode(f)
 	s.address = strings.TrimPrefix(f.String("listeners", "http://127.0.0.1:8081"), "http://")
 	if _, _, err := net.SplitHostPort(s.address); err != nil {
 		f.Reject("listeners", "must be one address, such as http://127.0.0.1:8081")

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/security"
 	"kdrill/internal/sleep"
 )
 
@@ -36,6 +37,7 @@ func (s settings) connect(more ...kgo.Opt) (*kgo.Client, error) {
 		kgo.SeedBrokers(s.bootstrap...), kgo.ClientID("schema-registry"), kgo.DisableClientMetrics(), kgo.MetadataMinAge(retryEvery),
 		kgo.RetryBackoffFn(func(fails int) time.Duration { return min(time.Duration(fails)*retryEvery, time.Second) }),
 		kgo.RequestTimeoutOverhead(3*time.Second), // then it leaves a paused broker
+		security.PinnedDialer(s.cluster),
 	)...)
 }
 

@@ -18,6 +18,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"kdrill/admin/identity"
+	"kdrill/admin/security"
 	"kdrill/node/client"
 	"kdrill/node/config"
 )
@@ -82,6 +84,7 @@ func Run(ctx context.Context, configPath string, out io.Writer) error {
 	options := []kgo.Opt{
 		kgo.SeedBrokers(f.List("bootstrap.servers")...), kgo.ClientID(f.String("client.id", name)), kgo.AlwaysRetryEOF(),
 		kgo.MetadataMinAge(time.Second), // like Java's client
+		security.PinnedDialer(identity.OfNode(f)),
 	}
 	if err := f.Err(); err != nil {
 		return err

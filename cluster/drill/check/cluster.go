@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin/identity"
+	"kdrill/admin/security"
 	"kdrill/admin/waits"
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/sleep"
@@ -26,9 +28,9 @@ type testCluster struct {
 	created  map[string]bool
 }
 
-func dialCluster(bootstrap []string) (*testCluster, error) {
+func dialCluster(bootstrap []string, pin *identity.Pin) (*testCluster, error) {
 	client, err := kgo.NewClient(
-		kgo.SeedBrokers(bootstrap...), kgo.ClientID("kdrill-check"), kgo.MetadataMinAge(poll),
+		kgo.SeedBrokers(bootstrap...), kgo.ClientID("kdrill-check"), kgo.MetadataMinAge(poll), security.PinnedDialer(pin),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ManualFlushing(), kgo.MaxBufferedRecords(2*script.MostSent),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.UnknownTopicRetries(-1),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 5 * poll }),

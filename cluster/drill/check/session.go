@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/admin/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/host"
@@ -23,6 +24,7 @@ type Config struct {
 	Run       RunInfo     // its Log is the file that keeps the end of the program's output, empty for none
 	Secrets   *secret.Set // are hidden in the quoted output of the program and of other commands
 	Bootstrap []string    // all brokers of a cluster that exists only for this check
+	Identity  *identity.Pin
 	Brokers   Brokers
 	Folder    string // for temporary files; it is deleted with the cluster
 	Registry  string // the URL of the cluster's schema registry, empty if it has none
@@ -82,7 +84,7 @@ func Open(ctx context.Context, c Config) (*Session, error) {
 	if c.Stage != nil {
 		s.state.history.Marker = c.Stage.marker
 	}
-	if s.cluster, err = dialCluster(c.Bootstrap); err != nil {
+	if s.cluster, err = dialCluster(c.Bootstrap, c.Identity); err != nil {
 		return nil, errors.Join(err, log.keepAndClose(""))
 	}
 	s.program = &program{state: s.state, cluster: s.cluster, log: log, environment: c.Environment, guard: c.Guard}

@@ -84,7 +84,7 @@ func (p *Player) checkSubject(ctx context.Context, repeat int) error {
 
 func (p *Player) checkConfig() check.Config {
 	config := check.Config{
-		Subject: p.Drill.Subject, Bootstrap: p.status.Bootstrap, Brokers: checkedBrokers{p},
+		Subject: p.Drill.Subject, Bootstrap: p.status.Bootstrap, Identity: p.status.Identity(), Brokers: checkedBrokers{p},
 		Run:    check.RunInfo{ID: p.run.ID, Drill: p.run.Drill, Title: p.run.Title, Cluster: p.run.Cluster, Began: p.run.Began},
 		Folder: filepath.Join(p.Cluster.Directory(), "check"), Registry: p.Harness.Registry,
 		Environment: p.Harness.Environment, Guard: p.Harness.Guard, Secrets: secret.OfCommands(os.Environ(), p.Drill.Commands()...),

@@ -256,7 +256,9 @@ func (p *Player) one(ctx context.Context, c script.Case) (err error) {
 	}
 	if len(c.Clients) > 0 {
 		p.step("start %s", human.Plural(len(c.Clients), "client"))
-		ready, err := p.team().Start(ctx, c.Clients...)
+		team := p.team()
+		team.Warn = func(text string) { p.step("%s", text) }
+		ready, err := team.Start(ctx, c.Clients...)
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,40 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/admin/identity"
+	"kdrill/cluster"
+)
+
+func TestNoSettingFreesANodeFromItsCluster(t *testing.T) {
+	for _, role := range []cluster.Role{cluster.Measuring, cluster.Proxying, cluster.Registry} {
+		s := trialSpec(1, 1, cluster.Brisk)
+		s.Settings = cluster.Settings{"n": {identity.IDSetting: "live", identity.NodesSetting: "/live"}}
+		expect := func(line string) {
+			files := fmt.Sprint(embedded{}.Plan(&s, cluster.Node{Name: "n", Role: role}, "/dev/nodes/n").Files)
+			if !strings.Contains(files, line+"\n") {
+				t.Errorf("a %s lacks %s:\n%s", role, line, files)
+			}
+		}
+		expect(identity.NodesSetting + "=/dev/nodes")
+		s.Attached = &cluster.Attached{ID: "staging"}
+		expect(identity.IDSetting + "=staging")
+		expect(identity.NodesSetting + "=")
+	}
+}
+
+func TestAProgramOnACopyGetsAllVariablesOfTheCopy(t *testing.T) {
+	s := trialSpec(1, 1, cluster.Brisk)
+	s.CopyOf = &cluster.Origin{Name: "prod"}
+	n := s.AddClient("billing", map[string]string{cluster.RunSetting: "./billing", cluster.ProxySetting: "localhost:1"})
+	got := planClient(&s, n, "").Env
+	for _, want := range []string{"SPRING_KAFKA_BOOTSTRAP_SERVERS=localhost:1", "KDRILL_CONTEXT=", "KDRILL_CLUSTER=" + s.Name} {
+		if !slices.Contains(got, want) {
+			t.Errorf("%q lacks %s", got, want)
+		}
+	}
+}
