@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/planner"
+	"kdrill/admin/writerates"
 	"kdrill/internal/human"
 	"kdrill/internal/userfile"
 )
@@ -88,6 +89,9 @@ func (o *MoveReplicas) read(ctx context.Context, c *kclient.Client) (*admin.Snap
 		if o.dirs, err = o.planDirs(ctx, c, s); err != nil {
 			return nil, err
 		}
+	}
+	if o.recent == nil && o.Balance {
+		o.recent = writerates.Read(ctx, c, s)
 	}
 	if o.writes == nil && (o.Balance || o.Throttle > 0) {
 		o.writes = measureWrites(ctx, c, s)

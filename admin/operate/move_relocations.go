@@ -57,7 +57,7 @@ func (o MoveReplicas) relocations(s *admin.Snapshot) ([]relocation, planner.Plan
 
 // request fixes the planned moves, if there are any. Otherwise growing partitions would give another plan after each question.
 func (o MoveReplicas) request(s *admin.Snapshot) (r planner.Request, err error) {
-	r = planner.Request{Brokers: o.Brokers, Off: o.Off, Factor: o.Factor, Balance: o.Balance, DiskLimit: o.DiskLimit, Writes: o.writes}
+	r = planner.Request{Brokers: o.Brokers, Off: o.Off, Factor: o.Factor, Balance: o.Balance, DiskLimit: o.DiskLimit, Writes: o.recent}
 	if r.Partitions, err = o.selection(s); err != nil {
 		return r, err
 	}

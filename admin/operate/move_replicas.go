@@ -31,6 +31,7 @@ type MoveReplicas struct {
 	Continue    bool                   // finish the stored plan
 
 	writes  map[admin.TopicPartition]float64   // bytes per second; nil until they are measured
+	recent  map[admin.TopicPartition]float64   // the same over the last minutes, which a balance uses
 	dirs    map[admin.TopicPartition][]DirMove // for Assignments
 	title   string                             // of the operation that the move is a part of
 	retires []int32                            // the brokers whose retirement the move belongs to

@@ -22,6 +22,7 @@ func Transfer(m Mover) Mover {
 
 func (o MoveReplicas) transfer() MoveReplicas {
 	o.writes = nil
+	o.recent = nil
 	o.dirs = nil
 	o.accepted = nil
 	o.Assignments = slices.Clone(o.Assignments)

@@ -20,7 +20,7 @@ func (l *layout) notes() []string {
 	}
 	if l.request.Fixed == nil && l.request.Balance && len(l.receivers) > 0 {
 		all = append(all, l.explainBytes(), l.explainLeaders(), l.explainLoss(), l.explainTopics(), l.noteDisplacedLeaders())
-		all = append(all, l.noteDirs())
+		all = append(all, l.noteUnknownWrites(), l.noteDirs())
 	}
 	return slices.DeleteFunc(all, func(note string) bool { return note == "" })
 }
@@ -70,6 +70,21 @@ func (l *layout) noteCounting() string {
 		return "The sizes of the partitions are unknown, so the plan counts replicas."
 	}
 	return ""
+}
+
+// noteUnknownWrites leaves out partitions of unknown size, which have their own notes.
+func (l *layout) noteUnknownWrites() string {
+	var unknown []*partition
+	for _, p := range l.partitions {
+		if _, isKnown := l.request.Writes[p.TopicPartition]; !isKnown && p.state.Size >= 0 {
+			unknown = append(unknown, p)
+		}
+	}
+	if len(unknown) == 0 || l.request.Writes == nil {
+		return ""
+	}
+	const text = "The recent writes to %s are unknown, such as %s, so the plan counts such a leader as idle."
+	return fmt.Sprintf(text, human.Plural(len(unknown), "partition"), unknown[0])
 }
 
 func (l *layout) noteUnsettled() string {

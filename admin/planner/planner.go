@@ -38,7 +38,7 @@ type Request struct {
 	Balance bool    // also move replicas that could stay
 
 	DiskLimit int                              // percent; 0 for [DefaultDiskLimit]
-	Writes    map[admin.TopicPartition]float64 // bytes per second, where they are known
+	Writes    map[admin.TopicPartition]float64 // bytes per second, where they are known; nil if leaders are only counted
 }
 
 // Plan is the result of a request.
