@@ -55,27 +55,29 @@ func TestARequestWithoutARowIsNotSent(t *testing.T) {
 }
 
 func TestALateAnswerIsAwaitedWhileTheBrokerAnswersPings(t *testing.T) {
-	t.Parallel()
-	fake := newFake(t, kfake.NumBrokers(1))
-	pinged := make(chan struct{}, 100)
-	fake.ControlKey(int16(kmsg.ApiVersions), func(kmsg.Request) (kmsg.Response, error, bool) {
-		pinged <- struct{}{}
-		return nil, nil, false
-	})
-	fake.ControlKey(int16(kmsg.ListGroups), func(kmsg.Request) (kmsg.Response, error, bool) {
-		fake.SleepControl(func() {
-			for range 3 * pingsPerLimit {
-				<-pinged
-			}
+	synctest.Test(t, func(t *testing.T) {
+		fake, cfg := newVirtualFake(t, 1)
+		pinged := make(chan struct{}, 100)
+		fake.ControlKey(int16(kmsg.ApiVersions), func(kmsg.Request) (kmsg.Response, error, bool) {
+			pinged <- struct{}{}
+			return nil, nil, false
 		})
-		return nil, nil, false
+		fake.ControlKey(int16(kmsg.ListGroups), func(kmsg.Request) (kmsg.Response, error, bool) {
+			fake.SleepControl(func() {
+				for range 3 * pingsPerLimit {
+					<-pinged
+				}
+			})
+			return nil, nil, false
+		})
+		cfg.Deadline = 1500 * time.Millisecond
+		c := clientOf(t, cfg)
+		begun := time.Now()
+		_, err := c.Ask(t.Context(), fake.ListenAddrs()[0], kmsg.NewPtrListGroupsRequest())
+		if took := time.Since(begun); err != nil || took < c.cfg.Deadline {
+			t.Errorf("got %v after %s", err, took)
+		}
 	})
-	c := clientOf(t, Config{Bootstrap: fake.ListenAddrs(), Deadline: 1500 * time.Millisecond})
-	begun := time.Now()
-	_, err := c.Ask(t.Context(), fake.ListenAddrs()[0], kmsg.NewPtrListGroupsRequest())
-	if took := time.Since(begun); err != nil || took < c.cfg.Deadline {
-		t.Errorf("got %v after %s", err, took)
-	}
 }
 
 // denyAll answers as a broker that denies every item of a request.

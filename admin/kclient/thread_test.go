@@ -1,6 +1,7 @@
 package kclient
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
@@ -19,6 +20,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"kdrill/internal/route"
 )
 
 // outage is a cluster with ZooKeeper whose brokers keep each request for the configs of a topic until restore is called.
@@ -38,9 +41,20 @@ func newOutage(t *testing.T) *outage { return newOutageOf(t, 3) }
 func newOutageOf(t *testing.T, brokers int) *outage {
 	t.Helper()
 	fake := newFake(t, kfake.NumBrokers(brokers), kfake.SeedTopics(1, "orders"), kfake.ClusterID(clusterOfTests))
+	return startOutage(t, fake, Config{Bootstrap: fake.ListenAddrs()})
+}
+
+func newVirtualOutage(t *testing.T, brokers int) *outage {
+	t.Helper()
+	fake, cfg := newVirtualFake(t, brokers, kfake.SeedTopics(1, "orders"), kfake.ClusterID(clusterOfTests))
+	return startOutage(t, fake, cfg)
+}
+
+func startOutage(t *testing.T, fake *kfake.Cluster, cfg Config) *outage {
+	cfg.Memos = t.TempDir()
+	cfg.Deadline = 10 * time.Second
 	back := make(chan struct{})
-	o := &outage{Cluster: fake, restore: sync.OnceFunc(func() { close(back) })}
-	o.cfg = Config{Bootstrap: fake.ListenAddrs(), Memos: t.TempDir(), Deadline: 10 * time.Second}
+	o := &outage{Cluster: fake, cfg: cfg, restore: sync.OnceFunc(func() { close(back) })}
 	o.spare(func(int32, *kmsg.DescribeConfigsRequest) bool { return false })
 	o.ofBrokers.Store(&map[string]string{})
 	t.Cleanup(o.restore)
@@ -91,6 +105,21 @@ func newFake(t *testing.T, options ...kfake.Opt) *kfake.Cluster {
 	return fake
 }
 
+// newVirtualFake starts brokers on a network in memory, for tests with [synctest].
+func newVirtualFake(t *testing.T, brokers int, options ...kfake.Opt) (*kfake.Cluster, Config) {
+	t.Helper()
+	var network kfake.VirtualNetwork
+	var ports []int
+	for i := range brokers {
+		ports = append(ports, 9092+i)
+	}
+	fake := newFake(t, append(options, kfake.Ports(ports...), kfake.ListenFn(network.Listen))...)
+	dial := func(ctx context.Context, address string) (net.Conn, error) {
+		return network.DialContext(ctx, "tcp", address)
+	}
+	return fake, Config{Bootstrap: fake.ListenAddrs(), Route: route.Over(dial)}
+}
+
 func clientOf(t *testing.T, cfg Config) *Client {
 	t.Helper()
 	c, err := NewClient(cfg)
@@ -107,57 +136,59 @@ func readConfigs(t *testing.T, c *Client) error {
 }
 
 func TestTwoBrokersConfirmAnOutageUntilZooKeeperReturns(t *testing.T) {
-	t.Parallel()
-	o := newOutage(t)
-	var clients []*Client
-	var asking sync.WaitGroup
-	for range 5 {
-		c := clientOf(t, o.cfg)
-		clients = append(clients, c)
-		asking.Go(func() {
-			if err := readConfigs(t, c); !Withheld(err) || !c.ZooKeeperSuspected() {
-				t.Errorf("got %v, and ZooKeeper is suspected: %t", err, c.ZooKeeperSuspected())
-			}
-		})
-	}
-	asking.Wait()
-	if _, err := clients[0].Change(t.Context(), kmsg.NewPtrCreateTopicsRequest()); !Withheld(err) {
-		t.Errorf("a change during the outage: %v", err)
-	}
-	if got := o.kept.Load(); got != 2 {
-		t.Errorf("%d threads are kept, want 2", got)
-	}
-	o.restore()
-	for _, c := range clients {
-		c.background.Wait()
-	}
-	if clients[0].ZooKeeperSuspected() {
-		t.Error("ZooKeeper is suspected after its return")
-	}
-	if err := readConfigs(t, clients[0]); err != nil {
-		t.Error(err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 3)
+		var clients []*Client
+		var asking sync.WaitGroup
+		for range 5 {
+			c := clientOf(t, o.cfg)
+			clients = append(clients, c)
+			asking.Go(func() {
+				if err := readConfigs(t, c); !Withheld(err) || !c.ZooKeeperSuspected() {
+					t.Errorf("got %v, and ZooKeeper is suspected: %t", err, c.ZooKeeperSuspected())
+				}
+			})
+		}
+		asking.Wait()
+		if _, err := clients[0].Change(t.Context(), kmsg.NewPtrCreateTopicsRequest()); !Withheld(err) {
+			t.Errorf("a change during the outage: %v", err)
+		}
+		if got := o.kept.Load(); got != 2 {
+			t.Errorf("%d threads are kept, want 2", got)
+		}
+		o.restore()
+		for _, c := range clients {
+			c.background.Wait()
+		}
+		if clients[0].ZooKeeperSuspected() {
+			t.Error("ZooKeeper is suspected after its return")
+		}
+		if err := readConfigs(t, clients[0]); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 func TestTheNextCommandRemembersTheOutage(t *testing.T) {
-	t.Parallel()
-	o := newOutage(t)
-	for range 3 {
-		c := clientOf(t, o.cfg)
-		if err := readConfigs(t, c); !Withheld(err) || o.kept.Load() != 2 {
-			t.Fatalf("got %v after %d requests", err, o.kept.Load())
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 3)
+		for range 3 {
+			c := clientOf(t, o.cfg)
+			if err := readConfigs(t, c); !Withheld(err) || o.kept.Load() != 2 {
+				t.Fatalf("got %v after %d requests", err, o.kept.Load())
+			}
+			c.Close()
 		}
-		c.Close()
-	}
-	o.restore()
-	c := clientOf(t, o.cfg)
-	if _, err := c.Brokers(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	c.ZooKeeperIsBack()
-	if err := readConfigs(t, c); err != nil {
-		t.Error(err)
-	}
+		o.restore()
+		c := clientOf(t, o.cfg)
+		if _, err := c.Brokers(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		c.ZooKeeperIsBack()
+		if err := readConfigs(t, c); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 func TestNoThreadIsRiskedWithoutAMemoryOrInAKnownOutage(t *testing.T) {
@@ -222,39 +253,41 @@ func requestFor(topics ...string) *kmsg.DescribeConfigsRequest {
 }
 
 func TestOneBrokerThatIsCutOffIsNoOutage(t *testing.T) {
-	t.Parallel()
-	o := newOutage(t)
-	var first atomic.Pointer[int32]
-	o.spare(func(broker int32, _ *kmsg.DescribeConfigsRequest) bool {
-		first.CompareAndSwap(nil, &broker)
-		return broker != *first.Load()
-	})
-	for call := range 12 {
-		c := clientOf(t, o.cfg)
-		if err := readConfigs(t, c); err != nil || c.ZooKeeperSuspected() || o.kept.Load() != 1 {
-			t.Fatalf("call %d: %v, with %d kept threads; ZooKeeper is suspected: %t", call, err, o.kept.Load(), c.ZooKeeperSuspected())
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 3)
+		var first atomic.Pointer[int32]
+		o.spare(func(broker int32, _ *kmsg.DescribeConfigsRequest) bool {
+			first.CompareAndSwap(nil, &broker)
+			return broker != *first.Load()
+		})
+		for call := range 12 {
+			c := clientOf(t, o.cfg)
+			if err := readConfigs(t, c); err != nil || c.ZooKeeperSuspected() || o.kept.Load() != 1 {
+				t.Fatalf("call %d: %v, with %d kept threads; ZooKeeper is suspected: %t", call, err, o.kept.Load(), c.ZooKeeperSuspected())
+			}
+			c.Close()
 		}
-		c.Close()
-	}
+	})
 }
 
 func TestASlowRequestIsAwaitedIfASmallOneIsAnswered(t *testing.T) {
-	t.Parallel()
-	o := newOutageOf(t, 1)
-	o.spare(func(_ int32, req *kmsg.DescribeConfigsRequest) bool {
-		if o.kept.Load() > 0 {
-			o.restore()
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 1)
+		o.spare(func(_ int32, req *kmsg.DescribeConfigsRequest) bool {
+			if o.kept.Load() > 0 {
+				o.restore()
+			}
+			return len(req.Resources) == 1
+		})
+		c := clientOf(t, o.cfg)
+		if _, err := c.Metadata(t.Context()); err != nil {
+			t.Fatal(err)
 		}
-		return len(req.Resources) == 1
+		resp, err := c.askOne(t.Context(), func() kmsg.Request { return requestFor("orders", "orders") })
+		if err != nil || len(resp.(*kmsg.DescribeConfigsResponse).Resources) != 2 || c.ZooKeeperSuspected() {
+			t.Errorf("got %v; ZooKeeper is suspected: %t", err, c.ZooKeeperSuspected())
+		}
 	})
-	c := clientOf(t, o.cfg)
-	if _, err := c.Metadata(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	resp, err := c.askOne(t.Context(), func() kmsg.Request { return requestFor("orders", "orders") })
-	if err != nil || len(resp.(*kmsg.DescribeConfigsResponse).Resources) != 2 || c.ZooKeeperSuspected() {
-		t.Errorf("got %v; ZooKeeper is suspected: %t", err, c.ZooKeeperSuspected())
-	}
 }
 
 // keepAll makes the brokers keep all requests of a kind until the test ends.
@@ -267,32 +300,34 @@ func (o *outage) keepAll(t *testing.T, key kmsg.Key) {
 }
 
 func TestABusyControllerIsNoEvidence(t *testing.T) {
-	t.Parallel()
-	o := newOutageOf(t, 1)
-	o.restore()
-	o.keepAll(t, kmsg.CreatePartitions)
-	o.cfg.Deadline = 2 * time.Second
-	c := clientOf(t, o.cfg)
-	if _, err := c.Metadata(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	_, err := c.Change(t.Context(), kmsg.NewPtrCreatePartitionsRequest())
-	if err == nil || !strings.Contains(err.Error(), "may have been applied") {
-		t.Errorf("the slow change: %v", err)
-	}
-	if l := c.cluster.Load().ledger.Load(); len(l.Unanswered) > 0 {
-		t.Errorf("the ledger counts %+v", l.Unanswered)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 1)
+		o.restore()
+		o.keepAll(t, kmsg.CreatePartitions)
+		o.cfg.Deadline = 2 * time.Second
+		c := clientOf(t, o.cfg)
+		if _, err := c.Metadata(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		_, err := c.Change(t.Context(), kmsg.NewPtrCreatePartitionsRequest())
+		if err == nil || !strings.Contains(err.Error(), "may have been applied") {
+			t.Errorf("the slow change: %v", err)
+		}
+		if l := c.cluster.Load().ledger.Load(); len(l.Unanswered) > 0 {
+			t.Errorf("the ledger counts %+v", l.Unanswered)
+		}
+	})
 }
 
 func TestAStuckChangeMayHaveBeenApplied(t *testing.T) {
-	t.Parallel()
-	o := newOutageOf(t, 1)
-	o.keepAll(t, kmsg.IncrementalAlterConfigs)
-	_, err := clientOf(t, o.cfg).AskAside(t.Context(), o.cfg.Bootstrap[0], kmsg.NewPtrIncrementalAlterConfigsRequest())
-	if !Withheld(err) || !strings.Contains(err.Error(), "may have been applied") {
-		t.Errorf("got %v", err)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 1)
+		o.keepAll(t, kmsg.IncrementalAlterConfigs)
+		_, err := clientOf(t, o.cfg).AskAside(t.Context(), o.cfg.Bootstrap[0], kmsg.NewPtrIncrementalAlterConfigsRequest())
+		if !Withheld(err) || !strings.Contains(err.Error(), "may have been applied") {
+			t.Errorf("got %v", err)
+		}
+	})
 }
 
 func TestOnlyACancellationIsSentDuringAnOutage(t *testing.T) {
@@ -320,18 +355,19 @@ func TestOnlyACancellationIsSentDuringAnOutage(t *testing.T) {
 }
 
 func TestTheMovesOfABusyControllerAreAwaited(t *testing.T) {
-	t.Parallel()
-	o := newOutageOf(t, 1)
-	var asked atomic.Int32
-	o.ControlKey(int16(kmsg.ListPartitionReassignments), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		o.KeepControl()
-		asked.Add(1)
-		o.SleepControl(func() { <-time.After(controllerTimeout + time.Second) })
-		return r.ResponseKind(), nil, true
+	synctest.Test(t, func(t *testing.T) {
+		o := newVirtualOutage(t, 1)
+		var asked atomic.Int32
+		o.ControlKey(int16(kmsg.ListPartitionReassignments), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			o.KeepControl()
+			asked.Add(1)
+			o.SleepControl(func() { <-time.After(controllerTimeout + time.Second) })
+			return r.ResponseKind(), nil, true
+		})
+		if _, err := clientOf(t, o.cfg).ListMoves(t.Context()); err != nil || asked.Load() != 2 {
+			t.Errorf("got %v after %d requests", err, asked.Load())
+		}
 	})
-	if _, err := clientOf(t, o.cfg).ListMoves(t.Context()); err != nil || asked.Load() != 2 {
-		t.Errorf("got %v after %d requests", err, asked.Load())
-	}
 }
 
 func TestARefusalShowsNothingAboutZooKeeper(t *testing.T) {
