@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"kdrill/internal/lazy"
 )
@@ -35,7 +36,27 @@ func (s *Set) HideInCommand(line string) string {
 }
 
 // HideInCommand returns a shell command without its secrets, and without those in the environment of this process.
-func HideInCommand(line string) string { return OfCommands(os.Environ()).HideInCommand(line) }
+func HideInCommand(line string) string { return ofProcess().HideInCommand(line) }
+
+// searchedEnvironment is an environment with its secrets.
+type searchedEnvironment struct {
+	variables []string
+	secrets   *Set
+}
+
+// lastSearched avoids a search for each step of a drill. A search takes milliseconds.
+var lastSearched atomic.Pointer[searchedEnvironment]
+
+// ofProcess returns the secrets in the environment of this process. The caller must not change them.
+func ofProcess() *Set {
+	variables := os.Environ()
+	last := lastSearched.Load()
+	if last == nil || !slices.Equal(last.variables, variables) {
+		last = &searchedEnvironment{variables: variables, secrets: OfCommands(variables)}
+		lastSearched.Store(last)
+	}
+	return last.secrets
+}
 
 // HideInOutput returns what a shell command has printed, without the secrets of the command and of this process.
 func HideInOutput(line, output string) string { return OfCommands(os.Environ(), line).Hide(output) }

@@ -4,7 +4,7 @@
 // A secret is recognised by its form, such as the login of a URL, or by the name in front of it. A [Set] remembers the
 // values that were found, and also hides them where they stand alone.
 //
-// The package shares no state. A Set may be read concurrently after its last change.
+// The functions are safe for concurrent use. A Set may be read concurrently after its last change.
 package secret
 
 import (

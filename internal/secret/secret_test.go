@@ -78,3 +78,12 @@ func FuzzHideInCommand(f *testing.F) {
 		}
 	})
 }
+
+func TestAChangeOfTheEnvironmentIsNoticed(t *testing.T) {
+	for _, password := range []string{"first-of-them", "second-of-them"} {
+		t.Setenv("DB_PASSWORD", password)
+		if got := HideInCommand("echo " + password); got != "echo "+Hidden {
+			t.Errorf("got %q", got)
+		}
+	}
+}
