@@ -2,8 +2,10 @@ package tui
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -63,10 +65,11 @@ func checkMoments(t *testing.T, moments []recording.Past, at place, width int, s
 	c.send(tea.WindowSizeMsg{Width: width, Height: 40})
 	c.model.goTo(at)
 	sent := 0
+	known := matchesByLine{}
 	for _, moment := range moments {
 		for _, msg := range []tea.Msg{statusMsg(*moment.Status), eventsMsg(moment.Events[sent:]), snapshotMsg{moment.Snapshot}} {
 			c.model.update(msg)
-			checkFrame(t, c.screen(), seen)
+			checkFrame(t, c.screen(), seen, known)
 		}
 		sent = len(moment.Events)
 	}
@@ -82,11 +85,40 @@ var patterns = func() map[string]*regexp.Regexp {
 	return compiled
 }()
 
-func checkFrame(t *testing.T, screen string, seen map[string]bool) {
+// matches has all matches of the figures and patterns in a text, with their groups.
+type matches map[*regexp.Regexp][][]string
+
+// matchesByLine saves most searches, because few lines change between frames. No pattern spans lines.
+type matchesByLine map[string]matches
+
+func (known matchesByLine) in(screen string) matches {
+	all := matches{}
+	for line := range strings.Lines(datedEvent.ReplaceAllString(screen, "")) {
+		if known[line] == nil {
+			known[line] = matchesIn(line)
+		}
+		for pattern, found := range known[line] {
+			all[pattern] = append(all[pattern], found...)
+		}
+	}
+	return all
+}
+
+func matchesIn(line string) matches {
+	all := matches{}
+	for _, pattern := range slices.AppendSeq(slices.Clone(figures), maps.Values(patterns)) {
+		if found := pattern.FindAllStringSubmatch(line, -1); found != nil {
+			all[pattern] = found
+		}
+	}
+	return all
+}
+
+func checkFrame(t *testing.T, screen string, seen map[string]bool, known matchesByLine) {
 	t.Helper()
-	screen = datedEvent.ReplaceAllString(screen, "")
+	frame := known.in(screen)
 	for _, figure := range figures {
-		all := figure.FindAllStringSubmatch(screen, -1)
+		all := frame[figure]
 		for _, found := range all {
 			if cmp.Or(found[1:]...) != cmp.Or(all[0][1:]...) {
 				t.Fatalf("%q beside %q:\n%s", all[0][0], found[0], screen)
@@ -94,13 +126,13 @@ func checkFrame(t *testing.T, screen string, seen map[string]bool) {
 		}
 	}
 	for _, pair := range contradictions {
-		first := patterns[pair[0]].FindString(screen)
-		if first == "" {
+		first := frame[patterns[pair[0]]]
+		if first == nil {
 			continue
 		}
 		seen[pair[0]] = true
-		if second := patterns[pair[1]].FindString(screen); second != "" {
-			t.Fatalf("%q beside %q:\n%s", first, second, screen)
+		if second := frame[patterns[pair[1]]]; second != nil {
+			t.Fatalf("%q beside %q:\n%s", first[0][0], second[0][0], screen)
 		}
 	}
 }
