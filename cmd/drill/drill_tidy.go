@@ -67,27 +67,6 @@ func attach(description string) (*cluster.Client, error) {
 // tidied is the last line of input after a complete drill: there is nothing to clean up. No topic can have this name.
 const tidied = "."
 
-// isKnownByAddress reports whether the cluster has neither local nodes nor targets.
-func isKnownByAddress(conn *cli.Connection) bool { return conn.Foreign() && conn.Targets == nil }
-
-// sameCluster returns the flags that select the same cluster in another process. A cluster that is known by its address is described in
-// the input instead, with its id.
-func sameCluster(conn *cli.Connection) []string {
-	switch {
-	case isKnownByAddress(conn):
-		return nil
-	case conn.Named != nil:
-		return []string{"--context", conn.Context}
-	case conn.Targets != nil:
-		flags := []string{"--targets", conn.TargetsPath}
-		for _, f := range conn.RouteFlags() {
-			flags = append(flags, "--"+f[0], f[1])
-		}
-		return flags
-	}
-	return []string{"--cluster", conn.Cluster}
-}
-
 // TidyAfter starts a process that heals the cluster and deletes the topics of a drill if this process is killed. Call making before
 // creating a topic, and end after the drill has cleaned up.
 func TidyAfter(conn *cli.Connection, client *cluster.Client) (making func(topic string), end func() error, err error) {
@@ -95,13 +74,13 @@ func TidyAfter(conn *cli.Connection, client *cluster.Client) (making func(topic 
 	if err != nil {
 		return nil, nil, err
 	}
-	beside := exec.Command(self, append([]string{"drill", "tidy"}, sameCluster(conn)...)...)
+	beside := exec.Command(self, append([]string{"drill", "tidy"}, cli.SelectingFlags(conn)...)...)
 	beside.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // ctrl+c in the terminal must not reach it
 	life, err := beside.StdinPipe()
 	if err == nil {
 		err = beside.Start()
 	}
-	if err == nil && isKnownByAddress(conn) {
+	if err == nil && cli.IsKnownByAddress(conn) {
 		err = json.NewEncoder(life).Encode(client.Attachment())
 	}
 	if err != nil {

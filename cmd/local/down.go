@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,6 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/cmd/cli"
+	"kdrill/internal/atomicfile"
 )
 
 func NewDown(a *cli.App) *cobra.Command {
@@ -93,26 +93,12 @@ func confirmPurge(ctx context.Context, a *cli.App, client *cluster.Client) error
 		question = fmt.Sprintf("Delete the recorded events of %s? The cluster keeps running.", client.Name())
 	}
 	for {
-		replaced, err := isReplacedDuring(client.Directory(), func() error { return a.Confirm(ctx, false, question) })
+		replaced, err := atomicfile.IsReplacedDuring(client.Directory(), func() error { return a.Confirm(ctx, false, question) })
 		if err != nil || !replaced {
 			return err
 		}
 		fmt.Fprintf(a.Err, "Cluster %s was created again while the question was open. Nothing was done yet.\n", client.Name())
 	}
-}
-
-// isReplacedDuring reports whether a path leads to another directory after ask than before.
-func isReplacedDuring(path string, ask func() error) (bool, error) {
-	var before os.FileInfo
-	if dir, err := os.Open(path); err == nil { // while it is open, no new directory gets its inode
-		defer func() { _ = dir.Close() }()
-		before, _ = dir.Stat()
-	}
-	if err := ask(); err != nil {
-		return false, err
-	}
-	after, err := os.Stat(path)
-	return err == nil && !os.SameFile(before, after), nil
 }
 
 // lastPatience limits the deletion of the clients' topics and groups.

@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -53,7 +52,7 @@ Only you can use the HTTP API at the URL in api:
 		Args:    cli.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			f.Given = c.Flags().Changed
-			if err := checkPackage(packageVersion, version); err != nil {
+			if err := cli.CheckPackageVersion(packageVersion, version); err != nil {
 				return err
 			}
 			return runServe(c.Context(), a, f, version)
@@ -69,24 +68,6 @@ Only you can use the HTTP API at the URL in api:
 	c.Flags().Lookup("port").Usage = "port of broker-1; all other ports shift by the same amount (default: free ports)"
 	c.Flags().StringVar(&packageVersion, "package-version", "", "version of the package that runs this command; kdrill refuses to start if it is another release")
 	return c
-}
-
-// pseudoVersion matches the versions that Go gives to builds between releases.
-var pseudoVersion = regexp.MustCompile(`\d{14}-[0-9a-f]{12}|\+dirty$`)
-
-// checkPackage returns an error if a package and this program are different releases. Builds between releases work with every version.
-func checkPackage(wanted, own string) error {
-	wanted, own = strings.TrimPrefix(wanted, "v"), strings.TrimPrefix(own, "v")
-	for _, v := range []string{wanted, own} {
-		if v == "" || v == "0.0.0" || v == "(devel)" || pseudoVersion.MatchString(v) {
-			return nil
-		}
-	}
-	if wanted != own {
-		return cli.Usagef("the program has version %s, but the package has version %s: "+
-			"unset KDRILL_PROGRAM, or set it to a kdrill of version %[2]s", own, wanted)
-	}
-	return nil
 }
 
 func runServe(ctx context.Context, a *cli.App, f UpFlags, version string) (err error) {

@@ -241,12 +241,12 @@ func proxyClients(ctx context.Context, a *cli.App, clients []string) error {
 	if len(report.Clients) == 0 {
 		fmt.Fprintf(a.Out, "no application has used the proxy yet: use %s as bootstrap server\n", p.Address)
 	}
-	printClients(&a.Streams, report, cli.ColumnsOf(a.Out))
+	PrintClients(&a.Streams, report, cli.ColumnsOf(a.Out))
 	return nil
 }
 
-// printClients prints a row for each client, within a width unless that is 0, and what the proxy has not seen.
-func printClients(w *cli.Streams, report apps.Report, width int) {
+// PrintClients prints a row for each client, within a width unless that is 0, and what the proxy has not seen.
+func PrintClients(w *cli.Streams, report apps.Report, width int) {
 	table := cli.NewColumns("CLIENT", "SOFTWARE", "PROCESS", "USER", "GROUP", "WRITES", "READS", "ERRORS", "LONGEST WAIT", "NOW")
 	for _, client := range report.Clients {
 		table.Add(client.Client, cli.OrDash(client.Software), cli.OrDash(client.Process.String()), cli.OrDash(client.User),

@@ -30,7 +30,7 @@ func ReportClients(ctx context.Context, a *cli.App, command string) {
 		return
 	}
 	seen.Clients = apps.ByProcess(seen.Clients)
-	printClients(&report.Streams, seen, cmp.Or(cli.ColumnsOf(a.Err), logWidth))
+	PrintClients(&report.Streams, seen, cmp.Or(cli.ColumnsOf(a.Err), logWidth))
 }
 
 // logWidth is the width of a table in the log of a test run.

@@ -81,13 +81,13 @@ func NewCoordinators(a *cli.App) *cobra.Command {
 					return err
 				}
 				if silent = false; s.Mode == admin.ModeKRaft {
-					return printControllers(a, s)
+					return PrintControllers(a, s)
 				}
 				return cli.Usagef("kdrill does not know the ZooKeeper of this cluster: name it with --zookeeper host:port")
 			})
 			if silent && ctx.Err() == nil {
 				if s, failed := observe.Controllers(ctx, cfg); failed == nil {
-					return printControllers(a, s)
+					return PrintControllers(a, s)
 				}
 			}
 			return err
@@ -140,7 +140,8 @@ func printCoordinators(w *cli.Streams, all []admin.Coordinator) error {
 	return nil
 }
 
-func printControllers(a *cli.App, s *admin.Snapshot) error {
+// PrintControllers lists the controllers of a KRaft cluster.
+func PrintControllers(a *cli.App, s *admin.Snapshot) error {
 	if why := s.Unread[admin.UnreadController]; why != "" && len(s.Coordinators) == 0 {
 		return fmt.Errorf("the brokers did not return the list of controllers: %s", why)
 	}

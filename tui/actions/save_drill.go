@@ -24,7 +24,7 @@ func (s *Screen) saveDrill() []ui.Request {
 			listed = append(listed, s.done[i])
 		}
 	}
-	draft := draftOf(s.data, listed)
+	draft := DraftOf(s.data, listed)
 	text, steps := draft.File()
 	if steps == 0 {
 		return []ui.Request{ui.Toast{Text: "Not saved: a drill needs a fault or an operation, such as a move.", Role: themes.Warn}}
@@ -42,7 +42,8 @@ func (s *Screen) saveDrill() []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: &ui.Confirm{Title: "Save as a drill", Body: body, Choices: []ui.Choice{save}}}}
 }
 
-func draftOf(data parts.Data, log []parts.Done) script.Draft {
+// DraftOf returns the drill that repeats the actions of a log.
+func DraftOf(data parts.Data, log []parts.Done) script.Draft {
 	d := script.Draft{Title: "actions in the console on " + data.Now.Format("2 January 2006")}
 	if data.Status != nil && data.Status.CopyOf != nil {
 		d.Like = data.Status.CopyOf.Name

@@ -1,4 +1,4 @@
-package proxy
+package cmd_test
 
 import (
 	"fmt"
@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/cmd/cli"
+	"kdrill/cmd/proxy"
 )
 
 // The 26 clients of a stream processor share a row, which fits the terminal.
@@ -20,7 +21,7 @@ func TestClientsOfOneProcessFitATerminal(t *testing.T) {
 	}
 	all = append(all, apps.Client{Identity: apps.Identity{Client: "mail"}, Reads: []string{"orders"}, Connections: 1})
 	var out strings.Builder
-	printClients(&cli.Streams{Out: &out, Err: &out}, apps.Report{Clients: apps.ByProcess(all)}, 80)
+	proxy.PrintClients(&cli.Streams{Out: &out, Err: &out}, apps.Report{Clients: apps.ByProcess(all)}, 80)
 	want := `CLIENT      WRITES               READS   ERRORS              LONGEST WAIT  NOW
 26 clients  counter-KSTREAM-AG~  -       26 NOT_COORDINATOR  -             ended
 mail        -                    orders  -                   -             ok

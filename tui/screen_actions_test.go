@@ -1,4 +1,4 @@
-package actions
+package tui_test
 
 import (
 	"errors"
@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
+	"kdrill/tui/actions"
 	"kdrill/tui/parts"
 )
 
@@ -20,7 +21,7 @@ func TestActionsBecomeADrill(t *testing.T) {
 	refused := done(41, 41, operate.Elect{})
 	refused.Err = errors.New("no controller")
 	data := parts.Data{Now: start, Status: &cluster.Status{CopyOf: &cluster.Origin{Name: "shop"}}}
-	text, steps := draftOf(data, []parts.Done{ // in the order of their ends
+	text, steps := actions.DraftOf(data, []parts.Done{ // in the order of their ends
 		done(0, 1, operate.CreateTopic{Topic: "orders", Partitions: 2, ReplicationFactor: 3}),
 		done(13, 13, cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1001"}}),
 		done(20, 21, parts.Heal{Nodes: []string{"broker-1001"}}),

@@ -1,10 +1,11 @@
-package failover
+package tui_test
 
 import (
 	"testing"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/tui/failover"
 )
 
 func TestAnOutageEndsWhenTheClusterChanged(t *testing.T) {
@@ -15,7 +16,7 @@ func TestAnOutageEndsWhenTheClusterChanged(t *testing.T) {
 	waiting := admin.Troubles{
 		{Condition: admin.AwaitsFollower, Partitions: []admin.TopicPartition{{Topic: "bills"}}, Since: start, IsPassing: true},
 	}
-	open := Outages{}.With(changedAt(time.Time{}), waiting, start.Add(25*time.Second))
+	open := failover.Outages{}.With(changedAt(time.Time{}), waiting, start.Add(25*time.Second))
 	for name, c := range map[string]struct {
 		changed   time.Time
 		took      time.Duration

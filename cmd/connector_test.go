@@ -1,4 +1,4 @@
-package connector
+package cmd_test
 
 import (
 	"net/http"
@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"kdrill/cmd/cli"
+	"kdrill/cmd/connector"
 	"kdrill/cmd/testkit"
 )
 
@@ -27,4 +28,4 @@ func TestConnectorCommandsReportARefusal(t *testing.T) {
 	}
 }
 
-var connectorCommands = testkit.Program(func(a *cli.App) []*cobra.Command { return []*cobra.Command{NewConnector(a)} })
+var connectorCommands = testkit.Program(func(a *cli.App) []*cobra.Command { return []*cobra.Command{connector.NewConnector(a)} })

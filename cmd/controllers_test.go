@@ -1,4 +1,4 @@
-package zookeeper
+package cmd_test
 
 import (
 	"bytes"
@@ -8,12 +8,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cmd/cli"
+	"kdrill/cmd/zookeeper"
 )
 
 func TestControllersHaveIDInJSON(t *testing.T) {
 	s := &admin.Snapshot{Mode: admin.ModeKRaft, Coordinators: []admin.Coordinator{{ID: 0, Role: "leader"}, {ID: 1, Role: "follower"}}}
 	var printed bytes.Buffer
-	if err := printControllers(&cli.App{Streams: cli.Streams{Out: &printed, Err: io.Discard, Output: "json"}}, s); err != nil {
+	if err := zookeeper.PrintControllers(&cli.App{Streams: cli.Streams{Out: &printed, Err: io.Discard, Output: "json"}}, s); err != nil {
 		t.Fatal(err)
 	}
 	for _, id := range []string{`"id":0,`, `"id":1,`} {

@@ -1,4 +1,4 @@
-package nodes
+package tui_test
 
 import (
 	"slices"
@@ -7,13 +7,14 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/tui/nodes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
 // The supervisor knows the nodes before the first broker has answered.
 func TestMarksSurviveTheFirstSnapshot(t *testing.T) {
-	s := New()
+	s := nodes.New()
 	status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", Role: cluster.Broker, ID: 1}, {Name: "broker-2", Role: cluster.Broker, ID: 2}}}
 	now := time.Unix(1000, 0)
 	s.Update(parts.Data{Now: now, Status: status})
@@ -21,7 +22,7 @@ func TestMarksSurviveTheFirstSnapshot(t *testing.T) {
 	mark.Press()
 	mark.Press()
 	s.Update(parts.Data{Now: now, Status: status, Snapshot: &admin.Snapshot{At: now}})
-	if chosen := s.table.Chosen(); !slices.Equal(chosen, []string{"broker-1", "broker-2"}) {
+	if chosen := s.Chosen(); !slices.Equal(chosen, []string{"broker-1", "broker-2"}) {
 		t.Errorf("%v", chosen)
 	}
 }

@@ -1,4 +1,4 @@
-package group
+package tui_test
 
 import (
 	"strings"
@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
+	"kdrill/tui/group"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -25,7 +26,7 @@ func data(at time.Time, lags ...int64) parts.Data {
 	return parts.Data{Snapshot: &admin.Snapshot{At: at, GroupsAt: at, Groups: []admin.Group{g}}, Now: at, Page: 20}
 }
 
-func see(s *Screen, d parts.Data) string {
+func see(s *group.Screen, d parts.Data) string {
 	view := s.View(parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 122, Height: 20})
 	var out strings.Builder
 	skip := false
@@ -44,7 +45,7 @@ func see(s *Screen, d parts.Data) string {
 }
 
 func TestLagSaysWhatBecomesOfIt(t *testing.T) {
-	s, d := New("billing"), data(noon, 9000, 9000, 10, 0, 7)
+	s, d := group.New("billing"), data(noon, 9000, 9000, 10, 0, 7)
 	rows := d.Snapshot.Groups[0].Partitions
 	for i, trend := range []admin.Trend{
 		{Over: time.Minute, Least: 8000, Change: 25},
@@ -65,7 +66,7 @@ func TestLagSaysWhatBecomesOfIt(t *testing.T) {
 }
 
 func TestMembersShowWhatTheyRead(t *testing.T) {
-	s := New("billing")
+	s := group.New("billing")
 	d := data(noon, 1)
 	s.Update(d)
 	k, _ := ui.Find(s.Keys(), "right")
@@ -76,7 +77,7 @@ func TestMembersShowWhatTheyRead(t *testing.T) {
 }
 
 func TestAGroupThatIsGoneIsSaidSo(t *testing.T) {
-	s := New("other")
+	s := group.New("other")
 	d := data(noon, 1)
 	s.Update(d)
 	if got := see(s, d); !strings.Contains(got, "no group other") {
@@ -88,13 +89,13 @@ func TestAGroupThatIsGoneIsSaidSo(t *testing.T) {
 }
 
 func TestKeysDoNotClash(t *testing.T) {
-	if clashes := ui.Clashes(New("billing").Keys()); len(clashes) > 0 {
+	if clashes := ui.Clashes(group.New("billing").Keys()); len(clashes) > 0 {
 		t.Error(clashes)
 	}
 }
 
 func TestShareGroupsHaveRecordsInFlight(t *testing.T) {
-	s, d := New("billing"), data(noon, 9, 9)
+	s, d := group.New("billing"), data(noon, 9, 9)
 	g := &d.Snapshot.Groups[0]
 	if s.Update(d); strings.Contains(see(s, d), "in flight") {
 		t.Error("a group of another type has records in flight")
@@ -113,7 +114,7 @@ func TestShareGroupsHaveRecordsInFlight(t *testing.T) {
 func TestAPartitionNamesTheClientThatReadsIt(t *testing.T) {
 	const id = "G_G3mCkDQc2IoNwnP6nX1A"
 	for other, want := range map[string]string{"web": "app  ", "app": "app ~nX1A"} {
-		s, d := New("billing"), data(noon, 5)
+		s, d := group.New("billing"), data(noon, 5)
 		g := &d.Snapshot.Groups[0]
 		g.Members[0].ID, g.Partitions[0].Member = id, id
 		g.Members = append(g.Members, admin.Member{ID: "other", ClientID: other})
@@ -125,7 +126,7 @@ func TestAPartitionNamesTheClientThatReadsIt(t *testing.T) {
 }
 
 func TestThePastOfACalmGroupIsShownAndMarked(t *testing.T) {
-	s, d := New("billing"), data(noon, 0)
+	s, d := group.New("billing"), data(noon, 0)
 	surge := admin.Rates{Before: 10, Now: 60, Direction: 1}
 	d.Snapshot.Groups[0].History.Past = &admin.GroupPast{Comparison: admin.Comparison{At: noon, Writes: surge}, Reads: surge}
 	d.EarlierLags = map[string][]admin.LagPoint{"billing": {{At: noon.Add(-admin.PastWindow), Lag: 731}}}

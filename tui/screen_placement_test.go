@@ -1,4 +1,4 @@
-package placement
+package tui_test
 
 import (
 	"fmt"
@@ -10,7 +10,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/parts"
+	"kdrill/tui/placement"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/ui"
 )
 
 // large returns 30 brokers in three racks, and topics with ten partitions. The last one has a single replica.
@@ -37,7 +39,7 @@ func large(topics int) parts.Data {
 
 func TestALargeClusterShowsTheChosenBrokerAndItsWorstPartition(t *testing.T) {
 	d := large(60)
-	s := New("broker-30")
+	s := placement.New("broker-30")
 	s.Update(d)
 	for _, size := range [][2]int{{80, 24}, {120, 40}, {200, 50}, {20, 4}} {
 		view := ansi.Strip(s.View(uitest.Frame(d, size[0], size[1])))
@@ -57,11 +59,12 @@ func TestALargeClusterShowsTheChosenBrokerAndItsWorstPartition(t *testing.T) {
 // BenchmarkWhatIf measures a key that chooses another loss, with 30 brokers and 50,000 partitions.
 func BenchmarkWhatIf(b *testing.B) {
 	d := large(5000)
-	s := New("")
+	s := placement.New("")
 	s.Update(d)
 	f := uitest.Frame(d, 200, 50)
+	next, _ := ui.Find(s.Keys(), "right")
 	for b.Loop() {
-		s.turn(1)
+		next.Press()
 		s.View(f)
 	}
 }

@@ -1,21 +1,22 @@
-package scenes
+package main
 
 import (
 	"regexp"
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/cmd/dev/scoreboard/scenes"
 )
 
 func TestEveryIncidentHasAHealthyTwin(t *testing.T) {
-	all := All()
+	all := scenes.All()
 	names := map[string]bool{}
 	for _, s := range all {
 		if names[s.Name] {
 			t.Errorf("two scenes have the name %s", s.Name)
 		}
 		names[s.Name] = true
-		if twin, found := Find(all, s.Twin); !s.Healthy() && (!found || !twin.Healthy()) {
+		if twin, found := scenes.Find(all, s.Twin); !s.Healthy() && (!found || !twin.Healthy()) {
 			t.Errorf("the twin %q of %s is no healthy scene", s.Twin, s.Name)
 		}
 		if _, err := regexp.Compile(s.Want.Mention); err != nil {
@@ -46,8 +47,9 @@ func TestFindingsAreJudged(t *testing.T) {
 		{"rare-commits", admin.Stuck, false, skip, false, "offers group skip"},
 		{"deployments", admin.Restless, false, "", false, "false finding"},
 	} {
-		s, _ := Find(All(), c.scene)
-		f := Finding{admin.Finding{Kind: c.kind, Subject: s.Group(), Urgent: c.urgent, Summary: s.Topic() + "/1 at 7"}, c.command}
+		s, _ := scenes.Find(scenes.All(), c.scene)
+		found := admin.Finding{Kind: c.kind, Subject: s.Group(), Urgent: c.urgent, Summary: s.Topic() + "/1 at 7"}
+		f := scenes.Finding{Finding: found, Command: c.command}
 		if got := s.Names(f, true); got != c.named {
 			t.Errorf("%s: Names(%v) = %v", c.scene, f, got)
 		}

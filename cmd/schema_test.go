@@ -1,4 +1,4 @@
-package schema
+package cmd_test
 
 import (
 	"cmp"
@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"kdrill/cmd/cli"
+	"kdrill/cmd/schema"
 	"kdrill/cmd/testkit"
 )
 
@@ -164,4 +165,6 @@ func TestContextsAndDeletedSubjectsOfConfluentsRegistry(t *testing.T) {
 		registry.URL+"/contexts/.eu")
 }
 
-var schemaCommands = testkit.Program(func(a *cli.App) []*cobra.Command { return []*cobra.Command{NewSchemas(a), NewSchema(a)} })
+var schemaCommands = testkit.Program(func(a *cli.App) []*cobra.Command {
+	return []*cobra.Command{schema.NewSchemas(a), schema.NewSchema(a)}
+})
