@@ -12,7 +12,12 @@ linters:
   enable:
     - gocognit
     - lll
+  disable: # the step vet of .ci/run has these checks, for all lines
+    - govet
+    - unused
   settings:
+    staticcheck:
+      checks: ["QF*"] # the step vet has all others
     gocognit:
       min-complexity: 20
     lll:

@@ -190,7 +190,7 @@ func runOld(t *testing.T, c *stage.Cluster, program string, args ...string) stri
 
 // shared is the environment of builds in tests. It is the same for all of them, and that of .ci/run, so that they share what
 // they compile.
-var shared = []string{"CGO_ENABLED=0", "GOFLAGS=-trimpath"}
+var shared = []string{"CGO_ENABLED=0", "GOFLAGS=-trimpath -gcflags=all=-dwarf=false -ldflags=-w"}
 
 // buildRelease builds a release from the history of the repository, or skips the test if that is missing. RELEASES is a
 // folder with programs that were built before, named kdrill-COMMIT.
