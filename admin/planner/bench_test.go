@@ -57,7 +57,11 @@ func TestGeneratedClustersBecomeEvenWithFewCopies(t *testing.T) {
 	for i, sh := range benchmarkShapes() {
 		s := benchmarkCluster(i)
 		copied := balance(t, s)
-		if e := measure(s); e.bytes > 0.1 || e.leaders > 0.1 || e.afterLoss > 0.2 || copied > 1.2 {
+		e := measure(s)
+		if e.replicas > 0.2 { // in one cluster, three partitions fill a broker
+			t.Errorf("%s: %+v", sh, e)
+		}
+		if e.bytes > 0.1 || e.leaders > 0.1 || e.afterLoss > 0.2 || copied > 1.2 {
 			t.Errorf("%s: %+v, copied %.2f of the least", sh, e, copied)
 		}
 	}
@@ -81,6 +85,7 @@ func BenchmarkEvenness(b *testing.B) {
 func (e evenness) report(b *testing.B, copied float64) {
 	b.ReportMetric(copied, "copied/least")
 	b.ReportMetric(100*e.bytes, "%bytes")
+	b.ReportMetric(100*e.replicas, "%replicas")
 	b.ReportMetric(100*e.leaders, "%leaders")
 	b.ReportMetric(100*e.afterLoss, "%after-loss")
 }

@@ -85,7 +85,7 @@ func (l *layout) moveSurplus(leastGain int) {
 	gives := func(p *partition, from *broker) bool {
 		return p.weight > 0 && from.fill() > 1 && from.fillWith(-p.weight) >= 1-precision
 	}
-	l.shift(below, gives, func(p *partition, from, to *broker) bool {
+	l.shift(l.open, below, gives, func(p *partition, from, to *broker) bool {
 		hasDeficit := to.fill() < 1 && to.fillWith(p.weight) <= 1+precision
 		return hasDeficit && p.topic.gain(from, to) >= leastGain && benefit(from, to, p.weight) > 0
 	})
@@ -97,7 +97,7 @@ func (l *layout) narrowGaps(leastGain int, isCandidate func(*partition, *broker)
 		return
 	}
 	gives := func(p *partition, from *broker) bool { return p.weight > 0 && isCandidate(p, from) }
-	l.shift(l.receivers, gives, func(p *partition, from, to *broker) bool {
+	l.shift(l.open, l.receivers, gives, func(p *partition, from, to *broker) bool {
 		return hasGap(from, to) && p.topic.gain(from, to) >= leastGain && isWorthCopying(from, to, p.weight)
 	})
 }
@@ -112,9 +112,11 @@ func isWorthCopying(from, to *broker, weight int64) bool {
 }
 
 // shift moves each replica that a broker gives to the best candidate that takes it. The first replica is the last to move.
-func (l *layout) shift(candidates []*broker, gives func(*partition, *broker) bool, takes func(p *partition, from, to *broker) bool) {
+func (l *layout) shift(
+	partitions []*partition, candidates []*broker, gives func(*partition, *broker) bool, takes func(p *partition, from, to *broker) bool,
+) {
 	racks := groupByRack(candidates)
-	l.sweep(l.open, func(p *partition) {
+	l.sweep(partitions, func(p *partition) {
 		for _, from := range slices.Backward(p.replicas) {
 			if !gives(p, from) || !l.mayGive(p, from) {
 				continue
@@ -164,7 +166,7 @@ func (l *layout) evenTopics() {
 	hasSurplus := func(p *partition, b *broker) bool { return (p.topic.on(b)-1)*len(l.receivers) >= p.topic.total }
 	helps := func(p *partition, from, to *broker) bool { return p.topic.gain(from, to) > 1 }
 	hasDeficit := func(p *partition, _, to *broker) bool { return (p.topic.on(to)+1)*len(l.receivers) <= p.topic.total }
-	l.shift(l.receivers, isNew, helps)
-	l.shift(l.receivers, hasSurplus, hasDeficit)
-	l.shift(l.receivers, hasSeveral, helps)
+	l.shift(l.open, l.receivers, isNew, helps)
+	l.shift(l.open, l.receivers, hasSurplus, hasDeficit)
+	l.shift(l.open, l.receivers, hasSeveral, helps)
 }

@@ -133,6 +133,7 @@ func carryOut(s *admin.Snapshot, moves []Move) (copied int64) {
 // evenness is measured without the planner's code. All values but deficit are relative to a perfectly even cluster.
 type evenness struct {
 	bytes, leaders float64 // the largest distance from the share
+	replicas       float64 // the same for their numbers
 	afterLoss      float64 // the largest excess of leaders after the loss of a broker
 	deficit        float64 // the bytes that brokers lack for their shares
 }
@@ -146,9 +147,15 @@ func measure(s *admin.Snapshot) (e evenness) {
 	}
 	leads := map[int32]float64{}
 	inherits := map[[2]int32]float64{}
+	replicas := map[int32]float64{}
+	allReplicas := 0.0
 	for _, t := range s.Topics {
 		for _, p := range t.Partitions {
 			leads[p.Replicas[0]]++
+			for _, id := range p.Replicas {
+				replicas[id]++
+				allReplicas++
+			}
 			if len(p.Replicas) > 1 {
 				inherits[[2]int32(p.Replicas)]++
 			}
@@ -159,6 +166,7 @@ func measure(s *admin.Snapshot) (e evenness) {
 	for _, b := range s.Brokers {
 		share := total * float64(b.Dirs[0].Total) / capacity
 		e.bytes = max(e.bytes, math.Abs(float64(held[b.ID])/share-1))
+		e.replicas = max(e.replicas, math.Abs(replicas[b.ID]/allReplicas*total/share-1))
 		e.deficit += max(0, share-float64(held[b.ID]))
 		e.leaders = max(e.leaders, math.Abs(leads[b.ID]*brokers/partitions-1))
 	}

@@ -1,22 +1,23 @@
 package planner
 
 import (
-	"cmp"
 	"slices"
 )
 
-// copyForLaterAims moves replicas for the aims that no order of the replicas reaches. It begins with the smallest partitions.
-func (l *layout) copyForLaterAims() {
-	smallFirst := slices.DeleteFunc(slices.Clone(l.open), func(p *partition) bool { return !p.replicas[0].receives })
-	slices.SortFunc(smallFirst, func(a, b *partition) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.order, b.order)) })
+// copyForLoads moves replicas for the loads that no order of the replicas evens out.
+func (l *layout) copyForLoads() {
 	if !l.hasEvenLeaders() {
-		l.sweep(smallFirst, l.copyForLeaders)
+		l.sweep(l.copyCandidates(), l.copyForLeaders)
 		l.evenLeaders()
 	}
 	if lost, _ := l.worstLoss(); lost != nil {
-		l.sweep(smallFirst, l.copyForLoss)
+		l.sweep(l.copyCandidates(), l.copyForLoss)
 	}
-	l.sweep(smallFirst, l.copyForTopic)
+}
+
+// copyCandidates returns the partitions that the aims after even replicas may copy.
+func (l *layout) copyCandidates() []*partition {
+	return slices.DeleteFunc(slices.Clone(l.smallFirst), func(p *partition) bool { return !p.replicas[0].receives })
 }
 
 // copyForLeaders gives the partition to a broker that leads much less than its leader.
@@ -80,9 +81,12 @@ func (l *layout) isCrowded(t *topic, b *broker) bool {
 	return b.receives && float64(t.on(b)) > factor*l.topicShare(t, b)+spare
 }
 
-// tryCopy moves a replica to a broker and a place in the list, if that is better and keeps the bytes even.
+// tryCopy moves a replica to a broker and a place in the list, if that is better and keeps bytes and replicas even.
 func (l *layout) tryCopy(p *partition, from, to *broker, place int, isBetter func(before, after cost) bool) bool {
-	if !p.mayReplace(from, to) || !l.keepsBytesEven(from, to, p.weight) || !l.mayGive(p, from) {
+	if !p.mayReplace(from, to) || !l.mayGive(p, from) {
+		return false
+	}
+	if !l.keepsBytesEven(from, to, p.weight) || !l.keepsReplicasEven(from, to) {
 		return false
 	}
 	replicas := withPlace(nil, p.replicas, from, place)

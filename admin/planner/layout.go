@@ -19,12 +19,16 @@ type layout struct {
 	domains    []*domain
 	partitions []*partition // in the order of the snapshot
 	open       []*partition // those that the aims may change, shuffled
+	smallFirst []*partition // the same by the cost of a copy, for a balance
 
 	countsReplicas bool // no partition has a known size above 0
 	totalShare     float64
+	totalReplicas  int // on the receivers
 	leaderShare    band
 	cost           cost
-	steps          int // changes so far
+	steps          int  // changes so far
+	leaderSteps    int  // those that were for the load of leaders
+	isWithinNoise  bool // the steps were undone: see [layout.followsNoise]
 }
 
 type broker struct {
@@ -39,6 +43,8 @@ type broker struct {
 	stays     bool // the request lets it keep replicas
 	isLeaving bool // its retirement has begun
 	receives  bool
+	isFresh   bool // see [layout.findFreshBrokers]
+	lacksRack bool // it runs without a rack, although other brokers have one
 
 	replicas  int
 	weight    int64   // of its replicas
@@ -70,6 +76,8 @@ type partition struct {
 	from     []*broker
 	replicas []*broker
 	selected bool
+	// mayBeAllFresh lets a step put all replicas on fresh brokers.
+	mayBeAllFresh bool
 
 	size   int64 // bytes of a replica; the mean if they are unknown
 	weight int64 // the size, as far as it matters for even bytes
@@ -94,6 +102,7 @@ func newLayout(s *admin.Snapshot, r Request) *layout {
 		p.selected = selected[p.TopicPartition]
 		l.count(p, 1)
 	}
+	l.findBrokersWithoutRack()
 	return l
 }
 
@@ -245,6 +254,10 @@ func (l *layout) findOpenPartitions() {
 		}
 	}
 	slices.SortFunc(l.open, func(a, b *partition) int { return cmp.Compare(a.order, b.order) })
+	if l.request.Balance {
+		bySize := func(a, b *partition) int { return cmp.Or(cmp.Compare(a.size, b.size), cmp.Compare(a.order, b.order)) }
+		l.smallFirst = slices.SortedFunc(slices.Values(l.open), bySize)
+	}
 }
 
 // movesFreely reports whether the request allows copies and new leaders that it does not demand.
@@ -337,11 +350,15 @@ func inRackOf(b *broker, replicas []*broker, except *broker) (n int) {
 
 // mayReplace reports whether the limits allow a move of one replica.
 func (p *partition) mayReplace(from, to *broker) bool {
-	return to.receives && !p.has(to) && p.keepsRacks(from, to) && p.isComplete(to) && p.fits(to)
+	if !to.receives || p.has(to) {
+		return false
+	}
+	keepsSpread := p.keepsRacks(from, to) && p.keepsProvenBroker(from, to)
+	return keepsSpread && p.isComplete(to) && p.fits(to)
 }
 
 func (p *partition) keepsRacks(from, to *broker) bool {
-	return inRackOf(to, p.replicas, from) <= inRackOf(from, p.replicas, from)
+	return inRackOf(to, p.replicas, from) <= inRackOf(from, p.replicas, from) && !p.leavesKnownRack(from, to)
 }
 
 // fits does not count the replicas that leave the broker: each stays until its own move ends.

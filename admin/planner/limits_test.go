@@ -193,6 +193,7 @@ func (tr trial) dropsLaggingReplica(m Move) bool {
 
 // The test excludes the two choices that only a second plan has: the space that the first one has freed, and a broker whose lagging
 // replica it has dropped. One move cannot delete a replica and copy it to the same broker again.
+// A plan onto new brokers may also announce a second one, which must then be the last.
 func TestTheResultOfABalanceNeedsNoFurtherPlan(t *testing.T) {
 	first := seed.New(t)
 	for round := range need.Rounds(500, 10000) {
@@ -205,6 +206,10 @@ func TestTheResultOfABalanceNeedsNoFurtherPlan(t *testing.T) {
 		plan, err := New(tr.s, tr.r)
 		if slices.ContainsFunc(plan.Moves, tr.dropsLaggingReplica) {
 			tr.catchUp()
+			plan, err = New(tr.s, tr.r)
+		}
+		if slices.Contains(plan.Notes, secondBalanceNote) {
+			carryOut(tr.s, plan.Moves)
 			plan, err = New(tr.s, tr.r)
 		}
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 func (l *layout) notes() []string {
-	all := []string{l.noteUnknownDisks()}
+	all := []string{l.noteMissingRacks(), l.noteAllFresh(), l.noteUnknownDisks()}
 	if l.request.Fixed == nil {
 		all = append(all, l.noteCordons(), l.noteLeaving(), l.noteCounting(), l.noteUnsettled())
 	}
@@ -19,8 +19,8 @@ func (l *layout) notes() []string {
 		all = append(all, l.noteRacks(), l.explainRacks())
 	}
 	if l.request.Fixed == nil && l.request.Balance && len(l.receivers) > 0 {
-		all = append(all, l.explainBytes(), l.explainLeaders(), l.explainLoss(), l.explainTopics(), l.noteDisplacedLeaders())
-		all = append(all, l.noteUnknownWrites(), l.noteDirs())
+		all = append(all, l.explainBytes(), l.explainReplicas(), l.explainLeaders(), l.explainLoss(), l.explainTopics())
+		all = append(all, l.noteDisplacedLeaders(), l.noteUnknownWrites(), l.noteDirs())
 	}
 	return slices.DeleteFunc(all, func(note string) bool { return note == "" })
 }
@@ -165,7 +165,7 @@ func (l *layout) findObstacle(from, to *broker) string {
 
 func (l *layout) obstacle(p *partition, from, to *broker) string {
 	switch {
-	case to.rack != to.alone && !p.keepsRacks(from, to):
+	case to.rack != to.alone && !p.keepsRacks(from, to), p.leavesKnownRack(from, to):
 		return "partitions would lose a rack"
 	case p.has(to):
 		return admin.NodeName(to.id) + " already has most partitions of " + admin.NodeName(from.id)
@@ -173,6 +173,8 @@ func (l *layout) obstacle(p *partition, from, to *broker) string {
 		return "other topics would have to move"
 	case !l.isSettled(p):
 		return "replicas that are out of sync would have to move"
+	case !p.keepsProvenBroker(from, to):
+		return "partitions would have all their replicas on new brokers"
 	case !p.fits(to):
 		return fmt.Sprintf("the disk of %s would be more than %d%% full during the moves", admin.NodeName(to.id), l.diskLimit())
 	}
@@ -187,6 +189,9 @@ func (l *layout) explainLeaders() string {
 	distance := func(b *broker) float64 { return math.Abs(float64(b.led) - mean) }
 	worst := slices.MaxFunc(l.receivers, func(a, b *broker) int { return cmp.Compare(distance(a), distance(b)) })
 	reason := "no other order of the replicas helps, and " + l.whyNoCopy()
+	if l.isWithinNoise {
+		reason = littleGain
+	}
 	busiest := slices.MaxFunc(l.partitions, func(a, b *partition) int { return cmp.Compare(a.load, b.load) })
 	if busiest.load > 2*idleLoad && float64(busiest.load) > mean/2 {
 		reason = fmt.Sprintf("%s alone gets %s a second", busiest, human.Bytes(int64(l.request.Writes[busiest.TopicPartition])))
@@ -194,6 +199,8 @@ func (l *layout) explainLeaders() string {
 	const text = "The load of the leaders on %s stays %s the mean: %s."
 	return fmt.Sprintf(text, admin.NodeName(worst.id), deviation(float64(worst.led)/mean), reason)
 }
+
+const littleGain = "other leaders would gain little, because the writes vary"
 
 func (l *layout) whyNoCopy() string {
 	if len(l.open) < len(l.partitions) {
@@ -204,8 +211,9 @@ func (l *layout) whyNoCopy() string {
 
 // harmOfCopies lists what can rule out a copy in this cluster.
 func (l *layout) harmOfCopies() string {
-	harm := "make bytes or leaders less even"
-	if slices.ContainsFunc(l.receivers, func(b *broker) bool { return b.rack != b.alone }) && len(groupByRack(l.receivers)) > 1 {
+	harm := "make bytes, replicas or leaders less even"
+	isLimitedByRack := func(b *broker) bool { return b.rack != b.alone || b.lacksRack }
+	if slices.ContainsFunc(l.receivers, isLimitedByRack) && len(groupByRack(l.receivers)) > 1 {
 		harm += ", or put a partition into fewer racks"
 	}
 	var largest int64
@@ -223,8 +231,12 @@ func (l *layout) explainLoss() string {
 	if lost == nil || !l.hasEvenLeaders() { // uneven leaders are the cause, and have their own note
 		return ""
 	}
-	const text = "If %s fails, the load of the leaders on %s is %s the mean: too few brokers can take over, and %s."
-	return fmt.Sprintf(text, lost.name, admin.NodeName(heir.id), deviation(float64(lost.loadOf(heir))/float64(lost.share)), l.whyNoCopy())
+	reason := "too few brokers can take over, and " + l.whyNoCopy()
+	if l.isWithinNoise {
+		reason = littleGain
+	}
+	const text = "If %s fails, the load of the leaders on %s is %s the mean: %s."
+	return fmt.Sprintf(text, lost.name, admin.NodeName(heir.id), deviation(float64(lost.loadOf(heir))/float64(lost.share)), reason)
 }
 
 func (l *layout) explainTopics() string {

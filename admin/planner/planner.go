@@ -1,10 +1,11 @@
 // Package planner decides which brokers get the replicas of partitions, and in which order.
 //
 // [New] copies a snapshot into a layout, makes the changes that the request demands, and then improves the layout step by step. No step
-// breaks a limit: a partition keeps its number of racks and of replicas in sync, a disk stays below its limit while old and new replicas
-// exist together, and a broker that is down, cordoned or leaving gets nothing. The aims are, in this order: partitions in many racks, even
-// bytes, even leaders, even leaders after the loss of a broker or rack, and topics that are spread. A step for one aim never harms an
-// earlier one. Work on an aim begins beyond its tolerance and ends well within it, so the result of a plan needs no further plan.
+// breaks a limit: a partition keeps its number of racks and of replicas in sync, and a replica on a broker that is not new; a disk stays
+// below its limit while old and new replicas exist together; and a broker that is down, cordoned or leaving gets nothing. The aims are, in
+// this order: partitions in many racks, even bytes, even numbers of replicas, even leaders, even leaders after the loss of a broker or
+// rack, and topics that are spread. A step for one aim never harms an earlier one. Work on an aim begins beyond its tolerance and ends
+// well within it, so the result of a plan needs no further plan, unless its notes say so.
 //
 // The package has no clock and no client. The same input gives the same plan, on any goroutine.
 package planner
@@ -58,37 +59,68 @@ type Move struct {
 // New returns the plan for a request, or an error if the request would break a limit.
 func New(s *admin.Snapshot, r Request) (Plan, error) {
 	l := newLayout(s, r)
+	l.findFreshBrokers()
 	before := l.loads()
 	if err := l.placeRequired(); err != nil {
 		return Plan{}, err
 	}
 	if r.Fixed == nil {
-		l.improve()
+		l.pursueAims()
 	}
-	return Plan{Moves: l.moves(), Brokers: l.brokerChanges(before), Notes: l.notes()}, nil
+	plan := Plan{Moves: l.moves(), Brokers: l.brokerChanges(before), Notes: l.notes()}
+	isBalance := r.Fixed == nil && r.Balance
+	if isBalance && len(plan.Moves) > 0 && l.leavesWorkForFreshBrokers() {
+		plan.Notes = append(plan.Notes, secondBalanceNote)
+	}
+	return plan, nil
+}
+
+// pursueAims makes the changes that the request does not demand.
+func (l *layout) pursueAims() {
+	l.findOpenPartitions()
+	l.setLeaderShares()
+	l.setReplicaShares()
+	isOptional := len(l.moves()) == 0
+	before := l.overload()
+	l.improve()
+	l.improveOnFreshBrokers()
+	if isOptional && l.followsNoise(before) {
+		l.undoSteps()
+	}
 }
 
 // improve works on the aims until no step is left.
 func (l *layout) improve() {
-	l.findOpenPartitions()
-	l.setLeaderShares()
 	for range maxRounds {
-		steps := l.steps
-		if l.movesFreely() {
-			l.spreadRacks()
-		}
-		if l.spreadsTopics() {
-			l.evenTopics()
-		}
-		l.evenBytes()
-		l.evenLeaders()
-		if l.request.Balance {
-			l.copyForLaterAims()
-		}
-		if l.steps == steps {
+		if !l.improveOnce() {
 			return
 		}
 	}
+}
+
+// improveOnce works on each aim, and reports whether it has found a step.
+func (l *layout) improveOnce() bool {
+	steps := l.steps
+	if l.movesFreely() {
+		l.spreadRacks()
+	}
+	if l.spreadsTopics() {
+		l.evenTopics()
+	}
+	l.evenBytes()
+	if l.request.Balance {
+		l.evenReplicas()
+	}
+	earlierSteps := l.steps
+	l.evenLeaders()
+	if l.request.Balance {
+		l.copyForLoads()
+	}
+	l.leaderSteps += l.steps - earlierSteps
+	if l.request.Balance {
+		l.sweep(l.copyCandidates(), l.copyForTopic)
+	}
+	return l.steps > steps
 }
 
 // spreadsTopics reports whether equal numbers for each topic come before even bytes.

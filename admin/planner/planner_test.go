@@ -113,6 +113,17 @@ func TestOutcomes(t *testing.T) {
 		{"an unknown rack", cluster("1@x 2@x 3", "a 1,2"), even, "copies 0."},
 		{"a full rack", cluster("1@x 2@x 3@y=10", "a 1,2"), even, "copies 0. a/0 keeps 2 replicas in rack x: the disk of broker-3"},
 
+		{"brokers without a rack", cluster("1@x 2@y 3 4", "a 1,2 2,1"), even, "copies 0. Other brokers have racks, but broker.rack"},
+		{"only a broker without a rack", cluster("1@x 2@y 3", "a 1,2"), off(2), "The plan leaves 1 partition in fewer known racks"},
+		{"named, but without a rack", cluster("1@x 2@y 3", "a 1,2"), to(1, 3), "leaves 1 partition in fewer known racks"},
+		{"a known rack first", cluster("1@x 2@y 3 4@y", "a 1,2", "b 3 4:90"), off(2), "10/1 0/0 10/1 100/1 copies 10."},
+
+		{"many new brokers", cluster("1 2 3 4 5 6", "a"+times(" 1,2 2,1", 6)), even, "all their replicas on new brokers."},
+		{"a second balance", cluster("1 2 3 4 5 6", "a"+times(" 1,2 2,1", 6)), even, secondBalanceNote},
+		{"only new brokers", cluster("1 2 3 4", "a 1,2"), off(1, 2), "The plan leaves 1 partition only on new brokers, such as a/0."},
+		{"one old broker is left", cluster("1 2 3 4 5", "a 1,2", "b 3:90"), off(1, 2), "0/0 0/0 100/1 10/1 0/0 copies 20.$"},
+		{"equal numbers", cluster("1 2 3 4", "a"+times(" 1,2", 6)), Request{Brokers: []int32{2, 3, 4}}, "40/2 40/2 40/2 copies 80."},
+
 		{"a huge partition", cluster("1 2 3", "a 1:300 2 3"), even, "182% above its share of the bytes: a/0 alone has 300 MB."},
 		{"a small rack", cluster("1@x 2@y 3@y", "a"+times(" 1,2 3,1", 3)), even, "partitions would lose a rack"},
 		{"a full disk", cluster("1 2", "a"+times(" 1:100", 8)), Request{Balance: true, DiskLimit: 25}, "25% full during the moves"},

@@ -50,11 +50,54 @@ func (l *layout) leavesRackBefore(p *partition, a, b *broker) bool {
 	return cmp.Or(byRack, trueFirst(p.isNew(a), p.isNew(b)), byTopic, byFill(b, a)) < 0
 }
 
+// findBrokersWithoutRack leaves out brokers that are down, because Kafka may not report their racks.
+func (l *layout) findBrokersWithoutRack() {
+	hasRacks := slices.ContainsFunc(l.brokers, func(b *broker) bool { return b.rackName != "" })
+	for _, b := range l.brokers {
+		b.lacksRack = hasRacks && b.serves && b.rackName == ""
+	}
+}
+
+// leavesKnownRack reports whether the only replica in a rack moves to a broker without one, which may be in any rack.
+func (p *partition) leavesKnownRack(from, to *broker) bool {
+	return to.lacksRack && !from.lacksRack && inRackOf(from, p.replicas, from) == 0
+}
+
+func countKnownRacks(replicas []*broker) (n int) {
+	for i, b := range replicas {
+		if !b.lacksRack && inRackOf(b, replicas[:i], nil) == 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// noteMissingRacks warns of brokers without a rack among brokers with racks. Apache's kafka-reassign-partitions refuses to plan for them.
+func (l *layout) noteMissingRacks() string {
+	var weakened []*partition
+	for _, p := range l.partitions {
+		hasFewerRacks := countKnownRacks(p.replicas) < min(countKnownRacks(p.from), len(p.replicas))
+		if hasFewerRacks && slices.ContainsFunc(p.replicas, func(b *broker) bool { return b.lacksRack }) {
+			weakened = append(weakened, p)
+		}
+	}
+	all := l.brokersWith(func(b *broker) bool { return b.lacksRack && b.stays })
+	const cause = "Other brokers have racks, but broker.rack is not set on %s. "
+	switch {
+	case len(weakened) > 0:
+		const text = cause + "The plan leaves %s in fewer known racks, such as %s."
+		return fmt.Sprintf(text, names(all), human.Plural(len(weakened), "partition"), weakened[0])
+	case len(all) > 0 && l.request.Fixed == nil:
+		return fmt.Sprintf(cause+"No partition gives up a rack to move there.", names(all))
+	}
+	return ""
+}
+
 // noteRacks gives the reason for copies between brokers that are already even.
 func (l *layout) noteRacks() string {
 	spread := 0
 	for _, p := range l.open {
-		if len(p.replicas) == len(p.from) && countRacks(p.replicas) > countRacks(p.from) {
+		if len(p.replicas) == len(p.from) && countKnownRacks(p.replicas) > countKnownRacks(p.from) {
 			spread++
 		}
 	}

@@ -137,7 +137,9 @@ func (p *partition) leastUseful(candidates, replicas []*broker) *broker {
 			trueFirst(p.isComplete(a), p.isComplete(b)),
 			trueFirst(a.serves, b.serves),
 			inRackOf(a, replicas, a)-inRackOf(b, replicas, b),
+			trueFirst(!a.lacksRack, !b.lacksRack),
 			trueFirst(a.receives, b.receives),
+			trueFirst(!a.isFresh, !b.isFresh),
 			trueFirst(a == p.from[0], b == p.from[0]),
 			cmp.Compare(a.density(), b.density()),
 			p.topic.on(a)-p.topic.on(b),
@@ -225,6 +227,12 @@ func (l *layout) bestHome(p *partition, isAllowed func(*broker) bool) (best *bro
 func (l *layout) compareHomes(p *partition, a, b *broker) int {
 	if order := cmp.Or(inRackOf(a, p.replicas, nil)-inRackOf(b, p.replicas, nil), trueFirst(a.receives, b.receives)); order != 0 {
 		return order
+	}
+	if a.lacksRack != b.lacksRack && countKnownRacks(p.replicas) < countKnownRacks(p.from) {
+		return trueFirst(!a.lacksRack, !b.lacksRack)
+	}
+	if a.isFresh != b.isFresh && l.needsProvenBroker(p) {
+		return trueFirst(!a.isFresh, !b.isFresh)
 	}
 	byTopic := p.topic.on(a) - p.topic.on(b)
 	if l.spreadsTopics() && byTopic != 0 {
