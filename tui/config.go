@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
@@ -117,9 +118,9 @@ type Kafka interface {
 	// Copy copies records and reports its progress.
 	Copy(ctx context.Context, o operate.CopyRecords, report func(string)) (done string, err error)
 	// Move carries out a plan of moves to its end.
-	Move(ctx context.Context, o operate.Mover, listener operate.MoveListener) (done string, err error)
+	Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (done string, err error)
 	// WatchMoves reports the progress of moving replicas, until report returns false.
-	WatchMoves(ctx context.Context, report func(operate.MoveProgress) bool) error
+	WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error
 	// MayHavePlan reports whether an unfinished plan may be stored for a cluster. It sends no request.
 	MayHavePlan(clusterID string) bool
 	TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error)

@@ -21,6 +21,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/admin/waits"
 	"kdrill/admin/znodes"
@@ -432,7 +433,7 @@ func (f *fake) Copy(ctx context.Context, o operate.CopyRecords, tell func(string
 }
 
 // Move reports a running plan for some seconds.
-func (f *fake) Move(ctx context.Context, o operate.Mover, listener operate.MoveListener) (string, error) {
+func (f *fake) Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (string, error) {
 	if err := f.note("%s", o.Line()); err != nil {
 		return "", err
 	}
@@ -441,15 +442,15 @@ func (f *fake) Move(ctx context.Context, o operate.Mover, listener operate.MoveL
 }
 
 // WatchMoves reports the move of another tool for some seconds.
-func (f *fake) WatchMoves(ctx context.Context, report func(operate.MoveProgress) bool) error {
-	other := operate.Moving{Replicas: []int32{1, 2, 3}, Adding: []int32{3}, Removing: []int32{1}, Left: 41e6}
+func (f *fake) WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error {
+	other := reassign.Ongoing{Replicas: []int32{1, 2, 3}, Adding: []int32{3}, Removing: []int32{1}, Left: 41e6}
 	other.Topic = "orders"
-	return f.reportMoves(ctx, operate.MoveProgress{Others: []operate.Moving{other}}, func(p operate.MoveProgress) { report(p) })
+	return f.reportMoves(ctx, reassign.Progress{Others: []reassign.Ongoing{other}}, func(p reassign.Progress) { report(p) })
 }
 
 func (f *fake) MayHavePlan(string) bool { return false }
 
-func (f *fake) reportMoves(ctx context.Context, p operate.MoveProgress, report func(operate.MoveProgress)) error {
+func (f *fake) reportMoves(ctx context.Context, p reassign.Progress, report func(reassign.Progress)) error {
 	for ; f.moving > 0; f.moving-- {
 		report(p)
 		select {
@@ -458,7 +459,7 @@ func (f *fake) reportMoves(ctx context.Context, p operate.MoveProgress, report f
 		case <-time.After(time.Second):
 		}
 	}
-	report(operate.MoveProgress{})
+	report(reassign.Progress{})
 	return nil
 }
 

@@ -10,6 +10,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/planner"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -29,7 +31,7 @@ type moves struct {
 // Messages about moves.
 type (
 	moveMsg struct {
-		operate.MoveProgress
+		reassign.Progress
 		isOwn bool
 	}
 	moveStepMsg   string
@@ -77,8 +79,8 @@ func (m *moves) watch() tea.Cmd {
 	m.isWatching = true
 	ctx := b.start(watchMovesJob)
 	return func() tea.Msg {
-		return watchEndedMsg{b.kafka.WatchMoves(ctx, func(p operate.MoveProgress) bool {
-			b.send(moveMsg{MoveProgress: p})
+		return watchEndedMsg{b.kafka.WatchMoves(ctx, func(p reassign.Progress) bool {
+			b.send(moveMsg{Progress: p})
 			return p.IsActive() || len(p.Others) > 0
 		})}
 	}
@@ -93,7 +95,7 @@ func (m *moves) update(msg tea.Msg) ui.Request {
 		m.amend(func(move *parts.Move) { move.Step = string(msg) })
 	case moveMsg:
 		if msg.isOwn == m.isRunning {
-			m.feed.newest().Move = before.Next(msg.MoveProgress, m.feed.now)
+			m.feed.newest().Move = before.Next(msg.Progress, m.feed.now)
 		}
 		if before.IsBusy() && len(before.Others) > 0 && !m.latest().IsBusy() {
 			return ui.Toast{Text: "All moves of replicas have ended."}
@@ -130,7 +132,7 @@ func (m *moves) line() ui.Line {
 	case move.IsActive():
 		line = line.Strong(move.Count()).Text(", " + move.Outlook())
 	default:
-		line = line.Strong(operate.Way(move.Others))
+		line = line.Strong(reassign.Summarize(move.Others))
 	}
 	return line.Gap(3).Add(themes.Key, ":plan").Dim(" shows").Gap(2).Add(themes.Key, "ctrl+x").Dim(" stops")
 }
@@ -143,7 +145,7 @@ func moveBadge(d *parts.Data) ui.Line {
 	}
 	word, role := "moving", themes.Changed
 	switch {
-	case move.State == operate.PlanPaused || move.State == operate.PlanInterrupted:
+	case move.State == reassign.PlanPaused || move.State == reassign.PlanInterrupted:
 		word, role = "move "+string(move.State), themes.Warn
 	case move.Hold != "":
 		word, role = "move waits", themes.Warn
@@ -159,12 +161,12 @@ func (b *backend) runMoves(o operate.Mover) (string, error) {
 	b.ending.Add(1)
 	defer b.ending.Done()
 	var warnings []string
-	done, err := b.kafka.Move(b.ctx, o, operate.MoveListener{
+	done, err := b.kafka.Move(b.ctx, o, reassign.Listener{
 		Warn:     func(text string) { warnings = append(warnings, text) },
 		Progress: func(step string) { b.send(moveStepMsg(step)) },
-		Report:   func(p operate.MoveProgress) { b.send(moveMsg{p, true}) },
+		Report:   func(p reassign.Progress) { b.send(moveMsg{p, true}) },
 	})
-	if errors.Is(err, operate.ErrPlanCancelled) {
+	if errors.Is(err, reassign.ErrPlanCancelled) {
 		done, err = human.Sentence(err.Error()), nil
 	}
 	return strings.TrimSpace(done + " " + strings.Join(warnings, " ")), err
@@ -187,7 +189,7 @@ func (r *router) showPlan(msg any) ui.Request {
 // onPlanned shows a plan of moves on its screen, and any other plan as a question. The screen can also raise the disk limit.
 func (c *changes) onPlanned(p parts.Planned) ui.Request {
 	_, isMover := p.Of.(operate.Mover)
-	isImpossible := p.Err != nil && !strings.Contains(p.Err.Error(), "--disk-limit")
+	isImpossible := p.Err != nil && !errors.Is(p.Err, planner.ErrNoRoom)
 	if !isMover || isImpossible {
 		return p.Requests(c.feed.data)
 	}
@@ -208,12 +210,12 @@ func showMoves(file string) ui.Request {
 
 func (b *backend) savePlan(s parts.SavePlan) tea.Cmd {
 	return func() tea.Msg {
-		forward, back := operate.AssignmentFiles(s.Moves)
+		forward, back := reassign.AssignmentFiles(s.Moves)
 		first := b.save(ui.Save{Name: s.Name, Text: forward})().(ui.Toast)
 		if first.Role == themes.Bad {
 			return first
 		}
-		second := b.save(ui.Save{Name: operate.BackFile(s.Name), Text: back})().(ui.Toast)
+		second := b.save(ui.Save{Name: reassign.BackFile(s.Name), Text: back})().(ui.Toast)
 		second.Text = first.Text + ". The way back: " + strings.TrimPrefix(second.Text, "Saved to ")
 		return second
 	}

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 
 	"kdrill/admin"
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
 )
@@ -24,7 +24,7 @@ func TestGoldenPlans(t *testing.T) {
 		golden(t, fmt.Sprint("plan-draft-", brokers), "healthy", func(c *console) { c.send(planned) })
 		golden(t, fmt.Sprint("plan-running-", brokers), "healthy", func(c *console) {
 			c.run(c.model.goTo(place{screen: parts.PlanScreen}))
-			c.send(moveMsg{MoveProgress: progress})
+			c.send(moveMsg{Progress: progress})
 		})
 	}
 }
@@ -56,9 +56,9 @@ func TestARetirementHasNoWayBackOnceItsBrokerHasLeft(t *testing.T) {
 		c := open(t, func(*Config) {})
 		c.data(fixture("healthy"))
 		c.run(c.model.goTo(place{screen: parts.PlanScreen}))
-		c.send(moveMsg{MoveProgress: operate.MoveProgress{State: operate.PlanDone, Retires: []int32{3}}})
+		c.send(moveMsg{Progress: reassign.Progress{State: reassign.PlanDone, Retires: []int32{3}}})
 		c.sees("u go back")
-		c.send(moveMsg{MoveProgress: operate.MoveProgress{State: operate.PlanDone, Retires: []int32{9}}})
+		c.send(moveMsg{Progress: reassign.Progress{State: reassign.PlanDone, Retires: []int32{9}}})
 		c.keys("u")
 		c.sees("the retirement of broker-9 has no way back")
 	})

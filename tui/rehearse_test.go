@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/tui/testkit/uitest"
 )
@@ -88,7 +89,7 @@ func TestCopyOpensWithThePlan(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			isSame := func(a, b operate.PlannedMove) bool {
+			isSame := func(a, b reassign.Reassignment) bool {
 				return a.TopicPartition == b.TopicPartition && slices.Equal(a.To, b.To)
 			}
 			if !slices.EqualFunc(got.Move.Moves, planned.Plan.Move.Moves, isSame) {

@@ -35,7 +35,7 @@ func (o AddPartitions) Plan(s *admin.Snapshot) (Plan, error) {
 	if s != nil {
 		t, ok := s.Topic(o.Topic)
 		if !ok {
-			return Plan{}, NoTopic(s, o.Topic)
+			return Plan{}, kclient.NoTopic(s, o.Topic)
 		}
 		if err := o.check(len(t.Partitions)); err != nil {
 			return Plan{}, err

@@ -130,7 +130,7 @@ func (o AlterConfigs) Plan(s *admin.Snapshot) (Plan, error) {
 			if _, err := configValues(o.Set); err != nil {
 				return Plan{}, err
 			}
-			return Plan{}, NoTopic(s, o.Topic)
+			return Plan{}, kclient.NoTopic(s, o.Topic)
 		}
 	}
 	plan, err := o.changes(func(name string) present { return ofTopic(t, name) }, func(name, before, after string) string {

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"kdrill/admin/kclient"
 	"kdrill/node/testkit/parallel"
@@ -127,5 +129,14 @@ func TestSettingAKeyStoreAgainIsAChange(t *testing.T) {
 	}
 	if notes := o.notes([]string{"listener.name.outside.ssl.keystore.type"}, atBrokers{"1": nil}); notes != "" {
 		t.Error(notes)
+	}
+}
+
+func TestOldBrokersGetNoRequestThatReplacesAllConfigs(t *testing.T) {
+	_, c := dial(t, kfake.SeedTopics(1, "orders"), kfake.MaxVersions(kversion.V2_2_0()))
+	for _, o := range []AlterConfigs{retain("1h"), {Broker: "1", Set: map[string]string{"leader.replication.throttled.rate": "5"}}} {
+		if _, err := o.Do(t.Context(), c); !strings.Contains(fmt.Sprint(err), "since version 2.3") {
+			t.Errorf("%s: %v", o.Line(), err)
+		}
 	}
 }

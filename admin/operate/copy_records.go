@@ -145,7 +145,7 @@ func (o CopyRecords) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	from, ok := s.Topic(o.From)
 	if !ok {
-		return Plan{}, NoTopic(s, o.From)
+		return Plan{}, kclient.NoTopic(s, o.From)
 	}
 	var plan Plan
 	n, known := plan.basis.countRecords(from)

@@ -93,7 +93,7 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 		if like, ok := s.Topic(o.Like); ok {
 			o = o.like(like)
 		} else if o.Like != "" {
-			return Plan{}, NoTopic(s, o.Like)
+			return Plan{}, kclient.NoTopic(s, o.Like)
 		}
 		if err := o.refuses(); err != nil && s.Strict {
 			return Plan{}, err
@@ -172,7 +172,7 @@ func (o CreateTopic) complete(ctx context.Context, c *kclient.Client) (CreateTop
 	}
 	like, ok := s.Topic(o.Like)
 	if !ok {
-		return o, NoTopic(s, o.Like)
+		return o, kclient.NoTopic(s, o.Like)
 	}
 	if like.Configs == nil {
 		return o, fmt.Errorf("could not read the configs of %s: try again", o.Like)

@@ -5,7 +5,6 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -48,7 +47,7 @@ func (o DeleteTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	for _, name := range o.Topics {
 		t, ok := s.Topic(name)
 		if !ok {
-			return Plan{}, NoTopic(s, name)
+			return Plan{}, kclient.NoTopic(s, name)
 		}
 		o.ids[name] = t.ID
 		n, known := plan.basis.countRecords(t)
@@ -191,27 +190,10 @@ func (o DeleteTopics) send(ctx context.Context, c *kclient.Client) (map[string]e
 	return results, nil
 }
 
-// NoTopic returns why the snapshot does not contain a topic, which may exist nevertheless.
-func NoTopic(s *admin.Snapshot, name string) error {
-	if why := s.Unread[admin.UnreadTopics]; why != "" {
-		return fmt.Errorf("could not look up topic %s: %s", name, why)
-	}
-	if slices.Contains(s.Hidden, admin.HiddenTopics) {
-		return fmt.Errorf("there is no topic %s, or you are not allowed to see it (%s): kdrill topics lists the others", name, kclient.Grant("Describe", "--topic", name))
-	}
-	return noSuchTopic(name)
-}
-
-// noSuchTopic returns the error for a topic that certainly does not exist. Brokers confirm this only to users that may
-// describe the topic.
-func noSuchTopic(name string) error {
-	return fmt.Errorf("there is no topic %s: kdrill topics lists all topics", name)
-}
-
 // orNoSuchTopic replaces a protocol error for a missing topic with a readable one.
 func orNoSuchTopic(name string, err error) error {
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return noSuchTopic(name)
+		return kclient.NoSuchTopic(name)
 	}
 	return err
 }

@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -62,7 +63,7 @@ func (o Elect) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := requirePartitions(s, o.Partitions); err != nil {
 		return Plan{}, err
 	}
-	plan.Cost = sentences(describeOutage(s), plan.Cost)
+	plan.Cost = sentences(reassign.DescribeOutage(s), plan.Cost)
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
@@ -79,14 +80,10 @@ func needsElection(s *admin.Snapshot, p *admin.Partition) bool {
 func requirePartitions(s *admin.Snapshot, partitions []admin.TopicPartition) error {
 	for _, at := range partitions {
 		if _, found := s.Partition(at); !found {
-			return noSuchPartition(at)
+			return reassign.NoSuchPartition(at)
 		}
 	}
 	return nil
-}
-
-func noSuchPartition(at admin.TopicPartition) error {
-	return fmt.Errorf("there is no partition %s: kdrill topics lists all topics with their partitions", at)
 }
 
 // Election is the result of an election in one partition.
@@ -137,7 +134,7 @@ func (o Elect) Hold(ctx context.Context, c *kclient.Client) ([]Election, error) 
 	}
 	for _, at := range o.Partitions {
 		if _, ok := preferred[at]; !ok {
-			return nil, noSuchPartition(at)
+			return nil, reassign.NoSuchPartition(at)
 		}
 	}
 	if len(preferred) == 0 && slices.Contains(c.Hidden(ctx), admin.HiddenGroups) {

@@ -11,6 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -23,7 +24,7 @@ type ElectAway struct {
 	Broker     int32
 	Partitions []admin.TopicPartition // all partitions if empty
 
-	planned []relocation // only these are changed
+	planned []reassign.Reassignment // only these are changed
 	kept    int          // partitions of the plan that no other replica can lead
 }
 
@@ -46,15 +47,15 @@ func (o ElectAway) Plan(s *admin.Snapshot) (Plan, error) {
 	}
 	for _, r := range o.planned {
 		p, _ := s.Partition(r.TopicPartition)
-		change := Change{What: "leader of " + r.String(), Before: admin.NodeName(p.Leader), After: admin.NodeName(r.to[0])}
+		change := Change{What: "leader of " + r.String(), Before: admin.NodeName(p.Leader), After: admin.NodeName(r.To[0])}
 		if p.Leader != o.Broker {
 			change.What = "preferred " + change.What
 			change.Before = name
 		}
-		change.Effect = "replicas " + admin.IDs(r.from) + " -> " + admin.IDs(r.to)
+		change.Effect = "replicas " + admin.IDs(r.From) + " -> " + admin.IDs(r.To)
 		plan.Changes = append(plan.Changes, change)
 	}
-	plan.Warning = sentences(describeOutage(s), o.describeKept())
+	plan.Warning = sentences(reassign.DescribeOutage(s), o.describeKept())
 	plan.Cost = sentences(plan.Warning, plan.Cost)
 	plan.basis.bound = o
 	return plan, nil
@@ -72,7 +73,7 @@ func (o ElectAway) bind(s *admin.Snapshot) (ElectAway, error) {
 	for id, load := range s.Loads() {
 		leads[id] = load.Leads
 	}
-	o.planned = []relocation{}
+	o.planned = []reassign.Reassignment{}
 	o.kept = 0
 	for at, p := range s.Replicas(o.Broker) {
 		named := len(o.Partitions) == 0 || slices.Contains(o.Partitions, at)
@@ -88,7 +89,7 @@ func (o ElectAway) bind(s *admin.Snapshot) (ElectAway, error) {
 		}
 		others := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == o.Broker || id == next })
 		order := slices.Concat([]int32{next}, others, []int32{o.Broker})
-		o.planned = append(o.planned, relocation{TopicPartition: at, from: p.Replicas, to: order})
+		o.planned = append(o.planned, reassign.Reassignment{TopicPartition: at, From: p.Replicas, To: order})
 	}
 	if len(o.planned) == 0 && o.kept > 0 {
 		return o, fmt.Errorf("no leader can move. %s Repair its followers first", o.describeKept())
@@ -126,7 +127,11 @@ func (o ElectAway) describeKept() string {
 
 // CheckNow implements Checked. A new order of replicas would replace a move.
 func (o ElectAway) CheckNow(ctx context.Context, c *kclient.Client) error {
-	return MoveReplicas{}.CheckNow(ctx, c)
+	ongoing, err := reassignCluster{c}.Reassignments(ctx)
+	if err != nil {
+		return fmt.Errorf("could not check for current moves: %w", err)
+	}
+	return reassign.RequireIdle(ongoing)
 }
 
 // Do implements Operation. It returns when the brokers report the new leaders.
@@ -144,13 +149,11 @@ func (o ElectAway) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if len(o.planned) == 0 {
 		return "Nothing to do: " + name + " leads none of the partitions.", nil
 	}
-	orders := kadm.AlterPartitionAssignmentsReq{}
 	partitions := kadm.TopicsSet{}
 	for _, r := range o.planned {
-		orders.Assign(r.Topic, r.Partition, r.to)
 		partitions.Add(r.Topic, r.Partition)
 	}
-	if err := reassign(ctx, c, orders); err != nil {
+	if err := Executor(c).Reorder(ctx, o.planned); err != nil {
 		return "", fmt.Errorf("make %s the last replica: %w", name, err)
 	}
 	err := electAndWait(ctx, c, kadm.ElectPreferredReplica, partitions, func(leader int32) bool { return leader != o.Broker })

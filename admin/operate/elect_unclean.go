@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/listoffsets"
 	"kdrill/admin/observe"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -67,7 +68,7 @@ const uncleanCost = "Records that the new leader lacks are lost for good, even i
 	"the other replicas delete them when they return. To lose nothing, start a replica that was in sync instead."
 
 func (o ElectUnclean) describe(s *admin.Snapshot, all []candidate) Plan {
-	plan := Plan{Cost: sentences(describeOutage(s), uncleanCost)}
+	plan := Plan{Cost: sentences(reassign.DescribeOutage(s), uncleanCost)}
 	for _, c := range all {
 		change := Change{What: "leader of " + c.String(), Before: "none", After: admin.NodeName(c.broker), Effect: c.describeLoss(s)}
 		plan.Changes = append(plan.Changes, change)
@@ -117,7 +118,7 @@ func firstMember(s *admin.Snapshot, at admin.TopicPartition, replicas []int32) (
 			return 0, fmt.Errorf("%s would lead %s, but does not answer: wait until it does, or leaves the cluster", admin.NodeName(id), at)
 		}
 	}
-	return 0, fmt.Errorf("no replica of %s is running: start one of %s", at, brokerNames(replicas))
+	return 0, fmt.Errorf("no replica of %s is running: start one of %s", at, reassign.BrokerNames(replicas))
 }
 
 // describeLoss returns what is known about the lost records. Only the missing leader knows them all, but a commit proves some.

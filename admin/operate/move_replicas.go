@@ -1,143 +1,173 @@
 package operate
 
 import (
-	"errors"
+	"context"
 	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/reassign"
+	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
 
-// MoveReplicas moves replicas of partitions to other brokers, or changes their number. Package planner chooses the moves.
-type MoveReplicas struct {
-	Topics     []string // names, or patterns such as shop.*; all topics if empty
-	Partitions []int32  // of a single topic; all its partitions if empty
-	To         []int32  // exactly these brokers, the first one as leader; excludes the other options
-	Brokers    []int32  // distribute evenly over these
-	Off        []int32  // away from these
-	Factor     int      // number of replicas for each partition; 0 keeps the current number
-	Balance    bool     // even out the bytes and leaders of the brokers
-	DiskLimit  int      // percent; 0 for [planner.DefaultDiskLimit]
-	Throttle   int64    // limit in bytes per second for each broker; 0: no limit
-	InBatches  bool     // the caller uses [MoveReplicas.Run]; otherwise all moves begin at once
-
-	Except      []admin.TopicPartition // these stay as they are
-	File        string                 // of kafka-reassign-partitions; like Back and Continue, it replaces topics and brokers
-	Assignments []Assignment           // the content of File, nil until it is read
-	Back        bool                   // restore the placement before the stored plan
-	Continue    bool                   // finish the stored plan
-
-	writes  map[admin.TopicPartition]float64   // bytes per second; nil until they are measured
-	recent  map[admin.TopicPartition]float64   // the same over the last minutes, which a balance uses
-	dirs    map[admin.TopicPartition][]DirMove // for Assignments
-	title   string                             // of the operation that the move is a part of
-	retires []int32                            // the brokers whose retirement the move belongs to
-
-	// A plan binds the operation.
-	planned  []relocation // only these moves begin
-	notes    []string     // of the planner, which has none for fixed moves
-	accepted *MovePreview
-	excused  []int32 // see [storedPlan.Excused]
+// Mover is an operation that moves replicas in batches. Its plan has a [reassign.Preview].
+type Mover interface {
+	Operation
+	// Title names the work for a heading: "Balance".
+	Title() string
+	// Run carries out the operation to its end.
+	Run(ctx context.Context, c *kclient.Client, listener reassign.Listener) (done string, err error)
+	Options() MoveOptions
+	With(MoveOptions) Mover
 }
 
-// ReadBrokers parses a list of brokers: 2,3,1 or broker-2 broker-3.
-func ReadBrokers(text string) (ids []int32, err error) {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == ' ' }) {
-		id, err := strconv.ParseInt(strings.TrimPrefix(word, "broker-"), 10, 32)
-		if err != nil || id < 0 {
-			return nil, fmt.Errorf("%q is not a broker: write numbers, such as 2,3,1", word)
+// MoveOptions are the choices that a user can change while looking at a plan.
+type MoveOptions struct {
+	Throttle  int64
+	DiskLimit int
+	Except    []admin.TopicPartition
+}
+
+// Mover returns the operation that is bound to the moves of the plan, or nil.
+func (p Plan) Mover() Mover {
+	bound, _ := p.basis.bound.(Mover)
+	return bound
+}
+
+// Continuation returns the operation that finishes a stored plan.
+func Continuation(p reassign.Progress) Mover {
+	if len(p.Retires) > 0 {
+		brokers := slices.Clone(p.Retires)
+		return RetireBrokers{Brokers: brokers, Throttle: p.Throttle, DiskLimit: p.DiskLimit, MovesPerBroker: p.MovesPerBroker}
+	}
+	return MoveReplicas{Continue: true, Throttle: p.Throttle}
+}
+
+// Transfer returns the operation for a copy of its cluster. It returns nil if the operation depends on log directories or on a stored
+// plan, which a copy lacks.
+func Transfer(m Mover) Mover {
+	switch o := m.(type) {
+	case MoveReplicas:
+		if !o.Back && !o.Continue {
+			return MoveReplicas(reassign.Request(o).ForCopy())
 		}
-		if slices.Contains(ids, int32(id)) {
-			return nil, fmt.Errorf("%s is listed twice: a broker can have only one replica of a partition", admin.NodeName(int32(id)))
-		}
-		ids = append(ids, int32(id))
-	}
-	return ids, nil
-}
-
-// ReadThrottle parses a rate in bytes per second, such as 10MB. An empty text means no limit.
-func ReadThrottle(text string) (int64, error) {
-	if strings.TrimSpace(text) == "" {
-		return 0, nil
-	}
-	value, err := admin.ParseConfig("throttle.bytes", text)
-	n, failed := strconv.ParseInt(value, 10, 64)
-	if err != nil || failed != nil || n < 1 {
-		return 0, fmt.Errorf("throttle %q: write bytes a second, such as 10MB or 10000000", text)
-	}
-	return n, nil
-}
-
-// ReadDiskLimit parses a percentage, such as 90 or 90%. An empty text means the default.
-func ReadDiskLimit(text string) (int, error) {
-	if text == "" {
-		return 0, nil
-	}
-	percent, err := strconv.Atoi(strings.TrimSpace(strings.TrimSuffix(text, "%")))
-	if err != nil || percent < 1 || percent > 100 {
-		return 0, fmt.Errorf("disk limit %q: write a percentage from 1 to 100, such as 90", text)
-	}
-	return percent, nil
-}
-
-// Line implements Operation.
-func (o MoveReplicas) Line() shell.Line {
-	line := shell.Command("kdrill topic move", o.Topics...)
-	for _, list := range []struct {
-		flag string
-		ids  []int32
-	}{{"partition", o.Partitions}, {"to", o.To}, {"brokers", o.Brokers}, {"off", o.Off}} {
-		if len(list.ids) > 0 {
-			line = line.With("--"+list.flag, admin.IDs(list.ids))
-		}
-	}
-	if o.Factor > 0 {
-		line = line.With("--replication-factor", strconv.Itoa(o.Factor))
-	}
-	if o.Balance {
-		line = line.Add("--balance")
-	}
-	if o.File != "" {
-		line = line.With("--file", o.File)
-	}
-	if o.Back {
-		line = line.Add("--back")
-	}
-	if o.Continue {
-		line = line.Add("--continue")
-	}
-	for _, at := range o.Except {
-		line = line.With("--except", at.String())
-	}
-	if o.DiskLimit > 0 {
-		line = line.With("--disk-limit", strconv.Itoa(o.DiskLimit))
-	}
-	if o.Throttle > 0 {
-		line = line.With("--throttle", strconv.FormatInt(o.Throttle, 10))
-	}
-	return line
-}
-
-// Check returns an error, in one sentence, if the operation is invalid in every cluster.
-func (o MoveReplicas) Check() error {
-	spread := len(o.Brokers)+len(o.Off)+o.Factor > 0 || o.Balance
-	isGiven := o.File != "" || o.Back || o.Continue
-	selects := spread || len(o.To)+len(o.Topics)+len(o.Partitions) > 0
-	switch {
-	case isGiven && selects:
-		return errors.New("--file, --back and --continue name the moves themselves: leave out topics and other destinations")
-	case isGiven:
-	case len(o.To) == 0 && !spread:
-		return errors.New("the destination is missing: name the brokers that get the replicas, share them, or lose them")
-	case len(o.To) > 0 && spread:
-		return errors.New("give either an exact list of brokers for the replicas, or the options that spread them")
-	case len(o.Topics) != 1 && len(o.Partitions) > 0:
-		return errors.New("partitions need one topic: name it")
-	case len(o.Topics) == 0 && len(o.Off) == 0 && !o.Balance:
-		return errors.New("the topic is missing: name it, or write '*' for all topics")
+	case RetireBrokers:
+		return RetireBrokers(reassign.Retirement(o).ForCopy())
 	}
 	return nil
+}
+
+// MoveReplicas moves replicas of partitions to other brokers, or changes their number.
+type MoveReplicas reassign.Request
+
+var _ Mover = MoveReplicas{}
+
+// Line implements Operation.
+func (o MoveReplicas) Line() shell.Line { return reassign.Request(o).Line() }
+
+// Title implements Mover.
+func (o MoveReplicas) Title() string { return reassign.Request(o).Title() }
+
+// Check returns an error, in one sentence, if the operation is invalid in every cluster.
+func (o MoveReplicas) Check() error { return reassign.Request(o).Check() }
+
+// Options implements Mover.
+func (o MoveReplicas) Options() MoveOptions { return MoveOptions{o.Throttle, o.DiskLimit, o.Except} }
+
+// With implements Mover.
+func (o MoveReplicas) With(options MoveOptions) Mover {
+	o.Throttle = options.Throttle
+	o.DiskLimit = options.DiskLimit
+	o.Except = options.Except
+	return o
+}
+
+// Plan implements Operation.
+func (o MoveReplicas) Plan(s *admin.Snapshot) (Plan, error) {
+	if s == nil {
+		return Plan{Cost: "Replicas are copied to other brokers."}, o.Check()
+	}
+	return planOfRequest(reassign.Request(o).Preview(reassign.State{Snapshot: s}))
+}
+
+// PlanNow implements Current. A snapshot has neither the stored plan, nor the throttles, nor the writes in bytes.
+func (o MoveReplicas) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	return planOfRequest(Executor(c).Preview(ctx, reassign.Request(o)))
+}
+
+func planOfRequest(p *reassign.Preview, err error) (Plan, error) {
+	if err != nil {
+		return Plan{}, err
+	}
+	return planOfMoves(p, MoveReplicas(p.Request)), nil
+}
+
+// Do implements Operation. It takes as long as the moves.
+func (o MoveReplicas) Do(ctx context.Context, c *kclient.Client) (string, error) {
+	return runWithWarnings(ctx, c, o)
+}
+
+func runWithWarnings(ctx context.Context, c *kclient.Client, o Mover) (string, error) {
+	var warnings string
+	done, err := o.Run(ctx, c, reassign.Listener{Warn: func(text string) { warnings = sentences(warnings, text) }})
+	return sentences(done, warnings), err
+}
+
+// Run implements Mover.
+func (o MoveReplicas) Run(ctx context.Context, c *kclient.Client, listener reassign.Listener) (string, error) {
+	return Executor(c).Run(ctx, reassign.Request(o), listener)
+}
+
+// planOfMoves returns the question before the moves of a preview.
+func planOfMoves(p *reassign.Preview, bound Mover) Plan {
+	plan := Plan{Cost: p.Summary, Move: p, basis: basis{bound: bound, facts: slices.Clone(p.Facts)}}
+	if stored := p.Continues; stored != nil {
+		plan.Changes = []Change{{What: "plan: " + stored.Title, Before: string(stored.State), After: string(reassign.PlanRunning)}}
+	}
+	for i, r := range p.Moves {
+		plan.Changes = append(plan.Changes, changesOf(r, p.Effects[i])...)
+	}
+	if p.Continues != nil {
+		return plan
+	}
+	for _, b := range p.Brokers {
+		if p.Request.Balance || b.Before != b.After {
+			plan.Brokers = append(plan.Brokers, b.BrokerChange)
+		}
+	}
+	for _, r := range p.Moves {
+		plan.basis.noteTopic(r.Topic, r.TopicID)
+		plan.basis.facts = append(plan.basis.facts, fmt.Sprint(r.TopicPartition, r.From, r.To, r.Dirs, r.Risks))
+	}
+	plan.basis.count("bytes to copy", p.Bytes, p.Bytes >= 0)
+	plan.basis.whenBusy = "Records are still being written, so the amount to copy grows."
+	return plan
+}
+
+func changesOf(r reassign.Reassignment, effect string) (all []Change) {
+	if !slices.Equal(r.From, r.To) {
+		all = []Change{{What: "replicas of " + r.String(), Before: admin.IDs(r.From), After: admin.IDs(r.To), Effect: effect}}
+	}
+	for _, d := range r.Dirs {
+		change := Change{What: directoryOf(r.TopicPartition, d), Before: d.From, After: d.To}
+		if d.From != "" {
+			change.Effect = "copies " + human.Bytes(r.Size)
+		}
+		all = append(all, change)
+	}
+	return all
+}
+
+func directoryOf(at admin.TopicPartition, d reassign.DirMove) string {
+	return fmt.Sprintf("directory of %s on %s", at, admin.NodeName(d.Broker))
+}
+
+// ChangesOf returns steps as the changes of a plan.
+func ChangesOf(steps []reassign.Step) (all []Change) {
+	for _, step := range steps {
+		all = append(all, Change(step))
+	}
+	return all
 }

@@ -1,7 +1,11 @@
 package operate
 
 import (
+	"crypto/sha256"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/node/testkit/need"
+	"kdrill/admin/reassign"
 )
 
 // placed is a cluster of brokers, "4!" is down and "1@a" is in rack a, with topics: "orders 1,2 2,3" has two partitions. Each replica
@@ -23,7 +27,7 @@ func placed(brokers string, topics ...string) *admin.Snapshot {
 	for word := range strings.FieldsSeq(brokers) {
 		name, rack, _ := strings.Cut(word, "@")
 		name, dead := strings.CutSuffix(name, "!")
-		ids, _ := ReadBrokers(name)
+		ids, _ := reassign.ReadBrokers(name)
 		dirs := []admin.LogDir{{Total: 100e9, Usable: 90e9}}
 		s.Brokers = append(s.Brokers, admin.Broker{ID: ids[0], Rack: rack, Registered: !dead, Dirs: dirs})
 		if dead {
@@ -35,7 +39,7 @@ func placed(brokers string, topics ...string) *admin.Snapshot {
 		t := &admin.Topic{Name: words[0]}
 		for i, list := range words[1:] {
 			p := admin.Partition{ID: int32(i), Leader: -1, Size: 10e6}
-			p.Replicas, _ = ReadBrokers(list)
+			p.Replicas, _ = reassign.ReadBrokers(list)
 			for _, id := range p.Replicas {
 				if !slices.Contains(down, id) {
 					p.ISR = append(p.ISR, id)
@@ -114,15 +118,15 @@ func TestWhereReplicasGo(t *testing.T) {
 // Whatever is spread, no broker has two replicas more than another, or three leaders, and nothing moves that need not.
 func TestReplicasAreSpreadEvenly(t *testing.T) {
 	s := placed("1 2 3 4 5", "orders"+strings.Repeat(" 1,2,3 1,2,4", 15), "payments"+strings.Repeat(" 1,2", 10))
-	all, _, err := MoveReplicas{Topics: []string{"orders", "payments"}, Brokers: []int32{1, 2, 3, 4, 5}}.relocations(s)
+	plan, err := MoveReplicas{Topics: []string{"orders", "payments"}, Brokers: []int32{1, 2, 3, 4, 5}}.Plan(s)
 	if err != nil {
 		t.Fatal(err)
 	}
 	copies := 0
-	for _, r := range all {
+	for _, r := range plan.Move.Moves {
 		p, _ := s.Partition(r.TopicPartition)
-		p.Replicas = r.to
-		copies += len(r.adding())
+		p.Replicas = r.To
+		copies += len(r.Adding())
 	}
 	for _, topic := range s.Topics {
 		replicas := make([]int, 5)
@@ -157,35 +161,66 @@ func TestTheCostOfAMove(t *testing.T) {
 		t.Error(line)
 	}
 	for text, want := range map[string]string{"2, broker-3 1": "2,3,1", "1,1": "listed twice", "x": "is not a broker", "-1": "is not a broker"} {
-		ids, err := ReadBrokers(text)
+		ids, err := reassign.ReadBrokers(text)
 		if err == nil && admin.IDs(ids) != want || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v", text, ids, err)
 		}
 	}
 	for text, want := range map[string]int64{"": 0, "50MB": 5e7, "1000": 1000, "0": -1, "fast": -1, "3h": -1} {
-		if n, err := ReadThrottle(text); (err == nil) != (want >= 0) || err == nil && n != want {
+		if n, err := reassign.ReadThrottle(text); (err == nil) != (want >= 0) || err == nil && n != want {
 			t.Errorf("%q: %d, %v", text, n, err)
 		}
 	}
 }
 
-// While something moves, another move would take its place.
-func TestAMoveIsBegunWatchedAndCancelled(t *testing.T) {
-	need.Long(t, "a throttled move")
-	f, c := dial(t, kfake.SeedTopics(2, "orders"))
-	moving := false
-	f.ControlKey(int16(kmsg.ListPartitionReassignments), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		f.KeepControl()
-		resp := r.ResponseKind().(*kmsg.ListPartitionReassignmentsResponse)
-		if moving {
-			resp.Topics = []kmsg.ListPartitionReassignmentsResponseTopic{{Topic: "orders", Partitions: []kmsg.ListPartitionReassignmentsResponseTopicPartition{
-				{Partition: 1, Replicas: []int32{1, 2, 0}, AddingReplicas: []int32{0}, RemovingReplicas: []int32{1}},
-			}}}
+func TestDiskLimits(t *testing.T) {
+	for text, want := range map[string]int{"": 0, "90": 90, "100%": 100, "0": -1, "101": -1, "0.9": -1, "%": -1} {
+		if n, err := reassign.ReadDiskLimit(text); (err == nil) != (want >= 0) || err == nil && n != want {
+			t.Errorf("%q: %d, %v", text, n, err)
 		}
-		return resp, nil, true
-	})
+	}
+	if line := (MoveReplicas{Balance: true, DiskLimit: 90}).Line().String(); line != "kdrill topic move --balance --disk-limit 90" {
+		t.Error(line)
+	}
+}
+
+func TestAConfirmedBalanceSurvivesGrowthButNotAFullDisk(t *testing.T) {
+	s := placed("1 2 3", "orders"+strings.Repeat(" 1 2", 9))
+	preview := func(o MoveReplicas) (Plan, error) { return o.Plan(s) }
+	o := MoveReplicas{Balance: true}
+	plan, err := preview(o)
+	if err != nil || len(plan.Changes) != 6 || len(plan.Brokers) != 3 {
+		t.Fatal(plan, err)
+	}
+	for i := range s.Topics[0].Partitions {
+		s.Topics[0].Partitions[i].Size += int64(i) * 50e3
+	}
+	bound, err := Verify(o, plan, preview)
+	if again, _ := preview(bound); err != nil || len(again.Changes) != 6 {
+		t.Error(again.Changes, err)
+	}
+	s.Brokers[2].Dirs[0].Usable = 15e9 + 30e6
+	if _, err := Verify(o, plan, preview); err == nil || !strings.Contains(err.Error(), "broker-3 has no room") {
+		t.Error(err)
+	}
+}
+
+func TestTheEstimateNamesTheFirstFetchOfSmallPartitions(t *testing.T) {
+	for size, want := range map[int64]bool{600e3: true, 60e6: false, 100: false} {
+		s := placed("1 2", "orders"+strings.Repeat(" 1", 12))
+		for i := range s.Topics[0].Partitions {
+			s.Topics[0].Partitions[i].Size = size
+		}
+		plan, err := MoveReplicas{Balance: true, Throttle: 100e3}.Plan(s)
+		if err != nil || plan.Move.MayEndSooner != want || strings.Contains(plan.Cost, "36s. It may end much sooner") != want {
+			t.Errorf("%d bytes: %s, %v", size, plan.Cost, err)
+		}
+	}
+}
+
+func TestMovesAreSentAndCancelledOverTheWire(t *testing.T) {
+	f, c := dial(t, kfake.SeedTopics(2, "orders"))
 	var asked []string
-	refused := int16(0)
 	f.ControlKey(int16(kmsg.AlterPartitionAssignments), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		f.KeepControl()
 		resp := r.ResponseKind().(*kmsg.AlterPartitionAssignmentsResponse)
@@ -194,8 +229,9 @@ func TestAMoveIsBegunWatchedAndCancelled(t *testing.T) {
 			for _, p := range topic.Partitions {
 				asked = append(asked, fmt.Sprintf("%s/%d %v", topic.Topic, p.Partition, p.Replicas))
 				one := kmsg.AlterPartitionAssignmentsResponseTopicPartition{Partition: p.Partition}
-				if refused != 0 && p.Partition == 1 {
-					one.ErrorCode, one.ErrorMessage = refused, kmsg.StringPtr("the policy says no.")
+				if p.Partition == 1 && len(p.Replicas) == 1 {
+					one.ErrorCode = kerr.PolicyViolation.Code
+					one.ErrorMessage = kmsg.StringPtr("the policy says no.")
 				}
 				answer.Partitions = append(answer.Partitions, one)
 			}
@@ -203,67 +239,27 @@ func TestAMoveIsBegunWatchedAndCancelled(t *testing.T) {
 		}
 		return resp, nil, true
 	})
-	s := snapshot(t, c)
-	p, _ := s.Partition(admin.TopicPartition{Topic: "orders", Partition: 1})
-	o := MoveReplicas{Topics: []string{"orders"}, Partitions: []int32{1}, To: []int32{p.Replicas[1], p.Replicas[0]}}
-	if done, err := o.Do(t.Context(), c); err != nil || done != "Replicas of 1 partition are moving." || len(asked) != 1 {
-		t.Fatal(done, err, asked)
-	}
-	err := Arrived(t.Context(), c, map[admin.TopicPartition][]int32{{Topic: "orders", Partition: 1}: o.To})
-	if err == nil || !strings.Contains(err.Error(), "the move was cancelled") {
-		t.Errorf("it did not arrive: %v", err)
-	}
-	refused = kerr.PolicyViolation.Code
-	o = MoveReplicas{Topics: []string{"orders"}, Factor: 1}
-	if _, err := o.Do(t.Context(), c); err == nil || err.Error() != "move replicas: orders/1: the policy says no (1 other partition accepted)" {
-		t.Error(err)
-	}
-	refused, moving, asked = 0, true, nil
-	if _, err := Preview(t.Context(), c, o); err == nil || !strings.HasPrefix(err.Error(), "other replicas are still moving, such as orders/1") || len(asked) > 0 {
-		t.Error(err, asked)
-	}
-	all, err := Moves(t.Context(), c)
-	if err != nil || len(all) != 1 {
-		t.Fatal(all, err)
-	}
-	plan, _ := CancelMoves{Moving: all}.Plan(nil)
-	if want := (Change{What: "replicas of orders/1", Before: "moving to 2,0", After: "1,2"}); len(plan.Changes) != 1 || plan.Changes[0] != want {
-		t.Errorf("%+v", plan)
-	}
-	if done, err := (CancelMoves{}).Do(t.Context(), c); err != nil || done != "1 partition back on the old replicas." || asked[0] != "orders/1 []" {
-		t.Error(done, err, asked)
-	}
-}
-
-func TestWhatIsLeftToCopy(t *testing.T) {
-	at := admin.TopicPartition{Topic: "orders"}
-	m := Moving{TopicPartition: at, Replicas: []int32{1, 2, 3, 4}, Adding: []int32{3, 4}, Removing: []int32{1}}
-	all := map[int32]bool{1: true, 2: true, 3: true, 4: true}
-	for _, c := range []struct {
-		answered map[int32]bool
-		sizes    map[replica]int64
-		want     int64
-	}{
-		{all, map[replica]int64{{at, 1}: 100, {at, 2}: 90, {at, 3}: 30}, 170},
-		{all, map[replica]int64{{at, 1}: 100, {at, 3}: 130, {at, 4}: 100}, 0},
-		{all, map[replica]int64{{at, 3}: 30}, -1},
-		{map[int32]bool{1: true, 3: true}, map[replica]int64{{at, 1}: 100, {at, 3}: 30}, -1},
-	} {
-		if got := m.left(c.answered, c.sizes); got != c.want {
-			t.Errorf("%v: %d, want %d", c.sizes, got, c.want)
-		}
-	}
-	if got := Way([]Moving{{Left: 1500}, {Left: 500}}) + "; " + Way([]Moving{{Left: 1}, {Left: -1}}); got != "2 partitions are moving, 2.0 kB left to copy; 2 partitions are moving, ? left to copy" {
+	second := admin.TopicPartition{Topic: "orders", Partition: 1}
+	cluster := Executor(c).Cluster
+	refused, err := cluster.Reassign(t.Context(), map[admin.TopicPartition][]int32{firstOfOrder: nil, second: {2}})
+	slices.Sort(asked)
+	if got := fmt.Sprint(asked, refused, err); got != "[orders/0 [] orders/1 [2]] map[orders/1:the policy says no] <nil>" {
 		t.Error(got)
 	}
+	moving := reassign.Ongoing{TopicPartition: second, Replicas: []int32{1, 2, 0}, Adding: []int32{0}, Removing: []int32{1}}
+	plan, _ := CancelMoves{Moving: []reassign.Ongoing{moving}}.Plan(nil)
+	if want := (Change{What: "replicas of orders/1", Before: "moving to 2,0", After: "1,2"}); !slices.Equal(plan.Changes, []Change{want}) {
+		t.Errorf("%+v", plan)
+	}
 }
 
-func TestAnUnfinishedPlanDoesNotNarrowACancellation(t *testing.T) {
-	tracker := &moveTracker{plan: &planStore{storedPlan: storedPlan{State: PlanPaused}}, others: make([]Moving, 2)}
-	tracker.addSample(time.Now())
-	for onlyPlan, want := range map[bool]int{false: 2, true: 0} {
-		if got := len(CancelMoves{OnlyPlan: onlyPlan}.current(tracker).Moving); got != want {
-			t.Errorf("only the plan: %v; %d moves of other tools are cancelled, want %d", onlyPlan, got, want)
-		}
-	}
+// storePlan is the event after which a new plan is stored, and interrupted.
+func storePlan(s *scene) {
+	m, err := Executor(s.client).Cluster.Metadata(s.t.Context(), nil)
+	s.must(err)
+	dir := filepath.Join(s.client.Config().ThrottleNotes, "plans")
+	const text = `{"format":5,"began":%q,"state":"running","moves":[{"topic":"orders","partition":0,"from":[0],"to":[1]}]}`
+	plan := fmt.Appendf(nil, text, time.Now().Format(time.RFC3339Nano))
+	name := fmt.Sprintf("%.16x.json", sha256.Sum256([]byte(m.ClusterID)))
+	s.must(errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(filepath.Join(dir, name), plan, 0o600)))
 }

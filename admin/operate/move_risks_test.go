@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 )
@@ -123,12 +122,5 @@ func TestPlansNameAnOutageOfTheQuorum(t *testing.T) {
 		if err != nil || !strings.Contains(plan.Cost, "without ZooKeeper") || strings.Contains(plan.Cost, "not interrupted") {
 			t.Errorf("%s: %s, %v", o.Line(), plan.Cost, err)
 		}
-	}
-}
-
-func TestADeletedTopicHasNotArrived(t *testing.T) {
-	m := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("orders")}}}
-	if got := describeMisplaced(m, map[admin.TopicPartition][]int32{{Topic: "orders"}: {1}}); !strings.Contains(got, "deleted") {
-		t.Errorf("%q", got)
 	}
 }

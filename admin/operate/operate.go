@@ -24,6 +24,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/planner"
+	"kdrill/admin/reassign"
 	"kdrill/internal/shell"
 )
 
@@ -85,7 +86,7 @@ type Plan struct {
 	// Brokers has the brokers that a move of replicas changes, and all of them for a balance.
 	Brokers []planner.BrokerChange `json:"brokers,omitempty"`
 	// Move is nil unless the plan moves replicas.
-	Move *MovePreview `json:"move,omitempty"`
+	Move *reassign.Preview `json:"move,omitempty"`
 
 	basis basis
 }

@@ -337,7 +337,7 @@ func TestAMissingControllerIsExplained(t *testing.T) {
 		resp.ErrorCode = kerr.NotController.Code
 		return resp, nil, true
 	})
-	_, err := Moves(t.Context(), c)
+	_, err := Executor(c).List(t.Context())
 	if err == nil || strings.Contains(err.Error(), "NOT_CONTROLLER") || !strings.Contains(err.Error(), "try again") {
 		t.Errorf("got %v", err)
 	}

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -310,7 +311,7 @@ func placesIn(s *admin.Snapshot, places []Place) (all []admin.TopicPartition, er
 	for _, place := range places {
 		t, ok := s.Topic(place.Topic)
 		if !ok {
-			return nil, NoTopic(s, place.Topic)
+			return nil, kclient.NoTopic(s, place.Topic)
 		}
 		ids := place.Partitions
 		if len(ids) == 0 {
@@ -321,7 +322,7 @@ func placesIn(s *admin.Snapshot, places []Place) (all []admin.TopicPartition, er
 		for _, id := range ids {
 			at := admin.TopicPartition{Topic: place.Topic, Partition: id}
 			if _, ok := s.Partition(at); !ok {
-				return nil, noSuchPartition(at)
+				return nil, reassign.NoSuchPartition(at)
 			}
 			if !named[at] {
 				named[at] = true

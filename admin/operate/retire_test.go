@@ -61,9 +61,8 @@ func TestABrokerWithAHiddenTopicIsNotEmpty(t *testing.T) {
 		kerr.UnknownTopicOrPartition:  "<nil>", // the files of a deleted topic
 	} {
 		f, c := dial(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "payroll"))
-		s := snapshot(t, c)
-		s.Topics = nil
 		f.ControlKey(int16(kmsg.DescribeLogDirs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+			f.KeepControl()
 			resp := r.ResponseKind().(*kmsg.DescribeLogDirsResponse)
 			topic := kmsg.DescribeLogDirsResponseDirTopic{Topic: "payroll", Partitions: []kmsg.DescribeLogDirsResponseDirTopicPartition{{}}}
 			resp.Dirs = []kmsg.DescribeLogDirsResponseDir{{Dir: "/data", Topics: []kmsg.DescribeLogDirsResponseDirTopic{topic}}}
@@ -77,10 +76,12 @@ func TestABrokerWithAHiddenTopicIsNotEmpty(t *testing.T) {
 			f.KeepControl()
 			resp := *members
 			resp.Version = r.GetVersion()
-			resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("payroll"), ErrorCode: code.Code}}
+			if len(r.(*kmsg.MetadataRequest).Topics) > 0 {
+				resp.Topics = []kmsg.MetadataResponseTopic{{Topic: new("payroll"), ErrorCode: code.Code}}
+			}
 			return &resp, nil, true
 		})
-		if err := (RetireBrokers{Brokers: []int32{0}}).requireVisibleTopics(t.Context(), c, s); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := (MoveReplicas{Off: []int32{0}}).Do(t.Context(), c); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", code.Message, err, want)
 		}
 	}

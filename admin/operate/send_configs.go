@@ -15,16 +15,6 @@ import (
 // Configs are only changed with IncrementalAlterConfigs. Brokers before Kafka 2.3 get no change: their AlterConfigs would delete all
 // configs that a request omits, and secrets cannot be read in order to repeat them.
 
-// setTopics sets configs of topics at the controller. In KRaft mode clients cannot reach it; a broker then forwards the
-// request.
-func setTopics(ctx context.Context, c *kclient.Client, all map[string]map[string]*string) error {
-	m, err := c.Brokers(ctx)
-	if err != nil {
-		return err
-	}
-	return setConfigs(ctx, c, m.ControllerID, kmsg.ConfigResourceTypeTopic, all)
-}
-
 // setConfigs sets configs by resource and name at one broker. Nil values remove them.
 func setConfigs(ctx context.Context, c *kclient.Client, at int32, kind kmsg.ConfigResourceType, all map[string]map[string]*string) error {
 	return sendConfigs(ctx, c, at, configsRequest(kind, all))

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/sleep"
@@ -74,7 +75,7 @@ func (o SkipRecord) move(s *admin.Snapshot) (*admin.Group, move, error) {
 	p, ok := s.Partition(o.TopicPartition)
 	switch {
 	case !ok:
-		return nil, move{}, noSuchPartition(o.TopicPartition)
+		return nil, move{}, reassign.NoSuchPartition(o.TopicPartition)
 	case p.End < 0:
 		return nil, move{}, fmt.Errorf("the end of %s is unknown: try again when its leader answers", o.TopicPartition)
 	case o.Offset >= p.End:
@@ -160,10 +161,10 @@ func RemedyFor(f *admin.Finding) Operation {
 	case f.Remedy == admin.RemedyBalance:
 		return MoveReplicas{Balance: true}
 	case f.Remedy == admin.RemedyBalanceDirs:
-		brokers, _ := ReadBrokers(f.Subject)
+		brokers, _ := reassign.ReadBrokers(f.Subject)
 		return BalanceDirs{Brokers: brokers}
 	case f.Remedy == admin.RemedyElectAway:
-		if brokers, _ := ReadBrokers(f.Subject); len(brokers) == 1 {
+		if brokers, _ := reassign.ReadBrokers(f.Subject); len(brokers) == 1 {
 			return ElectAway{Broker: brokers[0]}
 		}
 	case f.Remedy == admin.RemedyTerminate:

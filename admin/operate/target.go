@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/internal/shell"
 )
@@ -124,7 +125,7 @@ func (t Target) in(s *admin.Snapshot, at admin.TopicPartition, committed int64) 
 	p, ok := s.Partition(at)
 	switch {
 	case !ok:
-		return 0, noSuchPartition(at)
+		return 0, reassign.NoSuchPartition(at)
 	case p.Start < 0 || p.End < 0:
 		return 0, fmt.Errorf("could not read the offsets of %s from its leader: try again, or name other partitions with --topic", at)
 	}

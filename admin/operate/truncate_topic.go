@@ -45,7 +45,7 @@ func (o TruncateTopics) Plan(s *admin.Snapshot) (Plan, error) {
 	for _, name := range o.Topics {
 		t, ok := s.Topic(name)
 		if !ok {
-			return Plan{}, NoTopic(s, name)
+			return Plan{}, kclient.NoTopic(s, name)
 		}
 		o.ends[name] = endsOf(t)
 		if n, known := plan.basis.countRecords(t); n > 0 || !known {

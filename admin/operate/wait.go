@@ -16,19 +16,6 @@ import (
 // patience is how long a change by the controller may take to become visible.
 const patience = 5 * time.Second
 
-// withGrace returns a context that ends a few seconds after ctx. A change that was sent then still gets its answer, so its result is known.
-func withGrace(ctx context.Context) (context.Context, context.CancelFunc) {
-	graceful, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(ctx, func() {
-		_ = sleep.For(graceful, patience) // an error means that the caller is done
-		cancel()
-	})
-	return graceful, func() {
-		stop()
-		cancel()
-	}
-}
-
 // requestTimeout is how long the brokers may take for a change, in ms.
 const requestTimeout = 5000
 

@@ -9,13 +9,6 @@ import (
 	"kdrill/admin"
 )
 
-// Dir is a working log directory with its replicas.
-type Dir struct {
-	admin.LogDir
-	Path  string
-	Sizes map[admin.TopicPartition]int64
-}
-
 // DirRequest asks for even log directories within one broker. Cordoned directories are emptied, unless all are cordoned.
 type DirRequest struct {
 	Broker    int32
@@ -41,7 +34,7 @@ func EvenDirs(r DirRequest) (DirPlan, error) {
 	if l.placeRequired() != nil { // with one replica and no racks, only room can lack
 		const text = "%s has no room for the replicas of its cordoned directories below the limit of %d%%: " +
 			"move some to other brokers (kdrill topic move), or raise --disk-limit"
-		return plan, fmt.Errorf(text, admin.NodeName(r.Broker), l.diskLimit())
+		return plan, noRoomError{fmt.Errorf(text, admin.NodeName(r.Broker), l.diskLimit())}
 	}
 	l.findOpenPartitions()
 	for round, steps := 0, -1; round < maxRounds && steps != l.steps && !l.countsReplicas; round++ {
@@ -83,14 +76,12 @@ func (r DirRequest) asCluster() (*admin.Snapshot, Request) {
 	return s, request
 }
 
-// shareRoom divides the room of a file system among its directories. Nearly empty disks look alike, too, but they differ from the
-// directories that have the data.
+// shareRoom divides the room of each file system among its directories.
 func (r DirRequest) shareRoom(l *layout) {
-	if slices.ContainsFunc(r.Dirs, func(d Dir) bool { return !looksSame(d.LogDir, r.Dirs[0].LogDir) }) {
-		return
-	}
-	for _, b := range l.receivers {
-		b.disk.room /= int64(len(l.receivers))
+	for i, dir := range NewDisks(r.Broker, r.Dirs, r.DiskLimit, Separate).dirs {
+		if f := dir.fileSystem; f != nil && !dir.Cordoned {
+			l.brokers[i].disk.rooms = []int64{f.room / f.countOpen()}
+		}
 	}
 }
 

@@ -24,6 +24,7 @@ func dirsOf(text string) DirRequest {
 		dir.Usable = dir.Total
 		for id, size := range strings.FieldsFunc(sizes, func(r rune) bool { return r == ',' }) {
 			dir.Sizes[admin.TopicPartition{Topic: fmt.Sprint("t", i), Partition: int32(id)}] = number(size) * 1e6
+			dir.Bytes += number(size) * 1e6
 			dir.Usable = max(0, dir.Usable-number(size)*1e6)
 		}
 		r.Dirs = append(r.Dirs, dir)

@@ -110,11 +110,12 @@ func newLayout(s *admin.Snapshot, r Request) *layout {
 func (l *layout) addBrokers(s *admin.Snapshot) {
 	l.byID = map[int32]*broker{}
 	for _, b := range s.Brokers {
-		l.byID[b.ID] = &broker{id: b.ID, rackName: b.Rack, serves: s.Serves(b.ID), disk: newDisk(b.Dirs, l.request.DiskLimit)}
-		l.byID[b.ID].isLeaving = b.Retirement == admin.Leaving
-		if l.request.DiskLimit == 0 {
-			l.byID[b.ID].disk.allowSmallMoves(b.LogBytes)
+		dirs, isNamed := l.request.Dirs[b.ID]
+		if !isNamed {
+			dirs = DirsOf(&b)
 		}
+		l.byID[b.ID] = &broker{id: b.ID, rackName: b.Rack, serves: s.Serves(b.ID), disk: newDisk(b.ID, dirs, l.request.DiskLimit)}
+		l.byID[b.ID].isLeaving = b.Retirement == admin.Leaving
 	}
 	for _, t := range s.Topics {
 		for i := range t.Partitions {
@@ -140,7 +141,7 @@ func (l *layout) addBrokers(s *admin.Snapshot) {
 func (l *layout) addMissing(replicas []int32) {
 	for _, id := range replicas {
 		if l.byID[id] == nil {
-			l.byID[id] = &broker{id: id, disk: newDisk(nil, 0)}
+			l.byID[id] = &broker{id: id, disk: newDisk(id, nil, 0)}
 		}
 	}
 }
@@ -248,7 +249,7 @@ func (l *layout) setLoads() {
 // findOpenPartitions shuffles the partitions, so that a new broker gets a sample of all topics and sizes.
 func (l *layout) findOpenPartitions() {
 	for _, p := range l.partitions {
-		mayChange := p.selected && l.movesFreely() && l.isSettled(p)
+		mayChange := p.selected && l.movesFreely() && l.isSettled(p) && !slices.ContainsFunc(p.replicas, (*broker).isCordoned)
 		if mayChange || !slices.Equal(p.from, p.replicas) {
 			l.open = append(l.open, p)
 		}
@@ -269,6 +270,10 @@ func (l *layout) isSettled(p *partition) bool {
 	lags := func(b *broker) bool { return !b.serves || !p.isComplete(b) }
 	return hasSize && !p.state.Offline() && !slices.ContainsFunc(p.replicas, lags)
 }
+
+// isCordoned reports whether no new list of replicas may name the broker. Since KAFKA-20832, the controller rejects such a list even if
+// the broker only keeps its replica.
+func (b *broker) isCordoned() bool { return b.disk.cordoned }
 
 // isComplete reports whether a replica has all records, or gets them by the move.
 func (p *partition) isComplete(b *broker) bool {

@@ -46,7 +46,7 @@ func (l *layout) noteUnknownDisks() string {
 
 func (l *layout) noteCordons() string {
 	if cordoned := l.brokersWith(func(b *broker) bool { return b.serves && b.stays && b.disk.cordoned }); len(cordoned) > 0 {
-		return "A cordon keeps new replicas and leaders off " + names(cordoned) + "."
+		return "A cordon keeps new replicas and leaders off " + names(cordoned) + ". A partition there only changes if it leaves."
 	}
 	return ""
 }
@@ -59,7 +59,7 @@ func (l *layout) noteLeaving() string {
 }
 
 func (l *layout) noteDirs() string {
-	if several := l.brokersWith(func(b *broker) bool { return b.receives && b.disk.fileSystems > 1 }); len(several) > 0 {
+	if several := l.brokersWith(func(b *broker) bool { return b.receives && len(b.disk.rooms) > 1 }); len(several) > 0 {
 		return "Afterwards, even out the log directories within " + names(several) + " with kdrill log-dirs --balance."
 	}
 	return ""

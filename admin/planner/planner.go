@@ -40,6 +40,7 @@ type Request struct {
 
 	DiskLimit int                              // percent; 0 for [DefaultDiskLimit]
 	Writes    map[admin.TopicPartition]float64 // bytes per second, where they are known; nil if leaders are only counted
+	Dirs      map[int32][]Dir                  // by broker; they replace those of the snapshot, which lack their replicas' sizes
 }
 
 // Plan is the result of a request.

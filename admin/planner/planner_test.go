@@ -2,11 +2,15 @@ package planner
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/seed"
 )
 
 func number(text string) int64 {
@@ -209,24 +213,48 @@ func TestABalanceNamesLeadersThatNeedAnElection(t *testing.T) {
 }
 
 func TestRoomOnDisks(t *testing.T) {
-	dir := func(total, usable int64) admin.LogDir { return admin.LogDir{Total: total * 1e6, Usable: usable * 1e6} }
+	dir := func(usable, logs int64) Dir {
+		return Dir{LogDir: admin.LogDir{Total: 1000e6, Usable: usable * 1e6}, Bytes: logs * 1e6}
+	}
 	for _, c := range []struct {
 		name           string
-		dirs           []admin.LogDir
-		logs           int64
+		dirs           []Dir
 		arriving, size int64 // the most that fits
 	}{
-		{"one", []admin.LogDir{dir(1000, 400)}, 600, 0, 250},
-		{"two as tight as the tighter", []admin.LogDir{dir(1000, 900), dir(1000, 250)}, 850, 100, 100},
-		{"two on one file system", []admin.LogDir{dir(1000, 400), dir(1000, 400)}, 600, 100, 150},
-		{"one is cordoned", []admin.LogDir{{Total: 1e9, Cordoned: true}, dir(1000, 400)}, 1600, 0, 250},
-		{"full of replicas", []admin.LogDir{dir(1000, 100)}, 900, 0, 0},
-		{"full of other files", []admin.LogDir{dir(1000, 100)}, 1, 0, 1},
+		{"one", []Dir{dir(400, 600)}, 0, 250},
+		{"two disks", []Dir{dir(900, 100), dir(250, 750)}, 650, 100},
+		{"two on one file system", []Dir{dir(400, 500), dir(400, 100)}, 100, 150},
+		{"two equal disks", []Dir{dir(400, 600), dir(400, 600)}, 200, 150},
+		{"two new disks", []Dir{dir(1000, 0), dir(1000, 0)}, 1500, 100},
+		{"one is cordoned", []Dir{{LogDir: admin.LogDir{Total: 1e9, Cordoned: true}}, dir(400, 600)}, 0, 250},
+		{"full of replicas", []Dir{dir(100, 900)}, 0, 0},
+		{"full of other files", []Dir{dir(100, 1)}, 0, 1},
 	} {
-		d := newDisk(c.dirs, 0)
-		d.allowSmallMoves(c.logs * 1e6)
+		d := newDisk(1, c.dirs, 0)
 		if !d.holds(c.arriving*1e6, c.size*1e6) || d.holds(c.arriving*1e6, c.size*1e6+1) {
 			t.Errorf("%s: %+v", c.name, d)
+		}
+	}
+}
+
+func TestEveryAcceptedReplicaFindsADirectory(t *testing.T) {
+	chance := rand.New(rand.NewPCG(seed.New(t), 0))
+	for range need.Rounds(300, 20000) {
+		text := randomDirs(chance)
+		d := newDisk(1, dirsOf(text).Dirs, 60)
+		var sizes []int64
+		var arriving int64
+		for range 30 {
+			if size := 1 + chance.Int64N(40e6); d.isKnown() && d.holds(arriving, size) {
+				sizes = append(sizes, size)
+				arriving += size
+			}
+		}
+		slices.Sort(sizes)
+		for _, size := range slices.Backward(sizes) {
+			if _, err := d.Reserve(admin.TopicPartition{}, size, ""); err != nil {
+				t.Fatalf("%s with %v: %v", text, sizes, err)
+			}
 		}
 	}
 }

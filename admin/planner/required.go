@@ -69,14 +69,7 @@ func (b *broker) adviseKeeping() string {
 }
 
 func (l *layout) noRoom(p *partition, b *broker) error {
-	needed := fmt.Sprintf("%s (%s)", p, human.Bytes(p.size))
-	if b.arriving > 0 {
-		needed += " beside " + human.Bytes(b.arriving) + " of other new replicas"
-	}
-	const text = "%s has no room for %s: its disk is %d%% full with %s free, and the limit is %d%%. " +
-		"Free some space, add a broker, or raise --disk-limit"
-	dir := b.disk.tightest
-	return fmt.Errorf(text, admin.NodeName(b.id), needed, percent(dir.Total-dir.Usable, dir.Total), human.Bytes(dir.Usable), l.diskLimit())
+	return b.disk.noRoom(b.disk.roomiest(), p.TopicPartition, p.size, b.arriving)
 }
 
 func (l *layout) diskLimit() int { return cmp.Or(l.request.DiskLimit, DefaultDiskLimit) }
@@ -84,7 +77,11 @@ func (l *layout) diskLimit() int { return cmp.Or(l.request.DiskLimit, DefaultDis
 // dropReplicas removes the replicas on brokers that may not keep them, and those beyond the replication factor.
 func (l *layout) dropReplicas(p *partition) {
 	kept := slices.DeleteFunc(slices.Clone(p.replicas), func(b *broker) bool { return !b.stays })
-	if len(kept) == len(p.replicas) && len(kept) <= l.factor(p) {
+	if len(kept) == len(p.replicas) && len(kept) == l.factor(p) {
+		return
+	}
+	kept = slices.DeleteFunc(kept, (*broker).isCordoned)
+	if len(kept) == len(p.replicas) && len(kept) < l.factor(p) {
 		return
 	}
 	for len(kept) > l.factor(p) {
@@ -178,7 +175,11 @@ func (l *layout) addReplicas(p *partition) error {
 // request leaves no other rack.
 func (l *layout) requireNoBetterHome(p *partition, hasHome bool) error {
 	refused := l.bestHome(p, func(b *broker) bool { return b.serves && b.stays && p.isNew(b) })
+	cordoned := slices.IndexFunc(p.from, func(b *broker) bool { return b.stays && b.isCordoned() })
 	switch {
+	case !hasHome && cordoned >= 0:
+		const text = "%s is cordoned, so Kafka rejects a new list of replicas for %s that keeps it, and no other broker can take over: %s"
+		return fmt.Errorf(text, admin.NodeName(p.from[cordoned].id), p, uncordon)
 	case refused == nil:
 		const text = "%s needs %s, but %s can have one: add a broker (kdrill add broker), or use a lower --replication-factor"
 		return fmt.Errorf(text, p, human.Plural(l.factor(p), "replica"), only(p.replicas))

@@ -10,12 +10,14 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 )
 
 type retireFlags struct {
 	cli.ChangeFlags
 	throttle, diskLimit string
+	movesPerBroker      string
 	cancel              bool
 }
 
@@ -45,24 +47,28 @@ func newBrokerRetire(a *cli.App) *cobra.Command {
 	}
 	c.Flags().StringVar(&f.throttle, "throttle", "", "maximum replication traffic of each broker per second, such as 50MB")
 	c.Flags().StringVar(&f.diskLimit, "disk-limit", "", "fill no disk beyond this percentage, also during the moves (default 85)")
+	cli.MovesPerBroker(c, &f.movesPerBroker)
 	c.Flags().BoolVar(&f.cancel, "cancel", false, "keep a leaving broker, and remove its cordon; moved replicas do not return")
 	return f.Define(c)
 }
 
 func (f retireFlags) parse(args []string) (o operate.RetireBrokers, err error) {
-	if o.Brokers, err = operate.ReadBrokers(strings.Join(args, " ")); err != nil {
+	if o.Brokers, err = reassign.ReadBrokers(strings.Join(args, " ")); err != nil {
 		return o, err
 	}
 	if len(o.Brokers) == 0 {
 		return o, errors.New("the broker is missing: name it, such as broker-3")
 	}
-	if f.cancel && f.throttle+f.diskLimit != "" {
-		return o, errors.New("--cancel moves nothing: leave out --throttle and --disk-limit")
+	if f.cancel && f.throttle+f.diskLimit+f.movesPerBroker != "" {
+		return o, errors.New("--cancel moves nothing: leave out --throttle, --disk-limit and --moves-per-broker")
 	}
-	if o.Throttle, err = operate.ReadThrottle(f.throttle); err != nil {
+	if o.Throttle, err = reassign.ReadThrottle(f.throttle); err != nil {
 		return o, err
 	}
-	o.DiskLimit, err = operate.ReadDiskLimit(f.diskLimit)
+	if o.MovesPerBroker, err = reassign.ReadMovesPerBroker(f.movesPerBroker); err != nil {
+		return o, err
+	}
+	o.DiskLimit, err = reassign.ReadDiskLimit(f.diskLimit)
 	return o, err
 }
 
@@ -74,7 +80,7 @@ func retire(ctx context.Context, a *cli.App, o operate.RetireBrokers, f cli.Chan
 		return cli.Usagef("broker retire takes a broker out of the cluster for good: add --yes to confirm, or --dry-run for the plan")
 	}
 	return a.WithStatusClient(ctx, func(client *kclient.Client) error {
-		return runMover(ctx, a, client, o, f, func(done string) any { return newRetireResult(client, o, done) })
+		return a.RunMover(ctx, client, o, f, func(done string) any { return newRetireResult(client, o, done) })
 	})
 }
 

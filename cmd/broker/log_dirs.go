@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 )
 
@@ -36,6 +37,7 @@ func NewLogDirs(a *cli.App) *cobra.Command {
 	c.Flags().BoolVar(&f.balance, "balance", false, "even out the log directories within each broker")
 	c.Flags().StringVar(&f.throttle, "throttle", "", "with --balance, the bytes per second that each broker may copy, such as 50MB")
 	c.Flags().StringVar(&f.diskLimit, "disk-limit", "", "with --balance, fill no directory beyond this percentage (default 85)")
+	cli.MovesPerBroker(c, &f.movesPerBroker)
 	return f.Define(c)
 }
 
@@ -43,23 +45,27 @@ type balanceFlags struct {
 	cli.ChangeFlags
 	balance             bool
 	throttle, diskLimit string
+	movesPerBroker      string
 }
 
 func balanceDirs(ctx context.Context, a *cli.App, page inspect.LogDirs, f balanceFlags) (err error) {
 	if !f.balance {
-		return cli.Usagef("log-dirs: --throttle, --disk-limit, --yes and --dry-run need --balance")
+		return cli.Usagef("log-dirs: --throttle, --disk-limit, --moves-per-broker, --yes and --dry-run need --balance")
 	}
 	if page.ByTopic {
 		return cli.Usagef("log-dirs: --by-topic only lists sizes: leave it out with --balance")
 	}
 	o := operate.BalanceDirs{Brokers: page.Brokers, Topics: page.Topics}
-	if o.Throttle, err = operate.ReadThrottle(f.throttle); err != nil {
+	if o.Throttle, err = reassign.ReadThrottle(f.throttle); err != nil {
 		return cli.Usage(err)
 	}
-	if o.DiskLimit, err = operate.ReadDiskLimit(f.diskLimit); err != nil {
+	if o.DiskLimit, err = reassign.ReadDiskLimit(f.diskLimit); err != nil {
+		return cli.Usage(err)
+	}
+	if o.MovesPerBroker, err = reassign.ReadMovesPerBroker(f.movesPerBroker); err != nil {
 		return cli.Usage(err)
 	}
 	return a.WithStatusClient(ctx, func(client *kclient.Client) error {
-		return runMover(ctx, a, client, o, f.ChangeFlags, func(done string) any { return done })
+		return a.RunMover(ctx, client, o, f.ChangeFlags, func(done string) any { return done })
 	})
 }

@@ -1,25 +1,48 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
+	"github.com/spf13/cobra"
+
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 )
 
+// MovesPerBroker adds the flag --moves-per-broker to a command.
+func MovesPerBroker(c *cobra.Command, text *string) {
+	c.Flags().StringVar(text, "moves-per-broker", "", "number of replicas that a broker sends or receives at a time (default 5)")
+}
+
+// RunMover carries out an operation with its progress, and prints the value that result returns.
+func (a *App) RunMover(ctx context.Context, client *kclient.Client, o operate.Mover, f ChangeFlags, result func(string) any) error {
+	p := a.Propose(ctx, client, o)
+	if !f.Dry && !a.Asks(f.Yes) { // the run plans before it changes anything, and a second plan can take seconds
+		p.Preview = func(operate.Operation) (operate.Plan, error) { return operate.Plan{}, nil }
+	}
+	p.Do = func(bound operate.Operation) error {
+		done, err := bound.(operate.Mover).Run(ctx, client, a.MoveListener())
+		return a.Report(result(done), err)
+	}
+	return a.CarryOut(ctx, client, p, f)
+}
+
 // MoveListener prints the warnings of a move. In a terminal, it also keeps the progress in the last line.
-func (a *App) MoveListener() operate.MoveListener {
+func (a *App) MoveListener() reassign.Listener {
 	warn := func(text string) { a.PrintWarning(a.Advice(text)) }
-	return operate.MoveListener{
+	return reassign.Listener{
 		Warn:     warn,
 		Notify:   warn,
 		Progress: a.replaceLine,
-		Report:   func(p operate.MoveProgress) { a.replaceLine(MoveBar(p)) },
+		Report:   func(p reassign.Progress) { a.replaceLine(MoveBar(p)) },
 	}
 }
 
 // MoveBar returns the progress of a plan in one line.
-func MoveBar(p operate.MoveProgress) string {
+func MoveBar(p reassign.Progress) string {
 	const cells = 20
 	if !p.IsActive() {
 		return p.String()

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 )
 
@@ -19,11 +20,11 @@ func TestUnreadableObjectsMayExist(t *testing.T) {
 		err  error
 		want string
 	}{
-		{operate.NoTopic(seen, "orders"), "there is no topic orders"},
-		{operate.NoTopic(hidden, "orders"), "you may not list them"},
-		{operate.NoTopic(limited, "orders"), "there is no topic orders, or you are not allowed to see it"},
+		{kclient.NoTopic(seen, "orders"), "there is no topic orders"},
+		{kclient.NoTopic(hidden, "orders"), "you may not list them"},
+		{kclient.NoTopic(limited, "orders"), "there is no topic orders, or you are not allowed to see it"},
 		{operate.NoGroup(limited, "g1"), "there is no group g1, or you are not allowed to see it"},
-		{operate.NoTopic(monitor, "orders"), "there is no topic orders, or you are not allowed to see it"},
+		{kclient.NoTopic(monitor, "orders"), "there is no topic orders, or you are not allowed to see it"},
 		{operate.NoGroup(monitor, "g1"), "there is no group g1: "},
 		{operate.NoGroup(seen, "g1"), "there is no group g1"},
 		{operate.NoGroup(silent, "g1"), "no list of groups from broker-1"},

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
 	"kdrill/cmd/cli"
@@ -80,7 +81,7 @@ func (k *kafka) Do(ctx context.Context, o operate.Operation) (string, error) {
 	return done, k.understood(ctx, o, err)
 }
 
-func (k *kafka) Move(ctx context.Context, o operate.Mover, listener operate.MoveListener) (string, error) {
+func (k *kafka) Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (string, error) {
 	c, err := k.dial(ctx)
 	if err != nil {
 		return "", err
@@ -130,15 +131,17 @@ func (k *kafka) Copy(ctx context.Context, o operate.CopyRecords, tell func(strin
 	return strings.TrimSpace(operate.Copied(done) + " " + notices.String()), k.understood(ctx, o, err)
 }
 
-func (k *kafka) WatchMoves(ctx context.Context, report func(operate.MoveProgress) bool) error {
+func (k *kafka) WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error {
 	c, err := k.dial(ctx)
 	if err != nil {
 		return err
 	}
-	return operate.WatchMoves(ctx, c, report)
+	return operate.Executor(c).Watch(ctx, report)
 }
 
-func (k *kafka) MayHavePlan(clusterID string) bool { return operate.MayHaveOpenPlan(k.cfg, clusterID) }
+func (k *kafka) MayHavePlan(clusterID string) bool {
+	return reassign.MayHaveOpenPlan(k.cfg.ThrottleNotes, clusterID)
+}
 
 func (k *kafka) TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error) {
 	c, err := k.dial(ctx)

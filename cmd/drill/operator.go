@@ -114,7 +114,7 @@ func (o Operator) AwaitMoves(ctx context.Context) error {
 	}
 	return o.app(func(string) {}).WithClient(ctx, func(client *kclient.Client) error {
 		for {
-			moving, err := operate.Moves(ctx, client)
+			moving, err := operate.Executor(client).Cluster.Reassignments(ctx)
 			if len(moving) > 0 || kclient.Denied(err) {
 				return err
 			}

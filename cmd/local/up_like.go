@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/cluster/clone"
 	"kdrill/cmd/cli"
@@ -62,7 +62,7 @@ func (l likeFlags) options(f UpFlags) (o clone.Options, err error) {
 			return o, cli.Usagef("--coordinators %d: must be 1 to 100 for a copy", o.Quorum)
 		}
 	}
-	if o.Stopped, err = operate.ReadBrokers(l.stopped); err != nil {
+	if o.Stopped, err = reassign.ReadBrokers(l.stopped); err != nil {
 		return o, cli.Usagef("--stopped: %w", err)
 	}
 	if o.Bytes, err = human.ParseBytes(l.data); err != nil {

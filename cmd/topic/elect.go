@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 )
 
@@ -65,7 +66,7 @@ func elect(a *cli.App, c *cobra.Command, partitions []admin.TopicPartition, f el
 	case f.unclean:
 		return a.Change(c, f.ChangeFlags, operate.ElectUnclean{Partitions: partitions})
 	case away:
-		brokers, _ := operate.ReadBrokers(f.awayFrom)
+		brokers, _ := reassign.ReadBrokers(f.awayFrom)
 		if len(brokers) != 1 {
 			return cli.Usagef("--away-from %q: name one broker, such as broker-2", f.awayFrom)
 		}

@@ -104,7 +104,7 @@ func describe(ctx context.Context, client *kclient.Client, name string) (*admin.
 	}
 	t, ok := s.Topic(name)
 	if !ok {
-		return nil, s, operate.NoTopic(s, name)
+		return nil, s, kclient.NoTopic(s, name)
 	}
 	return t, s, nil
 }

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/internal/human"
@@ -24,9 +25,10 @@ type moveFlags struct {
 	partitions           []int32
 	to, brokers, off     string
 	throttle, diskLimit  string
+	movesPerBroker       string
 	factor               int
 	list, verify, cancel bool
-	onlyPlan             bool
+	onlyPlan, force      bool
 	allThrottles         bool
 	balance              bool
 	wait                 bool
@@ -46,8 +48,9 @@ func newTopicMove(a *cli.App) *cobra.Command {
 			"It fills no disk beyond --disk-limit, and gives nothing to a broker that is down or cordoned.\n\n" +
 			"The command moves a few replicas for each broker at a time, and elects the planned leaders. If you press ctrl+c,\n" +
 			"the brokers finish the moves that have begun. The plan is stored on this computer: --status, --pause, --continue,\n" +
-			"--cancel and --back act on it. --throttle or --disk-limit alone changes that limit of the plan.\n\n" +
-			"--list and --verify do the same as in Apache's kafka-reassign-partitions. --save and --file use its JSON.",
+			"--cancel and --back act on it. --throttle, --disk-limit or --moves-per-broker alone changes that limit of the plan.\n" +
+			"The command only ends with status 0 when the cluster shows the result.\n\n" +
+			"--save and --file use the JSON of Apache's kafka-reassign-partitions.",
 		Example: "  kdrill topic move --balance --throttle 50MB\n" +
 			"  kdrill topic move --balance --save plan.json\n" +
 			"  kdrill topic move orders --partition 3 --to 2,3,1\n" +
@@ -76,11 +79,14 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.StringVar(&f.diskLimit, "disk-limit", "", "fill no disk beyond this percentage, also during the move (default 85)")
 	flags.StringVar(&f.throttle, "throttle", "",
 		"maximum replication traffic of each broker per second, such as 50MB; removed at the end of the move")
+	cli.MovesPerBroker(c, &f.movesPerBroker)
 	flags.BoolVar(&f.wait, "wait", true, "move in batches, and elect the leaders; --wait=false starts all moves at once")
 	flags.BoolVar(&f.list, "list", false, "list current moves and the remaining data")
-	flags.BoolVar(&f.verify, "verify", false, "wait until current moves end, then remove their throttle; --throttle changes its rate")
+	flags.BoolVar(&f.verify, "verify", false,
+		"finish an interrupted plan, wait until all moves end, and remove their throttle; --throttle changes its rate")
 	flags.BoolVar(&f.allThrottles, "all-throttles", false, "with --verify, also remove replication throttles that no move has set")
-	flags.BoolVar(&f.cancel, "cancel", false, "cancel the unfinished plan and all current moves; replicas stay on their old brokers")
+	flags.BoolVar(&f.cancel, "cancel", false, "cancel the unfinished plan, and each current move whose cancellation does no harm")
+	flags.BoolVar(&f.force, "force", false, "with --cancel: accept that writes fail afterwards; the last copy in sync is never deleted")
 	flags.BoolVar(&f.onlyPlan, "only-plan", false, "with --cancel: let the moves of other tools continue")
 	flags.StringSliceVar(&f.except, "except", nil, "leave out these partitions, such as orders/3")
 	flags.StringVar(&f.file, "file", "", "move replicas as in this JSON file of kafka-reassign-partitions; - for standard input")
@@ -104,16 +110,16 @@ func (f moveFlags) run(ctx context.Context, a *cli.App, client *kclient.Client, 
 	case f.status:
 		return printMoveStatus(ctx, a, client)
 	case f.cancel:
-		return cancelMoves(ctx, a, client, operate.CancelMoves{OnlyPlan: f.onlyPlan}, f.ChangeFlags)
+		return cancelMoves(ctx, a, client, operate.CancelMoves{OnlyPlan: f.onlyPlan, Force: f.force}, f.ChangeFlags)
 	case f.verify:
 		return verifyMoves(ctx, a, client, f, o.Throttle)
 	case f.pause || f.onlyLimits(o):
-		steer := operate.SteerMoves{Pause: f.pause, Throttle: o.Throttle, DiskLimit: o.DiskLimit}
+		steer := operate.SteerMoves{Pause: f.pause, Throttle: o.Throttle, DiskLimit: o.DiskLimit, MovesPerBroker: o.MovesPerBroker}
 		return a.CarryOut(ctx, client, a.Propose(ctx, client, steer), cli.ChangeFlags{Dry: f.Dry, Yes: true})
 	case f.save != "":
 		return savePlan(ctx, a, client, o, f.save)
 	}
-	return proposeMove(ctx, a, client, o, f)
+	return a.RunMover(ctx, client, o, f.ChangeFlags, func(done string) any { return done })
 }
 
 // completeBrokers completes a list of broker numbers.
@@ -132,19 +138,22 @@ func completeBrokers(a *cli.App) cobra.CompletionFunc {
 }
 
 func (f moveFlags) parse(topics []string) (o operate.MoveReplicas, err error) {
-	o = operate.MoveReplicas{Topics: topics, Partitions: f.partitions, Factor: f.factor, Balance: f.balance, InBatches: f.wait}
+	o = operate.MoveReplicas{Topics: topics, Partitions: f.partitions, Factor: f.factor, Balance: f.balance, AtOnce: !f.wait}
 	for _, list := range []struct {
 		flag, text string
 		ids        *[]int32
 	}{{"to", f.to, &o.To}, {"brokers", f.brokers, &o.Brokers}, {"off", f.off, &o.Off}} {
-		if *list.ids, err = operate.ReadBrokers(list.text); err != nil {
+		if *list.ids, err = reassign.ReadBrokers(list.text); err != nil {
 			return o, fmt.Errorf("--%s: %w", list.flag, err)
 		}
 	}
-	if o.Throttle, err = operate.ReadThrottle(f.throttle); err != nil {
+	if o.Throttle, err = reassign.ReadThrottle(f.throttle); err != nil {
 		return o, err
 	}
-	if o.DiskLimit, err = operate.ReadDiskLimit(f.diskLimit); err != nil {
+	if o.DiskLimit, err = reassign.ReadDiskLimit(f.diskLimit); err != nil {
+		return o, err
+	}
+	if o.MovesPerBroker, err = reassign.ReadMovesPerBroker(f.movesPerBroker); err != nil {
 		return o, err
 	}
 	for _, name := range f.except {
@@ -166,11 +175,15 @@ func (f moveFlags) check(o operate.MoveReplicas) error {
 		return errors.New("--all-throttles needs --verify")
 	case f.onlyPlan && !f.cancel:
 		return errors.New("--only-plan needs --cancel")
+	case f.force && !f.cancel:
+		return errors.New("--force needs --cancel")
+	case o.MovesPerBroker > 0 && o.AtOnce:
+		return errors.New("--wait=false starts all moves at once: leave it out with --moves-per-broker")
 	case f.factor < 0:
 		return fmt.Errorf("--replication-factor %d: must be at least 1", f.factor)
 	case f.countModes() > 1:
 		return errors.New("give only one of --list, --verify, --cancel, --status, --pause, --continue, --back and --file")
-	case isAboutCurrent && f.selects(o), takesNoLimit && o.DiskLimit > 0:
+	case isAboutCurrent && f.selects(o), takesNoLimit && o.DiskLimit+o.MovesPerBroker > 0:
 		return errors.New("--list, --verify, --cancel, --status, --pause and --continue apply to the current moves: " +
 			"give them without topics or other options")
 	case f.resume && !f.wait:
@@ -200,7 +213,7 @@ func (f moveFlags) selects(o operate.MoveReplicas) bool {
 }
 
 func (f moveFlags) onlyLimits(o operate.MoveReplicas) bool {
-	hasLimit := o.Throttle > 0 || o.DiskLimit > 0
+	hasLimit := o.Throttle > 0 || o.DiskLimit > 0 || o.MovesPerBroker > 0
 	return hasLimit && f.countModes() == 0 && !f.selects(o)
 }
 
@@ -211,108 +224,43 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	}
 	isIdle := len(plan.Changes) == 0 && !o.OnlyPlan
 	if isIdle && !f.Dry && a.Asks(f.Yes) { // only a throttle may be left, and a move that begins now needs a question
-		return a.Report(operate.NothingToCancel, operate.Unthrottle(ctx, client))
+		_, err := operate.Executor(client).RemoveThrottles(ctx, reassign.ThrottleRemoval{OnlyNoted: true})
+		return a.Report(reassign.NothingToCancel, err)
 	}
 	return a.CarryOut(ctx, client, a.Propose(ctx, client, o), f)
 }
 
 // verifyMoves waits for the end of all moves. If it has to remove a throttle then, it checks first that it may.
 func verifyMoves(ctx context.Context, a *cli.App, client *kclient.Client, f moveFlags, rate int64) error {
-	planned, err := operate.ThrottleRemoval{All: f.allThrottles, DryRun: true}.Run(ctx, client)
+	executor := operate.Executor(client)
+	planned, err := executor.RemoveThrottles(ctx, reassign.ThrottleRemoval{All: f.allThrottles, DryRun: true})
 	switch {
 	case f.Dry && err != nil:
 		return err
 	case f.Dry:
-		return a.PrintPlan(operate.Plan{Changes: planned.Changes})
+		if executor.HasOpenPlan(ctx) {
+			a.PrintWarning(a.Advice("--verify also finishes the stored plan, unless it is paused: kdrill topic move --status shows it."))
+		}
+		return a.PrintPlan(operate.Plan{Changes: operate.ChangesOf(planned.Changes)})
 	case len(planned.Changes) > 0:
 		if err := client.Config().Allowed(); err != nil {
 			return fmt.Errorf("--verify has to remove a throttle (--list only shows the moves): %w", err)
 		}
 	}
-	if rate > 0 {
-		if err := changeThrottle(ctx, a, client, rate); err != nil {
-			return err
-		}
-	}
-	if err := followMoves(ctx, a, client); err != nil {
-		return err
-	}
-	removed, err := operate.ThrottleRemoval{All: f.allThrottles}.Run(ctx, client)
-	if err != nil {
-		return err
-	}
-	a.PrintWarning(a.Advice(removed.String()))
-	return a.Report("Done: every move that was started has ended.", nil)
-}
-
-func changeThrottle(ctx context.Context, a *cli.App, client *kclient.Client, rate int64) error {
-	moving, err := operate.Moves(ctx, client)
-	if err != nil || len(moving) == 0 {
-		return err
-	}
-	if err := client.Config().Allowed(); err != nil {
-		return fmt.Errorf("--throttle has to change the brokers' configs: %w", err)
-	}
-	warning, err := operate.ChangeThrottle(ctx, client, moving, rate)
-	a.PrintWarning(warning)
-	return err
-}
-
-func proposeMove(ctx context.Context, a *cli.App, client *kclient.Client, o operate.MoveReplicas, f moveFlags) error {
-	p := a.Propose(ctx, client, o)
-	if !f.Dry && !a.Asks(f.Yes) { // the move plans before it changes anything, and measuring the writes twice would take seconds
-		p.Preview = func(operate.Operation) (operate.Plan, error) { return operate.Plan{}, nil }
-	}
-	p.Do = func(bound operate.Operation) error {
-		o := bound.(operate.MoveReplicas)
-		if !f.wait {
-			return a.Report(beginMove(ctx, a, client, o))
-		}
-		return a.Report(o.Run(ctx, client, a.MoveListener()))
-	}
-	return a.CarryOut(ctx, client, p, f.ChangeFlags)
-}
-
-func beginMove(ctx context.Context, a *cli.App, client *kclient.Client, o operate.MoveReplicas) (string, error) {
-	started, warning, err := o.Begin(ctx, client)
-	a.PrintWarning(warning)
-	done := o.Describe(started)
-	if len(started) > 0 {
-		done += " kdrill topic move --list shows the progress, --verify waits for the end. Then kdrill elect makes the first replicas lead."
-	}
-	return done, err
-}
-
-// followMoves shows the progress until all moves end, also the later batches of another process.
-func followMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
-	var last operate.MoveProgress
-	listener := a.MoveListener()
-	err := operate.WatchMoves(ctx, client, func(p operate.MoveProgress) bool {
-		last = p
-		listener.Report(p)
-		return p.Copying+len(p.Others) > 0 || p.State == operate.PlanRunning
-	})
-	listener.Progress("")
-	if err == nil && last.State.IsOpen() {
-		listener.Warn(fmt.Sprintf("The plan is %s after %s. %s", last.State, last.Count(), nextSteps[last.State]))
-	}
-	if errors.Is(err, context.Canceled) {
-		return errors.New("interrupted, but the brokers continue the move: kdrill topic move --list shows the progress, " +
-			"--verify waits for the end and removes the throttle, --cancel cancels the move")
-	}
-	return err
+	return a.Report(executor.Verify(ctx, reassign.Verification{Throttle: rate, AllThrottles: f.allThrottles}, a.MoveListener()))
 }
 
 func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
-	moving, err := operate.Moves(ctx, client)
+	executor := operate.Executor(client)
+	moving, err := executor.List(ctx)
 	if err != nil {
 		return err
 	}
-	if operate.HasOpenPlan(ctx, client) {
+	if executor.HasOpenPlan(ctx) {
 		a.PrintWarning(a.Advice("A plan is unfinished: kdrill topic move --status shows all its batches."))
 	}
 	if len(moving) == 0 && a.Output != "json" {
-		throttles, err := operate.ThrottleRemoval{DryRun: true}.Run(ctx, client)
+		throttles, err := executor.RemoveThrottles(ctx, reassign.ThrottleRemoval{DryRun: true})
 		if err != nil {
 			return err
 		}
@@ -325,9 +273,13 @@ func printMoves(ctx context.Context, a *cli.App, client *kclient.Client) error {
 		_, err = fmt.Fprintln(a.Out, a.Advice(text))
 		return err
 	}
-	return cli.PrintTable(&a.Streams, moving, func(m operate.Moving) []any {
-		adding := cmp.Or(admin.IDs(m.Adding), "-")
-		removing := cmp.Or(admin.IDs(m.Removing), "-")
-		return []any{m.TopicPartition, admin.IDs(m.Replicas), adding, removing, human.Bytes(m.Left)}
+	return cli.PrintTable(&a.Streams, moving, func(m reassign.Ongoing) []any {
+		adding := admin.IDs(m.Adding)
+		removing := admin.IDs(m.Removing)
+		for _, d := range m.Dirs {
+			adding = strings.TrimPrefix(fmt.Sprintf("%s,%d:%s", adding, d.Broker, d.To), ",")
+			removing = strings.TrimPrefix(fmt.Sprintf("%s,%d:%s", removing, d.Broker, d.From), ",")
+		}
+		return []any{m.TopicPartition, admin.IDs(m.Replicas), cmp.Or(adding, "-"), cmp.Or(removing, "-"), human.Bytes(m.Left)}
 	}, "PARTITION", "REPLICAS", "NEW", "LEAVING", ">LEFT TO COPY")
 }

@@ -9,11 +9,12 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 )
 
 // readFile returns the content of --file, or nil without that flag.
-func (f moveFlags) readFile(a *cli.App) ([]operate.Assignment, error) {
+func (f moveFlags) readFile(a *cli.App) ([]reassign.Assignment, error) {
 	if f.file == "" {
 		return nil, nil
 	}
@@ -25,7 +26,7 @@ func (f moveFlags) readFile(a *cli.App) ([]operate.Assignment, error) {
 	if name == "-" {
 		name = cli.StandardInput
 	}
-	all, err := operate.ReadAssignments(name, data)
+	all, err := reassign.ReadAssignments(name, data)
 	if err != nil {
 		return nil, cli.Usage(err)
 	}
@@ -45,14 +46,14 @@ func savePlan(ctx context.Context, a *cli.App, client *kclient.Client, o operate
 		defer a.PrintWarning("No file was written, because the plan has no moves.")
 		return a.PrintPlan(plan)
 	}
-	forward, back := operate.AssignmentFiles(plan.Move.Moves)
+	forward, back := reassign.AssignmentFiles(plan.Move.Moves)
 	if err := createFile(path, forward); err != nil {
 		return err
 	}
-	if err := createFile(operate.BackFile(path), back); err != nil {
+	if err := createFile(reassign.BackFile(path), back); err != nil {
 		return errors.Join(err, os.Remove(path))
 	}
-	defer a.PrintWarning(fmt.Sprintf("Saved the plan to %s, and its way back to %s. Nothing was moved.", path, operate.BackFile(path)))
+	defer a.PrintWarning(fmt.Sprintf("Saved the plan to %s, and its way back to %s. Nothing was moved.", path, reassign.BackFile(path)))
 	return a.PrintPlan(plan)
 }
 

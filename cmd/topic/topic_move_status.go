@@ -8,20 +8,21 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
 )
 
-var nextSteps = map[operate.PlanState]string{
-	operate.PlanPaused:      "kdrill topic move --continue continues the plan, and --cancel cancels it.",
-	operate.PlanInterrupted: "kdrill topic move --continue continues the plan, and --cancel cancels it.",
-	operate.PlanSent:        "kdrill topic move --continue waits for the end, removes the throttle and elects the leaders.",
-	operate.PlanCancelled:   "kdrill topic move --back restores the old placement.",
-	operate.PlanDone:        "kdrill topic move --back restores the old placement.",
+var nextSteps = map[reassign.PlanState]string{
+	reassign.PlanPaused:      "kdrill topic move --continue continues the plan, and --cancel cancels it.",
+	reassign.PlanInterrupted: "kdrill topic move --continue continues the plan, and --cancel cancels it.",
+	reassign.PlanSent:        "kdrill topic move --continue waits for the end, removes the throttle and elects the leaders.",
+	reassign.PlanCancelled:   "kdrill topic move --back restores the old placement.",
+	reassign.PlanDone:        "kdrill topic move --back restores the old placement.",
 }
 
 func printMoveStatus(ctx context.Context, a *cli.App, client *kclient.Client) error {
-	p, err := operate.ReadMoveProgress(ctx, client)
+	p, err := operate.Executor(client).Progress(ctx)
 	if err != nil {
 		return err
 	}
@@ -29,11 +30,11 @@ func printMoveStatus(ctx context.Context, a *cli.App, client *kclient.Client) er
 		return a.PrintJSON(p)
 	}
 	notes := []string{p.Notice}
-	if p.State != operate.PlanDone || len(p.Retires) == 0 { // a retired broker takes no replicas back
+	if p.State != reassign.PlanDone || len(p.Retires) == 0 { // a retired broker takes no replicas back
 		notes = append(notes, nextSteps[p.State])
 	}
 	if len(p.Others) > 0 {
-		notes = append(notes, "Without a plan of this computer, "+operate.Way(p.Others)+": kdrill topic move --list shows them.")
+		notes = append(notes, "Without a plan of this computer, "+reassign.Summarize(p.Others)+": kdrill topic move --list shows them.")
 		p.Others = nil
 	}
 	if p.State == "" {
@@ -52,15 +53,15 @@ func printMoveStatus(ctx context.Context, a *cli.App, client *kclient.Client) er
 	return nil
 }
 
-func printBrokerProgress(a *cli.App, p operate.MoveProgress) {
+func printBrokerProgress(a *cli.App, p reassign.Progress) {
 	throttle := "-"
 	if p.Throttle > 0 {
-		throttle = operate.Rate(p.Throttle)
+		throttle = reassign.Rate(p.Throttle)
 	}
 	table := cli.NewColumns("BROKER", ">NOW", ">THEN", ">SENDS", ">RECEIVES", ">THROTTLE")
 	for _, b := range p.Brokers {
-		sends := operate.Rate(b.Sends)
-		table.Add(admin.NodeName(b.ID), human.Bytes(b.Bytes()), human.Bytes(b.After.Bytes), sends, operate.Rate(b.Receives), throttle)
+		sends := reassign.Rate(b.Sends)
+		table.Add(admin.NodeName(b.ID), human.Bytes(b.Bytes()), human.Bytes(b.After.Bytes), sends, reassign.Rate(b.Receives), throttle)
 	}
 	fmt.Fprintln(a.Out)
 	table.Print(a.Out)

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
@@ -20,8 +21,8 @@ func MovePartition(d Data, at admin.TopicPartition) []ui.Request {
 	}
 	read := func(v []string) (o operate.MoveReplicas, err error) {
 		o = operate.MoveReplicas{Topics: []string{at.Topic}, Partitions: []int32{at.Partition}}
-		if o.To, err = operate.ReadBrokers(v[0]); err == nil {
-			o.Throttle, err = operate.ReadThrottle(v[1])
+		if o.To, err = reassign.ReadBrokers(v[0]); err == nil {
+			o.Throttle, err = reassign.ReadThrottle(v[1])
 		}
 		return o, err
 	}
@@ -34,7 +35,7 @@ func MoveTopics(d Data, topics []string, partitions []int32) []ui.Request {
 	all, factor := brokers(d), commonFactor(d, topics, partitions)
 	read := func(v []string) (o operate.MoveReplicas, err error) {
 		o = operate.MoveReplicas{Topics: topics, Partitions: partitions}
-		if o.Brokers, err = operate.ReadBrokers(v[0]); err != nil {
+		if o.Brokers, err = reassign.ReadBrokers(v[0]); err != nil {
 			return o, err
 		}
 		if o.Factor, err = readFactor(v[1]); err != nil {
@@ -46,7 +47,7 @@ func MoveTopics(d Data, topics []string, partitions []int32) []ui.Request {
 		if o.Factor > 0 && v[0] == all { // move as few replicas as possible
 			o.Brokers = nil
 		}
-		o.Throttle, err = operate.ReadThrottle(v[2])
+		o.Throttle, err = reassign.ReadThrottle(v[2])
 		return o, err
 	}
 	what := human.And(topics)
@@ -93,7 +94,7 @@ func checkFactor(text string) error {
 // askMove adds a field for a throttle to a form. The form leads to a preview.
 func askMove(d Data, title string, read func([]string) (operate.MoveReplicas, error), fields ...ui.Field) []ui.Request {
 	fields = append(fields, ui.Field{Name: "throttle", Help: "limit per broker and second, such as 50MB; empty: no limit", Check: func(v string) error {
-		_, err := operate.ReadThrottle(v)
+		_, err := reassign.ReadThrottle(v)
 		return err
 	}})
 	var form *ui.Form
@@ -116,7 +117,7 @@ func askMove(d Data, title string, read func([]string) (operate.MoveReplicas, er
 
 // MoveOff plans to move all replicas away from brokers.
 func MoveOff(nodes []string) []ui.Request {
-	ids, err := operate.ReadBrokers(strings.Join(nodes, " "))
+	ids, err := reassign.ReadBrokers(strings.Join(nodes, " "))
 	if err != nil {
 		return []ui.Request{ui.Toast{Text: human.Sentence("Not possible: " + err.Error())}}
 	}
@@ -124,7 +125,7 @@ func MoveOff(nodes []string) []ui.Request {
 }
 
 func checkBrokers(v string) error {
-	ids, err := operate.ReadBrokers(v)
+	ids, err := reassign.ReadBrokers(v)
 	if err == nil && len(ids) == 0 {
 		err = fmt.Errorf("name at least one broker")
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
@@ -15,7 +16,7 @@ import (
 
 // Move is the progress of moving replicas, with its history. It is immutable.
 type Move struct {
-	operate.MoveProgress
+	reassign.Progress
 	Step  string              // the work of this console beside the moves: "stopping broker-3"
 	Rates map[int32][]float64 // bytes per second in each broker's busier direction, the oldest first
 	Total []float64           // that all brokers receive
@@ -23,7 +24,7 @@ type Move struct {
 }
 
 // Next returns the move after a further report. m may be nil.
-func (m *Move) Next(p operate.MoveProgress, now time.Time) *Move {
+func (m *Move) Next(p reassign.Progress, now time.Time) *Move {
 	const kept = 300
 	if m == nil || !m.Began.Equal(p.Began) {
 		m = &Move{}
@@ -31,7 +32,7 @@ func (m *Move) Next(p operate.MoveProgress, now time.Time) *Move {
 	extend := func(rates []float64, rate int64) []float64 {
 		return append(slices.Clone(rates[max(0, len(rates)-kept):]), float64(rate))
 	}
-	next := &Move{MoveProgress: p, Rates: map[int32][]float64{}}
+	next := &Move{Progress: p, Rates: map[int32][]float64{}}
 	var total int64
 	for _, b := range p.Brokers {
 		next.Rates[b.ID] = extend(m.Rates[b.ID], max(b.Sends, b.Receives))
@@ -51,7 +52,7 @@ func (m *Move) Arriving(broker int32) (n int) {
 		return 0
 	}
 	for i := range m.Moves {
-		if move := &m.Moves[i]; move.State == operate.MoveCopying && slices.Contains(move.Adding(), broker) {
+		if move := &m.Moves[i]; move.State == reassign.MoveCopying && slices.Contains(move.Adding(), broker) {
 			n++
 		}
 	}
@@ -143,7 +144,7 @@ func (d Data) isOverfull(broker int32) bool {
 
 // RetireKeys are the keys that retire some brokers.
 func RetireKeys(d Data, nodes ...string) []ui.Key {
-	ids, _ := operate.ReadBrokers(strings.Join(nodes, " "))
+	ids, _ := reassign.ReadBrokers(strings.Join(nodes, " "))
 	not := ""
 	if len(ids) == 0 {
 		not = "first select a broker"
@@ -172,5 +173,5 @@ func CancelMoves(m *Move) []ui.Request {
 // SavePlan writes moves and their way back to two files in the working directory.
 type SavePlan struct {
 	Name  string
-	Moves []operate.PlannedMove
+	Moves []reassign.Reassignment
 }

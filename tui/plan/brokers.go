@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -20,7 +20,7 @@ const (
 	columnGap = 2
 )
 
-type broker = operate.BrokerProgress
+type broker = reassign.BrokerProgress
 
 // brokers returns a new list of the shown plan's brokers.
 func (s *Screen) brokers() (all []broker) {
@@ -134,7 +134,7 @@ func rateColumns(m *parts.Move, all []broker) []column {
 		if max(b.Sends, b.Receives) <= 0 {
 			return nil
 		}
-		return ui.Styled(themes.Dim, ui.Fit(verb, len("receives"), false)).Text(ui.Fit(operate.Rate(max(b.Sends, b.Receives)), 9, true))
+		return ui.Styled(themes.Dim, ui.Fit(verb, len("receives"), false)).Text(ui.Fit(reassign.Rate(max(b.Sends, b.Receives)), 9, true))
 	})
 	trend := newColumn("", 2, all, func(b broker) ui.Line {
 		_, role := direction(b)

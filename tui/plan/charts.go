@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -21,7 +21,7 @@ type share struct {
 func (s share) total() int64 { return s.stays + s.arrives + s.leaves }
 
 // topicShares returns the bytes that each topic copies, the largest first.
-func topicShares(moves []operate.MoveStatus) (all []share) {
+func topicShares(moves []reassign.ReassignmentStatus) (all []share) {
 	index := map[string]int{}
 	for _, m := range moves {
 		if m.Bytes() <= 0 {
@@ -90,7 +90,7 @@ func rateSlot(f parts.Frame, m *parts.Move) ui.Slot {
 		return ui.Slot{}
 	}
 	pane := ui.Titled("MB copied a second")
-	pane.Note = ui.Plain(operate.Rate(int64(m.Total[len(m.Total)-1])))
+	pane.Note = ui.Plain(reassign.Rate(int64(m.Total[len(m.Total)-1])))
 	rates := make([]float64, len(m.Total))
 	for i, bytes := range m.Total {
 		rates[i] = bytes / megabyte

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -16,9 +17,9 @@ import (
 
 // draft is a plan that the user has not started yet.
 type draft struct {
-	operation operate.Mover         // as the user describes it
-	whole     operate.Mover         // bound to all moves, so that a change of options keeps them; nil before the first plan
-	all       []operate.PlannedMove // also those that are left out, the largest first
+	operation operate.Mover           // as the user describes it
+	whole     operate.Mover           // bound to all moves, so that a change of options keeps them; nil before the first plan
+	all       []reassign.Reassignment // also those that are left out, the largest first
 	plan      operate.Plan
 	err       error // why the latest options have no plan
 
@@ -48,7 +49,7 @@ func (d *draft) accept(plan operate.Plan, err error) {
 	if d.whole == nil {
 		d.whole = plan.Mover()
 		d.all = slices.Clone(plan.Move.Moves)
-		slices.SortStableFunc(d.all, func(a, b operate.PlannedMove) int { return cmp.Compare(b.Bytes(), a.Bytes()) })
+		slices.SortStableFunc(d.all, func(a, b reassign.Reassignment) int { return cmp.Compare(b.Bytes(), a.Bytes()) })
 	}
 }
 
@@ -56,9 +57,9 @@ func (d *draft) topics() []share {
 	if d.plan.Move == nil {
 		return nil
 	}
-	moves := make([]operate.MoveStatus, len(d.plan.Move.Moves))
+	moves := make([]reassign.ReassignmentStatus, len(d.plan.Move.Moves))
 	for i, m := range d.plan.Move.Moves {
-		moves[i].PlannedMove = m
+		moves[i].Reassignment = m
 	}
 	return topicShares(moves)
 }
@@ -100,7 +101,7 @@ func (d *draft) rows() []ui.Row {
 	return rows
 }
 
-func describeDirs(m operate.PlannedMove) (text string) {
+func describeDirs(m reassign.Reassignment) (text string) {
 	const width = 16
 	for _, d := range m.Dirs {
 		text += fmt.Sprintf(" %d:%s", d.Broker, ui.CutMiddle(d.To, width))
@@ -119,9 +120,9 @@ func (d *draft) facts(width int) (lines []ui.Line) {
 	if p == nil {
 		return append(lines, ui.Plain("Nothing would change."))
 	}
-	var steps []operate.MoveCheck
+	var steps []reassign.Check
 	for _, text := range p.Steps {
-		steps = append(steps, operate.MoveCheck{Level: step, Text: text})
+		steps = append(steps, reassign.Check{Level: step, Text: text})
 	}
 	headline, details := d.summary()
 	lines = slices.Concat(lines, ui.Wrap(themes.Strong, headline, width), ui.Wrap(themes.Text, details, width))
@@ -156,5 +157,5 @@ func (d *draft) summary() (headline, details string) {
 			headline += ", or much less, because the first fetch is not throttled"
 		}
 	}
-	return headline + " at " + operate.Rate(p.Throttle) + ".", details
+	return headline + " at " + reassign.Rate(p.Throttle) + ".", details
 }

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -53,7 +54,7 @@ func (s *Screen) draftKeys() []ui.Key {
 // notSteerable returns why the stored plan cannot be changed, or "".
 func (s *Screen) notSteerable() string {
 	m := s.data.Move
-	isUnfinished := hasPlan(m) && (m.IsActive() || m.State == operate.PlanSent)
+	isUnfinished := hasPlan(m) && (m.IsActive() || m.State == reassign.PlanSent)
 	return cmp.Or(unless(s.draft == nil && isUnfinished, "no plan is in progress"), s.data.Access.NoWrites)
 }
 
@@ -86,7 +87,7 @@ func (s *Screen) runKeys() []ui.Key {
 	m := s.data.Move
 	pause := ui.Key{Keys: "P", Does: "pause after this batch, or continue", Hint: "continue", Task: ui.Changing, Act: s.pauseOrContinue}
 	pause.Not = s.notSteerable()
-	if pause.Not == "" && m.State == operate.PlanRunning {
+	if pause.Not == "" && m.State == reassign.PlanRunning {
 		pause.Hint = "pause"
 	}
 	return []ui.Key{
@@ -110,7 +111,7 @@ func (s *Screen) noWayBack() string {
 	if s.draft != nil || !hasPlan(m) || m.HasRunner || m.Copying > 0 {
 		return "only a plan that has ended or is cancelled has a way back"
 	}
-	if err := m.RequireWayBack(func(id int32) bool { return s.data.Snapshot == nil || s.data.Snapshot.Serves(id) }); err != nil {
+	if err := m.RequireRollback(func(id int32) bool { return s.data.Snapshot == nil || s.data.Snapshot.Serves(id) }); err != nil {
 		return err.Error()
 	}
 	return ""
@@ -218,7 +219,7 @@ func (s *Screen) edit() []ui.Request {
 	limit := ui.Field{Name: "disk limit", Proposed: true, Help: "percent; 85 by default"}
 	if options.Throttle > 0 {
 		throttle.Value = strings.ReplaceAll(human.Bytes(options.Throttle), " ", "")
-		if rounded, _ := operate.ReadThrottle(throttle.Value); rounded != options.Throttle {
+		if rounded, _ := reassign.ReadThrottle(throttle.Value); rounded != options.Throttle {
 			throttle.Value = strconv.FormatInt(options.Throttle, 10)
 		}
 	}
@@ -226,10 +227,10 @@ func (s *Screen) edit() []ui.Request {
 		limit.Value = strconv.Itoa(options.DiskLimit)
 	}
 	submit := func(values []string) (_ []ui.Request, err error) {
-		if options.Throttle, err = operate.ReadThrottle(values[0]); err != nil {
+		if options.Throttle, err = reassign.ReadThrottle(values[0]); err != nil {
 			return nil, err
 		}
-		if options.DiskLimit, err = operate.ReadDiskLimit(values[1]); err != nil {
+		if options.DiskLimit, err = reassign.ReadDiskLimit(values[1]); err != nil {
 			return nil, err
 		}
 		if s.draft == nil && options.Throttle == 0 && options.DiskLimit == 0 {
@@ -243,22 +244,22 @@ func (s *Screen) edit() []ui.Request {
 
 func (s *Screen) pauseOrContinue() []ui.Request {
 	switch m := s.data.Move; {
-	case m.State == operate.PlanRunning:
+	case m.State == reassign.PlanRunning:
 		return []ui.Request{operate.SteerMoves{Pause: true}}
 	case m.HasRunner:
 		return []ui.Request{operate.SteerMoves{Resume: true}}
 	default:
-		return parts.PlanMoves(m.Continuation())
+		return parts.PlanMoves(operate.Continuation(m.Progress))
 	}
 }
 
 func (s *Screen) save() []ui.Request {
-	var moves []operate.PlannedMove
+	var moves []reassign.Reassignment
 	if s.draft != nil {
 		moves = s.draft.plan.Move.Moves
 	} else {
 		for _, m := range s.data.Move.Moves {
-			moves = append(moves, m.PlannedMove)
+			moves = append(moves, m.Reassignment)
 		}
 	}
 	return []ui.Request{parts.SavePlan{Name: "kdrill-plan-" + s.data.Now.Format("20060102-150405") + ".json", Moves: moves}}

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -23,7 +24,7 @@ type Screen struct {
 	version int // of the draft's options; answers about earlier ones are ignored
 	moves   ui.Table
 	topics  []share
-	outcome []operate.MoveCheck // of the last run of this console
+	outcome []reassign.Check // of the last run of this console
 
 	onBrokers   bool // the keys scroll the brokers instead of the moves
 	firstBroker int
@@ -91,11 +92,11 @@ func (s *Screen) Update(msg any) []ui.Request {
 // onDone keeps the result, because the user may be away when a long run ends. A draft stays if its start has failed.
 func (s *Screen) onDone(done parts.Done) {
 	if done.Err != nil {
-		s.outcome = []operate.MoveCheck{{Level: operate.CheckRisk, Text: done.Err.Error()}}
+		s.outcome = []reassign.Check{{Level: reassign.CheckRisk, Text: done.Err.Error()}}
 		return
 	}
 	s.show(nil)
-	s.outcome = []operate.MoveCheck{{Level: ended, Text: done.Result}}
+	s.outcome = []reassign.Check{{Level: ended, Text: done.Result}}
 }
 
 func (s *Screen) onData(d parts.Data) {
@@ -231,17 +232,17 @@ func (s *Screen) drawMoves(f parts.Frame) string {
 
 // Further labels of facts.
 const (
-	step  operate.CheckLevel = "step" // work beside the moves
-	waits operate.CheckLevel = "wait" // why a plan does not advance
-	ended operate.CheckLevel = "end"
+	step  reassign.CheckLevel = "step" // work beside the moves
+	waits reassign.CheckLevel = "wait" // why a plan does not advance
+	ended reassign.CheckLevel = "end"
 )
 
-var checkRoles = map[operate.CheckLevel]themes.Role{
-	operate.CheckRisk: themes.Bad, operate.CheckNote: themes.Warn, operate.CheckOK: themes.Good, waits: themes.Warn, step: themes.Changed,
+var checkRoles = map[reassign.CheckLevel]themes.Role{
+	reassign.CheckRisk: themes.Bad, reassign.CheckNote: themes.Warn, reassign.CheckOK: themes.Good, waits: themes.Warn, step: themes.Changed,
 	ended: themes.Accent,
 }
 
-func checkLines(checks []operate.MoveCheck, width int) (lines []ui.Line) {
+func checkLines(checks []reassign.Check, width int) (lines []ui.Line) {
 	const indent = 5
 	for _, c := range checks {
 		label := string(c.Level)

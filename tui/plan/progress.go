@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -27,7 +27,9 @@ func progressColumns() []ui.Column {
 	}
 }
 
-var stateOrder = []operate.MoveState{operate.MoveCopying, operate.MoveForeign, operate.MoveDeleted, operate.MoveWaiting, operate.MoveDone}
+var stateOrder = []reassign.MoveState{
+	reassign.MoveCopying, reassign.MoveForeign, reassign.MoveDeleted, reassign.MoveWaiting, reassign.MoveDone,
+}
 
 // progressRows lists the running moves first.
 func progressRows(m *parts.Move, barWidth int) (rows []ui.Row) {
@@ -41,13 +43,13 @@ func progressRows(m *parts.Move, barWidth int) (rows []ui.Row) {
 	if !hasPlan(m) {
 		return rows
 	}
-	moves := slices.DeleteFunc(slices.Clone(m.Moves), func(move operate.MoveStatus) bool { return isOther[move.TopicPartition] })
-	slices.SortStableFunc(moves, func(a, b operate.MoveStatus) int {
+	moves := slices.DeleteFunc(slices.Clone(m.Moves), func(move reassign.ReassignmentStatus) bool { return isOther[move.TopicPartition] })
+	slices.SortStableFunc(moves, func(a, b reassign.ReassignmentStatus) int {
 		return cmp.Or(slices.Index(stateOrder, a.State)-slices.Index(stateOrder, b.State), cmp.Compare(b.Bytes(), a.Bytes()))
 	})
 	rates := ratePerCopy(m)
 	for _, move := range moves {
-		brokers := cmp.Or(strings.TrimSpace(way(move.Removing(), move.Adding())+describeDirs(move.PlannedMove)), "order")
+		brokers := cmp.Or(strings.TrimSpace(way(move.Removing(), move.Adding())+describeDirs(move.Reassignment)), "order")
 		state := stateCell(move, m.IsActive(), barWidth)
 		cells := []ui.Cell{{Text: move.String()}, {Text: brokers}, state, leftCell(move.Left), timeCell(move, rates)}
 		rows = append(rows, ui.Row{ID: move.String(), Cells: cells})
@@ -66,7 +68,7 @@ func ratePerCopy(m *parts.Move) map[int32]float64 {
 	return rates
 }
 
-func timeCell(m operate.MoveStatus, rates map[int32]float64) ui.Cell {
+func timeCell(m reassign.ReassignmentStatus, rates map[int32]float64) ui.Cell {
 	rate := 0.0
 	for _, id := range m.Adding() {
 		rate += rates[id] - max(m.Writes, 0)
@@ -74,7 +76,7 @@ func timeCell(m operate.MoveStatus, rates map[int32]float64) ui.Cell {
 	const longest = 99 * 24 * time.Hour
 	seconds := float64(m.Left) / max(rate, 1)
 	isKnown := rate > 0 && m.Left > 0 && seconds < longest.Seconds()
-	if m.State != operate.MoveCopying || !isKnown {
+	if m.State != reassign.MoveCopying || !isKnown {
 		return ui.Cell{}
 	}
 	return ui.Cell{Text: human.Age(time.Duration(seconds+1) * time.Second), Role: themes.Dim, Order: seconds}
@@ -99,16 +101,16 @@ func leftCell(bytes int64) ui.Cell {
 	return ui.Cell{Text: human.Bytes(bytes), Order: float64(bytes)}
 }
 
-func stateCell(m operate.MoveStatus, isActive bool, width int) ui.Cell {
+func stateCell(m reassign.ReassignmentStatus, isActive bool, width int) ui.Cell {
 	cell := ui.Cell{Text: string(m.State), Role: themes.Warn, Order: m.Fraction()}
 	switch m.State {
-	case operate.MoveCopying:
+	case reassign.MoveCopying:
 		full := int(m.Fraction()*float64(width) + 0.5)
 		cell.Text = strings.Repeat(themes.Filled, full) + strings.Repeat(themes.Dot, width-full)
 		cell.Role = themes.Changed
-	case operate.MoveDone:
+	case reassign.MoveDone:
 		cell.Role = themes.Good
-	case operate.MoveWaiting:
+	case reassign.MoveWaiting:
 		cell.Role = themes.Dim
 		if !isActive {
 			cell.Text = "not moved"
@@ -131,35 +133,35 @@ func progressLine(m *parts.Move, width int) ui.Line {
 	return append(bar, text...)
 }
 
-var stateNotes = map[operate.PlanState]string{
-	operate.PlanPaused:      "No further batch begins. P continues.",
-	operate.PlanInterrupted: "No kdrill runs this plan, so no further batch begins. P continues.",
-	operate.PlanSent:        "All moves began at once. P waits for their end, removes the throttle and elects the leaders.",
-	operate.PlanCancelled:   "The plan was cancelled. u plans the way back.",
+var stateNotes = map[reassign.PlanState]string{
+	reassign.PlanPaused:      "No further batch begins. P continues.",
+	reassign.PlanInterrupted: "No kdrill runs this plan, so no further batch begins. P continues.",
+	reassign.PlanSent:        "All moves began at once. P waits for their end, removes the throttle and elects the leaders.",
+	reassign.PlanCancelled:   "The plan was cancelled. u plans the way back.",
 }
 
 // meanwhile lists what holds up the plan, and how the cluster fares.
-func meanwhile(d parts.Data) (checks []operate.MoveCheck) {
+func meanwhile(d parts.Data) (checks []reassign.Check) {
 	m := d.Move
 	if m == nil {
 		return nil
 	}
-	add := func(applies bool, level operate.CheckLevel, text string) {
+	add := func(applies bool, level reassign.CheckLevel, text string) {
 		if applies && text != "" {
-			checks = append(checks, operate.MoveCheck{Level: level, Text: text})
+			checks = append(checks, reassign.Check{Level: level, Text: text})
 		}
 	}
 	add(true, step, m.Step)
 	add(m.Hold != "", waits, m.Hold+".")
-	add(true, operate.CheckNote, stateNotes[m.State])
-	add(m.IsActive(), operate.CheckNote, m.Notice)
-	add(len(m.Others) > 0, operate.CheckNote, "Another tool moves "+human.Plural(len(m.Others), "partition")+".")
-	add(m.IsActive() && m.Throttle == 0, operate.CheckNote, "There is no throttle. - sets one.")
-	add(m.IsActive() && m.Throttle > 0, operate.CheckOK, "The throttle is "+operate.Rate(m.Throttle)+".")
+	add(true, reassign.CheckNote, stateNotes[m.State])
+	add(m.IsActive(), reassign.CheckNote, m.Notice)
+	add(len(m.Others) > 0, reassign.CheckNote, "Another tool moves "+human.Plural(len(m.Others), "partition")+".")
+	add(m.IsActive() && m.Throttle == 0, reassign.CheckNote, "There is no throttle. - sets one.")
+	add(m.IsActive() && m.Throttle > 0, reassign.CheckOK, "The throttle is "+reassign.Rate(m.Throttle)+".")
 	if d.Snapshot != nil && d.Stale(d.Snapshot.TopicsAt) == 0 {
 		isHealthy := d.Health.Level == admin.Healthy
-		add(isHealthy && m.Hold == "", operate.CheckOK, "The cluster is healthy.")
-		add(!isHealthy, operate.CheckRisk, "The cluster is "+string(d.Health.Level)+": "+d.Health.Why+".")
+		add(isHealthy && m.Hold == "", reassign.CheckOK, "The cluster is healthy.")
+		add(!isHealthy, reassign.CheckRisk, "The cluster is "+string(d.Health.Level)+": "+d.Health.Why+".")
 	}
 	return checks
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
@@ -136,7 +136,7 @@ func (p *Player) startJob(ctx context.Context, s script.Step) *job {
 		isLate := !timer.Stop()
 		switch {
 		case err == nil:
-		case hasCancel && errors.Is(err, operate.ErrPlanCancelled):
+		case hasCancel && errors.Is(err, reassign.ErrPlanCancelled):
 			report(err.Error())
 		case isLate:
 			report(err.Error())

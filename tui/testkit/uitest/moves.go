@@ -3,6 +3,7 @@ package uitest
 import (
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 )
 
 // Grown returns a cluster in two racks. The last quarter of its brokers is new and empty.
@@ -36,7 +37,7 @@ func Balance(brokers int) operate.MoveReplicas {
 	o := operate.MoveReplicas{Balance: true, Throttle: 50e6}
 	for _, t := range Grown(brokers).Topics {
 		for _, p := range t.Partitions[:len(t.Partitions)/2] {
-			a := operate.Assignment{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, Replicas: p.Replicas}
+			a := reassign.Assignment{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, Replicas: p.Replicas}
 			to := old + 1 + (p.ID+p.ID/old)%(int32(brokers)-old)
 			if p.Replicas[1]%2 == to%2 { // the same rack
 				a.Replicas[1] = to
@@ -50,31 +51,31 @@ func Balance(brokers int) operate.MoveReplicas {
 }
 
 // MoveProgress returns a balance of [Grown] in its second batch.
-func MoveProgress(brokers int) operate.MoveProgress {
+func MoveProgress(brokers int) reassign.Progress {
 	plan, err := Balance(brokers).Plan(Grown(brokers))
 	if err != nil {
 		panic(err)
 	}
-	p := operate.MoveProgress{
-		Title: "Balance", Began: Snapshot().At, State: operate.PlanRunning, HasRunner: true, Throttle: 50e6, Percent: 40, Seconds: 4560,
+	p := reassign.Progress{
+		Title: "Balance", Began: Snapshot().At, State: reassign.PlanRunning, HasRunner: true, Throttle: 50e6, Percent: 40, Seconds: 4560,
 	}
 	for _, m := range plan.Move.Moves {
-		status := operate.MoveStatus{PlannedMove: m, State: operate.MoveWaiting, Left: m.Bytes()}
+		status := reassign.ReassignmentStatus{Reassignment: m, State: reassign.MoveWaiting, Left: m.Bytes()}
 		switch {
 		case m.Copies() == 0:
 		case p.Done < brokers:
 			p.Done++
-			status.State, status.Left = operate.MoveDone, 0
+			status.State, status.Left = reassign.MoveDone, 0
 		case p.Copying < brokers:
 			p.Copying++
-			status.State, status.Left = operate.MoveCopying, m.Bytes()*int64(p.Copying%4+1)/5
+			status.State, status.Left = reassign.MoveCopying, m.Bytes()*int64(p.Copying%4+1)/5
 		}
 		p.Moves = append(p.Moves, status)
 	}
 	for _, b := range plan.Move.Brokers {
 		b.Arriving = b.Arriving * 6 / 10
 		b.Leaving = b.Leaving * 6 / 10
-		p.Brokers = append(p.Brokers, operate.BrokerProgress{BrokerPlan: b, Sends: min(b.Leaving, 17e6), Receives: min(b.Arriving, 50e6)})
+		p.Brokers = append(p.Brokers, reassign.BrokerProgress{BrokerPlan: b, Sends: min(b.Leaving, 17e6), Receives: min(b.Arriving, 50e6)})
 	}
 	return p
 }

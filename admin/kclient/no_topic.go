@@ -1,0 +1,26 @@
+package kclient
+
+import (
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+)
+
+// NoTopic returns why the snapshot does not contain a topic, which may exist nevertheless.
+func NoTopic(s *admin.Snapshot, name string) error {
+	if why := s.Unread[admin.UnreadTopics]; why != "" {
+		return fmt.Errorf("could not look up topic %s: %s", name, why)
+	}
+	if slices.Contains(s.Hidden, admin.HiddenTopics) {
+		const text = "there is no topic %s, or you are not allowed to see it (%s): kdrill topics lists the others"
+		return fmt.Errorf(text, name, Grant("Describe", "--topic", name))
+	}
+	return NoSuchTopic(name)
+}
+
+// NoSuchTopic returns the error for a topic that certainly does not exist. Brokers confirm this only to users that may
+// describe the topic.
+func NoSuchTopic(name string) error {
+	return fmt.Errorf("there is no topic %s: kdrill topics lists all topics", name)
+}

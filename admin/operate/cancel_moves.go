@@ -1,0 +1,96 @@
+package operate
+
+import (
+	"context"
+	"fmt"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/reassign"
+	"kdrill/internal/shell"
+)
+
+// CancelMoves cancels the unfinished plan and all moves; see [reassign.Cancellation].
+type CancelMoves struct {
+	Moving   []reassign.Ongoing // the last known moves, for a plan without a client
+	OnlyPlan bool
+	Force    bool
+
+	confirmed *reassign.CancellationPreview
+}
+
+// Line implements Operation.
+func (o CancelMoves) Line() shell.Line {
+	line := shell.Command("kdrill topic move --cancel")
+	if o.OnlyPlan {
+		line = line.Add("--only-plan")
+	}
+	if o.Force {
+		line = line.Add("--force")
+	}
+	return line
+}
+
+// Plan implements Operation.
+func (o CancelMoves) Plan(*admin.Snapshot) (Plan, error) {
+	return o.planOf(&reassign.CancellationPreview{Moves: o.Moving}), nil
+}
+
+// PlanNow implements Current.
+func (o CancelMoves) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	p, err := Executor(c).PreviewCancellation(ctx, reassign.Cancellation{OnlyPlan: o.OnlyPlan})
+	if err != nil {
+		return Plan{}, err
+	}
+	return o.planOf(p), nil
+}
+
+// planOf counts what a confirmation covers, because moves may end meanwhile.
+func (o CancelMoves) planOf(p *reassign.CancellationPreview) Plan {
+	const cost = "The new replicas of these moves are deleted. Replicas that have already moved stay on their new brokers."
+	plan := Plan{Cost: sentences(cost, p.Warnings()), basis: basis{facts: []string{cost}}}
+	if p.Plan.IsActive() {
+		plan.Changes = []Change{{What: "plan: " + p.Plan.Title, Before: p.Plan.Count() + " done", After: string(reassign.PlanCancelled)}}
+		plan.basis.count(p.Plan.Began.String(), 1, true)
+	}
+	continuing := p.Continuing()
+	for i, m := range p.Moves {
+		plan.Changes = append(plan.Changes, changesOfCancellation(m, continuing[m.TopicPartition])...)
+		if i >= p.OfPlan { // otherwise the answer covers all batches
+			plan.basis.count(fmt.Sprint(m.TopicPartition, m.Target()), 1, true)
+		}
+	}
+	o.confirmed = p
+	plan.basis.bound = o
+	return plan
+}
+
+func changesOfCancellation(m reassign.Ongoing, continues bool) (all []Change) {
+	change := Change{What: "replicas of " + m.String(), Before: "moving to " + admin.IDs(m.Target()), After: admin.IDs(m.Origin())}
+	if continues {
+		change.After = change.Before
+		change.Effect = "is not cancelled"
+		return []Change{change}
+	}
+	if m.ChangesBrokers() {
+		all = []Change{change}
+	}
+	for _, d := range m.Dirs {
+		all = append(all, Change{What: directoryOf(m.TopicPartition, d), Before: "moving to " + d.To, After: d.From})
+	}
+	return all
+}
+
+// Do implements Operation.
+func (o CancelMoves) Do(ctx context.Context, c *kclient.Client) (string, error) {
+	cancellation := reassign.Cancellation{OnlyPlan: o.OnlyPlan, Force: o.Force, Confirmed: o.confirmed}
+	if o.confirmed != nil {
+		cancellation.Check = func(now *reassign.CancellationPreview) error {
+			if o.planOf(o.confirmed).isOutgrownBy(o.planOf(now)) {
+				return ErrChanged
+			}
+			return nil
+		}
+	}
+	return Executor(c).Cancel(ctx, cancellation)
+}

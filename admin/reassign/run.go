@@ -1,0 +1,325 @@
+package reassign
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"kdrill/admin"
+	"kdrill/admin/planner"
+	"kdrill/internal/sleep"
+)
+
+// ErrPlanCancelled ends a run whose plan a user has cancelled.
+var ErrPlanCancelled = errors.New("the plan was cancelled")
+
+const (
+	// failureTimeout is how long a run repeats a step that fails, for example while a broker dies or a laptop finds its network.
+	failureTimeout = 5 * time.Minute
+	// refusalTimeout is the same for a request that Kafka refuses. If a broker has just died, the next reading shows it.
+	refusalTimeout = 2 * time.Second
+)
+
+// finalError is a failure that no repetition can fix.
+type finalError struct{ error }
+
+func (e finalError) Unwrap() error { return e.error }
+
+// errUnsettled repeats a step soon, because the brokers may not know the controller's latest change yet.
+var errUnsettled = errors.New("the brokers do not report the new replicas yet")
+
+// run carries out the stored plan. Each step follows from the plan and the cluster, so a new run can take over at any point.
+type run struct {
+	Listener
+	*tracker
+
+	endsOnPause bool
+	isRetiring  bool // the caller continues with the retirement
+
+	reading      *State                                // of the preview, until the first batch has used it
+	batch        map[admin.TopicPartition]Reassignment // the moves that have begun, until their end is confirmed
+	unconfirmed  []Reassignment                        // sent, but neither confirmed nor followed by a reading
+	batches      int                                   // that may have begun
+	extensions   int                                   // of the plan, by new partitions
+	doubtSince   time.Time                             // zero unless the brokers report other replicas than expected
+	heldSince    time.Time                             // zero unless the next batch waits
+	checkedAt    time.Time                             // for that batch
+	isFinishHeld bool                                  // the plan's extension waits
+	shownHold    string
+
+	isThrottled bool      // a throttle may have to be removed
+	rate        int64     // that this run has set for the batch
+	postponed   string    // sentences about what its last removal has left
+	rateAt      time.Time // when that was set or checked
+}
+
+// repeat calls step until the plan has left the states that need a runner.
+func (r *run) repeat(ctx context.Context, step func(context.Context) error) error {
+	var failingSince time.Time
+	for {
+		wasFresh := r.batches == 0
+		err := step(ctx)
+		switch {
+		case ctx.Err() != nil && !r.hasSucceeded():
+			return ctx.Err()
+		case errors.Is(err, errUnsettled):
+			_ = sleep.For(ctx, 200*time.Millisecond) // the next step notices an interruption
+			continue
+		case err == nil:
+			failingSince = time.Time{}
+		case failingSince.IsZero():
+			failingSince = time.Now()
+		}
+		if err != nil && time.Since(failingSince) >= timeoutAfter(err) {
+			return err
+		}
+		r.report(err)
+		if r.hasSucceeded() {
+			return nil
+		}
+		if isFirstBatch := wasFresh && r.batches > 0; !isFirstBatch || err != nil { // small moves end at once
+			r.rest(ctx)
+		}
+	}
+}
+
+func (r *run) hasSucceeded() bool { return r.plan.State == PlanDone || r.plan.State == PlanSent }
+
+// timeoutAfter returns how long a step is repeated after an error.
+func timeoutAfter(err error) time.Duration {
+	_, isFinal := errors.AsType[finalError](err)
+	refusal, isRefusal := errors.AsType[*kerr.Error](err)
+	switch {
+	case isFinal:
+		return 0
+	case isRefusal && !refusal.Retriable && refusal != kerr.UnknownServerError:
+		return refusalTimeout
+	}
+	return failureTimeout
+}
+
+func (r *run) report(failure error) {
+	p := r.progress()
+	if failure != nil {
+		p.Hold = failure.Error()
+		p.Seconds = -1
+	}
+	hold := ""
+	if p.Hold != "" {
+		hold = "The plan waits: " + p.Hold + "."
+	}
+	if p.State == PlanPaused {
+		hold = "The plan is paused: kdrill topic move --continue continues it."
+	}
+	if hold != r.shownHold {
+		r.send(r.Notify, cmp.Or(hold, "The plan continues."))
+		r.shownHold = hold
+	}
+	r.showProgress(p)
+}
+
+func (r *run) step(ctx context.Context) error {
+	if err := r.refresh(ctx); err != nil {
+		return err
+	}
+	if r.plan.State == PlanCancelled {
+		return r.cancel(ctx)
+	}
+	if copying := r.inState(MoveCopying); len(copying) > 0 {
+		return r.follow(ctx, copying)
+	}
+	if err := r.endBatch(ctx); err != nil {
+		return err
+	}
+	waiting := r.inState(MoveWaiting)
+	switch {
+	case len(waiting) == 0 && (r.plan.State == PlanRunning || !r.endsOnPause):
+		return r.finish(ctx)
+	case r.plan.State == PlanRunning:
+		return r.startNextBatch(ctx, waiting)
+	case r.endsOnPause:
+		return finalError{errPlanPaused}
+	}
+	return nil
+}
+
+func (r *run) refresh(ctx context.Context) error {
+	err := r.poll(ctx)
+	if err == nil {
+		r.unconfirmed = nil
+	}
+	return err
+}
+
+// follow accompanies the moves that have begun, also those of an earlier run or of a request whose answer was lost.
+func (r *run) follow(ctx context.Context, copying []Reassignment) error {
+	r.addToBatch(copying)
+	r.doubtSince = time.Time{}
+	return cmp.Or(r.setHold(r.describeStall()), r.keepThrottle(ctx), r.redirect(ctx, copying))
+}
+
+func (r *run) addToBatch(moves []Reassignment) {
+	if r.batch == nil {
+		r.batch = map[admin.TopicPartition]Reassignment{}
+	}
+	for _, m := range moves {
+		if _, isKnown := r.batch[m.TopicPartition]; !isKnown {
+			r.batch[m.TopicPartition] = m
+		}
+	}
+}
+
+// redirect moves the new replicas that grow in another directory than the named one. A broker forgets that name when it restarts.
+func (r *run) redirect(ctx context.Context, copying []Reassignment) error {
+	var strays []Reassignment
+	for _, m := range copying {
+		ongoing := r.own[m.TopicPartition]
+		m.From = ongoing.Replicas
+		m.To = ongoing.Replicas
+		m.Dirs = slices.DeleteFunc(slices.Clone(m.Dirs), func(d DirMove) bool {
+			dir, _ := r.dirs[d.Broker].find(m.TopicPartition)
+			return d.From != "" || dir == "" || dir == d.To || r.dirs[d.Broker].Futures[m.TopicPartition].Dir == d.To
+		})
+		if len(m.Dirs) > 0 && ongoing.ChangesBrokers() {
+			strays = append(strays, m)
+		}
+	}
+	if len(strays) == 0 || time.Since(r.checkedAt) < metadataEvery {
+		return nil
+	}
+	r.checkedAt = time.Now()
+	s, err := r.readForPlan(ctx)
+	if err != nil {
+		return err
+	}
+	admitted, _ := r.plan.admit(s, strays, planner.Shared) // after the move, the others wait with their reason
+	admitted = slices.DeleteFunc(admitted, Reassignment.changesList)
+	if _, err := r.throttle(ctx, slices.Concat(copying, admitted), r.plan.Throttle); err != nil {
+		return err
+	}
+	_, err = r.sendStarts(ctx, admitted)
+	return err
+}
+
+// startBatch throttles only the replicas of the batch, because the ordinary replication of listed replicas uses up the rate.
+func (r *run) startBatch(ctx context.Context, s State, batch []Reassignment) error {
+	if err := r.setThrottle(ctx, batch); err != nil {
+		return err
+	}
+	if time.Since(s.readAt) > maxReadingAge {
+		var err error
+		if batch, err = r.readmit(ctx, batch); err != nil {
+			return err
+		}
+	}
+	return r.sendBatch(ctx, batch)
+}
+
+// sendBatch sends nothing if the plan was paused or cancelled meanwhile.
+func (r *run) sendBatch(ctx context.Context, batch []Reassignment) error {
+	if err := cmp.Or(ctx.Err(), r.plan.reload()); err != nil || r.plan.State != PlanRunning || len(batch) == 0 {
+		return err
+	}
+	sending, stop := withGrace(ctx)
+	defer stop()
+	mayHaveBegun, err := r.sendStarts(sending, batch)
+	if mayHaveBegun {
+		r.batches++
+		r.unconfirmed = batch
+	}
+	if err != nil {
+		return fmt.Errorf("move replicas: %w", err)
+	}
+	r.addToBatch(batch)
+	return nil
+}
+
+// endBatch checks that the replicas have arrived, and elects their leaders. A batch that another tool has cancelled ends the run.
+func (r *run) endBatch(ctx context.Context) error {
+	arrived := map[admin.TopicPartition][]int32{}
+	var missing error
+	for _, m := range r.moves {
+		sent, isOfBatch := r.batch[m.TopicPartition]
+		if !isOfBatch || m.State == MoveDeleted {
+			continue
+		}
+		if err := r.requireArrival(m, sent); err != nil {
+			missing = cmp.Or(missing, err)
+		} else {
+			arrived[m.TopicPartition] = m.To
+		}
+	}
+	if err := r.doubt(missing); errors.Is(err, errUnsettled) {
+		return err
+	}
+	if err := r.unthrottle(ctx); err != nil {
+		return err
+	}
+	r.batch = nil
+	if len(arrived) > 0 {
+		r.Cluster.AwaitReplicas(ctx, arrived)
+		_ = r.elect(ctx, sortedPartitions(arrived)) // the end of the plan repeats it, and reports a failure
+	}
+	if missing != nil {
+		return finalError{missing}
+	}
+	return nil
+}
+
+// requireArrival accepts a new replica in the wrong directory, which a later batch corrects.
+func (r *run) requireArrival(m ReassignmentStatus, sent Reassignment) error {
+	p, _ := r.placed.partition(m.TopicPartition)
+	switch {
+	case m.State == MoveDone:
+		return nil
+	case !slices.Equal(p.Replicas, m.To):
+		const text = "the replicas of %s are on %s, not on %s: the move was cancelled or replaced by another one"
+		return fmt.Errorf(text, m, admin.IDs(p.Replicas), admin.IDs(m.To))
+	}
+	for _, d := range sent.Dirs {
+		if dir, _ := r.dirs[d.Broker].find(m.TopicPartition); d.From != "" && dir == d.From {
+			const text = "%s keeps %s in %s: the move to %s was cancelled, or has failed"
+			return fmt.Errorf(text, admin.NodeName(d.Broker), m, dir, d.To)
+		}
+	}
+	return nil
+}
+
+// doubt returns [errUnsettled] for a difference between the plan and the cluster, until it has lasted too long to be a broker's delay.
+func (r *run) doubt(difference error) error {
+	if difference == nil {
+		return nil
+	}
+	if r.doubtSince.IsZero() {
+		r.doubtSince = time.Now()
+	}
+	if time.Since(r.doubtSince) < settleTimeout {
+		return errUnsettled
+	}
+	return finalError{difference}
+}
+
+// elect stays within the controller's limit for a request.
+func (e Executor) elect(ctx context.Context, all []admin.TopicPartition) (first error) {
+	for partitions := range slices.Chunk(all, maxPerRequest) {
+		first = cmp.Or(first, e.Cluster.Elect(ctx, partitions))
+	}
+	return first
+}
+
+// cancel repeats the work of the command that has cancelled the plan, because a batch may have begun at that moment.
+func (r *run) cancel(ctx context.Context) error {
+	if _, err := r.cancelSafely(ctx, r.ownMoves, isWarning); err != nil {
+		return err
+	}
+	r.batch = nil
+	if err := r.removeLastThrottle(ctx); err != nil {
+		return err
+	}
+	return finalError{ErrPlanCancelled}
+}

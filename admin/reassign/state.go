@@ -1,0 +1,104 @@
+package reassign
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/planner"
+)
+
+// State is one reading of a cluster.
+type State struct {
+	*admin.Snapshot
+	Ongoing []Ongoing
+	// Dirs has the directories with their replicas, for each broker that has several, or whose directory a move names.
+	Dirs map[int32]LogDirs
+
+	formerRacks map[int32]string // Kafka does not report the rack of a broker that is down
+	readAt      time.Time        // the beginning of the reading
+}
+
+// newestMetadata asks each broker, because any one may have missed a change.
+var newestMetadata = admin.Interest{EachBroker: true}
+
+// readState reads the replicas after the controller's list, so that they also show a move that has begun in between.
+func (e Executor) readState(ctx context.Context, named ...int32) (State, error) {
+	s := State{readAt: time.Now()}
+	listed, err := e.listReassignments(ctx)
+	if err != nil {
+		return s, err
+	}
+	if s.Snapshot, err = e.Cluster.Snapshot(ctx, admin.Interest{EachBroker: true, LogDirs: true}); err != nil {
+		return s, err
+	}
+	wanted := map[int32][]admin.TopicPartition{}
+	for _, b := range s.Brokers {
+		hasChoice := len(b.Dirs) > 1 || slices.Contains(named, b.ID)
+		if hasChoice && b.Serves() {
+			wanted[b.ID] = nil
+		}
+	}
+	s.Dirs = e.Cluster.LogDirs(ctx, wanted)
+	s.Ongoing = withDirMoves(listed, s.Dirs, s.replicasOf)
+	return s, ctx.Err()
+}
+
+func (s State) replicasOf(at admin.TopicPartition) []int32 {
+	if p, exists := s.Partition(at); exists {
+		return p.Replicas
+	}
+	return nil
+}
+
+// rackOf returns "" if the broker has no rack, or if that is unknown.
+func (s State) rackOf(broker int32) string {
+	if b, found := s.Broker(broker); found && (b.Registered || b.Rack != "") {
+		return b.Rack
+	}
+	return s.formerRacks[broker]
+}
+
+// dirsOf returns the best knowledge of a broker's directories.
+func (s State) dirsOf(broker int32) []planner.Dir {
+	if answer := s.Dirs[broker]; answer.isKnown() {
+		return answer.Dirs
+	}
+	if b, found := s.Broker(broker); found {
+		return planner.DirsOf(b)
+	}
+	return nil
+}
+
+// countLiveCopies counts the brokers that serve, and have all records of a partition or get them by a move.
+func (s State) countLiveCopies(p *admin.Partition, brokers []int32) (n int) {
+	for _, id := range brokers {
+		if s.Serves(id) && (isComplete(p, id) || !slices.Contains(p.Replicas, id)) {
+			n++
+		}
+	}
+	return n
+}
+
+// isComplete reports whether a replica has all acknowledged records. An eligible one has them without being in the ISR (KIP-966).
+func isComplete(p *admin.Partition, broker int32) bool {
+	isEligible := p.Eligible != nil && slices.Contains(p.Eligible.Replicas, broker)
+	return p.Opaque() || isEligible || slices.Contains(p.ISR, broker)
+}
+
+// troubledBrokers returns the brokers with replicas that are down or out of sync.
+func (s State) troubledBrokers() (troubled []int32) {
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			for _, id := range p.Replicas {
+				if (p.Lacks(id) || !s.Serves(id)) && !slices.Contains(troubled, id) {
+					troubled = append(troubled, id)
+				}
+			}
+		}
+	}
+	slices.Sort(troubled)
+	return troubled
+}

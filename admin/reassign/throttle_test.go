@@ -1,0 +1,83 @@
+package reassign
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+	"testing"
+)
+
+var (
+	ordersLeaders   = throttleKey{Topic: "orders", Config: leaderReplicas}
+	ordersFollowers = throttleKey{Topic: "orders", Config: followerReplicas}
+	billsLeaders    = throttleKey{Topic: "bills", Config: leaderReplicas}
+	firstRate       = throttleKey{Broker: 1, Config: leaderRate}
+)
+
+// throttles parses the values of the four keys above, separated by semicolons.
+func throttles(text string) throttleSettings {
+	v := strings.Split(text, ";")
+	return throttleSettings{ordersLeaders: v[0], ordersFollowers: v[1], billsLeaders: v[2], firstRate: v[3]}
+}
+
+func TestAMoveTakesBackOnlyItsOwnThrottle(t *testing.T) {
+	lists := map[throttleKey][]string{ordersLeaders: {"0:1"}, ordersFollowers: {"0:2"}}
+	for name, c := range map[string]struct{ before, during, atEnd, after string }{
+		"no other":               {";;;", "0:1;0:2;;50", "0:1;0:2;;50", ";;;"},
+		"another topic":          {";;*;9", "0:1;0:2;*;50", "0:1;0:2;*;50", ";;*;9"},
+		"the same topic":         {"*;7:1;;9", "*;7:1,0:2;;50", "*;7:1,0:2;;50", "*;7:1;;9"},
+		"the same replicas":      {"0:1;0:2;;9", "0:1;0:2;;50", "0:1;0:2;;50", "0:1;0:2;;9"},
+		"changed meanwhile":      {";;;", "0:1;0:2;;50", "0:1;0:2,5:1;*;70", ";5:1;*;70"},
+		"its rate is hidden":     {";;*;", "0:1;0:2;*;50", "0:1;0:2;*;hidden", ";;*;"},
+		"another rate is hidden": {";;*;hidden", "0:1;0:2;*;hidden", "0:1;0:2;*;hidden", ";;*;hidden"},
+		"an outdated note":       {";;;", "0:1;0:2;;50", ";;*;hidden", ";;*;hidden"},
+	} {
+		note := &throttleNote{path: "note.json"}
+		now := throttles(c.before)
+		plan, err := planThrottle(now, note, lists, 50)
+		maps.Copy(now, plan.values)
+		if err != nil || !maps.Equal(now, throttles(c.during)) {
+			t.Errorf("%s, during the move: %v, %v", name, now, err)
+		}
+		note.Changes = plan.changes
+		now = throttles(c.atEnd)
+		values, _ := ThrottleRemoval{}.values(now, note, throttleUse{})
+		maps.Copy(now, values)
+		if !maps.Equal(now, throttles(c.after)) {
+			t.Errorf("%s, after the move: %v", name, now)
+		}
+	}
+}
+
+func TestThrottlesWithoutANote(t *testing.T) {
+	for _, c := range []struct {
+		removal       ThrottleRemoval
+		before, after string
+	}{
+		{ThrottleRemoval{}, "0:1;0:2;;9", ";;;"},
+		{ThrottleRemoval{}, "0:1;0:2;*;9", ";;*;9"},
+		{ThrottleRemoval{}, ";;;9", ";;;9"},
+		{ThrottleRemoval{OnlyNoted: true}, "0:1;0:2;;9", "0:1;0:2;;9"},
+		{ThrottleRemoval{topics: []string{"bills"}}, "0:1;0:2;;9", "0:1;0:2;;9"},
+		{ThrottleRemoval{All: true}, "*;*;0:1;9", ";;;"},
+	} {
+		now := throttles(c.before)
+		values, _ := c.removal.values(now, &throttleNote{path: "note.json"}, throttleUse{})
+		maps.Copy(now, values)
+		for key, want := range throttles(c.after) {
+			if now[key] != want {
+				t.Errorf("%+v of %s: %v is %q", c.removal, c.before, key, now[key])
+			}
+		}
+	}
+}
+
+func TestAnotherToolsRateIsNoticed(t *testing.T) {
+	key := throttleKey{Broker: 2, Config: leaderRate}
+	for value, want := range map[string]string{"500": "0 .", hiddenRate: "0 .", "70": "70 Another tool set", "": "0 Another tool removed"} {
+		rate, notice := foreignRate([]throttleChange{{key, "", "500"}}, throttleSettings{key: value})
+		if got := fmt.Sprintf("%d %s.", rate, notice); !strings.HasPrefix(got, want) {
+			t.Errorf("%q: %s", value, got)
+		}
+	}
+}

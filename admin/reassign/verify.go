@@ -1,0 +1,162 @@
+package reassign
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/internal/sleep"
+)
+
+// Verification waits for the end of all moves.
+type Verification struct {
+	Throttle     int64 // a new rate for the moves; 0 keeps it
+	AllThrottles bool  // see [ThrottleRemoval.All]
+}
+
+var errPlanPaused = errors.New("the plan is paused")
+
+// Verify finishes an interrupted plan, waits for all other moves, and removes their throttle. Without an error, no replica moves, and a
+// new reading has shown the result of the stored plan, unless that had ended before.
+func (e Executor) Verify(ctx context.Context, o Verification, listener Listener) (string, error) {
+	t, err := e.track(ctx)
+	if err != nil {
+		return "", err
+	}
+	if err := t.changeThrottle(ctx, o.Throttle, listener); err != nil {
+		return "", err
+	}
+	wasUnfinished := t.plan.State.IsOpen() || t.plan.State == PlanSent && !t.plan.IsVerified
+	finished, err := t.awaitEnd(ctx, listener)
+	if err != nil {
+		return "", err
+	}
+	removed, err := e.RemoveThrottles(ctx, ThrottleRemoval{All: o.AllThrottles})
+	if err != nil {
+		return "", withSentences(err, "No replica is moving.")
+	}
+	listener.warn(removed.String())
+	switch {
+	case t.plan.State == PlanPaused:
+		const text = "%w after %s, and no replica is moving: kdrill topic move --continue continues it, and --cancel cancels it"
+		return "", fmt.Errorf(text, errPlanPaused, t.progress().Count())
+	case t.plan.State == PlanCancelled && wasUnfinished:
+		return "", fmt.Errorf("%w after %s, and no replica is moving", ErrPlanCancelled, t.progress().Count())
+	case t.plan.State == PlanSent && wasUnfinished:
+		err = t.verifySent(ctx)
+	}
+	return sentences(finished, "Done: every move that was started has ended."), err
+}
+
+// changeThrottle limits the unfinished plan to another rate, or else all current moves.
+func (t *tracker) changeThrottle(ctx context.Context, rate int64, listener Listener) error {
+	isOfPlan := t.plan.State.IsOpen() || t.plan.State == PlanSent && len(t.own) > 0
+	if rate == 0 || !isOfPlan && len(t.own)+len(t.others) == 0 {
+		return nil
+	}
+	if err := t.Cluster.Allowed(); err != nil {
+		return fmt.Errorf("--throttle has to change the brokers' configs: %w", err)
+	}
+	var moves []Reassignment
+	for _, o := range append(t.ownMoves(), t.others...) {
+		moves = append(moves, o.reassignment())
+	}
+	var warning string
+	var err error
+	if isOfPlan {
+		warning, err = t.Steer(ctx, Steering{Throttle: rate})
+	} else {
+		warning, err = t.throttle(ctx, moves, rate)
+	}
+	listener.warn(warning)
+	return err
+}
+
+// awaitEnd returns when nothing moves, and the plan is not running. It returns the result of a plan that it has finished.
+func (t *tracker) awaitEnd(ctx context.Context, listener Listener) (finished string, err error) {
+	defer listener.show("")
+	for {
+		var last Progress
+		err := t.watch(ctx, func(p Progress) bool {
+			last = p
+			listener.showProgress(p)
+			return p.State != PlanInterrupted && (len(t.own)+len(t.others) > 0 || p.State == PlanRunning)
+		})
+		if ctx.Err() != nil {
+			err = errors.New("interrupted")
+		}
+		if err != nil {
+			const next = "The brokers continue their moves, with any throttle: kdrill topic move --list shows the progress, " +
+				"--verify waits for the end and removes the throttle, --cancel cancels the moves."
+			return "", withSentences(err, next)
+		}
+		if last.State != PlanInterrupted {
+			return finished, nil
+		}
+		finished, err = t.takeOver(ctx, listener)
+		if err != nil && !errors.Is(err, errPlanRuns) {
+			return "", err
+		}
+	}
+}
+
+// takeOver runs an interrupted plan. Unlike --continue, it respects a pause.
+func (e Executor) takeOver(ctx context.Context, listener Listener) (string, error) {
+	if err := e.Cluster.Allowed(); err != nil {
+		return "", fmt.Errorf("the plan is interrupted, and --verify has to finish it (--status only shows it): %w", err)
+	}
+	r, err := e.newRun(ctx, listener)
+	if err != nil {
+		return "", err
+	}
+	defer r.close()
+	if err := r.plan.reload(); err != nil || r.plan.State != PlanRunning {
+		return "", err
+	}
+	r.adopt()
+	r.addSample(time.Now())
+	r.endsOnPause = true
+	r.send(r.Notify, "The plan ("+r.plan.Title+") was interrupted, and is continued.")
+	return r.resume(ctx, Steering{})
+}
+
+// verifySent checks the result of moves that all began at once. It starts nothing, because such a plan may be weeks old. For the same
+// reason, it accepts that another tool has moved a partition further.
+func (t *tracker) verifySent(ctx context.Context) error {
+	const next = "kdrill topic move --continue finishes the plan, and --cancel forgets it"
+	for deadline := time.Now().Add(settleTimeout); ; {
+		s, err := t.readForPlan(ctx)
+		if err != nil {
+			return err
+		}
+		missing := t.plan.findMissing(s)
+		if missing == "" {
+			if err := t.requireVisibleTopics(ctx, s.Snapshot, t.plan.Goal); err != nil {
+				return err
+			}
+			_ = t.plan.update(func(p *storedPlan) { p.IsVerified = p.Began.Equal(t.began) }) // otherwise the next call checks again
+			return nil
+		}
+		if time.Now().After(deadline) || sleep.For(ctx, time.Second) != nil {
+			return fmt.Errorf("no replica is moving, but %s: %s", missing, next)
+		}
+	}
+}
+
+// findMissing describes a partition that is on its old replicas or differs from the goal, or returns "".
+func (p *storedPlan) findMissing(s State) string {
+	for _, r := range p.Moves {
+		t, _ := s.Topic(r.Topic)
+		now, exists := s.Partition(r.TopicPartition)
+		if !exists || !r.isOfTopic(t.ID) {
+			continue
+		}
+		if sameBrokers(now.Replicas, r.From) && !slices.Equal(now.Replicas, r.To) || s.isInOtherDir(r) {
+			return r.String() + " is still in its old place"
+		}
+	}
+	_, gap := p.Goal.unmet(s.Snapshot)
+	return gap
+}
