@@ -116,8 +116,10 @@ func (c *Client) metadata(ctx context.Context, topics []string) (*kmsg.MetadataR
 		return nil, unreachable(c.cfg.Bootstrap, err)
 	}
 	meta := resp.(*kmsg.MetadataResponse)
-	c.fallBack(ctx, meta)
-	c.learn(meta)
+	if len(meta.Brokers) > 0 {
+		c.fallBack(ctx, meta)
+		c.learn(meta)
+	}
 	return meta, nil
 }
 
@@ -142,9 +144,12 @@ func metadataOf(topics []string) *kmsg.MetadataRequest {
 	return req
 }
 
-// checkJoined returns errNotJoined if the metadata lists no brokers.
+// checkJoined returns errNotJoined if the metadata lists no brokers. A denial that [refusals] repeats has none either.
 func checkJoined(r kmsg.Response) error {
-	if len(r.(*kmsg.MetadataResponse).Brokers) == 0 {
+	m := r.(*kmsg.MetadataResponse)
+	isAllowed := func(t kmsg.MetadataResponseTopic) bool { return !isDenial(t.ErrorCode) }
+	isDenied := len(m.Topics) > 0 && !slices.ContainsFunc(m.Topics, isAllowed)
+	if len(m.Brokers) == 0 && !isDenied {
 		return errNotJoined
 	}
 	return nil
