@@ -19,6 +19,33 @@ func (c *cluster) reassign(topic string, partition int32, replicas []int32) int1
 	return send[*kmsg.AlterPartitionAssignmentsResponse](c, req).Topics[0].Partitions[0].ErrorCode
 }
 
+func TestAListWithACordonedBrokerIsRejected(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t, func(s *Settings) { s.Rebalance = 0 })
+		c.start(1, 1, -1)
+		c.start(2, 1, -1)
+		three := c.start(3, 1, -1)
+		cordon := func(dirs ...[16]byte) {
+			three.beat(func(req *kmsg.BrokerHeartbeatRequest) { req.CordonedLogDirs = append([][16]byte{}, dirs...) })
+		}
+		expect := func(what string, got, want int16) {
+			if got != want {
+				t.Errorf("%s: error %d, want %d", what, got, want)
+			}
+		}
+		rejected := kerr.InvalidReplicaAssignment.Code
+		c.create("orders", nil, []int32{2, 3})
+		cordon(dirOf(3))
+		expect("it keeps its replica", c.reassign("orders", 0, []int32{1, 3}), rejected)
+		expect("another order", c.reassign("orders", 0, []int32{3, 2}), rejected)
+		expect("a new topic", c.create("scans", nil, []int32{1, 3}), rejected)
+		expect("it loses its replica", c.reassign("orders", 0, []int32{2, 1}), 0)
+		expect("a cancellation", c.reassign("orders", 0, nil), 0)
+		cordon()
+		expect("after the cordon", c.reassign("orders", 0, []int32{1, 3}), 0)
+	})
+}
+
 // The same steps as in the recording of Apache 4.4, on a partition with the same history.
 func TestReassignments(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -72,13 +72,25 @@ func (t *term) place(asked kmsg.CreateTopicsRequestTopic) ([][]int32, error) {
 	return replicas, nil
 }
 
+// checkReplicas checks the list of a new partition or a reassignment. As in Kafka 4.4, it must not name a cordoned broker, even one that
+// already has the replica (ReplicationControlManager.validateManualPartitionAssignment).
 func (t *term) checkReplicas(partition int, ids []int32) error {
 	for _, id := range ids {
-		if t.ahead.Brokers.Get(id) == nil {
+		b := t.ahead.Brokers.Get(id)
+		switch {
+		case b == nil:
 			return refusal.New(kerr.InvalidReplicaAssignment, "partition %d: broker %d is not registered", partition, id)
+		case isCordoned(b):
+			return refusal.New(kerr.InvalidReplicaAssignment, "partition %d: all log directories of broker %d are cordoned", partition, id)
 		}
 	}
 	return nil
+}
+
+// isCordoned reports whether all working log directories of a broker are cordoned.
+func isCordoned(b *record.RegisterBroker) bool {
+	isOpen := func(dir record.UUID) bool { return !slices.Contains(b.CordonedLogDirs, dir) }
+	return len(b.LogDirs) > 0 && !slices.ContainsFunc(b.LogDirs, isOpen)
 }
 
 // candidates returns the brokers for new replicas: the active ones, and fenced ones if those are not enough.
@@ -86,7 +98,7 @@ func (t *term) candidates(factor int16) []int32 {
 	var active, asleep []int32
 	for id, b := range t.ahead.Brokers.All() {
 		switch {
-		case b.InControlledShutdown, len(b.LogDirs) > 0 && len(b.CordonedLogDirs) == len(b.LogDirs):
+		case b.InControlledShutdown, isCordoned(b):
 		case b.Fenced:
 			asleep = append(asleep, id)
 		default:
