@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/cluster"
 	"kdrill/internal/shell"
@@ -52,6 +53,12 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.BalanceDirs{Brokers: []int32{3}}, nil, map[string]string{"balance": "true", "broker-list": "[3]"}},
 		{operate.CancelRetirement{Brokers: []int32{3}}, []string{"broker-3"}, map[string]string{"cancel": "true"}},
 		{parts.AddClient{Topic: dashed, IsWriter: true}, []string{dashed}, map[string]string{"writer": "true"}},
+		{reassign.Request{Balance: true, MovesPerBroker: 3}, nil, map[string]string{"moves-per-broker": "3"}},
+		{reassign.Steering{Resume: true, MovesPerBroker: 3}, nil, map[string]string{"continue": "true", "moves-per-broker": "3"}},
+		{reassign.Retirement{Brokers: []int32{3}, MovesPerBroker: 3}, []string{"broker-3"}, map[string]string{"moves-per-broker": "3"}},
+		{reassign.DirBalance{MovesPerBroker: 3}, nil, map[string]string{"moves-per-broker": "3"}},
+		{reassign.RetirementCancellation{Brokers: []int32{3}}, []string{"broker-3"}, map[string]string{"cancel": "true"}},
+		{operate.CancelMoves{Force: true}, nil, map[string]string{"cancel": "true", "force": "true"}},
 		{operate.CancelMoves{}, nil, map[string]string{"cancel": "true"}},
 		{operate.CopyRecords{From: dashed, To: awkward, Filters: []string{quoted, "-x"}, Create: true}, []string{dashed, awkward}, map[string]string{"create": "true"}},
 		{operate.CopyRecords{From: "a", Route: ".beat.hostname", Since: "1h"}, []string{"a"}, map[string]string{"to": ".beat.hostname", "since": "1h"}},

@@ -22,25 +22,29 @@ import (
 	"kdrill/node/testkit/seed"
 )
 
-var seeds = flag.Int("seeds", need.Rounds(400, 5000), "number of runs of TestBadDays")
+var seeds = flag.Int("seeds", need.Rounds(50, 5000), "number of runs of TestBadDays")
 
 // TestBadDays runs the executor against a model of Kafka. A seed chooses the cluster, the wish and the events. sim_rules_test.go has
 // what must hold.
-func TestBadDays(t *testing.T) {
+func TestBadDays(t *testing.T) { simulate(t, seed.New(t), *seeds) }
+
+// TestTheSameBadDays notices the loss of a check in every run, and not only by luck.
+func TestTheSameBadDays(t *testing.T) { simulate(t, 1, 350) }
+
+func simulate(t *testing.T, first uint64, runs int) {
 	t.Setenv(disk.NoSync, "1")
 	folder := t.TempDir()
-	first := seed.New(t)
 	failures := 0
-	for n := range uint64(*seeds) {
+	for n := range uint64(runs) {
 		synctest.Test(t, func(*testing.T) {
 			w := newWorld(first+n, folder)
 			w.play()
 			if len(w.faults) > 0 {
 				failures++
-				t.Errorf("KDRILL_SEED=%d with -seeds 1: %s\n%s", first+n, w.faults[0], w.shortHistory())
+				t.Errorf("KDRILL_SEED=%d with -run TestBadDays -seeds 1: %s\n%s", first+n, w.faults[0], w.shortHistory())
 			}
 		})
-		if failures == 10 {
+		if failures == 3 {
 			t.FailNow()
 		}
 	}
