@@ -64,6 +64,10 @@ type GroupPast struct {
 	LastCommit  time.Time     `json:"last_commit,omitzero"`  // that has changed an offset
 	CommitEvery time.Duration `json:"-"`                     // while it works; 0 unknown
 	Period      time.Duration `json:"-"`                     // of a group that mostly pauses, otherwise 0
+	// IsCutShort reports that less of the commits could be read than the window has. [Comparison.Unknown] has the reason.
+	IsCutShort bool `json:"-"`
+	// AbortedCommits counts the transactions with its offsets that were aborted after its last commit.
+	AbortedCommits int `json:"-"`
 	// InterruptedAt is the last steady commit if only brief progress has followed it, otherwise zero.
 	InterruptedAt time.Time `json:"-"`
 	// FirstWrite and FirstEntry are the oldest records of its topics and of its log. They are zero unless the search began before them.

@@ -95,6 +95,7 @@ type Writes struct {
 	Retention time.Duration
 
 	Before    Activity // before the topic became quiet
+	Silent    SilentPartitions
 	Producers BriefProducers
 
 	DeadLetters int64 // the records of the last minute, if the name of the topic suggests dead letters
@@ -107,6 +108,27 @@ type Activity struct {
 	Records      int64         // in that time
 	LongestPause time.Duration // that was found in the day before
 	ReadAt       time.Time     // when a group committed the last of them, by the broker's clock; zero if that is unknown
+}
+
+// SilentPartitions are the partitions of a topic whose steady writes have stopped, while others are still written.
+type SilentPartitions struct {
+	Partitions []int32   // empty if there are none
+	End        int64     // the sum of their ends
+	Since      time.Time // the timestamp of their newest record
+	PerSecond  float64   // before that, in all of them
+	Contrast   string    // see [Comparison.Contrast]
+}
+
+// Lasts reports whether there are such partitions, and none has got a record since.
+func (s *SilentPartitions) Lasts(t *Topic) bool {
+	var end int64
+	for _, id := range s.Partitions {
+		if int(id) >= len(t.Partitions) {
+			return false
+		}
+		end += t.Partitions[id].End
+	}
+	return len(s.Partitions) > 0 && end == s.End
 }
 
 // BriefProducers counts the producers that have recently written only a few records to a topic.

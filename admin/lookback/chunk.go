@@ -19,8 +19,9 @@ type chunk struct {
 	first, next, end int64
 	wanted           map[string]*Log
 
-	entries     map[string][]Entry // by group
-	from, until time.Time          // of its first and last batch
+	entries     map[string][]Entry     // by group
+	aborted     map[string][]time.Time // see [Log.Aborted]
+	from, until time.Time              // of its first and last batch
 	hasGap      bool
 	bytes       int
 	unpacked    int
@@ -33,6 +34,7 @@ const mostUnpacked = 8 * mostLogBytes
 func (r *reader) fetchChunk(ctx context.Context, broker int32, w *walk, first int64) (*chunk, error) {
 	const usualBytes, spareBytes = 200, 4 << 10
 	c := &chunk{first: first, next: first, end: w.first, wanted: w.logs, entries: map[string][]Entry{}}
+	c.aborted = map[string][]time.Time{}
 	endsEarly := false
 	for c.next < c.end {
 		if w.budget <= 0 {
@@ -102,6 +104,34 @@ func (c *chunk) add(sent *kmsg.FetchResponseTopicPartition) error {
 	case time.Until(c.until) > mostAhead:
 		return ErrClock
 	}
+	isCommitted := map[int64]bool{}
+	err := c.eachRecord(sent, asked, intact, func(record *records.Record) error {
+		if len(sent.AbortedTransactions) > 0 {
+			isCommitted[record.Offset] = true
+		}
+		return c.addRecord(record)
+	})
+	if err == nil && len(sent.AbortedTransactions) > 0 {
+		c.addAborted(*sent, asked, intact, isCommitted)
+	}
+	return err
+}
+
+// addAborted notes the commits that only a reader of aborted transactions gets. They add to the evidence, so an error only ends the list.
+func (c *chunk) addAborted(sent kmsg.FetchResponseTopicPartition, asked, intact int64, isCommitted map[int64]bool) {
+	committedBytes := c.unpacked
+	sent.AbortedTransactions = nil
+	_ = c.eachRecord(&sent, asked, intact, func(record *records.Record) error {
+		if group := groupOf(record.Key); c.wanted[group] != nil && !isCommitted[record.Offset] {
+			c.aborted[group] = append(c.aborted[group], record.Time)
+		}
+		return nil
+	})
+	c.unpacked = committedBytes
+}
+
+// eachRecord calls f for the records of a response that belong to the chunk.
+func (c *chunk) eachRecord(sent *kmsg.FetchResponseTopicPartition, asked, intact int64, f func(*records.Record) error) error {
 	_, err := records.EachCommitted(OffsetsTopic, sent, asked, mostLogBytes, func(record records.Record) error {
 		const overhead = 20
 		c.unpacked += len(record.Key) + len(record.Value) + overhead
@@ -111,7 +141,7 @@ func (c *chunk) add(sent *kmsg.FetchResponseTopicPartition) error {
 		case record.Offset < intact || record.Offset >= c.end:
 			return nil
 		}
-		return c.addRecord(&record)
+		return f(&record)
 	})
 	return err
 }

@@ -186,6 +186,9 @@ func (w *walk) prepend(c *chunk) {
 		log.Entries = append(entries, log.Entries...)
 		slices.SortStableFunc(log.Entries, func(a, b Entry) int { return a.At.Compare(b.At) })
 	}
+	for group, times := range c.aborted {
+		w.logs[group].Aborted = append(w.logs[group].Aborted, times...)
+	}
 	w.first = c.first
 	w.from = cmp.Or(c.from, w.from)
 }

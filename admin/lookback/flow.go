@@ -1,7 +1,6 @@
 package lookback
 
 import (
-	"math"
 	"slices"
 	"sort"
 	"time"
@@ -37,6 +36,8 @@ func (f *flow) progressAt(at time.Time) progress {
 type span struct{ from, to time.Time }
 
 func (s span) seconds() float64 { return s.to.Sub(s.from).Seconds() }
+
+func (s span) middle() time.Time { return s.from.Add(s.to.Sub(s.from) / 2) }
 
 // flows are partitions whose traffic is added up.
 type flows []*flow
@@ -101,74 +102,6 @@ func (all flows) writesFrom() (from time.Time) {
 		from = latest(from, f.writes[0].At)
 	}
 	return from
-}
-
-// The periods of a comparison.
-const (
-	leastSpan  = 30 * time.Second
-	beforeSpan = 2 * time.Minute
-	nowSpan    = time.Minute
-)
-
-// split divides the known past at a change.
-type split struct {
-	known span
-	at    time.Time
-}
-
-func (s split) before() span { return span{latest(s.known.from, s.at.Add(-beforeSpan)), s.at} }
-
-// now leaves out the first step after the change, whose time is not exact.
-func (s split) now() span {
-	length := min(max(s.known.to.Sub(s.at)-finestStep, leastSpan), nowSpan)
-	return span{s.known.to.Add(-length), s.known.to}
-}
-
-// findSplit returns the time within a period that best separates two rates. Without room for a time before, that is the beginning.
-func findSplit(known, within span, meters ...meter) split {
-	best := split{known, known.from}
-	highest := -1.0
-	for at := known.to.Add(-leastSpan); at.Sub(known.from) >= leastSpan; at = at.Add(-finestStep / 3) {
-		if at.Before(within.from) || at.After(within.to) {
-			continue
-		}
-		s := split{known, at}
-		if score := s.score(meters); score > highest {
-			best = s
-			highest = score
-		}
-	}
-	return best
-}
-
-// score grows with the differences of the rates, and with the lengths of both sides.
-func (s split) score(meters []meter) (sum float64) {
-	before := s.before()
-	after := span{s.at, s.known.to}
-	for _, measure := range meters {
-		sum += math.Abs(measure(after) - measure(before))
-	}
-	return sum * math.Sqrt(before.seconds()*after.seconds()/(before.seconds()+after.seconds()))
-}
-
-var unknownRates = admin.Rates{Before: -1, Now: -1}
-
-// rates compares both sides. A change must exceed a share of the rate, and what chance does to small numbers.
-func (s split) rates(measure meter) admin.Rates {
-	const share, deviations = 0.25, 3
-	r := admin.Rates{Before: -1, Now: measure(s.now())}
-	if s.at.After(s.known.from) {
-		before := s.before()
-		blur := max(finestStep, s.known.to.Sub(s.at)/3) // the distance of the searches at that age
-		before.to = latest(before.to.Add(-blur), before.from.Add(leastSpan))
-		r.Before = measure(before)
-	}
-	higher := max(r.Before, r.Now)
-	chance := deviations * math.Sqrt(higher/s.now().seconds())
-	if r.Before >= 0 && math.Abs(r.Now-r.Before) > max(share*higher, chance) {
-		r.Direction = int(math.Copysign(1, r.Now-r.Before))
-	}
-	return r
 }
 
 // changedWrites returns the partitions whose writes have changed as their sum has. If the rest has changed too, it returns all.

@@ -15,6 +15,7 @@ func (r *Result) Group(g *admin.Group) *admin.GroupPast {
 	past := &admin.GroupPast{
 		Comparison: admin.Comparison{At: r.At, Writes: unknownRates, Unknown: r.unknownOf(g)},
 		Reads:      unknownRates, CommitsFrom: log.From, LastCommit: log.LastMove(), Lag: g.Lag,
+		IsCutShort: log.Err != nil, AbortedCommits: log.countAborts(),
 	}
 	past.CommitEvery, past.Period = log.rhythm()
 	all := r.flowsIn(g)
@@ -85,17 +86,12 @@ type comparison struct {
 func (c *comparison) compare() {
 	late := flows(those(c.all, func(f *flow) bool { return f.row.Waits() && c.isLate(f, c.At) }))
 	shown := c.all
-	within := c.known
 	if len(late) > 0 {
 		shown = late
-		within = c.narrowToOnset(late)
 	}
 	lately := span{c.At.Add(-leastSpan), c.At}
 	c.past.InterruptedAt = c.findInterruption()
-	if at := c.past.InterruptedAt; !at.IsZero() && len(late) > 0 && c.reads(late)(lately) == 0 {
-		within = span{at, at.Add(finestStep / 3)}
-	}
-	s := findSplit(c.known, within, shown.written, c.reads(shown))
+	s := c.findChange(shown, late)
 	if len(late) == 0 || s.rates(late.written).Direction > 0 {
 		shown = c.withChangedWrites(s, late)
 	}
@@ -117,6 +113,22 @@ func (c *comparison) compare() {
 	p.Busiest = c.busiest(late, s.now())
 }
 
+// findChange returns the change that explains the late partitions, or else the last one in those that are shown.
+func (c *comparison) findChange(shown, late flows) split {
+	var onset time.Time
+	if len(late) > 0 && c.knowsReads {
+		onset = c.findOnset(late)
+	}
+	hasStopped := len(late) > 0 && c.reads(late)(span{c.At.Add(-leastSpan), c.At}) == 0
+	if at := c.past.InterruptedAt; !at.IsZero() && hasStopped {
+		onset = at
+	}
+	if onset.IsZero() {
+		return findLastChange(c.known, shown.written, c.reads(shown))
+	}
+	return split{c.known, onset}
+}
+
 // findInterruption returns the last steady commit if only brief progress has followed it, as at a restart. Otherwise it returns zero.
 func (c *comparison) findInterruption() (at time.Time) {
 	if c.past.CommitEvery == 0 || c.past.Period > 0 {
@@ -130,7 +142,7 @@ func (c *comparison) findInterruption() (at time.Time) {
 		case isPause && slices.ContainsFunc(c.all, wasLate):
 			at = cmp.Or(at, before)
 			resumed = e.At
-		case e.At.Sub(resumed) >= leastSpan:
+		case e.At.Sub(resumed) >= finestStep:
 			at = time.Time{}
 		}
 		before = e.At
@@ -160,31 +172,16 @@ func (c *comparison) reads(some flows) meter {
 	}
 }
 
+// toleratedWait is how long the records of a group that keeps up may have waited at a commit.
+const toleratedWait = 10 * time.Second
+
 // isLate reports whether records waited longer at a time than the group's rhythm explains.
 func (c *comparison) isLate(f *flow, at time.Time) bool {
-	const tolerated = 10 * time.Second
-	limit := tolerated + max(c.past.CommitEvery, c.past.Period)
+	limit := toleratedWait + max(c.past.CommitEvery, c.past.Period)
 	if !f.writes.Covers(at) {
 		return f.row.Waited()-c.At.Sub(at) >= limit
 	}
 	return f.writes.WaitAt(at, f.progressAt(at).offset) >= limit
-}
-
-// narrowToOnset returns the period in which the present backlog began. It drops a backlog at the beginning from the known past, because
-// catching up is not the usual speed.
-func (c *comparison) narrowToOnset(late flows) span {
-	var keptUp []time.Time
-	for at := c.known.from; at.Before(c.known.to); at = at.Add(finestStep / 3) {
-		if !slices.ContainsFunc(late, func(f *flow) bool { return c.isLate(f, at) }) {
-			keptUp = append(keptUp, at)
-		}
-	}
-	if !c.knowsReads || len(keptUp) == 0 || c.At.Sub(keptUp[0]) < leastSpan {
-		return c.known
-	}
-	c.known.from = keptUp[0]
-	last := keptUp[len(keptUp)-1]
-	return span{last.Add(-leastSpan - c.At.Sub(last)), last.Add(finestStep)}
 }
 
 // diverges reports whether the writes exceed the reads until the present. A burst that has ended does not count.

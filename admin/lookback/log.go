@@ -11,7 +11,8 @@ import (
 type Log struct {
 	From    time.Time // zero if nothing is known
 	Entries []Entry
-	Err     error // why it is unknown, or shorter than [admin.PastWindow]
+	Aborted []time.Time // of the commits in aborted transactions, in any order
+	Err     error       // why it is unknown, or shorter than [admin.PastWindow]
 }
 
 // unnamed is the label of a member that joined before a log begins.
@@ -83,6 +84,39 @@ func (l *Log) LastMove() (at time.Time) {
 		}
 	}
 	return at
+}
+
+// dropUnconfirmed removes the last commits of each partition if they have long been ahead of the group's offset. A commit that times
+// out stays in the log, although the coordinator has not applied it. A real step back would be the last commit.
+func (l *Log) dropUnconfirmed(g *admin.Group) {
+	committed := map[admin.TopicPartition]int64{}
+	for i := range g.Partitions {
+		if row := &g.Partitions[i]; row.Committed >= 0 {
+			committed[row.At()] = row.Committed
+		}
+	}
+	aheadFrom := map[admin.TopicPartition]time.Time{}
+	for _, e := range slices.Backward(l.Entries) {
+		offset, isOpen := committed[e.TopicPartition]
+		switch {
+		case e.Kind != Commit || !isOpen || !e.At.Before(g.At):
+		case e.Offset > offset:
+			aheadFrom[e.TopicPartition] = e.At
+		default:
+			delete(committed, e.TopicPartition)
+		}
+	}
+	l.Entries = slices.DeleteFunc(l.Entries, func(e Entry) bool {
+		from, isAhead := aheadFrom[e.TopicPartition]
+		return e.Kind == Commit && isAhead && g.At.Sub(from) >= finestStep && !e.At.Before(from)
+	})
+}
+
+// countAborts returns the number of aborted transactions after the last commit. The offsets of one have one timestamp.
+func (l *Log) countAborts() int {
+	later := those(l.Aborted, l.LastMove().Before)
+	slices.SortFunc(later, time.Time.Compare)
+	return len(slices.CompactFunc(later, time.Time.Equal))
 }
 
 // showsRhythm reports whether the commits cover enough time to separate a service from a job.

@@ -59,6 +59,7 @@ func Read(ctx context.Context, c *kclient.Client, s *admin.Snapshot, groups []*a
 		wanted = append(wanted, reach{name, admin.PastWindow})
 	}
 	for _, g := range groups {
+		r.Logs[g.ID].dropUnconfirmed(g)
 		back := admin.PastWindow
 		if entries := r.Logs[g.ID].Entries; len(entries) > 0 {
 			back = max(back, r.At.Sub(entries[0].At))

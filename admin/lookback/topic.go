@@ -1,6 +1,7 @@
 package lookback
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -22,7 +23,7 @@ func (r *Result) Topic(t *admin.Topic) admin.TopicPast {
 	for at := known.to.Add(-known.to.Sub(known.from).Truncate(finestStep)); at.Before(known.to); at = at.Add(finestStep) {
 		past.Rates = append(past.Rates, admin.RatePoint{At: at, PerSecond: all.written(span{at, at.Add(finestStep)})})
 	}
-	s := findSplit(known, known, all.written)
+	s := findLastChange(known, all.written)
 	changed := s.changedWrites(all)
 	past.Writes = s.rates(changed.written)
 	if past.Writes.Direction != 0 {
@@ -63,10 +64,26 @@ func (all flows) firstWrite(now time.Time) time.Time {
 	return first
 }
 
-// LongestPause returns the longest time without writes to a topic that has ended within the window.
-func (r *Result) LongestPause(t *admin.Topic) (longest time.Duration) {
-	const step = finestStep / 3
+// Silence completes the description of some quiet partitions. It returns zero if their writes were not steady, or have moved to the others.
+func (r *Result) Silence(t *admin.Topic, quiet admin.SilentPartitions) admin.SilentPartitions {
 	all := r.flowsOf(t)
+	isQuiet := func(f *flow) bool { return slices.Contains(quiet.Partitions, f.Partition) }
+	stopped := flows(those(all, isQuiet))
+	before := span{quiet.Since.Add(-admin.SilentAfter), quiet.Since}
+	quiet.PerSecond = stopped.written(before)
+	wasSteady := quiet.PerSecond >= 1 && !stopped.firstWrite(r.At).After(before.from) && 2*r.longestPause(stopped) < r.At.Sub(quiet.Since)
+	if !wasSteady || all.written(before)-all.written(span{quiet.Since, r.At}) < quiet.PerSecond/2 {
+		return admin.SilentPartitions{}
+	}
+	quiet.Contrast = r.contrast(nil, stopped, all)
+	return quiet
+}
+
+// LongestPause returns the longest time without writes to a topic that has ended within the window.
+func (r *Result) LongestPause(t *admin.Topic) time.Duration { return r.longestPause(r.flowsOf(t)) }
+
+func (r *Result) longestPause(all flows) (longest time.Duration) {
+	const step = gridStep
 	var pause time.Duration
 	for at := latest(r.At.Add(-admin.PastWindow), all.firstWrite(r.At)); at.Before(r.At); at = at.Add(step) {
 		if all.written(span{at, at.Add(step)}) == 0 {

@@ -133,6 +133,7 @@ func (r *reader) searchAt(ctx context.Context, broker int32, all []*search) {
 		r.ask(ctx, broker, those(all, isDue), at.UnixMilli(), func(s *search, found listoffsets.Result) { s.add(at, found, r.At) })
 	}
 	r.confirmStops(ctx, broker, all)
+	r.refine(ctx, broker, all)
 }
 
 // excludeTiered ends the searches in logs that begin in an object store, for topics whose configs are unknown.
@@ -169,11 +170,7 @@ func (s *search) needsWatching() bool {
 // ask sends one request for the searches that have not failed.
 func (r *reader) ask(ctx context.Context, broker int32, all []*search, at int64, apply func(*search, listoffsets.Result)) {
 	all = those(all, func(s *search) bool { return s.err == nil })
-	partitions := make([]admin.TopicPartition, len(all))
-	for i, s := range all {
-		partitions[i] = s.TopicPartition
-	}
-	answers, err := r.list(ctx, broker, listoffsets.Query{Partitions: slices.Values(partitions), Time: at})
+	answers, err := r.list(ctx, broker, listoffsets.Query{Partitions: slices.Values(partitionsOf(all)), Time: at})
 	for _, s := range all {
 		if found, isAnswered := answers[s.TopicPartition]; isAnswered {
 			apply(s, found)
@@ -181,6 +178,14 @@ func (r *reader) ask(ctx context.Context, broker int32, all []*search, at int64,
 			s.err = cmp.Or(err, errNoLeader)
 		}
 	}
+}
+
+func partitionsOf(all []*search) []admin.TopicPartition {
+	partitions := make([]admin.TopicPartition, len(all))
+	for i, s := range all {
+		partitions[i] = s.TopicPartition
+	}
+	return partitions
 }
 
 // add processes the first record after a time.
