@@ -54,12 +54,13 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 			readQuorum(ctx, c, nil, look.post)
 		}
 	})
-	if interest.Only == nil {
-		look.ask(func() { readRights(ctx, c, look.post) })
-	} else {
+	if interest.Only != nil {
 		look.post(func(w *world) { w.noteUnread(admin.UnreadTopics, deniedTopic(resp)) })
 	}
 	look.ask(func() {
+		if interest.Only == nil && readRights(ctx, c, look.post) {
+			c.LearnDenials(ctx)
+		}
 		c.LookAtZooKeeper(ctx) // also if there is no topic
 		readMinISR(ctx, c, look.topics(), look.post)
 	})

@@ -35,8 +35,8 @@ func (w *world) noteThrottle(delay time.Duration) {
 // newestValues is the name of the values that a throttled client lacks in [admin.Snapshot.Unread].
 const newestValues = "newest values"
 
-// readRights determines whether topics and groups may be hidden from the user.
-func readRights(ctx context.Context, c *kclient.Client, post func(func(*world))) {
+// readRights determines whether topics and groups may be hidden from the user, and reports that.
+func readRights(ctx context.Context, c *kclient.Client, post func(func(*world))) (isRestricted bool) {
 	hidden := c.Hidden(ctx)
 	post(func(w *world) {
 		w.hidden = hidden
@@ -46,6 +46,7 @@ func readRights(ctx context.Context, c *kclient.Client, post func(func(*world)))
 		}
 		w.noteUnread(admin.UnreadTopics, err)
 	})
+	return len(hidden) > 0
 }
 
 // forgetUnread drops the errors of data that is not always requested, and reports whether there were any.
