@@ -292,3 +292,25 @@ func TestNamesOfBrokers(t *testing.T) {
 		t.Errorf("%q, %q", none, list)
 	}
 }
+
+func TestAStandstillOfAnotherKindIsNoEnd(t *testing.T) {
+	now := time.Now()
+	judge := func(at time.Time, kinds ...FindingKind) *Judgement {
+		j := &Judgement{At: at}
+		for _, kind := range kinds {
+			j.Findings = append(j.Findings, Finding{Kind: kind, Subject: "mailer", Since: now.Add(-time.Minute), Stopped: true})
+		}
+		return j
+	}
+	for ends, next := range []*Judgement{judge(now.Add(time.Second), Unconsumed), judge(now.Add(time.Second))} {
+		got := 0
+		diffFindings(judge(now, Stuck), next, func(e Event) {
+			if e.Old != "" {
+				got++
+			}
+		})
+		if got != ends {
+			t.Errorf("with %v afterwards, %d findings have ended", next.Findings, got)
+		}
+	}
+}

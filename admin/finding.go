@@ -122,10 +122,17 @@ func diffFindings(prev, next *Judgement, add func(Event)) {
 		}
 	}
 	for _, f := range before {
-		if _, continues := isRecorded[f.Key()]; wasRecorded[f.Key()] && !continues {
+		if _, continues := isRecorded[f.Key()]; wasRecorded[f.Key()] && !continues && !next.hasReplaced(f, prev) {
 			add(Event{Kind: KindFinding, Subject: f.Subject, Old: string(f.Kind), Note: "after " + human.Age(next.At.Sub(f.Since))})
 		}
 	}
+}
+
+// hasReplaced reports whether a new finding describes the standstill of a group in another way. That is no end of the trouble.
+func (j *Judgement) hasReplaced(ended *Finding, prev *Judgement) bool {
+	return ended.Kind.OfGroup() && slices.ContainsFunc(j.Findings, func(f Finding) bool {
+		return f.Subject == ended.Subject && f.Kind.OfGroup() && f.Stopped && prev.Find(f.Kind, f.Subject) == nil
+	})
 }
 
 // recordedFindings returns the lines of a judgement, and for each key whether it has a line that is old enough for the timeline.

@@ -31,6 +31,7 @@ type GroupHistory struct {
 // The extent of a [GroupHistory].
 const (
 	RebalancesKept = 5 * time.Minute
+	MostRebalances = 100
 	RewindKept     = 15 * time.Minute
 	ProgressStep   = 25 * time.Second
 	// SteadyWithin separates a service from a job: the records of a service wait less.

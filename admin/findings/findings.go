@@ -20,7 +20,7 @@ import (
 func Judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	report := rules.Detect(s)
 	signals, unchecked := track(s, report, &before)
-	relate(s, signals)
+	relate(s, signals, before.At)
 	j := admin.Judgement{At: s.At, Unchecked: unchecked, Undecided: report.Undecided}
 	j.Findings = slices.Grow(j.Findings, len(signals))
 	isOutage := s.Failover().IsOutage()
@@ -49,6 +49,9 @@ func withExcuse(signal *rules.Signal) admin.Finding {
 	if !f.Urgent && signal.Excuse != "" {
 		f.Summary += "; " + signal.Excuse
 		f.IsExcused = true
+	}
+	if !f.Urgent && signal.Gap != "" {
+		f.Summary += "; " + signal.Gap
 	}
 	if !f.Urgent && signal.Caveat != "" {
 		f.Evidence = append([]string{signal.Caveat}, f.Evidence...)

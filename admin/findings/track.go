@@ -72,6 +72,7 @@ func follow(signal *rules.Signal, was *admin.Finding, then, now time.Time) bool 
 	if was == nil || isAnother(signal, was, then, now) {
 		return !signal.IsWeak
 	}
+	signal.FormerCause = was.CausedBy
 	// Kafka's logs may show the true beginning of a group's trouble a few seconds after it was first observed.
 	isDatedBack := signal.Kind.OfGroup() && now.Sub(was.Since) < time.Minute && was.Since.Sub(signal.Since) > time.Minute
 	if !isDatedBack {

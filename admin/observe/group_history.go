@@ -28,9 +28,8 @@ func newGroupHistory(cluster *clusterState, backlog *backlogHistory) groupHistor
 
 // The limits of a group's history.
 const (
-	mostRebalances = 100
-	mostJoins      = 1000
-	mostSteps      = 5
+	mostJoins = 1000
+	mostSteps = 5
 )
 
 // continueGroup adds a new reading of a group to the history of the reading before, which may be nil.
@@ -140,7 +139,7 @@ func restoreGroup(r *admin.Snapshot, was *admin.Group) *knownGroup {
 // noteMembers records who has joined and left since the reading before.
 func (g *knownGroup) noteMembers(before *knownGroup) {
 	h := &g.History
-	for len(h.Rebalances) > 0 && (g.At.Sub(h.Rebalances[0].At) > admin.RebalancesKept || len(h.Rebalances) >= mostRebalances) {
+	for len(h.Rebalances) > 0 && (g.At.Sub(h.Rebalances[0].At) > admin.RebalancesKept || len(h.Rebalances) >= admin.MostRebalances) {
 		h.Rebalances = h.Rebalances[1:]
 	}
 	for len(h.Joins) > 0 && (g.At.Sub(h.Joins[0].At) > admin.RebalancesKept || len(h.Joins) > mostJoins) {
@@ -207,7 +206,8 @@ func (g *knownGroup) noteActivity(before *knownGroup) {
 	g.noteRebalancing(before)
 	committed := before != nil && g.hasCommitted()
 	rare := before != nil && g.At.Sub(before.At) > recordedLately
-	if (committed || g.HasReaders()) && before != nil && !before.HasReaders() {
+	works := g.HasReaders() && (committed || rare || !g.hasReturnedInVain(before))
+	if (committed || works) && before != nil && !before.worked() {
 		pause := g.At.Sub(h.ActiveAt)
 		if rare || h.ActiveAt.IsZero() || pause > admin.SteadyWithin {
 			pause = before.LongestWait()
@@ -219,7 +219,7 @@ func (g *knownGroup) noteActivity(before *knownGroup) {
 		}
 	}
 	switch {
-	case g.HasReaders(), committed && !rare:
+	case works, committed && !rare:
 		h.ActiveAt = g.At
 	case committed:
 		h.ActiveAt = before.At
@@ -228,6 +228,22 @@ func (g *knownGroup) noteActivity(before *knownGroup) {
 		h.KeptUpAt = time.Time{}
 	}
 	g.noteKeepingUp()
+}
+
+// worked reports whether the group had readers that count as work.
+func (g *knownGroup) worked() bool { return g.HasReaders() && g.History.ActiveAt.Equal(g.At) }
+
+// hasReturnedInVain reports whether records have waited for a group that was away for long, and still do. Its members alone end no
+// pause: they may hang or crash again.
+func (g *knownGroup) hasReturnedInVain(before *knownGroup) bool {
+	const longAbsence = time.Minute
+	activeAt := g.History.ActiveAt
+	if before == nil || before.worked() || activeAt.IsZero() || g.At.Sub(activeAt) < longAbsence {
+		return false
+	}
+	return slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
+		return !p.GivenUp && p.Waits() && p.Waited() >= longAbsence
+	})
 }
 
 // noteRebalancing records since when the group rebalances. Two distant readings with a commit between them have seen two rebalances.

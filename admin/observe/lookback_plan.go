@@ -81,6 +81,8 @@ func needsPast(g *admin.Group) bool {
 		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 && p.Trend.Still < min(age, p.Waited()-quarter)
 	})
 	switch {
+	case h.Past == nil && len(g.Members) == 0 && g.Trend.Missed > 0 && waited < admin.PastAtMost: // its members may keep crashing
+		return true
 	case waited <= admin.TrendOver:
 		return false
 	case h.Past == nil:

@@ -26,7 +26,7 @@ type replay struct {
 const (
 	replayStep = 5 * time.Second
 	// mostReplayedChanges limits the changes of members that get a reading of their own.
-	mostReplayedChanges = 4 * mostRebalances
+	mostReplayedChanges = 4 * admin.MostRebalances
 )
 
 // replayLog returns a group with the history that its log shows, and its lags. It returns nil for an empty log.
@@ -185,9 +185,12 @@ func (r *replay) waited(now *admin.GroupLag) time.Duration {
 
 // measure is [groupHistory.continueGroup] for a reading whose lag is known.
 func (r *replay) measure(g *knownGroup) {
-	g.Epoch = max(r.generations, 1) // the first generation in the log has no known predecessor
+	g.Epoch = r.generations + 1
 	g.inherit(r.last)
 	g.History.CaughtUp = r.present.History.CaughtUp
+	if all := g.History.Rebalances; r.generations == 1 && len(all) == 1 && len(all[0].Left)+len(all[0].Joined) == 0 {
+		all[0].LacksFormer = true // the first generation in the log has no known predecessor
+	}
 	r.history.noteReading(g, r.last)
 	r.last = g
 }

@@ -132,7 +132,7 @@ func addStep(a *admin.Activity, step int, s stretch) {
 	}
 }
 
-// confirmQuiet returns the topics whose ends still have not moved.
+// confirmQuiet returns the topics whose ends still have not moved. Of the others, it notes that they have just grown.
 func (r *reader) confirmQuiet(ctx context.Context, topics []*admin.Writes, wait time.Duration) []*admin.Writes {
 	if len(topics) == 0 || sleep.For(ctx, wait-time.Since(r.now)) != nil {
 		return nil
@@ -142,6 +142,9 @@ func (r *reader) confirmQuiet(ctx context.Context, topics []*admin.Writes, wait 
 		var end int64
 		for _, p := range results[w.Topic] {
 			end += p.offset
+		}
+		if end > w.End {
+			w.GrewAfter = r.now
 		}
 		return end != w.End
 	})

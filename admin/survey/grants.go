@@ -56,6 +56,19 @@ func (r *reader) grants(ctx context.Context, writes []admin.Writes) ([]admin.Gra
 	return all, r.now
 }
 
+// confirmDeniedWrites watches the topics that seem to have stopped for lack of an ACL. Their timestamps may only be old.
+func (r *reader) confirmDeniedWrites(ctx context.Context, s *admin.Survey) {
+	suspects := selectWrites(s.Writes, func(w *admin.Writes) bool {
+		grant, isKnown := s.Grant(admin.GrantKey{Type: access.Topic, Name: w.Topic, Operation: access.Write})
+		mayBeDenied := isKnown && (len(grant.Allowed) == 0 || len(grant.Denied)+len(grant.Lost) > 0)
+		quiet := r.now.Sub(w.QuietSince())
+		seemsQuiet := w.DatedAt.Equal(r.now) && quiet >= admin.SuspectAfter && quiet < time.Hour
+		return mayBeDenied && seemsQuiet
+	})
+	suspects = r.within(suspects, mostExamined)
+	r.confirmQuiet(ctx, suspects, max(confirmQuietFor, admin.CommitsWithin-r.watchedFor(suspects)))
+}
+
 func (r *reader) hasWorkStopped(writes []admin.Writes) bool {
 	hasPaused := func(w admin.Writes) bool {
 		quiet := r.now.Sub(w.QuietSince())

@@ -39,6 +39,7 @@ func Take(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admi
 	parts.Go(func() {
 		next.Writes = r.writes(ctx)
 		next.Grants, next.GrantsAt = r.grants(ctx, next.Writes)
+		r.confirmDeniedWrites(ctx, &next)
 	})
 	parts.Go(func() {
 		sizes := r.replicaSizes(ctx)

@@ -27,7 +27,7 @@ func (r *reader) writes(ctx context.Context) []admin.Writes {
 			all = append(all, w)
 		}
 	}
-	r.dateNewest(ctx, all)
+	r.examineQuietPartitions(ctx, all, r.dateNewest(ctx, all))
 	r.readRetention(ctx, all)
 	r.readActivity(ctx, all)
 	r.countProducers(ctx, all)
@@ -61,8 +61,10 @@ func (r *reader) isDateDue(w *admin.Writes) bool {
 	return w.DatedEnd != w.End && (hasJustStopped || r.now.Sub(w.GrewAfter) >= admin.SilentAfter || r.now.Sub(w.DatedAt) >= datedEvery)
 }
 
-// dateNewest looks up the records with the greatest timestamps, first in the topics that have waited longest.
-func (r *reader) dateNewest(ctx context.Context, all []admin.Writes) {
+// dateNewest looks up the records with the greatest timestamps, first in the topics that have waited longest. It returns the
+// partitions that may have fallen silent, by topic.
+func (r *reader) dateNewest(ctx context.Context, all []admin.Writes) map[string]admin.SilentPartitions {
+	quiet := map[string]admin.SilentPartitions{}
 	due := selectWrites(all, r.isDateDue)
 	slices.SortStableFunc(due, func(a, b *admin.Writes) int { return a.DatedAt.Compare(b.DatedAt) })
 	asked := r.within(due, mostDated)
@@ -87,7 +89,15 @@ func (r *reader) dateNewest(ctx context.Context, all []admin.Writes) {
 		w.Timestamp = partitions[newest].timestamp
 		w.DatedEnd = w.End
 		w.DatedAt = r.now
+		if t, _ := r.cluster.Topic(w.Topic); w.Silent.Lasts(t) {
+			continue
+		}
+		w.Silent = admin.SilentPartitions{}
+		if some := r.quietPartitions(w, partitions); len(some.Partitions) > 0 {
+			quiet[w.Topic] = some
+		}
 	}
+	return quiet
 }
 
 // readRetention reads the retention of the topics that have a record from the future, or only records from 1970.

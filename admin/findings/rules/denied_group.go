@@ -38,7 +38,7 @@ func findDeniedGroup(out *Report, s *admin.Snapshot, g *admin.Group) {
 		d = ofTopic
 		found = true
 	}
-	if !found {
+	if !found || !d.isChanged && p.Waited() <= admin.TrendOver { // until then, the past that shows its pauses is not read
 		return
 	}
 	waits := fmt.Sprintf("The next record of %s has waited for %s.", p.At(), human.Age(p.Waited()))

@@ -32,7 +32,7 @@ func findFarBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
 		}
 		adviseOnSpeed(&f, g)
 		f.Advice = "First look for errors and repeated work in the members' logs. " + f.Advice + observeLonger(s)
-		out.add(f).Excuse = "harmless if it is catching up"
+		out.add(f).excuseByHabit(g, "is catching up")
 		return
 	}
 }

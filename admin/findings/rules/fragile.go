@@ -11,7 +11,8 @@ import (
 
 var fragile = Rule{
 	Kind: admin.Fragile, cluster: findFragile,
-	When: when("The loss of one broker or rack would stop a topic. Urgent if one broker would stop an internal topic. " +
+	When: when("The loss of one broker or rack would stop a topic. " +
+		"Urgent if an internal topic has too few replicas for one broker's loss. " +
 		"Like `skewed`, it is not checked again while the cluster is degraded."),
 	Twin: "a single broker or rack, where no placement would help",
 }
@@ -82,16 +83,22 @@ func fragility(s *admin.Snapshot, t *admin.Topic, risks []*admin.Risk) admin.Fin
 	if risks[0].Rack != "" && canUseMoreRacks(s, t) {
 		f.Advice = "Spread the replicas over the racks with kdrill topic move --balance."
 	}
+	if !slices.ContainsFunc(risks, keepsQuorum) {
+		f.Summary += ", because no quorum remains"
+		f.Advice = "Run three nodes of " + s.MetadataStore() + ", on different hosts or racks. More replicas would not help."
+	}
 	for _, r := range risks {
 		line := fmt.Sprintf("without %s, %s, such as %s", r.Domain, r.Harm(), r.Worst)
-		if r.Quorum != nil && !r.Quorum.Holds() {
+		if !keepsQuorum(r) {
 			line += "; no quorum remains"
 		}
-		f.Urgent = f.Urgent || r.Internal > 0 && r.Rack == ""
+		f.Urgent = f.Urgent || r.Internal > 0 && r.Rack == "" && keepsQuorum(r)
 		f.Evidence = append(f.Evidence, line)
 	}
 	return f
 }
+
+func keepsQuorum(r *admin.Risk) bool { return r.Quorum == nil || r.Quorum.Holds() }
 
 // canUseMoreRacks reports whether a partition has two replicas in one rack, and none in another.
 func canUseMoreRacks(s *admin.Snapshot, t *admin.Topic) bool {

@@ -112,7 +112,8 @@ func noteMissingMembers(f *admin.Finding, g *admin.Group) {
 // offsets may have been aborted records, or records that a member has read and not committed yet.
 func isLossCertain(g *admin.Group, p *admin.GroupLag) bool {
 	atWork := p.Member != "" || !g.History.HadMembers && p.Rhythm.Fresh && p.Rhythm.Slack == 0
-	return atWork && (p.Lag > 0 || p.Passed > 0)
+	keepsReturning := len(g.History.Joins) > 0 // a member that crashes is absent in between
+	return (atWork || keepsReturning) && (p.Lag > 0 || p.Passed > 0)
 }
 
 // hasJustStarted reports whether the first members of a group were seen to join a moment ago. They cannot have read what is deleted.

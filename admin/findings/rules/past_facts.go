@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 )
 
 func clock(at time.Time) string { return at.Local().Format(time.TimeOnly) }
@@ -62,6 +63,30 @@ func noteUnknownPast(out *Report, g *admin.Group) {
 	for _, line := range past.Unknown {
 		out.doubt("%s: "+strings.ReplaceAll(line, "%", "%%"), g.ID)
 	}
+}
+
+// excuseByHabit names the habit of a healthy group that looks the same. If Kafka's logs should show that habit but were cut short,
+// it reports this instead: missing evidence is no reason to be calm.
+func (signal *Signal) excuseByHabit(g *admin.Group, habit string) {
+	past := g.History.Past
+	switch {
+	case past == nil || !past.IsCutShort || !past.CommitsFrom.IsZero() && signal.Since.Sub(past.CommitsFrom) >= serviceAfter:
+		signal.Excuse = "harmless if it " + habit
+	case past.CommitsFrom.IsZero():
+		signal.Gap = "too little history to tell whether it " + habit + ": its earlier commits are unknown"
+	default:
+		known := human.Age(max(time.Second, past.At.Sub(past.CommitsFrom)))
+		signal.Gap = "too little history to tell whether it " + habit + ": only " + known + " of its commits are known"
+	}
+}
+
+// describeRebalances returns the number of a group's rebalances since a time, or "" if a deployment explains it.
+func describeRebalances(g *admin.Group, since time.Time) string {
+	all := rebalancesFrom(g, since)
+	if len(all) < max(idleRebalances, 2*len(g.Members)+1) {
+		return ""
+	}
+	return human.Plural(len(all), "rebalance") + " in " + human.Age(max(time.Second, g.At.Sub(all[0].At)))
 }
 
 // catchesUp reports whether Kafka's logs have just shown that a group's backlog shrinks.

@@ -14,7 +14,7 @@ const rebalancesWithin = 5 * time.Second
 var rebalancing = Rule{
 	Kind: admin.Rebalancing, group: findRebalancing,
 	When: when("A group has been rebalancing for %s, and records have waited for %s. Urgent after %s without a commit.",
-		rebalancesWithin, admin.TrendOver, silentMember),
+		rebalancesWithin, admin.StuckAfter, silentMember),
 	Twin: "a deployment; a job that starts with a backlog",
 }
 
@@ -27,7 +27,7 @@ func findRebalancing(out *Report, s *admin.Snapshot, g *admin.Group) {
 	p := longestStandstill(g)
 	waits := "It has no committed offsets."
 	switch {
-	case p != nil && p.Waited() >= admin.TrendOver:
+	case p != nil && p.Waited() >= admin.StuckAfter:
 		waits = fmt.Sprintf("The next record of %s has waited for %s.", p.At(), human.Age(p.Waited()))
 	case len(g.Partitions) > 0 || lasts < admin.TrendOver && !s.Observed.IsZero():
 		return

@@ -17,6 +17,10 @@ type Signal struct {
 
 	// A risk shows how a healthy application would explain it: Excuse follows the summary, and Caveat begins the evidence.
 	Excuse, Caveat string
+	// Gap follows the summary of a risk instead of an excuse, if the history that would decide it could not be read.
+	Gap string
+	// FormerCause is the cause of the finding that this signal continues.
+	FormerCause string
 	// IsWeak reports that the evidence continues a finding, but begins none. With IsUnchanged, it only continues an urgent one.
 	IsWeak bool
 	// IsUnchanged reports whether the trouble is still at a record, which may be nil. An urgent finding there stays urgent.

@@ -23,7 +23,7 @@ var restless = Rule{
 		"or work has stopped. With less than %s of history, one change of the members "+
 		"without a commit for %s is a suspicion. Members that keep returning to a partition without a commit are a crash loop.",
 		briefMembers, admin.RebalancesKept, idleRebalances, ObserveFor, admin.StuckAfter),
-	Twin: "scaling; a deployment and its rollback; workers that are replaced every few minutes; " +
+	Twin: "scaling; a deployment and its rollback; members that are all replaced in turn, about once a minute or less; " +
 		"jobs whose members come and go, as long as they commit",
 }
 
@@ -70,7 +70,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 	over := human.Age(max(s.At.Sub(all[0].At), time.Second))
 	stalled := g.Lag > 0 && g.Trend.Held >= max(admin.StuckAfter, 2*g.Trend.Longest)
 	f := admin.Finding{
-		Kind: admin.Restless, Subject: g.ID, Since: all[0].At, Stopped: stalled,
+		Kind: admin.Restless, Subject: g.ID, Since: churnBegan(g), Stopped: stalled,
 		Advice: "Look at the member's log. It may crash, or take longer than max.poll.interval.ms for its records.",
 	}
 	loop, isLooping := findCrashLoop(g)
@@ -118,12 +118,33 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 }
 
 // recycledAfter is the lifetime from which members seem to be replaced on purpose, if their group keeps up.
-const recycledAfter = 80 * time.Second
+const recycledAfter = 45 * time.Second
 
+// isRecycled reports whether all members are replaced in turn, as in repeated deployments. By Little's law, their mean lifetime is
+// their number times the mean time between two departures.
 func isRecycled(g *admin.Group, c churn) bool {
-	lives := c.ofWorst/replacedMembers(g, c.worst, false) - 1
-	isCurrent := g.Delay() >= 0 && g.Delay() < admin.TrendOver
-	return isCurrent && lives > 0 && c.lastBrief.Sub(c.firstBrief) >= time.Duration(lives)*recycledAfter && !hasLastingMember(g)
+	if c.brief < 2 || g.LongestWait() >= admin.TrendOver || hasLastingMember(g) {
+		return false
+	}
+	return time.Duration(len(g.Members))*c.lastBrief.Sub(c.firstBrief)/time.Duration(c.brief-1) >= recycledAfter
+}
+
+// churnBegan returns the first of the rebalances that follow each other at the present pace, or zero if the history may lack it.
+func churnBegan(g *admin.Group) time.Time {
+	all := g.History.Rebalances
+	first := max(0, len(all)-2*briefMembers)
+	var longest time.Duration
+	for i := first + 1; i < len(all); i++ {
+		longest = max(longest, all[i].At.Sub(all[i-1].At))
+	}
+	for first > 0 && all[first].At.Sub(all[first-1].At) <= 2*longest {
+		first--
+	}
+	isCutOff := g.At.Sub(all[0].At)+longest > admin.RebalancesKept || len(all) >= admin.MostRebalances
+	if first == 0 && isCutOff {
+		return time.Time{}
+	}
+	return all[first].At
 }
 
 // replacedInstance returns the instance id of a static member that another process has just taken over, or "".

@@ -25,12 +25,16 @@ const (
 var silent = Rule{
 	Kind: admin.Silent, writes: findSilent, needsSurvey: true,
 	When: when("At least %d record a second for %s, then none for %s; or for %s, then none for %s. "+
-		"It lasts %d times as long as the writes, between %s and %s. Needs Kafka 3.0.",
-		busyPerSecond, busyFor, admin.SilentAfter, admin.SilentAfter, admin.QuietAfter, timesTheRun, remembered, admin.SilentAtMost),
-	Twin: "bursts; old or late timestamps; a topic that paused half as long on the day before. A job that has run once is a risk",
+		"It lasts %d times as long as the writes, between %s and %s. Needs Kafka 3.0. "+
+		"Some partitions count if they have had no record for %s, and the others got no more.",
+		busyPerSecond, busyFor, admin.SilentAfter, admin.SilentAfter, admin.QuietAfter, timesTheRun, remembered, admin.SilentAtMost,
+		admin.SilentAfter),
+	Twin: "bursts; old or late timestamps; a topic that paused half as long on the day before; a producer without keys. " +
+		"A job that has run once is a risk",
 }
 
 func findSilent(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes) {
+	findSilentPartitions(out, s, t, w)
 	before := w.Before
 	isBackfill := w.GrewAfter.Sub(w.Timestamp) > admin.FarAhead // its timestamps do not show how steadily it arrived
 	if before.For < busyFor || isBackfill || t.End() != w.End || hasIrregularWrites(t.Name) {
@@ -61,6 +65,22 @@ func findSilent(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes)
 	if isCompacted(s, t.Name) {
 		signal.Advice = "The topic is compacted, so brokers refuse records without a key. " + signal.Advice
 	}
+}
+
+func findSilentPartitions(out *Report, s *admin.Snapshot, t *admin.Topic, w *admin.Writes) {
+	some := &w.Silent
+	quiet := s.At.Sub(some.Since)
+	isOver := !some.Lasts(t) || quiet > remembered || s.At.Sub(w.QuietSince()) >= admin.QuietAfter && w.Before.Known
+	if totals := t.Totals(); isOver || totals.Offline+totals.BelowMinISR > 0 || hasIrregularWrites(t.Name) {
+		return
+	}
+	first := admin.TopicPartition{Topic: t.Name, Partition: some.Partitions[0]}
+	out.add(admin.Finding{
+		Kind: admin.Silent, Subject: t.Name, Since: some.Since, Stopped: true, Record: &admin.Position{TopicPartition: first, Offset: -1},
+		Summary:  fmt.Sprintf("no record for %s %s, after %s before", human.Age(quiet), some.Contrast, human.Rate(some.PerSecond)),
+		Evidence: []string{"The other partitions are still written, and have not taken over these records."},
+		Advice:   "Check the producers of these partitions, and their connections to the leaders. kdrill producers lists the last ones.",
+	})
 }
 
 func isCompacted(s *admin.Snapshot, topic string) bool {

@@ -11,7 +11,8 @@ import (
 func describeStandstill(out *Report, s *admin.Snapshot, g *admin.Group, all []standstill) *Signal {
 	first := &all[0]
 	signal := out.add(admin.Finding{
-		Kind: admin.Stuck, Subject: g.ID, Since: g.At.Add(-first.duration()), Urgent: first.urgent, Stopped: true,
+		Kind: admin.Stuck, Subject: g.ID, Urgent: first.urgent, Stopped: true,
+		Since:  g.At.Add(-max(first.duration(), first.Trend.Still)),
 		Record: &admin.Position{TopicPartition: first.At(), Offset: max(first.Committed, first.Next.Offset)},
 		Advice: "Look at the members' logs, and at the systems that they write to, such as a database.",
 	})
@@ -34,13 +35,17 @@ func describeStandstill(out *Report, s *admin.Snapshot, g *admin.Group, all []st
 		signal.Summary += "; it " + stop
 	}
 	reason, otherwise := explainStandstill(first)
-	switch {
+	switch past := g.History.Past; {
+	case past != nil && past.AbortedCommits >= leastAborts && describeStop(g) != "":
+		signal.Summary = "its last " + human.Plural(past.AbortedCommits, "transaction") + " were aborted; " + signal.Summary
+		signal.Evidence = []string{"It commits within transactions, so an abort also discards its offsets."}
+		signal.Advice = "Look at the members' logs. They may fail before each commit, or exceed transaction.timeout.ms."
 	case otherwise == "":
 		signal.Evidence = []string{reason}
 	case first.knowsRhythm() && describeStop(g) != "":
 		signal.Caveat = reason
 	default:
-		signal.Excuse = "harmless if it " + otherwise
+		signal.excuseByHabit(g, otherwise)
 		signal.Caveat = reason
 	}
 	if past := g.CurrentPast(); past != nil && len(all) > 1 && past.Reads.Direction < 0 {

@@ -19,14 +19,15 @@ const (
 
 var unread = Rule{
 	Kind: admin.Unconsumed, group: findUnread,
-	When: when("Records have piled up for %s, and the group has no readers. "+
+	When: when("Records have piled up for %s, and the group has no readers; or it was stuck, and its members have left. "+
+		"It lasts until the next commit. "+
 		"Urgent if it was seen to keep up for %s, and has no successor. "+
 		"After %s, it counts as abandoned.", unreadAfter, serviceAfter, abandonedAfter),
 	Twin: "commits without members; a job with a known rhythm; console consumers and names with a UUID; a renamed group; mirrored offsets",
 }
 
 func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
-	if g.HasReaders() {
+	if g.HasReaders() && !awaitsFirstCommit(g) {
 		noteGivenUp(out, g)
 		return
 	}
@@ -38,12 +39,13 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 	if haveWritesEnded {
 		oldest, piled = findPiles(out, g, true)
 	}
-	if oldest == nil || !hasEnded(g) {
+	if oldest == nil || !h.ActiveAt.IsZero() && committedSinceLongAgo(g) {
 		return
 	}
-	away := timeAway(g, oldest.Waited())
+	away := timeAway(g, oldest)
 	withinRhythm := away < 2*h.Pause
-	if away < max(unreadAfter, 2*h.Interval) || withinRhythm && !isService {
+	isBrief := away < max(unreadAfter, 2*h.Interval) && !wasStuck(oldest)
+	if isBrief || withinRhythm && !isService {
 		return
 	}
 	successor := successorOf(s, g)
@@ -56,20 +58,42 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 	urgent := isService && interrupted && (!withinRhythm || h.KeptUpFor >= lastingServiceAfter) && successor.by == ""
 	signal := out.add(admin.Finding{
 		Kind: admin.Unconsumed, Subject: g.ID, Since: g.At.Add(-away), Urgent: urgent,
-		Summary:  fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away)),
+		Summary:  summarizeAbsence(g, oldest, away),
 		Record:   &admin.Position{TopicPartition: oldest.At(), Offset: max(oldest.Committed, oldest.Next.Offset)},
 		Evidence: append(describeAbsence(g, urgent), piled...),
 	})
 	signal.IsWeak = haveWritesEnded
 	explainAbsence(signal, g, successor)
-	if stop := describeStop(g); stop != "" {
-		signal.Summary += "; it " + stop
+}
+
+// summarizeAbsence names the topic that is not read, or only the partition if the others stopped later.
+func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration) string {
+	past := g.History.Past
+	if past != nil && past.InterruptedAt.IsZero() && past.LastCommit.Sub(g.At.Add(-away)) > admin.TrendOver {
+		return fmt.Sprintf("%s has not been read for %s", oldest.At(), human.Age(away))
 	}
+	summary := fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away))
+	if stop := describeStop(g); stop != "" {
+		summary += "; it " + stop
+	}
+	return summary
+}
+
+// awaitsFirstCommit reports whether members have returned to a group that had stopped, and have not committed yet.
+func awaitsFirstCommit(g *admin.Group) bool {
+	return g.HasReaders() && !g.History.ActiveAt.IsZero() && g.At.Sub(g.History.ActiveAt) >= unreadAfter
+}
+
+// wasStuck reports whether a partition stood still while it had a member. Nothing gets better when that member leaves.
+func wasStuck(p *admin.GroupLag) bool {
+	return p.Trend.Held.Round(time.Second) >= max(admin.StuckAfter, 2*p.Trend.Longest)
 }
 
 func explainAbsence(signal *Signal, g *admin.Group, successor succession) {
 	signal.Stopped = !isAbandoned(g)
 	switch {
+	case g.HasReaders():
+		signal.Advice = "If it does not commit soon, look at the members' logs."
 	case len(g.Members) > 0:
 		signal.Advice = "Check the topics to which its members subscribe, and their permissions."
 	case isAbandoned(g):
@@ -81,17 +105,22 @@ func explainAbsence(signal *Signal, g *admin.Group, successor succession) {
 	case g.History.Past != nil && g.History.Past.Period > 0:
 		signal.Advice = "Its next run is overdue. Look at its scheduler, and at the log of its last run."
 	default:
-		signal.Excuse = "harmless if it runs from time to time"
+		signal.excuseByHabit(g, "runs from time to time")
 		signal.Advice = "Start its application again. If that runs, look at its log: its members may crash, or exceed max.poll.interval.ms."
 	}
 }
 
-// timeAway returns for how long a group has not read. Its first unread record dates an end that was not observed.
-func timeAway(g *admin.Group, waited time.Duration) time.Duration {
+// timeAway returns for how long a group has not read. Its first unread record dates an end that was not observed. A member that
+// stayed without a commit has not read either.
+func timeAway(g *admin.Group, p *admin.GroupLag) time.Duration {
 	if g.History.ActiveAt.IsZero() {
-		return waited
+		return p.Waited()
 	}
-	return min(waited, g.At.Sub(g.History.ActiveAt))
+	away := min(p.Waited(), g.At.Sub(g.History.ActiveAt))
+	if p.Trend.Held > 2*p.Trend.Longest {
+		return max(away, p.Trend.Still)
+	}
+	return away
 }
 
 // findPiles returns the partition with the oldest unread record, or nil, and a line for each topic. Unless always is set,
@@ -124,6 +153,8 @@ func describeAbsence(g *admin.Group, urgent bool) []string {
 	h := &g.History
 	var lines []string
 	switch {
+	case g.HasReaders():
+		lines = append(lines, "It has had members for at least "+human.Age(max(time.Second, g.At.Sub(h.Since)))+", but no commit.")
 	case len(g.Members) > 0:
 		lines = append(lines, fmt.Sprintf("It has %s, but none has a partition.", human.Plural(len(g.Members), "member")))
 	case h.ActiveAt.IsZero():

@@ -27,6 +27,9 @@ func (m *model) answer(b *broker, req kmsg.Request) kmsg.Response {
 		m.describeCluster(req.(*kmsg.MetadataRequest), resp)
 	case *kmsg.DescribeClusterResponse:
 		resp.ClusterAuthorizedOperations = 1 << kmsg.ACLOperationAlter
+		if m.hidesRecords {
+			resp.ClusterAuthorizedOperations = 1 << kmsg.ACLOperationDescribe
+		}
 	case *kmsg.DescribeConfigsResponse:
 		m.describeConfigs(b, req.(*kmsg.DescribeConfigsRequest), resp)
 	case *kmsg.DescribeLogDirsResponse:
@@ -108,6 +111,9 @@ func (m *model) describeCluster(req *kmsg.MetadataRequest, resp *kmsg.MetadataRe
 
 func (t *topic) describe() kmsg.MetadataResponseTopic {
 	described := kmsg.MetadataResponseTopic{Topic: &t.name, IsInternal: t.name == offsetsTopic}
+	if t.model.hidesRecords {
+		described.AuthorizedOperations = 1<<kmsg.ACLOperationDescribe | 1<<kmsg.ACLOperationDescribeConfigs
+	}
 	if t.name == offsetsTopic && t.model.hidesCommits {
 		described.AuthorizedOperations = 1 << kmsg.ACLOperationDescribe
 	}

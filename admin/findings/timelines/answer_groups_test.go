@@ -32,7 +32,7 @@ func (m *model) describeGroups(req *kmsg.DescribeGroupsRequest, resp *kmsg.Descr
 }
 
 func (g *group) describeMember(m member) kmsg.DescribeGroupsResponseGroupMember {
-	described := kmsg.DescribeGroupsResponseGroupMember{MemberID: m.id, ClientID: m.client, ClientHost: "/192.0.2.1"}
+	described := kmsg.DescribeGroupsResponseGroupMember{MemberID: m.id, ClientID: m.clientID(), ClientHost: "/192.0.2.1"}
 	if g.isStatic {
 		described.InstanceID = &m.client
 	}

@@ -76,7 +76,7 @@ func (p *partition) search(wanted, end int64) (offset, timestamp int64) {
 func (m *model) fetch(b *broker, req *kmsg.FetchRequest, resp *kmsg.FetchResponse) {
 	isFirst := true
 	for _, t := range req.Topics {
-		if t.Topic == offsetsTopic && m.hidesCommits {
+		if t.Topic == offsetsTopic && m.hidesCommits || m.hidesRecords {
 			m.t.Error("a fetch has caused a denial")
 		}
 		fetched := kmsg.FetchResponseTopic{Topic: t.Topic}
@@ -85,8 +85,6 @@ func (m *model) fetch(b *broker, req *kmsg.FetchRequest, resp *kmsg.FetchRespons
 			one := kmsg.FetchResponseTopicPartition{Partition: asked.Partition, ErrorCode: code, PreferredReadReplica: -1}
 			switch {
 			case p == nil:
-			case m.hidesRecords:
-				one.ErrorCode = kerr.TopicAuthorizationFailed.Code
 			case asked.FetchOffset < p.start || asked.FetchOffset > p.end:
 				one.ErrorCode = kerr.OffsetOutOfRange.Code
 			default:
@@ -162,6 +160,9 @@ func (m *model) listEpochEnds(b *broker, req *kmsg.OffsetForLeaderEpochRequest, 
 
 func (m *model) describeProducers(b *broker, req *kmsg.DescribeProducersRequest, resp *kmsg.DescribeProducersResponse) {
 	for _, t := range req.Topics {
+		if m.hidesRecords {
+			m.t.Error("a request for producers has caused a denial")
+		}
 		described := kmsg.DescribeProducersResponseTopic{Topic: t.Topic}
 		for _, id := range t.Partitions {
 			p, code := m.replica(b, t.Topic, id, false)

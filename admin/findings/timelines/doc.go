@@ -31,13 +31,29 @@
 //	want WAYS TIME nothing ["TEXT"]
 //	may  WAYS TIME KIND SUBJECT ["TEXT"]
 //	until TIME
+//	lasts FROM [TO]
+//	fades TIME
 //
 // WAYS is a list, "history" for all but the first calls, or "all". An urgent KIND is in capitals. "want" applies to the first call
 // from TIME on. Each TEXT must be in the line's summary, evidence, advice or command, or with "!" in none. For "nothing", it must be
-// in the list of what was not judged. "may" tolerates a line from TIME on. "until" makes all ways last at least so long.
+// in the list of what was not judged. "may" tolerates a line from TIME on, or within FROM..TO. "until" makes all ways last at least
+// so long.
 //
 // Every call is checked. A wanted line may appear from 0s on, and as a risk before it is urgent. Any other line is wrong, and so is a
 // destructive command that no TEXT names, and a broken cluster without an urgent line.
 //
 // A case with a "twin" is an incident, and needs an expectation for each way. Its twin is a healthy case that resembles it.
+//
+// # The sweep
+//
+// TestSweep makes a first call every 5 s for seven minutes, and compares each with what the model really did. A seed chooses the
+// moments, and a burst, a restart or a deployment before the incident. Without KDRILL_REQUIRE_CLIENTS, it makes a few fixed
+// calls in a quarter of the cases.
+//
+//   - A healthy case has no line that its first calls do not tolerate.
+//   - A wanted subject stays named once it is named, and stays urgent once it is urgent.
+//   - Its beginning, and the times and durations in its texts, are within 15 s of the truth. Its rates are within 15 %.
+//
+// The incident lasts from 0s on, unless lines with "lasts" state its periods. "fades" marks a known miss: from that time on, a first
+// call lacks the evidence, and is only checked for wrong lines.
 package timelines

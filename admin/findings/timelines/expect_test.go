@@ -18,7 +18,7 @@ type expectation struct {
 	source         string
 	isRequired     bool
 	way            string
-	at             time.Duration
+	at, until      time.Duration
 	label, subject string
 	texts          []string
 }
@@ -74,11 +74,11 @@ func (e expectation) tolerates(f *admin.Finding, at time.Duration) bool {
 	command := destructive.FindString(commandOf(f))
 	namesCommand := func(text string) bool { return text[0] != '!' && strings.Contains(text, command) }
 	isHarmless := command == "" || slices.ContainsFunc(e.texts, namesCommand)
-	return at >= from && isSame && isHarmless
+	return from <= at && at <= e.until && isSame && isHarmless
 }
 
-// findMistakes returns what is wrong with a call. previous is the time of the call before it.
-func findMistakes(expected []expectation, s *admin.Snapshot, previous, at time.Duration) (mistakes []string) {
+// findUnexpected returns the lines that no expectation tolerates.
+func findUnexpected(expected []expectation, s *admin.Snapshot, at time.Duration) (mistakes []string) {
 	hasUrgent := false
 	for _, f := range s.Judgement.Lines() {
 		hasUrgent = hasUrgent || f.Urgent
@@ -89,6 +89,12 @@ func findMistakes(expected []expectation, s *admin.Snapshot, previous, at time.D
 	if health := admin.Check(s); health.Level == admin.Broken && !hasUrgent {
 		mistakes = append(mistakes, "broken without an urgent line: "+health.Why)
 	}
+	return mistakes
+}
+
+// findMistakes returns what is wrong with a call. previous is the time of the call before it.
+func findMistakes(expected []expectation, s *admin.Snapshot, previous, at time.Duration) []string {
+	mistakes := findUnexpected(expected, s, at)
 	for _, e := range expected {
 		isDue := e.isRequired && previous < e.at && e.at <= at
 		if isDue && !e.isMetBy(&s.Judgement) {

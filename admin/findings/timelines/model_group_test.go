@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -15,19 +16,29 @@ type group struct {
 	topics  []string
 	state   string
 
-	storedMembers []member
-	protocolType  string // empty if it has never had a member
+	storedMembers  []member
+	stoppedClients []string
+	protocolType   string // empty if it has never had a member
 
 	isMemberless, isStatic, commitsLast, failsOutOfRange, readsInTurn bool
 	blocked, stopsIn, ignored, heldTopics                             []string
 	commitEvery                                                       time.Duration
+	timesOut                                                          bool
 	commitAfter, speed                                                int64
 
 	positions map[*partition]int64
 	commits   map[*partition]commit
+
+	processedRecords map[*partition]int64
+	tallies          map[*partition][]tally
 }
 
 type member struct{ id, client string }
+
+func (m member) clientID() string {
+	id, _, _ := strings.Cut(m.client, "/")
+	return id
+}
 
 type commit struct {
 	offset int64
@@ -41,14 +52,19 @@ func (m *model) newGroup(name string) *group {
 	g := &group{model: m, name: name, topics: []string{"orders"}, state: "Stable", commitEvery: 5 * time.Second, commitAfter: 1}
 	g.positions = map[*partition]int64{}
 	g.commits = map[*partition]commit{}
+	g.processedRecords = map[*partition]int64{}
+	g.tallies = map[*partition][]tally{}
 	g.setMembers([]string{"app"})
 	return g
 }
 
 func (g *group) settings(s settings) configs {
 	s.list("reads", &g.topics, "its topics")
-	s.withList("members", g.setMembers, "their client ids; they get the partitions of each topic in turn")
+	s.withList("members", g.setMembers, "their client ids, where app/1 and app/2 share one; they get the partitions of each topic in turn")
 	s.withList("restart", g.restart, "gives members new member ids")
+	s.withNumber("replace", g.replace, "restarts the member at an index, if there is one")
+	s.action("stop", g.stop, "all members leave")
+	s.action("start", func() { g.setMembers(g.stoppedClients) }, "they return")
 	s.text("state", &g.state, "only a Stable group has assignments")
 	s.toggle("memberless", &g.isMemberless, "it works without members")
 	s.toggle("static", &g.isStatic, "each client id is also an instance id")
@@ -56,6 +72,7 @@ func (g *group) settings(s settings) configs {
 	s.toggle("in-turn", &g.readsInTurn, "it finishes one partition before it reads the next")
 	s.duration("commit-every", &g.commitEvery, "0 for never")
 	s.number("commit-after", &g.commitAfter, "the records of a partition that it collects for a commit")
+	s.toggle("times-out", &g.timesOut, "its commits reach the log, but the coordinator does not apply them")
 	s.toggle("commits-last", &g.commitsLast, "it commits the offset of the last record instead of the next one")
 	s.toggle("fails-out-of-range", &g.failsOutOfRange, "as with auto.offset.reset=none")
 	s.list("blocked", &g.blocked, "members that process nothing")
@@ -63,6 +80,7 @@ func (g *group) settings(s settings) configs {
 	s.list("ignores", &g.ignored, "partitions that no member gets")
 	s.list("holds", &g.heldTopics, "topics whose records it holds for two minutes")
 	s.withNumber("lag", g.setLag, "commits so many records before each end, or the start")
+	s.action("abort-commit", g.abortCommit, "sends its offsets to a transaction, which is aborted")
 	s.action("delete", func() { delete(g.model.groups, g.name) }, "with its offsets")
 	return nil
 }
@@ -88,6 +106,30 @@ func (g *group) restart(clients []string) {
 		if slices.Contains(clients, m.client) {
 			g.members[i] = g.newMember(m.client)
 		}
+	}
+}
+
+func (g *group) replace(index int64) {
+	if int(index) < len(g.members) {
+		g.restart([]string{g.members[index].client})
+	}
+}
+
+func (g *group) stop() {
+	g.stoppedClients = nil
+	for _, m := range g.members {
+		g.stoppedClients = append(g.stoppedClients, m.client)
+	}
+	g.members = nil
+}
+
+// noteTallies records the truth of the last minutes before the incident, and from then on.
+func (g *group) noteTallies() {
+	if g.model.now < -5*time.Minute {
+		return
+	}
+	for p := range g.partitions {
+		g.tallies[p] = append(g.tallies[p], tally{at: g.model.now, written: p.end, processed: g.processedRecords[p]})
 	}
 }
 
@@ -152,7 +194,9 @@ func (g *group) pass(step time.Duration) {
 		if !g.worksOn(p) {
 			continue
 		}
-		if count := g.read(p, most); g.readsInTurn {
+		count := g.read(p, most)
+		g.processedRecords[p] += count
+		if g.readsInTurn {
 			most -= count
 		}
 		if isCommitDue && g.home().isWritable() {
@@ -187,7 +231,9 @@ func (g *group) commit(p *partition) {
 		offset--
 	}
 	if offset > 0 && offset != g.commits[p].offset {
-		g.commits[p] = commit{offset: offset, epoch: p.epoch()}
 		g.storeCommit(p, offset)
+		if !g.timesOut {
+			g.commits[p] = commit{offset: offset, epoch: p.epoch()}
+		}
 	}
 }

@@ -11,12 +11,14 @@ import (
 )
 
 // store appends a record to the group's partition of the offsets topic. It is only encoded if a call fetches it.
-func (g *group) store(record func() kmsg.Record) {
+func (g *group) store(record func() kmsg.Record) { g.storage().add(batch{count: 1, record: record}) }
+
+func (g *group) storage() *partition {
 	t := g.model.topics[offsetsTopic]
 	if len(t.partitions) == 0 {
 		t.settle()
 	}
-	t.partitions[lookback.OffsetsPartition(g.name, len(t.partitions))].add(batch{count: 1, record: record})
+	return t.partitions[lookback.OffsetsPartition(g.name, len(t.partitions))]
 }
 
 func (g *group) storeCommit(p *partition, offset int64) {
@@ -27,6 +29,16 @@ func (g *group) storeCommit(p *partition, offset int64) {
 	})
 }
 
+// abortCommit stores a commit in a transaction that is aborted.
+func (g *group) abortCommit() {
+	for p := range g.partitions {
+		g.storeCommit(p, p.end)
+		stored := g.storage()
+		stored.batches[len(stored.batches)-1].isHidden = true
+		stored.abortedUntil = append(stored.abortedUntil, stored.end)
+	}
+}
+
 // storeGeneration stores the members once a rebalance has ended.
 func (g *group) storeGeneration() {
 	if slices.Equal(g.members, g.storedMembers) || len(g.members) > 0 && g.state != "Stable" {
@@ -35,7 +47,7 @@ func (g *group) storeGeneration() {
 	g.storedMembers = slices.Clone(g.members)
 	value := kmsg.GroupMetadataValue{Version: 3}
 	for _, m := range g.members {
-		stored := kmsg.GroupMetadataValueMember{MemberID: m.id, ClientID: m.client}
+		stored := kmsg.GroupMetadataValueMember{MemberID: m.id, ClientID: m.clientID()}
 		if g.isStatic {
 			stored.InstanceID = &m.client
 		}
@@ -43,6 +55,17 @@ func (g *group) storeGeneration() {
 	}
 	key := kmsg.GroupMetadataKey{Version: 2, Group: g.name}
 	g.store(func() kmsg.Record { return kmsg.Record{Key: key.AppendTo(nil), Value: value.AppendTo(nil)} })
+}
+
+// storeNeighbour stores the commits of a busy group that no case is about.
+func (p *partition) storeNeighbour() {
+	const records = 20
+	size := p.topic.neighbourBytes / records
+	for i := 0; i < records && size > 0; i++ {
+		p.add(batch{count: 1, record: func() kmsg.Record {
+			return kmsg.Record{Key: (&kmsg.OffsetCommitKey{Version: 1, Group: "neighbour"}).AppendTo(nil), Value: make([]byte, size)}
+		}})
+	}
 }
 
 // compact keeps only every hundredth batch, as if the others had the same keys.
@@ -55,6 +78,7 @@ func (t *topic) compact() {
 // encodeStored returns the whole batches of the offsets topic.
 func (p *partition) encodeStored(from, to, limit int64) (data []byte) {
 	const headerBytes, checksumAt, checkedAt = 49, 17, 21
+	const transactional = 1 << 4
 	for _, b := range p.batches[p.find(from):p.find(to)] {
 		var record kmsg.Record
 		if b.record != nil {
@@ -63,6 +87,9 @@ func (p *partition) encodeStored(from, to, limit int64) (data []byte) {
 		record.Length = int32(len(record.AppendTo(nil)) - 1)
 		stamp := p.topic.model.timestamp(b.stamp)
 		header := kmsg.RecordBatch{FirstOffset: b.first, Magic: 2, NumRecords: 1, FirstTimestamp: stamp, MaxTimestamp: stamp}
+		if b.isHidden {
+			header.Attributes = transactional
+		}
 		header.Records = record.AppendTo(nil)
 		header.Length = headerBytes + int32(len(header.Records))
 		encoded := header.AppendTo(nil)

@@ -75,6 +75,7 @@ func (m *model) advance() {
 		}
 		for _, g := range m.groups {
 			g.pass(step)
+			g.noteTallies()
 		}
 	}
 }
@@ -159,7 +160,7 @@ func (m *model) settings(s settings) configs {
 	s.toggle("quorum-lost", &m.isQuorumLost, "requests that need ZooKeeper or a controller get no response")
 	s.toggle("workers-down", &m.areWorkersDown, "Kafka Connect refuses connections")
 	s.toggle("hides-commits", &m.hidesCommits, "the operator may not read the offsets topic")
-	s.toggle("hides-records", &m.hidesRecords, "the brokers deny the operator's fetches")
+	s.toggle("hides-records", &m.hidesRecords, "the operator may read no topic")
 	s.duration("login-valid", &m.loginValid, "the time left for the user's certificate; turns on TLS")
 	s.duration("operator-away", &m.away, "there is no call for so long after 0s")
 	s.action("elect", m.electPreferred, "elects the preferred leaders")

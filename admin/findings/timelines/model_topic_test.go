@@ -31,7 +31,8 @@ type topic struct {
 	isLeaderless                         bool
 
 	rates                []float64
-	recordBytes          int64
+	surge, recordBytes   int64
+	neighbourBytes       int64
 	clock, producerEvery time.Duration
 	checkEvery           time.Duration
 	transaction          *transaction // nil if none is open
@@ -72,6 +73,7 @@ type batch struct {
 
 func (m *model) newTopic(name string) *topic {
 	t := &topic{model: m, name: name, id: m.nextID(), configs: configs{}, partitionCount: 3, rates: []float64{4}, recordBytes: 100}
+	t.surge = 1
 	t.replicaCount = min(3, int64(len(m.brokers)))
 	if name == offsetsTopic {
 		t.rates = []float64{0}
@@ -84,7 +86,9 @@ func (t *topic) settings(s settings) configs {
 	s.number("replicas", &t.replicaCount, "of new partitions; partition 0 begins at broker 1, and so on")
 	s.toggle("leaderless", &t.isLeaderless, "the controller elects no leaders")
 	s.Func("rate", "records a second in each partition, or a list by partition", t.setRates)
+	s.number("surge", &t.surge, "multiplies the rates")
 	s.number("size", &t.recordBytes, "the bytes of a record")
+	s.number("neighbour", &t.neighbourBytes, "the bytes a second that another group commits to each partition of the offsets topic")
 	s.duration("clock", &t.clock, "how far timestamps are ahead")
 	s.duration("new-producer-every", &t.producerEvery, "each writes one record")
 	s.withNumber("write", t.writeEverywhere, "writes so many records to each partition")
@@ -150,7 +154,8 @@ func (t *topic) settle() {
 func (t *topic) pass(step time.Duration) {
 	const retentionEvery = 10 * time.Second
 	for i, p := range t.partitions {
-		p.write(t.model.share(t.rates[i%len(t.rates)], step))
+		p.write(t.surge * t.model.share(t.rates[i%len(t.rates)], step))
+		p.storeNeighbour()
 		if t.model.now%cmp.Or(t.checkEvery, retentionEvery) == 0 && t.config("cleanup.policy") == "delete" {
 			p.applyRetention()
 		}

@@ -20,6 +20,8 @@ type timeline struct {
 	events       []event
 	expectations []expectation
 	until        time.Duration
+	periods      []period      // of the incident
+	fades        time.Duration // from then on, Kafka keeps too little of it for a first call
 }
 
 // event changes the model.
@@ -65,7 +67,7 @@ func parse(text string) (all []*timeline, err error) {
 		case len(words) == 1:
 			err = errors.New("the line is incomplete")
 		case words[0] == "case":
-			all = append(all, &timeline{name: strings.TrimSuffix(words[1], ":")})
+			all = append(all, &timeline{name: strings.TrimSuffix(words[1], ":"), fades: forever})
 		case len(all) == 0:
 			err = errors.New("the line belongs to no case")
 		default:
@@ -84,11 +86,24 @@ func (c *timeline) addLine(words []string) (err error) {
 		c.twin = words[1]
 	case "until":
 		c.until, err = time.ParseDuration(words[1])
+	case "lasts":
+		err = c.addPeriod(words[1:])
+	case "fades":
+		c.fades, err = time.ParseDuration(words[1])
 	case "want", "may":
 		err = c.addExpectation(words)
 	default:
 		err = c.addEvent(words)
 	}
+	return err
+}
+
+func (c *timeline) addPeriod(words []string) (err error) {
+	p := period{to: forever}
+	if p.from, err = time.ParseDuration(words[0]); err == nil && len(words) > 1 {
+		p.to, err = time.ParseDuration(words[1])
+	}
+	c.periods = append(c.periods, p)
 	return err
 }
 
@@ -139,7 +154,12 @@ func (c *timeline) addExpectation(words []string) (err error) {
 	e.label = words[3]
 	e.subject = words[4]
 	e.texts = words[5:]
-	if e.at, err = time.ParseDuration(words[2]); err != nil {
+	from, to, hasEnd := strings.Cut(words[2], "..")
+	e.until = forever
+	if e.at, err = time.ParseDuration(from); err == nil && hasEnd {
+		e.until, err = time.ParseDuration(to)
+	}
+	if err != nil {
 		return err
 	}
 	for e.way = range strings.SplitSeq(strings.NewReplacer("all", "first,5s,1m,5m", "history", "5s,1m,5m").Replace(words[1]), ",") {

@@ -1,0 +1,150 @@
+package timelines
+
+import (
+	"fmt"
+	"hash/crc32"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/seed"
+)
+
+const (
+	sweepFrom = -10 * time.Second
+	sweepTo   = 7 * time.Minute // longer than max.poll.interval.ms, and than the rebalances that a history keeps
+)
+
+// TestSweep makes a first call at every moment of each timeline, and compares it with what the model really did.
+func TestSweep(t *testing.T) {
+	every, chosen := 85*time.Second, uint64(1)
+	if need.Full() {
+		every, chosen = 5*time.Second, seed.New(t)
+	}
+	for _, c := range readTimelines(t) {
+		name := uint64(crc32.ChecksumIEEE([]byte(c.name)))
+		if !need.Full() && name%4 > 0 {
+			continue
+		}
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			for _, mistake := range sweep(t, c, every, rand.New(rand.NewPCG(chosen, name))) {
+				t.Error(mistake)
+			}
+		})
+	}
+}
+
+// firstCall is the result of a call without a history. Its times count from the beginning of the incident.
+type firstCall struct {
+	began, ended time.Duration
+	snapshot     *admin.Snapshot
+	err          error
+}
+
+// sweep returns the mistakes of the calls, each with the first call that makes it.
+func sweep(t *testing.T, c *timeline, every time.Duration, random *rand.Rand) []string {
+	t.Helper()
+	harmless := chooseHarmlessEvents(c, random)
+	t.Logf("harmless events: %v", harmless)
+	from := sweepFrom + time.Duration(random.Int64N(every.Milliseconds()))*time.Millisecond
+	calls := make([]firstCall, (sweepTo-from)/every+1)
+	var m *model
+	synctest.Test(t, func(t *testing.T) {
+		m = newModel(t, slices.Concat(c.events, harmless), time.Now().Add(-sweepFrom))
+		o := &operator{t: t, model: m, cfg: m.clientConfig()}
+		var running sync.WaitGroup
+		for i := range calls {
+			call := &calls[i]
+			call.began = from + time.Duration(i)*every
+			time.Sleep(time.Until(m.zero.Add(call.began)))
+			running.Go(func() {
+				call.snapshot, call.err = o.call()
+				call.ended = time.Since(m.zero)
+			})
+		}
+		running.Wait()
+		time.Sleep(time.Minute) // in virtual time, for the responses that are still on their way
+	})
+	return witness{timeline: c, model: m}.review(calls)
+}
+
+// review returns each sort of mistake once, with the moments at which it was made.
+func (w witness) review(calls []firstCall) (mistakes []string) {
+	var sorts []string
+	examples := map[string]string{}
+	moments := map[string][]time.Duration{}
+	for i, call := range calls {
+		if call.err != nil {
+			return []string{fmt.Sprintf("at %s: %v", call.began, call.err)}
+		}
+		for _, m := range w.check(call, calls[:i]) {
+			if examples[m.sort] == "" {
+				sorts = append(sorts, m.sort)
+				examples[m.sort] = strings.TrimSpace(m.detail + "\n" + describeAll(&call.snapshot.Judgement))
+			}
+			moments[m.sort] = append(moments[m.sort], call.began.Truncate(time.Second))
+		}
+	}
+	for _, sort := range sorts {
+		at := slices.Compact(moments[sort])
+		mistakes = append(mistakes, fmt.Sprintf("%s, in %d calls from %s to %s: %s", sort, len(at), at[0], at[len(at)-1], examples[sort]))
+	}
+	return mistakes
+}
+
+// chooseHarmlessEvents returns a burst, a restart, a deployment or nothing. They end one to five minutes before the incident. Only a
+// group that has worked undisturbed until then gets one.
+func chooseHarmlessEvents(c *timeline, random *rand.Rand) []event {
+	const topic, group = "orders", "billing"
+	isOfGroup := func(e event) bool { return e.name == group && e.at == fromBeginning }
+	isLimited := func(e event) bool { return isOfGroup(e) && strings.Contains(strings.Join(e.settings, " "), "speed=") }
+	isEarly := func(e event) bool { return e.at != fromBeginning && e.at < 0 || e.at == fromBeginning && e.every > 0 }
+	if !slices.ContainsFunc(c.events, isOfGroup) || slices.ContainsFunc(c.events, isEarly) {
+		return nil
+	}
+	end := -time.Duration(60+random.IntN(240)) * time.Second
+	if slices.ContainsFunc(c.events, isLimited) { // it needs time for the backlog
+		end -= 2 * time.Minute
+	}
+	change := func(before time.Duration, noun, name, setting string) event {
+		return event{at: end - before, noun: noun, name: name, settings: []string{setting}}
+	}
+	choices := [][]event{
+		nil,
+		{change(35*time.Second, "topic", topic, "surge=4"), change(0, "topic", topic, "surge=1")},
+		{change(20*time.Second, "group", group, "stop"), change(0, "group", group, "start")},
+		{
+			change(20*time.Second, "group", group, "replace=0"),
+			change(10*time.Second, "group", group, "replace=1"),
+			change(0, "group", group, "replace=2"),
+		},
+	}
+	return choices[random.IntN(len(choices))]
+}
+
+func (e event) String() string { return fmt.Sprint(e.at, " ", e.noun, " ", e.name, " ", e.settings) }
+
+func TestTheSweepNoticesWrongResults(t *testing.T) {
+	const slow = "case slow\ntwin other\ntopic orders\ngroup billing\n0s group billing speed=1\nwant all 2m behind billing\n"
+	for lines, want := range map[string]string{
+		"lasts 1m":                           "wrong beginning",
+		"lasts 0s\n2m group billing speed=0": "no longer named",
+		"0s topic orders surge=2\nlasts 2m":  "wrong rates",
+		"1m topic orders leaderless":         "unexpected",
+	} {
+		cases, err := parse(slow + lines)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(sweep(t, cases[0], time.Minute, rand.New(rand.NewPCG(1, 1))), "\n"); !strings.Contains(got, want) {
+			t.Errorf("%q: the mistakes lack %q:\n%s", lines, want, got)
+		}
+	}
+}
