@@ -42,7 +42,7 @@ func foldEffects(all []*Finding) []*Finding {
 	for i, f := range all {
 		if results := effects[f.Key()]; len(results) > 0 {
 			cause := *f
-			cause.Evidence = slices.Concat(f.Evidence, listFindings("As a result, ", results))
+			cause.Evidence = slices.Concat(f.Evidence, listFindings("As a result, ", results, len(results)))
 			lines[i] = &cause
 			isShown[f.Key()] = true
 		}
@@ -75,7 +75,7 @@ func sharedLine(all []*Finding) *Finding {
 	line := &Finding{Kind: FindingKind(kind), Subject: subject, Alias: first.Alias, Since: first.Since, Advice: first.Advice}
 	count := human.Plural(countSubjects(all), string(first.Kind.Subject()))
 	line.Summary = fmt.Sprintf("%s, such as %s: %s", count, first.Subject, first.Summary)
-	line.Evidence = listFindings("", all)
+	line.Evidence = listFindings("", all, mostFolded)
 	return line
 }
 
@@ -94,9 +94,9 @@ func countSubjects(all []*Finding) int {
 // IsShared reports whether a line of [Fold] stands for many findings.
 func (f *Finding) IsShared() bool { return strings.HasSuffix(f.Alias, f.Subject) && f.Alias == f.Key() }
 
-func listFindings(prefix string, all []*Finding) (lines []string) {
+func listFindings(prefix string, all []*Finding, most int) (lines []string) {
 	for i, f := range all {
-		if more := len(all) - i; i == mostFolded && more > 1 {
+		if more := len(all) - i; i == most && more > 1 {
 			return append(lines, "and "+human.Count(int64(more))+" more")
 		}
 		lines = append(lines, fmt.Sprintf("%s%s is %s: %s", prefix, f.Subject, f.Kind, f.Summary))

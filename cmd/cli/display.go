@@ -131,10 +131,16 @@ func IsTerminal(s any) bool {
 
 // ColumnsOf returns the width of a terminal, 0 if w is not one or cannot move its cursor.
 func ColumnsOf(w io.Writer) int {
+	columns, _ := SizeOf(w)
+	return columns
+}
+
+// SizeOf is [ColumnsOf] with the height.
+func SizeOf(w io.Writer) (columns, rows int) {
 	d, ok := w.(*Display)
 	if !ok || !d.terminal || IsDumb() {
-		return 0
+		return 0, 0
 	}
-	width, _, _ := term.GetSize(int(d.file.Fd()))
-	return width
+	columns, rows, _ = term.GetSize(int(d.file.Fd()))
+	return columns, rows
 }

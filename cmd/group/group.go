@@ -77,7 +77,7 @@ The rows below the tables compare writes and reads before and now. They come fro
 				printGroup(&a.Streams, g)
 				past := describePast(a, g)
 				found = withoutLines(found, past)
-				_, err = fmt.Fprint(a.Out, past, status.DescribeFindings(found, s.At), status.DescribeUnjudged(a, unjudged, s))
+				_, err = fmt.Fprint(a.Out, past, status.DescribeFindings(a.Out, found, s.At), status.DescribeUnjudged(a, unjudged, s))
 				return err
 			})
 		},

@@ -97,68 +97,6 @@ func countFindings(all []Finding) (urgent, risks int) {
 	return urgent, risks
 }
 
-// The limits of the text about findings, so that the worst one stays on the screen.
-const (
-	mostExplained    = 10 // findings with evidence and advice; the others get one line
-	mostRiskEvidence = 4  // lines
-)
-
-// DescribeFindings returns each finding with its evidence and advice. Muted findings share a line.
-func DescribeFindings(all []Finding, now time.Time) string {
-	var b strings.Builder
-	shown := foldFindings(all)
-	for i, f := range shown {
-		if i <= mostExplained {
-			b.WriteString("\n")
-		}
-		b.WriteString(f.headline(now) + "\n")
-		if i >= mostExplained {
-			continue
-		}
-		for _, line := range f.details() {
-			b.WriteString("        " + plain.Line(line) + "\n")
-		}
-	}
-	if len(shown) > mostExplained {
-		b.WriteString("        -o json has the evidence of all findings\n")
-	}
-	if muted := describeMuted(all); muted != "" {
-		b.WriteString("\nmuted: " + plain.Line(muted) + "\n")
-	}
-	return b.String()
-}
-
-func (f Finding) headline(now time.Time) string {
-	severity := "risk  "
-	if f.Urgent {
-		severity = "URGENT"
-	}
-	line := plain.Line(fmt.Sprintf("%s  %s  %s: %s", severity, f.Subject, f.Kind, f.Summary))
-	age := now.Sub(f.Since)
-	if age < time.Second {
-		return line
-	}
-	clock := "15:04"
-	if age >= 12*time.Hour {
-		clock = "2006-01-02 15:04"
-	}
-	return fmt.Sprintf("%s  (since %s, for %s)", line, f.Since.Local().Format(clock), human.Age(age))
-}
-
-func (f Finding) details() []string {
-	lines := slices.Clone(f.Evidence)
-	if more := len(lines) - mostRiskEvidence; !f.Urgent && more > 1 {
-		lines = append(lines[:mostRiskEvidence], fmt.Sprintf("and %d more lines, with -o json", more))
-	}
-	if f.Advice != "" {
-		lines = append(lines, "-> "+f.Advice)
-	}
-	if f.Command != "" {
-		lines = append(lines, "   "+f.Command)
-	}
-	return lines
-}
-
 // describeMuted lists the patterns that mute findings, with the number of findings of each wildcard.
 func describeMuted(all []Finding) string {
 	counts := map[string]int{}

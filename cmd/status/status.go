@@ -28,7 +28,8 @@ func NewStatus(a *cli.App) *cobra.Command {
 		Use:        "status",
 		SuggestFor: []string{"health", "info", "describe"},
 		Short:      "Say whether the cluster is healthy, and what needs attention",
-		Long: `Name what is wrong with the cluster, the worst first, with the evidence and what helps.
+		Long: `Name what is wrong with the cluster, the worst first. Each subject gets a line, and the evidence and what helps follow.
+On a terminal, they follow for the worst subject only, so that the output fits on one screen. --details and a pipe get all of them.
 
 URGENT means that records are lost or work has stopped. Every other finding is a risk. Some findings need a history. For a group
 whose records wait, kdrill reads the last 15 minutes from Kafka's logs; KDRILL_WITHOUT_PAST=1 turns that off. More comes from the recording
@@ -45,7 +46,8 @@ suspected problem. They warn on standard error if the configs of topics or the s
 Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. ` + kclient.WithoutZooKeeperVariable + `=1 turns that off.
 
 -o prometheus prints health, lag and findings for the textfile collector of Prometheus' node exporter.`,
-		Example: "  kdrill status --strict=urgent\n  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
+		Example: "  kdrill status --details\n  kdrill status --strict=urgent\n" +
+			"  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
 		Args:    cli.NoArgs,
 		RunE:    func(c *cobra.Command, _ []string) error { return status(c.Context(), a, f) },
 
@@ -53,6 +55,7 @@ Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. `
 	}
 	c.Flags().Var(&f.strict, "strict", "exit with status 1 if there is a finding that is not muted; --strict=urgent: only urgent ones")
 	c.Flags().Lookup("strict").NoOptDefVal = string(strictAll)
+	c.Flags().BoolVar(&f.showsDetails, "details", false, "show the evidence and advice of all findings, as in a pipe")
 	ObserveFlag(c, &f.observe)
 	c.Flags().StringArrayVar(&f.mute, "mute", nil,
 		"mute findings of this cluster from now on, also in the console: KIND:SUBJECT, where * matches any text; may be repeated")
@@ -70,6 +73,7 @@ type statusFlags struct {
 	muteFile     MuteFile
 
 	isZooKeeperBack bool
+	showsDetails    bool
 }
 
 func ObserveFlag(c *cobra.Command, d *time.Duration) {
@@ -104,7 +108,7 @@ func status(ctx context.Context, a *cli.App, f statusFlags) error {
 	if a.Output == prometheusOutput && !misused && ctx.Err() == nil { // an empty file would look like a cluster without findings
 		err = errors.Join(err, writeMetrics(a.Out, a.Name(), status, time.Now()))
 	} else if err == nil {
-		err = printStatus(a, status)
+		err = printStatus(a, status, f.showsDetails)
 	}
 	if err == nil && f.strict.isOn() {
 		for _, text := range blindSpots(status) {
@@ -184,14 +188,29 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 	return status, nil
 }
 
-func printStatus(a *cli.App, status clusterStatus) error {
+func printStatus(a *cli.App, status clusterStatus, showsDetails bool) error {
 	if a.Output == "json" {
 		return a.PrintJSON(status)
 	}
 	s := status.snapshot
-	_, err := fmt.Fprint(a.Out, status.summary(a.Name()), DescribeFindings(status.Findings, s.At),
-		describeHistory(s), DescribeUnjudged(a, status.Unjudged, s))
+	unchecked := slices.Concat(status.Unjudged, noteSpeedOfWrites(s))
+	p := page{
+		verdict: status.summary(a.Name()), findings: status.Findings,
+		notes: describeHistory(s) + DescribeUnjudged(a, unchecked, s), unchecked: len(unchecked),
+	}
+	_, err := fmt.Fprint(a.Out, layoutFor(a.Out, s.At, showsDetails).arrange(p))
 	return err
+}
+
+// noteSpeedOfWrites returns a line if replicated topics have records, and no broker was found slow. A late follower only shows while a
+// write waits for it, so rare writes may be slow unnoticed. That limit is permanent, so it is no entry in JSON or in the metrics.
+func noteSpeedOfWrites(s *admin.Snapshot) []string {
+	isReplicated := func(t *admin.Topic) bool { return !t.Internal && t.Totals().Replicas > 1 && t.End() > 0 }
+	isSlow := func(f admin.Finding) bool { return f.Kind == admin.Slow }
+	if !slices.ContainsFunc(s.Topics, isReplicated) || slices.ContainsFunc(s.Judgement.Findings, isSlow) {
+		return nil
+	}
+	return []string{"the speed of writes: kdrill writes nothing, and may miss a slow broker"}
 }
 
 // originOf returns the original of a local copy, and nil for other clusters.
