@@ -2,10 +2,13 @@ package cluster
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
+	"sync"
 	"time"
+
+	"github.com/gofrs/flock"
 )
 
 // ownedMark is the content of [TemporaryFile] if the process that has created the cluster holds a lock on the file. A lock works where
@@ -15,29 +18,28 @@ const ownedMark = "locked by the creator\n"
 // unownedLifetime is the time after which a temporary cluster of an older release counts as abandoned, if it has no processes.
 const unownedLifetime = 24 * time.Hour
 
+// heldMarks has the locks of [markTemporary] as keys. The garbage collector would close their files.
+var heldMarks sync.Map
+
 // markTemporary creates or removes [TemporaryFile]. This process holds the lock on it until it ends.
 func markTemporary(dir string, temporary bool) error {
 	path := filepath.Join(dir, TemporaryFile)
 	if err := os.RemoveAll(path); err != nil || !temporary {
 		return err
 	}
-	fd, err := syscall.Open(path, syscall.O_CREAT|syscall.O_RDWR|syscall.O_CLOEXEC, 0o600) // the garbage collector would close an os.File
-	if err != nil {
-		return &os.PathError{Op: "create", Path: path, Err: err}
+	lock := flock.New(path, flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	if err := lock.Lock(); err != nil {
+		return fmt.Errorf("lock %s: %w", path, err)
 	}
-	if err := syscall.Flock(fd, syscall.LOCK_EX); err != nil {
-		return &os.PathError{Op: "lock", Path: path, Err: err}
-	}
+	heldMarks.Store(lock, nil)
 	return os.WriteFile(path, []byte(ownedMark), 0o600)
 }
 
 // isAbandoned reports whether dir has a temporary cluster whose creator has ended.
 func isAbandoned(dir string) bool {
-	mark, err := os.Open(filepath.Join(dir, TemporaryFile))
-	if err != nil {
-		return false
-	}
+	mark := flock.New(filepath.Join(dir, TemporaryFile), flock.SetFlag(os.O_RDONLY))
 	defer mark.Close()
+	isUnowned, _ := mark.TryRLock()
 	info, err := mark.Stat()
 	if err != nil {
 		return false
@@ -45,7 +47,7 @@ func isAbandoned(dir string) bool {
 	if info.Size() == 0 {
 		return time.Since(info.ModTime()) > unownedLifetime && len(Processes(dir)) == 0
 	}
-	return syscall.Flock(int(mark.Fd()), syscall.LOCK_SH|syscall.LOCK_NB) == nil
+	return isUnowned
 }
 
 // RemoveAbandoned deletes the temporary clusters that have lost their creator and their supervisor, as after a power failure or the end

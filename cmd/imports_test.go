@@ -54,7 +54,7 @@ const observerPackage = "kdrill/admin/observe"
 // allowedModules contains the modules that a folder may use besides the standard library. The longest matching name
 // applies. Folders without an entry may use any module.
 var allowedModules = map[string][]string{
-	"kdrill/cluster":              {"go.yaml.in/yaml"},
+	"kdrill/cluster":              {"go.yaml.in/yaml", "github.com/gofrs/flock"},
 	"kdrill/cluster/clone":        {"github.com/twmb/franz-go"},
 	"kdrill/cluster/drill/check":  {"github.com/twmb/franz-go"},
 	"kdrill/cluster/drill/report": {"maragu.dev/gomponents"},

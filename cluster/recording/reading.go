@@ -63,14 +63,11 @@ func (r LastReading) Load(now time.Time) *admin.Snapshot {
 		return nil
 	}
 	// The file is opened twice, and another job may have replaced it in between.
-	lock, err := os.Open(filepath.Dir(r.path))
+	unlock, err := atomicfile.LockFolderWithin(filepath.Dir(r.path), lockTimeout)
 	if err != nil {
 		return nil
 	}
-	defer func() { _ = lock.Close() }()
-	if lockSoon(lock) != nil {
-		return nil
-	}
+	defer unlock()
 	return r.load(now)
 }
 
@@ -108,14 +105,11 @@ func (r LastReading) Save(s *admin.Snapshot) error {
 	if err := makeOwnFolder(dir); err != nil {
 		return err
 	}
-	lock, err := os.Open(dir)
+	unlock, err := atomicfile.LockFolderWithin(dir, lockTimeout)
 	if err != nil {
 		return err
 	}
-	defer func() { _ = lock.Close() }()
-	if err := lockSoon(lock); err != nil {
-		return err
-	}
+	defer unlock()
 	if err := atomicfile.Write(r.path, data, 0o600, false); err != nil {
 		return err
 	}
@@ -123,18 +117,8 @@ func (r LastReading) Save(s *admin.Snapshot) error {
 	return nil
 }
 
-// lockSoon takes the lock of a file. It gives up after some seconds, so that a halted process does not block all later ones.
-func lockSoon(f *os.File) error {
-	const pause, limit = 10 * time.Millisecond, 3 * time.Second
-	for range limit / pause {
-		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if !errors.Is(err, syscall.EWOULDBLOCK) && !errors.Is(err, syscall.EINTR) {
-			return err
-		}
-		time.Sleep(pause)
-	}
-	return fmt.Errorf("another process has locked %s", f.Name())
-}
+// lockTimeout limits the wait for another process that saves a reading.
+const lockTimeout = 3 * time.Second
 
 // makeOwnFolder creates a folder. With sudo, the home may be another user's, who could no longer use a folder that root has created.
 func makeOwnFolder(dir string) error {

@@ -15,7 +15,6 @@ import (
 	"reflect"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
 
 	"kdrill/internal/atomicfile"
@@ -82,9 +81,9 @@ func decode(data []byte, pointer any) {
 func (m *file) update(pointer any, change func()) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	lock, lockErr := m.lock()
+	unlock, lockErr := m.lock()
 	if lockErr == nil {
-		defer lock.Close()
+		defer unlock()
 	}
 	before := m.read()
 	if lockErr == nil {
@@ -121,25 +120,9 @@ func (m *file) checkFormat() error {
 // lockTimeout limits the wait for a process that was suspended during an update.
 const lockTimeout = 2 * time.Second
 
-// lock locks the folder until the result is closed.
-func (m *file) lock() (*os.File, error) {
+func (m *file) lock() (unlock func(), err error) {
 	if m.path == "" {
 		return nil, errors.New("there is no state folder")
 	}
-	if err := os.MkdirAll(filepath.Dir(m.path), 0o700); err != nil {
-		return nil, err
-	}
-	folder, err := os.Open(filepath.Dir(m.path))
-	if err != nil {
-		return nil, err
-	}
-	for begun := time.Now(); ; time.Sleep(2 * time.Millisecond) {
-		err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if err == nil {
-			return folder, nil
-		}
-		if !errors.Is(err, syscall.EWOULDBLOCK) || time.Since(begun) > lockTimeout {
-			return nil, errors.Join(err, folder.Close())
-		}
-	}
+	return atomicfile.LockFolderWithin(filepath.Dir(m.path), lockTimeout)
 }

@@ -20,6 +20,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 )
 
 // Folder is the environment variable with the folder of all containers.
@@ -52,12 +54,13 @@ func (c *container) folder() string {
 
 // locked calls f while no other process uses the folder of the container. It does nothing if the folder was removed.
 func (c *container) locked(f func()) {
-	lock, err := os.OpenFile(filepath.Join(c.folder(), "lock"), os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
+	lock := flock.New(filepath.Join(c.folder(), "lock"))
+	err := lock.Lock()
+	if _, isUnopened := errors.AsType[*os.PathError](err); isUnopened {
 		return
 	}
+	check(err)
 	defer lock.Close()
-	check(syscall.Flock(int(lock.Fd()), syscall.LOCK_EX))
 	if _, err := os.Stat(c.folder()); err == nil {
 		f()
 	}

@@ -13,8 +13,9 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 )
 
 // The files of a log directory that do not belong to a partition.
@@ -44,7 +45,7 @@ type Dir struct {
 	log   *slog.Logger
 	clean bool  // the last process closed it cleanly
 	epoch int64 // see [Dirs.Epoch]
-	lock  *os.File
+	lock  *flock.Flock
 	root  *os.Root // used to create, rename and remove folders; it prevents access outside of the directory
 
 	space    space
@@ -97,15 +98,15 @@ func (d *Dir) within(path string) string {
 }
 
 func (d *Dir) acquire() error {
-	f, err := os.OpenFile(filepath.Join(d.path, lockFile), os.O_RDWR|os.O_CREATE, 0o644)
-	if err != nil {
+	l := flock.New(filepath.Join(d.path, lockFile), flock.SetFlag(os.O_RDWR|os.O_CREATE), flock.SetPermissions(0o644))
+	isLocked, err := l.TryLock()
+	if _, isUnopened := errors.AsType[*os.PathError](err); isUnopened {
 		return storage("open "+lockFile, err)
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		f.Close()
-		return fmt.Errorf("%w: another process holds %s: stop it first", ErrLocked, filepath.Join(d.path, lockFile))
+	if !isLocked {
+		return fmt.Errorf("%w: another process holds %s: stop it first", ErrLocked, l.Path())
 	}
-	d.lock = f
+	d.lock = l
 	return nil
 }
 

@@ -5,8 +5,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"syscall"
 	"testing"
+
+	"github.com/gofrs/flock"
 )
 
 // The versions of Apache Kafka for tests: the last one with ZooKeeper, and one without.
@@ -71,14 +72,11 @@ func kept(t testing.TB, name, what string, make func(folder, draft string) error
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	lock, err := os.Create(filepath.Join(folder, "lock"))
-	if err != nil {
+	lock := flock.New(filepath.Join(folder, "lock"))
+	if err := lock.Lock(); err != nil { // several packages may be tested at the same time
 		t.Fatal(err)
 	}
 	defer lock.Close()
-	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil { // several packages may be tested at the same time
-		t.Fatal(err)
-	}
 	libs, draft := filepath.Join(folder, "libs"), filepath.Join(folder, "draft")
 	if _, err := os.Stat(libs); err == nil {
 		return libs
