@@ -170,7 +170,8 @@ var costlyTypes = []string{kafkaClientPackage + ".Client", "github.com/pierrec/l
 
 func TestWidelyImportedTypesHideCostlyOnes(t *testing.T) {
 	files := map[string]string{}
-	listed := goList(t, "-export", "-f", "{{.ImportPath}} {{.Export}}", "../admin/...", "../tui/...", "../cluster", "./cli")
+	const format = "{{.ImportPath}} {{.Export}}"
+	listed := goList(t, "-export", "-f", format, "../admin/...", "../tui/...", "../cluster", "../cluster/measure", "./cli")
 	for line := range strings.Lines(listed) {
 		name, file, _ := strings.Cut(strings.TrimSpace(line), " ")
 		files[name] = file

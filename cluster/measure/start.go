@@ -21,7 +21,7 @@ type startup struct {
 }
 
 // prepareStart removes the leftovers of a start that was killed, and checks that the clients can start.
-func (t Team) prepareStart(ctx context.Context, clients []Client) (_ *startup, err error) {
+func prepareStart(ctx context.Context, t Team, clients []Client) (_ *startup, err error) {
 	note, err := t.lockNote(ctx)
 	if err != nil {
 		return nil, err

@@ -169,7 +169,7 @@ func (t Team) start(ctx context.Context, clients []Client) error {
 	if err := check(clients); err != nil {
 		return err
 	}
-	s, err := t.prepareStart(ctx, clients)
+	s, err := prepareStart(ctx, t, clients)
 	if err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (t Team) StartTwin(ctx context.Context, topic string, clients ...Client) ([
 	if err := check(clients); err != nil {
 		return nil, err
 	}
-	s, err := t.prepareStart(ctx, clients)
+	s, err := prepareStart(ctx, t, clients)
 	if err != nil {
 		return nil, err
 	}
