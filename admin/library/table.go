@@ -7,7 +7,7 @@ import "time"
 // Sources of the defaults: ProducerConfig, ConsumerConfig and Metadata.timeToAllowUpdate of Apache's kafka-clients 4.1.1,
 // CONFIGURATION.md of librdkafka (July 2026), and config.go of franz-go 1.22.4. The pause between requests for metadata
 // grows up to retry.backoff.max.ms in the first two, and is MetadataMinAge in franz-go, where a write may take
-// ProduceRequestTimeout and RequestTimeoutOverhead together. Its longest wait was measured: see docs/clients.md.
+// ProduceRequestTimeout and RequestTimeoutOverhead together. Its longest wait was measured: see docs/figures.md.
 //
 // The openings were recorded with kafka-go 0.4.51, KafkaJS 2.2.4 and aiokafka 0.14.0. cmd/dev/compare/defaults tests them.
 var table = []Library{java, librdkafka, franzGo, sarama, kafkaGo, nestJS, kafkaJS, faust, aiokafka, kafkaPython}

@@ -173,13 +173,29 @@ func TestNamedPagesExist(t *testing.T) {
 	}
 }
 
-func TestReadmeLinksToEveryPage(t *testing.T) {
+func TestIndexLinksToEveryPage(t *testing.T) {
 	t.Parallel()
-	links := parseMarkdown([]byte(read(t, filepath.Join(repository, "README.md")))).links
+	links := parseMarkdown([]byte(read(t, filepath.Join(repository, "docs", "index.md")))).links
 	paths, _ := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
 	for _, path := range paths {
-		if page := "docs/" + filepath.Base(path); !slices.Contains(links, page) {
-			t.Errorf("README.md has no link to %s", page)
+		if page := filepath.Base(path); page != "index.md" && !slices.Contains(links, page) {
+			t.Errorf("docs/index.md has no link to %s", page)
+		}
+	}
+}
+
+func TestReadmeLinksToTheGuidesAndTheIndex(t *testing.T) {
+	t.Parallel()
+	_, section, _ := strings.Cut(read(t, filepath.Join(repository, "docs", "index.md")), "\n## Guides\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	guides := parseMarkdown([]byte(section)).links
+	if len(guides) == 0 {
+		t.Fatal("docs/index.md lists no guides")
+	}
+	links := parseMarkdown([]byte(read(t, filepath.Join(repository, "README.md")))).links
+	for _, page := range append(guides, "index.md") {
+		if !slices.Contains(links, "docs/"+page) {
+			t.Errorf("README.md has no link to docs/%s", page)
 		}
 	}
 }

@@ -2,7 +2,7 @@
 //
 // For each fault, it starts a cluster with a proxy, and two small programs for each library: one writes, one reads. Two
 // more run without the proxy. It prints the longest waits that they saw themselves, and the ones that the proxy reports.
-// With -responses, it tests whether libraries understand each error that the proxy can return. docs/clients.md has the figures.
+// With -responses, it tests whether libraries understand each error that the proxy can return. docs/figures.md has the figures.
 //
 // [stage] is the cluster, [process] is one program, and [feeder] writes the records that the programs read, past the
 // proxy and with short timeouts. So a reader that waits does so for its own reasons.

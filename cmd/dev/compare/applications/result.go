@@ -184,7 +184,7 @@ func (s spread) compare(others spread) int {
 	return 0
 }
 
-// waitTable returns the table of docs/clients.md: for each library and fault, the longest wait of all runs without the proxy.
+// waitTable returns the table of docs/figures.md: for each library and fault, the longest wait of all runs without the proxy.
 func waitTable(faults []fault, clients []library, all []result) string {
 	faults = measuredDirectly(faults, all)
 	head := []string{"library"}
