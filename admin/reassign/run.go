@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -111,7 +112,7 @@ func (r *run) report(failure error) {
 	}
 	hold := ""
 	if p.Hold != "" {
-		hold = "The plan waits: " + p.Hold + "."
+		hold = "The plan waits: " + strings.TrimSuffix(p.Hold, ".") + "."
 	}
 	if p.State == PlanPaused {
 		hold = "The plan is paused: kdrill topic move --continue continues it."

@@ -32,9 +32,9 @@ func (w *world) chooseWish() {
 	t, p := w.somePartition()
 	switch w.chance.IntN(10) {
 	case 0, 1:
-		o.Off = w.someBrokers(1, all)
+		o.Off = []int32{pick(w, p.Replicas...)}
 	case 2, 3:
-		o.Off = slices.Sorted(slices.Values(w.someBrokers(pick(w, 1, 1, 2), all)))
+		o.Off = slices.Sorted(slices.Values(w.someBrokers(pick(w, 1, 1, 1, 2), all)))
 		o.retires = true
 	case 4:
 		o.Balance = true
@@ -54,7 +54,7 @@ func (w *world) chooseWish() {
 	case 9:
 		o.balancesDirs = true
 	}
-	o.Throttle = pick[int64](w, 0, 4e6, 4e6, 10e6)
+	o.Throttle = pick[int64](w, 0, 2e6, 4e6, 4e6)
 	o.MovesPerBroker = pick(w, 0, 0, 1, 2)
 	o.AtOnce = !o.retires && !o.balancesDirs && w.oneIn(8)
 	w.wish = o
@@ -126,7 +126,9 @@ func (w *world) repeat(c *computer) {
 			o.topicIDs[t.Name] = t.ID
 		}
 	}
-	c.pausedAt = time.Time{}
+	if len(w.processes) > 0 {
+		c.mayResume()
+	}
 	w.spawn(c, fmt.Sprint(line, ", at once: ", o.AtOnce, o.Assignments), run, func(p *process, done string, err error) {
 		p.checkError(err)
 		if err == nil && !o.AtOnce {
@@ -170,7 +172,7 @@ func (w *world) pause(c *computer) {
 		return p.executor().Steer(ctx, reassign.Steering{Pause: true})
 	}
 	w.spawn(c, "--pause", steer, func(_ *process, _ string, err error) {
-		if err == nil {
+		if err == nil && time.Since(c.resumedAt) > time.Minute {
 			c.pausedAt = time.Now()
 		}
 	})
@@ -186,6 +188,7 @@ func (w *world) changeRate(c *computer) {
 }
 
 func (w *world) resume(c *computer) {
+	c.mayResume()
 	run := func(ctx context.Context, p *process) (string, error) {
 		return p.executor().Run(ctx, reassign.Request{Continue: true}, p.listener())
 	}
@@ -198,6 +201,7 @@ func (w *world) resume(c *computer) {
 }
 
 func (w *world) goBack(c *computer) {
+	c.mayResume()
 	back := reassign.Request{Back: true, Throttle: w.wish.Throttle}
 	run := func(ctx context.Context, p *process) (string, error) { return p.move(ctx, back, 0) }
 	w.spawn(c, "--back", run, func(p *process, _ string, err error) { p.checkError(err) })

@@ -2,6 +2,7 @@ package reassign_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -28,12 +29,15 @@ func (w *world) events() []func() {
 
 // schedule lets events happen at any time, or just before any request.
 func (w *world) schedule() {
-	for range w.chance.IntN(7) {
+	if w.oneIn(3) {
+		w.beforeStop = w.createTopic
+	}
+	for range 1 + w.chance.IntN(8) {
 		event := pick(w, w.events()...)
 		if w.oneIn(2) {
-			w.after(w.between(0, pick(w, 3*time.Second, 12*time.Second, 40*time.Second)), event)
+			w.after(w.between(0, pick(w, 6*time.Second, 15*time.Second, 40*time.Second)), event)
 		} else {
-			n := 1 + w.chance.IntN(pick(w, 40, 150))
+			n := 1 + w.chance.IntN(pick(w, 60, 200))
 			w.atRequest[n] = append(w.atRequest[n], event)
 		}
 	}
@@ -67,12 +71,12 @@ func (w *world) killOldReplicas() {
 	o := pick(w, moving...)
 	for _, id := range o.Origin() {
 		if slices.Contains(o.Removing, id) {
-			w.after(w.between(5*time.Second, 20*time.Second), func() { w.killFor(id, 50*time.Second) })
+			w.after(w.between(10*time.Second, 25*time.Second), func() { w.killFor(id, 50*time.Second) })
 		} else {
 			w.killFor(id, 70*time.Second)
 		}
 	}
-	w.after(w.between(5*time.Second, 45*time.Second), func() { w.cancel(pick(w, w.operator, w.colleague)) })
+	w.after(w.between(10*time.Second, 45*time.Second), func() { w.cancel(pick(w, w.operator, w.colleague)) })
 }
 
 func (w *world) killLeavingBroker() {
@@ -200,9 +204,17 @@ func (w *world) cancelAsOtherTool() {
 
 func (w *world) throttleAsOtherTool() {
 	b := pick(w, w.cluster.Brokers...)
-	rate := pick(w, "3000001", "")
+	rate := pick(w, "3000001", "", "0")
+	if rate == "0" { // as if another topic used it up
+		w.after(45*time.Second, func() { w.removeZeroRates(b) })
+	}
 	w.log("another tool sets the rates of broker-%d to %q", b.ID, rate)
 	setConfigs(b.Configs, reassign.Configs{model.LeaderRate: rate, model.FollowerRate: rate})
+	w.throttleLog = append(w.throttleLog, throttleEdit{at: time.Now()})
+}
+
+func (w *world) removeZeroRates(b *model.Broker) {
+	maps.DeleteFunc(b.Configs, func(_, rate string) bool { return rate == "0" })
 	w.throttleLog = append(w.throttleLog, throttleEdit{at: time.Now()})
 }
 

@@ -24,7 +24,14 @@ type computer struct {
 	folder   string
 	notes    map[int32]kclient.RetirementNote
 	previews []shownPreview
-	pausedAt time.Time // zero unless the last command about the pause was one that began it
+	pausedAt time.Time // zero unless the plan is certainly paused
+	resumedAt time.Time
+}
+
+// mayResume notes a command that can end a pause.
+func (c *computer) mayResume() {
+	c.pausedAt = time.Time{}
+	c.resumedAt = time.Now()
 }
 
 // shownPreview is a text that the user has seen, with the truth at that time.
@@ -45,6 +52,7 @@ type process struct {
 	throttle           bool // all its copies need one
 	mayStopWrites      bool // by a cancellation
 	isAtOnce           bool
+	refusesOnce        error // the answer to its next request for a move
 
 	seen         *model.Cluster // the truth at its last snapshot
 	seenAt       time.Time
@@ -250,6 +258,10 @@ func sorted[V any](all map[admin.TopicPartition]V) []admin.TopicPartition {
 
 func (p *process) Reassign(ctx context.Context, replicas map[admin.TopicPartition][]int32) (map[admin.TopicPartition]error, error) {
 	return ask(ctx, p, controller, func() (map[admin.TopicPartition]error, error) {
+		if err := p.refusesOnce; err != nil {
+			p.refusesOnce = nil
+			return nil, err
+		}
 		if len(replicas) > model.MaxRecords && p.cluster.Version != model.ZooKeeper39 {
 			return nil, kerr.UnknownServerError
 		}
@@ -406,6 +418,9 @@ func (p *process) HasBroker(id int32) bool {
 func (p *process) StopBroker(ctx context.Context, id int32) error {
 	return change(ctx, p, anyBroker, func() error {
 		p.checkEmpty("stops", p.seen, id)
+		if p.beforeStop != nil {
+			p.beforeStop()
+		}
 		p.staysDown[id] = true
 		p.beforeChange()
 		p.cluster.Kill(id)

@@ -84,7 +84,7 @@ func (p *process) checkHolds() {
 	if p.isAtOnce {
 		return
 	}
-	if at := p.computer.pausedAt; !at.IsZero() && time.Since(at) > 5*time.Second && p.storedPlan().State == reassign.PlanPaused {
+	if at := p.computer.pausedAt; !at.IsZero() && time.Since(at) > 5*time.Second {
 		p.fail("a batch begins during a pause")
 	}
 	for t, partition := range p.seen.Partitions {
@@ -137,7 +137,7 @@ var harms = []struct {
 	words   *regexp.Regexp
 	applies func(c *model.Cluster, p *model.Partition, to []int32) bool
 }{
-	{regexp.MustCompile(`acks=all|no replica that is in sync`), func(c *model.Cluster, p *model.Partition, to []int32) bool {
+	{regexp.MustCompile(`reject all writes|but writes with acks=all need|no replica that is in sync`), func(c *model.Cluster, p *model.Partition, to []int32) bool {
 		return countInSync(c, p, to) < min(c.Topic(p.Topic).MinISR, len(to))
 	}},
 	{regexp.MustCompile(`replicas? instead of`), func(_ *model.Cluster, p *model.Partition, to []int32) bool {
@@ -400,6 +400,7 @@ func (p *process) checkProgress(progress reassign.Progress) {
 
 // storedPlan has some keys of the file.
 type storedPlan struct {
+	Format         int
 	Title          string
 	State          reassign.PlanState
 	Began          time.Time

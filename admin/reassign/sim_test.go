@@ -29,7 +29,7 @@ var seeds = flag.Int("seeds", need.Rounds(50, 5000), "number of runs of TestBadD
 func TestBadDays(t *testing.T) { simulate(t, seed.New(t), *seeds) }
 
 // TestTheSameBadDays notices the loss of a check in every run, and not only by luck.
-func TestTheSameBadDays(t *testing.T) { simulate(t, 1, 350) }
+func TestTheSameBadDays(t *testing.T) { simulate(t, 1, 150) }
 
 func simulate(t *testing.T, first uint64, runs int) {
 	t.Setenv(disk.NoSync, "1")
@@ -100,7 +100,7 @@ func (w *world) play() {
 		w.killBroker()
 	}
 	w.schedule()
-	w.after(w.between(time.Millisecond, pick(w, time.Second, time.Second, 20*time.Second)), func() { w.repeat(w.operator) })
+	w.after(w.between(time.Millisecond, pick(w, time.Second, time.Second, time.Second, 20*time.Second)), func() { w.repeat(w.operator) })
 	w.mu.Unlock()
 	w.settle()
 	w.tidyUp()

@@ -40,6 +40,7 @@ type world struct {
 	requests  int
 	pending   int // events
 	atRequest map[int][]func()
+	beforeStop func() // of a broker that kdrill retires; may be nil
 
 	moves       map[admin.TopicPartition]startedMove // the last one of each partition
 	owners      map[string]string                    // of the entries of throttled lists
@@ -166,18 +167,18 @@ func (w *world) build() {
 	c.HidesRates = c.Version != model.KRaft44 && w.oneIn(4)
 	w.cluster = c
 	racks := pick(w, []string{""}, []string{""}, []string{"a", "b"}, []string{"a", "b", "c"}, []string{"a", "b", "c", ""})
-	for i := range 3 + w.chance.IntN(3) {
+	for i := range 3 + w.chance.IntN(4) {
 		c.AddBroker(racks[i%len(racks)], w.newDirs()...)
 	}
 	for range 1 + w.chance.IntN(3) {
-		w.addTopic(w.newTopicName(), 1+w.chance.IntN(6))
+		w.addTopic(w.newTopicName(), 2+w.chance.IntN(6))
 	}
 	if w.oneIn(2) {
 		c.AddBroker(pick(w, racks...), w.newDirs()...)
 	}
 	for _, b := range c.Brokers {
 		for _, dir := range b.Dirs {
-			dir.Disk.Total = max(dir.Disk.Total, c.Used(dir.Disk)*pick[int64](w, 13, 16, 25)/10)
+			dir.Disk.Total = max(dir.Disk.Total, c.Used(dir.Disk)*pick[int64](w, 14, 20, 30)/10)
 		}
 	}
 	if w.oneIn(8) { // the throttle of an operator
@@ -193,7 +194,7 @@ func (w *world) build() {
 }
 
 func (w *world) newDirs() (dirs []*model.Dir) {
-	total := pick[int64](w, 80e6, 200e6, 2e9, 2e9)
+	total := pick[int64](w, 60e6, 200e6, 2e9, 2e9, 2e9)
 	disk := &model.Disk{Total: total}
 	isShared := w.oneIn(3)
 	for i := range pick(w, 1, 1, 2, 3) {

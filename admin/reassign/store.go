@@ -50,6 +50,8 @@ type storedPlan struct {
 	Goal           goal `json:"goal,omitzero" format:"6"`
 	MovesPerBroker int  `json:"moves_per_broker,omitempty" format:"6"`
 	IsVerified     bool `json:"verified,omitempty" format:"6"` // the moves of a sent plan were seen to have arrived
+
+	isMigrated bool
 }
 
 // planStore is the file of a [storedPlan]. The process that runs the plan locks a file beside it, and the system ends that lock with
@@ -149,9 +151,10 @@ func (s *planStore) update(change func(*storedPlan)) error {
 		return err
 	}
 	change(&s.storedPlan)
-	s.fileHead = s.key.head(s.storedPlan)
 	s.version = nil
-	data, err := json.Marshal(s.storedPlan)
+	written := s.withoutMigration()
+	written.fileHead = s.key.head(written)
+	data, err := json.Marshal(written)
 	if err != nil {
 		return err
 	}

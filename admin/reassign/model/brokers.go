@@ -21,7 +21,7 @@ const (
 )
 
 // fullSpeed is the bytes that a replica copies in a second without a throttle.
-const fullSpeed = 20e6
+const fullSpeed = 6e6
 
 // NextDir returns the directory for a new replica: the one that a request has named, or else the one with the fewest replicas. That is
 // LogManager.getOrCreateLog and nextLogDirs.
