@@ -194,6 +194,9 @@ func (e Executor) endDepartures(ctx context.Context, all []departure, listener L
 // endDeparture takes an empty broker out of the cluster. Its files go last, when no new partition can be placed on it any more.
 func (e Executor) endDeparture(ctx context.Context, d departure, listener Listener) error {
 	if d.isLocal {
+		if err := e.requireGoal(ctx, goal{Off: []int32{d.id}}); err != nil { // another broker's departure may have taken a while
+			return err
+		}
 		listener.show("stopping " + d.name)
 		if err := e.Supervisor.StopBroker(ctx, d.id); err != nil {
 			return fmt.Errorf("stop %s: %w", d.name, err)

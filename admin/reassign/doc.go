@@ -13,4 +13,3 @@
 //
 // An Executor holds no state, and may be used on any goroutine. Processes share a plan through its file and a lock.
 package reassign
-

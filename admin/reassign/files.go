@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"syscall"
 
 	"kdrill/internal/stored"
 )
@@ -83,22 +82,4 @@ func readClusterFile(path string, target any) error {
 		return err
 	}
 	return json.Unmarshal(data, target)
-}
-
-var errLocked = errors.New("another process has the lock")
-
-// tryLock locks a file or folder until it is closed, or until the process ends.
-func tryLock(path string, flags int) (*os.File, error) {
-	f, err := os.OpenFile(path, flags, 0o600)
-	if err != nil {
-		return nil, err
-	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		_ = f.Close() // it was not written
-		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, errLocked
-		}
-		return nil, err
-	}
-	return f, nil
 }

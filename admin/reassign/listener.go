@@ -1,6 +1,5 @@
 package reassign
 
-
 // Listener gets the news of a run. Each function may be nil.
 type Listener struct {
 	Warn     func(sentences string) // for scripts, which do not see the plan

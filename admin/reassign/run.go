@@ -32,7 +32,7 @@ type finalError struct{ error }
 func (e finalError) Unwrap() error { return e.error }
 
 // errUnsettled repeats a step soon, because the brokers may not know the controller's latest change yet.
-var errUnsettled = errors.New("the brokers do not report the new replicas yet")
+var errUnsettled = errors.New("the brokers report other replicas than expected")
 
 // run carries out the stored plan. Each step follows from the plan and the cluster, so a new run can take over at any point.
 type run struct {
@@ -69,6 +69,9 @@ func (r *run) repeat(ctx context.Context, step func(context.Context) error) erro
 		case ctx.Err() != nil && !r.hasSucceeded():
 			return ctx.Err()
 		case errors.Is(err, errUnsettled):
+			if time.Since(r.doubtSince) > settleTimeout/2 {
+				r.report(err)
+			}
 			_ = sleep.For(ctx, 200*time.Millisecond) // the next step notices an interruption
 			continue
 		case err == nil:

@@ -20,11 +20,11 @@ import (
 
 // computer has the files of one user.
 type computer struct {
-	name     string
-	folder   string
-	notes    map[int32]kclient.RetirementNote
-	previews []shownPreview
-	pausedAt time.Time // zero unless the plan is certainly paused
+	name      string
+	folder    string
+	notes     map[int32]kclient.RetirementNote
+	previews  []shownPreview
+	pausedAt  time.Time // zero unless the plan is certainly paused
 	resumedAt time.Time
 }
 

@@ -44,7 +44,7 @@ func simulate(t *testing.T, first uint64, runs int) {
 				t.Errorf("KDRILL_SEED=%d with -run TestBadDays -seeds 1: %s\n%s", first+n, w.faults[0], w.shortHistory())
 			}
 		})
-		if failures == 3 {
+		if failures == 10 {
 			t.FailNow()
 		}
 	}
@@ -132,7 +132,7 @@ func (w *world) settle() {
 }
 
 // mayLast matches the reasons to wait that a healthy cluster can have.
-var mayLast = regexp.MustCompile(`no room|preview did not name|cordoned|is leaving`)
+var mayLast = regexp.MustCompile(`no room|preview did not name|cordoned|is leaving|other replicas than expected`)
 
 // checkWaiting checks that a command that has not ended says what it waits for, and that this is true.
 func (p *process) checkWaiting() {

@@ -32,14 +32,14 @@ type world struct {
 	staysDown        map[int32]bool
 	topics           int // ever created
 
-	wish      *wish
-	operator  *computer
-	colleague *computer
-	processes []*process
-	running   sync.WaitGroup
-	requests  int
-	pending   int // events
-	atRequest map[int][]func()
+	wish       *wish
+	operator   *computer
+	colleague  *computer
+	processes  []*process
+	running    sync.WaitGroup
+	requests   int
+	pending    int // events
+	atRequest  map[int][]func()
 	beforeStop func() // of a broker that kdrill retires; may be nil
 
 	moves       map[admin.TopicPartition]startedMove // the last one of each partition

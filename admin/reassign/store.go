@@ -1,6 +1,7 @@
 package reassign
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/gofrs/flock"
 
 	"kdrill/internal/atomicfile"
 	"kdrill/internal/sleep"
@@ -60,9 +63,9 @@ type planStore struct {
 	storedPlan // without moves if there is none
 
 	key     clusterKey
-	path    string      // empty if the user has no writable folder; the plan is then only in memory
-	version fs.FileInfo // of the file that was read
-	claimed *os.File    // the lock, while this store runs the plan
+	path    string       // empty if the user has no writable folder; the plan is then only in memory
+	version fs.FileInfo  // of the file that was read
+	claimed *flock.Flock // the lock, while this store runs the plan
 	isOwn   bool
 	damage  error // why a cancellation does without the file
 }
@@ -163,7 +166,7 @@ func (s *planStore) update(change func(*storedPlan)) error {
 
 // claim makes this the only store that runs the plan, until [planStore.release].
 func (s *planStore) claim() error {
-	err := s.withLock(os.O_CREATE, func(lock *os.File) { s.claimed = lock })
+	err := s.withLock(os.O_CREATE, func(lock *flock.Flock) { s.claimed = lock })
 	if errors.Is(err, errPlanRuns) {
 		return err
 	}
@@ -175,7 +178,9 @@ func (s *planStore) claim() error {
 }
 
 func (s *planStore) release() {
-	_ = s.claimed.Close() // it was only read, or is nil
+	if s.claimed != nil {
+		_ = s.claimed.Unlock() // the end of the process does it, too
+	}
 	s.isOwn = false
 }
 
@@ -188,7 +193,7 @@ func (s *planStore) hasRunner() bool {
 }
 
 func (s *planStore) isLocked() bool {
-	return errors.Is(s.withLock(0, func(lock *os.File) { _ = lock.Close() }), errPlanRuns)
+	return errors.Is(s.withLock(0, func(lock *flock.Flock) { _ = lock.Unlock() }), errPlanRuns)
 }
 
 // awaitRelease gives the runner of a cancelled plan time to end, so that the next command can start another plan.
@@ -203,7 +208,7 @@ func (s *planStore) awaitRelease(ctx context.Context) {
 }
 
 // withLock passes the locked file to use. It locks the folder meanwhile, so that a mere test of the lock cannot make a claim fail.
-func (s *planStore) withLock(flags int, use func(*os.File)) error {
+func (s *planStore) withLock(flags int, use func(*flock.Flock)) error {
 	if s.path == "" {
 		return fs.ErrNotExist
 	}
@@ -212,14 +217,12 @@ func (s *planStore) withLock(flags int, use func(*os.File)) error {
 		return err
 	}
 	defer unlock()
-	lock, err := tryLock(s.path+".lock", os.O_RDWR|flags)
-	if errors.Is(err, errLocked) {
-		return errPlanRuns
+	lock := flock.New(s.path+".lock", flock.SetFlag(os.O_RDWR|flags))
+	if isFree, err := lock.TryLock(); !isFree {
+		return cmp.Or(err, errPlanRuns)
 	}
-	if err == nil {
-		use(lock)
-	}
-	return err
+	use(lock)
+	return nil
 }
 
 // requireUnfinished returns an error if there is no plan to continue.

@@ -137,7 +137,9 @@ func (s story) waits(o *outcome, reason string) {
 	s.until("the plan waits: "+reason, func() bool { return o.progress != nil && strings.Contains(o.progress.Hold, reason) })
 }
 
-func (s story) untilMoving() { s.until("a move begins", func() bool { return len(s.cluster.Reassignments()) > 0 }) }
+func (s story) untilMoving() {
+	s.until("a move begins", func() bool { return len(s.cluster.Reassignments()) > 0 })
+}
 
 func (s story) kill(o *outcome) {
 	o.isKilled = true
@@ -266,7 +268,9 @@ func TestHarmThatThePreviewDidNotNameHoldsAMove(t *testing.T) {
 	tell(t, model.KRaft44, 3, func(s story) {
 		orders := s.topic("orders", 1, on(1, 2, 3))
 		s.wish = &wish{Request: reassign.Request{Topics: []string{"orders"}, Factor: 2}}
-		run := s.start(s.operator, func(ctx context.Context, p *process) (string, error) { return p.move(ctx, s.wish.Request, 5*time.Second) })
+		run := s.start(s.operator, func(ctx context.Context, p *process) (string, error) {
+			return p.move(ctx, s.wish.Request, 5*time.Second)
+		})
 		s.until("the preview is shown", func() bool { return len(s.operator.previews) > 0 })
 		orders.MinISR = 2
 		s.waits(run, "will fail if one of its brokers stops: min.insync.replicas is 2. The preview did not name this")

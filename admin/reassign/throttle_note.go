@@ -3,15 +3,15 @@ package reassign
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"kdrill/internal/atomicfile"
-	"kdrill/internal/sleep"
 	"kdrill/internal/stored"
 )
 
@@ -36,17 +36,11 @@ type damagedNoteError struct{ error }
 // lockThrottleNote returns the note for a cluster, which is empty if there is no file. The caller must unlock it.
 func (e Executor) lockThrottleNote(ctx context.Context, key clusterKey) (*throttleNote, error) {
 	_ = os.MkdirAll(e.Folder, 0o700) // the lock then fails, too
-	lock, err := tryLock(e.Folder, os.O_RDONLY)
-	for errors.Is(err, errLocked) { // its holder sends requests, so the wait must be interruptible
-		if err := sleep.For(ctx, 50*time.Millisecond); err != nil {
-			return nil, err
-		}
-		lock, err = tryLock(e.Folder, os.O_RDONLY)
+	lock := flock.New(e.Folder, flock.SetFlag(os.O_RDONLY))
+	if isLocked, _ := lock.TryLockContext(ctx, 50*time.Millisecond); !isLocked { // its holder sends requests, which takes time
+		return &throttleNote{unlock: func() {}}, ctx.Err()
 	}
-	if err != nil {
-		return &throttleNote{unlock: func() {}}, nil
-	}
-	note := &throttleNote{path: key.pathIn(e.Folder), unlock: func() { _ = lock.Close() }}
+	note := &throttleNote{path: key.pathIn(e.Folder), unlock: func() { _ = lock.Unlock() }}
 	if err := readClusterFile(note.path, note); err != nil {
 		note.unlock()
 		return nil, damagedNoteError{fmt.Errorf("%s: %w; delete the file to forget the throttle of the last move", note.path, err)}

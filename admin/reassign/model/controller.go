@@ -134,6 +134,9 @@ func (c *Cluster) elect(p *Partition) {
 		p.Leader = p.Replicas[i]
 		p.ISR = []int32{p.Leader}
 		p.End = p.Logs[p.Leader].Size
+		if p.Logs[p.Leader].Dir == nil {
+			p.Logs[p.Leader] = Log{Dir: c.NextDir(p.Leader, p.TopicPartition)}
+		}
 	}
 }
 
