@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -65,10 +66,19 @@ func (e jvm) Plan(s *cluster.Spec, n cluster.Node, folder string) host.Plan {
 		format := []string{"format", "--cluster-id", s.ClusterID, "--config", config}
 		p.First = &host.Errand{
 			Program: e.java, Args: run(storageMain, append(format, formatOptions(s, n, e.distribution)...)...),
-			Proof: filepath.Join(folder, "data", "meta.properties"),
+			Proof: filepath.Join(firstLogDir(s, n, folder), "meta.properties"),
 		}
 	}
 	return p
+}
+
+// firstLogDir returns a directory that the formatting of a node's storage fills.
+func firstLogDir(s *cluster.Spec, n cluster.Node, folder string) string {
+	first, _, _ := strings.Cut(s.SettingsOf(n)["log.dirs"], ",")
+	if first = cmp.Or(strings.TrimSpace(first), "data"); filepath.IsAbs(first) {
+		return first
+	}
+	return filepath.Join(folder, first)
 }
 
 // logPattern is the log4j layout of the lines in node.log.

@@ -92,6 +92,11 @@ func TestDedicatedControllersKeepTheMetadata(t *testing.T) {
 	if format := strings.Join(p.First.Args, " "); !strings.HasSuffix(format, "--no-initial-controllers") {
 		t.Errorf("%s", format)
 	}
+	moved := s
+	moved.Settings = map[string]map[string]string{"broker-1": {"log.dirs": "/a, /b"}}
+	if p := (jvm{kafka391, "java"}).Plan(&moved, broker, "/state/broker-1"); p.First.Proof != "/a/meta.properties" {
+		t.Errorf("the storage is formatted again unless %s exists", p.First.Proof)
+	}
 	older := kafka391
 	older.Version = "3.6.2"
 	p = jvm{older, "java"}.Plan(&s, broker, "/state/broker-1")
