@@ -142,6 +142,9 @@ func (g *guard) judgeCancellation(o Ongoing) {
 	g.After[o.TopicPartition] = Placement{Replicas: r.To, InSync: r.inSync}
 	deleted := slices.DeleteFunc(slices.Clone(o.Adding), func(id int32) bool { return !isComplete(p, id) })
 	switch {
+	case len(deleted) == 0 && g.Mode == admin.ModeKRaft && len(p.ISR) == 0 && p.Offline(): // Kafka 4 only lists eligible replicas
+		const text = "Kafka only cancels the move of %s when it has a leader: first start %s"
+		g.Harms = append(g.Harms, r.harm(Rejected, text, r, oneOf(r.To))...)
 	case len(deleted) == 0:
 	case r.inSync == 0:
 		const text = "A cancellation would delete the last copy of %s that is known to be in sync, on %s: first bring %s in sync"

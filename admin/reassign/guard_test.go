@@ -90,6 +90,12 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 			t.Errorf("%+v: %q, %+v", c, got, after)
 		}
 	}
+	offline := placed("1! 2! 3", "orders 3,2,1")
+	offline.Mode = admin.ModeKRaft
+	offline.Topics[0].Partitions[0] = admin.Partition{Leader: -1, Replicas: ongoing.Replicas, Eligible: &admin.Eligible{Replicas: ids("1")}}
+	if got := kindsOf(Guard(State{Snapshot: offline}, Change{Cancel: []Ongoing{ongoing}})); got != "rejected" {
+		t.Errorf("an empty ISR: %q", got)
+	}
 	hidden := placed("1 2 3")
 	hidden.Unread = map[string]string{admin.UnreadTopics: "denied"}
 	if got := kindsOf(Guard(State{Snapshot: hidden}, Change{Cancel: []Ongoing{ongoing}})); got != "last_copy" {

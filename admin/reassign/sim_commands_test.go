@@ -80,6 +80,7 @@ type command func(context.Context, *process) (string, error)
 func (w *world) spawn(c *computer, line string, run command, check func(*process, string, error)) *process {
 	ctx, stop := context.WithCancel(context.Background())
 	p := &process{world: w, computer: c, name: fmt.Sprintf("%s#%d", c.name, len(w.processes)), stop: stop, throttle: w.wish.Throttle > 0}
+	p.futures = map[int32]reassign.LogDirs{}
 	w.processes = append(w.processes, p)
 	w.disturbedAt = time.Now()
 	w.log("%s: %s", p.name, line)
@@ -89,6 +90,7 @@ func (w *world) spawn(c *computer, line string, run command, check func(*process
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			p.hasEnded = true
+			w.disturbedAt = time.Now()
 			stop()
 		}()
 		time.Sleep(delay)

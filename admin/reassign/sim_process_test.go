@@ -59,6 +59,8 @@ type process struct {
 	otherFiles   map[*model.Disk]int64        // at that time
 	listed       map[admin.TopicPartition]int // the moves at its first listing, by their number
 	throttledAt  time.Time                    // when it last began to read the throttles
+	readEntries  []string                     // of the throttled lists at that time
+	futures      map[int32]reassign.LogDirs   // the last answer of each broker that had future replicas
 	output       []string
 	progress     *reassign.Progress
 	watchedSince time.Time // without a break, while replicas move
@@ -234,6 +236,9 @@ func (p *process) LogDirs(ctx context.Context, wanted map[int32][]admin.TopicPar
 		} else {
 			all[id] = p.cluster.LogDirs(id, wanted[id])
 		}
+		if len(all[id].Futures) > 0 {
+			p.futures[id] = all[id]
+		}
 	}
 	return all
 }
@@ -308,10 +313,12 @@ func (p *process) AwaitReplicas(context.Context, map[admin.TopicPartition][]int3
 func (p *process) TopicConfigs(ctx context.Context, _ ...string) (map[string]reassign.Configs, error) {
 	return ask(ctx, p, anyBroker, func() (map[string]reassign.Configs, error) {
 		p.throttledAt = time.Now()
+		p.readEntries = nil
 		all := map[string]reassign.Configs{}
 		for _, t := range p.cluster.Topics {
 			if !t.IsHidden {
 				all[t.Name] = maps.Clone(t.Configs)
+				p.readEntries = append(p.readEntries, entries(t)...)
 			}
 		}
 		return all, nil
@@ -327,7 +334,7 @@ func (p *process) SetTopicConfigs(ctx context.Context, topics map[string]reassig
 				err = kerr.UnknownTopicOrPartition
 				continue
 			}
-			p.checkThrottleChange(func() { p.setLists(p.computer.name, t, topics[name]) })
+			p.checkThrottleChange(func() { p.setLists(p.computer.name, t, topics[name], p.readEntries...) })
 		}
 		return err
 	})

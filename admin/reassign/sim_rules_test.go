@@ -191,19 +191,21 @@ func (p *process) checkCancelled(before *model.Partition) {
 
 func (p *process) checkDirs(broker int32, dirs map[admin.TopicPartition]string) {
 	arriving := map[*model.Disk]int64{}
-	for _, dir := range p.cluster.Broker(broker).Dirs {
-		for at, path := range dirs {
-			now := p.cluster.Partition(at)
-			if path != dir.Path || now == nil || now.Logs[broker].Dir == nil || now.Logs[broker].Dir == dir {
-				continue
-			}
-			p.hasChanged = true
-			if p.seen == nil || time.Since(p.seenAt) > maxReadingAge {
-				p.fail("%s is moved to another directory without a recent reading", at)
-			} else if before := p.seen.Partition(at); before != nil && before.Logs[broker].Dir != dir {
-				arriving[dir.Disk] += p.sizeSeen(before)
-			}
+	all := p.cluster.Broker(broker).Dirs
+	for _, at := range sorted(dirs) {
+		dir := all[slices.IndexFunc(all, func(d *model.Dir) bool { return d.Path == dirs[at] })]
+		now := p.cluster.Partition(at)
+		future, wasMoving := p.futures[broker].Futures[at]
+		switch {
+		case now == nil || now.Logs[broker].Dir == nil || now.Logs[broker].Dir == dir:
+			continue
+		case wasMoving && future.Dir != dir.Path: // a cancellation came too late, and its next attempt undoes this
+		case p.seen == nil || time.Since(p.seenAt) > maxReadingAge:
+			p.fail("%s is moved to another directory without a recent reading", at)
+		case p.seen.Partition(at) != nil && p.seen.Partition(at).Logs[broker].Dir != dir:
+			arriving[dir.Disk] += p.sizeSeen(p.seen.Partition(at))
 		}
+		p.hasChanged = true
 	}
 	p.checkRoom(arriving)
 }

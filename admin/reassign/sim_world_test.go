@@ -122,7 +122,7 @@ func (w *world) tick() {
 	for _, p := range w.cluster.Partitions {
 		for id, log := range p.Logs {
 			copied += log.FutureSize
-			if slices.Contains(p.Adding, id) {
+			if slices.Contains(p.Adding, id) && !slices.Contains(p.ISR, id) {
 				copied += log.Size + 1
 			}
 		}
@@ -151,8 +151,9 @@ func entries(t *model.Topic) (all []string) {
 	return all
 }
 
-func (w *world) setLists(by string, t *model.Topic, configs reassign.Configs) {
-	before := entries(t)
+// setLists notes who has added each entry. Those that the writer has read before are not its own, even if they were removed meanwhile.
+func (w *world) setLists(by string, t *model.Topic, configs reassign.Configs, read ...string) {
+	before := append(entries(t), read...)
 	setConfigs(t.Configs, configs)
 	for _, entry := range entries(t) {
 		if !slices.Contains(before, entry) {

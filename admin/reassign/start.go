@@ -135,7 +135,7 @@ func (r *run) closeInterrupted(ctx context.Context) error {
 	if err := r.tidyUp(ctx); err != nil {
 		return err
 	}
-	if len(r.inState(MoveDone, MoveDeleted)) < len(r.moves) {
+	if len(r.inState(MoveDone, MoveDeleted)) < len(r.moves) || r.requireGoal(ctx, r.plan.Goal) != nil {
 		return r.plan.setState(PlanCancelled)
 	}
 	return r.plan.setState(PlanDone)

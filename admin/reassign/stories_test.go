@@ -206,7 +206,7 @@ func TestVerifyChecksMovesThatBeganAtOnce(t *testing.T) {
 		if err := s.cluster.Reassign(p.TopicPartition, nil); err != nil {
 			t.Fatal(err)
 		}
-		s.ends(s.verify(), "^error: no replica is moving, but big/0 is still in its old place")
+		s.ends(s.verify(), "^error: big/0 is still in its old place. No replica is moving")
 	})
 }
 

@@ -45,9 +45,11 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 	case t.plan.State == PlanCancelled && wasUnfinished:
 		return "", fmt.Errorf("%w after %s, and no replica is moving", ErrPlanCancelled, t.progress().Count())
 	case t.plan.State == PlanSent && wasUnfinished:
-		err = t.verifySent(ctx)
+		if err := t.verifySent(ctx); err != nil {
+			return "", withSentences(err, "No replica is moving: kdrill topic move --continue finishes the plan, and --cancel forgets it.")
+		}
 	}
-	return sentences(finished, "Done: every move that was started has ended."), err
+	return sentences(finished, "Done: every move that was started has ended."), nil
 }
 
 // changeThrottle limits the unfinished plan to another rate, or else all current moves.
@@ -125,7 +127,6 @@ func (e Executor) takeOver(ctx context.Context, listener Listener) (string, erro
 // verifySent checks the result of moves that all began at once. It starts nothing, because such a plan may be weeks old. For the same
 // reason, it accepts that another tool has moved a partition further.
 func (t *tracker) verifySent(ctx context.Context) error {
-	const next = "kdrill topic move --continue finishes the plan, and --cancel forgets it"
 	for deadline := time.Now().Add(settleTimeout); ; {
 		s, err := t.readForPlan(ctx)
 		if err != nil {
@@ -140,7 +141,7 @@ func (t *tracker) verifySent(ctx context.Context) error {
 			return nil
 		}
 		if time.Now().After(deadline) || sleep.For(ctx, time.Second) != nil {
-			return fmt.Errorf("no replica is moving, but %s: %s", missing, next)
+			return errors.New(missing)
 		}
 	}
 }

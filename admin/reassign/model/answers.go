@@ -55,6 +55,10 @@ func (c *Cluster) view(p *Partition) admin.Partition {
 	if p.Leader >= 0 && c.Broker(p.Leader).IsUp {
 		seen.Size = p.End
 	}
+	if c.hidesISR(p) {
+		seen.Eligible = &admin.Eligible{Replicas: p.ISR}
+		seen.ISR = nil
+	}
 	return seen
 }
 

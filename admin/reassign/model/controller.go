@@ -64,7 +64,7 @@ func (c *Cluster) cancel(p *Partition) error {
 		return kerr.NoReassignmentInProgress
 	}
 	origin := p.Origin()
-	isUnclean := len(Without(p.ISR, p.Adding)) == 0
+	isUnclean := len(Without(p.ISR, p.Adding)) == 0 || c.hidesISR(p)
 	if isUnclean && c.Version != ZooKeeper39 {
 		if !c.Topic(p.Topic).AllowsUnclean {
 			return kerr.InvalidReplicaAssignment
@@ -76,6 +76,10 @@ func (c *Cluster) cancel(p *Partition) error {
 	c.setReplicas(p, origin)
 	return nil
 }
+
+// hidesISR reports whether the ISR is empty, because its last member is an eligible replica instead: KIP-966, and
+// PartitionChangeBuilder.maybePopulateTargetElr.
+func (c *Cluster) hidesISR(p *Partition) bool { return c.Version == KRaft44 && p.Leader < 0 }
 
 // completeMove drops the old replicas when the move has ended.
 //

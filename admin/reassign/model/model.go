@@ -3,6 +3,8 @@
 // A [Cluster] answers the requests of an executor, and [Cluster.Tick] lets a second pass. It has no records, only the size of each log.
 // Each rule names its place in Apache's source, and cmd/dev/compare replays random requests on the model and on Apache's brokers.
 //
+// Unlike Apache's brokers, the model deletes a removed replica at once, also on a broker that is down. Its throttles have no bursts.
+//
 // The package has no clock and no goroutine. A Cluster is not safe for concurrent use.
 package model
 
