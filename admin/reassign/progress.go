@@ -202,6 +202,14 @@ func (t *tracker) addSample(at time.Time) {
 	t.samples = append(t.samples[max(0, len(t.samples)-rateSamples+1):], s)
 }
 
+// span returns the oldest and the newest sample. A plan has none before its first successful poll.
+func (t *tracker) span() (first, last sample) {
+	if len(t.samples) == 0 {
+		return sample{left: -1}, sample{left: -1}
+	}
+	return t.samples[0], t.samples[len(t.samples)-1]
+}
+
 func (s *sample) add(m ReassignmentStatus) {
 	if m.Left < 0 || s.left < 0 {
 		s.left = -1
@@ -224,9 +232,10 @@ func (s *sample) add(m ReassignmentStatus) {
 
 func (t *tracker) progress() Progress {
 	plan := t.plan
+	_, last := t.span()
 	p := Progress{
 		Title: plan.Title, Command: plan.Command, Began: plan.Began, State: plan.State, HasRunner: plan.State.IsOpen() && plan.hasRunner(),
-		Hold: t.describeStall(), Notice: plan.Notice, Throttle: plan.Throttle, Left: t.samples[len(t.samples)-1].left, Seconds: -1,
+		Hold: t.describeStall(), Notice: plan.Notice, Throttle: plan.Throttle, Left: last.left, Seconds: -1,
 		Moves: append([]ReassignmentStatus{}, t.moves...), Others: append([]Ongoing{}, t.others...),
 		DiskLimit: plan.DiskLimit, Retires: plan.Retires, MovesPerBroker: plan.MovesPerBroker,
 	}
@@ -291,8 +300,7 @@ func (m ReassignmentStatus) Fraction() float64 {
 }
 
 func (t *tracker) brokerProgress(isCopying bool) []BrokerProgress {
-	first := t.samples[0]
-	last := t.samples[len(t.samples)-1]
+	first, last := t.span()
 	rate := func(bytes int64) int64 {
 		elapsed := last.at.Sub(first.at)
 		switch {
@@ -332,8 +340,7 @@ func (t *tracker) secondsLeft(e estimate, brokers []BrokerProgress) float64 {
 	if seconds := e.knownSeconds(); seconds >= 0 && (isThrottled || len(t.samples) < rateSamples) {
 		return seconds
 	}
-	first := t.samples[0]
-	last := t.samples[len(t.samples)-1]
+	first, last := t.span()
 	if last.left < 0 || first.left <= last.left {
 		return -1
 	}

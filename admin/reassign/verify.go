@@ -118,7 +118,6 @@ func (e Executor) takeOver(ctx context.Context, listener Listener) (string, erro
 		return "", err
 	}
 	r.adopt()
-	r.addSample(time.Now())
 	r.endsOnPause = true
 	r.send(r.Notify, "The plan ("+r.plan.Title+") was interrupted, and is continued.")
 	return r.resume(ctx, Steering{})
