@@ -35,9 +35,15 @@ func suspect() {
 	if bug == "repeats" {
 		options = append(options, kgo.DisableIdempotentWrite())
 	}
+	if bug == "reads-parts" {
+		options = append(options, kgo.ConsumeTopics(input, "refunds"))
+	}
 	client, err := kgo.NewClient(options...)
 	if err != nil {
 		log.Fatal(err)
+	}
+	if bug == "reads-parts" {
+		client.PauseFetchPartitions(map[string][]int32{input: {0}, "refunds": {0}})
 	}
 	defer client.CloseAllowingRebalance()
 	stored, err := os.OpenFile("stored", os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)

@@ -10,9 +10,14 @@ import (
 	"kdrill/node/proxy"
 )
 
-// addressAdvice lists the ways in which a program gets kdrill's address.
-const addressAdvice = "if it does not read BOOTSTRAP_SERVERS, pass '$BOOTSTRAP_SERVERS' in single quotes as an argument, " +
-	"or as NAME='$BOOTSTRAP_SERVERS' before the command; if its address is fixed, add --port 9092"
+// adviseOnAddress lists the ways in which a program gets kdrill's address.
+func adviseOnAddress(s *script.Subject) string {
+	if s.Port != 0 {
+		return fmt.Sprintf("kdrill listens at localhost:%d, so --port must be the port of one of its brokers", s.Port)
+	}
+	return "if it does not read BOOTSTRAP_SERVERS, pass '$BOOTSTRAP_SERVERS' in single quotes as an argument, " +
+		"or as NAME='$BOOTSTRAP_SERVERS' before the command; if its address is fixed, add --port 9092"
+}
 
 // checkPort returns an error if the program would reach another process at its fixed port.
 func checkPort(s *script.Subject) error {

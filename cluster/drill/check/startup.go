@@ -97,8 +97,8 @@ func (f firstStart) awaitReadiness(ctx context.Context, p *process) error {
 			return f.explainTimeout(p, connected)
 		case !connected && time.Since(lastSearch) > searchInterval:
 			lastSearch = time.Now()
-			if f.connectsDirectly(p) || f.missesBroker() {
-				return f.program.unclear("%s seems to use another address than kdrill's: %s", s.subject.Name, addressAdvice)
+			if f.connectsDirectly(p) || f.cannotFindKdrill() {
+				return f.program.unclear("%s seems to use another address than kdrill's: %s", s.subject.Name, adviseOnAddress(s.subject))
 			}
 		}
 		if err := sleep.For(ctx, poll); err != nil {
@@ -124,6 +124,10 @@ func (s *state) startTakesTooLong(p *process) bool {
 	return took > s.pace.startLimit() || onlyWrites && took > 10*time.Second
 }
 
+// cannotFindKdrill reports whether it is pointless to wait for a connection. A program with fixed addresses often has several, of which
+// kdrill serves one. Clients try them in random order, so a refused connection is no evidence then.
+func (f firstStart) cannotFindKdrill() bool { return f.state.subject.Port == 0 && f.missesBroker() }
+
 func (f firstStart) missesBroker() bool {
 	return unreachableBroker().Match(f.program.log.tail(16 << 10))
 }
@@ -141,7 +145,8 @@ func (f firstStart) connectsDirectly(p *process) bool {
 func (f firstStart) explainExit(p *process, connected bool) error {
 	name := f.state.subject.Name
 	if !connected && f.missesBroker() {
-		return f.program.unclear("%s exited with %s, and seems to use another address than kdrill's: %s", name, p.exit, addressAdvice)
+		const text = "%s exited with %s, and seems to use another address than kdrill's: %s"
+		return f.program.unclear(text, name, p.exit, adviseOnAddress(f.state.subject))
 	}
 	advice := cmp.Or(read(f.state, f.state.adviseOnMissingTopics), "it must keep running")
 	return f.program.unclear("%s exited with %s before it got a record: %s", name, p.exit, advice)
@@ -170,7 +175,7 @@ func (f firstStart) explainTimeout(p *process, connected bool) error {
 		const text = "%s did not listen at %s within %s: correct --post, or allow more time with --timeout"
 		return f.program.unclear(text, subject.Name, sourceOf(subject), took)
 	case !connected:
-		return f.program.unclear("%s did not connect within %s, the limit of --timeout: %s", subject.Name, took, addressAdvice)
+		return f.program.unclear("%s did not connect within %s, the limit of --timeout: %s", subject.Name, took, adviseOnAddress(subject))
 	case len(topics) > 0:
 		const text = "%s read only %s within %s: name the topic of the sample with --input"
 		return f.program.unclear(text, subject.Name, human.And(topics), took)
@@ -198,7 +203,9 @@ func (f firstStart) findInput(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	limit := 3*time.Second + s.currentPace().startup // it may have assigned itself some partitions
+	began := time.Now()
+	grace := 3*time.Second + s.currentPace().startup
+	limit := grace // it may have assigned itself some partitions
 	if s.holds(func() bool { return len(s.history.Groups) > 0 }) {
 		limit = s.currentPace().startLimit()
 	}
@@ -206,6 +213,9 @@ func (f firstStart) findInput(ctx context.Context) error {
 	err = f.program.awaitAtMost(ctx, limit, func() bool {
 		topics = s.possibleInputs()
 		partitions = slices.Sorted(maps.Keys(s.mainProcess().firstOffsets[input]))
+		if len(topics) > 1 && time.Since(began) > grace { // more partitions would not decide between the topics
+			return true
+		}
 		awaitsGroup := s.history.Stage != nil && s.subject.Group != "" && !slices.Contains(s.history.Groups, s.subject.Group)
 		return len(partitions) >= len(described[input].Partitions) && !awaitsGroup
 	})

@@ -90,7 +90,7 @@ func (c *calmRun) explainNoArrival() string {
 	case s.reading.problem != nil:
 		return fmt.Sprintf("%v: check the command of --results, and that %s accepts the sample", s.reading.problem, name)
 	case s.mainProcess().lastRequest.IsZero():
-		return name + " did not connect: " + addressAdvice
+		return name + " did not connect: " + adviseOnAddress(s.subject)
 	case !s.subject.Sink() && !s.subject.Source() && len(s.writtenTopics()) == 0:
 		return name + " read the sample, but wrote to no topic: if it stores records elsewhere, add --results COMMAND; " +
 			"if its topic is missing, add --outputs TOPIC; otherwise use a sample and a --key that it accepts"
