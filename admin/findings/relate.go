@@ -115,6 +115,10 @@ func explain(cause, effect *rules.Signal) {
 	cause.Stopped = cause.Stopped || effect.Stopped
 	effect.CausedBy = cause.Key()
 	effect.Remedy = ""
+	if cause.Kind.Subject() == admin.OfBroker { // no habit of the application is needed to explain it
+		effect.Excuse = ""
+		effect.Gap = ""
+	}
 	effect.Advice = "Treat its cause, " + cause.Key() + "."
 	effect.RepeatsCause = effect.Subject == cause.Subject && !effect.Urgent
 }

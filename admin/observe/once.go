@@ -57,13 +57,7 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 	if interest.Only != nil {
 		look.post(func(w *world) { w.noteUnread(admin.UnreadTopics, deniedTopic(resp)) })
 	}
-	look.ask(func() {
-		if interest.Only == nil && readRights(ctx, c, look.post) {
-			c.LearnDenials(ctx)
-		}
-		c.LookAtZooKeeper(ctx) // also if there is no topic
-		readMinISR(ctx, c, look.topics(), look.post)
-	})
+	look.ask(func() { look.readRightsAndConfigs(ctx, c, interest) })
 	if interest.Configs != "" {
 		look.ask(func() { readConfigs(ctx, c, interest.Configs, look.post) })
 	}
@@ -96,6 +90,15 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 	s := look.world.snapshot(time.Now())
 	s.EndsAt, s.OtherGroups = look.world.endsAt, look.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...), ctx.Err()
+}
+
+// readRightsAndConfigs reads the user's rights first, so that the configs of topics cause no denials.
+func (l *look) readRightsAndConfigs(ctx context.Context, c *kclient.Client, interest admin.Interest) {
+	if interest.Only == nil && readRights(ctx, c, l.post) {
+		c.LearnDenials(ctx)
+	}
+	c.LookAtZooKeeper(ctx) // also if there is no topic
+	readMinISR(ctx, c, l.topics(), l.post)
 }
 
 // isCutFromPeer reports a cut between two brokers. Both stay members, but one may miss the changes of an ISR.

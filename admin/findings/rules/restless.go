@@ -23,7 +23,7 @@ var restless = Rule{
 		"or work has stopped. With less than %s of history, one change of the members "+
 		"without a commit for %s is a suspicion. Members that keep returning to a partition without a commit are a crash loop.",
 		briefMembers, admin.RebalancesKept, idleRebalances, ObserveFor, admin.StuckAfter),
-	Twin: "scaling; a deployment and its rollback; members that are all replaced in turn, about once a minute or less; " +
+	Twin: "scaling; a deployment and its rollback; members that keep up, and are all replaced in turn after half a minute or more; " +
 		"jobs whose members come and go, as long as they commit",
 }
 
@@ -34,6 +34,7 @@ type churn struct {
 	brief   int // rebalances in which such members left
 	changes int
 	unseen  int
+	members int // the most after any rebalance
 	emptied bool
 
 	firstBrief, lastBrief time.Time
@@ -44,6 +45,7 @@ func churnOf(all []admin.Rebalance) (c churn) {
 	for _, r := range all {
 		c.changes += len(r.Left) + len(r.Joined)
 		c.unseen += r.Unseen
+		c.members = max(c.members, r.Members)
 		c.emptied = c.emptied || r.Members == 0
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(r.Brief))) { // members that leave together cause one rebalance
 			counts[name]++
@@ -118,7 +120,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 }
 
 // recycledAfter is the lifetime from which members seem to be replaced on purpose, if their group keeps up.
-const recycledAfter = 45 * time.Second
+const recycledAfter = 30 * time.Second
 
 // isRecycled reports whether all members are replaced in turn, as in repeated deployments. By Little's law, their mean lifetime is
 // their number times the mean time between two departures.
@@ -126,7 +128,7 @@ func isRecycled(g *admin.Group, c churn) bool {
 	if c.brief < 2 || g.LongestWait() >= admin.TrendOver || hasLastingMember(g) {
 		return false
 	}
-	return time.Duration(len(g.Members))*c.lastBrief.Sub(c.firstBrief)/time.Duration(c.brief-1) >= recycledAfter
+	return time.Duration(c.members)*c.lastBrief.Sub(c.firstBrief)/time.Duration(c.brief-1) >= recycledAfter
 }
 
 // churnBegan returns the first of the rebalances that follow each other at the present pace, or zero if the history may lack it.
