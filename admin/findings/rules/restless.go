@@ -94,7 +94,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		f.Summary = "its epoch shows about " + human.Plural(len(all)+c.unseen, "rebalance") + " within minutes"
 	case mayChurnUnseen(s, g) && hasOnlyStarted(all):
 		f.Kind = admin.Unconsumed
-		f.Summary = "it had no members until now, and has not committed yet; harmless if it runs from time to time"
+		f.Summary = "it had no members until now, and has not committed yet"
 		f.Advice += observeLonger(s)
 		f.Stopped = true
 	case mayChurnUnseen(s, g):
@@ -114,8 +114,12 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 	for _, r := range slices.Backward(all) {
 		f.Evidence = append(f.Evidence, human.Age(s.At.Sub(r.At))+" ago: "+r.String())
 	}
-	if signal := out.add(f); isLooping {
+	signal := out.add(f)
+	if isLooping {
 		signal.Reach.Groups = []string{g.ID}
+	}
+	if f.Kind == admin.Unconsumed {
+		signal.excuseByHabit(g, "runs from time to time")
 	}
 }
 
