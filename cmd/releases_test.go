@@ -40,6 +40,8 @@ var releases = []struct {
 	{"091a9cf4", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
 	{"8314450e", "", secured},
 	{"8314450e", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
+	{"d82649e1", "", secured},
+	{"d82649e1", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
 }
 
 // securedKRaft returns the flags of a KRaft cluster with access rules.
@@ -139,7 +141,33 @@ func checkProgram(t *testing.T, commit, program string) {
 			t.Run("as a guest", func(t *testing.T) { takeOverGuest(t, program) })
 			t.Run("in a fresh container", func(t *testing.T) { compareFreshJobs(t, program) })
 		}
+		if slices.Contains(offered, "kdrill up --like string") {
+			t.Run("with a copy", func(t *testing.T) { takeOverCopy(t, program) })
+		}
 	})
+}
+
+// takeOverCopy starts a copy that an older program made. A writer that names the original must stay on the copy.
+func takeOverCopy(t *testing.T, program string) {
+	original := startLocal(t, "--brokers", "1", "--coordinators", "1")
+	original.Run("topic", "create", "orders", "--partitions", "1", "--replication-factor", "1")
+	address := original.Status().Bootstrap[0]
+	c := prepare(t)
+	runOld(t, c, program, "up", "--like", address, "--data", "1MB")
+	runOld(t, c, program, "down")
+	c.Run("up", "--wait")
+
+	drill := filepath.Join(t.TempDir(), "ours.yaml")
+	text := "drill: our writer\ncases: {calm: {do: [wait 1s]}}\nclients: {writer: {produce: orders, bootstrap.servers: '" + address + "'}}\n"
+	if err := os.WriteFile(drill, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, errText, err := c.Try("drill", "run", drill, "--yes"); err != nil || !strings.Contains(errText, "writer connects to the copy") {
+		t.Errorf("the drill ends with %v, and prints %q", err, errText)
+	}
+	if records := original.Run("tail", "orders", "-n", "1", "-o", "json"); strings.Contains(records, "offset") {
+		t.Errorf("the original has a record: %s", records)
+	}
 }
 
 func TestRecordedClusterOfOlderRelease(t *testing.T) {
