@@ -18,6 +18,13 @@
 //
 // saves each run in the folder, and the table covers all runs there.
 //
+// # The model of reassignments
+//
+//	go -C cmd/dev/compare test -v -run ModelOfMoves -timeout 30m
+//
+// sends the requests of twenty seeds to the model that the simulation in admin/reassign uses, and to Apache's nodes, and
+// compares the answers and the states.
+//
 // # Memory and time to ready
 //
 //	go -C cmd/dev/compare test -run '^$' -bench 'Up$' -benchtime 3x -timeout 60m

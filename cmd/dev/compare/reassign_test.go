@@ -1,0 +1,292 @@
+package compare
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/operate"
+	"kdrill/admin/planner"
+	"kdrill/admin/reassign"
+	"kdrill/admin/reassign/model"
+	"kdrill/cluster/testkit/stage"
+	"kdrill/node/testkit/need"
+	"kdrill/node/testkit/seed"
+)
+
+// replay sends the same requests to the model of package reassign, and to Apache's brokers.
+type replay struct {
+	t       *testing.T
+	nodes   *local
+	client  *kclient.Client
+	apache  reassign.Cluster
+	model   *model.Cluster
+	chances map[string]*rand.Rand // by topic
+	history map[admin.TopicPartition][]string
+	counts  map[string]int     // of requests by their result
+	named   map[replica]bool // the replicas whose directories this round has named
+}
+
+type replica struct {
+	admin.TopicPartition
+	broker int32
+}
+
+const replayedBrokers = 4
+
+// TestTheModelOfMovesIsRight gives each of twenty seeds a topic, and lets it choose moves, cancellations and directories while brokers
+// stop and start. Each answer must be the model's, and each partition must reach the model's state.
+func TestTheModelOfMovesIsRight(t *testing.T) {
+	for version, up := range map[model.Version][]string{
+		model.ZooKeeper39: {need.Kafka3, "zookeeper"},
+		model.KRaft39:     {need.Kafka3, "kraft"},
+		model.KRaft44:     {need.Kafka4, "kraft"},
+	} {
+		t.Run(string(version), func(t *testing.T) {
+			r := startReplay(t, version, up[0], up[1])
+			r.createTopics(seed.New(t), 20)
+			r.round()
+			for _, step := range []string{"stop 2", "stop 3", "start 2", "stop 4", "start 3", "start 4"} {
+				r.steer(step)
+				r.round()
+				r.round()
+			}
+			if version == model.KRaft44 {
+				r.cordon(2)
+				r.round()
+			}
+			t.Log(r.counts)
+		})
+	}
+}
+
+func startReplay(t *testing.T, version model.Version, release, mode string) *replay {
+	r := &replay{t: t, model: &model.Cluster{Version: version}, counts: map[string]int{}, history: map[admin.TopicPartition][]string{}}
+	args := []string{"--engine", "apache", "--mode", mode, "--brokers", fmt.Sprint(replayedBrokers), "--coordinators", "1"}
+	args = append(args, "--timing", "apache")
+	folder := t.TempDir()
+	for id := 1; id <= replayedBrokers; id++ {
+		a, b := filepath.Join(folder, fmt.Sprint(id, "a")), filepath.Join(folder, fmt.Sprint(id, "b"))
+		disk := &model.Disk{Total: 1e9}
+		r.model.AddBroker("", &model.Dir{Path: a, Disk: disk}, &model.Dir{Path: b, Disk: disk})
+		args = append(args, "--set", fmt.Sprintf("broker-%d.log.dirs=%s,%s", id, a, b))
+	}
+	for _, role := range []string{"broker", "controller"} {
+		if role == "broker" || mode == "kraft" {
+			args = append(args, "--set", role+".auto.leader.rebalance.enable=false")
+		}
+	}
+	r.nodes = startApache(t, release, args...)
+	var err error
+	if r.client, err = kclient.Dial(t.Context(), kclient.Config{Bootstrap: r.nodes.Status().Bootstrap, Deadline: time.Minute}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(r.client.Close)
+	r.apache = operate.Executor(r.client).Cluster
+	return r
+}
+
+func someReplicas(chance *rand.Rand) (ids []int32) {
+	for _, i := range chance.Perm(replayedBrokers)[:1+chance.IntN(3)] {
+		ids = append(ids, int32(i+1))
+	}
+	return ids
+}
+
+func (r *replay) createTopics(first uint64, seeds int) {
+	r.chances = map[string]*rand.Rand{}
+	req := kmsg.NewPtrCreateTopicsRequest()
+	for n := range seeds {
+		chance := rand.New(rand.NewPCG(first+uint64(n), 0))
+		t := &model.Topic{Name: fmt.Sprint("seed", n), MinISR: 1}
+		r.chances[t.Name] = chance
+		r.model.AddTopic(t)
+		topic := kmsg.CreateTopicsRequestTopic{Topic: t.Name, NumPartitions: -1, ReplicationFactor: -1}
+		topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: new("1")}}
+		replicas := someReplicas(chance)
+		for id := range int32(3) {
+			r.model.AddPartition(t, replicas, 0)
+			assignment := kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: id, Replicas: replicas}
+			topic.ReplicaAssignment = append(topic.ReplicaAssignment, assignment)
+		}
+		req.Topics = append(req.Topics, topic)
+	}
+	if _, err := r.client.Change(r.t.Context(), req); err != nil {
+		r.t.Fatal(err)
+	}
+	r.compare()
+}
+
+func (r *replay) note(at admin.TopicPartition, event string) {
+	r.history[at] = append(r.history[at], event)
+}
+
+func (r *replay) steer(step string) {
+	verb, number, _ := strings.Cut(step, " ")
+	ids, _ := reassign.ReadBrokers(number)
+	if verb == "stop" {
+		r.nodes.Run("stop", "broker-"+number, "--yes")
+		r.model.Kill(ids[0])
+		r.model.Drop(ids[0])
+	} else {
+		r.nodes.Run("start", "broker-"+number)
+		r.model.Start(ids[0])
+	}
+	for _, p := range r.model.Partitions {
+		r.note(p.TopicPartition, step)
+	}
+	r.compare()
+}
+
+func (r *replay) cordon(broker int32) {
+	if err := r.apache.SetCordon(r.t.Context(), broker, "*"); err != nil {
+		r.t.Fatal(err)
+	}
+	r.model.Broker(broker).Configs[reassign.CordonConfig] = "*"
+	req := kmsg.NewPtrCreateTopicsRequest()
+	req.ValidateOnly = true
+	req.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: "everywhere", NumPartitions: 1, ReplicationFactor: replayedBrokers}}
+	eventually(r.t, "the controller knows the cordon", func() bool {
+		_, err := r.client.Change(r.t.Context(), req)
+		return errors.Is(err, kerr.InvalidReplicationFactor)
+	})
+}
+
+// round sends a request for most partitions. Like kdrill, it never replaces a move.
+func (r *replay) round() {
+	requests := map[admin.TopicPartition][]int32{}
+	r.named = map[replica]bool{}
+	defer clear(r.named)
+	for t, p := range r.model.Partitions {
+		switch chance := r.chances[t.Name]; {
+		case p.IsMoving() && chance.IntN(3) == 0, chance.IntN(20) == 0:
+			requests[p.TopicPartition] = nil
+		case !p.IsMoving() && chance.IntN(4) > 0:
+			requests[p.TopicPartition] = someReplicas(chance)
+			r.nameDirs(chance, p, requests[p.TopicPartition])
+		}
+	}
+	refused, err := r.apache.Reassign(r.t.Context(), requests)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	for at, replicas := range requests {
+		kind := map[bool]string{true: "cancel", false: "move"}[replicas == nil]
+		if p := r.model.Partition(at); replicas == nil && p.IsMoving() && len(model.Without(p.ISR, p.Adding)) == 0 {
+			kind = "cancel the last copy"
+		}
+		want := r.model.Reassign(at, replicas)
+		code, _ := errors.AsType[*kerr.Error](refused[at])
+		r.note(at, fmt.Sprint(kind, replicas))
+		r.counts[fmt.Sprint(kind, ", refused: ", code != nil)]++
+		if !errors.Is(refused[at], want) {
+			r.t.Fatalf("%s after %v: Apache answers %v, and the model %v", at, r.history[at], refused[at], want)
+		}
+	}
+	r.compare()
+}
+
+// nameDirs names the directory of each new replica on a running broker. Only such directories are compared. It leaves out the logs that
+// a broker has kept because it was down when they were removed: the model deletes them at once.
+func (r *replay) nameDirs(chance *rand.Rand, p *model.Partition, target []int32) {
+	for _, id := range model.Without(target, p.Replicas) {
+		b := r.model.Broker(id)
+		path := b.Dirs[chance.IntN(len(b.Dirs))].Path
+		if !b.Serves() || b.IsCordoned() || r.hasLog(id, p.TopicPartition) {
+			continue
+		}
+		err := r.apache.AlterDirs(r.t.Context(), id, map[admin.TopicPartition]string{p.TopicPartition: path})
+		if err = errors.Join(err, r.model.AlterDir(id, p.TopicPartition, path)); err != nil {
+			r.t.Fatal(err)
+		}
+		r.counts["directory"]++
+		r.named[replica{p.TopicPartition, id}] = true
+		r.note(p.TopicPartition, fmt.Sprint("directory ", filepath.Base(path)))
+	}
+}
+
+func (r *replay) hasLog(broker int32, at admin.TopicPartition) bool {
+	dirs := r.apache.LogDirs(r.t.Context(), map[int32][]admin.TopicPartition{broker: {at}})[broker].Dirs
+	return slices.ContainsFunc(dirs, func(d planner.Dir) bool { return len(d.Sizes) > 0 })
+}
+
+func describePartition(replicas, isr []int32, o reassign.Ongoing, isOffline bool) string {
+	sorted := func(ids []int32) []int32 { return slices.Sorted(slices.Values(ids)) }
+	if isOffline { // Kafka 4 then lists the last replicas in sync as eligible ones
+		isr = nil
+	}
+	return fmt.Sprint(replicas, " ISR ", sorted(isr), " adding ", sorted(o.Adding), " removing ", sorted(o.Removing), " offline ", isOffline)
+}
+
+// compare waits until Apache has the state in which the model comes to rest.
+func (r *replay) compare() {
+	r.t.Helper()
+	for range 3 {
+		r.model.Tick()
+	}
+	deadline := time.Now().Add(2 * time.Minute)
+	for began := time.Now(); ; began = time.Now() {
+		differences := r.differences()
+		if len(differences) == 0 {
+			return
+		}
+		if time.Now().After(deadline) {
+			r.t.Fatal(strings.Join(differences, "\n"))
+		}
+		stage.Breathe(began)
+	}
+}
+
+func (r *replay) differences() (all []string) {
+	s, err := r.apache.Snapshot(r.t.Context(), admin.Interest{EachBroker: true})
+	listed, failure := r.apache.Reassignments(r.t.Context())
+	if err = errors.Join(err, failure); err != nil {
+		return []string{err.Error()}
+	}
+	ongoing := map[admin.TopicPartition]reassign.Ongoing{}
+	for _, o := range listed {
+		ongoing[o.TopicPartition] = o
+	}
+	for _, p := range r.model.Partitions {
+		want := describePartition(p.Replicas, p.ISR, reassign.Ongoing{Adding: p.Adding, Removing: p.Removing}, p.Leader < 0)
+		got := "missing"
+		if real, exists := s.Partition(p.TopicPartition); exists {
+			got = describePartition(real.Replicas, real.ISR, ongoing[p.TopicPartition], real.Offline())
+		}
+		if got != want {
+			const text = "%s after %v:\n  Apache: %s\n  model:  %s"
+			all = append(all, fmt.Sprintf(text, p.TopicPartition, r.history[p.TopicPartition], got, want))
+		}
+	}
+	return append(all, r.misplacedLogs()...)
+}
+
+// misplacedLogs compares the directories that the last round has named.
+func (r *replay) misplacedLogs() (all []string) {
+	for _, b := range r.model.Brokers {
+		if !b.Serves() {
+			continue
+		}
+		for _, dir := range r.apache.LogDirs(r.t.Context(), map[int32][]admin.TopicPartition{b.ID: nil})[b.ID].Dirs {
+			for at := range dir.Sizes {
+				if !r.named[replica{at, b.ID}] {
+					continue
+				}
+				if want := r.model.Partition(at).Logs[b.ID].Dir; want != nil && want.Path != dir.Path {
+					all = append(all, fmt.Sprintf("%s after %v is in %s, not in %s", at, r.history[at], dir.Path, want.Path))
+				}
+			}
+		}
+	}
+	return all
+}
