@@ -48,8 +48,8 @@ func (p *CancellationPreview) Warnings() string {
 	return sentences(p.Damage, describeHarms(p.Harms, slices.Concat(refusals, risks, drawbacks)...))
 }
 
-// isWarning reports whether a harm of a cancellation needs no confirmation. A restart repairs it, and the result names it.
-func isWarning(h Harm) bool { return h.Kind == RetentionPaused }
+// isWarning reports whether a harm of a cancellation needs no confirmation, because clients notice no change. The result names it.
+func isWarning(h Harm) bool { return h.Kind == RetentionPaused || h.Kind == StillRefuses }
 
 func (o Cancellation) accepts() func(Harm) bool {
 	type key struct {

@@ -1,7 +1,6 @@
 package reassign
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -77,7 +76,10 @@ func (t *tracker) describeNotedThrottle() string {
 	if len(topics)+len(brokers) == 0 {
 		return ""
 	}
-	where := cmp.Or(someTopics(slices.Sorted(maps.Keys(topics))), BrokerNames(slices.Sorted(maps.Keys(brokers))))
+	where := someTopics(slices.Sorted(maps.Keys(topics)))
+	if len(topics) == 0 {
+		where = BrokerNames(slices.Sorted(maps.Keys(brokers)))
+	}
 	return fmt.Sprintf("The throttle remains on %s: %s", where, verifyRemoves)
 }
 

@@ -145,6 +145,9 @@ func (g *guard) judgeCancellation(o Ongoing) {
 	case len(deleted) == 0 && g.Mode == admin.ModeKRaft && len(p.ISR) == 0 && p.Offline(): // Kafka 4 only lists eligible replicas
 		const text = "Kafka only cancels the move of %s when it has a leader: first start %s"
 		g.Harms = append(g.Harms, r.harm(Rejected, text, r, oneOf(r.To))...)
+	case len(deleted) == 0 && r.inSync < r.needed:
+		const text = "Without its move, %s keeps %s in sync, and writes with acks=all still fail: they need %d"
+		g.Harms = append(g.Harms, r.harm(StillRefuses, text, r, human.Plural(r.inSync, "replica"), r.needed)...)
 	case len(deleted) == 0:
 	case r.inSync == 0:
 		const text = "A cancellation would delete the last copy of %s that is known to be in sync, on %s: first bring %s in sync"

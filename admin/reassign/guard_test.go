@@ -70,7 +70,8 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 		inSync                 int
 	}{
 		{"1 2 3", "1,2", "", 2, "", 2},
-		{"1 2! 3", "1", "", 2, "", 1}, // the new replica is of no use yet
+		{"1 2! 3", "1", "", 1, "", 1},
+		{"1 2! 3", "1", "", 2, "still_refuses", 1}, // the new replica is of no use yet
 		{"1 2! 3", "1,3", "", 1, "", 1},
 		{"1 2! 3", "1,3", "", 2, "below_min_isr", 1},
 		{"1 2! 3", "1,3", "", 0, "unknown_min_isr", 1},
@@ -78,7 +79,7 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 		{"1 2 3!", "3", "", 1, "last_copy", 0},
 		{"1! 2! 3", "1,3", "", 1, "last_copy", 0},
 		{"1! 2! 3!", "", "3", 2, "last_copy", 0},
-		{"1! 2! 3", "1", "", 1, "", 0},
+		{"1! 2! 3", "1", "", 1, "still_refuses", 0},
 	} {
 		s := placed(c.brokers, "orders 3,2,1")
 		s.Topics[0].MinISR = c.minISR

@@ -41,6 +41,7 @@ const (
 	MayStall        HarmKind = "may_stall"
 	UnknownDisk     HarmKind = "unknown_disk"
 	RetentionPaused HarmKind = "retention_paused"
+	StillRefuses    HarmKind = "still_refuses" // a cancellation ends the move that would let writes work again
 )
 
 var (
@@ -48,7 +49,7 @@ var (
 	// risks can interrupt clients, now or after a failure. The gravest is first.
 	risks = []HarmKind{BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR}
 	// drawbacks do not. UnknownDisk is one, too, but the planner's notes name it.
-	drawbacks = []HarmKind{FewerReplicas, MayStall, RetentionPaused}
+	drawbacks = []HarmKind{FewerReplicas, MayStall, StillRefuses, RetentionPaused}
 )
 
 // IsRefusal reports whether no confirmation can permit the harm.

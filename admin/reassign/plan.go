@@ -17,7 +17,7 @@ func (e Executor) Preview(ctx context.Context, o Request) (*Preview, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case t.isContinuedBy(o):
+	case t.isContinuedBy(o) && (o.Continue || !t.plan.hasRunner()):
 		return t.previewRest(ctx, o)
 	case t.plan.hasRunner():
 		return nil, errPlanRuns
@@ -166,6 +166,7 @@ func (t *tracker) previewRest(ctx context.Context, o Request) (*Preview, error) 
 	}
 	p.Summary = p.Warnings()
 	p.Facts = []string{progress.Began.String()}
+	o.isRepeated = !o.Continue
 	o.Continue = true
 	p.Request = o
 	return p, nil

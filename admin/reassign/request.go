@@ -39,9 +39,10 @@ type Request struct {
 	retires []int32                          // the brokers whose retirement it belongs to
 
 	// A preview binds the request.
-	fixed     []Reassignment // later previews have only these moves
-	notes     []string       // of the planner, which has none for fixed moves
-	confirmed *Preview
+	fixed      []Reassignment // later previews have only these moves
+	notes      []string       // of the planner, which has none for fixed moves
+	confirmed  *Preview
+	isRepeated bool // a preview has set Continue, and the user expects the result of the plan
 }
 
 // Title names the work for a heading: "Balance".

@@ -131,9 +131,11 @@ func (w *world) repeat(c *computer) {
 	if len(w.processes) > 0 {
 		c.mayResume()
 	}
+	began := time.Now()
 	w.spawn(c, fmt.Sprint(line, ", at once: ", o.AtOnce, o.Assignments), run, func(p *process, done string, err error) {
 		p.checkError(err)
-		if err == nil && !o.AtOnce {
+		wasInPlace := strings.HasPrefix(done, "Nothing to do") && p.succeededAt.After(began) // another tool may move it right afterwards
+		if err == nil && !o.AtOnce && !wasInPlace {
 			p.checkFulfilled(p.seen)
 		}
 	}).isAtOnce = o.AtOnce

@@ -389,9 +389,9 @@ func (p *process) checkCancellation(o reassign.Cancellation, done string, err er
 	}
 }
 
-// checkProgress forbids a time for a move that stands still.
+// checkProgress forbids a time for a move that stands still. A broker that has just returned is expected to continue.
 func (p *process) checkProgress(progress reassign.Progress) {
-	isStill := time.Since(p.advancedAt) > 25*time.Second && time.Since(p.flakyUntil) > 25*time.Second
+	isStill := min(time.Since(p.advancedAt), time.Since(p.flakyUntil), time.Since(p.restartedAt)) > 25*time.Second
 	if p.watchedSince.IsZero() || progress.Copying == 0 {
 		p.watchedSince = time.Now()
 	}

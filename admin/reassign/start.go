@@ -16,7 +16,7 @@ import (
 // With [Request.AtOnce], Run returns when the controller has started all moves.
 func (e Executor) Run(ctx context.Context, o Request, listener Listener) (done string, err error) {
 	r, err := e.newRun(ctx, listener)
-	if errors.Is(err, errPlanRuns) && o.Continue {
+	if errors.Is(err, errPlanRuns) && o.Continue && !o.isRepeated {
 		return e.Steer(ctx, steeringOf(o))
 	}
 	if err != nil {
@@ -145,7 +145,7 @@ func (r *run) closeInterrupted(ctx context.Context) error {
 func (r *run) confirmNothingToDo(ctx context.Context, o Request) (string, error) {
 	if g := o.goal(); len(g.Off) > 0 {
 		if err := r.requireGoal(ctx, g); err != nil {
-			return "", err
+			return "", withSentences(err, "Nothing was moved.")
 		}
 	}
 	switch {

@@ -380,6 +380,10 @@ func TestOtherComputersSeeAndCancelMovesBetweenDirectories(t *testing.T) {
 			if p.Logs[1].Future != nil {
 				t.Error("the move continues")
 			}
+			verify := func(ctx context.Context, p *process) (string, error) {
+				return p.executor().Verify(ctx, reassign.Verification{}, p.listener())
+			}
+			s.ends(s.start(s.colleague, verify), "between directories remains on broker-1.*--all-throttles")
 		})
 	}
 }
@@ -411,5 +415,31 @@ func TestTheFirstBatchIsRepeatedAndFitsTheController(t *testing.T) {
 		run := s.move(reassign.Request{Topics: []string{"many"}, To: on(2, 1), AtOnce: true})
 		run.refusesOnce = kerr.NotController
 		s.ends(run, "^Replicas of 10200 partitions are moving")
+	})
+}
+
+func TestACancelledRunNamesTheBrokerThatKeepsItsRate(t *testing.T) {
+	tell(t, model.KRaft44, 3, func(s story) {
+		s.topic("scans", 1, on(1))
+		moving := s.move(reassign.Request{Topics: []string{"scans"}, To: on(2), Throttle: 1e3})
+		s.untilMoving()
+		s.cluster.Kill(3)
+		s.ends(s.cancel(s.operator, reassign.Cancellation{}), "rate remains on broker-3:")
+		s.ends(moving, "^error: the plan was cancelled.*The throttle remains on broker-3:")
+	})
+}
+
+func TestARepeatedCommandDoesNotSucceedBecauseAnotherKdrillContinues(t *testing.T) {
+	tell(t, model.KRaft44, 3, func(s story) {
+		s.topic("scans", 1, on(1))
+		request := reassign.Request{Topics: []string{"scans"}, To: on(2), Throttle: 1e3}
+		s.move(request)
+		s.untilMoving()
+		s.ends(s.start(s.operator, func(ctx context.Context, p *process) (string, error) {
+			if _, err := p.executor().Steer(ctx, reassign.Steering{Pause: true}); err != nil {
+				return "", err
+			}
+			return p.move(ctx, request, time.Second)
+		}), "^error: another kdrill is running a plan")
 	})
 }

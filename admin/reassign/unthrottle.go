@@ -248,3 +248,24 @@ func describeRemoval(now, values throttleSettings, inUse []string) RemovedThrott
 	slices.SortFunc(result.Changes, func(a, b Step) int { return cmp.Compare(a.What, b.What) })
 	return result
 }
+
+// describeDirRates names the brokers that still limit moves between directories. Without a note, that may be an operator's lasting setting.
+func (e Executor) describeDirRates(ctx context.Context, removed RemovedThrottles) string {
+	now := throttleSettings{}
+	if _, err := e.readRates(ctx, now); err != nil || len(removed.InUse) > 0 {
+		return "" // the rates need a further permission
+	}
+	var brokers []int32
+	for key, rate := range now {
+		if key.Config == dirRate && rate != "" && !slices.Contains(removed.Silent, key.Broker) {
+			brokers = append(brokers, key.Broker)
+		}
+	}
+	if len(brokers) == 0 {
+		return ""
+	}
+	slices.Sort(brokers)
+	const text = "A throttle for moves between directories remains on %s, because this computer has not set it: " +
+		"kdrill topic move --verify --all-throttles removes it."
+	return fmt.Sprintf(text, BrokerNames(brokers))
+}

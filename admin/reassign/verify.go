@@ -37,7 +37,7 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 	if err != nil {
 		return "", withSentences(err, "No replica is moving.")
 	}
-	listener.warn(removed.String())
+	listener.warn(sentences(removed.String(), e.describeDirRates(ctx, removed)))
 	switch {
 	case t.plan.State == PlanPaused:
 		const text = "%w after %s, and no replica is moving: kdrill topic move --continue continues it, and --cancel cancels it"
