@@ -175,15 +175,17 @@ func (r *Replicas) Run(ctx context.Context) error {
 }
 
 // every calls do at an interval. With many partitions or a slow disk a call may take long. It then rests for four times
-// as long, so that LeaderAndIsr and clients get most of the processor time.
+// as long, so that LeaderAndIsr and clients get most of the processor time. The rest has a limit, because a pause of the
+// process looks like a long call.
 func (r *Replicas) every(ctx context.Context, d time.Duration, do func(now time.Time)) {
+	const longestRest = 5 * time.Second
 	for rest := d; ; {
 		after, stop := timer(rest)
 		select {
 		case now := <-after:
+			began := time.Now() // after a pause, now is the time at which the call was due
 			do(now)
-			took := time.Since(now)
-			rest = max(sleep.UntilMultiple(d), 4*took) // an idle broker wakes up once for all its tasks
+			rest = max(sleep.UntilMultiple(d), min(4*time.Since(began), longestRest)) // an idle broker wakes up once for all its tasks
 		case <-ctx.Done():
 			stop()
 			return
