@@ -53,7 +53,7 @@ func predict(o cluster.Order, d *parts.Data) *parts.Prediction {
 func (f *feed) faultStatus(width int, offersUndo bool) ui.Line {
 	var line, undo ui.Line
 	if story := f.data.Story; story != nil {
-		line = append(line.Gap(1), parts.FaultLine(&story.Clock, f.data.Now)...)
+		line = append(line.Gap(1), f.data.FaultLine(&story.Clock)...)
 	}
 	if offersUndo && f.undoKey().Not == "" {
 		undo = ui.Styled(themes.Flash, " U ").Text(" restores " + f.nextRepair().name + " ")

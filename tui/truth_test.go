@@ -26,7 +26,7 @@ var contradictions = [][2]string{
 	{`unreachable`, `keeps up`},
 	{`killed`, `killed +in sync|broker-\d none`},
 	{`refuses? writes|waits? for a (follower|new leader)|stale leader`, `Writes work| healthy `},
-	{`is cut off`, `serves nothing|has left the cluster|still work|Writes work|No loss was seen`},
+	{`is cut off`, `serves nothing|has left the cluster|still work|Writes work`},
 }
 
 // figures has texts that must all have the same number in one frame.

@@ -158,3 +158,13 @@ func (c *Clock) Reason() string {
 	}
 	return c.Fault.Note
 }
+
+// DescribeReturn returns the progress of a broker that is a member again. It may have rejoined while its fault lasts, for example
+// because it reaches the quorum, but no other broker.
+func (c *Clock) DescribeReturn() string {
+	state := "catching up"
+	if c.fault().KeepsRunning && c.Resumed == 0 {
+		state = "still faulty"
+	}
+	return fmt.Sprintf("%s: %d of %d in sync", state, c.Synced, c.ToSync)
+}

@@ -105,21 +105,29 @@ func describeTrouble(t *admin.Trouble) fault.Fact {
 	return fact
 }
 
-// Safety returns whether acknowledged records are lost or in danger. The fact has no name if an ordinary failover needs no such word.
-func (s *Story) Safety(snap *admin.Snapshot, troubles admin.Troubles) fault.Fact {
+// Safety returns whether acknowledged records are lost or in danger. The fact has no name if neither is known.
+func (s *Story) Safety(snap *admin.Snapshot) fault.Fact {
 	if snap == nil || snap.Problem != "" {
 		return fault.Fact{}
 	}
-	switch cutOff := slices.IndexFunc(snap.Brokers, isCutOff); {
+	mayStillLead := func(b admin.Broker) bool { return b.IsCutOff() || snap.IsCutFromController(b.ID) && s.hasLostLeaders(b.ID) }
+	switch cutOff := slices.IndexFunc(snap.Brokers, mayStillLead); {
 	case s.firstLoss != nil && (s.Cursor == nil || !s.firstLoss.At.After(s.Cursor.At)):
 		return fault.Fact{Name: "Records were lost:", Value: s.firstLoss.Subject + " lacks " + s.firstLoss.New + ".", Mood: fault.Bad}
 	case cutOff >= 0:
 		why := admin.NodeName(snap.Brokers[cutOff].ID) + " may still accept writes with acks=1."
 		return fault.Fact{Name: "Records can be lost:", Value: why, Mood: fault.Bad}
-	case troubles.Lasting() != nil, s.Open() && s.Broker >= 0 && (len(s.Together) > 1 || s.Fault.AllNodes != ""):
-		return fault.Fact{Name: "No loss was seen.", Value: "A lost disk, an unclean election or acks=1 can cause one."}
 	}
 	return fault.Fact{}
+}
+
+func (s *Story) hasLostLeaders(broker int32) bool {
+	for _, former := range s.FormerLeaders {
+		if former == broker {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Story) whenRead() string {

@@ -152,6 +152,9 @@ func (a axis) paint(cells ui.Lane, p period, look ui.Span) {
 // draw draws a lane, whose earlier parts cover later ones. cursor is a cell, or -1.
 func (a axis) draw(l lane, cursor int) ui.Line {
 	cells := ui.NewLane(len(a.cells), works)
+	if l.rank == outageRank { // other partitions may fail in another way
+		cells = ui.NewLane(len(a.cells), ui.Span{Text: " "})
+	}
 	for _, part := range slices.Backward(l.parts) {
 		a.paint(cells, part.period, part.look)
 	}

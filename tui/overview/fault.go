@@ -67,12 +67,12 @@ func (s *Screen) meaningLines(f parts.Frame) []ui.Line {
 		}
 	}
 	lines := line.Wrap(f.Width - ui.Margin)
-	safety := f.Story.Safety(f.Snapshot, f.Troubles)
-	if safety.Name == "" {
-		return lines
-	}
 	if f.Troubles.Lasting() != nil && f.Story.Reason() == "" { // the sums have the reason
 		lines = nil
+	}
+	safety := f.Story.Safety(f.Snapshot)
+	if safety.Name == "" {
+		return lines
 	}
 	line = ui.Styled(parts.MoodRole(safety.Mood, themes.Strong), safety.Name).Text(" " + safety.Value)
 	return append(lines, line.Wrap(f.Width-ui.Margin)...)
@@ -87,7 +87,7 @@ func otherFaults(d parts.Data) (lines []ui.Line) {
 	const most = 3
 	for _, c := range slices.Backward(d.Story.Faults) {
 		if !d.Story.Overlaps(&c.Clock) && len(lines) < most && d.Story.Cursor == nil {
-			lines = append(lines, append(ui.Styled(themes.Dim, "also  "), parts.FaultLine(&c.Clock, d.Now)...))
+			lines = append(lines, append(ui.Styled(themes.Dim, "also  "), d.FaultLine(&c.Clock)...))
 		}
 	}
 	return lines

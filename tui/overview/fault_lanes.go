@@ -2,7 +2,6 @@ package overview
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -19,12 +18,10 @@ import (
 // lane is one row on the time axis of a fault.
 type lane struct {
 	name   string
-	topic  string // of an outage
 	parts  []lanePart
 	result ui.Line
 	cause  string // follows the result if there is room
 	rank   laneRank
-	past   time.Duration // the outage in the result, if it has ended
 }
 
 // laneRank is greater for a lane that a small pane leaves out sooner.
@@ -146,7 +143,7 @@ func nodeLane(s *failover.Story, now time.Duration) lane {
 	case s.InSync > 0:
 		l.result = timed(themes.Good, "in sync again after", s.InSync)
 	case back > 0 && s.Open() && s.Broker >= 0:
-		l.result = ui.Styled(themes.Warn, fmt.Sprintf("catching up: %d of %d in sync", s.Synced, s.ToSync))
+		l.result = ui.Styled(themes.Warn, s.DescribeReturn())
 	case back > 0:
 		l.result = timed(themes.Good, "back after", back)
 		if s.Unnoticed {
@@ -185,17 +182,17 @@ func leadersLane(s *failover.Story, now time.Duration, d *parts.Data) lane {
 		l.cause = "the time of the failure is unknown"
 	case s.Led > 0 && s.Sooner > 0 && s.Returned > 0 && s.Led >= s.Started:
 		l.add(0, max(s.Shorter, s.Detected), noLeader)
-		l.result = timed(themes.Text, "new leaders after", max(s.Shorter, s.Detected))
+		l.result = timed(themes.Text, d.ElectionWords(), max(s.Shorter, s.Detected))
 		l.cause = "for " + human.Counted(s.Sooner, "partition")
 	case s.Led > 0:
 		l.add(max(s.Led-s.Outage, 0), s.Led, noLeader)
-		l.result = timed(themes.Text, "new leaders after", s.Led)
+		l.result = timed(themes.Text, d.ElectionWords(), s.Led)
 	case electing > 0 && s.Gone == 0, electing > 0 && s.LedAgain == 0:
 		l.add(0, now, noLeader)
 		l.result = ui.Styled(themes.Bad, human.Counted(electing, "leader")+" missing")
 	case s.LedAgain > 0 && !s.Late && areSomeLed:
 		l.add(0, max(s.Outage, s.Detected), noLeader)
-		l.result = timed(themes.Text, "new leaders after", max(s.Outage, s.Detected))
+		l.result = timed(themes.Text, d.ElectionWords(), max(s.Outage, s.Detected))
 		l.cause = "for " + human.Counted(s.LedAgain, "partition")
 	}
 	return l

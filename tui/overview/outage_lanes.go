@@ -2,92 +2,102 @@ package overview
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// shortestOutage is longer than the time in which kdrill learns of all steps of an election.
-const shortestOutage = time.Second
+// conditionLanes names the conditions that have a lane. The lane of the leaders has the wait for an election.
+var conditionLanes = map[admin.Condition]string{
+	admin.Leaderless:     "offline",
+	admin.StaleLeader:    "stale leader",
+	admin.TooFewInSync:   "no writes",
+	admin.UnawareLeader:  "not leading",
+	admin.AwaitsFollower: "waiting",
+}
 
 // outageLanes returns a lane for each condition in which partitions have stayed beyond an ordinary failover.
 func outageLanes(d *parts.Data) (lanes []lane) {
 	for _, condition := range admin.Conditions {
-		l := lane{rank: outageRank}
-		for _, o := range d.Outages {
-			isOfStory := o.To.IsZero() || o.To.After(d.Story.Begin) && o.To.Sub(o.From) > shortestOutage
-			if o.Condition == condition && o.IsNotable && isOfStory {
-				l.addOutage(d, o)
-			}
+		outages := d.Outages.Notable(condition, d.Story.Begin)
+		if len(outages) == 0 || conditionLanes[condition] == "" {
+			continue
 		}
-		if len(l.parts) > 0 && condition != admin.AwaitsElection { // the lane of the leaders has that
-			l.addOtherOutages(d)
-			lanes = joinOutage(lanes, l)
+		l := lane{name: conditionLanes[condition], rank: outageRank}
+		l.addSilence(d)
+		l.addSteps(d, outages)
+		if outages[len(outages)-1].IsOpen() {
+			l.result = describeOpen(d.Troubles, condition)
+		} else {
+			byLength := func(a, b outage.Outage) int { return cmp.Compare(a.Shares[0].Longest, b.Shares[0].Longest) }
+			l.describeEnded(slices.MaxFunc(outages, byLength))
 		}
+		lanes = append(lanes, l)
 	}
 	return lanes
 }
 
-// joinOutage adds a lane. Two ended outages of one topic have the same bars, so only the longer one keeps its lane.
-func joinOutage(all []lane, l lane) []lane {
-	isTwin := func(other lane) bool {
-		return other.name == l.topic && l.name == l.topic && other.past > 0 && l.past > 0
+// addSteps draws the number of partitions as a height. A cell shows the highest number of its time.
+func (l *lane) addSteps(d *parts.Data, outages []outage.Outage) {
+	levels := []rune(themes.Levels)
+	var columns []lanePart
+	for _, o := range outages {
+		for i, step := range o.Steps {
+			from := step.At.Sub(d.Story.Begin)
+			to := max(d.Now.Sub(d.Story.Begin), from+time.Millisecond)
+			if i+1 < len(o.Steps) {
+				to = o.Steps[i+1].At.Sub(d.Story.Begin)
+			}
+			if step.Partitions > 0 && to > 0 {
+				level := (step.Partitions*len(levels) - 1) / max(d.Snapshot.PartitionCount(), step.Partitions)
+				columns = append(columns, lanePart{period{from, to}, ui.Span{Role: parts.ConditionRole(o.Condition), Text: string(levels[level])}})
+			}
+		}
 	}
-	i := slices.IndexFunc(all, isTwin)
+	slices.SortStableFunc(columns, func(a, b lanePart) int { return cmp.Compare(b.look.Text, a.look.Text) })
+	l.parts = append(l.parts, columns...)
+}
+
+func describeOpen(troubles admin.Troubles, c admin.Condition) ui.Line {
+	i := slices.IndexFunc(troubles, func(t admin.Trouble) bool { return t.Condition == c })
 	if i < 0 {
-		return append(all, l)
+		return ui.Styled(themes.Warn, "unknown now")
 	}
-	if l.past > all[i].past {
-		all[i] = l
-	}
-	return all
+	all := troubles[i].Partitions
+	count := ui.Styled(themes.Bad, human.Counted(len(all), "partition"))
+	return ui.FirstFitting(resultWidth, count.Text(" of "+nameOrCount(all[0].Topic, len(byTopic(all)))), count)
 }
 
-// addOutage draws an outage, and makes it the result of the lane.
-func (l *lane) addOutage(d *parts.Data, o failover.Outage) {
-	look := lookOf(o.Condition)
-	past := "no writes for"
-	if o.Condition.StopsReads() {
-		past = "no leader for"
+// describeEnded gives each duration the number of the partitions that it is true for.
+func (l *lane) describeEnded(o outage.Outage) {
+	longest := o.Shares[0]
+	partitions := longest.Partitions
+	duration := " for "
+	l.cause = "of " + nameOrCount(longest.Topic, longest.Topics)
+	if len(o.Shares) > 1 {
+		others := o.Shares[1]
+		partitions += others.Partitions
+		duration = ", up to "
+		l.cause = fmt.Sprintf("that long: %s %s; the others up to %s",
+			human.Count(int64(longest.Partitions)), l.cause, human.Seconds(others.Longest))
 	}
-	from := o.From.Sub(d.Story.Begin)
-	if o.To.IsZero() {
-		l.add(from, max(d.Now.Sub(d.Story.Begin), from+time.Millisecond), look)
-		l.result = ui.Styled(themes.Warn, "unknown now")
-		l.past = 0
-		if i := slices.IndexFunc(d.Troubles, func(t admin.Trouble) bool { return t.Condition == o.Condition }); i >= 0 {
-			o.Trouble = d.Troubles[i]
-			short := human.Count(int64(len(o.Partitions))) + " " + o.Condition.Words(len(o.Partitions))
-			l.result = ui.FirstFitting(resultWidth, ui.Styled(themes.Bad, o.String()), ui.Styled(themes.Bad, short))
-		}
-		l.cause = "" // the sums have it
-	} else {
-		l.add(from, o.To.Sub(d.Story.Begin), look)
-		l.past = o.To.Sub(o.From)
-		l.result = timed(themes.Text, past, l.past)
-		l.cause = "in " + human.Counted(len(o.Partitions), "partition")
-	}
-	l.topic = o.Partitions[0].Topic
-	l.name = l.topic
-	if topics := len(byTopic(o.Partitions)); topics > 1 {
-		l.name = human.Counted(topics, "topic")
-	}
+	l.result = ui.FirstFitting(resultWidth,
+		ui.Plain(human.Counted(partitions, "partition")+duration).Strong(human.Seconds(longest.Longest)),
+		ui.Plain(human.Count(int64(partitions))+duration).Strong(human.Seconds(longest.Longest)))
 }
 
-// addOtherOutages draws the other times in which the lane's first topic was not known to work.
-func (l *lane) addOtherOutages(d *parts.Data) {
-	for _, o := range d.Outages {
-		hasTopic := func(p admin.TopicPartition) bool { return p.Topic == l.topic }
-		if to := cmp.Or(o.To, d.Now); to.After(d.Story.Begin) && slices.ContainsFunc(o.Partitions, hasTopic) {
-			l.add(o.From.Sub(d.Story.Begin), to.Sub(d.Story.Begin), lookOf(o.Condition))
-		}
+func nameOrCount(first string, topics int) string {
+	if topics == 1 {
+		return first
 	}
+	return human.Counted(topics, "topic")
 }
 
 // addSilence draws the time since the last answer of any broker.
@@ -95,14 +105,4 @@ func (l *lane) addSilence(d *parts.Data) {
 	if d.Snapshot != nil && d.Snapshot.Problem != "" {
 		l.add(max(d.Snapshot.TopicsAt.Sub(d.Story.Begin), 0), d.Now.Sub(d.Story.Begin), unknown)
 	}
-}
-
-func lookOf(c admin.Condition) ui.Span {
-	switch {
-	case c.StopsReads():
-		return noLeader
-	case c.Fails():
-		return waiting
-	}
-	return unknown
 }

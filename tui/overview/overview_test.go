@@ -92,27 +92,16 @@ func TestOverlappingFaultsOfVotersLoseTheMajority(t *testing.T) {
 	}
 }
 
-func TestATopicHasOneLaneForItsEndedOutages(t *testing.T) {
-	ended := func(took time.Duration) lane { return lane{name: "orders", topic: "orders", past: took} }
-	lanes := joinOutage(joinOutage(nil, ended(time.Second)), ended(time.Minute))
-	if lanes = joinOutage(lanes, ended(0)); len(lanes) != 2 || lanes[0].past != time.Minute {
-		t.Errorf("%+v", lanes)
-	}
-}
-
 func TestNoLaneWorksWhileAllBrokersAreSilent(t *testing.T) {
 	d := uitest.Failed()
 	d.Story = failover.Of(recovery.Clocks(d.Status), d.Events)
 	silent := d.Now.Add(-100 * time.Millisecond)
 	d.Snapshot.Problem, d.Snapshot.TopicsAt = "no broker answers", silent
-	outage := func(c admin.Condition, from, to time.Time) failover.Outage {
-		trouble := admin.Trouble{Condition: c, Partitions: []admin.TopicPartition{{Topic: "orders"}}}
-		return failover.Outage{Trouble: trouble, From: from, To: to, IsNotable: true}
+	trouble := func(c admin.Condition) admin.Troubles {
+		return admin.Troubles{{Condition: c, Partitions: []admin.TopicPartition{{Topic: "orders"}}}}
 	}
-	d.Outages = []failover.Outage{
-		outage(admin.TooFewInSync, silent.Add(-time.Minute), silent),
-		outage(admin.Leaderless, silent, time.Time{}),
-	}
+	d.Outages = d.Outages.With(&admin.Snapshot{}, trouble(admin.TooFewInSync), silent.Add(-time.Minute))
+	d.Outages = d.Outages.With(&admin.Snapshot{}, trouble(admin.Leaderless), silent)
 	lanes := lanesOf(&d)
 	if len(lanes) < 4 {
 		t.Fatalf("a node, two outages and the leaders need a lane: %+v", lanes)
@@ -121,5 +110,32 @@ func TestNoLaneWorksWhileAllBrokersAreSilent(t *testing.T) {
 		if l.rank <= reactionRank && (l.end() != d.Now.Sub(d.Story.Begin) || l.result == nil) {
 			t.Errorf("%s works now, or has no result: %+v", l.name, l)
 		}
+	}
+}
+
+func TestALaneGivesEachDurationItsPartitions(t *testing.T) {
+	d := uitest.Failed()
+	d.Story = failover.Of(recovery.Clocks(d.Status), d.Events)
+	failing := []admin.TopicPartition{{Topic: "strict"}, {Topic: "wide"}, {Topic: "wide", Partition: 1}}
+	see := func(c admin.Condition, partitions int, after time.Duration) {
+		d.Troubles = admin.Troubles{{Condition: c, Partitions: failing[:partitions]}}
+		d.Outages = d.Outages.With(&admin.Snapshot{}, d.Troubles, d.Story.Begin.Add(after))
+	}
+	see(admin.TooFewInSync, 1, 0)
+	see(admin.TooFewInSync, 3, 32*time.Second)
+	if got := d.ElectionWords(); got != "new leaders after" {
+		t.Errorf("while all leaders lead: %q", got)
+	}
+	see(admin.UnawareLeader, 3, 40*time.Second)
+	var got []string
+	for _, l := range outageLanes(&d) {
+		got = append(got, l.name+": "+l.result.String()+" "+l.cause)
+	}
+	want := []string{
+		"no writes: 3 partitions, up to 40.0 s that long: 1 of strict; the others up to 8.0 s",
+		"not leading: 3 partitions of 2 topics ",
+	}
+	if !slices.Equal(got, want) || d.ElectionWords() == "new leaders after" {
+		t.Errorf("%q, and %q", got, d.ElectionWords())
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/failover"
@@ -94,7 +95,7 @@ func sumsOf(d *parts.Data) (all []sum) {
 func (s *Screen) fillPartitions() {
 	d := &s.data
 	s.sums = nil
-	isOpen := func(o failover.Outage) bool { return o.IsNotable && o.To.IsZero() }
+	isOpen := func(o outage.Outage) bool { return o.IsNotable && o.IsOpen() }
 	isNeeded := !s.hasCards() || d.Troubles.Lasting() != nil || slices.ContainsFunc(d.Outages, isOpen)
 	if d.Snapshot != nil && isNeeded {
 		s.sums = sumsOf(d)

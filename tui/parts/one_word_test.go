@@ -35,7 +35,7 @@ func TestARecoveryCountsThePartitionsThatNoCardShows(t *testing.T) {
 	c.Detected = time.Second
 	c.Outage = time.Second
 	c.OverAt = time.Now()
-	if got := FaultLine(c, c.OverAt).String(); !strings.Contains(got, "3 partitions without a leader") {
+	if got := (&Data{Now: c.OverAt}).FaultLine(c).String(); !strings.Contains(got, "3 partitions without a leader") {
 		t.Error(got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/themes"
@@ -94,7 +95,7 @@ type Data struct {
 	// Story is the shown fault, or nil.
 	Story *failover.Story
 	// Outages are the times in which the console has seen partitions fail.
-	Outages failover.Outages
+	Outages outage.History
 	// Predicted is only set in a [Frame], while the question before a fault is open.
 	Predicted *Prediction
 	// Move is the last plan and the moves of other tools, nil until the console has read them.

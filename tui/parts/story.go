@@ -96,7 +96,8 @@ func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
 }
 
 // FaultLine describes a fault in one line, the most important facts first.
-func FaultLine(c *recovery.Clock, now time.Time) ui.Line {
+func (d *Data) FaultLine(c *recovery.Clock) ui.Line {
+	now := d.Now
 	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Age(max(now.Sub(c.Fault.At), 0)) + " ago")
 	if !c.Open() {
 		line = ui.Styled(themes.Good, c.What()+", recovered after "+human.Seconds(c.Took()))
@@ -117,11 +118,19 @@ func FaultLine(c *recovery.Clock, now time.Time) ui.Line {
 	case left > 0:
 		return line.Gap(3).Dim("its session ends in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
 	case c.Returned > 0 && c.Broker >= 0:
-		return line.Gap(3).Add(themes.Warn, fmt.Sprintf("catching up: %d of %d in sync", c.Synced, c.ToSync))
+		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
 	case c.Led > 0 && !c.Late:
-		return line.Gap(3).Dim("new leaders after ").Strong(human.Seconds(c.Led))
+		return line.Gap(3).Dim(d.ElectionWords() + " ").Strong(human.Seconds(c.Led))
 	}
 	return line
+}
+
+// ElectionWords returns the words before the time of an election. Brokers that have not learnt of it are no new leaders.
+func (d *Data) ElectionWords() string {
+	if d.Story != nil && len(d.Outages.Notable(admin.UnawareLeader, d.Story.Begin)) > 0 {
+		return "only elected after"
+	}
+	return "new leaders after"
 }
 
 // MoodRole returns the colour of a fact; plain is the one for ordinary facts.
