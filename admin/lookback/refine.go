@@ -15,7 +15,7 @@ import (
 // further request halves one such stretch of each topic. A steady topic costs none.
 
 // maxRefinements limits the further requests to a leader. A change takes about three, and a burst twice as many.
-const maxRefinements = 10
+const maxRefinements = 12
 
 // refine adds points where the rates change. The curves are complete without them, so a failure only ends the refinement.
 func (r *reader) refine(ctx context.Context, broker int32, all []*search) {
