@@ -443,3 +443,23 @@ func TestARepeatedCommandDoesNotSucceedBecauseAnotherKdrillContinues(t *testing.
 		}), "^error: another kdrill is running a plan")
 	})
 }
+
+func TestADeadBrokerLosesTheRateOfAnotherToolWhenItReturns(t *testing.T) {
+	tell(t, model.KRaft44, 3, func(s story) {
+		s.topic("scans", 1, on(1))
+		moving := s.start(s.colleague, func(ctx context.Context, p *process) (string, error) {
+			return p.move(ctx, reassign.Request{Topics: []string{"scans"}, To: on(2), Throttle: 1e3, AtOnce: true}, 0)
+		})
+		s.ends(moving, "are moving")
+		s.cluster.Kill(2)
+		s.until("the cluster gives broker-2 up", func() bool { return !s.cluster.Broker(2).IsMember })
+		s.ends(s.cancel(s.operator, reassign.Cancellation{}), "^1 partition back.*rate remains on broker-2:")
+		s.cluster.Start(2)
+		s.ends(s.start(s.operator, func(ctx context.Context, p *process) (string, error) {
+			return p.executor().Verify(ctx, reassign.Verification{}, p.listener())
+		}), "^Done")
+		if configs := s.cluster.Broker(2).Configs; len(configs) > 0 {
+			t.Errorf("broker-2 keeps %v", configs)
+		}
+	})
+}

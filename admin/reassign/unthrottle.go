@@ -148,6 +148,9 @@ func (e Executor) removeThrottles(ctx context.Context, o ThrottleRemoval) (resul
 		return result, err
 	}
 	values, postponed := o.values(now, note, use)
+	if !o.OnlyNoted && !note.isInForce(now) {
+		postponed = append(postponed, adoptAbsentRates(now, values, postponed)...)
+	}
 	failed, err := e.writeThrottles(ctx, values)
 	if err != nil && (kclient.Denied(err) || ctx.Err() != nil || hasTopic(failed)) {
 		return result, err
@@ -180,6 +183,41 @@ func hasTopic(keys map[throttleKey]bool) bool {
 		}
 	}
 	return false
+}
+
+// adoptAbsentRates returns notes for the brokers that another tool's lists name, and whose rates cannot be read. Apache's tool gives all
+// brokers of a move the same rate, so a later call removes it if such a broker returns with the one that the others lose now.
+func adoptAbsentRates(now, values throttleSettings, noted []throttleChange) (adopted []throttleChange) {
+	removed := map[string]string{}
+	listed := map[int32]bool{}
+	for key, value := range values {
+		switch {
+		case value != "" || now[key] == "" || key.Config == dirRate:
+		case key.isRate():
+			removed[key.Config] = max(removed[key.Config], now[key])
+		default:
+			addListedBrokers(listed, now[key])
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(listed)) {
+		for _, config := range slices.Sorted(maps.Keys(removed)) {
+			key := throttleKey{Broker: id, Config: config}
+			isNoted := slices.ContainsFunc(noted, func(c throttleChange) bool { return c.throttleKey == key })
+			if _, isKnown := now[key]; !isKnown && !isNoted {
+				adopted = append(adopted, throttleChange{throttleKey: key, After: removed[config]})
+			}
+		}
+	}
+	return adopted
+}
+
+func addListedBrokers(brokers map[int32]bool, list string) {
+	for entry := range strings.FieldsFuncSeq(list, isSeparator) {
+		_, broker, _ := strings.Cut(entry, ":")
+		if id, err := strconv.ParseInt(broker, 10, 32); err == nil {
+			brokers[int32(id)] = true
+		}
+	}
 }
 
 // findSilent returns the brokers whose rates could not be read or written.
