@@ -74,7 +74,8 @@ const (
 // OfNode returns the pin in the configuration of a node, or nil if it names no cluster.
 func OfNode(f interface {
 	String(key, fallback string) string
-}) *Pin {
+},
+) *Pin {
 	id := f.String(IDSetting, "")
 	nodes := f.String(NodesSetting, "")
 	switch {

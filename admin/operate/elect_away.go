@@ -25,7 +25,7 @@ type ElectAway struct {
 	Partitions []admin.TopicPartition // all partitions if empty
 
 	planned []reassign.Reassignment // only these are changed
-	kept    int          // partitions of the plan that no other replica can lead
+	kept    int                     // partitions of the plan that no other replica can lead
 }
 
 // Line implements Operation.

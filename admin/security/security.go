@@ -97,7 +97,9 @@ func Options(s Settings, over *route.Route) (opts []kgo.Opt) {
 }
 
 // PinnedDialer returns the option with which a client without route, TLS and login connects only to the cluster of a pin.
-func PinnedDialer(pin *identity.Pin) kgo.Opt { return Dialer(Settings{Identity: pin}, nil, dialTimeout) }
+func PinnedDialer(pin *identity.Pin) kgo.Opt {
+	return Dialer(Settings{Identity: pin}, nil, dialTimeout)
+}
 
 // dialTimeout is the default of franz-go.
 const dialTimeout = 10 * time.Second

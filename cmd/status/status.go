@@ -48,8 +48,8 @@ Without --zookeeper, kdrill tries to read the ZooKeeper that the brokers name. `
 -o prometheus prints health, lag and findings for the textfile collector of Prometheus' node exporter.`,
 		Example: "  kdrill status --details\n  kdrill status --strict=urgent\n" +
 			"  kdrill status --observe 2m\n  kdrill status --mute 'unread:test-*'",
-		Args:    cli.NoArgs,
-		RunE:    func(c *cobra.Command, _ []string) error { return status(c.Context(), a, f) },
+		Args: cli.NoArgs,
+		RunE: func(c *cobra.Command, _ []string) error { return status(c.Context(), a, f) },
 
 		Annotations: map[string]string{cli.ExtraOutput: prometheusOutput},
 	}

@@ -110,7 +110,9 @@ func (s *Story) Safety(snap *admin.Snapshot) fault.Fact {
 	if snap == nil || snap.Problem != "" {
 		return fault.Fact{}
 	}
-	mayStillLead := func(b admin.Broker) bool { return b.IsCutOff() || snap.IsCutFromController(b.ID) && s.hasLostLeaders(b.ID) }
+	mayStillLead := func(b admin.Broker) bool {
+		return b.IsCutOff() || snap.IsCutFromController(b.ID) && s.hasLostLeaders(b.ID)
+	}
 	switch cutOff := slices.IndexFunc(snap.Brokers, mayStillLead); {
 	case s.firstLoss != nil && (s.Cursor == nil || !s.firstLoss.At.After(s.Cursor.At)):
 		return fault.Fact{Name: "Records were lost:", Value: s.firstLoss.Subject + " lacks " + s.firstLoss.New + ".", Mood: fault.Bad}

@@ -33,7 +33,7 @@ type replay struct {
 	model   *model.Cluster
 	chances map[string]*rand.Rand // by topic
 	history map[admin.TopicPartition][]string
-	counts  map[string]int     // of requests by their result
+	counts  map[string]int   // of requests by their result
 	named   map[replica]bool // the replicas whose directories this round has named
 }
 
