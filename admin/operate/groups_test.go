@@ -181,7 +181,7 @@ func TestTargetsAreRead(t *testing.T) {
 			t.Errorf("%q is %+v", wrong, got)
 		}
 	}
-	for _, wrong := range []string{"", ":1", "orders:", "orders:x", "orders:-1", "orders:1,"} {
+	for _, wrong := range []string{"", ":1", "orders:", "orders:x", "orders:-1", "orders:1,", "/1", "orders/", "orders/1:2"} {
 		if got, err := ReadPlace(wrong); err == nil {
 			t.Errorf("%q is %+v", wrong, got)
 		}

@@ -35,14 +35,14 @@ type Place struct {
 	Partitions []int32 // all if empty
 }
 
-// ReadPlace parses a place in the form of Apache's tool: orders, or orders:0,2.
+// ReadPlace parses orders or orders/0,2, and also the form of Apache's tool, orders:0,2.
 func ReadPlace(text string) (Place, error) {
-	topic, ids, some := strings.Cut(text, ":")
+	topic, ids, some := strings.Cut(strings.Replace(text, ":", "/", 1), "/")
 	p := Place{Topic: topic}
 	for id := range strings.SplitSeq(ids, ",") {
 		n, err := strconv.ParseInt(id, 10, 32)
 		if some && (err != nil || n < 0) || topic == "" {
-			return p, fmt.Errorf("topic %q: write TOPIC or TOPIC:PARTITION,…, such as orders:0,2", text)
+			return p, fmt.Errorf("topic %q: write TOPIC or TOPIC/PARTITION,…, such as orders/0,2", text)
 		}
 		if some {
 			p.Partitions = append(p.Partitions, int32(n))
@@ -59,7 +59,7 @@ func (p Place) String() string {
 	for i, id := range p.Partitions {
 		ids[i] = strconv.Itoa(int(id))
 	}
-	return p.Topic + ":" + strings.Join(ids, ",")
+	return p.Topic + "/" + strings.Join(ids, ",")
 }
 
 func (p Place) has(topic string, partition int32) bool {

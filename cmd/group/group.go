@@ -224,7 +224,7 @@ func newGroupDeleteOffsets(changer cli.Changer) *cobra.Command {
 			return changer.Change(c, f, operate.DeleteOffsets{Group: args[0], Of: of})
 		},
 	}
-	c.Flags().StringArrayVar(&topics, "topic", nil, "offsets to delete: TOPIC or TOPIC:PARTITION,…; may be repeated")
+	c.Flags().StringArrayVar(&topics, "topic", nil, "offsets to delete: TOPIC or TOPIC/PARTITION,…; may be repeated")
 	return f.Define(c)
 }
 

@@ -20,7 +20,7 @@ func newGroupReset(changer cli.Changer) *cobra.Command {
 			"In a terminal, kdrill first shows how many records\n" +
 			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.",
 		Example: "  kdrill group reset billing --to-earliest --dry-run\n" +
-			"  kdrill group reset billing --topic orders:3 --shift-by -100",
+			"  kdrill group reset billing --topic orders/3 --shift-by -100",
 		Args: cli.SomeArgs("group"),
 	}
 	values := map[string]*string{}
@@ -31,7 +31,7 @@ func newGroupReset(changer cli.Changer) *cobra.Command {
 	value(operate.ToDatetime, "move to the first record at or after a time, such as 2006-01-02T15:04:05 (UTC, unless it has a time zone)")
 	value(operate.ByDuration, "move to the first record of a recent period, such as 90m or PT1H30M")
 	value(operate.ShiftBy, "move by a number of records: -100 reads 100 records again, 100 skips them")
-	c.Flags().StringArrayVar(&topics, "topic", nil, "partitions to change: TOPIC or TOPIC:PARTITION,…; may be repeated")
+	c.Flags().StringArrayVar(&topics, "topic", nil, "partitions to change: TOPIC or TOPIC/PARTITION,…; may be repeated")
 	options := []string{operate.ToEarliest, operate.ToLatest, operate.ToOffset, operate.ToDatetime, operate.ByDuration, operate.ShiftBy}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		o := operate.ResetOffsets{Groups: args}
