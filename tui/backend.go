@@ -206,7 +206,7 @@ func (b *backend) startMeasuring(m parts.Measure) (string, error) {
 	if b.clients == nil {
 		return "", errNoClients
 	}
-	return b.clients.Start(b.ctx, measure.Choice{Topic: m.Topic, Like: m.Like, Itself: m.OnTopic})
+	return b.clients.Start(b.ctx, measure.Choice{Topic: m.Topic, Itself: m.OnTopic})
 }
 
 func (b *backend) stopMeasuring(m parts.Measure, at time.Time) parts.Done {

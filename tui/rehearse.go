@@ -77,11 +77,13 @@ func (r *rehearsal) askCopy() []ui.Request {
 	if name == "" {
 		return inOrder(form)
 	}
-	return inOrder(ui.Ask{Overlay: &ui.Confirm{
+	question := &ui.Confirm{
 		Title:   "Try on a local copy",
 		Body:    []ui.Line{ui.Plain("Cluster " + name + " is a " + origin.String() + ".")},
 		Choices: []ui.Choice{{Name: "Switch to it", Act: quit{Outcome{Context: name, Plan: draft}}}, {Name: "New copy", Act: form}},
-	}})
+	}
+	question.PreferAction()
+	return inOrder(ui.Ask{Overlay: question})
 }
 
 func (r *rehearsal) askBack() []ui.Request {

@@ -63,13 +63,13 @@ func TestPlanOffersTheExistingCopy(t *testing.T) {
 		c.sees("try on a copy")
 		c.keys("ctrl+t")
 		c.pass(time.Second)
-		c.keys("right", "enter")
+		c.keys("enter")
 		c.switchesTo("monday")
 	})
 }
 
 func TestCopyOpensWithThePlan(t *testing.T) {
-	for existing, keys := range map[string][]string{"": {"ctrl+s"}, "copy": {"right", "enter"}} {
+	for existing, keys := range map[string][]string{"": {"ctrl+s"}, "copy": {"enter"}} {
 		synctest.Test(t, func(t *testing.T) {
 			c := openOriginal(t, &fakeCopier{newest: existing})
 			planned := plannedBalance(4)
@@ -112,7 +112,7 @@ func TestCopyIsMarkedAndLeadsBack(t *testing.T) {
 		c.keys("ctrl+t")
 		c.sees("Not copied: records.")
 		c.pass(time.Second)
-		c.keys("right", "enter")
+		c.keys("enter")
 		c.switchesTo("other")
 	})
 }

@@ -38,6 +38,11 @@ type Preview struct {
 // MayLeaveOut reports whether [Request.Except] applies to the plan. p may be nil.
 func (p *Preview) MayLeaveOut() bool { return p != nil && !p.isFixed }
 
+// IsHarmless reports whether a plan only moves replicas, and has no known harm.
+func (p *Preview) IsHarmless() bool {
+	return len(p.Steps)+len(p.harms) == 0 && !slices.ContainsFunc(p.Checks, func(c Check) bool { return c.Level == CheckRisk })
+}
+
 // BrokerPlan is a broker's part of a plan.
 type BrokerPlan struct {
 	planner.BrokerChange

@@ -92,7 +92,7 @@ func prepare(d *script.Draft, data parts.Data, a parts.Action) bool {
 	case operate.CreateTopic: // as a step, it would fail on the cluster that has the topic
 		t := script.Topic{Name: a.Topic, Partitions: int(a.Partitions), Replication: int(a.ReplicationFactor), Configs: a.Configs}
 		_, steps := d.File()
-		return steps == 0 && a.Like == "" && d.Declare(t)
+		return steps == 0 && d.Declare(t)
 	case parts.Measure:
 		return a.Stop || d.Measured == "" && measureLike(d, data, a.Topic)
 	}

@@ -66,16 +66,12 @@ func askStart(d Data, start Measure) *ui.Confirm {
 		Body: []ui.Line{
 			ui.Plain("A writer and a reader start on a new topic, " + measure.Twin(start.Topic) + ":"),
 			ui.Plain("with the same partitions on the same brokers. W stops them."),
-			ui.Plain("They wait as long as clients of " + library.Imitated()[0].Title + ", or of another library."),
+			ui.Plain("They wait as long as clients of " + library.Imitated()[0].Title + "."),
 		},
 	}
 	if start.OnTopic {
 		question.Body[0] = ui.Plain("A writer and a reader start on " + start.Topic + ", which is still empty.")
 		question.Body[1] = ui.Plain("W stops them. Their test records stay in the topic.")
-	}
-	for _, l := range library.Imitated()[1:] {
-		start.Like = l.Name
-		question.Choices = append(question.Choices, ui.Choice{Name: "Like " + l.Title, Act: start})
 	}
 	return question
 }

@@ -78,8 +78,7 @@ type Action interface{ Line() shell.Line }
 // Measure starts clients that measure on a twin of a topic, or stops them and shows the verdict.
 type Measure struct {
 	Topic   string
-	Like    string // the client library whose waits they imitate, Java if empty
-	OnTopic bool   // instead of on its twin
+	OnTopic bool // instead of on its twin
 	Stop    bool
 }
 
@@ -91,9 +90,6 @@ func (m Measure) Line() shell.Line {
 	line := shell.Command("kdrill client start", m.Topic)
 	if m.OnTopic {
 		line = line.Add("--on-topic")
-	}
-	if m.Like != "" {
-		line = line.Add("--like " + m.Like)
 	}
 	return line
 }

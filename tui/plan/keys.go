@@ -155,6 +155,9 @@ func (s *Screen) start() []ui.Request {
 	choice := ui.Choice{Name: "Start", Act: confirmed, Danger: len(d.plan.Move.Steps) > 0}
 	body := d.facts(min(width, s.data.Columns-2*ui.Margin))
 	question := &ui.Confirm{Title: d.operation.Title(), Body: body, Same: s.data.Line(d.operation), Choices: []ui.Choice{choice}}
+	if d.plan.Move.IsHarmless() {
+		question.PreferAction()
+	}
 	return []ui.Request{ui.Ask{Overlay: question}}
 }
 

@@ -157,5 +157,9 @@ func (c *Confirm) Keys() []Key {
 	if c.Type != "" {
 		return []Key{{Keys: "enter", Hint: "continue"}, {Keys: "esc", Hint: "cancel"}}
 	}
-	return []Key{{Keys: "tab", Hint: "choose"}, {Keys: "enter", Hint: "confirm the choice"}, {Keys: "esc", Hint: "cancel"}}
+	choose := Key{Keys: "tab", Hint: "choose"}
+	if len(c.Choices) == 1 && c.at == 0 {
+		choose = Key{Keys: "y", Hint: "choose " + c.Choices[0].Name}
+	}
+	return []Key{choose, {Keys: "enter", Hint: "confirm the choice"}, {Keys: "esc", Hint: "cancel"}}
 }
