@@ -112,7 +112,7 @@ func TestCopyIsMarkedAndLeadsBack(t *testing.T) {
 		c.keys("ctrl+t")
 		c.sees("Not copied: records.")
 		c.pass(time.Second)
-		c.keys("enter")
+		c.keys("right", "enter")
 		c.switchesTo("other")
 	})
 }

@@ -345,6 +345,7 @@ func (o Cancellation) conclude(before Progress, c cancelled, text string, thrott
 	switch {
 	case len(c.kept) > 0:
 		failure = explainKept(c.kept)
+		throttle.text = cmp.Or(throttle.text, "Any throttle of that move remains: "+verifyRemoves)
 	case closing != nil:
 		failure = fmt.Errorf("the plan could not be marked as cancelled, so its process may begin further moves: %w", closing)
 	case throttle.err != nil:
