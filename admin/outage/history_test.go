@@ -84,12 +84,12 @@ func TestRandomOutagesAgreeWithAWitness(t *testing.T) {
 		seconds := 20 + random.IntN(3*keptSteps)
 		var h History
 		var counts []int
-		lasting, longest := make([]int, len(refuses)), make([]int, len(refuses))
+		totals := make([]int, len(refuses))
 		for second := range seconds {
 			flipped := 1 + random.IntN(len(refuses)-1)
 			refuses[flipped] = !refuses[flipped] && second != seconds/2 && second > 5
 			h = h.see(refusing(time.Time{}, refuses...), second)
-			counts = append(counts, countSeconds(refuses, lasting, longest))
+			counts = append(counts, countSeconds(refuses, totals))
 		}
 		o := h.see(refusing(time.Time{}, make([]bool, len(refuses))...), seconds)[0]
 		for _, step := range o.Steps[1 : len(o.Steps)-1] {
@@ -97,19 +97,16 @@ func TestRandomOutagesAgreeWithAWitness(t *testing.T) {
 				t.Fatalf("seed %d: %+v of %d steps, but %d partitions failed", seed, step, len(o.Steps), want)
 			}
 		}
-		checkShares(t, o.Shares, slices.DeleteFunc(longest, func(seconds int) bool { return seconds == 0 }))
+		checkShares(t, o.Shares, slices.DeleteFunc(totals, func(seconds int) bool { return seconds == 0 }))
 	}
 }
 
-func countSeconds(refuses []bool, lasting, longest []int) (failing int) {
+func countSeconds(refuses []bool, totals []int) (failing int) {
 	for id, isShort := range refuses {
-		if !isShort {
-			lasting[id] = 0
-			continue
+		if isShort {
+			failing++
+			totals[id]++
 		}
-		failing++
-		lasting[id]++
-		longest[id] = max(longest[id], lasting[id])
 	}
 	return failing
 }

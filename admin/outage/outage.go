@@ -35,7 +35,7 @@ type Step struct {
 // period has the times of one partition in an outage.
 type period struct {
 	changed time.Time     // when it last entered or left the condition
-	longest time.Duration // of the times that have ended
+	total   time.Duration // of the times that have ended
 	isOpen  bool
 }
 
@@ -98,7 +98,7 @@ func (o *Outage) change(s *admin.Snapshot, current []admin.TopicPartition, now t
 		}
 		if p.isOpen {
 			end := o.endOf(s, at, now)
-			p = period{changed: end, longest: max(p.longest, end.Sub(p.changed))}
+			p = period{changed: end, total: p.total + end.Sub(p.changed)}
 			changes[end.Truncate(stepLength)]--
 		}
 		periods[at] = p

@@ -8,7 +8,8 @@ import (
 	"kdrill/admin"
 )
 
-// Share has the partitions of an outage that were in its condition for a similar time. For each one, its longest time counts.
+// Share has the partitions of an outage that were in its condition for a similar time. The times of a partition add up, because an
+// election interrupts a refusal without ending it.
 type Share struct {
 	Partitions, Topics int
 	Topic              string // the first one by name
@@ -28,7 +29,7 @@ type lasted struct {
 func divide(periods map[admin.TopicPartition]period) []Share {
 	all := make([]lasted, 0, len(periods))
 	for at, p := range periods {
-		all = append(all, lasted{at.Topic, p.longest})
+		all = append(all, lasted{at.Topic, p.total})
 	}
 	slices.SortFunc(all, func(a, b lasted) int { return cmp.Compare(b.took, a.took) })
 	shorter := slices.IndexFunc(all, func(l lasted) bool { return !areAlike(all[0].took, l.took) })

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -85,8 +84,7 @@ func (l *lane) describeEnded(o outage.Outage) {
 		others := o.Shares[1]
 		partitions += others.Partitions
 		duration = ", up to "
-		l.cause = fmt.Sprintf("that long: %s %s; the others up to %s",
-			human.Count(int64(longest.Partitions)), l.cause, human.Seconds(others.Longest))
+		l.cause = human.Count(int64(others.Partitions)) + " of them up to " + human.Seconds(others.Longest)
 	}
 	l.result = ui.FirstFitting(resultWidth,
 		ui.Plain(human.Counted(partitions, "partition")+duration).Strong(human.Seconds(longest.Longest)),

@@ -132,7 +132,7 @@ func TestALaneGivesEachDurationItsPartitions(t *testing.T) {
 		got = append(got, l.name+": "+l.result.String()+" "+l.cause)
 	}
 	want := []string{
-		"no writes: 3 partitions, up to 40.0 s that long: 1 of strict; the others up to 8.0 s",
+		"no writes: 3 partitions, up to 40.0 s 2 of them up to 8.0 s",
 		"not leading: 3 partitions of 2 topics ",
 	}
 	if !slices.Equal(got, want) || d.ElectionWords() == "new leaders after" {
