@@ -21,7 +21,8 @@ type wish struct {
 	targets      map[admin.TopicPartition][]int32 // of --to and --file
 	topicIDs     map[string]string                // when the command began
 
-	isMovedByOthers map[admin.TopicPartition]bool // a plan leaves out a partition that is in place, and then ignores it
+	// isMovedByOthers has partitions that a plan has left out because they were in place, or that had arrived after --wait=false.
+	isMovedByOthers map[admin.TopicPartition]bool
 }
 
 func (o *wish) isLeaving(broker int32) bool { return slices.Contains(o.Off, broker) }

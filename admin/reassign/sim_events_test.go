@@ -168,7 +168,7 @@ func (w *world) moveAsOtherTool() {
 		w.throttlePartition(t, p, added[0])
 	}
 	wasInPlace := slices.Equal(p.Replicas, w.wish.targets[p.TopicPartition])
-	w.wish.isMovedByOthers[p.TopicPartition] = wasInPlace && w.moves[p.TopicPartition].by == ""
+	w.wish.isMovedByOthers[p.TopicPartition] = wasInPlace && (w.moves[p.TopicPartition].by == "" || w.wish.AtOnce)
 	w.beforeChange()
 	_ = w.reassign("other", p.TopicPartition, target) // the controller accepts it
 }

@@ -109,6 +109,8 @@ func (n *throttleNote) undo(now throttleSettings, use throttleUse) (values throt
 			}
 		case isOwnRate || value == change.Before: // a broker may not have applied the change yet
 			values[change.throttleKey] = change.Before
+		case value == hiddenRate: // it may belong to the throttle of another topic, until that is removed
+			postponed = append(postponed, change)
 		}
 	}
 	return values, postponed
