@@ -57,6 +57,7 @@ type run struct {
 	rate        int64     // that this run has set for the batch
 	postponed   string    // sentences about what its last removal has left
 	rateAt      time.Time // when that was set or checked
+	withoutRate []int32   // see [throttlePlan.absent]
 }
 
 // repeat calls step until the plan has left the states that need a runner.
@@ -227,6 +228,9 @@ func (r *run) startBatch(ctx context.Context, s State, batch []Reassignment) err
 // sendBatch sends nothing if the plan was paused or cancelled meanwhile.
 func (r *run) sendBatch(ctx context.Context, batch []Reassignment) error {
 	if err := cmp.Or(ctx.Err(), r.plan.reload()); err != nil || r.plan.State != PlanRunning || len(batch) == 0 {
+		return err
+	}
+	if err := r.requireRates(batch); err != nil {
 		return err
 	}
 	sending, stop := withGrace(ctx)

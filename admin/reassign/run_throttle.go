@@ -16,11 +16,23 @@ const throttleEvery = 5 * time.Second
 
 func (r *run) setThrottle(ctx context.Context, batch []Reassignment) error {
 	r.isThrottled = r.isThrottled || r.plan.Throttle > 0 && len(throttledReplicas(batch)) > 0 // also a failure can leave a part
-	if _, err := r.throttle(ctx, batch, r.plan.Throttle); err != nil {
+	plan, err := r.throttle(ctx, batch, r.plan.Throttle)
+	if err != nil {
 		return err
 	}
+	r.withoutRate = plan.absent
 	r.rate = r.plan.Throttle
 	r.rateAt = time.Now()
+	return nil
+}
+
+// requireRates returns an error if a receiver has returned since the throttle was set. The next step sets it again.
+func (r *run) requireRates(batch []Reassignment) error {
+	for _, id := range r.withoutRate {
+		if slices.ContainsFunc(batch, func(m Reassignment) bool { return slices.Contains(m.receivers(), id) }) {
+			return fmt.Errorf("%s was away when the throttle was set", admin.NodeName(id))
+		}
+	}
 	return nil
 }
 

@@ -31,6 +31,13 @@ func TestBadDays(t *testing.T) { simulate(t, seed.New(t), *seeds) }
 // TestTheSameBadDays notices the loss of a check in every run, and not only by luck.
 func TestTheSameBadDays(t *testing.T) { simulate(t, 1, 150) }
 
+// These seeds have events that are too rare for the others, such as a receiver that returns between the throttle and the request.
+func TestRareBadDays(t *testing.T) {
+	for _, seed := range []uint64{24162, 37067, 47072, 72419, 83447} {
+		simulate(t, seed, 1)
+	}
+}
+
 func simulate(t *testing.T, first uint64, runs int) {
 	t.Setenv(disk.NoSync, "1")
 	folder := t.TempDir()

@@ -107,6 +107,6 @@ func (e Executor) Steer(ctx context.Context, o Steering) (done string, err error
 	if err := t.poll(ctx); err != nil {
 		return "", err
 	}
-	warning, err := e.throttle(ctx, t.inState(MoveCopying), o.Throttle)
-	return sentences(done, warning), err
+	plan, err := e.throttle(ctx, t.inState(MoveCopying), o.Throttle)
+	return sentences(done, plan.warning), err
 }

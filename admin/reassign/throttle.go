@@ -22,6 +22,7 @@ type throttlePlan struct {
 	changes []throttleChange
 	warning string   // about settings of others
 	shared  []string // the topics of others that use the same rates
+	absent  []int32  // receivers that are no members, and so have no rate
 }
 
 // throttledReplicas returns the lists that moves need, and a key for each [dirRate]. There are none if no data is copied.
@@ -123,15 +124,21 @@ func (e Executor) prepareThrottle(ctx context.Context, note *throttleNote, all [
 	if err != nil {
 		return throttlePlan{}, err
 	}
+	plan, err := planThrottle(now, note, throttledReplicas(all), rate)
 	for _, r := range all {
-		for _, id := range append(r.Adding(), r.copyingWithin()...) {
+		for _, id := range r.receivers() {
 			if failures[id] != nil {
 				return throttlePlan{}, failures[id]
 			}
+			if _, isKnown := now[throttleKey{Broker: id, Config: followerRate}]; !isKnown && !slices.Contains(plan.absent, id) {
+				plan.absent = append(plan.absent, id)
+			}
 		}
 	}
-	return planThrottle(now, note, throttledReplicas(all), rate)
+	return plan, err
 }
+
+func (r Reassignment) receivers() []int32 { return append(r.Adding(), r.copyingWithin()...) }
 
 // previewThrottle returns a warning about other throttles.
 func (t *tracker) previewThrottle(ctx context.Context, all []Reassignment, o Request) (warning string, err error) {
@@ -161,32 +168,31 @@ func warnOfSharedRate(topics []string, writes map[admin.TopicPartition]float64, 
 	return "The writes there can use up the rate, so the move may never end: raise --throttle, or remove that throttle."
 }
 
-// throttle limits moves to a rate, unless that is 0. It returns a warning about other throttles. The note comes first, so that it
-// covers a crash and a failed request.
-func (e Executor) throttle(ctx context.Context, all []Reassignment, rate int64) (warning string, err error) {
+// throttle limits moves to a rate, unless that is 0. The note comes first, so that it covers a crash and a failed request.
+func (e Executor) throttle(ctx context.Context, all []Reassignment, rate int64) (throttlePlan, error) {
 	if rate == 0 || len(throttledReplicas(all)) == 0 {
-		return "", nil
+		return throttlePlan{}, nil
 	}
 	key, err := e.readClusterKey(ctx)
 	if err != nil {
-		return "", err
+		return throttlePlan{}, err
 	}
 	note, err := e.lockThrottleNote(ctx, key)
 	if err != nil {
-		return "", err
+		return throttlePlan{}, err
 	}
 	defer note.unlock()
 	plan, err := e.prepareThrottle(ctx, note, all, rate)
 	if err != nil {
-		return "", err
+		return throttlePlan{}, err
 	}
 	if err := note.replace(slices.Concat(note.undone(plan.changes), plan.changes)); err != nil {
-		return "", err
+		return throttlePlan{}, err
 	}
 	writing, stop := withGrace(ctx)
 	defer stop()
 	if _, err := e.writeThrottles(writing, plan.values); err != nil {
-		return "", fmt.Errorf("the throttle could not be set: %w", err)
+		return throttlePlan{}, fmt.Errorf("the throttle could not be set: %w", err)
 	}
-	return plan.warning, note.replace(plan.changes)
+	return plan, note.replace(plan.changes)
 }

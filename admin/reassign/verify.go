@@ -65,14 +65,13 @@ func (t *tracker) changeThrottle(ctx context.Context, rate int64, listener Liste
 	for _, o := range append(t.ownMoves(), t.others...) {
 		moves = append(moves, o.reassignment())
 	}
-	var warning string
-	var err error
 	if isOfPlan {
-		warning, err = t.Steer(ctx, Steering{Throttle: rate})
-	} else {
-		warning, err = t.throttle(ctx, moves, rate)
+		done, err := t.Steer(ctx, Steering{Throttle: rate})
+		listener.warn(done)
+		return err
 	}
-	listener.warn(warning)
+	plan, err := t.throttle(ctx, moves, rate)
+	listener.warn(plan.warning)
 	return err
 }
 
