@@ -158,7 +158,8 @@ func takeOverCopy(t *testing.T, program string) {
 	c.Run("up", "--wait")
 
 	drill := filepath.Join(t.TempDir(), "ours.yaml")
-	text := "drill: our writer\ncases: {calm: {do: [wait 1s]}}\nclients: {writer: {produce: orders, bootstrap.servers: '" + address + "'}}\n"
+	text := "drill: our writer\ncases: {calm: {do: [wait 1s]}}\n" +
+		"clients: {writer: {produce: orders, bootstrap.servers: '" + address + "'}}\n"
 	if err := os.WriteFile(drill, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,8 @@ func TestABrokerThatOnlyReachesZooKeeperAgainCanStillLoseRecords(t *testing.T) {
 	cut := admin.Event{Kind: admin.KindFault, Subject: "broker-2", New: string(cluster.Cut), At: time.Now()}
 	elected := admin.Event{Kind: admin.KindLeader, Subject: "bills/1", Old: "broker-2", New: "broker-3", At: cut.At.Add(time.Second)}
 	story := failover.Of([]recovery.Clock{{Fault: cut, Broker: 2, Times: recovery.Times{Returned: time.Minute}}}, []admin.Event{elected})
-	s := &admin.Snapshot{Mode: admin.ModeZooKeeper, Controller: 1, Brokers: []admin.Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true}}}
+	brokers := []admin.Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true}}
+	s := &admin.Snapshot{Mode: admin.ModeZooKeeper, Controller: 1, Brokers: brokers}
 	apart := s.Without(admin.Missing{ID: 2, Broker: true, Apart: true, Peer: 1, HasPeer: true})
 	if got := story.Safety(apart).Name + " " + story.DescribeReturn(); got != "Records can be lost: still faulty: 0 of 0 in sync" {
 		t.Errorf("during the cut: %q", got)

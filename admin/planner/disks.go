@@ -158,7 +158,8 @@ func (d *Disks) roomiest() (best *placedDir) {
 		if dir.Cordoned || dir.fileSystem == nil {
 			continue
 		}
-		if best == nil || cmp.Or(cmp.Compare(best.spare(), dir.spare()), cmp.Compare(dir.Bytes+dir.arriving, best.Bytes+best.arriving)) < 0 {
+		if best == nil ||
+			cmp.Or(cmp.Compare(best.spare(), dir.spare()), cmp.Compare(dir.Bytes+dir.arriving, best.Bytes+best.arriving)) < 0 {
 			best = dir
 		}
 	}

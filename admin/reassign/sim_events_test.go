@@ -17,7 +17,8 @@ import (
 func (w *world) events() []func() {
 	on := func(c *computer, command func(*computer)) func() { return func() { command(c) } }
 	return []func(){
-		w.killBroker, w.killBroker, w.killBroker, w.killOldReplicas, w.killOldReplicas, w.killLeavingBroker, w.loseController, w.loseAnswers,
+		w.killBroker, w.killBroker, w.killBroker, w.killOldReplicas, w.killOldReplicas, w.killLeavingBroker,
+		w.loseController, w.loseAnswers,
 		w.createTopic, w.createTopic, w.createHiddenTopic, w.deleteTopic, w.recreateTopic, w.growTopic, w.changeMinISR, w.fillDisk,
 		w.moveAsOtherTool, w.moveAsOtherTool, w.cancelAsOtherTool, w.throttleAsOtherTool, w.moveDirAsOtherTool,
 		w.killKdrill, w.killKdrill, w.interruptKdrill, w.damagePlan,

@@ -132,12 +132,14 @@ func countRacks(c *model.Cluster, brokers []int32) int {
 	return len(racks)
 }
 
+var saysWritesFail = regexp.MustCompile(`reject all writes|but writes with acks=all need|no replica that is in sync`)
+
 // harms has the words that a preview needs for each kind of harm.
 var harms = []struct {
 	words   *regexp.Regexp
 	applies func(c *model.Cluster, p *model.Partition, to []int32) bool
 }{
-	{regexp.MustCompile(`reject all writes|but writes with acks=all need|no replica that is in sync`), func(c *model.Cluster, p *model.Partition, to []int32) bool {
+	{saysWritesFail, func(c *model.Cluster, p *model.Partition, to []int32) bool {
 		return countInSync(c, p, to) < min(c.Topic(p.Topic).MinISR, len(to))
 	}},
 	{regexp.MustCompile(`replicas? instead of`), func(_ *model.Cluster, p *model.Partition, to []int32) bool {

@@ -170,7 +170,8 @@ func TestACancellationKeepsTheLastCopyAndTheWrites(t *testing.T) {
 			s.untilMoving()
 			s.cluster.Kill(2)
 			s.until("broker-3 is in sync", func() bool { return slices.Contains(ledger.ISR, 3) })
-			s.ends(s.cancel(s.operator, reassign.Cancellation{}), `^error: the move of 1 partition continues.*acks=all fail.*--force.*1 partition back`)
+			s.ends(s.cancel(s.operator, reassign.Cancellation{}),
+				`^error: the move of 1 partition continues.*acks=all fail.*--force.*1 partition back`)
 			s.ends(run, "^error: the plan was cancelled.*still moving 1 partition.*throttle remains on ledger")
 			s.cluster.Kill(1)
 			s.ends(s.cancel(s.colleague, reassign.Cancellation{Force: true}), `^error: .*last copy of ledger/0.*on broker-3`)
@@ -398,7 +399,8 @@ func TestADamagedPlanAndADeadBrokerBlockNoCancellation(t *testing.T) {
 		}
 		s.cluster.Session = 60
 		s.cluster.Kill(3)
-		s.ends(s.cancel(s.operator, reassign.Cancellation{}), "^The stored plan cannot be read.*1 partition back.*rate remains on broker-3:")
+		s.ends(s.cancel(s.operator, reassign.Cancellation{}),
+			"^The stored plan cannot be read.*1 partition back.*rate remains on broker-3:")
 		if len(scans.Configs)+len(s.cluster.Broker(2).Configs) > 0 {
 			t.Error(s.describeCluster())
 		}

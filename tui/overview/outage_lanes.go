@@ -56,7 +56,8 @@ func (l *lane) addSteps(d *parts.Data, outages []outage.Outage) {
 			}
 			if step.Partitions > 0 && to > 0 {
 				level := (step.Partitions*len(levels) - 1) / max(d.Snapshot.PartitionCount(), step.Partitions)
-				columns = append(columns, lanePart{period{from, to}, ui.Span{Role: parts.ConditionRole(o.Condition), Text: string(levels[level])}})
+				look := ui.Span{Role: parts.ConditionRole(o.Condition), Text: string(levels[level])}
+				columns = append(columns, lanePart{period{from, to}, look})
 			}
 		}
 	}

@@ -134,7 +134,7 @@ func ResetGroups(d Data, groups []string) []ui.Request {
 				Name: "to", Value: "earliest", Proposed: true, Help: "earliest, latest, an offset, -100 or +100 records, 1h for the last hour, or a time: 2006-01-02T15:04 (UTC)",
 				Check: func(v string) error { _, err := operate.ReadTarget(v, d.Now); return err },
 			},
-			{Name: "topics", Help: "orders payments/0,2; empty: all partitions with committed offsets", Check: func(v string) error { _, err := places(v); return err }},
+			{Name: "topics", Help: "orders payments/0,2; empty: all partitions with committed offsets", Check: checkPlaces},
 		},
 		Line: func(v []string) string {
 			o, err := read(v)
@@ -149,6 +149,11 @@ func ResetGroups(d Data, groups []string) []ui.Request {
 		},
 	})
 	return AskIfPermitted(operate.ResetOffsets{Groups: groups}, form)
+}
+
+func checkPlaces(text string) error {
+	_, err := places(text)
+	return err
 }
 
 func places(text string) (all []operate.Place, err error) {

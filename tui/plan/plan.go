@@ -238,7 +238,8 @@ const (
 )
 
 var checkRoles = map[reassign.CheckLevel]themes.Role{
-	reassign.CheckRisk: themes.Bad, reassign.CheckNote: themes.Warn, reassign.CheckOK: themes.Good, waits: themes.Warn, step: themes.Changed,
+	reassign.CheckRisk: themes.Bad, reassign.CheckNote: themes.Warn, reassign.CheckOK: themes.Good,
+	waits: themes.Warn, step: themes.Changed,
 	ended: themes.Accent,
 }
 

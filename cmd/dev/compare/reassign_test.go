@@ -225,7 +225,8 @@ func describePartition(replicas, isr []int32, o reassign.Ongoing, isOffline bool
 	if isOffline { // Kafka 4 then lists the last replicas in sync as eligible ones
 		isr = nil
 	}
-	return fmt.Sprint(replicas, " ISR ", sorted(isr), " adding ", sorted(o.Adding), " removing ", sorted(o.Removing), " offline ", isOffline)
+	return fmt.Sprint(replicas, " ISR ", sorted(isr), " adding ", sorted(o.Adding),
+		" removing ", sorted(o.Removing), " offline ", isOffline)
 }
 
 // compare waits until Apache has the state in which the model comes to rest.
