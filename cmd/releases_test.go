@@ -158,7 +158,7 @@ func takeOverCopy(t *testing.T, program string) {
 	c.Run("up", "--wait")
 
 	drill := filepath.Join(t.TempDir(), "ours.yaml")
-	text := "drill: our writer\ncases: {calm: {do: [wait 1s]}}\n" +
+	text := "drill: our writer\ntopics: {orders: {partitions: 1, replication: 1}}\ncases: {calm: {do: [wait 1s]}}\n" +
 		"clients: {writer: {produce: orders, bootstrap.servers: '" + address + "'}}\n"
 	if err := os.WriteFile(drill, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
