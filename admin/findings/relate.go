@@ -225,7 +225,7 @@ func (g *graph) mayBeOlder(cause, effect *rules.Signal) bool {
 // harmsSeveralGroups reports whether a finding began together with those of several groups that depend on a broker. A slow broker
 // stops no single group for certain, and it is not the cause if nearly all its groups work.
 func (g *graph) harmsSeveralGroups(cause, effect *rules.Signal) bool {
-	const leastFailing, workingPerFailing = 2, 3
+	const minFailing, workingPerFailing = 2, 3
 	if !beganAfter(cause, effect) && !g.mayBeOlder(cause, effect) || !g.dependsOn(cause, effect) {
 		return false
 	}
@@ -237,7 +237,7 @@ func (g *graph) harmsSeveralGroups(cause, effect *rules.Signal) bool {
 			failing++
 		}
 	}
-	return failing >= leastFailing && failing*workingPerFailing >= working
+	return failing >= minFailing && failing*workingPerFailing >= working
 }
 
 // makesRepeat reports whether a group went back while a broker harmed it. After a commit has timed out, a member begins again at the

@@ -122,7 +122,7 @@ func (c *comparison) findOnset(late flows) time.Time {
 
 // onsetOf returns when the waits in a partition began to grow, or zero if that is unknown.
 func (c *comparison) onsetOf(f *flow) time.Time {
-	const leastSlope = 0.1 // a flatter line belongs to a backlog that came at once
+	const minSlope = 0.1 // a flatter line belongs to a backlog that came at once
 	wasLate := func(p progress) bool { return f.writes.WaitAt(p.at, p.offset) >= toleratedWait }
 	next := len(f.commits) // the first commit of the present backlog
 	for next > 0 && wasLate(f.commits[next-1]) {
@@ -145,7 +145,7 @@ func (c *comparison) onsetOf(f *flow) time.Time {
 	}
 	wait := f.writes.WaitAt(first.at, first.offset)
 	slope := (f.writes.WaitAt(second.at, second.offset) - wait).Seconds() / second.at.Sub(first.at).Seconds()
-	if second == first || slope < leastSlope {
+	if second == first || slope < minSlope {
 		slope = 1
 	}
 	return first.at.Add(-time.Duration(float64(wait) / min(slope, 1)))

@@ -124,7 +124,7 @@ func (e entry) advice(l layout, indent string) (lines []string) {
 
 // foldSimilar replaces three or more adjacent lines that differ only in their numbers and durations by the first one.
 func foldSimilar(lines []string) (folded []string) {
-	const leastSimilar = 3
+	const minSimilar = 3
 	pattern := func(line string) string {
 		return strings.Join(strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune("0123456789,.hms", r) }), "")
 	}
@@ -133,7 +133,7 @@ func foldSimilar(lines []string) (folded []string) {
 		for similar < len(lines) && pattern(lines[similar]) == pattern(lines[0]) {
 			similar++
 		}
-		if similar < leastSimilar {
+		if similar < minSimilar {
 			folded = append(folded, lines[:similar]...)
 		} else {
 			folded = append(folded, fmt.Sprintf("%s (and %d similar)", lines[0], similar-1))
