@@ -290,8 +290,11 @@ func describeRemoval(now, values throttleSettings, inUse []string) RemovedThrott
 // describeDirRates names the brokers that still limit moves between directories. Without a note, that may be an operator's lasting setting.
 func (e Executor) describeDirRates(ctx context.Context, removed RemovedThrottles) string {
 	now := throttleSettings{}
-	if _, err := e.readRates(ctx, now); err != nil || len(removed.InUse) > 0 {
-		return "" // the rates need a further permission
+	switch _, err := e.readRates(ctx, now); {
+	case kclient.Denied(err), len(removed.InUse) > 0: // the rates need a further permission
+		return ""
+	case err != nil:
+		return "It is unknown whether a throttle for moves between directories remains: " + err.Error() + "."
 	}
 	var brokers []int32
 	for key, rate := range now {
