@@ -1,4 +1,4 @@
-package survey_test
+package observe
 
 import (
 	"crypto/tls"
@@ -18,7 +18,6 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/observe"
 	"kdrill/node/testkit/authority"
 )
 
@@ -41,7 +40,7 @@ func examine(t *testing.T, cfg kclient.Config, last *admin.Snapshot) *admin.Snap
 		t.Fatal(err)
 	}
 	defer client.Close()
-	s, err := observe.Examine(t.Context(), client, admin.Everything(), last)
+	s, err := Examine(t.Context(), client, admin.Everything(), last)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +69,7 @@ func expectOnly(t *testing.T, s *admin.Snapshot, kind admin.FindingKind, parts .
 // run is a time in which a topic got records at a fixed interval. Its ends are distances from now.
 type run struct{ from, until, every time.Duration }
 
-func write(t *testing.T, cluster *kfake.Cluster, topic string, runs ...run) {
+func writeRuns(t *testing.T, cluster *kfake.Cluster, topic string, runs ...run) {
 	t.Helper()
 	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.ListenAddrs()...), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
 	if err != nil {
@@ -109,14 +108,14 @@ func TestOneReadingFindsTheTopicsWhoseWritesAreWrong(t *testing.T) {
 	}
 	cluster := startCluster(t, opts...)
 	for name, runs := range topics {
-		write(t, cluster, name, runs...)
+		writeRuns(t, cluster, name, runs...)
 	}
 	cfg := kclient.Config{Bootstrap: cluster.ListenAddrs()}
 	s := examine(t, cfg, nil)
 	expectOnly(t, s, admin.Silent, "clicks: no record for ", "after 5.0/s")
 	expectOnly(t, s, admin.Undeleted, "microseconds: ", time.Now().Add(400*day).UTC().Format("2006-"))
 
-	write(t, cluster, "clicks", run{-4 * minute, -4 * minute, busy}) // as a mirror does, with an old timestamp
+	writeRuns(t, cluster, "clicks", run{-4 * minute, -4 * minute, busy}) // as a mirror does, with an old timestamp
 	if got := summaries(examine(t, cfg, s), admin.Silent); got != nil {
 		t.Errorf("after a record has arrived: %q", got)
 	}
@@ -130,7 +129,7 @@ func TestProducersMultiply(t *testing.T) {
 		sequence int32
 	}{"each-request": {time.Second, 0}, "fleet": {time.Millisecond, 90_000}, "short-jobs": {10 * time.Second, 0}}
 	for name := range producers {
-		write(t, cluster, name, run{0, 0, time.Second})
+		writeRuns(t, cluster, name, run{0, 0, time.Second})
 	}
 	cluster.ControlKey(int16(kmsg.DescribeProducers), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		cluster.KeepControl()
