@@ -29,7 +29,6 @@ var sentenceReaders = map[string][]string{
 	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human"},
 	"stored texts and logs of each release":    {"admin/event_older.go", "cluster/recovery/cut.go", "cluster/values.go"},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},
-	"a value would be better":                  {"node/registry/compat/json.go", "tui/overview/chart.go"},
 }
 
 // searches are the calls that look into a text.

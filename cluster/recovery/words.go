@@ -25,6 +25,14 @@ func (c *Clock) What() string {
 	return what
 }
 
+// WhatBriefly is [Clock.What] without the other side of a cut link.
+func (c *Clock) WhatBriefly() string {
+	if c.fault().Verb == cluster.Cut && !fault.ExtentOf(c.Fault).OneWay {
+		return c.Fault.Subject + " cut off"
+	}
+	return c.What()
+}
+
 // Waits reports whether the user has to do something: the cluster has done everything that it can.
 func (c *Clock) Waits() bool {
 	switch {

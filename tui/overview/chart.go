@@ -184,7 +184,7 @@ func (c *chart) addName(l lane, cells ui.Lane) ui.Line {
 			mark = min(mark, c.cursor)
 		}
 		if ui.Width(l.name) >= c.nameWidth+mark {
-			l.name, _, _ = strings.Cut(l.name, " from ") // the other side of a link
+			l.name = cmp.Or(l.brief, l.name)
 			c.hasShortNames = true
 		}
 		name := ui.Fit(ui.Cut(l.name, c.nameWidth+mark-1, true), c.nameWidth+mark-1, true)

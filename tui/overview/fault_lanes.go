@@ -18,6 +18,7 @@ import (
 // lane is one row on the time axis. It has either parts or columns.
 type lane struct {
 	name    string
+	brief   string // a shorter name of a fault
 	id      string // of a row that the cursor can reach
 	rank    laneRank
 	at      time.Duration // of the mark of a fault
@@ -179,7 +180,7 @@ func joinLane(all []lane, later lane) []lane {
 
 // faultLane begins with the mark of a fault, and shows how long its node was away and caught up.
 func faultLane(s *failover.Story, now time.Duration) lane {
-	l := lane{name: s.What(), rank: faultRank}
+	l := lane{name: s.What(), brief: s.WhatBriefly(), rank: faultRank}
 	back := cmp.Or(s.Resumed, s.Returned)
 	if s.Group != "" { // the group recovers without it
 		back = cmp.Or(s.Resumed, s.Started)

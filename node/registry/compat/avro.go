@@ -10,11 +10,11 @@ import (
 type avroCheck struct {
 	work *budget
 	// known has the problems of pairs of named types. A pair has none while it is compared, which ends the recursion.
-	known map[[2]*avroType][]string
+	known map[[2]*avroType][]mismatch
 }
 
-func avroProblems(work *budget, reader, writer *avroType) []string {
-	c := avroCheck{work: work, known: map[[2]*avroType][]string{}}
+func avroProblems(work *budget, reader, writer *avroType) []mismatch {
+	c := avroCheck{work: work, known: map[[2]*avroType][]mismatch{}}
 	return c.compare(reader, writer, "#")
 }
 
@@ -23,7 +23,7 @@ var promotions = map[string][]string{
 	"long": {"int"}, "float": {"int", "long"}, "double": {"int", "long", "float"}, "bytes": {"string"}, "string": {"bytes"},
 }
 
-func (c *avroCheck) compare(reader, writer *avroType, at string) (problems []string) {
+func (c *avroCheck) compare(reader, writer *avroType, at string) (problems []mismatch) {
 	if !c.work.enter() {
 		return nil
 	}
@@ -53,7 +53,7 @@ func namesMatch(reader, writer *avroType) bool {
 	return simpleName(reader.name) == simpleName(writer.name) || slices.Contains(reader.aliases, writer.name)
 }
 
-func (c *avroCheck) compareUnion(reader, writer *avroType, at string) []string {
+func (c *avroCheck) compareUnion(reader, writer *avroType, at string) []mismatch {
 	closest := problem(at, "the writer has the type %s, which the reader's union lacks", writer)
 	for _, branch := range reader.branches {
 		if branch.name != "" && !namesMatch(branch, writer) {
@@ -70,7 +70,7 @@ func (c *avroCheck) compareUnion(reader, writer *avroType, at string) []string {
 	return closest
 }
 
-func (c *avroCheck) compareNamed(reader, writer *avroType, at string) []string {
+func (c *avroCheck) compareNamed(reader, writer *avroType, at string) []mismatch {
 	pair := [2]*avroType{reader, writer}
 	problems, found := c.known[pair]
 	if found {
@@ -91,7 +91,7 @@ func (c *avroCheck) compareNamed(reader, writer *avroType, at string) []string {
 	return problems
 }
 
-func (c *avroCheck) compareField(field *avroField, writer *avroType, at string) []string {
+func (c *avroCheck) compareField(field *avroField, writer *avroType, at string) []mismatch {
 	var sources []*avroField
 	for _, name := range append([]string{field.name}, slices.Sorted(maps.Keys(setOf(field.aliases)))...) {
 		if source := writer.byName[name]; source != nil {

@@ -99,8 +99,9 @@ func Outline(kind sr.SchemaType, text string) Digest {
 const mostProblems = 20
 
 // Problems returns why a reader cannot read all records of a writer, nothing if it can.
-func Problems(ctx context.Context, reader, writer *Schema) (problems []string) {
+func Problems(ctx context.Context, reader, writer *Schema) (texts []string) {
 	work := &budget{ctx: ctx}
+	var problems []mismatch
 	switch {
 	case reader.Type != writer.Type:
 		return []string{fmt.Sprintf("the reader uses %s, the writer %s", schemas.TypeName(reader.Type), schemas.TypeName(writer.Type))}
@@ -112,18 +113,33 @@ func Problems(ctx context.Context, reader, writer *Schema) (problems []string) {
 		problems = jsonProblems(work, reader.json, writer.json)
 	}
 	if work.exhausted {
-		return cannotJudge("#", "the schemas are too complex")
+		problems = cannotJudge("#", "the schemas are too complex")
 	}
-	return firstProblems(problems)
+	for _, p := range firstProblems(problems) {
+		texts = append(texts, p.String())
+	}
+	return texts
 }
 
-func firstProblems(problems []string) []string { return problems[:min(len(problems), mostProblems)] }
+// mismatch is a problem with the path of its place. The path is empty for the whole schema.
+type mismatch struct{ at, text string }
 
-func problem(at, format string, args ...any) []string {
-	return []string{at + ": " + fmt.Sprintf(format, args...)}
+func (m mismatch) String() string {
+	if m.at == "" {
+		return m.text
+	}
+	return m.at + ": " + m.text
 }
 
-func cannotJudge(at, why string) []string {
+func firstProblems(problems []mismatch) []mismatch {
+	return problems[:min(len(problems), mostProblems)]
+}
+
+func problem(at, format string, args ...any) []mismatch {
+	return []mismatch{{at, fmt.Sprintf(format, args...)}}
+}
+
+func cannotJudge(at, why string) []mismatch {
 	return problem(at, "kdrill cannot judge this change, because %s", why)
 }
 

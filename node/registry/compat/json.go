@@ -18,17 +18,17 @@ type jsonCheck struct {
 	guesses int
 
 	// obstacle is set if Confluent's registry fails with an internal error in this comparison, whatever the alternatives are.
-	obstacle []string
+	obstacle []mismatch
 
-	failed   map[jsonPair][]string
+	failed   map[jsonPair][]mismatch
 	accepted map[jsonPair]bool
 	order    []jsonPair // of accepted
 }
 
 type jsonPair struct{ reader, writer *jsonSchema }
 
-func jsonProblems(work *budget, reader, writer *jsonSchema) []string {
-	c := jsonCheck{work: work, open: map[*jsonSchema]*jsonSchema{}, failed: map[jsonPair][]string{}, accepted: map[jsonPair]bool{}}
+func jsonProblems(work *budget, reader, writer *jsonSchema) []mismatch {
+	c := jsonCheck{work: work, open: map[*jsonSchema]*jsonSchema{}, failed: map[jsonPair][]mismatch{}, accepted: map[jsonPair]bool{}}
 	problems := c.compare(reader, writer, "#")
 	if c.obstacle != nil {
 		return c.obstacle
@@ -37,7 +37,7 @@ func jsonProblems(work *budget, reader, writer *jsonSchema) []string {
 }
 
 // compare returns why the reader's schema may not follow the writer's.
-func (c *jsonCheck) compare(reader, writer *jsonSchema, at string) []string {
+func (c *jsonCheck) compare(reader, writer *jsonSchema, at string) []mismatch {
 	if reader.kind == refKind {
 		reader = reader.target
 	}
@@ -76,7 +76,7 @@ func (c *jsonCheck) compare(reader, writer *jsonSchema, at string) []string {
 	return nil
 }
 
-func (c *jsonCheck) compareKinds(reader, writer *jsonSchema, at string) []string {
+func (c *jsonCheck) compareKinds(reader, writer *jsonSchema, at string) []mismatch {
 	if reader.kind == writer.kind || reader.isCombined() && writer.isCombined() {
 		return c.compareOnce(reader, writer, at)
 	}
@@ -97,10 +97,7 @@ func (c *jsonCheck) compareKinds(reader, writer *jsonSchema, at string) []string
 	return closest
 }
 
-func depthOf(problems []string) int {
-	at, _, _ := strings.Cut(problems[0], ": ")
-	return strings.Count(at, "/")
-}
+func depthOf(problems []mismatch) int { return strings.Count(problems[0].at, "/") }
 
 // alternatives returns the pairs of which one must be compatible, if only one of two schemas has parts.
 func alternatives(reader, writer *jsonSchema) (pairs []jsonPair) {
@@ -118,7 +115,7 @@ func alternatives(reader, writer *jsonSchema) (pairs []jsonPair) {
 }
 
 // compareOnce compares schemas of one kind, unless the writer's is already being compared.
-func (c *jsonCheck) compareOnce(reader, writer *jsonSchema, at string) []string {
+func (c *jsonCheck) compareOnce(reader, writer *jsonSchema, at string) []mismatch {
 	if other := c.open[writer]; other != nil {
 		if other != reader {
 			c.guesses++
@@ -157,7 +154,7 @@ func (c *jsonCheck) compareOnce(reader, writer *jsonSchema, at string) []string 
 }
 
 // compareLimits compares the keywords that contain no schemas.
-func compareLimits(reader, writer *jsonSchema, at string) (problems []string) {
+func compareLimits(reader, writer *jsonSchema, at string) (problems []mismatch) {
 	for _, keyword := range slices.Sorted(maps.Keys(reader.limits)) {
 		limit := reader.limits[keyword]
 		if written, ok := writer.limits[keyword]; !ok {

@@ -8,7 +8,7 @@ import (
 	"strconv"
 )
 
-func (c *jsonCheck) compareProperties(reader, writer *jsonSchema, at string) (problems []string) {
+func (c *jsonCheck) compareProperties(reader, writer *jsonSchema, at string) (problems []mismatch) {
 	names := slices.AppendSeq(slices.Collect(maps.Keys(reader.properties)), maps.Keys(writer.properties))
 	slices.Sort(names)
 	required := setOf(reader.required)
@@ -27,7 +27,7 @@ func (c *jsonCheck) compareProperties(reader, writer *jsonSchema, at string) (pr
 	return problems
 }
 
-func (c *jsonCheck) compareProperty(reader, writer *jsonSchema, name, at string) []string {
+func (c *jsonCheck) compareProperty(reader, writer *jsonSchema, name, at string) []mismatch {
 	r := reader.properties[name]
 	w := writer.properties[name]
 	if r != nil && w != nil {
@@ -75,7 +75,7 @@ func (s *jsonSchema) restAsList() []*jsonSchema {
 }
 
 // compareRemoved checks a property or an item that only the writer declares. others has the reader's schemas for it.
-func (c *jsonCheck) compareRemoved(reader *jsonSchema, others []*jsonSchema, removed *jsonSchema, at string) (problems []string) {
+func (c *jsonCheck) compareRemoved(reader *jsonSchema, others []*jsonSchema, removed *jsonSchema, at string) (problems []mismatch) {
 	isForbidden := !reader.isOpen() && others == nil
 	if isForbidden && removed.kind != falseKind {
 		return problem(at, "only the writer declares this, and the reader allows nothing that it does not declare")
@@ -87,7 +87,7 @@ func (c *jsonCheck) compareRemoved(reader *jsonSchema, others []*jsonSchema, rem
 }
 
 // compareAdded checks a property or an item that only the reader declares. others has the writer's schemas for it.
-func (c *jsonCheck) compareAdded(added, writer *jsonSchema, others []*jsonSchema, at string) (problems []string) {
+func (c *jsonCheck) compareAdded(added, writer *jsonSchema, others []*jsonSchema, at string) (problems []mismatch) {
 	if writer.isOpen() && added.kind != anyKind {
 		if writer.kind == arrayKind {
 			return problem(at, "only the reader declares this item, and the writer allows any value for it")
@@ -101,7 +101,7 @@ func (c *jsonCheck) compareAdded(added, writer *jsonSchema, others []*jsonSchema
 	return problems
 }
 
-func (c *jsonCheck) compareDependencies(reader, writer *jsonSchema, at string) (problems []string) {
+func (c *jsonCheck) compareDependencies(reader, writer *jsonSchema, at string) (problems []mismatch) {
 	for _, name := range slices.Sorted(maps.Keys(reader.needsNames)) {
 		if more := missing(reader.needsNames[name], writer.needsNames[name]); len(more) > 0 {
 			problems = append(problems, problem(below(at, "dependencies/"+name), "only the reader also requires %s", more[0])...)
@@ -115,7 +115,7 @@ func (c *jsonCheck) compareDependencies(reader, writer *jsonSchema, at string) (
 }
 
 // compareOptional compares the schemas of a keyword that the reader may drop, but not add.
-func (c *jsonCheck) compareOptional(reader, writer *jsonSchema, at string) []string {
+func (c *jsonCheck) compareOptional(reader, writer *jsonSchema, at string) []mismatch {
 	switch {
 	case reader == nil:
 		return nil
@@ -125,7 +125,7 @@ func (c *jsonCheck) compareOptional(reader, writer *jsonSchema, at string) []str
 	return c.compare(reader, writer, at)
 }
 
-func (c *jsonCheck) compareItems(reader, writer *jsonSchema, at string) []string {
+func (c *jsonCheck) compareItems(reader, writer *jsonSchema, at string) []mismatch {
 	problems := c.compareOptional(reader.items, writer.items, below(at, "items"))
 	for i := range max(len(reader.tuple), len(writer.tuple)) {
 		here := below(at, "items/"+strconv.Itoa(i))
@@ -142,7 +142,7 @@ func (c *jsonCheck) compareItems(reader, writer *jsonSchema, at string) []string
 }
 
 // compareRest compares the keywords additional… and unevaluated…. what is Properties or Items.
-func (c *jsonCheck) compareRest(reader, writer *jsonSchema, at, what string) (problems []string) {
+func (c *jsonCheck) compareRest(reader, writer *jsonSchema, at, what string) (problems []mismatch) {
 	here := below(at, "additional"+what)
 	switch {
 	case reader.closed && !writer.closed:

@@ -6,7 +6,7 @@ import (
 )
 
 // compareParts compares allOf, anyOf and oneOf. Each part of the shorter list needs a compatible part of its own in the other list.
-func (c *jsonCheck) compareParts(reader, writer *jsonSchema, at string) []string {
+func (c *jsonCheck) compareParts(reader, writer *jsonSchema, at string) []mismatch {
 	if !mayReplace(reader, writer) {
 		return problem(at, "the reader has %s, the writer %s", reader, writer)
 	}
@@ -19,11 +19,11 @@ func (c *jsonCheck) compareParts(reader, writer *jsonSchema, at string) []string
 		return problem(at, "the writer has %d alternatives, the reader %d", len(writers), len(readers))
 	}
 	m := matching{fits: make([][]int, len(writers)), owners: map[int]int{}, work: c.work}
-	details := make([][]string, len(writers))
+	details := make([][]mismatch, len(writers))
 	for i, w := range writers {
 		m.fits[i], details[i] = c.findFits(readers, w, at)
 	}
-	var problems []string
+	var problems []mismatch
 	for i, w := range writers {
 		if w.kind == refKind {
 			w = w.target // "$ref" would explain nothing
@@ -41,7 +41,7 @@ func (c *jsonCheck) compareParts(reader, writer *jsonSchema, at string) []string
 
 // findFits returns the positions of the reader's parts that fit a part of the writer. If there are none, it also returns the problems
 // of the closest one.
-func (c *jsonCheck) findFits(readers []*jsonSchema, writer *jsonSchema, at string) (fits []int, closest []string) {
+func (c *jsonCheck) findFits(readers []*jsonSchema, writer *jsonSchema, at string) (fits []int, closest []mismatch) {
 	deepest := depthOf(problem(at, ""))
 	for i, reader := range readers {
 		if c.work.exhausted {

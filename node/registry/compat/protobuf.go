@@ -1,7 +1,6 @@
 package compat
 
 import (
-	"fmt"
 	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -9,13 +8,13 @@ import (
 
 // protobufCheck compares the messages of two files.
 type protobufCheck struct {
-	problems []string
+	problems []mismatch
 	seen     map[[2]protoreflect.FullName]bool
 }
 
-func protobufProblems(reader, writer protoreflect.FileDescriptor) []string {
+func protobufProblems(reader, writer protoreflect.FileDescriptor) []mismatch {
 	if reader.Package() != writer.Package() {
-		return []string{fmt.Sprintf("the reader has the package %q, the writer %q", reader.Package(), writer.Package())}
+		return problem("", "the reader has the package %q, the writer %q", reader.Package(), writer.Package())
 	}
 	c := protobufCheck{seen: map[[2]protoreflect.FullName]bool{}}
 	c.messages(reader.Messages(), writer.Messages())
@@ -23,7 +22,7 @@ func protobufProblems(reader, writer protoreflect.FileDescriptor) []string {
 }
 
 func (c *protobufCheck) add(at protoreflect.Descriptor, format string, args ...any) {
-	c.problems = append(c.problems, string(at.FullName())+": "+fmt.Sprintf(format, args...))
+	c.problems = append(c.problems, problem(string(at.FullName()), format, args...)...)
 }
 
 func (c *protobufCheck) messages(readers, writers protoreflect.MessageDescriptors) {
