@@ -44,7 +44,8 @@ func TestCopiesAgreeWithTheirOriginals(t *testing.T) {
 		need.Long(t, "a comparison with an original")
 	}
 	t.Parallel()
-	// This original is small and has a failed directory. One of its first two cases holds, and one is broken.
+	// This original is small and has a failed directory. Its second case is broken. The first usually holds, but the cluster places
+	// its internal topics at random.
 	first, skipped, cases := uint64(1798628967472443852), 9, 2
 	if *copyCases > 0 {
 		first, skipped, cases = seed.New(t), 0, *copyCases
