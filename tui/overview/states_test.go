@@ -110,3 +110,17 @@ func TestTheLagListsTheLargestOfManySmallLags(t *testing.T) {
 		t.Errorf("the first row is %s", rows[0].ID)
 	}
 }
+
+func TestAClientThatCannotWriteIsNotGreen(t *testing.T) {
+	d := uitest.Failed()
+	killed := uitest.Killed()
+	killed.Stalled = []recovery.Stall{{Of: "orders/0", Since: killed.Fault.At, By: "writer-1"}}
+	uitest.Hurt(&d, killed)
+	f := uitest.Frame(watched(d), 120, 36)
+	for name, want := range map[string]themes.Role{"writer-1": themes.Bad, "writer-2": themes.Good} {
+		chip := New().chip(f, parts.Node{Name: name, State: "serving", Look: themes.Text})
+		if !slices.Contains(chip, ui.Span{Role: want, Text: themes.Node}) {
+			t.Errorf("%s is %v", name, chip)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -119,6 +120,8 @@ func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
 		glyph = ui.Span{Role: state.Role, Text: themes.Node}
 	case state.Role != themes.Dim:
 		glyph = ui.Span{Role: state.Role, Text: themes.Out}
+	case slices.ContainsFunc(f.Story.Waiting(), func(w waits.Wait) bool { return w.Client == n.Name }):
+		glyph = ui.Span{Role: themes.Bad, Text: themes.Node}
 	case isClient:
 		glyph = ui.Span{Role: themes.Good, Text: themes.Node}
 	case n.Role == "leader" || n.Role == "standalone":
