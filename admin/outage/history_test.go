@@ -56,6 +56,16 @@ func TestAnOldCauseDoesNotCoverATimeInWhichAPartitionWorked(t *testing.T) {
 	}
 }
 
+func TestARecoveryNamesOnlyAnUnknownStateThatLasts(t *testing.T) {
+	unknown := admin.Troubles{{Condition: admin.ConditionUnknown, Partitions: []admin.TopicPartition{{Topic: "bills"}}}}
+	for seconds, want := range map[int]string{1: "", 3: "1 partition still in an unknown state"} {
+		h := History{}.With(&admin.Snapshot{}, unknown, start).With(&admin.Snapshot{}, unknown, after(seconds))
+		if got := h.AtRecovery().Effects().String(); got != want {
+			t.Errorf("after %d s: %q, want %q", seconds, got, want)
+		}
+	}
+}
+
 func TestPartitionsThatFailLaterDoNotGetTheLongestOutage(t *testing.T) {
 	var unknown time.Time
 	h := History{}.see(refusing(unknown, true, false, false), 0).see(refusing(unknown, true, true, true), 32)

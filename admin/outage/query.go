@@ -49,6 +49,15 @@ func (h History) Notable() History {
 	})
 }
 
+// AtRecovery leaves out what is open only because a node has just returned: leaders that move back, and states that have not been read
+// again.
+func (h History) AtRecovery() History {
+	return h.Where(func(s *Span) bool {
+		isUnread := s.Condition == admin.ConditionUnknown && h.lengthOf(s) < NotablyUnknown
+		return !s.IsOpen() || !s.IsPassing && !isUnread
+	})
+}
+
 // NotablyUnknown is the time after which an unknown state is no step of an ordinary failover.
 const NotablyUnknown = 2 * time.Second
 

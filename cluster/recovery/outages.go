@@ -90,8 +90,8 @@ func (t *Tracker) followOutages(s *admin.Snapshot, status *cluster.Status) {
 			continue
 		}
 		own := t.outages.Of(slices.IndexFunc(faults, c.Period().Equal), faults)
-		if c.recovered() { // leaders that move back are no effect of the fault
-			own = own.Where(func(s *outage.Span) bool { return !s.IsOpen() || !s.IsPassing })
+		if c.recovered() {
+			own = own.AtRecovery()
 		}
 		c.Effects = own.Effects()
 	}
