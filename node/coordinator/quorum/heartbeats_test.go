@@ -16,7 +16,7 @@ import (
 func startFollower(t *testing.T) (*Node, *atomic.Int64) {
 	n := newMember(t, 2)
 	n.serving = true
-	n.connected = map[uint64]bool{1: true, 3: true}
+	n.connected = map[uint64]int{1: 1, 3: 1}
 	n.workCtx = t.Context()
 	n.running.Store(true)
 	wakeUps := new(atomic.Int64)

@@ -175,7 +175,7 @@ func newLeader(t *testing.T, upToDate ...uint64) *Node {
 		t.Fatal(err)
 	}
 	for _, id := range upToDate {
-		n.connected[id] = true
+		n.connected[id]++
 		receive(id, raftpb.MsgAppResp, last)
 	}
 	return n
@@ -259,5 +259,18 @@ func TestFollowerDoesNotChangeMembers(t *testing.T) {
 	n.reconcile()
 	if n.hasProposed(t) || !maps.Equal(before, n.rn.Status().Config.Voters.IDs()) {
 		t.Error("a leader changes members without a request")
+	}
+}
+
+// The connection to a peer's new address can begin before the end of the old one is reported.
+func TestAPeerThatMovesStaysConnected(t *testing.T) {
+	n := newLeader(t, 2)
+	n.peerUp(2)
+	for _, want := range []bool{true, false} {
+		n.peerLost(2)
+		n.turn(t.Context())
+		if got := n.active(2); got != want {
+			t.Errorf("active is %t, want %t", got, want)
+		}
 	}
 }

@@ -93,11 +93,11 @@ type Node struct {
 	leaderDeadline  int  // tick at which a follower gives up its leader
 	serving         bool // the applier is up, or has a task that calls Up
 	catchingUp      bool
-	pendingTicks    int             // passed ticks that are not processed yet, see addTicks
-	unreadBefore    []mark          // messages to read before pendingTicks are processed
-	campaignAt      int             // tick of an early election, 0 for none
-	noCampaignUntil int             // no early election before this tick
-	connected       map[uint64]bool // peers to which this node has a connection
+	pendingTicks    int            // passed ticks that are not processed yet, see addTicks
+	unreadBefore    []mark         // messages to read before pendingTicks are processed
+	campaignAt      int            // tick of an early election, 0 for none
+	noCampaignUntil int            // no early election before this tick
+	connected       map[uint64]int // the number of connections to each peer that has one
 	reads           reads
 	lastHeard       map[uint64]int  // tick of the last message of each peer
 	change          change          // of the members
@@ -125,7 +125,7 @@ func New(cfg Config) (*Node, error) {
 	n := &Node{
 		cfg: cfg, inbox: newMailbox[func()](), writes: newMailbox[*raftpb.Message](), applies: newMailbox[task](),
 		outbox: outbox{node: cfg.ID}, failed: make(chan error, 1), transferred: make(chan struct{}),
-		connected: map[uint64]bool{}, lastHeard: map[uint64]int{}, sendingSnapshot: map[uint64]bool{},
+		connected: map[uint64]int{}, lastHeard: map[uint64]int{}, sendingSnapshot: map[uint64]bool{},
 		reads: reads{question: uint64(time.Now().UnixNano())},
 	}
 	n.status.Store(&Status{Role: Role{ID: cfg.ID}, Voters: len(cfg.Members.Voters)})

@@ -23,7 +23,7 @@ func (n *Node) sendSnapshot(ctx context.Context, m *raftpb.Message) {
 // intervals.
 func (n *Node) active(id uint64) bool {
 	at, ever := n.lastHeard[id]
-	return ever && n.connected[id] && n.ticks-at <= 2*n.cfg.ElectionTicks
+	return ever && n.connected[id] > 0 && n.ticks-at <= 2*n.cfg.ElectionTicks
 }
 
 func (n *Node) openSnapshot(index uint64) (*os.File, int64, error) {
@@ -82,7 +82,7 @@ func (n *Node) touched(sessions []int64) {
 
 func (n *Node) peerUp(id uint64) {
 	n.do(func() {
-		n.connected[id] = true
+		n.connected[id]++
 		n.greet(id)
 		n.campaignSoon(0)
 		if id == n.lead {
@@ -91,10 +91,14 @@ func (n *Node) peerUp(id uint64) {
 	})
 }
 
-// peerLost handles the end of the connection to a peer. Messages in flight may be lost.
+// peerLost handles the end of the connection to a peer. Messages in flight may be lost. If the peer has a new address, the
+// next connection may already be there.
 func (n *Node) peerLost(id uint64) {
 	n.do(func() {
-		delete(n.connected, id)
+		n.connected[id]--
+		if n.connected[id] == 0 {
+			delete(n.connected, id)
+		}
 		n.rn.ReportUnreachable(id)
 	})
 	n.peerDown(id)
