@@ -121,6 +121,11 @@ func (n NodeStatus) Finished() bool {
 	return n.Role == Measuring && (n.State == Exited || n.State == BackOff) && strings.HasPrefix(n.Exit, "status ")
 }
 
+// IsStruck reports whether a signal has ended or paused the node, so that it could not hand over its work.
+func (n NodeStatus) IsStruck() bool {
+	return n.State == Paused || (n.State == Exited || n.State == BackOff) && strings.HasPrefix(n.Exit, "signal ")
+}
+
 // Failure returns how and why a node ended, or the path of its log.
 func (n NodeStatus) Failure() string {
 	switch {

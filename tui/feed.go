@@ -23,6 +23,9 @@ type feed struct {
 	seen      *admin.Snapshot // as the brokers describe the cluster
 	missing   []admin.Missing // nodes that do not run, from the supervisor
 	stopwatch stopwatch
+	hindsight fault.Hindsight
+	// backlogUntil is the time until which a change may be older than its snapshot, because the console was held up.
+	backlogUntil time.Time
 	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
 	unseenUntil time.Time
 	actions     []parts.Done // the action log
@@ -57,6 +60,9 @@ func (f *feed) addSnapshot(s *admin.Snapshot) {
 	if f.seen == nil || s.At.Sub(f.seen.At) > longestPause+f.data.Interval {
 		f.unseenUntil = s.At
 	}
+	if usual := f.data.Interval + time.Second; f.seen != nil && s.At.Sub(f.seen.At) > usual {
+		f.backlogUntil = s.At.Add(usual)
+	}
 	f.seen = s
 	f.combine()
 	d := f.newest()
@@ -85,7 +91,13 @@ func (f *feed) combine() {
 	if f.seen == nil {
 		return
 	}
-	judge(f.newest(), f.seen, f.missing, f.now)
+	d := f.newest()
+	before := d.Outages
+	d.Outages = f.hindsight.Revise(before, f.seen, d.Status)
+	judge(d, f.seen, f.missing, f.now)
+	if f.seen.At.Before(f.backlogUntil) && !d.Outages.HasSameSpans(before) {
+		f.unseenUntil = f.seen.At
+	}
 }
 
 // judge sets the snapshot, its health and its findings from the same facts.

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,6 +28,7 @@ func newPast() fakePast {
 		d := uitest.Healthy()
 		if i == 4 {
 			d = uitest.Failed()
+			dateElections(d.Snapshot)
 		}
 		s := *d.Snapshot
 		s.At = uitest.Now.Add(time.Duration(10*i-40) * time.Second)
@@ -34,6 +36,18 @@ func newPast() fakePast {
 		p.moments = append(p.moments, d)
 	}
 	return p
+}
+
+// dateElections gives the partitions of the killed broker the time of their change, as ZooKeeper does.
+func dateElections(s *admin.Snapshot) {
+	killed := uitest.Killed()
+	for _, topic := range s.Topics {
+		for i := range topic.Partitions {
+			if p := &topic.Partitions[i]; slices.Contains(p.Replicas, killed.Broker) {
+				p.ChangedAt = killed.Fault.At.Add(killed.Led)
+			}
+		}
+	}
 }
 
 // Events returns those of the fixtures.

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"slices"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -36,15 +37,23 @@ func (p *playback) catchUp() ui.Request {
 	if !isMissed || p.recording == nil || f.recorded() != nil || f.newest().Status == nil {
 		return nil
 	}
+	if f.now.Before(f.backlogUntil) || slices.ContainsFunc(f.newest().Outages.Spans, isStepOfFailover) {
+		return nil // the recording may still lack the end of the failover
+	}
 	f.unseenUntil = time.Time{}
 	now := f.now
 	return tea.Cmd(func() tea.Msg { return rebuild(p.recording, clocks, now) })
 }
 
+func isStepOfFailover(s outage.Span) bool { return s.IsOpen() && s.IsPassing && s.Condition.Fails() }
+
 // addRebuilt continues the recorded outages with the present state.
 func (f *feed) addRebuilt(r rebuilt) {
 	if r.outages.To.IsZero() || f.recorded() != nil {
 		return
+	}
+	if isBehind := len(r.outages.Spans) == 0 && len(f.newest().Outages.Since(r.outages.From).Spans) > 0; isBehind {
+		return // the supervisor was held up, too
 	}
 	f.newest().Outages = r.outages
 	f.stopwatch.clocks = recovery.Remember(r.clocks, f.stopwatch.clocks)

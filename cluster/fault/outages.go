@@ -20,7 +20,10 @@ func Rebuild(r recording.Source, from, to time.Time, visit func(*cluster.Status)
 	}
 	var o Outages
 	err := r.Moments(from, to, func(m recording.Moment) {
-		o.Add(m.Snapshot.Without(Missing(m.Status)...), m.Status)
+		seen := *m.Snapshot // the next moment overwrites its nodes
+		seen.Brokers = slices.Clone(seen.Brokers)
+		seen.Coordinators = slices.Clone(seen.Coordinators)
+		o.Add(&seen, seen.Without(Missing(m.Status)...), m.Status)
 		visit(m.Status)
 	})
 	return o.History, err
@@ -45,11 +48,14 @@ func OutagesDuring(dir string, all []waits.Wait) outage.History {
 // Outages builds a history from the moments of a supervisor.
 type Outages struct {
 	outage.History
-	paused []string
+	paused    []string
+	hindsight Hindsight
 }
 
-// Add takes a snapshot without its missing nodes. The status dates the return of a paused node, which leaves no trace in the cluster.
-func (o *Outages) Add(s *admin.Snapshot, status *cluster.Status) {
+// Add takes a snapshot as it was seen, and without its missing nodes. The status dates the return of a paused node, which leaves no trace
+// in the cluster.
+func (o *Outages) Add(seen, s *admin.Snapshot, status *cluster.Status) {
+	o.History = o.hindsight.Revise(o.History, seen, status)
 	at := s.At
 	var paused []string
 	for _, n := range cmp.Or(status, &cluster.Status{}).Nodes {

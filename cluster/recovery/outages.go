@@ -77,9 +77,9 @@ func (c *Clock) Period() outage.Fault {
 }
 
 // followOutages adds a snapshot to the history, and describes the effects of each open fault if they have changed.
-func (t *Tracker) followOutages(s *admin.Snapshot, status *cluster.Status) {
+func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cluster.Status) {
 	before := t.outages.History
-	t.outages.Add(s, status)
+	t.outages.Add(seen, withoutMissing, status)
 	t.rememberCauses()
 	faults := make([]outage.Fault, len(t.causes))
 	for i := range t.causes {

@@ -62,3 +62,59 @@ func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 		t.Errorf("%v: rebuilt %q, tracked %q", err, rebuilt.Effects(), tracked)
 	}
 }
+
+func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
+	elect := func(s *stage) func() {
+		return func() {
+			s.now.Brokers[0].Registered = false
+			s.partition(0, 2.1, 2, 2, 3)
+			s.partition(1, 2.1, 2, 2, 3)
+			s.partition(2, 2.1, 3, 3, 2)
+		}
+	}
+	kill := func(s *stage, at float64) {
+		s.fault(at, "broker-1", cluster.Kill)
+		s.status.Nodes[0].Exit = "signal 9"
+	}
+	const failover = "1 partition without a leader for 2.1 s"
+	for name, c := range map[string]struct {
+		play func(s *stage)
+		want string
+	}{
+		"no snapshot until the election": {func(s *stage) {
+			kill(s, 0)
+			s.look(3, elect(s))
+		}, failover},
+		"no snapshot during a pause": {func(s *stage) {
+			s.fault(0, "broker-1", cluster.Pause)
+			s.look(3, elect(s))
+		}, failover},
+		"the status comes after the election": {func(s *stage) {
+			s.look(0.5, func() { s.now.Brokers[0].Error = "refuses connections" })
+			s.look(2.5, elect(s))
+			kill(s, 0)
+			s.look(3, func() {})
+		}, failover},
+		"it has handed over its partitions": {func(s *stage) {
+			s.node("broker-1", cluster.Exited, 2.2)
+			s.status.Nodes[0].Exit = "status 0"
+			s.look(3, elect(s))
+		}, ""},
+		"it was killed after it had left": {func(s *stage) {
+			s.look(2.5, elect(s))
+			kill(s, 2.6)
+			s.look(4, func() {})
+		}, ""},
+	} {
+		dir := t.TempDir()
+		s := newStage()
+		s.memory.writer = recording.NewWriter(dir + "/" + recording.Folder)
+		s.look(-0.2, func() {})
+		c.play(s)
+		s.memory.writer.Close()
+		rebuilt, _, err := Rebuild(recording.Of(dir), start, after(5))
+		if tracked := s.outages.Effects().String(); err != nil || tracked != c.want || rebuilt.Effects().String() != c.want {
+			t.Errorf("%s: %v: tracked %q, rebuilt %q", name, err, tracked, rebuilt.Effects())
+		}
+	}
+}

@@ -251,7 +251,7 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		}
 	}
 	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return slices.Contains(missed, c) })
-	t.followOutages(withoutAll, &status)
+	t.followOutages(s, withoutAll, &status)
 	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
 	t.update()
 }

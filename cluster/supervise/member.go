@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -27,6 +28,7 @@ type member struct {
 	cluster.Node
 	cluster.Life
 	since        time.Time    // when it entered its state
+	killedAt     time.Time    // when its process got SIGKILL for an order, until its end is handled
 	child        bool         // its process is a child of this supervisor; otherwise it was adopted
 	seenHalted   bool         // its process has been seen halted since the pause began
 	pending      cluster.Verb // the order that is ending its process, or empty
@@ -237,6 +239,10 @@ func (s *Supervisor) exited(m *member, number int, exit host.Exit) {
 		m.Wanted = false
 		m.enter(cluster.Exited)
 	}
+	if m.State == cluster.Exited || m.State == cluster.BackOff { // a busy supervisor handles the end much later
+		m.since = cmp.Or(m.killedAt, m.since)
+	}
+	m.killedAt = time.Time{}
 	s.advance()
 	s.changed()
 }

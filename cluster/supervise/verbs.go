@@ -58,10 +58,12 @@ func (s *Supervisor) consumes(m *member) bool {
 func (s *Supervisor) carryOut(m *member, verb cluster.Verb) error {
 	switch verb {
 	case cluster.Kill:
+		at := time.Now()
 		if err := s.host.Signal(m.Process, syscall.SIGKILL); err != nil {
 			return err
 		}
 		m.pending = cluster.Kill
+		m.killedAt = at
 	case cluster.Pause, cluster.Hang:
 		m.endStarving()
 		m.Share = 0
