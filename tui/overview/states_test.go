@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/cluster"
 	"kdrill/cluster/recovery"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -111,13 +112,18 @@ func TestTheLagListsTheLargestOfManySmallLags(t *testing.T) {
 	}
 }
 
-func TestAClientThatCannotWriteIsNotGreen(t *testing.T) {
+func TestAClientThatWaitsIsNotGreen(t *testing.T) {
 	d := uitest.Failed()
 	killed := uitest.Killed()
 	killed.Stalled = []recovery.Stall{{Of: "orders/0", Since: killed.Fault.At, By: "writer-1"}}
+	killed.Unread = []recovery.Stall{{Of: "billing", Since: killed.Fault.At}}
+	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "reader-1", Group: "billing"},
+		cluster.NodeStatus{Name: "reader-2", Group: "reports"})
 	uitest.Hurt(&d, killed)
 	f := uitest.Frame(watched(d), 120, 36)
-	for name, want := range map[string]themes.Role{"writer-1": themes.Bad, "writer-2": themes.Good} {
+	for name, want := range map[string]themes.Role{
+		"writer-1": themes.Bad, "writer-2": themes.Good, "reader-1": themes.Bad, "reader-2": themes.Good,
+	} {
 		chip := New().chip(f, parts.Node{Name: name, State: "serving", Look: themes.Text})
 		if !slices.Contains(chip, ui.Span{Role: want, Text: themes.Node}) {
 			t.Errorf("%s is %v", name, chip)

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -120,7 +121,7 @@ func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
 		glyph = ui.Span{Role: state.Role, Text: themes.Node}
 	case state.Role != themes.Dim:
 		glyph = ui.Span{Role: state.Role, Text: themes.Out}
-	case slices.ContainsFunc(f.Story.Waiting(), func(w waits.Wait) bool { return w.Client == n.Name }):
+	case isClient && isWaiting(&f.Data, n.Name):
 		glyph = ui.Span{Role: themes.Bad, Text: themes.Node}
 	case isClient:
 		glyph = ui.Span{Role: themes.Good, Text: themes.Node}
@@ -141,4 +142,12 @@ func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
 		return append(ui.Plain("  "), chip...).Gap(1)
 	}
 	return append(ui.Plain(" "), chip...)
+}
+
+// isWaiting reports whether a client cannot write, or its group cannot read. The partitions of a failed member stop no other one.
+func isWaiting(d *parts.Data, client string) bool {
+	n, _ := d.Node(client)
+	return slices.ContainsFunc(d.Story.Waiting(), func(w waits.Wait) bool {
+		return w.Client == client || n.Group != "" && w.Client == n.Group && failover.UnreadShare(&d.Story.Clock, w) == ""
+	})
 }
