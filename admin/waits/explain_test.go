@@ -197,6 +197,17 @@ func TestSimilarWaitsAreFolded(t *testing.T) {
 	}
 }
 
+func TestTheClustersOwnWaitsKeepTheirCauses(t *testing.T) {
+	var all []Wait
+	for number, cause := range []Cause{NoLeader, DeadReplica, DeadReplica} {
+		all = append(all, Wait{Cluster: true, Does: Write, Partition: Partition{"orders", int32(number)}, From: began, Seconds: 2, Cause: cause})
+	}
+	groups := Fold(History{}.ExplainAll(all))
+	if len(groups) != 2 || groups[0].Main().Cause != NoLeader || !slices.Equal(groups[1].Partitions(), []string{"orders/1", "orders/2"}) {
+		t.Errorf("%+v", groups)
+	}
+}
+
 // Events keep what explains a wait. The name of an application is never taken for a partition.
 func TestWaitsInEvents(t *testing.T) {
 	w := Wait{Software: "kgo", Partition: orders, From: began, Seconds: 3, Steps: []Step{{At: at(2.9), What: AskedMetadata}}}

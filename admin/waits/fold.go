@@ -32,7 +32,7 @@ func Fold(all []Wait) (groups []Group) {
 	known := map[kind][]int{}
 	for _, w := range all {
 		k := kind{w.Does, w.Software, w.Cluster, w.Open, w.Main().Cause}
-		if k.cause == SlowReplica || k.cause == DeadReplica { // one failover has both effects
+		if !w.Cluster && (k.cause == SlowReplica || k.cause == DeadReplica) { // a client feels both effects of one failover
 			k.cause = NoLeader
 		}
 		at := slices.IndexFunc(known[k], func(i int) bool {
