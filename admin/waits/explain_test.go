@@ -200,7 +200,8 @@ func TestSimilarWaitsAreFolded(t *testing.T) {
 func TestTheClustersOwnWaitsKeepTheirCauses(t *testing.T) {
 	var all []Wait
 	for number, cause := range []Cause{NoLeader, DeadReplica, DeadReplica} {
-		all = append(all, Wait{Cluster: true, Does: Write, Partition: Partition{"orders", int32(number)}, From: began, Seconds: 2, Cause: cause})
+		partition := Partition{"orders", int32(number)}
+		all = append(all, Wait{Cluster: true, Does: Write, Partition: partition, From: began, Seconds: 2, Cause: cause})
 	}
 	groups := Fold(History{}.ExplainAll(all))
 	if len(groups) != 2 || groups[0].Main().Cause != NoLeader || !slices.Equal(groups[1].Partitions(), []string{"orders/1", "orders/2"}) {
