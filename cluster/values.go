@@ -114,6 +114,9 @@ type NodeStatus struct {
 	Removed    bool          `json:"removed,omitempty"` // its container no longer exists
 	Hurt       bool          `json:"hurt,omitempty"`    // its links have a fault
 	Older      bool          `json:"older,omitempty"`   // it runs an older release until it is restarted
+
+	// AwaitsSession is true for a broker that starts while the cluster may still count on its last process.
+	AwaitsSession bool `json:"awaits_session,omitempty"`
 }
 
 // Finished reports whether a client has ended by itself, with or without an error. The cluster does without it, and nothing has to start it again.

@@ -17,6 +17,8 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/recording"
+	"kdrill/cluster/recovery"
 	"kdrill/node/testkit/need"
 	"kdrill/node/testkit/seed"
 )
@@ -52,6 +54,34 @@ func TestSummariesAgreeWithAClient(t *testing.T) {
 				trial.checkResult()
 			}
 			t.Logf("%d claims in %d sequences, with %d moments during faults", trial.claims, cmp.Or(scenes, 1), trial.presents)
+		})
+	}
+}
+
+// A broker that starts again at once serves nothing until the session of its last process has ended.
+func TestAQuickRestartDoesNotShortenAnOutage(t *testing.T) {
+	need.Long(t, "waiting for a session")
+	for _, mode := range []string{"zookeeper", "kraft"} {
+		t.Run(mode, func(t *testing.T) {
+			c := startLocal(t, "--mode", mode)
+			c.Run("topic", "create", "orders", "--partitions", "3", "--replication-factor", "3")
+			dir := c.Status().Directory
+			eventually(t, "the topic is recorded with its leaders", func() bool {
+				s := recording.Latest(dir)
+				return s != nil && s.PartitionCount() == 3 && len(s.Troubles()) == 0
+			})
+			c.Run("kill", "broker-1", "--yes")
+			c.Run("start", "broker-1")
+			var all []history.Fault
+			eventually(t, "the cluster has recovered", func() bool {
+				err := json.Unmarshal([]byte(c.Run("faults", "-o", "json")), &all)
+				return err == nil && len(all) == 1 && all[0].State == history.Recovered
+			})
+			noticed := recovery.Clocks(new(c.Status()))[0].Detected
+			outage := time.Duration(all[0].LongestOutage) * time.Millisecond
+			if all[0].Failed != 3 || (noticed-outage).Abs() > time.Second/2 {
+				t.Errorf("%d partitions failed for %s, but the session ended after %s", all[0].Failed, outage, noticed)
+			}
 		})
 	}
 }

@@ -80,8 +80,7 @@ func (f *feed) addStatus(s *cluster.Status) {
 	if f.recorded() == nil {
 		f.stopwatch.clocks = recovery.Remember(f.stopwatch.clocks, recovery.Clocks(s))
 	}
-	if missing := fault.Missing(s); !slices.Equal(missing, f.missing) {
-		f.missing = missing
+	if !slices.Equal(fault.MissingIn(f.seen, s), f.missing) {
 		f.combine()
 	}
 }
@@ -92,6 +91,7 @@ func (f *feed) combine() {
 		return
 	}
 	d := f.newest()
+	f.missing = fault.MissingIn(f.seen, d.Status)
 	before := d.Outages
 	d.Outages = f.hindsight.Revise(before, f.seen, d.Status)
 	judge(d, f.seen, f.missing, f.now)

@@ -42,13 +42,9 @@ func (f *feed) showRecorded(past recording.Past, before rebuilt, isReplay bool) 
 	d := f.hold.newest
 	d.Page, d.Columns = f.data.Page, f.data.Columns
 	d.Snapshot, d.Status, d.Events, d.Now = past.Snapshot, past.Status, past.Events, past.At()
-	var missing []admin.Missing
-	if d.Status != nil {
-		missing = fault.Missing(d.Status)
-	}
 	d.IsPast = true
 	d.Outages = before.outages
-	judge(&d, d.Snapshot, missing, d.Now)
+	judge(&d, d.Snapshot, fault.MissingIn(d.Snapshot, d.Status), d.Now)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	addRates(&d, d.Snapshot)
 	why := notNow

@@ -32,6 +32,24 @@ func Missing(status *cluster.Status) (nodes []admin.Missing) {
 	return nodes
 }
 
+// MissingIn is [Missing] with the brokers that are starting again while a snapshot still has the registration of their last process.
+// They serve nothing until its session has ended. The snapshot may be nil.
+func MissingIn(s *admin.Snapshot, status *cluster.Status) []admin.Missing {
+	nodes := Missing(status)
+	if s == nil || status == nil || status.Problem != "" {
+		return nodes
+	}
+	for _, n := range status.Nodes {
+		if n.State != cluster.Starting || !n.AwaitsSession {
+			continue
+		}
+		if b, isKnown := s.Broker(int32(n.ID)); isKnown && b.Registered && b.RegisteredAt.Before(n.Since) {
+			nodes = append(nodes, missing(n))
+		}
+	}
+	return nodes
+}
+
 // impairments returns the faults of a running broker that can stop writes.
 func impairments(status *cluster.Status, n cluster.NodeStatus) (all []admin.Missing) {
 	if n.Full {

@@ -23,7 +23,7 @@ func Rebuild(r recording.Source, from, to time.Time, visit func(*cluster.Status)
 		seen := *m.Snapshot // the next moment overwrites its nodes
 		seen.Brokers = slices.Clone(seen.Brokers)
 		seen.Coordinators = slices.Clone(seen.Coordinators)
-		o.Add(&seen, seen.Without(Missing(m.Status)...), m.Status)
+		o.Add(&seen, seen.Without(MissingIn(&seen, m.Status)...), m.Status)
 		visit(m.Status)
 	})
 	return o.History, err

@@ -118,3 +118,21 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutageLastsWhileARestartedBrokerWaitsForItsOldSession(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(0.1, func() {})
+	s.node("broker-1", cluster.Starting, 0.3)
+	s.status.Nodes[0].AwaitsSession = true
+	s.look(0.4, func() {})
+	s.look(2.2, func() {
+		s.now.Brokers[0].Registered = false
+		s.partition(0, 2.1, 2, 2, 3)
+		s.partition(1, 2.1, 2, 2, 3)
+		s.partition(2, 2.1, 3, 3, 2)
+	})
+	if got := s.outages.Effects().String(); got != "1 partition without a leader for 2.1 s" {
+		t.Error(got)
+	}
+}

@@ -251,6 +251,9 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		}
 	}
 	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return slices.Contains(missed, c) })
+	if more := fault.MissingIn(s, &status); len(more) > len(missing) { // the clocks follow a starting broker by themselves
+		withoutAll = s.Without(more...)
+	}
 	t.followOutages(s, withoutAll, &status)
 	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
 	t.update()

@@ -52,7 +52,8 @@ func TestKRaftBrokerStartsDuringItsLastSession(t *testing.T) {
 			b.verb("broker-1", cluster.Start)
 			return b.later(time.Second, "broker-1")
 		}
-		if n := restart(cluster.Kill); n.State != cluster.Starting || n.Reason != "waiting for the end of its last session" {
+		if n := restart(cluster.Kill); n.State != cluster.Starting || n.Reason != "waiting for the end of its last session" ||
+			!n.AwaitsSession {
 			t.Errorf("killed: %+v", n)
 		}
 		if n := b.later(session, "broker-1"); n.State != cluster.Starting || n.Reason != "" {

@@ -343,7 +343,8 @@ func (s *Supervisor) status() cluster.Status {
 		if m.State == cluster.Waiting {
 			n.Reason = s.waitsFor()
 		}
-		if n.Reason == "" && (m.State == cluster.Waiting || m.State == cluster.Starting) && status.At.Before(m.barred) {
+		n.AwaitsSession = (m.State == cluster.Waiting || m.State == cluster.Starting) && status.At.Before(m.barred)
+		if n.Reason == "" && n.AwaitsSession {
 			n.Reason = "waiting for the end of its last session"
 		}
 	}
