@@ -47,12 +47,16 @@ func (p *playback) catchUp() ui.Request {
 
 func isStepOfFailover(s outage.Span) bool { return s.IsOpen() && s.IsPassing && s.Condition.Fails() }
 
+func hasFailure(h outage.History) bool {
+	return slices.ContainsFunc(h.Spans, func(s outage.Span) bool { return s.Condition.Fails() })
+}
+
 // addRebuilt continues the recorded outages with the present state.
 func (f *feed) addRebuilt(r rebuilt) {
 	if r.outages.To.IsZero() || f.recorded() != nil {
 		return
 	}
-	if isBehind := len(r.outages.Spans) == 0 && len(f.newest().Outages.Since(r.outages.From).Spans) > 0; isBehind {
+	if isBehind := !hasFailure(r.outages) && hasFailure(f.newest().Outages.Since(r.outages.From)); isBehind {
 		return // the supervisor was held up, too
 	}
 	f.newest().Outages = r.outages
