@@ -41,6 +41,14 @@ func TestAFaultIsRememberedWhileAnOverlappingOneIsShown(t *testing.T) {
 	}
 }
 
+// replaceBroker1 ends the session of broker-1, and gives its partitions to the others after 2.1 s.
+func (s *stage) replaceBroker1() {
+	s.now.Brokers[0].Registered = false
+	s.partition(0, 2.1, 2, 2, 3)
+	s.partition(1, 2.1, 2, 2, 3)
+	s.partition(2, 2.1, 3, 3, 2)
+}
+
 func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 	dir := t.TempDir()
 	s := newStage()
@@ -48,12 +56,7 @@ func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 	s.look(-0.2, func() {})
 	s.fault(0, "broker-1", cluster.Kill)
 	s.look(0.5, func() {})
-	s.look(2.5, func() {
-		s.now.Brokers[0].Registered = false
-		s.partition(0, 2.1, 2, 2, 3)
-		s.partition(1, 2.1, 2, 2, 3)
-		s.partition(2, 2.1, 3, 3, 2)
-	})
+	s.look(2.5, s.replaceBroker1)
 	s.memory.writer.Close()
 	rebuilt, _, err := Rebuild(recording.Of(dir), start, after(3))
 	const want = "1 partition without a leader for 2.1 s"
@@ -64,14 +67,6 @@ func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 }
 
 func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
-	elect := func(s *stage) func() {
-		return func() {
-			s.now.Brokers[0].Registered = false
-			s.partition(0, 2.1, 2, 2, 3)
-			s.partition(1, 2.1, 2, 2, 3)
-			s.partition(2, 2.1, 3, 3, 2)
-		}
-	}
 	kill := func(s *stage, at float64) {
 		s.fault(at, "broker-1", cluster.Kill)
 		s.status.Nodes[0].Exit = "signal 9"
@@ -83,25 +78,25 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 	}{
 		"no snapshot until the election": {func(s *stage) {
 			kill(s, 0)
-			s.look(3, elect(s))
+			s.look(3, s.replaceBroker1)
 		}, failover},
 		"no snapshot during a pause": {func(s *stage) {
 			s.fault(0, "broker-1", cluster.Pause)
-			s.look(3, elect(s))
+			s.look(3, s.replaceBroker1)
 		}, failover},
 		"the status comes after the election": {func(s *stage) {
 			s.look(0.5, func() { s.now.Brokers[0].Error = "refuses connections" })
-			s.look(2.5, elect(s))
+			s.look(2.5, s.replaceBroker1)
 			kill(s, 0)
 			s.look(3, func() {})
 		}, failover},
 		"it has handed over its partitions": {func(s *stage) {
 			s.node("broker-1", cluster.Exited, 2.2)
 			s.status.Nodes[0].Exit = "status 0"
-			s.look(3, elect(s))
+			s.look(3, s.replaceBroker1)
 		}, ""},
 		"it was killed after it had left": {func(s *stage) {
-			s.look(2.5, elect(s))
+			s.look(2.5, s.replaceBroker1)
 			kill(s, 2.6)
 			s.look(4, func() {})
 		}, ""},
@@ -126,12 +121,7 @@ func TestAnOutageLastsWhileARestartedBrokerWaitsForItsOldSession(t *testing.T) {
 	s.node("broker-1", cluster.Starting, 0.3)
 	s.status.Nodes[0].AwaitsSession = true
 	s.look(0.4, func() {})
-	s.look(2.2, func() {
-		s.now.Brokers[0].Registered = false
-		s.partition(0, 2.1, 2, 2, 3)
-		s.partition(1, 2.1, 2, 2, 3)
-		s.partition(2, 2.1, 3, 3, 2)
-	})
+	s.look(2.2, s.replaceBroker1)
 	if got := s.outages.Effects().String(); got != "1 partition without a leader for 2.1 s" {
 		t.Error(got)
 	}
