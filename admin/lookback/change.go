@@ -135,6 +135,9 @@ func (c *comparison) findOnset(late flows) time.Time {
 // onsetOf returns when the waits in a partition began to grow, or zero if that is unknown.
 func (c *comparison) onsetOf(f *flow) time.Time {
 	const minSlope = 0.1 // a flatter line belongs to a backlog that came at once
+	if len(f.writes) == 0 {
+		return time.Time{}
+	}
 	wasLate := func(p progress) bool { return f.writes.WaitAt(p.at, p.offset) >= toleratedWait }
 	next := len(f.commits) // the first commit of the present backlog
 	for next > 0 && wasLate(f.commits[next-1]) {

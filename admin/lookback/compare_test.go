@@ -153,6 +153,21 @@ func TestATieredTopicIsNotSearched(t *testing.T) {
 	}
 }
 
+func TestALateGroupKeepsItsReadsIfTheWritesAreUnknown(t *testing.T) {
+	for _, reason := range []error{errTiered, errFuture, errLate, errNoLeader, errTooMany, errSlow} {
+		r, g := change{[6]int64{10, 10, 10, 10, 10, 10}, [6]int64{4, 4, 4, 4, 4, 4}}.play()
+		for i := range g.Partitions {
+			g.Partitions[i].Trend.Still = time.Minute
+		}
+		clear(r.Writes)
+		r.unknownWrites = map[string]error{"clicks": reason}
+		past := r.Group(g)
+		if past.Writes != unknownRates || past.Reads.String() != "60/s -> 24/s" || !strings.Contains(fmt.Sprint(past.Unknown), reason.Error()) {
+			t.Errorf("%v: writes %v, reads %v, unknown %q", reason, past.Writes, past.Reads, past.Unknown)
+		}
+	}
+}
+
 func TestOneEarlyRecordMakesNoRiseLater(t *testing.T) {
 	r, _ := change{}.play()
 	first, steady := noon.Add(-74*time.Second), noon.Add(-62*time.Second)
