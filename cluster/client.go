@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -307,7 +308,7 @@ func (c *Client) Watch(ctx context.Context) <-chan Status {
 		}
 		statuses <- s
 	}
-	go func() {
+	background.Go(func() {
 		defer close(statuses)
 		var last Status
 		for ctx.Err() == nil {
@@ -325,7 +326,7 @@ func (c *Client) Watch(ctx context.Context) <-chan Status {
 			}
 			host.Wait(ctx, c.watchPause())
 		}
-	}()
+	})
 	return statuses
 }
 

@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 )
 
 // Down stops all nodes, brokers first, and then the supervisor. It returns when their processes have ended. With purge it also deletes the cluster's
@@ -84,7 +84,7 @@ func (c *Client) cleanUp(ctx context.Context, l *Lock, purge bool) (ran bool, er
 		return ran, nil
 	}
 	// Most files belong to partitions, so remove the folders of the nodes in parallel. RemoveAll below reports errors.
-	var removals sync.WaitGroup
+	var removals background.Group
 	nodes, _ := os.ReadDir(filepath.Join(c.dir, "nodes"))
 	for _, n := range nodes {
 		removals.Go(func() { _ = os.RemoveAll(host.NodeFolder(c.dir, n.Name())) })

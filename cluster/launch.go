@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -133,7 +134,7 @@ func (c *Client) startSupervisor(ctx context.Context, lock *Lock, purpose string
 		return fmt.Errorf("start supervisor: %w", err)
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- supervisor.Wait() }()
+	background.Go(func() { ended <- supervisor.Wait() })
 	for {
 		if conn, err := dialSocket(ctx, c.dir); err == nil {
 			return conn.Close()

@@ -19,6 +19,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -51,7 +52,7 @@ type backend struct {
 	mu      sync.Mutex
 	running map[job]context.CancelFunc
 	browse  browsing
-	ending  sync.WaitGroup
+	ending  background.Tasks
 }
 
 // job is a stream or a task that runs until it ends or is cancelled. There is one of a kind and name at most.

@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/background"
 	"kdrill/internal/tty"
 )
 
@@ -19,10 +20,10 @@ func lendTerminal(ctx context.Context, send func(tea.Msg)) (end func()) {
 			}
 		}
 		run := tea.Exec(inNormalMode(func() error {
-			go func() {
+			background.Go(func() {
 				defer close(done)
 				work()
-			}()
+			})
 			awaitWork()
 			return nil
 		}), nil)

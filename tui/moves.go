@@ -159,8 +159,7 @@ func (b *backend) runMoves(o operate.Mover) (string, error) {
 	if b.kafka == nil {
 		return "", errNoCluster
 	}
-	b.ending.Add(1)
-	defer b.ending.Done()
+	defer b.ending.Include()()
 	var warnings []string
 	done, err := b.kafka.Move(b.ctx, o, reassign.Listener{
 		Warn:     func(text string) { warnings = append(warnings, text) },

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -57,7 +58,7 @@ func (b *backend) describeRecord(at admin.Position) ui.Line {
 		return unreadable(err.Error())
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- t.Run(ctx) }()
+	background.Go(func() { ended <- t.Run(ctx) })
 	var found []records.Record
 	for batch := range t.Batches() {
 		found = append(found, batch.Records...)

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/route"
 )
@@ -49,7 +49,7 @@ func named(addresses []string) (all []place) {
 // visits checks all places in parallel. Each returns at least one finding.
 func (x *exam) visits(ctx context.Context, places []place) [][]Finding {
 	all := make([][]Finding, len(places))
-	var waiting sync.WaitGroup
+	var waiting background.Group
 	for i, p := range places {
 		waiting.Go(func() { all[i] = x.visit(ctx, p) })
 	}

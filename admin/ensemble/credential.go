@@ -8,6 +8,8 @@ import (
 	"sync"
 
 	"github.com/go-zookeeper/zk"
+
+	"kdrill/internal/background"
 )
 
 // Credential identifies a client to ZooKeeper, for znodes whose ACL names users. Its secret is never printed.
@@ -76,7 +78,7 @@ func (i *introduction) event(e zk.Event) {
 	case i.refusal != nil && e.State == zk.StateHasSession: // the session is anonymous, and must not be used
 	case e.Type == zk.EventSession && e.State == zk.StateHasSession:
 		i.held = []zk.Event{e}
-		go i.say()
+		background.Go(i.say)
 	case len(i.held) > 0 && e.State != zk.StateDisconnected && e.State != zk.StateExpired:
 		i.held = append(i.held, e)
 	default:
@@ -91,7 +93,7 @@ func (i *introduction) retry() {
 	defer i.mu.Unlock()
 	if i.refusal != nil && i.session != nil {
 		i.held = []zk.Event{*i.session}
-		go i.say()
+		background.Go(i.say)
 	}
 	i.refusal = nil
 }

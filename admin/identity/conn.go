@@ -15,6 +15,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/background"
 )
 
 // Guard returns a connection to a broker that only serves the pinned cluster. conn must be above TLS.
@@ -172,11 +174,11 @@ func (g *guarded) awaitResult() {
 	}
 	g.mu.Unlock()
 	defer time.AfterFunc(wait, g.timeOut).Stop()
-	go func() {
+	background.Go(func() {
 		g.reading.Lock()
 		defer g.reading.Unlock()
 		g.readID()
-	}()
+	})
 	<-g.checked
 }
 

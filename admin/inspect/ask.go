@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -44,7 +44,7 @@ func readBrokers[T any](ctx context.Context, c *kclient.Client, only []int32, re
 		}
 	}
 	slices.SortFunc(all, func(a, b answer[T]) int { return int(a.broker) - int(b.broker) })
-	var asking sync.WaitGroup
+	var asking background.Group
 	for i := range all {
 		asking.Go(func() {
 			a := &all[i]

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/schemas"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -92,7 +92,7 @@ func (r LevelRow) row() Row {
 
 // parallel calls do for 0 to n-1, a few at the same time.
 func parallel(n int, do func(i int)) {
-	var all sync.WaitGroup
+	var all background.Group
 	slots := make(chan struct{}, 8)
 	for i := range n {
 		slots <- struct{}{}

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listoffsets"
+	"kdrill/internal/background"
 )
 
 // LastWrites lists the topics with the newest timestamp of their records. It needs Kafka 3.0.
@@ -37,7 +38,7 @@ func (LastWrites) Read(ctx context.Context, c *kclient.Client) (*List, error) {
 		}
 	}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	var failed error
 	newest := map[string]int64{}
 	for leader, partitions := range led {

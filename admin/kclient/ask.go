@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/route"
 )
@@ -127,7 +128,7 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 	limited, cancel := w.activity.untilSilent(bounded, limit)
 	defer cancel()
 	if q.deadline > limit {
-		go c.pingWhileLate(limited, q, w.activity, limit)
+		background.Go(func() { c.pingWhileLate(limited, q, w.activity, limit) })
 	}
 	begun := time.Now()
 	resp, err := w.roundTrip(limited, cmp.Or(q.allowed, q.req))
@@ -238,10 +239,10 @@ func (c *Client) askFirst(
 			q := c.requestToAny(addrs[asked], request(), long)
 			last, since = q, time.Now()
 			asked, open = asked+1, open+1
-			go func() {
+			background.Go(func() {
 				resp, err := c.pass(ctx, q)
 				answers <- answer{q.addr, resp, err}
-			}()
+			})
 			timer.Reset(c.cfg.Hedge)
 		case a := <-answers:
 			open--

@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/schemas"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -43,9 +44,9 @@ type Client struct {
 	outdated        atomic.Pointer[[]string]    // the addresses with old metadata, at the last [Client.CompareMetadata]
 	zooKeeper       zooKeeperLink
 
-	lifetime   context.Context // of the requests in the background
-	end        context.CancelFunc
-	background sync.WaitGroup
+	lifetime context.Context // of the requests in the background
+	end      context.CancelFunc
+	pending  background.Tasks
 
 	mu            sync.Mutex
 	isClosing     bool
@@ -119,10 +120,10 @@ func (c *Client) inBackground(run func(context.Context)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.isClosing {
-		go run(c.lifetime)
+		background.Go(func() { run(c.lifetime) })
 		return
 	}
-	c.background.Go(func() { run(c.lifetime) })
+	c.pending.Go(func() { run(c.lifetime) })
 }
 
 // lastAnswerTimeout is how long a closing client waits for an answer. Without it, the request counts as keeping a thread.
@@ -135,7 +136,7 @@ func (c *Client) Close() {
 	c.isClosing = true
 	c.mu.Unlock()
 	timeout := time.AfterFunc(lastAnswerTimeout, c.end)
-	c.background.Wait()
+	c.pending.Wait()
 	timeout.Stop()
 	c.end()
 	c.mu.Lock()

@@ -3,16 +3,17 @@ package kclient
 import (
 	"context"
 	"maps"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/background"
 )
 
 // MetadataOfLeaders asks each broker in first for some topics, or for all. It returns the answer with the newest leaders, in which
 // each ISR is the one that the partition's leader reports. That also finds a broker that misses changes, but is still a member.
 func (c *Client) MetadataOfLeaders(ctx context.Context, first *kmsg.MetadataResponse, topics []string) *kmsg.MetadataResponse {
 	answers := make([]*kmsg.MetadataResponse, len(first.Brokers))
-	var asking sync.WaitGroup
+	var asking background.Group
 	for i, b := range first.Brokers {
 		asking.Go(func() { answers[i], _ = c.MetadataOf(ctx, b.NodeID, topics...) }) // a later request reports a silent broker
 	}

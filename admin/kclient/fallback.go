@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
 	"kdrill/internal/route"
 )
 
@@ -131,13 +132,13 @@ func (c *Client) tryAddresses(ctx context.Context, addresses map[int32]string) m
 		if c.hasResponded(address) {
 			return nil
 		}
-		go func() {
+		background.Go(func() {
 			conn, err := c.cfg.Route.Dial(ctx, address)
 			if err == nil {
 				conn.Close()
 			}
 			results <- result{id, err}
-		}()
+		})
 	}
 	failures := map[int32]error{}
 	for range addresses {

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
 )
 
 // Apache's brokers keep serving while ZooKeeper is away. But each request that needs ZooKeeper then keeps one of their few request
@@ -177,10 +178,10 @@ func (c *Client) reachesZooKeeper(ctx context.Context, addr string) bool {
 // follow sends a request, and keeps the ledger up to date until it ends. It reports the result, and before that if it is stuck.
 func (c *Client) follow(ctx context.Context, a attempt, q *brokerRequest, results chan<- answer) {
 	ended := make(chan answer)
-	go func() {
+	background.Go(func() {
 		resp, err := c.ask(ctx, q)
 		ended <- answer{a.Broker, resp, err}
-	}()
+	})
 	tick := time.NewTicker(stuckAfter / 8)
 	defer tick.Stop()
 	for {

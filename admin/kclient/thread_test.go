@@ -158,7 +158,7 @@ func TestTwoBrokersConfirmAnOutageUntilZooKeeperReturns(t *testing.T) {
 		}
 		o.restore()
 		for _, c := range clients {
-			c.background.Wait()
+			c.pending.Wait()
 		}
 		if clients[0].ZooKeeperSuspected() {
 			t.Error("ZooKeeper is suspected after its return")

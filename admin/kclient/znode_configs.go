@@ -11,9 +11,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"golang.org/x/sync/errgroup"
 
 	"kdrill/admin/znodes"
+	"kdrill/internal/background"
 	"kdrill/internal/layout"
 )
 
@@ -106,15 +106,22 @@ func (c *Client) readOwnConfigs(ctx context.Context, topics []kmsg.DescribeConfi
 		return nil, err
 	}
 	own := make([]map[string]string, len(topics))
-	reading, whileIntact := errgroup.WithContext(ctx)
-	reading.SetLimit(readsInFlight)
+	whileIntact, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	var reading background.Group
+	slots := make(chan struct{}, readsInFlight)
 	for i := 0; i < len(topics) && whileIntact.Err() == nil; i++ {
-		reading.Go(func() (err error) {
-			own[i], err = readTopicZnode(whileIntact, session, topics[i].ResourceName)
-			return err
+		slots <- struct{}{}
+		reading.Go(func() {
+			defer func() { <-slots }()
+			var err error
+			if own[i], err = readTopicZnode(whileIntact, session, topics[i].ResourceName); err != nil {
+				fail(err)
+			}
 		})
 	}
-	return own, cmp.Or(reading.Wait(), ctx.Err())
+	reading.Wait()
+	return own, context.Cause(whileIntact)
 }
 
 func readTopicZnode(ctx context.Context, session *znodes.Client, topic string) (map[string]string, error) {

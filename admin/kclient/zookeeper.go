@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/ensemble"
 	"kdrill/admin/identity"
 	"kdrill/admin/znodes"
+	"kdrill/internal/background"
 	"kdrill/internal/layout"
 	"kdrill/internal/route"
 )
@@ -225,7 +226,7 @@ func (c *Client) probeNamed(ctx context.Context) zooKeeperState {
 func probeEach(servers []string, probe func(address string) zooKeeperState) (states []zooKeeperState) {
 	results := make(chan zooKeeperState, len(servers))
 	for _, address := range servers {
-		go func() { results <- probe(address) }()
+		background.Go(func() { results <- probe(address) })
 	}
 	for len(states) < len(servers) && !slices.Contains(states, zooKeeperServes) {
 		states = append(states, <-results)

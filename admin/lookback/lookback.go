@@ -18,6 +18,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listoffsets"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -110,7 +111,7 @@ func (r *reader) list(ctx context.Context, broker int32, q listoffsets.Query) (o
 
 // eachBroker calls read for all brokers at the same time, and waits for them.
 func eachBroker[T any](work map[int32]T, read func(int32, T)) {
-	var reading sync.WaitGroup
+	var reading background.Group
 	for broker, part := range work {
 		reading.Go(func() { read(broker, part) })
 	}

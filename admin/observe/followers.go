@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listoffsets"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -166,7 +167,7 @@ func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logE
 	}
 	all := logEnds{}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	for id, partitions := range wanted {
 		asking.Go(func() {
 			ends, err := readLogEndsOf(ctx, c, id, partitions)

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -218,7 +218,7 @@ func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions 
 			due[p.Leader] = append(due[p.Leader], s)
 		}
 	}
-	var asking sync.WaitGroup
+	var asking background.Group
 	for leader, searches := range due {
 		asking.Go(func() {
 			fetchHeads(ctx, c, leader, affordable(searches, mostProbeBytes), false, func(s search, sent *kmsg.FetchResponseTopicPartition) {

@@ -5,12 +5,12 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // LeaderMinISR corrects snapshots of a cluster whose brokers differ in min.insync.replicas. For a topic without a value, each broker
@@ -28,7 +28,7 @@ func (m *LeaderMinISR) Differs() bool {
 // Read asks each broker for its value. If these differ, it also finds the topics that inherit them.
 func (m *LeaderMinISR) Read(ctx context.Context, c *kclient.Client, s *admin.Snapshot) {
 	values := make([]int, len(s.Brokers))
-	var asking sync.WaitGroup
+	var asking background.Group
 	for i, b := range s.Brokers {
 		if b.Serves() {
 			asking.Go(func() { values[i] = minISROfBroker(ctx, c, b.ID) })

@@ -12,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // Observer watches a cluster and publishes its state. The goroutine of Run owns the state. Anything that waits for a
@@ -180,7 +181,7 @@ type observation struct {
 	watcher *watch.Watcher // nil without ZooKeeper
 	metrics *metricsReader
 	world   *world
-	tasks   sync.WaitGroup
+	tasks   background.Tasks
 	answers chan func(*world)
 
 	asked admin.Interest       // interest of the last poll

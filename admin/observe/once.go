@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // Once reads the cluster once, or only the topics in [admin.Interest.Only]. If a broker does not
@@ -118,7 +119,7 @@ func deniedTopic(resp *kmsg.MetadataResponse) error {
 type look struct {
 	mu      sync.Mutex
 	world   *world
-	waiting sync.WaitGroup
+	waiting background.Group
 }
 
 func (l *look) post(apply func(*world)) {
@@ -157,7 +158,7 @@ func (l *look) rounds(ctx context.Context, c *kclient.Client, fill func(*round))
 		}
 	}
 	l.mu.Unlock()
-	var waiting sync.WaitGroup
+	var waiting background.Group
 	for _, r := range rounds {
 		waiting.Go(func() { r.run(ctx, c, l.post) })
 	}

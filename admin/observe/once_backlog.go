@@ -5,12 +5,12 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listoffsets"
+	"kdrill/internal/background"
 )
 
 // The budget of a single reading for the probes of one broker. Small responses allow more requests.
@@ -29,7 +29,7 @@ type probeBudget struct {
 
 // readBacklog reads the greatest timestamps, and sends probes until all have a result, or the budget is spent.
 func (l *look) readBacklog(ctx context.Context, c *kclient.Client, fetches int) {
-	var asking sync.WaitGroup
+	var asking background.Group
 	l.post(func(w *world) {
 		for leader, partitions := range w.groupHistory.newestDue(time.Now(), time.Second) {
 			if w.answers(leader) {
@@ -103,7 +103,7 @@ var ageLimits = [...]time.Duration{secondsOld: admin.TrendOver, minutesOld: time
 
 // classifyAges finds the rough ages of the next records where the budget may not suffice, so that it is spent on recent trouble.
 func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
-	var asking sync.WaitGroup
+	var asking background.Group
 	for leader, open := range l.openSearches() {
 		l.post(func(w *world) {
 			open = slices.DeleteFunc(open, func(s search) bool {

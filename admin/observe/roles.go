@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/majority"
 	"kdrill/internal/shell"
 )
@@ -132,7 +132,7 @@ func LeadingCoordinator(ctx context.Context, cfg kclient.Config) (Node, error) {
 		return Node{}, fmt.Errorf("coordinator-leader: no ZooKeeper is known: name it with --zookeeper host:port")
 	}
 	leads, prober := make([]bool, len(servers)), cfg.Prober()
-	var waiting sync.WaitGroup
+	var waiting background.Group
 	for i, address := range servers {
 		waiting.Go(func() {
 			answer, err := askCoordinator(ctx, prober, address, false, cfg.Deadline)

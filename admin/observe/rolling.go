@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // A rolling restart asks two questions before it stops the next broker: whether the cluster needs that broker, and
@@ -137,7 +138,7 @@ func agreed(ctx context.Context, c *kclient.Client, hasTopics bool) (*kmsg.Metad
 		return nil, errors.New("no broker has returned its topics yet: try again in a moment")
 	}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	own := map[int32]*kmsg.MetadataResponse{}
 	for _, b := range m.Brokers {
 		asking.Go(func() {

@@ -13,6 +13,7 @@ import (
 	"kdrill/internal/layout"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
 )
 
 // sessionsAnswer is the result of one reading.
@@ -35,7 +36,7 @@ type walkFunc func(ctx context.Context) (owners map[int64][]string, partly strin
 func readSessions(ctx context.Context, prober *ensemble.Prober, coordinators []admin.Coordinator, limit time.Duration, walk walkFunc) sessionsAnswer {
 	a := sessionsAnswer{connections: map[string][]ensemble.Connection{}}
 	var mu sync.Mutex
-	var asked sync.WaitGroup
+	var asked background.Group
 	for _, c := range coordinators {
 		asked.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, limit)

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,6 +14,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // A leader knows at which offset each earlier leader epoch ends in its log (KIP-320). If that is before an offset that was
@@ -220,7 +220,7 @@ func (l *look) findLosses(ctx context.Context, c *kclient.Client) {
 		if len(due) == 0 {
 			return
 		}
-		var asking sync.WaitGroup
+		var asking background.Group
 		for leader, queries := range due {
 			asking.Go(func() { readEpochEnds(ctx, c, leader, queries, l.post) })
 		}

@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -62,7 +63,7 @@ func (o AlterConfigs) read(ctx context.Context, c *kclient.Client, names []strin
 	at := atBrokers{}
 	var failed error
 	var mu sync.Mutex
-	var reading sync.WaitGroup
+	var reading background.Group
 	for _, b := range m.Brokers {
 		reading.Go(func() {
 			id := strconv.Itoa(int(b.NodeID))

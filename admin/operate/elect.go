@@ -16,6 +16,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/reassign"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -175,7 +176,7 @@ func pingCandidates(ctx context.Context, c *kclient.Client, m *kmsg.MetadataResp
 		}
 	}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	silent := map[int32]error{}
 	for _, b := range m.Brokers {
 		if !candidates[b.NodeID] {

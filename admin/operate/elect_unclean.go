@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin/listoffsets"
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -154,7 +154,7 @@ func readLogEnds(ctx context.Context, c *kclient.Client, all []candidate) {
 		}
 		byBroker[all[i].broker][all[i].TopicPartition] = &all[i]
 	}
-	var reading sync.WaitGroup
+	var reading background.Group
 	for broker, candidates := range byBroker {
 		reading.Go(func() { readLogEndsOf(ctx, c, broker, candidates) })
 	}

@@ -23,6 +23,7 @@ import (
 	"kdrill/admin/planner"
 	"kdrill/admin/reassign"
 	"kdrill/admin/writerates"
+	"kdrill/internal/background"
 )
 
 // Executor returns the executor of a cluster's reassignments.
@@ -100,7 +101,7 @@ func (c reassignCluster) Reassignments(ctx context.Context) (all []reassign.Ongo
 func (c reassignCluster) LogDirs(ctx context.Context, wanted map[int32][]admin.TopicPartition) map[int32]reassign.LogDirs {
 	all := map[int32]reassign.LogDirs{}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	for id, partitions := range wanted {
 		asking.Go(func() {
 			answer := c.logDirsOf(ctx, id, partitions)

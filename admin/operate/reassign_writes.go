@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -18,7 +19,7 @@ const writesWindow = 2 * time.Second
 func measureWrites(ctx context.Context, c *kclient.Client, s *admin.Snapshot) map[admin.TopicPartition]float64 {
 	writes := map[admin.TopicPartition]float64{}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	for _, b := range s.Brokers {
 		if !s.Serves(b.ID) || b.LogBytesAt.IsZero() {
 			continue

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -49,7 +50,7 @@ const spreadTimeout = time.Second
 // spread waits until each broker that answers knows of a change, because the next command may ask any of them.
 func spread(ctx context.Context, c *kclient.Client, brokers []kmsg.MetadataResponseBroker, holds func(*kmsg.MetadataResponse) bool, topics []string) {
 	var mu sync.Mutex // holds is not safe for concurrent use
-	var waiting sync.WaitGroup
+	var waiting background.Group
 	for _, b := range brokers {
 		waiting.Go(func() {
 			for {

@@ -5,6 +5,8 @@ import (
 	"maps"
 	"sync"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // Batches returns the channel with the records that Run reads. A slow reader gets the newest ones and the number of
@@ -34,7 +36,7 @@ func (t *Tail) Run(ctx context.Context) error {
 	c := &conflater{limit: t.spec.Buffer, out: t.batches}
 	r.seen, r.older = c.note, c.older
 	ctx, stop := context.WithCancel(ctx)
-	var flushing sync.WaitGroup
+	var flushing background.Tasks
 	flushing.Go(func() {
 		tick := time.NewTicker(cadence)
 		defer tick.Stop()

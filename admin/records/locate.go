@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin/listoffsets"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -74,7 +75,7 @@ func (r *reading) locate(ctx context.Context, leaders map[int32]int32, since int
 		led[leader] = append(led[leader], p)
 	}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	for leader, partitions := range led {
 		asking.Go(func() {
 			found, missing := r.offsets(ctx, leader, partitions, since)

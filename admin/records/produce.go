@@ -13,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/internal/background"
 )
 
 // Acks is the acknowledgement that a producer waits for.
@@ -101,7 +103,7 @@ type Producer struct {
 	begun      time.Time
 	ctx        context.Context // of all requests
 	abort      func()
-	underWay   sync.WaitGroup
+	underWay   background.Tasks
 
 	byKey keyPartitioner
 

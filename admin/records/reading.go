@@ -4,11 +4,12 @@ import (
 	"bufio"
 	"context"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"kdrill/internal/background"
 )
 
 // patience is how long a tail waits for the cluster to report the beginning and end of a topic.
@@ -31,7 +32,7 @@ type reading struct {
 	asked    map[source]bool // leaders with a pending request
 	pending  map[int32]bool  // partitions whose next record is after the beginning of an open transaction
 	answers  chan answer
-	underWay sync.WaitGroup
+	underWay background.Tasks
 
 	opened     time.Time
 	looked     time.Time        // time of the last request for leaders

@@ -7,12 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -33,7 +33,7 @@ type search struct {
 	unread   map[string]int      // open cursors by topic, for the progress
 	asked    map[source]bool
 	answers  chan searchAnswer
-	underWay sync.WaitGroup
+	underWay background.Tasks
 	opened   time.Time
 	looked   time.Time
 

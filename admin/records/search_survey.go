@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -15,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/listoffsets"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 )
 
 // survey is the current state of the partitions of a search.
@@ -76,7 +76,7 @@ func (s *search) survey(ctx context.Context, known map[partitionName]bool, stric
 	case !strict && s.spec.Follow: // a partition without a leader is followed from the beginning of the search
 		times = append(times, s.opened.UnixMilli())
 	}
-	var asking sync.WaitGroup
+	var asking background.Group
 	for leader, partitions := range led {
 		asking.Go(func() {
 			for some := range slices.Chunk(partitions, 2*partitionsAtOnce) {

@@ -8,11 +8,11 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 )
 
 // Registries differ: Confluent's returns long lists in pages, Karapace ignores the parameters for pages and has no
@@ -121,7 +121,7 @@ func (g *Registry) latest(ctx context.Context) (map[string]*sr.SubjectSchema, er
 // readLatest reads the latest versions one by one. Those that fail stay unknown. Karapace also lists subjects that only
 // have a compatibility level; these are marked as empty.
 func (g *Registry) readLatest(ctx context.Context, of []*Subject) {
-	var all sync.WaitGroup
+	var all background.Group
 	slots := make(chan struct{}, singlesAtOne)
 	for _, s := range of {
 		slots <- struct{}{}

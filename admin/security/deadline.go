@@ -5,6 +5,8 @@ import (
 	"errors"
 	"sync"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // longestExtension limits how long logins can delay a deadline, because a broker may hang in every login.
@@ -62,7 +64,7 @@ func (c *loginClock) withTimeout(parent context.Context, limit time.Duration) (c
 	ctx, cancel := context.WithCancelCause(parent)
 	began := time.Now()
 	before := c.elapsed()
-	go func() {
+	background.Go(func() {
 		for left := limit; left > 0; {
 			select {
 			case <-ctx.Done():
@@ -72,7 +74,7 @@ func (c *loginClock) withTimeout(parent context.Context, limit time.Duration) (c
 			left = limit + min(c.elapsed()-before, longestExtension) - time.Since(began)
 		}
 		cancel(context.DeadlineExceeded)
-	}()
+	})
 	return timeoutContext{ctx, parent}, func() { cancel(nil) }
 }
 

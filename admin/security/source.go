@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"sync"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // NoToken is the error of a source of credentials. No broker has seen the login.
@@ -103,7 +105,7 @@ func (s *source[T]) start() *fetching[T] {
 	}
 	f := &fetching[T]{done: make(chan struct{})}
 	s.running = f
-	go func() {
+	background.Go(func() {
 		defer close(f.done)
 		value, expires, err := s.fetch()
 		s.mu.Lock()
@@ -116,7 +118,7 @@ func (s *source[T]) start() *fetching[T] {
 			s.store(value, expires)
 		}
 		s.scheduleRenewal()
-	}()
+	})
 	return f
 }
 

@@ -18,6 +18,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 )
 
 // Interval returns the time from a survey to the next one. It is shorter during a move or a repair.
@@ -32,7 +33,7 @@ func Interval(last *admin.Survey, moving bool) time.Duration {
 func Take(ctx context.Context, c *kclient.Client, s *admin.Snapshot, before admin.Survey) admin.Survey {
 	r := &reader{client: c, cluster: s, before: before, now: time.Now()}
 	next := admin.Survey{At: r.now, Rerouted: c.Config().Fallback.Replaced()}
-	var parts sync.WaitGroup
+	var parts background.Group
 	parts.Go(func() { next.Certificates = r.certificates(ctx) })
 	parts.Go(func() { r.readConnectors(ctx, &next) })
 	parts.Go(func() { r.readQuotas(ctx, &next) })
@@ -94,7 +95,7 @@ func (r *reader) serves(broker int32) bool {
 func askBrokers[T any](r *reader, kind admin.FindingKind, ask func(broker int32) (T, error)) map[int32]T {
 	results := map[int32]T{}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	for _, b := range r.cluster.Brokers {
 		if !r.serves(b.ID) {
 			continue

@@ -15,6 +15,7 @@ import (
 
 	"kdrill/admin/ensemble"
 	"kdrill/admin/identity"
+	"kdrill/internal/background"
 	"kdrill/internal/layout"
 )
 
@@ -109,7 +110,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 		return err
 	}
 	w.conn = conn
-	var tasks sync.WaitGroup
+	var tasks background.Tasks
 	defer tasks.Wait()
 	defer conn.Close()
 	defer context.AfterFunc(ctx, conn.Close)() // handle may wait for a server

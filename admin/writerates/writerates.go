@@ -18,6 +18,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/listoffsets"
+	"kdrill/internal/background"
 )
 
 // Window is the time over which writes are counted.
@@ -52,7 +53,7 @@ type partitionLog struct {
 func read(ctx context.Context, s *admin.Snapshot, now time.Time, senderTo func(leader int32) kclient.Sender) Rates {
 	rates, led := findLogs(s)
 	var mu sync.Mutex
-	var asking sync.WaitGroup
+	var asking background.Group
 	for leader, logs := range led {
 		asking.Go(func() {
 			found := readLeader(ctx, senderTo(leader), largest(logs), now)

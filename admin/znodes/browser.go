@@ -13,6 +13,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/admin/ensemble"
+	"kdrill/internal/background"
 )
 
 // Spec describes the visible part of the tree.
@@ -160,7 +161,7 @@ func (b *Browser) wanted(at string) bool {
 // Run reads and watches until ctx ends.
 func (b *Browser) Run(ctx context.Context) error {
 	defer close(b.views)
-	var tasks sync.WaitGroup
+	var tasks background.Tasks
 	defer tasks.Wait()
 	tasks.Go(func() { b.publish(ctx) })
 	for range browseReads {

@@ -15,6 +15,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"kdrill/admin/ensemble"
+	"kdrill/internal/background"
 	"kdrill/internal/route"
 )
 
@@ -144,14 +145,14 @@ func call[T any](ctx context.Context, c *Client, do func() (T, error)) (T, error
 		err   error
 	}
 	done := make(chan answer, 1)
-	go func() {
+	background.Go(func() {
 		if err := c.session.CheckCluster(c.chroot); err != nil {
 			done <- answer{err: err}
 			return
 		}
 		value, err := do()
 		done <- answer{value, err}
-	}()
+	})
 	select {
 	case a := <-done:
 		return a.value, a.err

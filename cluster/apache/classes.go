@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // classArchivePath returns the path of the class-data sharing archive for a distribution and a Java. JVMs that use such an archive start faster.
@@ -100,7 +102,7 @@ func (d Distribution) CreateClassArchive(ctx context.Context, java string) error
 		return err
 	}
 	ended := make(chan error, 1)
-	go func() { ended <- node.Wait() }()
+	background.Go(func() { ended <- node.Wait() })
 	for again := time.NewTicker(100 * time.Millisecond); ; {
 		if conn, err := net.Dial("tcp", broker); err == nil {
 			conn.Close()

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -16,6 +15,7 @@ import (
 	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -169,7 +169,7 @@ func probeZooKeeper(ctx context.Context, c *kclient.Client, s *admin.Snapshot) {
 	servers, _ := ensemble.Servers(s.FoundZooKeeper.Address)
 	nodes := make([]admin.Coordinator, len(servers))
 	prober := c.Config().Prober()
-	var asking sync.WaitGroup
+	var asking background.Group
 	for i, address := range servers {
 		asking.Go(func() {
 			nodes[i].Address = address

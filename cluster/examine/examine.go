@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
+	"kdrill/internal/background"
 	"kdrill/internal/route"
 )
 
@@ -136,7 +137,7 @@ func observeFor(ctx context.Context, cfg kclient.Config, recorded *admin.Snapsho
 	timer := time.AfterFunc(d, stop)
 	defer timer.Stop()
 	ended := make(chan error, 1)
-	go func() { ended <- o.Run(limited) }()
+	background.Go(func() { ended <- o.Run(limited) })
 	for last = recorded; ; {
 		select {
 		case s := <-o.Snapshots():

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"kdrill/cluster/remote"
+	"kdrill/internal/background"
 )
 
 // container is a container that the user's docker command manages. Podman's docker command works, too.
@@ -289,10 +290,10 @@ func (s dockerFault) Do() (Report, error) {
 		return i.report(), nil
 	}
 	ended := make(chan error, 1)
-	go func() {
+	background.Go(func() {
 		_, err := remote.Finish(s.command(dockerVerb(s.verb), s.id)...)
 		ended <- err
-	}()
+	})
 	limit := remote.ActTime
 	if s.verb == "stop" || s.verb == "restart" {
 		limit = shown
@@ -435,7 +436,7 @@ func (a alarm) set(after time.Duration, docker []string, id string) error {
 	if err := command.Start(); err != nil {
 		return err
 	}
-	go func() { _ = command.Wait() }()
+	background.Go(func() { _ = command.Wait() })
 	return nil
 }
 

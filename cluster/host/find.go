@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"net"
 	"strings"
-	"sync"
 
 	"kdrill/cluster/remote"
+	"kdrill/internal/background"
 )
 
 // Facts are the values that a script in a container reports about its node, by name.
@@ -52,7 +52,7 @@ func Finders() (all []Finder) {
 // nodesIn asks containers in parallel which node each runs. It leaves out containers without a node.
 func nodesIn(names []string, ask func(name string) (Found, error)) (nodes []Found, err error) {
 	found, wrong := make([]Found, len(names)), make([]error, len(names))
-	var all sync.WaitGroup
+	var all background.Group
 	for i, name := range names {
 		all.Go(func() { found[i], wrong[i] = ask(name) })
 	}

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // starvePeriod is the time in which a starved node runs once and is paused once.
@@ -26,7 +28,7 @@ func (*Machine) Starve(p Process, share int) (stop func(), err error) {
 	}
 	runs := starvePeriod * time.Duration(share) / 100
 	told, done := make(chan struct{}), make(chan struct{})
-	go func() {
+	background.Go(func() {
 		defer close(done)
 		defer guard.Wait()
 		defer ours.Close()
@@ -46,6 +48,6 @@ func (*Machine) Starve(p Process, share int) (stop func(), err error) {
 				}
 			}
 		}
-	}()
+	})
 	return func() { close(told); <-done }, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/lazy"
 )
@@ -112,13 +113,13 @@ func (t *Tracker) readLogs(ctx context.Context, open bool) {
 		if n.Role != cluster.Broker {
 			continue
 		}
-		go func() {
+		background.Go(func() {
 			found := newTruncations(n.Name)
 			for line, err := range t.supervisor.Log(ctx, n.Name, 0, true) {
 				if e, ok := found.read(line); ok && err == nil {
 					t.supervisor.Record(cluster.Event(e))
 				}
 			}
-		}()
+		})
 	}
 }

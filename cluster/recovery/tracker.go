@@ -18,6 +18,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
 	"kdrill/cluster/recording"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -89,17 +90,18 @@ func (t *Tracker) Run(ctx context.Context) {
 	t.memory = memory{log: t.log, writer: recording.NewWriter(filepath.Join(dir, recording.Folder))}
 	defer t.memory.writer.Close()
 	ended := make(chan struct{})
-	go func() {
+	background.Go(func() {
 		defer close(ended)
 		if err := observer.Run(ctx); err != nil && ctx.Err() == nil {
 			t.log.Error("nothing observes the cluster", "err", err)
 		}
-	}()
+	})
 	recorded := make(chan cluster.Event)
 	t.events = t.supervisor.FirstNeededEvent()
-	go t.read(ctx, t.events, recorded)
-	go measure.Follow(ctx, t.supervisor.Status, t.supervisor.Record)
-	go measure.FollowApplications(ctx, t.supervisor.Status, t.supervisor.Record)
+	first := t.events
+	background.Go(func() { t.read(ctx, first, recorded) })
+	background.Go(func() { measure.Follow(ctx, t.supervisor.Status, t.supervisor.Record) })
+	background.Go(func() { measure.FollowApplications(ctx, t.supervisor.Status, t.supervisor.Record) })
 	for {
 		select {
 		case e := <-observer.Events():

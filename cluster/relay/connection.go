@@ -7,6 +7,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // connection is a connection from one node to another, with the data that both have sent and the relay has not delivered yet.
@@ -54,7 +56,7 @@ func (r *Relay) forward(near net.Conn, g Gate) {
 		return
 	}
 	back := c.listen(far)
-	var both sync.WaitGroup
+	var both background.Tasks
 	both.Go(func() { c.deliver(out, far, c.outbound) })
 	both.Go(func() { c.deliver(back, near, pair{c.outbound.to, c.outbound.from}) })
 	both.Wait()

@@ -8,6 +8,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // Link describes the faults of the traffic from one node to another.
@@ -48,7 +50,7 @@ type Relay struct {
 	listeners   map[string]net.Listener
 	connections map[*connection]bool
 	closed      bool
-	goroutines  sync.WaitGroup
+	goroutines  background.Tasks
 }
 
 // New returns a relay without gates. caller returns the name of the node that opened a connection, or nothing for other callers.

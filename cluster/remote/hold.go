@@ -5,6 +5,8 @@ import (
 	"errors"
 	"io"
 	"time"
+
+	"kdrill/internal/background"
 )
 
 // ErrHeld is the error if a supervisor of another machine or user has locked the node.
@@ -32,7 +34,7 @@ func hold(ctx context.Context, p place, name string) (f Facts, release func(), e
 		return nil, nil, ErrHeld
 	}
 	released, ended := make(chan struct{}), make(chan struct{})
-	go func() {
+	background.Go(func() {
 		defer close(ended)
 		tick := time.NewTicker(holdEvery)
 		defer tick.Stop()
@@ -46,6 +48,6 @@ func hold(ctx context.Context, p place, name string) (f Facts, release func(), e
 				return
 			}
 		}
-	}()
+	})
 	return f, func() { close(released); <-ended }, nil
 }

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"net"
 	"strconv"
-	"sync"
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/internal/loopback"
 )
 
@@ -32,7 +32,7 @@ func (s *Supervisor) addresses(m *member) (all []string) {
 
 // silence makes the addresses of a paused node ignore new connections. If that fails, the node resumes.
 func (s *Supervisor) silence(ctx context.Context, node string, addresses []string) error {
-	var filling sync.WaitGroup
+	var filling background.Group
 	failed := make([]error, len(addresses))
 	for i, address := range addresses {
 		filling.Go(func() {

@@ -18,6 +18,7 @@ import (
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
 	"kdrill/cluster/relay"
+	"kdrill/internal/background"
 	"kdrill/internal/disk"
 	"kdrill/internal/majority"
 	"kdrill/internal/secret"
@@ -111,10 +112,10 @@ func (s *Supervisor) start(m *member) {
 		time.AfterFunc(left, func() { s.post(s.changed) })
 	}
 	number := m.number
-	go func() {
+	background.Go(func() {
 		exit := wait()
 		s.post(func() { s.exited(m, number, exit) })
-	}()
+	})
 	s.probe(m)
 }
 
@@ -185,7 +186,7 @@ func (s *Supervisor) probe(m *member) {
 	if node.IsRemote() && attached.Route.Tunnels() {
 		pause = tunnelProbeEvery
 	}
-	go func() {
+	background.Go(func() {
 		defer cancel()
 		for s.answers(ctx, node, attached) != nil {
 			host.Wait(ctx, pause)
@@ -194,7 +195,7 @@ func (s *Supervisor) probe(m *member) {
 			}
 		}
 		s.post(func() { s.answered(m, number) })
-	}()
+	})
 }
 
 const (

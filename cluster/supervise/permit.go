@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"sync"
 	"time"
 
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 )
 
 // If two faults were permitted at the same time, each would be judged on a healthy cluster. So only one fault at a time is judged and injected into nodes on
@@ -58,7 +58,7 @@ func (s *Supervisor) hold(ctx context.Context) (release func(), err error) {
 	if err != nil {
 		return func() {}, err
 	}
-	var all sync.WaitGroup
+	var all background.Group
 	reports, releases, errs := make([]host.Report, len(reachable)), make([]func(), len(reachable)), make([]error, len(reachable))
 	for i, m := range reachable {
 		all.Go(func() {

@@ -20,6 +20,7 @@ import (
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
 	"kdrill/internal/atomicfile"
+	"kdrill/internal/background"
 )
 
 type Config struct {
@@ -355,12 +356,12 @@ func (s *Supervisor) status() cluster.Status {
 func (s *Supervisor) serve(ctx context.Context, l net.Listener) (stop func()) {
 	server := s.server(ctx)
 	served := make(chan struct{})
-	go func() {
+	background.Go(func() {
 		defer close(served)
 		if err := server.Serve(host.OwnOnly{Listener: l}); err != nil && !errors.Is(err, errServerClosed) {
 			s.log.Error("API ended", "err", err)
 		}
-	}()
+	})
 	return func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 		defer cancel()

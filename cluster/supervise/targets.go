@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 )
 
 // A targets file names nodes of an attached cluster that run on other hosts, in Docker or in Kubernetes. Their processes are no children of the
@@ -23,11 +24,11 @@ func (s *Supervisor) visit(ctx context.Context) {
 		m.number, m.cancel = 1, func() {}
 		m.enter(cluster.Unseen)
 		at := m.Managed()
-		go func() {
+		background.Go(func() {
 			for report := range at.Watch(ctx) {
 				s.post(func() { s.updated(m, report) })
 			}
-		}()
+		})
 	}
 }
 
@@ -222,7 +223,7 @@ func (s *Supervisor) bring(ctx context.Context, a cluster.Request) error {
 	})
 	results := make(chan error)
 	for m, verb := range undo {
-		go func() { results <- s.bringBack(ctx, m, verb, a.By) }()
+		background.Go(func() { results <- s.bringBack(ctx, m, verb, a.By) })
 	}
 	for range undo {
 		err = errors.Join(err, <-results)

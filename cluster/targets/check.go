@@ -3,12 +3,12 @@ package targets
 import (
 	"context"
 	"fmt"
-	"sync"
 
 	"kdrill/admin/doctor"
 	"kdrill/admin/kclient"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 )
 
 // Finding is what a check has found out about a node as a target.
@@ -29,7 +29,7 @@ func Check(ctx context.Context, f File) ([]Finding, error) {
 		return nil, err
 	}
 	findings := make([]Finding, len(f.Nodes))
-	var all sync.WaitGroup
+	var all background.Group
 	for i, n := range f.Nodes {
 		all.Go(func() { findings[i] = examine(ctx, f, n) })
 	}

@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
+	"kdrill/internal/background"
 	"kdrill/internal/userfile"
 )
 
@@ -142,10 +143,10 @@ func hidden(ctx context.Context, w *cli.Streams, in *os.File, question string) (
 		err  error
 	}
 	answer := make(chan line, 1)
-	go func() { // a read of a terminal cannot be interrupted
+	background.Go(func() { // a read of a terminal cannot be interrupted
 		text, err := term.ReadPassword(int(in.Fd()))
 		answer <- line{text, err}
-	}()
+	})
 	select {
 	case <-ctx.Done():
 		_ = term.Restore(int(in.Fd()), before)

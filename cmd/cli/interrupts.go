@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"kdrill/internal/background"
 )
 
 // editors counts the editors that have the terminal. Their ctrl+c also reaches kdrill.
@@ -25,7 +27,7 @@ func OnSignal(cancel func()) {
 		signal.Notify(hangup, syscall.SIGHUP)
 	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // the write fails instead
-	go func() {
+	background.Go(func() {
 		defer cancel()
 		for {
 			select {
@@ -39,7 +41,7 @@ func OnSignal(cancel func()) {
 			time.AfterFunc(200*time.Millisecond, func() { signal.Stop(ending) })
 			return
 		}
-	}()
+	})
 }
 
 // LendKeyboard ignores ctrl+c and ctrl+\ until the result is called.
@@ -72,7 +74,7 @@ func WhileRead(ctx context.Context, w io.Writer) (context.Context, context.Cance
 		{Fd: int32(d.file.Fd()), Events: unix.POLLPRI}, // errors and hangups are always reported
 		{Fd: int32(ended.Fd()), Events: unix.POLLIN},
 	}
-	go func() {
+	background.Go(func() {
 		defer ended.Close()
 		for {
 			n, err := unix.Poll(fds, -1)
@@ -83,6 +85,6 @@ func WhileRead(ctx context.Context, w io.Writer) (context.Context, context.Cance
 				return
 			}
 		}
-	}()
+	})
 	return ctx, cancel
 }

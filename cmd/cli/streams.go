@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"kdrill/internal/background"
 	"kdrill/internal/plain"
 )
 
@@ -67,13 +68,13 @@ func (w *Streams) Typed(ctx context.Context, question, word string) error {
 func (w *Streams) Answer(ctx context.Context, question string) (string, error) {
 	fmt.Fprint(w.Err, question)
 	answer := make(chan string, 1)
-	go func() { // a read of a terminal cannot be interrupted
+	background.Go(func() { // a read of a terminal cannot be interrupted
 		line, err := bufio.NewReader(w.In).ReadString('\n')
 		if err != nil && !errors.Is(err, io.EOF) {
 			line = ""
 		}
 		answer <- line
-	}()
+	})
 	select {
 	case <-ctx.Done():
 		fmt.Fprintln(w.Err)

@@ -20,7 +20,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"golang.org/x/sync/errgroup"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
@@ -39,6 +38,7 @@ import (
 	"kdrill/cmd/drill"
 	"kdrill/cmd/local"
 	"kdrill/cmd/status"
+	"kdrill/internal/background"
 	"kdrill/internal/idle"
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
@@ -418,7 +418,7 @@ func show(ctx context.Context, a *cli.App, cfg tui.Config, client *cluster.Clien
 	ctx, leave := context.WithCancel(ctx)
 	defer leave()
 	idle.Start(ctx, idle.ConsoleCPU)
-	group, ctx := errgroup.WithContext(ctx)
+	var feeds background.Tasks
 	observer.Judge(func() *admin.Snapshot { return flags.Recorded(ctx) })
 	views := make(chan apps.View, 1)
 	cfg.Apps = views
@@ -426,14 +426,20 @@ func show(ctx context.Context, a *cli.App, cfg tui.Config, client *cluster.Clien
 	defer before.close()
 	cfg.Past = before
 	addresses := make(chan string, 1)
-	group.Go(func() error { followProxy(ctx, addresses, cfg.Interval, views); return nil })
-	group.Go(func() error { return unlessDone(ctx, observer.Run(ctx)) })
+	feeds.Go(func() {
+		background.Retry(ctx, "the view of the applications", func() { followProxy(ctx, addresses, cfg.Interval, views) })
+	})
+	var unobserved error
+	feeds.Go(func() {
+		defer leave()
+		unobserved = unlessDone(ctx, observer.Run(ctx))
+	})
 	if client != nil {
 		// The supervisor has its own observer and records all events: the events of this one would be duplicates.
-		group.Go(func() error { return drain(ctx, observer.Events()) })
+		feeds.Go(func() { drain(ctx, observer.Events()) })
 		statuses := make(chan cluster.Status, 1)
 		cfg.Events, cfg.Statuses = events, statuses
-		group.Go(func() error {
+		feeds.Go(func() {
 			for status := range client.Watch(ctx) {
 				observer.Beside(status.ZooKeeperSession)
 				observer.SetEnsemble(status.ZooKeeper)
@@ -441,24 +447,18 @@ func show(ctx context.Context, a *cli.App, cfg tui.Config, client *cluster.Clien
 				newest(addresses, proxyAddress(status))
 				newest(statuses, status)
 			}
-			return nil
 		})
-		group.Go(func() error { follow(ctx, client, events); return nil })
+		feeds.Go(func() { follow(ctx, client, events) })
 	}
 	if client == nil {
 		statuses := make(chan cluster.Status, 1)
 		cfg.Events, cfg.Statuses = events, statuses
-		group.Go(func() error { followRecord(ctx, a, observer, statuses, addresses, events); return nil })
+		feeds.Go(func() { followRecord(ctx, a, observer, statuses, addresses, events) })
 	}
-	var outcome tui.Outcome
-	group.Go(func() error {
-		defer leave()
-		var err error
-		outcome, err = runOnTerminal(ctx, &a.Streams, cfg)
-		return err
-	})
-	err := group.Wait()
-	return outcome, err
+	outcome, err := runOnTerminal(ctx, &a.Streams, cfg)
+	leave()
+	feeds.Wait()
+	return outcome, cmp.Or(unobserved, err)
 }
 
 // defaultCluster returns the name of the current cluster, empty for the default local one.

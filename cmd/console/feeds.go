@@ -25,11 +25,11 @@ func unlessDone(ctx context.Context, err error) error {
 	return err
 }
 
-func drain(ctx context.Context, events <-chan admin.Event) error {
+func drain(ctx context.Context, events <-chan admin.Event) {
 	for {
 		select {
 		case <-ctx.Done():
-			return nil
+			return
 		case <-events:
 		}
 	}

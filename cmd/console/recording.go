@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/recovery"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 )
 
 // lookAgain is the pause between attempts to find the recording of a cluster while no broker answers.
@@ -23,7 +24,7 @@ func followRecord(
 ) {
 	found, recorded := make(chan *cluster.Client, 1), make(chan admin.Event)
 	flags := *a // the console may switch clusters before this goroutine ends
-	go findRecord(ctx, &flags, found)
+	background.Go(func() { findRecord(ctx, &flags, found) })
 	var watched <-chan cluster.Status
 	var followEvents func() // most clusters never have a recorder
 	var last time.Time      // of the last event from this console's observer
@@ -40,7 +41,9 @@ func followRecord(
 			return
 		case record := <-found:
 			watched = record.Watch(ctx)
-			followEvents = sync.OnceFunc(func() { go follow(ctx, record, recorded) })
+			followEvents = sync.OnceFunc(func() {
+				background.Go(func() { follow(ctx, record, recorded) })
+			})
 		case s, ok := <-watched:
 			before := recording
 			if recording = ok && s.Problem == ""; !recording {

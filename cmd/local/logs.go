@@ -11,6 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 )
 
 func NewLogs(a *cli.App) *cobra.Command {
@@ -87,7 +88,7 @@ func copyLogs(names []string, follow bool, copyLog func(node string) error) erro
 	}
 	failed := make(chan error, len(names))
 	for _, node := range names {
-		go func() { failed <- copyLog(node) }()
+		background.Go(func() { failed <- copyLog(node) })
 	}
 	for range names {
 		if err := <-failed; err != nil {

@@ -21,6 +21,7 @@ import (
 	"kdrill/cluster/host"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/proxy"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -132,7 +133,7 @@ func passSignals(w *cli.Streams, command *exec.Cmd, toRemover io.Writer) error {
 	_ = json.NewEncoder(toRemover).Encode(process)
 	var family []host.Marked
 	done := make(chan error, 1)
-	go func() { done <- command.Wait() }()
+	background.Go(func() { done <- command.Wait() })
 	for {
 		select {
 		case err := <-done:

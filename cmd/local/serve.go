@@ -19,6 +19,7 @@ import (
 	"kdrill/cluster/serve"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/proxy"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -80,10 +81,10 @@ func runServe(ctx context.Context, a *cli.App, f UpFlags, version string) (err e
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	go func() {
+	background.Go(func() {
 		_, _ = io.Copy(io.Discard, a.In) // an error ends the input, too
 		stop()
-	}()
+	})
 	// The name has no process id, because containers can share a state directory.
 	a.Cluster, a.Settled, cluster.LinkProgram = "serve-"+strings.ToLower(rand.Text()[:8]), true, true
 	_, end, err := RemoveAfter(&a.Connection)

@@ -5,13 +5,13 @@ import (
 	"log/slog"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/cluster/supervise"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 	"kdrill/internal/idle"
 	"kdrill/internal/logfile"
 )
@@ -53,21 +53,20 @@ func runSupervisor(ctx context.Context, a *cli.App, path string) error {
 	supervisor := supervise.New(supervise.Config{StateDir: stateDir, Name: a.Cluster, Log: log, Permit: fault.Permit, Tracked: true})
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error {
-		defer stop() // also ends the observer
-		return supervisor.Run(ctx)
-	})
-	group.Go(func() error {
+	var tracking background.Tasks
+	tracking.Go(func() {
 		select {
 		case <-supervisor.Serving():
-			go limitBetweenEvents(ctx, supervisor)
+			background.Go(func() { limitBetweenEvents(ctx, supervisor) })
 			recovery.NewTracker(supervisor, log).Run(ctx)
 		case <-ctx.Done():
 		}
-		return nil
 	})
-	return group.Wait()
+	defer background.Changing("The nodes keep running, and the next command starts another supervisor.")()
+	err = supervisor.Run(ctx)
+	stop()
+	tracking.Wait()
+	return err
 }
 
 // limitBetweenEvents limits an idle supervisor to one processor, until the next event such as a fault.

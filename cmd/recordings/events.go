@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -151,7 +152,7 @@ func observeEvents(ctx context.Context, a *cli.App, f eventsFlags) error {
 	defer stop()
 	lines := newEventLines(a.Out)
 	done := make(chan error, 1)
-	go func() { done <- o.Run(ctx) }()
+	background.Go(func() { done <- o.Run(ctx) })
 	for {
 		select {
 		case e := <-o.Events():

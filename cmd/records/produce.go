@@ -14,6 +14,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -197,7 +198,7 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 	var sending sync.Mutex // held while a record is sent
 	sent, uncommitted := 0, 0
 	read := make(chan error, 1)
-	go func() {
+	background.Go(func() {
 		read <- input.Each(w.In, func(_ int, r records.Record) error {
 			sending.Lock()
 			defer sending.Unlock()
@@ -214,7 +215,7 @@ func readRecords(ctx context.Context, w *cli.Streams, input records.Input, send 
 			}
 			return err
 		})
-	}()
+	})
 	defer func() {
 		if uncommitted > 0 {
 			fmt.Fprintf(w.Err, "kdrill: not sent: %s whose transaction was aborted or still open. "+
@@ -243,7 +244,7 @@ func showProgress(w *cli.Streams, p *records.Producer, acks records.Acks) (stop 
 		return func() {}
 	}
 	done, ended := make(chan struct{}), make(chan struct{})
-	go func() {
+	background.Go(func() {
 		defer close(ended)
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
@@ -261,7 +262,7 @@ func showProgress(w *cli.Streams, p *records.Producer, acks records.Acks) (stop 
 				fmt.Fprintf(w.Err, "%s sent, %s acknowledged ", human.Count(s.Sent), human.Count(s.Acked))
 			}
 		}
-	}()
+	})
 	return func() {
 		close(done)
 		<-ended
@@ -272,7 +273,7 @@ func showProgress(w *cli.Streams, p *records.Producer, acks records.Acks) (stop 
 // linger prints a message if the command is still waiting for acknowledgements a second after ctrl+c.
 func linger(ctx context.Context, w *cli.Streams) (ended func()) {
 	over := make(chan struct{})
-	var waiting sync.WaitGroup
+	var waiting background.Tasks
 	waiting.Go(func() {
 		select {
 		case <-over:

@@ -18,6 +18,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/memory"
 	"kdrill/internal/shell"
@@ -290,7 +291,7 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, top
 	if values {
 		prepare = typeKeeper(w)
 	}
-	go func() {
+	background.Go(func() {
 		err := t.Each(reading, func(r records.Record) error {
 			found++
 			warnOfRecord(w, &r, told)
@@ -315,7 +316,7 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, top
 		}
 		close(lines)
 		ended <- err
-	}()
+	})
 	if err := printLines(to, lines, ended); err != nil {
 		return 0, err // the reader may still be counting
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/cluster/drill/script"
+	"kdrill/internal/background"
 )
 
 const (
@@ -25,7 +26,7 @@ type load struct {
 func (f *feeder) startLoad(ctx context.Context) *load {
 	l := &load{stopping: make(chan struct{}), ended: make(chan error, 1)}
 	l.backlogNeeded.Store(true)
-	go func() { l.ended <- l.run(ctx, f) }()
+	background.Go(func() { l.ended <- l.run(ctx, f) })
 	return l
 }
 

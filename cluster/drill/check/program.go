@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -86,7 +86,8 @@ func (g *program) start(ctx context.Context, in *instance) error {
 	p := &process{RunningProgram: running, started: time.Now(), done: make(chan struct{}), activity: newActivity()}
 	in.process = p
 	s.note(processStarted, g.title(in)+" was started")
-	go p.await(func() bool { return s.holds(func() bool { return p.stopping }) })
+	isStopping := func() bool { return s.holds(func() bool { return p.stopping }) }
+	background.Go(func() { p.await(isStopping) })
 	return nil
 }
 
@@ -142,7 +143,7 @@ func (g *program) terminate(ctx context.Context, in *instance, limit time.Durati
 }
 
 func (g *program) terminateAll(ctx context.Context, limit time.Duration) {
-	var all sync.WaitGroup
+	var all background.Group
 	for i := range g.state.instances {
 		all.Go(func() { g.terminate(ctx, &g.state.instances[i], limit) })
 	}

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"kdrill/admin/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/internal/secret"
 	"kdrill/node/proxy"
 )
@@ -47,7 +47,7 @@ type Session struct {
 
 	ctx     context.Context
 	cancel  context.CancelFunc
-	workers sync.WaitGroup
+	workers background.Tasks
 
 	leftover leftover
 }

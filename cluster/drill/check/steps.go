@@ -14,6 +14,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/node/proxy"
 )
 
@@ -266,10 +267,10 @@ func (r *stepRunner) runCommand(ctx context.Context, step script.Step) error {
 	limited, cancel := context.WithTimeout(ctx, s.currentPace().startLimit())
 	defer cancel()
 	result := make(chan error, 1)
-	go func() {
+	background.Go(func() {
 		_, err := r.program.runCommand(limited, step.Action.Text)
 		result <- err
-	}()
+	})
 	if err := r.program.await(ctx, noLimit, func() bool { return len(result) > 0 }); err != nil {
 		cancel()
 		return errors.Join(err, <-result)

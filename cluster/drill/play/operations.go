@@ -13,6 +13,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/sleep"
 )
@@ -132,7 +133,7 @@ func (p *Player) startJob(ctx context.Context, s script.Step) *job {
 		prefix = s.Command() + ": "
 	}
 	report := func(line string) { p.step("%s%s", prefix, s.Operation.HideSecrets(line)) }
-	go func() {
+	background.Go(func() {
 		defer close(j.done)
 		defer cancel()
 		timer := time.AfterFunc(timeout, cancel) // commands explain an interruption better than a deadline
@@ -151,7 +152,7 @@ func (p *Player) startJob(ctx context.Context, s script.Step) *job {
 		default:
 			j.err = operationFailure{fmt.Errorf("%s failed: %s", s.Command(), s.Operation.HideSecrets(err.Error()))}
 		}
-	}()
+	})
 	return j
 }
 
@@ -193,10 +194,10 @@ func (p *Player) awaitMoves(ctx context.Context) error {
 	}
 	waiting, cancel := context.WithCancel(ctx)
 	begun := make(chan error, 1)
-	go func() {
+	background.Go(func() {
 		defer cancel()
 		begun <- p.Operator.AwaitMoves(waiting)
-	}()
+	})
 	_ = p.book.awaitJobs(waiting) // the next step reports a failure
 	cancel()
 	err := <-begun

@@ -14,6 +14,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -37,7 +38,7 @@ type partitionWatch struct {
 	last    *admin.Snapshot // the last answer of the brokers
 	first   *admin.Snapshot
 	cancel  context.CancelFunc
-	reading sync.WaitGroup
+	reading background.Tasks
 
 	minISR        observe.LeaderMinISR
 	rereadsMinISR bool // the brokers differ, or a step may make them differ

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
 )
 
 // follow adds the events of the cluster to the case while do runs.
@@ -13,7 +14,7 @@ func (p *Player) follow(ctx context.Context, do func() error) error {
 	p.events = p.Cluster.NextEventNumber()
 	done := make(chan struct{})
 	ended := make(chan struct{})
-	go func() {
+	background.Go(func() {
 		defer close(ended)
 		tick := time.NewTicker(500 * time.Millisecond)
 		defer tick.Stop()
@@ -26,7 +27,7 @@ func (p *Player) follow(ctx context.Context, do func() error) error {
 				return
 			}
 		}
-	}()
+	})
 	err := do()
 	close(done)
 	<-ended
