@@ -67,6 +67,10 @@ type DiskUsage struct {
 // AwaitsFirstResponse reports whether an observer has just started, and has not heard from every broker yet.
 func (s *Snapshot) AwaitsFirstResponse() bool {
 	const firstRound = 10 * time.Second
-	isPending := func(b Broker) bool { return b.Registered && b.Error == "" && b.Answered.IsZero() }
-	return !s.Observed.IsZero() && s.At.Sub(s.Observed) < firstRound && slices.ContainsFunc(s.Brokers, isPending)
+	return !s.Observed.IsZero() && s.At.Sub(s.Observed) < firstRound && s.HasUnaskedBroker()
+}
+
+// HasUnaskedBroker reports whether a member of the cluster has neither answered nor failed to answer.
+func (s *Snapshot) HasUnaskedBroker() bool {
+	return slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.Registered && b.Error == "" && b.Answered.IsZero() })
 }

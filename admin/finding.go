@@ -79,6 +79,9 @@ type Judgement struct {
 
 	Shared []SharedDoubt // all subjects of the lines in Unjudged that several share
 
+	// Bugs has the lines of Unjudged that are about panics.
+	Bugs []string
+
 	// Undecided has the kind and subject of each thing that looks wrong, and that a longer history would decide.
 	Undecided []Finding
 

@@ -70,6 +70,10 @@ type Snapshot struct {
 	Survey Survey `json:"-"`
 	// Judgement has the findings, if the reader of the cluster asked for them.
 	Judgement Judgement `json:"-"`
+	// FailedReads has a line for each kind of response in which a broker has lately left something out.
+	FailedReads []string `json:"-"`
+	// Bugs has a line for each part of the observation that has panicked. Its results are unknown.
+	Bugs []string `json:"-"`
 	// Problem explains in one sentence why the whole cluster is unreachable, or is "".
 	Problem string `json:"problem,omitempty"`
 	// LoginRefused is set if the problem is a refused login, which is not repeated until the user asks for it.

@@ -7,6 +7,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,6 +39,7 @@ import (
 	"kdrill/cmd/topic"
 	"kdrill/cmd/transaction"
 	"kdrill/cmd/zookeeper"
+	"kdrill/internal/background"
 	"kdrill/internal/route"
 	"kdrill/node/config"
 )
@@ -65,7 +67,7 @@ func Main(args []string) int {
 	root.SetIn(a.In)
 	root.SetOut(a.Out)
 	root.SetErr(a.Err)
-	err := root.ExecuteContext(ctx)
+	err := execute(ctx, root, a)
 	if errors.Is(err, errVersionWanted) {
 		_, err = fmt.Fprintln(out, version())
 	}
@@ -90,6 +92,23 @@ func Main(args []string) int {
 		return cli.ExitUsage
 	}
 	return cli.ExitFailed
+}
+
+// execute runs the command, and prints a line for each panic that it has survived. The command then fails, because a part of its
+// result is unknown.
+func execute(ctx context.Context, root *cobra.Command, a *cli.App) (err error) {
+	newBugs := background.Watch()
+	stopped := background.Contain("the command", func() { err = root.ExecuteContext(ctx) })
+	bugs := newBugs()
+	for _, p := range bugs {
+		if !errors.Is(err, p) && !errors.Is(stopped, p) {
+			fmt.Fprintf(a.Err, "kdrill: %s\n", p)
+		}
+	}
+	if len(bugs) > 0 && err == nil {
+		err = cli.CommandStatus(cli.ExitFailed)
+	}
+	return cmp.Or(stopped, err)
 }
 
 // Commands returns the root command, for the generated manual.

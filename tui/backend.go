@@ -100,17 +100,26 @@ const actionTimeout = 30 * time.Second
 // do carries out an action and returns [parts.Done].
 func (b *backend) do(a parts.Action, at time.Time) tea.Cmd {
 	return func() tea.Msg {
-		if m, _ := a.(parts.Measure); m.Stop {
-			return b.stopMeasuring(m, at)
+		var msg tea.Msg
+		if err := background.Contain("the change", func() { msg = b.carryOut(a, at) }); err != nil {
+			return parts.Done{Action: parts.Unwrap(a), Err: err, At: at}
 		}
-		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
-		defer cancel()
-		result, err := b.perform(ctx, a, at)
-		if confirmed, ok := a.(parts.Confirmed); ok && errors.Is(err, operate.ErrChanged) {
-			return outdated{confirmed}
-		}
-		return parts.Done{Action: parts.Unwrap(a), Result: result, Err: err, At: at}
+		return msg
 	}
+}
+
+func (b *backend) carryOut(a parts.Action, at time.Time) tea.Msg {
+	defer background.Changing(operate.Remains)()
+	if m, _ := a.(parts.Measure); m.Stop {
+		return b.stopMeasuring(m, at)
+	}
+	ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
+	defer cancel()
+	result, err := b.perform(ctx, a, at)
+	if confirmed, ok := a.(parts.Confirmed); ok && errors.Is(err, operate.ErrChanged) {
+		return outdated{confirmed}
+	}
+	return parts.Done{Action: parts.Unwrap(a), Result: result, Err: err, At: at}
 }
 
 var (

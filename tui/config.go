@@ -18,6 +18,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
+	"kdrill/internal/background"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -36,6 +37,8 @@ type Config struct {
 
 	Flags    string         // selects this cluster in a command line: "--cluster other"
 	Services parts.Services // select its schema registry and Kafka Connect
+
+	FirstStatus *cluster.Status // of a local cluster, or nil
 
 	Snapshots <-chan *admin.Snapshot // newest wins
 	Events    <-chan admin.Event
@@ -65,6 +68,8 @@ type Config struct {
 	// Replay shows only the past. There is no cluster then.
 	Replay bool
 
+	// NewBugs returns the panics that the process has contained since the last call. It may be nil.
+	NewBugs func() []*background.Panic
 	// RetryLogins permits another attempt for logins that were refused. It may be nil.
 	RetryLogins func()
 	// Examine checks the connection to the cluster and reports each finding.

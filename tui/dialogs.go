@@ -57,6 +57,15 @@ func (d *dialogs) press(k tea.KeyPressMsg) []ui.Request {
 	return requests
 }
 
+// closeTop closes the top overlay, and reports whether one was open.
+func (d *dialogs) closeTop() bool {
+	if len(d.stack) == 0 {
+		return false
+	}
+	d.stack = d.stack[:len(d.stack)-1]
+	return true
+}
+
 // remove closes an overlay and reports whether it was open.
 func (d *dialogs) remove(o ui.Overlay) bool {
 	open := len(d.stack)

@@ -126,13 +126,8 @@ func (b *backend) play(d parts.PlayDrill) (result string, err error) {
 	if d.IsGuided {
 		guide = b.awaitReply
 	}
-	var run play.Run
-	ended := make(chan struct{})
-	b.ending.Go(func() {
-		defer close(ended)
-		run, err = b.drills.Play(ctx, d.Drill, d.Cases, d.Allowed, func(r play.Run) { b.send(runMsg(r)) }, guide)
-	})
-	<-ended
+	defer b.ending.Include()()
+	run, err := b.drills.Play(ctx, d.Drill, d.Cases, d.Allowed, func(r play.Run) { b.send(runMsg(r)) }, guide)
 	if errors.Is(err, context.Canceled) && run.Check != nil {
 		return "The check was stopped.", nil
 	}

@@ -1,12 +1,14 @@
 package tui
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/findings"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
@@ -29,12 +31,14 @@ type feed struct {
 	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
 	unseenUntil time.Time
 	actions     []parts.Done // the action log
+	// firstStatus is the status at the console's start, or nil. The first snapshot may arrive before the next one.
+	firstStatus *cluster.Status
 	// otherAnswers is true while the cluster is unreachable because its addresses lead to another one.
 	otherAnswers bool
 }
 
 func newFeed(cfg Config, columns int) *feed {
-	f := &feed{data: parts.Data{
+	f := &feed{firstStatus: cfg.FirstStatus, data: parts.Data{
 		Interval: cfg.Interval, Access: access(cfg), Page: 15, Columns: columns, Flags: cfg.Flags, Services: cfg.Services,
 		Rates: map[string][]float64{}, Lags: map[string][]admin.LagPoint{}, EarlierLags: map[string][]admin.LagPoint{},
 		FindingCache: &parts.FindingCache{}, SharedMutes: cfg.SharedMutes,
@@ -55,6 +59,11 @@ func (f *feed) setTime(at time.Time) {
 	}
 }
 
+// isPremature reports whether a first snapshot only shows that kdrill is still starting the cluster.
+func (f *feed) isPremature(s *admin.Snapshot) bool {
+	return f.seen == nil && cmp.Or(f.newest().Status, f.firstStatus).IsStarting(s.At) && admin.Check(s).Impaired()
+}
+
 func (f *feed) addSnapshot(s *admin.Snapshot) {
 	const longestPause = 10 * time.Second
 	if f.seen == nil || s.At.Sub(f.seen.At) > longestPause+f.data.Interval {
@@ -66,10 +75,16 @@ func (f *feed) addSnapshot(s *admin.Snapshot) {
 	f.seen = s
 	f.combine()
 	d := f.newest()
-	addRates(d, d.Snapshot)
-	addLags(d, s)
-	addClientRates(d)
-	addEarlierLags(d, s)
+	analyse("the charts", func() {
+		addRates(d, d.Snapshot)
+		addLags(d, s)
+		addClientRates(d)
+		addEarlierLags(d, s)
+	}, func() {
+		d.Rates = map[string][]float64{}
+		d.Lags = map[string][]admin.LagPoint{}
+		d.EarlierLags = map[string][]admin.LagPoint{}
+	})
 }
 
 func (f *feed) addStatus(s *cluster.Status) {
@@ -93,12 +108,22 @@ func (f *feed) combine() {
 	d := f.newest()
 	f.missing = fault.MissingIn(f.seen, d.Status)
 	before := d.Outages
-	d.Outages = f.hindsight.Revise(before, f.seen, d.Status)
-	judge(d, f.seen, f.missing, f.now)
+	analyse("the history of outages", func() {
+		d.Outages = f.hindsight.Revise(before, f.seen, d.Status)
+		judge(d, f.seen, f.missing, f.now)
+	}, func() {
+		d.Outages = outage.History{}
+		d.Snapshot = f.seen
+		d.Counted = f.seen
+		d.Troubles = nil
+		d.Health = admin.Health{Level: admin.Unjudged, Why: stoppedByBug}
+	})
 	if f.seen.At.Before(f.backlogUntil) && !d.Outages.HasSameSpans(before) {
 		f.unseenUntil = f.seen.At
 	}
 }
+
+const stoppedByBug = "a bug in kdrill stopped some checks"
 
 // judge sets the snapshot, its health and its findings from the same facts.
 func judge(d *parts.Data, seen *admin.Snapshot, missing []admin.Missing, at time.Time) {

@@ -117,6 +117,8 @@ func (h header) nameRole() themes.Role {
 func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 	s := h.feed.data.Snapshot
 	switch {
+	case h.isStarting():
+		return "starting", "", themes.Dim
 	case s == nil:
 		return "connecting", "", themes.Dim
 	case s.LoginRefused:
@@ -144,8 +146,19 @@ func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 		return waiting[0].Client + " cannot " + waiting[0].Does + failover.UnreadShare(&h.feed.data.Story.Clock, waiting[0]), "", role
 	case urgent+risks > 0:
 		return admin.CountSeverities(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", "", role
+	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:
+		return string(admin.Unjudged), stoppedByBug, role
 	}
 	return string(health.Level), "", themes.GoodBadge
+}
+
+// isStarting reports whether the screens show a cluster that is incomplete because kdrill is starting it.
+func (h header) isStarting() bool {
+	d := &h.feed.data
+	if d.Snapshot == nil {
+		return d.Status.IsStarting(d.Now)
+	}
+	return d.IsPast && d.Health.Impaired() && d.Status.IsStarting(d.Snapshot.At)
 }
 
 // countFailing counts the failing partitions in each state, the most first, or all together if that is too wide. It is empty if they do

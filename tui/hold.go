@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"kdrill/cluster/recovery"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -61,8 +60,7 @@ func (f *feed) holdAt(m moment) {
 func (f *feed) release() *parts.Znodes {
 	ended := f.hold
 	if r := f.recorded(); r != nil {
-		f.stopwatch = r.present
-		f.stopwatch.clocks = recovery.Remember(r.present.clocks, recovery.Clocks(ended.newest.Status))
+		f.stopwatch = stopwatch{clocks: f.presentClocks(), dismissed: r.present.dismissed}
 	}
 	ended.newest.Now = f.now
 	ended.newest.Page = f.data.Page

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -39,10 +40,13 @@ type Model struct {
 	last    lastFrame
 }
 
+// SnapshotMsg shows a snapshot. [Run] sends one for each value of [Config.Snapshots].
+type SnapshotMsg struct{ *admin.Snapshot }
+
 // Messages from outside the console.
 type (
 	tickMsg     time.Time
-	snapshotMsg struct{ *admin.Snapshot }
+	snapshotMsg = SnapshotMsg
 	statusMsg   cluster.Status
 	eventsMsg   []admin.Event
 	appsMsg     apps.View
@@ -98,7 +102,16 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	return m, m.update(msg)
 }
 
-func (m *Model) update(msg tea.Msg) tea.Cmd { return m.request(m.route(msg)) }
+func (m *Model) update(msg tea.Msg) (cmd tea.Cmd) {
+	if err := background.Contain("a part of the console", func() { cmd = m.request(m.route(msg)) }); err != nil {
+		m.last.isCurrent = false
+		m.onPanic(msg, err)
+	}
+	if _, isTick := msg.(tickMsg); isTick { // also after a panic
+		return tea.Batch(cmd, m.nextTick())
+	}
+	return cmd
+}
 
 // route sends a message to the part that handles it, and returns the request of that part.
 func (m *Model) route(msg tea.Msg) ui.Request {
@@ -201,7 +214,7 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 	case nil:
 		return nil
 	case tea.Cmd:
-		return r
+		return contained(r)
 	case []ui.Request:
 		return m.handle(r)
 	case quit:
@@ -229,6 +242,8 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 	case parts.CloseDrill:
 		m.feed.closeDrill()
 		return m.router.showData()
+	case toPresent:
+		return m.playback.leaveMoment()
 	case ui.Back:
 		return m.router.back()
 	case parts.ShowMoment:
@@ -295,9 +310,18 @@ func tick(after time.Duration) tea.Cmd {
 	return tea.Tick(after, func(at time.Time) tea.Msg { return tickMsg(at) })
 }
 
-func (m *Model) onTick(at time.Time) tea.Cmd {
+func (m *Model) onTick(at time.Time) ui.Request {
 	m.setTime(at)
+	if m.cfg.NewBugs != nil {
+		for _, p := range m.cfg.NewBugs() {
+			m.showBug(p)
+		}
+	}
 	m.router.watch() // the order of the rows may have changed, and so the rows in view
+	return m.router.retryBroken()
+}
+
+func (m *Model) nextTick() tea.Cmd {
 	if m.feed.recorded() == nil && m.feed.stopwatch.counting(m.feed.data.Now) {
 		return tick(fastTick)
 	}
@@ -311,6 +335,9 @@ func (m *Model) setTime(at time.Time) {
 
 func (m *Model) onSnapshot(s *admin.Snapshot) ui.Request {
 	m.setTime(s.At)
+	if m.feed.isPremature(s) {
+		return nil
+	}
 	m.feed.otherAnswers = s.Problem != "" && m.cfg.OtherAnswers != nil && m.cfg.OtherAnswers()
 	m.feed.addSnapshot(s)
 	return inOrder(m.router.refresh(), m.tasks.moves.onSnapshot(m.feed.newest().Snapshot), m.playback.catchUp())

@@ -79,6 +79,15 @@ func (p *playback) present() ui.Request {
 	return p.router.resume()
 }
 
+// leaveMoment returns to the present from a recorded moment or from a step of a fault.
+func (p *playback) leaveMoment() ui.Request {
+	if p.feed.study() == nil {
+		return p.present()
+	}
+	p.isLooking = false
+	return p.router.resume()
+}
+
 // step shows an earlier or a later step of the fault on the Overview. Everywhere else, it shows another recorded moment.
 func (p *playback) step(by int) ui.Request {
 	s := p.feed.study()

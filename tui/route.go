@@ -32,11 +32,15 @@ func (r *router) screen() parts.Screen { return r.kept[r.here()] }
 
 func (r *router) newScreen(p place) parts.Screen { return p.row().create(p.arg, r.feed.actions) }
 
-// load creates the screen of a place if it was not kept.
+// load creates the screen of a place if it was not kept, or is broken.
 func (r *router) load(p place) {
-	if _, isKept := r.kept[p]; !isKept {
-		r.kept[p] = r.newScreen(p)
-		r.layouts.restore(p, r.kept[p])
+	if _, isKept := r.kept[p]; !isKept || r.isBroken(p) {
+		delete(r.kept, p)
+		r.call(p, func(parts.Screen) []ui.Request {
+			r.kept[p] = r.newScreen(p)
+			r.layouts.restore(p, r.kept[p])
+			return nil
+		})
 	}
 	r.order = append(slices.DeleteFunc(r.order, func(q place) bool { return q == p }), p)
 	if len(r.order) > keptScreens {
@@ -98,10 +102,12 @@ func (r *router) back() ui.Request {
 
 func (r *router) leave() []ui.Request {
 	r.isEnlarged = false
-	if v, ok := r.screen().(parts.Visited); ok {
-		return v.Leave()
-	}
-	return nil
+	return r.call(r.here(), func(s parts.Screen) []ui.Request {
+		if v, ok := s.(parts.Visited); ok {
+			return v.Leave()
+		}
+		return nil
+	})
 }
 
 func (r *router) enter() (requests []ui.Request) {
@@ -110,7 +116,7 @@ func (r *router) enter() (requests []ui.Request) {
 	}
 	requests = append(requests, r.showData()...)
 	if v, ok := r.screen().(parts.Visited); ok {
-		requests = append(requests, v.Enter()...)
+		requests = append(requests, r.call(r.here(), func(parts.Screen) []ui.Request { return v.Enter() })...)
 	}
 	r.watch()
 	r.layouts.note(r.screen())
@@ -121,13 +127,20 @@ func (r *router) enter() (requests []ui.Request) {
 func (r *router) watch() {
 	interest := admin.Interest{}
 	if s, ok := r.screen().(parts.Interested); ok {
-		interest = s.Interest()
+		r.call(r.here(), func(parts.Screen) []ui.Request {
+			interest = s.Interest()
+			return nil
+		})
 	}
 	r.backend.setInterest(interest)
 }
 
 // showData sends the shown data to the open screen.
-func (r *router) showData() []ui.Request { return r.screen().Update(r.feed.data) }
+func (r *router) showData() []ui.Request { return r.send(r.here(), r.feed.data) }
+
+func (r *router) send(p place, msg any) []ui.Request {
+	return r.call(p, func(s parts.Screen) []ui.Request { return s.Update(msg) })
+}
 
 // refresh sends new data to the open screen, unless the display is on hold.
 func (r *router) refresh() []ui.Request {
@@ -141,7 +154,7 @@ func (r *router) refresh() []ui.Request {
 // broadcast sends an answer to all screens, because the user may have left the one that asked.
 func (r *router) broadcast(msg any) (requests []ui.Request) {
 	for _, p := range r.order {
-		requests = append(requests, r.kept[p].Update(msg)...)
+		requests = append(requests, r.send(p, msg)...)
 	}
 	return requests
 }

@@ -117,13 +117,8 @@ func notSaved(err error) ui.Toast {
 
 // write returns the path of the new file.
 func (b *backend) write(name string, write func(io.Writer) error) (path string, err error) {
-	done := make(chan struct{})
-	b.ending.Go(func() { // the console waits for the end, so that no temporary file stays
-		defer close(done)
-		path, err = writeFile(fileName(name), write)
-	})
-	<-done
-	return path, err
+	defer b.ending.Include()() // the console waits for the end, so that no temporary file stays
+	return writeFile(fileName(name), write)
 }
 
 func writeFile(name string, write func(io.Writer) error) (path string, err error) {

@@ -15,10 +15,12 @@ import (
 // followFault puts the shown fault into the data of the screens.
 func (f *feed) followFault() {
 	d := &f.data
-	if d.Status == nil {
-		f.stopwatch.clocks = failover.Observed(d.Events, d.Snapshot)
-	}
-	d.Story = d.Story.Next(f.stopwatch.visible(f.followDrill()), d.Events, d.Outages)
+	analyse("the story of a fault", func() {
+		if d.Status == nil {
+			f.stopwatch.clocks = failover.Observed(d.Events, d.Snapshot)
+		}
+		d.Story = d.Story.Next(f.stopwatch.visible(f.followDrill()), d.Events, d.Outages)
+	}, func() { d.Story = nil })
 }
 
 // faultQuestion is the question before a fault. It leaves the cards in view, which show its prediction.

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -33,7 +34,7 @@ func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 			return streamed{ctx, parts.Batch{Name: name, Ended: true, Err: err}}
 		}
 		ended := make(chan error, 1)
-		b.ending.Go(func() { ended <- t.Run(ctx) })
+		b.ending.Go(func() { ended <- runTail(ctx, t.Run) })
 		for batch := range t.Batches() {
 			if ctx.Err() != nil {
 				continue
@@ -43,6 +44,12 @@ func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 		}
 		return streamed{ctx, parts.Batch{Name: name, Ended: true, Err: <-ended}}
 	}
+}
+
+// runTail returns a panic as an error, because a record can cause it.
+func runTail(ctx context.Context, run func(context.Context) error) (err error) {
+	bug := background.Contain("the reading of records", func() { err = run(ctx) })
+	return cmp.Or(bug, err)
 }
 
 // describeRecord reads one record for a question, which is also asked if that fails.
@@ -58,7 +65,7 @@ func (b *backend) describeRecord(at admin.Position) ui.Line {
 		return unreadable(err.Error())
 	}
 	ended := make(chan error, 1)
-	background.Go(func() { ended <- t.Run(ctx) })
+	background.Go(func() { ended <- runTail(ctx, t.Run) })
 	var found []records.Record
 	for batch := range t.Batches() {
 		found = append(found, batch.Records...)

@@ -19,11 +19,18 @@ type repair struct {
 	nodes []string
 }
 
-// undoKey undoes the next fault, from every screen.
+// toPresent is the request to leave an earlier moment.
+type toPresent struct{}
+
+// undoKey undoes the next fault of the present, from every screen and every moment.
 func (f *feed) undoKey() ui.Key {
-	key := ui.Key{Keys: "U", Does: "undo the latest fault", Task: ui.Rehearsing, Not: cmp.Or(f.data.Access.NoFaults, "no fault is open")}
+	forbidden := f.newest().Access.NoFaults
+	if shown := f.recorded(); shown != nil && shown.isReplay {
+		forbidden = f.data.Access.NoFaults
+	}
+	key := ui.Key{Keys: "U", Does: "undo the latest fault", Task: ui.Rehearsing, Not: cmp.Or(forbidden, "no fault is open")}
 	next := f.nextRepair()
-	if next.name == "" || f.data.Access.NoFaults != "" {
+	if next.name == "" || forbidden != "" {
 		return key
 	}
 	var undo parts.Action = parts.Heal{Nodes: next.nodes}
@@ -31,7 +38,7 @@ func (f *feed) undoKey() ui.Key {
 		undo = parts.HealClients{}
 	}
 	key.Not = ""
-	key.Act = func() []ui.Request { return []ui.Request{undo} }
+	key.Act = func() []ui.Request { return []ui.Request{toPresent{}, undo} }
 	return key
 }
 
@@ -42,12 +49,13 @@ func (f *feed) nextRepair() repair {
 		return repair{}
 	}
 	votes := func(name string) bool {
-		n, _ := f.data.Node(name)
+		n, _ := f.newest().Node(name)
 		return fault.Votes(n)
 	}
 	ofQuorum := slices.IndexFunc(all, func(r repair) bool { return slices.ContainsFunc(r.nodes, votes) })
-	isOutage := f.data.Snapshot != nil && f.data.Snapshot.Failover().IsOutage() // the voters may run, but be cut off
-	if ofQuorum >= 0 && (isOutage || !majority.Holds(fault.CountVoters(f.data.Status))) {
+	s := f.newest().Snapshot
+	isOutage := s != nil && s.Failover().IsOutage() // the voters may run, but be cut off
+	if ofQuorum >= 0 && (isOutage || !majority.Holds(fault.CountVoters(f.newest().Status))) {
 		if ofQuorum > 0 {
 			all[ofQuorum].name += " first"
 		}
@@ -56,9 +64,9 @@ func (f *feed) nextRepair() repair {
 	return all[0]
 }
 
-// lastingFaults returns the faults that are not undone, the newest first, and then the nodes that are down for another reason.
+// lastingFaults returns the faults that are not undone, the newest first, and then the harmed nodes, which may have no clock.
 func (f *feed) lastingFaults() (all []repair) {
-	for _, command := range slices.Backward(recovery.Join(f.stopwatch.clocks)) {
+	for _, command := range slices.Backward(recovery.Join(f.presentClocks())) {
 		nodes := slices.DeleteFunc(slices.Clone(command.Nodes), func(name string) bool { return !f.isHarmed(name) })
 		switch {
 		case len(nodes) == len(command.Nodes):
@@ -67,9 +75,9 @@ func (f *feed) lastingFaults() (all []repair) {
 			all = append(all, repair{recovery.Name(nodes), nodes})
 		}
 	}
-	if s := f.data.Status; s != nil && s.Attached == nil {
+	if s := f.newest().Status; s != nil && s.Attached == nil {
 		for _, n := range s.Nodes {
-			if isDown(n) {
+			if isDown(n) || n.Hurt || n.Full || n.Share > 0 {
 				all = append(all, repair{n.Name, []string{n.Name}})
 			}
 		}
@@ -77,12 +85,20 @@ func (f *feed) lastingFaults() (all []repair) {
 	return all
 }
 
+// presentClocks returns the clocks of the present, also while the screens show a recorded moment.
+func (f *feed) presentClocks() []recovery.Clock {
+	if shown := f.recorded(); shown != nil {
+		return recovery.Remember(shown.present.clocks, recovery.Clocks(f.newest().Status))
+	}
+	return f.stopwatch.clocks
+}
+
 // isHarmed reports whether the subject of a fault still has it. A group recovers while its consumer stays dead.
 func (f *feed) isHarmed(subject string) bool {
-	if n, isKnown := f.data.Node(subject); isKnown && isDown(n) {
+	if n, isKnown := f.newest().Node(subject); isKnown && isDown(n) {
 		return true
 	}
-	return slices.ContainsFunc(f.stopwatch.clocks, func(c recovery.Clock) bool {
+	return slices.ContainsFunc(f.presentClocks(), func(c recovery.Clock) bool {
 		keepsRunning := fault.Of(cluster.Verb(c.Fault.New)).KeepsRunning || subject == admin.Applications
 		return c.Fault.Subject == subject && keepsRunning && c.Open() && c.Resumed == 0
 	})

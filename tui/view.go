@@ -35,7 +35,7 @@ func (m *Model) changesNothing(msg tea.Msg) bool {
 }
 
 func (m *Model) newView() tea.View {
-	v := tea.NewView(m.terminal.finish(m.draw()))
+	v := tea.NewView(m.terminal.finish(m.drawContained()))
 	v.AltScreen = true
 	v.WindowTitle = ui.Clean("kdrill " + m.cfg.Cluster)
 	if m.terminal.ascii {
@@ -61,13 +61,14 @@ func (m *Model) draw() string {
 // drawScreen draws the header, the tabs, the open screen, the status line and the hints. Each always has the same lines.
 func (m *Model) drawScreen(f parts.Frame) string {
 	body := m.drawBody(f)
-	status := m.statusLines()
+	status := m.drawLines(m.statusLines)
 	for range len(status) - 1 { // a long notice covers the last rows
 		body = body[:max(0, strings.LastIndexByte(body, '\n'))]
 	}
 	top := header{cfg: m.cfg, feed: m.feed, width: f.Width, predicted: f.Predicted}
+	heading := m.drawLines(func() []ui.Line { return []ui.Line{top.line()} })[0]
 	return strings.Join([]string{
-		top.line().Render(f.Theme, f.Width), drawTabs(f, m.router.here().tab()), body, ui.Lines(f.Theme, f.Width, len(status), status...),
+		heading.Render(f.Theme, f.Width), drawTabs(f, m.router.here().tab()), body, ui.Lines(f.Theme, f.Width, len(status), status...),
 		m.footer(),
 	}, "\n")
 }

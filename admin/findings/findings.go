@@ -10,18 +10,33 @@
 package findings
 
 import (
+	"cmp"
 	"slices"
 
 	"kdrill/admin"
 	"kdrill/admin/findings/rules"
+	"kdrill/internal/background"
 )
 
 // Judge returns the findings of a snapshot. before is the previous judgement, of any age, or zero.
-func Judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
+func Judge(s *admin.Snapshot, before admin.Judgement) (j admin.Judgement) {
+	err := background.Contain("the findings", func() { j = judge(s, before) })
+	if err == nil {
+		return j
+	}
+	lines := []string{err.Error()}
+	j = admin.Judgement{At: s.At, Findings: slices.Clone(before.Findings), Unchecked: before.Unchecked, Unjudged: lines, Bugs: lines}
+	for i := range j.Findings { // nothing shows that they have ended
+		j.Findings[i].OutdatedAt = cmp.Or(j.Findings[i].OutdatedAt, s.At)
+	}
+	return j
+}
+
+func judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	report := rules.Detect(s)
 	signals, unchecked := track(s, report, &before)
 	relate(s, signals, before.At)
-	j := admin.Judgement{At: s.At, Unchecked: unchecked, Undecided: report.Undecided}
+	j := admin.Judgement{At: s.At, Unchecked: unchecked, Undecided: report.Undecided, Bugs: report.Bugs}
 	j.Findings = slices.Grow(j.Findings, len(signals))
 	isOutage := s.Failover().IsOutage()
 	for _, signal := range signals {

@@ -36,6 +36,7 @@ type Client struct {
 	smallMetadata atomic.Bool // the metadata of all topics is a small response
 	throttle      throttle
 	refusals      refusals
+	failedReads   failedReads
 
 	cluster         atomic.Pointer[clusterView] // nil before the first metadata
 	hasCoordinators [2]atomic.Bool              // by kind of coordinator: its topic is known to exist

@@ -19,6 +19,9 @@ import (
 
 // recordResponse records whether the broker at addr responded or failed.
 func (c *Client) recordResponse(addr string, resp kmsg.Response, err error) {
+	if err == nil {
+		c.failedReads.note(resp)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if errors.Is(err, syscall.ECONNREFUSED) { // the next process at this address may differ

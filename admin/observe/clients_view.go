@@ -13,10 +13,14 @@ type clientsView struct {
 	found       admin.FoundZooKeeper
 	cutOff      []int32
 	retirements map[int32]kclient.RetirementNote
+	failedReads []string
 }
 
 func viewOf(c *kclient.Client) clientsView {
-	return clientsView{isSuspected: c.ZooKeeperSuspected(), found: c.FoundZooKeeper(), cutOff: c.CutOff(), retirements: c.Retirements()}
+	return clientsView{
+		isSuspected: c.ZooKeeperSuspected(), found: c.FoundZooKeeper(), cutOff: c.CutOff(), retirements: c.Retirements(),
+		failedReads: c.FailedReads(),
+	}
 }
 
 // awaitsZooKeeper reports whether the next request for configs may end a problem.
@@ -28,6 +32,7 @@ func (w *world) awaitsZooKeeper() bool {
 func (w *world) addClientsView(s *admin.Snapshot) {
 	s.ZooKeeperSuspected = w.ofClient.isSuspected
 	s.FoundZooKeeper = w.ofClient.found
+	s.FailedReads = w.ofClient.failedReads
 	s.ConfigsSkipped = w.areConfigsSkipped
 	for id, note := range w.ofClient.retirements {
 		if b, found := s.Broker(id); found {

@@ -61,8 +61,16 @@ func (o *observation) judge(s *admin.Snapshot) {
 	due := s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupHistory.every))
 	hasEnds := s.At.Sub(w.groupHistory.readAt) >= o.every()/2 // they follow the groups
 	read := w.groupHistory.every > 0 && w.groupHistory.readAt.After(w.judgement.At) && hasEnds
-	health := admin.Check(s).Level
+	checked := admin.Check(s)
+	health := checked.Level
 	isTurn := (health == admin.Broken) != (w.health == admin.Broken) // the urgent finding comes and goes in the same snapshot
+	if w.contradictsRecording(s, checked) {
+		if s.HasUnaskedBroker() { // its response may confirm the recording
+			return
+		}
+		w.trusted = time.Time{}
+		isTurn = true
+	}
 	hasChanged := health != w.health || s.Members() != w.members
 	delaysFirstRow := s.At.Sub(o.started) < time.Second && w.sum.Partitions > partitionsPerSecond
 	if isTurn || !delaysFirstRow && s.At.After(w.trusted) && (due || read || hasChanged) {
@@ -81,20 +89,23 @@ func (o *observation) judge(s *admin.Snapshot) {
 func Examine(ctx context.Context, c *kclient.Client, interest admin.Interest, recorded *admin.Snapshot) (*admin.Snapshot, error) {
 	var before admin.Judgement
 	var lastSurvey admin.Survey
+	failed := failures{}
 	s, err := once(ctx, c, interest, func(l *look) {
 		w := l.world
 		w.recorded = recorded
 		w.groupHistory.former.deletedByKdrill = c.DeletedGroups
 		w.groupHistory.resetByKdrill = c.ResetTimes
-		if interest.Groups {
-			l.seekRecordedGroups(ctx, c)
-		}
-		w.backlog.resumeProbes(w.usable())
-		l.readGroupEvidence(ctx, c, interest)
-		w.resume(time.Now())
-		l.watchSuspects(ctx, c, interest)
-		l.lookBack(ctx, c, interest)
-		l.readBrokerEvidence(ctx, c, interest)
+		failed.attempt("the evidence about groups", func() {
+			if interest.Groups {
+				l.seekRecordedGroups(ctx, c)
+			}
+			w.backlog.resumeProbes(w.usable())
+			l.readGroupEvidence(ctx, c, interest)
+		})
+		failed.attempt("the continuation of the recording", func() { w.resume(time.Now()) })
+		failed.attempt("the watch of suspected groups", func() { l.watchSuspects(ctx, c, interest) })
+		failed.attempt("the past of groups", func() { l.lookBack(ctx, c, interest) })
+		failed.attempt("the evidence about brokers", func() { l.readBrokerEvidence(ctx, c, interest) })
 		before = w.judgement
 		lastSurvey = w.lastSurvey()
 	})
@@ -102,8 +113,10 @@ func Examine(ctx context.Context, c *kclient.Client, interest admin.Interest, re
 		return nil, err
 	}
 	if interest.AllOffsets {
-		s.Survey = takeSurvey(ctx, c, s, lastSurvey)
+		failed.attempt("the survey", func() { s.Survey = takeSurvey(ctx, c, s, lastSurvey) })
 	}
+	s.FailedReads = c.FailedReads() // now with those of the survey
+	s.Bugs = failed.lines(s.At)
 	s.Judgement = findings.Judge(s, before)
 	return s, nil
 }

@@ -142,9 +142,21 @@ func (o *Observer) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	defer client.Close()
+	failed := failures{}
+	isRestart := false
+	background.Retry(ctx, "the observation of the cluster", func() {
+		defer func() { isRestart = true }()
+		o.observe(ctx, client, failed, isRestart)
+	})
+	return ctx.Err()
+}
+
+// observe runs until ctx ends. After a panic, the next call begins with an empty world, because the old one may be half updated.
+func (o *Observer) observe(ctx context.Context, client *kclient.Client, failed failures, isRestart bool) {
 	ctx, stop := context.WithCancel(ctx)
 	run := &observation{
-		Observer: o, client: client, prober: o.cfg.Prober(), world: newWorld(o.cfg),
+		Observer: o, client: client, prober: o.cfg.Prober(), world: newWorld(o.cfg), failures: failed,
 		answers: make(chan func(*world), 64), busy: map[string]bool{}, due: map[string]time.Time{},
 	}
 	run.metrics = newMetricsReader(o.cfg)
@@ -154,7 +166,9 @@ func (o *Observer) Run(ctx context.Context) error {
 	run.quiet.pace = quietPace{quietTimes: o.quietTimes}
 	run.quiet.pace.noteUse(run.started)
 	run.world.zookeeper.companion = o.companion
-	defer client.Close()
+	if isRestart {
+		run.noteMissedEvents("a bug in kdrill interrupted the observation")
+	}
 	defer run.tasks.Wait()
 	defer stop()
 	var znodes <-chan watch.Update
@@ -170,7 +184,7 @@ func (o *Observer) Run(ctx context.Context) error {
 			post(func(w *world) { w.recorded = s })
 		})
 	}
-	return run.loop(ctx, znodes)
+	run.loop(ctx, znodes)
 }
 
 // observation is the state of a running observer.
@@ -183,6 +197,8 @@ type observation struct {
 	world   *world
 	tasks   background.Tasks
 	answers chan func(*world)
+
+	failures failures
 
 	asked admin.Interest       // interest of the last poll
 	busy  map[string]bool      // running queries: none runs twice at the same time
@@ -236,7 +252,7 @@ func (o *observation) note(urgent bool) {
 	o.urgent = o.urgent || urgent
 }
 
-func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) error {
+func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 	tick := time.NewTimer(o.refresh(ctx))
 	defer tick.Stop()
 	publish := time.NewTimer(0)
@@ -249,7 +265,7 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) erro
 		}
 		select {
 		case <-ctx.Done():
-			return ctx.Err()
+			return
 		case out <- next:
 			o.pending = o.pending[1:]
 		case apply := <-o.answers:
@@ -281,14 +297,16 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) erro
 
 func (o *observation) publish() {
 	now := time.Now()
-	o.world.resume(now)
+	o.failures.attempt("the continuation of the recording", func() { o.world.resume(now) })
 	o.world.brokerHistory.markOrderedDrops(o.orderedFaults())
 	s := o.world.snapshot(now)
 	if !o.world.known() {
 		return
 	}
+	s.Bugs = o.failures.lines(now)
 	o.judge(s)
-	news := admin.Diff(o.last, s)
+	var news []admin.Event
+	o.failures.attempt("the events of the timeline", func() { news = admin.Diff(o.last, s) })
 	if slices.ContainsFunc(news, func(e admin.Event) bool { return e.Kind != admin.KindGroup && e.Kind != admin.KindFinding }) {
 		o.topics.soon() // more changes may follow
 		if !o.world.announced() && now.Sub(o.topics.asked) > o.every() {
@@ -311,6 +329,11 @@ func (o *observation) publish() {
 		default:
 		}
 	}
+}
+
+func (o *observation) noteMissedEvents(why string) {
+	missed := admin.Event{At: time.Now(), Kind: admin.KindObserver, Subject: admin.EventsMissed, Note: "some are missing: " + why}
+	o.pending = append(o.pending, missed)
 }
 
 // newest limits the unread events to those of a few failovers. An event replaces the others, so that their absence is not taken for calm.

@@ -22,6 +22,9 @@ type past struct {
 	members   int         // at that judgement
 	trusted   time.Time   // until then, the recorded judgement applies, because the own readings are incomplete
 
+	recordedHealth  admin.Health // of the moment whose judgement is trusted
+	recordedMembers int
+
 	topicPasts   []admin.TopicPast
 	pastsSkipped int // see [admin.Snapshot.PastsSkipped]
 }
@@ -73,6 +76,8 @@ func (w *world) resume(now time.Time) {
 	}
 	w.observed = r.Observed
 	w.trusted = now.Add(2 * max(backgroundEvery, r.GroupsEvery))
+	w.recordedHealth = admin.Check(r)
+	w.recordedMembers = r.Members()
 	if hasOwnPeriod {
 		return
 	}
@@ -82,6 +87,11 @@ func (w *world) resume(now time.Time) {
 			w.partitionHistory.beginPeriod(t.Name, now)
 		}
 	}
+}
+
+// contradictsRecording reports whether the brokers have changed since the moment whose judgement is still trusted.
+func (w *world) contradictsRecording(s *admin.Snapshot, health admin.Health) bool {
+	return s.At.Before(w.trusted) && (health != w.recordedHealth || s.Members() != w.recordedMembers)
 }
 
 // retentionWanted returns the topics that groups read. With unknown, it returns only those whose retention is unknown.

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
+	"kdrill/internal/background"
 )
 
 // The names of the queries in observation.busy and due.
@@ -138,13 +139,15 @@ func (o *observation) askTogether(ctx context.Context, rounds []round) {
 func (o *observation) askDetails(ctx context.Context) {
 	now := time.Now()
 	interest := o.wanted()
-	o.askEpochEnds(ctx, now)
-	o.compareFollowers(ctx, now)
-	o.askReplicaEnds(ctx, interest.Replicas)
-	o.askConfigSets(ctx, now)
+	o.failures.attempt("the comparison of replicas", func() {
+		o.askEpochEnds(ctx, now)
+		o.compareFollowers(ctx, now)
+		o.askReplicaEnds(ctx, interest.Replicas)
+	})
+	o.failures.attempt("the history of configs", func() { o.askConfigSets(ctx, now) })
 	o.askConfigs(ctx, interest, now)
-	o.askEvidence(ctx, now)
-	o.askSurvey(ctx, now)
+	o.failures.attempt("the search for evidence", func() { o.askEvidence(ctx, now) })
+	o.failures.attempt("the survey", func() { o.askSurvey(ctx, now) })
 	if urls := o.world.metricsURLs(interest.Group, o.cfg.Metrics); len(urls) == 0 {
 		o.world.groupHistory.inFlight = nil // it would be outdated when it is shown again
 	} else if o.isDue(askInFlight, inFlightEvery, now) {
@@ -156,21 +159,31 @@ func (o *observation) askDetails(ctx context.Context) {
 
 func (o *observation) known() bool { return !o.world.topicsAt.IsZero() }
 
-// start runs ask in a goroutine, unless the same query is still running.
+// start runs ask in a goroutine, unless the same query is still running, or rests after a panic.
 func (o *observation) start(ctx context.Context, key string, ask func(ctx context.Context, post func(func(*world)))) {
-	if o.busy[key] {
+	if o.busy[key] || o.failures.rests(key) {
 		return
 	}
 	o.busy[key] = true
-	post := func(apply func(*world)) {
+	send := func(apply func(*world)) {
 		select {
 		case o.answers <- apply:
 		case <-ctx.Done():
 		}
 	}
+	var unapplied error // belongs to the owner of the world
+	post := func(apply func(*world)) {
+		send(func(w *world) {
+			unapplied = cmp.Or(unapplied, background.Contain("the analysis of a response", func() { apply(w) }))
+		})
+	}
 	o.tasks.Go(func() {
-		ask(ctx, post)
-		post(func(*world) { delete(o.busy, key) })
+		err := background.Contain("the query "+key, func() { ask(ctx, post) })
+		send(func(*world) {
+			delete(o.busy, key)
+			o.failures.note(key, err)
+			o.failures.note("responses of "+key, unapplied) // the query does not rest, because its other responses are needed
+		})
 	})
 }
 
@@ -238,6 +251,9 @@ func (o *observation) metadata(ctx context.Context, now time.Time) {
 	}
 	if o.demanded.Swap(false) {
 		o.client.AskAgain()
+		if now.Sub(o.started) > backgroundEvery { // the user may have repaired what the recording shows
+			o.world.trusted = time.Time{}
+		}
 		o.commitScopes.forgetUntil(now)
 		o.topics = rare{}
 		delete(o.due, askGroups)

@@ -28,6 +28,9 @@ import (
 	"kdrill/internal/shell"
 )
 
+// Remains ends the message of a panic during an operation.
+const Remains = "A part of the change may have been made: check the cluster before you repeat it."
+
 // Operation changes something in a cluster.
 type Operation interface {
 	// Line returns the equivalent command line. It contains no secrets and does not name the cluster.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/sleep"
 )
@@ -196,6 +197,7 @@ func findOutdated(all []Harm) error {
 
 // Cancel describes its result. It returns an error if a move continues that it was asked to cancel.
 func (e Executor) Cancel(ctx context.Context, o Cancellation) (string, error) {
+	defer background.Changing(remainsOfMoves)()
 	t, err := e.trackForCancellation(ctx, o)
 	if err != nil {
 		return "", withSentences(err, "Nothing was cancelled.")

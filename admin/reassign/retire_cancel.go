@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -35,6 +36,7 @@ func (o RetirementCancellation) Steps(s *admin.Snapshot) (all []Step, err error)
 
 // CancelRetirement keeps the brokers, even if a move cannot be cancelled safely. Its error then says so.
 func (e Executor) CancelRetirement(ctx context.Context, o RetirementCancellation) (string, error) {
+	defer background.Changing(remainsOfMoves)()
 	if err := e.Cluster.Allowed(); err != nil {
 		return "", err
 	}

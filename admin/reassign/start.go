@@ -7,14 +7,19 @@ import (
 	"time"
 
 	"kdrill/admin/planner"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
+
+// remainsOfMoves ends the message of a panic.
+const remainsOfMoves = "Replicas may still be moving, with a throttle: kdrill topic move --verify continues, and --cancel stops."
 
 // Run stores the plan of a request, moves the replicas in batches, and elects the first replicas after each. It plans first, unless the
 // request comes from a preview. Without an error, a new reading has shown the result. An error says what still moves, and what remains.
 //
 // With [Request.AtOnce], Run returns when the controller has started all moves.
 func (e Executor) Run(ctx context.Context, o Request, listener Listener) (done string, err error) {
+	defer background.Changing(remainsOfMoves)()
 	r, err := e.newRun(ctx, listener)
 	if errors.Is(err, errPlanRuns) && o.Continue && !o.isRepeated {
 		return e.Steer(ctx, steeringOf(o))

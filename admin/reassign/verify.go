@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -21,6 +22,7 @@ var errPlanPaused = errors.New("the plan is paused")
 // Verify finishes an interrupted plan, waits for all other moves, and removes their throttle. Without an error, no replica moves, and a
 // new reading has shown the result of the stored plan, unless that had ended before.
 func (e Executor) Verify(ctx context.Context, o Verification, listener Listener) (string, error) {
+	defer background.Changing(remainsOfMoves)()
 	t, err := e.track(ctx)
 	if err != nil {
 		return "", err

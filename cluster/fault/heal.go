@@ -8,7 +8,11 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/cluster"
+	"kdrill/internal/background"
 )
+
+// remainsOfFaults ends the message of a panic.
+const remainsOfFaults = "Faults may still be open: kdrill faults lists them, and kdrill heal undoes them."
 
 // Healer is the supervisor for [Heal]: a [cluster.Client].
 type Healer interface {
@@ -23,6 +27,7 @@ type ClientsEnded struct{ error }
 // returns when all of them serve. It reports each node that was not healthy. If the host of a node is unreachable, it heals the others and
 // returns an error.
 func HealFaults(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
+	defer background.Changing(remainsOfFaults)()
 	before, err := supervisor.Status(ctx)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
@@ -49,6 +50,7 @@ type attempt struct {
 // shows the effect. Nodes that need no change are reported and left alone; it is an error only if that is true for all. After a failure it
 // continues with the next node, except in a rolling restart.
 func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step)) error {
+	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
 	if err != nil {
 		return err

@@ -11,11 +11,13 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
+	"kdrill/internal/background"
 	"kdrill/node/kafka/weakness"
 )
 
 // Heal is [HealFaults]. On a copy, it also ends the weaknesses that the nodes have from the original.
 func Heal(ctx context.Context, supervisor Healer, by string, report func(Step), nodes ...string) error {
+	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
 	if err != nil {
 		return err

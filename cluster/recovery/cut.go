@@ -114,12 +114,16 @@ func (t *Tracker) readLogs(ctx context.Context, open bool) {
 			continue
 		}
 		background.Go(func() {
-			found := newTruncations(n.Name)
-			for line, err := range t.supervisor.Log(ctx, n.Name, 0, true) {
-				if e, ok := found.read(line); ok && err == nil {
-					t.supervisor.Record(cluster.Event(e))
-				}
-			}
+			background.Retry(ctx, "the search for truncations", func() { t.recordTruncations(ctx, n.Name) })
 		})
+	}
+}
+
+func (t *Tracker) recordTruncations(ctx context.Context, broker string) {
+	found := newTruncations(broker)
+	for line, err := range t.supervisor.Log(ctx, broker, 0, true) {
+		if e, ok := found.read(line); ok && err == nil {
+			t.supervisor.Record(cluster.Event(e))
+		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -21,7 +22,11 @@ func (m *memory) add(moment recording.Moment) {
 	if m.writer == nil {
 		return
 	}
-	err := m.writer.Add(moment)
+	var err error
+	if bug := background.Contain("the recording of a moment", func() { err = m.writer.Add(moment) }); bug != nil {
+		err = bug
+		m.writer.Close() // the next moment begins a file
+	}
 	if fails := err != nil; fails != m.fails { // log only the first of many errors
 		if m.fails = fails; fails {
 			m.log.Error("the state of the cluster is not recorded", "err", err)

@@ -100,25 +100,29 @@ func (t *Tracker) Run(ctx context.Context) {
 	t.events = t.supervisor.FirstNeededEvent()
 	first := t.events
 	background.Go(func() { t.read(ctx, first, recorded) })
-	background.Go(func() { measure.Follow(ctx, t.supervisor.Status, t.supervisor.Record) })
-	background.Go(func() { measure.FollowApplications(ctx, t.supervisor.Status, t.supervisor.Record) })
+	t.followClients(ctx)
+	newBugs := background.Watch()
 	for {
+		t.recordBugs(newBugs())
 		select {
 		case e := <-observer.Events():
-			if left, unordered := t.leaves(e); unordered {
-				t.supervisor.Record(left)
-			}
-			t.supervisor.Record(cluster.Event(t.addOutage(e)))
+			t.analyse(func() {
+				if left, unordered := t.leaves(e); unordered {
+					t.supervisor.Record(left)
+				}
+				e = t.addOutage(e)
+			})
+			t.supervisor.Record(cluster.Event(e))
 		case s := <-observer.Snapshots():
 			t.onSnapshot(s)
 			observer.SetEnsemble(t.supervisor.Status().ZooKeeper)
 		case e := <-recorded:
-			t.onEvent(admin.Event(e))
+			t.analyse(func() { t.onEvent(admin.Event(e)) })
 		case <-t.settled:
 			t.settled = nil
-			t.recordRecoveries(finished)
+			t.analyse(func() { t.recordRecoveries(finished) })
 		case <-t.overdue:
-			t.recordRecoveries(awaitsReport)
+			t.analyse(func() { t.recordRecoveries(awaitsReport) })
 		case <-t.changed:
 			t.show()
 			observer.SetFaults(OrderedFaults(t.supervisor.Status()))
@@ -135,6 +139,17 @@ func (t *Tracker) Run(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// followClients records the waits of measuring clients and of applications until ctx ends.
+func (t *Tracker) followClients(ctx context.Context) {
+	background.Go(func() {
+		background.Retry(ctx, "the waits of clients", func() { measure.Follow(ctx, t.supervisor.Status, t.supervisor.Record) })
+	})
+	background.Go(func() {
+		follow := func() { measure.FollowApplications(ctx, t.supervisor.Status, t.supervisor.Record) }
+		background.Retry(ctx, "the waits of applications", follow)
+	})
 }
 
 // allowSlowerPace spares a cluster that kdrill did not start, and the processor beside a local one.
@@ -233,6 +248,16 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 	}
 	t.pace.noteSnapshot(s)
 	status := t.supervisor.Status()
+	t.analyse(func() { t.advanceClocks(s, status) })
+	if status.IsStarting(s.At) && admin.Check(s).Impaired() { // a console or a command would continue these findings
+		unjudged := *s
+		unjudged.Judgement = admin.Judgement{}
+		s = &unjudged
+	}
+	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
+}
+
+func (t *Tracker) advanceClocks(s *admin.Snapshot, status cluster.Status) {
 	missing := fault.Missing(&status)
 	withoutAll := s.Without(missing...)
 	var missed []*Clock // they have no times to show
@@ -257,7 +282,6 @@ func (t *Tracker) onSnapshot(s *admin.Snapshot) {
 		withoutAll = s.Without(more...)
 	}
 	t.followOutages(s, withoutAll, &status)
-	t.memory.add(recording.Moment{Snapshot: s, Status: &status})
 	t.update()
 }
 

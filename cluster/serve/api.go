@@ -21,6 +21,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/background"
 	"kdrill/internal/loopback"
 	"kdrill/internal/sameuser"
 )
@@ -76,7 +77,7 @@ func (a *API) Serve(ctx context.Context, l net.Listener) error {
 			return nil, refusal{http.StatusNotFound, fmt.Errorf("there is no %s %s: kdrill serve --help lists the routes", r.Method, r.URL.Path)}
 		},
 	} {
-		mux.Handle(pattern, h)
+		mux.Handle(pattern, contained(h))
 	}
 	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: a.Proxy.Address})
 	proxy.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, err error) {
@@ -94,6 +95,15 @@ func (a *API) Serve(ctx context.Context, l net.Listener) error {
 		return err
 	}
 	return nil
+}
+
+// contained responds to a panic with its message. The server would only close the connection.
+func contained(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if err := background.Contain("a request", func() { next.ServeHTTP(w, r) }); err != nil {
+			respond(w, nil, refusal{http.StatusInternalServerError, err})
+		}
+	})
 }
 
 // guard refuses the requests of other users and of web pages.

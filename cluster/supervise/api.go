@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
 
@@ -45,7 +46,9 @@ func (s *Supervisor) server(ctx context.Context) *http.Server {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
 			s.requests.count(1)
 			defer s.requests.count(-1)
-			if err := h(w, r); err != nil {
+			var err error
+			bug := background.Contain("a request to the supervisor", func() { err = h(w, r) })
+			if err = cmp.Or(bug, err); err != nil {
 				s.refuse(w, err)
 			}
 		})

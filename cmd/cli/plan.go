@@ -20,6 +20,7 @@ import (
 	"kdrill/admin/planner"
 	"kdrill/admin/znodes"
 	"kdrill/cluster"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
@@ -95,7 +96,7 @@ func (p Proposal[O]) checkAndDo(a *App) error {
 	if err != nil && !unreadable {
 		return err
 	}
-	if err := p.Do(p.Operation); err != nil {
+	if err := p.do(p.Operation); err != nil {
 		return err
 	}
 	a.PrintWarning(plan.Warning)
@@ -114,7 +115,12 @@ func (p Proposal[O]) askAndDo(plan operate.Plan) error {
 	if err != nil {
 		return err
 	}
-	return p.Do(bound)
+	return p.do(bound)
+}
+
+func (p Proposal[O]) do(o O) error {
+	defer background.Changing(operate.Remains)()
+	return p.Do(o)
 }
 
 // AskToContinue returns the usual question: the plan as a table, and "Continue?".

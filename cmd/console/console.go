@@ -42,6 +42,7 @@ import (
 	"kdrill/internal/idle"
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
+	"kdrill/internal/tty"
 	"kdrill/tui"
 	"kdrill/tui/ui"
 )
@@ -220,7 +221,21 @@ func runOnTerminal(ctx context.Context, w *cli.Streams, cfg tui.Config) (tui.Out
 	ctx, stop := cli.WhileRead(ctx, w.Out)
 	defer stop()
 	cfg.Environment, cfg.LendKeyboard = cli.Environment(), cli.LendKeyboard
+	cfg.NewBugs = background.Watch()
+	defer guardTerminal()()
 	return tui.Run(ctx, cfg)
+}
+
+// guardTerminal restores the terminal if kdrill dies before release is called. Without a shell for that, the console opens anyway.
+func guardTerminal() (release func()) {
+	report, err := background.StackFile("console")
+	if err == nil {
+		release, err = tty.Guard(os.Stdout, report)
+	}
+	if err != nil {
+		return func() {}
+	}
+	return release
 }
 
 // needsTerminal returns an error if the console cannot be drawn.
@@ -321,8 +336,9 @@ func configureCluster(ctx context.Context, a *cli.App, f consoleFlags, cfg *tui.
 			return nil, err
 		}
 		cfg.Cluster, cfg.Nodes, cfg.MayStop = client.Name(), client, !f.readOnly
-		if status, err := client.Status(ctx); err == nil && cfg.Notice == "" {
-			cfg.Notice = local.OlderNodes(a, status)
+		if status, err := client.Status(ctx); err == nil {
+			cfg.FirstStatus = &status
+			cfg.Notice = cmp.Or(cfg.Notice, local.OlderNodes(a, status))
 		}
 		notes, notice := describeCopy(client)
 		cfg.CopyNotes = notes

@@ -11,12 +11,14 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
+	"kdrill/internal/background"
 	"kdrill/internal/shell"
 )
 
 // start starts the local cluster, or its stopped nodes, and returns the status from before. It tries again if another command creates or
 // deletes the cluster at the same time.
 func start(ctx context.Context, a *cli.App, f UpFlags) (client *cluster.Client, before cluster.Status, err error) {
+	defer background.Changing("Nodes may be running: kdrill ps lists them, and kdrill down stops them.")()
 	self, err := os.Executable()
 	if err != nil {
 		return nil, before, err

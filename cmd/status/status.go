@@ -186,8 +186,8 @@ func readStatus(ctx context.Context, a *cli.App, client *kclient.Client, f statu
 	if s.Controller >= 0 {
 		status.Controller = s.ControllerName()
 	}
-	if status.Level == admin.Healthy && !a.Foreign() {
-		status.Level, status.Why = missingNodes(ctx, a)
+	if !a.Foreign() {
+		status.addProcesses(ctx, a)
 	}
 	return status, nil
 }
@@ -230,21 +230,25 @@ func originOf(a *cli.App) *cluster.Origin {
 	return spec.CopyOf
 }
 
-// missingNodes returns the health of a local cluster by its processes. A broker that has ended is in no response of
+// addProcesses corrects the health of a local cluster by its processes. A broker that has ended is in no response of
 // the others if it had no partitions.
-func missingNodes(ctx context.Context, a *cli.App) (admin.Level, string) {
+func (s *clusterStatus) addProcesses(ctx context.Context, a *cli.App) {
 	c, err := a.OpenLocal()
 	if err != nil {
-		return admin.Healthy, ""
+		return
 	}
-	status, err := c.Status(ctx)
-	if err != nil {
-		return admin.Healthy, ""
+	nodes, err := c.Status(ctx)
+	missing := nodes.NotServing()
+	if err != nil || len(missing) == 0 {
+		return
 	}
-	if missing := status.NotServing(); len(missing) > 0 {
-		return admin.Degraded, strings.Join(missing, ", ")
+	switch {
+	case nodes.IsStarting(s.snapshot.At):
+		s.Level, s.Why = admin.Degraded, "the cluster is starting: "+strings.Join(missing, ", ")
+		s.Findings = []Finding{}
+	case s.Level == admin.Healthy:
+		s.Level, s.Why = admin.Degraded, strings.Join(missing, ", ")
 	}
-	return admin.Healthy, ""
 }
 
 // summary returns the lines above the findings. A cluster with an urgent finding is never called healthy.
@@ -259,6 +263,8 @@ func (s clusterStatus) summary(name string) string {
 		lines = append(lines, string(s.Level)+": "+s.Why)
 	case urgent == 0 && stopped != "":
 		lines = append(lines, "the brokers answer, but "+stopped+" may have stopped")
+	case urgent == 0 && len(s.snapshot.Judgement.Bugs) > 0:
+		lines = append(lines, "the brokers answer, but a bug in kdrill stopped some checks")
 	case urgent == 0 && s.ConfigsSkipped:
 		lines = append(lines, "the brokers answer, but the configs of topics were not read")
 	case urgent == 0: // scripts compare this line, so other risks do not change it

@@ -20,6 +20,7 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/cmd/status"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -79,6 +80,7 @@ func newTopicCreate(a *cli.App) *cobra.Command {
 }
 
 func createTopic(ctx context.Context, a *cli.App, client *kclient.Client, o operate.CreateTopic) error {
+	defer background.Changing(operate.Remains)()
 	if _, err := o.Do(ctx, client); err != nil {
 		return err
 	}

@@ -35,7 +35,15 @@ func Contain(part string, f func()) error {
 
 // Retry calls f again after each panic, until it returns or ctx ends.
 func Retry(ctx context.Context, part string, f func()) {
-	for failures := 1; Contain(part, f) != nil; failures++ {
+	const recoveredAfter = 10 * time.Minute
+	for failures := 1; ; failures++ {
+		begun := time.Now()
+		if Contain(part, f) == nil {
+			return
+		}
+		if time.Since(begun) > recoveredAfter {
+			failures = 1
+		}
 		if sleep.For(ctx, Pause(failures)) != nil {
 			return
 		}

@@ -85,6 +85,10 @@ func (p *Panic) report(part string) {
 	if err != nil {
 		return
 	}
+	if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()) < time.Minute { // a rule may fail for each group
+		p.file = path
+		return
+	}
 	lines := []string{time.Now().Format(time.RFC3339), p.Error(), "", p.stack}
 	if os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o600) == nil {
 		p.file = path

@@ -5,12 +5,16 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
 // Detect applies all rules to a snapshot.
 func Detect(s *admin.Snapshot) *Report {
 	out := &Report{}
+	for _, line := range s.Bugs {
+		out.noteBug(line)
+	}
 	if s.Problem != "" || s.TopicsAt.IsZero() {
 		noBroker.cluster(out, s)
 		out.note("everything: no broker answers")
@@ -19,12 +23,16 @@ func Detect(s *admin.Snapshot) *Report {
 	}
 	out.stopped = s.Stopped()
 	for _, r := range All {
-		r.apply(out, s)
+		if err := background.Contain("a rule for findings", func() { r.apply(out, s) }); err != nil {
+			out.noteBug(err.Error())
+			out.cannotCheck(func(f *admin.Finding) bool { return f.Kind == r.Kind })
+		}
 	}
 	detectInGroups(out, s)
 	for _, gap := range s.Survey.Gaps {
 		out.doubtBecause(gap.Kind, gap.Subject, gap.Reason)
 	}
+	out.note(s.FailedReads...)
 	out.note(s.WhyUnread(admin.UnreadZnodes)...)
 	if s.ConfigsRefused != "" {
 		out.note("changes of configs: " + s.ConfigsRefused)
@@ -89,6 +97,14 @@ func detectInGroups(out *Report, s *admin.Snapshot) {
 }
 
 func applyToGroup(out *Report, s *admin.Snapshot, g *admin.Group) {
+	if err := background.Contain("a rule for groups", func() { checkGroup(out, s, g) }); err != nil {
+		out.noteBug(err.Error())
+		out.doubt("%s: a rule has failed", g.ID)
+		out.cannotCheck(func(f *admin.Finding) bool { return f.Kind.OfGroup() && f.Subject == g.ID })
+	}
+}
+
+func checkGroup(out *Report, s *admin.Snapshot, g *admin.Group) {
 	if hasUnknownLag(s, g) {
 		out.doubt("%s: the lag is unknown", g.ID)
 		return

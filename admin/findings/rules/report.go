@@ -63,6 +63,7 @@ func (r *Reach) AffectsGroup(g *admin.Group) bool {
 type Report struct {
 	Signals   []*Signal
 	Undecided []admin.Finding // see [admin.Judgement.Undecided]
+	Bugs      []string        // see [admin.Judgement.Bugs]
 
 	stopped map[string][]admin.FailingPartition // by topic
 
@@ -81,6 +82,14 @@ func (r *Report) add(f admin.Finding) *Signal {
 
 // note adds things that cannot be judged.
 func (r *Report) note(lines ...string) { r.notes = append(r.notes, lines...) }
+
+// noteBug adds the line about a panic.
+func (r *Report) noteBug(line string) {
+	if !slices.Contains(r.Bugs, line) {
+		r.Bugs = append(r.Bugs, line)
+		r.note(line)
+	}
+}
 
 // needHistory notes that some kinds of trouble cannot be judged yet, although nothing looks wrong.
 func (r *Report) needHistory(kinds string, history time.Duration) {

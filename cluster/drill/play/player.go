@@ -23,6 +23,7 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
+	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
 
@@ -73,6 +74,7 @@ const patience = 10 * time.Second
 
 // Play runs all cases. If it ends early, the error says why.
 func (p *Player) Play(ctx context.Context) (Run, error) {
+	defer background.Changing("Faults and clients of the drill may remain: kdrill ps lists the nodes, and kdrill heal undoes faults.")()
 	err := p.play(ctx)
 	p.change(func(r *Run) {
 		if r.Verdict != "" { // a check has been judged by its history

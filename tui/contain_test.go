@@ -1,0 +1,185 @@
+package tui
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"kdrill/cluster"
+	"kdrill/internal/background"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/ui"
+)
+
+func containPanics(t *testing.T) {
+	t.Setenv(background.ModeVariable, "contain")
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+}
+
+// shows is [console.sees] for the frame that the terminal gets.
+func (c *console) shows(fragment string) {
+	c.t.Helper()
+	if frame := ansi.Strip(c.model.View().Content); !strings.Contains(frame, fragment) {
+		c.t.Fatalf("no %q in the frame:\n%s", fragment, frame)
+	}
+}
+
+func (c *console) hasHealed() bool {
+	return slices.ContainsFunc(c.fake.actions, func(action string) bool { return strings.Contains(action, "heal") })
+}
+
+// buggyScreen panics in one method.
+type buggyScreen struct {
+	parts.Screen
+	method string
+}
+
+func (b buggyScreen) fail(method string) {
+	if method == b.method {
+		panic("in " + method)
+	}
+}
+
+func (b buggyScreen) Update(msg any) []ui.Request {
+	b.fail("Update")
+	return b.Screen.Update(msg)
+}
+
+func (b buggyScreen) View(f parts.Frame) string {
+	b.fail("View")
+	return b.Screen.View(f)
+}
+
+func (b buggyScreen) Keys() []ui.Key {
+	b.fail("Keys")
+	return b.Screen.Keys()
+}
+
+func (b buggyScreen) Selection() string {
+	b.fail("Selection")
+	return ""
+}
+
+func TestAScreenThatPanicsCostsOnlyItself(t *testing.T) {
+	containPanics(t)
+	for _, method := range []string{"Update", "View", "Keys", "Selection"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			router := c.model.router
+			router.kept[router.here()] = buggyScreen{router.screen(), method}
+			c.data(uitest.Failed())
+			c.keys("c")
+			c.shows("(in " + method + ")")
+			c.shows("The other screens and U work.")
+			c.keys("U")
+			if !c.hasHealed() {
+				t.Errorf("%s: U did %q", method, c.fake.actions)
+			}
+			c.pass(retryScreenAfter + 2*time.Second)
+			c.shows("Leaders and ISR")
+			c.keys("3")
+			c.shows("orders")
+		})
+	}
+}
+
+func TestADialogThatPanicsIsClosed(t *testing.T) {
+	containPanics(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.run(c.model.request(ui.Ask{Overlay: &ui.Pager{Lines: func(int) []ui.Line { panic("in a pager") }}}))
+		c.shows("(in a pager)")
+		c.keys("3")
+		c.shows("orders")
+	})
+}
+
+func TestAChangeThatPanicsEndsAndSaysWhatRemains(t *testing.T) {
+	containPanics(t)
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, func(cfg *Config) { cfg.Nodes = struct{ Nodes }{} })
+		c.data(uitest.Failed())
+		c.keys("U")
+		if done := c.model.feed.actions; len(done) != 1 || !strings.Contains(done[0].Err.Error(), "kdrill heal undoes them") {
+			t.Errorf("the action log has %v", done)
+		}
+		c.shows("a bug in kdrill stopped the change")
+	})
+}
+
+func TestAFailedAnalysisIsNotHealthy(t *testing.T) {
+	containPanics(t)
+	synctest.Test(t, func(t *testing.T) {
+		bugs := make(chan []*background.Panic, 1)
+		bugs <- []*background.Panic{background.Contain("the survey", func() { panic("of a test") }).(*background.Panic)}
+		close(bugs)
+		c := open(t, func(cfg *Config) { cfg.NewBugs = func() []*background.Panic { return <-bugs } })
+		d := uitest.Healthy()
+		d.Snapshot.Bugs = []string{"a line"}
+		c.data(d)
+		c.sees("unknown: a bug in kdrill stopped some checks", "stopped the survey (of a test); the stack is in")
+	})
+}
+
+func TestUndoNeedsNoClock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		d := uitest.Healthy()
+		d.Status.Nodes[1].Hurt = true
+		c.data(d)
+		c.keys("U")
+		if !c.hasHealed() {
+			t.Errorf("U did %q", c.fake.actions)
+		}
+	})
+}
+
+func TestUndoWorksInThePastAndReturnsToThePresent(t *testing.T) {
+	for name, keys := range map[string][]string{"a step": {"<", ">"}, "a recorded moment": {"3", "<", "<", "<"}} {
+		synctest.Test(t, func(t *testing.T) {
+			c := remembers(t, nil)
+			c.data(uitest.Failed())
+			c.keys(keys...)
+			if c.model.feed.moment() == nil {
+				t.Fatalf("%s: the console shows the present", name)
+			}
+			c.keys("U")
+			if !c.hasHealed() || c.model.feed.moment() != nil {
+				t.Errorf("%s: U did %q:\n%s", name, c.fake.actions, c.screen())
+			}
+		})
+	}
+}
+
+func TestAClusterThatKdrillStartsIsStarting(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		status := uitest.Status()
+		status.At = time.Now()
+		for i := range status.Nodes {
+			n := &status.Nodes[i]
+			n.State, n.Since, n.Started = cluster.Starting, status.At, status.At
+		}
+		unreachable := func() SnapshotMsg {
+			s := uitest.Snapshot()
+			s.At, s.Problem = time.Now(), "no broker answers"
+			return SnapshotMsg{s}
+		}
+		c := open(t, func(cfg *Config) { cfg.FirstStatus = status })
+		c.send(unreachable())
+		c.send(statusMsg(*status))
+		c.sees(" starting ")
+		if screen := c.screen(); strings.Contains(screen, "no broker answers") || strings.Contains(screen, "unreachable") {
+			t.Error(screen)
+		}
+		time.Sleep(2 * time.Minute) // of the bubble
+		c.send(unreachable())
+		c.sees("unreachable")
+	})
+}
