@@ -27,7 +27,7 @@ var meaningfulErrors = []*kerr.Error{
 	kerr.UnknownTopicOrPartition, kerr.UnknownTopicID, kerr.GroupIDNotFound, kerr.TransactionalIDNotFound, kerr.OffsetOutOfRange,
 	kerr.NotLeaderForPartition, kerr.ReplicaNotAvailable, kerr.FencedLeaderEpoch, kerr.NotCoordinator, kerr.KafkaStorageError,
 	kerr.TopicAuthorizationFailed, kerr.GroupAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed,
-	kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat, kerr.InvalidRequest,
+	kerr.UnsupportedVersion, kerr.UnsupportedForMessageFormat, kerr.InvalidRequest, kerr.NotController,
 }
 
 // failedReadsKept is longer than a command takes.
@@ -86,6 +86,8 @@ func eachErrorCode(resp kmsg.Response, visit func(int16)) {
 	case *kmsg.DescribeLogDirsResponse:
 		visitCodes(r.Dirs, visit, func(dir *kmsg.DescribeLogDirsResponseDir) int16 { return dir.ErrorCode })
 	case *kmsg.ListTransactionsResponse:
+		visit(r.ErrorCode)
+	case *kmsg.ListPartitionReassignmentsResponse:
 		visit(r.ErrorCode)
 	}
 }
