@@ -39,12 +39,13 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 	m.backend.ending.Go(func() { forwardContinues(ctx, p.Send) })
 	defer lendTerminal(ctx, p.Send)()
 	_, err := p.Run()
+	isInterrupted := ctx.Err() != nil && !errors.Is(err, tea.ErrProgramPanic)
 	cancel()
 	m.backend.ending.Wait()
 	if cfg.Layouts != nil {
 		_ = cfg.Layouts.Save() // a change just before the end
 	}
-	if errors.Is(err, tea.ErrProgramKilled) && ctx.Err() != nil {
+	if errors.Is(err, tea.ErrProgramKilled) && isInterrupted {
 		err = nil
 	}
 	return m.outcome, err
