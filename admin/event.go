@@ -81,6 +81,8 @@ type Event struct {
 	// By is the source of a fault ("console", "command line" or the name of a drill), or the client that noticed the
 	// event.
 	By string `json:"by,omitempty"`
+	// Course is the part of a recovery's note that is about the node, without the effects on partitions and clients.
+	Course string `json:"course,omitempty"`
 	// Wait has the details of a client's wait, which package waits reads.
 	Wait json.RawMessage `json:"wait,omitempty"`
 }

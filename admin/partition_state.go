@@ -198,7 +198,7 @@ func (j States) ofLeader(p *Partition) (state PartitionState, isDecided bool) {
 	case leader.isFull:
 		state = causedBy(leader, ConditionUnknown, "the disk of "+theBroker+" is full")
 	case p.IsDisowned():
-		state = causedBy(leader, UnawareLeader, theBroker+" was elected, but has not heard of it (unaware leader)")
+		state = causedBy(leader, UnawareLeader, theBroker+" was elected, but has not heard of it")
 		canHear := !leader.isApart && !j.in.IsCutFromController(leader.ID)
 		state.IsPassing = canHear && j.hasQuorum()      // every new leader needs a moment
 		if state.IsPassing && !j.in.Observed.IsZero() { // the broker may be ahead of the observer's metadata

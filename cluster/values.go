@@ -198,6 +198,7 @@ type Event struct {
 	Fault     string        `json:"fault,omitempty"`
 	Since     time.Duration `json:"since,omitempty"`
 	By        string        `json:"by,omitempty"`
+	Course    string        `json:"course,omitempty"`
 
 	Wait json.RawMessage `json:"wait,omitempty"`
 }

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/recording"
@@ -23,15 +22,8 @@ import (
 	"kdrill/node/testkit/seed"
 )
 
-// A summary may say a little more than the witness saw, because KRaft is polled. It may say less for each gap, because the witness needs
-// its timeout to notice a repair.
-const (
-	mayExceed = 1500 * time.Millisecond
-	mayMiss   = witnessTimeout + time.Second
-)
-
-// TestSummariesAgreeWithAClient plays random sequences of faults that overlap, and follow each other on a node. It compares the counts and
-// durations in the header, on the time axis, in "faults" and in the result of a drill with the writes of a client. STATE_SCENES and
+// TestSummariesAgreeWithAClient plays random sequences of faults that overlap, and follow each other on a node. It compares the header and
+// the answers on the Overview, in "faults", in reports and in the result of a drill with the writes of a client. STATE_SCENES and
 // STATE_ENGINE work as for [TestStatesAgreeWithAClient].
 func TestSummariesAgreeWithAClient(t *testing.T) {
 	need.Long(t, "a sequence of faults")
@@ -53,7 +45,7 @@ func TestSummariesAgreeWithAClient(t *testing.T) {
 				trial.observe(2 * time.Minute)
 				trial.checkResult()
 			}
-			t.Logf("%d claims in %d sequences, with %d moments during faults", trial.claims, cmp.Or(scenes, 1), trial.presents)
+			trial.conclude(cmp.Or(scenes, 1))
 		})
 	}
 }
@@ -92,6 +84,14 @@ type summaryTrial struct {
 	from, to time.Time // of the sequence
 	claims   int
 	presents int // moments during the faults that were compared
+	outages  int // durations that were compared
+}
+
+func (r *summaryTrial) conclude(sequences int) {
+	r.T.Logf("%d claims in %d sequences, with %d durations and %d moments during faults", r.claims, sequences, r.outages, r.presents)
+	if r.outages < sequences || r.presents < (sequences+1)/2 {
+		r.T.Error("too little was compared")
+	}
 }
 
 // chooseSequence may repair the second fault while the first one lasts, and give its node another one. The first lasts to the end.
@@ -123,7 +123,7 @@ func (r *summaryTrial) awaitRecovery() {
 	since := time.Now()
 	eventually(r.T, "the cluster has recovered, and takes all writes", func() bool {
 		out, _, _ := r.Try("faults", "-o", "json")
-		return !strings.Contains(out, `"state":"open"`) && r.witness.failing(since) == 0 && len(openRows(r.console.String())) == 0
+		return !strings.Contains(out, `"state":"open"`) && r.witness.failing(since) == 0 && !openLane.MatchString(r.console.String())
 	})
 }
 
@@ -159,38 +159,18 @@ func (r *summaryTrial) claim(holds bool, format string, args ...any) {
 	}
 }
 
-// axisRow is a row of the time axis, with the numbers at its right end.
-type axisRow struct {
-	name       string
-	partitions int
-	took       time.Duration
-	isUpTo     bool
-}
-
 var (
-	rowOnAxis = regexp.MustCompile(`(?m)^\S (?:> )?(offline|stale leader|refuse writes|not leading|wait|unknown|were [a-z]+(?: led)?|` +
-		`refused writes|waited) [^0-9\n]+(\d+)[ :].*?(up to )?(\d+m\d+s|[\d.]+ m?s)`)
+	openLane = regexp.MustCompile(`(offline|cut-off leader|refused|waited|no writes|unknown) [^0-9\n]+ (\d+) now`)
 	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?(fail|offline|refuses? writes|waits? for|ha(?:s|ve) a stale|ha(?:s|ve) a leader)`)
+
+	// The parts of an answer. A cut-off leader may accept writes or not.
+	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions)? took no writes|(\d+) more) for (at most )?(\d+m\d+s|[\d.]+ m?s)`)
+	unsurePart  = regexp.MustCompile(`(\d+)(?: of \d+)?(?: partitions)? (?:had only a cut-off leader|could not be judged|unknown)`)
 )
 
-func rowsOnAxis(screen string) (rows []axisRow) {
-	for _, m := range rowOnAxis.FindAllStringSubmatch(screen, -1) {
-		partitions, _ := strconv.Atoi(m[2])
-		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", ""))
-		rows = append(rows, axisRow{m[1], partitions, took, m[3] != ""})
-	}
-	return rows
-}
-
-func openRows(screen string) []axisRow {
-	return slices.DeleteFunc(rowsOnAxis(screen), func(r axisRow) bool {
-		return strings.HasPrefix(r.name, "were ") || r.name == "waited" || r.name == "refused writes"
-	})
-}
-
-// A stale leader may accept writes, so only other failures must show in the witness's writes.
-func mustFail(state string) bool {
-	return !strings.Contains(state, "stale") && !strings.Contains(state, "unknown")
+func number(text string) int {
+	n, _ := strconv.Atoi(text)
+	return n
 }
 
 // checkPresent compares the counts at a moment around which the witness sees no change.
@@ -198,103 +178,91 @@ func (r *summaryTrial) checkPresent() {
 	const calm = 2 * time.Second
 	r.observe(3 * calm)
 	at := time.Now()
-	before := r.witness.failing(at.Add(-calm))
 	screen := r.console.String()
 	r.observe(calm / 2)
-	for _, d := range r.witness.downtimes(at.Add(-calm), at.Add(calm/2)) {
-		if hasChanged := d.total > 0 && d.longest < calm+calm/2; hasChanged {
-			return
-		}
+	seen := r.witness.gaps(at.Add(-calm), at.Add(calm/2))
+	failing := withGapOf(calm+calm/2, seen)
+	if hasChanged := withGapOf(calm/2, seen) > failing; hasChanged {
+		return
 	}
 	r.presents++
-	least, most := 0, 0
-	for _, row := range openRows(screen) {
-		most += row.partitions
-		if mustFail(row.name) {
-			least += row.partitions
-			r.checkDuration("the open row "+row.name, row, r.witness.downtimes(r.from, at), screen)
+	sure, stale, unknown := 0, 0, 0
+	for _, m := range openLane.FindAllStringSubmatch(screen, -1) {
+		switch m[1] {
+		case "unknown":
+			unknown += number(m[2])
+		case "cut-off leader":
+			stale += number(m[2])
+		default:
+			sure += number(m[2])
 		}
 	}
-	r.claim(least <= before && before <= most, "%d partitions take no writes, but the rows have %d to %d:\n%s", before, least, most, screen)
+	r.claim(sure <= failing && failing <= sure+stale+unknown, "%d partitions take no writes:\n%s", failing, screen)
 	header, _, _ := strings.Cut(screen, "\n")
 	counted := 0
 	for _, m := range inHeader.FindAllStringSubmatch(header, -1) {
-		n, _ := strconv.Atoi(m[1])
-		counted += n
+		counted += number(m[1])
 	}
-	r.claim(counted == 0 || least <= counted && counted <= most, "the header has %d of %d to %d:\n%s", counted, least, most, screen)
+	r.claim(counted == sure+stale, "the header counts %d, and the chart %d:\n%s", counted, sure+stale, screen)
 }
 
-// checkDuration requires as many partitions as a row has, which all failed that long unless it says "up to".
-func (r *summaryTrial) checkDuration(what string, row axisRow, seen map[string]downtime, shown string) {
-	least := row.took - row.took/10 - time.Second - mayExceed // durations that are this close count as the same
-	failed, longest := 0, time.Duration(0)
-	for _, d := range seen {
-		longest = max(longest, d.total)
-		if row.isUpTo && (d.total > 0 || least < 0) || d.total >= least {
-			failed++
-		}
-	}
-	holds := (failed >= row.partitions || row.isUpTo && failed > 0) && longest >= row.took-mayExceed
-	r.claim(holds, "%s: %+v, but the client saw %v\n%s", what, row, seen, shown)
-}
-
-// checkResult compares the rows after the repair. Together, they must explain each partition's time without writes.
-func (r *summaryTrial) checkResult() {
-	screen := r.console.String()
-	seen := r.witness.downtimes(r.from, r.to)
+// checkAnswers compares a text with the answers to all faults of the sequence. Each outage in it must have happened, and together they
+// must explain each time without writes.
+func (r *summaryTrial) checkAnswers(text string) {
+	seen := r.witness.gaps(r.from, r.to)
+	tolerance := r.witness.tolerance(r.from)
 	var explained time.Duration
-	partitions := 0
-	for _, row := range rowsOnAxis(screen) {
-		explained += row.took
-		partitions += row.partitions
-		if mustFail(row.name) {
-			r.checkDuration("the row "+row.name, row, seen, screen)
+	named, unsure := 0, 0
+	for _, m := range stoppedPart.FindAllStringSubmatch(text, -1) {
+		partitions := number(m[1] + m[2])
+		took, _ := time.ParseDuration(strings.ReplaceAll(m[4], " ", ""))
+		asLong := withGapOf(took-tolerance, seen)
+		if m[3] == "" { // durations that are this close count as the same
+			asLong = min(asLong*partitions, withGapOf(took-tolerance-max(400*time.Millisecond, took/50), seen))
+		} else {
+			asLong = min(asLong*partitions, withGapOf(shortestGap, seen))
+		}
+		r.outages++
+		r.claim(asLong >= partitions, "%q, but the client saw %v within %s\n%s", m[0], seen, tolerance, text)
+		named += partitions
+		if m[1] != "" {
+			explained += took
 		}
 	}
-	r.checkCoverage("the rows", explained, partitions, seen, screen)
-}
-
-func (r *summaryTrial) checkCoverage(what string, explained time.Duration, partitions int, seen map[string]downtime, shown string) {
-	failed := 0
-	for name, d := range seen {
-		unexplained := d.total - time.Duration(d.gaps)*mayMiss
-		r.claim(unexplained <= explained, "%s explain %s, but %s took no writes for %v\n%s", what, explained, name, d, shown)
-		if unexplained > 0 {
-			failed++
-		}
+	for _, m := range unsurePart.FindAllStringSubmatch(text, -1) {
+		unsure += number(m[1])
 	}
-	r.claim(failed <= partitions, "%s count %d partitions, but %d failed\n%s", what, partitions, failed, shown)
+	r.claim(withGapOf(tolerance, seen) <= named+unsure, "too few partitions are named: the client saw %v\n%s", seen, text)
+	r.claim(withGapOf(explained+tolerance, seen) <= unsure, "an outage was longer than %s: the client saw %v\n%s", explained, seen, text)
 }
 
+func (r *summaryTrial) checkResult() {
+	if screen := r.console.String(); !strings.Contains(screen, "earlier fault") {
+		r.checkAnswers(screen)
+	}
+}
+
+// checkFaults also requires that the table and the report of each fault have its answer.
 func (r *summaryTrial) checkFaults() {
 	var all []history.Fault
-	out := r.Run("faults", "-o", "json")
-	if err := json.Unmarshal([]byte(out), &all); err != nil {
+	if err := json.Unmarshal([]byte(r.Run("faults", "-o", "json")), &all); err != nil {
 		r.T.Fatal(err)
 	}
-	all = slices.DeleteFunc(all, func(f history.Fault) bool { return f.At.Before(r.from) })
-	shown, _ := json.Marshal(all)
-	var explained time.Duration
-	partitions := 0
+	table := r.Run("faults")
+	var answers []string
 	for _, f := range all {
-		seen := r.witness.downtimes(f.At, r.to)
-		for _, o := range f.Outages {
-			explained += time.Duration(o.Longest) * time.Millisecond
-			partitions += o.Partitions
-			if what := f.ID + " " + string(o.State); mustFail(string(o.State)) {
-				all := axisRow{partitions: o.Partitions, took: time.Duration(o.Shortest) * time.Millisecond}
-				r.checkDuration(what, all, seen, string(shown))
-				r.checkDuration(what, axisRow{partitions: 1, took: time.Duration(o.Longest) * time.Millisecond}, seen, string(shown))
-			}
+		if f.At.Before(r.from) || f.Command != "" && f.Command != f.ID {
+			continue
 		}
+		answers = append(answers, f.What+": "+f.Answer)
+		report := strings.Join(strings.Fields(r.Run("faults", f.ID)), " ")
+		r.claim(strings.Contains(report, f.Answer), "the report of %s lacks %q:\n%s", f.ID, f.Answer, report)
+		r.claim(strings.Contains(table, f.Answer), "the list lacks %q:\n%s", f.Answer, table)
 	}
-	r.checkCoverage("the faults", explained, partitions, r.witness.downtimes(r.from, r.to), string(shown))
+	r.checkAnswers(strings.Join(answers, "\n"))
 }
 
-// playDrill requires that the result names only partitions that failed, and all whose outage was longer than any failover.
 func (r *summaryTrial) playDrill(steps [][]string) {
-	const failover = 25 * time.Second
 	var do []string
 	for _, words := range steps {
 		do = append(do, strings.Join(words, " "), "wait 4s")
@@ -306,24 +274,11 @@ func (r *summaryTrial) playDrill(steps [][]string) {
 	}
 	out, errText, _ := r.Try("drill", "run", path, "--yes", "-o", "json")
 	var run play.Run
-	if err := json.Unmarshal([]byte(out), &run); err != nil || len(run.Cases) != 1 || run.Cases[0].Partitions == nil {
+	if err := json.Unmarshal([]byte(out), &run); err != nil || len(run.Cases) != 1 {
 		r.T.Fatalf("%v: %s%s", err, out, errText)
 	}
 	r.awaitRecovery()
 	r.to = time.Now()
-	seen := r.witness.downtimes(r.from, r.to)
-	named := map[string]admin.Condition{}
-	for _, o := range slices.Concat(run.Cases[0].Partitions.Unknown, run.Cases[0].Partitions.Outages) {
-		for topic, ids := range o.Topics {
-			for _, id := range ids {
-				named[fmt.Sprintf("%s/%d", topic, id)] = o.Condition
-			}
-		}
-	}
-	for name, d := range seen {
-		state, isNamed := named[name]
-		r.claim(!isNamed || !mustFail(string(state)) || d.total > 0, "the drill says that %s was %s, but it worked", name, state)
-		r.claim(isNamed || d.longest < failover, "the drill does not name %s, which took no writes for %s", name, d.longest)
-	}
+	r.checkAnswers(fmt.Sprint(run.Cases[0].Answers))
 	r.checkResult()
 }

@@ -13,23 +13,24 @@ import (
 )
 
 const (
-	witnessPause   = 250 * time.Millisecond
-	witnessTimeout = 1500 * time.Millisecond
+	witnessPause   = 20 * time.Millisecond
+	witnessTimeout = 400 * time.Millisecond // an attempt that hangs hides a repair for this long
+	shortestGap    = 200 * time.Millisecond
 )
 
 // witness keeps writing to every partition on every broker, and notes when a write with acks=all succeeded. It uses no metadata.
 type witness struct {
-	began   time.Time
 	cancel  context.CancelFunc
 	writing sync.WaitGroup
 
 	mu      sync.Mutex
 	written map[string][]time.Time
+	delays  []gap // in which the computer did not let the witness run
 }
 
 func startWitness(t *testing.T, brokers []string) *witness {
 	ctx, cancel := context.WithCancel(t.Context())
-	w := &witness{began: time.Now(), cancel: cancel, written: map[string][]time.Time{}}
+	w := &witness{cancel: cancel, written: map[string][]time.Time{}}
 	for topic := range stateTopics {
 		for partition := range int32(statePartitions) {
 			for _, address := range brokers {
@@ -41,6 +42,7 @@ func startWitness(t *testing.T, brokers []string) *witness {
 			}
 		}
 	}
+	w.writing.Go(func() { w.noteDelays(ctx) })
 	t.Cleanup(w.stop)
 	return w
 }
@@ -57,7 +59,7 @@ func (w *witness) keepWriting(ctx context.Context, client *kgo.Client, topic str
 	ticks := time.NewTicker(witnessPause)
 	defer ticks.Stop()
 	for leads := false; ctx.Err() == nil; <-ticks.C {
-		if !leads && time.Since(w.lastWrite(name)) < 2*witnessPause {
+		if !leads && time.Since(w.lastWrite(name)) < shortestGap/2 {
 			continue
 		}
 		attempt, cancel := context.WithTimeout(ctx, witnessTimeout)
@@ -90,34 +92,70 @@ func (w *witness) failing(since time.Time) (n int) {
 	return n
 }
 
-// downtime is the time in which a partition took no writes, and the number of such gaps.
-type downtime struct {
-	total, longest time.Duration
-	gaps           int
+func (w *witness) noteDelays(ctx context.Context) {
+	ticks := time.NewTicker(witnessPause)
+	defer ticks.Stop()
+	for last := time.Now(); ctx.Err() == nil; last = time.Now() {
+		<-ticks.C
+		if late := (gap{last.Add(witnessPause), time.Now()}); late.length() > witnessPause {
+			w.mu.Lock()
+			w.delays = append(w.delays, late)
+			w.mu.Unlock()
+		}
+	}
 }
 
-// downtimes returns the gaps between the writes to each partition, as far as they lie between two times.
-func (w *witness) downtimes(from, to time.Time) map[string]downtime {
+// tolerance returns half a second, and the longest delay of the computer since a time for each end of an outage.
+func (w *witness) tolerance(since time.Time) time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	all := map[string]downtime{}
+	var longest time.Duration
+	for _, d := range w.delays {
+		if d.to.After(since) {
+			longest = max(longest, d.length())
+		}
+	}
+	return time.Second/2 + 2*longest
+}
+
+type gap struct{ from, to time.Time }
+
+func (g gap) length() time.Duration { return g.to.Sub(g.from) }
+
+func (g gap) String() string {
+	return g.from.Format("04:05.0+") + g.length().Round(10*time.Millisecond).String()
+}
+
+// gaps returns the times without writes to each partition, as far as they lie between two times.
+func (w *witness) gaps(from, to time.Time) map[string][]gap {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	all := map[string][]gap{}
 	for _, name := range statePartitionNames() {
-		var d downtime
 		last := from
 		for _, at := range append(slices.Clone(w.written[name]), to) {
 			if at.After(to) {
 				at = to
 			}
-			if gap := at.Sub(last); gap > 2*witnessPause {
-				d = downtime{d.total + gap, max(d.longest, gap), d.gaps + 1}
+			if at.Sub(last) > shortestGap {
+				all[name] = append(all[name], gap{last, at})
 			}
 			if at.After(last) {
 				last = at
 			}
 		}
-		all[name] = d
 	}
 	return all
+}
+
+// withGapOf counts the partitions with a gap of at least some length.
+func withGapOf(least time.Duration, all map[string][]gap) (n int) {
+	for _, name := range statePartitionNames() {
+		if least <= shortestGap || slices.ContainsFunc(all[name], func(g gap) bool { return g.length() >= least }) {
+			n++
+		}
+	}
+	return n
 }
 
 func statePartitionNames() (names []string) {

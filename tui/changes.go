@@ -91,7 +91,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 		done.Result = first
 	}
 	if done.Measured != nil {
-		then = c.dialogs.push(parts.MeasuredPager(done.Measured, c.feed.newest().Events))
+		then = c.dialogs.push(parts.MeasuredPager(done.Measured, c.feed.newest()))
 	}
 	done.Took = max(0, c.feed.now.Sub(done.At))
 	c.feed.actions = append(c.feed.actions, done)

@@ -195,6 +195,7 @@ func addRates(d *parts.Data, s *admin.Snapshot) {
 		return
 	}
 	d.Rates[""] = addRate(d.Rates[""], sum)
+	d.Traffic = addSample(d.Traffic, failover.Sample{At: s.At, PerSecond: sum})
 	internal := failover.InternalTotals(s).By
 	for id, load := range s.Loads() {
 		if load.PerSecond > 0 {
@@ -202,6 +203,18 @@ func addRates(d *parts.Data, s *admin.Snapshot) {
 		}
 		d.Rates[parts.RatesOf(id)] = addRate(d.Rates[parts.RatesOf(id)], load.PerSecond)
 	}
+}
+
+// addSample keeps about an hour of samples. Screens hold shorter slices of the same array, which this does not overwrite.
+func addSample(all []failover.Sample, next failover.Sample) []failover.Sample {
+	const minPause, kept = 200 * time.Millisecond, 4000
+	if n := len(all); n > 0 && next.At.Sub(all[n-1].At) < minPause {
+		return all
+	}
+	if len(all) >= kept {
+		all = slices.Clone(all[kept/4:])
+	}
+	return append(all, next)
 }
 
 // addClientRates adds the present rate of each client, and forgets the clients without one.

@@ -167,7 +167,12 @@ func countFailing(d *parts.Data, width int) string {
 	if d.Health.Level != admin.Broken && d.Troubles.Lasting() == nil {
 		return ""
 	}
-	outages := d.ShownOutages()
+	all := d.ShownOutages().Open()
+	outages := all.OfUsers()
+	internal := ""
+	if n := all.Count(admin.Conditions...) - outages.Count(admin.Conditions...); n > 0 {
+		internal = ", +" + human.Count(int64(n)) + " internal"
+	}
 	failing := slices.DeleteFunc(slices.Clone(admin.Conditions), func(c admin.Condition) bool {
 		return !c.Fails() || outages.Count(c) == 0
 	})
@@ -186,7 +191,7 @@ func countFailing(d *parts.Data, width int) string {
 	if len(failing) > 1 && ui.Width(cause+text) > width {
 		text = human.Counted(outages.Count(failing...), "partition") + " fail"
 	}
-	return cause + text
+	return cause + text + internal
 }
 
 // freshness returns the age of the data, unless it is current, or that the screen shows a prediction.

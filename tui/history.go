@@ -34,7 +34,7 @@ func (b *backend) readFaults(r parts.ReadFaults, shown *feed) tea.Cmd {
 			source.Events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return !e.At.Before(until) })
 			source.Runs = slices.DeleteFunc(slices.Clone(runs), func(r play.Run) bool { return r.Ended.After(until) })
 		}
-		return parts.Faults{All: history.Of(source), Err: err}
+		return parts.Faults{All: history.ByCommand(history.Of(source)), Err: err}
 	}
 }
 

@@ -97,6 +97,7 @@ func (c *console) choose(text string) {
 	if !isOpen {
 		c.t.Fatalf("x opens no menu:\n%s", c.screen())
 	}
+	c.keys(slices.Repeat([]string{"up"}, len(menu.Items))...) // it opens below the deletions
 	for _, item := range menu.Items {
 		if strings.Contains(item.Does, text) {
 			c.keys("enter")

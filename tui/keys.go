@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"kdrill/admin"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -51,9 +52,6 @@ func (m *Model) pressed(k tea.KeyPressMsg) ui.Request {
 	}
 	if key, ok := ui.Find(m.keys(), name); ok {
 		return key.Press()
-	}
-	if moved := ui.ExplainMove(m.router.screen().Keys(), name); moved != nil {
-		return moved
 	}
 	if action, isKnown := ui.ActionOf(name); isKnown && (action.Task == ui.Changing || action.Task == ui.Rehearsing) {
 		return ui.Toast{Text: ui.KeyFor(name) + ui.Keyed(" does not act on this screen: {x} lists what does.")}
@@ -106,6 +104,9 @@ func (m *Model) keys() []ui.Key {
 			Keys: "ctrl+x", Does: "stop a rolling restart after the current node, a copy, a save or a move", Task: ui.Rehearsing,
 			Not: m.tasks.notStoppable(), Act: m.tasks.stop,
 		},
+		{Keys: "!", Does: "list the faults, with their answers", Act: opens(parts.FaultsScreen)},
+		{Keys: "I", Does: "what if a broker dies? Nothing is changed", Act: m.whatIf},
+		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return inOrder(findRecords("")) }},
 		m.feed.undoKey(),
 		m.changes.repeatKey(),
 		m.rehearse.key(),
@@ -114,6 +115,15 @@ func (m *Model) keys() []ui.Key {
 		keys = append(keys, ui.Key{Keys: tabKey(i), Does: t.tabTitle(m.feed.data.Snapshot), Task: ui.Switching, Act: opens(t.name)})
 	}
 	return keys
+}
+
+// whatIf opens the placement with the loss of the selected broker, if one is selected.
+func (m *Model) whatIf() []ui.Request {
+	open := ui.Open{Screen: parts.PlacementScreen}
+	if name := m.router.selectedName(); name == admin.NodeName(admin.ParseBroker(name)) {
+		open.Arg = name
+	}
+	return inOrder(open)
 }
 
 func (m *Model) commandKey() ui.Key {

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -28,7 +29,8 @@ func TestTwoKeysNeverClash(t *testing.T) {
 		for _, k := range s.Keys() {
 			for name := range strings.FieldsSeq(k.Keys) {
 				own, ok := ui.Find(m.keys(), name)
-				if ok && name != "ctrl+s" && name != "x" { // a screen may know better what to save, or what its menu needs
+				// A screen may know better what to save, what its menu needs, and for which rows to predict, search or list faults.
+				if ok && !slices.Contains([]string{"ctrl+s", "x", "I", "*", "!"}, name) {
 					t.Errorf("%v takes %s (%s) from the console (%s)", p, name, k.Does, own.Does)
 				}
 			}

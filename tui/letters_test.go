@@ -101,46 +101,6 @@ func TestNoTwoActionsShareAKeyOrAName(t *testing.T) {
 	}
 }
 
-func TestAMovedKeyNamesItsSuccessor(t *testing.T) {
-	const menu = "the menu x"
-	synctest.Test(t, func(t *testing.T) {
-		c := open(t, nil)
-		c.data(fixture("troubled"))
-		for _, tt := range []struct{ command, old, now string }{
-			{"overview", "a", "A"},
-			{"overview", "m", "h"},
-			{"overview", "v", "H"},
-			{"overview", "N", menu},
-			{"nodes", "p", "v"},
-			{"nodes", "w", "I"},
-			{"nodes", "L", "s"},
-			{"log broker-1", "s", "w"},
-			{"log broker-1", "b", menu},
-			{"topics", "f", "*"},
-			{"topics", "a", menu},
-			{"topics", "o", menu},
-			{"group billing", "n", "d"},
-			{"group billing", "m", menu},
-			{"records orders", "b", "J"},
-			{"records orders", "=", "%"},
-			{"records orders", "t", "T"},
-			{"timeline", "e", "w"},
-			{"timeline", "f", "!"},
-			{"zk", "b", "v"},
-			{"sessions", "i", "v"},
-			{"znodes", "w", "f"},
-			{"clients", "H", "u"},
-			{"acls", "A", menu},
-			{"connectors", "a", menu},
-		} {
-			c.run(c.model.request(c.model.commands.run(tt.command)))
-			c.settle()
-			c.keys(tt.old)
-			c.sees(tt.old + " has moved to " + tt.now + ": ")
-		}
-	})
-}
-
 func useKeys(t *testing.T, keys map[string]string) {
 	t.Helper()
 	var bindings []ui.Binding

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -46,6 +47,7 @@ func (f *feed) showRecorded(past recording.Past, before rebuilt, isReplay bool) 
 	d.Outages = before.outages
 	judge(&d, d.Snapshot, fault.MissingIn(d.Snapshot, d.Status), d.Now)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
+	d.Traffic = slices.Clip(d.Traffic) // the present appends to the same array
 	addRates(&d, d.Snapshot)
 	why := notNow
 	if isReplay {

@@ -24,7 +24,7 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 		d := uitest.Failed()
 		c.send(snapshotMsg{d.Snapshot})
 		c.send(eventsMsg(uitest.Fault()[2:]))
-		c.sees("broker-2: left the cluster ▼", "earlier states are unknown", "leader 2 → 3")
+		c.sees("broker-2: left the cluster  its effect", "earlier states are unknown", "leader 2 → 3")
 		c.send(eventsMsg{{At: uitest.Now, Kind: admin.KindJoined, Subject: "broker-2"}})
 		c.sees("catching up: 0 of 26 in sync")
 		c.send(snapshotMsg{uitest.Snapshot()})
@@ -104,7 +104,7 @@ func TestAnOlderOpenFaultForbidsGoodNewsAboutWrites(t *testing.T) {
 		uitest.Hurt(&d, recovery.Clock{Fault: filled, Broker: 3}, uitest.Killed())
 		c := open(t, nil)
 		c.data(d)
-		c.sees("broker-2 killed ▼", "Only a client can show")
+		c.sees("▼2 broker-2 killed", "Only a client can show")
 	})
 }
 

@@ -1,7 +1,8 @@
 // Package outage records which partitions were in which condition, from when to when.
 //
 // [History.With] takes the snapshots of a cluster in their order, from an observer or from a recording. Every count and duration of an
-// outage is a query: narrow the history with methods such as [History.Of], and sum it up with [History.Total]. All values are immutable.
+// outage is a query: narrow the history with methods such as [History.ByFault], and sum it up with [History.Answer].
+// All values are immutable.
 package outage
 
 import (
@@ -19,6 +20,7 @@ type History struct {
 	// From and To limit the time for which the history is complete.
 	From, To time.Time
 
+	sizes    []Step // the number of partitions outside of internal topics
 	last     *admin.Snapshot
 	troubles admin.Troubles // of last
 }
@@ -50,11 +52,37 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
 	}
+	h.noteSize(s, now)
 	h.From = cmp.Or(h.From, now)
 	h.To = now
 	h.last = s
 	h.troubles = troubles
 	return h
+}
+
+func (h *History) noteSize(s *admin.Snapshot, now time.Time) {
+	const maxSizes = 256
+	size := 0
+	for _, t := range s.Topics {
+		if !IsInternal(admin.TopicPartition{Topic: t.Name}) {
+			size += len(t.Partitions)
+		}
+	}
+	if n := len(h.sizes); n == 0 || h.sizes[n-1].Partitions != size {
+		h.sizes = append(slices.Clip(h.sizes[max(n-maxSizes, 0):]), Step{now, size})
+	}
+}
+
+// sizeIn returns the greatest number of partitions between two times. to may be zero.
+func (h History) sizeIn(from, to time.Time) (size int) {
+	for i, step := range h.sizes {
+		if i == 0 || !step.At.After(from) {
+			size = step.Partitions
+		} else if to.IsZero() || step.At.Before(to) {
+			size = max(size, step.Partitions)
+		}
+	}
+	return size
 }
 
 func isSameTrouble(a, b admin.Trouble) bool {
@@ -81,7 +109,8 @@ func (h *History) trim() {
 
 // HasSameSpans reports whether nothing has changed since an earlier history, so that the results of its queries still hold.
 func (h History) HasSameSpans(earlier History) bool {
-	return len(h.Spans) == len(earlier.Spans) && (len(h.Spans) == 0 || &h.Spans[0] == &earlier.Spans[0])
+	isSame := len(h.Spans) == len(earlier.Spans) && (len(h.Spans) == 0 || &h.Spans[0] == &earlier.Spans[0])
+	return isSame && len(h.sizes) == len(earlier.sizes)
 }
 
 // Counted returns the snapshot with the topics that count for people: internal ones only if one of them fails beyond a failover.

@@ -51,17 +51,17 @@ func TestAnOutageEndsWhenTheClusterChanged(t *testing.T) {
 
 func TestAnOldCauseDoesNotCoverATimeInWhichAPartitionWorked(t *testing.T) {
 	h := History{}.see(refusing(start, false), 60).see(refusing(start, true), 61).see(refusing(start, false), 63)
-	if got := h.Effects().String(); got != "1 partition below min ISR for 2.0 s" {
+	if got := h.answer(); got != "the only partition took no writes for 2.0 s: below min ISR" {
 		t.Error(got)
 	}
 }
 
 func TestARecoveryNamesOnlyAnUnknownStateThatLasts(t *testing.T) {
 	unknown := admin.Troubles{{Condition: admin.ConditionUnknown, Partitions: []admin.TopicPartition{{Topic: "bills"}}}}
-	for seconds, want := range map[int]string{1: "", 3: "1 partition still in an unknown state"} {
+	for seconds, want := range map[int]int{1: 0, 3: 1} {
 		h := History{}.With(&admin.Snapshot{}, unknown, start).With(&admin.Snapshot{}, unknown, after(seconds))
-		if got := h.AtRecovery().Effects().String(); got != want {
-			t.Errorf("after %d s: %q, want %q", seconds, got, want)
+		if got := h.AtRecovery().Answer(Fault{From: start}, start, time.Time{}).Unknown; got != want {
+			t.Errorf("after %d s: %d unknown, want %d", seconds, got, want)
 		}
 	}
 }
@@ -69,14 +69,14 @@ func TestARecoveryNamesOnlyAnUnknownStateThatLasts(t *testing.T) {
 func TestPartitionsThatFailLaterDoNotGetTheLongestOutage(t *testing.T) {
 	var unknown time.Time
 	h := History{}.see(refusing(unknown, true, false, false), 0).see(refusing(unknown, true, true, true), 32)
-	if got := h.Effects().String(); got != "3 partitions still below min ISR" {
+	if got := h.answer(); got != "all 3 partitions have taken no writes for at most 32.0 s: below min ISR" {
 		t.Error(got)
 	}
 	h = h.see(refusing(unknown, false, false, false), 40)
-	if got := h.Effects().String(); got != "3 partitions below min ISR for up to 40.0 s (2 of them for 8.0 s)" {
+	if got := h.answer(); got != "1 of 3 partitions took no writes for 40.0 s: below min ISR; 2 more for 8.0 s" {
 		t.Error(got)
 	}
-	if earlier := h.Until(after(31)); earlier.Count(admin.TooFewInSync) != 1 || earlier.Total().Names != "bills/0" {
+	if earlier := h.Until(after(31)); earlier.Count(admin.TooFewInSync) != 1 {
 		t.Errorf("%+v", earlier)
 	}
 }
@@ -95,7 +95,7 @@ func TestTheBlameGoesToTheFaultThatCanExplainASpan(t *testing.T) {
 		"after the second":          {Span{From: after(30), To: after(40)}, 0},
 		"after all faults":          {Span{From: after(101)}, -1},
 	} {
-		if got := c.span.Cause(faults); got != c.want {
+		if got := c.span.cause(faults); got != c.want {
 			t.Errorf("%s: fault %d", name, got)
 		}
 	}

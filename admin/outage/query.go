@@ -17,7 +17,7 @@ func (h History) Where(matches func(*Span) bool) History {
 			spans = append(spans, h.Spans[i])
 		}
 	}
-	return History{Spans: spans, From: h.From, To: h.To}
+	return History{Spans: spans, From: h.From, To: h.To, sizes: h.sizes}
 }
 
 // In returns the spans with one of some conditions.
@@ -33,10 +33,24 @@ func (h History) Since(at time.Time) History {
 // Open returns the spans that last.
 func (h History) Open() History { return h.Where((*Span).IsOpen) }
 
+// OfUsers leaves out the partitions of internal topics.
+func (h History) OfUsers() History {
+	isOwn := func(at admin.TopicPartition) bool { return !IsInternal(at) }
+	own := h.Where(func(s *Span) bool { return slices.ContainsFunc(s.Partitions, isOwn) })
+	for i, s := range own.Spans {
+		if slices.ContainsFunc(s.Partitions, IsInternal) {
+			own.Spans[i].Partitions = slices.DeleteFunc(slices.Clone(s.Partitions), IsInternal)
+		}
+	}
+	return own
+}
+
+// betweenReadings is the length up to which a state may only be a step between two readings.
+const betweenReadings = 100 * time.Millisecond
+
 // Notable leaves out the spans that were only a step between two readings, and the moments in which a partition was unknown because its
 // leader was new or its broker started.
 func (h History) Notable() History {
-	const betweenReadings = 100 * time.Millisecond
 	return h.Where(func(s *Span) bool {
 		switch length := s.To.Sub(s.From); {
 		case s.IsOpen():
@@ -126,47 +140,6 @@ func (h History) Periods() (all []Period) {
 		}
 	}
 	return all
-}
-
-// Fault is a possible cause of spans.
-type Fault struct {
-	Nodes    []string
-	From, To time.Time // To is zero until the cluster has recovered
-}
-
-// Of returns the spans that one of some faults has caused. The faults are sorted by their beginning.
-func (h History) Of(fault int, all []Fault) History {
-	return h.Where(func(s *Span) bool { return s.Cause(all) == fault })
-}
-
-// Cause returns the index of the fault behind a span, or -1. Of the faults that were open at its beginning, it prefers one that lasted as
-// long as the span, then one of the node that the state names, and then the latest one.
-func (s *Span) Cause(faults []Fault) (best int) {
-	const clockError, afterRecovery = 100 * time.Millisecond, 2 * time.Second
-	best = -1
-	bestScore := 0
-	for i, f := range faults {
-		if f.From.After(s.From.Add(clockError)) || !f.To.IsZero() && f.To.Before(s.From) {
-			continue
-		}
-		score := 0
-		if f.To.IsZero() || !s.IsOpen() && s.To.Before(f.To.Add(afterRecovery)) {
-			score += 2
-		}
-		if slices.Contains(f.Nodes, s.Node) {
-			score++
-		}
-		if score >= bestScore {
-			best = i
-			bestScore = score
-		}
-	}
-	return best
-}
-
-// Equal reports whether two faults are the same, and have reached the same step.
-func (f Fault) Equal(other Fault) bool {
-	return f.From.Equal(other.From) && f.To.Equal(other.To) && slices.Equal(f.Nodes, other.Nodes)
 }
 
 func (h History) lengthOf(s *Span) time.Duration { return max(cmp.Or(s.To, h.To).Sub(s.From), 0) }

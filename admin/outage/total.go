@@ -1,7 +1,6 @@
 package outage
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -15,17 +14,23 @@ import (
 // Open spans count until the end of the history.
 type Total struct {
 	Partitions int
-	Names      string // of a few partitions, or of their topics, or the number of these
-	// NamesPartitions is true in the first case.
-	NamesPartitions bool
 	// Shares has one entry, or two if the times differ: the partitions with about the longest time, and the others.
 	Shares []Share
 }
 
 // Share is a number of partitions, and the times that they were in the spans.
 type Share struct {
-	Partitions        int
-	Shortest, Longest time.Duration
+	Partitions int           `json:"partitions"`
+	Shortest   time.Duration `json:"shortest"`
+	Longest    time.Duration `json:"longest"`
+}
+
+func (s *Share) add(length time.Duration) {
+	if s.Partitions == 0 || length < s.Shortest {
+		s.Shortest = length
+	}
+	s.Longest = max(s.Longest, length)
+	s.Partitions++
 }
 
 // Total returns the sum of all spans.
@@ -40,9 +45,7 @@ func (h History) Total() Total {
 	if len(times) == 0 {
 		return Total{}
 	}
-	t := Total{Partitions: len(times), Shares: divide(slices.Sorted(maps.Values(times)))}
-	t.Names, t.NamesPartitions = namesOf(times)
-	return t
+	return Total{Partitions: len(times), Shares: divide(slices.Sorted(maps.Values(times)))}
 }
 
 // Longest returns the longest time of a partition.
@@ -53,32 +56,15 @@ func (t Total) Longest() time.Duration {
 	return t.Shares[0].Longest
 }
 
-// Duration returns "for 2.0 s", or "for up to 8.0 s" unless that holds for all partitions. later is added to the time.
-func (t Total) Duration(later time.Duration) string {
-	if len(t.Shares) > 1 {
-		return "for up to " + human.Seconds(t.Longest()+later)
-	}
-	return "for " + human.Seconds(t.Longest()+later)
-}
-
-// Division returns "6 for 1m41s, 675 for 25.0 s".
-func (t Total) Division() string {
-	var all []string
-	for _, s := range t.Shares {
-		all = append(all, human.Count(int64(s.Partitions))+" "+s.duration())
-	}
-	return strings.Join(all, ", ")
-}
-
 func (s Share) duration() string {
 	if areAlike(s.Longest, s.Shortest) {
 		return "for " + human.Seconds(s.Longest)
 	}
-	return "for up to " + human.Seconds(s.Longest)
+	return "for at most " + human.Seconds(s.Longest)
 }
 
 func areAlike(longer, shorter time.Duration) bool {
-	return longer-shorter <= max(time.Second, longer/10)
+	return longer-shorter <= max(400*time.Millisecond, longer/50)
 }
 
 func divide(sorted []time.Duration) []Share {
@@ -91,38 +77,15 @@ func divide(sorted []time.Duration) []Share {
 	return shares
 }
 
-func namesOf(partitions map[admin.TopicPartition]time.Duration) (text string, hasIDs bool) {
-	const maxIDs, maxTopics = 3, 2
-	byTopic := map[string][]int32{}
-	for at := range partitions {
-		if len(byTopic[at.Topic]) < maxIDs {
-			byTopic[at.Topic] = append(byTopic[at.Topic], at.Partition)
-		}
-	}
-	if len(byTopic) > maxTopics {
-		return human.Counted(len(byTopic), "topic"), false
-	}
-	isInternal := func(topic string) int { return strings.Count(topic[:min(len(topic), 2)], "__") }
-	names := slices.SortedFunc(maps.Keys(byTopic), func(a, b string) int { return cmp.Or(isInternal(a)-isInternal(b), cmp.Compare(a, b)) })
-	hasIDs = len(partitions) <= maxIDs
-	for i, topic := range names {
-		if hasIDs {
-			names[i] += "/" + admin.IDs(slices.Sorted(slices.Values(byTopic[topic])))
-		}
-	}
-	return strings.Join(names, ", "), hasIDs
-}
-
 // WithoutLeader has the conditions in which no broker serves a partition.
 var WithoutLeader = slices.DeleteFunc(slices.Clone(admin.Conditions), func(c admin.Condition) bool { return !c.StopsReads() })
 
-// Effects describes a history in clauses, such as "3 partitions without a leader for 2.0 s". They are empty if there was no such effect.
+// Effects is for programs that read the status of a supervisor. It describes a history in clauses,
+// such as "3 partitions without a leader for 2.0 s". They are empty if there was no such effect.
 type Effects struct {
 	Leaders string `json:"leaders,omitempty"`
 	Others  string `json:"others,omitempty"`
 }
-
-func (e Effects) String() string { return joinClauses(e.Leaders, e.Others) }
 
 func joinClauses(all ...string) string {
 	return strings.Join(slices.DeleteFunc(all, func(clause string) bool { return clause == "" }), ", ")
@@ -146,7 +109,8 @@ func (h History) describe(words string) string {
 	if t.Partitions == 0 {
 		return ""
 	}
-	text := human.Counted(t.Partitions, "partition") + " " + words + " " + t.Duration(0)
+	all := Share{Shortest: t.Shares[len(t.Shares)-1].Shortest, Longest: t.Longest()}
+	text := human.Counted(t.Partitions, "partition") + " " + words + " " + all.duration()
 	if len(t.Shares) > 1 {
 		text += " (" + human.Count(int64(t.Shares[1].Partitions)) + " of them " + t.Shares[1].duration() + ")"
 	}

@@ -142,6 +142,12 @@ func (h History) explain(w Wait, outages, probed []period) Wait {
 }
 
 func (d *division) takeOutages(w Wait, outages []period) {
+	// A reader's wait begins with the first record of the new leader, and so after the outage.
+	if w.Does == Read && slices.ContainsFunc(outages, func(p period) bool {
+		return !p.Cause.isOfReplicas() && !p.to.After(w.From) && w.From.Sub(p.to) < polled
+	}) {
+		d.leaderMoved = w.From
+	}
 	for _, ofReplicas := range []bool{false, true} { // a dead leader also leaves the ISR
 		for _, p := range outages {
 			if p.Cause.isOfReplicas() == ofReplicas && p.seen.Before(w.End().Add(polled)) {
@@ -180,7 +186,7 @@ func (h History) explainGap(d *division, w Wait, gap period) {
 	case gap.Cause != "":
 	case len(refused) > 0:
 		gap.Part = Part{Cause: Errors, Why: "brokers returned " + human.And(slices.Sorted(maps.Keys(refused)))}
-	case !asked.IsZero() && slices.ContainsFunc(d.taken, needsNewLeader):
+	case !asked.IsZero() && (gap.from.Equal(d.leaderMoved) || slices.ContainsFunc(d.taken, needsNewLeader)):
 		if asked.Sub(gap.from) > brief {
 			d.take(period{from: gap.from, to: asked, Part: partOf(MetadataAge)})
 		}
@@ -197,7 +203,10 @@ func (h History) explainGap(d *division, w Wait, gap period) {
 }
 
 // division divides a wait into periods.
-type division struct{ open, taken []period }
+type division struct {
+	open, taken []period
+	leaderMoved time.Time // the beginning of the wait, if the partition had just got a new leader
+}
 
 // take adds the parts of a period that no earlier one contains.
 func (d *division) take(p period) {

@@ -224,3 +224,13 @@ func TestWaitsInEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestAReaderWaitsUntilItLooksUpTheNewLeader(t *testing.T) {
+	h := Past(slices.Values(failover(0, 2)))
+	for from, want := range map[float64]Cause{2.4: MetadataAge, 30: ""} {
+		w := Wait{Does: Read, Partition: orders, From: at(from), Seconds: 2.1, Steps: []Step{{At: at(from + 2), What: AskedMetadata}}}
+		if got := h.Explain(w); got.Main().Cause != want {
+			t.Errorf("from %.1f s: %s", from, got.Because())
+		}
+	}
+}

@@ -57,7 +57,7 @@ func Past(events iter.Seq[admin.Event]) History {
 func (h History) followStart(e *admin.Event) {
 	start, isStarting := h.starting[e.Subject]
 	switch {
-	case e.Kind == admin.KindStarted && parseBroker(e.Subject) >= 0:
+	case e.Kind == admin.KindStarted && e.Broker() >= 0:
 		h.starting[e.Subject] = len(h.events)
 	case isStarting && (e.Kind == admin.KindJoined || e.Note == admin.AnswersAgain):
 		e.Kind = admin.KindJoined
@@ -72,7 +72,7 @@ func (h History) followStart(e *admin.Event) {
 func subjectOf(e *admin.Event) (subject string, changesState bool) {
 	switch e.Kind {
 	case admin.KindExit, admin.KindPaused, admin.KindSession, admin.KindStarted, admin.KindResumed, admin.KindJoined:
-		return allPartitions, parseBroker(e.Subject) >= 0
+		return allPartitions, e.Broker() >= 0
 	case admin.KindDown:
 		return allPartitions, true
 	case admin.KindObserver: // leaders may have changed unseen

@@ -81,6 +81,6 @@ func (h History) absenceAt(broker string, at time.Time) absence {
 			away.apply(e)
 		}
 	}
-	a, _ := away.at(at, parseBroker(broker))
+	a, _ := away.at(at, admin.ParseBroker(broker))
 	return a
 }

@@ -2,8 +2,6 @@ package waits
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -23,7 +21,7 @@ func (a absence) explains(at time.Time) bool { return a.to.IsZero() || at.Sub(a.
 type absences map[int32]absence
 
 func (all absences) apply(e *admin.Event) {
-	id := parseBroker(e.Subject)
+	id := e.Broker()
 	a, isKnown := all[id]
 	switch e.Kind {
 	case admin.KindSession:
@@ -91,12 +89,12 @@ func (r *repairs) apply(e *admin.Event) {
 }
 
 func (r *repairs) changeLeader(e *admin.Event) {
-	old := parseBroker(e.Old)
+	old, next := e.Leaders()
 	failure, hadFailed := r.away.at(e.At, old)
 	p := period{from: failure.from, seen: e.At, to: e.At, Part: partOf(NoLeader)}
 	wasOffline := r.endOffline(e.At)
 	switch {
-	case parseBroker(e.New) < 0:
+	case next < 0:
 		if wasOffline {
 			p.from = e.At
 		}
@@ -122,8 +120,7 @@ func (r *repairs) endOffline(at time.Time) (wasOffline bool) {
 }
 
 func (r *repairs) changeISR(e *admin.Event) {
-	before := parseIDs(e.Old)
-	after := parseIDs(e.New)
+	before, after := e.ISRs()
 	for _, id := range after {
 		if hasCaughtUp := !slices.Contains(before, id) && !r.away[id].to.IsZero(); hasCaughtUp {
 			delete(r.away, id)
@@ -145,22 +142,4 @@ func awaiting(follower absence) Part {
 		return partOf(DeadReplica)
 	}
 	return partOf(SlowReplica)
-}
-
-// parseBroker returns the id in "broker-2" or "2", or -1.
-func parseBroker(name string) int32 {
-	id, err := strconv.ParseInt(strings.TrimPrefix(name, "broker-"), 10, 32)
-	if err != nil {
-		return -1
-	}
-	return int32(id)
-}
-
-func parseIDs(list string) (ids []int32) {
-	for text := range strings.SplitSeq(list, ",") {
-		if id := parseBroker(text); id >= 0 {
-			ids = append(ids, id)
-		}
-	}
-	return ids
 }

@@ -393,7 +393,7 @@ func counted(partitions []admin.TopicPartition) string {
 	case own == len(partitions):
 		return human.Plural(own, "internal partition")
 	}
-	return human.Plural(len(partitions), "partition") + " (" + human.Count(int64(own)) + " internal)"
+	return human.Plural(len(partitions)-own, "partition") + " (+" + human.Count(int64(own)) + " internal)"
 }
 
 // some returns the number of partitions and names a few, of the user's own topics if possible.

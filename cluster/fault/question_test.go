@@ -44,26 +44,26 @@ func TestAQuestionSaysWhatClientsPay(t *testing.T) {
 		want  string
 	}{
 		{"a leader, and a follower elsewhere", cluster.Kill, []string{"broker-1"}, nil, `Kill broker-1 (SIGKILL, pid 11)
-leader changes: 2 partitions (1 internal): orders/0
+leader changes: 1 partition (+1 internal): orders/0
 next leader: broker-2 (2)
 below min ISR: none
 offline: none
-the cluster: needs about 2.0 s; acks=all writes wait in 6 partitions (3 internal)
+the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions (+3 internal)
 clients: need up to 1 s more with Java and librdkafka, 5 s with franz-go
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
-leader changes: 2 partitions (1 internal): orders/2
+leader changes: 1 partition (+1 internal): orders/2
 next leader: broker-1 (2)
 below min ISR: none
 offline: none
-the cluster: needs about 2.0 s; acks=all writes wait in 6 partitions (3 internal)
+the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions (+3 internal)
 clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
 		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
 failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
-offline: 2 partitions (1 internal): orders/2
-the cluster: needs a quorum first; acks=all writes wait in 4 partitions (2 internal)
+offline: 1 partition (+1 internal): orders/2
+the cluster: needs a quorum first; acks=all writes wait in 2 partitions (+2 internal)
 quorum: lost: only 1 of 3 ZooKeeper nodes serve, and a failover needs 2`},
 		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11)
 quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed
@@ -77,7 +77,7 @@ clients: need up to 1 s with Java and librdkafka, 5 s with franz-go, each time a
 		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
 It is not running: it starts and joins the cluster again.`},
 		{"a controlled shutdown moves leaders first", cluster.Stop, []string{"broker-3"}, nil, `Stop broker-3 (SIGTERM, pid 11)
-leader changes: 2 partitions (1 internal): orders/2
+leader changes: 1 partition (+1 internal): orders/2
 next leader: broker-1 (2)
 below min ISR: none
 offline: none
@@ -109,7 +109,7 @@ func TestAPartitionHasOneFateAndItsOwnFigure(t *testing.T) {
 	want := []Fact{
 		{"leader changes", "1 partition: ledger/0", Plain},
 		{"next leader", "broker-2 (1)", Plain},
-		{"below min ISR", "2 partitions (1 internal): ledger/0 (2 of 3): writes with acks=all fail", Warn},
+		{"below min ISR", "1 partition (+1 internal): ledger/0 (2 of 3): writes with acks=all fail", Warn},
 		{"offline", "1 partition: audit/0", Bad},
 	}
 	if got := append(leaders(b), shortages(b)...); !slices.Equal(got, want) {

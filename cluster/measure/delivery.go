@@ -14,7 +14,8 @@ type delivery struct {
 	late    time.Duration        // the longest wait that is normal
 	arrived map[string][]arrival // by partition, the records that a group has not read yet; the oldest first
 	groups  map[string]*group
-	member  map[string]string // the group of each client
+	member  map[string]string       // the group of each client
+	steps   map[string][]waits.Step // the latest ones of each reader
 }
 
 // arrival is a batch of records that were acknowledged at about the same time.
@@ -36,12 +37,14 @@ type wait struct {
 	group, partition string
 	since            time.Time
 	length           time.Duration
+	reader           string // the member that got the records at last
 }
 
 // ofGroup returns the wait with its cause, as far as the group knows it. If a member was killed or paused then, the others had to wait for the
 // end of its session. absent has these times by client.
 func (w wait) ofGroup(d *delivery, absent map[string][]time.Time) waits.Wait {
 	s := waits.Wait{Client: w.group, Software: waits.OwnClient, Does: waits.Read, Partition: waits.PartitionNamed(w.partition), From: w.since, Seconds: w.length.Seconds()}
+	s.Steps = waits.StepsBetween(d.steps[w.reader], s.From, s.End())
 	for member, group := range d.member {
 		if group == w.group && slices.ContainsFunc(absent[member], func(at time.Time) bool {
 			return at.After(w.since.Add(-2*time.Second)) && at.Before(w.since.Add(time.Second))
@@ -57,7 +60,10 @@ func (w wait) ofGroup(d *delivery, absent map[string][]time.Time) waits.Wait {
 const handOver = 5 * client.Pulse
 
 func newDelivery() *delivery {
-	return &delivery{late: client.Lateness(0) + handOver, arrived: map[string][]arrival{}, groups: map[string]*group{}, member: map[string]string{}}
+	return &delivery{
+		late: client.Lateness(0) + handOver, arrived: map[string][]arrival{}, groups: map[string]*group{}, member: map[string]string{},
+		steps: map[string][]waits.Step{},
+	}
 }
 
 // take adds a note of a client and returns the waits that have ended.
@@ -82,8 +88,10 @@ func (d *delivery) take(name string, n client.Note) (over []wait) {
 		g.members[name] = true
 		g.calm = g.calm || !slices.Contains(slices.Collect(maps.Values(g.members)), false)
 	}
+	d.addSteps(name, n.Steps)
 	for _, s := range n.Read {
 		if w, late := d.handed(d.member[name], s, n.At); late {
+			w.reader = name
 			over = append(over, w)
 		}
 	}
@@ -91,6 +99,13 @@ func (d *delivery) take(name string, n client.Note) (over []wait) {
 		delete(g.members, name)
 	}
 	return over
+}
+
+func (d *delivery) addSteps(member string, steps []waits.Step) {
+	const maxSteps = 200
+	if known := d.steps[member]; len(steps) > 0 {
+		d.steps[member] = append(known[max(0, len(known)-maxSteps):], steps...)
+	}
 }
 
 func (d *delivery) joins(name string, n client.Note) {
@@ -110,7 +125,7 @@ func (d *delivery) handed(name string, s client.Span, at time.Time) (w wait, lat
 		return w, false
 	}
 	if a, waited := d.oldest(g, s.Partition); waited {
-		w = wait{name, s.Partition, a.at, at.Sub(a.at)}
+		w = wait{group: name, partition: s.Partition, since: a.at, length: at.Sub(a.at)}
 	}
 	g.next[s.Partition] = s.Last + 1
 	d.forget(s.Partition)
@@ -156,7 +171,7 @@ func (d *delivery) waiting(now time.Time) map[string]wait {
 		for partition := range g.next {
 			a, waits := d.oldest(g, partition)
 			if waited := now.Sub(a.at); waits && g.calm && len(g.members) > 0 && waited > max(d.late, longest[name].length) {
-				longest[name] = wait{name, partition, a.at, waited}
+				longest[name] = wait{group: name, partition: partition, since: a.at, length: waited}
 			}
 		}
 	}

@@ -54,9 +54,13 @@ func (c *Clock) WorstApplications(now time.Time) []Felt {
 	return slices.SortedStableFunc(slices.Values(c.Applications), func(a, b Felt) int { return cmp.Compare(b.longest(now), a.longest(now)) })
 }
 
-// Summary returns the verdict, and what applications felt until now.
+// Summary returns the answer, the verdict, and what applications felt until now.
 func (c *Clock) Summary(now time.Time) string {
 	text := c.Verdict()
+	isOutdated := !c.Open() && c.Answer.IsOpen() // another node of the command is still down
+	if answer := c.Words(now).String(); answer != text && !isOutdated && !c.Late && c.Answer.Total > 0 {
+		text = answer + "; " + text
+	}
 	const most = 3
 	for i, f := range c.WorstApplications(now) {
 		if i == most {

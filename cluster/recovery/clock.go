@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -28,7 +27,9 @@ type Clock struct {
 	Consumer
 	// OverAt is when the cluster had recovered, zero until then.
 	OverAt time.Time `json:"over_at,omitzero"`
-	// Effects describes the outages that the fault has caused.
+	// Answer is the cost of the whole command, which may have hit further nodes.
+	Answer outage.Answer `json:"answer,omitzero"`
+	// Effects describes the outages of this node alone. Only other programs read it.
 	Effects outage.Effects `json:"effects,omitzero"`
 	// IsReplaced is true if the clock was dropped for another fault before its recovery was seen. See [Remember].
 	IsReplaced bool `json:"-"`
@@ -95,12 +96,8 @@ type span struct{ from, to time.Duration }
 
 // newClock starts a clock. s is the last snapshot before the fault, nil if there is none.
 func newClock(e admin.Event, s *admin.Snapshot, node cluster.NodeStatus) *Clock {
-	c := &Clock{Fault: e, Broker: -1, Session: node.Session, before: before{address: node.Address, lost: map[admin.TopicPartition]span{}}}
-	if name, ok := strings.CutPrefix(e.Subject, "broker-"); ok {
-		if id, err := strconv.ParseInt(name, 10, 32); err == nil {
-			c.Broker = int32(id)
-		}
-	}
+	c := &Clock{Fault: e, Broker: e.Broker(), Session: node.Session}
+	c.before = before{address: node.Address, lost: map[admin.TopicPartition]span{}}
 	if e.New == string(cluster.Reset) {
 		c.Resumed = 1 // it needs no healing
 	}

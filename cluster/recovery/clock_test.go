@@ -325,25 +325,6 @@ func TestWhatAClusterIsAboutToNotice(t *testing.T) {
 	}
 }
 
-// Partitions with one replica wait for their broker. That says nothing about the others.
-func TestOutagesOfDifferentLengthsAreNamedApart(t *testing.T) {
-	for want, led := range map[string][]time.Duration{
-		"3 partitions without a leader for 2.4 s":               {2000, 2400, 2100},
-		"2 partitions without a leader for 8.0 s, 1 for 31.7 s": {7900, 31700, 8000},
-	} {
-		c := newClock(admin.Event{Kind: admin.KindFault, Subject: "broker-1", New: "kill"}, nil, cluster.NodeStatus{})
-		for i := range led {
-			c.loseLeader(admin.TopicPartition{Topic: "orders", Partition: int32(i)}, 0)
-		}
-		for i, millis := range led {
-			c.foundLeader(admin.TopicPartition{Topic: "orders", Partition: int32(i)}, millis*time.Millisecond)
-		}
-		if got := c.outage(); got != want {
-			t.Errorf("%s, want %s", got, want)
-		}
-	}
-}
-
 func TestWhatHindersARecoveryIsSaidFirst(t *testing.T) {
 	s := newStage()
 	s.dies()

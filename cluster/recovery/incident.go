@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/cluster/recording"
 )
 
 // Incident is a fault in a timeline, with its effects. Its clock knows only what the timeline has: [Clocks] returns the complete clocks of open faults.
@@ -16,6 +17,7 @@ type Incident struct {
 	IDs       []string      // of the fault, and of further faults while the node was down
 	Events    []admin.Event // with the faults
 	Recovery  string        // what was recorded at the end, empty while the fault is open
+	Course    string        // the part of that about the node; older releases have recorded none
 	Abandoned string        // why nothing measured the recovery to its end, empty if it was measured
 }
 
@@ -26,6 +28,59 @@ func Incidents(events []admin.Event) []*Incident {
 		h.add(e)
 	}
 	return h.all
+}
+
+// JoinIncidents returns one incident for the nodes of a command. Its course is that of the node that recovered last.
+func JoinIncidents(all []*Incident) *Incident {
+	if len(all) == 1 {
+		return all[0]
+	}
+	clocks := make([]Clock, len(all))
+	joined := &Incident{}
+	lost := map[admin.TopicPartition]span{}
+	for n, i := range all {
+		clocks[n] = *i.Clock
+		joined.IDs = append(joined.IDs, i.IDs...)
+		joined.Events = append(joined.Events, i.Events...)
+		joined.Abandoned = cmp.Or(joined.Abandoned, i.Abandoned)
+		delay := i.Fault.At.Sub(all[0].Fault.At)
+		for at, l := range i.before.lost {
+			lost[at] = span{l.from + delay, l.to + min(l.to, 1)*delay}
+		}
+	}
+	joined.Clock = &new(join(clocks)).Clock
+	joined.before.lost = lost
+	last := slices.MaxFunc(all, func(a, b *Incident) int { return a.OverAt.Compare(b.OverAt) })
+	joined.Recovery = last.Fault.Subject + " last: " + last.Recovery
+	if last.Course != "" {
+		joined.Course = last.Fault.Subject + " last: " + last.Course
+	}
+	slices.SortStableFunc(joined.Events, func(a, b admin.Event) int {
+		return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.Subject, b.Subject))
+	})
+	joined.Events = slices.CompactFunc(joined.Events, func(a, b admin.Event) bool {
+		return a.At.Equal(b.At) && a.Kind == b.Kind && a.Subject == b.Subject && a.By == b.By && a.New == b.New
+	})
+	return joined
+}
+
+// ClocksOf returns the clocks of incidents. One that was not measured to its end lasts until its last event, or the node's next fault.
+func ClocksOf(all []*Incident) []Clock {
+	clocks := make([]Clock, len(all))
+	for n, i := range all {
+		clocks[n] = *i.Clock
+		if i.Abandoned == "" || !i.Open() {
+			continue
+		}
+		clocks[n].OverAt = i.Events[len(i.Events)-1].At
+		isNext := func(next *Incident) bool {
+			return next.Fault.Subject == i.Fault.Subject && next.Fault.At.Sub(i.Fault.At) < recording.MaxRebuilt
+		}
+		if next := slices.IndexFunc(all[n+1:], isNext); next >= 0 {
+			clocks[n].OverAt = all[n+1+next].Fault.At.Add(1)
+		}
+	}
+	return clocks
 }
 
 // history follows the faults like a [Tracker], but without snapshots.
@@ -50,6 +105,7 @@ func (h *history) add(e admin.Event) {
 					i.abandon(e.Note)
 				}
 				i.Events, i.OverAt, i.Recovery = append(i.Events, e), e.At, e.Note
+				i.Course = e.Course
 			}
 		}
 	default:

@@ -16,6 +16,13 @@ import (
 type Joined struct {
 	Clock
 	Nodes []string
+
+	latest time.Time // of the fault of its last node
+}
+
+// Includes reports whether a clock is one of the command's.
+func (j *Joined) Includes(c *Clock) bool {
+	return slices.Contains(j.Nodes, c.Fault.Subject) && !c.Fault.At.Before(j.Fault.At) && !c.Fault.At.After(j.latest)
 }
 
 // nextNodeWithin is the longest time between the effect of an order on one node and the order for the next one.
@@ -38,19 +45,22 @@ func Join(clocks []Clock) (all []Joined) {
 func isSameCommand(a, b *Clock) bool {
 	isSameOrder := a.Fault.AllNodes != "" && a.Fault.AllNodes == b.Fault.AllNodes && a.Fault.New == b.Fault.New && a.Then == b.Then
 	areMembers := a.Group == "" && b.Group == ""
-	return isSameOrder && areMembers && b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin
+	isNext := b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin || rolls([]*Clock{a}, b.Fault)
+	return isSameOrder && areMembers && isNext && a.Fault.Subject != b.Fault.Subject
 }
 
 func join(clocks []Clock) Joined {
+	first, latest := clocks[0].Fault.At, clocks[len(clocks)-1].Fault.At
 	if i := slices.IndexFunc(clocks, func(c Clock) bool { return c.Broker >= 0 }); i > 0 { // a host has the steps of its broker
 		clocks = slices.Concat(clocks[i:], clocks[:i])
 	}
-	j := Joined{Clock: clocks[0], Nodes: []string{clocks[0].Fault.Subject}}
+	j := Joined{Clock: clocks[0], Nodes: []string{clocks[0].Fault.Subject}, latest: latest}
 	for i := range clocks[1:] {
 		j.add(&clocks[i+1])
 	}
 	if len(clocks) > 1 {
 		j.Fault.Subject = j.name()
+		j.Fault.At = first
 		j.Sooner = 0
 		j.Effects = outage.Effects{} // they are those of one node
 	}

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,6 +16,23 @@ import (
 func Rebuild(r recording.Source, from, to time.Time) (h outage.History, clocks []Clock, err error) {
 	h, err = fault.Rebuild(r, from, to, func(status *cluster.Status) { clocks = Remember(clocks, Clocks(status)) })
 	return h, clocks, err
+}
+
+// Recorded returns the outages during some faults, and whether a recording has them from beginning to end.
+func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.History, isWhole bool) {
+	const lateEnd = 10 * time.Second // a recovery is dated back, and its last snapshot may be recorded later
+	var end time.Time
+	for _, c := range together {
+		end = later(end, cmp.Or(c.OverAt, now))
+	}
+	from := together[0].Fault.At
+	until := slices.MinFunc([]time.Time{end.Add(lateEnd), now}, time.Time.Compare)
+	h, err := fault.Rebuild(r, from, until, func(*cluster.Status) {})
+	endsEarly := end.Before(now) && end.Sub(h.To) > lateEnd
+	if err != nil || h.From.IsZero() || h.From.After(from) || endsEarly && len(h.Open().Spans) > 0 {
+		return outage.History{}, false
+	}
+	return h, true
 }
 
 // maxRemembered limits the faults that have ended while another one stays open.
@@ -60,7 +78,8 @@ func Overlapping(clocks []Clock) []Clock {
 	first := 0
 	var end time.Time
 	for i, c := range clocks {
-		if c.Fault.At.After(end) || c.Fault.At.Equal(end) && !c.Fault.At.Equal(clocks[first].Fault.At) {
+		isLater := c.Fault.At.After(end) || c.Fault.At.Equal(end) && !c.Fault.At.Equal(clocks[first].Fault.At)
+		if isLater && (i == 0 || !isSameCommand(&clocks[i-1], &clocks[i])) {
 			first = i
 		}
 		if c.Open() {
@@ -76,24 +95,36 @@ func (c *Clock) Period() outage.Fault {
 	return outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt}
 }
 
-// followOutages adds a snapshot to the history, and describes the effects of each open fault if they have changed.
+// followOutages adds a snapshot to the history, and updates the answers if they may have changed.
 func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cluster.Status) {
 	before := t.outages.History
 	t.outages.Add(seen, withoutMissing, status)
+	isNew := func(c *Clock) bool { return c.Open() && c.Answer == outage.Answer{} }
+	if slices.ContainsFunc(t.clocks, isNew) || !t.outages.HasSameSpans(before) && slices.ContainsFunc(t.clocks, (*Clock).Open) {
+		t.updateAnswers()
+	}
+}
+
+// updateAnswers gives each clock the answer of its command, and its own effects.
+func (t *Tracker) updateAnswers() {
 	t.rememberCauses()
 	faults := make([]outage.Fault, len(t.causes))
 	for i := range t.causes {
 		faults[i] = t.causes[i].Period()
 	}
+	byNode := t.outages.ByFault(faults)
+	accounts := Accounts(t.causes, t.outages.History)
 	for _, c := range t.clocks {
-		if !c.Open() || !c.recovered() && t.outages.HasSameSpans(before) {
-			continue
+		if i := slices.IndexFunc(faults, c.Period().Equal); i >= 0 && c.recovered() {
+			c.Effects = byNode[i].AtRecovery().Effects()
+		} else if i >= 0 {
+			c.Effects = byNode[i].Effects()
 		}
-		own := t.outages.Of(slices.IndexFunc(faults, c.Period().Equal), faults)
-		if c.recovered() {
-			own = own.AtRecovery()
+		for i := range accounts {
+			if accounts[i].Includes(c) {
+				c.Answer = accounts[i].Answer
+			}
 		}
-		c.Effects = own.Effects()
 	}
 }
 

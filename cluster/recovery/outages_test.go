@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
 )
@@ -108,7 +109,7 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 		c.play(s)
 		s.memory.writer.Close()
 		rebuilt, _, err := Rebuild(recording.Of(dir), start, after(5))
-		if tracked := s.outages.Effects().String(); err != nil || tracked != c.want || rebuilt.Effects().String() != c.want {
+		if tracked := s.outages.Effects(); err != nil || tracked != (outage.Effects{Leaders: c.want}) || rebuilt.Effects() != tracked {
 			t.Errorf("%s: %v: tracked %q, rebuilt %q", name, err, tracked, rebuilt.Effects())
 		}
 	}
@@ -122,7 +123,7 @@ func TestAnOutageLastsWhileARestartedBrokerWaitsForItsOldSession(t *testing.T) {
 	s.status.Nodes[0].AwaitsSession = true
 	s.look(0.4, func() {})
 	s.look(2.2, s.replaceBroker1)
-	if got := s.outages.Effects().String(); got != "1 partition without a leader for 2.1 s" {
+	if got := s.outages.Effects(); got != (outage.Effects{Leaders: "1 partition without a leader for 2.1 s"}) {
 		t.Error(got)
 	}
 }

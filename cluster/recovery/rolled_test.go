@@ -26,29 +26,18 @@ func TestRollingRestart(t *testing.T) {
 		if len(clocks) != c.want {
 			t.Errorf("%s: %d clocks, want %d", name, len(clocks), c.want)
 		}
-		if _, rolled := Rolled(clocks); rolled {
-			t.Errorf("%s: it is summed up while it runs", name)
-		}
 	}
 }
 
-func TestSumOfARollingRestart(t *testing.T) {
-	restart := func(broker int32, at float64, outage, stall time.Duration, write time.Duration) Clock {
-		return Clock{
-			Fault: admin.Event{At: after(at), New: string(cluster.Restart), Subject: admin.NodeName(broker)}, Broker: broker, OverAt: after(at + 2),
-			Times: Times{Outage: outage}, Progress: Progress{ToLead: 4}, Interruptions: Interruptions{Stall: stall, Applications: []Felt{{Name: "billing", Write: Interruption{Longest: write}}}},
-		}
+func TestARollingRestartIsOneFault(t *testing.T) {
+	var clocks []Clock
+	for i, at := range []float64{0, 8, 16} {
+		id := int32(i + 1)
+		order := admin.Event{At: after(at), New: string(cluster.Restart), Subject: admin.NodeName(id), AllNodes: "brokers"}
+		clocks = append(clocks, Clock{Fault: order, Broker: id, OverAt: after(at + 7)})
 	}
-	clocks := []Clock{restart(1, 0, 0, time.Second, 2*time.Second), restart(2, 3, 900*time.Millisecond, 5*time.Second, time.Second), restart(3, 6, 0, 0, 0)}
-	sum, rolled := Rolled(clocks)
-	what, effect := RolledWords(clocks, sum)
-	if !rolled || what != "3 brokers restarted one at a time, in 8.0 s" || effect != "leaders were handed over 12 times, a partition had none for up to 900 ms" {
-		t.Errorf("%v: %s; %s", rolled, what, effect)
-	}
-	if sum.Stall != 5*time.Second || len(sum.Applications) != 1 || sum.Applications[0].Write.Longest != 2*time.Second {
-		t.Errorf("clients: %+v", sum.Interruptions)
-	}
-	if _, rolled := Rolled(clocks[:1]); rolled {
-		t.Error("a single restart is summed up")
+	all := Join(clocks)
+	if len(all) != 1 || all[0].What() != "3 brokers restarted" || all[0].OverAt.Sub(all[0].Fault.At) != 23*time.Second {
+		t.Errorf("%+v", all)
 	}
 }

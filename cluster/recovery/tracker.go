@@ -338,8 +338,14 @@ func (t *Tracker) recordRecoveries(from func(*Clock) bool) {
 	for _, c := range t.clocks {
 		if from(c) {
 			c.OverAt = c.Fault.At.Add(c.Took())
+			t.updateAnswers()
+			own := *c
+			if len(Join(Overlapping(t.causes))) > 1 { // the applications may have waited because of another fault
+				own.Applications = nil
+			}
 			t.supervisor.Record(cluster.Event{
-				At: c.OverAt, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, New: human.Seconds(c.Took()), Note: c.Summary(c.OverAt),
+				At: c.OverAt, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, New: human.Seconds(c.Took()),
+				Note: own.Summary(c.OverAt), Course: c.Verdict(),
 			})
 		}
 	}

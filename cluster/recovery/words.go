@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 
-	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
@@ -47,18 +46,17 @@ func (c *Clock) Waits() bool {
 	return c.Detected > 0 && (c.LedAgain >= c.ToLead || c.LastCopies > 0) && c.away()
 }
 
-// Verdict summarizes the recovery in one line: the effects on partitions, how long the node was away, and how long it took to catch up.
+// Verdict describes the course of the recovery: how long the node was away, and how long it took to catch up.
 func (c *Clock) Verdict() string {
-	verdict := c.interimVerdict()
-	switch {
-	case verdict == "" && c.Late: // the durations would be too short
-		return c.outage() + "; " + c.absence()
-	case verdict == "":
-		return outage.Effects{Leaders: c.outage(), Others: c.Effects.Others}.String() + "; " + c.absence()
-	case c.Effects != outage.Effects{} && c.recovered():
-		return c.Effects.String() + "; " + verdict
+	switch verdict := c.interimVerdict(); {
+	case verdict != "":
+		return verdict
+	case unordered(c.Fault):
+		return "when it failed is unknown, and so is the waiting time of clients; " + c.absence()
+	case c.Late:
+		return "failed before the mark: the waiting time of clients is unknown; " + c.absence()
 	}
-	return verdict
+	return c.absence()
 }
 
 // interimVerdict describes a fault without a failover, or one whose failover has not ended. It is empty for other faults.
@@ -90,29 +88,6 @@ func (c *Clock) interimVerdict() string {
 		return fmt.Sprintf("new leaders for %d of %s", c.LedAgain, human.Plural(c.ToLead, "partition"))
 	}
 	return ""
-}
-
-// outage describes how long partitions had no leader. If no snapshot has shown that, the elections may.
-func (c *Clock) outage() string {
-	switch {
-	case unordered(c.Fault):
-		return "when it failed is unknown, and so is the waiting time of clients"
-	case c.Late:
-		return "failed before the mark: the waiting time of clients is unknown"
-	case c.Effects.Leaders != "":
-		return c.Effects.Leaders
-	case c.ToLead == 0 && c.Unseen:
-		return "its partitions are unknown"
-	case c.ToLead == 0:
-		return "it led no partition"
-	case c.Outage == 0:
-		return human.Plural(c.ToLead, "partition") + " handed over"
-	case c.Sooner > 0 && c.Shorter == 0:
-		return fmt.Sprintf("%s handed over, %d without a leader for %s", human.Plural(c.Sooner, "partition"), c.ToLead-c.Sooner, human.Seconds(c.Outage))
-	case c.Sooner > 0:
-		return fmt.Sprintf("%s without a leader for %s, %d for %s", human.Plural(c.Sooner, "partition"), human.Seconds(c.Shorter), c.ToLead-c.Sooner, human.Seconds(c.Outage))
-	}
-	return fmt.Sprintf("%s without a leader for %s", human.Plural(c.ToLead, "partition"), human.Seconds(c.Outage))
 }
 
 // absence describes how long the node was away, and how long it took to catch up.

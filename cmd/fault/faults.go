@@ -106,13 +106,16 @@ func savedRuns() ([]play.Run, error) {
 }
 
 func printFaults(w *cli.Streams, all []history.Fault) error {
+	if w.Output != "json" { // JSON has an entry for each node
+		all = history.ByCommand(all)
+	}
 	return cli.PrintTable(w, all, func(f history.Fault) []any {
-		return []any{f.ID, f.Began(time.Now()), f.What, f.By, f.Duration(), f.Affected(), f.Wait()}
-	}, "FAULT", "BEGAN", "WHAT", "BY", "RECOVERY", "AFFECTED", "LONGEST WAIT")
+		return []any{f.ID, f.Began(time.Now()), f.What, f.Answer, f.Duration(), f.Affected(), f.Wait(), f.By}
+	}, "FAULT", "BEGAN", "WHAT", "ANSWER", "RECOVERY", "CLIENTS", "LONGEST WAIT", "BY")
 }
 
 func printFault(w *cli.Streams, all []history.Fault, id string, reports []string) error {
-	f, found := history.Find(all, id)
+	f, found := history.Find(history.ByCommand(all), id)
 	if !found {
 		return cli.Usagef("there is no fault %s: kdrill faults lists them", id)
 	}
@@ -124,7 +127,8 @@ func printFault(w *cli.Streams, all []history.Fault, id string, reports []string
 		return err
 	}
 	if w.Output == "json" {
-		return w.PrintJSON(f.Run)
+		ofNode, _ := history.Find(all, id)
+		return w.PrintJSON(ofNode.Run)
 	}
 	return report.Text(w.Out, f.Run)
 }

@@ -37,6 +37,8 @@ type Note struct {
 	Group  string   `json:"group,omitempty"`
 	Topics []string `json:"topics,omitempty"`
 	Read   []Span   `json:"read,omitempty"`
+	// Steps are those since its last note. They explain why it got records late.
+	Steps []waits.Step `json:"steps,omitempty"`
 
 	Serves bool          `json:"serves,omitempty"` // the client is ready
 	Stood  time.Duration `json:"stood,omitempty"`  // duration of a pause of the process or the machine

@@ -13,6 +13,7 @@ import (
 // reader notes the records that a member of a group receives.
 type reader struct {
 	notes   *notes
+	steps   steps
 	startup startup // used by the goroutine that polls
 
 	mu         sync.Mutex
@@ -26,7 +27,7 @@ const settleTime = 1500 * time.Millisecond
 
 func read(ctx context.Context, s settings, n *notes, log *slog.Logger, serves func(string)) error {
 	r := &reader{notes: n, serves: serves, startup: startup{log: log}}
-	client, err := kgo.NewClient(append(s.options, kgo.OnPartitionsAssigned(r.changed))...)
+	client, err := kgo.NewClient(append(s.options, kgo.OnPartitionsAssigned(r.changed), kgo.WithHooks(&r.steps))...)
 	if err != nil {
 		return err
 	}
@@ -113,7 +114,7 @@ func (r *reader) take(records []*kgo.Record) (newest time.Time) {
 func (r *reader) flush(late time.Duration) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	line := Note{Read: r.received}
+	line := Note{Read: r.received, Steps: r.steps.drain()}
 	if r.serves != nil && !r.rebalanced.IsZero() && time.Since(r.rebalanced) > settleTime {
 		line.Serves = true
 		defer r.serves("it reads")
@@ -122,7 +123,7 @@ func (r *reader) flush(late time.Duration) error {
 	if r.received = nil; late >= minPause {
 		line.Stood = late
 	}
-	if line.Read == nil && line.Stood == 0 && !line.Serves {
+	if line.Read == nil && line.Steps == nil && line.Stood == 0 && !line.Serves {
 		return nil
 	}
 	return r.notes.write(line)

@@ -42,7 +42,7 @@ func (r *Run) detail(d *parts.Detail) {
 	case run != nil && run.Check != nil:
 		d.Text(ui.Titled("Result"), parts.WidePane, func(p *parts.Sheet) { p.Lines(checkLines(run, c, p.Width)...) })
 	case isPlayed:
-		d.Lanes(c.Name, c)
+		d.CaseChart(c.Name, c)
 	case run != nil && run.Problem != "": // it failed before its first case
 		d.Text(ui.Titled("Problem"), parts.WidePane, func(p *parts.Sheet) { p.Note(themes.Bad, run.Problem) })
 	}

@@ -132,7 +132,7 @@ func (l *List) Keys() []ui.Key {
 		guideKey(l.data, d, none, nil),
 		checkKey(l.data, l.all.Kept),
 		{
-			Keys: "!", Was: "f", Does: "list all faults of the cluster, with who had to wait and how long", Hint: "faults",
+			Keys: "!", Does: "list all faults of the cluster, with who had to wait and how long", Hint: "faults",
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.FaultsScreen}} },
 		},
 		stopKey(l.data),

@@ -50,7 +50,7 @@ func (e *effects) addEarlier(event *admin.Event) {
 	switch event.Kind {
 	case admin.KindLeader, admin.KindOffline:
 		if at, ok := admin.ParsePartition(event.Subject); ok {
-			e.FormerLeaders[at] = brokerID(event.Old)
+			e.FormerLeaders[at], _ = event.Leaders()
 		}
 	case admin.KindWriteStall, admin.KindReadStall:
 		w := waits.Of(*event)

@@ -24,7 +24,7 @@ func Observed(events []admin.Event, s *admin.Snapshot) []recovery.Clock {
 		return nil
 	}
 	left := events[last]
-	c := recovery.Clock{Broker: brokerID(left.Subject), Times: recovery.Times{Late: true}}
+	c := recovery.Clock{Broker: left.Broker(), Times: recovery.Times{Late: true}}
 	if b, isKnown := s.Broker(c.Broker); !isKnown || s.Removed(b) {
 		return nil
 	}
@@ -83,7 +83,7 @@ func follow(c *recovery.Clock, events []admin.Event) (lastEntry time.Duration) {
 			c.Led = since
 		case e.Kind == admin.KindJoined && e.Subject == c.Fault.Subject:
 			c.Returned = since
-		case e.Kind == admin.KindISR && !slices.Contains(parseIDs(e.Old), c.Broker) && slices.Contains(parseIDs(e.New), c.Broker):
+		case e.Kind == admin.KindISR && entersISR(e, c.Broker):
 			lastEntry = since
 		}
 	}
@@ -91,4 +91,9 @@ func follow(c *recovery.Clock, events []admin.Event) (lastEntry time.Duration) {
 		c.Led = 0
 	}
 	return lastEntry
+}
+
+func entersISR(e admin.Event, broker int32) bool {
+	before, after := e.ISRs()
+	return !slices.Contains(before, broker) && slices.Contains(after, broker)
 }

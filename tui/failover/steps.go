@@ -2,7 +2,6 @@ package failover
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -68,7 +67,7 @@ func describe(e admin.Event) string {
 	case admin.KindLeader:
 		return "partitions get new leaders"
 	case admin.KindISR:
-		if strings.Count(e.New, ",") > strings.Count(e.Old, ",") {
+		if before, after := e.ISRs(); len(after) > len(before) {
 			return "replicas are in sync again"
 		}
 		return "replicas leave the ISR"
@@ -125,18 +124,18 @@ func rewindNode(n *cluster.NodeStatus, c *recovery.Clock, at time.Time) {
 func undo(s *admin.Snapshot, e admin.Event, copied map[string]*admin.Topic) {
 	switch e.Kind {
 	case admin.KindSession, admin.KindJoined:
-		if b, ok := s.Broker(brokerID(e.Subject)); ok {
+		if b, ok := s.Broker(e.Broker()); ok {
 			b.Registered = e.Kind == admin.KindSession
 			b.Error = ""
 		}
 	case admin.KindController:
 		if s.Mode != admin.ModeKRaft {
-			s.Controller = brokerID(e.Old)
+			s.Controller, _ = e.Leaders()
 		}
 	case admin.KindLeader, admin.KindOffline:
-		editable(s, e.Subject, copied).Leader = brokerID(e.Old)
+		editable(s, e.Subject, copied).Leader, _ = e.Leaders()
 	case admin.KindISR:
-		editable(s, e.Subject, copied).ISR = parseIDs(e.Old)
+		editable(s, e.Subject, copied).ISR, _ = e.ISRs()
 	}
 }
 
@@ -154,13 +153,4 @@ func editable(s *admin.Snapshot, name string, copied map[string]*admin.Topic) *a
 		copied[at.Topic] = s.Topics[i]
 	}
 	return &copied[at.Topic].Partitions[at.Partition]
-}
-
-func parseIDs(list string) (ids []int32) {
-	for word := range strings.SplitSeq(list, ",") {
-		if id := brokerID(word); id >= 0 {
-			ids = append(ids, id)
-		}
-	}
-	return ids
 }

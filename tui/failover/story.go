@@ -1,4 +1,4 @@
-// Package failover follows a fault through the events of a cluster, for the screens that draw it.
+// Package failover follows a fault through the events of a cluster, and draws it as a [Chart].
 //
 // [Story.Next] joins the supervisor's clocks with the events and the outages, and [Observed] derives a clock from events alone.
 // [Story.Rewind] undoes events, so that a failover can be studied step by step. All values are immutable.
@@ -7,8 +7,6 @@ package failover
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -23,16 +21,12 @@ type Story struct {
 	recovery.Clock
 	All []recovery.Clock // of each node with a shown fault, the newest last
 	// Together has the fault and those that overlap with it, the oldest first. They share a time axis.
-	Together []recovery.Joined
+	Together []recovery.Account
 	Waits    []waits.Wait // the worst of each client for writes and for reads, by name
-	// Causes has the same faults, for [outage.History.Of].
-	Causes []outage.Fault
-	// Effects describes the outages of the story's own fault. It is empty if there were none.
-	Effects string
 	// Cursor is the step that is shown instead of the present, or nil.
 	Cursor *Step
 	effects
-	outages outage.History // that Effects is for
+	outages outage.History // that the accounts are for
 }
 
 // Next returns the story of the newest open fault, or else of the newest one. It returns nil without clocks. It reads the events and the
@@ -41,35 +35,39 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 	if len(clocks) == 0 {
 		return nil
 	}
-	next := &Story{All: clocks, Together: recovery.Join(recovery.Overlapping(clocks)), outages: outages}
+	if s == nil {
+		s = &Story{}
+	}
+	next := &Story{All: clocks, Together: s.nextAccounts(recovery.Overlapping(clocks), outages), outages: outages, effects: s.effects}
 	own := len(next.Together) - 1
 	for i := range next.Together {
-		next.Causes = append(next.Causes, next.Together[i].Period())
 		if next.Together[i].Open() {
 			own = i
 		}
 	}
 	next.Clock = next.Together[own].Clock
-	if s == nil {
-		s = &Story{}
-	}
-	next.effects = s.effects
-	next.Effects = s.Effects
-	if !outages.HasSameSpans(s.outages) || !slices.EqualFunc(next.Causes, s.Causes, outage.Fault.Equal) {
-		next.Effects = outages.Of(own, next.Causes).Effects().String()
-	}
 	next.read(events, next.Together[0].Fault.At, outages)
 	next.Waits = next.worstWaits()
 	return next
 }
 
-// Title names the faults that overlap.
-func (s *Story) Title() string {
-	var all []string
-	for i := range s.Together {
-		all = append(all, s.Together[i].What())
+// nextAccounts divides the outages among the faults again only if either have changed.
+func (s *Story) nextAccounts(clocks []recovery.Clock, outages outage.History) []recovery.Account {
+	commands := recovery.Join(clocks)
+	isSame := func(j recovery.Joined, a recovery.Account) bool {
+		return j.Period().Equal(a.Period()) && j.Late == a.Late
 	}
-	return strings.Join(all, ", ")
+	isSettled := !slices.ContainsFunc(outages.Spans, func(s outage.Span) bool { return s.IsOpen() && !s.Condition.Fails() })
+	isSettled = isSettled || outages.To.Unix() == s.outages.To.Unix() // an unknown state counts only after a while
+	if !isSettled || !outages.HasSameSpans(s.outages) || !slices.EqualFunc(commands, s.Together, isSame) {
+		return recovery.Accounts(clocks, outages)
+	}
+	all := slices.Clone(s.Together)
+	for i := range all {
+		commands[i].Answer = all[i].Answer
+		all[i].Joined = commands[i]
+	}
+	return all
 }
 
 // worstWaits takes the waits that have ended from the events, and the open ones from the clock, which knows of clients that exit.
@@ -80,6 +78,11 @@ func (s *Story) worstWaits() []waits.Wait {
 			all = append(all, w)
 		}
 	}
+	return worstOf(all)
+}
+
+// worstOf sorts waits, and keeps the worst of each client for writes and for reads.
+func worstOf(all []waits.Wait) []waits.Wait {
 	slices.SortStableFunc(all, func(a, b waits.Wait) int {
 		return cmp.Or(cmp.Compare(b.Does, a.Does), cmp.Compare(a.Client, b.Client), worseFirst(a, b))
 	})
@@ -88,7 +91,7 @@ func (s *Story) worstWaits() []waits.Wait {
 
 // Covers reports whether a wait began before the cluster had recovered.
 func (s *Story) Covers(w waits.Wait) bool {
-	return slices.ContainsFunc(s.Together, func(j recovery.Joined) bool { return j.Open() || w.From.Before(j.OverAt) })
+	return slices.ContainsFunc(s.Together, func(j recovery.Account) bool { return j.Open() || w.From.Before(j.OverAt) })
 }
 
 func worseFirst(a, b waits.Wait) int {
@@ -164,13 +167,4 @@ func (s *Story) Happened(sinceFault time.Duration) bool {
 
 func changesLeader(e admin.Event) bool {
 	return e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
-}
-
-// brokerID returns the id in the name of a broker, or -1.
-func brokerID(name string) int32 {
-	id, err := strconv.ParseInt(strings.TrimPrefix(name, "broker-"), 10, 32)
-	if err != nil {
-		return -1
-	}
-	return int32(id)
 }

@@ -32,9 +32,10 @@ func NewList() *List {
 	l := &List{table: ui.NewTable(
 		ui.Column{Title: "fault", Min: 4, Priority: 5},
 		ui.Column{Title: "began", Min: 8},
-		ui.Column{Title: "what", Min: 20, Fill: true},
-		ui.Column{Title: "recovery", Min: 8},
-		ui.Column{Title: "affected", Min: 12, Max: 32, Priority: 1},
+		ui.Column{Title: "what", Min: 16, Max: 40},
+		ui.Column{Title: "answer", Min: 30, Fill: true},
+		ui.Column{Title: "recovery", Min: 8, Priority: 1},
+		ui.Column{Title: "clients", Min: 9, Max: 32, Priority: 4},
 		ui.Column{Title: "longest wait", Min: 6, Priority: 2},
 		ui.Column{Title: "by", Max: 24, Priority: 3},
 	)}
@@ -56,13 +57,14 @@ func (l *List) Update(msg any) []ui.Request {
 
 func (l *List) row(f *history.Fault) ui.Row {
 	seen := themes.Text
-	if len(f.Clients)+f.Leaderless == 0 {
+	if len(f.Clients) == 0 {
 		seen = themes.Faint
 	}
 	return ui.Row{ID: f.ID, Cells: []ui.Cell{
 		{Text: f.ID, Role: themes.Dim},
 		{Text: f.Began(l.data.Local(l.data.Now)), Role: themes.Dim, Order: float64(f.At.Unix())},
 		{Text: f.What, Role: themes.Strong},
+		{Text: f.Answer},
 		{Text: f.Duration(), Role: look(f.State), Order: float64(f.Took)},
 		{Text: f.Affected(), Role: seen},
 		{Text: f.Wait(), Order: float64(f.Longest)},
@@ -120,7 +122,7 @@ func (l *List) detail(d *parts.Detail) {
 	}
 	d.Sentence(fault.What, look(fault.State), report.Conclusion(fault.Run))
 	if len(fault.Run.Cases) == 1 {
-		d.Lanes(lanesTitle, fault.Run.Cases[0])
+		d.CaseChart(lanesTitle, fault.Run.Cases[0])
 		if hasRoomBesideLanes := d.Height >= 30; hasRoomBesideLanes {
 			d.Course(fault.Run.Cases[0])
 		}

@@ -128,14 +128,14 @@ func (p *Page) View(f parts.Frame) string {
 	if fault.Drill == "" {
 		d := &parts.Detail{Frame: f}
 		d.Text(parts.MainPane(f, p), parts.WidePane, func(sheet *parts.Sheet) { sheet.Indented(conclusion...) })
-		d.Lanes(lanesTitle, c)
+		d.FaultChart(lanesTitle, c)
 		d.Course(c)
 		return d.Draw(f.Area())
 	}
 	list := parts.List{Pane: parts.MainPane(f, p), Table: &p.cases, Reserved: f.Height / 2}
 	list.Above = conclusion[:min(len(conclusion), f.Height/3)]
 	list.Detail = func(d *parts.Detail) {
-		d.Lanes(c.Name, c)
+		d.CaseChart(c.Name, c)
 		d.Course(c)
 	}
 	return list.Draw(f)

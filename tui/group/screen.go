@@ -362,7 +362,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "d", Was: "n", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record",
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record",
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
 		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
@@ -371,7 +371,7 @@ func (s *Screen) Keys() []ui.Key {
 			}
 			return parts.AskSkip(s.id, at)
 		}},
-		ui.Key{Keys: "T", Was: "w", Does: "choose the time in the chart: half an hour, or three hours", Act: func() []ui.Request {
+		ui.Key{Keys: "T", Does: "choose the time in the chart: half an hour, or three hours", Act: func() []ui.Request {
 			s.chart.period = (s.chart.period + 1) % len(periods)
 			return []ui.Request{s.readLags(), ui.Toast{Text: "The chart shows up to " + human.Age(periods[s.chart.period]) + "."}}
 		}},
@@ -393,11 +393,11 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return parts.ResetGroups(s.data, []string{s.id}) }},
-		ui.Key{Was: "u", Does: "delete the committed offsets for the topic", Task: ui.Changing, Not: forget, Act: func() []ui.Request {
+		ui.Key{Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: forget, Act: func() []ui.Request {
 			return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}}}
 		}},
 		ui.Key{
-			Was: "m o", Does: "remove the member from the group", Task: ui.Changing,
+			Does: "remove the member from the group", Destroys: true, Task: ui.Changing,
 			Not: cmp.Or(writes, s.notMember()),
 			Act: func() []ui.Request {
 				remove := operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}
@@ -406,11 +406,26 @@ func (s *Screen) Keys() []ui.Key {
 		},
 		ui.Key{Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request { return parts.DropGroups([]string{s.id}) }},
 	)
-	keys = append(keys, parts.CoordinatorKeys(s.data, s.id, "")...)
+	keys = append(keys, s.faultKeys()...)
 	if s.group == nil {
 		return ui.WithoutHints(keys)
 	}
 	return keys
+}
+
+// faultKeys act on the selected member, or on the lag tab on the coordinator of the group.
+func (s *Screen) faultKeys() []ui.Key {
+	if s.tab != membersTab {
+		return parts.CoordinatorKeys(s.data, s.id, "")
+	}
+	var node string
+	for i := 0; s.group != nil && i < len(s.group.Members); i++ {
+		m := &s.group.Members[i]
+		if n, _ := s.data.Node(m.ClientID); m.ID == s.tables[membersTab].Selection() && n.Group == s.id {
+			node = n.Name
+		}
+	}
+	return parts.FaultKeysFor(s.data, "the member", node, "", cmp.Or(s.notMember(), "kdrill did not start this member"))
 }
 
 // notMember returns why no member is selected, empty if one is.

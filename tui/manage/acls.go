@@ -46,13 +46,13 @@ func ruleKeys(s Selection) []ui.Key {
 		{Keys: "D", Does: "delete the rule", Hint: "delete", Task: ui.Changing, Not: notDeleted, Act: func() []ui.Request {
 			return []ui.Request{parts.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
 		}},
-		{Does: "delete all rules of this principal", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
+		{Does: "delete all rules of this principal", Destroys: true, Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
 			o := operate.DeleteACLs{Matching: access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}}
 			return []ui.Request{parts.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
 		}},
 		{
-			Was: "A a", Does: "ask whether a principal may do something",
-			Act: func() []ui.Request { return askAccess(principal) },
+			Does: "ask whether a principal may do something",
+			Act:  func() []ui.Request { return askAccess(principal) },
 		},
 	}
 }
@@ -74,8 +74,8 @@ var principalAccess = Kind{
 		principal, _, _ := strings.Cut(s.Arg, " on ")
 		return []ui.Key{
 			{
-				Was: "A a", Does: "ask whether a principal may do something",
-				Act: func() []ui.Request { return askAccess(principal) },
+				Does: "ask whether a principal may do something",
+				Act:  func() []ui.Request { return askAccess(principal) },
 			},
 			{Keys: "n", Does: "add a rule", Hint: "new rule", Task: ui.Changing, Else: true, Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return newRule(s.Data, principal) }},
 		}

@@ -30,8 +30,8 @@ var brokers = Kind{
 				Act: open(parts.BrokerScreen, name),
 			},
 			{
-				Was: "A", Does: "show and change the configs for all brokers",
-				Act: open(parts.BrokerScreen, kclient.AllBrokers),
+				Does: "show and change the configs for all brokers",
+				Act:  open(parts.BrokerScreen, kclient.AllBrokers),
 			},
 		}
 	},

@@ -40,7 +40,7 @@ var connectors = Kind{
 			{Keys: "X", Does: "stop the connector, or the marked ones, and end their tasks", Task: ui.Changing, Hint: "stop", Not: writes, Act: change("Stop", "Stop", operate.TurnConnectors{Names: names, To: connect.Stopped}, "")},
 			{Keys: "R", Does: "restart the connector, or the marked ones, with their tasks", Task: ui.Changing, Hint: "restart", Not: writes, Act: change("Restart", "Restart", operate.RestartConnectors{Names: names, Tasks: true}, "")},
 			{
-				Was: "a F", Does: "restart only what has failed", Task: ui.Changing, Not: writes,
+				Does: "restart only what has failed", Task: ui.Changing, Not: writes,
 				Act: change("Restart what has failed of", "Restart",
 					operate.RestartConnectors{Names: names, Tasks: true, OnlyFailed: true}, ""),
 			},

@@ -30,7 +30,7 @@ var subjects = Kind{
 		return []ui.Key{
 			{Keys: "enter", Does: "show the versions of the subject", Hint: "versions", Not: s.None, Act: open(parts.SubjectScreen, name)},
 			{
-				Was: "t", Does: "list the topics that use the subject", Not: s.None,
+				Does: "list the topics that use the subject", Not: s.None,
 				Act: open(parts.SchemaTopicsScreen, name),
 			},
 			{Keys: "n", Does: "register a schema from a file", Task: ui.Changing, Hint: "register", Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return registerSchema(s.Data, name) }},
@@ -51,10 +51,10 @@ var versions = Kind{
 		writes := cmp.Or(s.Data.Access.NoWrites, s.None)
 		return []ui.Key{
 			{
-				Keys: "=", Was: "d", Does: "compare the version with the one before", Hint: "compare", Not: s.None,
+				Keys: "=", Does: "compare the version with the one before", Hint: "compare", Not: s.None,
 				Act: open(parts.SchemaDiffScreen, s.Arg+" "+strconv.Itoa(row.Version)),
 			},
-			{Was: "t", Does: "list the topics that use the subject", Act: open(parts.SchemaTopicsScreen, s.Arg)},
+			{Does: "list the topics that use the subject", Act: open(parts.SchemaTopicsScreen, s.Arg)},
 			{Keys: "n", Does: "register a new version from a file", Task: ui.Changing, Hint: "register", Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return registerSchema(s.Data, s.Arg) }},
 			{Keys: "e", Does: "set the compatibility level of the subject", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return setCompatibility(s.Data, s.Arg) }},
 			{Keys: "D", Does: "delete the version; if it is already deleted, permanently", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request {

@@ -170,11 +170,11 @@ func (s *Screen) Keys() []ui.Key {
 		parts.AddNodeKey(s.data, ""),
 		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "logs", Not: parts.NoNode(s.data, node), Act: log},
 		ui.Key{
-			Keys: "v", Was: "p", Does: "switch to the placement: partitions by broker and rack", Hint: "placement",
+			Keys: "v", Does: "switch to the placement: partitions by broker and rack", Hint: "placement",
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.PlacementScreen}} },
 		},
 		ui.Key{
-			Keys: "I", Was: "w", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers,
+			Keys: "I", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers,
 			Act: func() []ui.Request {
 				return []ui.Request{ui.Open{Screen: parts.PlacementScreen, Arg: strings.Join(chosen, " ")}}
 			},

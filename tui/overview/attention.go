@@ -6,6 +6,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -168,6 +169,9 @@ func severityOf(f *admin.Finding) ui.Cell {
 // drawFindings draws the pane of the findings.
 func (s *Screen) drawFindings(f parts.Frame) string {
 	a := &s.attention
+	if f.Height == 1 {
+		return s.drawFindingLine(f)
+	}
 	pane := ui.Titled("Attention")
 	pane.Focused = s.focus() == findingsPane
 	pane.Note = a.remarks()
@@ -187,8 +191,41 @@ func (s *Screen) drawFindings(f parts.Frame) string {
 		for _, why := range a.unread {
 			unread = append(unread, ui.Wrap(themes.Warn, why, p.Width-2*ui.Indent)...)
 		}
-		p.Indented(firstLines(unread, max(p.Left()-a.length(), p.Left()/2))...)
+		p.Indented(failover.FirstLines(unread, max(p.Left()-a.length(), p.Left()/2))...)
 		a.draw(p, pane.Focused, a.describeHidden)
+	})
+}
+
+// drawFindingLine draws the selected finding or the worst one, and counts the others.
+func (s *Screen) drawFindingLine(f parts.Frame) string {
+	a := &s.attention
+	var line, others ui.Line
+	all := a.selected()
+	if rows := a.table.Rows(); s.focus() != findingsPane && len(rows) > 0 {
+		all = a.byRow[rows[0].ID]
+	}
+	switch {
+	case a.unexplained != "":
+		line = ui.Styled(themes.Bad, a.unexplained)
+	case len(all) > 0:
+		severity := severityOf(all[0])
+		line = ui.Styled(severity.Role, severity.Text).Gap(2).Strong(ui.Clean(all[0].Subject))
+		if s.focus() == findingsPane {
+			line = ui.Styled(themes.Flash, "> "+line.String())
+		}
+		line = line.Gap(2).Text(ui.Clean(parts.FindingKind(all[0]).Text + ": " + summaryOf(f.Data, all[0])))
+	case len(a.unread) > 0:
+		line = ui.Styled(themes.Warn, a.unread[0])
+	default:
+		line = ui.Styled(themes.Faint, describeNoFindings(&f.Data))
+	}
+	if more := a.length() - 1; more > 0 {
+		others = ui.Hint("A", human.More(more, "")).Gap(1)
+	}
+	line = append(ui.Line{}.Gap(1), line.Cut(f.Width-others.Width()-3)...)
+	return f.Area().Clickable(ui.Justify(line, others, f.Width).Render(f.Theme, f.Width), func() []ui.Request {
+		s.choose(findingsPane)
+		return nil
 	})
 }
 

@@ -42,13 +42,18 @@ func (s *Screen) cardsSlot(f parts.Frame, perRow int) ui.Slot {
 	const numbersAndSummary = 2
 	most := max(f.Height*(2+len(rows))/9/len(rows), ui.Border+1)
 	height := len(rows) * min(ui.Border+numbersAndSummary+max(s.ownTopics, 1), most)
+	hasSummaryLine := f.Height >= fivePlacesHeight
+	if !hasSummaryLine {
+		height = len(rows) * max(min(ui.Border+s.ownTopics, most-1), leastPane)
+	}
 	return ui.Slot{Least: height, Draw: func(a ui.Area) string {
 		var all []ui.Slot
 		for _, row := range rows {
 			cards := slices.Repeat([]ui.Slot{{Grow: 1, Draw: drawNothing}}, perRow)
 			for i, n := range row {
 				cards[i].Draw = func(a ui.Area) string {
-					return a.Clickable(s.drawCard(f.In(a), n, f.Width/perRow), s.selectNode(n.Name))
+					card := s.drawCard(f.In(a), n, f.Width/perRow, hasSummaryLine || a.Height > height || s.ownTopics == 0)
+					return a.Clickable(card, s.selectNode(n.Name))
 				}
 			}
 			all = append(all, ui.Slot{Grow: 1, Draw: func(a ui.Area) string { return ui.Columns(a, cards...) }})
@@ -59,8 +64,8 @@ func (s *Screen) cardsSlot(f parts.Frame, perRow int) ui.Slot {
 
 func drawNothing(a ui.Area) string { return ui.Lines(a.Theme, a.Width, a.Height) }
 
-// drawCard draws a broker with its replicas. All cards arrange them for the same width.
-func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int) string {
+// drawCard draws a broker with its replicas. All cards arrange them for the same width. A low card has its leaders in its frame.
+func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int, hasSummaryLine bool) string {
 	pane := ui.Titled(n.Name)
 	if n.Rack != "" {
 		pane.Title = pane.Title.Dim(" " + describeRack(n.Rack, width-ui.Width(n.Name)-7))
@@ -77,6 +82,12 @@ func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int) string {
 		pane.Footer = ui.Hint("R", "restart")
 	} else {
 		pane.Footer = f.MoveNote(n.ID)
+	}
+	if !hasSummaryLine {
+		if len(pane.Footer) == 0 {
+			pane.Footer = s.leaders[n.ID].line()
+		}
+		return pane.Lines(f.Area(), s.replicaLines(f, n.ID, width-ui.Margin, f.Height-ui.Border)...)
 	}
 	lines := s.replicaLines(f, n.ID, width-ui.Margin, f.Height-ui.Border-1)
 	lines = append(lines, s.summary(f, n))

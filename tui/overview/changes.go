@@ -20,9 +20,6 @@ var toTimeline = ui.Styled(themes.Faint, "more in the Timeline")
 
 // drawChanges draws the latest changes of leaders and ISRs.
 func (s *Screen) drawChanges(f parts.Frame) string {
-	if s.moved > mostChanges/2 {
-		return s.drawTakeover(f)
-	}
 	width := f.Width - ui.Margin
 	pane := ui.Titled("Leaders and ISR")
 	pane.Note = ui.Styled(themes.Faint, "ISR: the replicas in sync")
@@ -30,7 +27,12 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 	if len(s.changes) == 0 {
 		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, "No change has been seen.", width)...)
 	}
-	shown := s.changes[:min(len(s.changes), max(f.Height-ui.Border, 0))]
+	rows := max(f.Height-ui.Border, 0)
+	if recent := countRecent(s.changes, f.Story); recent > rows {
+		pane.Note = ui.FirstFitting(width-20, pane.Note, nil)
+		return pane.Lines(f.Area(), waveLines(f, s.waves[:min(len(s.waves), rows)])...)
+	}
+	shown := s.changes[:min(len(s.changes), rows)]
 	if len(shown) < len(s.changes) {
 		pane.Note = ui.FirstFitting(width-20, append(pane.Note.Gap(3), toTimeline...), toTimeline, nil)
 	}
@@ -46,6 +48,36 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 		}
 	}
 	return pane.Lines(f.Area(), lines...)
+}
+
+// countRecent returns the number of changes in a story, or else in the latest second.
+func countRecent(all []failover.Change, story *failover.Story) int {
+	since := all[0].At.Add(-time.Second)
+	if story != nil {
+		since = story.Begin
+	}
+	return slices.IndexFunc(append(slices.Clip(all), failover.Change{}), func(c failover.Change) bool { return c.At.Before(since) })
+}
+
+// waveLines returns a line with a count for each wave of changes.
+func waveLines(f parts.Frame, waves []failover.Wave) (lines []ui.Line) {
+	roles := [...]themes.Role{
+		failover.LostLeader: themes.Bad, failover.NewLeader: themes.Changed, failover.Shrank: themes.Warn, failover.Grew: themes.Good,
+	}
+	timeWidth, countWidth := 0, 0
+	for _, w := range waves {
+		timeWidth = max(timeWidth, ui.Width(timeOf(f.Data, w.At)))
+		countWidth = max(countWidth, len(human.Count(int64(w.Partitions))))
+	}
+	for _, w := range waves {
+		line := ui.Styled(themes.Faint, ui.Fit(timeOf(f.Data, w.At), timeWidth, true)).Gap(2)
+		line = line.Add(roles[w.Kind], ui.Fit(human.Count(int64(w.Partitions)), countWidth, true)).Text(" " + ui.Clean(w.Text))
+		if f.Story != nil && w.At.Before(f.Story.Begin) {
+			line = ui.Styled(themes.Faint, line.String())
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
 // changeLines returns lines of equal width.

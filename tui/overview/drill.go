@@ -156,11 +156,14 @@ func describeOutcome(c *play.Case) ui.Line {
 }
 
 func resultLines(c *play.Case, width int) (lines []ui.Line) {
+	for _, answer := range report.Answers(*c) {
+		lines = append(lines, ui.Wrap(themes.Text, answer, width)...)
+	}
 	hasQuestion := report.Choices(c) != nil
 	if hasQuestion {
 		answer := report.AnswerOf(c)
 		verdict, rest := answer.Words()
-		lines = ui.Styled(roleOf(answer), verdict).Strong(" " + rest).Wrap(width)
+		lines = append(lines, ui.Styled(roleOf(answer), verdict).Strong(" "+rest).Wrap(width)...)
 	}
 	for _, reason := range report.Reasons(c) {
 		lines = append(lines, ui.Wrap(themes.Text, reason, width)...)

@@ -64,7 +64,7 @@ func (s *Screen) questionKeys(c *play.Case) []ui.Key {
 	if len(c.Lesson.Nodes) == 1 {
 		begin.Hint = c.Lesson.FirstStep
 	}
-	skip := ui.Key{Keys: "N", Was: "n", Does: "skip the case", Hint: "skip", Task: ui.Rehearsing, Act: requesting(play.Reply{Skip: true})}
+	skip := ui.Key{Keys: "N", Does: "skip the case", Hint: "skip", Task: ui.Rehearsing, Act: requesting(play.Reply{Skip: true})}
 	keys := []ui.Key{begin, skip}
 	if choices == 0 {
 		return keys

@@ -2,30 +2,32 @@ package overview
 
 import (
 	"slices"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// drawFailover draws the faults, the states of the partitions and the clients on one time axis, and what the present state means.
+// drawFailover draws the answers to the faults, and their chart.
 func (s *Screen) drawFailover(f parts.Frame) string {
 	pane := ui.Titled("Failover")
 	pane.Focused = s.focus() == partitionsPane
-	pane.Footer = describeWorking(&f.Data)
-	if hasTraffic(f.Data) && f.Wide() && (f.Story == nil || f.Story.Cursor == nil) {
-		pane.Footer = append(describeWritten(&f.Data).Gap(3), pane.Footer...)
+	c := failover.Chart{
+		Story: f.Story, States: &s.states, Traffic: f.Traffic, Now: f.Now, Status: f.Status,
+		IsQuorumLost: f.Snapshot.Failover().State == admin.FailoverLost,
 	}
-	c := newChart(f, s.states.begin, s.lanesOf(&f.Data))
 	if pane.Focused {
-		c.selected = s.partitions.table.Selection()
+		c.Selected = s.partitions.table.Selection()
 	}
 	if story := f.Story; story != nil {
-		c.warning, c.meaning = s.describeMeaning(f)
+		c.Answers = story.Answers(f.Now)
+		c.Warning, c.Meaning = s.describeMeaning(f)
 		pane.Note = ui.Hint("< >", "step")
 		if !story.Open() && story.Cursor == nil && f.ShownDrill() == nil {
 			pane.Note = append(pane.Note.Gap(3), ui.Hint("esc", "close")...)
@@ -34,34 +36,62 @@ func (s *Screen) drawFailover(f parts.Frame) string {
 			pane.Mood = themes.Accent
 		}
 	}
-	lines := c.lines()
-	if c.hasShortNames {
-		pane.Title = ui.Styled(themes.Dim, "Failover: ").Strong(f.Story.Title())
+	if len(c.Meaning) == 0 {
+		c.Meaning = describeFailure(&f.Data)
 	}
-	if c.hidden > 0 {
-		pane.Footer = append(ui.Styled(themes.Faint, human.Plural(c.hidden, "more row")).Gap(3*min(len(pane.Footer), 1)), pane.Footer...)
-	}
+	lines := c.Lines(f.Width-ui.Margin, f.Height-ui.Border)
 	return f.Area().Clickable(pane.Lines(f.Area(), lines...), func() []ui.Request {
 		s.choose(partitionsPane)
 		return nil
 	})
 }
 
-// describeWorking counts the partitions that take writes while others do not, and otherwise all of them.
-func describeWorking(d *parts.Data) ui.Line {
-	if d.Snapshot == nil || d.Snapshot.Problem != "" || d.Counted.PartitionCount() == 0 {
+// describeFailure returns why partitions fail now. Without a fault, no answer counts them, so it does.
+func describeFailure(d *parts.Data) ui.Line {
+	trouble := d.Troubles.Lasting()
+	switch {
+	case trouble == nil:
 		return nil
+	case d.Story == nil:
+		return ui.Styled(themes.Bad, trouble.String()).Text(": " + ui.Clean(trouble.Why) + ".")
+	case len(d.Troubles) > 1: // the reason is only that of the worst state
+		return ui.Styled(themes.Dim, trouble.String()+": "+ui.Clean(trouble.Why)+".")
 	}
-	all := d.Counted.PartitionCount()
-	working := all - d.ShownOutages().Count(admin.Conditions...)
-	if working == all {
-		return ui.Styled(themes.Dim, human.Counted(all, "partition"))
+	return ui.Styled(themes.Dim, "Now: "+ui.Clean(trouble.Why)+".")
+}
+
+// fillStates lets the cursor reach the answers, and the rows whose partitions fail now.
+func (s *Screen) fillStates() {
+	d := &s.data
+	begin := beginOfFailure(d)
+	var ids []string
+	if d.Story != nil {
+		begin = d.Story.Begin
 	}
-	verb := " take writes"
-	if working == 1 {
-		verb = " takes writes"
+	s.states.Fill(d.Outages, begin)
+	for i := 0; d.Story != nil && i < len(d.Story.Together); i++ {
+		ids = append(ids, d.Story.Together[i].Fault.Fault)
 	}
-	return ui.Styled(themes.Dim, human.Count(int64(working))+" of "+human.Counted(all, "partition")+verb)
+	var rows []ui.Row
+	for _, id := range append(ids, s.states.Open()...) {
+		if id != "" { // a fault that only this console has seen has no report
+			rows = append(rows, ui.Row{ID: id, Cells: make([]ui.Cell, 1)})
+		}
+	}
+	s.partitions.table.SetRows(rows, d.Now, d.Page)
+}
+
+// beginOfFailure returns since when partitions are seen to fail beyond a failover, or zero. It is for clusters without a known fault.
+func beginOfFailure(d *parts.Data) (begin time.Time) {
+	for _, span := range d.Outages.Spans {
+		if span.IsOpen() && span.Condition.Fails() && !span.IsPassing && (begin.IsZero() || span.From.Before(begin)) {
+			begin = span.From
+		}
+	}
+	if !begin.IsZero() && begin.Before(d.Outages.From) {
+		return d.Outages.From
+	}
+	return begin
 }
 
 // describeMeaning returns the sentences about lost records and a node's exit, and those about the state of the cluster.
@@ -76,16 +106,12 @@ func (s *Screen) describeMeaning(f parts.Frame) (warning, meaning ui.Line) {
 		return warning, nil
 	}
 	meaning = ui.Styled(parts.MoodRole(s.meaning.Mood, themes.Good), s.meaning.Name).Text(" " + s.meaning.Value)
-	if sum, isRolled := recovery.Rolled(f.Story.All); isRolled && s.meaning.Mood == fault.Plain {
-		what, effect := recovery.RolledWords(f.Story.All, sum)
-		meaning = ui.Styled(themes.Good, what).Text(": " + effect + ".")
-	}
 	if s.meaning.Mood == fault.Plain && f.Access.NoWrites == "" && f.ShownDrill() == nil && s.hasMovedLeaders(f.Story.Together) {
 		meaning = append(meaning.Gap(1), ui.Hint("E", "moves the leaders back.")...)
 	}
 	return warning, meaning
 }
 
-func (s *Screen) hasMovedLeaders(faults []recovery.Joined) bool {
-	return slices.ContainsFunc(faults, func(j recovery.Joined) bool { return s.leaders[j.Broker].now < s.leaders[j.Broker].before })
+func (s *Screen) hasMovedLeaders(faults []recovery.Account) bool {
+	return slices.ContainsFunc(faults, func(j recovery.Account) bool { return s.leaders[j.Broker].now < s.leaders[j.Broker].before })
 }

@@ -1,7 +1,9 @@
 package overview
 
 import (
-	"math/bits"
+	"cmp"
+	"math"
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -31,13 +33,11 @@ func (s *Screen) fillGroups(d parts.Data) {
 	}
 	found := d.Findings().ByGroup
 	s.groups.trouble = map[string]themes.Role{}
-	if d.Snapshot != s.data.Snapshot {
-		s.followPeaks(all)
-	}
 	rank := func(g *admin.Group) float64 { // the lag orders the groups that are otherwise equal
-		return parts.GroupRank(g, parts.Worst(found[g.ID])) + float64(bits.Len64(uint64(s.peaks[g.ID])))/100
+		return parts.GroupRank(g, parts.Worst(found[g.ID])) + math.Log1p(float64(max(g.Lag, 0)))/100
 	}
 	shown := ui.Greatest(ui.Pointers(all), mostRows, rank)
+	slices.SortStableFunc(shown, func(a, b *admin.Group) int { return cmp.Compare(b.Lag, a.Lag) })
 	trendWidth := min(d.Columns/5, 40)
 	for _, g := range shown {
 		const otherCells = 29
@@ -52,17 +52,6 @@ func (s *Screen) fillGroups(d parts.Data) {
 	}
 	s.groups.unlisted = len(all) - len(rows)
 	s.groups.table.SetRows(rows, d.Now, d.Page)
-}
-
-// followPeaks keeps the recent peak of each lag. The lag itself drops with every commit, so that the rows would keep changing places.
-func (s *Screen) followPeaks(all []admin.Group) {
-	const fading = 0.98
-	if s.peaks == nil || len(s.peaks) > 2*len(all) {
-		s.peaks = make(map[string]float64, len(all))
-	}
-	for i := range all {
-		s.peaks[all[i].ID] = max(float64(all[i].Lag), fading*s.peaks[all[i].ID])
-	}
 }
 
 func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui.Row {
@@ -105,7 +94,8 @@ const lagCell = 2 * time.Second
 
 func (s *Screen) drawGroups(f parts.Frame) string {
 	pane := ui.Titled("Lag")
-	pane.Note = ui.Styled(themes.Faint, "unread records")
+	note := func(text string) ui.Line { return ui.Styled(themes.Faint, text) }
+	pane.Note = ui.FirstFitting(f.Width-12, note("records after the last commit"), note("not committed"))
 	pane.Focused = s.focus() == groupsPane
 	return s.drawPane(f, pane, groupsPane, func(p *parts.Sheet) {
 		if s.groups.length() == 0 {

@@ -15,7 +15,7 @@ func (s *Screen) Keys() []ui.Key {
 	if run := s.data.ShownDrill(); run != nil {
 		return s.drillKeys(run)
 	}
-	open := []ui.Key{{Keys: "enter", Does: "open the finding, node, partitions, group or topic", Hint: "open", Act: s.open}}
+	open := []ui.Key{{Keys: "enter", Does: "open the finding, node, report, partitions, group or topic", Hint: "open", Act: s.open}}
 	if s.focus() == findingsPane {
 		return slices.Concat(open, s.findingKeys(), s.listKeys(), s.nodeKeys(), s.clusterKeys(), s.cursorKeys())
 	}
@@ -26,6 +26,8 @@ func (s *Screen) open() []ui.Request {
 	switch name := s.Selection(); {
 	case s.finding() != nil:
 		return openSubject(s.data, s.finding())
+	case s.focus() == partitionsPane && !slices.Contains(s.states.Open(), name):
+		return open(parts.FaultScreen, name)
 	case s.focus() == partitionsPane:
 		return open(parts.PartitionsScreen, name)
 	case s.focus() == groupsPane:
@@ -123,7 +125,7 @@ func repairable(findings []*admin.Finding) *admin.Finding {
 func (s *Screen) findingKeys() []ui.Key {
 	evidence := ui.Key{Keys: "d", Does: "show the evidence of the finding, and advice"}
 	repair := ui.Key{Keys: "e", Does: "repair the finding: skip the record, end the transaction, or elect leaders", Task: ui.Changing}
-	mute := ui.Key{Keys: "h", Was: "m", Does: "mute the finding for this cluster, or unmute it"}
+	mute := ui.Key{Keys: "h", Does: "mute the finding for this cluster, or unmute it"}
 	if len(s.attention.selected()) == 0 {
 		keys := []ui.Key{evidence, repair, mute}
 		for i := range keys {
@@ -166,7 +168,7 @@ func (s *Screen) findingKeys() []ui.Key {
 // listKeys returns the keys that choose which findings are listed.
 func (s *Screen) listKeys() []ui.Key {
 	a := &s.attention
-	all := ui.Key{Keys: "A", Was: "a", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
+	all := ui.Key{Keys: "A", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
 	switch {
 	case a.fillsScreen():
 		all.Hint = "overview"
@@ -175,13 +177,13 @@ func (s *Screen) listKeys() []ui.Key {
 	}
 	return []ui.Key{
 		all,
-		{Keys: "H", Was: "v", Does: "show or hide muted findings", Act: func() []ui.Request {
+		{Keys: "H", Does: "show or hide muted findings", Act: func() []ui.Request {
 			a.showMuted = !a.showMuted
 			s.choose(findingsPane)
 			a.fill(s.data)
 			return nil
 		}},
-		{Was: "i", Does: "show what is not checked yet", Act: s.showUnjudged},
+		{Does: "show what is not checked yet", Act: s.showUnjudged},
 	}
 }
 

@@ -1,8 +1,6 @@
 package overview
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
 	"kdrill/internal/human"
@@ -22,11 +20,10 @@ func (by leadersByBroker) add(broker int32, before, now int) {
 	by[broker] = leaders{by[broker].before + before, by[broker].now + now}
 }
 
-// countLeaders also returns how many partitions have another leader.
-func countLeaders(d *parts.Data) (by leadersByBroker, moved int) {
-	by = leadersByBroker{}
+func countLeaders(d *parts.Data) leadersByBroker {
+	by := leadersByBroker{}
 	if d.Snapshot == nil {
-		return by, 0
+		return by
 	}
 	for id, load := range d.Snapshot.Loads() {
 		by.add(id, load.Leads, load.Leads)
@@ -35,7 +32,7 @@ func countLeaders(d *parts.Data) (by leadersByBroker, moved int) {
 		by.add(id, -load.Leads, -load.Leads)
 	}
 	if d.Story == nil && d.Predicted == nil {
-		return by, 0
+		return by
 	}
 	for _, t := range d.Snapshot.Topics {
 		if t.Internal {
@@ -50,12 +47,9 @@ func countLeaders(d *parts.Data) (by leadersByBroker, moved int) {
 			by.add(p.Leader, -1, -1)
 			by.add(former, 1, 0)
 			by.add(present, 0, 1)
-			if present >= 0 {
-				moved++
-			}
 		}
 	}
-	return by, moved
+	return by
 }
 
 func (by leadersByBroker) of(brokers []parts.Node) (all leaders) {
@@ -82,28 +76,4 @@ func (l leaders) bar(most, width int) ui.Line {
 	kept := max(min(cells(l.before), all), 0)
 	line := ui.Styled(themes.Accent, strings.Repeat(themes.Filled, kept)).Add(themes.Changed, strings.Repeat(themes.Filled, all-kept))
 	return line.Add(themes.Border, strings.Repeat(themes.Dot, width-all))
-}
-
-// drawTakeover shows where the load of the failed brokers went. It replaces the list of changes if there are too many to read.
-func (s *Screen) drawTakeover(f parts.Frame) string {
-	gain := func(n parts.Node) int { return s.leaders[n.ID].now - s.leaders[n.ID].before }
-	takers := slices.DeleteFunc(slices.Clone(s.brokers), func(n parts.Node) bool { return gain(n) <= 0 })
-	slices.SortStableFunc(takers, func(a, b parts.Node) int { return cmp.Compare(gain(b), gain(a)) })
-	pane := ui.Titled("Leaders and ISR")
-	moved := ui.Styled(themes.Dim, human.Count(int64(s.moved))+" moved")
-	pane.Note = ui.FirstFitting(f.Width-24, slices.Clone(moved).Dim(" to "+human.Counted(len(takers), "broker")), moved)
-	pane.Footer = describeReplication(&f.Data)
-	takers = takers[:min(len(takers), max(f.Height-ui.Border, 0))]
-	most, nameWidth, countWidth := 0, 0, 0
-	for _, n := range takers {
-		most = max(most, s.leaders[n.ID].now)
-		nameWidth = max(nameWidth, len(n.Name)+2)
-		countWidth = max(countWidth, s.leaders[n.ID].line().Width()+2)
-	}
-	var lines []ui.Line
-	for _, n := range takers {
-		bar := s.leaders[n.ID].bar(most, max(f.Width-ui.Margin-nameWidth-countWidth, 0))
-		lines = append(lines, slices.Concat(ui.Plain(ui.Fit(n.Name, nameWidth, false)), bar.Gap(2), s.leaders[n.ID].line()))
-	}
-	return pane.Lines(f.Area(), lines...)
 }

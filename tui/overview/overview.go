@@ -34,7 +34,7 @@ type Screen struct {
 	choice     int // the answer under the cursor, while a drill asks
 	attention  attention
 	nodes      list
-	partitions list // a row for each state that partitions are in
+	partitions list // a row for each answer, and for each state that partitions are in
 	groups     list // the worst
 	topics     list // the busiest
 
@@ -44,12 +44,11 @@ type Screen struct {
 	cardTopics []*admin.Topic
 	readRate   string     // it lasts as long as snapshots share their groups
 	meaning    fault.Fact // of the state after a fault
-	states     states
-	peaks      map[string]float64 // of the lags, by group
+	states     failover.States
 	leaders    leadersByBroker
-	moved      int // partitions with another leader than before the fault
 	changes    []failover.Change
-	usage      ui.Line // the disk and the memory that all nodes use
+	waves      []failover.Wave // the same changes, folded
+	usage      ui.Line         // the disk and the memory that all nodes use
 }
 
 var _ interface {
@@ -168,11 +167,12 @@ func (s *Screen) Update(msg any) []ui.Request {
 	s.fillGroups(d)
 	s.fillTopics(d)
 	if d.Snapshot != s.data.Snapshot || !parts.SameEvents(s.data.Events, d.Events) || !isSameStory(d.Story, s.data.Story) {
-		s.leaders, s.moved = countLeaders(&d)
+		s.leaders = countLeaders(&d)
 	}
 	s.fillNodes(d)
 	if !parts.SameEvents(s.data.Events, d.Events) {
 		s.changes = failover.Changes(d.Events, mostChanges)
+		s.waves = failover.Waves(d.Events, d.Snapshot, mostChanges/4)
 	}
 	s.data = d
 	s.fillStates()

@@ -2,7 +2,6 @@ package overview
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -74,16 +73,6 @@ func TestAnEnlargedCardListsItsReplicasWithTheWorstFirst(t *testing.T) {
 	data.Snapshot.Topics = []*admin.Topic{orders}
 	s := New()
 	s.Update(data)
-	card := s.drawCard(uitest.Frame(data, data.Columns, 20), s.brokers[0], data.Columns)
+	card := s.drawCard(uitest.Frame(data, data.Columns, 20), s.brokers[0], data.Columns, true)
 	uitest.Golden(t, "enlarged-card", themes.New(themes.Dark), data.Columns, 20, card)
-}
-
-func TestOverlappingFaultsOfVotersLoseTheMajority(t *testing.T) {
-	const s = time.Second
-	away := []period{{0, 30 * s}, {5 * s, 20 * s}, {25 * s, 40 * s}}
-	for size, want := range map[int][]period{3: {{5 * s, 20 * s}, {25 * s, 30 * s}}, 5: nil} {
-		if got := minorityPeriods(away, size); !slices.Equal(got, want) {
-			t.Errorf("%d voters: %v, want %v", size, got, want)
-		}
-	}
 }

@@ -15,6 +15,9 @@ import (
 func (s *Screen) racksSlot(f parts.Frame) ui.Slot {
 	cells := len(s.rackLines(f.In(f.Area().Inside()), max(f.Height/5, 3)))
 	rows := min(max(f.Height/10-1, 1), len(s.brokers))
+	if fitsAll := ui.Border+cells+len(s.brokers) <= f.Height*3/10; fitsAll {
+		rows = len(s.brokers)
+	}
 	height := min(ui.Border+cells+rows, max(f.Height/2, leastPane))
 	return place(f, height, func(in parts.Frame) string { return s.drawRacks(in, cells) })
 }
@@ -89,7 +92,7 @@ func (s *Screen) rackLines(f parts.Frame, most int) []ui.Line {
 
 // loadLines returns nil if the cells of a rack leave no room for its leaders.
 func (s *Screen) loadLines(f parts.Frame, racks []rack, size cellSize) (lines []ui.Line) {
-	const leastBar, countWidth = 5, len("leads 1,000 > 1,000  ")
+	const leastBar, maxBar, countWidth = 5, 40, len("leads 1,000 > 1,000  ")
 	labelWidth, cellsEnd, most := 0, 0, 0
 	for _, r := range racks {
 		labelWidth = max(labelWidth, ui.Width(r.label))
@@ -100,7 +103,7 @@ func (s *Screen) loadLines(f parts.Frame, racks []rack, size cellSize) (lines []
 		cellsEnd = max(cellsEnd, line.Width()+1)
 		lines = append(lines, line)
 	}
-	barWidth := f.Width - cellsEnd - countWidth - 1
+	barWidth := min(f.Width-cellsEnd-countWidth-1, maxBar)
 	if barWidth < leastBar {
 		return nil
 	}

@@ -32,7 +32,7 @@ func twoFaults() parts.Data {
 	failing := []admin.TopicPartition{{Topic: "strict"}, {Topic: "wide"}, {Topic: "wide", Partition: 1}}
 	for _, step := range [][2]int{{-1, 0}, {0, 1}, {32, 3}, {40, 0}} {
 		troubles := admin.Troubles{{Condition: admin.TooFewInSync, Partitions: failing[:step[1]]}}
-		d.Outages = d.Outages.With(&admin.Snapshot{}, troubles, begin.Add(time.Duration(step[0])*time.Second))
+		d.Outages = d.Outages.With(d.Snapshot, troubles, begin.Add(time.Duration(step[0])*time.Second))
 	}
 	var clocks []recovery.Clock
 	for i, after := range []time.Duration{0, 32 * time.Second} {
@@ -46,10 +46,11 @@ func twoFaults() parts.Data {
 	return d
 }
 
-func TestARowGivesEachDurationItsPartitionsAndItsFault(t *testing.T) {
+func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	screen := draw(twoFaults(), 120, 32)
 	for _, want := range []string{
-		"3: strict/0, wide/0,1  up to 40.0 s in all", "1 for 40.0 s after broker-1 killed", "2 for 8.0 s after broker-2 killed",
+		"▼1 broker-1 killed  1 of 9 partitions took no writes for 40.0 s: below min ISR",
+		"▼2 broker-2 killed  2 of 9 partitions took no writes for 8.0 s: below min ISR",
 	} {
 		if !strings.Contains(screen, want) {
 			t.Errorf("%q is missing:\n%s", want, screen)
@@ -64,7 +65,7 @@ func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
 	d.Observe(&silent, d.Now)
 	d.Now = d.Now.Add(5 * time.Second)
 	screen := draw(d, 120, 32)
-	if !regexp.MustCompile(`unknown +█+ +9 partitions in 3 topics`).MatchString(screen) || strings.Contains(screen, "work") {
+	if !regexp.MustCompile(`unknown +\S+ +9 now`).MatchString(screen) || strings.Contains(screen, "work") {
 		t.Error(screen)
 	}
 }

@@ -20,7 +20,11 @@ func (s *Screen) stripSlot(f parts.Frame, hiddenTopics int) ui.Slot {
 		height = 2
 	}
 	return ui.Slot{Least: height, Draw: func(a ui.Area) string {
-		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, describeSpare(f.Data), legends(f.Data, hiddenTopics))
+		spare := describeSpare(f.Data)
+		if isGoodNews := len(spare) > 0 && spare[0].Role == themes.Dim; isGoodNews && !f.Wide() { // the legend matters more
+			spare = nil
+		}
+		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, spare, legends(f.Data, hiddenTopics))
 		isOnClient := slices.ContainsFunc(s.clients, func(n parts.Node) bool { return s.isSelected(n.Name) })
 		p := &parts.Sheet{Frame: f.In(a)}
 		switch {
@@ -50,10 +54,14 @@ func legends(d parts.Data, hiddenTopics int) []ui.Line {
 	if d.Story != nil || d.Predicted != nil {
 		short = parts.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.Out)
 	}
-	all := []ui.Line{whole, short, short[:5], nil}
+	shortest := parts.Legend(parts.Leads, parts.InSync)
+	if d.Story != nil || d.Predicted != nil {
+		shortest = parts.Legend(parts.Leads, parts.LeadsSinceFailover, parts.Out)
+	}
+	all := []ui.Line{whole, short, shortest, short[:5], nil}
 	if hiddenTopics > 0 {
 		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
-		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), more}, all...)
+		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), slices.Concat(more, shortest)}, all...)
 	}
 	return all
 }
@@ -79,7 +87,7 @@ func describeSpare(d parts.Data) ui.Line {
 	case q.Serving == q.Needed:
 		return ui.Styled(themes.Dim, "all are needed")
 	default:
-		return ui.Styled(themes.Dim, human.Count(int64(q.Serving-q.Needed))+" may fail")
+		return ui.Styled(themes.Dim, "survives "+human.Plural(q.Serving-q.Needed, "failure"))
 	}
 }
 
@@ -131,6 +139,9 @@ func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
 	chip := ui.Line{glyph}
 	if f.Wide() || isClient || s.isSelected(n.Name) {
 		chip = chip.Text(" " + name)
+	}
+	if status, _ := f.Node(n.Name); status.Group != "" && !status.Demo && f.Wide() { // the lag and the waits have only its group
+		chip = chip.Dim(" in " + ui.Clean(status.Group))
 	}
 	if state.Role != themes.Dim && f.Wide() {
 		chip = chip.Add(state.Role, " "+state.Text)

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -20,9 +20,14 @@ func hasTraffic(d parts.Data) bool {
 func (s *Screen) drawTraffic(f parts.Frame) string {
 	pane := ui.Titled("Traffic")
 	pane.Focused = s.focus() == topicsPane
-	pane.Footer = describeWorking(&f.Data)
+	if n := f.Snapshot.PartitionCount() - failover.InternalTotals(f.Snapshot).Partitions; n > 0 {
+		pane.Footer = ui.Styled(themes.Dim, human.Counted(n, "partition"))
+	}
 	if len(f.Rates[""]) > 0 {
-		pane.Note = describeWritten(&f.Data).Dim("   read ").Text(s.readRate)
+		pane.Note = ui.Styled(themes.Dim, "written ").Text(human.Rate(f.Rates[""][len(f.Rates[""])-1]))
+		if s.readRate != human.Unknown {
+			pane.Note = pane.Note.Dim("   read ").Text(s.readRate)
+		}
 		pane.Note = ui.FirstFitting(f.Width-16, slices.Concat(pane.Note, s.usage), pane.Note)
 	}
 	topics := ui.Slot{Least: topicsWidth(f.Width), Draw: f.Draws(s.drawTopics)}
@@ -31,16 +36,6 @@ func (s *Screen) drawTraffic(f parts.Frame) string {
 		s.choose(topicsPane)
 		return nil
 	})
-}
-
-// describeWritten returns the latest rate. It exceeds the rate that the user has asked a writer for if that writer also probes.
-func describeWritten(d *parts.Data) ui.Line {
-	rates := d.Rates[""]
-	line := ui.Styled(themes.Dim, "written ").Text(human.Rate(rates[len(rates)-1]))
-	if d.Status != nil && slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Probes && n.PID > 0 }) {
-		return line.Dim(" with probes")
-	}
-	return line
 }
 
 func drawRates(f parts.Frame) string {

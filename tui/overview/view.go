@@ -19,7 +19,7 @@ const fivePlacesHeight = 26
 // never on its health.
 type places struct {
 	brokers, axis, changes int
-	attention              int // 0 if the findings share a frame with the changes
+	attention              int // 1 for a line without a frame; 0 if the findings share a frame with the changes
 }
 
 func placesIn(f parts.Frame, brokers ui.Slot) places {
@@ -27,8 +27,10 @@ func placesIn(f parts.Frame, brokers ui.Slot) places {
 	p := places{brokers: brokers.Least}
 	rest := f.Height - p.brokers
 	if f.Height < fivePlacesHeight {
-		p.changes = max(rest*3/8, leastPane)
-		p.axis = rest - p.changes
+		const leastAxis = ui.Border + 5 // two answers, the faults, the states and the scale
+		p.attention = min(max(rest-leastAxis-leastPane, 0), 1)
+		p.changes = max((rest-p.attention)/3, leastPane)
+		p.axis = rest - p.changes - p.attention
 		if p.axis < leastPane+1 {
 			return places{brokers: p.brokers, axis: rest}
 		}
@@ -73,7 +75,7 @@ func (s *Screen) View(f parts.Frame) string {
 	}
 	if f.Predicted != nil {
 		predicted := *s
-		predicted.leaders, predicted.moved = countLeaders(&f.Data)
+		predicted.leaders = countLeaders(&f.Data)
 		s = &predicted
 	}
 	brokers := s.brokersSlot(f)
@@ -105,13 +107,15 @@ func (s *Screen) drawAxisPlace(f parts.Frame) string {
 }
 
 // hasFailover reports whether the time axis has a fault or failing partitions to show.
-func (s *Screen) hasFailover() bool { return !s.states.begin.IsZero() }
+func (s *Screen) hasFailover() bool { return !s.states.Begin().IsZero() }
 
-// changesSlot has the changes of leaders and ISRs beside the lag. A small screen has the findings in their frame, if those matter more.
+// changesSlot has the changes of leaders and ISRs beside the lag. The smallest screens have the findings in their frame, if those matter more.
 func (s *Screen) changesSlot(f parts.Frame, p places) ui.Slot {
 	left, share := s.drawChanges, 1
-	if p.attention == 0 {
+	if p.attention <= 1 {
 		share = 2
+	}
+	if p.attention == 0 {
 		isFailingOver := f.Story != nil && f.Story.Open()
 		if s.focus() == findingsPane || len(s.attention.trouble) > 0 || !isFailingOver && !s.attention.isEmpty() {
 			left = s.drawFindings
@@ -130,7 +134,11 @@ func (s *Screen) brokersSlot(f parts.Frame) ui.Slot {
 	}
 	cards := s.cardsSlot(f, perRow)
 	rows := (len(s.brokers) + perRow - 1) / perRow
-	strip := s.stripSlot(f, s.ownTopics-(cards.Least/rows-leastPane))
+	topicLines := cards.Least/rows - leastPane
+	if f.Height < fivePlacesHeight {
+		topicLines++
+	}
+	strip := s.stripSlot(f, s.ownTopics-topicLines)
 	return ui.Slot{Least: cards.Least + strip.Least, Draw: func(a ui.Area) string { return ui.Rows(a, cards, strip) }}
 }
 

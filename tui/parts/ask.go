@@ -261,7 +261,7 @@ func TopicKeys(d Data, topics []string) []ui.Key {
 		some, truncate = d.Access.NoWrites, "truncate: delete all records of the marked topics, but keep the topics"
 	}
 	return []ui.Key{
-		{Does: truncate, Task: ui.Changing, Not: some, Act: func() []ui.Request { return Truncate(topics) }},
+		{Does: truncate, Destroys: true, Task: ui.Changing, Not: some, Act: func() []ui.Request { return Truncate(topics) }},
 		{Does: "copy its records to another topic", Task: ui.Changing, Not: one, Act: func() []ui.Request { return CopyRecords(d, topic, "") }},
 		{Does: "clone: create a topic with the same settings", Task: ui.Changing, Not: one, Act: func() []ui.Request { return Clone(d, topic) }},
 	}

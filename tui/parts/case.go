@@ -1,11 +1,16 @@
 package parts
 
 import (
+	"slices"
+
+	"kdrill/admin/outage"
+	"kdrill/admin/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/ui"
 )
 
@@ -32,21 +37,47 @@ func VerdictRole(o measure.Outcome) themes.Role {
 	return themes.Accent
 }
 
-// Lanes adds a pane with the events of a case side by side.
-func (d *Detail) Lanes(title string, c play.Case) {
-	from, to := c.Span(d.Now)
-	chart := Lanes{Lanes: c.Lanes(d.Now), From: from, To: to}
+// CaseChart adds a pane with the answers to the faults of a case, and their chart.
+func (d *Detail) CaseChart(title string, c play.Case) { d.caseChart(title, c, true) }
+
+// FaultChart is [Detail.CaseChart] for a page that already begins with the answer.
+func (d *Detail) FaultChart(title string, c play.Case) { d.caseChart(title, c, false) }
+
+func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
+	_, until := c.Span(d.Now)
+	var measured []waits.Wait
+	if c.Measured != nil {
+		measured = c.Stalls
+	}
 	pane := ui.Titled(title)
-	pane.Footer = chart.Legend().Cut(d.Width - ui.Margin - 1)
 	if last := len(c.Steps) - 1; c.Ended.IsZero() && last >= 0 {
 		pane.Note = ui.Styled(themes.Dim, c.Steps[last].Text)
 	}
-	d.Chart(pane, WidePane, len(chart.Lanes)+1, func(p *Sheet) {
-		if len(chart.Lanes) == 0 {
-			p.Note(themes.Dim, "nothing happened to nodes, partitions or groups")
-			return
+	outages := c.Outages
+	if c.Ended.IsZero() {
+		outages = d.Outages
+	}
+	chart := failover.ChartOf(c.Timeline, outages, measured, until)
+	if chart == nil {
+		d.Chart(pane, WidePane, 1, func(p *Sheet) { p.Note(themes.Dim, "No fault has happened.") })
+		return
+	}
+	chart.Traffic = d.Traffic
+	if !hasAnswers {
+		chart.Answers = nil
+	}
+	for i := range chart.Answers {
+		shown := &chart.Answers[i]
+		if saved := slices.IndexFunc(c.Answers, func(a play.Answer) bool { return a.Fault == shown.Names[0] }); saved >= 0 {
+			shown.Words = outage.Words{Main: c.Answers[saved].Text}
+			c.Answers = c.Answers[saved+1:]
 		}
-		p.Lines(chart.Lines(p.Width-1, p.Height)...)
+	}
+	const maxLines = 16
+	d.Chart(pane, WidePane, len(chart.Lines(d.Width-ui.Margin, maxLines)), func(p *Sheet) {
+		for _, line := range chart.Lines(p.Width-2, p.Height) {
+			p.Lines(append(ui.Line{}.Gap(1), line...))
+		}
 	})
 }
 

@@ -23,7 +23,7 @@ func (d Demo) Line() shell.Line {
 
 // DemoKey returns the action that starts the demo, or removes it, after a question.
 func DemoKey(d Data) ui.Key {
-	k := ui.Key{Was: "N", Does: "start a small shop with a problem to find, or remove it", Task: ui.Changing}
+	k := ui.Key{Does: "start a small shop with a problem to find, or remove it", Task: ui.Changing}
 	if d.Status == nil || d.Status.Attached != nil {
 		k.Not = "the demo runs only on clusters that kdrill started"
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/cluster"
 )
 
 // FindingLists has the findings of a judgement after the user's mutes, the worst first. Screens share the lists, and must not change them.
@@ -17,9 +18,10 @@ type FindingLists struct {
 
 // FindingCache keeps the last result of [Data.Findings]. Many frames share a judgement, which may have thousands of findings.
 type FindingCache struct {
-	all   []admin.Finding
-	mutes admin.Mutes
-	lists FindingLists
+	harmed []string
+	all    []admin.Finding
+	mutes  admin.Mutes
+	lists  FindingLists
 }
 
 // Findings returns the findings of the snapshot.
@@ -29,18 +31,35 @@ func (d Data) Findings() FindingLists {
 	}
 	all := d.Snapshot.Judgement.Findings
 	mutes := slices.Concat(d.Muted, d.SharedMutes)
+	harmed := d.harmedByUser()
 	cache := d.FindingCache
 	if cache == nil {
-		return listFindings(all, mutes)
+		return listFindings(all, mutes, harmed)
 	}
 	isSameJudgement := len(all) == len(cache.all) && &all[0] == &cache.all[0]
-	if !isSameJudgement || !slices.Equal(mutes, cache.mutes) {
-		*cache = FindingCache{all, mutes, listFindings(all, mutes)}
+	if !isSameJudgement || !slices.Equal(mutes, cache.mutes) || !slices.Equal(harmed, cache.harmed) {
+		*cache = FindingCache{all: all, mutes: mutes, harmed: harmed, lists: listFindings(all, mutes, harmed)}
 	}
 	return cache.lists
 }
 
-func listFindings(all []admin.Finding, mutes admin.Mutes) FindingLists {
+// harmedByUser returns the brokers in the shown story whose faults the user has caused.
+func (d Data) harmedByUser() (names []string) {
+	for i := 0; d.Story != nil && i < len(d.Story.All); i++ {
+		if c := &d.Story.All[i]; c.Broker >= 0 && !c.Marked() && c.Fault.By != cluster.Itself {
+			names = append(names, c.Fault.Subject)
+		}
+	}
+	return names
+}
+
+// isExpected reports whether a risk only repeats what the user has just done to some brokers.
+func isExpected(f *admin.Finding, harmed []string) bool {
+	hasMovedLeaders := f.Kind == admin.Skewed && f.Remedy == admin.RemedyElect && len(harmed) > 0
+	return !f.Urgent && (hasMovedLeaders || f.Kind == admin.Down && slices.Contains(harmed, f.Subject))
+}
+
+func listFindings(all []admin.Finding, mutes admin.Mutes, harmed []string) FindingLists {
 	l := FindingLists{
 		Shown:    make([]*admin.Finding, 0, len(all)),
 		ByGroup:  map[string][]*admin.Finding{},
@@ -48,6 +67,9 @@ func listFindings(all []admin.Finding, mutes admin.Mutes) FindingLists {
 	}
 	for i := range all {
 		f := &all[i]
+		if isExpected(f, harmed) {
+			continue
+		}
 		if mutes.Match(f) != "" {
 			l.Muted = append(l.Muted, f)
 			continue

@@ -124,7 +124,7 @@ func repeated(events []admin.Event, shown func(admin.Event) bool) map[int]Run {
 	}
 	for i := range events {
 		e := &events[i]
-		if e.Kind != admin.KindGroup || e.New == "gone" || strings.HasPrefix(e.New, "broker-") || !shown(*e) {
+		if e.Kind != admin.KindGroup || e.New == "gone" || admin.ParseBroker(e.New) >= 0 || !shown(*e) {
 			continue
 		}
 		run := open[e.Subject]
@@ -271,7 +271,7 @@ func DescribeAll(events []admin.Event) EventText {
 
 // ofBroker reports whether an event says that a broker answers, or does not.
 func ofBroker(e admin.Event) bool {
-	return e.Kind == admin.KindObserver && strings.HasPrefix(e.Subject, "broker-")
+	return e.Kind == admin.KindObserver && e.Broker() >= 0
 }
 
 // silences returns the events of brokers that no longer answer.

@@ -3,31 +3,32 @@ package parts
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/waits"
-	"kdrill/cluster/drill/lanes"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/ui"
 )
 
-// MeasuredPager draws the result of a measurement: the verdict, the records, the longest wait and the time axis.
-func MeasuredPager(v *measure.Verdict, events []admin.Event) *ui.Pager {
-	chart := chartOf(v, events)
+// MeasuredPager draws the result of a measurement: the answers to its faults with their chart, the verdict, the records and the
+// longest wait.
+func MeasuredPager(v *measure.Verdict, d *Data) *ui.Pager {
+	chart := chartOf(v, d)
 	return &ui.Pager{Title: "Result of the measurement", Copy: v.String(), Lines: func(width int) []ui.Line {
-		lines := slices.Concat(Conclude(v).Wrap(width), []ui.Line{nil}, countRecords(v).Wrap(width))
+		var lines []ui.Line
+		if chart != nil {
+			const maxLines = 8
+			lines = append(chart.Lines(width, maxLines), nil)
+		}
+		lines = slices.Concat(lines, Conclude(v).Wrap(width), countRecords(v).Wrap(width))
 		if !v.NoWriter && !v.NoProbe {
 			const probes = "The topic has more records: probes, which test when the cluster accepts writes."
 			lines = append(lines, ui.Wrap(themes.Dim, probes, width)...)
 		}
 		lines = append(lines, describeLongestWait(v, width)...)
-		if len(chart.Lanes) > 0 {
-			const mostLines = 12
-			lines = slices.Concat(lines, []ui.Line{nil}, chart.Lines(width, mostLines), chart.Legend().Wrap(width))
-		}
 		for _, p := range v.Programs {
 			lines = append(lines, ui.Wrap(themes.Dim, p.String(), width)...)
 		}
@@ -100,28 +101,16 @@ func describeLongestWait(v *measure.Verdict, width int) []ui.Line {
 	return lines
 }
 
-// chartOf returns the lanes of the time in which records were written, or only of the time around its faults and waits.
-func chartOf(v *measure.Verdict, events []admin.Event) Lanes {
+// chartOf returns the chart of the faults that began while records were written, or nil.
+func chartOf(v *measure.Verdict, d *Data) *failover.Chart {
 	if len(v.Writes) < 2 {
-		return Lanes{}
+		return nil
 	}
-	from, to := v.Writes[0].At, v.Writes[len(v.Writes)-1].At
-	var moments []time.Time
-	for _, w := range v.Stalls {
-		moments = append(moments, w.From, w.End())
+	from := v.Writes[0].At
+	events := slices.DeleteFunc(slices.Clone(d.Events), func(e admin.Event) bool { return e.At.Before(from) })
+	chart := failover.ChartOf(events, d.Outages, v.Stalls, d.Now)
+	if chart != nil {
+		chart.Traffic = d.Traffic
 	}
-	var ofFaults []admin.Event
-	for _, e := range events {
-		if e.Fault != "" && !e.Internal() && e.At.After(from) && e.At.Before(to) {
-			ofFaults = append(ofFaults, e)
-			moments = append(moments, e.At)
-		}
-	}
-	if len(moments) > 0 {
-		from = slices.MinFunc(moments, time.Time.Compare).Add(-time.Second)
-		to = slices.MaxFunc(moments, time.Time.Compare).Add(time.Second)
-	}
-	writes := lanes.Writes(v.Writes, from, to)
-	writes.Name = "time per write"
-	return Lanes{Lanes: append(lanes.Of(ofFaults, v.Stalls, from, to), writes), From: from, To: to}
+	return chart
 }

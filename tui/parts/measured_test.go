@@ -25,7 +25,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 		"Not everything could be checked. It was paused.": {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
 	} {
 		text := ""
-		for _, line := range MeasuredPager(&v, nil).Lines(80) {
+		for _, line := range MeasuredPager(&v, &Data{}).Lines(80) {
 			text += line.String() + "\n"
 		}
 		for want := range strings.SplitSeq(wanted, "|") {

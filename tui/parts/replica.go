@@ -76,6 +76,8 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 		return Out
 	case isInSync:
 		return InSync
+	case slices.Contains(p.OfflineReplicas, broker): // its log directory has failed
+		return Out
 	case p.Offline(), isCutFromLeader(d.Snapshot, b, p): // there is no leader to catch up with
 		return Out
 	case !p.UnderReplicated() && p.Adding == 0:

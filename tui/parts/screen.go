@@ -110,6 +110,8 @@ type Data struct {
 	Rates map[string][]float64
 	// RateTimes has the times of those snapshots. Its last one belongs to the last value of each list.
 	RateTimes []time.Time
+	// Traffic has the sum of the rates for a longer time, for the chart of a fault.
+	Traffic []failover.Sample
 	// ClientRates is like Rates, for the clients of the proxy.
 	ClientRates map[apps.Identity][]float64
 	// Lags has the lag of each group since the console opened, the oldest first. Each value lasts until the next one.

@@ -117,10 +117,10 @@ func (d *Data) FaultLine() ui.Line {
 	case c.Returned > 0 && c.Broker >= 0:
 		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
 	}
-	if d.Story.Effects == "" || c.Late {
+	if c.Late || !c.IsOfCluster() {
 		return line
 	}
-	return line.Gap(3).Text(d.Story.Effects)
+	return line.Gap(3).Text(c.Words(now).Main)
 }
 
 // ShownOutages returns the history until the shown step of a fault, or else all of it.

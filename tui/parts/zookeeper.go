@@ -11,20 +11,20 @@ import (
 // ZooKeeperKeys open the other screens of the ZooKeeper tab. The next one has a key.
 func ZooKeeperKeys(d Data, here ui.ScreenName) []ui.Key {
 	type view struct {
-		screen          ui.ScreenName
-		was, what, hint string
-		not             string
+		screen     ui.ScreenName
+		what, hint string
+		not        string
 	}
 	views := []view{
-		{CoordinatorsScreen, "i", "the ZooKeeper nodes, with their roles and progress", "members", ""},
-		{ZnodesScreen, "b", "the znodes", "znodes", NoZooKeeper(d)},
-		{SessionsScreen, "o", "the sessions and their owners", "sessions", NoZooKeeper(d)},
+		{CoordinatorsScreen, "the ZooKeeper nodes, with their roles and progress", "members", ""},
+		{ZnodesScreen, "the znodes", "znodes", NoZooKeeper(d)},
+		{SessionsScreen, "the sessions and their owners", "sessions", NoZooKeeper(d)},
 	}
 	at := slices.IndexFunc(views, func(v view) bool { return v.screen == here })
 	var keys []ui.Key
 	for _, v := range slices.Concat(views[at+1:], views[:at]) {
 		keys = append(keys, ui.Key{
-			Was: v.was, Does: "switch to " + v.what, Hint: v.hint, Not: v.not, Else: true,
+			Does: "switch to " + v.what, Hint: v.hint, Not: v.not, Else: true,
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: v.screen}} },
 		})
 	}

@@ -27,10 +27,10 @@ func (s *Screen) Keys() []ui.Key {
 	page := max(s.data.Page-framing, 1)
 	keys := []ui.Key{
 		{
-			Keys: "right", Was: "l", Does: "what if the next rack, broker or host dies? Nothing is changed", Hint: "what if",
+			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Hint: "what if",
 			Act: func() []ui.Request { return s.turn(1) },
 		},
-		{Keys: "left", Was: "h", Does: "what if the previous one dies?", Act: func() []ui.Request { return s.turn(-1) }},
+		{Keys: "left", Does: "what if the previous one dies?", Act: func() []ui.Request { return s.turn(-1) }},
 	}
 	return append(append(keys, s.faultKeys()...),
 		ui.Key{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: func() []ui.Request {

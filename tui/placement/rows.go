@@ -132,11 +132,11 @@ var concernOfFate = [...]concern{
 }
 
 // concernNow returns the most important fact about the present state of a partition.
-func (s *Screen) concernNow(t *admin.Topic, p *admin.Partition) concern {
-	switch {
+func (s *Screen) concernNow(states admin.States, t *admin.Topic, p *admin.Partition) concern {
+	switch state := states.Of(t, p); {
 	case p.Offline():
 		return offline
-	case len(p.ISR) < t.Needs(p):
+	case state.Condition.Fails():
 		return noWrites
 	}
 	if len(s.moved) > 0 {
@@ -161,6 +161,7 @@ func (s *Screen) fill() {
 		return
 	}
 	loss := s.loss()
+	states := s.data.Snapshot.States()
 	s.cost, s.quorum = admin.Cost{}, loss.Quorum
 	var lists [concerns][2][]row
 	for i, t := range s.data.Snapshot.Topics {
@@ -182,7 +183,7 @@ func (s *Screen) fill() {
 				s.cost.Add(t, p, e)
 				c = concernOfFate[e.Fate]
 			} else {
-				c = s.concernNow(t, p)
+				c = s.concernNow(states, t, p)
 			}
 			if worst = min(worst, c); !s.byTopic {
 				add(c, j)

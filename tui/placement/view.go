@@ -346,11 +346,12 @@ func (s *Screen) topicCell(partitions []admin.Partition, broker int32, width int
 
 func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
 	var counts [concerns]int
+	states := s.data.Snapshot.States()
 	for i := range t.Partitions {
 		if p := &t.Partitions[i]; s.supposes() {
 			counts[concernOfFate[loss.Effect(t, p).Fate]]++
 		} else {
-			counts[s.concernNow(t, p)]++
+			counts[s.concernNow(states, t, p)]++
 		}
 	}
 	var texts []string
@@ -411,10 +412,14 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 
 // resultNow describes the present state of a partition.
 func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time) ui.Line {
-	switch s.concernNow(t, p) {
+	states := s.data.Snapshot.States()
+	switch s.concernNow(states, t, p) {
 	case offline:
 		return ui.Styled(themes.Bad, "OFFLINE")
 	case noWrites:
+		if c := states.Of(t, p).Condition; c != admin.TooFewInSync {
+			return ui.Styled(themes.Bad, "NO WRITES").Dim("  " + c.Words(1))
+		}
 		return ui.Styled(themes.Bad, "NO WRITES").Dim(inSync(len(p.ISR), t.Needs(p)))
 	case newLeader:
 		m := s.moved[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]

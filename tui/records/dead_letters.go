@@ -36,7 +36,7 @@ func (s *Screen) deadLetterKeys(r *records.Record) []ui.Key {
 
 func traceKey(r *records.Record) ui.Key {
 	letter, _ := r.DeadLetter()
-	k := ui.Key{Was: "s", Does: "show the stack trace of a dead letter"}
+	k := ui.Key{Does: "show the stack trace of a dead letter"}
 	if letter.Trace == "" {
 		k.Not = "its headers have no stack trace"
 		return k
@@ -77,7 +77,7 @@ func (s *Screen) openWanted() {
 
 func (s *Screen) sendBackKey(act func() []ui.Request) ui.Key {
 	const does = "send dead letters back to their original topics"
-	return ui.Key{Keys: "O", Was: "R", Does: does, Hint: "send back", Task: ui.Changing, Not: s.data.Access.NoWrites, Act: act}
+	return ui.Key{Keys: "O", Does: does, Hint: "send back", Task: ui.Changing, Not: s.data.Access.NoWrites, Act: act}
 }
 
 func (s *Screen) askSendBack(r *records.Record, letter records.DeadLetter) []ui.Request {

@@ -29,11 +29,11 @@ func (s *Screen) Keys() []ui.Key {
 	if s.open && s.selected() != nil { // the list is empty while Refresh reads it again
 		step := func(by int) func() []ui.Request { return func() []ui.Request { return s.choose(s.cursor() + by) } }
 		keys = append(keys,
-			ui.Key{Keys: "right", Was: "l", Does: "next record", Hint: "next", Act: step(1)},
-			ui.Key{Keys: "left", Was: "h", Does: "previous record", Hint: "previous", Act: step(-1)},
+			ui.Key{Keys: "right", Does: "next record", Hint: "next", Act: step(1)},
+			ui.Key{Keys: "left", Does: "previous record", Hint: "previous", Act: step(-1)},
 			ui.Key{Keys: "end G", Does: "last line", Task: ui.Navigating, Act: func() []ui.Request { return s.move(most) }},
 			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: s.closeRecord},
-			ui.Key{Keys: "V", Was: "H", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
+			ui.Key{Keys: "V", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
 				s.raw = !s.raw
 				return nil
 			}},
@@ -61,9 +61,9 @@ func (s *Screen) Keys() []ui.Key {
 	return append(append(keys, s.actions()...),
 		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Hint: "save", Act: s.save},
 		ui.Key{Does: "copy the records to another topic, or those that match", Task: ui.Changing, Not: cmp.Or(s.notMarked(), s.data.Access.NoWrites), Act: func() []ui.Request { return parts.CopyRecords(s.data, s.topic, s.text) }},
-		ui.Key{Keys: "J", Was: "b", Does: "jump: start reading at another place", Hint: "jump", Act: s.askStart},
+		ui.Key{Keys: "J", Does: "jump: start reading at another place", Hint: "jump", Act: s.askStart},
 		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: s.data.Access.NoWrites, Act: s.produce},
-		ui.Key{Was: "v", Does: "choose columns", Act: s.askColumns},
+		ui.Key{Does: "choose columns", Act: s.askColumns},
 		ui.Key{Does: "choose a schema file for the values", Act: s.askSchema},
 		ui.Key{Keys: "f", Does: "follow new records, or pause", Hint: "follow", Act: s.toggleFollow},
 		followKey(s.selected()),
@@ -81,14 +81,14 @@ func (s *Screen) scope() parts.Scope {
 
 func (s *Screen) fieldKeys() []ui.Key {
 	return []ui.Key{
-		{Keys: "right", Was: "l", Does: "next field", Hint: "field", Act: func() []ui.Request { return s.moveField(1) }},
-		{Keys: "left", Was: "h", Does: "previous field", Act: func() []ui.Request { return s.moveField(-1) }},
+		{Keys: "right", Does: "next field", Hint: "field", Act: func() []ui.Request { return s.moveField(1) }},
+		{Keys: "left", Does: "previous field", Act: func() []ui.Request { return s.moveField(-1) }},
 	}
 }
 
 // viewKeys returns the keys that show the records in another way.
 func (s *Screen) viewKeys() []ui.Key {
-	count := ui.Key{Keys: "%", Was: "=", Does: "count the values of the selected field", Hint: "count", Act: s.openValues}
+	count := ui.Key{Keys: "%", Does: "count the values of the selected field", Hint: "count", Act: s.openValues}
 	var keys []ui.Key
 	if r := s.selected(); r != nil {
 		keys = s.deadLetterKeys(r)
@@ -97,7 +97,7 @@ func (s *Screen) viewKeys() []ui.Key {
 	}
 	return slices.Concat(keys, s.fieldKeys(), []ui.Key{
 		count,
-		{Keys: "T", Was: "t", Does: "choose a time in the chart", Hint: "time", Act: s.openStrip},
+		{Keys: "T", Does: "choose a time in the chart", Hint: "time", Act: s.openStrip},
 		{Keys: "V", Does: "raw values or fields", Hint: "raw", Act: func() []ui.Request {
 			s.rawRows = !s.rawRows
 			return nil

@@ -223,7 +223,7 @@ func (s *Search) Keys() []ui.Key {
 		}
 		return append(keys, traceKey(r),
 			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: show(nil)},
-			ui.Key{Keys: "V", Was: "H", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
+			ui.Key{Keys: "V", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
 				s.raw, s.lines = !s.raw, nil
 				return nil
 			}},

@@ -136,9 +136,9 @@ func (s *Screen) stripKeys() []ui.Key {
 	}
 	return []ui.Key{
 		{Keys: "enter", Does: "read from this time", Hint: "read from here", Act: func() []ui.Request { return s.jumpTo(s.strip.period) }},
-		{Keys: "left", Was: "h", Does: "earlier", Hint: "earlier", Act: to(s.strip.period - 1)},
-		{Keys: "right", Was: "l", Does: "later", Hint: "later", Act: to(s.strip.period + 1)},
-		{Keys: "J", Was: "b", Does: "jump to the busiest time", Hint: "busiest", Act: to(slices.Index(counts, slices.Max(counts)))},
+		{Keys: "left", Does: "earlier", Hint: "earlier", Act: to(s.strip.period - 1)},
+		{Keys: "right", Does: "later", Hint: "later", Act: to(s.strip.period + 1)},
+		{Keys: "J", Does: "jump to the busiest time", Hint: "busiest", Act: to(slices.Index(counts, slices.Max(counts)))},
 		{Keys: "g home", Does: "the first time", Task: ui.Navigating, Act: to(0)},
 		{Keys: "G end", Does: "the last time", Task: ui.Navigating, Act: to(len(counts))},
 		back,

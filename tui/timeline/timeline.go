@@ -196,7 +196,7 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 		{
-			Keys: "!", Was: "f", Does: "list the faults, with who had to wait and how long", Hint: "faults",
+			Keys: "!", Does: "list the faults, with who had to wait and how long", Hint: "faults",
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.FaultsScreen}} },
 		},
 		{Keys: "i", Does: "show or hide partitions of internal topics", Hint: "internal", Act: func() []ui.Request {
@@ -204,12 +204,12 @@ func (s *Screen) Keys() []ui.Key {
 			s.fill()
 			return nil
 		}},
-		{Keys: "v", Was: "u", Does: "switch between every event and one line for similar ones", Hint: fold, Act: func() []ui.Request {
+		{Keys: "v", Does: "switch between every event and one line for similar ones", Hint: fold, Act: func() []ui.Request {
 			s.unfolded = !s.unfolded
 			s.fill()
 			return nil
 		}},
-		{Keys: "w", Was: "e", Does: "save these events to a file", Hint: "save", Not: none, Act: s.export},
+		{Keys: "w", Does: "save these events to a file", Hint: "save", Not: none, Act: s.export},
 	}
 	return s.table.With(keys)
 }

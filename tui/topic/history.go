@@ -227,7 +227,7 @@ func describe(e admin.Event, nameWidth int) ui.Line {
 	case admin.KindISR:
 		return line.Dim("ISR "+e.Old+arrow).Add(text.Look, e.New)
 	case admin.KindGroup:
-		if strings.HasPrefix(e.New, "broker-") {
+		if _, next := e.Leaders(); next >= 0 {
 			return line.Dim("coordinator now ").Text(e.New)
 		}
 	}

@@ -267,10 +267,10 @@ func (s *Screen) Keys() []ui.Key {
 		parts.MeasureKey(s.data, s.name, ""),
 		ui.Key{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: writes, Act: func() []ui.Request { return parts.AskProduce(s.data, s.name) }},
 		ui.Key{
-			Was: "i", Does: "show who writes to it: producers and open transactions",
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.ProducersScreen, Arg: s.name}} },
+			Does: "show who writes to it: producers and open transactions",
+			Act:  func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.ProducersScreen, Arg: s.name}} },
 		},
-		ui.Key{Was: "a", Does: "add partitions", Task: ui.Changing, Not: writes, Act: func() []ui.Request {
+		ui.Key{Does: "add partitions", Task: ui.Changing, Not: writes, Act: func() []ui.Request {
 			return parts.AddPartitions(s.data, s.name)
 		}},
 		ui.Key{

@@ -321,12 +321,12 @@ func (s *Screen) Keys() []ui.Key {
 		{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: open(parts.TopicScreen)},
 		{Keys: "d", Does: "show details of the topic", Not: none, Act: open(parts.TopicScreen)},
 		{Keys: "t", Does: "tail its records, or those of the marked topics", Hint: "tail", Not: none, Act: tail},
-		{Keys: "*", Was: "f", Does: "search all topics, or the marked ones, to find records", Hint: "search", Act: s.find},
+		{Keys: "*", Does: "search all topics, or the marked ones, to find records", Hint: "search", Act: s.find},
 		parts.AddClientKey(s.data, one, cmp.Or(none, several)),
 		parts.MeasureKey(s.data, one, cmp.Or(none, several)),
 		{Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce", Not: cmp.Or(writes, several), Act: func() []ui.Request { return parts.AskProduce(s.data, one) }},
 		{Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new", Not: s.data.Access.NoWrites, Act: func() []ui.Request { return parts.NewTopic(s.data) }},
-		{Was: "a", Does: "add partitions", Task: ui.Changing, Not: cmp.Or(writes, several), Act: func() []ui.Request {
+		{Does: "add partitions", Task: ui.Changing, Not: cmp.Or(writes, several), Act: func() []ui.Request {
 			return parts.AddPartitions(s.data, one)
 		}},
 		{
@@ -350,7 +350,7 @@ func (s *Screen) Keys() []ui.Key {
 		}},
 	}
 	keys = append(keys, parts.Scope{Topics: chosen}.CountKey(none))
-	keys = append(keys, ui.Key{Was: "o u", Does: "list unused topics first, or restore the order", Act: s.unusedFirst})
+	keys = append(keys, ui.Key{Does: "list unused topics first, or restore the order", Act: s.unusedFirst})
 	keys = append(keys, ui.Key{Keys: "F", Does: "show only topics with problems, or all", Act: func() []ui.Request {
 		s.faults = !s.faults
 		s.fill()

@@ -10,14 +10,15 @@ import (
 // Key is something that a screen or the console can do, with its keys. Help, hints and the dispatch of keys use the same list.
 type Key struct {
 	Keys string // default keys from [Actions], separated by spaces; hints show the first one. Without any, only the menu has it
-	Was  string // its keys in an earlier release, which now point to it
 	Does string // the text in help: "kill the node"
 	Hint string // the text in the footer: "kill"; empty for none
 	Not  string // why the key has no effect now, empty if it works
 	Task Task
 	Else bool // it does not act on the selected row, but for example on the leader of a partition
 	Own  bool // the keys belong to a dialog, so the settings do not change them
-	Act  func() []Request
+	// Destroys keeps a menu from preselecting an action without the key D.
+	Destroys bool
+	Act      func() []Request
 }
 
 // Task groups keys by purpose, in the order of help.

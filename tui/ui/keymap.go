@@ -162,18 +162,3 @@ func Keyed(sentence string) string {
 		sentence = after
 	}
 }
-
-// ExplainMove returns a notice about the action that pressed had in an earlier release, or nil.
-func ExplainMove(keys []Key, pressed string) []Request {
-	for _, k := range keys {
-		if !slices.Contains(strings.Fields(k.Was), pressed) {
-			continue
-		}
-		place := k.Shown()
-		if place == "" {
-			place = Keyed("the menu {x}")
-		}
-		return []Request{Toast{Text: fmt.Sprintf("%s has moved to %s: %s.", pressed, place, k.Does)}}
-	}
-	return nil
-}

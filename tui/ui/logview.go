@@ -111,11 +111,11 @@ func (v *LogView) Keys(name string) []Key {
 	return []Key{
 		{Keys: "f", Does: "follow new lines", Hint: onOff("follow", v.Follow), Act: toggle(&v.Follow)},
 		{Does: "wrap long lines, or cut them", Act: toggle(&v.Wrap)},
-		{Was: "t", Does: "show or hide times", Act: toggle(&v.Stamps)},
-		{Keys: "w", Was: "s", Does: "save these lines to a file", Hint: "save", Act: func() []Request {
+		{Does: "show or hide times", Act: toggle(&v.Stamps)},
+		{Keys: "w", Does: "save these lines to a file", Hint: "save", Act: func() []Request {
 			return []Request{Save{Name: name, Text: v.Text()}}
 		}},
-		{Was: "b m", Does: "draw a mark", Act: func() []Request {
+		{Does: "draw a mark", Act: func() []Request {
 			v.marks++
 			v.Append(markLine)
 			return nil
@@ -124,7 +124,7 @@ func (v *LogView) Keys(name string) []Key {
 		{Keys: "k up", Does: "one line up", Task: Navigating, Act: move(one(-1))},
 		{Keys: "ctrl+d", Does: "half a page down", Task: Navigating, Act: move(func() int { return max(page()/2, 1) })},
 		{Keys: "ctrl+u", Does: "half a page up", Task: Navigating, Act: move(func() int { return -max(page()/2, 1) })},
-		{Keys: "pgdown ctrl+f", Was: "space", Does: "a page down", Task: Navigating, Act: move(page)},
+		{Keys: "pgdown ctrl+f", Does: "a page down", Task: Navigating, Act: move(page)},
 		{Keys: "pgup ctrl+b", Does: "a page up", Task: Navigating, Act: move(func() int { return -page() })},
 		{Keys: "g home", Does: "first line", Task: Navigating, Act: func() []Request { v.Follow = false; v.at = min(page(), len(v.shown)-1); v.settle(); return nil }},
 		{Keys: "G end", Does: "last line, and follow", Task: Navigating, Act: func() []Request { v.Follow = true; v.settle(); return nil }},

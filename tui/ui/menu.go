@@ -40,6 +40,7 @@ func ScreenMenu(title string, keys []Key) *Menu {
 		}
 	}
 	m.Items = append(m.Items, withKey...)
+	m.at = slices.IndexFunc(m.Items, func(k Key) bool { return !k.Destroys && !k.Has("D") })
 	return m
 }
 
@@ -59,7 +60,7 @@ func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
 		m.at = max(m.at-1, 0)
 		return false, nil
 	case "enter":
-		if len(m.Items) == 0 {
+		if len(m.Items) == 0 || m.at < 0 {
 			return true, nil
 		}
 		return true, m.own(m.Items[m.at]).Press()

@@ -1,9 +1,6 @@
 package ui
 
-import (
-	"unicode"
-	"unicode/utf8"
-)
+import ()
 
 // sortNext sorts by the next column. After the last column, it restores the original order.
 func (t *Table) sortNext() {
@@ -63,7 +60,7 @@ func (t *Table) Keys() []Key {
 		{Keys: "pgdown ctrl+f", Does: "a page down", Task: Navigating, Act: move(page)},
 		{Keys: "pgup ctrl+b", Does: "a page up", Task: Navigating, Act: move(func() int { return -page() })},
 		{
-			Keys: "s", Was: t.formerSortKeys(), Does: "sort by the next column; :sort NAME picks one", Task: Navigating,
+			Keys: "s", Does: "sort by the next column; :sort NAME picks one", Task: Navigating,
 			Act: func() []Request { t.sortNext(); return nil },
 		},
 		{Keys: "S", Does: "reverse the order", Task: Navigating, Act: func() []Request {
@@ -75,15 +72,4 @@ func (t *Table) Keys() []Key {
 			return nil
 		}},
 	}
-}
-
-// formerSortKeys returns the capital letters that sorted this table in an earlier release.
-func (t *Table) formerSortKeys() string {
-	letters := make([]byte, 0, 2*len(t.Columns))
-	for _, c := range t.Columns {
-		if c.Title != "" && c.Title[0] < utf8.RuneSelf {
-			letters = append(letters, byte(unicode.ToUpper(rune(c.Title[0]))), ' ')
-		}
-	}
-	return string(letters)
 }

@@ -12,13 +12,16 @@ import (
 type brokerHarm struct {
 	Reach
 	failing        map[admin.Condition]int
+	internal       map[admin.Condition]int // those of failing that belong to internal topics
 	led, outOfSync int
 	doubtful       int // see [admin.Snapshot.MayRefuseWrites]
 	unconfirmed    int // not known to work, for any reason
 	example        admin.TopicPartition
 }
 
-func newBrokerHarm() brokerHarm { return brokerHarm{failing: map[admin.Condition]int{}} }
+func newBrokerHarm() brokerHarm {
+	return brokerHarm{failing: map[admin.Condition]int{}, internal: map[admin.Condition]int{}}
+}
 
 func harmOf(s *admin.Snapshot, b *admin.Broker) brokerHarm {
 	h := newBrokerHarm()
@@ -52,6 +55,9 @@ func (h *brokerHarm) count(s *admin.Snapshot, t *admin.Topic, p *admin.Partition
 	switch {
 	case p.Offline() && state.Condition.Fails(), isOut && isStopped:
 		h.failing[state.Condition]++
+		if t.Internal {
+			h.internal[state.Condition]++
+		}
 	case p.Leader == broker:
 		h.led++
 	case isOut && s.MayRefuseWrites(t, p):
@@ -69,9 +75,11 @@ func (h *brokerHarm) count(s *admin.Snapshot, t *admin.Topic, p *admin.Partition
 func (h *brokerHarm) describe(s *admin.Snapshot, f *admin.Finding) {
 	switch worst := slices.IndexFunc(admin.Conditions, func(c admin.Condition) bool { return h.failing[c] > 0 }); {
 	case h.failing[admin.Leaderless] > 0:
-		f.Summary += "; " + partitionsThat(h.failing[admin.Leaderless], "is offline", "are offline")
+		n, internal := h.apart(admin.Leaderless)
+		f.Summary += "; " + partitionsThat(n, "is offline", "are offline") + internal
 	case worst >= 0:
-		f.Summary += "; " + admin.Conditions[worst].Count(h.failing[admin.Conditions[worst]])
+		n, internal := h.apart(admin.Conditions[worst])
+		f.Summary += "; " + admin.Conditions[worst].Count(n) + internal
 	case h.doubtful > 0:
 		f.Summary += "; " + human.Plural(h.doubtful, "partition") + " may refuse writes"
 		f.Evidence = append(f.Evidence, describeUnreadMinISR(s))
@@ -82,4 +90,12 @@ func (h *brokerHarm) describe(s *admin.Snapshot, f *admin.Finding) {
 	}
 	f.Evidence = append(f.Evidence, fmt.Sprintf("It affects %s, such as %s.", human.Plural(len(h.Partitions), "partition"), h.example))
 	f.Evidence = append(f.Evidence, describeWaiting(s, &h.Reach)...)
+}
+
+// apart counts the partitions in a state, and names internal ones apart if there are others.
+func (h *brokerHarm) apart(c admin.Condition) (partitions int, note string) {
+	if h.internal[c] == 0 || h.internal[c] == h.failing[c] {
+		return h.failing[c], ""
+	}
+	return h.failing[c] - h.internal[c], " (+" + human.Count(int64(h.internal[c])) + " internal)"
 }

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/outage"
 	"kdrill/admin/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
@@ -37,6 +36,9 @@ type Fault struct {
 	OverAt   time.Time `json:"over_at,omitzero"`
 	Took     int64     `json:"took_ms,omitempty"` // milliseconds until the recovery, or the length of the drill
 	Recovery string    `json:"recovery"`          // the details in words
+	// Answer is the cost of the whole command in words. Command is the id of its first fault, if it has hit several nodes.
+	Answer  string `json:"answer,omitempty"`
+	Command string `json:"command,omitempty"`
 	// Clients are the clients, applications and groups that had to wait, as far as they were observed.
 	Clients []string `json:"clients,omitempty"`
 	// Leaderless is the number of partitions that had no leader for some time.
@@ -54,7 +56,8 @@ type Fault struct {
 	Drill string   `json:"drill,omitempty"` // the id of the drill's saved run
 	Run   play.Run `json:"-"`
 
-	ids []string // of the timeline
+	ids   []string // of the timeline
+	whole *Fault   // of the command, if it has hit several nodes
 }
 
 // Source is what is known about the past of a cluster.
@@ -68,20 +71,20 @@ type Source struct {
 	Recording recording.Source
 	Wanted    string
 
-	past    waits.History
-	causes  []outage.Fault
-	outages map[*recovery.Incident]outage.History
+	past waits.History
 }
 
 // Of returns the faults and the drills of a cluster, the newest first.
 func Of(s Source) (all []Fault) {
 	s.past = waits.Past(slices.Values(s.Events))
 	incidents := recovery.Incidents(s.Events)
-	s.outages = s.outagesOf(incidents)
 	runs := s.runsWith(incidents)
 	drills := map[string]int{} // by run, the index in all
-	for _, i := range incidents {
-		f := s.fault(i)
+	var faults []Fault
+	for _, one := range s.stories(incidents) {
+		faults = append(faults, s.faultsOf(one)...)
+	}
+	for _, f := range faults {
 		n := slices.IndexFunc(runs, func(r *play.Run) bool { return !f.At.Before(r.Began) && !f.At.After(r.Ended) })
 		if n < 0 {
 			all = append(all, f)
@@ -97,6 +100,18 @@ func Of(s Source) (all []Fault) {
 	}
 	slices.SortStableFunc(all, func(a, b Fault) int { return b.At.Compare(a.At) })
 	return all
+}
+
+// ByCommand returns one entry for each command or key, however many nodes it has hit.
+func ByCommand(all []Fault) (commands []Fault) {
+	for _, f := range all {
+		if f.whole == nil {
+			commands = append(commands, f)
+		} else if f.ID == f.Command {
+			commands = append(commands, *f.whole)
+		}
+	}
+	return commands
 }
 
 // Find returns the fault with an id. The id of a fault in a drill finds the drill.
@@ -134,7 +149,7 @@ func (s *Source) runsWith(incidents []*recovery.Incident) (runs []*play.Run) {
 func ofDrill(r *play.Run) Fault {
 	return Fault{
 		At: r.Began, What: "drill " + r.Drill + ": " + string(r.Verdict), By: "drill " + r.Drill, State: Recovered, OverAt: r.Ended, Took: r.Ended.Sub(r.Began).Milliseconds(),
-		Recovery: report.Conclusion(*r), Drill: r.ID, Run: *r,
+		Answer: report.Opening(*r), Recovery: report.Conclusion(*r), Drill: r.ID, Run: *r,
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
@@ -52,16 +53,25 @@ func TestFaults(t *testing.T) {
 		want   string // id, what, by, recovery, affected, longest wait
 		says   string
 	}{
-		"recovered":     {slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s|writer-1 and 1 partition|2.5 s", "Recovered after 8.0 s: away 7.9 s."},
-		"open":          {killed, "f1|broker-2 killed|console|not yet|writer-1 and 1 partition|2.5 s", "No recovery is recorded. broker-2 had not returned."},
-		"taken down":    {append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1 and 1 partition|2.5 s", "The recovery is unknown, because the cluster was taken down. broker-2 had not returned."},
+		"recovered": {
+			slices.Concat(killed, recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s|writer-1|2.5 s",
+			"broker-2 killed: at least 1 partition had no leader, the longest for 2.1 s. Recovered after 8.0 s: away 7.9 s.",
+		},
+		"open": {killed, "f1|broker-2 killed|console|not yet|writer-1|2.5 s", "No recovery is recorded. broker-2 had not returned."},
+		"taken down": {
+			append(killed, admin.Event{At: at(9), Kind: admin.KindDown, Subject: "cluster"}), "f1|broker-2 killed|console|?|writer-1|2.5 s",
+			"The recovery is unknown, because the cluster was taken down. broker-2 had not returned.",
+		},
 		"on its own":    {fault(0, "f1", "broker-2", cluster.KindExit, ""), "f1|broker-2 died|itself|not yet|?|", "No recovery is recorded."},
 		"nobody waited": {slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2")), "f1|broker-2 killed|console|8.0 s|none seen|", ""},
 		"a client waits longer than the cluster": {
 			slices.Concat(fault(0, "f1", "broker-2", cluster.Kill, "console"), recovers(8, "f1", "broker-2"), []admin.Event{stall(9, admin.KindWriteStall, "billing", "proxy-1", "4s"), stall(20, admin.KindWriteStall, "mail", "proxy-1", "4s")}),
-			"f1|broker-2 killed|console|8.0 s|billing|4.0 s", "Writes stopped for up to 4.0 s.",
+			"f1|broker-2 killed|console|8.0 s|billing|4.0 s", "billing could not write for 4.0 s",
 		},
-		"a partition still has no leader": {killed[:3], "f1|broker-2 killed|console|not yet|1 partition|30.0 s", "orders/0 could not be written for 30.0 s so far: the cluster had no leader"},
+		"a partition still has no leader": {
+			killed[:3], "f1|broker-2 killed|console|not yet|none seen|30.0 s",
+			"orders/0 could not be written for 30.0 s so far: the cluster had no leader",
+		},
 		"events were missed": {
 			slices.Concat(killed[:2], []admin.Event{{At: at(2), Kind: admin.KindObserver, Subject: admin.EventsMissed, Fault: "f1"}}, recovers(8, "f1", "broker-2")),
 			"f1|broker-2 killed|console|8.0 s|?|", "",
@@ -70,7 +80,7 @@ func TestFaults(t *testing.T) {
 			slices.Concat(killed[:4], []admin.Event{{At: at(30), Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", New: "30s", Wait: waits.Wait{
 				Software: "apache-kafka-java", Partition: waits.Partition{Topic: "orders"}, From: at(0), Seconds: 30, Steps: []waits.Step{{At: at(30), What: waits.LostConnection, Broker: 2, Seconds: 30}},
 			}.Details()}}),
-			"f1|broker-2 killed|console|not yet|team/7 and 1 partition|30.0 s",
+			"f1|broker-2 killed|console|not yet|team/7|30.0 s",
 			"by team/7 (apache-kafka-java): for 2.1 s, the cluster had no leader for the partition; for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
 		},
 		"killed again while it was down": {
@@ -106,8 +116,10 @@ func TestFaults(t *testing.T) {
 func TestOpenFault(t *testing.T) {
 	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
 	clock := recovery.Clock{Fault: events[0], Broker: 2, Times: recovery.Times{Detected: 2 * time.Second, Led: 2 * time.Second, Outage: 2 * time.Second}, Progress: recovery.Progress{ToLead: 3, LedAgain: 3}}
+	clock.Answer = outage.Answer{Total: 9, Worst: outage.Share{Partitions: 3, Shortest: 2 * time.Second, Longest: 2 * time.Second}}
 	f := Of(Source{Events: events, Clocks: []recovery.Clock{clock}, Now: at(5)})[0]
-	if want := "Not recovered yet, after 5.0 s: 3 partitions without a leader for 2.0 s; waiting for broker-2."; f.Recovery != want || f.State != Open {
+	const want = "Not recovered yet, after 5.0 s: waiting for broker-2; 3 of 9 partitions took no writes for 2.0 s."
+	if f.Recovery != want || f.State != Open {
 		t.Errorf("%s: %q, want %q", f.State, f.Recovery, want)
 	}
 }

@@ -27,12 +27,11 @@ func TestARecordingThatEndsDuringAnOutageGivesItNoDuration(t *testing.T) {
 	}
 	whole := recorded{withISR(-time.Second, 1, 2), withISR(time.Second, 1), withISR(time.Minute, 1, 2)}
 	clocks := []recovery.Clock{{Fault: admin.Event{At: began, Subject: "broker-2"}, OverAt: began.Add(time.Minute)}}
-	s := Source{Now: began.Add(time.Hour), Recording: whole}
-	if got := s.rebuild(clocks); len(got) != 1 || got[0].Total().Longest() != 59*time.Second {
+	now := began.Add(time.Hour)
+	if got, isWhole := recovery.Recorded(whole, clocks, now); !isWhole || got.Total().Longest() != 59*time.Second {
 		t.Errorf("the whole recording: %+v", got)
 	}
-	s.Recording = whole[:2]
-	if got := s.rebuild(clocks); got != nil {
+	if got, isWhole := recovery.Recorded(whole[:2], clocks, now); isWhole || len(got.Spans) > 0 {
 		t.Errorf("without its end: %+v", got)
 	}
 }

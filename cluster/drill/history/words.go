@@ -32,14 +32,11 @@ const unknown = "?"
 // mostClients is how many clients [Fault.Affected] names. Of more, it returns the number.
 const mostClients = 2
 
-// Affected names the clients that had to wait, and counts the partitions that took no writes.
+// Affected names the clients that had to wait.
 func (f *Fault) Affected() string {
 	names := f.Clients
 	if len(names) > mostClients {
 		names = []string{human.Plural(len(names), "client")}
-	}
-	if partitions := max(f.Leaderless, f.Failed); partitions > 0 {
-		names = append(names[:len(names):len(names)], human.Plural(partitions, "partition"))
 	}
 	if len(names) == 0 && f.Unobserved {
 		return unknown

@@ -160,7 +160,7 @@ func (b *builder) event(e admin.Event, measured bool) {
 			b.begin(e.Subject, Away, b.from)
 		}
 		b.mark(e.Subject, e.At, "start", true)
-		if !strings.HasPrefix(e.Subject, "broker-") { // a broker is away until it joins
+		if e.Broker() < 0 { // a broker is away until it joins
 			b.end(e.Subject, Away, e.At)
 		}
 	case admin.KindJoined:

@@ -301,6 +301,7 @@ func (p *Player) measure(ctx context.Context, c script.Case) error {
 	if err := p.judge(ctx, c); err != nil {
 		return err
 	}
+	p.addAnswers()
 	return p.showResult(ctx)
 }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/lanes"
 	"kdrill/cluster/drill/script"
@@ -37,7 +38,9 @@ type Run struct {
 	Planned int             `json:"planned"`           // the number of cases, including repetitions
 	// Recovery describes how the cluster recovered from a fault without a drill. Such a run has no name of a drill, and no promises.
 	Recovery string `json:"recovery,omitempty"`
-	Cases    []Case `json:"cases"` // the cases that have started
+	// Course is the part of Recovery that the answers and the waits of its case do not repeat.
+	Course string `json:"-"`
+	Cases  []Case `json:"cases"` // the cases that have started
 	// Skipped names the cases that were not played, each with the reason.
 	Skipped []string `json:"skipped,omitempty"`
 	// Differences are all that the cluster has from its original, if it is a copy.
@@ -72,6 +75,10 @@ type Case struct {
 	Promised []Promise `json:"promised,omitempty"`
 	// Unexamined are the measures for which a shipped drill has limits that the user's program does not allow to check.
 	Unexamined []script.Measure `json:"unexamined,omitempty"`
+
+	// Answers has the cost of each fault. Older runs have none, and only a run that is not saved yet has its Outages.
+	Answers []Answer       `json:"answers,omitempty"`
+	Outages outage.History `json:"-"`
 
 	Steps    []Step        `json:"steps"`
 	Timeline []admin.Event `json:"timeline"`

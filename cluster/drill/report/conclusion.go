@@ -13,13 +13,26 @@ import (
 	"kdrill/internal/human"
 )
 
+// Opening returns the answers of a run with one case as sentences, and otherwise "".
+func Opening(r play.Run) string {
+	if len(r.Cases) != 1 {
+		return ""
+	}
+	return strings.Join(Answers(r.Cases[0]), " ")
+}
+
+// Answers returns a sentence with the cost of each fault of a case.
+func Answers(c play.Case) (sentences []string) {
+	for _, a := range c.Answers {
+		sentences = append(sentences, a.String()+".")
+	}
+	return sentences
+}
+
 // Conclusion says in plain words what a run has shown: whether the promises were kept, and the worst effects on clients.
 func Conclusion(r play.Run) string {
 	if r.Drill == "" {
-		if effects := Effects(r.Cases); effects != "" {
-			return r.Recovery + " " + capital(effects) + "."
-		}
-		return r.Recovery
+		return strings.TrimSpace(Opening(r) + " " + cmp.Or(r.Course, r.Recovery))
 	}
 	if r.Check != nil {
 		return checkConclusion(r)

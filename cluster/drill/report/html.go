@@ -123,6 +123,7 @@ func verdictTable(r play.Run, rows []Row) g.Node {
 func caseSection(p picture, isDrill bool) g.Node {
 	return g.Group{
 		g.If(isDrill, h.H2(g.Text(p.Title+" "), h.Small(h.Class(p.Outcome), g.Text(p.Outcome)))),
+		g.If(isDrill && p.Answers != "", h.P(g.Text(p.Answers))),
 		g.If(isDrill && p.Effects != "", h.P(g.Text(p.Effects+"."))),
 		each(h.P, p.Why, h.Class("broken")),
 		g.If(len(p.Promises) > 0, promiseTable(p.Promises)),

@@ -15,6 +15,7 @@ import (
 type picture struct {
 	Title    string
 	Outcome  string
+	Answers  string
 	Effects  string
 	Why      []string
 	Promises []Kept
@@ -56,6 +57,7 @@ func draw(r play.Run, c play.Case) picture {
 	if effects := Effects([]play.Case{c}); effects != "" {
 		p.Effects = capital(effects)
 	}
+	p.Answers = strings.Join(Answers(c), " ")
 	if r.Check != nil { // the page begins with its findings
 		p.Lines = append(p.Clients, p.Lines...)
 		p.Clients = nil

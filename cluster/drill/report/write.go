@@ -96,6 +96,9 @@ func Markdown(w io.Writer, r play.Run) error {
 	for _, c := range r.Cases {
 		if r.Drill != "" {
 			fmt.Fprintf(&b, "\n\n## %s\n", cell(title(c)))
+			for _, answer := range Answers(c) {
+				fmt.Fprintf(&b, "\n%s\n", cell(answer))
+			}
 			if effects := Effects([]play.Case{c}); effects != "" {
 				fmt.Fprintf(&b, "\n%s.\n", cell(capital(effects)))
 			}
@@ -193,6 +196,7 @@ func because(why string) *fault { return &fault{why, why} }
 
 // summary returns the effects of a case, its promises and the reasons for long stalls, each in a line.
 func summary(r play.Run, c play.Case) (lines []string) {
+	lines = Answers(c)
 	if effects := Effects([]play.Case{c}); effects != "" {
 		lines = append(lines, capital(effects)+".")
 	}

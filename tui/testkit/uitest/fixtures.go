@@ -109,6 +109,7 @@ func Killed() recovery.Clock {
 			Controller: 2052 * time.Millisecond, Led: 2101 * time.Millisecond, Outage: 2101 * time.Millisecond,
 		},
 		Progress: recovery.Progress{MoveController: true, ToLead: 9, LedAgain: 9, ToSync: 26},
+		Answer:   outage.Answer{Total: 9, Worst: outage.Share{Partitions: 9, Shortest: 2101 * time.Millisecond, Longest: 2101 * time.Millisecond}},
 	}
 }
 

@@ -1,7 +1,8 @@
-package overview
+package failover
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strconv"
 	"time"
@@ -9,7 +10,6 @@ import (
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/ui"
 )
 
@@ -18,12 +18,13 @@ type axis struct {
 	cells  []period // the cells of the gap are empty
 	labels []byte
 	now    time.Duration
+	cursor int // a cell, or -1
 }
 
 type period struct{ from, to time.Duration }
 
 const (
-	cellsBefore = 2 // show the time before the fault
+	cellsBefore = 4 // show the time before the fault
 	gapCells    = 3
 	labelCells  = 9
 	minAxis     = cellsBefore + labelCells
@@ -47,11 +48,8 @@ func roundUp(d time.Duration) time.Duration {
 }
 
 // newAxis returns an axis that is long enough for the trouble in lanes, except for the absence of the nodes themselves.
-func newAxis(s *failover.Story, lanes []lane, now time.Duration, width int) axis {
-	a := axis{now: now, labels: []byte(ui.Spaces(width))}
-	for range cellsBefore {
-		a.cells = append(a.cells, period{-time.Hour - 1, -time.Hour})
-	}
+func newAxis(s *Story, lanes []lane, now time.Duration, width int) axis {
+	a := axis{now: now, cursor: -1, labels: []byte(ui.Spaces(width))}
 	scenes := joinScenes(scenesOf(s, lanes, now), max((width-cellsBefore)/(labelCells+gapCells), 1))
 	const leastCells = labelCells - 2
 	var all time.Duration
@@ -59,6 +57,9 @@ func newAxis(s *failover.Story, lanes []lane, now time.Duration, width int) axis
 		all += one.roundLength()
 	}
 	perCell := all / time.Duration(width-cellsBefore-(len(scenes)-1)*(gapCells+leastCells)) // one scale, so that widths can be compared
+	for i := range time.Duration(cellsBefore) {
+		a.cells = append(a.cells, period{(i - cellsBefore) * perCell, (i + 1 - cellsBefore) * perCell})
+	}
 	for i, one := range scenes {
 		cells := max(int(one.roundLength()/perCell), leastCells)
 		if i > 0 {
@@ -75,34 +76,41 @@ func newAxis(s *failover.Story, lanes []lane, now time.Duration, width int) axis
 func (p period) roundLength() time.Duration { return roundUp((p.to - p.from) * 11 / 10) }
 
 // scenesOf returns the times that the axis must show without a gap: each fault, each return and each trouble.
-func scenesOf(s *failover.Story, lanes []lane, now time.Duration) (all []period) {
+func scenesOf(s *Story, lanes []lane, now time.Duration) (all []period) {
 	const usualFailover = 2 * time.Second
 	add := func(from, to time.Duration) {
 		all = append(all, period{max(from, 0).Truncate(time.Second), max(to, 1)})
 	}
 	add(0, usualFailover)
-	var faults []recovery.Joined
+	var faults []recovery.Clock
 	if s != nil {
-		faults = s.Together
+		faults = s.All
 	}
 	for _, j := range faults {
 		at := j.Fault.At.Sub(s.Begin)
+		if at < 0 {
+			continue
+		}
 		add(at, at+usualFailover)
 		if j.IsReplaced {
 			continue
 		}
 		if back := cmp.Or(j.Started, j.Resumed, j.Returned); back > 0 {
-			add(at+back, at+max(back, cmp.Or(j.Took(), now-at)))
+			end := now
+			if !j.Open() {
+				end = j.OverAt.Sub(s.Begin)
+			}
+			add(at+back, max(at+back, end))
 		}
 	}
-	for _, l := range lanes {
+	for _, l := range slices.DeleteFunc(slices.Clone(lanes), func(l lane) bool { return l.isScenery }) {
 		for _, part := range l.parts {
-			if l.rank != faultRank && part.look != nothing && part.look != unknown {
+			if part.look != nothing {
 				add(part.from, part.to)
 			}
 		}
 		for _, c := range l.columns {
-			add(c.from, c.to)
+			add(c.from, min(c.to+usualFailover, max(c.to, now))) // with the return of the traffic
 		}
 	}
 	return all
@@ -111,10 +119,12 @@ func scenesOf(s *failover.Story, lanes []lane, now time.Duration) (all []period)
 // joinScenes joins scenes that are close to each other, until at most some remain.
 func joinScenes(all []period, most int) []period {
 	slices.SortStableFunc(all, func(a, b period) int { return cmp.Compare(a.from, b.from) })
+	const withoutGap = 40 * time.Second // a failover is still a few cells wide
 	joined := all[:1]
 	for _, next := range all[1:] {
 		last := &joined[len(joined)-1]
-		if next.from > last.from+2*last.roundLength() && len(joined) < most {
+		isFar := next.from > last.from+2*last.roundLength() && next.from > withoutGap
+		if isFar && len(joined) < most {
 			joined = append(joined, next)
 			continue
 		}
@@ -160,11 +170,11 @@ func (a axis) paint(cells ui.Lane, p period, look ui.Span) {
 	}
 }
 
-// draw returns the rows of a lane from top to bottom. A column with the value full has some height. cursor is a cell, or -1.
-func (a axis) draw(l lane, height, full, cursor int) []ui.Lane {
-	rows := []ui.Lane{ui.NewLane(len(a.cells), works)}
-	if l.rank == stateRank {
-		rows = a.drawColumns(l, height, full)
+// draw returns the rows of a lane from top to bottom.
+func (a axis) draw(l lane, height int) []ui.Lane {
+	rows := []ui.Lane{ui.NewLane(len(a.cells), l.usual)}
+	if l.usual == (ui.Span{}) {
+		rows = a.drawColumns(l, height)
 	}
 	for _, cells := range rows {
 		for _, part := range slices.Backward(l.parts) { // earlier parts cover later ones
@@ -175,36 +185,52 @@ func (a axis) draw(l lane, height, full, cursor int) []ui.Lane {
 				cells[i] = nothing
 			}
 		}
-		if cursor >= 0 {
-			cells[cursor] = ui.Span{Role: themes.Flash, Text: themes.Upright}
+		if a.cursor >= 0 {
+			cells[a.cursor] = ui.Span{Role: themes.Flash, Text: themes.Upright}
 		}
 	}
 	return rows
 }
 
-// drawColumns gives each cell the highest value of its time. The least value still has one step.
-func (a axis) drawColumns(l lane, height, full int) []ui.Lane {
+// drawColumns gives each cell the highest value of its time. Every known value has at least one step.
+func (a axis) drawColumns(l lane, height int) []ui.Lane {
 	levels := []rune(themes.Levels)
-	peak := l.peak()
-	full = max(full, peak, 1)
-	rows := make([]ui.Lane, max(linesFor(peak, full, height), 1))
+	full := l.full
+	if full == 0 {
+		full = max(slices.Max(a.peaks(l.columns)), 1)
+	}
+	rows := make([]ui.Lane, height)
 	for i := range rows {
 		rows[i] = ui.NewLane(len(a.cells), nothing)
 	}
-	columns := l.columns
-	for x, cell := range a.cells {
-		for len(columns) > 0 && columns[0].to <= cell.from && cell != (period{}) {
-			columns = columns[1:]
+	red := a.peaks(l.red)
+	for x, value := range a.peaks(l.columns) {
+		role := l.role
+		if red[x] > 0 {
+			role = themes.Bad
 		}
-		value := 0
-		for i := 0; i < len(columns) && columns[i].from < cell.to; i++ {
-			value = max(value, columns[i].value)
-		}
-		steps := linesFor(value, full, height*len(levels))
-		for y := len(rows) - 1; y >= 0 && steps > 0; y-- {
-			rows[y][x] = ui.Span{Role: l.role, Text: string(levels[min(steps, len(levels))-1])}
+		steps := max(int(math.Ceil(value/full*float64(height*len(levels)))), 1)
+		for y := height - 1; y >= 0 && steps > 0 && value >= 0; y-- {
+			rows[y][x] = ui.Span{Role: role, Text: string(levels[min(steps, len(levels))-1])}
 			steps -= len(levels)
 		}
 	}
 	return rows
+}
+
+// peaks returns the highest value in each cell, or -1. The columns are in the order of time.
+func (a axis) peaks(columns []column) []float64 {
+	values := slices.Repeat([]float64{-1}, len(a.cells))
+	for x, cell := range a.cells {
+		if cell == (period{}) {
+			continue
+		}
+		for len(columns) > 0 && columns[0].to <= cell.from {
+			columns = columns[1:]
+		}
+		for i := 0; i < len(columns) && columns[i].from < cell.to; i++ {
+			values[x] = max(values[x], columns[i].value)
+		}
+	}
+	return values
 }

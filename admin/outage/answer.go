@@ -1,0 +1,251 @@
+package outage
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// Answer is the cost of a fault: how many partitions took no writes with acks=all, for how long, and why. Adjacent states of a
+// partition are one outage, and its longest outage counts. Only Internal counts partitions of internal topics.
+type Answer struct {
+	Total int `json:"total"` // the partitions of the cluster
+	// Worst has the partitions that still fail, or else those with about the longest outage. Others has the rest that have failed.
+	Worst  Share `json:"worst,omitzero"`
+	Others Share `json:"others,omitzero"`
+	// Since is the beginning of the longest outage that lasts, or zero if all have ended.
+	Since time.Time `json:"since,omitzero"`
+	// Reason is the state in which the worst partitions were longest, or "" for an ordinary failover.
+	Reason admin.Condition `json:"reason,omitempty"`
+
+	Stale    int `json:"stale,omitempty"`    // had only a cut-off leader, which may have accepted writes
+	Unknown  int `json:"unknown,omitempty"`  // could not be judged for longer than a failover, and were not seen to fail
+	Internal int `json:"internal,omitempty"` // failed beyond a failover
+
+	// IsPartial reports that the beginning of the fault was not observed.
+	IsPartial bool `json:"partial,omitempty"`
+}
+
+// IsOpen reports whether partitions still fail.
+func (a Answer) IsOpen() bool { return !a.Since.IsZero() }
+
+// Answer sums up the history of one fault, from [History.ByFault]. The total is the greatest number of partitions in a period, which
+// overlapping faults share.
+func (h History) Answer(f Fault, from, to time.Time) Answer {
+	const moment = time.Second
+	a := Answer{Total: h.sizeIn(from, to), IsPartial: h.From.IsZero() || h.From.Sub(f.From) > moment}
+	var failed []stoppage
+	for at, r := range h.records() {
+		worst := r.worst()
+		switch {
+		case IsInternal(at):
+			a.Internal += count(worst.reason != "")
+		case r.isStale:
+			a.Stale++
+		case worst.length > 0:
+			failed = append(failed, worst)
+		case r.isUnknown:
+			a.Unknown++
+		}
+	}
+	a.Total = max(a.Total, len(failed)+a.Stale+a.Unknown)
+	a.divide(failed)
+	return a
+}
+
+func count(holds bool) int {
+	if holds {
+		return 1
+	}
+	return 0
+}
+
+// IsInternal reports whether a partition belongs to one of Kafka's own topics.
+func IsInternal(at admin.TopicPartition) bool { return strings.HasPrefix(at.Topic, "__") }
+
+// stoppage is one outage of a partition.
+type stoppage struct {
+	from      time.Time
+	length    time.Duration
+	isOpen    bool
+	reason    admin.Condition // of its longest span that is no step of a failover
+	reasonFor time.Duration
+}
+
+// record has the outages of one partition.
+type record struct {
+	longest, latest    stoppage
+	continuesUntil     time.Time // a failure that begins until then continues the latest outage
+	isStale, isUnknown bool
+}
+
+func (h History) records() map[admin.TopicPartition]record {
+	all := map[admin.TopicPartition]record{}
+	spans := slices.SortedStableFunc(slices.Values(h.Spans), func(a, b Span) int { return a.From.Compare(b.From) })
+	for i := range spans {
+		for _, at := range spans[i].Partitions {
+			r := all[at]
+			r.add(&spans[i], h.lengthOf(&spans[i]))
+			all[at] = r
+		}
+	}
+	return all
+}
+
+func (r *record) add(s *Span, length time.Duration) {
+	end := s.From.Add(length)
+	continues := !s.From.After(r.continuesUntil)
+	switch {
+	case s.Condition == admin.StaleLeader:
+		r.isStale = r.isStale || length >= NotablyUnknown || s.IsOpen()
+		if continues {
+			r.continuesUntil = end.Add(betweenReadings)
+		}
+		return
+	case !s.Condition.Fails() && length >= NotablyUnknown:
+		r.isUnknown = true
+		return
+	case !s.Condition.Fails(): // a new leader, before it was read
+		if continues {
+			r.continuesUntil = end.Add(betweenReadings)
+		}
+		return
+	case !continues:
+		r.longest = r.worst()
+		r.latest = stoppage{from: s.From}
+	}
+	r.continuesUntil = end.Add(betweenReadings)
+	r.latest.length = max(end.Sub(r.latest.from), 1)
+	r.latest.isOpen = s.IsOpen()
+	if !s.IsPassing && (s.IsOpen() || length >= max(r.latest.reasonFor, betweenReadings)) {
+		r.latest.reason = s.Condition
+		r.latest.reasonFor = length
+	}
+}
+
+// worst returns the outage that lasts, or else the longest one. It ignores those that may be a step between two readings.
+func (r *record) worst() stoppage {
+	if r.latest.isOpen || r.latest.length > r.longest.length && r.latest.length >= betweenReadings {
+		return r.latest
+	}
+	return r.longest
+}
+
+func (a *Answer) divide(all []stoppage) {
+	if len(all) == 0 {
+		return
+	}
+	first := slices.MaxFunc(all, func(a, b stoppage) int {
+		return cmp.Or(count(a.isOpen)-count(b.isOpen), cmp.Compare(a.length, b.length))
+	})
+	if first.isOpen {
+		a.Since = first.from
+	}
+	reasons := map[admin.Condition]int{}
+	for _, s := range all {
+		if isWorst := s.isOpen || !first.isOpen && areAlike(first.length, s.length); !isWorst {
+			a.Others.add(s.length)
+			continue
+		}
+		a.Worst.add(s.length)
+		reasons[s.reason]++
+	}
+	for _, c := range admin.Conditions {
+		if reasons[c] > 0 && (a.Reason == "" || reasons[c] > reasons[a.Reason]) {
+			a.Reason = c
+		}
+	}
+}
+
+// Words is an answer for people. A short line has only Main.
+type Words struct {
+	Main   string   // 12 of 18 partitions took no writes for 17.3 s
+	Reason string   // below min ISR
+	Notes  []string // 6 more for 1.9 s
+}
+
+func (w Words) String() string {
+	text := w.Main
+	if w.Reason != "" {
+		text += ": " + w.Reason
+	}
+	return strings.Join(append([]string{text}, w.Notes...), "; ")
+}
+
+var reasonWords = map[admin.Condition]string{
+	admin.Leaderless:     "no leader",
+	admin.TooFewInSync:   "below min ISR",
+	admin.AwaitsElection: "no election",
+	admin.UnawareLeader:  "their leader has not heard of its election",
+	admin.AwaitsFollower: "a follower in the ISR does not fetch",
+}
+
+// Words describes the answer at a time. mayBeSlow is true for a fault that can delay writes while all states look well.
+func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
+	var clauses []string
+	add := func(partitions int, first, later string) {
+		switch {
+		case partitions == 0:
+		case len(clauses) == 0:
+			clauses = append(clauses, a.ofTotal(partitions)+" "+first)
+		default:
+			clauses = append(clauses, human.Count(int64(partitions))+" "+later)
+		}
+	}
+	add(a.Worst.Partitions, a.describeWorst(now), "")
+	add(a.Stale, "had only a cut-off leader", "had only a cut-off leader")
+	if a.Others.Partitions > 0 {
+		add(a.Others.Partitions, "", "more "+a.Others.duration())
+	}
+	add(a.Unknown, "could not be judged", "unknown")
+	if len(clauses) == 0 {
+		clauses = []string{a.describeCalm(mayBeSlow)}
+	}
+	if a.Internal > 0 {
+		clauses = append(clauses, "+"+human.Count(int64(a.Internal))+" internal")
+	}
+	return Words{Main: clauses[0], Reason: reasonWords[a.Reason], Notes: clauses[1:]}
+}
+
+func (a Answer) ofTotal(partitions int) string {
+	switch {
+	case a.Total == 1:
+		return "the only partition"
+	case partitions == a.Total:
+		return "all " + human.Counted(a.Total, "partition")
+	}
+	return human.Count(int64(partitions)) + " of " + human.Counted(a.Total, "partition")
+}
+
+func (a Answer) describeWorst(now time.Time) string {
+	verb, took := "took", a.Worst.Longest
+	if a.IsOpen() {
+		verb, took = "have taken", max(now.Sub(a.Since), 0)
+	}
+	if a.IsOpen() && a.Worst.Partitions == 1 {
+		verb = "has taken"
+	}
+	switch {
+	case a.IsPartial:
+		return verb + " no writes for at least " + human.Seconds(took)
+	case !areAlike(a.Worst.Longest, a.Worst.Shortest):
+		return verb + " no writes for at most " + human.Seconds(took)
+	}
+	return verb + " no writes for " + human.Seconds(took)
+}
+
+func (a Answer) describeCalm(mayBeSlow bool) string {
+	switch {
+	case a.IsPartial:
+		return "its effect on partitions was not observed"
+	case a.Total == 0:
+		return "the cluster has no partitions of its own"
+	case mayBeSlow:
+		return "no outage was seen; only a client shows delays"
+	}
+	return a.ofTotal(a.Total) + " kept taking writes"
+}

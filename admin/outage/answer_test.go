@@ -1,0 +1,101 @@
+package outage
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+// answer blames one fault for the whole history.
+func (h History) answer() string {
+	return h.Answer(Fault{From: h.From}, h.From, time.Time{}).Words(h.To, false).String()
+}
+
+// span is a state of some partitions of "bills". It lasts if to is negative.
+func span(c admin.Condition, from, to int, ids ...int32) Span {
+	s := Span{Condition: c, From: after(from)}
+	if to >= 0 {
+		s.To = after(to)
+	}
+	for _, id := range ids {
+		s.Partitions = append(s.Partitions, admin.TopicPartition{Topic: "bills", Partition: id})
+	}
+	return s
+}
+
+func failover(from, to int, ids ...int32) Span {
+	s := span(admin.Leaderless, from, to, ids...)
+	s.IsPassing = true
+	return s
+}
+
+// minuteOf returns the first minute of a cluster with four partitions.
+func minuteOf(spans ...Span) History {
+	calm := refusing(start, false, false, false, false)
+	h := History{}.see(calm, 0).see(calm, 60)
+	h.Spans = spans
+	return h
+}
+
+func TestAFaultHasOneAnswer(t *testing.T) {
+	offsets := span(admin.TooFewInSync, 2, 20)
+	offsets.Partitions = []admin.TopicPartition{{Topic: "__consumer_offsets"}}
+	for want, spans := range map[string][]Span{
+		"all 4 partitions kept taking writes":        nil,
+		"2 of 4 partitions took no writes for 2.0 s": {failover(0, 2, 0, 1)},
+		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 more for 2.0 s": {
+			failover(0, 2, 0, 1), span(admin.TooFewInSync, 2, 17, 0),
+		},
+		"1 of 4 partitions took no writes for 9.0 s: no leader":       {span(admin.Leaderless, 0, 5, 0), span(admin.Leaderless, 20, 29, 0)},
+		"1 of 4 partitions has taken no writes for 50.0 s: no leader": {span(admin.Leaderless, 10, -1, 3)},
+		"1 of 4 partitions took no writes for 2.0 s; 2 unknown":       {failover(0, 2, 0), span(admin.ConditionUnknown, 0, 30, 1, 2)},
+		"2 of 4 partitions could not be judged":                       {span(admin.ConditionUnknown, 0, 30, 1, 2)},
+		"1 of 4 partitions had only a cut-off leader":                 {span(admin.StaleLeader, 0, 30, 1)},
+		"all 4 partitions kept taking writes; +1 internal":            {offsets},
+		"all 4 partitions took no writes for 8.0 s: below min ISR":    {span(admin.TooFewInSync, 1, 9, 0, 1, 2, 3)},
+	} {
+		if got := minuteOf(spans...).answer(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnAnswerAdmitsAnUnseenBeginning(t *testing.T) {
+	earlier := Fault{From: after(-30)}
+	for want, h := range map[string]History{
+		"its effect on partitions was not observed":                      minuteOf(),
+		"1 of 4 partitions took no writes for at least 5.0 s: no leader": minuteOf(span(admin.Leaderless, 0, 5, 0)),
+	} {
+		if got := h.Answer(earlier, earlier.From, time.Time{}).Words(h.To, false).String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// The first kill is a failover. The second stops two partitions, of which one then also loses its leader to a third fault.
+func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
+	faults := []Fault{
+		{[]string{"broker-1"}, after(0), after(40)},
+		{[]string{"broker-2"}, after(10), after(40)},
+		{[]string{"broker-3"}, after(20), after(40)},
+	}
+	h := minuteOf(failover(0, 2, 0), span(admin.TooFewInSync, 10, 30, 1), span(admin.TooFewInSync, 10, 20, 0),
+		span(admin.Leaderless, 20, 30, 0))
+	each := h.ByFault(faults)
+	for i, want := range []string{
+		"1 of 4 partitions took no writes for 2.0 s",
+		"2 of 4 partitions took no writes for 20.0 s: no leader",
+		"all 4 partitions kept taking writes",
+	} {
+		if got := each[i].Answer(faults[i], start, after(40)).Words(h.To, false).String(); got != want {
+			t.Errorf("fault %d: got %q, want %q", i, got, want)
+		}
+	}
+	bills := admin.TopicPartition{Topic: "bills"}
+	for _, c := range []struct{ from, to, want int }{{0, 2, 0}, {9, 30, 1}, {25, 30, 1}, {50, 55, -1}} {
+		if got := CauseOfWait(bills, after(c.from), after(c.to), faults, each); got != c.want {
+			t.Errorf("a wait from %d to %d s belongs to fault %d, want %d", c.from, c.to, got, c.want)
+		}
+	}
+}

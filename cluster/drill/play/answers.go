@@ -1,0 +1,41 @@
+package play
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/cluster/recording"
+	"kdrill/cluster/recovery"
+)
+
+// Answer is the cost of one fault of a case.
+type Answer struct {
+	Fault string `json:"fault"` // broker-2 killed
+	Text  string `json:"text"`  // 12 of 18 partitions took no writes for 17.3 s: below min ISR
+}
+
+func (a Answer) String() string { return a.Fault + ": " + a.Text }
+
+// addAnswers reads the cost of the faults in the running case from the recording of the cluster.
+func (p *Player) addAnswers() {
+	p.mu.Lock()
+	timeline := p.run.Last().Timeline
+	p.mu.Unlock()
+	clocks := recovery.ClocksOf(recovery.Incidents(timeline))
+	clocks = slices.DeleteFunc(clocks, func(c recovery.Clock) bool { return !c.IsOfCluster() })
+	if len(clocks) == 0 {
+		return
+	}
+	recorded := recording.Of(p.Cluster.Directory())
+	defer recorded.Close()
+	now := time.Now()
+	outages, _ := recovery.Recorded(recorded, clocks, now) // without them, each answer says that nothing was observed
+	var answers []Answer
+	for _, a := range recovery.Accounts(clocks, outages) {
+		answers = append(answers, Answer{a.What(), a.Words(now).String()})
+	}
+	p.current(func(c *Case) {
+		c.Answers = answers
+		c.Outages = outages
+	})
+}

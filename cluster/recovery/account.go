@@ -1,0 +1,85 @@
+package recovery
+
+import (
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/admin/waits"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+)
+
+// Account is the fault of one command with its share of the outages. The console, the supervisor, reports and drills all get it from
+// [Accounts], so they give the same answer.
+type Account struct {
+	Joined
+	Outages outage.History
+}
+
+// Accounts returns an account for each command among some clocks, the newest last.
+func Accounts(clocks []Clock, h outage.History) []Account {
+	commands := Join(clocks)
+	faults := periodsOf(commands)
+	if len(faults) == 0 {
+		return nil
+	}
+	end := faults[0].To
+	for _, f := range faults {
+		if f.To.IsZero() || !end.IsZero() && f.To.After(end) {
+			end = f.To
+		}
+	}
+	all := make([]Account, len(commands))
+	for i, own := range h.ByFault(faults) {
+		if !commands[i].Open() && own.To.Sub(commands[i].OverAt) < outage.NotablyUnknown {
+			own = own.AtRecovery()
+		}
+		all[i] = Account{commands[i], own}
+		all[i].Answer = own.Answer(faults[i], faults[0].From, end)
+		all[i].Answer.IsPartial = all[i].Answer.IsPartial || commands[i].Late
+	}
+	return all
+}
+
+func periodsOf(commands []Joined) []outage.Fault {
+	faults := make([]outage.Fault, len(commands))
+	for i := range commands {
+		faults[i] = commands[i].Period()
+	}
+	return faults
+}
+
+// CauseOf returns the index of the account whose fault has made a client wait, or -1.
+func CauseOf(w waits.Wait, all []Account) int {
+	faults := make([]outage.Fault, len(all))
+	each := make([]outage.History, len(all))
+	for i := range all {
+		faults[i] = all[i].Period()
+		each[i] = all[i].Outages
+	}
+	var end time.Time
+	if !w.Open {
+		end = w.End()
+	}
+	return outage.CauseOfWait(admin.TopicPartition{Topic: w.Topic, Partition: w.Number}, w.From, end, faults, each)
+}
+
+// Words returns the answer to the fault at a time. A fault of clients leaves the partitions alone, so its answer is about these clients.
+func (c *Clock) Words(now time.Time) outage.Words {
+	switch {
+	case c.forApplications(), c.Group != "":
+		return outage.Words{Main: c.Verdict()}
+	case !c.IsOfCluster():
+		return outage.Words{Main: "the cluster is not affected"}
+	}
+	return c.Answer.Words(now, c.course() >= fault.ExitsLater || c.Marked())
+}
+
+// IsOfCluster reports whether the fault may have hit a broker, a controller or a ZooKeeper node.
+func (c *Clock) IsOfCluster() bool {
+	return c.Broker >= 0 || c.Fault.AllNodes != "" || affectsCluster(c.Fault, cluster.NodeStatus{})
+}
+
+// Line returns the line with which every report of the fault begins.
+func (c *Clock) Line(now time.Time) string { return c.What() + ": " + c.Words(now).String() }

@@ -1,0 +1,149 @@
+package failover
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin/outage"
+	"kdrill/cluster/recovery"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/ui"
+)
+
+// Answer is the line of one fault above the chart.
+type Answer struct {
+	ID      string   // of the row that the cursor can reach
+	Names   []string // of the fault, the longest first
+	Words   outage.Words
+	IsOpen  bool      // partitions still fail
+	Outlook []ui.Line // of the recovery, the longest variant first
+}
+
+// Answers returns the answer to each fault of the story.
+func (s *Story) Answers(now time.Time) (all []Answer) {
+	for i := range s.Together {
+		a := &s.Together[i]
+		all = append(all, Answer{
+			ID: a.Fault.Fault, Names: []string{a.What(), a.WhatBriefly()}, Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
+			Outlook: describeRecovery(&a.Clock, now),
+		})
+	}
+	return all
+}
+
+func noticed(when string, d time.Duration) []ui.Line {
+	return append(timed(themes.Dim, "the cluster noticed it "+when, d), timed(themes.Dim, "noticed "+when, d)...)
+}
+
+func describeRecovery(c *recovery.Clock, now time.Time) []ui.Line {
+	back := backAfter(c)
+	switch left := c.Left(now); {
+	case c.IsReplaced:
+		return plain(themes.Dim, "until the next fault")
+	case c.Unnoticed:
+		return timed(themes.Dim, "no failover: back after", back)
+	case c.InSync > 0 && !c.Open():
+		return timed(themes.Dim, "in sync again after", c.OverAt.Sub(c.Fault.At))
+	case back > 0 && c.Open() && c.Broker >= 0:
+		return plain(themes.Warn, c.DescribeReturn())
+	case back > 0:
+		return timed(themes.Dim, "back after", back)
+	case c.Started > 0:
+		return plain(themes.Warn, "starting")
+	case left > 0:
+		return timed(themes.Warn, "its session ends in", left.Round(100*time.Millisecond))
+	case c.Detected > 0 && !c.Late && (c.Heard || c.Group != ""): // kdrill has learnt it later
+		return noticed("within", c.Detected)
+	case c.Detected > 0 && !c.Late:
+		return noticed("after", c.Detected)
+	}
+	return plain(themes.Dim, "not repaired yet")
+}
+
+// answerRows has the lines of the answers. Each has a first line, and perhaps one for the rest that did not fit.
+type answerRows struct {
+	first, rest []ui.Line
+}
+
+// arrangeAnswers returns the rows of the latest answers. With fewer rows than answers, the first row counts the earlier faults.
+func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answerRows) {
+	hidden := 0
+	if len(all) > rows {
+		hidden = len(all) - max(rows-1, 1)
+	}
+	if hidden > 0 && rows > 1 {
+		lines.first = append(lines.first, ui.Styled(themes.Dim, human.Plural(hidden, "earlier fault")+": ").Add(themes.Key, ui.KeyFor("!")))
+		lines.first[0] = lines.first[0].Dim(" lists all")
+		lines.rest = append(lines.rest, nil)
+	}
+	names := make([]string, len(all))
+	nameWidth := 0
+	for i := hidden; i < len(all); i++ {
+		names[i] = nameOf(all[i], i, len(all), width)
+		nameWidth = max(nameWidth, ui.Width(names[i]))
+	}
+	for i := hidden; i < len(all); i++ {
+		role := themes.Strong
+		if all[i].ID != "" && all[i].ID == selected {
+			role = themes.Flash
+		}
+		first, rest := fitAnswer(all[i], width-nameWidth-resultGap)
+		lines.first = append(lines.first, append(ui.Styled(role, names[i]).To(nameWidth+resultGap), first...))
+		if len(rest) > 0 {
+			rest = append(ui.Line{}.Gap(min(nameWidth+resultGap, max(width-rest.Width(), 0))), rest...)
+		}
+		lines.rest = append(lines.rest, rest)
+	}
+	return lines
+}
+
+// nameOf returns the longest name that leaves room for the answer.
+func nameOf(a Answer, index, count, width int) string {
+	number := ""
+	if count > 1 {
+		number = themes.Mark + strconv.Itoa(index+1) + " "
+	}
+	room := max(width-ui.Width(brief(a.Words.Main))-resultGap, width/4)
+	for _, name := range a.Names {
+		if name = number + ui.Clean(name); ui.Width(name) <= room {
+			return name
+		}
+	}
+	return ui.Cut(number+ui.Clean(a.Names[len(a.Names)-1]), room, true)
+}
+
+// brief leaves out the noun that the pane implies.
+func brief(main string) string { return strings.Replace(main, " partitions ", " ", 1) }
+
+// fitAnswer returns as much of an answer as fits into a line, and the rest.
+func fitAnswer(a Answer, width int) (first, rest ui.Line) {
+	role := themes.Text
+	if a.IsOpen {
+		role = themes.Bad
+	}
+	var reason, notes ui.Line
+	if a.Words.Reason != "" {
+		reason = ui.Plain(": " + a.Words.Reason)
+	}
+	for _, note := range a.Words.Notes {
+		notes = notes.Dim("; " + note)
+	}
+	whole, short := ui.Styled(role, ui.Clean(a.Words.Main)), ui.Styled(role, ui.Clean(brief(a.Words.Main)))
+	candidates := []ui.Line{slices.Concat(whole, reason, notes), slices.Concat(short, reason, notes)}
+	if first = ui.FirstFitting(width, candidates...); first.Width() <= width {
+		outlook := ui.FirstFitting(width-first.Width()-resultGap, append(slices.Clip(a.Outlook), nil)...)
+		if len(outlook) == 0 && len(a.Outlook) > 0 {
+			return first, a.Outlook[0]
+		}
+		return ui.Justify(first, outlook, width), nil
+	}
+	left := a.Words.Notes
+	if first = ui.FirstFitting(width, slices.Concat(whole, reason), slices.Concat(short, reason)); first.Width() > width {
+		first = ui.FirstFitting(width, whole, short)
+		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
+	}
+	return first, ui.Styled(themes.Dim, strings.Join(left, "; "))
+}

@@ -1,0 +1,103 @@
+package failover
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin/waits"
+	"kdrill/internal/human"
+	"kdrill/themes"
+)
+
+// clientLane draws all waits of a client. w is its worst.
+func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
+	l := lane{name: cmp.Or(w.Client, "a client"), usual: works}
+	if w.Open {
+		from := w.From.Sub(s.Begin)
+		l.add(from, now, stopped)
+		l.result = append(timed(themes.Bad, "cannot "+w.Does+" for", max(now-from, 0)), plain(themes.Bad, "cannot "+w.Does)...)
+		if share := UnreadShare(&s.Clock, w); share != "" {
+			l.cause = s.Fault.Subject + "'s" + share
+		}
+	} else {
+		l.result = append(timed(themes.Text, "waited to "+w.Does+" for", w.Took()), timed(themes.Text, "waited", w.Took())...)
+		l.cause = describeCauses(w)
+	}
+	for _, other := range s.EndedWaits {
+		if other.Client == w.Client && other.Does == w.Does && s.Covers(other) {
+			l.add(other.From.Sub(s.Begin), other.End().Sub(s.Begin), waiting)
+		}
+	}
+	if exit, hasExited := s.Exits[w.Client]; hasExited {
+		l.add(exit.Sub(s.Begin), forever, nothing)
+	}
+	return l
+}
+
+// clientLanes returns at most n lanes for the clients that had to wait. The last one folds those with the shortest waits.
+func (s *Story) clientLanes(n int, now time.Duration) (all []lane) {
+	own := s.Waits
+	var rest []waits.Wait
+	if len(own) > n && n > 0 {
+		worst := slices.SortedStableFunc(slices.Values(own), worseFirst)
+		own, rest = worst[:n-1], worst[n-1:]
+	}
+	for _, w := range own[:min(len(own), n)] {
+		all = append(all, s.clientLane(w, now))
+	}
+	if len(rest) > 0 {
+		all = append(all, s.foldClients(rest, len(own) > 0, now))
+	}
+	return all
+}
+
+// foldClients returns one lane for several waits, the worst first.
+func (s *Story) foldClients(all []waits.Wait, hasOthers bool, now time.Duration) lane {
+	l := lane{usual: works, result: timed(themes.Text, "longest wait", all[0].Took())}
+	l.result = append(l.result, timed(themes.Text, "longest", all[0].Took())...)
+	clients := map[string]bool{}
+	blocked := 0
+	for _, w := range all {
+		clients[w.Client] = true
+		l.parts = append(l.parts, slices.DeleteFunc(s.clientLane(w, now).parts, func(p lanePart) bool { return p.look == nothing })...)
+		if w.Open && w.Does == all[0].Does {
+			blocked++
+		}
+	}
+	switch {
+	case len(clients) == 1:
+		l.name = all[0].Client
+	case hasOthers:
+		l.name = human.More(len(clients), "")
+	default:
+		l.name = human.Plural(len(clients), "client")
+	}
+	if blocked > 0 {
+		l.result = plain(themes.Bad, human.Count(int64(blocked))+" cannot "+all[0].Does)
+	}
+	return l
+}
+
+// describeCauses divides a wait between its main cause in the cluster and the client's own delay.
+func describeCauses(w waits.Wait) string {
+	var own time.Duration
+	var main waits.Part
+	for _, part := range w.Parts {
+		switch {
+		case part.Cause == waits.MetadataAge, part.Cause == waits.RetryBackoff:
+			own += part.Took()
+		case part.Seconds > main.Seconds:
+			main = part
+		}
+	}
+	var causes []string
+	if main.Seconds > 0 || own == 0 {
+		causes = append(causes, cmp.Or(main.Cause.Words(), "cause unknown"))
+	}
+	if own > 0 {
+		causes = append(causes, "client paused "+human.Seconds(own))
+	}
+	return strings.Join(causes, "; ")
+}

@@ -1,0 +1,58 @@
+package failover
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/admin/waits"
+	"kdrill/cluster/recovery"
+	"kdrill/themes"
+)
+
+// ChartOf returns the chart of all faults in a part of the timeline, or nil if it has none. measured are the waits that clients have
+// reported. If the outages are unknown, these waits also show when the cluster took no writes.
+func ChartOf(events []admin.Event, outages outage.History, measured []waits.Wait, until time.Time) *Chart {
+	clocks := recovery.ClocksOf(recovery.Incidents(events))
+	if len(clocks) == 0 {
+		return nil
+	}
+	s := &Story{All: clocks, Together: recovery.Accounts(clocks, outages)}
+	s.Clock = s.Together[len(s.Together)-1].Clock
+	s.read(events, clocks[0].Fault.At, outages)
+	s.Waits = s.worstWaits()
+	if len(measured) > 0 {
+		s.EndedWaits = slices.DeleteFunc(slices.Clone(measured), func(w waits.Wait) bool { return w.Cluster })
+		s.Waits = worstOf(slices.Clone(s.EndedWaits))
+	}
+	c := &Chart{Story: s, States: &States{}, Now: until, Answers: s.Answers(until)}
+	if outages.From.IsZero() {
+		c.lacksReasons = true
+		outages = outagesOf(measured, s.Begin, until)
+	}
+	c.States.Fill(outages, s.Begin)
+	for i := range c.Answers {
+		a := &s.Together[i]
+		if c.lacksReasons && a.IsOfCluster() {
+			c.Answers[i].Words = outage.Words{Main: "only the clients have measured its effect"}
+			c.Answers[i].Outlook = nil
+		}
+		if a.Broker >= 0 && !a.Open() { // the timeline has only the end of the recovery
+			c.Answers[i].Outlook = timed(themes.Dim, "recovered after", a.OverAt.Sub(a.Fault.At))
+		}
+	}
+	return c
+}
+
+// outagesOf returns the times in which no client could have written to a partition.
+func outagesOf(measured []waits.Wait, from, to time.Time) outage.History {
+	h := outage.History{From: from, To: to}
+	for _, w := range measured {
+		if w.Cluster {
+			at := []admin.TopicPartition{{Topic: w.Topic, Partition: w.Number}}
+			h.Spans = append(h.Spans, outage.Span{Condition: admin.AwaitsFollower, From: w.From, To: w.End(), Partitions: at})
+		}
+	}
+	return h
+}
