@@ -53,6 +53,9 @@ func expired(ctx context.Context) bool {
 	return ctx.Err() != nil || has && !time.Now().Before(deadline)
 }
 
+// isHarmlessMark reports whether a healthy cluster has had the time to notice a marked fault. Its clock may never see a recovery.
+func (c *Clock) isHarmlessMark() bool { return c.Marked() && time.Since(c.Fault.At) > c.Session }
+
 // notHealthy returns why a cluster is not healthy, nil if it is.
 func notHealthy(ctx context.Context, status cluster.Status) error {
 	for _, n := range status.Nodes {
@@ -69,7 +72,7 @@ func notHealthy(ctx context.Context, status cluster.Status) error {
 	}
 	for _, c := range Clocks(&status) {
 		switch {
-		case c.Open():
+		case c.Open() && !c.isHarmlessMark():
 			return fmt.Errorf("%s: %s", c.What(), c.Verdict())
 		case len(c.Stalled) > 0:
 			return fmt.Errorf("%s still cannot write to %s", c.Stalled[0].By, c.Stalled[0].Of)

@@ -23,6 +23,7 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"
+	"kdrill/cluster/recovery"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 )
@@ -118,10 +119,26 @@ func (p *Player) play(ctx context.Context) (err error) {
 	if err := p.awaitHealthy(limited); err != nil {
 		return fmt.Errorf("%w: restart its nodes with kdrill heal", err)
 	}
+	if err := p.closeMarks(ctx); err != nil {
+		return err
+	}
 	if p.Drill.Subject != nil {
 		return p.checkSubject(ctx, repeat)
 	}
 	return p.playCases(ctx, repeat)
+}
+
+// closeMarks ends the marked faults that a healthy cluster has not noticed. Their clocks would claim the effects of the drill's faults.
+func (p *Player) closeMarks(ctx context.Context) error {
+	status, err := p.Cluster.Status(ctx)
+	for _, c := range recovery.Clocks(&status) {
+		if err == nil && c.Marked() && c.Open() {
+			err = p.Cluster.Record(ctx, cluster.Event{
+				Kind: cluster.KindRecovered, Subject: c.Fault.Subject, By: p.by(), Note: "the cluster was healthy when a drill began",
+			})
+		}
+	}
+	return err
 }
 
 // playCases plays a drill without a subject on a healthy cluster.
