@@ -72,7 +72,7 @@ func NewUp(a *cli.App) *cobra.Command {
 
 // Define adds the flags to a command.
 func (f *UpFlags) Define(flags *pflag.FlagSet) {
-	flags.IntVar(&f.brokers, "brokers", 3, "number of brokers in a new cluster")
+	flags.IntVar(&f.brokers, "brokers", 3, "number of brokers; an existing cluster gets the missing ones")
 	flags.IntVar(&f.Coordinators, "coordinators", 3, "number of ZooKeeper nodes in a new cluster, or of controllers in kraft mode")
 	flags.IntVar(&f.racks, "racks", 0, "spread the brokers of a new cluster over this number of racks, named a, b, c and so on")
 	flags.BoolVar(&f.quorumInRacks, "quorum-in-racks", false,
@@ -100,7 +100,7 @@ func (f *UpFlags) Define(flags *pflag.FlagSet) {
 			"or coordinator-1.admin.enableServer=true; may be repeated")
 	flags.BoolVar(&f.Links, "links", false,
 		`connect the nodes of a new cluster through a relay, which "kdrill cut", "slow", "throttle" and "reset" require (Linux only)`)
-	flags.BoolVar(&f.Schemas, "schemas", false, "start a schema registry with a new cluster")
+	flags.BoolVar(&f.Schemas, "schemas", false, "start a schema registry, also for an existing cluster")
 	flags.StringVar(&f.listen, "listen", "",
 		"address of this machine, such as 172.17.0.1, on which brokers of a new cluster accept connections from "+
 			"containers and other machines (default: only from this machine)")
@@ -165,7 +165,7 @@ func up(ctx context.Context, a *cli.App, f UpFlags) error {
 
 // printStarted describes a cluster that is up, with its addresses.
 func printStarted(w *cli.Streams, client *cluster.Client, f UpFlags, before, status cluster.Status, began time.Time) error {
-	already := len(before.Nodes) > 0
+	already := len(before.Nodes) > 0 && len(before.Nodes) >= len(status.Nodes)
 	for _, n := range before.Nodes {
 		already = already && n.State.Runs()
 	}

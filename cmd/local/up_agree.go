@@ -2,12 +2,145 @@ package local
 
 import (
 	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 
 	"kdrill/cluster"
 	"kdrill/cmd/cli"
+	"kdrill/internal/human"
 	"kdrill/internal/secret"
+	"kdrill/internal/shell"
+	"kdrill/node/kafka/settings"
 )
+
+// comparison compares a flag of up with an existing cluster.
+type comparison struct {
+	flag       string
+	has, wants any
+	state      string // completes "the cluster already exists, and"
+	remedy     string
+}
+
+// replaceCluster is the remedy for a flag that only a new cluster can follow.
+const replaceCluster = "add --cluster with a new name to start another one, or first delete this one with kdrill down --purge"
+
+// agree returns an error for the first flag that contradicts an existing cluster, unless [UpFlags.addMissing] can follow it. The flags
+// that need a new cluster come first, because their remedy settles all others.
+func (f UpFlags) agree(spec cluster.Spec, dir string) error {
+	file := filepath.Join(dir, cluster.SpecFile)
+	for _, c := range slices.Concat(f.compareLayout(spec), f.compareEditable(spec, file)) {
+		if !f.Given(c.flag) || c.has == c.wants {
+			continue
+		}
+		typed := fmt.Sprintf("--%s %v", c.flag, c.wants)
+		if isSet, isSwitch := c.wants.(bool); isSwitch {
+			typed = "--" + c.flag
+			if !isSet {
+				typed += "=false"
+			}
+		}
+		return cli.Usagef("%s: cluster %s already exists, and %s: %s", typed, spec.Name, c.state, c.remedy)
+	}
+	return cmp.Or(f.agreeOnSettings(spec, file), f.checkAdditions(spec))
+}
+
+// compareLayout compares the flags that choose the nodes.
+func (f UpFlags) compareLayout(spec cluster.Spec) []comparison {
+	mode := cmp.Or(spec.Mode, cluster.ZooKeeper)
+	broker, coordinator := spec.EngineOf(cluster.Broker), spec.EngineOf(cluster.Coordinator)
+	if mode == cluster.KRaft {
+		coordinator = spec.EngineOf(cluster.Controller)
+	}
+	brokers := spec.Role(cluster.Broker)
+	port := brokers[0].Port - brokers[0].Offset() // broker-1 may be retired
+	racks := len(spec.Racks())
+	quorum := "its quorum is in no rack"
+	if spec.QuorumInRacks {
+		quorum = "its quorum is in the racks"
+	}
+	links := "its nodes are connected without a relay"
+	if spec.Linked() {
+		links = "its nodes are connected through a relay"
+	}
+	return []comparison{
+		{"mode", string(mode), f.mode, fmt.Sprintf("is in %s mode", mode), replaceCluster},
+		{"engine", spec.Engine, sameEngine(f.engine, spec.Engine), "has the engine " + spec.Engine, replaceCluster},
+		{"broker-engine", broker, sameEngine(f.brokerEngine, broker), "its brokers have the engine " + broker, replaceCluster},
+		{
+			"coordinator-engine", coordinator, sameEngine(f.coordinatorEngine, coordinator),
+			"its quorum has the engine " + coordinator, replaceCluster,
+		},
+		{"racks", racks, f.racks, "has " + human.Plural(racks, "rack"), replaceCluster},
+		{"quorum-in-racks", spec.QuorumInRacks, f.quorumInRacks, quorum, replaceCluster},
+		{"links", spec.Linked(), f.Links, links, replaceCluster},
+		{"port", port, f.port, "its ports begin at " + strconv.Itoa(port), replaceCluster},
+		{"schemas", len(spec.Role(cluster.Registry)) > 0 || f.Schemas, f.Schemas, "has a schema registry", replaceCluster},
+		f.compareQuorum(spec),
+		{
+			"brokers", max(len(brokers), f.brokers), f.brokers, "has " + human.Plural(len(brokers), "broker"),
+			"remove one with " + shell.Command("kdrill broker retire", brokers[len(brokers)-1].Name).String(),
+		},
+	}
+}
+
+// compareQuorum leaves a larger quorum to kdrill add, because new ZooKeeper nodes restart the others.
+func (f UpFlags) compareQuorum(spec cluster.Spec) comparison {
+	size := len(spec.Role(cluster.Coordinator)) + len(spec.Role(cluster.Controller))
+	c := comparison{"coordinators", size, f.Coordinators, "has " + keepers(spec), replaceCluster}
+	if size == 0 {
+		c.state = "its " + keepers(spec)
+	}
+	grown := spec.Clone()
+	add := grown.AddCoordinator
+	if spec.Mode == cluster.KRaft {
+		add = grown.AddController
+	}
+	if n, err := add(); err == nil && f.Coordinators > size {
+		c.remedy = "add one at a time with kdrill add " + string(n.Role)
+	}
+	return c
+}
+
+// compareEditable compares the flags that an existing cluster can follow, too. file is its cluster.yaml.
+func (f UpFlags) compareEditable(spec cluster.Spec, file string) []comparison {
+	key := func(name, has, wants string) comparison {
+		state := fmt.Sprintf("was started with --%s %s", name, has)
+		if has == "" {
+			state = "was started without --" + name
+		}
+		return comparison{name, has, wants, state, editSpec(file, fmt.Sprintf("set %s: %s", name, cmp.Or(wants, `""`)))}
+	}
+	disk := comparison{"disk", diskSizeOf(spec), f.disk, "its disks have the size " + diskSizeOf(spec), replaceCluster}
+	if disk.has == "" {
+		disk.state = "its disks have no size"
+	}
+	if f.disk != "" && !cluster.IsApache(spec.EngineOf(cluster.Broker)) {
+		alter := shell.Command("kdrill broker alter --entity-default").With("--config", settings.DiskSize+"="+f.disk)
+		disk.remedy = "change it with " + alter.String()
+	}
+	heap := key("heap", spec.Heap, f.heap)
+	if !spec.RunsApache() {
+		heap.state, heap.remedy = "its embedded nodes do not run in a JVM", "leave out --heap"
+	}
+	return []comparison{
+		disk,
+		heap,
+		key("timing", spec.Timing.Name(), cluster.ReadTiming(f.timing).Name()),
+		key("restart", string(spec.Restart), f.restart),
+		key("listen", spec.Listen, f.listen),
+		key("advertise", spec.Advertise, f.advertise),
+	}
+}
+
+func editSpec(file, change string) string {
+	return fmt.Sprintf("run kdrill down, %s in %s, and run kdrill up", change, file)
+}
 
 // sameEngine returns has if the flag "apache" matches it, otherwise the flag.
 func sameEngine(flag, has string) string {
@@ -17,64 +150,58 @@ func sameEngine(flag, has string) string {
 	return flag
 }
 
-// agree returns an error for the first flag that contradicts an existing cluster.
-func (f UpFlags) agree(spec cluster.Spec) error {
-	mode := cmp.Or(spec.Mode, cluster.ZooKeeper)
-	keepers := len(spec.Role(cluster.Coordinator)) + len(spec.Role(cluster.Controller))
-	broker, coordinator := spec.EngineOf(cluster.Broker), spec.EngineOf(cluster.Coordinator)
-	if mode == cluster.KRaft {
-		coordinator = spec.EngineOf(cluster.Controller)
-	}
-	settings, err := cluster.ParseSettings(f.set)
+func (f UpFlags) agreeOnSettings(spec cluster.Spec, file string) error {
+	wanted, err := cluster.ParseSettings(f.set)
 	if err != nil {
 		return cli.Usagef("--set %w", err)
 	}
-	for target, properties := range settings {
-		for name, value := range properties {
+	for _, target := range slices.Sorted(maps.Keys(wanted)) {
+		for _, name := range slices.Sorted(maps.Keys(wanted[target])) {
+			value := wanted[target][name]
 			if has, ok := spec.Settings[target][name]; !ok || has != value {
-				return cli.Usagef("--set %s: cluster %s already exists without this property: stop it and add the property under "+
-					"settings: in its cluster.yaml, or delete the cluster with kdrill down --purge",
-					secret.Hide(target+"."+name+"="+value), spec.Name)
+				return cli.Usagef("--set %s: cluster %s already exists without this property: %s",
+					secret.Hide(target+"."+name+"="+value), spec.Name, editSpec(file, "add it under settings: "+target+":"))
 			}
-		}
-	}
-	first := spec.Role(cluster.Broker)[0] // broker-1 may be retired
-	const startAgain = "delete the cluster with kdrill down --purge to start again"
-	differs := []struct {
-		flag       string
-		has, wants any
-		instead    string
-	}{
-		{"brokers", len(spec.Role(cluster.Broker)), f.brokers, "add brokers with kdrill add broker, " +
-			"or delete the cluster with kdrill down --purge"},
-		{"coordinators", keepers, f.Coordinators, startAgain},
-		{"racks", len(spec.Racks()), f.racks, startAgain},
-		{"quorum-in-racks", spec.QuorumInRacks, f.quorumInRacks, startAgain},
-		{
-			"timing", spec.Timing.Name(), cluster.ReadTiming(f.timing).Name(),
-			"stop it and edit its cluster.yaml, or delete the cluster with kdrill down --purge",
-		},
-		{"engine", spec.Engine, sameEngine(f.engine, spec.Engine), startAgain},
-		{"broker-engine", broker, sameEngine(f.brokerEngine, broker), startAgain},
-		{"coordinator-engine", coordinator, sameEngine(f.coordinatorEngine, coordinator), startAgain},
-		{"mode", string(mode), f.mode, startAgain},
-		{"disk", diskSizeOf(spec), f.disk, "use kdrill broker alter --entity-default --config kdrill.disk.size=SIZE"},
-		{"heap", spec.Heap, f.heap, "stop it and edit its cluster.yaml"},
-		{"port", first.Port - first.Offset(), f.port, "stop it and edit its cluster.yaml"},
-		{"restart", string(spec.Restart), f.restart, "stop it and edit its cluster.yaml"},
-		{"links", len(spec.Role(cluster.Relaying)) > 0, f.Links, startAgain},
-		{"schemas", len(spec.Role(cluster.Registry)) > 0, f.Schemas, "add a registry with kdrill add registry, " +
-			"or delete the cluster with kdrill down --purge"},
-		{"listen", spec.Listen, f.listen, "stop it and edit its cluster.yaml"},
-		{"advertise", spec.Advertise, f.advertise, "stop it and edit its cluster.yaml"},
-	}
-	for _, d := range differs {
-		if f.Given(d.flag) && d.has != d.wants {
-			if d.has == "" {
-				d.has = "none"
-			}
-			return cli.Usagef("--%s %v: cluster %s already exists with %v: %s", d.flag, d.wants, spec.Name, d.has, d.instead)
 		}
 	}
 	return nil
+}
+
+// missingRoles returns the role of each node that the flags ask for, and that a cluster lacks.
+func (f UpFlags) missingRoles(spec cluster.Spec) (roles []cluster.Role) {
+	if lacking := f.brokers - len(spec.Role(cluster.Broker)); f.Given("brokers") && lacking > 0 {
+		roles = slices.Repeat([]cluster.Role{cluster.Broker}, lacking)
+	}
+	if f.Schemas && len(spec.Role(cluster.Registry)) == 0 {
+		roles = append(roles, cluster.Registry)
+	}
+	return roles
+}
+
+// checkAdditions refuses too many brokers before the first one is added.
+func (f UpFlags) checkAdditions(spec cluster.Spec) error {
+	if f.Given("brokers") && f.brokers > cluster.MaxNodes {
+		return cli.Usagef("--brokers %d: cluster %s can have at most %d", f.brokers, spec.Name, cluster.MaxNodes)
+	}
+	return nil
+}
+
+// addMissing adds the brokers and the registry that a running cluster lacks. It reads the spec before each, because another command may
+// add them, too.
+func (f UpFlags) addMissing(ctx context.Context, client *cluster.Client, report io.Writer) error {
+	for {
+		spec, err := client.Spec()
+		if err != nil {
+			return err
+		}
+		roles := f.missingRoles(spec)
+		if len(roles) == 0 {
+			return nil
+		}
+		name, err := client.AddMember(ctx, roles[0], "command line")
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(report, "added %s to cluster %s\n", name, spec.Name)
+	}
 }

@@ -29,11 +29,14 @@ func start(ctx context.Context, a *cli.App, f UpFlags) (client *cluster.Client, 
 		case err == nil:
 			var spec cluster.Spec
 			if spec, err = client.Spec(); err == nil {
-				err = f.agree(spec)
+				err = f.agree(spec, client.Directory())
 			}
 			before, _ = client.Status(ctx) // empty if the cluster is down
 			if err == nil {
 				err = client.Up(ctx, self)
+			}
+			if err == nil {
+				err = f.addMissing(ctx, client, a.Err)
 			}
 		case errors.Is(err, cluster.ErrNotFound):
 			client, err = raise(ctx, &a.Connection, f, self)
