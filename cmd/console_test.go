@@ -34,19 +34,25 @@ func (c *localCluster) openTerminalConsole(args ...string) *terminalConsole {
 	c.T.Helper()
 	command := exec.Command("kdrill", args...)
 	command.Env = append(slices.Clone(c.Env), "TERM=xterm-256color")
+	return startInTerminal(c.T, command)
+}
+
+// startInTerminal starts a program in a terminal of 120x40, and ends it with the test.
+func startInTerminal(t testing.TB, command *exec.Cmd) *terminalConsole {
+	t.Helper()
 	tty, err := pty.StartWithSize(command, &pty.Winsize{Rows: 40, Cols: 120})
 	if err != nil {
-		c.T.Fatal(err)
+		t.Fatal(err)
 	}
-	s := &terminalConsole{Screen: screen.New(120, 40), t: c.T, keys: tty}
+	s := &terminalConsole{Screen: screen.New(120, 40), t: t, keys: tty}
 	left := make(chan struct{})
 	go func() {
 		defer close(left)
 		_, _ = io.Copy(s, tty)
 	}()
-	c.T.Cleanup(func() {
-		if c.T.Failed() {
-			c.T.Logf("the console:\n%s", s)
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Logf("the console:\n%s", s)
 		}
 		_ = command.Process.Signal(syscall.SIGTERM)
 		<-left

@@ -1,9 +1,7 @@
 package cmd
 
 import (
-	"cmp"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,12 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/creack/pty"
-
 	"kdrill/cluster"
 	"kdrill/cluster/testkit/stage"
 	"kdrill/node/testkit/need"
-	"kdrill/tui/testkit/screen"
 )
 
 // The commands in README.md and in every page below docs run in order, as if a reader typed them. Each page has its own
@@ -34,6 +29,11 @@ import (
 //	<!-- status: N -->                 the expected exit status of the last command
 //	<!-- later: STATE -->              the last command of a console block is repeated until this state gives its output
 //	<!-- terminal: TEXT => KEYS; … --> run on a terminal, and press the keys after each text
+//
+// These comments stand alone, after the sentences that they play:
+//
+//	<!-- keys: TEXT => KEYS; … -->     the same in a console that stays open until the end of the page
+//	<!-- setup: COMMANDS -->           restores a state, so that the console can repeat what the shell has done
 func TestPagesCanBePlayed(t *testing.T) {
 	t.Parallel()
 	pages, _ := filepath.Glob("../docs/*.md")
@@ -48,10 +48,7 @@ func TestPagesCanBePlayed(t *testing.T) {
 				if filepath.Base(path) != "README.md" {
 					need.Long(t, "playing the whole manual")
 				}
-				r := newReader(t, blocks)
-				for _, b := range blocks {
-					r.follow(t, b)
-				}
+				newReader(t, blocks).play(t, blocks)
 			})
 		}
 	}
@@ -73,6 +70,9 @@ func blocksOf(page string) (all []pageBlock) {
 		line := lines[i]
 		if m := remark.FindStringSubmatch(line); m != nil {
 			mark = m[1:]
+			if mark[0] == "keys" || mark[0] == "setup" {
+				all, mark = append(all, pageBlock{kind: mark[0], value: mark[1]}), nil
+			}
 			continue
 		}
 		var text []string
@@ -156,6 +156,7 @@ type pageReader struct {
 	environment     []string
 	output          string // of the last commands
 	postponed       string // the commands with the mark "later", until their output follows
+	console         *terminalConsole
 }
 
 var fixedPort = regexp.MustCompile(`kdrill up .*--port (\d+)`)
@@ -204,6 +205,15 @@ const defaultAddress = "127.0.0.1:9092"
 
 var printed = regexp.MustCompile(`(?m)^bootstrap +([0-9.:]+)`)
 
+// play follows one page. Its clusters and files stay for the next one.
+func (r *pageReader) play(t *testing.T, blocks []pageBlock) {
+	t.Helper()
+	r.bootstrap, r.console = "", nil
+	for _, b := range blocks {
+		r.follow(t, b)
+	}
+}
+
 func (r *pageReader) follow(t *testing.T, b pageBlock) {
 	t.Helper()
 	text := b.text
@@ -225,6 +235,11 @@ func (r *pageReader) follow(t *testing.T, b pageBlock) {
 	case "terminal":
 		r.atTerminal(t, text, b.value)
 		return
+	case "keys":
+		r.inConsole(t, b.value)
+		return
+	case "setup":
+		text = b.value
 	case "status":
 		status = int(b.value[0] - '0')
 	case "later":
@@ -312,49 +327,4 @@ func (r *pageReader) compareOutput(shown string) error {
 		rest = rest[i+1:]
 	}
 	return nil
-}
-
-var keyNames = map[string]string{"enter": "\r", "ctrl+s": "\x13"}
-
-// atTerminal runs commands on a terminal. After each expected text it presses the next keys. "answer NAME" selects the
-// answer to a question. The short run omits steps that begin with "[full]".
-func (r *pageReader) atTerminal(t *testing.T, text, steps string) {
-	t.Helper()
-	c := r.command("bash", "-euo", "pipefail", "-c", text)
-	tty, err := pty.StartWithSize(c, &pty.Winsize{Rows: 40, Cols: 120})
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &terminalConsole{Screen: screen.New(120, 40), t: t, keys: tty}
-	left := make(chan struct{})
-	go func() {
-		defer close(left)
-		_, _ = io.Copy(s, tty)
-	}()
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("the terminal:\n%s", s)
-		}
-		_ = c.Process.Kill()
-		<-left
-		tty.Close()
-	})
-	for step := range strings.SplitSeq(steps, "; ") {
-		step, isLong := strings.CutPrefix(step, "[full] ")
-		if isLong && !need.Full() {
-			continue
-		}
-		if answer, isAnswer := strings.CutPrefix(step, "answer "); isAnswer {
-			s.answer(answer)
-			continue
-		}
-		wanted, keys, _ := strings.Cut(step, " => ")
-		s.waitFor(wanted)
-		for key := range strings.FieldsSeq(keys) {
-			s.press(cmp.Or(keyNames[key], key))
-		}
-	}
-	if err := c.Wait(); err != nil {
-		t.Fatalf("%s: %v", text, err)
-	}
 }
