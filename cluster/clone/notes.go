@@ -6,19 +6,17 @@ import (
 	"strings"
 
 	"kdrill/cluster"
+	"kdrill/cluster/fidelity"
 	"kdrill/internal/atomicfile"
 )
 
-// notesFile has [Shape.Notes], one in a line. It is written last, so a copy without it is incomplete.
-const notesFile = "copy.txt"
-
 func writeNotes(dir string, notes []string) error {
-	return atomicfile.Write(filepath.Join(dir, notesFile), []byte(strings.Join(notes, "\n")+"\n"), 0o644, true)
+	return atomicfile.Write(filepath.Join(dir, fidelity.NotesFile), []byte(strings.Join(notes, "\n")+"\n"), 0o644, true)
 }
 
 // Notes returns how the copy in a folder differs from its original. For an incomplete copy, the only note reports that.
 func Notes(dir string) (notes []string, isComplete bool) {
-	data, err := os.ReadFile(filepath.Join(dir, notesFile))
+	data, err := os.ReadFile(filepath.Join(dir, fidelity.NotesFile))
 	if err != nil {
 		return []string{"This copy is incomplete: its command is still running, or was killed."}, false
 	}

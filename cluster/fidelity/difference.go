@@ -45,7 +45,7 @@ const (
 	FreeSpace         Kind = "free-space"
 	FastCatchUp       Kind = "fast-catch-up"
 	ClientConfigs     Kind = "client-configs"
-	OlderCopy         Kind = "older-copy"
+	IncompleteCopy    Kind = "incomplete-copy"
 
 	SomeTopics   Kind = "some-topics"
 	QuorumState  Kind = "quorum-state"
@@ -53,6 +53,7 @@ const (
 	Disks        Kind = "disks"
 	OtherConfigs Kind = "other-configs"
 	Times        Kind = "times"
+	OlderCopy    Kind = "older-copy"
 )
 
 // The kinds that are only listed.
@@ -133,7 +134,7 @@ var effects = map[Kind]func(Case, Quorum) Effect{
 	QuorumVersion:     func(c Case, _ Quorum) Effect { return when(c.AddsController, Inconclusive) },
 	FreeSpace:         func(c Case, _ Quorum) Effect { return when(c.MovesReplicas, Inconclusive) },
 	FastCatchUp:       func(c Case, _ Quorum) Effect { return when(c.IsHurried, Inconclusive) },
-	OlderCopy:         func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Inconclusive) },
+	IncompleteCopy:    func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Inconclusive) },
 	QuorumRacks: func(c Case, q Quorum) Effect {
 		racks := max(1, q.Racks)
 		return q.judgeSpread(c, c.Racks, (q.WithoutRack+racks-1)/racks, q.WithoutRack)
@@ -146,6 +147,7 @@ var effects = map[Kind]func(Case, Quorum) Effect{
 	Disks:        func(c Case, _ Quorum) Effect { return when(c.MovesReplicas, Assumed) },
 	OtherConfigs: func(Case, Quorum) Effect { return Assumed },
 	Times:        func(c Case, _ Quorum) Effect { return when(c.WaitsByTime, Assumed) },
+	OlderCopy:    func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Assumed) },
 }
 
 // KindNames returns the kinds that a user can accept, sorted.

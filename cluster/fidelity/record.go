@@ -45,10 +45,7 @@ func Read(clusterDir string) (*Record, error) {
 	path := recordPath(clusterDir)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return &Record{Differences: []Difference{{
-			Kind: OlderCopy, Remedy: "Start a new copy.",
-			Text: "This copy is incomplete or from an older release, so it may lack weaknesses of the original.",
-		}}}, nil
+		return &Record{Differences: []Difference{whyUnrecorded(clusterDir)}}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -61,6 +58,20 @@ func Read(clusterDir string) (*Record, error) {
 		return nil, fmt.Errorf("%s: a newer version of kdrill wrote it (format %d): use that version", path, r.Format)
 	}
 	return r, nil
+}
+
+// NotesFile has the [Record.Notes], one in a line. Every release writes it last, so a copy without it is incomplete.
+const NotesFile = "copy.txt"
+
+func whyUnrecorded(clusterDir string) Difference {
+	const remedy = "Start a new copy."
+	if _, err := os.Stat(filepath.Join(clusterDir, NotesFile)); err != nil {
+		return Difference{Kind: IncompleteCopy, Text: "This copy is incomplete, so it may lack weaknesses of the original.", Remedy: remedy}
+	}
+	return Difference{
+		Kind: OlderCopy, Text: "This copy is from an older release, so it may lack weaknesses of the original.", Remedy: remedy,
+		Assumption: "the original has no weakness that this copy of an older release lacks",
+	}
 }
 
 // Notes returns the differences as sentences. The [Record.Warnings] come last, where a reader sees them.
