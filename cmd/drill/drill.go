@@ -2,7 +2,10 @@
 package drill
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -116,23 +119,38 @@ func newDrillCheck(w *cli.Streams) *cobra.Command {
 		Example: "  kdrill drill check ours.yaml",
 		Args:    cli.OneArg("file of a drill"),
 		RunE: func(_ *cobra.Command, args []string) error {
-			d, err := findDrill(args[0])
-			if err == nil && d.Subject != nil {
-				err = check.ValidateFiles(d.Subject)
-			}
-			if err == nil && d.Like != "" {
-				err = local.CheckSource(local.SourceOf(d.Like, d.LikeFile))
-			}
+			d, err := script.Find(args[0])
 			if err != nil {
 				return cli.Usage(err)
 			}
-			for _, warning := range d.Warnings() {
+			warnings, err := checkDrill(d)
+			if err != nil {
+				return cli.Usage(err)
+			}
+			for _, warning := range warnings {
 				fmt.Fprintln(w.Err, "warning: "+warning)
 			}
 			_, err = fmt.Fprintf(w.Out, "%s has no mistakes: %s\n", args[0], human.Plural(len(d.Cases), "case"))
 			return err
 		},
 	}
+}
+
+// checkDrill only warns of a plan or a recording that does not exist yet.
+func checkDrill(d script.Drill) (warnings []string, err error) {
+	warnings = slices.Concat(d.SkipMissingFiles(), d.Warnings())
+	err = checkInputs(d)
+	if err == nil && d.Subject != nil {
+		err = check.ValidateFiles(d.Subject)
+	}
+	if err != nil || d.Like == "" {
+		return warnings, err
+	}
+	source := local.SourceOf(d.Like, d.LikeFile)
+	if err = local.CheckSource(source); errors.Is(err, fs.ErrNotExist) {
+		return append(warnings, script.MissingFile(source)), nil
+	}
+	return warnings, err
 }
 
 func newDrillShow(w *cli.Streams) *cobra.Command {

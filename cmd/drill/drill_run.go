@@ -91,18 +91,15 @@ func (f *drillFlags) check() error {
 	return nil
 }
 
-// findDrill reads a drill, and checks its files and the arguments of its operations.
-func findDrill(name string) (script.Drill, error) {
-	d, err := script.Find(name)
-	if err != nil {
-		return d, err
-	}
-	return d, cmp.Or(d.CheckFiles(), Operator{}.Check(d))
-}
+// checkInputs checks the files of a drill, and the arguments of its operations.
+func checkInputs(d script.Drill) error { return cmp.Or(d.CheckFiles(), Operator{}.Check(d)) }
 
 // choose returns the drill as the flags change it.
 func (f *drillFlags) choose(name string) (d script.Drill, err error) {
-	if d, err = findDrill(name); err != nil {
+	if d, err = script.Find(name); err == nil {
+		err = checkInputs(d)
+	}
+	if err != nil {
 		return d, cli.Usage(err)
 	}
 	if d, err = d.Only(f.only...); err != nil {

@@ -70,7 +70,7 @@ func parseOperation(a *cli.App, words []string) (*cobra.Command, []string, error
 func (Operator) Check(d script.Drill) error {
 	for _, c := range d.Cases {
 		for _, s := range c.Steps {
-			if err := checkOperation(s.Operation); err != nil && !s.ReadsSavedFile {
+			if err := checkOperation(s.Operation, s.ReadsLaterFile); err != nil {
 				return fmt.Errorf("%s: %s: %s", d.Where(s.Line), s.Text, s.Operation.HideSecrets(err.Error()))
 			}
 		}
@@ -78,7 +78,7 @@ func (Operator) Check(d script.Drill) error {
 	return nil
 }
 
-func checkOperation(words script.Operation) error {
+func checkOperation(words script.Operation, readsLaterFile bool) error {
 	if words == nil {
 		return nil
 	}
@@ -90,6 +90,10 @@ func checkOperation(words script.Operation) error {
 	}
 	var parser Operator
 	parser.App.OnlyParses = true
+	if readsLaterFile {
+		_, _, err := parseOperation(parser.app(func(string) {}), words)
+		return err
+	}
 	err := parser.Run(context.Background(), words, func(string) {})
 	if errors.Is(err, cli.ErrOnlyParses) {
 		return nil

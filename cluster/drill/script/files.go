@@ -2,7 +2,9 @@ package script
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,7 +52,7 @@ func (r *reader) findInputs(n *yaml.Node, s *Step) {
 		case path == "-":
 			r.Wrong(n, "%s: a step has no standard input: name a file", s.Text)
 		case i >= 0 && slices.ContainsFunc(r.saved, func(saved string) bool { return isSavedAs(path, saved) }):
-			s.ReadsSavedFile = true
+			s.ReadsLaterFile = true
 		case i >= 0:
 			s.Operation[i] = strings.TrimSuffix(s.Operation[i], path) + r.find(path)
 		}
@@ -78,5 +80,35 @@ func (d Drill) CheckFiles() error {
 	}
 	return nil
 }
+
+// SkipMissingFiles exempts the missing files of operations from later checks, and returns a warning for each. A pipeline may write them
+// just before it runs the drill.
+func (d Drill) SkipMissingFiles() (warnings []string) {
+	for _, c := range d.Cases {
+		for i := range c.Steps {
+			warnings = append(warnings, c.Steps[i].skipMissingFiles()...)
+		}
+	}
+	slices.Sort(warnings)
+	return slices.Compact(warnings)
+}
+
+func (s *Step) skipMissingFiles() (warnings []string) {
+	for _, flag := range inputFlags {
+		if path, _ := s.Operation.valueOf(flag); isMissing(path) && !s.ReadsLaterFile {
+			warnings = append(warnings, MissingFile(path))
+			s.ReadsLaterFile = true
+		}
+	}
+	return warnings
+}
+
+func isMissing(path string) bool {
+	_, err := os.Stat(path)
+	return path != "" && errors.Is(err, fs.ErrNotExist)
+}
+
+// MissingFile returns the warning for a file that does not exist yet.
+func MissingFile(path string) string { return path + " does not exist yet: the drill cannot run without it" }
 
 const commandConfig = "command.config"

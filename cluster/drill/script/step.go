@@ -36,8 +36,8 @@ type Step struct {
 	InBackground bool // the next step begins while the operation runs
 	Until        Milestone
 	EmptyDisk    bool // a start deletes the node's data first
-	// ReadsSavedFile is set if an earlier step writes the file of the operation, so that it cannot be checked in advance.
-	ReadsSavedFile bool
+	// ReadsLaterFile is set if the file of the operation cannot be checked in advance, as when an earlier step writes it.
+	ReadsLaterFile bool
 
 	Line int // of the file
 }
