@@ -29,6 +29,13 @@ var (
 	KRaftSession = TimedSetting{"broker.session.timeout.ms", "2000", "9000"}
 )
 
+// Other properties that determine how long clients wait after a fault, in milliseconds.
+var (
+	ReplicaLag     = TimedSetting{"replica.lag.time.max.ms", "3000", "30000"}
+	FirstRebalance = TimedSetting{"group.initial.rebalance.delay.ms", "100", "3000"}
+	QuorumFetch    = TimedSetting{"controller.quorum.fetch.timeout.ms", "2000", "2000"}
+)
+
 // Session returns how long ZooKeeper or the KRaft controller waits for a silent broker. It returns 0 if that is unknown, for example
 // because it depends on which controller is active.
 func (s *Spec) Session(broker Node) time.Duration {

@@ -34,6 +34,7 @@ type original struct {
 	lagging             *originalNode // has a replica of the first topic that never catches up
 	failedDir           *originalNode
 	deadVoter           *originalNode
+	uneven              []string // the further settings in which one broker differs from the others, as NAME=VALUE
 	flags               []string // with which the operator copies it
 	isReadable          bool     // the operator has the documented permissions, and has named racks that Kafka does not report
 }
@@ -78,6 +79,9 @@ func newOriginal(t *testing.T, chance *rand.Rand, isApache bool) *original {
 	}
 	o.placeVoters(hosts)
 	o.chooseFiles()
+	if *copyCases > 0 && o.oneIn(2) { // the usual run has a fixed original
+		o.chooseUneven()
+	}
 	t.Cleanup(func() { o.end(syscall.SIGKILL, o.nodes()...) })
 	for _, n := range o.nodes() {
 		o.configure(n)
@@ -315,5 +319,6 @@ func (o *original) String() string {
 			words = append(words, weakness+": "+n.name)
 		}
 	}
+	words = append(words, o.uneven...)
 	return fmt.Sprintf("KRaft %t, %d voters, user %q, %q; %s", o.isKRaft, len(o.voters), o.user, o.flags, strings.Join(words, "; "))
 }

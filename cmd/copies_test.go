@@ -177,12 +177,13 @@ func (o *original) compare(operator *stage.Cluster, c copyCase, score *copyScore
 	failure := o.failure()
 	failure = cmp.Or(failure, c.play())
 	o.heal()
-	result := score.add(verdict, failure != nil, o.isReadable)
+	isReadable := o.isReadable && (verdict != "inconclusive" || !o.isNamedIn(out))
+	result := score.add(verdict, failure != nil, isReadable)
 	o.t.Logf("%s%s: %s (the original: %v)", c.name, strings.Join(c.steps, ", "), result, failure)
 	switch {
 	case strings.HasPrefix(result, "false"), verdict == "":
 		o.t.Errorf("%s\n%s%s", result, errText, out)
-	case verdict == "inconclusive" && o.isReadable:
+	case verdict == "inconclusive" && isReadable:
 		o.t.Log(out)
 	}
 }

@@ -38,7 +38,7 @@ var (
 	dynamicConfigs = []string{minISR, uncleanElection}
 	timeoutConfigs = []string{
 		cluster.ZooKeeperSession.Key, cluster.KRaftSession.Key, "broker.heartbeat.interval.ms", replicaLag,
-		"group.initial.rebalance.delay.ms", "group.min.session.timeout.ms",
+		cluster.FirstRebalance.Key, "group.min.session.timeout.ms", cluster.QuorumFetch.Key,
 	}
 	simpleValue = lazy.Regexp(`^(\d{1,18}|true|false|(compact|delete)(, ?(compact|delete))?)$`)
 )
@@ -72,13 +72,15 @@ func (s *Shape) addConfigs(from *admin.Snapshot, o Options) {
 		sets[set.ConfigOwner] = set
 	}
 	names := slices.Collect(maps.Keys(brokerConfigs))
-	if o.Timeouts {
+	values := s.valuesOf(sets)
+	if s.addTimeouts(values, o); s.TakesTimeouts {
 		names = append(names, timeoutConfigs...)
 	}
 	s.addFeatures(from)
 	s.addBrokerConfigs(sets, names, o)
 	s.addTopicConfigs(from, sets, o)
 	s.noteControllerConfigs(o.Settings)
+	s.noteUnevenConfigs(values)
 	s.preferSettings(o.Settings)
 	s.keepLeaders()
 	if s.Mode == cluster.ZooKeeper {

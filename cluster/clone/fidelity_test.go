@@ -42,7 +42,6 @@ func effectsOn(s *Shape, c fidelity.Case, accepted ...fidelity.Kind) string {
 }
 
 func TestDifferencesDecideOnlyTheirCases(t *testing.T) {
-	brokerDies := fidelity.Case{JudgesPartitions: true, HasFault: true}
 	rackDies := fidelity.Case{JudgesPartitions: true, HasFault: true, Racks: 1}
 	inTwoRacks := func(s *admin.Snapshot) { s.Brokers[2].Rack = "a" }
 	counted := func(replicas int) func(*admin.Snapshot) {

@@ -149,6 +149,7 @@ func (s *Shape) Apply(spec *cluster.Spec, dir string) {
 			spec.Settings[target] = merged
 		}
 	}
+	s.noteShortTimeouts(spec)
 }
 
 func workingDir(clusterDir string, broker int32) string {

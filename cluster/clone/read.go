@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/survey"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
@@ -23,7 +24,7 @@ import (
 const ReadDeadline = 10 * time.Second
 
 // Read reads a cluster once, with the configs that a copy needs. It changes nothing, and fetches no records.
-// recorded may be nil. It has the racks of brokers that are down.
+// recorded may be nil. It has the racks of brokers that are down, and the findings that need a history.
 func Read(ctx context.Context, c *kclient.Client, recorded *admin.Snapshot) (*admin.Snapshot, error) {
 	s, err := observe.Once(ctx, c, admin.Everything())
 	if err != nil {
@@ -33,6 +34,7 @@ func Read(ctx context.Context, c *kclient.Client, recorded *admin.Snapshot) (*ad
 	readTopicConfigs(ctx, c, s)
 	findHiddenTopics(ctx, c, s)
 	probeZooKeeper(ctx, c, s)
+	readFindings(ctx, c, s, recorded)
 	var former []admin.Broker
 	if s.Mode == admin.ModeKRaft && s.Members() < len(s.Brokers) {
 		former, _ = c.Fenced(ctx)
@@ -46,6 +48,24 @@ func Read(ctx context.Context, c *kclient.Client, recorded *admin.Snapshot) (*ad
 		}
 	}
 	return s, ctx.Err()
+}
+
+// readFindings reads the facts that only findings need, and takes over the findings of a recording that still runs.
+func readFindings(ctx context.Context, c *kclient.Client, s, recorded *admin.Snapshot) {
+	const maxAge = time.Minute
+	if recorded != nil && s.At.Sub(recorded.Judgement.At) < maxAge {
+		needsHistory := func(f admin.Finding) bool {
+			return f.Kind == admin.Flapping || f.Kind == admin.Slow || f.Kind == admin.Full
+		}
+		for _, f := range recorded.Judgement.Findings {
+			if needsHistory(f) { // the others may have been repaired since
+				s.Judgement.Findings = append(s.Judgement.Findings, f)
+			}
+		}
+	}
+	if err := background.Contain("the survey", func() { s.Survey = survey.TakeBrokers(ctx, c, s) }); err != nil {
+		s.Survey.Gaps = []admin.SurveyGap{{Kind: admin.Throttled, Reason: err.Error()}}
+	}
 }
 
 // rateWindow is the time over which [MeasureRates] counts records.
@@ -73,13 +93,12 @@ func MeasureRates(ctx context.Context, c *kclient.Client, s *admin.Snapshot) err
 }
 
 func readBrokerConfigs(ctx context.Context, c *kclient.Client, s *admin.Snapshot) {
-	names := slices.Concat(slices.Sorted(maps.Keys(brokerConfigs)), timeoutConfigs, []string{zookeeperConnect})
 	for _, b := range s.Brokers {
 		if !b.Serves() {
 			continue
 		}
 		resource := kmsg.NewDescribeConfigsRequestResource()
-		resource.ResourceType, resource.ResourceName, resource.ConfigNames = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(b.ID)), names
+		resource.ResourceType, resource.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(b.ID))
 		req := kmsg.NewPtrDescribeConfigsRequest()
 		req.IncludeSynonyms = true // they have the values that others override
 		req.Resources = append(req.Resources, resource)
@@ -97,8 +116,8 @@ func addBrokerSets(s *admin.Snapshot, id int32, configs []kmsg.DescribeConfigsRe
 	own, shared := observe.BrokerConfigSets(id, configs, s.At)
 	for _, config := range configs {
 		_, isSet := own.Values[config.Name]
-		isDefault := !isSet && shared.Values[config.Name] == "" // those of other services differ from Apache's
-		if config.Value != nil && (isDefault || config.Name == zookeeperConnect) {
+		isDefault := !isSet && shared.Values[config.Name] == ""                   // those of other services differ from Apache's
+		if config.Value != nil && (isDefault || classOf(config.Name) != copied) { // a digest could not be compared
 			own.Values[config.Name] = *config.Value
 		}
 	}

@@ -69,11 +69,11 @@ func (s *Shape) describeOriginal(from *admin.Snapshot) fidelity.Original {
 	}
 	byLeader := s.minISRByLeader()
 	mayBeUnclean := slices.Contains(distinct(s.inherited(uncleanElection)), "true")
-	for _, copied := range s.Topics {
-		t, _ := from.Topic(copied.Name)
-		own := copied.Configs[uncleanElection]
+	for _, shaped := range s.Topics {
+		t, _ := from.Topic(shaped.Name)
+		own := shaped.Configs[uncleanElection]
 		topic := fidelity.Topic{Name: t.Name, MinISR: t.MinISR, IsUnclean: own == "true" || own == "" && mayBeUnclean}
-		if copied.Configs[minISR] == "" {
+		if shaped.Configs[minISR] == "" {
 			topic.MinISRByLeader = byLeader
 		}
 		for _, p := range t.Partitions {

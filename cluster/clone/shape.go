@@ -37,8 +37,11 @@ type Shape struct {
 	Clients    []measure.Client // the traffic
 	ELR        int16            // the level of [elrFeature]
 
+	TakesTimeouts bool // Configs has those of the original, and the copy needs Apache's for all others
+
 	Differences []fidelity.Difference
 
+	timeouts  map[string]int64 // the longest of the original, in milliseconds
 	original  fidelity.Original
 	isAltered bool // see [fidelity.Original.IsAltered]
 	isApache  bool // the brokers of the copy are Apache's
@@ -91,6 +94,8 @@ type Options struct {
 	Traffic  bool     // start clients; the snapshot needs rates, from a recording or from [MeasureRates]
 	Stopped  []int32  // brokers that are down after a clean shutdown
 
+	NeedsTimeouts bool // copy the timeouts if they are longer than the short ones
+
 	Addresses     []string        // at which the user reaches the original and its services, beside those in the snapshot
 	Status        *cluster.Status // of the original's supervisor or targets file, which know hosts and racks; it may be nil
 	QuorumInRacks bool            // the user spreads the quorum over the racks
@@ -135,6 +140,9 @@ func ShapeOf(s *admin.Snapshot, o Options) (*Shape, error) {
 	if err := shape.addStopped(o.Stopped); err != nil {
 		return nil, err
 	}
+	if !o.IsFromText {
+		shape.noteFindings(s)
+	}
 	shape.original = shape.describeOriginal(s)
 	shape.scale(s, o.Bytes)
 	shape.addGroups(s)
@@ -147,7 +155,7 @@ func ShapeOf(s *admin.Snapshot, o Options) (*Shape, error) {
 		})
 	}
 	shape.note(fidelity.Contents,
-		"Not copied: records, members of groups, users, ACLs, quotas, listeners, and configs that decide no failover.")
+		"Not copied: records, members of groups, users, ACLs, quotas, listeners, and most configs.")
 	shape.add(fidelity.Difference{
 		Kind: fidelity.Times, Text: "Times for copying replicas and for recovery do not transfer to the original.",
 		Assumption: "a broker catches up during the steps after its return, although none waits for the ISR",

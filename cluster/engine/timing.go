@@ -17,14 +17,14 @@ func shared(s cluster.TimedSetting) setting { return setting{s.Key, s.Brisk, s.A
 var brokerTiming = []setting{
 	shared(cluster.ZooKeeperSession),
 	{"zookeeper.connection.timeout.ms", "18000", "18000"}, // on a busy machine this may take longer than a session
-	{"replica.lag.time.max.ms", "3000", "30000"},
+	shared(cluster.ReplicaLag),
 	{"replica.fetch.backoff.ms", "200", "1000"},
 	{"replica.high.watermark.checkpoint.interval.ms", "1000", "5000"},
 	{"controller.socket.timeout.ms", "5000", "30000"},
 	{"controlled.shutdown.max.retries", "3", "3"},
 	{"controlled.shutdown.retry.backoff.ms", "500", "5000"},
 	{"leader.imbalance.check.interval.seconds", "10", "300"},
-	{"group.initial.rebalance.delay.ms", "100", "3000"},
+	shared(cluster.FirstRebalance),
 	{"group.min.session.timeout.ms", "1000", "6000"},
 	{"offsets.topic.num.partitions", "6", "50"}, // each partition adds to the time of a start and of a failover
 	{"transaction.state.log.num.partitions", "6", "50"},
@@ -58,7 +58,7 @@ var kraftBrokerTiming = []setting{
 // kraftTiming has the settings of all nodes in a KRaft cluster.
 var kraftTiming = []setting{
 	{"controller.quorum.election.timeout.ms", "1000", "1000"}, // Kafka's defaults are short enough
-	{"controller.quorum.fetch.timeout.ms", "2000", "2000"},
+	shared(cluster.QuorumFetch),
 	{"leader.imbalance.check.interval.seconds", "10", "300"},
 }
 

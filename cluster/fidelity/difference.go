@@ -46,14 +46,21 @@ const (
 	FastCatchUp       Kind = "fast-catch-up"
 	ClientConfigs     Kind = "client-configs"
 	IncompleteCopy    Kind = "incomplete-copy"
+	DamagedText       Kind = "damaged-text"
+	UnevenConfigs     Kind = "uneven-configs"
+	UncopiedFinding   Kind = "uncopied-finding"
+	ShortTimeouts     Kind = "short-timeouts"
 
-	SomeTopics   Kind = "some-topics"
-	QuorumState  Kind = "quorum-state"
-	Hosts        Kind = "hosts"
-	Disks        Kind = "disks"
-	OtherConfigs Kind = "other-configs"
-	Times        Kind = "times"
-	OlderCopy    Kind = "older-copy"
+	SomeTopics     Kind = "some-topics"
+	QuorumState    Kind = "quorum-state"
+	Hosts          Kind = "hosts"
+	Disks          Kind = "disks"
+	OtherConfigs   Kind = "other-configs"
+	Times          Kind = "times"
+	OlderCopy      Kind = "older-copy"
+	WideText       Kind = "wide-text"
+	UnknownConfigs Kind = "unknown-configs"
+	UnreadTimeouts Kind = "unread-timeouts"
 )
 
 // The kinds that are only listed.
@@ -80,6 +87,7 @@ const (
 type Case struct {
 	JudgesPartitions bool // its verdict is about all partitions, and not only about its own clients
 	HasFault         bool
+	LimitsSeconds    bool // it limits a wait, and not by a multiple of the session timeout
 	AltersConfigs    bool
 	MovesReplicas    bool
 	AddsController   bool
@@ -90,6 +98,8 @@ type Case struct {
 
 	Racks, Hosts, Voters int // the greatest numbers that had a fault at the same time
 }
+
+func (c Case) movesLeaders() bool { return c.HasFault || c.MovesReplicas }
 
 // Quorum counts the ZooKeeper nodes or controllers of the original.
 type Quorum struct {
@@ -135,19 +145,26 @@ var effects = map[Kind]func(Case, Quorum) Effect{
 	FreeSpace:         func(c Case, _ Quorum) Effect { return when(c.MovesReplicas, Inconclusive) },
 	FastCatchUp:       func(c Case, _ Quorum) Effect { return when(c.IsHurried, Inconclusive) },
 	IncompleteCopy:    func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Inconclusive) },
+	DamagedText:       func(Case, Quorum) Effect { return Inconclusive },
+	UnevenConfigs:     func(c Case, _ Quorum) Effect { return when(c.movesLeaders(), Inconclusive) },
+	UncopiedFinding:   func(c Case, _ Quorum) Effect { return when(c.movesLeaders(), Inconclusive) },
+	ShortTimeouts:     func(c Case, _ Quorum) Effect { return when(c.HasFault && c.LimitsSeconds, Inconclusive) },
 	QuorumRacks: func(c Case, q Quorum) Effect {
 		racks := max(1, q.Racks)
 		return q.judgeSpread(c, c.Racks, (q.WithoutRack+racks-1)/racks, q.WithoutRack)
 	},
 	QuorumHosts: func(c Case, q Quorum) Effect { return q.judgeSpread(c, c.Hosts, 1, q.WithoutHost) },
 
-	SomeTopics:   func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Assumed) },
-	QuorumState:  func(c Case, _ Quorum) Effect { return when(c.HasFault, Assumed) },
-	Hosts:        func(c Case, _ Quorum) Effect { return when(c.Hosts > 0, Assumed) },
-	Disks:        func(c Case, _ Quorum) Effect { return when(c.MovesReplicas, Assumed) },
-	OtherConfigs: func(Case, Quorum) Effect { return Assumed },
-	Times:        func(c Case, _ Quorum) Effect { return when(c.WaitsByTime, Assumed) },
-	OlderCopy:    func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Assumed) },
+	SomeTopics:     func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Assumed) },
+	QuorumState:    func(c Case, _ Quorum) Effect { return when(c.HasFault, Assumed) },
+	Hosts:          func(c Case, _ Quorum) Effect { return when(c.Hosts > 0, Assumed) },
+	Disks:          func(c Case, _ Quorum) Effect { return when(c.MovesReplicas, Assumed) },
+	OtherConfigs:   func(Case, Quorum) Effect { return Assumed },
+	Times:          func(c Case, _ Quorum) Effect { return when(c.WaitsByTime, Assumed) },
+	OlderCopy:      func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Assumed) },
+	WideText:       func(c Case, _ Quorum) Effect { return when(c.JudgesPartitions, Assumed) },
+	UnknownConfigs: func(c Case, _ Quorum) Effect { return when(c.movesLeaders(), Assumed) },
+	UnreadTimeouts: func(c Case, _ Quorum) Effect { return when(c.HasFault && c.LimitsSeconds, Assumed) },
 }
 
 // KindNames returns the kinds that a user can accept, sorted.

@@ -74,18 +74,23 @@ func whyUnrecorded(clusterDir string) Difference {
 	}
 }
 
-// Notes returns the differences as sentences. The [Record.Warnings] come last, where a reader sees them.
+// Notes returns the differences as sentences: first the [Record.Warnings], and then the weaknesses of the original.
 func (r *Record) Notes() (notes []string) {
 	warnings := r.Warnings()
-	for _, d := range r.Differences {
-		if !slices.Contains(warnings, d) {
-			notes = append(notes, d.String())
-		}
-	}
+	var others []string
 	for _, d := range warnings {
 		notes = append(notes, d.Warning())
 	}
-	return notes
+	for _, d := range r.Differences {
+		switch {
+		case slices.Contains(warnings, d):
+		case d.Kind == CopiedWeakness:
+			notes = append(notes, d.String())
+		default:
+			others = append(others, d.String())
+		}
+	}
+	return append(notes, others...)
 }
 
 // Warning returns the line for one of the [Record.Warnings].

@@ -145,6 +145,9 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 		return errors.Join(err, end())
 	}
 	told := teller{out: a.Err}
+	if spec, err := client.Spec(); err == nil && spec.CopyOf != nil && !f.isGuided && cli.IsTerminal(a.Err) {
+		told.replace = a.Progress
+	}
 	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Tell: told.tell, IsNewCopy: isNewCopy}
 	player.Beside = func() (func(string), func() error, error) { return TidyAfter(&a.Connection, client) }
 	player.Operator = Operator{*a}
@@ -157,6 +160,9 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 		player.Retries = &f.retries
 	}
 	run, early := player.Play(ctx)
+	if told.replace != nil {
+		a.EndProgress()
+	}
 	err = errors.Join(a.Advise(early), end())
 	for _, path := range f.reports {
 		err = errors.Join(err, report.Write(path, run))
@@ -212,6 +218,7 @@ func (f *drillFlags) stageOrCopy(ctx context.Context, a *cli.App, d *script.Dril
 	}
 	source := local.SourceOf(d.Like, d.LikeFile)
 	d.Like = "" // the copy of a file or an address may have another label
+	f.copy.NeedsTimeouts = slices.ContainsFunc(d.Cases, script.Case.LimitsSeconds)
 	return f.copy.Start(ctx, a, f.UpFlags, source, temporaryName())
 }
 
@@ -243,10 +250,25 @@ func stage(ctx context.Context, a *cli.App, f local.UpFlags) (client *cluster.Cl
 // teller prints new steps of a run.
 type teller struct {
 	out          io.Writer
-	cases, steps int // printed so far
+	cases, steps int               // printed so far
+	replace      func(line string) // if it is set, it gets only the latest step
+}
+
+// latestStep returns the running case with its last step.
+func latestStep(r play.Run) string {
+	c := r.Cases[len(r.Cases)-1]
+	line := fmt.Sprintf("%d of %d  %s", len(r.Cases), r.Planned, c.Title())
+	if len(c.Steps) > 0 {
+		line += "  " + strings.TrimSpace(report.Line(c, c.Steps[len(c.Steps)-1]))
+	}
+	return line
 }
 
 func (t *teller) tell(r play.Run) {
+	if t.replace != nil && len(r.Cases) > 0 {
+		t.replace(latestStep(r))
+		return
+	}
 	for ; t.cases < len(r.Cases) || t.cases > 0 && t.steps < len(r.Cases[t.cases-1].Steps); t.steps++ {
 		if t.cases == 0 || t.steps == len(r.Cases[t.cases-1].Steps) {
 			c := r.Cases[t.cases]
@@ -289,6 +311,9 @@ func printRun(w *cli.Streams, r play.Run, earlier *play.Run) error {
 		fmt.Fprintln(w.Out, clients)
 	}
 	fmt.Fprintln(w.Out, report.Conclusion(r))
+	if coverage := report.Coverage(r); coverage != "" {
+		fmt.Fprintln(w.Out, coverage)
+	}
 	_, err := fmt.Fprintln(w.Out, report.Headline(r))
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/pflag"
 
@@ -14,7 +15,11 @@ import (
 )
 
 // CopyFlags has --like and its flags for a command with a temporary cluster.
-type CopyFlags struct{ like likeFlags }
+type CopyFlags struct {
+	like likeFlags
+	// NeedsTimeouts lets the copy take the timeouts of its original, unless the user has chosen some.
+	NeedsTimeouts bool
+}
 
 // Define adds the flags to a command.
 func (c *CopyFlags) Define(flags *pflag.FlagSet) { c.like.define(flags) }
@@ -39,17 +44,23 @@ func (c CopyFlags) Start(ctx context.Context, a *cli.App, f UpFlags, source, nam
 		return nil, nil, err
 	}
 	f.wait = true
-	job := copying{app: a, flags: f, like: c.like, read: read, report: func(step string) { fmt.Fprintln(a.Err, step) }}
+	job := copying{app: a, flags: f, like: c.like, read: read, report: a.Progress, needsTimeouts: c.NeedsTimeouts && !f.Given("timing")}
 	client, err := job.run(ctx)
+	a.EndProgress()
 	if err != nil {
 		return nil, nil, errors.Join(err, end())
 	}
-	job.report("the copy has " + job.flags.shape.Summary())
-	record := job.flags.shape.Record()
-	for _, d := range record.Differences {
-		if d.Kind == fidelity.CopiedWeakness || d.Kind == fidelity.DamagedRecording { // the result has those that decide a case
-			job.report(d.String())
+	fmt.Fprintln(a.Err, "the copy has", job.flags.shape.Summary())
+	if job.needsTimeouts && job.flags.shape.TakesTimeouts {
+		fmt.Fprintln(a.Err, "It has the original's timeouts, because the drill has a limit in seconds.")
+	}
+	for _, d := range job.flags.shape.Differences {
+		if slices.Contains(explaining, d.Kind) {
+			fmt.Fprintln(a.Err, d)
 		}
 	}
 	return client, end, nil
 }
+
+// explaining has the kinds of differences that may explain a broken case. The result names those that decide another case.
+var explaining = []fidelity.Kind{fidelity.CopiedWeakness, fidelity.DamagedRecording, fidelity.DamagedText, fidelity.WideText}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"time"
 
@@ -112,8 +113,9 @@ func upLike(ctx context.Context, a *cli.App, f UpFlags, l likeFlags) error {
 		return err
 	}
 	began := time.Now()
-	c := copying{app: a, flags: f, like: l, read: read, report: func(step string) { fmt.Fprintln(a.Err, step) }}
+	c := copying{app: a, flags: f, like: l, read: read, report: a.Progress}
 	client, err := c.run(ctx)
+	a.EndProgress()
 	if err != nil {
 		return err
 	}
@@ -176,6 +178,8 @@ type copying struct {
 	like   likeFlags
 	read   source
 	report func(step string)
+
+	needsTimeouts bool // see [clone.Options.NeedsTimeouts]
 }
 
 // run returns the finished copy. After a failure or an interruption, it deletes the cluster.
@@ -197,7 +201,11 @@ func (c *copying) run(ctx context.Context) (*cluster.Client, error) {
 		timeout = 5 * time.Minute
 	}
 	if err == nil {
-		err = awaitServing(ctx, c.app, client, timeout)
+		quiet := *c.app
+		if cli.IsTerminal(quiet.Err) { // it has one line for all steps
+			quiet.Err = io.Discard
+		}
+		err = awaitServing(ctx, &quiet, client, timeout)
 	}
 	if err == nil {
 		err = c.flags.shape.Build(ctx, client, timeout, c.report)
@@ -225,6 +233,7 @@ func (c *copying) plan(ctx context.Context) error {
 	if err = cmp.Or(err, checkUnused(c.app.Cluster)); err != nil {
 		return err
 	}
+	options.NeedsTimeouts = c.needsTimeouts
 	if options.Traffic {
 		c.report("reading the original, and its rates")
 	} else {
@@ -245,7 +254,7 @@ func (c *copying) plan(ctx context.Context) error {
 		return cli.Usagef("--restart would start the brokers that are down in %s: leave it out", name)
 	}
 	f.mode = string(f.shape.Mode)
-	if options.Timeouts {
+	if f.shape.TakesTimeouts {
 		f.timing = string(cluster.Apache)
 	}
 	stateDir, err := cluster.StateDir()

@@ -181,6 +181,7 @@ func countWords(words map[string][]string, prefix string) (n int) {
 func (b *runbook) factsOf(c script.Case) fidelity.Case {
 	facts := b.facts
 	facts.JudgesPartitions = c.HasPartitionLimits() || len(c.Clients) == 0 && c.WatchesPartitions()
+	facts.LimitsSeconds = c.LimitsSeconds()
 	for _, s := range c.Steps {
 		o := s.Operation
 		deletesConfig := slices.ContainsFunc(o, func(word string) bool { return strings.HasPrefix(word, "--delete-config") })

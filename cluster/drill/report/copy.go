@@ -6,6 +6,7 @@ import (
 
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fidelity"
+	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 )
 
@@ -31,10 +32,22 @@ func qualifications(r play.Run) (text string) {
 	return text
 }
 
+// Coverage returns what "held" means on a copy, or "" if no case has held on one.
+func Coverage(r play.Run) string {
+	hasHeld := slices.ContainsFunc(r.Cases, func(c play.Case) bool { return c.Outcome == measure.Held })
+	if len(r.Differences) == 0 || !hasHeld {
+		return ""
+	}
+	return `On a copy, "held" covers leaders, ISR and quorum. No copy shows load, slow disks, certificates or your applications.`
+}
+
 const differencesTitle = "Differences from the original"
 
 // differences returns a line for each difference of the copy on which a run took place.
 func differences(r play.Run) (lines []string) {
+	if coverage := Coverage(r); coverage != "" {
+		lines = append(lines, coverage)
+	}
 	for _, d := range r.Differences {
 		lines = append(lines, string(d.Kind)+": "+d.String())
 	}

@@ -109,6 +109,8 @@ func isMissing(path string) bool {
 }
 
 // MissingFile returns the warning for a file that does not exist yet.
-func MissingFile(path string) string { return path + " does not exist yet: the drill cannot run without it" }
+func MissingFile(path string) string {
+	return path + " does not exist yet: the drill cannot run without it"
+}
 
 const commandConfig = "command.config"

@@ -285,6 +285,11 @@ func (c Case) WatchesPartitions() bool {
 		slices.ContainsFunc(c.Steps, func(s Step) bool { return s.Until == FailoverEnded || s.Until == InSync })
 }
 
+// LimitsSeconds reports whether the case limits a wait by a fixed time, and not by a multiple of the session timeout.
+func (c Case) LimitsSeconds() bool {
+	return slices.ContainsFunc(c.Expect, func(l Limit) bool { return l.What.Timed() && l.Sessions == 0 })
+}
+
 // HasPartitionLimits reports whether the case has a limit for all partitions.
 func (c Case) HasPartitionLimits() bool {
 	return slices.ContainsFunc(c.Expect, func(l Limit) bool { return l.What.OfPartitions() })
