@@ -1,0 +1,28 @@
+package tui
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/tui/parts"
+)
+
+// The random days of cmd/dev/day read these lines.
+func TestDebugLog(t *testing.T) {
+	m := New(Config{Cluster: "default"})
+	for want, msg := range map[string]tea.Msg{
+		` tea.KeyPressMsg j screen=overview\n`: tea.KeyPressMsg{Code: 'j', Text: "j"},
+		` goroutines=[1-9]\d* heap=\d+\n`:      tickMsg{},
+		` tea.FocusMsg \n`:                     tea.FocusMsg{},
+		` parts.Done \n`:                       parts.Done{},
+	} {
+		var log strings.Builder
+		logged(&log)(m, msg)
+		if !regexp.MustCompile(want).MatchString(log.String()) {
+			t.Errorf("the line %q does not match %q", log.String(), want)
+		}
+	}
+}
