@@ -24,6 +24,7 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # the step day needs namespaces
       - run: .ci/run
 
   # This job has never run: the code for macOS is tested only on Linux, with -tags portable.

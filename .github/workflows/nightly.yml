@@ -20,4 +20,5 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 # the step day needs namespaces
       - run: .ci/run all

@@ -36,6 +36,13 @@ func (s *Screen) Write(p []byte) (int, error) {
 	return s.terminal.Write(p)
 }
 
+// Resize changes the size of the screen.
+func (s *Screen) Resize(cols, rows int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.terminal.Resize(cols, rows)
+}
+
 // Shows reports whether a text without line breaks is on the screen. A text that was sent in one piece counts even if
 // it has scrolled away.
 func (s *Screen) Shows(text string) bool {
