@@ -120,11 +120,12 @@ func (c *conflater) note(p Progress) {
 	*was = p
 }
 
-// flush sends the new records, together with an unread batch that is still in the channel.
+// flush sends the new records, together with an unread batch that is still in the channel. The first records wait for the first
+// progress, because a reader needs the range to which they belong.
 func (c *conflater) flush(now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.changed {
+	if !c.changed || c.pending.To == nil {
 		return
 	}
 	select {
