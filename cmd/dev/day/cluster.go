@@ -107,7 +107,8 @@ func (d *day) admitGuest() {
 		const settings = "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=viewer\nsasl.password=secret\n"
 		d.check(os.WriteFile(file, []byte(settings), 0o600))
 		d.must("acl", "add", "--allow-principal=User:viewer", "--operation=Describe", "--topic=*", "--group=*", "--kafka-cluster", "--yes")
-		add = append(add, fmt.Sprintf("127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d", loginPort, loginPort+1, loginPort+2), "--command-config", file)
+		addresses := fmt.Sprintf("127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d", loginPort, loginPort+1, loginPort+2)
+		add = append(add, addresses, "--command-config", file)
 	} else {
 		add = append(add, strings.Join(bootstrap, ","))
 	}

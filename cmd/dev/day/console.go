@@ -40,7 +40,8 @@ func (d *day) openConsole(flags ...string) *console {
 	args := append(append(d.userFlags(), "--mouse", "--debug=/proc/self/fd/3"), flags...)
 	d.journal.add("user", "kdrill %s", strings.Join(args, " "))
 	c := &console{
-		command: newCommand(args...), screen: screen.New(usualCols, usualRows), ended: make(chan struct{}), cols: usualCols, rows: usualRows,
+		command: newCommand(args...), screen: screen.New(usualCols, usualRows), ended: make(chan struct{}),
+		cols: usualCols, rows: usualRows,
 	}
 	debug, err := c.start()
 	if err != nil {

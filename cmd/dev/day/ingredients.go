@@ -17,6 +17,7 @@ const (
 	logDirs      ingredient = "log-dirs"
 	links        ingredient = "links"
 	registry     ingredient = "registry"
+	quotas       ingredient = "quotas"        // and a SCRAM user
 	describeOnly ingredient = "describe-only" // the console and the commands use a login that may only describe
 	recorder     ingredient = "recorder"      // they are guests, and a recorder runs beside the supervisor
 
@@ -28,6 +29,7 @@ const (
 	oneReplica    ingredient = "one-replica"
 	wide          ingredient = "wide"
 	binary        ingredient = "binary"
+	deadLetters   ingredient = "dead-letters"
 	churn         ingredient = "churn" // topics are created and deleted
 
 	slow  ingredient = "slow"
@@ -54,8 +56,9 @@ const (
 
 // ingredients has the chance of each ingredient. It is low for those that are costly, or that hide others.
 var ingredients = map[ingredient]float64{
-	kraft: .5, racks: .4, logDirs: .3, links: .4, registry: .3, describeOnly: .2, recorder: .2,
-	late: .5, future: .4, compacted: .4, transactional: .4, empty: .4, oneReplica: .4, wide: .15, binary: .4, churn: .4,
+	kraft: .5, racks: .4, logDirs: .3, links: .4, registry: .3, quotas: .3, describeOnly: .2, recorder: .2,
+	late: .5, future: .4, compacted: .4, transactional: .4, empty: .4, oneReplica: .4, wide: .15, binary: .4,
+	deadLetters: .3, churn: .4,
 	slow: .5, stuck: .4, gone: .4, share: .5, demo: .3,
 	faults: .8, longFaults: .25, balance: .3, suspendedConsole: .3, suspendedSupervisor: .3,
 	keys: .85, clicks: .5, pastes: .5, sizes: .5, changes: .4, commands: .7, earlyConsole: .5, reopen: .3,

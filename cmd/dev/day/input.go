@@ -66,59 +66,5 @@ var texts = []string{
 	"127.0.0.1:9092", "kafka.invalid:9092", "../notes.txt", "/home/viewer.properties",
 }
 
-// routes lead to all screens: a command, and then keys.
-var routes = [][]string{
-	{"overview"},
-	{"overview", "A"},
-	{"overview", "tab", "d"},
-	{"partitions"},
-	{"actions"},
-	{"help"},
-	{"doctor"},
-	{"at 30s"},
-	{"nodes"},
-	{"logs BROKER"},
-	{"placement"},
-	{"whatif BROKER"},
-	{"plan"},
-	{"topics"},
-	{"topic TOPIC"},
-	{"topic TOPIC", "v"},
-	{"groups"},
-	{"group GROUP"},
-	{"group GROUP", "d"},
-	{"records"},
-	{"tail TOPIC"},
-	{"tail TOPIC", "up", "enter"},
-	{"find ORD-101"},
-	{"keys TOPIC"},
-	{"timeline"},
-	{"faults"},
-	{"faults", "enter"},
-	{"zk"},
-	{"znodes"},
-	{"sessions"},
-	{"drills"},
-	{"drill tutorial"},
-	{"clients"},
-	{"clients", "enter"},
-	{"manage"},
-	{"brokers"},
-	{"brokers", "enter"},
-	{"log-dirs"},
-	{"features"},
-	{"acls"},
-	{"users"},
-	{"quotas"},
-	{"transactions"},
-	{"hanging"},
-	{"schemas"},
-	{"schemas", "enter"},
-	{"connectors"},
-}
-
-// changingCommands are typed while the user may change the cluster.
-var changingCommands = []string{"kill BROKER", "pause BROKER", "heal", "elect", "balance", "measure TOPIC", "mark", "theme light"}
-
 // terminalSizes includes sizes that are too small for the console.
 var terminalSizes = [][2]int{{80, 24}, {120, 40}, {160, 45}, {60, 16}, {40, 10}, {41, 50}, {250, 11}, {300, 80}, {39, 9}, {2, 2}}

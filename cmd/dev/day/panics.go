@@ -14,7 +14,9 @@ import (
 )
 
 // crashPattern matches the reports of Go's runtime, of Bubble Tea, of net/http and of the race detector.
-var crashPattern = regexp.MustCompile(`(?m)^(panic: |fatal error: |Caught panic|goroutine \d+ .*\[running|WARNING: DATA RACE)|panic serving`)
+var crashPattern = regexp.MustCompile(
+	`(?m)^(panic: |fatal error: |SIG[A-Z]+: |Caught panic|goroutine \d+ .*\[running|WARNING: DATA RACE)|panic serving`,
+)
 
 // findCrash returns an error with the beginning of the first crash in the output of a process, or nil.
 func findCrash(process, output string) error {

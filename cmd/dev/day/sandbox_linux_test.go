@@ -60,7 +60,8 @@ func leadsOutside(i net.Interface) bool {
 }
 
 func TestSandboxHasOnlyItsOwnFilesAndNetwork(t *testing.T) {
-	if out, err := exec.Command("unshare", "--map-root-user", "--net", "--pid", "--fork", "--mount-proc", "true").CombinedOutput(); err != nil {
+	unshare := exec.Command("unshare", "--map-root-user", "--net", "--pid", "--fork", "--mount-proc", "true")
+	if out, err := unshare.CombinedOutput(); err != nil {
 		t.Skipf("no namespaces: %v %s", err, out)
 	}
 	outside := filepath.Join(t.TempDir(), "outside")

@@ -21,19 +21,32 @@ type topic struct {
 	alter func(*rand.Rand, *kgo.Record) // changes an ordinary record, or is nil
 }
 
+const compaction = "--config cleanup.policy=compact --config segment.ms=10000"
+
 var topics = []topic{
 	{name: "orders", flags: "--partitions 3"},
 	{"clicks", late, "--partitions 2", func(_ *rand.Rand, r *kgo.Record) { r.Timestamp = time.Now().Add(-10 * time.Minute) }},
 	{"forecasts", future, "--partitions 2", func(random *rand.Rand, r *kgo.Record) {
 		r.Timestamp = time.Now().Add(pick(random, 0, 0, 0, 0, 0, 0, time.Minute, 50*time.Minute))
 	}},
-	{"prices", compacted, "--partitions 2 --config cleanup.policy=compact --config segment.ms=10000", func(random *rand.Rand, r *kgo.Record) {
+	{"prices", compacted, "--partitions 2 " + compaction, func(random *rand.Rand, r *kgo.Record) {
 		r.Value = pick(random, r.Value, r.Value, nil)
 	}},
 	{name: "ledger", needs: transactional, flags: "--partitions 2"},
 	{name: "unused", needs: empty, flags: "--partitions 2"},
 	{name: "audit", needs: oneReplica, flags: "--partitions 3 --replication-factor 1 --config min.insync.replicas=1"},
 	{name: "sensors", needs: wide, flags: "--partitions 1001 --replication-factor 1 --config min.insync.replicas=1"},
+	{"orders.DLT", deadLetters, "--partitions 1", func(random *rand.Rand, r *kgo.Record) {
+		for _, header := range [][2]string{
+			{"x-original-topic", "orders"},
+			{"x-original-partition", "0"},
+			{"x-original-offset", fmt.Sprint(random.IntN(100))},
+			{"x-exception-message", "no price"},
+			{"x-exception-stacktrace", "java.lang.Error: no price\n\tat Shop.pay(Shop.java:7)"},
+		} {
+			r.Headers = append(r.Headers, kgo.RecordHeader{Key: header[0], Value: []byte(header[1])})
+		}
+	}},
 	{"images", binary, "--partitions 1", func(random *rand.Rand, r *kgo.Record) {
 		r.Key = randomBytes(random, 8)
 		r.Value = append(pick(random, nil, []byte{0, 0, 0, 0, 1}, []byte("\x1b[2J")), randomBytes(random, pick(random, 0, 5, 100, 5000))...)
@@ -84,6 +97,11 @@ func (d *day) startApplications() {
 	}
 	if d.has(registry) {
 		d.registerSchemas()
+	}
+	if d.has(quotas) {
+		d.check(os.WriteFile("/home/ann.txt", []byte("secret"), 0o600))
+		d.must("user", "set", "ann", "--password-file=ann.txt")
+		d.must("quota", "set", "--client-defaults", "--add-config=producer_byte_rate=10MB,consumer_byte_rate=10MB")
 	}
 	if d.has(demo) {
 		d.every(time.Second, func() { d.truth.noteWrong(theDemo) }) // it has an incident on purpose
@@ -162,7 +180,8 @@ func (d *day) churnTopics() {
 // registerSchemas registers two versions for a topic. Some binary values begin with the id of the first one.
 func (d *day) registerSchemas() {
 	const file = "/home/image.avsc"
-	for _, fields := range []string{`{"name":"id","type":"long"}`, `{"name":"id","type":"long"},{"name":"note","type":"string","default":""}`} {
+	const id = `{"name":"id","type":"long"}`
+	for _, fields := range []string{id, id + `,{"name":"note","type":"string","default":""}`} {
 		d.check(os.WriteFile(file, []byte(`{"type":"record","name":"Image","fields":[`+fields+`]}`), 0o644))
 		d.must("schema", "register", "images-value", file)
 	}

@@ -63,7 +63,7 @@ func (t *truth) isChanged() bool {
 	return t.hasChanges
 }
 
-var nodeSubject = regexp.MustCompile(`(?i)^(the nodes|cluster|addresses|zookeeper|quorum|controllers|(broker|controller|coordinator)-\d+),?$`)
+var nodeSubject = regexp.MustCompile(`(?i)^(the nodes|cluster|addresses|zookeeper|quorum|controllers|(broker|controller)-\d+),?$`)
 
 // lastWrong returns when a finding about a subject last had a possible cause, or zero if it never had one.
 func (t *truth) lastWrong(subject string) time.Time {

@@ -10,13 +10,13 @@ import (
 // user takes random steps in one console after the other.
 type user struct {
 	*day
-	random *rand.Rand
-	routes [][]string // those that are left in this round, so that each screen has its turn
-	c      *console
+	random            *rand.Rand
+	looking, changing deck
+	c                 *console
 }
 
 func (d *day) useConsole() {
-	u := &user{day: d, random: d.random("user")}
+	u := &user{day: d, random: d.random("user"), looking: deck{all: lookingRoutes}, changing: deck{all: changingRoutes}}
 	for d.pause(between(u.random, 50*time.Millisecond, 600*time.Millisecond)) {
 		d.keyboard.Lock()
 		u.step()
@@ -39,7 +39,7 @@ func (u *user) step() {
 	case chance < 55 && u.has(pastes):
 		u.paste()
 	case chance < 90 && u.has(keys):
-		u.followRoute()
+		u.follow(&u.looking, 150*time.Millisecond)
 	case chance < 140 && u.mayChange():
 		u.change()
 	case u.has(keys):
@@ -51,7 +51,7 @@ func (u *user) step() {
 func (u *user) mayChange() bool { return u.has(changes) && !u.isCalm.Load() }
 
 func (u *user) chooseFlags() []string {
-	screen := "--command=" + u.fillIn(u.random, pick(u.random, routes...)[0])
+	screen := "--command=" + u.fillIn(u.random, pick(u.random, lookingRoutes...).command)
 	return pick(u.random, nil, []string{screen}, []string{"--theme=plain", "--glyphs=ascii"}, []string{"--refresh=200ms", screen})
 }
 
@@ -98,12 +98,16 @@ func (u *user) chooseHint(allowed []string) string {
 	return allowed[first]
 }
 
+// armingTime exceeds the time in which a new question ignores keys.
+const armingTime = 500 * time.Millisecond
+
 // change begins a change, and mostly tries to complete it.
 func (u *user) change() {
 	switch u.random.IntN(6) {
-	case 0:
-		u.enterCommand(pick(u.random, changingCommands...))
-	case 1, 2:
+	case 0, 1:
+		u.follow(&u.changing, armingTime)
+		return
+	case 2:
 		u.press(strings.Fields("x " + strings.Repeat("down ", u.random.IntN(8)) + "enter")...)
 	case 3:
 		u.press(pick(u.random, changingKeys...))
@@ -112,7 +116,7 @@ func (u *user) change() {
 	}
 	for range u.random.IntN(4) {
 		u.awaitAnswer(u.c)
-		u.pause(400 * time.Millisecond) // a question ignores keys at first
+		u.pause(armingTime)
 		if u.random.IntN(3) == 0 {
 			u.pasteText(pick(u.random, texts...))
 		}
@@ -120,25 +124,22 @@ func (u *user) change() {
 	}
 }
 
-func (u *user) followRoute() {
-	if len(u.routes) == 0 {
-		for _, i := range u.random.Perm(len(routes)) {
-			u.routes = append(u.routes, routes[i])
+// follow follows the next route, with a pause before each key.
+func (u *user) follow(routes *deck, pause time.Duration) {
+	command, keys := routes.deal(u.random)
+	command = u.fillIn(u.random, command)
+	u.journal.add("user", "enters :%s", command)
+	u.c.enterCommand(command)
+	u.pause(pause) // for the rows
+	for _, key := range keys {
+		u.awaitAnswer(u.c)
+		u.pause(pause)
+		if text, isPasted := strings.CutPrefix(key, "'"); isPasted {
+			u.pasteText(text)
+		} else {
+			u.press(key)
 		}
 	}
-	route := u.routes[0]
-	u.routes = u.routes[1:]
-	u.enterCommand(route[0])
-	if len(route) > 1 {
-		u.pause(500 * time.Millisecond) // for the rows
-		u.press(route[1:]...)
-	}
-}
-
-func (u *user) enterCommand(line string) {
-	line = u.fillIn(u.random, line)
-	u.journal.add("user", "enters :%s", line)
-	u.c.enterCommand(line)
 }
 
 // enterCommand closes all dialogs, and enters a command. It pastes the text, which so never acts as keys.
