@@ -158,11 +158,12 @@ func (b *Browser) wanted(at string) bool {
 	return row && at != "/"
 }
 
-// Run reads and watches until ctx ends.
+// Run reads and watches until ctx ends, and then closes the client.
 func (b *Browser) Run(ctx context.Context) error {
 	defer close(b.views)
 	var tasks background.Tasks
 	defer tasks.Wait()
+	defer b.client.Close() // only this ends a read that waits for a session
 	tasks.Go(func() { b.publish(ctx) })
 	for range browseReads {
 		tasks.Go(func() {

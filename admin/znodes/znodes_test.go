@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -182,6 +183,29 @@ func TestNobodyServes(t *testing.T) {
 	_, err := Dial(ctx, Config{Connect: "127.0.0.1:1"})
 	if want := "no ZooKeeper server of 127.0.0.1:1 serves: check that a majority of them runs"; err == nil || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
+	}
+}
+
+func TestBrowserEndsWithoutASession(t *testing.T) {
+	c, err := Open(Config{Connect: fmt.Sprintf("127.0.0.1:%d", freeport.One(t))})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	b := c.Browse()
+	b.Show(Spec{Detail: "/brokers"})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() { ended <- b.Run(ctx) }()
+	for stacks := make([]byte, 1<<20); !bytes.Contains(stacks[:runtime.Stack(stacks, true)], []byte("(*Browser).fetch")); {
+		runtime.Gosched() // until a read waits
+	}
+	cancel()
+	select {
+	case <-ended:
+	case <-time.After(time.Minute):
+		t.Fatal("the browser waits for ZooKeeper, and so would the end of the console")
 	}
 }
 

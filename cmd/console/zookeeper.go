@@ -11,18 +11,6 @@ import (
 // zookeeper gives the console access to znodes. Each browser and each operation has its own session and closes it at the end.
 type zookeeper struct{ cfg znodes.Config }
 
-// browser is a browser that closes its session when it ends.
-type browser struct {
-	*znodes.Browser
-	client *znodes.Client
-}
-
-// Run implements [tui.Browser].
-func (b browser) Run(ctx context.Context) error {
-	defer b.client.Close()
-	return b.Browser.Run(ctx)
-}
-
 // The methods are those of [tui.Znodes].
 
 func (z zookeeper) Browse(spec znodes.Spec) (tui.Browser, error) {
@@ -30,7 +18,7 @@ func (z zookeeper) Browse(spec znodes.Spec) (tui.Browser, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := browser{client.Browse(), client}
+	b := client.Browse()
 	b.Show(spec)
 	return b, nil
 }
