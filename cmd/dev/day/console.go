@@ -151,7 +151,7 @@ func (d *day) readDebugLog(c *console, debug *os.File) {
 			d.journal.visit(m[1])
 		}
 		if m := resources.FindStringSubmatch(line); m != nil && time.Since(sampledAt) >= sampleEvery {
-			sampledAt = time.Now()
+			sampledAt = time.Now().Truncate(sampleEvery)
 			d.growth.add("the console", c.command.Process.Pid, goroutines, number(m[1]))
 			d.growth.add("the console", c.command.Process.Pid, liveHeap, number(m[2])/1e6)
 		}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	sampleEvery = 3 * time.Second
-	minSamples  = 40
+	sampleEvery = 2 * time.Second
+	minSamples  = 48
 )
 
 // resource is something of which a process may hold too much.
