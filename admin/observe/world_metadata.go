@@ -55,7 +55,9 @@ func (w *world) applySome(resp *kmsg.MetadataResponse, at time.Time) (listed map
 		if w.zookeeper.decides() && !w.zookeeper.topics[name] {
 			continue // the topic was deleted, but the broker does not know yet
 		}
-		w.applyTopic(name, t)
+		if !w.applyTopic(name, t) {
+			continue
+		}
 		for j := range t.Partitions {
 			if w.applyPartition(name, &t.Partitions[j]) {
 				ahead = append(ahead, admin.TopicPartition{Topic: name, Partition: t.Partitions[j].Partition})
@@ -90,7 +92,8 @@ func (w *world) trails(resp *kmsg.MetadataResponse) bool {
 	return false
 }
 
-func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) {
+// applyTopic reports whether the answer is about the known topic. If a name was used again, only ZooKeeper says which topic is current.
+func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) bool {
 	known, ok := w.topics[name]
 	var text [22]byte
 	id := text[:0]
@@ -99,14 +102,14 @@ func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) {
 	}
 	same := ok && known.Internal == t.IsInternal && (len(id) == 0 || known.ID == string(id))
 	if same {
-		return
+		return true
 	}
 	w.digest = nil
 	isRecreated := ok && known.ID != "" && len(id) > 0 && known.ID != string(id)
-	if isRecreated {
-		w.partitionHistory.forget(name, w.topicsAt)
+	if isRecreated && w.zookeeper.decides() {
+		return false
 	}
-	if isRecreated && !w.zookeeper.decides() {
+	if isRecreated {
 		w.forgetTopic(name) // its epochs start from the beginning
 	}
 	topic := w.topic(name)
@@ -115,6 +118,7 @@ func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) {
 	if len(id) > 0 {
 		topic.ID = string(id)
 	}
+	return true
 }
 
 func (w *world) applyBrokers(resp *kmsg.MetadataResponse, at time.Time) {
