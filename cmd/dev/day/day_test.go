@@ -95,8 +95,9 @@ func TestOnlyLastingGrowthIsALeak(t *testing.T) {
 		at     func(i int64) int64
 		isLeak bool
 	}{
-		"a leak below peaks": {func(i int64) int64 { return i + i%7*100 }, true},
+		"a leak below peaks": {func(i int64) int64 { return 2*i + i%7*100 }, true},
 		"peaks":              {func(i int64) int64 { return i % 7 * i }, false},
+		"a warm-up":          {func(i int64) int64 { return min(i, warmUpSamples) * 10 }, false},
 		"one step":           {func(i int64) int64 { return i / 50 * 1000 }, false},
 	} {
 		g := newGrowth()

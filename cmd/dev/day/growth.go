@@ -2,18 +2,20 @@ package main
 
 import (
 	"fmt"
-	"maps"
+	"math"
 	"os"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 )
 
 const (
-	sampleEvery = 2 * time.Second
-	minSamples  = 48
+	sampleEvery   = 2 * time.Second
+	warmUpSamples = 30 // in its first minute, a console fills its screens
+	minSamples    = 45
 )
 
 // resource is something of which a process may hold too much.
@@ -49,44 +51,48 @@ func (g *growth) add(name string, pid int, r resource, value int64) {
 	g.samples[s] = append(g.samples[s], value)
 }
 
-// check returns an error if a resource keeps growing. Faults and screens add peaks, and a start adds one step. A leak also raises the
-// floor, and does so all the time. So the minimum of each quarter of the samples must exceed the previous one.
+// floors returns the minimum of each quarter of the samples after the warm-up, or nil if there are too few.
+func floors(samples []int64) (minima []int64) {
+	if len(samples) < warmUpSamples+minSamples {
+		return nil
+	}
+	samples = samples[warmUpSamples:]
+	for i := range 4 {
+		minima = append(minima, slices.Min(samples[i*len(samples)/4:(i+1)*len(samples)/4]))
+	}
+	return minima
+}
+
+// check returns an error if a resource keeps growing. Faults and screens add peaks or single steps. A leak raises the floor all the time.
 func (g *growth) check() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for s, samples := range g.samples {
-		if len(samples) < minSamples {
-			continue
-		}
-		var floors []int64
-		rises := 0
-		for i := range 4 {
-			floors = append(floors, slices.Min(samples[i*len(samples)/4:(i+1)*len(samples)/4]))
-			if i > 0 && floors[i]-floors[i-1] >= s.minStep {
-				rises++
-			}
-		}
-		if rises == 3 {
-			return fmt.Errorf("%s keeps growing: in the quarters of its life, it had at least %v %s", s.process, floors, s.name)
+		f := floors(samples)
+		if f != nil && min(f[1]-f[0], f[2]-f[1], f[3]-f[2]) >= s.minStep {
+			return fmt.Errorf("%s keeps growing: in the quarters of its life, it had at least %v %s", s.process, f, s.name)
 		}
 	}
 	return nil
 }
 
+// summary returns the floors of the process that has grown most, for each resource.
 func (g *growth) summary() string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	judged := map[string]int{}
-	for s, samples := range g.samples {
-		if len(samples) >= minSamples {
-			judged[s.name]++
+	var lines []string
+	for _, r := range []resource{goroutines, liveHeap, residentMemory} {
+		line := "no process has lived long enough"
+		most := int64(math.MinInt64)
+		for s, samples := range g.samples {
+			if f := floors(samples); s.resource == r && f != nil && f[3]-f[0] > most {
+				most = f[3] - f[0]
+				line = fmt.Sprintf("%v in %s", f, s.process)
+			}
 		}
+		lines = append(lines, r.name+": "+line)
 	}
-	text := "growth, by number of processes that lived long enough:"
-	for _, name := range slices.Sorted(maps.Keys(judged)) {
-		text += fmt.Sprintf(" %s %d;", name, judged[name])
-	}
-	return text
+	return strings.Join(lines, "\n  ")
 }
 
 var goroutineTotal = regexp.MustCompile(`^goroutine profile: total (\d+)`)
