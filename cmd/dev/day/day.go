@@ -67,6 +67,7 @@ func (d *day) live(length time.Duration) {
 	end := time.Now().Add(length)
 	d.isCalm.Store(true)
 	background.Go(d.watchComputer)
+	background.Go(d.watchThreads)
 	d.every(time.Second, d.checkLogs)
 	d.every(time.Second, func() { d.check(d.judge.decide(time.Now())) })
 	d.startCluster()

@@ -36,6 +36,7 @@ func TestVerdicts(t *testing.T) {
 		claim
 		wrong      string
 		ago        time.Duration
+		delayedAgo time.Duration
 		hasChanges bool
 		want       string
 	}{
@@ -45,6 +46,8 @@ func TestVerdicts(t *testing.T) {
 		"outlives its repair":         {claim: deadBroker, wrong: theNodes, ago: 2 * grace, want: "1m0s after"},
 		"the witness sees it later":   {claim: deadBroker, wrong: theNodes, ago: -time.Second},
 		"the computer has paused":     {claim: deadBroker, wrong: theComputer},
+		"a short delay":               {claim: deadBroker, delayedAgo: time.Second},
+		"an earlier short delay":      {claim: deadBroker, delayedAgo: 10 * time.Second, want: "nothing was wrong"},
 		"a sick group":                {claim: stuckGroup, wrong: "mailer"},
 		"another group is sick":       {claim: stuckGroup, wrong: "reports", want: "nothing was wrong"},
 		"a group excuses no broker":   {claim: deadBroker, wrong: "mailer", want: "nothing was wrong"},
@@ -59,6 +62,9 @@ func TestVerdicts(t *testing.T) {
 		j.truth.hasChanges = c.hasChanges
 		if c.wrong != "" {
 			j.truth.wrongAt[c.wrong] = now.Add(-c.ago)
+		}
+		if c.delayedAgo > 0 {
+			j.truth.delayedAt = now.Add(-c.delayedAgo)
 		}
 		j.add(c.claim, now, "a test")
 		if err := j.decide(now); err != nil {

@@ -20,6 +20,29 @@ func (d *day) watchComputer() {
 	}
 }
 
+// watchThreads notes each time that a node or the console has waited for a processor long enough to miss kdrill's shortest timeout, the
+// 500 ms for a ZooKeeper node. That causes no failover, so it only excuses the claims of the next moment.
+func (d *day) watchThreads() {
+	const maxWait = 400 * time.Millisecond
+	var before map[string]time.Duration
+	for d.pause(500 * time.Millisecond) {
+		pids := nodePIDs()
+		if c := d.console.Load(); c != nil {
+			pids = append(pids, c.command.Process.Pid)
+		}
+		waits := threadWaits(pids)
+		var longest time.Duration
+		for thread, waited := range before {
+			longest = max(longest, waits[thread]-waited)
+		}
+		if longest > maxWait {
+			d.truth.noteShortDelay()
+			d.journal.add("computer", "has delayed a thread by %s", longest.Round(100*time.Millisecond))
+		}
+		before = waits
+	}
+}
+
 func (d *day) blameComputer(process string, delay time.Duration) {
 	d.truth.noteWrong(theComputer)
 	d.journal.add("computer", "has delayed %s by %s", process, delay.Round(100*time.Millisecond))
@@ -59,6 +82,14 @@ func (s *stopwatch) advance(now time.Time, waited time.Duration) {
 
 // runQueueWait returns how long the threads of some processes have waited for a processor. Threads that have ended do not count.
 func runQueueWait(pids []int) (sum time.Duration) {
+	for _, waited := range threadWaits(pids) {
+		sum += waited
+	}
+	return sum
+}
+
+func threadWaits(pids []int) map[string]time.Duration {
+	waits := map[string]time.Duration{}
 	for _, pid := range pids {
 		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/schedstat", pid)) // the pattern is valid
 		for _, file := range files {
@@ -68,9 +99,9 @@ func runQueueWait(pids []int) (sum time.Duration) {
 			}
 			var ran, waited time.Duration
 			if _, err := fmt.Sscan(string(text), &ran, &waited); err == nil {
-				sum += waited
+				waits[file] = waited
 			}
 		}
 	}
-	return sum
+	return waits
 }

@@ -75,7 +75,8 @@ func (j *judge) decide(now time.Time) error {
 		j.pending = j.pending[1:]
 		limit, isLimited := s.mayLast()
 		wrongAt := j.truth.lastWrong(s.Subject)
-		if !isLimited || s.at.Sub(wrongAt) <= limit {
+		hasCause := s.at.Sub(wrongAt) <= limit || j.truth.isDelayed(s.at)
+		if !isLimited || hasCause {
 			continue
 		}
 		what := fmt.Sprintf("%s %q at %s,", s.claim, s.Summary, s.at.Format("15:04:05.0"))
@@ -92,7 +93,7 @@ var (
 	notCurrent   = regexp.MustCompile(`\b(past|frozen|preview|old|read every)\b`)
 	badHealth    = regexp.MustCompile(`\b(degraded|broken|unreachable|login refused|another cluster answers)\b.*`)
 	urgentCount  = regexp.MustCompile(`\d+ urgent.*`)
-	findingLine  = regexp.MustCompile(`[┃│|][ >]+(URGENT|risk) +(\S+) +(?:([A-Za-z]+): )?([^┃│|]*?)(?:  |[┃│|])`)
+	findingLine  = regexp.MustCompile(`[┃│|#][ >]+(URGENT|risk) +(\S+) +(?:([A-Za-z]+): )?([^┃│|#]*?)(?:  |[┃│|#])`)
 	overviewPane = regexp.MustCompile(`(?m)^\S+ (Attention|All findings)`)
 )
 

@@ -24,10 +24,11 @@ const grace = 30 * time.Second
 type truth struct {
 	mu         sync.Mutex
 	wrongAt    map[string]time.Time // zero for a subject that was never wrong
+	delayedAt  time.Time            // of the last short delay
 	hasChanges bool                 // the user has changed something, so topics and groups may be in any state
 
-	judged, excused int // inspections at the end of a calm phase
-	stalls          int
+	judged, excused     int // inspections at the end of a calm phase
+	stalls, shortDelays int
 }
 
 func newTruth() *truth { return &truth{wrongAt: map[string]time.Time{}} }
@@ -48,6 +49,21 @@ func (t *truth) noteWrong(subject string) {
 	if subject == theComputer {
 		t.stalls++
 	}
+}
+
+func (t *truth) noteShortDelay() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.delayedAt = time.Now()
+	t.shortDelays++
+}
+
+// isDelayed reports whether a short delay of the computer may explain a claim at a time.
+func (t *truth) isDelayed(at time.Time) bool {
+	const effect = 5 * time.Second
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return at.Sub(t.delayedAt) < effect
 }
 
 func (t *truth) noteChange() {
@@ -94,7 +110,7 @@ func (t *truth) isSettled(subject string) bool { return time.Since(t.lastWrong(s
 
 // countInspection counts whether an inspection in a calm phase could have found a false finding.
 func (t *truth) countInspection() {
-	isJudged := t.isSettled(theNodes)
+	isJudged := t.isSettled(theNodes) && !t.isDelayed(time.Now())
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if isJudged {
@@ -107,7 +123,8 @@ func (t *truth) countInspection() {
 func (t *truth) summary() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	text := fmt.Sprintf("findings: judged in %d of %d calm phases; delays of the computer: %d", t.judged, t.judged+t.excused, t.stalls)
+	text := fmt.Sprintf("findings: judged in %d of %d calm phases", t.judged, t.judged+t.excused)
+	text += fmt.Sprintf(", with %d long and %d short delays of the computer", t.stalls, t.shortDelays)
 	if t.hasChanges {
 		text += "; after the user's first change, only those about nodes"
 	}
