@@ -15,7 +15,7 @@ func allKeys(width int) []ui.Line {
 		if i == 0 || a.Task != ui.Actions[i-1].Task {
 			entries = append(entries, keyEntry{name: a.Task.String()})
 		}
-		entries = append(entries, keyEntry{keymap.Keys(a)[0], a.Name})
+		entries = append(entries, keyEntry{keymap.FirstKey(a), a.Name})
 	}
 	const maxColumns = 8
 	for rows := len(entries) / maxColumns; ; rows++ {

@@ -84,6 +84,9 @@ func (o ResetOffsets) Line() shell.Line {
 // Interest implements Interested.
 func (o ResetOffsets) Interest() admin.Interest {
 	i := interestIn(o.Groups)
+	if o.To.Option == ToGroup {
+		i = interestIn(append([]string{o.To.Value}, o.Groups...))
+	}
 	i.Since = o.To.at
 	for _, p := range o.Only {
 		i.Offsets = append(i.Offsets, p.Topic)
@@ -100,13 +103,18 @@ type move struct {
 
 // Plan implements Operation. For a single group it lists each partition, for several groups each group.
 func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
+	if o.To, err = o.To.resolve(s); err != nil {
+		return Plan{}, err
+	}
 	planned := map[string][]move{}
+	var aboutSource string
 	for _, group := range o.Groups {
 		moves, err := o.targets(s, group)
 		if err != nil {
 			return Plan{}, err
 		}
 		plan.Warning = sentences(plan.Warning, o.outOfRange(group, moves))
+		aboutSource = o.sourceWarning(s, moves)
 		planned[group] = slices.Clone(moves)
 		plan.basis.noteTopics(s, moves...)
 		plan.basis.noteOffsets(group, moves)
@@ -124,10 +132,14 @@ func (o ResetOffsets) Plan(s *admin.Snapshot) (plan Plan, err error) {
 		return Plan{}, err
 	}
 	plan.Cost = strings.TrimSpace(streamsState(s, o.Groups, " for its own state. Records that are read again are counted there twice, unless you delete these topics first."))
+	plan.Cost = sentences(aboutSource, plan.Cost)
 	plan.Warning = sentences(plan.Warning, plan.Cost)
 	plan.Cost = sentences(describeNewGroups(created), plan.Cost)
 	plan.basis.facts = append(plan.basis.facts, plan.Cost)
 	plan.basis.whenBusy = "If retention deletes these offsets meanwhile, the group gets the oldest ones that remain."
+	if o.To.Option == ToGroup {
+		plan.basis.whenBusy = "The group gets the offsets shown here, even if group " + o.To.Value + " commits others meanwhile."
+	}
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
@@ -168,8 +180,8 @@ func (o ResetOffsets) describe(m move) Change {
 	if m.from >= 0 {
 		c.Before = human.Count(m.from)
 	}
-	if o.To.Option == ToOffset && m.to != o.To.n {
-		c.Effect = strings.TrimPrefix(c.Effect+", there is no offset "+human.Count(o.To.n), ", ")
+	if wanted := o.wantedOffset(m); o.To.Option != ShiftBy && m.to != wanted {
+		c.Effect = strings.TrimPrefix(c.Effect+", there is no offset "+human.Count(wanted), ", ")
 	}
 	return c
 }
@@ -181,6 +193,8 @@ func (o ResetOffsets) wantedOffset(m move) int64 {
 		return o.To.n
 	case ShiftBy:
 		return m.from + o.To.n
+	case ToGroup:
+		return o.To.offsets[m.TopicPartition]
 	}
 	return m.to
 }
@@ -268,7 +282,8 @@ func effect(moves ...move) string {
 // targets returns the new offsets by topic and partition, also those that stay the same.
 func (o ResetOffsets) targets(s *admin.Snapshot, group string) (moves []move, err error) {
 	g, err := stopped(s, group)
-	if err != nil && (len(o.Only) == 0 || !errors.Is(err, errNoSuchGroup)) {
+	mayBeNew := len(o.Only) > 0 || o.To.Option == ToGroup
+	if err != nil && (!mayBeNew || !errors.Is(err, errNoSuchGroup)) {
 		return nil, err
 	}
 	committed := map[admin.TopicPartition]int64{}
@@ -285,13 +300,11 @@ func (o ResetOffsets) targets(s *admin.Snapshot, group string) (moves []move, er
 	if o.planned != nil {
 		return updateMoves(s, committed, o.planned[group])
 	}
-	if len(o.Only) > 0 {
-		if places, err = placesIn(s, o.Only); err != nil {
-			return nil, err
-		}
+	if o.To, err = o.To.resolve(s); err != nil {
+		return nil, err
 	}
-	if len(places) == 0 {
-		return nil, fmt.Errorf("group %s has no committed offsets: name the topic to start in with --topic", group)
+	if places, err = o.places(s, group, places); err != nil {
+		return nil, err
 	}
 	for _, at := range places {
 		from, ok := committed[at]
@@ -306,6 +319,24 @@ func (o ResetOffsets) targets(s *admin.Snapshot, group string) (moves []move, er
 		moves = append(moves, move{at, from, to, p.Start})
 	}
 	return moves, nil
+}
+
+// places returns the partitions to change. own are those of the group.
+func (o ResetOffsets) places(s *admin.Snapshot, group string, own []admin.TopicPartition) ([]admin.TopicPartition, error) {
+	named, err := placesIn(s, o.Only)
+	switch {
+	case err != nil:
+		return nil, err
+	case o.To.Option == ToGroup && o.To.Value == group:
+		return nil, fmt.Errorf("group %s cannot take its own offsets: name another group with --to-group", group)
+	case o.To.Option == ToGroup:
+		return o.To.sourcePlaces(o.Only)
+	case len(named) > 0:
+		return named, nil
+	case len(own) == 0:
+		return nil, fmt.Errorf("group %s has no committed offsets: name the topic to start in with --topic", group)
+	}
+	return own, nil
 }
 
 // placesIn returns the named partitions without duplicates.

@@ -2,6 +2,7 @@ package operate
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -16,11 +17,13 @@ import (
 
 // Target is the new position of a group, as in the options of Apache's kafka-consumer-groups.
 type Target struct {
-	Option string // earliest, latest, offset, datetime, duration or shift
+	Option string // earliest, latest, offset, datetime, duration, shift or group
 	Value  string // the text given by the user, empty for the first two
 
 	n  int64     // for offset and shift
 	at time.Time // for datetime and duration
+
+	offsets map[admin.TopicPartition]int64 // for group, after [Target.resolve]
 }
 
 // The options for a target on the command line.
@@ -31,6 +34,7 @@ const (
 	ToDatetime = "to-datetime"
 	ByDuration = "by-duration"
 	ShiftBy    = "shift-by"
+	ToGroup    = "to-group"
 )
 
 // NewTarget parses the value of an option. As in Apache's tool, a time without a zone is UTC.
@@ -56,16 +60,23 @@ func NewTarget(option, value string, now time.Time) (Target, error) {
 			return t, err
 		}
 		t.at = now.Add(-ago)
+	case ToGroup:
+		if value == "" {
+			return t, errors.New("the name of the group whose offsets to take is missing")
+		}
 	}
 	return t, nil
 }
 
-// ReadTarget parses a target from a single field: earliest, latest, an offset, +100, -100, a time, or how long ago.
+// ReadTarget parses a target from a single field: earliest, latest, an offset, +100, -100, a time, how long ago, or group NAME.
 func ReadTarget(text string, now time.Time) (Target, error) {
 	text = strings.TrimSpace(text)
 	_, number := strconv.ParseInt(text, 10, 64)
 	_, ago := duration(text)
+	word, group, _ := strings.Cut(text, " ")
 	switch {
+	case word == "group":
+		return NewTarget(ToGroup, strings.TrimSpace(group), now)
 	case text == "earliest", text == "latest":
 		return NewTarget("to-"+text, "", now)
 	case number == nil && strings.ContainsAny(text[:1], "+-"):
@@ -77,7 +88,8 @@ func ReadTarget(text string, now time.Time) (Target, error) {
 	}
 	t, err := NewTarget(ToDatetime, text, now)
 	if err != nil {
-		return t, fmt.Errorf("%q: write earliest, latest, an offset, a shift such as -100 or +100, a time such as 2006-01-02T15:04:05, or a recent period such as 1h", text)
+		return t, fmt.Errorf("%q: write earliest, latest, an offset, a shift such as -100 or +100, "+
+			"a time such as 2006-01-02T15:04:05, a recent period such as 1h, or group NAME", text)
 	}
 	return t, nil
 }
@@ -112,6 +124,14 @@ func duration(text string) (time.Duration, error) {
 	return time.Duration(days)*24*time.Hour + rest, nil
 }
 
+// ZoneNote returns a sentence if the target is a time without a zone, and local time differs from UTC. Otherwise it returns "".
+func (t Target) ZoneNote(local *time.Location) string {
+	if t.Option != ToDatetime {
+		return ""
+	}
+	return records.UTCNote(t.Value, local)
+}
+
 func (t Target) flag() string {
 	if t.Value == "" {
 		return "--" + t.Option
@@ -143,6 +163,8 @@ func (t Target) in(s *admin.Snapshot, at admin.TopicPartition, committed int64) 
 		if offset = since; since < 0 { // nothing was written after that time
 			return p.End, nil
 		}
+	case ToGroup:
+		offset = t.offsets[at]
 	case ShiftBy:
 		if committed < 0 {
 			return 0, fmt.Errorf("there is no committed offset to shift in %s: name an offset or a time", at)

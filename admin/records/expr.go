@@ -24,10 +24,11 @@ type Expr struct {
 	about        bool // it uses variables
 	ignoresValue bool // it uses only variables
 
-	parse   func([]byte) (any, error)
-	direct  direct // nil if it needs gojq
-	mayLoop bool
-	words   []string // its names and strings, quoted
+	parse    func([]byte) (any, error)
+	direct   direct // nil if it needs gojq
+	mayLoop  bool
+	words    []string // its names and strings, quoted
+	zoneNote string   // how it reads a time without a zone, if that may surprise
 
 	mismatch   atomic.Pointer[string] // the first comparison of values that have no order
 	mismatches atomic.Int64
@@ -46,6 +47,7 @@ func ParseExpr(text string) (*Expr, error) {
 		return nil, fmt.Errorf("expression %s: %w", text, err)
 	}
 	e := &Expr{text: text, about: strings.Contains(text, "$"), parse: parseJSON, mayLoop: mayLoop(query), words: wordsOf(query)}
+	e.zoneNote = zoneNote(query, time.Local)
 	if used := new(usedFields); used.collect(query) {
 		e.parse = used.parse
 		e.ignoresValue = e.about && len(*used) == 0

@@ -105,6 +105,9 @@ func newSelector(filters []Filter, report func(problem string)) *selector {
 		if warning := cmp.Or(f.bracketWarning(), f.emptyWarning()); warning != "" {
 			report(warning)
 		}
+		if f.expr != nil && f.expr.zoneNote != "" {
+			report(f.expr.zoneNote)
+		}
 	}
 	return &selector{filters: filters, report: report}
 }

@@ -41,7 +41,7 @@ func (i Input) Check() error {
 
 // Each calls f for each record of a stream, with the line on which it begins. The record is only valid during the call.
 // For all formats, text is UTF-8 unless a byte-order mark says otherwise. Lines without a mark, and a whole value, are
-// read byte for byte.
+// read byte for byte. In the format json, Partition is the one that a record names, or -1.
 func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 	if i.Most <= 0 || i.Most > mostInput {
 		i.Most = mostInput
@@ -60,10 +60,11 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 	in = decoded(in, i.Format == "json")
 	if i.Format == "json" {
 		return eachValue(in, i.Most, func(line int, value []byte) error {
-			r, err := ParseDraft(value)
+			r, partition, err := parseDraft(value)
 			if err != nil {
 				return err
 			}
+			r.Partition = partition
 			return f(line, r)
 		})
 	}

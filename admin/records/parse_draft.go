@@ -32,11 +32,28 @@ var origin = func() map[string]bool {
 // string, or JSON that is written as text. A null value is a tombstone. If a schema is named, the JSON will be encoded
 // with it; the bytes that were read, as base64, may be included. Transaction is set if the record was not committed when
 // it was read.
-func ParseDraft(data []byte) (r Record, err error) {
+func ParseDraft(data []byte) (Record, error) {
+	r, _, err := parseDraft(data)
+	return r, err
+}
+
+// parseDraft is [ParseDraft], and also returns the partition from which the record was read, or -1.
+func parseDraft(data []byte) (r Record, partition int32, err error) {
 	g, err := parseGiven(data)
 	if err != nil {
-		return r, err
+		return r, -1, err
 	}
+	partition = -1
+	if n, err := strconv.ParseUint(string(g["partition"]), 10, 31); err == nil {
+		partition = int32(n)
+	}
+	delete(g, "partition")
+	r, err = g.record()
+	return r, partition, err
+}
+
+// record reads all remaining fields.
+func (g given) record() (r Record, err error) {
 	var cut Cut
 	if err := g.take(&cut, "cut"); err != nil {
 		return r, err
@@ -100,7 +117,7 @@ func parseGiven(data []byte) (given, error) {
 // written lists the fields of [jsonRecord] that affect the written record.
 var written = map[string]bool{
 	"key": true, "key_base64": true, "key_schema": true, "value": true, "value_base64": true, "value_schema": true,
-	"headers": true, "time": true, "cut": true, "transaction": true,
+	"headers": true, "time": true, "cut": true, "transaction": true, "partition": true,
 }
 
 // take reads a field, if it exists, and removes it.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -138,7 +139,7 @@ func NewConfig(w *cli.Streams) *cobra.Command {
 				table.Add(name, f.Value, f.Usage)
 			}
 			for _, k := range out.Keys {
-				table.Add("keys: "+k.Action, strings.Join(k.Keys, " "), "instead of "+strings.Join(k.Default, " "))
+				table.Add("keys: "+k.Action, cmp.Or(strings.Join(k.Keys, " "), ui.NoKey), "instead of "+strings.Join(k.Default, " "))
 			}
 			if w.Output == "json" {
 				return w.PrintJSON(out)

@@ -39,7 +39,7 @@ func readKeys(setting *yaml.Node) (_ ui.Keymap, unknown []stored.UnknownKey, _ e
 			return ui.Keymap{}, nil, fmt.Errorf(text, line, name, lines[name])
 		case at >= 0:
 			lines[name] = line
-			bindings = append(bindings, ui.Binding{Action: ui.Actions[at], Keys: keysIn(pair[1]), Line: line})
+			bindings = append(bindings, ui.Binding{Action: ui.Actions[at], Keys: keysIn(pair[1]), Off: isNull(pair[1]), Line: line})
 		case stored.Misspelt(name, names) != "":
 			return ui.Keymap{}, nil, fmt.Errorf("line %d: unknown action %s: %s", line, name, spelling.Meant(name, names))
 		default: // another release may know it
@@ -57,12 +57,18 @@ func keysIn(value *yaml.Node) (keys []string) {
 		items = value.Content
 	}
 	for _, item := range items {
-		if item = unalias(item); item.Value == "" {
+		if item = unalias(item); item.Value == "" || isNull(item) {
 			return nil
 		}
 		keys = append(keys, item.Value)
 	}
 	return keys
+}
+
+// isNull reports whether a value is written as ~ or null. An empty one is more likely a sign that began a comment.
+func isNull(value *yaml.Node) bool {
+	value = unalias(value)
+	return value.Tag == "!!null" && value.Value != ""
 }
 
 func unalias(n *yaml.Node) *yaml.Node {

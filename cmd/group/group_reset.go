@@ -18,9 +18,12 @@ func newGroupReset(changer cli.Changer) *cobra.Command {
 		Long: "Change the committed offsets of groups, so that their members continue from there. Stop the members first.\n\n" +
 			"By default, this changes every partition with a committed offset; --topic selects others. " +
 			"In a terminal, kdrill first shows how many records\n" +
-			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.",
+			"the group would skip or read again. The options are the same as in Apache's kafka-consumer-groups.\n\n" +
+			"--to-group takes the offsets of another group, so that a renamed application continues where it stopped. " +
+			"The group may be new.",
 		Example: "  kdrill group reset billing --to-earliest --dry-run\n" +
-			"  kdrill group reset billing --topic orders/3 --shift-by -100",
+			"  kdrill group reset billing --topic orders/3 --shift-by -100\n" +
+			"  kdrill group reset billing-v2 --to-group billing",
 		Args: cli.SomeArgs("group"),
 	}
 	values := map[string]*string{}
@@ -31,8 +34,11 @@ func newGroupReset(changer cli.Changer) *cobra.Command {
 	value(operate.ToDatetime, "move to the first record at or after a time, such as 2006-01-02T15:04:05 (UTC, unless it has a time zone)")
 	value(operate.ByDuration, "move to the first record of a recent period, such as 90m or PT1H30M")
 	value(operate.ShiftBy, "move by a number of records: -100 reads 100 records again, 100 skips them")
+	value(operate.ToGroup, "move to the committed offsets of this group")
 	c.Flags().StringArrayVar(&topics, "topic", nil, "partitions to change: TOPIC or TOPIC/PARTITION,…; may be repeated")
-	options := []string{operate.ToEarliest, operate.ToLatest, operate.ToOffset, operate.ToDatetime, operate.ByDuration, operate.ShiftBy}
+	options := []string{
+		operate.ToEarliest, operate.ToLatest, operate.ToOffset, operate.ToDatetime, operate.ByDuration, operate.ShiftBy, operate.ToGroup,
+	}
 	c.RunE = func(c *cobra.Command, args []string) error {
 		o := operate.ResetOffsets{Groups: args}
 		for _, option := range options {
@@ -53,11 +59,14 @@ func newGroupReset(changer cli.Changer) *cobra.Command {
 		}
 		if o.To.Option == "" {
 			return cli.Usagef("group reset: the new position is missing: " +
-				"add --to-earliest, --to-latest, --to-offset, --to-datetime, --by-duration or --shift-by")
+				"add --to-earliest, --to-latest, --to-offset, --to-datetime, --by-duration, --shift-by or --to-group")
 		}
 		var err error
 		if o.Only, err = places(topics); err != nil {
 			return err
+		}
+		if note := o.To.ZoneNote(time.Local); note != "" {
+			c.PrintErrln("kdrill:", note)
 		}
 		return changer.Change(c, f, o)
 	}

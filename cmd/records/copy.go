@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -63,6 +64,7 @@ In a script, it sends them at once.
 				}
 				return cli.Usage(err)
 			}
+			a.PrintWarning(records.LocalTimeNote(o.Since, time.Now()))
 			err := a.WithClient(cmd.Context(), func(from *kclient.Client) error {
 				switch {
 				case o.Back:

@@ -65,6 +65,9 @@ key_schema does the same for the key. The field value_base64 contains the origin
 			if err := f.input.Check(); err != nil {
 				return cli.Usage(err)
 			}
+			if err := f.checkKeepPartitions(); err != nil {
+				return err
+			}
 			return a.WithClient(cmd.Context(), func(client *kclient.Client) error { return produce(cmd.Context(), a, client, f) })
 		},
 	}
@@ -77,6 +80,7 @@ key_schema does the same for the key. The field value_base64 contains the origin
 	flags.VarP(&f.partition, "partition", "p",
 		"partition for all records, such as 1 or orders/1 "+
 			"(default: chosen by the key; records without a key are spread over all partitions)")
+	flags.BoolVar(&f.spec.KeepPartitions, "keep-partitions", false, `with --input json, write each record to the partition that it names`)
 	flags.StringVar(&f.acks, "acks", "all", "acknowledgements that a record needs: all in-sync replicas (all), only the leader (1), or none (0)")
 	flags.StringVar(&f.spec.Compression, "compression", "none", "compression of the records: none, gzip, snappy, lz4 or zstd")
 	flags.BoolVar(&f.spec.Idempotent, "idempotent", true, "prevent duplicates when a record has to be sent again; requires --acks all")
@@ -106,6 +110,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err != nil {
 		return err
 	}
+	a.PrintWarning(records.LocalTimeNote(f.at, time.Now()))
 	p, err := client.Producer(ctx, f.spec)
 	if err != nil {
 		return err
@@ -121,6 +126,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	f.input.Warn = func(problem string) { fmt.Fprintf(a.Err, "kdrill: %s\n", problem) }
 	var oldest time.Time
 	var deletions deletionHints
+	restored := newRestoredPartitions(f, p.Partitions(f.spec.Topic))
 	var r records.Record // outside the function, so that the records share one allocation
 	readErr := readRecords(ctx, &a.Streams, f.input, func(next records.Record) error {
 		r = next
@@ -129,6 +135,9 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 			r.Time = at
 		}
 		if err := client.EncodeFor(ctx, f.spec.Topic, &r); err != nil {
+			return err
+		}
+		if err := restored.check(&r); err != nil {
 			return err
 		}
 		if oldest.IsZero() || r.Dated() && r.Time.Before(oldest) {
@@ -147,6 +156,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err == nil {
 		a.PrintWarning(operate.RetentionWarning(ctx, client, f.spec.Topic, oldest))
 	}
+	a.PrintWarning(restored.warning())
 	if deletions.hasTombstone {
 		a.PrintWarning(tombstoneWarning(f.spec, p.Partitions(f.spec.Topic)))
 	}
@@ -171,7 +181,7 @@ func (d *deletionHints) note(r *records.Record) {
 
 // tombstoneWarning returns sentences if a tombstone may have missed the partition of its key.
 func tombstoneWarning(spec records.Produce, partitions int) string {
-	if spec.Partition >= 0 || partitions < 2 {
+	if spec.Partition >= 0 || spec.KeepPartitions || partitions < 2 {
 		return ""
 	}
 	const text = "a tombstone deletes its key only in its own partition, and %s has %d. " +

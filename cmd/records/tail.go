@@ -123,6 +123,7 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 	if err != nil {
 		return err
 	}
+	a.PrintWarning(records.LocalTimeNote(f.since, time.Now()))
 	spec.Most = mostPrinted
 	if f.values || a.Output == "json" {
 		spec.Most = mostPassedOn

@@ -43,6 +43,8 @@ func AllMutes(a *cli.App, file *MuteFile) (admin.Mutes, error) {
 	return append(slices.Clip(shared), mutedFindings(a)...), err
 }
 
+var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
+
 // ReadMuteFile returns the patterns of a file that a team shares, or none for an empty path. An unknown kind is only a warning: a
 // colleague may have a newer release.
 func ReadMuteFile(path string) (mutes admin.Mutes, warnings []string, err error) {
@@ -54,7 +56,7 @@ func ReadMuteFile(path string) (mutes admin.Mutes, warnings []string, err error)
 		return nil, nil, cli.Usagef("--mute-file: %v", err)
 	}
 	number := 0
-	for line := range strings.Lines(string(text)) {
+	for line := range strings.Lines(lineEnds.Replace(string(text))) {
 		number++
 		line, _, _ = strings.Cut(" "+strings.ReplaceAll(line, "\t#", " #"), " #")
 		if line = strings.TrimSpace(line); line == "" {

@@ -21,3 +21,17 @@ func TestCommandsReportThatMutesCannotBeRead(t *testing.T) {
 		t.Errorf("the command says %q", problem.String())
 	}
 }
+
+func TestAMuteFileMayHaveAnyLineEnds(t *testing.T) {
+	for _, end := range []string{"\n", "\r\n", "\r"} {
+		path := filepath.Join(t.TempDir(), "mutes")
+		text := strings.Join([]string{"# accepted", "fragile:a # scratch", "", "unknown:b", "unread:c"}, end)
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		mutes, warnings, err := ReadMuteFile(path)
+		if err != nil || strings.Join(mutes, " ") != "fragile:a unknown:b unread:c" || !strings.Contains(strings.Join(warnings, ""), ":4:") {
+			t.Errorf("with %q: %q, %q, %v", end, mutes, warnings, err)
+		}
+	}
+}

@@ -138,7 +138,9 @@ func ResetGroups(d Data, groups []string) []ui.Request {
 		Verb:  "preview",
 		Fields: []ui.Field{
 			{
-				Name: "to", Value: "earliest", Proposed: true, Help: "earliest, latest, an offset, -100 or +100 records, 1h for the last hour, or a time: 2006-01-02T15:04 (UTC)",
+				Name: "to", Value: "earliest", Proposed: true,
+				Help: "earliest, latest, an offset, -100 or +100 records, 1h for the last hour, a time: 2006-01-02T15:04 (UTC), " +
+					"or group NAME for its offsets",
 				Check: func(v string) error { _, err := operate.ReadTarget(v, d.Now); return err },
 			},
 			{Name: "topics", Help: "orders payments/0,2; empty: all partitions with committed offsets", Check: checkPlaces},
@@ -152,7 +154,8 @@ func ResetGroups(d Data, groups []string) []ui.Request {
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{Preview{Title: "Reset the offsets of " + names, Verb: "Reset", Of: o, Form: form}}, err
+			note := o.To.ZoneNote(d.Local(d.Now).Location())
+			return []ui.Request{Preview{Title: "Reset the offsets of " + names, Verb: "Reset", Of: o, Form: form, Warning: note}}, err
 		},
 	})
 	return AskIfPermitted(operate.ResetOffsets{Groups: groups}, form)

@@ -57,6 +57,7 @@ func AskRecord(d Data, title string, o operate.Produce, write func(operate.Produ
 		partitionHelp = fmt.Sprintf("empty: %d as before, or chosen by key if you change the key", o.Original.Partition)
 	}
 	now := d.Local(d.Now)
+	timeHelp := d.WithZone("empty: now; 15:04, 2006-01-02 15:04:05", now) + ", or 10m for 10 minutes ago"
 	read := func(v []string) (operate.Produce, error) { return readRecord(o, v, now) }
 	checked := func(i int) func(string) error {
 		return func(text string) error {
@@ -75,7 +76,7 @@ func AskRecord(d Data, title string, o operate.Produce, write func(operate.Produ
 			{Name: "value", Value: string(o.Record.ValueAs.Of(o.Record.Value)), Verbatim: true, Help: "empty: a tombstone, which deletes the key in a compacted topic"},
 			{Name: "headers", Value: strings.Join(headers, "; "), Verbatim: true, Help: "name=value; name=value", Check: checked(2)},
 			{Name: "partition", Value: partition, Help: partitionHelp, Check: checked(3)},
-			{Name: "time", Help: "empty: now; 15:04, 2006-01-02 15:04:05, or 10m for 10 minutes ago", Check: checked(4)},
+			{Name: "time", Help: timeHelp, Check: checked(4)},
 		},
 		Line: func(v []string) string { o, _ := read(v); return d.Line(o) },
 		Submit: func(v []string) ([]ui.Request, error) {

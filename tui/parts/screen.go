@@ -255,6 +255,14 @@ func (d Data) Local(at time.Time) time.Time {
 	return at.In(d.Location)
 }
 
+// WithZone appends the name of the user's time zone at a time to a text, unless it equals UTC.
+func (d Data) WithZone(text string, at time.Time) string {
+	if name, offset := d.Local(at).Zone(); offset != 0 {
+		return text + " " + name
+	}
+	return text
+}
+
 // Area returns the frame without its data, for a widget.
 func (f Frame) Area() ui.Area {
 	zone := f.Location // the method value f.Clock would copy all data to the heap

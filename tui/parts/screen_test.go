@@ -19,3 +19,12 @@ func TestMomentHasDateOfAnotherDay(t *testing.T) {
 		}
 	}
 }
+
+func TestTheZoneIsNamedUnlessItIsUTC(t *testing.T) {
+	at := time.Date(2026, 3, 2, 0, 30, 0, 0, time.UTC)
+	for want, zone := range map[string]*time.Location{"time JST": time.FixedZone("JST", 9*60*60), "time": time.FixedZone("GMT", 0)} {
+		if got := (Data{Location: zone}).WithZone("time", at); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"kdrill/admin/records"
@@ -40,7 +39,7 @@ func (s *Screen) detail(f parts.Frame) []ui.Line {
 	switch {
 	case s.cachedLayout.lines != nil && s.cachedLayout.of == of:
 	case s.open:
-		s.cachedLayout = layout{of: of, lines: p.whole(f.Clock)}
+		s.cachedLayout = layout{of: of, lines: p.whole(f.Data)}
 	default:
 		s.cachedLayout = layout{of: of, lines: p.preview()}
 	}
@@ -67,11 +66,12 @@ func (p page) preview() []ui.Line {
 }
 
 // whole returns the failure, position, headers, key and value.
-func (p page) whole(clock func(time.Time) string) []ui.Line {
+func (p page) whole(d parts.Data) []ui.Line {
 	r := p.record
 	when := pair("time", "none")
 	if r.Dated() {
-		when = pair("time", r.Time.Format("2006-01-02 ")+clock(r.Time)).Gap(2).Dim(r.TimeType)
+		local := d.Local(r.Time).Format("2006-01-02 15:04:05.000")
+		when = pair("time", d.WithZone(local, r.Time)).Gap(2).Dim(r.TimeType)
 	}
 	lines := []ui.Line{
 		pair("partition", fmt.Sprint(r.Partition)).To(30).Dim("offset  ").Text(fmt.Sprint(r.Offset)),

@@ -139,7 +139,7 @@ func (s *Screen) list(f parts.Frame) (drawn string, hidden int) {
 	from := max(min(cursor-room/2, len(s.rows)-room), 0)
 	rows := s.rows[from:min(from+room, len(s.rows))]
 	g := s.arrange(f, rows)
-	lines := []string{s.titles(g).Render(f.Theme, f.Width)}
+	lines := []string{s.titles(f, g).Render(f.Theme, f.Width)}
 	for i, r := range rows {
 		theme := f.Theme
 		if from+i == cursor {
@@ -199,8 +199,8 @@ func (g grid) begin(mark, partition, offset, time string) ui.Line {
 	return line
 }
 
-func (s *Screen) titles(g grid) ui.Line {
-	line := g.begin(" ", "p", "offset", "time")
+func (s *Screen) titles(f parts.Frame, g grid) ui.Line {
+	line := g.begin(" ", "p", "offset", f.WithZone("time", f.Now))
 	add := func(path, title string, width int, right bool) {
 		role := themes.Dim
 		mark := " "

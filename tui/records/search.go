@@ -289,7 +289,7 @@ func (s *Search) View(f parts.Frame) string {
 	if s.opened != nil {
 		if s.lines == nil || s.width != f.Width {
 			filters, _ := records.ParseFilter(s.scope.Filter) // it was checked before the search
-			s.lines = page{record: s.opened, raw: s.raw, width: f.Width, filters: filters}.whole(f.Clock)
+			s.lines = page{record: s.opened, raw: s.raw, width: f.Width, filters: filters}.whole(f.Data)
 			s.width = f.Width
 		}
 		return ui.Lines(f.Theme, f.Width, f.Height, s.lines[min(s.scroll, max(len(s.lines)-f.Height, 0)):]...)

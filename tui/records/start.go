@@ -50,7 +50,8 @@ func (s *Screen) ask(title string, field ui.Field, read func(text string) (recor
 
 func (s *Screen) askTime() []ui.Request {
 	now := s.data.Local(s.data.Now)
-	field := ui.Field{Name: "time", Value: now.Add(-10 * time.Minute).Format("15:04"), Proposed: true, Help: "15:04, 2006-01-02 15:04:05, or 10m for 10 minutes ago"}
+	help := s.data.WithZone("15:04, 2006-01-02 15:04:05", now) + ", or 10m for 10 minutes ago"
+	field := ui.Field{Name: "time", Value: now.Add(-10 * time.Minute).Format("15:04"), Proposed: true, Help: help}
 	return s.ask("Read from a time", field, func(text string) (records.Spec, error) {
 		at, err := records.ParseTime(text, now)
 		return records.Spec{Partitions: s.partitions, Start: records.Start{Kind: records.StartTime, Time: at}}, err
@@ -126,7 +127,7 @@ func (s *Screen) from() string {
 	case records.StartBeginning:
 		return text + "from the beginning"
 	case records.StartTime:
-		return text + "from " + s.data.Local(s.start.Time).Format("2006-01-02 15:04:05")
+		return text + "from " + s.data.WithZone(s.data.Local(s.start.Time).Format("2006-01-02 15:04:05"), s.start.Time)
 	case records.StartOffset:
 		return text + fmt.Sprintf("from offset %d", s.start.Offset)
 	}

@@ -29,7 +29,7 @@ func Hints(all []Key, width int) (line Line) {
 	const usual = 16
 	keys := make([]Key, 0, usual)
 	for _, k := range all {
-		if k.Hint != "" && k.Not == "" && k.Keys != "" {
+		if k.Hint != "" && k.Not == "" && k.Shown() != "" {
 			keys = append(keys, k)
 		}
 	}

@@ -55,7 +55,10 @@ func (k Key) Shown() string {
 	if k.Own {
 		return k.first()
 	}
-	return KeyFor(k.first())
+	if key := KeyFor(k.first()); key != NoKey {
+		return key
+	}
+	return ""
 }
 
 func (k Key) first() string {

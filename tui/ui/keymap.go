@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -16,6 +17,7 @@ import (
 type Binding struct {
 	Action Action
 	Keys   []string
+	Off    bool // the action gets no key instead
 	Line   int
 }
 
@@ -49,18 +51,25 @@ func NewKeymap(bindings []Binding) (Keymap, error) {
 }
 
 func (m Keymap) bind(b Binding, owners map[string]Binding) error {
-	if len(b.Keys) == 0 {
+	id := b.Action.DefaultKeys()[0]
+	switch {
+	case b.Off && b.Action.Default == "":
+		return fmt.Errorf("its key %s cannot be switched off", id)
+	case b.Off:
+		m.keys[id] = append([]string{}, strings.Fields(b.Action.Fixed)...)
+		return nil
+	case len(b.Keys) == 0:
 		return fmt.Errorf("the key is missing; put a sign in quotes, such as %q", "#")
 	}
-	id := b.Action.DefaultKeys()[0]
-	for _, key := range b.Keys {
+	for _, written := range b.Keys {
+		key := canonicalKey(written)
 		pressed := latin(key)
 		owner, isTaken := owners[pressed]
 		switch {
 		case isTaken && owner.Action != b.Action:
 			return clash(key, owner)
 		case !isTaken && !isKey(key):
-			return fmt.Errorf("%q is not a key that a terminal reports: write one such as K, ctrl+k, alt+k, f5 or space", key)
+			return fmt.Errorf("%q is not a key that a terminal reports: write one such as K, ctrl+k, alt+k, f5 or space", written)
 		case !isTaken:
 			owners[pressed] = b
 			m.meant[pressed] = id
@@ -84,6 +93,30 @@ func clash(key string, owner Binding) error {
 // shift+k as K.
 var keyNames = regexp.MustCompile(`^(space|ctrl\+space|(ctrl\+)?(alt\+)?(shift\+)?(f[1-9]|f1[0-2]|insert|delete|up|down|left|right|` +
 	`home|end|pgup|pgdown)|ctrl\+(alt\+)?[a-hj-ln-z]|alt\+(shift\+)?[a-z]|alt\+[0-9])$`)
+
+var (
+	keyModifier = regexp.MustCompile(`^(ctrl|alt|shift)[+-]`)
+	keyAliases  = map[string]string{"pageup": "pgup", "pagedown": "pgdown", "pgdn": "pgdown", "del": "delete", "ins": "insert"}
+)
+
+// canonicalKey converts a name such as F9, Ctrl+K, ctrl-k or Shift+K to Bubble Tea's. Only a single character has a case.
+func canonicalKey(written string) string {
+	if utf8.RuneCountInString(written) == 1 {
+		return written
+	}
+	name := strings.ToLower(written)
+	var held []string
+	for keyModifier.MatchString(name) {
+		prefix := keyModifier.FindStringSubmatch(name)
+		held = append(held, prefix[1])
+		name = name[len(prefix[0]):]
+	}
+	if slices.Equal(held, []string{"shift"}) && len(name) == 1 && unicode.IsLetter(rune(name[0])) {
+		return strings.ToUpper(name)
+	}
+	ordered := slices.DeleteFunc([]string{"ctrl", "alt", "shift"}, func(modifier string) bool { return !slices.Contains(held, modifier) })
+	return strings.Join(append(ordered, cmp.Or(keyAliases[name], name)), "+")
+}
 
 func isKey(name string) bool {
 	r, size := utf8.DecodeRuneInString(name)
@@ -132,6 +165,9 @@ func Meant(k tea.KeyPressMsg) string {
 	return name
 }
 
+// NoKey is shown for a key that the user has switched off.
+const NoKey = "(no key)"
+
 // KeyFor returns what the user presses for default keys, which are separated by spaces.
 func KeyFor(defaults string) string {
 	changed := ActiveKeymap().keys
@@ -140,12 +176,22 @@ func KeyFor(defaults string) string {
 	}
 	names := strings.Fields(defaults)
 	for i, name := range names {
-		if keys := changed[name]; keys != nil {
-			names[i] = keys[0]
+		if keys, isChanged := changed[name]; isChanged {
+			names[i] = firstKey(keys)
 		}
 	}
 	return strings.Join(names, " ")
 }
+
+func firstKey(keys []string) string {
+	if len(keys) == 0 {
+		return NoKey
+	}
+	return keys[0]
+}
+
+// FirstKey returns the key that is shown for an action.
+func (m Keymap) FirstKey(a Action) string { return firstKey(m.Keys(a)) }
 
 // Keyed returns a sentence with the user's keys in place of the default keys in braces: "Press {n} to create one."
 // The sentence must be a constant, because data may contain braces.

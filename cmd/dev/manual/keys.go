@@ -63,7 +63,9 @@ const ownKeys = "## Change a key\n\n" +
 	"The help, the footers and all hints then show your key.\n\n" +
 	"```yaml\nkeys:\n  kill: f9\n  down: [n, ctrl+n]  # hints show the first one\n" +
 	"  new: j\n  filter: \"&\"        # signs need quotes\n```\n\n" +
-	"- A key is one character, `space`, or `f1` to `f12`. Letters and arrows can have `ctrl+` or `alt+`.\n" +
+	"- A key is one character, `space`, or `f1` to `f12`. Letters and arrows can have `ctrl+` or `alt+`. " +
+	"`F9`, `Ctrl+K` and `ctrl-k` work, too.\n" +
+	"- `kill: ~` or `kill: null` switches a key off. The menu `x` still has its action.\n" +
 	"- Your keys replace the default. `enter`, `esc`, `backspace`, `tab`, the arrows, `home`, `end`, the page keys, " +
 	"`ctrl+c`, `ctrl+l` and `ctrl+z` always keep their meaning.\n" +
 	"- Questions, forms and menus of choices keep their own keys, and show them.\n" +

@@ -1,0 +1,72 @@
+package operate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+)
+
+// resolve returns the target with the committed offsets of its group, if it names one.
+func (t Target) resolve(s *admin.Snapshot) (Target, error) {
+	if t.Option != ToGroup {
+		return t, nil
+	}
+	source, err := known(s, t.Value)
+	if err != nil {
+		return t, fmt.Errorf("--to-group: %w", err)
+	}
+	t.offsets = map[admin.TopicPartition]int64{}
+	for _, p := range source.Partitions {
+		if p.Committed >= 0 && !p.Gone && !ofStreams(source, p.Topic) { // another Streams program has internal topics of its own
+			t.offsets[admin.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = p.Committed
+		}
+	}
+	return t, nil
+}
+
+// sourcePlaces returns the partitions in which the group of a resolved target has offsets. Unless named is empty, it selects among them.
+func (t Target) sourcePlaces(named []Place) (places []admin.TopicPartition, err error) {
+	for at := range t.offsets {
+		if len(named) == 0 || slices.ContainsFunc(named, func(p Place) bool { return p.has(at.Topic, at.Partition) }) {
+			places = append(places, at)
+		}
+	}
+	for _, p := range named {
+		if !slices.ContainsFunc(places, func(at admin.TopicPartition) bool { return p.has(at.Topic, at.Partition) }) {
+			return nil, fmt.Errorf("group %s has no committed offsets in %s", t.Value, p)
+		}
+	}
+	if len(places) == 0 {
+		return nil, fmt.Errorf("group %s has no committed offsets", t.Value)
+	}
+	slices.SortFunc(places, func(a, b admin.TopicPartition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	return places, nil
+}
+
+// sourceWarning returns sentences about what a group does not get from the group of the target. moves are its new offsets.
+func (o ResetOffsets) sourceWarning(s *admin.Snapshot, moves []move) (warning string) {
+	source, exists := s.Group(o.To.Value)
+	if o.To.Option != ToGroup || !exists {
+		return ""
+	}
+	if n := len(source.Members); n > 0 {
+		warning = fmt.Sprintf("Group %s still has %s, so its offsets may advance after this copy.", source.ID, human.Plural(n, "member"))
+	}
+	wanted := o.Only
+	if len(wanted) == 0 {
+		for _, m := range moves {
+			wanted = append(wanted, Place{Topic: m.Topic})
+		}
+		wanted = slices.CompactFunc(wanted, func(a, b Place) bool { return a.Topic == b.Topic })
+	}
+	if all, err := placesIn(s, wanted); err == nil && len(all) > len(moves) {
+		const text = "Group %s has no offset in %s of these topics, so the reset leaves out that part."
+		warning = sentences(warning, fmt.Sprintf(text, source.ID, human.Plural(len(all)-len(moves), "partition")))
+	}
+	return warning
+}
