@@ -83,6 +83,9 @@ func (l *line) mechanisms(wanted string) (offered []string, err error) {
 	if err != nil && !errors.Is(err, kerr.UnsupportedSaslMechanism) {
 		return nil, nil
 	}
+	if err != nil && slices.Contains(answer.SupportedMechanisms, wanted) { // without logins, Tansu repeats the mechanism that it refuses
+		return nil, nil
+	}
 	if len(answer.SupportedMechanisms) == 0 {
 		return nil, errors.New("the broker listed no mechanism")
 	}

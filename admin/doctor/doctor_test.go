@@ -55,9 +55,9 @@ func fakeCluster(t *testing.T, brokers []string, opts ...kfake.Opt) string {
 }
 
 // fakeBroker answers one kind of request with a given response.
-func fakeBroker(t *testing.T, to kmsg.Key, fill func(kmsg.Response)) string {
+func fakeBroker(t *testing.T, to kmsg.Key, fill func(kmsg.Response), opts ...kfake.Opt) string {
 	t.Helper()
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1))
+	fake, err := kfake.NewCluster(append(opts, kfake.NumBrokers(1))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -420,4 +420,17 @@ func TestLostPacketsAreTakenForAFirewall(t *testing.T) {
 	_, port, _ := net.SplitHostPort(at)
 	explained := Explain(t.Context(), kclient.Config{Bootstrap: []string{at}}, errors.New("silence"))
 	check(t, []string{explained.Error()}, "does not answer within 2.0 s: a firewall drops packets, or the host is down: start the host if it is down; otherwise open port "+port+" in the firewall or security group of 127.0.0.1")
+}
+
+func TestALoginIsOnlyDemandedIfTheBrokerRefusesWithoutOne(t *testing.T) {
+	for _, code := range []int16{0, kerr.UnsupportedSaslMechanism.Code} {
+		at := fakeBroker(t, kmsg.SASLHandshake, func(r kmsg.Response) {
+			answer := r.(*kmsg.SASLHandshakeResponse)
+			answer.ErrorCode, answer.SupportedMechanisms = code, []string{"PLAIN"}
+		})
+		check(t, examined(t, kclient.Config{Bootstrap: []string{at}}))
+	}
+	offer := func(r kmsg.Response) { r.(*kmsg.SASLHandshakeResponse).SupportedMechanisms = []string{"PLAIN"} }
+	at := fakeBroker(t, kmsg.SASLHandshake, offer, kfake.EnableSASL(), kfake.Superuser("PLAIN", "admin", "secret"))
+	check(t, examined(t, kclient.Config{Bootstrap: []string{at}}), "requires a login")
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"kdrill/admin/kclient"
 	"kdrill/admin/security"
 	"kdrill/internal/route"
@@ -96,6 +98,9 @@ func Understand(ctx context.Context, cfg kclient.Config, what error) error {
 	}
 	if text := kclient.WithUser(x.settings.User, what.Error()); text != what.Error() {
 		return kclient.InWords(what, text)
+	}
+	if guess, ok := errors.AsType[*kgo.ErrFirstReadEOF](what); ok { // its text blames TLS or SASL, which have worked
+		return kclient.InWords(what, strings.Replace(what.Error(), guess.Error(), "the broker closed the connection", 1))
 	}
 	_, dialed := errors.AsType[*net.OpError](what)
 	_, unnamed := errors.AsType[*net.DNSError](what)

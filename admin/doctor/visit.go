@@ -57,7 +57,7 @@ func (x *exam) visit(ctx context.Context, p place) (all []Finding) {
 	if ofController(offered) {
 		return append(all, p.wrong("kafka", "use the port of a broker", "is a controller, not a broker"))
 	}
-	return append(all, x.loginAsked(p, l)...)
+	return append(all, x.loginAsked(ctx, p, l)...)
 }
 
 func (x *exam) unknownName(p place, host string) Finding {
@@ -144,7 +144,7 @@ func (x *exam) notPlain(ctx context.Context, p place, err error) Finding {
 }
 
 // loginAsked compares the login that the port requires with the settings.
-func (x *exam) loginAsked(p place, l *line) []Finding {
+func (x *exam) loginAsked(ctx context.Context, p place, l *line) []Finding {
 	wanted := "PLAIN"
 	if x.settings.Login != nil {
 		wanted = x.settings.Login.Name()
@@ -154,6 +154,8 @@ func (x *exam) loginAsked(p place, l *line) []Finding {
 	encrypted := x.settings.TLS != nil
 	switch {
 	case err != nil: // the connection worked so far, so the login itself will reveal more
+		return nil
+	case asked && x.settings.Login == nil && x.login(ctx, p.address, nil).Wrong == "": // it offers a login, but works without one
 		return nil
 	case asked && x.settings.Login == nil:
 		return []Finding{p.wrong("login", x.set("security.protocol="+map[bool]string{true: "SASL_SSL", false: "SASL_PLAINTEXT"}[encrypted]+", sasl.mechanism and sasl.jaas.config"),

@@ -78,7 +78,7 @@ func Open(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	versions := kversion.Stable()
+	versions := security.MaxVersions()
 	for _, key := range []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch} { // only from version 10 on do they identify topics by id
 		versions.SetMaxKeyVersion(int16(key), 9)
 	}

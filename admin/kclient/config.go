@@ -195,7 +195,7 @@ func clientOptions(c Config) ([]kgo.Opt, error) {
 		return nil, err
 	}
 	dial := dialOption(c, secure, max(defaultConnectTimeout, c.Deadline), nil)
-	return append(loginOptions(secure), kgo.WithHooks(routeWarner{c.Warn}), dial), nil
+	return append(loginOptions(secure), kgo.MaxVersions(security.MaxVersions()), kgo.WithHooks(routeWarner{c.Warn}), dial), nil
 }
 
 // clientSecurity is [Config.Security] for a new client. It logs the properties that are ignored.

@@ -194,6 +194,9 @@ func (o CreateTopic) CheckNow(ctx context.Context, c *kclient.Client) error {
 
 // send creates the topic and returns its number of partitions. With check, the brokers only check whether they can.
 func (o CreateTopic) send(ctx context.Context, c *kclient.Client, check bool) (partitions int32, err error) {
+	if o, err = o.withDefaults(ctx, c); err != nil {
+		return 0, err
+	}
 	t := kmsg.NewCreateTopicsRequestTopic()
 	t.Topic, t.NumPartitions, t.ReplicationFactor = o.Topic, cmp.Or(o.Partitions, -1), cmp.Or(o.ReplicationFactor, -1)
 	configs, _ := configValues(o.Configs) // already checked
@@ -208,7 +211,7 @@ func (o CreateTopic) send(ctx context.Context, c *kclient.Client, check bool) (p
 	if err != nil {
 		return 0, err
 	}
-	return resp.(*kmsg.CreateTopicsResponse).Topics[0].NumPartitions, nil
+	return max(o.Partitions, resp.(*kmsg.CreateTopicsResponse).Topics[0].NumPartitions), nil
 }
 
 // Do implements Operation. It waits until every partition has a leader.

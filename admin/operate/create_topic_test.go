@@ -4,7 +4,9 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"kdrill/node/testkit/parallel"
 )
@@ -30,5 +32,26 @@ func TestATopicIsCreatedOnceTheOneBeforeIsGone(t *testing.T) {
 	}
 	if _, err := (CreateTopic{Topic: "orders", Partitions: 1, ReplicationFactor: 1}).Do(t.Context(), c); err == nil {
 		t.Error("it is there twice")
+	}
+}
+
+func TestBrokersBeforeKafka24GetTheirDefaultsInTheRequest(t *testing.T) {
+	defaults := kfake.BrokerConfigs(map[string]string{"num.partitions": "4", "default.replication.factor": "2"})
+	f, c := dial(t, kfake.MaxVersions(kversion.V2_1_0()), defaults)
+	requested := make(chan kmsg.CreateTopicsRequestTopic, 1)
+	f.ControlKey(int16(kmsg.CreateTopics), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		requested <- r.(*kmsg.CreateTopicsRequest).Topics[0]
+		return nil, nil, false
+	})
+	for _, tt := range []struct {
+		o          CreateTopic
+		partitions int32
+	}{{CreateTopic{Topic: "orders"}, 4}, {CreateTopic{Topic: "bills", Partitions: 1}, 1}} {
+		if _, err := tt.o.Do(t.Context(), c); err != nil {
+			t.Fatal(err)
+		}
+		if got := <-requested; got.NumPartitions != tt.partitions || got.ReplicationFactor != 2 {
+			t.Errorf("%s requests %d partitions with %d replicas", tt.o.Line(), got.NumPartitions, got.ReplicationFactor)
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/security"
 )
@@ -31,6 +32,9 @@ func reason(why error) string {
 	}
 	if failed := security.Failure(why); failed != nil {
 		return failed.Error()
+	}
+	if _, isClosed := errors.AsType[*kgo.ErrFirstReadEOF](why); isClosed { // its text guesses at TLS or SASL
+		return "its leader closed the connection"
 	}
 	return why.Error()
 }
@@ -89,10 +93,14 @@ func (r *reading) without() string {
 
 // incomplete returns the error of a tail that has read everything except some partitions.
 func (r *reading) incomplete() error {
-	if len(r.left) == 0 || r.spec.Partial {
-		return nil
+	switch {
+	case r.spec.Partial:
+	case len(r.left) > 0:
+		return fmt.Errorf("records of %s are missing: %s", r.spec.Topic, r.without())
+	case r.skippedRemote != nil:
+		return fmt.Errorf("records are missing in %w", r.skippedRemote)
 	}
-	return fmt.Errorf("records of %s are missing: %s", r.spec.Topic, r.without())
+	return nil
 }
 
 // silence returns the error for a topic without any readable partition.

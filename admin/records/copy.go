@@ -59,6 +59,7 @@ const (
 // after At may also have been written.
 func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copied, Progress)) (Copied, error) {
 	from.spec.Committed = true // records of aborted transactions would become ordinary ones
+	from.spec.needsAll = true  // a copy cannot be resumed in a gap
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	sent := map[string]int64{}

@@ -186,7 +186,7 @@ func (r *reading) partition(ctx context.Context, sent kmsg.FetchResponseTopicPar
 		r.lose(p, err)
 		return nil
 	case err != nil:
-		return fmt.Errorf("tail %s/%d: %w", r.spec.Topic, p, err)
+		return r.skipRemote(ctx, p, err)
 	}
 	delete(r.missing, p)
 	if r.live {

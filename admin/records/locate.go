@@ -87,7 +87,8 @@ func (r *reading) locate(ctx context.Context, leaders map[int32]int32, since int
 	}
 	asking.Wait()
 	for p, err := range l.missing {
-		if known, ok := errors.AsType[*kerr.Error](err); ok && !known.Retriable {
+		_, isRemote := errors.AsType[remoteGap](err)
+		if known, ok := errors.AsType[*kerr.Error](err); isRemote || ok && !known.Retriable {
 			l.err = fmt.Errorf("tail %s/%d: %w", r.spec.Topic, p, err)
 		}
 	}
@@ -122,7 +123,7 @@ func (r *reading) offsets(ctx context.Context, leader int32, partitions []int32,
 		}
 		for p := range response.All {
 			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-				missing[p.Partition] = err
+				missing[p.Partition] = r.explainSearch(ctx, leader, p.Partition, found[p.Partition].start, at, err)
 				continue
 			}
 			is := found[p.Partition]

@@ -58,6 +58,8 @@ type reading struct {
 	blind        string            // why filters cannot be applied to some records
 	tell         func(problem string)
 	refusals     refusals
+
+	skippedRemote error // the last records that a remote store did not return
 }
 
 // filterBytes is how much of a key, a value or all headers is read for filters, even if less of it is delivered.

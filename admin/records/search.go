@@ -361,6 +361,9 @@ var errRangeEnds = errors.New("the range ends")
 // partition processes the records of one partition.
 func (s *search) partition(ctx context.Context, c *cursor, sent *kmsg.FetchResponseTopicPartition, pending bool) error {
 	if err := kerr.ErrorForCode(sent.ErrorCode); err != nil {
+		if s.skipRemote(ctx, c, err) {
+			return nil
+		}
 		c.lose(err)
 		if !kerr.IsRetriable(err) && !errors.Is(err, kerr.OffsetOutOfRange) { // one topic without a permission does not end the search
 			s.abandon(c, err.Error())

@@ -59,7 +59,8 @@ type Spec struct {
 	// ActivityUntil makes [Tail.Run] deliver the [Activity] up to this time instead of records. Start must be zero.
 	ActivityUntil time.Time
 
-	headerLimit int // a stack trace may be long, and its root cause is at the end
+	headerLimit int  // a stack trace may be long, and its root cause is at the end
+	needsAll    bool // stop at records that a remote store does not return
 }
 
 func (s *Spec) several() bool { return s.AllTopics || len(s.Topics) > 0 }
@@ -121,6 +122,9 @@ func (t *Tail) Each(ctx context.Context, f func(Record) error) error {
 		r.seen(r.progress())
 	}
 	if err = r.run(ctx, f); errors.Is(err, errEnough) {
+		if r.skippedRemote != nil && !r.spec.Follow { // the user has not got the first records
+			return r.incomplete()
+		}
 		return nil
 	}
 	return err

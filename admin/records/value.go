@@ -10,6 +10,7 @@ import (
 // Value writes the value of the record at spec.Start.Offset of the only partition to w. It writes while it
 // decompresses, so even a very large value is never held in memory.
 func (t *Tail) Value(ctx context.Context, w io.Writer) (bytes int64, err error) {
+	t.spec.needsAll = true
 	r, err := t.open(ctx)
 	if err != nil {
 		return 0, err

@@ -87,6 +87,7 @@ func (c Commands) read(path string) (Settings, error) {
 
 // Options returns the options for connections to a broker.
 func Options(s Settings, over *route.Route) (opts []kgo.Opt) {
+	opts = append(opts, kgo.MaxVersions(MaxVersions()))
 	if !s.IsPlain(over) || s.Identity != nil {
 		opts = append(opts, Dialer(s, over, dialTimeout))
 	}
