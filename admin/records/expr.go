@@ -25,7 +25,8 @@ type Expr struct {
 	ignoresValue bool // it uses only variables
 
 	parse    func([]byte) (any, error)
-	direct   direct // nil if it needs gojq
+	direct   direct   // nil if it needs gojq
+	needles  []needle // a matching value has one of them; nil if there are none
 	mayLoop  bool
 	words    []string // its names and strings, quoted
 	zoneNote string   // how it reads a time without a zone, if that may surprise
@@ -54,6 +55,7 @@ func ParseExpr(text string) (*Expr, error) {
 	} else {
 		e.ignoresValue = strings.HasPrefix(strings.TrimLeft(text, "( "), "$")
 	}
+	e.needles = needlesOf(query)
 	replaceComparisons(reflect.ValueOf(query))
 	e.code, err = gojq.Compile(query, gojq.WithVariables(variables),
 		gojq.WithFunction(compareFunction, 3, 3, e.compare), gojq.WithFunction(numberFunction, 1, 1, exactNumber))
@@ -158,7 +160,12 @@ var errNotJSON = errors.New("it is not JSON")
 
 // evaluate passes the results to yield, up to the first error. An expression with variables also has results if the value is not JSON.
 func (e *Expr) evaluate(r *Record, yield func(any) bool) error {
-	value, err := e.parse(r.ValueAs.Content(r.Value))
+	data := r.ValueAs.Content(r.Value)
+	passed, isComplete := e.runDirect(data, yield)
+	if isComplete {
+		return nil
+	}
+	value, err := e.parse(data)
 	var unread error
 	if err != nil && r.Value != nil && !e.ignoresValue {
 		unread = errNotJSON
@@ -166,13 +173,10 @@ func (e *Expr) evaluate(r *Record, yield func(any) bool) error {
 	if err != nil && !e.about {
 		return unread
 	}
-	if e.direct != nil {
-		if result, ok := e.direct(value); ok {
-			yield(result)
-			return unread
-		}
-	}
-	return cmp.Or(unread, e.run(r, value, yield))
+	return cmp.Or(unread, e.run(r, value, func(result any) bool {
+		passed--
+		return passed >= 0 || yield(result)
+	}))
 }
 
 // run passes the results of gojq to yield, up to the first error.

@@ -1,13 +1,21 @@
 package records
 
-import "github.com/itchyny/gojq"
+import (
+	"errors"
 
-// direct computes the only result of a simple expression. Starting gojq for each record would take a third of a search.
-// ok is false where gojq fails.
-type direct func(input any) (result any, ok bool)
+	"github.com/itchyny/gojq"
+	"github.com/tidwall/gjson"
+)
 
-// compileDirect accepts fields and constants, their comparisons, "and" and "or". It returns nil for any other query. It must be called
-// after [replaceComparisons].
+// direct passes the results of a simple expression to yield, in the order of gojq. It reads them from the text of a valid object, because
+// decoding the value and starting gojq would take most of the time of a search. It returns the error of yield, or errNeedsJQ.
+type direct func(input gjson.Result, yield func(any) error) error
+
+// errNeedsJQ is returned where gojq fails, or has rules of its own.
+var errNeedsJQ = errors.New("the expression needs gojq")
+
+// compileDirect accepts fields, the elements of arrays and constants, their comparisons, "and" and "or". It returns nil for any other
+// query. It must be called after [replaceComparisons].
 func (e *Expr) compileDirect(q *gojq.Query) direct {
 	switch {
 	case len(q.FuncDefs) > 0 || len(q.Patterns) > 0:
@@ -21,8 +29,8 @@ func (e *Expr) compileDirect(q *gojq.Query) direct {
 }
 
 func (e *Expr) directTerm(t *gojq.Term) direct {
-	if t.Type == gojq.TermTypeIndex {
-		return directPath(t)
+	if path := pathOf(t); path != nil {
+		return path.each
 	}
 	if len(t.SuffixList) > 0 {
 		return nil
@@ -43,47 +51,77 @@ func directConstant(t *gojq.Term) direct {
 		return nil
 	}
 	value, _ := (&gojq.Query{Term: t}).Run(nil).Next()
-	return func(any) (any, bool) { return value, true }
+	return func(_ gjson.Result, yield func(any) error) error { return yield(value) }
 }
 
-func directPath(t *gojq.Term) direct {
-	var names []string
+// valuePath has the steps of a term such as .items[].sku: the names of fields, and eachElement.
+type valuePath []string
+
+const eachElement = ""
+
+// pathOf returns nil if a term is no such path.
+func pathOf(t *gojq.Term) (path valuePath) {
+	if t.Type != gojq.TermTypeIndex {
+		return nil
+	}
 	for _, step := range append([]*gojq.Suffix{{Index: t.Index}}, t.SuffixList...) {
-		if step.Index == nil || step.Index.Name == "" {
+		switch {
+		case step.Iter:
+			path = append(path, eachElement)
+		case step.Index != nil && step.Index.Name != "":
+			path = append(path, step.Index.Name)
+		default:
 			return nil
 		}
-		names = append(names, step.Index.Name)
 	}
-	return func(value any) (any, bool) {
-		for _, name := range names {
-			object, isObject := value.(map[string]any)
-			if !isObject {
-				return nil, value == nil
-			}
-			value = object[name]
+	return path
+}
+
+// each is the [direct] of a path.
+func (p valuePath) each(input gjson.Result, yield func(any) error) (err error) {
+	switch {
+	case len(p) == 0:
+		value, err := parseField(input)
+		if err != nil {
+			return errNeedsJQ
 		}
-		return value, true
+		return yield(value)
+	case p[0] == eachElement && input.IsArray():
+		input.ForEach(func(_, element gjson.Result) bool {
+			err = p[1:].each(element, yield)
+			return err == nil
+		})
+		return err
+	case p[0] != eachElement && (input.IsObject() || input.Type == gjson.Null):
+		return p[1:].each(lastField(input, p[0]), yield)
 	}
+	return errNeedsJQ
+}
+
+// lastField returns a field of an object, or null. Of two fields with the same name, the last one counts.
+func lastField(object gjson.Result, name string) (last gjson.Result) {
+	object.ForEach(func(key, field gjson.Result) bool {
+		if key.Str == name {
+			last = field
+		}
+		return true
+	})
+	return last
 }
 
 func (e *Expr) directComparison(call *gojq.Func) direct {
-	var operands [3]direct
-	if call.Name != compareFunction || len(call.Args) != len(operands) {
+	if call.Name != compareFunction || len(call.Args) != 3 {
 		return nil
 	}
-	for i, arg := range call.Args {
-		if operands[i] = e.compileDirect(arg); operands[i] == nil {
-			return nil
-		}
+	left, right, operator := e.compileDirect(call.Args[0]), e.compileDirect(call.Args[1]), call.Args[2].Term
+	if left == nil || right == nil || operator == nil || operator.Str == nil {
+		return nil
 	}
-	return func(input any) (_ any, ok bool) {
-		var values [len(operands)]any
-		for i, operand := range operands {
-			if values[i], ok = operand(input); !ok {
-				return nil, false
-			}
-		}
-		return e.compare(nil, values[:]), true
+	var sign any = operator.Str.Str
+	return func(input gjson.Result, yield func(any) error) error {
+		return right(input, func(b any) error {
+			return left(input, func(a any) error { return yield(e.compare(nil, []any{a, b, sign})) })
+		})
 	}
 }
 
@@ -92,13 +130,28 @@ func directLogic(left, right direct, decisive bool) direct {
 	if left == nil || right == nil {
 		return nil
 	}
-	return func(input any) (any, bool) {
-		value, ok := left(input)
-		if ok && isTrue(value) != decisive {
-			value, ok = right(input)
-		}
-		return isTrue(value), ok
+	return func(input gjson.Result, yield func(any) error) error {
+		return left(input, func(a any) error {
+			if isTrue(a) == decisive {
+				return yield(decisive)
+			}
+			return right(input, func(b any) error { return yield(isTrue(b)) })
+		})
 	}
+}
+
+// runDirect passes results to yield, and returns their number. isComplete is false if gojq must compute the others.
+func (e *Expr) runDirect(data []byte, yield func(any) bool) (results int, isComplete bool) {
+	if e.direct == nil || !IsObject(data) {
+		return 0, false
+	}
+	err := e.direct(parseLazily(data), func(value any) error {
+		if results++; !yield(value) {
+			return errEnough
+		}
+		return nil
+	})
+	return results, err != errNeedsJQ
 }
 
 func isTrue(value any) bool { return value != nil && value != false }

@@ -70,8 +70,7 @@ func (u usedFields) parse(data []byte) (value any, err error) {
 		return parseJSON(data)
 	}
 	object := make(map[string]any, len(u))
-	text := unsafe.String(unsafe.SliceData(data), len(data)) // the bytes of a record never change
-	gjson.Parse(text).ForEach(func(name, field gjson.Result) bool {
+	parseLazily(data).ForEach(func(name, field gjson.Result) bool {
 		if slices.Contains(u, name.Str) {
 			object[name.Str], err = parseField(field)
 		}
@@ -80,9 +79,18 @@ func (u usedFields) parse(data []byte) (value any, err error) {
 	return object, err
 }
 
+// parseLazily does not copy data, because the bytes of a record never change.
+func parseLazily(data []byte) gjson.Result {
+	return gjson.Parse(unsafe.String(unsafe.SliceData(data), len(data)))
+}
+
 func parseField(field gjson.Result) (any, error) {
 	isPlainText := field.Type == gjson.String && !strings.Contains(field.Raw, `\`) && utf8.ValidString(field.Str)
 	switch {
+	case field.Type == gjson.Null:
+		return nil, nil
+	case field.IsBool():
+		return field.Bool(), nil
 	case field.Type == gjson.Number:
 		return json.Number(field.Raw), nil
 	case isPlainText:

@@ -192,26 +192,40 @@ func (r *reading) partition(ctx context.Context, sent kmsg.FetchResponseTopicPar
 	if r.live {
 		delete(r.left, p)
 	}
-	end, before := r.ends[p]
-	last := r.next[p] // the position after the last read record
 	r.batches.aborted, r.batches.pending = newAborted(sent.AbortedTransactions), pending
-	next, err := r.batches.each(sent.RecordBatches, p, last, func(record Record) error {
-		if before && record.Offset >= end {
-			return nil // the partition is new, and is read again from its beginning
-		}
-		last, r.reached[p] = record.Offset+1, record.Time
-		return take(record)
-	})
+	next, err := r.deliver(ctx, p, sent.RecordBatches, take)
 	if errors.Is(err, errNoBatch) {
 		err = fmt.Errorf("tail %s/%d: from offset %d on: %w", r.spec.Topic, p, next, err)
 	}
 	if err == errEnough {
-		next = last
+		next++
 	}
 	r.advance(p, next)
 	stable := sent.LastStableOffset // -1 from brokers without transactions
 	r.pending[p] = !r.spec.Committed && stable >= 0 && stable <= r.next[p] && r.next[p] < sent.HighWatermark
 	return err
+}
+
+// deliver passes the matches in the batches of a partition to take. It returns the next offset, or the one at which take has failed.
+func (r *reading) deliver(ctx context.Context, p int32, batches []byte, take func(Record) error) (next int64, err error) {
+	end, before := r.ends[p]
+	source := func(add func(Record) error) (int64, error) {
+		return r.batches.each(batches, p, r.next[p], func(record Record) error {
+			if before && record.Offset >= end {
+				return nil // the partition is new, and is read again from its beginning
+			}
+			return add(record)
+		})
+	}
+	reached := r.reached[p]
+	next, err = r.pipeline.run(ctx, source, func(record *Record, isMatch bool) error {
+		if reached = record.Time; !isMatch {
+			return nil
+		}
+		return take(*record)
+	})
+	r.reached[p] = reached
+	return next, err
 }
 
 // advance continues at an offset, or at the end of the requested part.

@@ -133,6 +133,15 @@ func ParsePattern(field, text string) (f Filter, err error) {
 // Quick reports whether the filter only compares text, without running an expression.
 func (f Filter) Quick() bool { return f.expr == nil }
 
+// isPlainText reports whether the filter seeks one fixed text.
+func (f Filter) isPlainText() bool {
+	if f.pattern == nil {
+		return false
+	}
+	_, isComplete := f.pattern.LiteralPrefix()
+	return isComplete
+}
+
 // Match reports whether the record passes the filter.
 func (f Filter) Match(r *Record) bool {
 	matches, _ := f.test(r)

@@ -90,7 +90,7 @@ var aboutNull = regexp.MustCompile(`(: |and )null( and |$)`)
 
 // selector applies the filters of a tail, and reports what they cannot decide.
 type selector struct {
-	filters  []Filter
+	matcher
 	report   func(problem string)
 	reported []doubtKind
 	skipped  Skipped
@@ -109,31 +109,71 @@ func newSelector(filters []Filter, report func(problem string)) *selector {
 			report(f.expr.zoneNote)
 		}
 	}
-	return &selector{filters: filters, report: report}
+	return &selector{matcher: matcher{filters: filters}, report: report}
 }
 
-// selects reports whether a record passes all filters. A doubt only counts if no other filter rejects the record.
-func (s *selector) selects(r *Record) bool {
-	var first doubt
-	var doubting int
-	passes := true
-	for i := range s.filters {
-		matches, d := s.filters[i].test(r)
-		if !matches && d.kind == certain {
-			s.skipped.add(r)
-			return false
-		}
-		if passes = passes && matches; first.kind == certain {
-			first, doubting = d, i
-		}
+// selects reports whether a record passes all filters.
+func (s *selector) selects(r *Record) bool { return s.accept(r, s.test(r)) }
+
+// accept counts a record and reports its doubt. It returns whether the record passes.
+func (s *selector) accept(r *Record, v verdict) bool {
+	if v.doubt.kind != certain && !slices.Contains(s.reported, v.doubt.kind) {
+		s.reported = append(s.reported, v.doubt.kind)
+		s.report(v.doubt.describe(s.filters[v.filter], r))
 	}
-	if first.kind != certain && !slices.Contains(s.reported, first.kind) {
-		s.reported = append(s.reported, first.kind)
-		s.report(first.describe(s.filters[doubting], r))
-	}
-	if !passes {
+	if !v.passes {
 		s.skipped.add(r)
-		s.skipped.Undecided++
+		if v.doubt.kind != certain {
+			s.skipped.Undecided++
+		}
 	}
-	return passes
+	return v.passes
+}
+
+// verdict is the result of all filters for a record.
+type verdict struct {
+	passes bool
+	doubt  doubt // the first one
+	filter int   // the one with the doubt
+}
+
+// matcher applies filters. It belongs to one goroutine at a time.
+type matcher struct {
+	filters []Filter
+	tested  int
+}
+
+// parsedFirst is the number of records that are parsed even if they cannot match. They reveal a filter that does not fit the topic.
+const parsedFirst = 1000
+
+// clone returns a matcher for another goroutine. An expression notes the mismatches of its current record, so it cannot be shared.
+func (m *matcher) clone() *matcher {
+	filters := slices.Clone(m.filters)
+	for i, f := range filters {
+		if f.expr != nil {
+			filters[i].expr, _ = ParseExpr(f.expr.text) // it has been parsed before
+		}
+	}
+	return &matcher{filters: filters}
+}
+
+// test applies the filters. A doubt only counts if no other filter rejects the record.
+func (m *matcher) test(r *Record) verdict {
+	m.tested++
+	v := verdict{passes: true}
+	for i := range m.filters {
+		f := &m.filters[i]
+		maySkip := m.tested > parsedFirst && f.expr != nil && !f.inverse
+		if maySkip && f.expr.cannotHold(r) {
+			return verdict{}
+		}
+		matches, d := f.test(r)
+		if !matches && d.kind == certain {
+			return verdict{}
+		}
+		if v.passes = v.passes && matches; v.doubt.kind == certain {
+			v.doubt, v.filter = d, i
+		}
+	}
+	return v
 }

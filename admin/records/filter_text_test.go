@@ -79,7 +79,8 @@ func FuzzShortcutsKeepTheMeaning(f *testing.F) {
 		r := &Record{Value: data}
 		texts := []string{".a", ".a > 2", ".a[.b]", `"\(.b)"`, ".a | length", ".a as $x | .b", ".a and length > 1", `."b"`, ".c // .b"}
 		texts = append(texts, ".a.c", ".a.c.d", ".a.c? // 1", ".a.c?", ".a.c == 1 or .b", ".b or .a.c", `.b == "c" and (.a.c != 3.5)`,
-			".a <= .b", ".a == 3.5", ".a > 3.49999999999999999999", ".a > -1", ".x.y != true", `.b == "\(.b)"`, ".a == null", "(.a).c")
+			".a <= .b", ".a == 3.5", ".a > 3.49999999999999999999", ".a > -1", ".x.y != true", `.b == "\(.b)"`, ".a == null", "(.a).c",
+			".a.c[]", ".a.c[] == 1", ".a[] == .a.c[]", ".a.c[].d or .b")
 		for _, text := range texts {
 			e, err := ParseExpr(text)
 			if err != nil {

@@ -22,6 +22,7 @@ const election = 2 * time.Second
 // their answers.
 type reading struct {
 	selector *selector
+	pipeline *pipeline
 
 	spec     Spec
 	client   kafkaClient
@@ -97,6 +98,7 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 		r.firstEnds = nil
 	}
 	r.selector = newSelector(t.spec.Filters, r.doubt)
+	r.pipeline = newPipeline(&r.spec, r.selector)
 	return r, nil
 }
 

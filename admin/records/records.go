@@ -16,7 +16,8 @@
 // missing part. The memory for records that wait for a reader is limited. [Tail.Value] writes one value whole, without
 // holding it in memory.
 //
-// A tail and a producer belong to one goroutine each; the values they return are immutable.
+// A tail and a producer belong to one goroutine each; the values they return are immutable. A tail with filters shares their work
+// with other goroutines, so its [Decoder] must be safe for concurrent use.
 package records
 
 import (

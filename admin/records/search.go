@@ -55,6 +55,7 @@ type search struct {
 
 	refusals refusals
 	selector *selector
+	pipeline *pipeline
 }
 
 // partitionName identifies a partition.
@@ -112,6 +113,7 @@ func (t *Tail) openSearch(ctx context.Context) (*search, error) {
 	}
 	s.batches = batchReader{committed: t.spec.Committed, most: t.spec.Most, lost: s.lost, in: bufio.NewReaderSize(nil, 64<<10)}
 	s.selector = newSelector(t.spec.Filters, s.lost)
+	s.pipeline = newPipeline(&s.spec, s.selector)
 	s.batches.headerLimit = t.spec.headerLimit
 	if len(t.spec.Filters) > 0 {
 		s.batches.most = max(t.spec.Most, filterBytes)
@@ -372,12 +374,8 @@ func (s *search) partition(ctx context.Context, c *cursor, sent *kmsg.FetchRespo
 	}
 	c.missing = absence{}
 	s.batches.topic, s.batches.aborted, s.batches.pending = c.topic, newAborted(sent.AbortedTransactions), pending
-	var record Record // declared here because the decoder needs its address, so that a record costs no allocation
-	next, err := s.batches.each(sent.RecordBatches, c.partition, c.next, func(read Record) error {
-		if record = read; !s.live && record.Offset >= c.until {
-			return errRangeEnds
-		}
-		return s.examine(ctx, c, &record)
+	next, err := s.pipeline.run(ctx, s.recordsOf(c, sent.RecordBatches), func(r *Record, isMatch bool) error {
+		return s.examine(c, r, isMatch)
 	})
 	switch {
 	case err == errRangeEnds:
@@ -395,6 +393,18 @@ func (s *search) partition(ctx context.Context, c *cursor, sent *kmsg.FetchRespo
 		c.lose(errors.New("its leader no longer has the last records")) // a survey finds its new end
 	}
 	return nil
+}
+
+// recordsOf returns the records in the range of a cursor.
+func (s *search) recordsOf(c *cursor, batches []byte) recordSource {
+	return func(add func(Record) error) (int64, error) {
+		return s.batches.each(batches, c.partition, c.next, func(r Record) error {
+			if !s.live && r.Offset >= c.until {
+				return errRangeEnds
+			}
+			return add(r)
+		})
+	}
 }
 
 func (s *search) abandon(c *cursor, why string) {

@@ -1,26 +1,21 @@
 package records
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"time"
 )
 
-// examine applies the filters to a record, and holds or delivers a match.
-func (s *search) examine(ctx context.Context, c *cursor, r *Record) error {
+// examine notes the time of a record, and holds or delivers a match.
+func (s *search) examine(c *cursor, r *Record, isMatch bool) error {
 	if r.Time.After(c.reached) {
 		c.reached = r.Time
 	}
 	if c.oldest.IsZero() || r.Time.Before(c.oldest) {
 		c.oldest = r.Time
 	}
-	s.spec.decode(ctx, r)
-	if !s.selector.selects(r) {
-		return nil
-	}
-	r.cut(s.spec.Most)
 	switch {
+	case !isMatch:
 	case s.keep > 0 && len(s.held.list) >= s.keep && r.Time.Before(s.held.list[0].at):
 		s.dropped = true
 	case s.keep > 0:

@@ -233,16 +233,7 @@ func (r *reading) step(ctx context.Context, take func(Record) error) error {
 	r.ask(ctx)
 	select {
 	case a := <-r.answers:
-		var record Record // declared here because the decoder needs its address, so that a record costs no allocation
-		err := r.read(ctx, a, func(next Record) error {
-			record = next
-			r.spec.decode(ctx, &record)
-			if !r.selector.selects(&record) {
-				return nil
-			}
-			record.cut(r.spec.Most)
-			return take(record)
-		})
+		err := r.read(ctx, a, take)
 		r.seen(r.progress())
 		return err
 	case <-ctx.Done():

@@ -57,6 +57,9 @@ func formatOf(data []byte) format {
 // HasMark reports whether data begins with the mark of a compression.
 func HasMark(data []byte) bool { return formatOf(data).name != "" }
 
+// MayBePacked reports whether [Open] would try to unpack data.
+func MayBePacked(data []byte) bool { return HasMark(data) || hasZlibHeader(data) }
+
 // Open is [OpenUpTo] with [Limit].
 func Open(data []byte) (content []byte, format string, err error) { return OpenUpTo(data, Limit) }
 
