@@ -11,6 +11,9 @@ type BrokerHistory struct {
 	HasTimedOut  bool      // its last failure was a missed deadline
 	AnswersSince time.Time // the first of the requests that were answered in a row
 
+	AcceptsConnections bool      // at its last failure, it was silent on an established connection
+	NewestCopied       time.Time // of the records that its followers have; only read while it is silent, otherwise zero
+
 	Drops []Drop // of the last [DropsKept], oldest first
 	Late  []Late // of the last [LateKept], oldest first
 

@@ -14,6 +14,8 @@ const (
 	PastAtMost = 3 * time.Hour
 	// PastKept is the age until which a comparison describes the present.
 	PastKept = 6 * time.Minute
+	// HandoverWithin is the greatest distance between the start of a successor and the end of the group before it.
+	HandoverWithin = 10 * time.Minute
 )
 
 // Rates compares records per second before a change and in the last minute. An unknown rate is -1.

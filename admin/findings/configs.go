@@ -16,14 +16,49 @@ const (
 	mostChanges   = 3
 )
 
-// The parts of names by which a config of a broker matters to topics and groups, and one of a topic to its brokers.
-var (
-	mattersToClients = []string{
-		"log.", "insync", "unclean", "message.", "compression", "group.", "offsets.", "transaction", "producer.", "replica", "fetch.",
-		"connection", "threads", "quota",
-	}
-	mattersToBrokers = []string{"insync", "unclean", "throttled", "retention", "cleanup", "flush", "segment", "max.message", "compression"}
+// The parts of the names of configs, of brokers and of topics, by what they affect.
+const (
+	ofConnections = "listener ssl. sasl. connection threads "
+	ofSizes       = "max.message message.max compression fetch. "
+	ofRetention   = "retention cleanup segment roll. timestamp "
+	ofReplication = "replica throttled flush "
+	ofGroups      = "group. offsets. transaction quota insync "
 )
+
+// possibleCauses has the configs whose change can cause each kind of finding. No config explains the other kinds.
+var possibleCauses = map[admin.FindingKind]string{
+	admin.Unreachable: ofConnections,
+	admin.Down:        ofConnections,
+	admin.Expiring:    "ssl.",
+	admin.Isolated:    ofConnections + ofReplication + ofSizes,
+	admin.Slow:        ofConnections + ofReplication + ofSizes,
+	admin.Flapping:    ofConnections + ofReplication + ofSizes,
+	admin.Full:        ofRetention + "cleaner compression",
+	admin.Uncompacted: "clean compact",
+
+	admin.Truncated:   "unclean insync flush",
+	admin.Offline:     "unclean insync",
+	admin.Refused:     ofReplication,
+	admin.Fragile:     "insync unclean",
+	admin.Misdated:    ofRetention,
+	admin.Undeleted:   ofRetention,
+	admin.Silent:      ofConnections + ofSizes + "insync cleanup timestamp quota",
+	admin.Failing:     ofSizes,
+	admin.Aborted:     ofSizes + "transaction producer. insync",
+	admin.Hanging:     "transaction producer. insync",
+	admin.Multiplying: "producer.",
+	admin.Unmoved:     ofReplication,
+	admin.Throttled:   "throttled",
+
+	admin.Losing:      ofRetention,
+	admin.Rewound:     ofRetention + "unclean offsets.",
+	admin.Limited:     "quota",
+	admin.Stuck:       ofConnections + ofSizes + ofGroups,
+	admin.Unconsumed:  ofConnections + ofSizes + ofGroups,
+	admin.Behind:      ofConnections + ofSizes + ofGroups,
+	admin.Restless:    ofConnections + ofSizes + ofGroups,
+	admin.Rebalancing: ofConnections + ofGroups,
+}
 
 // describeChanges returns a line for each relevant config that was changed just before a finding began, the latest first.
 func describeChanges(s *admin.Snapshot, f *admin.Finding) []string {
@@ -53,20 +88,21 @@ func describeTimeOf(s *admin.Snapshot, c admin.ConfigChange) string {
 }
 
 func isRelevant(s *admin.Snapshot, c admin.ConfigChange, f *admin.Finding) bool {
-	hasPart := func(parts []string) bool {
-		return slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(c.Config, part) })
+	isInName := func(part string) bool { return strings.Contains(c.Config, part) }
+	if !slices.ContainsFunc(strings.Fields(possibleCauses[f.Kind]), isInName) {
+		return false
 	}
 	broker := slices.IndexFunc(s.Brokers, func(b admin.Broker) bool { return admin.NodeName(b.ID) == f.Subject })
 	isAboutBroker := broker >= 0 && f.Kind.Subject() == admin.OfBroker
 	switch {
 	case isAboutBroker && c.IsTopic:
-		return hasPart(mattersToBrokers) && hasReplica(s, c.Name, s.Brokers[broker].ID)
+		return hasReplica(s, c.Name, s.Brokers[broker].ID)
 	case isAboutBroker:
 		return c.Name == f.Subject || c.Name == admin.AllBrokers
 	case c.IsTopic:
 		return concernsTopic(s, f, c.Name)
 	}
-	return hasPart(mattersToClients)
+	return true
 }
 
 func hasReplica(s *admin.Snapshot, topic string, broker int32) bool {

@@ -22,6 +22,39 @@ func rank(all []admin.Finding, now time.Time) {
 		}
 		return cmp.Or(order, cmp.Compare(a.Subject, b.Subject))
 	})
+	for i := range all {
+		if isNewOfBroker(&all[i], now) {
+			promote(all[:i+1])
+		}
+	}
+}
+
+// The trouble of a broker is new for newFor. It passes findings that began at least muchOlder before it.
+const (
+	newFor    = 15 * time.Minute
+	muchOlder = 5 * time.Minute
+)
+
+func isNewOfBroker(f *admin.Finding, now time.Time) bool {
+	return slices.Contains(sickBroker, f.Kind) && f.CausedBy == "" && !f.IsExcused && now.Sub(f.Since) < newFor
+}
+
+// promote moves the last finding above the much older ones about groups and topics, even if these are urgent. They cannot be its effects,
+// and the reader has probably seen them.
+func promote(all []admin.Finding) {
+	last := len(all) - 1
+	f := all[last]
+	at := last
+	for at > 0 && isOlderOfApplication(&all[at-1], f.Since) {
+		at--
+	}
+	copy(all[at+1:], all[at:last])
+	all[at] = f
+}
+
+func isOlderOfApplication(f *admin.Finding, than time.Time) bool {
+	subject := f.Kind.Subject()
+	return subject != admin.OfBroker && subject != admin.OfCluster && than.Sub(f.Since) >= muchOlder
 }
 
 func classOf(f *admin.Finding) int {

@@ -79,7 +79,7 @@ func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, erro
 	}
 	// The client closes a connection that has been silent for long. That may happen shortly before our own limit.
 	if dead() && q.silent(begun) > q.limit*9/10 {
-		err = &unansweredError{addr: q.addr, limit: q.limit, err: context.DeadlineExceeded}
+		err = &unansweredError{addr: q.addr, limit: q.limit, err: context.DeadlineExceeded, isConnected: c.isConnected(q)}
 	} else if e, ok := errors.AsType[*unansweredError](err); ok {
 		e.limit = q.limit
 	}
@@ -160,7 +160,7 @@ func (c *Client) sendOnce(ctx context.Context, q *brokerRequest, limit time.Dura
 		if failed := route.Failure(c.cfg.Route.Blame(ctx, err, begun)); failed != nil {
 			return nil, failed
 		}
-		return nil, &unansweredError{addr: q.addr, limit: limit, err: err}
+		return nil, &unansweredError{addr: q.addr, limit: limit, err: err, isConnected: c.isConnected(q)}
 	}
 	return resp, refusal(q.req, resp)
 }
@@ -325,6 +325,8 @@ type unansweredError struct {
 	limit  time.Duration
 	err    error
 	isLate bool // see [Late]
+
+	isConnected bool // the broker itself has accepted the connection, and not a tunnel
 }
 
 func (e *unansweredError) Unwrap() error { return e.err }

@@ -30,6 +30,7 @@ func dialOption(c Config, secure security.Settings, limit time.Duration, activit
 		if err := awaitLogin(ctx, secure.Login, address, activity); err != nil {
 			return nil, err
 		}
+		activity.dialing()
 		connecting, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		conn, err := c.Route.Dial(connecting, address)
@@ -155,6 +156,7 @@ type activity struct {
 	last, sentAt atomic.Int64                  // relative to begun; sentAt is 0 unless a response is expected
 	roundTrip    atomic.Int64                  // shortest time from a request to the first byte of its response; 0 unknown
 	logins       atomic.Int32                  // logins that are under way; they have their own time limits
+	isConnected  atomic.Bool                   // the latest attempt to connect has succeeded
 	hasAnswered  atomic.Bool                   // the broker has sent data over the latest connection
 	ping         atomic.Pointer[brokerRequest] // the ping over another connection that is under way, or nil
 	throttle     *throttle                     // of the client; may be nil
@@ -169,9 +171,17 @@ func (p *activity) sent() {
 	}
 }
 
+// dialing records an attempt to connect.
+func (p *activity) dialing() {
+	if p != nil {
+		p.isConnected.Store(false)
+	}
+}
+
 // connected records a new connection.
 func (p *activity) connected() {
 	if p != nil {
+		p.isConnected.Store(true)
 		p.received()
 		p.hasAnswered.Store(false)
 	}

@@ -59,6 +59,17 @@ func Late(err error) bool {
 	return ok && e.isLate
 }
 
+// SilentOnConnection reports whether a broker has accepted a connection, but missed the deadline of a request. Its address works then.
+func SilentOnConnection(err error) bool {
+	e, ok := errors.AsType[*unansweredError](err)
+	return ok && (e.isLate || e.isConnected && timedOut(e.err))
+}
+
+func (c *Client) isConnected(q *brokerRequest) bool {
+	activity := q.activity.Load()
+	return activity != nil && activity.isConnected.Load() && c.cfg.Route.Tunnel() == ""
+}
+
 // lateDisk is a request for the sizes of logs that reached its deadline. It may keep a thread for as long as a disk hangs.
 type lateDisk struct {
 	err   error

@@ -50,7 +50,7 @@ func (r *reader) readLogs(ctx context.Context, groups []*admin.Group) {
 	t, refusal := r.offsetsTopic(ctx)
 	walks := map[int32]*walk{}
 	for _, g := range groups {
-		log := &Log{Err: refusal}
+		log := &Log{Err: refusal, neededFrom: r.At.Add(-handoverAge(g, groups))}
 		r.Logs[g.ID] = log
 		if g.Type == admin.Share {
 			log.Err = errShareGroup
@@ -75,6 +75,16 @@ func (r *reader) readLogs(ctx context.Context, groups []*admin.Group) {
 			return e.At.Before(log.From.Add(-time.Second)) || r.At.Sub(e.At) > admin.PastAtMost
 		})
 	}
+}
+
+// handoverAge returns how long ago a group with members may have begun to replace one of the others, or 0.
+func handoverAge(g *admin.Group, all []*admin.Group) (age time.Duration) {
+	for _, ended := range all {
+		if len(g.Members) > 0 && len(ended.Members) == 0 && len(ended.Partitions) > 0 && len(g.Of(ended.Partitions[0].Topic)) > 0 {
+			age = max(age, ended.LongestWait()+admin.HandoverWithin+time.Minute)
+		}
+	}
+	return age
 }
 
 // offsetsTopic returns the topic if it may be read. Asking for the permission causes no denial in the broker's log.
@@ -131,8 +141,10 @@ func (r *reader) advance(ctx context.Context, broker int32, all []*walk, at int6
 }
 
 func (w *walk) needsMore() bool {
-	maps.DeleteFunc(w.logs, func(_ string, log *Log) bool { return log.showsRhythm() })
-	return len(w.logs) > 0 && w.first > 0
+	maps.DeleteFunc(w.logs, func(_ string, log *Log) bool {
+		return (w.first == 0 || log.showsRhythm()) && !log.neededFrom.Before(log.From)
+	})
+	return len(w.logs) > 0
 }
 
 // walkTo reads back to the first offset after a time, which is -1 if there is none.

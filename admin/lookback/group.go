@@ -105,6 +105,8 @@ func (c *comparison) compare() {
 	p.Reads = s.rates(reads)
 	if p.Writes.Direction != 0 || p.Reads.Direction != 0 {
 		p.ChangedAt = s.at
+	} else if slices.ContainsFunc(late, c.wasLateThroughout) { // the change is older than the known past
+		p.Writes.Before, p.Reads.Before = -1, -1
 	}
 	if !p.ChangedAt.IsZero() || len(late) > 0 {
 		p.Contrast = c.contrast(c.group, shown, c.all)
@@ -116,6 +118,14 @@ func (c *comparison) compare() {
 	if slices.ContainsFunc(late, c.mayHaveJumped) {
 		c.withdrawReads(s, reads)
 	}
+}
+
+// wasLateThroughout reports whether the backlog of a partition may be older than the known past. Without commits, its age only bounds that.
+func (c *comparison) wasLateThroughout(f *flow) bool {
+	if !c.knowsReads {
+		return f.row.Waited() > c.At.Sub(c.known.from)/2
+	}
+	return c.isLate(f, c.known.from.Add(beforeSpan))
 }
 
 // withdrawReads marks the reads as unknown. If they seem to have risen, the jumps began then, and the trouble at the change before.
@@ -137,7 +147,8 @@ func (c *comparison) mayHaveJumped(f *flow) bool {
 	written := f.writes.TimeOf(f.row.Committed)
 	isAmongOldest := !written.IsZero() && written.Sub(f.writes[0].At) < finestStep
 	isOverdue := !f.row.DeletedAt.IsZero() && f.row.DeletedAt.Before(c.At)
-	return (f.row.Missed > 0 || isAmongOldest && isOverdue) && f.read(span{c.At.Add(-leastSpan), c.At}) > 0
+	isNearUnknownStart := len(f.writes) == 0 && !f.row.DeletedAt.IsZero() && f.row.DeletedAt.Sub(c.At) < nowSpan
+	return (f.row.Missed > 0 || isAmongOldest && isOverdue || isNearUnknownStart) && f.read(span{c.At.Add(-leastSpan), c.At}) > 0
 }
 
 // findChange returns the change that explains the late partitions, or else the last one in those that are shown.

@@ -13,6 +13,8 @@ type Log struct {
 	Entries []Entry
 	Aborted []time.Time // of the commits in aborted transactions, in any order
 	Err     error       // why it is unknown, or shorter than [admin.PastWindow]
+
+	neededFrom time.Time // the group may have taken over from another one since then
 }
 
 // unnamed is the label of a member that joined before a log begins.

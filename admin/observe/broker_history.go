@@ -214,5 +214,6 @@ func (l *look) readBrokerEvidence(ctx context.Context, c *kclient.Client, intere
 	if interest.AllOffsets {
 		l.readConfigSets(ctx, c)
 		l.compareFollowers(ctx, c)
+		l.dateSilentLeaders(ctx, c)
 	}
 }

@@ -52,7 +52,7 @@ func (p *lookbackPlan) addSuspects(withUndated bool) {
 		case g.Error != "" || g.Type == admin.Share || slices.Contains(p.named, g):
 		case g.Lag <= 0 && !hasStaticMembers(g): // these can replace each other without any lag
 		case len(g.Members) == 0 && admin.IsThrowawayGroup(g.ID):
-		case needsPast(g), p.isSingleReading && hasJustLostMember(g):
+		case needsPast(g), p.isSingleReading && hasJustChanged(g):
 			p.suspects = append(p.suspects, g)
 		case withUndated && g.At.Sub(pastReadAt(g)) >= lookbackEvery-quarter && slices.ContainsFunc(g.Partitions, isUndated):
 			p.undated = append(p.undated, g)
@@ -99,10 +99,11 @@ func needsPast(g *admin.Group) bool {
 	return (isNew || churns) && age >= lookbackEvery-quarter
 }
 
-// hasJustLostMember reports whether this call has noticed that a member left. Only the log shows whether that happens often.
-func hasJustLostMember(g *admin.Group) bool {
+// hasJustChanged reports whether a group rebalances, or this call has noticed that a member left. Only the log shows whether that
+// happens often.
+func hasJustChanged(g *admin.Group) bool {
 	hasLeft := func(r admin.Rebalance) bool { return len(r.Left) > 0 && g.At.Sub(r.At) < quarter }
-	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-quarter && slices.ContainsFunc(g.History.Rebalances, hasLeft)
+	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-quarter && (g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
 }
 
 // groups returns the groups within the budget, and counts the suspects beyond it.

@@ -103,6 +103,7 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 				w.forgetRate(p)
 			}
 			b.History.HasTimedOut = errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+			b.History.AcceptsConnections = kclient.SilentOnConnection(err)
 			w.noteUnread(s.what+" of "+admin.NodeName(r.broker), nil)
 			return
 		}
@@ -112,6 +113,7 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 		b.Answered, b.Error = at, ""
 		b.History.FailingSince = time.Time{}
 		b.History.HasTimedOut = false
+		b.History.AcceptsConnections = false
 		if s.what != "" {
 			w.noteUnread(s.what+" of "+admin.NodeName(r.broker), err)
 		}

@@ -62,14 +62,14 @@ func adviseOnSpeed(f *admin.Finding, g *admin.Group) {
 	worst := slices.MaxFunc(g.Partitions, func(a, b admin.GroupLag) int { return cmp.Compare(a.Lag, b.Lag) })
 	isInOne := len(g.Of(worst.Topic)) > 1 && worst.Lag >= g.Lag*9/10 && isMoving(&worst)
 	change, advice := describeChange(g)
-	if rebalances := describeRebalances(g, f.Since); rebalances != "" {
-		f.Summary += "; " + rebalances
-		advice = "Find out why its members keep leaving: they may crash, or take longer than max.poll.interval.ms for their records."
-	}
-	if change != "" {
-		f.Summary += "; " + change
+	if change != "" { // causes come first, because a narrow screen cuts the line
+		f.Summary = change + "; " + f.Summary
 	} else if isInOne {
 		f.Summary += ", nearly all in " + worst.At().String()
+	}
+	if rebalances := describeRebalances(g, f.Since); rebalances != "" {
+		f.Summary = rebalances + "; " + f.Summary
+		advice = "Find out why its members keep leaving: they may crash, or take longer than max.poll.interval.ms for their records."
 	}
 	switch past := g.CurrentPast(); {
 	case advice != "":

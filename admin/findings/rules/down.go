@@ -17,7 +17,7 @@ const lateAtMost = 4 * time.Second
 var down = Rule{
 	Kind: admin.Down, broker: findDown,
 	When: when("A broker with replicas has left the cluster, or has not answered for %s. Urgent if partitions have stopped, or writes "+
-		"are or may be refused; or if it still leads after %s of silence, after other leaders have dropped it, "+
+		"are or may be refused; or if it still leads after %s of silence or without a write, after other leaders have dropped it, "+
 		"or without a quorum; or if it runs, but is cut off.",
 		lateAtMost, hangsAfter),
 	Twin: "a rolling restart, and a broker that only kdrill cannot reach, are risks",
@@ -80,7 +80,10 @@ func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *br
 	f.Summary = "it does not answer"
 	f.Evidence = []string{"The cluster still counts it as a member, but it " + b.Error + "."}
 	f.Advice = adviseRestart(s, "Look at its log and its host. If it hangs, restart it.")
-	hasStopped := !b.Answered.IsZero() && !f.Since.IsZero() && s.At.Sub(f.Since) >= hangsAfter
+	isReached := !b.Answered.IsZero() || b.History.AcceptsConnections
+	withoutWrite := s.At.Sub(b.History.NewestCopied)
+	haveWritesStopped := withoutWrite >= hangsAfter && withoutWrite <= admin.PastAtMost
+	hasStopped := haveWritesStopped || isReached && !f.Since.IsZero() && s.At.Sub(f.Since) >= hangsAfter
 	isISRFrozen := s.Failover().State == admin.FailoverLost
 	f.Urgent = f.Urgent || h.led > 0 && (h.outOfSync > 0 || hasStopped || isISRFrozen)
 	switch {
@@ -88,10 +91,15 @@ func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *br
 		f.Evidence = append(f.Evidence, "Other leaders have dropped it from the ISR of "+human.Plural(h.outOfSync, "partition")+".")
 	case isISRFrozen:
 		f.Evidence = append(f.Evidence, "Without "+s.MetadataStore()+", it can neither leave an ISR nor be replaced as a leader.")
+	case haveWritesStopped:
+		f.Evidence = append(f.Evidence, "It accepts connections. The newest record at its followers is "+human.Age(withoutWrite)+" old.")
+		f.Advice = adviseRestart(s, "Look at its disks and its log: a disk that stalls blocks its request threads. If it hangs, restart it.")
+	case b.History.AcceptsConnections:
+		f.Evidence = append(f.Evidence, "It accepts connections, and no leader has dropped it from an ISR.")
 	default:
 		f.Evidence = append(f.Evidence, "No leader has dropped it from an ISR, so perhaps only this computer cannot reach it.")
 	}
-	if h.outOfSync == 0 && !isISRFrozen && wasNeverReached(b) {
+	if h.outOfSync == 0 && !isISRFrozen && !isReached {
 		f.Advice = "Check that clients can reach its advertised address, " + b.Address() + " (advertised.listeners, kdrill doctor). " +
 			"If it has died, the cluster drops it within a minute."
 	}

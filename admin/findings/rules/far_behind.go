@@ -26,6 +26,9 @@ func findFarBehind(out *Report, s *admin.Snapshot, g *admin.Group) {
 		if p.Delay() < farBehindAfter || !isMoving(p) || !isWritten || hasIrregularWrites(p.Topic) {
 			continue
 		}
+		if past := g.CurrentPast(); past != nil && p.Delay() < 2*past.Period { // a job works through the records since its last run
+			continue
+		}
 		f := admin.Finding{
 			Kind: admin.Behind, Subject: g.ID, Summary: human.Age(p.Delay()) + " behind",
 			Evidence: []string{fmt.Sprintf("It commits, and %s is still written. The lag is %s.", p.At(), records(g.Lag))},

@@ -36,6 +36,9 @@ func findOutpaced(out *Report, s *admin.Snapshot, g *admin.Group) {
 	f := admin.Finding{
 		Kind: admin.Behind, Subject: g.ID, Since: cmp.Or(past.ChangedAt, g.At.Add(-delay)), Summary: human.Age(delay) + " behind",
 	}
+	if past.ChangedAt.IsZero() {
+		f.Evidence = []string{"It has been behind since " + clock(f.Since) + " or earlier."}
+	}
 	adviseOnSpeed(&f, g)
 	out.add(f)
 }

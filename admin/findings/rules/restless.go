@@ -97,7 +97,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		f.Summary = "it had no members until now, and has not committed yet"
 		f.Advice += observeLonger(s)
 		f.Stopped = true
-	case mayChurnUnseen(s, g):
+	case mayChurnUnseen(s, g) && !hasOnlyStopped(g):
 		f.Summary = "its members change, and records have waited for " + human.Age(longestStandstill(g).Waited())
 		f.Advice += observeLonger(s)
 		f.Stopped = true
@@ -188,6 +188,11 @@ func replacedMembers(g *admin.Group, label string, stalled bool) int {
 			n++
 		}
 	}
+	// During a rebalance, the group still lists a crashed member beside its successor.
+	last := g.History.Rebalances[len(g.History.Rebalances)-1]
+	if g.Rebalancing() && len(last.Left) == 0 && slices.Contains(last.Joined, label) {
+		n--
+	}
 	return max(n, 1)
 }
 
@@ -208,6 +213,16 @@ func mayChurnUnseen(s *admin.Snapshot, g *admin.Group) bool {
 // hasOnlyStarted reports whether the only change of a group was that its first members joined.
 func hasOnlyStarted(all []admin.Rebalance) bool {
 	return len(all) == 1 && len(all[0].Left) == 0 && all[0].Members == len(all[0].Joined)
+}
+
+// hasOnlyStopped reports whether the group's log shows that members have left, and that none has joined since.
+func hasOnlyStopped(g *admin.Group) bool {
+	all := g.History.Rebalances
+	first := slices.IndexFunc(all, func(r admin.Rebalance) bool { return len(r.Left) > 0 })
+	if past := g.History.Past; first < 0 || past == nil || past.CommitsFrom.IsZero() || all[first].At.Sub(past.CommitsFrom) < time.Minute {
+		return false
+	}
+	return !slices.ContainsFunc(all[first:], func(r admin.Rebalance) bool { return len(r.Joined) > 0 })
 }
 
 // hasLastingMember reports whether a member has stayed through all recent rebalances.

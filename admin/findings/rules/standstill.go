@@ -142,6 +142,9 @@ func isUnexcused(out *Report, g *admin.Group, s *standstill, members activity) b
 	switch {
 	case !read(g, s.GroupLag), members.busy[s.Member], s.Committed < 0 && admin.IsThrowawayGroup(g.ID):
 		return false
+	case !s.observed && s.Committed < 0 && g.Type == admin.Share: // by default it begins at the end (share.auto.offset.reset)
+		out.doubt("stuck: %s, a share group without a start offset; it may have begun after the existing records", g.ID)
+		return false
 	case !s.observed && !seemsToStandStill(out, g, s, s.limit()):
 		return false
 	case s.Committed >= 0 && s.Lag <= 2 && !g.History.CaughtUp:

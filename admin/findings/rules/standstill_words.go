@@ -72,7 +72,7 @@ func noteLargeRecord(signal *Signal, s *admin.Snapshot, still *standstill) bool 
 	if size < largeRecord && !isUnusual {
 		return false
 	}
-	signal.Summary += "; the next record is large: " + human.Bytes(size)
+	signal.Summary = "the next record is large: " + human.Bytes(size) + "; " + signal.Summary
 	signal.Advice = "Look for a size error in the member's log. Raise the limit that it names, such as max.request.size of its producer, " +
 		"max.message.bytes of the topic that it writes, or max.partition.fetch.bytes."
 	return true

@@ -3,7 +3,6 @@ package rules
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/internal/lazy"
@@ -14,9 +13,6 @@ type succession struct {
 	by        string // empty without a successor
 	isCertain bool
 }
-
-// handoverWithin is the greatest distance between the start of a successor and the end of the group before it.
-const handoverWithin = 10 * time.Minute
 
 // releaseWord matches the parts of a group's name that differ between two releases of an application.
 var releaseWord = lazy.Regexp(`(?i)(^|[._-])(blue|green|old|new|next|canary|v\d+([._-]\d+)*|[0-9a-f]{7,}|\d{4,})\b`)
@@ -39,7 +35,7 @@ func successorOf(s *admin.Snapshot, g *admin.Group) (found succession) {
 		if sharesName && (tookOver || !isEndKnown) || tookOver && sharesStem(g.ID, next.ID) {
 			return succession{by: next.ID, isCertain: true}
 		}
-		if sharesName || tookOver {
+		if sharesName || tookOver || !isStartKnown && sharesStem(g.ID, next.ID) && !isKnownToPrecede(next, g) {
 			found.by = next.ID
 		}
 	}
@@ -62,7 +58,7 @@ func beganAtEndOf(next, g *admin.Group) bool {
 	ended := g.History.ActiveAt
 	hasRestarted := next.History.Interval+next.History.Pause > 0
 	isYounger := began.Sub(ended.Add(-g.History.KeptUpFor)) > admin.TrendOver
-	return !ended.IsZero() && !hasRestarted && isYounger && began.Sub(ended).Abs() <= handoverWithin
+	return !ended.IsZero() && !hasRestarted && isYounger && began.Sub(ended).Abs() <= admin.HandoverWithin
 }
 
 // wasSeenToBegin reports whether a group got its members after its history began.
@@ -72,6 +68,11 @@ func wasSeenToBegin(s *admin.Snapshot, g *admin.Group) bool {
 		known = max(known, g.At.Sub(past.CommitsFrom))
 	}
 	return known-g.At.Sub(g.History.Since) > admin.TrendOver
+}
+
+// isKnownToPrecede reports whether a group had its members well before the end of another. Otherwise it may have begun at that end.
+func isKnownToPrecede(next, g *admin.Group) bool {
+	return g.History.ActiveAt.Sub(next.History.Since) > admin.TrendOver
 }
 
 // instanceWords matches the end of a name that differs between the pods of a deployment.

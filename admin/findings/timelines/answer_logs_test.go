@@ -31,6 +31,9 @@ func (m *model) listOffsets(b *broker, req *kmsg.ListOffsetsRequest, resp *kmsg.
 		listed := kmsg.ListOffsetsResponseTopic{Topic: t.Topic}
 		for _, asked := range t.Partitions {
 			p, code := m.replica(b, t.Topic, asked.Partition, req.ReplicaID == anyReplica)
+			if m.failsSearches && asked.Timestamp >= 0 && t.Topic != offsetsTopic {
+				p, code = nil, kerr.RequestTimedOut.Code
+			}
 			one := kmsg.ListOffsetsResponseTopicPartition{Partition: asked.Partition, ErrorCode: code}
 			if p != nil {
 				one.LeaderEpoch = p.epoch()

@@ -56,6 +56,9 @@
 //   - Its beginning, and the times and durations in its texts, are within 15 s of the truth. Its rates are within 15 %.
 //   - A later call knows as much as a first call at the same moment. Each incident has a fixed series of later calls, one a minute.
 //
+// Two further sweeps make first calls for an hour, and while searches by time fail. Such calls lack evidence, so they may name less
+// than an earlier call. Their lines, times and rates are checked; the times of an old incident are within 3 % of its age.
+//
 // The incident lasts from 0s on, unless lines with "lasts" state its periods. "fades" marks a known miss: a first call then lacks
 // the evidence, so it may name less than an earlier one. Its lines, times and rates are still checked. "trails" marks a known miss
 // of later calls, which may then name less than a first call.

@@ -31,7 +31,7 @@ type model struct {
 	configs    configs // of all brokers
 
 	hasZooKeeper, isOld, isQuorumLost, areWorkersDown bool
-	hidesCommits, hidesRecords                        bool
+	hidesCommits, hidesRecords, failsSearches         bool
 	loginValid, away                                  time.Duration
 }
 
@@ -161,6 +161,7 @@ func (m *model) settings(s settings) configs {
 	s.toggle("workers-down", &m.areWorkersDown, "Kafka Connect refuses connections")
 	s.toggle("hides-commits", &m.hidesCommits, "the operator may not read the offsets topic")
 	s.toggle("hides-records", &m.hidesRecords, "the operator may read no topic")
+	s.toggle("searches-fail", &m.failsSearches, "searches by time fail, except in the offsets topic")
 	s.duration("login-valid", &m.loginValid, "the time left for the user's certificate; turns on TLS")
 	s.duration("operator-away", &m.away, "there is no call for so long after 0s")
 	s.action("elect", m.electPreferred, "elects the preferred leaders")

@@ -37,11 +37,25 @@ func TestALaterCallKnowsAsMuchAsAFirstCall(t *testing.T) {
 	sweepAll(t, sweepPlan{every: time.Minute, hasLaterCalls: true}, 1, isIncluded)
 }
 
+// TestSweepWithFailedSearches hides the past of the writes. A call may then know less, but must not take the gap for a silence.
+func TestSweepWithFailedSearches(t *testing.T) {
+	plan := sweepPlan{every: need.Rounds(140*time.Second, 35*time.Second), failsSearches: true}
+	sweepAll(t, plan, 1, func(c *timeline) bool { return need.Full() || c.hash()%8 == 1 })
+}
+
+// TestSweepOfAnHour makes first calls after the beginning of an incident has left the window of the past.
+func TestSweepOfAnHour(t *testing.T) {
+	plan := sweepPlan{every: need.Rounds(20*time.Minute, 6*time.Minute), to: time.Hour}
+	sweepAll(t, plan, 1, func(c *timeline) bool { return need.Full() || c.hash()%16 == 2 })
+}
+
 // sweepPlan describes the calls of a sweep.
 type sweepPlan struct {
 	every time.Duration
 	// hasLaterCalls adds a second call at each moment of an incident's timeline, which continues the one at the moment before.
 	hasLaterCalls bool
+	failsSearches bool
+	to            time.Duration // 0 for sweepTo
 }
 
 func (c *timeline) hash() uint64 { return uint64(crc32.ChecksumIEEE([]byte(c.name))) }
@@ -80,7 +94,7 @@ func sweep(t *testing.T, c *timeline, plan sweepPlan, random *rand.Rand) []strin
 	harmless := chooseHarmlessEvents(c, random)
 	t.Logf("harmless events: %v", harmless)
 	from := sweepFrom + time.Duration(random.Int64N(plan.every.Milliseconds()))*time.Millisecond
-	calls := make([]result, (sweepTo-from)/plan.every+1)
+	calls := make([]result, (cmp.Or(plan.to, sweepTo)-from)/plan.every+1)
 	var series []*result
 	if plan.hasLaterCalls && c.twin != "" { // TestTimelines follows the healthy cases
 		series = append(series, &result{began: sweepFrom})
@@ -95,6 +109,7 @@ func sweep(t *testing.T, c *timeline, plan sweepPlan, random *rand.Rand) []strin
 	var m *model
 	synctest.Test(t, func(t *testing.T) {
 		m = newModel(t, slices.Concat(c.events, harmless), time.Now().Add(-sweepFrom))
+		m.failsSearches = plan.failsSearches
 		o := &operator{t: t, model: m, cfg: m.clientConfig()}
 		var running sync.WaitGroup
 		running.Go(func() {
@@ -111,7 +126,7 @@ func sweep(t *testing.T, c *timeline, plan sweepPlan, random *rand.Rand) []strin
 		running.Wait()
 		time.Sleep(time.Minute) // in virtual time, for the responses that are still on their way
 	})
-	return witness{timeline: c, model: m}.review(calls)
+	return witness{timeline: c, model: m, plan: plan}.review(calls)
 }
 
 // review returns each sort of mistake once, with the moments at which it was made.

@@ -80,3 +80,24 @@ func TestWrongExpectationsFail(t *testing.T) {
 		}
 	}
 }
+
+// A first call misses this loop in the seconds in which the group works, so it is no case for the sweep.
+func TestACallDuringARebalanceFindsACrashLoop(t *testing.T) {
+	cases, err := parse(`case crashing-member
+twin other
+topic orders
+group billing members=a,b/1
+10s every 1m group billing members=a,b/1,b/2 state=PreparingRebalance
+35s every 1m group billing members=a,b/2 state=Stable
+40s every 1m group billing members=a,b/2,b/1 state=PreparingRebalance
+65s every 1m group billing members=a,b/1 state=Stable
+may all 0s stuck billing
+want first,5s 3m RESTLESS billing "b left and joined"
+want 1m,5m 5m RESTLESS billing "b left and joined"`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, mistake := range play(t, cases[0]) {
+		t.Error(mistake)
+	}
+}

@@ -15,6 +15,7 @@ import (
 const (
 	timeTolerance = 15 * time.Second
 	rateTolerance = 0.15
+	ageTolerance  = 0.03 // replaces timeTolerance for an old incident, whose past is read in larger steps
 )
 
 // period is a line with "lasts", "fades" or "trails".
@@ -26,20 +27,22 @@ const forever = time.Duration(math.MaxInt64)
 type witness struct {
 	*timeline
 	model *model
+	plan  sweepPlan
 }
 
 // mistake is a difference between a call and the truth. Its sort does not change with time.
 type mistake struct{ sort, detail string }
 
 func (w witness) check(call result, earlier []result) (all []mistake) {
-	for _, sort := range findUnexpected(w.tolerated(), call.snapshot, call.snapshot.At.Sub(w.model.zero)) {
+	tolerated := append(w.tolerated(), w.toleratedWithoutWrites(call)...)
+	for _, sort := range findUnexpected(tolerated, call.snapshot, call.snapshot.At.Sub(w.model.zero)) {
 		all = append(all, mistake{sort: sort})
 	}
 	incident, lasts := w.incidentDuring(call)
 	if !lasts {
 		return all
 	}
-	hasFaded := call.overlaps(w.fades)
+	hasFaded := call.overlaps(w.fades) || w.plan.failsSearches || call.ended-incident.from > admin.PastWindow
 	for _, subject := range w.subjects() {
 		if !hasFaded {
 			all = append(all, checkContinuity(subject, incident, call, earlier)...)
@@ -103,6 +106,16 @@ func (w witness) tolerated() []expectation {
 	return slices.DeleteFunc(slices.Clone(w.expectations), func(e expectation) bool {
 		return e.way != "first" && (w.twin == "" || !e.isRequired)
 	})
+}
+
+// toleratedWithoutWrites returns the true delays that a call reports as possibly harmless, because it cannot compare reads with writes.
+func (w witness) toleratedWithoutWrites(call result) (all []expectation) {
+	for _, f := range call.snapshot.Judgement.Lines() {
+		if w.plan.failsSearches && f.Kind == admin.Behind && f.IsExcused {
+			all = append(all, expectation{at: fromBeginning, until: forever, label: string(f.Kind), subject: f.Subject})
+		}
+	}
+	return all
 }
 
 func (w witness) subjects() (all []string) {
@@ -174,24 +187,29 @@ var (
 )
 
 // checkTime compares a claimed time with the beginning of the incident.
-func checkTime(what string, f *admin.Finding, claimed time.Duration, incident period) []mistake {
-	if (claimed - incident.from).Abs() <= timeTolerance {
+func checkTime(what string, f *admin.Finding, claimed time.Duration, incident period, call result) []mistake {
+	if (claimed - incident.from).Abs() <= max(timeTolerance, time.Duration(ageTolerance*float64(call.began-incident.from))) {
 		return nil
 	}
 	return []mistake{{"wrong " + what + " of " + f.Key(), fmt.Sprintf("%s instead of %s", claimed, incident.from)}}
 }
 
 // checkBeginning compares the beginning of a finding with the truth. A finding that begins during the call claims none.
+// After the window of the past, one that says "or earlier" only claims a bound.
 func (w witness) checkBeginning(f *admin.Finding, incident period, call result) []mistake {
-	if since := f.Since.Sub(w.model.zero); since < call.began {
-		return checkTime("beginning", f, since, incident)
+	since := f.Since.Sub(w.model.zero)
+	isBound := call.began > sweepTo && since > incident.from && strings.Contains(describe(f), " or earlier")
+	if since < call.began && !isBound {
+		return checkTime("beginning", f, since, incident, call)
 	}
 	return nil
 }
 
 // checkTexts compares the times and durations in the texts of a finding with the truth.
 func (w witness) checkTexts(f *admin.Finding, incident period, call result) (all []mistake) {
-	compare := func(what string, claimed time.Duration) { all = append(all, checkTime(what, f, claimed, incident)...) }
+	compare := func(what string, claimed time.Duration) {
+		all = append(all, checkTime(what, f, claimed, incident, call)...)
+	}
 	for _, claim := range claimedBeginning.FindAllStringSubmatch(describe(f), -1) {
 		if claimed := w.model.parseClock(claim[1]); claim[2] == "" || claimed < incident.from {
 			compare("time in the text", claimed)

@@ -1,0 +1,37 @@
+package findings
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+func TestAFindingOnlyNamesChangesThatCanCauseIt(t *testing.T) {
+	s := with(clusterOf("", ""), "orders", 1, 1, 1, 2)
+	record := &admin.Position{TopicPartition: admin.TopicPartition{Topic: "orders"}}
+	for _, tt := range []struct {
+		kind            admin.FindingKind
+		subject, config string
+		isNamed         bool
+	}{
+		{admin.Down, "broker-2", "retention.ms", false},
+		{admin.Full, "broker-2", "retention.ms", true},
+		{admin.Slow, "broker-2", "flush.messages", true},
+		{admin.Stuck, "billing", "retention.ms", false},
+		{admin.Stuck, "billing", "max.message.bytes", true},
+		{admin.Losing, "billing", "retention.ms", true},
+		{admin.Losing, "billing", "min.insync.replicas", false},
+		{admin.Refused, "orders", "min.insync.replicas", true},
+		{admin.Hot, "orders", "segment.bytes", false},
+	} {
+		change := admin.ConfigChange{At: noon.Add(-time.Minute), After: noon.Add(-2 * time.Minute)}
+		change.Name, change.IsTopic = "orders", true
+		change.Config = tt.config
+		s.ConfigChanges = []admin.ConfigChange{change}
+		lines := describeChanges(s, &admin.Finding{Kind: tt.kind, Subject: tt.subject, Since: noon, Record: record})
+		if len(lines) > 0 != tt.isNamed {
+			t.Errorf("%s after a change of %s: %q", tt.kind, tt.config, lines)
+		}
+	}
+}
