@@ -10,7 +10,8 @@ import (
 	"kdrill/node/testkit/need"
 )
 
-// BenchmarkSearch searches a million records of 500 bytes for a text and by a field, with kdrill and with kcat and grep or jq.
+// BenchmarkSearch searches a million records of 500 bytes for a text, by a field and in an array, with kdrill and with kcat and grep or
+// jq. kcat gets large queues and short fetches, without which it takes several times as long.
 //
 //	go test ./cmd -run '^$' -bench Search -benchtime 3x
 func BenchmarkSearch(b *testing.B) {
@@ -21,7 +22,7 @@ func BenchmarkSearch(b *testing.B) {
 	items := strings.Repeat(`{"sku":"tea-0042","count":2,"name":"green tea in a large tin"},`, 6)
 	var lines bytes.Buffer
 	for i := range 1_000_000 {
-		fmt.Fprintf(&lines, `{"id":%d,"customer":{"name":"Ada","city":"Oslo"},"items":[%s{}],`, i, items)
+		fmt.Fprintf(&lines, `{"id":%d,"customer":"c-%d","items":[%s{"sku":"gift-%[2]d"}],`, i, i%1000, items)
 		fmt.Fprintf(&lines, `"amount":%d,"memo":"order number %[1]d of the day, paid by card"}`+"\n", i%1000)
 	}
 	produce := exec.CommandContext(b.Context(), "kdrill", "produce", "orders")
@@ -30,12 +31,16 @@ func BenchmarkSearch(b *testing.B) {
 		b.Fatalf("%v: %s", err, out)
 	}
 	const tail = "exec kdrill tail orders --from-beginning --values --filter "
-	pipe := kcat + " -C -q -e -o beginning -t orders -b " + c.Status().Bootstrap[0] + " | "
+	const tuning = " -X queued.min.messages=2000000 -X queued.max.messages.kbytes=1000000 -X fetch.wait.max.ms=10"
+	pipe := kcat + tuning + " -C -q -e -o beginning -t orders -b " + c.Status().Bootstrap[0] + " | "
 	for name, line := range map[string]string{
 		"text/kdrill":    tail + "'number 999 of'",
 		"text/kcat-grep": pipe + "grep 'number 999 of'",
-		"field/kdrill":   tail + "'.amount > 998'",
-		"field/kcat-jq":  pipe + jq + " -c 'select(.amount > 998)'",
+		"field/kdrill":   tail + `'.customer == "c-999"'`,
+		"field/kcat-jq":  pipe + jq + ` -c 'select(.customer == "c-999")'`,
+		"number/kdrill":  tail + "'.amount > 998'",
+		"array/kdrill":   tail + `'.items[].sku == "gift-999"'`,
+		"array/kcat-jq":  pipe + jq + ` -c 'select(.items[].sku == "gift-999")'`,
 	} {
 		b.Run(name, func(b *testing.B) {
 			for b.Loop() {

@@ -15,9 +15,9 @@ func TestAFindingOnlyNamesChangesThatCanCauseIt(t *testing.T) {
 		subject, config string
 		isNamed         bool
 	}{
-		{admin.Down, "broker-2", "retention.ms", false},
-		{admin.Full, "broker-2", "retention.ms", true},
-		{admin.Slow, "broker-2", "flush.messages", true},
+		{admin.Down, "broker-1", "retention.ms", false},
+		{admin.Full, "broker-1", "retention.ms", true},
+		{admin.Slow, "broker-1", "flush.messages", true},
 		{admin.Stuck, "billing", "retention.ms", false},
 		{admin.Stuck, "billing", "max.message.bytes", true},
 		{admin.Losing, "billing", "retention.ms", true},

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/gofrs/flock"
@@ -58,6 +59,27 @@ func Connect(t testing.TB) string {
 	return kept(t, "kafka-connect-with-mirror-"+connectVersion, "Kafka Connect "+connectVersion, func(folder, draft string) error {
 		return copyJars(t, folder, draft, dependency("org.apache.kafka", "connect-runtime", connectVersion)+dependency("org.apache.kafka", "connect-file", connectVersion)+
 			dependency("org.apache.kafka", "connect-mirror", connectVersion))
+	})
+}
+
+// Kafka21 returns a folder with the jars of Kafka 2.1, which has no defaults for new topics. Its own client of ZooKeeper cannot run on
+// Java 14 or later, so it gets a newer one.
+func Kafka21(t testing.TB) string {
+	t.Helper()
+	Program(t, "java", "openjdk-17-jre-headless")
+	return kept(t, "kafka-2.1.1", "Apache Kafka 2.1.1", func(folder, draft string) error {
+		zooKeeper := dependency("org.apache.zookeeper", "zookeeper", "3.8.4")
+		return copyJars(t, folder, draft, zooKeeper+dependency("org.apache.kafka", "kafka_2.12", "2.1.1"))
+	})
+}
+
+// TieredStorage returns a folder with the test jars of [Kafka3], whose LocalTieredStorage keeps remote segments in a folder.
+func TieredStorage(t testing.TB) string {
+	t.Helper()
+	return kept(t, "kafka-tiered-storage-"+Kafka3, "Apache's LocalTieredStorage", func(folder, draft string) error {
+		testJar := strings.NewReplacer("</version>", "</version><classifier>test</classifier>")
+		jars := dependency("org.apache.kafka", "kafka-storage", Kafka3) + dependency("org.apache.kafka", "kafka-clients", Kafka3)
+		return copyJars(t, folder, draft, testJar.Replace(jars))
 	})
 }
 
