@@ -263,7 +263,7 @@ func (s clusterStatus) summary(name string) string {
 		lines = append(lines, string(s.Level)+": "+s.Why)
 	case urgent == 0 && stopped != "":
 		lines = append(lines, "the brokers answer, but "+stopped+" may have stopped")
-	case urgent == 0 && len(s.snapshot.Judgement.Bugs) > 0:
+	case urgent == 0 && s.snapshot != nil && len(s.snapshot.Judgement.Bugs) > 0:
 		lines = append(lines, "the brokers answer, but a bug in kdrill stopped some checks")
 	case urgent == 0 && s.ConfigsSkipped:
 		lines = append(lines, "the brokers answer, but the configs of topics were not read")
