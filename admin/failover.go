@@ -108,10 +108,10 @@ func (s *Snapshot) ServingCoordinators() (serving int) {
 	return serving
 }
 
-// pendingCoordinators returns the number of ZooKeeper nodes whose first response is still on its way. They may serve.
+// pendingCoordinators returns the number of ZooKeeper nodes whose response is still on its way. They may serve.
 func (s *Snapshot) pendingCoordinators() (pending int) {
 	for i := range s.Coordinators {
-		if c := &s.Coordinators[i]; c.Role == "" && c.Error == "" && c.Answered.IsZero() {
+		if c := &s.Coordinators[i]; c.Role == "" && c.Error == "" && (c.Answered.IsZero() || s.Mode != ModeKRaft) {
 			pending++
 		}
 	}

@@ -68,7 +68,7 @@ func (c *Client) ask(ctx context.Context, q *brokerRequest) (kmsg.Response, erro
 	if q.isSentOnce {
 		return resp, err
 	}
-	if timedOut(err) && q.isLate.Load() {
+	if TimedOut(err) && q.isLate.Load() {
 		return nil, &unansweredError{addr: q.addr, limit: q.deadline, err: context.DeadlineExceeded, isLate: true}
 	}
 	dead := func() bool {
@@ -332,8 +332,8 @@ type unansweredError struct {
 func (e *unansweredError) Unwrap() error { return e.err }
 func (e *unansweredError) Error() string { return e.addr + " " + e.reason() }
 
-// timedOut reports whether an error is a timeout. The broker may still carry out the request.
-func timedOut(err error) bool {
+// TimedOut reports whether an error is a timeout. The broker may still carry out the request.
+func TimedOut(err error) bool {
 	netErr, isNet := errors.AsType[net.Error](err)
 	return errors.Is(err, context.DeadlineExceeded) || isNet && netErr.Timeout()
 }
@@ -358,7 +358,7 @@ func (e *unansweredError) reason() string {
 		return "cannot be reached: " + route.Unreachable(e.err).Error()
 	case e.isLate:
 		return "answers pings, but did not finish a request within " + human.Seconds(e.limit)
-	case timedOut(e.err):
+	case TimedOut(e.err):
 		return "did not answer within " + human.Seconds(e.limit)
 	case errors.Is(e.err, io.EOF) && !isEOF, errors.Is(e.err, syscall.ECONNRESET), errors.Is(e.err, syscall.EPIPE):
 		return "closed the connection"

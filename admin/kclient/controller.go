@@ -98,7 +98,7 @@ func (c *Client) atController(ctx context.Context, isRationed bool, do changeFun
 	for {
 		sent, err := c.askController(ctx, isRationed, do)
 		_, retry := errors.AsType[notSentError](err)
-		retry = retry || !sent && !timedOut(err) && (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, ErrNoController) || errors.Is(err, errNotJoined) || kgo.IsRetryableBrokerErr(err))
+		retry = retry || !sent && !TimedOut(err) && (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, ErrNoController) || errors.Is(err, errNotJoined) || kgo.IsRetryableBrokerErr(err))
 		if security.Failure(err) != nil {
 			retry = isBusy(err)
 		}
@@ -199,7 +199,7 @@ func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int3
 	if broker == nil {
 		return false, notSentError{&unansweredError{addr: addr, limit: connectTimeout, err: err}}
 	}
-	if timedOut(err) {
+	if TimedOut(err) {
 		if _, silent := c.Ask(ctx, *broker, APIVersions()); silent == nil {
 			pings.Add(1)
 			return true, unsureError{fmt.Errorf("%s answers, but the request was not complete after %s, perhaps because no controller leads", *broker, human.Seconds(limit))}

@@ -105,7 +105,7 @@ func (c *Client) fallBack(ctx context.Context, meta *kmsg.MetadataResponse) {
 		sentences = append(sentences, "the advertised addresses cannot be reached, so kdrill uses "+strings.Join(replaced, ", ")+": other clients need a second listener")
 	}
 	for _, b := range meta.Brokers {
-		if address, err := advertised[b.NodeID], failures[b.NodeID]; address != "" && !timedOut(err) && route.Failure(err) == nil {
+		if address, err := advertised[b.NodeID], failures[b.NodeID]; address != "" && !TimedOut(err) && route.Failure(err) == nil {
 			cause := fmt.Errorf("%s advertises %s to clients, which %s: %s", admin.NodeName(b.NodeID), address, Reason(Unanswered(address, 0, err)), Unreachable(address))
 			if sentences = append(sentences, cause.Error()); len(advertised) == len(meta.Brokers) {
 				f.unreachable = cause

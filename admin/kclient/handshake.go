@@ -20,7 +20,7 @@ func startTLS(ctx context.Context, conn *idleTimeoutConn, address string, config
 	secured, err := route.Secure(ctx, handshake, address, config)
 	if handshake.endExcuse != nil {
 		handshake.endExcuse()
-		if timedOut(err) && ctx.Err() == nil {
+		if TimedOut(err) && ctx.Err() == nil {
 			return nil, fmt.Errorf("it was silent for %s during the TLS handshake", human.Seconds(security.LoginTimeout))
 		}
 	}

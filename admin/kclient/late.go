@@ -62,7 +62,7 @@ func Late(err error) bool {
 // SilentOnConnection reports whether a broker has accepted a connection, but missed the deadline of a request. Its address works then.
 func SilentOnConnection(err error) bool {
 	e, ok := errors.AsType[*unansweredError](err)
-	return ok && (e.isLate || e.isConnected && timedOut(e.err))
+	return ok && (e.isLate || e.isConnected && TimedOut(e.err))
 }
 
 func (c *Client) isConnected(q *brokerRequest) bool {

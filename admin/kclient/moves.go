@@ -16,7 +16,7 @@ import (
 func (c *Client) ListMoves(ctx context.Context) (*kmsg.ListPartitionReassignmentsResponse, error) {
 	request := func() kmsg.Request { return kmsg.NewPtrListPartitionReassignmentsRequest() }
 	resp, err := c.AskAny(ctx, request, Answered)
-	if errors.Is(err, kerr.NotController) || timedOut(err) {
+	if errors.Is(err, kerr.NotController) || TimedOut(err) {
 		if late, failed := c.askBusyController(ctx, request()); failed == nil || Late(failed) {
 			resp, err = late, failed
 		}

@@ -237,7 +237,7 @@ func (c *Client) noteWorking(ctx context.Context, addr string) {
 func (c *Client) settle(a attempt, err error) {
 	v := c.cluster.Load()
 	_, wasNotSent := errors.AsType[notSentError](err)
-	wasGivenUp := timedOut(err) || errors.Is(err, context.Canceled)
+	wasGivenUp := TimedOut(err) || errors.Is(err, context.Canceled)
 	wasRejected := !wasGivenUp && time.Since(a.At) < stuckAfter/pingsPerLimit
 	wasAnswered := err == nil || Refused(err)
 	v.update(func(l *ledger) {

@@ -60,8 +60,12 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 			if known.Role != "" { // the majority may have ended with this node
 				w.zookeeper.answeredBrokers = time.Time{}
 			}
-			known.Error, known.Role = kclient.Reason(err), ""
+			if !w.quorum.excusesDelay(known, err, time.Now()) {
+				known.Error = kclient.Reason(err)
+			}
+			known.Role = ""
 		default:
+			delete(w.quorum.lateSince, address)
 			if c.Details == nil { // details were not requested
 				c.Details = known.Details
 			}
@@ -72,6 +76,22 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 			}
 		}
 	}
+}
+
+// excusesDelay reports whether a node that has just served is only late so far. Its state is then unknown. A busy computer delays several
+// probes at once, which must not look like a lost quorum.
+func (q *quorumState) excusesDelay(known *admin.Coordinator, err error, now time.Time) bool {
+	const mayBeLateFor = 3 * time.Second
+	if !kclient.TimedOut(err) {
+		return false
+	}
+	if q.lateSince == nil {
+		q.lateSince = map[string]time.Time{}
+	}
+	if known.Role != "" {
+		q.lateSince[known.Address] = now
+	}
+	return now.Sub(q.lateSince[known.Address]) < mayBeLateFor
 }
 
 // SetEnsemble sets the present connect string of a local cluster, which may have got more ZooKeeper nodes.

@@ -1,9 +1,11 @@
 package observe
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -74,4 +76,24 @@ func TestASecondReadingConfirmsALostMajority(t *testing.T) {
 	expect(admin.Healthy)
 	w.missQuorum(kclient.ErrNoController)
 	expect(admin.Degraded)
+}
+
+func TestLateZooKeeperNodesLoseTheQuorumOnlyIfTheyStaySilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(kclient.Config{Bootstrap: []string{"broker:9092"}, ZooKeeper: "a,b,c"})
+		w.zookeeper.isNamedByUser = false // these are all of its nodes
+		w.quorum.controller = 1
+		for address, role := range map[string]string{"a:2181": "leader", "b:2181": "follower", "c:2181": "follower"} {
+			w.applyCoordinator(address, admin.Coordinator{Address: address, Role: role, Answered: time.Now()}, nil)
+		}
+		for second := range 5 {
+			for _, address := range []string{"b:2181", "c:2181"} {
+				w.applyCoordinator(address, admin.Coordinator{}, silent(address, time.Second/2, context.DeadlineExceeded))
+			}
+			if got := w.snapshot(time.Now()).Failover(); (got.State == admin.FailoverLost) != (second >= 3) {
+				t.Errorf("after %d s: %+v", second, got)
+			}
+			time.Sleep(time.Second)
+		}
+	})
 }

@@ -86,7 +86,8 @@ type quorumState struct {
 	controllerEpoch int32
 	claimed         int32 // the controller according to brokers' metadata; in KRaft mode an arbitrary broker
 	coordinators    []admin.Coordinator
-	observers       []admin.Coordinator // KRaft only
+	observers       []admin.Coordinator  // KRaft only
+	lateSince       map[string]time.Time // the first timeout of each ZooKeeper node that had served
 
 	readAt   time.Time // of the last answer about the quorum that was not outdated
 	wasAsked bool      // the quorum was queried, successfully or not
