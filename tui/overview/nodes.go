@@ -54,7 +54,7 @@ func (s *Screen) fillNodes(d parts.Data) {
 		rows = append(rows, nodeRow(n, s.leaders[n.ID], mostLeads))
 	}
 	s.nodes.table.SetRows(rows, d.Now, d.Page)
-	s.usage = usage(nodes)
+	s.usage = usage(nodes, d.Snapshot)
 }
 
 // withFinding lets a finding replace the state of a node that looks well.
@@ -101,7 +101,7 @@ func nodeRow(n parts.Node, led leaders, mostLeads int) ui.Row {
 }
 
 // usage returns how much disk and memory the nodes use.
-func usage(nodes []parts.Node) (line ui.Line) {
+func usage(nodes []parts.Node, s *admin.Snapshot) (line ui.Line) {
 	var disk, memory int64
 	more := ""
 	for _, n := range nodes {
@@ -110,8 +110,12 @@ func usage(nodes []parts.Node) (line ui.Line) {
 			more = "+"
 		}
 	}
+	name := "disk"
+	if s != nil && slices.ContainsFunc(s.Topics, func(t *admin.Topic) bool { return t.Storage.Remote }) {
+		name = "local disk"
+	}
 	if disk > 0 {
-		line = line.Dim("   disk ").Text(human.Bytes(disk) + more)
+		line = line.Dim("   " + name + " ").Text(human.Bytes(disk) + more)
 	}
 	if memory > 0 {
 		line = line.Dim("   processes ").Text(human.Bytes(memory))

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -75,4 +76,12 @@ func TestAnEnlargedCardListsItsReplicasWithTheWorstFirst(t *testing.T) {
 	s.Update(data)
 	card := s.drawCard(uitest.Frame(data, data.Columns, 20), s.brokers[0], data.Columns, true)
 	uitest.Golden(t, "enlarged-card", themes.New(themes.Dark), data.Columns, 20, card)
+}
+
+func TestTheDiskOfATieredClusterIsOnlyItsLocalPart(t *testing.T) {
+	data := uitest.Healthy()
+	data.Snapshot.Topics[0].Storage.Remote = true
+	if screen := draw(watched(data), 160, 40); !strings.Contains(screen, "local disk") {
+		t.Error(screen)
+	}
 }
