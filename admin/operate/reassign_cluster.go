@@ -126,6 +126,7 @@ func (c reassignCluster) logDirsOf(ctx context.Context, broker int32, partitions
 		if d.ErrorCode == 0 {
 			dirs.Dirs = append(dirs.Dirs, readDir(d, dirs.Futures))
 		}
+		dirs.HasFailedDir = dirs.HasFailedDir || d.ErrorCode == kerr.KafkaStorageError.Code
 	}
 	slices.SortFunc(dirs.Dirs, func(a, b planner.Dir) int { return cmp.Compare(a.Path, b.Path) })
 	return dirs

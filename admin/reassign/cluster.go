@@ -87,6 +87,7 @@ type LogDirs struct {
 	Futures map[admin.TopicPartition]FutureReplica
 	// PausesRetention reports that the broker may lack the fix of KAFKA-19458.
 	PausesRetention bool
+	HasFailedDir    bool
 	Err             error
 }
 

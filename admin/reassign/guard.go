@@ -108,7 +108,7 @@ func (g *guard) judgeStart(r *Reassignment) bool {
 	r.From = p.Replicas
 	r.Leader = p.Leader
 	r.Dirs = g.locate(*r)
-	r.MayStall = p.Offline() || g.countLiveCopies(p, r.To) < len(r.To)
+	r.MayStall = p.Offline() || g.countLiveCopies(r.TopicPartition, r.To) < len(r.To)
 	if p.Size >= 0 {
 		r.Size = p.Size
 	}
@@ -157,6 +157,8 @@ func (g *guard) findRefusal(r result) (HarmKind, error) {
 			return Rejected, fmt.Errorf(text, admin.NodeName(id), r)
 		case g.Serves(id) && isNew && b.Retirement == admin.Leaving:
 			return Rejected, fmt.Errorf("%s is leaving, so it gets no replica of %s", admin.NodeName(id), r)
+		case r.inSync == 0 && g.isOnFailedDir(r.TopicPartition, id):
+			return LastCopy, fmt.Errorf("%s would depend on a failed log directory of %s: name another broker", r, admin.NodeName(id))
 		case g.Serves(id):
 		case isNew:
 			return Rejected, errors.New(describeAbsence(g.Snapshot, id))

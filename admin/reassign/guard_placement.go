@@ -24,8 +24,8 @@ func (g *guard) resultOf(r Reassignment, t *admin.Topic, p *admin.Partition) res
 	if !g.Strict {
 		after.needed = min(t.MinISR, len(r.To))
 	}
-	after.wasInSync = g.countLiveCopies(p, p.Replicas)
-	after.inSync = g.countLiveCopies(p, r.To)
+	after.wasInSync = g.countLiveCopies(r.TopicPartition, p.Replicas)
+	after.inSync = g.countLiveCopies(r.TopicPartition, r.To)
 	return after
 }
 
@@ -140,25 +140,36 @@ func (g *guard) judgeCancellation(o Ongoing) {
 	}
 	r := g.resultOf(Reassignment{TopicPartition: o.TopicPartition, From: p.Replicas, To: o.Origin()}, t, p)
 	g.After[o.TopicPartition] = Placement{Replicas: r.To, InSync: r.inSync}
-	deleted := slices.DeleteFunc(slices.Clone(o.Adding), func(id int32) bool { return !isComplete(p, id) })
+	g.Harms = append(g.Harms, r.harmOfCancellation()...)
+}
+
+// harmOfCancellation relies only on old replicas that are live and in the ISR. Without one, even an incomplete new replica may have the
+// last copy of its records.
+func (r result) harmOfCancellation() []Harm {
+	complete := slices.DeleteFunc(r.Removing(), func(id int32) bool { return !mayBeComplete(r.partition, id) })
+	begun := slices.DeleteFunc(r.Removing(), func(id int32) bool { return r.guard.isEmpty(r.TopicPartition, id) })
+	inSync := human.Plural(r.inSync, "replica")
 	switch {
-	case len(deleted) == 0 && g.Mode == admin.ModeKRaft && len(p.ISR) == 0 && p.Offline(): // Kafka 4 only lists eligible replicas
-		const text = "Kafka only cancels the move of %s when it has a leader: first start %s"
-		g.Harms = append(g.Harms, r.harm(Rejected, text, r, oneOf(r.To))...)
-	case len(deleted) == 0 && r.inSync < r.needed:
-		const text = "Without its move, %s keeps %s in sync, and writes with acks=all still fail: they need %d"
-		g.Harms = append(g.Harms, r.harm(StillRefuses, text, r, human.Plural(r.inSync, "replica"), r.needed)...)
-	case len(deleted) == 0:
-	case r.inSync == 0:
+	case r.inSync == 0 && len(complete) > 0:
 		const text = "A cancellation would delete the last copy of %s that is known to be in sync, on %s: first bring %s in sync"
-		g.Harms = append(g.Harms, r.harm(LastCopy, text, r, BrokerNames(deleted), oneOf(r.To))...)
+		return r.harm(LastCopy, text, r, BrokerNames(complete), oneOf(r.To))
+	case r.guard.Mode == admin.ModeKRaft && len(r.partition.ISR) == 0 && r.partition.Offline(): // Kafka 4 only lists eligible replicas
+		return r.harm(Rejected, "Kafka only cancels the move of %s safely when it has a leader: first start %s", r, oneOf(r.To))
+	case r.inSync == 0 && len(begun) > 0:
+		const text = "A cancellation would delete the records of %s on %s, and no old replica is live and in sync: first bring %s in sync"
+		return r.harm(LastCopy, text, r, BrokerNames(begun), oneOf(r.To))
+	case len(complete) == 0 && r.inSync < r.needed:
+		const text = "Without its move, %s keeps %s in sync, and writes with acks=all still fail: they need %d"
+		return r.harm(StillRefuses, text, r, inSync, r.needed)
+	case len(complete) == 0:
 	case r.inSync < r.needed:
 		const text = "After a cancellation, %s has %s in sync, and writes with acks=all fail: they need %d"
-		g.Harms = append(g.Harms, r.harm(BelowMinISR, text, r, human.Plural(r.inSync, "replica"), r.needed)...)
+		return r.harm(BelowMinISR, text, r, inSync, r.needed)
 	case r.inSync < len(r.To) && !r.knowsMinISR():
 		const text = "After a cancellation, %s has %s in sync, and it is unknown whether that is enough for its min.insync.replicas"
-		g.Harms = append(g.Harms, r.harm(UnknownMinISR, text, r, human.Plural(r.inSync, "replica"))...)
+		return r.harm(UnknownMinISR, text, r, inSync)
 	}
+	return nil
 }
 
 func oneOf(brokers []int32) string {

@@ -79,7 +79,9 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 		{"1 2 3!", "3", "", 1, "last_copy", 0},
 		{"1! 2! 3", "1,3", "", 1, "last_copy", 0},
 		{"1! 2! 3!", "", "3", 2, "last_copy", 0},
-		{"1! 2! 3", "1", "", 1, "still_refuses", 0},
+		{"1! 2! 3", "1", "", 1, "last_copy", 0},
+		{"1 2 3", "3", "1", 2, "last_copy", 0},
+		{"1 2 3", "1,3", "2", 3, "below_min_isr", 1},
 	} {
 		s := placed(c.brokers, "orders 3,2,1")
 		s.Topics[0].MinISR = c.minISR
@@ -101,6 +103,31 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 	hidden.Unread = map[string]string{admin.UnreadTopics: "denied"}
 	if got := kindsOf(Guard(State{Snapshot: hidden}, Change{Cancel: []Ongoing{ongoing}})); got != "last_copy" {
 		t.Errorf("a hidden topic: %q", got)
+	}
+}
+
+func TestOnlyAWorkingReplicaPermitsACancellation(t *testing.T) {
+	ongoing := Ongoing{TopicPartition: firstOrder, Replicas: ids("2,1"), Adding: ids("2"), Removing: ids("1")}
+	has := func(size int64) []planner.Dir {
+		return []planner.Dir{{Path: "/data", Sizes: map[admin.TopicPartition]int64{firstOrder: size}}}
+	}
+	for name, c := range map[string]struct {
+		isr, offline string
+		old, new     LogDirs
+		want         string
+	}{
+		"another directory has failed":  {"1,2", "", LogDirs{Dirs: has(9), HasFailedDir: true}, LogDirs{Dirs: has(9)}, ""},
+		"only the broker knows":         {"1,2", "", LogDirs{HasFailedDir: true}, LogDirs{Dirs: has(9)}, "last_copy"},
+		"the last member of the ISR":    {"1", "1", LogDirs{}, LogDirs{Dirs: has(8)}, "last_copy"},
+		"the new replica has no record": {"1", "1", LogDirs{}, LogDirs{Dirs: has(0)}, "still_refuses"},
+	} {
+		s := State{Snapshot: placed("1 2", "orders 2,1"), Dirs: map[int32]LogDirs{1: c.old, 2: c.new}}
+		s.Topics[0].MinISR = 1
+		s.Topics[0].Partitions[0].ISR = ids(c.isr)
+		s.Topics[0].Partitions[0].OfflineReplicas = ids(c.offline)
+		if got := kindsOf(Guard(s, Change{Cancel: []Ongoing{ongoing}})); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
 	}
 }
 

@@ -71,20 +71,38 @@ func (s State) dirsOf(broker int32) []planner.Dir {
 	return nil
 }
 
-// countLiveCopies counts the brokers that serve, and have all records of a partition or get them by a move.
-func (s State) countLiveCopies(p *admin.Partition, brokers []int32) (n int) {
+// countLiveCopies counts the brokers that have a live replica in the ISR, or that serve and get a replica by a move.
+func (s State) countLiveCopies(at admin.TopicPartition, brokers []int32) (n int) {
+	p, _ := s.Partition(at)
 	for _, id := range brokers {
-		if s.Serves(id) && (isComplete(p, id) || !slices.Contains(p.Replicas, id)) {
+		isInSync := (p.Opaque() || slices.Contains(p.ISR, id)) && !s.isOnFailedDir(at, id)
+		if s.Serves(id) && (isInSync || !slices.Contains(p.Replicas, id)) {
 			n++
 		}
 	}
 	return n
 }
 
-// isComplete reports whether a replica has all acknowledged records. An eligible one has them without being in the ISR (KIP-966).
-func isComplete(p *admin.Partition, broker int32) bool {
+// isOnFailedDir reports whether a running broker has lost its replica. The broker knows that before the controller does.
+func (s State) isOnFailedDir(at admin.TopicPartition, broker int32) bool {
+	p, _ := s.Partition(at)
+	dir, _ := s.Dirs[broker].find(at)
+	isUnlisted := s.Dirs[broker].HasFailedDir && dir == "" && slices.Contains(p.Replicas, broker)
+	return s.Serves(broker) && (isUnlisted || slices.Contains(p.OfflineReplicas, broker))
+}
+
+// mayBeComplete reports whether a replica may have all acknowledged records. That is a reason to keep it, but never to rely on it: an
+// eligible replica (KIP-966) can be on a failed directory, and a cancellation does not prefer it to a stale one.
+func mayBeComplete(p *admin.Partition, broker int32) bool {
 	isEligible := p.Eligible != nil && slices.Contains(p.Eligible.Replicas, broker)
 	return p.Opaque() || isEligible || slices.Contains(p.ISR, broker)
+}
+
+// isEmpty reports whether a broker is known to have no record of a partition.
+func (s State) isEmpty(at admin.TopicPartition, broker int32) bool {
+	dirs := s.Dirs[broker]
+	_, size := dirs.find(at)
+	return dirs.isKnown() && !dirs.HasFailedDir && size == 0
 }
 
 // troubledBrokers returns the brokers with replicas that are down or out of sync.
