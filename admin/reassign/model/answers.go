@@ -52,12 +52,18 @@ func (c *Cluster) controller() int32 {
 
 func (c *Cluster) view(p *Partition) admin.Partition {
 	seen := admin.Partition{ID: p.Partition, Leader: p.Leader, Replicas: p.Replicas, ISR: p.ISR, Adding: int32(len(p.Adding)), Size: -1}
-	if p.Leader >= 0 && c.Broker(p.Leader).IsUp {
+	seen.End = -1
+	if p.Leader >= 0 && c.Works(p, p.Leader) {
 		seen.Size = p.End
+		seen.End = p.End // a record has one byte
 	}
-	if c.hidesISR(p) {
-		seen.Eligible = &admin.Eligible{Replicas: p.ISR}
-		seen.ISR = nil
+	if len(p.Eligible) > 0 {
+		seen.Eligible = &admin.Eligible{Replicas: p.Eligible, LastLeader: -1}
+	}
+	for _, id := range p.Replicas {
+		if !c.IsOnline(p, id) {
+			seen.OfflineReplicas = append(seen.OfflineReplicas, id)
+		}
 	}
 	return seen
 }
@@ -74,6 +80,9 @@ func (c *Cluster) viewOfBroker(b *Broker) admin.Broker {
 		return seen
 	}
 	seen.LogBytes = 0
+	for _, dir := range b.FailedDirs {
+		seen.FailedDirs = append(seen.FailedDirs, dir.Path)
+	}
 	for _, dir := range c.LogDirs(b.ID, nil).Dirs {
 		seen.Dirs = append(seen.Dirs, dir.LogDir)
 		seen.LogBytes += dir.Bytes
@@ -120,7 +129,8 @@ func (c *Cluster) Reassignments() (all []reassign.Ongoing) {
 func (c *Cluster) LogDirs(broker int32, only []admin.TopicPartition) reassign.LogDirs {
 	b := c.Broker(broker)
 	answer := reassign.LogDirs{Futures: map[admin.TopicPartition]reassign.FutureReplica{}, PausesRetention: c.Version != KRaft44}
-	for _, dir := range b.Dirs {
+	answer.HasFailedDir = len(b.FailedDirs) > 0
+	for _, dir := range b.WorkingDirs() {
 		space := admin.LogDir{Total: dir.Disk.Total, Usable: max(0, dir.Disk.Total-c.Used(dir.Disk)), Cordoned: b.IsCordoned()}
 		seen := planner.Dir{LogDir: space, Path: dir.Path, Sizes: map[admin.TopicPartition]int64{}}
 		for _, p := range c.Partitions {

@@ -27,14 +27,14 @@ const fullSpeed = 6e6
 // LogManager.getOrCreateLog and nextLogDirs.
 func (c *Cluster) NextDir(broker int32, at admin.TopicPartition) *Dir {
 	b := c.Broker(broker)
-	if dir := b.preferredDirs[at]; dir != nil {
+	if dir := b.preferredDirs[at]; dir != nil && !slices.Contains(b.FailedDirs, dir) {
 		return dir
 	}
 	counts := map[*Dir]int{}
 	for _, p := range c.Partitions {
 		counts[p.Logs[broker].Dir]++
 	}
-	return slices.MinFunc(b.Dirs, func(x, y *Dir) int { return counts[x] - counts[y] })
+	return slices.MinFunc(b.WorkingDirs(), func(x, y *Dir) int { return counts[x] - counts[y] })
 }
 
 // AlterDir moves a replica to a directory, or notes the directory for its arrival. The present directory cancels a move:
@@ -46,6 +46,9 @@ func (c *Cluster) AlterDir(broker int32, at admin.TopicPartition, path string) e
 		return kerr.LogDirNotFound
 	}
 	p := c.Partition(at)
+	if slices.Contains(b.FailedDirs, b.Dirs[i]) || p != nil && slices.Contains(b.FailedDirs, p.Logs[broker].Dir) {
+		return kerr.KafkaStorageError
+	}
 	if p == nil || p.Logs[broker].Dir == nil {
 		b.preferredDirs[at] = b.Dirs[i]
 		return nil
@@ -70,6 +73,9 @@ func (c *Cluster) Tick() {
 				c.Drop(b.ID)
 			}
 		}
+		if b.IsUp {
+			c.ReportDirs(b.ID)
+		}
 	}
 	budget := quota{c, map[quotaKey]int64{}}
 	for t, p := range c.Partitions {
@@ -85,7 +91,7 @@ func (c *Cluster) Tick() {
 
 // write appends with acks=all. A follower in sync is never throttled, but its traffic counts: ReplicaManager.shouldLeaderThrottle.
 func (c *Cluster) write(t *Topic, p *Partition, budget quota) {
-	isDead := func(id int32) bool { return !c.Broker(id).IsUp }
+	isDead := func(id int32) bool { return !c.Works(p, id) }
 	if p.Writes == 0 || p.Leader < 0 || len(p.ISR) < min(t.MinISR, len(p.Replicas)) || slices.ContainsFunc(p.ISR, isDead) {
 		return
 	}
@@ -105,7 +111,7 @@ func (c *Cluster) write(t *Topic, p *Partition, budget quota) {
 
 func (c *Cluster) replicate(t *Topic, p *Partition, budget quota) {
 	for _, id := range p.Replicas {
-		if slices.Contains(p.ISR, id) || !c.Broker(id).Serves() {
+		if slices.Contains(p.ISR, id) || !c.Works(p, id) || !slices.Contains(p.Replicas, id) {
 			continue
 		}
 		log := p.Logs[id]
@@ -117,10 +123,9 @@ func (c *Cluster) replicate(t *Topic, p *Partition, budget quota) {
 		log.Size += budget.take(budget.keysOf(t, p, id), p.End-log.Size)
 		p.Logs[id] = log
 		if log.Size == p.End {
-			p.ISR = append(slices.Clone(p.ISR), id)
+			c.Join(p, id)
 		}
 	}
-	c.completeMove(p)
 }
 
 func (c *Cluster) copyWithin(p *Partition, budget quota) {
@@ -130,7 +135,9 @@ func (c *Cluster) copyWithin(p *Partition, budget quota) {
 			continue
 		}
 		log.FutureSize += budget.take([]quotaKey{{id, DirRate}}, log.Size-log.FutureSize)
-		if log.FutureSize >= log.Size {
+		if failed := c.Broker(id).FailedDirs; slices.Contains(failed, log.Dir) || slices.Contains(failed, log.Future) {
+			log = Log{Dir: log.Dir, Size: log.Size}
+		} else if log.FutureSize >= log.Size {
 			log = Log{Dir: log.Future, Size: log.Size}
 		}
 		p.Logs[id] = log

@@ -20,21 +20,22 @@ func (c *Cluster) Reassign(at admin.TopicPartition, target []int32) error {
 	case target == nil:
 		return c.cancel(p)
 	}
-	origin := p.Origin()
-	if c.Version == KRaft39 {
-		origin = p.Replicas // PartitionReassignmentReplicas takes all present replicas for the old ones
-	}
 	if c.Rejects(p, target) {
 		return kerr.InvalidReplicaAssignment
 	}
-	removing := Without(origin, target)
-	if c.Version != ZooKeeper39 { // it sorts them
-		slices.Sort(removing)
+	next := p.state()
+	adding, removing := Without(target, p.Origin()), Without(p.Origin(), target)
+	if c.Version != ZooKeeper39 { // a second move takes all present replicas for the old ones, and keeps a list that it does not fill
+		adding, removing = Without(target, p.Replicas), slices.Sorted(slices.Values(Without(p.Replicas, target)))
 	}
-	c.setReplicas(p, slices.Concat(target, removing))
-	p.Adding = Without(target, origin)
-	p.Removing = removing
-	c.completeMove(p)
+	next.replicas = slices.Concat(target, removing)
+	if len(adding) > 0 || c.Version == ZooKeeper39 {
+		next.adding = adding
+	}
+	if len(removing) > 0 || c.Version == ZooKeeper39 {
+		next.removing = removing
+	}
+	c.apply(p, next, false)
 	return nil
 }
 
@@ -63,55 +64,82 @@ func (c *Cluster) cancel(p *Partition) error {
 	if !p.IsMoving() {
 		return kerr.NoReassignmentInProgress
 	}
-	origin := p.Origin()
-	isUnclean := len(Without(p.ISR, p.Adding)) == 0 || c.hidesISR(p)
-	if isUnclean && c.Version != ZooKeeper39 {
-		if !c.Topic(p.Topic).AllowsUnclean {
+	next := state{replicas: p.Origin(), isr: Without(p.ISR, p.Adding)}
+	allowsUnclean := c.Topic(p.Topic).AllowsUnclean
+	if len(next.isr) == 0 && c.Version != ZooKeeper39 {
+		if !allowsUnclean {
 			return kerr.InvalidReplicaAssignment
 		}
-		p.ISR = origin[:1]
+		next.isr = next.replicas[:1]
 	}
-	p.Adding = nil
-	p.Removing = nil
-	c.setReplicas(p, origin)
+	c.apply(p, next, allowsUnclean)
 	return nil
 }
 
-// hidesISR reports whether the ISR is empty, because its last member is an eligible replica instead: KIP-966, and
-// PartitionChangeBuilder.maybePopulateTargetElr.
-func (c *Cluster) hidesISR(p *Partition) bool { return c.Version == KRaft44 && p.Leader < 0 }
+// state is what a request or an event wants for a partition.
+type state struct{ replicas, adding, removing, isr []int32 }
 
-// completeMove drops the old replicas when the move has ended.
+func (p *Partition) state() state { return state{p.Replicas, p.Adding, p.Removing, p.ISR} }
+
+// apply makes every change of a partition, in the order of PartitionChangeBuilder.build: it ends the move, updates the eligible replicas,
+// and elects a leader.
+func (c *Cluster) apply(p *Partition, next state, allowsUnclean bool) {
+	if c.isComplete(next) {
+		next = state{replicas: Without(next.replicas, next.removing), isr: Without(next.isr, next.removing)}
+	}
+	c.updateEligible(p, next.isr)
+	wasNew := p.Adding
+	formerISR := p.ISR
+	c.setReplicas(p, next.replicas)
+	p.Adding = next.adding
+	p.Removing = next.removing
+	p.ISR = next.isr
+	c.elect(p, allowsUnclean)
+	if len(p.ISR) == 0 && c.Version != KRaft44 { // the last member stays
+		p.ISR = Without(formerISR, Without(formerISR, p.Replicas))
+	}
+	if p.Leader >= 0 && p.Logs[p.Leader].Size < p.End {
+		c.Truncations = append(c.Truncations, Truncation{p.TopicPartition, p.End - p.Logs[p.Leader].Size, slices.Contains(wasNew, p.Leader)})
+		p.End = p.Logs[p.Leader].Size
+	}
+}
+
+// isComplete reports whether a move has ended.
 //
 // Up to 3.9, all remaining replicas must be in sync: KafkaController.isReassignmentComplete, and
 // PartitionReassignmentReplicas.maybeCompleteReassignment. In Kafka 4, the new ones suffice, unless the replication factor falls.
-func (c *Cluster) completeMove(p *Partition) {
-	target := p.Target()
-	needed := target
-	if c.Version == KRaft44 && len(p.Adding) >= len(p.Removing) {
-		needed = p.Adding
+func (c *Cluster) isComplete(s state) bool {
+	needed := Without(s.replicas, s.removing)
+	staying := Without(s.isr, s.removing)
+	if c.Version == KRaft44 && len(s.adding) >= len(s.removing) {
+		needed = s.adding
+	} else if c.Version == KRaft44 {
+		needed = append(needed, s.adding...)
 	}
-	if !p.IsMoving() || len(Without(needed, p.ISR)) > 0 || len(Without(p.ISR, p.Removing)) == 0 {
+	return len(s.adding)+len(s.removing) > 0 && len(staying) > 0 && len(Without(needed, staying)) == 0
+}
+
+// updateEligible notes the replicas that leave an ISR which is too small (KIP-966), even if the partition loses them. The controller
+// limits min ISR by the replicas of the topic's first partition: ReplicationControlManager.getTopicEffectiveMinIsr.
+func (c *Cluster) updateEligible(p *Partition, isr []int32) {
+	t := c.Topic(p.Topic)
+	if c.Version != KRaft44 || len(isr) >= min(t.MinISR, len(t.Partitions[0].Replicas)) {
+		p.Eligible = nil
 		return
 	}
-	p.Adding = nil
-	p.Removing = nil
-	c.setReplicas(p, target)
+	p.Eligible = Without(slices.Concat(Without(p.Eligible, p.ISR), p.ISR), isr)
 }
 
 // setReplicas deletes the logs of the other brokers, and notes if acknowledged records go with them.
 func (c *Cluster) setReplicas(p *Partition, replicas []int32) {
-	dropped := Without(p.Replicas, replicas)
 	wasWhole := p.hasWholeCopy()
-	p.Replicas = replicas
-	p.ISR = Without(p.ISR, dropped)
-	for _, id := range dropped {
+	for _, id := range Without(p.Replicas, replicas) {
 		delete(p.Logs, id)
 	}
+	p.Replicas = replicas
 	if wasWhole && !p.hasWholeCopy() {
 		c.Lost = append(c.Lost, p.TopicPartition)
 	}
-	c.elect(p)
 }
 
 func (p *Partition) hasWholeCopy() bool {
@@ -123,25 +151,60 @@ func (p *Partition) hasWholeCopy() bool {
 	return p.End == 0
 }
 
-// elect keeps a leader that can stay. Otherwise it chooses the first member in sync, or any member if the topic allows that:
-// PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection, and PartitionChangeBuilder.electAnyLeader.
-func (c *Cluster) elect(p *Partition) {
-	isMember := func(id int32) bool { return c.Broker(id).IsMember }
-	canLead := func(id int32) bool { return slices.Contains(p.ISR, id) && isMember(id) }
-	if p.Leader >= 0 && canLead(p.Leader) {
+// elect keeps a leader that can stay. Otherwise it chooses the first online replica that is in sync, or eligible while the ISR is empty.
+// An unclean election takes any: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection, and
+// PartitionChangeBuilder.electAnyLeader.
+func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
+	isOnline := func(id int32) bool { return c.IsOnline(p, id) }
+	canLead := func(id int32) bool {
+		return isOnline(id) && (slices.Contains(p.ISR, id) || len(p.ISR) == 0 && slices.Contains(p.Eligible, id))
+	}
+	if p.Leader >= 0 && slices.Contains(p.ISR, p.Leader) && isOnline(p.Leader) {
 		return
 	}
-	p.Leader = -1
-	if i := slices.IndexFunc(p.Replicas, canLead); i >= 0 {
-		p.Leader = p.Replicas[i]
-	} else if i := slices.IndexFunc(p.Replicas, isMember); i >= 0 && c.Topic(p.Topic).AllowsUnclean {
-		p.Leader = p.Replicas[i]
-		p.ISR = []int32{p.Leader}
-		p.End = p.Logs[p.Leader].Size
-		if p.Logs[p.Leader].Dir == nil {
-			p.Logs[p.Leader] = Log{Dir: c.NextDir(p.Leader, p.TopicPartition)}
+	i := slices.IndexFunc(p.Replicas, canLead)
+	if i < 0 && allowsUnclean {
+		if i = slices.IndexFunc(p.Replicas, isOnline); i >= 0 {
+			p.Eligible = nil
 		}
 	}
+	p.Leader = -1
+	if i < 0 {
+		return
+	}
+	p.Leader = p.Replicas[i]
+	if !slices.Contains(p.ISR, p.Leader) {
+		p.ISR = []int32{p.Leader}
+		p.Eligible = Without(p.Eligible, p.ISR)
+	}
+	if p.Logs[p.Leader].Dir == nil {
+		p.Logs[p.Leader] = Log{Dir: c.NextDir(p.Leader, p.TopicPartition)}
+	}
+}
+
+// IsOnline reports whether the controller takes a replica for usable: its broker is a member, and has not reported its directory.
+func (c *Cluster) IsOnline(p *Partition, id int32) bool {
+	return c.Broker(id).IsMember && !slices.Contains(c.Broker(id).reportedDirs, p.Logs[id].Dir)
+}
+
+// Works reports whether a replica really is usable. The controller learns of a failure later.
+func (c *Cluster) Works(p *Partition, id int32) bool {
+	return c.Broker(id).Serves() && !slices.Contains(c.Broker(id).FailedDirs, p.Logs[id].Dir)
+}
+
+// Join adds a follower to the ISR, as its leader requests when it has caught up.
+func (c *Cluster) Join(p *Partition, id int32) {
+	next := p.state()
+	next.isr = append(slices.Clone(p.ISR), id)
+	c.apply(p, next, false)
+}
+
+// takeOffline removes a replica from the ISR: ReplicaStateMachine.doRemoveReplicasFromIsr, and
+// ReplicationControlManager.generateLeaderAndIsrUpdates.
+func (c *Cluster) takeOffline(t *Topic, p *Partition, id int32) {
+	next := p.state()
+	next.isr = Without(p.ISR, []int32{id})
+	c.apply(p, next, t.AllowsUnclean)
 }
 
 // ElectPreferred makes the first replica lead.
@@ -150,7 +213,7 @@ func (c *Cluster) ElectPreferred(at admin.TopicPartition) error {
 	if p == nil {
 		return nil
 	}
-	if first := p.Replicas[0]; slices.Contains(p.ISR, first) && c.Broker(first).Serves() {
+	if first := p.Replicas[0]; slices.Contains(p.ISR, first) && c.Works(p, first) {
 		p.Leader = first
 		return nil
 	}
@@ -160,19 +223,39 @@ func (c *Cluster) ElectPreferred(at admin.TopicPartition) error {
 // Kill ends the process of a broker. It stays a member, and in each ISR, until its session ends.
 func (c *Cluster) Kill(id int32) { c.Broker(id).IsUp = false }
 
-// Drop ends the session of a dead broker. It leaves each ISR unless it is the last member:
-// ReplicaStateMachine.doRemoveReplicasFromIsr, and ReplicationControlManager.generateLeaderAndIsrUpdates.
+// Drop ends the session of a dead broker.
 func (c *Cluster) Drop(id int32) {
 	c.Broker(id).IsMember = false
-	for _, p := range c.Partitions {
-		if isr := Without(p.ISR, []int32{id}); len(isr) > 0 {
-			p.ISR = isr
+	for t, p := range c.Partitions {
+		if slices.Contains(p.ISR, id) {
+			c.takeOffline(t, p, id)
 		}
-		c.elect(p)
 	}
 }
 
-// Start lets a broker join again. It has forgotten the directories for new replicas: LogManager.preferredLogDirs is only in memory.
+// FailDir makes a log directory unusable until its broker restarts. The broker must have another one, because it would stop otherwise.
+func (c *Cluster) FailDir(id int32, dir *Dir) {
+	b := c.Broker(id)
+	b.FailedDirs = append(slices.Clone(b.FailedDirs), dir)
+}
+
+// ReportDirs informs the controller of a broker's failed directories: ReplicationControlManager.handleDirectoriesOffline, and
+// KafkaController.processLogDirEventNotification.
+func (c *Cluster) ReportDirs(id int32) {
+	b := c.Broker(id)
+	if len(b.reportedDirs) == len(b.FailedDirs) {
+		return
+	}
+	b.reportedDirs = b.FailedDirs
+	for t, p := range c.Partitions {
+		if slices.Contains(p.ISR, id) && !c.IsOnline(p, id) {
+			c.takeOffline(t, p, id)
+		}
+	}
+}
+
+// Start lets a broker join again, with repaired directories. It has forgotten the directories for new replicas:
+// LogManager.preferredLogDirs is only in memory.
 func (c *Cluster) Start(id int32) {
 	b := c.Broker(id)
 	if b.IsUp || b.IsRemoved {
@@ -186,8 +269,12 @@ func (c *Cluster) Start(id int32) {
 	b.IsRegistered = true
 	b.deadFor = 0
 	b.preferredDirs = map[admin.TopicPartition]*Dir{}
-	for _, p := range c.Partitions {
-		c.elect(p)
+	b.FailedDirs = nil
+	b.reportedDirs = nil
+	for t, p := range c.Partitions {
+		if p.Leader < 0 {
+			c.apply(p, p.state(), t.AllowsUnclean)
+		}
 	}
 }
 

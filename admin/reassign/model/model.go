@@ -1,9 +1,11 @@
 // Package model is a small model of Kafka's controller, disks and throttles, for the tests of package reassign.
 //
 // A [Cluster] answers the requests of an executor, and [Cluster.Tick] lets a second pass. It has no records, only the size of each log.
-// Each rule names its place in Apache's source, and cmd/dev/compare replays random requests on the model and on Apache's brokers.
+// Each rule names its place in Apache's source. A table of the decisions of Apache's KRaft controller checks them in package reassign, and
+// cmd/dev/compare replays random requests on the model and on Apache's brokers.
 //
 // Unlike Apache's brokers, the model deletes a removed replica at once, also on a broker that is down. Its throttles have no bursts.
+// A broker that dies loses no record, so it stays eligible.
 //
 // The package has no clock and no goroutine. A Cluster is not safe for concurrent use.
 package model
@@ -35,6 +37,15 @@ type Cluster struct {
 
 	// Lost has the partitions of which a request has deleted the last copy with all acknowledged records.
 	Lost []admin.TopicPartition
+	// Truncations has the elections of leaders that lacked acknowledged records.
+	Truncations []Truncation
+}
+
+// Truncation is the loss of records by an election.
+type Truncation struct {
+	admin.TopicPartition
+	Bytes  int64
+	IsMove bool // the leader was a new replica
 }
 
 // Broker is a process with log directories.
@@ -49,6 +60,9 @@ type Broker struct {
 	IsRegistered bool // in KRaft mode, also after that
 	IsRemoved    bool // with its files
 
+	FailedDirs []*Dir
+
+	reportedDirs  []*Dir // the failed ones that the controller knows
 	deadFor       int
 	preferredDirs map[admin.TopicPartition]*Dir
 }
@@ -76,6 +90,7 @@ type Topic struct {
 type Partition struct {
 	admin.TopicPartition
 	Replicas, Adding, Removing, ISR []int32
+	Eligible                        []int32
 	Leader                          int32
 	End                             int64 // the acknowledged bytes
 	Writes                          int64 // bytes per second
@@ -191,6 +206,11 @@ func (c *Cluster) Clone() *Cluster {
 		clone.Topics = append(clone.Topics, &topic)
 	}
 	return &clone
+}
+
+// WorkingDirs returns the directories that have not failed.
+func (b *Broker) WorkingDirs() []*Dir {
+	return slices.DeleteFunc(slices.Clone(b.Dirs), func(d *Dir) bool { return slices.Contains(b.FailedDirs, d) })
 }
 
 // IsCordoned reports whether all directories of the broker are cordoned. The model knows no other cordon.
