@@ -11,7 +11,7 @@ import (
 
 // LockFile is a lock that only one process has at a time. It ends with the process.
 //
-// Other locks use gofrs/flock. This one cannot, because a supervisor inherits the locked file from the command that starts it.
+// Most locks use gofrs/flock. This one cannot, because a supervisor inherits the locked file from the command that starts it.
 type LockFile struct{ *os.File }
 
 // TryLock creates a file with its folder, if they are missing, and locks it. It returns nil if another process has the

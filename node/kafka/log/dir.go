@@ -13,9 +13,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
-
-	"github.com/gofrs/flock"
 )
 
 // The files of a log directory that do not belong to a partition.
@@ -45,7 +44,7 @@ type Dir struct {
 	log   *slog.Logger
 	clean bool  // the last process closed it cleanly
 	epoch int64 // see [Dirs.Epoch]
-	lock  *flock.Flock
+	lock  *os.File
 	root  *os.Root // used to create, rename and remove folders; it prevents access outside of the directory
 
 	space    space
@@ -97,16 +96,17 @@ func (d *Dir) within(path string) string {
 	return name
 }
 
+// acquire takes two kinds of locks. Apache's brokers lock the file with fcntl, and earlier releases of kdrill only with flock.
 func (d *Dir) acquire() error {
-	l := flock.New(filepath.Join(d.path, lockFile), flock.SetFlag(os.O_RDWR|os.O_CREATE), flock.SetPermissions(0o644))
-	isLocked, err := l.TryLock()
-	if _, isUnopened := errors.AsType[*os.PathError](err); isUnopened {
+	path := filepath.Join(d.path, lockFile)
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
+	if err != nil {
 		return storage("open "+lockFile, err)
 	}
-	if !isLocked {
-		return fmt.Errorf("%w: another process holds %s: stop it first", ErrLocked, l.Path())
+	if syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil || !lockRecords(f) {
+		return errors.Join(fmt.Errorf("%w: another process holds %s: stop it first", ErrLocked, path), f.Close())
 	}
-	d.lock = l
+	d.lock = f
 	return nil
 }
 
