@@ -5,16 +5,18 @@ import "math"
 // disk sums up a broker's log directories for the choice between brokers.
 type disk struct {
 	*Disks
-	total, free int64   // of all directories; 0 if they are unknown
+	total, free int64   // of all file systems; 0 if they are unknown
+	minTotal    int64   // if all directories that may share a file system do so
 	cordoned    bool    // all directories are
 	rooms       []int64 // of each file system that takes replicas
 }
 
 func newDisk(broker int32, dirs []Dir, limit int) disk {
 	d := disk{Disks: NewDisks(broker, dirs, limit, Separate), cordoned: len(dirs) > 0}
+	d.total = d.size()
+	d.free = d.Free()
+	d.minTotal = NewDisks(broker, dirs, limit, Shared).size()
 	for _, dir := range dirs {
-		d.total += dir.Total
-		d.free += dir.Usable
 		d.cordoned = d.cordoned && dir.Cordoned
 	}
 	for _, f := range d.fileSystems {
@@ -23,6 +25,28 @@ func newDisk(broker int32, dirs []Dir, limit int) disk {
 		}
 	}
 	return d
+}
+
+// settleSizes decides the size of each broker whose directories may or may not share a file system.
+//
+// Such directories are nearly empty, so their numbers cannot decide it. But the brokers of a cluster are usually alike: the size that is
+// nearer to the mean of the certain ones counts. Without a certain one, the smaller size counts. A wrong guess only affects the shares,
+// because each batch checks the disk limit.
+func settleSizes(brokers []*broker) {
+	var sum, certain int64
+	for _, b := range brokers {
+		if b.disk.total > 0 && b.disk.total == b.disk.minTotal {
+			sum += b.disk.total
+			certain++
+		}
+	}
+	mean := sum / max(certain, 1)
+	for _, b := range brokers {
+		if d := &b.disk; d.total > d.minTotal && mean-d.minTotal <= d.total-mean {
+			d.free = int64(float64(d.free) * float64(d.minTotal) / float64(d.total))
+			d.total = d.minTotal
+		}
+	}
 }
 
 func (d *disk) isKnown() bool { return len(d.rooms) > 0 }

@@ -193,6 +193,31 @@ func (d *Disks) Reserve(at admin.TopicPartition, size int64, path string) (strin
 	return dir.Path, nil
 }
 
+// Grow counts further bytes of a reserved replica, and reports whether its file system stays below the limit.
+func (d *Disks) Grow(path string, bytes int64) bool {
+	i := slices.IndexFunc(d.dirs, func(dir *placedDir) bool { return path == "" || dir.Path == path })
+	if i < 0 || d.dirs[i].fileSystem == nil {
+		return true
+	}
+	d.dirs[i].fileSystem.arriving += bytes
+	return d.dirs[i].spare() >= 0
+}
+
+// Free returns the usable bytes. Like [Disks.size], it counts each file system once, and is 0 if they are unknown.
+func (d *Disks) Free() (bytes int64) {
+	for _, f := range d.fileSystems {
+		bytes += f.Usable
+	}
+	return bytes
+}
+
+func (d *Disks) size() (bytes int64) {
+	for _, f := range d.fileSystems {
+		bytes += f.Total
+	}
+	return bytes
+}
+
 // Peak returns how full the fullest growing file system gets, in percent, or -1 if no known one grows.
 func (d *Disks) Peak() int {
 	peak := -1

@@ -136,6 +136,7 @@ func (l *layout) addBrokers(s *admin.Snapshot) {
 			l.receivers = append(l.receivers, b)
 		}
 	}
+	settleSizes(l.brokers)
 }
 
 func (l *layout) addMissing(replicas []int32) {

@@ -221,3 +221,25 @@ func TestTheResultOfABalanceNeedsNoFurtherPlan(t *testing.T) {
 		}
 	}
 }
+
+func TestDirectoriesOnOneFileSystemCountOnce(t *testing.T) {
+	dir := func(usedGB, logsGB int64) Dir {
+		return Dir{LogDir: admin.LogDir{Total: 100e9, Usable: 100e9 - usedGB*1e9}, Bytes: logsGB * 1e9}
+	}
+	for name, c := range map[string]struct {
+		dirs, others []Dir
+		wantGB       int64
+	}{
+		"one disk":                   {[]Dir{dir(30, 20), dir(30, 10)}, []Dir{dir(30, 30)}, 100},
+		"two disks":                  {[]Dir{dir(20, 20), dir(10, 10)}, []Dir{dir(30, 30)}, 200},
+		"empty, beside one disk":     {[]Dir{dir(5, 0), dir(5, 0)}, []Dir{dir(30, 30)}, 100},
+		"empty, beside two disks":    {[]Dir{dir(5, 0), dir(5, 0)}, []Dir{dir(20, 20), dir(10, 10)}, 200},
+		"empty, beside other doubts": {[]Dir{dir(5, 0), dir(5, 0)}, []Dir{dir(5, 0), dir(5, 0), dir(5, 0)}, 100},
+	} {
+		brokers := []*broker{{disk: newDisk(1, c.dirs, 0)}, {disk: newDisk(2, c.others, 0)}}
+		settleSizes(brokers)
+		if got := brokers[0].disk.total / 1e9; got != c.wantGB {
+			t.Errorf("%s: %d GB, want %d", name, got, c.wantGB)
+		}
+	}
+}
