@@ -146,6 +146,17 @@ func planOfMoves(p *reassign.Preview, bound Mover) Plan {
 	return plan
 }
 
+// ChangesBesideMoves returns the changes of a plan with a preview that are not its moves.
+func (p Plan) ChangesBesideMoves() []Change {
+	isMove := map[Change]bool{}
+	for i, r := range p.Move.Moves {
+		for _, change := range changesOf(r, p.Move.Effects[i]) {
+			isMove[change] = true
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(p.Changes), func(change Change) bool { return isMove[change] })
+}
+
 func changesOf(r reassign.Reassignment, effect string) (all []Change) {
 	if !slices.Equal(r.From, r.To) {
 		all = []Change{{What: "replicas of " + r.String(), Before: admin.IDs(r.From), After: admin.IDs(r.To), Effect: effect}}

@@ -226,26 +226,40 @@ func (a *App) PrintPlan(plans ...operate.Plan) error {
 	if a.Output == "json" {
 		return a.PrintJSON(plans)
 	}
-	table := NewColumns("WHAT", "NOW", "THEN", "")
-	for _, plan := range plans {
-		for _, c := range plan.Changes {
-			table.Add(c.What, cmp.Or(c.Before, "-"), c.After, c.Effect)
-		}
+	if len(plans) == 1 && isLongMove(plans[0]) && IsTerminal(a.Out) {
+		a.printLongMove(plans[0])
+		return nil
 	}
-	if len(table.rows) > 0 {
-		table.Print(a.Out)
+	var changes []operate.Change
+	for _, plan := range plans {
+		changes = append(changes, plan.Changes...)
+	}
+	if len(changes) > 0 {
+		changesTable(changes).Print(a.Out)
 	} else {
 		fmt.Fprintln(a.Out, "nothing would change")
 	}
 	for _, plan := range plans {
-		if len(plan.Brokers) > 0 {
-			printBrokerChanges(a.Out, plan.Brokers)
-		}
-		if plan.Cost != "" && len(plan.Changes)+len(plan.Brokers) > 0 {
-			fmt.Fprintln(a.Out, a.Advice(plan.Cost))
-		}
+		a.printConsequences(plan)
 	}
 	return nil
+}
+
+func changesTable(changes []operate.Change) *Columns {
+	table := NewColumns("WHAT", "NOW", "THEN", "")
+	for _, c := range changes {
+		table.Add(c.What, cmp.Or(c.Before, "-"), c.After, c.Effect)
+	}
+	return table
+}
+
+func (a *App) printConsequences(plan operate.Plan) {
+	if len(plan.Brokers) > 0 {
+		printBrokerChanges(a.Out, plan.Brokers)
+	}
+	if plan.Cost != "" && len(plan.Changes)+len(plan.Brokers) > 0 {
+		fmt.Fprintln(a.Out, a.Advice(plan.Cost))
+	}
 }
 
 // printBrokerChanges prints each broker before and after a move.
