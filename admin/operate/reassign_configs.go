@@ -16,15 +16,16 @@ import (
 
 // This file has the requests of [reassignCluster] for throttles and retirements.
 
-func (c reassignCluster) TopicConfigs(ctx context.Context, names ...string) (map[string]reassign.Configs, error) {
-	m, err := c.client.Metadata(ctx)
-	if err != nil {
-		return nil, err
-	}
-	var topics []string
-	for _, t := range m.Topics {
-		if t.Topic != nil {
-			topics = append(topics, *t.Topic)
+func (c reassignCluster) TopicConfigs(ctx context.Context, topics []string, names ...string) (map[string]reassign.Configs, error) {
+	if topics == nil {
+		m, err := c.client.Metadata(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, t := range m.Topics {
+			if t.Topic != nil {
+				topics = append(topics, *t.Topic)
+			}
 		}
 	}
 	all := map[string]reassign.Configs{}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 	"kdrill/internal/sleep"
@@ -66,7 +67,14 @@ func (o Cancellation) accepts() func(Harm) bool {
 
 // trackForCancellation does without a plan whose file is damaged, because the moves may be what harms the cluster.
 func (e Executor) trackForCancellation(ctx context.Context, o Cancellation) (*tracker, error) {
-	plan, err := e.openPlanStore(ctx)
+	var plan *planStore
+	var err error
+	_ = outlastElection(ctx, func(ctx context.Context) error { // err has the last failure
+		if plan, err = e.openPlanStore(ctx); plan != nil {
+			return nil
+		}
+		return err
+	})
 	switch {
 	case plan == nil:
 		return nil, err
@@ -76,7 +84,18 @@ func (e Executor) trackForCancellation(ctx context.Context, o Cancellation) (*tr
 		plan = &planStore{key: plan.key, damage: err}
 	}
 	t := &tracker{Executor: e, plan: plan}
-	return t, t.poll(ctx)
+	return t, outlastElection(ctx, t.poll)
+}
+
+// outlastElection repeats a reading while the cluster may be electing a controller.
+func outlastElection(ctx context.Context, read func(context.Context) error) error {
+	for began := time.Now(); ; {
+		err := read(ctx)
+		isLasting := timeoutAfter(err) < failureTimeout || kclient.Withheld(err)
+		if err == nil || isLasting || time.Since(began) > silenceTimeout || sleep.For(ctx, time.Second) != nil {
+			return err
+		}
+	}
 }
 
 // PreviewCancellation changes nothing.
@@ -96,9 +115,11 @@ func (t *tracker) previewCancellation(ctx context.Context, o Cancellation) (*Can
 	if !o.OnlyPlan {
 		p.Moves = append(p.Moves, t.others...)
 	}
-	_, outcome, err := t.judgeCancellations(ctx, p.Moves)
-	p.Harms = outcome.Harms
-	return p, err
+	return p, outlastElection(ctx, func(ctx context.Context) error {
+		_, outcome, err := t.judgeCancellations(ctx, p.Moves)
+		p.Harms = outcome.Harms
+		return err
+	})
 }
 
 func (t *tracker) describeDamage() string {
@@ -108,7 +129,8 @@ func (t *tracker) describeDamage() string {
 	return fmt.Sprintf("The stored plan cannot be read: %v.", t.plan.damage)
 }
 
-// judgeCancellations reads only the topics of the moves, to spare a cluster that may be sick.
+// judgeCancellations reads only the topics of the moves, to spare a cluster that may be sick. It reads the directories
+// last, because brokers know of their failure before the controller.
 func (t *tracker) judgeCancellations(ctx context.Context, moves []Ongoing) (s State, outcome Outcome, err error) {
 	s = State{Snapshot: &admin.Snapshot{}, Dirs: t.dirs, readAt: time.Now()}
 	partitions := map[admin.TopicPartition]bool{}
@@ -121,8 +143,21 @@ func (t *tracker) judgeCancellations(ctx context.Context, moves []Ongoing) (s St
 		if s.Snapshot, err = t.Cluster.Snapshot(ctx, admin.Interest{EachBroker: true, Only: topicsOf(partitions)}); err != nil {
 			return s, outcome, fmt.Errorf("could not check which replicas are in sync: %w", err)
 		}
+		s.Dirs = t.Cluster.LogDirs(ctx, replicasByBroker(moves, s.Serves))
 	}
 	return s, Guard(s, Change{Cancel: moves}), nil
+}
+
+func replicasByBroker(moves []Ongoing, serves func(int32) bool) map[int32][]admin.TopicPartition {
+	all := map[int32][]admin.TopicPartition{}
+	for _, o := range moves {
+		for _, id := range o.Replicas {
+			if serves(id) {
+				all[id] = append(all[id], o.TopicPartition)
+			}
+		}
+	}
+	return all
 }
 
 // cancelled is the result of [tracker.cancelSafely].
@@ -206,6 +241,7 @@ func (e Executor) Cancel(ctx context.Context, o Cancellation) (string, error) {
 		return "", err
 	}
 	before := t.progress()
+	before.State = t.plan.State // the file counts, also if another tool has cancelled a move
 	selected := t.selectForCancellation(o)
 	closing := t.closePlan()
 	c, err := t.cancelSafely(ctx, selected, o.accepts())
@@ -219,7 +255,7 @@ func (e Executor) Cancel(ctx context.Context, o Cancellation) (string, error) {
 		return "", withSentences(fmt.Errorf("cancel moves: %w", err), text, next)
 	}
 	removal := ThrottleRemoval{topics: topicsOf(c.sent), OnlyNoted: o.OnlyPlan || before.State.IsOpen() && len(before.Others) == 0}
-	throttle := t.removeAfterCancellation(ctx, removal)
+	throttle := t.removeAfterCancellation(ctx, removal, c)
 	return o.conclude(before, c, text, throttle, closing)
 }
 
@@ -254,7 +290,9 @@ func (t *tracker) selectForCancellation(o Cancellation) func() []Ongoing {
 
 // closePlan keeps further batches from beginning.
 func (t *tracker) closePlan() error {
-	isUnfinished := func(p *storedPlan) bool { return p.State.IsOpen() || p.State == PlanSent && !p.IsVerified }
+	isUnfinished := func(p *storedPlan) bool {
+		return p.State.IsOpen() || p.State == PlanSent && !p.IsVerified || p.isCancelledByOthers()
+	}
 	if !isUnfinished(&t.plan.storedPlan) {
 		return nil
 	}
@@ -328,11 +366,19 @@ type throttleResult struct {
 	err  error
 }
 
-func (t *tracker) removeAfterCancellation(ctx context.Context, removal ThrottleRemoval) throttleResult {
+func (t *tracker) removeAfterCancellation(ctx context.Context, removal ThrottleRemoval, c cancelled) throttleResult {
 	removal.topics = append([]string{}, removal.topics...)
 	removal.ignoresDamage = true
 	removed, err := t.RemoveThrottles(ctx, removal)
-	return throttleResult{removed.describePostponed(), err}
+	if err != nil {
+		return throttleResult{err: err}
+	}
+	text := removed.DescribeRest()
+	hasDirs := func(o Ongoing) bool { return len(o.Dirs) > 0 }
+	if slices.ContainsFunc(slices.Collect(maps.Values(c.sent)), hasDirs) {
+		text = sentences(text, t.describeDirRates(ctx, removed))
+	}
+	return throttleResult{text: text}
 }
 
 // NothingToCancel is the result of a [Cancellation] on a cluster without moves.

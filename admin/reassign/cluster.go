@@ -42,8 +42,8 @@ type Cluster interface {
 	// AwaitReplicas waits for a moment until each broker reports these replicas, because the next command may ask any of them.
 	AwaitReplicas(ctx context.Context, replicas map[admin.TopicPartition][]int32)
 
-	// TopicConfigs returns configs of all topics whose configs can be read. A config that is not set is empty.
-	TopicConfigs(ctx context.Context, names ...string) (map[string]Configs, error)
+	// TopicConfigs returns configs of some topics, or of all for nil, if they can be read. A config that is not set is empty.
+	TopicConfigs(ctx context.Context, topics []string, names ...string) (map[string]Configs, error)
 	// SetTopicConfigs removes the configs that are empty, as SetBrokerConfigs does.
 	SetTopicConfigs(ctx context.Context, topics map[string]Configs) error
 	BrokerConfigs(ctx context.Context, broker int32, names ...string) (map[string]BrokerConfig, error)

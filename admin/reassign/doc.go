@@ -9,7 +9,10 @@
 //   - A plan is done when a new reading shows what the user asked for.
 //   - A partition keeps its throttle while it moves, and an error names what is left.
 //
-// The tests check these rules in virtual time, against a model of Kafka with seeded faults.
+// While a batch moves, a run also watches its disks, its throttle and the ends of its partitions.
+//
+// The tests check these rules in virtual time, against a model of Kafka with seeded faults, and against the decisions of Apache's
+// controller.
 //
 // An Executor holds no state, and may be used on any goroutine. Processes share a plan through its file and a lock.
 package reassign

@@ -83,8 +83,13 @@ func (t *tracker) describeNotedThrottle() string {
 	return fmt.Sprintf("The throttle remains on %s: %s", where, verifyRemoves)
 }
 
+const afterForeignCancellation = "kdrill topic move --continue repeats the cancelled moves, --back restores the old placement, " +
+	"and --cancel forgets the plan."
+
 func (r *run) describeNext() string {
 	switch {
+	case r.plan.isCancelledByOthers():
+		return "The plan is cancelled: " + afterForeignCancellation
 	case r.plan.State == PlanCancelled && len(r.own) > 0:
 		return "kdrill topic move --cancel says why they continue."
 	case r.plan.State == PlanCancelled:

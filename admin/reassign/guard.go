@@ -28,6 +28,8 @@ type Outcome struct {
 	// PeakDisk has the percentage of each growing broker's fullest directory, if all new replicas arrive before an old one is deleted.
 	PeakDisk map[int32]int
 	Harms    []Harm
+
+	disks map[int32]*planner.Disks
 }
 
 // Placement is the replicas of a partition.
@@ -38,8 +40,9 @@ type Placement struct {
 
 // Guard returns the consequences of a change. It is a pure function, and the only place that judges a change of replicas.
 func Guard(s State, c Change) Outcome {
-	g := guard{State: s, change: c, disks: map[int32]*planner.Disks{}, isMoving: map[admin.TopicPartition]bool{}}
+	g := guard{State: s, change: c, isMoving: map[admin.TopicPartition]bool{}}
 	g.Outcome = Outcome{Start: slices.Clone(c.Start), After: map[admin.TopicPartition]Placement{}, PeakDisk: map[int32]int{}}
+	g.disks = map[int32]*planner.Disks{}
 	g.hasRacks = slices.ContainsFunc(s.Brokers, func(b admin.Broker) bool { return b.Rack != "" })
 	for _, o := range s.Ongoing {
 		g.isMoving[o.TopicPartition] = true
@@ -88,7 +91,6 @@ type guard struct {
 	Outcome
 
 	change   Change
-	disks    map[int32]*planner.Disks
 	isMoving map[admin.TopicPartition]bool
 	hasRacks bool
 }
@@ -167,6 +169,11 @@ func (g *guard) findRefusal(r result) (HarmKind, error) {
 		case g.IsSilent(id) && r.reliesOn(id):
 			return SilentBroker, fmt.Errorf("%s would depend on a broker that may be dead: %w", r, notServing(g.Snapshot, id))
 		}
+	}
+	if g.AllowsUnclean[r.Topic] && r.wasInSync == 0 && len(r.Adding()) > 0 {
+		const text = "%s has no live replica in sync and allows unclean elections, so Kafka would elect an empty new replica: " +
+			"first start %s, or set %s=false"
+		return LastCopy, fmt.Errorf(text, r, oneOf(r.From), uncleanConfig)
 	}
 	return "", nil
 }

@@ -34,12 +34,21 @@ func (r result) harm(kind HarmKind, format string, args ...any) []Harm {
 }
 
 func (r result) harms() []Harm {
-	return slices.Concat(r.harmToWrites(), r.harmToFactor(), r.harmToSpare(), r.harmToRacks(), r.harmOfStall())
+	return slices.Concat(r.harmOfElection(), r.harmToStaleCopies(), r.harmToWrites(), r.harmToFactor(), r.harmToSpare(), r.harmToRacks(), r.harmOfStall())
 }
 
 func (r result) shrinks() bool { return len(r.To) < len(r.From) }
 
 func (r result) knowsMinISR() bool { return r.minISR > 0 && !r.partition.Opaque() }
+
+// harmToStaleCopies knows that the last member of an ISR stays in it while it is down, so that a move to it ends at once.
+func (r result) harmToStaleCopies() []Harm {
+	if r.inSync > 0 || len(r.Removing()) == 0 || len(without(r.To, r.partition.ISR)) > 0 {
+		return nil
+	}
+	const text = "The move of %s deletes its replicas on %s at once: all its records are lost if %s does not return"
+	return r.harm(OnlyDeadCopy, text, r, BrokerNames(r.Removing()), BrokerNames(r.To))
+}
 
 // harmToWrites needs no further failure.
 func (r result) harmToWrites() []Harm {
@@ -148,6 +157,7 @@ func (g *guard) judgeCancellation(o Ongoing) {
 func (r result) harmOfCancellation() []Harm {
 	complete := slices.DeleteFunc(r.Removing(), func(id int32) bool { return !mayBeComplete(r.partition, id) })
 	begun := slices.DeleteFunc(r.Removing(), func(id int32) bool { return r.guard.isEmpty(r.TopicPartition, id) })
+	isStale := func(id int32) bool { return r.guard.Serves(id) && !r.guard.isOnFailedDir(r.TopicPartition, id) } // while none is in sync
 	inSync := human.Plural(r.inSync, "replica")
 	switch {
 	case r.inSync == 0 && len(complete) > 0:
@@ -158,6 +168,8 @@ func (r result) harmOfCancellation() []Harm {
 	case r.inSync == 0 && len(begun) > 0:
 		const text = "A cancellation would delete the records of %s on %s, and no old replica is live and in sync: first bring %s in sync"
 		return r.harm(LastCopy, text, r, BrokerNames(begun), oneOf(r.To))
+	case r.inSync == 0 && slices.ContainsFunc(r.To, isStale):
+		return r.harm(LastCopy, "A cancellation could elect a replica of %s that is out of sync: first bring %s in sync", r, oneOf(r.To))
 	case len(complete) == 0 && r.inSync < r.needed:
 		const text = "Without its move, %s keeps %s in sync, and writes with acks=all still fail: they need %d"
 		return r.harm(StillRefuses, text, r, inSync, r.needed)

@@ -39,6 +39,15 @@ func TestTheGuardNamesTheHarmOfAMove(t *testing.T) {
 		{"1 2 3!", "1,2,3", "1,3", same, "below_min_isr fewer_replicas no_spare may_stall"},
 		{"1 2 3! 4", "1,2,3", "1,4,3", same, "may_stall"},
 		{"1 2!", "1,2", "2", same, "last_copy"},
+		{
+			"1 2!", "1,2", "2", func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = ids("2") },
+			"only_dead_copy below_min_isr fewer_replicas no_spare may_stall",
+		},
+		{"1 2 3 4", "1,2,3", "1,4,3", func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = ids("1,2") }, "may_stall"},
+		{
+			"1 2 3 4", "1,2,3,4", "1,2,4", func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = ids("1,2,3") },
+			"fewer_in_sync fewer_replicas may_stall",
+		},
 		{"1 2", "1,2", "2", silent, "last_copy"},
 		{"1 2 3", "1,2,3", "1,2", silent, "silent_broker"},
 		{"1 2!", "1", "2", same, "rejected"},
@@ -99,10 +108,34 @@ func TestTheGuardNamesTheHarmOfACancellation(t *testing.T) {
 	if got := kindsOf(Guard(State{Snapshot: offline}, Change{Cancel: []Ongoing{ongoing}})); got != "rejected" {
 		t.Errorf("an empty ISR: %q", got)
 	}
+	replaced := placed("1 2 3 4", "orders 4,3,2,1")
+	if got := kindsOf(Guard(State{Snapshot: replaced}, Change{Cancel: []Ongoing{ongoing}})); got != "outdated" {
+		t.Errorf("a move that was replaced since the controller listed it: %q", got)
+	}
 	hidden := placed("1 2 3")
 	hidden.Unread = map[string]string{admin.UnreadTopics: "denied"}
 	if got := kindsOf(Guard(State{Snapshot: hidden}, Change{Cancel: []Ongoing{ongoing}})); got != "last_copy" {
 		t.Errorf("a hidden topic: %q", got)
+	}
+}
+
+func TestTheGuardNamesUncleanElections(t *testing.T) {
+	for _, c := range []struct {
+		brokers, from, to string
+		allows            map[string]bool
+		want              string
+	}{
+		{"1 2", "1", "2", map[string]bool{"orders": false}, ""},
+		{"1 2 3", "1,2", "1,3", map[string]bool{"orders": true}, "unclean_election"},
+		{"1 2", "1,2", "2,1", map[string]bool{"orders": true}, ""},
+		{"1! 2", "1", "2", map[string]bool{"orders": true}, "last_copy"},
+		{"1 2", "1", "2", map[string]bool{}, "unclean_election"},
+	} {
+		s := State{Snapshot: placed(c.brokers, "orders "+c.from), AllowsUnclean: c.allows}
+		move := Reassignment{TopicPartition: firstOrder, From: ids(c.from), To: ids(c.to)}
+		if got := kindsOf(Guard(s, Change{Start: []Reassignment{move}})); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
 	}
 }
 

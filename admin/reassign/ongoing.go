@@ -19,6 +19,7 @@ type Ongoing struct {
 	Dirs     []DirMove `json:"log_dirs,omitempty"`
 	Left     int64     `json:"left"` // bytes that are still to be copied, -1 unknown
 
+	size         int64           // of the largest old replica, -1 unknown
 	copied       map[int32]int64 // bytes on each new broker
 	copiedWithin int64           // bytes in the future directories
 }
@@ -133,6 +134,7 @@ func (o *Ongoing) measure(dirs map[int32]LogDirs) {
 			whole = max(whole, size)
 		}
 	}
+	o.size = whole
 	o.Left = 0
 	o.copied = map[int32]int64{}
 	for _, id := range o.Adding {

@@ -121,13 +121,14 @@ func (o Request) Preview(s State) (*Preview, error) {
 	moves = withRisks(outcome)
 	e := estimateBatches(o.batches(moves), o.Throttle)
 	p := newPreview(moves, e)
-	p.Brokers = planBrokers(s.Snapshot, placed.Brokers, outcome)
+	growth := o.warnOfGrowth(outcome.addGrowth(e.seconds))
+	p.Brokers = planBrokers(s, placed.Brokers, outcome)
 	p.harms = outcome.Harms
 	p.excused = s.troubledBrokers()
 	p.Facts = []string{fmt.Sprint(p.excused)}
 	if len(moves) > 0 {
 		p.Summary = sentences(describeCopies(moves), e.String())
-		p.judge(s, outcome.Harms)
+		p.judge(s, outcome.Harms, growth)
 		p.add(CheckNote, o.noteSharing(s, moves), o.noteOneLeader(moves))
 	}
 	p.add(CheckNote, placed.Notes...)
@@ -198,7 +199,7 @@ func withRisks(outcome Outcome) []Reassignment {
 }
 
 // judge names the harm of the moves, or its absence.
-func (p *Preview) judge(s State, harms []Harm) {
+func (p *Preview) judge(s State, harms []Harm, growth string) {
 	for i, r := range p.Moves {
 		p.Effects[i] = r.effect(s.Snapshot)
 	}
@@ -207,8 +208,11 @@ func (p *Preview) judge(s State, harms []Harm) {
 	if !slices.ContainsFunc(harms, func(h Harm) bool { return h.Kind == FewerRacks }) {
 		p.check(CheckOK, checkRacks(s, p.Moves))
 	}
-	p.check(CheckOK, checkDisks(p.Brokers))
-	if risky == "" {
+	p.add(CheckRisk, growth)
+	if growth == "" {
+		p.check(CheckOK, checkDisks(p.Brokers))
+	}
+	if risky+growth == "" {
 		p.add(CheckOK, "Clients are not interrupted.")
 	}
 	if len(p.excused) > 0 {
@@ -240,7 +244,7 @@ func (r Reassignment) effect(s *admin.Snapshot) string {
 	return ""
 }
 
-func planBrokers(s *admin.Snapshot, changes []planner.BrokerChange, outcome Outcome) (all []BrokerPlan) {
+func planBrokers(s State, changes []planner.BrokerChange, outcome Outcome) (all []BrokerPlan) {
 	arriving := map[int32]int64{}
 	leaving := map[int32]int64{}
 	for _, r := range outcome.Start {
@@ -251,7 +255,8 @@ func planBrokers(s *admin.Snapshot, changes []planner.BrokerChange, outcome Outc
 		if peak, grows := outcome.PeakDisk[change.ID]; grows && change.PeakDisk >= 0 {
 			change.PeakDisk = max(change.PeakDisk, peak)
 		}
-		all = append(all, BrokerPlan{change, freeBytes(s, change.ID), arriving[change.ID], leaving[change.ID]})
+		free := planner.NewDisks(change.ID, s.dirsOf(change.ID), 0, planner.Separate).Free()
+		all = append(all, BrokerPlan{change, cmp.Or(free, -1), arriving[change.ID], leaving[change.ID]})
 	}
 	return all
 }
@@ -260,15 +265,6 @@ func addTo(sums map[int32]int64, brokers []int32, bytes int64) {
 	for _, id := range brokers {
 		sums[id] += max(bytes, 0)
 	}
-}
-
-func freeBytes(s *admin.Snapshot, broker int32) (free int64) {
-	if b, found := s.Broker(broker); found {
-		for _, dir := range b.Dirs {
-			free += dir.Usable
-		}
-	}
-	return cmp.Or(free, -1)
 }
 
 // checkRacks returns "" unless all brokers have racks, and all partitions keep their number.

@@ -23,11 +23,16 @@ type Progress struct {
 	HasRunner bool      `json:"has_runner"`      // a kdrill on this computer runs the plan
 	Hold      string    `json:"hold,omitempty"`  // what the plan waits for
 	Notice    string    `json:"notice,omitempty"`
-	Throttle  int64     `json:"throttle"` // 0 for none
+	Throttle  int64     `json:"planned_throttle"` // the user's limit, 0 for none
 	DiskLimit int       `json:"disk_limit,omitempty"`
 	Retires   []int32   `json:"retires,omitempty"` // brokers that are to leave afterwards
 
 	MovesPerBroker int `json:"moves_per_broker,omitempty"`
+	// ThrottleInForce is the highest rate that the brokers report for the running copies: 0 if a list or rate is missing, and -1 if it is
+	// unknown. Without a running copy, it is Throttle.
+	ThrottleInForce int64 `json:"throttle"`
+	// MayRepeat reports that another tool has cancelled the plan, so that --continue repeats its moves.
+	MayRepeat bool `json:"may_repeat,omitempty"`
 
 	Done    int     `json:"moves_done"`
 	Copying int     `json:"moves_copying"`
@@ -117,6 +122,7 @@ func (e Executor) Progress(ctx context.Context) (Progress, error) {
 	if err != nil {
 		return Progress{}, err
 	}
+	t.readThrottle(ctx)
 	p := t.progress()
 	if p.Hold == "" && !p.HasRunner && t.isStalled(rateWindow) { // a runner has watched for longer
 		p.Hold = "nothing was copied in the last " + human.Age(rateWindow)
@@ -137,7 +143,11 @@ func (e Executor) Watch(ctx context.Context, report func(Progress) bool) error {
 
 func (t *tracker) watch(ctx context.Context, report func(Progress) bool) error {
 	for heard := time.Now(); ctx.Err() == nil; t.rest(ctx) {
-		switch err := t.poll(ctx); {
+		err := t.poll(ctx)
+		if err == nil {
+			t.readThrottle(ctx)
+		}
+		switch {
 		case err == nil && !report(t.progress()):
 			return nil
 		case err == nil:
@@ -246,7 +256,15 @@ func (t *tracker) progress() Progress {
 	}
 	p.count()
 	p.Brokers = t.brokerProgress(p.Copying > 0)
+	throttle := t.throttleInForce()
+	p.ThrottleInForce = throttle.rate
+	if throttle.gap != "" && !p.HasRunner {
+		p.Notice = throttle.gap + ": kdrill topic move --continue sets it again."
+	}
 	switch {
+	case plan.isCancelledByOthers(), p.State == PlanRunning && !p.HasRunner && t.hasCancelledMove():
+		p.State = PlanCancelled
+		p.MayRepeat = true
 	case p.State == PlanRunning && !p.HasRunner:
 		p.State = PlanInterrupted
 	case p.State == PlanRunning:

@@ -44,6 +44,8 @@ type run struct {
 
 	reading      *State                                // of the preview, until the first batch has used it
 	batch        map[admin.TopicPartition]Reassignment // the moves that have begun, until their end is confirmed
+	note         batchNote                             // the same, for a later run
+	withdrawn    map[admin.TopicPartition]bool         // the moves of the batch that this run has cancelled
 	unconfirmed  []Reassignment                        // sent, but neither confirmed nor followed by a reading
 	batches      int                                   // that may have begun
 	extensions   int                                   // of the plan, by new partitions
@@ -52,12 +54,15 @@ type run struct {
 	checkedAt    time.Time                             // for that batch
 	isFinishHeld bool                                  // the plan's extension waits
 	shownHold    string
+	shownAt      time.Time
+	endsAt       time.Time // when the ends of the batch were last read
+	disksAt      time.Time // when a new reading last checked the disks of the batch
+	overflow     string    // a sentence if a move fills a disk, and cannot be cancelled
 
-	isThrottled bool      // a throttle may have to be removed
-	rate        int64     // that this run has set for the batch
-	postponed   string    // sentences about what its last removal has left
-	rateAt      time.Time // when that was set or checked
-	withoutRate []int32   // see [throttlePlan.absent]
+	isThrottled bool    // a throttle may have to be removed
+	rate        int64   // that this run has set for the batch
+	postponed   string  // sentences about what its last removal has left
+	withoutRate []int32 // see [throttlePlan.absent]
 }
 
 // repeat calls step until the plan has left the states that need a runner.
@@ -121,7 +126,9 @@ func (r *run) report(failure error) {
 	if p.State == PlanPaused {
 		hold = "The plan is paused: kdrill topic move --continue continues it."
 	}
-	if hold != r.shownHold {
+	hasOnlyOtherNumbers := withoutDigits(hold) == withoutDigits(r.shownHold) // as for a partition that grows while it waits for room
+	if hold != r.shownHold && (!hasOnlyOtherNumbers || time.Since(r.shownAt) > time.Minute) {
+		r.shownAt = time.Now()
 		r.send(r.Notify, cmp.Or(hold, "The plan continues."))
 		r.shownHold = hold
 	}
@@ -163,20 +170,9 @@ func (r *run) refresh(ctx context.Context) error {
 
 // follow accompanies the moves that have begun, also those of an earlier run or of a request whose answer was lost.
 func (r *run) follow(ctx context.Context, copying []Reassignment) error {
-	r.addToBatch(copying)
 	r.doubtSince = time.Time{}
-	return cmp.Or(r.setHold(r.describeStall()), r.keepThrottle(ctx), r.redirect(ctx, copying))
-}
-
-func (r *run) addToBatch(moves []Reassignment) {
-	if r.batch == nil {
-		r.batch = map[admin.TopicPartition]Reassignment{}
-	}
-	for _, m := range moves {
-		if _, isKnown := r.batch[m.TopicPartition]; !isKnown {
-			r.batch[m.TopicPartition] = m
-		}
-	}
+	failure := cmp.Or(r.addToBatch(copying), r.watchEnds(ctx), r.keepThrottle(ctx), r.redirect(ctx, copying), r.protectDisks(ctx))
+	return cmp.Or(r.setHold(cmp.Or(r.overflow, r.describeStall())), failure)
 }
 
 // redirect moves the new replicas that grow in another directory than the named one. A broker forgets that name when it restarts.
@@ -243,11 +239,15 @@ func (r *run) sendBatch(ctx context.Context, batch []Reassignment) error {
 	if err != nil {
 		return fmt.Errorf("move replicas: %w", err)
 	}
-	r.addToBatch(batch)
+	if err := r.addToBatch(batch); err != nil {
+		return err
+	}
+	r.endsAt = time.Time{}
+	_ = r.watchEnds(sending) // the next step repeats it
 	return nil
 }
 
-// endBatch checks that the replicas have arrived, and elects their leaders. A batch that another tool has cancelled ends the run.
+// endBatch checks that the replicas have arrived, and elects their leaders. If another tool has cancelled a move, the plan is cancelled.
 func (r *run) endBatch(ctx context.Context) error {
 	arrived := map[admin.TopicPartition][]int32{}
 	var missing error
@@ -268,20 +268,44 @@ func (r *run) endBatch(ctx context.Context) error {
 	if err := r.unthrottle(ctx); err != nil {
 		return err
 	}
-	r.batch = nil
 	if len(arrived) > 0 {
 		r.Cluster.AwaitReplicas(ctx, arrived)
 		_ = r.elect(ctx, sortedPartitions(arrived)) // the end of the plan repeats it, and reports a failure
 	}
-	if missing != nil {
-		return finalError{missing}
+	if err := r.checkEnds(ctx); err != nil {
+		return err
 	}
-	return nil
+	return r.closeBatch(missing)
+}
+
+// closeBatch stores the bad news of a batch before it forgets the batch, and returns them.
+func (r *run) closeBatch(missing error) error {
+	loss := r.note.Loss
+	if missing == nil && loss == "" {
+		return r.forgetBatch()
+	}
+	err := r.plan.update(func(p *storedPlan) {
+		p.Notice = cmp.Or(loss, p.Notice)
+		if missing != nil && p.State.IsOpen() {
+			p.State = PlanCancelled
+			p.Hold = missing.Error()
+		}
+	})
+	if err == nil {
+		err = r.forgetBatch()
+	}
+	switch {
+	case err != nil:
+		return err
+	case missing != nil:
+		return finalError{withSentences(missing, loss)}
+	}
+	return finalError{lossError{loss}}
 }
 
 // requireArrival accepts a new replica in the wrong directory, which a later batch corrects.
-func (r *run) requireArrival(m ReassignmentStatus, sent Reassignment) error {
-	p, _ := r.placed.partition(m.TopicPartition)
+func (t *tracker) requireArrival(m ReassignmentStatus, sent Reassignment) error {
+	p, _ := t.placed.partition(m.TopicPartition)
 	switch {
 	case m.State == MoveDone:
 		return nil
@@ -290,7 +314,7 @@ func (r *run) requireArrival(m ReassignmentStatus, sent Reassignment) error {
 		return fmt.Errorf(text, m, admin.IDs(p.Replicas), admin.IDs(m.To))
 	}
 	for _, d := range sent.Dirs {
-		if dir, _ := r.dirs[d.Broker].find(m.TopicPartition); d.From != "" && dir == d.From {
+		if dir, _ := t.dirs[d.Broker].find(m.TopicPartition); d.From != "" && dir == d.From {
 			const text = "%s keeps %s in %s: the move to %s was cancelled, or has failed"
 			return fmt.Errorf(text, admin.NodeName(d.Broker), m, dir, d.To)
 		}
@@ -325,8 +349,7 @@ func (r *run) cancel(ctx context.Context) error {
 	if _, err := r.cancelSafely(ctx, r.ownMoves, isWarning); err != nil {
 		return err
 	}
-	r.batch = nil
-	if err := r.removeLastThrottle(ctx); err != nil {
+	if err := cmp.Or(r.forgetBatch(), r.removeLastThrottle(ctx)); err != nil {
 		return err
 	}
 	return finalError{ErrPlanCancelled}

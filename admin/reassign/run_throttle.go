@@ -1,6 +1,7 @@
 package reassign
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,9 +12,6 @@ import (
 	"kdrill/internal/human"
 )
 
-// throttleEvery is the time between two checks of the brokers' rates.
-const throttleEvery = 5 * time.Second
-
 func (r *run) setThrottle(ctx context.Context, batch []Reassignment) error {
 	r.isThrottled = r.isThrottled || r.plan.Throttle > 0 && len(throttledReplicas(batch)) > 0 // also a failure can leave a part
 	plan, err := r.throttle(ctx, batch, r.plan.Throttle)
@@ -22,7 +20,8 @@ func (r *run) setThrottle(ctx context.Context, batch []Reassignment) error {
 	}
 	r.withoutRate = plan.absent
 	r.rate = r.plan.Throttle
-	r.rateAt = time.Now()
+	r.throttleRead = plan.values
+	r.throttleAt = time.Now()
 	return nil
 }
 
@@ -36,49 +35,43 @@ func (r *run) requireRates(batch []Reassignment) error {
 	return nil
 }
 
-// keepThrottle applies a new rate of the plan, and notices changes by other tools.
+// keepThrottle applies a new rate of the plan, and sets the throttle again if another tool has removed or raised it.
 func (r *run) keepThrottle(ctx context.Context) error {
 	if r.rate != r.plan.Throttle {
 		r.samples = r.samples[len(r.samples)-1:]
-		return r.setThrottle(ctx, r.inState(MoveCopying))
+		return r.setThrottle(ctx, r.copies())
 	}
-	if !r.isThrottled || time.Since(r.rateAt) < throttleEvery {
+	if !r.readThrottle(ctx) {
 		return nil
 	}
-	r.rateAt = time.Now()
-	now := throttleSettings{}
-	if _, err := r.readRates(ctx, now); err != nil {
-		return nil // the move does not depend on this check
+	lower, notice := findLowerRate(r.peekThrottleNote(r.plan.key), r.throttleRead, r.rate)
+	if gap := r.throttleInForce().gap; gap != "" && lower == 0 {
+		notice = gap + ", so kdrill sets it again. Another tool may have changed it."
 	}
-	rate, notice := foreignRate(r.peekThrottleNote(r.plan.key), now)
-	if notice == "" || notice == r.plan.Notice {
+	if notice == "" {
 		return nil
 	}
-	r.send(r.Notify, notice)
-	return r.plan.update(func(p *storedPlan) {
+	if notice != r.plan.Notice {
+		r.send(r.Notify, notice)
+	}
+	err := r.plan.update(func(p *storedPlan) {
 		p.Notice = notice
-		if rate > 0 {
-			p.Throttle, r.rate = rate, rate
+		if lower > 0 {
+			p.Throttle = min(p.Throttle, lower)
 		}
 	})
+	return cmp.Or(err, r.setThrottle(ctx, r.copies()))
 }
 
-// foreignRate returns the lowest rate that has replaced a noted one. An operator who slows a move in an emergency must not be
-// overruled by its next batch.
-func foreignRate(noted []throttleChange, now throttleSettings) (lowest int64, notice string) {
-	slices.SortStableFunc(noted, func(a, b throttleChange) int { return int(a.Broker - b.Broker) })
+// findLowerRate returns the lowest rate below a limit that has replaced a noted one. An operator who slows a move in an emergency must not
+// be overruled.
+func findLowerRate(noted []throttleChange, now throttleSettings, limit int64) (lowest int64, notice string) {
+	slices.SortStableFunc(noted, func(a, b throttleChange) int { return compareKeys(a.throttleKey, b.throttleKey) })
 	for _, change := range noted {
-		value, isKnown := now[change.throttleKey]
-		if !isKnown || value == change.After {
-			continue
-		}
-		name := admin.NodeName(change.Broker)
-		if rate, _ := strconv.ParseInt(value, 10, 64); rate > 0 && (lowest == 0 || rate < lowest) {
+		value := now[change.throttleKey]
+		if rate, _ := strconv.ParseInt(value, 10, 64); value != change.After && rate > 0 && rate < cmp.Or(lowest, limit) {
 			lowest = rate
-			notice = fmt.Sprintf("Another tool set the throttle of %s to %s a second. Later batches use that.", name, human.Bytes(rate))
-		}
-		if value == "" && notice == "" {
-			notice = "Another tool removed the throttle of " + name + ". The next batch sets it again."
+			notice = fmt.Sprintf("Another tool set the throttle of %s to %s a second. The plan now uses that.", change.owner(), human.Bytes(rate))
 		}
 	}
 	return lowest, notice

@@ -81,6 +81,7 @@ type command func(context.Context, *process) (string, error)
 func (w *world) spawn(c *computer, line string, run command, check func(*process, string, error)) *process {
 	ctx, stop := context.WithCancel(context.Background())
 	p := &process{world: w, computer: c, name: fmt.Sprintf("%s#%d", c.name, len(w.processes)), stop: stop, throttle: w.wish.Throttle > 0}
+	p.beganAt = time.Now()
 	p.futures = map[int32]reassign.LogDirs{}
 	w.processes = append(w.processes, p)
 	w.disturbedAt = time.Now()
@@ -91,6 +92,7 @@ func (w *world) spawn(c *computer, line string, run command, check func(*process
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			p.hasEnded = true
+			p.endedAt = time.Now()
 			w.disturbedAt = time.Now()
 			stop()
 		}()
@@ -230,7 +232,7 @@ func (w *world) verify(c *computer) {
 		if err == nil && c == w.operator {
 			p.checkVerified(before, began)
 		}
-	})
+	}).isVerification = true
 }
 
 // cancel is that of a script, of a script with --force, or of a user who confirms the preview.

@@ -18,6 +18,7 @@ func (w *world) events() []func() {
 	on := func(c *computer, command func(*computer)) func() { return func() { command(c) } }
 	return []func(){
 		w.killBroker, w.killBroker, w.killBroker, w.killOldReplicas, w.killOldReplicas, w.killLeavingBroker,
+		w.failDir, w.failOldDir, w.removeListsAsOtherTool, w.writeHeavily,
 		w.loseController, w.loseAnswers,
 		w.createTopic, w.createTopic, w.createHiddenTopic, w.deleteTopic, w.recreateTopic, w.growTopic, w.changeMinISR, w.fillDisk,
 		w.moveAsOtherTool, w.moveAsOtherTool, w.cancelAsOtherTool, w.throttleAsOtherTool, w.moveDirAsOtherTool,
@@ -78,6 +79,60 @@ func (w *world) killOldReplicas() {
 		}
 	}
 	w.after(w.between(10*time.Second, 45*time.Second), func() { w.cancel(pick(w, w.operator, w.colleague)) })
+}
+
+// failDirFor lets a directory fail, if its broker has another one. A restart repairs it.
+func (w *world) failDirFor(b *model.Broker, dir *model.Dir, duration time.Duration) {
+	if working := b.WorkingDirs(); !b.IsUp || len(working) < 2 || !slices.Contains(working, dir) {
+		return
+	}
+	w.log("%s of broker-%d fails", dir.Path, b.ID)
+	w.cluster.FailDir(b.ID, dir)
+	w.after(duration, func() { w.killFor(b.ID, 2*time.Second) })
+}
+
+func (w *world) failDir() {
+	b := pick(w, w.cluster.Brokers...)
+	w.failDirFor(b, pick(w, b.Dirs...), w.between(5*time.Second, 60*time.Second))
+}
+
+// failOldDir keeps a move open by killing a new replica, lets the directory of an old one fail, and then lets a user cancel.
+func (w *world) failOldDir() {
+	moving := w.cluster.Reassignments()
+	if len(moving) == 0 {
+		return
+	}
+	o := pick(w, moving...)
+	if len(o.Adding) > 1 {
+		w.killFor(o.Adding[0], 70*time.Second)
+	}
+	b := w.cluster.Broker(pick(w, o.Origin()...))
+	dir := w.cluster.Partition(o.TopicPartition).Logs[b.ID].Dir
+	w.after(w.between(0, pick(w, time.Second, 25*time.Second)), func() {
+		w.failDirFor(b, dir, 50*time.Second)
+		w.after(w.between(0, pick(w, time.Second, 10*time.Second)), func() { w.cancel(pick(w, w.operator, w.colleague)) })
+	})
+}
+
+// writeHeavily lets a moving partition grow for a while.
+func (w *world) writeHeavily() {
+	moving := w.cluster.Reassignments()
+	if len(moving) == 0 {
+		return
+	}
+	p := w.cluster.Partition(pick(w, moving...).TopicPartition)
+	w.log("%s gets 1 MB a second", p.TopicPartition)
+	p.Writes = 1e6
+	w.after(w.between(5*time.Second, 30*time.Second), func() { p.Writes = 0 })
+}
+
+// removeListsAsOtherTool does what a tool that manages the configs of topics does.
+func (w *world) removeListsAsOtherTool() {
+	w.log("another tool removes the lists of throttled replicas")
+	for _, t := range w.cluster.Topics {
+		clear(t.Configs)
+	}
+	w.throttleLog = append(w.throttleLog, throttleEdit{at: time.Now()})
 }
 
 func (w *world) killLeavingBroker() {
@@ -197,7 +252,7 @@ func (w *world) cancelAsOtherTool() {
 		if p.IsMoving() && len(model.Without(p.ISR, p.Adding)) > 0 {
 			w.log("another tool cancels the move of %s", p.TopicPartition)
 			w.beforeChange()
-			_ = w.cluster.Reassign(p.TopicPartition, nil) // it is moving
+			_ = w.reassign("other", p.TopicPartition, nil) // it is moving
 			return
 		}
 	}
@@ -205,7 +260,7 @@ func (w *world) cancelAsOtherTool() {
 
 func (w *world) throttleAsOtherTool() {
 	b := pick(w, w.cluster.Brokers...)
-	rate := pick(w, "3000001", "", "0")
+	rate := pick(w, "3000001", "90000001", "", "0")
 	if rate == "0" { // as if another topic used it up
 		w.after(45*time.Second, func() { w.removeZeroRates(b) })
 	}

@@ -47,11 +47,13 @@ type process struct {
 	name     string
 	stop     context.CancelFunc
 
+	beganAt, endedAt   time.Time
 	isKilled, hasEnded bool
 	hasChanged         bool // the replicas or throttles
 	throttle           bool // all its copies need one
 	mayStopWrites      bool // by a cancellation
 	isAtOnce           bool
+	isVerification     bool
 	refusesOnce        error // the answer to its next request for a move
 
 	seen         *model.Cluster // the truth at its last snapshot
@@ -63,6 +65,7 @@ type process struct {
 	futures      map[int32]reassign.LogDirs   // the last answer of each broker that had future replicas
 	output       []string
 	progress     *reassign.Progress
+	reportedAt   time.Time // its last progress
 	watchedSince time.Time // without a break, while replicas move
 }
 
@@ -94,6 +97,7 @@ func (p *process) listener() reassign.Listener {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.progress = &progress
+		p.reportedAt = time.Now()
 		p.checkProgress(progress)
 	}
 	return reassign.Listener{Warn: warn, Notify: note, Report: report}
@@ -174,9 +178,11 @@ func (p *process) reach(node int32) error {
 
 func (p *process) Allowed() error { return nil }
 
-func (p *process) Snapshot(ctx context.Context, _ admin.Interest) (*admin.Snapshot, error) {
+func (p *process) Snapshot(ctx context.Context, interest admin.Interest) (*admin.Snapshot, error) {
 	return ask(ctx, p, anyBroker, func() (*admin.Snapshot, error) {
-		p.remember()
+		if len(interest.Offsets) == 0 { // such a reading justifies no change
+			p.remember()
+		}
 		s := p.cluster.Snapshot(time.Now())
 		for i := range s.Brokers {
 			if p.computer.notes[s.Brokers[i].ID].Stage == admin.Leaving {
@@ -278,6 +284,9 @@ func (p *process) Reassign(ctx context.Context, replicas map[admin.TopicPartitio
 		for _, at := range sorted(replicas) {
 			if err := p.reassign(p.computer.name, at, replicas[at]); err != nil {
 				refused[at] = err
+			} else if move := p.moves[at]; replicas[at] != nil {
+				move.runner = p
+				p.moves[at] = move
 			}
 		}
 		return refused, nil
@@ -310,16 +319,20 @@ func (p *process) AwaitReplicas(context.Context, map[admin.TopicPartition][]int3
 	time.Sleep(700 * time.Millisecond)
 }
 
-func (p *process) TopicConfigs(ctx context.Context, _ ...string) (map[string]reassign.Configs, error) {
+func (p *process) TopicConfigs(ctx context.Context, only []string, _ ...string) (map[string]reassign.Configs, error) {
 	return ask(ctx, p, anyBroker, func() (map[string]reassign.Configs, error) {
-		p.throttledAt = time.Now()
-		p.readEntries = nil
+		var listed []string
 		all := map[string]reassign.Configs{}
 		for _, t := range p.cluster.Topics {
-			if !t.IsHidden {
+			if !t.IsHidden && (only == nil || slices.Contains(only, t.Name)) {
 				all[t.Name] = maps.Clone(t.Configs)
-				p.readEntries = append(p.readEntries, entries(t)...)
+				all[t.Name]["unclean.leader.election.enable"] = fmt.Sprint(t.AllowsUnclean)
+				listed = append(listed, entries(t)...)
 			}
+		}
+		if only == nil { // before a change of throttles
+			p.throttledAt = time.Now()
+			p.readEntries = listed
 		}
 		return all, nil
 	})

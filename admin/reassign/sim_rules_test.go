@@ -29,6 +29,14 @@ func (w *world) checkLoss() {
 		w.fail("the last complete copy of %s is deleted", at)
 	}
 	w.cluster.Lost = nil
+	for _, lost := range w.cluster.Truncations {
+		w.log("%s loses %d bytes by an election", lost.TopicPartition, lost.Bytes)
+		if move := w.moves[lost.TopicPartition]; lost.IsMove && lost.Bytes > 10e6 && move.lostAt.IsZero() {
+			move.lostAt = time.Now()
+			w.moves[lost.TopicPartition] = move
+		}
+	}
+	w.cluster.Truncations = nil
 }
 
 func (p *process) checkReassignments(replicas map[admin.TopicPartition][]int32) {
@@ -47,6 +55,7 @@ func (p *process) checkReassignments(replicas map[admin.TopicPartition][]int32) 
 			p.fail("%s is moved, although it does not exist", at)
 		default:
 			p.checkHolds()
+			p.checkNotRepeated(at)
 			p.checkStarted(before, replicas[at])
 			for _, id := range model.Without(replicas[at], before.Replicas) {
 				arriving[p.cluster.NextDir(id, at).Disk] += p.sizeSeen(before)
@@ -79,6 +88,27 @@ func (p *process) checkBatchSize(large map[int32]int) {
 	}
 }
 
+// checkNotRepeated forbids --verify to repeat a cancelled move. A process that was killed or got no answer may not have noted its start.
+func (p *process) checkNotRepeated(at admin.TopicPartition) {
+	move := p.moves[at]
+	wasNoted := move.runner != nil && move.runner.reportedAt.After(move.at) && p.flakyUntil.Before(move.at)
+	if p.isVerification && wasNoted && !move.cancelledAt.IsZero() && p.computer.resumedAt.Before(move.at) && move.by == p.computer.name {
+		p.fail("--verify repeats the cancelled move of %s", at)
+	}
+}
+
+// checkNoSilentLoss forbids success after an election that has cost a move of the process more records than new ones can hide. The
+// election must come after the process has had the time to read the end.
+func (p *process) checkNoSilentLoss() {
+	for _, at := range sorted(p.moves) {
+		move := p.moves[at]
+		isVisible := move.lostAt.Sub(move.at) > 5*time.Second && p.flakyUntil.Before(move.at) && p.cluster.Partition(at) != nil
+		if move.runner == p && isVisible && p.cluster.Partition(at).End > 0 && !p.isAtOnce {
+			p.fail("%s succeeds, but its move of %s has lost records", p.name, at)
+		}
+	}
+}
+
 // checkHolds checks what keeps every batch from beginning.
 func (p *process) checkHolds() {
 	if p.isAtOnce {
@@ -103,7 +133,7 @@ func (p *process) checkHolds() {
 
 func isTroubled(c *model.Cluster, broker int32) bool {
 	for _, p := range c.Partitions {
-		if slices.Contains(p.Replicas, broker) && (!slices.Contains(p.ISR, broker) || !c.Broker(broker).Serves()) {
+		if slices.Contains(p.Replicas, broker) && (!slices.Contains(p.ISR, broker) || !c.Works(p, broker)) {
 			return true
 		}
 	}
@@ -113,7 +143,7 @@ func isTroubled(c *model.Cluster, broker int32) bool {
 // countInSync counts the brokers of a list that will run and be in sync.
 func countInSync(c *model.Cluster, p *model.Partition, brokers []int32) (n int) {
 	for _, id := range brokers {
-		if c.Broker(id).Serves() && (slices.Contains(p.ISR, id) || !slices.Contains(p.Replicas, id)) {
+		if c.Works(p, id) && (slices.Contains(p.ISR, id) || !slices.Contains(p.Replicas, id)) {
 			n++
 		}
 	}
@@ -141,6 +171,12 @@ var harms = []struct {
 }{
 	{saysWritesFail, func(c *model.Cluster, p *model.Partition, to []int32) bool {
 		return countInSync(c, p, to) < min(c.Topic(p.Topic).MinISR, len(to))
+	}},
+	{regexp.MustCompile(`allows unclean elections`), func(c *model.Cluster, p *model.Partition, to []int32) bool {
+		return c.Topic(p.Topic).AllowsUnclean && len(model.Without(to, p.Replicas)) > 0
+	}},
+	{regexp.MustCompile(`keeps one that is not|` + saysWritesFail.String()), func(c *model.Cluster, p *model.Partition, to []int32) bool {
+		return countInSync(c, p, to) < min(countInSync(c, p, p.Replicas), len(to))
 	}},
 	{regexp.MustCompile(`replicas? instead of`), func(_ *model.Cluster, p *model.Partition, to []int32) bool {
 		return len(to) < len(p.Replicas)
@@ -179,14 +215,16 @@ func (p *process) checkStarted(before *model.Partition, to []int32) {
 }
 
 func (p *process) checkCancelled(before *model.Partition) {
-	if before == nil || !before.IsMoving() || len(model.Without(before.ISR, before.Origin())) == 0 {
+	hasRecords := func(id int32) bool { return before.Logs[id].Size > 0 || slices.Contains(before.ISR, id) }
+	if before == nil || !slices.ContainsFunc(before.Adding, hasRecords) {
 		return
 	}
+	hasNewInSync := len(model.Without(before.ISR, before.Origin())) > 0
 	origin := before.Origin()
 	switch left := countInSync(p.seen, before, origin); {
 	case left == 0:
 		p.fail("a cancellation leaves %s without a live copy in sync", before.TopicPartition)
-	case left < min(p.seen.Topic(before.Topic).MinISR, len(origin)) && !p.mayStopWrites:
+	case left < min(p.seen.Topic(before.Topic).MinISR, len(origin)) && hasNewInSync && !p.mayStopWrites:
 		p.fail("a cancellation stops the writes to %s", before.TopicPartition)
 	}
 }
@@ -313,6 +351,7 @@ func (p *process) checkFulfilled(truth *model.Cluster) {
 		p.fail("%s succeeds, but %s", p.name, gap)
 	}
 	p.checkNoSilentThrottle(strings.Join(p.output, " "))
+	p.checkNoSilentLoss()
 }
 
 // checkVerified covers a plan that was unfinished when the command began.
@@ -340,7 +379,9 @@ func (p *process) ownMoves() (all []admin.TopicPartition) {
 
 // hasCompany reports whether another process of the user may have made changes that this one cannot know.
 func (p *process) hasCompany() bool {
-	isCompany := func(other *process) bool { return other != p && other.computer == p.computer && !other.hasEnded }
+	isCompany := func(other *process) bool {
+		return other != p && other.computer == p.computer && (!other.hasEnded || other.isAtOnce && other.endedAt.After(p.beganAt))
+	}
 	return slices.ContainsFunc(p.processes, isCompany)
 }
 

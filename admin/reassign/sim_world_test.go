@@ -40,6 +40,7 @@ type world struct {
 	requests   int
 	pending    int // events
 	atRequest  map[int][]func()
+	beforeEach func() // request; may be nil
 	beforeStop func() // of a broker that kdrill retires; may be nil
 
 	moves       map[admin.TopicPartition]startedMove // the last one of each partition
@@ -57,6 +58,10 @@ type startedMove struct {
 	by     string
 	at     time.Time
 	number int
+
+	cancelledAt time.Time // zero unless another user or tool has cancelled it
+	lostAt      time.Time // zero unless its incomplete replica was elected
+	runner      *process  // that has started it, or nil
 }
 
 type throttleEdit struct {
@@ -85,6 +90,9 @@ func (w *world) isFlaky() bool { return time.Now().Before(w.flakyUntil) && w.one
 
 func (w *world) beforeRequest() {
 	w.requests++
+	if w.beforeEach != nil {
+		w.beforeEach()
+	}
 	for _, event := range w.atRequest[w.requests] {
 		event()
 	}
@@ -136,8 +144,11 @@ func (w *world) tick() {
 func (w *world) reassign(by string, at admin.TopicPartition, replicas []int32) error {
 	err := w.cluster.Reassign(at, replicas)
 	if err == nil && replicas != nil {
-		w.moves[at] = startedMove{by, time.Now(), w.moves[at].number + 1}
+		w.moves[at] = startedMove{by: by, at: time.Now(), number: w.moves[at].number + 1}
 		w.advancedAt = time.Now()
+	} else if move := w.moves[at]; err == nil && by != move.by {
+		move.cancelledAt = time.Now()
+		w.moves[at] = move
 	}
 	return err
 }

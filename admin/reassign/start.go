@@ -67,6 +67,9 @@ func (r *run) resume(ctx context.Context, steering Steering) (string, error) {
 	if err := r.plan.update(steering.apply); err != nil {
 		return "", err
 	}
+	if err := r.takeOverBatch(steering.Resume); err != nil {
+		return "", err
+	}
 	r.isThrottled = r.plan.Throttle > 0
 	if err := r.repeat(ctx, r.step); err != nil {
 		return "", r.explain(ctx, err)
@@ -138,6 +141,9 @@ func (r *run) closeInterrupted(ctx context.Context) error {
 	}
 	r.isThrottled = r.plan.Throttle > 0
 	if err := r.tidyUp(ctx); err != nil {
+		return err
+	}
+	if err := r.requireNoLoss(ctx, r.Listener); err != nil {
 		return err
 	}
 	if len(r.inState(MoveDone, MoveDeleted)) < len(r.moves) || r.requireGoal(ctx, r.plan.Goal) != nil {

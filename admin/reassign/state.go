@@ -15,6 +15,8 @@ type State struct {
 	Ongoing []Ongoing
 	// Dirs has the directories with their replicas, for each broker that has several, or whose directory a move names.
 	Dirs map[int32]LogDirs
+	// AllowsUnclean has unclean.leader.election.enable of the topics for which it is known. It is nil if no config was requested.
+	AllowsUnclean map[string]bool
 
 	formerRacks map[int32]string // Kafka does not report the rack of a broker that is down
 	readAt      time.Time        // the beginning of the reading
@@ -33,9 +35,12 @@ func (e Executor) readState(ctx context.Context, named ...int32) (State, error) 
 	if s.Snapshot, err = e.Cluster.Snapshot(ctx, admin.Interest{EachBroker: true, LogDirs: true}); err != nil {
 		return s, err
 	}
+	if s.AllowsUnclean, err = e.readUnclean(ctx, s.Snapshot); err != nil {
+		return s, err
+	}
 	wanted := map[int32][]admin.TopicPartition{}
 	for _, b := range s.Brokers {
-		hasChoice := len(b.Dirs) > 1 || slices.Contains(named, b.ID)
+		hasChoice := len(b.Dirs)+len(b.FailedDirs) > 1 || slices.Contains(named, b.ID)
 		if hasChoice && b.Serves() {
 			wanted[b.ID] = nil
 		}
@@ -86,8 +91,10 @@ func (s State) countLiveCopies(at admin.TopicPartition, brokers []int32) (n int)
 // isOnFailedDir reports whether a running broker has lost its replica. The broker knows that before the controller does.
 func (s State) isOnFailedDir(at admin.TopicPartition, broker int32) bool {
 	p, _ := s.Partition(at)
+	b, _ := s.Broker(broker)
 	dir, _ := s.Dirs[broker].find(at)
-	isUnlisted := s.Dirs[broker].HasFailedDir && dir == "" && slices.Contains(p.Replicas, broker)
+	hasFailedDir := s.Dirs[broker].HasFailedDir || s.Serves(broker) && len(b.FailedDirs) > 0 && s.Dirs[broker].Err != nil
+	isUnlisted := hasFailedDir && dir == "" && slices.Contains(p.Replicas, broker)
 	return s.Serves(broker) && (isUnlisted || slices.Contains(p.OfflineReplicas, broker))
 }
 

@@ -3,6 +3,7 @@ package reassign
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strconv"
 	"time"
 
@@ -51,7 +52,7 @@ func (o Steering) apply(p *storedPlan) {
 	if p.requireUnfinished() != nil { // it has just ended
 		return
 	}
-	if o.Pause {
+	if o.Pause && p.State != PlanCancelled {
 		p.State = PlanPaused
 	}
 	if o.Resume {
@@ -87,6 +88,9 @@ func (e Executor) Steer(ctx context.Context, o Steering) (done string, err error
 	}
 	if err := cmp.Or(store.requireUnfinished(), e.Cluster.Allowed()); err != nil {
 		return "", err
+	}
+	if o.Pause && store.State == PlanCancelled {
+		return "", fmt.Errorf("%w, so no batch begins: kdrill topic move --status shows it", ErrPlanCancelled)
 	}
 	if o.Resume && store.State != PlanPaused {
 		return "", errPlanRuns

@@ -43,8 +43,8 @@ type storedPlan struct {
 	State     PlanState      `json:"state"`
 	Throttle  int64          `json:"throttle,omitempty"`
 	DiskLimit int            `json:"disk_limit,omitempty"`
-	Hold      string         `json:"hold,omitempty"`    // why the plan does not advance
-	Notice    string         `json:"notice,omitempty"`  // the latest change of the throttle by another tool
+	Hold      string         `json:"hold,omitempty"`    // why the plan does not advance, or how another tool has cancelled it
+	Notice    string         `json:"notice,omitempty"`  // lost records, or the latest change of the throttle by another tool
 	Excused   []int32        `json:"excused,omitempty"` // brokers that were down or out of sync when the user accepted the plan
 	Retires   []int32        `json:"retires,omitempty"`
 	Brokers   []BrokerPlan   `json:"brokers"`
@@ -230,11 +230,14 @@ func (p *storedPlan) requireUnfinished() error {
 	switch {
 	case len(p.Moves) == 0:
 		return errNoPlan
-	case p.State.IsOpen() || p.State == PlanSent:
+	case p.State.IsOpen() || p.State == PlanSent || p.isCancelledByOthers():
 		return nil
 	}
 	return fmt.Errorf("the last plan (%s) is %s: kdrill topic move --status shows it", p.Title, p.State)
 }
+
+// isCancelledByOthers reports whether the plan has ended because another tool has cancelled its moves. Only --continue repeats them.
+func (p *storedPlan) isCancelledByOthers() bool { return p.State == PlanCancelled && p.Hold != "" }
 
 func (s *planStore) setState(state PlanState) error {
 	return s.update(func(p *storedPlan) {

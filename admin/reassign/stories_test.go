@@ -369,7 +369,7 @@ func TestAPlanWorksAroundACordon(t *testing.T) {
 }
 
 func TestOtherComputersSeeAndCancelMovesBetweenDirectories(t *testing.T) {
-	for version, warning := range map[model.Version]string{model.ZooKeeper39: ".*KAFKA-19458", model.KRaft44: `\s*$`} {
+	for version, warning := range map[model.Version]string{model.ZooKeeper39: ".*KAFKA-19458..", model.KRaft44: ""} {
 		tell(t, version, 1, func(s story) {
 			p := s.topic("scans", 1, on(1)).Partitions[0]
 			b := s.cluster.Broker(1)
@@ -377,7 +377,7 @@ func TestOtherComputersSeeAndCancelMovesBetweenDirectories(t *testing.T) {
 			b.Configs[model.DirRate] = "1"
 			_ = s.cluster.AlterDir(1, p.TopicPartition, "/second") // the directory exists
 			s.ends(s.move(reassign.Request{Balance: true}), "^error: other replicas are still moving, such as scans/0")
-			s.ends(s.cancel(s.colleague, reassign.Cancellation{}), `^1 partition back on the old replicas\.`+warning)
+			s.ends(s.cancel(s.colleague, reassign.Cancellation{}), `^1 partition back on the old replicas\.`+warning+" A throttle .* remains on broker-1")
 			if p.Logs[1].Future != nil {
 				t.Error("the move continues")
 			}

@@ -44,9 +44,9 @@ func (all throttleSettings) topics() []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// readThrottledReplicas returns the lists of all topics.
-func (e Executor) readThrottledReplicas(ctx context.Context) (throttleSettings, error) {
-	topics, err := e.Cluster.TopicConfigs(ctx, leaderReplicas, followerReplicas)
+// readThrottledReplicas returns the lists of some topics, or of all.
+func (e Executor) readThrottledReplicas(ctx context.Context, only ...string) (throttleSettings, error) {
+	topics, err := e.Cluster.TopicConfigs(ctx, only, leaderReplicas, followerReplicas)
 	if err != nil {
 		return nil, fmt.Errorf("could not check for a remaining throttle: %w", err)
 	}

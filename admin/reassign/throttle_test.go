@@ -72,12 +72,29 @@ func TestThrottlesWithoutANote(t *testing.T) {
 	}
 }
 
-func TestAnotherToolsRateIsNoticed(t *testing.T) {
-	key := throttleKey{Broker: 2, Config: leaderRate}
-	for value, want := range map[string]string{"500": "0 .", hiddenRate: "0 .", "70": "70 Another tool set", "": "0 Another tool removed"} {
-		rate, notice := foreignRate([]throttleChange{{key, "", "500"}}, throttleSettings{key: value})
-		if got := fmt.Sprintf("%d %s.", rate, notice); !strings.HasPrefix(got, want) {
-			t.Errorf("%q: %s", value, got)
+func TestOnlyALowerRateOfAnotherToolIsAdopted(t *testing.T) {
+	for value, want := range map[string]int64{"500": 0, hiddenRate: 0, "": 0, "900": 0, "70": 70} {
+		if got, _ := findLowerRate([]throttleChange{{firstRate, "", "500"}}, throttleSettings{firstRate: value}, 500); got != want {
+			t.Errorf("%q: %d", value, got)
+		}
+	}
+}
+
+func TestTheThrottleInForceNeedsItsListsAndRates(t *testing.T) {
+	copies := []Reassignment{{TopicPartition: firstOrder, From: ids("1"), To: ids("2")}}
+	for settings, want := range map[string]string{
+		"0:1;0:2;;50":     "50 ",
+		"*;*;;50":         "50 ",
+		"0:1;0:2;;hidden": "-1 ",
+		"0:1;0:2;;90":     "90 The throttle of broker-1 is 90 B a second instead of 50 B",
+		"0:1;0:2;;":       "0 The throttle of broker-1 is missing",
+		";;;50":           "0 The throttle of orders is missing",
+		"0:1;1:2;;50":     "0 The throttle of orders is missing",
+	} {
+		now := throttles(settings)
+		now[throttleKey{Broker: 2, Config: followerRate}] = "50"
+		if found := inspectThrottle(copies, now, 50); fmt.Sprint(found.rate, " ", found.gap) != want {
+			t.Errorf("%s: %+v", settings, found)
 		}
 	}
 }

@@ -50,6 +50,9 @@ type tracker struct {
 	futures  map[int32][]admin.TopicPartition // the known moves between directories; nil before the search for them
 	samples  []sample
 	copiedAt time.Time // when the moves last advanced, or were first seen
+
+	throttleRead throttleSettings // the last known lists and rates of the plan's copies
+	throttleAt   time.Time
 }
 
 // track returns a tracker that has read the cluster once.

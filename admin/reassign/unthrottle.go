@@ -47,6 +47,15 @@ func (r RemovedThrottles) String() string {
 	return sentences(text, r.describePostponed())
 }
 
+// DescribeRest names all throttles that remain. One that was not removed may be an operator's, or that of a move that has ended.
+func (r RemovedThrottles) DescribeRest() string {
+	if len(r.Kept) == 0 {
+		return r.describePostponed()
+	}
+	const text = "The throttle of %s remains, with the brokers' rates: kdrill topic move --verify removes it if a move has set it."
+	return sentences(fmt.Sprintf(text, someTopics(r.Kept)), r.describePostponed())
+}
+
 func (r RemovedThrottles) describePostponed() (text string) {
 	if len(r.InUse) > 0 {
 		text = "The throttle remains for the move of " + someTopics(r.InUse) + ": " + verifyRemoves
@@ -279,7 +288,7 @@ func describeRemoval(now, values throttleSettings, inUse []string) RemovedThrott
 	result.Removed = slices.DeleteFunc(now.topics(), func(topic string) bool { return slices.Contains(remaining, topic) })
 	for key, value := range values {
 		if value != now[key] {
-			what := key.Config + " of " + cmp.Or(key.Topic, admin.NodeName(key.Broker))
+			what := key.Config + " of " + key.owner()
 			result.Changes = append(result.Changes, Step{What: what, Before: now[key], After: cmp.Or(value, "not set")})
 		}
 	}

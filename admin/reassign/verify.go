@@ -1,6 +1,7 @@
 package reassign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,10 +45,13 @@ func (e Executor) Verify(ctx context.Context, o Verification, listener Listener)
 	case t.plan.State == PlanPaused:
 		const text = "%w after %s, and no replica is moving: kdrill topic move --continue continues it, and --cancel cancels it"
 		return "", fmt.Errorf(text, errPlanPaused, t.progress().Count())
+	case t.plan.isCancelledByOthers():
+		const text = "%w by another tool after %s, and no replica is moving: %s"
+		return "", fmt.Errorf(text, ErrPlanCancelled, t.progress().Count(), afterForeignCancellation)
 	case t.plan.State == PlanCancelled && wasUnfinished:
 		return "", fmt.Errorf("%w after %s, and no replica is moving", ErrPlanCancelled, t.progress().Count())
 	case t.plan.State == PlanSent && wasUnfinished:
-		if err := t.verifySent(ctx); err != nil {
+		if err := t.verifySent(ctx, listener); err != nil {
 			return "", withSentences(err, "No replica is moving: kdrill topic move --continue finishes the plan, and --cancel forgets it.")
 		}
 	}
@@ -63,8 +67,8 @@ func (t *tracker) changeThrottle(ctx context.Context, rate int64, listener Liste
 	if err := t.Cluster.Allowed(); err != nil {
 		return fmt.Errorf("--throttle has to change the brokers' configs: %w", err)
 	}
-	var moves []Reassignment
-	for _, o := range append(t.ownMoves(), t.others...) {
+	moves := t.copies()
+	for _, o := range t.others {
 		moves = append(moves, o.reassignment())
 	}
 	if isOfPlan {
@@ -81,11 +85,11 @@ func (t *tracker) changeThrottle(ctx context.Context, rate int64, listener Liste
 func (t *tracker) awaitEnd(ctx context.Context, listener Listener) (finished string, err error) {
 	defer listener.show("")
 	for {
-		var last Progress
+		isInterrupted := false
 		err := t.watch(ctx, func(p Progress) bool {
-			last = p
+			isInterrupted = t.plan.State == PlanRunning && !p.HasRunner
 			listener.showProgress(p)
-			return p.State != PlanInterrupted && (len(t.own)+len(t.others) > 0 || p.State == PlanRunning)
+			return !isInterrupted && (len(t.own)+len(t.others) > 0 || p.State == PlanRunning)
 		})
 		if ctx.Err() != nil {
 			err = errors.New("interrupted")
@@ -95,7 +99,7 @@ func (t *tracker) awaitEnd(ctx context.Context, listener Listener) (finished str
 				"--verify waits for the end and removes the throttle, --cancel cancels the moves."
 			return "", withSentences(err, next)
 		}
-		if last.State != PlanInterrupted {
+		if !isInterrupted {
 			return finished, nil
 		}
 		finished, err = t.takeOver(ctx, listener)
@@ -105,7 +109,7 @@ func (t *tracker) awaitEnd(ctx context.Context, listener Listener) (finished str
 	}
 }
 
-// takeOver runs an interrupted plan. Unlike --continue, it respects a pause.
+// takeOver runs an interrupted plan. Unlike --continue, it respects a pause, and repeats no move that was cancelled.
 func (e Executor) takeOver(ctx context.Context, listener Listener) (string, error) {
 	if err := e.Cluster.Allowed(); err != nil {
 		return "", fmt.Errorf("the plan is interrupted, and --verify has to finish it (--status only shows it): %w", err)
@@ -115,18 +119,19 @@ func (e Executor) takeOver(ctx context.Context, listener Listener) (string, erro
 		return "", err
 	}
 	defer r.close()
-	if err := r.plan.reload(); err != nil || r.plan.State != PlanRunning {
+	if err := outlastElection(ctx, r.poll); err != nil || r.plan.State != PlanRunning {
 		return "", err
 	}
-	r.adopt()
 	r.endsOnPause = true
-	r.send(r.Notify, "The plan ("+r.plan.Title+") was interrupted, and is continued.")
+	if !r.hasCancelledMove() {
+		r.send(r.Notify, "The plan ("+r.plan.Title+") was interrupted, and is continued.")
+	}
 	return r.resume(ctx, Steering{})
 }
 
 // verifySent checks the result of moves that all began at once. It starts nothing, because such a plan may be weeks old. For the same
 // reason, it accepts that another tool has moved a partition further.
-func (t *tracker) verifySent(ctx context.Context) error {
+func (t *tracker) verifySent(ctx context.Context, listener Listener) error {
 	for deadline := time.Now().Add(settleTimeout); ; {
 		s, err := t.readForPlan(ctx)
 		if err != nil {
@@ -134,7 +139,7 @@ func (t *tracker) verifySent(ctx context.Context) error {
 		}
 		missing := t.plan.findMissing(s)
 		if missing == "" {
-			if err := t.requireVisibleTopics(ctx, s.Snapshot, t.plan.Goal); err != nil {
+			if err := cmp.Or(t.requireNoLoss(ctx, listener), t.requireVisibleTopics(ctx, s.Snapshot, t.plan.Goal)); err != nil {
 				return err
 			}
 			_ = t.plan.update(func(p *storedPlan) { p.IsVerified = p.Began.Equal(t.began) }) // otherwise the next call checks again

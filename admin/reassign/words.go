@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -24,6 +25,10 @@ func withSentences(err error, all ...string) error {
 		return fmt.Errorf("%w %s", err, text)
 	}
 	return fmt.Errorf("%w. %s", err, text)
+}
+
+func withoutDigits(text string) string {
+	return strings.Join(strings.FieldsFunc(text, unicode.IsDigit), "")
 }
 
 // BrokerNames returns "broker-1 and broker-2".

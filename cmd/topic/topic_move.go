@@ -93,7 +93,7 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	flags.StringVar(&f.save, "save", "", "only write the plan to this file for kafka-reassign-partitions, and its way back beside it")
 	flags.BoolVar(&f.status, "status", false, "show the progress of the last plan")
 	flags.BoolVar(&f.pause, "pause", false, "begin no further batch of the plan")
-	flags.BoolVar(&f.resume, "continue", false, "continue a paused or interrupted plan")
+	flags.BoolVar(&f.resume, "continue", false, "continue a paused or interrupted plan, or one that another tool has cancelled")
 	flags.BoolVar(&f.back, "back", false, "move the replicas back to their brokers before the last plan")
 	for _, flag := range []string{"to", "brokers", "off"} {
 		if err := c.RegisterFlagCompletionFunc(flag, completeBrokers(a)); err != nil {
@@ -227,8 +227,8 @@ func cancelMoves(ctx context.Context, a *cli.App, client *kclient.Client, o oper
 	}
 	isIdle := len(plan.Changes) == 0 && !o.OnlyPlan
 	if isIdle && !f.Dry && a.Asks(f.Yes) { // only a throttle may be left, and a move that begins now needs a question
-		_, err := operate.Executor(client).RemoveThrottles(ctx, reassign.ThrottleRemoval{OnlyNoted: true})
-		return a.Report(reassign.NothingToCancel, err)
+		removed, err := operate.Executor(client).RemoveThrottles(ctx, reassign.ThrottleRemoval{OnlyNoted: true})
+		return a.Report(strings.TrimSpace(reassign.NothingToCancel+" "+removed.DescribeRest()), err)
 	}
 	return a.CarryOut(ctx, client, a.Propose(ctx, client, o), f)
 }

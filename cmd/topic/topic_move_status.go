@@ -30,6 +30,12 @@ func printMoveStatus(ctx context.Context, a *cli.App, client *kclient.Client) er
 		return a.PrintJSON(p)
 	}
 	notes := []string{p.Notice}
+	if p.IsActive() && p.Copying == 0 && p.Throttle > 0 {
+		notes = append(notes, "The next batch gets a throttle of "+reassign.Rate(p.Throttle)+".")
+	}
+	if p.MayRepeat {
+		notes = append(notes, "Another tool has cancelled a move of the plan: kdrill topic move --continue repeats it.")
+	}
 	if p.State != reassign.PlanDone || len(p.Retires) == 0 { // a retired broker takes no replicas back
 		notes = append(notes, nextSteps[p.State])
 	}
@@ -55,8 +61,12 @@ func printMoveStatus(ctx context.Context, a *cli.App, client *kclient.Client) er
 
 func printBrokerProgress(a *cli.App, p reassign.Progress) {
 	throttle := "-"
-	if p.Throttle > 0 {
-		throttle = reassign.Rate(p.Throttle)
+	switch {
+	case p.Copying == 0:
+	case p.ThrottleInForce > 0:
+		throttle = reassign.Rate(p.ThrottleInForce)
+	case p.ThrottleInForce < 0:
+		throttle = human.Unknown
 	}
 	table := cli.NewColumns("BROKER", ">NOW", ">THEN", ">SENDS", ">RECEIVES", ">THROTTLE")
 	for _, b := range p.Brokers {

@@ -157,11 +157,27 @@ func meanwhile(d parts.Data) (checks []reassign.Check) {
 	add(m.IsActive(), reassign.CheckNote, m.Notice)
 	add(len(m.Others) > 0, reassign.CheckNote, "Another tool moves "+human.Plural(len(m.Others), "partition")+".")
 	add(m.IsActive() && m.Throttle == 0, reassign.CheckNote, ui.Keyed("There is no throttle. {-} sets one."))
-	add(m.IsActive() && m.Throttle > 0, reassign.CheckOK, "The throttle is "+reassign.Rate(m.Throttle)+".")
+	if m.IsActive() && m.Throttle > 0 {
+		checks = append(checks, throttleCheck(m))
+	}
 	if d.Snapshot != nil && d.Stale(d.Snapshot.TopicsAt) == 0 {
 		isHealthy := d.Health.Level == admin.Healthy
 		add(isHealthy && m.Hold == "", reassign.CheckOK, "The cluster is healthy.")
 		add(!isHealthy, reassign.CheckRisk, "The cluster is "+string(d.Health.Level)+": "+d.Health.Why+".")
 	}
 	return checks
+}
+
+// throttleCheck shows the throttle that the brokers report, and not the one that the plan has set.
+func throttleCheck(m *parts.Move) reassign.Check {
+	planned := reassign.Rate(m.Throttle)
+	switch {
+	case m.Copying == 0:
+		return reassign.Check{Level: reassign.CheckOK, Text: "The next batch gets a throttle of " + planned + "."}
+	case m.ThrottleInForce < 0:
+		return reassign.Check{Level: reassign.CheckNote, Text: "The brokers do not confirm the throttle of " + planned + "."}
+	case m.ThrottleInForce == 0:
+		return reassign.Check{Level: reassign.CheckRisk, Text: "The throttle of " + planned + " is not in force."}
+	}
+	return reassign.Check{Level: reassign.CheckOK, Text: "The throttle is " + reassign.Rate(m.ThrottleInForce) + "."}
 }

@@ -58,6 +58,7 @@ func MoveProgress(brokers int) reassign.Progress {
 	}
 	p := reassign.Progress{
 		Title: "Balance", Began: Snapshot().At, State: reassign.PlanRunning, HasRunner: true, Throttle: 50e6, Percent: 40, Seconds: 4560,
+		ThrottleInForce: 50e6,
 	}
 	for _, m := range plan.Move.Moves {
 		status := reassign.ReassignmentStatus{Reassignment: m, State: reassign.MoveWaiting, Left: m.Bytes()}

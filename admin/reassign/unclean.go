@@ -1,0 +1,199 @@
+package reassign
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/internal/human"
+	"kdrill/internal/sleep"
+)
+
+// An unclean election can choose a new replica that is still incomplete, and the end of the move then deletes the complete ones. This
+// file names that risk before a move, and reports such an election afterwards. Kafka has no record of it that a client could read, so the
+// evidence is a high watermark that has gone back. Every batch is checked, because the value of unclean.leader.election.enable that counts
+// is the controller's, and brokers may report another one.
+
+const uncleanConfig = "unclean.leader.election.enable"
+
+// readUnclean leaves out the topics whose setting is unknown.
+func (e Executor) readUnclean(ctx context.Context, s *admin.Snapshot) (map[string]bool, error) {
+	allows := map[string]bool{}
+	var readable []string
+	for _, t := range s.Topics {
+		if t.MinISR > 0 {
+			readable = append(readable, t.Name)
+		}
+	}
+	if len(readable) == 0 {
+		return allows, nil
+	}
+	topics, err := e.Cluster.TopicConfigs(ctx, readable, uncleanConfig)
+	if err != nil && !kclient.Denied(err) && !kclient.Withheld(err) {
+		return nil, fmt.Errorf("could not read %s: %w", uncleanConfig, err)
+	}
+	for name, configs := range topics {
+		if value := configs[uncleanConfig]; value != "" {
+			allows[name] = value != "false"
+		}
+	}
+	return allows, nil
+}
+
+// harmOfElection names an unknown setting only if a single failure is enough.
+func (r result) harmOfElection() []Harm {
+	allows, isKnown := r.guard.AllowsUnclean[r.Topic]
+	const loss = "fail during the move, Kafka elects an incomplete new replica, and records are lost"
+	switch {
+	case len(r.Adding()) == 0:
+	case allows:
+		const text = "%s allows unclean elections: if its replicas in sync %s. To avoid that, set %s=false for the move"
+		return r.harm(UncleanElection, text, r, loss, uncleanConfig)
+	case !isKnown && r.guard.AllowsUnclean != nil && r.wasInSync <= 1:
+		return r.harm(UncleanElection, "It is unknown whether %s allows unclean elections: if it does, and its replicas in sync %s", r, loss)
+	}
+	return nil
+}
+
+// watchEnds reads the ends of a batch at its start. If the preview has named unclean elections, it repeats that, because new records soon
+// hide a loss.
+func (r *run) watchEnds(ctx context.Context) error {
+	isUnread := func(m begunMove) bool { return m.End < 0 && len(r.batch[m.TopicPartition].Adding()) > 0 }
+	isDue := r.mayElectUncleanly() || slices.ContainsFunc(r.note.Moves, isUnread)
+	if !isDue || time.Since(r.endsAt) < metadataEvery {
+		return nil
+	}
+	found, err := r.compareEnds(ctx, r.note.Moves)
+	r.endsAt = time.Now()
+	return cmp.Or(err, r.noteLoss(found.loss))
+}
+
+func (r *run) mayElectUncleanly() bool {
+	for _, m := range r.batch {
+		if slices.Contains(m.Risks, UncleanElection) {
+			return true
+		}
+	}
+	return false
+}
+
+func (r *run) noteLoss(loss string) error {
+	r.send(r.Notify, loss)
+	r.note.Loss = sentences(r.note.Loss, loss)
+	return r.plan.writeBatch(r.note)
+}
+
+// checkEnds compares the ends after a batch.
+func (r *run) checkEnds(ctx context.Context) error {
+	found, err := r.awaitEnds(ctx, r.note.Moves)
+	r.warn(found.describeUnread())
+	return cmp.Or(r.noteLoss(found.loss), err)
+}
+
+// endsReading is the result of a comparison of ends.
+type endsReading struct {
+	loss   string         // sentences
+	unread []Reassignment // their leaders have not reported an end
+}
+
+func (e endsReading) describeUnread() string {
+	for _, r := range e.unread {
+		if slices.Contains(r.Risks, UncleanElection) {
+			return fmt.Sprintf("It is unknown whether %s has lost records in an unclean election, because no leader reports its end.", r)
+		}
+	}
+	return ""
+}
+
+// awaitEnds repeats the comparison for a while, because the end of a move often changes the leader.
+func (t *tracker) awaitEnds(ctx context.Context, begun []begunMove) (all endsReading, err error) {
+	for began := time.Now(); ; {
+		found, err := t.compareEnds(ctx, begun)
+		all = endsReading{loss: sentences(all.loss, found.loss), unread: found.unread}
+		if err != nil || len(all.unread) == 0 || time.Since(began) > settleTimeout {
+			return all, err
+		}
+		if err := sleep.For(ctx, time.Second/2); err != nil {
+			return all, err
+		}
+	}
+}
+
+// compareEnds updates the ends of the moves that copy to other brokers.
+func (t *tracker) compareEnds(ctx context.Context, begun []begunMove) (found endsReading, err error) {
+	hasBegun := batchNote{Moves: begun}.partitions()
+	copying := map[admin.TopicPartition]Reassignment{}
+	for _, m := range t.moves {
+		if hasBegun[m.TopicPartition] && m.State != MoveDeleted && len(m.Adding()) > 0 {
+			copying[m.TopicPartition] = m.Reassignment
+		}
+	}
+	if len(copying) == 0 {
+		return found, nil
+	}
+	topics := topicsOf(copying)
+	s, err := t.Cluster.Snapshot(ctx, admin.Interest{EachBroker: true, Only: topics, Offsets: topics})
+	if err != nil {
+		return found, fmt.Errorf("could not check for lost records: %w", err)
+	}
+	var losses []Harm
+	for i := range begun {
+		r, isCopying := copying[begun[i].TopicPartition]
+		topic, _ := s.Topic(r.Topic)
+		p, exists := s.Partition(r.TopicPartition)
+		if !isCopying || !exists || !r.isOfTopic(topic.ID) {
+			continue
+		}
+		if p.End < 0 {
+			found.unread = append(found.unread, r)
+			continue
+		}
+		if text := begun[i].describeLoss(s, r, p); text != "" {
+			losses = append(losses, newHarm(r.TopicPartition, UncleanElection, text))
+		}
+		begun[i].End = p.End
+		begun[i].isr = p.ISR
+	}
+	found.loss = describeHarms(losses, UncleanElection)
+	return found, nil
+}
+
+func (m begunMove) describeLoss(s *admin.Snapshot, r Reassignment, now *admin.Partition) string {
+	leader := admin.NodeName(now.Leader)
+	if now.End < m.End {
+		const text = "%s has lost at least %s since its move began: Kafka elected the incomplete replica on %s, " +
+			"and the end went back from %d to %d"
+		return fmt.Sprintf(text, r, human.Plural(int(m.End-now.End), "acknowledged record"), leader, m.End, now.End)
+	}
+	haveAllFailed := len(m.isr) > 0 && !slices.ContainsFunc(m.isr, s.Serves)
+	if haveAllFailed && slices.Contains(r.Adding(), now.Leader) && slices.Contains(r.Risks, UncleanElection) {
+		const text = "%s may have lost records: its replicas in sync have failed, and %s leads it, which was not known to be in sync"
+		return fmt.Sprintf(text, r, leader)
+	}
+	return ""
+}
+
+// lossError ends a command during which records were lost.
+type lossError struct{ sentences string }
+
+func (e lossError) Error() string {
+	return e.sentences + " Check what the producers have to send again."
+}
+
+// requireNoLoss checks the last batch of a plan that no run has followed to its end. It reports each loss once.
+func (t *tracker) requireNoLoss(ctx context.Context, listener Listener) error {
+	note := t.plan.readBatch()
+	found, err := t.awaitEnds(ctx, note.Moves)
+	listener.warn(found.describeUnread())
+	loss := sentences(note.Loss, found.loss)
+	if err != nil || loss == "" {
+		return err
+	}
+	note.Loss = ""
+	return errors.Join(lossError{loss}, t.plan.update(func(p *storedPlan) { p.Notice = loss }), t.plan.writeBatch(note))
+}
