@@ -23,6 +23,10 @@ func (c *Cluster) Reassign(at admin.TopicPartition, target []int32) error {
 	if c.Rejects(p, target) {
 		return kerr.InvalidReplicaAssignment
 	}
+	isEligible := func(id int32) bool { return slices.Contains(p.Eligible, id) && c.Broker(id).IsMember }
+	if p.Leader < 0 && slices.ContainsFunc(Without(target, p.Replicas), isEligible) { // LeaderAcceptor finds no directory for it
+		return kerr.UnknownServerError
+	}
 	next := p.state()
 	adding, removing := Without(target, p.Origin()), Without(p.Origin(), target)
 	if c.Version != ZooKeeper39 { // a second move takes all present replicas for the old ones, and keeps a list that it does not fill
@@ -223,11 +227,12 @@ func (c *Cluster) ElectPreferred(at admin.TopicPartition) error {
 // Kill ends the process of a broker. It stays a member, and in each ISR, until its session ends.
 func (c *Cluster) Kill(id int32) { c.Broker(id).IsUp = false }
 
-// Drop ends the session of a dead broker.
+// Drop ends the session of a dead broker. With ZooKeeper, the controller then tries an election in every offline partition:
+// KafkaController.onReplicasBecomeOffline.
 func (c *Cluster) Drop(id int32) {
 	c.Broker(id).IsMember = false
 	for t, p := range c.Partitions {
-		if slices.Contains(p.ISR, id) {
+		if slices.Contains(p.ISR, id) || c.Version == ZooKeeper39 && p.Leader < 0 {
 			c.takeOffline(t, p, id)
 		}
 	}

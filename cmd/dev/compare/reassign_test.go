@@ -3,6 +3,7 @@ package compare
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
@@ -45,7 +47,8 @@ type replica struct {
 const replayedBrokers = 4
 
 // TestTheModelOfMovesIsRight gives each of twenty seeds a topic, and lets it choose moves, cancellations and directories while brokers
-// stop and start. Each answer must be the model's, and each partition must reach the model's state.
+// stop and start. The topics differ in min ISR and unclean elections. Each answer must be the model's, and each partition must
+// reach the model's state.
 func TestTheModelOfMovesIsRight(t *testing.T) {
 	for version, up := range map[model.Version][]string{
 		model.ZooKeeper39: {need.Kafka3, "zookeeper"},
@@ -54,6 +57,7 @@ func TestTheModelOfMovesIsRight(t *testing.T) {
 	} {
 		t.Run(string(version), func(t *testing.T) {
 			r := startReplay(t, version, up[0], up[1])
+			r.throttles()
 			r.createTopics(seed.New(t), 20)
 			r.round()
 			for _, step := range []string{"stop 2", "stop 3", "start 2", "stop 4", "start 3", "start 4"} {
@@ -86,6 +90,9 @@ func startReplay(t *testing.T, version model.Version, release, mode string) *rep
 			args = append(args, "--set", role+".auto.leader.rebalance.enable=false")
 		}
 	}
+	if mode == "kraft" { // the model has no periodic elections
+		args = append(args, "--set", "controller.unclean.leader.election.interval.ms=86400000")
+	}
 	r.nodes = startApache(t, release, args...)
 	var err error
 	if r.client, err = kclient.Dial(t.Context(), kclient.Config{Bootstrap: r.nodes.Status().Bootstrap, Deadline: time.Minute}); err != nil {
@@ -105,26 +112,108 @@ func someReplicas(chance *rand.Rand) (ids []int32) {
 
 func (r *replay) createTopics(first uint64, seeds int) {
 	r.chances = map[string]*rand.Rand{}
-	req := kmsg.NewPtrCreateTopicsRequest()
 	for n := range seeds {
 		chance := rand.New(rand.NewPCG(first+uint64(n), 0))
-		t := &model.Topic{Name: fmt.Sprint("seed", n), MinISR: 1}
+		t := &model.Topic{Name: fmt.Sprint("seed", n), MinISR: 1 + chance.IntN(3), AllowsUnclean: chance.IntN(3) == 0}
 		r.chances[t.Name] = chance
-		r.model.AddTopic(t)
-		topic := kmsg.CreateTopicsRequestTopic{Topic: t.Name, NumPartitions: -1, ReplicationFactor: -1}
-		topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: new("1")}}
-		replicas := someReplicas(chance)
-		for id := range int32(3) {
-			r.model.AddPartition(t, replicas, 0)
-			assignment := kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: id, Replicas: replicas}
-			topic.ReplicaAssignment = append(topic.ReplicaAssignment, assignment)
-		}
-		req.Topics = append(req.Topics, topic)
+		r.createTopic(t, 3, someReplicas(chance), 0)
 	}
+	r.compare()
+}
+
+func (r *replay) createTopic(t *model.Topic, partitions int32, replicas []int32, size int64) {
+	r.model.AddTopic(t)
+	topic := kmsg.CreateTopicsRequestTopic{Topic: t.Name, NumPartitions: -1, ReplicationFactor: -1}
+	topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{
+		{Name: "min.insync.replicas", Value: new(fmt.Sprint(t.MinISR))},
+		{Name: "unclean.leader.election.enable", Value: new(fmt.Sprint(t.AllowsUnclean))},
+	}
+	for id := range partitions {
+		p := r.model.AddPartition(t, replicas, size)
+		r.note(p.TopicPartition, fmt.Sprint("min ISR ", t.MinISR, ", unclean ", t.AllowsUnclean, ", on ", replicas))
+		assignment := kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: id, Replicas: replicas}
+		topic.ReplicaAssignment = append(topic.ReplicaAssignment, assignment)
+	}
+	req := kmsg.NewPtrCreateTopicsRequest()
+	req.Topics = append(req.Topics, topic)
 	if _, err := r.client.Change(r.t.Context(), req); err != nil {
 		r.t.Fatal(err)
 	}
+}
+
+// throttles moves a topic for each way to be listed, with a rate that lets almost nothing pass on broker-1 as leader and on broker-2 as
+// follower. Only a replica that is listed on a broker with a rate must stay behind, until its list is removed.
+func (r *replay) throttles() {
+	const size = 16e6 // a throttle lets one fetch of 1 MB pass in eleven seconds
+	cases := []struct {
+		from, to int32
+		lists    reassign.Configs
+	}{
+		{1, 3, reassign.Configs{model.LeaderReplicas: "0:1"}},
+		{4, 2, reassign.Configs{model.FollowerReplicas: "0:2"}},
+		{1, 4, reassign.Configs{model.LeaderReplicas: "*"}},
+		{3, 4, reassign.Configs{model.LeaderReplicas: "0:3", model.FollowerReplicas: "0:4"}},
+		{1, 2, reassign.Configs{model.LeaderReplicas: "1:1", model.FollowerReplicas: "0:3"}},
+	}
+	moves := map[admin.TopicPartition][]int32{}
+	for i, c := range cases {
+		t := &model.Topic{Name: fmt.Sprint("throttled", i), MinISR: 1}
+		r.createTopic(t, 1, []int32{c.from}, size)
+		r.compare()
+		r.write(t.Name, size)
+		r.setLists(t, c.lists)
+		moves[t.Partitions[0].TopicPartition] = []int32{c.to}
+	}
+	for id, rate := range map[int32]string{1: model.LeaderRate, 2: model.FollowerRate} {
+		r.model.Broker(id).Configs[rate] = "1"
+		r.check(r.apache.SetBrokerConfigs(r.t.Context(), id, reassign.Configs{rate: "1"}))
+		eventually(r.t, "the broker has its rate", func() bool {
+			configs, err := r.apache.BrokerConfigs(r.t.Context(), id, rate)
+			return err == nil && configs[rate].IsOwn
+		})
+	}
+	r.send(moves)
+	r.counts["held by a throttle"] = len(r.model.Reassignments())
+	r.requireBehind(size / 2)
+	for _, t := range r.model.Topics {
+		r.setLists(t, reassign.Configs{model.LeaderReplicas: "", model.FollowerReplicas: ""})
+	}
 	r.compare()
+}
+
+// requireBehind checks that the moves which the model holds are not merely a moment slower than the others.
+func (r *replay) requireBehind(bytes int64) {
+	ongoing, err := operate.Executor(r.client).List(r.t.Context())
+	r.check(err)
+	for _, o := range ongoing {
+		if o.Left < bytes {
+			r.t.Fatalf("%s has only %d bytes left in spite of its throttle", o.TopicPartition, o.Left)
+		}
+	}
+}
+
+func (r *replay) check(err error) {
+	r.t.Helper()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *replay) setLists(t *model.Topic, lists reassign.Configs) {
+	maps.Copy(t.Configs, lists)
+	r.check(r.apache.SetTopicConfigs(r.t.Context(), map[string]reassign.Configs{t.Name: lists}))
+}
+
+func (r *replay) write(topic string, bytes int) {
+	const recordSize = 100_000
+	producer, err := kgo.NewClient(kgo.SeedBrokers(r.nodes.Status().Bootstrap...), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	r.check(err)
+	defer producer.Close()
+	var records []*kgo.Record
+	for range bytes / recordSize {
+		records = append(records, &kgo.Record{Topic: topic, Value: make([]byte, recordSize)})
+	}
+	r.check(producer.ProduceSync(r.t.Context(), records...).FirstErr())
 }
 
 func (r *replay) note(at admin.TopicPartition, event string) {
@@ -169,6 +258,7 @@ func (r *replay) round() {
 	defer clear(r.named)
 	for t, p := range r.model.Partitions {
 		switch chance := r.chances[t.Name]; {
+		case chance == nil:
 		case p.IsMoving() && chance.IntN(3) == 0, chance.IntN(20) == 0:
 			requests[p.TopicPartition] = nil
 		case !p.IsMoving() && chance.IntN(4) > 0:
@@ -176,13 +266,23 @@ func (r *replay) round() {
 			r.nameDirs(chance, p, requests[p.TopicPartition])
 		}
 	}
+	r.send(requests)
+}
+
+// send gives the same requests to Apache and to the model, and compares the answers and the results.
+func (r *replay) send(requests map[admin.TopicPartition][]int32) {
 	refused, err := r.apache.Reassign(r.t.Context(), requests)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	for at, replicas := range requests {
+	for _, p := range r.model.Partitions {
+		at := p.TopicPartition
+		replicas, isRequested := requests[at]
+		if !isRequested {
+			continue
+		}
 		kind := map[bool]string{true: "cancel", false: "move"}[replicas == nil]
-		if p := r.model.Partition(at); replicas == nil && p.IsMoving() && len(model.Without(p.ISR, p.Adding)) == 0 {
+		if replicas == nil && p.IsMoving() && len(model.Without(p.ISR, p.Adding)) == 0 {
 			kind = "cancel the last copy"
 		}
 		want := r.model.Reassign(at, replicas)
