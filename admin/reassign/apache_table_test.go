@@ -26,7 +26,10 @@ import (
 //
 //	KDRILL_REQUIRE_CLIENTS=1 go test ./admin/reassign -run TestTheTablesAreApaches -update
 
-var update = flag.Bool("update", false, "write the tables of Apache's decisions again")
+var (
+	update         = flag.Bool("update", false, "write the tables of Apache's decisions again")
+	takesAllStates = flag.Bool("all-states", false, "check every state in the tables of Apache's decisions")
+)
 
 var releases = map[model.Version]string{model.KRaft39: need.Kafka3, model.KRaft44: need.Kafka4}
 
@@ -269,30 +272,41 @@ func readTable(t *testing.T, version model.Version) []byte {
 }
 
 // checkStates compares something with Apache's answers, and counts the states in which check returns an error. The usual run takes all
-// states with one or two replicas, and a sample of the others.
-func checkStates(t *testing.T, check func(version model.Version, s partitionState, requests, answers []string) error) {
-	stride := need.Rounds([]int{1, 1, 7, 211}, []int{1, 1, 1, 1})
-	for version, release := range releases {
-		t.Run(release, func(t *testing.T) {
-			lines := bufio.NewScanner(bytes.NewReader(readTable(t, version)))
-			var all, checked, wrong int
-			for s := range allStates(version) {
-				if all++; !lines.Scan() {
-					t.Fatal("the table is too short")
-				}
-				if all%stride[len(s.replicas)-1] != 0 {
-					continue
-				}
-				checked++
-				if err := check(version, s, s.requests(), strings.Fields(lines.Text())); err != nil {
-					if wrong++; wrong <= 10 {
-						t.Errorf("replicas,adding,removing,ISR,eligible,leader,dead,failed,min ISR,unclean = %s: %v", s, err)
-					}
-				}
-			}
-			t.Logf("%d of %d states disagree, and the table has %d", wrong, checked, all)
-		})
+// states with one or two replicas, and a sample of the others. -all-states takes minutes.
+func checkStates(t *testing.T, check stateCheck) {
+	stride := need.Rounds([]int{1, 1, 7, 211}, []int{1, 1, 1, 23}) // by the number of replicas
+	if *takesAllStates {
+		stride = []int{1, 1, 1, 1}
 	}
+	for version, release := range releases {
+		t.Run(release, func(t *testing.T) { checkTable(t, version, stride, check) })
+	}
+}
+
+type stateCheck func(version model.Version, s partitionState, requests, answers []string) error
+
+func checkTable(t *testing.T, version model.Version, stride []int, check stateCheck) {
+	lines := bufio.NewScanner(bytes.NewReader(readTable(t, version)))
+	var all, checked, wrong int
+	for s := range allStates(version) {
+		all++
+		if !lines.Scan() {
+			t.Fatal("the table is too short")
+		}
+		if all%stride[len(s.replicas)-1] != 0 {
+			continue
+		}
+		checked++
+		err := check(version, s, s.requests(), strings.Fields(lines.Text()))
+		if err == nil {
+			continue
+		}
+		wrong++
+		if wrong <= 10 {
+			t.Errorf("replicas,adding,removing,ISR,eligible,leader,dead,failed,min ISR,unclean = %s: %v", s, err)
+		}
+	}
+	t.Logf("%d of %d states disagree, and the table has %d", wrong, checked, all)
 }
 
 func TestTheModelDecidesLikeApachesController(t *testing.T) {

@@ -170,12 +170,27 @@ func (g *guard) findRefusal(r result) (HarmKind, error) {
 			return SilentBroker, fmt.Errorf("%s would depend on a broker that may be dead: %w", r, notServing(g.Snapshot, id))
 		}
 	}
-	if g.AllowsUnclean[r.Topic] && r.wasInSync == 0 && len(r.Adding()) > 0 {
-		const text = "%s has no live replica in sync and allows unclean elections, so Kafka would elect an empty new replica: " +
-			"first start %s, or set %s=false"
-		return LastCopy, fmt.Errorf(text, r, oneOf(r.From), uncleanConfig)
+	if err := r.requireNoEmptyLeader(); err != nil {
+		return LastCopy, err
 	}
 	return "", nil
+}
+
+// requireNoEmptyLeader returns an error if a new replica could be elected without a further failure.
+func (r result) requireNoEmptyLeader() error {
+	if r.wasInSync > 0 || len(r.Adding()) == 0 {
+		return nil
+	}
+	if eligible := r.eligibleNew(); len(eligible) > 0 {
+		const text = "Kafka still lists a deleted replica of %s on %s as eligible, and would elect the empty new one: first start %s"
+		return fmt.Errorf(text, r, BrokerNames(eligible), oneOf(r.From))
+	}
+	if r.guard.AllowsUnclean[r.Topic] {
+		const text = "%s has no live replica in sync and allows unclean elections, so Kafka would elect an empty new replica: " +
+			"first start %s, or set %s=false"
+		return fmt.Errorf(text, r, oneOf(r.From), uncleanConfig)
+	}
+	return nil
 }
 
 // reliesOn reports whether a silent broker would replace a live copy or the leader. While the controller takes it for in sync, such a

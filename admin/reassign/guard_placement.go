@@ -34,7 +34,8 @@ func (r result) harm(kind HarmKind, format string, args ...any) []Harm {
 }
 
 func (r result) harms() []Harm {
-	return slices.Concat(r.harmOfElection(), r.harmToStaleCopies(), r.harmToWrites(), r.harmToFactor(), r.harmToSpare(), r.harmToRacks(), r.harmOfStall())
+	toRecords := slices.Concat(r.harmOfElection(), r.harmToStaleCopies())
+	return slices.Concat(toRecords, r.harmToWrites(), r.harmToFactor(), r.harmToSpare(), r.harmToRacks(), r.harmOfStall())
 }
 
 func (r result) shrinks() bool { return len(r.To) < len(r.From) }

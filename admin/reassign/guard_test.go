@@ -28,6 +28,7 @@ var firstOrder = admin.TopicPartition{Topic: "orders"}
 func TestTheGuardNamesTheHarmOfAMove(t *testing.T) {
 	same := func(*admin.Snapshot) {}
 	silent := func(s *admin.Snapshot) { s.Brokers[1].Error = "refuses connections" }
+	wasOnThird := func(s *admin.Snapshot) { s.Topics[0].Partitions[0].Eligible = &admin.Eligible{Replicas: ids("3")} }
 	cordoned := func(s *admin.Snapshot) { s.Brokers[1].Dirs[0].Cordoned = true }
 	for _, c := range []struct {
 		brokers, from, to string
@@ -48,6 +49,8 @@ func TestTheGuardNamesTheHarmOfAMove(t *testing.T) {
 			"1 2 3 4", "1,2,3,4", "1,2,4", func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = ids("1,2,3") },
 			"fewer_in_sync fewer_replicas may_stall",
 		},
+		{"1 2! 3", "1,2", "1,3", wasOnThird, "unclean_election"},
+		{"1! 2! 3", "1,2", "1,3", wasOnThird, "last_copy"},
 		{"1 2", "1,2", "2", silent, "last_copy"},
 		{"1 2 3", "1,2,3", "1,2", silent, "silent_broker"},
 		{"1 2!", "1", "2", same, "rejected"},

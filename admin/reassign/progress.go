@@ -208,13 +208,22 @@ func (t *tracker) addSample(at time.Time) {
 	for _, m := range t.moves {
 		s.add(m)
 		if m.State == MoveCopying {
-			s.copied[m.TopicPartition] = m.copiedBytes() + t.own[m.TopicPartition].copiedWithin
+			s.copied[m.TopicPartition] = t.catchingUp(m) + t.own[m.TopicPartition].copiedWithin
 		}
 	}
 	if len(t.samples) == 0 || !maps.Equal(s.copied, t.samples[len(t.samples)-1].copied) {
 		t.copiedAt = at
 	}
 	t.samples = append(t.samples[max(0, len(t.samples)-rateSamples+1):], s)
+}
+
+// catchingUp returns the bytes of the new replicas that are not in sync. The others grow with each write, even if the move stands still.
+func (t *tracker) catchingUp(m ReassignmentStatus) (bytes int64) {
+	p, _ := t.placed.partition(m.TopicPartition)
+	for _, id := range without(m.Adding(), p.ISR) {
+		bytes += m.copied[id]
+	}
+	return bytes
 }
 
 // span returns the oldest and the newest sample. A plan has none before its first successful poll.

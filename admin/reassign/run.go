@@ -162,10 +162,11 @@ func (r *run) step(ctx context.Context) error {
 
 func (r *run) refresh(ctx context.Context) error {
 	err := r.poll(ctx)
-	if err == nil {
-		r.unconfirmed = nil
+	if err != nil {
+		return err
 	}
-	return err
+	r.unconfirmed = nil
+	return r.plan.addAddresses(r.placed.Brokers)
 }
 
 // follow accompanies the moves that have begun, also those of an earlier run or of a request whose answer was lost.

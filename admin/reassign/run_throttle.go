@@ -71,7 +71,8 @@ func findLowerRate(noted []throttleChange, now throttleSettings, limit int64) (l
 		value := now[change.throttleKey]
 		if rate, _ := strconv.ParseInt(value, 10, 64); value != change.After && rate > 0 && rate < cmp.Or(lowest, limit) {
 			lowest = rate
-			notice = fmt.Sprintf("Another tool set the throttle of %s to %s a second. The plan now uses that.", change.owner(), human.Bytes(rate))
+			const text = "Another tool set the throttle of %s to %s a second. The plan now uses that."
+			notice = fmt.Sprintf(text, change.owner(), human.Bytes(rate))
 		}
 	}
 	return lowest, notice

@@ -205,11 +205,17 @@ func (p *process) remember() {
 	p.noteSuccess()
 }
 
-// Metadata may come from a broker that is a moment behind.
+// Metadata may come from a broker that is a moment behind. It denies a topic by its name, even if it does not know it yet.
 func (p *process) Metadata(ctx context.Context, topics []string) (reassign.Metadata, error) {
 	return ask(ctx, p, anyBroker, func() (reassign.Metadata, error) {
 		if p.former != nil && time.Since(p.formerAt) < 700*time.Millisecond && p.chance.IntN(3) == 0 {
-			return p.former.Metadata(topics), nil
+			m := p.former.Metadata(topics)
+			for name, t := range p.cluster.Metadata(topics).Topics {
+				if t.IsDenied {
+					m.Topics[name] = t
+				}
+			}
+			return m, nil
 		}
 		return p.cluster.Metadata(topics), nil
 	})

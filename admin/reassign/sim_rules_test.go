@@ -92,7 +92,8 @@ func (p *process) checkBatchSize(large map[int32]int) {
 func (p *process) checkNotRepeated(at admin.TopicPartition) {
 	move := p.moves[at]
 	wasNoted := move.runner != nil && move.runner.reportedAt.After(move.at) && p.flakyUntil.Before(move.at)
-	if p.isVerification && wasNoted && !move.cancelledAt.IsZero() && p.computer.resumedAt.Before(move.at) && move.by == p.computer.name {
+	wasCancelled := !move.cancelledAt.IsZero() && move.of == p.cluster.Partition(at)
+	if p.isVerification && wasNoted && wasCancelled && p.computer.resumedAt.Before(move.at) && move.by == p.computer.name {
 		p.fail("--verify repeats the cancelled move of %s", at)
 	}
 }
@@ -102,7 +103,7 @@ func (p *process) checkNotRepeated(at admin.TopicPartition) {
 func (p *process) checkNoSilentLoss() {
 	for _, at := range sorted(p.moves) {
 		move := p.moves[at]
-		isVisible := move.lostAt.Sub(move.at) > 5*time.Second && p.flakyUntil.Before(move.at) && p.cluster.Partition(at) != nil
+		isVisible := move.lostAt.Sub(move.at) > 5*time.Second && p.flakyUntil.Before(move.at) && move.of == p.cluster.Partition(at)
 		if move.runner == p && isVisible && p.cluster.Partition(at).End > 0 && !p.isAtOnce {
 			p.fail("%s succeeds, but its move of %s has lost records", p.name, at)
 		}

@@ -58,6 +58,7 @@ type startedMove struct {
 	by     string
 	at     time.Time
 	number int
+	of     *model.Partition // a topic may be created again
 
 	cancelledAt time.Time // zero unless another user or tool has cancelled it
 	lostAt      time.Time // zero unless its incomplete replica was elected
@@ -144,7 +145,7 @@ func (w *world) tick() {
 func (w *world) reassign(by string, at admin.TopicPartition, replicas []int32) error {
 	err := w.cluster.Reassign(at, replicas)
 	if err == nil && replicas != nil {
-		w.moves[at] = startedMove{by: by, at: time.Now(), number: w.moves[at].number + 1}
+		w.moves[at] = startedMove{by: by, at: time.Now(), number: w.moves[at].number + 1, of: w.cluster.Partition(at)}
 		w.advancedAt = time.Now()
 	} else if move := w.moves[at]; err == nil && by != move.by {
 		move.cancelledAt = time.Now()

@@ -92,7 +92,7 @@ func (r *run) begin(ctx context.Context, o Request) (string, error) {
 		return "", err
 	}
 	if err := r.closeInterrupted(ctx); err != nil {
-		return "", err
+		return "", withSentences(err, "Nothing was moved: repeat the command to begin the new plan.")
 	}
 	if len(p.Moves) == 0 {
 		return r.confirmNothingToDo(ctx, o)

@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -162,6 +164,16 @@ func (s *planStore) update(change func(*storedPlan)) error {
 		return err
 	}
 	return atomicfile.Write(s.path, data, 0o600, true)
+}
+
+// addAddresses notes the brokers that have joined, so that other commands still find the file if only these run.
+func (s *planStore) addAddresses(brokers map[int32]string) error {
+	all := slices.Compact(slices.Sorted(slices.Values(slices.AppendSeq(slices.Clone(s.key.addresses), maps.Values(brokers)))))
+	if len(all) == len(s.key.addresses) {
+		return nil
+	}
+	s.key.addresses = all
+	return s.update(func(*storedPlan) {})
 }
 
 // claim makes this the only store that runs the plan, until [planStore.release].

@@ -377,7 +377,8 @@ func TestOtherComputersSeeAndCancelMovesBetweenDirectories(t *testing.T) {
 			b.Configs[model.DirRate] = "1"
 			_ = s.cluster.AlterDir(1, p.TopicPartition, "/second") // the directory exists
 			s.ends(s.move(reassign.Request{Balance: true}), "^error: other replicas are still moving, such as scans/0")
-			s.ends(s.cancel(s.colleague, reassign.Cancellation{}), `^1 partition back on the old replicas\.`+warning+" A throttle .* remains on broker-1")
+			s.ends(s.cancel(s.colleague, reassign.Cancellation{}),
+				`^1 partition back on the old replicas\.`+warning+" A throttle .* remains on broker-1")
 			if p.Logs[1].Future != nil {
 				t.Error("the move continues")
 			}

@@ -254,3 +254,19 @@ func TestAHiddenRateIsRemovedWhenNoTopicIsThrottled(t *testing.T) {
 		}
 	})
 }
+
+func TestAPlanIsFoundWhenOnlyBrokersRunThatWereDownAtItsStart(t *testing.T) {
+	tell(t, model.KRaft44, 3, func(s story) {
+		s.cluster.Kill(3)
+		s.cluster.Drop(3)
+		scans := s.topic("scans", 1, on(1)).Partitions[0]
+		s.move(moveTo("scans", 1e6, 2))
+		s.untilMoving()
+		s.cluster.Start(3)
+		s.untilCopied(scans, 2, 10e6)
+		s.cluster.Kill(1)
+		s.cluster.Kill(2)
+		s.until("only broker-3 is a member", func() bool { return len(s.cluster.Metadata(nil).Brokers) == 1 })
+		s.ends(s.status(), "^running")
+	})
+}

@@ -279,6 +279,9 @@ func (t *tracker) obstacleOf(r Reassignment) string {
 	if !isKnown {
 		return ""
 	}
+	if o := t.own[r.TopicPartition]; len(without(o.Adding, o.Removing)) < len(o.Adding) { // Kafka 4 waits for a replica that it has dropped
+		return fmt.Sprintf("the move of %s has replaced one of another tool: if it does not end, cancel it and repeat the command", r)
+	}
 	needed := t.neededBrokers(r)
 	for _, id := range needed {
 		if !t.placed.isMember(id) {

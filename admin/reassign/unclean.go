@@ -51,6 +51,10 @@ func (r result) harmOfElection() []Harm {
 	const loss = "fail during the move, Kafka elects an incomplete new replica, and records are lost"
 	switch {
 	case len(r.Adding()) == 0:
+	case len(r.eligibleNew()) > 0:
+		const text = "Kafka still lists a deleted replica of %s on %s as eligible: if the replicas in sync %s. " +
+			"To avoid that, name another broker, or first bring min.insync.replicas replicas in sync"
+		return r.harm(UncleanElection, text, r, BrokerNames(r.eligibleNew()), loss)
 	case allows:
 		const text = "%s allows unclean elections: if its replicas in sync %s. To avoid that, set %s=false for the move"
 		return r.harm(UncleanElection, text, r, loss, uncleanConfig)
@@ -58,6 +62,15 @@ func (r result) harmOfElection() []Harm {
 		return r.harm(UncleanElection, "It is unknown whether %s allows unclean elections: if it does, and its replicas in sync %s", r, loss)
 	}
 	return nil
+}
+
+// eligibleNew returns the new replicas that Kafka 4 takes for complete. It lists a replica as eligible even if a move has deleted it, as
+// long as the ISR stays too small: PartitionChangeBuilder.maybePopulateTargetElr.
+func (r result) eligibleNew() []int32 {
+	if r.partition.Eligible == nil {
+		return nil
+	}
+	return without(r.Adding(), without(r.Adding(), r.partition.Eligible.Replicas))
 }
 
 // watchEnds reads the ends of a batch at its start. If the preview has named unclean elections, it repeats that, because new records soon

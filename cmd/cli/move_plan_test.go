@@ -14,7 +14,8 @@ func TestALongPlanBeginsWithItsTotals(t *testing.T) {
 	for i := range int64(maxPlanRows + 2) {
 		topic := &admin.Topic{Name: fmt.Sprintf("t%02d", i), MinISR: 1}
 		for id := range int32(2) {
-			topic.Partitions = append(topic.Partitions, admin.Partition{ID: id, Leader: 1, Replicas: []int32{1}, ISR: []int32{1}, Size: i * 1e6})
+			p := admin.Partition{ID: id, Leader: 1, Replicas: []int32{1}, ISR: []int32{1}, Size: i * 1e6}
+			topic.Partitions = append(topic.Partitions, p)
 		}
 		s.Topics = append(s.Topics, topic)
 	}

@@ -153,14 +153,16 @@ public class Decide {
         var topic = new AlterPartitionRequestData.TopicData().setTopicId(TOPIC_ID).setPartitions(List.of(partition));
         var request = new AlterPartitionRequestData().setBrokerId(now.leader).setBrokerEpoch(EPOCH).setTopics(List.of(topic));
         var header = new RequestHeaderData().setRequestApiVersion((short) 3);
-        var result = controller.alterPartition(new ControllerRequestContext(header, KafkaPrincipal.ANONYMOUS, OptionalLong.empty()), request);
+        var context = new ControllerRequestContext(header, KafkaPrincipal.ANONYMOUS, OptionalLong.empty());
+        var result = controller.alterPartition(context, request);
         records.addAll(result.records());
         return records.isEmpty() ? result.response().topics().get(0).partitions().get(0).errorCode() : 0;
     }
 
     static String describe(PartitionRegistration p) {
         String leader = p.leader < 0 ? "" : String.valueOf(p.leader);
-        return String.join(",", digits(p.replicas), sorted(p.addingReplicas), sorted(p.removingReplicas), sorted(p.isr), sorted(p.elr), leader);
+        return String.join(",", digits(p.replicas), sorted(p.addingReplicas), sorted(p.removingReplicas),
+            sorted(p.isr), sorted(p.elr), leader);
     }
 
     static Uuid workingDir(int broker) {
