@@ -46,7 +46,7 @@ type replica struct {
 
 const replayedBrokers = 4
 
-// TestTheModelOfMovesIsRight gives each of twenty seeds a topic, and lets it choose moves, cancellations and directories while brokers
+// TestTheModelOfMovesIsRight gives each of sixty seeds a topic, and lets it choose moves, cancellations and directories while brokers
 // stop and start. The topics differ in min ISR and unclean elections. Each answer must be the model's, and each partition must
 // reach the model's state.
 func TestTheModelOfMovesIsRight(t *testing.T) {
@@ -58,7 +58,7 @@ func TestTheModelOfMovesIsRight(t *testing.T) {
 		t.Run(string(version), func(t *testing.T) {
 			r := startReplay(t, version, up[0], up[1])
 			r.throttles()
-			r.createTopics(seed.New(t), 20)
+			r.createTopics(seed.New(t), 60)
 			r.round()
 			for _, step := range []string{"stop 2", "stop 3", "start 2", "stop 4", "start 3", "start 4"} {
 				r.steer(step)
@@ -116,24 +116,23 @@ func (r *replay) createTopics(first uint64, seeds int) {
 		chance := rand.New(rand.NewPCG(first+uint64(n), 0))
 		t := &model.Topic{Name: fmt.Sprint("seed", n), MinISR: 1 + chance.IntN(3), AllowsUnclean: chance.IntN(3) == 0}
 		r.chances[t.Name] = chance
-		r.createTopic(t, 3, someReplicas(chance), 0)
+		r.createTopic(t, someReplicas(chance), 0)
 	}
 	r.compare()
 }
 
-func (r *replay) createTopic(t *model.Topic, partitions int32, replicas []int32, size int64) {
+// createTopic creates one partition. Kafka 4 limits min ISR by the replicas of a topic's first partition, so the eligible replicas of
+// another one would depend on which move ends first.
+func (r *replay) createTopic(t *model.Topic, replicas []int32, size int64) {
 	r.model.AddTopic(t)
 	topic := kmsg.CreateTopicsRequestTopic{Topic: t.Name, NumPartitions: -1, ReplicationFactor: -1}
 	topic.Configs = []kmsg.CreateTopicsRequestTopicConfig{
 		{Name: "min.insync.replicas", Value: new(fmt.Sprint(t.MinISR))},
 		{Name: "unclean.leader.election.enable", Value: new(fmt.Sprint(t.AllowsUnclean))},
 	}
-	for id := range partitions {
-		p := r.model.AddPartition(t, replicas, size)
-		r.note(p.TopicPartition, fmt.Sprint("min ISR ", t.MinISR, ", unclean ", t.AllowsUnclean, ", on ", replicas))
-		assignment := kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: id, Replicas: replicas}
-		topic.ReplicaAssignment = append(topic.ReplicaAssignment, assignment)
-	}
+	p := r.model.AddPartition(t, replicas, size)
+	r.note(p.TopicPartition, fmt.Sprint("min ISR ", t.MinISR, ", unclean ", t.AllowsUnclean, ", on ", replicas))
+	topic.ReplicaAssignment = []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: replicas}}
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Topics = append(req.Topics, topic)
 	if _, err := r.client.Change(r.t.Context(), req); err != nil {
@@ -158,7 +157,7 @@ func (r *replay) throttles() {
 	moves := map[admin.TopicPartition][]int32{}
 	for i, c := range cases {
 		t := &model.Topic{Name: fmt.Sprint("throttled", i), MinISR: 1}
-		r.createTopic(t, 1, []int32{c.from}, size)
+		r.createTopic(t, []int32{c.from}, size)
 		r.compare()
 		r.write(t.Name, size)
 		r.setLists(t, c.lists)
