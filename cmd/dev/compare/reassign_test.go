@@ -261,11 +261,19 @@ func (r *replay) round() {
 		case p.IsMoving() && chance.IntN(3) == 0, chance.IntN(20) == 0:
 			requests[p.TopicPartition] = nil
 		case !p.IsMoving() && chance.IntN(4) > 0:
-			requests[p.TopicPartition] = someReplicas(chance)
-			r.nameDirs(chance, p, requests[p.TopicPartition])
+			if target := someReplicas(chance); !addsEligible(p, target) {
+				requests[p.TopicPartition] = target
+				r.nameDirs(chance, p, target)
+			}
 		}
 	}
 	r.send(requests)
+}
+
+// addsEligible reports whether a move returns to a broker whose deleted replica may still be eligible. Its result cannot be predicted,
+// because any further change of the partition clears that list once the ISR is large enough.
+func addsEligible(p *model.Partition, target []int32) bool {
+	return slices.ContainsFunc(model.Without(target, p.Replicas), func(id int32) bool { return slices.Contains(p.Eligible, id) })
 }
 
 // send gives the same requests to Apache and to the model, and compares the answers and the results.
