@@ -49,7 +49,7 @@ func TestTheGuardNamesTheHarmOfAMove(t *testing.T) {
 			"1 2 3 4", "1,2,3,4", "1,2,4", func(s *admin.Snapshot) { s.Topics[0].Partitions[0].ISR = ids("1,2,3") },
 			"fewer_in_sync fewer_replicas may_stall",
 		},
-		{"1 2! 3", "1,2", "1,3", wasOnThird, "unclean_election"},
+		{"1 2! 3", "1,2", "1,3", wasOnThird, "stale_eligible"},
 		{"1! 2! 3", "1,2", "1,3", wasOnThird, "last_copy"},
 		{"1 2", "1,2", "2", silent, "last_copy"},
 		{"1 2 3", "1,2,3", "1,2", silent, "silent_broker"},

@@ -32,6 +32,7 @@ const (
 // These kinds need a preview that has named them.
 const (
 	UncleanElection HarmKind = "unclean_election" // a failure during the move loses records
+	StaleEligible   HarmKind = "stale_eligible"   // the same, because Kafka takes the new replica for complete
 	OnlyDeadCopy    HarmKind = "only_dead_copy"   // stale copies are deleted while the complete one is down
 	BelowMinISR     HarmKind = "below_min_isr"
 	FewerInSync     HarmKind = "fewer_in_sync"
@@ -49,7 +50,7 @@ const (
 var (
 	refusals = []HarmKind{LastCopy, SilentBroker, Rejected, NoRoom, Outdated}
 	// risks can lose records or interrupt clients, now or after a failure. The gravest is first.
-	risks = []HarmKind{UncleanElection, OnlyDeadCopy, BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR}
+	risks = []HarmKind{UncleanElection, StaleEligible, OnlyDeadCopy, BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR}
 	// drawbacks do not. UnknownDisk is one, too, but the planner's notes name it.
 	drawbacks = []HarmKind{FewerReplicas, MayStall, StillRefuses, RetentionPaused}
 )

@@ -51,10 +51,6 @@ func (r result) harmOfElection() []Harm {
 	const loss = "fail during the move, Kafka elects an incomplete new replica, and records are lost"
 	switch {
 	case len(r.Adding()) == 0:
-	case len(r.eligibleNew()) > 0:
-		const text = "Kafka still lists a deleted replica of %s on %s as eligible: if the replicas in sync %s. " +
-			"To avoid that, name another broker, or first bring min.insync.replicas replicas in sync"
-		return r.harm(UncleanElection, text, r, BrokerNames(r.eligibleNew()), loss)
 	case allows:
 		const text = "%s allows unclean elections: if its replicas in sync %s. To avoid that, set %s=false for the move"
 		return r.harm(UncleanElection, text, r, loss, uncleanConfig)
@@ -62,6 +58,21 @@ func (r result) harmOfElection() []Harm {
 		return r.harm(UncleanElection, "It is unknown whether %s allows unclean elections: if it does, and its replicas in sync %s", r, loss)
 	}
 	return nil
+}
+
+func (r result) harmOfEligible() []Harm {
+	eligible := r.eligibleNew()
+	if len(eligible) == 0 {
+		return nil
+	}
+	const text = "Kafka still lists a deleted replica of %s on %s as eligible: if the replicas in sync fail during the move, " +
+		"Kafka elects the incomplete new one, and records are lost"
+	return r.harm(StaleEligible, text, r, BrokerNames(eligible))
+}
+
+// risksElection reports whether the preview has warned that an incomplete replica can be elected.
+func (r Reassignment) risksElection() bool {
+	return slices.Contains(r.Risks, UncleanElection) || slices.Contains(r.Risks, StaleEligible)
 }
 
 // eligibleNew returns the new replicas that Kafka 4 takes for complete. It lists a replica as eligible even if a move has deleted it, as
@@ -88,7 +99,7 @@ func (r *run) watchEnds(ctx context.Context) error {
 
 func (r *run) mayElectUncleanly() bool {
 	for _, m := range r.batch {
-		if slices.Contains(m.Risks, UncleanElection) {
+		if m.risksElection() {
 			return true
 		}
 	}
@@ -116,7 +127,7 @@ type endsReading struct {
 
 func (e endsReading) describeUnread() string {
 	for _, r := range e.unread {
-		if slices.Contains(r.Risks, UncleanElection) {
+		if r.risksElection() {
 			return fmt.Sprintf("It is unknown whether %s has lost records in an unclean election, because no leader reports its end.", r)
 		}
 	}
@@ -184,7 +195,7 @@ func (m begunMove) describeLoss(s *admin.Snapshot, r Reassignment, now *admin.Pa
 		return fmt.Sprintf(text, r, human.Plural(int(m.End-now.End), "acknowledged record"), leader, m.End, now.End)
 	}
 	haveAllFailed := len(m.isr) > 0 && !slices.ContainsFunc(m.isr, s.Serves)
-	if haveAllFailed && slices.Contains(r.Adding(), now.Leader) && slices.Contains(r.Risks, UncleanElection) {
+	if haveAllFailed && slices.Contains(r.Adding(), now.Leader) && r.risksElection() {
 		const text = "%s may have lost records: its replicas in sync have failed, and %s leads it, which was not known to be in sync"
 		return fmt.Sprintf(text, r, leader)
 	}
