@@ -24,7 +24,8 @@ type begunMove struct {
 	admin.TopicPartition
 	End int64 `json:"end"` // the last known high watermark, -1 unknown
 
-	isr []int32 // at the last reading of this process
+	isr         []int32 // at the last reading of this process
+	hadNoLeader bool    // that answered, at an earlier reading
 }
 
 func (s *planStore) batchPath() string { return s.path + ".batch" }

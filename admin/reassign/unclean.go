@@ -175,6 +175,7 @@ func (t *tracker) compareEnds(ctx context.Context, begun []begunMove) (found end
 		}
 		if p.End < 0 {
 			found.unread = append(found.unread, r)
+			begun[i].hadNoLeader = begun[i].hadNoLeader || !s.Serves(p.Leader)
 			continue
 		}
 		if text := begun[i].describeLoss(s, r, p); text != "" {
@@ -195,6 +196,9 @@ func (m begunMove) describeLoss(s *admin.Snapshot, r Reassignment, now *admin.Pa
 		return fmt.Sprintf(text, r, human.Plural(int(m.End-now.End), "acknowledged record"), leader, m.End, now.End)
 	}
 	haveAllFailed := len(m.isr) > 0 && !slices.ContainsFunc(m.isr, s.Serves)
+	if m.End < 0 && m.hadNoLeader && r.risksElection() {
+		return fmt.Sprintf("%s may have lost records: its leader failed before kdrill could read its end, and an election followed", r)
+	}
 	if haveAllFailed && slices.Contains(r.Adding(), now.Leader) && r.risksElection() {
 		const text = "%s may have lost records: its replicas in sync have failed, and %s leads it, which was not known to be in sync"
 		return fmt.Sprintf(text, r, leader)
