@@ -1,7 +1,5 @@
 package ui
 
-import ()
-
 // sortNext sorts by the next column. After the last column, it restores the original order.
 func (t *Table) sortNext() {
 	t.sort++

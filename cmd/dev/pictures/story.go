@@ -66,7 +66,7 @@ func brokerDies(s *studio) {
 	s.press("y", `\[ Kill \]`)
 	s.hold(time.Second)
 	s.caption.Store("Its partitions get new leaders, and the writer waits a little longer")
-	s.press(enter, `could not write for`)
+	s.press(enter, `took no writes for`)
 	s.hold(3 * time.Second)
 	s.picture("failover")
 	s.hold(2 * time.Second)
@@ -79,7 +79,7 @@ func brokerDies(s *studio) {
 
 func twoBrokersDie(s *studio) {
 	s.run("kill", "broker-2")
-	s.press("1", `could not write for`)
+	s.press("1", `took no writes for`)
 	s.hold(3 * time.Second)
 	s.run("kill", "broker-3")
 	s.hold(6 * time.Second)
