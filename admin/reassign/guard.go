@@ -182,7 +182,7 @@ func (r result) requireNoEmptyLeader() error {
 		return nil
 	}
 	if eligible := r.eligibleNew(); len(eligible) > 0 {
-		const text = "Kafka still lists a deleted replica of %s on %s as eligible, and would elect the empty new one: first start %s"
+		const text = "a deleted replica of %s on %s is still eligible, so Kafka would elect the empty new one: first start %s"
 		return fmt.Errorf(text, r, BrokerNames(eligible), oneOf(r.From))
 	}
 	if r.guard.AllowsUnclean[r.Topic] {

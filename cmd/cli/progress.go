@@ -6,14 +6,16 @@ import (
 	"kdrill/internal/plain"
 )
 
-// Progress shows a step of a long task. In a terminal, it replaces the step before.
-func (a *App) Progress(step string) {
-	if IsTerminal(a.Err) {
-		a.replaceLine(plain.Line(step))
-		return
+// Progress returns a function that shows a step of a long task. In a terminal, each step replaces the one before.
+func Progress(a *App) func(step string) {
+	return func(step string) {
+		if IsTerminal(a.Err) {
+			a.replaceLine(plain.Line(step))
+			return
+		}
+		fmt.Fprintln(a.Err, step)
 	}
-	fmt.Fprintln(a.Err, step)
 }
 
 // EndProgress removes the last step from a terminal, before other output.
-func (a *App) EndProgress() { a.replaceLine("") }
+func EndProgress(a *App) { a.replaceLine("") }

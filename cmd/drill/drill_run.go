@@ -146,7 +146,7 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 	}
 	told := teller{out: a.Err}
 	if spec, err := client.Spec(); err == nil && spec.CopyOf != nil && !f.isGuided && cli.IsTerminal(a.Err) {
-		told.replace = a.Progress
+		told.replace = cli.Progress(a)
 	}
 	player := play.Player{Cluster: client, Drill: d, Repeat: f.repeat, Keep: play.Runs(stateDir), Tell: told.tell, IsNewCopy: isNewCopy}
 	player.Beside = func() (func(string), func() error, error) { return TidyAfter(&a.Connection, client) }
@@ -161,7 +161,7 @@ func playDrill(ctx context.Context, a *cli.App, f drillFlags, name string) error
 	}
 	run, early := player.Play(ctx)
 	if told.replace != nil {
-		a.EndProgress()
+		cli.EndProgress(a)
 	}
 	err = errors.Join(a.Advise(early), end())
 	for _, path := range f.reports {

@@ -44,9 +44,10 @@ func (c CopyFlags) Start(ctx context.Context, a *cli.App, f UpFlags, source, nam
 		return nil, nil, err
 	}
 	f.wait = true
-	job := copying{app: a, flags: f, like: c.like, read: read, report: a.Progress, needsTimeouts: c.NeedsTimeouts && !f.Given("timing")}
+	job := copying{app: a, flags: f, like: c.like, read: read, report: cli.Progress(a)}
+	job.needsTimeouts = c.NeedsTimeouts && !f.Given("timing")
 	client, err := job.run(ctx)
-	a.EndProgress()
+	cli.EndProgress(a)
 	if err != nil {
 		return nil, nil, errors.Join(err, end())
 	}

@@ -102,7 +102,7 @@ func (f UpFlags) compareQuorum(spec cluster.Spec) comparison {
 		add = grown.AddController
 	}
 	if n, err := add(); err == nil && f.Coordinators > size {
-		c.remedy = "add one at a time with kdrill add " + string(n.Role)
+		c.remedy = "add one at a time with " + shell.Command("kdrill add", string(n.Role)).String()
 	}
 	return c
 }

@@ -113,9 +113,9 @@ func upLike(ctx context.Context, a *cli.App, f UpFlags, l likeFlags) error {
 		return err
 	}
 	began := time.Now()
-	c := copying{app: a, flags: f, like: l, read: read, report: a.Progress}
+	c := copying{app: a, flags: f, like: l, read: read, report: cli.Progress(a)}
 	client, err := c.run(ctx)
-	a.EndProgress()
+	cli.EndProgress(a)
 	if err != nil {
 		return err
 	}

@@ -65,7 +65,7 @@ func (d *day) readStatus() {
 	began := time.Now()
 	r := d.runJSON("status")
 	if r.lost > maxLost {
-		d.journal.add("computer", "has delayed kdrill status by %s", r.lost.Round(100*time.Millisecond))
+		d.journal.add("computer", "has delayed the status by %s", r.lost.Round(100*time.Millisecond))
 		return
 	}
 	status := struct {
