@@ -28,10 +28,31 @@ type Answer struct {
 
 	// IsPartial reports that the beginning of the fault was not observed.
 	IsPartial bool `json:"partial,omitempty"`
+	// IsOfElections reports that no state has shown the outage. Worst then has only the partitions that got another leader.
+	IsOfElections bool `json:"of_elections,omitempty"`
+	// IsBesideOutage reports that the fault has stopped no partition, while another fault has.
+	IsBesideOutage bool `json:"beside_outage,omitempty"`
 }
 
 // IsOpen reports whether partitions still fail.
 func (a Answer) IsOpen() bool { return !a.Since.IsZero() }
+
+// IsCalm reports whether no partition of the user was seen to fail, or to be in doubt.
+func (a Answer) IsCalm() bool { return a.Worst.Partitions+a.Stale+a.Unknown == 0 }
+
+// OfElections returns the answer for a fault of which only the elections are known.
+func OfElections(total, partitions int, longest time.Duration) Answer {
+	return Answer{Total: total, Worst: Share{Partitions: partitions, Longest: longest}, IsOfElections: true}
+}
+
+// FailsDuring reports whether a partition of the user has failed while a fault was open.
+func (h History) FailsDuring(f Fault) bool {
+	return slices.ContainsFunc(h.Spans, func(s Span) bool {
+		overlaps := (s.IsOpen() || s.To.After(f.From)) && (f.To.IsZero() || s.From.Before(f.To))
+		isOfUser := func(at admin.TopicPartition) bool { return !IsInternal(at) }
+		return overlaps && s.Condition.Fails() && slices.ContainsFunc(s.Partitions, isOfUser)
+	})
+}
 
 // Answer sums up the history of one fault, from [History.ByFault]. The total is the greatest number of partitions in a period, which
 // overlapping faults share.
@@ -186,6 +207,10 @@ var reasonWords = map[admin.Condition]string{
 
 // Words describes the answer at a time. mayBeSlow is true for a fault that can delay writes while all states look well.
 func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
+	if a.IsOfElections {
+		lost := human.Counted(a.Worst.Partitions, "partition")
+		return Words{Main: "at least " + lost + " had no leader, the longest for " + human.Seconds(a.Worst.Longest)}
+	}
 	var clauses []string
 	add := func(partitions int, first, later string) {
 		switch {
@@ -246,6 +271,8 @@ func (a Answer) describeCalm(mayBeSlow bool) string {
 		return "the cluster has no partitions of its own"
 	case mayBeSlow:
 		return "no outage was seen; only a client shows delays"
+	case a.IsBesideOutage:
+		return "no further partition stopped"
 	}
 	return a.ofTotal(a.Total) + " kept taking writes"
 }

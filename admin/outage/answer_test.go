@@ -99,3 +99,15 @@ func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAFaultBesideAnOutageDoesNotClaimThatAllPartitionsWork(t *testing.T) {
+	h := minuteOf(span(admin.TooFewInSync, 10, 30, 1))
+	for want, f := range map[bool]Fault{true: {From: after(20)}, false: {From: after(31), To: after(40)}} {
+		if h.FailsDuring(f) != want {
+			t.Errorf("%+v: want %v", f, want)
+		}
+	}
+	if got := (Answer{Total: 4, IsBesideOutage: true}).Words(h.To, false).Main; got != "no further partition stopped" {
+		t.Error(got)
+	}
+}

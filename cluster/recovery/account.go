@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -31,15 +32,37 @@ func Accounts(clocks []Clock, h outage.History) []Account {
 		}
 	}
 	all := make([]Account, len(commands))
-	for i, own := range h.ByFault(faults) {
+	each := h.ByFault(faults)
+	for i, own := range each {
 		if !commands[i].Open() && own.To.Sub(commands[i].OverAt) < outage.NotablyUnknown {
 			own = own.AtRecovery()
 		}
 		all[i] = Account{commands[i], own}
 		all[i].Answer = own.Answer(faults[i], faults[0].From, end)
 		all[i].Answer.IsPartial = all[i].Answer.IsPartial || commands[i].Late
+		if all[i].Answer.IsCalm() {
+			others := slices.Concat(each[:i], each[i+1:])
+			all[i].doubtCalm(slices.ContainsFunc(others, func(other outage.History) bool { return other.FailsDuring(faults[i]) }))
+		}
 	}
 	return all
+}
+
+// doubtCalm keeps an answer from claiming that all partitions worked, if the clock or another fault shows otherwise.
+func (a *Account) doubtCalm(haveOthersFailed bool) {
+	const notable = 300 * time.Millisecond // a handover is quicker
+	lost := a.ToLead - a.Internal
+	if a.Shorter == 0 {
+		lost -= a.Sooner // these were handed over
+	}
+	switch {
+	case lost > 0 && a.Outage >= notable && !a.Late:
+		a.Answer = outage.OfElections(a.Answer.Total, lost, a.Outage)
+	case a.Unseen:
+		a.Answer.IsPartial = true
+	default:
+		a.Answer.IsBesideOutage = haveOthersFailed
+	}
 }
 
 func periodsOf(commands []Joined) []outage.Fault {

@@ -29,10 +29,12 @@ func TestABrokerThatIsCutOffFromAnotherFailsOverNothing(t *testing.T) {
 		t.Errorf("recovered while a replica is missing: %s", s.recovery("broker-1"))
 	}
 	s.look(5.6, func() { s.partition(0, 5.2, 1, 1, 3, 2) })
-	if want := "5.2 s: healed after 5.0 s, in sync 200 ms later"; s.recovery("broker-1") != want {
+	if want := "5.2 s: " + unseen + "healed after 5.0 s, in sync 200 ms later"; s.recovery("broker-1") != want {
 		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 	}
 }
+
+const unseen = "no outage was seen; only a client shows delays; "
 
 func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T) {
 	s := newStage()
@@ -53,7 +55,7 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 		s.partition(2, 2.1, 3, 3, 2)
 	})
 	c := s.clock(t, "broker-1")
-	if c.Verdict() != "1 partition handed over; waiting for broker-1" || !c.Open() || c.Resumed != 0 {
+	if c.Verdict() != "waiting for broker-1" || !c.Open() || c.Resumed != 0 {
 		t.Errorf("%q, open %v", c.Verdict(), c.Open())
 	}
 	if fault.Missing(&s.status) != nil {
@@ -61,7 +63,7 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 	}
 	s.event(5, admin.KindHealed, "broker-1", "", "reaches all others")
 	s.returns()
-	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: 1 partition handed over; away 5.2 s, in sync 400 ms later") {
+	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+unseen+"away 5.2 s, in sync 400 ms later") {
 		t.Errorf("%q", s.recovery("broker-1"))
 	}
 }
@@ -79,7 +81,7 @@ func TestACoordinatorThatBrokersDoNotReachLeadsOn(t *testing.T) {
 			s.now.Coordinators[i].Answered = after(3.1)
 		}
 	})
-	if want := "3.0 s: no election; healed after 3.0 s"; s.recovery("coordinator-2") != want {
+	if want := "3.0 s: " + unseen + "no election; healed after 3.0 s"; s.recovery("coordinator-2") != want {
 		t.Errorf("%q, want %q", s.recovery("coordinator-2"), want)
 	}
 }

@@ -30,13 +30,16 @@ func TestOneCommandIsOneFault(t *testing.T) {
 		got = append(got, j.What()+": "+j.Verdict())
 	}
 	want := []string{
-		"rack c killed: 8 partitions without a leader for 3.0 s; waiting for rack c",
+		"rack c killed: waiting for rack c",
 		"2 brokers killed: waiting for the session of 2 brokers to end",
-		"broker-3 killed: 4 partitions without a leader for 1.0 s; waiting for broker-3",
-		"broker-4 killed: 4 partitions without a leader for 1.0 s; waiting for broker-4",
+		"broker-3 killed: waiting for broker-3",
+		"broker-4 killed: waiting for broker-4",
 	}
 	if !slices.Equal(got, want) {
 		t.Fatalf("got %q", got)
+	}
+	if all[0].ToLead != 8 || all[0].Outage != 3*time.Second {
+		t.Errorf("the rack has %+v", all[0].Clock)
 	}
 	if all[0].Led != 3100*time.Millisecond || all[1].Led != 0 || !slices.Equal(all[0].Nodes, []string{"broker-7", "broker-8"}) {
 		t.Errorf("the rack has %+v, and the pair %+v", all[0], all[1].Times)
@@ -47,10 +50,11 @@ func TestAHostIsOneFaultWithTheStepsOfItsBroker(t *testing.T) {
 	order := admin.Event{New: "kill", AllNodes: "host:2"}
 	voter := Clock{Fault: order, Broker: -1, Times: Times{Quorum: time.Second}}
 	broker := Clock{Fault: order, Broker: 2, Times: Times{Detected: 3 * time.Second, Led: 3 * time.Second, Outage: 3 * time.Second}}
+	voter.Fault.Subject, broker.Fault.Subject = "coordinator-2", "broker-2"
 	broker.Progress = Progress{ToLead: 2, LedAgain: 2}
 	all := Join([]Clock{voter, broker})
-	const want = "host 2 killed: 2 partitions without a leader for 3.0 s; waiting for host 2"
-	if got := all[0].What() + ": " + all[0].Verdict(); len(all) != 1 || got != want || all[0].Quorum != time.Second {
+	const want = "host 2 killed: waiting for host 2"
+	if got := all[0].What() + ": " + all[0].Verdict(); len(all) != 1 || got != want || all[0].Quorum != time.Second || all[0].ToLead != 2 {
 		t.Errorf("%s: %+v", got, all)
 	}
 }

@@ -49,12 +49,13 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 		t.Errorf("the election says %q", elected.Note)
 	}
 	s.dies()
-	if c = s.clock(t, "broker-1"); c.Verdict() != "1 partition without a leader for 2.1 s; waiting for broker-1" ||
+	if c = s.clock(t, "broker-1"); c.Verdict() != "waiting for broker-1" ||
 		!c.Waits() || s.recovery("broker-1") != "" {
 		t.Errorf("%q, waits %v, over %q", c.Verdict(), c.Waits(), s.recovery("broker-1"))
 	}
 	s.returns()
-	if want := "5.6 s: 1 partition without a leader for 2.1 s; away 5.2 s, in sync 400 ms later"; s.recovery("broker-1") != want {
+	const want = "5.6 s: at least 1 partition had no leader, the longest for 2.1 s; away 5.2 s, in sync 400 ms later"
+	if s.recovery("broker-1") != want {
 		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 	}
 	if c = s.clock(t, "broker-1"); c.Open() || !c.OverAt.Equal(after(5.6)) {
@@ -67,7 +68,10 @@ func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
 	whole := newStage()
 	whole.dies()
 	whole.returns()
-	for _, gap := range []string{"while the session lasts", "after the election"} {
+	for gap, want := range map[string]string{
+		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s; away 5.2 s, in sync 400 ms later",
+		"after the election":      whole.recovery("broker-1"),
+	} {
 		s := newStage()
 		next := newStage()
 		next.last = nil
@@ -81,8 +85,8 @@ func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
 		}
 		next.look(2.2, func() { next.now.Topics, next.now.Brokers = s.now.Topics, s.now.Brokers })
 		next.returns()
-		if next.recovery("broker-1") != whole.recovery("broker-1") {
-			t.Errorf("%s: %q, want %q", gap, next.recovery("broker-1"), whole.recovery("broker-1"))
+		if next.recovery("broker-1") != want {
+			t.Errorf("%s: %q, want %q", gap, next.recovery("broker-1"), want)
 		}
 	}
 	s := newStage()
@@ -127,7 +131,8 @@ func TestWhatABrokerLedIsNotKnownIfNothingLooked(t *testing.T) {
 			s.partition(id, 7.5, 2, 2, 3, 1)
 		}
 	})
-	if got, want := s.recovery("broker-1"), "7.5 s: its partitions are unknown; away 7.0 s, in sync 500 ms later"; got != want {
+	const want = "7.5 s: its effect on partitions was not observed; away 7.0 s, in sync 500 ms later"
+	if got := s.recovery("broker-1"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -159,6 +164,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 	s := newStage()
 	s.dies()
 	s.fault(3, "broker-2", cluster.Kill)
+	s.look(3.1, func() {})
 	s.event(3.5, admin.KindLeader, "orders/2", "broker-3", "broker-2") // the controller does not know yet
 	s.event(5, admin.KindSession, "broker-2", "", "")
 	for id := range 3 {
@@ -181,7 +187,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 6.4, 3, 3, 2)
 		}
 	})
-	const second = "3.4 s: 3 partitions without a leader for 2.1 s, 3 partitions below min ISR for 1.3 s; away 3.0 s, in sync 400 ms later"
+	const second = "3.4 s: all 3 partitions took no writes for 3.4 s: below min ISR; away 3.0 s, in sync 400 ms later"
 	if got, other := s.recovery("broker-2"), s.recovery("broker-1"); got != second || other != "" {
 		t.Errorf("%q; broker-1 %q", got, other)
 	}
@@ -193,7 +199,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 8.4, 3, 3, 2, 1)
 		}
 	})
-	if got := s.recovery("broker-1"); got != "8.4 s: 1 partition without a leader for 2.1 s; away 8.0 s, in sync 400 ms later" {
+	if got := s.recovery("broker-1"); got != "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; away 8.0 s, in sync 400 ms later" {
 		t.Errorf("%q", got)
 	}
 }
@@ -220,7 +226,8 @@ func TestASecondFaultOfANodeThatIsDownGoesOnWithTheClock(t *testing.T) {
 		s.partition(1, 5.6, 2, 1, 2, 3)
 		s.partition(2, 5.6, 1, 1, 2, 3)
 	})
-	if got := s.recovery("broker-3"); got != "5.6 s: 1 partition without a leader for 1.7 s; away 5.5 s, in sync 100 ms later" {
+	const want = "5.6 s: at least 1 partition had no leader, the longest for 1.7 s; away 5.5 s, in sync 100 ms later"
+	if got := s.recovery("broker-3"); got != want {
 		t.Error(got)
 	}
 	s.fault(10, "broker-3", cluster.Kill)
@@ -247,7 +254,7 @@ func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {
 		s.look(2.5, func() { s.now.Brokers[0].Answered = after(2.4); harm(s) })
 		want := ""
 		if what == "" {
-			want = "1.3 s: 1 partition without a leader for 1.3 s; no failover: paused for 1.3 s"
+			want = "1.3 s: all 3 partitions took no writes for 1.3 s; no failover: paused for 1.3 s"
 		}
 		if got := s.recovery("broker-1"); got != want {
 			t.Errorf("%q: %q", what, got)
@@ -257,14 +264,14 @@ func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {
 	s.fault(0, "broker-1", cluster.Pause)
 	s.event(1.3, admin.KindResumed, "broker-1", "", "")
 	s.look(2.5, func() { s.now.Brokers[0].Answered = after(2.4); s.now.Brokers[0].Epoch++ })
-	if got := s.recovery("broker-1"); !strings.Contains(got, "1 partition without a leader") {
+	if got := s.recovery("broker-1"); !strings.Contains(got, "1 partition had no leader") {
 		t.Errorf("a broker that registered again had lost its session: %q", got)
 	}
 	s = newStage() // nothing tells whether it has clients, or what they felt
 	s.event(0, admin.KindFault, "broker-1", "", string(cluster.Mark))
 	s.event(8.3, admin.KindResumed, "broker-1", "", "")
 	s.look(9.5, func() { s.now.Brokers[0].Answered = after(9.4) })
-	if got := s.recovery("broker-1"); got != "8.3 s: no failover: over after 8.3 s" {
+	if got := s.recovery("broker-1"); got != "8.3 s: no outage was seen; only a client shows delays; no failover: over after 8.3 s" {
 		t.Errorf("marked: %q", got)
 	}
 }
@@ -288,15 +295,15 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 	s.event(0.3, admin.KindSession, "broker-1", "", "")
 	s.event(0.5, admin.KindJoined, "broker-1", "", "")
 	s.look(0.8, func() { s.now.Brokers[0].Epoch = 99; s.partition(0, 0.7, 2, 2, 3, 1) })
-	if got := s.recovery("broker-1"); got != "700 ms: 1 partition handed over; away 200 ms, in sync 200 ms later" {
+	if got := s.recovery("broker-1"); got != "700 ms: all 3 partitions kept taking writes; away 200 ms, in sync 200 ms later" {
 		t.Errorf("%q", got)
 	}
 }
 
 func TestACoordinatorIsBackWhenItServes(t *testing.T) {
 	for node, want := range map[string]string{
-		"coordinator-1": "4.0 s: it did not lead: no election; away 4.0 s",
-		"coordinator-2": "4.0 s: another leader after 300 ms; away 4.0 s",
+		"coordinator-1": "4.0 s: all 3 partitions kept taking writes; it did not lead: no election; away 4.0 s",
+		"coordinator-2": "4.0 s: all 3 partitions kept taking writes; another leader after 300 ms; away 4.0 s",
 	} {
 		s := newStage()
 		s.fault(0, node, cluster.Kill)

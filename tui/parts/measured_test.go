@@ -16,8 +16,9 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	wait := waits.Wait{Client: "writer-1", Does: waits.Write, Partition: waits.Partition{Topic: "bills"}, From: start, Seconds: 2.5}
 	writes := []measure.Answered{{At: start}, {At: start.Add(time.Minute)}}
+	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
 	for wanted, v := range map[string]measure.Verdict{
-		"No acknowledged record was lost.|written 900   read 900   lost 0|longest wait 2.5 s|bills/0          ━|writer waits": {
+		"No acknowledged record was lost.|written 900   read 900   lost 0|longest wait 2.5 s|broker-1 killed|waited 2.5 s": {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
 		},
 		"Acknowledged records were lost.|lost 7":          {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing
@@ -25,7 +26,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 		"Not everything could be checked. It was paused.": {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
 	} {
 		text := ""
-		for _, line := range MeasuredPager(&v, &Data{}).Lines(80) {
+		for _, line := range MeasuredPager(&v, &Data{Events: killed, Now: start.Add(time.Minute)}).Lines(80) {
 			text += line.String() + "\n"
 		}
 		for want := range strings.SplitSeq(wanted, "|") {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/outage"
@@ -90,7 +91,7 @@ func (s *Source) answer(one story, command int, f *Fault, i *recovery.Incident) 
 	case c != nil && c.Answer != (outage.Answer{}):
 		return c.Words(s.Now).String()
 	case f.Leaderless > 0:
-		return "at least " + human.Plural(f.Leaderless, "partition") + " had no leader, the longest for " + millis(f.Longest)
+		return outage.OfElections(0, f.Leaderless, time.Duration(f.Longest)*time.Millisecond).Words(s.Now, false).String()
 	}
 	return one.accounts[command].Words(s.Now).String()
 }
