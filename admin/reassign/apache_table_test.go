@@ -208,7 +208,8 @@ func (s partitionState) cluster(version model.Version) (*model.Cluster, *model.P
 	}
 	t := &model.Topic{Name: "t", MinISR: s.minISR, AllowsUnclean: s.allowsUnclean}
 	c.AddTopic(t)
-	p := &model.Partition{Replicas: s.replicas, Adding: s.adding, Removing: s.removing, ISR: s.isr, Eligible: s.eligible, Leader: s.leader()}
+	p := &model.Partition{Replicas: s.replicas, Adding: s.adding, Removing: s.removing, ISR: s.isr, Eligible: s.eligible}
+	p.Leader = s.leader()
 	p.Topic = t.Name
 	p.End = 1000
 	p.Logs = map[int32]model.Log{}

@@ -50,7 +50,9 @@ const (
 var (
 	refusals = []HarmKind{LastCopy, SilentBroker, Rejected, NoRoom, Outdated}
 	// risks can lose records or interrupt clients, now or after a failure. The gravest is first.
-	risks = []HarmKind{UncleanElection, StaleEligible, OnlyDeadCopy, BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR}
+	risks = []HarmKind{
+		UncleanElection, StaleEligible, OnlyDeadCopy, BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR,
+	}
 	// drawbacks do not. UnknownDisk is one, too, but the planner's notes name it.
 	drawbacks = []HarmKind{FewerReplicas, MayStall, StillRefuses, RetentionPaused}
 )

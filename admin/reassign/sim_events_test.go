@@ -309,12 +309,14 @@ func (w *world) damagePlan() {
 	}
 	w.log("the file of the plan is damaged")
 	w.isDamaged = true
-	for _, p := range w.processes {
+	for _, p := range w.processes { // one at a time, and before the damage, so that no scheduler decides their order
 		p.isKilled = p.isKilled || !p.hasEnded
-		p.stop()
+		w.after(0, p.stop)
 	}
-	if err := os.WriteFile(paths[0], nil, 0o600); err != nil {
-		w.fail("%v", err)
-	}
+	w.after(2*time.Millisecond, func() {
+		if err := os.WriteFile(paths[0], nil, 0o600); err != nil {
+			w.fail("%v", err)
+		}
+	})
 	w.after(w.between(time.Second, 5*time.Second), func() { w.cancel(w.operator) })
 }

@@ -132,7 +132,8 @@ func (w *world) settle() {
 }
 
 // mayLast matches the reasons to wait that a healthy cluster can have.
-var mayLast = regexp.MustCompile(`no room|unclean elections|as eligible|has replaced one|preview did not name|cordoned|is leaving|other replicas than expected`)
+var mayLast = regexp.MustCompile(`no room|unclean elections|(as|still) eligible|has replaced one|preview did not name|cordoned|` +
+	`is leaving|other replicas than expected`)
 
 // checkWaiting checks that a command that has not ended says what it waits for, and that this is true.
 func (p *process) checkWaiting() {

@@ -55,7 +55,8 @@ func (r result) harmOfElection() []Harm {
 		const text = "%s allows unclean elections: if its replicas in sync %s. To avoid that, set %s=false for the move"
 		return r.harm(UncleanElection, text, r, loss, uncleanConfig)
 	case !isKnown && r.guard.AllowsUnclean != nil && r.wasInSync <= 1:
-		return r.harm(UncleanElection, "It is unknown whether %s allows unclean elections: if it does, and its replicas in sync %s", r, loss)
+		const text = "It is unknown whether %s allows unclean elections: if it does, and its replicas in sync %s"
+		return r.harm(UncleanElection, text, r, loss)
 	}
 	return nil
 }

@@ -103,7 +103,8 @@ func (c *Cluster) apply(p *Partition, next state, allowsUnclean bool) {
 		p.ISR = Without(formerISR, Without(formerISR, p.Replicas))
 	}
 	if p.Leader >= 0 && p.Logs[p.Leader].Size < p.End {
-		c.Truncations = append(c.Truncations, Truncation{p.TopicPartition, p.End - p.Logs[p.Leader].Size, slices.Contains(wasNew, p.Leader)})
+		lost := p.End - p.Logs[p.Leader].Size
+		c.Truncations = append(c.Truncations, Truncation{p.TopicPartition, lost, slices.Contains(wasNew, p.Leader)})
 		p.End = p.Logs[p.Leader].Size
 	}
 }
