@@ -111,7 +111,7 @@ func (s *Snapshot) ServingCoordinators() (serving int) {
 // pendingCoordinators returns the number of ZooKeeper nodes whose response is still on its way. They may serve.
 func (s *Snapshot) pendingCoordinators() (pending int) {
 	for i := range s.Coordinators {
-		if c := &s.Coordinators[i]; c.Role == "" && c.Error == "" && (c.Answered.IsZero() || s.Mode != ModeKRaft) {
+		if c := &s.Coordinators[i]; c.Role == "" && c.Error == "" && (c.Answered.IsZero() || c.IsLate) {
 			pending++
 		}
 	}

@@ -43,7 +43,7 @@ func TestTheStateOfAPartition(t *testing.T) {
 			s.Brokers[0].History.AnswersSince = base.Add(-time.Second) // it is starting
 		}},
 		"stale_leader: broker-1 is cut off from ZooKeeper, but clients may reach it": {change: alone},
-		"unaware_leader: broker-1 was elected, but has not heard of it (unaware leader)": {
+		"unaware_leader: broker-1 was elected, but has not heard of it": {
 			change: func(_ *Snapshot, p *Partition) { p.DisownedUntil = p.LeaderEpoch + 1 },
 		},
 		"too_few_in_sync: acks=all needs 2 replicas in sync, and has 1": {change: func(_ *Snapshot, p *Partition) { p.ISR = []int32{1} }},

@@ -310,6 +310,7 @@ type Coordinator struct {
 	LatencyAvg  float64   `json:"latency_avg_ms"`
 	Answered    time.Time `json:"answered,omitzero"`
 	Error       string    `json:"error,omitempty"`
+	IsLate      bool      `json:"-"` // it has served, and its next answer is overdue for a moment
 	broker      bool      // it is a broker, too, although it is not registered as one now
 
 	// Details of a ZooKeeper node, while a screen shows them.

@@ -98,7 +98,8 @@ func (c *Client) atController(ctx context.Context, isRationed bool, do changeFun
 	for {
 		sent, err := c.askController(ctx, isRationed, do)
 		_, retry := errors.AsType[notSentError](err)
-		retry = retry || !sent && !TimedOut(err) && (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, ErrNoController) || errors.Is(err, errNotJoined) || kgo.IsRetryableBrokerErr(err))
+		retry = retry || !sent && !TimedOut(err) && (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, ErrNoController) ||
+			errors.Is(err, errNotJoined) || kgo.IsRetryableBrokerErr(err))
 		if security.Failure(err) != nil {
 			retry = isBusy(err)
 		}

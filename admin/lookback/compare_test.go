@@ -162,7 +162,8 @@ func TestALateGroupKeepsItsReadsIfTheWritesAreUnknown(t *testing.T) {
 		clear(r.Writes)
 		r.unknownWrites = map[string]error{"clicks": reason}
 		past := r.Group(g)
-		if past.Writes != unknownRates || past.Reads.String() != "60/s -> 24/s" || !strings.Contains(fmt.Sprint(past.Unknown), reason.Error()) {
+		if past.Writes != unknownRates || past.Reads.String() != "60/s -> 24/s" ||
+			!strings.Contains(fmt.Sprint(past.Unknown), reason.Error()) {
 			t.Errorf("%v: writes %v, reads %v, unknown %q", reason, past.Writes, past.Reads, past.Unknown)
 		}
 	}

@@ -101,6 +101,14 @@ func timestampOf(flag string) (time.Time, error) {
 	return at, nil
 }
 
+// earliest returns the time of a record if it is before the oldest one so far, which may be zero.
+func earliest(oldest time.Time, r *records.Record) time.Time {
+	if oldest.IsZero() || r.Dated() && r.Time.Before(oldest) {
+		return r.At()
+	}
+	return oldest
+}
+
 func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceFlags) error {
 	headers, err := headersOf(f.headers)
 	if err != nil {
@@ -140,9 +148,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		if err := restored.check(&r); err != nil {
 			return err
 		}
-		if oldest.IsZero() || r.Dated() && r.Time.Before(oldest) {
-			oldest = r.At()
-		}
+		oldest = earliest(oldest, &r)
 		deletions.note(&r)
 		p.Send(ctx, r)
 		return nil

@@ -30,7 +30,8 @@ func TestAMuteFileMayHaveAnyLineEnds(t *testing.T) {
 			t.Fatal(err)
 		}
 		mutes, warnings, err := ReadMuteFile(path)
-		if err != nil || strings.Join(mutes, " ") != "fragile:a unknown:b unread:c" || !strings.Contains(strings.Join(warnings, ""), ":4:") {
+		if err != nil || strings.Join(mutes, " ") != "fragile:a unknown:b unread:c" ||
+			!strings.Contains(strings.Join(warnings, ""), ":4:") {
 			t.Errorf("with %q: %q, %q, %v", end, mutes, warnings, err)
 		}
 	}

@@ -393,9 +393,13 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset", Not: writes, Act: func() []ui.Request { return parts.ResetGroups(s.data, []string{s.id}) }},
-		ui.Key{Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: forget, Act: func() []ui.Request {
-			return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}}}
-		}},
+		ui.Key{
+			Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: forget,
+			Act: func() []ui.Request {
+				o := operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}
+				return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: o}}
+			},
+		},
 		ui.Key{
 			Does: "remove the member from the group", Destroys: true, Task: ui.Changing,
 			Not: cmp.Or(writes, s.notMember()),

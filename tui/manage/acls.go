@@ -46,10 +46,14 @@ func ruleKeys(s Selection) []ui.Key {
 		{Keys: "D", Does: "delete the rule", Hint: "delete", Task: ui.Changing, Not: notDeleted, Act: func() []ui.Request {
 			return []ui.Request{parts.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
 		}},
-		{Does: "delete all rules of this principal", Destroys: true, Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-			o := operate.DeleteACLs{Matching: access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}}
-			return []ui.Request{parts.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
-		}},
+		{
+			Does: "delete all rules of this principal", Destroys: true, Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None),
+			Act: func() []ui.Request {
+				filter := access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}
+				o := operate.DeleteACLs{Matching: filter}
+				return []ui.Request{parts.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
+			},
+		},
 		{
 			Does: "ask whether a principal may do something",
 			Act:  func() []ui.Request { return askAccess(principal) },

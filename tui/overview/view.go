@@ -109,7 +109,7 @@ func (s *Screen) drawAxisPlace(f parts.Frame) string {
 // hasFailover reports whether the time axis has a fault or failing partitions to show.
 func (s *Screen) hasFailover() bool { return !s.states.Begin().IsZero() }
 
-// changesSlot has the changes of leaders and ISRs beside the lag. The smallest screens have the findings in their frame, if those matter more.
+// changesSlot has the changes of leaders and ISRs beside the lag. On the smallest screens, important findings replace them.
 func (s *Screen) changesSlot(f parts.Frame, p places) ui.Slot {
 	left, share := s.drawChanges, 1
 	if p.attention <= 1 {

@@ -93,7 +93,8 @@ func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *br
 		f.Evidence = append(f.Evidence, "Without "+s.MetadataStore()+", it can neither leave an ISR nor be replaced as a leader.")
 	case haveWritesStopped:
 		f.Evidence = append(f.Evidence, "It accepts connections. The newest record at its followers is "+human.Age(withoutWrite)+" old.")
-		f.Advice = adviseRestart(s, "Look at its disks and its log: a disk that stalls blocks its request threads. If it hangs, restart it.")
+		const advice = "Look at its disks and its log: a disk that stalls blocks its request threads. If it hangs, restart it."
+		f.Advice = adviseRestart(s, advice)
 	case b.History.AcceptsConnections:
 		f.Evidence = append(f.Evidence, "It accepts connections, and no leader has dropped it from an ISR.")
 	default:

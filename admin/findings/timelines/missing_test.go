@@ -67,7 +67,8 @@ func chooseGap(random *rand.Rand) gap {
 	return gap{
 		request: pick(random, kmsg.ListOffsets, kmsg.ListOffsets, kmsg.ListOffsets, kmsg.Fetch, kmsg.Fetch, kmsg.DescribeConfigs,
 			kmsg.DescribeConfigs, kmsg.OffsetFetch, kmsg.DescribeGroups, kmsg.ListGroups, kmsg.DescribeLogDirs, kmsg.DescribeProducers,
-			kmsg.OffsetForLeaderEpoch, kmsg.ListPartitionReassignments, kmsg.DescribeACLs, kmsg.DescribeClientQuotas, kmsg.ListTransactions),
+			kmsg.OffsetForLeaderEpoch, kmsg.ListPartitionReassignments, kmsg.DescribeACLs, kmsg.DescribeClientQuotas,
+			kmsg.ListTransactions),
 		after:     pick(random, 0, 0, 1, 3, 8),
 		share:     pick(random, 1, 1, 0.3),
 		errorCode: pick(random, kerr.UnknownServerError, kerr.RequestTimedOut, kerr.LeaderNotAvailable, kerr.OffsetNotAvailable).Code,

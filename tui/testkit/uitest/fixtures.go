@@ -102,14 +102,15 @@ func Hurt(d *parts.Data, clocks ...recovery.Clock) {
 
 // Killed is the clock of broker-2, which was killed five seconds ago. All of its partitions have a new leader.
 func Killed() recovery.Clock {
+	const failover = 2101 * time.Millisecond
 	return recovery.Clock{
 		Fault: Fault()[0], Broker: 2, Session: 2 * time.Second,
 		Times: recovery.Times{
 			Exited: 3 * time.Millisecond, Detected: 2021 * time.Millisecond, Gone: 2021 * time.Millisecond,
-			Controller: 2052 * time.Millisecond, Led: 2101 * time.Millisecond, Outage: 2101 * time.Millisecond,
+			Controller: 2052 * time.Millisecond, Led: failover, Outage: failover,
 		},
 		Progress: recovery.Progress{MoveController: true, ToLead: 9, LedAgain: 9, ToSync: 26},
-		Answer:   outage.Answer{Total: 9, Worst: outage.Share{Partitions: 9, Shortest: 2101 * time.Millisecond, Longest: 2101 * time.Millisecond}},
+		Answer:   outage.Answer{Total: 9, Worst: outage.Share{Partitions: 9, Shortest: failover, Longest: failover}},
 	}
 }
 
