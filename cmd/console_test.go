@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -26,7 +27,7 @@ import (
 type terminalConsole struct {
 	*screen.Screen
 	t    testing.TB
-	keys io.Writer
+	keys *os.File
 }
 
 // openTerminalConsole opens the console in a terminal of 120x40.
@@ -65,6 +66,13 @@ func startInTerminal(t testing.TB, command *exec.Cmd) *terminalConsole {
 func (s *terminalConsole) press(keys string) {
 	s.t.Helper()
 	if _, err := io.WriteString(s.keys, keys); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *terminalConsole) resize(columns, rows uint16) {
+	s.Resize(int(columns), int(rows))
+	if err := pty.Setsize(s.keys, &pty.Winsize{Rows: rows, Cols: columns}); err != nil {
 		s.t.Fatal(err)
 	}
 }

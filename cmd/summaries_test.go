@@ -36,6 +36,7 @@ func TestSummariesAgreeWithAClient(t *testing.T) {
 			}
 			chance := rand.New(rand.NewPCG(first, uint64(i)))
 			trial := &summaryTrial{stateTrial: newStateTrial(t, mode)}
+			trial.console.resize(240, 70) // so that all answers are whole
 			trial.console.press("1")
 			trial.witness = startWitness(t, trial.addresses)
 			for n := range cmp.Or(scenes, 1) {

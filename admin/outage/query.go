@@ -72,6 +72,18 @@ func (h History) AtRecovery() History {
 	})
 }
 
+// EndedAt returns the history in which all partitions work again at a time.
+func (h History) EndedAt(at time.Time) History {
+	ended := h.Where(func(*Span) bool { return true })
+	ended.To = at
+	for i := range ended.Spans {
+		if ended.Spans[i].IsOpen() {
+			ended.Spans[i].To = at
+		}
+	}
+	return ended
+}
+
 // NotablyUnknown is the time after which an unknown state is no step of an ordinary failover.
 const NotablyUnknown = 2 * time.Second
 

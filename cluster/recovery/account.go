@@ -58,8 +58,6 @@ func (a *Account) doubtCalm(haveOthersFailed bool) {
 	switch {
 	case lost > 0 && a.Outage >= notable && !a.Late:
 		a.Answer = outage.OfElections(a.Answer.Total, lost, a.Outage)
-	case a.Unseen:
-		a.Answer.IsPartial = true
 	default:
 		a.Answer.IsBesideOutage = haveOthersFailed
 	}

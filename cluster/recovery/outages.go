@@ -32,6 +32,9 @@ func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.His
 	if err != nil || h.From.IsZero() || h.From.After(from) || endsEarly && len(h.Open().Spans) > 0 {
 		return outage.History{}, false
 	}
+	if isFresh := end.Before(now) && now.Sub(end) < lateEnd; isFresh && h.To.Sub(end).Abs() < outage.NotablyUnknown {
+		h = h.EndedAt(later(end, h.To)) // the snapshot that shows the recovery may not be recorded yet
+	}
 	return h, true
 }
 

@@ -115,7 +115,7 @@ func TestHalfOfAnEvenEnsembleIsNoQuorum(t *testing.T) {
 // Nothing observed the cluster during the failover: the broker leads no partitions now, but it may have led some.
 func TestWhatABrokerLedIsNotKnownIfNothingLooked(t *testing.T) {
 	s := newStage()
-	s.last = nil
+	s.Tracker = NewTracker(s, s.log)
 	s.fault(0, "broker-1", cluster.Kill)
 	s.event(5, admin.KindStarted, "broker-1", "", "4711")
 	s.look(6, func() {

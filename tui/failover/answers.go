@@ -66,6 +66,7 @@ func describeRecovery(c *recovery.Clock, now time.Time) []ui.Line {
 // answerRows has the lines of the answers. Each has a first line, and perhaps one for the rest that did not fit.
 type answerRows struct {
 	first, rest []ui.Line
+	isSplit     []bool // the rest is a part of the answer, and not only its outlook
 }
 
 // arrangeAnswers returns the rows of the latest answers. With fewer rows than answers, the first row counts the earlier faults.
@@ -78,6 +79,7 @@ func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answe
 		lines.first = append(lines.first, ui.Styled(themes.Dim, human.Plural(hidden, "earlier fault")+": ").Add(themes.Key, ui.KeyFor("!")))
 		lines.first[0] = lines.first[0].Dim(" lists all")
 		lines.rest = append(lines.rest, nil)
+		lines.isSplit = append(lines.isSplit, false)
 	}
 	names := make([]string, len(all))
 	nameWidth := 0
@@ -90,7 +92,8 @@ func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answe
 		if all[i].ID != "" && all[i].ID == selected {
 			role = themes.Flash
 		}
-		first, rest := fitAnswer(all[i], width-nameWidth-resultGap)
+		first, rest, isSplit := fitAnswer(all[i], width-nameWidth-resultGap)
+		lines.isSplit = append(lines.isSplit, isSplit)
 		lines.first = append(lines.first, append(ui.Styled(role, names[i]).To(nameWidth+resultGap), first...))
 		if len(rest) > 0 {
 			rest = append(ui.Line{}.Gap(min(nameWidth+resultGap, max(width-rest.Width(), 0))), rest...)
@@ -119,7 +122,7 @@ func nameOf(a Answer, index, count, width int) string {
 func brief(main string) string { return strings.Replace(main, " partitions ", " ", 1) }
 
 // fitAnswer returns as much of an answer as fits into a line, and the rest.
-func fitAnswer(a Answer, width int) (first, rest ui.Line) {
+func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 	role := themes.Text
 	if a.IsOpen {
 		role = themes.Bad
@@ -136,14 +139,14 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line) {
 	if first = ui.FirstFitting(width, candidates...); first.Width() <= width {
 		outlook := ui.FirstFitting(width-first.Width()-resultGap, append(slices.Clip(a.Outlook), nil)...)
 		if len(outlook) == 0 && len(a.Outlook) > 0 {
-			return first, a.Outlook[0]
+			return first, a.Outlook[0], false
 		}
-		return ui.Justify(first, outlook, width), nil
+		return ui.Justify(first, outlook, width), nil, false
 	}
 	left := a.Words.Notes
 	if first = ui.FirstFitting(width, slices.Concat(whole, reason), slices.Concat(short, reason)); first.Width() > width {
 		first = ui.FirstFitting(width, whole, short)
 		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
 	}
-	return first, ui.Styled(themes.Dim, strings.Join(left, "; "))
+	return first, ui.Styled(themes.Dim, strings.Join(left, "; ")), len(left) > 0
 }

@@ -62,9 +62,13 @@ func (c *Chart) Lines(width, height int) []ui.Line {
 
 	var lines []ui.Line
 	for i, first := range answers.first {
-		lines = append(lines, first)
-		if later := countLines(answers.rest[i+1:]); len(answers.rest[i]) > 0 && later < p.rests { // the latest faults first
-			lines = append(lines, answers.rest[i])
+		switch later := countLines(answers.rest[i+1:]); {
+		case len(answers.rest[i]) > 0 && later < p.rests: // the latest faults first
+			lines = append(lines, first, answers.rest[i])
+		case answers.isSplit[i]:
+			lines = append(lines, first.Dim(" ~"))
+		default:
+			lines = append(lines, first)
 		}
 	}
 	lines = slices.Concat(lines, wrapInto(c.Warning, width, p.warning), wrapInto(c.Meaning, width, p.meaning))

@@ -34,4 +34,8 @@ func TestARecordingThatEndsDuringAnOutageGivesItNoDuration(t *testing.T) {
 	if got, isWhole := recovery.Recorded(whole[:2], clocks, now); isWhole || len(got.Spans) > 0 {
 		t.Errorf("without its end: %+v", got)
 	}
+	lagging := append(whole[:2:2], withISR(time.Minute-time.Second/2, 1))
+	if got, _ := recovery.Recorded(lagging, clocks, began.Add(61*time.Second)); got.Total().Longest() != 59*time.Second {
+		t.Errorf("just after the recovery: %+v", got)
+	}
 }
