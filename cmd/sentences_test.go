@@ -26,7 +26,8 @@ var sentenceReaders = map[string][]string{
 		"tui/parts/scope.go", "tui/records", "tui/ui/filter.go",
 	},
 	"the syntax of command lines":              {"cmd/cli/args.go", "internal/shell", "tui/actions/save_drill.go"},
-	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human", "tui/failover/answers.go"},
+	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human"},
+	"leaving out a noun":                       {"tui/failover/answers.go"},
 	"stored texts and logs of each release":    {"admin/event_older.go", "cluster/recovery/cut.go", "cluster/values.go"},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},
 }

@@ -199,7 +199,8 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 8.4, 3, 3, 2, 1)
 		}
 	})
-	if got := s.recovery("broker-1"); got != "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; away 8.0 s, in sync 400 ms later" {
+	const first = "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; away 8.0 s, in sync 400 ms later"
+	if got := s.recovery("broker-1"); got != first {
 		t.Errorf("%q", got)
 	}
 }
