@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -257,6 +258,7 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 	defer tick.Stop()
 	publish := time.NewTimer(0)
 	defer publish.Stop()
+	var sooner <-chan time.Time
 	for {
 		var out chan<- admin.Event
 		var next admin.Event
@@ -283,6 +285,9 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 			if !o.staysQuiet() {
 				tick.Reset(o.refresh(ctx))
 			}
+		case now := <-sooner:
+			sooner = nil
+			o.metadata(ctx, now)
 		case <-publish.C:
 		}
 		if !o.changed.IsZero() {
@@ -290,9 +295,20 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 				publish.Reset(wait)
 			} else {
 				o.publish()
+				sooner = cmp.Or(sooner, o.awaitRepair())
 			}
 		}
 	}
+}
+
+// awaitRepair returns when to read the metadata before the next poll, or nil. KRaft stores no time with a change, so the end of an outage
+// is only as exact as the polls. Only a local cluster gets these further requests.
+func (o *observation) awaitRepair() <-chan time.Time {
+	const every = 200 * time.Millisecond
+	if !o.cfg.Local || o.world.mode != admin.ModeKRaft || o.last == nil || o.last.Troubles().Lasting() == nil {
+		return nil
+	}
+	return time.After(every)
 }
 
 func (o *observation) publish() {
