@@ -150,7 +150,8 @@ func (d *division) takeOutages(w Wait, outages []period) {
 	}
 	for _, ofReplicas := range []bool{false, true} { // a dead leader also leaves the ISR
 		for _, p := range outages {
-			if p.Cause.isOfReplicas() == ofReplicas && p.seen.Before(w.End().Add(polled)) {
+			leavesReads := w.Does == Read && p.Cause == TooFewInSync
+			if p.Cause.isOfReplicas() == ofReplicas && !leavesReads && p.seen.Before(w.End().Add(polled)) {
 				d.take(p)
 			}
 		}

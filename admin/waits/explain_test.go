@@ -234,3 +234,12 @@ func TestAReaderWaitsUntilItLooksUpTheNewLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusedWritesExplainNoWaitToRead(t *testing.T) {
+	h := Past(slices.Values([]admin.Event{})).With(observed(admin.TooFewInSync, 0, 9, ""))
+	for does, want := range map[string]Cause{Write: TooFewInSync, Read: ""} {
+		if got := h.Explain(Wait{Does: does, Partition: orders, From: at(1), Seconds: 5}); got.Main().Cause != want {
+			t.Errorf("to %s: %s", does, got.Because())
+		}
+	}
+}

@@ -119,6 +119,9 @@ func (u *usage) of(t *admin.Topic, now time.Time) use {
 	if t.PerSecond > 0 {
 		at, known = now, true
 	}
+	if isStampedAhead := at.Sub(now) > time.Minute; isStampedAhead {
+		known = false
+	}
 	one := use{shown: true, writeKnown: known, hasRecords: !at.IsZero(), whole: u.whole, readers: u.readers[t.Name]}
 	if one.hasRecords {
 		idle := max(now.Sub(at), 0)
