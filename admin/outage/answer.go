@@ -37,8 +37,8 @@ type Answer struct {
 // IsOpen reports whether partitions still fail.
 func (a Answer) IsOpen() bool { return !a.Since.IsZero() }
 
-// IsCalm reports whether no partition of the user was seen to fail, or to be in doubt.
-func (a Answer) IsCalm() bool { return a.Worst.Partitions+a.Stale+a.Unknown == 0 }
+// HasOutage reports whether a partition of the user was seen to fail.
+func (a Answer) HasOutage() bool { return a.Worst.Partitions+a.Stale > 0 }
 
 // OfElections returns the answer for a fault of which only the elections are known.
 func OfElections(total, partitions int, longest time.Duration) Answer {

@@ -40,7 +40,7 @@ func Accounts(clocks []Clock, h outage.History) []Account {
 		all[i] = Account{commands[i], own}
 		all[i].Answer = own.Answer(faults[i], faults[0].From, end)
 		all[i].Answer.IsPartial = all[i].Answer.IsPartial || commands[i].Late
-		if all[i].Answer.IsCalm() {
+		if !all[i].Answer.HasOutage() {
 			others := slices.Concat(each[:i], each[i+1:])
 			all[i].doubtCalm(slices.ContainsFunc(others, func(other outage.History) bool { return other.FailsDuring(faults[i]) }))
 		}
