@@ -58,7 +58,8 @@ func startJava(t *testing.T, libs []string, class string, properties ...string) 
 		t.Fatal(err)
 	}
 	classPath := strings.Join(libs, "/*:") + "/*"
-	java := exec.CommandContext(t.Context(), "java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, class, path)
+	java := exec.CommandContext(t.Context(), "java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC",
+		"-cp", classPath, class, path)
 	if err := java.Start(); err != nil {
 		t.Fatal(err)
 	}
