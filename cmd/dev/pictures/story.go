@@ -20,7 +20,7 @@ func story(s *studio) {
 	s.hold(5 * time.Second)
 	s.picture("topic")
 	s.press(":faults"+enter, `Faults\[1\]`)
-	s.press(enter, `Recovered after`)
+	s.await(`Recovered after`)
 	s.picture("fault")
 	s.press("6", `Timeline\[`)
 	s.picture("timeline")
