@@ -60,7 +60,8 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 			if known.Role != "" { // the majority may have ended with this node
 				w.zookeeper.answeredBrokers = time.Time{}
 			}
-			if known.IsLate = w.quorum.excusesDelay(known, err, time.Now()); !known.IsLate {
+			known.IsLate = w.quorum.excusesDelay(known, err, time.Now())
+			if !known.IsLate {
 				known.Error = kclient.Reason(err)
 			}
 			known.Role = ""

@@ -148,7 +148,7 @@ func (r *record) add(s *Span, length time.Duration) {
 	}
 }
 
-// worst returns the outage that lasts, or else the longest one. It ignores those that may be a step between two readings.
+// worst returns the outage that lasts, or else the longest one. It ignores an outage that may be a step between two readings.
 func (r *record) worst() stoppage {
 	if r.latest.isOpen || r.latest.length > r.longest.length && r.latest.length >= betweenReadings {
 		return r.latest

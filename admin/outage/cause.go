@@ -105,7 +105,8 @@ func (d *division) add(s Span) {
 		byFault[fault] = append(byFault[fault], at)
 	}
 	for fault := range d.faults {
-		if s.Partitions = byFault[fault]; len(s.Partitions) > 0 {
+		s.Partitions = byFault[fault]
+		if len(s.Partitions) > 0 {
 			d.give(fault, s)
 		}
 	}

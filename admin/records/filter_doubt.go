@@ -171,7 +171,8 @@ func (m *matcher) test(r *Record) verdict {
 		if !matches && d.kind == certain {
 			return verdict{}
 		}
-		if v.passes = v.passes && matches; v.doubt.kind == certain {
+		v.passes = v.passes && matches
+		if v.doubt.kind == certain {
 			v.doubt, v.filter = d, i
 		}
 	}

@@ -102,7 +102,8 @@ func (p *pipeline) add(ctx context.Context, r *Record) {
 	}
 	c := p.open
 	c.records = append(c.records, *r)
-	if c.bytes += r.Held() + len(r.Headers)*headerBytes; c.bytes < chunkBytes && len(c.records) < chunkRecords {
+	c.bytes += r.Held() + len(r.Headers)*headerBytes
+	if c.bytes < chunkBytes && len(c.records) < chunkRecords {
 		return
 	}
 	p.open = nil
@@ -178,7 +179,8 @@ func (p *pipeline) deliver(r *Record, v verdict) {
 	if isMatch {
 		r.cut(p.spec.Most)
 	}
-	if p.err = p.take(r, isMatch); p.err != nil {
+	p.err = p.take(r, isMatch)
+	if p.err != nil {
 		p.failed = r.Offset
 		p.stopped.Store(true)
 	}

@@ -73,7 +73,8 @@ func (s *Shape) addConfigs(from *admin.Snapshot, o Options) {
 	}
 	names := slices.Collect(maps.Keys(brokerConfigs))
 	values := s.valuesOf(sets)
-	if s.addTimeouts(values, o); s.TakesTimeouts {
+	s.addTimeouts(values, o)
+	if s.TakesTimeouts {
 		names = append(names, timeoutConfigs...)
 	}
 	s.addFeatures(from)

@@ -75,7 +75,7 @@ func (c *Chart) Lines(width, height int) []ui.Line {
 	return slices.Concat(lines, make([]ui.Line, p.gap), c.drawLanes(p, width))
 }
 
-// planEssentials reserves lines for the parts that every size has. The order of the calls to take is that of their importance.
+// planEssentials reserves lines for the parts that every size has. The most important part takes its lines first.
 func (c *Chart) planEssentials(free *budget) (p plan) {
 	const usualAnswers = 2
 	p.answers = free.take(min(len(c.Answers), 1))

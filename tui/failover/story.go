@@ -53,7 +53,7 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 }
 
 // adoptAnswers takes the supervisor's answer if it describes the same outage, which has ended. The console has its own snapshots, so its
-// durations would differ a little from those of the reports.
+// durations would differ a little from the reports.
 func (s *Story) adoptAnswers() {
 	const alike = time.Second / 2
 	for i := range s.Together {

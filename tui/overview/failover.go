@@ -54,7 +54,7 @@ func describeFailure(d *parts.Data) ui.Line {
 		return nil
 	case d.Story == nil:
 		return ui.Styled(themes.Bad, trouble.String()).Text(": " + ui.Clean(trouble.Why) + ".")
-	case len(d.Troubles) > 1: // the reason is only that of the worst state
+	case len(d.Troubles) > 1: // the reason explains only the worst state
 		return ui.Styled(themes.Dim, trouble.String()+": "+ui.Clean(trouble.Why)+".")
 	}
 	return ui.Styled(themes.Dim, "Now: "+ui.Clean(trouble.Why)+".")

@@ -27,8 +27,8 @@ func placesIn(f parts.Frame, brokers ui.Slot) places {
 	p := places{brokers: brokers.Least}
 	rest := f.Height - p.brokers
 	if f.Height < fivePlacesHeight {
-		const leastAxis = ui.Border + 5 // two answers, the faults, the states and the scale
-		p.attention = min(max(rest-leastAxis-leastPane, 0), 1)
+		const minChart = ui.Border + 5 // two answers, the faults, the states and the scale
+		p.attention = min(max(rest-minChart-leastPane, 0), 1)
 		p.changes = max((rest-p.attention)/3, leastPane)
 		p.axis = rest - p.changes - p.attention
 		if p.axis < leastPane+1 {

@@ -12,7 +12,7 @@ import (
 type brokerHarm struct {
 	Reach
 	failing        map[admin.Condition]int
-	internal       map[admin.Condition]int // those of failing that belong to internal topics
+	internal       map[admin.Condition]int // the failing partitions of internal topics
 	led, outOfSync int
 	doubtful       int // see [admin.Snapshot.MayRefuseWrites]
 	unconfirmed    int // not known to work, for any reason
