@@ -168,7 +168,8 @@ func (a *Answer) divide(all []stoppage) {
 	}
 	reasons := map[admin.Condition]int{}
 	for _, s := range all {
-		if isWorst := s.isOpen || !first.isOpen && areAlike(first.length, s.length); !isWorst {
+		isNearLongest := areAlike(first.length, s.length) || s.length >= first.length*4/5 // thousands recover one after another
+		if isWorst := s.isOpen || !first.isOpen && isNearLongest; !isWorst {
 			a.Others.add(s.length)
 			continue
 		}

@@ -44,6 +44,9 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 	for want, spans := range map[string][]Span{
 		"all 4 partitions kept taking writes":        nil,
 		"2 of 4 partitions took no writes for 2.0 s": {failover(0, 2, 0, 1)},
+		"all 4 partitions took no writes for at most 7.0 s: below min ISR": {
+			span(admin.TooFewInSync, 0, 7, 0, 1, 2), span(admin.TooFewInSync, 0, 6, 3),
+		},
 		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 more for 2.0 s": {
 			failover(0, 2, 0, 1), span(admin.TooFewInSync, 2, 17, 0),
 		},
