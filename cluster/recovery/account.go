@@ -101,6 +101,3 @@ func (c *Clock) Words(now time.Time) outage.Words {
 func (c *Clock) IsOfCluster() bool {
 	return c.Broker >= 0 || c.Fault.AllNodes != "" || affectsCluster(c.Fault, cluster.NodeStatus{})
 }
-
-// Line returns the line with which every report of the fault begins.
-func (c *Clock) Line(now time.Time) string { return c.What() + ": " + c.Words(now).String() }
