@@ -1,8 +1,10 @@
 package failover
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -33,8 +35,37 @@ func TestChangesFoldByBrokerOrRack(t *testing.T) {
 			events = append(events, e)
 		}
 		events = append(events, admin.Event{Kind: admin.KindISR, Subject: "__consumer_offsets/0", Old: "1,5", New: "1"})
-		if all := Waves(events, s, 10); len(all) != 1 || all[0].Text != want || all[0].Partitions != len(lost) {
+		if all := new(Waves).Of(events, s); len(all) != 1 || all[0].Text != want || all[0].Partitions != len(lost) {
 			t.Errorf("%+v, want %q", all, want)
+		}
+	}
+}
+
+func TestWavesGrowWithTheirEvents(t *testing.T) {
+	start := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
+	none := admin.NodeName(-1)
+	events := []admin.Event{
+		{At: start, Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-1", New: none},
+		{At: start, Kind: admin.KindOffline, Subject: "orders/1", Old: "broker-2", New: none},
+		{At: start, Kind: admin.KindLeader, Subject: "orders/0", Old: none, New: "broker-3"},
+		{At: start.Add(time.Minute), Kind: admin.KindISR, Subject: "orders/0", Old: "3", New: "3,1"},
+	}
+	var waves Waves
+	for _, step := range []struct {
+		events int
+		want   string
+	}{
+		{2, "2 leaders lost with broker-1 and 2"},
+		{3, "1 leader lost with broker-2; 1 leader moved to broker-3"},
+		{4, "1 ISR gained broker-1; 1 leader lost with broker-2; 1 leader moved to broker-3"},
+		{1, "1 leader lost with broker-1"},
+	} {
+		var lines []string
+		for _, w := range waves.Of(events[:step.events], &admin.Snapshot{}) {
+			lines = append(lines, fmt.Sprint(w.Partitions, " ", w.Text))
+		}
+		if got := strings.Join(lines, "; "); got != step.want {
+			t.Errorf("after %d events: %s", step.events, got)
 		}
 	}
 }

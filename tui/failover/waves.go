@@ -30,78 +30,100 @@ const (
 // wave collects the changes of one kind.
 type wave struct {
 	at         time.Time
-	partitions map[string]bool
-	from, to   map[int32]bool
-	returned   int // partitions whose new leader is the preferred one
+	partitions map[string]waveMember
+	from, to   map[int32]int // the number of changes of each broker
+	returned   int           // partitions whose new leader is the preferred one
 }
 
-// Waves folds the latest changes by broker or rack, the newest first. It stops when there are enough.
-func Waves(events []admin.Event, s *admin.Snapshot, enough int) (all []Wave) {
-	var current [Grew + 1]wave
-	flush := func() {
-		for kind := range current {
-			if w := &current[kind]; len(w.partitions) > 0 {
-				all = append(all, Wave{w.at, len(w.partitions), w.describe(WaveKind(kind), s), WaveKind(kind)})
-			}
-		}
-		clear(current[:])
+// waveMember is the latest change of a partition in a wave.
+type waveMember struct {
+	from        int32
+	hasReturned bool
+}
+
+// maxWaves is more than a pane can show.
+const maxWaves = 60
+
+// Waves folds changes by broker or rack. It reads each event once, because a dead rack has thousands. Its zero value has no events.
+// Unlike a story, it changes in place.
+type Waves struct {
+	events  []admin.Event
+	ended   []Wave // the newest first
+	current [Grew + 1]wave
+	last    time.Time
+
+	hasSnapshot bool // racks and preferred leaders were known
+}
+
+// Of returns the latest waves of some events, the newest first.
+func (w *Waves) Of(events []admin.Event, s *admin.Snapshot) []Wave {
+	if !extends(events, w.events) || !w.hasSnapshot {
+		*w = Waves{hasSnapshot: s != nil}
 	}
-	var last time.Time
-	parsed := isrChanges{}
-	for i := len(events) - 1; i >= 0 && len(all) < enough; i-- {
+	for i := len(w.events); i < len(events); i++ {
 		e := &events[i]
 		if !changesLeader(*e) && e.Kind != admin.KindISR || e.Internal() {
 			continue
 		}
-		if last.Sub(e.At) > wavePause {
-			flush()
+		if e.At.Sub(w.last) > wavePause {
+			w.ended = w.latest(s)
+			clear(w.current[:])
 		}
-		last = e.At
-		addToWaves(&current, e, s, parsed)
+		w.last = e.At
+		if e.Kind == admin.KindISR {
+			w.changeISR(e)
+		} else {
+			w.changeLeader(e, s)
+		}
 	}
-	flush()
+	w.events = events
+	all := w.latest(s)
 	slices.SortStableFunc(all, func(a, b Wave) int { return b.At.Truncate(time.Second / 10).Compare(a.At.Truncate(time.Second / 10)) })
 	return all
 }
 
-// addToWaves takes the events of a wave from the latest to the earliest.
-func addToWaves(waves *[Grew + 1]wave, e *admin.Event, s *admin.Snapshot, parsed isrChanges) {
-	if e.Kind != admin.KindISR {
-		former, next := e.Leaders()
-		isLatest := !waves[NewLeader].partitions[e.Subject]
-		if next < 0 && isLatest {
-			waves[LostLeader].add(e, former, next)
-			return
-		}
-		waves[NewLeader].add(e, former, next)
-		if isLatest && isPreferred(s, e.Subject, next) {
-			waves[NewLeader].returned++
-		}
-		return
-	}
-	change := parsed.of(e)
-	for _, id := range change.left {
-		waves[Shrank].add(e, id, -1)
-	}
-	for _, id := range change.entered {
-		waves[Grew].add(e, -1, id)
-	}
+// extends reports whether events were only appended to earlier ones, in the same array.
+func extends(events, earlier []admin.Event) bool {
+	return len(earlier) > 0 && len(events) >= len(earlier) && &events[0] == &earlier[0]
 }
 
-// isrChanges remembers the brokers that leave and enter an ISR, because thousands of partitions share few changes.
-type isrChanges map[[2]string]isrChange
-
-type isrChange struct{ left, entered []int32 }
-
-func (all isrChanges) of(e *admin.Event) isrChange {
-	change, isKnown := all[[2]string{e.Old, e.New}]
-	if !isKnown {
-		before, after := e.ISRs()
-		change.left = slices.DeleteFunc(slices.Clone(before), func(id int32) bool { return slices.Contains(after, id) })
-		change.entered = slices.DeleteFunc(after, func(id int32) bool { return slices.Contains(before, id) })
-		all[[2]string{e.Old, e.New}] = change
+func (w *Waves) latest(s *admin.Snapshot) (all []Wave) {
+	for kind := range w.current {
+		if one := &w.current[kind]; len(one.partitions) > 0 {
+			all = append(all, Wave{one.at, len(one.partitions), one.describe(WaveKind(kind), s), WaveKind(kind)})
+		}
 	}
-	return change
+	return append(all, w.ended[:min(len(w.ended), maxWaves)]...)
+}
+
+// changeLeader counts the loss of a leader and the election of the next one as one move.
+func (w *Waves) changeLeader(e *admin.Event, s *admin.Snapshot) {
+	former, next := e.Leaders()
+	lost := &w.current[LostLeader]
+	if next < 0 {
+		lost.add(e, waveMember{from: former}, next)
+		return
+	}
+	if member, wasLost := lost.partitions[e.Subject]; wasLost {
+		former = member.from
+		lost.from[former]--
+		delete(lost.partitions, e.Subject)
+	}
+	w.current[NewLeader].add(e, waveMember{former, isPreferred(s, e.Subject, next)}, next)
+}
+
+func (w *Waves) changeISR(e *admin.Event) {
+	before, after := e.ISRs()
+	for _, id := range before {
+		if !slices.Contains(after, id) {
+			w.current[Shrank].add(e, waveMember{from: id}, -1)
+		}
+	}
+	for _, id := range after {
+		if !slices.Contains(before, id) {
+			w.current[Grew].add(e, waveMember{from: -1}, id)
+		}
+	}
 }
 
 func isPreferred(s *admin.Snapshot, partition string, leader int32) bool {
@@ -113,16 +135,23 @@ func isPreferred(s *admin.Snapshot, partition string, leader int32) bool {
 	return exists && slices.Index(p.Replicas, leader) == 0
 }
 
-func (w *wave) add(e *admin.Event, from, to int32) {
+func (w *wave) add(e *admin.Event, member waveMember, to int32) {
 	if w.partitions == nil {
-		*w = wave{at: e.At, partitions: map[string]bool{}, from: map[int32]bool{}, to: map[int32]bool{}}
+		*w = wave{partitions: map[string]waveMember{}, from: map[int32]int{}, to: map[int32]int{}}
 	}
-	w.partitions[e.Subject] = true
-	if from >= 0 {
-		w.from[from] = true
+	if w.partitions[e.Subject].hasReturned {
+		w.returned--
+	}
+	if member.hasReturned {
+		w.returned++
+	}
+	w.at = e.At
+	w.partitions[e.Subject] = member
+	if member.from >= 0 {
+		w.from[member.from]++
 	}
 	if to >= 0 {
-		w.to[to] = true
+		w.to[to]++
 	}
 }
 
@@ -147,6 +176,7 @@ func (w *wave) describe(kind WaveKind, s *admin.Snapshot) string {
 	return "leader" + plural + " left " + from
 }
 
-func nameBrokers(set map[int32]bool, s *admin.Snapshot) string {
-	return s.NameBrokers(slices.Sorted(maps.Keys(set)))
+func nameBrokers(changes map[int32]int, s *admin.Snapshot) string {
+	ids := slices.Sorted(maps.Keys(changes))
+	return s.NameBrokers(slices.DeleteFunc(ids, func(id int32) bool { return changes[id] == 0 }))
 }

@@ -50,14 +50,6 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 	return pane.Lines(f.Area(), lines...)
 }
 
-// fillChanges folds the changes again only if there are new ones, because a dead rack has many.
-func (s *Screen) fillChanges(d parts.Data) {
-	if latest := failover.Changes(d.Events, mostChanges); !slices.Equal(latest, s.changes) {
-		s.changes = latest
-		s.waves = failover.Waves(d.Events, d.Snapshot, mostChanges/4)
-	}
-}
-
 // countRecent returns the number of changes in a story, or else in the latest second.
 func countRecent(all []failover.Change, story *failover.Story) int {
 	since := all[0].At.Add(-time.Second)

@@ -34,20 +34,23 @@ func countLeaders(d *parts.Data) leadersByBroker {
 	if d.Story == nil && d.Predicted == nil {
 		return by
 	}
+	type move struct{ counted, former, present int32 }
+	moves := map[move]int{}
 	for _, t := range d.Snapshot.Topics {
 		if t.Internal {
 			continue
 		}
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			former, present := d.Leaders(t, p)
-			if former == present {
-				continue
+			if former, present := d.Leaders(t, p); former != present {
+				moves[move{p.Leader, former, present}]++
 			}
-			by.add(p.Leader, -1, -1)
-			by.add(former, 1, 0)
-			by.add(present, 0, 1)
 		}
+	}
+	for m, n := range moves {
+		by.add(m.counted, -n, -n)
+		by.add(m.former, n, 0)
+		by.add(m.present, 0, n)
 	}
 	return by
 }

@@ -48,7 +48,8 @@ type Screen struct {
 	leaders    leadersByBroker
 	changes    []failover.Change
 	waves      []failover.Wave // the same changes, folded
-	usage      ui.Line         // the disk and the memory that all nodes use
+	folding    failover.Waves
+	usage      ui.Line // the disk and the memory that all nodes use
 }
 
 var _ interface {
@@ -171,7 +172,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 	}
 	s.fillNodes(d)
 	if !parts.SameEvents(s.data.Events, d.Events) {
-		s.fillChanges(d)
+		s.changes = failover.Changes(d.Events, mostChanges)
+		s.waves = s.folding.Of(d.Events, d.Snapshot)
 	}
 	s.data = d
 	s.fillStates()
