@@ -42,7 +42,7 @@ type Client struct {
 	hasCoordinators [2]atomic.Bool              // by kind of coordinator: its topic is known to exist
 	seed            maphash.Seed                // of the order of brokers
 	someTopic       atomic.Pointer[string]      // one that exists, for [Client.reachesZooKeeper]
-	outdated        atomic.Pointer[[]string]    // the addresses with old metadata, at the last [Client.CompareMetadata]
+	outdated        atomic.Pointer[[]string]    // the addresses with old metadata: see [Client.CompareMetadata] and [Client.AskLast]
 	zooKeeper       zooKeeperLink
 
 	lifetime context.Context // of the requests in the background

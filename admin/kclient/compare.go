@@ -59,6 +59,17 @@ func (c *Client) CompareMetadata(ctx context.Context, first *kmsg.MetadataRespon
 	return newest.metadata, c.findRunning(ctx, dropped, newest.holders)
 }
 
+// AskLast names the brokers that have left the cluster. They get a request for any broker only if no other one answers in time.
+func (c *Client) AskLast(brokers []int32) {
+	var outdated []string
+	for _, id := range brokers {
+		if addr := c.Addr(id); addr != "" {
+			outdated = append(outdated, addr)
+		}
+	}
+	c.outdated.Store(&outdated)
+}
+
 // askForMembers returns the members that each address lists. A hanging broker would delay the reading, so it waits only a short
 // time for a minority. If most brokers are slow, the link is, and they get the whole deadline.
 func (c *Client) askForMembers(ctx context.Context, addrs []string) map[string]map[int32]string {

@@ -54,6 +54,7 @@ const (
 // poll starts the queries that are due and not running. askBrokers starts the rounds, and the queries that follow them.
 func (o *observation) poll(ctx context.Context, askBrokers func(context.Context, []round)) {
 	now := time.Now()
+	o.client.AskLast(o.world.departed())
 	o.metadata(ctx, now)
 	o.addNewCoordinators()
 	for i := range o.world.quorum.coordinators {
@@ -300,14 +301,25 @@ func (o *observation) askMetadata(ctx context.Context, some []string, known *kcl
 			o.hasMetadata = true
 			o.poke()
 		}
-		if isUnchanged := known != nil && digest == known; isUnchanged || some != nil {
-			if listed, _ := w.applySome(resp, at); len(listed) < len(some) { // a topic was deleted
-				o.topics.soon()
-			}
-			return
+		switch {
+		case some != nil:
+			o.applySomeTopics(resp, some, at)
+		case known != nil && digest == known:
+			w.applySome(resp, at)
+		default:
+			o.applyAllTopics(resp, digest, at)
 		}
-		o.applyAllTopics(resp, digest, at)
 	})
+}
+
+func (o *observation) applySomeTopics(resp *kmsg.MetadataResponse, asked []string, at time.Time) {
+	if o.world.claimsReturn(resp) {
+		o.topics.soon()
+		return
+	}
+	if listed, _ := o.world.applySome(resp, at); len(listed) < len(asked) { // a topic was deleted
+		o.topics.soon()
+	}
 }
 
 func (o *observation) applyAllTopics(resp *kmsg.MetadataResponse, digest *kclient.TopicsDigest, at time.Time) {

@@ -47,6 +47,23 @@ func TestABrokerThatIsCutOffIsNotBelieved(t *testing.T) {
 	}
 }
 
+func TestOnlyAllTopicsProveTheReturnOfABroker(t *testing.T) {
+	now := time.Now()
+	o := &observation{world: newWorld(kclient.Config{Mode: admin.ModeKRaft}), topics: rare{every: time.Minute}}
+	old := toldBy(4, 1, 1, 1, 2, 3)
+	o.world.applyMetadata(old, now)
+	o.world.applyMetadata(toldBy(5, 2, 1, 2, 3), now)
+	old.Topics = nil
+	o.applySomeTopics(old, []string{}, now)
+	if o.world.isRegistered(1) || o.topics.every != 0 {
+		t.Errorf("the members are %v, and all topics are read after %s", o.world.registeredIDs(), o.topics.every)
+	}
+	o.world.applyMetadata(toldBy(5, 2, 1, 1, 2, 3), now)
+	if departed := o.world.departed(); len(departed) > 0 {
+		t.Errorf("%v has not returned", departed)
+	}
+}
+
 // In a large cluster only the topics on screen are asked about every time. The others stay as they were last seen.
 func TestATopicThatWasNotAskedAboutStays(t *testing.T) {
 	now := time.Now()

@@ -92,6 +92,24 @@ func (w *world) trails(resp *kmsg.MetadataResponse) bool {
 	return false
 }
 
+// departed returns the brokers that were seen to leave, and have not returned.
+func (w *world) departed() (ids []int32) {
+	for id, b := range w.brokers {
+		if !b.Registered && !b.GoneAt.IsZero() {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// claimsReturn reports whether an answer lists a broker that has left. A broker that is cut off keeps listing itself, and only the
+// epochs of all topics show whether its answer is old.
+func (w *world) claimsReturn(resp *kmsg.MetadataResponse) bool {
+	departed := w.departed()
+	hasLeft := func(b kmsg.MetadataResponseBroker) bool { return slices.Contains(departed, b.NodeID) }
+	return !w.zookeeper.online && slices.ContainsFunc(resp.Brokers, hasLeft)
+}
+
 // applyTopic reports whether the answer is about the known topic. If a name was used again, only ZooKeeper says which topic is current.
 func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) bool {
 	known, ok := w.topics[name]
