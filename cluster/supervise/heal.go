@@ -99,7 +99,7 @@ func (s *Supervisor) repair(members ...*member) (err error) {
 	for _, m := range s.members {
 		if m.Hurt && !slices.ContainsFunc(remaining, func(l cluster.Link) bool { return l.From == m.Name || l.To == m.Name }) {
 			m.Hurt = false
-			healed(m, "its connections work again")
+			healed(m, "its connections work")
 		}
 	}
 	return err
