@@ -17,6 +17,8 @@ type Missing struct {
 	Peer    int32
 	HasPeer bool
 	IsFull  bool // it runs until its next write, because its disk is full
+	// IsStarting reports that it is registered, and does not accept clients yet. It may already lead and fetch.
+	IsStarting bool
 	// Voters is the size of the KRaft quorum in which it votes, 0 if that is unknown or it has no vote.
 	Voters int
 	// Since is the beginning of its present state in Unix milliseconds, 0 if that is unknown.
@@ -28,6 +30,9 @@ const CutOff = "is cut off"
 
 // isPaused is the Error of a halted node.
 const isPaused = "is paused"
+
+// KeepsRoles reports whether the node runs, and so leads and follows until the cluster decides otherwise.
+func (m Missing) KeepsRoles() bool { return m.Apart || m.IsFull || m.IsStarting }
 
 // why describes the problem, as the end of a sentence that begins with the node's name.
 func (m Missing) why() string {
@@ -56,7 +61,7 @@ func (s *Snapshot) Without(missing ...Missing) *Snapshot {
 			next.voters = m.Voters
 			next.stoppedVoters++
 		}
-		if m.Apart || m.IsFull { // it keeps its roles until the cluster takes them away
+		if m.KeepsRoles() {
 			if b, ok := next.Broker(m.ID); ok && !b.Registered && m.Apart {
 				b.Error = CutOff
 			}
@@ -101,6 +106,7 @@ func (m Missing) mark(b *Broker) {
 	b.isApart = b.isApart || m.Apart
 	b.isCutFromVoter = b.isCutFromVoter || m.Apart && !m.HasPeer
 	b.isFull = b.isFull || m.IsFull
+	b.isStarting = b.isStarting || m.IsStarting
 	if m.HasPeer {
 		b.cutFrom = append(slices.Clip(b.cutFrom), m.Peer)
 	}

@@ -193,6 +193,8 @@ func (j States) ofLeader(p *Partition) (state PartitionState, isDecided bool) {
 	case !leader.Registered:
 		state = j.beforeElection(p, true)
 		state.Since = leader.GoneAt
+	case leader.isStarting:
+		state = causedBy(leader, Leaderless, theBroker+" was elected, but is still starting")
 	case leader.Error != "":
 		state = causedBy(leader, ConditionUnknown, "the leader, "+theBroker+", does not answer kdrill")
 	case leader.isFull:

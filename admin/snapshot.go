@@ -170,6 +170,7 @@ type Broker struct {
 	isApart        bool
 	isCutFromVoter bool
 	isFull         bool
+	isStarting     bool
 }
 
 // Answers reports whether the broker answered its last request.

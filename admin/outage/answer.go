@@ -129,6 +129,10 @@ func (h History) records() map[admin.TopicPartition]record {
 	return all
 }
 
+// hidesBeginning is the length from which an unknown state makes the outage after it a lower limit. For example, a broker with a full
+// disk fails writes before it exits.
+const hidesBeginning = 400 * time.Millisecond
+
 func (r *record) add(s *Span, length time.Duration) {
 	end := s.From.Add(length)
 	continues := !s.From.After(r.continuesUntil)
@@ -152,6 +156,9 @@ func (r *record) add(s *Span, length time.Duration) {
 	case !s.Condition.Fails(): // a new leader, before it was read
 		if continues {
 			r.continuesUntil = end.Add(betweenReadings)
+		}
+		if !s.IsPassing && length >= hidesBeginning {
+			r.unknownUntil = end.Add(betweenReadings)
 		}
 		return
 	case !continues:

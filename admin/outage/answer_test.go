@@ -55,6 +55,9 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 			span(admin.ConditionUnknown, 0, 5, 0), span(admin.Leaderless, 5, 11, 0),
 			failover(0, 2, 1), span(admin.ConditionUnknown, 2, 9, 1),
 		},
+		"1 of 4 partitions took no writes for at least 8.0 s: no leader": {
+			span(admin.ConditionUnknown, 0, 1, 0), span(admin.Leaderless, 1, 9, 0),
+		},
 		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 more for 2.0 s": {
 			failover(0, 2, 0, 1), span(admin.TooFewInSync, 2, 17, 0),
 		},

@@ -76,5 +76,5 @@ func (w *Hindsight) hasUnexplainedLoss(seen *admin.Snapshot, missing []admin.Mis
 
 // lacks reports whether a broker is known to have ended or to be paused.
 func lacks(missing []admin.Missing, id int32) bool {
-	return slices.ContainsFunc(missing, func(m admin.Missing) bool { return m.Broker && m.ID == id && !m.Apart && !m.IsFull })
+	return slices.ContainsFunc(missing, func(m admin.Missing) bool { return m.Broker && m.ID == id && !m.KeepsRoles() })
 }

@@ -35,7 +35,8 @@ func Missing(status *cluster.Status) (nodes []admin.Missing) {
 // MissingIn is [Missing] with the brokers whose process and registration do not belong together. The snapshot may be nil.
 //
 // A broker that starts again serves nothing until the session of its last process has ended. A broker that was paused beyond its
-// session acts as the leader that it was, until it has registered again.
+// session acts as the leader that it was, until it has registered again. In KRaft mode, a broker opens its ports only after
+// the controller has let it lead.
 func MissingIn(s *admin.Snapshot, status *cluster.Status) []admin.Missing {
 	nodes := Missing(status)
 	if s == nil || status == nil || status.Problem != "" {
@@ -45,13 +46,21 @@ func MissingIn(s *admin.Snapshot, status *cluster.Status) []admin.Missing {
 		b, isKnown := s.Broker(int32(n.ID))
 		switch {
 		case !isKnown, n.Role != cluster.Broker:
-		case n.State == cluster.Starting && n.AwaitsSession && b.Registered && b.RegisteredAt.Before(n.Since):
+		case startsUnderOldRegistration(n, b):
 			nodes = append(nodes, missing(n))
+		case s.Mode == admin.ModeKRaft && n.State == cluster.Starting && b.Registered && b.Error != "":
+			nodes = append(nodes, admin.Missing{ID: b.ID, Broker: true, IsStarting: true})
 		case hasResumedUnregistered(n, b, s.At):
 			nodes = append(nodes, admin.Missing{ID: b.ID, Broker: true, Apart: true, Since: n.Since.UnixMilli()})
 		}
 	}
 	return nodes
+}
+
+// startsUnderOldRegistration also covers a registration that outlasts its session, because no quorum could end it.
+func startsUnderOldRegistration(n cluster.NodeStatus, b *admin.Broker) bool {
+	isOld := b.Registered && b.RegisteredAt.Before(n.Since)
+	return n.State == cluster.Starting && isOld && (n.AwaitsSession || b.Error != "")
 }
 
 func hasResumedUnregistered(n cluster.NodeStatus, b *admin.Broker, now time.Time) bool {

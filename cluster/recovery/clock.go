@@ -39,7 +39,8 @@ type Clock struct {
 	halted time.Duration // the process was paused
 	synced time.Duration // a snapshot first showed the node in sync in all partitions
 
-	wellSince time.Time // see [Clock.missed]
+	isStarting bool      // the broker may be in sync, but clients cannot use it yet
+	wellSince  time.Time // see [Clock.missed]
 }
 
 // Times are the steps of a recovery, each with the time since the fault. 0 means not yet.

@@ -29,6 +29,7 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 		c.checkQuorum(s, node, since)
 		return
 	}
+	c.isStarting = s.Mode == admin.ModeKRaft && node.State == cluster.Starting
 	b, ok := s.Broker(c.Broker)
 	switch {
 	case ok:

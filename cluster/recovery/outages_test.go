@@ -115,6 +115,45 @@ func TestATrackerThatWasHeldUpStillFindsTheFailover(t *testing.T) {
 	}
 }
 
+func TestAnOutageLastsWhileAnOldRegistrationOutlastsItsSession(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(0.1, func() { s.now.Brokers[0].Error = "refuses connections" })
+	s.node("broker-1", cluster.Starting, 1)
+	s.look(1.1, func() {})
+	s.look(2.2, s.replaceBroker1)
+	if got := s.outages.Effects(); got != (outage.Effects{Leaders: "1 partition without a leader for 2.1 s"}) {
+		t.Error(got)
+	}
+}
+
+func TestAnOutageLastsUntilAnElectedBrokerAcceptsClients(t *testing.T) {
+	s := newStage()
+	s.now.Mode = admin.ModeKRaft
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(0.1, func() { s.now.Brokers[0].Error = "refuses connections" })
+	s.look(2.2, func() {
+		s.replaceBroker1()
+		s.partition(0, 2.1, -1, 1)
+	})
+	s.node("broker-1", cluster.Starting, 5)
+	s.look(9, func() {
+		s.now.Brokers[0].Registered = true
+		s.now.Brokers[0].RegisteredAt = after(8.9)
+		for id := range 3 {
+			s.partition(id, 8.9, int32(id+1), 1, 2, 3)
+		}
+	})
+	if early := s.recovery("broker-1"); early != "" {
+		t.Errorf("while it starts: %s", early)
+	}
+	s.node("broker-1", cluster.Serving, 10.4)
+	s.look(10.5, func() { s.now.Brokers[0].Error = "" })
+	if got := s.recovery("broker-1"); !strings.Contains(got, "took no writes for 10.5 s") {
+		t.Errorf("when it serves: %s", got)
+	}
+}
+
 func TestAnOutageLastsWhileARestartedBrokerWaitsForItsOldSession(t *testing.T) {
 	s := newStage()
 	s.fault(0, "broker-1", cluster.Kill)

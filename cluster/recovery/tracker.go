@@ -310,7 +310,7 @@ func (t *Tracker) update() {
 }
 
 // finished reports whether the recovery can be recorded.
-func finished(c *Clock) bool { return c.Open() && c.recovered() && !awaitsReport(c) }
+func finished(c *Clock) bool { return c.Open() && c.recovered() && !c.isStarting && !awaitsReport(c) }
 
 // awaitsReport reports whether a fault for applications is over, while one of them still waits as far as is known.
 func awaitsReport(c *Clock) bool {
