@@ -50,18 +50,26 @@ func usablePartitions(t testing.TB, brokers []string) map[string]bool {
 	return usable
 }
 
-func writesAndReads(ctx context.Context, broker *kgo.Broker, topic string, partition int32) bool {
-	value := []byte(rand.Text())
+func writeRecord(ctx context.Context, broker *kgo.Broker, topic string, partition int32, value []byte) (offset int64, ok bool) {
 	produce := &kmsg.ProduceRequest{Acks: -1, TimeoutMillis: int32(usableWithin.Milliseconds()), Topics: []kmsg.ProduceRequestTopic{
 		{Topic: topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: partition, Records: batchWith(value)}}},
 	}}
 	written, err := produce.RequestWith(ctx, broker)
 	if err != nil || written.Topics[0].Partitions[0].ErrorCode != 0 {
+		return 0, false
+	}
+	return written.Topics[0].Partitions[0].BaseOffset, true
+}
+
+func writesAndReads(ctx context.Context, broker *kgo.Broker, topic string, partition int32) bool {
+	value := []byte(rand.Text())
+	offset, ok := writeRecord(ctx, broker, topic, partition, value)
+	if !ok {
 		return false
 	}
 	from := kmsg.NewFetchRequestTopicPartition()
 	from.Partition = partition
-	from.FetchOffset = written.Topics[0].Partitions[0].BaseOffset
+	from.FetchOffset = offset
 	from.PartitionMaxBytes = 1 << 20
 	fetch := kmsg.NewPtrFetchRequest()
 	fetch.Topics = []kmsg.FetchRequestTopic{{Topic: topic, Partitions: []kmsg.FetchRequestTopicPartition{from}}}

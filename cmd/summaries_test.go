@@ -83,13 +83,15 @@ type summaryTrial struct {
 	*stateTrial
 	witness  *witness
 	from, to time.Time // of the sequence
-	claims   int
-	presents int // moments during the faults that were compared
-	outages  int // durations that were compared
+
+	claims, falseClaims int
+	presents            int // moments during the faults that were compared
+	outages             int // durations that were compared
 }
 
 func (r *summaryTrial) conclude(sequences int) {
-	r.T.Logf("%d claims in %d sequences, with %d durations and %d moments during faults", r.claims, sequences, r.outages, r.presents)
+	r.T.Logf("%d of %d claims are false in %d sequences, with %d durations and %d moments during faults",
+		r.falseClaims, r.claims, sequences, r.outages, r.presents)
 	if r.outages < sequences || r.presents < (sequences+1)/2 {
 		r.T.Error("too little was compared")
 	}
@@ -128,10 +130,25 @@ func (r *summaryTrial) awaitRecovery() {
 	})
 }
 
-func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
+// awaitCalm keeps the warm-up of a JVM, and the return of leaders after an earlier sequence, from counting as the effect of a fault.
+func (r *summaryTrial) awaitCalm() {
+	const calm = 2 * time.Second
 	r.awaitRecovery()
+	if _, errText, err := r.Try("elect", "--yes"); err != nil {
+		r.T.Log(errText) // the controller may have been quicker
+	}
+	elected := time.Now()
+	eventually(r.T, "all partitions take writes steadily", func() bool {
+		now := time.Now()
+		return now.Sub(elected) > calm && withGapOf(2*shortestGap, r.witness.gaps(now.Add(-calm), now)) == 0
+	})
+}
+
+func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
+	r.awaitCalm()
 	r.T.Log(steps, "as a drill:", asDrill)
 	r.from = time.Now()
+	defer r.explainFalseClaims(r.falseClaims)
 	if asDrill {
 		r.playDrill(steps)
 		return
@@ -152,10 +169,18 @@ func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.checkFaults()
 }
 
+// explainFalseClaims logs the events of a sequence that has added to the false claims.
+func (r *summaryTrial) explainFalseClaims(before int) {
+	if r.falseClaims > before {
+		r.T.Log(r.Run("events", "--lines", "250"))
+	}
+}
+
 func (r *summaryTrial) claim(holds bool, format string, args ...any) {
 	r.T.Helper()
 	r.claims++
 	if !holds {
+		r.falseClaims++
 		r.T.Errorf("false summary: "+format, args...)
 	}
 }

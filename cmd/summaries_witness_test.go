@@ -3,6 +3,7 @@ package cmd
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"sync"
 	"testing"
@@ -13,13 +14,16 @@ import (
 )
 
 const (
-	witnessPause   = 20 * time.Millisecond
-	witnessTimeout = 400 * time.Millisecond // an attempt that hangs hides a repair for this long
-	shortestGap    = 200 * time.Millisecond
+	witnessPause = 20 * time.Millisecond
+	// apachePause is between two writes to one partition. With 800 writes a second, seven JVMs need more than two cores, and the witness
+	// would cause the gaps that it measures.
+	apachePause = 100 * time.Millisecond
+	shortestGap = 200 * time.Millisecond
 )
 
 // witness keeps writing to every partition on every broker, and notes when a write with acks=all succeeded. It uses no metadata.
 type witness struct {
+	pause   time.Duration
 	cancel  context.CancelFunc
 	writing sync.WaitGroup
 
@@ -30,7 +34,10 @@ type witness struct {
 
 func startWitness(t *testing.T, brokers []string) *witness {
 	ctx, cancel := context.WithCancel(t.Context())
-	w := &witness{cancel: cancel, written: map[string][]time.Time{}}
+	w := &witness{pause: witnessPause, cancel: cancel, written: map[string][]time.Time{}}
+	if os.Getenv("STATE_ENGINE") == "apache" {
+		w.pause = apachePause
+	}
 	for topic := range stateTopics {
 		for partition := range int32(statePartitions) {
 			for _, address := range brokers {
@@ -56,14 +63,14 @@ func (w *witness) stop() {
 func (w *witness) keepWriting(ctx context.Context, client *kgo.Client, topic string, partition int32) {
 	defer client.Close()
 	name := fmt.Sprintf("%s/%d", topic, partition)
-	ticks := time.NewTicker(witnessPause)
+	ticks := time.NewTicker(w.pause)
 	defer ticks.Stop()
 	for leads := false; ctx.Err() == nil; <-ticks.C {
-		if !leads && time.Since(w.lastWrite(name)) < shortestGap/2 {
+		if !leads && time.Since(w.lastWrite(name)) < w.pause+4*witnessPause {
 			continue
 		}
-		attempt, cancel := context.WithTimeout(ctx, witnessTimeout)
-		leads = writesAndReads(attempt, client.SeedBrokers()[0], topic, partition)
+		attempt, cancel := context.WithTimeout(ctx, usableWithin) // a waiting write succeeds with the repair
+		_, leads = writeRecord(attempt, client.SeedBrokers()[0], topic, partition, []byte(name))
 		cancel()
 		if leads {
 			w.mu.Lock()
