@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/planner"
+	"kdrill/internal/shell"
 )
 
 // Change is a request to the cluster, before it is sent.
@@ -183,6 +184,12 @@ func (g *guard) findRefusal(r result) (HarmKind, error) {
 func (r result) requireNoEmptyLeader() error {
 	if r.wasInSync > 0 || len(r.Adding()) == 0 {
 		return nil
+	}
+	// With ZooKeeper, the last member of an ISR stays in it even if a cancellation deletes its replica.
+	if deleted := without(r.Adding(), without(r.Adding(), r.partition.ISR)); len(deleted) > 0 {
+		const text = "a deleted replica of %s on %s is still in the ISR, so Kafka would elect the empty new one: " +
+			"first give the partition a leader (%s)"
+		return fmt.Errorf(text, r, BrokerNames(deleted), shell.Command("kdrill elect --unclean", r.TopicPartition.String()))
 	}
 	if eligible := r.eligibleNew(); len(eligible) > 0 {
 		const text = "a deleted replica of %s on %s is still eligible, so Kafka would elect the empty new one: first start %s"

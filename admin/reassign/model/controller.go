@@ -39,6 +39,10 @@ func (c *Cluster) Reassign(at admin.TopicPartition, target []int32) error {
 	if len(removing) > 0 || c.Version == ZooKeeper39 {
 		next.removing = removing
 	}
+	if c.Version == ZooKeeper39 && p.Leader < 0 && !c.isComplete(next) { // phase A of KafkaController.onPartitionReassignment
+		c.setState(p, next)
+		return nil
+	}
 	c.apply(p, next, false)
 	return nil
 }
@@ -69,8 +73,12 @@ func (c *Cluster) cancel(p *Partition) error {
 		return kerr.NoReassignmentInProgress
 	}
 	next := state{replicas: p.Origin(), isr: Without(p.ISR, p.Adding)}
+	if c.Version == ZooKeeper39 {
+		c.cancelWithZooKeeper(p, next)
+		return nil
+	}
 	allowsUnclean := c.Topic(p.Topic).AllowsUnclean
-	if len(next.isr) == 0 && c.Version != ZooKeeper39 {
+	if len(next.isr) == 0 {
 		if !allowsUnclean {
 			return kerr.InvalidReplicaAssignment
 		}
@@ -80,10 +88,28 @@ func (c *Cluster) cancel(p *Partition) error {
 	return nil
 }
 
+// cancelWithZooKeeper never elects a replica that is out of sync: KafkaController.moveReassignedPartitionLeaderIfRequired. The new
+// replicas leave the ISR one by one, and its last member stays, although it is deleted: ZkReplicaStateMachine.doRemoveReplicasFromIsr.
+// Their order is that of a hash map, which is ascending for the ids 1 to 4.
+func (c *Cluster) cancelWithZooKeeper(p *Partition, next state) {
+	if len(next.isr) == 0 {
+		next.isr = []int32{slices.Max(p.ISR)}
+		p.isOverlooked = p.isOverlooked || p.Leader >= 0
+	}
+	c.apply(p, next, false)
+}
+
 // state is what a request or an event wants for a partition.
 type state struct{ replicas, adding, removing, isr []int32 }
 
 func (p *Partition) state() state { return state{p.Replicas, p.Adding, p.Removing, p.ISR} }
+
+func (c *Cluster) setState(p *Partition, next state) {
+	c.setReplicas(p, next.replicas)
+	p.Adding = next.adding
+	p.Removing = next.removing
+	p.ISR = next.isr
+}
 
 // apply makes every change of a partition, in the order of PartitionChangeBuilder.build: it ends the move, updates the eligible replicas,
 // and elects a leader.
@@ -95,13 +121,10 @@ func (c *Cluster) apply(p *Partition, next state, allowsUnclean bool) {
 	wasNew := p.Adding
 	formerISR := p.ISR
 	formerLeader := p.Leader
-	c.setReplicas(p, next.replicas)
-	p.Adding = next.adding
-	p.Removing = next.removing
-	p.ISR = next.isr
+	c.setState(p, next)
 	c.elect(p, allowsUnclean)
 	if len(p.ISR) == 0 && c.Version != KRaft44 { // the last member stays
-		p.ISR = Without(formerISR, Without(formerISR, p.Replicas))
+		p.ISR = formerISR
 	}
 	if p.Leader >= 0 && p.Logs[p.Leader].Size < p.End {
 		lost := p.End - p.Logs[p.Leader].Size
@@ -176,7 +199,7 @@ func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
 	canLead := func(id int32) bool {
 		return isOnline(id) && (slices.Contains(p.ISR, id) || len(p.ISR) == 0 && slices.Contains(p.Eligible, id))
 	}
-	if p.Leader >= 0 && slices.Contains(p.ISR, p.Leader) && isOnline(p.Leader) {
+	if slices.Contains(p.Replicas, p.Leader) && slices.Contains(p.ISR, p.Leader) && isOnline(p.Leader) {
 		return
 	}
 	i := slices.IndexFunc(p.Replicas, canLead)
@@ -219,6 +242,7 @@ func (c *Cluster) Join(p *Partition, id int32) {
 // takeOffline removes a replica from the ISR: ReplicaStateMachine.doRemoveReplicasFromIsr, and
 // ReplicationControlManager.generateLeaderAndIsrUpdates.
 func (c *Cluster) takeOffline(t *Topic, p *Partition, id int32) {
+	p.isOverlooked = false
 	next := p.state()
 	next.isr = Without(p.ISR, []int32{id})
 	c.apply(p, next, t.AllowsUnclean)
@@ -241,7 +265,7 @@ func (c *Cluster) ElectPreferred(at admin.TopicPartition) error {
 // Kill ends the process of a broker. It stays a member, and in each ISR, until its session ends.
 func (c *Cluster) Kill(id int32) { c.Broker(id).IsUp = false }
 
-// Drop ends the session of a dead broker. With ZooKeeper, the controller then tries an election in every offline partition:
+// Drop ends the session of a dead broker. With ZooKeeper, the controller then tries an election in every partition without a leader:
 // KafkaController.onReplicasBecomeOffline.
 func (c *Cluster) Drop(id int32) {
 	c.Broker(id).IsMember = false
@@ -274,7 +298,8 @@ func (c *Cluster) ReportDirs(id int32) {
 }
 
 // Start lets a broker join again, with repaired directories. It has forgotten the directories for new replicas:
-// LogManager.preferredLogDirs is only in memory.
+// LogManager.preferredLogDirs is only in memory. The controller tries an election only in the partitions that it takes for offline:
+// PartitionStateMachine.triggerOnlinePartitionStateChange.
 func (c *Cluster) Start(id int32) {
 	b := c.Broker(id)
 	if b.IsUp || b.IsRemoved {
@@ -291,7 +316,7 @@ func (c *Cluster) Start(id int32) {
 	b.FailedDirs = nil
 	b.reportedDirs = nil
 	for t, p := range c.Partitions {
-		if p.Leader < 0 {
+		if p.Leader < 0 && !p.isOverlooked {
 			c.apply(p, p.state(), t.AllowsUnclean)
 		}
 	}

@@ -96,6 +96,10 @@ type Partition struct {
 	Writes                          int64 // bytes per second
 	Logs                            map[int32]Log
 	EpochEnds                       []int64 // of the former leader epochs, in the leader's log
+
+	// isOverlooked is true while a controller with ZooKeeper keeps a partition in the state OnlinePartition, although a cancellation
+	// has deleted its leader.
+	isOverlooked bool
 }
 
 // Log is a replica on a disk.

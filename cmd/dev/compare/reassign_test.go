@@ -37,6 +37,8 @@ type replay struct {
 	history map[admin.TopicPartition][]string
 	counts  map[string]int   // of requests by their result
 	named   map[replica]bool // the replicas whose directories this round has named
+
+	planned map[string]map[admin.TopicPartition][]int32 // the requests that follow a step with every seed
 }
 
 type replica struct {
@@ -58,6 +60,9 @@ func TestTheModelOfMovesIsRight(t *testing.T) {
 		t.Run(string(version), func(t *testing.T) {
 			r := startReplay(t, version, up[0], up[1])
 			r.throttles()
+			if version == model.ZooKeeper39 {
+				r.planCancellations()
+			}
 			r.createTopics(seed.New(t), 60)
 			r.round()
 			for _, step := range []string{"stop 2", "stop 3", "start 2", "stop 4", "start 3", "start 4"} {
@@ -180,6 +185,25 @@ func (r *replay) throttles() {
 	r.compare()
 }
 
+// planCancellations prepares the cancellation of moves with only new replicas in sync, which few seeds do. Some then get a deleted
+// replica again. The later steps show which event gives the others a leader.
+func (r *replay) planCancellations() {
+	moves := map[admin.TopicPartition][]int32{}
+	cancellations := map[admin.TopicPartition][]int32{}
+	returns := map[admin.TopicPartition][]int32{}
+	for i, target := range [][]int32{nil, nil, {4}, {4}, {4, 2}, {4, 2}, {1}, {1}} {
+		t := &model.Topic{Name: fmt.Sprint("cancelled", i), MinISR: 1, AllowsUnclean: i%2 == 0}
+		r.createTopic(t, []int32{2, 3}, 0)
+		at := t.Partitions[0].TopicPartition
+		moves[at] = []int32{4, 1, 2}
+		cancellations[at] = nil
+		if target != nil {
+			returns[at] = target
+		}
+	}
+	r.planned = map[string]map[admin.TopicPartition][]int32{"stop 2": moves, "stop 3": cancellations, "start 2": returns}
+}
+
 // requireBehind checks that the moves which the model holds are not merely a moment slower than the others.
 func (r *replay) requireBehind(bytes int64) {
 	ongoing, err := operate.Executor(r.client).List(r.t.Context())
@@ -234,6 +258,10 @@ func (r *replay) steer(step string) {
 		r.note(p.TopicPartition, step)
 	}
 	r.compare()
+	if requests := r.planned[step]; requests != nil {
+		r.send(requests)
+	}
+	r.t.Log(step, "agrees")
 }
 
 func (r *replay) cordon(broker int32) {
