@@ -105,7 +105,7 @@ func (r *run) extend(s State, unmet []admin.TopicPartition, gap string) error {
 	if r.extensions == maxExtensions {
 		return finalError{fmt.Errorf("%s, and new partitions keep arriving: stop creating them for a moment", gap)}
 	}
-	moves, err := r.plan.planFor(s, unmet)
+	moves, err := r.planFor(s, unmet)
 	if err != nil {
 		return finalError{fmt.Errorf("%s, which was not in the plan, and cannot be added to it: %w", gap, err)}
 	}
@@ -118,16 +118,23 @@ func (r *run) extend(s State, unmet []admin.TopicPartition, gap string) error {
 	})
 }
 
-func (p *storedPlan) planFor(s State, unmet []admin.TopicPartition) ([]Reassignment, error) {
+// planFor accepts only what is unknown about the brokers, and only if the user has accepted that for another move.
+func (t *tracker) planFor(s State, unmet []admin.TopicPartition) ([]Reassignment, error) {
+	p := t.plan
 	o := Request{Topics: []string{"*"}, Brokers: p.Goal.Brokers, Off: p.Goal.Off, Factor: p.Goal.Factor, DiskLimit: p.DiskLimit}
 	o.only = unmet
 	preview, err := o.Preview(s)
 	if err != nil {
 		return nil, err
 	}
-	acceptsUnknownDisks := slices.ContainsFunc(p.Moves, func(r Reassignment) bool { return slices.Contains(r.Risks, UnknownDisk) })
+	isAccepted := map[HarmKind]bool{}
+	for _, m := range t.moves {
+		for _, kind := range m.Risks {
+			isAccepted[kind] = kind == UnknownDisk || kind == UnknownRetention
+		}
+	}
 	for _, h := range preview.harms {
-		if h.Kind != UnknownDisk || !acceptsUnknownDisks {
+		if !isAccepted[h.Kind] {
 			return nil, fmt.Errorf("%w. To accept that, repeat the command", h.Err)
 		}
 	}

@@ -34,7 +34,7 @@ func (r result) harm(kind HarmKind, format string, args ...any) []Harm {
 }
 
 func (r result) harms() []Harm {
-	toRecords := slices.Concat(r.harmOfElection(), r.harmOfEligible(), r.harmToStaleCopies())
+	toRecords := slices.Concat(r.harmOfElection(), r.harmOfEligible(), r.harmToStaleCopies(), r.harmOfUnknownRetention())
 	return slices.Concat(toRecords, r.harmToWrites(), r.harmToFactor(), r.harmToSpare(), r.harmToRacks(), r.harmOfStall())
 }
 

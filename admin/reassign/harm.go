@@ -32,27 +32,29 @@ const (
 
 // These kinds need a preview that has named them.
 const (
-	UncleanElection HarmKind = "unclean_election" // a failure during the move loses records
-	StaleEligible   HarmKind = "stale_eligible"   // the same, because Kafka takes the new replica for complete
-	OnlyDeadCopy    HarmKind = "only_dead_copy"   // stale copies are deleted while the complete one is down
-	BelowMinISR     HarmKind = "below_min_isr"
-	FewerInSync     HarmKind = "fewer_in_sync"
-	NoSpare         HarmKind = "no_spare" // one more failure stops the writes
-	FewerRacks      HarmKind = "fewer_racks"
-	UnknownRack     HarmKind = "unknown_rack"
-	UnknownMinISR   HarmKind = "unknown_min_isr"
-	FewerReplicas   HarmKind = "fewer_replicas"
-	MayStall        HarmKind = "may_stall"
-	UnknownDisk     HarmKind = "unknown_disk"
-	RetentionPaused HarmKind = "retention_paused"
-	StillRefuses    HarmKind = "still_refuses" // a cancellation ends the move that would let writes work again
+	UncleanElection  HarmKind = "unclean_election"  // a failure during the move loses records
+	StaleEligible    HarmKind = "stale_eligible"    // the same, because Kafka takes the new replica for complete
+	OnlyDeadCopy     HarmKind = "only_dead_copy"    // stale copies are deleted while the complete one is down
+	UnknownRetention HarmKind = "unknown_retention" // a new replica may delete records that the leader keeps
+	BelowMinISR      HarmKind = "below_min_isr"
+	FewerInSync      HarmKind = "fewer_in_sync"
+	NoSpare          HarmKind = "no_spare" // one more failure stops the writes
+	FewerRacks       HarmKind = "fewer_racks"
+	UnknownRack      HarmKind = "unknown_rack"
+	UnknownMinISR    HarmKind = "unknown_min_isr"
+	FewerReplicas    HarmKind = "fewer_replicas"
+	MayStall         HarmKind = "may_stall"
+	UnknownDisk      HarmKind = "unknown_disk"
+	RetentionPaused  HarmKind = "retention_paused"
+	StillRefuses     HarmKind = "still_refuses" // a cancellation ends the move that would let writes work again
 )
 
 var (
 	refusals = []HarmKind{LastCopy, SilentBroker, Rejected, NoRoom, Outdated, Retention}
 	// risks can lose records or interrupt clients, now or after a failure. The gravest is first.
 	risks = []HarmKind{
-		UncleanElection, StaleEligible, OnlyDeadCopy, BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR,
+		UncleanElection, StaleEligible, OnlyDeadCopy, UnknownRetention,
+		BelowMinISR, FewerInSync, NoSpare, FewerRacks, UnknownRack, UnknownMinISR,
 	}
 	// drawbacks do not. UnknownDisk is one, too, but the planner's notes name it.
 	drawbacks = []HarmKind{FewerReplicas, MayStall, StillRefuses, RetentionPaused}

@@ -32,6 +32,11 @@ func (r *run) startNextBatch(ctx context.Context, waiting []Reassignment) error 
 	if err != nil {
 		return err
 	}
+	if r.isResumed && r.plan.holdIn(s) == "" {
+		r.isResumed = false
+		r.send(r.Notify, r.nameUnknownRetention(s))
+		waiting = r.inState(MoveWaiting)
+	}
 	batch, hold := r.plan.nextBatch(s, waiting)
 	if err := r.setHold(hold); err != nil || hold != "" {
 		return err

@@ -138,7 +138,7 @@ func (t *tracker) describeSkipped() string {
 	return fmt.Sprintf(text, human.Plural(len(skipped), "partition"), skipped[0])
 }
 
-// previewRest returns the plan for continuing. It accepts no further harm, but names the moves that will wait.
+// previewRest returns the plan for continuing. It accepts no further harm but an unknown retention, and names the moves that will wait.
 func (t *tracker) previewRest(ctx context.Context, o Request) (*Preview, error) {
 	if err := t.plan.requireUnfinished(); err != nil {
 		return nil, err
@@ -161,6 +161,7 @@ func (t *tracker) previewRest(ctx context.Context, o Request) (*Preview, error) 
 	p.Continues = &progress
 	const text = "This continues the stored plan: %s done, %s left to copy."
 	p.check(CheckNote, fmt.Sprintf(text, progress.Count(), human.Bytes(progress.Left)))
+	p.check(CheckRisk, t.nameUnknownRetention(s))
 	if _, hold := t.plan.admit(s, t.inState(MoveWaiting), o.assumedSharing()); hold != "" {
 		p.check(CheckRisk, "A move will wait: "+hold+".")
 	}

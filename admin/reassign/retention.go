@@ -25,9 +25,15 @@ const (
 	cleanupPolicy = "cleanup.policy"
 )
 
-// retentionReading has the values by their names in a topic. It is empty if the brokers agree.
+// These values replace unknown ones. A loss is certain if it happens with the most favourable ones, and possible with the opposite ones.
+var (
+	keepsAll   = Configs{retentionTime: "-1", retentionSize: "-1", cleanupPolicy: ""}
+	deletesAll = Configs{retentionTime: "0", retentionSize: "0", cleanupPolicy: "compact,delete"}
+)
+
+// retentionReading has the known values by their names in a topic. It is empty if no config was requested, or all brokers agree.
 type retentionReading struct {
-	brokers map[int32]Configs  // those that are known
+	brokers map[int32]Configs
 	topics  map[string]Configs // only their own values
 }
 
@@ -43,7 +49,9 @@ func (e Executor) readRetention(ctx context.Context, s *admin.Snapshot) (retenti
 	for id, configs := range e.Cluster.ConfigsOfBrokers(ctx, serving, names...) {
 		r.brokers[id] = inheritedFrom(configs)
 	}
-	if len(slices.CompactFunc(slices.Collect(maps.Values(r.brokers)), maps.Equal)) < 2 {
+	isUnknown := func(b admin.Broker) bool { return len(r.brokers[b.ID]) < len(keepsAll) }
+	agree := len(slices.CompactFunc(slices.Collect(maps.Values(r.brokers)), maps.Equal)) < 2
+	if agree && !slices.ContainsFunc(s.Brokers, isUnknown) {
 		return retentionReading{}, nil
 	}
 	var err error
@@ -64,19 +72,22 @@ func inheritedFrom(broker Configs) Configs {
 		return strconv.FormatInt(max(-1, n*unit.Milliseconds()), 10)
 	}
 	minutes, hours := inMillis("log.retention.minutes", time.Minute), inMillis("log.retention.hours", time.Hour)
-	return Configs{
+	values := Configs{
 		retentionTime: cmp.Or(broker["log."+retentionTime], minutes, hours),
 		retentionSize: broker["log."+retentionSize],
-		cleanupPolicy: cmp.Or(broker["log."+cleanupPolicy], "delete"),
 	}
+	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
+	if policy, isReported := broker["log."+cleanupPolicy]; isReported { // an empty policy keeps all records
+		values[cleanupPolicy] = policy
+	}
+	return values
 }
 
-// on returns the values that a broker applies to a topic, or nil. A topic whose configs are unknown may inherit all.
-func (r retentionReading) on(broker int32, topic string) Configs {
-	values := maps.Clone(r.brokers[broker])
-	if values != nil {
-		maps.Copy(values, r.topics[topic])
-	}
+// on returns the values that a broker applies to a topic. A topic whose configs are unknown may inherit all.
+func (r retentionReading) on(broker int32, topic string, ifUnknown Configs) Configs {
+	values := maps.Clone(ifUnknown)
+	maps.Copy(values, r.brokers[broker])
+	maps.Copy(values, r.topics[topic])
 	return values
 }
 
@@ -109,9 +120,9 @@ func (r result) requireRetention() error {
 	if i < 0 || r.Size == 0 {
 		return nil
 	}
-	before := reading.on(present[i], r.Topic)
+	before := reading.on(present[i], r.Topic, deletesAll)
 	for _, id := range r.Adding() {
-		after := reading.on(id, r.Topic)
+		after := reading.on(id, r.Topic, keepsAll)
 		if name := findStricter(after, before); name != "" {
 			const text = "%s would delete records of %s that %s keeps, because its default for %s is %s instead of %s: " +
 				"give the brokers the same value, or set one for the topic (%s)"
@@ -120,4 +131,55 @@ func (r result) requireRetention() error {
 		}
 	}
 	return nil
+}
+
+// source returns the broker from which new replicas will copy: the leader, or its likely successor.
+func (r result) source() int32 {
+	candidates := slices.Concat([]int32{r.partition.Leader}, r.partition.ISR)
+	if i := slices.IndexFunc(candidates, r.guard.Serves); i >= 0 {
+		return candidates[i]
+	}
+	return r.From[max(0, slices.IndexFunc(r.From, func(id int32) bool { return mayBeComplete(r.partition, id) }))]
+}
+
+// harmOfUnknownRetention includes empty partitions, because their first record would otherwise hold the plan.
+func (r result) harmOfUnknownRetention() []Harm {
+	reading := r.guard.retention
+	if reading.brokers == nil {
+		return nil
+	}
+	source := r.source()
+	before := reading.on(source, r.Topic, keepsAll)
+	for _, id := range r.Adding() {
+		unread := slices.DeleteFunc([]int32{source, id}, func(id int32) bool { return len(reading.brokers[id]) == len(keepsAll) })
+		if len(unread) == 0 || findStricter(reading.on(id, r.Topic, deletesAll), before) == "" {
+			continue
+		}
+		advice := "Compare log.retention.* and log.cleanup.policy on both, or get DescribeConfigs on the cluster"
+		if !r.guard.Serves(source) {
+			advice = "To check it, first start " + admin.NodeName(source)
+		}
+		const text = "%s may delete records of %s that %s keeps: kdrill could not read the default retention of %s. %s"
+		return r.harm(UnknownRetention, text, admin.NodeName(id), r, admin.NodeName(source), BrokerNames(unread), advice)
+	}
+	return nil
+}
+
+// nameUnknownRetention adds that risk to the waiting moves that lack it, and returns its warning or "". A continued plan may come from a
+// release that did not check the retention, and would otherwise wait for ever for a permission.
+func (t *tracker) nameUnknownRetention(s State) string {
+	unnamed := slices.DeleteFunc(t.inState(MoveWaiting), func(r Reassignment) bool { return slices.Contains(r.Risks, UnknownRetention) })
+	harms := Guard(s, Change{Start: unnamed}).Harms
+	isUnknown := map[admin.TopicPartition]bool{}
+	for _, h := range harms {
+		if h.Kind == UnknownRetention {
+			isUnknown[h.TopicPartition] = true
+		}
+	}
+	for i, m := range t.moves {
+		if isUnknown[m.TopicPartition] {
+			t.moves[i].Risks = append(slices.Clone(m.Risks), UnknownRetention)
+		}
+	}
+	return describeHarms(harms, UnknownRetention)
 }

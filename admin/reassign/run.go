@@ -41,6 +41,7 @@ type run struct {
 
 	endsOnPause bool
 	isRetiring  bool // the caller continues with the retirement
+	isResumed   bool // until the first reading for a batch
 
 	reading      *State                                // of the preview, until the first batch has used it
 	batch        map[admin.TopicPartition]Reassignment // the moves that have begun, until their end is confirmed

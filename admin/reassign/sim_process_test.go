@@ -376,7 +376,13 @@ func (p *process) ConfigsOfBrokers(_ context.Context, brokers []int32, names ...
 	defer p.mu.Unlock()
 	all := map[int32]reassign.Configs{}
 	for _, id := range brokers {
-		all[id] = onlyNamed(p.cluster.Broker(id).Configs, names)
+		configs := reassign.Configs{"log.retention.hours": "168", "log.retention.bytes": "-1", "log.cleanup.policy": "delete"}
+		maps.Copy(configs, p.cluster.Broker(id).Configs)
+		prefix, hides := p.hiddenConfigs[id]
+		maps.DeleteFunc(configs, func(name, _ string) bool { return hides && strings.HasPrefix(name, prefix) })
+		if configs = onlyNamed(configs, names); len(configs) > 0 && p.cluster.Broker(id).IsUp {
+			all[id] = configs
+		}
 	}
 	return all
 }

@@ -30,7 +30,8 @@ type world struct {
 	controllerBackAt time.Time
 	flakyUntil       time.Time
 	staysDown        map[int32]bool
-	topics           int // ever created
+	hiddenConfigs    map[int32]string // a prefix of the configs that a broker does not report
+	topics           int              // ever created
 
 	wish       *wish
 	operator   *computer

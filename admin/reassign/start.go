@@ -72,6 +72,7 @@ func (r *run) resume(ctx context.Context, steering Steering) (string, error) {
 		return "", err
 	}
 	r.isThrottled = r.plan.Throttle > 0
+	r.isResumed = true
 	if err := r.repeat(ctx, r.step); err != nil {
 		return "", r.explain(ctx, err)
 	}

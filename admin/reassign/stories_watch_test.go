@@ -223,6 +223,56 @@ func TestNoReplicaMovesToABrokerThatWouldDeleteItsRecords(t *testing.T) {
 	}
 }
 
+func TestAnUnknownRetentionIsNamed(t *testing.T) {
+	type configs = map[string]string
+	type hidden = map[int32]string
+	const warned = "^Replicas of 1 partition moved.*broker-3 may delete records of archive/0 that broker-1 keeps: .* retention of "
+	const silent = "^Replicas of 1 partition moved[^\n]*\n$"
+	for _, test := range []struct {
+		hidden    hidden
+		to, topic configs
+		want      string
+	}{
+		{hidden{1: "", 2: "", 3: ""}, nil, nil, warned + "broker-1.* broker-3"},
+		{hidden{1: ""}, nil, nil, warned + `broker-1\.`},
+		{hidden{3: ""}, nil, nil, warned + `broker-3\.`},
+		{hidden{3: "log.retention.bytes"}, nil, nil, warned + `broker-3\.`},
+		{hidden{3: ""}, nil, configs{"retention.ms": "-1"}, warned},
+		{hidden{3: "log.retention.bytes"}, configs{"log.retention.hours": "1"}, nil, "^error: broker-3 would delete"},
+		{hidden{2: ""}, nil, nil, silent},
+		{hidden{1: "", 3: ""}, nil, configs{"cleanup.policy": "compact"}, silent},
+		{hidden{1: "", 3: ""}, nil, configs{"cleanup.policy": "delete", "retention.ms": "1000", "retention.bytes": "-1"}, silent},
+	} {
+		tell(t, model.KRaft44, 3, func(s story) {
+			s.hiddenConfigs = test.hidden
+			maps.Copy(s.topic("archive", 1, on(1, 2)).Configs, test.topic)
+			maps.Copy(s.cluster.Broker(3).Configs, test.to)
+			s.ends(s.move(moveTo("archive", 0, 3, 2)), test.want)
+		})
+	}
+}
+
+func TestABatchWaitsForAnUnknownRetentionUntilItIsReadOrNamed(t *testing.T) {
+	const unknown = "could not read the default retention of broker-2"
+	for _, isContinued := range []bool{false, true} {
+		tell(t, model.KRaft44, 2, func(s story) {
+			s.topic("archive", 1, on(1), on(1), on(1))
+			run := s.move(reassign.Request{Off: on(1), MovesPerBroker: 1})
+			s.untilMoving()
+			s.hiddenConfigs = map[int32]string{2: ""}
+			s.waits(run, unknown)
+			s.topic("late", 1, on(1))
+			if isContinued {
+				s.kill(run)
+				s.ends(s.verify(), "^Replicas of 4 partitions moved.*"+unknown)
+				return
+			}
+			s.hiddenConfigs = nil
+			s.ends(run, "^Replicas of 4 partitions moved")
+		})
+	}
+}
+
 func TestACleanElectionIsNoLoss(t *testing.T) {
 	tell(t, model.KRaft44, 3, func(s story) {
 		topic := s.topic("ledger", 1, on(1, 2))
