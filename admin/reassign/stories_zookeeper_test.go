@@ -19,7 +19,7 @@ func cancelLeader(t *testing.T, c *model.Cluster, p *model.Partition) {
 	c.Kill(3)
 	c.Drop(3)
 	if p.Leader != 4 {
-		t.Fatalf("the new replica does not lead: %+v", p)
+		t.Fatalf("the new replica does not lead: leader %d, ISR %v", p.Leader, p.ISR)
 	}
 	reassignInModel(t, c, p, nil)
 	c.Start(2)
@@ -39,12 +39,12 @@ func TestAfterItsLeaderIsCancelledAPartitionWaitsForTheNextFailure(t *testing.T)
 		p := topic.Partitions[0]
 		cancelLeader(s.t, s.cluster, p)
 		if p.Leader >= 0 || !slices.Equal(p.ISR, on(4)) {
-			s.t.Errorf("after the start of an old broker: %+v", p)
+			s.t.Errorf("after the start of an old broker: leader %d, ISR %v", p.Leader, p.ISR)
 		}
 		s.cluster.Kill(1)
 		s.cluster.Drop(1)
 		if p.Leader != 2 {
-			s.t.Errorf("after the failure of another broker: %+v", p)
+			s.t.Errorf("after the failure of another broker: leader %d, ISR %v", p.Leader, p.ISR)
 		}
 	})
 }
@@ -58,7 +58,7 @@ func TestNoMoveReturnsToADeletedReplicaInTheISR(t *testing.T) {
 		}
 		reassignInModel(s.t, s.cluster, p, on(4))
 		if p.End > 0 {
-			s.t.Errorf("the refused move would have lost nothing: %+v", p)
+			s.t.Errorf("the refused move would have lost nothing: leader %d, ISR %v", p.Leader, p.ISR)
 		}
 	})
 }
