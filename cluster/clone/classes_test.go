@@ -186,6 +186,8 @@ func TestALimitInSecondsNeedsTheTimeoutsOfTheOriginal(t *testing.T) {
 		s.Apply(&spec, t.TempDir())
 		expect(t, name, effectsOn(s, fidelity.Case{HasFault: true, LimitsSeconds: true}), test.want)
 		expect(t, name+", without such a limit", effectsOn(s, brokerDies), "")
+		_, lastNotes, _ := strings.Cut(strings.Join(s.Notes(), "\n"), "Not copied")
+		expect(t, name+", the timeouts among the last notes", strings.Contains(lastNotes, "Clients wait less"), false)
 	}
 }
 

@@ -74,7 +74,7 @@ func whyUnrecorded(clusterDir string) Difference {
 	}
 }
 
-// Notes returns the differences as sentences: first the [Record.Warnings], and then the weaknesses of the original.
+// Notes returns the differences as sentences: first the [Record.Warnings], then the weaknesses of the original and short timeouts.
 func (r *Record) Notes() (notes []string) {
 	warnings := r.Warnings()
 	var others []string
@@ -84,7 +84,7 @@ func (r *Record) Notes() (notes []string) {
 	for _, d := range r.Differences {
 		switch {
 		case slices.Contains(warnings, d):
-		case d.Kind == CopiedWeakness:
+		case d.Kind == CopiedWeakness, d.Kind == ShortTimeouts:
 			notes = append(notes, d.String())
 		default:
 			others = append(others, d.String())
