@@ -165,6 +165,18 @@ func TestRulesDependOnNoKafkaClient(t *testing.T) {
 	}
 }
 
+// A template calls methods by name, so the linker would keep all unused methods of the program.
+func TestTheProgramUsesNoTemplate(t *testing.T) {
+	all := packages(t)
+	program := all[slices.IndexFunc(all, func(p pkg) bool { return p.ImportPath == "kdrill" })]
+	for _, p := range all {
+		hasTemplate := slices.Contains(p.Imports, "text/template") || slices.Contains(p.Imports, "html/template")
+		if hasTemplate && slices.Contains(program.Deps, p.ImportPath) {
+			t.Errorf("%s imports a package for templates, which adds megabytes to the program: use fmt", p.ImportPath)
+		}
+	}
+}
+
 // costlyTypes have generic fields. The compiler compiles their methods again in every package that reaches the type through the
 // fields and method signatures of an imported type, also unexported ones. For kgo.Client, that takes 0.25 s.
 var costlyTypes = []string{kafkaClientPackage + ".Client", "github.com/pierrec/lz4/v4.Reader", "github.com/twmb/avro.Schema", "sync.Map"}

@@ -1,11 +1,9 @@
 package script
 
 import (
-	_ "embed"
 	"fmt"
 	"slices"
 	"strings"
-	"text/template"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -15,19 +13,20 @@ import (
 // UpgradeName is the name of the built-in drill whose steps depend on two engines, and on the cluster.
 const UpgradeName = "upgrade"
 
-//go:embed upgrade.yaml.tmpl
-var upgradeText string
-
-// upgrade has the values for the template of the drill. Its lists of nodes are separated by spaces.
-type upgrade struct {
-	From, To string
-	// Pin has the flags that keep the old protocol with ZooKeeper. Finalize is the step that ends the way back.
-	Pin, Finalize string
-
-	Voters, Half string // the dedicated ones, and the first brokers
-	Back         string // Half and Voters, in reverse
-	Victim       string // a broker that is not upgraded yet, if there is one
-}
+// upgradeText has the title and three lists of steps. All cases share one cluster. So the first two end with the old version, and the one
+// without a way back comes last.
+const upgradeText = `drill: %q
+topics: {rehearsal: {partitions: 6, replication: 3, min.insync.replicas: 2}}
+clients: {writer: {produce: rehearsal}, reader: {consume: rehearsal}}
+expect: {lost: 0, duplicated: 0, reordered: 0, offline: 0, refusing writes: 0}
+cases:
+  going back halfway:
+    do:%s
+  a broker dies halfway:
+    do:%s
+  the whole upgrade:
+    do:%s
+`
 
 // exampleUpgrade returns the drill for a usual cluster. It lists the cases before the real cluster is known.
 func exampleUpgrade() (Drill, error) {
@@ -43,7 +42,6 @@ func exampleUpgrade() (Drill, error) {
 func Upgrade(spec cluster.Spec, to string) (Drill, error) {
 	brokers := spec.Role(cluster.Broker)
 	from := spec.NodeEngine(brokers[0])
-	u := upgrade{From: from, To: to, Victim: brokers[len(brokers)-1].Name}
 	if err := CheckUpgrade(from, to); err != nil {
 		return Drill{}, err
 	}
@@ -59,19 +57,39 @@ func Upgrade(spec cluster.Spec, to string) (Drill, error) {
 			half = append(half, n.Name)
 		}
 	}
-	back := slices.Concat(voters, half)
-	slices.Reverse(back)
-	u.Voters, u.Half, u.Back = strings.Join(voters, " "), strings.Join(half, " "), strings.Join(back, " ")
-	if err := u.chooseProtocolSteps(spec); err != nil {
+	pin, finalize, err := protocolSteps(spec, from, to)
+	if err != nil {
 		return Drill{}, err
 	}
-	var text strings.Builder
-	if err := template.Must(template.New(UpgradeName).Parse(upgradeText)).Execute(&text, u); err != nil {
-		return Drill{}, err
+	wayBack := "No step ends the way back"
+	if finalize != "" {
+		wayBack = fmt.Sprintf("The way back ends at the step %q", finalize)
 	}
-	d, err := Parse(UpgradeName, []byte(text.String()))
+	changed := slices.Concat(voters, half)
+	slices.Reverse(changed)
+	quorum, halfway, back := restartWith(to, voters...), restartWith(to, half...)+pin, restartWith(from, changed...)
+	d, err := Parse(UpgradeName, fmt.Appendf(nil, upgradeText,
+		fmt.Sprintf("%s is upgraded to %s. %s", from, to, wayBack),
+		listSteps(quorum, halfway, back),
+		listSteps(quorum, halfway, "kill "+brokers[len(brokers)-1].Name, "wait for failover", "heal", "wait for isr", back),
+		listSteps(quorum, restartWith(to, "brokers")+pin, finalize),
+	))
 	d.Name = UpgradeName
 	return d, err
+}
+
+// restartWith returns the step that changes the engine of some nodes, or "" if there are none.
+func restartWith(engine string, nodes ...string) string {
+	if len(nodes) == 0 {
+		return ""
+	}
+	return "restart " + strings.Join(nodes, " ") + " --engine " + engine
+}
+
+// listSteps returns a list for [upgradeText], without the empty steps.
+func listSteps(steps ...string) string {
+	const item = "\n      - "
+	return item + strings.Join(slices.DeleteFunc(steps, func(s string) bool { return s == "" }), item)
 }
 
 // CheckUpgrade returns an error unless one version of Apache Kafka succeeds another one.
@@ -85,20 +103,18 @@ func CheckUpgrade(from, to string) error {
 	return nil
 }
 
-// chooseProtocolSteps leaves both empty for a bugfix release, which has the same protocol and metadata.
-func (u *upgrade) chooseProtocolSteps(spec cluster.Spec) error {
-	next := apache.Release(u.To)
+// protocolSteps returns the flags that keep the old protocol with ZooKeeper, and the step that ends the way back. Both are empty for a
+// bugfix release, which has the same protocol and metadata.
+func protocolSteps(spec cluster.Spec, from, to string) (pin, finalize string, err error) {
+	next := apache.Release(to)
 	switch {
-	case !apache.IsOlder(u.From, u.To):
+	case !apache.IsOlder(from, to):
+		return "", "", nil
 	case spec.Metadata() == cluster.KRaft:
-		u.Finalize = fmt.Sprintf("features upgrade %s=%s", admin.MetadataVersion, next)
 		_, err := admin.ParseLevel(admin.MetadataVersion, next)
-		return err
-	default:
-		if spec.Settings[string(cluster.Broker)][apache.ProtocolSetting] == "" {
-			u.Pin = fmt.Sprintf(" --set %s=%s", apache.ProtocolSetting, apache.Release(u.From))
-		}
-		u.Finalize = fmt.Sprintf("restart brokers --set %s=%s", apache.ProtocolSetting, next)
+		return "", fmt.Sprintf("features upgrade %s=%s", admin.MetadataVersion, next), err
+	case spec.Settings[string(cluster.Broker)][apache.ProtocolSetting] == "":
+		pin = fmt.Sprintf(" --set %s=%s", apache.ProtocolSetting, apache.Release(from))
 	}
-	return nil
+	return pin, fmt.Sprintf("restart brokers --set %s=%s", apache.ProtocolSetting, next), nil
 }
