@@ -124,7 +124,7 @@ func (w *partitionWatch) readWithMinISR(ctx context.Context, status cluster.Stat
 	if w.isStrict {
 		s = s.WithTopics(func(t *admin.Topic) { t.Strict = true })
 	}
-	return w.minISR.Apply(s), nil
+	return withoutIdleFollowers(ctx, client, w.minISR.Apply(s)), nil
 }
 
 // read discards a reading during which a node stopped or started, because it would mix two states of the cluster.
