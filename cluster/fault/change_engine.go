@@ -68,7 +68,7 @@ func (p *planner) checkProtocol(n cluster.Node, oldEngine, newEngine string) err
 
 // checkMetadataVersion refuses a downgrade of a KRaft node to a release that cannot read the cluster's metadata.
 func (p *planner) checkMetadataVersion(ctx context.Context, n cluster.Node, engine string) error {
-	level, err := metadataVersion(ctx, p.status)
+	level, err := askBrokers(ctx, p.status, metadataVersion)
 	switch {
 	case err != nil && n.Rollback != nil && n.Rollback.IsDue && n.Rollback.Engine == engine: // the failed roll may be the reason
 		return nil
@@ -82,14 +82,7 @@ func (p *planner) checkMetadataVersion(ctx context.Context, n cluster.Node, engi
 }
 
 // metadataVersion returns the name of the cluster's level, such as 3.9-IV0. That of a release which kdrill does not know is a number.
-func metadataVersion(ctx context.Context, status cluster.Status) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	client, err := kclient.Dial(ctx, Observed(status))
-	if err != nil {
-		return "", err
-	}
-	defer client.Close()
+func metadataVersion(ctx context.Context, client *kclient.Client) (string, error) {
 	features, _, err := inspect.ReadFeatures(ctx, client)
 	if err != nil {
 		return "", err

@@ -159,19 +159,23 @@ func (p *planner) checkSettings(old cluster.Node, c cluster.Change) error {
 	return nil
 }
 
-// askTimeout limits each question to the brokers for a plan.
-const askTimeout = 5 * time.Second
+// askBrokers connects for one question of a plan.
+func askBrokers[T any](ctx context.Context, s cluster.Status, ask func(context.Context, *kclient.Client) (T, error)) (none T, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	client, err := kclient.Dial(ctx, Observed(s))
+	if err != nil {
+		return none, err
+	}
+	defer client.Close()
+	return ask(ctx, client)
+}
 
 // checkDynamicConfigs warns of the settings for which a broker has a dynamic config, which overrides its file.
 func (p *planner) checkDynamicConfigs(ctx context.Context, n cluster.Node, names []string) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	var entries []kclient.ConfigEntry
-	client, err := kclient.Dial(ctx, Observed(p.status))
-	if err == nil {
-		defer client.Close()
-		entries, err = client.BrokerConfigs(ctx, strconv.Itoa(n.ID), names...)
-	}
+	entries, err := askBrokers(ctx, p.status, func(ctx context.Context, client *kclient.Client) ([]kclient.ConfigEntry, error) {
+		return client.BrokerConfigs(ctx, strconv.Itoa(n.ID), names...)
+	})
 	if err != nil {
 		p.warn(n.Name, "did not report whether a dynamic config overrides %s", list(names))
 	}
@@ -189,14 +193,9 @@ func (p *planner) checkMinISR(ctx context.Context, value string) {
 	if minISR < 2 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	var s *admin.Snapshot
-	client, err := kclient.Dial(ctx, Observed(p.status))
-	if err == nil {
-		defer client.Close()
-		s, err = observe.Once(ctx, client, admin.Interest{})
-	}
+	s, err := askBrokers(ctx, p.status, func(ctx context.Context, client *kclient.Client) (*admin.Snapshot, error) {
+		return observe.Once(ctx, client, admin.Interest{})
+	})
 	if err != nil {
 		p.warn("the brokers", "did not report whether each topic has %d replicas", minISR)
 		return
