@@ -39,8 +39,13 @@ func eventRole(e admin.Event) themes.Role {
 	switch e.Kind {
 	case admin.KindFault:
 		return themes.Accent
-	case admin.KindOffline, admin.KindBelowMinISR, admin.KindTruncated, admin.KindLost:
+	case admin.KindOffline, admin.KindBelowMinISR, admin.KindLost:
 		return themes.Bad
+	case admin.KindTruncated: // each change of leader under load cuts off some records that were not acknowledged
+		if strings.Contains(e.Note, "include committed records") {
+			return themes.Bad
+		}
+		return themes.Warn
 	case admin.KindPaused, admin.KindSession:
 		return themes.Warn
 	case admin.KindJoined, admin.KindRecovered:
