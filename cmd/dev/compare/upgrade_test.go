@@ -73,7 +73,7 @@ func (c *local) startWitness() (*witness, func()) {
 
 func (w *witness) produce(ctx context.Context, producer sarama.SyncProducer, partition int32) error {
 	for number := int(partition); sleep.For(ctx, 50*time.Millisecond) == nil; number += 3 {
-		value, sent := strconv.Itoa(number), time.Now()
+		value, sent := "sarama-"+strconv.Itoa(number), time.Now() // kdrill's records are numbers
 		record := &sarama.ProducerMessage{Topic: "orders", Partition: partition, Value: sarama.StringEncoder(value)}
 		if _, _, err := producer.SendMessage(record); err != nil {
 			return err
@@ -171,10 +171,12 @@ func TestAnUpgradeLosesNoRecord(t *testing.T) {
 		t.Run(c.mode, func(t *testing.T) {
 			from, to := "apache-"+c.from, "apache-"+c.to
 			local := prepare(t, c.from)
+			local.Wrap = nil // the nodes and both clients get the same priority
 			local.Run("engine", "add", need.Kafka(t, c.to))
 			local.Run("up", "--engine", from, "--mode", c.mode, "--coordinators", "1", "--timing", "apache")
 			local.createTopic("orders", 3)
-			local.Run("client", "start", "orders", "--yes")
+			// A broker that stops can return to the ISR of single partitions, so only clients of the same topic are comparable.
+			local.Run("client", "start", "orders", "--on-topic", "--yes")
 			witness, stopWrites := local.startWitness()
 			_, text, err := local.Try("restart", "brokers", "--set", "num.io.threads=0")
 			if err == nil || !strings.Contains(text, "at least 1") {
