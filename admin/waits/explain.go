@@ -24,6 +24,7 @@ const (
 	SlowReplica  Cause = "slow replica"
 	DeadReplica  Cause = "dead replica"
 	TooFewInSync Cause = "too few in sync"
+	Handover     Cause = "leader handover"
 	NoWrites     Cause = "no writes" // a probe could not write, and no event shows why
 
 	RequestTimeout Cause = "request timeout"
@@ -40,6 +41,7 @@ var reasons = map[Cause]string{
 	SlowReplica:    "the leader waited for a replica that did not respond",
 	DeadReplica:    "the leader waited until a dead follower left the ISR",
 	TooFewInSync:   "the leader refused writes, because too few replicas were in sync",
+	Handover:       "the partition was handed over to another leader",
 	NoWrites:       "the cluster took no writes",
 	RequestTimeout: "the client waited for a response of the old leader",
 	MetadataAge:    "the client did not ask for new metadata",
@@ -197,6 +199,8 @@ func (h History) explainGap(d *division, w Wait, gap period) {
 		}
 		if w.Open {
 			gap.Why = "it still waits"
+		} else if h.isHandover(w) {
+			gap.Part = partOf(Handover)
 		}
 	}
 	d.take(gap)

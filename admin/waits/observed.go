@@ -1,6 +1,7 @@
 package waits
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -55,6 +56,14 @@ func (h History) outages(at Partition, observed []*outage.Span) (all []period) {
 		}
 	}
 	return all
+}
+
+// isHandover reports whether a short wait began as its partition moved from one working leader to another.
+func (h History) isHandover(w Wait) bool {
+	const maxHandover = 3 * time.Second // followers and the client each retry within about a second
+	beginsWait := func(f *outage.Failure) bool { return f.IsHandover && f.Seen.Sub(w.From).Abs() < outage.Polled }
+	changes := h.timeline.Of(admin.TopicPartition{Topic: w.Topic, Partition: w.Number})
+	return w.Took() < maxHandover && slices.ContainsFunc(changes, beginsWait)
 }
 
 // reasonOf returns why a partition did not work in a span.

@@ -1,0 +1,27 @@
+package waits
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+func TestAHandoverExplainsOnlyAShortWaitThatBeginsWithIt(t *testing.T) {
+	moved := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
+	h := Past(slices.Values([]admin.Event{{At: moved, Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}}))
+	for name, c := range map[string]struct {
+		wait Wait
+		want Cause
+	}{
+		"with it":           {Wait{Partition: Partition{"orders", 0}, From: moved, Seconds: 0.6}, Handover},
+		"too long":          {Wait{Partition: Partition{"orders", 0}, From: moved, Seconds: 9}, ""},
+		"later":             {Wait{Partition: Partition{"orders", 0}, From: moved.Add(time.Minute), Seconds: 0.6}, ""},
+		"another partition": {Wait{Partition: Partition{"orders", 1}, From: moved, Seconds: 0.6}, ""},
+	} {
+		if got := h.Explain(c.wait).Main().Cause; got != c.want {
+			t.Errorf("%s: %q", name, got)
+		}
+	}
+}
