@@ -31,9 +31,9 @@ var (
 // What a broker's log proves about the truncated records. Without a warning they may still have been committed, because the high
 // watermark of a follower or a restarted broker lags.
 const (
-	committed     = "they include committed records, so writes with acks=all may be lost"
+	committed     = admin.CutsCommitted
 	uncommitted   = "it wrote them as leader, and had not acknowledged them with acks=all"
-	unknownCommit = "unknown whether they were committed; after an unclean election, writes with acks=all can be lost"
+	unknownCommit = "unknown whether they were committed; a cut is usual after a change of leader, and a loss after an unclean election"
 )
 
 // truncations finds the truncations in the log of one broker.

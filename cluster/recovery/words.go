@@ -165,6 +165,8 @@ func (c *Clock) DescribeReturn() string {
 	state := "catching up"
 	if c.fault().KeepsRunning && c.Resumed == 0 {
 		state = "still faulty"
+	} else if c.Synced > 0 && c.Synced == c.ToSync {
+		state = "back"
 	}
 	return fmt.Sprintf("%s: %d of %d in sync", state, c.Synced, c.ToSync)
 }

@@ -82,7 +82,7 @@ func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int, hasSummaryLine
 	if pane.Note = ui.FirstFitting(room, ui.Line{state}.Add(state.Role, age), ui.Line{state}); pane.Note.Width() > room {
 		pane.Footer = ui.Styled(state.Role, ui.Cut(state.Text, f.Width-5, true))
 	} else if pane.Focused && n.PID == 0 && f.Access.NoFaults == "" && f.Predicted == nil {
-		pane.Footer = ui.Hint("R", "restart")
+		pane.Footer = repairHint(f.Status, n.Name)
 	} else {
 		pane.Footer = f.MoveNote(n.ID)
 	}
@@ -217,4 +217,14 @@ func chooseCardTopics(all []*admin.Topic) []*admin.Topic {
 	}
 	slices.SortStableFunc(own, func(a, b *admin.Topic) int { return isAuxiliary(a) - isAuxiliary(b) })
 	return own
+}
+
+// repairHint names the key for a stopped node. After a failed roll, a restart would fail in the same way.
+func repairHint(status *cluster.Status, node string) ui.Line {
+	if status != nil {
+		if n, _ := status.Node(node); n.IsRollbackDue {
+			return ui.Hint("U", "go back")
+		}
+	}
+	return ui.Hint("R", "restart")
 }

@@ -46,6 +46,15 @@ func twoFaults() parts.Data {
 	return d
 }
 
+func TestTheCardOfAFailedRollOffersTheWayBack(t *testing.T) {
+	status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", IsRollbackDue: true}, {Name: "broker-2"}}}
+	for node, want := range map[string]string{"broker-1": "U go back", "broker-2": "R restart"} {
+		if got := repairHint(status, node).String(); got != want {
+			t.Errorf("%s: %s", node, got)
+		}
+	}
+}
+
 func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	screen := draw(twoFaults(), 120, 32)
 	for _, want := range []string{

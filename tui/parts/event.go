@@ -42,7 +42,7 @@ func eventRole(e admin.Event) themes.Role {
 	case admin.KindOffline, admin.KindBelowMinISR, admin.KindLost:
 		return themes.Bad
 	case admin.KindTruncated: // each change of leader under load cuts off some records that were not acknowledged
-		if strings.Contains(e.Note, "include committed records") {
+		if e.HasCutCommitted() {
 			return themes.Bad
 		}
 		return themes.Warn
