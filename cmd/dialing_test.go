@@ -22,7 +22,7 @@ var dialing = regexp.MustCompile(`^((net|tls|websocket|wire)\.Dial\w*|kgo\.NewCl
 var mayDial = map[string][]string{
 	"the route itself": {"internal/route"},
 	"the dialer is built from the route": {
-		"admin/kclient", "admin/ensemble/connect.go", "admin/records/client.go",
+		"admin/kclient", "admin/zookeeper/ensemble/connect.go", "admin/records/client.go",
 		"cluster/measure/brokers.go", "node/client", "node/shop",
 	},
 	"servers, which connect to their own peers": {"node/broker", "node/coordinator", "node/kafka", "node/kraft", "node/registry"},

@@ -16,7 +16,7 @@ import (
 // so that a better wording cannot change a decision.
 var sentenceReaders = map[string][]string{
 	"messages of other software": {
-		"admin/connect", "admin/doctor/visit.go", "admin/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
+		"admin/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
 		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/schemas/avrofiles.go", "admin/schemas/protobuf.go",
 		"admin/schemas/protofile.go", "admin/schemas/subjects.go", "admin/security", "cluster/host", "cluster/recovery/words.go",
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",

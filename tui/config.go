@@ -14,7 +14,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/admin/records"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/measure"

@@ -24,7 +24,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/admin/records"
 	"kdrill/admin/waits"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/fault"

@@ -12,12 +12,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/admin"
-	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/security"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )

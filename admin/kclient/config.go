@@ -12,10 +12,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/connect"
-	"kdrill/admin/ensemble"
 	"kdrill/admin/identity"
 	"kdrill/admin/schemas"
 	"kdrill/admin/security"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/route"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/ensemble"
 	"kdrill/admin/identity"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/ensemble"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/background"
 	"kdrill/internal/layout"
 	"kdrill/internal/route"

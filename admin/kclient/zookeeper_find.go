@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/admin/ensemble"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/sleep"
 )
 

@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/admin"
-	"kdrill/admin/ensemble"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/ensemble"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 	"kdrill/node/coordinator"
 	"kdrill/node/testkit/freeport"

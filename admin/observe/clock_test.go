@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/watch"
+	"kdrill/admin/zookeeper/watch"
 	"kdrill/internal/layout"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
+	"kdrill/admin/zookeeper/ensemble"
 )
 
 // askCoordinator queries a ZooKeeper node, including details if a screen shows them.

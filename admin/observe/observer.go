@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/admin/ensemble"
-	"kdrill/admin/watch"
+	"kdrill/admin/zookeeper/ensemble"
+	"kdrill/admin/zookeeper/watch"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"

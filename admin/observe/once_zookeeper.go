@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 
 	"kdrill/admin"

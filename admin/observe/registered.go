@@ -7,7 +7,7 @@ import (
 	"path"
 	"strings"
 
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/layout"
 
 	"kdrill/admin/kclient"

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"kdrill/admin/ensemble"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/layout"
 
 	"kdrill/admin"

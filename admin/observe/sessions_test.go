@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/admin/ensemble"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/node/testkit/parallel"
 
 	"kdrill/admin"

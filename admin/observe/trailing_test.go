@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/watch"
+	"kdrill/admin/zookeeper/watch"
 )
 
 // told is a broker's metadata: one topic with one partition, and the live brokers.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/admin/ensemble"
+	"kdrill/admin/zookeeper/ensemble"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"

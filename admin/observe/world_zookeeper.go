@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"kdrill/admin/watch"
+	"kdrill/admin/zookeeper/watch"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"

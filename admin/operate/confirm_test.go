@@ -22,7 +22,7 @@ import (
 	"kdrill/admin/access"
 	"kdrill/admin/connect"
 	"kdrill/admin/kclient"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/node/testkit/parallel"
 )
 

@@ -21,7 +21,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster/testkit/stage"
 	"kdrill/node/coordinator"
 	"kdrill/node/testkit/freeport"

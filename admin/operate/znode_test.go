@@ -3,7 +3,7 @@ package operate
 import (
 	"testing"
 
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 )
 
 func TestWhatAChangeOfAZnodeMeans(t *testing.T) {

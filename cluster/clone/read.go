@@ -13,10 +13,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/ensemble"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/survey"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )

@@ -18,7 +18,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/admin/planner"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/internal/background"
 	"kdrill/internal/human"

@@ -28,7 +28,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/admin/security"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/cluster/destination"
 	"kdrill/cluster/drill/play"

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"kdrill/admin/operate"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/tui"
 )
 

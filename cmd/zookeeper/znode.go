@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
 )

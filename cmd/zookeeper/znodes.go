@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
 )

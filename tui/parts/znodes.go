@@ -1,6 +1,6 @@
 package parts
 
-import "kdrill/admin/znodes"
+import "kdrill/admin/zookeeper/znodes"
 
 // Browse reads the znodes that the screen shows. They arrive as [Znodes] whenever one changes, until [Unbrowse].
 type Browse struct{ Spec znodes.Spec }

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"

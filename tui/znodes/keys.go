@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin/operate"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/shell"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"

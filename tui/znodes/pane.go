@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"

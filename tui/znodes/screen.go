@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"

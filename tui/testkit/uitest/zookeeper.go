@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/znodes"
+	"kdrill/admin/zookeeper/znodes"
 	"kdrill/tui/parts"
 )
 

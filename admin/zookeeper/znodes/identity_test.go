@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin/ensemble"
 	"kdrill/admin/identity"
+	"kdrill/admin/zookeeper/ensemble"
 )
 
 func TestOnlyTheFirstClusterIsChanged(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/admin/ensemble"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 )
 

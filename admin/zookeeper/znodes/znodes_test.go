@@ -19,7 +19,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/admin/ensemble"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/plain"
 	"kdrill/node/coordinator"
 	"kdrill/node/testkit/freeport"

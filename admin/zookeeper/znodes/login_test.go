@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin/ensemble"
 	"kdrill/admin/security"
+	"kdrill/admin/zookeeper/ensemble"
 )
 
 // disableDigest forwards requests to a server, and renames the scheme of logins to one that the server refuses. It
