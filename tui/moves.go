@@ -11,8 +11,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/admin/planner"
 	"kdrill/admin/reassign"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"

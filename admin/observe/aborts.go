@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/survey"
+	"kdrill/admin/observe/survey"
 )
 
 // takeSurvey is [survey.Take] with the facts for which records must be fetched.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/lookback"
+	"kdrill/admin/observe/lookback"
 )
 
 // offsetsTopic stores the commits of groups, including those within transactions.

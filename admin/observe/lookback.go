@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/lookback"
+	"kdrill/admin/observe/lookback"
 )
 
 const askLookback = "lookback"

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/lookback"
+	"kdrill/admin/observe/lookback"
 )
 
 // replay turns the log of a group into the readings that an observer would have taken, and measures them in the same way.

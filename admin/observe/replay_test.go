@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/lookback"
+	"kdrill/admin/observe/lookback"
 )
 
 func TestACommitAheadOfTheEstimatedWritesLosesNoOffset(t *testing.T) {

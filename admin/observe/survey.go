@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/survey"
+	"kdrill/admin/observe/survey"
 )
 
 const askSurvey = "survey"

@@ -23,8 +23,8 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/admin/planner"
 	"kdrill/admin/reassign"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/shell"
 )
 

@@ -20,9 +20,9 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/admin/planner"
 	"kdrill/admin/reassign"
-	"kdrill/admin/writerates"
+	"kdrill/admin/reassign/planner"
+	"kdrill/admin/reassign/writerates"
 	"kdrill/internal/background"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 )
 
 // Executor plans and carries out the reassignments of one cluster.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/human"
 )
 

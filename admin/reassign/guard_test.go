@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 )
 
 func ids(text string) []int32 {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 )
 
 // maxReadingAge is the age up to which a reading justifies the start of a batch.

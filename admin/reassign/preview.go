@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/human"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/sleep"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/shell"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 )
 
 // State is one reading of a cluster.

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/admin/survey"
+	"kdrill/admin/observe/survey"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"

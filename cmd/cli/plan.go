@@ -17,7 +17,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
-	"kdrill/admin/planner"
+	"kdrill/admin/reassign/planner"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
 	"kdrill/internal/background"

@@ -14,8 +14,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/lookback"
 	"kdrill/admin/observe"
+	"kdrill/admin/observe/lookback"
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/planner"
 	"kdrill/admin/reassign"
+	"kdrill/admin/reassign/planner"
 )
 
 // This file has what a client can see.

@@ -18,7 +18,7 @@ import (
 // BenchmarkApacheGenerate is [BenchmarkEvenness] for kafka-reassign-partitions --generate. Its proposals are random, so the one of five
 // with the most even bytes counts.
 //
-//	KDRILL_REQUIRE_CLIENTS=1 go test ./admin/planner -run - -bench ApacheGenerate -benchtime 1x
+//	KDRILL_REQUIRE_CLIENTS=1 go test ./admin/reassign/planner -run - -bench ApacheGenerate -benchtime 1x
 func BenchmarkApacheGenerate(b *testing.B) {
 	const attempts = 5
 	for i, sh := range benchmarkShapes() {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/lookback"
+	"kdrill/admin/observe/lookback"
 )
 
 // isRecentSilence reports whether a topic was written steadily until a time that package lookback covers.

@@ -69,7 +69,7 @@ func TestGeneratedClustersBecomeEvenWithFewCopies(t *testing.T) {
 
 // BenchmarkEvenness reports the worst broker of each cluster in percent.
 //
-//	go test ./admin/planner -run - -bench Evenness -benchtime 1x
+//	go test ./admin/reassign/planner -run - -bench Evenness -benchtime 1x
 func BenchmarkEvenness(b *testing.B) {
 	for i, sh := range benchmarkShapes() {
 		b.Run(sh.String(), func(b *testing.B) {
@@ -92,7 +92,7 @@ func (e evenness) report(b *testing.B, copied float64) {
 
 // BenchmarkLargeCluster plans for 100 brokers, of which 10 are new, with 100,000 partitions.
 //
-//	go test ./admin/planner -run - -bench LargeCluster -benchtime 1x -benchmem
+//	go test ./admin/reassign/planner -run - -bench LargeCluster -benchtime 1x -benchmem
 func BenchmarkLargeCluster(b *testing.B) {
 	sh := shape{old: 90, added: 10, racks: 3, topics: 2000, partitions: []int{50}, factors: []int{3}}
 	s := generate(rand.New(rand.NewPCG(1, 0)), sh)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/lookback"
+	"kdrill/admin/observe/lookback"
 )
 
 // stoppedTogether is the greatest distance between the last records of partitions that stopped for one reason.
