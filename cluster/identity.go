@@ -1,7 +1,7 @@
 package cluster
 
 import (
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster/host"
 )
 

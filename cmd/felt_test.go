@@ -11,7 +11,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/node/testkit/need"

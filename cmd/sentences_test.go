@@ -16,13 +16,13 @@ import (
 // so that a better wording cannot change a decision.
 var sentenceReaders = map[string][]string{
 	"messages of other software": {
-		"admin/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
-		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/schemas/avrofiles.go", "admin/schemas/protobuf.go",
-		"admin/schemas/protofile.go", "admin/schemas/subjects.go", "admin/security", "cluster/host", "cluster/recovery/words.go",
+		"admin/kclient/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
+		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avrofiles.go", "admin/records/schemas/protobuf.go",
+		"admin/records/schemas/protofile.go", "admin/records/schemas/subjects.go", "admin/security", "cluster/host", "cluster/recovery/words.go",
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",
 	},
 	"the user's input, files and records": {
-		"admin/access/useless.go", "admin/records", "cluster/drill/script", "cmd/status/mutes.go", "tui/manage/acls.go", "tui/palette.go",
+		"admin/security/access/useless.go", "admin/records", "cluster/drill/script", "cmd/status/mutes.go", "tui/manage/acls.go", "tui/palette.go",
 		"tui/parts/scope.go", "tui/records", "tui/ui/filter.go",
 	},
 	"the syntax of command lines":              {"cmd/cli/args.go", "internal/shell", "tui/actions/save_drill.go"},

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/connect"
+	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"

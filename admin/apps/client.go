@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // View is what is known of the applications that use a proxy: its latest report, and the rates since earlier ones. It never changes.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // A console asks a proxy every second. Each report repeats the waits of the last seconds, and leaves out the older ones.

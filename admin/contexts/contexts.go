@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/internal/atomicfile"
 	"kdrill/internal/route"

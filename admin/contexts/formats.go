@@ -3,7 +3,7 @@ package contexts
 import (
 	"slices"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/internal/userfile"
 )
 

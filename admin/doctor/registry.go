@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/kclient"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 // checkRegistry checks that the schema registry answers and accepts the login, if a registry is known.

@@ -3,8 +3,8 @@ package inspect
 import (
 	"context"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 )
 
 // Access lists what a principal may do.

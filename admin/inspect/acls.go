@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 )
 
 // ACLs lists the access rules of the cluster.

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/connect"
 	"kdrill/admin/kclient"
+	"kdrill/admin/kclient/connect"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )

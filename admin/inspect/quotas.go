@@ -3,8 +3,8 @@ package inspect
 import (
 	"context"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 )
 
 // Quotas lists the quotas of users, client ids and addresses.

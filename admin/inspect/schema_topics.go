@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/internal/human"
 )

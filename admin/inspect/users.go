@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/access"
+	"kdrill/admin/security/access"
 )
 
 // ACLs reads all rules, sorted by resource.

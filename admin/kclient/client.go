@@ -16,9 +16,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"kdrill/admin"
-	"kdrill/admin/connect"
+	"kdrill/admin/kclient/connect"
 	"kdrill/admin/records"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/internal/background"
 	"kdrill/internal/shell"

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/connect"
-	"kdrill/admin/identity"
-	"kdrill/admin/schemas"
+	"kdrill/admin/kclient/connect"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/route"
 )

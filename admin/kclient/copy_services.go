@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"kdrill/admin/connect"
-	"kdrill/admin/identity"
-	"kdrill/admin/schemas"
+	"kdrill/admin/kclient/connect"
+	"kdrill/admin/records/schemas"
+	"kdrill/admin/security/identity"
 )
 
 // Copy describes a local copy of another cluster. Flags and files that were written for the original still name its registry and its

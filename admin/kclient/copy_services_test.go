@@ -6,7 +6,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 )
 
 func TestACopyChangesOnlyItsOwnWorkers(t *testing.T) {

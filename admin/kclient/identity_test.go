@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 )
 
 // replaceCluster ends a cluster with one broker, and starts the cluster "live" on its port. That one must only get handshakes and reads.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/connect"
+	"kdrill/admin/kclient/connect"
 	"kdrill/admin/security"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 )
 
 // A quota limits how long the requests of a client may keep a broker busy. The broker answers a client that exceeds it, but

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/background"

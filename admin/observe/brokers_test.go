@@ -12,7 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // ledger is the topic of a [shift].

@@ -13,7 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // configsOfOrders returns the configs of the topic orders from names and values.

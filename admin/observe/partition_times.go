@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // partitionTimes has both clocks of a partition's records: their arrivals, and samples of their timestamps.

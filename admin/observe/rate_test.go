@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 func TestARateIsUnknownWhileTheEndCannotBeRead(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // dateSilentLeaders asks the followers of each broker that accepts connections, but does not answer, whether its writes have stopped. A

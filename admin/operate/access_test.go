@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/access"
+	"kdrill/admin/security/access"
 	"kdrill/node/testkit/parallel"
 )
 

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )

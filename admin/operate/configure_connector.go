@@ -13,8 +13,8 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/connect"
 	"kdrill/admin/kclient"
+	"kdrill/admin/kclient/connect"
 	"kdrill/internal/properties"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"

@@ -19,9 +19,9 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
-	"kdrill/admin/connect"
 	"kdrill/admin/kclient"
+	"kdrill/admin/kclient/connect"
+	"kdrill/admin/security/access"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/node/testkit/parallel"
 )

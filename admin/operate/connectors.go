@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/connect"
 	"kdrill/admin/kclient"
+	"kdrill/admin/kclient/connect"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )

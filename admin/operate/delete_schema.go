@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"kdrill/admin/kclient"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )

@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/observe"
 	"kdrill/admin/reassign"
 	"kdrill/internal/background"

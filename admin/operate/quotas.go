@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/internal/shell"
 )
 

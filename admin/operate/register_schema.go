@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/internal/shell"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/observe"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/access"
+	"kdrill/admin/security/access"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/node/testkit/parallel"
 )

@@ -10,8 +10,8 @@ import (
 	"unicode"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )

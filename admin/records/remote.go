@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/security"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // failingRemoteStore has the records 0 to 9, and fails to read those before offset 6. It reports that its local log begins at localStart.

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/security"
 	"kdrill/internal/background"
 )

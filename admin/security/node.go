@@ -1,7 +1,7 @@
 package security
 
 import (
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/route"
 )
 

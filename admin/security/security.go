@@ -23,7 +23,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/properties"
 	"kdrill/internal/route"
 	"kdrill/internal/userfile"

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/cluster/targets"

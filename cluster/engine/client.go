@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/internal/human"
 )
 

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
-	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/recording"
 )

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/identity"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/engine"
 	"kdrill/internal/majority"

@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/internal/sleep"

@@ -20,7 +20,7 @@ import (
 	"strings"
 	"time"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/cluster"
 	"kdrill/node/client"
 )

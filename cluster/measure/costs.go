@@ -1,6 +1,6 @@
 package measure
 
-import "kdrill/admin/waits"
+import "kdrill/admin/apps/waits"
 
 // Costs are the measured figures of a verdict. A figure is nil if no client could measure it.
 type Costs struct {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/client"
 )
 

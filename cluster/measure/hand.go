@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 )
 
 // Choice describes a measurement without a drill: a writer and a reader on the twin of a topic, or on the topic itself.

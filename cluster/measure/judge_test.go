@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/node/client"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 )
 

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // Stalls are waits, with the fields in JSON that saved runs have.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/internal/secret"

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"kdrill/admin/library"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/library"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 )
 

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/identity"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/sleep"
 )
 

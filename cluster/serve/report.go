@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/plain"
 )
 

@@ -4,8 +4,8 @@ package access
 import (
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/access"
 	"kdrill/admin/operate"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 )

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 )

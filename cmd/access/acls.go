@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/access"
 	"kdrill/admin/operate"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 )
 

@@ -3,8 +3,8 @@ package access
 import (
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 )
 

@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 	"kdrill/cmd/complete"
 	"kdrill/internal/background"

@@ -10,9 +10,9 @@ import (
 	"sync"
 
 	"kdrill/admin/contexts"
-	"kdrill/admin/identity"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/destination"
 	"kdrill/cluster/targets"

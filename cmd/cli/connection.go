@@ -17,7 +17,7 @@ import (
 	"kdrill/admin/doctor"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/cluster"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 // AddFormat adds the flags for keys and values that were written without a registry.

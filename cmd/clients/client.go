@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/cluster/measure"
 	"kdrill/cmd/cli"
 	"kdrill/internal/userfile"

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 	"kdrill/cmd/cli"
 )
 

@@ -4,8 +4,8 @@ package connector
 import (
 	"github.com/spf13/cobra"
 
-	"kdrill/admin/connect"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
 	"kdrill/cmd/cli"
 	"kdrill/internal/shell"

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/admin/records"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/cmd/cli"
 )
 

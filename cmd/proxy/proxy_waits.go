@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/fault"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"

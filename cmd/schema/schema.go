@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/cmd/cli"
 )
 

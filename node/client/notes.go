@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // Note is one line in a client's notes. Each process of a client has its own run, and numbers its records from 0.

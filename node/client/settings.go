@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/admin/security"
 	"kdrill/node/config"
 )

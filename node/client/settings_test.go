@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 
 	"kdrill/node/config"
 )

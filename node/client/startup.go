@@ -11,8 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/admin/identity"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 )
 
 // startup handles the errors of a client before its first success. It logs them, and a permanent refusal stops the

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/library"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/library"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/owner"
 	"kdrill/node/kafka/wire"
 )

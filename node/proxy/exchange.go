@@ -15,8 +15,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/library"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/library"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/owner"
 	"kdrill/node/kafka/wire"
 )

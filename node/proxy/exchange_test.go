@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	pins "kdrill/admin/identity"
+	pins "kdrill/admin/security/identity"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
 )

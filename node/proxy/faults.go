@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/kafka/wire"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/parallel"

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/node/kafka/wire"
 )
 

@@ -3,7 +3,7 @@ package proxy
 import (
 	"testing"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/internal/owner"
 	"kdrill/node/kafka/wire"
 )

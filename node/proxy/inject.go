@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/kafka/wire"
 )
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // progress is how far consumer groups have fetched their partitions, whichever member does it.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // session contains the partitions that a consumer fetches on one connection.

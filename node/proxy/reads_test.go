@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // A leader that does not know that it has been replaced sends empty responses. Its consumer waits, because others get records of the partition.

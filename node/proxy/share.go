@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // The members of a share group request no offsets. The broker chooses their records, and several members read the same partition (KIP-932).

@@ -3,7 +3,7 @@ package proxy
 import (
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // note adds a step. The caller holds the mutex.

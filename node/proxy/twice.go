@@ -5,7 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 )
 
 // batch identifies records in a produce request. If a client sends them again, it has the same checksum.

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/library"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/library"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/kafka/wire"
 	"kdrill/node/testkit/parallel"
 )

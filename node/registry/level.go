@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 func isLevel(name string) bool { return slices.Contains(schemas.Levels, name) }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/node/registry/compat"
 )
 

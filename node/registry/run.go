@@ -22,8 +22,8 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/admin/identity"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/loopback"
 	"kdrill/internal/memory"
 	"kdrill/node/config"

@@ -18,8 +18,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"kdrill/admin/identity"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/node/client"
 	"kdrill/node/config"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"

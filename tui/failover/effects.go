@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
-	"kdrill/admin/waits"
 )
 
 // effects are the facts of a story that come from events. A dead rack has an event for each partition, so stories share them.

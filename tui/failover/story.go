@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
-	"kdrill/admin/waits"
 	"kdrill/cluster/recovery"
 	"kdrill/internal/human"
 )

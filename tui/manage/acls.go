@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/admin/security/access"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
-	"kdrill/admin/connect"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/internal/userfile"

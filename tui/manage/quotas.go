@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"strings"
 
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/admin/security/access"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )

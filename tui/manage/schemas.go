@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/internal/userfile"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"

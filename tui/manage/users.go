@@ -5,9 +5,9 @@ import (
 	"errors"
 	"strings"
 
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
+	"kdrill/admin/security/access"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )

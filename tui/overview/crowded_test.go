@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/themes"
 	"kdrill/tui/parts"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/failover"

@@ -3,7 +3,7 @@ package parts
 import (
 	"fmt"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/ui"

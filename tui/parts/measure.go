@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/tui/ui"

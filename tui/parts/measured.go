@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"

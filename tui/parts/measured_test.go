@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/tui/ui"

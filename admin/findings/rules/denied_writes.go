@@ -2,7 +2,7 @@ package rules
 
 import (
 	"kdrill/admin"
-	"kdrill/admin/access"
+	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
+	"kdrill/admin/security/access"
 	"kdrill/internal/human"
 )
 

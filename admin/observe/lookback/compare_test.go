@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 var noon = time.Date(2026, time.March, 2, 12, 0, 0, 0, time.UTC)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // The searches lie further apart the older they are, and a curve is straight between two of them. That is right while the rate is

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 	"kdrill/internal/human"
 	"kdrill/internal/sleep"
 )

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/connect"
 	"kdrill/admin/kclient"
+	"kdrill/admin/kclient/connect"
 )
 
 // workerTimeout limits how long a worker of Kafka Connect may delay a survey.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/access"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security/access"
 )
 
 const (

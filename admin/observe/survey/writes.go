@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 	"kdrill/internal/human"
 )
 

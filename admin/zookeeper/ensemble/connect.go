@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/admin/identity"
 	"kdrill/admin/security"
+	"kdrill/admin/security/identity"
 	"kdrill/internal/route"
 
 	"github.com/go-zookeeper/zk"

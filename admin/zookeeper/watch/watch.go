@@ -13,7 +13,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/background"
 	"kdrill/internal/layout"

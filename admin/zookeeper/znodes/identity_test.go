@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/admin/zookeeper/ensemble"
 )
 

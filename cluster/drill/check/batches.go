@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/kafka/log"
 	"kdrill/node/proxy"
 )

@@ -1,7 +1,7 @@
 package check
 
 import (
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/internal/human"
 )
 

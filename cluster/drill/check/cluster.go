@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/security"
-	"kdrill/admin/waits"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/sleep"
 )

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/records"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/userfile"

@@ -3,7 +3,7 @@ package check
 import (
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/node/proxy"
 )
 

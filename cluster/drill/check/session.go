@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/identity"
+	"kdrill/admin/security/identity"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/host"

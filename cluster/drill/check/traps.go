@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 	"kdrill/node/proxy"
 )

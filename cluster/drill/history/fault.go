@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
-	"kdrill/admin/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/recording"

@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
-	"kdrill/admin/listoffsets"
+	"kdrill/admin/kclient/listoffsets"
 )
 
 // With ZooKeeper, the last fetch of a broker that stops can put it back into an ISR. A leader removes only followers that lack records

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
 )
 

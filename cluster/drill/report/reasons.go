@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/script"
 	"kdrill/cluster/measure"

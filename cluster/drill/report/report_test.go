@@ -15,7 +15,7 @@ import (
 	"github.com/yuin/goldmark/extension"
 
 	"kdrill/admin"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/measure"
 )

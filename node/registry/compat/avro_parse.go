@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 // avroType is a type in an Avro schema. All uses of a named type share one value.

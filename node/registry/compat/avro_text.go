@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"slices"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 // rewriteAvro replaces the text of a valid schema with the one that Java prints, because Confluent's registry returns that.

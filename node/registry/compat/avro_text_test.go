@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 func TestAvroTextIsJavas(t *testing.T) {

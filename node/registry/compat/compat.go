@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 // Schema is a parsed schema. It is immutable.

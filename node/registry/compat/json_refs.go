@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/sr"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 // The drafts of JSON Schema that are read in different ways.

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 func (s *Schema) parseProtobuf(ctx context.Context, references []schemas.Reference) (err error) {

@@ -1,8 +1,8 @@
 package uitest
 
 import (
-	"kdrill/admin/access"
 	"kdrill/admin/inspect"
+	"kdrill/admin/security/access"
 )
 
 // rules are the access rules of the fixture.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin/apps"
-	"kdrill/admin/waits"
+	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/tui/parts"
 )

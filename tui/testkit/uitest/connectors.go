@@ -1,8 +1,8 @@
 package uitest
 
 import (
-	"kdrill/admin/connect"
 	"kdrill/admin/inspect"
+	"kdrill/admin/kclient/connect"
 )
 
 func connectors() *inspect.List {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kdrill/admin/inspect"
-	"kdrill/admin/schemas"
+	"kdrill/admin/records/schemas"
 )
 
 func subjects() *inspect.List {

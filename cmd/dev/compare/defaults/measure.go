@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/internal/sleep"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/library"
+	"kdrill/admin/apps/library"
 	"kdrill/admin/outage"
 	"kdrill/internal/human"
 )
