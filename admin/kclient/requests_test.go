@@ -23,8 +23,8 @@ func TestEveryRequestHasARow(t *testing.T) {
 	}
 	built := regexp.MustCompile(`kmsg\.(?:NewPtr|New)?(\w+Request)[({]`)
 	var files []string
-	for _, pattern := range []string{"../*/*.go", "../../cmd/*/*.go", "../../cluster/serve/*.go", "../../cluster/examine/*.go"} {
-		found, _ := filepath.Glob(pattern)
+	for _, folders := range []string{"admin/*", "admin/*/*", "cmd/*", "cluster/serve", "cluster/examine"} {
+		found, _ := filepath.Glob("../../" + folders + "/*.go")
 		files = append(files, found...)
 	}
 	seen := 0
