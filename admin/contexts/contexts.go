@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/kclient/topicformat"
 	"kdrill/admin/security"
 	"kdrill/internal/atomicfile"
 	"kdrill/internal/route"
@@ -41,7 +41,7 @@ type Context struct {
 
 	Destination Destination `yaml:"-"`
 
-	Formats []schemas.Format `yaml:"formats,omitempty" format:"2"`
+	Formats []topicformat.Format `yaml:"formats,omitempty" format:"2"`
 
 	// ReadOnly forbids all changes of the cluster, and so does nil: see [Context.Locked].
 	ReadOnly *bool `yaml:"read-only,omitempty"`

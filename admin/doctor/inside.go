@@ -16,6 +16,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/security"
 	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/human"
@@ -119,7 +120,7 @@ func (x *exam) record(ctx context.Context) (f Finding) {
 		return failed("could not write the record", err)
 	}
 	written := time.Since(began)
-	tail, err := client.Tail(records.Spec{Topic: f.At, Start: records.Start{Kind: records.StartBeginning}, Max: 1})
+	tail, err := recordio.Tail(client, records.Spec{Topic: f.At, Start: records.Start{Kind: records.StartBeginning}, Max: 1})
 	if err != nil {
 		return failed("could not read the record", err)
 	}

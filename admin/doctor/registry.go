@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 )
 
@@ -18,7 +19,7 @@ func (x *exam) checkRegistry(ctx context.Context) {
 		return
 	}
 	defer client.Close()
-	registry, err := client.Registry()
+	registry, err := recordio.Registry(client)
 	if err != nil {
 		return
 	}

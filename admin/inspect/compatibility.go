@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
@@ -35,7 +36,7 @@ const mostLevels = 1000
 
 // Read implements Page.
 func (p Compatibility) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/records/recordio"
 )
 
 // SchemaCheck is a list with one row if a schema is compatible with a subject. Otherwise reading it fails.
@@ -26,7 +27,7 @@ type CheckRow struct {
 
 // Read implements Page.
 func (p SchemaCheck) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/internal/human"
@@ -37,7 +38,7 @@ const (
 
 // Read implements Page.
 func (p SchemaTopics) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +122,8 @@ func namedAfter(subjects []schemas.Subject, topics []string) (all []TopicSchema)
 func newestSchemas(ctx context.Context, c *kclient.Client, topic string) (all []TopicSchema, err error) {
 	ctx, cancel := security.WithTimeout(ctx, topicTime)
 	defer cancel()
-	tail, err := c.Tail(records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: newestRecords}, Partial: true})
+	start := records.Start{Kind: records.StartLast, Last: newestRecords}
+	tail, err := recordio.Tail(c, records.Spec{Topic: topic, Start: start, Partial: true})
 	if err != nil {
 		return nil, err
 	}

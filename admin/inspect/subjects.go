@@ -11,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
 )
@@ -33,7 +34,7 @@ type SubjectRow struct {
 
 // Read implements Page.
 func (p Subjects) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}
@@ -104,7 +105,7 @@ type VersionRow struct {
 
 // Read implements Page.
 func (p Versions) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +192,7 @@ type SchemaDiff struct {
 
 // Read implements Page.
 func (p SchemaDiff) Read(ctx context.Context, c *kclient.Client) (*List, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}

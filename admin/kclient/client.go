@@ -10,18 +10,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"kdrill/admin"
 	"kdrill/admin/kclient/connect"
-	"kdrill/admin/records"
-	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/internal/background"
-	"kdrill/internal/shell"
 )
 
 // Client reads and changes a cluster. It has a separate Kafka client for each broker, which knows no other broker and
@@ -32,8 +26,7 @@ type Client struct {
 	secure        security.Settings
 	versions      *kversion.Versions
 	firstResponse time.Duration // time limit of a request that any broker can answer
-	decoder       *schemas.Decoder
-	smallMetadata atomic.Bool // the metadata of all topics is a small response
+	smallMetadata atomic.Bool   // the metadata of all topics is a small response
 	throttle      throttle
 	refusals      refusals
 	failedReads   failedReads
@@ -51,6 +44,7 @@ type Client struct {
 
 	mu            sync.Mutex
 	isClosing     bool
+	decoder       Decoder // nil before its first use
 	conns         map[connKey][]*conn
 	addresses     map[int32]string     // by broker
 	responded     map[string]time.Time // time of the last response by address, removed after a failure
@@ -75,9 +69,11 @@ func Open(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	decoder, err := cfg.decoder()
-	if err != nil {
-		return nil, err
+	secure.Registry.URL = cmp.Or(cfg.Registry, secure.Registry.URL)
+	if secure.Registry.URL != "" {
+		if _, err := secure.Registry.RegistryURLs(); err != nil {
+			return nil, err
+		}
 	}
 	versions := security.MaxVersions()
 	for _, key := range []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch} { // only from version 10 on do they identify topics by id
@@ -85,7 +81,7 @@ func Open(cfg Config) (*Client, error) {
 	}
 	lifetime, end := context.WithCancel(context.Background())
 	return &Client{
-		cfg: cfg, secure: secure, versions: versions, firstResponse: cfg.Deadline, decoder: decoder,
+		cfg: cfg, secure: secure, versions: versions, firstResponse: cfg.Deadline,
 		conns: map[connKey][]*conn{}, addresses: map[int32]string{}, responded: map[string]time.Time{},
 		usesZooKeeper: map[string]bool{}, accepted: map[string]bool{}, lateDisks: map[string]lateDisk{},
 		seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
@@ -147,7 +143,9 @@ func (c *Client) Close() {
 		closeConns(kept)
 	}
 	c.conns = nil
-	c.decoder.Close()
+	if c.decoder != nil {
+		c.decoder.Close()
+	}
 }
 
 // Config returns the client's configuration including defaults.
@@ -156,77 +154,18 @@ func (c *Client) Config() Config { return c.cfg }
 // operationTimeout limits how long a broker may take to create, delete or change something.
 const operationTimeout = 5 * time.Second
 
-// Tail returns a reader of one topic.
-func (c *Client) Tail(spec records.Spec) (*records.Tail, error) {
-	opts, err := clientOptions(c.cfg)
-	if err != nil {
-		return nil, err
-	}
-	secure, err := c.cfg.Security()
-	if err != nil {
-		return nil, err
-	}
-	spec.Committed, spec.Decoder = spec.Committed || secure.Committed, c.decoder
-	return records.NewTail(spec, append(opts, kgo.SeedBrokers(c.cfg.Bootstrap...))...), nil
-}
+// Decoder is a decoder of records, which may run programs until it is closed.
+type Decoder interface{ Close() }
 
-// Producer returns a writer to one topic, which must exist. Without a topic, each record names its own.
-func (c *Client) Producer(ctx context.Context, spec records.Produce) (*records.Producer, error) {
-	if err := c.cfg.Allowed(); err != nil {
-		return nil, err
+// SharedDecoder returns the one decoder of the client, which [Client.Close] closes. The first call creates it, with a registry whose URLs
+// are valid or empty. create must not send requests.
+func (c *Client) SharedDecoder(create func(Config, security.Server) Decoder) Decoder {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.decoder == nil {
+		c.decoder = create(c.cfg, c.secure.Registry)
 	}
-	if spec.Topic != "" {
-		if err := c.checkTarget(ctx, spec); err != nil {
-			return nil, err
-		}
-		if err := c.MaySendForTopics(ctx, kmsg.Produce, spec.Topic); err != nil {
-			return nil, err
-		}
-	}
-	opts, err := clientOptions(c.cfg)
-	if err != nil {
-		return nil, err
-	}
-	spec.Configs = c
-	return records.NewProducer(spec, append(opts, kgo.SeedBrokers(c.cfg.Bootstrap...))...)
-}
-
-// Encode converts the JSON of a record to bytes, if it has a schema.
-func (c *Client) Encode(ctx context.Context, r *records.Record) error {
-	return c.decoder.Encode(ctx, r)
-}
-
-// EncodeFor is [Client.Encode] for a record that is written to a topic, which may have a format.
-func (c *Client) EncodeFor(ctx context.Context, topic string, r *records.Record) error {
-	return c.decoder.EncodeFor(ctx, cmp.Or(topic, r.Topic), r)
-}
-
-// UseFormat adds a format before those of the configuration.
-func (c *Client) UseFormat(f schemas.Format) { c.decoder.Use(f) }
-
-// checkTarget returns an error if the topic or partition to write to does not exist.
-func (c *Client) checkTarget(ctx context.Context, spec records.Produce) error {
-	m, err := c.Metadata(ctx, spec.Topic)
-	if err != nil {
-		return err
-	}
-	for _, t := range m.Topics {
-		if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {
-			return fmt.Errorf("there is no topic %s: create it with %s", spec.Topic, shell.Command("kdrill topic create", spec.Topic))
-		}
-		if int(spec.Partition) >= len(t.Partitions) && len(t.Partitions) > 0 {
-			return fmt.Errorf("topic %s has no partition %d, only 0 to %d", spec.Topic, spec.Partition, len(t.Partitions)-1)
-		}
-	}
-	return nil
-}
-
-// Registry returns the cluster's schema registry.
-func (c *Client) Registry() (*schemas.Registry, error) {
-	if r := c.decoder.Registry(); r != nil {
-		return r, nil
-	}
-	return nil, admin.UnsetError("no schema registry is known: name it with --registry URL, or with schema.registry.url in the file of --command-config")
+	return c.decoder
 }
 
 // Connect returns a client for Kafka Connect. It does not connect to a worker yet.

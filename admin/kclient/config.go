@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient/connect"
-	"kdrill/admin/records/schemas"
+	"kdrill/admin/kclient/topicformat"
 	"kdrill/admin/security"
 	"kdrill/admin/security/identity"
 	"kdrill/admin/zookeeper/ensemble"
@@ -84,7 +84,7 @@ type Config struct {
 	Warn     func(string)
 	Registry string // URL of the schema registry; the properties may also contain it
 	// Formats describe the values that were written without a registry.
-	Formats []schemas.Format
+	Formats []topicformat.Format
 	Connect string // URL of a Kafka Connect worker; the properties may also contain it
 	// ThrottleNotes is the folder in which moves of replicas note the settings that they must restore. It may be empty.
 	ThrottleNotes string
@@ -170,23 +170,8 @@ func (c Config) connect() (*connect.Client, error) {
 	return connect.New(secure.Connect, c.Warn)
 }
 
-// decoder returns the decoder for the cluster's records.
-func (c Config) decoder() (*schemas.Decoder, error) {
-	secure, err := c.Security()
-	if err != nil {
-		return nil, err
-	}
-	secure.Registry.URL = cmp.Or(c.Registry, secure.Registry.URL)
-	d, err := schemas.New(secure.Registry)
-	if err == nil {
-		d.Warn = c.Warn
-		d.Use(c.Formats...)
-	}
-	return d, err
-}
-
-// clientOptions returns the options for all connections to brokers of the cluster.
-func clientOptions(c Config) ([]kgo.Opt, error) {
+// ClientOptions returns the options for all connections to brokers of the cluster.
+func ClientOptions(c Config) ([]kgo.Opt, error) {
 	if err := c.Fallback.err(); err != nil {
 		return nil, err
 	}

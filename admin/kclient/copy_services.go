@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"kdrill/admin/kclient/connect"
-	"kdrill/admin/records/schemas"
 	"kdrill/admin/security/identity"
 )
 
@@ -18,8 +17,14 @@ type Copy struct {
 	ListensAt func(address string) bool
 }
 
+// Registry is a schema registry with the host:port of its servers.
+type Registry interface {
+	fmt.Stringer
+	Addresses() []string
+}
+
 // CheckRegistry returns an error unless a registry is a node of the copy. A nil Copy accepts every registry.
-func (c *Copy) CheckRegistry(registry *schemas.Registry) error {
+func (c *Copy) CheckRegistry(registry Registry) error {
 	if c == nil {
 		return nil
 	}

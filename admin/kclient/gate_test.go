@@ -30,7 +30,7 @@ func TestNothingChangesAReadOnlyCluster(t *testing.T) {
 	})
 	locked := errors.New("locked")
 	cfg := Config{Bootstrap: fake.ListenAddrs(), MayChange: func() error { return locked }}.WithDefaults()
-	opts, err := clientOptions(cfg)
+	opts, err := ClientOptions(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -49,7 +49,7 @@ func TestNothingChangesAnotherClusterAtTheSameAddress(t *testing.T) {
 		},
 		"by a producer": func(ctx context.Context, c *Client, replace func()) error {
 			replace()
-			opts, err := clientOptions(c.cfg)
+			opts, err := ClientOptions(c.cfg)
 			if err != nil {
 				return err
 			}

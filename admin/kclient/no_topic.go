@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/admin/records"
 	"kdrill/internal/shell"
 )
 
@@ -23,4 +22,4 @@ func NoTopic(s *admin.Snapshot, name string) error {
 
 // NoSuchTopic returns the error for a topic that certainly does not exist. Brokers confirm this only to users that may
 // describe the topic.
-func NoSuchTopic(name string) error { return records.NoSuchTopic(name) }
+func NoSuchTopic(name string) error { return admin.NoSuchTopic(name) }

@@ -14,6 +14,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 )
@@ -213,8 +214,8 @@ func (o CopyRecords) countMatches(ctx context.Context, c *kclient.Client, timeou
 	if err != nil {
 		return "", err
 	}
-	counter.Encode = c.Encode
-	tail, err := c.Tail(spec)
+	counter.Encode = recordio.Decoder(c).Encode
+	tail, err := recordio.Tail(c, spec)
 	if err != nil {
 		return "", err
 	}
@@ -288,15 +289,15 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 	if err != nil {
 		return records.Copied{}, err
 	}
-	c.Encode = from.Encode
-	tail, err := from.Tail(spec)
+	c.Encode = recordio.Decoder(from).Encode
+	tail, err := recordio.Tail(from, spec)
 	if err != nil {
 		return records.Copied{}, err
 	}
 	var producer *records.Producer
 	if to != nil {
 		settings := records.Produce{Partition: -1, Idempotent: true, KeepPartitions: o.Back || o.KeepPartitions}
-		if producer, err = to.Producer(ctx, settings); err != nil {
+		if producer, err = recordio.Producer(ctx, to, settings); err != nil {
 			return records.Copied{}, err
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -37,7 +38,7 @@ func (o DeleteSchema) Line() shell.Line {
 
 // PlanNow implements Current.
 func (o DeleteSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return Plan{}, err
 	}

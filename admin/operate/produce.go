@@ -12,6 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/internal/shell"
 )
 
@@ -64,10 +65,10 @@ func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	if partition := o.partition(); partition != nil {
 		spec.Partition = *partition
 	}
-	if err := c.EncodeFor(ctx, o.Topic, &o.Record); err != nil {
+	if err := recordio.EncodeFor(ctx, c, o.Topic, &o.Record); err != nil {
 		return "", err
 	}
-	p, err := c.Producer(ctx, spec)
+	p, err := recordio.Producer(ctx, c, spec)
 	if err != nil {
 		return "", err
 	}

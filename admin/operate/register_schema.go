@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/shell"
 )
@@ -39,7 +40,7 @@ func (o RegisterSchema) Line() shell.Line {
 
 // PlanNow implements Current.
 func (o RegisterSchema) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -77,7 +78,7 @@ func changeRegistry(ctx context.Context, c *kclient.Client) (*schemas.Registry, 
 	if err := c.AllowedOutside(ctx); err != nil {
 		return nil, err
 	}
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +106,7 @@ func (o SetCompatibility) Line() shell.Line {
 
 // PlanNow implements Current.
 func (o SetCompatibility) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	registry, err := c.Registry()
+	registry, err := recordio.Registry(c)
 	if err != nil {
 		return Plan{}, err
 	}

@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/internal/human"
 )
 
@@ -50,7 +51,7 @@ func (o CopyRecords) countBack(ctx context.Context, c *kclient.Client, lost func
 	if err != nil {
 		return records.Copied{}, err
 	}
-	tail, err := c.Tail(spec)
+	tail, err := recordio.Tail(c, spec)
 	if err != nil {
 		return records.Copied{}, err
 	}

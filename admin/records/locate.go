@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/security"
 	"kdrill/internal/background"
-	"kdrill/internal/shell"
 )
 
 // located has the beginning and end of a partition, and its first offset at or after a given time. Without such a
@@ -47,7 +47,7 @@ func (r *reading) look(ctx context.Context, known map[int32]bool, since int64) l
 	case err != nil:
 		return look{err: fmt.Errorf("tail %s: %w", r.spec.Topic, err)}
 	case errors.Is(detail.Err, kerr.UnknownTopicOrPartition), detail.Err == nil && len(detail.Partitions) == 0:
-		return look{err: NoSuchTopic(r.spec.Topic)}
+		return look{err: admin.NoSuchTopic(r.spec.Topic)}
 	case detail.Err != nil:
 		return look{err: fmt.Errorf("tail %s: %w", r.spec.Topic, detail.Err)}
 	}
@@ -286,9 +286,4 @@ func (r *reading) offset(p int32, is located) (int64, error) {
 		return 0, fmt.Errorf("%s/%d has no offset %d: it is empty, and its next offset is %d", r.spec.Topic, p, wanted, is.end)
 	}
 	return 0, fmt.Errorf("%s/%d has no offset %d, only %d to %d", r.spec.Topic, p, wanted, is.start, is.end-1)
-}
-
-// NoSuchTopic returns the error for a topic that does not exist.
-func NoSuchTopic(name string) error {
-	return shell.Suggest(fmt.Errorf("there is no topic %s", name), "list all topics with", shell.Command("kdrill topics"))
 }

@@ -112,7 +112,7 @@ func (s *search) metadata(ctx context.Context, strict bool) ([]kmsg.MetadataResp
 		case err != nil && !kerr.IsRetriable(err):
 			return nil, fmt.Errorf("tail %s: %w", *topics[i].Topic, err)
 		case tries == 5:
-			return nil, NoSuchTopic(*topics[i].Topic)
+			return nil, admin.NoSuchTopic(*topics[i].Topic)
 		}
 		select {
 		case <-ctx.Done():

@@ -66,6 +66,7 @@ func (c Commands) Load(path string) (s Settings, err error) {
 		return s, errors.New("--token-command needs a file for --command-config with security.protocol=SASL_SSL, and sasl.mechanism=OAUTHBEARER or PLAIN")
 	}
 	if stampOf(path) != (stamp{}) { // a pipe cannot be read again
+		s.Registry.retries = retries.Load()
 		s.Registry.reload = func() (Server, error) {
 			again, err := c.Load(path)
 			return again.Registry, err

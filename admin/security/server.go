@@ -22,7 +22,8 @@ type Server struct {
 	TLS      *tls.Config
 	Route    *route.Route
 
-	reload func() (Server, error) // reads the settings again; nil without a file
+	reload  func() (Server, error) // reads the settings again; nil without a file
+	retries int64                  // the value of the global counter when reload was set
 }
 
 // URL is one URL of a server. Its login is separate, so that no message shows it.
@@ -57,6 +58,9 @@ func (s Server) URLs(what, example string) (all []URL, err error) {
 	}
 	return all, nil
 }
+
+// RegistryURLs is [Server.URLs] for a schema registry.
+func (s Server) RegistryURLs() ([]URL, error) { return s.URLs("schema registry", "http://host:8081") }
 
 // connectPrefix begins kdrill's own settings for Kafka Connect.
 const connectPrefix = "connect."

@@ -18,7 +18,7 @@ import (
 // does not repeat a refused login: see [LimitLogins].
 func (s Server) Transport(warn func(string)) http.RoundTripper {
 	service := fmt.Sprint(s.URL, s.Headers)
-	return &withHeaders{RoundTripper: LimitLogins(s.transport(warn), service), firstUser: s.User, server: s, retries: retries.Load()}
+	return &withHeaders{RoundTripper: LimitLogins(s.transport(warn), service), firstUser: s.User, server: s, retries: s.retries}
 }
 
 func (s Server) transport(warn func(string)) *http.Transport {

@@ -29,7 +29,7 @@ func (conn *Connection) GivenFormat(ctx context.Context) ([]schemas.Format, erro
 	if f.Topic == "" {
 		f.Topic = "*"
 	}
-	if err := f.Verify(ctx); err != nil {
+	if err := schemas.Verify(ctx, f); err != nil {
 		return nil, Usage(err)
 	}
 	return []schemas.Format{f}, nil

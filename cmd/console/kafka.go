@@ -15,6 +15,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/cmd/cli"
 )
@@ -170,15 +171,15 @@ func (k *kafka) Tail(ctx context.Context, spec records.Spec) (*records.Tail, err
 		if rest, ok := strings.CutPrefix(f.Schema, "~/"); ok { // no shell has expanded it
 			f.Schema = filepath.Join(os.Getenv("HOME"), rest)
 		}
-		if err := f.Verify(ctx); err != nil {
+		if err := schemas.Verify(ctx, f); err != nil {
 			return nil, err
 		}
-		c.UseFormat(f)
+		recordio.Decoder(c).Use(f)
 		if err := rememberFormat(k.context, f); err != nil {
 			return nil, err
 		}
 	}
-	return c.Tail(spec)
+	return recordio.Tail(c, spec)
 }
 
 // rememberFormat stores a format in a context, if there is one with this name.

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/cmd/cli"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
@@ -119,7 +120,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		return err
 	}
 	a.PrintWarning(records.LocalTimeNote(f.at, time.Now()))
-	p, err := client.Producer(ctx, f.spec)
+	p, err := recordio.Producer(ctx, client, f.spec)
 	if err != nil {
 		return err
 	}
@@ -142,7 +143,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		if r.Headers = append(r.Headers, headers...); !at.IsZero() {
 			r.Time = at
 		}
-		if err := client.EncodeFor(ctx, f.spec.Topic, &r); err != nil {
+		if err := recordio.EncodeFor(ctx, client, f.spec.Topic, &r); err != nil {
 			return err
 		}
 		if err := restored.check(&r); err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/cmd/cli"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
@@ -136,7 +137,7 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 		topicWidth = usualTopicWidth
 	}
 	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
-		t, err := client.Tail(spec)
+		t, err := recordio.Tail(client, spec)
 		if err != nil {
 			return err
 		}

@@ -40,7 +40,7 @@ func (d *Decoder) encodePart(ctx context.Context, f Format, p part) error {
 		return l.write(ctx, p)
 	case p.as.JSON != nil:
 		return d.encode(ctx, p)
-	case f.isGlue() && p.kind == "value" && *p.data != nil:
+	case f.IsGlue() && p.kind == "value" && *p.data != nil:
 		return errors.New("a new value has no schema in Glue: edit a record of kdrill tail --output json, " +
 			"or send the bytes with --schema none")
 	}

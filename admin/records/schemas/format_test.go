@@ -47,7 +47,8 @@ func TestValuesWithoutRegistry(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := (Format{Topic: "*", Schema: filepath.Join(dir, "order.proto")}).Verify(t.Context()); !strings.Contains(fmt.Sprint(err), "choose one of shop.Other, shop.Order") {
+	ambiguous := Format{Topic: "*", Schema: filepath.Join(dir, "order.proto")}
+	if err := Verify(t.Context(), ambiguous); !strings.Contains(fmt.Sprint(err), "choose one of shop.Other, shop.Order") {
 		t.Errorf("one of two messages: %v", err)
 	}
 	d := decoderOf(t, "",

@@ -103,7 +103,7 @@ func TestMistakeInProtoFileIsNamedWithItsPlace(t *testing.T) {
 	for name, want := range map[string]string{
 		"stop.proto": "stop.proto:3:34", "trip.proto": "stop.proto:3:34", "twice.proto": "same tag", "future.proto": "edition",
 	} {
-		err := Format{Topic: "*", Schema: filepath.Join(dir, name)}.Verify(t.Context())
+		err := Verify(t.Context(), Format{Topic: "*", Schema: filepath.Join(dir, name)})
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", name, err, want)
 		}

@@ -37,7 +37,7 @@ type Registry struct {
 
 // newRegistry returns a registry without connecting to it. warn is called as in [security.Settings.TLSTo].
 func newRegistry(r security.Server, warn func(string)) (*Registry, error) {
-	urls, err := r.URLs("schema registry", "http://host:8081")
+	urls, err := r.RegistryURLs()
 	if err != nil {
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func newPlainDecoder(s *script.Subject) (*schemas.Decoder, error) {
 		return nil, err
 	}
 	d.Use(format, schemas.Format{Topic: anyProtobuf, Schema: schemas.ByNumbers})
-	return d, format.Verify(context.Background())
+	return d, schemas.Verify(context.Background(), format)
 }
 
 // readSchema returns the schema of the sample, nil if it has none.

@@ -1,0 +1,99 @@
+// Package recordio reads, writes and decodes records with the settings of a [kclient.Client]. All readers and writers of a client share
+// one decoder, so each schema is requested once.
+package recordio
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/admin/records"
+	"kdrill/admin/records/schemas"
+	"kdrill/admin/security"
+	"kdrill/internal/shell"
+)
+
+// Decoder returns the decoder for the cluster's records. The client closes it.
+func Decoder(c *kclient.Client) *schemas.Decoder {
+	return c.SharedDecoder(newDecoder).(*schemas.Decoder)
+}
+
+func newDecoder(cfg kclient.Config, registry security.Server) kclient.Decoder {
+	d, _ := schemas.New(registry) // it only fails for a URL that kclient.Open rejects
+	d.Warn = cfg.Warn
+	d.Use(cfg.Formats...)
+	return d
+}
+
+// Tail returns a reader of one topic.
+func Tail(c *kclient.Client, spec records.Spec) (*records.Tail, error) {
+	opts, err := kclient.ClientOptions(c.Config())
+	if err != nil {
+		return nil, err
+	}
+	secure, err := c.Config().Security()
+	if err != nil {
+		return nil, err
+	}
+	spec.Committed = spec.Committed || secure.Committed
+	spec.Decoder = Decoder(c)
+	return records.NewTail(spec, append(opts, kgo.SeedBrokers(c.Config().Bootstrap...))...), nil
+}
+
+// Producer returns a writer to one topic, which must exist. Without a topic, each record names its own.
+func Producer(ctx context.Context, c *kclient.Client, spec records.Produce) (*records.Producer, error) {
+	if err := c.Config().Allowed(); err != nil {
+		return nil, err
+	}
+	if spec.Topic != "" {
+		if err := checkTarget(ctx, c, spec); err != nil {
+			return nil, err
+		}
+		if err := c.MaySendForTopics(ctx, kmsg.Produce, spec.Topic); err != nil {
+			return nil, err
+		}
+	}
+	opts, err := kclient.ClientOptions(c.Config())
+	if err != nil {
+		return nil, err
+	}
+	spec.Configs = c
+	return records.NewProducer(spec, append(opts, kgo.SeedBrokers(c.Config().Bootstrap...))...)
+}
+
+// EncodeFor converts the JSON of a record to bytes, if it has a schema or if the topic has a format.
+func EncodeFor(ctx context.Context, c *kclient.Client, topic string, r *records.Record) error {
+	return Decoder(c).EncodeFor(ctx, cmp.Or(topic, r.Topic), r)
+}
+
+// checkTarget returns an error if the topic or partition to write to does not exist.
+func checkTarget(ctx context.Context, c *kclient.Client, spec records.Produce) error {
+	m, err := c.Metadata(ctx, spec.Topic)
+	if err != nil {
+		return err
+	}
+	for _, t := range m.Topics {
+		if t.ErrorCode == kerr.UnknownTopicOrPartition.Code {
+			return fmt.Errorf("there is no topic %s: create it with %s", spec.Topic, shell.Command("kdrill topic create", spec.Topic))
+		}
+		if int(spec.Partition) >= len(t.Partitions) && len(t.Partitions) > 0 {
+			return fmt.Errorf("topic %s has no partition %d, only 0 to %d", spec.Topic, spec.Partition, len(t.Partitions)-1)
+		}
+	}
+	return nil
+}
+
+// Registry returns the cluster's schema registry.
+func Registry(c *kclient.Client) (*schemas.Registry, error) {
+	if r := Decoder(c).Registry(); r != nil {
+		return r, nil
+	}
+	return nil, admin.UnsetError("no schema registry is known: " +
+		"name it with --registry URL, or with schema.registry.url in the file of --command-config")
+}
