@@ -34,7 +34,7 @@ var mayDial = map[string][]string{
 	},
 	"the program under test, and its temporary cluster": {"cluster/drill/check"},
 	"scenes are staged on local clusters only":          {"cluster/scene", "cmd/dev/scoreboard/scenes"},
-	"AWS is contacted directly":                         {"admin/records/schemas/glue_registry.go"},
+	"AWS is contacted directly":                         {"admin/security/awssdk"},
 	"only tests use it":                                 {"cmd/dev/compare", "cmd/dev/day", "cmd/testkit", "node/testkit", "testdata"},
 }
 

@@ -15,8 +15,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
-	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 )
@@ -54,7 +52,7 @@ func (m *iam) Authenticate(ctx context.Context, address string) (sasl.Session, [
 	if err != nil {
 		return nil, nil, err
 	}
-	region := cmp.Or(awsRegion(address), identity.config.Region)
+	region := cmp.Or(awsRegion(address), identity.profile.Region())
 	if region == "" {
 		return nil, nil, NoToken{
 			From: "the AWS signer", Err: errors.New("the broker's name has no region"),
@@ -74,7 +72,7 @@ func (m *iam) Authenticate(ctx context.Context, address string) (sasl.Session, [
 }
 
 // iamMessage returns the only message of AWS_MSK_IAM: the parameters of a signed URL as JSON, with names in lower case.
-func iamMessage(ctx context.Context, keys aws.Credentials, address, region string) ([]byte, error) {
+func iamMessage(ctx context.Context, keys AWSCredentials, address, region string) ([]byte, error) {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
@@ -115,11 +113,10 @@ func awsRegion(address string) string {
 }
 
 // presign returns the URL that permits a connection for 15 minutes. It sends no request.
-func presign(ctx context.Context, keys aws.Credentials, host, region string, now time.Time) (string, error) {
+func presign(ctx context.Context, keys AWSCredentials, host, region string, now time.Time) (string, error) {
 	request, err := http.NewRequest(http.MethodGet, "https://"+host+"/?Action=kafka-cluster%3AConnect&X-Amz-Expires=900", nil)
 	if err != nil {
 		return "", err
 	}
-	signed, _, err := v4.NewSigner().PresignHTTP(ctx, keys, request, fmt.Sprintf("%x", sha256.Sum256(nil)), "kafka-cluster", region, now)
-	return signed, err
+	return libraries.AWS.Presign(ctx, keys, request, fmt.Sprintf("%x", sha256.Sum256(nil)), "kafka-cluster", region, now)
 }

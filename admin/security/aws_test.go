@@ -14,8 +14,6 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"github.com/aws/aws-sdk-go-v2/aws"
 )
 
 // isolateAWS hides the credentials of the person who runs the test, and the metadata service.
@@ -68,7 +66,8 @@ func TestIAMSignsWithTheKeysOfAProfileOrRole(t *testing.T) {
 				t.Fatal(err)
 			}
 			at, _ := time.Parse("20060102T150405Z", sent["x-amz-date"])
-			want, err := presign(t.Context(), aws.Credentials{AccessKeyID: id, SecretAccessKey: "s3cret", SessionToken: sent["x-amz-security-token"]}, host, "eu-west-1", at)
+			signing := AWSCredentials{AccessKeyID: id, SecretAccessKey: "s3cret", SessionToken: sent["x-amz-security-token"]}
+			want, err := presign(t.Context(), signing, host, "eu-west-1", at)
 			if u, _ := url.Parse(want); err != nil || u.Query().Get("X-Amz-Signature") != sent["x-amz-signature"] {
 				t.Errorf("%s: sends %s, but AWS's signer returns %s, %v", options, first, want, err)
 			}

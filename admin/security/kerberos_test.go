@@ -12,8 +12,10 @@ import (
 
 	"github.com/jcmturner/gokrb5/v8/iana/errorcode"
 	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/iana/nametype"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 	"github.com/jcmturner/gokrb5/v8/messages"
+	"github.com/jcmturner/gokrb5/v8/types"
 )
 
 func TestKerberosNamesTheFileThatItCannotUse(t *testing.T) {
@@ -45,7 +47,7 @@ func TestKerberosNamesTheFileThatItCannotUse(t *testing.T) {
 // startKDC starts a KDC that answers every request with an error, and returns its address and its number of requests.
 func startKDC(t *testing.T, code int32) (string, *atomic.Int32) {
 	t.Helper()
-	refusal := messages.NewKRBError(ticketService("TEST"), "TEST", code, "")
+	refusal := messages.NewKRBError(types.NewPrincipalName(nametype.KRB_NT_SRV_INST, "krbtgt/TEST"), "TEST", code, "")
 	answer, err := refusal.Marshal()
 	if err != nil {
 		t.Fatal(err)

@@ -8,6 +8,8 @@
 // All clients of a process share one [Login] for a file, and one source for a token. A source gets its credentials once,
 // in a goroutine of its own. Every login passes a limit on failed attempts: after a refusal, nothing is sent again until
 // [Retry] is called or a file of the login changes.
+//
+// The logins for AWS and Kerberos need [Libraries], which the program supplies.
 package security
 
 import (

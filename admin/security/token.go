@@ -104,14 +104,14 @@ func (e tokenEndpoint) explain(err error) error {
 	}
 	details := strings.Trim(answer.ErrorCode+": "+answer.ErrorDescription, ": ")
 	err = fmt.Errorf("status %d%s", answer.Response.StatusCode, quote(details, e.secret))
-	if temporaryStatus(answer.Response.StatusCode) || answer.ErrorCode == "temporarily_unavailable" {
+	if TemporaryStatus(answer.Response.StatusCode) || answer.ErrorCode == "temporarily_unavailable" {
 		return err
 	}
 	return refusedError{err}
 }
 
-// temporaryStatus reports whether an HTTP status is no verdict on the request.
-func temporaryStatus(status int) bool {
+// TemporaryStatus reports whether an HTTP status is no verdict on the request.
+func TemporaryStatus(status int) bool {
 	return status >= http.StatusInternalServerError || status == http.StatusRequestTimeout || status == http.StatusTooManyRequests
 }
 

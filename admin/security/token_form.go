@@ -49,7 +49,7 @@ func mayWantBody(err error) bool {
 		return !noResponse
 	}
 	status := answer.Response.StatusCode
-	unavailable := temporaryStatus(status) && status != http.StatusInternalServerError // a missing field can cause status 500
+	unavailable := TemporaryStatus(status) && status != http.StatusInternalServerError // a missing field can cause status 500
 	if unavailable || slices.Contains(otherFaults, answer.ErrorCode) {
 		return false
 	}

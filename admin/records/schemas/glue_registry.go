@@ -14,8 +14,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/aws/aws-sdk-go-v2/aws"
-	v4 "github.com/aws/aws-sdk-go-v2/aws/signer/v4"
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"kdrill/admin/security"
@@ -24,10 +22,9 @@ import (
 // glueRegistry requests schemas from AWS Glue. It needs one operation, so it signs the request itself: AWS's client
 // for Glue has hundreds.
 type glueRegistry struct {
-	region string // empty for that of AWS's configuration
-
 	mu     sync.Mutex
-	config *aws.Config
+	region string // if empty, the first request takes it from AWS's configuration
+	client *security.AWSClient
 	known  map[string]*schema // by the id of the version
 	failed schema             // has an error that applies to all schemas
 }
@@ -111,7 +108,7 @@ func (g *glueRegistry) getVersion(ctx context.Context, id string) (found glueVer
 	}
 	ctx, stop := context.WithTimeout(ctx, patience)
 	defer stop()
-	response, err := g.config.HTTPClient.Do(request.WithContext(ctx))
+	response, err := g.client.Do(request.WithContext(ctx))
 	if err != nil {
 		return found, err
 	}
@@ -130,47 +127,31 @@ func (g *glueRegistry) getVersion(ctx context.Context, id string) (found glueVer
 }
 
 func (g *glueRegistry) signedRequest(ctx context.Context, body []byte) (*http.Request, error) {
-	if g.config == nil {
-		config, err := security.AWSConfig(ctx)
+	if g.client == nil {
+		client, err := security.NewAWSClient(ctx)
 		if err != nil {
 			return nil, err
 		}
-		config.Region = cmp.Or(g.region, config.Region)
-		if config.Region == "" {
+		g.region = cmp.Or(g.region, client.Region())
+		if g.region == "" {
 			return nil, errors.New("the region is not known: write --schema glue:REGION, or set AWS_REGION")
 		}
-		g.config = &config
+		g.client = client
 	}
-	keys, err := g.config.Credentials.Retrieve(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("no credentials: %w; log in as for the AWS CLI", err)
-	}
-	request, err := http.NewRequest(http.MethodPost, glueEndpoint(ctx, g.config), bytes.NewReader(body))
+	request, err := http.NewRequest(http.MethodPost, g.endpoint(ctx), bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/x-amz-json-1.1")
 	request.Header.Set("X-Amz-Target", "AWSGlue.GetSchemaVersion")
 	hash := fmt.Sprintf("%x", sha256.Sum256(body))
-	return request, v4.NewSigner().SignHTTP(ctx, keys, request, hash, "glue", g.config.Region, time.Now())
+	return request, g.client.Sign(ctx, request, hash, "glue", g.region)
 }
 
-// endpointSource is the environment or a profile. It may name the endpoint of one service, as AWS_ENDPOINT_URL_GLUE does.
-type endpointSource interface {
-	GetServiceBaseEndpoint(ctx context.Context, service string) (url string, found bool, err error)
-}
-
-func glueEndpoint(ctx context.Context, config *aws.Config) string {
-	for _, source := range config.ConfigSources {
-		if source, ok := source.(endpointSource); ok {
-			if url, found, _ := source.GetServiceBaseEndpoint(ctx, "Glue"); found {
-				return url
-			}
-		}
-	}
-	usual := "https://glue." + config.Region + ".amazonaws.com"
-	if strings.HasPrefix(config.Region, "cn-") {
+func (g *glueRegistry) endpoint(ctx context.Context) string {
+	usual := "https://glue." + g.region + ".amazonaws.com"
+	if strings.HasPrefix(g.region, "cn-") {
 		usual += ".cn"
 	}
-	return cmp.Or(aws.ToString(config.BaseEndpoint), usual)
+	return cmp.Or(g.client.Endpoint(ctx, "Glue"), usual)
 }

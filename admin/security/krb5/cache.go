@@ -1,6 +1,7 @@
-package security
+package krb5
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,22 +12,22 @@ import (
 
 // readCache reads the ticket cache with a name such as FILE:/tmp/krb5cc_1000. If the settings name a principal, the cache
 // must belong to it.
-func (m *gssapi) readCache(name, defaultRealm string) (*credentials.CCache, error) {
+func (l *login) readCache(name, defaultRealm string) (*credentials.CCache, error) {
 	paths, err := cacheFiles(name)
 	if err != nil {
 		return nil, err
 	}
-	wanted := m.principal
+	wanted := l.Principal
 	if wanted != "" && !strings.Contains(wanted, "@") && defaultRealm != "" {
 		wanted += "@" + defaultRealm
 	}
 	for _, path := range paths[1:] {
 		if cache, err := loadCache(path); err == nil && owner(cache) == wanted {
-			m.ticketFile.Store(&path)
+			l.ticketFile.Store(&path)
 			return cache, nil
 		}
 	}
-	m.ticketFile.Store(&paths[0])
+	l.ticketFile.Store(&paths[0])
 	cache, err := loadCache(paths[0])
 	if err != nil {
 		return nil, err
@@ -63,7 +64,7 @@ func cacheFiles(name string) ([]string, error) {
 func loadCache(path string) (*credentials.CCache, error) {
 	cache, err := credentials.LoadCCache(path)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the ticket cache %s: %w", path, reason(err))
+		return nil, fmt.Errorf("cannot read the ticket cache %s: %w", path, withoutPath(err))
 	}
 	cache.Path = path
 	return cache, nil
@@ -72,4 +73,11 @@ func loadCache(path string) (*credentials.CCache, error) {
 // owner returns the principal of a ticket cache, with its realm.
 func owner(cache *credentials.CCache) string {
 	return cache.DefaultPrincipal.PrincipalName.PrincipalNameString() + "@" + cache.DefaultPrincipal.Realm
+}
+
+func withoutPath(err error) error {
+	if e, ok := errors.AsType[*os.PathError](err); ok {
+		return e.Err
+	}
+	return err
 }
