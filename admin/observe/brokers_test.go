@@ -160,7 +160,8 @@ func (s *shift) answerEpochs() {
 			if s.hasNoEpochAPI {
 				end = -1
 			}
-			s.w.partitionHistory.epochEnds[q.partitionEpoch] = epochEnd{offset: end, leaderEpoch: l.epoch, askedAt: s.now}
+			q.leaderEpoch = l.epoch
+			s.w.partitionHistory.applyEpochEnds([]epochQuery{q}, map[admin.TopicPartition]int64{q.TopicPartition: end}, s.now)
 		}
 	}
 	s.w.checkLosses(s.now)
@@ -356,7 +357,9 @@ var brokerIncidents = map[string]struct {
 		s.elect(0, -1, 500, 1)
 	}, "!down:broker-1 it has left the cluster; 1 partition is offline"},
 	"replication is late": {
-		func(s *shift) { s.markLate(3, replicaLink{1, 2}, replicaLink{2, 1}, replicaLink{2, 3}) },
+		func(s *shift) {
+			s.markLate(3, replicaLink{leader: 1, follower: 2}, replicaLink{leader: 2, follower: 1}, replicaLink{leader: 2, follower: 3})
+		},
 		"slow:broker-2 replication is late, and writes with acks=all wait for it",
 	},
 	"a broker lacks processor time": {
@@ -425,7 +428,7 @@ var healthyBrokers = map[string]func(*shift){
 	},
 	"a far broker":         func(s *shift) { s.answerIn(3, 300, 320, 410) },
 	"a computer has slept": func(s *shift) { s.answerIn(3, 1, 1, 1, 1, 60_000) },
-	"one late follower":    func(s *shift) { s.markLate(2, replicaLink{1, 2}) },
+	"one late follower":    func(s *shift) { s.markLate(2, replicaLink{leader: 1, follower: 2}) },
 	"retention frees the disk": func(s *shift) {
 		s.fill(50, 30, func(minute int) float64 { return []float64{0.2, 0.2, 0.2, 0.2, -0.8}[minute%5] })
 	},
@@ -466,7 +469,7 @@ func TestOnlyDropsWithoutAnOrderAreFlapping(t *testing.T) {
 func TestASlowBrokerKeepsTheBlameWhenAnotherOneStops(t *testing.T) {
 	t.Parallel()
 	s := newShift()
-	s.markLate(3, replicaLink{1, 2}, replicaLink{2, 1}, replicaLink{2, 3}, replicaLink{3, 2})
+	s.markLate(3, replicaLink{leader: 1, follower: 2}, replicaLink{leader: 2, follower: 1}, replicaLink{leader: 2, follower: 3}, replicaLink{leader: 3, follower: 2})
 	s.silent = []int32{3}
 	s.wait(1)
 	if got := s.found(); !strings.Contains(got, "slow:broker-2") || strings.Contains(got, "slow:broker-1") {
@@ -552,7 +555,8 @@ func TestTheTimelineNamesALossAndTheChangeBeforeIt(t *testing.T) {
 
 func TestChangesOfBrokerConfigsContainNoSecrets(t *testing.T) {
 	t.Parallel()
-	h := newConfigHistory()
+	w := newWorld(kclient.Config{})
+	h := &w.configHistory
 	for round, value := range []string{"first", "hunter2"} {
 		var configs []kmsg.DescribeConfigsResponseResourceConfig
 		add := func(name, value string, sensitive bool) {
@@ -565,16 +569,18 @@ func TestChangesOfBrokerConfigsContainNoSecrets(t *testing.T) {
 		add("plugin.url", "https://"+value+".example/path", false)
 		add("num.io.threads", fmt.Sprint(8-7*round), false)
 		resp := &kmsg.DescribeConfigsResponse{Resources: []kmsg.DescribeConfigsResponseResource{{Configs: configs}}}
-		h.applyBroker(2, false, resp, time.Unix(int64(round), 0))
+		w.applyBrokerConfigs(2, false, resp, time.Unix(int64(round), 0))
 	}
 	var got []string
-	for _, c := range h.changes {
+	var s admin.Snapshot
+	h.addTo(&s)
+	for _, c := range s.ConfigChanges {
 		before, after := c.Words()
 		got = append(got, fmt.Sprintf("%s %s: %s, %s", c.Name, c.Config, before, after))
 	}
 	want := []string{"broker-2 num.io.threads: 8, 1", "broker-2 plugin.url: a value, a new value"}
 	if !slices.Equal(got, want) || strings.Contains(fmt.Sprint(h), "hunter2") {
-		t.Errorf("%q from %v", got, h.sets)
+		t.Errorf("%q from %v", got, s.ConfigSets)
 	}
 }
 

@@ -22,6 +22,8 @@ import (
 // configHistory has the configs of topics and brokers, and their changes. Kafka keeps neither earlier values nor the time
 // of a change, so only two readings show one.
 type configHistory struct {
+	cluster *clusterState
+
 	sets    map[admin.ConfigOwner]admin.ConfigSet
 	listed  []admin.ConfigSet               // of the last snapshot; nil after a change
 	askedAt map[admin.ConfigOwner]time.Time // also of those that were refused
@@ -40,13 +42,16 @@ const (
 	brokersInTurn    = 3
 	topicsInOneLook  = 500
 	brokersInOneLook = 12
+)
 
+// The limits of the list of changes.
+const (
 	mostConfigChanges = 200
 	configChangesKept = 24 * time.Hour
 )
 
-func newConfigHistory() configHistory {
-	return configHistory{sets: map[admin.ConfigOwner]admin.ConfigSet{}, askedAt: map[admin.ConfigOwner]time.Time{}}
+func newConfigHistory(cluster *clusterState) configHistory {
+	return configHistory{cluster: cluster, sets: map[admin.ConfigOwner]admin.ConfigSet{}, askedAt: map[admin.ConfigOwner]time.Time{}}
 }
 
 func topicOwner(name string) admin.ConfigOwner { return admin.ConfigOwner{Name: name, IsTopic: true} }
@@ -96,16 +101,15 @@ func (h *configHistory) apply(set admin.ConfigSet) {
 	h.changes = withoutFunc(h.changes, func(c admin.ConfigChange) bool { return set.ReadAt.Sub(c.At) > configChangesKept })
 }
 
-// resumeConfigs compares the configs with those of a recorded moment of any age.
-func (w *world) resumeConfigs(r *admin.Snapshot) {
-	h := &w.configHistory
+// resume compares the configs with those of a recorded moment of any age.
+func (h *configHistory) resume(r *admin.Snapshot) {
 	own := h.sets
 	isGone := func(owner admin.ConfigOwner) bool {
 		if !owner.IsTopic {
 			return false
 		}
 		recorded, found := r.Topic(owner.Name)
-		return !found || w.topics[owner.Name] == nil || w.topics[owner.Name].ID != recorded.ID
+		return !found || h.cluster.topics[owner.Name] == nil || h.cluster.topics[owner.Name].ID != recorded.ID
 	}
 	h.sets = map[admin.ConfigOwner]admin.ConfigSet{}
 	h.listed = nil
@@ -133,10 +137,8 @@ type configTurn struct {
 	shared int32
 }
 
-// nextConfigs returns the owners that were not read since a time, the oldest first. The subjects of findings go before them.
-func (w *world) nextConfigs(since time.Time, mostTopics, mostBrokers int) configTurn {
-	h := &w.configHistory
-	suspects := w.topicsOfFindings()
+// nextTurn returns the owners that were not read since a time, the oldest first. The topics in suspects go before them.
+func (h *configHistory) nextTurn(since time.Time, suspects map[string]bool, mostTopics, mostBrokers int) configTurn {
 	rank := func(topic string) time.Time {
 		if suspects[topic] {
 			return time.Time{}
@@ -144,13 +146,13 @@ func (w *world) nextConfigs(since time.Time, mostTopics, mostBrokers int) config
 		return h.lastAsked(topicOwner(topic))
 	}
 	turn := configTurn{shared: -1}
-	for name := range w.topics {
+	for name := range h.cluster.topics {
 		if h.lastAsked(topicOwner(name)).Before(since) {
 			turn.topics = append(turn.topics, name)
 		}
 	}
-	for _, id := range slices.Backward(slices.Sorted(maps.Keys(w.brokers))) {
-		if !w.mayAnswer(id) {
+	for _, id := range slices.Backward(slices.Sorted(maps.Keys(h.cluster.brokers))) {
+		if !h.cluster.mayAnswer(id) {
 			continue
 		}
 		turn.shared = id
@@ -195,23 +197,23 @@ func (o *observation) askConfigSets(ctx context.Context, now time.Time) {
 		}
 		since = time.Time{}.Add(1)
 	}
-	turn := o.world.nextConfigs(since, topicsInTurn, brokersInTurn)
+	turn := o.world.configHistory.nextTurn(since, o.world.topicsOfFindings(), topicsInTurn, brokersInTurn)
 	if len(turn.topics)+len(turn.brokers) > 0 {
-		o.start(ctx, askConfigSets, func(ctx context.Context, post func(func(*world))) { turn.read(ctx, o.client, post) })
+		o.start(ctx, askConfigSets, func(ctx context.Context, post func(func(*world))) { readConfigTurn(ctx, o.client, turn, post) })
 	}
 }
 
 // readConfigSets is [observation.askConfigSets] for a single reading.
 func (l *look) readConfigSets(ctx context.Context, c *kclient.Client) {
-	turn := l.world.nextConfigs(time.Now(), topicsInOneLook, brokersInOneLook)
-	l.ask(func() { configTurn{topics: turn.topics}.read(ctx, c, l.post) })
+	turn := l.world.configHistory.nextTurn(time.Now(), l.world.topicsOfFindings(), topicsInOneLook, brokersInOneLook)
+	l.ask(func() { readConfigTurn(ctx, c, configTurn{topics: turn.topics}, l.post) })
 	for _, id := range turn.brokers {
-		l.ask(func() { configTurn{brokers: []int32{id}, shared: turn.shared}.read(ctx, c, l.post) })
+		l.ask(func() { readConfigTurn(ctx, c, configTurn{brokers: []int32{id}, shared: turn.shared}, l.post) })
 	}
 	l.waiting.Wait()
 }
 
-func (t configTurn) read(ctx context.Context, c *kclient.Client, post func(func(*world))) {
+func readConfigTurn(ctx context.Context, c *kclient.Client, t configTurn, post func(func(*world))) {
 	if len(t.topics) > 0 {
 		resp, err := c.DescribeConfigs(ctx, t.topics)
 		at := time.Now()
@@ -227,8 +229,8 @@ func (t configTurn) read(ctx context.Context, c *kclient.Client, post func(func(
 		at := time.Now()
 		post(func(w *world) {
 			w.configHistory.askedAt[brokerOwner(id)] = at
-			if w.configHistory.accept(err) {
-				w.configHistory.applyBroker(id, id == t.shared, resp.(*kmsg.DescribeConfigsResponse), at)
+			if w.acceptConfigs(err) {
+				w.applyBrokerConfigs(id, id == t.shared, resp.(*kmsg.DescribeConfigsResponse), at)
 			}
 		})
 	}
@@ -244,32 +246,32 @@ func brokerConfigsRequest(id int32) *kmsg.DescribeConfigsRequest {
 	return req
 }
 
-// accept reports whether there is no error, and records a refusal.
-func (h *configHistory) accept(err error) bool {
+// acceptConfigs reports whether there is no error, and records a refusal.
+func (w *world) acceptConfigs(err error) bool {
 	if kclient.Refused(err) || kclient.Withheld(err) {
-		h.refusal = kclient.Plain(err)
+		w.configHistory.refusal = kclient.Plain(err)
 	}
 	return err == nil
 }
 
-// acceptResource is accept for one part of a response. A deleted topic is no refusal.
-func (h *configHistory) acceptResource(r *kmsg.DescribeConfigsResponseResource, topic string) bool {
+// acceptConfigResource is acceptConfigs for one part of a response. A deleted topic is no refusal.
+func (w *world) acceptConfigResource(r *kmsg.DescribeConfigsResponseResource, topic string) bool {
 	if r.ErrorCode == kerr.UnknownTopicOrPartition.Code {
 		return false
 	}
 	err := kclient.Permission(kclient.ProtocolError(r.ErrorCode, r.ErrorMessage), int16(kmsg.DescribeConfigs), topic)
-	return h.accept(err) && len(r.Configs) > 0
+	return w.acceptConfigs(err) && len(r.Configs) > 0
 }
 
 func (w *world) applyTopicConfigs(resp *kmsg.DescribeConfigsResponse, err error, at time.Time) {
 	h := &w.configHistory
 	h.refusal = ""
-	if !h.accept(err) {
+	if !w.acceptConfigs(err) {
 		return
 	}
 	for i := range resp.Resources {
 		r := &resp.Resources[i]
-		if t := w.topics[r.ResourceName]; t != nil && h.acceptResource(r, t.Name) {
+		if t := w.topics[r.ResourceName]; t != nil && w.acceptConfigResource(r, t.Name) {
 			w.noteConfigsAnswered(at)
 			values := valuesFrom(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
 			h.apply(admin.ConfigSet{ConfigOwner: topicOwner(t.Name), TopicID: t.ID, Values: values, ReadAt: at})
@@ -277,14 +279,14 @@ func (w *world) applyTopicConfigs(resp *kmsg.DescribeConfigsResponse, err error,
 	}
 }
 
-func (h *configHistory) applyBroker(id int32, withShared bool, resp *kmsg.DescribeConfigsResponse, at time.Time) {
-	if len(resp.Resources) != 1 || !h.acceptResource(&resp.Resources[0], "") {
+func (w *world) applyBrokerConfigs(id int32, withShared bool, resp *kmsg.DescribeConfigsResponse, at time.Time) {
+	if len(resp.Resources) != 1 || !w.acceptConfigResource(&resp.Resources[0], "") {
 		return
 	}
 	own, shared := BrokerConfigSets(id, resp.Resources[0].Configs, at)
-	h.apply(own)
+	w.configHistory.apply(own)
 	if withShared {
-		h.apply(shared)
+		w.configHistory.apply(shared)
 	}
 }
 

@@ -16,11 +16,11 @@ import (
 )
 
 // minISRUnknown returns the topics whose min.insync.replicas is unknown.
-func (c *clusterState) minISRUnknown() (names []string) {
-	if c.listed != nil && c.sum.Vague == 0 { // the totals are up to date and count none
+func (w *world) minISRUnknown() (names []string) {
+	if w.listed != nil && w.sum.Vague == 0 { // the totals are up to date and count none
 		return nil
 	}
-	for name, t := range c.topics {
+	for name, t := range w.topics {
 		if t.MinISR == 0 && t.Storage.Replication == admin.ByISR {
 			names = append(names, name)
 		}
@@ -30,11 +30,11 @@ func (c *clusterState) minISRUnknown() (names []string) {
 }
 
 // firstTopic returns a list with at most one name.
-func (c *clusterState) firstTopic() []string {
-	if len(c.topics) == 0 {
+func (w *world) firstTopic() []string {
+	if len(w.topics) == 0 {
 		return nil
 	}
-	return []string{slices.Min(slices.Collect(maps.Keys(c.topics)))}
+	return []string{slices.Min(slices.Collect(maps.Keys(w.topics)))}
 }
 
 // configsAtOnce limits the topics per request. With ZooKeeper, the client divides them further.

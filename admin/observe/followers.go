@@ -46,10 +46,10 @@ type replicaLink struct{ leader, follower int32 }
 type logEnds map[int32]map[admin.TopicPartition]int64
 
 // replicasToCompare returns some partitions of each leader that may get records. It prefers those that are known to.
-func (c *clusterState) replicasToCompare() []replicaSet {
+func (w *world) replicasToCompare() []replicaSet {
 	busy := map[int32][]replicaSet{}
 	unknown := map[int32][]replicaSet{}
-	for _, t := range c.topics {
+	for _, t := range w.topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			if len(p.ISR) < 2 || p.Opaque() || p.PerSecond == 0 || p.End <= 0 {
@@ -66,12 +66,12 @@ func (c *clusterState) replicasToCompare() []replicaSet {
 		}
 	}
 	var all []replicaSet
-	for id := range c.brokers {
+	for id := range w.brokers {
 		led := append(busy[id], unknown[id]...)
 		all = append(all, led[:min(len(led), comparedByLeader)]...)
 	}
 	return slices.DeleteFunc(all, func(set replicaSet) bool {
-		return slices.ContainsFunc(set.isr, func(id int32) bool { return !c.answers(id) })
+		return slices.ContainsFunc(set.isr, func(id int32) bool { return !w.answers(id) })
 	})
 }
 
@@ -150,7 +150,7 @@ func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []re
 			}
 			compared++
 			if end < ofLeaders[set.leader][set.TopicPartition] {
-				found[replicaLink{set.leader, id}] = true
+				found[replicaLink{leader: set.leader, follower: id}] = true
 			}
 		}
 	}

@@ -200,24 +200,7 @@ func hasOldRecords(g *admin.Group, p *admin.GroupLag) bool {
 
 // compareClocks reads the timestamps of records that have just arrived in some partitions.
 func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions map[admin.TopicPartition]bool) {
-	w := l.world
-	due := map[int32][]search{}
-	for at := range partitions {
-		p := w.partition(at)
-		times := w.backlog.find(at)
-		if p == nil || times == nil || len(times.spans) == 0 || w.backlog.forbidden || !w.backlog.refused[at.Topic].IsZero() {
-			continue
-		}
-		first := times.base
-		if n := len(times.spans); n > 1 {
-			first = times.spans[n-2].end
-		}
-		if times.shift() == 0 && w.answers(p.Leader) {
-			position := admin.Position{TopicPartition: at, Offset: first}
-			s := search{Position: position, topicID: w.topics[at.Topic].ID, from: first, bytes: 8 * probeBytes}
-			due[p.Leader] = append(due[p.Leader], s)
-		}
-	}
+	due := l.world.backlog.clockSearches(partitions)
 	var asking background.Group
 	for leader, searches := range due {
 		asking.Go(func() {

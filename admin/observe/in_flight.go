@@ -138,19 +138,19 @@ func parseInFlight(from io.Reader) (inFlight, error) {
 	all := inFlight{}
 	for _, family := range families {
 		for _, metric := range family.Metric {
-			all.take(metric)
+			addInFlight(all, metric)
 		}
 	}
 	return all, nil
 }
 
-func (f inFlight) take(metric *dto.Metric) {
+func addInFlight(f inFlight, metric *dto.Metric) {
 	labels := map[string]string{}
 	for _, l := range metric.Label {
 		labels[l.GetName()] = l.GetValue()
 	}
 	partition, err := strconv.ParseInt(labels["partition"], 10, 32)
 	if group, topic := labels["group"], labels["topic"]; err == nil && group != "" && topic != "" {
-		f[shared{group, admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
+		f[shared{group: group, TopicPartition: admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 func TestRecordsInFlightAreReadOffMetrics(t *testing.T) {
 	orders := func(partition int32) shared {
-		return shared{"workers", admin.TopicPartition{Topic: "orders", Partition: partition}}
+		return shared{group: "workers", TopicPartition: admin.TopicPartition{Topic: "orders", Partition: partition}}
 	}
 	for text, want := range map[string]int64{
 		// as the exporter names it by itself

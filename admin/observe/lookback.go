@@ -88,7 +88,7 @@ func (p *lookbackPlan) run(ctx context.Context, c *kclient.Client, post func(fun
 		past := found.Group(g)
 		var replayed *knownGroup
 		replayed, past.Lags = replayLog(s, g, found, c.ResetTimes(g.ID))
-		post(func(w *world) { w.applyGroupPast(g.ID, past, replayed, found) })
+		post(func(w *world) { w.groupHistory.applyPast(g.ID, past, replayed, found) })
 		for rows := range g.ByTopic {
 			topics = append(topics, rows[0].Topic)
 		}
@@ -115,13 +115,13 @@ func contradictsPresent(g *admin.Group, log *lookback.Log) bool {
 	return hasCommitted && n > 0 && g.At.Sub(log.Entries[n-1].At) > admin.StuckAfter
 }
 
-// applyGroupPast adds the past to the history of a group. replayed may be nil.
-func (w *world) applyGroupPast(id string, past *admin.GroupPast, replayed *knownGroup, found *lookback.Result) {
-	g := w.groups[id]
+// applyPast adds the past to the history of a group. replayed may be nil.
+func (h *groupHistory) applyPast(id string, past *admin.GroupPast, replayed *knownGroup, found *lookback.Result) {
+	g := h.cluster.groups[id]
 	if g == nil || g.Error != "" || len(g.commits) != len(g.Partitions) {
 		return
 	}
-	if replayed != nil && w.knowsLessThan(g, replayed, past) {
+	if replayed != nil && h.knowsLessThan(g, replayed, past) {
 		g.adopt(replayed, past)
 	}
 	g.History.Past = past
@@ -129,20 +129,20 @@ func (w *world) applyGroupPast(id string, past *admin.GroupPast, replayed *known
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
 		if written := found.Writes[row.At()].TimeOf(row.Committed); row.Next.State == admin.NextHidden && !written.IsZero() {
-			w.backlog.samples[sampled{id, row.At()}] = sample{offset: row.Committed, dated: written, at: past.At}
+			h.backlog.samples[sampled{id, row.At()}] = sample{offset: row.Committed, dated: written, at: past.At}
 		}
 	}
 }
 
 // knowsLessThan reports whether the own history of a group is shorter than its log, or has missed commits or members.
-func (w *world) knowsLessThan(g, replayed *knownGroup, past *admin.GroupPast) bool {
+func (h *groupHistory) knowsLessThan(g, replayed *knownGroup, past *admin.GroupPast) bool {
 	isLong := past.At.Sub(past.CommitsFrom) >= admin.RebalancesKept
-	if w.observed.IsZero() {
+	if h.cluster.observed.IsZero() {
 		return !g.resumed || isLong
 	}
 	isSparse := slices.ContainsFunc(g.commits, func(l *commitHistory) bool { return l.waits.Slack > 0 })
 	lacksMembers := len(replayed.History.Joins) > len(g.History.Joins)
-	isShorter := past.CommitsFrom.Before(w.observed) && g.History.Past == nil
+	isShorter := past.CommitsFrom.Before(h.cluster.observed) && g.History.Past == nil
 	return isShorter || isLong && (isSparse || lacksMembers)
 }
 

@@ -102,7 +102,7 @@ func (s lastScrape) result() (inFlight, error) {
 	}
 	found := inFlight{}
 	for _, r := range s.InFlight {
-		found[shared{r.Group, admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
+		found[shared{group: r.Group, TopicPartition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
 	}
 	return found, nil
 }

@@ -78,7 +78,7 @@ func (by wantedBy) add(t *admin.Topic, list func(*wanted) *asked, unread bool) {
 		}
 		to := list(by.of(p.Leader))
 		if n := len(*to); n == 0 || (*to)[n-1].topic != t.Name {
-			*to = append(*to, askedTopic{t.Name, make([]int32, 0, len(t.Partitions)-i)})
+			*to = append(*to, askedTopic{topic: t.Name, partitions: make([]int32, 0, len(t.Partitions)-i)})
 		}
 		last := &(*to)[len(*to)-1]
 		last.partitions = append(last.partitions, p.ID)
@@ -192,10 +192,10 @@ func (t *turn) take(topics []*admin.Topic, without map[string]bool, by wantedBy)
 }
 
 // startsEvery returns the interval for reading log start offsets. It is shorter while one of them is unknown.
-func (c *clusterState) startsEvery(list asked) time.Duration {
+func (w *world) startsEvery(list asked) time.Duration {
 	lacksStart := func(p admin.Partition) bool { return p.Leader >= 0 && p.Start < 0 }
 	for _, one := range list {
-		if t := c.topics[one.topic]; t != nil && slices.ContainsFunc(t.Partitions, lacksStart) {
+		if t := w.topics[one.topic]; t != nil && slices.ContainsFunc(t.Partitions, lacksStart) {
 			return unknownEvery
 		}
 	}
@@ -203,9 +203,9 @@ func (c *clusterState) startsEvery(list asked) time.Duration {
 }
 
 // logDirsEvery returns the interval for reading all sizes. Each broker returns the sizes of its own replicas.
-func (c *clusterState) logDirsEvery() time.Duration {
+func (w *world) logDirsEvery() time.Duration {
 	const perSecond = 500
-	return max(logDirsEvery, time.Duration(c.sum.Partitions/perSecond)*time.Second)
+	return max(logDirsEvery, time.Duration(w.sum.Partitions/perSecond)*time.Second)
 }
 
 // with returns the list with another partition.

@@ -126,7 +126,7 @@ func TestPartitionsThatWereNeverReadComeFirst(t *testing.T) {
 }
 
 func TestALongListIsAskedInPieces(t *testing.T) {
-	list := asked{{"a", make([]int32, 3)}, {"b", make([]int32, 3)}, {"c", make([]int32, 1)}}
+	list := asked{{topic: "a", partitions: make([]int32, 3)}, {topic: "b", partitions: make([]int32, 3)}, {topic: "c", partitions: make([]int32, 1)}}
 	pieces := list.pieces(5)
 	if len(pieces) != 2 || len(pieces[0]) != 2 || len(pieces[1]) != 1 {
 		t.Errorf("%v", pieces)

@@ -105,12 +105,7 @@ var ageLimits = [...]time.Duration{secondsOld: admin.TrendOver, minutesOld: time
 func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
 	var asking background.Group
 	for leader, open := range l.openSearches() {
-		l.post(func(w *world) {
-			open = slices.DeleteFunc(open, func(s search) bool {
-				known := w.backlog.probes[s.Position]
-				return s.isRemote || known.state == admin.NextFound || known.age != ageUnknown
-			})
-		})
+		l.post(func(w *world) { open = w.backlog.unclassified(open) })
 		if len(open) < leastFetches {
 			continue
 		}
@@ -169,4 +164,12 @@ func (h *backlogHistory) applyAgeClass(searches []search, class ageClass, firsts
 		}
 	}
 	return older
+}
+
+// unclassified filters searches in place, and returns those that need an age class.
+func (h *backlogHistory) unclassified(searches []search) []search {
+	return slices.DeleteFunc(searches, func(s search) bool {
+		known := h.probes[s.Position]
+		return s.isRemote || known.state == admin.NextFound || known.age != ageUnknown
+	})
 }

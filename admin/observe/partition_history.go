@@ -127,11 +127,11 @@ func isTransition(before, after *admin.Partition) bool {
 }
 
 // timeOfChange returns when the present state of a partition was observed. A znode is newer than the last metadata.
-func (c *clusterState) timeOfChange(p *admin.Partition) time.Time {
-	if p.ChangedAt.After(c.topicsAt) {
+func (w *world) timeOfChange(p *admin.Partition) time.Time {
+	if p.ChangedAt.After(w.topicsAt) {
 		return p.ChangedAt
 	}
-	return c.topicsAt
+	return w.topicsAt
 }
 
 // noteTransition adds a change of a partition's leader or ISR to the histories.

@@ -150,3 +150,25 @@ func (h *backlogHistory) applyNewest(at admin.TopicPartition, offset int64, stam
 	times.newest = stamp
 	times.newestOffset = offset
 }
+
+// clockSearches returns the searches for records that have just arrived in some partitions, by leader.
+func (h *backlogHistory) clockSearches(partitions map[admin.TopicPartition]bool) map[int32][]search {
+	due := map[int32][]search{}
+	for at := range partitions {
+		p := h.cluster.partition(at)
+		times := h.find(at)
+		if p == nil || times == nil || len(times.spans) == 0 || h.forbidden || !h.refused[at.Topic].IsZero() {
+			continue
+		}
+		first := times.base
+		if n := len(times.spans); n > 1 {
+			first = times.spans[n-2].end
+		}
+		if times.shift() == 0 && h.cluster.answers(p.Leader) {
+			position := admin.Position{TopicPartition: at, Offset: first}
+			s := search{Position: position, topicID: h.cluster.topics[at.Topic].ID, from: first, bytes: 8 * probeBytes}
+			due[p.Leader] = append(due[p.Leader], s)
+		}
+	}
+	return due
+}

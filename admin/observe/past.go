@@ -63,7 +63,7 @@ func (w *world) resume(now time.Time) {
 	w.resumeEnsemble(r, now)
 	w.brokerHistory.resume(r, now)
 	w.partitionHistory.resume(r, now)
-	w.resumeConfigs(r)
+	w.configHistory.resume(r)
 	w.groupHistory.resume(r)
 	w.transactions.resume(r)
 	w.judgement = r.Judgement

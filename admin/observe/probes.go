@@ -38,13 +38,14 @@ type probe struct {
 // The limits of probes.
 const (
 	probeBytes     = 4 << 10
-	mostProbeBytes = 512 << 10 // in one request; a broker sends the first batch even if it is larger
-	probesEvery    = 3 * time.Second
+	mostProbeBytes = 512 << 10        // in one request; a broker sends the first batch even if it is larger
 	probeAfter     = 10 * time.Second // without a commit
 	sampleEvery    = 15 * time.Second // for a group that moves through old records
 	sampleKept     = time.Minute
 	refusalKept    = 10 * time.Minute // each refusal may cause a line in the broker's log
 )
+
+const probesEvery = 3 * time.Second
 
 // next returns the result for a partition that ends at end. p may be nil.
 func (p *probe) next(end int64) admin.Next {
@@ -226,6 +227,9 @@ func affordable(all []search, bytes int32) (some []search) {
 	return some
 }
 
+// remoteWaitMillis is the time that a broker gets for a remote read. It sends local records at once.
+const remoteWaitMillis = 500
+
 // fetchHeads requests the first batches of each search from a leader, and calls found for each answer.
 func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches []search, committed bool, found func(search, *kmsg.FetchResponseTopicPartition)) {
 	req := kmsg.NewPtrFetchRequest()
@@ -332,7 +336,7 @@ func probeOf(s search, sent *kmsg.FetchResponseTopicPartition, sizer *records.Si
 	switch p.offset, p.dated, batch = firstRecord(sent, s.from); {
 	case batch != nil:
 		p.state = admin.NextFound
-		p.measure(batch, s, sizer)
+		measureRecord(&p, batch, s, sizer)
 	case p.offset >= sent.HighWatermark:
 		p.state = admin.NextNone
 	case sent.LastStableOffset >= 0 && p.offset >= sent.LastStableOffset:
@@ -343,8 +347,8 @@ func probeOf(s search, sent *kmsg.FetchResponseTopicPartition, sizer *records.Si
 	return p
 }
 
-// measure adds the size of the record. If its batch is incomplete, it prepares one more search.
-func (p *probe) measure(batch []byte, s search, sizer *records.Sizer) {
+// measureRecord adds the size of the record. If its batch is incomplete, it prepares one more search.
+func measureRecord(p *probe, batch []byte, s search, sizer *records.Sizer) {
 	switch size := batchSize(batch); {
 	case batch[formatAt] < 2: // messages before Kafka 0.11
 	case size <= int64(len(batch)):

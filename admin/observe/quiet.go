@@ -205,9 +205,9 @@ func (o *observation) checkWitnesses(broker int32) step {
 }
 
 // busiestTopics returns a few topics, and never nil. A follower that falls behind leaves the ISR only where records are written.
-func (c *clusterState) busiestTopics() []string {
+func (w *world) busiestTopics() []string {
 	const mostTopics, mostPartitions = 20, 200
-	topics := slices.Clone(c.listed)
+	topics := slices.Clone(w.listed)
 	slices.SortStableFunc(topics, func(a, b *admin.Topic) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
 	names := []string{}
 	partitions := 0
@@ -221,16 +221,16 @@ func (c *clusterState) busiestTopics() []string {
 }
 
 // differsFrom reports whether metadata has other brokers, leaders or replicas than the known ones.
-func (c *clusterState) differsFrom(resp *kmsg.MetadataResponse) bool {
+func (w *world) differsFrom(resp *kmsg.MetadataResponse) bool {
 	for _, t := range resp.Topics {
 		for i := range t.Partitions {
-			known := c.partition(admin.TopicPartition{Topic: orEmpty(t.Topic), Partition: t.Partitions[i].Partition})
+			known := w.partition(admin.TopicPartition{Topic: orEmpty(t.Topic), Partition: t.Partitions[i].Partition})
 			if known != nil && !repeats(known, &t.Partitions[i]) {
 				return true
 			}
 		}
 	}
-	return !slices.Equal(members(resp), c.registeredIDs())
+	return !slices.Equal(members(resp), w.registeredIDs())
 }
 
 // hasFailure reports whether a broker does not answer.

@@ -10,12 +10,8 @@ import (
 // A fetch or a search by time in a tiered topic may read an object store, which is slow and billed. Its old records do not change,
 // so each fact about them is read once.
 
-const (
-	// remoteRetryAfter is the pause after probes that got nothing. The broker may have read the object store all the same.
-	remoteRetryAfter = 5 * time.Minute
-	// remoteWaitMillis is the time that a broker gets for a remote read. It sends local records at once.
-	remoteWaitMillis = 500
-)
+// remoteRetryAfter is the pause after probes that got nothing. The broker may have read the object store all the same.
+const remoteRetryAfter = 5 * time.Minute
 
 // postponeFruitless delays the remote searches of a request if none has advanced. A broker may serve only one of them at a time.
 func (h *backlogHistory) postponeFruitless(searches []search, results map[admin.Position]probe, now time.Time) {

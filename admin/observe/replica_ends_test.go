@@ -20,7 +20,7 @@ func TestOnlyAnsweringBrokersAreAskedForTheShownReplicas(t *testing.T) {
 	}
 	w.broker(2).Error = "does not answer"
 	got := w.reachableReplicas([]admin.TopicPartition{{Topic: "bills", Partition: 1}, {Topic: "deleted"}})
-	if want := (map[int32]asked{1: {{"bills", []int32{1}}}}); !reflect.DeepEqual(got, want) {
+	if want := (map[int32]asked{1: {{topic: "bills", partitions: []int32{1}}}}); !reflect.DeepEqual(got, want) {
 		t.Errorf("asked %v, want %v", got, want)
 	}
 }

@@ -283,11 +283,11 @@ func (w *world) applyOffset(topic string, partition int32, which, offset int64, 
 // reread records when the end of a partition was read, and returns the time since the previous reading. The time is
 // stored outside the partition, because a changed partition would be copied for the next snapshot even though nothing
 // was written.
-func (c *clusterState) reread(topic string, partition int, at time.Time) time.Duration {
-	times := c.endsAt[topic]
+func (w *world) reread(topic string, partition int, at time.Time) time.Duration {
+	times := w.endsAt[topic]
 	if missing := partition + 1 - len(times); missing > 0 {
 		times = append(times, make([]time.Time, missing)...)
-		c.endsAt[topic] = times
+		w.endsAt[topic] = times
 	}
 	before := times[partition]
 	times[partition] = at

@@ -93,22 +93,22 @@ func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
 		q.addHeldGroups(ctx, owners)
 	}
 	if ctx.Err() == nil {
-		post(func(w *world) { w.applyOwners(q.offsets, owners) })
+		post(func(w *world) { w.transactions.applyOwners(q.offsets, owners) })
 	}
 }
 
 // applyOwners processes the owners of the transactions at some offsets. Those without an entry have ended.
-func (w *world) applyOwners(offsets map[admin.TopicPartition]int64, owners map[admin.TopicPartition]admin.TransactionOwner) {
+func (h *transactionHistory) applyOwners(offsets map[admin.TopicPartition]int64, owners map[admin.TopicPartition]admin.TransactionOwner) {
 	for at, offset := range offsets {
-		t, ok := w.transactions.open[at]
+		t, ok := h.open[at]
 		owner, stillOpen := owners[at]
 		switch {
 		case !ok || t.Offset != offset:
 		case stillOpen:
 			t.Owner = continueOwner(t.Owner, owner)
-			w.transactions.open[at] = t
+			h.open[at] = t
 		default:
-			delete(w.transactions.open, at)
+			delete(h.open, at)
 		}
 	}
 }

@@ -24,12 +24,11 @@ import (
 // askEpochs is the name of this query in observation.busy and due.
 const askEpochs = "epochs"
 
-const (
-	// commitsEvery is the interval for comparing all commits with the logs.
-	commitsEvery = 5 * time.Second
-	// lowerEndLasts is how long an end must stay lower to prove a loss without epochs.
-	lowerEndLasts = 30 * time.Second
-)
+// commitsEvery is the interval for comparing all commits with the logs.
+const commitsEvery = 5 * time.Second
+
+// lowerEndLasts is how long an end must stay lower to prove a loss without epochs.
+const lowerEndLasts = 30 * time.Second
 
 // epochEnd is a leader's response about one epoch.
 type epochEnd struct {
@@ -46,7 +45,7 @@ type epochQuery struct {
 
 // lossCheck is one pass over the former ends and the commits.
 type lossCheck struct {
-	world   *world
+	history *partitionHistory
 	now     time.Time
 	used    map[partitionEpoch]bool
 	asked   map[admin.TopicPartition]bool // a request names a partition only once
@@ -54,15 +53,14 @@ type lossCheck struct {
 }
 
 // checkLosses draws conclusions from the responses so far. It returns the queries that are still needed, by leader.
-func (w *world) checkLosses(now time.Time) map[int32][]epochQuery {
-	h := &w.partitionHistory
+func (h *partitionHistory) checkLosses(now time.Time, withCommits bool) map[int32][]epochQuery {
 	h.expire(now)
 	c := &lossCheck{
-		world: w, now: now,
+		history: h, now: now,
 		used: map[partitionEpoch]bool{}, asked: map[admin.TopicPartition]bool{}, queries: map[int32][]epochQuery{},
 	}
 	maps.DeleteFunc(h.formerEnds, func(_ partitionEpoch, end admin.FormerEnd) bool { return c.verifyEnd(end) })
-	if !w.groupHistory.readAt.IsZero() {
+	if withCommits {
 		h.lostCommits = c.findLostCommits()
 	}
 	maps.DeleteFunc(h.epochEnds, func(key partitionEpoch, _ epochEnd) bool { return !c.used[key] })
@@ -76,12 +74,12 @@ func (c *lossCheck) lookUpEnd(key partitionEpoch, p *admin.Partition, since time
 		return -1, true
 	}
 	c.used[key] = true
-	known, found := c.world.partitionHistory.epochEnds[key]
+	known, found := c.history.epochEnds[key]
 	isCurrent := key.epoch < p.LeaderEpoch || !known.askedAt.Before(since)
 	if found && known.leaderEpoch == p.LeaderEpoch && isCurrent {
 		return known.offset, true
 	}
-	if c.world.mayAnswer(p.Leader) && !c.asked[key.TopicPartition] {
+	if c.history.cluster.mayAnswer(p.Leader) && !c.asked[key.TopicPartition] {
 		c.asked[key.TopicPartition] = true
 		c.queries[p.Leader] = append(c.queries[p.Leader], epochQuery{key, p.LeaderEpoch})
 	}
@@ -90,7 +88,7 @@ func (c *lossCheck) lookUpEnd(key partitionEpoch, p *admin.Partition, since time
 
 // verifyEnd adds a truncation if the leader lacks records before a former end. It reports whether that is decided.
 func (c *lossCheck) verifyEnd(former admin.FormerEnd) (decided bool) {
-	p := c.world.partition(former.TopicPartition)
+	p := c.history.cluster.partition(former.TopicPartition)
 	if p == nil || p.LeaderEpoch < former.LeaderEpoch {
 		return true
 	}
@@ -108,13 +106,13 @@ func (c *lossCheck) verifyEnd(former admin.FormerEnd) (decided bool) {
 		if p.End >= former.Offset {
 			return true
 		}
-		stillLower := p.End >= 0 && c.world.readSince(former.TopicPartition, former.Since.Add(lowerEndLasts))
+		stillLower := p.End >= 0 && c.history.cluster.readSince(former.TopicPartition, former.Since.Add(lowerEndLasts))
 		if !stillLower {
 			return false
 		}
 		end = p.End
 	}
-	c.world.partitionHistory.addTruncation(admin.Truncation{
+	c.history.addTruncation(admin.Truncation{
 		TopicPartition: former.TopicPartition, From: end, To: former.Offset, At: c.now, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch,
 		Unclean: former.Outsider,
 	})
@@ -124,7 +122,7 @@ func (c *lossCheck) verifyEnd(former admin.FormerEnd) (decided bool) {
 // findLostCommits returns the commits that follow records which their partitions do not have.
 func (c *lossCheck) findLostCommits() []admin.LostCommit {
 	var all []admin.LostCommit
-	for _, g := range c.world.groups {
+	for _, g := range c.history.cluster.groups {
 		if g.Type == admin.Share {
 			continue
 		}
@@ -144,7 +142,7 @@ func compareLostCommits(a, b admin.LostCommit) int {
 
 // verifyCommit compares one commit with the log. It tolerates a commit just after the end, which some applications make.
 func (c *lossCheck) verifyCommit(g *admin.Group, row *admin.GroupLag) (lost admin.LostCommit, found bool) {
-	p := c.world.partition(row.At())
+	p := c.history.cluster.partition(row.At())
 	if p == nil || row.Committed <= 1 {
 		return lost, false
 	}
@@ -157,7 +155,7 @@ func (c *lossCheck) verifyCommit(g *admin.Group, row *admin.GroupLag) (lost admi
 	if !isBeyond && !mayBeOverwritten {
 		return earlier, wasLost && p.End < 0
 	}
-	if isBeyond && !c.world.readSince(row.At(), row.Since) {
+	if isBeyond && !c.history.cluster.readSince(row.At(), row.Since) {
 		return earlier, wasLost
 	}
 	key := partitionEpoch{row.At(), p.LeaderEpoch}
@@ -181,7 +179,7 @@ func (c *lossCheck) verifyCommit(g *admin.Group, row *admin.GroupLag) (lost admi
 
 // earlierResult returns the result of the last pass about the same commit.
 func (c *lossCheck) earlierResult(commit admin.LostCommit) (earlier admin.LostCommit, found bool) {
-	all := c.world.partitionHistory.lostCommits
+	all := c.history.lostCommits
 	i, found := slices.BinarySearchFunc(all, commit, compareLostCommits)
 	if !found || all[i].Offset != commit.Offset {
 		return earlier, false
@@ -197,6 +195,11 @@ func proofOf(row *admin.GroupLag, p *admin.Partition, beyondLog bool) admin.Loss
 		return admin.ReadBeforeEnd
 	}
 	return admin.PossibleLoss
+}
+
+// checkLosses leaves out the commits until the groups were read.
+func (w *world) checkLosses(now time.Time) map[int32][]epochQuery {
+	return w.partitionHistory.checkLosses(now, !w.groupHistory.readAt.IsZero())
 }
 
 // askEpochEnds asks leaders whether they have the records of their predecessors. A calm cluster needs no request.
@@ -240,13 +243,7 @@ func readEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries
 	if ends == nil {
 		return
 	}
-	post(func(w *world) {
-		for _, q := range queries {
-			if end, answered := ends[q.TopicPartition]; answered {
-				w.partitionHistory.epochEnds[q.partitionEpoch] = epochEnd{offset: end, leaderEpoch: q.leaderEpoch, askedAt: askedAt}
-			}
-		}
-	})
+	post(func(w *world) { w.partitionHistory.applyEpochEnds(queries, ends, askedAt) })
 }
 
 // EpochEnds asks a leader at which offsets earlier epochs end in its log. An end is -1 if the leader does not report it, and missing if
@@ -257,7 +254,8 @@ func EpochEnds(
 	var queries []epochQuery
 	for at, epoch := range epochs {
 		if p, exists := s.Partition(at); exists {
-			queries = append(queries, epochQuery{partitionEpoch{at, epoch}, p.LeaderEpoch})
+			earlier := partitionEpoch{TopicPartition: at, epoch: epoch}
+			queries = append(queries, epochQuery{partitionEpoch: earlier, leaderEpoch: p.LeaderEpoch})
 		}
 	}
 	return askForEpochEnds(ctx, c, leader, queries)
@@ -316,4 +314,13 @@ func endsIn(resp *kmsg.OffsetForLeaderEpochResponse) map[admin.TopicPartition]in
 		}
 	}
 	return ends
+}
+
+// applyEpochEnds stores a leader's response for the next check.
+func (h *partitionHistory) applyEpochEnds(queries []epochQuery, ends map[admin.TopicPartition]int64, askedAt time.Time) {
+	for _, q := range queries {
+		if end, answered := ends[q.TopicPartition]; answered {
+			h.epochEnds[q.partitionEpoch] = epochEnd{offset: end, leaderEpoch: q.leaderEpoch, askedAt: askedAt}
+		}
+	}
 }

@@ -17,12 +17,11 @@ const (
 	askRegistrations = "registrations"
 )
 
-const (
-	// vigilEvery is the interval for reading the members during a vigil, and so the maximum error of their times.
-	vigilEvery = 25 * time.Millisecond
-	// glimpseLasts is how long a change of members reported by a single broker may wait for its confirmation.
-	glimpseLasts = 3 * time.Second
-)
+// vigilEvery is the interval for reading the members during a vigil, and so the maximum error of their times.
+const vigilEvery = 25 * time.Millisecond
+
+// glimpseLasts is how long a change of members reported by a single broker may wait for its confirmation.
+const glimpseLasts = 3 * time.Second
 
 // vigil determines exact times while an event is expected. Brokers do not announce changes, and reading all topics of a
 // large cluster many times per second is impossible. But the list of brokers and the leader of the controllers can be
@@ -116,8 +115,8 @@ func (h *brokerHistory) glimpse(members []int32, at time.Time) {
 
 // fenced returns when the controller removed a missing broker from a partition, or zero if it did not. The controller
 // removes it from all partitions at once.
-func (c *clusterState) fenced(before *admin.Partition, leader int32, isr []int32) time.Time {
-	for _, b := range c.brokers {
+func (w *world) fenced(before *admin.Partition, leader int32, isr []int32) time.Time {
+	for _, b := range w.brokers {
 		led, was := before.Leader == b.ID && leader != b.ID, slices.Contains(before.ISR, b.ID) && !slices.Contains(isr, b.ID)
 		if (led || was) && !b.Registered {
 			return b.GoneAt

@@ -33,6 +33,12 @@ type world struct {
 	sessions  admin.Sessions
 	survey    admin.Survey
 
+	draft admin.Partition
+	lists map[idList][]int32
+
+	// digest belongs to metadata that only repeats the known topics. Any metadata with news about brokers or topics sets it to nil.
+	digest *kclient.TopicsDigest
+
 	zookeeper zookeeper
 	ofClient  clientsView
 	unwatched bool // the metadata has partitions whose znodes were not read: there may be more than are watched
@@ -66,8 +72,6 @@ type clusterState struct {
 	listed   []*admin.Topic // all topics of the last snapshot; nil after a topic was added or deleted
 	edited   []*admin.Topic // copies of topics in listed that have changed since
 	sum      *admin.Sum     // totals of listed
-	draft    admin.Partition
-	lists    map[idList][]int32
 	topicsAt time.Time
 	endsAt   map[string][]time.Time // when the ends of a topic's partitions were last read
 	strict   bool                   // see [admin.Snapshot.Strict]
@@ -75,9 +79,6 @@ type clusterState struct {
 	observed time.Time              // see [admin.Snapshot.Observed]; zero while no history is kept
 
 	storage admin.Storage // of topics whose configs are unknown
-
-	// digest belongs to metadata that only repeats the known topics. Any metadata with news about brokers or topics sets it to nil.
-	digest *kclient.TopicsDigest
 }
 
 // quorumState has the controller, and the nodes of ZooKeeper or of the KRaft quorum.
@@ -175,7 +176,7 @@ func newWorld(cfg kclient.Config) *world {
 	w.groupHistory = newGroupHistory(cluster, &w.backlog)
 	w.brokerHistory = newBrokerHistory(cluster)
 	w.partitionHistory = newPartitionHistory(cluster, &w.brokerHistory)
-	w.configHistory = newConfigHistory()
+	w.configHistory = newConfigHistory(cluster)
 	w.shortestPause = min(cfg.Interval, time.Second) / 2
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {
@@ -203,8 +204,8 @@ func (c *clusterState) broker(id int32) *admin.Broker {
 }
 
 // registeredIDs returns the sorted ids of the cluster's members.
-func (c *clusterState) registeredIDs() (ids []int32) {
-	for id, b := range c.brokers {
+func (w *world) registeredIDs() (ids []int32) {
+	for id, b := range w.brokers {
 		if b.Registered {
 			ids = append(ids, id)
 		}

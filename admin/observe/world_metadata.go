@@ -209,8 +209,8 @@ func (w *world) applyPartition(topic string, p *kmsg.MetadataResponseTopicPartit
 	return watched && p.LeaderEpoch > state.leaderEpoch
 }
 
-func (c *clusterState) isRegistered(broker int32) bool {
-	b := c.brokers[broker]
+func (w *world) isRegistered(broker int32) bool {
+	b := w.brokers[broker]
 	return b != nil && b.Registered
 }
 

@@ -131,21 +131,21 @@ func rate(before float64, from, to int64, elapsed, usual time.Duration) float64 
 }
 
 // interned returns a shared copy of a list of broker ids, because many partitions have the same one.
-func (c *clusterState) interned(ids []int32) []int32 {
+func (w *world) interned(ids []int32) []int32 {
 	var key idList
 	if len(ids) == 0 || len(ids) > len(key.ids) {
 		return ids
 	}
 	key.n = len(ids)
 	copy(key.ids[:], ids)
-	if known, ok := c.lists[key]; ok {
+	if known, ok := w.lists[key]; ok {
 		return known
 	}
-	if c.lists == nil || len(c.lists) >= mostLists {
-		c.lists = map[idList][]int32{}
+	if w.lists == nil || len(w.lists) >= mostLists {
+		w.lists = map[idList][]int32{}
 	}
 	list := slices.Clone(ids)
-	c.lists[key] = list
+	w.lists[key] = list
 	return list
 }
 
