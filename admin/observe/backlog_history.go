@@ -9,57 +9,57 @@ import (
 	"kdrill/admin"
 )
 
-// backlogHistory remembers the unread records of all groups: when they arrived, and what probes found at their beginning.
-type backlogHistory struct {
-	cluster      *clusterState
-	transactions *transactionHistory
+// Backlog remembers the unread records of all groups: when they arrived, and what probes found at their beginning.
+type Backlog struct {
+	cluster      *Cluster
+	transactions *Transactions
 
-	times   map[string][]partitionTimes // by topic and partition; only for topics that groups read
-	probes  map[admin.Position]*probe
+	Times   map[string][]PartitionTimes // by topic and partition; only for topics that groups read
+	Probes  map[admin.Position]*Probe
 	samples map[sampled]sample
 	refused map[string]time.Time // when a broker refused to send the records of a topic
 
-	forbidden bool // see [kclient.Config.WithoutRecords]
+	Forbidden bool // see [kclient.Config.WithoutRecords]
 }
 
-func newBacklogHistory(cluster *clusterState, transactions *transactionHistory) backlogHistory {
-	return backlogHistory{
+func NewBacklog(cluster *Cluster, transactions *Transactions) Backlog {
+	return Backlog{
 		cluster:      cluster,
 		transactions: transactions,
-		times:        map[string][]partitionTimes{},
-		probes:       map[admin.Position]*probe{},
+		Times:        map[string][]PartitionTimes{},
+		Probes:       map[admin.Position]*Probe{},
 		samples:      map[sampled]sample{},
 		refused:      map[string]time.Time{},
 	}
 }
 
-func (h *backlogHistory) forgetTopic(topic string) {
-	delete(h.times, topic)
+func (h *Backlog) ForgetTopic(topic string) {
+	delete(h.Times, topic)
 	delete(h.refused, topic)
-	maps.DeleteFunc(h.probes, func(at admin.Position, _ *probe) bool { return at.Topic == topic })
+	maps.DeleteFunc(h.Probes, func(at admin.Position, _ *Probe) bool { return at.Topic == topic })
 	maps.DeleteFunc(h.samples, func(at sampled, _ sample) bool { return at.Topic == topic })
 }
 
-// find returns the times of a partition, or nil.
-func (h *backlogHistory) find(at admin.TopicPartition) *partitionTimes {
-	if all := h.times[at.Topic]; at.Partition >= 0 && int(at.Partition) < len(all) {
+// Find returns the times of a partition, or nil.
+func (h *Backlog) Find(at admin.TopicPartition) *PartitionTimes {
+	if all := h.Times[at.Topic]; at.Partition >= 0 && int(at.Partition) < len(all) {
 		return &all[at.Partition]
 	}
 	return nil
 }
 
 // track returns the times of a partition, and begins to note them.
-func (h *backlogHistory) track(t *admin.Topic, partition int32) *partitionTimes {
-	all := h.times[t.Name]
+func (h *Backlog) track(t *admin.Topic, partition int32) *PartitionTimes {
+	all := h.Times[t.Name]
 	if len(all) < len(t.Partitions) {
-		all = append(all, make([]partitionTimes, len(t.Partitions)-len(all))...)
-		h.times[t.Name] = all
+		all = append(all, make([]PartitionTimes, len(t.Partitions)-len(all))...)
+		h.Times[t.Name] = all
 	}
 	return &all[partition]
 }
 
 // addBacklog adds what follows from the age of the oldest unread record, and the records that the group has missed.
-func (h *backlogHistory) addBacklog(g *admin.Group, row *admin.GroupLag, t *admin.Topic, p *admin.Partition) {
+func (h *Backlog) addBacklog(g *admin.Group, row *admin.GroupLag, t *admin.Topic, p *admin.Partition) {
 	times := h.track(t, p.ID)
 	row.Next = admin.Next{}
 	row.Backlog = admin.Backlog{}
@@ -73,7 +73,7 @@ func (h *backlogHistory) addBacklog(g *admin.Group, row *admin.GroupLag, t *admi
 		return
 	}
 	at := admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, p.Start)}
-	found := h.probes[at]
+	found := h.Probes[at]
 	row.Next = h.nextAt(at, found, p.End)
 	if row.Next.State == admin.NextNone {
 		row.BehindMS = 0
@@ -101,7 +101,7 @@ func (h *backlogHistory) addBacklog(g *admin.Group, row *admin.GroupLag, t *admi
 }
 
 // noteEmptyOffsets remembers the offsets in which a probe has found no record, because nothing shows that after their deletion.
-func (h *backlogHistory) noteEmptyOffsets(row *admin.GroupLag, p *admin.Partition) {
+func (h *Backlog) noteEmptyOffsets(row *admin.GroupLag, p *admin.Partition) {
 	if p.End >= 0 && p.End < row.EmptyUntil { // the log was cut, or is another one
 		row.EmptyUntil = 0
 	}
@@ -109,9 +109,9 @@ func (h *backlogHistory) noteEmptyOffsets(row *admin.GroupLag, p *admin.Partitio
 	if !isIntact || p.End <= row.FirstUnread() {
 		return
 	}
-	found := h.probes[admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, p.Start)}]
-	if found != nil && found.offset > row.FirstUnread() {
-		row.EmptyUntil = min(found.offset, p.End)
+	found := h.Probes[admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, p.Start)}]
+	if found != nil && found.Offset > row.FirstUnread() {
+		row.EmptyUntil = min(found.Offset, p.End)
 	}
 }
 
@@ -138,15 +138,15 @@ func hasUnread(row *admin.GroupLag, p *admin.Partition) bool {
 }
 
 // nextAt returns the next record behind a position. Without a probe, the last stable offset still shows an open transaction.
-func (h *backlogHistory) nextAt(at admin.Position, found *probe, end int64) admin.Next {
+func (h *Backlog) nextAt(at admin.Position, found *Probe, end int64) admin.Next {
 	next := found.next(end)
-	if h.forbidden {
+	if h.Forbidden {
 		next = admin.Next{State: admin.NextForbidden}
 	}
 	if next.State == admin.NextFound || next.State == admin.NextNone {
 		return next
 	}
-	if t, ok := h.transactions.open[at.TopicPartition]; ok && (t.Offset == at.Offset || t.Offset == at.Offset+1) {
+	if t, ok := h.transactions.Open[at.TopicPartition]; ok && (t.Offset == at.Offset || t.Offset == at.Offset+1) {
 		return admin.Next{State: admin.NextBlocked, Offset: t.Offset}
 	}
 	return next
@@ -154,9 +154,9 @@ func (h *backlogHistory) nextAt(at admin.Position, found *probe, end int64) admi
 
 // timestampAt returns the timestamp of a group's next record, or zero. A group that moves has left the probed record by
 // the next reading, so the result lies between that record and the newest one.
-func (h *backlogHistory) timestampAt(group string, at admin.Position, found *probe, times *partitionTimes, now time.Time) time.Time {
-	if found != nil && !found.dated.IsZero() {
-		return found.dated
+func (h *Backlog) timestampAt(group string, at admin.Position, found *Probe, times *PartitionTimes, now time.Time) time.Time {
+	if found != nil && !found.Dated.IsZero() {
+		return found.Dated
 	}
 	s, ok := h.samples[sampled{group, at.TopicPartition}]
 	switch {
@@ -176,15 +176,15 @@ func (h *backlogHistory) timestampAt(group string, at admin.Position, found *pro
 
 // arrivalAt returns when a record arrived, or zero, and reports whether that was observed closely. Otherwise its
 // timestamp serves, unless the observations contradict it.
-func arrivalAt(times *partitionTimes, offset int64, stamp, now time.Time) (arrived time.Time, observed bool) {
+func arrivalAt(times *PartitionTimes, offset int64, stamp, now time.Time) (arrived time.Time, observed bool) {
 	from, likely, to := times.of(offset)
 	if precise(from, to, now) {
 		return likely, true
 	}
 	to = cmp.Or(to, now)
-	plausible := !stamp.IsZero() && from.Sub(stamp) <= mostBehind && stamp.Sub(to) <= mostAhead
+	plausible := !stamp.IsZero() && from.Sub(stamp) <= mostBehind && stamp.Sub(to) <= MaxClockAhead
 	switch {
-	case !plausible, times.shift().Abs() > max(mostAhead, now.Sub(stamp)/5):
+	case !plausible, times.shift().Abs() > max(MaxClockAhead, now.Sub(stamp)/5):
 		return likely, false
 	case stamp.Before(from):
 		return from, false
@@ -224,7 +224,7 @@ func deletedAt(r admin.Retention, p *admin.Partition, offset int64, stamp, arriv
 
 // resume takes over the arrivals that a recorded moment shows: those of the next records of its groups, and the
 // ends of their partitions.
-func (h *backlogHistory) resume(r *admin.Snapshot) {
+func (h *Backlog) resume(r *admin.Snapshot) {
 	rows := map[admin.TopicPartition][]recordedRow{}
 	for i := range r.Groups {
 		g := &r.Groups[i]
@@ -235,19 +235,19 @@ func (h *backlogHistory) resume(r *admin.Snapshot) {
 		}
 	}
 	for at, all := range rows {
-		p := h.cluster.partition(at)
+		p := h.cluster.Partition(at)
 		was, ok := r.Topic(at.Topic)
-		if p == nil || !ok || was.ID != h.cluster.topics[at.Topic].ID {
+		if p == nil || !ok || was.ID != h.cluster.Topics[at.Topic].ID {
 			continue
 		}
-		times := h.track(h.cluster.topics[at.Topic], at.Partition)
+		times := h.track(h.cluster.Topics[at.Topic], at.Partition)
 		own := times.arrivals
 		until := times.restore(all)
 		if own.begun != 0 {
-			times.noteEnd(until, time.UnixMilli(own.begun), own.base)
+			times.NoteEnd(until, time.UnixMilli(own.begun), own.base)
 		}
 		for _, s := range own.spans {
-			times.noteEnd(time.UnixMilli(s.from), time.UnixMilli(s.to), s.end)
+			times.NoteEnd(time.UnixMilli(s.from), time.UnixMilli(s.to), s.end)
 		}
 		times.restoredUntil = until
 	}
@@ -260,7 +260,7 @@ type recordedRow struct {
 }
 
 // restore replaces the arrivals by those of recorded rows. It returns the time until which they are known.
-func (t *partitionTimes) restore(rows []recordedRow) time.Time {
+func (t *PartitionTimes) restore(rows []recordedRow) time.Time {
 	latest := slices.MaxFunc(rows, func(a, b recordedRow) int { return cmp.Or(cmp.Compare(a.End, b.End), a.read.Compare(b.read)) })
 	slices.SortFunc(rows, func(a, b recordedRow) int { return cmp.Compare(a.Committed, b.Committed) })
 	t.arrivals = arrivals{}

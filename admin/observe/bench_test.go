@@ -47,8 +47,8 @@ func BenchmarkRefresh(b *testing.B) {
 		now = now.Add(time.Second)
 		for _, wanted := range w.offsetsWanted(interest, &at) {
 			for _, one := range wanted.all() {
-				for _, id := range one.partitions {
-					w.applyOffset(one.topic, id, latest, 100, now)
+				for _, id := range one.Partitions {
+					w.applyOffset(one.Topic, id, latest, 100, now)
 				}
 			}
 		}

@@ -9,37 +9,37 @@ import (
 	"kdrill/admin/kclient"
 )
 
-// brokerHistory has the measurements of brokers that a single response does not contain. Their summary is each broker's
+// Brokers has the measurements of brokers that a single response does not contain. Their summary is each broker's
 // [admin.BrokerHistory].
-type brokerHistory struct {
-	cluster *clusterState
+type Brokers struct {
+	cluster *Cluster
 
 	reportedAt map[int32]time.Time // when a broker joined or left according to one other broker, which may be outdated
-	decidedAt  map[int32]time.Time // the same time according to the KRaft controllers
+	DecidedAt  map[int32]time.Time // the same time according to the KRaft controllers
 
 	responseTimes map[int32][]time.Duration // the latest ones, oldest first
-	electedAt     time.Time                 // the last change of any partition's leader
-	lateAt        time.Time                 // when a follower was last found late
+	ElectedAt     time.Time                 // the last change of any partition's leader
+	LateAt        time.Time                 // when a follower was last found late
 
-	replicaEnds     admin.ReplicaEnds
-	followersHidden bool // followers do not report the ends of their logs
+	ReplicaEnds     admin.ReplicaEnds
+	FollowersHidden bool // followers do not report the ends of their logs
 }
 
-func newBrokerHistory(cluster *clusterState) brokerHistory {
-	return brokerHistory{
+func NewBrokers(cluster *Cluster) Brokers {
+	return Brokers{
 		cluster:       cluster,
 		reportedAt:    map[int32]time.Time{},
-		decidedAt:     map[int32]time.Time{},
+		DecidedAt:     map[int32]time.Time{},
 		responseTimes: map[int32][]time.Duration{},
 	}
 }
 
-// takeChangeTime returns when a broker joined or left, after a reading has shown the change. decided reports whether
+// TakeChangeTime returns when a broker joined or left, after a reading has shown the change. decided reports whether
 // the time comes from the controllers, which know it before the brokers.
-func (h *brokerHistory) takeChangeTime(broker int32, now time.Time) (at time.Time, decided bool) {
-	decision := h.decidedAt[broker]
+func (h *Brokers) TakeChangeTime(broker int32, now time.Time) (at time.Time, decided bool) {
+	decision := h.DecidedAt[broker]
 	report := h.reportedAt[broker]
-	delete(h.decidedAt, broker)
+	delete(h.DecidedAt, broker)
 	delete(h.reportedAt, broker)
 	switch {
 	case now.Sub(decision) <= glimpseLasts:
@@ -53,13 +53,13 @@ func (h *brokerHistory) takeChangeTime(broker int32, now time.Time) (at time.Tim
 // The number of response times from which a median is taken.
 const (
 	leastResponses = 8
-	mostResponses  = 20
+	MaxResponses   = 20
 )
 
-// noteResponse adds the time of a response that costs a broker almost nothing.
-func (h *brokerHistory) noteResponse(b *admin.Broker, took time.Duration) {
+// NoteResponse adds the time of a response that costs a broker almost nothing.
+func (h *Brokers) NoteResponse(b *admin.Broker, took time.Duration) {
 	times := h.responseTimes[b.ID]
-	times = append(times[max(0, len(times)+1-mostResponses):], took)
+	times = append(times[max(0, len(times)+1-MaxResponses):], took)
 	h.responseTimes[b.ID] = times
 	if len(times) < leastResponses {
 		return
@@ -70,15 +70,15 @@ func (h *brokerHistory) noteResponse(b *admin.Broker, took time.Duration) {
 	b.History.MedianResponse = sorted[len(sorted)/2].Truncate(precision) + precision
 }
 
-// noteFailure records since when the requests to a broker fail.
-func noteFailure(b *admin.Broker, at time.Time) {
+// NoteFailure records since when the requests to a broker fail.
+func NoteFailure(b *admin.Broker, at time.Time) {
 	if b.History.FailingSince.IsZero() {
 		b.History.FailingSince = at
 	}
 }
 
 // noteISR records the brokers that have left or joined the ISR of a partition. It ignores replicas that a move removes.
-func (h *brokerHistory) noteISR(t *admin.Topic, before, after *admin.Partition, now time.Time) {
+func (h *Brokers) noteISR(t *admin.Topic, before, after *admin.Partition, now time.Time) {
 	if len(before.ISR) == 0 || slices.Equal(before.ISR, after.ISR) {
 		return
 	}
@@ -87,9 +87,9 @@ func (h *brokerHistory) noteISR(t *admin.Topic, before, after *admin.Partition, 
 		is := slices.Contains(after.ISR, id)
 		switch {
 		case was && !is:
-			noteDrop(h.cluster.broker(id), after.Leader, t.ISRShortfall(after) != "", now)
+			noteDrop(h.cluster.Broker(id), after.Leader, t.ISRShortfall(after) != "", now)
 		case is && !was:
-			changeLastDrop(h.cluster.broker(id), func(d *admin.Drop) { d.Rejoined = true })
+			changeLastDrop(h.cluster.Broker(id), func(d *admin.Drop) { d.Rejoined = true })
 		}
 	}
 }
@@ -123,9 +123,9 @@ func changeLastDrop(b *admin.Broker, change func(*admin.Drop)) {
 	}
 }
 
-// markOrderedDrops marks the drops that the user's own faults explain. The mark stays when the supervisor forgets a fault.
-func (h *brokerHistory) markOrderedDrops(faults []admin.OrderedFault) {
-	for id, b := range h.cluster.brokers {
+// MarkOrderedDrops marks the drops that the user's own faults explain. The mark stays when the supervisor forgets a fault.
+func (h *Brokers) MarkOrderedDrops(faults []admin.OrderedFault) {
+	for id, b := range h.cluster.Brokers {
 		for i, d := range b.History.Drops {
 			if !d.IsOrdered && slices.ContainsFunc(faults, func(f admin.OrderedFault) bool { return f.Explains(id, d) }) {
 				b.History.Drops = slices.Clone(b.History.Drops) // snapshots share the list
@@ -135,8 +135,8 @@ func (h *brokerHistory) markOrderedDrops(faults []admin.OrderedFault) {
 	}
 }
 
-// noteDeparture marks the present drop of a broker that leaves the cluster. In a controlled shutdown, it leaves the ISR first.
-func noteDeparture(b *admin.Broker) {
+// NoteDeparture marks the present drop of a broker that leaves the cluster. In a controlled shutdown, it leaves the ISR first.
+func NoteDeparture(b *admin.Broker) {
 	changeLastDrop(b, func(d *admin.Drop) { d.Unregistered = d.Unregistered || !d.Rejoined })
 }
 
@@ -146,8 +146,8 @@ const (
 	diskKept = 26 * time.Hour // a daily job still has its last reading
 )
 
-// addDiskUsage returns the history of a disk with another reading.
-func addDiskUsage(history []admin.DiskUsage, next admin.DiskUsage) []admin.DiskUsage {
+// AddDiskUsage returns the history of a disk with another reading.
+func AddDiskUsage(history []admin.DiskUsage, next admin.DiskUsage) []admin.DiskUsage {
 	n := len(history)
 	if next.Total <= 0 || n > 0 && next.At.Sub(history[n-1].At) < diskStep {
 		return history
@@ -164,11 +164,11 @@ func addDiskUsage(history []admin.DiskUsage, next admin.DiskUsage) []admin.DiskU
 	return append(kept, next)
 }
 
-// resume takes over the history of brokers from a recorded moment of any age.
-func (h *brokerHistory) resume(r *admin.Snapshot, now time.Time) {
+// Resume takes over the history of brokers from a recorded moment of any age.
+func (h *Brokers) Resume(r *admin.Snapshot, now time.Time) {
 	for i := range r.Brokers {
 		recorded := &r.Brokers[i]
-		b := h.cluster.brokers[recorded.ID]
+		b := h.cluster.Brokers[recorded.ID]
 		if b == nil {
 			continue
 		}
@@ -177,9 +177,9 @@ func (h *brokerHistory) resume(r *admin.Snapshot, now time.Time) {
 		b.History.Late = slices.Concat(recorded.History.Late, own.Late)
 		b.History.Disk = recorded.History.Disk
 		for _, usage := range own.Disk {
-			b.History.Disk = addDiskUsage(b.History.Disk, usage)
+			b.History.Disk = AddDiskUsage(b.History.Disk, usage)
 		}
-		if now.Sub(r.At) <= recordedLately {
+		if now.Sub(r.At) <= RecordedLately {
 			resumeRecentBroker(b, recorded, now)
 		}
 	}

@@ -58,7 +58,7 @@ func newShift() *shift {
 // reopen replaces the observer by a new one.
 func (s *shift) reopen(recorded *admin.Snapshot) {
 	s.w = newWorld(kclient.Config{})
-	s.w.observed = s.now
+	s.w.Observed = s.now
 	s.w.recorded = recorded
 	s.w.quorum.controller = 1
 	s.last = nil
@@ -109,19 +109,19 @@ func (s *shift) metadata() *kmsg.MetadataResponse {
 func (s *shift) read() {
 	w := s.w
 	w.applyMetadata(s.metadata(), s.now)
-	w.topic(ledger).MinISR = 2
-	for id, b := range w.brokers {
+	w.Topic(ledger).MinISR = 2
+	for id, b := range w.Brokers {
 		b.Error = ""
 		if slices.Contains(s.silent, id) {
 			b.Error = "did not answer within 900 ms"
-			noteFailure(b, s.now)
+			NoteFailure(b, s.now)
 		} else {
 			b.Answered = s.now
 		}
 	}
 	s.readGroup()
 	for i, l := range s.logs {
-		if w.mayAnswer(l.leader) {
+		if w.MayAnswer(l.leader) {
 			at := admin.TopicPartition{Topic: ledger, Partition: int32(i)}
 			listed := listoffsets.Result{TopicPartition: at, Offset: l.end - l.hidden, LeaderEpoch: l.epoch}
 			w.applyListed(listed, latest, s.now.Add(time.Millisecond))
@@ -139,7 +139,7 @@ func (s *shift) readGroup() {
 	if s.commit != nil {
 		groups = append(groups, admin.Group{ID: "audit", Type: admin.Classic, State: "Empty", Partitions: []admin.GroupLag{*s.commit}})
 	}
-	s.w.groupHistory.apply(3, groups, true, s.now)
+	s.w.groupHistory.Apply(3, groups, true, s.now)
 }
 
 func (s *shift) readConfigs() {
@@ -156,12 +156,12 @@ func (s *shift) answerEpochs() {
 	for _, queries := range s.w.checkLosses(s.now) {
 		for _, q := range queries {
 			l := s.logs[q.Partition]
-			end := append(slices.Clone(l.starts), l.end)[q.epoch+1]
+			end := append(slices.Clone(l.starts), l.end)[q.Epoch+1]
 			if s.hasNoEpochAPI {
 				end = -1
 			}
-			q.leaderEpoch = l.epoch
-			s.w.partitionHistory.applyEpochEnds([]epochQuery{q}, map[admin.TopicPartition]int64{q.TopicPartition: end}, s.now)
+			q.LeaderEpoch = l.epoch
+			s.w.partitionHistory.ApplyEpochEnds([]EpochQuery{q}, map[admin.TopicPartition]int64{q.TopicPartition: end}, s.now)
 		}
 	}
 	s.w.checkLosses(s.now)
@@ -241,21 +241,21 @@ func (s *shift) commitAt(offset int64, epoch int32) {
 	s.commit = &admin.GroupLag{Topic: ledger, Committed: offset, LeaderEpoch: epoch, End: -1, Lag: -1}
 }
 
-func (s *shift) markLate(times int, links ...replicaLink) {
+func (s *shift) markLate(times int, links ...ReplicaLink) {
 	for range times {
-		s.w.brokerHistory.noteLate(links, s.now)
+		s.w.brokerHistory.NoteLate(links, s.now)
 		s.wait(3)
 	}
 }
 
 func (s *shift) answerIn(broker int32, milliseconds ...time.Duration) {
-	for i := range mostResponses {
-		for id, b := range s.w.brokers {
+	for i := range MaxResponses {
+		for id, b := range s.w.Brokers {
 			took := time.Millisecond
 			if id == broker {
 				took *= milliseconds[i%len(milliseconds)]
 			}
-			s.w.brokerHistory.noteResponse(b, took)
+			s.w.brokerHistory.NoteResponse(b, took)
 		}
 	}
 	s.wait(1)
@@ -265,10 +265,10 @@ func (s *shift) answerIn(broker int32, milliseconds ...time.Duration) {
 func (s *shift) fill(usedGB float64, minutes int, growth func(minute int) float64) {
 	for minute := range minutes {
 		usedGB += growth(minute)
-		b := s.w.broker(2)
+		b := s.w.Broker(2)
 		b.Volume = admin.Volume{Total: 100e9, Usable: int64((100 - usedGB) * 1e9), Logs: int64(usedGB * 1e9)}
 		b.LogBytesAt = s.now
-		b.History.Disk = addDiskUsage(b.History.Disk, admin.DiskUsage{At: s.now, Volume: b.Volume})
+		b.History.Disk = AddDiskUsage(b.History.Disk, admin.DiskUsage{At: s.now, Volume: b.Volume})
 		s.wait(60)
 	}
 }
@@ -358,7 +358,7 @@ var brokerIncidents = map[string]struct {
 	}, "!down:broker-1 it has left the cluster; 1 partition is offline"},
 	"replication is late": {
 		func(s *shift) {
-			s.markLate(3, replicaLink{leader: 1, follower: 2}, replicaLink{leader: 2, follower: 1}, replicaLink{leader: 2, follower: 3})
+			s.markLate(3, ReplicaLink{Leader: 1, Follower: 2}, ReplicaLink{Leader: 2, Follower: 1}, ReplicaLink{Leader: 2, Follower: 3})
 		},
 		"slow:broker-2 replication is late, and writes with acks=all wait for it",
 	},
@@ -428,7 +428,7 @@ var healthyBrokers = map[string]func(*shift){
 	},
 	"a far broker":         func(s *shift) { s.answerIn(3, 300, 320, 410) },
 	"a computer has slept": func(s *shift) { s.answerIn(3, 1, 1, 1, 1, 60_000) },
-	"one late follower":    func(s *shift) { s.markLate(2, replicaLink{leader: 1, follower: 2}) },
+	"one late follower":    func(s *shift) { s.markLate(2, ReplicaLink{Leader: 1, Follower: 2}) },
 	"retention frees the disk": func(s *shift) {
 		s.fill(50, 30, func(minute int) float64 { return []float64{0.2, 0.2, 0.2, 0.2, -0.8}[minute%5] })
 	},
@@ -457,7 +457,7 @@ func TestOnlyDropsWithoutAnOrderAreFlapping(t *testing.T) {
 			s.heal()
 			s.wait(1)
 			fault.To = s.now
-			s.w.brokerHistory.markOrderedDrops([]admin.OrderedFault{fault})
+			s.w.brokerHistory.MarkOrderedDrops([]admin.OrderedFault{fault})
 			s.wait(10)
 		}
 		if got := s.found(); strings.Contains(got, "flapping") != isFlapping {
@@ -469,7 +469,7 @@ func TestOnlyDropsWithoutAnOrderAreFlapping(t *testing.T) {
 func TestASlowBrokerKeepsTheBlameWhenAnotherOneStops(t *testing.T) {
 	t.Parallel()
 	s := newShift()
-	s.markLate(3, replicaLink{leader: 1, follower: 2}, replicaLink{leader: 2, follower: 1}, replicaLink{leader: 2, follower: 3}, replicaLink{leader: 3, follower: 2})
+	s.markLate(3, ReplicaLink{Leader: 1, Follower: 2}, ReplicaLink{Leader: 2, Follower: 1}, ReplicaLink{Leader: 2, Follower: 3}, ReplicaLink{Leader: 3, Follower: 2})
 	s.silent = []int32{3}
 	s.wait(1)
 	if got := s.found(); !strings.Contains(got, "slow:broker-2") || strings.Contains(got, "slow:broker-1") {
@@ -573,7 +573,7 @@ func TestChangesOfBrokerConfigsContainNoSecrets(t *testing.T) {
 	}
 	var got []string
 	var s admin.Snapshot
-	h.addTo(&s)
+	h.AddTo(&s)
 	for _, c := range s.ConfigChanges {
 		before, after := c.Words()
 		got = append(got, fmt.Sprintf("%s %s: %s, %s", c.Name, c.Config, before, after))

@@ -11,7 +11,7 @@ import (
 func TestARetiredBrokerLeavesTheSnapshots(t *testing.T) {
 	w := newWorld(kclient.Config{})
 	for id := range int32(3) {
-		w.broker(id).GoneAt = time.Now()
+		w.Broker(id).GoneAt = time.Now()
 	}
 	w.ofClient.retirements = map[int32]kclient.RetirementNote{0: {Stage: admin.Retired}, 1: {Stage: admin.Leaving}}
 	s := w.snapshot(time.Now())

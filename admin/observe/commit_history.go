@@ -45,17 +45,17 @@ const (
 	sparseQuarters = 3
 )
 
-const quarter = 15 * time.Second
+const QuarterMinute = 15 * time.Second
 
 // note adds a measurement.
 func (l *commitHistory) note(at time.Time, lag, committed int64) {
 	if lag < 0 {
 		return
 	}
-	switch pause := min(at.Sub(l.spans[0].at), at.Sub(l.pace.read.Add(-quarter))); {
+	switch pause := min(at.Sub(l.spans[0].at), at.Sub(l.pace.read.Add(-QuarterMinute))); {
 	case pause > longestPause:
 		*l = commitHistory{waits: l.waits, loss: l.loss, topicID: l.topicID}
-	case pause > 2*quarter:
+	case pause > 2*QuarterMinute:
 		l.before, l.resumed = least(l.spans[:2]), at
 		if l.spans[0].lag == 0 { // it is unknown since when there are unread records
 			l.moved = at
@@ -76,12 +76,12 @@ func (l *commitHistory) note(at time.Time, lag, committed int64) {
 
 // lowOf returns a measurement as a span of its own.
 func (l *commitHistory) lowOf(at time.Time, lag, committed int64) low {
-	now := low{quarter: at.UnixNano() / int64(quarter), quarters: 1, at: at, lag: lag}
-	if gap := at.Sub(l.pace.read); gap >= sparseAfter && gap <= quarter {
+	now := low{quarter: at.UnixNano() / int64(QuarterMinute), quarters: 1, at: at, lag: lag}
+	if gap := at.Sub(l.pace.read); gap >= sparseAfter && gap <= QuarterMinute {
 		l.sparseAt = at
 		now.slack = max(0, committed+lag-l.end) / 2
 	}
-	if at.Sub(l.sparseAt) < sparseQuarters*quarter {
+	if at.Sub(l.sparseAt) < sparseQuarters*QuarterMinute {
 		now.quarters = sparseQuarters
 	}
 	return now
@@ -116,9 +116,9 @@ func (l *commitHistory) trend(now time.Time) (t admin.Trend) {
 		}
 		return t
 	}
-	elapsed := max(quarter, recent.at.Sub(before.at)).Seconds()
+	elapsed := max(QuarterMinute, recent.at.Sub(before.at)).Seconds()
 	t.Least, t.Still = recent.lag, now.Sub(l.moved)
-	t.Over, t.Change = min(now.Sub(l.begun), 4*quarter), float64(recent.lag-before.lag)/elapsed
+	t.Over, t.Change = min(now.Sub(l.begun), 4*QuarterMinute), float64(recent.lag-before.lag)/elapsed
 	if grown := recent.lag - before.lag; grown <= recent.slack && -grown <= before.slack {
 		t.Change = 0
 	}
@@ -128,7 +128,7 @@ func (l *commitHistory) trend(now time.Time) (t admin.Trend) {
 // resumeTrend takes over the trend of another observer, which read a partition at a time. The latest measurement of
 // this one was at now.
 func (l *commitHistory) resumeTrend(was *admin.GroupLag, at, now time.Time) {
-	if now.Sub(at) <= recordedLately {
+	if now.Sub(at) <= RecordedLately {
 		l.recorded = was.Trend
 		l.rate = was.PerSecond
 	}

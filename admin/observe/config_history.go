@@ -19,16 +19,16 @@ import (
 	"kdrill/internal/secret"
 )
 
-// configHistory has the configs of topics and brokers, and their changes. Kafka keeps neither earlier values nor the time
+// Configs has the configs of topics and brokers, and their changes. Kafka keeps neither earlier values nor the time
 // of a change, so only two readings show one.
-type configHistory struct {
-	cluster *clusterState
+type Configs struct {
+	cluster *Cluster
 
 	sets    map[admin.ConfigOwner]admin.ConfigSet
 	listed  []admin.ConfigSet               // of the last snapshot; nil after a change
-	askedAt map[admin.ConfigOwner]time.Time // also of those that were refused
+	AskedAt map[admin.ConfigOwner]time.Time // also of those that were refused
 	changes []admin.ConfigChange            // oldest first; snapshots share the list
-	refusal string                          // why the latest request for some configs was refused
+	Refusal string                          // why the latest request for some configs was refused
 }
 
 // askConfigSets is the name of this query in observation.busy and due.
@@ -50,25 +50,25 @@ const (
 	configChangesKept = 24 * time.Hour
 )
 
-func newConfigHistory(cluster *clusterState) configHistory {
-	return configHistory{cluster: cluster, sets: map[admin.ConfigOwner]admin.ConfigSet{}, askedAt: map[admin.ConfigOwner]time.Time{}}
+func NewConfigs(cluster *Cluster) Configs {
+	return Configs{cluster: cluster, sets: map[admin.ConfigOwner]admin.ConfigSet{}, AskedAt: map[admin.ConfigOwner]time.Time{}}
 }
 
-func topicOwner(name string) admin.ConfigOwner { return admin.ConfigOwner{Name: name, IsTopic: true} }
+func TopicOwner(name string) admin.ConfigOwner { return admin.ConfigOwner{Name: name, IsTopic: true} }
 
-func brokerOwner(id int32) admin.ConfigOwner { return admin.ConfigOwner{Name: admin.NodeName(id)} }
+func BrokerOwner(id int32) admin.ConfigOwner { return admin.ConfigOwner{Name: admin.NodeName(id)} }
 
-// forget removes the configs of a deleted topic.
-func (h *configHistory) forget(topic string) {
-	owner := topicOwner(topic)
+// Forget removes the configs of a deleted topic.
+func (h *Configs) Forget(topic string) {
+	owner := TopicOwner(topic)
 	delete(h.sets, owner)
-	delete(h.askedAt, owner)
+	delete(h.AskedAt, owner)
 	h.listed = nil
 	h.changes = withoutFunc(h.changes, func(c admin.ConfigChange) bool { return c.ConfigOwner == owner })
 }
 
-// addTo adds the history to a snapshot.
-func (h *configHistory) addTo(s *admin.Snapshot) {
+// AddTo adds the history to a snapshot.
+func (h *Configs) AddTo(s *admin.Snapshot) {
 	if h.listed == nil {
 		h.listed = slices.SortedFunc(maps.Values(h.sets), func(a, b admin.ConfigSet) int {
 			return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(strconv.FormatBool(a.IsTopic), strconv.FormatBool(b.IsTopic)))
@@ -76,11 +76,11 @@ func (h *configHistory) addTo(s *admin.Snapshot) {
 	}
 	s.ConfigSets = h.listed
 	s.ConfigChanges = h.changes
-	s.ConfigsRefused = h.refusal
+	s.ConfigsRefused = h.Refusal
 }
 
-// apply stores a reading, and records its differences from the one before.
-func (h *configHistory) apply(set admin.ConfigSet) {
+// Apply stores a reading, and records its differences from the one before.
+func (h *Configs) Apply(set admin.ConfigSet) {
 	before, known := h.sets[set.ConfigOwner]
 	h.sets[set.ConfigOwner] = set
 	h.listed = nil
@@ -101,15 +101,15 @@ func (h *configHistory) apply(set admin.ConfigSet) {
 	h.changes = withoutFunc(h.changes, func(c admin.ConfigChange) bool { return set.ReadAt.Sub(c.At) > configChangesKept })
 }
 
-// resume compares the configs with those of a recorded moment of any age.
-func (h *configHistory) resume(r *admin.Snapshot) {
+// Resume compares the configs with those of a recorded moment of any age.
+func (h *Configs) Resume(r *admin.Snapshot) {
 	own := h.sets
 	isGone := func(owner admin.ConfigOwner) bool {
 		if !owner.IsTopic {
 			return false
 		}
 		recorded, found := r.Topic(owner.Name)
-		return !found || h.cluster.topics[owner.Name] == nil || h.cluster.topics[owner.Name].ID != recorded.ID
+		return !found || h.cluster.Topics[owner.Name] == nil || h.cluster.Topics[owner.Name].ID != recorded.ID
 	}
 	h.sets = map[admin.ConfigOwner]admin.ConfigSet{}
 	h.listed = nil
@@ -120,50 +120,50 @@ func (h *configHistory) resume(r *admin.Snapshot) {
 		}
 	}
 	for _, set := range own {
-		h.apply(set)
+		h.Apply(set)
 	}
 }
 
 // lastAsked returns when the configs of an owner were last requested, by this observer or the one before.
-func (h *configHistory) lastAsked(owner admin.ConfigOwner) time.Time {
-	return cmp.Or(h.askedAt[owner], h.sets[owner].ReadAt)
+func (h *Configs) lastAsked(owner admin.ConfigOwner) time.Time {
+	return cmp.Or(h.AskedAt[owner], h.sets[owner].ReadAt)
 }
 
-// configTurn lists the owners whose configs are read next.
-type configTurn struct {
-	topics  []string
-	brokers []int32
-	// shared is the broker that also reports the configs of all brokers. Brokers learn of a change at different times.
-	shared int32
+// ConfigTurn lists the owners whose configs are read next.
+type ConfigTurn struct {
+	Topics  []string
+	Brokers []int32
+	// Shared is the broker that also reports the configs of all brokers. Brokers learn of a change at different times.
+	Shared int32
 }
 
-// nextTurn returns the owners that were not read since a time, the oldest first. The topics in suspects go before them.
-func (h *configHistory) nextTurn(since time.Time, suspects map[string]bool, mostTopics, mostBrokers int) configTurn {
+// NextTurn returns the owners that were not read since a time, the oldest first. The topics in suspects go before them.
+func (h *Configs) NextTurn(since time.Time, suspects map[string]bool, mostTopics, mostBrokers int) ConfigTurn {
 	rank := func(topic string) time.Time {
 		if suspects[topic] {
 			return time.Time{}
 		}
-		return h.lastAsked(topicOwner(topic))
+		return h.lastAsked(TopicOwner(topic))
 	}
-	turn := configTurn{shared: -1}
-	for name := range h.cluster.topics {
-		if h.lastAsked(topicOwner(name)).Before(since) {
-			turn.topics = append(turn.topics, name)
+	turn := ConfigTurn{Shared: -1}
+	for name := range h.cluster.Topics {
+		if h.lastAsked(TopicOwner(name)).Before(since) {
+			turn.Topics = append(turn.Topics, name)
 		}
 	}
-	for _, id := range slices.Backward(slices.Sorted(maps.Keys(h.cluster.brokers))) {
-		if !h.cluster.mayAnswer(id) {
+	for _, id := range slices.Backward(slices.Sorted(maps.Keys(h.cluster.Brokers))) {
+		if !h.cluster.MayAnswer(id) {
 			continue
 		}
-		turn.shared = id
-		if h.lastAsked(brokerOwner(id)).Before(since) {
-			turn.brokers = append(turn.brokers, id)
+		turn.Shared = id
+		if h.lastAsked(BrokerOwner(id)).Before(since) {
+			turn.Brokers = append(turn.Brokers, id)
 		}
 	}
-	slices.SortFunc(turn.topics, func(a, b string) int { return rank(a).Compare(rank(b)) })
-	slices.SortFunc(turn.brokers, func(a, b int32) int { return h.lastAsked(brokerOwner(a)).Compare(h.lastAsked(brokerOwner(b))) })
-	turn.topics = turn.topics[:min(len(turn.topics), mostTopics)]
-	turn.brokers = turn.brokers[:min(len(turn.brokers), mostBrokers)]
+	slices.SortFunc(turn.Topics, func(a, b string) int { return rank(a).Compare(rank(b)) })
+	slices.SortFunc(turn.Brokers, func(a, b int32) int { return h.lastAsked(BrokerOwner(a)).Compare(h.lastAsked(BrokerOwner(b))) })
+	turn.Topics = turn.Topics[:min(len(turn.Topics), mostTopics)]
+	turn.Brokers = turn.Brokers[:min(len(turn.Brokers), mostBrokers)]
 	return turn
 }
 
@@ -178,7 +178,7 @@ func (w *world) topicsOfFindings() map[string]bool {
 		if f.Record != nil {
 			topics[f.Record.Topic] = true
 		}
-		if g := w.groups[f.Subject]; g != nil && len(g.Partitions) > 0 {
+		if g := w.Groups[f.Subject]; g != nil && len(g.Partitions) > 0 {
 			topics[g.Partitions[0].Topic] = true
 		}
 	}
@@ -197,40 +197,40 @@ func (o *observation) askConfigSets(ctx context.Context, now time.Time) {
 		}
 		since = time.Time{}.Add(1)
 	}
-	turn := o.world.configHistory.nextTurn(since, o.world.topicsOfFindings(), topicsInTurn, brokersInTurn)
-	if len(turn.topics)+len(turn.brokers) > 0 {
+	turn := o.world.configHistory.NextTurn(since, o.world.topicsOfFindings(), topicsInTurn, brokersInTurn)
+	if len(turn.Topics)+len(turn.Brokers) > 0 {
 		o.start(ctx, askConfigSets, func(ctx context.Context, post func(func(*world))) { readConfigTurn(ctx, o.client, turn, post) })
 	}
 }
 
 // readConfigSets is [observation.askConfigSets] for a single reading.
 func (l *look) readConfigSets(ctx context.Context, c *kclient.Client) {
-	turn := l.world.configHistory.nextTurn(time.Now(), l.world.topicsOfFindings(), topicsInOneLook, brokersInOneLook)
-	l.ask(func() { readConfigTurn(ctx, c, configTurn{topics: turn.topics}, l.post) })
-	for _, id := range turn.brokers {
-		l.ask(func() { readConfigTurn(ctx, c, configTurn{brokers: []int32{id}, shared: turn.shared}, l.post) })
+	turn := l.world.configHistory.NextTurn(time.Now(), l.world.topicsOfFindings(), topicsInOneLook, brokersInOneLook)
+	l.ask(func() { readConfigTurn(ctx, c, ConfigTurn{Topics: turn.Topics}, l.post) })
+	for _, id := range turn.Brokers {
+		l.ask(func() { readConfigTurn(ctx, c, ConfigTurn{Brokers: []int32{id}, Shared: turn.Shared}, l.post) })
 	}
 	l.waiting.Wait()
 }
 
-func readConfigTurn(ctx context.Context, c *kclient.Client, t configTurn, post func(func(*world))) {
-	if len(t.topics) > 0 {
-		resp, err := c.DescribeConfigs(ctx, t.topics)
+func readConfigTurn(ctx context.Context, c *kclient.Client, t ConfigTurn, post func(func(*world))) {
+	if len(t.Topics) > 0 {
+		resp, err := c.DescribeConfigs(ctx, t.Topics)
 		at := time.Now()
 		post(func(w *world) {
-			for _, name := range t.topics {
-				w.configHistory.askedAt[topicOwner(name)] = at
+			for _, name := range t.Topics {
+				w.configHistory.AskedAt[TopicOwner(name)] = at
 			}
 			w.applyTopicConfigs(resp, err, at)
 		})
 	}
-	for _, id := range t.brokers {
+	for _, id := range t.Brokers {
 		resp, err := c.Ask(ctx, c.Addr(id), brokerConfigsRequest(id))
 		at := time.Now()
 		post(func(w *world) {
-			w.configHistory.askedAt[brokerOwner(id)] = at
+			w.configHistory.AskedAt[BrokerOwner(id)] = at
 			if w.acceptConfigs(err) {
-				w.applyBrokerConfigs(id, id == t.shared, resp.(*kmsg.DescribeConfigsResponse), at)
+				w.applyBrokerConfigs(id, id == t.Shared, resp.(*kmsg.DescribeConfigsResponse), at)
 			}
 		})
 	}
@@ -249,7 +249,7 @@ func brokerConfigsRequest(id int32) *kmsg.DescribeConfigsRequest {
 // acceptConfigs reports whether there is no error, and records a refusal.
 func (w *world) acceptConfigs(err error) bool {
 	if kclient.Refused(err) || kclient.Withheld(err) {
-		w.configHistory.refusal = kclient.Plain(err)
+		w.configHistory.Refusal = kclient.Plain(err)
 	}
 	return err == nil
 }
@@ -265,16 +265,16 @@ func (w *world) acceptConfigResource(r *kmsg.DescribeConfigsResponseResource, to
 
 func (w *world) applyTopicConfigs(resp *kmsg.DescribeConfigsResponse, err error, at time.Time) {
 	h := &w.configHistory
-	h.refusal = ""
+	h.Refusal = ""
 	if !w.acceptConfigs(err) {
 		return
 	}
 	for i := range resp.Resources {
 		r := &resp.Resources[i]
-		if t := w.topics[r.ResourceName]; t != nil && w.acceptConfigResource(r, t.Name) {
+		if t := w.Topics[r.ResourceName]; t != nil && w.acceptConfigResource(r, t.Name) {
 			w.noteConfigsAnswered(at)
 			values := valuesFrom(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)
-			h.apply(admin.ConfigSet{ConfigOwner: topicOwner(t.Name), TopicID: t.ID, Values: values, ReadAt: at})
+			h.Apply(admin.ConfigSet{ConfigOwner: TopicOwner(t.Name), TopicID: t.ID, Values: values, ReadAt: at})
 		}
 	}
 }
@@ -284,16 +284,16 @@ func (w *world) applyBrokerConfigs(id int32, withShared bool, resp *kmsg.Describ
 		return
 	}
 	own, shared := BrokerConfigSets(id, resp.Resources[0].Configs, at)
-	w.configHistory.apply(own)
+	w.configHistory.Apply(own)
 	if withShared {
-		w.configHistory.apply(shared)
+		w.configHistory.Apply(shared)
 	}
 }
 
 // BrokerConfigSets returns the configs of a broker and of all brokers, from a response with synonyms.
 func BrokerConfigSets(id int32, configs []kmsg.DescribeConfigsResponseResourceConfig, at time.Time) (own, shared admin.ConfigSet) {
 	own = admin.ConfigSet{
-		ConfigOwner: brokerOwner(id), Values: valuesFrom(configs, kmsg.ConfigSourceStaticBrokerConfig), ReadAt: at,
+		ConfigOwner: BrokerOwner(id), Values: valuesFrom(configs, kmsg.ConfigSourceStaticBrokerConfig), ReadAt: at,
 		InternalReplicas: internalReplicas(configs), Replaced: map[string]string{}, HasLayers: true,
 	}
 	for name, value := range valuesFrom(configs, kmsg.ConfigSourceDynamicBrokerConfig) {

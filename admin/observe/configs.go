@@ -17,10 +17,10 @@ import (
 
 // minISRUnknown returns the topics whose min.insync.replicas is unknown.
 func (w *world) minISRUnknown() (names []string) {
-	if w.listed != nil && w.sum.Vague == 0 { // the totals are up to date and count none
+	if w.Listed != nil && w.Sum.Vague == 0 { // the totals are up to date and count none
 		return nil
 	}
-	for name, t := range w.topics {
+	for name, t := range w.Topics {
 		if t.MinISR == 0 && t.Storage.Replication == admin.ByISR {
 			names = append(names, name)
 		}
@@ -31,10 +31,10 @@ func (w *world) minISRUnknown() (names []string) {
 
 // firstTopic returns a list with at most one name.
 func (w *world) firstTopic() []string {
-	if len(w.topics) == 0 {
+	if len(w.Topics) == 0 {
 		return nil
 	}
-	return []string{slices.Min(slices.Collect(maps.Keys(w.topics)))}
+	return []string{slices.Min(slices.Collect(maps.Keys(w.Topics)))}
 }
 
 // configsAtOnce limits the topics per request. With ZooKeeper, the client divides them further.
@@ -72,7 +72,7 @@ func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post fu
 // applyNamedConfigs processes a response to a request with [admin.WithStorageConfigs]. It returns the values by name, because some
 // services send more configs than were requested. It returns nil for an error or an unknown topic.
 func (w *world) applyNamedConfigs(r *kmsg.DescribeConfigsResponseResource) map[string]string {
-	t, found := w.topics[r.ResourceName]
+	t, found := w.Topics[r.ResourceName]
 	if !found || r.ErrorCode != 0 {
 		return nil
 	}
@@ -82,10 +82,10 @@ func (w *world) applyNamedConfigs(r *kmsg.DescribeConfigsResponseResource) map[s
 		values[c.Name] = orEmpty(c.Value)
 	}
 	if n, err := strconv.Atoi(values[minISRs]); err == nil && n > 0 && n != t.MinISR {
-		w.topic(t.Name).MinISR = n
+		w.Topic(t.Name).MinISR = n
 	}
 	if storage := admin.RecogniseStorage(w.clusterID, values); storage != t.Storage {
-		t = w.topic(t.Name)
+		t = w.Topic(t.Name)
 		t.Storage = storage
 		for i := range t.Partitions {
 			setStorage(&t.Partitions[i], storage)
@@ -114,8 +114,8 @@ func readConfigs(ctx context.Context, c *kclient.Client, topic string, post func
 	}
 	post(func(w *world) {
 		w.noteUnread(configs, nil)
-		if t, ok := w.topics[topic]; ok && (t.Configs == nil || !maps.Equal(t.Configs, own) || !maps.Equal(t.Inherited, inherited)) {
-			t = w.topic(topic)
+		if t, ok := w.Topics[topic]; ok && (t.Configs == nil || !maps.Equal(t.Configs, own) || !maps.Equal(t.Inherited, inherited)) {
+			t = w.Topic(topic)
 			t.Configs, t.Inherited = own, inherited
 		}
 	})

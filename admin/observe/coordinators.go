@@ -73,7 +73,7 @@ func (w *world) applyCoordinator(address string, c admin.Coordinator, err error)
 			*known = c
 			w.zookeeper.isStandalone = c.Role == "standalone"
 			if w.bare { // there is no other source
-				w.topicsAt, w.problem = c.Answered, ""
+				w.TopicsAt, w.problem = c.Answered, ""
 			}
 		}
 	}

@@ -16,10 +16,10 @@ const askEligible = "eligible"
 // weak returns the topics of a KRaft cluster with a partition that is, or was, below min.insync.replicas. Only there
 // can the replicas that may lead differ from those in sync.
 func (w *world) weak() (names []string) {
-	if w.mode != admin.ModeKRaft || w.sum.Offline+w.sum.BelowMinISR == 0 && !w.wasWeak {
+	if w.mode != admin.ModeKRaft || w.Sum.Offline+w.Sum.BelowMinISR == 0 && !w.wasWeak {
 		return nil
 	}
-	for name, t := range w.topics {
+	for name, t := range w.Topics {
 		if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool {
 			return p.Offline() || t.ISRShortfall(&p) != "" || p.Eligible != nil
 		}) {
@@ -61,10 +61,10 @@ func readEligible(ctx context.Context, c *kclient.Client, topics []string, post 
 
 func (w *world) applyEligible(resp *kmsg.DescribeTopicPartitionsResponse) {
 	for _, t := range resp.Topics {
-		if t.Topic == nil || t.ErrorCode != 0 || w.topics[*t.Topic] == nil {
+		if t.Topic == nil || t.ErrorCode != 0 || w.Topics[*t.Topic] == nil {
 			continue
 		}
-		known := len(w.topics[*t.Topic].Partitions)
+		known := len(w.Topics[*t.Topic].Partitions)
 		for _, q := range t.Partitions {
 			if q.Partition < 0 || int(q.Partition) >= known {
 				continue

@@ -38,10 +38,10 @@ func newDay() *day {
 func (d *day) reopen(recorded *admin.Snapshot) {
 	d.w, d.first, d.last = newWorld(kclient.Config{}), map[admin.FindingKind]int{}, nil
 	w := d.w
-	w.observed, w.topicsAt, w.quorum.controller, w.recorded = d.now, d.now, 1, recorded
-	b := w.broker(1)
+	w.Observed, w.TopicsAt, w.quorum.controller, w.recorded = d.now, d.now, 1, recorded
+	b := w.Broker(1)
 	b.Registered, b.Answered, b.LogBytes = true, d.now, 0
-	t := w.topic("orders")
+	t := w.Topic("orders")
 	t.MinISR, t.Retention = 1, admin.Retention{Known: true, Time: 24 * time.Hour, Bytes: -1}
 	for i := range int32(3) {
 		p := partitionOf(t, i)
@@ -75,26 +75,26 @@ func (d *day) read() {
 		}
 	}
 	g.Partitions = lagOf(offsets, g.Members)
-	w.groupHistory.apply(1, []admin.Group{g}, true, d.now)
+	w.groupHistory.Apply(1, []admin.Group{g}, true, d.now)
 	for i := range int32(3) {
 		w.applyOffset("orders", i, latest, d.end[i], d.now)
 		w.applyOffset("orders", i, earliest, d.start[i], d.now)
 	}
 	if d.stable >= 0 {
-		w.transactions.applyStable(admin.TopicPartition{Topic: "orders"}, d.stable, d.now)
+		w.transactions.ApplyStable(admin.TopicPartition{Topic: "orders"}, d.stable, d.now)
 	}
-	for _, s := range w.groupHistory.probesDue(d.now)[1] {
-		switch p := w.backlog.probes[s.Position]; {
-		case s.Partition == 0 && d.stable >= 0 && s.from >= d.stable:
-			p.state = admin.NextBlocked
-		case d.markers && s.from == d.end[s.Partition]-1:
-			p.state, p.offset = admin.NextNone, d.end[s.Partition]
+	for _, s := range w.groupHistory.ProbesDue(d.now)[1] {
+		switch p := w.backlog.Probes[s.Position]; {
+		case s.Partition == 0 && d.stable >= 0 && s.From >= d.stable:
+			p.State = admin.NextBlocked
+		case d.markers && s.From == d.end[s.Partition]-1:
+			p.State, p.Offset = admin.NextNone, d.end[s.Partition]
 		default:
-			p.state = admin.NextFound
+			p.State = admin.NextFound
 		}
 	}
 	w.resume(d.now)
-	w.partitionHistory.closePeriods()
+	w.partitionHistory.ClosePeriods()
 	s := w.snapshot(d.now)
 	w.judgement = findings.Judge(s, w.judgement)
 	s.Judgement = w.judgement
@@ -209,9 +209,9 @@ func TestAStuckPartitionIsFoundWithinAMinute(t *testing.T) {
 	if behind := d.last.Groups[0].Partitions[1].Delay(); behind < 59*time.Second || behind > 61*time.Second {
 		t.Errorf("%s behind, want a minute", behind)
 	}
-	d.w.broker(1).Error = "did not answer"
+	d.w.Broker(1).Error = "did not answer"
 	d.play(2, stuckAt(1000))
-	d.w.broker(1).Error = ""
+	d.w.Broker(1).Error = ""
 	d.play(200, func(d *day) { stuckAt(1000)(d); d.start[1] = 1000 })
 	d.members = nil // to skip the record
 	d.play(20, func(d *day) { d.write(10) })
@@ -289,7 +289,7 @@ func TestTroubleIsFound(t *testing.T) {
 		want    string
 	}{
 		{admin.Behind, "billing", 180, half, "s more each minute"},
-		{admin.Losing, "billing", 180, func(d *day) { d.w.topic("orders").Retention.Time = time.Hour; half(d) }, "unread records of orders/0 may be deleted in 58m"},
+		{admin.Losing, "billing", 180, func(d *day) { d.w.Topic("orders").Retention.Time = time.Hour; half(d) }, "unread records of orders/0 may be deleted in 58m"},
 		{admin.Unconsumed, "billing", 800, func(d *day) {
 			if d.write(10); d.second <= 700 {
 				d.commitEvery(5)
@@ -340,7 +340,7 @@ func TestTheSpeedAfterAPause(t *testing.T) {
 func TestSnapshotsShareGroupsThatAreReadRarely(t *testing.T) {
 	t.Parallel()
 	d := newDay()
-	d.w.groupHistory.every = slowestGroups
+	d.w.groupHistory.Every = slowestGroups
 	d.play(5, healthy)
 	read := d.w.snapshot(d.now)
 	if later := d.w.snapshot(d.now.Add(100 * time.Millisecond)); !admin.SameGroups(read, later) {
@@ -350,7 +350,7 @@ func TestSnapshotsShareGroupsThatAreReadRarely(t *testing.T) {
 	if later := d.w.snapshot(d.now.Add(300 * time.Millisecond)); later.Groups[0].Lag != 7 || read.Groups[0].Lag != 0 {
 		t.Errorf("the lag was %d, and is %d after a new end; want 0 and 7", read.Groups[0].Lag, later.Groups[0].Lag)
 	}
-	delete(d.w.groups, "billing")
+	delete(d.w.Groups, "billing")
 	if later := d.w.snapshot(d.now.Add(time.Second)); len(later.Groups) != 0 {
 		t.Errorf("a deleted group stays: %+v", later.Groups)
 	}

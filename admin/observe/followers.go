@@ -39,8 +39,8 @@ type replicaSet struct {
 	isr    []int32
 }
 
-// replicaLink is a follower with one of its leaders.
-type replicaLink struct{ leader, follower int32 }
+// ReplicaLink is a follower with one of its leaders.
+type ReplicaLink struct{ Leader, Follower int32 }
 
 // logEnds has the ends of replicas, by broker.
 type logEnds map[int32]map[admin.TopicPartition]int64
@@ -49,7 +49,7 @@ type logEnds map[int32]map[admin.TopicPartition]int64
 func (w *world) replicasToCompare() []replicaSet {
 	busy := map[int32][]replicaSet{}
 	unknown := map[int32][]replicaSet{}
-	for _, t := range w.topics {
+	for _, t := range w.Topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			if len(p.ISR) < 2 || p.Opaque() || p.PerSecond == 0 || p.End <= 0 {
@@ -66,12 +66,12 @@ func (w *world) replicasToCompare() []replicaSet {
 		}
 	}
 	var all []replicaSet
-	for id := range w.brokers {
+	for id := range w.Brokers {
 		led := append(busy[id], unknown[id]...)
 		all = append(all, led[:min(len(led), comparedByLeader)]...)
 	}
 	return slices.DeleteFunc(all, func(set replicaSet) bool {
-		return slices.ContainsFunc(set.isr, func(id int32) bool { return !w.answers(id) })
+		return slices.ContainsFunc(set.isr, func(id int32) bool { return !w.Answers(id) })
 	})
 }
 
@@ -80,15 +80,15 @@ func (o *observation) compareFollowers(ctx context.Context, now time.Time) {
 	h := &o.world.brokerHistory
 	every := followersEvery
 	switch {
-	case h.followersHidden:
+	case h.FollowersHidden:
 		every = followersRarely
-	case now.Sub(h.lateAt) >= followersEvery:
+	case now.Sub(h.LateAt) >= followersEvery:
 	case o.quiet.pace.isQuiet:
 		every = followersOftenQuiet
 	default:
 		every = followersOften
 	}
-	isSettled := now.Sub(h.electedAt) > afterElection && now.Sub(o.world.observed) > followersOften
+	isSettled := now.Sub(h.ElectedAt) > afterElection && now.Sub(o.world.Observed) > followersOften
 	if o.recorded == nil || !isSettled || !o.isDue(askFollowers, every, now) {
 		return
 	}
@@ -114,7 +114,7 @@ func findLate(ctx context.Context, c *kclient.Client, sets []replicaSet, post fu
 	first := readLogEnds(ctx, c, sets)
 	behind, compared := linksBehind(sets, first, first)
 	if len(first) > 1 {
-		post(func(w *world) { w.brokerHistory.followersHidden = compared == 0 })
+		post(func(w *world) { w.brokerHistory.FollowersHidden = compared == 0 })
 	}
 	if len(behind) == 0 || sleep.For(ctx, admin.LateAfter) != nil {
 		return false
@@ -122,26 +122,26 @@ func findLate(ctx context.Context, c *kclient.Client, sets []replicaSet, post fu
 	late, _ := linksBehind(sets, first, readLogEnds(ctx, c, sets))
 	now := time.Now()
 	post(func(w *world) {
-		w.brokerHistory.noteLate(late, now)
+		w.brokerHistory.NoteLate(late, now)
 		for _, link := range late {
-			w.noteLogEnds(link.leader, first[link.leader], now)
+			w.noteLogEnds(link.Leader, first[link.Leader], now)
 		}
 	})
 	return len(late) > 0
 }
 
-func (h *brokerHistory) noteLate(links []replicaLink, now time.Time) {
+func (h *Brokers) NoteLate(links []ReplicaLink, now time.Time) {
 	for _, l := range links {
-		history := &h.cluster.broker(l.follower).History
+		history := &h.cluster.Broker(l.Follower).History
 		recent := withoutFunc(history.Late, func(late admin.Late) bool { return now.Sub(late.At) > admin.LateKept })
-		history.Late = append(slices.Clip(recent), admin.Late{At: now, Leader: l.leader})
-		h.lateAt = now
+		history.Late = append(slices.Clip(recent), admin.Late{At: now, Leader: l.Leader})
+		h.LateAt = now
 	}
 }
 
 // linksBehind returns the followers whose ends are before those of their leaders, and the number of compared replicas.
-func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []replicaLink, compared int) {
-	found := map[replicaLink]bool{}
+func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []ReplicaLink, compared int) {
+	found := map[ReplicaLink]bool{}
 	for _, set := range sets {
 		for _, id := range set.isr {
 			end, answered := ofFollowers[id][set.TopicPartition]
@@ -150,7 +150,7 @@ func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []re
 			}
 			compared++
 			if end < ofLeaders[set.leader][set.TopicPartition] {
-				found[replicaLink{leader: set.leader, follower: id}] = true
+				found[ReplicaLink{Leader: set.leader, Follower: id}] = true
 			}
 		}
 	}
@@ -159,10 +159,10 @@ func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []re
 
 // readLogEnds asks all brokers at once. It leaves out those that do not answer.
 func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logEnds {
-	wanted := map[int32]asked{}
+	wanted := map[int32]PartitionList{}
 	for _, set := range sets {
 		for _, id := range set.isr {
-			wanted[id] = wanted[id].with(set.TopicPartition)
+			wanted[id] = wanted[id].With(set.TopicPartition)
 		}
 	}
 	all := logEnds{}
@@ -182,8 +182,8 @@ func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logE
 	return all
 }
 
-func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions asked) (map[admin.TopicPartition]int64, error) {
-	results, err := listoffsets.Query{Partitions: partitions.each, Time: latest, OfReplica: true}.Read(ctx, c.To(c.Addr(broker)))
+func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions PartitionList) (map[admin.TopicPartition]int64, error) {
+	results, err := listoffsets.Query{Partitions: partitions.Each, Time: latest, OfReplica: true}.Read(ctx, c.To(c.Addr(broker)))
 	if err != nil {
 		return nil, err
 	}

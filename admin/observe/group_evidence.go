@@ -32,20 +32,20 @@ func (o *observation) askEvidence(ctx context.Context, now time.Time) {
 	}
 	o.askUnlisted(ctx)
 	o.askLookback(ctx, now)
-	if len(w.transactions.open) > 0 && o.isDue(askOwners, ownersEvery, now) {
+	if len(w.transactions.Open) > 0 && o.isDue(askOwners, ownersEvery, now) {
 		if q := w.ownerQuery(o.client); q != nil {
 			o.start(ctx, askOwners, q.run)
 		}
 	}
-	if len(w.groups) == 0 || !o.isDue(askProbes, max(probesEvery, w.groupHistory.every/2)-o.every()/2, now) {
+	if len(w.Groups) == 0 || !o.isDue(askProbes, max(probesEvery, w.groupHistory.Every/2)-o.every()/2, now) {
 		return
 	}
 	o.askBacklog(ctx, now)
 	if o.busy[askRetention] {
 		return
 	}
-	all := o.isDue(askRetention, max(retentionEvery, 10*time.Duration(len(w.backlog.times))*time.Second/topicsPerSecond), now)
-	if names := w.groupHistory.retentionWanted(!all); len(names) > 0 && (all || o.isDue(askRetention+"/unknown", 2*probesEvery, now)) {
+	all := o.isDue(askRetention, max(retentionEvery, 10*time.Duration(len(w.backlog.Times))*time.Second/topicsPerSecond), now)
+	if names := w.groupHistory.RetentionWanted(!all); len(names) > 0 && (all || o.isDue(askRetention+"/unknown", 2*probesEvery, now)) {
 		o.start(ctx, askRetention, func(ctx context.Context, post func(func(*world))) { readRetention(ctx, o.client, names, post) })
 	}
 }
@@ -53,7 +53,7 @@ func (o *observation) askEvidence(ctx context.Context, now time.Time) {
 // askBacklog reads the next records of groups, and the greatest timestamps of their partitions.
 func (o *observation) askBacklog(ctx context.Context, now time.Time) {
 	w := o.world
-	due := w.groupHistory.probesDue(now)
+	due := w.groupHistory.ProbesDue(now)
 	isRationed := o.quiet.pace.isQuiet
 	if isRationed {
 		due = o.quiet.ration.choose(due, now)
@@ -68,10 +68,10 @@ func (o *observation) askBacklog(ctx context.Context, now time.Time) {
 			})
 		}
 	}
-	if now.Sub(o.started) > quarter && !o.isDue(askNewest, quarter, now) {
+	if now.Sub(o.started) > QuarterMinute && !o.isDue(askNewest, QuarterMinute, now) {
 		return
 	}
-	for leader, partitions := range w.groupHistory.newestDue(now, newestEvery) {
+	for leader, partitions := range w.groupHistory.NewestDue(now, newestEvery) {
 		if o.client.Addr(leader) != "" {
 			o.start(ctx, askNewest+strconv.Itoa(int(leader)), func(ctx context.Context, post func(func(*world))) {
 				readNewest(ctx, o.client, leader, partitions, post)
@@ -83,10 +83,10 @@ func (o *observation) askBacklog(ctx context.Context, now time.Time) {
 // readGroupEvidence completes a single reading with the data that only findings about groups and transactions need.
 func (l *look) readGroupEvidence(ctx context.Context, c *kclient.Client, interest admin.Interest) {
 	w := l.world
-	if w.groupHistory.seemsToMissRecords() { // a consumer may have committed and deleted them after its offsets were read
+	if w.groupHistory.SeemsToMissRecords() { // a consumer may have committed and deleted them after its offsets were read
 		l.readGroupsAgain(ctx, c, interest)
 	}
-	names := w.groupHistory.retentionWanted(true)
+	names := w.groupHistory.RetentionWanted(true)
 	owners := w.ownerQuery(c)
 	if len(names) > 0 {
 		l.ask(func() { readRetention(ctx, c, names, l.post) })
@@ -99,18 +99,18 @@ func (l *look) readGroupEvidence(ctx context.Context, c *kclient.Client, interes
 	if !interest.LogDirs {
 		l.sizesForRetention(ctx, c)
 	}
-	for _, g := range w.groups { // the ends were read after the groups
-		if g.intact == nil {
-			w.groupHistory.continueGroup(g, nil)
+	for _, g := range w.Groups { // the ends were read after the groups
+		if g.Intact == nil {
+			w.groupHistory.ContinueGroup(g, nil)
 		}
 	}
 }
 
-func (h *groupHistory) seemsToMissRecords() bool {
-	for _, g := range h.cluster.groups {
+func (h *Groups) SeemsToMissRecords() bool {
+	for _, g := range h.cluster.Groups {
 		for i := range g.Partitions {
 			row := &g.Partitions[i]
-			if p := h.cluster.partition(row.At()); p != nil && row.Committed >= 0 && p.Start > row.Committed+1 {
+			if p := h.cluster.Partition(row.At()); p != nil && row.Committed >= 0 && p.Start > row.Committed+1 {
 				return true
 			}
 		}
@@ -134,26 +134,26 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 	const firstPause = 1500 * time.Millisecond
 	w := l.world
 	for _, pause := range []time.Duration{firstPause, admin.CommitsWithin - firstPause} {
-		suspects := w.groupHistory.suspects(pause == firstPause)
-		if len(suspects) == 0 && !w.groupHistory.hasUnwatchedMembers() || sleep.For(ctx, pause) != nil {
+		suspects := w.groupHistory.Suspects(pause == firstPause)
+		if len(suspects) == 0 && !w.groupHistory.HasUnwatchedMembers() || sleep.For(ctx, pause) != nil {
 			return
 		}
 		l.readGroupsAgain(ctx, c, interest)
 		l.readBacklog(ctx, c, leastFetches)
 		l.compareClocks(ctx, c, suspects)
-		for _, g := range w.groups {
-			w.groupHistory.addLag(&g.Group)
-			g.shownAt = time.Time{}
+		for _, g := range w.Groups {
+			w.groupHistory.AddLag(&g.Group)
+			g.ShownAt = time.Time{}
 		}
 	}
 }
 
-// hasUnwatchedMembers reports whether a group rebalances or has static members, and was not watched for some seconds. Two processes
+// HasUnwatchedMembers reports whether a group rebalances or has static members, and was not watched for some seconds. Two processes
 // with one instance id replace each other without a rebalance.
-func (h *groupHistory) hasUnwatchedMembers() bool {
+func (h *Groups) HasUnwatchedMembers() bool {
 	hasWaited := func(p admin.GroupLag) bool { return p.Waits() && p.Waited() >= admin.SuspectAfter }
-	for _, g := range h.cluster.groups {
-		if hasStaticMembers(&g.Group) && !g.resumed && g.At.Sub(g.History.Since) < admin.CommitsWithin {
+	for _, g := range h.cluster.Groups {
+		if HasStaticMembers(&g.Group) && !g.resumed && g.At.Sub(g.History.Since) < admin.CommitsWithin {
 			return true
 		}
 		mayBeHeld := len(g.Partitions) == 0 || slices.ContainsFunc(g.Partitions, hasWaited)
@@ -164,16 +164,16 @@ func (h *groupHistory) hasUnwatchedMembers() bool {
 	return false
 }
 
-// suspects returns the partitions with old unread records whose group was not seen to commit or to stand still.
-func (h *groupHistory) suspects(withoutMembers bool) map[admin.TopicPartition]bool {
+// Suspects returns the partitions with old unread records whose group was not seen to commit or to stand still.
+func (h *Groups) Suspects(withoutMembers bool) map[admin.TopicPartition]bool {
 	all := map[admin.TopicPartition]bool{}
-	for _, g := range h.cluster.groups {
+	for _, g := range h.cluster.Groups {
 		commits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
-			return p.Rhythm.Fresh && p.Rhythm.Slack <= recordedLately
+			return p.Rhythm.Fresh && p.Rhythm.Slack <= RecordedLately
 		})
 		for i := range g.Partitions {
 			p := &g.Partitions[i]
-			if !hasOldRecords(&g.Group, p) || p.Rhythm.Commits > 0 && p.Rhythm.Slack <= recordedLately {
+			if !hasOldRecords(&g.Group, p) || p.Rhythm.Commits > 0 && p.Rhythm.Slack <= RecordedLately {
 				continue
 			}
 			watched := max(p.Trend.Still, p.Trend.Held)
@@ -200,13 +200,13 @@ func hasOldRecords(g *admin.Group, p *admin.GroupLag) bool {
 
 // compareClocks reads the timestamps of records that have just arrived in some partitions.
 func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions map[admin.TopicPartition]bool) {
-	due := l.world.backlog.clockSearches(partitions)
+	due := l.world.backlog.ClockSearches(partitions)
 	var asking background.Group
 	for leader, searches := range due {
 		asking.Go(func() {
-			fetchHeads(ctx, c, leader, affordable(searches, mostProbeBytes), false, func(s search, sent *kmsg.FetchResponseTopicPartition) {
-				if offset, dated, _ := firstRecord(sent, s.from); !dated.IsZero() {
-					l.post(func(w *world) { w.backlog.find(s.TopicPartition).noteTimestamp(offset, dated) })
+			fetchHeads(ctx, c, leader, Affordable(searches, MaxProbeBytes), false, func(s Search, sent *kmsg.FetchResponseTopicPartition) {
+				if offset, dated, _ := firstRecord(sent, s.From); !dated.IsZero() {
+					l.post(func(w *world) { w.backlog.Find(s.TopicPartition).NoteTimestamp(offset, dated) })
 				}
 			})
 		})
@@ -217,7 +217,7 @@ func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions 
 // sizesForRetention reads the sizes of the topics whose retention depends on them.
 func (l *look) sizesForRetention(ctx context.Context, c *kclient.Client) {
 	by := wantedBy{}
-	for _, t := range l.world.topics {
+	for _, t := range l.world.Topics {
 		if t.Retention.Known && t.Retention.Bytes >= 0 && !t.Storage.Remote {
 			by.add(t, (*wanted).eachTime, false)
 		}
@@ -227,7 +227,7 @@ func (l *look) sizesForRetention(ctx context.Context, c *kclient.Client) {
 	}
 }
 
-func (c *clusterState) answers(broker int32) bool {
-	b := c.brokers[broker]
+func (c *Cluster) Answers(broker int32) bool {
+	b := c.Brokers[broker]
 	return b != nil && b.Answers()
 }

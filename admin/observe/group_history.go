@@ -7,25 +7,25 @@ import (
 	"kdrill/admin"
 )
 
-// groupHistory continues the groups from one reading to the next, and measures what a single reading does not show.
-type groupHistory struct {
-	cluster *clusterState
-	backlog *backlogHistory
+// Groups continues the groups from one reading to the next, and measures what a single reading does not show.
+type Groups struct {
+	cluster *Cluster
+	backlog *Backlog
 
-	former   formerGroups
-	readAt   time.Time
+	Former   FormerGroups
+	ReadAt   time.Time
 	listed   []admin.Group // of the last snapshot
-	every    time.Duration // see [admin.Snapshot.GroupsEvery]
-	inFlight inFlight
+	Every    time.Duration // see [admin.Snapshot.GroupsEvery]
+	InFlight InFlight
 
-	resetByKdrill func(group string) []time.Time // may be nil
+	ResetByKdrill func(group string) []time.Time // may be nil
 
 	draft        []admin.GroupLag // never part of a snapshot
 	searchCounts map[int32]int    // of the last time, by leader
 }
 
-func newGroupHistory(cluster *clusterState, backlog *backlogHistory) groupHistory {
-	return groupHistory{cluster: cluster, backlog: backlog, former: newFormerGroups(), searchCounts: map[int32]int{}}
+func NewGroups(cluster *Cluster, backlog *Backlog) Groups {
+	return Groups{cluster: cluster, backlog: backlog, Former: newFormerGroups(), searchCounts: map[int32]int{}}
 }
 
 // The limits of a group's history.
@@ -34,16 +34,16 @@ const (
 	mostSteps = 5
 )
 
-// continueGroup adds a new reading of a group to the history of the reading before, which may be nil.
-func (h *groupHistory) continueGroup(g, before *knownGroup) {
+// ContinueGroup adds a new reading of a group to the history of the reading before, which may be nil.
+func (h *Groups) ContinueGroup(g, before *KnownGroup) {
 	g.inherit(before)
 	h.noteCaughtUp(g)
-	h.addLag(&g.Group)
+	h.AddLag(&g.Group)
 	h.noteReading(g, before)
 }
 
 // inherit takes over the history of the reading before, which may be nil.
-func (g *knownGroup) inherit(before *knownGroup) {
+func (g *KnownGroup) inherit(before *KnownGroup) {
 	g.since(before)
 	g.History = admin.GroupHistory{Since: g.At}
 	if before != nil {
@@ -57,33 +57,33 @@ func (g *knownGroup) inherit(before *knownGroup) {
 }
 
 // noteReading measures a reading whose lag is known.
-func (h *groupHistory) noteReading(g, before *knownGroup) {
+func (h *Groups) noteReading(g, before *KnownGroup) {
 	h.noteRewind(g, before)
 	h.measure(g)
 	g.noteActivity(before)
 	g.noteProgress()
-	g.History.IsReplayed = g.History.IsReplayed && h.cluster.observed.IsZero()
-	g.shownAt = time.Time{}
+	g.History.IsReplayed = g.History.IsReplayed && h.cluster.Observed.IsZero()
+	g.ShownAt = time.Time{}
 }
 
-// resume takes over the history of the groups in a recorded moment. An observer continues each group with its next
+// Resume takes over the history of the groups in a recorded moment. An observer continues each group with its next
 // reading, for which the offsets of the logs are known.
-func (h *groupHistory) resume(r *admin.Snapshot) {
+func (h *Groups) Resume(r *admin.Snapshot) {
 	h.backlog.resume(r)
 	h.resumeFormer(r)
-	if !h.cluster.observed.IsZero() {
+	if !h.cluster.Observed.IsZero() {
 		return
 	}
-	for _, g := range h.cluster.groups {
-		if g.intact == nil && g.Error == "" {
+	for _, g := range h.cluster.Groups {
+		if g.Intact == nil && g.Error == "" {
 			h.resumeGroup(g)
 		}
 	}
 }
 
 // resumeGroup continues the recorded history of a group with its latest reading. It reports whether it did.
-func (h *groupHistory) resumeGroup(g *knownGroup) bool {
-	r := h.former.recorded
+func (h *Groups) resumeGroup(g *KnownGroup) bool {
+	r := h.Former.recorded
 	if r == nil || g.resumed {
 		return false
 	}
@@ -92,9 +92,9 @@ func (h *groupHistory) resumeGroup(g *knownGroup) bool {
 		return false
 	}
 	g.resumed = true
-	h.continueGroup(g, restoreGroup(r, was))
+	h.ContinueGroup(g, restoreGroup(r, was))
 	// Single readings measure no trend, so they would pass on the one from Kafka's logs for ever.
-	isTrendOld := was.History.Past != nil && was.History.IsReplayed && g.At.Sub(was.History.Past.At) > quarter
+	isTrendOld := was.History.Past != nil && was.History.IsReplayed && g.At.Sub(was.History.Past.At) > QuarterMinute
 	for i := range g.Partitions {
 		if at, ok := slices.BinarySearchFunc(was.Partitions, g.Partitions[i], byPartition); ok {
 			g.commits[i].resumeTrend(&was.Partitions[at], was.At, g.At)
@@ -108,10 +108,10 @@ func (h *groupHistory) resumeGroup(g *knownGroup) bool {
 }
 
 // endsKnown reports whether the ends of a group's available partitions were read.
-func (c *clusterState) endsKnown(g *admin.Group) bool {
+func (c *Cluster) endsKnown(g *admin.Group) bool {
 	for i := range g.Partitions {
-		p := c.partition(g.Partitions[i].At())
-		if p != nil && p.End < 0 && c.answers(p.Leader) {
+		p := c.Partition(g.Partitions[i].At())
+		if p != nil && p.End < 0 && c.Answers(p.Leader) {
 			return false
 		}
 	}
@@ -119,8 +119,8 @@ func (c *clusterState) endsKnown(g *admin.Group) bool {
 }
 
 // restoreGroup returns a group of a recorded moment with its measurements.
-func restoreGroup(r *admin.Snapshot, was *admin.Group) *knownGroup {
-	g := &knownGroup{Group: *was}
+func restoreGroup(r *admin.Snapshot, was *admin.Group) *KnownGroup {
+	g := &KnownGroup{Group: *was}
 	g.Partitions = slices.Clone(was.Partitions)
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
@@ -139,7 +139,7 @@ func restoreGroup(r *admin.Snapshot, was *admin.Group) *knownGroup {
 }
 
 // noteMembers records who has joined and left since the reading before.
-func (g *knownGroup) noteMembers(before *knownGroup) {
+func (g *KnownGroup) noteMembers(before *KnownGroup) {
 	h := &g.History
 	for len(h.Rebalances) > 0 && (g.At.Sub(h.Rebalances[0].At) > admin.RebalancesKept || len(h.Rebalances) >= admin.MostRebalances) {
 		h.Rebalances = h.Rebalances[1:]
@@ -170,7 +170,7 @@ func (g *knownGroup) noteMembers(before *knownGroup) {
 	}
 	h.Joins = slices.Clip(h.Joins) // snapshots share the lists
 	for _, m := range joined {
-		if gap <= recordedLately {
+		if gap <= RecordedLately {
 			h.Joins = append(h.Joins, admin.Join{Member: m.ID, At: g.At})
 		}
 	}
@@ -182,7 +182,7 @@ const briefStaticMember = time.Minute
 
 // wasBrief reports whether a member has left soon after it joined. A static member that returns within its session keeps its
 // partitions without a rebalance, so it may restart more often than others.
-func (g *knownGroup) wasBrief(left *admin.Member, joined []*admin.Member) bool {
+func (g *KnownGroup) wasBrief(left *admin.Member, joined []*admin.Member) bool {
 	i := slices.IndexFunc(g.History.Joins, func(j admin.Join) bool { return j.Member == left.ID })
 	if i < 0 {
 		return false
@@ -192,22 +192,22 @@ func (g *knownGroup) wasBrief(left *admin.Member, joined []*admin.Member) bool {
 }
 
 // noteCaughtUp records that the group has committed the end of a partition. That end must have been read after the commit.
-func (h *groupHistory) noteCaughtUp(g *knownGroup) {
+func (h *Groups) noteCaughtUp(g *KnownGroup) {
 	for i := 0; i < len(g.Partitions) && !g.History.CaughtUp; i++ {
 		row := &g.Partitions[i]
-		if p := h.cluster.partition(row.At()); p != nil && row.Committed > 0 {
+		if p := h.cluster.Partition(row.At()); p != nil && row.Committed > 0 {
 			g.History.CaughtUp = row.Committed == p.End && h.cluster.readSince(row.At(), row.Since)
 		}
 	}
 }
 
 // noteActivity records when the group works and pauses. That separates a service that has ended from a job.
-func (g *knownGroup) noteActivity(before *knownGroup) {
+func (g *KnownGroup) noteActivity(before *KnownGroup) {
 	h := &g.History
 	h.HadMembers = h.HadMembers || len(g.Members) > 0
 	g.noteRebalancing(before)
 	committed := before != nil && g.hasCommitted()
-	rare := before != nil && g.At.Sub(before.At) > recordedLately
+	rare := before != nil && g.At.Sub(before.At) > RecordedLately
 	works := g.HasReaders() && (committed || rare || !g.hasReturnedInVain(before))
 	if (committed || works) && before != nil && !before.worked() {
 		pause := g.At.Sub(h.ActiveAt)
@@ -233,11 +233,11 @@ func (g *knownGroup) noteActivity(before *knownGroup) {
 }
 
 // worked reports whether the group had readers that count as work.
-func (g *knownGroup) worked() bool { return g.HasReaders() && g.History.ActiveAt.Equal(g.At) }
+func (g *KnownGroup) worked() bool { return g.HasReaders() && g.History.ActiveAt.Equal(g.At) }
 
 // hasReturnedInVain reports whether records have waited for a group that was away for long, and still do. Its members alone end no
 // pause: they may hang or crash again.
-func (g *knownGroup) hasReturnedInVain(before *knownGroup) bool {
+func (g *KnownGroup) hasReturnedInVain(before *KnownGroup) bool {
 	const longAbsence = time.Minute
 	activeAt := g.History.ActiveAt
 	if before == nil || before.worked() || activeAt.IsZero() || g.At.Sub(activeAt) < longAbsence {
@@ -249,28 +249,28 @@ func (g *knownGroup) hasReturnedInVain(before *knownGroup) bool {
 }
 
 // noteRebalancing records since when the group rebalances. Two distant readings with a commit between them have seen two rebalances.
-func (g *knownGroup) noteRebalancing(before *knownGroup) {
+func (g *KnownGroup) noteRebalancing(before *KnownGroup) {
 	h := &g.History
 	switch {
 	case !g.Rebalancing():
 		h.RebalancingSince = time.Time{}
-	case h.RebalancingSince.IsZero(), before != nil && g.At.Sub(before.At) > quarter && g.hasCommitted():
+	case h.RebalancingSince.IsZero(), before != nil && g.At.Sub(before.At) > QuarterMinute && g.hasCommitted():
 		h.RebalancingSince = g.At
 	}
 }
 
 // hasCommitted reports whether the latest reading has shown a commit.
-func (g *knownGroup) hasCommitted() bool {
+func (g *KnownGroup) hasCommitted() bool {
 	return slices.ContainsFunc(g.commits, func(l *commitHistory) bool { return l.waits.commitAt.Equal(g.At) })
 }
 
-func keepsAMember(before, now *knownGroup) bool {
+func keepsAMember(before, now *KnownGroup) bool {
 	left, _ := admin.MemberChanges(before.Members, now.Members)
 	return len(left) < len(before.Members)
 }
 
 // noteKeepingUp measures for how long the group works without a pause or a backlog.
-func (g *knownGroup) noteKeepingUp() {
+func (g *KnownGroup) noteKeepingUp() {
 	h := &g.History
 	commitsAlone := !h.HadMembers && g.At.Sub(h.ActiveAt) <= admin.SteadyWithin
 	switch {
@@ -284,7 +284,7 @@ func (g *knownGroup) noteKeepingUp() {
 }
 
 // noteProgress adds the latest reading to the steps of [admin.GroupHistory.Progress].
-func (g *knownGroup) noteProgress() {
+func (g *KnownGroup) noteProgress() {
 	now, moves := g.progress()
 	steps := g.History.Progress
 	if len(steps) == 0 {
@@ -312,13 +312,13 @@ func (g *knownGroup) noteProgress() {
 }
 
 // hasNoRhythm reports whether no commit of the group was observed yet.
-func (g *knownGroup) hasNoRhythm() bool {
+func (g *KnownGroup) hasNoRhythm() bool {
 	return !slices.ContainsFunc(g.commits, func(l *commitHistory) bool { return l.waits.Commits > 0 })
 }
 
 // progress returns the delay of the partitions in which the group still commits, and reports whether there are any. A
 // slow member reads one partition after the other, so the others count while it works through a backlog.
-func (g *knownGroup) progress() (now admin.Progress, moves bool) {
+func (g *KnownGroup) progress() (now admin.Progress, moves bool) {
 	now.At = g.At
 	var ofAll time.Duration
 	for i := range g.Partitions {

@@ -24,7 +24,7 @@ func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
 		}
 	}
 	rows := slices.Grow([]admin.GroupLag(nil), len(readers))
-	for _, at := range slices.SortedFunc(maps.Keys(readers), comparePartitions) { // rows are too large to sort quickly
+	for _, at := range slices.SortedFunc(maps.Keys(readers), ComparePartitions) { // rows are too large to sort quickly
 		member := readers[at]
 		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
 		if offset, ok := committed.offsets[at]; ok {
@@ -39,69 +39,69 @@ func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
 	return rows
 }
 
-// knownGroup is the last known state of a group.
-type knownGroup struct {
+// KnownGroup is the last known state of a group.
+type KnownGroup struct {
 	admin.Group
-	missing time.Time        // when its coordinator stopped listing it
+	Missing time.Time        // when its coordinator stopped listing it
 	commits []*commitHistory // of each partition
 	resumed bool             // the recorded history was consulted
-	intact  *knownGroup      // the last complete reading, if this one has failed
+	Intact  *KnownGroup      // the last complete reading, if this one has failed
 
-	wasSought bool // its offsets were requested after it went missing
+	WasSought bool // its offsets were requested after it went missing
 
 	shown   admin.Group // in the last snapshot
-	shownAt time.Time
+	ShownAt time.Time
 }
 
 // groupGrace is how long a group may be missing from all coordinators, because it may be moving to another one.
 const groupGrace = 5 * time.Second
 
-// apply processes the groups of one coordinator. complete means that the list contains all its groups.
-func (h *groupHistory) apply(coordinator int32, groups []admin.Group, complete bool, at time.Time) {
-	h.readAt = at
+// Apply processes the groups of one coordinator. complete means that the list contains all its groups.
+func (h *Groups) Apply(coordinator int32, groups []admin.Group, complete bool, at time.Time) {
+	h.ReadAt = at
 	// A broker that has left the cluster may still list groups that others now coordinate.
-	if b := h.cluster.brokers[coordinator]; b != nil && !b.Registered {
+	if b := h.cluster.Brokers[coordinator]; b != nil && !b.Registered {
 		return
 	}
 	listed := map[string]bool{}
 	for _, g := range groups {
 		listed[g.ID] = true
 		g.At = at
-		known, before := &knownGroup{Group: g}, h.cluster.groups[g.ID]
-		if before != nil && before.Error != "" && before.intact != nil {
-			before = before.intact
+		known, before := &KnownGroup{Group: g}, h.cluster.Groups[g.ID]
+		if before != nil && before.Error != "" && before.Intact != nil {
+			before = before.Intact
 		}
-		h.cluster.groups[g.ID] = known
+		h.cluster.Groups[g.ID] = known
 		if g.Error != "" && len(g.Partitions) == 0 { // a coordinator that is loading must not erase the history
-			known.intact = before
-			h.addLag(&known.Group)
+			known.Intact = before
+			h.AddLag(&known.Group)
 			continue
 		}
 		known.resumed = before != nil && before.resumed
 		if !h.resumeGroup(known) {
-			h.continueGroup(known, before)
+			h.ContinueGroup(known, before)
 		}
 	}
 	if !complete {
 		return
 	}
-	for id, g := range h.cluster.groups {
+	for id, g := range h.cluster.Groups {
 		if g.Coordinator != coordinator || listed[id] {
 			continue
 		}
-		if g.missing.IsZero() {
-			g.missing = at
-		} else if at.Sub(g.missing) > groupGrace {
-			delete(h.cluster.groups, id)
-			h.former.miss(g)
+		if g.Missing.IsZero() {
+			g.Missing = at
+		} else if at.Sub(g.Missing) > groupGrace {
+			delete(h.cluster.Groups, id)
+			h.Former.miss(g)
 		}
 	}
-	h.former.listedAt[coordinator] = at
+	h.Former.listedAt[coordinator] = at
 	h.noteVanished(at)
 }
 
 // since records when the group reached its current offsets, and keeps the measurements of each partition.
-func (g *knownGroup) since(before *knownGroup) {
+func (g *KnownGroup) since(before *KnownGroup) {
 	g.commits = make([]*commitHistory, len(g.Partitions))
 	var earlier []admin.GroupLag
 	if before != nil {
@@ -110,7 +110,7 @@ func (g *knownGroup) since(before *knownGroup) {
 	at := 0
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
-		for at < len(earlier) && comparePartitions(earlier[at].At(), row.At()) < 0 {
+		for at < len(earlier) && ComparePartitions(earlier[at].At(), row.At()) < 0 {
 			at++
 		}
 		row.Since, row.Missed = g.At, -1
@@ -130,24 +130,24 @@ func (g *knownGroup) since(before *knownGroup) {
 	}
 }
 
-func byPartition(a, b admin.GroupLag) int { return comparePartitions(a.At(), b.At()) }
+func byPartition(a, b admin.GroupLag) int { return ComparePartitions(a.At(), b.At()) }
 
-func comparePartitions(a, b admin.TopicPartition) int {
+func ComparePartitions(a, b admin.TopicPartition) int {
 	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 }
 
 // measure adds the latest reading of a group to the measurements of its partitions.
-func (h *groupHistory) measure(g *knownGroup) {
+func (h *Groups) measure(g *KnownGroup) {
 	joins := g.History.Joins
 	restarted := len(joins) > 0 && g.At.Sub(joins[len(joins)-1].At) < admin.TrendOver
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
-		p := h.cluster.partition(row.At())
+		p := h.cluster.Partition(row.At())
 		if p == nil {
 			continue
 		}
 		l := g.commits[i]
-		if id := h.cluster.topics[row.Topic].ID; id != l.topicID {
+		if id := h.cluster.Topics[row.Topic].ID; id != l.topicID {
 			*l = commitHistory{topicID: id}
 		}
 		if row.Committed < 0 && (l.waits.last.at.IsZero() || l.waits.last.committed >= 0 || l.waits.FirstEnd < 0) {
@@ -155,7 +155,7 @@ func (h *groupHistory) measure(g *knownGroup) {
 		}
 		now := readingOf(&g.Group, row, l.waits.FirstEnd)
 		now.restarted = restarted
-		if leader := h.cluster.brokers[p.Leader]; now.condition == readable && (leader == nil || leader.Error != "") {
+		if leader := h.cluster.Brokers[p.Leader]; now.condition == readable && (leader == nil || leader.Error != "") {
 			now.condition = noReader // the partition is unavailable, which is not the group's fault
 		}
 		l.loss.note(g.At, row.Committed, p.Start-row.FirstUnread(), row.Next.State == admin.NextNone)
@@ -197,7 +197,7 @@ func mayHaveRead(g *admin.Group, row *admin.GroupLag) bool {
 }
 
 // trends copies the results of the measurements into the group.
-func (g *knownGroup) trends() {
+func (g *KnownGroup) trends() {
 	for i := range g.Partitions {
 		row, l := &g.Partitions[i], g.commits[i]
 		row.Trend, row.PerSecond = l.trend(g.At), l.perSecond(g.At)
@@ -211,7 +211,7 @@ func (g *knownGroup) trends() {
 }
 
 // markGivenUp marks the topics in which nothing is assigned or committed any more, while members read others.
-func (g *knownGroup) markGivenUp() {
+func (g *KnownGroup) markGivenUp() {
 	if g.Rebalancing() {
 		return
 	}
@@ -224,24 +224,24 @@ func (g *knownGroup) markGivenUp() {
 	}
 }
 
-// partition returns a partition for reading, or nil.
-func (c *clusterState) partition(at admin.TopicPartition) *admin.Partition {
-	if t, ok := c.topics[at.Topic]; ok && at.Partition >= 0 && int(at.Partition) < len(t.Partitions) {
+// Partition returns a partition for reading, or nil.
+func (c *Cluster) Partition(at admin.TopicPartition) *admin.Partition {
+	if t, ok := c.Topics[at.Topic]; ok && at.Partition >= 0 && int(at.Partition) < len(t.Partitions) {
 		return &t.Partitions[at.Partition]
 	}
 	return nil
 }
 
-// lag returns a copy of a group with the current ends of its partitions.
-func (h *groupHistory) lag(g admin.Group) admin.Group { return h.lagSharing(g, nil) }
+// Lag returns a copy of a group with the current ends of its partitions.
+func (h *Groups) Lag(g admin.Group) admin.Group { return h.lagSharing(g, nil) }
 
-// lagSharing is [groupHistory.lag], but shares the rows of an earlier snapshot if they are the same.
-func (h *groupHistory) lagSharing(g admin.Group, earlier []admin.GroupLag) admin.Group {
+// lagSharing is [Groups.Lag], but shares the rows of an earlier snapshot if they are the same.
+func (h *Groups) lagSharing(g admin.Group, earlier []admin.GroupLag) admin.Group {
 	if len(g.Partitions) > 0 {
 		h.draft = append(h.draft[:0], g.Partitions...)
 		g.Partitions = h.draft
 	}
-	h.addLag(&g)
+	h.AddLag(&g)
 	h.cluster.addUncommitted(&g)
 	if len(earlier) > 0 && slices.Equal(g.Partitions, earlier) {
 		g.Partitions = earlier
@@ -251,22 +251,22 @@ func (h *groupHistory) lagSharing(g admin.Group, earlier []admin.GroupLag) admin
 	return g
 }
 
-// addLag adds the ends of the partitions and the number of unread records. Without a committed offset that number depends
+// AddLag adds the ends of the partitions and the number of unread records. Without a committed offset that number depends
 // on the consumer, so it stays unknown. Share groups report their own.
-func (h *groupHistory) addLag(g *admin.Group) {
+func (h *Groups) AddLag(g *admin.Group) {
 	g.Trend.Missed = 0
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
 		at := row.At()
-		t, ok := h.cluster.topics[row.Topic]
-		row.Gone = !ok && !slices.Contains(h.cluster.hidden, admin.HiddenTopics)
+		t, ok := h.cluster.Topics[row.Topic]
+		row.Gone = !ok && !slices.Contains(h.cluster.Hidden, admin.HiddenTopics)
 		row.BehindMS, row.DeletedAt = -1, time.Time{}
 		if !ok || row.Partition < 0 || int(row.Partition) >= len(t.Partitions) {
 			continue
 		}
 		p := &t.Partitions[row.Partition]
 		row.End, row.InFlight = p.End, nil
-		if held, ok := h.inFlight[shared{g.ID, at}]; ok {
+		if held, ok := h.InFlight[SharePartition{g.ID, at}]; ok {
 			row.InFlight = new(held)
 		}
 		if g.Type != admin.Share {
@@ -281,7 +281,7 @@ func (h *groupHistory) addLag(g *admin.Group) {
 }
 
 // unreadIn returns the lag of a group that was read at a time. Deleted records do not count as unread.
-func (h *groupHistory) unreadIn(row *admin.GroupLag, p *admin.Partition, read time.Time) int64 {
+func (h *Groups) unreadIn(row *admin.GroupLag, p *admin.Partition, read time.Time) int64 {
 	switch {
 	case row.Committed < 0 || row.End < 0 || h.cluster.endIsOld(row.At(), read):
 		return -1
@@ -291,54 +291,54 @@ func (h *groupHistory) unreadIn(row *admin.GroupLag, p *admin.Partition, read ti
 	return max(0, row.End-max(row.Committed, p.Start))
 }
 
-// forSnapshot returns the groups for a snapshot. Groups that are read rarely change little in between, so snapshots share them.
-func (h *groupHistory) forSnapshot(at time.Time) []admin.Group {
-	changed := len(h.cluster.groups) != len(h.listed) || h.listed == nil
-	for _, g := range h.cluster.groups {
+// ForSnapshot returns the groups for a snapshot. Groups that are read rarely change little in between, so snapshots share them.
+func (h *Groups) ForSnapshot(at time.Time) []admin.Group {
+	changed := len(h.cluster.Groups) != len(h.listed) || h.listed == nil
+	for _, g := range h.cluster.Groups {
 		if h.outdated(g, at) {
-			g.shown, g.shownAt, changed = h.lagSharing(g.Group, g.shown.Partitions), at, true
+			g.shown, g.ShownAt, changed = h.lagSharing(g.Group, g.shown.Partitions), at, true
 		}
 	}
 	if changed {
-		h.listed = make([]admin.Group, 0, len(h.cluster.groups))
-		for _, id := range slices.Sorted(maps.Keys(h.cluster.groups)) {
-			h.listed = append(h.listed, h.cluster.groups[id].shown)
+		h.listed = make([]admin.Group, 0, len(h.cluster.Groups))
+		for _, id := range slices.Sorted(maps.Keys(h.cluster.Groups)) {
+			h.listed = append(h.listed, h.cluster.Groups[id].shown)
 		}
 	}
 	return h.listed
 }
 
 // outdated reports whether a group of the last snapshot needs new ends. They arrive just after the group's offsets.
-func (h *groupHistory) outdated(g *knownGroup, at time.Time) bool {
+func (h *Groups) outdated(g *KnownGroup, at time.Time) bool {
 	const endsFollow = time.Second
-	if h.every == 0 || at.Sub(g.shownAt) > h.every+endsFollow {
+	if h.Every == 0 || at.Sub(g.ShownAt) > h.Every+endsFollow {
 		return true
 	}
-	if g.shownAt.Sub(g.At) >= endsFollow {
+	if g.ShownAt.Sub(g.At) >= endsFollow {
 		return false
 	}
 	for i := range g.shown.Partitions {
 		row := &g.shown.Partitions[i]
-		if p := h.cluster.partition(row.At()); p == nil || row.Lag != 0 || p.End != row.End {
+		if p := h.cluster.Partition(row.At()); p == nil || row.Lag != 0 || p.End != row.End {
 			return true
 		}
 	}
 	if at.Sub(g.At) >= endsFollow {
-		g.shownAt = at
+		g.ShownAt = at
 	}
 	return false
 }
 
 // endIsOld reports whether the end of a partition was read long before the offsets of a group, because another screen was
 // open. It would hide unread records.
-func (c *clusterState) endIsOld(p admin.TopicPartition, at time.Time) bool {
-	times := c.endsAt[p.Topic]
-	return int(p.Partition) < len(times) && at.Sub(times[p.Partition]) > quarter
+func (c *Cluster) endIsOld(p admin.TopicPartition, at time.Time) bool {
+	times := c.EndsAt[p.Topic]
+	return int(p.Partition) < len(times) && at.Sub(times[p.Partition]) > QuarterMinute
 }
 
 // readSince reports whether the end of a partition was read after a time. An offset committed later may be beyond the
 // known end.
-func (c *clusterState) readSince(p admin.TopicPartition, at time.Time) bool {
-	times := c.endsAt[p.Topic]
+func (c *Cluster) readSince(p admin.TopicPartition, at time.Time) bool {
+	times := c.EndsAt[p.Topic]
 	return int(p.Partition) < len(times) && times[p.Partition].After(at)
 }

@@ -12,13 +12,13 @@ import (
 func TestABrokerThatWasGivenUpCoordinatesNothing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(kclient.Config{})
-	w.broker(1).Registered, w.broker(3).Registered = true, true
+	w.Broker(1).Registered, w.Broker(3).Registered = true, true
 	groups := func(coordinator int32) []admin.Group { return []admin.Group{{ID: "billing", Coordinator: coordinator}} }
-	w.groupHistory.apply(3, groups(3), true, time.Now())
-	w.broker(3).Registered = false
-	w.groupHistory.apply(1, groups(1), true, time.Now())
-	w.groupHistory.apply(3, groups(3), true, time.Now())
-	if at := w.groups["billing"].Coordinator; at != 1 {
+	w.groupHistory.Apply(3, groups(3), true, time.Now())
+	w.Broker(3).Registered = false
+	w.groupHistory.Apply(1, groups(1), true, time.Now())
+	w.groupHistory.Apply(3, groups(3), true, time.Now())
+	if at := w.Groups["billing"].Coordinator; at != 1 {
 		t.Errorf("the coordinator is %d, want 1", at)
 	}
 }
@@ -44,10 +44,10 @@ func TestHowManyRecordsAreLeftToRead(t *testing.T) {
 		{"offline", admin.Partition{Leader: -1, Start: unknown, End: unknown}, 20, unknown, unknown},
 	} {
 		w := newWorld(kclient.Config{})
-		w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{tt.partition, {Start: 10, End: 100}}}
-		w.endsAt["orders"] = []time.Time{read, read}
+		w.Topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{tt.partition, {Start: 10, End: 100}}}
+		w.EndsAt["orders"] = []time.Time{read, read}
 		rows := []admin.GroupLag{{Topic: "orders", Committed: tt.committed, Lag: -1}, {Topic: "orders", Partition: 1, Committed: 60, Lag: -1}}
-		w.groupHistory.apply(1, []admin.Group{{ID: "billing", Type: admin.Classic, Partitions: rows}}, true, read.Add(-time.Second))
+		w.groupHistory.Apply(1, []admin.Group{{ID: "billing", Type: admin.Classic, Partitions: rows}}, true, read.Add(-time.Second))
 		got := w.snapshot(read).Groups[0]
 		if got.Partitions[0].Lag != tt.want || got.Lag != tt.total {
 			t.Errorf("%s: lag %d, in all %d; want %d, %d", tt.name, got.Partitions[0].Lag, got.Lag, tt.want, tt.total)
@@ -60,17 +60,17 @@ func TestACommitThatIsNewerThanTheEndIsNotBeyondIt(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	w := newWorld(kclient.Config{})
-	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{End: 100}}}
-	w.endsAt["orders"] = []time.Time{now}
+	w.Topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{End: 100}}}
+	w.EndsAt["orders"] = []time.Time{now}
 	look := func(committed int64, at time.Time) int64 {
 		rows := []admin.GroupLag{{Topic: "orders", Committed: committed, Lag: -1}}
-		w.groupHistory.apply(1, []admin.Group{{ID: "billing", Type: admin.Classic, Partitions: rows}}, true, at)
+		w.groupHistory.Apply(1, []admin.Group{{ID: "billing", Type: admin.Classic, Partitions: rows}}, true, at)
 		return w.snapshot(at).Groups[0].Lag
 	}
 	if lag := look(105, now.Add(time.Second)); lag != 0 {
 		t.Errorf("lag %d with an old end", lag)
 	}
-	w.endsAt["orders"][0] = now.Add(2 * time.Second)
+	w.EndsAt["orders"][0] = now.Add(2 * time.Second)
 	for range 2 { // the same offset, read again, stays beyond the end
 		if lag := look(105, now.Add(3*time.Second)); lag != -1 {
 			t.Errorf("lag %d with a newer end", lag)
@@ -82,9 +82,9 @@ func TestACommitThatIsNewerThanTheEndIsNotBeyondIt(t *testing.T) {
 func TestTheLagOfAShareGroup(t *testing.T) {
 	t.Parallel()
 	w := newWorld(kclient.Config{})
-	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 100}, {Start: 10, End: 100}}}
+	w.Topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 100}, {Start: 10, End: 100}}}
 	rows := []admin.GroupLag{{Topic: "orders", Committed: -1, Lag: -1}, {Topic: "orders", Partition: 1, Committed: 60, Lag: 38}}
-	if got := w.groupHistory.lag(admin.Group{Type: admin.Share, Partitions: rows}); got.Lag != 38 || got.Partitions[0].Lag != -1 {
+	if got := w.groupHistory.Lag(admin.Group{Type: admin.Share, Partitions: rows}); got.Lag != 38 || got.Partitions[0].Lag != -1 {
 		t.Errorf("lag %d in %+v", got.Lag, got.Partitions)
 	}
 }
@@ -93,13 +93,13 @@ func TestTheLagOfAShareGroup(t *testing.T) {
 func TestADeletedTopicHasNoLag(t *testing.T) {
 	t.Parallel()
 	w := newWorld(kclient.Config{})
-	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 100}}}
+	w.Topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{Start: 10, End: 100}}}
 	rows := []admin.GroupLag{{Topic: "deleted", Committed: 5, Lag: -1}, {Topic: "orders", Committed: 60, Lag: -1}}
-	if got := w.groupHistory.lag(admin.Group{Type: admin.Classic, Partitions: rows}); got.Lag != 40 {
+	if got := w.groupHistory.Lag(admin.Group{Type: admin.Classic, Partitions: rows}); got.Lag != 40 {
 		t.Errorf("lag %d in %+v", got.Lag, got.Partitions)
 	}
-	w.hidden = []string{admin.HiddenTopics} // it may be there, and may not be seen
-	if got := w.groupHistory.lag(admin.Group{Type: admin.Classic, Partitions: rows}); got.Lag != -1 {
+	w.Hidden = []string{admin.HiddenTopics} // it may be there, and may not be seen
+	if got := w.groupHistory.Lag(admin.Group{Type: admin.Classic, Partitions: rows}); got.Lag != -1 {
 		t.Errorf("lag %d beside a hidden topic", got.Lag)
 	}
 }
@@ -108,10 +108,10 @@ func TestADeletedTopicHasNoLag(t *testing.T) {
 func TestAnOldEndIsNoLag(t *testing.T) {
 	w := newWorld(kclient.Config{})
 	now := time.Now()
-	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{End: 50}}}
+	w.Topics["orders"] = &admin.Topic{Name: "orders", Partitions: []admin.Partition{{End: 50}}}
 	for read, want := range map[time.Duration]int64{time.Minute: -1, time.Second: 0} {
-		w.endsAt["orders"] = []time.Time{now.Add(-read)}
-		g := w.groupHistory.lag(admin.Group{Type: admin.Classic, At: now, Partitions: []admin.GroupLag{{Topic: "orders", Committed: 50}}})
+		w.EndsAt["orders"] = []time.Time{now.Add(-read)}
+		g := w.groupHistory.Lag(admin.Group{Type: admin.Classic, At: now, Partitions: []admin.GroupLag{{Topic: "orders", Committed: 50}}})
 		if got := g.Partitions[0].Lag; got != want {
 			t.Errorf("with an end of %s ago: a lag of %d, want %d", read, got, want)
 		}

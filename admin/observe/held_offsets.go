@@ -30,8 +30,8 @@ func (w *world) findWaitingGroups(in admin.TopicPartition, leader int32) []waiti
 		return nil
 	}
 	var names []string
-	partitions := len(w.topics[offsetsTopic].Partitions)
-	for id, g := range w.groups {
+	partitions := len(w.Topics[offsetsTopic].Partitions)
+	for id, g := range w.Groups {
 		if len(g.Members) > 0 && g.Type != admin.Share && admin.OffsetsPartition(id, partitions) == in.Partition {
 			names = append(names, id)
 		}

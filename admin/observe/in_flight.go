@@ -30,20 +30,20 @@ const askInFlight = "in-flight"
 // inFlightEvery is the interval for reading metrics while a share group is on screen. See also [scrapeEvery].
 const inFlightEvery = 5 * time.Second
 
-// inFlight holds the number of records that the members of share groups are processing. Brokers report it only as a
+// InFlight holds the number of records that the members of share groups are processing. Brokers report it only as a
 // metric, not in any request of Kafka's protocol.
-type inFlight map[shared]int64
+type InFlight map[SharePartition]int64
 
-// shared is a partition read by a share group.
-type shared struct {
-	group string
+// SharePartition is a partition read by a share group.
+type SharePartition struct {
+	Group string
 	admin.TopicPartition
 }
 
 // readInFlight reads the records in flight of a group from the metrics of all brokers. Each broker reports the
 // partitions that it leads.
 func readInFlight(ctx context.Context, reader *metricsReader, group string, urls []string, post func(func(*world))) {
-	all := inFlight{}
+	all := InFlight{}
 	var errs []error
 	for _, url := range urls {
 		found, err := reader.read(ctx, url)
@@ -51,9 +51,9 @@ func readInFlight(ctx context.Context, reader *metricsReader, group string, urls
 		maps.Copy(all, found)
 	}
 	post(func(w *world) {
-		w.groupHistory.inFlight = all
-		if g := w.groups[group]; g != nil {
-			g.Group = w.groupHistory.lag(g.Group)
+		w.groupHistory.InFlight = all
+		if g := w.Groups[group]; g != nil {
+			g.Group = w.groupHistory.Lag(g.Group)
 		}
 		w.noteUnread("records in flight", errors.Join(errs...))
 	})
@@ -62,7 +62,7 @@ func readInFlight(ctx context.Context, reader *metricsReader, group string, urls
 // metricsURLs returns the metrics URLs of the brokers, or none if the group is not a share group. {host} in a URL is
 // replaced by the host of each broker.
 func (w *world) metricsURLs(group string, patterns []string) (urls []string) {
-	if g := w.groups[group]; g == nil || g.Type != admin.Share {
+	if g := w.Groups[group]; g == nil || g.Type != admin.Share {
 		return nil
 	}
 	for _, pattern := range patterns {
@@ -70,7 +70,7 @@ func (w *world) metricsURLs(group string, patterns []string) (urls []string) {
 			urls = append(urls, pattern)
 			continue
 		}
-		for _, b := range w.brokers {
+		for _, b := range w.Brokers {
 			host := b.Host
 			if strings.Contains(host, ":") {
 				host = "[" + host + "]"
@@ -88,7 +88,7 @@ const hostOfEach = "{host}"
 
 // scrape reads the records in flight from the Prometheus metrics of one broker. Errors contain the URL without its
 // login.
-func scrape(ctx context.Context, over *route.Route, url string) (found inFlight, err error) {
+func scrape(ctx context.Context, over *route.Route, url string) (found InFlight, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", plain.URLs(url), err)
@@ -119,7 +119,7 @@ const mostMetrics = 1 << 30
 
 // parseInFlight finds the metric by its JMX name. Depending on the exporter, it is in the metric's name or in a label,
 // in upper or lower case.
-func parseInFlight(from io.Reader) (inFlight, error) {
+func parseInFlight(from io.Reader) (InFlight, error) {
 	var metrics bytes.Buffer
 	lines := bufio.NewScanner(io.LimitReader(from, mostMetrics))
 	for lines.Scan() {
@@ -135,7 +135,7 @@ func parseInFlight(from io.Reader) (inFlight, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := inFlight{}
+	all := InFlight{}
 	for _, family := range families {
 		for _, metric := range family.Metric {
 			addInFlight(all, metric)
@@ -144,13 +144,13 @@ func parseInFlight(from io.Reader) (inFlight, error) {
 	return all, nil
 }
 
-func addInFlight(f inFlight, metric *dto.Metric) {
+func addInFlight(f InFlight, metric *dto.Metric) {
 	labels := map[string]string{}
 	for _, l := range metric.Label {
 		labels[l.GetName()] = l.GetValue()
 	}
 	partition, err := strconv.ParseInt(labels["partition"], 10, 32)
 	if group, topic := labels["group"], labels["topic"]; err == nil && group != "" && topic != "" {
-		f[shared{group: group, TopicPartition: admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
+		f[SharePartition{Group: group, TopicPartition: admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
 	}
 }

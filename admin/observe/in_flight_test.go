@@ -13,8 +13,8 @@ import (
 )
 
 func TestRecordsInFlightAreReadOffMetrics(t *testing.T) {
-	orders := func(partition int32) shared {
-		return shared{group: "workers", TopicPartition: admin.TopicPartition{Topic: "orders", Partition: partition}}
+	orders := func(partition int32) SharePartition {
+		return SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "orders", Partition: partition}}
 	}
 	for text, want := range map[string]int64{
 		// as the exporter names it by itself
@@ -44,7 +44,7 @@ func FuzzRecordsInFlight(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		got, err := parseInFlight(strings.NewReader(text))
 		for at := range got {
-			if err != nil || at.group == "" || at.Topic == "" {
+			if err != nil || at.Group == "" || at.Topic == "" {
 				t.Errorf("%+v, %v", at, err)
 			}
 		}
@@ -65,25 +65,25 @@ func TestEachBrokerTellsOfWhatItLeads(t *testing.T) {
 	one := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"0\"} 3\n", http.StatusOK)
 	two := serve("inflightmessagecount{group=\"workers\",topic=\"orders\",partition=\"1\"} 4\n", http.StatusOK)
 	readInFlight(context.Background(), newMetricsReader(kclient.Config{}), "workers", []string{one, two}, post)
-	w.topics["orders"] = &admin.Topic{Name: "orders", Partitions: make([]admin.Partition, 3)}
+	w.Topics["orders"] = &admin.Topic{Name: "orders", Partitions: make([]admin.Partition, 3)}
 	rows := []admin.GroupLag{{Topic: "orders"}, {Topic: "orders", Partition: 1}, {Topic: "orders", Partition: 2}}
-	rows = w.groupHistory.lag(admin.Group{ID: "workers", Type: admin.Share, Partitions: rows}).Partitions
+	rows = w.groupHistory.Lag(admin.Group{ID: "workers", Type: admin.Share, Partitions: rows}).Partitions
 	if held := []int64{rows[0].Held(), rows[1].Held(), rows[2].Held()}; !slices.Equal(held, []int64{3, 4, -1}) || len(w.unread) != 0 {
 		t.Errorf("%v, %v", held, w.unread)
 	}
 	readInFlight(context.Background(), newMetricsReader(kclient.Config{}), "workers", []string{one, serve("", http.StatusForbidden)}, post)
-	if why := w.unread["records in flight"]; !strings.Contains(why, "403 Forbidden") || len(w.groupHistory.inFlight) != 1 {
-		t.Errorf("%q, %v", why, w.groupHistory.inFlight)
+	if why := w.unread["records in flight"]; !strings.Contains(why, "403 Forbidden") || len(w.groupHistory.InFlight) != 1 {
+		t.Errorf("%q, %v", why, w.groupHistory.InFlight)
 	}
 }
 
 func TestMetricsOfEveryBroker(t *testing.T) {
 	w := newWorld(kclient.Config{})
-	w.brokers = map[int32]*admin.Broker{1: {Host: "kafka1"}, 2: {Host: "kafka2"}, 3: {Host: "fe80::1"}, 4: {Host: "kafka2"}}
+	w.Brokers = map[int32]*admin.Broker{1: {Host: "kafka1"}, 2: {Host: "kafka2"}, 3: {Host: "fe80::1"}, 4: {Host: "kafka2"}}
 	if urls := w.metricsURLs("workers", []string{"http://{host}:7071/metrics"}); urls != nil {
 		t.Errorf("asked for a group that is not known: %q", urls)
 	}
-	w.groups["workers"] = &knownGroup{Group: admin.Group{Type: admin.Share}}
+	w.Groups["workers"] = &KnownGroup{Group: admin.Group{Type: admin.Share}}
 	got := w.metricsURLs("workers", []string{"http://{host}:7071/metrics", "http://prometheus/federate"})
 	want := []string{"http://[fe80::1]:7071/metrics", "http://kafka1:7071/metrics", "http://kafka2:7071/metrics", "http://prometheus/federate"}
 	if !slices.Equal(got, want) {

@@ -43,7 +43,7 @@ func TestTheTimingOfAFaultNeverWaitsForItsRefresh(t *testing.T) {
 
 func TestAChangeOfTheScreenReadsManyGroupsAgainOnlyAfterAnError(t *testing.T) {
 	o := &observation{Observer: New(kclient.Config{}), world: newWorld(kclient.Config{}), due: map[string]time.Time{}}
-	o.world.groups["large"] = &knownGroup{Group: admin.Group{Partitions: make([]admin.GroupLag, 6000)}}
+	o.world.Groups["large"] = &KnownGroup{Group: admin.Group{Partitions: make([]admin.GroupLag, 6000)}}
 	now := time.Now()
 	opensGroups := func() bool {
 		o.noteInterest(admin.Interest{})
@@ -73,10 +73,10 @@ func TestALargeClusterIsJudgedAfterItsFirstRows(t *testing.T) {
 	} {
 		o := &observation{Observer: New(kclient.Config{}), world: newWorld(kclient.Config{}), started: time.Now()}
 		o.Judge(func() *admin.Snapshot { return nil })
-		o.world.topicsAt = o.started
-		o.world.broker(1).Registered = true
+		o.world.TopicsAt = o.started
+		o.world.Broker(1).Registered = true
 		for id := range c.partitions {
-			*partitionOf(o.world.topic("orders"), id) = admin.Partition{ID: id, Leader: c.leader, Replicas: []int32{1}, ISR: []int32{1}}
+			*partitionOf(o.world.Topic("orders"), id) = admin.Partition{ID: id, Leader: c.leader, Replicas: []int32{1}, ISR: []int32{1}}
 		}
 		s := o.world.snapshot(o.started.Add(c.age))
 		o.judge(s)

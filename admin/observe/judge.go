@@ -30,14 +30,14 @@ const (
 // paced returns the data to read in this refresh. It adds what findings need, and leaves out groups if they are many.
 func (o *observation) paced(i admin.Interest, now time.Time) admin.Interest {
 	rows := 0
-	for _, g := range o.world.groups {
+	for _, g := range o.world.Groups {
 		rows += 1 + len(g.Partitions)
 	}
 	every := min(time.Duration(rows)*time.Second/groupRowsPerSecond, slowestGroups)
 	if every <= 2*o.every() || i.ExactTimes {
 		every = 0
 	}
-	o.world.groupHistory.every = every
+	o.world.groupHistory.Every = every
 	// A tick may come a little early, and must not be missed.
 	early := o.every() / 2
 	if o.recorded != nil && o.last != nil && o.isDue(askAll, backgroundEvery-early, now) {
@@ -58,9 +58,9 @@ func (o *observation) judge(s *admin.Snapshot) {
 		return
 	}
 	const share = 1000
-	due := s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupHistory.every))
-	hasEnds := s.At.Sub(w.groupHistory.readAt) >= o.every()/2 // they follow the groups
-	read := w.groupHistory.every > 0 && w.groupHistory.readAt.After(w.judgement.At) && hasEnds
+	due := s.At.Sub(w.judgement.At).Abs() >= min(max(o.every()/2, share*o.judging), max(backgroundEvery, w.groupHistory.Every))
+	hasEnds := s.At.Sub(w.groupHistory.ReadAt) >= o.every()/2 // they follow the groups
+	read := w.groupHistory.Every > 0 && w.groupHistory.ReadAt.After(w.judgement.At) && hasEnds
 	checked := admin.Check(s)
 	health := checked.Level
 	isTurn := (health == admin.Broken) != (w.health == admin.Broken) // the urgent finding comes and goes in the same snapshot
@@ -72,12 +72,12 @@ func (o *observation) judge(s *admin.Snapshot) {
 		isTurn = true
 	}
 	hasChanged := health != w.health || s.Members() != w.members
-	delaysFirstRow := s.At.Sub(o.started) < time.Second && w.sum.Partitions > partitionsPerSecond
+	delaysFirstRow := s.At.Sub(o.started) < time.Second && w.Sum.Partitions > partitionsPerSecond
 	if isTurn || !delaysFirstRow && s.At.After(w.trusted) && (due || read || hasChanged) {
 		w.members = s.Members()
 		w.health = health
 		begun := time.Now()
-		w.partitionHistory.closePeriods()
+		w.partitionHistory.ClosePeriods()
 		w.judgement = findings.Judge(s, w.judgement)
 		o.judging = time.Since(begun)
 	}
@@ -93,13 +93,13 @@ func Examine(ctx context.Context, c *kclient.Client, interest admin.Interest, re
 	s, err := once(ctx, c, interest, func(l *look) {
 		w := l.world
 		w.recorded = recorded
-		w.groupHistory.former.deletedByKdrill = c.DeletedGroups
-		w.groupHistory.resetByKdrill = c.ResetTimes
+		w.groupHistory.Former.DeletedByKdrill = c.DeletedGroups
+		w.groupHistory.ResetByKdrill = c.ResetTimes
 		failed.attempt("the evidence about groups", func() {
 			if interest.Groups {
 				l.seekRecordedGroups(ctx, c)
 			}
-			w.backlog.resumeProbes(w.usable())
+			w.backlog.ResumeProbes(w.usable())
 			l.readGroupEvidence(ctx, c, interest)
 		})
 		failed.attempt("the continuation of the recording", func() { w.resume(time.Now()) })

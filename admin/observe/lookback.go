@@ -56,7 +56,7 @@ func (o *observation) askLookback(ctx context.Context, now time.Time) {
 
 // lookBack completes a single reading with the past of the named group, and of groups that look wrong.
 func (l *look) lookBack(ctx context.Context, c *kclient.Client, interest admin.Interest) {
-	if c.Config().WithoutPast || len(l.world.groups) == 0 {
+	if c.Config().WithoutPast || len(l.world.Groups) == 0 {
 		return
 	}
 	plan := &lookbackPlan{cluster: l.world.snapshot(time.Now()), isSingleReading: true}
@@ -67,7 +67,7 @@ func (l *look) lookBack(ctx context.Context, c *kclient.Client, interest admin.I
 	}
 	dated := slices.DeleteFunc(plan.undated, func(g *admin.Group) bool { return !slices.Contains(plan.suspects, g) })
 	for _, g := range dated {
-		l.world.groupHistory.addLag(&l.world.groups[g.ID].Group)
+		l.world.groupHistory.AddLag(&l.world.Groups[g.ID].Group)
 	}
 	if len(dated) > 0 { // only now are their records known to be old
 		l.watchSuspects(ctx, c, interest)
@@ -86,9 +86,9 @@ func (p *lookbackPlan) run(ctx context.Context, c *kclient.Client, post func(fun
 			found.Logs[g.ID] = &lookback.Log{Err: lookback.ErrClock}
 		}
 		past := found.Group(g)
-		var replayed *knownGroup
-		replayed, past.Lags = replayLog(s, g, found, c.ResetTimes(g.ID))
-		post(func(w *world) { w.groupHistory.applyPast(g.ID, past, replayed, found) })
+		var replayed *KnownGroup
+		replayed, past.Lags = ReplayLog(s, g, found, c.ResetTimes(g.ID))
+		post(func(w *world) { w.groupHistory.ApplyPast(g.ID, past, replayed, found) })
 		for rows := range g.ByTopic {
 			topics = append(topics, rows[0].Topic)
 		}
@@ -115,9 +115,9 @@ func contradictsPresent(g *admin.Group, log *lookback.Log) bool {
 	return hasCommitted && n > 0 && g.At.Sub(log.Entries[n-1].At) > admin.StuckAfter
 }
 
-// applyPast adds the past to the history of a group. replayed may be nil.
-func (h *groupHistory) applyPast(id string, past *admin.GroupPast, replayed *knownGroup, found *lookback.Result) {
-	g := h.cluster.groups[id]
+// ApplyPast adds the past to the history of a group. replayed may be nil.
+func (h *Groups) ApplyPast(id string, past *admin.GroupPast, replayed *KnownGroup, found *lookback.Result) {
+	g := h.cluster.Groups[id]
 	if g == nil || g.Error != "" || len(g.commits) != len(g.Partitions) {
 		return
 	}
@@ -125,7 +125,7 @@ func (h *groupHistory) applyPast(id string, past *admin.GroupPast, replayed *kno
 		g.adopt(replayed, past)
 	}
 	g.History.Past = past
-	g.shownAt = time.Time{}
+	g.ShownAt = time.Time{}
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
 		if written := found.Writes[row.At()].TimeOf(row.Committed); row.Next.State == admin.NextHidden && !written.IsZero() {
@@ -135,14 +135,14 @@ func (h *groupHistory) applyPast(id string, past *admin.GroupPast, replayed *kno
 }
 
 // knowsLessThan reports whether the own history of a group is shorter than its log, or has missed commits or members.
-func (h *groupHistory) knowsLessThan(g, replayed *knownGroup, past *admin.GroupPast) bool {
+func (h *Groups) knowsLessThan(g, replayed *KnownGroup, past *admin.GroupPast) bool {
 	isLong := past.At.Sub(past.CommitsFrom) >= admin.RebalancesKept
-	if h.cluster.observed.IsZero() {
+	if h.cluster.Observed.IsZero() {
 		return !g.resumed || isLong
 	}
 	isSparse := slices.ContainsFunc(g.commits, func(l *commitHistory) bool { return l.waits.Slack > 0 })
 	lacksMembers := len(replayed.History.Joins) > len(g.History.Joins)
-	isShorter := past.CommitsFrom.Before(h.cluster.observed) && g.History.Past == nil
+	isShorter := past.CommitsFrom.Before(h.cluster.Observed) && g.History.Past == nil
 	return isShorter || isLong && (isSparse || lacksMembers)
 }
 

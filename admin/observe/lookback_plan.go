@@ -53,10 +53,10 @@ func (p *lookbackPlan) addSuspects(withUndated bool) {
 		case len(g.Members) == 0 && admin.IsThrowawayGroup(g.ID):
 		case p.isSingleReading && hasJustChanged(g) && (g.Lag > 0 || len(g.Members) > 0): // it may catch up between two crashes
 			p.suspects = append(p.suspects, g)
-		case g.Lag <= 0 && !hasStaticMembers(g): // these can replace each other without any lag
+		case g.Lag <= 0 && !HasStaticMembers(g): // these can replace each other without any lag
 		case needsPast(g):
 			p.suspects = append(p.suspects, g)
-		case withUndated && g.At.Sub(pastReadAt(g)) >= lookbackEvery-quarter && slices.ContainsFunc(g.Partitions, isUndated):
+		case withUndated && g.At.Sub(pastReadAt(g)) >= lookbackEvery-QuarterMinute && slices.ContainsFunc(g.Partitions, isUndated):
 			p.undated = append(p.undated, g)
 		}
 	}
@@ -65,7 +65,7 @@ func (p *lookbackPlan) addSuspects(withUndated bool) {
 	})
 }
 
-func hasStaticMembers(g *admin.Group) bool {
+func HasStaticMembers(g *admin.Group) bool {
 	return len(g.Members) > 0 && g.Members[0].InstanceID != ""
 }
 
@@ -82,7 +82,7 @@ func needsPast(g *admin.Group) bool {
 	waited := g.LongestWait()
 	age := g.At.Sub(pastReadAt(g))
 	commits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
-		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 && p.Trend.Still < min(age, p.Waited()-quarter)
+		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 && p.Trend.Still < min(age, p.Waited()-QuarterMinute)
 	})
 	switch {
 	case h.Past == nil && len(g.Members) == 0 && g.Trend.Missed > 0 && waited < admin.PastAtMost: // its members may keep crashing
@@ -94,18 +94,18 @@ func needsPast(g *admin.Group) bool {
 	case waited < h.Past.Period+admin.TrendOver && age < admin.PastAtMost:
 		return false
 	case commits && waited >= lookbackRarely:
-		return age >= lookbackRarely-quarter
+		return age >= lookbackRarely-QuarterMinute
 	}
 	churns := h.Past.At.Sub(h.Past.LastRebalance.At) < lookbackEvery
 	isNew := waited < max(age, lookbackRarely)
-	return (isNew || churns) && age >= lookbackEvery-quarter
+	return (isNew || churns) && age >= lookbackEvery-QuarterMinute
 }
 
 // hasJustChanged reports whether a group rebalances, or this call has noticed that a member left. Only the log shows whether that
 // happens often.
 func hasJustChanged(g *admin.Group) bool {
-	hasLeft := func(r admin.Rebalance) bool { return len(r.Left) > 0 && g.At.Sub(r.At) < quarter }
-	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-quarter && (g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
+	hasLeft := func(r admin.Rebalance) bool { return len(r.Left) > 0 && g.At.Sub(r.At) < QuarterMinute }
+	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-QuarterMinute && (g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
 }
 
 // groups returns the groups within the budget, and counts the suspects beyond it.

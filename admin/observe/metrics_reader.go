@@ -45,7 +45,7 @@ func newMetricsReader(cfg kclient.Config) *metricsReader {
 }
 
 // read scrapes a URL if that is due, and otherwise returns the last result.
-func (r *metricsReader) read(ctx context.Context, url string) (inFlight, error) {
+func (r *metricsReader) read(ctx context.Context, url string) (InFlight, error) {
 	timeout := scrapeTimeout
 	if r.cfg.Local {
 		timeout = inFlightEvery
@@ -85,24 +85,24 @@ func (s *lastScrape) begin(now time.Time) bool {
 	return true
 }
 
-func scraped(found inFlight, err error, next time.Time) lastScrape {
+func scraped(found InFlight, err error, next time.Time) lastScrape {
 	s := lastScrape{Next: next}
 	if err != nil {
 		s.Error = err.Error()
 	}
 	for at, count := range found {
-		s.InFlight = append(s.InFlight, scrapedRecords{at.group, at.Topic, at.Partition, count})
+		s.InFlight = append(s.InFlight, scrapedRecords{at.Group, at.Topic, at.Partition, count})
 	}
 	return s
 }
 
-func (s lastScrape) result() (inFlight, error) {
+func (s lastScrape) result() (InFlight, error) {
 	if s.Error != "" {
 		return nil, errors.New(s.Error)
 	}
-	found := inFlight{}
+	found := InFlight{}
 	for _, r := range s.InFlight {
-		found[shared{group: r.Group, TopicPartition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
+		found[SharePartition{Group: r.Group, TopicPartition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
 	}
 	return found, nil
 }

@@ -21,7 +21,7 @@ func TestCommandsShareOneScrape(t *testing.T) {
 	cfg := kclient.Config{Memos: t.TempDir()}
 	for range 3 {
 		found, err := newMetricsReader(cfg).read(t.Context(), exporter.URL)
-		if err != nil || found[shared{group: "workers", TopicPartition: admin.TopicPartition{Topic: "jobs", Partition: 2}}] != 7 {
+		if err != nil || found[SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "jobs", Partition: 2}}] != 7 {
 			t.Errorf("got %v, %v", found, err)
 		}
 	}

@@ -51,12 +51,12 @@ func (w *world) dropUnusedZooKeeper(versions *kmsg.ApiVersionsResponse) {
 // applyStrictness records how the brokers interpret min.insync.replicas. During an upgrade, the newest broker decides.
 func (w *world) applyStrictness(strict bool) {
 	w.clamps = w.clamps || !strict
-	if strict = !w.clamps; strict == w.strict {
+	if strict = !w.clamps; strict == w.Strict {
 		return
 	}
-	w.strict = strict
-	for name := range w.topics {
-		w.topic(name).Strict = strict
+	w.Strict = strict
+	for name := range w.Topics {
+		w.Topic(name).Strict = strict
 	}
 }
 

@@ -27,12 +27,12 @@ func (w *world) applyMoves(resp *kmsg.ListPartitionReassignmentsResponse) {
 	adding := map[admin.TopicPartition]int32{}
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
-			if known := w.topics[t.Topic]; known != nil && p.Partition >= 0 && int(p.Partition) < len(known.Partitions) {
+			if known := w.Topics[t.Topic]; known != nil && p.Partition >= 0 && int(p.Partition) < len(known.Partitions) {
 				adding[admin.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = int32(len(p.AddingReplicas))
 			}
 		}
 	}
-	for name, t := range w.topics {
+	for name, t := range w.Topics {
 		if t.Totals().Moving == 0 {
 			continue
 		}

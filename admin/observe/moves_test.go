@@ -23,8 +23,8 @@ func TestReplicasOnTheirWayAreNotMissed(t *testing.T) {
 			topic.Partitions = append(topic.Partitions, p)
 			resp.Topics = append(resp.Topics, topic)
 			w.applyMetadata(resp, time.Now())
-			w.sealedTopics()
-			return w.sum
+			w.SealedTopics()
+			return w.Sum
 		}
 	}
 	moves := func(adding ...int32) *admin.Sum {
@@ -37,8 +37,8 @@ func TestReplicasOnTheirWayAreNotMissed(t *testing.T) {
 			resp.Topics = append(resp.Topics, topic)
 		}
 		w.applyMoves(resp)
-		w.sealedTopics()
-		return w.sum
+		w.SealedTopics()
+		return w.Sum
 	}
 	for _, step := range []struct {
 		what                    string

@@ -160,8 +160,8 @@ func (o *Observer) observe(ctx context.Context, client *kclient.Client, failed f
 		answers: make(chan func(*world), 64), busy: map[string]bool{}, due: map[string]time.Time{},
 	}
 	run.metrics = newMetricsReader(o.cfg)
-	run.world.groupHistory.former.deletedByKdrill = client.DeletedGroups
-	run.world.groupHistory.resetByKdrill = client.ResetTimes
+	run.world.groupHistory.Former.DeletedByKdrill = client.DeletedGroups
+	run.world.groupHistory.ResetByKdrill = client.ResetTimes
 	run.started = time.Now()
 	run.quiet.pace = quietPace{quietTimes: o.quietTimes}
 	run.quiet.pace.noteUse(run.started)
@@ -178,7 +178,7 @@ func (o *Observer) observe(ctx context.Context, client *kclient.Client, failed f
 		run.tasks.Go(func() { _ = run.watcher.Run(ctx) })
 	}
 	if o.recorded != nil {
-		run.world.observed = time.Now()
+		run.world.Observed = time.Now()
 		run.start(ctx, askRecording, func(_ context.Context, post func(func(*world))) {
 			s := o.recorded()
 			post(func(w *world) { w.recorded = s })
@@ -316,7 +316,7 @@ func (o *observation) awaitRepair() <-chan time.Time {
 func (o *observation) publish() {
 	now := time.Now()
 	o.failures.attempt("the continuation of the recording", func() { o.world.resume(now) })
-	o.world.brokerHistory.markOrderedDrops(o.orderedFaults())
+	o.world.brokerHistory.MarkOrderedDrops(o.orderedFaults())
 	s := o.world.snapshot(now)
 	if !o.world.known() {
 		return
@@ -374,7 +374,7 @@ func newest(pending []admin.Event, s *admin.Snapshot) []admin.Event {
 // known reports whether there is anything to show: a first answer, or the reason why there is none.
 func (w *world) known() bool {
 	silent := func(c admin.Coordinator) bool { return c.Error != "" }
-	return !w.topicsAt.IsZero() || w.problem != "" || w.bare && slices.ContainsFunc(w.quorum.coordinators, silent)
+	return !w.TopicsAt.IsZero() || w.problem != "" || w.bare && slices.ContainsFunc(w.quorum.coordinators, silent)
 }
 
 func (o *observation) znode(ctx context.Context, u watch.Update) {

@@ -7,30 +7,30 @@ import (
 	"kdrill/admin"
 )
 
-// asked lists the partitions in a request to a broker, by topic.
-type asked []askedTopic
+// PartitionList lists the partitions in a request to a broker, by topic.
+type PartitionList []TopicPartitions
 
-type askedTopic struct {
-	topic      string
-	partitions []int32
+type TopicPartitions struct {
+	Topic      string
+	Partitions []int32
 }
 
-// each yields the partitions.
-func (a asked) each(yield func(admin.TopicPartition) bool) {
+// Each yields the partitions.
+func (a PartitionList) Each(yield func(admin.TopicPartition) bool) {
 	for _, t := range a {
-		for _, id := range t.partitions {
-			if !yield(admin.TopicPartition{Topic: t.topic, Partition: id}) {
+		for _, id := range t.Partitions {
+			if !yield(admin.TopicPartition{Topic: t.Topic, Partition: id}) {
 				return
 			}
 		}
 	}
 }
 
-// pieces splits a long list into several requests.
-func (a asked) pieces(most int) (pieces []asked) {
+// Pieces splits a long list into several requests.
+func (a PartitionList) Pieces(most int) (pieces []PartitionList) {
 	n, from := 0, 0
 	for i, t := range a {
-		if n += len(t.partitions); n >= most {
+		if n += len(t.Partitions); n >= most {
 			pieces = append(pieces, a[from:i+1])
 			n, from = 0, i+1
 		}
@@ -43,12 +43,12 @@ func (a asked) pieces(most int) (pieces []asked) {
 
 // wanted lists the partitions whose offsets are requested from one broker.
 type wanted struct {
-	always asked // in every refresh, because they are on screen or few
-	turn   asked // in this refresh, because it is their turn or they were never read
-	starts asked // partitions of turn whose log start offsets are requested too
+	always PartitionList // in every refresh, because they are on screen or few
+	turn   PartitionList // in this refresh, because it is their turn or they were never read
+	starts PartitionList // partitions of turn whose log start offsets are requested too
 }
 
-func (w *wanted) all() asked {
+func (w *wanted) all() PartitionList {
 	if len(w.turn) == 0 {
 		return slices.Clip(w.always)
 	}
@@ -69,7 +69,7 @@ func (by wantedBy) of(broker int32) *wanted {
 
 // add adds the partitions of a topic to the lists of their leaders. With unread, it adds only partitions that were
 // never read.
-func (by wantedBy) add(t *admin.Topic, list func(*wanted) *asked, unread bool) {
+func (by wantedBy) add(t *admin.Topic, list func(*wanted) *PartitionList, unread bool) {
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		isRead := p.End >= 0 && p.Start >= 0 && !p.IsDisowned()
@@ -77,37 +77,37 @@ func (by wantedBy) add(t *admin.Topic, list func(*wanted) *asked, unread bool) {
 			continue
 		}
 		to := list(by.of(p.Leader))
-		if n := len(*to); n == 0 || (*to)[n-1].topic != t.Name {
-			*to = append(*to, askedTopic{topic: t.Name, partitions: make([]int32, 0, len(t.Partitions)-i)})
+		if n := len(*to); n == 0 || (*to)[n-1].Topic != t.Name {
+			*to = append(*to, TopicPartitions{Topic: t.Name, Partitions: make([]int32, 0, len(t.Partitions)-i)})
 		}
 		last := &(*to)[len(*to)-1]
-		last.partitions = append(last.partitions, p.ID)
+		last.Partitions = append(last.Partitions, p.ID)
 	}
 }
 
-func (w *wanted) eachTime() *asked { return &w.always }
-func (w *wanted) inTurn() *asked   { return &w.turn }
-func (w *wanted) start() *asked    { return &w.starts }
+func (w *wanted) eachTime() *PartitionList { return &w.always }
+func (w *wanted) inTurn() *PartitionList   { return &w.turn }
+func (w *wanted) start() *PartitionList    { return &w.starts }
 
 // offsetsWanted returns the partitions whose offsets are needed for the screen, by leader. If the screen shows all
 // topics of a large cluster, each refresh reads the named topics and those never read, and the others take turns. With
 // a nil turn, all are read at once.
 func (w *world) offsetsWanted(i admin.Interest, at *turn) wantedBy {
 	by := wantedBy{}
-	if i.AllOffsets && (at == nil || w.sum.Partitions <= at.size()) {
-		for _, t := range w.topics {
+	if i.AllOffsets && (at == nil || w.Sum.Partitions <= at.size()) {
+		for _, t := range w.Topics {
 			by.add(t, (*wanted).eachTime, false)
 		}
 		return by
 	}
 	named := w.named(i)
 	for name := range named {
-		if t, ok := w.topics[name]; ok {
+		if t, ok := w.Topics[name]; ok {
 			by.add(t, (*wanted).eachTime, false)
 		}
 	}
 	if i.AllOffsets {
-		at.take(w.listed, named, by)
+		at.take(w.Listed, named, by)
 	}
 	return by
 }
@@ -118,7 +118,7 @@ func (w *world) named(i admin.Interest) map[string]bool {
 	for _, t := range i.Offsets {
 		named[t] = true
 	}
-	for _, g := range w.groups {
+	for _, g := range w.Groups {
 		if i.Groups || g.ID == i.Group {
 			for _, p := range g.Partitions {
 				named[p.Topic] = true
@@ -192,10 +192,10 @@ func (t *turn) take(topics []*admin.Topic, without map[string]bool, by wantedBy)
 }
 
 // startsEvery returns the interval for reading log start offsets. It is shorter while one of them is unknown.
-func (w *world) startsEvery(list asked) time.Duration {
+func (w *world) startsEvery(list PartitionList) time.Duration {
 	lacksStart := func(p admin.Partition) bool { return p.Leader >= 0 && p.Start < 0 }
 	for _, one := range list {
-		if t := w.topics[one.topic]; t != nil && slices.ContainsFunc(t.Partitions, lacksStart) {
+		if t := w.Topics[one.Topic]; t != nil && slices.ContainsFunc(t.Partitions, lacksStart) {
 			return unknownEvery
 		}
 	}
@@ -205,15 +205,15 @@ func (w *world) startsEvery(list asked) time.Duration {
 // logDirsEvery returns the interval for reading all sizes. Each broker returns the sizes of its own replicas.
 func (w *world) logDirsEvery() time.Duration {
 	const perSecond = 500
-	return max(logDirsEvery, time.Duration(w.sum.Partitions/perSecond)*time.Second)
+	return max(logDirsEvery, time.Duration(w.Sum.Partitions/perSecond)*time.Second)
 }
 
-// with returns the list with another partition.
-func (a asked) with(p admin.TopicPartition) asked {
-	i := slices.IndexFunc(a, func(t askedTopic) bool { return t.topic == p.Topic })
+// With returns the list with another partition.
+func (a PartitionList) With(p admin.TopicPartition) PartitionList {
+	i := slices.IndexFunc(a, func(t TopicPartitions) bool { return t.Topic == p.Topic })
 	if i < 0 {
-		return append(a, askedTopic{p.Topic, []int32{p.Partition}})
+		return append(a, TopicPartitions{p.Topic, []int32{p.Partition}})
 	}
-	a[i].partitions = append(a[i].partitions, p.Partition)
+	a[i].Partitions = append(a[i].Partitions, p.Partition)
 	return a
 }

@@ -34,9 +34,9 @@ func TestTopicsThatNobodyLooksAtTakeTurns(t *testing.T) {
 		asked := 0
 		for _, wanted := range w.offsetsWanted(interest, &at) {
 			for _, one := range wanted.all() {
-				asked += len(one.partitions)
-				if slices.Contains(one.partitions, 0) {
-					rounds[one.topic]++
+				asked += len(one.Partitions)
+				if slices.Contains(one.Partitions, 0) {
+					rounds[one.Topic]++
 				}
 			}
 		}
@@ -68,8 +68,8 @@ func TestQuietTopicsAreAskedAboutEveryOtherTime(t *testing.T) {
 	for range laps * 15 {
 		for _, wanted := range w.offsetsWanted(admin.Interest{AllOffsets: true}, &at) {
 			for _, one := range wanted.turn {
-				if slices.Contains(one.partitions, 0) {
-					asked[one.topic]++
+				if slices.Contains(one.Partitions, 0) {
+					asked[one.Topic]++
 				}
 			}
 		}
@@ -92,9 +92,9 @@ func TestLogStartsOfTopicsThatNobodyLooksAtAreAskedRarely(t *testing.T) {
 		for _, wanted := range w.offsetsWanted(admin.Interest{AllOffsets: true}, &at) {
 			for _, one := range wanted.starts {
 				switch {
-				case one.topic == "topic-4711" && slices.Contains(one.partitions, 1):
+				case one.Topic == "topic-4711" && slices.Contains(one.Partitions, 1):
 					known++
-				case one.topic == "topic-3000" && slices.Contains(one.partitions, 1):
+				case one.Topic == "topic-3000" && slices.Contains(one.Partitions, 1):
 					unknown++
 				}
 			}
@@ -115,8 +115,8 @@ func TestPartitionsThatWereNeverReadComeFirst(t *testing.T) {
 	var found []int32
 	for _, wanted := range w.offsetsWanted(admin.Interest{AllOffsets: true}, &turn{}) {
 		for _, one := range wanted.turn {
-			if one.topic == "topic-4999" {
-				found = append(found, one.partitions...)
+			if one.Topic == "topic-4999" {
+				found = append(found, one.Partitions...)
 			}
 		}
 	}
@@ -126,12 +126,12 @@ func TestPartitionsThatWereNeverReadComeFirst(t *testing.T) {
 }
 
 func TestALongListIsAskedInPieces(t *testing.T) {
-	list := asked{{topic: "a", partitions: make([]int32, 3)}, {topic: "b", partitions: make([]int32, 3)}, {topic: "c", partitions: make([]int32, 1)}}
-	pieces := list.pieces(5)
+	list := PartitionList{{Topic: "a", Partitions: make([]int32, 3)}, {Topic: "b", Partitions: make([]int32, 3)}, {Topic: "c", Partitions: make([]int32, 1)}}
+	pieces := list.Pieces(5)
 	if len(pieces) != 2 || len(pieces[0]) != 2 || len(pieces[1]) != 1 {
 		t.Errorf("%v", pieces)
 	}
-	if none := (asked{}).pieces(5); len(none) != 0 {
+	if none := (PartitionList{}).Pieces(5); len(none) != 0 {
 		t.Errorf("no partitions make %d requests", len(none))
 	}
 }

@@ -79,8 +79,8 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 		}
 	})
 	look.waiting.Wait()
-	look.world.sealedTopics() // updates the totals
-	if look.world.sum.UnderReplicated > 0 {
+	look.world.SealedTopics() // updates the totals
+	if look.world.Sum.UnderReplicated > 0 {
 		readMoves(ctx, c, look.post)
 	}
 	readEligible(ctx, c, look.world.weak(), look.post)
@@ -89,7 +89,7 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 	}
 	look.world.ofClient = viewOf(c)
 	s := look.world.snapshot(time.Now())
-	s.EndsAt, s.OtherGroups = look.world.endsAt, look.world.otherGroups // safe to share, because the world does not change any more
+	s.EndsAt, s.OtherGroups = look.world.EndsAt, look.world.otherGroups // safe to share, because the world does not change any more
 	return s.Without(c.Config().Missing...), ctx.Err()
 }
 
@@ -139,8 +139,8 @@ func (l *look) showsQuorum() bool {
 func (l *look) topics() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	names := make([]string, 0, len(l.world.topics))
-	for name := range l.world.topics {
+	names := make([]string, 0, len(l.world.Topics))
+	for name := range l.world.Topics {
 		names = append(names, name)
 	}
 	return names
@@ -150,7 +150,7 @@ func (l *look) topics() []string {
 func (l *look) rounds(ctx context.Context, c *kclient.Client, fill func(*round)) {
 	l.mu.Lock()
 	var rounds []round
-	for id, b := range l.world.brokers {
+	for id, b := range l.world.Brokers {
 		if addr := c.Addr(id); addr != "" && b.Error == "" {
 			r := round{broker: id, addr: addr}
 			fill(&r)

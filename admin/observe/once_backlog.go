@@ -17,7 +17,7 @@ import (
 const (
 	leastFetches     = 6
 	mostFetches      = 32
-	mostFetchedBytes = leastFetches * mostProbeBytes
+	mostFetchedBytes = leastFetches * MaxProbeBytes
 )
 
 // probeBudget has what a single reading has spent at one broker.
@@ -31,8 +31,8 @@ type probeBudget struct {
 func (l *look) readBacklog(ctx context.Context, c *kclient.Client, fetches int) {
 	var asking background.Group
 	l.post(func(w *world) {
-		for leader, partitions := range w.groupHistory.newestDue(time.Now(), time.Second) {
-			if w.answers(leader) {
+		for leader, partitions := range w.groupHistory.NewestDue(time.Now(), time.Second) {
+			if w.Answers(leader) {
 				asking.Go(func() { readNewest(ctx, c, leader, partitions, l.post) })
 			}
 		}
@@ -60,25 +60,25 @@ func (l *look) readBacklog(ctx context.Context, c *kclient.Client, fetches int) 
 }
 
 // openSearches returns the searches for the leaders that answer.
-func (l *look) openSearches() (open map[int32][]search) {
+func (l *look) openSearches() (open map[int32][]Search) {
 	l.post(func(w *world) {
-		open = w.groupHistory.openSearches(time.Now())
-		maps.DeleteFunc(open, func(leader int32, _ []search) bool { return !w.answers(leader) })
+		open = w.groupHistory.OpenSearches(time.Now())
+		maps.DeleteFunc(open, func(leader int32, _ []Search) bool { return !w.Answers(leader) })
 	})
 	return open
 }
 
 // choose returns the searches of the next request, or none.
-func (b *probeBudget) choose(open []search) []search {
+func (b *probeBudget) choose(open []Search) []Search {
 	hasStalled := b.wasEmpty && len(open) >= b.open
 	b.open = len(open)
 	if b.fetches >= leastFetches {
 		if hasStalled || b.bytes >= mostFetchedBytes {
 			return nil
 		}
-		open = slices.DeleteFunc(open, func(s search) bool { return s.rank == isKnown || s.isRemote })
+		open = slices.DeleteFunc(open, func(s Search) bool { return s.Rank == RankIsKnown || s.IsRemote })
 	}
-	return affordable(open, mostProbeBytes)
+	return Affordable(open, MaxProbeBytes)
 }
 
 func (b *probeBudget) charge(bytes int) {
@@ -87,43 +87,43 @@ func (b *probeBudget) charge(bytes int) {
 	b.wasEmpty = bytes == 0
 }
 
-// ageClass is the rough age of a record. A search by time finds it for all groups of a partition, without fetching records.
-type ageClass int
+// AgeClass is the rough age of a record. A search by time finds it for all groups of a partition, without fetching records.
+type AgeClass int
 
 const (
-	ageUnknown ageClass = iota
-	secondsOld
-	minutesOld
-	hoursOld
-	daysOld
+	AgeUnknown AgeClass = iota
+	SecondsOld
+	MinutesOld
+	HoursOld
+	DaysOld
 )
 
 // ageLimits has the greatest age of each class but the last.
-var ageLimits = [...]time.Duration{secondsOld: admin.TrendOver, minutesOld: time.Hour, hoursOld: 24 * time.Hour}
+var ageLimits = [...]time.Duration{SecondsOld: admin.TrendOver, MinutesOld: time.Hour, HoursOld: 24 * time.Hour}
 
 // classifyAges finds the rough ages of the next records where the budget may not suffice, so that it is spent on recent trouble.
 func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
 	var asking background.Group
 	for leader, open := range l.openSearches() {
-		l.post(func(w *world) { open = w.backlog.unclassified(open) })
+		l.post(func(w *world) { open = w.backlog.Unclassified(open) })
 		if len(open) < leastFetches {
 			continue
 		}
 		asking.Go(func() {
-			for class := secondsOld; class < daysOld && len(open) > 0; class++ {
+			for class := SecondsOld; class < DaysOld && len(open) > 0; class++ {
 				firsts := searchByTime(ctx, c.To(c.Addr(leader)), open, time.Now().Add(-ageLimits[class]))
-				l.post(func(w *world) { open = w.backlog.applyAgeClass(open, class, firsts, time.Now()) })
+				l.post(func(w *world) { open = w.backlog.ApplyAgeClass(open, class, firsts, time.Now()) })
 			}
 		})
 	}
 	asking.Wait()
 }
 
-// firstRecords has the first record of each partition after a time.
-type firstRecords map[admin.TopicPartition]listoffsets.Result
+// FirstRecords has the first record of each partition after a time.
+type FirstRecords map[admin.TopicPartition]listoffsets.Result
 
 // searchByTime searches the partitions of some probes. It returns nothing after a failed request, which ends the searches.
-func searchByTime(ctx context.Context, send kclient.Sender, searches []search, after time.Time) firstRecords {
+func searchByTime(ctx context.Context, send kclient.Sender, searches []Search, after time.Time) FirstRecords {
 	partitions := make([]admin.TopicPartition, len(searches))
 	for i, s := range searches {
 		partitions[i] = s.TopicPartition
@@ -131,7 +131,7 @@ func searchByTime(ctx context.Context, send kclient.Sender, searches []search, a
 	slices.SortFunc(partitions, func(a, b admin.TopicPartition) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
-	firsts := firstRecords{}
+	firsts := FirstRecords{}
 	for some := range slices.Chunk(slices.Compact(partitions), admin.OffsetsAtOnce) {
 		results, err := listoffsets.Query{Partitions: slices.Values(some), Time: after.UnixMilli()}.Read(ctx, send)
 		if err != nil {
@@ -146,30 +146,30 @@ func searchByTime(ctx context.Context, send kclient.Sender, searches []search, a
 	return firsts
 }
 
-// applyAgeClass marks the probes of a class, and returns the searches for older records.
-func (h *backlogHistory) applyAgeClass(searches []search, class ageClass, firsts firstRecords, now time.Time) (older []search) {
+// ApplyAgeClass marks the probes of a class, and returns the searches for older records.
+func (h *Backlog) ApplyAgeClass(searches []Search, class AgeClass, firsts FirstRecords, now time.Time) (older []Search) {
 	for _, s := range searches {
 		first, isAnswered := firsts[s.TopicPartition]
-		known := h.probes[s.Position]
+		known := h.Probes[s.Position]
 		switch {
-		case !isAnswered, first.Time().Sub(now) > mostAhead: // a record from the future says nothing about those after it
-		case first.Offset < 0 || s.from < first.Offset:
+		case !isAnswered, first.Time().Sub(now) > MaxClockAhead: // a record from the future says nothing about those after it
+		case first.Offset < 0 || s.From < first.Offset:
 			known.age = class + 1
 			older = append(older, s)
 		case first.Timestamp > 0:
 			known.age = class
-			if class == secondsOld { // close enough for the delay of a group that keeps up
-				h.samples[sampled{s.group, s.TopicPartition}] = sample{offset: first.Offset, dated: first.Time(), at: now}
+			if class == SecondsOld { // close enough for the delay of a group that keeps up
+				h.samples[sampled{s.Group, s.TopicPartition}] = sample{offset: first.Offset, dated: first.Time(), at: now}
 			}
 		}
 	}
 	return older
 }
 
-// unclassified filters searches in place, and returns those that need an age class.
-func (h *backlogHistory) unclassified(searches []search) []search {
-	return slices.DeleteFunc(searches, func(s search) bool {
-		known := h.probes[s.Position]
-		return s.isRemote || known.state == admin.NextFound || known.age != ageUnknown
+// Unclassified filters searches in place, and returns those that need an age class.
+func (h *Backlog) Unclassified(searches []Search) []Search {
+	return slices.DeleteFunc(searches, func(s Search) bool {
+		known := h.Probes[s.Position]
+		return s.IsRemote || known.State == admin.NextFound || known.age != AgeUnknown
 	})
 }

@@ -71,7 +71,7 @@ func (b *backlog) commit(group string, partition int32, offset int64) {
 func (b *backlog) read(recorded *admin.Snapshot) *admin.Snapshot {
 	b.t.Helper()
 	s, err := once(b.t.Context(), b.client, admin.Everything(), func(l *look) {
-		l.world.backlog.resumeProbes(recorded)
+		l.world.backlog.ResumeProbes(recorded)
 		l.readGroupEvidence(b.t.Context(), b.client, admin.Everything())
 	})
 	if err != nil {
@@ -106,15 +106,15 @@ func TestACutBatchIsFetchedOnceMoreForMembers(t *testing.T) {
 		d := newDay()
 		d.members = d.members[:members]
 		d.play(2, func(d *day) { d.end[0] = 5 })
-		d.w.observed = time.Time{}
-		clear(d.w.backlog.probes)
+		d.w.Observed = time.Time{}
+		clear(d.w.backlog.Probes)
 		batch := kmsg.RecordBatch{Length: 5 << 20, Magic: 2, NumRecords: 1, MaxTimestamp: d.now.Add(-time.Hour).UnixMilli()}
 		sent := &kmsg.FetchResponseTopicPartition{RecordBatches: batch.AppendTo(nil), HighWatermark: 5}
 		fetches := 0
 		for range 4 {
-			for _, s := range d.w.groupHistory.probesDue(d.now)[1] {
+			for _, s := range d.w.groupHistory.ProbesDue(d.now)[1] {
 				fetches++
-				d.w.backlog.applyProbes([]search{s}, map[admin.Position]probe{s.Position: probeOf(s, sent, &records.Sizer{})}, d.now)
+				d.w.backlog.ApplyProbes([]Search{s}, map[admin.Position]Probe{s.Position: probeOf(s, sent, &records.Sizer{})}, d.now)
 			}
 		}
 		if fetches != want {
@@ -169,7 +169,7 @@ func TestAFailedDirectoryAndItsReplicas(t *testing.T) {
 	for _, offline := range [][]int32{nil, {2}, nil} {
 		p := kmsg.MetadataResponseTopicPartition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}, OfflineReplicas: offline}
 		w.applyPartition("orders", &p)
-		if got := w.sealedTopics()[0].Partitions[0].OfflineReplicas; !slices.Equal(got, offline) {
+		if got := w.SealedTopics()[0].Partitions[0].OfflineReplicas; !slices.Equal(got, offline) {
 			t.Errorf("offline replicas: %v, want %v", got, offline)
 		}
 	}

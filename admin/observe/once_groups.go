@@ -14,7 +14,7 @@ import (
 // offsets to topics, because no broker lists the groups of an offline partition.
 func (l *look) readGroupVisibility(ctx context.Context, c *kclient.Client, topics *kmsg.MetadataResponse) {
 	if slices.Contains(c.Hidden(ctx), admin.HiddenGroups) {
-		l.world.hidden = []string{admin.HiddenGroups}
+		l.world.Hidden = []string{admin.HiddenGroups}
 	}
 	isOffsets := func(t kmsg.MetadataResponseTopic) bool { return t.Topic != nil && *t.Topic == offsetsTopic }
 	if slices.ContainsFunc(topics.Topics, isOffsets) {

@@ -52,7 +52,7 @@ func TestApachesRulesOnlyJudgeApachesReplication(t *testing.T) {
 			Topics: []kmsg.MetadataResponseTopic{{Topic: new("orders"), Partitions: partitions}},
 		}, now)
 		for _, id := range w.registeredIDs() {
-			w.broker(id).Answered = now
+			w.Broker(id).Answered = now
 		}
 		w.applyNamedConfigs(new(configsOfOrders(tt.config, tt.value, minISRs, "1")))
 		s := w.snapshot(now)

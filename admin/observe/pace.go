@@ -42,7 +42,7 @@ func (p *pace) note(at time.Time, lag, committed int64, first bool) {
 
 // isPreciseFrom reports whether the time from a commit to one that is observed now is long for the slack of both.
 func (p *pace) isPreciseFrom(first commit, now time.Time) bool {
-	slack := max(first.slack, min(now.Sub(p.read), quarter))
+	slack := max(first.slack, min(now.Sub(p.read), QuarterMinute))
 	return 5*slack <= max(now.Sub(first.at), over/2)
 }
 

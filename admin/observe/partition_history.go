@@ -9,57 +9,57 @@ import (
 	"kdrill/admin"
 )
 
-// partitionHistory has the measurements of partitions that a single response does not contain.
-type partitionHistory struct {
-	cluster       *clusterState
-	brokerHistory *brokerHistory
+// Partitions has the measurements of partitions that a single response does not contain.
+type Partitions struct {
+	cluster       *Cluster
+	brokerHistory *Brokers
 
 	periods   map[string]*writePeriod // by topic
 	deletedAt map[string]time.Time    // of the topics that were deleted lately
 
-	unconfirmedSince map[admin.TopicPartition]time.Time // when a leader reported records above the known high watermark
+	UnconfirmedSince map[admin.TopicPartition]time.Time // when a leader reported records above the known high watermark
 
-	formerEnds  map[partitionEpoch]admin.FormerEnd // those that are not verified yet
-	epochEnds   map[partitionEpoch]epochEnd        // the responses that are still needed
+	FormerEnds  map[PartitionEpoch]admin.FormerEnd // those that are not verified yet
+	epochEnds   map[PartitionEpoch]epochEnd        // the responses that are still needed
 	truncations []admin.Truncation                 // oldest first; snapshots share the list
 	lostCommits []admin.LostCommit                 // by group and partition; snapshots share the list
 }
 
-// partitionEpoch is a leader epoch of a partition.
-type partitionEpoch struct {
+// PartitionEpoch is a leader epoch of a partition.
+type PartitionEpoch struct {
 	admin.TopicPartition
-	epoch int32
+	Epoch int32
 }
 
 // deletionSpreads is how long brokers may still report the offsets of a deleted topic.
 const deletionSpreads = time.Minute
 
-func newPartitionHistory(cluster *clusterState, brokers *brokerHistory) partitionHistory {
-	return partitionHistory{
+func NewPartitions(cluster *Cluster, brokers *Brokers) Partitions {
+	return Partitions{
 		cluster:       cluster,
 		brokerHistory: brokers,
 		periods:       map[string]*writePeriod{},
 		deletedAt:     map[string]time.Time{},
-		formerEnds:    map[partitionEpoch]admin.FormerEnd{},
-		epochEnds:     map[partitionEpoch]epochEnd{},
+		FormerEnds:    map[PartitionEpoch]admin.FormerEnd{},
+		epochEnds:     map[PartitionEpoch]epochEnd{},
 
-		unconfirmedSince: map[admin.TopicPartition]time.Time{},
+		UnconfirmedSince: map[admin.TopicPartition]time.Time{},
 	}
 }
 
-// forget removes the history of a deleted topic. A later topic with its name is another one.
-func (h *partitionHistory) forget(topic string, at time.Time) {
+// Forget removes the history of a deleted topic. A later topic with its name is another one.
+func (h *Partitions) Forget(topic string, at time.Time) {
 	delete(h.periods, topic)
 	h.deletedAt[topic] = at
-	maps.DeleteFunc(h.unconfirmedSince, func(key admin.TopicPartition, _ time.Time) bool { return key.Topic == topic })
-	maps.DeleteFunc(h.formerEnds, func(key partitionEpoch, _ admin.FormerEnd) bool { return key.Topic == topic })
-	maps.DeleteFunc(h.epochEnds, func(key partitionEpoch, _ epochEnd) bool { return key.Topic == topic })
+	maps.DeleteFunc(h.UnconfirmedSince, func(key admin.TopicPartition, _ time.Time) bool { return key.Topic == topic })
+	maps.DeleteFunc(h.FormerEnds, func(key PartitionEpoch, _ admin.FormerEnd) bool { return key.Topic == topic })
+	maps.DeleteFunc(h.epochEnds, func(key PartitionEpoch, _ epochEnd) bool { return key.Topic == topic })
 	h.truncations = withoutFunc(h.truncations, func(t admin.Truncation) bool { return t.Topic == topic })
 	h.lostCommits = withoutFunc(h.lostCommits, func(c admin.LostCommit) bool { return c.Topic == topic })
 }
 
 // expire removes what is too old.
-func (h *partitionHistory) expire(now time.Time) {
+func (h *Partitions) expire(now time.Time) {
 	maps.DeleteFunc(h.deletedAt, func(_ string, at time.Time) bool { return now.Sub(at) > deletionSpreads })
 	h.truncations = withoutFunc(h.truncations, func(t admin.Truncation) bool { return now.Sub(t.At) > admin.TruncationsKept })
 }
@@ -72,33 +72,33 @@ func withoutFunc[E any](list []E, remove func(E) bool) []E {
 	return slices.DeleteFunc(slices.Clone(list), remove)
 }
 
-// addTo adds the history to a snapshot.
-func (h *partitionHistory) addTo(s *admin.Snapshot) {
+// AddTo adds the history to a snapshot.
+func (h *Partitions) AddTo(s *admin.Snapshot) {
 	s.Truncations = h.truncations
 	s.LostCommits = h.lostCommits
-	s.FormerEnds = slices.SortedFunc(maps.Values(h.formerEnds), func(a, b admin.FormerEnd) int {
+	s.FormerEnds = slices.SortedFunc(maps.Values(h.FormerEnds), func(a, b admin.FormerEnd) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.LeaderEpoch, b.LeaderEpoch))
 	})
 }
 
-// keepEnd notes the last known end of a partition, so that the next leader is asked for it.
-func (h *partitionHistory) keepEnd(topic string, p *admin.Partition, now time.Time) {
+// KeepEnd notes the last known end of a partition, so that the next leader is asked for it.
+func (h *Partitions) KeepEnd(topic string, p *admin.Partition, now time.Time) {
 	if p.End <= 0 {
 		return
 	}
 	at := admin.TopicPartition{Topic: topic, Partition: p.ID}
-	h.addFormerEnd(admin.FormerEnd{Position: admin.Position{TopicPartition: at, Offset: p.End}, LeaderEpoch: endEpochOf(p), Since: now})
+	h.addFormerEnd(admin.FormerEnd{Position: admin.Position{TopicPartition: at, Offset: p.End}, LeaderEpoch: EndEpochOf(p), Since: now})
 }
 
-func (h *partitionHistory) addFormerEnd(end admin.FormerEnd) {
-	key := partitionEpoch{end.TopicPartition, end.LeaderEpoch}
-	if end.Offset > h.formerEnds[key].Offset {
-		h.formerEnds[key] = end
+func (h *Partitions) addFormerEnd(end admin.FormerEnd) {
+	key := PartitionEpoch{end.TopicPartition, end.LeaderEpoch}
+	if end.Offset > h.FormerEnds[key].Offset {
+		h.FormerEnds[key] = end
 	}
 }
 
-// endEpochOf returns the leader epoch in which the end of a partition was read, or -1.
-func endEpochOf(p *admin.Partition) int32 {
+// EndEpochOf returns the leader epoch in which the end of a partition was read, or -1.
+func EndEpochOf(p *admin.Partition) int32 {
 	if !p.HasEndEpoch {
 		return -1
 	}
@@ -106,7 +106,7 @@ func endEpochOf(p *admin.Partition) int32 {
 }
 
 // addTruncation adds a loss or an unclean election. A loss replaces the election that has caused it.
-func (h *partitionHistory) addTruncation(t admin.Truncation) {
+func (h *Partitions) addTruncation(t admin.Truncation) {
 	isCause := func(other admin.Truncation) bool {
 		return other.TopicPartition == t.TopicPartition && other.Lost() == 0 && other.LeaderEpoch <= t.LeaderEpoch
 	}
@@ -121,53 +121,53 @@ func (h *partitionHistory) addTruncation(t admin.Truncation) {
 	h.truncations = append(h.truncations[max(0, len(h.truncations)+1-admin.MostTruncations):], t) // this changes no shared element
 }
 
-// isTransition reports whether the leader or the ISR of a partition has changed.
-func isTransition(before, after *admin.Partition) bool {
+// IsTransition reports whether the leader or the ISR of a partition has changed.
+func IsTransition(before, after *admin.Partition) bool {
 	return before.LeaderEpoch != after.LeaderEpoch || before.Leader != after.Leader || !slices.Equal(before.ISR, after.ISR)
 }
 
 // timeOfChange returns when the present state of a partition was observed. A znode is newer than the last metadata.
 func (w *world) timeOfChange(p *admin.Partition) time.Time {
-	if p.ChangedAt.After(w.topicsAt) {
+	if p.ChangedAt.After(w.TopicsAt) {
 		return p.ChangedAt
 	}
-	return w.topicsAt
+	return w.TopicsAt
 }
 
-// noteTransition adds a change of a partition's leader or ISR to the histories.
-func (h *partitionHistory) noteTransition(t *admin.Topic, before, after *admin.Partition, now time.Time) {
+// NoteTransition adds a change of a partition's leader or ISR to the histories.
+func (h *Partitions) NoteTransition(t *admin.Topic, before, after *admin.Partition, now time.Time) {
 	if after.LeaderEpoch < before.LeaderEpoch { // the topic was created again
 		return
 	}
 	if before.HasEndEpoch && after.LeaderEpoch > before.EndEpoch {
-		h.keepEnd(t.Name, before, now)
+		h.KeepEnd(t.Name, before, now)
 	}
 	at := admin.TopicPartition{Topic: t.Name, Partition: after.ID}
-	key := partitionEpoch{at, endEpochOf(before)}
-	if former, found := h.formerEnds[key]; found && admin.ElectedOutsider(before, after) {
+	key := PartitionEpoch{at, EndEpochOf(before)}
+	if former, found := h.FormerEnds[key]; found && admin.ElectedOutsider(before, after) {
 		former.Outsider = true
-		h.formerEnds[key] = former
+		h.FormerEnds[key] = former
 	}
 	if admin.ElectedUncleanly(before, after) {
 		election := admin.Truncation{TopicPartition: at, At: now, Leader: after.Leader, LeaderEpoch: after.LeaderEpoch, Unclean: true}
 		h.addTruncation(election)
 	}
 	if before.Leader >= 0 && after.Leader != before.Leader {
-		h.brokerHistory.electedAt = now
+		h.brokerHistory.ElectedAt = now
 	}
 	h.brokerHistory.noteISR(t, before, after, now)
 }
 
 // noteEndEpoch must precede each new end of a partition. epoch is the leader epoch in the same response, or -1.
 func (w *world) noteEndEpoch(at admin.TopicPartition, end int64, epoch int32, now time.Time) {
-	p := w.partition(at)
+	p := w.Partition(at)
 	if p == nil {
 		return
 	}
-	if w.partitionHistory.endNeedsCheck(at.Topic, p, end, epoch) {
-		w.partitionHistory.keepEnd(at.Topic, p, now)
+	if w.partitionHistory.EndNeedsCheck(at.Topic, p, end, epoch) {
+		w.partitionHistory.KeepEnd(at.Topic, p, now)
 	}
-	if epoch != endEpochOf(p) {
+	if epoch != EndEpochOf(p) {
 		w.change(at.Topic, at.Partition, func(p *admin.Partition) {
 			p.EndEpoch = max(epoch, 0)
 			p.HasEndEpoch = epoch >= 0
@@ -175,8 +175,8 @@ func (w *world) noteEndEpoch(at admin.TopicPartition, end int64, epoch int32, no
 	}
 }
 
-// endNeedsCheck reports whether records before the end of a partition may be missing in a later reading.
-func (h *partitionHistory) endNeedsCheck(topic string, before *admin.Partition, end int64, epoch int32) bool {
+// EndNeedsCheck reports whether records before the end of a partition may be missing in a later reading.
+func (h *Partitions) EndNeedsCheck(topic string, before *admin.Partition, end int64, epoch int32) bool {
 	if before.HasEndEpoch && epoch != before.EndEpoch {
 		return epoch > before.EndEpoch // a lower one comes from a deposed leader, or from a new topic
 	}
@@ -184,14 +184,14 @@ func (h *partitionHistory) endNeedsCheck(topic string, before *admin.Partition, 
 		return false
 	}
 	_, isNew := h.deletedAt[topic]
-	return h.cluster.topics[topic].ID != "" && !isNew // without an id, a new topic looks the same
+	return h.cluster.Topics[topic].ID != "" && !isNew // without an id, a new topic looks the same
 }
 
-// resume compares the partitions with a recorded moment of any age, and takes over its losses.
-func (h *partitionHistory) resume(r *admin.Snapshot, now time.Time) {
+// Resume compares the partitions with a recorded moment of any age, and takes over its losses.
+func (h *Partitions) Resume(r *admin.Snapshot, now time.Time) {
 	isSame := func(topic string) bool {
 		recorded, found := r.Topic(topic)
-		return found && h.cluster.topics[topic] != nil && h.cluster.topics[topic].ID == recorded.ID
+		return found && h.cluster.Topics[topic] != nil && h.cluster.Topics[topic].ID == recorded.ID
 	}
 	own := h.truncations
 	h.truncations = slices.DeleteFunc(slices.Clone(r.Truncations), func(t admin.Truncation) bool { return !isSame(t.Topic) })
@@ -206,26 +206,26 @@ func (h *partitionHistory) resume(r *admin.Snapshot, now time.Time) {
 	}
 	for _, recorded := range r.Topics {
 		if isSame(recorded.Name) {
-			h.compareTopic(recorded, h.cluster.topics[recorded.Name], now)
+			h.compareTopic(recorded, h.cluster.Topics[recorded.Name], now)
 		}
 	}
 	h.expire(now)
 }
 
-func (h *partitionHistory) compareTopic(recorded, t *admin.Topic, now time.Time) {
+func (h *Partitions) compareTopic(recorded, t *admin.Topic, now time.Time) {
 	for i := range min(len(recorded.Partitions), len(t.Partitions)) {
 		before := &recorded.Partitions[i]
 		after := &t.Partitions[i]
-		h.noteTransition(t, before, after, now)
-		isUnavailable := after.End < 0 && !h.cluster.mayAnswer(after.Leader)
-		if isUnavailable || h.endNeedsCheck(t.Name, before, after.End, endEpochOf(after)) {
-			h.keepEnd(t.Name, before, now)
+		h.NoteTransition(t, before, after, now)
+		isUnavailable := after.End < 0 && !h.cluster.MayAnswer(after.Leader)
+		if isUnavailable || h.EndNeedsCheck(t.Name, before, after.End, EndEpochOf(after)) {
+			h.KeepEnd(t.Name, before, now)
 		}
 	}
 }
 
-// mayAnswer reports whether a broker belongs to the cluster, and has not failed its last request.
-func (c *clusterState) mayAnswer(broker int32) bool {
-	b := c.brokers[broker]
+// MayAnswer reports whether a broker belongs to the cluster, and has not failed its last request.
+func (c *Cluster) MayAnswer(broker int32) bool {
+	b := c.Brokers[broker]
 	return b != nil && b.Registered && b.Error == ""
 }

@@ -10,8 +10,8 @@ import (
 	"kdrill/admin/kclient/listoffsets"
 )
 
-// partitionTimes has both clocks of a partition's records: their arrivals, and samples of their timestamps.
-type partitionTimes struct {
+// PartitionTimes has both clocks of a partition's records: their arrivals, and samples of their timestamps.
+type PartitionTimes struct {
 	arrivals
 	restoredUntil time.Time // the time of the recorded reading that the first own one continues
 	grewAt        time.Time // when its end last moved, zero if that was not observed
@@ -28,18 +28,18 @@ type partitionTimes struct {
 
 // Timestamps count as the time of arrival within these limits. Producers collect and retry records for a while.
 const (
-	mostAhead  = 5 * time.Second
-	mostBehind = 30 * time.Second
+	MaxClockAhead = 5 * time.Second
+	mostBehind    = 30 * time.Second
 )
 
-// noteEnd adds an end that was read at a time. The reading before was at from.
-func (t *partitionTimes) noteEnd(from, at time.Time, end int64) {
+// NoteEnd adds an end that was read at a time. The reading before was at from.
+func (t *PartitionTimes) NoteEnd(from, at time.Time, end int64) {
 	if from.Before(t.restoredUntil) {
 		from = t.restoredUntil
 	}
 	switch {
 	case t.begun == 0 || end <= t.end():
-	case at.Sub(from) > recordedLately:
+	case at.Sub(from) > RecordedLately:
 		t.grewAt = from
 	default:
 		t.grewAt = at
@@ -47,12 +47,12 @@ func (t *partitionTimes) noteEnd(from, at time.Time, end int64) {
 	t.add(from, at, end)
 }
 
-// noteTimestamp compares the timestamp of a record with its arrival.
-func (t *partitionTimes) noteTimestamp(offset int64, stamp time.Time) {
+// NoteTimestamp compares the timestamp of a record with its arrival.
+func (t *PartitionTimes) NoteTimestamp(offset int64, stamp time.Time) {
 	from, _, to := t.of(offset)
 	switch {
 	case to.IsZero():
-	case stamp.Sub(to) > mostAhead:
+	case stamp.Sub(to) > MaxClockAhead:
 		t.probedShift = stamp.Sub(to)
 	case from.IsZero():
 	case from.Sub(stamp) > mostBehind:
@@ -63,11 +63,11 @@ func (t *partitionTimes) noteTimestamp(offset int64, stamp time.Time) {
 }
 
 // shift returns by how much timestamps are ahead of the arrival, or 0 if no difference was observed.
-func (t *partitionTimes) shift() time.Duration {
+func (t *PartitionTimes) shift() time.Duration {
 	if t.probedShift != 0 || t.newest.IsZero() {
 		return t.probedShift
 	}
-	if ahead := t.newest.Sub(t.askedAt); ahead > mostAhead {
+	if ahead := t.newest.Sub(t.askedAt); ahead > MaxClockAhead {
 		return ahead
 	}
 	for _, s := range slices.Backward(t.spans) {
@@ -83,7 +83,7 @@ func (t *partitionTimes) shift() time.Duration {
 }
 
 // writtenAt returns when the last record arrived, or zero. A timestamp in the future counts as a write of this moment.
-func (t *partitionTimes) writtenAt() time.Time {
+func (t *PartitionTimes) writtenAt() time.Time {
 	switch {
 	case t.newest.After(t.askedAt) && t.grewAt.IsZero():
 		return t.askedAt
@@ -93,14 +93,14 @@ func (t *partitionTimes) writtenAt() time.Time {
 	return t.newest
 }
 
-// newestDue returns the partitions with unread records whose greatest timestamp is older than every, by leader.
-func (h *groupHistory) newestDue(now time.Time, every time.Duration) map[int32]asked {
-	due := map[int32]asked{}
-	for _, g := range h.cluster.groups {
+// NewestDue returns the partitions with unread records whose greatest timestamp is older than every, by leader.
+func (h *Groups) NewestDue(now time.Time, every time.Duration) map[int32]PartitionList {
+	due := map[int32]PartitionList{}
+	for _, g := range h.cluster.Groups {
 		for i := range g.Partitions {
 			row := &g.Partitions[i]
-			p := h.cluster.partition(row.At())
-			times := h.backlog.find(row.At())
+			p := h.cluster.Partition(row.At())
+			times := h.backlog.Find(row.At())
 			if times == nil || !hasUnread(row, p) || now.Sub(times.scheduledAt) < every {
 				continue
 			}
@@ -112,61 +112,61 @@ func (h *groupHistory) newestDue(now time.Time, every time.Duration) map[int32]a
 			if p.Storage.Remote {
 				times.scheduledEnd = p.End
 			}
-			due[p.Leader] = due[p.Leader].with(row.At())
+			due[p.Leader] = due[p.Leader].With(row.At())
 		}
 	}
 	return due
 }
 
 // readNewest reads the greatest timestamps of a leader's partitions. The answer contains no records.
-func readNewest(ctx context.Context, c *kclient.Client, leader int32, wanted asked, post func(func(*world))) {
-	for _, some := range wanted.pieces(admin.OffsetsAtOnce) {
-		results, err := listoffsets.Query{Partitions: some.each, Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
+func readNewest(ctx context.Context, c *kclient.Client, leader int32, wanted PartitionList, post func(func(*world))) {
+	for _, some := range wanted.Pieces(admin.OffsetsAtOnce) {
+		results, err := listoffsets.Query{Partitions: some.Each, Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
 		if err != nil {
 			return
 		}
 		post(func(w *world) {
 			for r := range results.All {
 				if r.ErrorCode == 0 && r.Timestamp > 0 {
-					w.backlog.applyNewest(r.TopicPartition, r.Offset, r.Time())
+					w.backlog.ApplyNewest(r.TopicPartition, r.Offset, r.Time())
 				}
 			}
 		})
 	}
 }
 
-// applyNewest processes the greatest timestamp of a partition. A stray record from the future hides those after it.
-func (h *backlogHistory) applyNewest(at admin.TopicPartition, offset int64, stamp time.Time) {
+// ApplyNewest processes the greatest timestamp of a partition. A stray record from the future hides those after it.
+func (h *Backlog) ApplyNewest(at admin.TopicPartition, offset int64, stamp time.Time) {
 	const lastRecords = 10
-	times := h.find(at)
+	times := h.Find(at)
 	if times == nil {
 		return
 	}
 	times.askedAt = times.scheduledAt
 	times.newestEnd = times.scheduledEnd
-	if stamp.Sub(times.askedAt) > mostAhead && offset < times.end()-lastRecords {
+	if stamp.Sub(times.askedAt) > MaxClockAhead && offset < times.end()-lastRecords {
 		stamp = time.Time{}
 	}
 	times.newest = stamp
 	times.newestOffset = offset
 }
 
-// clockSearches returns the searches for records that have just arrived in some partitions, by leader.
-func (h *backlogHistory) clockSearches(partitions map[admin.TopicPartition]bool) map[int32][]search {
-	due := map[int32][]search{}
+// ClockSearches returns the searches for records that have just arrived in some partitions, by leader.
+func (h *Backlog) ClockSearches(partitions map[admin.TopicPartition]bool) map[int32][]Search {
+	due := map[int32][]Search{}
 	for at := range partitions {
-		p := h.cluster.partition(at)
-		times := h.find(at)
-		if p == nil || times == nil || len(times.spans) == 0 || h.forbidden || !h.refused[at.Topic].IsZero() {
+		p := h.cluster.Partition(at)
+		times := h.Find(at)
+		if p == nil || times == nil || len(times.spans) == 0 || h.Forbidden || !h.refused[at.Topic].IsZero() {
 			continue
 		}
 		first := times.base
 		if n := len(times.spans); n > 1 {
 			first = times.spans[n-2].end
 		}
-		if times.shift() == 0 && h.cluster.answers(p.Leader) {
+		if times.shift() == 0 && h.cluster.Answers(p.Leader) {
 			position := admin.Position{TopicPartition: at, Offset: first}
-			s := search{Position: position, topicID: h.cluster.topics[at.Topic].ID, from: first, bytes: 8 * probeBytes}
+			s := Search{Position: position, TopicID: h.cluster.Topics[at.Topic].ID, From: first, Bytes: 8 * ProbeBytes}
 			due[p.Leader] = append(due[p.Leader], s)
 		}
 	}

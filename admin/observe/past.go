@@ -31,13 +31,13 @@ type past struct {
 
 // forgetPast removes the history of a deleted topic.
 func (w *world) forgetPast(topic string) {
-	w.backlog.forgetTopic(topic)
-	w.transactions.forgetTopic(topic)
+	w.backlog.ForgetTopic(topic)
+	w.transactions.ForgetTopic(topic)
 	w.topicPasts = slices.DeleteFunc(slices.Clone(w.topicPasts), func(p admin.TopicPast) bool { return p.Topic == topic })
 }
 
-// recordedLately is the greatest age of a recorded moment that still describes the present.
-const recordedLately = 2 * time.Minute
+// RecordedLately is the greatest age of a recorded moment that still describes the present.
+const RecordedLately = 2 * time.Minute
 
 // usable returns the recorded moment if it is one of this cluster, and otherwise nil.
 func (w *world) usable() *admin.Snapshot {
@@ -50,31 +50,31 @@ func (w *world) usable() *admin.Snapshot {
 // resume takes over the history of the recorded moment, except that of groups.
 func (w *world) resume(now time.Time) {
 	r := w.usable()
-	if r == nil || w.topicsAt.IsZero() {
+	if r == nil || w.TopicsAt.IsZero() {
 		return
 	}
 	if w.resumed {
-		if now.Sub(r.At) > recordedLately && now.Sub(w.groupHistory.readAt) < quarter {
+		if now.Sub(r.At) > RecordedLately && now.Sub(w.groupHistory.ReadAt) < QuarterMinute {
 			w.recorded = nil
 		}
 		return
 	}
 	w.resumed = true
 	w.resumeEnsemble(r, now)
-	w.brokerHistory.resume(r, now)
-	w.partitionHistory.resume(r, now)
-	w.configHistory.resume(r)
-	w.groupHistory.resume(r)
-	w.transactions.resume(r)
+	w.brokerHistory.Resume(r, now)
+	w.partitionHistory.Resume(r, now)
+	w.configHistory.Resume(r)
+	w.groupHistory.Resume(r)
+	w.transactions.Resume(r)
 	w.judgement = r.Judgement
-	hasOwnPeriod := w.observed.IsZero() && now.Sub(r.At) >= admin.SpreadOver
+	hasOwnPeriod := w.Observed.IsZero() && now.Sub(r.At) >= admin.SpreadOver
 	if hasOwnPeriod {
-		w.partitionHistory.closePeriodsSince(r)
+		w.partitionHistory.ClosePeriodsSince(r)
 	}
-	if now.Sub(r.At) > recordedLately {
+	if now.Sub(r.At) > RecordedLately {
 		return
 	}
-	w.observed = r.Observed
+	w.Observed = r.Observed
 	w.trusted = now.Add(2 * max(backgroundEvery, r.GroupsEvery))
 	w.recordedHealth = admin.Check(r)
 	w.recordedMembers = r.Members()
@@ -82,9 +82,9 @@ func (w *world) resume(now time.Time) {
 		return
 	}
 	for _, t := range r.Topics {
-		if own, ok := w.topics[t.Name]; ok && own.ID == t.ID && t.Spread.Periods > 0 {
-			w.topic(t.Name).Spread = t.Spread
-			w.partitionHistory.beginPeriod(t.Name, now)
+		if own, ok := w.Topics[t.Name]; ok && own.ID == t.ID && t.Spread.Periods > 0 {
+			w.Topic(t.Name).Spread = t.Spread
+			w.partitionHistory.BeginPeriod(t.Name, now)
 		}
 	}
 }
@@ -94,13 +94,13 @@ func (w *world) contradictsRecording(s *admin.Snapshot, health admin.Health) boo
 	return s.At.Before(w.trusted) && (health != w.recordedHealth || s.Members() != w.recordedMembers)
 }
 
-// retentionWanted returns the topics that groups read. With unknown, it returns only those whose retention is unknown.
-func (h *groupHistory) retentionWanted(unknown bool) []string {
+// RetentionWanted returns the topics that groups read. With unknown, it returns only those whose retention is unknown.
+func (h *Groups) RetentionWanted(unknown bool) []string {
 	names := map[string]bool{}
-	for _, g := range h.cluster.groups {
+	for _, g := range h.cluster.Groups {
 		for i := range g.Partitions {
 			if name := g.Partitions[i].Topic; i == 0 || name != g.Partitions[i-1].Topic {
-				if t, ok := h.cluster.topics[name]; ok && (!unknown || !t.Retention.Known) {
+				if t, ok := h.cluster.Topics[name]; ok && (!unknown || !t.Retention.Known) {
 					names[name] = true
 				}
 			}
@@ -121,7 +121,7 @@ func readRetention(ctx context.Context, c *kclient.Client, topics []string, post
 			for _, r := range resp.Resources {
 				values := w.applyNamedConfigs(&r)
 				limit, err := strconv.ParseInt(values[ms], 10, 64)
-				t, ok := w.topics[r.ResourceName]
+				t, ok := w.Topics[r.ResourceName]
 				if !ok || r.ErrorCode != 0 || err != nil {
 					continue
 				}
@@ -136,7 +136,7 @@ func readRetention(ctx context.Context, c *kclient.Client, topics []string, post
 					}
 				}
 				if t.Retention != retention {
-					w.topic(t.Name).Retention = retention
+					w.Topic(t.Name).Retention = retention
 				}
 			}
 		})

@@ -71,9 +71,9 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 		return
 	}
 	switch _, hidden := o.world.unread[admin.UnreadTopics]; {
-	case len(o.world.topics) > 0 && hidden:
+	case len(o.world.Topics) > 0 && hidden:
 		o.world.noteUnread(admin.UnreadTopics, nil)
-	case len(o.world.topics) == 0 && o.isDue(askRights, rightsEvery, now), o.isDue(askRights, featuresEvery, now):
+	case len(o.world.Topics) == 0 && o.isDue(askRights, rightsEvery, now), o.isDue(askRights, featuresEvery, now):
 		o.start(ctx, askRights, func(ctx context.Context, post func(func(*world))) { readRights(ctx, o.client, post) })
 	}
 	o.askModeAndQuorum(ctx, now)
@@ -81,7 +81,7 @@ func (o *observation) poll(ctx context.Context, askBrokers func(context.Context,
 	if topics := o.world.weak(); len(topics) > 0 {
 		o.start(ctx, askEligible, func(ctx context.Context, post func(func(*world))) { readEligible(ctx, o.client, topics, post) })
 	}
-	if o.world.sum.UnderReplicated+o.world.sum.Moving > 0 {
+	if o.world.Sum.UnderReplicated+o.world.Sum.Moving > 0 {
 		o.start(ctx, askMoves, func(ctx context.Context, post func(func(*world))) { readMoves(ctx, o.client, post) })
 	}
 	o.world.ofClient = viewOf(o.client)
@@ -150,7 +150,7 @@ func (o *observation) askDetails(ctx context.Context) {
 	o.failures.attempt("the search for evidence", func() { o.askEvidence(ctx, now) })
 	o.failures.attempt("the survey", func() { o.askSurvey(ctx, now) })
 	if urls := o.world.metricsURLs(interest.Group, o.cfg.Metrics); len(urls) == 0 {
-		o.world.groupHistory.inFlight = nil // it would be outdated when it is shown again
+		o.world.groupHistory.InFlight = nil // it would be outdated when it is shown again
 	} else if o.isDue(askInFlight, inFlightEvery, now) {
 		o.start(ctx, askInFlight, func(ctx context.Context, post func(func(*world))) {
 			readInFlight(ctx, o.metrics, interest.Group, urls, post)
@@ -158,7 +158,7 @@ func (o *observation) askDetails(ctx context.Context) {
 	}
 }
 
-func (o *observation) known() bool { return !o.world.topicsAt.IsZero() }
+func (o *observation) known() bool { return !o.world.TopicsAt.IsZero() }
 
 // start runs ask in a goroutine, unless the same query is still running, or rests after a panic.
 func (o *observation) start(ctx context.Context, key string, ask func(ctx context.Context, post func(func(*world)))) {
@@ -233,7 +233,7 @@ func (r *rare) soon() { r.every = 0 }
 
 // rest returns how long topics that are not on screen may go without a refresh.
 func (o *observation) rest() time.Duration {
-	rest := time.Duration(o.world.sum.Partitions) * time.Second / partitionsPerSecond
+	rest := time.Duration(o.world.Sum.Partitions) * time.Second / partitionsPerSecond
 	switch {
 	case o.world.announced(): // nothing new is expected
 		return min(max(4*rest, rarely), time.Minute)
@@ -374,7 +374,7 @@ func (o *observation) startRound(ctx context.Context, r round) {
 func (o *observation) planRounds(interest admin.Interest, now time.Time) (rounds []round) {
 	o.turn.isLong = o.quiet.pace.isQuiet
 	wanted := o.world.offsetsWanted(interest, &o.turn)
-	for id := range o.world.brokers {
+	for id := range o.world.Brokers {
 		if o.client.Addr(id) != "" && !o.busy[roundKey(id)] {
 			rounds = append(rounds, o.planRound(id, interest, wanted.of(id), now))
 		}
@@ -388,7 +388,7 @@ func (o *observation) planRound(id int32, interest admin.Interest, wanted *wante
 	addr := o.client.Addr(id)
 	r := round{broker: id, addr: addr, groups: interest.Groups, group: interest.Group, offsets: wanted.all(), starts: wanted.starts}
 	kind, rarer := key, time.Duration(1)
-	if interest.Groups && o.world.groupHistory.every > 0 { // always has the topics of all groups, which are many
+	if interest.Groups && o.world.groupHistory.Every > 0 { // always has the topics of all groups, which are many
 		kind, rarer = key+"/groups", 4
 	}
 	if len(wanted.always) > 0 && o.isDue(askStarts+kind, rarer*o.world.startsEvery(wanted.always), now) {
@@ -396,7 +396,7 @@ func (o *observation) planRound(id int32, interest admin.Interest, wanted *wante
 	}
 	if o.recorded != nil {
 		if r.stable = wanted.starts; interest.AllOffsets && o.isDue(askStable+kind, rarer*stableEvery, now) {
-			r.stable = o.world.transactions.withOpen(slices.Concat(wanted.always, wanted.starts), id)
+			r.stable = o.world.transactions.WithOpen(slices.Concat(wanted.always, wanted.starts), id)
 		}
 	}
 	switch {
@@ -418,12 +418,12 @@ func (o *observation) planRound(id int32, interest admin.Interest, wanted *wante
 func (o *observation) askConfigs(ctx context.Context, interest admin.Interest, now time.Time) {
 	if !o.busy[askMinISR] {
 		names := o.world.minISRUnknown()
-		every := max(minISREvery, time.Duration(len(o.world.topics))*time.Second/topicsPerSecond)
+		every := max(minISREvery, time.Duration(len(o.world.Topics))*time.Second/topicsPerSecond)
 		if o.world.announced() {
 			every = minISRRarely
 		}
-		if len(o.world.topics) > 0 && o.isDue(askMinISR, every, now) {
-			names = slices.Sorted(maps.Keys(o.world.topics))
+		if len(o.world.Topics) > 0 && o.isDue(askMinISR, every, now) {
+			names = slices.Sorted(maps.Keys(o.world.Topics))
 		} else if len(names) > 0 && !o.isDue(askMinISR+"/unknown", unknownEvery, now) {
 			names = nil
 		}

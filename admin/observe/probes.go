@@ -17,42 +17,42 @@ import (
 	"kdrill/admin/records"
 )
 
-// probe is a look at the headers of the batches behind an offset. It finds the time of the next record, and lag that
+// Probe is a look at the headers of the batches behind an offset. It finds the time of the next record, and lag that
 // consists of transaction markers only. One Fetch request for each leader serves all probes that are due.
-type probe struct {
-	state  admin.NextState // NextNone: there is no record before offset
-	offset int64           // of the record, or where the search continues
-	dated  time.Time       // the timestamp of the record, zero if it has none
+type Probe struct {
+	State  admin.NextState // NextNone: there is no record before offset
+	Offset int64           // of the record, or where the search continues
+	Dated  time.Time       // the timestamp of the record, zero if it has none
 	at     time.Time       // of the last answer
 	used   time.Time       // when a group last needed it
-	bytes  int32           // to request next; a broker sends nothing if the first batch is larger
+	Bytes  int32           // to request next; a broker sends nothing if the first batch is larger
 
 	notBefore time.Time // of the next request
 
-	size       int64    // see [admin.Next.Bytes]
-	isCut      bool     // the broker has sent only a part of the record's batch
+	Size       int64    // see [admin.Next.Bytes]
+	IsCut      bool     // the broker has sent only a part of the record's batch
 	isRecorded bool     // the result comes from an earlier reading, and compaction may have removed the record since
-	age        ageClass // while the record is unknown
+	age        AgeClass // while the record is unknown
 }
 
 // The limits of probes.
 const (
-	probeBytes     = 4 << 10
-	mostProbeBytes = 512 << 10        // in one request; a broker sends the first batch even if it is larger
-	probeAfter     = 10 * time.Second // without a commit
-	sampleEvery    = 15 * time.Second // for a group that moves through old records
-	sampleKept     = time.Minute
-	refusalKept    = 10 * time.Minute // each refusal may cause a line in the broker's log
+	ProbeBytes    = 4 << 10
+	MaxProbeBytes = 512 << 10        // in one request; a broker sends the first batch even if it is larger
+	probeAfter    = 10 * time.Second // without a commit
+	sampleEvery   = 15 * time.Second // for a group that moves through old records
+	sampleKept    = time.Minute
+	refusalKept   = 10 * time.Minute // each refusal may cause a line in the broker's log
 )
 
 const probesEvery = 3 * time.Second
 
 // next returns the result for a partition that ends at end. p may be nil.
-func (p *probe) next(end int64) admin.Next {
-	if p == nil || p.state == admin.NextNone && p.offset < end {
+func (p *Probe) next(end int64) admin.Next {
+	if p == nil || p.State == admin.NextNone && p.Offset < end {
 		return admin.Next{}
 	}
-	return admin.Next{State: p.state, Offset: p.offset, Bytes: p.size}
+	return admin.Next{State: p.State, Offset: p.Offset, Bytes: p.Size}
 }
 
 // sample is the record at a group's last probe in a partition.
@@ -68,52 +68,52 @@ type sampled struct {
 	admin.TopicPartition
 }
 
-// search is a probe in a request.
-type search struct {
+// Search is a probe in a request.
+type Search struct {
 	admin.Position
-	group   string
-	topicID string
-	from    int64
-	bytes   int32
+	Group   string
+	TopicID string
+	From    int64
+	Bytes   int32
 	waited  time.Time // since its last answer
-	rank    int       // the lowest is sent first
+	Rank    int       // the lowest is sent first
 
-	isRemote  bool     // see [admin.Storage]
-	isForSize bool     // the record is known, except for its size
-	later     []search // in the same partition; the response may cover them, too
+	IsRemote  bool     // see [admin.Storage]
+	IsForSize bool     // the record is known, except for its size
+	Later     []Search // in the same partition; the response may cover them, too
 }
 
 // The ranks of searches.
 const (
-	mayBeStuck = iota
-	hasMembers
-	stoppedThisHour
-	hasNoMembers
-	keepsUp
-	stoppedLongAgo
-	isKnown
+	RankMayBeStuck = iota
+	RankHasMembers
+	RankStoppedThisHour
+	RankHasNoMembers
+	RankKeepsUp
+	RankStoppedLongAgo
+	RankIsKnown
 )
 
-// probesDue returns the probes to send, by leader.
-func (h *groupHistory) probesDue(now time.Time) map[int32][]search {
-	due := h.openSearches(now)
+// ProbesDue returns the probes to send, by leader.
+func (h *Groups) ProbesDue(now time.Time) map[int32][]Search {
+	due := h.OpenSearches(now)
 	for leader, all := range due {
 		h.searchCounts[leader] = len(all)
-		due[leader] = affordable(all, mostProbeBytes)
+		due[leader] = Affordable(all, MaxProbeBytes)
 	}
 	return due
 }
 
-// openSearches returns all searches that are due, by leader.
-func (h *groupHistory) openSearches(now time.Time) map[int32][]search {
-	due := map[int32][]search{}
-	if h.backlog.forbidden {
+// OpenSearches returns all searches that are due, by leader.
+func (h *Groups) OpenSearches(now time.Time) map[int32][]Search {
+	due := map[int32][]Search{}
+	if h.backlog.Forbidden {
 		return due
 	}
-	for _, g := range h.cluster.groups {
+	for _, g := range h.cluster.Groups {
 		for i := range g.Partitions {
 			row := &g.Partitions[i]
-			p := h.cluster.partition(row.At())
+			p := h.cluster.Partition(row.At())
 			if !hasUnread(row, p) {
 				continue
 			}
@@ -123,76 +123,76 @@ func (h *groupHistory) openSearches(now time.Time) map[int32][]search {
 			}
 		}
 	}
-	maps.DeleteFunc(h.backlog.probes, func(_ admin.Position, p *probe) bool { return p.used.Before(now) })
+	maps.DeleteFunc(h.backlog.Probes, func(_ admin.Position, p *Probe) bool { return p.used.Before(now) })
 	maps.DeleteFunc(h.backlog.samples, func(_ sampled, s sample) bool { return now.Sub(s.at) > time.Hour })
 	return due
 }
 
 // searchFor returns the search for the next record of a group in a partition, and reports whether it is due.
-func (h *backlogHistory) searchFor(g *knownGroup, row *admin.GroupLag, p *admin.Partition, now time.Time) (search, bool) {
+func (h *Backlog) searchFor(g *KnownGroup, row *admin.GroupLag, p *admin.Partition, now time.Time) (Search, bool) {
 	at := admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, p.Start)}
 	sampledAt := h.samples[sampled{g.ID, at.TopicPartition}].at
-	known := h.probes[at]
+	known := h.Probes[at]
 	if known == nil {
 		if !h.needsProbe(row, now.Sub(sampledAt), now) {
-			return search{}, false
+			return Search{}, false
 		}
-		known = &probe{offset: at.Offset, bytes: probeBytes, at: sampledAt}
-		h.probes[at] = known
+		known = &Probe{Offset: at.Offset, Bytes: ProbeBytes, at: sampledAt}
+		h.Probes[at] = known
 	}
 	known.used = now
-	isForSize := known.isCut && !p.Storage.Remote && h.mayBlock(g, row, known, now)
-	isComplete := known.state == admin.NextFound && !known.isRecorded && !isForSize
+	isForSize := known.IsCut && !p.Storage.Remote && h.mayBlock(g, row, known, now)
+	isComplete := known.State == admin.NextFound && !known.isRecorded && !isForSize
 	switch {
-	case isComplete, known.state == admin.NextNone && known.offset >= p.End, now.Before(known.notBefore):
-		return search{}, false
+	case isComplete, known.State == admin.NextNone && known.Offset >= p.End, now.Before(known.notBefore):
+		return Search{}, false
 	case now.Sub(h.refused[at.Topic]) < refusalKept:
-		known.state = admin.NextHidden
-		return search{}, false
-	case known.state == admin.NextBlocked && h.cluster.observed.IsZero():
-		return search{}, false
+		known.State = admin.NextHidden
+		return Search{}, false
+	case known.State == admin.NextBlocked && h.cluster.Observed.IsZero():
+		return Search{}, false
 	}
-	s := search{
-		Position: at, group: g.ID, topicID: h.cluster.topics[at.Topic].ID,
-		from: max(known.offset, p.Start), bytes: known.bytes, waited: known.at, isRemote: p.Storage.Remote,
-		rank: rankOf(g, row, known), isForSize: isForSize,
+	s := Search{
+		Position: at, Group: g.ID, TopicID: h.cluster.Topics[at.Topic].ID,
+		From: max(known.Offset, p.Start), Bytes: known.Bytes, waited: known.at, IsRemote: p.Storage.Remote,
+		Rank: rankOf(g, row, known), IsForSize: isForSize,
 	}
 	return s, true
 }
 
 // mayBlock reports whether a record is so old that the members of a group may be unable to process it.
-func (h *backlogHistory) mayBlock(g *knownGroup, row *admin.GroupLag, record *probe, now time.Time) bool {
+func (h *Backlog) mayBlock(g *KnownGroup, row *admin.GroupLag, record *Probe, now time.Time) bool {
 	if len(g.Members) == 0 {
 		return false
 	}
-	if h.cluster.observed.IsZero() {
-		return now.Sub(record.dated) >= admin.TrendOver
+	if h.cluster.Observed.IsZero() {
+		return now.Sub(record.Dated) >= admin.TrendOver
 	}
 	return row.Trend.Held >= max(admin.TrendOver, row.Trend.Longest)
 }
 
-func rankOf(g *knownGroup, row *admin.GroupLag, known *probe) int {
+func rankOf(g *KnownGroup, row *admin.GroupLag, known *Probe) int {
 	isEmpty := len(g.Members) == 0
 	switch {
-	case known.isRecorded && (isEmpty || known.size > 0):
-		return isKnown
-	case known.age == secondsOld:
-		return keepsUp
-	case isEmpty && known.age == minutesOld:
-		return stoppedThisHour
-	case isEmpty && known.age == daysOld:
-		return stoppedLongAgo
+	case known.isRecorded && (isEmpty || known.Size > 0):
+		return RankIsKnown
+	case known.age == SecondsOld:
+		return RankKeepsUp
+	case isEmpty && known.age == MinutesOld:
+		return RankStoppedThisHour
+	case isEmpty && known.age == DaysOld:
+		return RankStoppedLongAgo
 	case isEmpty:
-		return hasNoMembers
-	case row.Trend.Held < max(quarter, row.Trend.Longest) || known.state == admin.NextBlocked:
-		return hasMembers
+		return RankHasNoMembers
+	case row.Trend.Held < max(QuarterMinute, row.Trend.Longest) || known.State == admin.NextBlocked:
+		return RankHasMembers
 	}
-	return mayBeStuck
+	return RankMayBeStuck
 }
 
 // needsProbe reports whether the readings of a partition's end say too little about a group's next record.
-func (h *backlogHistory) needsProbe(row *admin.GroupLag, sinceSample time.Duration, now time.Time) bool {
-	if h.cluster.observed.IsZero() || now.Sub(row.Since) >= probeAfter {
+func (h *Backlog) needsProbe(row *admin.GroupLag, sinceSample time.Duration, now time.Time) bool {
+	if h.cluster.Observed.IsZero() || now.Sub(row.Since) >= probeAfter {
 		return true
 	}
 	if row.Backlog.Estimated || row.Backlog.Shift != 0 || row.BehindMS < 0 {
@@ -201,27 +201,27 @@ func (h *backlogHistory) needsProbe(row *admin.GroupLag, sinceSample time.Durati
 	return row.Delay() >= admin.TrendOver && sinceSample >= sampleKept/2 // retention goes by the timestamp
 }
 
-// byUrgency orders searches by their rank, and then those first that have waited longest.
-func byUrgency(a, b search) int {
-	return cmp.Or(a.rank-b.rank, a.waited.Compare(b.waited), cmp.Compare(a.Offset, b.Offset))
+// ByUrgency orders searches by their rank, and then those first that have waited longest.
+func ByUrgency(a, b Search) int {
+	return cmp.Or(a.Rank-b.Rank, a.waited.Compare(b.waited), cmp.Compare(a.Offset, b.Offset))
 }
 
-// affordable returns the most urgent searches for one request, which can name a partition only once.
-func affordable(all []search, bytes int32) (some []search) {
-	slices.SortFunc(all, byUrgency)
+// Affordable returns the most urgent searches for one request, which can name a partition only once.
+func Affordable(all []Search, bytes int32) (some []Search) {
+	slices.SortFunc(all, ByUrgency)
 	named := map[admin.TopicPartition]int{}
 	for i, s := range all {
 		if i == 0 { // a broker sends the first batch of a request whole, whatever the limit
-			s.bytes = min(s.bytes, bytes/2)
+			s.Bytes = min(s.Bytes, bytes/2)
 		}
 		at, isNamed := named[s.TopicPartition]
 		switch {
-		case isNamed && s.from > some[at].from:
-			some[at].later = append(some[at].later, s)
-		case !isNamed && s.bytes <= bytes:
+		case isNamed && s.From > some[at].From:
+			some[at].Later = append(some[at].Later, s)
+		case !isNamed && s.Bytes <= bytes:
 			named[s.TopicPartition] = len(some)
 			some = append(some, s)
-			bytes -= s.bytes
+			bytes -= s.Bytes
 		}
 	}
 	return some
@@ -231,27 +231,27 @@ func affordable(all []search, bytes int32) (some []search) {
 const remoteWaitMillis = 500
 
 // fetchHeads requests the first batches of each search from a leader, and calls found for each answer.
-func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches []search, committed bool, found func(search, *kmsg.FetchResponseTopicPartition)) {
+func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches []Search, committed bool, found func(Search, *kmsg.FetchResponseTopicPartition)) {
 	req := kmsg.NewPtrFetchRequest()
-	req.ReplicaID, req.MaxBytes, req.SessionEpoch = -1, mostProbeBytes, -1
+	req.ReplicaID, req.MaxBytes, req.SessionEpoch = -1, MaxProbeBytes, -1
 	if committed {
 		req.IsolationLevel = 1
 	}
-	if slices.ContainsFunc(searches, func(s search) bool { return s.isRemote }) {
+	if slices.ContainsFunc(searches, func(s Search) bool { return s.IsRemote }) {
 		req.MaxWaitMillis = remoteWaitMillis
 	}
-	asked, names := make(map[admin.TopicPartition]search, len(searches)), map[[16]byte]string{}
+	asked, names := make(map[admin.TopicPartition]Search, len(searches)), map[[16]byte]string{}
 	for _, s := range searches {
 		i := slices.IndexFunc(req.Topics, func(t kmsg.FetchRequestTopic) bool { return t.Topic == s.Topic })
 		if i < 0 {
 			t := kmsg.NewFetchRequestTopic()
-			id, _ := base64.RawURLEncoding.DecodeString(s.topicID) // brokers without ids use the name
+			id, _ := base64.RawURLEncoding.DecodeString(s.TopicID) // brokers without ids use the name
 			t.Topic = s.Topic
 			copy(t.TopicID[:], id)
 			i, req.Topics, names[t.TopicID] = len(req.Topics), append(req.Topics, t), s.Topic
 		}
 		p := kmsg.NewFetchRequestTopicPartition()
-		p.Partition, p.FetchOffset, p.PartitionMaxBytes = s.Partition, s.from, s.bytes
+		p.Partition, p.FetchOffset, p.PartitionMaxBytes = s.Partition, s.From, s.Bytes
 		req.Topics[i].Partitions, asked[s.TopicPartition] = append(req.Topics[i].Partitions, p), s
 	}
 	resp, err := c.Ask(ctx, c.Addr(leader), req)
@@ -268,16 +268,16 @@ func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches [
 }
 
 // readProbes sends the probes of one leader, and returns the size of the records that it got.
-func readProbes(ctx context.Context, c *kclient.Client, leader int32, searches []search, post func(func(*world))) (fetched int) {
+func readProbes(ctx context.Context, c *kclient.Client, leader int32, searches []Search, post func(func(*world))) (fetched int) {
 	var sizer records.Sizer
 	defer sizer.Close()
-	results := make(map[admin.Position]probe, len(searches))
+	results := make(map[admin.Position]Probe, len(searches))
 	covered := slices.Clone(searches)
-	fetchHeads(ctx, c, leader, searches, true, func(s search, sent *kmsg.FetchResponseTopicPartition) {
+	fetchHeads(ctx, c, leader, searches, true, func(s Search, sent *kmsg.FetchResponseTopicPartition) {
 		results[s.Position] = probeOf(s, sent, &sizer)
 		fetched += len(sent.RecordBatches)
-		for _, later := range s.later {
-			if result := probeOf(later, sent, &sizer); result.size > 0 {
+		for _, later := range s.Later {
+			if result := probeOf(later, sent, &sizer); result.Size > 0 {
 				results[later.Position] = result
 				covered = append(covered, later)
 			}
@@ -285,77 +285,77 @@ func readProbes(ctx context.Context, c *kclient.Client, leader int32, searches [
 	})
 	at := time.Now()
 	post(func(w *world) {
-		w.backlog.applyProbes(covered, results, at)
-		w.backlog.postponeFruitless(searches, results, at)
+		w.backlog.ApplyProbes(covered, results, at)
+		w.backlog.PostponeFruitless(searches, results, at)
 	})
 	return fetched
 }
 
-func (h *backlogHistory) applyProbes(searches []search, results map[admin.Position]probe, at time.Time) {
+func (h *Backlog) ApplyProbes(searches []Search, results map[admin.Position]Probe, at time.Time) {
 	for _, s := range searches {
-		known := h.probes[s.Position]
+		known := h.Probes[s.Position]
 		if known == nil {
 			continue
 		}
 		result, isAnswered := results[s.Position]
 		switch {
 		case !isAnswered:
-		case known.state == admin.NextFound && result.state == admin.NextUnknown:
-			known.bytes = max(known.bytes, result.bytes)
+		case known.State == admin.NextFound && result.State == admin.NextUnknown:
+			known.Bytes = max(known.Bytes, result.Bytes)
 		default:
 			result.used = known.used
 			result.age = known.age
 			*known = result
 		}
 		known.at = at
-		h.noteProbe(sampled{s.group, s.TopicPartition}, known)
+		h.noteProbe(sampled{s.Group, s.TopicPartition}, known)
 	}
 }
 
 // noteProbe keeps what a probe shows about later positions.
-func (h *backlogHistory) noteProbe(at sampled, p *probe) {
-	if p.state == admin.NextHidden {
+func (h *Backlog) noteProbe(at sampled, p *Probe) {
+	if p.State == admin.NextHidden {
 		h.refused[at.Topic] = p.at
 	}
-	if times := h.find(at.TopicPartition); times != nil && !p.dated.IsZero() {
-		times.noteTimestamp(p.offset, p.dated)
-		h.samples[at] = sample{offset: p.offset, dated: p.dated, at: p.at}
+	if times := h.Find(at.TopicPartition); times != nil && !p.Dated.IsZero() {
+		times.NoteTimestamp(p.Offset, p.Dated)
+		h.samples[at] = sample{offset: p.Offset, dated: p.Dated, at: p.at}
 	}
 }
 
 // probeOf evaluates the answer to a search.
-func probeOf(s search, sent *kmsg.FetchResponseTopicPartition, sizer *records.Sizer) probe {
-	p := probe{offset: s.from, bytes: s.bytes}
+func probeOf(s Search, sent *kmsg.FetchResponseTopicPartition, sizer *records.Sizer) Probe {
+	p := Probe{Offset: s.From, Bytes: s.Bytes}
 	if err := kerr.ErrorForCode(sent.ErrorCode); err != nil {
 		if !kerr.IsRetriable(err) && sent.ErrorCode != kerr.OffsetOutOfRange.Code {
-			p.state = admin.NextHidden
+			p.State = admin.NextHidden
 		}
 		return p
 	}
 	var batch []byte
-	switch p.offset, p.dated, batch = firstRecord(sent, s.from); {
+	switch p.Offset, p.Dated, batch = firstRecord(sent, s.From); {
 	case batch != nil:
-		p.state = admin.NextFound
+		p.State = admin.NextFound
 		measureRecord(&p, batch, s, sizer)
-	case p.offset >= sent.HighWatermark:
-		p.state = admin.NextNone
-	case sent.LastStableOffset >= 0 && p.offset >= sent.LastStableOffset:
-		p.state = admin.NextBlocked
+	case p.Offset >= sent.HighWatermark:
+		p.State = admin.NextNone
+	case sent.LastStableOffset >= 0 && p.Offset >= sent.LastStableOffset:
+		p.State = admin.NextBlocked
 	default:
-		p.bytes = min(8*s.bytes, mostProbeBytes)
+		p.Bytes = min(8*s.Bytes, MaxProbeBytes)
 	}
 	return p
 }
 
 // measureRecord adds the size of the record. If its batch is incomplete, it prepares one more search.
-func measureRecord(p *probe, batch []byte, s search, sizer *records.Sizer) {
+func measureRecord(p *Probe, batch []byte, s Search, sizer *records.Sizer) {
 	switch size := batchSize(batch); {
 	case batch[formatAt] < 2: // messages before Kafka 0.11
 	case size <= int64(len(batch)):
-		p.size = sizer.Size(batch[:size], p.offset)
-	case !s.isForSize:
-		p.isCut = true
-		p.bytes = int32(min(size, mostProbeBytes))
+		p.Size = sizer.Size(batch[:size], p.Offset)
+	case !s.IsForSize:
+		p.IsCut = true
+		p.Bytes = int32(min(size, MaxProbeBytes))
 	}
 }
 

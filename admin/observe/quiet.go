@@ -113,7 +113,7 @@ func (o *observation) afterAnswer(ctx context.Context) {
 
 // hasNewRows reports whether the next snapshot is the first one, or has other topics, or the first groups.
 func (o *observation) hasNewRows() bool {
-	return o.last == nil || o.world.listed == nil || len(o.last.Groups) == 0 && len(o.world.groups) > 0
+	return o.last == nil || o.world.Listed == nil || len(o.last.Groups) == 0 && len(o.world.Groups) > 0
 }
 
 // finishQuietRound schedules the snapshot of a round. Answers that are still missing get another one.
@@ -160,7 +160,7 @@ func (o *observation) startStages(ctx context.Context) {
 }
 
 func (o *observation) awaitsBroker() bool {
-	for id, b := range o.world.brokers {
+	for id, b := range o.world.Brokers {
 		if b.Registered && o.busy[roundKey(id)] {
 			return true
 		}
@@ -207,7 +207,7 @@ func (o *observation) checkWitnesses(broker int32) step {
 // busiestTopics returns a few topics, and never nil. A follower that falls behind leaves the ISR only where records are written.
 func (w *world) busiestTopics() []string {
 	const mostTopics, mostPartitions = 20, 200
-	topics := slices.Clone(w.listed)
+	topics := slices.Clone(w.Listed)
 	slices.SortStableFunc(topics, func(a, b *admin.Topic) int { return cmp.Compare(b.PerSecond, a.PerSecond) })
 	names := []string{}
 	partitions := 0
@@ -224,7 +224,7 @@ func (w *world) busiestTopics() []string {
 func (w *world) differsFrom(resp *kmsg.MetadataResponse) bool {
 	for _, t := range resp.Topics {
 		for i := range t.Partitions {
-			known := w.partition(admin.TopicPartition{Topic: orEmpty(t.Topic), Partition: t.Partitions[i].Partition})
+			known := w.Partition(admin.TopicPartition{Topic: orEmpty(t.Topic), Partition: t.Partitions[i].Partition})
 			if known != nil && !repeats(known, &t.Partitions[i]) {
 				return true
 			}
@@ -235,7 +235,7 @@ func (w *world) differsFrom(resp *kmsg.MetadataResponse) bool {
 
 // hasFailure reports whether a broker does not answer.
 func (w *world) hasFailure() bool {
-	for _, b := range w.brokers {
+	for _, b := range w.Brokers {
 		if b.Registered && b.Error != "" {
 			return true
 		}

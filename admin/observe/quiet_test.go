@@ -69,18 +69,18 @@ func TestTheQuietPaceIsNeverTheFasterOne(t *testing.T) {
 
 func TestTheRationLimitsFetchedBytes(t *testing.T) {
 	for _, batch := range []int{100, 16_000, 1_000_000} {
-		for _, rank := range []int{mayBeStuck, hasMembers} {
-			due := map[int32][]search{}
+		for _, rank := range []int{RankMayBeStuck, RankHasMembers} {
+			due := map[int32][]Search{}
 			for i := range int32(3000) {
 				at := admin.Position{TopicPartition: admin.TopicPartition{Topic: "orders", Partition: i}}
-				due[i%3] = append(due[i%3], search{Position: at, bytes: probeBytes, rank: rank})
+				due[i%3] = append(due[i%3], Search{Position: at, Bytes: ProbeBytes, Rank: rank})
 			}
 			var ration fetchRation
 			var fetched int
 			start := time.Now()
 			for now := start; now.Sub(start) < 10*time.Minute; now = now.Add(defaultQuietTimes.round) {
 				for _, searches := range ration.choose(due, now) {
-					response := batch + (len(searches)-1)*probeBytes
+					response := batch + (len(searches)-1)*ProbeBytes
 					ration.charge(response)
 					fetched += response
 				}
@@ -95,11 +95,11 @@ func TestTheRationLimitsFetchedBytes(t *testing.T) {
 func TestAGroupThatMayBeStuckOverdrawsTheRation(t *testing.T) {
 	now := time.Now()
 	ration := fetchRation{balance: -800_000, at: now}
-	due := map[int32][]search{1: {{group: "moves", rank: hasMembers, bytes: probeBytes}}}
+	due := map[int32][]Search{1: {{Group: "moves", Rank: RankHasMembers, Bytes: ProbeBytes}}}
 	if got := ration.choose(due, now); len(got) > 0 {
 		t.Errorf("sends %v", got)
 	}
-	due[2] = []search{{group: "stands", rank: mayBeStuck, bytes: probeBytes}}
+	due[2] = []Search{{Group: "stands", Rank: RankMayBeStuck, Bytes: ProbeBytes}}
 	if got := ration.choose(due, now); len(got) != 1 || len(got[2]) != 1 {
 		t.Errorf("sends %v", got)
 	}

@@ -19,18 +19,18 @@ func TestARateIsUnknownWhileTheEndCannotBeRead(t *testing.T) {
 		},
 		"the leader hangs": func(s *shift) {
 			hang := func(context.Context, *kclient.Client) (func(*world), error) { return nil, context.DeadlineExceeded }
-			round{broker: 1, offsets: asked{}.with(at)}.take(t.Context(), nil, func(apply func(*world)) { apply(s.w) }, step{ask: hang})
+			round{broker: 1, offsets: PartitionList{}.With(at)}.take(t.Context(), nil, func(apply func(*world)) { apply(s.w) }, step{ask: hang})
 		},
 	} {
 		s := newShift()
 		rateAfterWriting := func() float64 {
 			s.logs[0].end += 50
 			s.wait(1)
-			return s.w.partition(at).PerSecond
+			return s.w.Partition(at).PerSecond
 		}
 		before := rateAfterWriting()
 		fail(s)
-		during := s.w.partition(at).PerSecond
+		during := s.w.Partition(at).PerSecond
 		if after := rateAfterWriting(); before <= 0 || during != -1 || after != 50 {
 			t.Errorf("%s: the rates are %v, %v and %v", name, before, during, after)
 		}

@@ -4,9 +4,9 @@ import (
 	"kdrill/admin"
 )
 
-// resumeProbes takes over the next records of a recorded moment, which may be nil. So a single reading spends its budget on the
+// ResumeProbes takes over the next records of a recorded moment, which may be nil. So a single reading spends its budget on the
 // records that are still unknown, and an age that was known stays known.
-func (h *backlogHistory) resumeProbes(r *admin.Snapshot) {
+func (h *Backlog) ResumeProbes(r *admin.Snapshot) {
 	if r == nil {
 		return
 	}
@@ -17,13 +17,13 @@ func (h *backlogHistory) resumeProbes(r *admin.Snapshot) {
 	}
 }
 
-func (h *backlogHistory) resumeRow(r *admin.Snapshot, row *admin.GroupLag) {
-	p := h.cluster.partition(row.At())
+func (h *Backlog) resumeRow(r *admin.Snapshot, row *admin.GroupLag) {
+	p := h.cluster.Partition(row.At())
 	was, found := r.Partition(row.At())
 	if p == nil || !found {
 		return
 	}
-	t := h.cluster.topics[row.Topic]
+	t := h.cluster.Topics[row.Topic]
 	recorded, _ := r.Topic(row.Topic)
 	if t.ID != recorded.ID || p.End < was.End {
 		return
@@ -32,11 +32,11 @@ func (h *backlogHistory) resumeRow(r *admin.Snapshot, row *admin.GroupLag) {
 	isFinal := isSameEpoch && (p.Storage.Remote || was.Storage.Remote)
 	isDated := row.Next.State == admin.NextFound && !row.Backlog.Oldest.IsZero()
 	isEmpty := row.Next.State == admin.NextNone && isSameEpoch
-	if (isDated || isEmpty) && !h.forbidden {
+	if (isDated || isEmpty) && !h.Forbidden {
 		at := admin.Position{TopicPartition: row.At(), Offset: max(row.Committed, was.Start)}
-		h.probes[at] = &probe{
-			state: row.Next.State, offset: row.Next.Offset, size: row.Next.Bytes, dated: row.Backlog.Oldest,
-			at: r.At, bytes: probeBytes, isRecorded: isDated && !isFinal,
+		h.Probes[at] = &Probe{
+			State: row.Next.State, Offset: row.Next.Offset, Size: row.Next.Bytes, Dated: row.Backlog.Oldest,
+			at: r.At, Bytes: ProbeBytes, isRecorded: isDated && !isFinal,
 		}
 	}
 	if isFinal && !row.Backlog.Newest.IsZero() && row.Backlog.NewestEnd == p.End {

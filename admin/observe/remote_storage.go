@@ -13,17 +13,17 @@ import (
 // remoteRetryAfter is the pause after probes that got nothing. The broker may have read the object store all the same.
 const remoteRetryAfter = 5 * time.Minute
 
-// postponeFruitless delays the remote searches of a request if none has advanced. A broker may serve only one of them at a time.
-func (h *backlogHistory) postponeFruitless(searches []search, results map[admin.Position]probe, now time.Time) {
-	hasAdvanced := func(s search) bool {
+// PostponeFruitless delays the remote searches of a request if none has advanced. A broker may serve only one of them at a time.
+func (h *Backlog) PostponeFruitless(searches []Search, results map[admin.Position]Probe, now time.Time) {
+	hasAdvanced := func(s Search) bool {
 		result := results[s.Position]
-		return s.isRemote && (result.state == admin.NextFound || result.offset > s.from)
+		return s.IsRemote && (result.State == admin.NextFound || result.Offset > s.From)
 	}
 	if slices.ContainsFunc(searches, hasAdvanced) {
 		return
 	}
 	for _, s := range searches {
-		if known := h.probes[s.Position]; known != nil && s.isRemote && known.state != admin.NextBlocked {
+		if known := h.Probes[s.Position]; known != nil && s.IsRemote && known.State != admin.NextBlocked {
 			known.notBefore = now.Add(remoteRetryAfter)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 
 // replay turns the log of a group into the readings that an observer would have taken, and measures them in the same way.
 type replay struct {
-	history groupHistory // of a copy of the cluster
+	history Groups // of a copy of the cluster
 	present *admin.Group
 	writes  map[admin.TopicPartition]lookback.Curve
 
@@ -19,7 +19,7 @@ type replay struct {
 	generations int32
 	committed   map[admin.TopicPartition]int64   // missing before the first commit in the log
 	upcoming    map[admin.TopicPartition][]int64 // the later commits
-	last        *knownGroup
+	last        *KnownGroup
 	lags        []admin.LagPoint
 }
 
@@ -29,16 +29,16 @@ const (
 	mostReplayedChanges = 4 * admin.MostRebalances
 )
 
-// replayLog returns a group with the history that its log shows, and its lags. It returns nil for an empty log. resets has
+// ReplayLog returns a group with the history that its log shows, and its lags. It returns nil for an empty log. resets has
 // the times of the user's own resets.
-func replayLog(s *admin.Snapshot, g *admin.Group, found *lookback.Result, resets []time.Time) (*knownGroup, []admin.LagPoint) {
+func ReplayLog(s *admin.Snapshot, g *admin.Group, found *lookback.Result, resets []time.Time) (*KnownGroup, []admin.LagPoint) {
 	log := &lookback.Log{Entries: entriesUntil(g, found.Logs[g.ID].Entries)}
 	if len(log.Entries) == 0 || len(g.Partitions) > lookback.MostPartitions {
 		return nil, nil
 	}
 	r := newReplay(s, g, log)
 	r.writes = found.Writes
-	r.history.resetByKdrill = func(string) []time.Time { return resets }
+	r.history.ResetByKdrill = func(string) []time.Time { return resets }
 	changes := 0
 	due := log.Entries[0].At
 	for _, e := range log.Entries {
@@ -50,7 +50,7 @@ func replayLog(s *admin.Snapshot, g *admin.Group, found *lookback.Result, resets
 		}
 	}
 	r.readUntil(due, g.At)
-	present := &knownGroup{Group: *g}
+	present := &KnownGroup{Group: *g}
 	present.Partitions = slices.Clone(g.Partitions)
 	if len(g.Members) == 0 { // as in the replayed readings, so that its state does not look like a rebalance
 		present.State = "Stable"
@@ -61,20 +61,20 @@ func replayLog(s *admin.Snapshot, g *admin.Group, found *lookback.Result, resets
 
 // entriesUntil drops the entries that a reading of a group does not show yet. It would seem to have gone back.
 func entriesUntil(g *admin.Group, all []lookback.Entry) []lookback.Entry {
-	known := &knownGroup{Group: *g}
+	known := &KnownGroup{Group: *g}
 	return slices.DeleteFunc(slices.Clone(all), func(e lookback.Entry) bool {
-		isRecent := e.Kind == lookback.Commit && g.At.Sub(e.At) < quarter
+		isRecent := e.Kind == lookback.Commit && g.At.Sub(e.At) < QuarterMinute
 		return !e.At.Before(g.At) || isRecent && e.Offset > known.committedIn(e.TopicPartition, 0)
 	})
 }
 
 func newReplay(s *admin.Snapshot, g *admin.Group, log *lookback.Log) *replay {
-	cluster := &clusterState{brokers: map[int32]*admin.Broker{}, topics: map[string]*admin.Topic{}}
+	cluster := &Cluster{Brokers: map[int32]*admin.Broker{}, Topics: map[string]*admin.Topic{}}
 	for i := range s.Brokers {
-		cluster.brokers[s.Brokers[i].ID] = &s.Brokers[i]
+		cluster.Brokers[s.Brokers[i].ID] = &s.Brokers[i]
 	}
 	r := &replay{
-		history: groupHistory{cluster: cluster}, present: g, members: log.FirstMembers(g.Members),
+		history: Groups{cluster: cluster}, present: g, members: log.FirstMembers(g.Members),
 		committed: map[admin.TopicPartition]int64{}, upcoming: map[admin.TopicPartition][]int64{},
 	}
 	for _, e := range log.Entries {
@@ -85,7 +85,7 @@ func newReplay(s *admin.Snapshot, g *admin.Group, log *lookback.Log) *replay {
 	for i := range g.Partitions {
 		row := &g.Partitions[i]
 		if t, exists := s.Topic(row.Topic); exists {
-			cluster.topics[t.Name] = t
+			cluster.Topics[t.Name] = t
 		}
 		if len(r.upcoming[row.At()]) == 0 {
 			r.committed[row.At()] = row.Committed
@@ -112,7 +112,7 @@ func (r *replay) readUntil(due, end time.Time) time.Time {
 	for due.Before(end) {
 		r.read(due)
 		if r.present.At.Sub(due) > admin.PastWindow {
-			due = due.Add(quarter)
+			due = due.Add(QuarterMinute)
 		} else {
 			due = due.Add(replayStep)
 		}
@@ -121,7 +121,7 @@ func (r *replay) readUntil(due, end time.Time) time.Time {
 }
 
 func (r *replay) read(at time.Time) {
-	g := &knownGroup{Group: admin.Group{ID: r.present.ID, Type: r.present.Type, State: "Stable", Members: r.members, At: at}}
+	g := &KnownGroup{Group: admin.Group{ID: r.present.ID, Type: r.present.Type, State: "Stable", Members: r.members, At: at}}
 	g.Partitions = make([]admin.GroupLag, 0, len(r.committed))
 	isWhole := true
 	for i := range r.present.Partitions {
@@ -146,7 +146,7 @@ func (r *replay) read(at time.Time) {
 
 // belongsToFormerTopic reports whether a commit is older than the first record of its partition.
 func belongsToFormerTopic(curve lookback.Curve, at time.Time, committed int64) bool {
-	return committed > 0 && len(curve) > 0 && curve.EndAt(at.Add(-quarter)) == 0 && committed > curve.EndAt(at)
+	return committed > 0 && len(curve) > 0 && curve.EndAt(at.Add(-QuarterMinute)) == 0 && committed > curve.EndAt(at)
 }
 
 // rowAt returns a partition at an earlier time. now is its present state.
@@ -185,8 +185,8 @@ func (r *replay) waited(now *admin.GroupLag) time.Duration {
 	return now.Waited()
 }
 
-// measure is [groupHistory.continueGroup] for a reading whose lag is known.
-func (r *replay) measure(g *knownGroup) {
+// measure is [Groups.ContinueGroup] for a reading whose lag is known.
+func (r *replay) measure(g *KnownGroup) {
 	g.Epoch = r.generations + 1
 	g.inherit(r.last)
 	g.History.CaughtUp = r.present.History.CaughtUp
@@ -198,7 +198,7 @@ func (r *replay) measure(g *knownGroup) {
 }
 
 // adopt replaces the history of a group by a replayed one, and keeps what only an observer can know.
-func (g *knownGroup) adopt(replayed *knownGroup, past *admin.GroupPast) {
+func (g *KnownGroup) adopt(replayed *KnownGroup, past *admin.GroupPast) {
 	for i := range g.Partitions {
 		at, found := slices.BinarySearchFunc(replayed.Partitions, g.Partitions[i], byPartition)
 		if found && g.Partitions[i].Committed >= 0 && replayed.commits[at].topicID == g.commits[i].topicID {

@@ -21,7 +21,7 @@ func TestACommitAheadOfTheEstimatedWritesLosesNoOffset(t *testing.T) {
 	curve := lookback.Curve{{At: log.From}, {At: began}, {At: began, End: 1}, {At: now, End: row.End}}
 	found := &lookback.Result{Logs: map[string]*lookback.Log{"g": log}, Writes: map[admin.TopicPartition]lookback.Curve{row.At(): curve}}
 	s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{{End: row.End}}}}}
-	g, _ := replayLog(s, &admin.Group{ID: "g", At: now, Partitions: []admin.GroupLag{row}}, found, nil)
+	g, _ := ReplayLog(s, &admin.Group{ID: "g", At: now, Partitions: []admin.GroupLag{row}}, found, nil)
 	if lost := g.History.Rewind.Partitions; len(lost) > 0 {
 		t.Errorf("rewound: %v", lost)
 	}
@@ -29,8 +29,8 @@ func TestACommitAheadOfTheEstimatedWritesLosesNoOffset(t *testing.T) {
 
 func TestTheTimeForReadingThePastIsNoPause(t *testing.T) {
 	began := time.Now()
-	readAfter := func(d time.Duration, before *knownGroup) *knownGroup {
-		g := &knownGroup{Group: admin.Group{At: began.Add(d), State: "PreparingRebalance", Members: []admin.Member{{ID: "a"}}}}
+	readAfter := func(d time.Duration, before *KnownGroup) *KnownGroup {
+		g := &KnownGroup{Group: admin.Group{At: began.Add(d), State: "PreparingRebalance", Members: []admin.Member{{ID: "a"}}}}
 		g.inherit(before)
 		g.noteActivity(before)
 		return g

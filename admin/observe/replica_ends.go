@@ -15,9 +15,9 @@ const askEnds = "replica ends"
 // askReplicaEnds asks each broker for the ends of its replicas of the shown partitions, in one request.
 func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPartition) {
 	if len(shown) == 0 {
-		o.world.brokerHistory.replicaEnds = nil
+		o.world.brokerHistory.ReplicaEnds = nil
 	}
-	if o.world.brokerHistory.followersHidden {
+	if o.world.brokerHistory.FollowersHidden {
 		return
 	}
 	for broker, partitions := range o.world.reachableReplicas(shown) {
@@ -25,7 +25,7 @@ func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPar
 			if ends, err := readLogEndsOf(ctx, o.client, broker, partitions); err == nil {
 				at := time.Now()
 				post(func(w *world) {
-					w.brokerHistory.noteReplicaEnds(broker, ends, at)
+					w.brokerHistory.NoteReplicaEnds(broker, ends, at)
 					w.noteLogEnds(broker, ends, at)
 				})
 			}
@@ -34,28 +34,28 @@ func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPar
 }
 
 // reachableReplicas returns the replicas of some partitions by broker, without brokers that do not answer.
-func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]asked {
-	byBroker := map[int32]asked{}
+func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]PartitionList {
+	byBroker := map[int32]PartitionList{}
 	for _, at := range partitions {
-		p := w.partition(at)
+		p := w.Partition(at)
 		if p == nil || p.Opaque() {
 			continue
 		}
 		for _, broker := range p.Replicas {
-			if w.answers(broker) {
-				byBroker[broker] = byBroker[broker].with(at)
+			if w.Answers(broker) {
+				byBroker[broker] = byBroker[broker].With(at)
 			}
 		}
 	}
 	return byBroker
 }
 
-func (h *brokerHistory) noteReplicaEnds(broker int32, offsets map[admin.TopicPartition]int64, at time.Time) {
+func (h *Brokers) NoteReplicaEnds(broker int32, offsets map[admin.TopicPartition]int64, at time.Time) {
 	all := admin.ReplicaEnds{} // snapshots share the old map
-	maps.Copy(all, h.replicaEnds)
+	maps.Copy(all, h.ReplicaEnds)
 	all[broker] = make(map[admin.TopicPartition]admin.ReplicaEnd, len(offsets))
 	for partition, offset := range offsets {
 		all[broker][partition] = admin.ReplicaEnd{Offset: offset, At: at}
 	}
-	h.replicaEnds = all
+	h.ReplicaEnds = all
 }

@@ -9,22 +9,22 @@ import (
 	"kdrill/admin"
 )
 
-// formerGroups remembers groups that are not, or not yet, among those that were read.
-type formerGroups struct {
+// FormerGroups remembers groups that are not, or not yet, among those that were read.
+type FormerGroups struct {
 	recorded  *admin.Snapshot // whose groups are continued, nil after a while
 	resumedAt time.Time
 	missing   map[string][]admin.OffsetChange // by id; they may be moving to another coordinator
 	listedAt  map[int32]time.Time             // when each broker last listed all its groups
-	vanished  []admin.VanishedGroup           // the oldest first; snapshots share the list
+	Vanished  []admin.VanishedGroup           // the oldest first; snapshots share the list
 
 	seenAt          map[string]time.Time // the last readings of the missing groups
-	deletedByKdrill func() map[string]time.Time
+	DeletedByKdrill func() map[string]time.Time
 }
 
-func newFormerGroups() formerGroups {
-	return formerGroups{
+func newFormerGroups() FormerGroups {
+	return FormerGroups{
 		missing: map[string][]admin.OffsetChange{}, listedAt: map[int32]time.Time{}, seenAt: map[string]time.Time{},
-		deletedByKdrill: func() map[string]time.Time { return nil },
+		DeletedByKdrill: func() map[string]time.Time { return nil },
 	}
 }
 
@@ -35,7 +35,7 @@ const (
 )
 
 // miss remembers the offsets of a group that its coordinator no longer lists.
-func (f *formerGroups) miss(g *knownGroup) {
+func (f *FormerGroups) miss(g *KnownGroup) {
 	if admin.IsThrowawayGroup(g.ID) {
 		return
 	}
@@ -55,32 +55,32 @@ func (f *formerGroups) miss(g *knownGroup) {
 }
 
 // resumeFormer takes over the groups of a recorded moment. Those that no broker lists have vanished since then.
-func (h *groupHistory) resumeFormer(r *admin.Snapshot) {
-	f := &h.former
+func (h *Groups) resumeFormer(r *admin.Snapshot) {
+	f := &h.Former
 	f.recorded = r
-	f.resumedAt = h.cluster.topicsAt
-	f.vanished = r.Vanished
+	f.resumedAt = h.cluster.TopicsAt
+	f.Vanished = r.Vanished
 	for i := range r.Groups {
-		if was := &r.Groups[i]; h.cluster.groups[was.ID] == nil {
+		if was := &r.Groups[i]; h.cluster.Groups[was.ID] == nil {
 			f.miss(restoreGroup(r, was))
 		}
 	}
-	h.noteVanished(h.readAt)
+	h.noteVanished(h.ReadAt)
 }
 
 // noteVanished concludes that the missing groups are gone, once every coordinator has listed its groups.
-func (h *groupHistory) noteVanished(now time.Time) {
-	f := &h.former
-	if now.Sub(f.resumedAt) > recordedLately {
+func (h *Groups) noteVanished(now time.Time) {
+	f := &h.Former
+	if now.Sub(f.resumedAt) > RecordedLately {
 		f.recorded = nil
 	}
-	maps.DeleteFunc(f.missing, func(id string, _ []admin.OffsetChange) bool { return h.cluster.groups[id] != nil })
+	maps.DeleteFunc(f.missing, func(id string, _ []admin.OffsetChange) bool { return h.cluster.Groups[id] != nil })
 	expired := func(v admin.VanishedGroup) bool { return now.Sub(v.Offsets.At) > vanishedKept }
 	concludes := len(f.missing) > 0 && h.allGroupsListed(now)
-	if !concludes && !slices.ContainsFunc(f.vanished, expired) {
+	if !concludes && !slices.ContainsFunc(f.Vanished, expired) {
 		return
 	}
-	all := slices.DeleteFunc(slices.Clone(f.vanished), expired)
+	all := slices.DeleteFunc(slices.Clone(f.Vanished), expired)
 	if concludes {
 		f.forgetOwnDeletions()
 		for id, lost := range f.missing {
@@ -92,12 +92,12 @@ func (h *groupHistory) noteVanished(now time.Time) {
 	slices.SortStableFunc(all, func(a, b admin.VanishedGroup) int {
 		return cmp.Or(a.Offsets.At.Compare(b.Offsets.At), cmp.Compare(a.ID, b.ID))
 	})
-	f.vanished = all
+	f.Vanished = all
 }
 
 // forgetOwnDeletions drops the missing groups that kdrill has deleted since their last reading.
-func (f *formerGroups) forgetOwnDeletions() {
-	for id, at := range f.deletedByKdrill() {
+func (f *FormerGroups) forgetOwnDeletions() {
+	for id, at := range f.DeletedByKdrill() {
 		if at.After(f.seenAt[id].Add(-groupGrace)) {
 			delete(f.missing, id)
 		}
@@ -106,21 +106,21 @@ func (f *formerGroups) forgetOwnDeletions() {
 }
 
 // allGroupsListed reports whether a group that exists would be among those that were read.
-func (h *groupHistory) allGroupsListed(now time.Time) bool {
-	for id, b := range h.cluster.brokers {
-		listed := h.former.listedAt[id]
+func (h *Groups) allGroupsListed(now time.Time) bool {
+	for id, b := range h.cluster.Brokers {
+		listed := h.Former.listedAt[id]
 		if b.Registered && (listed.IsZero() || now.Sub(listed) > groupGrace) {
 			return false
 		}
 	}
-	if t := h.cluster.topics["__consumer_offsets"]; t != nil && slices.ContainsFunc(t.Partitions, admin.Partition.Offline) {
+	if t := h.cluster.Topics["__consumer_offsets"]; t != nil && slices.ContainsFunc(t.Partitions, admin.Partition.Offline) {
 		return false
 	}
-	return !slices.Contains(h.cluster.hidden, admin.HiddenGroups)
+	return !slices.Contains(h.cluster.Hidden, admin.HiddenGroups)
 }
 
 // noteRewind records the offsets of a group that went back or disappeared since the reading before, which may be nil.
-func (h *groupHistory) noteRewind(g, before *knownGroup) {
+func (h *Groups) noteRewind(g, before *KnownGroup) {
 	history := &g.History
 	if g.At.Sub(history.Rewind.At) > admin.RewindKept {
 		history.Rewind = admin.Rewind{}
@@ -149,21 +149,21 @@ func (h *groupHistory) noteRewind(g, before *knownGroup) {
 }
 
 // wasResetByKdrill reports whether the user has changed the offsets of a group between two readings. before may be nil.
-func (h *groupHistory) wasResetByKdrill(g, before *knownGroup) bool {
-	if h.resetByKdrill == nil {
+func (h *Groups) wasResetByKdrill(g, before *KnownGroup) bool {
+	if h.ResetByKdrill == nil {
 		return false
 	}
 	from := g.At.Add(-admin.RewindKept)
 	if before != nil {
 		from = before.At
 	}
-	return slices.ContainsFunc(h.resetByKdrill(g.ID), func(at time.Time) bool {
+	return slices.ContainsFunc(h.ResetByKdrill(g.ID), func(at time.Time) bool {
 		return at.After(from.Add(-groupGrace)) && at.Before(g.At.Add(groupGrace))
 	})
 }
 
 // committedIn returns the committed offset of a partition, or -1. The partition usually has the index of the reading before.
-func (g *knownGroup) committedIn(at admin.TopicPartition, index int) int64 {
+func (g *KnownGroup) committedIn(at admin.TopicPartition, index int) int64 {
 	if index < len(g.Partitions) && g.Partitions[index].At() == at {
 		return g.Partitions[index].Committed
 	}
@@ -175,8 +175,8 @@ func (g *knownGroup) committedIn(at admin.TopicPartition, index int) int64 {
 
 // isRewind reports whether a lower offset makes the group repeat work. After a rebalance, a member may commit an
 // offset from just before the last commit. And a log that has lost its end explains a lower offset.
-func (h *groupHistory) isRewind(c admin.OffsetChange, was *admin.GroupLag) bool {
-	p := h.cluster.partition(c.TopicPartition)
+func (h *Groups) isRewind(c admin.OffsetChange, was *admin.GroupLag) bool {
+	p := h.cluster.Partition(c.TopicPartition)
 	switch {
 	case p == nil, p.End >= 0 && c.From > p.End:
 		return false
@@ -189,14 +189,14 @@ func (h *groupHistory) isRewind(c admin.OffsetChange, was *admin.GroupLag) bool 
 }
 
 // takeVanished returns how the offsets of a group that has returned differ from those that it had before it vanished.
-func (h *groupHistory) takeVanished(g *knownGroup) (changes []admin.OffsetChange) {
-	f := &h.former
-	i := slices.IndexFunc(f.vanished, func(v admin.VanishedGroup) bool { return v.ID == g.ID })
+func (h *Groups) takeVanished(g *KnownGroup) (changes []admin.OffsetChange) {
+	f := &h.Former
+	i := slices.IndexFunc(f.Vanished, func(v admin.VanishedGroup) bool { return v.ID == g.ID })
 	if i < 0 || len(g.Partitions) == 0 {
 		return nil
 	}
-	lost := f.vanished[i].Offsets
-	f.vanished = slices.Delete(slices.Clone(f.vanished), i, i+1)
+	lost := f.Vanished[i].Offsets
+	f.Vanished = slices.Delete(slices.Clone(f.Vanished), i, i+1)
 	for n, c := range lost.Partitions {
 		c.To = g.committedIn(c.TopicPartition, n)
 		if c.To < c.From {

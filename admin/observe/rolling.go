@@ -29,7 +29,7 @@ func Needed(ctx context.Context, c *kclient.Client, broker int32, away []int32, 
 	look := &look{world: newWorld(c.Config())}
 	look.world.applyMetadata(m, time.Now())
 	var exposed []string
-	for name, t := range look.world.topics {
+	for name, t := range look.world.Topics {
 		if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return p.Exposed(broker, away) }) {
 			exposed = append(exposed, name)
 		}

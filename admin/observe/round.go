@@ -24,12 +24,12 @@ import (
 type round struct {
 	broker  int32
 	addr    string
-	offsets asked     // partitions led by the broker whose end offsets are needed
-	starts  asked     // partitions of offsets whose log start offsets are needed too
-	stable  asked     // partitions of offsets whose last stable offsets are needed too
-	since   time.Time // if not zero, also read the first offsets at this time
-	logDirs bool      // read the sizes of all its partitions
-	sizes   asked     // read the sizes of these partitions only
+	offsets PartitionList // partitions led by the broker whose end offsets are needed
+	starts  PartitionList // partitions of offsets whose log start offsets are needed too
+	stable  PartitionList // partitions of offsets whose last stable offsets are needed too
+	since   time.Time     // if not zero, also read the first offsets at this time
+	logDirs bool          // read the sizes of all its partitions
+	sizes   PartitionList // read the sizes of these partitions only
 	groups  bool
 	group   string // read only this group
 	commits commitFilter
@@ -58,8 +58,8 @@ func (r round) steps() (steps []step) {
 	if r.groups || r.group != "" {
 		steps = append(steps, step{"groups", r.askGroups})
 	}
-	offsets := func(wanted asked, which int64) {
-		for _, some := range wanted.pieces(admin.OffsetsAtOnce) {
+	offsets := func(wanted PartitionList, which int64) {
+		for _, some := range wanted.Pieces(admin.OffsetsAtOnce) {
 			steps = append(steps, step{"offsets", func(ctx context.Context, c *kclient.Client) (func(*world), error) {
 				return r.askOffsets(ctx, c, some, which)
 			}})
@@ -95,11 +95,11 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 		if w.tunnelFailed(err) {
 			return
 		}
-		b := w.broker(r.broker)
+		b := w.Broker(r.broker)
 		if !answers {
 			b.Error = r.reason(err)
-			noteFailure(b, at)
-			for p := range r.offsets.each {
+			NoteFailure(b, at)
+			for p := range r.offsets.Each {
 				w.forgetRate(p)
 			}
 			b.History.HasTimedOut = errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
@@ -156,7 +156,7 @@ func (r round) timeResponse(c *kclient.Client, begun time.Time) func(*world) {
 	isUsable := c.Throttled() == 0
 	return func(w *world) {
 		if isUsable {
-			w.brokerHistory.noteResponse(w.broker(r.broker), took)
+			w.brokerHistory.NoteResponse(w.Broker(r.broker), took)
 		}
 	}
 }
@@ -169,8 +169,8 @@ const (
 	lastStable = -100 // latest, for readers of committed records; never sent
 )
 
-func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted asked, which int64) (func(*world), error) {
-	query := listoffsets.Query{Partitions: wanted.each, Time: which}
+func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted PartitionList, which int64) (func(*world), error) {
+	query := listoffsets.Query{Partitions: wanted.Each, Time: which}
 	if which == lastStable {
 		query.Time = latest
 		query.Committed = true
@@ -208,7 +208,7 @@ func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 		w.since[r.TopicPartition] = r.Offset
 	case r.Offset < 0:
 	case which == lastStable:
-		w.transactions.applyStable(r.TopicPartition, r.Offset, at)
+		w.transactions.ApplyStable(r.TopicPartition, r.Offset, at)
 	case which == latest:
 		w.noteEndEpoch(r.TopicPartition, r.Offset, r.LeaderEpoch, at)
 		w.applyOffset(r.Topic, r.Partition, which, r.Offset, at)
@@ -220,14 +220,14 @@ func (w *world) applyListed(r listoffsets.Result, which int64, at time.Time) {
 
 // forgetRate keeps the last rate of a partition from looking steady while its end cannot be read.
 func (w *world) forgetRate(at admin.TopicPartition) {
-	if p := w.partition(at); p != nil && p.PerSecond > 0 {
+	if p := w.Partition(at); p != nil && p.PerSecond > 0 {
 		w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.PerSecond = -1 })
 	}
 }
 
 // noteOwnership records whether the answer of a partition's leader shows that it knows of its election.
 func (w *world) noteOwnership(broker int32, r listoffsets.Result) {
-	p := w.partition(r.TopicPartition)
+	p := w.Partition(r.TopicPartition)
 	if p == nil || p.Leader != broker || p.Opaque() {
 		return
 	}
@@ -243,7 +243,7 @@ func (w *world) noteOwnership(broker int32, r listoffsets.Result) {
 }
 
 func (w *world) noteStartEpoch(at admin.TopicPartition, epoch int32) {
-	if p := w.partition(at); p != nil && p.End > 0 && p.StartEpoch != epoch {
+	if p := w.Partition(at); p != nil && p.End > 0 && p.StartEpoch != epoch {
 		w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.StartEpoch = epoch })
 	}
 }
@@ -259,7 +259,7 @@ func denied(results listoffsets.Results) error {
 }
 
 func (w *world) applyOffset(topic string, partition int32, which, offset int64, at time.Time) {
-	t, ok := w.topics[topic]
+	t, ok := w.Topics[topic]
 	if !ok || int(partition) >= len(t.Partitions) || partition < 0 {
 		return
 	}
@@ -284,10 +284,10 @@ func (w *world) applyOffset(topic string, partition int32, which, offset int64, 
 // stored outside the partition, because a changed partition would be copied for the next snapshot even though nothing
 // was written.
 func (w *world) reread(topic string, partition int, at time.Time) time.Duration {
-	times := w.endsAt[topic]
+	times := w.EndsAt[topic]
 	if missing := partition + 1 - len(times); missing > 0 {
 		times = append(times, make([]time.Time, missing)...)
-		w.endsAt[topic] = times
+		w.EndsAt[topic] = times
 	}
 	before := times[partition]
 	times[partition] = at
@@ -300,13 +300,13 @@ func (r round) askLogDirs(ctx context.Context, c *kclient.Client) (func(*world),
 	at := time.Now()
 	return func(w *world) { // a refusal makes the values unknown
 		w.applyLogDirs(r.broker, dirs)
-		b := w.broker(r.broker)
+		b := w.Broker(r.broker)
 		b.LogBytes = dirs.Bytes()
 		b.Volume = dirs.Fullest()
 		b.Dirs = workingDirs(dirs)
 		if err == nil {
 			b.LogBytesAt = at
-			b.History.Disk = addDiskUsage(b.History.Disk, admin.DiskUsage{At: at, Volume: b.Volume})
+			b.History.Disk = AddDiskUsage(b.History.Disk, admin.DiskUsage{At: at, Volume: b.Volume})
 		}
 	}, cmp.Or(err, dirs.Err())
 }
@@ -328,7 +328,7 @@ func workingDirs(dirs kclient.LogDirs) (working []admin.LogDir) {
 
 // askSizes reads the sizes of some partitions.
 func (r round) askSizes(ctx context.Context, c *kclient.Client) (func(*world), error) {
-	dirs, err := kclient.ReadLogDirs(ctx, c.To(r.addr), r.sizes.each)
+	dirs, err := kclient.ReadLogDirs(ctx, c.To(r.addr), r.sizes.Each)
 	if err != nil {
 		return nil, err
 	}
@@ -337,9 +337,9 @@ func (r round) askSizes(ctx context.Context, c *kclient.Client) (func(*world), e
 
 // applyLogDirs processes the failed directories of a broker, and the sizes of the partitions that it leads.
 func (w *world) applyLogDirs(broker int32, dirs kclient.LogDirs) {
-	w.broker(broker).FailedDirs = dirs.Failed()
+	w.Broker(broker).FailedDirs = dirs.Failed()
 	for at, size := range dirs.Sizes {
-		if p := w.partition(at); p != nil && p.Leader == broker && p.Size != size {
+		if p := w.Partition(at); p != nil && p.Leader == broker && p.Size != size {
 			w.change(at.Topic, at.Partition, func(p *admin.Partition) { p.Size = size })
 		}
 	}
@@ -384,7 +384,7 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 	}
 	at := time.Now()
 	return func(w *world) {
-		w.groupHistory.apply(r.broker, groups, r.groups, at)
+		w.groupHistory.Apply(r.broker, groups, r.groups, at)
 		if w.otherGroups != nil {
 			maps.Copy(w.otherGroups, others)
 		}

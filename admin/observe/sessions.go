@@ -200,7 +200,7 @@ func (w *world) ownerOf(s *admin.Session) string {
 	if s.ID != 0 && (int64(s.ID) == w.zookeeper.session || w.zookeeper.companion != nil && int64(s.ID) == w.zookeeper.companion.Load()) {
 		return admin.Own
 	}
-	for id, b := range w.brokers {
+	for id, b := range w.Brokers {
 		if b.SessionID == int64(s.ID) && b.Registered {
 			return admin.NodeName(id)
 		}

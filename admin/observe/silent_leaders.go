@@ -15,7 +15,7 @@ import (
 func (l *look) dateSilentLeaders(ctx context.Context, c *kclient.Client) {
 	var s *admin.Snapshot
 	l.post(func(w *world) {
-		for _, b := range w.brokers {
+		for _, b := range w.Brokers {
 			if s == nil && b.History.AcceptsConnections {
 				s = w.snapshot(time.Now())
 			}
@@ -27,7 +27,7 @@ func (l *look) dateSilentLeaders(ctx context.Context, c *kclient.Client) {
 	for _, b := range s.Brokers {
 		if b.Registered && b.History.AcceptsConnections {
 			stopped := copiesOf(s, b.ID).findStop(ctx, c, s.At)
-			l.post(func(w *world) { w.broker(b.ID).History.WritesStoppedAt = stopped })
+			l.post(func(w *world) { w.Broker(b.ID).History.WritesStoppedAt = stopped })
 		}
 	}
 }

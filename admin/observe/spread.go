@@ -13,14 +13,14 @@ type writePeriod struct {
 	records []int64
 }
 
-func (h *partitionHistory) beginPeriod(topic string, at time.Time) {
+func (h *Partitions) BeginPeriod(topic string, at time.Time) {
 	h.periods[topic] = &writePeriod{since: at}
 }
 
-// countWrites adds records that a partition has got since a time.
-func (h *partitionHistory) countWrites(t *admin.Topic, partition int32, records int64, from time.Time) {
+// CountWrites adds records that a partition has got since a time.
+func (h *Partitions) CountWrites(t *admin.Topic, partition int32, records int64, from time.Time) {
 	if h.periods[t.Name] == nil {
-		h.beginPeriod(t.Name, from)
+		h.BeginPeriod(t.Name, from)
 	}
 	period := h.periods[t.Name]
 	if missing := len(t.Partitions) - len(period.records); missing > 0 {
@@ -29,11 +29,11 @@ func (h *partitionHistory) countWrites(t *admin.Topic, partition int32, records 
 	period.records[partition] += records
 }
 
-// closePeriods sets the [admin.Spread] of the topics whose period is over.
-func (h *partitionHistory) closePeriods() {
+// ClosePeriods sets the [admin.Spread] of the topics whose period is over.
+func (h *Partitions) ClosePeriods() {
 	for name, period := range h.periods {
-		t := h.cluster.topics[name]
-		times := h.cluster.endsAt[name]
+		t := h.cluster.Topics[name]
+		times := h.cluster.EndsAt[name]
 		if t == nil || len(times) < len(t.Partitions) {
 			continue
 		}
@@ -43,7 +43,7 @@ func (h *partitionHistory) closePeriods() {
 		}
 		spread, written := period.spread(t.Spread, read)
 		if spread != t.Spread {
-			h.cluster.topic(name).Spread = spread
+			h.cluster.Topic(name).Spread = spread
 		}
 		clear(period.records)
 		period.since = read
@@ -53,10 +53,10 @@ func (h *partitionHistory) closePeriods() {
 	}
 }
 
-// closePeriodsSince takes the time between a recorded moment and a single reading as one period.
-func (h *partitionHistory) closePeriodsSince(r *admin.Snapshot) {
+// ClosePeriodsSince takes the time between a recorded moment and a single reading as one period.
+func (h *Partitions) ClosePeriodsSince(r *admin.Snapshot) {
 	for _, was := range r.Topics {
-		t := h.cluster.topics[was.Name]
+		t := h.cluster.Topics[was.Name]
 		isSame := t != nil && t.ID == was.ID && len(t.Partitions) == len(was.Partitions)
 		if !isSame || t.Internal || len(t.Partitions) < 2 {
 			continue
@@ -68,8 +68,8 @@ func (h *partitionHistory) closePeriodsSince(r *admin.Snapshot) {
 		for i := range t.Partitions {
 			period.records = append(period.records, max(0, t.Partitions[i].End-was.Partitions[i].End))
 		}
-		if spread, _ := period.spread(was.Spread, h.cluster.topicsAt); spread != t.Spread {
-			h.cluster.topic(t.Name).Spread = spread
+		if spread, _ := period.spread(was.Spread, h.cluster.TopicsAt); spread != t.Spread {
+			h.cluster.Topic(t.Name).Spread = spread
 		}
 	}
 }

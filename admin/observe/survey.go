@@ -51,7 +51,7 @@ func (w *world) lastSurvey() admin.Survey {
 // currentSurvey returns the last survey, unless it is a recorded one that no longer describes the present.
 func (w *world) currentSurvey(now time.Time) admin.Survey {
 	last := w.lastSurvey()
-	if w.survey.At.IsZero() && now.Sub(last.At) > recordedLately {
+	if w.survey.At.IsZero() && now.Sub(last.At) > RecordedLately {
 		return admin.Survey{}
 	}
 	return last

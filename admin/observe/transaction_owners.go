@@ -28,7 +28,7 @@ const (
 // the age of a transaction, but its coordinator knows it.
 type ownerQuery struct {
 	client   *kclient.Client
-	byLeader map[int32]asked
+	byLeader map[int32]PartitionList
 	offsets  map[admin.TopicPartition]int64 // the last stable offsets
 	brokers  []int32
 	waiting  []waitingGroups
@@ -37,11 +37,11 @@ type ownerQuery struct {
 
 // ownerQuery returns the query for the open transactions, or nil if there are none.
 func (w *world) ownerQuery(c *kclient.Client) *ownerQuery {
-	open := slices.SortedFunc(maps.Values(w.transactions.open), func(a, b admin.OpenTransaction) int { return a.Since.Compare(b.Since) })
-	q := &ownerQuery{client: c, byLeader: map[int32]asked{}, offsets: map[admin.TopicPartition]int64{}}
+	open := slices.SortedFunc(maps.Values(w.transactions.Open), func(a, b admin.OpenTransaction) int { return a.Since.Compare(b.Since) })
+	q := &ownerQuery{client: c, byLeader: map[int32]PartitionList{}, offsets: map[admin.TopicPartition]int64{}}
 	for _, t := range open[:min(len(open), mostOwners)] {
-		if p := w.partition(t.TopicPartition); p != nil && w.answers(p.Leader) {
-			q.byLeader[p.Leader] = q.byLeader[p.Leader].with(t.TopicPartition)
+		if p := w.Partition(t.TopicPartition); p != nil && w.Answers(p.Leader) {
+			q.byLeader[p.Leader] = q.byLeader[p.Leader].With(t.TopicPartition)
 			q.offsets[t.TopicPartition] = t.Offset
 			q.waiting = append(q.waiting, w.findWaitingGroups(t.TopicPartition, p.Leader)...)
 		}
@@ -49,7 +49,7 @@ func (w *world) ownerQuery(c *kclient.Client) *ownerQuery {
 	if len(q.offsets) == 0 {
 		return nil
 	}
-	for id, b := range w.brokers {
+	for id, b := range w.Brokers {
 		switch {
 		case b.Answers():
 			q.brokers = append(q.brokers, id)
@@ -57,7 +57,7 @@ func (w *world) ownerQuery(c *kclient.Client) *ownerQuery {
 			q.problem = fmt.Errorf("%s does not answer", admin.NodeName(id))
 		}
 	}
-	if t := w.topics["__transaction_state"]; t != nil && slices.ContainsFunc(t.Partitions, admin.Partition.Offline) {
+	if t := w.Topics["__transaction_state"]; t != nil && slices.ContainsFunc(t.Partitions, admin.Partition.Offline) {
 		q.problem = errors.New("a coordinator is missing")
 	}
 	return q
@@ -88,33 +88,33 @@ func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
 		first := owners
 		owners = q.ownersOf(q.describeProducers(ctx), known)
 		for at, owner := range owners {
-			owners[at] = continueOwner(first[at], owner)
+			owners[at] = ContinueOwner(first[at], owner)
 		}
 		q.addHeldGroups(ctx, owners)
 	}
 	if ctx.Err() == nil {
-		post(func(w *world) { w.transactions.applyOwners(q.offsets, owners) })
+		post(func(w *world) { w.transactions.ApplyOwners(q.offsets, owners) })
 	}
 }
 
-// applyOwners processes the owners of the transactions at some offsets. Those without an entry have ended.
-func (h *transactionHistory) applyOwners(offsets map[admin.TopicPartition]int64, owners map[admin.TopicPartition]admin.TransactionOwner) {
+// ApplyOwners processes the owners of the transactions at some offsets. Those without an entry have ended.
+func (h *Transactions) ApplyOwners(offsets map[admin.TopicPartition]int64, owners map[admin.TopicPartition]admin.TransactionOwner) {
 	for at, offset := range offsets {
-		t, ok := h.open[at]
+		t, ok := h.Open[at]
 		owner, stillOpen := owners[at]
 		switch {
 		case !ok || t.Offset != offset:
 		case stillOpen:
-			t.Owner = continueOwner(t.Owner, owner)
-			h.open[at] = t
+			t.Owner = ContinueOwner(t.Owner, owner)
+			h.Open[at] = t
 		default:
-			delete(h.open, at)
+			delete(h.Open, at)
 		}
 	}
 }
 
-// continueOwner returns the later answer about a transaction, with the time of the last write that both answers show.
-func continueOwner(was, is admin.TransactionOwner) admin.TransactionOwner {
+// ContinueOwner returns the later answer about a transaction, with the time of the last write that both answers show.
+func ContinueOwner(was, is admin.TransactionOwner) admin.TransactionOwner {
 	switch {
 	case is.AskedAt.IsZero():
 		return was
@@ -131,8 +131,8 @@ func continueOwner(was, is admin.TransactionOwner) admin.TransactionOwner {
 func (q *ownerQuery) describeProducers(ctx context.Context) map[admin.TopicPartition]openProducer {
 	all := map[admin.TopicPartition]openProducer{}
 	for leader, partitions := range q.byLeader {
-		described, err := kclient.ReadProducers(ctx, q.client.To(q.client.Addr(leader)), partitions.each)
-		for at := range partitions.each {
+		described, err := kclient.ReadProducers(ctx, q.client.To(q.client.Addr(leader)), partitions.Each)
+		for at := range partitions.Each {
 			all[at] = openProducer{err: cmp.Or(err, kclient.ErrEmptyAnswer)}
 		}
 		for _, p := range described {
@@ -253,7 +253,7 @@ func (q *ownerQuery) ownersOf(
 
 // lastWrite returns the timestamp of a producer's last record if it lies within its transaction, and otherwise now.
 func lastWrite(stamp, started, now time.Time) time.Time {
-	if stamp.UnixMilli() <= 0 || stamp.After(now) || started.Sub(stamp) > mostAhead {
+	if stamp.UnixMilli() <= 0 || stamp.After(now) || started.Sub(stamp) > MaxClockAhead {
 		return now
 	}
 	return stamp

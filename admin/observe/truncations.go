@@ -37,65 +37,65 @@ type epochEnd struct {
 	askedAt     time.Time
 }
 
-// epochQuery asks the leader in an epoch for the end of the same epoch, or of an earlier one.
-type epochQuery struct {
-	partitionEpoch
-	leaderEpoch int32
+// EpochQuery asks the leader in an epoch for the end of the same epoch, or of an earlier one.
+type EpochQuery struct {
+	PartitionEpoch
+	LeaderEpoch int32
 }
 
 // lossCheck is one pass over the former ends and the commits.
 type lossCheck struct {
-	history *partitionHistory
+	history *Partitions
 	now     time.Time
-	used    map[partitionEpoch]bool
+	used    map[PartitionEpoch]bool
 	asked   map[admin.TopicPartition]bool // a request names a partition only once
-	queries map[int32][]epochQuery        // by leader
+	queries map[int32][]EpochQuery        // by leader
 }
 
-// checkLosses draws conclusions from the responses so far. It returns the queries that are still needed, by leader.
-func (h *partitionHistory) checkLosses(now time.Time, withCommits bool) map[int32][]epochQuery {
+// CheckLosses draws conclusions from the responses so far. It returns the queries that are still needed, by leader.
+func (h *Partitions) CheckLosses(now time.Time, withCommits bool) map[int32][]EpochQuery {
 	h.expire(now)
 	c := &lossCheck{
 		history: h, now: now,
-		used: map[partitionEpoch]bool{}, asked: map[admin.TopicPartition]bool{}, queries: map[int32][]epochQuery{},
+		used: map[PartitionEpoch]bool{}, asked: map[admin.TopicPartition]bool{}, queries: map[int32][]EpochQuery{},
 	}
-	maps.DeleteFunc(h.formerEnds, func(_ partitionEpoch, end admin.FormerEnd) bool { return c.verifyEnd(end) })
+	maps.DeleteFunc(h.FormerEnds, func(_ PartitionEpoch, end admin.FormerEnd) bool { return c.verifyEnd(end) })
 	if withCommits {
 		h.lostCommits = c.findLostCommits()
 	}
-	maps.DeleteFunc(h.epochEnds, func(key partitionEpoch, _ epochEnd) bool { return !c.used[key] })
+	maps.DeleteFunc(h.epochEnds, func(key PartitionEpoch, _ epochEnd) bool { return !c.used[key] })
 	return c.queries
 }
 
 // lookUpEnd returns the end of an epoch, or -1 if the leader does not report it. Without a response, it adds a query. The
 // current epoch still grows, so its end must have been read after since.
-func (c *lossCheck) lookUpEnd(key partitionEpoch, p *admin.Partition, since time.Time) (end int64, answered bool) {
-	if key.epoch < 0 {
+func (c *lossCheck) lookUpEnd(key PartitionEpoch, p *admin.Partition, since time.Time) (end int64, answered bool) {
+	if key.Epoch < 0 {
 		return -1, true
 	}
 	c.used[key] = true
 	known, found := c.history.epochEnds[key]
-	isCurrent := key.epoch < p.LeaderEpoch || !known.askedAt.Before(since)
+	isCurrent := key.Epoch < p.LeaderEpoch || !known.askedAt.Before(since)
 	if found && known.leaderEpoch == p.LeaderEpoch && isCurrent {
 		return known.offset, true
 	}
-	if c.history.cluster.mayAnswer(p.Leader) && !c.asked[key.TopicPartition] {
+	if c.history.cluster.MayAnswer(p.Leader) && !c.asked[key.TopicPartition] {
 		c.asked[key.TopicPartition] = true
-		c.queries[p.Leader] = append(c.queries[p.Leader], epochQuery{key, p.LeaderEpoch})
+		c.queries[p.Leader] = append(c.queries[p.Leader], EpochQuery{key, p.LeaderEpoch})
 	}
 	return -1, false
 }
 
 // verifyEnd adds a truncation if the leader lacks records before a former end. It reports whether that is decided.
 func (c *lossCheck) verifyEnd(former admin.FormerEnd) (decided bool) {
-	p := c.history.cluster.partition(former.TopicPartition)
+	p := c.history.cluster.Partition(former.TopicPartition)
 	if p == nil || p.LeaderEpoch < former.LeaderEpoch {
 		return true
 	}
 	if p.Offline() {
 		return false
 	}
-	end, answered := c.lookUpEnd(partitionEpoch{former.TopicPartition, former.LeaderEpoch}, p, former.Since)
+	end, answered := c.lookUpEnd(PartitionEpoch{former.TopicPartition, former.LeaderEpoch}, p, former.Since)
 	if !answered {
 		return false
 	}
@@ -122,7 +122,7 @@ func (c *lossCheck) verifyEnd(former admin.FormerEnd) (decided bool) {
 // findLostCommits returns the commits that follow records which their partitions do not have.
 func (c *lossCheck) findLostCommits() []admin.LostCommit {
 	var all []admin.LostCommit
-	for _, g := range c.history.cluster.groups {
+	for _, g := range c.history.cluster.Groups {
 		if g.Type == admin.Share {
 			continue
 		}
@@ -142,7 +142,7 @@ func compareLostCommits(a, b admin.LostCommit) int {
 
 // verifyCommit compares one commit with the log. It tolerates a commit just after the end, which some applications make.
 func (c *lossCheck) verifyCommit(g *admin.Group, row *admin.GroupLag) (lost admin.LostCommit, found bool) {
-	p := c.history.cluster.partition(row.At())
+	p := c.history.cluster.Partition(row.At())
 	if p == nil || row.Committed <= 1 {
 		return lost, false
 	}
@@ -158,9 +158,9 @@ func (c *lossCheck) verifyCommit(g *admin.Group, row *admin.GroupLag) (lost admi
 	if isBeyond && !c.history.cluster.readSince(row.At(), row.Since) {
 		return earlier, wasLost
 	}
-	key := partitionEpoch{row.At(), p.LeaderEpoch}
+	key := PartitionEpoch{row.At(), p.LeaderEpoch}
 	if hasOldEpoch {
-		key.epoch = row.LeaderEpoch
+		key.Epoch = row.LeaderEpoch
 	}
 	end, answered := c.lookUpEnd(key, p, row.Since)
 	if !answered {
@@ -198,13 +198,13 @@ func proofOf(row *admin.GroupLag, p *admin.Partition, beyondLog bool) admin.Loss
 }
 
 // checkLosses leaves out the commits until the groups were read.
-func (w *world) checkLosses(now time.Time) map[int32][]epochQuery {
-	return w.partitionHistory.checkLosses(now, !w.groupHistory.readAt.IsZero())
+func (w *world) checkLosses(now time.Time) map[int32][]EpochQuery {
+	return w.partitionHistory.CheckLosses(now, !w.groupHistory.ReadAt.IsZero())
 }
 
 // askEpochEnds asks leaders whether they have the records of their predecessors. A calm cluster needs no request.
 func (o *observation) askEpochEnds(ctx context.Context, now time.Time) {
-	if len(o.world.partitionHistory.formerEnds) == 0 && !o.isDue(askEpochs, commitsEvery, now) {
+	if len(o.world.partitionHistory.FormerEnds) == 0 && !o.isDue(askEpochs, commitsEvery, now) {
 		return
 	}
 	for leader, queries := range o.world.checkLosses(now) {
@@ -237,13 +237,13 @@ func (l *look) findLosses(ctx context.Context, c *kclient.Client) {
 // UnreadOldCommits is a key of [admin.Snapshot.Unread]: a single reading has not compared all commits with the logs.
 const UnreadOldCommits = "some commits from earlier leader epochs"
 
-func readEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries []epochQuery, post func(func(*world))) {
+func readEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries []EpochQuery, post func(func(*world))) {
 	askedAt := time.Now()
 	ends := askForEpochEnds(ctx, c, leader, queries)
 	if ends == nil {
 		return
 	}
-	post(func(w *world) { w.partitionHistory.applyEpochEnds(queries, ends, askedAt) })
+	post(func(w *world) { w.partitionHistory.ApplyEpochEnds(queries, ends, askedAt) })
 }
 
 // EpochEnds asks a leader at which offsets earlier epochs end in its log. An end is -1 if the leader does not report it, and missing if
@@ -251,17 +251,17 @@ func readEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries
 func EpochEnds(
 	ctx context.Context, c *kclient.Client, s *admin.Snapshot, leader int32, epochs map[admin.TopicPartition]int32,
 ) map[admin.TopicPartition]int64 {
-	var queries []epochQuery
+	var queries []EpochQuery
 	for at, epoch := range epochs {
 		if p, exists := s.Partition(at); exists {
-			earlier := partitionEpoch{TopicPartition: at, epoch: epoch}
-			queries = append(queries, epochQuery{partitionEpoch: earlier, leaderEpoch: p.LeaderEpoch})
+			earlier := PartitionEpoch{TopicPartition: at, Epoch: epoch}
+			queries = append(queries, EpochQuery{PartitionEpoch: earlier, LeaderEpoch: p.LeaderEpoch})
 		}
 	}
 	return askForEpochEnds(ctx, c, leader, queries)
 }
 
-func askForEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries []epochQuery) map[admin.TopicPartition]int64 {
+func askForEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queries []EpochQuery) map[admin.TopicPartition]int64 {
 	addr := c.Addr(leader)
 	if addr == "" {
 		return nil
@@ -280,13 +280,13 @@ func askForEpochEnds(ctx context.Context, c *kclient.Client, leader int32, queri
 	return ends
 }
 
-func epochRequest(queries []epochQuery) *kmsg.OffsetForLeaderEpochRequest {
+func epochRequest(queries []EpochQuery) *kmsg.OffsetForLeaderEpochRequest {
 	byTopic := map[string][]kmsg.OffsetForLeaderEpochRequestTopicPartition{}
 	for _, q := range queries {
 		p := kmsg.NewOffsetForLeaderEpochRequestTopicPartition()
 		p.Partition = q.Partition
-		p.LeaderEpoch = q.epoch
-		p.CurrentLeaderEpoch = q.leaderEpoch
+		p.LeaderEpoch = q.Epoch
+		p.CurrentLeaderEpoch = q.LeaderEpoch
 		byTopic[q.Topic] = append(byTopic[q.Topic], p)
 	}
 	req := kmsg.NewPtrOffsetForLeaderEpochRequest()
@@ -316,11 +316,11 @@ func endsIn(resp *kmsg.OffsetForLeaderEpochResponse) map[admin.TopicPartition]in
 	return ends
 }
 
-// applyEpochEnds stores a leader's response for the next check.
-func (h *partitionHistory) applyEpochEnds(queries []epochQuery, ends map[admin.TopicPartition]int64, askedAt time.Time) {
+// ApplyEpochEnds stores a leader's response for the next check.
+func (h *Partitions) ApplyEpochEnds(queries []EpochQuery, ends map[admin.TopicPartition]int64, askedAt time.Time) {
 	for _, q := range queries {
 		if end, answered := ends[q.TopicPartition]; answered {
-			h.epochEnds[q.partitionEpoch] = epochEnd{offset: end, leaderEpoch: q.leaderEpoch, askedAt: askedAt}
+			h.epochEnds[q.PartitionEpoch] = epochEnd{offset: end, leaderEpoch: q.LeaderEpoch, askedAt: askedAt}
 		}
 	}
 }

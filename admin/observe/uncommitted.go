@@ -10,12 +10,12 @@ import (
 // Records that arrive afterwards are unread in both cases. The older ones may be unread.
 
 // addUncommitted adds the partitions without a commit to the lag of a group. A group that never commits keeps an unknown lag.
-func (c *clusterState) addUncommitted(g *admin.Group) {
+func (c *Cluster) addUncommitted(g *admin.Group) {
 	if g.Type == admin.Share || g.Lag < 0 {
 		return
 	}
 	for rows := range g.ByTopic {
-		if t := c.topics[rows[0].Topic]; t != nil && !rows[0].GivenUp {
+		if t := c.Topics[rows[0].Topic]; t != nil && !rows[0].GivenUp {
 			g.MaybeUnread += countUncommitted(t, rows)
 		}
 	}

@@ -39,9 +39,9 @@ func TestDeletedMarkersAreNotMissed(t *testing.T) {
 		d.committed[0] = 1
 		d.play(15, func(d *day) {
 			d.end[0] = 6
-			for _, p := range d.w.backlog.probes {
-				p.state = admin.NextNone
-				p.offset = 6
+			for _, p := range d.w.backlog.Probes {
+				p.State = admin.NextNone
+				p.Offset = 6
 			}
 		})
 		expire := func(d *day) {

@@ -21,9 +21,9 @@ const unlistedAtOnce = 200
 // askUnlisted reads the groups that their coordinators have stopped listing.
 func (o *observation) askUnlisted(ctx context.Context) {
 	byCoordinator := map[int32][]string{}
-	for id, g := range o.world.groups {
-		if !g.missing.IsZero() && !g.wasSought && o.world.hasListedGroups(g.Coordinator) {
-			g.wasSought = !o.busy[askUnlisted+roundKey(g.Coordinator)]
+	for id, g := range o.world.Groups {
+		if !g.Missing.IsZero() && !g.WasSought && o.world.hasListedGroups(g.Coordinator) {
+			g.WasSought = !o.busy[askUnlisted+roundKey(g.Coordinator)]
 			byCoordinator[g.Coordinator] = append(byCoordinator[g.Coordinator], id)
 		}
 	}
@@ -41,7 +41,7 @@ func (l *look) seekNamedGroup(ctx context.Context, c *kclient.Client, name strin
 		return
 	}
 	for _, broker := range w.registeredIDs() {
-		if w.groups[name] == nil && w.hasListedGroups(broker) {
+		if w.Groups[name] == nil && w.hasListedGroups(broker) {
 			readUnlisted(ctx, c, broker, []string{name}, l.post)
 		}
 	}
@@ -56,7 +56,7 @@ func (l *look) seekRecordedGroups(ctx context.Context, c *kclient.Client) {
 	}
 	byCoordinator := map[int32][]string{}
 	for i := range r.Groups {
-		if g := &r.Groups[i]; w.groups[g.ID] == nil && w.hasListedGroups(g.Coordinator) {
+		if g := &r.Groups[i]; w.Groups[g.ID] == nil && w.hasListedGroups(g.Coordinator) {
 			byCoordinator[g.Coordinator] = append(byCoordinator[g.Coordinator], g.ID)
 		}
 	}
@@ -67,7 +67,7 @@ func (l *look) seekRecordedGroups(ctx context.Context, c *kclient.Client) {
 }
 
 func (w *world) hasListedGroups(broker int32) bool {
-	return w.answers(broker) && w.unread["groups of "+admin.NodeName(broker)] == ""
+	return w.Answers(broker) && w.unread["groups of "+admin.NodeName(broker)] == ""
 }
 
 // readUnlisted adds those of the named groups that have offsets at a broker.
@@ -103,6 +103,6 @@ func readSomeUnlisted(ctx context.Context, c *kclient.Client, broker int32, name
 		}
 	}
 	at := time.Now()
-	post(func(w *world) { w.groupHistory.apply(broker, groups, false, at) })
+	post(func(w *world) { w.groupHistory.Apply(broker, groups, false, at) })
 	return nil
 }

@@ -39,9 +39,9 @@ const newestValues = "newest values"
 func readRights(ctx context.Context, c *kclient.Client, post func(func(*world))) (isRestricted bool) {
 	hidden := c.Hidden(ctx)
 	post(func(w *world) {
-		w.hidden = hidden
+		w.Hidden = hidden
 		var err error
-		if len(w.topics) == 0 && slices.Contains(hidden, admin.HiddenGroups) {
+		if len(w.Topics) == 0 && slices.Contains(hidden, admin.HiddenGroups) {
 			err = kclient.ErrNoTopicShown
 		}
 		w.noteUnread(admin.UnreadTopics, err)

@@ -45,7 +45,7 @@ func (o *observation) vigil(ctx context.Context) {
 			last = now
 			if all, err := o.client.Metadata(ctx); err == nil {
 				post(func(w *world) {
-					w.brokerHistory.glimpse(now, at)
+					w.brokerHistory.Glimpse(now, at)
 					w.applyMetadata(all, time.Now())
 				})
 			}
@@ -72,7 +72,7 @@ func (o *observation) vigil(ctx context.Context) {
 		o.start(ctx, askRegistrations, func(ctx context.Context, post func(func(*world))) {
 			o.repeat(ctx, func() {
 				_ = registrations(ctx, o.client, voters, func() bool { return o.wanted().ExactTimes }, func(broker int32, at time.Time) {
-					post(func(w *world) { w.brokerHistory.decidedAt[broker] = at })
+					post(func(w *world) { w.brokerHistory.DecidedAt[broker] = at })
 				})
 			})
 		})
@@ -103,10 +103,10 @@ func members(resp *kmsg.MetadataResponse) []int32 {
 	return ids
 }
 
-// glimpse records since when brokers are members, or no longer members, according to a single broker, which may be
+// Glimpse records since when brokers are members, or no longer members, according to a single broker, which may be
 // outdated.
-func (h *brokerHistory) glimpse(members []int32, at time.Time) {
-	for id, b := range h.cluster.brokers {
+func (h *Brokers) Glimpse(members []int32, at time.Time) {
+	for id, b := range h.cluster.Brokers {
 		if slices.Contains(members, id) != b.Registered && at.Sub(h.reportedAt[id]) > glimpseLasts {
 			h.reportedAt[id] = at
 		}
@@ -116,7 +116,7 @@ func (h *brokerHistory) glimpse(members []int32, at time.Time) {
 // fenced returns when the controller removed a missing broker from a partition, or zero if it did not. The controller
 // removes it from all partitions at once.
 func (w *world) fenced(before *admin.Partition, leader int32, isr []int32) time.Time {
-	for _, b := range w.brokers {
+	for _, b := range w.Brokers {
 		led, was := before.Leader == b.ID && leader != b.ID, slices.Contains(before.ISR, b.ID) && !slices.Contains(isr, b.ID)
 		if (led || was) && !b.Registered {
 			return b.GoneAt

@@ -26,13 +26,13 @@ func TestWhatIsSeenLateIsDatedByAGlimpse(t *testing.T) {
 		last = next
 		return dated
 	}
-	w.brokerHistory.glimpse([]int32{2, 3}, at(2050))
-	w.brokerHistory.glimpse([]int32{1, 2, 3}, at(2100)) // a broker that trails behind says otherwise
+	w.brokerHistory.Glimpse([]int32{2, 3}, at(2050))
+	w.brokerHistory.Glimpse([]int32{1, 2, 3}, at(2100)) // a broker that trails behind says otherwise
 	w.applyMetadata(toldBy(5, 2, 1, 2, 3), at(2900))
 	if got := look(3000); got[admin.KindSession] != 2050 || got[admin.KindLeader] != 2050 || got[admin.KindISR] != 2050 {
 		t.Errorf("all of it happened after 2050 ms, not %v", got)
 	}
-	w.brokerHistory.glimpse([]int32{1, 2, 3}, at(9000))
+	w.brokerHistory.Glimpse([]int32{1, 2, 3}, at(9000))
 	w.applyMetadata(toldBy(6, 2, 1, 1, 2, 3), at(9900))
 	if got := look(10_000); got[admin.KindJoined] != 9000 || got[admin.KindISR] != 10_000 {
 		t.Errorf("it was back after 9000 ms, and in sync when that was seen, not %v", got)
@@ -40,8 +40,8 @@ func TestWhatIsSeenLateIsDatedByAGlimpse(t *testing.T) {
 	if b, _ := last.Broker(1); !b.Heard {
 		t.Error("brokers said so, and the controllers knew earlier")
 	}
-	w.brokerHistory.decidedAt[1] = at(19_000)
-	w.brokerHistory.glimpse([]int32{2, 3}, at(19_200))
+	w.brokerHistory.DecidedAt[1] = at(19_000)
+	w.brokerHistory.Glimpse([]int32{2, 3}, at(19_200))
 	w.applyMetadata(toldBy(7, 2, 1, 2, 3), at(19_900))
 	if got := look(19_900); got[admin.KindSession] != 19_000 {
 		t.Errorf("the controllers had decided so after 19,000 ms, not %v", got)
@@ -51,7 +51,7 @@ func TestWhatIsSeenLateIsDatedByAGlimpse(t *testing.T) {
 	}
 	w.applyMetadata(toldBy(8, 2, 1, 1, 2, 3), at(19_950))
 	look(19_950)
-	w.brokerHistory.glimpse([]int32{2, 3}, at(20_000)) // nothing confirms it
+	w.brokerHistory.Glimpse([]int32{2, 3}, at(20_000)) // nothing confirms it
 	w.applyMetadata(toldBy(9, 2, 1, 2, 3), at(60_000))
 	if got := look(60_000); got[admin.KindSession] != 60_000 {
 		t.Errorf("an old glimpse counts: %v", got)

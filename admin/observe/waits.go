@@ -45,11 +45,11 @@ func (w *waits) note(now waitReading) {
 	gap := max(0, now.at.Sub(w.last.at))
 	moved := !w.last.at.IsZero() && now.committed != w.last.committed
 	switch {
-	case w.last.condition != readable, moved && gap > quarter:
+	case w.last.condition != readable, moved && gap > QuarterMinute:
 	case w.restored && now.condition == readable: // the time between two runs of a command
 		w.held += gap
 	default: // the own readings pause while a coordinator is unavailable, which is not the group's fault
-		w.held += min(gap, quarter)
+		w.held += min(gap, QuarterMinute)
 	}
 	if moved {
 		w.noteCommit(now, gap)
@@ -57,7 +57,7 @@ func (w *waits) note(now waitReading) {
 	if now.condition == nothingToRead {
 		w.held = 0
 	}
-	w.Fresh = w.Commits > 0 && now.at.Sub(w.commitAt) < quarter
+	w.Fresh = w.Commits > 0 && now.at.Sub(w.commitAt) < QuarterMinute
 	w.last = now
 	w.restored = false
 }
@@ -73,14 +73,14 @@ func (w *waits) noteCommit(now waitReading, gap time.Duration) {
 		w.span = min(w.span+now.at.Sub(w.commitAt), time.Hour)
 	}
 	w.Slack = 0
-	if gap > quarter {
+	if gap > QuarterMinute {
 		w.Slack = gap.Round(time.Second)
 	}
 	if step := now.committed - w.last.committed; step > 0 && w.last.committed >= 0 {
 		w.learnUnit(step)
 		w.Step = step
 	}
-	w.Usual = max(0, w.last.delay).Truncate(quarter)
+	w.Usual = max(0, w.last.delay).Truncate(QuarterMinute)
 	w.Commits = min(w.Commits+1, admin.EnoughCommits)
 	w.held = 0
 	w.commitAt = now.at
@@ -107,11 +107,11 @@ func (w *waits) learnUnit(step int64) {
 // learnWait updates the longest wait. The length of a failure says nothing about the consumer's rhythm.
 func (w *waits) learnWait(now waitReading, gap time.Duration) {
 	wait := w.held
-	if gap > recordedLately {
+	if gap > RecordedLately {
 		wait = max(wait, w.last.delay)
 	}
 	skipped := now.condition == noReader && now.committed <= w.last.committed+1
-	repaired := (now.restarted || skipped) && wait > quarter
+	repaired := (now.restarted || skipped) && wait > QuarterMinute
 	forgotten := now.at.Sub(w.confirmed) > 6*w.longest+5*time.Minute
 	switch {
 	case repaired || w.inOutage():
@@ -133,15 +133,15 @@ func (w *waits) inOutage() bool {
 // learnPromptness forgets a long wait after which the group commits promptly. That wait was an outage, which began
 // before the rhythm was known.
 func (w *waits) learnPromptness(now waitReading, gap time.Duration) {
-	rare := gap > recordedLately
-	prompt := now.delay >= 0 && now.delay < quarter
-	if !prompt || !rare && max(w.held, w.last.delay) > quarter {
+	rare := gap > RecordedLately
+	prompt := now.delay >= 0 && now.delay < QuarterMinute
+	if !prompt || !rare && max(w.held, w.last.delay) > QuarterMinute {
 		w.Prompt = 0
 		return
 	}
 	w.Prompt = min(w.Prompt+1, admin.EnoughCommits)
 	if (rare || w.Prompt == admin.EnoughCommits) && w.longest >= admin.StuckAfter {
-		w.longest = min(w.held, quarter)
+		w.longest = min(w.held, QuarterMinute)
 		w.span = 0
 	}
 }
@@ -156,7 +156,7 @@ func restoreWaits(was *admin.GroupLag, last waitReading) waits {
 	case was.Rhythm.Fresh:
 		w.commitAt = last.at.Add(-max(was.Trend.Held, was.Trend.Still))
 	case was.Rhythm.Commits > 0:
-		w.commitAt = last.at.Add(-max(was.Trend.Held, quarter))
+		w.commitAt = last.at.Add(-max(was.Trend.Held, QuarterMinute))
 	}
 	return w
 }

@@ -14,9 +14,9 @@ const stalledAfter = 3 * time.Second
 
 // noteLogEnds remembers the partitions for which a leader has records that may be unconfirmed.
 func (w *world) noteLogEnds(broker int32, ends map[admin.TopicPartition]int64, now time.Time) {
-	since := w.partitionHistory.unconfirmedSince
+	since := w.partitionHistory.UnconfirmedSince
 	for at, end := range ends {
-		p := w.partition(at)
+		p := w.Partition(at)
 		if p == nil || p.Leader != broker || len(p.ISR) < 2 {
 			continue
 		}
@@ -28,14 +28,14 @@ func (w *world) noteLogEnds(broker int32, ends map[admin.TopicPartition]int64, n
 
 // noteWatermark compares a high watermark with the known one, before it replaces that. askedAt is the time of the request.
 func (w *world) noteWatermark(at admin.TopicPartition, watermark int64, askedAt time.Time) {
-	since, isUnconfirmed := w.partitionHistory.unconfirmedSince[at]
+	since, isUnconfirmed := w.partitionHistory.UnconfirmedSince[at]
 	if !isUnconfirmed {
 		return
 	}
 	w.change(at.Topic, at.Partition, func(p *admin.Partition) {
 		p.IsStalled = watermark == p.End && askedAt.Sub(since) >= stalledAfter
 		if watermark != p.End {
-			delete(w.partitionHistory.unconfirmedSince, at)
+			delete(w.partitionHistory.UnconfirmedSince, at)
 		}
 	})
 }

@@ -24,9 +24,9 @@ func TestAHighWatermarkThatStandsStill(t *testing.T) {
 		now := time.Now()
 		at := admin.TopicPartition{Topic: "orders"}
 		w := newWorld(kclient.Config{})
-		w.broker(1).Registered = true
-		w.broker(2).Registered = true
-		w.topic(at.Topic).MinISR = 1
+		w.Broker(1).Registered = true
+		w.Broker(2).Registered = true
+		w.Topic(at.Topic).MinISR = 1
 		w.change(at.Topic, 0, func(p *admin.Partition) {
 			*p = admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}, End: 5}
 		})

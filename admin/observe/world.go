@@ -21,7 +21,7 @@ import (
 // partition. The metadata of brokers is slightly outdated and differs between brokers. It supplies the remaining data,
 // and replaces ZooKeeper's while no ZooKeeper node serves.
 type world struct {
-	clusterState
+	Cluster
 	clusterID string
 	mode      admin.Mode
 	features  []admin.Feature
@@ -55,30 +55,30 @@ type world struct {
 	quietEvery        time.Duration                  // see [admin.Snapshot.QuietEvery]
 	shortestPause     time.Duration                  // between two regular refreshes
 
-	groupHistory     groupHistory
-	backlog          backlogHistory
-	transactions     transactionHistory
-	partitionHistory partitionHistory
-	brokerHistory    brokerHistory
-	configHistory    configHistory
+	groupHistory     Groups
+	backlog          Backlog
+	transactions     Transactions
+	partitionHistory Partitions
+	brokerHistory    Brokers
+	configHistory    Configs
 	past
 }
 
-// clusterState has the present brokers, topics and groups. The histories refer to it, and not to the whole world.
-type clusterState struct {
-	brokers  map[int32]*admin.Broker
-	topics   map[string]*admin.Topic
-	groups   map[string]*knownGroup
-	listed   []*admin.Topic // all topics of the last snapshot; nil after a topic was added or deleted
+// Cluster has the present brokers, topics and groups. The histories refer to it, and not to the whole world.
+type Cluster struct {
+	Brokers  map[int32]*admin.Broker
+	Topics   map[string]*admin.Topic
+	Groups   map[string]*KnownGroup
+	Listed   []*admin.Topic // all topics of the last snapshot; nil after a topic was added or deleted
 	edited   []*admin.Topic // copies of topics in listed that have changed since
-	sum      *admin.Sum     // totals of listed
-	topicsAt time.Time
-	endsAt   map[string][]time.Time // when the ends of a topic's partitions were last read
-	strict   bool                   // see [admin.Snapshot.Strict]
-	hidden   []string               // data that the user may see only partly
-	observed time.Time              // see [admin.Snapshot.Observed]; zero while no history is kept
+	Sum      *admin.Sum     // totals of listed
+	TopicsAt time.Time
+	EndsAt   map[string][]time.Time // when the ends of a topic's partitions were last read
+	Strict   bool                   // see [admin.Snapshot.Strict]
+	Hidden   []string               // data that the user may see only partly
+	Observed time.Time              // see [admin.Snapshot.Observed]; zero while no history is kept
 
-	storage admin.Storage // of topics whose configs are unknown
+	Storage admin.Storage // of topics whose configs are unknown
 }
 
 // quorumState has the controller, and the nodes of ZooKeeper or of the KRaft quorum.
@@ -158,25 +158,25 @@ func (w *world) announced() bool { return w.zookeeper.decides() && !w.unwatched 
 
 func newWorld(cfg kclient.Config) *world {
 	w := &world{
-		clusterState: clusterState{
-			brokers: map[int32]*admin.Broker{},
-			topics:  map[string]*admin.Topic{},
-			groups:  map[string]*knownGroup{},
-			sum:     admin.SumOf(nil),
-			endsAt:  map[string][]time.Time{},
+		Cluster: Cluster{
+			Brokers: map[int32]*admin.Broker{},
+			Topics:  map[string]*admin.Topic{},
+			Groups:  map[string]*KnownGroup{},
+			Sum:     admin.SumOf(nil),
+			EndsAt:  map[string][]time.Time{},
 		},
 		quorum: quorumState{controller: -1, controllerEpoch: -1, claimed: -1},
 		unread: map[string]string{},
 		since:  map[admin.TopicPartition]int64{},
 	}
-	cluster := &w.clusterState
-	w.transactions = newTransactionHistory(cluster)
-	w.backlog = newBacklogHistory(cluster, &w.transactions)
-	w.backlog.forbidden = cfg.WithoutRecords
-	w.groupHistory = newGroupHistory(cluster, &w.backlog)
-	w.brokerHistory = newBrokerHistory(cluster)
-	w.partitionHistory = newPartitionHistory(cluster, &w.brokerHistory)
-	w.configHistory = newConfigHistory(cluster)
+	cluster := &w.Cluster
+	w.transactions = NewTransactions(cluster)
+	w.backlog = NewBacklog(cluster, &w.transactions)
+	w.backlog.Forbidden = cfg.WithoutRecords
+	w.groupHistory = NewGroups(cluster, &w.backlog)
+	w.brokerHistory = NewBrokers(cluster)
+	w.partitionHistory = NewPartitions(cluster, &w.brokerHistory)
+	w.configHistory = NewConfigs(cluster)
 	w.shortestPause = min(cfg.Interval, time.Second) / 2
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {
@@ -193,19 +193,19 @@ func newWorld(cfg kclient.Config) *world {
 	return w
 }
 
-// broker returns a broker for modification, and creates it if necessary.
-func (c *clusterState) broker(id int32) *admin.Broker {
-	b, ok := c.brokers[id]
+// Broker returns a broker for modification, and creates it if necessary.
+func (c *Cluster) Broker(id int32) *admin.Broker {
+	b, ok := c.Brokers[id]
 	if !ok {
 		b = &admin.Broker{ID: id, Epoch: -1, LogBytes: -1}
-		c.brokers[id] = b
+		c.Brokers[id] = b
 	}
 	return b
 }
 
 // registeredIDs returns the sorted ids of the cluster's members.
 func (w *world) registeredIDs() (ids []int32) {
-	for id, b := range w.brokers {
+	for id, b := range w.Brokers {
 		if b.Registered {
 			ids = append(ids, id)
 		}
@@ -220,39 +220,39 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 		At: at, ClusterID: w.clusterID, Mode: w.mode, Problem: w.problem,
 		LoginRefused: w.problem != "" && w.loginFailure != nil && w.loginFailure.Refused,
 		Controller:   w.quorum.controller, ControllerEpoch: w.quorum.controllerEpoch, ControllerAt: w.quorum.controllerAt,
-		TopicsAt: w.topicsAt, GroupsAt: w.groupHistory.readAt,
-		Brokers:      make([]admin.Broker, 0, len(w.brokers)),
-		Topics:       w.sealedTopics(),
-		Groups:       w.groupHistory.forSnapshot(at),
+		TopicsAt: w.TopicsAt, GroupsAt: w.groupHistory.ReadAt,
+		Brokers:      make([]admin.Broker, 0, len(w.Brokers)),
+		Topics:       w.SealedTopics(),
+		Groups:       w.groupHistory.ForSnapshot(at),
 		Coordinators: slices.Clone(w.quorum.coordinators),
 		Observers:    slices.Clone(w.quorum.observers),
 		Features:     w.features,
 		Watching:     w.zookeeper.decides(),
-		Bare:         w.bare && len(w.brokers) == 0,
+		Bare:         w.bare && len(w.Brokers) == 0,
 		Chroot:       w.zookeeper.chroot,
 		OwnSession:   w.zookeeper.session,
 		Sessions:     w.namedSessions(),
 		Unread:       maps.Clone(w.unread),
-		Hidden:       w.hidden,
+		Hidden:       w.Hidden,
 		Since:        maps.Clone(w.since),
-		GroupsEvery:  w.groupHistory.every,
+		GroupsEvery:  w.groupHistory.Every,
 		QuietEvery:   w.quietEvery,
 		Survey:       w.currentSurvey(at),
-		Observed:     w.observed,
-		Open:         w.transactions.forSnapshot(),
+		Observed:     w.Observed,
+		Open:         w.transactions.ForSnapshot(),
 	}
-	s.Sum, s.Unasked, s.Strict = w.sum, w.mode == admin.ModeKRaft && !w.quorum.wasAsked, w.strict
-	s.Vanished = w.groupHistory.former.vanished
+	s.Sum, s.Unasked, s.Strict = w.Sum, w.mode == admin.ModeKRaft && !w.quorum.wasAsked, w.Strict
+	s.Vanished = w.groupHistory.Former.Vanished
 	s.TopicPasts = w.topicPasts
 	s.PastsSkipped = w.pastsSkipped
 	w.remember(s)
 	w.addEnsemble(s)
-	w.partitionHistory.addTo(s)
-	w.configHistory.addTo(s)
-	s.ReplicaEnds = w.brokerHistory.replicaEnds
-	s.FollowersHidden = w.brokerHistory.followersHidden
-	for _, id := range slices.Sorted(maps.Keys(w.brokers)) {
-		s.Brokers = append(s.Brokers, *w.brokers[id])
+	w.partitionHistory.AddTo(s)
+	w.configHistory.AddTo(s)
+	s.ReplicaEnds = w.brokerHistory.ReplicaEnds
+	s.FollowersHidden = w.brokerHistory.FollowersHidden
+	for _, id := range slices.Sorted(maps.Keys(w.Brokers)) {
+		s.Brokers = append(s.Brokers, *w.Brokers[id])
 	}
 	w.addClientsView(s)
 	return s
@@ -274,7 +274,7 @@ func setRegistered(b *admin.Broker, is bool, at time.Time) {
 	switch {
 	case b.Registered && !is:
 		b.GoneAt = at
-		noteDeparture(b)
+		NoteDeparture(b)
 	case !b.Registered && is && !b.GoneAt.IsZero():
 		b.RegisteredAt = at
 	}

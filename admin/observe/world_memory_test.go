@@ -12,7 +12,7 @@ import (
 func TestASnapshotDoesNotKeepThoseBeforeIt(t *testing.T) {
 	w := newWorld(kclient.Config{})
 	w.quorum.controller = 1
-	partitionOf(w.topic("orders"), 2)
+	partitionOf(w.Topic("orders"), 2)
 	freed := make(chan struct{})
 	first := w.snapshot(time.Now())
 	runtime.AddCleanup(first, func(done chan struct{}) { close(done) }, freed)

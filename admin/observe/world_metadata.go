@@ -20,7 +20,7 @@ func (w *world) applyMetadata(resp *kmsg.MetadataResponse, at time.Time) (ahead 
 	}
 	w.unwatched = false
 	if !w.zookeeper.decides() {
-		for name := range w.topics {
+		for name := range w.Topics {
 			if isInZooKeeper := w.zookeeper.online && w.zookeeper.has(name); !listed[name] && !isInZooKeeper {
 				w.forgetTopic(name)
 			}
@@ -40,10 +40,10 @@ func (w *world) applySome(resp *kmsg.MetadataResponse, at time.Time) (listed map
 	}
 	if resp.ClusterID != nil {
 		w.clusterID = *resp.ClusterID
-		w.storage = admin.RecogniseStorage(w.clusterID, nil)
+		w.Storage = admin.RecogniseStorage(w.clusterID, nil)
 	}
 	w.applyBrokers(resp, at)
-	w.topicsAt = at
+	w.TopicsAt = at
 	listed = make(map[string]bool, len(resp.Topics))
 	for i := range resp.Topics {
 		t := &resp.Topics[i]
@@ -78,7 +78,7 @@ func (w *world) trails(resp *kmsg.MetadataResponse) bool {
 		if t.Topic == nil || t.TopicID == [16]byte{} {
 			continue
 		}
-		known, ok := w.topics[*t.Topic]
+		known, ok := w.Topics[*t.Topic]
 		var id [22]byte
 		if !ok || known.ID != string(base64.RawURLEncoding.AppendEncode(id[:0], t.TopicID[:])) {
 			continue
@@ -94,7 +94,7 @@ func (w *world) trails(resp *kmsg.MetadataResponse) bool {
 
 // departed returns the brokers that were seen to leave, and have not returned.
 func (w *world) departed() (ids []int32) {
-	for id, b := range w.brokers {
+	for id, b := range w.Brokers {
 		if !b.Registered && !b.GoneAt.IsZero() {
 			ids = append(ids, id)
 		}
@@ -112,7 +112,7 @@ func (w *world) claimsReturn(resp *kmsg.MetadataResponse) bool {
 
 // applyTopic reports whether the answer is about the known topic. If a name was used again, only ZooKeeper says which topic is current.
 func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) bool {
-	known, ok := w.topics[name]
+	known, ok := w.Topics[name]
 	var text [22]byte
 	id := text[:0]
 	if t.TopicID != [16]byte{} {
@@ -130,7 +130,7 @@ func (w *world) applyTopic(name string, t *kmsg.MetadataResponseTopic) bool {
 	if isRecreated {
 		w.forgetTopic(name) // its epochs start from the beginning
 	}
-	topic := w.topic(name)
+	topic := w.Topic(name)
 	topic.Partitions = slices.Grow(topic.Partitions, max(0, len(t.Partitions)-len(topic.Partitions)))
 	topic.Internal = t.IsInternal
 	if len(id) > 0 {
@@ -144,16 +144,16 @@ func (w *world) applyBrokers(resp *kmsg.MetadataResponse, at time.Time) {
 	var live []int32
 	for _, b := range resp.Brokers {
 		live = append(live, b.NodeID)
-		broker := w.broker(b.NodeID)
+		broker := w.Broker(b.NodeID)
 		broker.Host, broker.Port = b.Host, b.Port
 		if b.Rack != nil {
 			broker.Rack = *b.Rack
 		}
 	}
 	if !z.online || z.registered == nil {
-		for id, b := range w.brokers {
+		for id, b := range w.Brokers {
 			if is := slices.Contains(live, id); is != b.Registered {
-				at, decided := w.brokerHistory.takeChangeTime(id, at)
+				at, decided := w.brokerHistory.TakeChangeTime(id, at)
 				setRegistered(b, is, at)
 				w.digest = nil
 				b.Heard = w.mode == admin.ModeKRaft && !decided
@@ -169,7 +169,7 @@ func (w *world) applyBrokers(resp *kmsg.MetadataResponse, at time.Time) {
 
 func (w *world) markCutOff(brokers []int32) {
 	for _, id := range brokers {
-		w.broker(id).Error = admin.CutOff
+		w.Broker(id).Error = admin.CutOff
 	}
 }
 
@@ -186,14 +186,14 @@ func (w *world) applyPartition(topic string, p *kmsg.MetadataResponseTopicPartit
 	if p.Partition < 0 || p.Partition > 1_000_000 {
 		return false
 	}
-	if w.storage.LacksMajority(p.Replicas, w.isRegistered) { // the brokers still name its last leader
+	if w.Storage.LacksMajority(p.Replicas, w.isRegistered) { // the brokers still name its last leader
 		p = new(*p)
 		p.Leader = -1
 	}
 	state, watched := w.zookeeper.state(topic, p.Partition)
 	watched = watched && w.zookeeper.online
 	w.unwatched = w.unwatched || !watched
-	if t := w.topics[topic]; !watched && t != nil && int(p.Partition) < len(t.Partitions) && repeats(&t.Partitions[p.Partition], p) {
+	if t := w.Topics[topic]; !watched && t != nil && int(p.Partition) < len(t.Partitions) && repeats(&t.Partitions[p.Partition], p) {
 		return false
 	}
 	w.digest = nil
@@ -210,7 +210,7 @@ func (w *world) applyPartition(topic string, p *kmsg.MetadataResponseTopicPartit
 }
 
 func (w *world) isRegistered(broker int32) bool {
-	b := w.brokers[broker]
+	b := w.Brokers[broker]
 	return b != nil && b.Registered
 }
 
@@ -233,7 +233,7 @@ func (w *world) replicas(p *admin.Partition, ids []int32) {
 	}
 	p.Replicas = w.interned(ids)
 	for _, id := range ids {
-		w.broker(id)
+		w.Broker(id)
 	}
 }
 

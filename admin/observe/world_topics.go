@@ -12,29 +12,29 @@ import (
 // A topic that is part of a snapshot is sealed: it is never modified again, because snapshots share unchanged topics.
 // To change one, copy it first.
 
-// topic returns a topic for modification, and creates it if necessary.
-func (c *clusterState) topic(name string) *admin.Topic {
-	t, ok := c.topics[name]
+// Topic returns a topic for modification, and creates it if necessary.
+func (c *Cluster) Topic(name string) *admin.Topic {
+	t, ok := c.Topics[name]
 	if !ok {
-		t = &admin.Topic{Name: name, PerSecond: -1, Strict: c.strict, Storage: c.storage}
-		c.listed = nil
+		t = &admin.Topic{Name: name, PerSecond: -1, Strict: c.Strict, Storage: c.Storage}
+		c.Listed = nil
 	} else if open := t.Open(); open != t {
 		t = open
 		c.edited = append(c.edited, t)
 	}
-	c.topics[name] = t
+	c.Topics[name] = t
 	return t
 }
 
 // forgetTopic removes a topic.
 func (w *world) forgetTopic(name string) {
-	delete(w.topics, name)
-	delete(w.endsAt, name)
+	delete(w.Topics, name)
+	delete(w.EndsAt, name)
 	w.forgetPast(name)
-	w.partitionHistory.forget(name, w.topicsAt)
-	w.configHistory.forget(name)
+	w.partitionHistory.Forget(name, w.TopicsAt)
+	w.configHistory.Forget(name)
 	w.digest = nil
-	w.listed = nil
+	w.Listed = nil
 }
 
 // partitionOf returns a partition for modification, and creates it and those before it if necessary.
@@ -56,7 +56,7 @@ func unread(id int32) admin.Partition {
 // change modifies a partition, and creates it and its topic if necessary. If nothing changes, snapshots continue to
 // share the topic.
 func (w *world) change(topic string, id int32, change func(*admin.Partition)) {
-	t, known := w.topics[topic]
+	t, known := w.Topics[topic]
 	known = known && int(id) < len(t.Partitions)
 	p := &w.draft
 	if *p = unread(id); known {
@@ -66,13 +66,13 @@ func (w *world) change(topic string, id int32, change func(*admin.Partition)) {
 	if t != nil {
 		setStorage(p, t.Storage)
 	}
-	if known && isTransition(&t.Partitions[id], p) {
-		w.partitionHistory.noteTransition(t, &t.Partitions[id], p, w.timeOfChange(p))
+	if known && IsTransition(&t.Partitions[id], p) {
+		w.partitionHistory.NoteTransition(t, &t.Partitions[id], p, w.timeOfChange(p))
 		p.IsStalled = false
-		delete(w.partitionHistory.unconfirmedSince, admin.TopicPartition{Topic: topic, Partition: id})
+		delete(w.partitionHistory.UnconfirmedSince, admin.TopicPartition{Topic: topic, Partition: id})
 	}
 	if !known || !p.Same(&t.Partitions[id]) {
-		*partitionOf(w.topic(topic), id) = *p
+		*partitionOf(w.Topic(topic), id) = *p
 	}
 	*p = admin.Partition{}
 }
@@ -85,28 +85,28 @@ func setStorage(p *admin.Partition, storage admin.Storage) {
 	}
 }
 
-// sealedTopics returns all topics sorted by name and seals them. A returned list is never modified.
-func (c *clusterState) sealedTopics() []*admin.Topic {
+// SealedTopics returns all topics sorted by name and seals them. A returned list is never modified.
+func (c *Cluster) SealedTopics() []*admin.Topic {
 	switch {
-	case c.listed == nil:
-		c.listed = slices.AppendSeq(make([]*admin.Topic, 0, len(c.topics)), maps.Values(c.topics))
-		slices.SortFunc(c.listed, func(a, b *admin.Topic) int { return cmp.Compare(a.Name, b.Name) })
-		for _, t := range c.listed {
+	case c.Listed == nil:
+		c.Listed = slices.AppendSeq(make([]*admin.Topic, 0, len(c.Topics)), maps.Values(c.Topics))
+		slices.SortFunc(c.Listed, func(a, b *admin.Topic) int { return cmp.Compare(a.Name, b.Name) })
+		for _, t := range c.Listed {
 			t.Seal()
 		}
-		c.sum = admin.SumOf(c.listed)
+		c.Sum = admin.SumOf(c.Listed)
 	case len(c.edited) > 0:
-		c.listed = slices.Clone(c.listed)
+		c.Listed = slices.Clone(c.Listed)
 		before := make([]*admin.Topic, len(c.edited))
 		for n, t := range c.edited {
-			i, _ := slices.BinarySearchFunc(c.listed, t.Name, admin.ByName)
-			before[n], c.listed[i] = c.listed[i], t
+			i, _ := slices.BinarySearchFunc(c.Listed, t.Name, admin.ByName)
+			before[n], c.Listed[i] = c.Listed[i], t
 			t.Seal()
 		}
-		c.sum = c.sum.Replaced(before, c.edited)
+		c.Sum = c.Sum.Replaced(before, c.edited)
 	}
 	c.edited = c.edited[:0]
-	return c.listed
+	return c.Listed
 }
 
 // rate returns the smoothed growth of a count per second, or -1 after a single reading. Readings that are closer than

@@ -52,7 +52,7 @@ func TestWhatIsCountedChangeByChangeIsWhatCountingAnewFinds(t *testing.T) {
 		case 0:
 			w.forgetTopic(name)
 		case 1:
-			w.topic(name).MinISR = 1 + random.IntN(2)
+			w.Topic(name).MinISR = 1 + random.IntN(2)
 		case 2:
 			s := w.snapshot(time.Now())
 			fresh := *s

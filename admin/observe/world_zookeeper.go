@@ -40,7 +40,7 @@ func (w *world) applyWatch(u watch.Update, at time.Time) {
 		for _, id := range u.IDs {
 			z.registered[id] = true
 		}
-		for id, b := range w.brokers {
+		for id, b := range w.Brokers {
 			if !z.registered[id] { // a new broker is added with the time of its registration, which follows
 				setRegistered(b, false, at)
 			}
@@ -63,8 +63,8 @@ func (w *world) applyWatch(u watch.Update, at time.Time) {
 	case watch.State:
 		w.applyState(u)
 	}
-	if !w.topicsAt.IsZero() || z.decides() { // before that, missing topics may just not have been read yet
-		w.topicsAt = at
+	if !w.TopicsAt.IsZero() || z.decides() { // before that, missing topics may just not have been read yet
+		w.TopicsAt = at
 	}
 }
 
@@ -109,7 +109,7 @@ func (w *world) applyRegistration(u watch.Broker) {
 	if !w.zookeeper.registered[u.ID] {
 		return
 	}
-	b := w.broker(u.ID)
+	b := w.Broker(u.ID)
 	b.Epoch, b.SessionID, b.RegisteredAt = u.Epoch, u.Session, u.At
 	setRegistered(b, true, u.At)
 	if b.Host == "" { // metadata contains the listener that we use; the registration may name another one
@@ -146,7 +146,7 @@ func (w *world) prune() {
 	if z.topics == nil {
 		return
 	}
-	for name := range w.topics {
+	for name := range w.Topics {
 		if !z.has(name) {
 			w.forgetTopic(name)
 		}
@@ -197,14 +197,14 @@ func (w *world) applyAssignment(u watch.Assignment) {
 		return
 	}
 	internal := u.Topic == "__consumer_offsets" || u.Topic == "__transaction_state"
-	t, ok := w.topics[u.Topic]
+	t, ok := w.Topics[u.Topic]
 	if !ok || u.TopicID != "" && u.TopicID != t.ID || internal && !t.Internal || !t.CreatedAt.Equal(u.At) {
-		t := w.topic(u.Topic)
+		t := w.Topic(u.Topic)
 		if u.TopicID != "" {
 			if t.ID != "" && t.ID != u.TopicID { // the topic was deleted and created again
 				delete(w.zookeeper.states, u.Topic)
 				t.Partitions = nil
-				w.partitionHistory.forget(u.Topic, w.topicsAt)
+				w.partitionHistory.Forget(u.Topic, w.TopicsAt)
 			}
 			t.ID = u.TopicID
 		}
