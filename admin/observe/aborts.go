@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/survey"
 )
 
@@ -23,12 +24,12 @@ func takeSurvey(ctx context.Context, c *kclient.Client, s *admin.Snapshot, befor
 const (
 	lastTransactions = 5
 	leastLastOffsets = 20
-	lastBytes        = 8 * ProbeBytes
+	lastBytes        = 8 * history.ProbeBytes
 )
 
 // countAborts looks at the last transactions in the topics whose producer has a new epoch.
 func countAborts(ctx context.Context, c *kclient.Client, s *admin.Snapshot, taken *admin.Survey) {
-	due := map[int32][]Search{}
+	due := map[int32][]history.Search{}
 	producers := map[string]*admin.RestartedProducer{}
 	for i := range taken.Writes {
 		w := &taken.Writes[i]
@@ -39,12 +40,12 @@ func countAborts(ctx context.Context, c *kclient.Client, s *admin.Snapshot, take
 			continue
 		}
 		from := max(p.Start, p.End-max(leastLastOffsets, lastTransactions*producer.Offsets))
-		last := Search{Position: admin.Position{TopicPartition: at}, TopicID: w.ID, From: from, Bytes: lastBytes}
+		last := history.Search{Position: admin.Position{TopicPartition: at}, TopicID: w.ID, From: from, Bytes: lastBytes}
 		due[p.Leader] = append(due[p.Leader], last)
 		producers[w.Topic] = producer
 	}
 	for leader, searches := range due {
-		fetchHeads(ctx, c, leader, Affordable(searches, MaxProbeBytes), true, func(s Search, sent *kmsg.FetchResponseTopicPartition) {
+		fetchHeads(ctx, c, leader, history.Affordable(searches, history.MaxProbeBytes), true, func(s history.Search, sent *kmsg.FetchResponseTopicPartition) {
 			producers[s.Topic].IsSuspect = false
 			if end, _, record := firstRecord(sent, s.From); record == nil && sent.ErrorCode == 0 && end >= sent.LastStableOffset {
 				producers[s.Topic].Aborts = len(sent.AbortedTransactions)

@@ -13,6 +13,7 @@ import (
 	"kdrill/admin/findings"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/observe/history"
 )
 
 // ledger is the topic of a [shift].
@@ -114,7 +115,7 @@ func (s *shift) read() {
 		b.Error = ""
 		if slices.Contains(s.silent, id) {
 			b.Error = "did not answer within 900 ms"
-			NoteFailure(b, s.now)
+			history.NoteFailure(b, s.now)
 		} else {
 			b.Answered = s.now
 		}
@@ -161,7 +162,7 @@ func (s *shift) answerEpochs() {
 				end = -1
 			}
 			q.LeaderEpoch = l.epoch
-			s.w.partitionHistory.ApplyEpochEnds([]EpochQuery{q}, map[admin.TopicPartition]int64{q.TopicPartition: end}, s.now)
+			s.w.partitionHistory.ApplyEpochEnds([]history.EpochQuery{q}, map[admin.TopicPartition]int64{q.TopicPartition: end}, s.now)
 		}
 	}
 	s.w.checkLosses(s.now)
@@ -241,7 +242,7 @@ func (s *shift) commitAt(offset int64, epoch int32) {
 	s.commit = &admin.GroupLag{Topic: ledger, Committed: offset, LeaderEpoch: epoch, End: -1, Lag: -1}
 }
 
-func (s *shift) markLate(times int, links ...ReplicaLink) {
+func (s *shift) markLate(times int, links ...history.ReplicaLink) {
 	for range times {
 		s.w.brokerHistory.NoteLate(links, s.now)
 		s.wait(3)
@@ -249,7 +250,7 @@ func (s *shift) markLate(times int, links ...ReplicaLink) {
 }
 
 func (s *shift) answerIn(broker int32, milliseconds ...time.Duration) {
-	for i := range MaxResponses {
+	for i := range history.MaxResponses {
 		for id, b := range s.w.Brokers {
 			took := time.Millisecond
 			if id == broker {
@@ -268,7 +269,7 @@ func (s *shift) fill(usedGB float64, minutes int, growth func(minute int) float6
 		b := s.w.Broker(2)
 		b.Volume = admin.Volume{Total: 100e9, Usable: int64((100 - usedGB) * 1e9), Logs: int64(usedGB * 1e9)}
 		b.LogBytesAt = s.now
-		b.History.Disk = AddDiskUsage(b.History.Disk, admin.DiskUsage{At: s.now, Volume: b.Volume})
+		b.History.Disk = history.AddDiskUsage(b.History.Disk, admin.DiskUsage{At: s.now, Volume: b.Volume})
 		s.wait(60)
 	}
 }
@@ -358,7 +359,7 @@ var brokerIncidents = map[string]struct {
 	}, "!down:broker-1 it has left the cluster; 1 partition is offline"},
 	"replication is late": {
 		func(s *shift) {
-			s.markLate(3, ReplicaLink{Leader: 1, Follower: 2}, ReplicaLink{Leader: 2, Follower: 1}, ReplicaLink{Leader: 2, Follower: 3})
+			s.markLate(3, history.ReplicaLink{Leader: 1, Follower: 2}, history.ReplicaLink{Leader: 2, Follower: 1}, history.ReplicaLink{Leader: 2, Follower: 3})
 		},
 		"slow:broker-2 replication is late, and writes with acks=all wait for it",
 	},
@@ -428,7 +429,7 @@ var healthyBrokers = map[string]func(*shift){
 	},
 	"a far broker":         func(s *shift) { s.answerIn(3, 300, 320, 410) },
 	"a computer has slept": func(s *shift) { s.answerIn(3, 1, 1, 1, 1, 60_000) },
-	"one late follower":    func(s *shift) { s.markLate(2, ReplicaLink{Leader: 1, Follower: 2}) },
+	"one late follower":    func(s *shift) { s.markLate(2, history.ReplicaLink{Leader: 1, Follower: 2}) },
 	"retention frees the disk": func(s *shift) {
 		s.fill(50, 30, func(minute int) float64 { return []float64{0.2, 0.2, 0.2, 0.2, -0.8}[minute%5] })
 	},
@@ -469,7 +470,7 @@ func TestOnlyDropsWithoutAnOrderAreFlapping(t *testing.T) {
 func TestASlowBrokerKeepsTheBlameWhenAnotherOneStops(t *testing.T) {
 	t.Parallel()
 	s := newShift()
-	s.markLate(3, ReplicaLink{Leader: 1, Follower: 2}, ReplicaLink{Leader: 2, Follower: 1}, ReplicaLink{Leader: 2, Follower: 3}, ReplicaLink{Leader: 3, Follower: 2})
+	s.markLate(3, history.ReplicaLink{Leader: 1, Follower: 2}, history.ReplicaLink{Leader: 2, Follower: 1}, history.ReplicaLink{Leader: 2, Follower: 3}, history.ReplicaLink{Leader: 3, Follower: 2})
 	s.silent = []int32{3}
 	s.wait(1)
 	if got := s.found(); !strings.Contains(got, "slow:broker-2") || strings.Contains(got, "slow:broker-1") {

@@ -318,25 +318,6 @@ func TestTroubleIsFound(t *testing.T) {
 	}
 }
 
-// After a pause, the time of the first commit is unknown. It must not begin the period of a speed.
-func TestTheSpeedAfterAPause(t *testing.T) {
-	t.Parallel()
-	for resume := 100; resume < 105; resume++ {
-		var p pace
-		start := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
-		for s := range 200 {
-			if s > 60 && s < resume {
-				continue
-			}
-			now := start.Add(time.Duration(s) * time.Second)
-			p.note(now, 1, int64(s/5*500), s == 0)
-			if speed := p.perSecond(now); s >= resume && (speed < 80 || speed > 120) {
-				t.Errorf("%d s after a pause: %.0f/s, want 100", s-resume, speed)
-			}
-		}
-	}
-}
-
 func TestSnapshotsShareGroupsThatAreReadRarely(t *testing.T) {
 	t.Parallel()
 	d := newDay()

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/observe/history"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
@@ -38,9 +39,6 @@ type replicaSet struct {
 	leader int32
 	isr    []int32
 }
-
-// ReplicaLink is a follower with one of its leaders.
-type ReplicaLink struct{ Leader, Follower int32 }
 
 // logEnds has the ends of replicas, by broker.
 type logEnds map[int32]map[admin.TopicPartition]int64
@@ -130,18 +128,9 @@ func findLate(ctx context.Context, c *kclient.Client, sets []replicaSet, post fu
 	return len(late) > 0
 }
 
-func (h *Brokers) NoteLate(links []ReplicaLink, now time.Time) {
-	for _, l := range links {
-		history := &h.cluster.Broker(l.Follower).History
-		recent := withoutFunc(history.Late, func(late admin.Late) bool { return now.Sub(late.At) > admin.LateKept })
-		history.Late = append(slices.Clip(recent), admin.Late{At: now, Leader: l.Leader})
-		h.LateAt = now
-	}
-}
-
 // linksBehind returns the followers whose ends are before those of their leaders, and the number of compared replicas.
-func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []ReplicaLink, compared int) {
-	found := map[ReplicaLink]bool{}
+func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []history.ReplicaLink, compared int) {
+	found := map[history.ReplicaLink]bool{}
 	for _, set := range sets {
 		for _, id := range set.isr {
 			end, answered := ofFollowers[id][set.TopicPartition]
@@ -150,7 +139,7 @@ func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []Re
 			}
 			compared++
 			if end < ofLeaders[set.leader][set.TopicPartition] {
-				found[ReplicaLink{Leader: set.leader, Follower: id}] = true
+				found[history.ReplicaLink{Leader: set.leader, Follower: id}] = true
 			}
 		}
 	}
@@ -159,7 +148,7 @@ func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []Re
 
 // readLogEnds asks all brokers at once. It leaves out those that do not answer.
 func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logEnds {
-	wanted := map[int32]PartitionList{}
+	wanted := map[int32]history.PartitionList{}
 	for _, set := range sets {
 		for _, id := range set.isr {
 			wanted[id] = wanted[id].With(set.TopicPartition)
@@ -182,7 +171,7 @@ func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logE
 	return all
 }
 
-func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions PartitionList) (map[admin.TopicPartition]int64, error) {
+func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions history.PartitionList) (map[admin.TopicPartition]int64, error) {
 	results, err := listoffsets.Query{Partitions: partitions.Each, Time: latest, OfReplica: true}.Read(ctx, c.To(c.Addr(broker)))
 	if err != nil {
 		return nil, err

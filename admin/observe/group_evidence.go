@@ -2,7 +2,6 @@ package observe
 
 import (
 	"context"
-	"slices"
 	"strconv"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 )
@@ -68,7 +68,7 @@ func (o *observation) askBacklog(ctx context.Context, now time.Time) {
 			})
 		}
 	}
-	if now.Sub(o.started) > QuarterMinute && !o.isDue(askNewest, QuarterMinute, now) {
+	if now.Sub(o.started) > history.QuarterMinute && !o.isDue(askNewest, history.QuarterMinute, now) {
 		return
 	}
 	for leader, partitions := range w.groupHistory.NewestDue(now, newestEvery) {
@@ -106,18 +106,6 @@ func (l *look) readGroupEvidence(ctx context.Context, c *kclient.Client, interes
 	}
 }
 
-func (h *Groups) SeemsToMissRecords() bool {
-	for _, g := range h.cluster.Groups {
-		for i := range g.Partitions {
-			row := &g.Partitions[i]
-			if p := h.cluster.Partition(row.At()); p != nil && row.Committed >= 0 && p.Start > row.Committed+1 {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // readGroupsAgain reads the groups, and then the ends of their partitions.
 func (l *look) readGroupsAgain(ctx context.Context, c *kclient.Client, interest admin.Interest) {
 	l.rounds(ctx, c, func(r *round) {
@@ -148,63 +136,13 @@ func (l *look) watchSuspects(ctx context.Context, c *kclient.Client, interest ad
 	}
 }
 
-// HasUnwatchedMembers reports whether a group rebalances or has static members, and was not watched for some seconds. Two processes
-// with one instance id replace each other without a rebalance.
-func (h *Groups) HasUnwatchedMembers() bool {
-	hasWaited := func(p admin.GroupLag) bool { return p.Waits() && p.Waited() >= admin.SuspectAfter }
-	for _, g := range h.cluster.Groups {
-		if HasStaticMembers(&g.Group) && !g.resumed && g.At.Sub(g.History.Since) < admin.CommitsWithin {
-			return true
-		}
-		mayBeHeld := len(g.Partitions) == 0 || slices.ContainsFunc(g.Partitions, hasWaited)
-		if g.Rebalancing() && mayBeHeld && g.At.Sub(g.History.RebalancingSince) < admin.CommitsWithin {
-			return true
-		}
-	}
-	return false
-}
-
-// Suspects returns the partitions with old unread records whose group was not seen to commit or to stand still.
-func (h *Groups) Suspects(withoutMembers bool) map[admin.TopicPartition]bool {
-	all := map[admin.TopicPartition]bool{}
-	for _, g := range h.cluster.Groups {
-		commits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
-			return p.Rhythm.Fresh && p.Rhythm.Slack <= RecordedLately
-		})
-		for i := range g.Partitions {
-			p := &g.Partitions[i]
-			if !hasOldRecords(&g.Group, p) || p.Rhythm.Commits > 0 && p.Rhythm.Slack <= RecordedLately {
-				continue
-			}
-			watched := max(p.Trend.Still, p.Trend.Held)
-			if p.Committed < 0 {
-				watched = g.At.Sub(g.History.Since)
-			}
-			written := g.At.Sub(p.Backlog.WrittenAt) < admin.SteadyWithin
-			unexplained := p.Member != "" || withoutMembers && !commits && !written && len(g.Members) == 0 && !g.resumed
-			if unexplained && watched < admin.CommitsWithin {
-				all[p.At()] = true
-			}
-		}
-	}
-	return all
-}
-
-func hasOldRecords(g *admin.Group, p *admin.GroupLag) bool {
-	if p.Committed < 0 {
-		recent := g.At.Sub(p.Backlog.WrittenAt) < admin.RewindKept
-		return recent && !p.Backlog.Oldest.IsZero() && g.At.Sub(p.Backlog.Oldest) >= admin.StuckAfter
-	}
-	return p.Waits() && !p.GivenUp && p.Waited() >= admin.StuckAfter && !mayHaveRead(g, p)
-}
-
 // compareClocks reads the timestamps of records that have just arrived in some partitions.
 func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions map[admin.TopicPartition]bool) {
 	due := l.world.backlog.ClockSearches(partitions)
 	var asking background.Group
 	for leader, searches := range due {
 		asking.Go(func() {
-			fetchHeads(ctx, c, leader, Affordable(searches, MaxProbeBytes), false, func(s Search, sent *kmsg.FetchResponseTopicPartition) {
+			fetchHeads(ctx, c, leader, history.Affordable(searches, history.MaxProbeBytes), false, func(s history.Search, sent *kmsg.FetchResponseTopicPartition) {
 				if offset, dated, _ := firstRecord(sent, s.From); !dated.IsZero() {
 					l.post(func(w *world) { w.backlog.Find(s.TopicPartition).NoteTimestamp(offset, dated) })
 				}
@@ -225,9 +163,4 @@ func (l *look) sizesForRetention(ctx context.Context, c *kclient.Client) {
 	if len(by) > 0 {
 		l.rounds(ctx, c, func(r *round) { r.sizes = by.of(r.broker).always })
 	}
-}
-
-func (c *Cluster) Answers(broker int32) bool {
-	b := c.Brokers[broker]
-	return b != nil && b.Answers()
 }

@@ -3,11 +3,14 @@ package observe
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 // commits holds the committed offsets of one group, or the error.
@@ -155,4 +158,34 @@ func fetchShareOffsets(ctx context.Context, c *kclient.Client, addr string, name
 		all[g.GroupID] = c
 	}
 	return all, nil
+}
+
+// lagOf lists the partitions that a group has committed or is assigned, by topic and partition. Their ends are not
+// known yet.
+func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
+	readers := make(map[admin.TopicPartition]string, len(committed.offsets))
+	for at := range committed.offsets {
+		readers[at] = ""
+	}
+	for _, m := range members {
+		for topic, partitions := range m.Assigned {
+			for _, id := range partitions {
+				readers[admin.TopicPartition{Topic: topic, Partition: id}] = m.ID
+			}
+		}
+	}
+	rows := slices.Grow([]admin.GroupLag(nil), len(readers))
+	for _, at := range slices.SortedFunc(maps.Keys(readers), history.ComparePartitions) { // rows are too large to sort quickly
+		member := readers[at]
+		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
+		if offset, ok := committed.offsets[at]; ok {
+			row.Committed = offset
+			row.LeaderEpoch = committed.epochOf(at)
+			if lag, ok := committed.lags[at]; ok {
+				row.Lag = lag
+			}
+		}
+		rows = append(rows, row)
+	}
+	return rows
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/security"
 	"kdrill/internal/plain"
 	"kdrill/internal/route"
@@ -30,20 +31,10 @@ const askInFlight = "in-flight"
 // inFlightEvery is the interval for reading metrics while a share group is on screen. See also [scrapeEvery].
 const inFlightEvery = 5 * time.Second
 
-// InFlight holds the number of records that the members of share groups are processing. Brokers report it only as a
-// metric, not in any request of Kafka's protocol.
-type InFlight map[SharePartition]int64
-
-// SharePartition is a partition read by a share group.
-type SharePartition struct {
-	Group string
-	admin.TopicPartition
-}
-
 // readInFlight reads the records in flight of a group from the metrics of all brokers. Each broker reports the
 // partitions that it leads.
 func readInFlight(ctx context.Context, reader *metricsReader, group string, urls []string, post func(func(*world))) {
-	all := InFlight{}
+	all := history.InFlight{}
 	var errs []error
 	for _, url := range urls {
 		found, err := reader.read(ctx, url)
@@ -88,7 +79,7 @@ const hostOfEach = "{host}"
 
 // scrape reads the records in flight from the Prometheus metrics of one broker. Errors contain the URL without its
 // login.
-func scrape(ctx context.Context, over *route.Route, url string) (found InFlight, err error) {
+func scrape(ctx context.Context, over *route.Route, url string) (found history.InFlight, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("%s: %w", plain.URLs(url), err)
@@ -119,7 +110,7 @@ const mostMetrics = 1 << 30
 
 // parseInFlight finds the metric by its JMX name. Depending on the exporter, it is in the metric's name or in a label,
 // in upper or lower case.
-func parseInFlight(from io.Reader) (InFlight, error) {
+func parseInFlight(from io.Reader) (history.InFlight, error) {
 	var metrics bytes.Buffer
 	lines := bufio.NewScanner(io.LimitReader(from, mostMetrics))
 	for lines.Scan() {
@@ -135,7 +126,7 @@ func parseInFlight(from io.Reader) (InFlight, error) {
 	if err != nil {
 		return nil, err
 	}
-	all := InFlight{}
+	all := history.InFlight{}
 	for _, family := range families {
 		for _, metric := range family.Metric {
 			addInFlight(all, metric)
@@ -144,13 +135,13 @@ func parseInFlight(from io.Reader) (InFlight, error) {
 	return all, nil
 }
 
-func addInFlight(f InFlight, metric *dto.Metric) {
+func addInFlight(f history.InFlight, metric *dto.Metric) {
 	labels := map[string]string{}
 	for _, l := range metric.Label {
 		labels[l.GetName()] = l.GetValue()
 	}
 	partition, err := strconv.ParseInt(labels["partition"], 10, 32)
 	if group, topic := labels["group"], labels["topic"]; err == nil && group != "" && topic != "" {
-		f[SharePartition{Group: group, TopicPartition: admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
+		f[history.SharePartition{Group: group, TopicPartition: admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
 	}
 }

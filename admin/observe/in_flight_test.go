@@ -10,11 +10,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 func TestRecordsInFlightAreReadOffMetrics(t *testing.T) {
-	orders := func(partition int32) SharePartition {
-		return SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "orders", Partition: partition}}
+	orders := func(partition int32) history.SharePartition {
+		return history.SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "orders", Partition: partition}}
 	}
 	for text, want := range map[string]int64{
 		// as the exporter names it by itself
@@ -83,7 +84,7 @@ func TestMetricsOfEveryBroker(t *testing.T) {
 	if urls := w.metricsURLs("workers", []string{"http://{host}:7071/metrics"}); urls != nil {
 		t.Errorf("asked for a group that is not known: %q", urls)
 	}
-	w.Groups["workers"] = &KnownGroup{Group: admin.Group{Type: admin.Share}}
+	w.Groups["workers"] = &history.KnownGroup{Group: admin.Group{Type: admin.Share}}
 	got := w.metricsURLs("workers", []string{"http://{host}:7071/metrics", "http://prometheus/federate"})
 	want := []string{"http://[fe80::1]:7071/metrics", "http://kafka1:7071/metrics", "http://kafka2:7071/metrics", "http://prometheus/federate"}
 	if !slices.Equal(got, want) {

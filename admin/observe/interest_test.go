@@ -8,6 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 func TestAHeldKeyCausesFewRefreshes(t *testing.T) {
@@ -43,7 +44,7 @@ func TestTheTimingOfAFaultNeverWaitsForItsRefresh(t *testing.T) {
 
 func TestAChangeOfTheScreenReadsManyGroupsAgainOnlyAfterAnError(t *testing.T) {
 	o := &observation{Observer: New(kclient.Config{}), world: newWorld(kclient.Config{}), due: map[string]time.Time{}}
-	o.world.Groups["large"] = &KnownGroup{Group: admin.Group{Partitions: make([]admin.GroupLag, 6000)}}
+	o.world.Groups["large"] = &history.KnownGroup{Group: admin.Group{Partitions: make([]admin.GroupLag, 6000)}}
 	now := time.Now()
 	opensGroups := func() bool {
 		o.noteInterest(admin.Interest{})

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/lookback"
 )
 
@@ -86,8 +87,8 @@ func (p *lookbackPlan) run(ctx context.Context, c *kclient.Client, post func(fun
 			found.Logs[g.ID] = &lookback.Log{Err: lookback.ErrClock}
 		}
 		past := found.Group(g)
-		var replayed *KnownGroup
-		replayed, past.Lags = ReplayLog(s, g, found, c.ResetTimes(g.ID))
+		var replayed *history.KnownGroup
+		replayed, past.Lags = history.ReplayLog(s, g, found, c.ResetTimes(g.ID))
 		post(func(w *world) { w.groupHistory.ApplyPast(g.ID, past, replayed, found) })
 		for rows := range g.ByTopic {
 			topics = append(topics, rows[0].Topic)
@@ -113,37 +114,6 @@ func contradictsPresent(g *admin.Group, log *lookback.Log) bool {
 	hasCommitted := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.Rhythm.Fresh && p.Rhythm.Slack == 0 })
 	n := len(log.Entries)
 	return hasCommitted && n > 0 && g.At.Sub(log.Entries[n-1].At) > admin.StuckAfter
-}
-
-// ApplyPast adds the past to the history of a group. replayed may be nil.
-func (h *Groups) ApplyPast(id string, past *admin.GroupPast, replayed *KnownGroup, found *lookback.Result) {
-	g := h.cluster.Groups[id]
-	if g == nil || g.Error != "" || len(g.commits) != len(g.Partitions) {
-		return
-	}
-	if replayed != nil && h.knowsLessThan(g, replayed, past) {
-		g.adopt(replayed, past)
-	}
-	g.History.Past = past
-	g.ShownAt = time.Time{}
-	for i := range g.Partitions {
-		row := &g.Partitions[i]
-		if written := found.Writes[row.At()].TimeOf(row.Committed); row.Next.State == admin.NextHidden && !written.IsZero() {
-			h.backlog.samples[sampled{id, row.At()}] = sample{offset: row.Committed, dated: written, at: past.At}
-		}
-	}
-}
-
-// knowsLessThan reports whether the own history of a group is shorter than its log, or has missed commits or members.
-func (h *Groups) knowsLessThan(g, replayed *KnownGroup, past *admin.GroupPast) bool {
-	isLong := past.At.Sub(past.CommitsFrom) >= admin.RebalancesKept
-	if h.cluster.Observed.IsZero() {
-		return !g.resumed || isLong
-	}
-	isSparse := slices.ContainsFunc(g.commits, func(l *commitHistory) bool { return l.waits.Slack > 0 })
-	lacksMembers := len(replayed.History.Joins) > len(g.History.Joins)
-	isShorter := past.CommitsFrom.Before(h.cluster.Observed) && g.History.Past == nil
-	return isShorter || isLong && (isSparse || lacksMembers)
 }
 
 // applyTopicPasts keeps the latest pasts of topics. Snapshots share the list.

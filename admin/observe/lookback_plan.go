@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/lookback"
 )
 
@@ -53,20 +54,16 @@ func (p *lookbackPlan) addSuspects(withUndated bool) {
 		case len(g.Members) == 0 && admin.IsThrowawayGroup(g.ID):
 		case p.isSingleReading && hasJustChanged(g) && (g.Lag > 0 || len(g.Members) > 0): // it may catch up between two crashes
 			p.suspects = append(p.suspects, g)
-		case g.Lag <= 0 && !HasStaticMembers(g): // these can replace each other without any lag
+		case g.Lag <= 0 && !history.HasStaticMembers(g): // these can replace each other without any lag
 		case needsPast(g):
 			p.suspects = append(p.suspects, g)
-		case withUndated && g.At.Sub(pastReadAt(g)) >= lookbackEvery-QuarterMinute && slices.ContainsFunc(g.Partitions, isUndated):
+		case withUndated && g.At.Sub(pastReadAt(g)) >= lookbackEvery-history.QuarterMinute && slices.ContainsFunc(g.Partitions, isUndated):
 			p.undated = append(p.undated, g)
 		}
 	}
 	slices.SortStableFunc(p.suspects, func(a, b *admin.Group) int {
 		return cmp.Or(pastReadAt(a).Compare(pastReadAt(b)), cmp.Compare(a.LongestWait(), b.LongestWait()))
 	})
-}
-
-func HasStaticMembers(g *admin.Group) bool {
-	return len(g.Members) > 0 && g.Members[0].InstanceID != ""
 }
 
 func pastReadAt(g *admin.Group) time.Time {
@@ -82,7 +79,7 @@ func needsPast(g *admin.Group) bool {
 	waited := g.LongestWait()
 	age := g.At.Sub(pastReadAt(g))
 	commits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
-		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 && p.Trend.Still < min(age, p.Waited()-QuarterMinute)
+		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 && p.Trend.Still < min(age, p.Waited()-history.QuarterMinute)
 	})
 	switch {
 	case h.Past == nil && len(g.Members) == 0 && g.Trend.Missed > 0 && waited < admin.PastAtMost: // its members may keep crashing
@@ -94,18 +91,18 @@ func needsPast(g *admin.Group) bool {
 	case waited < h.Past.Period+admin.TrendOver && age < admin.PastAtMost:
 		return false
 	case commits && waited >= lookbackRarely:
-		return age >= lookbackRarely-QuarterMinute
+		return age >= lookbackRarely-history.QuarterMinute
 	}
 	churns := h.Past.At.Sub(h.Past.LastRebalance.At) < lookbackEvery
 	isNew := waited < max(age, lookbackRarely)
-	return (isNew || churns) && age >= lookbackEvery-QuarterMinute
+	return (isNew || churns) && age >= lookbackEvery-history.QuarterMinute
 }
 
 // hasJustChanged reports whether a group rebalances, or this call has noticed that a member left. Only the log shows whether that
 // happens often.
 func hasJustChanged(g *admin.Group) bool {
-	hasLeft := func(r admin.Rebalance) bool { return len(r.Left) > 0 && g.At.Sub(r.At) < QuarterMinute }
-	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-QuarterMinute && (g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
+	hasLeft := func(r admin.Rebalance) bool { return len(r.Left) > 0 && g.At.Sub(r.At) < history.QuarterMinute }
+	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-history.QuarterMinute && (g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
 }
 
 // groups returns the groups within the budget, and counts the suspects beyond it.

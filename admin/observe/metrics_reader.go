@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/internal/memo"
 	"kdrill/internal/plain"
 )
@@ -45,7 +46,7 @@ func newMetricsReader(cfg kclient.Config) *metricsReader {
 }
 
 // read scrapes a URL if that is due, and otherwise returns the last result.
-func (r *metricsReader) read(ctx context.Context, url string) (InFlight, error) {
+func (r *metricsReader) read(ctx context.Context, url string) (history.InFlight, error) {
 	timeout := scrapeTimeout
 	if r.cfg.Local {
 		timeout = inFlightEvery
@@ -85,7 +86,7 @@ func (s *lastScrape) begin(now time.Time) bool {
 	return true
 }
 
-func scraped(found InFlight, err error, next time.Time) lastScrape {
+func scraped(found history.InFlight, err error, next time.Time) lastScrape {
 	s := lastScrape{Next: next}
 	if err != nil {
 		s.Error = err.Error()
@@ -96,13 +97,13 @@ func scraped(found InFlight, err error, next time.Time) lastScrape {
 	return s
 }
 
-func (s lastScrape) result() (InFlight, error) {
+func (s lastScrape) result() (history.InFlight, error) {
 	if s.Error != "" {
 		return nil, errors.New(s.Error)
 	}
-	found := InFlight{}
+	found := history.InFlight{}
 	for _, r := range s.InFlight {
-		found[SharePartition{Group: r.Group, TopicPartition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
+		found[history.SharePartition{Group: r.Group, TopicPartition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
 	}
 	return found, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 func TestCommandsShareOneScrape(t *testing.T) {
@@ -21,7 +22,7 @@ func TestCommandsShareOneScrape(t *testing.T) {
 	cfg := kclient.Config{Memos: t.TempDir()}
 	for range 3 {
 		found, err := newMetricsReader(cfg).read(t.Context(), exporter.URL)
-		if err != nil || found[SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "jobs", Partition: 2}}] != 7 {
+		if err != nil || found[history.SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "jobs", Partition: 2}}] != 7 {
 			t.Errorf("got %v, %v", found, err)
 		}
 	}

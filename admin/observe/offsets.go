@@ -5,50 +5,17 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 )
-
-// PartitionList lists the partitions in a request to a broker, by topic.
-type PartitionList []TopicPartitions
-
-type TopicPartitions struct {
-	Topic      string
-	Partitions []int32
-}
-
-// Each yields the partitions.
-func (a PartitionList) Each(yield func(admin.TopicPartition) bool) {
-	for _, t := range a {
-		for _, id := range t.Partitions {
-			if !yield(admin.TopicPartition{Topic: t.Topic, Partition: id}) {
-				return
-			}
-		}
-	}
-}
-
-// Pieces splits a long list into several requests.
-func (a PartitionList) Pieces(most int) (pieces []PartitionList) {
-	n, from := 0, 0
-	for i, t := range a {
-		if n += len(t.Partitions); n >= most {
-			pieces = append(pieces, a[from:i+1])
-			n, from = 0, i+1
-		}
-	}
-	if from < len(a) {
-		pieces = append(pieces, a[from:])
-	}
-	return pieces
-}
 
 // wanted lists the partitions whose offsets are requested from one broker.
 type wanted struct {
-	always PartitionList // in every refresh, because they are on screen or few
-	turn   PartitionList // in this refresh, because it is their turn or they were never read
-	starts PartitionList // partitions of turn whose log start offsets are requested too
+	always history.PartitionList // in every refresh, because they are on screen or few
+	turn   history.PartitionList // in this refresh, because it is their turn or they were never read
+	starts history.PartitionList // partitions of turn whose log start offsets are requested too
 }
 
-func (w *wanted) all() PartitionList {
+func (w *wanted) all() history.PartitionList {
 	if len(w.turn) == 0 {
 		return slices.Clip(w.always)
 	}
@@ -69,7 +36,7 @@ func (by wantedBy) of(broker int32) *wanted {
 
 // add adds the partitions of a topic to the lists of their leaders. With unread, it adds only partitions that were
 // never read.
-func (by wantedBy) add(t *admin.Topic, list func(*wanted) *PartitionList, unread bool) {
+func (by wantedBy) add(t *admin.Topic, list func(*wanted) *history.PartitionList, unread bool) {
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
 		isRead := p.End >= 0 && p.Start >= 0 && !p.IsDisowned()
@@ -78,16 +45,16 @@ func (by wantedBy) add(t *admin.Topic, list func(*wanted) *PartitionList, unread
 		}
 		to := list(by.of(p.Leader))
 		if n := len(*to); n == 0 || (*to)[n-1].Topic != t.Name {
-			*to = append(*to, TopicPartitions{Topic: t.Name, Partitions: make([]int32, 0, len(t.Partitions)-i)})
+			*to = append(*to, history.TopicPartitions{Topic: t.Name, Partitions: make([]int32, 0, len(t.Partitions)-i)})
 		}
 		last := &(*to)[len(*to)-1]
 		last.Partitions = append(last.Partitions, p.ID)
 	}
 }
 
-func (w *wanted) eachTime() *PartitionList { return &w.always }
-func (w *wanted) inTurn() *PartitionList   { return &w.turn }
-func (w *wanted) start() *PartitionList    { return &w.starts }
+func (w *wanted) eachTime() *history.PartitionList { return &w.always }
+func (w *wanted) inTurn() *history.PartitionList   { return &w.turn }
+func (w *wanted) start() *history.PartitionList    { return &w.starts }
 
 // offsetsWanted returns the partitions whose offsets are needed for the screen, by leader. If the screen shows all
 // topics of a large cluster, each refresh reads the named topics and those never read, and the others take turns. With
@@ -192,7 +159,7 @@ func (t *turn) take(topics []*admin.Topic, without map[string]bool, by wantedBy)
 }
 
 // startsEvery returns the interval for reading log start offsets. It is shorter while one of them is unknown.
-func (w *world) startsEvery(list PartitionList) time.Duration {
+func (w *world) startsEvery(list history.PartitionList) time.Duration {
 	lacksStart := func(p admin.Partition) bool { return p.Leader >= 0 && p.Start < 0 }
 	for _, one := range list {
 		if t := w.Topics[one.Topic]; t != nil && slices.ContainsFunc(t.Partitions, lacksStart) {
@@ -206,14 +173,4 @@ func (w *world) startsEvery(list PartitionList) time.Duration {
 func (w *world) logDirsEvery() time.Duration {
 	const perSecond = 500
 	return max(logDirsEvery, time.Duration(w.Sum.Partitions/perSecond)*time.Second)
-}
-
-// With returns the list with another partition.
-func (a PartitionList) With(p admin.TopicPartition) PartitionList {
-	i := slices.IndexFunc(a, func(t TopicPartitions) bool { return t.Topic == p.Topic })
-	if i < 0 {
-		return append(a, TopicPartitions{p.Topic, []int32{p.Partition}})
-	}
-	a[i].Partitions = append(a[i].Partitions, p.Partition)
-	return a
 }

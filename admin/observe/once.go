@@ -181,3 +181,13 @@ func metadataOf(ctx context.Context, c *kclient.Client, only []string) (*kmsg.Me
 		}
 	}
 }
+
+// readBrokerEvidence completes a single reading with the data that only findings about partitions and brokers need.
+func (l *look) readBrokerEvidence(ctx context.Context, c *kclient.Client, interest admin.Interest) {
+	l.findLosses(ctx, c)
+	if interest.AllOffsets {
+		l.readConfigSets(ctx, c)
+		l.compareFollowers(ctx, c)
+		l.dateSilentLeaders(ctx, c)
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/observe/history"
 	"kdrill/internal/background"
 )
 
@@ -17,7 +18,7 @@ import (
 const (
 	leastFetches     = 6
 	mostFetches      = 32
-	mostFetchedBytes = leastFetches * MaxProbeBytes
+	mostFetchedBytes = leastFetches * history.MaxProbeBytes
 )
 
 // probeBudget has what a single reading has spent at one broker.
@@ -60,25 +61,25 @@ func (l *look) readBacklog(ctx context.Context, c *kclient.Client, fetches int) 
 }
 
 // openSearches returns the searches for the leaders that answer.
-func (l *look) openSearches() (open map[int32][]Search) {
+func (l *look) openSearches() (open map[int32][]history.Search) {
 	l.post(func(w *world) {
 		open = w.groupHistory.OpenSearches(time.Now())
-		maps.DeleteFunc(open, func(leader int32, _ []Search) bool { return !w.Answers(leader) })
+		maps.DeleteFunc(open, func(leader int32, _ []history.Search) bool { return !w.Answers(leader) })
 	})
 	return open
 }
 
 // choose returns the searches of the next request, or none.
-func (b *probeBudget) choose(open []Search) []Search {
+func (b *probeBudget) choose(open []history.Search) []history.Search {
 	hasStalled := b.wasEmpty && len(open) >= b.open
 	b.open = len(open)
 	if b.fetches >= leastFetches {
 		if hasStalled || b.bytes >= mostFetchedBytes {
 			return nil
 		}
-		open = slices.DeleteFunc(open, func(s Search) bool { return s.Rank == RankIsKnown || s.IsRemote })
+		open = slices.DeleteFunc(open, func(s history.Search) bool { return s.Rank == history.RankIsKnown || s.IsRemote })
 	}
-	return Affordable(open, MaxProbeBytes)
+	return history.Affordable(open, history.MaxProbeBytes)
 }
 
 func (b *probeBudget) charge(bytes int) {
@@ -87,19 +88,8 @@ func (b *probeBudget) charge(bytes int) {
 	b.wasEmpty = bytes == 0
 }
 
-// AgeClass is the rough age of a record. A search by time finds it for all groups of a partition, without fetching records.
-type AgeClass int
-
-const (
-	AgeUnknown AgeClass = iota
-	SecondsOld
-	MinutesOld
-	HoursOld
-	DaysOld
-)
-
 // ageLimits has the greatest age of each class but the last.
-var ageLimits = [...]time.Duration{SecondsOld: admin.TrendOver, MinutesOld: time.Hour, HoursOld: 24 * time.Hour}
+var ageLimits = [...]time.Duration{history.SecondsOld: admin.TrendOver, history.MinutesOld: time.Hour, history.HoursOld: 24 * time.Hour}
 
 // classifyAges finds the rough ages of the next records where the budget may not suffice, so that it is spent on recent trouble.
 func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
@@ -110,7 +100,7 @@ func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
 			continue
 		}
 		asking.Go(func() {
-			for class := SecondsOld; class < DaysOld && len(open) > 0; class++ {
+			for class := history.SecondsOld; class < history.DaysOld && len(open) > 0; class++ {
 				firsts := searchByTime(ctx, c.To(c.Addr(leader)), open, time.Now().Add(-ageLimits[class]))
 				l.post(func(w *world) { open = w.backlog.ApplyAgeClass(open, class, firsts, time.Now()) })
 			}
@@ -119,11 +109,8 @@ func (l *look) classifyAges(ctx context.Context, c *kclient.Client) {
 	asking.Wait()
 }
 
-// FirstRecords has the first record of each partition after a time.
-type FirstRecords map[admin.TopicPartition]listoffsets.Result
-
 // searchByTime searches the partitions of some probes. It returns nothing after a failed request, which ends the searches.
-func searchByTime(ctx context.Context, send kclient.Sender, searches []Search, after time.Time) FirstRecords {
+func searchByTime(ctx context.Context, send kclient.Sender, searches []history.Search, after time.Time) history.FirstRecords {
 	partitions := make([]admin.TopicPartition, len(searches))
 	for i, s := range searches {
 		partitions[i] = s.TopicPartition
@@ -131,7 +118,7 @@ func searchByTime(ctx context.Context, send kclient.Sender, searches []Search, a
 	slices.SortFunc(partitions, func(a, b admin.TopicPartition) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
-	firsts := FirstRecords{}
+	firsts := history.FirstRecords{}
 	for some := range slices.Chunk(slices.Compact(partitions), admin.OffsetsAtOnce) {
 		results, err := listoffsets.Query{Partitions: slices.Values(some), Time: after.UnixMilli()}.Read(ctx, send)
 		if err != nil {
@@ -144,32 +131,4 @@ func searchByTime(ctx context.Context, send kclient.Sender, searches []Search, a
 		}
 	}
 	return firsts
-}
-
-// ApplyAgeClass marks the probes of a class, and returns the searches for older records.
-func (h *Backlog) ApplyAgeClass(searches []Search, class AgeClass, firsts FirstRecords, now time.Time) (older []Search) {
-	for _, s := range searches {
-		first, isAnswered := firsts[s.TopicPartition]
-		known := h.Probes[s.Position]
-		switch {
-		case !isAnswered, first.Time().Sub(now) > MaxClockAhead: // a record from the future says nothing about those after it
-		case first.Offset < 0 || s.From < first.Offset:
-			known.age = class + 1
-			older = append(older, s)
-		case first.Timestamp > 0:
-			known.age = class
-			if class == SecondsOld { // close enough for the delay of a group that keeps up
-				h.samples[sampled{s.Group, s.TopicPartition}] = sample{offset: first.Offset, dated: first.Time(), at: now}
-			}
-		}
-	}
-	return older
-}
-
-// Unclassified filters searches in place, and returns those that need an age class.
-func (h *Backlog) Unclassified(searches []Search) []Search {
-	return slices.DeleteFunc(searches, func(s Search) bool {
-		known := h.Probes[s.Position]
-		return s.IsRemote || known.State == admin.NextFound || known.age != AgeUnknown
-	})
 }

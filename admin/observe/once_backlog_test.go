@@ -14,6 +14,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/records"
 )
 
@@ -114,7 +115,7 @@ func TestACutBatchIsFetchedOnceMoreForMembers(t *testing.T) {
 		for range 4 {
 			for _, s := range d.w.groupHistory.ProbesDue(d.now)[1] {
 				fetches++
-				d.w.backlog.ApplyProbes([]Search{s}, map[admin.Position]Probe{s.Position: probeOf(s, sent, &records.Sizer{})}, d.now)
+				d.w.backlog.ApplyProbes([]history.Search{s}, map[admin.Position]history.Probe{s.Position: probeOf(s, sent, &records.Sizer{})}, d.now)
 			}
 		}
 		if fetches != want {

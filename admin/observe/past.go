@@ -3,7 +3,6 @@ package observe
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 // past has the latest judgement, and the recorded moment that the histories continue.
@@ -36,9 +36,6 @@ func (w *world) forgetPast(topic string) {
 	w.topicPasts = slices.DeleteFunc(slices.Clone(w.topicPasts), func(p admin.TopicPast) bool { return p.Topic == topic })
 }
 
-// RecordedLately is the greatest age of a recorded moment that still describes the present.
-const RecordedLately = 2 * time.Minute
-
 // usable returns the recorded moment if it is one of this cluster, and otherwise nil.
 func (w *world) usable() *admin.Snapshot {
 	if r := w.recorded; r != nil && r.ClusterID == w.clusterID && !r.Judgement.At.IsZero() {
@@ -54,7 +51,7 @@ func (w *world) resume(now time.Time) {
 		return
 	}
 	if w.resumed {
-		if now.Sub(r.At) > RecordedLately && now.Sub(w.groupHistory.ReadAt) < QuarterMinute {
+		if now.Sub(r.At) > history.RecordedLately && now.Sub(w.groupHistory.ReadAt) < history.QuarterMinute {
 			w.recorded = nil
 		}
 		return
@@ -71,7 +68,7 @@ func (w *world) resume(now time.Time) {
 	if hasOwnPeriod {
 		w.partitionHistory.ClosePeriodsSince(r)
 	}
-	if now.Sub(r.At) > RecordedLately {
+	if now.Sub(r.At) > history.RecordedLately {
 		return
 	}
 	w.Observed = r.Observed
@@ -92,21 +89,6 @@ func (w *world) resume(now time.Time) {
 // contradictsRecording reports whether the brokers have changed since the moment whose judgement is still trusted.
 func (w *world) contradictsRecording(s *admin.Snapshot, health admin.Health) bool {
 	return s.At.Before(w.trusted) && (health != w.recordedHealth || s.Members() != w.recordedMembers)
-}
-
-// RetentionWanted returns the topics that groups read. With unknown, it returns only those whose retention is unknown.
-func (h *Groups) RetentionWanted(unknown bool) []string {
-	names := map[string]bool{}
-	for _, g := range h.cluster.Groups {
-		for i := range g.Partitions {
-			if name := g.Partitions[i].Topic; i == 0 || name != g.Partitions[i-1].Topic {
-				if t, ok := h.cluster.Topics[name]; ok && (!unknown || !t.Retention.Known) {
-					names[name] = true
-				}
-			}
-		}
-	}
-	return slices.Sorted(maps.Keys(names))
 }
 
 // readRetention reads the retention of topics. Without permission it stays unknown, which a judgement reports.

@@ -13,6 +13,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/records"
 )
 
@@ -41,12 +42,12 @@ func TestTheNextRecordOfAConsumer(t *testing.T) {
 		"a large batch":       {kmsg.FetchResponseTopicPartition{HighWatermark: 20, LastStableOffset: 20}, admin.Next{Offset: 10}},
 		"no permission":       {kmsg.FetchResponseTopicPartition{ErrorCode: 29}, admin.Next{State: admin.NextHidden, Offset: 10}},
 	} {
-		p := probeOf(Search{From: 10, Bytes: ProbeBytes}, &c.sent, &records.Sizer{})
+		p := probeOf(history.Search{From: 10, Bytes: history.ProbeBytes}, &c.sent, &records.Sizer{})
 		if got := (admin.Next{State: p.State, Offset: p.Offset}); got != c.want || p.State == admin.NextFound && p.Dated.IsZero() {
 			t.Errorf("%s: %+v, want %+v", name, p, c.want)
 		}
 		for n := range c.sent.RecordBatches { // a broker cuts the last batch anywhere
-			probeOf(Search{From: 10}, &kmsg.FetchResponseTopicPartition{RecordBatches: c.sent.RecordBatches[:n]}, &records.Sizer{})
+			probeOf(history.Search{From: 10}, &kmsg.FetchResponseTopicPartition{RecordBatches: c.sent.RecordBatches[:n]}, &records.Sizer{})
 		}
 	}
 }

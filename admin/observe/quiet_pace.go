@@ -10,7 +10,7 @@ type quietTimes struct {
 	round        time.Duration
 }
 
-// A ping and its deadline take less than 3 s. Rounds are less than a [QuarterMinute] apart, because the history of a group
+// A ping and its deadline take less than 3 s. Rounds are less than a [history.QuarterMinute] apart, because the history of a group
 // takes a longer time for a pause.
 var defaultQuietTimes = quietTimes{
 	afterUse:     100 * time.Second,

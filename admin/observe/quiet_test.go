@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -13,6 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 )
 
 // playPace returns a letter for each refresh of a period: q quick, R round, . ping, W waking round.
@@ -69,18 +69,18 @@ func TestTheQuietPaceIsNeverTheFasterOne(t *testing.T) {
 
 func TestTheRationLimitsFetchedBytes(t *testing.T) {
 	for _, batch := range []int{100, 16_000, 1_000_000} {
-		for _, rank := range []int{RankMayBeStuck, RankHasMembers} {
-			due := map[int32][]Search{}
+		for _, rank := range []int{history.RankMayBeStuck, history.RankHasMembers} {
+			due := map[int32][]history.Search{}
 			for i := range int32(3000) {
 				at := admin.Position{TopicPartition: admin.TopicPartition{Topic: "orders", Partition: i}}
-				due[i%3] = append(due[i%3], Search{Position: at, Bytes: ProbeBytes, Rank: rank})
+				due[i%3] = append(due[i%3], history.Search{Position: at, Bytes: history.ProbeBytes, Rank: rank})
 			}
 			var ration fetchRation
 			var fetched int
 			start := time.Now()
 			for now := start; now.Sub(start) < 10*time.Minute; now = now.Add(defaultQuietTimes.round) {
 				for _, searches := range ration.choose(due, now) {
-					response := batch + (len(searches)-1)*ProbeBytes
+					response := batch + (len(searches)-1)*history.ProbeBytes
 					ration.charge(response)
 					fetched += response
 				}
@@ -95,58 +95,14 @@ func TestTheRationLimitsFetchedBytes(t *testing.T) {
 func TestAGroupThatMayBeStuckOverdrawsTheRation(t *testing.T) {
 	now := time.Now()
 	ration := fetchRation{balance: -800_000, at: now}
-	due := map[int32][]Search{1: {{Group: "moves", Rank: RankHasMembers, Bytes: ProbeBytes}}}
+	due := map[int32][]history.Search{1: {{Group: "moves", Rank: history.RankHasMembers, Bytes: history.ProbeBytes}}}
 	if got := ration.choose(due, now); len(got) > 0 {
 		t.Errorf("sends %v", got)
 	}
-	due[2] = []Search{{Group: "stands", Rank: RankMayBeStuck, Bytes: ProbeBytes}}
+	due[2] = []history.Search{{Group: "stands", Rank: history.RankMayBeStuck, Bytes: history.ProbeBytes}}
 	if got := ration.choose(due, now); len(got) != 1 || len(got[2]) != 1 {
 		t.Errorf("sends %v", got)
 	}
-}
-
-// Records are written at 1,000 a second. The pace is quick for two minutes, quiet for ten, and then quick again.
-func TestTrendsSurviveTheQuietPace(t *testing.T) {
-	for _, c := range []struct {
-		reads, behind int64
-		want          []string
-	}{
-		{1000, 0, []string{"keeps up", "steady"}},
-		{1000, 100_000, []string{"steady"}},
-		{700, 100_000, []string{"rising"}},
-		{1500, 900_000, []string{"falling"}},
-	} {
-		for _, commitsEvery := range []int64{1, 5, 10} {
-			for phase := range int64(45) {
-				if wrong := firstWrongTrend(c.reads, c.behind, commitsEvery, phase, c.want); wrong != "" {
-					t.Errorf("%+v, commits every %d s, phase %d: %s", c, commitsEvery, phase, wrong)
-					break
-				}
-			}
-		}
-	}
-}
-
-func firstWrongTrend(reads, behind, commitsEvery, phase int64, want []string) string {
-	var history commitHistory
-	start := time.Date(2026, 5, 4, 12, 0, int(phase), 0, time.UTC)
-	for second := range int64(840) {
-		if isQuiet := second > 120 && second < 720; isQuiet && (second+phase)%12 != 0 {
-			continue
-		}
-		now := start.Add(time.Duration(second) * time.Second)
-		committed := second / commitsEvery * commitsEvery * reads
-		lag := behind + 10 + second*1000 - committed
-		history.note(now, lag, committed)
-		speed := history.perSecond(now)
-		words, _ := history.trend(now).Words(lag, speed)
-		word, _, _ := strings.Cut(words, ",")
-		isRight := strings.Contains(strings.Join(want, ","), word) && speed > 0.8*float64(reads) && speed < 1.25*float64(reads)
-		if second >= 60 && !isRight {
-			return fmt.Sprintf("after %d s: %s, %.0f/s", second, words, speed)
-		}
-	}
-	return ""
 }
 
 // observeQuietly returns an observer that has begun the quiet pace. Its next round is an hour away.

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/observe/history"
 )
 
 func TestARateIsUnknownWhileTheEndCannotBeRead(t *testing.T) {
@@ -19,7 +20,7 @@ func TestARateIsUnknownWhileTheEndCannotBeRead(t *testing.T) {
 		},
 		"the leader hangs": func(s *shift) {
 			hang := func(context.Context, *kclient.Client) (func(*world), error) { return nil, context.DeadlineExceeded }
-			round{broker: 1, offsets: PartitionList{}.With(at)}.take(t.Context(), nil, func(apply func(*world)) { apply(s.w) }, step{ask: hang})
+			round{broker: 1, offsets: history.PartitionList{}.With(at)}.take(t.Context(), nil, func(apply func(*world)) { apply(s.w) }, step{ask: hang})
 		},
 	} {
 		s := newShift()

@@ -2,11 +2,11 @@ package observe
 
 import (
 	"context"
-	"maps"
 	"strconv"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 )
 
 // askEnds is the name of this query in observation.busy.
@@ -34,8 +34,8 @@ func (o *observation) askReplicaEnds(ctx context.Context, shown []admin.TopicPar
 }
 
 // reachableReplicas returns the replicas of some partitions by broker, without brokers that do not answer.
-func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]PartitionList {
-	byBroker := map[int32]PartitionList{}
+func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]history.PartitionList {
+	byBroker := map[int32]history.PartitionList{}
 	for _, at := range partitions {
 		p := w.Partition(at)
 		if p == nil || p.Opaque() {
@@ -48,14 +48,4 @@ func (w *world) reachableReplicas(partitions []admin.TopicPartition) map[int32]P
 		}
 	}
 	return byBroker
-}
-
-func (h *Brokers) NoteReplicaEnds(broker int32, offsets map[admin.TopicPartition]int64, at time.Time) {
-	all := admin.ReplicaEnds{} // snapshots share the old map
-	maps.Copy(all, h.ReplicaEnds)
-	all[broker] = make(map[admin.TopicPartition]admin.ReplicaEnd, len(offsets))
-	for partition, offset := range offsets {
-		all[broker][partition] = admin.ReplicaEnd{Offset: offset, At: at}
-	}
-	h.ReplicaEnds = all
 }

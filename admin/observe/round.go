@@ -16,6 +16,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/security"
 	"kdrill/internal/route"
 )
@@ -24,12 +25,12 @@ import (
 type round struct {
 	broker  int32
 	addr    string
-	offsets PartitionList // partitions led by the broker whose end offsets are needed
-	starts  PartitionList // partitions of offsets whose log start offsets are needed too
-	stable  PartitionList // partitions of offsets whose last stable offsets are needed too
-	since   time.Time     // if not zero, also read the first offsets at this time
-	logDirs bool          // read the sizes of all its partitions
-	sizes   PartitionList // read the sizes of these partitions only
+	offsets history.PartitionList // partitions led by the broker whose end offsets are needed
+	starts  history.PartitionList // partitions of offsets whose log start offsets are needed too
+	stable  history.PartitionList // partitions of offsets whose last stable offsets are needed too
+	since   time.Time             // if not zero, also read the first offsets at this time
+	logDirs bool                  // read the sizes of all its partitions
+	sizes   history.PartitionList // read the sizes of these partitions only
 	groups  bool
 	group   string // read only this group
 	commits commitFilter
@@ -58,7 +59,7 @@ func (r round) steps() (steps []step) {
 	if r.groups || r.group != "" {
 		steps = append(steps, step{"groups", r.askGroups})
 	}
-	offsets := func(wanted PartitionList, which int64) {
+	offsets := func(wanted history.PartitionList, which int64) {
 		for _, some := range wanted.Pieces(admin.OffsetsAtOnce) {
 			steps = append(steps, step{"offsets", func(ctx context.Context, c *kclient.Client) (func(*world), error) {
 				return r.askOffsets(ctx, c, some, which)
@@ -98,7 +99,7 @@ func (r round) take(ctx context.Context, c *kclient.Client, post func(func(*worl
 		b := w.Broker(r.broker)
 		if !answers {
 			b.Error = r.reason(err)
-			NoteFailure(b, at)
+			history.NoteFailure(b, at)
 			for p := range r.offsets.Each {
 				w.forgetRate(p)
 			}
@@ -169,7 +170,7 @@ const (
 	lastStable = -100 // latest, for readers of committed records; never sent
 )
 
-func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted PartitionList, which int64) (func(*world), error) {
+func (r round) askOffsets(ctx context.Context, c *kclient.Client, wanted history.PartitionList, which int64) (func(*world), error) {
 	query := listoffsets.Query{Partitions: wanted.Each, Time: which}
 	if which == lastStable {
 		query.Time = latest
@@ -306,7 +307,7 @@ func (r round) askLogDirs(ctx context.Context, c *kclient.Client) (func(*world),
 		b.Dirs = workingDirs(dirs)
 		if err == nil {
 			b.LogBytesAt = at
-			b.History.Disk = AddDiskUsage(b.History.Disk, admin.DiskUsage{At: at, Volume: b.Volume})
+			b.History.Disk = history.AddDiskUsage(b.History.Disk, admin.DiskUsage{At: at, Volume: b.Volume})
 		}
 	}, cmp.Or(err, dirs.Err())
 }
@@ -389,4 +390,17 @@ func (r round) askGroups(ctx context.Context, c *kclient.Client) (func(*world), 
 			maps.Copy(w.otherGroups, others)
 		}
 	}, nil
+}
+
+// noteEnd adds the end of a partition to the history. elapsed is the time since the reading before.
+func (w *world) noteEnd(t *admin.Topic, p *admin.Partition, end int64, at time.Time, elapsed time.Duration) {
+	if times := w.backlog.Find(admin.TopicPartition{Topic: t.Name, Partition: p.ID}); times != nil {
+		times.NoteEnd(at.Add(-elapsed), at, end)
+	}
+	if w.Observed.IsZero() {
+		return
+	}
+	if p.End >= 0 && end > p.End && !t.Internal && len(t.Partitions) > 1 {
+		w.partitionHistory.CountWrites(t, p.ID, end-p.End, at.Add(-elapsed))
+	}
 }

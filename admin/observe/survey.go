@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/observe/survey"
 )
 
@@ -51,7 +52,7 @@ func (w *world) lastSurvey() admin.Survey {
 // currentSurvey returns the last survey, unless it is a recorded one that no longer describes the present.
 func (w *world) currentSurvey(now time.Time) admin.Survey {
 	last := w.lastSurvey()
-	if w.survey.At.IsZero() && now.Sub(last.At) > RecordedLately {
+	if w.survey.At.IsZero() && now.Sub(last.At) > history.RecordedLately {
 		return admin.Survey{}
 	}
 	return last

@@ -15,6 +15,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/findings/rules"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/internal/sleep"
 )
 
@@ -28,7 +29,7 @@ const (
 // the age of a transaction, but its coordinator knows it.
 type ownerQuery struct {
 	client   *kclient.Client
-	byLeader map[int32]PartitionList
+	byLeader map[int32]history.PartitionList
 	offsets  map[admin.TopicPartition]int64 // the last stable offsets
 	brokers  []int32
 	waiting  []waitingGroups
@@ -38,7 +39,7 @@ type ownerQuery struct {
 // ownerQuery returns the query for the open transactions, or nil if there are none.
 func (w *world) ownerQuery(c *kclient.Client) *ownerQuery {
 	open := slices.SortedFunc(maps.Values(w.transactions.Open), func(a, b admin.OpenTransaction) int { return a.Since.Compare(b.Since) })
-	q := &ownerQuery{client: c, byLeader: map[int32]PartitionList{}, offsets: map[admin.TopicPartition]int64{}}
+	q := &ownerQuery{client: c, byLeader: map[int32]history.PartitionList{}, offsets: map[admin.TopicPartition]int64{}}
 	for _, t := range open[:min(len(open), mostOwners)] {
 		if p := w.Partition(t.TopicPartition); p != nil && w.Answers(p.Leader) {
 			q.byLeader[p.Leader] = q.byLeader[p.Leader].With(t.TopicPartition)
@@ -88,43 +89,13 @@ func (q *ownerQuery) run(ctx context.Context, post func(func(*world))) {
 		first := owners
 		owners = q.ownersOf(q.describeProducers(ctx), known)
 		for at, owner := range owners {
-			owners[at] = ContinueOwner(first[at], owner)
+			owners[at] = history.ContinueOwner(first[at], owner)
 		}
 		q.addHeldGroups(ctx, owners)
 	}
 	if ctx.Err() == nil {
 		post(func(w *world) { w.transactions.ApplyOwners(q.offsets, owners) })
 	}
-}
-
-// ApplyOwners processes the owners of the transactions at some offsets. Those without an entry have ended.
-func (h *Transactions) ApplyOwners(offsets map[admin.TopicPartition]int64, owners map[admin.TopicPartition]admin.TransactionOwner) {
-	for at, offset := range offsets {
-		t, ok := h.Open[at]
-		owner, stillOpen := owners[at]
-		switch {
-		case !ok || t.Offset != offset:
-		case stillOpen:
-			t.Owner = ContinueOwner(t.Owner, owner)
-			h.Open[at] = t
-		default:
-			delete(h.Open, at)
-		}
-	}
-}
-
-// ContinueOwner returns the later answer about a transaction, with the time of the last write that both answers show.
-func ContinueOwner(was, is admin.TransactionOwner) admin.TransactionOwner {
-	switch {
-	case is.AskedAt.IsZero():
-		return was
-	case was.WroteAt.IsZero() || is.WroteAt.IsZero():
-	case was.Sequence == is.Sequence:
-		is.WroteAt = was.WroteAt
-	case is.WroteAt.Before(was.AskedAt):
-		is.WroteAt = is.AskedAt
-	}
-	return is
 }
 
 // describeProducers returns the producers of the transactions that are still open.
@@ -253,7 +224,7 @@ func (q *ownerQuery) ownersOf(
 
 // lastWrite returns the timestamp of a producer's last record if it lies within its transaction, and otherwise now.
 func lastWrite(stamp, started, now time.Time) time.Time {
-	if stamp.UnixMilli() <= 0 || stamp.After(now) || started.Sub(stamp) > MaxClockAhead {
+	if stamp.UnixMilli() <= 0 || stamp.After(now) || started.Sub(stamp) > history.MaxClockAhead {
 		return now
 	}
 	return stamp

@@ -20,9 +20,6 @@ const (
 // vigilEvery is the interval for reading the members during a vigil, and so the maximum error of their times.
 const vigilEvery = 25 * time.Millisecond
 
-// glimpseLasts is how long a change of members reported by a single broker may wait for its confirmation.
-const glimpseLasts = 3 * time.Second
-
 // vigil determines exact times while an event is expected. Brokers do not announce changes, and reading all topics of a
 // large cluster many times per second is impossible. But the list of brokers and the leader of the controllers can be
 // read that often. A change of either starts a full refresh.
@@ -101,16 +98,6 @@ func members(resp *kmsg.MetadataResponse) []int32 {
 	}
 	slices.Sort(ids)
 	return ids
-}
-
-// Glimpse records since when brokers are members, or no longer members, according to a single broker, which may be
-// outdated.
-func (h *Brokers) Glimpse(members []int32, at time.Time) {
-	for id, b := range h.cluster.Brokers {
-		if slices.Contains(members, id) != b.Registered && at.Sub(h.reportedAt[id]) > glimpseLasts {
-			h.reportedAt[id] = at
-		}
-	}
 }
 
 // fenced returns when the controller removed a missing broker from a partition, or zero if it did not. The controller

@@ -6,11 +6,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"kdrill/admin/zookeeper/ensemble"
-
 	"kdrill/admin"
 	"kdrill/admin/kclient"
+	"kdrill/admin/observe/history"
 	"kdrill/admin/security"
+	"kdrill/admin/zookeeper/ensemble"
 	"kdrill/internal/layout"
 )
 
@@ -21,7 +21,7 @@ import (
 // partition. The metadata of brokers is slightly outdated and differs between brokers. It supplies the remaining data,
 // and replaces ZooKeeper's while no ZooKeeper node serves.
 type world struct {
-	Cluster
+	history.Cluster
 	clusterID string
 	mode      admin.Mode
 	features  []admin.Feature
@@ -55,30 +55,13 @@ type world struct {
 	quietEvery        time.Duration                  // see [admin.Snapshot.QuietEvery]
 	shortestPause     time.Duration                  // between two regular refreshes
 
-	groupHistory     Groups
-	backlog          Backlog
-	transactions     Transactions
-	partitionHistory Partitions
-	brokerHistory    Brokers
-	configHistory    Configs
+	groupHistory     history.Groups
+	backlog          history.Backlog
+	transactions     history.Transactions
+	partitionHistory history.Partitions
+	brokerHistory    history.Brokers
+	configHistory    history.Configs
 	past
-}
-
-// Cluster has the present brokers, topics and groups. The histories refer to it, and not to the whole world.
-type Cluster struct {
-	Brokers  map[int32]*admin.Broker
-	Topics   map[string]*admin.Topic
-	Groups   map[string]*KnownGroup
-	Listed   []*admin.Topic // all topics of the last snapshot; nil after a topic was added or deleted
-	edited   []*admin.Topic // copies of topics in listed that have changed since
-	Sum      *admin.Sum     // totals of listed
-	TopicsAt time.Time
-	EndsAt   map[string][]time.Time // when the ends of a topic's partitions were last read
-	Strict   bool                   // see [admin.Snapshot.Strict]
-	Hidden   []string               // data that the user may see only partly
-	Observed time.Time              // see [admin.Snapshot.Observed]; zero while no history is kept
-
-	Storage admin.Storage // of topics whose configs are unknown
 }
 
 // quorumState has the controller, and the nodes of ZooKeeper or of the KRaft quorum.
@@ -158,10 +141,10 @@ func (w *world) announced() bool { return w.zookeeper.decides() && !w.unwatched 
 
 func newWorld(cfg kclient.Config) *world {
 	w := &world{
-		Cluster: Cluster{
+		Cluster: history.Cluster{
 			Brokers: map[int32]*admin.Broker{},
 			Topics:  map[string]*admin.Topic{},
-			Groups:  map[string]*KnownGroup{},
+			Groups:  map[string]*history.KnownGroup{},
 			Sum:     admin.SumOf(nil),
 			EndsAt:  map[string][]time.Time{},
 		},
@@ -170,13 +153,13 @@ func newWorld(cfg kclient.Config) *world {
 		since:  map[admin.TopicPartition]int64{},
 	}
 	cluster := &w.Cluster
-	w.transactions = NewTransactions(cluster)
-	w.backlog = NewBacklog(cluster, &w.transactions)
+	w.transactions = history.NewTransactions(cluster)
+	w.backlog = history.NewBacklog(cluster, &w.transactions)
 	w.backlog.Forbidden = cfg.WithoutRecords
-	w.groupHistory = NewGroups(cluster, &w.backlog)
-	w.brokerHistory = NewBrokers(cluster)
-	w.partitionHistory = NewPartitions(cluster, &w.brokerHistory)
-	w.configHistory = NewConfigs(cluster)
+	w.groupHistory = history.NewGroups(cluster, &w.backlog)
+	w.brokerHistory = history.NewBrokers(cluster)
+	w.partitionHistory = history.NewPartitions(cluster, &w.brokerHistory)
+	w.configHistory = history.NewConfigs(cluster)
 	w.shortestPause = min(cfg.Interval, time.Second) / 2
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {
@@ -191,16 +174,6 @@ func newWorld(cfg kclient.Config) *world {
 		}
 	}
 	return w
-}
-
-// Broker returns a broker for modification, and creates it if necessary.
-func (c *Cluster) Broker(id int32) *admin.Broker {
-	b, ok := c.Brokers[id]
-	if !ok {
-		b = &admin.Broker{ID: id, Epoch: -1, LogBytes: -1}
-		c.Brokers[id] = b
-	}
-	return b
 }
 
 // registeredIDs returns the sorted ids of the cluster's members.
@@ -274,7 +247,7 @@ func setRegistered(b *admin.Broker, is bool, at time.Time) {
 	switch {
 	case b.Registered && !is:
 		b.GoneAt = at
-		NoteDeparture(b)
+		history.NoteDeparture(b)
 	case !b.Registered && is && !b.GoneAt.IsZero():
 		b.RegisteredAt = at
 	}

@@ -1,30 +1,12 @@
 package observe
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 )
-
-// A topic that is part of a snapshot is sealed: it is never modified again, because snapshots share unchanged topics.
-// To change one, copy it first.
-
-// Topic returns a topic for modification, and creates it if necessary.
-func (c *Cluster) Topic(name string) *admin.Topic {
-	t, ok := c.Topics[name]
-	if !ok {
-		t = &admin.Topic{Name: name, PerSecond: -1, Strict: c.Strict, Storage: c.Storage}
-		c.Listed = nil
-	} else if open := t.Open(); open != t {
-		t = open
-		c.edited = append(c.edited, t)
-	}
-	c.Topics[name] = t
-	return t
-}
 
 // forgetTopic removes a topic.
 func (w *world) forgetTopic(name string) {
@@ -66,7 +48,7 @@ func (w *world) change(topic string, id int32, change func(*admin.Partition)) {
 	if t != nil {
 		setStorage(p, t.Storage)
 	}
-	if known && IsTransition(&t.Partitions[id], p) {
+	if known && history.IsTransition(&t.Partitions[id], p) {
 		w.partitionHistory.NoteTransition(t, &t.Partitions[id], p, w.timeOfChange(p))
 		p.IsStalled = false
 		delete(w.partitionHistory.UnconfirmedSince, admin.TopicPartition{Topic: topic, Partition: id})
@@ -83,30 +65,6 @@ func setStorage(p *admin.Partition, storage admin.Storage) {
 	if storage.Remote {
 		p.Size = -1
 	}
-}
-
-// SealedTopics returns all topics sorted by name and seals them. A returned list is never modified.
-func (c *Cluster) SealedTopics() []*admin.Topic {
-	switch {
-	case c.Listed == nil:
-		c.Listed = slices.AppendSeq(make([]*admin.Topic, 0, len(c.Topics)), maps.Values(c.Topics))
-		slices.SortFunc(c.Listed, func(a, b *admin.Topic) int { return cmp.Compare(a.Name, b.Name) })
-		for _, t := range c.Listed {
-			t.Seal()
-		}
-		c.Sum = admin.SumOf(c.Listed)
-	case len(c.edited) > 0:
-		c.Listed = slices.Clone(c.Listed)
-		before := make([]*admin.Topic, len(c.edited))
-		for n, t := range c.edited {
-			i, _ := slices.BinarySearchFunc(c.Listed, t.Name, admin.ByName)
-			before[n], c.Listed[i] = c.Listed[i], t
-			t.Seal()
-		}
-		c.Sum = c.Sum.Replaced(before, c.edited)
-	}
-	c.edited = c.edited[:0]
-	return c.Listed
 }
 
 // rate returns the smoothed growth of a count per second, or -1 after a single reading. Readings that are closer than

@@ -1,12 +1,11 @@
-package observe
+package history
 
 import (
-	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
 )
 
 // Brokers has the measurements of brokers that a single response does not contain. Their summary is each broker's
@@ -208,12 +207,37 @@ func resumeRecentBroker(b, recorded *admin.Broker, now time.Time) {
 	}
 }
 
-// readBrokerEvidence completes a single reading with the data that only findings about partitions and brokers need.
-func (l *look) readBrokerEvidence(ctx context.Context, c *kclient.Client, interest admin.Interest) {
-	l.findLosses(ctx, c)
-	if interest.AllOffsets {
-		l.readConfigSets(ctx, c)
-		l.compareFollowers(ctx, c)
-		l.dateSilentLeaders(ctx, c)
+// ReplicaLink is a follower with one of its leaders.
+type ReplicaLink struct{ Leader, Follower int32 }
+
+func (h *Brokers) NoteLate(links []ReplicaLink, now time.Time) {
+	for _, l := range links {
+		history := &h.cluster.Broker(l.Follower).History
+		recent := withoutFunc(history.Late, func(late admin.Late) bool { return now.Sub(late.At) > admin.LateKept })
+		history.Late = append(slices.Clip(recent), admin.Late{At: now, Leader: l.Leader})
+		h.LateAt = now
+	}
+}
+
+func (h *Brokers) NoteReplicaEnds(broker int32, offsets map[admin.TopicPartition]int64, at time.Time) {
+	all := admin.ReplicaEnds{} // snapshots share the old map
+	maps.Copy(all, h.ReplicaEnds)
+	all[broker] = make(map[admin.TopicPartition]admin.ReplicaEnd, len(offsets))
+	for partition, offset := range offsets {
+		all[broker][partition] = admin.ReplicaEnd{Offset: offset, At: at}
+	}
+	h.ReplicaEnds = all
+}
+
+// glimpseLasts is how long a change of members reported by a single broker may wait for its confirmation.
+const glimpseLasts = 3 * time.Second
+
+// Glimpse records since when brokers are members, or no longer members, according to a single broker, which may be
+// outdated.
+func (h *Brokers) Glimpse(members []int32, at time.Time) {
+	for id, b := range h.cluster.Brokers {
+		if slices.Contains(members, id) != b.Registered && at.Sub(h.reportedAt[id]) > glimpseLasts {
+			h.reportedAt[id] = at
+		}
 	}
 }

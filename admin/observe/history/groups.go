@@ -1,4 +1,4 @@
-package observe
+package history
 
 import (
 	"slices"
@@ -104,17 +104,6 @@ func (h *Groups) resumeGroup(g *KnownGroup) bool {
 		}
 	}
 	g.trends()
-	return true
-}
-
-// endsKnown reports whether the ends of a group's available partitions were read.
-func (c *Cluster) endsKnown(g *admin.Group) bool {
-	for i := range g.Partitions {
-		p := c.Partition(g.Partitions[i].At())
-		if p != nil && p.End < 0 && c.Answers(p.Leader) {
-			return false
-		}
-	}
 	return true
 }
 

@@ -1,13 +1,10 @@
-package observe
+package history
 
 import (
-	"context"
 	"slices"
 	"time"
 
 	"kdrill/admin"
-	"kdrill/admin/kclient"
-	"kdrill/admin/kclient/listoffsets"
 )
 
 // PartitionTimes has both clocks of a partition's records: their arrivals, and samples of their timestamps.
@@ -116,23 +113,6 @@ func (h *Groups) NewestDue(now time.Time, every time.Duration) map[int32]Partiti
 		}
 	}
 	return due
-}
-
-// readNewest reads the greatest timestamps of a leader's partitions. The answer contains no records.
-func readNewest(ctx context.Context, c *kclient.Client, leader int32, wanted PartitionList, post func(func(*world))) {
-	for _, some := range wanted.Pieces(admin.OffsetsAtOnce) {
-		results, err := listoffsets.Query{Partitions: some.Each, Time: listoffsets.Newest}.Read(ctx, c.To(c.Addr(leader)))
-		if err != nil {
-			return
-		}
-		post(func(w *world) {
-			for r := range results.All {
-				if r.ErrorCode == 0 && r.Timestamp > 0 {
-					w.backlog.ApplyNewest(r.TopicPartition, r.Offset, r.Time())
-				}
-			}
-		})
-	}
 }
 
 // ApplyNewest processes the greatest timestamp of a partition. A stray record from the future hides those after it.

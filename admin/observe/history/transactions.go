@@ -1,4 +1,4 @@
-package observe
+package history
 
 import (
 	"cmp"
@@ -84,4 +84,34 @@ func (h *Transactions) ForSnapshot() (all []admin.OpenTransaction) {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 	})
 	return all
+}
+
+// ApplyOwners processes the owners of the transactions at some offsets. Those without an entry have ended.
+func (h *Transactions) ApplyOwners(offsets map[admin.TopicPartition]int64, owners map[admin.TopicPartition]admin.TransactionOwner) {
+	for at, offset := range offsets {
+		t, ok := h.Open[at]
+		owner, stillOpen := owners[at]
+		switch {
+		case !ok || t.Offset != offset:
+		case stillOpen:
+			t.Owner = ContinueOwner(t.Owner, owner)
+			h.Open[at] = t
+		default:
+			delete(h.Open, at)
+		}
+	}
+}
+
+// ContinueOwner returns the later answer about a transaction, with the time of the last write that both answers show.
+func ContinueOwner(was, is admin.TransactionOwner) admin.TransactionOwner {
+	switch {
+	case is.AskedAt.IsZero():
+		return was
+	case was.WroteAt.IsZero() || is.WroteAt.IsZero():
+	case was.Sequence == is.Sequence:
+		is.WroteAt = was.WroteAt
+	case is.WroteAt.Before(was.AskedAt):
+		is.WroteAt = is.AskedAt
+	}
+	return is
 }

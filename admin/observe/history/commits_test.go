@@ -1,6 +1,7 @@
-package observe
+package history
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -80,4 +81,67 @@ func TestTheTrendSurvivesAPause(t *testing.T) {
 			}
 		}
 	}
+}
+
+// After a pause, the time of the first commit is unknown. It must not begin the period of a speed.
+func TestTheSpeedAfterAPause(t *testing.T) {
+	t.Parallel()
+	for resume := 100; resume < 105; resume++ {
+		var p pace
+		start := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
+		for s := range 200 {
+			if s > 60 && s < resume {
+				continue
+			}
+			now := start.Add(time.Duration(s) * time.Second)
+			p.note(now, 1, int64(s/5*500), s == 0)
+			if speed := p.perSecond(now); s >= resume && (speed < 80 || speed > 120) {
+				t.Errorf("%d s after a pause: %.0f/s, want 100", s-resume, speed)
+			}
+		}
+	}
+}
+
+// Records are written at 1,000 a second. The pace is quick for two minutes, quiet for ten, and then quick again.
+func TestTrendsSurviveTheQuietPace(t *testing.T) {
+	for _, c := range []struct {
+		reads, behind int64
+		want          []string
+	}{
+		{1000, 0, []string{"keeps up", "steady"}},
+		{1000, 100_000, []string{"steady"}},
+		{700, 100_000, []string{"rising"}},
+		{1500, 900_000, []string{"falling"}},
+	} {
+		for _, commitsEvery := range []int64{1, 5, 10} {
+			for phase := range int64(45) {
+				if wrong := firstWrongTrend(c.reads, c.behind, commitsEvery, phase, c.want); wrong != "" {
+					t.Errorf("%+v, commits every %d s, phase %d: %s", c, commitsEvery, phase, wrong)
+					break
+				}
+			}
+		}
+	}
+}
+
+func firstWrongTrend(reads, behind, commitsEvery, phase int64, want []string) string {
+	var history commitHistory
+	start := time.Date(2026, 5, 4, 12, 0, int(phase), 0, time.UTC)
+	for second := range int64(840) {
+		if isQuiet := second > 120 && second < 720; isQuiet && (second+phase)%12 != 0 {
+			continue
+		}
+		now := start.Add(time.Duration(second) * time.Second)
+		committed := second / commitsEvery * commitsEvery * reads
+		lag := behind + 10 + second*1000 - committed
+		history.note(now, lag, committed)
+		speed := history.perSecond(now)
+		words, _ := history.trend(now).Words(lag, speed)
+		word, _, _ := strings.Cut(words, ",")
+		isRight := strings.Contains(strings.Join(want, ","), word) && speed > 0.8*float64(reads) && speed < 1.25*float64(reads)
+		if second >= 60 && !isRight {
+			return fmt.Sprintf("after %d s: %s, %.0f/s", second, words, speed)
+		}
+	}
+	return ""
 }

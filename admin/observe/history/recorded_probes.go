@@ -1,8 +1,6 @@
-package observe
+package history
 
-import (
-	"kdrill/admin"
-)
+import "kdrill/admin"
 
 // ResumeProbes takes over the next records of a recorded moment, which may be nil. So a single reading spends its budget on the
 // records that are still unknown, and an age that was known stays known.

@@ -1,11 +1,9 @@
-package observe
+package history
 
 import (
 	"cmp"
 	"slices"
 	"time"
-
-	"kdrill/admin"
 )
 
 // arrivals remembers when the records of a partition appeared, from the readings of its end. So lag in time needs no
@@ -75,17 +73,4 @@ func (a *arrivals) of(offset int64) (from, likely, to time.Time) {
 // precise reports whether two times are close enough, for their age, to do without the record's timestamp.
 func precise(from, to, now time.Time) bool {
 	return !from.IsZero() && to.Sub(from) <= max(QuarterMinute, now.Sub(to)/3)
-}
-
-// noteEnd adds the end of a partition to the history. elapsed is the time since the reading before.
-func (w *world) noteEnd(t *admin.Topic, p *admin.Partition, end int64, at time.Time, elapsed time.Duration) {
-	if times := w.backlog.Find(admin.TopicPartition{Topic: t.Name, Partition: p.ID}); times != nil {
-		times.NoteEnd(at.Add(-elapsed), at, end)
-	}
-	if w.Observed.IsZero() {
-		return
-	}
-	if p.End >= 0 && end > p.End && !t.Internal && len(t.Partitions) > 1 {
-		w.partitionHistory.CountWrites(t, p.ID, end-p.End, at.Add(-elapsed))
-	}
 }

@@ -1,4 +1,4 @@
-package observe
+package history
 
 import (
 	"cmp"
@@ -8,36 +8,6 @@ import (
 
 	"kdrill/admin"
 )
-
-// lagOf lists the partitions that a group has committed or is assigned, by topic and partition. Their ends are not
-// known yet.
-func lagOf(committed commits, members []admin.Member) []admin.GroupLag {
-	readers := make(map[admin.TopicPartition]string, len(committed.offsets))
-	for at := range committed.offsets {
-		readers[at] = ""
-	}
-	for _, m := range members {
-		for topic, partitions := range m.Assigned {
-			for _, id := range partitions {
-				readers[admin.TopicPartition{Topic: topic, Partition: id}] = m.ID
-			}
-		}
-	}
-	rows := slices.Grow([]admin.GroupLag(nil), len(readers))
-	for _, at := range slices.SortedFunc(maps.Keys(readers), ComparePartitions) { // rows are too large to sort quickly
-		member := readers[at]
-		row := admin.GroupLag{Topic: at.Topic, Partition: at.Partition, Member: member, Committed: -1, End: -1, Lag: -1, PerSecond: -1}
-		if offset, ok := committed.offsets[at]; ok {
-			row.Committed = offset
-			row.LeaderEpoch = committed.epochOf(at)
-			if lag, ok := committed.lags[at]; ok {
-				row.Lag = lag
-			}
-		}
-		rows = append(rows, row)
-	}
-	return rows
-}
 
 // KnownGroup is the last known state of a group.
 type KnownGroup struct {
@@ -224,14 +194,6 @@ func (g *KnownGroup) markGivenUp() {
 	}
 }
 
-// Partition returns a partition for reading, or nil.
-func (c *Cluster) Partition(at admin.TopicPartition) *admin.Partition {
-	if t, ok := c.Topics[at.Topic]; ok && at.Partition >= 0 && int(at.Partition) < len(t.Partitions) {
-		return &t.Partitions[at.Partition]
-	}
-	return nil
-}
-
 // Lag returns a copy of a group with the current ends of its partitions.
 func (h *Groups) Lag(g admin.Group) admin.Group { return h.lagSharing(g, nil) }
 
@@ -329,16 +291,12 @@ func (h *Groups) outdated(g *KnownGroup, at time.Time) bool {
 	return false
 }
 
-// endIsOld reports whether the end of a partition was read long before the offsets of a group, because another screen was
-// open. It would hide unread records.
-func (c *Cluster) endIsOld(p admin.TopicPartition, at time.Time) bool {
-	times := c.EndsAt[p.Topic]
-	return int(p.Partition) < len(times) && at.Sub(times[p.Partition]) > QuarterMinute
-}
+// InFlight holds the number of records that the members of share groups are processing. Brokers report it only as a
+// metric, not in any request of Kafka's protocol.
+type InFlight map[SharePartition]int64
 
-// readSince reports whether the end of a partition was read after a time. An offset committed later may be beyond the
-// known end.
-func (c *Cluster) readSince(p admin.TopicPartition, at time.Time) bool {
-	times := c.EndsAt[p.Topic]
-	return int(p.Partition) < len(times) && times[p.Partition].After(at)
+// SharePartition is a partition read by a share group.
+type SharePartition struct {
+	Group string
+	admin.TopicPartition
 }

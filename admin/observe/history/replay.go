@@ -1,4 +1,4 @@
-package observe
+package history
 
 import (
 	"cmp"
@@ -251,4 +251,35 @@ func (l *commitHistory) replacedBy(replayed *commitHistory) *commitHistory {
 		replayed.waits.longest = max(replayed.waits.longest, l.waits.longest)
 	}
 	return replayed
+}
+
+// ApplyPast adds the past to the history of a group. replayed may be nil.
+func (h *Groups) ApplyPast(id string, past *admin.GroupPast, replayed *KnownGroup, found *lookback.Result) {
+	g := h.cluster.Groups[id]
+	if g == nil || g.Error != "" || len(g.commits) != len(g.Partitions) {
+		return
+	}
+	if replayed != nil && h.knowsLessThan(g, replayed, past) {
+		g.adopt(replayed, past)
+	}
+	g.History.Past = past
+	g.ShownAt = time.Time{}
+	for i := range g.Partitions {
+		row := &g.Partitions[i]
+		if written := found.Writes[row.At()].TimeOf(row.Committed); row.Next.State == admin.NextHidden && !written.IsZero() {
+			h.backlog.samples[sampled{id, row.At()}] = sample{offset: row.Committed, dated: written, at: past.At}
+		}
+	}
+}
+
+// knowsLessThan reports whether the own history of a group is shorter than its log, or has missed commits or members.
+func (h *Groups) knowsLessThan(g, replayed *KnownGroup, past *admin.GroupPast) bool {
+	isLong := past.At.Sub(past.CommitsFrom) >= admin.RebalancesKept
+	if h.cluster.Observed.IsZero() {
+		return !g.resumed || isLong
+	}
+	isSparse := slices.ContainsFunc(g.commits, func(l *commitHistory) bool { return l.waits.Slack > 0 })
+	lacksMembers := len(replayed.History.Joins) > len(g.History.Joins)
+	isShorter := past.CommitsFrom.Before(h.cluster.Observed) && g.History.Past == nil
+	return isShorter || isLong && (isSparse || lacksMembers)
 }

@@ -1,4 +1,4 @@
-package observe
+package history
 
 import (
 	"cmp"
@@ -126,14 +126,6 @@ func IsTransition(before, after *admin.Partition) bool {
 	return before.LeaderEpoch != after.LeaderEpoch || before.Leader != after.Leader || !slices.Equal(before.ISR, after.ISR)
 }
 
-// timeOfChange returns when the present state of a partition was observed. A znode is newer than the last metadata.
-func (w *world) timeOfChange(p *admin.Partition) time.Time {
-	if p.ChangedAt.After(w.TopicsAt) {
-		return p.ChangedAt
-	}
-	return w.TopicsAt
-}
-
 // NoteTransition adds a change of a partition's leader or ISR to the histories.
 func (h *Partitions) NoteTransition(t *admin.Topic, before, after *admin.Partition, now time.Time) {
 	if after.LeaderEpoch < before.LeaderEpoch { // the topic was created again
@@ -156,23 +148,6 @@ func (h *Partitions) NoteTransition(t *admin.Topic, before, after *admin.Partiti
 		h.brokerHistory.ElectedAt = now
 	}
 	h.brokerHistory.noteISR(t, before, after, now)
-}
-
-// noteEndEpoch must precede each new end of a partition. epoch is the leader epoch in the same response, or -1.
-func (w *world) noteEndEpoch(at admin.TopicPartition, end int64, epoch int32, now time.Time) {
-	p := w.Partition(at)
-	if p == nil {
-		return
-	}
-	if w.partitionHistory.EndNeedsCheck(at.Topic, p, end, epoch) {
-		w.partitionHistory.KeepEnd(at.Topic, p, now)
-	}
-	if epoch != EndEpochOf(p) {
-		w.change(at.Topic, at.Partition, func(p *admin.Partition) {
-			p.EndEpoch = max(epoch, 0)
-			p.HasEndEpoch = epoch >= 0
-		})
-	}
 }
 
 // EndNeedsCheck reports whether records before the end of a partition may be missing in a later reading.
@@ -222,10 +197,4 @@ func (h *Partitions) compareTopic(recorded, t *admin.Topic, now time.Time) {
 			h.KeepEnd(t.Name, before, now)
 		}
 	}
-}
-
-// MayAnswer reports whether a broker belongs to the cluster, and has not failed its last request.
-func (c *Cluster) MayAnswer(broker int32) bool {
-	b := c.Brokers[broker]
-	return b != nil && b.Registered && b.Error == ""
 }
