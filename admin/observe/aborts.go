@@ -45,7 +45,8 @@ func countAborts(ctx context.Context, c *kclient.Client, s *admin.Snapshot, take
 		producers[w.Topic] = producer
 	}
 	for leader, searches := range due {
-		fetchHeads(ctx, c, leader, history.Affordable(searches, history.MaxProbeBytes), true, func(s history.Search, sent *kmsg.FetchResponseTopicPartition) {
+		chosen := history.Affordable(searches, history.MaxProbeBytes)
+		fetchHeads(ctx, c, leader, chosen, true, func(s history.Search, sent *kmsg.FetchResponseTopicPartition) {
 			producers[s.Topic].IsSuspect = false
 			if end, _, record := firstRecord(sent, s.From); record == nil && sent.ErrorCode == 0 && end >= sent.LastStableOffset {
 				producers[s.Topic].Aborts = len(sent.AbortedTransactions)

@@ -249,6 +249,10 @@ func (s *shift) markLate(times int, links ...history.ReplicaLink) {
 	}
 }
 
+func replicaLink(leader, follower int32) history.ReplicaLink {
+	return history.ReplicaLink{Leader: leader, Follower: follower}
+}
+
 func (s *shift) answerIn(broker int32, milliseconds ...time.Duration) {
 	for i := range history.MaxResponses {
 		for id, b := range s.w.Brokers {
@@ -358,9 +362,7 @@ var brokerIncidents = map[string]struct {
 		s.elect(0, -1, 500, 1)
 	}, "!down:broker-1 it has left the cluster; 1 partition is offline"},
 	"replication is late": {
-		func(s *shift) {
-			s.markLate(3, history.ReplicaLink{Leader: 1, Follower: 2}, history.ReplicaLink{Leader: 2, Follower: 1}, history.ReplicaLink{Leader: 2, Follower: 3})
-		},
+		func(s *shift) { s.markLate(3, replicaLink(1, 2), replicaLink(2, 1), replicaLink(2, 3)) },
 		"slow:broker-2 replication is late, and writes with acks=all wait for it",
 	},
 	"a broker lacks processor time": {
@@ -429,7 +431,7 @@ var healthyBrokers = map[string]func(*shift){
 	},
 	"a far broker":         func(s *shift) { s.answerIn(3, 300, 320, 410) },
 	"a computer has slept": func(s *shift) { s.answerIn(3, 1, 1, 1, 1, 60_000) },
-	"one late follower":    func(s *shift) { s.markLate(2, history.ReplicaLink{Leader: 1, Follower: 2}) },
+	"one late follower":    func(s *shift) { s.markLate(2, replicaLink(1, 2)) },
 	"retention frees the disk": func(s *shift) {
 		s.fill(50, 30, func(minute int) float64 { return []float64{0.2, 0.2, 0.2, 0.2, -0.8}[minute%5] })
 	},
@@ -470,7 +472,7 @@ func TestOnlyDropsWithoutAnOrderAreFlapping(t *testing.T) {
 func TestASlowBrokerKeepsTheBlameWhenAnotherOneStops(t *testing.T) {
 	t.Parallel()
 	s := newShift()
-	s.markLate(3, history.ReplicaLink{Leader: 1, Follower: 2}, history.ReplicaLink{Leader: 2, Follower: 1}, history.ReplicaLink{Leader: 2, Follower: 3}, history.ReplicaLink{Leader: 3, Follower: 2})
+	s.markLate(3, replicaLink(1, 2), replicaLink(2, 1), replicaLink(2, 3), replicaLink(3, 2))
 	s.silent = []int32{3}
 	s.wait(1)
 	if got := s.found(); !strings.Contains(got, "slow:broker-2") || strings.Contains(got, "slow:broker-1") {

@@ -9,13 +9,10 @@
 //
 // On a cluster that kdrill did not start, an observer that is not in use changes to a quiet pace: see [Observer.AllowQuiet].
 //
-// For findings, the world also remembers a summary of the past: how groups commit and rebalance, when records arrived,
-// and which transactions stay open. [Observer.Judge] and [Examine] read the additional data, continue from a recording,
-// and let package findings draw the conclusions.
+// For findings, the world also remembers a summary of the past, in the types of package history. They decide which additional
+// data is worth reading. [Observer.Judge] and [Examine] read it, continue from a recording, and let package findings draw
+// the conclusions.
 // For a group that looks wrong, they also replay what package lookback reads from Kafka's logs.
-//
-// Each kind of history has its own type: groupHistory, backlogHistory, transactionHistory, partitionHistory, brokerHistory
-// and configHistory. The present brokers, topics and groups are in a clusterState.
 //
 // One goroutine owns the world. Anything that waits for a broker or a coordinator runs beside it and posts its answer.
 package observe

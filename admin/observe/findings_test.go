@@ -289,7 +289,10 @@ func TestTroubleIsFound(t *testing.T) {
 		want    string
 	}{
 		{admin.Behind, "billing", 180, half, "s more each minute"},
-		{admin.Losing, "billing", 180, func(d *day) { d.w.Topic("orders").Retention.Time = time.Hour; half(d) }, "unread records of orders/0 may be deleted in 58m"},
+		{admin.Losing, "billing", 180, func(d *day) {
+			d.w.Topic("orders").Retention.Time = time.Hour
+			half(d)
+		}, "unread records of orders/0 may be deleted in 58m"},
 		{admin.Unconsumed, "billing", 800, func(d *day) {
 			if d.write(10); d.second <= 700 {
 				d.commitEvery(5)

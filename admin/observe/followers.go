@@ -171,7 +171,9 @@ func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logE
 	return all
 }
 
-func readLogEndsOf(ctx context.Context, c *kclient.Client, broker int32, partitions history.PartitionList) (map[admin.TopicPartition]int64, error) {
+func readLogEndsOf(
+	ctx context.Context, c *kclient.Client, broker int32, partitions history.PartitionList,
+) (map[admin.TopicPartition]int64, error) {
 	results, err := listoffsets.Query{Partitions: partitions.Each, Time: latest, OfReplica: true}.Read(ctx, c.To(c.Addr(broker)))
 	if err != nil {
 		return nil, err

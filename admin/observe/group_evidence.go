@@ -142,7 +142,8 @@ func (l *look) compareClocks(ctx context.Context, c *kclient.Client, partitions 
 	var asking background.Group
 	for leader, searches := range due {
 		asking.Go(func() {
-			fetchHeads(ctx, c, leader, history.Affordable(searches, history.MaxProbeBytes), false, func(s history.Search, sent *kmsg.FetchResponseTopicPartition) {
+			chosen := history.Affordable(searches, history.MaxProbeBytes)
+			fetchHeads(ctx, c, leader, chosen, false, func(s history.Search, sent *kmsg.FetchResponseTopicPartition) {
 				if offset, dated, _ := firstRecord(sent, s.From); !dated.IsZero() {
 					l.post(func(w *world) { w.backlog.Find(s.TopicPartition).NoteTimestamp(offset, dated) })
 				}

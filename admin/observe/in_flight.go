@@ -142,6 +142,7 @@ func addInFlight(f history.InFlight, metric *dto.Metric) {
 	}
 	partition, err := strconv.ParseInt(labels["partition"], 10, 32)
 	if group, topic := labels["group"], labels["topic"]; err == nil && group != "" && topic != "" {
-		f[history.SharePartition{Group: group, TopicPartition: admin.TopicPartition{Topic: topic, Partition: int32(partition)}}] = int64(metric.GetUntyped().GetValue())
+		at := admin.TopicPartition{Topic: topic, Partition: int32(partition)}
+		f[history.SharePartition{Group: group, TopicPartition: at}] = int64(metric.GetUntyped().GetValue())
 	}
 }

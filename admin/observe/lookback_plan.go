@@ -79,7 +79,8 @@ func needsPast(g *admin.Group) bool {
 	waited := g.LongestWait()
 	age := g.At.Sub(pastReadAt(g))
 	commits := slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool {
-		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 && p.Trend.Still < min(age, p.Waited()-history.QuarterMinute)
+		return p.Waits() && p.Waited() > admin.TrendOver && p.Rhythm.Commits > 0 &&
+			p.Trend.Still < min(age, p.Waited()-history.QuarterMinute)
 	})
 	switch {
 	case h.Past == nil && len(g.Members) == 0 && g.Trend.Missed > 0 && waited < admin.PastAtMost: // its members may keep crashing
@@ -102,7 +103,8 @@ func needsPast(g *admin.Group) bool {
 // happens often.
 func hasJustChanged(g *admin.Group) bool {
 	hasLeft := func(r admin.Rebalance) bool { return len(r.Left) > 0 && g.At.Sub(r.At) < history.QuarterMinute }
-	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-history.QuarterMinute && (g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
+	return g.At.Sub(pastReadAt(g)) >= lookbackEvery-history.QuarterMinute &&
+		(g.Rebalancing() || slices.ContainsFunc(g.History.Rebalances, hasLeft))
 }
 
 // groups returns the groups within the budget, and counts the suspects beyond it.

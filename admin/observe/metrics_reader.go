@@ -103,7 +103,8 @@ func (s lastScrape) result() (history.InFlight, error) {
 	}
 	found := history.InFlight{}
 	for _, r := range s.InFlight {
-		found[history.SharePartition{Group: r.Group, TopicPartition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}] = r.Count
+		at := admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}
+		found[history.SharePartition{Group: r.Group, TopicPartition: at}] = r.Count
 	}
 	return found, nil
 }

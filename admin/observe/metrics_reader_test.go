@@ -22,7 +22,8 @@ func TestCommandsShareOneScrape(t *testing.T) {
 	cfg := kclient.Config{Memos: t.TempDir()}
 	for range 3 {
 		found, err := newMetricsReader(cfg).read(t.Context(), exporter.URL)
-		if err != nil || found[history.SharePartition{Group: "workers", TopicPartition: admin.TopicPartition{Topic: "jobs", Partition: 2}}] != 7 {
+		at := admin.TopicPartition{Topic: "jobs", Partition: 2}
+		if err != nil || found[history.SharePartition{Group: "workers", TopicPartition: at}] != 7 {
 			t.Errorf("got %v, %v", found, err)
 		}
 	}

@@ -115,7 +115,8 @@ func TestACutBatchIsFetchedOnceMoreForMembers(t *testing.T) {
 		for range 4 {
 			for _, s := range d.w.groupHistory.ProbesDue(d.now)[1] {
 				fetches++
-				d.w.backlog.ApplyProbes([]history.Search{s}, map[admin.Position]history.Probe{s.Position: probeOf(s, sent, &records.Sizer{})}, d.now)
+				results := map[admin.Position]history.Probe{s.Position: probeOf(s, sent, &records.Sizer{})}
+				d.w.backlog.ApplyProbes([]history.Search{s}, results, d.now)
 			}
 		}
 		if fetches != want {

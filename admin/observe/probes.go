@@ -24,7 +24,10 @@ const probesEvery = 3 * time.Second
 const remoteWaitMillis = 500
 
 // fetchHeads requests the first batches of each search from a leader, and calls found for each answer.
-func fetchHeads(ctx context.Context, c *kclient.Client, leader int32, searches []history.Search, committed bool, found func(history.Search, *kmsg.FetchResponseTopicPartition)) {
+func fetchHeads(
+	ctx context.Context, c *kclient.Client, leader int32, searches []history.Search, committed bool,
+	found func(history.Search, *kmsg.FetchResponseTopicPartition),
+) {
 	req := kmsg.NewPtrFetchRequest()
 	req.ReplicaID, req.MaxBytes, req.SessionEpoch = -1, history.MaxProbeBytes, -1
 	if committed {

@@ -20,7 +20,8 @@ func TestARateIsUnknownWhileTheEndCannotBeRead(t *testing.T) {
 		},
 		"the leader hangs": func(s *shift) {
 			hang := func(context.Context, *kclient.Client) (func(*world), error) { return nil, context.DeadlineExceeded }
-			round{broker: 1, offsets: history.PartitionList{}.With(at)}.take(t.Context(), nil, func(apply func(*world)) { apply(s.w) }, step{ask: hang})
+			r := round{broker: 1, offsets: history.PartitionList{}.With(at)}
+			r.take(t.Context(), nil, func(apply func(*world)) { apply(s.w) }, step{ask: hang})
 		},
 	} {
 		s := newShift()

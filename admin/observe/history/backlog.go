@@ -19,7 +19,7 @@ type Backlog struct {
 	samples map[sampled]sample
 	refused map[string]time.Time // when a broker refused to send the records of a topic
 
-	Forbidden bool // see [kclient.Config.WithoutRecords]
+	Forbidden bool // see kclient.Config.WithoutRecords
 }
 
 func NewBacklog(cluster *Cluster, transactions *Transactions) Backlog {

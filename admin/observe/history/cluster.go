@@ -9,7 +9,7 @@ import (
 	"kdrill/admin"
 )
 
-// Cluster has the present brokers, topics and groups. The histories refer to it, and not to the whole world.
+// Cluster has the present brokers, topics and groups. The observer updates it, and all histories share it.
 type Cluster struct {
 	Brokers  map[int32]*admin.Broker
 	Topics   map[string]*admin.Topic

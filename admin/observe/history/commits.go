@@ -45,6 +45,7 @@ const (
 	sparseQuarters = 3
 )
 
+// QuarterMinute is the span in which a trend finds the lowest lag. A longer gap between readings counts as a pause.
 const QuarterMinute = 15 * time.Second
 
 // note adds a measurement.

@@ -9,16 +9,18 @@ import (
 	"kdrill/internal/human"
 )
 
+type trendCase struct {
+	name     string
+	consumes float64
+	commits  int // seconds between commits
+	behind   int64
+	want     string
+}
+
 // Records are written at 1,000 a second, and looked at every second.
 func TestTheTrendOfALag(t *testing.T) {
 	const written = 1000
-	for _, c := range []struct {
-		name     string
-		consumes float64
-		commits  int // seconds between commits
-		behind   int64
-		want     string
-	}{
+	for _, c := range []trendCase{
 		{"commits every second", written, 1, 0, "keeps up"},
 		{"commits every five seconds", written, 5, 0, "keeps up"},
 		{"commits every twelve seconds", written, 12, 0, "keeps up"},
@@ -27,40 +29,47 @@ func TestTheTrendOfALag(t *testing.T) {
 		{"stays behind", written, 5, 100_000, "steady"},
 		{"stands still", 0, 5, 100, "no commit for 1m"},
 	} {
-		var l commitHistory
-		start := time.Date(2026, 5, 4, 12, 0, 7, 0, time.UTC)
-		begin, committed, lag := c.behind, int64(0), int64(0)
-		for s := range 90 {
-			end := begin + int64(s*written)
-			if s%c.commits == 0 {
-				committed = min(end, int64(float64(s)*c.consumes))
-			}
-			lag = end - committed
-			now := start.Add(time.Duration(s) * time.Second)
-			l.note(now, lag, committed)
-			// The speed is known after two commits, and does not jump with those that follow.
-			if speed := l.pace.perSecond(now); s > 2*c.commits && c.consumes > 0 && c.behind < 400_000 && (speed < 0.8*c.consumes || speed > 1.2*c.consumes) {
-				t.Errorf("a consumer that %s, after %d s: %.0f/s, want %.0f", c.name, s, speed, c.consumes)
-			}
-			if s == 20 {
-				if trend := l.trend(start.Add(20 * time.Second)); trend.Over != 0 {
-					t.Errorf("%s: after 20 s: %+v", c.name, trend)
-				}
-			}
-		}
-		trend, perSecond := l.trend(start.Add(90*time.Second)), l.pace.perSecond(start.Add(89*time.Second))
-		words, worse := trend.Words(lag, perSecond)
-		if !strings.HasPrefix(words, c.want) || worse != (c.want == "rising" || strings.HasPrefix(c.want, "no")) {
-			t.Errorf("a consumer that %s: %s, want %s (%+v, lag %d, %.0f/s)", c.name, words, c.want, trend, lag, perSecond)
-		}
-		if c.consumes > 0 && c.behind < 400_000 && (perSecond < 0.8*c.consumes || perSecond > 1.2*c.consumes) {
-			t.Errorf("a consumer that %s: %.0f/s, want %.0f", c.name, perSecond, c.consumes)
-		}
-		if left := float64(trend.Least) / (2 * written); c.want == "falling, done in " && (trend.Done().Seconds() < 0.8*left || trend.Done().Seconds() > 1.2*left) {
-			t.Errorf("done in %s, and %.0f s are left", trend.Done(), left)
-		}
+		checkTrend(t, c, written)
 	}
 }
+
+func checkTrend(t *testing.T, c trendCase, written int) {
+	hasSteadySpeed := c.consumes > 0 && c.behind < 400_000
+	var l commitHistory
+	start := time.Date(2026, 5, 4, 12, 0, 7, 0, time.UTC)
+	begin, committed, lag := c.behind, int64(0), int64(0)
+	for s := range 90 {
+		end := begin + int64(s*written)
+		if s%c.commits == 0 {
+			committed = min(end, int64(float64(s)*c.consumes))
+		}
+		lag = end - committed
+		now := start.Add(time.Duration(s) * time.Second)
+		l.note(now, lag, committed)
+		// The speed is known after two commits, and does not jump with those that follow.
+		if speed := l.pace.perSecond(now); s > 2*c.commits && hasSteadySpeed && isFarFrom(speed, c.consumes) {
+			t.Errorf("a consumer that %s, after %d s: %.0f/s, want %.0f", c.name, s, speed, c.consumes)
+		}
+		if s == 20 {
+			if trend := l.trend(start.Add(20 * time.Second)); trend.Over != 0 {
+				t.Errorf("%s: after 20 s: %+v", c.name, trend)
+			}
+		}
+	}
+	trend, perSecond := l.trend(start.Add(90*time.Second)), l.pace.perSecond(start.Add(89*time.Second))
+	words, worse := trend.Words(lag, perSecond)
+	if !strings.HasPrefix(words, c.want) || worse != (c.want == "rising" || strings.HasPrefix(c.want, "no")) {
+		t.Errorf("a consumer that %s: %s, want %s (%+v, lag %d, %.0f/s)", c.name, words, c.want, trend, lag, perSecond)
+	}
+	if hasSteadySpeed && isFarFrom(perSecond, c.consumes) {
+		t.Errorf("a consumer that %s: %.0f/s, want %.0f", c.name, perSecond, c.consumes)
+	}
+	if left := float64(trend.Least) / float64(2*written); c.want == "falling, done in " && isFarFrom(trend.Done().Seconds(), left) {
+		t.Errorf("done in %s, and %.0f s are left", trend.Done(), left)
+	}
+}
+
+func isFarFrom(got, want float64) bool { return got < 0.8*want || got > 1.2*want }
 
 // The user looks at other screens for two minutes. Afterwards, the trend is known again after one commit.
 func TestTheTrendSurvivesAPause(t *testing.T) {

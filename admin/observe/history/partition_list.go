@@ -9,6 +9,7 @@ import (
 // PartitionList lists the partitions in a request to a broker, by topic.
 type PartitionList []TopicPartitions
 
+// TopicPartitions is one topic of a [PartitionList].
 type TopicPartitions struct {
 	Topic      string
 	Partitions []int32
