@@ -1,76 +1,57 @@
 package certs
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"errors"
-	"math/big"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/need"
 )
 
-// signed creates a certificate. Without an issuer, it is the certificate of an authority.
-func signed(t *testing.T, template *x509.Certificate, issuer *tls.Certificate) *tls.Certificate {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template.SerialNumber, template.NotAfter, template.BasicConstraintsValid = big.NewInt(time.Now().UnixNano()), time.Now().Add(time.Hour), true
-	parent, secret := template, key
-	if template.IsCA = issuer == nil; issuer != nil {
-		parent, secret = issuer.Leaf, issuer.PrivateKey.(*ecdsa.PrivateKey)
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, parent, &key.PublicKey, secret)
-	if err != nil {
-		t.Fatal(err)
-	}
-	leaf, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key, Leaf: leaf}
-}
-
 // As in Java, a common name only counts if the certificate has no DNS name.
 func TestHostNames(t *testing.T) {
-	authority := signed(t, &x509.Certificate{Subject: pkix.Name{CommonName: "authority"}}, nil)
-	other := signed(t, &x509.Certificate{Subject: pkix.Name{CommonName: "other"}}, nil)
+	ca := authority.SelfSigned(t, "authority")
+	other := authority.SelfSigned(t, "other")
 	common := pkix.Name{CommonName: "kafka1.example"}
 	for _, tt := range []struct {
 		name        string
 		certificate x509.Certificate
 		host        string
-		trusted     *tls.Certificate
+		trusted     *authority.Identity
 		fits, old   bool
 	}{
-		{"common name", x509.Certificate{Subject: common}, "kafka1.example", authority, true, true},
-		{"common name with an asterisk", x509.Certificate{Subject: pkix.Name{CommonName: "*.example"}}, "kafka1.example", authority, true, true},
-		{"common name beside an address", x509.Certificate{Subject: common, IPAddresses: []net.IP{{10, 0, 0, 1}}}, "kafka1.example", authority, true, true},
-		{"another common name", x509.Certificate{Subject: common}, "kafka2.example", authority, false, false},
-		{"common name beside a DNS name", x509.Certificate{Subject: common, DNSNames: []string{"x.example"}}, "kafka1.example", authority, false, false},
-		{"address as common name", x509.Certificate{Subject: pkix.Name{CommonName: "127.0.0.1"}}, "127.0.0.1", authority, false, false},
-		{"DNS name", x509.Certificate{DNSNames: []string{"kafka1.example"}}, "kafka1.example", authority, true, false},
-		{"address", x509.Certificate{IPAddresses: []net.IP{{127, 0, 0, 1}}}, "127.0.0.1", authority, true, false},
-		{"another address", x509.Certificate{IPAddresses: []net.IP{{127, 0, 0, 2}}}, "127.0.0.1", authority, false, false},
+		{"common name", x509.Certificate{Subject: common}, "kafka1.example", ca, true, true},
+		{"common name with an asterisk", x509.Certificate{Subject: pkix.Name{CommonName: "*.example"}}, "kafka1.example", ca, true, true},
+		{
+			"common name beside an address",
+			x509.Certificate{Subject: common, IPAddresses: []net.IP{{10, 0, 0, 1}}},
+			"kafka1.example", ca, true, true,
+		},
+		{"another common name", x509.Certificate{Subject: common}, "kafka2.example", ca, false, false},
+		{
+			"common name beside a DNS name",
+			x509.Certificate{Subject: common, DNSNames: []string{"x.example"}},
+			"kafka1.example", ca, false, false,
+		},
+		{"address as common name", x509.Certificate{Subject: pkix.Name{CommonName: "127.0.0.1"}}, "127.0.0.1", ca, false, false},
+		{"DNS name", x509.Certificate{DNSNames: []string{"kafka1.example"}}, "kafka1.example", ca, true, false},
+		{"address", x509.Certificate{IPAddresses: []net.IP{{127, 0, 0, 1}}}, "127.0.0.1", ca, true, false},
+		{"another address", x509.Certificate{IPAddresses: []net.IP{{127, 0, 0, 2}}}, "127.0.0.1", ca, false, false},
 		{"another authority", x509.Certificate{Subject: common}, "kafka1.example", other, false, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			roots := x509.NewCertPool()
-			roots.AddCert(tt.trusted.Leaf)
-			l, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{*signed(t, &tt.certificate, authority)}})
+			roots := tt.trusted.Pool()
+			own := authority.Sign(t, tt.certificate, ca)
+			l, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: []tls.Certificate{own.TLS()}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -140,15 +121,15 @@ func TestKeyStoreWithTrustedCertificates(t *testing.T) {
 
 // The certificates in a file of openssl pkcs12 -export lack Java's mark for trusted ones.
 func TestOpenSSLKeyStoreAsTrustStore(t *testing.T) {
-	authority := signed(t, &x509.Certificate{Subject: pkix.Name{CommonName: "authority"}}, nil)
-	client := signed(t, &x509.Certificate{Subject: pkix.Name{CommonName: "client"}}, authority)
-	store, err := pkcs12.Modern.Encode(client.PrivateKey, client.Leaf, []*x509.Certificate{authority.Leaf}, "word")
+	ca := authority.SelfSigned(t, "authority")
+	client := authority.Sign(t, x509.Certificate{Subject: pkix.Name{CommonName: "client"}}, ca)
+	store, err := pkcs12.Modern.Encode(client.Key, client.Cert, []*x509.Certificate{ca.Cert}, "word")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if roots, err := Trusted(store, "word"); err != nil {
 		t.Error(err)
-	} else if _, err := client.Leaf.Verify(x509.VerifyOptions{Roots: roots}); err != nil {
+	} else if _, err := client.Cert.Verify(x509.VerifyOptions{Roots: roots}); err != nil {
 		t.Error(err)
 	}
 	if _, err := Trusted(store, "guess"); !errors.Is(err, ErrStorePassword) {

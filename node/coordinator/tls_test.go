@@ -1,14 +1,9 @@
 package coordinator
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/pem"
 	"fmt"
-	"math/big"
 	"net"
 	"path/filepath"
 	"strings"
@@ -17,6 +12,7 @@ import (
 
 	"software.sslmate.com/src/go-pkcs12"
 
+	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
 
 	"kdrill/node/coordinator/proto"
@@ -25,27 +21,13 @@ import (
 // keyStore writes a key with a self-signed certificate to a PEM file and to stores in Java's formats.
 func keyStore(t *testing.T) (path string, certificate tls.Certificate, pool *x509.CertPool, keys, trust string) {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		IsCA: true, BasicConstraintsValid: true,
-	}
-	der := must[[]byte](t)(x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key))
-	secret := must[[]byte](t)(x509.MarshalPKCS8PrivateKey(key))
-	public := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
-	private := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})
+	own := authority.SelfSigned(t, "", net.IPv4(127, 0, 0, 1))
 	path = filepath.Join(t.TempDir(), "store.pem")
-	writeFile(t, path, string(public)+string(private))
-	pool = x509.NewCertPool()
-	pool.AppendCertsFromPEM(public)
-	leaf := must[*x509.Certificate](t)(x509.ParseCertificate(der))
+	writeFile(t, path, own.CertPEM+own.KeyPEM)
 	keys, trust = filepath.Join(t.TempDir(), "keys"), filepath.Join(t.TempDir(), "trust")
-	writeFile(t, keys, string(must[[]byte](t)(pkcs12.Modern.Encode(key, leaf, nil, "secret"))))
-	writeFile(t, trust, string(must[[]byte](t)(pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{leaf}, "secret"))))
-	return path, must[tls.Certificate](t)(tls.X509KeyPair(public, private)), pool, keys, trust
+	writeFile(t, keys, string(must[[]byte](t)(pkcs12.Modern.Encode(own.Key, own.Cert, nil, "secret"))))
+	writeFile(t, trust, string(must[[]byte](t)(pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{own.Cert}, "secret"))))
+	return path, own.TLS(), own.Pool(), keys, trust
 }
 
 func TestTLSClientsNeedTrustedCertificate(t *testing.T) {

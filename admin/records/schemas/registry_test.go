@@ -1,14 +1,8 @@
 package schemas
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
-	"crypto/x509"
-	"crypto/x509/pkix"
 	"fmt"
-	"math/big"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -16,13 +10,13 @@ import (
 	"net/url"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"kdrill/admin/records"
 	"kdrill/admin/security"
+	"kdrill/node/testkit/authority"
 )
 
 // below serves a registry below a path. All else is answered with otherwise.
@@ -238,28 +232,14 @@ func TestACommonNameIsEnoughForARegistry(t *testing.T) {
 	client, _ := sr.NewClient(sr.URLs(fake.URL()))
 	value := written(register(t, client, "sales-value", `"long"`, sr.TypeAvro), nil, "\x0e")
 	to, _ := url.Parse(fake.URL())
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "localhost"}, NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	own := authority.SelfSigned(t, "localhost")
 	server := httptest.NewUnstartedServer(httputil.NewSingleHostReverseProxy(to))
-	server.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
+	server.TLS = &tls.Config{Certificates: []tls.Certificate{own.TLS()}}
 	server.StartTLS()
 	defer server.Close()
-	leaf, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	roots := x509.NewCertPool()
-	roots.AddCert(leaf)
 	_, port, _ := net.SplitHostPort(server.Listener.Addr().String())
 	for host, fits := range map[string]bool{"localhost": true, "127.0.0.1": false} {
-		d, err := New(security.Server{URL: "https://" + net.JoinHostPort(host, port), TLS: &tls.Config{RootCAs: roots}})
+		d, err := New(security.Server{URL: "https://" + net.JoinHostPort(host, port), TLS: &tls.Config{RootCAs: own.Pool()}})
 		if err != nil {
 			t.Fatal(err)
 		}

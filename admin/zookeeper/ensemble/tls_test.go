@@ -2,13 +2,8 @@ package ensemble
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
-	"crypto/x509/pkix"
 	"fmt"
-	"math/big"
 	"net"
 	"os"
 	"path/filepath"
@@ -20,6 +15,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"kdrill/admin/security"
+	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/freeport"
 	"kdrill/node/testkit/need"
 )
@@ -84,27 +80,12 @@ func TestApacheZooKeeperOverTLS(t *testing.T) {
 // certifiedIdentity makes a key with its own certificate, and a trust store that holds that.
 func certifiedIdentity(t *testing.T, dir string) (keys, trust string) {
 	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	identity := authority.SelfSigned(t, "test", net.IPv4(127, 0, 0, 1))
+	own, err := pkcs12.Modern.Encode(identity.Key, identity.Cert, nil, "secret")
 	if err != nil {
 		t.Fatal(err)
 	}
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test"}, NotAfter: time.Now().Add(time.Hour), IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
-		IsCA: true, BasicConstraintsValid: true,
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	certificate, err := x509.ParseCertificate(der)
-	if err != nil {
-		t.Fatal(err)
-	}
-	own, err := pkcs12.Modern.Encode(key, certificate, nil, "secret")
-	if err != nil {
-		t.Fatal(err)
-	}
-	others, err := pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{certificate}, "secret")
+	others, err := pkcs12.Modern.EncodeTrustStore([]*x509.Certificate{identity.Cert}, "secret")
 	if err != nil {
 		t.Fatal(err)
 	}

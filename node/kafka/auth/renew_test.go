@@ -1,61 +1,41 @@
 package auth
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/pem"
 	"fmt"
 	"maps"
-	"math/big"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"kdrill/node/testkit/authority"
 )
 
-// authority signs certificates.
-type authority struct {
-	key  *ecdsa.PrivateKey
-	cert *x509.Certificate
+// issuer signs certificates.
+type issuer struct {
+	root *authority.Identity
 	pem  string
 }
 
-func newAuthority(t *testing.T, name string) *authority {
+func newAuthority(t *testing.T, name string) issuer {
 	t.Helper()
-	a := new(authority)
-	a.key, _ = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: name}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-		NotBefore: time.Now().Add(-48 * time.Hour), NotAfter: time.Now().Add(48 * time.Hour),
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &a.key.PublicKey, a.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.cert, _ = x509.ParseCertificate(der)
-	a.pem = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
-	return a
+	template := x509.Certificate{Subject: pkix.Name{CommonName: name}, IsCA: true, NotAfter: time.Now().Add(48 * time.Hour)}
+	root := authority.Sign(t, template, nil)
+	return issuer{root, root.CertPEM}
 }
 
 // issue is the PEM text of a new key and its certificate.
-func (a *authority) issue(t *testing.T, subject string, ends time.Duration, usage x509.ExtKeyUsage, hosts ...string) string {
+func (a issuer) issue(t *testing.T, subject string, ends time.Duration, usage x509.ExtKeyUsage, hosts ...string) string {
 	t.Helper()
-	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: subject}, DNSNames: hosts, ExtKeyUsage: []x509.ExtKeyUsage{usage},
+	template := x509.Certificate{
+		Subject: pkix.Name{CommonName: subject}, DNSNames: hosts, ExtKeyUsage: []x509.ExtKeyUsage{usage},
 		NotBefore: time.Now().Add(-24 * time.Hour), NotAfter: time.Now().Add(ends),
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.cert, &key.PublicKey, a.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	secret, _ := x509.MarshalPKCS8PrivateKey(key)
-	return string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})) + string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	return authority.Sign(t, template, a.root).PEM()
 }
 
 // TestStoresMayReplaceOthers tries, in place of the stores of an open listener, others.

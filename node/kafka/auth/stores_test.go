@@ -2,13 +2,9 @@ package auth
 
 import (
 	"bytes"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/pem"
-	"math/big"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,21 +16,16 @@ import (
 	"github.com/youmark/pkcs8"
 	"software.sslmate.com/src/go-pkcs12"
 
+	"kdrill/node/testkit/authority"
 	"kdrill/node/testkit/need"
 )
 
 // TestStores reads one certificate from every kind of store.
 func TestStores(t *testing.T) {
-	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	other, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "b"}, NotAfter: time.Now().Add(time.Hour)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	cert, _ := x509.ParseCertificate(der)
+	own := authority.Sign(t, x509.Certificate{Subject: pkix.Name{CommonName: "b"}}, nil)
+	key, cert, der := own.Key, own.Cert, own.Cert.Raw
 	plain, _ := x509.MarshalPKCS8PrivateKey(key)
-	foreign, _ := x509.MarshalPKCS8PrivateKey(other)
+	foreign, _ := x509.MarshalPKCS8PrivateKey(authority.SelfSigned(t, "other").Key)
 	encrypted, err := pkcs8.MarshalPrivateKey(key, []byte("key"), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +33,7 @@ func TestStores(t *testing.T) {
 	block := func(kind string, data []byte) string {
 		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: data}))
 	}
-	certPEM, keyPEM := block("CERTIFICATE", der), block("PRIVATE KEY", plain)
+	certPEM, keyPEM := own.CertPEM, own.KeyPEM
 	dir := t.TempDir()
 	file := func(name string, data []byte) string {
 		path := filepath.Join(dir, name)
@@ -127,23 +118,16 @@ func jksOf(t *testing.T, key, cert []byte) []byte {
 // As at Kafka a trust store of type JKS opens without its password: that says only that nobody changed it.
 func TestATrustStoreOfTypeJKSNeedsNoPassword(t *testing.T) {
 	keytool := need.Program(t, "keytool", "openjdk-17-jre-headless")
-	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "ca"}, NotAfter: time.Now().Add(time.Hour)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ca := authority.Sign(t, x509.Certificate{Subject: pkix.Name{CommonName: "ca"}}, nil)
 	path, cert := filepath.Join(t.TempDir(), "trust.jks"), filepath.Join(t.TempDir(), "ca.der")
-	if err := os.WriteFile(cert, der, 0o600); err != nil {
+	if err := os.WriteFile(cert, ca.Cert.Raw, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	made, err := exec.Command(keytool, "-importcert", "-noprompt", "-alias", "ca", "-file", cert, "-keystore", path, "-storetype", "JKS", "-storepass", "changeit").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, made)
 	}
-	parsed, _ := x509.ParseCertificate(der)
-	want := x509.NewCertPool()
-	want.AddCert(parsed)
+	want := ca.Pool()
 	for password, opens := range map[string]bool{"": true, "changeit": true, "wrong": false} {
 		pool, err := trustStore(props{"ssl.truststore.location": path, "ssl.truststore.password": password})
 		if opens && (err != nil || !want.Equal(pool)) {

@@ -2,13 +2,9 @@
 package authority
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
-	"encoding/pem"
 	"fmt"
 	"math/big"
 	"net"
@@ -20,10 +16,9 @@ import (
 
 // Authority signs certificates.
 type Authority struct {
+	*Identity
 	Dir  string // with the files, of which ca.pem is the certificate of the authority
 	t    testing.TB
-	key  *ecdsa.PrivateKey
-	Cert *x509.Certificate
 	last int64
 	// Validity is the time from now until the end of the next certificates.
 	Validity time.Duration
@@ -35,17 +30,12 @@ const year = 365 * 24 * time.Hour
 func New(t testing.TB, dir string) *Authority {
 	t.Helper()
 	a := &Authority{t: t, Dir: dir, Validity: year}
-	a.key, _ = ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test authority"}, IsCA: true, BasicConstraintsValid: true,
+	template := x509.Certificate{
+		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "test authority"}, IsCA: true,
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(year), KeyUsage: x509.KeyUsageCertSign,
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, &a.key.PublicKey, a.key)
-	if err != nil {
-		t.Fatal(err)
-	}
-	a.Cert, _ = x509.ParseCertificate(der)
-	a.Write("ca.pem", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	a.Identity = Sign(t, template, nil)
+	a.Write("ca.pem", []byte(a.CertPEM))
 	return a
 }
 
@@ -69,8 +59,7 @@ func (a *Authority) Issue(subject pkix.Name) string {
 func (a *Authority) IssueFor(subject pkix.Name, names ...string) string {
 	a.t.Helper()
 	a.last++
-	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	template := &x509.Certificate{
+	template := x509.Certificate{
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: subject,
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(a.Validity),
 		DNSNames: names, KeyUsage: x509.KeyUsageDigitalSignature,
@@ -79,20 +68,13 @@ func (a *Authority) IssueFor(subject pkix.Name, names ...string) string {
 	if len(names) > 0 {
 		template.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
 	}
-	der, err := x509.CreateCertificate(rand.Reader, template, a.Cert, &key.PublicKey, a.key)
-	if err != nil {
-		a.t.Fatal(err)
-	}
-	secret, _ := x509.MarshalPKCS8PrivateKey(key)
-	text := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})
-	return a.Write(fmt.Sprintf("cert%d.pem", a.last), append(text, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})...))
+	return a.Write(fmt.Sprintf("cert%d.pem", a.last), []byte(Sign(a.t, template, a.Identity).PEM()))
 }
 
 // Trust returns the settings of a client that trusts the authority. It sends a certificate if there is one.
 func (a *Authority) Trust(certificate string) *tls.Config {
 	a.t.Helper()
-	config := &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "localhost"}
-	config.RootCAs.AddCert(a.Cert)
+	config := &tls.Config{RootCAs: a.Pool(), ServerName: "localhost"}
 	if certificate != "" {
 		pair, err := tls.LoadX509KeyPair(certificate, certificate)
 		if err != nil {
