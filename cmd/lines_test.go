@@ -47,17 +47,41 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.AddPartitions{Topic: awkward, Total: 6}, []string{awkward}, map[string]string{"partitions": "6"}},
 		{operate.DeleteTopics{Topics: []string{"a", dashed}}, []string{"a", dashed}, map[string]string{"yes": "true"}},
 		{operate.TruncateTopics{Topics: []string{awkward, quoted}}, []string{awkward, quoted}, map[string]string{"yes": "true"}},
-		{operate.SteerMoves{Pause: true, Throttle: 50}, nil, map[string]string{"pause": "true", "throttle": "50"}},
-		{operate.MoveReplicas{Topics: []string{dashed}, Brokers: []int32{1, 2}, Throttle: 50}, []string{dashed}, map[string]string{"brokers": "1,2", "throttle": "50"}},
-		{operate.RetireBrokers{Brokers: []int32{3, 4}, Throttle: 5}, []string{"broker-3", "broker-4"}, map[string]string{"throttle": "5"}},
-		{operate.BalanceDirs{Brokers: []int32{3}}, nil, map[string]string{"balance": "true", "broker-list": "[3]"}},
-		{operate.CancelRetirement{Brokers: []int32{3}}, []string{"broker-3"}, map[string]string{"cancel": "true"}},
+		{operate.Amend{Amendment: reassign.Steering{Pause: true, Throttle: 50}}, nil, map[string]string{"pause": "true", "throttle": "50"}},
+		{
+			operate.Mover{Work: reassign.Request{Topics: []string{dashed}, Brokers: []int32{1, 2}, Throttle: 50}},
+			[]string{dashed},
+			map[string]string{"brokers": "1,2", "throttle": "50"},
+		},
+		{
+			operate.Mover{Work: reassign.Retirement{Brokers: []int32{3, 4}, Throttle: 5}},
+			[]string{"broker-3", "broker-4"},
+			map[string]string{"throttle": "5"},
+		},
+		{operate.Mover{Work: reassign.DirBalance{Brokers: []int32{3}}}, nil, map[string]string{"balance": "true", "broker-list": "[3]"}},
+		{
+			operate.Amend{Amendment: reassign.RetirementCancellation{Brokers: []int32{3}}},
+			[]string{"broker-3"},
+			map[string]string{"cancel": "true"},
+		},
 		{parts.AddClient{Topic: dashed, IsWriter: true}, []string{dashed}, map[string]string{"writer": "true"}},
-		{reassign.Request{Balance: true, MovesPerBroker: 3}, nil, map[string]string{"moves-per-broker": "3"}},
-		{reassign.Steering{Resume: true, MovesPerBroker: 3}, nil, map[string]string{"continue": "true", "moves-per-broker": "3"}},
-		{reassign.Retirement{Brokers: []int32{3}, MovesPerBroker: 3}, []string{"broker-3"}, map[string]string{"moves-per-broker": "3"}},
-		{reassign.DirBalance{MovesPerBroker: 3}, nil, map[string]string{"moves-per-broker": "3"}},
-		{reassign.RetirementCancellation{Brokers: []int32{3}}, []string{"broker-3"}, map[string]string{"cancel": "true"}},
+		{operate.Mover{Work: reassign.Request{Balance: true, MovesPerBroker: 3}}, nil, map[string]string{"moves-per-broker": "3"}},
+		{
+			operate.Amend{Amendment: reassign.Steering{Resume: true, MovesPerBroker: 3}},
+			nil,
+			map[string]string{"continue": "true", "moves-per-broker": "3"},
+		},
+		{
+			operate.Mover{Work: reassign.Retirement{Brokers: []int32{3}, MovesPerBroker: 3}},
+			[]string{"broker-3"},
+			map[string]string{"moves-per-broker": "3"},
+		},
+		{operate.Mover{Work: reassign.DirBalance{MovesPerBroker: 3}}, nil, map[string]string{"moves-per-broker": "3"}},
+		{
+			operate.Amend{Amendment: reassign.RetirementCancellation{Brokers: []int32{3}}},
+			[]string{"broker-3"},
+			map[string]string{"cancel": "true"},
+		},
 		{operate.CancelMoves{Force: true}, nil, map[string]string{"cancel": "true", "force": "true"}},
 		{operate.CancelMoves{}, nil, map[string]string{"cancel": "true"}},
 		{operate.CopyRecords{From: dashed, To: awkward, Filters: []string{quoted, "-x"}, Create: true}, []string{dashed, awkward}, map[string]string{"create": "true"}},
@@ -115,6 +139,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 	data := parts.Data{Flags: "--targets " + shell.Quote(file)}
 	for _, c := range actions {
 		delete(without, fmt.Sprintf("%T", c.action))
+		delete(without, fmt.Sprintf("%T", contentOf(c.action)))
 		line := data.Line(c.action)
 		out, err := exec.CommandContext(t.Context(), "sh", "-c", `kdrill() { printf '%s\0' "$@"; }; `+line).CombinedOutput()
 		if err != nil {
@@ -147,10 +172,21 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 	}
 }
 
+// contentOf returns the value of package reassign in an action, or nil.
+func contentOf(a parts.Action) any {
+	switch a := a.(type) {
+	case operate.Mover:
+		return a.Work
+	case operate.Amend:
+		return a.Amendment
+	}
+	return nil
+}
+
 // actionTypes finds the types that have a command line.
 func actionTypes(t *testing.T) map[string]bool {
 	t.Helper()
-	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) Line\(\) shell\.Line`)
+	method := regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) (?:Line|Command)\(\) shell\.Line`)
 	types := map[string]bool{}
 	for path, text := range sources(t) {
 		for _, found := range method.FindAllStringSubmatch(text, -1) {

@@ -24,7 +24,7 @@ type checked struct {
 func (c *changes) preview(p parts.Preview) ui.Request {
 	mover, isMover := p.Of.(operate.Mover)
 	if isMover {
-		p.Of = mover.With(mover.Options()) // in batches
+		p.Of = operate.Mover{Work: mover.Work.With(mover.Work.Options())} // in batches
 	}
 	onlyLooks := isMover && c.feed.moment() == nil // its screen refuses the start
 	if why := c.feed.forbidden(p.Of); why != "" && !onlyLooks {

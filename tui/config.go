@@ -64,7 +64,7 @@ type Config struct {
 	// CopyNotes describe how the cluster differs from its original, if it is a copy.
 	CopyNotes []string
 	// Plan is shown at the start, as a draft. It comes from the original of a copy, and may be nil.
-	Plan operate.Mover
+	Plan reassign.Work
 	// Replay shows only the past. There is no cluster then.
 	Replay bool
 
@@ -211,5 +211,5 @@ type Outcome struct {
 	Context string // switch to this cluster
 	Anew    bool   // this cluster was deleted and created again, so the console has to connect again
 
-	Plan operate.Mover // for [Config.Plan] of the next cluster
+	Plan reassign.Work // for [Config.Plan] of the next cluster
 }

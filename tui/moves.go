@@ -197,7 +197,7 @@ func (c *changes) onPlanned(p parts.Planned) ui.Request {
 }
 
 func planBalance(topics string) ui.Request {
-	return parts.PlanMoves(operate.MoveReplicas{Balance: true, Topics: strings.Fields(topics)})
+	return parts.PlanMoves(reassign.Request{Balance: true, Topics: strings.Fields(topics)})
 }
 
 // showMoves is the command for the last plan, or for the plan in a file.
@@ -205,7 +205,7 @@ func showMoves(file string) ui.Request {
 	if file == "" {
 		return parts.ShowMoves{}
 	}
-	return parts.PlanMoves(operate.MoveReplicas{File: file})
+	return parts.PlanMoves(reassign.Request{File: file})
 }
 
 func (b *backend) savePlan(s parts.SavePlan) tea.Cmd {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/internal/plain"
 	"kdrill/themes"
@@ -63,7 +64,7 @@ func (r *rehearsal) start() ui.Request {
 }
 
 // draft returns the plan on the screen for a copy, or nil.
-func (r *rehearsal) draft() operate.Mover {
+func (r *rehearsal) draft() reassign.Work {
 	if screen, isPlan := r.router.screen().(*plan.Screen); isPlan {
 		return operate.Transfer(screen.Draft())
 	}

@@ -85,7 +85,7 @@ func TestCopyOpensWithThePlan(t *testing.T) {
 					topic.Partitions[i].Size = 1000
 				}
 			}
-			got, err := c.model.outcome.Plan.Plan(scaled)
+			got, err := operate.Mover{Work: c.model.outcome.Plan}.Plan(scaled)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -95,7 +95,7 @@ func TestCopyOpensWithThePlan(t *testing.T) {
 			if !slices.EqualFunc(got.Move.Moves, planned.Plan.Move.Moves, isSame) {
 				t.Errorf("the copy has other moves: %v", got.Move.Moves)
 			}
-			onCopy := open(t, func(cfg *Config) { cfg.Plan = operate.MoveReplicas{Balance: true} })
+			onCopy := open(t, func(cfg *Config) { cfg.Plan = reassign.Request{Balance: true} })
 			onCopy.data(uitest.Healthy())
 			onCopy.sees("a plan: nothing is changed yet")
 		})

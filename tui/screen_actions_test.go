@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
 	"kdrill/tui/actions"
@@ -25,7 +26,7 @@ func TestActionsBecomeADrill(t *testing.T) {
 		done(0, 1, operate.CreateTopic{Topic: "orders", Partitions: 2, ReplicationFactor: 3}),
 		done(13, 13, cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1001"}}),
 		done(20, 21, parts.Heal{Nodes: []string{"broker-1001"}}),
-		done(10, 30, operate.RetireBrokers{Brokers: []int32{4}}),
+		done(10, 30, operate.Mover{Work: reassign.Retirement{Brokers: []int32{4}}}),
 		done(40, 40, operate.AlterConfigs{Broker: "1", Set: map[string]string{"ssl.key.password": "hunter22"}}),
 		refused,
 		done(42, 42, operate.Produce{}),

@@ -21,6 +21,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/admin/kclient/connect"
+	"kdrill/admin/reassign"
 	"kdrill/admin/security/access"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/node/testkit/parallel"
@@ -140,17 +141,17 @@ func staleQuestions() map[string]staleQuestion {
 		"the config has changed":        {retain("1h"), run(), run(retain("30d")), ""},
 		"the config of a new topic":     {retain("1h"), run(), recreate, ""},
 		"another leader":                {Elect{}, ledBy(2, 1, 2, 3), ledBy(3, 1, 2, 3), ""},
-		"the replica to copy has grown": {MoveReplicas{Topics: justOrders, Factor: 2}, sized(100), sized(9000), ""},
-		"the replicas have moved":       {MoveReplicas{Topics: justOrders, Factor: 1}, ledBy(1, 1, 2, 3), ledBy(1, 1, 2), ""},
-		"another plan begins":           {SteerMoves{Pause: true}, storePlan, storePlan, ""},
+		"the replica to copy has grown": {Mover{reassign.Request{Topics: justOrders, Factor: 2}}, sized(100), sized(9000), ""},
+		"the replicas have moved":       {Mover{reassign.Request{Topics: justOrders, Factor: 1}}, ledBy(1, 1, 2, 3), ledBy(1, 1, 2), ""},
+		"another plan begins":           {Amend{reassign.Steering{Pause: true}}, storePlan, storePlan, ""},
 		"another move begins":           {CancelMoves{}, oneMove, twoMoves, ""},
 
 		"the successor is out of sync": {ElectAway{Broker: 1}, replicated(1, 1, 2, 3), replicated(1, 1, 3), ""},
 		"a leader has returned":        {ElectUnclean{}, replicated(-1, 3), replicated(3, 3), ""},
 
-		"more to copy before it leaves": {RetireBrokers{Brokers: []int32{1}}, sized(100), sized(9000), ""},
-		"a new topic in the directory":  {BalanceDirs{}, inCordonedDir, recreate, ""},
-		"it is no longer leaving":       {CancelRetirement{Brokers: []int32{1}}, firstIsLeaving, sized(100), ""},
+		"more to copy before it leaves": {Mover{reassign.Retirement{Brokers: []int32{1}}}, sized(100), sized(9000), ""},
+		"a new topic in the directory":  {Mover{reassign.DirBalance{}}, inCordonedDir, recreate, ""},
+		"it is no longer leaving":       {Amend{reassign.RetirementCancellation{Brokers: []int32{1}}}, firstIsLeaving, sized(100), ""},
 
 		"a colleague shifts, too":    {resetTo("+20"), stuck, run(resetTo("+20")), ""},
 		"the new offset has expired": {resetTo("earliest"), stuck, run(TruncateTopics{Topics: justOrders}), ""},
@@ -193,18 +194,24 @@ func TestEveryOperationHasAStaleQuestion(t *testing.T) {
 	covered := map[string]bool{"Produce": true} // its question shows only what the user has typed
 	for _, q := range staleQuestions() {
 		covered[reflect.TypeOf(q.operation).Name()] = true
+		switch o := q.operation.(type) {
+		case Mover:
+			covered[reflect.TypeOf(o.Work).Name()] = true
+		case Amend:
+			covered[reflect.TypeOf(o.Amendment).Name()] = true
+		}
 	}
 	sources, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var operations []string
-	for _, path := range sources {
+	for _, path := range append(sources, "../reassign/work.go") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) Do\(`).FindAllSubmatch(text, -1) {
+		for _, match := range regexp.MustCompile(`(?m)^func \((?:\w+ )?\*?(\w+)\) (?:Do|Options|isAmendment)\(`).FindAllSubmatch(text, -1) {
 			operations = append(operations, string(match[1]))
 		}
 	}

@@ -12,117 +12,112 @@ import (
 	"kdrill/internal/shell"
 )
 
-// Mover is an operation that moves replicas in batches. Its plan has a [reassign.Preview].
-type Mover interface {
-	Operation
-	// Title names the work for a heading: "Balance".
-	Title() string
-	// Run carries out the operation to its end.
-	Run(ctx context.Context, c *kclient.Client, listener reassign.Listener) (done string, err error)
-	Options() MoveOptions
-	With(MoveOptions) Mover
-}
+// Mover is the operation that moves replicas in batches. Its plan has a [reassign.Preview].
+type Mover struct{ Work reassign.Work }
 
-// MoveOptions are the choices that a user can change while looking at a plan.
-type MoveOptions struct {
-	Throttle  int64
-	DiskLimit int
-	Except    []admin.TopicPartition
-}
+// Line implements Operation.
+func (o Mover) Line() shell.Line { return o.Work.Command() }
 
-// Mover returns the operation that is bound to the moves of the plan, or nil.
-func (p Plan) Mover() Mover {
+// Work returns the work that is bound to the moves of the plan, or nil.
+func (p Plan) Work() reassign.Work {
 	bound, _ := p.basis.bound.(Mover)
-	return bound
+	return bound.Work
 }
 
-// Continuation returns the operation that finishes a stored plan.
-func Continuation(p reassign.Progress) Mover {
+// Continuation returns the work that finishes a stored plan.
+func Continuation(p reassign.Progress) reassign.Work {
 	if len(p.Retires) > 0 {
 		brokers := slices.Clone(p.Retires)
-		return RetireBrokers{Brokers: brokers, Throttle: p.Throttle, DiskLimit: p.DiskLimit, MovesPerBroker: p.MovesPerBroker}
+		return reassign.Retirement{Brokers: brokers, Throttle: p.Throttle, DiskLimit: p.DiskLimit, MovesPerBroker: p.MovesPerBroker}
 	}
-	return MoveReplicas{Continue: true, Throttle: p.Throttle}
+	return reassign.Request{Continue: true, Throttle: p.Throttle}
 }
 
-// Transfer returns the operation for a copy of its cluster. It returns nil if the operation depends on log directories or on a stored
+// Transfer returns the work for a copy of its cluster. It returns nil if the work depends on log directories or on a stored
 // plan, which a copy lacks.
-func Transfer(m Mover) Mover {
-	switch o := m.(type) {
-	case MoveReplicas:
-		if !o.Back && !o.Continue {
-			return MoveReplicas(reassign.Request(o).ForCopy())
+func Transfer(w reassign.Work) reassign.Work {
+	switch w := w.(type) {
+	case reassign.Request:
+		if !w.Back && !w.Continue {
+			return w.ForCopy()
 		}
-	case RetireBrokers:
-		return RetireBrokers(reassign.Retirement(o).ForCopy())
+	case reassign.Retirement:
+		return w.ForCopy()
 	}
 	return nil
 }
 
-// MoveReplicas moves replicas of partitions to other brokers, or changes their number.
-type MoveReplicas reassign.Request
-
-var _ Mover = MoveReplicas{}
-
-// Line implements Operation.
-func (o MoveReplicas) Line() shell.Line { return reassign.Request(o).Line() }
-
-// Title implements Mover.
-func (o MoveReplicas) Title() string { return reassign.Request(o).Title() }
-
-// Check returns an error, in one sentence, if the operation is invalid in every cluster.
-func (o MoveReplicas) Check() error { return reassign.Request(o).Check() }
-
-// Options implements Mover.
-func (o MoveReplicas) Options() MoveOptions { return MoveOptions{o.Throttle, o.DiskLimit, o.Except} }
-
-// With implements Mover.
-func (o MoveReplicas) With(options MoveOptions) Mover {
-	o.Throttle = options.Throttle
-	o.DiskLimit = options.DiskLimit
-	o.Except = options.Except
-	return o
-}
-
-// Plan implements Operation.
-func (o MoveReplicas) Plan(s *admin.Snapshot) (Plan, error) {
-	if s == nil {
-		return Plan{Cost: "Replicas are copied to other brokers."}, o.Check()
+// Plan implements Operation. A snapshot only shows the moves, and does not have the directories of replicas.
+func (o Mover) Plan(s *admin.Snapshot) (Plan, error) {
+	switch w := o.Work.(type) {
+	case reassign.DirBalance:
+		return Plan{Cost: "Replicas are copied to other log directories of their brokers."}, nil
+	case reassign.Retirement:
+		if s == nil {
+			return Mover{reassign.Request{Off: w.Brokers}}.Plan(nil)
+		}
+		return planOfRetirement(w.Preview(reassign.State{Snapshot: s}))
 	}
-	return planOfRequest(reassign.Request(o).Preview(reassign.State{Snapshot: s}))
+	request := o.Work.(reassign.Request)
+	if s == nil {
+		return Plan{Cost: "Replicas are copied to other brokers."}, request.Check()
+	}
+	return planOfRequest(request.Preview(reassign.State{Snapshot: s}))
 }
 
 // PlanNow implements Current. A snapshot has neither the stored plan, nor the throttles, nor the writes in bytes.
-func (o MoveReplicas) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
-	return planOfRequest(Executor(c).Preview(ctx, reassign.Request(o)))
+func (o Mover) PlanNow(ctx context.Context, c *kclient.Client) (Plan, error) {
+	switch w := o.Work.(type) {
+	case reassign.DirBalance:
+		p, bound, err := Executor(c).PreviewDirBalance(ctx, w)
+		if err != nil {
+			return Plan{}, err
+		}
+		return planOfMoves(p, bound), nil
+	case reassign.Retirement:
+		return planOfRetirement(Executor(c).PreviewRetirement(ctx, w))
+	}
+	return planOfRequest(Executor(c).Preview(ctx, o.Work.(reassign.Request)))
 }
 
 func planOfRequest(p *reassign.Preview, err error) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	return planOfMoves(p, MoveReplicas(p.Request)), nil
+	return planOfMoves(p, p.Request), nil
+}
+
+func planOfRetirement(p *reassign.RetirementPreview, err error) (Plan, error) {
+	if err != nil {
+		return Plan{}, err
+	}
+	plan := planOfMoves(p.Preview, p.Retirement)
+	plan.Changes = slices.Concat(ChangesOf(p.Before), plan.Changes, ChangesOf(p.After))
+	plan.Warning = p.Warning
+	return plan, nil
 }
 
 // Do implements Operation. It takes as long as the moves.
-func (o MoveReplicas) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	return runWithWarnings(ctx, c, o)
-}
-
-func runWithWarnings(ctx context.Context, c *kclient.Client, o Mover) (string, error) {
+func (o Mover) Do(ctx context.Context, c *kclient.Client) (string, error) {
 	var warnings string
 	done, err := o.Run(ctx, c, reassign.Listener{Warn: func(text string) { warnings = sentences(warnings, text) }})
 	return sentences(done, warnings), err
 }
 
-// Run implements Mover.
-func (o MoveReplicas) Run(ctx context.Context, c *kclient.Client, listener reassign.Listener) (string, error) {
-	return Executor(c).Run(ctx, reassign.Request(o), listener)
+// Run carries out the operation to its end.
+func (o Mover) Run(ctx context.Context, c *kclient.Client, listener reassign.Listener) (done string, err error) {
+	switch w := o.Work.(type) {
+	case reassign.DirBalance:
+		return Executor(c).BalanceDirs(ctx, w, listener)
+	case reassign.Retirement:
+		return Executor(c).Retire(ctx, w, listener)
+	}
+	return Executor(c).Run(ctx, o.Work.(reassign.Request), listener)
 }
 
 // planOfMoves returns the question before the moves of a preview.
-func planOfMoves(p *reassign.Preview, bound Mover) Plan {
-	plan := Plan{Cost: p.Summary, Move: p, basis: basis{bound: bound, facts: slices.Clone(p.Facts)}}
+func planOfMoves(p *reassign.Preview, bound reassign.Work) Plan {
+	plan := Plan{Cost: p.Summary, Move: p, basis: basis{bound: Mover{bound}, facts: slices.Clone(p.Facts)}}
 	if stored := p.Continues; stored != nil {
 		plan.Changes = []Change{{What: "plan: " + stored.Title, Before: string(stored.State), After: string(reassign.PlanRunning)}}
 	}

@@ -60,51 +60,116 @@ func TestWhereReplicasGo(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		s    *admin.Snapshot
-		o    MoveReplicas
+		o    reassign.Request
 		want string // the changes, or the error
 	}{
-		{"as told", placed("1 2 3 4", three), MoveReplicas{Topics: orders, Partitions: []int32{1}, To: []int32{4, 3, 1}}, "orders/1 2,3,1 -> 4,3,1 copies 10 MB"},
-		{"only the order", placed("1 2 3", three), MoveReplicas{Topics: orders, Partitions: []int32{0}, To: []int32{3, 1, 2}}, "orders/0 1,2,3 -> 3,1,2 copies nothing"},
-		{"as it is", placed("1 2 3", three), MoveReplicas{Topics: orders, Partitions: []int32{0}, To: []int32{1, 2, 3}}, ""},
-		{"to one that is down", placed("1 2 3 4!", three), MoveReplicas{Topics: orders, To: []int32{4, 2, 3}}, "broker-4 is currently not a member of the cluster: start it, or name another broker"},
-		{"to one that is not known", placed("1 2 3", three), MoveReplicas{Topics: orders, To: []int32{9}}, "broker-9 is currently not a member of the cluster: start it, or name another broker"},
-		{"one that is down stays", placed("1 2 3!", "orders 1,2,3"), MoveReplicas{Topics: orders, To: []int32{2, 1, 3}}, "orders/0 1,2,3 -> 2,1,3 broker-3 is down"},
+		{
+			"as told", placed("1 2 3 4", three),
+			reassign.Request{Topics: orders, Partitions: []int32{1}, To: []int32{4, 3, 1}},
+			"orders/1 2,3,1 -> 4,3,1 copies 10 MB",
+		},
+		{
+			"only the order", placed("1 2 3", three),
+			reassign.Request{Topics: orders, Partitions: []int32{0}, To: []int32{3, 1, 2}},
+			"orders/0 1,2,3 -> 3,1,2 copies nothing",
+		},
+		{"as it is", placed("1 2 3", three), reassign.Request{Topics: orders, Partitions: []int32{0}, To: []int32{1, 2, 3}}, ""},
+		{
+			"to one that is down", placed("1 2 3 4!", three),
+			reassign.Request{Topics: orders, To: []int32{4, 2, 3}},
+			"broker-4 is currently not a member of the cluster: start it, or name another broker",
+		},
+		{
+			"to one that is not known", placed("1 2 3", three),
+			reassign.Request{Topics: orders, To: []int32{9}},
+			"broker-9 is currently not a member of the cluster: start it, or name another broker",
+		},
+		{
+			"one that is down stays", placed("1 2 3!", "orders 1,2,3"),
+			reassign.Request{Topics: orders, To: []int32{2, 1, 3}},
+			"orders/0 1,2,3 -> 2,1,3 broker-3 is down",
+		},
 		// Replicas and leaders only move if they must. The leaders of the removed broker are spread.
 		{
 			"off a broker", placed("1 2 3 4 5", "bills 3 3", "orders 1,2,3 2,3,1 3,1,2"),
-			MoveReplicas{Off: []int32{3}},
+			reassign.Request{Off: []int32{3}},
 			"bills/0 3 -> 4 copies 10 MB; bills/1 3 -> 5 copies 10 MB; orders/0 1,2,3 -> 1,2,4 copies 10 MB; orders/1 2,3,1 -> 2,1,5 copies 10 MB; orders/2 3,1,2 -> 4,1,2 copies 10 MB",
 		},
-		{"off one that is down", placed("1 2 3! 4", "orders 3,1 1,2"), MoveReplicas{Off: []int32{3}}, "orders/0 3,1 -> 4,1 copies 10 MB"},
-		{"off the only one that has it", placed("1 2 3!", "orders 3"), MoveReplicas{Off: []int32{3}}, "orders/0 3 -> 1 has no leader: copying starts when it has one"},
-		{"off one of as many as are needed", placed("1 2 3", three), MoveReplicas{Off: []int32{3}}, "orders/0 needs 3 replicas, but only broker-1 and broker-2 can have one: add a broker (kdrill add broker), or use a lower --replication-factor"},
-		{"and fewer replicas", placed("1 2 3", "orders 1,2,3 3,1,2"), MoveReplicas{Topics: orders, Off: []int32{3}, Factor: 2}, "orders/0 1,2,3 -> 1,2 ; orders/1 3,1,2 -> 2,1 "},
-		{"in the rack that has none", placed("1@a 2@b 3@a 4@b", "orders 1,2"), MoveReplicas{Off: []int32{2}}, "orders/0 1,2 -> 1,4 copies 10 MB"},
+		{
+			"off one that is down", placed("1 2 3! 4", "orders 3,1 1,2"),
+			reassign.Request{Off: []int32{3}},
+			"orders/0 3,1 -> 4,1 copies 10 MB",
+		},
+		{
+			"off the only one that has it", placed("1 2 3!", "orders 3"),
+			reassign.Request{Off: []int32{3}},
+			"orders/0 3 -> 1 has no leader: copying starts when it has one",
+		},
+		{
+			"off one of as many as are needed", placed("1 2 3", three),
+			reassign.Request{Off: []int32{3}},
+			"orders/0 needs 3 replicas, but only broker-1 and broker-2 can have one: " +
+				"add a broker (kdrill add broker), or use a lower --replication-factor",
+		},
+		{
+			"and fewer replicas", placed("1 2 3", "orders 1,2,3 3,1,2"),
+			reassign.Request{Topics: orders, Off: []int32{3}, Factor: 2},
+			"orders/0 1,2,3 -> 1,2 ; orders/1 3,1,2 -> 2,1 ",
+		},
+		{
+			"in the rack that has none", placed("1@a 2@b 3@a 4@b", "orders 1,2"),
+			reassign.Request{Off: []int32{2}},
+			"orders/0 1,2 -> 1,4 copies 10 MB",
+		},
 		{
 			"onto a new broker", placed("1 2 3 4", "orders 1,2 2,3 3,1 1,2"),
-			MoveReplicas{Topics: orders, Brokers: []int32{1, 2, 3, 4}},
+			reassign.Request{Topics: orders, Brokers: []int32{1, 2, 3, 4}},
 			"orders/1 2,3 -> 4,3 copies 10 MB; orders/3 1,2 -> 2,4 copies 10 MB",
 		},
-		{"evenly spread", placed("1 2 3", three), MoveReplicas{Topics: orders, Brokers: []int32{1, 2, 3}}, ""},
+		{"evenly spread", placed("1 2 3", three), reassign.Request{Topics: orders, Brokers: []int32{1, 2, 3}}, ""},
 		{
 			"leaders, too", placed("1 2 3", "orders 1,2,3 1,2,3 1,2,3"),
-			MoveReplicas{Topics: orders, Brokers: []int32{1, 2, 3}},
+			reassign.Request{Topics: orders, Brokers: []int32{1, 2, 3}},
 			"orders/0 1,2,3 -> 3,1,2 copies nothing; orders/1 1,2,3 -> 2,1,3 copies nothing",
 		},
-		{"over one that is down", placed("1 2 3!", three), MoveReplicas{Topics: orders, Brokers: []int32{1, 3}}, "broker-3 is currently not a member of the cluster: start it, or name another broker"},
-		{"more replicas", placed("1 2 3", "orders 1 2 3"), MoveReplicas{Topics: orders, Factor: 2}, "orders/0 1 -> 1,2 copies 10 MB; orders/1 2 -> 2,3 copies 10 MB; orders/2 3 -> 3,1 copies 10 MB"},
-		{"fewer, first those that are out of sync", placed("1 2! 3", "orders 1,2,3 3,1,2"), MoveReplicas{Topics: orders, Factor: 2}, "orders/0 1,2,3 -> 1,3 ; orders/1 3,1,2 -> 3,1 "},
-		{"nowhere", placed("1"), MoveReplicas{Topics: orders}, "the destination is missing: name the brokers that get the replicas, share them, or lose them"},
-		{"two ways at once", placed("1"), MoveReplicas{Topics: orders, To: []int32{1}, Factor: 2}, "give either an exact list of brokers for the replicas, or the options that spread them"},
-		{"a partition of no topic", placed("1"), MoveReplicas{Off: []int32{1}, Partitions: []int32{1}}, "partitions need one topic: name it"},
-		{"no topic", placed("1"), MoveReplicas{Factor: 1}, "the topic is missing: name it, or write '*' for all topics"},
+		{
+			"over one that is down", placed("1 2 3!", three),
+			reassign.Request{Topics: orders, Brokers: []int32{1, 3}},
+			"broker-3 is currently not a member of the cluster: start it, or name another broker",
+		},
+		{
+			"more replicas", placed("1 2 3", "orders 1 2 3"),
+			reassign.Request{Topics: orders, Factor: 2},
+			"orders/0 1 -> 1,2 copies 10 MB; orders/1 2 -> 2,3 copies 10 MB; orders/2 3 -> 3,1 copies 10 MB",
+		},
+		{
+			"fewer, first those that are out of sync", placed("1 2! 3", "orders 1,2,3 3,1,2"),
+			reassign.Request{Topics: orders, Factor: 2},
+			"orders/0 1,2,3 -> 1,3 ; orders/1 3,1,2 -> 3,1 ",
+		},
+		{
+			"nowhere", placed("1"),
+			reassign.Request{Topics: orders},
+			"the destination is missing: name the brokers that get the replicas, share them, or lose them",
+		},
+		{
+			"two ways at once", placed("1"),
+			reassign.Request{Topics: orders, To: []int32{1}, Factor: 2},
+			"give either an exact list of brokers for the replicas, or the options that spread them",
+		},
+		{
+			"a partition of no topic", placed("1"),
+			reassign.Request{Off: []int32{1}, Partitions: []int32{1}},
+			"partitions need one topic: name it",
+		},
+		{"no topic", placed("1"), reassign.Request{Factor: 1}, "the topic is missing: name it, or write '*' for all topics"},
 		{
 			"a topic that is not there", placed("1"),
-			MoveReplicas{Topics: []string{"nope"}, Factor: 1},
+			reassign.Request{Topics: []string{"nope"}, Factor: 1},
 			"there is no topic nope: list all topics with kdrill topics",
 		},
 	} {
-		plan, err := c.o.Plan(c.s)
+		plan, err := Mover{c.o}.Plan(c.s)
 		var all []string
 		for _, ch := range plan.Changes {
 			all = append(all, fmt.Sprintf("%s %s -> %s %s", strings.TrimPrefix(ch.What, "replicas of "), ch.Before, ch.After, ch.Effect))
@@ -122,7 +187,7 @@ func TestWhereReplicasGo(t *testing.T) {
 // Whatever is spread, no broker has two replicas more than another, or three leaders, and nothing moves that need not.
 func TestReplicasAreSpreadEvenly(t *testing.T) {
 	s := placed("1 2 3 4 5", "orders"+strings.Repeat(" 1,2,3 1,2,4", 15), "payments"+strings.Repeat(" 1,2", 10))
-	plan, err := MoveReplicas{Topics: []string{"orders", "payments"}, Brokers: []int32{1, 2, 3, 4, 5}}.Plan(s)
+	plan, err := Mover{reassign.Request{Topics: []string{"orders", "payments"}, Brokers: []int32{1, 2, 3, 4, 5}}}.Plan(s)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,16 +217,18 @@ func TestReplicasAreSpreadEvenly(t *testing.T) {
 
 func TestTheCostOfAMove(t *testing.T) {
 	s := placed("1 2 3 4", "orders 1,2 1,3")
-	o := MoveReplicas{Off: []int32{1}, Throttle: 1e6}
-	if plan, err := o.Plan(s); err != nil || plan.Cost != "Copies 20 MB. This takes at least 20s. Clients are not interrupted." {
+	o := reassign.Request{Off: []int32{1}, Throttle: 1e6}
+	if plan, err := (Mover{o}).Plan(s); err != nil || plan.Cost != "Copies 20 MB. This takes at least 20s. Clients are not interrupted." {
 		t.Errorf("%+v, %v", plan, err)
 	}
 	s.Topics[0].Partitions[0].Size = -1
-	if plan, err := o.Plan(s); err != nil || !strings.HasPrefix(plan.Cost, "Copies at least 10 MB; the size of some replicas is unknown.") || plan.Changes[0].Effect != "copies ?" {
+	const unknown = "Copies at least 10 MB; the size of some replicas is unknown."
+	if plan, err := (Mover{o}).Plan(s); err != nil || !strings.HasPrefix(plan.Cost, unknown) || plan.Changes[0].Effect != "copies ?" {
 		t.Errorf("%+v, %v", plan, err)
 	}
-	o = MoveReplicas{Topics: []string{"a b"}, Partitions: []int32{1, 2}, Brokers: []int32{1, 4}, Factor: 2, Throttle: 5e7}
-	if line := o.Line().String(); line != "kdrill topic move 'a b' --partition 1,2 --brokers 1,4 --replication-factor 2 --throttle 50000000" {
+	o = reassign.Request{Topics: []string{"a b"}, Partitions: []int32{1, 2}, Brokers: []int32{1, 4}, Factor: 2, Throttle: 5e7}
+	const command = "kdrill topic move 'a b' --partition 1,2 --brokers 1,4 --replication-factor 2 --throttle 50000000"
+	if line := o.Command().String(); line != command {
 		t.Error(line)
 	}
 	for text, want := range map[string]string{"2, broker-3 1": "2,3,1", "1,1": "listed twice", "x": "is not a broker", "-1": "is not a broker"} {
@@ -183,15 +250,15 @@ func TestDiskLimits(t *testing.T) {
 			t.Errorf("%q: %d, %v", text, n, err)
 		}
 	}
-	if line := (MoveReplicas{Balance: true, DiskLimit: 90}).Line().String(); line != "kdrill topic move --balance --disk-limit 90" {
+	if line := (reassign.Request{Balance: true, DiskLimit: 90}).Command().String(); line != "kdrill topic move --balance --disk-limit 90" {
 		t.Error(line)
 	}
 }
 
 func TestAConfirmedBalanceSurvivesGrowthButNotAFullDisk(t *testing.T) {
 	s := placed("1 2 3", "orders"+strings.Repeat(" 1 2", 9))
-	preview := func(o MoveReplicas) (Plan, error) { return o.Plan(s) }
-	o := MoveReplicas{Balance: true}
+	preview := func(o Mover) (Plan, error) { return o.Plan(s) }
+	o := Mover{reassign.Request{Balance: true}}
 	plan, err := preview(o)
 	if err != nil || len(plan.Changes) != 6 || len(plan.Brokers) != 3 {
 		t.Fatal(plan, err)
@@ -215,7 +282,7 @@ func TestTheEstimateNamesTheFirstFetchOfSmallPartitions(t *testing.T) {
 		for i := range s.Topics[0].Partitions {
 			s.Topics[0].Partitions[i].Size = size
 		}
-		plan, err := MoveReplicas{Balance: true, Throttle: 100e3}.Plan(s)
+		plan, err := Mover{reassign.Request{Balance: true, Throttle: 100e3}}.Plan(s)
 		if err != nil || plan.Move.MayEndSooner != want || strings.Contains(plan.Cost, "36s. It may end much sooner") != want {
 			t.Errorf("%d bytes: %s, %v", size, plan.Cost, err)
 		}
@@ -274,17 +341,17 @@ func TestAPlanWarnsThatAnExactListHasOneLeader(t *testing.T) {
 	const note = "broker-1 becomes the leader of all these partitions. " +
 		"To spread the leaders, use --brokers 1,2,3 --replication-factor 3 instead."
 	for _, c := range []struct {
-		o       MoveReplicas
+		o       reassign.Request
 		leaders int
 		hasNote bool
 	}{
-		{MoveReplicas{To: all}, 1, true},
-		{MoveReplicas{To: all, Partitions: []int32{1}}, 1, false},
-		{MoveReplicas{To: []int32{1}}, 1, false},
-		{MoveReplicas{Brokers: all, Factor: 3}, 3, false},
+		{reassign.Request{To: all}, 1, true},
+		{reassign.Request{To: all, Partitions: []int32{1}}, 1, false},
+		{reassign.Request{To: []int32{1}}, 1, false},
+		{reassign.Request{Brokers: all, Factor: 3}, 3, false},
 	} {
 		c.o.Topics = []string{"orders"}
-		plan, err := c.o.Plan(s)
+		plan, err := Mover{c.o}.Plan(s)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -293,7 +360,7 @@ func TestAPlanWarnsThatAnExactListHasOneLeader(t *testing.T) {
 			leaders[r.To[0]] = true
 		}
 		if len(leaders) != c.leaders || strings.Contains(plan.Cost, note) != c.hasNote {
-			t.Errorf("%s: %d leaders, and %q", c.o.Line(), len(leaders), plan.Cost)
+			t.Errorf("%s: %d leaders, and %q", c.o.Command(), len(leaders), plan.Cost)
 		}
 	}
 }

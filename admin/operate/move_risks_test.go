@@ -9,23 +9,24 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kdrill/admin"
+	"kdrill/admin/reassign"
 )
 
 func TestAMoveJudgesItsResult(t *testing.T) {
 	const harmless = "Clients are not interrupted."
-	two := MoveReplicas{Factor: 2}
-	to := func(ids ...int32) MoveReplicas { return MoveReplicas{To: ids} }
+	two := reassign.Request{Factor: 2}
+	to := func(ids ...int32) reassign.Request { return reassign.Request{To: ids} }
 	for _, c := range []struct {
 		brokers, replicas string
 		minISR            int
-		move              MoveReplicas
+		move              reassign.Request
 		after, want       string
 	}{
 		{"1@x 2@x 3@y", "1,2,3", 1, two, "1,3", harmless},
-		{"1@x 2@x 3@y 4@y 5@z", "1,2,3,4,5", 2, MoveReplicas{Factor: 3}, "1,3,5", harmless},
+		{"1@x 2@x 3@y 4@y 5@z", "1,2,3,4,5", 2, reassign.Request{Factor: 3}, "1,3,5", harmless},
 		{"1! 2 3", "1,2,3", 1, two, "2,3", harmless},
 		{"1@x 2@x 3!@y", "1,2,3", 1, two, "1,2", "will be in rack x"},
-		{"1@x 2@y 3@x", "1,2", 1, MoveReplicas{Off: []int32{2}}, "1,3", "will be in rack x"},
+		{"1@x 2@y 3@x", "1,2", 1, reassign.Request{Off: []int32{2}}, "1,3", "will be in rack x"},
 		{"1@x 2@y 3@z 4@x", "1,2,3", 1, to(1, 2, 4), "1,2,4", "in only 2 racks"},
 		{"1@x 2@x 3@x", "1,2", 1, to(1, 3), "1,3", harmless},
 		{"1 2 3!", "1,2,3", 1, to(1, 3), "1,3", "loses a replica that is in sync"},
@@ -38,13 +39,13 @@ func TestAMoveJudgesItsResult(t *testing.T) {
 		s := placed(c.brokers, "orders "+c.replicas)
 		s.Topics[0].MinISR = c.minISR
 		c.move.Topics = justOrders
-		plan, err := c.move.Plan(s)
+		plan, err := Mover{c.move}.Plan(s)
 		if err != nil {
 			t.Fatal(err)
 		}
 		isRight := strings.Contains(plan.Cost, c.want) && strings.Contains(plan.Cost, harmless) == (c.want == harmless)
 		if plan.Changes[0].After != c.after || !isRight {
-			t.Errorf("%s on %s: %s, %s", c.move.Line(), c.brokers, plan.Changes[0].After, plan.Cost)
+			t.Errorf("%s on %s: %s, %s", c.move.Command(), c.brokers, plan.Changes[0].After, plan.Cost)
 		}
 	}
 }
@@ -53,7 +54,7 @@ func TestAnOfflinePartitionKeepsItsLastReplicaInSync(t *testing.T) {
 	s := placed("1 2 3!", "orders 1,2,3")
 	s.Topics[0].Partitions[0].Leader = -1
 	s.Topics[0].Partitions[0].ISR = []int32{3}
-	if plan, err := (MoveReplicas{Topics: justOrders, Factor: 1}).Plan(s); err != nil || plan.Changes[0].After != "3" {
+	if plan, err := (Mover{reassign.Request{Topics: justOrders, Factor: 1}}).Plan(s); err != nil || plan.Changes[0].After != "3" {
 		t.Error(plan.Changes, err)
 	}
 }
@@ -74,7 +75,7 @@ func TestAChangeOfConfigsJudgesItsResult(t *testing.T) {
 }
 
 func TestNoPlanReliesOnASilentBroker(t *testing.T) {
-	to := func(ids ...int32) MoveReplicas { return MoveReplicas{Topics: justOrders, To: ids} }
+	to := func(ids ...int32) Mover { return Mover{reassign.Request{Topics: justOrders, To: ids}} }
 	const refused = "broker-2 refuses connections"
 	for _, c := range []struct {
 		replicas string
@@ -82,8 +83,8 @@ func TestNoPlanReliesOnASilentBroker(t *testing.T) {
 		o        Operation
 		want     string
 	}{
-		{"1,2,3", 1, MoveReplicas{Topics: justOrders, Factor: 2}, "1,2,3 1,3"},
-		{"1", 1, MoveReplicas{Topics: justOrders, Factor: 2}, "1 1,3"},
+		{"1,2,3", 1, Mover{reassign.Request{Topics: justOrders, Factor: 2}}, "1,2,3 1,3"},
+		{"1", 1, Mover{reassign.Request{Topics: justOrders, Factor: 2}}, "1 1,3"},
 		{"1,2", 1, to(1, 2, 3), "1,2 1,2,3"},
 		{"1,2", 1, to(2), refused},
 		{"1,2", 1, to(2, 1), refused},
@@ -117,7 +118,8 @@ func TestASilentBrokerGetsNoElection(t *testing.T) {
 func TestPlansNameAnOutageOfTheQuorum(t *testing.T) {
 	s := placed("1 2", "orders 1,2")
 	s.ZooKeeperSuspected = true
-	for _, o := range []Operation{MoveReplicas{Topics: justOrders, To: []int32{2, 1}}, Elect{}, ElectAway{Broker: 1}, ElectUnclean{}} {
+	reorder := Mover{reassign.Request{Topics: justOrders, To: []int32{2, 1}}}
+	for _, o := range []Operation{reorder, Elect{}, ElectAway{Broker: 1}, ElectUnclean{}} {
 		plan, err := o.Plan(s)
 		if err != nil || !strings.Contains(plan.Cost, "without ZooKeeper") || strings.Contains(plan.Cost, "not interrupted") {
 			t.Errorf("%s: %s, %v", o.Line(), plan.Cost, err)

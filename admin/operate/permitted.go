@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin/kclient"
+	"kdrill/admin/reassign"
 )
 
 // Permitted returns an error if the brokers report that the user lacks a permission for an operation. Call it before the user has to
@@ -36,8 +37,6 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 			return c.MaySendForCluster(ctx, kmsg.IncrementalAlterConfigs)
 		}
 		return c.MaySendForTopics(ctx, kmsg.IncrementalAlterConfigs, o.Topic)
-	case RetireBrokers, BalanceDirs:
-		return c.MaySendForCluster(ctx, kmsg.AlterPartitionAssignments)
 	case UpdateFeatures:
 		return c.MaySendForCluster(ctx, kmsg.UpdateFeatures)
 	case AddACLs:
@@ -48,8 +47,12 @@ func Permitted(ctx context.Context, c *kclient.Client, o Operation) error {
 		return c.MaySendForCluster(ctx, kmsg.AlterClientQuotas)
 	case Elect, ElectUnclean, ElectAway:
 		return c.MaySendForCluster(ctx, kmsg.ElectLeaders)
-	case MoveReplicas, CancelMoves, SteerMoves:
+	case Mover, CancelMoves:
 		return c.MaySendForCluster(ctx, kmsg.AlterPartitionAssignments)
+	case Amend:
+		if _, ok := o.Amendment.(reassign.Steering); ok {
+			return c.MaySendForCluster(ctx, kmsg.AlterPartitionAssignments)
+		}
 	case SetPassword, DeleteUsers:
 		if _, err := c.Accounts(ctx); kclient.Denied(err) { // Alter includes Describe
 			return kclient.Permission(kerr.ClusterAuthorizationFailed, int16(kmsg.AlterUserSCRAMCredentials), "")

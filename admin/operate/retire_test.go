@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
+	"kdrill/admin/reassign"
 )
 
 func firstIsLeaving(s *scene) {
@@ -49,7 +50,7 @@ func TestARetirementIsRefusedIfTheOthersCannotTakeOver(t *testing.T) {
 	} {
 		s := inRacks(c.racks)
 		c.change(s)
-		if _, err := (RetireBrokers{Brokers: []int32{1}}).Plan(s); !strings.Contains(fmt.Sprint(err), c.want) {
+		if _, err := (Mover{reassign.Retirement{Brokers: []int32{1}}}).Plan(s); !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("racks %s: %v, want %s", c.racks, err, c.want)
 		}
 	}
@@ -81,7 +82,7 @@ func TestABrokerWithAHiddenTopicIsNotEmpty(t *testing.T) {
 			}
 			return &resp, nil, true
 		})
-		if _, err := (MoveReplicas{Off: []int32{0}}).Do(t.Context(), c); !strings.Contains(fmt.Sprint(err), want) {
+		if _, err := (Mover{reassign.Request{Off: []int32{0}}}).Do(t.Context(), c); !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("%s: %v, want %s", code.Message, err, want)
 		}
 	}

@@ -159,10 +159,10 @@ func RemedyFor(f *admin.Finding) Operation {
 	case f.Remedy == admin.RemedyElect:
 		return Elect{}
 	case f.Remedy == admin.RemedyBalance:
-		return MoveReplicas{Balance: true}
+		return Mover{reassign.Request{Balance: true}}
 	case f.Remedy == admin.RemedyBalanceDirs:
 		brokers, _ := reassign.ReadBrokers(f.Subject)
-		return BalanceDirs{Brokers: brokers}
+		return Mover{reassign.DirBalance{Brokers: brokers}}
 	case f.Remedy == admin.RemedyElectAway:
 		if brokers, _ := reassign.ReadBrokers(f.Subject); len(brokers) == 1 {
 			return ElectAway{Broker: brokers[0]}

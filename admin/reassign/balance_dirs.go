@@ -26,8 +26,8 @@ type DirBalance struct {
 	notes     []string // of that preview
 }
 
-// Line returns the command line of the balance.
-func (o DirBalance) Line() shell.Line {
+// Command returns the command line of the balance.
+func (o DirBalance) Command() shell.Line {
 	line := shell.Command("kdrill log-dirs --balance")
 	if len(o.Brokers) > 0 {
 		line = line.With("--broker-list", admin.IDs(o.Brokers))

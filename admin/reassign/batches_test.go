@@ -84,7 +84,7 @@ func TestTheEstimateCountsWritesAndSenders(t *testing.T) {
 		}
 		p, err := c.move.Preview(State{Snapshot: placed("1 2 3 4", "orders "+c.replicas)})
 		if err != nil || !strings.Contains(p.Summary, c.want) {
-			t.Errorf("%s on %s: %+v, %v", c.move.Line(), c.replicas, p, err)
+			t.Errorf("%s on %s: %+v, %v", c.move.Command(), c.replicas, p, err)
 		}
 	}
 }

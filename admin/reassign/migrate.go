@@ -53,7 +53,7 @@ func (p *storedPlan) withoutMigration() storedPlan {
 	return plain
 }
 
-// goalOfCommand parses what [Request.Line] wrote for format 5. No topic or pattern contains a space or a quote.
+// goalOfCommand parses what [Request.Command] wrote for format 5. No topic or pattern contains a space or a quote.
 func goalOfCommand(command string) goal {
 	var o Request
 	flag := ""

@@ -132,8 +132,8 @@ func ReadMovesPerBroker(text string) (int, error) {
 	return n, nil
 }
 
-// Line returns the command line of the request.
-func (o Request) Line() shell.Line {
+// Command returns the command line of the request.
+func (o Request) Command() shell.Line {
 	line := shell.Command("kdrill topic move", o.Topics...)
 	for _, list := range []struct {
 		flag string
@@ -183,7 +183,7 @@ func (o Request) command() string {
 	o.Throttle = 0
 	o.DiskLimit = 0
 	o.MovesPerBroker = 0
-	return o.Line().String()
+	return o.Command().String()
 }
 
 // Check returns an error, in one sentence, if the request is invalid in every cluster.

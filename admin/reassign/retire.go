@@ -34,8 +34,8 @@ type RetirementPreview struct {
 	Retirement    Retirement // bound to the moves
 }
 
-// Line returns the command line of the retirement.
-func (o Retirement) Line() shell.Line {
+// Command returns the command line of the retirement.
+func (o Retirement) Command() shell.Line {
 	return withLimits(retireCommand(o.Brokers), o.DiskLimit, o.Throttle, o.MovesPerBroker).Add("--yes")
 }
 

@@ -13,8 +13,8 @@ import (
 // RetirementCancellation lets leaving brokers get replicas again, and cancels the plan that empties them.
 type RetirementCancellation struct{ Brokers []int32 }
 
-// Line returns the command line of the cancellation.
-func (o RetirementCancellation) Line() shell.Line { return retireCommand(o.Brokers).Add("--cancel") }
+// Command returns the command line of the cancellation.
+func (o RetirementCancellation) Command() shell.Line { return retireCommand(o.Brokers).Add("--cancel") }
 
 // Steps also accepts a cordoned broker, whose retirement may have begun on another computer.
 func (o RetirementCancellation) Steps(s *admin.Snapshot) (all []Step, err error) {

@@ -113,7 +113,7 @@ func (w *world) repeat(c *computer) {
 	o := w.wish
 	thinking := pick(w, 0, w.between(time.Millisecond, 5*time.Second))
 	run := func(ctx context.Context, p *process) (string, error) { return p.move(ctx, o.Request, thinking) }
-	line := o.Line().String()
+	line := o.Command().String()
 	switch {
 	case o.retires:
 		line = fmt.Sprint("retire ", o.Off, ", throttle ", o.Throttle, ", local ", w.isLocal)

@@ -24,9 +24,9 @@ func steeringOf(o Request) Steering {
 	return Steering{Resume: true, Throttle: o.Throttle, DiskLimit: o.DiskLimit, MovesPerBroker: o.MovesPerBroker}
 }
 
-// Line returns the command line of the change.
-func (o Steering) Line() shell.Line {
-	line := withLimits(Request{Continue: o.Resume}.Line(), o.DiskLimit, o.Throttle, o.MovesPerBroker)
+// Command returns the command line of the change.
+func (o Steering) Command() shell.Line {
+	line := withLimits(Request{Continue: o.Resume}.Command(), o.DiskLimit, o.Throttle, o.MovesPerBroker)
 	if o.Pause {
 		return line.Add("--pause")
 	}

@@ -40,7 +40,7 @@ func newBrokerRetire(a *cli.App) *cobra.Command {
 			case err != nil:
 				return cli.Usagef("broker retire: %w", err)
 			case f.cancel:
-				return a.Change(c, f.ChangeFlags, operate.CancelRetirement{Brokers: o.Brokers})
+				return a.Change(c, f.ChangeFlags, operate.Amend{Amendment: reassign.RetirementCancellation{Brokers: o.Brokers}})
 			}
 			return retire(c.Context(), a, o, f.ChangeFlags)
 		},
@@ -52,7 +52,7 @@ func newBrokerRetire(a *cli.App) *cobra.Command {
 	return f.Define(c)
 }
 
-func (f retireFlags) parse(args []string) (o operate.RetireBrokers, err error) {
+func (f retireFlags) parse(args []string) (o reassign.Retirement, err error) {
 	if o.Brokers, err = reassign.ReadBrokers(strings.Join(args, " ")); err != nil {
 		return o, err
 	}
@@ -72,7 +72,7 @@ func (f retireFlags) parse(args []string) (o operate.RetireBrokers, err error) {
 	return o, err
 }
 
-func retire(ctx context.Context, a *cli.App, o operate.RetireBrokers, f cli.ChangeFlags) error {
+func retire(ctx context.Context, a *cli.App, o reassign.Retirement, f cli.ChangeFlags) error {
 	if err := f.Refuse(a); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ type retireResult struct {
 	ToStop  []int32 `json:"to_stop"`
 }
 
-func newRetireResult(client *kclient.Client, o operate.RetireBrokers, done string) retireResult {
+func newRetireResult(client *kclient.Client, o reassign.Retirement, done string) retireResult {
 	result := retireResult{Done: done, Retired: []int32{}, ToStop: []int32{}}
 	notes := client.Retirements()
 	for _, id := range o.Brokers {

@@ -7,7 +7,6 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
-	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/cmd/cli"
 )
@@ -55,7 +54,7 @@ func balanceDirs(ctx context.Context, a *cli.App, page inspect.LogDirs, f balanc
 	if page.ByTopic {
 		return cli.Usagef("log-dirs: --by-topic only lists sizes: leave it out with --balance")
 	}
-	o := operate.BalanceDirs{Brokers: page.Brokers, Topics: page.Topics}
+	o := reassign.DirBalance{Brokers: page.Brokers, Topics: page.Topics}
 	if o.Throttle, err = reassign.ReadThrottle(f.throttle); err != nil {
 		return cli.Usage(err)
 	}

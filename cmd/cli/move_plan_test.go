@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 )
 
 func TestALongPlanBeginsWithItsTotals(t *testing.T) {
@@ -19,7 +20,7 @@ func TestALongPlanBeginsWithItsTotals(t *testing.T) {
 		}
 		s.Topics = append(s.Topics, topic)
 	}
-	plan, err := operate.MoveReplicas{Off: []int32{1}}.Plan(s)
+	plan, err := operate.Mover{Work: reassign.Request{Off: []int32{1}}}.Plan(s)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,9 +17,9 @@ func MovesPerBroker(c *cobra.Command, text *string) {
 	c.Flags().StringVar(text, "moves-per-broker", "", "number of replicas that a broker sends or receives at a time (default 5)")
 }
 
-// RunMover carries out an operation with its progress, and prints the value that result returns.
-func (a *App) RunMover(ctx context.Context, client *kclient.Client, o operate.Mover, f ChangeFlags, result func(string) any) error {
-	p := a.Propose(ctx, client, o)
+// RunMover carries out work with its progress, and prints the value that result returns.
+func (a *App) RunMover(ctx context.Context, client *kclient.Client, w reassign.Work, f ChangeFlags, result func(string) any) error {
+	p := a.Propose(ctx, client, operate.Mover{Work: w})
 	if !f.Dry && !a.Asks(f.Yes) { // the run plans before it changes anything, and a second plan can take seconds
 		p.Preview = func(operate.Operation) (operate.Plan, error) { return operate.Plan{}, nil }
 	}

@@ -26,7 +26,7 @@ import (
 	"kdrill/admin/doctor"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/admin/security"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
@@ -62,7 +62,7 @@ type consoleFlags struct {
 	notice          string // shown when the console opens
 	first           string // the cluster that the console opened first
 
-	plan operate.Mover // shown when the console opens
+	plan reassign.Work // shown when the console opens
 }
 
 // AddTo makes the root command open the console.

@@ -103,7 +103,7 @@ func newTopicMove(a *cli.App) *cobra.Command {
 	return f.Define(c)
 }
 
-func (f moveFlags) run(ctx context.Context, a *cli.App, client *kclient.Client, o operate.MoveReplicas) error {
+func (f moveFlags) run(ctx context.Context, a *cli.App, client *kclient.Client, o reassign.Request) error {
 	switch {
 	case f.list:
 		return printMoves(ctx, a, client)
@@ -114,8 +114,8 @@ func (f moveFlags) run(ctx context.Context, a *cli.App, client *kclient.Client, 
 	case f.verify:
 		return verifyMoves(ctx, a, client, f, o.Throttle)
 	case f.pause || f.onlyLimits(o):
-		steer := operate.SteerMoves{Pause: f.pause, Throttle: o.Throttle, DiskLimit: o.DiskLimit, MovesPerBroker: o.MovesPerBroker}
-		return a.CarryOut(ctx, client, a.Propose(ctx, client, steer), cli.ChangeFlags{Dry: f.Dry, Yes: true})
+		steer := reassign.Steering{Pause: f.pause, Throttle: o.Throttle, DiskLimit: o.DiskLimit, MovesPerBroker: o.MovesPerBroker}
+		return a.CarryOut(ctx, client, a.Propose(ctx, client, operate.Amend{Amendment: steer}), cli.ChangeFlags{Dry: f.Dry, Yes: true})
 	case f.save != "":
 		return savePlan(ctx, a, client, o, f.save)
 	}
@@ -137,8 +137,8 @@ func completeBrokers(a *cli.App) cobra.CompletionFunc {
 	}
 }
 
-func (f moveFlags) parse(topics []string) (o operate.MoveReplicas, err error) {
-	o = operate.MoveReplicas{Factor: f.factor, Balance: f.balance, AtOnce: !f.wait}
+func (f moveFlags) parse(topics []string) (o reassign.Request, err error) {
+	o = reassign.Request{Factor: f.factor, Balance: f.balance, AtOnce: !f.wait}
 	if o.Topics, o.Partitions, err = f.partitions.OfTopics(topics); err != nil {
 		return o, err
 	}
@@ -170,7 +170,7 @@ func (f moveFlags) parse(topics []string) (o operate.MoveReplicas, err error) {
 	return o, f.check(o)
 }
 
-func (f moveFlags) check(o operate.MoveReplicas) error {
+func (f moveFlags) check(o reassign.Request) error {
 	takesNoLimit := f.list || f.verify || f.cancel || f.status
 	isAboutCurrent := takesNoLimit || f.pause || f.resume
 	switch {
@@ -210,12 +210,12 @@ func (f moveFlags) countModes() (n int) {
 }
 
 // selects reports whether the command line describes a new plan.
-func (f moveFlags) selects(o operate.MoveReplicas) bool {
+func (f moveFlags) selects(o reassign.Request) bool {
 	names := len(o.Topics) + len(o.Partitions) + len(o.To) + len(o.Brokers) + len(o.Off) + len(o.Except)
 	return names+o.Factor > 0 || o.Balance || f.save != ""
 }
 
-func (f moveFlags) onlyLimits(o operate.MoveReplicas) bool {
+func (f moveFlags) onlyLimits(o reassign.Request) bool {
 	hasLimit := o.Throttle > 0 || o.DiskLimit > 0 || o.MovesPerBroker > 0
 	return hasLimit && f.countModes() == 0 && !f.selects(o)
 }

@@ -34,11 +34,11 @@ func (f moveFlags) readFile(a *cli.App) ([]reassign.Assignment, error) {
 }
 
 // savePlan replaces no file, because an older way back may still be needed.
-func savePlan(ctx context.Context, a *cli.App, client *kclient.Client, o operate.MoveReplicas, path string) error {
+func savePlan(ctx context.Context, a *cli.App, client *kclient.Client, o reassign.Request, path string) error {
 	if path == "-" {
 		return cli.Usagef("--save writes two files, so it needs a name such as plan.json")
 	}
-	plan, err := operate.Preview(ctx, client, o)
+	plan, err := operate.Preview(ctx, client, operate.Mover{Work: o})
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/tui/ui"
 )
@@ -35,7 +35,7 @@ func checkSize(text string) error {
 }
 
 // CopyForm returns the form for a local copy of the open cluster. taken has the names of all clusters.
-func CopyForm(original string, taken []string, plan operate.Mover) *ui.Form {
+func CopyForm(original string, taken []string, plan reassign.Work) *ui.Form {
 	const base = "copy" // the header adds the name of the original
 	name := base
 	for n := 2; slices.Contains(taken, name); n++ {

@@ -78,7 +78,7 @@ func AskRemedy(f *admin.Finding) []ui.Request {
 	case operate.Elect:
 		return AskElect(nil)
 	case operate.Mover:
-		return []ui.Request{Preview{Title: o.Title(), Verb: "Move", Of: o}}
+		return []ui.Request{Preview{Title: o.Work.Title(), Verb: "Move", Of: o}}
 	case operate.ElectAway:
 		return AskElectAway(o.Broker)
 	case operate.SkipRecord:

@@ -19,8 +19,8 @@ func MovePartition(d Data, at admin.TopicPartition) []ui.Request {
 	if !ok {
 		return nil
 	}
-	read := func(v []string) (o operate.MoveReplicas, err error) {
-		o = operate.MoveReplicas{Topics: []string{at.Topic}, Partitions: []int32{at.Partition}}
+	read := func(v []string) (o reassign.Request, err error) {
+		o = reassign.Request{Topics: []string{at.Topic}, Partitions: []int32{at.Partition}}
 		if o.To, err = reassign.ReadBrokers(v[0]); err == nil {
 			o.Throttle, err = reassign.ReadThrottle(v[1])
 		}
@@ -33,8 +33,8 @@ func MovePartition(d Data, at admin.TopicPartition) []ui.Request {
 // MoveTopics opens a form to spread topics, or some partitions of one, over brokers.
 func MoveTopics(d Data, topics []string, partitions []int32) []ui.Request {
 	all, factor := brokers(d), commonFactor(d, topics, partitions)
-	read := func(v []string) (o operate.MoveReplicas, err error) {
-		o = operate.MoveReplicas{Topics: topics, Partitions: partitions}
+	read := func(v []string) (o reassign.Request, err error) {
+		o = reassign.Request{Topics: topics, Partitions: partitions}
 		if o.Brokers, err = reassign.ReadBrokers(v[0]); err != nil {
 			return o, err
 		}
@@ -92,7 +92,7 @@ func checkFactor(text string) error {
 }
 
 // askMove adds a field for a throttle to a form. The form leads to a preview.
-func askMove(d Data, title string, read func([]string) (operate.MoveReplicas, error), fields ...ui.Field) []ui.Request {
+func askMove(d Data, title string, read func([]string) (reassign.Request, error), fields ...ui.Field) []ui.Request {
 	fields = append(fields, ui.Field{Name: "throttle", Help: "limit per broker and second, such as 50MB; empty: no limit", Check: func(v string) error {
 		_, err := reassign.ReadThrottle(v)
 		return err
@@ -105,14 +105,14 @@ func askMove(d Data, title string, read func([]string) (operate.MoveReplicas, er
 			if err != nil {
 				return ""
 			}
-			return d.Line(o)
+			return d.Line(operate.Mover{Work: o})
 		},
 		Submit: func(v []string) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{Preview{Of: o, Form: form}}, err
+			return []ui.Request{Preview{Of: operate.Mover{Work: o}, Form: form}}, err
 		},
 	})
-	return AskIfPermitted(operate.MoveReplicas{}, form)
+	return AskIfPermitted(operate.Mover{Work: reassign.Request{}}, form)
 }
 
 // MoveOff plans to move all replicas away from brokers.
@@ -121,7 +121,7 @@ func MoveOff(nodes []string) []ui.Request {
 	if err != nil {
 		return []ui.Request{ui.Toast{Text: human.Sentence("Not possible: " + err.Error())}}
 	}
-	return PlanMoves(operate.MoveReplicas{Off: ids})
+	return PlanMoves(reassign.Request{Off: ids})
 }
 
 func checkBrokers(v string) error {

@@ -81,12 +81,14 @@ type Replanned struct {
 }
 
 // PlanMoves opens the plan of an operation. It changes nothing, so it also works in a read-only console.
-func PlanMoves(o operate.Mover) []ui.Request { return []ui.Request{Preview{Of: o}} }
+func PlanMoves(w reassign.Work) []ui.Request {
+	return []ui.Request{Preview{Of: operate.Mover{Work: w}}}
+}
 
 // BalanceKey plans a balance, or shows the moves that are in progress.
 func BalanceKey(d Data) ui.Key {
 	key := ui.Key{Keys: "b", Does: "plan a balance of all brokers, or show the moves in progress"}
-	key.Act = func() []ui.Request { return PlanMoves(operate.MoveReplicas{Balance: true}) }
+	key.Act = func() []ui.Request { return PlanMoves(reassign.Request{Balance: true}) }
 	isUneven := func(b admin.Broker) bool { return d.wantsReplicas(b.ID) || d.isOverfull(b.ID) }
 	switch {
 	case d.Move.IsBusy():
@@ -149,10 +151,11 @@ func RetireKeys(d Data, nodes ...string) []ui.Key {
 	if len(ids) == 0 {
 		not = "first select a broker"
 	}
-	keep := Preview{Title: "Keep " + human.And(nodes), Verb: "Keep", Of: operate.CancelRetirement{Brokers: ids}}
+	cancel := operate.Amend{Amendment: reassign.RetirementCancellation{Brokers: ids}}
+	keep := Preview{Title: "Keep " + human.And(nodes), Verb: "Keep", Of: cancel}
 	keys := []ui.Key{{
 		Keys: "D", Does: "retire the broker: move all replicas away, and remove it", Task: ui.Changing, Not: not,
-		Act: func() []ui.Request { return PlanMoves(operate.RetireBrokers{Brokers: ids}) },
+		Act: func() []ui.Request { return PlanMoves(reassign.Retirement{Brokers: ids}) },
 	}}
 	isLeaving := func(b admin.Broker) bool { return b.Retirement == admin.Leaving && slices.Contains(ids, b.ID) }
 	if d.Snapshot == nil || !slices.ContainsFunc(d.Snapshot.Brokers, isLeaving) {

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"kdrill/admin/operate"
+	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/internal/shell"
 	"kdrill/tui/ui"
@@ -24,7 +24,7 @@ type StartCluster struct {
 	Like  string   // the name of the open cluster, for a copy of it
 	Flags []string // of kdrill up
 
-	Plan operate.Mover // to show on the copy, nil for none
+	Plan reassign.Work // to show on the copy, nil for none
 }
 
 // Line implements Action.

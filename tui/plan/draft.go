@@ -17,8 +17,8 @@ import (
 
 // draft is a plan that the user has not started yet.
 type draft struct {
-	operation operate.Mover           // as the user describes it
-	whole     operate.Mover           // bound to all moves, so that a change of options keeps them; nil before the first plan
+	operation reassign.Work           // as the user describes it
+	whole     reassign.Work           // bound to all moves, so that a change of options keeps them; nil before the first plan
 	all       []reassign.Reassignment // also those that are left out, the largest first
 	plan      operate.Plan
 	err       error // why the latest options have no plan
@@ -28,7 +28,7 @@ type draft struct {
 }
 
 func newDraft(p parts.Planned) *draft {
-	d := &draft{operation: p.Of.(operate.Mover), isRepeated: p.Outdated != nil}
+	d := &draft{operation: p.Of.(operate.Mover).Work, isRepeated: p.Outdated != nil}
 	if d.isRepeated {
 		p.Plan = p.Plan.Replacing(*p.Outdated)
 	}
@@ -47,7 +47,7 @@ func (d *draft) accept(plan operate.Plan, err error) {
 		return
 	}
 	if d.whole == nil {
-		d.whole = plan.Mover()
+		d.whole = plan.Work()
 		d.all = slices.Clone(plan.Move.Moves)
 		slices.SortStableFunc(d.all, func(a, b reassign.Reassignment) int { return cmp.Compare(b.Bytes(), a.Bytes()) })
 	}

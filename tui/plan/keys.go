@@ -100,7 +100,7 @@ func (s *Screen) runKeys() []ui.Key {
 		{
 			Keys: "u", Does: "revert: plan the way back to the old placement", Hint: "revert", Task: ui.Changing,
 			Not: s.noWayBack(),
-			Act: func() []ui.Request { return parts.PlanMoves(operate.MoveReplicas{Back: true}) },
+			Act: func() []ui.Request { return parts.PlanMoves(reassign.Request{Back: true}) },
 		},
 	}
 }
@@ -151,10 +151,10 @@ func (s *Screen) scrollKey(keys, does string, direction int) ui.Key {
 func (s *Screen) start() []ui.Request {
 	const width = 60
 	d := s.draft
-	confirmed := parts.Confirmed{Preview: parts.Preview{Of: d.operation}, Plan: d.plan}
+	confirmed := parts.Confirmed{Preview: parts.Preview{Of: operate.Mover{Work: d.operation}}, Plan: d.plan}
 	choice := ui.Choice{Name: "Start", Act: confirmed, Danger: len(d.plan.Move.Steps) > 0}
 	body := d.facts(min(width, s.data.Columns-2*ui.Margin))
-	question := &ui.Confirm{Title: d.operation.Title(), Body: body, Same: s.data.Line(d.operation), Choices: []ui.Choice{choice}}
+	question := &ui.Confirm{Title: d.operation.Title(), Body: body, Same: s.data.Line(confirmed.Of), Choices: []ui.Choice{choice}}
 	if d.plan.Move.IsHarmless() {
 		question.PreferAction()
 	}
@@ -175,21 +175,21 @@ func (s *Screen) leaveOut() []ui.Request {
 	return s.setOptions(options)
 }
 
-func (s *Screen) options() operate.MoveOptions {
+func (s *Screen) options() reassign.Options {
 	switch {
 	case s.draft != nil:
 		return s.draft.operation.Options()
 	case s.data.Move != nil:
-		return operate.MoveOptions{Throttle: s.data.Move.Throttle}
+		return reassign.Options{Throttle: s.data.Move.Throttle}
 	}
-	return operate.MoveOptions{}
+	return reassign.Options{}
 }
 
 // setOptions changes the draft, or else the running plan. Another disk limit needs other moves.
-func (s *Screen) setOptions(options operate.MoveOptions) []ui.Request {
+func (s *Screen) setOptions(options reassign.Options) []ui.Request {
 	d := s.draft
 	if d == nil {
-		return []ui.Request{operate.SteerMoves{Throttle: options.Throttle, DiskLimit: options.DiskLimit}}
+		return []ui.Request{operate.Amend{Amendment: reassign.Steering{Throttle: options.Throttle, DiskLimit: options.DiskLimit}}}
 	}
 	if options.DiskLimit != d.operation.Options().DiskLimit {
 		d.whole = nil
@@ -198,7 +198,7 @@ func (s *Screen) setOptions(options operate.MoveOptions) []ui.Request {
 	d.isPending = true
 	s.version++
 	s.fill()
-	return []ui.Request{parts.Replan{Of: s.Draft(), Version: s.version}}
+	return []ui.Request{parts.Replan{Of: operate.Mover{Work: s.Draft()}, Version: s.version}}
 }
 
 // rates are the steps of the throttle.
@@ -248,9 +248,9 @@ func (s *Screen) edit() []ui.Request {
 func (s *Screen) pauseOrContinue() []ui.Request {
 	switch m := s.data.Move; {
 	case m.State == reassign.PlanRunning:
-		return []ui.Request{operate.SteerMoves{Pause: true}}
+		return []ui.Request{operate.Amend{Amendment: reassign.Steering{Pause: true}}}
 	case m.HasRunner:
-		return []ui.Request{operate.SteerMoves{Resume: true}}
+		return []ui.Request{operate.Amend{Amendment: reassign.Steering{Resume: true}}}
 	default:
 		return parts.PlanMoves(operate.Continuation(m.Progress))
 	}

@@ -114,7 +114,7 @@ func (s *Screen) onData(d parts.Data) {
 }
 
 // Draft returns the operation of the plan that is not started yet, bound to its moves if it has some. It returns nil without a draft.
-func (s *Screen) Draft() operate.Mover {
+func (s *Screen) Draft() reassign.Work {
 	switch d := s.draft; {
 	case d == nil:
 		return nil

@@ -32,9 +32,9 @@ func Grown(brokers int) *admin.Snapshot {
 }
 
 // Balance fills the new brokers of [Grown] with fixed moves, so that a better planner changes no golden screen.
-func Balance(brokers int) operate.MoveReplicas {
+func Balance(brokers int) operate.Mover {
 	old := int32(brokers * 3 / 4)
-	o := operate.MoveReplicas{Balance: true, Throttle: 50e6}
+	o := reassign.Request{Balance: true, Throttle: 50e6}
 	for _, t := range Grown(brokers).Topics {
 		for _, p := range t.Partitions[:len(t.Partitions)/2] {
 			a := reassign.Assignment{TopicPartition: admin.TopicPartition{Topic: t.Name, Partition: p.ID}, Replicas: p.Replicas}
@@ -47,7 +47,7 @@ func Balance(brokers int) operate.MoveReplicas {
 			o.Assignments = append(o.Assignments, a)
 		}
 	}
-	return o
+	return operate.Mover{Work: o}
 }
 
 // MoveProgress returns a balance of [Grown] in its second batch.
