@@ -38,7 +38,7 @@ func TestSummariesAgreeWithAClient(t *testing.T) {
 			trial := &summaryTrial{stateTrial: newStateTrial(t, mode)}
 			trial.console.resize(240, 70) // so that all answers are whole
 			trial.console.press("1")
-			trial.witness = startWitness(t, trial.addresses)
+			trial.witness = startWitness(t, trial.Status().Directory, trial.addresses)
 			for n := range cmp.Or(scenes, 1) {
 				trial.playSequence(trial.chooseSequence(chance), n%5 == 4)
 			}
@@ -148,7 +148,7 @@ func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.awaitCalm()
 	r.T.Log(steps, "as a drill:", asDrill)
 	r.from = time.Now()
-	defer r.explainFalseClaims(r.falseClaims)
+	defer r.logSequence(r.falseClaims)
 	if asDrill {
 		r.playDrill(steps)
 		return
@@ -169,8 +169,9 @@ func (r *summaryTrial) playSequence(steps [][]string, asDrill bool) {
 	r.checkFaults()
 }
 
-// explainFalseClaims logs the events of a sequence that has added to the false claims.
-func (r *summaryTrial) explainFalseClaims(before int) {
+// logSequence logs the tolerance of a sequence, and its events if it has added to the false claims.
+func (r *summaryTrial) logSequence(before int) {
+	r.T.Log("tolerance:", r.witness.tolerance(r.from).Round(10*time.Millisecond))
 	if r.falseClaims > before {
 		r.T.Log(r.Run("events", "--lines", "250"))
 	}

@@ -4,13 +4,17 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"kdrill/cluster"
 )
 
 const (
@@ -29,10 +33,10 @@ type witness struct {
 
 	mu      sync.Mutex
 	written map[string][]time.Time
-	delays  []gap // in which the computer did not let the witness run
+	delays  []gap // in which the computer did not let the witness or a broker run
 }
 
-func startWitness(t *testing.T, brokers []string) *witness {
+func startWitness(t *testing.T, clusterDir string, brokers []string) *witness {
 	ctx, cancel := context.WithCancel(t.Context())
 	w := &witness{pause: witnessPause, cancel: cancel, written: map[string][]time.Time{}}
 	if os.Getenv("STATE_ENGINE") == "apache" {
@@ -50,6 +54,7 @@ func startWitness(t *testing.T, brokers []string) *witness {
 		}
 	}
 	w.writing.Go(func() { w.noteDelays(ctx) })
+	w.writing.Go(func() { w.noteDelaysOfBrokers(ctx, clusterDir) })
 	t.Cleanup(w.stop)
 	return w
 }
@@ -110,6 +115,48 @@ func (w *witness) noteDelays(ctx context.Context) {
 			w.mu.Unlock()
 		}
 	}
+}
+
+// noteDelaysOfBrokers notes the longest wait of one thread for a processor in each half second.
+func (w *witness) noteDelaysOfBrokers(ctx context.Context, clusterDir string) {
+	const window = time.Second / 2
+	ticks := time.NewTicker(window)
+	defer ticks.Stop()
+	for before := map[string]time.Duration{}; ctx.Err() == nil; <-ticks.C {
+		waits := waitsOfWritingThreads(clusterDir)
+		var longest time.Duration
+		for thread, waited := range before {
+			longest = max(longest, waits[thread]-waited)
+		}
+		before = waits
+		w.mu.Lock()
+		w.delays = append(w.delays, gap{time.Now().Add(-min(longest, window)), time.Now()})
+		w.mu.Unlock()
+	}
+}
+
+// waitsOfWritingThreads returns how long the threads that handle and replicate writes in Apache's brokers have waited for a processor.
+// Embedded nodes have no such threads, and only Linux reports the time.
+func waitsOfWritingThreads(clusterDir string) map[string]time.Duration {
+	waits := map[string]time.Duration{}
+	for _, process := range cluster.Processes(clusterDir) {
+		if !strings.HasPrefix(process.Name, "broker-") {
+			continue
+		}
+		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", process.PID))
+		for _, thread := range threads {
+			name, _ := os.ReadFile(thread + "/comm") // it may have ended
+			if !strings.HasPrefix(string(name), "data-plane") && !strings.HasPrefix(string(name), "ReplicaFetcher") {
+				continue
+			}
+			text, _ := os.ReadFile(thread + "/schedstat")
+			var ran, waited time.Duration
+			if _, err := fmt.Sscan(string(text), &ran, &waited); err == nil {
+				waits[thread] = waited
+			}
+		}
+	}
+	return waits
 }
 
 // tolerance returns half a second, and the longest delay of the computer since a time for each end of an outage.
