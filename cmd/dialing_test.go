@@ -47,7 +47,7 @@ func TestOnlyRoutesOpenConnections(t *testing.T) {
 		if !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") || strings.HasPrefix(path, ".") {
 			return nil
 		}
-		if slices.ContainsFunc(allowed, func(place string) bool { return under(path, place) }) {
+		if slices.ContainsFunc(allowed, func(place string) bool { return allows(place, path) }) {
 			return nil
 		}
 		for _, name := range dialingNames(t, filepath.Join("..", path), nil) {

@@ -25,6 +25,10 @@ var layers = []string{
 	"themes",
 	"tui/ui",
 	"admin",
+	"admin/outage", "admin/apps", "admin/security/access", "admin/findings", // conclusions from values
+	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
+	"admin/records", "admin/observe", "admin/inspect", // reading
+	"admin/reassign", "admin/operate", "admin/doctor", // changing, and advice
 	"node/config", "node/testkit", "node/kafka", "node/coordinator", "node/broker", "node/kraft", "node/proxy", "node/client", "node/shop", "node/registry", "node/container",
 	"cluster/relay", "cluster/remote", "cluster/host", "cluster", "cluster/engine",
 	"cluster/targets", "cluster/destination",
@@ -106,6 +110,14 @@ func packages(t *testing.T) []pkg {
 
 func under(p, prefix string) bool { return p == prefix || strings.HasPrefix(p, prefix+"/") }
 
+// allows reports whether an entry in a list of exceptions covers a file. In admin, a package does not cover the packages below it.
+func allows(place, file string) bool {
+	if under(place, "admin") {
+		return file == place || path.Dir(file) == place
+	}
+	return under(file, place)
+}
+
 func underAny(p string, prefixes []string) bool {
 	for _, prefix := range prefixes {
 		if under(p, prefix) {
@@ -140,7 +152,7 @@ func TestImports(t *testing.T) {
 				if modules := allowedModules[folder]; folder != "" && strings.Contains(strings.Split(imported, "/")[0], ".") && !underAny(imported, modules) {
 					t.Errorf("%s imports %s: besides the standard library, it may only import %s", p.ImportPath, imported, strings.Join(modules, ", "))
 				}
-			case under(p.ImportPath, "kdrill/tui") && (imported == observerPackage || under(imported, "kdrill/node")):
+			case under(p.ImportPath, "kdrill/tui") && (under(imported, observerPackage) || under(imported, "kdrill/node")):
 				t.Errorf("%s imports %s: it must get snapshots from its caller", p.ImportPath, imported)
 			case layerOf(imported) > layerOf(p.ImportPath):
 				t.Errorf("%s imports %s, which is in a higher layer", p.ImportPath, imported)
@@ -156,11 +168,31 @@ const (
 	kafkaAdminPackage  = "github.com/twmb/franz-go/pkg/kadm"
 )
 
+func TestEachFolderOfAdminHasALevel(t *testing.T) {
+	for _, p := range packages(t) {
+		if p.ImportPath != "kdrill/admin" && layerOf(p.ImportPath) == slices.Index(layers, "admin") {
+			t.Errorf("%s needs a place among the layers, and in the picture in ARCHITECTURE.md", p.ImportPath)
+		}
+	}
+}
+
 func TestRulesDependOnNoKafkaClient(t *testing.T) {
 	for _, p := range packages(t) {
 		isRule := p.ImportPath == "kdrill/admin/findings" || p.ImportPath == "kdrill/admin/findings/rules"
 		if isRule && slices.Contains(p.Deps, kafkaClientPackage) {
 			t.Errorf("%s depends on %s: it must draw its conclusions from a snapshot alone", p.ImportPath, kafkaClientPackage)
+		}
+	}
+}
+
+// Each test program that links these libraries takes longer to build.
+func TestOnlyTheProgramLinksLargeLogins(t *testing.T) {
+	logins := []string{"kdrill/admin/security/awssdk", "kdrill/admin/security/krb5"}
+	allowed := append([]string{"kdrill", "kdrill/cmd", "kdrill/cmd/dev/manual", "kdrill/internal/krb5conf"}, logins...)
+	isLarge := func(dep string) bool { return underAny(dep, []string{"github.com/aws", "github.com/jcmturner"}) }
+	for _, p := range packages(t) {
+		if i := slices.IndexFunc(p.Deps, isLarge); i >= 0 && !slices.Contains(allowed, p.ImportPath) {
+			t.Errorf("%s depends on %s: use security.Libraries, which cmd supplies", p.ImportPath, p.Deps[i])
 		}
 	}
 }

@@ -17,13 +17,14 @@ import (
 var sentenceReaders = map[string][]string{
 	"messages of other software": {
 		"admin/kclient/connect", "admin/doctor/visit.go", "admin/zookeeper/ensemble", "admin/kclient/answer.go", "admin/kclient/ask.go",
-		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avrofiles.go", "admin/records/schemas/protobuf.go",
-		"admin/records/schemas/protofile.go", "admin/records/schemas/subjects.go", "admin/security", "cluster/host", "cluster/recovery/words.go",
+		"admin/kclient/unsupported.go", "admin/operate/create_topic.go", "admin/records/schemas/avrofiles.go",
+		"admin/records/schemas/protobuf.go", "admin/records/schemas/protofile.go", "admin/records/schemas/subjects.go",
+		"admin/security", "admin/security/awssdk", "admin/security/krb5", "cluster/host", "cluster/recovery/words.go",
 		"internal/certs", "internal/route", "internal/stored", "internal/strict", "themes/parse.go",
 	},
 	"the user's input, files and records": {
-		"admin/security/access/useless.go", "admin/records", "cluster/drill/script", "cmd/status/mutes.go", "tui/manage/acls.go", "tui/palette.go",
-		"tui/parts/scope.go", "tui/records", "tui/ui/filter.go",
+		"admin/security/access/useless.go", "admin/records", "cluster/drill/script", "cmd/status/mutes.go", "tui/manage/acls.go",
+		"tui/palette.go", "tui/parts/scope.go", "tui/records", "tui/ui/filter.go",
 	},
 	"the syntax of command lines":              {"cmd/cli/args.go", "internal/shell", "tui/actions/save_drill.go"},
 	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human"},
@@ -104,10 +105,10 @@ func TestSentencesAreNoProtocol(t *testing.T) {
 	unused := slices.Clone(allowed)
 	for file, source := range productSources(t) {
 		for _, line := range sentenceSearches(source) {
-			if !underAny(file, allowed) {
+			if !slices.ContainsFunc(allowed, func(place string) bool { return allows(place, file) }) {
 				t.Errorf("%s:%d searches in a sentence: use a typed error or a value, or add a reason to sentenceReaders", file, line)
 			}
-			unused = slices.DeleteFunc(unused, func(place string) bool { return under(file, place) })
+			unused = slices.DeleteFunc(unused, func(place string) bool { return allows(place, file) })
 		}
 	}
 	for _, place := range unused {
