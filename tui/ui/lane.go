@@ -36,11 +36,13 @@ func (l Lane) Write(from int, role themes.Role, text string) {
 
 // Line joins the cells.
 func (l Lane) Line() (line Line) {
-	for _, cell := range l {
-		if last := len(line) - 1; last >= 0 && line[last].Role == cell.Role {
-			line[last].Text += cell.Text
-		} else {
+	var text []byte
+	for i, cell := range l {
+		text = append(text, cell.Text...)
+		if i == len(l)-1 || l[i+1].Role != cell.Role {
+			cell.Text = string(text)
 			line = append(line, cell)
+			text = text[:0]
 		}
 	}
 	return line
