@@ -22,6 +22,8 @@ const (
 	// apachePause is between two writes to one partition. With 800 writes a second, seven JVMs need more than two cores, and the witness
 	// would cause the gaps that it measures.
 	apachePause = 100 * time.Millisecond
+	// witnessDial is short, because TCP repeats an attempt to connect to a hanging host only after a second.
+	witnessDial = 200 * time.Millisecond
 	shortestGap = 200 * time.Millisecond
 )
 
@@ -45,7 +47,7 @@ func startWitness(t *testing.T, clusterDir string, brokers []string) *witness {
 	for topic := range stateTopics {
 		for partition := range int32(statePartitions) {
 			for _, address := range brokers {
-				client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.MaxVersions(kversion.V2_8_0()))
+				client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.MaxVersions(kversion.V2_8_0()), kgo.DialTimeout(witnessDial))
 				if err != nil {
 					t.Fatal(err)
 				}
