@@ -10,6 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/host"
 	"kdrill/cmd/cli"
+	"kdrill/internal/shell"
 )
 
 // ready shows the progress of a start and waits until every node serves. If a node of a new start fails, it stops the other nodes.
@@ -80,8 +81,13 @@ func (n unfit) Error() string {
 	return fmt.Sprintf("%s did not start: %s", n.Name, n.Failure())
 }
 
-// lower stops the other nodes after a failed start. The logs stay.
+// lower stops the other nodes after a failed start. The logs stay. After a failed roll the nodes keep running, because the way back needs
+// their supervisor.
 func lower(ctx context.Context, client *cluster.Client, failed unfit) error {
+	if failed.HasRollback {
+		err := fmt.Errorf("%w; it still has the change of an unfinished restart", failed)
+		return shell.Suggest(err, "go back with", shell.Command("kdrill heal"))
+	}
 	if _, err := client.Down(ctx, false); err != nil {
 		return errors.Join(failed, err)
 	}
