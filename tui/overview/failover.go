@@ -55,9 +55,20 @@ func describeFailure(d *parts.Data) ui.Line {
 	case d.Story == nil:
 		return ui.Styled(themes.Bad, trouble.String()).Text(": " + ui.Clean(trouble.Why) + ".")
 	case len(d.Troubles) > 1: // the reason explains only the worst state
-		return ui.Styled(themes.Dim, trouble.String()+": "+ui.Clean(trouble.Why)+".")
+		return ui.Styled(themes.Dim, trouble.String()+": "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
 	}
-	return ui.Styled(themes.Dim, "Now: "+ui.Clean(trouble.Why)+".")
+	return ui.Styled(themes.Dim, "Now: "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
+}
+
+// nameFew returns " (orders/0)", or "" for more than two partitions. With many topics, no card shows them.
+func nameFew(partitions []admin.TopicPartition) string {
+	switch len(partitions) {
+	case 1:
+		return " (" + partitions[0].String() + ")"
+	case 2:
+		return " (" + partitions[0].String() + ", " + partitions[1].String() + ")"
+	}
+	return ""
 }
 
 // fillStates lets the cursor reach the answers, and the rows whose partitions fail now.

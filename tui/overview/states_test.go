@@ -55,6 +55,16 @@ func TestTheCardOfAFailedRollOffersTheWayBack(t *testing.T) {
 	}
 }
 
+func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
+	d := twoFaults()
+	d.Troubles = admin.Troubles{
+		{Condition: admin.Leaderless, Why: "the only replica is on broker-2", Partitions: []admin.TopicPartition{{Topic: "audit"}}},
+	}
+	if screen := draw(d, 120, 32); !strings.Contains(screen, "Now: the only replica is on broker-2 (audit/0).") {
+		t.Error(screen)
+	}
+}
+
 func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	screen := draw(twoFaults(), 120, 32)
 	for _, want := range []string{

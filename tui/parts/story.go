@@ -40,11 +40,8 @@ func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int3
 // Progress returns the cell about a group's progress: the one from its commits, unless the console knows better.
 func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	isWaiting := func(w waits.Wait) bool { return w.Client == g.ID && w.Does == waits.Read }
-	lacksLeader := func(l admin.GroupLag) bool {
-		t, _ := d.Snapshot.Topic(l.Topic)
-		p, exists := d.Snapshot.Partition(admin.TopicPartition{Topic: l.Topic, Partition: l.Partition})
-		return exists && d.Snapshot.StateOf(t, p).Condition.StopsReads()
-	}
+	lacksLeader := func(l admin.GroupLag) bool { return d.conditionOf(l).StopsReads() }
+	mayHideEnd := func(l admin.GroupLag) bool { return d.conditionOf(l) == admin.TooFewInSync } // a new leader then reports none
 	switch {
 	case slices.ContainsFunc(d.Story.Waiting(), isWaiting):
 		return d.describeUnread(g)
@@ -54,8 +51,19 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 		return ui.Cell{Text: "no leader", Role: themes.Bad}
 	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some
 		return ui.Cell{Text: "no members", Role: themes.Dim}
+	case d.Health.Level == admin.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
+		return ui.Cell{Text: "no writes", Role: themes.Warn}
 	}
 	return byCommits
+}
+
+func (d *Data) conditionOf(l admin.GroupLag) admin.Condition {
+	t, _ := d.Snapshot.Topic(l.Topic)
+	p, exists := d.Snapshot.Partition(admin.TopicPartition{Topic: l.Topic, Partition: l.Partition})
+	if !exists {
+		return admin.ConditionUnknown
+	}
+	return d.Snapshot.StateOf(t, p).Condition
 }
 
 func (d *Data) isOutdated(g *admin.Group) bool {
