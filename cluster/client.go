@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -254,7 +255,7 @@ func (c *Client) Await(ctx context.Context, node string, holds func(NodeStatus) 
 			return n, nil
 		}
 	}
-	return NodeStatus{}, errors.Join(ctx.Err(), errors.New("the supervisor ended"))
+	return NodeStatus{}, cmp.Or(ctx.Err(), errors.New("the supervisor ended"))
 }
 
 // AddMember adds a broker, a controller or a schema registry to the cluster, starts it and returns its name.
