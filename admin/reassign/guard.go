@@ -189,7 +189,7 @@ func (r result) requireNoEmptyLeader() error {
 	if deleted := without(r.Adding(), without(r.Adding(), r.partition.ISR)); len(deleted) > 0 {
 		const text = "a deleted replica of %s on %s is still in the ISR, so Kafka would elect the empty new one: " +
 			"first give the partition a leader (%s)"
-		return fmt.Errorf(text, r, BrokerNames(deleted), shell.Command("kdrill elect --unclean", r.TopicPartition.String()))
+		return fmt.Errorf(text, r, BrokerNames(deleted), shell.Command("kdrill elect --unclean", r.String()))
 	}
 	if eligible := r.eligibleNew(); len(eligible) > 0 {
 		const text = "a deleted replica of %s on %s is still eligible, so Kafka would elect the empty new one: first start %s"
