@@ -144,3 +144,13 @@ func TestAdviceNamesWhatAReadOnlyContextNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestOldCountsOfLeadersAreMarked(t *testing.T) {
+	var f Finding
+	f.Kind = admin.Skewed
+	f.Summary = "broker-3 leads 0 partitions"
+	f.OutdatedAt = time.Unix(1, 0)
+	if got := (entry{findings: []Finding{f}}).summary(); got != "skewed: when last checked, broker-3 leads 0 partitions" {
+		t.Error(got)
+	}
+}
