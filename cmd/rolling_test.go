@@ -50,6 +50,10 @@ func TestBlockedRollingRestartReportsReason(t *testing.T) {
 	if err == nil || !strings.Contains(errText, want) || !strings.Contains(errText, "broker-2 is needed, waiting to restart it: orders/0") {
 		t.Errorf("%v: %s", err, errText)
 	}
+	_, errText, _ = c.Try("restart", "broker-2", "coordinator-1", "--set", "num.partitions=4", "--timeout", "3s")
+	if !strings.Contains(errText, "restart it anyway with kdrill restart broker-2 --set num.partitions=4") {
+		t.Errorf("the advice lacks the change: %s", errText)
+	}
 	c.Run("kill", "broker-2")
 	c.Run("start", "broker-1")
 	waitForEvent("orders/0 is offline", func(e cluster.Event) bool { return e.Kind == "offline" && e.Subject == "orders/0" })

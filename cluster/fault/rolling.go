@@ -99,7 +99,9 @@ func (a *attempt) awaitSpare(ctx context.Context, left []cluster.NodeStatus, has
 		waiting: n.Name + " is needed, waiting to restart it: ",
 		doubt:   "if the cluster can do without " + n.Name,
 		still: func(needs string) string {
-			return fmt.Sprintf("%s is still needed after %[3]s, for %[2]s: see kdrill ps and kdrill topics, or restart it anyway with kdrill restart %[4]s", n.Name, needs, a.Timeout, n.Name)
+			const text = "%s is still needed after %s, for %s: see kdrill ps and kdrill topics, or restart it anyway with %s"
+			alone := a.orderFor(n.Name).Change.AddTo(shell.Command("kdrill restart", n.Name))
+			return fmt.Sprintf(text, n.Name, a.Timeout, needs, alone)
 		},
 	})
 }
