@@ -33,6 +33,18 @@ func TestRollingRestartWaitsForISR(t *testing.T) {
 	}
 }
 
+func TestBlockedRollKeepsItsChangeInTheAdvice(t *testing.T) {
+	need.Long(t, "a restart that waits")
+	t.Parallel()
+	c := startLocal(t, "--brokers", "3", "--coordinators", "1")
+	c.Run("topic", "create", "orders", "--replication-factor", "3", "--config", "min.insync.replicas=2")
+	c.Run("kill", "broker-3")
+	_, errText, _ := c.Try("restart", "broker-1", "broker-2", "--set", "num.partitions=4", "--timeout", "3s")
+	if !strings.Contains(errText, "restart it anyway with kdrill restart broker-1 --set num.partitions=4") {
+		t.Errorf("the advice lacks the change: %s", errText)
+	}
+}
+
 func TestBlockedRollingRestartReportsReason(t *testing.T) {
 	need.Long(t, "a restart that waits")
 	t.Parallel()
@@ -49,10 +61,6 @@ func TestBlockedRollingRestartReportsReason(t *testing.T) {
 	want := "kdrill: broker-2, coordinator-1 were not restarted: broker-2 is still needed after 3s, for orders/0: see kdrill ps and kdrill topics, or restart it anyway with kdrill restart broker-2"
 	if err == nil || !strings.Contains(errText, want) || !strings.Contains(errText, "broker-2 is needed, waiting to restart it: orders/0") {
 		t.Errorf("%v: %s", err, errText)
-	}
-	_, errText, _ = c.Try("restart", "broker-2", "coordinator-1", "--set", "num.partitions=4", "--timeout", "3s")
-	if !strings.Contains(errText, "restart it anyway with kdrill restart broker-2 --set num.partitions=4") {
-		t.Errorf("the advice lacks the change: %s", errText)
 	}
 	c.Run("kill", "broker-2")
 	c.Run("start", "broker-1")
