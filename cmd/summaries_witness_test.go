@@ -19,9 +19,6 @@ import (
 
 const (
 	witnessPause = 20 * time.Millisecond
-	// apachePause is between two writes to one partition. With 800 writes a second, seven JVMs need more than two cores, and the witness
-	// would cause the gaps that it measures.
-	apachePause = 100 * time.Millisecond
 	// witnessDial is short, because TCP repeats an attempt to connect to a hanging host only after a second.
 	witnessDial = 200 * time.Millisecond
 	shortestGap = 200 * time.Millisecond
@@ -29,7 +26,6 @@ const (
 
 // witness keeps writing to every partition on every broker, and notes when a write with acks=all succeeded. It uses no metadata.
 type witness struct {
-	pause   time.Duration
 	cancel  context.CancelFunc
 	writing sync.WaitGroup
 
@@ -40,10 +36,7 @@ type witness struct {
 
 func startWitness(t *testing.T, clusterDir string, brokers []string) *witness {
 	ctx, cancel := context.WithCancel(t.Context())
-	w := &witness{pause: witnessPause, cancel: cancel, written: map[string][]time.Time{}}
-	if os.Getenv("STATE_ENGINE") == "apache" {
-		w.pause = apachePause
-	}
+	w := &witness{cancel: cancel, written: map[string][]time.Time{}}
 	for topic := range stateTopics {
 		for partition := range int32(statePartitions) {
 			for _, address := range brokers {
@@ -70,10 +63,10 @@ func (w *witness) stop() {
 func (w *witness) keepWriting(ctx context.Context, client *kgo.Client, topic string, partition int32) {
 	defer client.Close()
 	name := fmt.Sprintf("%s/%d", topic, partition)
-	ticks := time.NewTicker(w.pause)
+	ticks := time.NewTicker(witnessPause)
 	defer ticks.Stop()
 	for leads := false; ctx.Err() == nil; <-ticks.C {
-		if !leads && time.Since(w.lastWrite(name)) < w.pause+4*witnessPause {
+		if !leads && time.Since(w.lastWrite(name)) < shortestGap/2 {
 			continue
 		}
 		attempt, cancel := context.WithTimeout(ctx, usableWithin) // a waiting write succeeds with the repair
