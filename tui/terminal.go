@@ -135,11 +135,13 @@ func (t *terminal) resize(size tea.WindowSizeMsg) tea.Cmd {
 	return tea.Tick(resizePause, func(time.Time) tea.Msg { return msg })
 }
 
+// onResized also resets the scrolling region. A late frame that scrolls sets it to the previous height, and the upper rows would then
+// scroll away during each repaint.
 func (t *terminal) onResized(msg resizedMsg) tea.Cmd {
-	if int(msg) != t.resizes {
+	if int(msg) != t.resizes || t.released {
 		return nil
 	}
-	return tea.ClearScreen
+	return tea.Sequence(tea.Raw(ansi.SaveCursor+ansi.SetTopBottomMargins(0, 0)+ansi.RestoreCursor), tea.ClearScreen)
 }
 
 // The values of [Config.Glyphs].
