@@ -189,6 +189,39 @@ func TestConsoleRestartsBrokersOneByOne(t *testing.T) {
 	s.waitFor("interrupted: broker-2, broker-3 were not restarted")
 }
 
+// A frame for the previous size can reach a terminal after the user has enlarged it. If that frame scrolls, it ends with a scrolling
+// region of the previous height.
+func TestConsoleIsWholeAfterALateFrame(t *testing.T) {
+	t.Parallel()
+	s := startLocal(t, "--brokers", "1", "--coordinators", "1").openTerminalConsole()
+	s.waitFor("broker-1")
+	s.Resize(120, 60)
+	if _, err := io.WriteString(s, "\x1b[1;40r"); err != nil {
+		t.Fatal(err)
+	}
+	if err := pty.Setsize(s.keys, &pty.Winsize{Rows: 60, Cols: 120}); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the header is in the first row, and the hints are in the last", func() bool {
+		rows := strings.Split(s.String(), "\n")
+		return strings.Contains(rows[0], "kdrill") && strings.Contains(rows[len(rows)-1], "? help")
+	})
+}
+
+// A pasted command without flags would act on the default cluster.
+func TestConsoleAdvisesCommandsForItsCluster(t *testing.T) {
+	t.Parallel()
+	c := startLocal(t, "--brokers", "2", "--coordinators", "1")
+	c.Run("topic", "create", "orders", "--replication-factor", "1")
+	here := c.Status().Bootstrap[0]
+	s := c.openTerminalConsole("--bootstrap-server", here)
+	s.waitFor("fragile")
+	s.press("d")
+	eventually(t, "the advice names the cluster", func() bool {
+		return regexp.MustCompile(`(?s)\(kdrill .*--bootstrap-server .*` + here + `.*move\)`).MatchString(s.String())
+	})
+}
+
 // After a visit to another cluster, the console uses the flags of the command line again for the first one.
 func TestConsoleKeepsFlagsOfFirstCluster(t *testing.T) {
 	t.Parallel()

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/shell"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -127,7 +128,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 func (c *changes) onFailed(done parts.Done) ui.Request {
 	if _, hasStopped := errors.AsType[fault.FailedChange](done.Err); hasStopped { // a notice would cut the reason
 		c.backend.refresh()
-		return c.dialogs.push(stoppedRollPager(done.Err))
+		return c.dialogs.push(stoppedRollPager(c.describeFailure(done)))
 	}
 	if c.dialogs.top() == nil {
 		if form := c.dialogs.formOf(done.Action); form != nil {
@@ -138,14 +139,23 @@ func (c *changes) onFailed(done parts.Done) ui.Request {
 		}
 	}
 	c.backend.refresh()
-	return failure(done.Err)
+	return ui.Toast{Text: c.describeFailure(done), Role: themes.Bad}
+}
+
+// describeFailure returns the error of an action, with commands that the user can paste.
+func (c *changes) describeFailure(done parts.Done) string {
+	_, isElsewhere := done.Action.(parts.StartCluster)
+	if _, isComplete := errors.AsType[shell.Advised](done.Err); isComplete || isElsewhere {
+		return done.Err.Error()
+	}
+	return c.feed.data.Advice(done.Err.Error())
 }
 
 // stoppedRollPager shows why a node has failed with a change, and the way back.
-func stoppedRollPager(err error) *ui.Pager {
-	return &ui.Pager{Title: "The restart has stopped", Copy: err.Error(), Lines: func(width int) []ui.Line {
+func stoppedRollPager(why string) *ui.Pager {
+	return &ui.Pager{Title: "The restart has stopped", Copy: why, Lines: func(width int) []ui.Line {
 		next := ui.Wrap(themes.Text, ui.Keyed("Close this, and press {U} to go back."), width)
-		return slices.Concat(ui.Wrap(themes.Bad, err.Error(), width), []ui.Line{nil}, next)
+		return slices.Concat(ui.Wrap(themes.Bad, why, width), []ui.Line{nil}, next)
 	}}
 }
 

@@ -37,6 +37,8 @@ type Config struct {
 
 	Flags    string         // selects this cluster in a command line: "--cluster other"
 	Services parts.Services // select its schema registry and Kafka Connect
+	// AddFlags adds those flags to the commands that a text names. It may be nil.
+	AddFlags func(text string) string
 
 	FirstStatus *cluster.Status // of a local cluster, or nil
 

@@ -41,7 +41,7 @@ func newFeed(cfg Config, columns int) *feed {
 	f := &feed{firstStatus: cfg.FirstStatus, data: parts.Data{
 		Interval: cfg.Interval, Access: access(cfg), Page: 15, Columns: columns, Flags: cfg.Flags, Services: cfg.Services,
 		Rates: map[string][]float64{}, Lags: map[string][]admin.LagPoint{}, EarlierLags: map[string][]admin.LagPoint{},
-		FindingCache: &parts.FindingCache{}, SharedMutes: cfg.SharedMutes,
+		FindingCache: &parts.FindingCache{}, SharedMutes: cfg.SharedMutes, AddFlags: cfg.AddFlags,
 	}}
 	if cfg.Mutes != nil {
 		f.data.Muted = cfg.Mutes.Muted(cfg.Cluster)

@@ -313,6 +313,7 @@ func openConsole(ctx context.Context, a *cli.App, f consoleFlags, debug io.Write
 	cfg.Examine = func(ctx context.Context, tell func(doctor.Finding)) error { return doctor.Examine(ctx, target, tell) }
 	cfg.ReadContexts = func(ctx context.Context) []tui.Choice { return withFirst(choices(ctx, a), f.first) }
 	cfg.Flags, cfg.Services = a.ClusterFlags(), a.ServiceFlags()
+	cfg.AddFlags = new(*a).Advice // a changes when the user switches to another cluster
 	restoreLayouts(&cfg, f.remember)
 	shareMutes(&cfg, f.muteFile.Path)
 	outcome, err := show(ctx, a, cfg, client, target)

@@ -38,7 +38,7 @@ func (s *Screen) saveDrill() []ui.Request {
 	if s.data.Move.IsBusy() {
 		body = append(body, ui.Styled(themes.Warn, "It lacks the running plan, which is listed when it ends."))
 	}
-	body = append(body, nil, ui.Plain("To play it: ").Add(themes.Key, shell.Command("kdrill drill run", name).String()))
+	body = append(body, nil, ui.Plain("To play it: ").Add(themes.Key, shell.Command("kdrill drill run", name).Add(s.data.Flags).String()))
 	save := ui.Choice{Name: "Save", Act: ui.Save{Name: name, Text: text}}
 	return []ui.Request{ui.Ask{Overlay: &ui.Confirm{Title: "Save as a drill", Body: body, Choices: []ui.Choice{save}}}}
 }

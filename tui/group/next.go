@@ -132,7 +132,8 @@ func (s *Screen) openNext() []ui.Request {
 		facts = append(facts, [2]string{"problem", problem})
 	}
 	if r.Cut.Value > 0 {
-		facts = append(facts, [2]string{"cut", fmt.Sprintf("%s --record %d/%d prints the whole value", shell.Command("kdrill tail", r.Topic), r.Partition, r.Offset)})
+		tail := shell.Command("kdrill tail", r.Topic).With("--record", fmt.Sprint(r.Partition, "/", r.Offset)).Add(s.data.Flags)
+		facts = append(facts, [2]string{"cut", tail.String() + " prints the whole value"})
 	}
 	var lines []ui.Line
 	linesWidth := 0

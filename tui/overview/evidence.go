@@ -29,7 +29,7 @@ func explain(d parts.Data, findings []*admin.Finding, width int) explanation {
 		e.evidence = append(e.evidence, wrap(append(ui.Styled(themes.Dim, "also "), headline(other, themes.Text)...), width)...)
 	}
 	if worst.Advice != "" {
-		e.advice = wrap(ui.Styled(themes.Dim, ui.Clean(worst.Advice)), width)
+		e.advice = wrap(ui.Styled(themes.Dim, ui.Clean(d.Advice(worst.Advice))), width)
 	}
 	if f := repairable(findings); f != nil && d.Access.NoWrites == "" {
 		e.remedy = []ui.Line{ui.Styled(themes.Key, ui.KeyFor("e")).Add(themes.Accent, " "+remedyHint(f))}

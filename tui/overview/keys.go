@@ -160,7 +160,7 @@ func (s *Screen) findingKeys() []ui.Key {
 		mute.Hint = "unmute"
 		mute.Act = func() []ui.Request { return []ui.Request{parts.Mute{Key: own}} }
 	case own != "":
-		mute.Not = "the pattern " + own + " mutes it: kdrill status --unmute removes a pattern"
+		mute.Not = "the pattern " + own + s.data.Advice(" mutes it: kdrill status --unmute removes a pattern")
 	}
 	return []ui.Key{evidence, repair, mute}
 }

@@ -52,7 +52,7 @@ func Evidence(d Data, findings ...*admin.Finding) []ui.Request {
 		add(themes.Strong, string(f.Kind)+": "+f.Summary)
 		add(themes.Text, "Since "+d.Local(f.Since).Format("15:04:05")+", for "+human.Age(d.Now.Sub(f.Since))+".", "")
 		add(themes.Text, f.Evidence...)
-		add(themes.Text, "", f.Advice)
+		add(themes.Text, "", d.Advice(f.Advice))
 		if o := operate.RemedyFor(f); o != nil {
 			add(themes.Text, d.Line(o))
 		}

@@ -127,6 +127,8 @@ type Data struct {
 	Flags string
 	// Services select the schema registry and Kafka Connect in a command line.
 	Services Services
+	// AddFlags may be nil: see [Data.Advice].
+	AddFlags func(text string) string
 	// Location is the time zone for the screen, nil to leave times unchanged.
 	Location *time.Location
 }
@@ -213,6 +215,14 @@ func (d Data) Line(action Action) string {
 		return line.String()
 	}
 	return line.Add(d.Flags, d.Services.For(line)).String()
+}
+
+// Advice returns a text whose commands select this cluster, so that the user can paste them.
+func (d Data) Advice(text string) string {
+	if d.AddFlags == nil {
+		return text
+	}
+	return d.AddFlags(text)
 }
 
 // Stale returns the age of a value if it is older than the values of a healthy cluster, otherwise 0.

@@ -35,7 +35,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	noEdit := noDelete
 	if noEdit == "" {
-		noEdit = notOneLine(e)
+		noEdit = s.data.Advice(notOneLine(e))
 	}
 	hint := "follow"
 	if s.follow != "" {
