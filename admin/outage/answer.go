@@ -85,8 +85,10 @@ func count(holds bool) int {
 	return 0
 }
 
+const internalPrefix = "__"
+
 // IsInternal reports whether a partition belongs to one of Kafka's own topics.
-func IsInternal(at admin.TopicPartition) bool { return strings.HasPrefix(at.Topic, "__") }
+func IsInternal(at admin.TopicPartition) bool { return strings.HasPrefix(at.Topic, internalPrefix) }
 
 // stoppage is one outage of a partition.
 type stoppage struct {

@@ -60,14 +60,22 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 	return h
 }
 
+// Size returns the number of partitions outside of internal topics. Topics are sorted, so the internal ones are adjacent.
+func Size(s *admin.Snapshot) int {
+	size := s.PartitionCount()
+	first, _ := slices.BinarySearchFunc(s.Topics, internalPrefix, admin.ByName)
+	for _, t := range s.Topics[first:] {
+		if !IsInternal(admin.TopicPartition{Topic: t.Name}) {
+			break
+		}
+		size -= len(t.Partitions)
+	}
+	return size
+}
+
 func (h *History) noteSize(s *admin.Snapshot, now time.Time) {
 	const maxSizes = 256
-	size := 0
-	for _, t := range s.Topics {
-		if !IsInternal(admin.TopicPartition{Topic: t.Name}) {
-			size += len(t.Partitions)
-		}
-	}
+	size := Size(s)
 	if n := len(h.sizes); n == 0 || h.sizes[n-1].Partitions != size {
 		h.sizes = append(slices.Clip(h.sizes[max(n-maxSizes, 0):]), Step{now, size})
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/outage"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -20,7 +20,7 @@ func hasTraffic(d parts.Data) bool {
 func (s *Screen) drawTraffic(f parts.Frame) string {
 	pane := ui.Titled("Traffic")
 	pane.Focused = s.focus() == topicsPane
-	if n := f.Snapshot.PartitionCount() - failover.InternalTotals(f.Snapshot).Partitions; n > 0 {
+	if n := outage.Size(f.Snapshot); n > 0 {
 		pane.Footer = ui.Styled(themes.Dim, human.Counted(n, "partition"))
 	}
 	if len(f.Rates[""]) > 0 {
