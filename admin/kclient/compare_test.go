@@ -53,6 +53,25 @@ func askFirstWitness(t *testing.T, brokers []witness) (*Client, *kmsg.MetadataRe
 	return c, first
 }
 
+func TestABrokerThatHasLeftIsAskedLast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		members := []int32{1, 2}
+		c, _ := askFirstWitness(t, []witness{{members: members, leader: 1}, {members: members, leader: 2}})
+		time.Sleep(time.Second)
+		for _, id := range []int32{2, 1} { // broker 1 has answered most recently
+			if _, err := c.MetadataOf(t.Context(), id); err != nil {
+				t.Fatal(err)
+			}
+			time.Sleep(time.Second)
+		}
+		c.AskLast([]int32{1})
+		meta, err := c.Metadata(t.Context())
+		if err != nil || meta.Topics[0].Partitions[0].Leader != 2 {
+			t.Errorf("broker 2 did not give the answer: %+v, %v", meta, err)
+		}
+	})
+}
+
 func TestBrokersAreComparedOverSlowLinksToo(t *testing.T) {
 	const slow = 3 * time.Second
 	before := witness{members: []int32{1, 2, 3}, leader: 1}
