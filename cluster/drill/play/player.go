@@ -82,7 +82,7 @@ func (p *Player) Play(ctx context.Context) (Run, error) {
 			return
 		}
 		if r.Ended = time.Now(); err != nil {
-			r.Problem = err.Error()
+			r.Problem = strings.ReplaceAll(err.Error(), context.Canceled.Error(), interrupted{}.Error())
 		}
 		r.conclude()
 	})
