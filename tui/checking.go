@@ -22,10 +22,7 @@ type checked struct {
 
 // preview asks for the changes of an operation.
 func (c *changes) preview(p parts.Preview) ui.Request {
-	mover, isMover := p.Of.(operate.Mover)
-	if isMover {
-		p.Of = operate.Mover{Work: mover.Work.With(mover.Work.Options())} // in batches
-	}
+	_, isMover := p.Of.(operate.Mover)
 	onlyLooks := isMover && c.feed.moment() == nil // its screen refuses the start
 	if why := c.feed.forbidden(p.Of); why != "" && !onlyLooks {
 		return refusal(why)
