@@ -150,18 +150,8 @@ func (r *record) add(s *Span, length time.Duration) {
 			r.continuesUntil = end.Add(betweenReadings)
 		}
 		return
-	case !s.Condition.Fails() && length >= NotablyUnknown:
-		r.isUnknown = true
-		r.latest.isAtLeast = r.latest.isAtLeast || continues
-		r.unknownUntil = end.Add(betweenReadings)
-		return
-	case !s.Condition.Fails(): // a new leader, before it was read
-		if continues {
-			r.continuesUntil = end.Add(betweenReadings)
-		}
-		if !s.IsPassing && length >= hidesBeginning {
-			r.unknownUntil = end.Add(betweenReadings)
-		}
+	case !s.Condition.Fails():
+		r.addUnknown(s, length)
 		return
 	case !continues:
 		r.longest = r.worst()
@@ -173,6 +163,25 @@ func (r *record) add(s *Span, length time.Duration) {
 	if !s.IsPassing && (s.IsOpen() || length >= max(r.latest.reasonFor, betweenReadings)) {
 		r.latest.reason = s.Condition
 		r.latest.reasonFor = length
+	}
+}
+
+// addUnknown bridges a short unknown state, such as that of a new leader before it was read. Longer ones make the outage before them a
+// lower limit, also if they are only long together: a starting broker first does not answer, and then has not heard of its election.
+func (r *record) addUnknown(s *Span, length time.Duration) {
+	end := s.From.Add(length)
+	continues := !s.From.After(r.continuesUntil)
+	if continues && end.Sub(r.latest.from.Add(r.latest.length)) >= NotablyUnknown {
+		r.latest.isAtLeast = true
+	}
+	switch {
+	case length >= NotablyUnknown:
+		r.isUnknown = true
+	case continues:
+		r.continuesUntil = end.Add(betweenReadings)
+	}
+	if length >= NotablyUnknown || !s.IsPassing && length >= hidesBeginning {
+		r.unknownUntil = end.Add(betweenReadings)
 	}
 }
 

@@ -75,6 +75,21 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 	}
 }
 
+// A restarted broker can rejoin its ISRs before it accepts writes as a leader.
+func TestAnAnswerAdmitsAnUnseenEnd(t *testing.T) {
+	for _, c := range []struct {
+		elected, answers int
+		want             string
+	}{{53, 54, "at least 53.0 s"}, {58, 59, "at least 58.0 s"}, {59, 59, "59.0 s"}} {
+		unaware := span(admin.ConditionUnknown, c.answers, -1, 0)
+		unaware.IsPassing = true
+		h := minuteOf(span(admin.Leaderless, 0, c.elected, 0), span(admin.ConditionUnknown, c.elected, c.answers, 0), unaware)
+		if got := h.AtRecovery().answer(); got != "1 of 4 partitions took no writes for "+c.want+": no leader" {
+			t.Errorf("got %q, want %s", got, c.want)
+		}
+	}
+}
+
 func TestAnAnswerAdmitsAnUnseenBeginning(t *testing.T) {
 	earlier := Fault{From: after(-30)}
 	for want, h := range map[string]History{

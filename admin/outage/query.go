@@ -63,13 +63,17 @@ func (h History) Notable() History {
 	})
 }
 
-// AtRecovery leaves out what is open only because a node has just returned: leaders that move back, and states that have not been read
-// again.
+// AtRecovery ends what is open only because a node has just returned. It leaves out leaders that move back. It keeps the time of states
+// that have not been read again, because they may hide the end of an outage.
 func (h History) AtRecovery() History {
-	return h.Where(func(s *Span) bool {
-		isUnread := s.Condition == admin.ConditionUnknown && h.lengthOf(s) < NotablyUnknown
-		return !s.IsOpen() || !s.IsPassing && !isUnread
-	})
+	h = h.Where(func(s *Span) bool { return !s.IsOpen() || !s.IsPassing || !s.Condition.Fails() })
+	for i := range h.Spans {
+		s := &h.Spans[i]
+		if s.IsOpen() && !s.Condition.Fails() && (s.IsPassing || h.lengthOf(s) < NotablyUnknown) {
+			s.To = h.To
+		}
+	}
+	return h
 }
 
 // EndedAt returns the history in which all partitions work again at a time.

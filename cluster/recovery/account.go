@@ -74,6 +74,9 @@ func AdoptAnswers(all []Account, clocks []Clock) {
 			continue
 		}
 		own, recorded := a.Answer, clocks[n].Answer
+		if own.Worst.IsAtLeast && !recorded.Worst.IsAtLeast { // the state has stayed unknown after the recovery
+			continue
+		}
 		isSameOutage := own.Worst.Partitions+own.Others.Partitions == recorded.Worst.Partitions+recorded.Others.Partitions
 		if isSameOutage && !own.IsOpen() && !recorded.IsOpen() && (own.Worst.Longest-recorded.Worst.Longest).Abs() < alike {
 			a.Answer.Worst = recorded.Worst
