@@ -55,7 +55,7 @@ type attempt struct {
 
 // Do carries out an order on one node after the other, so that each finds the cluster as the one before left it. It returns when the last node
 // shows the effect. Nodes that need no change are reported and left alone; it is an error only if that is true for all. After a failure it
-// continues with the next node, except in a rolling restart.
+// continues with the next node, except in a rolling restart. For kills and pauses, see [attempt.begin].
 func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step)) error {
 	defer background.Changing(remainsOfFaults)()
 	status, err := supervisor.Status(ctx)
@@ -85,8 +85,9 @@ func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step
 	}
 	slices.SortStableFunc(nodes, func(a, b cluster.NodeStatus) int { return turnOf(a) - turnOf(b) })
 	var failed, needless []error
+	finish := a.begin(ctx, nodes)
 	for _, n := range nodes {
-		err := a.one(ctx, n)
+		err := finish(ctx, n)
 		switch {
 		case ctx.Err() != nil:
 			return err
@@ -103,6 +104,24 @@ func Do(ctx context.Context, supervisor Nodes, o cluster.Order, report func(Step
 		report(Step{Text: err.Error()})
 	}
 	return sentence(failed)
+}
+
+// begin returns the function that completes the order on a node. A kill or a pause first reaches all nodes, as a power cut does.
+// Otherwise the first brokers of a large rack would fail over before the last ones die.
+func (a *attempt) begin(ctx context.Context, nodes []cluster.NodeStatus) func(context.Context, cluster.NodeStatus) error {
+	if len(nodes) == 1 || a.Verb != cluster.Kill && a.Verb != cluster.Pause {
+		return a.one
+	}
+	errs := map[string]error{}
+	for _, n := range nodes {
+		errs[n.Name] = a.supervisor.Do(ctx, n.Name, a.orderFor(n.Name))
+	}
+	return func(ctx context.Context, n cluster.NodeStatus) error {
+		if err := errs[n.Name]; err != nil {
+			return err
+		}
+		return a.awaitEffect(ctx, n)
+	}
 }
 
 // turnOf puts the voters that are down before all other nodes, because a broker cannot start without a quorum.
@@ -143,6 +162,11 @@ func (a *attempt) one(ctx context.Context, before cluster.NodeStatus) error {
 	if err := a.supervisor.Do(ctx, before.Name, a.orderFor(before.Name)); err != nil {
 		return err
 	}
+	return a.awaitEffect(ctx, before)
+}
+
+// awaitEffect waits for the effect of the order on one node.
+func (a *attempt) awaitEffect(ctx context.Context, before cluster.NodeStatus) error {
 	limited, cancel := context.WithTimeout(ctx, a.Timeout)
 	defer cancel()
 	why := ""

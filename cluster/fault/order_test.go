@@ -49,6 +49,18 @@ func (p *processes) Await(_ context.Context, node string, holds func(cluster.Nod
 	return cluster.NodeStatus{}, errors.New(node + " did not do it")
 }
 
+func TestAllNodesOfAKillDieBeforeTheFirstIsAwaited(t *testing.T) {
+	p := &processes{nodes: []cluster.NodeStatus{
+		{Name: "broker-1", State: cluster.Serving, PID: 11}, {Name: "broker-2", State: cluster.Serving, PID: 12},
+	}}
+	var second []cluster.State
+	note := func(Step) { second = append(second, p.node("broker-2").State) }
+	err := Do(t.Context(), p, cluster.Order{Verb: cluster.Kill, Nodes: namesOf(p.nodes)}, note)
+	if err != nil || !slices.Equal(second, []cluster.State{cluster.Exited, cluster.Exited}) {
+		t.Errorf("at the two reports, broker-2 was %v: %v", second, err)
+	}
+}
+
 func TestAnOrderForSeveralNodesIsDoneToAllThatNeedIt(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
