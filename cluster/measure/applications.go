@@ -103,26 +103,44 @@ func (o *onlooker) waited(v apps.View) {
 		}
 	}
 	for at, w := range o.waits {
-		e := cluster.Event{At: v.At, Kind: admin.KindWriteStall, Subject: at.application, By: o.proxy}
-		if at.does == waits.Read {
-			e.Kind = admin.KindReadStall
-		}
-		switch now := current[at]; {
-		case len(now) > 0 && w.began.IsZero():
-			first := slices.MinFunc(now, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
-			w.began = first.From
-			e.Old, e.Note = v.At.Sub(first.From).Round(time.Millisecond).String(), placeOf(first, len(now)-1)
-			e.Wait = first.Details()
-			o.record(e)
-		case len(now) == 0 && (w.longest.Seconds > 0 || !w.began.IsZero()):
-			if w.longest.Seconds > 0 {
-				e.At, e.Wait = w.last, w.longest.Details()
-			}
-			e.New = cmp.Or(w.longest.Took(), v.At.Sub(w.began)).Round(time.Millisecond).String()
-			o.record(e)
-			w.began, w.longest = time.Time{}, waits.Wait{}
-		}
+		o.recordChange(at, w, current[at], v.At)
 	}
+}
+
+// recordChange records the end and the beginning of a wait. On a slow link, short waits overlap without a pause although the application
+// works. So a wait also ends when only much later ones are open.
+func (o *onlooker) recordChange(of side, w *waiting, open []waits.Wait, now time.Time) {
+	const muchLater = time.Second
+	e := cluster.Event{At: now, Kind: admin.KindWriteStall, Subject: of.application, By: o.proxy}
+	if of.does == waits.Read {
+		e.Kind = admin.KindReadStall
+	}
+	slices.SortStableFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
+	hasEnded := w.longest.Seconds > 0 || !w.began.IsZero()
+	if len(open) > 0 {
+		hasEnded = !w.began.IsZero() && open[0].From.Sub(w.began) > muchLater
+	}
+	if hasEnded {
+		o.record(w.end(e))
+	}
+	if len(open) > 0 && w.began.IsZero() {
+		w.began = open[0].From
+		e.Old = now.Sub(w.began).Round(time.Millisecond).String()
+		e.Note = placeOf(open[0], len(open)-1)
+		e.Wait = open[0].Details()
+		o.record(e)
+	}
+}
+
+// end completes the event for the end of the wait.
+func (w *waiting) end(e cluster.Event) cluster.Event {
+	e.New = cmp.Or(w.longest.Took(), e.At.Sub(w.began)).Round(time.Millisecond).String()
+	if w.longest.Seconds > 0 {
+		e.At = w.last
+		e.Wait = w.longest.Details()
+	}
+	*w = waiting{last: w.last}
+	return e
 }
 
 func placeOf(s waits.Wait, others int) string {

@@ -49,3 +49,19 @@ func TestWaitsOfAnApplicationAreOneEvent(t *testing.T) {
 		t.Errorf("%q\nwant\n%q", got, want)
 	}
 }
+
+func TestShortWaitsThatOverlapDoNotAddUp(t *testing.T) {
+	began := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
+	var shown waits.Wait
+	o := onlooker{since: began, waits: map[side]*waiting{}, record: func(e cluster.Event) { shown = waits.Of(admin.Event(e)) }}
+	for i := range 10 {
+		now := began.Add(time.Duration(i+2) * time.Second)
+		o.waited(apps.View{Report: apps.Report{At: now, Clients: []apps.Client{{
+			Stalls: []waits.Wait{{Does: waits.Write, From: now.Add(-2 * time.Second), Seconds: 1.5}},
+			Waits:  []waits.Wait{{Does: waits.Write, From: now.Add(-time.Second), Seconds: 1}},
+		}}}})
+		if !shown.Open || now.Sub(shown.From) > 2*time.Second {
+			t.Fatalf("after %s, the timeline has %+v", now.Sub(began), shown)
+		}
+	}
+}
