@@ -179,12 +179,23 @@ func (p *Player) each(repeat int, play func(script.Case) error) error {
 			}
 			p.change(func(r *Run) { r.addCase(c, round+1) })
 			if err := play(c); err != nil {
-				p.current(func(c *Case) { c.noteEnd(err) })
-				return fmt.Errorf("%s: %w", c.Name, err)
+				p.current(func(c *Case) {
+					c.noteEnd(err)
+					err = c.locate(err)
+				})
+				return err
 			}
 		}
 	}
 	return nil
+}
+
+// locate adds the name of the case to the error that has ended a run.
+func (c *Case) locate(err error) error {
+	if c.Lesson != nil && c.Outcome != "" && errors.Is(err, context.Canceled) {
+		return fmt.Errorf("%w after the case %q", err, c.Name)
+	}
+	return fmt.Errorf("%s: %w", c.Name, err)
 }
 
 // sessions returns the session timeout of brokers if a limit depends on it.
