@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -206,6 +207,21 @@ func TestConsoleIsWholeAfterALateFrame(t *testing.T) {
 		rows := strings.Split(s.String(), "\n")
 		return strings.Contains(rows[0], "kdrill") && strings.Contains(rows[len(rows)-1], "? help")
 	})
+}
+
+func TestConsoleFindsARegistryThatIsAddedLater(t *testing.T) {
+	t.Parallel()
+	c := startLocal(t, "--brokers", "1", "--coordinators", "1")
+	s := c.openTerminalConsole("--command", "schemas")
+	s.waitFor("No schema registry is known")
+	c.Run("add", "registry")
+	file := filepath.Join(t.TempDir(), "name.avsc")
+	if err := os.WriteFile(file, []byte(`"string"`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c.Run("schema", "register", "names-value", file, "--yes")
+	s.press("r")
+	s.waitFor("names-value")
 }
 
 // A pasted command without flags would act on the default cluster.

@@ -426,6 +426,9 @@ func show(ctx context.Context, a *cli.App, cfg tui.Config, client *cluster.Clien
 	}
 	flags := *a // the console may switch clusters while the recording is read
 	connection := &kafka{cfg: target, context: a.Context}
+	if !a.Foreign() {
+		connection.local = client
+	}
 	defer connection.close()
 	cfg.Observer, cfg.Kafka, cfg.Snapshots, cfg.Events = observer, connection, observer.Snapshots(), observer.Events()
 	if target.ZooKeeper != "" {

@@ -17,6 +17,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
+	"kdrill/cluster"
 	"kdrill/cmd/cli"
 )
 
@@ -24,11 +25,31 @@ import (
 // [kclient.NewClient] does that, too, but gives up sooner and does not explain why no broker answers.
 type kafka struct {
 	cfg     kclient.Config
-	context string // the name of the cluster, if it has one
+	context string          // the name of the cluster, if it has one
+	local   *cluster.Client // nil for a cluster that kdrill did not start
 
 	mu      sync.Mutex
 	client  *kclient.Client
 	outside *kclient.Client // for work that needs no broker, nil until it is used
+
+	addedRegistry string            // that the local cluster got after the console opened
+	replaced      []*kclient.Client // running work may still use them
+}
+
+// currentConfig returns the settings for a new client. It replaces the clients once the local cluster has got a schema registry. The
+// caller holds mu.
+func (k *kafka) currentConfig() kclient.Config {
+	if k.local != nil && k.cfg.Registry == "" && k.addedRegistry == "" {
+		if spec, err := k.local.Spec(); err == nil && spec.RegistryURL() != "" {
+			k.addedRegistry = spec.RegistryURL()
+			k.replaced = []*kclient.Client{k.client, k.outside}
+			k.client = nil
+			k.outside = nil
+		}
+	}
+	cfg := k.cfg
+	cfg.Registry = cmp.Or(cfg.Registry, k.addedRegistry)
+	return cfg
 }
 
 // clientFor returns the client for a list or an operation. It does not wait for a broker if none is needed.
@@ -38,8 +59,8 @@ func (k *kafka) clientFor(ctx context.Context, work any) (*kclient.Client, error
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.outside == nil {
-		c, err := kclient.Open(k.cfg)
+	if cfg := k.currentConfig(); k.outside == nil {
+		c, err := kclient.Open(cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -51,8 +72,8 @@ func (k *kafka) clientFor(ctx context.Context, work any) (*kclient.Client, error
 func (k *kafka) dial(ctx context.Context) (*kclient.Client, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.client == nil {
-		c, err := kclient.Dial(ctx, k.cfg)
+	if cfg := k.currentConfig(); k.client == nil {
+		c, err := kclient.Dial(ctx, cfg)
 		if err != nil {
 			return nil, err
 		}
@@ -64,7 +85,7 @@ func (k *kafka) dial(ctx context.Context) (*kclient.Client, error) {
 func (k *kafka) close() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	for _, c := range []*kclient.Client{k.client, k.outside} {
+	for _, c := range append(k.replaced, k.client, k.outside) {
 		if c != nil {
 			c.Close()
 		}
