@@ -127,9 +127,31 @@ const stoppedByBug = "a bug in kdrill stopped some checks"
 
 // judge sets the snapshot, its health and its findings from the same facts.
 func judge(d *parts.Data, seen *admin.Snapshot, missing []admin.Missing, at time.Time) {
+	before := cmp.Or(d.Snapshot, seen).Judgement
 	d.Observe(seen.Without(missing...), at)
 	if d.Snapshot != seen && !seen.Judgement.At.IsZero() {
 		d.Snapshot.Judgement = findings.Judge(d.Snapshot, seen.Judgement)
+		keepBeginnings(&d.Snapshot.Judgement, &before)
+	}
+}
+
+// keepBeginnings dates the findings that only the supervisor's faults reveal. The observer's judgement lacks them, so they would be
+// new in each snapshot.
+func keepBeginnings(j, before *admin.Judgement) {
+	fresh := map[string]*admin.Finding{}
+	for i := range j.Findings {
+		if f := &j.Findings[i]; f.Since.Equal(j.At) {
+			fresh[f.Key()] = f
+		}
+	}
+	if len(fresh) == 0 {
+		return
+	}
+	for i := range before.Findings {
+		was := &before.Findings[i]
+		if f := fresh[was.Key()]; f != nil && was.Since.Before(f.Since) {
+			f.Since = was.Since
+		}
 	}
 }
 

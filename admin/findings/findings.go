@@ -39,11 +39,16 @@ func judge(s *admin.Snapshot, before admin.Judgement) admin.Judgement {
 	j := admin.Judgement{At: s.At, Unchecked: unchecked, Undecided: report.Undecided, Bugs: report.Bugs}
 	j.Findings = slices.Grow(j.Findings, len(signals))
 	isOutage := s.Failover().IsOutage()
+	cut := slices.IndexFunc(s.Brokers, func(b admin.Broker) bool { return s.IsCutFromController(b.ID) })
 	for _, signal := range signals {
 		f := withExcuse(signal)
 		f.Harm = harmOf(s, &f)
 		if isOutage {
 			withholdUnsafeAdvice(s, &f)
+		} else if cut >= 0 && slices.Contains(remediesThatNeedFailover, f.Remedy) {
+			f.Advice = admin.NodeName(s.Brokers[cut].ID) + " is cut off from the controller, and would not hear of an election. " +
+				"First undo that fault with kdrill heal."
+			f.Remedy = ""
 		}
 		j.Findings = append(j.Findings, f)
 	}

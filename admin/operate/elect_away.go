@@ -107,7 +107,7 @@ func chooseSuccessor(s *admin.Snapshot, p *admin.Partition, broker int32, leads 
 		return p.Leader, s.Serves(p.Leader)
 	}
 	for _, id := range p.Replicas {
-		able := id != broker && slices.Contains(p.ISR, id) && s.Serves(id)
+		able := id != broker && slices.Contains(p.ISR, id) && s.Serves(id) && !s.IsCutFromController(id)
 		if able && (!found || leads[id] < leads[next]) {
 			next = id
 			found = true
