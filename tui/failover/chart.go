@@ -133,6 +133,11 @@ func wrapInto(text ui.Line, width, lines int) []ui.Line {
 	if all := text.Wrap(width); len(all) <= lines {
 		return all
 	}
+	if last := len(text) - 1; last >= 0 && strings.Contains(text[last].Text, ". ") { // half a sentence is a puzzle
+		shorter := slices.Clone(text)
+		shorter[last].Text = text[last].Text[:strings.LastIndex(text[last].Text, ". ")+1]
+		return wrapInto(shorter, width, lines)
+	}
 	return FirstLines(text.Wrap(width-len(" ~")), lines)
 }
 

@@ -24,6 +24,9 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 		l.result = append(timed(themes.Text, "waited to "+w.Does+" for", w.Took()), timed(themes.Text, "waited", w.Took())...)
 		l.causes = describeCauses(w)
 	}
+	if w.Unfinished && !w.Open { // the proxy has lost sight of the client
+		l.result = append(timed(themes.Text, "waited at least", w.Took()), timed(themes.Text, "at least", w.Took())...)
+	}
 	for _, other := range s.EndedWaits {
 		if other.Client == w.Client && other.Does == w.Does && s.Covers(other) {
 			l.add(other.From.Sub(s.Begin), other.End().Sub(s.Begin), waiting)
@@ -57,12 +60,16 @@ func (s *Story) foldClients(all []waits.Wait, hasOthers bool, now time.Duration)
 	l := lane{usual: works, result: timed(themes.Text, "longest wait", all[0].Took())}
 	l.result = append(l.result, timed(themes.Text, "longest", all[0].Took())...)
 	clients := map[string]bool{}
-	blocked := 0
+	blocked := map[string]bool{}
+	verb := all[0].Does
 	for _, w := range all {
 		clients[w.Client] = true
 		l.parts = append(l.parts, slices.DeleteFunc(s.clientLane(w, now).parts, func(p lanePart) bool { return p.look == nothing })...)
-		if w.Open && w.Does == all[0].Does {
-			blocked++
+		if w.Open {
+			blocked[w.Client] = true
+		}
+		if w.Open && w.Does != verb {
+			verb = "work"
 		}
 	}
 	switch {
@@ -73,8 +80,8 @@ func (s *Story) foldClients(all []waits.Wait, hasOthers bool, now time.Duration)
 	default:
 		l.name = human.Plural(len(clients), "client")
 	}
-	if blocked > 0 {
-		l.result = plain(themes.Bad, human.Count(int64(blocked))+" cannot "+all[0].Does)
+	if len(blocked) > 0 {
+		l.result = plain(themes.Bad, human.Count(int64(len(blocked)))+" cannot "+verb)
 	}
 	return l
 }

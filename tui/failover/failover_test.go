@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 )
 
 func TestOverlappingFaultsOfVotersLoseTheMajority(t *testing.T) {
@@ -17,6 +18,25 @@ func TestOverlappingFaultsOfVotersLoseTheMajority(t *testing.T) {
 	for size, want := range map[int][]period{3: {{5 * s, 20 * s}, {25 * s, 30 * s}}, 5: nil} {
 		if got := minorityPeriods(away, size); !slices.Equal(got, want) {
 			t.Errorf("%d voters: %v, want %v", size, got, want)
+		}
+	}
+}
+
+func TestFoldedClientsCountBlockedWritersAndReaders(t *testing.T) {
+	all := []waits.Wait{{Client: "billing", Does: waits.Read, Open: true}, {Client: "checkout", Does: waits.Write, Open: true}}
+	for n, want := range []string{"1 cannot read", "2 cannot work"} {
+		if got := new(Story).foldClients(all[:n+1], false, time.Second).result[0].String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnOldRateIsUnknown(t *testing.T) {
+	begin := time.Unix(1000, 0)
+	all := []Sample{{begin.Add(-time.Second), 15}, {begin, 15}}
+	for after, want := range map[time.Duration]string{time.Second: "15/s", 10 * time.Second: "unknown"} {
+		if got := trafficLanes(all, begin, begin.Add(after))[0].result[0].String(); got != want {
+			t.Errorf("after %s: %s", after, got)
 		}
 	}
 }

@@ -152,6 +152,14 @@ type Sample struct {
 	PerSecond float64
 }
 
+// hasEnded reports whether the last of some samples is too old for a time, as when no broker answers.
+func hasEnded(all []Sample, at time.Time) bool {
+	const minAge = 5 * time.Second
+	last := all[len(all)-1].At
+	pause := last.Sub(all[max(len(all)-2, 0)].At)
+	return at.Sub(last) > max(minAge, 2*pause)
+}
+
 // trafficLanes has a lane for the written records, unless there were none.
 func trafficLanes(all []Sample, begin, shown time.Time) []lane {
 	const before, lasts = 10 * time.Second, 5 * time.Second
@@ -179,7 +187,9 @@ func trafficLanes(all []Sample, begin, shown time.Time) []lane {
 		l.full = min(l.full, was*3/2)
 	}
 	l.result = plain(themes.Text, human.Rate(is))
-	if hasDropped := is >= 0 && is < was*3/4; hasDropped {
+	if hasEnded(all, shown) {
+		l.result = plain(themes.Dim, "unknown")
+	} else if hasDropped := is >= 0 && is < was*3/4; hasDropped {
 		l.result = append([]ui.Line{ui.Plain(human.Rate(is)).Dim(", was " + human.Rate(was))}, l.result...)
 	}
 	return []lane{l}

@@ -132,7 +132,17 @@ func describeRow(d parts.Data, id string, all []*admin.Finding) (subject, text s
 		brokers = append(brokers, admin.ParseBroker(f.Subject))
 	}
 	slices.Sort(brokers)
-	return human.Plural(len(all), "broker"), kind + strings.ReplaceAll(admin.IDs(brokers), ",", ", ")
+	text = kind + strings.ReplaceAll(admin.IDs(brokers), ",", ", ")
+	others := 0 // the user's own faults have no finding while they stop no partition
+	for _, b := range d.Snapshot.Brokers {
+		if b.IsStopped() && !slices.Contains(brokers, b.ID) {
+			others++
+		}
+	}
+	if others > 0 {
+		text += ", and " + human.More(others, "")
+	}
+	return human.Plural(len(all)+others, "broker"), text
 }
 
 func countDown(findings []*admin.Finding) (n int) {

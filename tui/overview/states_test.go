@@ -55,6 +55,15 @@ func TestTheCardOfAFailedRollOffersTheWayBack(t *testing.T) {
 	}
 }
 
+func TestTheRowOfDeadBrokersCountsThoseWithoutAFinding(t *testing.T) {
+	d := uitest.Healthy()
+	d.Snapshot = d.Snapshot.Without(admin.Missing{ID: 1, Broker: true}, admin.Missing{ID: 2, Broker: true})
+	subject, text := describeRow(d, allDown, []*admin.Finding{{Kind: admin.Down, Subject: "broker-1", Urgent: true}})
+	if subject != "2 brokers" || text != "DOWN: 1, and 1 more" {
+		t.Error(subject, text)
+	}
+}
+
 func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 	d := twoFaults()
 	d.Troubles = admin.Troubles{
