@@ -13,7 +13,8 @@ func Memos() string {
 	if err != nil {
 		return ""
 	}
-	return filepath.Join(stateDir, memosFolder)
+	// The recorder of an attached cluster has its state folder inside that of its user.
+	return filepath.Join(strings.TrimSuffix(stateDir, "/"+attachedHome), memosFolder)
 }
 
 // MemosOf is [Memos] for a cluster with a supervisor. The memos of a local cluster are deleted with it.
