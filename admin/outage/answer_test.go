@@ -90,6 +90,19 @@ func TestAnAnswerAdmitsAnUnseenEnd(t *testing.T) {
 	}
 }
 
+// In a controlled shutdown, partitions stop seconds before the broker leaves. Older outages, and those of other nodes, are not its.
+func TestAFaultThatIsNoticedLateHasTheOutagesJustBeforeIt(t *testing.T) {
+	elsewhere := span(admin.Leaderless, 38, 55, 2)
+	elsewhere.Node = "broker-1"
+	h := minuteOf(span(admin.Leaderless, 0, 55, 0), span(admin.Leaderless, 38, 55, 1), elsewhere)
+	for isLate, want := range map[bool]int{true: 1, false: 0} {
+		own := h.ByFault([]Fault{{Nodes: []string{"broker-2"}, From: after(40), IsLate: isLate}})[0]
+		if got := own.Total().Partitions; got != want {
+			t.Errorf("late %v: %d partitions, want %d", isLate, got, want)
+		}
+	}
+}
+
 func TestAnAnswerAdmitsAnUnseenBeginning(t *testing.T) {
 	earlier := Fault{From: after(-30)}
 	for want, h := range map[string]History{
@@ -105,9 +118,9 @@ func TestAnAnswerAdmitsAnUnseenBeginning(t *testing.T) {
 // The first kill is a failover. The second stops two partitions, of which one then also loses its leader to a third fault.
 func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
 	faults := []Fault{
-		{[]string{"broker-1"}, after(0), after(40)},
-		{[]string{"broker-2"}, after(10), after(40)},
-		{[]string{"broker-3"}, after(20), after(40)},
+		{Nodes: []string{"broker-1"}, From: after(0), To: after(40)},
+		{Nodes: []string{"broker-2"}, From: after(10), To: after(40)},
+		{Nodes: []string{"broker-3"}, From: after(20), To: after(40)},
 	}
 	h := minuteOf(failover(0, 2, 0), span(admin.TooFewInSync, 10, 30, 1), span(admin.TooFewInSync, 10, 20, 0),
 		span(admin.Leaderless, 20, 30, 0))

@@ -12,6 +12,16 @@ import (
 type Fault struct {
 	Nodes    []string
 	From, To time.Time // To is zero until the cluster has recovered
+	IsLate   bool      // From is only the time at which it was noticed
+}
+
+// BeforeLeaving is how long a broker may harm partitions before it leaves the cluster, as in a controlled shutdown.
+const BeforeLeaving = 30 * time.Second
+
+// mayHaveBegun reports whether a span belongs to the time before a fault was noticed.
+func (f Fault) mayHaveBegun(s *Span) bool {
+	lasts := s.From.Before(f.From) && (s.IsOpen() || s.To.After(f.From))
+	return f.IsLate && lasts && f.From.Sub(s.From) < BeforeLeaving && (s.Node == "" || slices.Contains(f.Nodes, s.Node))
 }
 
 // Equal reports whether two faults are the same, and have reached the same step.
@@ -50,6 +60,9 @@ func (s *Span) cause(faults []Fault) (best int) {
 			best = i
 			bestScore = score
 		}
+	}
+	if best < 0 {
+		return slices.IndexFunc(faults, func(f Fault) bool { return f.mayHaveBegun(s) })
 	}
 	return best
 }

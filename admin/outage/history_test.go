@@ -82,7 +82,9 @@ func TestPartitionsThatFailLaterDoNotGetTheLongestOutage(t *testing.T) {
 }
 
 func TestTheBlameGoesToTheFaultThatCanExplainASpan(t *testing.T) {
-	faults := []Fault{{[]string{"broker-1"}, after(0), after(100)}, {[]string{"broker-2"}, after(10), after(20)}}
+	faults := []Fault{
+		{Nodes: []string{"broker-1"}, From: after(0), To: after(100)}, {Nodes: []string{"broker-2"}, From: after(10), To: after(20)},
+	}
 	for name, c := range map[string]struct {
 		span Span
 		want int

@@ -21,6 +21,8 @@ type Incident struct {
 	Recovery  string        // what was recorded at the end, empty while the fault is open
 	Course    string        // the part of that about the node; older releases have recorded none
 	Abandoned string        // why nothing measured the recovery to its end, empty if it was measured
+
+	isSuperseded bool // by another fault of its node, to which later elections belong
 }
 
 // Incidents returns the faults in the events of a timeline, the oldest first.
@@ -92,7 +94,9 @@ type history struct {
 
 func (h *history) countLeaders() {
 	for _, i := range h.current {
-		i.countLeaders(&h.timeline, outage.History{})
+		if !i.isSuperseded {
+			i.countLeaders(&h.timeline, outage.History{})
+		}
 	}
 }
 
@@ -147,6 +151,7 @@ func (h *history) fault(e admin.Event) {
 			return
 		}
 		i.abandon(e.Subject + " had another fault before")
+		i.isSuperseded = true
 		if unordered(i.Fault) && e.New == string(cluster.Mark) { // now the user says what happened
 			h.all = slices.DeleteFunc(h.all, func(o *Incident) bool { return o == i })
 		}

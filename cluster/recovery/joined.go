@@ -166,5 +166,5 @@ func Name(nodes []string) string {
 
 // Period returns the fault as a possible cause of outages.
 func (j *Joined) Period() outage.Fault {
-	return outage.Fault{Nodes: j.Nodes, From: j.Fault.At, To: j.OverAt}
+	return outage.Fault{Nodes: j.Nodes, From: j.Fault.At, To: j.OverAt, IsLate: j.Late}
 }

@@ -27,7 +27,11 @@ func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.His
 	}
 	from := together[0].Fault.At
 	until := slices.MinFunc([]time.Time{end.Add(lateEnd), now}, time.Time.Compare)
-	h, err := fault.Rebuild(r, from, until, func(*cluster.Status) {})
+	first := from
+	if together[0].Late {
+		first = from.Add(-outage.BeforeLeaving)
+	}
+	h, err := fault.Rebuild(r, first, until, func(*cluster.Status) {})
 	endsEarly := end.Before(now) && end.Sub(h.To) > lateEnd
 	if err != nil || h.From.IsZero() || h.From.After(from) || endsEarly && len(h.Open().Spans) > 0 {
 		return outage.History{}, false
@@ -95,7 +99,7 @@ func Overlapping(clocks []Clock) []Clock {
 
 // Period returns the fault as a possible cause of outages.
 func (c *Clock) Period() outage.Fault {
-	return outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt}
+	return outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late}
 }
 
 // followOutages adds a snapshot to the history, and updates the answers if they may have changed.
