@@ -30,6 +30,17 @@ func (w *stopwatch) visible(now time.Time) []recovery.Clock {
 	return w.clocks
 }
 
+// observe takes the clock of a cluster without a supervisor. A recovery is final once its last events have arrived. Otherwise a later
+// move to the same broker would continue it.
+func (w *stopwatch) observe(clocks []recovery.Clock, now time.Time) {
+	const lateEvents = 5 * time.Second
+	isSame := len(w.clocks) == 1 && len(clocks) == 1 && w.clocks[0].Fault.At.Equal(clocks[0].Fault.At)
+	if isSame && !w.running() && now.Sub(w.clocks[0].OverAt) > lateEvents {
+		return
+	}
+	w.clocks = clocks
+}
+
 // dismiss hides the results and reports whether there were any.
 func (w *stopwatch) dismiss(now time.Time) bool {
 	hasResults := !w.running() && len(w.visible(now)) > 0

@@ -17,7 +17,7 @@ func (f *feed) followFault() {
 	d := &f.data
 	analyse("the story of a fault", func() {
 		if d.Status == nil {
-			f.stopwatch.clocks = failover.Observed(d.Events, d.Snapshot)
+			f.stopwatch.observe(failover.Observed(d.Events, d.Snapshot), d.Now)
 		}
 		d.Story = d.Story.Next(f.stopwatch.visible(f.followDrill()), d.Events, d.Outages)
 	}, func() { d.Story = nil })
