@@ -251,6 +251,11 @@ func (s *clusterStatus) addProcesses(ctx context.Context, a *cli.App) {
 	}
 }
 
+// seesNoTopic reports whether the user's rights may hide all topics. A user who may describe the cluster usually sees them.
+func (s clusterStatus) seesNoTopic() bool {
+	return s.snapshot != nil && len(s.snapshot.Topics) == 0 && slices.Contains(s.snapshot.Hidden, admin.HiddenGroups)
+}
+
 // summary returns the lines above the findings. A cluster with an urgent finding is never called healthy.
 func (s clusterStatus) summary(name string) string {
 	urgent, risks := countFindings(s.Findings)
@@ -265,6 +270,8 @@ func (s clusterStatus) summary(name string) string {
 		lines = append(lines, "the brokers answer, but "+stopped+" may have stopped")
 	case urgent == 0 && s.snapshot != nil && len(s.snapshot.Judgement.Bugs) > 0:
 		lines = append(lines, "the brokers answer, but a bug in kdrill stopped some checks")
+	case urgent == 0 && s.seesNoTopic():
+		lines = append(lines, "the brokers answer, but show no topic to this user")
 	case urgent == 0 && s.ConfigsSkipped:
 		lines = append(lines, "the brokers answer, but the configs of topics were not read")
 	case urgent == 0: // scripts compare this line, so other risks do not change it

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 )
@@ -77,6 +78,9 @@ func blindSpots(status clusterStatus) (warnings []string) {
 	}
 	if failover := s.Failover(); s.Mode != admin.ModeKRaft && failover.State == admin.FailoverUnknown {
 		warnings = append(warnings, "--strict may miss a lost ZooKeeper: "+failover.Why)
+	}
+	if status.seesNoTopic() {
+		warnings = append(warnings, "--strict has checked no topics: "+kclient.ErrNoTopicShown.Error())
 	}
 	if status.HistoryError != "" {
 		warnings = append(warnings, "--strict may miss changes between two calls: "+status.HistoryError)

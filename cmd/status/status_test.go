@@ -154,3 +154,14 @@ func TestOldCountsOfLeadersAreMarked(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAClusterThatShowsNoTopicIsNotCalledHealthy(t *testing.T) {
+	status := clusterStatus{snapshot: &admin.Snapshot{Mode: admin.ModeKRaft, Hidden: []string{admin.HiddenGroups, admin.HiddenTopics}}}
+	status.Level = admin.Healthy
+	if got := status.summary("shop"); !strings.HasPrefix(got, "the brokers answer, but show no topic") {
+		t.Error(got)
+	}
+	if got := blindSpots(status); len(got) != 1 || !strings.Contains(got[0], "has checked no topics") {
+		t.Error(got)
+	}
+}

@@ -77,7 +77,7 @@ func detectInGroups(out *Report, s *admin.Snapshot) {
 	reasons := s.WhyUnread("groups")
 	out.note(reasons...)
 	if slices.Contains(s.Hidden, admin.HiddenGroups) {
-		out.note("groups that you are not allowed to describe")
+		out.note("topics and groups that you are not allowed to describe")
 	}
 	if s.GroupsAt.IsZero() && len(reasons) == 0 {
 		out.note("groups: they were not read yet")

@@ -85,7 +85,7 @@ func fragility(s *admin.Snapshot, t *admin.Topic, risks []*admin.Risk) admin.Fin
 	}
 	if !slices.ContainsFunc(risks, keepsQuorum) {
 		f.Summary = fmt.Sprintf("without %s, no quorum remains, so %s", risks[0].Domain, risks[0].Harm())
-		f.Advice = "Run three nodes of " + s.MetadataStore() + ", on different hosts or racks. More replicas would not help."
+		f.Advice = "Run three nodes of " + s.MetadataStore() + ", on different hosts or racks. More replicas alone would not help."
 	}
 	for _, r := range risks {
 		line := fmt.Sprintf("without %s, %s, such as %s", r.Domain, r.Harm(), r.Worst)
