@@ -9,8 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // startNamesake starts a broker with a group that has read everything, and the same cluster id as all others. rewind resets the group.
@@ -21,6 +23,11 @@ func startNamesake(t *testing.T) (address string, rewind func()) {
 		t.Fatal(err)
 	}
 	t.Cleanup(broker.Close)
+	// Kafka without an authorizer answers so. The empty list of kfake would mean that no ACL allows a write.
+	broker.ControlKey(int16(kmsg.DescribeACLs), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		broker.KeepControl()
+		return &kmsg.DescribeACLsResponse{Version: req.GetVersion(), ErrorCode: kerr.SecurityDisabled.Code}, nil, true
+	})
 	address = broker.ListenAddrs()[0]
 	run := func(args ...string) {
 		c := commandAt(t.TempDir(), address, args...)
