@@ -82,7 +82,7 @@ func (p *Player) Play(ctx context.Context) (Run, error) {
 			return
 		}
 		if r.Ended = time.Now(); err != nil {
-			r.Problem = strings.ReplaceAll(err.Error(), context.Canceled.Error(), interrupted{}.Error())
+			r.Problem = err.Error()
 		}
 		r.conclude()
 	})
@@ -194,6 +194,9 @@ func (p *Player) each(repeat int, play func(script.Case) error) error {
 func (c *Case) locate(err error) error {
 	if c.Lesson != nil && c.Outcome != "" && errors.Is(err, context.Canceled) {
 		return fmt.Errorf("%w after the case %q", err, c.Name)
+	}
+	if c.Lesson != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(interrupted)) {
+		err = interrupted{} // the user has left while the lesson was prepared
 	}
 	return fmt.Errorf("%s: %w", c.Name, err)
 }
