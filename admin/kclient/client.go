@@ -75,18 +75,23 @@ func Open(cfg Config) (*Client, error) {
 			return nil, err
 		}
 	}
-	versions := security.MaxVersions()
-	for _, key := range []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch} { // only from version 10 on do they identify topics by id
-		versions.SetMaxKeyVersion(int16(key), 9)
-	}
 	lifetime, end := context.WithCancel(context.Background())
 	return &Client{
-		cfg: cfg, secure: secure, versions: versions, firstResponse: cfg.Deadline,
+		cfg: cfg, secure: secure, versions: maxVersions(), firstResponse: cfg.Deadline,
 		conns: map[connKey][]*conn{}, addresses: map[int32]string{}, responded: map[string]time.Time{},
 		usesZooKeeper: map[string]bool{}, accepted: map[string]bool{}, lateDisks: map[string]lateDisk{},
 		seed: maphash.MakeSeed(), lifetime: lifetime, end: end,
 	}, nil
 }
+
+// maxVersions returns the versions of requests, which all clients share. The table is costly to build.
+var maxVersions = sync.OnceValue(func() *kversion.Versions {
+	versions := security.MaxVersions()
+	for _, key := range []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch} { // only from version 10 on do they identify topics by id
+		versions.SetMaxKeyVersion(int16(key), 9)
+	}
+	return versions
+})
 
 // Dial returns a client of the cluster. If no broker answers, it fails within seconds with an error that says what to
 // do.
