@@ -87,7 +87,7 @@ func describeSilence(s *admin.Snapshot, f *admin.Finding, b *admin.Broker, h *br
 	isISRFrozen := s.Failover().State == admin.FailoverLost
 	f.Urgent = f.Urgent || h.led > 0 && (h.outOfSync > 0 || hasStopped || isISRFrozen)
 	switch {
-	case h.outOfSync > 0:
+	case h.outOfSync > 0 && !isISRFrozen:
 		f.Evidence = append(f.Evidence, "Other leaders have dropped it from the ISR of "+human.Plural(h.outOfSync, "partition")+".")
 	case isISRFrozen:
 		f.Evidence = append(f.Evidence, "Without "+s.MetadataStore()+", it can neither leave an ISR nor be replaced as a leader.")
