@@ -102,3 +102,6 @@ func FirstClauses(text string, fits func(string) bool) (string, bool) {
 	}
 	return text, true
 }
+
+// WithoutLastSentence returns all sentences of a text but the last, so "" for a single one.
+func WithoutLastSentence(text string) string { return text[:strings.LastIndex(text, ". ")+1] }

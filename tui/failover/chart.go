@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/cluster"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/ui"
 )
@@ -133,10 +134,12 @@ func wrapInto(text ui.Line, width, lines int) []ui.Line {
 	if all := text.Wrap(width); len(all) <= lines {
 		return all
 	}
-	if last := len(text) - 1; last >= 0 && strings.Contains(text[last].Text, ". ") { // half a sentence is a puzzle
+	if last := len(text) - 1; last >= 0 { // half a sentence is a puzzle
 		shorter := slices.Clone(text)
-		shorter[last].Text = text[last].Text[:strings.LastIndex(text[last].Text, ". ")+1]
-		return wrapInto(shorter, width, lines)
+		shorter[last].Text = human.WithoutLastSentence(text[last].Text)
+		if shorter[last].Text != "" {
+			return wrapInto(shorter, width, lines)
+		}
 	}
 	return FirstLines(text.Wrap(width-len(" ~")), lines)
 }

@@ -18,10 +18,11 @@ type effects struct {
 	// Exits has the time at which each node has last exited, unless it has started again.
 	Exits map[string]time.Time
 
-	openWaits []waits.Wait
-	later     map[eventKey]bool // while the events are read
-	firstLoss *admin.Event
-	events    []admin.Event // all that the console knows
+	openWaits  []waits.Wait
+	later      map[eventKey]bool // while the events are read
+	firstLoss  *admin.Event
+	truncation *admin.Event  // the first one, or the first of committed records
+	events     []admin.Event // all that the console knows
 }
 
 // eventKey is the same for an event and the later one that overrides it.
@@ -66,6 +67,15 @@ func (e *effects) addEarlier(event *admin.Event) {
 		}
 	case admin.KindLost:
 		e.firstLoss = event
+	case admin.KindTruncated:
+		e.addTruncation(event)
+	}
+}
+
+func (e *effects) addTruncation(earlier *admin.Event) {
+	at, _ := admin.ParsePartition(earlier.Subject)
+	if earlier.HasCutCommitted() || !outage.IsInternal(at) && (e.truncation == nil || !e.truncation.HasCutCommitted()) {
+		e.truncation = earlier
 	}
 }
 

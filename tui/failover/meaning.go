@@ -103,6 +103,23 @@ func (s *Story) Safety(snap *admin.Snapshot) fault.Fact {
 		why := admin.NodeName(snap.Brokers[cutOff].ID) + " may still accept writes with acks=1."
 		return fault.Fact{Name: "Records can be lost:", Value: why, Mood: fault.Bad}
 	}
+	return s.describeTruncation()
+}
+
+// describeTruncation leaves out the few uncommitted records that are usual after a crash. A cut-off leader may have accepted many.
+func (s *Story) describeTruncation() fault.Fact {
+	e := s.truncation
+	if e == nil || s.Cursor != nil && e.At.After(s.Cursor.At) {
+		return fault.Fact{}
+	}
+	dropped := "a replica of " + e.Subject + " dropped " + e.New + "."
+	isCut := func(c recovery.Clock) bool { return c.Fault.New == string(cluster.Cut) }
+	switch {
+	case e.HasCutCommitted():
+		return fault.Fact{Name: "Committed records may be lost:", Value: dropped, Mood: fault.Bad}
+	case slices.ContainsFunc(s.All, isCut):
+		return fault.Fact{Name: "Writes with acks=1 may be lost:", Value: dropped, Mood: fault.Warn}
+	}
 	return fault.Fact{}
 }
 
