@@ -70,12 +70,9 @@ func Demos() []Scene {
 		},
 		{
 			Name: "isolated-leader", HarmsBrokers: true, Links: true,
-			Change: func(s *Stage) {
-				s.Run("cut", "broker-1", "broker-2", "broker-3", "--yes")
-				s.awaitShrunk(1)
-			},
+			Change:  isolateLeader,
 			Symptom: "all brokers run, but a third of the orders are refused", Brokers: 3, Undo: heal,
-			Repair: "broker-1 cannot reach the other brokers. kdrill stop broker-1 does not help, because only it is in sync. " +
+			Repair: "One broker cannot reach the others. Stopping it does not help, because only it is in sync. " +
 				"Restore its network: kdrill heal",
 		},
 		{
