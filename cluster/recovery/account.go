@@ -66,6 +66,7 @@ func (a *Account) doubtCalm(haveOthersFailed bool) {
 // AdoptAnswers takes the shares from the supervisor's clocks where they describe the same outage, which has ended. A console has its
 // own snapshots, and a recording may be a moment behind, so their durations would differ a little.
 func AdoptAnswers(all []Account, clocks []Clock) {
+	const alike = time.Second / 2
 	for i := range all {
 		a := &all[i]
 		n := slices.IndexFunc(clocks, func(c Clock) bool { return a.Includes(&c) })
@@ -76,7 +77,6 @@ func AdoptAnswers(all []Account, clocks []Clock) {
 		if own.Worst.IsAtLeast && !recorded.Worst.IsAtLeast { // the state has stayed unknown after the recovery
 			continue
 		}
-		alike := max(time.Second/2, recorded.Worst.Longest/10)
 		isSameOutage := own.Worst.Partitions+own.Others.Partitions == recorded.Worst.Partitions+recorded.Others.Partitions
 		if isSameOutage && !own.IsOpen() && !recorded.IsOpen() && (own.Worst.Longest-recorded.Worst.Longest).Abs() < alike {
 			a.Answer.Worst = recorded.Worst
