@@ -195,9 +195,6 @@ func (c *Case) locate(err error) error {
 	if c.Lesson != nil && c.Outcome != "" && errors.Is(err, context.Canceled) {
 		return fmt.Errorf("%w after the case %q", err, c.Name)
 	}
-	if c.Lesson != nil && errors.Is(err, context.Canceled) && !errors.As(err, new(interrupted)) {
-		err = interrupted{} // the user has left while the lesson was prepared
-	}
 	return fmt.Errorf("%s: %w", c.Name, err)
 }
 
