@@ -85,8 +85,10 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 	if p.IsStalled {
 		return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
 	}
-	if i := slices.IndexFunc(p.ISR, j.missesChanges); i >= 0 && p.UnderReplicated() {
-		return j.withOlderISR(p.ISR[i])
+	if p.UnderReplicated() {
+		if i := slices.IndexFunc(p.ISR, j.missesChanges); i >= 0 {
+			return j.withOlderISR(p.ISR[i])
+		}
 	}
 	if t.MinISR == 0 && (p.UnderReplicated() || t.Strict) {
 		return unknownState("min.insync.replicas is unknown")
@@ -106,7 +108,8 @@ func (j States) hasQuorum() bool { return j.failover != FailoverLost }
 // missesChanges reports whether a cut may keep the controller's decisions from a broker.
 func (j States) missesChanges(id int32) bool {
 	b := j.broker(id)
-	return slices.Contains(b.cutFrom, j.in.Controller) || b.isCutFromVoter && j.in.Mode == ModeKRaft
+	controller, isBroker := j.in.Broker(j.in.Controller)
+	return isBroker && b.IsCutFrom(controller) || b.isCutFromVoter && j.in.Mode == ModeKRaft
 }
 
 func (j States) withOlderISR(id int32) PartitionState {

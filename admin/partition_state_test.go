@@ -97,6 +97,32 @@ func TestTheStateOfAPartition(t *testing.T) {
 	}
 }
 
+func TestACutHasTheSameEffectFromBothEnds(t *testing.T) {
+	for _, mode := range []Mode{ModeZooKeeper, ModeKRaft} {
+		for _, isr := range [][]int32{{1}, {1, 2}, {1, 3}, {1, 2, 3}} {
+			for controller := int32(1); controller <= 3; controller++ {
+				s := three()
+				s.Mode = mode
+				s.Controller = controller
+				partition(s, 0).ISR = isr
+				compareEndsOfCuts(t, s)
+			}
+		}
+	}
+}
+
+func compareEndsOfCuts(t *testing.T, s *Snapshot) {
+	stateAfterCut := func(from, to int32) PartitionState {
+		cut := s.Without(Missing{ID: from, Broker: true, Apart: true, Peer: to, HasPeer: true})
+		return cut.StateOf(cut.Topics[0], partition(cut, 0))
+	}
+	for _, ends := range [][2]int32{{1, 2}, {1, 3}, {2, 3}} {
+		if a, b := stateAfterCut(ends[0], ends[1]), stateAfterCut(ends[1], ends[0]); a != b {
+			t.Errorf("%s, controller %d, ISR %v, cut %v: %s or %s", s.Mode, s.Controller, partition(s, 0).ISR, ends, a.Condition, b.Condition)
+		}
+	}
+}
+
 func TestTroublesBeginWithTheWorst(t *testing.T) {
 	s := three()
 	died := base.Add(-time.Second)

@@ -35,10 +35,7 @@ func TestSummariesAgreeWithAClient(t *testing.T) {
 				first = seed.New(t)
 			}
 			chance := rand.New(rand.NewPCG(first, uint64(i)))
-			trial := &summaryTrial{stateTrial: newStateTrial(t, mode)}
-			trial.console.resize(240, 70) // so that all answers are whole
-			trial.console.press("1")
-			trial.witness = startWitness(t, trial.Status().Directory, trial.addresses)
+			trial := newSummaryTrial(t, mode)
 			for n := range cmp.Or(scenes, 1) {
 				trial.playSequence(trial.chooseSequence(chance), n%5 == 4)
 			}
@@ -49,6 +46,26 @@ func TestSummariesAgreeWithAClient(t *testing.T) {
 			trial.conclude(cmp.Or(scenes, 1))
 		})
 	}
+}
+
+// The controller accepts a leader's smaller ISR, but its answer is lost. The metadata looks well, and the leader still waits (KIP-497).
+func TestALeaderThatCannotHearTheControllerDoesNotCountAsWorking(t *testing.T) {
+	need.Long(t, "a cut for each broker")
+	trial := newSummaryTrial(t, "zookeeper")
+	dir := trial.Status().Directory
+	var controller string
+	eventually(t, "the controller is recorded", func() bool {
+		if s := recording.Latest(dir); s != nil {
+			controller = s.ControllerName()
+		}
+		return slices.Contains(trial.brokers, controller)
+	})
+	for _, broker := range trial.brokers {
+		if broker != controller {
+			trial.playSequence([][]string{{"cut", controller, broker, "--one-way"}}, false)
+		}
+	}
+	trial.conclude(len(trial.brokers) - 1)
 }
 
 // A broker that starts again at once serves nothing until the session of its last process has ended.
@@ -87,6 +104,14 @@ type summaryTrial struct {
 	claims, falseClaims int
 	presents            int // moments during the faults that were compared
 	outages             int // durations that were compared
+}
+
+func newSummaryTrial(t *testing.T, mode string) *summaryTrial {
+	r := &summaryTrial{stateTrial: newStateTrial(t, mode)}
+	r.console.resize(240, 70) // so that all answers are whole
+	r.console.press("1")
+	r.witness = startWitness(t, r.Status().Directory, r.addresses)
+	return r
 }
 
 func (r *summaryTrial) conclude(sequences int) {
@@ -225,7 +250,7 @@ func (r *summaryTrial) checkPresent() {
 			sure += number(m[2])
 		}
 	}
-	r.claim(sure <= failing && failing <= sure+stale+unknown, "%d partitions take no writes:\n%s", failing, screen)
+	r.claim(sure <= failing && failing <= sure+stale+unknown, "%d partitions take no writes: %v\n%s", failing, seen, screen)
 	header, _, _ := strings.Cut(screen, "\n")
 	counted := 0
 	for _, m := range inHeader.FindAllStringSubmatch(header, -1) {
