@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"kdrill/cluster"
 	"kdrill/cluster/drill/history"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/recording"
@@ -66,6 +67,45 @@ func TestALeaderThatCannotHearTheControllerDoesNotCountAsWorking(t *testing.T) {
 		}
 	}
 	trial.conclude(len(trial.brokers) - 1)
+}
+
+// Without writes, a cut leaves no trace in the cluster that could date it.
+func TestACutBesideAnotherFaultLastsFromItsCommandToItsRepair(t *testing.T) {
+	need.Long(t, "several cuts")
+	trial := &summaryTrial{stateTrial: newStateTrial(t, "zookeeper")}
+	trial.Run("slow", "broker-1", "1ms", "--yes")
+	var lengths []time.Duration
+	for i := range 6 {
+		trial.observe(time.Second)
+		trial.Run("cut", "broker-3", "broker-4", "--yes")
+		trial.observe(time.Second + time.Duration(i)*150*time.Millisecond) // to meet each phase of the polls
+		trial.Run("heal", "broker-3")
+		lengths = append(lengths, lengthOfLastFault(t, trial.Run("events", "-o", "json")))
+	}
+	trial.Run("heal")
+	var all []history.Fault
+	if err := json.Unmarshal([]byte(trial.Run("faults", "-o", "json")), &all); err != nil || len(all) != len(lengths)+1 {
+		t.Fatal(all, err)
+	}
+	slices.SortFunc(all, func(a, b history.Fault) int { return a.At.Compare(b.At) })
+	for i, f := range all[1:] {
+		if outage := time.Duration(f.LongestOutage) * time.Millisecond; (lengths[i] - outage).Abs() > time.Second/4 {
+			t.Errorf("the cut lasted %s, but %s", lengths[i], f.Answer)
+		}
+	}
+}
+
+// lengthOfLastFault returns the time between the last fault and its repair, given the lines of "events".
+func lengthOfLastFault(t *testing.T, lines string) time.Duration {
+	last := map[string]time.Time{}
+	for line := range strings.Lines(lines) {
+		var e cluster.Event
+		if err := json.Unmarshal([]byte(line), &e); err != nil {
+			t.Fatal(err)
+		}
+		last[string(e.Kind)] = e.At
+	}
+	return last[cluster.KindHealed].Sub(last[cluster.KindFault])
 }
 
 // A broker that starts again at once serves nothing until the session of its last process has ended.

@@ -113,6 +113,44 @@ func from(text, other []byte) []byte {
 	return text[max(0, at-100):min(at+100, len(text))]
 }
 
+func TestAChangeKeepsItsTime(t *testing.T) {
+	const ms = time.Millisecond
+	dir := t.TempDir()
+	s := simulate(1, 4, 3, 3)
+	w := NewWriter(filepath.Join(dir, Folder))
+	defer w.Close()
+	var want, got []time.Time
+	for _, step := range []struct {
+		after    time.Duration
+		cuts     int
+		isStored bool
+	}{
+		{0, 0, true},
+		{60 * ms, 1, true}, // close to the moment before, and the only one for a while
+		{900 * ms, 1, false},
+		{50 * ms, 2, true},
+		{40 * ms, 3, false}, // a burst
+		{40 * ms, 4, false},
+		{40 * ms, 5, true},
+	} {
+		s.pass(step.after)
+		m := s.moment()
+		m.Status = &cluster.Status{Links: slices.Repeat([]cluster.Link{{Cut: true}}, step.cuts)}
+		if err := w.Add(m); err != nil {
+			t.Fatal(err)
+		}
+		if step.isStored {
+			want = append(want, m.At())
+		}
+	}
+	r := Of(dir)
+	defer r.Close()
+	err := r.Moments(start, start.Add(time.Minute), func(m Moment) { got = append(got, m.At()) })
+	if err != nil || !slices.EqualFunc(got, want, time.Time.Equal) {
+		t.Errorf("got  %v, %v\nwant %v", got, err, want)
+	}
+}
+
 func TestLook(t *testing.T) {
 	stored, exported := record(t, 1)
 	r, err := Open(exported)

@@ -27,6 +27,7 @@ type Writer struct {
 	began time.Time
 	size  int64
 	last  Moment
+	held  Moment // the latest one, if it was too close to last
 	run   run
 	news  time.Time // time of the latest change
 }
@@ -45,7 +46,7 @@ const (
 	hour      = time.Hour      // the time in a file
 	fileShare = 16             // a file may have this share of all bytes
 
-	closest  = 100 * time.Millisecond // between any two moments
+	closest  = 100 * time.Millisecond // between two moments in a burst of changes
 	alert    = time.Second            // between two moments after a change
 	alertFor = time.Minute
 	calm     = 10 * time.Second // between two moments at other times
@@ -57,8 +58,28 @@ const (
 func NewWriter(dir string) *Writer { return &Writer{dir: dir, limit: mostBytes, open: os.OpenFile} }
 
 // Add stores a moment, if it is worth it. After an error, the next moment begins a new file.
+//
+// The last moment of a burst waits for the next call. Without it, its change would get the time of a poll that follows a second later.
 func (w *Writer) Add(m Moment) error {
-	if m.Snapshot == nil || !w.due(m) {
+	if m.Snapshot == nil {
+		return nil
+	}
+	held := w.held
+	w.held = Moment{}
+	if held.Snapshot != nil && m.At().Sub(held.At()) >= closest {
+		if err := w.addIfDue(held); err != nil {
+			return err
+		}
+	}
+	if since := m.At().Sub(w.last.At()); w.file != nil && since >= 0 && since < closest {
+		w.held = m
+		return nil
+	}
+	return w.addIfDue(m)
+}
+
+func (w *Writer) addIfDue(m Moment) error {
+	if !w.due(m) {
 		return nil
 	}
 	if m.At().Before(w.last.At()) || m.At().Sub(w.began) >= hour || w.size >= w.limit/fileShare { // the clock may be set back
@@ -103,9 +124,6 @@ func (w *Writer) due(m Moment) bool {
 	if w.file == nil || since < 0 {
 		return true
 	}
-	if since < closest {
-		return false
-	}
 	if changed(w.last, m) {
 		w.news = m.At()
 		return true
@@ -140,6 +158,9 @@ func states(s *cluster.Status) (all []string) {
 	if s != nil {
 		for _, n := range s.Nodes {
 			all = append(all, n.Name, string(n.State), strconv.FormatBool(n.Hurt || n.Full))
+		}
+		for _, l := range s.Links {
+			all = append(all, l.From, l.To, strconv.FormatBool(l.Cut))
 		}
 	}
 	return all

@@ -104,6 +104,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	background.Go(func() { t.read(ctx, first, recorded) })
 	t.followClients(ctx)
 	newBugs := background.Watch()
+	var links []cluster.Link
 	for {
 		t.recordBugs(newBugs())
 		select {
@@ -127,13 +128,16 @@ func (t *Tracker) Run(ctx context.Context) {
 			t.analyse(func() { t.recordRecoveries(awaitsReport) })
 		case <-t.changed:
 			t.show()
-			observer.SetFaults(OrderedFaults(t.supervisor.Status()))
+			status := t.supervisor.Status()
+			observer.SetFaults(OrderedFaults(status))
 			hasOpenFault := slices.ContainsFunc(t.clocks, (*Clock).Open)
 			if hasOpenFault {
 				observer.NoteUse()
 			}
 			t.readLogs(ctx, hasOpenFault)
-			if alert := slices.ContainsFunc(t.clocks, (*Clock).expectsChange); alert != interest.ExactTimes {
+			alert := slices.ContainsFunc(t.clocks, (*Clock).expectsChange)
+			if alert != interest.ExactTimes || !slices.Equal(links, status.Links) { // only the next snapshot dates a cut or its repair
+				links = status.Links
 				interest.ExactTimes = alert
 				observer.SetInterest(interest)
 			}
