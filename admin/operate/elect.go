@@ -64,10 +64,27 @@ func (o Elect) Plan(s *admin.Snapshot) (Plan, error) {
 	if err := requirePartitions(s, o.Partitions); err != nil {
 		return Plan{}, err
 	}
-	plan.Cost = sentences(reassign.DescribeOutage(s), plan.Cost)
+	plan.Cost = sentences(reassign.DescribeOutage(s), describeCutCandidates(s, planned), plan.Cost)
 	o.planned = planned
 	plan.basis.bound = o
 	return plan, nil
+}
+
+// describeCutCandidates warns of new leaders that would not hear of their election. It returns "" if there are none.
+func describeCutCandidates(s *admin.Snapshot, planned map[admin.TopicPartition]bool) string {
+	cut := map[int32]bool{}
+	partitions := 0
+	for at := range planned {
+		if p, _ := s.Partition(at); s.IsCutFromController(p.Replicas[0]) {
+			cut[p.Replicas[0]] = true
+			partitions++
+		}
+	}
+	if partitions == 0 {
+		return ""
+	}
+	return fmt.Sprintf("The controller is cut off from %s, so %s may take no writes until you heal the cut.",
+		s.NameBrokers(slices.Sorted(maps.Keys(cut))), human.Plural(partitions, "partition"))
 }
 
 // needsElection reports whether the preferred replica could lead a partition, but does not.

@@ -115,6 +115,19 @@ func TestASilentBrokerGetsNoElection(t *testing.T) {
 	}
 }
 
+func TestAnElectionWarnsOfACutFromTheController(t *testing.T) {
+	s := placed("1 2 3", "orders 1,2")
+	s.Mode = admin.ModeZooKeeper
+	s.Controller = 3
+	s.Topics[0].Partitions[0].Leader = 2
+	for peer, want := range map[int32]bool{1: true, 2: false} {
+		plan, err := Elect{}.Plan(s.Without(admin.Missing{ID: 3, Broker: true, Apart: true, Peer: peer, HasPeer: true}))
+		if warns := strings.Contains(plan.Cost, "so 1 partition may take no writes"); err != nil || warns != want {
+			t.Errorf("cut from broker-%d: %s, %v", peer, plan.Cost, err)
+		}
+	}
+}
+
 func TestPlansNameAnOutageOfTheQuorum(t *testing.T) {
 	s := placed("1 2", "orders 1,2")
 	s.ZooKeeperSuspected = true
