@@ -250,6 +250,9 @@ func (p *Partition) LastLeader() int32 {
 	return p.Leader
 }
 
+// StoppedInISR returns the stopped replicas that the cluster still lists in the ISR, and that [Snapshot.Without] has removed from it.
+func (p *Partition) StoppedInISR() []int32 { return without(p.lingering, p.ISR) }
+
 // IsDisowned reports whether the leader has answered that it does not lead in the current epoch.
 func (p *Partition) IsDisowned() bool { return p.DisownedUntil > 0 && p.LeaderEpoch < p.DisownedUntil }
 

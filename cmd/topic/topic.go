@@ -162,7 +162,7 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 		if first := s.Awaits(&p); first >= 0 {
 			leader += ", " + admin.NodeName(first) + " first"
 		}
-		table.Add(p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), admin.IDs(p.Out()), human.Count(p.Start),
+		table.Add(p.ID, leader, p.LeaderEpoch, admin.IDs(p.Replicas), admin.IDs(p.ISR), describeOut(s, &p), human.Count(p.Start),
 			human.Count(p.End), human.Bytes(p.Size))
 	}
 	table.Print(w.Out)
@@ -170,6 +170,15 @@ func printTopic(w *cli.Streams, s *admin.Snapshot, t *admin.Topic) {
 	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
 		fmt.Fprintf(w.Out, "%s=%s\n", name, t.Configs[name])
 	}
+}
+
+// describeOut returns the replicas that are out of sync. Without a quorum, other tools keep showing a stopped one in the ISR.
+func describeOut(s *admin.Snapshot, p *admin.Partition) string {
+	out := admin.IDs(p.Out())
+	if stopped := p.StoppedInISR(); len(stopped) > 0 && s.Failover().State == admin.FailoverLost {
+		out += " (" + admin.IDs(stopped) + " still in the ISR)"
+	}
+	return out
 }
 
 // printTroubles prints the partitions of the only topic in a snapshot that are not known to work, a line for each condition.
