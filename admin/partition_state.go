@@ -12,6 +12,7 @@ type PartitionState struct {
 	Condition Condition
 	Since     time.Time // zero if it works, or if the beginning is unknown
 	IsPassing bool      // it is a step of an ordinary failover
+	IsOfCut   bool      // it is unknown because of a cut, so the next reading will not settle it
 
 	reason string // with theBroker for the name of broker, so that [Troubles] can join the states that a rack causes
 	broker int32
@@ -113,7 +114,9 @@ func (j States) missesChanges(id int32) bool {
 }
 
 func (j States) withOlderISR(id int32) PartitionState {
-	return causedBy(j.broker(id), ConditionUnknown, theBroker+" is cut off from the controller, and may use an older ISR")
+	state := causedBy(j.broker(id), ConditionUnknown, theBroker+" is cut off from the controller, and may use an older ISR")
+	state.IsOfCut = true
+	return state
 }
 
 // changedAt returns when a partition last lost or gained a replica in sync, also if the cluster has not noticed that yet.

@@ -171,16 +171,16 @@ func (r *record) add(s *Span, length time.Duration) {
 func (r *record) addUnknown(s *Span, length time.Duration) {
 	end := s.From.Add(length)
 	continues := !s.From.After(r.continuesUntil)
-	if continues && end.Sub(r.latest.from.Add(r.latest.length)) >= NotablyUnknown {
+	if continues && end.Sub(r.latest.from.Add(r.latest.length)) >= s.notableAfter() {
 		r.latest.isAtLeast = true
 	}
 	switch {
-	case length >= NotablyUnknown:
+	case length >= s.notableAfter():
 		r.isUnknown = true
 	case continues:
 		r.continuesUntil = end.Add(betweenReadings)
 	}
-	if length >= NotablyUnknown || !s.IsPassing && length >= hidesBeginning {
+	if length >= s.notableAfter() || !s.IsPassing && length >= hidesBeginning {
 		r.unknownUntil = end.Add(betweenReadings)
 	}
 }

@@ -75,6 +75,16 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 	}
 }
 
+func TestAnOutageDoesNotSeemToEndWhenACutHidesIt(t *testing.T) {
+	for isOfCut, want := range map[bool]string{true: "at least 4.0 s", false: "4.0 s"} {
+		hidden := span(admin.ConditionUnknown, 4, 5, 0)
+		hidden.IsOfCut = isOfCut
+		if got := minuteOf(failover(0, 4, 0), hidden).answer(); got != "1 of 4 partitions took no writes for "+want {
+			t.Errorf("got %q, want %s", got, want)
+		}
+	}
+}
+
 // A restarted broker can rejoin its ISRs before it accepts writes as a leader.
 func TestAnAnswerAdmitsAnUnseenEnd(t *testing.T) {
 	for _, c := range []struct {

@@ -31,6 +31,7 @@ type Span struct {
 	From, To   time.Time // To is zero while it lasts
 	Partitions []admin.TopicPartition
 	IsPassing  bool   // see [admin.PartitionState]
+	IsOfCut    bool   // the same
 	Node       string // that caused the condition, if the state names one
 }
 

@@ -58,7 +58,7 @@ func (h History) Notable() History {
 		case s.Condition.Fails():
 			return s.IsPassing || length >= betweenReadings
 		default:
-			return length >= NotablyUnknown
+			return length >= s.notableAfter()
 		}
 	})
 }
@@ -90,6 +90,14 @@ func (h History) EndedAt(at time.Time) History {
 
 // NotablyUnknown is the time after which an unknown state is no step of an ordinary failover.
 const NotablyUnknown = 2 * time.Second
+
+// notableAfter returns the length from which a span with an unknown state counts.
+func (s *Span) notableAfter() time.Duration {
+	if s.IsOfCut {
+		return betweenReadings
+	}
+	return NotablyUnknown
+}
 
 // Until returns the history at an earlier time.
 func (h History) Until(at time.Time) History {

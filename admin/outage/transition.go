@@ -31,6 +31,7 @@ type entry struct {
 	condition admin.Condition
 	from      time.Time
 	isPassing bool
+	isOfCut   bool
 	node      string
 }
 
@@ -44,7 +45,7 @@ func newTransition(before History, s *admin.Snapshot, troubles admin.Troubles, n
 			if p, exists := s.Partition(at); exists {
 				state = states.Of(topic, p)
 			}
-			t.entering[at] = entry{trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.Node()}
+			t.entering[at] = entry{trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.IsOfCut, state.Node()}
 		}
 	}
 	return t
@@ -94,7 +95,9 @@ func (t *transition) split(open Span) (all []Span) {
 		if !isKnown {
 			i = len(all)
 			byEnd[end] = i
-			all = append(all, Span{Condition: open.Condition, From: open.From, To: end, IsPassing: open.IsPassing, Node: open.Node})
+			all = append(all, open)
+			all[i].To = end
+			all[i].Partitions = nil
 		}
 		all[i].Partitions = append(all[i].Partitions, at)
 	}
@@ -144,7 +147,7 @@ func (t *transition) newSpans() (all []Span) {
 			if !isKnown {
 				i = len(all)
 				byEntry[e] = i
-				all = append(all, Span{Condition: e.condition, From: e.from, IsPassing: e.isPassing, Node: e.node})
+				all = append(all, Span{Condition: e.condition, From: e.from, IsPassing: e.isPassing, IsOfCut: e.isOfCut, Node: e.node})
 			}
 			all[i].Partitions = append(all[i].Partitions, at)
 		}

@@ -53,6 +53,7 @@ type state struct {
 type States struct {
 	rows              []state
 	stopped, refusing state
+	isHiddenByCut     bool
 
 	begin   time.Time
 	outages outage.History
@@ -74,6 +75,7 @@ func (s *States) Fill(outages outage.History, begin time.Time) {
 			s.rows = append(s.rows, row)
 		}
 	}
+	s.isHiddenByCut = slices.ContainsFunc(shown.Spans, func(span outage.Span) bool { return span.IsOfCut })
 	s.stopped = stateOf(stoppedKind)
 	s.refusing = stateOf(refusingKind)
 }
@@ -91,12 +93,13 @@ func (s *States) Open() (ids []string) {
 	return ids
 }
 
-// lanes returns a lane for each row, or a folded one for most. A state that is unknown gets none in its first moment.
+// lanes returns a lane for each row, or a folded one for most. A state that is unknown gets none in its first moment,
+// unless a cut has caused it.
 func (s *States) lanes(now, shown time.Time, isFolded bool) (all []lane) {
 	var folded []string
 	for _, row := range s.rows {
 		switch isBrief := !row.conditions[0].Fails() && now.Sub(row.steps[0].At) < outage.NotablyUnknown; {
-		case isBrief:
+		case isBrief && !s.isHiddenByCut:
 		case isFolded && row.isFolded:
 			folded = append(folded, row.id())
 		default:
