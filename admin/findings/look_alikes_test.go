@@ -69,6 +69,10 @@ var lookAlikes = map[string]struct {
 		end(g)
 		addNewcomer(s, "store").History.Interval = 10 * time.Second
 	}, "!unread:shop"},
+	"another group only rejoined when it ended": {func(s *admin.Snapshot, g *admin.Group) {
+		end(g)
+		addNewcomer(s, "store").History.Past = &admin.GroupPast{FirstEntry: noon.Add(-10 * time.Minute)}
+	}, "!unread:shop"},
 	"its successor works": {func(s *admin.Snapshot, g *admin.Group) {
 		end(g)
 		addNewcomer(s, "shop-v2")

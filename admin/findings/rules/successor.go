@@ -56,9 +56,15 @@ func keepsUpInTopicsOf(next, g *admin.Group) bool {
 func beganAtEndOf(next, g *admin.Group) bool {
 	began := next.History.Since
 	ended := g.History.ActiveAt
-	hasRestarted := next.History.Interval+next.History.Pause > 0
+	hasRestarted := next.History.Interval+next.History.Pause > 0 || hasOlderLog(next)
 	isYounger := began.Sub(ended.Add(-g.History.KeptUpFor)) > admin.TrendOver
 	return !ended.IsZero() && !hasRestarted && isYounger && began.Sub(ended).Abs() <= admin.HandoverWithin
+}
+
+// hasOlderLog reports whether a group had worked before its present members joined, as after the failover of its coordinator.
+func hasOlderLog(g *admin.Group) bool {
+	past := g.History.Past
+	return past != nil && !past.FirstEntry.IsZero() && g.History.Since.Sub(past.FirstEntry) > admin.TrendOver
 }
 
 // wasSeenToBegin reports whether a group got its members after its history began.
