@@ -171,7 +171,9 @@ func (r *record) add(s *Span, length time.Duration) {
 func (r *record) addUnknown(s *Span, length time.Duration) {
 	end := s.From.Add(length)
 	continues := !s.From.After(r.continuesUntil)
-	if continues && end.Sub(r.latest.from.Add(r.latest.length)) >= s.notableAfter() {
+	ended := r.latest.from.Add(r.latest.length)
+	hidden := end.Sub(ended)
+	if continues && hidden >= s.notableAfter() || s.mayBeSilentSince(ended) && hidden > silenceShowsAfter {
 		r.latest.isAtLeast = true
 	}
 	switch {

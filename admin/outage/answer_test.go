@@ -100,6 +100,28 @@ func TestAnAnswerAdmitsAnUnseenEnd(t *testing.T) {
 	}
 }
 
+// A JVM that has just started can answer once, get its leaders back, and then stall.
+func TestSilenceRightAfterARecoveryMakesTheOutageALowerLimit(t *testing.T) {
+	f := Fault{Nodes: []string{"broker-1"}, From: start, To: after(40)}
+	for _, c := range []struct {
+		node     string
+		from, to int
+		want     string
+	}{
+		{"broker-1", 41, 42, "at least 40.0 s"},
+		{"broker-1", 40, 41, "40.0 s"}, // until the next poll
+		{"broker-1", 42, 45, "40.0 s"},
+		{"broker-2", 41, 42, "40.0 s"},
+	} {
+		silent := span(admin.ConditionUnknown, c.from, c.to, 0)
+		silent.Node = c.node
+		own := minuteOf(failover(0, 40, 0), silent).ByFault([]Fault{f})[0]
+		if got := own.answer(); got != "1 of 4 partitions took no writes for "+c.want {
+			t.Errorf("%v: %s", c, got)
+		}
+	}
+}
+
 // In a controlled shutdown, partitions stop seconds before the broker leaves. Older outages, and those of other nodes, are not its.
 func TestAFaultThatIsNoticedLateHasTheOutagesJustBeforeIt(t *testing.T) {
 	elsewhere := span(admin.Leaderless, 38, 55, 2)

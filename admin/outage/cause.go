@@ -24,6 +24,19 @@ func (f Fault) mayHaveBegun(s *Span) bool {
 	return f.IsLate && lasts && f.From.Sub(s.From) < BeforeLeaving && (s.Node == "" || slices.Contains(f.Nodes, s.Node))
 }
 
+// silenceShowsAfter is the deadline of a poll. A broker counts as answering until a request has missed it.
+const silenceShowsAfter = time.Second
+
+// mayBeSilentSince reports whether the span is an unknown state that may have begun at an earlier time.
+func (s *Span) mayBeSilentSince(at time.Time) bool {
+	return !s.Condition.Fails() && !s.IsPassing && !s.From.Before(at) && s.From.Sub(at) <= silenceShowsAfter
+}
+
+// mayHaveLasted reports whether a span shows that a node did not answer at the moment of its recovery.
+func (f Fault) mayHaveLasted(s *Span) bool {
+	return slices.Contains(f.Nodes, s.Node) && s.mayBeSilentSince(f.To)
+}
+
 // Equal reports whether two faults are the same, and have reached the same step.
 func (f Fault) Equal(other Fault) bool {
 	return f.From.Equal(other.From) && f.To.Equal(other.To) && slices.Equal(f.Nodes, other.Nodes)
@@ -62,7 +75,7 @@ func (s *Span) cause(faults []Fault) (best int) {
 		}
 	}
 	if best < 0 {
-		return slices.IndexFunc(faults, func(f Fault) bool { return f.mayHaveBegun(s) })
+		return slices.IndexFunc(faults, func(f Fault) bool { return f.mayHaveBegun(s) || f.mayHaveLasted(s) })
 	}
 	return best
 }
