@@ -66,6 +66,21 @@ func (o *Outages) Add(seen, s *admin.Snapshot, status *cluster.Status) {
 		}
 	}
 	o.paused = paused
+	if at.Before(s.At) {
+		at = afterChanges(s, at)
+	}
 	counted := outage.Counted(s)
 	o.History = o.With(counted, counted.Troubles(), at)
+}
+
+// afterChanges moves a time behind the latest change of a leader or an ISR. A late snapshot shows more than the return of a paused node.
+func afterChanges(s *admin.Snapshot, at time.Time) time.Time {
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			if changed := t.Partitions[i].ChangedAt; changed.After(at) && changed.Before(s.At) {
+				at = changed
+			}
+		}
+	}
+	return at
 }
