@@ -131,9 +131,9 @@ func (h History) records() map[admin.TopicPartition]record {
 	return all
 }
 
-// hidesBeginning is the length from which an unknown state makes the outage after it a lower limit. For example, a broker with a full
-// disk fails writes before it exits.
-const hidesBeginning = 400 * time.Millisecond
+// hidesChange is the length from which an unknown state makes the outage beside it a lower limit. For example, a broker with a full
+// disk fails writes before it exits, and a starting one leads before it answers.
+const hidesChange = 400 * time.Millisecond
 
 func (r *record) add(s *Span, length time.Duration) {
 	end := s.From.Add(length)
@@ -173,7 +173,7 @@ func (r *record) addUnknown(s *Span, length time.Duration) {
 	continues := !s.From.After(r.continuesUntil)
 	ended := r.latest.from.Add(r.latest.length)
 	hidden := end.Sub(ended)
-	if continues && hidden >= s.notableAfter() || s.mayBeSilentSince(ended) && hidden > silenceShowsAfter {
+	if continues && hidden >= s.notableAfter() || s.mayBeSilentSince(ended) && hidden >= hidesChange {
 		r.latest.isAtLeast = true
 	}
 	switch {
@@ -182,7 +182,7 @@ func (r *record) addUnknown(s *Span, length time.Duration) {
 	case continues:
 		r.continuesUntil = end.Add(betweenReadings)
 	}
-	if length >= s.notableAfter() || !s.IsPassing && length >= hidesBeginning {
+	if length >= s.notableAfter() || !s.IsPassing && length >= hidesChange {
 		r.unknownUntil = end.Add(betweenReadings)
 	}
 }

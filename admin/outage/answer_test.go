@@ -77,7 +77,8 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 
 func TestAnOutageDoesNotSeemToEndWhenACutHidesIt(t *testing.T) {
 	for isOfCut, want := range map[bool]string{true: "at least 4.0 s", false: "4.0 s"} {
-		hidden := span(admin.ConditionUnknown, 4, 5, 0)
+		hidden := span(admin.ConditionUnknown, 4, 4, 0)
+		hidden.To = hidden.From.Add(200 * time.Millisecond)
 		hidden.IsOfCut = isOfCut
 		if got := minuteOf(failover(0, 4, 0), hidden).answer(); got != "1 of 4 partitions took no writes for "+want {
 			t.Errorf("got %q, want %s", got, want)
@@ -109,7 +110,7 @@ func TestSilenceRightAfterARecoveryMakesTheOutageALowerLimit(t *testing.T) {
 		want     string
 	}{
 		{"broker-1", 41, 42, "at least 40.0 s"},
-		{"broker-1", 40, 41, "40.0 s"}, // until the next poll
+		{"broker-1", 40, 41, "at least 40.0 s"},
 		{"broker-1", 42, 45, "40.0 s"},
 		{"broker-2", 41, 42, "40.0 s"},
 	} {
