@@ -238,11 +238,19 @@ func (j States) ofFollowers(p *Partition) (state PartitionState, isDecided bool)
 		case follower.IsCutFrom(leader):
 			return causedBy(follower, AwaitsFollower, theBroker+" cannot reach the leader"+inISR), true
 		case !follower.Serves(), follower.isFull:
+			isPassing := j.hasJustRejoined(follower) && (!isDecided || state.IsPassing)
 			state = causedBy(follower, ConditionUnknown, "the follower, "+theBroker+", may not fetch")
+			state.IsPassing = isPassing
 			isDecided = true
 		}
 	}
 	return state, isDecided
+}
+
+// hasJustRejoined reports whether a member of an ISR has returned a moment ago. It had to fetch to get there, even if it is slow to answer.
+func (j States) hasJustRejoined(b *Broker) bool {
+	const moment = 2 * time.Second
+	return b.Registered && !b.isFull && !b.GoneAt.IsZero() && j.in.At.Sub(b.RegisteredAt) < moment
 }
 
 // LastLeader returns the leader, or the failed one that the cluster has not replaced yet.

@@ -118,7 +118,21 @@ func compareEndsOfCuts(t *testing.T, s *Snapshot) {
 	}
 	for _, ends := range [][2]int32{{1, 2}, {1, 3}, {2, 3}} {
 		if a, b := stateAfterCut(ends[0], ends[1]), stateAfterCut(ends[1], ends[0]); a != b {
-			t.Errorf("%s, controller %d, ISR %v, cut %v: %s or %s", s.Mode, s.Controller, partition(s, 0).ISR, ends, a.Condition, b.Condition)
+			t.Errorf("%s, controller %d, ISR %v, cut %v: %s or %s",
+				s.Mode, s.Controller, partition(s, 0).ISR, ends, a.Condition, b.Condition)
+		}
+	}
+}
+
+func TestTheSilenceOfAFollowerThatHasJustRejoinedIsPassing(t *testing.T) {
+	for age, want := range map[time.Duration]bool{time.Second: true, 3 * time.Second: false} {
+		s := three()
+		follower := &s.Brokers[1]
+		follower.Error = "refuses connections"
+		follower.GoneAt = s.At.Add(-time.Minute)
+		follower.RegisteredAt = s.At.Add(-age)
+		if state := s.StateOf(s.Topics[0], partition(s, 0)); state.Condition != ConditionUnknown || state.IsPassing != want {
+			t.Errorf("after %s: %+v", age, state)
 		}
 	}
 }

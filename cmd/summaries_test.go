@@ -136,6 +136,26 @@ func TestAQuickRestartDoesNotShortenAnOutage(t *testing.T) {
 	}
 }
 
+// The wait for the next poll must not make the end of an outage unknown.
+func TestAnOutageThatARestartEndsHasAnExactLength(t *testing.T) {
+	need.Long(t, "several restarts")
+	for _, mode := range []string{"zookeeper", "kraft"} {
+		t.Run(mode, func(t *testing.T) {
+			const restarts = 4
+			trial := &summaryTrial{stateTrial: newStateTrial(t, mode)}
+			for range restarts {
+				trial.Run("kill", "broker-2", "--yes")
+				trial.observe(3 * time.Second)
+				trial.Run("heal")
+				trial.observe(2 * time.Second)
+			}
+			if table := trial.Run("faults"); strings.Count(table, "took no writes") != restarts || strings.Contains(table, "at least") {
+				t.Error(table)
+			}
+		})
+	}
+}
+
 type summaryTrial struct {
 	*stateTrial
 	witness  *witness

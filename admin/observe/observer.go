@@ -257,7 +257,7 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 	defer tick.Stop()
 	publish := time.NewTimer(0)
 	defer publish.Stop()
-	var sooner <-chan time.Time
+	var sooner, returned <-chan time.Time
 	for {
 		var out chan<- admin.Event
 		var next admin.Event
@@ -287,6 +287,9 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 		case now := <-sooner:
 			sooner = nil
 			o.metadata(ctx, now)
+		case <-returned:
+			returned = nil
+			o.pingReturned(ctx)
 		case <-publish.C:
 		}
 		if !o.changed.IsZero() {
@@ -298,6 +301,9 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 		}
 		if sooner == nil {
 			sooner = o.awaitRepair()
+		}
+		if returned == nil {
+			returned = o.awaitReturned()
 		}
 	}
 }

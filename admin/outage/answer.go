@@ -172,8 +172,7 @@ func (r *record) addUnknown(s *Span, length time.Duration) {
 	end := s.From.Add(length)
 	continues := !s.From.After(r.continuesUntil)
 	ended := r.latest.from.Add(r.latest.length)
-	hidden := end.Sub(ended)
-	if continues && hidden >= s.notableAfter() || s.mayBeSilentSince(ended) && hidden >= hidesChange {
+	if continues && end.Sub(ended) >= s.notableAfter() || s.mayBeSilentSince(ended) && length >= hidesChange {
 		r.latest.isAtLeast = true
 	}
 	switch {

@@ -111,6 +111,7 @@ func TestSilenceRightAfterARecoveryMakesTheOutageALowerLimit(t *testing.T) {
 	}{
 		{"broker-1", 41, 42, "at least 40.0 s"},
 		{"broker-1", 40, 41, "at least 40.0 s"},
+		{"broker-1", 41, 41, "40.0 s"}, // only until it is asked
 		{"broker-1", 42, 45, "40.0 s"},
 		{"broker-2", 41, 42, "40.0 s"},
 	} {
