@@ -65,7 +65,7 @@ passed = threading.Event()
 
 
 def wait_for_barrier():
-    while not synced(two).Barrier("/barrier").wait(1):
+    while not two.retry(lambda: synced(two).Barrier("/barrier").wait(1)):  # the loss may hit a request
         pass
     passed.set()
 
