@@ -292,19 +292,25 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 			o.pingReturned(ctx)
 		case <-publish.C:
 		}
-		if !o.changed.IsZero() {
-			if wait := o.wait(time.Now()); wait > 0 {
-				publish.Reset(wait)
-			} else {
-				o.publish()
-			}
-		}
+		o.publishChanges(publish)
 		if sooner == nil {
 			sooner = o.awaitRepair()
 		}
 		if returned == nil {
 			returned = o.awaitReturned()
 		}
+	}
+}
+
+// publishChanges publishes a snapshot if there are changes, or sets a timer if it is too early for that.
+func (o *observation) publishChanges(later *time.Timer) {
+	if o.changed.IsZero() {
+		return
+	}
+	if wait := o.wait(time.Now()); wait > 0 {
+		later.Reset(wait)
+	} else {
+		o.publish()
 	}
 }
 
