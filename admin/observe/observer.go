@@ -286,7 +286,7 @@ func (o *observation) loop(ctx context.Context, znodes <-chan watch.Update) {
 			}
 		case now := <-sooner:
 			sooner = nil
-			o.metadata(ctx, now)
+			o.metadataForRepair(ctx, now)
 		case <-returned:
 			returned = nil
 			o.pingReturned(ctx)
@@ -314,15 +314,25 @@ func (o *observation) publishChanges(later *time.Timer) {
 	}
 }
 
+const repairEvery = 200 * time.Millisecond
+
 // awaitRepair returns when to read the metadata before the next poll, or nil. KRaft stores no time with a change, so the end of an outage
 // is only as exact as the polls. Only a local cluster gets these further requests, while it has a fault.
 func (o *observation) awaitRepair() <-chan time.Time {
-	const every, atMostFor = 200 * time.Millisecond, 10 * time.Minute // beside a longer outage, a poll's delay is negligible
+	const atMostFor = 10 * time.Minute // beside a longer outage, a poll's delay is negligible
 	isRecent := func(f admin.OrderedFault) bool { return f.To.IsZero() && time.Since(f.From) < atMostFor }
 	if !o.cfg.Local || o.world.mode != admin.ModeKRaft || !slices.ContainsFunc(o.orderedFaults(), isRecent) {
 		return nil
 	}
-	return time.After(every)
+	return time.After(repairEvery)
+}
+
+// metadataForRepair reads a small cluster without the pause that follows a slow answer. The fault has delayed that answer, not its size.
+func (o *observation) metadataForRepair(ctx context.Context, now time.Time) {
+	if o.world.Sum.Partitions <= int(partitionsPerSecond*repairEvery.Seconds()) {
+		o.topics = rare{}
+	}
+	o.metadata(ctx, now)
 }
 
 func (o *observation) publish() {
