@@ -79,11 +79,15 @@ func impairments(status *cluster.Status, n cluster.NodeStatus) (all []admin.Miss
 		if other == n.Name {
 			other = l.From
 		}
-		if !n.Hurt || !l.Cut || l.From != n.Name && l.To != n.Name {
+		if !l.Cut || l.From != n.Name && l.To != n.Name {
+			continue
+		}
+		peer, _ := status.Node(other)
+		if !n.Hurt && (peer.Role == cluster.Broker || !staysInQuorum(status, peer)) {
 			continue
 		}
 		cut := admin.Missing{ID: int32(n.ID), Broker: true, Apart: true}
-		if peer, _ := status.Node(other); peer.Role == cluster.Broker {
+		if peer.Role == cluster.Broker {
 			cut.Peer = int32(peer.ID)
 			cut.HasPeer = true
 		}
@@ -92,6 +96,17 @@ func impairments(status *cluster.Status, n cluster.NodeStatus) (all []admin.Miss
 		}
 	}
 	return all
+}
+
+// staysInQuorum reports whether a node votes, and reaches another voter or is the only one. Brokers may then depend on it.
+func staysInQuorum(status *cluster.Status, n cluster.NodeStatus) bool {
+	isCutFrom := func(other cluster.NodeStatus) bool {
+		return slices.ContainsFunc(status.Links, func(l cluster.Link) bool {
+			return l.Cut && (l.From == n.Name && l.To == other.Name || l.From == other.Name && l.To == n.Name)
+		})
+	}
+	others := slices.DeleteFunc(slices.Clone(status.Nodes), func(o cluster.NodeStatus) bool { return !Votes(o) || o.Name == n.Name })
+	return Votes(n) && (len(others) == 0 || len(slices.DeleteFunc(others, isCutFrom)) > 0)
 }
 
 // reachableFirst returns the addresses of the brokers. Those that are missing or cut off come last, because their answers may be old.
