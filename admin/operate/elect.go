@@ -75,7 +75,7 @@ func describeCutCandidates(s *admin.Snapshot, planned map[admin.TopicPartition]b
 	cut := map[int32]bool{}
 	partitions := 0
 	for at := range planned {
-		if p, _ := s.Partition(at); s.IsCutFromController(p.Replicas[0]) {
+		if p, exists := s.Partition(at); exists && len(p.Replicas) > 0 && s.IsCutFromController(p.Replicas[0]) {
 			cut[p.Replicas[0]] = true
 			partitions++
 		}
