@@ -69,6 +69,19 @@ func TestALeaderThatCannotHearTheControllerDoesNotCountAsWorking(t *testing.T) {
 	trial.conclude(len(trial.brokers) - 1)
 }
 
+func TestACutThatNamesTheVoterFirstHasATrueAnswer(t *testing.T) {
+	need.Long(t, "a cut from each voter")
+	trial := newSummaryTrial(t, "kraft")
+	var steps [][]string
+	for _, voter := range trial.voters {
+		steps = append(steps, []string{"cut", voter, "broker-3"})
+	}
+	trial.playSequence(steps, false)
+	if trial.presents == 0 {
+		t.Error("too little was compared")
+	}
+}
+
 // Without writes, a cut leaves no trace in the cluster that could date it.
 func TestACutBesideAnotherFaultLastsFromItsCommandToItsRepair(t *testing.T) {
 	need.Long(t, "several cuts")
@@ -275,6 +288,8 @@ var (
 	openLane = regexp.MustCompile(`(offline|cut-off leader|refused|waited|no writes|unknown) [^0-9\n]+ (\d+)(?: partitions?)? now`)
 	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?(fail|offline|refuses? writes|waits? for|ha(?:s|ve) a stale|ha(?:s|ve) a leader)`)
 
+	answerRow = regexp.MustCompile(`(?m)^│ ▼\d* \S.*?  +(\S.*?)  `)
+
 	// The parts of an answer. A cut-off leader may accept writes or not.
 	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions)? took no writes|(\d+) more) ` +
 		`for (at most |at least )?(\d+m\d+s|[\d.]+ m?s)`)
@@ -377,6 +392,23 @@ func (r *summaryTrial) checkFaults() {
 		r.claim(strings.Contains(table, f.Answer), "the list lacks %q:\n%s", f.Answer, table)
 	}
 	r.checkAnswers(strings.Join(answers, "\n"))
+	r.checkOverviewAgrees()
+}
+
+// checkOverviewAgrees requires the very words of "faults" for each answer on the Overview, once the console has the latest status.
+func (r *summaryTrial) checkOverviewAgrees() {
+	const statusDelay = 2 * time.Second
+	deadline := time.Now().Add(statusDelay)
+	for {
+		isLate := time.Now().After(deadline)
+		table, screen := r.Run("faults"), r.console.String()
+		shown := answerRow.FindAllStringSubmatch(screen, -1)
+		agrees := len(shown) > 0 && !slices.ContainsFunc(shown, func(m []string) bool { return !strings.Contains(table, m[1]) })
+		if agrees || isLate {
+			r.claim(agrees, "the Overview differs from the list:\n%s\n%s", table, screen)
+			return
+		}
+	}
 }
 
 func (r *summaryTrial) playDrill(steps [][]string) {

@@ -91,9 +91,11 @@ func (f *feed) addStatus(s *cluster.Status) {
 	if f.newest().Status == nil {
 		f.stopwatch.clocks = nil // they came from events, and the supervisor has the same faults
 	}
+	clocks := recovery.Clocks(s)
 	f.newest().Status = s
+	f.newest().Published = f.newest().Published.With(clocks)
 	if f.recorded() == nil {
-		f.stopwatch.clocks = recovery.Remember(f.stopwatch.clocks, recovery.Clocks(s))
+		f.stopwatch.clocks = recovery.Remember(f.stopwatch.clocks, clocks)
 	}
 	if !slices.Equal(fault.MissingIn(f.seen, s), f.missing) {
 		f.combine()

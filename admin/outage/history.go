@@ -122,6 +122,12 @@ func (h History) HasSameSpans(earlier History) bool {
 	return isSame && len(h.sizes) == len(earlier.sizes)
 }
 
+// HasSameAnswers is [History.HasSameSpans], but false once a second while a state is unknown, because that counts only after a while.
+func (h History) HasSameAnswers(earlier History) bool {
+	isUnknown := func(s Span) bool { return s.IsOpen() && !s.Condition.Fails() }
+	return h.HasSameSpans(earlier) && (h.To.Unix() == earlier.To.Unix() || !slices.ContainsFunc(h.Spans, isUnknown))
+}
+
 // Counted returns the snapshot with the topics that count for people: internal ones only if one of them fails beyond a failover.
 // If every broker is known to have stopped, their silence hides nothing, and the result has no problem.
 func Counted(s *admin.Snapshot) *admin.Snapshot {

@@ -12,7 +12,7 @@ import (
 )
 
 // Account is the fault of one command with its share of the outages. The console, the supervisor, reports and drills all get it from
-// [Accounts], so they give the same answer.
+// [Accounts], and [Answers.Apply] gives them the same answer.
 type Account struct {
 	Joined
 	Outages outage.History
@@ -60,28 +60,6 @@ func (a *Account) doubtCalm(haveOthersFailed bool) {
 		a.Answer = outage.OfElections(a.Answer.Total, lost, a.Outage)
 	default:
 		a.Answer.IsBesideOutage = haveOthersFailed
-	}
-}
-
-// AdoptAnswers takes the shares from the supervisor's clocks where they describe the same outage, which has ended. A console has its
-// own snapshots, and a recording may be a moment behind, so their durations would differ a little.
-func AdoptAnswers(all []Account, clocks []Clock) {
-	const alike = time.Second / 2
-	for i := range all {
-		a := &all[i]
-		n := slices.IndexFunc(clocks, func(c Clock) bool { return a.Includes(&c) })
-		if n < 0 {
-			continue
-		}
-		own, recorded := a.Answer, clocks[n].Answer
-		if own.Worst.IsAtLeast && !recorded.Worst.IsAtLeast { // the state has stayed unknown after the recovery
-			continue
-		}
-		isSameOutage := own.Worst.Partitions+own.Others.Partitions == recorded.Worst.Partitions+recorded.Others.Partitions
-		if isSameOutage && !own.IsOpen() && !recorded.IsOpen() && (own.Worst.Longest-recorded.Worst.Longest).Abs() < alike {
-			a.Answer.Worst = recorded.Worst
-			a.Answer.Others = recorded.Others
-		}
 	}
 }
 

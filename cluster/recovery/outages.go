@@ -18,9 +18,11 @@ func Rebuild(r recording.Source, from, to time.Time) (h outage.History, clocks [
 	return h, clocks, err
 }
 
-// Recorded returns the outages during some faults, and whether a recording has them from beginning to end.
-func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.History, isWhole bool) {
-	const lateEnd = 10 * time.Second // a recovery is dated back, and its last snapshot may be recorded later
+// lateEnd is how long after a recovery the recording is read. A recovery is dated back, and its answer may still be revised.
+const lateEnd = 10 * time.Second
+
+// Recorded returns the outages during some faults with the supervisor's answers, and whether a recording has them from beginning to end.
+func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.History, answers Answers, isWhole bool) {
 	var end time.Time
 	for _, c := range together {
 		end = later(end, cmp.Or(c.OverAt, now))
@@ -31,15 +33,21 @@ func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.His
 	if together[0].Late {
 		first = from.Add(-outage.BeforeLeaving)
 	}
-	h, err := fault.Rebuild(r, first, until, func(*cluster.Status) {})
+	var parsed string
+	h, err := fault.Rebuild(r, first, until, func(status *cluster.Status) {
+		if status != nil && string(status.Faults) != parsed {
+			parsed = string(status.Faults)
+			answers = answers.With(Clocks(status))
+		}
+	})
 	endsEarly := end.Before(now) && end.Sub(h.To) > lateEnd
 	if err != nil || h.From.IsZero() || h.From.After(from) || endsEarly && len(h.Open().Spans) > 0 {
-		return outage.History{}, false
+		return outage.History{}, nil, false
 	}
 	if isFresh := end.Before(now) && now.Sub(end) < lateEnd; isFresh && h.To.Sub(end).Abs() < outage.NotablyUnknown {
 		h = h.EndedAt(later(end, h.To)) // the snapshot that shows the recovery may not be recorded yet
 	}
-	return h, true
+	return h, answers, true
 }
 
 // maxRemembered limits the faults that have ended while another one stays open.
@@ -108,7 +116,8 @@ func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cl
 	t.outages.Add(seen, withoutMissing, status)
 	t.countLeaders()
 	isNew := func(c *Clock) bool { return c.Open() && c.Answer == outage.Answer{} }
-	if slices.ContainsFunc(t.clocks, isNew) || !t.outages.HasSameSpans(before) && slices.ContainsFunc(t.clocks, (*Clock).Open) {
+	mayChange := func(c *Clock) bool { return c.Open() || c.Answer.IsOpen() || t.outages.To.Sub(c.OverAt) < lateEnd/2 }
+	if slices.ContainsFunc(t.clocks, isNew) || slices.ContainsFunc(t.clocks, mayChange) && !t.outages.HasSameAnswers(before) {
 		t.updateAnswers()
 	}
 }
@@ -122,6 +131,7 @@ func (t *Tracker) updateAnswers() {
 	}
 	byNode := t.outages.ByFault(faults)
 	accounts := Accounts(t.causes, t.outages.History)
+	t.publish(accounts)
 	for _, c := range t.clocks {
 		if i := slices.IndexFunc(faults, c.Period().Equal); i >= 0 && c.recovered() {
 			c.Effects = byNode[i].AtRecovery().Effects()

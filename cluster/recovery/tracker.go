@@ -40,6 +40,7 @@ type Tracker struct {
 	outages    fault.Outages
 	timeline   outage.Timeline // since the first open fault
 	causes     []Clock         // of the outages: the clocks, and those that overlap with them
+	published  Answers
 	memory     memory
 	pace       idlePace
 }

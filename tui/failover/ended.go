@@ -16,12 +16,13 @@ import (
 
 // ChartOf returns the chart of all faults in a part of the timeline, or nil if it has none. measured are the waits that clients have
 // reported. If the outages are unknown, these waits also show when the cluster took no writes.
-func ChartOf(events []admin.Event, outages outage.History, measured []waits.Wait, until time.Time) *Chart {
+func ChartOf(events []admin.Event, outages outage.History, published recovery.Answers, measured []waits.Wait, until time.Time) *Chart {
 	clocks := recovery.ClocksOf(recovery.Incidents(events))
 	if len(clocks) == 0 {
 		return nil
 	}
 	s := &Story{All: clocks, Together: recovery.Accounts(clocks, outages)}
+	published.Apply(s.Together)
 	s.Clock = s.Together[len(s.Together)-1].Clock
 	s.read(events, clocks[0].Fault.At, outages)
 	s.Waits = s.worstWaits()
@@ -55,7 +56,7 @@ func ChartOfCase(c play.Case, outages outage.History, now time.Time) *Chart {
 		measured = c.Stalls
 	}
 	_, until := c.Span(now)
-	return ChartOf(c.Timeline, outages, measured, until)
+	return ChartOf(c.Timeline, outages, nil, measured, until)
 }
 
 // ReportChart is a [report.Chart]. It leaves out the answers, with which a report begins.

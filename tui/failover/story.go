@@ -39,7 +39,7 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 		s = &Story{}
 	}
 	next := &Story{All: clocks, Together: s.nextAccounts(recovery.Overlapping(clocks), outages), outages: outages, effects: s.effects}
-	recovery.AdoptAnswers(next.Together, clocks)
+	recovery.Answers{}.With(clocks).Apply(next.Together)
 	own := len(next.Together) - 1
 	for i := range next.Together {
 		if next.Together[i].Open() {
@@ -75,9 +75,7 @@ func (s *Story) nextAccounts(clocks []recovery.Clock, outages outage.History) []
 	isSame := func(j recovery.Joined, a recovery.Account) bool {
 		return j.Period().Equal(a.Period()) && j.Late == a.Late
 	}
-	isSettled := !slices.ContainsFunc(outages.Spans, func(s outage.Span) bool { return s.IsOpen() && !s.Condition.Fails() })
-	isSettled = isSettled || outages.To.Unix() == s.outages.To.Unix() // an unknown state counts only after a while
-	if !isSettled || !outages.HasSameSpans(s.outages) || !slices.EqualFunc(commands, s.Together, isSame) {
+	if !outages.HasSameAnswers(s.outages) || !slices.EqualFunc(commands, s.Together, isSame) {
 		return recovery.Accounts(clocks, outages)
 	}
 	all := slices.Clone(s.Together)

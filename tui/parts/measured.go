@@ -108,7 +108,7 @@ func chartOf(v *measure.Verdict, d *Data) *failover.Chart {
 	}
 	from := v.Writes[0].At
 	events := slices.DeleteFunc(slices.Clone(d.Events), func(e admin.Event) bool { return e.At.Before(from) })
-	chart := failover.ChartOf(events, d.Outages, v.Stalls, d.Now)
+	chart := failover.ChartOf(events, d.Outages, d.Published, v.Stalls, d.Now)
 	if chart != nil {
 		chart.Traffic = d.Traffic
 	}

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/play"
+	"kdrill/cluster/recovery"
 	"kdrill/themes"
 	"kdrill/tui/failover"
 	"kdrill/tui/ui"
@@ -97,6 +98,8 @@ type Data struct {
 	Story *failover.Story
 	// Outages has the states of the partitions over time. Every count and duration of an outage comes from it.
 	Outages outage.History
+	// Published has the supervisor's answers, also to faults that are no longer shown.
+	Published recovery.Answers
 	// Predicted is only set in a [Frame], while the question before a fault is open.
 	Predicted *Prediction
 	// Move is the last plan and the moves of other tools, nil until the console has read them.

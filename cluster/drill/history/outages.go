@@ -39,8 +39,9 @@ func (s *Source) stories(incidents []*recovery.Incident) (all []story) {
 		first := end - len(together)
 		one := story{incidents: incidents[first:end]}
 		var h outage.History
+		var answers recovery.Answers
 		if s.Recording != nil && (end > len(clocks)-maxRebuilt || slices.ContainsFunc(one.incidents, isWanted)) {
-			h, one.isRecorded = recovery.Recorded(s.Recording, together, s.Now)
+			h, answers, one.isRecorded = recovery.Recorded(s.Recording, together, s.Now)
 		}
 		var faults []outage.Fault
 		for _, c := range together {
@@ -48,7 +49,7 @@ func (s *Source) stories(incidents []*recovery.Incident) (all []story) {
 		}
 		one.byNode = h.ByFault(faults)
 		one.accounts = recovery.Accounts(together, h)
-		recovery.AdoptAnswers(one.accounts, s.Clocks)
+		answers.With(s.Clocks).Apply(one.accounts)
 		all = append(all, one)
 		end = first
 	}

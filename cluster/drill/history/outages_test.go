@@ -28,14 +28,14 @@ func TestARecordingThatEndsDuringAnOutageGivesItNoDuration(t *testing.T) {
 	whole := recorded{withISR(-time.Second, 1, 2), withISR(time.Second, 1), withISR(time.Minute, 1, 2)}
 	clocks := []recovery.Clock{{Fault: admin.Event{At: began, Subject: "broker-2"}, OverAt: began.Add(time.Minute)}}
 	now := began.Add(time.Hour)
-	if got, isWhole := recovery.Recorded(whole, clocks, now); !isWhole || got.Total().Longest() != 59*time.Second {
+	if got, _, isWhole := recovery.Recorded(whole, clocks, now); !isWhole || got.Total().Longest() != 59*time.Second {
 		t.Errorf("the whole recording: %+v", got)
 	}
-	if got, isWhole := recovery.Recorded(whole[:2], clocks, now); isWhole || len(got.Spans) > 0 {
+	if got, _, isWhole := recovery.Recorded(whole[:2], clocks, now); isWhole || len(got.Spans) > 0 {
 		t.Errorf("without its end: %+v", got)
 	}
 	lagging := append(whole[:2:2], withISR(time.Minute-time.Second/2, 1))
-	if got, _ := recovery.Recorded(lagging, clocks, began.Add(61*time.Second)); got.Total().Longest() != 59*time.Second {
+	if got, _, _ := recovery.Recorded(lagging, clocks, began.Add(61*time.Second)); got.Total().Longest() != 59*time.Second {
 		t.Errorf("just after the recovery: %+v", got)
 	}
 }

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -17,7 +18,7 @@ type Answer struct {
 func (a Answer) String() string { return a.Fault + ": " + a.Text }
 
 // addAnswers reads the cost of the faults in the running case from the recording of the cluster.
-func (p *Player) addAnswers() {
+func (p *Player) addAnswers(ctx context.Context) {
 	p.mu.Lock()
 	timeline := p.run.Last().Timeline
 	p.mu.Unlock()
@@ -29,9 +30,14 @@ func (p *Player) addAnswers() {
 	recorded := recording.Of(p.Cluster.Directory())
 	defer recorded.Close()
 	now := time.Now()
-	outages, _ := recovery.Recorded(recorded, clocks, now) // without them, each answer says that nothing was observed
+	outages, published, _ := recovery.Recorded(recorded, clocks, now) // without them, each answer says that nothing was observed
+	if status, err := p.Cluster.Status(ctx); err == nil {             // the recording is a moment behind
+		published = published.With(recovery.Clocks(&status))
+	}
+	accounts := recovery.Accounts(clocks, outages)
+	published.Apply(accounts)
 	var answers []Answer
-	for _, a := range recovery.Accounts(clocks, outages) {
+	for _, a := range accounts {
 		answers = append(answers, Answer{a.What(), a.Words(now).String()})
 	}
 	p.current(func(c *Case) {

@@ -329,7 +329,7 @@ func (p *Player) measure(ctx context.Context, c script.Case) error {
 	if err := p.judge(ctx, c); err != nil {
 		return err
 	}
-	p.addAnswers()
+	p.addAnswers(ctx)
 	return p.showResult(ctx)
 }
 

@@ -1,0 +1,84 @@
+package recovery
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin/outage"
+)
+
+// Each observer has its own snapshots, and a recording has only some of the supervisor's, so their durations differ. The supervisor
+// therefore publishes its answers with its clocks, and the recording keeps them. Others compute an answer only until it has done so.
+
+// Published is the supervisor's answer to the command that began at FaultAt, from all that it had observed until AsOf.
+type Published struct {
+	FaultAt time.Time     `json:"fault_at"`
+	AsOf    time.Time     `json:"as_of"`
+	Answer  outage.Answer `json:"answer"`
+}
+
+// Answers has the latest published answer to each of some commands.
+type Answers []Published
+
+// maxAnswers limits the memory of a console.
+const maxAnswers = 256
+
+// With returns the answers together with those of some clocks.
+func (all Answers) With(clocks []Clock) Answers {
+	all = slices.Clone(all)
+	for i := range clocks {
+		for _, p := range clocks[i].Published {
+			all.put(p)
+		}
+	}
+	return all[max(len(all)-maxAnswers, 0):]
+}
+
+func (all *Answers) put(p Published) {
+	switch i := all.index(p.FaultAt); {
+	case i < 0:
+		*all = append(*all, p)
+	case !p.AsOf.Before((*all)[i].AsOf):
+		(*all)[i] = p
+	}
+}
+
+func (all Answers) index(faultAt time.Time) int {
+	return slices.IndexFunc(all, func(p Published) bool { return p.FaultAt.Equal(faultAt) })
+}
+
+// Apply replaces the answers of accounts, unless these know more.
+func (all Answers) Apply(accounts []Account) {
+	for i := range accounts {
+		a := &accounts[i]
+		if n := all.index(a.Fault.At); n >= 0 && all[n].covers(a) {
+			a.Answer = all[n].Answer
+		}
+	}
+}
+
+// covers reports whether the supervisor has seen all outages of an account from beginning to end.
+func (p *Published) covers(a *Account) bool {
+	if p.Answer.IsOpen() || a.Answer.IsOpen() || p.Answer.IsPartial && !a.Answer.IsPartial {
+		return false
+	}
+	if !a.Open() && !p.AsOf.Before(a.OverAt) {
+		return true
+	}
+	isNews := func(s outage.Span) bool { return s.IsOpen() || s.From.After(p.AsOf) }
+	return !slices.ContainsFunc(a.Outages.Notable().Spans, isNews)
+}
+
+// publish gives the newest clock the answers to all accounts. Those of the faults before them stay until the recording has them.
+func (t *Tracker) publish(accounts []Account) {
+	isRecorded := func(p Published) bool { return t.outages.To.Sub(p.AsOf) > lateEnd }
+	t.published = slices.DeleteFunc(slices.Clone(t.published), isRecorded)
+	for i := range accounts {
+		a := &accounts[i]
+		t.published.put(Published{FaultAt: a.Fault.At, AsOf: later(t.outages.To, a.OverAt), Answer: a.Answer})
+	}
+	for _, c := range t.clocks {
+		c.Published = nil
+	}
+	t.clocks[len(t.clocks)-1].Published = t.published
+}

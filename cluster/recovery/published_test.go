@@ -1,0 +1,94 @@
+package recovery
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/cluster"
+	"kdrill/cluster/recording"
+)
+
+func TestAnAccountTakesTheSupervisorsAnswerUnlessItKnowsMore(t *testing.T) {
+	took := func(d time.Duration) outage.Answer {
+		return outage.Answer{Total: 9, Worst: outage.Share{Partitions: 3, Shortest: d, Longest: d}}
+	}
+	for name, c := range map[string]struct {
+		change  func(*Account, *Published)
+		isTaken bool
+	}{
+		"after the failover":                 {func(*Account, *Published) {}, true},
+		"a console has started late":         {func(a *Account, _ *Published) { a.Answer.IsPartial = true }, true},
+		"the supervisor has started late":    {func(_ *Account, p *Published) { p.Answer.IsPartial = true }, false},
+		"the supervisor has missed the end":  {func(_ *Account, p *Published) { p.Answer.Since = start }, false},
+		"the supervisor has seen no outage":  {func(_ *Account, p *Published) { p.AsOf = start }, false},
+		"the outage lasts for the console":   {func(a *Account, _ *Published) { a.Outages.Spans[0].To = time.Time{} }, false},
+		"the supervisor means another fault": {func(_ *Account, p *Published) { p.FaultAt = after(-9) }, false},
+		"the supervisor has seen the recovery": {func(a *Account, p *Published) {
+			a.OverAt = after(0.9)
+			p.AsOf = a.OverAt
+		}, true},
+	} {
+		own := Accounts([]Clock{{Fault: admin.Event{Subject: "broker-1", At: start}}}, outage.History{})
+		own[0].Answer = took(time.Second)
+		own[0].Outages.Spans = []outage.Span{{Condition: admin.Leaderless, From: after(1), To: after(2)}}
+		p := Published{FaultAt: start, AsOf: after(3), Answer: took(2 * time.Second)}
+		c.change(&own[0], &p)
+		if (Answers{p}).Apply(own); (own[0].Answer == p.Answer) != c.isTaken {
+			t.Errorf("%s: %+v", name, own[0].Answer)
+		}
+	}
+}
+
+// loseAndRegainBroker1 leaves one partition offline for 9 s.
+func (s *stage) loseAndRegainBroker1(t *testing.T) Clock {
+	s.fault(0, "broker-1", cluster.Kill)
+	s.look(0.1, func() {})
+	s.look(2.2, func() {
+		s.replaceBroker1()
+		s.partition(0, 2.1, -1, 1)
+	})
+	s.node("broker-1", cluster.Serving, 8)
+	s.look(9.1, func() {
+		s.now.Brokers[0].Registered = true
+		s.now.Brokers[0].RegisteredAt = after(8.9)
+		for id := range 3 {
+			s.partition(id, 9, int32(id+1), 1, 2, 3)
+		}
+	})
+	if s.recovery("broker-1") == "" {
+		t.Fatal("no recovery")
+	}
+	return s.clock(t, "broker-1")
+}
+
+func TestTheRecordingKeepsAnAnswerAlthoughTheNextFaultFollowsAtOnce(t *testing.T) {
+	dir := t.TempDir()
+	s := newStage()
+	s.memory.writer = recording.NewWriter(dir + "/" + recording.Folder)
+	s.look(-0.2, func() {})
+	first := s.loseAndRegainBroker1(t)
+	s.fault(9.3, "broker-2", cluster.Kill)
+	for _, at := range []float64{9.4, 11, 30} {
+		s.look(at, func() {})
+		s.show()
+		s.status.Faults = s.shown
+	}
+	s.memory.writer.Close()
+	_, answers, _ := Recorded(recording.Of(dir), []Clock{first}, after(60))
+	accounts := Accounts([]Clock{first}, outage.History{})
+	if answers.Apply(accounts); accounts[0].Answer != first.Answer || first.Answer.Worst.Longest != 9*time.Second {
+		t.Errorf("recorded %+v, shown %+v", accounts[0].Answer, first.Answer)
+	}
+}
+
+func TestSilenceRightAfterARecoveryRevisesThePublishedAnswer(t *testing.T) {
+	s := newStage()
+	before := s.loseAndRegainBroker1(t).Published[0].Answer
+	s.look(9.8, func() { s.now.Brokers[0].Error = "does not answer" })
+	s.look(11, func() { s.now.Brokers[0].Error = "" })
+	if now := s.clock(t, "broker-1").Published[0].Answer; before.Worst.IsAtLeast || !now.Worst.IsAtLeast {
+		t.Errorf("first %+v, then %+v", before, now)
+	}
+}
