@@ -131,18 +131,13 @@ func describeRow(d parts.Data, id string, all []*admin.Finding) (subject, text s
 	for _, f := range all {
 		brokers = append(brokers, admin.ParseBroker(f.Subject))
 	}
-	slices.Sort(brokers)
-	text = kind + strings.ReplaceAll(admin.IDs(brokers), ",", ", ")
-	others := 0 // the user's own faults have no finding while they stop no partition
-	for _, b := range d.Snapshot.Brokers {
+	for _, b := range d.Snapshot.Brokers { // the user's own faults have no finding while they stop no partition
 		if b.IsStopped() && !slices.Contains(brokers, b.ID) {
-			others++
+			brokers = append(brokers, b.ID)
 		}
 	}
-	if others > 0 {
-		text += ", and " + human.More(others, "")
-	}
-	return human.Plural(len(all)+others, "broker"), text
+	slices.Sort(brokers)
+	return human.Plural(len(brokers), "broker"), kind + strings.ReplaceAll(admin.IDs(brokers), ",", ", ")
 }
 
 func countDown(findings []*admin.Finding) (n int) {

@@ -59,7 +59,7 @@ func TestTheRowOfDeadBrokersCountsThoseWithoutAFinding(t *testing.T) {
 	d := uitest.Healthy()
 	d.Snapshot = d.Snapshot.Without(admin.Missing{ID: 1, Broker: true}, admin.Missing{ID: 2, Broker: true})
 	subject, text := describeRow(d, allDown, []*admin.Finding{{Kind: admin.Down, Subject: "broker-1", Urgent: true}})
-	if subject != "2 brokers" || text != "DOWN: 1, and 1 more" {
+	if subject != "2 brokers" || text != "DOWN: 1, 2" {
 		t.Error(subject, text)
 	}
 }
