@@ -288,7 +288,7 @@ var (
 	openLane = regexp.MustCompile(`(offline|cut-off leader|refused|waited|no writes|unknown) [^0-9\n]+ (\d+)(?: partitions?)? now`)
 	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?(fail|offline|refuses? writes|waits? for|ha(?:s|ve) a stale|ha(?:s|ve) a leader)`)
 
-	answerRow = regexp.MustCompile(`(?m)^│ ▼\d* \S.*?  +(\S.*?)  `)
+	answerRow = regexp.MustCompile(`(?m)(?:─ Failover .*\n│|^│ ▼\d+) \S.*?  +(\S.*?)  `) // a single fault has no number
 
 	// The parts of an answer. A cut-off leader may accept writes or not.
 	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions)? took no writes|(\d+) more) ` +

@@ -327,7 +327,7 @@ func (o *observation) awaitRepair() <-chan time.Time {
 	return time.After(repairEvery)
 }
 
-// metadataForRepair reads a small cluster without the pause that follows a slow answer. The fault has delayed that answer, not its size.
+// metadataForRepair reads a small cluster without the pause that follows a slow response. The fault has made that response slow.
 func (o *observation) metadataForRepair(ctx context.Context, now time.Time) {
 	if o.world.Sum.Partitions <= int(partitionsPerSecond*repairEvery.Seconds()) {
 		o.topics = rare{}

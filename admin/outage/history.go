@@ -122,7 +122,8 @@ func (h History) HasSameSpans(earlier History) bool {
 	return isSame && len(h.sizes) == len(earlier.sizes)
 }
 
-// HasSameAnswers is [History.HasSameSpans], but false once a second while a state is unknown, because that counts only after a while.
+// HasSameAnswers reports whether the answers of an earlier history still hold. While a state is unknown, they hold for a second, because
+// that state begins to count after [NotablyUnknown].
 func (h History) HasSameAnswers(earlier History) bool {
 	isUnknown := func(s Span) bool { return s.IsOpen() && !s.Condition.Fails() }
 	return h.HasSameSpans(earlier) && (h.To.Unix() == earlier.To.Unix() || !slices.ContainsFunc(h.Spans, isUnknown))

@@ -15,7 +15,8 @@ import (
 // [Accounts], and [Answers.Apply] gives them the same answer.
 type Account struct {
 	Joined
-	Outages outage.History
+	Outages     outage.History
+	IsPublished bool // the answer is the supervisor's
 }
 
 // Accounts returns an account for each command among some clocks, the newest last.
@@ -37,7 +38,7 @@ func Accounts(clocks []Clock, h outage.History) []Account {
 		if !commands[i].Open() && own.To.Sub(commands[i].OverAt) < outage.NotablyUnknown {
 			own = own.AtRecovery()
 		}
-		all[i] = Account{commands[i], own}
+		all[i] = Account{Joined: commands[i], Outages: own}
 		all[i].Answer = own.Answer(faults[i], faults[0].From, end)
 		all[i].Answer.IsPartial = all[i].Answer.IsPartial || commands[i].Late
 		if !all[i].Answer.HasOutage() {

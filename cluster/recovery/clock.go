@@ -28,7 +28,7 @@ type Clock struct {
 	OverAt time.Time `json:"over_at,omitzero"`
 	// Answer is the cost of the whole command, which may have hit further nodes.
 	Answer outage.Answer `json:"answer,omitzero"`
-	// Published has the answers to the recent commands, also if their clocks are gone. Only the newest clock has them.
+	// Published has the answers to the recent commands, even if their clocks are gone. Only the newest clock has them.
 	Published Answers `json:"published,omitempty"`
 	// Effects describes the outages of this node alone. Only other programs read it.
 	Effects outage.Effects `json:"effects,omitzero"`

@@ -42,7 +42,7 @@ func Recorded(r recording.Source, together []Clock, now time.Time) (h outage.His
 	})
 	endsEarly := end.Before(now) && end.Sub(h.To) > lateEnd
 	if err != nil || h.From.IsZero() || h.From.After(from) || endsEarly && len(h.Open().Spans) > 0 {
-		return outage.History{}, nil, false
+		return outage.History{}, answers, false
 	}
 	if isFresh := end.Before(now) && now.Sub(end) < lateEnd; isFresh && h.To.Sub(end).Abs() < outage.NotablyUnknown {
 		h = h.EndedAt(later(end, h.To)) // the snapshot that shows the recovery may not be recorded yet
@@ -110,14 +110,26 @@ func (c *Clock) Period() outage.Fault {
 	return outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late}
 }
 
+// revisedFor is how long after a recovery its answer may change. A broker that has just started can still turn out to be silent.
+const revisedFor = 5 * time.Second
+
 // followOutages adds a snapshot to the history, and updates the answers if they may have changed.
 func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cluster.Status) {
 	before := t.outages.History
 	t.outages.Add(seen, withoutMissing, status)
 	t.countLeaders()
-	isNew := func(c *Clock) bool { return c.Open() && c.Answer == outage.Answer{} }
-	mayChange := func(c *Clock) bool { return c.Open() || c.Answer.IsOpen() || t.outages.To.Sub(c.OverAt) < lateEnd/2 }
-	if slices.ContainsFunc(t.clocks, isNew) || slices.ContainsFunc(t.clocks, mayChange) && !t.outages.HasSameAnswers(before) {
+	t.noteInterruption(before.To, t.outages.To)
+	hasChanged := !t.outages.HasSameAnswers(before)
+	isDue := func(c *Clock) bool {
+		switch {
+		case c.Open():
+			return hasChanged || c.Answer == outage.Answer{}
+		case t.outages.To.Sub(c.OverAt) < revisedFor: // a later AsOf confirms the answer
+			return hasChanged || t.outages.To.Unix() != before.To.Unix()
+		}
+		return hasChanged && c.Answer.IsOpen()
+	}
+	if slices.ContainsFunc(t.clocks, isDue) {
 		t.updateAnswers()
 	}
 }

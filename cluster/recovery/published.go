@@ -8,22 +8,22 @@ import (
 )
 
 // Each observer has its own snapshots, and a recording has only some of the supervisor's, so their durations differ. The supervisor
-// therefore publishes its answers with its clocks, and the recording keeps them. Others compute an answer only until it has done so.
+// therefore publishes its answers with its clocks, and the recording keeps them. Other observers prefer these answers.
 
-// Published is the supervisor's answer to the command that began at FaultAt, from all that it had observed until AsOf.
+// Published is the supervisor's answer to the command that began at FaultAt, from its snapshots until AsOf.
 type Published struct {
 	FaultAt time.Time     `json:"fault_at"`
 	AsOf    time.Time     `json:"as_of"`
 	Answer  outage.Answer `json:"answer"`
 }
 
-// Answers has the latest published answer to each of some commands.
+// Answers has the latest published answer per command.
 type Answers []Published
 
 // maxAnswers limits the memory of a console.
 const maxAnswers = 256
 
-// With returns the answers together with those of some clocks.
+// With returns a copy that includes the clocks' answers.
 func (all Answers) With(clocks []Clock) Answers {
 	all = slices.Clone(all)
 	for i := range clocks {
@@ -47,35 +47,52 @@ func (all Answers) index(faultAt time.Time) int {
 	return slices.IndexFunc(all, func(p Published) bool { return p.FaultAt.Equal(faultAt) })
 }
 
-// Apply replaces the answers of accounts, unless these know more.
+// Apply replaces the answers of accounts, except where the published one is outdated.
 func (all Answers) Apply(accounts []Account) {
 	for i := range accounts {
 		a := &accounts[i]
 		if n := all.index(a.Fault.At); n >= 0 && all[n].covers(a) {
 			a.Answer = all[n].Answer
+			a.IsPublished = true
 		}
 	}
 }
 
-// covers reports whether the supervisor has seen all outages of an account from beginning to end.
+// covers reports whether the outages have ended, and the account shows nothing that would change the answer.
 func (p *Published) covers(a *Account) bool {
-	if p.Answer.IsOpen() || a.Answer.IsOpen() || p.Answer.IsPartial && !a.Answer.IsPartial {
+	if p.Answer.IsOpen() || a.Answer.IsOpen() {
 		return false
 	}
-	if !a.Open() && !p.AsOf.Before(a.OverAt) {
-		return true
+	if includesRecovery := !a.Open() && !p.AsOf.Before(a.OverAt); includesRecovery {
+		mayBeLonger := a.Answer.Worst.IsAtLeast && !p.Answer.Worst.IsAtLeast
+		return !mayBeLonger || len(a.Outages.Since(p.AsOf).Spans) == 0
+	}
+	hasGap := a.Outages.From.IsZero() || a.Outages.From.After(p.AsOf)
+	if hasGap || a.Answer.HasOutage() && !p.Answer.HasOutage() {
+		return false
 	}
 	isNews := func(s outage.Span) bool { return s.IsOpen() || s.From.After(p.AsOf) }
 	return !slices.ContainsFunc(a.Outages.Notable().Spans, isNews)
 }
 
-// publish gives the newest clock the answers to all accounts. Those of the faults before them stay until the recording has them.
+// maxSnapshotDelay is the longest delay of a snapshot that does not count as an interruption.
+const maxSnapshotDelay = 3 * time.Second
+
+// noteInterruption ends the publishing for the faults of which the tracker has missed a part. A console may have seen that part.
+func (t *Tracker) noteInterruption(previous, now time.Time) {
+	if due := now.Add(-t.interval - maxSnapshotDelay); previous.Before(due) {
+		t.publishesFrom = due
+	}
+}
+
+// publish gives the newest clock the answers of the accounts. Earlier answers stay for lateEnd, so that the recording gets them.
 func (t *Tracker) publish(accounts []Account) {
-	isRecorded := func(p Published) bool { return t.outages.To.Sub(p.AsOf) > lateEnd }
-	t.published = slices.DeleteFunc(slices.Clone(t.published), isRecorded)
+	isExpired := func(p Published) bool { return t.outages.To.Sub(p.AsOf) > lateEnd }
+	t.published = slices.DeleteFunc(slices.Clone(t.published), isExpired)
 	for i := range accounts {
-		a := &accounts[i]
-		t.published.put(Published{FaultAt: a.Fault.At, AsOf: later(t.outages.To, a.OverAt), Answer: a.Answer})
+		if a := &accounts[i]; !t.outages.From.IsZero() && !a.Fault.At.Before(later(t.publishesFrom, t.outages.From)) {
+			t.published.put(Published{FaultAt: a.Fault.At, AsOf: later(t.outages.To, a.OverAt), Answer: a.Answer})
+		}
 	}
 	for _, c := range t.clocks {
 		c.Published = nil

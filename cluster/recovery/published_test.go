@@ -18,9 +18,14 @@ func TestAnAccountTakesTheSupervisorsAnswerUnlessItKnowsMore(t *testing.T) {
 		change  func(*Account, *Published)
 		isTaken bool
 	}{
-		"after the failover":                 {func(*Account, *Published) {}, true},
-		"a console has started late":         {func(a *Account, _ *Published) { a.Answer.IsPartial = true }, true},
-		"the supervisor has started late":    {func(_ *Account, p *Published) { p.Answer.IsPartial = true }, false},
+		"after the failover":             {func(*Account, *Published) {}, true},
+		"nothing was observed after it":  {func(a *Account, _ *Published) { a.Outages = outage.History{} }, false},
+		"only elections show the outage": {func(_ *Account, p *Published) { p.Answer = outage.Answer{Total: 9} }, false},
+		"silence has followed the recovery": {func(a *Account, p *Published) {
+			a.OverAt = p.AsOf
+			a.Answer.Worst.IsAtLeast = true
+			a.Outages.Spans = []outage.Span{{Condition: admin.ConditionUnknown, From: after(3.5), To: after(5)}}
+		}, false},
 		"the supervisor has missed the end":  {func(_ *Account, p *Published) { p.Answer.Since = start }, false},
 		"the supervisor has seen no outage":  {func(_ *Account, p *Published) { p.AsOf = start }, false},
 		"the outage lasts for the console":   {func(a *Account, _ *Published) { a.Outages.Spans[0].To = time.Time{} }, false},
@@ -30,7 +35,7 @@ func TestAnAccountTakesTheSupervisorsAnswerUnlessItKnowsMore(t *testing.T) {
 			p.AsOf = a.OverAt
 		}, true},
 	} {
-		own := Accounts([]Clock{{Fault: admin.Event{Subject: "broker-1", At: start}}}, outage.History{})
+		own := Accounts([]Clock{{Fault: admin.Event{Subject: "broker-1", At: start}}}, outage.History{From: start})
 		own[0].Answer = took(time.Second)
 		own[0].Outages.Spans = []outage.Span{{Condition: admin.Leaderless, From: after(1), To: after(2)}}
 		p := Published{FaultAt: start, AsOf: after(3), Answer: took(2 * time.Second)}
@@ -49,6 +54,8 @@ func (s *stage) loseAndRegainBroker1(t *testing.T) Clock {
 		s.replaceBroker1()
 		s.partition(0, 2.1, -1, 1)
 	})
+	s.look(5, func() {})
+	s.look(7, func() {})
 	s.node("broker-1", cluster.Serving, 8)
 	s.look(9.1, func() {
 		s.now.Brokers[0].Registered = true
@@ -90,5 +97,29 @@ func TestSilenceRightAfterARecoveryRevisesThePublishedAnswer(t *testing.T) {
 	s.look(11, func() { s.now.Brokers[0].Error = "" })
 	if now := s.clock(t, "broker-1").Published[0].Answer; before.Worst.IsAtLeast || !now.Worst.IsAtLeast {
 		t.Errorf("first %+v, then %+v", before, now)
+	}
+}
+
+func TestASupervisorPublishesNoAnswerAfterItHasMissedAPartOfTheFault(t *testing.T) {
+	for name, c := range map[string]struct {
+		interrupt func(*stage)
+		resumesAt float64
+		publishes bool
+	}{
+		"undisturbed": {func(*stage) {}, 2.2, true},
+		"held up":     {func(*stage) {}, 30, false},
+		"restarted": {func(s *stage) {
+			s.Tracker = NewTracker(s, s.log)
+			s.fault(0, "broker-1", cluster.Kill)
+		}, 2.2, false},
+	} {
+		s := newStage()
+		s.fault(0, "broker-1", cluster.Kill)
+		s.look(0.1, func() {})
+		c.interrupt(s)
+		s.look(c.resumesAt, s.replaceBroker1)
+		if got := s.clock(t, "broker-1").Published; (len(got) > 0) != c.publishes {
+			t.Errorf("%s: %+v", name, got)
+		}
 	}
 }

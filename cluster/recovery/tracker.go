@@ -40,9 +40,12 @@ type Tracker struct {
 	outages    fault.Outages
 	timeline   outage.Timeline // since the first open fault
 	causes     []Clock         // of the outages: the clocks, and those that overlap with them
-	published  Answers
 	memory     memory
 	pace       idlePace
+
+	interval      time.Duration // between two polls during a fault
+	published     Answers
+	publishesFrom time.Time // it has missed a part of earlier faults
 }
 
 // Supervisor is the part of a supervisor that a tracker uses.
@@ -82,7 +85,8 @@ func (t *Tracker) Run(ctx context.Context) {
 	cfg.Log = t.log
 	cfg.KeepsRunning = true
 	observer := observe.New(cfg)
-	t.allowSlowerPace(observer, cfg.WithDefaults().Interval)
+	t.interval = cfg.WithDefaults().Interval
+	t.allowSlowerPace(observer, t.interval)
 	interest := admin.Interest{Groups: true, AllOffsets: true, LogDirs: true}
 	observer.SetInterest(interest)
 	dir := t.supervisor.Status().Directory

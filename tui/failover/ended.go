@@ -50,19 +50,19 @@ func ChartOf(events []admin.Event, outages outage.History, published recovery.An
 }
 
 // ChartOfCase is [ChartOf] for a case of a drill, which may still run.
-func ChartOfCase(c play.Case, outages outage.History, now time.Time) *Chart {
+func ChartOfCase(c play.Case, outages outage.History, published recovery.Answers, now time.Time) *Chart {
 	var measured []waits.Wait
 	if c.Measured != nil {
 		measured = c.Stalls
 	}
 	_, until := c.Span(now)
-	return ChartOf(c.Timeline, outages, nil, measured, until)
+	return ChartOf(c.Timeline, outages, published, measured, until)
 }
 
 // ReportChart is a [report.Chart]. It leaves out the answers, with which a report begins.
 func ReportChart(c play.Case, now time.Time) (lines [][]report.Cells) {
 	const maxLines = 24
-	chart := ChartOfCase(c, c.Outages, now)
+	chart := ChartOfCase(c, c.Outages, nil, now)
 	if chart == nil {
 		return nil
 	}

@@ -26,7 +26,8 @@ type Story struct {
 	// Cursor is the step that is shown instead of the present, or nil.
 	Cursor *Step
 	effects
-	outages outage.History // that the accounts are for
+	observed []recovery.Account // Together, with the console's own answers
+	outages  outage.History     // that the accounts are for
 }
 
 // Next returns the story of the newest open fault, or else of the newest one. It returns nil without clocks. It reads the events and the
@@ -38,7 +39,8 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 	if s == nil {
 		s = &Story{}
 	}
-	next := &Story{All: clocks, Together: s.nextAccounts(recovery.Overlapping(clocks), outages), outages: outages, effects: s.effects}
+	next := &Story{All: clocks, observed: s.nextAccounts(recovery.Overlapping(clocks), outages), outages: outages, effects: s.effects}
+	next.Together = slices.Clone(next.observed)
 	recovery.Answers{}.With(clocks).Apply(next.Together)
 	own := len(next.Together) - 1
 	for i := range next.Together {
@@ -75,10 +77,10 @@ func (s *Story) nextAccounts(clocks []recovery.Clock, outages outage.History) []
 	isSame := func(j recovery.Joined, a recovery.Account) bool {
 		return j.Period().Equal(a.Period()) && j.Late == a.Late
 	}
-	if !outages.HasSameAnswers(s.outages) || !slices.EqualFunc(commands, s.Together, isSame) {
+	if !outages.HasSameAnswers(s.outages) || !slices.EqualFunc(commands, s.observed, isSame) {
 		return recovery.Accounts(clocks, outages)
 	}
-	all := slices.Clone(s.Together)
+	all := slices.Clone(s.observed)
 	for i := range all {
 		commands[i].Answer = all[i].Answer
 		all[i].Joined = commands[i]

@@ -51,7 +51,7 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 	if c.Ended.IsZero() {
 		outages = d.Outages
 	}
-	chart := failover.ChartOfCase(c, outages, d.Now)
+	chart := failover.ChartOfCase(c, outages, d.Published, d.Now)
 	if chart == nil {
 		d.Chart(pane, WidePane, 1, func(p *Sheet) { p.Note(themes.Dim, "No fault has happened.") })
 		return

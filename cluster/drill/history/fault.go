@@ -87,7 +87,7 @@ func (s *Source) fault(i *recovery.Incident, one story, command int, observed ou
 // answer returns the cost of a command. Without a recording, the supervisor may know it, and the timeline shows the elections.
 func (s *Source) answer(one story, command int, f *Fault, i *recovery.Incident) string {
 	switch c := s.clockOf(i); {
-	case one.isRecorded:
+	case one.isRecorded, one.accounts[command].IsPublished:
 	case c != nil && c.Answer != (outage.Answer{}):
 		return c.Words(s.Now).String()
 	case f.Leaderless > 0:
