@@ -22,7 +22,8 @@ type probe struct {
 	writers    []*kgo.Client // one per partition, or shared in rotation
 	acks       int16
 	partitions []partition
-	every      time.Duration // interval between attempts for one partition
+	indexes    map[partition][]int // in partitions, which may have a topic twice
+	every      time.Duration       // interval between attempts for one partition
 
 	mu      sync.Mutex
 	leaders []leader
@@ -66,7 +67,9 @@ func newProbe(s settings, partitions []partition) (*probe, error) {
 		client:  client, acks: -1, partitions: partitions, every: max(freshness, time.Second*time.Duration(len(partitions))/maxProbeRate),
 		leaders: make([]leader, len(partitions)), since: make([]time.Time, len(partitions)), newest: map[int]int64{},
 	}
-	for i := range p.leaders {
+	p.indexes = map[partition][]int{}
+	for i, at := range partitions {
+		p.indexes[at] = append(p.indexes[at], i)
 		p.leaders[i] = leader{broker: -1, epoch: -1, changed: make(chan struct{})}
 	}
 	if s.acks != "all" {
@@ -124,15 +127,19 @@ func (p *probe) requestMetadata(ctx context.Context) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, t := range resp.Topics {
-		for _, got := range t.Partitions {
-			for i, at := range p.partitions {
-				if t.Topic == nil || *t.Topic != at.topic || got.Partition != at.number || got.Leader < 0 {
-					continue
-				}
-				if l := &p.leaders[i]; got.LeaderEpoch > l.epoch || got.LeaderEpoch < 0 && got.Leader != l.broker {
-					close(l.changed)
-					*l = leader{got.Leader, got.LeaderEpoch, t.TopicID, make(chan struct{})}
-				}
+		if t.Topic != nil {
+			p.setLeaders(t)
+		}
+	}
+}
+
+func (p *probe) setLeaders(t kmsg.MetadataResponseTopic) {
+	for _, got := range t.Partitions {
+		for _, i := range p.indexes[partition{topic: *t.Topic, number: got.Partition}] {
+			l := &p.leaders[i]
+			if got.Leader >= 0 && (got.LeaderEpoch > l.epoch || got.LeaderEpoch < 0 && got.Leader != l.broker) {
+				close(l.changed)
+				*l = leader{got.Leader, got.LeaderEpoch, t.TopicID, make(chan struct{})}
 			}
 		}
 	}
