@@ -72,10 +72,21 @@ func Impairment(status *cluster.Status, n cluster.NodeStatus) string {
 		return "disk full"
 	case n.Share > 0:
 		return "starved"
-	case !n.Hurt:
+	case n.Role == cluster.Broker && len(impairments(status, n)) > 0:
+		return cutOffWord
+	case !n.Hurt, isOnlyCutFromBrokers(status, n):
 		return ""
 	case slices.ContainsFunc(status.Links, func(l cluster.Link) bool { return l.Cut && (l.From == n.Name || l.To == n.Name) }):
 		return cutOffWord
 	}
 	return "slow links"
+}
+
+// isOnlyCutFromBrokers reports whether a voter has no other link fault than cuts from brokers. These are cut off then, and it is not.
+func isOnlyCutFromBrokers(status *cluster.Status, n cluster.NodeStatus) bool {
+	return Votes(n) && !slices.ContainsFunc(status.Links, func(l cluster.Link) bool {
+		from, _ := status.Node(l.From)
+		to, _ := status.Node(l.To)
+		return (l.From == n.Name || l.To == n.Name) && (!l.Cut || Votes(from) && Votes(to))
+	})
 }

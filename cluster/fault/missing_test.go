@@ -27,6 +27,11 @@ func TestACutFromAVoterImpairsTheBrokerWhicheverIsNamedFirst(t *testing.T) {
 		for _, peer := range c.cut[1:] {
 			status.Links = append(status.Links, cluster.Link{From: c.cut[0], To: peer, Cut: true})
 		}
+		for name, want := range map[string]bool{"broker-1": c.want != nil, "controller-101": c.want == nil} {
+			if n, _ := status.Node(name); (Impairment(status, n) == cutOffWord) != want {
+				t.Errorf("cut %v: %s is %q", c.cut, name, Impairment(status, n))
+			}
+		}
 		if got := Missing(status); !slices.Equal(got, c.want) {
 			t.Errorf("cut %v: %+v", c.cut, got)
 		}
