@@ -53,7 +53,7 @@ const OnlyReplica = "it has no other replica"
 // EventsMissed is the subject of a [KindObserver] event that replaces events which were not read in time.
 const EventsMissed = "events"
 
-// RecordingInterrupted is the subject of a [KindObserver] event with which a supervisor continues the recording of one that died.
+// RecordingInterrupted is the subject of a [KindObserver] event with which a supervisor continues the recording after a gap.
 const RecordingInterrupted = "recording"
 
 // Event is one line of the timeline. Nodes have names such as broker-1 or controller-3; "none" means no node.

@@ -28,6 +28,8 @@ type Answer struct {
 
 	// IsPartial reports that the beginning of the fault was not observed.
 	IsPartial bool `json:"partial,omitempty"`
+	// IsEndUnseen reports that an outage has ended during a gap in the recording, so that the durations may be too long.
+	IsEndUnseen bool `json:"end_unseen,omitempty"`
 	// IsOfElections reports that no state has shown the outage. Worst then has only the partitions that got another leader.
 	IsOfElections bool `json:"of_elections,omitempty"`
 	// IsBesideOutage reports that the fault has stopped no partition, while another fault has.
@@ -263,7 +265,7 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	add(a.Worst.Partitions, a.describeWorst(now), "")
 	add(a.Stale, "had only a cut-off leader", "had only a cut-off leader")
 	if a.Others.Partitions > 0 {
-		add(a.Others.Partitions, "", "more "+a.Others.duration())
+		add(a.Others.Partitions, "", "more "+a.durationOf(a.Others))
 	}
 	add(a.Unknown, "could not be judged", "unknown")
 	if len(clauses) == 0 {
@@ -271,6 +273,9 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	}
 	if a.Internal > 0 {
 		clauses = append(clauses, "+"+human.Count(int64(a.Internal))+" internal")
+	}
+	if a.IsEndUnseen {
+		clauses = append(clauses, "the recording has a gap")
 	}
 	return Words{Main: clauses[0], Reason: reasonWords[a.Reason], Notes: clauses[1:]}
 }
@@ -294,14 +299,24 @@ func (a Answer) describeWorst(now time.Time) string {
 		verb = "has taken"
 	}
 	switch {
-	case a.Worst.IsAtLeast && !a.IsOpen():
-		return verb + " no writes " + a.Worst.duration()
+	case (a.Worst.IsAtLeast || a.IsEndUnseen) && !a.IsOpen():
+		return verb + " no writes " + a.durationOf(a.Worst)
 	case a.IsPartial, a.Worst.IsAtLeast:
 		return verb + " no writes for at least " + human.Seconds(took)
 	case !areAlike(a.Worst.Longest, a.Worst.Shortest):
 		return verb + " no writes for at most " + human.Seconds(took)
 	}
 	return verb + " no writes for " + human.Seconds(took)
+}
+
+func (a Answer) durationOf(s Share) string {
+	switch {
+	case !a.IsEndUnseen:
+		return s.duration()
+	case a.IsPartial, s.IsAtLeast:
+		return "for an unknown time"
+	}
+	return "for at most " + human.Seconds(s.Longest)
 }
 
 func (a Answer) describeCalm(mayBeSlow bool) string {

@@ -41,6 +41,7 @@ func Accounts(clocks []Clock, h outage.History) []Account {
 		all[i] = Account{Joined: commands[i], Outages: own}
 		all[i].Answer = own.Answer(faults[i], faults[0].From, end)
 		all[i].Answer.IsPartial = all[i].Answer.IsPartial || commands[i].Late
+		all[i].doubtGap()
 		if !all[i].Answer.HasOutage() {
 			others := slices.Concat(each[:i], each[i+1:])
 			all[i].doubtCalm(slices.ContainsFunc(others, func(other outage.History) bool { return other.FailsDuring(faults[i]) }))
@@ -95,7 +96,15 @@ func (c *Clock) Words(now time.Time) outage.Words {
 	case !c.IsOfCluster():
 		return outage.Words{Main: "the cluster is not affected"}
 	}
-	return c.Answer.Words(now, c.course() >= fault.ExitsLater || c.Marked())
+	words := c.Answer.Words(now, c.course() >= fault.ExitsLater || c.Marked())
+	switch wasReplaced := c.course() == fault.Isolated && c.Gone > 0 && c.ToLead > c.Internal; {
+	case !wasReplaced, c.Answer.Stale > 0:
+	case c.Answer.HasOutage(), c.Answer.Unknown > 0, c.Answer.IsPartial:
+		words.Notes = append(words.Notes, "clients may have waited longer")
+	default:
+		words.Main = "its leaders moved, but clients may have waited for the old ones"
+	}
+	return words
 }
 
 // IsOfCluster reports whether the fault may have hit a broker, a controller or a ZooKeeper node.

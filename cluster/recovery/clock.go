@@ -26,6 +26,8 @@ type Clock struct {
 	Consumer
 	// OverAt is when the cluster had recovered, zero until then.
 	OverAt time.Time `json:"over_at,omitzero"`
+	// GapUntil is the end of the latest gap in the recording during the fault, or zero.
+	GapUntil time.Time `json:"gap_until,omitzero"`
 	// Answer is the cost of the whole command, which may have hit further nodes.
 	Answer outage.Answer `json:"answer,omitzero"`
 	// Published has the answers to the recent commands, even if their clocks are gone. Only the newest clock has them.

@@ -17,6 +17,9 @@ func (c *Clock) onEvent(e admin.Event) {
 		return
 	}
 	switch {
+	case e.Kind == admin.KindObserver && e.Subject == admin.RecordingInterrupted:
+		c.GapUntil = e.At
+		return
 	case c.Group != "":
 		if e.Subject == c.Fault.Subject {
 			c.onNode(e, since)

@@ -63,7 +63,8 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 	}
 	s.event(5, admin.KindHealed, "broker-1", "", "reaches all others")
 	s.returns()
-	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+unseen+"away 5.2 s, in sync 400 ms later") {
+	const moved = "its leaders moved, but clients may have waited for the old ones; "
+	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"away 5.2 s, in sync 400 ms later") {
 		t.Errorf("%q", s.recovery("broker-1"))
 	}
 }

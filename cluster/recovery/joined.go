@@ -122,6 +122,7 @@ func (j *Joined) add(c *Clock) {
 	if j.LedAgain < j.ToLead {
 		j.Led = 0
 	}
+	j.GapUntil = later(j.GapUntil, c.GapUntil)
 	j.Unseen = j.Unseen || c.Unseen
 	j.Heard = j.Heard || c.Heard
 	j.Blocked = cmp.Or(j.Blocked, c.Blocked)

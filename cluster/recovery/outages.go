@@ -118,7 +118,6 @@ func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cl
 	before := t.outages.History
 	t.outages.Add(seen, withoutMissing, status)
 	t.countLeaders()
-	t.noteInterruption(before.To, t.outages.To)
 	hasChanged := !t.outages.HasSameAnswers(before)
 	isDue := func(c *Clock) bool {
 		switch {

@@ -75,16 +75,6 @@ func (p *Published) covers(a *Account) bool {
 	return !slices.ContainsFunc(a.Outages.Notable().Spans, isNews)
 }
 
-// maxSnapshotDelay is the longest delay of a snapshot that does not count as an interruption.
-const maxSnapshotDelay = 3 * time.Second
-
-// noteInterruption ends the publishing for the faults of which the tracker has missed a part. A console may have seen that part.
-func (t *Tracker) noteInterruption(previous, now time.Time) {
-	if due := now.Add(-t.interval - maxSnapshotDelay); previous.Before(due) {
-		t.publishesFrom = due
-	}
-}
-
 // publish gives the newest clock the answers of the accounts. Earlier answers stay for lateEnd, so that the recording gets them.
 func (t *Tracker) publish(accounts []Account) {
 	isExpired := func(p Published) bool { return t.outages.To.Sub(p.AsOf) > lateEnd }

@@ -54,8 +54,6 @@ func (s *stage) loseAndRegainBroker1(t *testing.T) Clock {
 		s.replaceBroker1()
 		s.partition(0, 2.1, -1, 1)
 	})
-	s.look(5, func() {})
-	s.look(7, func() {})
 	s.node("broker-1", cluster.Serving, 8)
 	s.look(9.1, func() {
 		s.now.Brokers[0].Registered = true
@@ -107,7 +105,10 @@ func TestASupervisorPublishesNoAnswerAfterItHasMissedAPartOfTheFault(t *testing.
 		publishes bool
 	}{
 		"undisturbed": {func(*stage) {}, 2.2, true},
-		"held up":     {func(*stage) {}, 30, false},
+		"held up": {func(s *stage) {
+			s.noteAwake(after(0.1))
+			s.noteAwake(after(30))
+		}, 30, false},
 		"restarted": {func(s *stage) {
 			s.Tracker = NewTracker(s, s.log)
 			s.fault(0, "broker-1", cluster.Kill)

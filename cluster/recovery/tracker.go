@@ -43,7 +43,8 @@ type Tracker struct {
 	memory     memory
 	pace       idlePace
 
-	interval      time.Duration // between two polls during a fault
+	heartbeat     <-chan time.Time // nil without an open fault
+	awakeAt       time.Time
 	published     Answers
 	publishesFrom time.Time // it has missed a part of earlier faults
 }
@@ -85,8 +86,7 @@ func (t *Tracker) Run(ctx context.Context) {
 	cfg.Log = t.log
 	cfg.KeepsRunning = true
 	observer := observe.New(cfg)
-	t.interval = cfg.WithDefaults().Interval
-	t.allowSlowerPace(observer, t.interval)
+	t.allowSlowerPace(observer, cfg.WithDefaults().Interval)
 	interest := admin.Interest{Groups: true, AllOffsets: true, LogDirs: true}
 	observer.SetInterest(interest)
 	dir := t.supervisor.Status().Directory
@@ -122,13 +122,19 @@ func (t *Tracker) Run(ctx context.Context) {
 			})
 			t.supervisor.Record(cluster.Event(e))
 		case s := <-observer.Snapshots():
+			t.noteAwake(time.Now())
 			t.onSnapshot(s)
 			observer.SetEnsemble(t.supervisor.Status().ZooKeeper)
 		case e := <-recorded:
+			t.noteAwake(time.Now())
 			t.analyse(func() { t.onEvent(admin.Event(e)) })
 		case <-t.settled:
 			t.settled = nil
 			t.analyse(func() { t.recordRecoveries(finished) })
+		case <-t.heartbeat:
+			t.heartbeat = nil
+			t.noteAwake(time.Now())
+			t.scheduleHeartbeat()
 		case <-t.overdue:
 			t.analyse(func() { t.recordRecoveries(awaitsReport) })
 		case <-t.changed:
@@ -305,6 +311,7 @@ func (c *Clock) withoutOthers(s *admin.Snapshot, missing []admin.Missing) *admin
 
 // update schedules the clocks for the supervisor, and the record of finished recoveries.
 func (t *Tracker) update() {
+	t.scheduleHeartbeat()
 	if t.settled == nil && slices.ContainsFunc(t.clocks, finished) {
 		t.settled = time.After(settleTime)
 	}

@@ -75,7 +75,7 @@ func (s *Story) turns() (all []*recovery.Clock) {
 func (s *Story) nextAccounts(clocks []recovery.Clock, outages outage.History) []recovery.Account {
 	commands := recovery.Join(clocks)
 	isSame := func(j recovery.Joined, a recovery.Account) bool {
-		return j.Period().Equal(a.Period()) && j.Late == a.Late
+		return j.Period().Equal(a.Period()) && j.Late == a.Late && j.GapUntil.Equal(a.GapUntil)
 	}
 	if !outages.HasSameAnswers(s.outages) || !slices.EqualFunc(commands, s.observed, isSame) {
 		return recovery.Accounts(clocks, outages)

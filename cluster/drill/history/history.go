@@ -56,6 +56,8 @@ type Fault struct {
 	Drill string   `json:"drill,omitempty"` // the id of the drill's saved run
 	Run   play.Run `json:"-"`
 
+	isEndUnseen bool // the durations may include a gap in the recording
+
 	ids   []string // of the timeline
 	whole *Fault   // of the command, if it has hit several nodes
 }

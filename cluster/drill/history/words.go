@@ -49,6 +49,9 @@ func (f *Fault) Affected() string {
 
 // Wait returns the longest outage of a partition, or wait of a client. It is empty if none was observed.
 func (f *Fault) Wait() string {
+	if f.isEndUnseen {
+		return unknown
+	}
 	if longest := max(f.Longest, f.LongestOutage); longest > 0 {
 		return millis(longest)
 	}
