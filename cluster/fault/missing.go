@@ -83,7 +83,7 @@ func impairments(status *cluster.Status, n cluster.NodeStatus) (all []admin.Miss
 			continue
 		}
 		peer, _ := status.Node(other)
-		if !n.Hurt && (peer.Role == cluster.Broker || !staysInQuorum(status, peer)) {
+		if !n.Hurt && !hasCutBrokers(status, peer) {
 			continue
 		}
 		cut := admin.Missing{ID: int32(n.ID), Broker: true, Apart: true}
@@ -98,15 +98,19 @@ func impairments(status *cluster.Status, n cluster.NodeStatus) (all []admin.Miss
 	return all
 }
 
-// staysInQuorum reports whether a node votes, and reaches another voter or is the only one. Brokers may then depend on it.
-func staysInQuorum(status *cluster.Status, n cluster.NodeStatus) bool {
+// hasCutBrokers reports whether the cuts of a voter impair its brokers. They do not if it reaches no other voter, because the quorum then
+// continues without it.
+func hasCutBrokers(status *cluster.Status, n cluster.NodeStatus) bool {
+	if !n.Hurt || !Votes(n) || n.Role == cluster.Broker {
+		return false
+	}
 	isCutFrom := func(other cluster.NodeStatus) bool {
 		return slices.ContainsFunc(status.Links, func(l cluster.Link) bool {
 			return l.Cut && (l.From == n.Name && l.To == other.Name || l.From == other.Name && l.To == n.Name)
 		})
 	}
 	others := slices.DeleteFunc(slices.Clone(status.Nodes), func(o cluster.NodeStatus) bool { return !Votes(o) || o.Name == n.Name })
-	return Votes(n) && (len(others) == 0 || len(slices.DeleteFunc(others, isCutFrom)) > 0)
+	return len(others) == 0 || len(slices.DeleteFunc(others, isCutFrom)) > 0
 }
 
 // reachableFirst returns the addresses of the brokers. Those that are missing or cut off come last, because their answers may be old.

@@ -35,5 +35,11 @@ func TestACutFromAVoterImpairsTheBrokerWhicheverIsNamedFirst(t *testing.T) {
 		if got := Missing(status); !slices.Equal(got, c.want) {
 			t.Errorf("cut %v: %+v", c.cut, got)
 		}
+		for i := range status.Nodes { // as in the console's step before the fault
+			status.Nodes[i].Hurt = false
+		}
+		if got := Missing(status); got != nil {
+			t.Errorf("before cut %v: %+v", c.cut, got)
+		}
 	}
 }

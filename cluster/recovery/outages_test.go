@@ -50,6 +50,15 @@ func (s *stage) replaceBroker1() {
 	s.partition(2, 2.1, 3, 3, 2)
 }
 
+// restoreBroker1 lets broker-1 register and lead again after 8.9 s.
+func (s *stage) restoreBroker1() {
+	s.now.Brokers[0].Registered = true
+	s.now.Brokers[0].RegisteredAt = after(8.9)
+	for id := range 3 {
+		s.partition(id, 8.9, int32(id+1), 1, 2, 3)
+	}
+}
+
 func TestARecordingRebuildsTheOutagesThatTheTrackerSaw(t *testing.T) {
 	dir := t.TempDir()
 	s := newStage()
@@ -137,13 +146,7 @@ func TestAnOutageLastsUntilAnElectedBrokerAcceptsClients(t *testing.T) {
 		s.partition(0, 2.1, -1, 1)
 	})
 	s.node("broker-1", cluster.Starting, 5)
-	s.look(9, func() {
-		s.now.Brokers[0].Registered = true
-		s.now.Brokers[0].RegisteredAt = after(8.9)
-		for id := range 3 {
-			s.partition(id, 8.9, int32(id+1), 1, 2, 3)
-		}
-	})
+	s.look(9, s.restoreBroker1)
 	if early := s.recovery("broker-1"); early != "" {
 		t.Errorf("while it starts: %s", early)
 	}

@@ -46,7 +46,7 @@ func TestAnAccountTakesTheSupervisorsAnswerUnlessItKnowsMore(t *testing.T) {
 	}
 }
 
-// loseAndRegainBroker1 leaves one partition offline for 9 s.
+// loseAndRegainBroker1 leaves one partition offline for 8.9 s.
 func (s *stage) loseAndRegainBroker1(t *testing.T) Clock {
 	s.fault(0, "broker-1", cluster.Kill)
 	s.look(0.1, func() {})
@@ -55,13 +55,7 @@ func (s *stage) loseAndRegainBroker1(t *testing.T) Clock {
 		s.partition(0, 2.1, -1, 1)
 	})
 	s.node("broker-1", cluster.Serving, 8)
-	s.look(9.1, func() {
-		s.now.Brokers[0].Registered = true
-		s.now.Brokers[0].RegisteredAt = after(8.9)
-		for id := range 3 {
-			s.partition(id, 9, int32(id+1), 1, 2, 3)
-		}
-	})
+	s.look(9.1, s.restoreBroker1)
 	if s.recovery("broker-1") == "" {
 		t.Fatal("no recovery")
 	}
@@ -83,7 +77,7 @@ func TestTheRecordingKeepsAnAnswerAlthoughTheNextFaultFollowsAtOnce(t *testing.T
 	s.memory.writer.Close()
 	_, answers, _ := Recorded(recording.Of(dir), []Clock{first}, after(60))
 	accounts := Accounts([]Clock{first}, outage.History{})
-	if answers.Apply(accounts); accounts[0].Answer != first.Answer || first.Answer.Worst.Longest != 9*time.Second {
+	if answers.Apply(accounts); accounts[0].Answer != first.Answer || first.Answer.Worst.Longest != 8900*time.Millisecond {
 		t.Errorf("recorded %+v, shown %+v", accounts[0].Answer, first.Answer)
 	}
 }
