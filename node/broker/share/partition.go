@@ -43,8 +43,7 @@ func (l *Leader) open(k coordinator.Key) (*partition, error) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	p := l.partitions[k]
-	if p != nil {
+	if p := l.partitions[k]; p != nil {
 		p.mu.Lock()
 		closed, err := p.closed, p.err
 		p.mu.Unlock()
@@ -60,7 +59,7 @@ func (l *Leader) open(k coordinator.Key) (*partition, error) {
 	if l.ctx.Err() != nil {
 		return nil, kerr.NotLeaderForPartition
 	}
-	p = &partition{Leader: l, key: k, topic: topic, epoch: epoch, waiting: map[chan struct{}]struct{}{}}
+	p := &partition{Leader: l, key: k, topic: topic, epoch: epoch, waiting: map[chan struct{}]struct{}{}}
 	l.partitions[k] = p
 	l.spawn(p.load)
 	return p, nil
