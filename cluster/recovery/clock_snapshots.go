@@ -111,7 +111,7 @@ func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, since time.Duratio
 	last := c.Resumed
 	for at, p := range s.Replicas(c.Broker) {
 		want, known := c.before.isrs[at]
-		if !known {
+		if !known || want > len(p.Replicas) { // a move has removed a replica
 			want = len(p.Replicas)
 		}
 		c.ToSync++

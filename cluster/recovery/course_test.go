@@ -34,6 +34,20 @@ func TestABrokerThatIsCutOffFromAnotherFailsOverNothing(t *testing.T) {
 	}
 }
 
+func TestAFaultEndsAlthoughAMoveHasRemovedAReplica(t *testing.T) {
+	s := newStage()
+	s.suffers("broker-1", cluster.Starve, "10%")
+	s.look(3.1, func() {
+		s.partition(0, 3, 1, 1, 3)
+		s.now.Topics[0].Partitions[0].Replicas = []int32{1, 3}
+	})
+	s.event(5, admin.KindHealed, "broker-1", "", "runs at full speed")
+	s.look(5.6, func() {})
+	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.0 s: ") {
+		t.Errorf("%q", got)
+	}
+}
+
 const unseen = "no outage was seen; only a client shows delays; "
 
 func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T) {
