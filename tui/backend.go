@@ -46,6 +46,8 @@ type backend struct {
 	interest admin.Interest // that the observer has
 	runs     []play.Run     // saved runs of drills, guarded by mu
 
+	followsStatus bool // the console has a stream of statuses
+
 	ctx     context.Context
 	send    func(tea.Msg)
 	replies chan play.Reply // to a paused drill
@@ -71,7 +73,7 @@ func newBackend(cfg Config) *backend {
 	return &backend{
 		kafka: cfg.Kafka, znodes: cfg.Znodes, nodes: cfg.Nodes, clients: cfg.Clients, demo: cfg.Demo, drills: cfg.Drills, marks: cfg.Marks,
 		proxy: cfg.Proxy, past: cfg.Past, mutes: cfg.Mutes, cluster: cfg.Cluster, checkup: cfg.Examine, observer: cfg.Observer,
-		launcher: cfg.Launcher, copier: cfg.Copier, replies: make(chan play.Reply),
+		launcher: cfg.Launcher, copier: cfg.Copier, replies: make(chan play.Reply), followsStatus: cfg.Statuses != nil,
 		ctx: context.Background(), send: func(tea.Msg) {}, running: map[job]context.CancelFunc{},
 	}
 }
@@ -105,7 +107,22 @@ func (b *backend) do(a parts.Action, at time.Time) tea.Cmd {
 		if err := background.Contain("the change", func() { msg = b.carryOut(a, at) }); err != nil {
 			return parts.Done{Action: parts.Unwrap(a), Err: err, At: at}
 		}
+		if changesNodes(a) {
+			b.sendStatus()
+		}
 		return msg
+	}
+}
+
+// sendStatus reports the supervisor's status ahead of its stream, because the user's next key may be waiting for it.
+func (b *backend) sendStatus() {
+	if !b.followsStatus || b.nodes == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(b.ctx, time.Second)
+	defer cancel()
+	if status, err := b.nodes.Status(ctx); err == nil {
+		b.send(statusMsg(status))
 	}
 }
 

@@ -27,6 +27,10 @@ type changes struct {
 	tasks    *tasks
 	router   *router
 
+	typeahead *typeahead
+	running   parts.Action // the last action until its result, or nil
+	started   int          // counts the actions
+
 	lastFault cluster.Order // caused by this console
 	awaited   string        // the command line of the last action, until the next key or click
 }
@@ -82,6 +86,8 @@ func (c *changes) do(a parts.Action) ui.Request {
 	}
 	c.tasks.await(parts.Unwrap(a))
 	c.awaited = parts.Unwrap(a).Line().String()
+	c.running = parts.Unwrap(a)
+	c.started++
 	run := c.backend.do(a, c.feed.data.Now)
 	switch a := a.(type) {
 	case parts.Demo: // it takes seconds
@@ -111,6 +117,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 	done.Took = max(0, c.feed.now.Sub(done.At))
 	c.feed.actions = append(c.feed.actions, done)
 	c.tasks.end(done.Action)
+	c.endRunning(done)
 	sent := c.dialogs.takeForm(done.Action)
 	if done.Err != nil {
 		return inOrder(then, c.onFailed(done, sent), c.router.broadcast(done))
@@ -124,7 +131,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 		}
 	case operate.CreateTopic:
 		here := c.router.here().screen
-		listsTopics := here == parts.TopicsScreen || here == parts.OverviewScreen
+		listsTopics := here == parts.TopicsScreen || here == parts.OverviewScreen || here == parts.TopicScreen
 		if listsTopics && c.dialogs.top() == nil { // the user may have begun to type something else
 			then = c.router.open(place{parts.TopicScreen, a.Topic})
 			toast.Text += ui.Keyed(" Press {p} to write its first record, {W} for a writer and a reader.")
@@ -137,6 +144,17 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 		then = c.tasks.moves.watch()
 	}
 	return inOrder(then, toast, c.router.broadcast(done))
+}
+
+// endRunning lets the keys pass that wait for an action. After a failure, they have no target.
+func (c *changes) endRunning(done parts.Done) {
+	if c.running == nil || c.running.Line().String() != done.Action.Line().String() {
+		return
+	}
+	c.running = nil
+	if _, isAwaited := c.typeahead.awaited.(runningAction); isAwaited && done.Err != nil {
+		c.typeahead.drop()
+	}
 }
 
 // onFailed shows the error of an action. If the user typed the action into a form or an editor, this opens again with the

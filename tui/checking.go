@@ -10,14 +10,13 @@ import (
 	"kdrill/tui/ui"
 )
 
-// checking covers the screen while the changes of an operation are worked out, so that a key for the coming question does not act on the screen
-// below. The form stays visible.
+// checking covers the screen while the console prepares a question or a form, whose keys wait meanwhile. An earlier form stays visible.
 type checking struct{ of parts.Preview }
 
 // checked is the result for an open [checking].
 type checked struct {
 	by   *checking
-	plan tea.Msg
+	then ui.Request
 }
 
 // preview asks for the changes of an operation.
@@ -31,7 +30,7 @@ func (c *changes) preview(p parts.Preview) ui.Request {
 		p.Warning = strings.TrimSpace(p.Warning + " " + c.router.warnOfHiddenMarks(p.Of))
 	}
 	cover, plan := &checking{p}, c.backend.preview(p)
-	check := tea.Cmd(func() tea.Msg { return checked{cover, plan()} })
+	check := tea.Cmd(func() tea.Msg { return checked{cover, deliver{plan()}} })
 	return inOrder(c.dialogs.push(cover), check, ui.Toast{Text: "Checking the changes."})
 }
 
@@ -41,6 +40,7 @@ type outdated struct{ parts.Confirmed }
 // onOutdated asks again, with the current plan.
 func (c *changes) onOutdated(msg outdated) ui.Request {
 	c.tasks.end(msg.Of)
+	c.running = nil
 	c.backend.refresh()
 	return c.preview(msg.Again())
 }
@@ -50,7 +50,21 @@ func (c *changes) onChecked(msg checked) ui.Request {
 	if !c.dialogs.remove(msg.by) {
 		return nil
 	}
-	return deliver{msg.plan}
+	isLocal := c.feed.data.IsLocal()
+	if len(c.typeahead.queue) > 0 && !isLocal { // the user has answered without seeing the question
+		c.dialogs.isRequested = false
+	}
+
+	from := c.router.here()
+	return inOrder(msg.then, next(func() ui.Request {
+		top := c.dialogs.top()
+		hasDialog := top != nil && top != ui.Overlay(msg.by.of.Form) // that form returns with a refusal
+		hasScreen := isLocal && c.router.here() != from
+		if !hasDialog && !hasScreen {
+			c.typeahead.drop()
+		}
+		return nil
+	}))
 }
 
 // Press implements ui.Overlay.

@@ -67,7 +67,7 @@ func open(t *testing.T, change func(*Config)) *console {
 	t.Cleanup(func() {
 		close(c.done)
 		leave()
-		time.Sleep(2 * time.Second) // of the bubble: the last ticks end
+		time.Sleep(2 * maxKeyWait) // of the bubble: the last ticks end
 	})
 	c.model.feed.data.Location = time.UTC
 	c.model.backend.send = func(msg tea.Msg) { c.msgs <- msg }

@@ -16,13 +16,15 @@ import (
 	"kdrill/tui/ui"
 )
 
-// armAfter is how long a dialog must be visible before a key can confirm anything in it. A key that was typed for the screen below it must not.
+// armAfter is how long a dialog that opens by itself takes no answer, because the user may be typing for the screen below.
 const armAfter = 400 * time.Millisecond
 
 // dialogs are the open overlays. The top one gets the keys.
 type dialogs struct {
 	stack  []dialog // the top one last
 	opened int      // how many have been opened, for their ids
+	// isRequested is true while the console handles a key or a click. A dialog that opens then takes the next keys at once.
+	isRequested bool
 
 	sent   map[string]*form.Form // by the command line of their action, which has no result yet
 	failed map[string]*form.Form // by title; their action failed while the user did something else
@@ -33,7 +35,8 @@ func newDialogs() *dialogs {
 }
 
 type dialog struct {
-	id int
+	id          int
+	isRequested bool
 	ui.Overlay
 }
 
@@ -41,8 +44,14 @@ type dialog struct {
 func (d *dialogs) push(o ui.Overlay) tea.Cmd {
 	d.opened++
 	id := d.opened
-	d.stack = append(d.stack, dialog{id, o})
-	return tea.Tick(armAfter, func(time.Time) tea.Msg { return ui.Armed{ID: id} })
+	d.stack = append(d.stack, dialog{id, d.isRequested, o})
+
+	question, canWait := o.(ui.Updater)
+	if d.isRequested || !canWait {
+		return nil
+	}
+	question.Update(ui.Disarmed{})
+	return after(armAfter, ui.Armed{ID: id})
 }
 
 // top returns the overlay that gets the keys, nil if none is open.
@@ -73,11 +82,15 @@ func (d *dialogs) closeTop() bool {
 	return true
 }
 
-// remove closes an overlay and reports whether it was open.
+// remove closes an overlay and reports whether it was open. If the user has requested it, that holds for its successor, too.
 func (d *dialogs) remove(o ui.Overlay) bool {
-	open := len(d.stack)
-	d.stack = slices.DeleteFunc(d.stack, func(other dialog) bool { return other.Overlay == o })
-	return len(d.stack) < open
+	i := slices.IndexFunc(d.stack, func(other dialog) bool { return other.Overlay == o })
+	if i < 0 {
+		return false
+	}
+	d.isRequested = d.stack[i].isRequested
+	d.stack = slices.Delete(d.stack, i, i+1)
+	return true
 }
 
 // paste sends text from the clipboard to the top overlay.

@@ -56,7 +56,7 @@ func (c *changes) planChange(o cluster.Order) ui.Request {
 	cover, ctx := &checking{parts.Preview{Form: c.dialogs.formOf(o)}}, c.backend.ctx
 	check := tea.Cmd(func() tea.Msg {
 		plan, err := fault.PlanChange(ctx, *status, o)
-		return checked{cover, changePlanned{o, plan, err}}
+		return checked{cover, deliver{changePlanned{o, plan, err}}}
 	})
 	return inOrder(c.dialogs.push(cover), check)
 }
@@ -132,6 +132,7 @@ func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed
 	option := c.faultOption(o, plan, question)
 	if confirmed != nil {
 		option.Body = append(parts.ChangedLines(), option.Body...)
+		c.dialogs.isRequested = false // the user expects no second question
 	} else if question.IsHarmless {
 		option.PreferAction()
 	}

@@ -137,6 +137,7 @@ func TestAFailedFormTakesNoKeysFromAnotherScreen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, refuse := sendSlowly(t)
 		c.keys("1")
+		c.pass(maxKeyWait)
 		refuse()
 		if c.model.dialogs.top() != nil {
 			t.Fatalf("the form has opened by itself:\n%s", c.screen())

@@ -22,20 +22,21 @@ type Model struct {
 	cfg *Config
 
 	// Each part may use those above it. None knows the root: like a screen, it returns requests.
-	backend  *backend
-	terminal *terminal
-	dialogs  *dialogs
-	feed     *feed
-	layouts  *layouts
-	inputs   *inputs
-	clusters *clusters
-	tasks    *tasks
-	router   *router
-	playback *playback
-	changes  *changes
-	exit     *exit
-	rehearse *rehearsal
-	commands *commandLine
+	backend   *backend
+	terminal  *terminal
+	dialogs   *dialogs
+	typeahead *typeahead
+	feed      *feed
+	layouts   *layouts
+	inputs    *inputs
+	clusters  *clusters
+	tasks     *tasks
+	router    *router
+	playback  *playback
+	changes   *changes
+	exit      *exit
+	rehearse  *rehearsal
+	commands  *commandLine
 
 	notice  notice
 	outcome Outcome
@@ -69,7 +70,7 @@ func New(cfg Config) *Model {
 	if cfg.Interval <= 0 {
 		cfg.Interval = time.Second
 	}
-	m := &Model{cfg: &cfg, backend: newBackend(cfg), terminal: newTerminal(cfg), dialogs: newDialogs()}
+	m := &Model{cfg: &cfg, backend: newBackend(cfg), terminal: newTerminal(cfg), dialogs: newDialogs(), typeahead: &typeahead{}}
 	m.feed = newFeed(cfg, m.terminal.width)
 	m.layouts = &layouts{store: cfg.Layouts, cluster: cfg.Cluster}
 	m.inputs = &inputs{layouts: m.layouts, lists: map[inputKind][]string{}}
@@ -79,6 +80,7 @@ func New(cfg Config) *Model {
 	m.playback = &playback{feed: m.feed, router: m.router, recording: cfg.Past, isReplay: cfg.Replay}
 	m.changes = &changes{
 		cfg: m.cfg, backend: m.backend, terminal: m.terminal, dialogs: m.dialogs, feed: m.feed, tasks: m.tasks, router: m.router,
+		typeahead: m.typeahead,
 	}
 	m.rehearse = &rehearsal{cfg: m.cfg, feed: m.feed, clusters: m.clusters, router: m.router}
 	m.exit = &exit{cfg: m.cfg, terminal: m.terminal, dialogs: m.dialogs, feed: m.feed, tasks: m.tasks}
@@ -105,7 +107,13 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 }
 
 func (m *Model) update(msg tea.Msg) (cmd tea.Cmd) {
-	if err := background.Contain("a part of the console", func() { cmd = m.request(m.route(msg)) }); err != nil {
+	m.dialogs.isRequested = false
+	handle := func() {
+		cmd = m.request(m.route(msg))
+		cmd = tea.Batch(cmd, m.takeQueued())
+	}
+	if err := background.Contain("a part of the console", handle); err != nil {
+		m.typeahead.drop()
 		m.last.isCurrent = false
 		m.onPanic(msg, err)
 	}
@@ -120,15 +128,17 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
 		return m.onResize(msg)
-	case tea.KeyPressMsg:
-		m.attend()
-		return m.press(msg)
-	case tea.PasteMsg:
-		return m.dialogs.paste(msg)
+	case tea.KeyPressMsg, tea.PasteMsg:
+		return m.onInput(msg)
+	case keyWaitEnded:
+		return m.typeahead.onWaitEnded(msg)
+	case enterReleased:
+		m.typeahead.onEnterReleased(msg)
 	case tea.MouseWheelMsg:
 		m.backend.noteUse()
 		m.wheel(msg)
 	case tea.MouseClickMsg:
+		m.typeahead.drop() // the click may select another target
 		m.attend()
 		return m.click(msg)
 	case tickMsg:
@@ -176,10 +186,6 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		return m.changes.onChecked(msg)
 	case changePlanned:
 		return m.changes.onChangePlanned(msg)
-	case permissionChecked:
-		return m.changes.onPermissionChecked(msg)
-	case offersRead:
-		return m.changes.onOffersRead(msg)
 	case offersLate:
 		return m.changes.onOffersLate(msg)
 	case outdated:
@@ -231,6 +237,7 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 	case []ui.Request:
 		return m.handle(r)
 	case quit:
+		m.typeahead.drop()
 		m.outcome = r.Outcome
 		return tea.Quit
 	}
@@ -318,6 +325,7 @@ func (m *Model) attend() {
 	m.backend.noteUse()
 	m.notice.acknowledge(m.feed.now)
 	m.changes.awaited = ""
+	m.dialogs.isRequested = true
 }
 
 // The time between two ticks: ages on the screen are in seconds, an open fault is timed in tenths.

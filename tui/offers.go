@@ -7,7 +7,6 @@ import (
 
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
-	"kdrill/tui/form"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -19,16 +18,9 @@ const (
 	offersNoticeAfter = 300 * time.Millisecond
 )
 
-// offersRead ends the wait for the schemas of a record.
-type offersRead struct {
-	by     *awaitingPermission
-	open   func(schemas.Offers) *form.Form
-	offers schemas.Offers
-}
-
 // offersLate asks for a notice if an overlay still waits.
 type offersLate struct {
-	by    *awaitingPermission
+	by    *checking
 	topic string
 }
 
@@ -38,19 +30,15 @@ func (c *changes) readOffers(r parts.ReadOffers) ui.Request {
 	if b.kafka == nil {
 		return ui.Ask{Overlay: r.Open(schemas.Offers{})}
 	}
-	waiting := &awaitingPermission{}
+	waiting := &checking{}
 	read := func() tea.Msg {
 		ctx, cancel := security.WithTimeout(b.ctx, offersTimeout)
 		defer cancel()
-		return offersRead{by: waiting, open: r.Open, offers: b.kafka.Offers(ctx, r.Topic, r.Like)}
+		offers := b.kafka.Offers(ctx, r.Topic, r.Like)
+		return checked{waiting, next(func() ui.Request { return ui.Ask{Overlay: r.Open(offers)} })}
 	}
 	late := tea.Tick(offersNoticeAfter, func(time.Time) tea.Msg { return offersLate{waiting, r.Topic} })
 	return tea.Batch(c.dialogs.push(waiting), read, late)
-}
-
-func (c *changes) onOffersRead(msg offersRead) ui.Request {
-	msg.by.then = ui.Ask{Overlay: msg.open(msg.offers)}
-	return c.onPermissionChecked(permissionChecked{by: msg.by})
 }
 
 func (c *changes) onOffersLate(msg offersLate) ui.Request {

@@ -11,11 +11,11 @@ import (
 
 func TestOnlyHarmfulActsPreselectCancel(t *testing.T) {
 	for _, tt := range []struct{ data, keys, chosen, shownKeys string }{
-		{"healthy", "K", "[ Cancel ]", "y choose Kill   enter confirm   esc cancel"},
-		{"healthy", "R", "[ Cancel ]", "y choose Restart"},
-		{"healthy", "2 x enter f", "[ Cancel ]", "y choose Fill the disk"},
+		{"healthy", "K", "[ Cancel ]", "y yes   enter confirm   esc cancel"},
+		{"healthy", "R", "[ Cancel ]", "y yes"},
+		{"healthy", "2 x enter f", "[ Cancel ]", "y yes"},
 		{"healthy", "3 D", "[ Cancel ]", "enter continue   esc cancel"},
-		{"healthy", "8 R", "[ Cancel ]", "y choose Play it"},
+		{"healthy", "8 R", "[ Cancel ]", "y yes"},
 		{"healthy", "B", "[ Play it ]", "tab choose   enter confirm   esc cancel"},
 		{"healthy", "W", "[ Start ]", "enter confirm"},
 		{"failed", "2 j R", "[ Start ]", "enter confirm"},

@@ -84,15 +84,12 @@ func (s *terminalConsole) waitFor(text string) {
 	eventually(s.t, "the console shows "+text, func() bool { return strings.Contains(s.String(), text) })
 }
 
-// answer selects an answer to a question and confirms it. Questions ignore keys during their first moment.
+// answer selects an answer to a question and confirms it. A question that opens by itself ignores keys during its first moment.
 func (s *terminalConsole) answer(answer string) {
 	s.t.Helper()
 	eventually(s.t, "the answer is "+answer, func() bool {
-		if strings.Contains(s.String(), "[ "+answer+" ]") {
-			return true
-		}
 		s.press("y")
-		return false
+		return strings.Contains(s.String(), "[ "+answer+" ]")
 	})
 	s.press("\r")
 }

@@ -54,7 +54,7 @@ func chooseBroker(d parts.Data, c apps.Client, f apps.Fault) func() []ui.Request
 		if d.Snapshot == nil || len(d.Snapshot.Brokers) == 0 {
 			return []ui.Request{ui.Toast{Text: "No broker is known yet.", Role: themes.Warn}}
 		}
-		menu := &ui.Menu{Title: "Which broker?"}
+		menu := &ui.Menu{Title: "Brokers"}
 		for _, b := range d.Snapshot.Brokers {
 			to := f
 			to.Broker = &b.ID
@@ -68,7 +68,7 @@ func chooseBroker(d parts.Data, c apps.Client, f apps.Fault) func() []ui.Request
 // chooseError opens a menu of the errors that a broker may return for a request.
 func chooseError(d parts.Data, c apps.Client, request string) func() []ui.Request {
 	return func() []ui.Request {
-		menu := &ui.Menu{Title: "Which error?"}
+		menu := &ui.Menu{Title: "Errors"}
 		for _, name := range apps.Errors(request) {
 			f := apps.Fault{Request: request, Error: name}
 			menu.Items = append(menu.Items, ui.Key{Does: name, Act: func() []ui.Request { return askClientFault(d, c, f) }})

@@ -33,6 +33,7 @@ type List struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Selector
 	parts.Visited
@@ -56,6 +57,9 @@ func (l *List) Enter() []ui.Request { return []ui.Request{parts.ReadDrills{}} }
 
 // Leave implements parts.Visited.
 func (l *List) Leave() []ui.Request { return nil }
+
+// IsLoading implements parts.Loader.
+func (l *List) IsLoading(string) bool { return !l.read }
 
 // Update implements parts.Screen.
 func (l *List) Update(msg any) []ui.Request {

@@ -44,6 +44,7 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Interested
 	parts.Selector
@@ -113,6 +114,9 @@ func (s *Screen) Enter() []ui.Request {
 	}
 	return []ui.Request{s.readLags()}
 }
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return !s.read }
 
 // Leave implements parts.Visited.
 func (s *Screen) Leave() []ui.Request {

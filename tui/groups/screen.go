@@ -30,6 +30,7 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Interested
 	parts.Selector
@@ -58,6 +59,9 @@ func New() *Screen {
 	s.table.Marks, s.table.Ranked = true, true
 	return s
 }
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return !s.read }
 
 // Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {

@@ -35,6 +35,7 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Refreshable
 	parts.Selector
@@ -112,6 +113,9 @@ func (s *Screen) read() []ui.Request {
 	s.asked = s.data.Now
 	return []ui.Request{parts.Inspect{Name: s.name(), Page: s.kind.Page(s.arg)}}
 }
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return s.list == nil && s.err == nil }
 
 // Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {

@@ -45,6 +45,11 @@ type Searcher interface {
 	Search() (requests []ui.Request, ok bool)
 }
 
+// Loader is a screen whose first data may arrive after the user's next key. That key then waits for some seconds.
+type Loader interface {
+	IsLoading(key string) bool
+}
+
 // Refreshable is a screen that reads more than snapshots. Refresh reads it now.
 type Refreshable interface {
 	Refresh() []ui.Request

@@ -28,6 +28,7 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Selector
 	parts.Rawer
@@ -40,6 +41,9 @@ func New() *Screen {
 	s.events = newEventList(&s.data)
 	return s
 }
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return !s.read }
 
 // Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {

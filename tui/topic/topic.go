@@ -60,6 +60,7 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Interested
 	parts.Selector
@@ -85,6 +86,19 @@ func New(name string) *Screen {
 // Interest implements parts.Interested. It needs the offsets and sizes of the topic, and the groups.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{Offsets: []string{s.name}, LogDirs: true, Groups: true, Replicas: s.inView(), Past: s.name}
+}
+
+// IsLoading implements parts.Loader. A new topic, and then its offsets, appear some moments after its screen.
+func (s *Screen) IsLoading(key string) bool {
+	switch {
+	case key == "t" || key == "p" || key == "v":
+		return false
+	case key == "W":
+		return verbs.MayBeEmpty(&s.data, s.name)
+	case s.tab == onConfigs:
+		return !s.loaded
+	}
+	return s.topic() == nil
 }
 
 // inView returns the partitions on the screen. Their order does not depend on the rows, because a new interest causes a refresh.

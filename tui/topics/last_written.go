@@ -71,3 +71,6 @@ func (s *Screen) openLastWritten() []ui.Request {
 	}
 	return []ui.Request{parts.Redirect{Screen: parts.RecordsScreen, Arg: last.Name}}
 }
+
+// IsLoading implements parts.Loader. The keys are for the records that are about to open.
+func (s *Screen) IsLoading(string) bool { return s.seeker.isActive && !s.seeker.since.IsZero() }

@@ -40,6 +40,7 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
 	parts.Filterable
 	parts.Interested
 	parts.Selector
@@ -418,7 +419,7 @@ func (s *Screen) Chosen() []string { return s.table.Chosen() }
 func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Topics")
 	if s.pick {
-		left = s.table.Heading("Records of which topic?")
+		left = s.table.Heading("Topics to tail")
 	}
 	if f.Snapshot == nil {
 		return left, nil

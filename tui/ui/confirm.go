@@ -10,8 +10,8 @@ import (
 	"kdrill/themes"
 )
 
-// Confirm asks for confirmation. The first choice cancels, and is the default unless the action is harmless. Until the dialog is armed, no
-// key confirms, because it may have been typed for the screen below.
+// Confirm asks for confirmation. The first choice cancels, and is the default unless the action is harmless. While it is [Disarmed], no
+// key answers it. It then asks again without a default, so that the enter after an ignored y does not cancel.
 type Confirm struct {
 	Title string
 	Body  []Line
@@ -25,10 +25,14 @@ type Confirm struct {
 	// Type is a text that the user must type to confirm, empty for none.
 	Type string
 
-	at    int // 0 is Cancel
-	armed bool
-	typed Input
+	at         int // 0 is Cancel
+	isDisarmed bool
+	asksAgain  bool // an answer was ignored
+	typed      Input
 }
+
+// noChoice is the selection after an ignored answer.
+const noChoice = -1
 
 // Choice is an action that the user can confirm.
 type Choice struct {
@@ -45,9 +49,11 @@ func (c *Confirm) PreferAction() { c.at = 1 }
 func (c *Confirm) Update(msg tea.Msg) {
 	switch msg := msg.(type) {
 	case Armed:
-		c.armed = true
+		c.isDisarmed = false
+	case Disarmed:
+		c.isDisarmed = true
 	case tea.PasteMsg:
-		if c.Type != "" && c.armed {
+		if c.Type != "" {
 			c.typed.Paste(msg.Content)
 		}
 	}
@@ -59,11 +65,13 @@ func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 	case "esc":
 		return true, nil
 	}
-	if !c.armed {
-		return false, nil
-	}
 	if c.Type != "" {
 		return c.pressTyping(k)
+	}
+	if c.isDisarmed {
+		c.at = noChoice
+		c.asksAgain = true
+		return false, nil
 	}
 	switch KeyName(k) {
 	case "q", "n":
@@ -80,14 +88,22 @@ func (c *Confirm) Press(k tea.KeyPressMsg) (bool, []Request) {
 		if c.at == 0 {
 			return true, []Request{c.First}
 		}
+		if c.at == noChoice || k.IsRepeat {
+			c.asksAgain = true
+			return false, nil
+		}
 		return true, []Request{c.Choices[c.at-1].Act}
 	}
 	return false, nil
 }
 
 func (c *Confirm) pressTyping(k tea.KeyPressMsg) (bool, []Request) {
+	if c.isDisarmed && (c.asksAgain || k.String() == "enter") {
+		c.asksAgain = true
+		return false, nil
+	}
 	if k.String() == "enter" {
-		if c.typed.Value() == c.Type {
+		if c.typed.Value() == c.Type && !k.IsRepeat {
 			return true, []Request{c.Choices[0].Act}
 		}
 		return false, nil
@@ -99,7 +115,7 @@ func (c *Confirm) pressTyping(k tea.KeyPressMsg) (bool, []Request) {
 // Box implements Overlay.
 func (c *Confirm) Box(f Area) Box {
 	width := f.Width - 2*boxMargin
-	ask := []Line{nil}
+	ask := []Line{c.reminder()}
 	if c.Type != "" {
 		ask = append(append(ask, c.prompt(width)...), nil)
 	}
@@ -125,6 +141,17 @@ func (c *Confirm) Box(f Area) Box {
 	return box
 }
 
+// reminder returns the line above the answer, which is empty unless an answer was ignored.
+func (c *Confirm) reminder() Line {
+	switch {
+	case !c.asksAgain:
+		return nil
+	case c.Type != "":
+		return Styled(themes.Warn, "Not confirmed yet: press enter again.")
+	}
+	return Styled(themes.Warn, "Not confirmed yet: answer again.")
+}
+
 // prompt shows the text that the user must type. It is never cut, because the user has to read all of it.
 func (c *Confirm) prompt(width int) []Line {
 	ask := Line{{themes.Text, "Type "}, {themes.Strong, c.Type}, {themes.Text, " to continue:  "}}
@@ -142,7 +169,7 @@ func (c *Confirm) buttons() Line {
 	}
 	line := button(cancel, c.at == 0 && (c.Type == "" || c.typed.Value() != c.Type), false)
 	for i, choice := range c.Choices {
-		chosen := c.armed && c.at == i+1 || (c.Type != "" && c.typed.Value() == c.Type)
+		chosen := (!c.isDisarmed && c.at == i+1) || (c.Type != "" && c.typed.Value() == c.Type)
 		line = append(line.Gap(2), button(choice.Name, chosen, choice.Danger)...)
 	}
 	return line
@@ -169,8 +196,8 @@ func (c *Confirm) Keys() []Key {
 		return []Key{confirm, cancel}
 	}
 	choose := Key{Keys: "tab", Hint: "choose", Own: true}
-	if len(c.Choices) == 1 && c.at == 0 {
-		choose = Key{Keys: "y", Hint: "choose " + c.Choices[0].Name, Own: true}
+	if len(c.Choices) == 1 && c.at <= 0 {
+		choose = Key{Keys: "y", Hint: "yes", Own: true}
 	}
 	return []Key{choose, confirm, cancel}
 }

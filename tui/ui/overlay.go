@@ -33,7 +33,10 @@ type Box struct {
 	Drawn []string
 }
 
-// Armed is sent to an overlay when it has been visible long enough for a key to be meant for it.
+// Disarmed is sent to an overlay that has opened by itself.
+type Disarmed struct{}
+
+// Armed follows [Disarmed] when the overlay has been visible long enough for a key to be meant for it.
 type Armed struct{ ID int }
 
 // Render draws the box in a pane, and returns its lines.

@@ -35,8 +35,14 @@ func TestConfirmNeedsToBeSeenFirst(t *testing.T) {
 		}
 		return false, nil
 	}
-	if closed, request := play(ask(), "y", "right", "enter"); closed || request != nil {
+	sudden := ask()
+	sudden.Update(Disarmed{})
+	if closed, request := play(sudden, "y", "right", "enter"); closed || request != nil {
 		t.Error("keys that were typed too soon count")
+	}
+	sudden.Update(Armed{})
+	if closed, _ := play(sudden, "enter"); closed {
+		t.Error("the enter after an ignored y has cancelled")
 	}
 	armed := ask()
 	armed.Update(Armed{})
@@ -54,14 +60,17 @@ func TestConfirmNeedsToBeSeenFirst(t *testing.T) {
 }
 
 func TestAnActionLooksChosenOnlyWhenEnterConfirmsIt(t *testing.T) {
-	question := &Confirm{Choices: []Choice{{Name: "Start"}}}
-	question.PreferAction()
 	for _, isArmed := range []bool{false, true} {
+		question := &Confirm{Choices: []Choice{{Name: "Start"}}}
+		question.PreferAction()
+		question.Update(Disarmed{})
+		if isArmed {
+			question.Update(Armed{})
+		}
 		looksChosen := strings.Contains(question.buttons().String(), "[ Start ]")
 		if confirms, _ := question.Press(key("enter")); confirms != isArmed || looksChosen != isArmed {
 			t.Errorf("armed %t: it looks chosen %t, enter confirms %t", isArmed, looksChosen, confirms)
 		}
-		question.Update(Armed{})
 	}
 }
 

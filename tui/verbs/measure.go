@@ -55,6 +55,15 @@ func AskMeasure(d parts.Data, topic string) []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: question}}
 }
 
+// MayBeEmpty reports whether the offsets of a local topic are still unknown. They decide on which topic clients measure.
+func MayBeEmpty(d *parts.Data, topic string) bool {
+	if !d.IsLocal() || d.Snapshot == nil || measuring(*d) {
+		return false
+	}
+	t, exists := d.Snapshot.Topic(topic)
+	return !exists || t.Totals().Records < 0
+}
+
 // isUnused reports whether a topic is known to be empty, and has no readers.
 func isUnused(s *admin.Snapshot, topic string) bool {
 	if s == nil {
