@@ -116,7 +116,7 @@ func (o Produce) Plan(*admin.Snapshot) (Plan, error) { return Plan{}, nil }
 
 // Do implements Operation. It waits until all replicas in sync have the record.
 func (o Produce) Do(ctx context.Context, c *kclient.Client) (string, error) {
-	spec := records.Produce{Topic: o.Topic, Partition: -1, Idempotent: true, Timeout: 10 * time.Second}
+	spec := records.Produce{Topic: o.Topic, Partition: -1, Idempotent: true, Timeout: 10 * time.Second, FailsFast: true}
 	if partition := o.partition(); partition != nil {
 		spec.Partition = *partition
 	}

@@ -37,6 +37,8 @@ type Produce struct {
 	Timeout     time.Duration // until an unacknowledged record fails; 30 s if 0
 	// KeepPartitions writes each record to its own Partition, if the topic has it. Brokers before Kafka 0.11 choose by key.
 	KeepPartitions bool
+	// FailsFast fails a record at once if its partition has no leader or too few replicas in sync.
+	FailsFast bool
 	// Configs reads the configs of topics, which can keep a thread of a broker. With nil, the producer asks the brokers itself.
 	Configs kmsg.Requestor
 }
@@ -315,8 +317,37 @@ func (e lateError) Error() string {
 
 func (e lateError) Unwrap() error { return e.cause }
 
+// refusedWrite is the error of [Produce.FailsFast].
+type refusedWrite struct {
+	partitionName
+	cause        *kerr.Error
+	mayBeWritten bool
+}
+
+func (e refusedWrite) Error() string {
+	why := "too few replicas are in sync"
+	if e.cause == kerr.LeaderNotAvailable {
+		why = noLeader
+	}
+	text := fmt.Sprintf("%s refuses writes: %s (%s)", e.partitionName, why, e.cause.Message)
+	if e.mayBeWritten {
+		text += "; an earlier attempt may have written the record"
+	}
+	return text
+}
+
+func (e refusedWrite) Unwrap() error { return e.cause }
+
+// refuse fails the first batch of a partition without another attempt.
+func (p *Producer) refuse(l *lane, cause *kerr.Error) {
+	p.giveUp(l, refusedWrite{partitionName{l.topic.name, l.partition}, cause, l.waiting[0].doubtful})
+}
+
 // unacknowledged returns the error of a producer whose first failure was first.
 func unacknowledged(s Summary, first error) error {
+	if _, isRefused := first.(refusedWrite); isRefused && s.Sent == 1 {
+		return first
+	}
 	if late, isLate := first.(lateError); isLate { // a wrapped one keeps its context
 		return fmt.Errorf("%d of %d records were not acknowledged after %v: %w", s.Sent-s.Acked, s.Sent, late.after, late.cause)
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -134,6 +135,8 @@ func (p *Producer) next(l *lane, now time.Time) (*outgoing, time.Time) {
 				err = fmt.Errorf("%s/%d has no leader", l.topic.name, l.partition)
 			}
 			p.giveUp(l, err)
+		case l.leader < 0 && p.spec.FailsFast:
+			p.refuse(l, kerr.LeaderNotAvailable)
 		case l.leader < 0:
 			p.refresh()
 			return nil, end

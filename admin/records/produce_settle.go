@@ -124,6 +124,8 @@ func (p *Producer) recover(l *lane, err error) {
 	case errors.Is(err, kerr.OutOfOrderSequenceNumber), errors.Is(err, kerr.UnknownProducerID), errors.Is(err, kerr.InvalidProducerEpoch):
 		l.forget() // the leader does not know the producer, for example after an unclean election
 		l.again = time.Now().Add(betweenAsks)
+	case p.spec.FailsFast && errors.Is(err, kerr.NotEnoughReplicas):
+		p.refuse(l, kerr.NotEnoughReplicas)
 	case retriable(err):
 		l.again, l.problem = time.Now().Add(betweenAsks), err
 		p.refresh()
