@@ -3,7 +3,9 @@ package records
 import (
 	"errors"
 	"fmt"
+	"io"
 	"maps"
+	"net"
 	"slices"
 	"time"
 
@@ -25,16 +27,31 @@ const longestAbsence = 30 * time.Second
 
 const noLeader = "it has no leader"
 
-// reason returns a sentence about a partition.
-func reason(why error) string {
+// reason returns a sentence about a partition whose request to a broker has failed.
+func reason(why error, broker int32) string {
 	if errors.Is(why, kerr.LeaderNotAvailable) {
 		return noLeader
 	}
 	if failed := security.Failure(why); failed != nil {
 		return failed.Error()
 	}
-	if _, isClosed := errors.AsType[*kgo.ErrFirstReadEOF](why); isClosed { // its text guesses at TLS or SASL
-		return "its leader closed the connection"
+
+	name := "the cluster"
+	if broker >= 0 {
+		name = fmt.Sprintf("broker-%d", broker)
+	}
+	refusal, isRefused := errors.AsType[*kerr.Error](why)
+	network, isNetwork := errors.AsType[net.Error](why)
+	_, isClosed := errors.AsType[*kgo.ErrFirstReadEOF](why) // its text guesses at TLS or SASL
+	switch {
+	case refusal == kerr.NotLeaderForPartition:
+		return name + " is not its leader"
+	case isRefused:
+		return why.Error()
+	case isNetwork && network.Timeout():
+		return name + " does not answer"
+	case isNetwork, isClosed, errors.Is(why, io.EOF), errors.Is(why, io.ErrUnexpectedEOF), kgo.IsRetryableBrokerErr(why):
+		return name + " is unreachable"
 	}
 	return why.Error()
 }
@@ -42,12 +59,13 @@ func reason(why error) string {
 // lose starts the search for a partition's leader, and keeps the reason until records arrive.
 func (r *reading) lose(p int32, why error) {
 	r.refusals.report(why, r.tell)
-	r.leaders[p] = unknown
+	r.checksLeft[p] = maxFailedChecks
 	since := time.Now()
 	if before, lost := r.missing[p]; lost {
 		since = before.since
 	}
-	r.missing[p] = absence{reason(why), since}
+	r.missing[p] = absence{reason(why, r.leaders[p]), since}
+	r.leaders[p] = unknown
 }
 
 // abandon gives up partitions that have been missing for too long.

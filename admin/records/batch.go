@@ -26,6 +26,8 @@ type batchReader struct {
 	pending   bool    // an earlier transaction is still open
 	aborted   aborted // the aborted transactions of the response
 
+	fetchedAt time.Time
+
 	wanted int64     // offset of the record whose value is written to whole
 	whole  io.Writer // nil for none
 
@@ -161,6 +163,7 @@ func (b *batchReader) record(batch *kmsg.RecordBatch, from int64) (*Record, erro
 	*r = Record{
 		Offset: batch.FirstOffset + c.varint(), LeaderEpoch: batch.PartitionLeaderEpoch,
 		ProducerID: batch.ProducerID, ProducerEpoch: batch.ProducerEpoch, Transactional: batch.Attributes&transactional != 0,
+		fetchedAt: b.fetchedAt,
 	}
 	if batch.Attributes&appendTime != 0 {
 		r.date(batch.MaxTimestamp, "LogAppendTime")

@@ -117,6 +117,7 @@ func (c *conflater) note(p Progress) {
 	defer c.mu.Unlock()
 	was := &c.pending.Progress
 	c.changed = c.changed || was.Searched != p.Searched || was.Problem != p.Problem || was.Live != p.Live || !maps.Equal(was.From, p.From)
+	c.changed = c.changed || !haveSameLosses(was.Losses, p.Losses)
 	*was = p
 }
 

@@ -45,6 +45,7 @@ const unknown int32 = -1
 type answer struct {
 	from    source
 	fetched *kmsg.FetchResponse
+	checks  map[int32]*epochCheck
 	look    look
 	err     error
 }
@@ -75,10 +76,8 @@ func (r *reading) ask(ctx context.Context) {
 			question = func() answer { return r.findLeaders(ctx, wait, known, since) }
 		} else {
 			request := r.request(partitions, from.pending, wait)
-			question = func() answer {
-				response, err := request.RequestWith(ctx, r.client.Broker(int(from.leader)))
-				return answer{from: from, fetched: response, err: err}
-			}
+			checks := r.epochChecks(partitions)
+			question = func() answer { return r.fetch(ctx, from, request, checks) }
 		}
 		r.underWay.Go(func() {
 			a := question()
@@ -137,7 +136,7 @@ func (r *reading) read(ctx context.Context, a answer, take func(*Record) error) 
 	}
 	for _, topic := range a.fetched.Topics {
 		for _, p := range topic.Partitions {
-			if _, wanted := r.next[p.Partition]; !wanted {
+			if _, wanted := r.next[p.Partition]; !wanted || !r.continues(a.checks[p.Partition]) {
 				continue
 			}
 			if err := r.partition(ctx, p, a.from.pending, take); err != nil {
@@ -150,6 +149,9 @@ func (r *reading) read(ctx context.Context, a answer, take func(*Record) error) 
 
 // learn stores newly found leaders, and begins to read partitions that were added.
 func (r *reading) learn(l look) {
+	if l.err == nil && l.topic.ID != r.topic.ID {
+		clear(r.epochs)
+	}
 	for p, leader := range r.leaders {
 		if leader != unknown {
 			continue
@@ -193,6 +195,7 @@ func (r *reading) partition(ctx context.Context, sent kmsg.FetchResponseTopicPar
 		delete(r.left, p)
 	}
 	r.batches.aborted, r.batches.pending = newAborted(sent.AbortedTransactions), pending
+	r.batches.fetchedAt = time.Now()
 	next, err := r.deliver(ctx, p, sent.RecordBatches, take)
 	if errors.Is(err, errNoBatch) {
 		err = fmt.Errorf("tail %s/%d: from offset %d on: %w", r.spec.Topic, p, next, err)
@@ -201,6 +204,7 @@ func (r *reading) partition(ctx context.Context, sent kmsg.FetchResponseTopicPar
 		next++
 	}
 	r.advance(p, next)
+	r.epochs[p] = r.epochs[p].withBatches(sent.RecordBatches, r.next[p])
 	stable := sent.LastStableOffset // -1 from brokers without transactions
 	r.pending[p] = !r.spec.Committed && stable >= 0 && stable <= r.next[p] && r.next[p] < sent.HighWatermark
 	return err
@@ -254,6 +258,7 @@ func (r *reading) moveOn(ctx context.Context, p int32) error {
 		r.lose(p, kerr.OffsetOutOfRange) // a temporary difference between replicas
 		return nil
 	}
+	delete(r.epochs, p)
 	r.moved(p, was, next)
 	if end, before := r.ends[p]; before {
 		r.ends[p] = min(end, is.end) // the last records may be lost as well
@@ -269,7 +274,65 @@ func (r *reading) moved(p int32, from, to int64) {
 // problem explains why records are missing, temporarily or permanently.
 func (r *reading) problem() string {
 	for _, p := range slices.Sorted(maps.Keys(r.missing)) {
-		return fmt.Sprintf("%s/%d cannot be read: %s", r.spec.Topic, p, r.missing[p].why)
+		return fmt.Sprintf("partition %d: %s", p, r.missing[p].why)
 	}
 	return cmp.Or(r.gone, r.blind)
+}
+
+func (r *reading) epochChecks(partitions []int32) map[int32]*epochCheck {
+	if r.until != nil {
+		return nil
+	}
+	checks := make(map[int32]*epochCheck, len(partitions))
+	for _, p := range partitions {
+		name := partitionName{r.spec.Topic, p}
+		checks[p] = &epochCheck{partitionName: name, history: r.epochs[p], next: r.next[p], wasAbsent: r.checksLeft[p] > 0}
+	}
+	return checks
+}
+
+func (r *reading) fetch(ctx context.Context, from source, request *kmsg.FetchRequest, checks map[int32]*epochCheck) answer {
+	leader := r.client.Broker(int(from.leader))
+	response, err := request.RequestWith(ctx, leader)
+	if err != nil {
+		return answer{from: from, err: err}
+	}
+
+	var due []*epochCheck
+	for _, topic := range response.Topics {
+		for i := range topic.Partitions {
+			if c := checks[topic.Partitions[i].Partition]; c != nil && c.isDue(&topic.Partitions[i]) {
+				due = append(due, c)
+			}
+		}
+	}
+	checkEpochs(ctx, leader, due)
+	return answer{from: from, fetched: response, checks: checks}
+}
+
+// continues applies a check, and reports whether the fetched records follow those that were read.
+func (r *reading) continues(c *epochCheck) bool {
+	if c == nil || !c.isDone {
+		return true
+	}
+	p := c.partition
+	if c.err != nil {
+		r.checksLeft[p] = cmp.Or(r.checksLeft[p], maxFailedChecks) - 1
+		return r.checksLeft[p] == 0
+	}
+	delete(r.checksLeft, p)
+	if c.next >= r.next[p] {
+		return true
+	}
+
+	loss := Loss{Topic: c.topic, Partition: p, From: c.next, To: r.next[p], Epoch: r.epochs[p].last(), At: time.Now()}
+	r.losses = appendLoss(r.losses, loss)
+	if r.tell != nil {
+		r.tell(loss.String())
+	}
+	r.next[p] = c.next
+	r.epochs[p] = c.history
+	delete(r.ends, p)
+	delete(r.missing, p)
+	return false
 }

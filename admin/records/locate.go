@@ -237,7 +237,7 @@ func (r *reading) take(l look) error {
 	}
 	r.topic = l.topic
 	for p, why := range l.missing {
-		r.left[p] = reason(why)
+		r.left[p] = reason(why, l.topic.Partitions[p].Leader)
 	}
 	if !r.live {
 		r.partitions = len(l.topic.Partitions)
@@ -283,6 +283,11 @@ func (r *reading) first(p int32, is located) (int64, error) {
 	if start.Strict && place > is.end {
 		const text = "%s/%d ends at offset %d, so reading cannot continue at %d: check that the position is from this topic"
 		return 0, fmt.Errorf(text, r.spec.Topic, p, is.end, place)
+	}
+	if history := start.Epochs.partitions[p].upTo(place); len(history) > 0 && start.Epochs.topicID == r.topic.ID {
+		r.epochs[p] = history
+		r.checksLeft[p] = maxFailedChecks
+		return place, nil
 	}
 	at := min(max(place, is.start), is.end)
 	if known && at != place && start.Kind == StartPlace {

@@ -61,6 +61,10 @@ type reading struct {
 	tell         func(problem string)
 	refusals     refusals
 
+	epochs     map[int32]epochHistory
+	checksLeft map[int32]int // attempts to compare the epochs with a leader that may be new
+	losses     []Loss
+
 	skippedRemote error // the last records that a remote store did not return
 }
 
@@ -83,6 +87,7 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 	r := &reading{
 		spec: t.spec, client: client, asked: map[source]bool{}, pending: map[int32]bool{}, answers: make(chan answer), missing: map[int32]absence{}, left: map[int32]string{},
 		leaders: map[int32]int32{}, starts: Place{}, next: Place{}, from: Place{}, ends: Place{}, reached: map[int32]time.Time{},
+		epochs: map[int32]epochHistory{}, checksLeft: map[int32]int{},
 		firstEnds: Place{}, waiting: merger{queues: map[int32]*queue{}},
 		older: func([]Record) {}, found: func() error { return nil }, seen: func(Progress) {}, tell: t.Lost, idle: t.Idle,
 	}

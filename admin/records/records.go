@@ -48,6 +48,8 @@ type Record struct {
 	Cut           Cut       `json:"cut,omitzero"`
 	KeyAs         Decoded   `json:"-"`
 	ValueAs       Decoded   `json:"-"`
+
+	fetchedAt time.Time
 }
 
 // The states of records in transactions that are not committed.
@@ -256,6 +258,9 @@ type Progress struct {
 	Begins   bool   // From is the beginning of the topic
 	Waits    bool   // no broker returns records now
 	Problem  string // why records are missing now, in one sentence; empty if none are
+
+	Losses []Loss // since the tail began, the oldest first; To moves back with each one
+	Epochs Epochs // for the [Start] of a tail that continues at To
 
 	Skipped    Skipped
 	Partitions int // of a single topic, when the tail began

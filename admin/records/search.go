@@ -321,8 +321,8 @@ func (s *search) request(cursors []*cursor, pending bool, wait time.Duration) *k
 
 // lose starts the search for a partition's leader and offsets, and keeps the reason until records arrive.
 func (c *cursor) lose(why error) {
+	c.missing = absence{reason(why, c.leader), cmp.Or(c.missing.since, time.Now())}
 	c.leader = unknown
-	c.missing = absence{reason(why), cmp.Or(c.missing.since, time.Now())}
 }
 
 func (s *search) read(ctx context.Context, a searchAnswer) error {

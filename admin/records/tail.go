@@ -17,6 +17,7 @@ type Start struct {
 	Offset int64     // StartOffset
 	Place  Place     // for StartPlace; for StartLast, search before this place, or from the end if nil
 	Strict bool      // StartPlace: a missing partition or an offset beyond the end is an error
+	Epochs Epochs    // StartPlace: of the tail that stopped there; may be zero
 }
 
 // StartKind says where a tail starts.
@@ -291,6 +292,8 @@ func (r *reading) pass(record *Record, f func(Record) error) error {
 func (r *reading) progress() Progress {
 	p := Progress{From: r.from, To: r.until, Searched: r.searched, Of: r.of, Begins: maps.Equal(r.from, r.starts), Live: r.live, Waits: r.waits(), Problem: r.problem()}
 	p.Skipped = r.selector.skipped
+	p.Losses = r.losses
+	p.Epochs = Epochs{r.topic.ID, maps.Clone(r.epochs)}
 	p.Ends = r.firstEnds
 	p.Partitions = r.partitions
 	if p.To != nil {
