@@ -227,7 +227,7 @@ func (b *backend) addClient(a parts.AddClient) (string, error) {
 	if b.clients == nil {
 		return "", errNoClients
 	}
-	return b.clients.Add(b.ctx, a.Topic, a.IsWriter)
+	return b.clients.Add(b.ctx, measure.Addition(a))
 }
 
 func (b *backend) startMeasuring(m parts.Measure) (string, error) {

@@ -24,7 +24,7 @@ func (b *backend) serve(r ui.Request) ui.Request {
 	case parts.Untail:
 		b.cancel(tailJob(r.Name))
 	case parts.ReadLog:
-		return b.readLog(r.Node)
+		return b.readLog(r)
 	case parts.Unread:
 		b.cancel(logJob(r.Node))
 	case parts.Browse:

@@ -134,7 +134,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 		listsTopics := here == parts.TopicsScreen || here == parts.OverviewScreen || here == parts.TopicScreen
 		if listsTopics && c.dialogs.top() == nil { // the user may have begun to type something else
 			then = c.router.open(place{parts.TopicScreen, a.Topic})
-			toast.Text += ui.Keyed(" Press {p} to write its first record, {W} for a writer and a reader.")
+			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
 	case parts.Measure:
 		if done.Measured != nil {

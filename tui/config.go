@@ -194,7 +194,7 @@ type Clients interface {
 	// Start returns a description of the clients.
 	Start(ctx context.Context, c measure.Choice) (string, error)
 	// Add starts one consumer or writer on the topic itself, and describes it.
-	Add(ctx context.Context, topic string, isWriter bool) (string, error)
+	Add(ctx context.Context, a measure.Addition) (string, error)
 	// Stop returns the verdict, also together with the error of a cleanup.
 	Stop(ctx context.Context) (measure.Verdict, error)
 }

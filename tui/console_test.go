@@ -360,8 +360,11 @@ func (f *fake) Start(_ context.Context, c measure.Choice) (string, error) {
 	return "client-1 writes.", f.note("start clients on %s", c.Topic)
 }
 
-func (f *fake) Add(_ context.Context, topic string, isWriter bool) (string, error) {
-	return "client-1 runs.", f.note("add a client to %s, writer: %t", topic, isWriter)
+func (f *fake) Add(_ context.Context, a measure.Addition) (string, error) {
+	if a.Group != "" {
+		return "client-2 runs.", f.note("add a member to %s", a.Group)
+	}
+	return "client-1 runs.", f.note("add a client to %s, writer: %t", a.Topic, a.IsWriter)
 }
 
 func (f *fake) Stop(context.Context) (measure.Verdict, error) {

@@ -20,11 +20,12 @@ type feed struct {
 	hold *hold      // nil while data follows the cluster
 	now  time.Time  // the present, which passes during a hold, too
 
-	seen      *admin.Snapshot // as the brokers describe the cluster
-	missing   []admin.Missing // nodes that do not run, from the supervisor
-	stopwatch stopwatch
-	meters    meters
-	hindsight fault.Hindsight
+	seen        *admin.Snapshot // as the brokers describe the cluster
+	missing     []admin.Missing // nodes that do not run, from the supervisor
+	stopwatch   stopwatch
+	meters      meters
+	openedGroup string // the last one
+	hindsight   fault.Hindsight
 	// backlogUntil is the time until which a change may be older than its snapshot, because the console was held up.
 	backlogUntil time.Time
 	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
@@ -79,6 +80,7 @@ func (f *feed) addSnapshot(s *admin.Snapshot) {
 	analyse("the charts", func() {
 		f.meters.addRates(d, d.Snapshot)
 		addLags(d, s)
+		addAssignments(d, s, f.openedGroup)
 		addClientRates(d)
 		addEarlierLags(d, s)
 	}, func() {

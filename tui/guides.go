@@ -223,7 +223,7 @@ var groupsGuide = guide{
 }
 
 var groupGuide = guide{
-	hints: "v d t e K P R N enter",
+	hints: "v d t K + e P R N enter",
 	page: []section{
 		{"Look", []entry{
 			{"v", "lag, or members"},
@@ -238,6 +238,7 @@ var groupGuide = guide{
 			{"D", "delete the group"},
 		}},
 		{"Fail a member, or its broker", []entry{
+			{"+", "add a member"},
 			{"K X P", "kill, stop or pause it"},
 			{"R", "start or restart it"},
 		}},
@@ -245,7 +246,7 @@ var groupGuide = guide{
 }
 
 var recordsGuide = guide{
-	hints: "esc f / enter o O p J t left right c a",
+	hints: "esc f / enter o O p K P J t left right c a",
 	page: []section{
 		{"Read", []entry{
 			{"f", "pause, or follow"},
@@ -261,21 +262,24 @@ var recordsGuide = guide{
 			{"T", "choose a time in the chart"},
 			{"%", "count a field's values"},
 		}},
-		{"Keep", []entry{
-			{"c", "copy"},
-			{"space", "mark several"},
-			{"w", "save as JSON or CSV"},
+		{"Fail the partition", []entry{
+			{"K X", "kill or stop its leader"},
+			{"P", "pause a follower"},
+			{"R", "start a dead replica"},
+			{"+", "start a writer"},
 		}},
-		{"Write", []entry{
+		{"Write and keep", []entry{
 			{"p", "a new record"},
 			{"a", "this record again"},
 			{"D", "a tombstone for its key"},
+			{"c w", "copy, or save to a file"},
+			{"space", "mark several"},
 		}},
 	},
 }
 
 var timelineGuide = guide{
-	hints: "enter right left F / o d v",
+	hints: "enter right left l F / o d v",
 	page: []section{
 		{"A fault", []entry{
 			{"enter", "its report, with a chart"},
@@ -286,6 +290,7 @@ var timelineGuide = guide{
 		{"An event", []entry{
 			{"enter", "the cluster at that moment"},
 			{"left", "go up to the faults"},
+			{"l", "the log of its node"},
 			{"d y", "its details, as JSON"},
 			{"w", "save these events"},
 		}},

@@ -19,7 +19,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 		{screen: "topics"}:       "enter open  t tail  p produce  n new  / filter  * search",
 		{"topic", "orders"}:      "K kill broker-1  P pause  R restart  t tail  p produce",
 		{screen: "groups"}:       "enter open  e reset  K kill broker-2  / filter  D delete",
-		{"records", "orders"}:    "f pause  / search  enter open  p produce  J jump  t topic",
+		{"records", "orders"}:    "f pause  / search  enter open  p produce  K kill broker-1",
 		{screen: "coordinators"}: "K kill coordinator-1  P pause  R restart  l log  v znodes",
 	}
 	for _, p := range everyScreen {

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -62,7 +63,7 @@ func (m *Model) pressed(k tea.KeyPressMsg) ui.Request {
 // keys returns the keys of the console itself.
 func (m *Model) keys() []ui.Key {
 	opens := func(screen ui.ScreenName) func() []ui.Request {
-		return func() []ui.Request { return []ui.Request{ui.Open{Screen: screen}} }
+		return func() []ui.Request { return m.router.selection().Open(screen, "") }
 	}
 	by := func(move func(steps int) ui.Request, steps int) func() []ui.Request {
 		return func() []ui.Request { return inOrder(move(steps)) }
@@ -120,7 +121,7 @@ func (m *Model) keys() []ui.Key {
 // whatIf opens the placement with the loss of the selected broker, if one is selected.
 func (m *Model) whatIf() []ui.Request {
 	open := ui.Open{Screen: parts.PlacementScreen}
-	if name := m.router.selectedName(); name == admin.NodeName(admin.ParseBroker(name)) {
+	if name := cmp.Or(m.router.selection().Node, m.router.selectedName()); name == admin.NodeName(admin.ParseBroker(name)) {
 		open.Arg = name
 	}
 	return inOrder(open)

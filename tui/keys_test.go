@@ -60,7 +60,7 @@ func TestNoVerbPassesOverMarks(t *testing.T) {
 				w = checked.Then
 			}
 			switch w := w.(type) {
-			case ui.Open, parts.Tail: // it only looks
+			case ui.Open, parts.Selection, parts.Tail: // it only looks
 			case ui.Ask:
 				for _, line := range w.Overlay.Box(uitest.Frame(uitest.Healthy(), 120, 40).Area()).Lines {
 					said.WriteString(line.String())

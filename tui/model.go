@@ -253,6 +253,8 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return m.route(r.Msg)
 	case ui.Open:
 		return m.router.open(m.router.withSelectedTopic(place{r.Screen, r.Arg}))
+	case parts.Selection:
+		return m.router.send(m.router.here(), r)
 	case parts.Redirect:
 		return m.router.redirect(place{r.Screen, r.Arg})
 	case parts.ShowNode:

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -165,6 +166,7 @@ func (r *router) watch() {
 			return nil
 		})
 	}
+	r.feed.openedGroup = cmp.Or(interest.Group, r.feed.openedGroup)
 	r.backend.setInterest(r.feed.chartInterest(interest))
 }
 

@@ -71,7 +71,7 @@ func TestMembersShowWhatTheyRead(t *testing.T) {
 	s.Update(d)
 	k, _ := ui.Find(s.Keys(), "right")
 	k.Press()
-	if got := see(s, d); !strings.Contains(got, "orders 0,1") || !strings.Contains(got, "127.0.0.1") {
+	if got := see(s, d); !strings.Contains(got, "orders 0, 1") || !strings.Contains(got, "127.0.0.1") {
 		t.Errorf("\n%s", got)
 	}
 }
@@ -113,7 +113,7 @@ func TestShareGroupsHaveRecordsInFlight(t *testing.T) {
 // A member's id is long and random. Its end is only needed to tell members with the same client id apart.
 func TestAPartitionNamesTheClientThatReadsIt(t *testing.T) {
 	const id = "G_G3mCkDQc2IoNwnP6nX1A"
-	for other, want := range map[string]string{"web": "app  ", "app": "app ~nX1A"} {
+	for other, want := range map[string]string{"web": "app  ", "app": "app#nX1A"} {
 		s, d := group.New("billing"), data(noon, 5)
 		g := &d.Snapshot.Groups[0]
 		g.Members[0].ID, g.Partitions[0].Member = id, id

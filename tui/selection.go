@@ -43,6 +43,14 @@ func (r *router) selectedName() string {
 	return string(r.here().screen)
 }
 
+// selection returns what the user takes along to another tab.
+func (r *router) selection() parts.Selection {
+	if s, ok := r.screen().(parts.Carrier); ok {
+		return s.Selected()
+	}
+	return parts.Selection{}
+}
+
 // chosenName is the title of the menu: the selected row, or how many rows are marked.
 func (r *router) chosenName() string {
 	if s, ok := r.screen().(parts.Chooser); ok && len(s.Chosen()) > 1 {
@@ -88,5 +96,5 @@ func (r *router) quitHint() string {
 func (r *router) nextTab(steps int) []ui.Request {
 	at := slices.IndexFunc(tabs, func(t screenRow) bool { return t.name == r.here().tab() })
 	next := (at + steps + len(tabs)) % len(tabs)
-	return []ui.Request{ui.Open{Screen: tabs[next].name}}
+	return r.selection().Open(tabs[next].name, "")
 }

@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"strings"
+
 	"kdrill/cluster/drill/play"
 	"kdrill/themes"
 	"kdrill/tui/parts"
@@ -10,7 +12,13 @@ import (
 // statusLines returns the line about what is going on, and above it any notice. If nothing is going on, a notice takes that line.
 func (m *Model) statusLines() []ui.Line {
 	lines := m.noticeLines()
-	if line := m.activity(); len(line) > 0 || len(lines) == 0 {
+	line := m.activity()
+	if len(lines) == 1 && len(line) > 0 { // a notice fits beside the key that undoes a fault, and then moves no pane
+		if free := line[0].Text; strings.TrimSpace(free) == "" && len(free) > lines[0].Width() {
+			return []ui.Line{append(lines[0].To(len(free)), line[1:]...)}
+		}
+	}
+	if len(line) > 0 || len(lines) == 0 {
 		lines = append(lines, line)
 	}
 	return lines
@@ -45,6 +53,7 @@ func (m *Model) activity() (line ui.Line) {
 		line = append(line.Gap(2*min(len(line), 1)), part...)
 	}
 	offersUndo := m.tasks.restart == nil && !m.feed.playing() && m.dialogs.top() == nil
-	hasAxis := here == parts.OverviewScreen && !m.router.isEnlarged
+	answering, canAnswer := m.router.screen().(parts.Answering)
+	hasAxis := !m.router.isEnlarged && (here == parts.OverviewScreen || (canAnswer && answering.ShowsAnswer()))
 	return append(line, m.feed.faultStatus(m.terminal.width-line.Width(), offersUndo, hasAxis)...)
 }

@@ -92,12 +92,16 @@ type streamed struct {
 const frameTime = 33 * time.Millisecond
 
 // logLines is how many existing lines of a log are read.
-const logLines = 1000
+const logLines, longLogLines = 1000, 15_000
 
 func logJob(node string) job { return job{"log", node} }
 
 // readLog reads the end of a node's log and follows it.
-func (b *backend) readLog(node string) tea.Cmd {
+func (b *backend) readLog(r parts.ReadLog) tea.Cmd {
+	node, existing := r.Node, logLines
+	if r.IsLong {
+		existing = longLogLines
+	}
 	if b.nodes == nil {
 		return answer(parts.LogLines{Node: node, Err: errNoLogs})
 	}
@@ -106,7 +110,7 @@ func (b *backend) readLog(node string) tea.Cmd {
 	ended := make(chan error, 1)
 	b.ending.Go(func() {
 		defer close(lines)
-		for line, err := range b.nodes.Log(ctx, node, logLines, true) {
+		for line, err := range b.nodes.Log(ctx, node, existing, true) {
 			if err != nil {
 				ended <- err
 				return
@@ -120,11 +124,11 @@ func (b *backend) readLog(node string) tea.Cmd {
 	})
 	return func() tea.Msg {
 		for batch := range batches(ctx, lines) {
-			b.send(parts.LogLines{Node: node, Lines: batch})
+			b.send(streamed{ctx, parts.LogLines{Node: node, Lines: batch}})
 		}
 		select {
 		case err := <-ended:
-			return parts.LogLines{Node: node, Err: err}
+			return streamed{ctx, parts.LogLines{Node: node, Err: err}}
 		default:
 			return nil
 		}

@@ -3,6 +3,7 @@ package tui
 import (
 	"slices"
 	"time"
+	"unicode"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -125,6 +126,10 @@ func mayChangeCluster(input tea.Msg) bool {
 // onInput queues a key or pasted text. The keys of the terminal never wait, and neither does the esc that cancels a check.
 func (m *Model) onInput(input tea.Msg) ui.Request {
 	k, _ := input.(tea.KeyPressMsg)
+	if second, isPair := m.afterEscape(k); isPair {
+		return inOrder(deliver{tea.KeyPressMsg{Code: tea.KeyEscape}}, deliver{second})
+	}
+
 	_, isChecking := m.dialogs.top().(*checking)
 	switch name := k.String(); {
 	case name == "ctrl+c", name == "esc" && isChecking:
@@ -134,6 +139,24 @@ func (m *Model) onInput(input tea.Msg) ui.Request {
 		return m.take(input)
 	}
 	return m.typeahead.add(input)
+}
+
+// afterEscape returns the key that has followed esc within moments. A terminal sends the same bytes for alt with that key.
+func (m *Model) afterEscape(k tea.KeyPressMsg) (second tea.KeyPressMsg, isPair bool) {
+	if k.Mod&^tea.ModShift != tea.ModAlt {
+		return k, false
+	}
+	_, isBound := ui.ActionOf(ui.Meant(k))
+	editsWords := m.dialogs.top() != nil && slices.Contains([]string{"alt+b", "alt+f", "alt+d"}, k.String())
+	switch {
+	case isBound || editsWords:
+		return k, false
+	case k.Code == tea.KeyEscape:
+		return tea.KeyPressMsg{Code: k.Code}, true
+	case k.Mod&tea.ModShift != 0:
+		k.Code = unicode.ToUpper(k.Code)
+	}
+	return tea.KeyPressMsg{Code: k.Code, Text: string(k.Code)}, unicode.IsPrint(k.Code)
 }
 
 // takeQueued handles the queued input, until some of it has to wait.

@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -129,5 +131,15 @@ func TestKeysWaitForAScreenThatLoads(t *testing.T) {
 		c.pass(time.Second)
 		c.data(uitest.Healthy())
 		c.sees("Groups > ")
+	})
+}
+
+func TestAKeyRightAfterEscapeIsNotLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.keys("?")
+		c.send(tea.KeyPressMsg{Code: 'k', Mod: tea.ModAlt | tea.ModShift})
+		c.sees("Kill broker-1")
 	})
 }

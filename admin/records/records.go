@@ -48,6 +48,7 @@ type Record struct {
 	Cut           Cut       `json:"cut,omitzero"`
 	KeyAs         Decoded   `json:"-"`
 	ValueAs       Decoded   `json:"-"`
+	Seen          time.Time `json:"-"` // its place among the events of the cluster; only the console sets it
 
 	fetchedAt time.Time
 }

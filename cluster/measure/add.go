@@ -7,18 +7,31 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kdrill/cluster"
 )
 
-// Add starts one consumer or writer on a topic itself, and describes it. A further consumer joins the group of the first one.
-// If such a client has ended, it is started again instead.
-func (h ByHand) Add(ctx context.Context, topic string, isWriter bool) (string, error) {
+// Addition is one more consumer or writer on a topic itself.
+type Addition struct {
+	Topic    string
+	IsWriter bool
+	Rate     Rate   // of a writer, which then writes no probes; 0 for the default
+	Group    string // of kdrill's own consumers, which a consumer joins; empty for the first group of the topic
+}
+
+// Add starts a client, and describes it. If such a client has ended, it is started again instead.
+func (h ByHand) Add(ctx context.Context, a Addition) (string, error) {
+	if a.Group != "" {
+		return h.addMember(ctx, a)
+	}
+
+	topic := a.Topic
 	c := Client{Name: "consumer", Consume: []string{topic}, Group: topic + ".readers"}
-	if isWriter {
-		c = Client{Name: "writer", Produce: []string{topic}}
+	if a.IsWriter {
+		c = Client{Name: "writer", Produce: []string{topic}, Rate: a.Rate, skipsProbes: a.Rate > 0}
 	}
 	added, err := h.join(ctx, c)
 	if err == nil && len(added) == 0 {
@@ -57,16 +70,19 @@ func (t Team) startBeside(ctx context.Context, c Client, all []Running) (added R
 	added.Settings = c.configuration()
 	added.Settings["since"] = all[0].Settings["since"]
 	peers := slices.DeleteFunc(slices.Clone(all), func(r Running) bool { return r.task() != added.task() })
-	ended := slices.IndexFunc(peers, func(r Running) bool { return r.State == cluster.Stopped || r.State == cluster.Exited })
+	ended := slices.IndexFunc(peers, func(r Running) bool {
+		hasRate := c.Rate == 0 || r.Settings["rate"] == added.Settings["rate"]
+		return hasRate && (r.State == cluster.Stopped || r.State == cluster.Exited)
+	})
 	switch {
 	case ended >= 0:
 		return peers[ended], t.Cluster.Do(ctx, peers[ended].Name, cluster.Order{Verb: cluster.Restart, By: t.By})
 	case len(peers) > 0:
-		added.Settings = maps.Clone(peers[0].Settings)
-		for _, ofFirst := range []string{"twins", "probe", "group.instance.id", openedSetting} {
-			delete(added.Settings, ofFirst)
+		added.Settings = peers[0].sharedSettings()
+		if c.Rate > 0 {
+			added.Settings["rate"] = strconv.Itoa(int(c.Rate))
 		}
-	case len(c.Produce) > 0:
+	case len(c.Produce) > 0 && !c.skipsProbes:
 		added.Settings["probe"] = "true"
 		fallthrough
 	default:
@@ -76,6 +92,49 @@ func (t Team) startBeside(ctx context.Context, c Client, all []Running) (added R
 	}
 	added.Name, err = t.Cluster.AddClient(context.WithoutCancel(ctx), c.Name, added.Settings, t.By)
 	return added, err
+}
+
+// sharedSettings returns the settings for a further client with the same task.
+func (r Running) sharedSettings() map[string]string {
+	settings := maps.Clone(r.Settings)
+	for _, ofFirst := range []string{"twins", "probe", "group.instance.id", openedSetting} {
+		delete(settings, ofFirst)
+	}
+	return settings
+}
+
+// addMember starts a further member in a group of measuring clients, or of the demo.
+func (t Team) addMember(ctx context.Context, a Addition) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
+	defer cancel()
+	status, err := t.Cluster.Status(ctx)
+	if err != nil {
+		return "", err
+	}
+	t.demo = slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool { return n.Group == a.Group && n.Demo })
+
+	note, err := t.lockNote(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer note.unlock()
+	all, err := t.Look(ctx)
+	if err != nil {
+		return "", err
+	}
+	i := slices.IndexFunc(all, func(r Running) bool {
+		return r.Group == a.Group && slices.Contains(strings.Split(r.Settings["consume"], ","), a.Topic)
+	})
+	if i < 0 {
+		return "", fmt.Errorf("kdrill runs no consumer of topic %s in group %s: leave out --group to start a new group", a.Topic, a.Group)
+	}
+
+	kind := strings.TrimSuffix(strings.TrimRight(all[i].Name, "0123456789"), "-")
+	name, err := t.Cluster.AddClient(context.WithoutCancel(ctx), kind, all[i].sharedSettings(), t.By)
+	if err != nil {
+		return "", err
+	}
+	return name + " joins " + a.Group + ".", t.await(ctx, name)
 }
 
 // task is the same for clients that read and write the same topics.

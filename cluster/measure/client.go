@@ -51,7 +51,9 @@ type Client struct {
 	// Without it, the client waits like Java, but a group gives up a dead member after 6 s.
 	Like string
 	// Settings are additional settings of a Kafka client with Apache's names, such as session.timeout.ms.
-	Settings map[string]string
+	Settings    map[string]string
+	skipsProbes bool // they would bury the records of a slow writer
+
 	// Weights has the relative rate of each partition, for each topic in Produce. Such a writer runs no probe, which would distort them.
 	Weights [][]float64
 	// KeepsGroup lets a reader continue at the offsets of an existing group, which remains after it.

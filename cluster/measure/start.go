@@ -148,7 +148,7 @@ func (s *startup) addClients(ctx context.Context) (names []string, err error) {
 			if len(names) == 0 && len(s.twins) > 0 {
 				settings["twins"] = strings.Join(s.twins, ",")
 			}
-			if c.Weights == nil && claimProbes(probed, c.Produce) {
+			if c.Weights == nil && !c.skipsProbes && claimProbes(probed, c.Produce) {
 				settings["probe"] = "true"
 			}
 			name, err := s.team.Cluster.AddClient(ctx, c.Name, settings, s.team.By)

@@ -11,7 +11,8 @@ import (
 )
 
 func newClientAdd(a *cli.App) *cobra.Command {
-	var isWriter, yes bool
+	var addition measure.Addition
+	var yes bool
 	c := &cobra.Command{
 		Use:   "add TOPIC",
 		Short: "Start one more consumer or writer on TOPIC itself",
@@ -25,15 +26,26 @@ The consumers of a topic share its partitions, as group TOPIC.readers. If such a
 			if err := a.RefuseEarly(); err != nil {
 				return err
 			}
-			if isWriter && !yes {
+			if addition.Rate > 0 && !addition.IsWriter {
+				return cli.Usagef("client add --rate needs --writer")
+			}
+			if addition.Group != "" && addition.IsWriter {
+				return cli.Usagef("client add --group is for a consumer, and not for --writer")
+			}
+			addition.Topic = args[0]
+			if addition.IsWriter && !yes {
 				if err := confirmWriter(cmd.Context(), &a.Streams, args[0]); err != nil {
 					return err
 				}
 			}
-			return addClient(cmd.Context(), a, args[0], isWriter)
+			return addClient(cmd.Context(), a, addition)
 		},
 	}
-	c.Flags().BoolVar(&isWriter, "writer", false, "start a writer instead of a consumer; its records stay in the topic")
+	c.Flags().BoolVar(&addition.IsWriter, "writer", false, "start a writer instead of a consumer; its records stay in the topic")
+	c.Flags().Func("rate", "`RATE` of the writer, such as 3/s; it then writes no probes", func(text string) error {
+		return addition.Rate.UnmarshalText([]byte(text))
+	})
+	c.Flags().StringVar(&addition.Group, "group", "", "join this group of kdrill's own consumers, such as one of the demo")
 	c.Flags().BoolVar(&yes, "yes", false, "do not ask for confirmation")
 	return c
 }
@@ -45,7 +57,7 @@ func confirmWriter(ctx context.Context, w *cli.Streams, topic string) error {
 	return w.Confirm(ctx, false, "Write test records to topic "+topic+"? They stay in the topic, and its consumers receive them.")
 }
 
-func addClient(ctx context.Context, a *cli.App, topic string, isWriter bool) error {
+func addClient(ctx context.Context, a *cli.App, addition measure.Addition) error {
 	team, err := Team(ctx, a, "command line")
 	if err != nil {
 		return err
@@ -53,7 +65,7 @@ func addClient(ctx context.Context, a *cli.App, topic string, isWriter bool) err
 	if err := a.Allowed(); err != nil {
 		return err
 	}
-	added, err := measure.ByHand{Team: team}.Add(ctx, topic, isWriter)
+	added, err := measure.ByHand{Team: team}.Add(ctx, addition)
 	if err != nil {
 		return a.Advise(err)
 	}

@@ -28,12 +28,12 @@ func (g guest) Stop(ctx context.Context) (measure.Verdict, error) {
 	return team.Stop(ctx)
 }
 
-func (g guest) Add(ctx context.Context, topic string, isWriter bool) (string, error) {
+func (g guest) Add(ctx context.Context, a measure.Addition) (string, error) {
 	team, err := clients.Team(ctx, g.app, "console")
 	if err != nil {
 		return "", err
 	}
-	return measure.ByHand{Team: team}.Add(ctx, topic, isWriter)
+	return measure.ByHand{Team: team}.Add(ctx, a)
 }
 
 // marker records faults for the console.

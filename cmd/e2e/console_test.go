@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -84,12 +85,13 @@ func (s *terminalConsole) waitFor(text string) {
 	eventually(s.t, "the console shows "+text, func() bool { return strings.Contains(s.String(), text) })
 }
 
-// answer selects an answer to a question and confirms it. A question that opens by itself ignores keys during its first moment.
+// answer selects an answer to a question, or its fault if the answer is empty, and confirms it. A question that opens by itself
+// ignores keys during its first moment.
 func (s *terminalConsole) answer(answer string) {
 	s.t.Helper()
 	eventually(s.t, "the answer is "+answer, func() bool {
 		s.press("y")
-		return strings.Contains(s.String(), "[ "+answer+" ]")
+		return regexp.MustCompile(`\[ ` + cmp.Or(regexp.QuoteMeta(answer), "(Kill|Pause)") + ` \]`).MatchString(s.String())
 	})
 	s.press("\r")
 }

@@ -35,7 +35,7 @@ var layers = []string{
 	"cluster/engine", "cluster/host/targets", "cluster/host/destination", "cluster/control", // run
 	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", "cluster/measure", // observe and disturb
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
-	"tui/traffic", "tui/failover", "tui/parts", "tui/wording", "tui/panes", "tui/verbs", "tui/ask", // what screens share
+	"tui/traffic", "tui/takeover", "tui/failover", "tui/parts", "tui/wording", "tui/panes", "tui/verbs", "tui/ask", // what screens share
 	"tui",
 	"cluster/supervise", // everything else uses the supervisor's client
 	"cmd/cli", "cmd/testkit", "cmd/complete",
@@ -75,7 +75,7 @@ var allowedModules = map[string][]string{
 
 // sharedScreenParts contains common parts of the screens. All packages below tui may import them.
 var sharedScreenParts = []string{
-	"kdrill/tui/ui", "kdrill/tui/form", "kdrill/tui/failover", "kdrill/tui/traffic",
+	"kdrill/tui/ui", "kdrill/tui/form", "kdrill/tui/failover", "kdrill/tui/traffic", "kdrill/tui/takeover",
 	"kdrill/tui/parts", "kdrill/tui/wording", "kdrill/tui/panes", "kdrill/tui/verbs", "kdrill/tui/ask",
 }
 

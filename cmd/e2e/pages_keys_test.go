@@ -17,6 +17,9 @@ var keyNames = map[string]string{
 	"up": "\x1b[A", "down": "\x1b[B", "right": "\x1b[C", "left": "\x1b[D",
 }
 
+// typingGap is the pace of a quick typist, who does not look at the screen between the keys of a step.
+const typingGap = 30 * time.Millisecond
+
 // atTerminal runs commands on a terminal, until the steps have ended them.
 func (r *pageReader) atTerminal(t *testing.T, text, steps string) {
 	t.Helper()
@@ -57,6 +60,10 @@ func (s *terminalConsole) play(steps string) {
 		s.waitAfter(lastAnswer, wanted)
 		for key := range strings.FieldsSeq(keys) {
 			s.press(cmp.Or(keyNames[key], key))
+			time.Sleep(typingGap)
+			if key == "y" {
+				lastAnswer = ""
+			}
 		}
 	}
 }
@@ -66,7 +73,7 @@ func (s *terminalConsole) waitAfter(answer, text string) {
 	s.t.Helper()
 	eventually(s.t, "the console shows "+text, func() bool {
 		shown := s.String()
-		if strings.Contains(shown, "changed while the question was open") && strings.Contains(shown, "[ Cancel ]") {
+		if strings.Contains(shown, "changed while the question was open") && strings.Contains(shown, "Cancel") {
 			s.answer(answer)
 		}
 		return strings.Contains(shown, text)

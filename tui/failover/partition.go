@@ -29,13 +29,17 @@ func (s *Story) OfPartition(at admin.TopicPartition, replicas []int32, outages o
 
 	for i := len(s.Together) - 1; i >= 0; i-- {
 		a := &s.Together[i]
-		hitsReplica := slices.ContainsFunc(replicas, func(id int32) bool { return slices.Contains(a.Nodes, admin.NodeName(id)) })
-		named := fault.ExtentOf(a.Fault).Partitions
-		if hitsReplica && (len(named) == 0 || slices.Contains(named, at.String())) {
+		if hits(a, at, replicas) {
 			return &PartitionStory{story: s, account: a, at: at, outages: outages.Since(s.Begin).Of(at)}
 		}
 	}
 	return nil
+}
+
+func hits(a *recovery.Account, at admin.TopicPartition, replicas []int32) bool {
+	hitsReplica := slices.ContainsFunc(replicas, func(id int32) bool { return slices.Contains(a.Nodes, admin.NodeName(id)) })
+	named := fault.ExtentOf(a.Fault).Partitions
+	return hitsReplica && (len(named) == 0 || slices.Contains(named, at.String()))
 }
 
 // Answer returns the fault with its cost for the partition, in one line or two.

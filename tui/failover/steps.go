@@ -14,6 +14,7 @@ import (
 type Step struct {
 	At         time.Time
 	Text       string
+	Node       string // whose log explains the step, or ""
 	Number, Of int
 }
 
@@ -24,11 +25,11 @@ const together = 500 * time.Millisecond
 func (s *Story) Steps() []Step {
 	var all []Step
 	for _, j := range s.Together {
-		all = append(all, Step{At: j.Fault.At, Text: j.What()})
+		all = append(all, Step{At: j.Fault.At, Text: j.What(), Node: j.Nodes[0]})
 	}
 	for _, e := range s.eventsByTime() {
 		if text := describe(e); text != "" {
-			all = append(all, Step{At: e.At, Text: text})
+			all = append(all, Step{At: e.At, Text: text, Node: NodeOf(e)})
 		}
 	}
 	for _, w := range s.Waits {

@@ -51,6 +51,15 @@ func (s *Screen) points() []admin.LagPoint {
 
 var scale = ui.Scale{Width: 9, Numbers: themes.Dim, Rule: themes.Faint}
 
+// calmLag returns the lowest top of a chart. The lag between the commits of a healthy group stays well below it.
+func (s *Screen) calmLag() float64 {
+	const seconds = 10
+	if len(s.findings) > 0 { // a stuck partition may be a small part of the traffic
+		return panes.UsualLag
+	}
+	return panes.RoundUp(max(panes.UsualLag, seconds*s.group.PerSecond))
+}
+
 // drawChart adds the chart in rows lines, and a line for the times and the marks.
 func (s *Screen) drawChart(p *panes.Sheet, rows int) {
 	points, observedFrom := s.data.WithEarlierLags(s.id, s.points())
@@ -64,7 +73,7 @@ func (s *Screen) drawChart(p *panes.Sheet, rows int) {
 	length = min(length, periods[s.chart.period])
 	from = now.Add(-length)
 	width := scale.Cells(p.Width)
-	values, top := s.columns(points, from, length, 2*width), 0.0
+	values, top := s.columns(points, from, length, 2*width), s.calmLag()
 	for _, v := range values {
 		top = max(top, v)
 	}

@@ -15,6 +15,7 @@ import (
 	"kdrill/tui/ask"
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
+	"kdrill/tui/takeover"
 	"kdrill/tui/ui"
 	"kdrill/tui/verbs"
 	"kdrill/tui/wording"
@@ -39,12 +40,18 @@ type Screen struct {
 	findings []*admin.Finding // of this group
 	chart    chart
 	next     next
+
+	history    takeover.History
+	departures []takeover.Departure
+	names      map[string]string // of the members, by id
 }
 
 var _ interface {
 	parts.Screen
 	parts.Paned
 	parts.Loader
+	parts.Answering
+	parts.Carrier
 	parts.Filterable
 	parts.Interested
 	parts.Selector
@@ -70,13 +77,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
 	)
-	s.tables[membersTab] = ui.NewTable(
-		ui.Column{Title: "member", Min: 12, Fill: true},
-		ui.Column{Title: "client", Max: 24, Priority: 2},
-		ui.Column{Title: "host", Max: 24, Priority: 3},
-		ui.Column{Title: "instance", Max: 24, Priority: 4},
-		ui.Column{Title: "reads", Min: 24, Max: 24, Watch: true},
-	)
+	s.tables[membersTab] = newMemberTable()
 	return s
 }
 
@@ -87,6 +88,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 		if s.data = msg; msg.Snapshot != nil {
 			return s.onData(msg)
 		}
+	case parts.Selection:
+		s.tables[lagTab].Select(msg.Partition.String())
 	case parts.Lags:
 		if msg.Group == s.id {
 			s.chart.recorded, s.chart.until = msg.Points, time.Time{}
@@ -133,6 +136,7 @@ func (s *Screen) onData(d parts.Data) []ui.Request {
 		return nil
 	}
 	s.group = g
+	s.followMembers()
 	s.tables[lagTab].Empty, s.tables[membersTab].Empty = "This group has committed no offsets.", "This group has no members now."
 	if g.Error != "" {
 		s.tables[lagTab].Empty, s.tables[membersTab].Empty = "Unknown: "+g.Error, "Unknown: "+g.Error
@@ -141,7 +145,7 @@ func (s *Screen) onData(d parts.Data) []ui.Request {
 		t.Columns = append(t.Columns, inFlight)
 	}
 	s.tables[lagTab].SetRows(s.lagRows(g, d), d.Now, d.Page)
-	s.tables[membersTab].SetRows(memberRows(g, d), d.Now, d.Page)
+	s.tables[membersTab].SetRows(s.memberRows(), d.Now, d.Page)
 	requests := s.readNext(false)
 	if !s.chart.asked {
 		requests = append(requests, s.readLags())
@@ -201,21 +205,6 @@ func position(g *admin.Group, p *admin.GroupLag) int {
 	return i
 }
 
-func memberRows(g *admin.Group, d parts.Data) []ui.Row {
-	old := d.StaleGroup(g) > 0
-	rows := make([]ui.Row, 0, len(g.Members))
-	for _, m := range g.Members {
-		rows = append(rows, ui.Row{ID: m.ID, Old: old, Cells: []ui.Cell{
-			{Text: m.ID, Role: themes.Strong},
-			{Text: m.ClientID},
-			{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
-			{Text: m.InstanceID, Role: themes.Dim},
-			{Text: parts.WithArrows(m.Reads())},
-		}})
-	}
-	return rows
-}
-
 func members(g *admin.Group) string {
 	if g.MemberCount() < 0 {
 		return "members unknown"
@@ -245,11 +234,24 @@ func (s *Screen) draw(f parts.Frame) string {
 		line := ui.Styled(kind.Role, ui.Fit(kind.Text, 10, false)).Text(found.Summary)
 		list.Above = append(list.Above, line.Dim("   since "+f.Local(found.Since).Format("15:04:05")))
 	}
+	if d := s.latestDeparture(); d != nil && s.tab == lagTab {
+		list.Above = append(list.Above, answerLine(d, f.Now).Wrap(f.Width-ui.Border-ui.Indent)...)
+	}
 	return list.Draw(f)
 }
 
 // detail shows the next record or the rebalances, the chart, and the events.
 func (s *Screen) detail(d *panes.Detail) {
+	isRestless := len(s.findings) > 0 && s.findings[0].Kind == admin.Restless
+	if s.tab == membersTab && !isRestless && s.group.Type != admin.Share {
+		const besideLanes = 10 // the answer, the lag and the axis
+		d.Own(panes.WidePane, len(s.group.Partitions)+besideLanes, s.drawReaders)
+		if d.Height >= eventsFromHeight {
+			s.addRebalances(d)
+		}
+		return
+	}
+
 	if s.tab == membersTab {
 		s.addRebalances(d)
 	} else if line := s.nextLine(); line != nil {
@@ -311,7 +313,11 @@ func (s *Screen) addRebalances(d *panes.Detail) {
 // Title implements parts.Screen.
 func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Groups > ")
-	left = append(left, s.tables[s.tab].Heading(s.id)...)
+	if s.Filter() == "" { // the rows include members that have left
+		left = left.Strong(s.id)
+	} else {
+		left = append(left, s.tables[s.tab].Heading(s.id)...)
+	}
 	g := s.group
 	if g == nil {
 		return left, nil
@@ -388,7 +394,7 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 		ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "topic", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.TopicScreen, Arg: topic}}
+			return s.Selected().Open(parts.TopicScreen, topic)
 		}},
 		ui.Key{Keys: "t", Does: "tail the partition", Hint: "tail", Not: none, Act: func() []ui.Request {
 			return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: s.tables[lagTab].Selection()}}
@@ -424,34 +430,11 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return verbs.DropGroups([]string{s.id}) },
 		},
 	)
-	keys = append(keys, s.faultKeys()...)
+	keys = append(append(keys, s.faultKeys()...), s.addKey())
 	if s.group == nil {
 		return ui.WithoutHints(keys)
 	}
 	return keys
-}
-
-// faultKeys act on the selected member, or on the lag tab on the coordinator of the group.
-func (s *Screen) faultKeys() []ui.Key {
-	if s.tab != membersTab {
-		return verbs.CoordinatorKeys(s.data, s.id, "")
-	}
-	var node string
-	for i := 0; s.group != nil && i < len(s.group.Members); i++ {
-		m := &s.group.Members[i]
-		if n, _ := s.data.Node(m.ClientID); m.ID == s.tables[membersTab].Selection() && n.Group == s.id {
-			node = n.Name
-		}
-	}
-	return verbs.FaultKeysFor(s.data, "the member", node, "", cmp.Or(s.notMember(), "kdrill did not start this member"))
-}
-
-// notMember returns why no member is selected, empty if one is.
-func (s *Screen) notMember() string {
-	if s.tab != membersTab || s.tables[membersTab].Selection() == "" {
-		return "first select a member on the members tab"
-	}
-	return ""
 }
 
 // Tables implements parts.Tabular.
@@ -465,6 +448,11 @@ func (s *Screen) SetFilter(text string) { s.tables[s.tab].SetFilter(text) }
 
 // Selection implements parts.Selector.
 func (s *Screen) Selection() string { return s.tables[s.tab].Selection() }
+
+// Selected implements parts.Carrier.
+func (s *Screen) Selected() parts.Selection {
+	return parts.SelectPartition(s.tables[lagTab].Selection())
+}
 
 // Interest implements parts.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Group: s.id} }

@@ -67,6 +67,11 @@ func (s *Screen) Update(msg any) []ui.Request {
 				s.look = n
 			}
 		}
+	case parts.Selection:
+		if !msg.At.IsZero() {
+			s.log.GoTo(msg.At)
+			return []ui.Request{parts.ReadLog{Node: s.node, IsLong: true}}
+		}
 	case parts.LogLines:
 		if msg.Node == s.node {
 			s.err = msg.Err

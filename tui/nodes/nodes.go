@@ -88,6 +88,9 @@ func (s *Screen) Select(node string) bool {
 
 // Update implements parts.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
+	if chosen, isSelection := msg.(parts.Selection); isSelection {
+		s.table.Select(chosen.Node)
+	}
 	d, ok := msg.(parts.Data)
 	if !ok {
 		return nil

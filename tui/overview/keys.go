@@ -3,6 +3,7 @@ package overview
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"kdrill/admin"
 	"kdrill/themes"
@@ -98,10 +99,12 @@ func (s *Screen) nodeKeys() []ui.Key {
 		none = "the cursor is not on a node: the arrow keys move it there"
 		noLog = none
 	}
-	keys := append(verbs.FaultKeys(s.data, node, "", none), ui.Key{
-		Keys: "l", Does: "show the log of the node", Hint: "log", Not: noLog,
-		Act: func() []ui.Request { return open(parts.LogScreen, node) },
-	})
+	log := verbs.LogKey(s.data, "the node", node, time.Time{})
+	log.Not = noLog
+	if story := s.data.Story; story != nil && story.Cursor != nil {
+		log = verbs.LogKey(s.data, "the step's node", cmp.Or(story.Cursor.Node, node), story.Cursor.At)
+	}
+	keys := append(verbs.FaultKeys(s.data, node, "", none), log)
 	keys = slices.Concat(keys, verbs.RetireKeys(s.data, node), ask.ChangeKeys(s.data, []string{node}, none))
 	for i := range keys {
 		if elsewhere {

@@ -22,14 +22,16 @@ func subjectOf(f *admin.Finding) subject { return subject{parts.SubjectTypeOf(f)
 // openSubject shows where a finding happens. A subject without a screen has only the evidence.
 func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
 	topic, _, _ := strings.Cut(f.Subject, "/")
+	chosen := parts.SelectPartition(f.Subject)
 	if f.Record != nil {
 		topic = f.Record.Topic
+		chosen.Partition = admin.TopicPartition{Topic: topic, Partition: f.Record.Partition}
 	}
 	_, topicExists := d.Snapshot.Topic(topic)
 	live := !d.IsPast
 	switch is := subjectOf(f).is; {
 	case is == admin.OfGroup:
-		return open(parts.GroupScreen, f.Subject)
+		return chosen.Open(parts.GroupScreen, f.Subject)
 	case is == admin.OfBroker:
 		return []ui.Request{parts.ShowNode{Name: f.Subject}}
 	case is == admin.OfConnector && live:
@@ -39,7 +41,7 @@ func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
 	case f.Kind == admin.Skewed, f.Kind == admin.Fragile && !topicExists:
 		return open(parts.PlacementScreen, "")
 	case is == admin.OfTopic && topicExists:
-		return open(parts.TopicScreen, topic)
+		return chosen.Open(parts.TopicScreen, topic)
 	}
 	return verbs.Evidence(d, f)
 }

@@ -51,6 +51,11 @@ func (d *Detail) Chart(pane ui.Pane, width, lines int, fill func(*Sheet)) {
 	d.add(width, func(parts.Frame) int { return lines }, func(f parts.Frame) string { return Fill(f, pane, fill) })
 }
 
+// Own adds a pane that draws its own border. It asks for some lines.
+func (d *Detail) Own(width, lines int, draw func(parts.Frame) string) {
+	d.add(width, func(parts.Frame) int { return lines }, draw)
+}
+
 // RateChart adds a chart of records per second, unless there is no rate. It shares the free lines with the last pane.
 func (d *Detail) RateChart(title string, width int, rates []float64) {
 	const lines = 4

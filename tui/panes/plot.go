@@ -43,7 +43,7 @@ func (p *Sheet) plotRates(rates []float64, times []time.Time, period time.Durati
 	for x := range values {
 		values[x] = interpolate(rates, times, end.Add(-step*time.Duration(len(values)-1-x)))
 	}
-	top := roundUp(slices.Max(values))
+	top := RoundUp(slices.Max(values))
 	p.plot(values, top, human.Rate(top), end, period, observedFrom)
 }
 
@@ -70,8 +70,8 @@ func interpolate(values []float64, times []time.Time, at time.Time) float64 {
 	return values[i-1] + (values[i]-values[i-1])*share
 }
 
-// roundUp returns the next of 1, 2, 5, 10, 20 and so on, so that a scale rarely changes.
-func roundUp(value float64) float64 {
+// RoundUp returns the next of 1, 2, 5, 10, 20 and so on, so that a scale rarely changes.
+func RoundUp(value float64) float64 {
 	round := 1.0
 	for i := 0; round < value; i++ {
 		round *= [...]float64{2, 2.5, 2}[i%3]
@@ -103,7 +103,7 @@ func (p *Sheet) PlotLag(group string) {
 		points = append(slices.Clip(points), latest)
 	}
 	lags := LagsUntil(Peaks(points), p.ShownTime(), p.LagPeriod(group)/time.Duration(n), n)
-	top := roundUp(max(slices.Max(lags), UsualLag))
+	top := RoundUp(max(slices.Max(lags), UsualLag))
 	label := human.Count(int64(top))
 	if len(label) > plotScale.Width {
 		label = human.Count(int64(top/1e6)) + "M"

@@ -148,7 +148,7 @@ func (s *Screen) Keys() []ui.Key {
 	open := ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "topic", Not: "no partition is selected"}
 	if t, _ := s.selected(); t != nil {
 		open.Not = ""
-		open.Act = func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.TopicScreen, Arg: t.Name}} }
+		open.Act = func() []ui.Request { return parts.SelectPartition(s.Selection()).Open(parts.TopicScreen, t.Name) }
 	}
 	return s.table.With([]ui.Key{open})
 }

@@ -49,3 +49,17 @@ func (d *Data) ProgressIn(g *admin.Group, partitions []admin.GroupLag, byCommits
 	part.Partitions = partitions
 	return d.Progress(&part, byCommits)
 }
+
+// IsImpaired reports whether a partition takes no writes, or has a paused follower. A record then shows the effect of the fault.
+func (d *Data) IsImpaired(at admin.TopicPartition) bool {
+	if d.Snapshot == nil {
+		return false
+	}
+	p, exists := d.Snapshot.Partition(at)
+	if !exists {
+		return false
+	}
+	t, _ := d.Snapshot.Topic(at.Topic)
+	isPaused := func(id int32) bool { return d.Replica(t, p, id) == Paused }
+	return d.Snapshot.StateOf(t, p).Condition.Fails() || slices.ContainsFunc(p.Replicas, isPaused)
+}

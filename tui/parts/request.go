@@ -1,6 +1,7 @@
 package parts
 
 import (
+	"fmt"
 	"time"
 
 	"kdrill/admin/kclient"
@@ -53,7 +54,10 @@ type Batch struct {
 }
 
 // ReadLog follows the log of a node. The lines arrive as [LogLines]. It ends with [Unread].
-type ReadLog struct{ Node string }
+type ReadLog struct {
+	Node   string
+	IsLong bool // the user looks for an earlier time
+}
 
 // Unread stops following the log of a node.
 type Unread struct{ Node string }
@@ -105,16 +109,19 @@ func (m Measure) Line() shell.Line {
 }
 
 // AddClient starts one consumer or writer on a topic itself.
-type AddClient struct {
-	Topic    string
-	IsWriter bool
-}
+type AddClient measure.Addition
 
 // Line implements Action.
 func (a AddClient) Line() shell.Line {
 	line := shell.Command("kdrill client add", a.Topic)
 	if a.IsWriter {
-		return line.Add("--writer")
+		line = line.Add("--writer")
+	}
+	if a.Rate > 0 {
+		line = line.With("--rate", fmt.Sprintf("%d/s", a.Rate))
+	}
+	if a.Group != "" {
+		line = line.With("--group", a.Group)
 	}
 	return line
 }

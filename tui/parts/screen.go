@@ -12,6 +12,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
 	"kdrill/tui/failover"
+	"kdrill/tui/takeover"
 	"kdrill/tui/traffic"
 	"kdrill/tui/ui"
 )
@@ -48,6 +49,11 @@ type Searcher interface {
 // Loader is a screen whose first data may arrive after the user's next key. That key then waits for some seconds.
 type Loader interface {
 	IsLoading(key string) bool
+}
+
+// Answering is a screen that may show the answer to the fault, which the status line then leaves out.
+type Answering interface {
+	ShowsAnswer() bool
 }
 
 // Refreshable is a screen that reads more than snapshots. Refresh reads it now.
@@ -127,6 +133,8 @@ type Data struct {
 	ClientRates map[apps.Identity][]float64
 	// Lags has the lag of each group since the console opened, the oldest first. Each value lasts until the next one.
 	Lags map[string][]admin.LagPoint
+	// Assignments has the members of groups over time, since the console opened.
+	Assignments map[string]takeover.History
 	// EarlierLags has the lags from Kafka's logs, for groups whose logs reach back before the observation.
 	EarlierLags map[string][]admin.LagPoint
 	// Muted has the user's own mutes, and SharedMutes those of the team's file.

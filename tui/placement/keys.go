@@ -36,7 +36,7 @@ func (s *Screen) Keys() []ui.Key {
 	return append(append(keys, s.faultKeys()...),
 		ui.Key{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: func() []ui.Request {
 			s.returns = true
-			return []ui.Request{ui.Open{Screen: parts.TopicScreen, Arg: s.topic(s.rows[s.at]).Name}}
+			return s.selection().Open(parts.TopicScreen, s.topic(s.rows[s.at]).Name)
 		}},
 		ui.Key{Keys: "v", Does: "switch between a row for each topic and for each partition", Hint: "by topic", Act: toggle(&s.byTopic)},
 		ui.Key{Keys: "i", Does: "show all internal topics, or only those with a problem", Act: toggle(&s.internal)},
@@ -51,6 +51,17 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "pgdown ctrl+d", Does: "a page down", Task: ui.Navigating, Act: move(page)},
 		ui.Key{Keys: "pgup ctrl+u", Does: "a page up", Task: ui.Navigating, Act: move(-page)},
 	)
+}
+
+// selection returns the selected partition, and the broker whose loss is shown.
+func (s *Screen) selection() (chosen parts.Selection) {
+	if r := s.rows[s.at]; r.partition != wholeTopic {
+		chosen.Partition = admin.TopicPartition{Topic: s.topic(r).Name, Partition: s.topic(r).Partitions[r.partition].ID}
+	}
+	if names := s.chosen.Names(); len(names) == 1 {
+		chosen.Node = names[0]
+	}
+	return chosen
 }
 
 // faultKeys returns the keys that cause the chosen loss, or undo it. The map then shows the present, so that the user

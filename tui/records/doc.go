@@ -8,6 +8,9 @@
 // The columns and the counted values are derived from the window. The chart over time comes from a second tail, which reads no records.
 // New records extend it.
 //
+// While the list follows, lanes above it show the leader and the arrivals of each partition, and the events of the topic are drawn
+// between the records. Records that a new leader has lost leave the window, but stay in the list.
+//
 // Two more screens read several topics at once: [Search] keeps the newest matches, and [Keys] counts them by key.
 //
 // Everything runs on the root model's goroutine.

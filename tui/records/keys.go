@@ -9,6 +9,7 @@ import (
 	"kdrill/tui/ask"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
+	"kdrill/tui/verbs"
 )
 
 // Keys implements parts.Screen.
@@ -40,14 +41,14 @@ func (s *Screen) Keys() []ui.Key {
 			}},
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
 		)
-		keys = append(keys, s.deadLetterKeys(s.selected())...)
+		keys = slices.Concat(keys, s.deadLetterKeys(s.selected()), ui.WithoutHints(s.faultKeys()))
 		return append(append(keys, followKey(s.selected())), s.actions()...)
 	}
 	if s.searching() && s.restored == "" {
 		keys = append(keys, ui.Key{Keys: "esc", Does: "stop the search", Hint: "stop", Act: s.stop})
 	} else if s.text != "" {
 		const does = "show all records around the selected one"
-		keys = append(keys, ui.Key{Keys: "esc", Does: does, Hint: "all", Act: s.unfilter})
+		keys = append(keys, ui.Key{Keys: "esc", Does: does, Hint: "clear search", Act: s.unfilter})
 	}
 	keys = append(keys, s.pauseKey())
 	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
@@ -61,7 +62,9 @@ func (s *Screen) Keys() []ui.Key {
 	keys = append(append(keys, s.viewKeys()...),
 		ui.Key{Keys: "space", Does: "mark the record and pause, to copy, save or send back several", Hint: "mark", Act: s.mark},
 	)
-	return append(append(keys, s.actions()...),
+	return append(slices.Concat(keys, s.actions(), s.faultKeys()),
+		s.writerKey(),
+		verbs.MeasureKey(s.data, s.topic, ""),
 		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Hint: "save", Act: s.save},
 		ui.Key{
 			Does: "copy the records to another topic, or those that match", Task: ui.Changing,

@@ -19,7 +19,7 @@ const mostInRow = 1024
 type grid struct {
 	of                gridKey
 	offset, time, key int
-	kind, transaction int // the type of the value, and the state of its transaction
+	kind, transaction int // the type of the value, and the word for an uncommitted or lost record
 	columns           []*column
 	widths            []int
 	hidden            int  // fields without room
@@ -42,7 +42,7 @@ func (s *Screen) arrange(f parts.Frame, rows []*records.Record) grid {
 	g.of = gridKey{width: f.Width, field: s.field, order: s.shape.order, isRaw: s.rawRows, hasValue: g.hasValue}
 	g.offset = max(s.offsetWidth, len("offset"))
 	for _, r := range rows {
-		g.transaction = max(g.transaction, len(r.Transaction))
+		g.transaction = max(g.transaction, len(s.stateOf(r)))
 		if !f.Narrow() {
 			g.time = max(g.time, len("15:04:05.000"), len(f.Moment(r.At())))
 		}
@@ -153,20 +153,29 @@ func (g *grid) share(spare int) {
 
 // list draws the titles and the rows around the cursor. It also returns the number of fields without room.
 func (s *Screen) list(f parts.Frame) (drawn string, hidden int) {
-	room := max(f.Height-1, 1)
+	visible := s.visibleLines(max(f.Height-1, 1))
+	var rows []*records.Record
+	for _, l := range visible {
+		if l.row >= 0 {
+			rows = append(rows, s.rows[l.row])
+		}
+	}
+
 	cursor := s.cursor()
-	from := max(min(cursor-room/2, len(s.rows)-room), 0)
-	rows := s.rows[from:min(from+room, len(s.rows))]
 	g := s.arrange(f, rows)
 	lines := []string{s.titles(g, timeTitle(f, rows)).Render(f.Theme, f.Width)}
-	for i, r := range rows {
+	for _, l := range visible {
+		if l.row < 0 {
+			lines = append(lines, drawEvent(&f, l, f.Width).Render(f.Theme, f.Width))
+			continue
+		}
 		theme := f.Theme
-		if from+i == cursor {
+		if l.row == cursor {
 			theme = theme.Selected()
 		}
-		lines = append(lines, f.Area().Clickable(s.row(r, f, g).Render(theme, f.Width), func() []ui.Request {
+		lines = append(lines, f.Area().Clickable(s.row(s.rows[l.row], f, g).Render(theme, f.Width), func() []ui.Request {
 			s.focusList()
-			return s.choose(from + i)
+			return s.choose(l.row)
 		}))
 	}
 	return strings.Join(lines, "\n"), g.hidden
@@ -216,8 +225,8 @@ func key(r *records.Record) string {
 }
 
 // begin returns the cells before the key.
-func (g grid) begin(mark, partition, offset, time string) ui.Line {
-	line := ui.Styled(themes.Accent, mark)
+func (g grid) begin(mark ui.Line, partition, offset, time string) ui.Line {
+	line := mark
 	if g.offset > 0 {
 		line = line.Dim(fmt.Sprintf("%*s%*s", partitionWidth, partition, g.offset+columnGap, offset)).Gap(columnGap)
 	}
@@ -241,7 +250,7 @@ func timeTitle(f parts.Frame, rows []*records.Record) string {
 }
 
 func (s *Screen) titles(g grid, timeTitle string) ui.Line {
-	line := g.begin(" ", "p", "offset", timeTitle)
+	line := g.begin(ui.Plain(" "), "p", "offset", timeTitle)
 	add := func(path, title string, width int, right bool) {
 		role := themes.Dim
 		if path == s.selectedPath() && len(g.columns) > 0 {
@@ -264,9 +273,12 @@ func (s *Screen) titles(g grid, timeTitle string) ui.Line {
 }
 
 func (s *Screen) row(r *records.Record, f parts.Frame, g grid) ui.Line {
-	mark := " "
+	mark, stateRole := ui.Plain(" "), themes.Warn
+	if s.isLost(r) {
+		mark, stateRole = ui.Styled(themes.Bad, themes.Out), themes.Bad
+	}
 	if s.marks[identify(r)] {
-		mark = "*"
+		mark = ui.Styled(themes.Accent, "*")
 	}
 	line := g.begin(mark, fmt.Sprint(r.Partition), fmt.Sprint(r.Offset), f.Moment(r.At()))
 	line = line.Add(themes.Accent, ui.Fit(key(r), g.key, false)).Gap(columnGap)
@@ -274,7 +286,7 @@ func (s *Screen) row(r *records.Record, f parts.Frame, g grid) ui.Line {
 		line = line.Text(ui.Fit(typeName(r), g.kind, false)).Gap(columnGap)
 	}
 	if g.transaction > 0 {
-		line = line.Add(themes.Warn, ui.Fit(r.Transaction, g.transaction, false)).Gap(columnGap)
+		line = line.Add(stateRole, ui.Fit(s.stateOf(r), g.transaction, false)).Gap(columnGap)
 	}
 	cells, hasFields := g.cells(s.fields(r))
 	line = append(line, highlight(cells, "value", s.filter)...)

@@ -103,7 +103,7 @@ func TestMarkingPausesAndTheMarkedRecordCanBeCopied(t *testing.T) {
 	s.Update(batch(5, 50))
 	shows(t, s, "paused, f continues", "1 marked", "offset 4")
 	press(t, s, "f")
-	shows(t, s, "following", "offset 54")
+	shows(t, s, "following", "k54")
 	key, _ := ui.Find(requestOf(s, "c").(ui.Ask).Overlay.(*ui.Menu).Items, "y")
 	if copied := key.Press()[0].(ui.Copy).Text; copied != "k4" {
 		t.Errorf("it copies %q instead of the marked key", copied)

@@ -57,7 +57,10 @@ func TestFieldsAreSteadyColumns(t *testing.T) {
 		s.Update(batchOf(3+i, fmt.Sprintf(`{"sum":1,"to":{"name":"A%d"}}`, i)))
 	}
 	s.Update(batchOf(30, `{"to":{"name":"Maximiliane"},"sum":2}`))
-	shows(t, s, "to.name         sum", "Maximiliane    2   ", `"name": "Maximiliane"`)
+	shows(t, s, "to.name         sum", "Maximiliane    2   ")
+	press(t, s, "f")
+	shows(t, s, `"name": "Maximiliane"`)
+	press(t, s, "f")
 	press(t, s, "V")
 	shows(t, s, `{"sum":1,`)
 }

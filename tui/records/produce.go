@@ -13,13 +13,13 @@ import (
 	"kdrill/tui/ui"
 )
 
-// produce writes to the topic, or to the only partition that is shown.
+// produce writes to the only partition that is shown, or to the target of a fault. Otherwise the key chooses the partition.
 func (s *Screen) produce() []ui.Request {
-	if len(s.partitions) != 1 {
+	at := s.at(s.targetID())
+	if len(s.partitions) != 1 && !s.data.IsImpaired(at) {
 		return s.askProduce("Produce one record into "+s.topic, operate.Produce{Topic: s.topic})
 	}
-	title := fmt.Sprintf("Produce one record into %s/%d", s.topic, s.partitions[0])
-	return s.askProduce(title, operate.Produce{Topic: s.topic, Partition: &s.partitions[0]})
+	return ask.NewRecordIn(s.data, at)
 }
 
 func (s *Screen) askProduce(title string, o operate.Produce) []ui.Request {

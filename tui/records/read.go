@@ -67,11 +67,12 @@ func (s *Screen) readOlder() []ui.Request {
 }
 
 func (s *Screen) readNewer() []ui.Request {
-	return s.read(newer, records.Start{Kind: records.StartPlace, Place: maps.Clone(s.window.to)})
+	return s.read(newer, records.Start{Kind: records.StartPlace, Place: maps.Clone(s.window.to), Epochs: s.window.epochs})
 }
 
 func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	s.stream = what
+	s.readsNew = false
 	s.continues = start.Kind == records.StartPlace && s.window.from != nil
 	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, Start: start, Follow: what == newer, Filters: s.filter, Partial: true}
 	if s.schemaChosen {
@@ -148,6 +149,7 @@ func (s *Screen) add(b parts.Batch) []ui.Request {
 	}
 	reached := b.Live && !s.progress.Live
 	s.progress, s.problem = b.Progress, ""
+	s.observe(&b.Batch)
 	if b.Missed > 0 && !s.follow {
 		return s.stop() // they are read when the user scrolls there
 	}
@@ -162,7 +164,7 @@ func (s *Screen) add(b parts.Batch) []ui.Request {
 	if s.stream != older {
 		s.window.extend(b.Batch)
 	}
-	if len(b.Older)+len(b.Records) > 0 {
+	if len(b.Older)+len(b.Records) > 0 || len(s.rows) < len(s.lost.records) {
 		full = s.window.trim(s.place())
 		if s.show(); !s.follow && s.chosen.partition < 0 && len(s.rows) > 0 {
 			s.chosen = identify(s.rows[0]) // it stays selected when older records arrive
@@ -178,6 +180,16 @@ func (s *Screen) add(b parts.Batch) []ui.Request {
 		return s.more()
 	}
 	return nil
+}
+
+// observe dates the records of a batch, and counts their arrival. It removes the lost ones.
+func (s *Screen) observe(b *records.Batch) {
+	date(b, s.readsNew)
+	if s.setLostAside(b) {
+		s.show()
+	}
+	s.arrivals.add(b, s.readsNew)
+	s.readsNew = b.Live && s.stream == newer
 }
 
 // movesBeginning reports whether a batch sets the beginning of the window. A tail that continues an empty window does not:
@@ -220,7 +232,7 @@ func (s *Screen) place() int {
 				return i
 			}
 		}
-		return 0
+		return min(max(s.cursor(), 0), max(len(s.window.records)-1, 0)) // near a lost record
 	}
 	return len(s.window.records) - 1
 }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -25,7 +26,14 @@ type Screen struct {
 	detour     detour
 	stream     stream
 	continues  bool // the tail began at the end of the window
+	readsNew   bool // the tail has read all existing records
 	window     window
+	lost       lost
+	events     events
+	arrivals   arrivals
+
+	target     int32  // the partition for faults while the list follows
+	chosenNode string // on the previous screen
 
 	text           string // the typed filter
 	filter         filter.List
@@ -88,6 +96,9 @@ type Screen struct {
 var _ interface {
 	parts.Screen
 	parts.Paned
+	parts.Loader
+	parts.Answering
+	parts.Carrier
 	parts.Filterable
 	parts.Searcher
 	parts.Refreshable
@@ -127,7 +138,7 @@ func newTail(name string) *Screen {
 			topic, only = name[:i], []int32{int32(p)}
 		}
 	}
-	return &Screen{topic: topic, partitions: only, start: lastOnes(100), follow: true, page: 20}
+	return &Screen{topic: topic, partitions: only, start: lastOnes(100), follow: true, page: 20, target: noTarget}
 }
 
 // Update implements parts.Screen.
@@ -135,7 +146,16 @@ func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
 	case parts.Data:
 		s.data, s.page = msg, max(msg.Page, 1)
+		s.events.opened = cmp.Or(s.events.opened, msg.Now)
+		if len(msg.Events) != s.events.read {
+			s.noteEvents()
+		}
 		return s.readStripOnce()
+	case parts.Selection:
+		if msg.Partition.Topic == s.topic {
+			s.target = msg.Partition.Partition
+			s.chosenNode = msg.Node
+		}
 	case parts.Done:
 		s.noteSent(msg)
 	case parts.Batch:
@@ -161,6 +181,9 @@ func (s *Screen) addAndExamine(b parts.Batch) []ui.Request {
 		s.recount(wasLive && len(b.Older) == 0)
 	}
 	s.openWanted()
+	if r := s.selected(); r != nil && s.target == noTarget {
+		s.target = r.Partition
+	}
 	if wasLive || !s.progress.Live {
 		return requests
 	}
@@ -177,10 +200,15 @@ func (s *Screen) show() {
 	s.rows = s.rows[:0:0]
 	for i := range s.window.records {
 		r := &s.window.records[i]
-		if s.text == s.searchedFilter || !slices.ContainsFunc(s.filter, func(f filter.Filter) bool { return f.Quick() && !f.Match(r) }) {
+		if s.text == s.searchedFilter || s.matchesQuickly(r) {
 			s.rows = append(s.rows, r)
 		}
 	}
+	s.rows = s.withLost(s.rows)
+}
+
+func (s *Screen) matchesQuickly(r *records.Record) bool {
+	return !slices.ContainsFunc(s.filter, func(f filter.Filter) bool { return f.Quick() && !f.Match(r) })
 }
 
 // cursor returns the index of the selected row, -1 if there are none.
@@ -220,6 +248,7 @@ func (s *Screen) choose(to int) []ui.Request {
 		s.pausedAt = maps.Clone(s.window.to)
 	}
 	s.follow, s.chosen, s.scroll = false, identify(s.rows[to]), 0
+	s.target = s.chosen.partition
 	return s.more()
 }
 

@@ -217,7 +217,9 @@ func (s *Search) Keys() []ui.Key {
 	show := func(r *records.Record) func() []ui.Request {
 		return func() []ui.Request { s.opened, s.scroll, s.lines = r, 0, nil; return nil }
 	}
-	tail := func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: r.Topic}} }
+	tail := func() []ui.Request {
+		return parts.Selection{Partition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}.Open(parts.RecordsScreen, r.Topic)
+	}
 	keys := []ui.Key{followKey(r), {Keys: "t", Does: "tail the record's topic", Not: none, Act: tail}}
 	if s.opened != nil {
 		scroll := func(by int) func() []ui.Request {

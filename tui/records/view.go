@@ -16,7 +16,7 @@ import (
 func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Records > ").Strong(ui.Cut(s.topic, f.Width-44, true)) // leave room for the rest of the title
 	if r := s.selected(); s.open && r != nil {
-		return left.Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), nil
+		return left.Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), s.lostNote(r)
 	}
 	if from := s.from(); from != "" {
 		left = left.Gap(2).Dim(from)
@@ -39,6 +39,9 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 			left = left.Dim(", " + human.Count(n) + " new")
 		}
 	}
+	if n := len(s.lost.records); n > 0 {
+		right = right.Add(themes.Bad, human.Count(int64(n))+" marked lost").Gap(2)
+	}
 	if len(s.marks) > 0 {
 		right = right.Add(themes.Accent, fmt.Sprint(len(s.marks), " marked")).Gap(2)
 	}
@@ -53,6 +56,13 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		return left, right
 	}
 	return left, right.Text(human.Count(int64(len(s.rows)))).Dim(" loaded")
+}
+
+func (s *Screen) lostNote(r *records.Record) ui.Line {
+	if !s.isLost(r) {
+		return nil
+	}
+	return ui.Styled(themes.Bad, "lost").Dim(ui.Keyed(": {a} sends it again, {w} saves it"))
 }
 
 // searched describes the progress of a search.
@@ -115,15 +125,22 @@ func (s *Screen) View(f parts.Frame) string {
 	if len(s.rows) == 0 {
 		preview.Draw = nil
 	}
-	const wideEnough, previewWidth = 160, 40
+	top := s.stripSlot(f)
+	if s.follow && s.focus == onList {
+		top = s.lanesSlot(f)
+	}
+	const wideEnough, previewWidth, tallEnough = 160, 40, 32
+	if s.follow && f.Width < wideEnough && f.Page < tallEnough && !s.hasDeadLetters {
+		preview.Draw = nil
+	}
 	if f.Width < wideEnough {
-		return ui.Rows(f.Area(), s.stripSlot(f), s.valuesSlot(f), list, preview)
+		return ui.Rows(f.Area(), top, s.valuesSlot(f), list, preview)
 	}
 	both := ui.Slot{Least: list.Least, Grow: 1, Draw: func(a ui.Area) string {
 		return ui.Columns(a, ui.Slot{Least: wideEnough - previewWidth, Grow: 1, Draw: list.Draw},
 			ui.Slot{Least: previewWidth, Grow: 1, Draw: preview.Draw})
 	}}
-	return ui.Rows(f.Area(), s.stripSlot(f), s.valuesSlot(f), both)
+	return ui.Rows(f.Area(), top, s.valuesSlot(f), both)
 }
 
 func (s *Screen) drawOpen(f parts.Frame) string {
@@ -144,6 +161,9 @@ func (s *Screen) drawPreview(f parts.Frame) string {
 	pane := ui.Titled(fmt.Sprintf("Partition %d, offset %d", r.Partition, r.Offset))
 	lines := s.detail(f)
 	pane.Note = s.cachedLayout.note
+	if s.isLost(r) {
+		pane.Note = s.lostNote(r)
+	}
 	if more := s.cachedLayout.hidden; more > 0 {
 		pane.Footer = ui.Hint("enter", human.More(more, "line"))
 	}
@@ -155,11 +175,21 @@ func (s *Screen) drawList(f parts.Frame) string {
 	pane.Title, pane.Note = s.Title(f)
 	var notes []ui.Line
 	unreadable := cmp.Or(s.progress.Problem, s.columnsProblem)
+	if s.progress.Problem != "" && ui.Width(unreadable) < f.Width*3/5 { // in the border, a failover moves no row
+		pane.Footer = ui.Styled(themes.Warn, ui.Clean(unreadable))
+		unreadable = ""
+	} else if s.offersWriter() && len(s.rows) > 0 {
+		pane.Footer = ui.Hint("+", "start a writer")
+	}
 	for _, note := range []string{s.reminder(), s.filterError, s.startNote, s.sentNote, s.problem, unreadable} {
 		notes = append(notes, ui.Wrap(themes.Warn, note, f.Width-ui.Margin)...)
 	}
 	if len(s.rows) == 0 {
-		return pane.Lines(f.Area(), append(append(notes, nil), ui.Wrap(themes.Dim, s.empty(), f.Width-ui.Margin)...)...)
+		notes = append(append(notes, nil), ui.Wrap(themes.Dim, s.empty(), f.Width-ui.Margin)...)
+		for _, l := range s.visibleLines(max(f.Height-ui.Border-len(notes), 1)) {
+			notes = append(notes, drawEvent(&f, l, f.Width-ui.Margin))
+		}
+		return pane.Lines(f.Area(), notes...)
 	}
 	inside := f.In(f.Area().Inside())
 	var above strings.Builder
@@ -169,11 +199,11 @@ func (s *Screen) drawList(f parts.Frame) string {
 	inside.Height -= len(notes)
 	list, hidden := s.list(inside)
 	if hidden > 0 {
-		pane.Footer = ui.Hint("left right", human.More(hidden, "field"))
+		pane.Footer = append(pane.Footer.Gap(min(len(pane.Footer), 1)*columnGap), ui.Hint("left right", human.More(hidden, "field"))...)
 	}
 	if s.field > 0 && !s.rawRows { // titles are short, but filters need the path
 		path := ui.Cut(ui.Clean(s.selectedPath()), f.Width/2, true)
-		pane.Footer = append(ui.Line{}.Dim(path).Gap(min(hidden, 1)*columnGap), pane.Footer...)
+		pane.Footer = append(ui.Line{}.Dim(path).Gap(min(len(pane.Footer), 1)*columnGap), pane.Footer...)
 	}
 	return pane.Around(f.Area(), above.String()+list)
 }
@@ -198,6 +228,8 @@ func (s *Screen) empty() string {
 		return ui.Keyed("Reading the whole topic. Press {L} to stop.")
 	case !s.progress.Live && s.stream != still:
 		return "Looking for records."
+	case s.offersWriter():
+		return ui.Keyed("No records yet. {p} writes one, and {+} starts a writer.")
 	}
 	return ui.Keyed("No records yet. New ones appear here. Press {J} to start at another place.")
 }

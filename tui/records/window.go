@@ -14,23 +14,25 @@ const (
 	mostBytes = 32 << 20
 )
 
-// identity identifies a record of a topic.
+// identity identifies a record of a topic. After a loss, a later leader uses its offset again.
 type identity struct {
 	partition int32
 	offset    int64
+	epoch     int32
 }
 
-func identify(r *records.Record) identity { return identity{r.Partition, r.Offset} }
+func identify(r *records.Record) identity { return identity{r.Partition, r.Offset, r.LeaderEpoch} }
 
 func (a identity) compare(b identity) int {
-	return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.offset, b.offset))
+	return cmp.Or(cmp.Compare(a.partition, b.partition), cmp.Compare(a.epoch, b.epoch), cmp.Compare(a.offset, b.offset))
 }
 
 // window is a part of a topic: all matching records between two positions, the oldest first.
 type window struct {
 	records  []records.Record
 	from, to records.Place
-	begins   bool // from is the beginning of the topic
+	epochs   records.Epochs // up to to
+	begins   bool           // from is the beginning of the topic
 }
 
 // prepend adds records before the window.
@@ -54,6 +56,7 @@ func (w *window) extend(b records.Batch) {
 		}
 	}
 	w.to = maps.Clone(b.To)
+	w.epochs = b.Epochs
 	for _, r := range b.Records {
 		w.to[r.Partition] = max(w.to[r.Partition], r.Offset+1)
 	}

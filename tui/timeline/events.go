@@ -12,9 +12,11 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
+	"kdrill/tui/verbs"
 	"kdrill/tui/wording"
 )
 
@@ -151,10 +153,41 @@ func (s *eventList) keys() []ui.Key {
 		none = "there is no event yet"
 	}
 	return s.table.With([]ui.Key{
-		{Keys: "enter", Does: "show the cluster at the moment of the event", Hint: "the cluster then", Not: none, Act: s.showMoment},
+		{Keys: "enter", Does: "show the cluster at the moment of the event", Hint: "view at this time", Not: none, Act: s.showMoment},
 		{Keys: "d", Does: "show details of the event", Hint: "details", Not: none, Act: s.open},
 		{Keys: "w", Does: "save these events to a file", Hint: "save", Not: none, Act: s.export},
+		s.logKey(),
 	})
+}
+
+// logKey opens the log of the selected event's node.
+func (s *eventList) logKey() ui.Key {
+	var e admin.Event
+	if run := s.runs[s.table.Selection()]; len(run) > 0 {
+		e = s.events[run.Dated(s.events)]
+	}
+	node := failover.NodeOf(e)
+	if _, isNode := s.data.Node(node); !isNode && s.data.Snapshot != nil {
+		node = brokerOf(s.data.Snapshot, e.Subject)
+	}
+
+	key := verbs.LogKey(*s.data, "the event's node, at its time", node, e.At)
+	if key.Not != "" {
+		key.Not = "this event has no node whose log kdrill can read"
+	}
+	return key
+}
+
+// brokerOf returns the leader of a partition, the coordinator of a group, or "".
+func brokerOf(s *admin.Snapshot, subject string) string {
+	at, _ := admin.ParsePartition(subject)
+	if p, exists := s.Partition(at); exists {
+		return admin.NodeName(p.LastLeader())
+	}
+	if g, exists := s.Group(subject); exists {
+		return admin.NodeName(g.Coordinator)
+	}
+	return ""
 }
 
 // choiceKeys returns the keys that choose the rows.

@@ -14,6 +14,7 @@ import (
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
+	"kdrill/tui/verbs"
 )
 
 // Screen is the timeline.
@@ -131,7 +132,8 @@ func (s *Screen) Keys() []ui.Key {
 	up := ui.Key{Keys: "left !", Does: "list the faults: move up to them", Hint: "faults", Not: none, Act: set(&s.onEvents, false)}
 	keys := append(s.events.keys(), up)
 	if s.isOnFaults() {
-		keys = append(s.faultKeys(), ui.Key{Keys: "right", Does: "move down to the events", Hint: "events", Act: set(&s.onEvents, true)})
+		down := ui.Key{Keys: "right", Does: "move down to the events", Hint: "events", Act: set(&s.onEvents, true)}
+		keys = append(s.faultKeys(), down, s.faultLogKey())
 	}
 
 	keys = slices.Concat(keys, []ui.Key{scope}, s.events.choiceKeys())
@@ -142,6 +144,21 @@ func (s *Screen) Keys() []ui.Key {
 		}
 	}
 	return keys
+}
+
+// faultLogKey opens the log of the selected fault's node, at the time of the fault.
+func (s *Screen) faultLogKey() ui.Key {
+	f, _ := s.find(s.faults.Selection())
+	var node string
+	for _, c := range f.Run.Cases {
+		if i := slices.IndexFunc(c.Timeline, func(e admin.Event) bool { return e.Kind == admin.KindFault && !e.At.Before(f.At) }); i >= 0 {
+			node = c.Timeline[i].Subject
+			break
+		}
+	}
+	key := verbs.LogKey(s.data, "the fault's node, at its time", node, f.At)
+	key.Hint = ""
+	return key
 }
 
 // Title implements parts.Screen.

@@ -6,13 +6,10 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 	"kdrill/tui/verbs"
 )
-
-const questionWidth = 54
 
 // clients returns the clients that kdrill has started, the newest first.
 func (s *Screen) clients() (all []cluster.NodeStatus) {
@@ -27,22 +24,15 @@ func (s *Screen) clients() (all []cluster.NodeStatus) {
 	return all
 }
 
-func (s *Screen) whyNoClients() string {
-	if s.data.Drill != nil && s.data.Drill.Ended.IsZero() {
-		return "a drill is running"
-	}
-	return s.data.Access.NoWrites
-}
-
 func (s *Screen) clientKeys() []ui.Key {
-	items := s.stopItems()
-	stop := ui.Key{Keys: "-", Does: "stop or kill a consumer or a writer", Hint: "stop one", Task: ui.Rehearsing, Not: s.whyNoClients()}
+	items, not := s.stopItems(), verbs.NoClients(&s.data)
+	stop := ui.Key{Keys: "-", Does: "stop or kill a consumer or a writer", Hint: "stop one", Task: ui.Rehearsing, Not: not}
 	stop.Act = func() []ui.Request { return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Stop a client", items)}} }
 	if len(items) == 0 {
 		stop.Hint = ""
 		stop.Not = cmp.Or(stop.Not, ui.Keyed("kdrill runs no client of this topic: {+} starts one"))
 	}
-	start := ui.Key{Keys: "+", Does: "start a consumer or a writer", Hint: "start a client", Task: ui.Rehearsing, Not: s.whyNoClients()}
+	start := ui.Key{Keys: "+", Does: "start a consumer or a writer", Hint: "start a client", Task: ui.Rehearsing, Not: not}
 	start.Act = s.askStart
 	return []ui.Key{start, stop}
 }
@@ -50,19 +40,16 @@ func (s *Screen) clientKeys() []ui.Key {
 func (s *Screen) askStart() []ui.Request {
 	consumer := parts.AddClient{Topic: s.name}
 	writer := parts.AddClient{Topic: s.name, IsWriter: true}
-	reads := ui.Wrap(themes.Text,
-		"A consumer reads the records since the first client started. Further ones share the partitions.", questionWidth)
-	writes := ui.Wrap(themes.Text,
-		"A writer adds test records and probes. They stay in the topic, and its consumers receive them.", questionWidth)
 	write := ui.Choice{Name: "Writer", Act: writer, Same: s.data.Line(writer)}
-	if isForeign := s.data.Status == nil || s.data.Status.Attached != nil; isForeign {
-		write.Act = ui.Ask{Overlay: &ui.Confirm{
-			Title: "Write test records to " + s.name, Body: writes, Same: s.data.Line(writer), Type: s.name,
-			Choices: []ui.Choice{{Name: "Write", Danger: true, Act: writer}},
-		}}
+	if !s.data.IsLocal() {
+		write.Act = ui.Ask{Overlay: verbs.WriterQuestion(&s.data, writer)}
 	}
 	question := &ui.Confirm{
-		Title: "Start a client of " + s.name, Body: slices.Concat(reads, []ui.Line{nil}, writes), Same: s.data.Line(consumer),
+		Title: "Start a client of " + s.name, Same: s.data.Line(consumer),
+		Body: []ui.Line{
+			ui.Line{}.Dim("Consumer  ").Text("reads new records, in a consumer group"),
+			ui.Line{}.Dim("Writer    ").Text("adds test records, which stay in the topic"),
+		},
 		Choices: []ui.Choice{{Name: "Consumer", Act: consumer}, write},
 	}
 	question.PreferAction()

@@ -2,6 +2,7 @@ package topic
 
 import (
 	"slices"
+	"strconv"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -35,6 +36,28 @@ func (s *Screen) anchorCursor() {
 	if p := s.selected(); p != nil {
 		s.cursor.broker = s.cursor.brokerIn(p)
 		s.cursor.partition = p.ID
+	}
+}
+
+// Selected implements parts.Carrier.
+func (s *Screen) Selected() parts.Selection {
+	p := s.selected()
+	if p == nil || s.tab != onPartitions {
+		return parts.Selection{}
+	}
+	node, _ := s.target(p)
+	return parts.Selection{Partition: s.at(p), Node: node}
+}
+
+// adopt moves the cursor to the partition and the broker of the previous screen.
+func (s *Screen) adopt(chosen parts.Selection) {
+	if chosen.Partition.Topic != s.name {
+		return
+	}
+	s.tab = onPartitions
+	s.partitions.Expect(strconv.Itoa(int(chosen.Partition.Partition)))
+	if broker := admin.ParseBroker(chosen.Node); broker >= 0 {
+		s.cursor = cursor{partition: chosen.Partition.Partition, broker: broker}
 	}
 }
 

@@ -14,6 +14,10 @@ func (s *Screen) groupKeys() []ui.Key {
 	if group == "" {
 		none = "no group is selected"
 	}
+	var chosen parts.Selection
+	if p := s.selected(); p != nil && s.partitions.WasMoved() {
+		chosen.Partition = s.at(p)
+	}
 	writes := s.data.Access.NoWrites
 	if writes == "" {
 		writes = none
@@ -21,7 +25,7 @@ func (s *Screen) groupKeys() []ui.Key {
 	return []ui.Key{
 		{
 			Keys: "enter", Does: "open the group", Hint: "open", Not: none,
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.GroupScreen, Arg: group}} },
+			Act: func() []ui.Request { return chosen.Open(parts.GroupScreen, group) },
 		},
 		{
 			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset",

@@ -12,6 +12,7 @@ import (
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
+	"kdrill/tui/verbs"
 	"kdrill/tui/wording"
 )
 
@@ -86,7 +87,7 @@ func (s *Screen) membersByPartition() map[int32]ui.Cell {
 func (s *Screen) drawMembers(f parts.Frame) string {
 	pane := ui.Titled("Consumers")
 	width := f.Width - ui.Margin
-	if s.whyNoClients() == "" {
+	if verbs.NoClients(&s.data) == "" {
 		pane.Footer = ui.Hint("+", "starts one")
 	}
 	if len(s.readers) == 0 {

@@ -61,6 +61,7 @@ var _ interface {
 	parts.Screen
 	parts.Paned
 	parts.Loader
+	parts.Carrier
 	parts.Filterable
 	parts.Interested
 	parts.Selector
@@ -167,6 +168,8 @@ func (s *Screen) Update(msg any) []ui.Request {
 		s.data = msg
 		s.fill()
 		return append(s.aside(), s.refreshConfigs()...)
+	case parts.Selection:
+		s.adopt(msg)
 	case parts.Batch:
 		if msg.Name == s.latestName() {
 			s.latest.take(msg)
@@ -279,14 +282,15 @@ func (s *Screen) Keys() []ui.Key {
 	keys = append(keys,
 		ui.Key{
 			Keys: "t", Does: "tail its records", Hint: "tail",
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: s.name}} },
+			Act: func() []ui.Request { return s.Selected().Open(parts.RecordsScreen, s.name) },
 		},
 		parts.Scope{Topics: []string{s.name}}.CountKey(""),
 		verbs.MeasureKey(s.data, s.name, ""),
 		ui.Key{
 			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",
-			Not: writes, Act: func() []ui.Request { return ask.NewRecord(s.data, s.name) },
+			Not: writes, Act: s.produce,
 		},
+		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return ask.NewTopic(s.data) }},
 		ui.Key{
 			Does: "show who writes to it: producers and open transactions",
 			Act:  func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.ProducersScreen, Arg: s.name}} },
@@ -304,6 +308,15 @@ func (s *Screen) Keys() []ui.Key {
 		return ui.WithoutHints(keys) // they still work, because a new topic may be missing from the snapshot
 	}
 	return keys
+}
+
+// produce writes to a partition that the user has chosen, or that a fault has hit. Otherwise the key of the record chooses one.
+func (s *Screen) produce() []ui.Request {
+	at := s.Selected().Partition
+	if at.Topic != "" && (s.partitions.WasMoved() || s.data.IsImpaired(at)) {
+		return ask.NewRecordIn(s.data, at)
+	}
+	return ask.NewRecord(s.data, s.name)
 }
 
 func (s *Screen) turn(by int) []ui.Request {
@@ -325,7 +338,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 	}
 	return []ui.Key{
 		{Keys: "enter", Does: "tail the records of the partition", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: s.Selection()}}
+			return s.Selected().Open(parts.RecordsScreen, s.Selection())
 		}},
 		{
 			Keys: "E", Does: "elect the preferred leader of the partition, or of the marked ones", Task: ui.Rehearsing, Not: writes,

@@ -148,6 +148,9 @@ func (s *Screen) Raw() any {
 func (s *Screen) Update(msg any) []ui.Request { return append(s.update(msg), s.openLastWritten()...) }
 
 func (s *Screen) update(msg any) []ui.Request {
+	if chosen, isSelection := msg.(parts.Selection); isSelection {
+		s.table.Select(chosen.Partition.Topic)
+	}
 	if done, ok := msg.(parts.Done); ok && done.Err == nil {
 		if o, creates := done.Action.(operate.CreateTopic); creates {
 			s.table.Expect(o.Topic)

@@ -47,3 +47,13 @@ func (l Lane) Line() (line Line) {
 	}
 	return line
 }
+
+// Legend joins the entries whose first span occurs in a lane.
+func Legend(lanes []Lane, entries ...Line) (legend Line) {
+	for _, entry := range entries {
+		if slices.ContainsFunc(lanes, func(l Lane) bool { return slices.Contains(l, entry[0]) }) {
+			legend = append(legend.Gap(2*min(len(legend), 1)), entry...)
+		}
+	}
+	return legend
+}

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ type LogView struct {
 	at     int // in shown: the line at the bottom while not following
 	page   int
 	marks  int
+	sought soughtTime
 }
 
 // keptLines limits how many lines of a log are kept.
@@ -30,6 +32,7 @@ func NewLogView() LogView { return LogView{Follow: true, Stamps: true} }
 // Append adds lines.
 func (v *LogView) Append(lines ...string) {
 	for _, line := range lines {
+		v.sought.examine(line, len(v.lines))
 		v.lines = append(v.lines, line)
 		if v.filter.Match(line) {
 			v.shown = append(v.shown, len(v.lines)-1)
@@ -38,6 +41,7 @@ func (v *LogView) Append(lines ...string) {
 	if len(v.lines) > keptLines {
 		drop := len(v.lines) - keptLines*3/4
 		v.lines = append([]string(nil), v.lines[drop:]...)
+		v.sought.before -= drop
 		before := len(v.shown)
 		v.refilter()
 		v.at -= before - len(v.shown)
@@ -56,7 +60,12 @@ func (v *LogView) refilter() {
 
 func (v *LogView) settle() {
 	if v.Follow {
+		v.sought.isHeld = false
 		v.at = len(v.shown) - 1
+	}
+	if v.sought.isHeld {
+		first, _ := slices.BinarySearch(v.shown, v.sought.before)
+		v.at = max(first+v.page/2, v.page-1)
 	}
 	v.at = max(0, min(v.at, len(v.shown)-1))
 }
@@ -97,6 +106,7 @@ const markLine = "\x00"
 func (v *LogView) Keys(name string) []Key {
 	move := func(n func() int) func() []Request {
 		return func() []Request {
+			v.sought.isHeld = false
 			v.at += n()
 			v.Follow = v.at >= len(v.shown)-1 && n() > 0
 			v.settle()
@@ -109,7 +119,7 @@ func (v *LogView) Keys(name string) []Key {
 	}
 	page := func() int { return max(v.page-1, 1) }
 	return []Key{
-		{Keys: "f", Does: "follow new lines", Hint: onOff("follow", v.Follow), Act: toggle(&v.Follow)},
+		{Keys: "f", Does: "follow new lines", Hint: followHint(v.Follow), Act: toggle(&v.Follow)},
 		{Does: "wrap long lines, or cut them", Act: toggle(&v.Wrap)},
 		{Does: "show or hide times", Act: toggle(&v.Stamps)},
 		{Keys: "w", Does: "save these lines to a file", Hint: "save", Act: func() []Request {
@@ -126,16 +136,22 @@ func (v *LogView) Keys(name string) []Key {
 		{Keys: "ctrl+u", Does: "half a page up", Task: Navigating, Act: move(func() int { return -max(page()/2, 1) })},
 		{Keys: "pgdown ctrl+f", Does: "a page down", Task: Navigating, Act: move(page)},
 		{Keys: "pgup ctrl+b", Does: "a page up", Task: Navigating, Act: move(func() int { return -page() })},
-		{Keys: "g home", Does: "first line", Task: Navigating, Act: func() []Request { v.Follow = false; v.at = min(page(), len(v.shown)-1); v.settle(); return nil }},
+		{Keys: "g home", Does: "first line", Task: Navigating, Act: func() []Request {
+			v.Follow = false
+			v.sought.isHeld = false
+			v.at = min(page(), len(v.shown)-1)
+			v.settle()
+			return nil
+		}},
 		{Keys: "G end", Does: "last line, and follow", Task: Navigating, Act: func() []Request { v.Follow = true; v.settle(); return nil }},
 	}
 }
 
-func onOff(name string, on bool) string {
-	if on {
-		return name + " on"
+func followHint(follows bool) string {
+	if follows {
+		return "pause"
 	}
-	return name + " off"
+	return "follow"
 }
 
 // View draws the lines above the current position.
@@ -148,7 +164,7 @@ func (v *LogView) View(f Area) string {
 	}
 	var rows []Line // from the bottom up
 	for i := v.at; i >= 0 && len(rows) < f.Height; i-- {
-		drawn := v.draw(f, v.lines[v.shown[i]])
+		drawn := v.sought.mark(f, v.shown[i], v.draw(f, v.lines[v.shown[i]]))
 		for j := len(drawn) - 1; j >= 0; j-- {
 			rows = append(rows, drawn[j])
 		}

@@ -25,6 +25,9 @@ func (t *Table) Expect(id string) {
 	t.Select(id)
 }
 
+// WasMoved reports whether the user has chosen a row.
+func (t *Table) WasMoved() bool { return t.moved }
+
 // Position returns the place of the cursor among the visible rows.
 func (t *Table) Position() int { return t.at }
 

@@ -7,6 +7,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
+	"kdrill/tui/takeover"
 	"kdrill/tui/ui"
 )
 
@@ -76,18 +77,7 @@ func NoReaders(s *admin.Snapshot) string {
 
 // MemberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.
 func MemberNames(g *admin.Group) map[string]string {
-	counts, names := map[string]int{}, map[string]string{}
-	for i := range g.Members {
-		counts[g.Members[i].Label()]++
-	}
-	for i := range g.Members {
-		m := &g.Members[i]
-		if names[m.ID] = m.Label(); counts[m.Label()] > 1 {
-			id := []rune(m.ID)
-			names[m.ID] += " ~" + string(id[max(0, len(id)-4):])
-		}
-	}
-	return names
+	return takeover.History{{Members: g.Members}}.Names()
 }
 
 // Trend returns a cell that describes how a lag changes.

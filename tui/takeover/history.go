@@ -1,0 +1,133 @@
+// Package takeover follows which member of a consumer group reads which partition, and who takes over when one leaves.
+//
+// [History.With] collects the readings of a group, and [History.Departures] draws the conclusions. It needs no request of its own.
+// All values are immutable.
+package takeover
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+)
+
+// History has the phases of a group, the oldest first.
+type History []Phase
+
+// Phase is a run of readings with the same members and assignments.
+type Phase struct {
+	From, To      time.Time // of its first and its last reading
+	Members       []admin.Member
+	IsRebalancing bool
+	FollowsGap    bool // the group was not read for a while before it
+
+	commits map[string]commits // by member, at the last reading
+}
+
+// commits is the only sign of life that a broker reports for a member.
+type commits struct {
+	last         time.Time
+	longestPause time.Duration // 0 until a commit was seen
+	hasLag       bool
+}
+
+const maxPhases = 64
+
+// With returns the history after a reading. Readings that are further apart than maxGap say nothing about the time between them.
+func (h History) With(g *admin.Group, maxGap time.Duration) History {
+	var last Phase
+	if len(h) > 0 {
+		last = h[len(h)-1]
+	}
+	if g.Error != "" || g.Type == admin.Share || !g.At.After(last.To) {
+		return h
+	}
+
+	next := Phase{From: g.At, To: g.At, Members: g.Members, IsRebalancing: g.Rebalancing(), FollowsGap: g.At.Sub(last.To) > maxGap}
+	if next.FollowsGap {
+		last.commits = nil
+	}
+	next.commits = nextCommits(last.commits, g)
+
+	isSame := next.IsRebalancing == last.IsRebalancing && slices.EqualFunc(last.Members, g.Members, haveSamePartitions)
+	if isSame && !next.FollowsGap {
+		next.From, next.FollowsGap = last.From, last.FollowsGap
+		h = h[:len(h)-1]
+	}
+	return append(slices.Clip(h[max(len(h)-maxPhases+1, 0):]), next)
+}
+
+func haveSamePartitions(a, b admin.Member) bool {
+	return a.ID == b.ID && maps.EqualFunc(a.Assigned, b.Assigned, slices.Equal)
+}
+
+func nextCommits(before map[string]commits, g *admin.Group) map[string]commits {
+	now := make(map[string]commits, len(g.Members))
+	for i := range g.Partitions {
+		p := &g.Partitions[i]
+		c := now[p.Member]
+		if p.Committed >= 0 && p.Since.After(c.last) {
+			c.last = p.Since
+		}
+		c.hasLag = c.hasLag || p.Lag > 0
+		now[p.Member] = c
+	}
+
+	for i := range g.Members {
+		id := g.Members[i].ID
+		c, was := now[id], before[id]
+		if c.last.IsZero() { // a classic group reports no assignment during a rebalance
+			c = was
+		} else if !was.last.IsZero() {
+			c.longestPause = max(was.longestPause, c.last.Sub(was.last))
+		}
+		now[id] = c
+	}
+	return now
+}
+
+// Owners returns the member of each assigned partition.
+func (p *Phase) Owners() map[admin.TopicPartition]*admin.Member {
+	owners := map[admin.TopicPartition]*admin.Member{}
+	for i := range p.Members {
+		for _, at := range partitionsOf(&p.Members[i]) {
+			owners[at] = &p.Members[i]
+		}
+	}
+	return owners
+}
+
+func partitionsOf(m *admin.Member) (all []admin.TopicPartition) {
+	for topic, ids := range m.Assigned {
+		for _, id := range ids {
+			all = append(all, admin.TopicPartition{Topic: topic, Partition: id})
+		}
+	}
+	return all
+}
+
+// Names returns a name for each member id: its instance or client id. If two members of one phase share that, the id's end follows.
+func (h History) Names() map[string]string {
+	isShared := map[string]bool{}
+	for _, p := range h {
+		counts := map[string]int{}
+		for i := range p.Members {
+			label := p.Members[i].Label()
+			counts[label]++
+			isShared[label] = isShared[label] || counts[label] > 1
+		}
+	}
+
+	names := map[string]string{}
+	for _, p := range h {
+		for i := range p.Members {
+			m := &p.Members[i]
+			names[m.ID] = m.Label()
+			if id := []rune(m.ID); isShared[m.Label()] {
+				names[m.ID] += "#" + string(id[max(len(id)-4, 0):])
+			}
+		}
+	}
+	return names
+}

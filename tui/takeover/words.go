@@ -1,0 +1,80 @@
+package takeover
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/internal/human"
+)
+
+// Verb returns what has happened to the member, such as "killed".
+func (d *Departure) Verb() string {
+	if d.IsOwn() {
+		return fault.Of(cluster.Verb(d.Fault.New)).Past
+	}
+	return "left"
+}
+
+// Answer returns the fate of the member's partitions.
+func (d *Departure) Answer(now time.Time) string {
+	had := len(partitionsOf(&d.Member))
+	partitions := human.Plural(had, "partition")
+	switch {
+	case had == 0:
+		return "it had no partitions"
+	case d.IsLast:
+		return "no member is left to read its " + partitions
+	case d.TakenAt.IsZero() && d.LeftAt.IsZero():
+		return partitions + " not read for " + human.Seconds(max(now.Sub(d.At()), 0))
+	case d.TakenAt.IsZero():
+		return "its " + partitions + " not yet reassigned"
+	case slices.Equal(d.Successors, []string{d.Name}):
+		return "it rejoined, and got its " + partitions + " back" + d.duration()
+	case len(d.Successors) > 2:
+		return human.Plural(len(d.Successors), "member") + " took over its " + partitions + d.duration()
+	}
+	return human.And(d.Successors) + " took over its " + partitions + d.duration()
+}
+
+func (d *Departure) duration() string {
+	switch since := d.SilentSince(); {
+	case d.HasGap:
+		return ""
+	case d.IsOwn():
+		return " after " + human.Seconds(d.TakenAt.Sub(since))
+	case !since.IsZero():
+		return " " + human.Seconds(d.TakenAt.Sub(since)) + " after its last commit"
+	}
+	return " within " + human.Seconds(d.TakenAt.Sub(d.LastSeen))
+}
+
+// Reason tells a crash from a clean stop. session is the member's timeout, or 0 if it is unknown.
+func (d *Departure) Reason(session time.Duration) string {
+	// With the shortest session that brokers allow by default, 6 s, a member stays for 3 s or more after its crash.
+	const tooShortForCrash = 2 * time.Second
+	timeout := "its session timeout"
+	if session > 0 {
+		timeout += " of " + human.Age(session)
+	}
+
+	pause := d.LastSeen.Sub(d.commits.last)
+	switch {
+	case d.Fault.New == string(cluster.Stop) && d.Member.InstanceID == "":
+		return "Clean stop: the group rebalances without a session timeout."
+	case d.IsOwn() && d.LeftAt.IsZero():
+		return "No heartbeats: the group waits for " + timeout + "."
+	case d.IsOwn():
+		return "No heartbeats: the group waited for " + timeout + "."
+	case d.HasGap:
+		return "Time unknown: the group was not observed then."
+	case !d.SilentSince().IsZero():
+		return "Probably a crash or a hang: no commit in its last " + human.Age(pause) + " as a member."
+	case d.commits.longestPause == 0 || pause > d.commits.longestPause+tooShortForCrash:
+		return "Crash or clean stop is unknown: no recent commits were seen."
+	case pause < tooShortForCrash:
+		return "Probably a clean stop: it committed until it left."
+	}
+	return "Clean stop or short session timeout: last commit " + human.Age(pause) + " before it left."
+}
