@@ -34,7 +34,7 @@ func NewRoot(a *App) *cobra.Command {
 				ctx, _ := WhileRead(c.Context(), a.Out) // ends with the program
 				c.SetContext(ctx)
 			}
-			return checkOutput(c, a.Output)
+			return CheckOutput(c, a.Output)
 		},
 	}
 	root.SuggestionsMinimumDistance = 2
@@ -70,8 +70,8 @@ func NewRoot(a *App) *cobra.Command {
 // ExtraOutput annotates a command with another value for --output than text and json.
 const ExtraOutput = "extra-output"
 
-// checkOutput returns an error if a command lacks an output format.
-func checkOutput(c *cobra.Command, output string) error {
+// CheckOutput returns an error if a command lacks an output format.
+func CheckOutput(c *cobra.Command, output string) error {
 	formats := []string{"text", "json"}
 	if extra := c.Annotations[ExtraOutput]; extra != "" {
 		formats = append(formats, extra)

@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,9 +26,11 @@ topics create x retention.ms=1d => topic create x --config retention.ms=1d
 topic list => topics
 describe orders => topic describe orders
 describe group billing => group describe billing
-delete-topic x --force => topic delete x --yes
+delete-topic x --force => topic delete x
 topcs kafka1:9092 => topics --bootstrap-server kafka1:9092
-start --broker 3 => up --brokers 3
+tail orders --limit 50 => tail orders --max 50 -n 50
+kafka-consumer-groups.sh --delete --group billing => group delete billing
+start --brokers 3 => up --brokers 3
 down rehearsal --purge --yes => down --cluster rehearsal --purge --yes
 down broker-1 => stop broker-1
 tail orders --from-begining --max-mesages 1 => tail orders --from-beginning --max 1
@@ -50,11 +53,11 @@ tail orders -f %k:%s => tail orders --format %k:%s
 -P photo.png -t orders => produce orders --input whole < photo.png
 console-producer --topic orders --property key.separator=, --property parse.key=true => produce orders -k ,
 consumer-groups --group billing --reset-offsets --shift-by -2 => group reset billing --dry-run --shift-by -2
-group reset billing --to-earliest --execute => group reset billing --to-earliest --yes
+group reset billing --to-earliest --execute => group reset billing --to-earliest
 configs --alter --topic a --add-config b=1,c=[x,y] => topic alter a --config b=1 --config c=x,y
 configs --describe --entity-type clients --entity-type users --entity-name app --entity-default => quotas --client app --user-defaults
 configs --entity-type brokers --entity-name 1 --describe => broker describe 1
-reassign-partitions --reassignment-json-file p.json --execute => topic move --file p.json --yes
+reassign-partitions --reassignment-json-file p.json --execute => topic move --file p.json
 acls --remove --cluster --operation Create => acl delete --kafka-cluster --operation Create
 leader-election --election-type UNCLEAN --topic orders --partition 0 => elect orders/0 --unclean`
 	for line := range strings.SplitSeq(lines, "\n") {
@@ -75,11 +78,17 @@ leader-election --election-type UNCLEAN --topic orders --partition 0 => elect or
 func TestALineWithoutAnEquivalentGetsNoneToCopy(t *testing.T) {
 	t.Parallel()
 	for typed, want := range map[string]string{
-		"topic delete orders --frobnicate --force":                        "unknown flag: --frobnicate for kdrill topic delete",
-		"down a b --purge":                                                "refused",
-		"down a --cluster b --purge":                                      "refused",
-		"down broker-1 --purge":                                           "--purge for kdrill stop: kdrill stop --help",
-		"delete orders --yes":                                             "name the kind",
+		"topic delete orders --frobnicate --force": "unknown flag: --frobnicate for kdrill topic delete",
+		"down a b --purge":                         "refused",
+		"down a --cluster b --purge":               "refused",
+		"down broker-1 --purge":                    "kdrill down --help",
+		"stop --broker 1":                          "kdrill stop --help",
+		"start --broker 3":                         "kdrill start --help",
+		"top broker-1":                             "kdrill help",
+		"elect orders/0 --uclean":                  "kdrill elect --help",
+		"consume from orders":                      "kdrill tail --help",
+		"tail orders --limit 5 -o yaml":            "kdrill tail --help",
+		"delete orders --yes":                      "name the kind",
 		"reassign-partitions --cancel --reassignment-json-file p.json":    "cancels all moves",
 		"elect --election-type unclean --topic orders":                    "name each partition",
 		"groups --delete --all-groups":                                    "name the groups",
@@ -96,6 +105,60 @@ func TestALineWithoutAnEquivalentGetsNoneToCopy(t *testing.T) {
 	}
 	if got := adviceFor("znodes --zookeeper-auth digest:admin:hunter22 --limt 3"); strings.Contains(got, "hunter22") {
 		t.Errorf("the password is repeated: %s", got)
+	}
+}
+
+func TestAdviceNeverDeletesTheWholeForAPart(t *testing.T) {
+	t.Parallel()
+	forms := []string{
+		"NOUN alter-PART x --VERB y", "VERB PART x", "VERB NOUN PART x", "VERB NOUN-PART x", "NOUN PART --VERB --NOUN x", "VERB-NOUN x PART",
+		"PART --NOUN x --VERB", "NOUNs --NOUN x --VERB PART", "NOUN VERB PART --NOUN x", "NOUN VERB-PART x", "NOUNs VERB x --PART y",
+	}
+	for _, part := range []string{"topic configs", "topic records", "topic partition", "group offsets", "group member"} {
+		noun, part, _ := strings.Cut(part, " ")
+		for _, verb := range []string{"delete", "remove"} {
+			for _, form := range forms {
+				typed := strings.NewReplacer("NOUN", noun, "VERB", verb, "PART", part).Replace(form)
+				got := strings.TrimSuffix(adviceFor(typed), " delete --help shows its arguments and flags")
+				if strings.Contains(got, "kdrill "+noun+" delete ") || strings.Contains(got, "kdrill down") {
+					t.Errorf("%s: got %s\nwant no deletion", typed, got)
+				}
+			}
+		}
+	}
+}
+
+func TestAdviceForGeneratedLinesParsesAndSkipsNoQuestion(t *testing.T) {
+	t.Parallel()
+	commands := strings.Split("topics,topic rm,delete group,group reset,consumer-groups,reassign,acls,stop,restart,down,consume,elect", ",")
+	subjects := []string{"", "name1", "--topic name1", "--delete --group name1", "--reset-offsets --to-latest --group name1"}
+	for _, command := range commands {
+		for _, subject := range subjects {
+			for _, flag := range []string{"--execute", "--forc", "--yess", "--json"} {
+				checkAdvice(t, command+" "+subject+" "+flag)
+			}
+		}
+	}
+}
+
+func checkAdvice(t *testing.T, typed string) {
+	t.Helper()
+	advice := adviceFor(typed)
+	if words := strings.Fields(advice); slices.Contains(words, "--yes") || slices.Contains(words, "--force") {
+		t.Errorf("%s: got %s\nwant no flag that skips a question", typed, advice)
+	}
+	_, line, hasLine := strings.Cut(advice, "Try:\n  kdrill ")
+	if !hasLine {
+		return
+	}
+
+	line, _, _ = strings.Cut(line, "\n")
+	if strings.Contains(typed, "name1") && !strings.Contains(line, "name1") {
+		t.Errorf("%s: got %s, which lacks the name", typed, line)
+	}
+	c, rest, err := cmd.Commands().Find(strings.Fields(line))
+	if err = errors.Join(err, c.ParseFlags(rest), c.ValidateArgs(c.Flags().Args()), c.ValidateFlagGroups()); err != nil {
+		t.Errorf("%s: got %s, which is refused: %v", typed, line, err)
 	}
 }
 

@@ -43,11 +43,12 @@ func Advise(newRoot func() *cobra.Command, words []string, hasInput bool, refusa
 	if l.isSame(split(l.root, words)) && !isUnknownFlag {
 		return refusal
 	}
-	if i := slices.IndexFunc(l.flags, func(f flag) bool { return lookUp(c, f.name) == nil }); i >= 0 {
+	nearest := l.nearestHarmless(c)
+	if i := slices.IndexFunc(l.flags, func(f flag) bool { return lookUp(c, f.name) == nil }); i >= 0 && nearest == c {
 		return describe("%s for %s: %s", unknownFlag(cmp.Or(l.flags[i].typed, l.flags[i].name)), c.CommandPath(), helpOf(c))
 	}
 	if err := check(newRoot(), l.words()); err != nil {
-		return describe("%s; the nearest command is %s: %s", problem, c.UseLine(), helpOf(c))
+		return describe("%s: %s", problem, helpOf(nearest))
 	}
 	return describe("%s. Try:\n  %s", problem, strings.Join(append([]string{l.String()}, l.remarks...), "\n"))
 }
@@ -65,17 +66,27 @@ func (l *line) assumeProducer() {
 // correct changes the line to the one that the user meant, or explains why kdrill has none.
 func (l *line) correct() (explanation string) {
 	isKcat := l.has("-P") && !l.has("-l")
+	typed := l.args
 	l.takeCommand()
+	l.origin.command = strings.Join(typed[:max(0, len(typed)-len(l.args))], " ")
+	l.origin.args = slices.Clone(l.args)
+	l.origin.isKcatMode = l.has("-G") || l.has("-P")
+
 	l.respellFlags(l.knownFlags())
 	l.pairEntities()
 	if explanation := translate(l); explanation != "" {
 		return explanation
 	}
-	l.placeArguments(isKcat)
 
-	if c := l.find(); c != nil {
-		l.respellFlags(flagsOf(c))
+	c := l.find()
+	if c == nil {
+		return ""
 	}
+	l.respellFlags(flagsOf(c))
+	if !l.isUnderstood(c) {
+		return helpOf(l.nearestHarmless(c))
+	}
+	l.placeArguments(isKcat)
 	return ""
 }
 
@@ -90,8 +101,16 @@ func (l *line) respellFlags(known []string) {
 		if c != nil {
 			near = nearestFlag(f.name, flagsOf(c))
 		}
+		near = cmp.Or(near, nearestFlag(f.name, known))
+		if near == "" || near == "--yes" || near == "--force" {
+			continue
+		}
+
 		l.flags[i].typed = cmp.Or(f.typed, f.name)
-		l.flags[i].name = cmp.Or(near, nearestFlag(f.name, known), f.name)
+		l.flags[i].name = near
+		if near != "--dry-run" {
+			l.origin.isRespelt = true
+		}
 	}
 }
 
@@ -154,7 +173,11 @@ func check(root *cobra.Command, words []string) error {
 	if wantsHelp, _ := c.Flags().GetBool("help"); wantsHelp {
 		return nil
 	}
-	return c.ValidateArgs(c.Flags().Args())
+	if err := cli.CheckOutput(c, root.Flag("output").Value.String()); err != nil {
+		return err
+	}
+	args := c.Flags().Args()
+	return errors.Join(c.ValidateArgs(args), c.ValidateRequiredFlags(), c.ValidateFlagGroups(), cli.RefuseEmpty(c, args))
 }
 
 // describe returns a usage error whose commands get no further flags, because they have those that the user typed.

@@ -24,6 +24,7 @@ type line struct {
 	flags   []flag
 	rest    []string // from "--" on
 	remarks []string
+	origin  origin
 
 	pipe, redirect string // the standard input, quoted for a shell
 }

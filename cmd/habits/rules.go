@@ -134,6 +134,12 @@ func (r rule) spares(l *line, f flag) bool {
 	return r.commands[0] == "*" && lookUp(l.find(), f.name) != nil && !isAddress
 }
 
+// consumesMode reports whether the rule replaces a switch, such as --delete, with a command.
+func (r rule) consumesMode() bool {
+	hasSwitch := len(r.typed) > 0 && r.typed[0].value == ""
+	return hasSwitch && r.command != "" && !slices.Contains(r.replacement, r.typed[0].names[0])
+}
+
 // apply replaces the flags at some positions.
 func (r *rule) apply(l *line, positions []int, values map[string]string) {
 	at := len(l.flags)
@@ -142,6 +148,9 @@ func (r *rule) apply(l *line, positions []int, values map[string]string) {
 	}
 	if r.command != "" {
 		l.command = r.command
+	}
+	if r.consumesMode() {
+		l.origin.modes++
 	}
 	if r.remark != "" && !slices.Contains(l.remarks, r.remark) {
 		l.remarks = append(l.remarks, r.remark)

@@ -23,6 +23,15 @@ var (
 	number   = lazy.Regexp(`^\d+$`)
 )
 
+// toolOf returns topics for bin/kafka-topics.sh.
+func toolOf(word string) string { return toolName().ReplaceAllString(word, "$1") }
+
+func singular(noun string) string {
+	return strings.TrimSuffix(strings.TrimPrefix(noun, "consumer-"), "s")
+}
+
+func isConfig(word string) bool { return strings.Contains(word, "=") }
+
 // isCommand reports whether kdrill or a rule knows a command.
 func (l *line) isCommand(name string) bool {
 	return findCommand(l.root, name) != nil || slices.ContainsFunc(rules(), func(r rule) bool { return slices.Contains(r.commands, name) })
@@ -39,7 +48,7 @@ func (l *line) takeCommand() {
 	if len(l.args) == 0 || l.beginsWithArgument() {
 		return
 	}
-	first := toolName().ReplaceAllString(l.args[0], "$1")
+	first := toolOf(l.args[0])
 	words := append([]string{first}, l.args[1:]...)
 	if !l.isCommand(first) {
 		words = append(l.respell(first), l.args[1:]...)
@@ -74,6 +83,7 @@ func (l *line) respell(word string) []string {
 		known = append(known, r.commands...)
 	}
 	if near := spelling.Nearest(word, known, min(2, len(word)/3)); near != "" {
+		l.origin.isRespelt = true
 		return strings.Fields(near)
 	}
 	return []string{word}
@@ -84,15 +94,19 @@ func (l *line) combine(noun, verb string) string {
 	if l.isCommand(noun + " " + verb) {
 		return noun + " " + verb
 	}
-	singular := strings.TrimSuffix(strings.TrimPrefix(noun, "consumer-"), "s")
-	for _, verb := range []string{verb, verbs[verb], l.nearestSubcommand(singular, verb)} {
+	noun = singular(noun)
+	for _, verb := range []string{verb, verbs[verb]} {
 		switch {
 		case verb == "":
-		case l.isCommand(singular + " " + verb):
-			return singular + " " + verb
-		case verb == "list" && findCommand(l.root, singular+"s") != nil:
-			return singular + "s"
+		case l.isCommand(noun + " " + verb):
+			return noun + " " + verb
+		case verb == "list" && findCommand(l.root, noun+"s") != nil:
+			return noun + "s"
 		}
+	}
+	if near := l.nearestSubcommand(noun, verb); near != "" {
+		l.origin.isRespelt = true
+		return noun + " " + near
 	}
 	return ""
 }
@@ -169,7 +183,6 @@ func (l *line) moveToFlag(name string) {
 
 // placeConfigs turns arguments such as retention.ms=1d into flags.
 func (l *line) placeConfigs() {
-	isConfig := func(word string) bool { return strings.Contains(word, "=") }
 	for _, word := range l.args {
 		if isConfig(word) {
 			l.flags = append(l.flags, flag{name: "--config", value: word, hasValue: true})
