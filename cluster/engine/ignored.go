@@ -93,7 +93,8 @@ func CheckValue(s *cluster.Spec, n cluster.Node, name, value string) error {
 	return fmt.Errorf("%s: %w", name, err)
 }
 
-// CheckRemoval returns an error for a name that none of some nodes has, and that their software does not know either.
+// CheckRemoval returns an error for a name that none of some nodes has, and that is probably misspelt. Any other name may be a plugin's
+// setting that was removed before.
 func CheckRemoval(s *cluster.Spec, nodes []cluster.Node, name string) error {
 	var own []string
 	for _, n := range nodes {
@@ -111,7 +112,10 @@ func CheckRemoval(s *cluster.Spec, nodes []cluster.Node, name string) error {
 	if slices.ContainsFunc(nodes, func(n cluster.Node) bool { return n.Role == cluster.Coordinator }) {
 		return nil // ZooKeeper takes any name as a system property
 	}
-	return fmt.Errorf("the nodes have no such setting, and Kafka does not know it%s", suggestSetting(name))
+	if suggestion := suggestSetting(name); suggestion != "" {
+		return fmt.Errorf("the nodes have no such setting, and Kafka does not know it%s", suggestion)
+	}
+	return nil
 }
 
 // suggestSetting returns the end of a sentence that names a similar setting, or "". kdrill up takes the role as a prefix.

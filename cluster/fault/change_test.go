@@ -103,7 +103,8 @@ func TestOnlyAKnownOrPresentSettingCanBeRemoved(t *testing.T) {
 	s.Settings = cluster.Settings{"broker": {"log.retention.hours": "24"}, "broker-2": {"my.plugin": "1"}}
 	for name, want := range map[string]string{
 		"log.retention.hour": "refused: --unset log.retention.hour: the nodes have no such setting (did you mean log.retention.hours?)",
-		"your.own.plugin":    "refused: --unset your.own.plugin: the nodes have no such setting, and Kafka does not know it",
+		"your.own.plugin":    "1. broker-1 has the change already",
+		"num.partitons":      "refused: --unset num.partitons: the nodes have no such setting",
 		"my.plugin":          "1. broker-1 has the change already\n2. broker-2 my.plugin: 1 → default",
 		"num.partitions":     "1. broker-1 has the change already",
 	} {
