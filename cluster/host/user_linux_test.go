@@ -35,7 +35,7 @@ func TestAnotherUserKeepsNobodyFromAPort(t *testing.T) {
 }
 
 // The mode of the socket's file keeps others out; where that fails, they still get no answer.
-func TestTheSupervisorAnswersItsOwnUser(t *testing.T) {
+func TestTheSupervisorAnswersNoOtherUser(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "s")
 	l, err := net.Listen("unix", path)

@@ -7,6 +7,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"kdrill/internal/testkit/need"
 )
 
 // The user is found for every kind of connection to a loopback address.
@@ -27,6 +29,7 @@ func TestCheck(t *testing.T) {
 			defer l.Close()
 			dialer := net.Dialer{}
 			if c.from != "" {
+				need.Loopback(t, c.from)
 				dialer.LocalAddr = &net.TCPAddr{IP: net.ParseIP(c.from)}
 			}
 			_, port, _ := net.SplitHostPort(l.Addr().String())

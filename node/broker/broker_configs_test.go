@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/testkit/need"
 	"kdrill/node/kafka/wire"
 )
 
@@ -79,11 +80,12 @@ func (c *testCluster) testBrokerConfigs(t *testing.T) {
 	}
 	c.testDocumentation(t, leader)
 	c.testLoggers(t, leader)
-	c.testConnectionLimits(t, leader, change)
+	t.Run("connection limits", func(t *testing.T) { c.testConnectionLimits(t, leader, change) })
 }
 
 // testConnectionLimits shuts an address out of a running broker, and lets it in again.
 func (c *testCluster) testConnectionLimits(t *testing.T, id int32, change func(kadm.IncrementalOp, string, string, ...int32) error) {
+	need.Loopback(t, "127.0.0.2")
 	comesIn := func() bool {
 		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
 		conn, err := dialer.DialContext(t.Context(), "tcp", c.brokers[id].addr)

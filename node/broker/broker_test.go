@@ -97,7 +97,6 @@ func TestThreeBrokers(t *testing.T) {
 	t.Run("a broker that cannot start says why", c.testRefusedStarts)
 	t.Run("a cluster lives below a chroot", c.testChroot)
 	t.Run("what is out of date is refused", c.testFencing)
-	t.Run("another user of the machine is no broker", c.testStrangers)
 	t.Run("kcat", c.testKcat)
 	t.Run("kcat of earlier times", c.testOldKcat)
 	t.Run("every codec of kcat", c.testCodecs)

@@ -8,13 +8,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/internal/testkit/parallel"
 	"kdrill/internal/testkit/stranger"
 	"kdrill/node/kafka/wire"
 )
 
-// testStrangers has a process of another user send what brokers send each other, as if there were a newer controller; it may
+// A process of another user sends what brokers send each other, as if there were a newer controller; it may
 // ask all that clients ask.
-func (c *testCluster) testStrangers(t *testing.T) {
+func TestOtherUserIsNoBroker(t *testing.T) {
+	stranger.Need(t)
+	parallel.InShortRun(t)
+	c := startCluster(t, 3, 3)
+	c.testProduceAndConsume(t) // creates the topic
 	controller := c.controller(t)
 	other := controller%3 + 1
 	conn := wire.NewClient(stranger.Dial(t, c.brokers[other].addr), "controller")

@@ -14,6 +14,7 @@ import (
 
 // Another user on the machine claims to be a follower and sends messages from a much later term.
 func TestOtherUserCannotDeposeLeader(t *testing.T) {
+	stranger.Need(t)
 	e := startEnsemble(t, 3)
 	leader, follower := e.leader(), e.anyFollower()
 	_, server, _ := strings.Cut(leader.server, "=")

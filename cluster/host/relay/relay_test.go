@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"kdrill/internal/testkit/need"
 )
 
 // trial is a relay between a, which opens the connections, and b. They use pipes, so that synctest can advance the clock.
@@ -179,6 +181,7 @@ func TestTheEndOfAConnectionReachesTheOtherEnd(t *testing.T) {
 
 func TestGatesListenOnceAndCloseWithTheRelay(t *testing.T) {
 	t.Parallel()
+	need.Loopback(t, "127.0.0.2")
 	node, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -5,8 +5,10 @@ package need
 
 import (
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"testing"
 )
@@ -56,6 +58,23 @@ func File(t T, path, install string) string {
 		missing(t, path, install)
 	}
 	return path
+}
+
+// Linux skips a test on other systems. what names the feature that only Linux has.
+func Linux(t T, what string) {
+	if runtime.GOOS != "linux" {
+		t.Skip(what + " needs Linux")
+	}
+}
+
+// Loopback checks that this computer has a loopback address, such as 127.0.0.2. macOS has only 127.0.0.1.
+func Loopback(t T, ip string) {
+	l, err := net.Listen("tcp", net.JoinHostPort(ip, "0"))
+	if err != nil {
+		missing(t, "the address "+ip, "it as an alias of the loopback interface")
+		return
+	}
+	_ = l.Close() // it has no connections
 }
 
 func missing(t T, what, install string) {

@@ -1,10 +1,13 @@
 // Package stranger lets tests connect to a node as another user of the machine.
+//
+// That needs root, or sudo in the full run. Such a test has "OtherUser" or "AnotherUser" in its name, by which .ci/run finds it.
 package stranger
 
 import (
 	"net"
 	"os"
 	"os/exec"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -44,9 +47,29 @@ func Hold(t testing.TB, name string) {
 	}
 }
 
+// Need skips a test that cannot start a process as another user. Only the full run calls sudo.
+func Need(t testing.TB) {
+	t.Helper()
+	if test, _, _ := strings.Cut(t.Name(), "/"); !strings.Contains(strings.ToLower(test), "otheruser") {
+		t.Fatal("add OtherUser to the name of this test, so that .ci/run runs it as root")
+	}
+	need.Linux(t, "finding the user of a connection")
+	if os.Geteuid() == 0 {
+		return
+	}
+
+	if testing.Short() || !need.Full() {
+		t.Skip("a process of another user needs root")
+	}
+	if os.Getenv("CI") == "" && exec.Command("sudo", "-n", "-u", "nobody", "true").Run() != nil {
+		t.Skip("a process of another user needs root, or sudo without a password")
+	}
+}
+
 // run runs a Perl script as another user. The connection is its input and output.
 func run(t testing.TB, script string, args ...string) net.Conn {
 	t.Helper()
+	Need(t)
 	command := exec.Command(need.Program(t, "perl", "perl"), append([]string{"-e", script}, args...)...)
 	if os.Geteuid() == 0 {
 		command.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
