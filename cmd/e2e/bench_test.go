@@ -18,6 +18,7 @@ import (
 
 	"github.com/creack/pty"
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/cluster"
@@ -206,7 +207,11 @@ func commitMany(b *testing.B, bootstrap []string, groups int) {
 		for p := range int32(6) {
 			offsets.AddOffset(fmt.Sprintf("many-%04d", 5*i), p, 0, -1)
 		}
-		if err := kadm.NewClient(client).CommitAllOffsets(b.Context(), fmt.Sprintf("many-%04d", i), offsets); err != nil {
+		eventually(b, "the group coordinator knows the new topic", func() bool {
+			err = kadm.NewClient(client).CommitAllOffsets(b.Context(), fmt.Sprintf("many-%04d", i), offsets)
+			return !kerr.IsRetriable(err)
+		})
+		if err != nil {
 			b.Fatal(err)
 		}
 	}
