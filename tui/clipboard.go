@@ -1,13 +1,16 @@
 package tui
 
 import (
+	"bytes"
 	"context"
+	"encoding/binary"
 	"fmt"
 	"os"
 	"os/exec"
 	"runtime"
 	"strings"
 	"time"
+	"unicode/utf16"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -51,7 +54,24 @@ func clipboardPrograms(system string) (commands [][]string) {
 	if os.Getenv("DISPLAY") != "" {
 		commands = append(commands, []string{"xclip", "-selection", "clipboard"}, []string{"xsel", "--input", "--clipboard"})
 	}
+	if os.Getenv("WSL_DISTRO_NAME") != "" {
+		commands = append(commands, []string{windowsClipboard})
+	}
 	return commands
+}
+
+const windowsClipboard = "clip.exe"
+
+// encodeFor returns the input of a clipboard program. clip.exe garbles UTF-8 and even some ASCII (microsoft/WSL#4852), and would copy
+// a byte-order mark.
+func encodeFor(program, text string) (input []byte) {
+	if program != windowsClipboard {
+		return []byte(text)
+	}
+	for _, unit := range utf16.Encode([]rune(text)) {
+		input = binary.LittleEndian.AppendUint16(input, unit)
+	}
+	return input
 }
 
 // runClipboardProgram reports whether one of the commands has accepted a text.
@@ -60,7 +80,7 @@ func runClipboardProgram(commands [][]string, text string) bool {
 	defer cancel()
 	for _, words := range commands {
 		program := exec.CommandContext(ctx, words[0], words[1:]...)
-		program.Stdin = strings.NewReader(text)
+		program.Stdin = bytes.NewReader(encodeFor(words[0], text))
 		program.WaitDelay = time.Second
 		if program.Run() == nil { // it gets no pipe for its output, which a process that stays to serve the text would keep open
 			return true

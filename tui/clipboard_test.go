@@ -45,7 +45,7 @@ func TestWhatIsCopiedInTmuxIsInItsBuffer(t *testing.T) {
 
 func TestTheSystemsProgramGetsTheText(t *testing.T) {
 	folder := t.TempDir()
-	for _, name := range []string{"pbcopy", "wl-copy", "xclip"} {
+	for _, name := range []string{"pbcopy", "wl-copy", "xclip", "clip.exe"} {
 		script := fmt.Sprintf("#!/bin/sh\n{ echo %s; cat; } >'%s/clipboard'\n", name, folder)
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(script), 0o700); err != nil {
 			t.Fatal(err)
@@ -57,9 +57,10 @@ func TestTheSystemsProgramGetsTheText(t *testing.T) {
 		{"darwin", "SSH_CONNECTION", ""},
 		{"linux", "WAYLAND_DISPLAY", "wl-copy\nü"},
 		{"linux", "DISPLAY", "xclip\nü"},
+		{"linux", "WSL_DISTRO_NAME", "clip.exe\n\xfc\x00"},
 		{"linux", "", ""},
 	} {
-		for _, name := range []string{"SSH_CONNECTION", "WAYLAND_DISPLAY", "DISPLAY"} {
+		for _, name := range []string{"SSH_CONNECTION", "WAYLAND_DISPLAY", "DISPLAY", "WSL_DISTRO_NAME"} {
 			t.Setenv(name, "")
 		}
 		if c.variable != "" {
