@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
@@ -60,7 +61,7 @@ func (d Demo) Start(ctx context.Context) ([]Running, error) {
 		return nil, err
 	case status.Attached != nil:
 		return nil, fmt.Errorf("kdrill did not start cluster %s: the demo runs only on local clusters", status.Name)
-	case len(before) >= len(shop.Services):
+	case hasAllServices(before):
 		return before, ErrDemoRuns
 	}
 	if err := d.team.removeAll(ctx, note); err != nil {
@@ -143,12 +144,22 @@ func vacantForShop(ctx context.Context, connection *brokers) error {
 	return nil
 }
 
+// The shop writes about 30 MB an hour. Kafka deletes only whole segments.
+const (
+	shopRetention = 4 * time.Hour
+	shopSegment   = 30 * time.Minute
+)
+
 // createShopTopics creates the topics with the mark of the shop. They survive the loss of a broker if the
 // cluster is large enough, and their retention limits the disk space of a forgotten demo.
 func createShopTopics(ctx context.Context, connection *brokers, status cluster.Status) error {
 	brokers := len(slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker }))
 	replicas := min(brokers, 3)
-	configs := map[string]*string{"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))), "retention.ms": new("86400000"), "segment.ms": new("3600000")}
+	configs := map[string]*string{
+		"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))),
+		"retention.ms":        new(strconv.FormatInt(shopRetention.Milliseconds(), 10)),
+		"segment.ms":          new(strconv.FormatInt(shopSegment.Milliseconds(), 10)),
+	}
 	configs[shopMark.key] = new(shopMark.value)
 	for _, name := range shop.Topics {
 		err := operate.OnceGone(ctx, func() error {
@@ -165,6 +176,23 @@ func createShopTopics(ctx context.Context, connection *brokers, status cluster.S
 	return nil
 }
 
+// shopProcesses returns each service once for each of its members. The last service has one, so it completes the shop.
+func shopProcesses() (all []shop.Service) {
+	for _, s := range shop.Services {
+		all = append(all, slices.Repeat([]shop.Service{s}, s.Members)...)
+	}
+	return all
+}
+
+// hasAllServices also accepts the shop of an earlier release, which has fewer members.
+func hasAllServices(running []Running) bool {
+	services := map[string]bool{}
+	for _, r := range running {
+		services[r.Settings[cluster.DemoSetting]] = true
+	}
+	return len(services) >= len(shop.Services)
+}
+
 // addServices starts the proxy if none runs, and the services.
 func (d Demo) addServices(ctx context.Context, status cluster.Status, note *startNote) (names []string, err error) {
 	_, hadProxy := status.Proxy()
@@ -177,7 +205,7 @@ func (d Demo) addServices(ctx context.Context, status cluster.Status, note *star
 	if err != nil {
 		return nil, fmt.Errorf("the proxy between the shop and the cluster does not start: %w", err)
 	}
-	for i, s := range shop.Services {
+	for i, s := range shopProcesses() {
 		settings := map[string]string{cluster.DemoSetting: s.Name, "bootstrap.servers": proxy.Address}
 		if d.Scene != "" {
 			settings[shop.SceneSetting] = d.Scene

@@ -37,21 +37,22 @@ const Partitions = 6
 // Topics are the topics in the order in which an order passes them.
 var Topics = []string{Orders, Payments, Shipments}
 
-// Service is a process of the shop.
+// Service is a program of the shop.
 type Service struct {
-	Name   string
-	Reads  string // a topic, empty for the checkout
-	Writes string // a topic, empty for the last service
+	Name    string
+	Reads   string // a topic, empty for the checkout
+	Writes  string // a topic, empty for the last service
+	Members int    // its processes
 	// process returns the value to write for a value that was read.
 	process func(value []byte) (any, error)
 }
 
 // Services are all services. Each one that reads does so as the group [Service.Group].
 var Services = []Service{
-	{Name: "checkout", Writes: Orders},
-	{Name: "payments", Reads: Orders, Writes: Payments, process: charge},
-	{Name: "shipping", Reads: Payments, Writes: Shipments, process: ship},
-	{Name: "mailer", Reads: Shipments, process: func(value []byte) (any, error) { return nil, json.Unmarshal(value, new(shipment)) }},
+	{Name: "checkout", Writes: Orders, Members: 1},
+	{Name: "payments", Reads: Orders, Writes: Payments, Members: 1, process: charge},
+	{Name: "shipping", Reads: Payments, Writes: Shipments, Members: 2, process: ship},
+	{Name: "mailer", Reads: Shipments, Members: 1, process: mail},
 }
 
 // Group returns the consumer group of the service, empty if it reads nothing.
@@ -167,3 +168,5 @@ func ship(value []byte) (any, error) {
 	}
 	return shipment{Order: p.Order, Status: "dispatched", Carrier: carrier}, nil
 }
+
+func mail(value []byte) (any, error) { return nil, json.Unmarshal(value, new(shipment)) }
