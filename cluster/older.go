@@ -44,15 +44,27 @@ func unmarkedProcesses(dir string) (found []host.Marked) {
 	return found
 }
 
-// Processes finds the processes of the cluster in dir.
+// Processes returns the processes of the cluster in dir that can be found. Only [FindProcesses] proves that there are none.
 func Processes(dir string) []host.Marked {
-	found := host.FindMarked(dir)
+	found, _ := FindProcesses(dir)
+	return found
+}
+
+// MayRun reports whether the cluster in dir has processes, or that is unknown.
+func MayRun(dir string) bool {
+	found, err := FindProcesses(dir)
+	return err != nil || len(found) > 0
+}
+
+// FindProcesses finds the processes of the cluster in dir.
+func FindProcesses(dir string) ([]host.Marked, error) {
+	found, err := host.FindMarked(dir)
 	for _, n := range unmarkedProcesses(dir) {
 		if !slices.ContainsFunc(found, func(m host.Marked) bool { return m.PID == n.PID }) {
 			found = append(found, n)
 		}
 	}
-	return found
+	return found, err
 }
 
 // Older returns the names of the nodes that still run an older release. A restart upgrades them.

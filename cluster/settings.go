@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/stored"
 )
 
 // Settings maps a role or a node to its properties.
@@ -132,6 +133,26 @@ func (s *Spec) Consumer(node string) (group string, session time.Duration) {
 	}
 	millis, _ := strconv.Atoi(settings["session.timeout.ms"]) // clients of older releases may have none
 	return settings["group.id"], time.Duration(millis) * time.Millisecond
+}
+
+// UntilSetting is the time at which a client ends by itself, in milliseconds since 1970.
+const UntilSetting = "until"
+
+// HasExpired reports whether the settings of a client have a limit that has passed.
+func HasExpired(settings map[string]string, now time.Time) bool {
+	until, err := strconv.ParseInt(settings[UntilSetting], 10, 64)
+	return err == nil && now.UnixMilli() >= until
+}
+
+// NeededFormat implements [stored.Versioned]. The clients of earlier releases refuse a limit.
+func (s Settings) NeededFormat() int {
+	const withLimits = 9
+	for _, own := range s {
+		if own[UntilSetting] != "" {
+			return withLimits
+		}
+	}
+	return stored.First
 }
 
 // DemoSetting names the service of the demo shop that a client runs.

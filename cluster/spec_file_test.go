@@ -22,6 +22,7 @@ func TestEveryKeyHasAFormat(t *testing.T) {
 		5: "quorum_in_racks retired copy_of copy_of.name copy_of.at nodes.position nodes.host nodes.rack",
 		6: "copy_of.digests copy_of.static_quorum",
 		7: "static_quorum nodes.engine nodes.rollback nodes.rollback.engine nodes.rollback.set nodes.rollback.unset nodes.rollback.due",
+		8: "nodes.rollback.nodes",
 	})
 }
 

@@ -178,6 +178,8 @@ type Status struct {
 	ReplicaLag time.Duration `json:"replica_lag,omitempty"`
 	// Faults has the open and the latest faults. Package drill writes and reads them.
 	Faults json.RawMessage `json:"faults,omitempty"`
+	// FullDisk is a sentence with the folder while nodes have exited and the disk of this computer is full.
+	FullDisk string `json:"full_disk,omitempty"`
 	// Problem explains in one sentence why the supervisor does not answer. The other fields then have its last values.
 	Problem string `json:"problem,omitempty"`
 }

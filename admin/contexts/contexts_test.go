@@ -241,9 +241,9 @@ gOaxxu5hU9Pobk19Xs3XXeKraxgiCw==
 
 func TestAFileOfANewerReleaseIsRefusedAsNewer(t *testing.T) {
 	for text, want := range map[string]string{
-		"format: 1\ncurrent: prod\n":             "",
-		"format: 9\ncurrent: {name: prod}\n":     "a newer version of kdrill wrote this file (format 9",
-		"unheard_of: x\nformat: 9\ncurrent: a\n": "a newer version of kdrill wrote this file (format 9",
+		"format: 1\ncurrent: prod\n":              "",
+		"format: 99\ncurrent: {name: prod}\n":     "a newer version of kdrill wrote this file (format 99",
+		"unheard_of: x\nformat: 99\ncurrent: a\n": "a newer version of kdrill wrote this file (format 99",
 	} {
 		dir := t.TempDir()
 		write(t, dir, fileName, text)

@@ -108,7 +108,7 @@ func TestUnusableLayouts(t *testing.T) {
 		{"damaged", `{"format": 1, "layouts": [{"clus`, "the file is damaged", true},
 		{"empty", "", "the file is damaged", true},
 		{"another file", `{"layouts": 3}`, "the file is damaged", true},
-		{"newer", `{"format": 9, "layouts": {}}`, "a newer version of kdrill wrote this file", false},
+		{"newer", `{"format": 99, "layouts": {}}`, "a newer version of kdrill wrote this file", false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -116,7 +116,11 @@ func endProcesses(ctx context.Context, dir string, spec *cluster.Spec, graceOf f
 		func(name string) bool { return strings.HasPrefix(name, string(cluster.Broker)) },
 		func(string) bool { return true },
 	} {
-		group := slices.DeleteFunc(cluster.Processes(dir), func(m host.Marked) bool { return !next(m.Name) })
+		running, err := cluster.FindProcesses(dir)
+		if err != nil {
+			return ran, fmt.Errorf("nodes may still be running: %w", err)
+		}
+		group := slices.DeleteFunc(running, func(m host.Marked) bool { return !next(m.Name) })
 		var grace time.Duration
 		for _, m := range group {
 			grace = max(grace, graceOf(m.Name))

@@ -78,7 +78,7 @@ var errUnsupervised = errors.New("the cluster runs without a supervisor: kdrill 
 // hasProcesses reports whether any process of the cluster runs. If there is neither a lock file nor run.json, none does, and the search is skipped.
 func (c *Client) hasProcesses() bool {
 	hasNeverRun := host.Missing(lockPath(c.dir)) && host.Missing(filepath.Join(c.dir, cluster.NotesFile))
-	return !hasNeverRun && len(cluster.Processes(c.dir)) > 0
+	return !hasNeverRun && cluster.MayRun(c.dir)
 }
 
 // connectOrLock waits until a supervisor listens, or until the lock is free. In the second case there is no supervisor, and the caller gets the lock.

@@ -47,7 +47,7 @@ func isAbandoned(dir string) bool {
 		return false
 	}
 	if info.Size() == 0 {
-		return time.Since(info.ModTime()) > unownedLifetime && len(cluster.Processes(dir)) == 0
+		return time.Since(info.ModTime()) > unownedLifetime && !cluster.MayRun(dir)
 	}
 	return isUnowned
 }

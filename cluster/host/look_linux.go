@@ -45,8 +45,8 @@ func Look(pids ...int) map[int]Vital {
 }
 
 // FindMarked returns the marked processes of the cluster in dir.
-func FindMarked(dir string) (found []Marked) {
-	entries, _ := os.ReadDir("/proc")
+func FindMarked(dir string) (found []Marked, err error) {
+	entries, err := os.ReadDir("/proc")
 	for _, e := range entries {
 		pid, err := strconv.Atoi(e.Name())
 		if err != nil {
@@ -65,7 +65,7 @@ func FindMarked(dir string) (found []Marked) {
 			}
 		}
 	}
-	return found
+	return found, err
 }
 
 // CommandLine returns the command line of a process.

@@ -1,11 +1,14 @@
 package host
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"syscall"
 	"testing"
 	"time"
+
+	"kdrill/internal/testkit/need"
 )
 
 func TestWhatPSPrintsIsRead(t *testing.T) {
@@ -66,4 +69,35 @@ func TestAProcessIsRecognizedUntilItEnds(t *testing.T) {
 		t.Error("a zombie took a signal")
 	}
 	_ = child.Wait()
+}
+
+func TestAFailureOfPSIsNoDeath(t *testing.T) {
+	t.Setenv("PATH", t.TempDir())
+	if got := lookWithPS([]int{os.Getppid()}); !got[os.Getppid()].IsUnknown {
+		t.Errorf("got %+v, want an unknown process", got)
+	}
+	if found, err := findWithPS(t.TempDir()); err == nil {
+		t.Errorf("got %v, want an error", found)
+	}
+}
+
+func TestPSFindsAFolderOutsideASCII(t *testing.T) {
+	line := fmt.Sprintf("7 7 %d kdrill %s A=b\n", os.Getuid(), Mark("/JM-CM-<rgenM-bM^@M^Ys", "broker-1"))
+	if got := parseMarks(line, "/Jürgen’s"); got[7] != "broker-1" {
+		t.Errorf("got %v in %q, want broker-1", got, line)
+	}
+
+	need.Linux(t, "reading the environment of a system's program")
+	need.Program(t, "ps", "procps")
+	t.Setenv("LC_ALL", "C")
+	dir := t.TempDir() + "/Jürgen 김"
+	child := exec.CommandContext(t.Context(), "sleep", "60")
+	child.Env = []string{Mark(dir, SupervisorName)}
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = child.Wait() })
+	if found, err := findWithPS(dir); len(found) != 1 {
+		t.Errorf("got %v, %v, want one process", found, err)
+	}
 }

@@ -69,6 +69,8 @@ func (h *Machine) Start(p Plan) (Process, func() Exit, error) {
 	}
 	id, err := Identify(command.Process.Pid)
 	if err != nil && !errors.Is(err, ErrGone) { // if the process has already ended, wait returns its exit
+		_ = command.Process.Kill() // no supervisor could recognise it later
+		wait()
 		return Process{}, nil, err
 	}
 	return id, wait, nil
@@ -76,12 +78,13 @@ func (h *Machine) Start(p Plan) (Process, func() Exit, error) {
 
 // portsFree returns an error if another program listens on a port of a node.
 func (h *Machine) portsFree(ports []int) error {
+	advice := "stop that one, or change the port in " + filepath.Join(h.dir, "cluster.yaml") + " while this cluster is down"
 	for _, port := range ports {
 		if err := h.held.Name(port); err != nil {
-			return err
+			return fmt.Errorf("%w: %s", err, advice)
 		}
 		if !isFree(port) {
-			return fmt.Errorf("port %d is in use by another program: stop that one, or change the port in cluster.yaml while the cluster is down", port)
+			return fmt.Errorf("port %d is in use by another program: %s", port, advice)
 		}
 	}
 	return nil
@@ -108,6 +111,9 @@ func (*Machine) Signal(p Process, sig syscall.Signal) error { return p.Signal(si
 func (*Machine) Look(pids ...int) map[int]Vital { return Look(pids...) }
 
 func (h *Machine) Reason(node string) string {
+	if full := FullDisk(h.dir); full != "" {
+		return full
+	}
 	log := filepath.Join(NodeFolder(h.dir, node), LogFile)
 	if err := AppendConsole(log); err != nil {
 		return err.Error()

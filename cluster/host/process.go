@@ -24,22 +24,34 @@ type Vital struct {
 	leads    bool // its process group
 	RSS      int64
 	CPU      time.Duration
+
+	IsUnknown bool // a process has this pid, but could not be examined
 }
 
 var ErrGone = errors.New("the process has ended")
 
-// Alive reports whether p still runs. A zombie does not.
+var errUnknown = errors.New("cannot examine processes, because ps fails")
+
+// Alive reports whether p may still run. A zombie does not.
 func (p Process) Alive() bool {
 	v, ok := Look(p.PID)[p.PID]
-	return ok && v.Identity == p.Identity
+	return ok && (v.IsUnknown || v.Identity == p.Identity)
 }
 
 // Signal sends a signal to the process, and to its process group if it leads one.
 func (p Process) Signal(sig syscall.Signal) error {
-	if p.IsZero() || !p.Alive() {
+	if p.IsZero() {
 		return ErrGone
 	}
-	err := syscall.Kill(-p.PID, sig)
+	current, err := Identify(p.PID)
+	if err != nil {
+		return err
+	}
+	if current != p {
+		return ErrGone
+	}
+
+	err = syscall.Kill(-p.PID, sig)
 	if errors.Is(err, syscall.ESRCH) { // it leads no group
 		err = syscall.Kill(p.PID, sig)
 	}
@@ -90,6 +102,9 @@ func Identify(pid int) (Process, error) {
 	v, ok := Look(pid)[pid]
 	if !ok {
 		return Process{PID: pid}, ErrGone
+	}
+	if v.IsUnknown {
+		return Process{PID: pid}, errUnknown
 	}
 	return Process{PID: pid, Identity: v.Identity}, nil
 }

@@ -39,7 +39,10 @@ func RunRelay(ctx context.Context, plan string, out io.Writer) error {
 	if err != nil {
 		return fmt.Errorf("another relay runs for this cluster: %w", err)
 	}
-	from := &callers{findNodes: func() []Marked { return FindMarked(dir) }}
+	from := &callers{findNodes: func() []Marked {
+		found, _ := FindMarked(dir) // callers then stay unknown
+		return found
+	}}
 	r := relay.New(from.node, log)
 	if err := r.Follow(p); err != nil {
 		r.Close()

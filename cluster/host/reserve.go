@@ -53,7 +53,7 @@ func (r *Ports) Name(port int) error {
 	}
 	name, err := takeName(port)
 	if err != nil {
-		return fmt.Errorf("port %d belongs to another cluster, which is up: stop that one, or change the port in cluster.yaml while this one is down", port)
+		return fmt.Errorf("port %d belongs to another cluster, which is up", port)
 	}
 	r.named[port] = name
 	return nil

@@ -3,14 +3,17 @@ package measure
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"kdrill/cluster"
+	"kdrill/internal/shell"
 )
 
 // Add starts one consumer or writer on a topic itself, and describes it. A further consumer joins the group of the first one.
@@ -22,7 +25,7 @@ func (h ByHand) Add(ctx context.Context, topic string, isWriter bool) (string, e
 	}
 	added, err := h.join(ctx, c)
 	if err == nil && len(added) == 0 {
-		added, err = h.StartTwin(ctx, topic, c)
+		added, err = h.StartTwin(ctx, topic, h.withLimit(c)...)
 	}
 	if err != nil {
 		return "", err
@@ -46,6 +49,10 @@ func (t Team) join(ctx context.Context, c Client) ([]Running, error) {
 	if err != nil || len(all) == 0 {
 		return nil, err
 	}
+	if cluster.HasExpired(all[0].Settings, time.Now()) {
+		problem := errors.New("the last measurement has reached its time limit")
+		return nil, shell.Suggest(problem, "first get its result with", shell.Command("kdrill client stop"))
+	}
 	added, err := t.startBeside(ctx, c, all)
 	if err != nil {
 		return nil, err
@@ -56,6 +63,9 @@ func (t Team) join(ctx context.Context, c Client) ([]Running, error) {
 func (t Team) startBeside(ctx context.Context, c Client, all []Running) (added Running, err error) {
 	added.Settings = c.configuration()
 	added.Settings["since"] = all[0].Settings["since"]
+	if until := all[0].Settings[cluster.UntilSetting]; until != "" {
+		added.Settings[cluster.UntilSetting] = until
+	}
 	peers := slices.DeleteFunc(slices.Clone(all), func(r Running) bool { return r.task() != added.task() })
 	ended := slices.IndexFunc(peers, func(r Running) bool { return r.State == cluster.Stopped || r.State == cluster.Exited })
 	switch {

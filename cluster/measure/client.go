@@ -56,6 +56,8 @@ type Client struct {
 	Weights [][]float64
 	// KeepsGroup lets a reader continue at the offsets of an existing group, which remains after it.
 	KeepsGroup bool
+	// Until is the time at which the client ends by itself, zero for never. Its notes stay for the verdict.
+	Until time.Time
 }
 
 // Rate is a number of records a second, written as 50/s.
@@ -157,6 +159,9 @@ func (c *Client) configuration() map[string]string {
 	s["like"] = cmp.Or(c.Like, library.Imitated()[0].Name)
 	if c.Weights != nil {
 		s[client.WeightsSetting] = client.FormatWeights(c.Weights)
+	}
+	if !c.Until.IsZero() {
+		s[cluster.UntilSetting] = strconv.FormatInt(c.Until.UnixMilli(), 10)
 	}
 	if c.KeepsGroup {
 		s[client.KeepGroupSetting] = "true"

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"time"
 
 	"kdrill/admin/apps/library"
 )
@@ -51,13 +52,32 @@ func (c Choice) Clients() []Client {
 }
 
 // ByHand starts and stops clients for the console.
-type ByHand struct{ Team }
+type ByHand struct {
+	Team
+	Limit time.Duration // of a new measurement, 0 for none
+}
+
+// ConsoleLimit is how long the console's measurements run. A writer with its probes fills about 120 MB in this time.
+const ConsoleLimit = time.Hour
+
+// ConsoleLimitText is that limit for a question.
+const ConsoleLimitText = "1 hour"
+
+func (h ByHand) withLimit(clients ...Client) []Client {
+	if h.Limit > 0 {
+		until := time.Now().Add(h.Limit)
+		for i := range clients {
+			clients[i].Until = until
+		}
+	}
+	return clients
+}
 
 // Start starts the chosen clients, and describes them.
 func (h ByHand) Start(ctx context.Context, c Choice) (string, error) {
 	var sentences []string
 	h.Warn = func(text string) { sentences = append(sentences, text) }
-	running, err := h.StartTwin(ctx, c.Topic, c.Clients()...)
+	running, err := h.StartTwin(ctx, c.Topic, h.withLimit(c.Clients()...)...)
 	if err != nil {
 		return "", err
 	}

@@ -119,12 +119,16 @@ func (j *judge) note(name string, n client.Note) {
 	}
 }
 
+// clockDrift is how much earlier than the wall clock a client's timer may reach its limit.
+const clockDrift = time.Minute
+
 // ended checks whether a client exited on its own, or by a signal that kdrill did not send. The user's own program may exit with status 0. With a
 // restart policy, it may also fail, if it works again afterwards.
 func (j *judge) ended(r Running, exits []cluster.Event) {
 	own, unseen := r.Settings[cluster.RunSetting] != "", cluster.Exit{}.String()
 	exits = slices.DeleteFunc(slices.Clone(exits), func(e cluster.Event) bool {
-		return e.Subject != r.Name || e.By != cluster.Itself || own && e.New == "status 0"
+		mayEnd := own || cluster.HasExpired(r.Settings, e.At.Add(clockDrift))
+		return e.Subject != r.Name || e.By != cluster.Itself || (mayEnd && e.New == "status 0")
 	})
 	if len(exits) == 0 {
 		return

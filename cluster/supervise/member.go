@@ -54,6 +54,8 @@ func (m *member) enter(state cluster.State) {
 	m.State, m.since = state, time.Now()
 }
 
+func (m *member) hasFailed() bool { return m.State == cluster.Exited || m.State == cluster.BackOff }
+
 func (s *Supervisor) member(name string) *member {
 	i := slices.IndexFunc(s.members, func(m *member) bool { return m.Name == name })
 	if i < 0 {
@@ -236,6 +238,10 @@ func (s *Supervisor) exited(m *member, number int, exit host.Exit) {
 	case s.closing != nil || pending == cluster.Stop:
 		m.Wanted = false
 		m.enter(cluster.Stopped)
+	case s.hasExpired(m):
+		m.Wanted = false
+		m.enter(cluster.Exited)
+		s.noteStoppedWriter(m)
 	case pending == cluster.Restart:
 		s.start(m)
 	case s.spec.Restart.AppliesTo(exit), cluster.Policy(s.spec.Settings[m.Name][cluster.RestartSetting]).AppliesTo(exit), m.Role.Returns():
@@ -268,6 +274,9 @@ func (s *Supervisor) over(m *member, exit host.Exit) (pending cluster.Verb) {
 	unrequested := pending == "" && s.closing == nil
 	if unrequested && exit.Known && exit.Signal != int(syscall.SIGKILL) {
 		m.Reason = secret.HideInOutput(s.spec.Settings[m.Name][cluster.RunSetting], s.host.Reason(m.Name))
+	}
+	if unrequested && s.hasExpired(m) && exit.Orderly() {
+		m.Reason = "time limit reached"
 	}
 	if unrequested && m.Full { // it could not write the reason to its log
 		m.Reason = "its disk is full: kdrill heal " + m.Name + " makes space and starts it"
@@ -358,6 +367,7 @@ func (s *Supervisor) poll() {
 		}
 		v, ok := vitals[m.Process.PID]
 		switch {
+		case v.IsUnknown:
 		case !ok || v.Identity != m.Process.Identity:
 			if !m.child {
 				s.exited(m, m.number, host.Exit{})
@@ -397,8 +407,7 @@ func (s *Supervisor) continued(m *member) {
 
 // adopt takes over the nodes of the last supervisor, even those that it had started but not yet written to run.json. It kills processes of the cluster that
 // belong to no node.
-func (s *Supervisor) adopt(before cluster.Notes) {
-	running := cluster.Processes(s.dir)
+func (s *Supervisor) adopt(before cluster.Notes, running []host.Marked) {
 	s.stoppedWriters = before.StoppedWriters
 	for _, m := range s.members {
 		if l, ok := before.Nodes[m.Name]; ok {

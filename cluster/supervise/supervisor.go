@@ -97,6 +97,10 @@ func (s *Supervisor) Run(ctx context.Context) error {
 		}
 		lock.Close()
 	}()
+	running, err := cluster.FindProcesses(s.dir)
+	if err != nil {
+		return err
+	}
 	before, err := s.load()
 	if err != nil {
 		return err
@@ -115,9 +119,12 @@ func (s *Supervisor) Run(ctx context.Context) error {
 
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	s.links = before.Links
 	s.interrupted = before.Nodes != nil
-	s.adopt(before)
+	if purpose == control.ToStart && s.hasEndedAtOnce(before, running) {
+		before = s.recordReboot(before)
+	}
+	s.links = before.Links
+	s.adopt(before, running)
 	if purpose == control.ToAdopt && s.spec.Attached == nil {
 		s.down = !slices.ContainsFunc(s.members, func(m *member) bool { return m.Wanted || !m.Process.IsZero() }) // the cluster was taken down before this start
 	}
@@ -351,6 +358,9 @@ func (s *Supervisor) status() cluster.Status {
 	status.PID, status.Socket, status.API, status.At = s.self.PID, s.socket, cluster.APIVersion, time.Now()
 	status.ZooKeeperSession, status.Faults, status.Links = s.session, s.faults, s.links
 	status.StoppedWriters = s.stoppedWriters
+	if slices.ContainsFunc(s.local(), (*member).hasFailed) {
+		status.FullDisk = host.FullDisk(s.dir)
+	}
 	for i := range status.Nodes {
 		n := &status.Nodes[i]
 		m := s.member(n.Name)

@@ -48,6 +48,11 @@ func (s *Supervisor) do(m *member, o cluster.Order) error {
 	return nil
 }
 
+// hasExpired reports whether a node is a client that has reached its time limit.
+func (s *Supervisor) hasExpired(m *member) bool {
+	return cluster.HasExpired(s.spec.Settings[m.Name], time.Now())
+}
+
 // noteStoppedWriter remembers the topics of a client, so that their silence is no finding.
 func (s *Supervisor) noteStoppedWriter(m *member) {
 	const kept = 48 * time.Hour
@@ -184,7 +189,13 @@ func (s *Supervisor) up() error {
 		return cluster.ErrClosing
 	}
 	for _, m := range s.members {
-		if !m.State.Runs() {
+		switch {
+		case m.State.Runs():
+		case s.hasExpired(m):
+			m.Wanted = false
+			m.Exit = &host.Exit{Known: true}
+			m.enter(cluster.Exited)
+		default:
 			m.Wanted = true
 			m.enter(cluster.Waiting)
 		}

@@ -65,7 +65,9 @@ func settled(s cluster.Status) (done bool, err error) {
 		switch n.State {
 		case cluster.Serving:
 		case cluster.Exited:
-			return true, unfit{n}
+			if !n.Finished() || n.Exit != "status 0" { // a client may have reached its time limit
+				return true, unfit{n}
+			}
 		case cluster.Paused:
 			return true, fmt.Errorf("%s is paused: resume it with kdrill resume %s", n.Name, n.Name)
 		default:

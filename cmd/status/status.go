@@ -16,6 +16,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/kclient"
 	"kdrill/cluster"
+	"kdrill/cluster/host"
 	"kdrill/cluster/recording/examine"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
@@ -107,6 +108,9 @@ type clusterStatus struct {
 
 func status(ctx context.Context, a *cli.App, f statusFlags) error {
 	status, err := connectAndReadStatus(ctx, a, f)
+	if err != nil || status.Impaired() {
+		warnOfFullDisk(a)
+	}
 	_, misused := errors.AsType[cli.UsageError](err)
 	if a.Output == prometheusOutput && !misused && ctx.Err() == nil { // an empty file would look like a cluster without findings
 		err = errors.Join(err, writeMetrics(a.Out, a.Name(), status, time.Now()))
@@ -122,6 +126,16 @@ func status(ctx context.Context, a *cli.App, f statusFlags) error {
 		return cli.CommandStatus(cli.ExitFailed)
 	}
 	return cmp.Or(err, f.strict.check(status))
+}
+
+// warnOfFullDisk names the likely cause of a local cluster's trouble. It needs no broker and no supervisor.
+func warnOfFullDisk(a *cli.App) {
+	if a.Foreign() {
+		return
+	}
+	if c, err := a.OpenLocal(); err == nil {
+		a.PrintWarning(host.FullDisk(c.Directory()))
+	}
 }
 
 func connectAndReadStatus(ctx context.Context, a *cli.App, f statusFlags) (status clusterStatus, err error) {

@@ -28,6 +28,12 @@ func Run(ctx context.Context, configPath string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if s.until > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(ctx)
+		defer cancel()
+		defer time.AfterFunc(s.timeLeft(), cancel).Stop() // like a stop; a deadline would also reach the requests
+	}
 	log := slog.New(slog.NewTextHandler(out, nil))
 	folder := filepath.Dir(configPath)
 	notes, err := openNotes(folder)
@@ -54,6 +60,15 @@ func Run(ctx context.Context, configPath string, out io.Writer) error {
 	}
 	log.Info("client stopped")
 	return nil
+}
+
+// timeLeft returns how long a client with a limit runs. A reader outlasts the writers, so that it gets their last records.
+func (s settings) timeLeft() time.Duration {
+	left := time.Until(time.UnixMilli(s.until))
+	if len(s.consume) > 0 {
+		left += stopTimeout
+	}
+	return left
 }
 
 // stopTimeout limits how long a stopped client waits for pending responses.

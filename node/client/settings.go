@@ -29,6 +29,7 @@ type settings struct {
 	rate          float64 // records per second
 	keys          int64   // number of different keys, 0 for none
 	probes        bool    // run a probe beside the client
+	until         int64   // the end of the measurement in milliseconds since 1970, 0 for none
 
 	weights map[partition]float64 // nil if all partitions get the same share
 }
@@ -73,6 +74,7 @@ func readSettings(f *config.File) (settings, error) {
 		acks: f.OneOf("acks", "all", "1", "0"), rate: f.Float("rate", DefaultRate, 1, MostRate), keys: f.Int("keys", 0, 0, 1_000_000),
 		probes: f.Bool("probe", false), transactional: f.Bool("transactional", false),
 	}
+	s.until = f.Int("until", 0, 0, 1<<53)
 	f.List("twins") // twins and since are for the program that starts the client
 	f.Int("since", 0, 0, 1<<53)
 	f.String("opened", "")
