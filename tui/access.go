@@ -51,7 +51,7 @@ func (f *feed) forbidden(a parts.Action) string {
 // harmless reports whether an action changes nothing in the cluster.
 func harmless(a parts.Action) bool {
 	switch a.(type) {
-	case parts.Mark, parts.StartProxy, parts.HealClients, parts.StartCluster:
+	case parts.Mark, parts.StartProxy, parts.HealClients, parts.Elsewhere:
 		return true
 	}
 	return false

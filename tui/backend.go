@@ -21,6 +21,7 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
+	"kdrill/tui/clusters"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 	"kdrill/tui/verbs"
@@ -48,6 +49,8 @@ type backend struct {
 
 	followsStatus bool // the console has a stream of statuses
 
+	connector Connector
+
 	ctx     context.Context
 	send    func(tea.Msg)
 	replies chan play.Reply // to a paused drill
@@ -73,7 +76,7 @@ func newBackend(cfg Config) *backend {
 	return &backend{
 		kafka: cfg.Kafka, znodes: cfg.Znodes, nodes: cfg.Nodes, clients: cfg.Clients, demo: cfg.Demo, drills: cfg.Drills, marks: cfg.Marks,
 		proxy: cfg.Proxy, past: cfg.Past, mutes: cfg.Mutes, cluster: cfg.Cluster, checkup: cfg.Examine, observer: cfg.Observer,
-		launcher: cfg.Launcher, copier: cfg.Copier, replies: make(chan play.Reply), followsStatus: cfg.Statuses != nil,
+		launcher: cfg.Launcher, copier: cfg.Copier, connector: cfg.Connector, replies: make(chan play.Reply), followsStatus: cfg.Statuses != nil,
 		ctx: context.Background(), send: func(tea.Msg) {}, running: map[job]context.CancelFunc{},
 	}
 }
@@ -183,6 +186,10 @@ func (b *backend) perform(ctx context.Context, a parts.Action, at time.Time) (st
 		return b.addNode(a)
 	case parts.StartCluster:
 		return b.startCluster(a)
+	case clusters.Stop:
+		return "Cluster " + a.Name + " stopped.", b.launcher.StopCluster(b.ctx, a.Name)
+	case clusters.Remove:
+		return "Cluster " + a.Name + " removed.", b.launcher.RemoveCluster(b.ctx, a.Entry)
 	case parts.Demo:
 		return b.runDemo(a)
 	case operate.Mover:

@@ -136,10 +136,6 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 			then = c.router.open(place{parts.TopicScreen, a.Topic})
 			toast.Text += ui.Keyed(" Press {p} to write its first record, {W} for a writer and a reader.")
 		}
-	case parts.Measure:
-		if done.Measured != nil {
-			toast.Text += ui.Keyed(" {W} offers the result again.")
-		}
 	case operate.CancelMoves:
 		then = c.tasks.moves.watch()
 	}
@@ -182,7 +178,7 @@ func (c *changes) onFailed(done parts.Done, sent *form.Form) ui.Request {
 
 // describeFailure returns the error of an action, with commands that the user can paste.
 func (c *changes) describeFailure(done parts.Done) string {
-	_, isElsewhere := done.Action.(parts.StartCluster)
+	_, isElsewhere := done.Action.(parts.Elsewhere)
 	if _, isComplete := errors.AsType[shell.Advised](done.Err); isComplete || isElsewhere {
 		return done.Err.Error()
 	}

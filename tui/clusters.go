@@ -4,30 +4,34 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/cluster"
-	"kdrill/internal/shell"
+	"kdrill/tui/clusters"
+	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
 
-// clusters knows the clusters that the user can switch to, and detects when the open one is replaced.
-type clusters struct {
+// switcher knows the clusters that the user can switch to, and detects when the open one is replaced.
+type switcher struct {
 	backend   *backend
-	name      string                         // of the open one
-	read      func(context.Context) []Choice // see [Config.ReadContexts]
-	recreated func() bool                    // see [Config.Recreated]
+	name      string                              // of the open one
+	read      func(context.Context) []Choice      // see [Config.ReadContexts]
+	sizeOf    func(context.Context, string) int64 // see [Config.SizeOnDisk]
+	recreated func() bool                         // see [Config.Recreated]
 
 	known     []Choice
-	addresses []string // of the brokers, from the supervisor
+	list      *clusters.List // the one that was opened last, or nil
+	addresses []string       // of the brokers, from the supervisor
 }
 
 // choicesMsg has the clusters that the user can switch to.
 type choicesMsg []Choice
 
 // readAgain reads which clusters exist now. Others may have added or removed some since the console opened.
-func (c *clusters) readAgain() tea.Cmd {
+func (c *switcher) readAgain() tea.Cmd {
 	if c.read == nil {
 		return nil
 	}
@@ -38,8 +42,55 @@ func (c *clusters) readAgain() tea.Cmd {
 	}
 }
 
+// readNow reads the clusters before the next key, which may already choose one. A supervisor that hangs costs only its state.
+func (c *switcher) readNow() {
+	const timeout = 200 * time.Millisecond
+	if c.read == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(c.backend.ctx, timeout)
+	defer cancel()
+	c.known = c.read(ctx)
+}
+
+func (c *switcher) openList(filter string) ui.Request {
+	c.list = clusters.NewList(c.known, c.name, filter, c.backend.launcher != nil)
+	return inOrder(ui.Ask{Overlay: c.list}, c.readAgain(), c.readSizes())
+}
+
+func (c *switcher) readSizes() tea.Cmd {
+	if c.sizeOf == nil {
+		return nil
+	}
+	known := c.known
+	return func() tea.Msg {
+		sizes := clusters.Sizes{}
+		for _, e := range known {
+			if e.Folder != "" {
+				sizes[e.Name] = c.sizeOf(c.backend.ctx, e.Folder)
+			}
+		}
+		return sizes
+	}
+}
+
+func (c *switcher) setKnown(all []Choice) {
+	c.known = all
+	if c.list != nil {
+		c.list.Update(all)
+	}
+}
+
+// onDone updates the list after an action on a whole cluster.
+func (c *switcher) onDone(done parts.Done) ui.Request {
+	if _, isOfCluster := done.Action.(parts.Elsewhere); !isOfCluster {
+		return nil
+	}
+	return c.readAgain()
+}
+
 // isReplaced reports whether a new cluster has taken over the name of the local one. The observer does not show it.
-func (c *clusters) isReplaced(s *cluster.Status) bool {
+func (c *switcher) isReplaced(s *cluster.Status) bool {
 	if s.Problem != "" {
 		return false
 	}
@@ -47,7 +98,7 @@ func (c *clusters) isReplaced(s *cluster.Status) bool {
 }
 
 // movedAway reports whether all addresses are new. A cluster that only grows keeps its old addresses.
-func (c *clusters) movedAway(addresses []string) bool {
+func (c *switcher) movedAway(addresses []string) bool {
 	if len(addresses) == 0 {
 		return false
 	}
@@ -57,7 +108,7 @@ func (c *clusters) movedAway(addresses []string) bool {
 }
 
 // names reads the clusters when they are first needed. That asks each local one, which would delay the first row.
-func (c *clusters) names() (names []string) {
+func (c *switcher) names() (names []string) {
 	if c.known == nil && c.read != nil {
 		c.known = c.read(c.backend.ctx)
 	}
@@ -67,25 +118,21 @@ func (c *clusters) names() (names []string) {
 	return names
 }
 
-func (c *clusters) switchTo(name string) ui.Request {
-	switch {
-	case name == "":
-		return ui.Toast{Text: "This is " + c.name + ". Others: " + strings.Join(c.names(), ", ") + "."}
-	case name == c.name:
+func (c *switcher) switchTo(name string) ui.Request {
+	if name == c.name {
 		return ui.Toast{Text: "This is " + name + "."}
-	case !slices.Contains(c.names(), name):
-		add := shell.Command("kdrill context add", name).String()
-		start := shell.Command("kdrill up").With("--cluster", name).String()
-		return warning("There is no cluster " + name + ": " + add + " adds an existing one, " + start + " starts a new one.")
+	}
+	if i := slices.IndexFunc(c.known, func(e Choice) bool { return e.Name == name && e.AsksUser != "" }); i >= 0 {
+		return clusters.AskPassword(c.known[i])
 	}
 	return quit{Outcome{Context: name}}
 }
 
 // where describes the cluster that a name stands for, if the command takes one.
-func (c *clusters) where(word, name string) string {
+func (c *switcher) where(word, name string) string {
 	for _, choice := range c.known {
 		if choice.Name == name && (word == "ctx" || word == "context") {
-			return choice.Where
+			return strings.Join([]string{string(choice.Kind), choice.State, choice.Address}, "  ")
 		}
 	}
 	return ""

@@ -2,29 +2,121 @@ package tui
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/admin/contexts"
+	"kdrill/admin/doctor"
+	"kdrill/cluster"
+	"kdrill/tui/clusters"
 	"kdrill/tui/testkit/uitest"
 )
 
-// The command line suggests the clusters that exist when it is opened.
-func TestChoicesAreRead(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		now := []Choice{{"default", "local, up"}}
-		c := open(t, func(cfg *Config) { cfg.ReadContexts = func(context.Context) []Choice { return now } })
-		c.data(uitest.Healthy())
-		for _, all := range [][]Choice{{{"default", "local, up"}, {"added", "local, up"}}, {{"default", "local, up"}}} {
-			now = all
-			c.keys("C")
-			if got := c.screen(); strings.Contains(got, "ctx added") != (len(all) == 2) || strings.Contains(got, "ctx other") {
-				t.Errorf("of %v, the command line suggests:\n%s", all, got)
+func twoClusters() []Choice {
+	return []Choice{
+		{Name: "default", Kind: clusters.Local, State: "running", Address: "127.0.0.1:9092", Folder: "/state/default"},
+		{Name: "other", Kind: clusters.Saved, State: "read-only", Address: "kafka1:9092"},
+	}
+}
+
+// No command runs between the keys, and the cluster is newer than the console.
+func TestANameSwitchesWithoutAPause(t *testing.T) {
+	all := []Choice{{Name: "default"}, {Name: "a-b"}, {Name: "abc"}, {Name: "ab"}}
+	m := New(Config{Cluster: "default", Contexts: all[:1], ReadContexts: func(context.Context) []Choice { return all }})
+	m.Update(tea.WindowSizeMsg{Width: 80, Height: 24})
+	for _, letter := range "Cab" {
+		m.Update(tea.KeyPressMsg{Code: letter, Text: string(letter)})
+	}
+	m.Update(tea.KeyPressMsg{Code: tea.KeyEnter})
+	if m.outcome.Context != "ab" {
+		t.Errorf("switches to %q, want ab", m.outcome.Context)
+	}
+}
+
+func TestAStoppedClusterOffersItsStart(t *testing.T) {
+	for _, keys := range []string{"U", "2 R"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			d := uitest.Healthy()
+			spec := cluster.NewKRaftSpec("default", 3, 3, cluster.Brisk)
+			d.Status = new(cluster.Describe(&spec, "/state/default", nil))
+			d.Status.Problem = "cluster is down: default"
+			c.data(d)
+			c.sees("All nodes are stopped")
+			c.keys(strings.Fields(keys)...)
+			c.sees("Start cluster default")
+			c.keys("enter")
+			if !slices.Equal(c.fake.actions, []string{"up default "}) || !c.quit {
+				t.Errorf("%s: got %q, opens again: %v; want one start", keys, c.fake.actions, c.quit)
 			}
-			c.keys("esc")
+		})
+	}
+}
+
+// slowConnector needs a second for each check. Its name is taken.
+type slowConnector struct {
+	failure      error
+	checks, kept int
+}
+
+func (s *slowConnector) Check(context.Context, clusters.Attempt) error {
+	s.checks++
+	time.Sleep(time.Second) // of the bubble
+	return s.failure
+}
+
+func (s *slowConnector) Keep(a clusters.Attempt) (string, error) {
+	if !a.MayReplace {
+		return "", contexts.ErrExists
+	}
+	s.kept++
+	return a.Name, nil
+}
+
+// fillConnectForm types an address, PLAIN with a user and a password, and the name o.
+func fillConnectForm(t *testing.T, s *slowConnector) *console {
+	c := open(t, func(cfg *Config) { cfg.Connector = s })
+	c.data(uitest.Healthy())
+	c.keys(strings.Fields("C down down enter h : 1 tab tab tab p tab u tab s tab tab o")...)
+	return c
+}
+
+func TestARefusedLoginIsSentOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &slowConnector{failure: doctor.Finding{Step: "login", Wrong: "h:1 rejects the login", Cause: doctor.LoginRefused}}
+		c := fillConnectForm(t, s)
+		c.keys("ctrl+s", "ctrl+s")
+		c.pass(2 * time.Second)
+		c.sees("> password")
+		c.keys("ctrl+s")
+		c.sees("not sent again")
+		if s.checks != 1 {
+			t.Errorf("got %d logins, want 1", s.checks)
 		}
 	})
+}
+
+func TestASavedClusterIsOnlyReplacedAfterAYes(t *testing.T) {
+	for _, want := range []struct {
+		meanwhile, answer string
+		kept              int
+	}{{"", "y enter", 1}, {"", "enter", 0}, {"esc", "y enter", 0}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &slowConnector{}
+			c := fillConnectForm(t, s)
+			c.keys(strings.Fields("ctrl+s " + want.meanwhile)...)
+			c.pass(2 * time.Second)
+			c.keys(strings.Fields(want.answer)...)
+			if s.kept != want.kept || c.quit != (want.kept == 1) {
+				t.Errorf("saved %d times, switched: %v; want %+v", s.kept, c.quit, want)
+			}
+		})
+	}
 }
 
 // A console whose cluster was deleted and created again connects to the new one. A cluster that grows or is down stays the

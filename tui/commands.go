@@ -17,7 +17,7 @@ type commandLine struct {
 	backend     *backend
 	terminal    *terminal
 	feed        *feed
-	clusters    *clusters
+	clusters    *switcher
 	router      *router
 	playback    *playback
 	changes     *changes
@@ -74,7 +74,7 @@ func (c *commandLine) others() []command {
 	leave := func(string) ui.Request { return inOrder(ui.Open{Screen: parts.OverviewScreen}, c.exit.ask()) }
 	return []command{
 		{"logs log", "the log of a node", c.suggest(nodesAndRoles), c.openLog},
-		{"ctx context", "switch to another cluster", c.clusters.names, c.switchCluster},
+		{"ctx context clusters", "list the clusters, or open one by its name or HOST:PORT", c.clusters.names, c.switchCluster},
 		{"up", "start another local cluster, and switch to it", nil, func(name string) ui.Request { return parts.AskCluster{Name: name} }},
 		{"add", "add a node to the local cluster", c.suggest(verbs.AddableRoles), c.addNode},
 		{"heal", "undo all faults, or the faults of a node", c.suggest(nodesAndRoles), c.heal},

@@ -21,6 +21,7 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/themes"
+	"kdrill/tui/clusters"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -35,6 +36,9 @@ type Config struct {
 	Recreated func() bool
 	// ReadContexts returns what Contexts should be now, nil if it never changes. With it, Contexts may be nil.
 	ReadContexts func(context.Context) []Choice
+	// SizeOnDisk returns the bytes in the folder of a local cluster, or -1. It may be nil.
+	SizeOnDisk func(ctx context.Context, folder string) int64
+	Connector  Connector // nil in a replay
 
 	Flags    string         // selects this cluster in a command line: "--cluster other"
 	Services parts.Services // select its schema registry and Kafka Connect
@@ -42,6 +46,7 @@ type Config struct {
 	AddFlags func(text string) string
 
 	FirstStatus *cluster.Status // of a local cluster, or nil
+	WasStopped  bool            // the console has started that cluster again
 
 	Snapshots <-chan *admin.Snapshot // newest wins
 	Events    <-chan admin.Event
@@ -108,7 +113,15 @@ type Config struct {
 }
 
 // Choice is a cluster that the user can switch to.
-type Choice struct{ Name, Where string }
+type Choice = clusters.Entry
+
+// Connector connects to the clusters that the user describes in a form.
+type Connector interface {
+	// Check logs in. The error is a [doctor.Finding] if the connection has failed.
+	Check(ctx context.Context, a clusters.Attempt) error
+	// Keep returns the name for [Outcome.Context]. It saves a connection that has a name of its own.
+	Keep(a clusters.Attempt) (name string, err error)
+}
 
 // Observer reads the state of the cluster.
 type Observer interface {
@@ -168,12 +181,15 @@ type Nodes interface {
 	Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error]
 }
 
-// Launcher starts nodes and clusters on this machine. Both methods return when these serve.
+// Launcher starts and stops nodes and clusters on this machine. Its methods wait for the result.
 type Launcher interface {
 	// AddNode adds a node to the open cluster.
 	AddNode(ctx context.Context, role cluster.Role, report func(fault.Step)) (cluster.NodeStatus, error)
-	// StartCluster creates a cluster with the flags of kdrill up.
+	// StartCluster creates or starts a cluster with the flags of kdrill up.
 	StartCluster(ctx context.Context, name string, flags []string) error
+	StopCluster(ctx context.Context, name string) error
+	// RemoveCluster deletes a local cluster with its data, or a context.
+	RemoveCluster(ctx context.Context, e Choice) error
 }
 
 // Copier starts local copies of the open cluster.

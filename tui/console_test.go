@@ -51,7 +51,10 @@ type console struct {
 func open(t *testing.T, change func(*Config)) *console {
 	t.Helper()
 	f := &fake{}
-	cfg := Config{Cluster: "default", Theme: themes.Dark, Nodes: f, Clients: f, Demo: fakeDemo{f}, Marks: f, Proxy: fakeProxy{f}, Drills: f, Kafka: fakeKafka{f}, Znodes: fakeZnodes{f}, Observer: f, MayStop: true, Contexts: []Choice{{"default", "local, up"}, {"other", "kafka1:9092  read-only"}}}
+	cfg := Config{
+		Cluster: "default", Theme: themes.Dark, Nodes: f, Clients: f, Demo: fakeDemo{f}, Marks: f, Proxy: fakeProxy{f},
+		Drills: f, Kafka: fakeKafka{f}, Znodes: fakeZnodes{f}, Observer: f, MayStop: true, Contexts: twoClusters(),
+	}
 	cfg.Launcher = fakeLauncher{f}
 	cfg.Examine = func(_ context.Context, tell func(doctor.Finding)) error {
 		tell(doctor.Finding{Step: "connection", At: "kafka1:9092", Found: "made"})
@@ -254,7 +257,8 @@ func (c *console) typed(text string) {
 
 var special = map[string]rune{
 	"enter": tea.KeyEnter, "esc": tea.KeyEscape, "tab": tea.KeyTab, "up": tea.KeyUp, "down": tea.KeyDown, "left": tea.KeyLeft,
-	"right": tea.KeyRight, "backspace": tea.KeyBackspace, "space": tea.KeySpace, "pgdown": tea.KeyPgDown, "pgup": tea.KeyPgUp,
+	"right": tea.KeyRight, "delete": tea.KeyDelete,
+	"backspace": tea.KeyBackspace, "space": tea.KeySpace, "pgdown": tea.KeyPgDown, "pgup": tea.KeyPgUp,
 }
 
 func keyPress(t *testing.T, name string) tea.KeyPressMsg {

@@ -109,7 +109,7 @@ func (m *Model) onPanic(msg tea.Msg, err error) {
 }
 
 // showBug shows the line about a bug until the next key.
-func (m *Model) showBug(err error) { m.notice.greet(capital(err.Error()), m.feed.now) }
+func (m *Model) showBug(err error) { m.notice.greet(warning(capital(err.Error())), m.feed.now) }
 
 // drawContained draws the frame. After a panic, it tries without the dialogs, and then without the open screen.
 func (m *Model) drawContained() (frame string) {

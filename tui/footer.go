@@ -31,6 +31,9 @@ func (m *Model) footer() string {
 
 // screenHints returns the first keys of the screen's guide that can act. A screen without a guide has few keys, and shows them in order.
 func (m *Model) screenHints(keys []ui.Key) []ui.Key {
+	if m.whyStopped() != "" {
+		return m.stoppedHints()
+	}
 	filter := m.filterKey()
 	if _, searches := m.router.screen().(parts.Searcher); searches {
 		filter.Hint = "search"

@@ -116,6 +116,8 @@ func (h header) nameRole() themes.Role {
 func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 	s := h.feed.data.Snapshot
 	switch {
+	case h.feed.isStopped():
+		return "stopped", "", themes.WarnBadge
 	case h.isStarting():
 		return "starting", "", themes.Dim
 	case s == nil:

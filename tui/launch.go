@@ -4,9 +4,13 @@ import (
 	"errors"
 	"fmt"
 
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/tui/ask"
+	"kdrill/tui/clusters"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -36,7 +40,22 @@ func (b *backend) startCluster(s parts.StartCluster) (string, error) {
 	return result, b.launcher.StartCluster(b.ctx, s.Name, s.Flags)
 }
 
-func (c *clusters) askNew(r parts.AskCluster) ui.Request {
+func (b *backend) checkConnection(a *clusters.Attempt) tea.Cmd {
+	return func() tea.Msg {
+		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
+		defer cancel()
+		return clusters.Result{Attempt: a, Err: b.connector.Check(ctx, *a)}
+	}
+}
+
+func (b *backend) keepConnection(a *clusters.Attempt) tea.Cmd {
+	return func() tea.Msg {
+		name, err := b.connector.Keep(*a)
+		return clusters.Result{Attempt: a, Kept: name, Err: err}
+	}
+}
+
+func (c *switcher) askNew(r parts.AskCluster) ui.Request {
 	if c.backend.launcher == nil {
 		return refusal(errNoLauncher.Error())
 	}

@@ -19,3 +19,13 @@ func (f fakeLauncher) StartCluster(_ context.Context, name string, flags []strin
 	f.actions = append(f.actions, "up "+name+" "+strings.Join(flags, " "))
 	return f.fail
 }
+
+func (f fakeLauncher) StopCluster(_ context.Context, name string) error {
+	f.actions = append(f.actions, "down "+name)
+	return f.fail
+}
+
+func (f fakeLauncher) RemoveCluster(_ context.Context, e Choice) error {
+	f.actions = append(f.actions, "remove "+e.Name)
+	return f.fail
+}

@@ -12,6 +12,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 	"kdrill/tui/ask"
+	"kdrill/tui/clusters"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 	"kdrill/tui/verbs"
@@ -29,7 +30,7 @@ type Model struct {
 	feed      *feed
 	layouts   *layouts
 	inputs    *inputs
-	clusters  *clusters
+	clusters  *switcher
 	tasks     *tasks
 	router    *router
 	playback  *playback
@@ -74,7 +75,8 @@ func New(cfg Config) *Model {
 	m.feed = newFeed(cfg, m.terminal.width)
 	m.layouts = &layouts{store: cfg.Layouts, cluster: cfg.Cluster}
 	m.inputs = &inputs{layouts: m.layouts, lists: map[inputKind][]string{}}
-	m.clusters = &clusters{backend: m.backend, name: cfg.Cluster, known: cfg.Contexts, read: cfg.ReadContexts, recreated: cfg.Recreated}
+	m.clusters = &switcher{backend: m.backend, name: cfg.Cluster, known: cfg.Contexts, read: cfg.ReadContexts, recreated: cfg.Recreated}
+	m.clusters.sizeOf = cfg.SizeOnDisk
 	m.tasks = &tasks{backend: m.backend, moves: &moves{backend: m.backend, feed: m.feed}}
 	m.router = &router{feed: m.feed, layouts: m.layouts, backend: m.backend, kept: map[place]parts.Screen{}}
 	m.playback = &playback{feed: m.feed, router: m.router, recording: cfg.Past, isReplay: cfg.Replay}
@@ -96,7 +98,7 @@ func New(cfg Config) *Model {
 func (m *Model) Init() tea.Cmd {
 	m.router.watch()
 	cmds := []tea.Cmd{tick(0), m.request(m.playback.start()), tea.RequestBackgroundColor, m.terminal.measureGlyphs()}
-	m.notice.greet(m.cfg.Notice, m.feed.now)
+	m.notice.greet(greeting(m.cfg), m.feed.now)
 	return tea.Batch(append(cmds, m.request(m.commands.run(m.cfg.Command)), m.request(m.rehearse.start()))...)
 }
 
@@ -168,8 +170,12 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		return m.playback.onPast(msg)
 	case ui.Armed:
 		m.dialogs.arm(msg)
+	case clusters.Sizes:
+		m.clusters.list.Update(msg)
+	case clusters.Result:
+		return m.dialogs.answer(msg)
 	case choicesMsg:
-		m.clusters.known = msg
+		m.clusters.setKnown(msg)
 		if p, isOpen := m.dialogs.top().(*palette); isOpen {
 			p.made = nil
 		}
@@ -181,7 +187,7 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 	case moveMsg, moveStepMsg, planFoundMsg, watchEndedMsg:
 		return inOrder(m.tasks.moves.update(msg), m.router.refresh())
 	case parts.Done:
-		return m.changes.onDone(msg)
+		return inOrder(m.changes.onDone(msg), m.clusters.onDone(msg))
 	case checked:
 		return m.changes.onChecked(msg)
 	case changePlanned:
@@ -246,6 +252,9 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 
 // dispatch sends a request to the part that handles it, and returns the request of that part.
 func (m *Model) dispatch(r ui.Request) ui.Request {
+	if m.feed.needsStart(r) {
+		return clusters.AskStart(m.cfg.Cluster)
+	}
 	switch r := r.(type) {
 	case next:
 		return r()
@@ -280,6 +289,8 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return nil
 	case ui.Copy:
 		return copyText(r.Text)
+	case parts.ListClusters, clusters.Open, clusters.Connected, clusters.AskConnect, clusters.Check, clusters.Keep:
+		return m.serveClusters(r)
 	case parts.AskCluster:
 		return m.clusters.askNew(r)
 	case parts.AskExtent:

@@ -29,9 +29,16 @@ func (n *notice) show(t ui.Toast, now time.Time) {
 }
 
 // greet shows what happened before the start. The user may look at the console much later.
-func (n *notice) greet(text string, now time.Time) {
-	n.show(warning(text), now)
-	n.held = text != ""
+func (n *notice) greet(t ui.Toast, now time.Time) {
+	n.show(t, now)
+	n.held = t.Text != ""
+}
+
+func greeting(cfg *Config) ui.Toast {
+	if cfg.Notice == "" && cfg.WasStopped {
+		return ui.Toast{Text: "Started cluster " + cfg.Cluster + " again, with its topics and records."}
+	}
+	return warning(cfg.Notice)
 }
 
 // acknowledge lets the time of a greeting begin.

@@ -9,6 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
+	"kdrill/tui/clusters"
 	"kdrill/tui/ui"
 )
 
@@ -40,9 +41,6 @@ type suggestion struct {
 }
 
 const mostSuggestions = 8
-
-// clusterCommand lists the clusters.
-const clusterCommand = "ctx "
 
 // suggestions returns commands for the typed text, then topics, groups, nodes and clusters with such a name.
 func (p *palette) suggestions() []suggestion {
@@ -81,8 +79,6 @@ func (p *palette) suggestions() []suggestion {
 func (c *commandLine) suggestMore(text string, isCommand bool, completions int) []suggestion {
 	mayBeAction := strings.HasPrefix(text, "add ") || strings.HasPrefix(text, "start ")
 	switch {
-	case text == clusterCommand:
-		return []suggestion{{text: "up", does: "start another local cluster", line: "up"}}
 	case !isCommand && strings.TrimSpace(text) != "":
 		return c.namesAndActions(text)
 	case mayBeAction && completions == 0:
@@ -208,7 +204,7 @@ func (p *palette) line(list []suggestion) string {
 	}
 	exact := slices.ContainsFunc(list, func(s suggestion) bool { return s.line == typed })
 	_, arg, _ := strings.Cut(typed, " ")
-	isComplete := exact || admin.IsRole(arg) // a similar role is another node
+	isComplete := exact || admin.IsRole(arg) || clusters.IsAddress(arg) // a similar one is another node or cluster
 	if isComplete && p.at == 0 {
 		return typed
 	}

@@ -43,14 +43,14 @@ func (e *exit) ask() []ui.Request {
 	}}}
 }
 
-// switchCluster asks first if the switch would end a task.
-func (c *commandLine) switchCluster(name string) ui.Request {
-	request := c.clusters.switchTo(name)
-	if _, leaves := request.(quit); !leaves || c.exit.tasks.title() == "" {
+// confirmSwitch asks first if a request switches to another cluster, and that would end a task.
+func (e *exit) confirmSwitch(request ui.Request) ui.Request {
+	to, leaves := request.(quit)
+	if !leaves || e.tasks.title() == "" {
 		return request
 	}
-	choices := []ui.Choice{{Name: "Switch to " + name, Act: request}}
-	return ui.Ask{Overlay: &ui.Confirm{Title: c.exit.tasks.title(), Body: c.exit.onLeave(), Cancel: "Stay", Choices: choices}}
+	choices := []ui.Choice{{Name: "Switch to " + to.Context, Act: request}}
+	return ui.Ask{Overlay: &ui.Confirm{Title: e.tasks.title(), Body: e.onLeave(), Cancel: "Stay", Choices: choices}}
 }
 
 // opens returns the command line that opens this console again.

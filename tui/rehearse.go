@@ -20,7 +20,7 @@ import (
 type rehearsal struct {
 	cfg      *Config
 	feed     *feed
-	clusters *clusters
+	clusters *switcher
 	router   *router
 }
 

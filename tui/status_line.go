@@ -2,6 +2,7 @@ package tui
 
 import (
 	"kdrill/cluster/drill/play"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -18,8 +19,11 @@ func (m *Model) statusLines() []ui.Line {
 
 func (m *Model) noticeLines() (lines []ui.Line) {
 	var notices []ui.Line
-	if s := m.feed.data.Status; s != nil && s.Problem != "" {
+	if s := m.feed.data.Status; s != nil && s.Problem != "" && !m.feed.isStopped() {
 		notices = ui.Wrap(themes.Warn, ui.Trouble(s.Problem), m.terminal.width-2)
+	}
+	if s := m.feed.data.Status; s != nil && s.FullDisk != "" {
+		notices = append(notices, ui.Wrap(themes.Bad, human.Sentence(s.FullDisk), m.terminal.width-2)...)
 	}
 	if story := m.feed.data.Story; story == nil || m.notice.Text != story.What()+"." { // the time axis or the status line has that
 		notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.terminal.width-2)...)
@@ -36,6 +40,9 @@ func (m *Model) activity() (line ui.Line) {
 		return shown.line(m.feed, m.terminal.width)
 	}
 	all := m.tasks.lines()
+	if len(all) == 0 && m.feed.isStopped() {
+		return m.stoppedLine()
+	}
 	here := m.router.here().screen
 	hasPane := here == parts.OverviewScreen && m.feed.data.ShowsDrill
 	if m.feed.playing() && !hasPane && (here != parts.DrillScreen || m.feed.data.Drill.Pause != play.NoPause) {
@@ -44,7 +51,7 @@ func (m *Model) activity() (line ui.Line) {
 	for _, part := range all {
 		line = append(line.Gap(2*min(len(line), 1)), part...)
 	}
-	offersUndo := m.tasks.restart == nil && !m.feed.playing() && m.dialogs.top() == nil
+	offersUndo := m.tasks.restart == nil && m.tasks.launching == "" && !m.feed.playing() && m.dialogs.top() == nil
 	hasAxis := here == parts.OverviewScreen && !m.router.isEnlarged
 	return append(line, m.feed.faultStatus(m.terminal.width-line.Width(), offersUndo, hasAxis)...)
 }

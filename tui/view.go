@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -93,7 +94,7 @@ func (m *Model) drawScreen(f parts.Frame) string {
 }
 
 func (m *Model) drawBody(f parts.Frame) string {
-	why := m.router.unrecorded()
+	why := cmp.Or(m.router.unrecorded(), m.whyStopped())
 	if _, isPaned := m.router.screen().(parts.Paned); isPaned && why == "" {
 		return m.router.drawPanes(f)
 	}

@@ -434,3 +434,25 @@ func TestALoginIsOnlyDemandedIfTheBrokerRefusesWithoutOne(t *testing.T) {
 	at := fakeBroker(t, kmsg.SASLHandshake, offer, kfake.EnableSASL(), kfake.Superuser("PLAIN", "admin", "secret"))
 	check(t, examined(t, kclient.Config{Bootstrap: []string{at}}), "requires a login")
 }
+
+func TestOnlyAClusterWithoutAReachableBrokerNeedsAMapping(t *testing.T) {
+	if err := FindObstacle(t.Context(), kclient.Config{Bootstrap: []string{silent(t), fakeCluster(t, []string{silent(t)})}}); err != nil {
+		t.Errorf("one broker is down: got %v, want no obstacle", err)
+	}
+
+	port := freeport.One(t)
+	published := fakeBroker(t, kmsg.Metadata, func(r kmsg.Response) {
+		meta := r.(*kmsg.MetadataResponse)
+		meta.ClusterID = new("in-docker")
+		meta.Brokers = []kmsg.MetadataResponseBroker{{NodeID: 1, Host: "127.0.0.1", Port: int32(port)}}
+	})
+	cfg := kclient.Config{Bootstrap: []string{published}}
+	got, _ := FindObstacle(t.Context(), cfg).(Finding)
+	if want := fmt.Sprintf("127.0.0.1:%d=%s", port, published); got.Cause != AdvertisedUnreachable || got.Proposal != want {
+		t.Fatalf("got %#v, want the mapping %s", got, want)
+	}
+	cfg.Route = cfg.Route.With(got.Proposal)
+	if err := FindObstacle(t.Context(), cfg); err != nil {
+		t.Errorf("with the mapping: got %v, want no obstacle", err)
+	}
+}

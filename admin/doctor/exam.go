@@ -3,12 +3,14 @@ package doctor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"kdrill/admin"
@@ -72,7 +74,11 @@ func (x *exam) login(ctx context.Context, address string, meta **kmsg.MetadataRe
 		return ofLogin(failed)
 	}
 	if err != nil {
-		return place{address, -1}.wrong("login", "read the broker's log", "did not return the list of brokers (%s)", kclient.Reason(err))
+		f := place{address, -1}.wrong("login", "read the broker's log", "did not return the list of brokers (%s)", kclient.Reason(err))
+		if _, isClosed := errors.AsType[*kgo.ErrFirstReadEOF](err); isClosed && x.settings.Login == nil {
+			f.Cause = MayNeedLogin
+		}
+		return f
 	}
 	if meta != nil {
 		*meta = answer

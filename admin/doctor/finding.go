@@ -17,6 +17,9 @@ type Finding struct {
 	Wrong string `json:"wrong,omitempty"` // a sentence without a full stop, if it failed
 	Risk  string `json:"risk,omitempty"`  // a sentence without a full stop, if it succeeded and will soon fail
 	Do    string `json:"do,omitempty"`    // the advice, as a sentence that follows a colon
+
+	Cause    Cause  `json:"-"`
+	Proposal string `json:"-"` // values that would work, separated by commas
 }
 
 // Error returns the problem and the advice.
@@ -40,7 +43,11 @@ func ofTunnel(e *route.Error) Finding {
 
 // ofLogin returns the finding for a login that has failed.
 func ofLogin(e *security.LoginError) Finding {
-	return Finding{Step: "login", At: e.Address, Wrong: e.Address + " " + e.Problem, Do: e.Do}
+	f := Finding{Step: "login", At: e.Address, Wrong: e.Address + " " + e.Problem, Do: e.Do}
+	if e.Refused {
+		f.Cause = LoginRefused
+	}
+	return f
 }
 
 // loginFinding is an error that is both a [Finding] and a failed login.

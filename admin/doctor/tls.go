@@ -33,7 +33,7 @@ func (x *exam) refusedHandshake(ctx context.Context, p place, err error) Finding
 	switch {
 	case isUnknown:
 		return wrong(x.set("ssl.truststore.location to a store with the certificate of this authority (ssl.truststore.type=PEM, PKCS12 or JKS)"),
-			"has a certificate from an authority that this client does not trust (%s)", issuer(unknown.Cert))
+			"has a certificate from an authority that this client does not trust (%s)", issuer(unknown.Cert)).because(UnknownAuthority)
 	case isName:
 		host, port, _ := net.SplitHostPort(p.address)
 		names := append(append([]string{}, name.Certificate.DNSNames...), addresses(name.Certificate)...)
@@ -47,7 +47,7 @@ func (x *exam) refusedHandshake(ctx context.Context, p place, err error) Finding
 		return x.refusedTLS(p, err)
 	}
 	if protocol := x.protocolOf(ctx, p.address); strings.HasSuffix(protocol, "PLAINTEXT") {
-		return wrong(x.set("security.protocol="+protocol)+", or use the port with TLS", "does not speak TLS")
+		return wrong(x.set("security.protocol="+protocol)+", or use the port with TLS", "does not speak TLS").because(HasNoTLS)
 	}
 	if late, ok := errors.AsType[timeout](err); ok && late.Timeout() { // a busy broker with TLS is just as silent
 		return p.silent("TLS")
@@ -64,7 +64,8 @@ func alerted(err error) bool {
 // refusedTLS returns the finding for a broker that aborts the handshake.
 func (x *exam) refusedTLS(p place, err error) Finding {
 	if len(x.settings.TLS.Certificates) == 0 {
-		return p.wrong("TLS", x.set("ssl.keystore.location to a store with a certificate and its key"), "requires a client certificate")
+		advice := x.set("ssl.keystore.location to a store with a certificate and its key")
+		return p.wrong("TLS", advice, "requires a client certificate").because(NeedsCertificate)
 	}
 	const advice = "use a certificate from an authority that the broker trusts (its ssl.truststore.location)"
 	return p.wrong("TLS", advice, "rejects the certificate in ssl.keystore.location (%v)", security.Cause(err))

@@ -64,7 +64,9 @@ func (x *exam) unknownName(p place, host string) Finding {
 	if p.broker >= 0 {
 		return p.wrong("name", "give the broker a second listener that advertises a name which clients can resolve; for kdrill alone, "+kclient.Unreachable(p.address), "this machine cannot resolve")
 	}
-	return p.wrong("name", "correct the name, or add it to the DNS or to /etc/hosts of this machine; if only another host knows it, use --ssh or --port-forward", "has an unknown host name")
+	const advice = "correct the name, or add it to the DNS or to /etc/hosts of this machine; " +
+		"if only another host knows it, use --ssh or --port-forward"
+	return p.wrong("name", advice, "has an unknown host name").because(UnknownHost)
 }
 
 // unreachable explains why there is no connection.
@@ -87,7 +89,7 @@ func (x *exam) unreachable(p place, port string, err error) Finding {
 		return p.wrong("connection", "start the broker if it runs on this machine; otherwise set advertised.listeners to a name that other machines can resolve, or for kdrill alone, "+kclient.Unreachable(p.address), "is this machine, where nothing listens on the port")
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return p.wrong("connection", "start the broker there, or correct the port. If the broker exits again, read the end of its server.log: often another broker has the same broker.id. "+
-			"If it is running, check the firewall", "refuses connections")
+			"If it is running, check the firewall", "refuses connections").because(PortClosed)
 	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.EACCES):
 		advice := "start the host if it is down; otherwise open port " + port + " in its firewall"
 		return p.wrong("connection", advice, "is unreachable (%v)", security.Cause(err))
@@ -119,7 +121,7 @@ func (x *exam) notPlain(ctx context.Context, p place, err error) Finding {
 		protocol = "SSL"
 	}
 	if strings.HasSuffix(protocol, "SSL") {
-		return p.wrong("TLS", x.set("security.protocol="+protocol), "requires TLS")
+		return p.wrong("TLS", x.set("security.protocol="+protocol), "requires TLS").because(NeedsTLS)
 	}
 	if l, err := x.dial(ctx, p.address); err == nil {
 		defer l.Close()
@@ -131,7 +133,8 @@ func (x *exam) notPlain(ctx context.Context, p place, err error) Finding {
 		case strings.HasPrefix(text, "HTTP"):
 			return p.wrong("kafka", "use the port of a broker, usually 9092", "speaks HTTP, not Kafka")
 		case strings.HasPrefix(text, "Zookeeper"), strings.HasPrefix(text, "This ZooKeeper"), strings.HasPrefix(text, "srvr is not"):
-			return p.wrong("kafka", "name it with --zookeeper, and brokers with --bootstrap-server", "is ZooKeeper, not a broker")
+			const advice = "name it with --zookeeper, and brokers with --bootstrap-server"
+			return p.wrong("kafka", advice, "is ZooKeeper, not a broker").because(NotABroker)
 		}
 	}
 	if answered && strings.HasPrefix(string(answer.first), "HTTP") {
@@ -159,11 +162,14 @@ func (x *exam) loginAsked(ctx context.Context, p place, l *line) []Finding {
 		return nil
 	case asked && x.settings.Login == nil:
 		return []Finding{p.wrong("login", x.set("security.protocol="+map[bool]string{true: "SASL_SSL", false: "SASL_PLAINTEXT"}[encrypted]+", sasl.mechanism and sasl.jaas.config"),
-			"requires a login with %s", strings.Join(offered, " or "))}
+			"requires a login with %s", strings.Join(offered, " or ")).because(NeedsMechanism, offered...)}
 	case !asked && x.settings.Login != nil:
-		return []Finding{p.wrong("login", x.set("security.protocol="+map[bool]string{true: "SSL", false: "PLAINTEXT"}[encrypted])+", or use the port with logins", "does not accept a login")}
+		advice := x.set("security.protocol="+map[bool]string{true: "SSL", false: "PLAINTEXT"}[encrypted]) + ", or use the port with logins"
+		return []Finding{p.wrong("login", advice, "does not accept a login").because(HasNoLogin)}
 	case asked && !slices.Contains(offered, wanted):
-		return []Finding{p.wrong("login", x.set("sasl.mechanism="+offered[0]), "accepts a login with %s, not with %s", strings.Join(offered, " or "), wanted)}
+		advice := x.set("sasl.mechanism=" + offered[0])
+		f := p.wrong("login", advice, "accepts a login with %s, not with %s", strings.Join(offered, " or "), wanted)
+		return []Finding{f.because(NeedsMechanism, offered...)}
 	}
 	return nil
 }

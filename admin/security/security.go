@@ -81,6 +81,9 @@ func (c Commands) Load(path string) (s Settings, err error) {
 }
 
 func (c Commands) read(path string) (Settings, error) {
+	if data, isHeld := held.Load(path); isHeld {
+		return c.parse(path, data.([]byte))
+	}
 	data, err := userfile.Read(path)
 	if err != nil {
 		return Settings{}, err

@@ -27,6 +27,8 @@ type KnownCluster struct {
 	ReadOnly   bool       `json:"read_only"`
 	Production bool       `json:"production"`
 	State      string     `json:"state,omitempty"` // of local clusters
+
+	Status cluster.Status `json:"-"` // likewise
 }
 
 // Where returns the address of the cluster in a few words.
@@ -72,6 +74,7 @@ func (a *App) AllClusters(ctx context.Context, file *contexts.File) (all []Known
 	inUse := cmp.Or(file.Current, cluster.DefaultName)
 	for _, c := range local {
 		k := KnownCluster{Name: c.Name, InUse: c.Name == inUse, Local: true, ZooKeeper: c.Status.ZooKeeper, State: string(c.Presence)}
+		k.Status = c.Status
 		if c.Presence == control.Up {
 			k.Bootstrap = c.Status.Bootstrap
 		}

@@ -229,7 +229,11 @@ func (conn *Connection) ClusterFlags() string {
 			add("--"+f[0], secret.HideInCommand(f[1]))
 		}
 		add("--zookeeper", conn.ZooKeeper)
-		add("--command-config", conn.CommandConfig)
+		if security.IsHeld(conn.CommandConfig) {
+			add("--command-config", "FILE")
+		} else {
+			add("--command-config", conn.CommandConfig)
+		}
 	} else if conn.Cluster != "default" {
 		add("--cluster", conn.Cluster)
 	}

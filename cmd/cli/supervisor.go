@@ -9,6 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/kclient"
+	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/recording"
@@ -87,6 +88,9 @@ func (a *App) Supervisor(ctx context.Context) (*control.Client, error) {
 	}
 	if !a.Foreign() || a.Targets != nil {
 		return a.OpenLocal()
+	}
+	if security.IsHeld(a.CommandConfig) {
+		return nil, errors.New("this needs a background process, which cannot log in: connect again, and save the cluster and its password")
 	}
 	cfg, err := a.AdminConfig(ctx)
 	_, noBrokers := errors.AsType[UnregisteredError](err)

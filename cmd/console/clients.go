@@ -9,6 +9,11 @@ import (
 	"kdrill/cmd/clients"
 )
 
+// limited returns clients that end by themselves, because a user may close the console and forget them.
+func limited(team measure.Team) measure.ByHand {
+	return measure.ByHand{Team: team, Limit: measure.ConsoleLimit}
+}
+
 // guest measures for the console on a cluster that kdrill did not start. It starts the recording only when a measurement needs it.
 type guest struct{ app *cli.App }
 
@@ -17,7 +22,7 @@ func (g guest) Start(ctx context.Context, c measure.Choice) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return measure.ByHand{Team: team}.Start(ctx, c)
+	return limited(team).Start(ctx, c)
 }
 
 func (g guest) Stop(ctx context.Context) (measure.Verdict, error) {
@@ -33,7 +38,7 @@ func (g guest) Add(ctx context.Context, topic string, isWriter bool) (string, er
 	if err != nil {
 		return "", err
 	}
-	return measure.ByHand{Team: team}.Add(ctx, topic, isWriter)
+	return limited(team).Add(ctx, topic, isWriter)
 }
 
 // marker records faults for the console.

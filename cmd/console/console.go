@@ -23,6 +23,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
+	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/admin/kclient"
 	"kdrill/admin/observe"
@@ -63,6 +64,9 @@ type consoleFlags struct {
 	first           string // the cluster that the console opened first
 
 	plan reassign.Work // shown when the console opens
+
+	connector *connector
+	unnamed   string // first, if it is neither a local cluster nor a context
 }
 
 // AddTo makes the root command open the console.
@@ -153,6 +157,10 @@ func console(ctx context.Context, a *cli.App, f consoleFlags) error {
 	}
 	a.ReadOnly, given.ReadOnly = f.readOnly, f.readOnly
 	f.first = a.Name()
+	if a.Foreign() && a.Named == nil {
+		f.unnamed = f.first
+	}
+	f.connector = &connector{unsaved: map[string]contexts.Context{}}
 	var debug io.Writer
 	if f.debug != "" {
 		file, err := os.OpenFile(f.debug, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
@@ -193,19 +201,14 @@ func showClusters(ctx context.Context, a *cli.App, f consoleFlags, given cli.App
 		if f.notice == "" {
 			before = a.Name()
 		}
-		a.Leave()
-		route.CloseAll()
-		if outcome.Context == f.first { // restore the flags of the command line
-			*a = given
-		}
-		hasName := !a.Foreign() && a.TargetsPath == ""
-		if err := turnTo(&a.Connection, outcome.Context); err != nil {
+		isChoice, err := switchTo(a, f, given, outcome.Context)
+		if err != nil {
 			return err
 		}
 		switch {
 		case goesBack:
 			_, err = replaceDefault(defaultBefore)
-		case hasName && !outcome.Anew: // only the user changes the default cluster
+		case isChoice: // only the user changes the default cluster
 			defaultBefore, err = replaceDefault(outcome.Context)
 		default:
 			defaultBefore, err = defaultCluster()
@@ -214,6 +217,19 @@ func showClusters(ctx context.Context, a *cli.App, f consoleFlags, given cli.App
 			return err
 		}
 	}
+}
+
+// switchTo selects the cluster of the next console. It reports whether that is another one, which commands can use by its name.
+func switchTo(a *cli.App, f consoleFlags, given cli.App, name string) (isChoice bool, err error) {
+	isOther := name != a.Name()
+	a.Leave()
+	route.CloseAll()
+	if !f.connector.choose(&a.Connection, name) && name == f.first { // restore the flags of the command line
+		*a = given
+	}
+	hasName := !a.Foreign() && a.TargetsPath == ""
+	err = turnTo(&a.Connection, name)
+	return isOther && hasName && !security.IsHeld(a.CommandConfig), err
 }
 
 // turnTo switches the console to another cluster.
@@ -277,7 +293,11 @@ func openConsole(ctx context.Context, a *cli.App, f consoleFlags, debug io.Write
 		cfg.Clients = guest{a}
 	}
 	cfg.Examine = func(ctx context.Context, tell func(doctor.Finding)) error { return doctor.Examine(ctx, target, tell) }
-	cfg.ReadContexts = func(ctx context.Context) []tui.Choice { return withFirst(choices(ctx, a), f.first) }
+	cfg.ReadContexts = func(ctx context.Context) []tui.Choice {
+		return listClusters(ctx, a, append(f.connector.names(), f.unnamed))
+	}
+	cfg.SizeOnDisk = sizeOnDisk
+	cfg.Connector = f.connector
 	cfg.Flags, cfg.Services = a.ClusterFlags(), a.ServiceFlags()
 	cfg.AddFlags = new(*a).Advice // a changes when the user switches to another cluster
 	restoreLayouts(&cfg, f.remember)
@@ -297,8 +317,9 @@ func configureCluster(ctx context.Context, a *cli.App, f consoleFlags, cfg *tui.
 		if a.Named != nil {
 			cfg.ReadOnly, cfg.Colour, cfg.Production = false, a.Named.Colour, a.Named.Production
 		}
-		cfg.Clients = measure.ByHand{Team: measure.Team{Cluster: client, By: "console", Timeout: client.StartTimeout()}}
+		cfg.Clients = limited(measure.Team{Cluster: client, By: "console", Timeout: client.StartTimeout()})
 	case !a.Foreign():
+		cfg.WasStopped = isStopped(ctx, a)
 		if client, err = local.StartIfDown(ctx, a); err != nil {
 			return nil, err
 		}
@@ -319,38 +340,30 @@ func configureCluster(ctx context.Context, a *cli.App, f consoleFlags, cfg *tui.
 				return drill.Harness(ctx, &a.Streams, drill.CheckCluster())
 			},
 		}
-		cfg.Clients = measure.ByHand{Team: measure.Team{Cluster: client, By: "console", Timeout: client.StartTimeout()}}
+		cfg.Clients = limited(measure.Team{Cluster: client, By: "console", Timeout: client.StartTimeout()})
 	case a.Named != nil:
 		cfg.Cluster, cfg.Colour, cfg.Production = a.Context, a.Named.Colour, a.Named.Production
 		cfg.ReadOnly = f.readOnly || a.Named.Locked()
 		if a.Named.Locked() {
 			cfg.Why = a.Unlock()
 		}
+	case slices.Contains(f.connector.names(), a.ClusterName()):
+		cfg.Cluster = a.ClusterName()
+		cfg.ReadOnly = true
+		cfg.Why = "to allow changes, save the cluster, and use kdrill context add NAME --read-only=false"
 	default:
 		cfg.Cluster = a.ClusterName()
 	}
 	return client, nil
 }
 
-// withFirst adds the cluster that the console opened first, if it has no name.
-func withFirst(choices []tui.Choice, first string) []tui.Choice {
-	if !slices.ContainsFunc(choices, func(c tui.Choice) bool { return c.Name == first }) {
-		choices = append(choices, tui.Choice{Name: first, Where: "from the command line"})
+// isStopped reports whether the local cluster exists, and does not run.
+func isStopped(ctx context.Context, a *cli.App) bool {
+	client, err := a.OpenLocal()
+	if err == nil {
+		_, err = client.Passive().Status(ctx)
 	}
-	return choices
-}
-
-// choices returns the clusters that the console can switch to.
-func choices(ctx context.Context, a *cli.App) (choices []tui.Choice) {
-	file, err := cli.LoadContexts()
-	if err != nil {
-		return nil
-	}
-	all, _ := a.AllClusters(ctx, file)
-	for _, k := range all {
-		choices = append(choices, tui.Choice{Name: k.Name, Where: strings.TrimSpace(k.Where() + "  " + k.Access())})
-	}
-	return choices
+	return errors.Is(err, cluster.ErrDown)
 }
 
 // startOver is the time within which a console reads the whole cluster once. This takes much more memory than keeping the result, so

@@ -11,6 +11,9 @@ import (
 // MoreTitle is the title of the menu while it also leads to tabs.
 const MoreTitle = "More"
 
+// clustersRow leads to a dialog, and not to a screen.
+const clustersRow = "clusters"
+
 // Tab is a tab for which the terminal is too narrow.
 type Tab struct {
 	Screen           ui.ScreenName
@@ -66,6 +69,8 @@ func (m *Menu) Update(msg any) []ui.Request {
 				rows = append(rows, ui.Row{ID: string(k.Name), Cells: []ui.Cell{{Text: k.Title, Role: themes.Strong}, {Text: k.Does}}})
 			}
 		}
+		cells := []ui.Cell{{Text: "Clusters", Role: themes.Strong}, {Text: "local and saved clusters; connect to another one"}}
+		rows = append(rows, ui.Row{ID: clustersRow, Cells: cells})
 		m.table.SetRows(rows, d.Now, d.Page)
 		m.data = d
 		return m.readPreview()
@@ -104,6 +109,9 @@ func (m *Menu) Refresh() []ui.Request {
 // Keys implements parts.Screen.
 func (m *Menu) Keys() []ui.Key {
 	return m.table.With([]ui.Key{{Keys: "enter", Does: "open the list", Hint: "open", Act: func() []ui.Request {
+		if m.table.Selection() == clustersRow {
+			return parts.OpenClusters()
+		}
 		return []ui.Request{ui.Open{Screen: ui.ScreenName(m.table.Selection())}}
 	}}})
 }

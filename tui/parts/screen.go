@@ -232,7 +232,7 @@ func (d Data) IdleRates() []float64 {
 // Line returns the equivalent command line of an action.
 func (d Data) Line(action Action) string {
 	line := action.Line()
-	if _, isElsewhere := action.(StartCluster); isElsewhere {
+	if _, isElsewhere := action.(Elsewhere); isElsewhere {
 		return line.String()
 	}
 	return line.Add(d.Flags, d.Services.For(line)).String()

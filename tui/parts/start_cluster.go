@@ -3,6 +3,7 @@ package parts
 import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/shell"
+	"kdrill/tui/ui"
 )
 
 // AskCluster opens the form for another local cluster, with these values.
@@ -11,7 +12,7 @@ type AskCluster struct {
 	Links bool
 }
 
-// StartCluster creates and starts another local cluster.
+// StartCluster starts a local cluster, and creates it if necessary.
 type StartCluster struct {
 	Name  string
 	Like  string   // the name of the open cluster, for a copy of it
@@ -31,3 +32,18 @@ func (s StartCluster) Line() shell.Line {
 	}
 	return line
 }
+
+// Elsewhere is an action on a whole cluster, which need not be the open one.
+type Elsewhere interface {
+	Action
+	NamesCluster()
+}
+
+// NamesCluster implements Elsewhere.
+func (StartCluster) NamesCluster() {}
+
+// ListClusters opens the list of clusters.
+type ListClusters struct{}
+
+// OpenClusters is the action of a key that opens that list.
+func OpenClusters() []ui.Request { return []ui.Request{ListClusters{}} }

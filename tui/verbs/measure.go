@@ -3,12 +3,14 @@ package verbs
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/admin/apps/library"
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
+	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -38,8 +40,8 @@ func AskMeasure(d parts.Data, topic string) []ui.Request {
 	question := &ui.Confirm{
 		Title: "Stop the measuring clients", Same: d.Line(stop), Choices: []ui.Choice{{Name: "Stop", Act: stop}},
 		Body: []ui.Line{
-			ui.Plain("kdrill reads their records back, and reports waits and lost records."),
-			ui.Plain("The topics and groups that were created for them are deleted."),
+			ui.Plain("Reads all test records back, and reports waits and losses."),
+			ui.Plain(describeCleanup(d)),
 		},
 	}
 	isLocal := d.Status != nil && d.Status.Attached == nil
@@ -77,19 +79,39 @@ func isUnused(s *admin.Snapshot, topic string) bool {
 	return !t.Internal && !operate.IsInfrastructure(s, topic) && !isRead && t.Totals().Records == 0
 }
 
+// ClientLimit is the line of a question that says when the console's clients end.
+func ClientLimit() ui.Line {
+	return ui.Styled(themes.Dim, "duration  ").Text("at most " + measure.ConsoleLimitText + ui.Keyed("; {W} stops and shows the result"))
+}
+
+// describeCleanup names the test topic if it is known: the console gives it the name of its group.
+func describeCleanup(d parts.Data) string {
+	const unnamed = "Deletes only kdrill's own groups and topics. Your topics stay."
+	if d.Status == nil || d.Snapshot == nil {
+		return unnamed
+	}
+	for _, n := range d.Status.Nodes {
+		if _, exists := d.Snapshot.Topic(n.Group); exists && strings.HasSuffix(n.Group, measure.Twin("")) {
+			return "Deletes the test topic " + n.Group + ". Your topics stay."
+		}
+	}
+	return unnamed
+}
+
 func askStart(d parts.Data, start parts.Measure) *ui.Confirm {
 	question := &ui.Confirm{
 		Title: "Measure how faults affect clients of " + start.Topic, Same: d.Line(start),
 		Choices: []ui.Choice{{Name: "Start", Act: start}},
 		Body: []ui.Line{
-			ui.Plain("A writer and a reader start on a new topic, " + measure.Twin(start.Topic) + ":"),
-			ui.Plain(ui.Keyed("with the same partitions on the same brokers. {W} stops them.")),
-			ui.Plain("They have the default timeouts and retries of the client for " + library.Imitated()[0].Title + "."),
+			ui.Plain("Starts a writer and a reader on a new topic, " + measure.Twin(start.Topic) + "."),
+			ui.Styled(themes.Dim, "replicas  ").Text("on the same brokers as " + start.Topic),
+			ui.Styled(themes.Dim, "timeouts  ").Text("defaults of the " + library.Imitated()[0].Title + " client"),
+			ClientLimit(),
 		},
 	}
 	if start.OnTopic {
-		question.Body[0] = ui.Plain("A writer and a reader start on " + start.Topic + ", which is still empty.")
-		question.Body[1] = ui.Plain(ui.Keyed("{W} stops them. Their test records stay in the topic."))
+		question.Body[0] = ui.Plain("Starts a writer and a reader on " + start.Topic + ", which is still empty.")
+		question.Body[1] = ui.Styled(themes.Dim, "records   ").Text("stay in the topic")
 	}
 	return question
 }

@@ -26,8 +26,7 @@ func MeasuredPager(v *measure.Verdict, d *parts.Data) *ui.Pager {
 		}
 		lines = slices.Concat(lines, Conclude(v).Wrap(width), countRecords(v).Wrap(width))
 		if !v.NoWriter && !v.NoProbe {
-			const probes = "The topic has more records: probes, which test when the cluster accepts writes."
-			lines = append(lines, ui.Wrap(themes.Dim, probes, width)...)
+			lines = append(lines, ui.Styled(themes.Dim, "not counted: probe records"))
 		}
 		lines = append(lines, describeLongestWait(v, width)...)
 		for _, p := range v.Programs {
@@ -88,10 +87,10 @@ func countRecords(v *measure.Verdict) (line ui.Line) {
 func describeLongestWait(v *measure.Verdict, width int) []ui.Line {
 	ofClients := slices.DeleteFunc(slices.Clone(v.Stalls), func(w waits.Wait) bool { return w.Cluster })
 	if v.Costs().ClientStall == nil && len(ofClients) == 0 || v.ProxyFailed {
-		return []ui.Line{ui.Styled(themes.Dim, "The waits of clients are unknown.")}
+		return []ui.Line{ui.Styled(themes.Dim, "longest wait unknown")}
 	}
 	if len(ofClients) == 0 {
-		return []ui.Line{ui.Styled(themes.Dim, "No client has reported a wait.")}
+		return []ui.Line{ui.Styled(themes.Dim, "no waits reported")}
 	}
 	w := slices.MaxFunc(ofClients, func(a, b waits.Wait) int { return cmp.Compare(a.Seconds, b.Seconds) })
 	first := ui.Styled(themes.Dim, "longest wait ").Strong(human.Seconds(w.Took()))

@@ -1,0 +1,43 @@
+package tui
+
+import (
+	"slices"
+
+	"kdrill/tui/clusters"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
+)
+
+// switchCluster runs :ctx, whose argument is a name, an address or a filter for the list.
+func (c *commandLine) switchCluster(word string) ui.Request {
+	c.clusters.readNow()
+	switch {
+	case slices.Contains(c.clusters.names(), word):
+		return clusters.Open{Name: word}
+	case clusters.IsAddress(word):
+		return clusters.AskConnect{Address: word}
+	}
+	return c.clusters.openList(word)
+}
+
+// serveClusters handles the requests of the list of clusters and of its forms.
+func (m *Model) serveClusters(r ui.Request) ui.Request {
+	switch r := r.(type) {
+	case parts.ListClusters:
+		return m.commands.switchCluster("")
+	case clusters.Open:
+		return m.exit.confirmSwitch(m.clusters.switchTo(r.Name))
+	case clusters.Connected:
+		return m.exit.confirmSwitch(quit{Outcome{Context: r.Name}})
+	case clusters.AskConnect:
+		if m.backend.connector == nil {
+			return refusal("a replay connects to no cluster")
+		}
+		return clusters.Connect(r.Address, m.clusters.known)
+	case clusters.Check:
+		return m.backend.checkConnection(r.Attempt)
+	case clusters.Keep:
+		return m.backend.keepConnection(r.Attempt)
+	}
+	return nil
+}
