@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
@@ -106,7 +105,7 @@ func (d Demo) create(ctx context.Context, note *startNote) error {
 	}
 	whole, stop := context.WithTimeout(context.WithoutCancel(ctx), d.team.Timeout) // so that no request overtakes the cleanup
 	defer stop()
-	if err := createShopTopics(whole, connection, status); err != nil {
+	if err := d.createShopTopics(whole, connection, status); err != nil {
 		return err
 	}
 	names, err := d.addServices(whole, status, note)
@@ -144,21 +143,26 @@ func vacantForShop(ctx context.Context, connection *brokers) error {
 	return nil
 }
 
-// The shop writes about 30 MB an hour. Kafka deletes only whole segments.
+// A partition of the shop keeps about nine hours of records, and Kafka deletes only whole segments. With less, or with a limit by time
+// that a night exceeds, the stuck group would also be about to lose records.
 const (
-	shopRetention = 4 * time.Hour
-	shopSegment   = 30 * time.Minute
+	shopRetentionBytes = 4 << 20
+	shopSegmentBytes   = 1 << 20
 )
 
 // createShopTopics creates the topics with the mark of the shop. They survive the loss of a broker if the
 // cluster is large enough, and their retention limits the disk space of a forgotten demo.
-func createShopTopics(ctx context.Context, connection *brokers, status cluster.Status) error {
+func (d Demo) createShopTopics(ctx context.Context, connection *brokers, status cluster.Status) error {
 	brokers := len(slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker }))
 	replicas := min(brokers, 3)
 	configs := map[string]*string{
 		"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))),
-		"retention.ms":        new(strconv.FormatInt(shopRetention.Milliseconds(), 10)),
-		"segment.ms":          new(strconv.FormatInt(shopSegment.Milliseconds(), 10)),
+		"retention.ms":        new("86400000"),
+		"segment.ms":          new("3600000"),
+	}
+	if d.Scene == "" { // a scene writes at a rate of its own
+		configs["retention.bytes"] = new(strconv.Itoa(shopRetentionBytes))
+		configs["segment.bytes"] = new(strconv.Itoa(shopSegmentBytes))
 	}
 	configs[shopMark.key] = new(shopMark.value)
 	for _, name := range shop.Topics {

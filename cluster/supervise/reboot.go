@@ -17,7 +17,7 @@ func (s *Supervisor) hasEndedAtOnce(before cluster.Notes, running []host.Marked)
 // recordReboot records one stop of the cluster, and returns the notes of a stopped one. No node failed while others served, so there
 // was no failover to measure.
 func (s *Supervisor) recordReboot(before cluster.Notes) cluster.Notes {
-	s.record(cluster.Event{Kind: cluster.KindDown, Subject: "cluster"})
+	s.record(cluster.Event{Kind: cluster.KindDown, Subject: "cluster", Note: "at an earlier time, as by a reboot"})
 
 	after := cluster.Notes{Nodes: map[string]cluster.Life{}, StoppedWriters: before.StoppedWriters}
 	for _, m := range s.members {
