@@ -47,6 +47,8 @@ var releases = []struct {
 	{"d6bc32eb", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
 	{"36b1dde6", "", secured},
 	{"36b1dde6", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
+	{"ddef9224", "", secured},
+	{"ddef9224", "-kraft", append([]string{"--mode", "kraft"}, securedKRaft()...)},
 }
 
 var middleReleases = flag.Bool("middle-releases", false, "test the releases between the oldest and the newest one, instead of these")
