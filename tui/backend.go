@@ -76,7 +76,8 @@ func newBackend(cfg Config) *backend {
 	return &backend{
 		kafka: cfg.Kafka, znodes: cfg.Znodes, nodes: cfg.Nodes, clients: cfg.Clients, demo: cfg.Demo, drills: cfg.Drills, marks: cfg.Marks,
 		proxy: cfg.Proxy, past: cfg.Past, mutes: cfg.Mutes, cluster: cfg.Cluster, checkup: cfg.Examine, observer: cfg.Observer,
-		launcher: cfg.Launcher, copier: cfg.Copier, connector: cfg.Connector, replies: make(chan play.Reply), followsStatus: cfg.Statuses != nil,
+		launcher: cfg.Launcher, copier: cfg.Copier, connector: cfg.Connector,
+		replies: make(chan play.Reply), followsStatus: cfg.Statuses != nil,
 		ctx: context.Background(), send: func(tea.Msg) {}, running: map[job]context.CancelFunc{},
 	}
 }

@@ -105,7 +105,7 @@ func (d Demo) create(ctx context.Context, note *startNote) error {
 	}
 	whole, stop := context.WithTimeout(context.WithoutCancel(ctx), d.team.Timeout) // so that no request overtakes the cleanup
 	defer stop()
-	if err := d.createShopTopics(whole, connection, status); err != nil {
+	if err := createShopTopics(whole, connection, status, d.Scene); err != nil {
 		return err
 	}
 	names, err := d.addServices(whole, status, note)
@@ -152,7 +152,7 @@ const (
 
 // createShopTopics creates the topics with the mark of the shop. They survive the loss of a broker if the
 // cluster is large enough, and their retention limits the disk space of a forgotten demo.
-func (d Demo) createShopTopics(ctx context.Context, connection *brokers, status cluster.Status) error {
+func createShopTopics(ctx context.Context, connection *brokers, status cluster.Status, scene string) error {
 	brokers := len(slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker }))
 	replicas := min(brokers, 3)
 	configs := map[string]*string{
@@ -160,7 +160,7 @@ func (d Demo) createShopTopics(ctx context.Context, connection *brokers, status 
 		"retention.ms":        new("86400000"),
 		"segment.ms":          new("3600000"),
 	}
-	if d.Scene == "" { // a scene writes at a rate of its own
+	if scene == "" { // a scene writes at a rate of its own
 		configs["retention.bytes"] = new(strconv.Itoa(shopRetentionBytes))
 		configs["segment.bytes"] = new(strconv.Itoa(shopSegmentBytes))
 	}

@@ -111,7 +111,8 @@ func TestALineWithoutAnEquivalentGetsNoneToCopy(t *testing.T) {
 func TestAdviceNeverDeletesTheWholeForAPart(t *testing.T) {
 	t.Parallel()
 	forms := []string{
-		"NOUN alter-PART x --VERB y", "VERB PART x", "VERB NOUN PART x", "VERB NOUN-PART x", "NOUN PART --VERB --NOUN x", "VERB-NOUN x PART",
+		"NOUN alter-PART x --VERB y", "VERB PART x", "VERB NOUN PART x", "VERB NOUN-PART x",
+		"NOUN PART --VERB --NOUN x", "VERB-NOUN x PART",
 		"PART --NOUN x --VERB", "NOUNs --NOUN x --VERB PART", "NOUN VERB PART --NOUN x", "NOUN VERB-PART x", "NOUNs VERB x --PART y",
 	}
 	for _, part := range []string{"topic configs", "topic records", "topic partition", "group offsets", "group member"} {

@@ -77,6 +77,7 @@ var allowedModules = map[string][]string{
 var sharedScreenParts = []string{
 	"kdrill/tui/ui", "kdrill/tui/form", "kdrill/tui/failover", "kdrill/tui/traffic",
 	"kdrill/tui/parts", "kdrill/tui/wording", "kdrill/tui/panes", "kdrill/tui/verbs", "kdrill/tui/ask",
+	"kdrill/tui/clusters", // dialogs, which take keys as forms do
 }
 
 type pkg struct {

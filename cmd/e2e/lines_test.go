@@ -25,6 +25,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cmd"
 	"kdrill/internal/shell"
+	"kdrill/tui/clusters"
 	"kdrill/tui/parts"
 )
 
@@ -135,6 +136,9 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{parts.StartProxy{}, nil, nil},
 		{parts.AddNode{Role: cluster.Coordinator}, nil, nil},
 		{parts.StartCluster{Name: "next", Flags: []string{"--racks", "3"}}, nil, map[string]string{"cluster": "next", "racks": "3"}},
+		{clusters.Stop{Name: "next"}, nil, map[string]string{"cluster": "next", "purge": "false"}},
+		{clusters.Remove{Entry: clusters.Entry{Name: "next", Kind: clusters.Local}}, nil, map[string]string{"cluster": "next"}},
+		{clusters.Remove{Entry: clusters.Entry{Name: "next", Kind: clusters.Saved}}, []string{"next"}, nil},
 		{parts.Demo{Stop: true}, nil, nil},
 		{apps.Fault{Request: "fetch", Client: dashed, Group: quoted, Topic: awkward, Delay: 200, Share: 20, Times: 3, For: 30_000}, []string{"fetch"}, map[string]string{"client": dashed, "group": quoted, "topic": awkward, "delay": "200ms", "share": "20%", "times": "3", "for": "30s"}},
 		{apps.Fault{Broker: &broker, Error: "REQUEST_TIMED_OUT", Rate: 1e6, After: true, Times: 1}, []string{"broker-2"}, map[string]string{"error": "REQUEST_TIMED_OUT", "rate": "1000000", "after": "true", "once": "true"}},
@@ -165,8 +169,8 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		if got := command.Flags().Args(); err != nil || !slices.Equal(got, c.names) {
 			t.Errorf("%s\nrefers to %q, want %q: %v", line, got, c.names, err)
 		}
-		_, isForNewCluster := c.action.(parts.StartCluster)
-		if got := command.Flag("targets"); got == nil || (got.Value.String() == file) == isForNewCluster {
+		_, isElsewhere := c.action.(parts.Elsewhere)
+		if got := command.Flag("targets"); got == nil || (got.Value.String() == file) == isElsewhere {
 			t.Errorf("%s\n--targets is %v", line, got)
 		}
 		for name, want := range c.flags {

@@ -54,7 +54,8 @@ func TestAMeasurementEndsAtItsLimitAndKeepsItsResult(t *testing.T) {
 		t.Errorf("got format %d, %v; want 9", stored.NeededFormat(spec), err)
 	}
 	haveEnded := func() bool {
-		return !slices.ContainsFunc(c.Status().Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring && !n.Finished() })
+		measures := func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring && !n.Finished() }
+		return !slices.ContainsFunc(c.Status().Nodes, measures)
 	}
 	eventually(t, "the clients have ended", haveEnded)
 

@@ -90,7 +90,7 @@ func connectFields(address string, known []Entry) []form.Field {
 			Name: mapField, Placeholder: none, Check: optional(checkMap),
 			Help: "Reaches an advertised address at another one, such as kafka:9092=localhost:29092.",
 		},
-		{Name: NameField, Width: short, Placeholder: "do not save", Check: optional(checkName), Help: "A name for the list and for --context."},
+		{Name: NameField, Width: short, Placeholder: "do not save", Check: optional(checkName), Help: "The name in the list of clusters."},
 		{
 			Name: savePasswordField, Value: "no", Choices: []string{"no", "yes"},
 			Help: "yes: in a file that only you can read. no: the console asks again, and shell commands cannot log in.",

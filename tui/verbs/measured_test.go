@@ -22,9 +22,9 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 		"No acknowledged record was lost.|written 900   read 900   lost 0|longest wait 2.5 s|broker-1 killed|waited 2.5 s": {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
 		},
-		"Acknowledged records were lost.|lost 7":          {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing
-		"No writer ran|read ?   lost ?|waits of clients":  {Verdict: measure.Held, NoWriter: true},
-		"Not everything could be checked. It was paused.": {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
+		"Acknowledged records were lost.|lost 7":             {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing
+		"No writer ran|read ?   lost ?|longest wait unknown": {Verdict: measure.Held, NoWriter: true},
+		"Not everything could be checked. It was paused.":    {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
 	} {
 		text := ""
 		for _, line := range MeasuredPager(&v, &parts.Data{Events: killed, Now: start.Add(time.Minute)}).Lines(80) {
