@@ -23,9 +23,9 @@ func WriterQuestion(d *parts.Data, writer parts.AddClient) *ui.Confirm {
 		Choices: []ui.Choice{{Name: "Write", Danger: !d.IsLocal(), Act: writer}},
 	}
 	if writer.Rate > 0 {
-		question.Body = []ui.Line{ui.Plain(fmt.Sprint(writer.Rate) + ui.Keyed(" records/s with acks=all. {W} stops the writer."))}
+		question.Body = []ui.Line{ui.Line{}.Dim("rate      ").Text(fmt.Sprint(writer.Rate) + " records/s, acks=all")}
 	}
-	question.Body = append(question.Body, ui.Styled(themes.Warn, "The records stay in the topic."))
+	question.Body = append(question.Body, ClientLimit(), ui.Styled(themes.Warn, "The records stay in the topic."))
 
 	if d.IsLocal() {
 		question.PreferAction()
