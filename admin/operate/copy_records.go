@@ -35,6 +35,7 @@ type CopyRecords struct {
 	Back    bool   // send dead letters to their original topics
 
 	KeepPartitions bool // write each record to the partition with its old number, whatever its key is
+	SkipValidation bool // write a new value even if it breaks its JSON Schema
 
 	until   records.Place // the end of the dead letters that the plan has counted
 	counted bool          // the plan has shown the number of matches, so its check does not read the topic again
@@ -66,6 +67,9 @@ func (o CopyRecords) Line() shell.Line {
 	}
 	if o.KeepPartitions {
 		line = line.Add("--keep-partitions")
+	}
+	if o.SkipValidation {
+		line = line.Add("--skip-validation")
 	}
 	return line
 }
@@ -223,13 +227,13 @@ func (o CopyRecords) countMatches(ctx context.Context, c *kclient.Client, timeou
 	if err != nil {
 		return "", err
 	}
-	counter.Encode = recordio.Decoder(c).Encode
 	tail, err := recordio.Tail(c, spec)
 	if err != nil {
 		return "", err
 	}
 	var notices Notices
 	tail.Lost = notices.Add
+	counter.Encode = recordio.Decoder(c).EditEncoder(o.SkipValidation, notices.Add)
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var searched int64
@@ -298,7 +302,7 @@ func (o CopyRecords) Copy(ctx context.Context, from, to *kclient.Client, tell, l
 	if err != nil {
 		return records.Copied{}, err
 	}
-	c.Encode = recordio.Decoder(from).Encode
+	c.Encode = recordio.Decoder(from).EditEncoder(o.SkipValidation, lost)
 	tail, err := recordio.Tail(from, spec)
 	if err != nil {
 		return records.Copied{}, err

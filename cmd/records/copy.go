@@ -94,6 +94,7 @@ In a script, it sends them at once.
 	flags.StringVar(&o.Resume, "resume", "", "continue a failed copy with the range in its error message, such as 0:15,1:14..0:90,1:87")
 	flags.BoolVar(&o.Create, "create", false, "create missing target topics, with the same number of partitions as FROM")
 	flags.BoolVar(&o.KeepPartitions, "keep-partitions", false, "write each record to the partition with the same number as in FROM")
+	flags.BoolVar(&o.SkipValidation, "skip-validation", false, "write the result of --value even if it breaks its JSON Schema")
 	flags.BoolVar(&o.Back, "back", false, "send dead letters back to their original topics")
 	flags.BoolVar(&yes, "yes", false, "do not ask for confirmation of --back")
 	flags.BoolVar(&dry, "dry-run", false, "count the matching records without copying them")

@@ -29,6 +29,31 @@ func (d *Decoder) EncodeFor(ctx context.Context, topic string, r *records.Record
 	return nil
 }
 
+// EditEncoder returns [Decoder.Encode] for the edited values of a copy. It only refuses an edit that makes a valid value invalid.
+func (d *Decoder) EditEncoder(skipsValidation bool, warn func(string)) func(context.Context, *records.Record) error {
+	hasWarned := false
+	return func(ctx context.Context, r *records.Record) error {
+		r.ValueAs.SkipsValidation = skipsValidation
+		err := d.Encode(ctx, r)
+		invalid, isInvalid := errors.AsType[InvalidError](err)
+		if !isInvalid {
+			return err
+		}
+
+		before := validate(invalid.codec, d.value(ctx, valueOf(r), 0).JSON)
+		if before == nil {
+			return fmt.Errorf("%w (--skip-validation copies it anyway)", err)
+		}
+		if !hasWarned {
+			hasWarned = true
+			const text = "records that already break their JSON Schema are copied without validation, such as %s/%d offset %d: %v"
+			warn(fmt.Sprintf(text, r.Topic, r.Partition, r.Offset, before))
+		}
+		r.ValueAs.SkipsValidation = true
+		return d.Encode(ctx, r)
+	}
+}
+
 func (d *Decoder) encodePart(ctx context.Context, f Format, p part) error {
 	hasFormat := f.HasValues() && f.Schema != NoFormat
 	if p.as.JSON == nil && !hasFormat {

@@ -164,7 +164,10 @@ func subschemas(keyword any) []*jsonschema.Schema {
 }
 
 // InvalidError marks JSON that breaks its JSON Schema. Unlike other misfits, it could be written.
-type InvalidError struct{ *Misfit }
+type InvalidError struct {
+	*Misfit
+	codec codec
+}
 
 func (e InvalidError) Unwrap() error { return e.Misfit }
 
@@ -190,7 +193,7 @@ func validate(c codec, text []byte) error {
 	s, _ := content.schema.compiled()
 	err = s.Validate(value)
 	if invalid, ok := errors.AsType[*jsonschema.ValidationError](err); ok {
-		return InvalidError{firstViolation(invalid)}
+		return InvalidError{firstViolation(invalid), c}
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package schemas
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -254,5 +255,25 @@ func TestANewRecordGetsTheIdOfApicurio(t *testing.T) {
 		if _, err := d.NewWriter(t.Context(), "t", Subjects{Value: SubjectRef{Name: "other"}}, latest, nil); err == nil {
 			t.Errorf("after %q: another schema would get the same id", prefix)
 		}
+	}
+}
+
+func TestACopyOnlyRefusesAnEditThatBreaksAValidValue(t *testing.T) {
+	d, client := startRegistry(t)
+	id := register(t, client, "t-value", strict, sr.TypeJSON)
+	warnings := 0
+	edit := func(encode func(context.Context, *records.Record) error, before string) error {
+		r := decoded(t, d, records.Record{Value: written(id, nil, before)})[0]
+		r.ValueAs.JSON = []byte(`{"n":"more"}`)
+		return encode(t.Context(), &r)
+	}
+
+	encode := d.EditEncoder(false, func(string) { warnings++ })
+	err := errors.Join(edit(encode, `{}`), edit(encode, `{"n":"many"}`), edit(d.EditEncoder(true, nil), `{"n":1}`))
+	if err != nil || warnings != 1 {
+		t.Errorf("got %v and %d warnings, want only one warning", err, warnings)
+	}
+	if err := edit(encode, `{"n":1}`); err == nil || !strings.Contains(err.Error(), "--skip-validation") {
+		t.Errorf("got %v, want a refusal with the flag", err)
 	}
 }
