@@ -136,6 +136,7 @@ func toContext(a *cli.App, name string) *cli.App {
 
 // copyRecords copies records, and prints how many went to each topic. If to is nil, it copies nothing, and prints how many would go there.
 func copyRecords(ctx context.Context, w *cli.Streams, from, to *kclient.Client, o operate.CopyRecords) error {
+	printSchemaWarnings(w, from)
 	shown := cli.IsTerminal(w.Err)
 	ended := linger(ctx, w)
 	done, failed := o.Copy(ctx, from, to, func(far string) {

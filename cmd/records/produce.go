@@ -138,6 +138,7 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err != nil {
 		return err
 	}
+	printSchemaWarnings(&a.Streams, client)
 	writer, err := recordio.Writer(ctx, client, f.spec.Topic, f.subjects, a.PrintWarning)
 	if err != nil {
 		_, _ = p.Close(ctx) // it has no records

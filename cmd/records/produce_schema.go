@@ -9,7 +9,9 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"kdrill/admin/kclient"
 	"kdrill/admin/records"
+	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/cmd/cli"
 	"kdrill/internal/background"
@@ -49,6 +51,13 @@ func (f *produceFlags) takeMessages(format *schemas.Format) error {
 		f.subjects.Key.Message, format.KeyMessage = format.KeyMessage, ""
 	}
 	return nil
+}
+
+// printSchemaWarnings is for a local cluster, whose client has no function for warnings.
+func printSchemaWarnings(w *cli.Streams, client *kclient.Client) {
+	if d := recordio.Decoder(client); d.Warn == nil {
+		d.Warn = func(text string) { fmt.Fprintln(w.Err, "kdrill: "+text) }
+	}
 }
 
 // withValidationAdvice names the flag for a record that is invalid on purpose.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -24,11 +23,20 @@ type jsonCodec struct {
 type jsonSchema struct {
 	compiled func() (*jsonschema.Schema, error)
 	warning  sync.Once
+
+	uncheckedPatterns []string // valid after compiled
 }
 
 func newJSONCodec(text string, references []Reference) jsonCodec {
-	compile := func() (*jsonschema.Schema, error) { return compileJSONSchema(text, references) }
-	return jsonCodec{&jsonSchema{compiled: sync.OnceValues(compile)}}
+	s := &jsonSchema{}
+	s.compiled = sync.OnceValues(func() (*jsonschema.Schema, error) {
+		compiled, err := compileJSONSchema(text, references)
+		if err == nil {
+			s.uncheckedPatterns = relaxPatterns(compiled)
+		}
+		return compiled, err
+	})
+	return jsonCodec{s}
 }
 
 func (jsonCodec) decode(data []byte) ([]byte, string, error) {
@@ -50,7 +58,7 @@ func (jsonCodec) same([]byte, []byte) bool { return true }
 const rootURL = "registry:///subject"
 
 func compileJSONSchema(text string, references []Reference) (*jsonschema.Schema, error) {
-	document, err := parse([]byte(text))
+	document, err := parseJSONSchema(text)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +88,7 @@ type referenceLoader []Reference
 func (l referenceLoader) Load(url string) (found any, _ error) {
 	longest := 0
 	for _, r := range l {
-		document, err := parse([]byte(r.Text))
+		document, err := parseJSONSchema(r.Text)
 		members, _ := document.(map[string]any)
 		id, _ := members["$id"].(string)
 		name := strings.TrimSuffix(r.Name, "#")
@@ -95,15 +103,6 @@ func (l referenceLoader) Load(url string) (found any, _ error) {
 		return nil, errors.New("it is no reference")
 	}
 	return found, nil
-}
-
-// compilePattern lets a pattern match everything if Go cannot compile it, such as one that looks ahead. The rest of
-// the schema still applies.
-func compilePattern(pattern string) (jsonschema.Regexp, error) {
-	if compiled, err := regexp.Compile(pattern); err == nil {
-		return compiled, nil
-	}
-	return regexp.Compile("")
 }
 
 // checkCost refuses a schema that applies too many subschemas to one value. Twenty definitions that each name the next one twice
@@ -198,9 +197,17 @@ func validate(c codec, text []byte) error {
 	return err
 }
 
-// warnUnchecked warns once for each JSON Schema that cannot validate values.
+// warnUnchecked warns once for each JSON Schema that cannot validate values completely.
 func (d *Decoder) warnUnchecked(name string, c codec) {
-	if err := unchecked(c); err != nil && d.Warn != nil {
-		contentOf(c).(jsonCodec).schema.warning.Do(func() { d.Warn(fmt.Sprintf("values are not validated against %s: %v", name, err)) })
+	content, isJSON := contentOf(c).(jsonCodec)
+	if !isJSON || content.schema == nil || d.Warn == nil {
+		return
 	}
+	content.schema.warning.Do(func() {
+		if err := unchecked(c); err != nil {
+			d.Warn(fmt.Sprintf("values are not validated against %s: %v", name, err))
+		} else if patterns := content.schema.uncheckedPatterns; len(patterns) > 0 {
+			d.Warn(fmt.Sprintf("some patterns of %s are not checked, because Go cannot compile them, such as %.80s", name, patterns[0]))
+		}
+	})
 }
