@@ -1,10 +1,10 @@
 package records
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net"
 	"slices"
 	"time"
@@ -57,76 +57,135 @@ func reason(why error, broker int32) string {
 }
 
 // lose starts the search for a partition's leader, and keeps the reason until records arrive.
-func (r *reading) lose(p int32, why error) {
+func (r *reading) lose(c *cursor, why error) {
 	r.refusals.report(why, r.tell)
-	r.checksLeft[p] = maxFailedChecks
-	since := time.Now()
-	if before, lost := r.missing[p]; lost {
-		since = before.since
-	}
-	r.missing[p] = absence{reason(why, r.leaders[p]), since}
-	r.leaders[p] = unknown
+	c.missing = absence{reason(why, c.leader), cmp.Or(c.missing.since, time.Now())}
+	c.leader = unknown
 }
 
-// abandon gives up partitions that have been missing for too long.
-func (r *reading) abandon() {
-	some := false
-	for p := range r.ends {
-		if is, lost := r.missing[p]; lost && time.Since(is.since) > longestAbsence {
-			r.left[p], some = is.why, true
-			delete(r.ends, p)
+// fail handles the error of a partition. A lasting one ends a tail of one topic, but not the search of other topics.
+func (r *reading) fail(c *cursor, why error) error {
+	refusal, isRefused := errors.AsType[*kerr.Error](why)
+	_, isRemote := errors.AsType[remoteGap](why)
+	isLasting := (isRefused && !refusal.Retriable) || isRemote || errors.Is(why, errNoBatch)
+	if isLasting && !r.spec.several() {
+		return fmt.Errorf("tail %s: %w", c, why)
+	}
+
+	r.lose(c, why)
+	if isLasting {
+		c.isAbandoned, c.isRefused = true, true
+		r.dropUnread(c)
+		r.hasAbandoned = true
+	}
+	return nil
+}
+
+// abandonMissing gives up the existing records of partitions that have been missing for too long.
+func (r *reading) abandonMissing() {
+	for _, c := range r.open {
+		limit := longestAbsence
+		if !c.isLocated && c.missing.why == noLeader {
+			limit = election
+		}
+		if c.isMissing() && !c.isDone() && time.Since(c.missing.since) > limit {
+			c.isAbandoned = true
+			r.dropUnread(c)
+			r.hasAbandoned = true
 		}
 	}
-	if some {
-		r.leave()
-	}
 }
 
-// leave reports the abandoned partitions, unless they will be part of the final error.
-func (r *reading) leave() {
-	if r.spec.Partial || r.spec.Follow {
-		r.lost(r.without())
+// reportAbandoned reports newly abandoned partitions, unless they will be part of the final error.
+func (r *reading) reportAbandoned() {
+	if r.hasAbandoned && (r.spec.Partial || r.spec.Follow) {
+		r.tell(r.without())
 	}
+	r.hasAbandoned = false
 }
 
-// leaderless reports whether all abandoned partitions have no leader.
+// leaderless reports whether partitions are missing, and all of them for lack of a leader.
 func (r *reading) leaderless() bool {
-	for _, why := range r.left {
-		if why != noLeader {
-			return false
-		}
-	}
-	return true
+	hasOtherReason := func(c *cursor) bool { return c.isMissing() && c.missing.why != noLeader }
+	return slices.ContainsFunc(r.cursors, (*cursor).isMissing) && !slices.ContainsFunc(r.cursors, hasOtherReason)
 }
 
-// without lists the abandoned partitions in one sentence, however many there are.
-func (r *reading) without() string {
-	left := slices.Sorted(maps.Keys(r.left))
-	first := fmt.Sprintf("%s/%d", r.spec.Topic, left[0])
-	if len(left) == 1 {
-		return fmt.Sprintf("%s cannot be read: %s", first, r.left[left[0]])
+func (r *reading) hasLocated() bool {
+	return slices.ContainsFunc(r.cursors, func(c *cursor) bool { return c.isLocated })
+}
+
+// isElectionOver reports whether a tail has waited long enough for its first leaders.
+func (r *reading) isElectionOver() bool {
+	if r.spec.LeaderWait > 0 {
+		return r.leaderless() && time.Since(r.opened) > r.spec.LeaderWait
 	}
-	return fmt.Sprintf("%d partitions cannot be read, such as %s: %s", len(left), first, r.left[left[0]])
+	return r.leaderless() && r.hasLocated() && time.Since(r.opened) > election
+}
+
+// beginWithoutMissing abandons the partitions without offsets. It fails if there are no others.
+func (r *reading) beginWithoutMissing() error {
+	for _, c := range r.cursors {
+		c.isAbandoned = c.isAbandoned || !c.isLocated
+		r.hasAbandoned = r.hasAbandoned || c.isAbandoned
+	}
+	switch {
+	case r.hasLocated():
+		r.reportAbandoned()
+		return nil
+	case r.leaderless():
+		return errors.New(r.without())
+	}
+	return silence(r.spec.Topic)
+}
+
+// without lists the abandoned partitions in one sentence, however many there are. It returns "" if there are none.
+func (r *reading) without() string {
+	left := slices.DeleteFunc(slices.Clone(r.cursors), func(c *cursor) bool { return !c.isAbandoned })
+	switch len(left) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf("%s cannot be read: %s", left[0], left[0].missing.why)
+	}
+	return fmt.Sprintf("%d partitions cannot be read, such as %s: %s", len(left), left[0], left[0].missing.why)
 }
 
 // incomplete returns the error of a tail that has read everything except some partitions.
 func (r *reading) incomplete() error {
-	switch {
+	switch left := r.without(); {
 	case r.spec.Partial:
-	case len(r.left) > 0:
-		return fmt.Errorf("records of %s are missing: %s", r.spec.Topic, r.without())
+	case left != "" && r.spec.several():
+		return errors.New("records are missing: " + left)
+	case left != "":
+		return fmt.Errorf("records of %s are missing: %s", r.spec.Topic, left)
 	case r.skippedRemote != nil:
 		return fmt.Errorf("records are missing in %w", r.skippedRemote)
 	}
 	return nil
 }
 
-// silence returns the error for a topic without any readable partition.
-func (r *reading) silence() error {
-	if len(r.left) > 0 && r.leaderless() {
-		return errors.New(r.without())
+// problem explains why records are missing, temporarily or permanently.
+func (r *reading) problem() string {
+	var first *cursor
+	count := 0
+	for _, c := range r.cursors {
+		if c.isMissing() {
+			first = cmp.Or(first, c)
+			count++
+		}
 	}
-	return silence(r.spec.Topic)
+	if first == nil {
+		return cmp.Or(r.gone, r.blind)
+	}
+
+	text := fmt.Sprintf("partition %d: %s", first.partition, first.missing.why)
+	if r.spec.several() {
+		text = fmt.Sprintf("%s: %s", first, first.missing.why)
+	}
+	if count > 1 {
+		text += fmt.Sprintf("; %d more cannot be read", count-1)
+	}
+	return text
 }
 
 // silence is the error for a topic whose leaders do not answer.

@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -145,12 +146,14 @@ func TestFollowsPartitionsThatComeLater(t *testing.T) {
 // A read that ends does not wait for ever for a partition that it has lost; one that follows does not stop for it.
 func TestALostPartitionIsGivenUp(t *testing.T) {
 	long := time.Now().Add(-longestAbsence - time.Second)
-	r := &reading{
-		spec: Spec{Topic: "orders"}, ends: Place{0: 5, 1: 5, 2: 5}, left: map[int32]string{},
-		missing: map[int32]absence{1: {noLeader, long}, 2: {noLeader, time.Now()}},
+	r := &reading{spec: Spec{Topic: "orders"}}
+	for p, missing := range []absence{{}, {noLeader, long}, {noLeader, time.Now()}} {
+		name := partitionName{"orders", int32(p)}
+		r.cursors = append(r.cursors, &cursor{partitionName: name, isLocated: true, until: 5, missing: missing})
 	}
-	if !r.unread() || len(r.ends) != 2 || r.ends[1] != 0 {
-		t.Errorf("still to read: %v", r.ends)
+	r.open = slices.Clone(r.cursors)
+	if r.abandonMissing(); !r.sweep() || len(r.open) != 2 || r.open[1].partition != 2 {
+		t.Errorf("still to read: %v", r.open)
 	}
 	if err := r.incomplete(); err == nil || err.Error() != "records of orders are missing: "+partition1 {
 		t.Error(err)

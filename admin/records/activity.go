@@ -93,7 +93,7 @@ func (t *Tail) runActivity(ctx context.Context) error {
 		return err
 	}
 	defer r.close()
-	if len(r.left) > 0 || len(r.next) == 0 {
+	if len(r.counts.Ends) == 0 {
 		return errors.New("some partitions cannot be read")
 	}
 	activity, err := r.activity(ctx)
@@ -104,9 +104,9 @@ func (t *Tail) runActivity(ctx context.Context) error {
 }
 
 func (r *reading) activity(ctx context.Context) (*Activity, error) {
-	periods := min(mostPeriods, MostTimeSearches/len(r.next))
+	periods := min(mostPeriods, MostTimeSearches/len(r.counts.Ends))
 	if periods < leastPeriods {
-		return nil, fmt.Errorf("%d partitions need too many searches: read a single one", len(r.next))
+		return nil, fmt.Errorf("%d partitions need too many searches: read a single one", len(r.counts.Ends))
 	}
 	before, oldest, err := r.searchTime(ctx, time.UnixMilli(0))
 	if err != nil {
@@ -117,9 +117,9 @@ func (r *reading) activity(ctx context.Context) (*Activity, error) {
 	}
 	period := max(r.spec.ActivityUntil.Sub(oldest), 0) / time.Duration(periods)
 	a := &Activity{From: oldest, Period: period.Truncate(time.Millisecond) + time.Millisecond, Counts: make([]int64, periods)}
-	a.Ends = maps.Clone(r.next)
+	a.Ends = maps.Clone(r.counts.Ends)
 	for i := range a.Counts {
-		after := r.next
+		after := r.counts.Ends
 		if i < periods-1 && !maps.Equal(before, after) {
 			if after, _, err = r.searchTime(ctx, a.Start(i+1)); err != nil {
 				return nil, err
@@ -137,12 +137,14 @@ func (r *reading) activity(ctx context.Context) (*Activity, error) {
 // after a failure, so that a slow disk keeps at most one thread of a broker.
 func (r *reading) searchTime(ctx context.Context, at time.Time) (found Place, oldest time.Time, err error) {
 	led := map[int32][]int32{}
-	for partition, leader := range r.leaders {
-		led[leader] = append(led[leader], partition)
+	for _, c := range r.cursors {
+		led[c.leader] = append(led[c.leader], c.partition)
 	}
 	var answers []listoffsets.Result
 	for leader, partitions := range led {
-		response, err := r.listOffsets(ctx, leader, partitions, at.UnixMilli())
+		query := listoffsets.Query{Partitions: listoffsets.InTopic(r.spec.Topic, partitions), Time: at.UnixMilli()}
+		query.Committed = r.spec.Committed
+		response, err := query.Read(ctx, r.client.Broker(int(leader)).Request)
 		if err != nil {
 			return nil, oldest, err
 		}
@@ -152,7 +154,7 @@ func (r *reading) searchTime(ctx context.Context, at time.Time) (found Place, ol
 		}
 		answers = append(answers, results...)
 	}
-	found = maps.Clone(r.next)
+	found = maps.Clone(r.counts.Ends)
 	for _, p := range answers {
 		if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
 			return nil, oldest, err

@@ -2,61 +2,68 @@ package records
 
 import (
 	"context"
-	"maps"
+	"slices"
 )
 
 // mostAtOnce limits the records of a partition that are read at a time when searching backwards, so that results appear
 // soon.
 const mostAtOnce = 1 << 18
 
-// back finds the last matching records before a place. It reads increasing parts of each partition, beginning at the
-// end, until it has found enough or reaches the beginning. Each result is older than the previous ones.
+// back finds the last matching records of one topic before a place. It reads increasing parts of each partition, beginning at the
+// end, until it has found enough or reaches the beginning. Each result is older than the previous ones, and together they
+// leave no gap in a partition, so that another tail can continue.
 func (r *reading) back(ctx context.Context) error {
-	to := r.next
-	r.until = r.next
+	var found []Record
 	wanted := r.spec.Start.Last
 	for size := int64(wanted); wanted > 0; size = min(2*size, mostAtOnce) {
-		from := Place{}
-		for p, end := range to {
-			if _, left := r.left[p]; left {
-				from[p] = end
-			} else if from[p] = max(r.starts[p], end-size); from[p] < end {
-				r.ends[p] = end
-			}
+		for _, c := range r.cursors {
+			c.setRange(max(c.start, c.first-size), c.first)
 		}
-		if len(r.ends) == 0 {
+		if r.open = slices.Clone(r.cursors); !r.sweep() {
 			break
 		}
-		r.next = maps.Clone(from)
-		var round order
-		for len(r.ends) > 0 {
-			err := r.step(ctx, func(record *Record) error {
-				round.add(*record)
-				round.keep(record.Partition, wanted+1, r.spec.Most)
-				return nil
-			})
-			if err != nil {
-				return err
-			}
-			r.abandon()
-		}
-		for p := range r.left { // the last records read from it do not directly precede the rest
-			if end, read := to[p]; read {
-				from[p] = end
-				delete(round.lists, p)
-			}
-		}
-		list := round.takeNewest(wanted)
-		for p, left := range round.lists {
-			if len(left) > 0 {
-				from[p] = left[len(left)-1].Offset + 1
-			}
+
+		list, err := r.lastOfRanges(ctx, wanted)
+		if err != nil {
+			return err
 		}
 		wanted -= len(list)
-		to, r.from = from, from
-		r.older(list)
-		r.seen(r.progress())
+		if r.older != nil {
+			r.older(list)
+		} else {
+			found = Join(list, found)
+		}
+		r.seen()
 	}
-	r.next, r.until = r.until, nil
-	return r.found()
+	return r.passAll(found)
+}
+
+// lastOfRanges returns the last matches in the open ranges, and moves the beginning of each cursor before them.
+func (r *reading) lastOfRanges(ctx context.Context, wanted int) ([]Record, error) {
+	var round order
+	r.take = func(c *cursor, record *Record) error {
+		round.add(*record)
+		round.keep(c.partition, wanted+1, r.spec.Most)
+		return nil
+	}
+	for r.sweep() {
+		if err := r.step(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	for _, c := range r.cursors {
+		if c.isAbandoned { // the last records read from it do not directly precede the rest
+			c.from = c.first
+			delete(round.lists, c.partition)
+		}
+	}
+	list := round.takeNewest(wanted)
+	for _, c := range r.cursors {
+		c.first = min(c.first, c.from)
+		if left := round.lists[c.partition]; len(left) > 0 {
+			c.first = left[len(left)-1].Offset + 1
+		}
+	}
+	return list, nil
 }

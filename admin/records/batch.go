@@ -58,35 +58,39 @@ var errNoBatch = errors.New("the broker sent an invalid batch of records")
 // each calls f for the records of one partition from an offset on, and returns the next offset to read. It reports and
 // skips damaged batches. It fails if f fails, or if the next batch cannot be found.
 func (b *batchReader) each(sent []byte, partition int32, from int64, f func(Record) error) (next int64, err error) {
-	return b.eachInPlace(sent, partition, from, func(r *Record) error { return f(*r) })
-}
-
-// eachInPlace is [batchReader.each] without a copy. A record is only valid during the call.
-func (b *batchReader) eachInPlace(sent []byte, partition int32, from int64, f func(*Record) error) (next int64, err error) {
-	defer func() { b.current = Record{} }() // it may be large
 	next = from
-	for len(sent) > formatAt {
-		size := lengthEnd + int64(int32(binary.BigEndian.Uint32(sent[lengthAt:])))
-		if size <= formatAt {
-			return next, errNoBatch
-		}
-		if size > int64(len(sent)) {
-			break // incomplete: the next response begins with it
-		}
-		read := b.batch
-		if sent[formatAt] < 2 {
-			read = b.messages
-		}
-		end, err := read(sent[:size], partition, next, f)
+	for batch := firstBatch(sent); batch != nil; batch = firstBatch(sent) {
+		end, err := b.one(batch, partition, next, func(r *Record) error { return f(*r) })
 		if err != nil {
 			return next, err
 		}
-		next, sent = max(next, end), sent[size:]
+		next, sent = max(next, end), sent[len(batch):]
 	}
 	if next == from && len(sent) > 0 {
 		return next, errNoBatch
 	}
 	return next, nil
+}
+
+// firstBatch returns nil if the batch is invalid or incomplete. The next response then begins with it.
+func firstBatch(sent []byte) []byte {
+	if len(sent) <= formatAt {
+		return nil
+	}
+	size := lengthEnd + int64(int32(binary.BigEndian.Uint32(sent[lengthAt:])))
+	if size <= formatAt || size > int64(len(sent)) {
+		return nil
+	}
+	return sent[:size]
+}
+
+// one reads a batch of any format, and returns the offset after it. A record is only valid during the call.
+func (b *batchReader) one(batch []byte, partition int32, from int64, f func(*Record) error) (end int64, err error) {
+	defer func() { b.current = Record{} }() // it may be large
+	if batch[formatAt] < 2 {
+		return b.messages(batch, partition, from, f)
+	}
+	return b.batch(batch, partition, from, f)
 }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

@@ -34,7 +34,8 @@ func (t *Tail) Run(ctx context.Context) error {
 	}
 	defer r.close()
 	c := &conflater{limit: t.spec.Buffer, out: t.batches}
-	r.seen, r.older = c.note, c.older
+	r.seen = func() { c.note(r.progress()) }
+	r.older = c.older
 	ctx, stop := context.WithCancel(ctx)
 	var flushing background.Tasks
 	flushing.Go(func() {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -14,7 +13,6 @@ import (
 type kafkaClient interface {
 	kmsg.Requestor
 	Broker(id int) kmsg.Requestor
-	DescribeTopic(ctx context.Context, topic string) (kadm.TopicDetails, error)
 	Produce(ctx context.Context, r *kgo.Record, done func(*kgo.Record, error))
 	OptValues(opt any) []any
 	Close()
@@ -31,7 +29,3 @@ func newKafkaClient(opts []kgo.Opt, more ...kgo.Opt) (kafkaClient, error) {
 }
 
 func (c franzClient) Broker(id int) kmsg.Requestor { return c.Client.Broker(id) }
-
-func (c franzClient) DescribeTopic(ctx context.Context, topic string) (kadm.TopicDetails, error) {
-	return kadm.NewClient(c.Client).ListTopicsWithInternal(ctx, topic)
-}

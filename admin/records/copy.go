@@ -82,6 +82,10 @@ func (c Copy) Run(ctx context.Context, from *Tail, to *Producer, seen func(Copie
 	if unexamined := r.last.Skipped.Unexamined(); unexamined != "" && from.Lost != nil {
 		from.Lost(unexamined)
 	}
+	isEmpty := err == nil && len(sent) == 0 && r.done.Left == 0
+	if notice := r.last.UntilNotice(&from.spec); isEmpty && notice != "" && from.Lost != nil {
+		from.Lost(notice)
+	}
 	return r.done, err
 }
 

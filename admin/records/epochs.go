@@ -55,20 +55,6 @@ func (h epochHistory) with(epoch int32, offset int64) epochHistory {
 	return h[max(len(h)-maxEpochs, 0):]
 }
 
-// withBatches returns the history with the epochs of the batches that begin before an offset.
-func (h epochHistory) withBatches(batches []byte, before int64) epochHistory {
-	for len(batches) > formatAt {
-		offset := int64(binary.BigEndian.Uint64(batches))
-		size := lengthEnd + int64(binary.BigEndian.Uint32(batches[lengthAt:]))
-		if offset >= before || size > int64(len(batches)) {
-			break
-		}
-		h = h.with(firstEpoch(batches), offset)
-		batches = batches[size:]
-	}
-	return h
-}
-
 // upTo returns the history without the epochs that begin after an offset.
 func (h epochHistory) upTo(offset int64) epochHistory {
 	for len(h) > 0 && h[len(h)-1].offset > offset {
@@ -132,7 +118,10 @@ func (c *epochCheck) truncate(epoch int32, end int64) {
 
 	c.next = min(c.next, end)
 	c.history = c.history.upTo(c.next)
-	c.isDone = c.isDone || len(c.history) == 0
+	if len(c.history) == 0 {
+		c.history = c.history.with(epoch, c.next)
+		c.isDone = true
+	}
 }
 
 // askEpochEnds requests the end of each open check's last epoch plus ahead. A check is done if the leader returns none.

@@ -3,33 +3,23 @@ package records
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/admin/security"
+	"kdrill/internal/sleep"
 )
 
 const (
-	atOnce      = 8                      // concurrent requests to leaders: each answer stays in memory until it is read
-	longestWait = 500 * time.Millisecond // for a leader without new records
-	bytesWanted = 4 << 20                // per request; a larger batch is still returned whole
-	ofPartition = 1 << 20
-	betweenAsks = 100 * time.Millisecond // between requests for leaders while one is missing
+	atOnce           = 8                      // concurrent requests to leaders: each answer stays in memory until it is read
+	partitionsAtOnce = 1000                   // in a request for existing records
+	longestWait      = 500 * time.Millisecond // for a leader without new records
+	bytesWanted      = 4 << 20                // per request; a larger batch is still returned whole
+	ofPartition      = 1 << 20
+	betweenAsks      = 100 * time.Millisecond // between requests for leaders while one is missing
 )
-
-// lookEvery returns how often a following tail checks for new partitions and new leaders.
-func (r *reading) lookEvery() time.Duration {
-	if len(r.left) > 0 {
-		return time.Second
-	}
-	return 5 * time.Second
-}
 
 // source is the broker to read from. A leader returns committed and aborted records, but no records after the beginning
 // of an open transaction.
@@ -38,108 +28,207 @@ type source struct {
 	pending bool
 }
 
-// unknown is the leader of a partition without a known leader.
-const unknown int32 = -1
-
-// answer is a leader's answer with records, or, from unknown, a new list of leaders.
+// answer is a leader's answer with records, or, from unknown, a survey.
 type answer struct {
-	from    source
-	fetched *kmsg.FetchResponse
-	checks  map[int32]*epochCheck
-	look    look
-	err     error
+	from       source
+	partitions []fetched
+	version    int16
+	at         time.Time
+	survey     survey
+	err        error
+}
+
+// fetched is one partition of a request, and then of its answer.
+type fetched struct {
+	cursor     *cursor // only for the goroutine of the tail
+	topicID    [16]byte
+	offset     int64
+	hasRecords bool // they existed when the tail began
+
+	sent   *kmsg.FetchResponseTopicPartition // nil from a broker that throttles the client
+	check  epochCheck
+	bounds *surveyed // set if the log lacks the offset
 }
 
 // ask sends a request for the next records to each leader without a pending one. A partition is never part of two
 // requests at the same time.
 func (r *reading) ask(ctx context.Context) {
-	led := map[source][]int32{}
-	if r.live && time.Since(r.looked) > r.lookEvery() {
-		led[source{leader: unknown}] = nil
-	}
-	for p := range r.next {
-		if _, before := r.ends[p]; (before || r.live) && !r.waiting.far(p) {
-			from := source{r.leaders[p], r.pending[p] && r.leaders[p] != unknown}
-			led[from] = append(led[from], p)
+	led := map[source][]*cursor{}
+	for _, c := range r.open {
+		if from := (source{c.leader, c.isPending}); r.needsRecords(c) && !r.asked[from] {
+			led[from] = append(led[from], c)
 		}
 	}
-	wait := longestWait * atOnce / time.Duration(max(atOnce, len(led))) // so that each leader is asked soon
-	for from, partitions := range led {
-		if r.asked[from] || len(r.asked) >= atOnce && from.leader != unknown {
-			continue
+
+	wait := longestWait * atOnce / time.Duration(max(atOnce, len(led)+len(r.asked))) // so that each leader is asked soon
+	for from, cursors := range led {
+		if len(r.asked) > atOnce {
+			break
 		}
-		r.asked[from] = true
-		var question func() answer
-		if from.leader == unknown {
-			wait, known, since := betweenAsks, r.known(), r.since()
-			r.looked = time.Now()
-			question = func() answer { return r.findLeaders(ctx, wait, known, since) }
-		} else {
-			request := r.request(partitions, from.pending, wait)
-			checks := r.epochChecks(partitions)
-			question = func() answer { return r.fetch(ctx, from, request, checks) }
+		// A leader fills its answer in the order of the request, so the partitions take turns.
+		slices.SortStableFunc(cursors, func(a, b *cursor) int { return a.turn - b.turn })
+		if r.phase != following {
+			cursors = cursors[:min(len(cursors), partitionsAtOnce)]
 		}
-		r.underWay.Go(func() {
-			a := question()
-			select {
-			case r.answers <- a:
-			case <-ctx.Done():
-			}
-		})
+		request, partitions := r.request(cursors, from.pending, wait), r.reserve(cursors)
+		r.send(ctx, from, func() answer { return r.fetch(ctx, from.leader, request, partitions) })
 	}
+	r.askForLeaders(ctx)
 }
 
-func (r *reading) request(partitions []int32, pending bool, wait time.Duration) *kmsg.FetchRequest {
-	topic := kmsg.NewFetchRequestTopic()
-	topic.Topic, topic.TopicID = r.spec.Topic, r.topic.ID
-	for _, p := range partitions {
-		wanted := kmsg.NewFetchRequestTopicPartition()
-		wanted.Partition, wanted.FetchOffset, wanted.PartitionMaxBytes = p, r.next[p], ofPartition
-		topic.Partitions = append(topic.Partitions, wanted)
+func (r *reading) needsRecords(c *cursor) bool {
+	if c.isBusy || c.leader == unknown || c.isAbandoned || len(c.unread.data) > 0 {
+		return false
 	}
+	return r.phase == following || (!c.isDone() && c.waiting.weight <= r.share()/2)
+}
+
+func (r *reading) askForLeaders(ctx context.Context) {
+	anyBroker := source{leader: unknown}
+	interval, isNeeded := r.surveyInterval()
+	pause := interval - time.Since(r.surveyedAt)
+	isDue := isNeeded && pause <= 0
+	if r.asked[anyBroker] || (!isDue && len(r.asked) > 0) {
+		return
+	}
+
+	s := r.newSurveyor()
+	r.send(ctx, anyBroker, func() answer {
+		_ = sleep.For(ctx, min(max(pause, betweenAsks), time.Second)) // the survey reports the end of ctx
+		return answer{survey: s.survey(ctx)}
+	})
+}
+
+func (r *reading) send(ctx context.Context, to source, question func() answer) {
+	r.asked[to] = true
+	r.underWay.Go(func() {
+		a := question()
+		a.from = to
+		select {
+		case r.answers <- a:
+		case <-ctx.Done():
+		}
+	})
+}
+
+func (r *reading) request(cursors []*cursor, pending bool, wait time.Duration) *kmsg.FetchRequest {
 	request := kmsg.NewPtrFetchRequest()
 	if !pending {
 		request.IsolationLevel = 1 // brokers list aborted transactions only at this level
 	}
 	request.MaxWaitMillis, request.MinBytes, request.MaxBytes = int32(wait.Milliseconds()), 1, bytesWanted
-	request.Topics = append(request.Topics, topic)
+
+	wanted := kmsg.NewFetchRequestTopicPartition()
+	wanted.PartitionMaxBytes = ofPartition
+	if r.phase == forwards && r.getsWholeBatches && !r.areMatchesRare() { // the answers for all partitions may have to wait
+		const minOfPartition = 32 << 10
+		wanted.PartitionMaxBytes = int32(min(max(r.share(), minOfPartition), ofPartition))
+	}
+
+	at := map[string]int{}
+	for _, c := range cursors {
+		if _, isListed := at[c.topic]; !isListed {
+			at[c.topic] = len(request.Topics)
+			request.Topics = append(request.Topics, kmsg.FetchRequestTopic{Topic: c.topic, TopicID: c.topicID})
+		}
+		wanted.Partition, wanted.FetchOffset = c.partition, c.next
+		topic := &request.Topics[at[c.topic]]
+		topic.Partitions = append(topic.Partitions, wanted)
+	}
 	return request
 }
 
-func (r *reading) findLeaders(ctx context.Context, wait time.Duration, known map[int32]bool, since int64) answer {
-	select {
-	case <-time.After(wait):
-	case <-ctx.Done():
+// reserve marks cursors as busy, and copies what the goroutine of their request needs.
+func (r *reading) reserve(cursors []*cursor) []fetched {
+	partitions := make([]fetched, len(cursors))
+	for i, c := range cursors {
+		c.isBusy = true
+		p := &partitions[i]
+		*p = fetched{cursor: c, topicID: c.topicID, offset: c.next, hasRecords: r.phase != following}
+		p.check = epochCheck{partitionName: c.partitionName, next: c.next, wasAbsent: c.checksLeft > 0}
+		if r.phase != backwards {
+			p.check.history = c.epochs
+		}
 	}
-	limited, cancel := security.WithTimeout(ctx, patience)
-	defer cancel()
-	return answer{from: source{leader: unknown}, look: r.look(limited, known, since)}
+	return partitions
+}
+
+// fetch requests records. If the answer does not continue the known log, it asks the same leader for the reason.
+func (r *reading) fetch(ctx context.Context, leader int32, request *kmsg.FetchRequest, partitions []fetched) answer {
+	broker := r.client.Broker(int(leader))
+	response, err := request.RequestWith(ctx, broker)
+	if err == nil {
+		err = kerr.ErrorForCode(response.ErrorCode)
+	}
+	if err != nil {
+		return answer{partitions: partitions, err: err}
+	}
+
+	var checks []*epochCheck
+	var bounds []*surveyed
+	for _, p := range assign(response, partitions) {
+		if p.check.isDue(p.sent) {
+			checks = append(checks, &p.check)
+		}
+		if p.lacksOffset() {
+			p.bounds = &surveyed{partitionName: p.check.partitionName}
+			bounds = append(bounds, p.bounds)
+		}
+	}
+	checkEpochs(ctx, broker, checks)
+	surveyor{client: r.client, spec: &r.spec, since: latest, until: latest}.locate(ctx, leader, bounds)
+	return answer{partitions: partitions, version: response.Version, at: time.Now()}
+}
+
+// assign returns the partitions that a response has, by topic.
+func assign(response *kmsg.FetchResponse, partitions []fetched) (answered []*fetched) {
+	names := map[[16]byte]string{}
+	asked := make(map[partitionName]*fetched, len(partitions))
+	for i := range partitions {
+		p := &partitions[i]
+		names[p.topicID] = p.check.topic
+		asked[p.check.partitionName] = p
+	}
+
+	for _, topic := range response.Topics {
+		name := cmp.Or(topic.Topic, names[topic.TopicID])
+		for i := range topic.Partitions {
+			if p := asked[partitionName{name, topic.Partitions[i].Partition}]; p != nil && p.sent == nil {
+				p.sent = &topic.Partitions[i]
+				answered = append(answered, p)
+			}
+		}
+	}
+	return answered
+}
+
+func (p *fetched) lacksOffset() bool {
+	if p.sent.ErrorCode != 0 {
+		return p.sent.ErrorCode == kerr.OffsetOutOfRange.Code
+	}
+	return p.hasRecords && len(p.sent.RecordBatches) == 0 && p.sent.HighWatermark >= 0 && p.offset >= p.sent.HighWatermark
 }
 
 // read processes an answer.
-func (r *reading) read(ctx context.Context, a answer, take func(*Record) error) error {
+func (r *reading) read(ctx context.Context, a answer) error {
 	delete(r.asked, a.from)
 	if a.from.leader == unknown {
-		r.learn(a.look)
-		return nil
+		return r.learn(a.survey)
 	}
-	if a.err == nil {
-		a.err = kerr.ErrorForCode(a.fetched.ErrorCode)
-	}
-	if a.err != nil {
-		for p, leader := range r.leaders {
-			if leader == a.from.leader {
-				r.lose(p, a.err)
-			}
-		}
-		return nil
-	}
-	for _, topic := range a.fetched.Topics {
-		for _, p := range topic.Partitions {
-			if _, wanted := r.next[p.Partition]; !wanted || !r.continues(a.checks[p.Partition]) {
-				continue
-			}
-			if err := r.partition(ctx, p, a.from.pending, take); err != nil {
+	r.turns++
+	r.getsWholeBatches = r.getsWholeBatches || a.version >= 3
+
+	for i := range a.partitions {
+		p := &a.partitions[i]
+		c := p.cursor
+		c.isBusy = false
+		isOutdated := c.isAbandoned || c.leader != a.from.leader || c.topicID != p.topicID || c.next != p.offset
+		switch {
+		case isOutdated:
+		case a.err != nil:
+			r.lose(c, a.err)
+		case p.sent != nil && r.applyCheck(c, &p.check):
+			if err := r.readPartition(ctx, p, &a); err != nil {
 				return err
 			}
 		}
@@ -147,192 +236,39 @@ func (r *reading) read(ctx context.Context, a answer, take func(*Record) error) 
 	return nil
 }
 
-// learn stores newly found leaders, and begins to read partitions that were added.
-func (r *reading) learn(l look) {
-	if l.err == nil && l.topic.ID != r.topic.ID {
-		clear(r.epochs)
-	}
-	for p, leader := range r.leaders {
-		if leader != unknown {
-			continue
-		}
-		detail, there := l.topic.Partitions[p]
-		switch {
-		case l.err != nil:
-			r.lose(p, l.err)
-		case !there || detail.Leader < 0:
-			r.lose(p, kerr.LeaderNotAvailable)
-		default:
-			r.leaders[p] = detail.Leader
-		}
-	}
-	if !r.live || l.err != nil {
-		return
-	}
-	reported := ""
-	if len(r.left) > 0 {
-		reported = r.without()
-	}
-	if r.take(l) == nil && len(r.left) == 0 && r.gone == reported {
-		r.gone = ""
-	}
-}
-
-// partition processes the records of one partition.
-func (r *reading) partition(ctx context.Context, sent kmsg.FetchResponseTopicPartition, pending bool, take func(*Record) error) error {
-	p := sent.Partition
-	switch err := kerr.ErrorForCode(sent.ErrorCode); {
-	case errors.Is(err, kerr.OffsetOutOfRange):
-		return r.moveOn(ctx, p)
-	case kerr.IsRetriable(err):
-		r.lose(p, err)
-		return nil
-	case err != nil:
-		return r.skipRemote(ctx, p, err)
-	}
-	delete(r.missing, p)
-	if r.live {
-		delete(r.left, p)
-	}
-	r.batches.aborted, r.batches.pending = newAborted(sent.AbortedTransactions), pending
-	r.batches.fetchedAt = time.Now()
-	next, err := r.deliver(ctx, p, sent.RecordBatches, take)
-	if errors.Is(err, errNoBatch) {
-		err = fmt.Errorf("tail %s/%d: from offset %d on: %w", r.spec.Topic, p, next, err)
-	}
-	if err == errEnough {
-		next++
-	}
-	r.advance(p, next)
-	r.epochs[p] = r.epochs[p].withBatches(sent.RecordBatches, r.next[p])
-	stable := sent.LastStableOffset // -1 from brokers without transactions
-	r.pending[p] = !r.spec.Committed && stable >= 0 && stable <= r.next[p] && r.next[p] < sent.HighWatermark
-	return err
-}
-
-// deliver passes the matches in the batches of a partition to take. It returns the next offset, or the one at which take has failed.
-func (r *reading) deliver(ctx context.Context, p int32, batches []byte, take func(*Record) error) (next int64, err error) {
-	end, before := r.ends[p]
-	source := func(add func(*Record) error) (int64, error) {
-		return r.batches.eachInPlace(batches, p, r.next[p], func(record *Record) error {
-			if before && record.Offset >= end {
-				return nil // the partition is new, and is read again from its beginning
-			}
-			return add(record)
-		})
-	}
-	reached := r.reached[p]
-	next, err = r.pipeline.run(ctx, source, func(record *Record, isMatch bool) error {
-		if reached = record.Time; !isMatch {
-			return nil
-		}
-		return take(record)
-	})
-	r.reached[p] = reached
-	return next, err
-}
-
-// advance continues at an offset, or at the end of the requested part.
-func (r *reading) advance(p int32, next int64) {
-	if end, before := r.ends[p]; before && next >= end {
-		next = end
-		delete(r.ends, p)
-	}
-	r.searched += next - r.next[p]
-	r.next[p] = next
-}
-
-// moveOn continues at the current beginning or end of a partition, after records were deleted or lost.
-func (r *reading) moveOn(ctx context.Context, p int32) error {
-	limited, cancel := security.WithTimeout(ctx, patience)
-	defer cancel()
-	l := r.locate(limited, map[int32]int32{p: r.leaders[p]}, latest)
-	is, found := l.found[p]
-	if !found {
-		r.lose(p, l.missing[p])
-		return ctx.Err()
-	}
-	was := r.next[p]
-	next := min(max(was, is.start), is.end)
-	if next == was {
-		r.lose(p, kerr.OffsetOutOfRange) // a temporary difference between replicas
+func (r *reading) readPartition(ctx context.Context, p *fetched, a *answer) error {
+	c, sent := p.cursor, p.sent
+	if p.bounds != nil {
+		r.relocate(c, p.bounds)
 		return nil
 	}
-	delete(r.epochs, p)
-	r.moved(p, was, next)
-	if end, before := r.ends[p]; before {
-		r.ends[p] = min(end, is.end) // the last records may be lost as well
+	if err := kerr.ErrorForCode(sent.ErrorCode); err != nil {
+		return r.skipRemote(ctx, c, err)
 	}
-	r.advance(p, next)
-	return nil
-}
 
-func (r *reading) moved(p int32, from, to int64) {
-	r.lost(fmt.Sprintf("%s/%d no longer has offset %d: reading continues at %d", r.spec.Topic, p, from, to))
-}
-
-// problem explains why records are missing, temporarily or permanently.
-func (r *reading) problem() string {
-	for _, p := range slices.Sorted(maps.Keys(r.missing)) {
-		return fmt.Sprintf("partition %d: %s", p, r.missing[p].why)
-	}
-	return cmp.Or(r.gone, r.blind)
-}
-
-func (r *reading) epochChecks(partitions []int32) map[int32]*epochCheck {
-	if r.until != nil {
+	c.missing = absence{}
+	c.unread = fetchedBatches{isPending: a.from.pending, stable: sent.LastStableOffset, highWatermark: sent.HighWatermark, at: a.at}
+	if len(sent.RecordBatches) == 0 {
+		r.advance(c, c.next)
 		return nil
 	}
-	checks := make(map[int32]*epochCheck, len(partitions))
-	for _, p := range partitions {
-		name := partitionName{r.spec.Topic, p}
-		checks[p] = &epochCheck{partitionName: name, history: r.epochs[p], next: r.next[p], wasAbsent: r.checksLeft[p] > 0}
-	}
-	return checks
+	c.turn = r.turns
+	c.unread.data = sent.RecordBatches
+	c.unread.aborted = newAborted(sent.AbortedTransactions)
+	r.merger.unread += len(c.unread.data)
+	return r.unpack(ctx, c)
 }
 
-func (r *reading) fetch(ctx context.Context, from source, request *kmsg.FetchRequest, checks map[int32]*epochCheck) answer {
-	leader := r.client.Broker(int(from.leader))
-	response, err := request.RequestWith(ctx, leader)
-	if err != nil {
-		return answer{from: from, err: err}
+// advance continues at an offset, or at the end of the range.
+func (r *reading) advance(c *cursor, next int64) {
+	if r.phase != following {
+		next = min(next, c.until)
 	}
+	if r.phase != following || !r.spec.several() {
+		r.counts.Searched += max(next-c.next, 0)
+	}
+	c.next = next
 
-	var due []*epochCheck
-	for _, topic := range response.Topics {
-		for i := range topic.Partitions {
-			if c := checks[topic.Partitions[i].Partition]; c != nil && c.isDue(&topic.Partitions[i]) {
-				due = append(due, c)
-			}
-		}
-	}
-	checkEpochs(ctx, leader, due)
-	return answer{from: from, fetched: response, checks: checks}
-}
-
-// continues applies a check, and reports whether the fetched records follow those that were read.
-func (r *reading) continues(c *epochCheck) bool {
-	if c == nil || !c.isDone {
-		return true
-	}
-	p := c.partition
-	if c.err != nil {
-		r.checksLeft[p] = cmp.Or(r.checksLeft[p], maxFailedChecks) - 1
-		return r.checksLeft[p] == 0
-	}
-	delete(r.checksLeft, p)
-	if c.next >= r.next[p] {
-		return true
-	}
-
-	loss := Loss{Topic: c.topic, Partition: p, From: c.next, To: r.next[p], Epoch: r.epochs[p].last(), At: time.Now()}
-	r.losses = appendLoss(r.losses, loss)
-	if r.tell != nil {
-		r.tell(loss.String())
-	}
-	r.next[p] = c.next
-	r.epochs[p] = c.history
-	delete(r.ends, p)
-	delete(r.missing, p)
-	return false
+	stable := c.unread.stable // -1 from brokers without transactions
+	c.isPending = !r.spec.Committed && stable >= 0 && stable <= next && next < c.unread.highWatermark
 }

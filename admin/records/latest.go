@@ -82,11 +82,17 @@ func (t *Tail) eachLatest(ctx context.Context, f func(Record) error) error {
 		Topic: t.spec.Topic, Topics: t.spec.Topics, AllTopics: t.spec.AllTopics, Partitions: t.spec.Partitions,
 		Start: t.spec.Start, Until: t.spec.Until, Decoder: t.spec.Decoder, Committed: true, Most: max(t.spec.Most, filterBytes),
 	}
+	var endedAt string
+	all.Seen = func(p Progress) {
+		if endedAt = p.endedAt; t.Seen != nil {
+			t.Seen(p)
+		}
+	}
 	if err := all.Each(ctx, kept.add); err != nil {
 		return err
 	}
 	if t.Seen != nil {
-		t.Seen(Progress{Live: true, Skipped: kept.selector.skipped})
+		t.Seen(Progress{Live: true, Skipped: kept.selector.skipped, endedAt: endedAt})
 	}
 	if kept.keyless > 0 && t.Lost != nil {
 		t.Lost("left out " + human.Plural(kept.keyless, "record") + " without a key")

@@ -1,223 +1,74 @@
 package records
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"kdrill/admin"
-	"kdrill/admin/kclient/listoffsets"
 	"kdrill/admin/security"
-	"kdrill/internal/background"
+	"kdrill/internal/sleep"
 )
 
-// located has the beginning and end of a partition, and its first offsets at or after the times at which a tail starts and ends.
-// Without such a record, that is the end.
-type located struct{ start, end, since, until int64 }
+// patience is how long a tail waits for the cluster to report the beginning and end of a topic.
+const patience = 10 * time.Second
 
-// timesToLocate returns the times to ask for, in the order that [located.note] needs. since and until are negative if they are not needed.
-func timesToLocate(since, until int64) []int64 {
-	times := []int64{earliest, latest}
-	for _, at := range []int64{since, until} {
-		if at >= 0 && !slices.Contains(times, at) {
-			times = append(times, at)
-		}
-	}
-	return times
-}
+// election is how long to wait for partitions without a leader before the others are read without them.
+const election = 2 * time.Second
 
-// note takes the answer for one of [timesToLocate].
-func (l *located) note(at, offset, since, until int64) {
-	switch {
-	case at == earliest:
-		l.start = offset
-	case at == latest:
-		l.end, l.since, l.until = offset, offset, offset
-	case offset >= 0:
-		if at == since {
-			l.since = min(offset, l.end)
-		}
-		if at == until {
-			l.until = min(offset, l.end)
-		}
-	}
-}
-
-// look is the current state of a topic: its leaders, and the beginning and end of newly found partitions.
-type look struct {
-	topic   kadm.TopicDetail
-	found   map[int32]located
-	missing map[int32]error // partitions that could not be located, with the reason
-	err     error
-}
-
-// look requests the leaders of the topic, and the ends of partitions that are not known yet. since is in milliseconds,
-// or -1 if it is not needed.
-func (r *reading) look(ctx context.Context, known map[int32]bool, since int64) look {
-	topics, err := r.client.DescribeTopic(ctx, r.spec.Topic)
-	// A broker that has just started does not know the topics yet.
-	for tries := 0; tries < 5 && err == nil && errors.Is(topics[r.spec.Topic].Err, kerr.UnknownTopicOrPartition); tries++ {
-		select {
-		case <-ctx.Done():
-		case <-time.After(betweenAsks):
-		}
-		topics, err = r.client.DescribeTopic(ctx, r.spec.Topic)
-	}
-	detail := topics[r.spec.Topic]
-	switch {
-	case err != nil:
-		return look{err: fmt.Errorf("tail %s: %w", r.spec.Topic, err)}
-	case errors.Is(detail.Err, kerr.UnknownTopicOrPartition), detail.Err == nil && len(detail.Partitions) == 0:
-		return look{err: admin.NoSuchTopic(r.spec.Topic)}
-	case detail.Err != nil:
-		return look{err: fmt.Errorf("tail %s: %w", r.spec.Topic, detail.Err)}
-	}
-	leaders := map[int32]int32{}
-	for p, is := range detail.Partitions {
-		if !known[p] && (len(r.spec.Partitions) == 0 || slices.Contains(r.spec.Partitions, p)) {
-			leaders[p] = is.Leader
-		}
-	}
-	l := r.locate(ctx, leaders, since)
-	l.topic = detail
-	return l
-}
-
-// locate requests the beginning and end of partitions from their leaders. A leader that does not answer only affects
-// its own partitions.
-func (r *reading) locate(ctx context.Context, leaders map[int32]int32, since int64) look {
-	l := look{found: map[int32]located{}, missing: map[int32]error{}}
-	led := map[int32][]int32{}
-	for p, leader := range leaders {
-		if leader < 0 {
-			l.missing[p] = kerr.LeaderNotAvailable
-			continue
-		}
-		led[leader] = append(led[leader], p)
-	}
-	var mu sync.Mutex
-	var asking background.Group
-	for leader, partitions := range led {
-		asking.Go(func() {
-			found, missing := r.offsets(ctx, leader, partitions, since)
-			mu.Lock()
-			defer mu.Unlock()
-			maps.Copy(l.found, found)
-			maps.Copy(l.missing, missing)
-		})
-	}
-	asking.Wait()
-	for p, err := range l.missing {
-		_, isRemote := errors.AsType[remoteGap](err)
-		if known, ok := errors.AsType[*kerr.Error](err); isRemote || ok && !known.Retriable {
-			l.err = fmt.Errorf("tail %s/%d: %w", r.spec.Topic, p, err)
-		}
-	}
-	return l
-}
-
-// The timestamps for the ends of a log.
-const (
-	latest   = listoffsets.Latest
-	earliest = listoffsets.Earliest
-)
-
-func (r *reading) listOffsets(ctx context.Context, leader int32, partitions []int32, at int64) (listoffsets.Results, error) {
-	query := listoffsets.Query{Partitions: listoffsets.InTopic(r.spec.Topic, partitions), Time: at, Committed: r.spec.Committed}
-	return query.Read(ctx, r.client.Broker(int(leader)).Request)
-}
-
-// offsets queries one leader for some partitions.
-func (r *reading) offsets(ctx context.Context, leader int32, partitions []int32, since int64) (found map[int32]located, missing map[int32]error) {
-	found, missing = map[int32]located{}, map[int32]error{}
-	until := r.spec.until()
-	for _, at := range timesToLocate(since, until) {
-		response, err := r.listOffsets(ctx, leader, partitions, at)
-		if err != nil {
-			for _, p := range partitions {
-				missing[p] = err
-			}
-			return nil, missing
-		}
-		for p := range response.All {
-			if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-				missing[p.Partition] = r.explainSearch(ctx, leader, p.Partition, found[p.Partition].start, at, err)
-				continue
-			}
-			is := found[p.Partition]
-			is.note(at, p.Offset, since, until)
-			found[p.Partition] = is
-		}
-	}
-	for _, p := range partitions {
-		if _, ok := found[p]; !ok && missing[p] == nil {
-			missing[p] = errors.New("its leader returned no offset")
-		}
-		if missing[p] != nil {
-			delete(found, p)
-		}
-	}
-	return found, missing
-}
-
-// begin determines where to begin. It waits while partitions elect a leader; after that, partitions without one are
-// left out.
+// begin determines where to begin. A tail of one topic waits while partitions elect a leader, because its progress needs their
+// offsets; after that, partitions without one are left out.
 func (r *reading) begin(ctx context.Context) error {
-	limited, cancel := security.WithTimeout(ctx, patience)
+	timeout := patience
+	if r.spec.several() {
+		timeout = longestAbsence
+	}
+	limited, cancel := security.WithTimeout(ctx, timeout)
 	defer cancel()
-	r.opened = time.Now()
-	again := time.NewTicker(betweenAsks)
-	defer again.Stop()
+
 	for {
-		l := r.look(limited, r.known(), r.since())
-		if l.err == nil {
-			l.err = r.take(l)
-		}
-		switch over := limited.Err() != nil; {
+		err := r.surveyFirst(limited)
+		isLate := limited.Err() != nil
+		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case l.err != nil && !over && !kerr.IsRetriable(l.err):
-			return l.err
-		case l.err == nil && len(l.missing) == 0:
+		case err != nil && !isLate && !kerr.IsRetriable(err):
+			return err
+		case r.spec.several() && (err == nil || isLate):
+			return err
+		case err == nil && !slices.ContainsFunc(r.cursors, (*cursor).isMissing):
+			r.counts.Ends = Place{}
+			for _, c := range r.cursors {
+				r.counts.Ends[c.partition] = c.end
+			}
 			return nil
-		case over && len(r.next) == 0:
-			return r.silence()
-		case over, len(r.next) > 0 && r.leaderless() && time.Since(r.opened) > election:
-			r.leave()
-			return nil
+		case isLate, r.isElectionOver():
+			return r.beginWithoutMissing()
 		}
-		select {
-		case <-limited.Done():
-		case <-again.C:
-		}
+		_ = sleep.For(limited, betweenAsks) // the next survey reports the end
 	}
 }
 
-// known returns the partitions that are being read.
-func (r *reading) known() map[int32]bool {
-	known := map[int32]bool{}
-	for p := range r.next {
-		known[p] = true
+func (r *reading) surveyFirst(ctx context.Context) error {
+	s := r.newSurveyor()
+	s.isFirst = true
+	v := s.survey(ctx)
+	if v.err != nil {
+		return v.err
 	}
-	return known
-}
 
-// since returns the time to begin at. If a partition had no leader, it is read from the time when the tail began.
-func (r *reading) since() int64 {
-	switch {
-	case r.spec.Start.Kind == StartTime:
-		return searchedTime(r.spec.Start.Time)
-	case r.live:
-		return r.opened.UnixMilli()
+	r.counts.Partitions = v.counts[r.spec.Topic]
+	for _, p := range r.spec.namedPartitions() {
+		if !r.spec.several() && (p < 0 || int(p) >= r.counts.Partitions) {
+			return fmt.Errorf("topic %s has no partition %d, only 0 to %d", r.spec.Topic, p, r.counts.Partitions-1)
+		}
 	}
-	return latest
+	r.addCursors(v)
+	return r.learn(v)
 }
 
 // namedPartitions returns the partitions that the topic must have.
@@ -228,85 +79,221 @@ func (s *Spec) namedPartitions() []int32 {
 	return slices.Concat(s.Partitions, slices.Sorted(maps.Keys(s.Start.Place)))
 }
 
-// take begins to read newly found partitions.
-func (r *reading) take(l look) error {
-	for _, p := range r.spec.namedPartitions() {
-		if _, ok := l.topic.Partitions[p]; !ok {
-			return fmt.Errorf("topic %s has no partition %d, only 0 to %d", r.spec.Topic, p, len(l.topic.Partitions)-1)
+func (r *reading) addCursors(v survey) {
+	known := len(r.cursors)
+	for _, p := range v.partitions {
+		if r.byName[p.partitionName] == nil && !r.deletedIDs[p.topicID] {
+			c := newCursor(p, r.phase == following)
+			r.byName[c.partitionName] = c
+			r.cursors = append(r.cursors, c)
 		}
 	}
-	r.topic = l.topic
-	for p, why := range l.missing {
-		r.left[p] = reason(why, l.topic.Partitions[p].Leader)
+	if len(r.cursors) > known {
+		slices.SortFunc(r.cursors, func(a, b *cursor) int { return a.compare(b.partitionName) })
+		r.open = slices.Clone(r.cursors)
 	}
-	if !r.live {
-		r.partitions = len(l.topic.Partitions)
+}
+
+// learn applies a survey. After a failed one, the next one tries again.
+func (r *reading) learn(v survey) error {
+	r.surveyedAt = time.Now()
+	r.refusals.report(v.err, r.tell)
+	if r.phase == following {
+		r.addCursors(v)
 	}
-	for p, is := range l.found {
-		first, err := r.first(p, is)
-		if err != nil {
+
+	for _, p := range v.partitions {
+		c := r.byName[p.partitionName]
+		if c == nil || c.isAbandoned || r.deletedIDs[p.topicID] { // a broker may still list a deleted topic
+			continue
+		}
+		if err := r.learnPartition(c, p); err != nil {
 			return err
 		}
-		r.from = maps.Clone(r.from) // the map may be shared
-		r.starts[p], r.next[p], r.from[p], r.leaders[p] = is.start, first, first, l.topic.Partitions[p].Leader
-		delete(r.left, p)
-		if !r.live {
-			r.firstEnds[p] = max(first, is.until)
-		}
-		switch {
-		case r.live:
-		case r.spec.Start.Kind == StartLast:
-			r.of += first - is.start
-		case first < is.until:
-			r.ends[p] = is.until
-			r.of += is.until - first
-		}
+	}
+	if v.err == nil {
+		r.noteDeletions(v)
 	}
 	return nil
 }
 
-// first returns the first offset to read in a partition. To find the last records, it is the offset from which the
-// search goes backwards.
-func (r *reading) first(p int32, is located) (int64, error) {
-	start := r.spec.Start
+func (r *reading) learnPartition(c *cursor, p *surveyed) error {
+	if r.phase != following && c.isDone() && (r.phase == forwards || c.from <= c.start) {
+		return nil
+	}
+	if areOtherTopics(c.topicID, p.topicID) {
+		r.restart(c)
+	}
+	c.topicID = cmp.Or(p.topicID, c.topicID)
+
+	// A leader that is cut off from the cluster keeps answering, so a later epoch replaces it.
+	if c.isAbandoned || (c.leader != unknown && p.leaderEpoch <= c.leaderEpoch) {
+		return nil
+	}
+	c.leader, c.leaderEpoch = p.leader, p.leaderEpoch
 	switch {
-	case start.Kind == StartBeginning, int(p) >= r.partitions: // all records of an added partition are new
-		return is.start, nil
-	case start.Kind == StartTime, r.live && start.Place == nil:
-		return is.since, nil
+	case p.err != nil:
+		return r.fail(c, p.err)
+	case c.isLocated:
+		c.checksLeft = maxFailedChecks
+		return nil
+	}
+	return r.position(c, p)
+}
+
+// areOtherTopics compares two ids. Brokers before Kafka 2.8 report none.
+func areOtherTopics(a, b [16]byte) bool { return a != b && a != [16]byte{} && b != [16]byte{} }
+
+// restart continues at the beginning of a topic that was deleted and created again.
+func (r *reading) restart(c *cursor) {
+	if r.spec.Follow && !r.deletedIDs[c.topicID] {
+		r.lost(c.topic + recreated)
+	}
+	if !r.spec.Follow {
+		c.isAbandoned = true
+		c.missing.why = "its topic was deleted and created again"
+		r.hasAbandoned = true
+	}
+	r.deletedIDs[c.topicID] = true
+
+	r.dropUnread(c)
+	c.leader = unknown
+	c.epochs = nil
+	c.isAdded = true
+	c.start, c.end, c.first = 0, 0, 0
+	c.setRange(0, 0)
+}
+
+const recreated = " was deleted and created again: reading continues at its beginning"
+
+// noteDeletions drops the partitions that a topic lacks since it was created again.
+func (r *reading) noteDeletions(v survey) {
+	for _, c := range r.open {
+		count := v.counts[c.topic]
+		if c.leader == unknown && count == 0 && !c.isAbandoned {
+			c.missing.why = "its topic does not exist"
+		}
+		if r.phase == following && r.deletedIDs[c.topicID] && int(c.partition) >= count {
+			c.isAbandoned = true // for a pending answer
+			delete(r.byName, c.partitionName)
+		}
+	}
+	if len(r.byName) < len(r.cursors) {
+		r.cursors = slices.DeleteFunc(r.cursors, func(c *cursor) bool { return r.byName[c.partitionName] == nil })
+		r.open = slices.Clone(r.cursors)
+	}
+}
+
+// position sets the offsets of a new cursor.
+func (r *reading) position(c *cursor, p *surveyed) (err error) {
+	if c.first, err = r.firstOffset(c, p); err != nil {
+		return err
+	}
+	c.isLocated = true
+	c.missing = absence{}
+	c.start = p.start
+	c.end = max(c.first, p.until)
+
+	switch r.phase {
+	case backwards:
+		c.end = c.first
+		r.counts.Of += c.end - c.start
+	case forwards:
+		r.counts.Of += c.end - c.first
+	}
+	c.setRange(c.first, c.end)
+
+	// The end is in the leader's own epoch (KIP-207), unless it is the last stable offset.
+	if c.first == p.end && len(c.epochs) == 0 && !r.spec.Committed {
+		c.epochs = c.epochs.with(p.endEpoch, p.end)
+	}
+	if p.until+1 < p.end && r.counts.endedAt == "" {
+		r.counts.endedAt = fmt.Sprintf("%s offset %d", c, p.until)
+	}
+	return nil
+}
+
+// firstOffset returns the first offset to read in a partition. To find the last records, it is the offset from which the
+// search goes backwards.
+func (r *reading) firstOffset(c *cursor, p *surveyed) (int64, error) {
+	switch start := r.spec.Start; {
+	case start.Kind == StartBeginning, c.isAdded:
+		return p.start, nil
+	case start.Kind == StartTime, r.phase == following && start.Place == nil:
+		return p.since, nil
 	case start.Kind == StartOffset:
-		return r.offset(p, is)
+		return r.offset(p)
 	case start.Place == nil:
-		return is.until, nil
+		return p.until, nil
 	}
-	place, known := start.Place[p] // a partition that is missing there is new
-	if start.Strict && place > is.end {
-		const text = "%s/%d ends at offset %d, so reading cannot continue at %d: check that the position is from this topic"
-		return 0, fmt.Errorf(text, r.spec.Topic, p, is.end, place)
-	}
-	if history := start.Epochs.partitions[p].upTo(place); len(history) > 0 && start.Epochs.topicID == r.topic.ID {
-		r.epochs[p] = history
-		r.checksLeft[p] = maxFailedChecks
+	return r.resume(c, p)
+}
+
+// resume returns the offset at which another tail has stopped.
+func (r *reading) resume(c *cursor, p *surveyed) (int64, error) {
+	start := r.spec.Start
+	place, isKnown := start.Place[c.partition] // a partition that is missing there is new
+	history := start.Epochs.partitions[c.partition].upTo(place)
+	switch {
+	case start.Strict && place > p.end:
+		const text = "%s ends at offset %d, so reading cannot continue at %d: check that the position is from this topic"
+		return 0, fmt.Errorf(text, c, p.end, place)
+	case areOtherTopics(start.Epochs.topicID, p.topicID):
+		r.gone = c.topic + recreated
+		return p.start, nil
+	case len(history) > 0 && start.Kind == StartPlace:
+		c.epochs = history
+		c.checksLeft = maxFailedChecks
 		return place, nil
 	}
-	at := min(max(place, is.start), is.end)
-	if known && at != place && start.Kind == StartPlace {
-		r.moved(p, place, at)
+
+	at := min(max(place, p.start), p.end)
+	if isKnown && at != place && start.Kind == StartPlace {
+		r.moved(c, place, at)
 	}
 	return at, nil
 }
 
 // offset returns the first offset to read in a partition. If that does not exist, it returns the nearest one or an
 // error with the existing range.
-func (r *reading) offset(p int32, is located) (int64, error) {
+func (r *reading) offset(p *surveyed) (int64, error) {
 	wanted := r.spec.Start.Offset
 	switch {
-	case wanted >= is.start && (wanted < is.end || wanted == is.end && r.spec.Follow):
+	case wanted >= p.start && wanted < p.end, wanted == p.end && r.spec.Follow:
 		return wanted, nil
 	case r.spec.Partial:
-		return min(max(wanted, is.start), max(is.end-1, is.start)), nil
-	case is.start == is.end:
-		return 0, fmt.Errorf("%s/%d has no offset %d: it is empty, and its next offset is %d", r.spec.Topic, p, wanted, is.end)
+		return min(max(wanted, p.start), max(p.end-1, p.start)), nil
+	case p.start == p.end:
+		return 0, fmt.Errorf("%s has no offset %d: it is empty, and its next offset is %d", p, wanted, p.end)
 	}
-	return 0, fmt.Errorf("%s/%d has no offset %d, only %d to %d", r.spec.Topic, p, wanted, is.start, is.end-1)
+	return 0, fmt.Errorf("%s has no offset %d, only %d to %d", p, wanted, p.start, p.end-1)
+}
+
+// relocate continues at the current beginning or end of a partition, after records were deleted.
+func (r *reading) relocate(c *cursor, p *surveyed) {
+	next := min(max(c.next, p.start), p.end)
+	isShorter := r.phase != following && p.end < c.until
+	switch {
+	case p.err != nil:
+		r.lose(c, p.err)
+		return
+	case next != c.next:
+		r.moved(c, c.next, next)
+		c.epochs = nil
+	case isShorter:
+		r.lost(fmt.Sprintf("%s no longer has offsets %d to %d", c, p.end, c.until-1))
+	default:
+		r.lose(c, kerr.OffsetOutOfRange) // a temporary difference between replicas
+		return
+	}
+
+	c.missing = absence{}
+	c.start = p.start
+	c.end = min(c.end, p.end)
+	c.until = min(c.until, p.end)
+	r.advance(c, next)
+}
+
+func (r *reading) moved(c *cursor, from, to int64) {
+	r.lost(fmt.Sprintf("%s no longer has offset %d: reading continues at %d", c, from, to))
 }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -42,4 +43,29 @@ func appendLoss(all []Loss, l Loss) []Loss {
 // haveSameLosses compares two lists of one tail.
 func haveSameLosses(a, b []Loss) bool {
 	return len(a) == len(b) && slices.Equal(a[max(len(a)-1, 0):], b[max(len(b)-1, 0):])
+}
+
+// applyCheck reports whether the fetched records follow those that were read. After a loss, it moves the cursor back.
+func (r *reading) applyCheck(c *cursor, check *epochCheck) bool {
+	if !check.isDone { // none was due
+		return true
+	}
+	if check.err != nil {
+		c.checksLeft = cmp.Or(c.checksLeft, maxFailedChecks) - 1
+		return c.checksLeft == 0
+	}
+
+	loss := Loss{Topic: c.topic, Partition: c.partition, From: check.next, To: c.next, Epoch: c.epochs.last(), At: time.Now()}
+	c.checksLeft = 0
+	c.epochs = check.history
+	if loss.From == loss.To {
+		return true
+	}
+
+	r.counts.Losses = appendLoss(r.counts.Losses, loss)
+	r.tell(loss.String())
+	c.next = loss.From
+	c.first = min(c.first, c.next)
+	c.missing = absence{}
+	return false
 }

@@ -1,103 +1,215 @@
 package records
 
-import "container/heap"
+import (
+	"container/heap"
+	"context"
+	"slices"
+	"time"
+)
 
 // merger sorts the records of several partitions by time while they are read forwards. Records of one partition keep their order.
-// Every record of a large topic passes through it, so it reuses its memory, and finds the oldest record in a heap.
+//
+// A record is due when every other partition has reached its time. A megabyte from a broker may unpack to a million records, so
+// each partition unpacks only its share of the limit, and the rest of its answer waits as it was sent. If the waiting records or
+// the unread batches still exceed the limit, as with large batches in hundreds of partitions, records are delivered early.
 type merger struct {
-	queues map[int32]*queue
-	filled queueHeap // the queues with records
-	unused *queued   // a list of cleared elements
-	weight int       // total size in bytes
+	limit  int // bytes
+	weight int // of all waiting records
+	unread int // bytes of all unread batches
+
+	due    cursorHeap
+	unused *queued // a list of cleared elements: every record of a large topic passes through a queue
+
+	last      *cursor // of the last delivered record
+	lastTime  int64
+	disorder  string // why a record was delivered before it was due, if one was
+	hasWarned bool
+}
+
+func (m *merger) isOverLimit() bool { return m.weight > m.limit || m.unread > m.limit }
+
+// share returns the weight of the records that may wait in one partition.
+func (r *reading) share() int { return r.merger.limit / 2 / max(len(r.open), 1) }
+
+// forward reads the existing records by time, up to the ends that the partitions had at the start.
+func (r *reading) forward(ctx context.Context) error {
+	r.take = r.merge
+	for r.sweep() && (!r.spec.Follow || slices.ContainsFunc(r.open, r.isAwaited)) {
+		if err := r.step(ctx); err != nil {
+			return err
+		}
+	}
+
+	err := r.release(ctx)
+	r.merger.unused = nil // a tail that follows needs it no more
+	return err
+}
+
+// isAwaited reports whether the records of other partitions wait for those of a cursor.
+func (r *reading) isAwaited(c *cursor) bool {
+	switch {
+	case c.isDone():
+		return false
+	case !c.isMissing() || len(c.unread.data) > 0 || r.spec.several():
+		return true
+	}
+	return !r.spec.Follow && time.Since(c.missing.since) < election
+}
+
+// merge delivers a match, or lets it wait.
+func (r *reading) merge(c *cursor, record *Record) error {
+	if len(r.open) > 1 && !r.merger.isOverLimit() {
+		r.merger.push(&c.waiting, record)
+		return nil
+	}
+
+	if len(r.open) > 1 {
+		r.merger.disorder = "more than 64 MB of them waited for other partitions"
+	}
+	for c.waiting.first != nil {
+		if err := r.passWaiting(c); err != nil {
+			r.merger.push(&c.waiting, record) // the progress must not count it as delivered
+			return err
+		}
+	}
+	return r.passMerged(c, record)
+}
+
+// release delivers the records that are due, and unpacks further ones.
+func (r *reading) release(ctx context.Context) (err error) {
+	if r.phase != forwards {
+		return nil
+	}
+	due := &r.merger.due
+	*due = (*due)[:0]
+	for rank, c := range r.open {
+		if r.isInMerge(c) {
+			*due = append(*due, rankedCursor{c, c.nextTime(), rank})
+		}
+	}
+	heap.Init(due)
+
+	for len(*due) > 0 && err == nil {
+		first := &(*due)[0]
+		switch {
+		case first.waiting.first != nil:
+			err = r.passWaiting(first.cursor)
+		case len(first.unread.data) > 0 && ctx.Err() == nil:
+			err = r.unpack(ctx, first.cursor)
+		default:
+			return ctx.Err()
+		}
+
+		if first.time = first.nextTime(); r.isInMerge(first.cursor) {
+			heap.Fix(due, 0)
+		} else {
+			heap.Pop(due)
+		}
+	}
+	return err
+}
+
+// isInMerge reports whether a cursor has records or is awaited. Otherwise, it notes if its records may come late.
+func (r *reading) isInMerge(c *cursor) bool {
+	if c.waiting.first != nil || r.isAwaited(c) {
+		return true
+	}
+	if !c.isDone() {
+		r.merger.disorder = c.String() + " could not be read for a while"
+	}
+	return false
+}
+
+func (r *reading) passWaiting(c *cursor) error {
+	err := r.passMerged(c, &c.waiting.first.record)
+	r.merger.pop(&c.waiting)
+	return err
+}
+
+func (r *reading) passMerged(c *cursor, record *Record) error {
+	m := &r.merger
+	if m.disorder != "" && !m.hasWarned && !r.spec.needsAll {
+		at := record.Time.UnixMilli()
+		if m.hasWarned = m.last != nil && m.last != c && at < m.lastTime; m.hasWarned {
+			r.tell("some records are not in order of time, because " + m.disorder)
+		}
+		m.last, m.lastTime = c, at
+	}
+	return r.pass(record)
+}
+
+// nextTime returns the time of the next record to deliver, or the time from which the partition may still have records.
+func (c *cursor) nextTime() int64 {
+	if c.waiting.first != nil {
+		return c.waiting.first.record.Time.UnixMilli()
+	}
+	return c.reached
 }
 
 // queue has the waiting records of a partition.
 type queue struct {
 	first, last *queued
-	length      int
+	weight      int
 }
 
 type queued struct {
 	record Record
+	weight int
 	next   *queued
 }
 
-// queueHeap has the queue with the oldest record first.
-type queueHeap []*queue
-
-func (h queueHeap) Len() int           { return len(h) }
-func (h queueHeap) Less(i, j int) bool { return before(&h[i].first.record, &h[j].first.record) }
-func (h queueHeap) Swap(i, j int)      { h[i], h[j] = h[j], h[i] }
-func (h *queueHeap) Push(q any)        { *h = append(*h, q.(*queue)) }
-
-func (h *queueHeap) Pop() any {
-	last := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return last
-}
-
-func (m *merger) add(r *Record) {
+func (m *merger) push(q *queue, r *Record) {
 	element := m.unused
 	if element == nil {
 		element = new(queued)
 	}
 	m.unused = element.next
 	element.record = *r
+	element.weight = r.weight()
 	element.next = nil
-	m.weight += r.Held()
 
-	q := m.queues[r.Partition]
-	if q == nil {
-		q = new(queue)
-		m.queues[r.Partition] = q
-	}
-	if q.length++; q.length == 1 {
+	if q.first == nil {
 		q.first = element
-		heap.Push(&m.filled, q)
 	} else {
 		q.last.next = element
 	}
 	q.last = element
+	q.weight += element.weight
+	m.weight += element.weight
 }
 
-// length returns the number of a partition's waiting records.
-func (m *merger) length(partition int32) int {
-	if q := m.queues[partition]; q != nil {
-		return q.length
-	}
-	return 0
-}
-
-// far reports whether so many records of a partition are waiting that others should be read first.
-func (m *merger) far(partition int32) bool {
-	n := m.length(partition)
-	return n > 1000 || (n > 0 && m.weight > mostHeld/2)
-}
-
-// oldest returns the next record, or nil if there is none. It is valid until [merger.removeOldest].
-func (m *merger) oldest() *Record {
-	if len(m.filled) == 0 {
-		return nil
-	}
-	return &m.filled[0].first.record
-}
-
-// removeOldest reports whether that record was the last one of its partition.
-func (m *merger) removeOldest() (wasLast bool) {
-	q := m.filled[0]
+func (m *merger) pop(q *queue) {
 	element := q.first
-	m.weight -= element.record.Held()
-	q.first = element.next
-	q.length--
+	if q.first = element.next; q.first == nil {
+		q.last = nil
+	}
+	q.weight -= element.weight
+	m.weight -= element.weight
 
 	element.record = Record{}
 	element.next = m.unused
 	m.unused = element
+}
 
-	if q.length == 0 {
-		heap.Pop(&m.filled)
-		return true
-	}
-	heap.Fix(&m.filled, 0)
-	return false
+type rankedCursor struct {
+	*cursor
+	time int64
+	rank int // by name
+}
+
+// cursorHeap has the cursor with the oldest record first.
+type cursorHeap []rankedCursor
+
+func (h cursorHeap) Len() int      { return len(h) }
+func (h cursorHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
+func (h *cursorHeap) Push(c any)   { *h = append(*h, c.(rankedCursor)) }
+
+func (h cursorHeap) Less(i, j int) bool {
+	return h[i].time < h[j].time || (h[i].time == h[j].time && h[i].rank < h[j].rank)
+}
+
+func (h *cursorHeap) Pop() any {
+	last := (*h)[len(*h)-1]
+	*h = (*h)[:len(*h)-1]
+	return last
 }

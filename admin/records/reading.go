@@ -3,69 +3,65 @@ package records
 import (
 	"bufio"
 	"context"
+	"errors"
+	"slices"
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/internal/background"
 )
 
-// patience is how long a tail waits for the cluster to report the beginning and end of a topic.
-const patience = 10 * time.Second
+// phase is the part of its work that a tail does now.
+type phase int
 
-// election is how long to wait for partitions without a leader before the others are read without them.
-const election = 2 * time.Second
+const (
+	forwards  phase = iota // through the existing records, merged by time
+	backwards              // to find the last records
+	following              // new records are delivered as they arrive
+)
 
 // reading is the state of a running tail. The goroutine of run owns it; other goroutines only query brokers and send
 // their answers.
 type reading struct {
+	spec     Spec
+	client   kafkaClient
+	batches  batchReader
 	selector *selector
 	pipeline *pipeline
 
-	spec     Spec
-	client   kafkaClient
-	topic    kadm.TopicDetail
-	batches  batchReader
-	next     Place // the next offset to read
-	leaders  map[int32]int32
-	asked    map[source]bool // leaders with a pending request
-	pending  map[int32]bool  // partitions whose next record is after the beginning of an open transaction
-	answers  chan answer
-	underWay background.Tasks
-
+	phase      phase
+	cursors    []*cursor // sorted by name
+	byName     map[partitionName]*cursor
+	open       []*cursor         // those with records to read or to deliver
+	deletedIDs map[[16]byte]bool // of topics that were created again
 	opened     time.Time
-	looked     time.Time        // time of the last request for leaders
-	partitions int              // number of partitions when the tail began
-	left       map[int32]string // abandoned partitions, with the reason
+	surveyedAt time.Time
 
-	starts    Place               // the beginning of each partition
-	ends      Place               // how far to read the existing records of each partition; finished partitions are removed
-	firstEnds Place               // the ends when the tail began; it does not change afterwards
-	live      bool                // all existing records are read: new ones are delivered as they arrive
-	waiting   merger              // records that wait for older ones of other partitions
-	reached   map[int32]time.Time // time of the last read record, by partition
-	passed    int                 // number of delivered records
+	asked    map[source]bool // leaders with a pending request
+	answers  chan answer
+	turns    int // the number of answers
+	underWay background.Tasks
+	// getsWholeBatches is set once a broker has shown that it returns a batch beyond the limit of a partition (KIP-74).
+	getsWholeBatches bool
 
-	until        Place             // end of the part that is searched backwards, nil when reading forwards
-	from         Place             // position of the first delivered record
-	searched, of int64             // number of offsets read, and of all to read
-	older        func([]Record)    // receives the results of the backward search
-	found        func() error      // called when the backward search is complete
-	seen         func(Progress)    // called after each answer
-	idle         func()            // called before waiting for an answer; may be nil
-	missing      map[int32]absence // partitions that cannot be read now
-	gone         string            // the last data that could not be read
-	blind        string            // why filters cannot be applied to some records
-	tell         func(problem string)
-	refusals     refusals
+	take   func(*cursor, *Record) error // receives each match, which is only valid during the call
+	merger merger
+	passed int // number of delivered records
 
-	epochs     map[int32]epochHistory
-	checksLeft map[int32]int // attempts to compare the epochs with a leader that may be new
-	losses     []Loss
+	deliver func(Record) error
+	older   func([]Record) // receives the last records of one topic as they are found; with nil, deliver gets them at the end
+	seen    func()         // called after each answer
+	idle    func()         // called before waiting for an answer; may be nil
+	tell    func(problem string)
 
-	skippedRemote error // the last records that a remote store did not return
+	counts        Progress // the fields that no cursor has
+	gone          string   // the last data that could not be read
+	blind         string   // why filters cannot be applied to some records
+	skippedRemote error    // the last records that a remote store did not return
+	hasAbandoned  bool     // partitions since the last report
+	refusals      refusals
 }
 
 // filterBytes is how much of a key, a value or all headers is read for filters, even if less of it is delivered.
@@ -85,23 +81,26 @@ func (t *Tail) open(ctx context.Context) (*reading, error) {
 		return nil, err
 	}
 	r := &reading{
-		spec: t.spec, client: client, asked: map[source]bool{}, pending: map[int32]bool{}, answers: make(chan answer), missing: map[int32]absence{}, left: map[int32]string{},
-		leaders: map[int32]int32{}, starts: Place{}, next: Place{}, from: Place{}, ends: Place{}, reached: map[int32]time.Time{},
-		epochs: map[int32]epochHistory{}, checksLeft: map[int32]int{},
-		firstEnds: Place{}, waiting: merger{queues: map[int32]*queue{}},
-		older: func([]Record) {}, found: func() error { return nil }, seen: func(Progress) {}, tell: t.Lost, idle: t.Idle,
+		spec: t.spec, client: client, byName: map[partitionName]*cursor{}, deletedIDs: map[[16]byte]bool{}, opened: time.Now(),
+		asked: map[source]bool{}, answers: make(chan answer), merger: merger{limit: t.maxWaiting},
+		seen: func() {}, tell: t.Lost, idle: t.Idle,
 	}
-	r.batches = batchReader{topic: t.spec.Topic, committed: t.spec.Committed, most: t.spec.Most, lost: r.lost, in: bufio.NewReaderSize(nil, 64<<10)}
+	if r.tell == nil {
+		r.tell = func(string) {}
+	}
+	if t.spec.Start.Kind == StartLast {
+		r.phase = backwards
+	}
+
+	r.batches = batchReader{committed: t.spec.Committed, most: t.spec.Most, lost: r.lost, in: bufio.NewReaderSize(nil, 64<<10)}
 	r.batches.headerLimit = t.spec.headerLimit
 	if t.spec.HasFilters() {
 		r.batches.most = max(t.spec.Most, filterBytes)
 	}
+
 	if err := r.begin(ctx); err != nil {
 		r.close()
 		return nil, err
-	}
-	if len(r.left) > 0 {
-		r.firstEnds = nil
 	}
 	r.selector = newSelector(t.spec.Filters, r.doubt)
 	r.pipeline = newPipeline(&r.spec, r.selector)
@@ -113,17 +112,111 @@ func (r *reading) close() {
 	r.batches.close()
 }
 
+var errEnough = errors.New("enough")
+
+// run delivers the existing records and then, if the tail follows, the new ones.
+func (r *reading) run(ctx context.Context, deliver func(Record) error) error {
+	r.deliver = deliver
+	existing := r.forward
+	switch {
+	case r.phase == backwards && r.spec.several():
+		existing = r.deliverNewest
+	case r.phase == backwards:
+		existing = r.back
+	}
+	return r.runWith(ctx, existing, func(_ *cursor, record *Record) error { return r.pass(record) })
+}
+
+func (r *reading) runWith(ctx context.Context, existing func(context.Context) error, takeNew func(*cursor, *Record) error) error {
+	defer r.underWay.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+
+	isOlderPage := r.phase == backwards && r.spec.Start.Place != nil
+	if err := existing(ctx); err != nil || isOlderPage {
+		return err
+	}
+	if !r.spec.Follow {
+		return r.incomplete()
+	}
+
+	r.take = takeNew
+	return r.follow(ctx)
+}
+
+func (r *reading) follow(ctx context.Context) error {
+	for _, c := range r.cursors {
+		c.isAbandoned = c.isRefused
+		if r.phase == backwards {
+			c.next = c.end
+		}
+	}
+	r.phase = following
+	r.open = slices.Clone(r.cursors)
+	if r.spec.several() {
+		r.seen()
+	}
+
+	for {
+		if err := r.step(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// step processes the next answer of a broker.
+func (r *reading) step(ctx context.Context) error {
+	r.ask(ctx)
+	if r.idle != nil {
+		r.idle()
+	}
+
+	select {
+	case a := <-r.answers:
+		defer r.seen()
+		defer r.reportAbandoned()
+		if err := r.read(ctx, a); err != nil || r.phase == following {
+			return err
+		}
+		r.abandonMissing()
+		return r.release(ctx)
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// sweep closes the cursors that are done, and reports whether others remain.
+func (r *reading) sweep() bool {
+	r.open = slices.DeleteFunc(r.open, func(c *cursor) bool { return c.isDone() && c.waiting.first == nil })
+	return len(r.open) > 0
+}
+
+func (r *reading) pass(record *Record) error {
+	if err := r.deliver(*record); err != nil {
+		return err
+	}
+	if r.passed++; r.spec.Max > 0 && r.passed >= r.spec.Max {
+		return errEnough
+	}
+	return nil
+}
+
+func (r *reading) passAll(list []Record) error {
+	for i := range list {
+		if err := r.pass(&list[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (r *reading) lost(problem string) {
 	r.gone = problem
-	if r.tell != nil {
-		r.tell(problem)
-	}
+	r.tell(problem)
 }
 
 // doubt reports why the result of the filters may be wrong.
 func (r *reading) doubt(problem string) {
 	r.blind = strings.TrimPrefix(r.blind+"; "+problem, "; ")
-	if r.tell != nil {
-		r.tell(problem)
-	}
+	r.tell(problem)
 }

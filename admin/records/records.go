@@ -8,8 +8,9 @@
 // by reading backwards from the end. A [Place] marks where to continue. A [Producer] sends records and returns the
 // acknowledged ones and a summary.
 //
-// A tail of several topics has its own reader, because it must not send a request for each topic. It merges the
-// records by time, or keeps the newest matches; its batches replace each other.
+// One reader serves one topic and several. It has a cursor for each partition, and its requests grow with the leaders and the data, not
+// with the topics. After a change of leader, it compares leader epochs, and reports a [Loss]. The batches of several topics have
+// the newest matches, and replace each other.
 //
 // Records are untrusted input, and a hundred bytes may unpack to a gigabyte. Batches are therefore unpacked as a
 // stream, one at a time. A record that exceeds the requested size keeps only its beginning, and Cut describes the
@@ -28,6 +29,7 @@ import (
 	"strconv"
 	"time"
 	"unicode/utf8"
+	"unsafe"
 )
 
 // Record is one stored record.
@@ -164,6 +166,11 @@ func (r *Record) Held() int {
 	return n
 }
 
+// weight is [Record.Held] with the fixed parts, so that many empty records reach a limit, too.
+func (r *Record) weight() int {
+	return r.Held() + int(unsafe.Sizeof(*r)) + min(len(r.Headers), usualHeaders)*headerBytes
+}
+
 // cut shortens a key or value with more than most bytes.
 func (r *Record) cut(most int) {
 	shorten := func(data []byte, cut *int64) []byte {
@@ -266,4 +273,6 @@ type Progress struct {
 	Partitions int // of a single topic, when the tail began
 
 	Topics, TopicsRead int // of a tail of several topics
+
+	endedAt string // a record at which [Spec.Until] has ended a partition with further records
 }

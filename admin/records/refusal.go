@@ -10,13 +10,13 @@ import (
 // without a report it would look like a topic without new records.
 type refusals []*security.LoginError
 
-// report passes err to tell if it is a new refusal. tell may be nil.
+// report passes err to tell if it is a new refusal.
 func (reported *refusals) report(err error, tell func(string)) {
 	failed := security.Failure(err)
 	if failed == nil || !failed.Refused {
 		return
 	}
-	if tell != nil && !slices.Contains(*reported, failed) {
+	if !slices.Contains(*reported, failed) {
 		*reported = append(*reported, failed)
 		tell(failed.Error() + ". " + security.HowToRetry)
 	}

@@ -38,47 +38,20 @@ func (g remoteGap) Error() string {
 	return fmt.Sprintf(text, g.from, g.localStart-1, g.localStart)
 }
 
-// skipRemote continues with the local records of a partition if err comes from its remote store. Otherwise it returns the error.
-func (r *reading) skipRemote(ctx context.Context, p int32, err error) error {
-	at := partitionName{r.spec.Topic, p}
-	gap, isRemote := findRemoteGap(ctx, r.client, r.leaders[p], at, r.next[p], err)
+// skipRemote continues with the local records of a partition if err comes from its remote store. Otherwise the partition fails.
+func (r *reading) skipRemote(ctx context.Context, c *cursor, err error) error {
+	gap, isRemote := findRemoteGap(ctx, r.client, c.leader, c.partitionName, c.next, err)
 	switch {
 	case !isRemote:
-		return fmt.Errorf("tail %s: %w", at, err)
+		return r.fail(c, err)
 	case r.spec.needsAll:
-		return fmt.Errorf("tail %s: %w", at, gap)
+		return r.fail(c, gap)
 	}
-	r.skippedRemote = fmt.Errorf("%s: %w", at, gap)
+	r.skippedRemote = fmt.Errorf("%s: %w", c, gap)
 	if r.spec.Partial || r.spec.Follow {
 		r.lost(r.skippedRemote.Error())
 	}
-	r.starts[p] = gap.localStart // a backward search ends here
-	r.advance(p, gap.localStart)
+	c.start = gap.localStart // a backward search ends here
+	r.advance(c, gap.localStart)
 	return nil
-}
-
-// skipRemote continues with the local records of a partition if err comes from its remote store, and reports whether it does.
-func (s *search) skipRemote(ctx context.Context, c *cursor, err error) bool {
-	gap, isRemote := findRemoteGap(ctx, s.client, c.leader, c.partitionName, c.next, err)
-	if !isRemote {
-		return false
-	}
-	s.left[c.partitionName] = gap.Error()
-	if s.live {
-		s.lost(c.String() + ": " + gap.Error())
-	}
-	c.start = gap.localStart
-	s.advance(c, gap.localStart)
-	return true
-}
-
-// explainSearch returns a [remoteGap] if a search for a time has failed in the remote store. Otherwise it returns err.
-func (r *reading) explainSearch(ctx context.Context, leader, p int32, start, at int64, err error) error {
-	if at < 0 {
-		return err
-	}
-	if gap, isRemote := findRemoteGap(ctx, r.client, leader, partitionName{r.spec.Topic, p}, start, err); isRemote {
-		return gap
-	}
-	return err
 }

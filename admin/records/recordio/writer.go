@@ -40,7 +40,9 @@ func Offers(ctx context.Context, c *kclient.Client, topic string) schemas.Offers
 // latest returns the last few records of a topic, decoded. There are several, because some may be tombstones or mistakes.
 func latest(ctx context.Context, c *kclient.Client, topic string, timeout time.Duration) (sample []records.Record, err error) {
 	const count = 20
-	tail, err := Tail(c, records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: count}, Partial: true})
+	spec := records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: count}, Partial: true}
+	spec.LeaderWait = 300 * time.Millisecond // a write without a leader is refused at once
+	tail, err := Tail(c, spec)
 	if err != nil {
 		return nil, err
 	}

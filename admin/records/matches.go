@@ -5,13 +5,13 @@ import (
 	"container/heap"
 	"slices"
 	"time"
-	"unsafe"
 )
 
 // match is a record that waits in a search, with the time that orders it.
 type match struct {
 	at time.Time
 	Record
+	arrival int // 0 for existing records. It orders new ones, whose offsets repeat after a loss
 }
 
 func (m *match) compare(other *match) int {
@@ -19,11 +19,6 @@ func (m *match) compare(other *match) int {
 		return by
 	}
 	return cmp.Or(cmp.Compare(m.Topic, other.Topic), cmp.Compare(m.Partition, other.Partition), cmp.Compare(m.Offset, other.Offset))
-}
-
-// weight includes the fixed parts, so that many empty records reach a limit, too.
-func (m *match) weight() int {
-	return m.Held() + int(unsafe.Sizeof(*m)) + len(m.Headers)*int(unsafe.Sizeof(Header{}))
 }
 
 // matches is a heap with the oldest match first.
@@ -55,12 +50,23 @@ func (h *matches) takeOldest() Record {
 	return m.Record
 }
 
-// sorted returns the records, the oldest first.
+// sorted returns the records, the oldest first. Those of a partition take its places in the order of their offsets.
 func (h *matches) sorted() []Record {
 	slices.SortFunc(h.list, (*match).compare) // a sorted list is still a heap
+	byPartition := map[partitionName][]*match{}
+	for _, m := range h.list {
+		name := partitionName{m.Topic, m.Partition}
+		byPartition[name] = append(byPartition[name], m)
+	}
+	for _, list := range byPartition {
+		slices.SortFunc(list, func(a, b *match) int { return cmp.Or(a.arrival-b.arrival, cmp.Compare(a.Offset, b.Offset)) })
+	}
+
 	all := make([]Record, len(h.list))
 	for i, m := range h.list {
-		all[i] = m.Record
+		name := partitionName{m.Topic, m.Partition}
+		all[i] = byPartition[name][0].Record
+		byPartition[name] = byPartition[name][1:]
 	}
 	return all
 }

@@ -1,0 +1,82 @@
+package records
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/internal/shell"
+)
+
+// progress returns the progress of the tail. Waiting records count as not yet delivered.
+func (r *reading) progress() Progress {
+	p := r.counts
+	p.Live = r.phase == following
+	p.Problem = r.problem()
+	p.Skipped = r.selector.skipped
+	p.Waits = r.waits()
+	if !r.spec.several() {
+		r.addPlaces(&p)
+		return p
+	}
+
+	p.Topics = countTopics(r.cursors)
+	p.TopicsRead = p.Topics
+	if !p.Live {
+		p.TopicsRead -= countTopics(r.open)
+	}
+	return p
+}
+
+func (r *reading) addPlaces(p *Progress) {
+	p.From, p.To = make(Place, len(r.cursors)), make(Place, len(r.cursors))
+	p.Epochs.partitions = make(map[int32]epochHistory, len(r.cursors))
+	p.Begins = true
+	for _, c := range r.cursors {
+		if !c.isLocated {
+			continue
+		}
+		p.From[c.partition] = c.first
+		p.Begins = p.Begins && c.first <= c.start
+		p.Epochs.topicID = c.topicID
+		p.Epochs.partitions[c.partition] = c.epochs
+
+		switch {
+		case r.phase == backwards:
+			p.To[c.partition] = c.end
+		case c.waiting.first != nil:
+			p.To[c.partition] = c.waiting.first.record.Offset
+		default:
+			p.To[c.partition] = c.next
+		}
+	}
+}
+
+// waits reports whether none of the unfinished partitions can be read now.
+func (r *reading) waits() bool {
+	isReadable := func(c *cursor) bool { return !c.isMissing() && (r.phase == following || !c.isDone()) }
+	return slices.ContainsFunc(r.open, (*cursor).isMissing) && !slices.ContainsFunc(r.open, isReadable)
+}
+
+func countTopics(sorted []*cursor) (n int) {
+	for i, c := range sorted {
+		if i == 0 || c.topic != sorted[i-1].topic {
+			n++
+		}
+	}
+	return n
+}
+
+// UntilNotice returns a sentence for a tail without a match, if it has not read records that may be before [Spec.Until].
+func (p *Progress) UntilNotice(spec *Spec) string {
+	if p.endedAt == "" {
+		return ""
+	}
+	filter := fmt.Sprintf("$time < %q", spec.Until.UTC().Format(time.RFC3339Nano))
+	if spec.Start.Kind == StartTime {
+		filter = fmt.Sprintf("$time >= %q and %s", spec.Start.Time.UTC().Format(time.RFC3339Nano), filter)
+	}
+	const text = "no match before the first record at or after --until, such as %s. Later offsets may have earlier times: " +
+		"to search them, replace --until with --filter %s"
+	return fmt.Sprintf(text, p.endedAt, shell.Quote(filter))
+}

@@ -1,0 +1,223 @@
+package records
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient/listoffsets"
+	"kdrill/admin/security"
+	"kdrill/internal/background"
+	"kdrill/internal/sleep"
+)
+
+// The timestamps for the ends of a log.
+const (
+	latest   = listoffsets.Latest
+	earliest = listoffsets.Earliest
+)
+
+// survey is the current state of the partitions of a tail.
+type survey struct {
+	partitions []*surveyed
+	counts     map[string]int // the number of partitions of each topic
+	err        error
+}
+
+// surveyed is a partition with its leader, and with its offsets if the tail lacks them.
+type surveyed struct {
+	partitionName
+	topicID             [16]byte
+	leader, leaderEpoch int32
+
+	start, end int64
+	endEpoch   int32
+	// since and until are the first offsets at or after the times at which the tail starts and ends, or else the end.
+	since, until int64
+	err          error // why the offsets are unknown
+}
+
+// surveyor makes one survey. It shares no state with its tail, so it can run on another goroutine.
+type surveyor struct {
+	client       kafkaClient
+	spec         *Spec
+	known        map[partitionName]bool // they need no offsets
+	since, until int64                  // times in milliseconds, or latest
+	isFirst      bool                   // a topic that does not exist is an error
+}
+
+func (r *reading) newSurveyor() surveyor {
+	s := surveyor{client: r.client, spec: &r.spec, known: make(map[partitionName]bool, len(r.cursors)), since: latest}
+	s.until = r.spec.until()
+	for _, c := range r.cursors {
+		s.known[c.partitionName] = c.isLocated || c.isAbandoned
+	}
+
+	switch {
+	case r.spec.Start.Kind == StartTime:
+		s.since = searchedTime(r.spec.Start.Time)
+	case r.phase == following: // a partition that had no leader is read from the time when the tail began
+		s.since = r.opened.UnixMilli()
+	}
+	return s
+}
+
+// survey sends requests for each leader, not for each topic. A leader that does not answer only affects its own partitions.
+func (s surveyor) survey(ctx context.Context) survey {
+	ctx, cancel := security.WithTimeout(ctx, longestAbsence)
+	defer cancel()
+	topics, err := s.metadata(ctx)
+	if err != nil {
+		return survey{err: err}
+	}
+
+	v := s.list(topics)
+	led := map[int32][]*surveyed{}
+	for _, p := range v.partitions {
+		if p.leader < 0 {
+			p.err = kerr.LeaderNotAvailable
+		} else if !s.known[p.partitionName] {
+			led[p.leader] = append(led[p.leader], p)
+		}
+	}
+
+	var asking background.Group
+	for leader, partitions := range led {
+		asking.Go(func() { s.locate(ctx, leader, partitions) })
+	}
+	asking.Wait()
+	return v
+}
+
+func (s surveyor) list(topics []kmsg.MetadataResponseTopic) survey {
+	v := survey{counts: map[string]int{}}
+	for _, t := range topics {
+		if s.spec.AllTopics && t.IsInternal {
+			continue
+		}
+		v.counts[*t.Topic] = len(t.Partitions)
+		for _, p := range t.Partitions {
+			if len(s.spec.Partitions) == 0 || slices.Contains(s.spec.Partitions, p.Partition) {
+				found := &surveyed{topicID: t.TopicID, leader: p.Leader, leaderEpoch: p.LeaderEpoch}
+				found.partitionName = partitionName{*t.Topic, p.Partition}
+				v.partitions = append(v.partitions, found)
+			}
+		}
+	}
+	return v
+}
+
+// metadata returns the topics of the tail. A broker that has just started, or a new topic, needs a moment.
+func (s surveyor) metadata(ctx context.Context) ([]kmsg.MetadataResponseTopic, error) {
+	names, work := s.spec.Topics, "list the topics"
+	if !s.spec.several() {
+		names, work = []string{s.spec.Topic}, "tail "+s.spec.Topic
+	}
+	request := kmsg.NewPtrMetadataRequest()
+	for _, name := range names {
+		request.Topics = append(request.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	}
+
+	for tries := 0; ; tries++ {
+		response, err := request.RequestWith(ctx, s.client)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", work, err)
+		}
+		topics := slices.DeleteFunc(response.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic == nil })
+		i := slices.IndexFunc(topics, func(t kmsg.MetadataResponseTopic) bool { return len(t.Partitions) == 0 })
+		if i < 0 || !s.isFirst || s.spec.AllTopics {
+			return topics, nil
+		}
+
+		switch err := kerr.ErrorForCode(topics[i].ErrorCode); {
+		case err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition):
+			return nil, fmt.Errorf("tail %s: %w", *topics[i].Topic, err)
+		case tries == 5:
+			return nil, admin.NoSuchTopic(*topics[i].Topic)
+		}
+		_ = sleep.For(ctx, betweenAsks) // the next request reports the end of ctx
+	}
+}
+
+// locate requests the offsets of partitions from their leader.
+func (s surveyor) locate(ctx context.Context, leader int32, partitions []*surveyed) {
+	times := []int64{earliest, latest}
+	for _, at := range []int64{s.since, s.until} {
+		if !slices.Contains(times, at) {
+			times = append(times, at)
+		}
+	}
+	for some := range slices.Chunk(partitions, 2*partitionsAtOnce) {
+		for _, at := range times {
+			s.locateTime(ctx, leader, some, at)
+		}
+	}
+}
+
+func (s surveyor) locateTime(ctx context.Context, leader int32, partitions []*surveyed, at int64) {
+	asked := make(map[admin.TopicPartition]*surveyed, len(partitions))
+	names := make([]admin.TopicPartition, 0, len(partitions))
+	for _, p := range partitions {
+		if p.err == nil {
+			name := admin.TopicPartition{Topic: p.topic, Partition: p.partition}
+			names = append(names, name)
+			asked[name] = p
+		}
+	}
+
+	query := listoffsets.Query{Partitions: slices.Values(names), Time: at, Committed: s.spec.Committed}
+	results, err := query.Read(ctx, s.client.Broker(int(leader)).Request)
+	for sent := range results.All {
+		if p := asked[sent.TopicPartition]; p != nil {
+			delete(asked, sent.TopicPartition)
+			s.note(ctx, p, at, sent)
+		}
+	}
+	for _, p := range asked {
+		p.err = cmp.Or(err, errNoOffset)
+	}
+}
+
+// note takes the answer for a time. The ends of the log come first.
+func (s surveyor) note(ctx context.Context, p *surveyed, at int64, sent listoffsets.Result) {
+	switch p.err = kerr.ErrorForCode(sent.ErrorCode); {
+	case at == earliest:
+		p.start = sent.Offset
+	case at == latest:
+		p.end, p.since, p.until = sent.Offset, sent.Offset, sent.Offset
+		p.endEpoch = sent.LeaderEpoch
+	case p.err != nil:
+		if gap, isRemote := findRemoteGap(ctx, s.client, p.leader, p.partitionName, p.start, p.err); isRemote {
+			p.err = gap
+		}
+	case sent.Offset >= 0:
+		if at == s.since {
+			p.since = min(sent.Offset, p.end)
+		}
+		if at == s.until {
+			p.until = min(sent.Offset, p.end)
+		}
+	}
+}
+
+// surveyInterval returns the time between two surveys. isNeeded is false if there is nothing to find.
+func (r *reading) surveyInterval() (_ time.Duration, isNeeded bool) {
+	interval, isNeeded := 5*time.Second, r.phase == following // for new partitions and leaders
+	for _, c := range r.open {
+		switch {
+		case c.leader != unknown || c.isAbandoned:
+		case r.phase == following && (r.spec.several() || !c.isLocated):
+			interval = time.Second
+		default:
+			return 0, true
+		}
+	}
+	return interval, isNeeded
+}
