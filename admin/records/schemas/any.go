@@ -102,7 +102,7 @@ func (m anyMessage) ProtoMethods() *protoiface.Methods {
 func (m anyMessage) unmarshal(data []byte) error {
 	types := m.kind.types
 	options := proto.UnmarshalOptions{Merge: true, AllowPartial: true, Resolver: types, RecursionLimit: deepest}
-	if err := options.Unmarshal(data, m.Message.Interface()); err != nil {
+	if err := unmarshalUntrusted(options, data, m.Message.Interface()); err != nil {
 		return err
 	}
 	if replaceInvalidValues(m.Message) {

@@ -30,6 +30,7 @@ type avroCodec struct {
 	root        *avroType
 	hasChoice   bool   // a union has several branches besides null
 	hasTwins    bool   // branches of a union need marks, see [typeKey]
+	hasBytes    bool   // it may have a field of this type
 	fingerprint []byte // as in the single-object encoding
 }
 
@@ -45,6 +46,7 @@ func newAvroCodec(text string, references []Reference) (c avroCodec, err error) 
 		return c, err
 	}
 	c.root, c.hasChoice, c.hasTwins = linkAvro(c.write.Root())
+	c.hasBytes = bytes.Contains(c.read.Canonical(), []byte(`"bytes"`))
 	rabin := avro.NewRabin()
 	rabin.Write(c.read.Canonical())
 	c.fingerprint = binary.LittleEndian.AppendUint64(nil, rabin.Sum64())
@@ -118,6 +120,16 @@ func (c avroCodec) value(data []byte, opts ...avro.Opt) (value any, err error) {
 }
 
 func (c avroCodec) encode(text []byte, _ string) ([]byte, error) {
+	if !c.bare {
+		if data, ok := writeAvro(c.root, text); ok {
+			return data, nil
+		}
+	}
+	return c.unmarshal(text)
+}
+
+// unmarshal encodes any JSON, or describes why it does not fit.
+func (c avroCodec) unmarshal(text []byte) ([]byte, error) {
 	value, err := parse(text)
 	if err != nil {
 		return nil, err
@@ -184,6 +196,8 @@ func unplain(value any, node *avro.SchemaNode) (any, error) {
 	}
 	digits, isHex := strings.CutPrefix(text, "0x")
 	switch {
+	case isStandardBytes(text, node):
+		return standardBytes(text), nil
 	case node.LogicalType == "" && isHex && (node.Type == "bytes" || node.Type == "fixed"):
 		return hex.DecodeString(digits)
 	case strings.HasPrefix(node.LogicalType, "time-"):

@@ -29,12 +29,14 @@ type avroField struct {
 	key []byte // its quoted name and a colon
 }
 
-// listFields prepares a linked record for printing.
+// listFields prepares a linked record for printing and writing.
 func (t *avroType) listFields() {
 	all := t.node.Fields
 	t.listed = make([]avroField, len(all))
 	t.sorted = make([]int, len(all))
+	t.positions = make(map[string]int, len(all))
 	for i := range all {
+		t.positions[all[i].Name] = i
 		key, _ := json.Marshal(all[i].Name)
 		t.listed[i] = avroField{t.fields[all[i].Name], append(key, ':')}
 		t.sorted[i] = i
@@ -159,18 +161,20 @@ var needsNoEscape = func() (table [256]bool) {
 	return table
 }()
 
-func (p *avroPrinter) quote(text []byte) bool {
+func (p *avroPrinter) quote(text []byte) (ok bool) {
+	p.text, ok = appendQuoted(p.text, text)
+	return ok
+}
+
+// appendQuoted appends a string as package json does, and reports whether it is UTF-8.
+func appendQuoted(out, text []byte) (_ []byte, ok bool) {
 	for _, b := range text {
 		if !needsNoEscape[b] {
 			quoted, err := json.Marshal(string(text))
-			p.text = append(p.text, quoted...)
-			return err == nil && utf8.Valid(text)
+			return append(out, quoted...), err == nil && utf8.Valid(text)
 		}
 	}
-	p.text = append(p.text, '"')
-	p.text = append(p.text, text...)
-	p.text = append(p.text, '"')
-	return true
+	return append(append(append(out, '"'), text...), '"'), true
 }
 
 // array leaves blocks with a negative count to the library. They state their size, which few writers do.

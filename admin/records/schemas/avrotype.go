@@ -17,8 +17,9 @@ type avroType struct {
 	branches []*avroType          // of a union
 	alone    func() (avroCodec, error)
 
-	listed          []avroField // of a record
-	sorted          []int       // the indexes of listed, by name
+	listed          []avroField    // of a record
+	sorted          []int          // the indexes of listed, by name
+	positions       map[string]int // in listed
 	isVariableScale bool
 
 	twinRecords map[*avroType]bool // of a union, see [typeKey]

@@ -47,7 +47,7 @@ func loadFile(ctx context.Context, path, message, messageFlag string) (*layout, 
 	if err != nil {
 		return nil, fmt.Errorf("%s %w", path, err)
 	}
-	return messageLayout(name+", Protobuf", protobufCodec{kind.ParentFile(), types}, string(kind.FullName()))
+	return messageLayout(name+", Protobuf", codecOfFile(kind.ParentFile(), types), string(kind.FullName()))
 }
 
 // messageLayout returns the layout of one message of a schema, without an index in front.
@@ -56,7 +56,7 @@ func messageLayout(schema string, of protobufCodec, message string) (*layout, er
 	if err != nil {
 		return nil, err
 	}
-	c := messageCodec{protobufCodec: of, name: string(kind.FullName())}
+	c := messageCodec{protobufCodec: of, kind: kind, name: string(kind.FullName())}
 	_, index := c.find(c.Messages(), c.name)
 	head, err := new(sr.ConfluentHeader).AppendEncode(nil, 0, index)
 	if err != nil {
@@ -164,13 +164,17 @@ func chooseMessage(files []protoreflect.FileDescriptor, name, flag string) (prot
 // messageCodec is the codec of one Protobuf message, whose values have no index in front.
 type messageCodec struct {
 	protobufCodec
+	kind  protoreflect.MessageDescriptor
 	name  string
 	index []byte
 }
 
 // decode refuses values that look like another message, because most of those would parse without an error.
 func (c messageCodec) decode(data []byte) ([]byte, string, error) {
-	message, _, err := c.message(append(c.index, data...))
+	if text, _ := c.print(c.kind, data); text != nil {
+		return text, "", nil
+	}
+	message, err := c.unmarshal(c.kind, data, deepest)
 	if err != nil {
 		return nil, "", err
 	}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -27,7 +26,16 @@ const deepest = 100
 // protobufCodec has the messages of a schema. Each value is preceded by the index of its message.
 type protobufCodec struct {
 	protoreflect.FileDescriptor
-	types *dynamicpb.Types
+	types  *dynamicpb.Types
+	linked *protoTypes
+
+	mayHaveValues bool // of the type google.protobuf.Value
+}
+
+func codecOfFile(file protoreflect.FileDescriptor, types *dynamicpb.Types) protobufCodec {
+	_, noValue := types.FindMessageByName(valueMessage)
+	_, noAny := types.FindMessageByName("google.protobuf.Any")
+	return protobufCodec{file, types, new(protoTypes), noValue == nil || noAny == nil}
 }
 
 func newProtobufCodec(ctx context.Context, text string, references []Reference) (c protobufCodec, err error) {
@@ -35,24 +43,34 @@ func newProtobufCodec(ctx context.Context, text string, references []Reference) 
 	if err != nil {
 		return c, err
 	}
-	return protobufCodec{file, typesOf(file)}, nil
+	return codecOfFile(file, typesOf(file)), nil
 }
 
-// message decodes a value, and returns the position of its message in the schema.
-func (c protobufCodec) message(data []byte) (*dynamicpb.Message, []int, error) {
-	index, rest, err := new(sr.ConfluentHeader).DecodeIndex(data, mostNested)
+// message decodes a value that begins with the index of its message.
+func (c protobufCodec) message(data []byte) (*dynamicpb.Message, error) {
+	kind, content, err := c.split(data)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	kind, err := c.messageAt(index)
-	if err != nil {
-		return nil, nil, err
-	}
+	return c.unmarshal(kind, content, deepest)
+}
+
+func (c protobufCodec) unmarshal(kind protoreflect.MessageDescriptor, data []byte, maxDepth int) (*dynamicpb.Message, error) {
 	message := dynamicpb.NewMessage(kind)
-	if err := (proto.UnmarshalOptions{Resolver: c.types, RecursionLimit: deepest}).Unmarshal(rest, message); err != nil {
-		return nil, nil, err
+	if err := unmarshalUntrusted(proto.UnmarshalOptions{Resolver: c.types, RecursionLimit: maxDepth}, data, message); err != nil {
+		return nil, err
 	}
-	return message, index, checkRanges(rest, kind, c.types)
+	return message, checkRanges(data, kind, c.types)
+}
+
+// unmarshalUntrusted returns an error where the library panics: for the entry of a map that repeats its key with another wire type.
+func unmarshalUntrusted(options proto.UnmarshalOptions, data []byte, message proto.Message) (err error) {
+	defer func() {
+		if recover() != nil {
+			err = errNotProtobuf
+		}
+	}()
+	return options.Unmarshal(data, message)
 }
 
 func (c protobufCodec) messageAt(index []int) (kind protoreflect.MessageDescriptor, _ error) {
@@ -71,16 +89,28 @@ func (c protobufCodec) messageAt(index []int) (kind protoreflect.MessageDescript
 }
 
 func (c protobufCodec) decode(data []byte) ([]byte, string, error) {
-	message, index, err := c.message(data)
+	kind, content, err := c.split(data)
 	if err != nil {
 		return nil, "", err
 	}
 	name := "" // the first message needs no name
-	if len(index) > 1 || index[0] > 0 {
-		name = string(message.Descriptor().FullName())
+	if kind != c.Messages().Get(0) {
+		name = string(kind.FullName())
 	}
-	text, _, err := c.toJSON(message, len(data))
+	text, err := c.decodeAs(kind, content)
 	return text, name, err
+}
+
+func (c protobufCodec) decodeAs(kind protoreflect.MessageDescriptor, content []byte) ([]byte, error) {
+	if text, _ := c.print(kind, content); text != nil {
+		return text, nil
+	}
+	message, err := c.unmarshal(kind, content, deepest)
+	if err != nil {
+		return nil, err
+	}
+	text, _, err := c.toJSON(message, len(content))
+	return text, err
 }
 
 // toJSON converts a message of size bytes. misfit is not nil if the bytes are probably those of another message.
@@ -113,12 +143,18 @@ func (c protobufCodec) marshalJSON(message *dynamicpb.Message, size int) (text [
 
 // typed implements [typedCodec].
 func (c protobufCodec) typed(data []byte) (text []byte, ambiguous string) {
-	_, noValue := c.types.FindMessageByName(valueMessage)
-	_, noAny := c.types.FindMessageByName("google.protobuf.Any")
-	if noValue != nil && noAny != nil {
+	if !c.mayHaveValues {
 		return nil, ""
 	}
-	message, _, err := c.message(data)
+	kind, content, err := c.split(data)
+	if err != nil {
+		return nil, ""
+	}
+	if text, usedLibrary := c.print(kind, content); text != nil && !usedLibrary {
+		return nil, ""
+	}
+
+	message, err := c.unmarshal(kind, content, deepest)
 	if err != nil {
 		return nil, ""
 	}
@@ -133,6 +169,18 @@ func (c protobufCodec) encode(text []byte, name string) ([]byte, error) {
 	if kind == nil {
 		return nil, fmt.Errorf("it has no message %s", name)
 	}
+	head, err := new(sr.ConfluentHeader).AppendEncode(nil, 0, index)
+	if err != nil {
+		return nil, err
+	}
+	if data, ok := c.write(head[idBytes:], kind, text); ok {
+		return data, nil
+	}
+	return c.fromJSON(head[idBytes:], kind, text)
+}
+
+// fromJSON appends the encoding of any JSON to head, or describes why it does not fit.
+func (c protobufCodec) fromJSON(head []byte, kind protoreflect.MessageDescriptor, text []byte) ([]byte, error) {
 	message := dynamicpb.NewMessage(kind)
 	options := protojson.UnmarshalOptions{Resolver: anyOf(c.types, len(text)), RecursionLimit: deepest}
 	if err := options.Unmarshal(text, message); err != nil {
@@ -144,11 +192,7 @@ func (c protobufCodec) encode(text []byte, name string) ([]byte, error) {
 		return nil, protoChecker{options}.inMessage(kind, value).or(err)
 	}
 	normalizeNaNs(message)
-	head, err := new(sr.ConfluentHeader).AppendEncode(nil, 0, index)
-	if err != nil {
-		return nil, err
-	}
-	return proto.MarshalOptions{Deterministic: true}.MarshalAppend(head[idBytes:], message)
+	return proto.MarshalOptions{Deterministic: true}.MarshalAppend(head, message)
 }
 
 // find returns a message by its full name, and its position. An empty name means the first one.
@@ -167,7 +211,7 @@ func (c protobufCodec) find(in protoreflect.MessageDescriptors, name string) (pr
 
 // same also compares unknown fields.
 func (c protobufCodec) same(a, b []byte) bool {
-	one, at, err := c.message(a)
-	two, index, failed := c.message(b)
-	return err == nil && failed == nil && slices.Equal(at, index) && proto.Equal(one, two)
+	one, err := c.message(a)
+	two, failed := c.message(b)
+	return err == nil && failed == nil && proto.Equal(one, two)
 }

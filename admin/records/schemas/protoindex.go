@@ -3,11 +3,62 @@ package schemas
 import (
 	"bytes"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sr"
+	"google.golang.org/protobuf/reflect/protoreflect"
 )
+
+// split returns the message that the index at the beginning of a value names, and the rest of the value.
+//
+// The compiler adds a nested message for the entries of each map. Confluent's client for Python counts these in an index. The one for
+// Java skips them if it has the schema as text, or normalizes it (toMessageIndexes in ProtobufSchema.java). If both readings name a
+// declared message, the one that fits better applies, or else Python's.
+func (c protobufCodec) split(data []byte) (_ protoreflect.MessageDescriptor, content []byte, _ error) {
+	index, content, err := new(sr.ConfluentHeader).DecodeIndex(data, mostNested)
+	if err != nil {
+		return nil, nil, err
+	}
+	counted, err := c.messageAt(index)
+	if len(index) < 2 {
+		return counted, content, err
+	}
+
+	switch declared := c.declaredAt(index); {
+	case declared == nil, declared == counted:
+	case err != nil, counted.IsMapEntry(), c.countMisfits(declared, content) < c.countMisfits(counted, content):
+		return declared, content, nil
+	}
+	return counted, content, err
+}
+
+// declaredAt returns the message at an index that skips the entries of maps, or nil.
+func (c protobufCodec) declaredAt(index []int) (kind protoreflect.MessageDescriptor) {
+	messages := c.Messages()
+	for _, at := range index {
+		for i := 0; i <= at && at < messages.Len(); i++ {
+			if messages.Get(i).IsMapEntry() {
+				at++
+			}
+		}
+		if at < 0 || at >= messages.Len() {
+			return nil
+		}
+		kind = messages.Get(at)
+		messages = kind.Messages()
+	}
+	return kind
+}
+
+func (c protobufCodec) countMisfits(kind protoreflect.MessageDescriptor, content []byte) int {
+	text, err := c.decodeAs(kind, content)
+	if err != nil {
+		return math.MaxInt
+	}
+	return countUnknown(text)
+}
 
 // A header names its message by a position in the registered schema, and the user's file may have another order or
 // fewer messages. So the position counts only if the file has another message there, and the value fits that one too.
@@ -16,6 +67,9 @@ import (
 func (c messageCodec) checkIndex(data []byte) error {
 	index, content, err := new(sr.ConfluentHeader).DecodeIndex(data, mostNested)
 	if err != nil {
+		return nil
+	}
+	if c.declaredAt(index) == c.kind {
 		return nil
 	}
 	if other, err := c.messageAt(index); err == nil && c.mayBe(string(other.FullName()), content) {

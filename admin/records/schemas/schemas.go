@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -35,6 +36,8 @@ type Decoder struct {
 	registry   *Registry // nil without a registry
 	containers containerSchemas
 	longs      longs
+
+	hasWarnedOfBytes atomic.Bool
 
 	mu     sync.Mutex
 	silent schema // has an error while the registry does not answer
