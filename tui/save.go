@@ -2,6 +2,7 @@ package tui
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/printer"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
@@ -37,35 +39,90 @@ func writeText(text string) func(io.Writer) error {
 const mostSaved = 64 << 20
 
 func (b *backend) saveRecords(s parts.SaveRecords) tea.Cmd {
-	save := b.toFile(s.Name, func(w io.Writer) error {
-		ctx := b.start(saveTask)
-		defer b.cancel(saveTask)
-		out := records.NewExport(w, s.CSV, s.Columns)
-		err := b.export(ctx, s, out)
-		if ctx.Err() != nil {
-			err = errors.New("interrupted")
+	return func() tea.Msg {
+		e := export{SaveRecords: s, backend: b}
+		path, err := b.write(s.Name, e.write)
+		if err != nil {
+			return savedMsg{notSaved(err)}
 		}
-		return errors.Join(err, out.Close())
-	})
-	return func() tea.Msg { return savedMsg{save().(ui.Toast)} }
+
+		toast := ui.Toast{Text: "Saved " + human.Plural(e.saved, "record") + " to " + path}
+		if e.unread != nil {
+			toast.Text += fmt.Sprintf(". Left out %s: %v", human.Plural(len(s.Only)-e.saved, "large record"), e.unread)
+			toast.Role = themes.Warn
+		}
+		return savedMsg{toast}
+	}
 }
 
-func (b *backend) export(ctx context.Context, s parts.SaveRecords, out *records.Export) error {
-	if len(s.Only) == 0 {
-		return b.readAgain(ctx, s.Spec, out.Write)
+// export writes one file of records.
+type export struct {
+	parts.SaveRecords
+	backend *backend
+
+	out    *printer.Stream
+	saved  int
+	unread error // why a listed record could not be read again
+}
+
+func (e *export) write(w io.Writer) (err error) {
+	ctx := e.backend.start(saveTask)
+	defer e.backend.cancel(saveTask)
+	var format printer.Printer = printer.JSON{}
+	if e.CSV {
+		format = &printer.Table{Columns: e.Columns}
 	}
-	for _, one := range s.Only {
-		err := b.readAgain(ctx, one.Spec(), func(r records.Record) error {
-			if r.Offset != one.Offset {
-				return fmt.Errorf("%s/%d no longer has a record at offset %d", one.Topic, one.Partition, one.Offset)
+	e.out = printer.NewStream(w, format, func() {})
+
+	if len(e.Only) > 0 {
+		err = e.addListed(ctx)
+	} else {
+		err = e.backend.readAgain(ctx, e.Spec, e.add)
+	}
+	if ctx.Err() != nil {
+		err = errors.New("interrupted")
+	}
+	return cmp.Or(err, e.out.Close())
+}
+
+func (e *export) add(r records.Record) error {
+	if r.Cut != (records.Cut{}) {
+		const text = "record %d of %s/%d is too large for a file of records: open the record in the console, and save its value there"
+		return fmt.Errorf(text, r.Offset, r.Topic, r.Partition)
+	}
+	e.saved++
+	return e.out.Add(&r)
+}
+
+func (e *export) addListed(ctx context.Context) error {
+	for _, r := range e.Only {
+		if !r.IsWhole() {
+			if err := e.complete(ctx, &r); err != nil && r.Cut != (records.Cut{}) {
+				e.unread = err
+				continue
 			}
-			return out.Write(r)
-		})
-		if err != nil {
+		}
+		if err := cmp.Or(ctx.Err(), e.add(r)); err != nil {
 			return err
 		}
 	}
+	if e.saved == 0 {
+		return e.unread
+	}
 	return nil
+}
+
+// complete reads a large record again. After a loss, another record may have its offset.
+func (e *export) complete(ctx context.Context, listed *records.Record) error {
+	gone := fmt.Errorf("%s/%d no longer has the record at offset %d", listed.Topic, listed.Partition, listed.Offset)
+	at := parts.SaveValue{Topic: listed.Topic, Partition: listed.Partition, Offset: listed.Offset}
+	err := e.backend.readAgain(ctx, at.Spec(), func(r records.Record) error {
+		if r.Offset == listed.Offset && r.LeaderEpoch == listed.LeaderEpoch && r.Time.Equal(listed.Time) {
+			*listed, gone = r, nil
+		}
+		return nil
+	})
+	return cmp.Or(err, gone)
 }
 
 func (b *backend) readAgain(ctx context.Context, spec records.Spec, f func(records.Record) error) error {
@@ -89,6 +146,10 @@ func (b *backend) readAgain(ctx context.Context, spec records.Spec, f func(recor
 
 func (b *backend) saveValue(s parts.SaveValue) tea.Cmd {
 	return b.toFile(fmt.Sprintf("%s-%d-%d.value", s.Topic, s.Partition, s.Offset), func(w io.Writer) error {
+		if s.Whole != nil {
+			_, err := w.Write(s.Whole)
+			return err
+		}
 		if b.kafka == nil {
 			return errNoCluster
 		}

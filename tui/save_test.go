@@ -97,3 +97,17 @@ func here(t *testing.T) string {
 	}
 	return dir
 }
+
+// The list may have the last copy of a lost record.
+func TestListedRecordsAreSavedWithoutTheCluster(t *testing.T) {
+	t.Chdir(t.TempDir())
+	listed := []records.Record{{Offset: 3, Value: []byte("lost")}, {Cut: records.Cut{Value: 1}}, {Offset: 3, Value: []byte("new")}}
+	result := fmt.Sprint(newBackend(Config{}).saveRecords(parts.SaveRecords{Name: "pay.csv", Only: listed, CSV: true})())
+	if !strings.Contains(result, "Saved 2 records to") || !strings.Contains(result, "Left out 1 large record") {
+		t.Errorf("got %s, want both numbers", result)
+	}
+	const want = records.CSVTitles + "\n0,3,,,lost\n0,3,,,new\n"
+	if got, err := os.ReadFile("pay.csv"); string(got) != want {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+}

@@ -145,3 +145,10 @@ func fromKafka(k *kgo.Record) Record {
 	}
 	return r
 }
+
+// UTF8 is [Decoded.Of] for data that is text. ok is false if it is binary or a number, or could not be decoded.
+func (d Decoded) UTF8(data []byte) (text []byte, ok bool) {
+	text = d.Of(data)
+	_, isNumber := d.Integer(data)
+	return text, !isNumber && utf8.Valid(text) && (d.JSON != nil || d.Problem == "")
+}

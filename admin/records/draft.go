@@ -56,7 +56,7 @@ func draftOf(data []byte, nested bool) (json.RawMessage, []byte) {
 
 // Encoded returns text that must be encoded with a schema. Text that is not JSON becomes a string.
 func Encoded(text []byte, schema string) Decoded {
-	if !json.Valid(text) {
+	if !IsJSON(text) {
 		text, _ = json.Marshal(string(text))
 	}
 	return Decoded{JSON: text, Schema: schema}

@@ -1,61 +1,10 @@
 package records
 
 import (
-	"errors"
 	"strings"
 	"testing"
 	"time"
 )
-
-func TestAFileOfRecords(t *testing.T) {
-	amount, err := ParseExpr(".amount")
-	if err != nil {
-		t.Fatal(err)
-	}
-	r := Record{Topic: "orders", Partition: 1, Offset: 2, Time: time.UnixMilli(0), Key: []byte("a,b"), Value: []byte("{\"amount\":7,\"x\":\"\u009b\"}")}
-	for asCSV, want := range map[bool]string{
-		true: "partition,offset,time,key,value,.amount\n" +
-			"1,2,1970-01-01T00:00:00Z,\"a,b\",\"{\"\"amount\"\":7,\"\"x\"\":\"\"\ufffd\"\"}\",7\n",
-		false: `"key":"a,b","value":"{\"amount\":7,\"x\":\"\u009b\"}"}` + "\n",
-	} {
-		var out strings.Builder
-		e := NewExport(&out, asCSV, []Expr{amount})
-		if err := e.Write(r); err != nil {
-			t.Fatal(err)
-		}
-		if err := e.Close(); err != nil || !strings.HasSuffix(out.String(), want) {
-			t.Errorf("%q, %v, want %q", out.String(), err, want)
-		}
-	}
-	if err := NewExport(nil, false, nil).Write(Record{Cut: Cut{Value: 1}}); err == nil {
-		t.Error("a record that is cut is in a file")
-	}
-}
-
-// TestTextInCSVStaysText: a spreadsheet finds no formula, and a program that removes leading apostrophes gets the original text.
-func TestTextInCSVStaysText(t *testing.T) {
-	for text, want := range map[string]string{
-		"=1+1": "'=1+1", "+49 171": "'+49 171", "-2+3": "'-2+3", "@SUM(A1)": "'@SUM(A1)", "\t=1": "'\t=1", "\r\n=1": "'\r\n=1", "'quoted'": "''quoted'", "＝1": "'＝1",
-		"-5": "-5", "+1.5e3": "+1.5e3", "-Inf": "'-Inf", "a=1": "a=1", "": "", "\u200fשלום\u202e": "\u200fשלום\u202e", "a\r\nb\nc\rd": "a\r\nb\nc\rd", "입금": "입금", "\xff=": "0xff3d",
-	} {
-		var out strings.Builder
-		whole, err := ParseExpr(`$key`)
-		if err != nil {
-			t.Fatal(err)
-		}
-		e := NewExport(&out, true, []Expr{whole})
-		if err := errors.Join(e.Write(Record{Key: []byte(text), Value: []byte(text)}), e.Close()); err != nil {
-			t.Fatal(err)
-		}
-		quoted := want
-		if strings.ContainsAny(want, "\r\n\",") || strings.HasPrefix(want, " ") {
-			quoted = `"` + want + `"`
-		}
-		if _, row, _ := strings.Cut(out.String(), "\n"); !strings.HasPrefix(row, "0,0,,"+quoted+","+quoted+",") {
-			t.Errorf("%q: %q, want %q", text, row, quoted)
-		}
-	}
-}
 
 // TestARecordIsWrittenAgainAsItIsPrinted: a producer reads the JSON that a tail prints.
 func TestARecordIsWrittenAgainAsItIsPrinted(t *testing.T) {

@@ -3,6 +3,7 @@ package records
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
@@ -16,11 +17,15 @@ import (
 // Input describes the format of records in a stream.
 type Input struct {
 	Format    string // lines, json or whole
-	Separator string // between the key and the value of a line; empty if lines have no keys
+	Separator string // between the key and the value of a line; empty if lines have no keys. For whole, it is the key
 	Null      string // the text for null in lines; empty for none
 	Most      int    // maximum total size of a key and a value, in bytes
 	Unchosen  bool   // Format is the default, so a printed record and a line that Separator would damage are refused
 
+	NeedsValues bool // a blank line fits no schema, so those at the end are skipped
+
+	// Encode changes each record before it is passed on. It is called on several goroutines at once, and may be nil.
+	Encode func(*Record) error
 	// Warn receives a sentence about the first line with each kind of problem, before its record is passed on. It may be nil.
 	Warn func(problem string)
 }
@@ -33,8 +38,10 @@ func (i Input) Check() error {
 	switch {
 	case i.Format != "lines" && i.Format != "json" && i.Format != "whole":
 		return fmt.Errorf("--input %s: must be lines, json or whole", i.Format)
-	case i.Format != "lines" && (i.Separator != "" || i.Null != ""):
-		return errors.New("--key and --null-marker are for --input lines")
+	case i.Format == "json" && i.Separator != "":
+		return errors.New(`--key is for --input lines and whole: with --input json, write the field "key"`)
+	case i.Format != "lines" && i.Null != "":
+		return errors.New("--null-marker is for --input lines")
 	}
 	return nil
 }
@@ -46,29 +53,78 @@ func (i Input) Each(stream io.Reader, f func(line int, r Record) error) error {
 	if i.Most <= 0 || i.Most > mostInput {
 		i.Most = mostInput
 	}
-	in := bufio.NewReaderSize(stream, 256<<10)
-	if i.Format == "whole" {
-		value, err := io.ReadAll(io.LimitReader(in, int64(i.Most)+1))
-		if err != nil {
-			return unreadable(err)
-		}
-		if len(value) > i.Most {
-			return tooLong(i.Most)
-		}
-		return f(1, Record{Value: value})
+	const bufferBytes = 256 << 10
+	switch {
+	case i.Format == "whole":
+		return i.whole(stream, f)
+	case i.Format == "lines" && i.Encode == nil:
+		return i.eachOfLines(decoded(bufio.NewReaderSize(stream, bufferBytes), false), f)
 	}
-	in = decoded(in, i.Format == "json")
+
+	group := &inputGroup{input: stream, prepare: i.prepare, deliver: f}
+	in := decoded(bufio.NewReaderSize(group, bufferBytes), i.Format == "json")
+	var err error
 	if i.Format == "json" {
-		return eachValue(in, i.Most, func(line int, value []byte) error {
-			r, partition, err := parseDraft(value)
-			if err != nil {
+		err = eachValue(in, i.Most, func(line int, text []byte) error { return group.add(line, Record{Value: text}) })
+	} else {
+		err = i.eachOfLines(in, i.withoutBlankEnd(group.add))
+	}
+	return cmp.Or(group.flush(), err) // the group has the earlier lines
+}
+
+// prepare encodes a record. In the format json, it first parses the record from the value.
+func (i Input) prepare(r *Record) error {
+	if i.Format == "json" {
+		parsed, partition, err := parseDraft(r.Value)
+		if err != nil {
+			return err
+		}
+		*r = parsed
+		r.Partition = partition
+	}
+	if i.Encode == nil {
+		return nil
+	}
+	return i.Encode(r)
+}
+
+func (i Input) whole(stream io.Reader, f func(line int, r Record) error) error {
+	value, err := io.ReadAll(io.LimitReader(stream, int64(i.Most)+1))
+	if err != nil {
+		return unreadable(err)
+	}
+	if len(value) > i.Most {
+		return tooLong(i.Most)
+	}
+
+	r := Record{Value: value}
+	if i.Separator != "" {
+		r.Key = []byte(i.Separator)
+	}
+	if err := i.prepare(&r); err != nil {
+		return err
+	}
+	return f(1, r)
+}
+
+// withoutBlankEnd holds back the blank lines after a record until another record follows.
+func (i Input) withoutBlankEnd(f func(line int, r Record) error) func(line int, r Record) error {
+	if !i.NeedsValues {
+		return f
+	}
+	blanks := 0
+	return func(line int, r Record) error {
+		if isBlank := r.Key == nil && r.Value != nil && len(bytes.TrimSpace(r.Value)) == 0; isBlank && line > 1 {
+			blanks++
+			return nil
+		}
+		for ; blanks > 0; blanks-- {
+			if err := f(line-blanks, Record{Value: []byte{}}); err != nil {
 				return err
 			}
-			r.Partition = partition
-			return f(line, r)
-		})
+		}
+		return f(line, r)
 	}
-	return i.eachOfLines(in, f)
 }
 
 // eachOfLines is [Input.Each] for the format lines.
@@ -97,7 +153,7 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 			warn(line, lacksSeparator)
 		case isFirst && resemblesKey(separator):
 			warn(line, "is split at "+i.Separator+": "+keyAdvice)
-		case len(text) == 0:
+		case len(text) == 0 && !i.NeedsValues:
 			warn(line, "is blank: such lines are sent as empty values")
 		}
 		isFirst = false
@@ -107,6 +163,7 @@ func (i Input) eachOfLines(in *bufio.Reader, f func(line int, r Record) error) e
 			hasOddEncoding = problem != ""
 			warn(line, problem)
 		}
+		warn(line, csvProblem(line, text))
 		warn(line, jsonProblem(line, r))
 		return f(line, r)
 	})
@@ -211,18 +268,15 @@ func unescape(text string) []byte {
 
 // eachLine calls f for each line, without its end.
 func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) error {
-	var long []byte // the beginning of a line that exceeds the buffer of in
 	for n := 1; ; n++ {
+		var long longText
 		text, err := in.ReadSlice('\n')
-		for long = long[:0]; errors.Is(err, bufio.ErrBufferFull); text, err = in.ReadSlice('\n') {
-			if long = append(long, text...); len(long) > most {
+		for ; errors.Is(err, bufio.ErrBufferFull); text, err = in.ReadSlice('\n') {
+			if long.add(text); long.size > most {
 				return atLine{n, tooLong(most)}
 			}
 		}
-		if len(long) > 0 {
-			long = append(long, text...)
-			text = long
-		}
+		text = long.take(text)
 		if len(text) > 0 {
 			if text = bytes.TrimRight(text, "\r\n"); len(text) > most {
 				return atLine{n, tooLong(most)}
@@ -238,6 +292,29 @@ func eachLine(in *bufio.Reader, most int, f func(line int, text []byte) error) e
 			return unreadable(err)
 		}
 	}
+}
+
+// longText has the beginning of a line or a value in pieces. One growing slice would take five times its size before it reaches a limit.
+type longText struct {
+	pieces  [][]byte
+	size    int
+	escapes int // backslashes
+}
+
+func (l *longText) add(piece []byte) {
+	l.pieces = append(l.pieces, bytes.Clone(piece))
+	l.size += len(piece)
+	l.escapes += bytes.Count(piece, []byte(`\`))
+}
+
+// take returns the whole text, and forgets it.
+func (l *longText) take(end []byte) []byte {
+	if l.size == 0 {
+		return end
+	}
+	pieces := append(l.pieces, end)
+	*l = longText{}
+	return bytes.Join(pieces, nil)
 }
 
 func unreadable(err error) error { return fmt.Errorf("read the input: %w", err) }

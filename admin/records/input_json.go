@@ -5,10 +5,13 @@ import (
 	"bytes"
 	"errors"
 	"io"
+
+	"kdrill/internal/jsonscan"
 )
 
 // jsonValues finds the values in a stream of JSON: one per line, over several lines, or in an array.
 type jsonValues struct {
+	long  longText // the beginning of a large value
 	value []byte
 	line  int  // line of the next byte
 	began int  // first line of the value
@@ -22,7 +25,6 @@ type jsonValues struct {
 
 // eachValue calls f for each value, with the line on which it begins. The value is only valid during the call.
 func eachValue(in *bufio.Reader, most int, f func(line int, value []byte) error) error {
-	most = min(6*most+1<<20, 512<<20) // a byte may be written as \u0001
 	v := jsonValues{line: 1}
 	for {
 		if _, err := in.Peek(1); err != nil {
@@ -34,19 +36,20 @@ func eachValue(in *bufio.Reader, most int, f func(line int, value []byte) error)
 		chunk, _ := in.Peek(in.Buffered())
 		n, whole := v.read(chunk)
 		_, _ = in.Discard(n)
-		if len(v.value) > most {
+		if v.exceeds(most) {
 			return atLine{v.began, tooLong(most)}
 		}
 		if !whole {
+			v.setAside()
 			continue
 		}
-		if err := f(v.began, v.value); err != nil {
+		if err := f(v.began, v.long.take(v.value)); err != nil {
 			return atLine{v.began, err}
 		}
 		v.value = v.value[:0]
 	}
 	if len(v.value) > 0 {
-		if err := f(v.began, v.value); err != nil { // an incomplete value is an error, but a number may end here
+		if err := f(v.began, v.long.take(v.value)); err != nil { // an incomplete value is an error, but a number may end here
 			return atLine{v.began, err}
 		}
 	}
@@ -54,6 +57,30 @@ func eachValue(in *bufio.Reader, most int, f func(line int, value []byte) error)
 		return atLine{v.opens, errors.New("the array that begins here has no end: is the file complete?")}
 	}
 	return nil
+}
+
+// exceeds reports whether the value is too long for a record of a size. It may have its bytes as text and as base64, and a byte
+// may be written as \u0001.
+func (v *jsonValues) exceeds(recordBytes int) bool {
+	const otherFields, maxText = 1 << 20, 512 << 20
+	size := v.long.size + len(v.value)
+	return size > min(3*recordBytes+5*v.long.escapes, 6*recordBytes, maxText)+otherFields
+}
+
+// setAside moves all but the last byte of a large value to its pieces.
+func (v *jsonValues) setAside() {
+	if last := len(v.value) - 1; last > largeBytes {
+		v.long.add(v.value[:last])
+		v.value = append(v.value[:0], v.value[last])
+	}
+}
+
+// next returns the position of the next byte that can change the state.
+func (v *jsonValues) next(chunk []byte, i int) int {
+	if v.text && !v.escape {
+		i += jsonscan.PlainLength(chunk[i+1:])
+	}
+	return i + 1
 }
 
 // read consumes bytes up to the end of a value. It returns their number, and whether the value is complete.
@@ -64,7 +91,7 @@ func (v *jsonValues) read(chunk []byte) (n int, whole bool) {
 			return from, false
 		}
 	}
-	for i := from; i < len(chunk); i++ {
+	for i := from; i < len(chunk); i = v.next(chunk, i) {
 		c := chunk[i]
 		switch {
 		case c == '\n' && (v.text || v.depth == 0): // neither a string nor a bare word continues on the next line

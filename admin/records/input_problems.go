@@ -64,6 +64,18 @@ func encodingProblem(line int, r Record) string {
 	return ""
 }
 
+// CSVTitles are the titles of the columns that every CSV file of records has.
+const CSVTitles = "partition,offset,time,key,value"
+
+// csvProblem returns the rest of a sentence about the titles of kdrill's own CSV, or "".
+func csvProblem(line int, text []byte) string {
+	if line > 1 || !bytes.HasPrefix(bytes.TrimPrefix(text, []byte("topic,")), []byte(CSVTitles)) {
+		return ""
+	}
+	return "has the titles of kdrill's CSV, but each row is sent as text: to restore records, use kdrill tail --output json " +
+		"with --input json"
+}
+
 // jsonProblem returns the rest of a sentence about a line whose key or value is only the beginning of JSON, or "".
 func jsonProblem(line int, r Record) string {
 	const mostParsedLines = 100 // parsing all lines would slow down a large input

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"kdrill/internal/jsonscan"
 )
 
 // given holds the fields of a record in JSON, by lower-case name.
@@ -33,11 +35,12 @@ var origin = func() map[string]bool {
 // with it; the bytes that were read, as base64, may be included. Transaction is set if the record was not committed when
 // it was read.
 func ParseDraft(data []byte) (Record, error) {
-	r, _, err := parseDraft(data)
+	r, _, err := parseDraft(bytes.Clone(data))
 	return r, err
 }
 
-// parseDraft is [ParseDraft], and also returns the partition from which the record was read, or -1.
+// parseDraft is [ParseDraft], and also returns the partition from which the record was read, or -1. The record
+// may share the memory of data.
 func parseDraft(data []byte) (r Record, partition int32, err error) {
 	g, err := parseGiven(data)
 	if err != nil {
@@ -85,8 +88,8 @@ func (g given) record() (r Record, err error) {
 		}
 	}
 	delete(g, "transaction")
-	if unknown := slices.Sorted(maps.Keys(g)); len(unknown) > 0 {
-		return r, fmt.Errorf("unknown field %q: a record has key, value, headers and time", unknown[0])
+	if len(g) > 0 {
+		return r, fmt.Errorf("unknown field %q: a record has key, value, headers and time", slices.Sorted(maps.Keys(g))[0])
 	}
 	if !noKey && r.KeyAs.Of(r.Key) == nil && r.ValueAs.Of(r.Value) == nil {
 		return r, errors.New("it has neither a key nor a value")
@@ -94,7 +97,29 @@ func (g given) record() (r Record, err error) {
 	return r, nil
 }
 
+// scanGiven is [parseGiven] for a valid object. The fields are parts of data.
+func scanGiven(data []byte) (_ given, ok bool) {
+	g := given{}
+	in := jsonscan.New(data)
+	for in.Open('{'); in.More('}'); {
+		name, value := in.Name(), in.Value()
+		if isIgnored := origin[string(name)] && !written[string(name)]; !isIgnored {
+			g.add(string(name), value)
+		}
+	}
+	return g, in.IsDone()
+}
+
+func (g given) add(name string, value []byte) {
+	if name = strings.ToLower(name); !origin[name] || written[name] {
+		g[name] = value
+	}
+}
+
 func parseGiven(data []byte) (given, error) {
+	if g, ok := scanGiven(data); ok {
+		return g, nil
+	}
 	if !utf8.Valid(data) && bytes.Contains(data, []byte(`"payload":`)) { // kcat prints bytes as they are: iconv would change them
 		return nil, errors.New("it is not UTF-8: if kcat -J printed it, use kdrill copy or kdrill tail --output json instead")
 	} else if !utf8.Valid(data) {
@@ -107,9 +132,7 @@ func parseGiven(data []byte) (given, error) {
 	}
 	g := given{}
 	for name, value := range fields {
-		if name = strings.ToLower(name); !origin[name] || written[name] {
-			g[name] = value
-		}
+		g.add(name, value)
 	}
 	return g, err
 }
@@ -153,9 +176,7 @@ func (g given) content(field, name string) (data []byte, as Decoded, err error) 
 	case string(value) == "null":
 		return nil, as, nil
 	case value[0] == '"':
-		var text exactText
-		err = json.Unmarshal(value, &text)
-		data = []byte(text)
+		data, err = unquote(value)
 	default:
 		var compact bytes.Buffer
 		err = json.Compact(&compact, value)
@@ -170,8 +191,22 @@ func (g given) content(field, name string) (data []byte, as Decoded, err error) 
 	return data, as, nil
 }
 
+// unquote returns the content of a string, which may be a part of it.
+func unquote(quoted []byte) ([]byte, error) {
+	in := jsonscan.New(quoted)
+	if text := in.Text(); in.IsDone() {
+		return text, nil
+	}
+	var text exactText
+	err := json.Unmarshal(quoted, &text)
+	return []byte(text), err
+}
+
 // headers reads [{"key": "k", "value": "v"}], kcat's ["k", "v"], or {"k": "v"}, which kcat's help shows.
 func (g given) headers(r *Record) error {
+	if g["headers"] == nil {
+		return nil
+	}
 	if bytes.HasPrefix(g["headers"], []byte("{")) {
 		return g.headersByName(r)
 	}
@@ -226,12 +261,13 @@ func (g given) headersByName(r *Record) error {
 // time reads the time, which is named ts in kcat and timestamp in rpk.
 func (g given) time(r *Record) error {
 	for _, name := range []string{"time", "ts", "timestamp"} {
-		var t *jsonTime
-		if err := g.take(&t, name); err != nil {
-			return err
-		}
-		if t == nil {
+		text := g[name]
+		if delete(g, name); text == nil || string(text) == "null" {
 			continue
+		}
+		var t jsonTime
+		if err := t.UnmarshalJSON(text); err != nil {
+			return err
 		}
 		if r.Dated() && !r.Time.Equal(t.Time) {
 			return errors.New("it has two times: leave one of them out")

@@ -74,7 +74,7 @@ func (p *Progress) UntilNotice(spec *Spec) string {
 	}
 	filter := fmt.Sprintf("$time < %q", spec.Until.UTC().Format(time.RFC3339Nano))
 	if spec.Start.Kind == StartTime {
-		filter = fmt.Sprintf("$time >= %q and %s", spec.Start.Time.UTC().Format(time.RFC3339Nano), filter)
+		filter = fmt.Sprintf("$time >= %q and %s", spec.Start.Time.Truncate(time.Millisecond).UTC().Format(time.RFC3339Nano), filter)
 	}
 	const text = "no match before the first record at or after --until, such as %s. Later offsets may have earlier times: " +
 		"to search them, replace --until with --filter %s"

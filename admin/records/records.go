@@ -76,6 +76,7 @@ type Decoded struct {
 	SkipsValidation bool
 	// IsLong marks 8 bytes that begin like the id of a schema, but are a number.
 	IsLong bool
+	isCut  bool // the decoded form was too large to keep
 
 	// Unpacked is the content of a value that its producer has compressed. It is only displayed and searched, and never written.
 	Unpacked []byte
@@ -152,6 +153,9 @@ func (r Record) Size() int64 {
 	return int64(r.Held()-r.overhead()) + r.Cut.Key + r.Cut.Value + r.Cut.Headers
 }
 
+// IsWhole reports whether nothing was omitted because the record is too large.
+func (r *Record) IsWhole() bool { return r.Cut == Cut{} && !r.KeyAs.isCut && !r.ValueAs.isCut }
+
 // overhead returns the bytes in memory that the topic does not store.
 func (r *Record) overhead() int {
 	return len(r.KeyAs.JSON) + len(r.ValueAs.JSON) + len(r.ValueAs.Unpacked) + max(len(r.Headers)-usualHeaders, 0)*headerBytes
@@ -183,11 +187,12 @@ func (r *Record) cut(most int) {
 	}
 	for _, d := range []*Decoded{&r.KeyAs, &r.ValueAs} {
 		if len(d.JSON) > most {
-			*d = Decoded{Schema: d.Schema, Problem: "it is too large to be shown decoded"}
+			*d = Decoded{Schema: d.Schema, Problem: "it is too large to be shown decoded", isCut: true}
 		}
 	}
 	if len(r.ValueAs.Unpacked) > most {
 		r.ValueAs.Unpacked = bytes.Clone(Head(r.ValueAs.Unpacked, most))
+		r.ValueAs.isCut = true
 		r.ValueAs.Problem = "only the beginning of its unpacked value is shown"
 	}
 	if len(r.Key) > most || len(r.Value) > most { // these functions hold the whole data

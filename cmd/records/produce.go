@@ -47,7 +47,7 @@ func NewProduce(a *cli.App) *cobra.Command {
   --input json   JSON objects in the format of "kdrill tail --output json" or "kcat -J". They may be in an array or span several lines.
                  The value null is a tombstone. Unknown fields cause an error. Records with "transaction":"aborted" or "pending"
                  are skipped, because they were not committed.
-  --input whole  The whole input is the value of one record, byte for byte.
+  --input whole  The whole input is the value of one record, byte for byte. -k NAME is its key.
 
 Without --input, a first line in the format of --input json is refused. Text is UTF-8, or UTF-16 with a byte-order mark.
 
@@ -88,7 +88,7 @@ kdrill sends these if the value was not edited.`,
 		"text that represents a null key or value, such as NULL; a record with a null value is a tombstone")
 	flags.StringVar(&f.at, "timestamp", "",
 		"timestamp of the records, such as 2006-01-02T15:04:05Z or 15:04, or their age, such as 10m (default: now)")
-	flags.StringVarP(&f.input.Separator, "key", "k", "", `separator between key and value, such as : or \t`)
+	flags.StringVarP(&f.input.Separator, "key", "k", "", `separator between key and value, such as : or \t; with --input whole, the key`)
 	flags.StringArrayVarP(&f.headers, "header", "H", nil, "header for every record, as NAME=VALUE; may be repeated")
 	flags.VarP(&f.partition, "partition", "p",
 		"partition for all records, such as 1 or orders/1 "+
@@ -144,9 +144,8 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 		_, _ = p.Close(ctx) // it has no records
 		return err
 	}
-	lookups, endLookups := context.WithCancel(ctx)
-	defer endLookups()
-	plain := plainWatch{topic: f.spec.Topic, decoder: recordio.Decoder(client), warn: a.PrintWarning}
+	f.encodeInput(ctx, writer, headers)
+	encoding := recordio.EncodingCheck(ctx, client, f.spec.Topic, a.PrintWarning)
 	if cli.IsTerminal(a.In) && cli.IsTerminal(a.Err) {
 		fmt.Fprintln(a.Err, "Each line is a record; ctrl+d ends.")
 	}
@@ -162,15 +161,13 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	var r records.Record // outside the function, so that the records share one allocation
 	readErr := readRecords(ctx, &a.Streams, f.input, func(next records.Record) error {
 		r = next
-		r.ValueAs.FromLine = f.input.Format == "lines"
-		if r.Headers = append(r.Headers, headers...); !at.IsZero() {
+		if f.input.Encode == nil {
+			r.Headers = headers
+		}
+		if !at.IsZero() {
 			r.Time = at
 		}
-		r.KeyAs.SkipsValidation, r.ValueAs.SkipsValidation = f.skipsValidation, f.skipsValidation
-		plain.note(lookups, &r, f.subjects)
-		if err := writer.Encode(ctx, &r); err != nil {
-			return withValidationAdvice(err)
-		}
+		encoding.Check(ctx, &r)
 		if err := restored.check(&r); err != nil {
 			return err
 		}
@@ -188,12 +185,11 @@ func produce(ctx context.Context, a *cli.App, client *kclient.Client, f produceF
 	if err == nil {
 		a.PrintWarning(operate.RetentionWarning(ctx, client, f.spec.Topic, oldest))
 	}
-	plain.finish()
 	a.PrintWarning(restored.warning())
 	if deletions.hasTombstone {
 		a.PrintWarning(tombstoneWarning(f.spec, p.Partitions(f.spec.Topic)))
 	}
-	if deletions.hasEmptyValue && f.input.Separator != "" {
+	if deletions.hasEmptyValue && f.input.Separator != "" && f.input.Format == "lines" {
 		a.PrintWarning(operate.EmptyValueWarning(ctx, client, f.spec.Topic))
 	}
 	return errors.Join(readErr, printSummary(&a.Streams, f.spec, summary), err)

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/spf13/pflag"
 
@@ -14,8 +12,6 @@ import (
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/cmd/cli"
-	"kdrill/internal/background"
-	"kdrill/internal/human"
 )
 
 func (f *produceFlags) addSchemaFlags(flags *pflag.FlagSet) {
@@ -68,92 +64,21 @@ func withValidationAdvice(err error) error {
 	return err
 }
 
-// subjectTimeout is the longest time by which the registry may delay a command that does not need it.
-const subjectTimeout = 400 * time.Millisecond
-
-// plainWatch warns once if plain data is written to a topic with a subject. It asks the registry while the records are sent.
-type plainWatch struct {
-	topic   string
-	decoder *schemas.Decoder
-	warn    func(string)
-
-	key, value subjectLookup
-	hasWarned  bool
-	deadline   time.Time
-}
-
-// subjectLookup begins with the first plain key or value.
-type subjectLookup struct {
-	done   chan struct{} // nil before it begins
-	exists bool          // valid after done
-}
-
-// note examines a record before it is encoded.
-func (w *plainWatch) note(ctx context.Context, r *records.Record, subjects schemas.Subjects) {
-	if w.hasWarned || w.decoder.Registry() == nil {
+// encodeInput lets the input add the headers to each record, and encode it. Plain lines need no encoder, and no other goroutines.
+func (f *produceFlags) encodeInput(ctx context.Context, writer *schemas.Writer, headers []records.Header) {
+	encodesKeys, encodesValues := writer.Encodes()
+	if f.input.Format == "lines" && !encodesKeys && !encodesValues {
 		return
 	}
-	needsKey := w.key.done == nil && r.Key != nil && subjects.Key.Name == ""
-	needsValue := w.value.done == nil && subjects.Value.Name == ""
-	if needsKey || needsValue {
-		isPlainKey, isPlainValue := w.decoder.PlainParts(w.topic, r)
-		if needsKey && isPlainKey {
-			w.lookUp(ctx, &w.key, "-key")
+
+	f.input.NeedsValues = encodesValues
+	f.input.Encode = func(r *records.Record) error {
+		if r.Transaction != "" { // it is not sent
+			return nil
 		}
-		if needsValue && isPlainValue {
-			w.lookUp(ctx, &w.value, "-value")
-		}
+		r.Headers = append(r.Headers, headers...)
+		r.ValueAs.FromLine = f.input.Format == "lines"
+		r.KeyAs.SkipsValidation, r.ValueAs.SkipsValidation = f.skipsValidation, f.skipsValidation
+		return withValidationAdvice(writer.Encode(ctx, r))
 	}
-	if !w.key.isPending() && !w.value.isPending() {
-		w.report()
-	}
-}
-
-func (w *plainWatch) lookUp(ctx context.Context, lookup *subjectLookup, suffix string) {
-	lookup.done = make(chan struct{})
-	w.deadline = time.Now().Add(subjectTimeout)
-	background.Go(func() {
-		defer close(lookup.done)
-		lookup.exists = w.decoder.HasSubject(ctx, w.topic+suffix)
-	})
-}
-
-func (l *subjectLookup) isPending() bool {
-	select {
-	case <-l.done:
-		return false
-	default:
-		return l.done != nil
-	}
-}
-
-// finish waits for the registry until the deadline, and warns if it has not yet.
-func (w *plainWatch) finish() {
-	for _, lookup := range []*subjectLookup{&w.key, &w.value} {
-		if lookup.isPending() {
-			select {
-			case <-lookup.done:
-			case <-time.After(time.Until(w.deadline)):
-			}
-		}
-	}
-	w.report()
-}
-
-func (w *plainWatch) report() {
-	hasKey, hasValue := !w.key.isPending() && w.key.exists, !w.value.isPending() && w.value.exists
-	if w.hasWarned || !hasKey && !hasValue {
-		return
-	}
-	w.hasWarned = true
-
-	var kinds, flags []string
-	if hasKey {
-		kinds, flags = append(kinds, "keys"), append(flags, "--key-subject "+w.topic+"-key")
-	}
-	if hasValue {
-		kinds, flags = append(kinds, "values"), append(flags, "--subject "+w.topic+"-value")
-	}
-	const text = "%s has a schema for its %s, but these are written as plain text, which consumers with the registry cannot read: add %s"
-	w.warn(fmt.Sprintf(text, w.topic, human.And(kinds), strings.Join(flags, " ")))
 }

@@ -53,7 +53,8 @@ func NewTail(a *cli.App) *cobra.Command {
 			"--until ends a range. With -f, also print new records.\n\n" +
 			"--output csv has a column for each field of the first records, and a last one for other fields.\n\n" +
 			"The records of several topics, or of --all-topics, are merged by time, and each line begins with its topic.\n\n" +
-			"Records of aborted transactions are marked. To hide them, and records of open transactions, use --committed.\n\n" + filterHelp,
+			"Text and JSON mark records of aborted transactions. To hide them, and records of open transactions, use --committed.\n\n" +
+			filterHelp,
 		Example: "  kdrill tail orders -f\n  kdrill tail orders payments --since 10m\n  kdrill tail --all-topics --filter ORD-10100\n" +
 			"  kdrill tail orders --since 13:00 --until 14:00 -o csv\n  kdrill tail orders --format '%o %k %h %s\\n'",
 		Annotations: map[string]string{cli.ExtraOutput: csvOutput},
@@ -87,7 +88,8 @@ func NewTail(a *cli.App) *cobra.Command {
 	flags.BoolVar(&f.values, "values", false, "print only the values: decoded if they have a schema, otherwise unchanged")
 	flags.BoolVar(&f.headers, "headers", false, "also print the headers, as NAME=VALUE,NAME=VALUE")
 	flags.StringVar(&f.format, "format", "", "print each record by a template, as kcat -f does: "+printer.FormatHelp)
-	flags.StringVar(&f.record, "record", "", "print only the value of the record at PARTITION/OFFSET, complete even if it is large")
+	flags.StringVar(&f.record, "record", "",
+		"print only the value of the record at PARTITION/OFFSET, complete even if it is large; only a terminal gets it decoded")
 	a.AddFormat(flags)
 	return c
 }
@@ -136,17 +138,15 @@ func runTail(a *cli.App, cmd *cobra.Command, f tailFlags, args []string) error {
 		return err
 	}
 	spec.Most = out.maxBytes
-	out.emptyNotice = emptyRangeNotice(spec, time.Now())
 	return a.WithClient(cmd.Context(), func(client *kclient.Client) error {
 		t, err := recordio.Tail(client, spec)
 		if err != nil {
 			return err
 		}
 		if f.record != "" {
-			_, err := t.Value(cmd.Context(), cli.Verbatim(a.Out))
-			return err
+			return printValue(cmd.Context(), &a.Streams, t, cli.IsTerminal(a.Out))
 		}
-		printed, err := tail(cmd.Context(), &a.Streams, t, f, out)
+		printed, err := tail(cmd.Context(), &a.Streams, t, f, out, spec)
 		if err != nil {
 			return err
 		}
@@ -311,19 +311,19 @@ func parseFilters(texts []string) (all filter.List, err error) {
 }
 
 // tail prints the records of a tail, and returns their number.
-func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out output) (int, error) {
+func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out output, spec records.Spec) (int, error) {
 	memory.Tune(searchHeapGrowth)
 	reading, stop := context.WithCancel(ctx)
 	defer stop()
 	stream := printer.NewStream(cli.Verbatim(w.Out), out.printer, stop) // printers for people replace control characters themselves
 	stream.AwaitsSample = w.Output == csvOutput && !f.follow
 
-	var skipped records.Skipped
+	var last records.Progress
 	report := searchProgress(w, out.hasSeveralTopics && cli.IsTerminal(w.Err))
 	t.Idle = stream.Flush
 	t.Lost = func(problem string) { fmt.Fprintf(w.Err, "kdrill: %s\n", problem) }
 	t.Seen = func(p records.Progress) {
-		skipped = p.Skipped
+		last = p
 		report(p)
 	}
 
@@ -334,6 +334,7 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 		found++
 		current = r
 		warnOfRecord(w, &current, reported)
+		out.warnOfUnmarked(w, &current)
 		out.prepare(&current)
 		return stream.Add(&current)
 	})
@@ -343,14 +344,12 @@ func tail(ctx context.Context, w *cli.Streams, t *records.Tail, f tailFlags, out
 		return 0, failed
 	}
 
-	if unexamined := skipped.Unexamined(); unexamined != "" {
+	if unexamined := last.Skipped.Unexamined(); unexamined != "" {
 		t.Lost(unexamined)
 	}
 	if err == nil && found == 0 {
-		explainMiss(w, skipped, f.filters)
-	}
-	if err == nil && found == 0 && skipped.Count == 0 && out.emptyNotice != "" {
-		t.Lost(out.emptyNotice)
+		explainMiss(w, last.Skipped, f.filters)
+		explainEmptyRange(w, &last, spec)
 	}
 	if errors.Is(err, context.Canceled) { // ctrl+c is the normal end
 		return found, nil
@@ -371,6 +370,16 @@ func warnOfRecord(w *cli.Streams, r *records.Record, reported map[string]bool) {
 			"to get the complete value, use %s > FILE\n",
 			r.Offset, r.Topic, r.Partition, human.Bytes(r.Size()), human.Bytes(int64(r.Held())),
 			shell.Command("kdrill tail", r.Topic).With("--record", fmt.Sprintf("%d/%d", r.Partition, r.Offset)))
+	}
+}
+
+func explainEmptyRange(w *cli.Streams, p *records.Progress, spec records.Spec) {
+	notice := p.UntilNotice(&spec)
+	if notice == "" && p.Skipped.Count == 0 {
+		notice = emptyRangeNotice(spec, time.Now())
+	}
+	if notice != "" {
+		fmt.Fprintf(w.Err, "kdrill: %s\n", notice)
 	}
 }
 

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -19,7 +20,7 @@ type output struct {
 	prepare          func(*records.Record) // is called in the order of the records
 	maxBytes         int                   // of a key, a value or all headers
 	hasSeveralTopics bool
-	emptyNotice      string // is printed if there is no record
+	showsAborted     bool // it marks records that are not committed, or has warned of them
 }
 
 // checkOutput refuses flags that ask for different outputs. --values and --record have always replaced --output json.
@@ -62,14 +63,47 @@ func (f tailFlags) output(w *cli.Streams, spec records.Spec) (output, error) {
 		out.prepare = typeKeeper(w)
 	case w.Output == "json":
 		out.printer = printer.JSON{}
+		out.showsAborted = true
 	case w.Output == csvOutput:
 		out.printer = &printer.CSV{Topics: out.hasSeveralTopics, Headers: f.headers}
 	default:
 		out.printer = &printer.Text{TopicWidth: topicWidth(spec), Headers: f.headers, Now: time.Now}
 		out.prepare = schemaHider(w)
-		out.maxBytes = mostPrinted
+		out.showsAborted = true
+		if f.record == "" {
+			out.maxBytes = mostPrinted
+		}
 	}
 	return out, nil
+}
+
+// warnOfUnmarked warns of the first record that is not committed, if the output cannot mark it.
+func (o *output) warnOfUnmarked(w *cli.Streams, r *records.Record) {
+	if r.Transaction == "" || o.showsAborted {
+		return
+	}
+	o.showsAborted = true
+	const text = "kdrill: this output does not mark records of aborted or open transactions, such as record %d of %s/%d: " +
+		"to leave them out, use --committed\n"
+	fmt.Fprintf(w.Err, text, r.Offset, r.Topic, r.Partition)
+}
+
+// printValue prints the value for --record. A program gets its bytes.
+func printValue(ctx context.Context, w *cli.Streams, t *records.Tail, isTerminal bool) error {
+	if isTerminal {
+		r, err := t.One(ctx)
+		if err != nil {
+			return err
+		}
+		new(output).warnOfUnmarked(w, &r)
+		if r.Cut.Value == 0 && r.Value != nil {
+			warnOfRecord(w, &r, map[string]bool{})
+			_, err := fmt.Fprintln(w.Out, r.ValueAs.Text(r.Value))
+			return err
+		}
+	}
+	_, err := t.Value(ctx, cli.Verbatim(w.Out))
+	return err
 }
 
 // topicWidth returns 0 for a single topic.

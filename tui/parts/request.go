@@ -13,21 +13,22 @@ import (
 	"kdrill/tui/ui"
 )
 
-// SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads them again, because a screen may have only a part of a large
-// record.
+// SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads a listed record again only if the screen has
+// a part of it: the screen may have the last copy of a lost one.
 type SaveRecords struct {
 	Name    string
-	Spec    records.Spec // for all matching records
-	Only    []SaveValue  // only these records, if there are any
+	Spec    records.Spec     // for all matching records
+	Only    []records.Record // only these records, if there are any
 	CSV     bool
 	Columns []records.Expr
 }
 
-// SaveValue writes the complete value of a record to such a file. It reads the record again.
+// SaveValue writes the complete value of a record to such a file. Without Whole, it reads the record again.
 type SaveValue struct {
 	Topic     string
 	Partition int32
 	Offset    int64
+	Whole     []byte // the value, if the screen has all of it
 }
 
 // Spec returns the position of the record.

@@ -41,24 +41,27 @@ func (s *Screen) Unmark() bool {
 	return marked
 }
 
-// save opens a menu to save the marked records, or all matching records.
+// save opens a menu to save the marked records, or else those of the list.
 func (s *Screen) save() []ui.Request {
 	if len(s.rows) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
 	}
 	request := parts.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
-	what := "all matching records, " + s.from()
-	for _, id := range slices.SortedFunc(maps.Keys(s.marks), identity.compare) {
-		request.Only = append(request.Only, parts.SaveValue{Topic: s.topic, Partition: id.partition, Offset: id.offset})
-		what = human.Plural(len(request.Only), "marked record")
-	}
 	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter, Latest: s.latest}
-	if s.start.Kind == records.StartLast || s.start.Kind == records.StartEnd {
-		request.Spec.Start = records.Start{Kind: records.StartPlace, Place: maps.Clone(s.window.from)}
-		if request.Only == nil {
-			what = "the records on this screen"
+	what := "all matching records, " + s.from()
+	switch {
+	case len(s.marks) > 0:
+		for _, id := range slices.SortedFunc(maps.Keys(s.marks), identity.compare) {
+			request.Only = append(request.Only, s.marked[id])
 		}
+		what = human.Plural(len(request.Only), "marked record")
+	case !s.exceedsList():
+		for _, r := range s.rows {
+			request.Only = append(request.Only, *r)
+		}
+		what = human.Plural(len(request.Only), "listed record")
 	}
+
 	table := request
 	table.CSV, table.Name = true, s.topic+".csv"
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Save "+what, []ui.Key{
@@ -67,9 +70,19 @@ func (s *Screen) save() []ui.Request {
 	})}}
 }
 
+// exceedsList reports whether the user has chosen a start from which more records may match than are loaded.
+func (s *Screen) exceedsList() bool {
+	hasStart := s.start.Kind != records.StartLast && s.start.Kind != records.StartEnd
+	return hasStart && (s.latest || !s.progress.Live || s.found > int64(len(s.rows)))
+}
+
 func (s *Screen) saveValue() []ui.Request {
 	r := s.selected()
-	return []ui.Request{parts.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}}
+	request := parts.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}
+	if r.Cut.Value == 0 {
+		request.Whole = append([]byte{}, r.Value...)
+	}
+	return []ui.Request{request}
 }
 
 // copy opens a menu with the parts of the marked records, or else of the selected one.

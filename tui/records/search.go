@@ -262,10 +262,11 @@ func (s *Search) correct() []ui.Request {
 	return s.Refresh()
 }
 
-// save reads the records again, because the screen may have only a part of a large one.
 func (s *Search) save() []ui.Request {
-	spec, _ := s.scope.Spec(len(s.found)) // the filter was checked before the search
-	return []ui.Request{parts.SaveRecords{Name: "search.jsonl", Spec: spec}}
+	if len(s.found) == 0 {
+		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
+	}
+	return []ui.Request{parts.SaveRecords{Name: "search.jsonl", Only: slices.Clone(s.found)}}
 }
 
 // Title implements parts.Screen.

@@ -13,6 +13,8 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/internal/lazy"
+
+	"github.com/tidwall/gjson"
 )
 
 // Filter selects matching records. A record must match all filters of a tail.
@@ -184,11 +186,22 @@ func (f Filter) inPart(as records.Decoded, data []byte) bool {
 	if f.finds(text) || f.seeksLong && f.findsLong(data) {
 		return true
 	}
+	if content, isString := stringIn(as.JSON); isString && f.pattern.MatchString(content) {
+		return true
+	}
 	if f.seeksIndented && records.IsJSON(text) && f.finds([]byte(spaceAfterNames.Replace(string(text)))) {
 		return true
 	}
 	isHex := f.seeksHex && (as.Problem != "" || !utf8.Valid(text))
 	return isHex && f.pattern.MatchString(as.Text(data))
+}
+
+// stringIn returns a decoded key or value without its quotes, if it is only a string.
+func stringIn(text []byte) (content string, isString bool) {
+	if len(text) == 0 || text[0] != '"' {
+		return "", false
+	}
+	return gjson.ParseBytes(text).Str, true
 }
 
 var spaceAfterNames = strings.NewReplacer(`\"`, `\"`, `": `, `": `, `":`, `": `)

@@ -165,3 +165,12 @@ func TestAFailedExpressionNamesTheFilterForItsText(t *testing.T) {
 		}
 	}
 }
+
+func TestADecodedStringMatchesWithoutItsQuotes(t *testing.T) {
+	r := records.Record{Key: []byte("\x00\x00\x00\x00\x01\x04u1"), KeyAs: records.Decoded{JSON: []byte(`"u1"`)}}
+	for filter, want := range map[string]bool{`key:^u1$`: true, `key:^"u1"$`: true, `key:^u$`: false} {
+		if got := passes(t, filter, r); got != want {
+			t.Errorf("%s: got %v, want %v", filter, got, want)
+		}
+	}
+}

@@ -14,7 +14,7 @@ import (
 	"kdrill/admin/records"
 )
 
-// CSV prints the columns of a [records.Export], followed by one for each field of the values in the first chunk. The titles cannot
+// CSV prints the columns of [records.CSVTitles], followed by one for each field of the values in the first chunk. The titles cannot
 // change once they are printed, so the last column has all other fields of a record, as a JSON object by their paths.
 type CSV struct {
 	Topics  bool // the first column has the topic
@@ -96,7 +96,7 @@ func (c *CSV) appendTitles(out []byte) []byte {
 	if c.Topics {
 		out = append(out, "topic,"...)
 	}
-	out = append(out, strings.Join(records.CSVTitles(), ",")...)
+	out = append(out, records.CSVTitles...)
 	if c.Headers {
 		out = append(out, ",headers"...)
 	}
@@ -117,18 +117,23 @@ func (c *csvRows) append(out []byte, r *records.Record) []byte {
 	if c.Topics {
 		out = append(appendCell(out, r.Topic), ',')
 	}
+	out = appendUsualCells(out, r)
+	if c.Headers {
+		headers := appendHeaders(nil, r.Headers, func(h records.Header) (name, value string) { return h.Key, h.Text() })
+		out = appendCell(append(out, ','), string(headers))
+	}
+	return append(c.appendFields(out, r), '\n')
+}
+
+// appendUsualCells appends the cells of [records.CSVTitles].
+func appendUsualCells(out []byte, r *records.Record) []byte {
 	out = append(strconv.AppendInt(out, int64(r.Partition), 10), ',')
 	out = append(strconv.AppendInt(out, r.Offset, 10), ',')
 	if r.Dated() {
 		out = records.AppendTime(out, r.Time.UTC())
 	}
 	out = appendDataCell(append(out, ','), &r.KeyAs, r.Key)
-	out = appendDataCell(append(out, ','), &r.ValueAs, r.Value)
-	if c.Headers {
-		headers := appendHeaders(nil, r.Headers, func(h records.Header) (name, value string) { return h.Key, h.Text() })
-		out = appendCell(append(out, ','), string(headers))
-	}
-	return append(c.appendFields(out, r), '\n')
+	return appendDataCell(append(out, ','), &r.ValueAs, r.Value)
 }
 
 func (c *csvRows) appendFields(out []byte, r *records.Record) []byte {
@@ -180,8 +185,8 @@ func appendCell(out []byte, text string) []byte {
 	if !utf8.ValidString(text) {
 		text = strings.ToValidUTF8(text, "\ufffd")
 	}
-	text = records.VisibleCell(text)
-	if records.NeedsApostrophe(text) {
+	text = visibleCell(text)
+	if needsApostrophe(text) {
 		return appendEscaped(out, "'", text)
 	}
 	return appendEscaped(out, "", text)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"kdrill/admin/records"
+	"kdrill/admin/records/filter"
 	"kdrill/internal/plain"
 	"kdrill/internal/testkit/seed"
 )
@@ -98,11 +99,26 @@ func plainText(r records.Record) string {
 	return fmt.Sprintf("%3d %10d  %s  %s  %s\n", r.Partition, r.Offset, strings.TrimSpace(when+" "+r.Transaction), key, value)
 }
 
-func exported(t *testing.T, r records.Record, asCSV bool) string {
+// plainRow writes the usual cells of a record with encoding/csv.
+func plainRow(t *testing.T, r records.Record) string {
+	cell := func(as records.Decoded, data []byte) string {
+		text, isText := as.UTF8(data)
+		if !isText {
+			return as.Text(data)
+		}
+		visible := visibleCell(string(text))
+		if needsApostrophe(visible) {
+			return "'" + visible
+		}
+		return visible
+	}
+	row := []string{fmt.Sprint(r.Partition), fmt.Sprint(r.Offset), "", cell(r.KeyAs, r.Key), cell(r.ValueAs, r.Value)}
+	if r.Dated() {
+		row[2] = records.TimeText(r.Time.UTC())
+	}
+
 	var out strings.Builder
-	e := records.NewExport(&out, asCSV, nil)
-	r.Cut = records.Cut{}
-	if err := errors.Join(e.Write(r), e.Close()); err != nil {
+	if err := csv.NewWriter(&out).WriteAll([][]string{row}); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
@@ -145,12 +161,12 @@ func TestEachPrinterWritesTheBytesOfAPlainOne(t *testing.T) {
 	}
 }
 
-func TestCSVBeginsWithTheCellsOfAnExport(t *testing.T) {
+func TestCSVBeginsWithTheCellsOfAPlainWriter(t *testing.T) {
 	g := generator{rand.New(rand.NewPCG(seed.New(t), 0))}
 	for range 2000 {
 		r := g.record()
 		_, got, _ := strings.Cut(string(new(CSV).Next([]records.Record{r})(nil)), "\n")
-		_, want, _ := strings.Cut(exported(t, r, true), "\n")
+		want := plainRow(t, r)
 		if !strings.HasPrefix(got, strings.TrimSuffix(want, "\n")+",") {
 			t.Fatalf("got %q, want it to begin like %q", got, want)
 		}
@@ -173,7 +189,7 @@ func TestCSVKeepsAFieldThatAppearsLate(t *testing.T) {
 		chunkRecords + 2: {"", "", "", `{".to":7}`},
 		chunkRecords + 3: {"", "", "", ""},
 	} {
-		if got := rows[i][len(records.CSVTitles()):]; !slices.Equal(got, want) {
+		if got := rows[i][strings.Count(records.CSVTitles, ",")+1:]; !slices.Equal(got, want) {
 			t.Errorf("row %d: got %q, want %q", i, got, want)
 		}
 	}
@@ -239,6 +255,34 @@ func TestCSVShowsNumbersAndNoControlCharacters(t *testing.T) {
 		got := printAll(t, new(CSV), records.Record{Key: []byte("\x00\x00\x00\x00\x00\x00\x00a"), Value: []byte(value)})
 		if !strings.HasSuffix(got, ",97,"+want+"\n") {
 			t.Errorf("%q: got %q, want %q", value, got, want)
+		}
+	}
+}
+
+func TestATableHasTheChosenColumns(t *testing.T) {
+	amount, err := filter.ParseExpr(".amount")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := records.Record{Partition: 1, Offset: 2, Time: time.UnixMilli(0), Key: []byte("a,b")}
+	r.Value = []byte("{\"amount\":7,\"x\":\"\u009b\"}")
+	const want = "partition,offset,time,key,value,.amount\n" +
+		"1,2,1970-01-01T00:00:00Z,\"a,b\",\"{\"\"amount\"\":7,\"\"x\"\":\"\"\ufffd\"\"}\",7\n"
+	if got := printAll(t, &Table{Columns: []records.Expr{amount}}, r); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A spreadsheet finds no formula, and a program that removes leading apostrophes gets the original text.
+func TestTextInCSVStaysText(t *testing.T) {
+	for text, want := range map[string]string{
+		"=1+1": "'=1+1", "+49 171": "'+49 171", "-2+3": "'-2+3", "@SUM(A1)": "'@SUM(A1)", "\t=1": "'\t=1", "\r\n=1": "\"'\r\n=1\"",
+		"'quoted'": "''quoted'", "＝1": "'＝1", "-5": "-5", "+1.5e3": "+1.5e3", "-Inf": "'-Inf", "a=1": "a=1", "": "",
+		"\u200fשלום\u202e": "\u200fשלום\u202e", "a\r\nb\nc\rd": "\"a\r\nb\nc\rd\"", "입금": "입금", "\xff=": "0xff3d",
+	} {
+		got := printAll(t, new(Table), records.Record{Key: []byte(text), Value: []byte(text)})
+		if got != records.CSVTitles+"\n0,0,,"+want+","+want+"\n" {
+			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package recordio
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"kdrill/admin/kclient"
@@ -25,6 +26,15 @@ func Writer(ctx context.Context, c *kclient.Client, topic string, of schemas.Sub
 		warn(fmt.Sprintf(text, topic, unread))
 	}
 	return w, err
+}
+
+// EncodingCheck returns the check of new records for a topic. Without the permission to read the topic, it knows only the subjects.
+func EncodingCheck(ctx context.Context, c *kclient.Client, topic string, warn func(string)) *schemas.EncodingCheck {
+	read := sync.OnceValue(func() []records.Record {
+		sample, _ := latest(ctx, c, topic, time.Second) // a warning is no reason to fail
+		return sample
+	})
+	return &schemas.EncodingCheck{Decoder: Decoder(c), Topic: topic, Latest: read, Warn: warn}
 }
 
 // Offers returns the schemas for a new record of a topic.

@@ -63,6 +63,9 @@ func (d *Decoder) encodePart(ctx context.Context, f Format, p part) error {
 	switch {
 	case l != nil:
 		d.warnUnchecked(l.name, l.codec)
+		if p.as.JSON == nil {
+			d.warnOfBytes(l.codec, *p.data)
+		}
 		return l.write(ctx, p)
 	case p.as.JSON != nil:
 		return d.encode(ctx, p)
@@ -94,6 +97,9 @@ func (d *Decoder) encode(ctx context.Context, p part) error {
 		}
 	}
 	d.warnUnchecked(s.name, s.codec)
+	if *p.data == nil {
+		d.warnOfBytes(s.codec, p.as.JSON)
+	}
 	data, err := s.encode(p.as.JSON, message)
 	if err == nil && !p.as.SkipsValidation {
 		err = validate(s.codec, p.as.JSON)
@@ -108,6 +114,9 @@ var errIncomplete = errors.New("JSON cannot express this value completely: to se
 
 // equal reports whether two texts are equal as JSON.
 func equal(a, b []byte) bool {
+	if bytes.Equal(a, b) {
+		return records.IsJSON(a)
+	}
 	one, err := parse(a)
 	two, failed := parse(b)
 	return err == nil && failed == nil && reflect.DeepEqual(one, two)

@@ -3,7 +3,6 @@ package schemas
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -90,7 +89,7 @@ func (l *layout) write(ctx context.Context, p part) error {
 	case l.err != nil:
 		return l.err
 	case p.as.JSON == nil:
-		if !json.Valid(text) {
+		if !records.IsJSON(text) {
 			return l.checkEncoded(ctx, p)
 		}
 	case len(old) > 0:

@@ -2,7 +2,10 @@ package schemas
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
+	"fmt"
+	"strconv"
 	"sync"
 
 	"kdrill/admin/records"
@@ -77,4 +80,43 @@ func (d *Decoder) hasSchema(from origin) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.known[from] != nil && d.known[from].err == nil
+}
+
+// javaNumber is the size of the numbers from Java's IntegerSerializer or LongSerializer.
+type javaNumber int
+
+func (n javaNumber) String() string {
+	if n == longBytes {
+		return "Java long"
+	}
+	return "Java int"
+}
+
+func (n javaNumber) encode(digits []byte) ([]byte, error) {
+	number, err := strconv.ParseInt(string(digits), 10, 8*int(n))
+	if err != nil {
+		return nil, fmt.Errorf("it must be a whole number that fits a %s", n)
+	}
+	return binary.BigEndian.AppendUint64(nil, uint64(number))[longBytes-n:], nil
+}
+
+// usualNumber reports whether a tail shows at least half of the keys or values as numbers of one size. Tombstones in text do not
+// count, because they may be failed attempts to delete such a key.
+func usualNumber(latest []records.Record, partOf func(*records.Record) part) (_ javaNumber, isUsual bool) {
+	bySize, all := map[int]int{}, 0
+	for i := range latest {
+		p := partOf(&latest[i])
+		if _, isNumber := p.as.Integer(*p.data); isNumber {
+			bySize[len(*p.data)]++
+			all++
+		} else if *p.data != nil && p.record.Value != nil {
+			all++
+		}
+	}
+	for _, size := range []int{longBytes, longBytes / 2} {
+		if all > 0 && 2*bySize[size] >= all {
+			return javaNumber(size), true
+		}
+	}
+	return 0, false
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
 
@@ -27,6 +26,8 @@ type Template struct {
 	Example func() []byte
 	// Parse returns a typed text as JSON, or the reason why it does not fit. It sends no request.
 	Parse func(typed []byte) ([]byte, error)
+	// IsBinary marks a number without a schema. Parse then returns the bytes to write.
+	IsBinary bool
 	// Unchecked is the reason why Parse accepts all JSON, or nil.
 	Unchecked error
 }
@@ -36,6 +37,7 @@ type Offer struct {
 	Templates []Template // one for each message of Protobuf, and otherwise one
 	Preferred int        // the index of the message that the records use
 	IsFixed   bool       // the user's format for the topic applies to all records
+	IsUnused  bool       // the subject has the name of the topic, but the records are plain
 	// Unknown is the reason if there is no template, although there may be a schema.
 	Unknown error
 }
@@ -98,14 +100,20 @@ func (d *Decoder) offer(ctx context.Context, topic string, partOf func(*records.
 		return d.offerLike(ctx, sample)
 	}
 
-	// The records decide, because producers may use any subject. In the topic's own subject, the latest version applies.
+	if kind, isUsual := usualNumber(latest, partOf); isUsual && sample.as.JSON == nil {
+		number := Template{Name: kind.String(), Parse: kind.encode, IsBinary: true, Example: func() []byte { return nil }}
+		return Offer{Templates: []Template{number}}
+	}
+
+	// The records decide, because producers may use any subject. In the topic's own subject, values get the latest version.
+	// Keys keep theirs, because its id is a part of the key.
 	name, message := sample.subject(), ""
 	if sample.as.JSON != nil {
 		parts := schemaName().FindStringSubmatch(sample.as.Schema)
-		if message = parts[5]; unqualified(parts[3]) == name {
+		if message = parts[5]; unqualified(parts[3]) == name && sample.kind == "value" {
 			name = parts[3]
 		} else {
-			name, _, _ = strings.Cut(sample.as.Schema, ",")
+			name = withoutType(sample.as.Schema)
 		}
 	}
 	offer := Offer{}
@@ -121,6 +129,7 @@ func (d *Decoder) offer(ctx context.Context, topic string, partOf func(*records.
 	if isMissing(offer.Unknown) {
 		return Offer{}
 	}
+	offer.IsUnused = areAllPlain(latest, partOf)
 	offer.Preferred = max(0, slices.IndexFunc(offer.Templates, func(t Template) bool { return t.Message == message }))
 	return offer
 }
@@ -208,24 +217,4 @@ func newTemplate(name string, c codec, message string) Template {
 			return text, err
 		},
 	}
-}
-
-// PlainParts reports whether the key and the value of a record would be written without any schema.
-func (d *Decoder) PlainParts(topic string, r *records.Record) (key, value bool) {
-	isPlain := func(p part) bool {
-		if *p.data == nil || p.as.JSON != nil || lengthOfID(*p.data) > 0 {
-			return false
-		}
-		return !slices.ContainsFunc(p.record.Headers, p.isSchemaHeader) && !d.formatOf(topic, p.kind).HasValues()
-	}
-	return isPlain(keyOf(r)), isPlain(valueOf(r))
-}
-
-// HasSubject reports whether the registry has confirmed that a subject exists.
-func (d *Decoder) HasSubject(ctx context.Context, subject string) bool {
-	if d.registry == nil {
-		return false
-	}
-	_, err := d.registry.version(ctx, subject, -1)
-	return err == nil
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -28,7 +29,7 @@ type Subjects struct{ Key, Value SubjectRef }
 // HasName reports whether keys or values get a schema.
 func (s Subjects) HasName() bool { return s.Key.Name != "" || s.Value.Name != "" }
 
-// Writer encodes the records for one topic. It belongs to one goroutine.
+// Writer encodes the records for one topic. It is safe for concurrent use.
 type Writer struct {
 	decoder    *Decoder
 	topic      string
@@ -44,7 +45,9 @@ type partWriter struct {
 	schema  *schema // of the subject, nil without one
 	message string  // as the codec names it
 	frame   frame
-	names   map[string]string // the schemas that records have named, each with the message to use
+
+	mu    sync.Mutex
+	names map[string]string // the schemas that records have named, each with the message to use
 }
 
 // NewWriter returns a writer that frames records like the latest ones of the topic, which are decoded and sorted by age, the oldest first.
@@ -116,6 +119,15 @@ func (c protobufCodec) topLevelNames() (names []string) {
 	return names
 }
 
+// Encodes reports whether the text of keys and of values may be changed, and so has to fit a schema.
+func (w *Writer) Encodes() (keys, values bool) {
+	encodes := func(p *partWriter, kind string) bool {
+		format := w.decoder.formatOf(w.topic, kind)
+		return p.schema != nil || format.IsFile() || format.IsGlue()
+	}
+	return encodes(&w.key, "key"), encodes(&w.value, "value")
+}
+
 // Encode is [Decoder.EncodeFor], and also encodes the text of a key or value that names no schema with its subject.
 func (w *Writer) Encode(ctx context.Context, r *records.Record) error {
 	if err := w.key.encode(ctx, w.topic, keyOf(r)); err != nil {
@@ -143,11 +155,13 @@ func (w *partWriter) encode(ctx context.Context, topic string, p part) error {
 // addMessage completes the name of a schema that is only a subject. The name that kdrill prints has a type, and then the
 // message is settled.
 func (w *partWriter) addMessage(ctx context.Context, p part) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	name := p.as.Schema
 	if _, isKnown := w.names[name]; !isKnown {
-		w.names[name] = name
 		parts := schemaName().FindStringSubmatch(name)
 		if parts == nil || parts[3] == "" || strings.Contains(name, ",") {
+			w.names[name] = name
 			return nil
 		}
 		s, _, err := w.decoder.find(ctx, name, p.subject())
@@ -158,6 +172,7 @@ func (w *partWriter) addMessage(ctx context.Context, p part) error {
 		if err != nil {
 			return err
 		}
+		w.names[name] = name
 		if message != "" {
 			w.names[name] = name + ", Protobuf " + message
 		}
@@ -174,6 +189,7 @@ func (w *partWriter) encodeText(p part) error {
 		return fmt.Errorf("it is empty: write JSON that fits %s, or null with --null-marker", w.schema.name)
 	}
 	w.decoder.warnUnchecked(w.schema.name, w.schema.codec)
+	w.decoder.warnOfBytes(w.schema.codec, *p.data)
 	_, data, err := encodeTyped(w.schema.codec, w.message, *p.data, p.as.SkipsValidation)
 	if err != nil {
 		return fmt.Errorf("it does not fit %s: %w", strings.TrimSpace(w.schema.name+" "+w.message), err)
@@ -194,7 +210,7 @@ func encodeTyped(c codec, message string, typed []byte, skipsValidation bool) (t
 	if !utf8.Valid(typed) {
 		return nil, nil, errors.New("it is not UTF-8")
 	}
-	if !json.Valid(typed) {
+	if !records.IsJSON(typed) {
 		err = syntaxError(typed)
 	} else if data, err = encode(typed); err == nil {
 		return typed, data, nil

@@ -1,0 +1,105 @@
+package records
+
+import (
+	"io"
+	"runtime"
+	"sync/atomic"
+
+	"kdrill/internal/background"
+)
+
+// inputGroup parses and encodes the records that have arrived together on several cores, and passes them on in their order.
+// It does so before each read of the input, so a typed line never waits for the next one.
+type inputGroup struct {
+	input   io.Reader
+	prepare func(*Record) error
+	deliver func(line int, r Record) error
+
+	items []inputItem
+	data  []byte // of the items
+	err   error  // of the first one that has failed
+}
+
+type inputItem struct {
+	line   int
+	record Record
+	err    error
+}
+
+const (
+	maxGroupItems = 4096
+	itemsAtOnce   = 16 // that a worker takes
+)
+
+// Read implements [io.Reader].
+func (g *inputGroup) Read(p []byte) (int, error) {
+	if err := g.flush(); err != nil {
+		return 0, err
+	}
+	return g.input.Read(p)
+}
+
+// add takes a record that is only valid during the call.
+func (g *inputGroup) add(line int, r Record) error {
+	isLast := len(g.items) >= maxGroupItems || r.Held() > largeBytes
+	if !isLast {
+		r.Key, r.Value = g.keep(r.Key), g.keep(r.Value)
+	}
+	if g.items = append(g.items, inputItem{line: line, record: r}); isLast {
+		return g.flush()
+	}
+	return g.err
+}
+
+func (g *inputGroup) keep(data []byte) []byte {
+	if len(data) == 0 {
+		return data
+	}
+	g.data = append(g.data, data...)
+	return g.data[len(g.data)-len(data) : len(g.data) : len(g.data)]
+}
+
+func (g *inputGroup) flush() error {
+	if g.err != nil {
+		return g.err
+	}
+	g.prepareAll()
+
+	for i := range g.items {
+		item := &g.items[i]
+		if item.err == nil {
+			item.err = g.deliver(item.line, item.record)
+		}
+		if item.err != nil {
+			g.err = atLine{item.line, item.err}
+			break
+		}
+	}
+	clear(g.items)
+	g.items, g.data = g.items[:0], g.data[:0]
+	return g.err
+}
+
+// prepareAll prepares at least the items up to the first one that fails. Each further failure might wait for a registry.
+func (g *inputGroup) prepareAll() {
+	var taken atomic.Int64
+	work := func() {
+		for end := 0; end < len(g.items); {
+			end = int(taken.Add(itemsAtOnce))
+			for i := end - itemsAtOnce; i < min(end, len(g.items)); i++ {
+				item := &g.items[i]
+				if item.err = g.prepare(&item.record); item.err != nil {
+					taken.Store(int64(len(g.items)))
+					return
+				}
+			}
+		}
+	}
+
+	var workers background.Group
+	for range min(runtime.GOMAXPROCS(0), maxWorkers, len(g.items)/itemsAtOnce) - 1 {
+		workers.Go(work)
+	}
+	work()
+	workers.Wait()
+}

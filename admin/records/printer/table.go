@@ -1,0 +1,32 @@
+package printer
+
+import "kdrill/admin/records"
+
+// Table prints CSV with the columns of [records.CSVTitles], followed by those that the user has chosen.
+type Table struct {
+	Columns []records.Expr
+
+	hasBegun bool
+}
+
+// Next implements [Printer]. It converts the records at once, because an expression belongs to one goroutine.
+func (t *Table) Next(list []records.Record) func([]byte) []byte {
+	var rows []byte
+	if !t.hasBegun {
+		t.hasBegun = true
+		rows = append(rows, records.CSVTitles...)
+		for _, column := range t.Columns {
+			rows = appendEscaped(append(rows, ','), "", column.String())
+		}
+		rows = append(rows, '\n')
+	}
+
+	for i := range list {
+		rows = appendUsualCells(rows, &list[i])
+		for _, column := range t.Columns {
+			rows = appendCell(append(rows, ','), column.Cell(&list[i]))
+		}
+		rows = append(rows, '\n')
+	}
+	return func(out []byte) []byte { return append(out, rows...) }
+}

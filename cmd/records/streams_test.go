@@ -1,0 +1,129 @@
+package records
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"kdrill/admin/records"
+	"kdrill/cmd/cli"
+)
+
+// fakeCluster has the topics a and b.
+type fakeCluster struct{ *kfake.Cluster }
+
+func startFake(t *testing.T) fakeCluster {
+	t.Helper()
+	for _, folder := range []string{"STATE", "CONFIG", "DATA", "CACHE"} {
+		t.Setenv("XDG_"+folder+"_HOME", t.TempDir())
+	}
+	c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, "a", "b"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return fakeCluster{c}
+}
+
+func (c fakeCluster) run(ctx context.Context, streams cli.Streams, line string) error {
+	a := &cli.App{Streams: streams}
+	root := cli.NewRoot(a)
+	root.AddCommand(NewTail(a), NewProduce(a), NewCopy(a))
+	root.SetArgs(append(strings.Fields(line), "--bootstrap-server", c.ListenAddrs()[0]))
+	return root.ExecuteContext(ctx)
+}
+
+// expect checks that a command succeeds, and prints a text once.
+func (c fakeCluster) expect(t *testing.T, input, line, want string) {
+	t.Helper()
+	var out, warnings strings.Builder
+	err := c.run(t.Context(), cli.Streams{In: strings.NewReader(input), Out: &out, Err: &warnings}, line)
+	if got := out.String() + warnings.String(); err != nil || strings.Count(got, want) != 1 {
+		t.Fatalf("%s: got %q, %v, want %q", line, got, err, want)
+	}
+}
+
+func TestATailOfSeveralTopicsPrintsBeforeItWaits(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "tea", "produce a --input whole -k drink", "written")
+	ctx, stop := context.WithTimeout(t.Context(), 30*time.Second)
+	defer stop()
+	printed, out := io.Pipe()
+	go func() {
+		out.CloseWithError(c.run(ctx, cli.Streams{Out: out, Err: io.Discard}, `tail a b -f --format %k=%s\n`))
+	}()
+
+	if line, err := bufio.NewReader(printed).ReadString('\n'); line != "drink=tea\n" || ctx.Err() != nil {
+		t.Errorf("got %q, %v, %v, want the record while the tail runs", line, err, ctx.Err())
+	}
+	stop()
+	if _, err := io.Copy(io.Discard, printed); err != nil {
+		t.Error(err)
+	}
+}
+
+// signal is called when a command reports that it waits after ctrl+c.
+type signal context.CancelFunc
+
+func (s signal) Write(p []byte) (int, error) {
+	if strings.Contains(string(p), "press ctrl+c again") {
+		s()
+	}
+	return len(p), nil
+}
+
+func TestProduceAwaitsItsAcknowledgementsAfterCtrlC(t *testing.T) {
+	c := startFake(t)
+	ctx, interrupt := context.WithCancel(t.Context())
+	silent, answer := context.WithCancel(t.Context())
+	c.ControlKey(int16(kmsg.Produce), func(kmsg.Request) (kmsg.Response, error, bool) {
+		interrupt()
+		<-silent.Done()
+		return nil, nil, false
+	})
+
+	var out strings.Builder
+	err := c.run(ctx, cli.Streams{In: strings.NewReader("tea\n"), Out: &out, Err: signal(answer)}, "produce a")
+	if err != nil || !strings.Contains(out.String(), "written to a/0") {
+		t.Errorf("got %q, %v, want the acknowledgement", &out, err)
+	}
+}
+
+func TestCSVSamplesItsColumnsAcrossRequests(t *testing.T) {
+	c := startFake(t)
+	for _, name := range []string{"early", "late"} { // one answer has room for only one of them
+		c.expect(t, `{"`+name+`":"`+strings.Repeat("x", 600_000)+`"}`, "produce a", "written")
+	}
+	c.expect(t, "", "tail a --from-beginning -o csv", "value,.early,.late,other fields\n")
+	c.expect(t, records.CSVTitles+",other fields\n", "produce b", "titles of kdrill's CSV")
+}
+
+func TestUntilNamesTheRecordThatEndedItsRange(t *testing.T) {
+	c := startFake(t)
+	c.expect(t, "test", "produce a", "written")
+	c.expect(t, "history", "produce a --timestamp 2020-01-01T00:00:00Z", "written")
+	for _, command := range []string{"tail a", "tail a b", "copy a b"} {
+		c.expect(t, "", command+" --until 2021-01-01T00:00:00Z", `--filter '$time < "2021-01-01T00:00:00Z"'`)
+	}
+	c.expect(t, "", `tail a --filter $time<"2021-01-01T00:00:00Z"`, "history")
+}
+
+func TestAnOutputWithoutMarksWarnsOfAbortedRecords(t *testing.T) {
+	for kind, want := range map[string]int{"text": 0, "json": 0, "csv": 1} {
+		var warnings strings.Builder
+		w := &cli.Streams{Err: &warnings, Output: kind}
+		out, err := tailFlags{}.output(w, records.Spec{Topic: "a"})
+		for _, state := range []string{"", records.Aborted, records.Pending} {
+			out.warnOfUnmarked(w, &records.Record{Transaction: state})
+		}
+		if err != nil || strings.Count(warnings.String(), "--committed") != want {
+			t.Errorf("%s: got %q, %v, want %d warnings", kind, &warnings, err, want)
+		}
+	}
+}
