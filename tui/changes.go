@@ -37,6 +37,9 @@ type changes struct {
 
 // ask opens an overlay, unless it is a question about an action that is not allowed here.
 func (c *changes) ask(o ui.Overlay) ui.Request {
+	if o == c.dialogs.repeatingForm() { // it has stayed open below its question
+		return nil
+	}
 	if question, ok := o.(*ui.Confirm); ok && len(question.Choices) > 0 {
 		if a, ok := question.Choices[0].Act.(parts.Action); ok && c.feed.forbidden(a) != "" {
 			return refusal(c.feed.forbidden(a))
@@ -119,6 +122,9 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 	c.tasks.end(done.Action)
 	c.endRunning(done)
 	sent := c.dialogs.takeForm(done.Action)
+	if c.showInForm(done, sent) {
+		return inOrder(then, c.router.broadcast(done))
+	}
 	if done.Err != nil {
 		return inOrder(then, c.onFailed(done, sent), c.router.broadcast(done))
 	}
@@ -178,6 +184,22 @@ func (c *changes) onFailed(done parts.Done, sent *form.Form) ui.Request {
 		text = sent.Title + " failed: " + strings.TrimSuffix(text, ".") + ". The form has your input when you open it again."
 	}
 	return ui.Toast{Text: text, Role: themes.Bad}
+}
+
+// showInForm reports whether the form for a record has stayed open, and shows the result there.
+func (c *changes) showInForm(done parts.Done, sent *form.Form) bool {
+	open := c.dialogs.repeatingForm()
+	_, writes := done.Action.(operate.Produce)
+	switch {
+	case !writes, open == nil, sent != nil && sent != open:
+		return false
+	case done.Err != nil:
+		open.ShowResult(themes.Bad, c.describeFailure(done))
+	default:
+		open.ShowResult(themes.Good, done.Result)
+	}
+	c.backend.refresh()
+	return true
 }
 
 // describeFailure returns the error of an action, with commands that the user can paste.

@@ -27,7 +27,7 @@ type dialogs struct {
 	isRequested bool
 
 	sent   map[string]*form.Form // by the command line of their action, which has no result yet
-	failed map[string]*form.Form // by title; their action failed while the user did something else
+	failed map[string]*form.Form // by subject; their action failed while the user did something else
 }
 
 func newDialogs() *dialogs {
@@ -147,24 +147,34 @@ func (d *dialogs) takeForm(a parts.Action) *form.Form {
 	return sent
 }
 
-// setAside keeps the form of a failed action until the user opens one with its title, and reports whether it did.
+// repeatingForm returns the open form that shows the results of its submissions, or nil.
+func (d *dialogs) repeatingForm() *form.Form {
+	for _, open := range d.stack {
+		if f, isForm := open.Overlay.(*form.Form); isForm && f.HasRepeated() {
+			return f
+		}
+	}
+	return nil
+}
+
+// setAside keeps the form of a failed action until the user opens one with its subject, and reports whether it did.
 func (d *dialogs) setAside(f *form.Form, a parts.Action) bool {
 	switch a.(type) {
 	case cluster.Order, operate.Mover: // forms for different nodes or partitions may have the same title
 		return false
 	}
-	d.failed[f.Title] = f
+	d.failed[f.Subject()] = f
 	return true
 }
 
 // restore returns the failed form that replaces a new one, once. It returns other overlays unchanged.
 func (d *dialogs) restore(o ui.Overlay) ui.Overlay {
 	f, isForm := o.(*form.Form)
-	if !isForm || f.WasTried() || d.failed[f.Title] == nil {
+	if !isForm || f.WasTried() || d.failed[f.Subject()] == nil {
 		return o
 	}
-	failed := d.failed[f.Title]
-	delete(d.failed, f.Title)
+	failed := d.failed[f.Subject()]
+	delete(d.failed, f.Subject())
 	return failed
 }
 

@@ -9,6 +9,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/internal/human"
+	"kdrill/tui/form"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -168,6 +169,12 @@ func (m *Model) causeToWait(input tea.Msg) any {
 	case nil:
 	case *checking:
 		return top
+	case *form.Form: // records are written in the order in which they were typed
+		k, _ := input.(tea.KeyPressMsg)
+		if top.HasRepeated() && m.changes.running != nil && slices.Contains([]string{form.RepeatKey, "ctrl+s", "enter"}, k.String()) {
+			return runningAction{number: m.changes.started}
+		}
+		return nil
 	default:
 		return nil
 	}

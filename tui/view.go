@@ -6,6 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/internal/background"
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/form"
@@ -38,6 +39,7 @@ func (m *Model) changesNothing(msg tea.Msg) bool {
 
 func (m *Model) newView() tea.View {
 	v := tea.NewView(m.terminal.finish(m.drawContained()))
+	v.Cursor = m.cursor()
 	v.AltScreen = true
 	v.WindowTitle = ui.Clean("kdrill " + m.cfg.Cluster)
 	if m.terminal.ascii {
@@ -47,6 +49,36 @@ func (m *Model) newView() tea.View {
 		v.MouseMode = tea.MouseModeCellMotion
 	}
 	return v
+}
+
+// cursor returns the terminal's cursor in the focused field, where input methods compose their text. It returns nil without one.
+func (m *Model) cursor() *tea.Cursor {
+	if m.dialogs.top() == nil || m.terminal.tooSmall() {
+		return nil
+	}
+	var cursor *tea.Cursor
+	_ = background.Contain("the cursor", func() { // drawing has reported the same panic
+		if x, y, exists := cursorOf(m.dialogs.top(), m.frame().Area().Sized(m.terminal.width, m.terminal.height)); exists {
+			cursor = tea.NewCursor(x, y)
+			cursor.Shape = tea.CursorBar // a block would invert the drawn cursor again
+		}
+	})
+	return cursor
+}
+
+func cursorOf(o ui.Overlay, a ui.Area) (x, y int, exists bool) {
+	box := o.Box(a)
+	if open, isForm := o.(*form.Form); isForm {
+		left, top := centre(box.Drawn, a.Width, a.Height)
+		x, y, exists = open.Cursor(a)
+		return left + x, top + y, exists
+	}
+	for i, line := range box.Lines {
+		if x, exists := line.Cursor(); exists && box.Bottom {
+			return x, max(a.Height-len(box.Lines), 0) + i, true
+		}
+	}
+	return 0, 0, false
 }
 
 // draw returns the whole screen with its dialogs.

@@ -4,9 +4,18 @@ import (
 	"context"
 	"maps"
 	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// TopicDefaults returns the configs that a new topic would inherit, by their names for topics.
+// The configs of brokers for the size of a new topic.
+const (
+	DefaultPartitions = "num.partitions"
+	DefaultReplicas   = "default.replication.factor"
+)
+
+// TopicDefaults returns the configs that a new topic would inherit, by their names for topics. It adds [DefaultPartitions] and
+// [DefaultReplicas] if the cluster sets them.
 func (c *Client) TopicDefaults(ctx context.Context) (map[string]string, error) {
 	v, err := c.view(ctx)
 	if err != nil {
@@ -21,7 +30,14 @@ func (c *Client) TopicDefaults(ctx context.Context) (map[string]string, error) {
 	for name, inherited := range configs {
 		defaults[name] = valueOf(inherited)
 	}
-	return defaults, nil
+
+	sizes, err := c.configsOfAnyBroker(ctx, v, c.membersByResponse(v), DefaultPartitions, DefaultReplicas)
+	for _, name := range []string{DefaultPartitions, DefaultReplicas} {
+		if size := sizes[name]; size.Value != nil && !size.IsDefault && size.Source != kmsg.ConfigSourceDefaultConfig {
+			defaults[name] = *size.Value
+		}
+	}
+	return defaults, err
 }
 
 // withoutSynonym has the configs of topics that inherit no value from a broker. Source: LogConfig in Kafka 3.9.

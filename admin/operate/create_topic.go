@@ -98,7 +98,7 @@ func (o CreateTopic) Plan(s *admin.Snapshot) (Plan, error) {
 		if err := o.refuses(); err != nil && s.Strict {
 			return Plan{}, err
 		}
-		if brokers := s.Members(); brokers > 0 && int(o.ReplicationFactor) > brokers {
+		if brokers := MaxReplicas(s); brokers > 0 && int(o.ReplicationFactor) > brokers {
 			return Plan{}, fmt.Errorf("replication factor %d needs %[1]d brokers, but the cluster has only %d", o.ReplicationFactor, brokers)
 		}
 	}

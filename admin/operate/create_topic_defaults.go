@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"kdrill/admin"
 	"kdrill/admin/kclient"
 )
 
@@ -57,4 +58,22 @@ func readTopicDefaults(ctx context.Context, c *kclient.Client) (partitions int32
 		return 0, 0, errors.New("the controller did not report " + partitionsConfig + " and " + factorConfig)
 	}
 	return partitions, factor, nil
+}
+
+// KnownBrokers returns the number of brokers, including those that are down.
+func KnownBrokers(s *admin.Snapshot) (n int) {
+	for i := range s.Brokers {
+		if !s.Removed(&s.Brokers[i]) {
+			n++
+		}
+	}
+	return n
+}
+
+// MaxReplicas returns the highest replication factor for a new topic. KRaft also places replicas on fenced brokers.
+func MaxReplicas(s *admin.Snapshot) int {
+	if s.Mode == admin.ModeKRaft {
+		return KnownBrokers(s)
+	}
+	return s.Members()
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"kdrill/admin"
 	"kdrill/admin/kclient"
@@ -75,7 +76,8 @@ func (o Outline) Line() shell.Line {
 		r.ValueAs = records.Encoded([]byte(omitted), r.ValueAs.Schema)
 	}
 	hasOddName := slices.ContainsFunc(r.Headers, func(h records.Header) bool { return strings.Contains(h.Key, "=") })
-	if hasOddName || r.Value == nil || r.KeyAs.JSON != nil || r.ValueAs.JSON != nil || bytes.ContainsAny(r.Key, ":\\\r\n") {
+	hasOddKey := bytes.ContainsAny(r.Key, ":\\\r\n\x00") || !utf8.Valid(r.Key)
+	if hasOddName || hasOddKey || r.Value == nil || r.KeyAs.JSON != nil || r.ValueAs.JSON != nil {
 		return o.Produce.Line()
 	}
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/tui/form"
@@ -22,7 +23,7 @@ var cleanupPolicies = map[string]string{"delete": "delete", "compact": "compact"
 // newTopic is the state of the form for a new topic.
 type newTopic struct {
 	data     parts.Data
-	brokers  int
+	brokers  int               // including those that are down
 	defaults map[string]string // of the cluster, nil while they are unknown
 	unknown  string            // why they are
 	form     *form.Form
@@ -31,7 +32,8 @@ type newTopic struct {
 
 // NewTopic opens a form to create a topic. It shows the cluster's defaults as soon as they are known, and never waits for them.
 func NewTopic(d parts.Data) []ui.Request {
-	n := &newTopic{data: d, brokers: cmp.Or(d.Snapshot, &admin.Snapshot{}).Members(), unknown: "reading the cluster's default"}
+	n := &newTopic{data: d, brokers: operate.KnownBrokers(cmp.Or(d.Snapshot, &admin.Snapshot{}))}
+	n.unknown = "reading the cluster's default"
 	dialog := form.New(form.Form{
 		Title: "Create a topic", Verb: "create", Fields: n.fields(),
 		OnChange: n.adapt, OnAnswer: n.takeDefaults,
@@ -57,6 +59,9 @@ func (n *newTopic) fields() []form.Field {
 	ofBrokers := ""
 	if n.brokers > 0 {
 		ofBrokers = "of " + human.Plural(n.brokers, "broker")
+		if down := n.brokers - n.data.Snapshot.Members(); down > 0 {
+			ofBrokers += fmt.Sprintf(", %d down", down)
+		}
 	}
 	return []form.Field{
 		{Name: "name", Help: "Letters, digits, dot, underscore and hyphen.", Check: n.checkName},
@@ -101,6 +106,9 @@ func (n *newTopic) checkReplicas(text string) error {
 	replicas, err := whole("replicas", text)
 	if err == nil && n.brokers > 0 && replicas > n.brokers {
 		return fmt.Errorf("%d replicas need %[1]d brokers, but the cluster has only %d", replicas, n.brokers)
+	}
+	if usable := operate.MaxReplicas(cmp.Or(n.data.Snapshot, &admin.Snapshot{})); usable > 0 && replicas > usable {
+		return fmt.Errorf("%d replicas need %[1]d running brokers: start a stopped one, or type %d", replicas, usable)
 	}
 	return err
 }
@@ -175,10 +183,18 @@ func (n *newTopic) read(v form.Values) (operate.CreateTopic, error) {
 	return o, cmp.Or(wrongPartitions, wrongReplicas, wrongConfigs)
 }
 
-func (n *newTopic) takeDefaults(_ *form.Form, answer any) {
-	if read, ok := answer.(parts.TopicDefaults); ok {
-		n.defaults = read.Configs
-		n.unknown = "the cluster's default is unknown"
+func (n *newTopic) takeDefaults(f *form.Form, answer any) {
+	read, ok := answer.(parts.TopicDefaults)
+	if !ok {
+		return
+	}
+	n.defaults = read.Configs
+	n.unknown = "the cluster's default is unknown"
+
+	for name, config := range map[string]string{"partitions": kclient.DefaultPartitions, "replicas": kclient.DefaultReplicas} {
+		if value, isSet := read.Configs[config]; isSet && !f.Field(name).IsEdited() {
+			f.Field(name).Set(value, true)
+		}
 	}
 }
 

@@ -4,7 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	tea "charm.land/bubbletea/v2"
+
 	"kdrill/admin"
+	"kdrill/tui/form"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
 )
 
 // clusterOf has a broker for each letter, which is its rack. A hyphen stands for no rack.
@@ -64,6 +69,22 @@ func TestAMisspeltConfigGetsTheNearestName(t *testing.T) {
 		_, err := readConfigs(text)
 		if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestANewTopicStartsFromTheClustersSizes(t *testing.T) {
+	for mode, isAccepted := range map[admin.Mode]bool{admin.ModeKRaft: true, admin.ModeZooKeeper: false} {
+		s := clusterOf("---")
+		s.Mode = mode
+		s.Brokers[1].Registered = false
+		dialog := NewTopic(parts.Data{Snapshot: s})[0].(ui.Ask).Overlay.(*form.Form)
+		dialog.Answer(parts.TopicDefaults{Configs: map[string]string{"num.partitions": "12"}})
+		dialog.Paste("pay")
+
+		closed, _ := dialog.Press(tea.KeyPressMsg{Code: 's', Mod: tea.ModCtrl})
+		if v := dialog.Values(); v.Get("partitions") != "12" || v.Get("replicas") != "3" || closed != isAccepted {
+			t.Errorf("%s: got %v, accepted: %v; want 12 partitions and 3 replicas", mode, v, closed)
 		}
 	}
 }

@@ -54,7 +54,7 @@ func Record(d parts.Data, title string, o operate.Produce, write func(operate.Pr
 
 func (r recordForm) open(title string, write func(operate.Produce, *form.Form) ui.Request) *form.Form {
 	spec := form.Form{
-		Title: title, Verb: "send", Fields: r.fields(), OnChange: r.adapt,
+		Title: title, Verb: "send", Repeats: true, Fields: r.fields(), OnChange: r.adapt,
 		OnAnswer: func(_ *form.Form, answer any) {
 			r.key.take(answer)
 			r.value.take(answer)
@@ -63,7 +63,7 @@ func (r recordForm) open(title string, write func(operate.Produce, *form.Form) u
 			o, _ := r.read(v)
 			return r.data.Line(operate.Outline{Produce: o})
 		},
-		Other: ui.Key{Keys: "ctrl+o", Hint: "your editor", Own: true},
+		Other: ui.Key{Keys: "ctrl+o", Hint: "editor", Own: true},
 	}
 	if warning := operate.WriteWarning(r.data.Snapshot, r.before.Topic); warning != "" {
 		spec.PreviewHeight = 3

@@ -65,6 +65,9 @@ func (p *recordPart) fields(text form.Field) []form.Field {
 		schema.Value = p.own.Templates[0].Name
 		schema.Choices = []string{schema.Value}
 		other = anotherSchema
+		if p.own.IsUnused {
+			schema.Value = noSchema
+		}
 	case p.own.Unknown == nil:
 		schema.Value = noSchema
 		schema.Hidden = !p.hasRegistry || p.name == "key"
@@ -162,6 +165,12 @@ func (p *recordPart) mayExist(name string) bool {
 }
 
 func (p *recordPart) schemaHelp(v form.Values) string {
+	if p.own.IsUnused {
+		return "The latest " + p.name + "s have no schema."
+	}
+	if t := p.template(v); t != nil && t.IsBinary {
+		return "The latest " + p.name + "s are binary numbers."
+	}
 	if p.own.Templates != nil && v.Raw(p.prefix+"schema") == noSchema {
 		return fmt.Sprintf("Consumers that expect %s cannot read a plain %s.", p.own.Templates[0].Name, p.name)
 	}
@@ -170,10 +179,7 @@ func (p *recordPart) schemaHelp(v form.Values) string {
 
 // adaptText shows the example of a template, which may be nil. It never replaces what the user has typed.
 func (p *recordPart) adaptText(text *form.Field, t *schemas.Template) {
-	text.Check, text.ChecksAtOnce, text.Help = nil, true, "Empty: no key."
-	if text.Multiline {
-		text.Help = "Empty: a tombstone, which deletes the key in a compacted topic."
-	}
+	text.Check, text.ChecksAtOnce, text.Help = nil, true, ""
 	var example []byte
 	exampleOf := ""
 	if t != nil {
@@ -194,12 +200,16 @@ func (p *recordPart) adaptText(text *form.Field, t *schemas.Template) {
 	p.exampleOf = exampleOf
 
 	switch {
+	case text.Text() == "" && text.Multiline:
+		text.Help = "Empty: a tombstone, which deletes the key in a compacted topic."
+	case text.Text() == "":
+		text.Help = "Empty: no key."
 	case t == nil:
 	case t.Unchecked != nil:
 		text.Help = "It is not checked against its schema: " + t.Unchecked.Error()
-	case p.isNew && !text.IsEdited() && text.Text() != "":
+	case p.isNew && !text.IsEdited():
 		text.Help = "An example: move the cursor to edit it, or type to replace it."
-	case text.Text() != "":
+	default:
 		text.Help = "It fits " + strings.TrimSpace(exampleOf) + "."
 	}
 }
@@ -279,6 +289,9 @@ func (p *recordPart) read(v form.Values) (typed typedPart) {
 	text, err := t.Parse(typed.data)
 	if err != nil { // the user's editor may still correct it
 		text = typed.data
+	}
+	if t.IsBinary {
+		return typedPart{data: text}
 	}
 	return typedPart{data: t.Data, as: records.Encoded(text, t.Name), headers: t.Headers}
 }

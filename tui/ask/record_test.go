@@ -133,3 +133,12 @@ func TestTheFormForARecordShowsWhatItWillDo(t *testing.T) {
 		}
 	}
 }
+
+func TestTheFormAcceptsOnlyExistingPartitions(t *testing.T) {
+	d := parts.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{{Name: "pay", Partitions: make([]admin.Partition, 3)}}}}
+	for text, exists := range map[string]bool{"2": true, "pay/2": true, "3": false, "pay/3": false, "-1": false} {
+		if err := opened(Record(d, "", operate.Produce{Topic: "pay"}, sendAtOnce)).Field("partition").Check(text); (err == nil) != exists {
+			t.Errorf("%s: got %v, want it to be accepted: %v", text, err, exists)
+		}
+	}
+}

@@ -15,7 +15,7 @@ type drawing struct {
 	isFocused bool
 	isWrong   bool
 	hasCounts bool // see [layout]
-	hasPanels bool // the theme has backgrounds; without them, brackets mark a field
+	hasPanels bool // its background sets it apart; otherwise, brackets mark it
 }
 
 // edges are the cells before and after the text of a field.

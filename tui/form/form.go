@@ -14,6 +14,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"kdrill/themes"
 	"kdrill/tui/ui"
 )
 
@@ -41,6 +42,8 @@ type Form struct {
 	Line func(Values) string
 	// Submit returns the requests for valid values, or an error that keeps the form open.
 	Submit func(Values) ([]ui.Request, error)
+	// Repeats adds [RepeatKey], which submits the form and leaves it open.
+	Repeats bool
 	// Other is a key for another use of the values, which Else handles.
 	Other ui.Key
 	Else  func(Values) ([]ui.Request, error)
@@ -59,7 +62,14 @@ type Form struct {
 	wasTried  bool   // the user has tried to submit
 	line      string
 	maxHeight int // of the frame
+	subject   string
+
+	hasRepeated bool
+	result      ui.Span // of the last submission that left it open
 }
+
+// RepeatKey has a control character of its own. Most terminals cannot tell ctrl+enter from enter.
+const RepeatKey = "ctrl+r"
 
 var _ ui.Overlay = (*Form)(nil)
 
@@ -73,7 +83,30 @@ func New(spec Form) *Form {
 	f.refresh("")
 	f.at = max(0, slices.IndexFunc(f.Fields, func(field Field) bool { return !field.Hidden && !field.Aside }))
 	f.maxHeight = f.wantedHeight()
+
+	f.subject = f.Title + "\n" + f.line
+	for i := range f.Fields {
+		f.subject += "\n" + f.Fields[i].Name + "=" + f.Fields[i].Value
+	}
 	return f
+}
+
+// Subject identifies what the form is about, by its state at the start. Forms for different things may share a title.
+func (f *Form) Subject() string { return f.subject }
+
+// HasRepeated reports whether the user has submitted the form with [RepeatKey].
+func (f *Form) HasRepeated() bool { return f.hasRepeated }
+
+// ShowResult shows the result of such a submission until the next one.
+func (f *Form) ShowResult(role themes.Role, text string) { f.result = ui.Span{Role: role, Text: text} }
+
+func (f *Form) repeat() []ui.Request {
+	if !f.Repeats {
+		return nil
+	}
+	isValid, requests := f.submit()
+	f.hasRepeated = f.hasRepeated || isValid
+	return requests
 }
 
 // Field returns a field by its name, which must exist.
@@ -137,6 +170,8 @@ func (f *Form) Press(k tea.KeyPressMsg) (done bool, requests []ui.Request) {
 		return true, nil
 	case "ctrl+s":
 		return f.submit()
+	case RepeatKey:
+		return false, f.repeat()
 	case f.Other.Keys:
 		return f.finish(f.Else)
 	case "tab":
@@ -246,6 +281,7 @@ func (f *Form) refresh(changed string) (requests []ui.Request) {
 
 func (f *Form) submit() (bool, []ui.Request) {
 	f.wasTried = true
+	f.result = ui.Span{}
 	f.refusal = ""
 	if i := slices.IndexFunc(f.Fields, func(field Field) bool { return field.err != nil }); i >= 0 {
 		f.focus(i)
@@ -288,6 +324,9 @@ func (f *Form) problem() string {
 // Keys implements ui.Overlay. The first hints stay the same while the form is open.
 func (f *Form) Keys() []ui.Key {
 	keys := []ui.Key{{Keys: "ctrl+s", Hint: cmp.Or(f.Verb, "submit"), Own: true}}
+	if f.Repeats {
+		keys = append(keys, ui.Key{Keys: RepeatKey, Hint: f.Verb + ", stay", Own: true})
+	}
 	if len(f.Fields) > 1 {
 		keys = append(keys, ui.Key{Keys: "tab", Hint: "next field", Own: true})
 	}

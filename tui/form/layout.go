@@ -90,6 +90,20 @@ func (f *Form) hasEditor() bool {
 	return false
 }
 
+// gaps returns the fields that want a blank row above them. Around an editor, the backgrounds of wide fields would merge into one.
+func (f *Form) gaps() (fields []int) {
+	followsInput := false
+	for i := range f.Fields {
+		if field := &f.Fields[i]; !field.Hidden && !field.Beside {
+			if followsInput && field.Choices == nil && f.hasEditor() {
+				fields = append(fields, i)
+			}
+			followsInput = field.Choices == nil
+		}
+	}
+	return fields
+}
+
 // fieldRows returns the rows of the visible fields. A multiline field counts once.
 func (f *Form) fieldRows(l layout) (rows int) {
 	for i := range f.Fields {

@@ -64,6 +64,19 @@ func (f *Form) themeOf(p piece, theme themes.Theme) themes.Theme {
 	return theme.Panel()
 }
 
+// Cursor returns the cell of the box at which typed text appears. A choice has none.
+func (f *Form) Cursor(a ui.Area) (x, y int, exists bool) {
+	rows, _ := f.rows(f.arrange(a.Width, a.Height), a.Theme)
+	for y, r := range rows {
+		for i, p := range r {
+			if x, exists := p.line.Cursor(); exists {
+				return 1 + r[:i].width() + x, 1 + y, true // the frame
+			}
+		}
+	}
+	return 0, 0, false
+}
+
 // Click focuses the field at a cell of the box. It also moves its cursor, or selects a choice.
 func (f *Form) Click(a ui.Area, x, y int) []ui.Request {
 	rows, _ := f.rows(f.arrange(a.Width, a.Height), a.Theme)
@@ -100,8 +113,8 @@ func (f *Form) rows(l layout, theme themes.Theme) (rows []row, note ui.Line) {
 		}
 	}
 
-	message, isError := f.message(l)
-	if isError {
+	message, needsRoom := f.message(l)
+	if needsRoom {
 		l = l.withMessage(len(message))
 	}
 	if len(message) > l.message {
@@ -140,25 +153,35 @@ func (l layout) withMessage(rows int) layout {
 	return l
 }
 
-func (f *Form) message(l layout) (lines []ui.Line, isError bool) {
+func (f *Form) message(l layout) (lines []ui.Line, needsRoom bool) {
 	if problem := f.problem(); problem != "" {
 		const maxShown = 2000 // cells; an error may quote a whole value
 		return wrap(themes.Bad, ui.Cut(problem, maxShown, true), l.textWidth()), true
 	}
-	return wrap(themes.Dim, f.focused().Help, l.textWidth()), false
+	result := wrap(f.result.Role, f.result.Text, l.textWidth())
+	return append(result, wrap(themes.Dim, f.focused().Help, l.textWidth())...), result != nil
 }
 
 // visibleFields returns the rows of the fields around the focus.
 func (f *Form) visibleFields(l layout, theme themes.Theme) (rows []row, note ui.Line) {
 	editorHeight := max(min(minFieldRows, l.fields), l.fields-f.fieldRows(l)+1)
+	gaps := f.gaps()
+	hasRoom := editorHeight-len(gaps) >= minFieldRows || len(gaps) == 0
+	if hasRoom {
+		editorHeight -= len(gaps)
+	}
+
 	focusRow := 0
 	for i := range f.Fields {
 		field := &f.Fields[i]
 		if field.Hidden {
 			continue
 		}
-		d := drawing{Field: field, index: i, isFocused: i == f.at, isWrong: f.isWrong(field), hasPanels: theme.HasPanels()}
+		d := drawing{Field: field, index: i, isFocused: i == f.at, isWrong: f.isWrong(field), hasPanels: theme.HasPanels() && hasRoom}
 		d.hasCounts = l.hasCounts
+		if hasRoom && slices.Contains(gaps, i) {
+			rows = append(rows, nil)
+		}
 		first := len(rows)
 		if field.Beside {
 			first--

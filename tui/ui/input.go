@@ -87,6 +87,10 @@ func (in *Input) insert(text string) {
 
 // Key handles a key and reports whether the input uses it.
 func (in *Input) Key(k tea.KeyPressMsg) bool {
+	if k.Code == tea.KeyBackspace { // shift is still held after a capital letter
+		k.Mod &^= tea.ModShift
+		k.Text = ""
+	}
 	if in.marked {
 		return in.first(k)
 	}
@@ -278,4 +282,10 @@ func (in *Input) LineWith(faint string, width int, focused bool) Line {
 	typed := in.Line(themes.Text, width, focused)[:1]
 	cells := clusters(Fit(Clean(faint), max(1, width-typed.Width()), false))
 	return typed.Add(themes.Cursor, cells[0]).Add(themes.Faint, strings.Join(cells[1:], ""))
+}
+
+// Cursor returns the column of the cursor in a line with a focused input.
+func (l Line) Cursor() (x int, exists bool) {
+	i := slices.IndexFunc(l, func(s Span) bool { return s.Role == themes.Cursor })
+	return l[:max(i, 0)].Width(), i >= 0
 }

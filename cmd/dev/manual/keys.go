@@ -87,6 +87,7 @@ const typing = `## Questions and forms
 | a form | ` + "`tab` `down`, `shift+tab` `up`" + ` | next field, previous field |
 | | ` + "`enter`" + ` | next field; on the last one, submit; in a value with several lines, a new line |
 | | ` + "`ctrl+s`" + ` | submit |
+| | ` + "`ctrl+r`" + ` | send a record, and keep its form open |
 | | ` + "`esc`" + ` | leave without a change |
 | a choice | ` + "`left` `right` `space`" + `, or its letters | choose |
 | a field | ` + "`right`, `ctrl+n`" + ` | take the faint completion, show the next one |
