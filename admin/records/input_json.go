@@ -78,7 +78,7 @@ func (v *jsonValues) setAside() {
 // next returns the position of the next byte that can change the state.
 func (v *jsonValues) next(chunk []byte, i int) int {
 	if v.text && !v.escape {
-		i += jsonscan.PlainLength(chunk[i+1:])
+		i += jsonscan.UsualLength(chunk[i+1:])
 	}
 	return i + 1
 }

@@ -161,9 +161,8 @@ func (g given) take(to any, name string) error {
 func (g given) content(field, name string) (data []byte, as Decoded, err error) {
 	value, there := g[field]
 	delete(g, field)
-	var raw []byte
-	var schema string
-	if err := errors.Join(g.take(&raw, name+"_base64"), g.take(&schema, name+"_schema")); err != nil {
+	raw, schema, err := g.encoding(name)
+	if err != nil {
 		return nil, as, err
 	}
 	switch {
@@ -189,6 +188,17 @@ func (g given) content(field, name string) (data []byte, as Decoded, err error) 
 		return raw, Encoded(data, schema), nil
 	}
 	return data, as, nil
+}
+
+// encoding reads the bytes and the schema of the key or the value. Most records have neither, and need no allocation.
+func (g given) encoding(name string) ([]byte, string, error) {
+	if g[name+"_base64"] == nil && g[name+"_schema"] == nil {
+		return nil, "", nil
+	}
+	var raw []byte
+	var schema string
+	err := errors.Join(g.take(&raw, name+"_base64"), g.take(&schema, name+"_schema"))
+	return raw, schema, err
 }
 
 // unquote returns the content of a string, which may be a part of it.

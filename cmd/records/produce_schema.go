@@ -12,6 +12,7 @@ import (
 	"kdrill/admin/records/recordio"
 	"kdrill/admin/records/schemas"
 	"kdrill/cmd/cli"
+	"kdrill/internal/memory"
 )
 
 func (f *produceFlags) addSchemaFlags(flags *pflag.FlagSet) {
@@ -71,6 +72,7 @@ func (f *produceFlags) encodeInput(ctx context.Context, writer *schemas.Writer, 
 		return
 	}
 
+	memory.TuneWithRoom(100, memory.Room) // little stays alive, so the usual pace would collect garbage all the time
 	f.input.NeedsValues = encodesValues
 	f.input.Encode = func(r *records.Record) error {
 		if r.Transaction != "" { // it is not sent

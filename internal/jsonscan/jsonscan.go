@@ -161,7 +161,7 @@ func (s *Scanner) Value() []byte {
 		}
 	case '"':
 		s.take('"')
-		for s.plain(); !s.isClosed(); s.plain() {
+		for s.skipUsual(); !s.isClosed(); s.skipUsual() {
 			s.escape()
 		}
 	case 't', 'f':
@@ -186,7 +186,7 @@ func (s *Scanner) Text() []byte {
 	text = append(make([]byte, 0, len(text)+min(len(s.rest), usualRest)), text...)
 	for !s.isClosed() {
 		text = utf8.AppendRune(text, s.escape())
-		text = append(text, s.plain()...)
+		text, s.rest = appendUsual(text, s.rest)
 	}
 	return text
 }
@@ -194,10 +194,35 @@ func (s *Scanner) Text() []byte {
 func (s *Scanner) isClosed() bool { return s.hasFailed || s.skipOneOf('"', '"') }
 
 func (s *Scanner) plain() []byte {
-	n := PlainLength(s.rest)
+	n := plainLength(s.rest)
 	text := s.rest[:n:n]
 	s.rest = s.rest[n:]
 	return text
+}
+
+func (s *Scanner) skipUsual() { s.rest = s.rest[UsualLength(s.rest):] }
+
+func beginsWithQuote(text []byte) bool { return len(text) > 1 && text[0] == '\\' && text[1] == '"' }
+
+// UsualLength returns the length of the plain bytes and escaped quotes at the beginning of a text. JSON in a string has a quote
+// every few bytes.
+func UsualLength(text []byte) int {
+	n := plainLength(text)
+	for beginsWithQuote(text[n:]) {
+		n += 2 + plainLength(text[n+2:])
+	}
+	return n
+}
+
+// appendUsual appends the content of these bytes.
+func appendUsual(out, text []byte) (_, rest []byte) {
+	for n := plainLength(text); ; n = 1 + plainLength(text[1:]) {
+		out, text = append(out, text[:n]...), text[n:]
+		if !beginsWithQuote(text) {
+			return out, text
+		}
+		text = text[1:]
+	}
 }
 
 func (s *Scanner) escape() rune {
@@ -227,11 +252,11 @@ func (s *Scanner) code() rune {
 	return rune(code)
 }
 
-// PlainLength returns the number of bytes before the first quote, backslash or control character.
+// plainLength returns the number of bytes before the first quote, backslash or control character.
 //
 // It tests eight bytes at a time. Subtracting n from an ASCII byte sets its top bit only if the byte is below n, and a byte equals c
 // if it is below 1 after an xor with c. A borrow only disturbs the bytes after the first match.
-func PlainLength(text []byte) (n int) {
+func plainLength(text []byte) (n int) {
 	const ones, tops = 0x0101010101010101, 0x8080808080808080
 	for ; n+8 <= len(text); n += 8 {
 		word := binary.LittleEndian.Uint64(text[n:])
