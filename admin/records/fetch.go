@@ -80,7 +80,8 @@ func (r *reading) needsRecords(c *cursor) bool {
 	if c.isBusy || c.leader == unknown || c.isAbandoned || len(c.unread.data) > 0 {
 		return false
 	}
-	return r.phase == following || (!c.isDone() && c.waiting.weight <= r.share()/2)
+	const fewWaiting = 512 << 10 // more would only burden the garbage collector
+	return r.phase == following || (!c.isDone() && c.waiting.weight <= min(r.share()/2, fewWaiting))
 }
 
 func (r *reading) askForLeaders(ctx context.Context) {
