@@ -8,8 +8,9 @@
 // by reading backwards from the end. A [Place] marks where to continue. A [Producer] sends records and returns the
 // acknowledged ones and a summary.
 //
-// A tail of several topics has its own reader, because it must not send a request for each topic. It merges the
-// records by time, or keeps the newest matches; its batches replace each other.
+// One reader serves one topic and several. It has a cursor for each partition, and its requests grow with the leaders and the data, not
+// with the topics. After a change of leader, it compares leader epochs, and reports a [Loss]. The batches of several topics have
+// the newest matches, and replace each other.
 //
 // Records are untrusted input, and a hundred bytes may unpack to a gigabyte. Batches are therefore unpacked as a
 // stream, one at a time. A record that exceeds the requested size keeps only its beginning, and Cut describes the
@@ -28,6 +29,7 @@ import (
 	"strconv"
 	"time"
 	"unicode/utf8"
+	"unsafe"
 )
 
 // Record is one stored record.
@@ -75,6 +77,7 @@ type Decoded struct {
 	SkipsValidation bool
 	// IsLong marks 8 bytes that begin like the id of a schema, but are a number.
 	IsLong bool
+	isCut  bool // the decoded form was too large to keep
 
 	// Unpacked is the content of a value that its producer has compressed. It is only displayed and searched, and never written.
 	Unpacked []byte
@@ -151,6 +154,9 @@ func (r Record) Size() int64 {
 	return int64(r.Held()-r.overhead()) + r.Cut.Key + r.Cut.Value + r.Cut.Headers
 }
 
+// IsWhole reports whether nothing was omitted because the record is too large.
+func (r *Record) IsWhole() bool { return r.Cut == Cut{} && !r.KeyAs.isCut && !r.ValueAs.isCut }
+
 // overhead returns the bytes in memory that the topic does not store.
 func (r *Record) overhead() int {
 	return len(r.KeyAs.JSON) + len(r.ValueAs.JSON) + len(r.ValueAs.Unpacked) + max(len(r.Headers)-usualHeaders, 0)*headerBytes
@@ -165,6 +171,11 @@ func (r *Record) Held() int {
 	return n
 }
 
+// weight is [Record.Held] with the fixed parts, so that many empty records reach a limit, too.
+func (r *Record) weight() int {
+	return r.Held() + int(unsafe.Sizeof(*r)) + min(len(r.Headers), usualHeaders)*headerBytes
+}
+
 // cut shortens a key or value with more than most bytes.
 func (r *Record) cut(most int) {
 	shorten := func(data []byte, cut *int64) []byte {
@@ -177,11 +188,12 @@ func (r *Record) cut(most int) {
 	}
 	for _, d := range []*Decoded{&r.KeyAs, &r.ValueAs} {
 		if len(d.JSON) > most {
-			*d = Decoded{Schema: d.Schema, Problem: "it is too large to be shown decoded"}
+			*d = Decoded{Schema: d.Schema, Problem: "it is too large to be shown decoded", isCut: true}
 		}
 	}
 	if len(r.ValueAs.Unpacked) > most {
 		r.ValueAs.Unpacked = bytes.Clone(Head(r.ValueAs.Unpacked, most))
+		r.ValueAs.isCut = true
 		r.ValueAs.Problem = "only the beginning of its unpacked value is shown"
 	}
 	if len(r.Key) > most || len(r.Value) > most { // these functions hold the whole data
@@ -267,4 +279,6 @@ type Progress struct {
 	Partitions int // of a single topic, when the tail began
 
 	Topics, TopicsRead int // of a tail of several topics
+
+	endedAt string // a record at which [Spec.Until] has ended a partition with further records
 }
