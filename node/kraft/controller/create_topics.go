@@ -98,7 +98,7 @@ func (t *term) candidates(factor int16) []int32 {
 	var active, asleep []int32
 	for id, b := range t.ahead.Brokers.All() {
 		switch {
-		case b.InControlledShutdown, isCordoned(b):
+		case b.InControlledShutdown && !b.Fenced, isCordoned(b): // the flag outlasts the shutdown, until the next registration
 		case b.Fenced:
 			asleep = append(asleep, id)
 		default:
