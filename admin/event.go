@@ -74,7 +74,8 @@ type Event struct {
 	Turn int `json:"turn,omitempty"`
 	// Removed lists the ids that left the ISR because they are no longer replicas. Read it with [Event.IsOfRemovedReplica].
 	Removed string `json:"removed,omitempty"`
-	// Rebalance names the members that left or joined a group. Read it with [Event.MemberChanges].
+	// Rebalance names the members that left or joined a group. Read it with [Event.MemberChanges]. In a recovery, it shows
+	// that a group has recovered without its consumer.
 	Rebalance string `json:"rebalance,omitempty"`
 	// Fault is the id of the fault during which the event happened, empty outside of faults.
 	Fault string `json:"fault,omitempty"`
@@ -85,6 +86,11 @@ type Event struct {
 	By string `json:"by,omitempty"`
 	// Course is the part of a recovery's note that is about the node, without the effects on partitions and clients.
 	Course string `json:"course,omitempty"`
+	// Scope is the part of its node that a fault has hit, such as "cut broker-2". The events that heal and close the fault repeat it.
+	// It is empty for the process, and in older timelines.
+	Scope string `json:"scope,omitempty"`
+	// Role is the role by which the user has named the node of a fault, such as follower:orders/0.
+	Role string `json:"role,omitempty"`
 	// Wait has the details of a client's wait, which package waits reads.
 	Wait json.RawMessage `json:"wait,omitempty"`
 }
@@ -102,3 +108,8 @@ func (e Event) Internal() bool {
 
 // Unmeasured reports whether the event closes a fault whose recovery was not observed. Its note has the reason.
 func (e Event) Unmeasured() bool { return e.Kind == KindRecovered && e.New == "" && e.Note != "" }
+
+// HasSameTarget reports whether two events are about the same part of the same node. A target has at most one open fault.
+func (e Event) HasSameTarget(other Event) bool {
+	return e.Subject == other.Subject && e.Scope == other.Scope
+}

@@ -1,6 +1,9 @@
 package admin
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // The events of formats 1 to 5 have some values only in their text. These methods return the field of a newer event, and parse the text
 // of an older one. The texts that they expect are those of the releases, whatever kdrill writes today.
@@ -12,11 +15,11 @@ func (e Event) IsOfRemovedReplica() bool {
 
 // MemberChanges returns the members that left or joined a group, such as "email-3 left", or "".
 func (e Event) MemberChanges() string {
-	if e.Rebalance != "" || e.Kind != KindGroup {
-		return e.Rebalance
+	if e.Kind != KindGroup {
+		return ""
 	}
 	_, changes, _ := strings.Cut(e.Note, ": ")
-	return changes
+	return cmp.Or(e.Rebalance, changes)
 }
 
 // CutsCommitted is the end of the note of a truncation that has removed committed records. No format has a field for that.

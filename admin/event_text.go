@@ -53,7 +53,7 @@ func (e Event) ColumnsWith(arrow string) (tag, subject, change, note string) {
 	case KindTruncated:
 		change = goneRecords(e.New)
 	case KindLost:
-		change = "lost " + e.New
+		change = "lost " + AtLeast + e.New
 	case KindConfig:
 		change = e.Note + ": " + e.Old + arrow + e.New
 		note = ""
@@ -72,9 +72,7 @@ func (e Event) ColumnsWith(arrow string) (tag, subject, change, note string) {
 	case KindStarted:
 		change = "started, pid " + e.New
 	case KindRecovered:
-		if change = "recovered in " + e.New; e.Unmeasured() {
-			change = "the fault is over"
-		}
+		change = e.describeRecovery()
 	case KindFinding:
 		if change = "no longer " + e.Old; e.New != "" {
 			change, note = e.New+": "+e.Note, ""
@@ -90,8 +88,18 @@ func (e Event) ColumnsWith(arrow string) (tag, subject, change, note string) {
 	return tagOf(e.Kind), subject, change, note
 }
 
+func (e Event) describeRecovery() string {
+	switch {
+	case e.Unmeasured():
+		return "the fault is over"
+	case e.Rebalance != "": // the consumer may still be dead
+		return "group rebalanced after " + e.New
+	}
+	return "recovered in " + e.New
+}
+
 func goneRecords(records string) string {
-	if records == "1 record" {
+	if strings.TrimPrefix(records, AtLeast) == "1 record" {
 		return records + " is gone"
 	}
 	return records + " are gone"

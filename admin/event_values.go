@@ -38,3 +38,17 @@ func parseBrokers(list string) (ids []int32) {
 	}
 	return ids
 }
+
+// AtLeast precedes a number of records that is only a lower limit.
+const AtLeast = "at least "
+
+// LostRecords returns the evidence in a [KindLost] or [KindTruncated] event. Apache's brokers log a truncation without its size.
+func (e Event) LostRecords() LostRecords {
+	text, isAtLeast := strings.CutPrefix(e.New, AtLeast)
+	number, _, _ := strings.Cut(text, " ")
+	records, err := strconv.ParseInt(number, 10, 64)
+	if e.Kind == KindLost {
+		return LostRecords{Records: records, Acknowledged: records, IsAtLeast: true, IsCommitted: true}
+	}
+	return LostRecords{Records: records, IsAtLeast: isAtLeast || err != nil, IsCommitted: e.HasCutCommitted()}
+}

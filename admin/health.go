@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -43,7 +44,7 @@ func Check(s *Snapshot) Health {
 
 // judge returns only the most serious problem, which should be examined first.
 func (h *Health) judge(s *Snapshot) (Level, string) {
-	var gone, cutOff, mute []int32
+	var gone, cutOff, mute, paused []int32
 	for _, b := range s.Brokers {
 		switch {
 		case b.IsCutOff():
@@ -53,6 +54,8 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 			gone = append(gone, b.ID)
 		case b.Error != "":
 			mute = append(mute, b.ID)
+		case b.HasPauses():
+			paused = append(paused, b.ID)
 		}
 	}
 	failover := s.Failover()
@@ -76,7 +79,7 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 	case len(misdirected) > 0:
 		return Broken, misdirected[0].String()
 	case lasting != nil: // the leader will remove the follower from the ISR
-		return Degraded, lasting.String()
+		return Degraded, cmp.Or(s.describeStuck(lasting), lasting.String())
 	case failover.State == FailoverDoubtful:
 		return Degraded, failover.Why
 	case s.Controller < 0 && !s.Bare && !s.ControllerUnknown():
@@ -89,6 +92,8 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Degraded, fmt.Sprintf("%s %s", names(mute), mustBroker(s, mute[0]).Error)
 	case h.UnderReplicated > 0:
 		return Degraded, human.Plural(h.UnderReplicated, "partition") + " under-replicated"
+	case len(paused) > 0:
+		return Degraded, "replication is paused on " + s.NameBrokers(paused)
 	case s.failedCoordinators() > 0:
 		return Degraded, s.describeServing()
 	case s.HasSilentZooKeeper():
@@ -99,6 +104,28 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Unjudged, "the brokers report no replicas of " + human.Plural(s.counted().Opaque, "partition")
 	}
 	return Healthy, ""
+}
+
+// describeStuck returns "1 partition waits for broker-2", or "" if the followers of a trouble are unknown.
+func (s *Snapshot) describeStuck(t *Trouble) string {
+	stuck := map[int32]bool{}
+	for _, at := range t.Partitions {
+		p, _ := s.Partition(at)
+		for _, id := range p.ISR {
+			if id != p.Leader && s.IsNotFetching(at.Topic, p, id) {
+				stuck[id] = true
+			}
+		}
+	}
+	if len(stuck) == 0 {
+		return ""
+	}
+
+	verb := " wait for "
+	if len(t.Partitions) == 1 {
+		verb = " waits for "
+	}
+	return human.Counted(len(t.Partitions), "partition") + verb + s.NameBrokers(slices.Sorted(maps.Keys(stuck)))
 }
 
 // troubles reads only the partitions whose states can change the health.

@@ -27,6 +27,8 @@ type Effect struct {
 	Leader int32 // -1 if there is none, or if it is unknown
 	ISR    int   // replicas that stay in sync
 	MinISR int   // replicas that acks=all needs, 0 unknown
+
+	LosesRecords bool // the next leader is a follower that lacks records, because it does not fetch
 }
 
 // Loss is the simultaneous failure of nodes. It is the only place that predicts their effect on a partition:
@@ -60,14 +62,8 @@ func (s *Snapshot) Lose(nodes ...Missing) Loss {
 // Effect returns the state of a partition of t after the loss.
 func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 	e := Effect{Leader: p.Leader, MinISR: t.Needs(p)}
-	losesReplica := false
-	for _, id := range p.ISR {
-		if slices.Contains(l.Brokers, id) {
-			losesReplica = true
-		} else if !slices.Contains(l.silent, id) {
-			e.ISR++
-		}
-	}
+	e.ISR = l.countInSync(t, p, e.Leader)
+	losesReplica := slices.ContainsFunc(p.ISR, func(id int32) bool { return slices.Contains(l.Brokers, id) })
 	leads := slices.Contains(l.Brokers, p.Leader)
 	switch {
 	case !leads && !losesReplica:
@@ -80,6 +76,8 @@ func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 		return e
 	case leads, p.Offline(), slices.Contains(l.silent, p.Leader):
 		e.Leader = l.elect(p)
+		e.ISR = l.countInSync(t, p, e.Leader)
+		e.LosesRecords = l.in.LacksRecords(t.Name, p, e.Leader)
 		e.MinISR = t.needsUnder(e.Leader, p)
 	}
 	e.Fate = l.fateOf(p, e)
@@ -91,6 +89,17 @@ func (l *Loss) Effect(t *Topic, p *Partition) Effect {
 		e.Leader = -1
 	}
 	return e
+}
+
+// countInSync returns the replicas that stay in sync under a leader. A paused follower counts only if it becomes that leader.
+func (l *Loss) countInSync(t *Topic, p *Partition, leader int32) (n int) {
+	for _, id := range p.ISR {
+		isAway := slices.Contains(l.Brokers, id) || slices.Contains(l.silent, id)
+		if !isAway && (id == leader || !l.in.IsNotFetching(t.Name, p, id)) {
+			n++
+		}
+	}
+	return n
 }
 
 // fateOf judges a partition that loses a replica in sync. e has its leader and ISR afterwards.
@@ -147,11 +156,12 @@ func (l *Loss) elect(p *Partition) int32 {
 
 // Cost counts the partitions that a loss affects, including those of internal topics.
 type Cost struct {
-	Offline  int `json:"offline"`
-	NoWrites int `json:"no_writes"` // they keep a leader, but refuse writes with acks=all
-	Unknown  int `json:"unknown"`   // see [FateUnknown]
-	Moves    int `json:"moves"`     // they get another leader, whether or not they accept writes
-	Internal int `json:"internal"`  // the part of Offline and NoWrites in internal topics
+	Offline      int `json:"offline"`
+	NoWrites     int `json:"no_writes"`               // they keep a leader, but refuse writes with acks=all
+	Unknown      int `json:"unknown"`                 // see [FateUnknown]
+	Moves        int `json:"moves"`                   // they get another leader, whether or not they accept writes
+	Internal     int `json:"internal"`                // the part of Offline and NoWrites in internal topics
+	LosesRecords int `json:"loses_records,omitempty"` // see [Effect]
 	// Worst is a partition with the worst fate, of the user's own topics if possible. It is only set if the loss harms.
 	Worst TopicPartition `json:"worst,omitzero"`
 
@@ -165,6 +175,9 @@ func (c Cost) Harms() bool { return c.Offline+c.NoWrites > 0 }
 func (c *Cost) Add(t *Topic, p *Partition, e Effect) {
 	if e.Leader >= 0 && e.Leader != p.Leader {
 		c.Moves++
+	}
+	if e.LosesRecords {
+		c.LosesRecords++
 	}
 	switch e.Fate {
 	case FateUnknown:

@@ -27,17 +27,17 @@ func TestTheEffectOfLosingARack(t *testing.T) {
 		topic *Topic
 		want  Effect
 	}{
-		{placed("elsewhere", 1, 1, 5), Effect{Untouched, 1, 2, 1}},
-		{placed("follower", 2, 1, 3, 5), Effect{LosesFollower, 1, 2, 2}},
-		{placed("leader", 2, 3, 5, 1), Effect{MovesLeader, 5, 2, 2}},
-		{placed("two in the rack", 2, 3, 4, 1), Effect{StopsWrites, 1, 1, 2}},
-		{placed("all in the rack", 1, 3, 4), Effect{GoesOffline, -1, 0, 1}},
-		{placed("min ISR unknown", 0, 3, 1), Effect{FateUnknown, -1, 1, 0}},
-		{changed(placed("no ISR reported", 1, 3), func(p *Partition) { p.ISR = nil }), Effect{FateUnknown, -1, 0, 0}},
-		{changed(placed("the other is behind", 1, 3, 1), func(p *Partition) { p.ISR = []int32{3} }), Effect{GoesOffline, -1, 0, 1}},
+		{placed("elsewhere", 1, 1, 5), Effect{Untouched, 1, 2, 1, false}},
+		{placed("follower", 2, 1, 3, 5), Effect{LosesFollower, 1, 2, 2, false}},
+		{placed("leader", 2, 3, 5, 1), Effect{MovesLeader, 5, 2, 2, false}},
+		{placed("two in the rack", 2, 3, 4, 1), Effect{StopsWrites, 1, 1, 2, false}},
+		{placed("all in the rack", 1, 3, 4), Effect{GoesOffline, -1, 0, 1, false}},
+		{placed("min ISR unknown", 0, 3, 1), Effect{FateUnknown, -1, 1, 0, false}},
+		{changed(placed("no ISR reported", 1, 3), func(p *Partition) { p.ISR = nil }), Effect{FateUnknown, -1, 0, 0, false}},
+		{changed(placed("the other is behind", 1, 3, 1), func(p *Partition) { p.ISR = []int32{3} }), Effect{GoesOffline, -1, 0, 1, false}},
 		{changed(placed("the other is eligible", 2, 3, 1), func(p *Partition) {
 			p.ISR, p.Eligible = []int32{3}, &Eligible{Replicas: []int32{1}}
-		}), Effect{StopsWrites, 1, 1, 2}},
+		}), Effect{StopsWrites, 1, 1, 2, false}},
 	} {
 		s := racked(tt.topic)
 		loss := s.Lose(s.Racks()[1].Nodes()...)

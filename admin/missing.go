@@ -37,6 +37,11 @@ const isPaused = "is paused"
 // KeepsRoles reports whether the node runs, and so leads and follows until the cluster decides otherwise.
 func (m Missing) KeepsRoles() bool { return m.Apart || m.IsFull || m.IsStarting || m.IsNotFetching }
 
+// Pauses reports whether the broker is paused as a follower of a partition.
+func (m Missing) Pauses(at TopicPartition) bool {
+	return m.IsNotFetching && (m.Partition.Topic == "" || m.Partition == at)
+}
+
 // why describes the problem, as the end of a sentence that begins with the node's name.
 func (m Missing) why() string {
 	if m.Halted {
@@ -116,12 +121,15 @@ func (b *Broker) DownSince() time.Time {
 // PausedSince returns when a broker was paused as a follower of a partition, and whether it was.
 func (b *Broker) PausedSince(at TopicPartition) (since time.Time, isPaused bool) {
 	for _, m := range b.pauses {
-		if m.Partition.Topic == "" || m.Partition == at {
+		if m.Pauses(at) {
 			return time.UnixMilli(m.Since), true
 		}
 	}
 	return since, false
 }
+
+// HasPauses reports whether a broker is paused as a follower of any partition.
+func (b *Broker) HasPauses() bool { return len(b.pauses) > 0 }
 
 func (m Missing) mark(b *Broker) {
 	if m.IsNotFetching {

@@ -89,7 +89,7 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 		return state
 	}
 	if p.IsStalled {
-		return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
+		return j.stalled(t, p)
 	}
 	if p.UnderReplicated() {
 		if i := slices.IndexFunc(p.ISR, j.missesChanges); i >= 0 {
@@ -262,14 +262,45 @@ func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState,
 			continue
 		}
 
-		if since, isPaused := follower.PausedSince(TopicPartition{t.Name, p.ID}); isPaused {
-			state = causedBy(follower, AwaitsFollower, theBroker+" does not fetch, but is still in the ISR")
+		at := TopicPartition{t.Name, p.ID}
+		if since, isPaused := follower.PausedSince(at); isPaused && !j.in.IsIdlePause(at, id) {
+			state = causedBy(follower, AwaitsFollower, notFetching)
 			state.Since = since
 			state.IsPassing = j.hasQuorum()
 			return state, true
 		}
 	}
 	return state, false
+}
+
+const notFetching = theBroker + " does not fetch, but is still in the ISR"
+
+// stalled names the follower that holds the high watermark back, or else the leader.
+func (j States) stalled(t *Topic, p *Partition) PartitionState {
+	c := j.in.Comparisons.Of(TopicPartition{t.Name, p.ID}, p.Leader)
+	for _, f := range c.Followers {
+		if c.StuckFor(f.Broker) > 0 && slices.Contains(p.ISR, f.Broker) {
+			return PartitionState{Condition: AwaitsFollower, Since: f.BehindSince, reason: notFetching, broker: f.Broker}
+		}
+	}
+	return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
+}
+
+// Causes returns the brokers whose failure has put a partition into its state, as far as the snapshot shows them.
+func (j States) Causes(t *Topic, p *Partition, state PartitionState) (brokers []int32) {
+	switch {
+	case p.hasFailedLeader:
+		return p.lingering[:1]
+	case state.Condition == TooFewInSync:
+		return p.Out()
+	case state.Condition == AwaitsFollower:
+		fetches := func(id int32) bool { return id == p.Leader || !j.in.LacksRecords(t.Name, p, id) }
+		brokers = append(slices.DeleteFunc(slices.Clone(p.ISR), fetches), p.lingering...)
+	}
+	if len(brokers) == 0 && state.Node() != "" {
+		return []int32{state.broker}
+	}
+	return brokers
 }
 
 // hasJustRejoined reports whether a member of an ISR has returned a moment ago. It had to fetch to get there, even if it is slow to answer.

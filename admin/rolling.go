@@ -11,7 +11,7 @@ func (s *Snapshot) Needed(broker int32, away []int32) (partitions []string) {
 	for _, t := range s.Topics {
 		for j := range t.Partitions {
 			p := &t.Partitions[j]
-			if p.Exposed(broker, away) && loss.mayHarm(t, p) {
+			if s.IsExposed(t.Name, p, broker, away) && loss.mayHarm(t, p) {
 				partitions = append(partitions, TopicPartition{t.Name, p.ID}.String())
 			}
 		}
@@ -19,14 +19,18 @@ func (s *Snapshot) Needed(broker int32, away []int32) (partitions []string) {
 	return partitions
 }
 
-// mayHarm reports whether a partition stops accepting writes, or accepts them only if an observer is promoted.
+// mayHarm reports whether a partition loses records, stops accepting writes, or accepts them only if an observer is promoted.
 func (l *Loss) mayHarm(t *Topic, p *Partition) bool {
 	e := l.Effect(t, p)
 	needsObserver := p.observers() > 0 && e.ISR < max(1, e.MinISR)
-	return e.Fate >= StopsWrites || needsObserver
+	return e.Fate >= StopsWrites || needsObserver || e.LosesRecords
 }
 
-// Exposed reports whether a broker is in sync while another replica is not, or does not serve.
-func (p Partition) Exposed(broker int32, away []int32) bool {
-	return slices.Contains(p.ISR, broker) && len(without(p.ISR, away)) < len(p.Replicas)-p.observers()
+// IsExposed reports whether a broker is in sync while another replica is not, does not serve, or does not fetch.
+func (s *Snapshot) IsExposed(topic string, p *Partition, broker int32, away []int32) bool {
+	if !slices.Contains(p.ISR, broker) {
+		return false
+	}
+	isNotFetching := func(id int32) bool { return id != broker && id != p.Leader && s.IsNotFetching(topic, p, id) }
+	return len(without(p.ISR, away)) < len(p.Replicas)-p.observers() || slices.ContainsFunc(p.ISR, isNotFetching)
 }

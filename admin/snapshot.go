@@ -97,14 +97,15 @@ type Snapshot struct {
 	ConfigsSkipped bool `json:"-"`
 
 	// The history of partitions, brokers and configs.
-	Truncations     []Truncation   `json:"-"` // of the last [TruncationsKept], oldest first
-	FormerEnds      []FormerEnd    `json:"-"` // those that no later leader has confirmed yet
-	LostCommits     []LostCommit   `json:"-"` // by group and partition
-	ReplicaEnds     ReplicaEnds    `json:"-"` // of the partitions in [Interest.Replicas]
-	FollowersHidden bool           `json:"-"` // followers do not report the ends of their logs
-	ConfigSets      []ConfigSet    `json:"-"` // by name; only read for findings
-	ConfigChanges   []ConfigChange `json:"-"` // oldest first
-	ConfigsRefused  string         `json:"-"` // why some configs cannot be read, or ""
+	Truncations     []Truncation       `json:"-"` // of the last [TruncationsKept], oldest first
+	FormerEnds      []FormerEnd        `json:"-"` // those that no later leader has confirmed yet
+	LostCommits     []LostCommit       `json:"-"` // by group and partition
+	ReplicaEnds     ReplicaEnds        `json:"-"` // of the partitions in [Interest.Replicas]
+	Comparisons     ReplicaComparisons `json:"-"`
+	FollowersHidden bool               `json:"-"` // followers do not report the ends of their logs
+	ConfigSets      []ConfigSet        `json:"-"` // by name; only read for findings
+	ConfigChanges   []ConfigChange     `json:"-"` // oldest first
+	ConfigsRefused  string             `json:"-"` // why some configs cannot be read, or ""
 
 	voters, stoppedVoters int // see [Missing.Voters]
 
@@ -227,6 +228,8 @@ type Topic struct {
 
 	// MinISRByLeader replaces MinISR if the topic inherits it from brokers that differ.
 	MinISRByLeader map[int32]int `json:"-"`
+
+	AllowsUnclean bool `json:"-"` // unclean.leader.election.enable is known to be true
 
 	Retention Retention `json:"-"` // only read for topics that groups read
 	Spread    Spread    `json:"-"`

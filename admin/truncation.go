@@ -16,6 +16,8 @@ type Truncation struct {
 	Leader      int32     // the leader that lacks the records
 	LeaderEpoch int32
 	Unclean     bool // the leader came from outside the ISR
+
+	OfFault LostRecords // the count in the answer to the fault that has caused it, or zero
 }
 
 // TruncationsKept is how long a snapshot lists a [Truncation].
@@ -94,7 +96,7 @@ func markLosses(events []Event, truncations []Truncation) {
 	for i := range events {
 		e := &events[i]
 		if e.Kind == KindISR && lost[e.Subject] > 0 {
-			e.Note += "; the partition has lost " + human.Plural(int(lost[e.Subject]), "record")
+			e.Note += "; the partition has lost records"
 		}
 	}
 }

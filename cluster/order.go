@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/internal/shell"
@@ -21,6 +22,9 @@ type Order struct {
 	// AllNodes has the words for all nodes of the command, such as rack:c, if it has several. The supervisor gets each node alone.
 	AllNodes string `json:"all_nodes,omitempty"`
 	Turn     int    `json:"turn,omitempty"` // the position of the node in a rolling restart, from 1
+
+	Role  string `json:"role,omitempty"`  // the only word of the command, if that is a role
+	Fault string `json:"fault,omitempty"` // the id of the fault to [Undo]
 
 	Change   Change `json:"change,omitzero"`     // for the next process of each node
 	GoesBack bool   `json:"goes_back,omitempty"` // each node gets its [Rollback] instead
@@ -44,6 +48,18 @@ const (
 	KeepChange Verb = "keep-change" // removes the node's [Rollback]
 	StopRoll   Verb = "stop-roll"   // makes the rollbacks of all nodes due
 )
+
+// Undo ends one fault of a node, and leaves its others. It is only a request to the supervisor.
+const Undo Verb = "undo"
+
+// Scope returns the part of a node that the order hits. Faults with different scopes are independent; see [admin.Event].
+func (o Order) Scope() string {
+	if o.Verb.Signals() {
+		return ""
+	}
+	where := Extent{Peers: o.Extent.Peers, OneWay: o.Extent.OneWay, Partitions: o.Extent.Partitions}
+	return strings.TrimSpace(string(o.Verb) + " " + where.String())
+}
 
 // CannotChange returns the error for a node that cannot get another engine or setting.
 func CannotChange(node string) error {

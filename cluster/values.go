@@ -209,6 +209,8 @@ type Event struct {
 	Since     time.Duration `json:"since,omitempty"`
 	By        string        `json:"by,omitempty"`
 	Course    string        `json:"course,omitempty"`
+	Scope     string        `json:"scope,omitempty"`
+	Role      string        `json:"role,omitempty"`
 
 	Wait json.RawMessage `json:"wait,omitempty"`
 }

@@ -119,6 +119,7 @@ func (c *commandLine) cause(verb cluster.Verb, arg string) ui.Request {
 	if err != nil {
 		return warning(capital(err.Error()) + ".")
 	}
+	o = fault.Recall(o, c.feed.newest().Status)
 	if o.Nodes, err = c.feed.resolve(o.Words); err != nil {
 		return refusal(err.Error())
 	}
@@ -139,6 +140,9 @@ func (c *commandLine) heal(arg string) ui.Request {
 	}
 	if d.Access.NoFaults != "" {
 		return refusalOf("heal", d.Access.NoFaults)
+	}
+	if words := strings.Fields(arg); fault.AreIDs(words) {
+		return c.changes.do(parts.Heal{Nodes: words})
 	}
 	nodes, err := c.feed.resolve(strings.Fields(arg))
 	if err != nil {

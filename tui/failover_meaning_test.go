@@ -39,16 +39,3 @@ func TestABrokerThatOnlyReachesZooKeeperAgainCanStillLoseRecords(t *testing.T) {
 		t.Errorf("after the repair: %q", got)
 	}
 }
-
-func TestATruncationIsNamedIfItMayHaveCostAcknowledgedRecords(t *testing.T) {
-	at := time.Now()
-	for _, c := range []struct{ verb, note, want string }{
-		{"kill", "", ""}, {"cut", "", "Writes with acks=1 may be lost:"}, {"kill", admin.CutsCommitted, "Committed records may be lost:"},
-	} {
-		clocks := []recovery.Clock{{Broker: 1, Fault: admin.Event{At: at, Subject: "broker-1", New: c.verb}}}
-		events := []admin.Event{{At: at.Add(time.Second), Kind: admin.KindTruncated, Subject: "logs/0", New: "25 records", Note: c.note}}
-		if got := new(failover.Story).Next(clocks, events, outage.History{}).Safety(&admin.Snapshot{}).Name; got != c.want {
-			t.Errorf("%+v: %q", c, got)
-		}
-	}
-}

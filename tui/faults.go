@@ -221,6 +221,11 @@ func (b *backend) heal(h parts.Heal) (string, error) {
 		return "", errNotStarted
 	}
 	var healed []string
+	if fault.AreIDs(h.Nodes) {
+		err := fault.Undo(b.ctx, b.nodes, "console", func(s fault.Step) { healed = append(healed, s.Text) }, h.Nodes...)
+		return strings.Join(healed, "; ") + ".", err
+	}
+
 	err := fault.Heal(b.ctx, b.nodes, "console", func(s fault.Step) {
 		if s.Done != nil {
 			healed = append(healed, s.Done.Name)

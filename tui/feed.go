@@ -24,7 +24,7 @@ type feed struct {
 	missing   []admin.Missing // nodes that do not run, from the supervisor
 	stopwatch stopwatch
 	meters    meters
-	hindsight fault.Hindsight
+	outages   fault.Outages // its history is that of the newest data
 	// backlogUntil is the time until which a change may be older than its snapshot, because the console was held up.
 	backlogUntil time.Time
 	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
@@ -115,8 +115,13 @@ func (f *feed) combine() {
 	f.missing = fault.MissingIn(f.seen, d.Status)
 	before := d.Outages
 	analyse("the history of outages", func() {
-		d.Outages = f.hindsight.Revise(before, f.seen, d.Status)
-		judge(d, f.seen, f.missing, f.now)
+		judge(d, f.seen, f.missing)
+		f.outages.History = before
+		f.outages.AddJudged(f.seen, d.Counted, d.Troubles, d.Status, f.now)
+		d.Outages = f.outages.History
+		if d.Status == nil {
+			f.stopwatch.symptoms.Add(f.seen)
+		}
 	}, func() {
 		d.Outages = outage.History{}
 		d.Snapshot = f.seen
@@ -132,9 +137,9 @@ func (f *feed) combine() {
 const stoppedByBug = "a bug in kdrill stopped some checks"
 
 // judge sets the snapshot, its health and its findings from the same facts.
-func judge(d *parts.Data, seen *admin.Snapshot, missing []admin.Missing, at time.Time) {
+func judge(d *parts.Data, seen *admin.Snapshot, missing []admin.Missing) {
 	before := cmp.Or(d.Snapshot, seen).Judgement
-	d.Observe(seen.Without(missing...), at)
+	d.SetSnapshot(seen.Without(missing...))
 	if d.Snapshot != seen && !seen.Judgement.At.IsZero() {
 		d.Snapshot.Judgement = findings.Judge(d.Snapshot, seen.Judgement)
 		keepBeginnings(&d.Snapshot.Judgement, &before)

@@ -23,7 +23,7 @@ func judgeCut(t *testing.T, d *parts.Data, at time.Time, kind admin.FindingKind)
 		s.Brokers[0].History.Late = append(s.Brokers[0].History.Late, admin.Late{Leader: 2, At: at.Add(-ago)})
 	}
 	s.Judgement = findings.Judge(s, admin.Judgement{})
-	judge(d, s, []admin.Missing{{ID: 2, Broker: true, Apart: true, Peer: 1, HasPeer: true}}, at)
+	judge(d, s, []admin.Missing{{ID: 2, Broker: true, Apart: true, Peer: 1, HasPeer: true}})
 	all := d.Snapshot.Judgement.Findings
 	i := slices.IndexFunc(all, func(f admin.Finding) bool { return f.Kind == kind })
 	if i < 0 {

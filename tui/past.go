@@ -43,8 +43,8 @@ func (f *feed) showRecorded(past recording.Past, before rebuilt, isReplay bool) 
 	d.Page, d.Columns = f.data.Page, f.data.Columns
 	d.Snapshot, d.Status, d.Events, d.Now = past.Snapshot, past.Status, past.Events, past.At()
 	d.IsPast = true
-	d.Outages = before.outages
-	judge(&d, d.Snapshot, fault.MissingIn(d.Snapshot, d.Status), d.Now)
+	judge(&d, d.Snapshot, fault.MissingIn(d.Snapshot, d.Status))
+	d.Outages = before.outages.With(d.Counted, d.Troubles, d.Now)
 	d.Apps, d.Rates = apps.View{}, map[string][]float64{}
 	d.RateTimes = nil
 	new(meters).addRates(&d, d.Snapshot)

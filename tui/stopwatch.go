@@ -10,8 +10,9 @@ import (
 
 // stopwatch shows how the cluster recovers from faults. The supervisor measures the times.
 type stopwatch struct {
-	clocks    []recovery.Clock // the newest last
-	dismissed time.Time        // the user has dismissed the results from before
+	clocks    []recovery.Clock  // the newest last
+	symptoms  recovery.Symptoms // only without a supervisor
+	dismissed time.Time         // the user has dismissed the results from before
 }
 
 // resultTime is how long the result is visible after the last recovery.
@@ -30,14 +31,21 @@ func (w *stopwatch) visible(now time.Time) []recovery.Clock {
 	return w.clocks
 }
 
-// observe takes the clock of a cluster without a supervisor. A recovery is final once its last events have arrived. Otherwise a later
+// observe takes the clocks of a cluster without a supervisor. A recovery is final once its last events have arrived. Otherwise a later
 // move to the same broker would continue it.
 func (w *stopwatch) observe(clocks []recovery.Clock, now time.Time) {
 	const lateEvents = 5 * time.Second
-	isSame := len(w.clocks) == 1 && len(clocks) == 1 && w.clocks[0].Fault.At.Equal(clocks[0].Fault.At)
-	if isSame && !w.running() && now.Sub(w.clocks[0].OverAt) > lateEvents {
-		return
+	for _, known := range w.clocks {
+		i := slices.IndexFunc(clocks, func(c recovery.Clock) bool { return c.Fault.At.Equal(known.Fault.At) })
+		if i >= 0 && !known.Open() && now.Sub(known.OverAt) > lateEvents {
+			clocks[i] = known
+		}
 	}
+
+	for _, c := range w.symptoms {
+		clocks = append(clocks, *c)
+	}
+	slices.SortStableFunc(clocks, func(a, b recovery.Clock) int { return a.Fault.At.Compare(b.Fault.At) })
 	w.clocks = clocks
 }
 

@@ -17,6 +17,7 @@ import (
 type repair struct {
 	name  string
 	nodes []string
+	ids   []string // of its faults, if healing the nodes might end others, too
 }
 
 // toPresent is the request to leave an earlier moment.
@@ -34,8 +35,11 @@ func (f *feed) undoKey() ui.Key {
 		return key
 	}
 	var undo parts.Action = parts.Heal{Nodes: next.nodes}
-	if next.name == admin.Applications {
+	switch {
+	case next.name == admin.Applications:
 		undo = parts.HealClients{}
+	case len(next.ids) > 0:
+		undo = parts.Heal{Nodes: next.ids}
 	}
 	key.Not = ""
 	key.Act = func() []ui.Request { return []ui.Request{toPresent{}, undo} }
@@ -66,22 +70,17 @@ func (f *feed) nextRepair() repair {
 
 // lastingFaults returns the faults that are not undone, the newest first, and then the harmed nodes, which may have no clock.
 func (f *feed) lastingFaults() (all []repair) {
-	for _, command := range slices.Backward(recovery.Join(f.presentClocks())) {
-		nodes := slices.DeleteFunc(slices.Clone(command.Nodes), func(name string) bool { return !f.isHarmed(name) })
-		switch {
-		case len(nodes) == len(command.Nodes) && command.PausesFollower():
-			all = append(all, repair{"the follower", nodes})
-		case len(nodes) == len(command.Nodes):
-			all = append(all, repair{command.Fault.Subject, nodes})
-		case len(nodes) > 0:
-			all = append(all, repair{recovery.Name(nodes), nodes})
+	clocks := f.presentClocks()
+	for _, command := range slices.Backward(recovery.Join(clocks)) {
+		if r := f.repairOf(&command, clocks); len(r.nodes) > 0 {
+			all = append(all, r)
 		}
 	}
 	if s := f.newest().Status; s != nil && s.Attached == nil {
 		for _, n := range s.Nodes {
 			isEnding := f.endsMeasurement && n.Role == cluster.Measuring && !n.Demo
 			if !isEnding && (isDown(n) || n.IsImpaired()) {
-				all = append(all, repair{n.Name, []string{n.Name}})
+				all = append(all, repair{name: n.Name, nodes: []string{n.Name}})
 			}
 		}
 		all = withStoppedRoll(all, fault.StoppedRoll(s))
@@ -89,12 +88,41 @@ func (f *feed) lastingFaults() (all []repair) {
 	return all
 }
 
+// repairOf returns the part of a command that is not undone.
+func (f *feed) repairOf(command *recovery.Joined, clocks []recovery.Clock) (r repair) {
+	mayEndOthers := false
+	for i := range clocks {
+		switch c := &clocks[i]; {
+		case !f.lasts(c):
+		case command.Includes(c):
+			r.nodes = append(r.nodes, c.Fault.Subject)
+			r.ids = append(r.ids, c.Fault.Fault)
+		case c.Open():
+			isOfLinks := fault.Of(cluster.Verb(c.Fault.New)).Links() // they have two ends
+			mayEndOthers = mayEndOthers || isOfLinks || slices.Contains(command.Nodes, c.Fault.Subject)
+		}
+	}
+	if !mayEndOthers || !command.Open() || command.Marked() {
+		r.ids = nil
+	}
+
+	switch {
+	case len(r.nodes) == len(command.Nodes) && command.PausesFollower():
+		r.name = "the follower"
+	case len(r.nodes) == len(command.Nodes):
+		r.name = command.Fault.Subject
+	case len(r.nodes) > 0:
+		r.name = recovery.Name(r.nodes)
+	}
+	return r
+}
+
 // withStoppedRoll adds the way back of a roll that has stopped. It replaces the fault of the node that has failed.
 func withStoppedRoll(all []repair, changed []string) []repair {
 	if len(changed) == 0 {
 		return all
 	}
-	back := repair{"the old configuration", changed}
+	back := repair{name: "the old configuration", nodes: changed}
 	isChanged := func(node string) bool { return slices.Contains(changed, node) }
 	i := slices.IndexFunc(all, func(r repair) bool { return slices.ContainsFunc(r.nodes, isChanged) })
 	if i < 0 {
@@ -112,15 +140,13 @@ func (f *feed) presentClocks() []recovery.Clock {
 	return f.stopwatch.clocks
 }
 
-// isHarmed reports whether the subject of a fault still has it. A group recovers while its consumer stays dead.
-func (f *feed) isHarmed(subject string) bool {
-	if n, isKnown := f.newest().Node(subject); isKnown && isDown(n) {
-		return true
+// lasts reports whether a fault is not undone. A group recovers while its consumer stays dead.
+func (f *feed) lasts(c *recovery.Clock) bool {
+	if fault.Of(cluster.Verb(c.Fault.New)).KeepsRunning || c.Fault.Subject == admin.Applications {
+		return c.Open() && c.Resumed == 0
 	}
-	return slices.ContainsFunc(f.presentClocks(), func(c recovery.Clock) bool {
-		keepsRunning := fault.Of(cluster.Verb(c.Fault.New)).KeepsRunning || subject == admin.Applications
-		return c.Fault.Subject == subject && keepsRunning && c.Open() && c.Resumed == 0
-	})
+	n, isKnown := f.newest().Node(c.Fault.Subject)
+	return isKnown && isDown(n) && !c.IsOfFollower()
 }
 
 func isDown(n cluster.NodeStatus) bool {

@@ -189,6 +189,8 @@ func (b Broker) verdicts() (state, restart Cell) {
 		restart = Cell{Text: "no: the quorum needs it", State: Warn}
 	case b.Cost == nil, b.Cost.Unknown > 0, b.NoFailover != "":
 		restart = Cell{Text: human.Unknown}
+	case b.Cost.LosesRecords > 0:
+		restart = Cell{Text: "no: the next leader lacks records", State: Bad}
 	}
 	return state, restart
 }

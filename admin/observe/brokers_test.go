@@ -536,9 +536,9 @@ func TestTheTimelineNamesALossAndTheChangeBeforeIt(t *testing.T) {
 		"config ledger unclean.leader.election.enable: default -> true",
 		"lead ledger/0 broker-1 -> broker-2 epoch 0 -> 1",
 		"isr ledger/0 1 -> 2 broker-1 is out of sync, broker-2 leads, but was not in the last known ISR; " +
-			"the partition has lost 400 records",
-		"lost ledger/0 lost 400 acknowledged records the end went back from 500 to 100 under broker-2",
-		"isr ledger/0 2 -> 1,2,3 broker-1, broker-3 are back in sync; the partition has lost 400 records",
+			"the partition has lost records",
+		"lost ledger/0 lost at least 400 acknowledged records the end went back from 500 to 100 under broker-2",
+		"isr ledger/0 2 -> 1,2,3 broker-1, broker-3 are back in sync; the partition has lost records",
 	}
 	if !slices.Equal(s.events, want) {
 		t.Errorf("the timeline has\n%s", strings.Join(s.events, "\n"))

@@ -46,10 +46,12 @@ const (
 	configs = "configs" // all configs of one topic
 )
 
+const uncleanElections = "unclean.leader.election.enable"
+
 func readMinISR(ctx context.Context, c *kclient.Client, topics []string, post func(func(*world))) {
 	isFirst := true
 	for chunk := range slices.Chunk(topics, configsAtOnce) {
-		resp, err := c.DescribeConfigs(ctx, chunk, admin.WithStorageConfigs(minISRs)...)
+		resp, err := c.DescribeConfigs(ctx, chunk, admin.WithStorageConfigs(minISRs, uncleanElections)...)
 		if err != nil {
 			post(func(w *world) { w.noteUnread(minISRs, err) })
 			return
@@ -86,6 +88,9 @@ func (w *world) applyNamedConfigs(r *kmsg.DescribeConfigsResponseResource) map[s
 	}
 	if n, err := strconv.Atoi(values[minISRs]); err == nil && n > 0 && n != t.MinISR {
 		w.Topic(t.Name).MinISR = n
+	}
+	if allows, err := strconv.ParseBool(values[uncleanElections]); err == nil && allows != t.AllowsUnclean {
+		w.Topic(t.Name).AllowsUnclean = allows
 	}
 	if storage := admin.RecogniseStorage(w.clusterID, values); storage != t.Storage {
 		t = w.Topic(t.Name)

@@ -33,43 +33,44 @@ const (
 	followersOftenQuiet = 5 * time.Second // at the quiet pace
 )
 
-// replicaSet is a partition with its replicas in sync.
+// replicaSet is a partition with the replicas to compare.
 type replicaSet struct {
 	admin.TopicPartition
-	leader int32
-	isr    []int32
+	leader   int32
+	replicas []int32
 }
 
 // logEnds has the ends of replicas, by broker.
 type logEnds map[int32]map[admin.TopicPartition]int64
 
-// replicasToCompare returns some partitions of each leader that may get records. It prefers those that are known to.
+// replicasToCompare returns some partitions of each leader with records. It prefers busy ones, but a stuck follower makes a
+// partition look idle.
 func (w *world) replicasToCompare() []replicaSet {
 	busy := map[int32][]replicaSet{}
-	unknown := map[int32][]replicaSet{}
+	others := map[int32][]replicaSet{}
 	for _, t := range w.Topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			if len(p.ISR) < 2 || p.Opaque() || p.PerSecond == 0 || p.End <= 0 {
+			if len(p.ISR) < 2 || p.Opaque() || p.End <= 0 {
 				continue
 			}
-			list := unknown
+			list := others
 			if p.PerSecond > 0 {
 				list = busy
 			}
 			if len(list[p.Leader]) < comparedByLeader {
 				at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
-				list[p.Leader] = append(list[p.Leader], replicaSet{TopicPartition: at, leader: p.Leader, isr: p.ISR})
+				list[p.Leader] = append(list[p.Leader], replicaSet{TopicPartition: at, leader: p.Leader, replicas: p.ISR})
 			}
 		}
 	}
 	var all []replicaSet
 	for id := range w.Brokers {
-		led := append(busy[id], unknown[id]...)
+		led := append(busy[id], others[id]...)
 		all = append(all, led[:min(len(led), comparedByLeader)]...)
 	}
 	return slices.DeleteFunc(all, func(set replicaSet) bool {
-		return slices.ContainsFunc(set.isr, func(id int32) bool { return !w.Answers(id) })
+		return slices.ContainsFunc(set.replicas, func(id int32) bool { return !w.Answers(id) })
 	})
 }
 
@@ -100,10 +101,22 @@ func (o *observation) compareFollowers(ctx context.Context, now time.Time) {
 func (l *look) compareFollowers(ctx context.Context, c *kclient.Client) {
 	const results = 3
 	sets := l.world.replicasToCompare()
-	for i := range results {
-		if !findLate(ctx, c, sets, l.post) || i == results-1 || sleep.For(ctx, time.Second) != nil {
+	if !findLate(ctx, c, sets, l.post) {
+		return
+	}
+
+	l.compareSuspects(ctx, c)
+	stalledAt := time.Now().Add(admin.StalledAfter)
+	for range results - 1 {
+		if sleep.For(ctx, time.Second) != nil || !findLate(ctx, c, sets, l.post) {
 			return
 		}
+	}
+
+	l.compareSuspects(ctx, c)
+	if slices.ContainsFunc(l.world.partitionHistory.Comparisons, hasStuckFollower) && sleep.For(ctx, time.Until(stalledAt)) == nil {
+		unconfirmed := l.world.watchedWatermarks(nil)
+		l.rounds(ctx, c, func(r *round) { r.offsets = unconfirmed[r.broker] })
 	}
 }
 
@@ -132,7 +145,7 @@ func findLate(ctx context.Context, c *kclient.Client, sets []replicaSet, post fu
 func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []history.ReplicaLink, compared int) {
 	found := map[history.ReplicaLink]bool{}
 	for _, set := range sets {
-		for _, id := range set.isr {
+		for _, id := range set.replicas {
 			end, answered := ofFollowers[id][set.TopicPartition]
 			if id == set.leader || !answered {
 				continue
@@ -150,7 +163,7 @@ func linksBehind(sets []replicaSet, ofLeaders, ofFollowers logEnds) (behind []hi
 func readLogEnds(ctx context.Context, c *kclient.Client, sets []replicaSet) logEnds {
 	wanted := map[int32]history.PartitionList{}
 	for _, set := range sets {
-		for _, id := range set.isr {
+		for _, id := range set.replicas {
 			wanted[id] = wanted[id].With(set.TopicPartition)
 		}
 	}

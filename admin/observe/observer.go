@@ -369,6 +369,7 @@ func (o *observation) publish() {
 	now := time.Now()
 	o.failures.attempt("the continuation of the recording", func() { o.world.resume(now) })
 	o.world.brokerHistory.MarkOrderedDrops(o.orderedFaults())
+	o.world.partitionHistory.AdoptLosses(o.orderedFaults())
 	o.noteStoppedWriters(o.world)
 	s := o.world.snapshot(now)
 	if !o.world.known() {

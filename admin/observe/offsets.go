@@ -194,14 +194,8 @@ func (o *observation) askQuickEnds(ctx context.Context) {
 	}
 
 	for id, wanted := range o.world.offsetsWanted(admin.Interest{AllOffsets: true}, nil) {
-		r := round{broker: id, addr: o.client.Addr(id)}
-		if r.addr == "" || !o.world.Answers(id) || o.busy[roundKey(id)] {
-			continue
+		if !o.busy[roundKey(id)] {
+			o.askWatermarksOf(ctx, id, wanted.always)
 		}
-		o.start(ctx, "ends/"+roundKey(id), func(ctx context.Context, post func(func(*world))) {
-			if apply, _ := r.askOffsets(ctx, o.client, wanted.always, latest); apply != nil { // the next round reports a failure
-				post(apply)
-			}
-		})
 	}
 }

@@ -91,6 +91,7 @@ func once(ctx context.Context, c *kclient.Client, interest admin.Interest, more 
 		readMoves(ctx, c, look.post)
 	}
 	readEligible(ctx, c, look.world.weak(), look.post)
+	look.compareSuspects(ctx, c)
 	if more != nil {
 		more(look)
 	}

@@ -145,6 +145,8 @@ func (o *observation) askDetails(ctx context.Context) {
 	o.failures.attempt("the comparison of replicas", func() {
 		o.askEpochEnds(ctx, now)
 		o.compareFollowers(ctx, now)
+		o.compareSuspects(ctx, now)
+		o.watchWatermarks(ctx, now)
 		o.askReplicaEnds(ctx, interest.Replicas)
 	})
 	o.failures.attempt("the history of configs", func() { o.askConfigSets(ctx, now) })

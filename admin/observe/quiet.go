@@ -63,6 +63,7 @@ func (o *observation) refresh(ctx context.Context) time.Duration {
 		o.finishQuietRound()
 		o.pingBrokers(ctx)
 		o.compareFollowers(ctx, now)
+		o.compareSuspects(ctx, now)
 	}
 	if o.quiet.pace.isQuiet {
 		return o.quiet.pace.untilPing(now, o.every())
@@ -100,6 +101,9 @@ func (o *observation) noteTrouble(reason string) {
 // afterAnswer continues a round, and schedules a snapshot. At the quiet pace, only a complete round or trouble gets one.
 func (o *observation) afterAnswer(ctx context.Context) {
 	o.startStages(ctx)
+	if len(o.world.partitionHistory.Stopped) > 0 {
+		o.failures.attempt("the comparison of replicas", func() { o.compareSuspects(ctx, time.Now()) })
+	}
 	switch {
 	case !o.quiet.pace.isQuiet:
 		o.note(o.hasNewRows())
@@ -169,16 +173,22 @@ func (o *observation) awaitsBroker() bool {
 }
 
 // pingBrokers sends one request to each broker. One of them in turn reports the members and some partitions, because a
-// replica may leave the ISR and return between two rounds.
+// replica may leave the ISR and return between two rounds. The others report the high watermarks of busy partitions.
 func (o *observation) pingBrokers(ctx context.Context) {
 	ids := o.world.registeredIDs()
 	o.quiet.pingCount++
+	watched := o.world.watchedWatermarks(o.quiet.witnesses)
 	for i, id := range ids {
 		r := round{broker: id, addr: o.client.Addr(id)}
 		if r.addr == "" {
 			continue
 		}
 		ping := step{ask: r.ping}
+		if partitions := watched[id]; len(partitions) > 0 {
+			ping.ask = func(ctx context.Context, c *kclient.Client) (func(*world), error) {
+				return r.askOffsets(ctx, c, partitions, latest)
+			}
+		}
 		if i == o.quiet.pingCount%len(ids) && !o.world.announced() {
 			ping = o.checkWitnesses(id)
 		}

@@ -74,5 +74,6 @@ func seenReplica(s *admin.Snapshot, kind, partition string) (Node, error) {
 			}
 		}
 	}
-	return follower(at, found.Leader, found.ISR, led, s.Controller)
+	isr := preferFetching(found.Leader, found.ISR, func(id int32) bool { return s.IsPaused(at, id) })
+	return follower(at, found.Leader, isr, led, s.Controller)
 }

@@ -76,11 +76,23 @@ func replicaOf(ctx context.Context, c *kclient.Client, kind, partition string) (
 	case found == nil:
 		return Node{}, fmt.Errorf("there is no partition %s: kdrill topics lists all topics with their partitions", at)
 	case kind == "follower":
-		return follower(at, found.Leader, found.ISR, led, m.ControllerID)
+		isPaused := func(id int32) bool {
+			return slices.ContainsFunc(c.Config().Missing, func(m admin.Missing) bool { return m.ID == id && m.Pauses(at) })
+		}
+		return follower(at, found.Leader, preferFetching(found.Leader, found.ISR, isPaused), led, m.ControllerID)
 	case found.Leader < 0:
 		return Node{}, fmt.Errorf("%s is offline: it has no leader", at)
 	}
 	return Node{Broker: found.Leader}, nil
+}
+
+// preferFetching leaves the paused followers out of an ISR, unless it has no others.
+func preferFetching(leader int32, isr []int32, isPaused func(int32) bool) []int32 {
+	fetching := slices.DeleteFunc(slices.Clone(isr), func(id int32) bool { return id == leader || isPaused(id) })
+	if len(fetching) == 0 {
+		return isr
+	}
+	return fetching
 }
 
 // ownTopicWeight makes a leadership in the topic of a role count more than all others together.

@@ -28,9 +28,11 @@ func Needed(ctx context.Context, c *kclient.Client, broker int32, away []int32, 
 	}
 	look := &look{world: newWorld(c.Config())}
 	look.world.applyMetadata(m, time.Now())
+	pauses := pausesIn(c.Config().Missing)
+	s := look.world.snapshot(time.Now()).Without(pauses...)
 	var exposed []string
 	for name, t := range look.world.Topics {
-		if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return p.Exposed(broker, away) }) {
+		if slices.ContainsFunc(t.Partitions, func(p admin.Partition) bool { return s.IsExposed(name, &p, broker, away) }) {
 			exposed = append(exposed, name)
 		}
 	}
@@ -38,7 +40,7 @@ func Needed(ctx context.Context, c *kclient.Client, broker int32, away []int32, 
 		return nil, nil
 	}
 	readMinISR(ctx, c, exposed, look.post)
-	s := look.world.snapshot(time.Now())
+	s = look.world.snapshot(time.Now()).Without(pauses...)
 	for _, t := range s.Topics {
 		if t.MinISR == 0 && slices.Contains(exposed, t.Name) {
 			return nil, fmt.Errorf("min.insync.replicas of topic %s is not known: %s", t.Name, cmp.Or(s.Unread[minISRs], "no broker returned it"))

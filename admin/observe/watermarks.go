@@ -1,16 +1,22 @@
 package observe
 
 import (
+	"context"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/observe/history"
 )
 
-// A high watermark that stands still is evidence only if the leader has records above it. Other queries already read the ends of some
-// leaders' logs, so this costs no request.
+// A high watermark that stands still is evidence only if the leader has records above it. It has none if the producers have stopped
+// or write in bursts, and an open transaction holds back only the last stable offset.
 
-// stalledAfter is far longer than a follower's fetch, and than its pause after an error.
-const stalledAfter = 3 * time.Second
+// minBusyRate is the number of records a second from which a high watermark that stops is a reason to compare the replicas.
+const minBusyRate = 0.5
+
+func isBusy(p *admin.Partition) bool {
+	return p.PerSecond >= minBusyRate && len(p.ISR) > 1 && !p.Opaque()
+}
 
 // noteLogEnds remembers the partitions for which a leader has records that may be unconfirmed.
 func (w *world) noteLogEnds(broker int32, ends map[admin.TopicPartition]int64, now time.Time) {
@@ -28,14 +34,68 @@ func (w *world) noteLogEnds(broker int32, ends map[admin.TopicPartition]int64, n
 
 // noteWatermark compares a high watermark with the known one, before it replaces that. askedAt is the time of the request.
 func (w *world) noteWatermark(at admin.TopicPartition, watermark int64, askedAt time.Time) {
+	if p := w.Partition(at); p != nil && isBusy(p) && watermark == p.End {
+		w.partitionHistory.Stopped[at] = true
+	} else {
+		delete(w.partitionHistory.Stopped, at)
+	}
+
 	since, isUnconfirmed := w.partitionHistory.UnconfirmedSince[at]
 	if !isUnconfirmed {
 		return
 	}
 	w.change(at.Topic, at.Partition, func(p *admin.Partition) {
-		p.IsStalled = watermark == p.End && askedAt.Sub(since) >= stalledAfter
+		p.IsStalled = watermark == p.End && askedAt.Sub(since) >= admin.StalledAfter
 		if watermark != p.End {
 			delete(w.partitionHistory.UnconfirmedSince, at)
+		}
+	})
+}
+
+// watchedWatermarks returns some busy partitions of each leader, and those with unconfirmed records.
+func (w *world) watchedWatermarks(topics []string) map[int32]history.PartitionList {
+	byLeader := map[int32]history.PartitionList{}
+	unconfirmed := w.partitionHistory.UnconfirmedSince
+	for at := range unconfirmed {
+		if p := w.Partition(at); p != nil {
+			byLeader[p.Leader] = byLeader[p.Leader].With(at)
+		}
+	}
+
+	for _, name := range topics {
+		t := w.Topics[name]
+		for i := 0; t != nil && i < len(t.Partitions); i++ {
+			p := &t.Partitions[i]
+			if at := (admin.TopicPartition{Topic: name, Partition: p.ID}); isBusy(p) && unconfirmed[at].IsZero() {
+				byLeader[p.Leader] = byLeader[p.Leader].With(at)
+			}
+		}
+	}
+	return byLeader
+}
+
+// askWatermarks is the name of this query in observation.busy and due.
+const askWatermarks = "watermarks"
+
+// watchWatermarks reads the busiest partitions in the refreshes that may leave them out. At the quiet pace, the pings do that.
+func (o *observation) watchWatermarks(ctx context.Context, now time.Time) {
+	const every = 1500 * time.Millisecond
+	if o.recorded == nil || o.quiet.pace.isQuiet || o.world.endsRead.All || !o.isDue(askWatermarks, every, now) {
+		return
+	}
+	for id, partitions := range o.world.watchedWatermarks(o.world.busiestTopics()) {
+		o.askWatermarksOf(ctx, id, partitions)
+	}
+}
+
+func (o *observation) askWatermarksOf(ctx context.Context, leader int32, partitions history.PartitionList) {
+	r := round{broker: leader, addr: o.client.Addr(leader)}
+	if r.addr == "" || !o.world.Answers(leader) {
+		return
+	}
+	o.start(ctx, askWatermarks+roundKey(leader), func(ctx context.Context, post func(func(*world))) {
+		if apply, _ := r.askOffsets(ctx, o.client, partitions, latest); apply != nil { // the next round reports a failure
+			post(apply)
 		}
 	})
 }

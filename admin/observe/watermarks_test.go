@@ -46,3 +46,47 @@ func TestAHighWatermarkThatStandsStill(t *testing.T) {
 		}
 	}
 }
+
+func TestAStuckFollowerIsNamedAndItsTwinsStayCalm(t *testing.T) {
+	type reading struct{ leader, follower int64 } // one in each second
+	const short = "1 partition under-replicated"
+	for name, tt := range map[string]struct {
+		readings     []reading
+		isOut        bool
+		want         string
+		isCatchingUp bool
+	}{
+		"stuck":              {readings: []reading{{25, 5}, {45, 5}, {65, 5}, {85, 5}}, want: "1 partition waits for broker-2"},
+		"the producer stops": {readings: []reading{{5, 5}, {5, 5}, {5, 5}, {5, 5}}},
+		"bursts":             {readings: []reading{{50, 5}, {50, 50}, {90, 50}, {90, 90}, {130, 90}}},
+		"out and still":      {readings: []reading{{25, 5}, {45, 5}}, isOut: true, want: short},
+		"out and copying":    {readings: []reading{{25, 5}, {45, 9}}, isOut: true, want: short, isCatchingUp: true},
+	} {
+		now := time.Now()
+		at := admin.TopicPartition{Topic: "orders"}
+		w := newWorld(kclient.Config{})
+		for _, id := range []int32{1, 2} {
+			w.Broker(id).Registered, w.Broker(id).Answered = true, now
+		}
+		w.Topic(at.Topic).MinISR = 1
+		w.change(at.Topic, 0, func(p *admin.Partition) {
+			*p = admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}, End: 5, PerSecond: 20}
+			if tt.isOut {
+				p.ISR = p.ISR[:1]
+			}
+		})
+
+		for _, r := range tt.readings {
+			now = now.Add(time.Second)
+			w.noteWatermark(at, r.follower, now)
+			w.applyOffset(at.Topic, 0, latest, r.follower, now)
+			w.noteComparisons(w.findSuspects(nil), logEnds{1: {at: r.leader}, 2: {at: r.follower}}, now)
+		}
+
+		s := w.snapshot(now)
+		s.Controller = 1
+		if got := admin.Check(s).Why; got != tt.want || s.IsCatchingUp(2) != tt.isCatchingUp {
+			t.Errorf("%s: got %q, want %q; catching up: %v", name, got, tt.want, s.IsCatchingUp(2))
+		}
+	}
+}

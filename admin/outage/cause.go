@@ -13,6 +13,15 @@ type Fault struct {
 	Nodes    []string
 	From, To time.Time // To is zero until the cluster has recovered
 	IsLate   bool      // From is only the time at which it was noticed
+	// IsOfFollower reports that the nodes only stop fetching, so that they cost no partition its leader. Partitions is empty for all.
+	IsOfFollower bool
+	Partitions   []string
+}
+
+// reaches reports whether the fault can put a partition into a condition.
+func (f Fault) reaches(at admin.TopicPartition, c admin.Condition) bool {
+	isNamed := len(f.Partitions) == 0 || at.Topic == "" || slices.Contains(f.Partitions, at.String())
+	return !f.IsOfFollower || (isNamed && !c.StopsReads())
 }
 
 // BeforeLeaving is how long a broker may harm partitions before it leaves the cluster, as in a controlled shutdown.
@@ -21,7 +30,7 @@ const BeforeLeaving = 30 * time.Second
 // mayHaveBegun reports whether a span belongs to the time before a fault was noticed.
 func (f Fault) mayHaveBegun(s *Span) bool {
 	lasts := s.From.Before(f.From) && (s.IsOpen() || s.To.After(f.From.Add(-Polled)))
-	return f.IsLate && lasts && f.From.Sub(s.From) < BeforeLeaving && (s.Node == "" || slices.Contains(f.Nodes, s.Node))
+	return f.IsLate && lasts && f.From.Sub(s.From) < BeforeLeaving
 }
 
 // silenceShowsAfter is the deadline of a poll. A broker counts as answering until a request has missed it.
@@ -44,7 +53,7 @@ func (f Fault) Equal(other Fault) bool {
 
 func (f Fault) isOpenAt(at time.Time) bool {
 	const clockError = 100 * time.Millisecond
-	return !f.From.After(at.Add(clockError)) && (f.To.IsZero() || !f.To.Before(at))
+	return !f.From.After(at.Add(clockError)) && (f.To.IsZero() || f.To.After(at))
 }
 
 // outlasts reports whether the cluster had not recovered from the fault long before a span ended.
@@ -53,53 +62,17 @@ func (f Fault) outlasts(s *Span) bool {
 	return f.To.IsZero() || !s.IsOpen() && s.To.Before(f.To.Add(afterRecovery))
 }
 
-// cause returns the index of the fault behind a span, or -1. Of the faults that were open at its beginning, it prefers one that lasted as
-// long as the span, then one of the node that the state names, and then the latest one. A fault of that node which was only noticed
-// later comes before all of them.
-func (s *Span) cause(faults []Fault) (best int) {
-	if i := slices.IndexFunc(faults, func(f Fault) bool { return s.Node != "" && f.mayHaveBegun(s) }); i >= 0 {
-		return i
-	}
-
-	best = -1
-	bestScore := 0
-	for i, f := range faults {
-		if !f.isOpenAt(s.From) {
-			continue
-		}
-		score := 0
-		if f.outlasts(s) {
-			score += 2
-		}
-		if slices.Contains(f.Nodes, s.Node) {
-			score++
-		}
-		if score >= bestScore {
-			best = i
-			bestScore = score
-		}
-	}
-	if best < 0 {
-		return slices.IndexFunc(faults, func(f Fault) bool { return f.mayHaveBegun(s) || f.mayHaveLasted(s) })
-	}
-	return best
-}
-
-// ByFault returns a history for each of some faults, which are sorted by their beginning.
-//
-// A fault that has stopped a partition keeps it until it works again. Otherwise a second fault would be blamed for a
-// partition that only changes its reason, such as one below min ISR whose leader is paused. If the first fault is repaired and the
-// partition still fails, the rest belongs to a fault that is open then.
+// ByFault gives the time of each partition in each span to one of some faults, which are sorted by their beginning. It returns a
+// history for each fault. If a span outlasts the recovery from its fault, the rest belongs to a fault that is open then.
 func (h History) ByFault(faults []Fault) []History {
-	d := division{faults: faults, each: make([]History, len(faults)), held: map[admin.TopicPartition]hold{}}
+	d := division{faults: faults, each: make([]History, len(faults)), latest: map[admin.TopicPartition]ownership{}}
 	for i := range d.each {
 		d.each[i] = History{From: h.From, To: h.To, Gaps: h.Gaps, whole: h.Spans, sizes: h.sizes}
 	}
 	for _, s := range h.Spans {
-		if len(faults) == 0 || !s.IsOpen() && s.To.Before(faults[0].From.Add(-Polled)) {
-			continue
+		if len(faults) > 0 && (s.IsOpen() || !s.To.Before(faults[0].From.Add(-Polled))) {
+			d.add(s, -1)
 		}
-		d.add(s)
 	}
 	return d.each
 }
@@ -107,56 +80,128 @@ func (h History) ByFault(faults []Fault) []History {
 type division struct {
 	faults []Fault
 	each   []History
-	held   map[admin.TopicPartition]hold
+	latest map[admin.TopicPartition]ownership
 }
 
-// hold is the fault that has stopped a partition, with the end of the partition's latest span.
-type hold struct {
+// ownership is the fault of a partition's latest outage, with the end of that.
+type ownership struct {
 	fault int
 	until time.Time
 }
 
-func (d *division) add(s Span) {
-	usual := s.cause(d.faults)
-	if len(d.faults) == 1 {
-		d.give(usual, s)
-		return
-	}
-	byFault := map[int][]admin.TopicPartition{}
+// add divides a span among its owners. Partitions without one go to a fallback, which may be -1.
+func (d *division) add(s Span, fallback int) {
+	byFault := make([][]admin.TopicPartition, len(d.faults))
 	for _, at := range s.Partitions {
-		fault := usual
-		was, isHeld := d.held[at]
-		isHeld = isHeld && s.From.Sub(was.until) <= betweenReadings && d.faults[was.fault].isOpenAt(s.From)
-		if isHeld {
-			fault = was.fault
+		fault := d.findOwner(&s, at)
+		if fault < 0 {
+			fault = fallback
 		}
-		if fault >= 0 && (isHeld || s.Condition.Fails()) {
-			d.held[at] = hold{fault, s.To}
+		if fault < 0 {
+			continue
 		}
+
 		byFault[fault] = append(byFault[fault], at)
+		if len(d.faults) > 1 && (s.Condition.Fails() || d.continued(&s, at) >= 0) {
+			d.latest[at] = ownership{fault, s.To}
+		}
 	}
-	for fault := range d.faults {
-		s.Partitions = byFault[fault]
-		if len(s.Partitions) > 0 {
+
+	for fault, partitions := range byFault {
+		if len(partitions) > 0 {
+			s.Partitions = partitions
 			d.give(fault, s)
 		}
 	}
 }
 
 func (d *division) give(fault int, s Span) {
-	if fault < 0 {
+	f := d.faults[fault]
+	isOpenAfter := func(other Fault) bool { return other.isOpenAt(f.To) }
+	if f.outlasts(&s) || !f.To.After(s.From) || !slices.ContainsFunc(d.faults, isOpenAfter) {
+		d.each[fault].Spans = append(d.each[fault].Spans, s)
 		return
 	}
-	f := d.faults[fault]
+
 	rest := s
-	rest.From = f.To
-	if !f.outlasts(&s) && f.To.After(s.From) {
-		if next := rest.cause(d.faults); next != fault && next >= 0 && d.faults[next].outlasts(&rest) {
-			s.To = f.To
-			d.each[next].Spans = append(d.each[next].Spans, rest)
+	s.To, rest.From = f.To, f.To
+	d.each[fault].Spans = append(d.each[fault].Spans, s)
+	d.add(rest, fault)
+}
+
+// findOwner returns the fault that has begun the span of a partition, or -1.
+//
+// Each broker among the causes has a fault, and the latest of these has stopped the partition: with min ISR 2, that of the second
+// replica. A broker without a fault of its own suffers from another node's, such as a cut link or a lost quorum. The span then continues
+// the outage before it, and so does an unknown state.
+func (d *division) findOwner(s *Span, at admin.TopicPartition) int {
+	indirect := d.continued(s, at)
+	if indirect >= 0 && !s.Condition.Fails() {
+		return indirect
+	}
+	if indirect < 0 {
+		indirect = d.findOpen(s, at)
+	}
+
+	causes := s.Causes
+	if len(causes) == 0 {
+		causes = []string{s.Node}
+	}
+	owner := -1
+	for _, node := range causes {
+		own := d.findOfNode(s, at, node)
+		if own < 0 {
+			own = indirect
+		}
+		owner = max(owner, own)
+	}
+	if owner >= 0 {
+		return owner
+	}
+	return slices.IndexFunc(d.faults, func(f Fault) bool { return (causes[0] == "" && f.mayHaveBegun(s)) || f.mayHaveLasted(s) })
+}
+
+// continued returns the fault of the outage that a span continues, or -1.
+func (d *division) continued(s *Span, at admin.TopicPartition) int {
+	was, hasFailed := d.latest[at]
+	if hasFailed && s.From.Sub(was.until) <= betweenReadings && d.faults[was.fault].mayCause(s, at) {
+		return was.fault
+	}
+	return -1
+}
+
+// findOfNode returns the latest open fault of a node, or else the first one that was only noticed later, or -1.
+func (d *division) findOfNode(s *Span, at admin.TopicPartition, node string) int {
+	late := -1
+	for i, f := range slices.Backward(d.faults) {
+		switch {
+		case !slices.Contains(f.Nodes, node):
+		case f.mayCause(s, at):
+			return i
+		case f.mayHaveBegun(s) && f.reaches(at, s.Condition):
+			late = i
 		}
 	}
-	d.each[fault].Spans = append(d.each[fault].Spans, s)
+	return late
+}
+
+// findOpen returns the latest open fault, or -1. It prefers one that has lasted as long as the span.
+func (d *division) findOpen(s *Span, at admin.TopicPartition) int {
+	shorter := -1
+	for i, f := range slices.Backward(d.faults) {
+		switch {
+		case !f.mayCause(s, at):
+		case f.outlasts(s):
+			return i
+		default:
+			shorter = max(shorter, i)
+		}
+	}
+	return shorter
+}
+
+func (f Fault) mayCause(s *Span, at admin.TopicPartition) bool {
+	return f.isOpenAt(s.From) && f.reaches(at, s.Condition)
 }
 
 // CauseOfWait returns the index of the fault behind a client's wait, or -1. each is the result of [History.ByFault]. The partition may be
@@ -165,7 +210,8 @@ func (d *division) give(fault int, s Span) {
 // The cause is the fault whose outages overlap longest with the wait. Without any, it is the one that was open at the beginning.
 func CauseOfWait(at admin.TopicPartition, from, to time.Time, faults []Fault, each []History) int {
 	const inFlight = 200 * time.Millisecond // a request may be older than the fault that stops it
-	best := (&Span{From: from.Add(inFlight), To: to}).cause(faults)
+	d := division{faults: faults}
+	best := d.findOwner(&Span{Condition: admin.AwaitsFollower, From: from.Add(inFlight), To: to}, at)
 	var longest time.Duration
 	for i, h := range each {
 		if overlap := h.overlap(at, from, cmp.Or(to, h.To)); overlap > longest {

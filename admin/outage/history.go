@@ -34,9 +34,10 @@ type Span struct {
 	Condition  admin.Condition
 	From, To   time.Time // To is zero while it lasts
 	Partitions []admin.TopicPartition
-	IsPassing  bool   // see [admin.PartitionState]
-	IsOfCut    bool   // the same
-	Node       string // that caused the condition, if the state names one
+	IsPassing  bool     // see [admin.PartitionState]
+	IsOfCut    bool     // the same
+	Node       string   // that caused the condition, if the state names one
+	Causes     []string // all brokers that it lacks or waits for; see [admin.States.Causes]
 
 	ifDead admin.Condition // see [admin.PartitionState]
 }
@@ -46,7 +47,7 @@ func (s *Span) IsOpen() bool { return s.To.IsZero() }
 
 // The limits of a history. Beyond them, it forgets the oldest spans that have ended.
 const (
-	maxSpans      = 4096
+	maxSpans      = 16_384  // a dead rack has some for each of its brokers and each wave of elections
 	maxPartitions = 400_000 // in all spans, with 24 bytes each
 )
 
@@ -58,6 +59,7 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 	if h.last != nil && s.Gap.To.After(h.last.At) {
 		h = h.WithGap(s.Gap)
 	}
+	h.confirmWaits(s, now)
 	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) {
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
@@ -126,8 +128,27 @@ func (h *History) confirmSilences(s *admin.Snapshot) {
 	}
 }
 
+// confirmWaits adds the waits for followers that their leaders have dropped before the partitions counted as stalled.
+func (h *History) confirmWaits(s *admin.Snapshot, now time.Time) {
+	for i := 0; h.last != nil && i < len(h.last.Comparisons); i++ {
+		c := h.last.Comparisons[i]
+		before, existed := h.last.Partition(c.TopicPartition)
+		p, exists := s.Partition(c.TopicPartition)
+		for _, f := range c.Followers {
+			wasDropped := existed && exists && !before.Lacks(f.Broker) && p.Lacks(f.Broker)
+			if !wasDropped || c.StuckFor(f.Broker) == 0 || len(h.Since(f.BehindSince).Of(c.TopicPartition).Spans) > 0 {
+				continue
+			}
+			h.Spans = append(slices.Clip(h.Spans), Span{
+				Condition: admin.AwaitsFollower, From: f.BehindSince, To: now.Round(resolution), Node: admin.NodeName(f.Broker),
+				Partitions: []admin.TopicPartition{c.TopicPartition},
+			})
+		}
+	}
+}
+
 func isSameTrouble(a, b admin.Trouble) bool {
-	return a.Condition == b.Condition && a.IsPassing == b.IsPassing && slices.Equal(a.Partitions, b.Partitions)
+	return a.Condition == b.Condition && a.IsPassing == b.IsPassing && a.Why == b.Why && slices.Equal(a.Partitions, b.Partitions)
 }
 
 func (h *History) trim() {

@@ -97,7 +97,7 @@ func TestTheBlameGoesToTheFaultThatCanExplainASpan(t *testing.T) {
 		"after the second":          {Span{From: after(30), To: after(40)}, 0},
 		"after all faults":          {Span{From: after(101)}, -1},
 	} {
-		if got := c.span.cause(faults); got != c.want {
+		if got := (&division{faults: faults}).findOwner(&c.span, admin.TopicPartition{}); got != c.want {
 			t.Errorf("%s: fault %d", name, got)
 		}
 	}

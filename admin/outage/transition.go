@@ -2,6 +2,7 @@ package outage
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -33,6 +34,7 @@ type entry struct {
 	isPassing bool
 	isOfCut   bool
 	node      string
+	causes    string // names, separated by spaces
 	ifDead    admin.Condition
 }
 
@@ -41,18 +43,35 @@ func newTransition(before History, s *admin.Snapshot, troubles admin.Troubles, n
 	states := s.States()
 	for _, trouble := range troubles {
 		for _, at := range trouble.Partitions {
-			topic, _ := s.Topic(at.Topic)
-			state := admin.PartitionState{IsPassing: trouble.IsPassing}
-			if p, exists := s.Partition(at); exists {
-				state = states.Of(topic, p)
-			}
-			t.entering[at] = entry{
-				trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.IsOfCut, state.Node(),
-				state.IfDead,
-			}
+			t.entering[at] = t.newEntry(states, &trouble, at)
 		}
 	}
 	return t
+}
+
+func (t *transition) newEntry(states admin.States, trouble *admin.Trouble, at admin.TopicPartition) entry {
+	topic, _ := t.s.Topic(at.Topic)
+	p, exists := t.s.Partition(at)
+	if !exists {
+		return entry{condition: trouble.Condition, from: t.now, isPassing: trouble.IsPassing}
+	}
+
+	state := states.Of(topic, p)
+	e := entry{trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.IsOfCut, state.Node(), "", state.IfDead}
+	for _, id := range slices.Sorted(slices.Values(states.Causes(topic, p, state))) {
+		e.causes += admin.NodeName(id) + " "
+	}
+	if isStuck := p.IsStalled && !state.IsPassing && state.Condition == admin.AwaitsFollower; isStuck && !state.Since.IsZero() {
+		e.from = state.Since.Round(resolution) // it takes seconds to confirm
+	}
+	return e
+}
+
+// continues reports whether a partition stays in an open span. A new cause begins a new span, once none of the old ones is left.
+func (e entry) continues(open *Span) bool {
+	remains := func(cause string) bool { return strings.Contains(e.causes, cause+" ") }
+	hasSameCause := e.causes == "" || len(open.Causes) == 0 || slices.ContainsFunc(open.Causes, remains)
+	return hasSameCause && e.condition == open.Condition && e.isPassing == open.IsPassing && e.ifDead == open.ifDead
 }
 
 // beginningOf returns the time of a cause, unless a later snapshot has shown that it had no such effect.
@@ -79,7 +98,7 @@ func (t *transition) apply() []Span {
 
 // beginAfter keeps new spans from overlapping one that has ended.
 func (t *transition) beginAfter(ended Span) {
-	if ended.To.Before(t.before.To.Add(-observerDelay)) {
+	if ended.To.Before(t.before.To.Add(-observerDelay - admin.StalledAfter)) {
 		return
 	}
 	for _, at := range ended.Partitions {
@@ -111,10 +130,14 @@ func (t *transition) split(open Span) (all []Span) {
 // endOf returns when a partition has left an open span, or zero if it stays. Its next span begins at the same time.
 func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 	next, enters := t.entering[at]
-	if enters && next.condition == open.Condition && next.isPassing == open.IsPassing && next.ifDead == open.ifDead {
+	if enters && next.continues(&open) {
 		delete(t.entering, at)
 		return time.Time{}
 	}
+	if !enters && open.Condition == admin.AwaitsFollower && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
+		return open.From // no write has waited
+	}
+
 	end := t.changedAt(at)
 	if enters && next.from.Before(end) && next.from.After(open.From) {
 		end = next.from
@@ -163,6 +186,7 @@ func (t *transition) newSpans() (all []Span) {
 				byEntry[e] = i
 				all = append(all, Span{
 					Condition: e.condition, From: e.from, IsPassing: e.isPassing, IsOfCut: e.isOfCut, Node: e.node, ifDead: e.ifDead,
+					Causes: strings.Fields(e.causes),
 				})
 			}
 			all[i].Partitions = append(all[i].Partitions, at)

@@ -14,6 +14,17 @@ type Words struct {
 	Main   string   // 12 of 18 partitions took no writes for 17.3 s
 	Reason string   // below min ISR
 	Notes  []string // 6 more for 1.9 s
+
+	IsOfLoss bool // Main is about lost records, and the outage is the first note
+}
+
+// WithLoss begins the answer with its lost records, if there are any.
+func (w Words) WithLoss(loss admin.LostRecords) Words {
+	if loss.IsZero() {
+		return w
+	}
+	outage := Words{Main: w.Main, Reason: w.Reason}
+	return Words{Main: loss.String(), Notes: append([]string{outage.String()}, w.Notes...), IsOfLoss: true}
 }
 
 func (w Words) String() string {

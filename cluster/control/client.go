@@ -222,7 +222,8 @@ func (c *Client) Do(ctx context.Context, node string, o cluster.Order) error {
 	if o.Changes() {
 		o.Verb += cluster.WithChange
 	}
-	if o.Changes() || o.Verb == cluster.PauseReplication {
+	isOfReplicas := o.Verb == cluster.PauseReplication || len(o.Extent.Partitions) > 0
+	if o.Changes() || isOfReplicas || o.Verb == cluster.Undo {
 		if err := c.TakeOver(ctx); err != nil {
 			return err
 		}

@@ -40,6 +40,8 @@ func (f Fault) Read(words []string) (nodes []string, e cluster.Extent, err error
 	switch f.Verb {
 	case cluster.PauseReplication:
 		return readReplicas(words)
+	case cluster.Resume:
+		return readResumed(words)
 	case cluster.Starve:
 		e.Share = defaultShare
 		if n := len(words); n > 0 && strings.HasSuffix(words[n-1], "%") {
@@ -100,6 +102,10 @@ func (f Fault) Became(e cluster.Extent) string {
 		return "out of disk space"
 	case cluster.PauseReplication:
 		return f.Past + ofPartitions(e)
+	case cluster.Resume:
+		if len(e.Partitions) > 0 {
+			return "resumed as a follower" + ofPartitions(e)
+		}
 	}
 	return f.Past
 }

@@ -16,9 +16,9 @@ const (
 	longestDoubt = 10 * time.Second
 )
 
-// Hindsight adds a failover to a history that has learnt of its effects before its cause. Snapshots and statuses have different
+// hindsight adds a failover to a history that has learnt of its effects before its cause. Snapshots and statuses have different
 // sources, and a busy machine can delay either of them until the cluster has replaced a dead broker.
-type Hindsight struct {
+type hindsight struct {
 	last    *admin.Snapshot
 	missing []admin.Missing // beside last
 
@@ -28,8 +28,8 @@ type Hindsight struct {
 	doubtAt time.Time
 }
 
-// Revise returns the history to which the caller adds a snapshot. h ends with the snapshot of the previous call.
-func (w *Hindsight) Revise(h outage.History, seen *admin.Snapshot, status *cluster.Status) outage.History {
+// revise returns the history to which the caller adds a snapshot. h ends with the snapshot of the previous call.
+func (w *hindsight) revise(h outage.History, seen *admin.Snapshot, status *cluster.Status) outage.History {
 	if w.doubtAt.IsZero() {
 		w.sure = w.last
 		w.history = h
@@ -44,15 +44,15 @@ func (w *Hindsight) Revise(h outage.History, seen *admin.Snapshot, status *clust
 		doubtAt = seen.At
 	}
 	if w.hasUnexplainedLoss(seen, missing) && seen.At.Sub(doubtAt) < longestDoubt {
-		*w = Hindsight{last: seen, missing: missing, sure: w.sure, history: w.history, doubtAt: doubtAt}
+		*w = hindsight{last: seen, missing: missing, sure: w.sure, history: w.history, doubtAt: doubtAt}
 	} else {
-		*w = Hindsight{last: seen, missing: missing}
+		*w = hindsight{last: seen, missing: missing}
 	}
 	return h
 }
 
 // missedDeath returns when a broker ended or froze, if that is news although the snapshot already shows it. Otherwise it returns zero.
-func (w *Hindsight) missedDeath(seen *admin.Snapshot, status *cluster.Status, missing []admin.Missing) time.Time {
+func (w *hindsight) missedDeath(seen *admin.Snapshot, status *cluster.Status, missing []admin.Missing) time.Time {
 	if w.sure == nil || len(missing) == 0 {
 		return time.Time{}
 	}
@@ -68,7 +68,7 @@ func (w *Hindsight) missedDeath(seen *admin.Snapshot, status *cluster.Status, mi
 	return time.Time{}
 }
 
-func (w *Hindsight) hasUnexplainedLoss(seen *admin.Snapshot, missing []admin.Missing) bool {
+func (w *hindsight) hasUnexplainedLoss(seen *admin.Snapshot, missing []admin.Missing) bool {
 	return w.sure != nil && slices.ContainsFunc(w.sure.Brokers, func(b admin.Broker) bool {
 		return b.Serves() && !seen.Serves(b.ID) && !lacks(missing, b.ID)
 	})

@@ -26,7 +26,7 @@ func Missing(status *cluster.Status) (nodes []admin.Missing) {
 			}
 			nodes = append(nodes, m)
 		case n.Role == cluster.Broker:
-			nodes = slices.Concat(nodes, impairments(status, n), pausedFollowers(n))
+			nodes = slices.Concat(nodes, impairments(status, n), PausedFollowers(n))
 		}
 	}
 	return nodes

@@ -45,18 +45,23 @@ func OutagesDuring(dir string, all []waits.Wait) outage.History {
 	return h
 }
 
-// Outages builds a history from the moments of a supervisor.
+// Outages collects the spans in which partitions took no writes. The supervisor, a console and a recording all feed one.
 type Outages struct {
 	outage.History
 	paused    []string
-	hindsight Hindsight
+	hindsight hindsight
 }
 
-// Add takes a snapshot as it was seen, and without its missing nodes. The status dates the return of a paused node, which leaves no trace
-// in the cluster.
+// Add takes a snapshot as it was seen, and without its missing nodes.
 func (o *Outages) Add(seen, s *admin.Snapshot, status *cluster.Status) {
-	o.History = o.hindsight.Revise(o.History, seen, status)
-	at := s.At
+	counted := outage.Counted(s)
+	o.AddJudged(seen, counted, counted.Troubles(), status, s.At)
+}
+
+// AddJudged is [Outages.Add] for a caller that has the result of [outage.Counted], and its troubles. The status dates the return of a
+// paused node, which leaves no trace in the cluster.
+func (o *Outages) AddJudged(seen, s *admin.Snapshot, troubles admin.Troubles, status *cluster.Status, at time.Time) {
+	o.History = o.hindsight.revise(o.History, seen, status)
 	var paused []string
 	for _, n := range cmp.Or(status, &cluster.Status{}).Nodes {
 		if n.State == cluster.Paused {
@@ -69,8 +74,7 @@ func (o *Outages) Add(seen, s *admin.Snapshot, status *cluster.Status) {
 	if at.Before(s.At) {
 		at = afterChanges(s, at)
 	}
-	counted := outage.Counted(s)
-	o.History = o.With(counted, counted.Troubles(), at)
+	o.History = o.With(s, troubles, at)
 }
 
 // afterChanges moves a time behind the latest change of a leader or an ISR. A late snapshot shows more than the return of a paused node.

@@ -175,3 +175,22 @@ func TestTheCoordinatorOfAGroupOnlyMovesIfItsOffsetsStayOnline(t *testing.T) {
 		}
 	}
 }
+
+func TestAQuestionDoesNotCountOnAPausedFollower(t *testing.T) {
+	s := newStage()
+	expect := func(node, want string) {
+		t.Helper()
+		if got := s.asked(cluster.Kill, node); !strings.Contains(got, want) {
+			t.Errorf("%q is missing in:\n%s", want, got)
+		}
+	}
+
+	s.status.Nodes[2].PausedFollowers = []cluster.ReplicationPause{{Partition: "orders/0"}}
+	expect("broker-3", "below min ISR: 1 partition: orders/0 (1 of 2)")
+	expect("broker-1", "data loss: with acks=1: the next leader lacks records of 1 partition: orders/0")
+
+	s.now.Topics[0].Partitions[0].ISR = []int32{1}
+	expect("broker-1", "only copy: of the latest records of 1 partition: orders/0")
+	s.now.Topics[0].AllowsUnclean = true
+	expect("broker-1", "data loss: an unclean election follows in 1 partition: orders/0")
+}

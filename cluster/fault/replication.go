@@ -40,6 +40,18 @@ func readReplicas(words []string) (nodes []string, e cluster.Extent, err error) 
 	return nodes, e, nil
 }
 
+// readResumed divides the words of resume into nodes and the partitions that they fetch again.
+func readResumed(words []string) (nodes []string, e cluster.Extent, err error) {
+	for _, word := range words {
+		if at, isPartition := admin.ParsePartition(word); isPartition && !admin.IsRole(word) && len(nodes) > 0 {
+			e.Partitions = append(e.Partitions, at.String())
+		} else {
+			nodes = append(nodes, word)
+		}
+	}
+	return nodes, e, nil
+}
+
 func ofPartitions(e cluster.Extent) string {
 	const maxNames = 2
 	if len(e.Partitions) == 0 {
@@ -88,8 +100,8 @@ func (a *attempt) checkReplication(ctx context.Context, status *cluster.Status, 
 	return checkReplicas(a.Extent, nodes, Look(ctx, *status))
 }
 
-// pausedFollowers returns the replicas of a broker that do not fetch.
-func pausedFollowers(n cluster.NodeStatus) (all []admin.Missing) {
+// PausedFollowers returns the replicas of a broker that do not fetch.
+func PausedFollowers(n cluster.NodeStatus) (all []admin.Missing) {
 	for _, pause := range n.PausedFollowers {
 		m := admin.Missing{ID: int32(n.ID), Broker: true, IsNotFetching: true, Since: pause.Since.UnixMilli()}
 		m.Partition, _ = admin.ParsePartition(pause.Partition)
@@ -118,7 +130,7 @@ func askReplication(o cluster.Order, nodes []cluster.NodeStatus, status *cluster
 	b := admin.BlastOfFollowers(s, members(nodes), func(at admin.TopicPartition) bool {
 		return len(o.Extent.Partitions) == 0 || slices.Contains(o.Extent.Partitions, at.String())
 	})
-	q.Facts = slices.Concat(describeFailover(s), []Fact{noLeaderChanges}, describeWait(b, status), shortages(b))
+	q.Facts = slices.Concat(describeFailover(s), []Fact{noLeaderChanges}, describeWait(b, status), describeIdle(b, s), shortages(b))
 	return q, nil
 }
 
@@ -140,4 +152,45 @@ func describeWait(b admin.Blast, status *cluster.Status) []Fact {
 		{name, wait + " in " + some(b.Followers), Plain},
 		{"then", "the leader drops the follower from the ISR (" + cluster.ReplicaLag.Key + ")", Plain},
 	}
+}
+
+// describeIdle explains that a leader keeps a follower that has all records, unless records are known to arrive.
+func describeIdle(b admin.Blast, s *admin.Snapshot) []Fact {
+	isWritten := func(at admin.TopicPartition) bool {
+		p, _ := s.Partition(at)
+		return p.PerSecond > 0
+	}
+	if len(b.Followers) == 0 || slices.ContainsFunc(b.Followers, isWritten) {
+		return nil
+	}
+	return []Fact{{"while idle", "nothing happens until the next write", Plain}}
+}
+
+// describeDataLoss warns of the leaders whose successors lack records. It has no numbers, which would change before the confirmation.
+func describeDataLoss(b admin.Blast, s *admin.Snapshot) (facts []Fact) {
+	var behind, unclean, alone []admin.TopicPartition
+	for _, l := range b.Loses {
+		at := l.TopicPartition
+		t, _ := s.Topic(at.Topic)
+		p, _ := s.Partition(at)
+		switch hasOutsider := l.Next < 0 && slices.ContainsFunc(p.Out(), s.Serves) && slices.Contains(b.Offline, at); {
+		case s.LacksRecords(at.Topic, p, l.Next):
+			behind = append(behind, at)
+		case hasOutsider && t.AllowsUnclean:
+			unclean = append(unclean, at)
+		case hasOutsider && len(p.ISR) == 1:
+			alone = append(alone, at)
+		}
+	}
+
+	if len(unclean) > 0 {
+		facts = append(facts, Fact{"data loss", "an unclean election follows in " + some(unclean), Bad})
+	}
+	if len(behind) > 0 {
+		facts = append(facts, Fact{"data loss", "with acks=1: the next leader lacks records of " + some(behind), Bad})
+	}
+	if len(alone) > 0 {
+		facts = append(facts, Fact{"only copy", "of the latest records of " + some(alone), Warn})
+	}
+	return facts
 }

@@ -60,6 +60,11 @@ func (a *API) order(r *http.Request) (any, error) {
 	if len(o.Words) == 0 {
 		return nil, badRequest(fmt.Errorf("%s: name at least one node, such as broker-1 or leader:orders/0", verb))
 	}
+	status, err := a.Cluster.Status(r.Context())
+	if err != nil {
+		return nil, err
+	}
+	o = fault.Recall(o, &status)
 	if o.Nodes, err = a.resolve(r.Context(), o.Words); err != nil {
 		return nil, err
 	}

@@ -21,28 +21,41 @@ func (s *Supervisor) disturbLinks(m *member, verb cluster.Verb, e cluster.Extent
 	if err != nil {
 		return err
 	}
-	next := slices.Clone(s.links)
+	if verb != cluster.Reset {
+		return s.setLinks(addFaults(slices.Clone(s.links), m.Name, peers, verb, e), nil)
+	}
+
 	var reset [][2]string
 	for _, peer := range peers {
-		if verb == cluster.Reset {
-			reset = append(reset, [2]string{m.Name, peer})
-			continue
-		}
-		next = addFault(next, m.Name, peer, verb, e)
-		if !e.OneWay {
-			next = addFault(next, peer, m.Name, verb, e)
-		}
+		reset = append(reset, [2]string{m.Name, peer})
 	}
-	return s.setLinks(next, reset)
+	return s.setLinks(s.links, reset)
 }
 
-// peers returns the nodes at the other end of a node's links: the named ones, or all if none is named.
-func (s *Supervisor) peers(m *member, named []string) (peers []string, err error) {
+// addFaults adds a fault to the links between a node and its peers.
+func addFaults(links []cluster.Link, node string, peers []string, verb cluster.Verb, e cluster.Extent) []cluster.Link {
+	for _, peer := range peers {
+		links = addFault(links, node, peer, verb, e)
+		if !e.OneWay {
+			links = addFault(links, peer, node, verb, e)
+		}
+	}
+	return links
+}
+
+// linkedNodes returns the nodes at the other end of a node's links: the named ones, or all if none is named.
+func (s *Supervisor) linkedNodes(m *member, named []string) (peers []string) {
 	for _, n := range s.spec.Nodes {
 		if n.Name != m.Name && cluster.LinkedTo(m.Node, n) && (len(named) == 0 || slices.ContainsFunc(named, n.IsCalled)) {
 			peers = append(peers, n.Name)
 		}
 	}
+	return peers
+}
+
+// peers is [Supervisor.linkedNodes] with an error for a name without such a link.
+func (s *Supervisor) peers(m *member, named []string) (peers []string, err error) {
+	peers = s.linkedNodes(m, named)
 	if !m.Role.Member() {
 		return nil, fmt.Errorf("%s has no links that can be disturbed: only brokers, ZooKeeper nodes and controllers have", m.Name)
 	}

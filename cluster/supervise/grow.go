@@ -121,7 +121,7 @@ func (s *Supervisor) remove(m *member, a cluster.Request) error {
 	s.log.Info("node removed", "node", m.Name, "by", a.By)
 	if isRetired {
 		s.updateProxies()
-		s.record(cluster.Event{Kind: cluster.KindRecovered, Subject: m.Name, Note: m.Name + " was retired"}) // closes its open fault
+		s.closeFaults(m.Name, m.Name+" was retired")
 	}
 	s.changed()
 	return os.RemoveAll(host.NodeFolder(s.dir, m.Name))

@@ -72,41 +72,42 @@ func (s *Supervisor) reapplyFaults(m *member) {
 
 // repair undoes the faults of running nodes, and records an event for each.
 func (s *Supervisor) repair(members ...*member) (err error) {
-	healed := func(m *member, state string) {
-		s.record(cluster.Event{Kind: cluster.KindHealed, Subject: m.Name, New: state})
-	}
+	defer s.recordUndone()
 	for _, m := range members {
-		err = errors.Join(err, s.resumeReplication(m))
-		if m.Share > 0 {
-			m.endStarving()
-			m.Share = 0
-			healed(m, "runs at full speed")
-		}
-		if m.Full {
-			if failed := s.host.Limit(m.Process, false); failed != nil && !errors.Is(failed, host.ErrGone) {
-				err = errors.Join(err, failed)
-				continue
-			}
-			m.Full = false
-			healed(m, "has space")
-		}
+		m.endStarving()
+		m.Share = 0
+		err = errors.Join(err, s.resumeReplication(m), s.freeDisk(m))
 	}
+
 	remaining := slices.DeleteFunc(slices.Clone(s.links), func(l cluster.Link) bool {
 		return slices.ContainsFunc(members, func(m *member) bool { return l.From == m.Name || l.To == m.Name })
 	})
 	if len(remaining) == len(s.links) {
 		return err
 	}
-	if failed := s.setLinks(remaining, nil); failed != nil {
-		return errors.Join(err, failed)
+	return errors.Join(err, s.keepLinks(remaining))
+}
+
+func (s *Supervisor) freeDisk(m *member) error {
+	if !m.Full {
+		return nil
+	}
+	if err := s.host.Limit(m.Process, false); err != nil && !errors.Is(err, host.ErrGone) {
+		return err
+	}
+	m.Full = false
+	return nil
+}
+
+// keepLinks ends all other faults of links.
+func (s *Supervisor) keepLinks(remaining []cluster.Link) error {
+	if err := s.setLinks(remaining, nil); err != nil {
+		return err
 	}
 	for _, m := range s.members {
-		if m.Hurt && !slices.ContainsFunc(remaining, func(l cluster.Link) bool { return l.From == m.Name || l.To == m.Name }) {
-			m.Hurt = false
-			healed(m, "its connections work")
-		}
+		m.Hurt = m.Hurt && slices.ContainsFunc(remaining, func(l cluster.Link) bool { return l.From == m.Name || l.To == m.Name })
 	}
-	return err
+	return nil
 }
 
 // endStarving lets a starved node run all the time again.

@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"fmt"
 	"net"
 	"slices"
 	"syscall"
@@ -100,4 +101,38 @@ func TestNoNodeIsLeftHaltedWhenItsSupervisorDies(t *testing.T) {
 		t.Fatal(err)
 	}
 	expectRunning()
+}
+
+func TestEachPauseOfAFollowerEndsByItself(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, nil)
+	up(t, c)
+	order := func(verb cluster.Verb, id string, partitions ...string) error {
+		return c.Do(t.Context(), "broker-2", cluster.Order{Verb: verb, Fault: id, Extent: cluster.Extent{Partitions: partitions}})
+	}
+	expect := func(err error, want ...string) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		await(t, c, fmt.Sprint("the pauses are ", want), func(s cluster.Status) bool {
+			isOf := func(p cluster.ReplicationPause, name string) bool { return p.Partition == name }
+			return slices.EqualFunc(nodeOf(s, "broker-2").PausedFollowers, want, isOf)
+		})
+	}
+
+	expect(order(cluster.PauseReplication, "", "pay/0"), "pay/0")
+	expect(order(cluster.PauseReplication, "", "pay/0", "pay/1"), "pay/0", "pay/1")
+	expect(order(cluster.Undo, "f2"), "pay/0")
+	expect(order(cluster.PauseReplication, "", "payments/0", "payments/1"), "pay/0", "payments/0", "payments/1")
+	expect(order(cluster.Resume, "", "payments/1"), "pay/0", "payments/0")
+	expect(c.Heal(t.Context(), "test"))
+
+	var healed []string
+	for _, e := range events(t, c, cluster.KindHealed) {
+		healed = append(healed, e.Fault)
+	}
+	if want := []string{"f2", "f1", "f3"}; !slices.Equal(healed, want) {
+		t.Errorf("healed %v, want %v", healed, want)
+	}
 }

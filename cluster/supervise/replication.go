@@ -3,6 +3,7 @@ package supervise
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -36,12 +37,40 @@ func (s *Supervisor) resumeReplication(m *member) error {
 	if len(m.PausedFollowers) == 0 {
 		return nil
 	}
-	if err := s.setPauses(m, nil); err != nil {
-		return err
-	}
+	return s.setPauses(m, nil)
+}
 
-	s.record(cluster.Event{Kind: cluster.KindHealed, Subject: m.Name, New: "fetches"})
-	return nil
+// resumePartitions ends the pauses that name some partitions.
+func (s *Supervisor) resumePartitions(m *member, partitions []string) error {
+	for _, name := range partitions {
+		if !m.hasPause(name) {
+			return fmt.Errorf("no pause names %s: kdrill faults lists the pauses, and kdrill resume %s ends all", name, m.Name)
+		}
+	}
+	return s.removePauses(m, func(partition string) bool { return slices.Contains(partitions, partition) })
+}
+
+func (m *member) hasPause(partition string) bool {
+	return slices.ContainsFunc(m.PausedFollowers, func(p cluster.ReplicationPause) bool { return p.Partition == partition })
+}
+
+// endPausesOf ends the pauses of a deleted topic. A later topic with its name is another one.
+func (s *Supervisor) endPausesOf(topic string) {
+	for _, m := range s.members {
+		if len(m.PausedFollowers) == 0 {
+			continue
+		}
+		if err := s.removePauses(m, func(partition string) bool { return strings.HasPrefix(partition, topic+"/") }); err != nil {
+			s.log.Error("cannot end the pauses of a deleted topic", "node", m.Name, "topic", topic, "err", err)
+		}
+		s.changed()
+	}
+	s.recordUndone()
+}
+
+func (s *Supervisor) removePauses(m *member, matches func(partition string) bool) error {
+	isRemoved := func(p cluster.ReplicationPause) bool { return matches(p.Partition) }
+	return s.setPauses(m, slices.DeleteFunc(slices.Clone(m.PausedFollowers), isRemoved))
 }
 
 func (s *Supervisor) setPauses(m *member, pauses []cluster.ReplicationPause) error {

@@ -146,7 +146,7 @@ func readOpenFaults(path string, until int64) (faults int, carried []numberedLin
 			byFault[e.Fault] = append(byFault[e.Fault], numberedLine{lines.Number(), slices.Clone(line)})
 		}
 		maps.DeleteFunc(byFault, func(id string, _ []numberedLine) bool { return !state.isOpen(id) })
-		hasRoom = slices.ContainsFunc(state.faults, func(f fault) bool { return len(byFault[f.id]) < mostCarried })
+		hasRoom = slices.ContainsFunc(state.faults, func(f openFault) bool { return len(byFault[f.Fault]) < mostCarried })
 	}
 	carried = slices.Concat(slices.Collect(maps.Values(byFault))...)
 	slices.SortFunc(carried, func(a, b numberedLine) int { return a.number - b.number })

@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/control"
 	"kdrill/cluster/engine"
@@ -286,7 +287,14 @@ func (s *Supervisor) Observes(session int64) {
 }
 
 // Record adds an event to the timeline and assigns it to an open fault. An event without a time gets the current one.
-func (s *Supervisor) Record(e cluster.Event) { s.post(func() { s.write(e) }) }
+func (s *Supervisor) Record(e cluster.Event) {
+	s.post(func() {
+		s.write(e)
+		if e.Kind == admin.KindTopicDeleted {
+			s.endPausesOf(e.Subject)
+		}
+	})
+}
 
 // record adds an event of this supervisor, which every later status must include in its faults.
 func (s *Supervisor) record(e cluster.Event) {

@@ -171,6 +171,7 @@ func (s *Supervisor) reach(ctx context.Context, m *member, o cluster.Order) erro
 	}
 	fault := cluster.Event{Kind: cluster.KindFault, Subject: m.Name, New: string(verb), Note: m.Managed().Line(string(verb)), By: o.By + ", " + userName()}
 	fault.AllNodes, fault.Turn = o.AllNodes, o.Turn
+	fault.Role = o.Role
 	recorded := false
 	err = s.ask(ctx, func() error {
 		m.busy = true

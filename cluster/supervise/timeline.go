@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/cluster"
 )
 
@@ -38,17 +39,17 @@ type timeline struct {
 
 // faultState follows the faults of a timeline.
 type faultState struct {
-	faults []fault // the open ones, the newest last; a node has at most one
-	count  int     // all faults so far, for their ids
+	faults []openFault // the newest last; see [admin.Event.HasSameTarget]
+	count  int         // all faults so far, for their ids
 }
 
 // faultKinds are the kinds of events that change a faultState.
-var faultKinds = []string{cluster.KindFault, cluster.KindRecovered, cluster.KindDown}
+var faultKinds = []string{cluster.KindFault, cluster.KindHealed, cluster.KindRecovered, cluster.KindDown}
 
-// fault is an open fault: no event has reported the recovery yet.
-type fault struct {
-	id, node string
-	at       time.Time
+// openFault is a fault whose recovery no event has reported yet.
+type openFault struct {
+	admin.Event
+	isUndone bool // only known for the faults under which a node keeps running
 }
 
 // openTimeline opens the file, shortens it and finds the open faults. If the last line is incomplete, it is terminated.
@@ -120,48 +121,59 @@ func (t *timeline) write(text []byte) error {
 	return err
 }
 
-// track updates the open faults with an event. A fault is open until a recovery is recorded or its node has another fault.
+// track updates the open faults with an event. A fault is open until a recovery is recorded or its target has another fault.
 func (t *faultState) track(e cluster.Event) {
 	switch e.Kind {
 	case cluster.KindFault:
 		number, _ := strconv.Atoi(strings.TrimPrefix(e.Fault, "f")) // earlier faults may be removed
 		t.count = max(t.count+1, number)
-		t.faults = slices.DeleteFunc(t.faults, func(f fault) bool { return f.node == e.Subject })
-		t.faults = append(t.faults, fault{id: e.Fault, node: e.Subject, at: e.At})
+		t.faults = slices.DeleteFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(admin.Event(e)) })
+		t.faults = append(t.faults, openFault{Event: admin.Event(e)})
+	case cluster.KindHealed:
+		if i := t.indexOfTarget(e); i >= 0 {
+			t.faults[i].isUndone = true
+		}
 	case cluster.KindDown:
 		t.faults = nil
 	case cluster.KindRecovered:
-		t.faults = slices.DeleteFunc(t.faults, func(f fault) bool { return f.id == e.Fault })
+		t.faults = slices.DeleteFunc(t.faults, func(f openFault) bool { return f.Fault == e.Fault })
 	}
 }
 
+func (t *faultState) indexOfTarget(e cluster.Event) int {
+	return slices.IndexFunc(t.faults, func(f openFault) bool { return f.HasSameTarget(admin.Event(e)) })
+}
+
 func (t *faultState) isOpen(id string) bool {
-	return slices.ContainsFunc(t.faults, func(f fault) bool { return f.id == id })
+	return slices.ContainsFunc(t.faults, func(f openFault) bool { return f.Fault == id })
 }
 
 // faultOf returns the open fault that an event belongs to. That is the fault of the event's subject or of its old value, for example the old leader. If there
 // is none, it is the newest fault before the event.
-func (t *timeline) faultOf(e cluster.Event) (fault, bool) {
+func (t *timeline) faultOf(e cluster.Event) (openFault, bool) {
+	if i := t.indexOfTarget(e); i >= 0 && !e.At.Before(t.faults[i].At) {
+		return t.faults[i], true
+	}
 	for _, mine := range []bool{true, false} {
 		for _, f := range slices.Backward(t.faults) {
-			if !e.At.Before(f.at) && (!mine || f.node == e.Subject || f.node == e.Old) {
+			if !e.At.Before(f.At) && (!mine || f.Subject == e.Subject || f.Subject == e.Old) {
 				return f, true
 			}
 		}
 	}
-	return fault{}, false
+	return openFault{}, false
 }
 
 // append assigns an event to an open fault and writes it. It ignores the recovery of a node without an open fault: a new supervisor may observe that the
 // node is well before it has read that its recovery is recorded.
 func (t *timeline) append(e cluster.Event) error {
-	if e.Kind == cluster.KindRecovered && !slices.ContainsFunc(t.faults, func(f fault) bool { return f.node == e.Subject }) {
+	if e.Kind == cluster.KindRecovered && t.indexOfTarget(e) < 0 {
 		return nil
 	}
 	if e.Kind == cluster.KindFault {
 		e.Fault, e.Since = fmt.Sprintf("f%d", t.count+1), 0
 	} else if f, ok := t.faultOf(e); ok {
-		e.Fault, e.Since = f.id, e.At.Sub(f.at)
+		e.Fault, e.Since = f.Fault, e.At.Sub(f.At)
 	}
 	line, err := json.Marshal(e)
 	if err != nil {

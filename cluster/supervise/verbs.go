@@ -20,12 +20,17 @@ func (s *Supervisor) do(m *member, o cluster.Order) error {
 	if o.Verb == cluster.KeepChange || o.Verb == cluster.StopRoll {
 		return s.endRoll(m, o.Verb)
 	}
+	defer s.recordUndone()
+	if o.Verb == cluster.Undo {
+		return s.undo(m, o)
+	}
 	if err := s.prepare(m, o); err != nil {
 		return err
 	}
 	s.log.Info("request", "verb", string(o.Verb), "node", m.Name, "extent", o.Extent.String(), "by", o.By)
 	fault := cluster.Event{At: time.Now(), Kind: cluster.KindFault, Subject: m.Name, New: string(o.Verb), Extent: o.Extent.String(), Note: s.commandLine(o), By: o.By}
 	fault.AllNodes, fault.Turn = o.AllNodes, o.Turn
+	fault.Scope, fault.Role = o.Scope(), o.Role
 	switch {
 	case !o.Verb.Signals():
 		if err := s.injectFault(m, o.Verb, o.Extent); err != nil {
@@ -38,7 +43,7 @@ func (s *Supervisor) do(m *member, o cluster.Order) error {
 	case o.Verb.Harms() && m.State.Runs() && m.Role.Member(), o.Verb.Silences() && s.consumes(m):
 		s.record(fault)
 	}
-	if err := s.carryOut(m, o.Verb); err != nil {
+	if err := s.carryOut(m, o.Verb, o.Extent); err != nil {
 		return fmt.Errorf("%s %s: %w", o.Verb, m.Name, err)
 	}
 	if o.Verb == cluster.Stop && m.Role == cluster.Measuring {
@@ -91,7 +96,7 @@ func (s *Supervisor) consumes(m *member) bool {
 	return group != ""
 }
 
-func (s *Supervisor) carryOut(m *member, verb cluster.Verb) error {
+func (s *Supervisor) carryOut(m *member, verb cluster.Verb, e cluster.Extent) error {
 	switch verb {
 	case cluster.Kill:
 		at := time.Now()
@@ -108,6 +113,9 @@ func (s *Supervisor) carryOut(m *member, verb cluster.Verb) error {
 		}
 		s.halted(m)
 	case cluster.Resume:
+		if len(e.Partitions) > 0 {
+			return s.resumePartitions(m, e.Partitions)
+		}
 		if err := s.resumeReplication(m); err != nil || m.State != cluster.Paused {
 			return err
 		}

@@ -36,7 +36,7 @@ The list has the faults that you caused, the nodes that exited on their own, and
 It only knows the waits of clients that kdrill started, and of applications that use its proxy.
 
 Local clusters always record their faults. For a cluster that kdrill did not start (--bootstrap-server), "kdrill record"
-starts the recording. There, each broker that leaves the cluster is a fault.`,
+starts the recording. There, each broker that leaves the cluster, stops answering or stops fetching is a fault.`,
 		Example: "  kdrill faults\n  kdrill faults f3\n  kdrill faults f3 --report f3.html,f3.md\n" +
 			"  kdrill faults --recording monday.kdrill",
 		Args: cobra.MaximumNArgs(1),

@@ -21,10 +21,10 @@ func NewHeal(a *cli.App) *cobra.Command {
 		Short: "Undo faults: resume paused nodes, start stopped ones, restore their connections",
 		Long: "Undo all faults, or the faults of the named nodes: resume paused nodes, start stopped ones " +
 			"and restore their connections. The command\n" +
-			"returns when these nodes are ready again.\n\n" +
+			"returns when these nodes are ready again. An id from \"kdrill faults\", such as f3, undoes only that fault.\n\n" +
 			"If a restart has stopped at a node that failed with a new engine or setting, heal takes all changed nodes back.\n\n" +
 			roleHelp,
-		Example: "  kdrill heal\n  kdrill heal broker-1",
+		Example: "  kdrill heal\n  kdrill heal broker-1\n  kdrill heal f3",
 		RunE:    func(c *cobra.Command, nodes []string) error { return heal(c.Context(), a, nodes) },
 	}
 }
@@ -44,6 +44,9 @@ func heal(ctx context.Context, a *cli.App, words []string) error {
 	if a.Foreign() && a.Targets == nil && len(words) == 0 && isDown(ctx, client) { // asking would start a recorder
 		fmt.Fprintln(a.Err, nothingToHeal)
 		return nil
+	}
+	if fault.AreIDs(words) {
+		return undo(ctx, a, client, words)
 	}
 	status, err := client.Status(ctx)
 	if err != nil {
@@ -70,4 +73,10 @@ func heal(ctx context.Context, a *cli.App, words []string) error {
 		fmt.Fprintln(a.Err, nothingToHeal)
 	}
 	return errors.Join(a.Advise(err), unprinted)
+}
+
+func undo(ctx context.Context, a *cli.App, client *control.Client, ids []string) error {
+	var unprinted error
+	err := fault.Undo(ctx, client, "command line", func(s fault.Step) { unprinted = errors.Join(unprinted, tell(&a.Streams, s)) }, ids...)
+	return errors.Join(a.Advise(cli.Misnamed(err)), unprinted)
 }

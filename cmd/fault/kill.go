@@ -40,8 +40,8 @@ const linksHelp = `The fault affects the connections between the first NODE and 
 can still reach every node. The cluster must have been started with "kdrill up --links". To undo the fault, use "kdrill heal".`
 
 const replicationHelp = `With --replication, a broker only stops fetching as a follower: of the partitions that you add, such as
-orders/0, or else of all. The role follower:orders/0 pauses that one replica. Its leader waits, and then drops it from the ISR.
-Only embedded brokers can do this.`
+orders/0, or else of all. The role follower:orders/0 pauses that one replica. After the next write, its leader waits,
+and then drops it from the ISR. Only embedded brokers can do this.`
 
 const changeHelp = `With --set, --unset or --engine, each node restarts with that change, and keeps it.
 Name one node to try the change there first. If a node fails with the change, the restart stops, and "kdrill heal" goes back.
@@ -68,7 +68,7 @@ var faultExamples = map[cluster.Verb]string{
 	cluster.Stop:     "  kdrill stop broker-1\n  kdrill stop controller",
 	cluster.Pause:    "  kdrill pause leader:orders/0\n  kdrill pause follower:orders/0 --replication",
 	cluster.Hang:     "  kdrill hang broker-1",
-	cluster.Resume:   "  kdrill resume broker-1",
+	cluster.Resume:   "  kdrill resume broker-1\n  kdrill resume follower:orders/0\n  kdrill resume broker-2 orders/0",
 	cluster.Restart:  "  kdrill restart broker-1\n  kdrill restart brokers\n" + changeExamples,
 	cluster.Start:    "  kdrill start broker-1\n  kdrill start broker-1 --empty-disk",
 	cluster.Cut:      "  kdrill cut broker-1\n  kdrill cut broker-1 broker-2 --one-way",
@@ -149,7 +149,7 @@ func causeFault(ctx context.Context, a *cli.App, o cluster.Order, yes bool) erro
 	if err != nil {
 		return err
 	}
-	status, targets, err := findTargets(ctx, &a.Connection, client, o.Words)
+	status, targets, err := findTargets(ctx, &a.Connection, client, &o)
 	if err != nil {
 		return err
 	}
@@ -190,15 +190,16 @@ func affectsCluster(verb cluster.Verb, role cluster.Role) bool {
 	return role != cluster.Proxying && (role != cluster.Measuring || verb == cluster.Restart)
 }
 
-// findTargets returns the nodes that names and roles stand for now.
+// findTargets returns the nodes that names and roles stand for now. It applies [fault.Recall] to the order.
 func findTargets(
-	ctx context.Context, conn *cli.Connection, client *control.Client, words []string,
+	ctx context.Context, conn *cli.Connection, client *control.Client, o *cluster.Order,
 ) (cluster.Status, []fault.Target, error) {
 	status, err := client.Status(ctx)
 	if err != nil {
 		return status, nil, conn.Advise(err)
 	}
-	targets, err := fault.Resolve(ctx, status, words)
+	*o = fault.Recall(*o, &status)
+	targets, err := fault.Resolve(ctx, status, o.Words)
 	return status, targets, cli.Misnamed(err)
 }
 
@@ -232,7 +233,7 @@ func mayCause(a *cli.App, o cluster.Order, status cluster.Status, targets []faul
 func confirmFault(ctx context.Context, a *cli.App, client *control.Client, o cluster.Order) (cluster.Order, error) {
 	var confirmed *fault.Question
 	for {
-		status, targets, err := findTargets(ctx, &a.Connection, client, o.Words)
+		status, targets, err := findTargets(ctx, &a.Connection, client, &o)
 		if err != nil {
 			return o, err
 		}

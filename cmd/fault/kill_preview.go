@@ -38,6 +38,7 @@ func previewFault(ctx context.Context, a *cli.App, o cluster.Order) error {
 	if err != nil {
 		return a.Advise(err)
 	}
+	o = fault.Recall(o, &status)
 	targets, err := fault.Resolve(ctx, status, o.Words)
 	if err != nil {
 		return cli.Misnamed(err)

@@ -47,6 +47,8 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 		return timed(themes.Dim, "no failover: back after", back)
 	case c.InSync > 0 && !c.Open():
 		return timed(themes.Dim, "in sync again after", c.OverAt.Sub(c.Fault.At))
+	case c.HasRebalanced():
+		return append(timed(themes.Dim, "group rebalanced after", c.Returned), timed(themes.Dim, "rebalanced after", c.Returned)...)
 	case back > 0 && c.Open() && c.Broker >= 0:
 		return plain(themes.Warn, c.DescribeReturn())
 	case back > 0:
@@ -146,7 +148,7 @@ func brief(main string) string {
 // fitAnswer returns as much of an answer as fits into a line, and the rest.
 func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 	role := themes.Text
-	if a.IsOpen {
+	if a.IsOpen || a.Words.IsOfLoss {
 		role = themes.Bad
 	}
 	var reason, notes ui.Line

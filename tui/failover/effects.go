@@ -18,11 +18,9 @@ type effects struct {
 	// Exits has the time at which each node has last exited, unless it has started again.
 	Exits map[string]time.Time
 
-	openWaits  []waits.Wait
-	later      map[eventKey]bool // while the events are read
-	firstLoss  *admin.Event
-	truncation *admin.Event  // the first one, or the first of committed records
-	events     []admin.Event // all that the console knows
+	openWaits []waits.Wait
+	later     map[eventKey]bool // while the events are read
+	events    []admin.Event     // all that the console knows
 }
 
 // eventKey is the same for an event and the later one that overrides it.
@@ -65,17 +63,6 @@ func (e *effects) addEarlier(event *admin.Event) {
 		if e.isLatest(eventKey{subject: event.Subject}) && event.Kind == admin.KindExit {
 			e.Exits[event.Subject] = event.At
 		}
-	case admin.KindLost:
-		e.firstLoss = event
-	case admin.KindTruncated:
-		e.addTruncation(event)
-	}
-}
-
-func (e *effects) addTruncation(earlier *admin.Event) {
-	at, _ := admin.ParsePartition(earlier.Subject)
-	if earlier.HasCutCommitted() || !at.IsInternal() && (e.truncation == nil || !e.truncation.HasCutCommitted()) {
-		e.truncation = earlier
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
+	"kdrill/tui/ui"
 )
 
 // Meaning returns what the state of the cluster means for its clients: a verdict of a few words, and its reason. troubles are those
@@ -37,6 +38,8 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 		return risk("Every partition has a leader.", "Only a client can show whether it is served in time.")
 	case len(troubles) > 0:
 		return risk("Every partition has a leader.", "Whether all of them take writes is unknown.")
+	case s.IsIdle:
+		return risk("The next write will wait.", ui.Keyed("{W} starts a writer."))
 	case h.UnderReplicated > 0:
 		return risk(margin(snap))
 	case s.Broker < 0 && s.Open() && snap.Failover().State == admin.FailoverWorks && h.Level == admin.Degraded:
@@ -87,7 +90,7 @@ func (s *Story) describeStale(b *admin.Broker) string {
 	return text + ", the old leader of " + human.And(names) + "."
 }
 
-// Safety returns whether acknowledged records are lost or in danger. The fact has no name if neither is known.
+// Safety returns whether acknowledged records are in danger. The fact has no name if none are known to be. The answers have the losses.
 func (s *Story) Safety(snap *admin.Snapshot) fault.Fact {
 	if snap == nil || snap.Problem != "" {
 		return fault.Fact{}
@@ -95,31 +98,12 @@ func (s *Story) Safety(snap *admin.Snapshot) fault.Fact {
 	mayStillLead := func(b admin.Broker) bool {
 		return b.IsCutOff() || snap.IsCutFromController(b.ID) && s.hasLostLeaders(b.ID)
 	}
-	switch cutOff := slices.IndexFunc(snap.Brokers, mayStillLead); {
-	case s.firstLoss != nil && (s.Cursor == nil || !s.firstLoss.At.After(s.Cursor.At)):
-		return fault.Fact{Name: "Records were lost:", Value: s.firstLoss.Subject + " lacks " + s.firstLoss.New + ".", Mood: fault.Bad}
-	case cutOff >= 0:
-		why := admin.NodeName(snap.Brokers[cutOff].ID) + " may still accept writes with acks=1."
-		return fault.Fact{Name: "Records can be lost:", Value: why, Mood: fault.Bad}
-	}
-	return s.describeTruncation()
-}
-
-// describeTruncation leaves out the few uncommitted records that are usual after a crash. A cut-off leader may have accepted many.
-func (s *Story) describeTruncation() fault.Fact {
-	e := s.truncation
-	if e == nil || s.Cursor != nil && e.At.After(s.Cursor.At) {
+	cutOff := slices.IndexFunc(snap.Brokers, mayStillLead)
+	if cutOff < 0 {
 		return fault.Fact{}
 	}
-	dropped := "a replica of " + e.Subject + " dropped " + e.New + "."
-	isCut := func(c recovery.Clock) bool { return c.Fault.New == string(cluster.Cut) }
-	switch {
-	case e.HasCutCommitted():
-		return fault.Fact{Name: "Committed records may be lost:", Value: dropped, Mood: fault.Bad}
-	case slices.ContainsFunc(s.All, isCut):
-		return fault.Fact{Name: "Writes with acks=1 may be lost:", Value: dropped, Mood: fault.Warn}
-	}
-	return fault.Fact{}
+	why := admin.NodeName(snap.Brokers[cutOff].ID) + " may still accept writes with acks=1."
+	return fault.Fact{Name: "Records can be lost:", Value: why, Mood: fault.Bad}
 }
 
 func (s *Story) hasLostLeaders(broker int32) bool {

@@ -12,20 +12,28 @@ import (
 // firstSigns is how long before a broker leaves its silence and the moves of its leaders belong to the same fault.
 const firstSigns = 45 * time.Second
 
-// Observed returns a clock for the broker that has left last, in a cluster without a supervisor. Its times count from the first sign
-// that the console saw, because the time of the failure is unknown.
-func Observed(events []admin.Event, s *admin.Snapshot) []recovery.Clock {
-	last := len(events) - 1
-	for last >= 0 && events[last].Kind != admin.KindSession {
-		last--
+// Observed returns the clocks of the brokers that have left last, in a cluster without a supervisor. Their times count from the first
+// sign that the console saw, because the time of the failure is unknown. Brokers that leave together, as a rack does, share a clock.
+func Observed(events []admin.Event, s *admin.Snapshot) (clocks []recovery.Clock) {
+	const maxClocks, together = 3, 3 * time.Second
+	var next time.Time
+	for i := len(events) - 1; i >= 0 && s != nil && len(clocks) < maxClocks; i-- {
+		left := &events[i]
+		if left.Kind != admin.KindSession {
+			continue
+		}
+
+		b, isKnown := s.Broker(left.Broker())
+		hasClock := slices.ContainsFunc(clocks, func(c recovery.Clock) bool { return c.Broker == left.Broker() })
+		if isKnown && !s.Removed(b) && !hasClock && next.Sub(left.At).Abs() > together {
+			clocks = slices.Insert(clocks, 0, followDeparture(*left, events, s))
+		}
+		next = left.At
 	}
-	if last < 0 || s == nil {
-		return nil
-	}
-	left := events[last]
-	if b, isKnown := s.Broker(left.Broker()); !isKnown || s.Removed(b) {
-		return nil
-	}
+	return clocks
+}
+
+func followDeparture(left admin.Event, events []admin.Event, s *admin.Snapshot) recovery.Clock {
 	justBefore := firstSign(events, left).Add(-1) // a clock takes only later events
 	fault := admin.Event{At: justBefore, Kind: admin.KindFault, Subject: left.Subject, New: string(cluster.Mark), Note: "left the cluster"}
 	c := recovery.Follow(fault, events)
@@ -37,7 +45,7 @@ func Observed(events []admin.Event, s *admin.Snapshot) []recovery.Clock {
 		c.InSync = max(c.Returned, lastEntry(events, c.Broker).Sub(fault.At))
 		c.OverAt = c.Fault.At.Add(c.InSync)
 	}
-	return []recovery.Clock{c}
+	return c
 }
 
 func firstSign(events []admin.Event, left admin.Event) time.Time {

@@ -72,6 +72,9 @@ func describe(e admin.Event) string {
 		}
 		return "replicas leave the ISR"
 	case admin.KindStarted, admin.KindResumed, admin.KindHealed, admin.KindJoined, admin.KindRecovered:
+		if e.Rebalance != "" {
+			return "the group has rebalanced"
+		}
 		return e.Subject + " has " + e.Kind
 	}
 	return ""
@@ -99,6 +102,7 @@ func (s *Story) Rewind(to Step, now *admin.Snapshot, status *cluster.Status) (*a
 	earlier := *status
 	earlier.Nodes = slices.Clone(status.Nodes)
 	for i := range earlier.Nodes {
+		earlier.Nodes[i].PausedFollowers = nil // each pause has a clock
 		for _, c := range slices.Backward(s.All) {
 			rewindNode(&earlier.Nodes[i], &c, to.At)
 		}
@@ -109,7 +113,7 @@ func (s *Story) Rewind(to Step, now *admin.Snapshot, status *cluster.Status) (*a
 func rewindNode(n *cluster.NodeStatus, c *recovery.Clock, at time.Time) {
 	since := at.Sub(c.Fault.At)
 	if n.Name == c.Fault.Subject && c.PausesFollower() {
-		n.PausedFollowers = pausesAt(c, since)
+		n.PausedFollowers = append(n.PausedFollowers, pausesAt(c, since)...)
 	}
 	switch {
 	case n.Name != c.Fault.Subject:

@@ -166,7 +166,7 @@ func describeShare(d *parts.Data, t *admin.Topic, broker int32) ui.Line {
 	for i := range t.Partitions {
 		counts[d.Replica(t, &t.Partitions[i], broker)]++
 	}
-	for _, state := range []parts.ReplicaState{parts.UnknownState, parts.Out, parts.CatchingUp} {
+	for _, state := range []parts.ReplicaState{parts.UnknownState, parts.Out, parts.Stuck, parts.OutOfSync, parts.CatchingUp} {
 		if counts[state] > 0 {
 			return ui.Styled(themes.Faint, fmt.Sprintf("%d %s", counts[state], state))
 		}

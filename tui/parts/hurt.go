@@ -6,7 +6,9 @@ import (
 )
 
 // Heal undoes the faults of nodes, or all faults if Nodes is empty.
-type Heal struct{ Nodes []string }
+type Heal struct {
+	Nodes []string // or the ids of single faults
+}
 
 // Line implements Action.
 func (h Heal) Line() shell.Line { return shell.Command("kdrill heal", h.Nodes...) }

@@ -182,8 +182,8 @@ func (n *Node) fromBroker(d Data, b *admin.Broker, held map[int32]admin.Load) {
 		if d.Snapshot.LoginRefused {
 			n.State = "no login"
 		}
-	case has.Behind > 0 && slices.ContainsFunc(d.Snapshot.Brokers, func(other admin.Broker) bool { return b.IsCutFrom(&other) }):
-		n.State, n.Look = "out of sync", themes.Warn
+	case has.Behind > 0 && !d.Snapshot.IsCatchingUp(b.ID):
+		n.State, n.Look = OutOfSync.String(), themes.Warn
 	case has.Behind > 0:
 		n.State, n.Look = CatchingUp.String(), themes.Warn
 	default:

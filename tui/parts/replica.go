@@ -17,11 +17,13 @@ const (
 	Leads
 	LeadsSinceFailover
 	InSync
-	CatchingUp // its broker works, but it is not in the ISR
+	CatchingUp // it copies records, but is not in the ISR
 	Out        // its broker does not work
 	Observer   // it is meant to stay out of the ISR
 	UnknownState
-	Paused // its broker works, but does not fetch it
+	Paused    // its broker works, but does not fetch it
+	Stuck     // the same without a pause, while it is in the ISR
+	OutOfSync // its broker works, but it was not seen to copy records
 )
 
 var replicaLooks = [...]struct {
@@ -36,6 +38,8 @@ var replicaLooks = [...]struct {
 	Out:                {themes.Out, "out", themes.Bad},
 	Observer:           {"+", "observer", themes.Dim},
 	Paused:             {themes.Out, "paused", themes.Bad},
+	Stuck:              {themes.Out, "stuck", themes.Bad},
+	OutOfSync:          {themes.Out, "out of sync", themes.Warn},
 	UnknownState:       {"?", "unknown", themes.Faint},
 }
 
@@ -53,6 +57,7 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 		return NoReplica
 	}
 	b, isKnown := d.Snapshot.Broker(broker)
+	at := admin.TopicPartition{Topic: t.Name, Partition: p.ID}
 	isInSync := slices.Contains(p.ISR, broker)
 	former, leader := d.Leaders(t, p)
 	switch {
@@ -68,8 +73,10 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 		return UnknownState
 	case b.Error != "" && (!isInSync || p.Offline()):
 		return Out
-	case isPaused(b, t, p):
+	case d.Snapshot.IsPaused(at, broker):
 		return Paused
+	case isInSync && d.Snapshot.IsNotFetching(t.Name, p, broker):
+		return Stuck
 	case isInSync:
 		return InSync
 	case slices.Contains(p.OfflineReplicas, broker): // its log directory has failed
@@ -78,13 +85,10 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 		return Out
 	case !p.UnderReplicated() && p.Adding == 0:
 		return Observer
+	case d.Snapshot.Comparisons.Of(at, p.Leader).IsCatchingUp(broker):
+		return CatchingUp
 	}
-	return CatchingUp
-}
-
-func isPaused(b *admin.Broker, t *admin.Topic, p *admin.Partition) bool {
-	_, isPaused := b.PausedSince(admin.TopicPartition{Topic: t.Name, Partition: p.ID})
-	return isPaused
+	return OutOfSync
 }
 
 func isCutFromLeader(s *admin.Snapshot, b *admin.Broker, p *admin.Partition) bool {

@@ -110,7 +110,13 @@ func (d *Data) FaultLine() ui.Line {
 	c := &d.Story.Clock
 	now := d.Now
 	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Age(max(now.Sub(c.Fault.At), 0)) + " ago")
-	if !c.Open() {
+	switch loss := c.Loss(); {
+	case !loss.IsZero():
+		return ui.Styled(themes.Bad, c.WhatBriefly()+": "+loss.String())
+	case c.Open():
+	case c.HasRebalanced():
+		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))
+	default:
 		line = ui.Styled(themes.Good, c.What()+", recovered after "+human.Seconds(c.Took()))
 	}
 	if open := d.Story.Waiting(); len(open) > 0 {

@@ -55,6 +55,8 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 		return ui.Styled(themes.Dim, "Whether writes work is unknown: "+ui.Clean(state.Why())+".")
 	case state.Condition.Fails():
 		return ui.Styled(parts.ConditionRole(state.Condition), "Writes wait:").Text(" " + ui.Clean(state.Why()) + ".")
+	case slices.ContainsFunc(p.ISR, func(id int32) bool { return s.data.Snapshot.IsIdlePause(s.at(p), id) }):
+		return ui.Styled(themes.Warn, "The next write will wait.").Text(ui.Keyed(" {p} writes a record."))
 	case !p.UnderReplicated():
 		return ui.Styled(themes.Good, s.describeWorking()).Text(" All replicas are in sync.")
 	}

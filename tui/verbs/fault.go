@@ -65,13 +65,19 @@ func nameTarget(keys []ui.Key, target string) {
 func PauseReplica(d parts.Data, keys []ui.Key, node string, at admin.TopicPartition, isFollower bool) {
 	status, _ := d.Node(node)
 	i := slices.IndexFunc(keys, func(k ui.Key) bool { return k.Keys == fault.Of(cluster.Pause).Key })
-	if !isFollower || status.State == cluster.Paused || status.PausesFollower(at.String()) {
+	if !isFollower || status.State == cluster.Paused || status.PausesFollower("") {
 		return
 	}
 
 	o := cluster.Order{Verb: cluster.PauseReplication, Nodes: []string{node}, Extent: cluster.Extent{Partitions: []string{at.String()}}}
-	keys[i].Does = "pause the follower, or its whole broker"
 	keys[i].Act = func() []ui.Request { return []ui.Request{o} }
+	if status.PausesFollower(at.String()) {
+		o.Verb = cluster.Resume
+		keys[i].Does = "resume the follower"
+		return
+	}
+
+	keys[i].Does = "pause the follower, or its whole broker"
 	if keys[i].Hint != "" {
 		keys[i].Hint = "pause follower"
 	}

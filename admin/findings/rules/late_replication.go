@@ -29,7 +29,7 @@ func lateLinks(s *admin.Snapshot) map[link][]time.Time {
 	all := map[link][]time.Time{}
 	for _, b := range s.Brokers {
 		for _, late := range b.History.Late {
-			if s.At.Sub(late.At) <= admin.LateKept {
+			if s.At.Sub(late.At) <= admin.LateKept && !b.HasPauses() {
 				l := link{late.Leader, b.ID}
 				all[l] = append(all[l], late.At)
 			}

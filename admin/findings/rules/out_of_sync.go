@@ -40,7 +40,7 @@ func brokenLinks(s *admin.Snapshot) map[link]bool {
 	balance := map[link]int{}
 	for _, t := range s.Topics {
 		for i := range t.Partitions {
-			countLinks(balance, &t.Partitions[i])
+			countLinks(balance, s, t.Name, &t.Partitions[i])
 		}
 	}
 	broken := map[link]bool{}
@@ -54,12 +54,13 @@ func brokenLinks(s *admin.Snapshot) map[link]bool {
 }
 
 // countLinks adds 2 for each follower that is out of sync, and subtracts 1 for each that keeps up with new records.
-func countLinks(balance map[link]int, p *admin.Partition) {
+func countLinks(balance map[link]int, s *admin.Snapshot, topic string, p *admin.Partition) {
 	if p.Offline() || p.Opaque() || p.Adding > 0 {
 		return
 	}
 	for _, id := range p.Replicas {
 		switch {
+		case s.IsPaused(admin.TopicPartition{Topic: topic, Partition: p.ID}, id): // it shows nothing about the link
 		case p.Lacks(id):
 			balance[link{p.Leader, id}] += 2
 		case id != p.Leader && p.PerSecond > 0:

@@ -19,7 +19,7 @@ import (
 // All lists the rules. Of two equally urgent signals with one key, that of the earlier rule counts.
 var All = []*Rule{
 	&noBroker, &wrongAddresses, &noWorker, &truncated, &emptied, &unavailable,
-	&damaged, &down, &outOfSync, &lateReplication, &slowResponses, &flapping, &offline, &tooFewInSync, &fullDisk,
+	&damaged, &down, &notFetching, &outOfSync, &lateReplication, &slowResponses, &flapping, &offline, &tooFewInSync, &fullDisk,
 	&failedConnector, &idleConnector, &deniedGroup, &deniedWrites, &misdated, &aborted, &failing,
 	&losing, &rebalancing, &limited, &unassigned, &unread, &wrongTopic, &stuck, &hanging,
 	&outpaced, &behind, &farBehind, &restless, &rewound, &vanished, &silent,

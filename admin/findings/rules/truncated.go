@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -42,6 +43,15 @@ func (l *partitionLoss) certain() (lost, from int64) {
 	return lost, from
 }
 
+// count prefers the number in the answer to a fault, so that all screens agree.
+func (l *partitionLoss) count() admin.LostRecords {
+	if len(l.truncations) == 1 && !l.truncations[0].OfFault.IsZero() {
+		return l.truncations[0].OfFault
+	}
+	n, _ := l.certain()
+	return admin.LostRecords{Records: n, Acknowledged: n, IsAtLeast: true, IsCommitted: true}
+}
+
 func findTruncations(out *Report, s *admin.Snapshot) {
 	topics := map[string]map[int32]*partitionLoss{}
 	lossOf := func(at admin.TopicPartition) *partitionLoss {
@@ -79,12 +89,12 @@ func findTruncations(out *Report, s *admin.Snapshot) {
 func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
 	f := admin.Finding{Kind: admin.Truncated, Subject: topic}
 	c := Reach{Partitions: map[admin.TopicPartition]bool{}}
-	var lost int64
+	var lost admin.LostRecords
 	var all partitionLoss
 	for _, id := range slices.Sorted(maps.Keys(losses)) {
 		at := admin.TopicPartition{Topic: topic, Partition: id}
-		n, from := losses[id].certain()
-		lost += n
+		_, from := losses[id].certain()
+		lost = lost.Add(losses[id].count())
 		c.Partitions[at] = true
 		all.truncations = append(all.truncations, losses[id].truncations...)
 		all.commits = append(all.commits, losses[id].commits...)
@@ -103,7 +113,7 @@ func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
 		c.Groups = append(c.Groups, commit.Group)
 		f.Evidence = append(f.Evidence, describeLostCommit(commit, losses[commit.Partition]))
 	}
-	f.Urgent = lost > 0
+	f.Urgent = lost.Records > 0
 	f.Summary, f.Advice = summarizeLoss(lost, &all)
 	if len(losses) > 1 {
 		f.Summary += ", in " + human.Plural(len(losses), "partition")
@@ -115,15 +125,13 @@ func addTruncated(out *Report, topic string, losses map[int32]*partitionLoss) {
 	out.add(f)
 }
 
-func summarizeLoss(lost int64, all *partitionLoss) (summary, advice string) {
+func summarizeLoss(lost admin.LostRecords, all *partitionLoss) (summary, advice string) {
 	const resend = "Let the producers send them again. If a former leader is still stopped, copy its log directory before you start it: " +
 		"it deletes these records when it returns."
 	const reset = "Its members may skip records or read some twice. Find out what commits these offsets before you reset them: "
 	switch {
-	case lost == 1:
-		return "at least 1 acknowledged record is lost", resend
-	case lost > 1:
-		return "at least " + human.Count(lost) + " acknowledged records are lost", resend
+	case lost.Records > 0:
+		return lost.String(), resend
 	case len(all.truncations) > 0:
 		return "an unclean election may have lost records", "Find out whether records are missing. " + resend
 	}
@@ -137,7 +145,7 @@ func describeTruncation(t admin.Truncation) string {
 	if t.Lost() == 0 {
 		return fmt.Sprintf("%s: %s became the leader although it was not in sync", t.TopicPartition, leader)
 	}
-	line := fmt.Sprintf("%s: the end went back from %d to %d", t.TopicPartition, t.To, t.From)
+	line := fmt.Sprintf("%s: the end went back from %d to %d", t.TopicPartition, t.From+cmp.Or(t.OfFault.Records, t.Lost()), t.From)
 	switch {
 	case t.Unclean:
 		return line + ", when " + leader + " became the leader although it was not in sync"

@@ -125,6 +125,11 @@ func changeLastDrop(b *admin.Broker, change func(*admin.Drop)) {
 // MarkOrderedDrops marks the drops that the user's own faults explain. The mark stays when the supervisor forgets a fault.
 func (h *Brokers) MarkOrderedDrops(faults []admin.OrderedFault) {
 	for id, b := range h.cluster.Brokers {
+		b.History.Late = withoutFunc(b.History.Late, func(late admin.Late) bool {
+			return slices.ContainsFunc(faults, func(f admin.OrderedFault) bool {
+				return len(f.Pauses) > 0 && f.Broker == id && late.At.After(f.From) // it would count as slow after its pause
+			})
+		})
 		for i, d := range b.History.Drops {
 			if !d.IsOrdered && slices.ContainsFunc(faults, func(f admin.OrderedFault) bool { return f.Explains(id, d) }) {
 				b.History.Drops = slices.Clone(b.History.Drops) // snapshots share the list

@@ -18,6 +18,8 @@ type Partitions struct {
 	deletedAt map[string]time.Time    // of the topics that were deleted lately
 
 	UnconfirmedSince map[admin.TopicPartition]time.Time // when a leader reported records above the known high watermark
+	Stopped          map[admin.TopicPartition]bool      // busy ones whose high watermark has not moved since the reading before
+	Comparisons      admin.ReplicaComparisons           // snapshots share the list
 
 	FormerEnds  map[PartitionEpoch]admin.FormerEnd // those that are not verified yet
 	epochEnds   map[PartitionEpoch]epochEnd        // the responses that are still needed
@@ -43,6 +45,7 @@ func NewPartitions(cluster *Cluster, brokers *Brokers) Partitions {
 		FormerEnds:    map[PartitionEpoch]admin.FormerEnd{},
 		epochEnds:     map[PartitionEpoch]epochEnd{},
 
+		Stopped:          map[admin.TopicPartition]bool{},
 		UnconfirmedSince: map[admin.TopicPartition]time.Time{},
 	}
 }
@@ -75,6 +78,7 @@ func withoutFunc[E any](list []E, remove func(E) bool) []E {
 // AddTo adds the history to a snapshot.
 func (h *Partitions) AddTo(s *admin.Snapshot) {
 	s.Truncations = h.truncations
+	s.Comparisons = h.Comparisons
 	s.LostCommits = h.lostCommits
 	s.FormerEnds = slices.SortedFunc(maps.Values(h.FormerEnds), func(a, b admin.FormerEnd) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.LeaderEpoch, b.LeaderEpoch))
@@ -119,6 +123,26 @@ func (h *Partitions) addTruncation(t admin.Truncation) {
 		h.truncations = withoutFunc(h.truncations, isCause)
 	}
 	h.truncations = append(h.truncations[max(0, len(h.truncations)+1-admin.MostTruncations):], t) // this changes no shared element
+}
+
+// AdoptLosses gives each truncation the count of the latest fault before it. Each observer has read other ends, and would count otherwise.
+func (h *Partitions) AdoptLosses(faults []admin.OrderedFault) {
+	isShared := true
+	for _, f := range faults {
+		for i := 0; len(f.Losses) > 0 && i < len(h.truncations); i++ {
+			t := h.truncations[i]
+			loss := f.Losses[t.String()]
+			if !loss.IsCommitted || loss.Records == 0 || t.At.Before(f.From) || loss == t.OfFault {
+				continue
+			}
+
+			if isShared {
+				h.truncations = slices.Clone(h.truncations)
+				isShared = false
+			}
+			h.truncations[i].OfFault = loss
+		}
+	}
 }
 
 // IsTransition reports whether the leader or the ISR of a partition has changed.

@@ -136,6 +136,7 @@ func (p *Player) closeMarks(ctx context.Context) error {
 		if err == nil && c.Marked() && c.Open() {
 			err = p.Cluster.Record(ctx, cluster.Event{
 				Kind: cluster.KindRecovered, Subject: c.Fault.Subject, By: p.by(), Note: "the cluster was healthy when a drill began",
+				Scope: c.Fault.Scope,
 			})
 		}
 	}

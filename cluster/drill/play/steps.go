@@ -106,6 +106,10 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 	}
 	order := cluster.Order{Verb: s.Fault, Nodes: fault.Names(targets), Extent: s.Extent, EmptyDisk: s.EmptyDisk, By: p.by()}
 	order.Change = s.Change
+	paused := fault.Recall(cluster.Order{Verb: s.Fault, Words: s.Nodes, Extent: s.Extent}, &status)
+	if slices.Equal(paused.Words, order.Nodes) {
+		order.Extent = paused.Extent
+	}
 	report := func(done fault.Step) { p.step("%s: %s", s.Text, done.Text) }
 	if order.Changes() { // its text is long
 		p.step("%s", s.Text)

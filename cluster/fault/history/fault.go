@@ -52,7 +52,12 @@ func (s *Source) fault(i *recovery.Incident, one story, command int, observed ou
 	case !i.Open() && i.Abandoned == "":
 		took := i.OverAt.Sub(i.Fault.At)
 		f.State, f.Took, end = Recovered, took.Milliseconds(), i.OverAt
-		course = "Recovered after " + human.Seconds(took) + ": " + cmp.Or(i.Course, i.Recovery) + "."
+		f.isRebalance = i.IsRebalance
+		course = "Recovered after "
+		if i.IsRebalance {
+			course = "Group rebalanced after "
+		}
+		course += human.Seconds(took) + ": " + cmp.Or(i.Course, i.Recovery) + "."
 	case i.Abandoned != "":
 		f.State, end = Unknown, i.Events[len(i.Events)-1].At
 		course = "The recovery is unknown, because " + i.Abandoned + "." + returned(i)
@@ -93,7 +98,8 @@ func (s *Source) answer(one story, command int, f *Fault, i *recovery.Incident) 
 	case c != nil && c.Answer != (outage.Answer{}):
 		return c.Words(s.Now).String()
 	case f.Leaderless > 0:
-		return outage.OfElections(0, f.Leaderless, time.Duration(f.Longest)*time.Millisecond).Words(s.Now, false).String()
+		elections := outage.OfElections(0, f.Leaderless, time.Duration(f.Longest)*time.Millisecond)
+		return elections.Words(s.Now, false).WithLoss(i.Loss()).String()
 	}
 	return one.accounts[command].Words(s.Now).String()
 }

@@ -56,6 +56,7 @@ type Fault struct {
 	Drill string   `json:"drill,omitempty"` // the id of the drill's saved run
 	Run   play.Run `json:"-"`
 
+	isRebalance bool // only the group of a consumer has recovered
 	isEndUnseen bool // the durations may include a gap in the recording
 
 	ids   []string // of the timeline

@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -152,3 +153,30 @@ func TestDrill(t *testing.T) {
 }
 
 func noChart(play.Case, time.Time) [][]report.Cells { return nil }
+
+func TestTheElectionsOfInternalPartitionsAreNotInAnAnswer(t *testing.T) {
+	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
+	for _, name := range []string{"orders/0", "__consumer_offsets/7"} {
+		events = append(events, admin.Event{At: at(2), Kind: admin.KindLeader, Subject: name, Old: "broker-2", New: "broker-1"})
+	}
+	const want = "at least 1 partition had no leader, the longest for 2.0 s"
+	if got := Of(Source{Events: events, Now: at(30)})[0]; got.Answer != want || got.Leaderless != 1 {
+		t.Errorf("got %q with %d partitions, want %q", got.Answer, got.Leaderless, want)
+	}
+}
+
+// Before format 9, events had no scope, and a node's next fault replaced the one before.
+func TestAnOlderTimelineLeavesNoFaultOpen(t *testing.T) {
+	const stored = `[
+{"at":"2026-03-01T12:00:00Z","kind":"fault","subject":"broker-2","new":"pause-replication","extent":"pay/0","fault":"f1"},
+{"at":"2026-03-01T12:00:05Z","kind":"fault","subject":"broker-2","new":"pause-replication","extent":"pay/1","fault":"f2"},
+{"at":"2026-03-01T12:00:08Z","kind":"healed","subject":"broker-2","new":"fetches","fault":"f2"},
+{"at":"2026-03-01T12:00:09Z","kind":"recovered","subject":"broker-2","new":"4.0 s","fault":"f2"}]`
+	var events []admin.Event
+	if err := json.Unmarshal([]byte(stored), &events); err != nil {
+		t.Fatal(err)
+	}
+	if all := Of(Source{Events: events, Now: at(30)}); len(all) != 2 || all[0].State != Recovered || all[1].State != Unknown {
+		t.Errorf("got %+v", all)
+	}
+}

@@ -21,6 +21,9 @@ func (f *Fault) Duration() string {
 	case Open:
 		return "not yet"
 	case Recovered:
+		if f.isRebalance {
+			return "rebalance " + millis(f.Took)
+		}
 		return millis(f.Took)
 	}
 	return unknown

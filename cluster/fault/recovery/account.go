@@ -91,8 +91,13 @@ func (c *Clock) Words(now time.Time) outage.Words {
 		return outage.Words{Main: c.Verdict()}
 	case !c.IsOfCluster():
 		return outage.Words{Main: "the cluster is not affected"}
+	case c.IsIdle && !c.Answer.HasOutage():
+		return outage.Words{Main: "nothing happens until the next write"}
 	}
-	words := c.Answer.Words(now, c.MayDelayUnseen())
+
+	answer := c.Answer
+	answer.Worst.IsAtLeast = answer.Worst.IsAtLeast || c.WasIdle // only a later reading has shown the first write
+	words := answer.Words(now, c.MayDelayUnseen())
 	switch wasReplaced := c.course() == fault.Isolated && c.Gone > 0 && c.ToLead > c.Internal; {
 	case !wasReplaced, c.Answer.Stale > 0:
 	case c.Answer.HasOutage(), c.Answer.Unknown > 0, c.Answer.IsPartial:
@@ -100,12 +105,12 @@ func (c *Clock) Words(now time.Time) outage.Words {
 	default:
 		words.Main = "its leaders moved, but clients may have waited for the old ones"
 	}
-	return words
+	return words.WithLoss(c.Loss())
 }
 
 // MayDelayUnseen reports whether the fault can delay writes while all states look well.
 func (c *Clock) MayDelayUnseen() bool {
-	return c.course() >= fault.ExitsLater && !c.PausesFollower() || c.Marked()
+	return (c.course() >= fault.ExitsLater && !c.PausesFollower()) || c.Marked() || c.WasIdle
 }
 
 // IsOfCluster reports whether the fault may have hit a broker, a controller or a ZooKeeper node.

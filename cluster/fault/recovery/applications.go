@@ -60,6 +60,8 @@ func (c *Clock) Summary(now time.Time) string {
 	isOutdated := !c.Open() && c.Answer.IsOpen() // another node of the command is still down
 	if answer := c.Words(now).String(); answer != text && !isOutdated && (!c.Late || c.Answer.HasOutage()) && c.Answer.Total > 0 {
 		text = answer + "; " + text
+	} else if loss := c.Loss(); !loss.IsZero() {
+		text = loss.String() + "; " + text
 	}
 	const most = 3
 	for i, f := range c.WorstApplications(now) {

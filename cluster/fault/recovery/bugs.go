@@ -18,7 +18,7 @@ func (t *Tracker) analyse(analysis func()) {
 	for _, c := range t.clocks {
 		if c.Open() {
 			const why = "not measured: a bug in kdrill stopped its clock"
-			t.supervisor.Record(cluster.Event{At: time.Now(), Kind: cluster.KindRecovered, Subject: c.Fault.Subject, Note: why})
+			t.supervisor.Record(c.closingEvent(time.Now(), why))
 		}
 	}
 	t.clocks = nil

@@ -22,6 +22,9 @@ type Clock struct {
 	Blocked string `json:"hindrance,omitempty"`
 	// LastCopies is the number of offline partitions for which only this node has all records.
 	LastCopies int `json:"alone,omitempty"`
+	// Losses has the records that the fault has cost, by partition.
+	Losses map[string]admin.LostRecords `json:"losses,omitempty"`
+	Idleness
 	Interruptions
 	Consumer
 	// OverAt is when the cluster had recovered, zero until then.
@@ -38,14 +41,21 @@ type Clock struct {
 	IsReplaced bool `json:"-"`
 	isDropped  bool // by the supervisor
 
-	phase  Phase // at the last update
-	before before
-	gaps   leaderGaps
-	halted time.Duration // the process was paused
-	synced time.Duration // a snapshot first showed the node in sync in all partitions
+	deposed map[string]time.Time // when the node lost the lead of each partition
+	before  before
+	gaps    leaderGaps
+	halted  time.Duration // the process was paused
+	synced  time.Duration // a snapshot first showed the node in sync in all partitions
 
-	isStarting bool      // the broker may be in sync, but clients cannot use it yet
-	wellSince  time.Time // see [Clock.missed]
+	hasOtherFault bool      // that takes the node out of the cluster
+	isStarting    bool      // the broker may be in sync, but clients cannot use it yet
+	wellSince     time.Time // see [Clock.missed]
+}
+
+// Idleness reports that a paused follower has all records, so that nothing waits for it. WasIdle stays true.
+type Idleness struct {
+	IsIdle  bool `json:"idle,omitempty"`
+	WasIdle bool `json:"was_idle,omitempty"`
 }
 
 // Times are the steps of a recovery, each with the time since the fault. 0 means not yet.
@@ -90,11 +100,12 @@ type Progress struct {
 
 // before is the state of the node before the fault.
 type before struct {
-	address string
-	epoch   int64                         // of the broker's registration, 0 unknown
-	led     map[admin.TopicPartition]bool // partitions that the node led
-	member  map[admin.TopicPartition]bool // partitions with the node in their ISR, nil if unknown
-	isrs    map[admin.TopicPartition]int  // sizes of the ISRs of its partitions
+	address     string
+	epoch       int64                         // of the broker's registration, 0 unknown
+	led         map[admin.TopicPartition]bool // partitions that the node led
+	member      map[admin.TopicPartition]bool // partitions with the node in their ISR, nil if unknown
+	isrs        map[admin.TopicPartition]int  // sizes of the ISRs of its partitions
+	comparisons admin.ReplicaComparisons
 }
 
 // newClock starts a clock. s is the last snapshot before the fault, nil if there is none.
@@ -115,17 +126,19 @@ func newClock(e admin.Event, s *admin.Snapshot, node cluster.NodeStatus) *Clock 
 		c.findMember(s)
 		return c
 	}
-	c.MoveController = c.Broker >= 0 && s.Controller == c.Broker
+	c.MoveController = c.Broker >= 0 && s.Controller == c.Broker && !c.IsOfFollower()
 	if m := c.voter(s); m != nil {
 		c.LedQuorum = m.Leads() && c.course() < fault.Isolated // otherwise no election is expected
 	}
 	if b, ok := s.Broker(c.Broker); ok {
 		c.before.epoch = b.Epoch
+		c.before.comparisons = s.Comparisons
+		c.hasOtherFault = !b.Serves()
 		c.Late = c.Late || c.Marked() && !b.Registered
 	}
 	c.before.member, c.before.isrs = map[admin.TopicPartition]bool{}, map[admin.TopicPartition]int{}
 	for at, p := range s.Replicas(c.Broker) {
-		if p.Leader == c.Broker {
+		if p.Leader == c.Broker && !c.IsOfFollower() {
 			c.before.led[at] = true
 		}
 		c.ToSync++
@@ -147,12 +160,26 @@ func (c *Clock) Open() bool { return c.OverAt.IsZero() }
 // continues.
 func (c *Clock) down() bool { return c.Open() && c.away() && c.Exited+c.halted > 0 }
 
-// outlasts reports whether a further fault of the node is over at once, while this one stays. Its clock must then keep running.
+// outlasts reports whether a further fault of the node is over at once, while this one stays. Only older timelines give both
+// the same target.
 func (c *Clock) outlasts(fault admin.Event) bool {
-	return c.Open() && fault.New == string(cluster.Reset)
+	return c.Open() && fault.New == string(cluster.Reset) && fault.Scope == ""
 }
 
-// addFault adds another fault of a node that is down, or one that the clock outlasts.
+// continuesWith reports whether a further fault needs no clock of its own, because one action undoes both.
+func (c *Clock) continuesWith(fault admin.Event) bool {
+	continues := (c.down() && fault.Scope == "") || c.outlasts(fault) || (c.forApplications() && c.Open())
+	return continues && c.Fault.HasSameTarget(fault) && fault.New != string(cluster.Mark)
+}
+
+// noteFault takes a later fault with a clock of its own.
+func (c *Clock) noteFault(next *Clock) {
+	if next.Fault.Subject == c.Fault.Subject && next.course() != fault.KeepsMembership {
+		c.hasOtherFault = true
+	}
+}
+
+// addFault adds a fault that the clock continues with.
 func (c *Clock) addFault(fault admin.Event) {
 	if c.outlasts(fault) {
 		c.Fault.Fault = fault.Fault
@@ -172,7 +199,7 @@ func (c *Clock) expectsChange() bool {
 	if c.Broker < 0 {
 		gone = c.LedQuorum && c.Quorum == 0
 	}
-	return c.Open() && (gone || back) && !c.forApplications()
+	return c.Open() && (gone || back) && !c.forApplications() && !c.isStuckFollower()
 }
 
 // Left returns the longest time until the session of the missing broker ends, 0 if it has ended or is unknown.
@@ -208,4 +235,14 @@ func (c *Clock) replaced(b *admin.Broker, since time.Duration) bool {
 
 func (c *Clock) fault() fault.Fault { return fault.Of(cluster.Verb(c.Fault.New)) }
 
-func (c *Clock) course() fault.Course { return fault.CourseOf(c.fault(), fault.ExtentOf(c.Fault)) }
+func (c *Clock) course() fault.Course {
+	if c.IsOfFollower() {
+		return fault.KeepsMembership
+	}
+	return fault.CourseOf(c.fault(), fault.ExtentOf(c.Fault))
+}
+
+// mayEndSession reports whether the end of the node's session would be an effect of this fault.
+func (c *Clock) mayEndSession() bool {
+	return c.course() != fault.KeepsMembership || (!c.IsOfFollower() && !c.hasOtherFault)
+}

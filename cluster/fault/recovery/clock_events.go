@@ -20,18 +20,20 @@ func (c *Clock) onEvent(e admin.Event) {
 	case e.Kind == admin.KindObserver && e.Subject == admin.RecordingInterrupted:
 		c.GapUntil = e.At
 		return
+	case e.Kind == admin.KindHealed, e.Kind == admin.KindResumed:
+		if c.Fault.HasSameTarget(e) {
+			first(&c.Resumed, since)
+		}
+		return
 	case c.Group != "":
 		if e.Subject == c.Fault.Subject {
 			c.onNode(e, since)
 		}
 		return
-	case e.Kind == admin.KindHealed && e.Subject == c.Fault.Subject:
-		first(&c.Resumed, since)
-		return
 	case c.forApplications():
 		return
-	case c.course() == fault.KeepsMembership && c.Gone == 0 && e.Kind != admin.KindSession: // leaders move for another reason
-		return
+	case c.course() == fault.KeepsMembership && c.Gone == 0 && (e.Kind != admin.KindSession || !c.mayEndSession()):
+		return // leaders move for another reason
 	}
 	switch e.Kind {
 	case admin.KindController:
@@ -52,6 +54,7 @@ func (c *Clock) onEvent(e admin.Event) {
 	case admin.KindLeader, admin.KindOffline:
 		if former, _ := e.Leaders(); former == c.Broker && c.Broker >= 0 && c.Returned == 0 {
 			first(&c.Detected, since)
+			c.noteDeposed(e)
 		}
 	default:
 		if e.Subject == c.Fault.Subject {
@@ -66,15 +69,13 @@ func (c *Clock) onNode(e admin.Event, since time.Duration) {
 	case admin.KindExit:
 		first(&c.Exited, since)
 		c.Started = 0
-		if c.halted > 0 { // it was only resumed to exit
+		if c.halted > 0 && c.Fault.Scope == "" { // it was only resumed to exit
 			c.Resumed, c.Unnoticed = 0, false
 		}
 	case admin.KindStarted:
 		c.Started = since
 	case admin.KindPaused:
 		first(&c.halted, since)
-	case admin.KindResumed:
-		first(&c.Resumed, since)
 	case admin.KindSession:
 		first(&c.Detected, since)
 		first(&c.Gone, since)

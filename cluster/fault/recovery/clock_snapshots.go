@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -38,13 +39,14 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 	default:
 		return
 	}
-	if !b.Registered {
+	c.checkSymptom(s, b, since)
+	if !b.Registered && c.mayEndSession() {
 		c.Late = c.Late || c.Marked() && c.Gone == 0 && c.before.epoch == 0 // no snapshot showed it as a member
 		first(&c.Gone, c.timeOf(b.GoneAt, since))
 		c.Heard = b.Heard
 	}
 	if c.course() == fault.KeepsMembership && c.Gone == 0 {
-		c.checkISRs(s, b, since)
+		c.checkISRs(s, b, node, since)
 		return
 	}
 	if c.before.epoch == 0 && b.Registered && c.Gone == 0 {
@@ -75,15 +77,15 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 		c.Unnoticed = c.Unnoticed || c.unharmed(s, b)
 		return
 	}
-	c.checkPartitions(s, since)
+	c.checkPartitions(s, node, since)
 }
 
 // checkPartitions looks for partitions in which the node is in sync again.
-func (c *Clock) checkPartitions(s *admin.Snapshot, since time.Duration) {
+func (c *Clock) checkPartitions(s *admin.Snapshot, node cluster.NodeStatus, since time.Duration) {
 	c.ToSync, c.Synced = 0, 0
 	dated, last := true, c.Returned
 	lacksLeader := false
-	for at, p := range s.Replicas(c.Broker) {
+	for at, p := range c.replicas(s, node) {
 		last = max(last, p.ChangedAt.Sub(c.Fault.At))
 		dated = dated && !p.ChangedAt.IsZero()
 		_, wasLed := c.gaps[at]
@@ -106,16 +108,12 @@ func (c *Clock) checkPartitions(s *admin.Snapshot, since time.Duration) {
 }
 
 // checkISRs counts the partitions whose ISRs are complete again, for a fault that does not remove the node from the cluster.
-func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, since time.Duration) {
+func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, node cluster.NodeStatus, since time.Duration) {
 	c.ToSync, c.Synced = 0, 0
 	last := c.Resumed
-	for at, p := range s.Replicas(c.Broker) {
-		want, known := c.before.isrs[at]
-		if !known || want > len(p.Replicas) { // a move has removed a replica
-			want = len(p.Replicas)
-		}
+	for at, p := range c.replicas(s, node) {
 		c.ToSync++
-		if len(p.ISR) >= want {
+		if c.isReplicatedAsBefore(at, p) {
 			c.Synced++
 		}
 		if p.ChangedAt.After(c.Fault.At) {
@@ -126,6 +124,50 @@ func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, since time.Duratio
 	if c.Resumed > 0 && c.Synced == c.ToSync && b.Error == "" && since > c.Resumed+certain {
 		c.InSync = last
 	}
+}
+
+func (c *Clock) isReplicatedAsBefore(at admin.TopicPartition, p *admin.Partition) bool {
+	want, known := c.before.isrs[at]
+	if c.IsOfFollower() { // the other replicas may have faults of their own
+		wasOut := known && !c.before.member[at] && c.Fault.Extent == "" && !isStuck(c.before.comparisons.Of(at, p.Leader), c.Broker)
+		return wasOut || slices.Contains(p.ISR, c.Broker)
+	}
+	if !known || want > len(p.Replicas) { // a move has removed a replica
+		want = len(p.Replicas)
+	}
+	return len(p.ISR) >= want
+}
+
+// replicas yields the node's replicas that have to recover from this fault. It leaves out those that another fault keeps paused.
+func (c *Clock) replicas(s *admin.Snapshot, node cluster.NodeStatus) iter.Seq2[admin.TopicPartition, *admin.Partition] {
+	named := fault.ExtentOf(c.Fault).Partitions
+	hasOtherPauses := len(node.PausedFollowers) > 0 && (!c.PausesFollower() || c.Resumed > 0)
+	return func(yield func(admin.TopicPartition, *admin.Partition) bool) {
+		for at, p := range s.Replicas(c.Broker) {
+			isNamed := len(named) == 0 || slices.Contains(named, at.String())
+			staysPaused := hasOtherPauses && node.PausesFollower(at.String())
+			if isNamed && !staysPaused && !yield(at, p) {
+				return
+			}
+		}
+	}
+}
+
+// checkIdle finds out whether a pause still awaits its first write. The snapshot has the pauses.
+func (c *Clock) checkIdle(s *admin.Snapshot) {
+	c.IsIdle = false
+	if !c.PausesFollower() || c.Resumed > 0 {
+		return
+	}
+	for at, p := range c.replicas(s, cluster.NodeStatus{}) {
+		if p.Leader == c.Broker || at.IsInternal() {
+			continue
+		}
+		if c.IsIdle = s.IsIdlePause(at, c.Broker); !c.IsIdle {
+			return
+		}
+	}
+	c.WasIdle = c.WasIdle || (c.IsIdle && s.At.Sub(c.Fault.At) > 2*admin.IdleAfter) // a comparison may be one refresh old
 }
 
 // certain is how long after its return a node must be unharmed. The effects of the fault are visible by then.
@@ -246,7 +288,7 @@ func (c *Clock) well(s *admin.Snapshot, node cluster.NodeStatus) bool {
 // first.
 func (c *Clock) checkBlocked(status *cluster.Status, s *admin.Snapshot) {
 	c.Blocked, c.LastCopies = "", 0
-	if !c.away() || c.Broker < 0 {
+	if !c.away() || c.Broker < 0 || c.IsOfFollower() {
 		return
 	}
 	unsure := slices.ContainsFunc(status.Nodes, func(n cluster.NodeStatus) bool { return fault.Votes(n) && n.Unsure() })

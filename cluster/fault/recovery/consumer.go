@@ -79,6 +79,11 @@ func (c *Clock) findMember(s *admin.Snapshot) {
 	}
 }
 
+// HasRebalanced reports whether the group has recovered without the consumer, which may still be dead.
+func (c *Clock) HasRebalanced() bool {
+	return c.Group != "" && c.Returned > 0 && (c.Detected > 0 || c.Resumed == 0)
+}
+
 // source names the partitions of the consumer.
 func (c *Clock) source() string {
 	if c.Partitions == 0 {

@@ -95,7 +95,8 @@ func (t *truncations) readApache(line string) (e admin.Event, ok bool) {
 }
 
 func (t *truncations) event(partition, records, evidence string) admin.Event {
-	return admin.Event{Kind: admin.KindTruncated, Subject: partition, New: records, Note: "cut off by " + t.broker + ": " + evidence}
+	note := "cut off by " + t.broker + ": " + evidence
+	return admin.Event{Kind: admin.KindTruncated, Subject: partition, New: records, Note: note, By: t.broker}
 }
 
 // readLogs records truncations while a fault is open. Without a fault, no log is truncated.

@@ -16,11 +16,12 @@ import (
 // Incident is a fault in a timeline, with its effects. Its clock knows only what the timeline has: [Clocks] returns the complete clocks of open faults.
 type Incident struct {
 	*Clock
-	IDs       []string      // of the fault, and of further faults while the node was down
-	Events    []admin.Event // with the faults
-	Recovery  string        // what was recorded at the end, empty while the fault is open
-	Course    string        // the part of that about the node; older releases have recorded none
-	Abandoned string        // why nothing measured the recovery to its end, empty if it was measured
+	IDs         []string      // of the fault, and of further faults while the node was down
+	Events      []admin.Event // with the faults
+	Recovery    string        // what was recorded at the end, empty while the fault is open
+	Course      string        // the part of that about the node; older releases have recorded none
+	Abandoned   string        // why nothing measured the recovery to its end, empty if it was measured
+	IsRebalance bool          // see [Clock.HasRebalanced]
 
 	isSuperseded bool // by another fault of its node, to which later elections belong
 }
@@ -53,6 +54,7 @@ func JoinIncidents(all []*Incident) *Incident {
 	joined.Clock = &new(join(clocks)).Clock
 	joined.gaps = gaps
 	last := slices.MaxFunc(all, func(a, b *Incident) int { return a.OverAt.Compare(b.OverAt) })
+	joined.IsRebalance = last.IsRebalance
 	joined.Recovery = last.Fault.Subject + " last: " + last.Recovery
 	if last.Course != "" {
 		joined.Course = last.Fault.Subject + " last: " + last.Course
@@ -76,7 +78,7 @@ func ClocksOf(all []*Incident) []Clock {
 		}
 		clocks[n].OverAt = i.Events[len(i.Events)-1].At
 		isNext := func(next *Incident) bool {
-			return next.Fault.Subject == i.Fault.Subject && next.Fault.At.Sub(i.Fault.At) < recording.MaxRebuilt
+			return next.Fault.HasSameTarget(i.Fault) && next.Fault.At.Sub(i.Fault.At) < recording.MaxRebuilt
 		}
 		if next := slices.IndexFunc(all[n+1:], isNext); next >= 0 {
 			clocks[n].OverAt = all[n+1+next].Fault.At.Add(1)
@@ -120,13 +122,24 @@ func (h *history) add(e admin.Event) {
 					i.abandon(e.Note)
 				}
 				i.Events, i.OverAt, i.Recovery = append(i.Events, e), e.At, e.Note
-				i.Course = e.Course
+				i.Course, i.IsRebalance = e.Course, e.Rebalance != ""
 			}
 		}
 	default:
-		for _, i := range h.current {
-			i.effect(e)
+		h.addEffect(e)
+	}
+}
+
+func (h *history) addEffect(e admin.Event) {
+	var clocks []*Clock
+	for _, i := range h.current {
+		i.effect(e)
+		if (e.Kind == admin.KindLost || e.Kind == admin.KindTruncated) && !i.isSuperseded {
+			clocks = append(clocks, i.Clock)
 		}
+	}
+	if len(clocks) > 0 {
+		addLoss(clocks, e)
 	}
 }
 
@@ -141,11 +154,13 @@ func (h *history) dropFinished() {
 // fault adds a fault. If its node is already down, the earlier fault continues.
 func (h *history) fault(e admin.Event) {
 	h.dropFinished()
+	next := newClock(e, nil, cluster.NodeStatus{})
 	for _, i := range h.current {
-		if i.Fault.Subject != e.Subject {
+		if !i.Fault.HasSameTarget(e) {
+			i.noteFault(next)
 			continue
 		}
-		if (i.down() || i.outlasts(e) || i.forApplications()) && e.New != string(cluster.Mark) {
+		if i.continuesWith(e) {
 			i.addFault(e)
 			i.IDs, i.Events = append(i.IDs, e.Fault), append(i.Events, e)
 			return
@@ -156,7 +171,7 @@ func (h *history) fault(e admin.Event) {
 			h.all = slices.DeleteFunc(h.all, func(o *Incident) bool { return o == i })
 		}
 	}
-	i := &Incident{Clock: newClock(e, nil, cluster.NodeStatus{}), IDs: []string{e.Fault}, Events: []admin.Event{e}}
+	i := &Incident{Clock: next, IDs: []string{e.Fault}, Events: []admin.Event{e}}
 	h.all, h.current = append(h.all, i), append(h.current, i)
 }
 

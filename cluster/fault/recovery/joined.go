@@ -118,6 +118,8 @@ func (j *Joined) add(c *Clock) {
 	j.Quorum = max(j.Quorum, shifted(c.Quorum))
 	j.Outage = max(j.Outage, c.Outage)
 	j.addProgress(c)
+	j.mergeLosses(c.Losses)
+	j.IsIdle = j.IsIdle && c.IsIdle
 	j.Led = max(j.Led, shifted(c.Led))
 	if j.LedAgain < j.ToLead {
 		j.Led = 0
@@ -167,5 +169,7 @@ func Name(nodes []string) string {
 
 // Period returns the fault as a possible cause of outages.
 func (j *Joined) Period() outage.Fault {
-	return outage.Fault{Nodes: j.Nodes, From: j.Fault.At, To: j.OverAt, IsLate: j.Late}
+	f := j.Clock.Period()
+	f.Nodes = j.Nodes
+	return f
 }

@@ -23,9 +23,23 @@ func Follow(fault admin.Event, events []admin.Event) Clock {
 			c.onEvent(events[i])
 			timeline.Add(&events[i])
 		}
+		if e := &events[i]; e.Kind == admin.KindLost && c.isLastLeader(&timeline, e.Subject) {
+			addLoss([]*Clock{c}, *e)
+		}
 	}
 	c.countLeaders(&timeline, outage.History{})
 	return *c
+}
+
+// isLastLeader reports whether the latest leader that a partition has lost is the node.
+func (c *Clock) isLastLeader(timeline *outage.Timeline, partition string) bool {
+	at, _ := admin.ParsePartition(partition)
+	for _, f := range slices.Backward(timeline.Of(at)) {
+		if !f.IsOfFollower {
+			return f.Broker == c.Broker
+		}
+	}
+	return false
 }
 
 // countLeaders sets the numbers and times of the node's leaders. The history decides wherever it has seen a partition without a leader.

@@ -107,7 +107,10 @@ func Overlapping(clocks []Clock) []Clock {
 
 // Period returns the fault as a possible cause of outages.
 func (c *Clock) Period() outage.Fault {
-	return outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late}
+	return outage.Fault{
+		Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late,
+		IsOfFollower: c.IsOfFollower(), Partitions: fault.ExtentOf(c.Fault).Partitions,
+	}
 }
 
 // revisedFor is how long after a recovery its answer may change. A broker that has just started can still turn out to be silent.
@@ -122,7 +125,7 @@ func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cl
 	isDue := func(c *Clock) bool {
 		switch {
 		case c.Open():
-			return hasChanged || c.Answer == outage.Answer{}
+			return hasChanged || c.Answer == outage.Answer{} || t.hasNewIdleness(c)
 		case t.outages.To.Sub(c.OverAt) < revisedFor: // a later AsOf confirms the answer
 			return hasChanged || t.outages.To.Unix() != before.To.Unix()
 		}
@@ -131,6 +134,11 @@ func (t *Tracker) followOutages(seen, withoutMissing *admin.Snapshot, status *cl
 	if slices.ContainsFunc(t.clocks, isDue) {
 		t.updateAnswers()
 	}
+}
+
+func (t *Tracker) hasNewIdleness(c *Clock) bool {
+	i := t.published.index(c.Fault.At)
+	return i >= 0 && t.published[i].Idleness != c.Idleness
 }
 
 // updateAnswers gives each clock the answer of its command, and its own effects.

@@ -15,19 +15,6 @@ const (
 	Recovered Phase = "recovered"
 )
 
-// transitions has the phases that may follow each one. Polls can skip any step. A phase goes back if a node that was only resumed to be
-// stopped exits, or if a replica leaves its ISR again before the recovery is recorded.
-//
-// In every phase, these invariants hold: no time is negative, Detected is no later than Gone, InSync is no earlier than Returned, and
-// no more partitions are led again or in sync than were affected.
-var transitions = map[Phase][]Phase{
-	Unnoticed: {Away, Resumed, Rejoined, Recovered},
-	Away:      {Resumed, Rejoined, Recovered},
-	Resumed:   {Unnoticed, Away, Rejoined, Recovered},
-	Rejoined:  {Recovered},
-	Recovered: {Unnoticed, Resumed, Rejoined},
-}
-
 // atOnce is the time of a step that is part of the fault itself, because 0 means "not yet".
 const atOnce = time.Nanosecond
 
@@ -48,13 +35,21 @@ func (c *Clock) Phase() Phase {
 
 // Took returns the length of the recovery, 0 while it lasts.
 func (c *Clock) Took() time.Duration {
+	took := c.InSync
 	switch {
 	case c.Unnoticed, c.forApplications():
 		return c.Resumed
 	case c.Broker < 0:
-		return c.Returned
+		took = c.Returned
 	}
-	return c.InSync
+
+	switch {
+	case c.Fault.Scope == "", took == 0:
+		return took
+	case c.Resumed == 0: // the fault lasts, although the cluster looks well
+		return 0
+	}
+	return max(took, c.Resumed)
 }
 
 // away reports whether the node is missing, as far as is known.

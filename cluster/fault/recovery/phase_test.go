@@ -1,7 +1,7 @@
 package recovery
 
 import (
-	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -11,18 +11,27 @@ import (
 	"kdrill/cluster"
 )
 
-// phaseCheck is the log of a stage. It lets every test of this package fail for a transition that the table lacks.
-type phaseCheck struct{}
-
-func (phaseCheck) Write(line []byte) (int, error) {
-	if bytes.Contains(line, []byte(unexpectedPhase)) {
-		panic(string(line))
-	}
-	return len(line), nil
+// transitions has the phases that may follow each one. Polls can skip any step. A phase goes back if a node that was only resumed to be
+// stopped exits, or if a replica leaves its ISR again before the recovery is recorded.
+//
+// In every phase, these invariants hold: no time is negative, Detected is no later than Gone, InSync is no earlier than Returned, and
+// no more partitions are led again or in sync than were affected.
+var transitions = map[Phase][]Phase{
+	Unnoticed: {Away, Resumed, Rejoined, Recovered},
+	Away:      {Resumed, Rejoined, Recovered},
+	Resumed:   {Unnoticed, Away, Rejoined, Recovered},
+	Rejoined:  {Recovered},
+	Recovered: {Unnoticed, Resumed, Rejoined},
 }
 
 func (s *stage) checkInvariants() {
 	for _, c := range s.clocks {
+		was, is := cmp.Or(s.phases[c], Unnoticed), c.Phase()
+		if was != is && !slices.Contains(transitions[was], is) {
+			panic(fmt.Sprintf("%s went from %s to %s", c.What(), was, is))
+		}
+		s.phases[c] = is
+
 		times := []time.Duration{c.Exited, c.Started, c.Resumed, c.Detected, c.Gone, c.Led, c.Returned, c.InSync}
 		isOrdered := (c.Gone == 0 || c.Detected <= c.Gone) && (c.InSync == 0 || c.InSync >= c.Returned)
 		if slices.Min(times) < 0 || !isOrdered || c.LedAgain > c.ToLead || c.Synced > c.ToSync {

@@ -15,6 +15,7 @@ type Published struct {
 	FaultAt time.Time     `json:"fault_at"`
 	AsOf    time.Time     `json:"as_of"`
 	Answer  outage.Answer `json:"answer"`
+	Idleness
 }
 
 // Answers has the latest published answer per command.
@@ -51,7 +52,13 @@ func (all Answers) index(faultAt time.Time) int {
 func (all Answers) Apply(accounts []Account) {
 	for i := range accounts {
 		a := &accounts[i]
-		if n := all.index(a.Fault.At); n >= 0 && all[n].covers(a) {
+		n := all.index(a.Fault.At)
+		if n < 0 {
+			continue
+		}
+
+		a.Idleness = all[n].Idleness
+		if all[n].covers(a) {
 			a.Answer = all[n].Answer
 			a.IsPublished = true
 		}
@@ -80,7 +87,7 @@ func (t *Tracker) publish(accounts []Account) {
 	t.published = slices.DeleteFunc(slices.Clone(t.published), isExpired)
 	for i := range accounts {
 		if a := &accounts[i]; !t.outages.From.IsZero() && !a.Fault.At.Before(t.outages.From) {
-			t.published.put(Published{FaultAt: a.Fault.At, AsOf: later(t.outages.To, a.OverAt), Answer: a.Answer})
+			t.published.put(Published{FaultAt: a.Fault.At, AsOf: later(t.outages.To, a.OverAt), Answer: a.Answer, Idleness: a.Idleness})
 		}
 	}
 	for _, c := range t.clocks {

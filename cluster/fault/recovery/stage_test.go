@@ -29,12 +29,13 @@ type stage struct {
 	recorded []cluster.Event
 	sessions []int64
 	shown    json.RawMessage
+	phases   map[*Clock]Phase // at the last check
 }
 
 func newStage() *stage {
-	s := &stage{}
+	s := &stage{phases: map[*Clock]Phase{}}
 	s.status, s.now = three.Cluster(start)
-	s.Tracker = NewTracker(s, slog.New(slog.NewTextHandler(phaseCheck{}, nil)))
+	s.Tracker = NewTracker(s, slog.New(slog.DiscardHandler))
 	s.look(-0.5, func() {})
 	return s
 }
@@ -95,6 +96,7 @@ func (s *stage) fault(at float64, node string, verb cluster.Verb) {
 
 func (s *stage) event(at float64, kind admin.Kind, subject, from, to string) {
 	s.onEvent(admin.Event{At: after(at), Kind: kind, Subject: subject, Old: from, New: to})
+	s.checkInvariants()
 }
 
 // recovery returns the record of a node's recovery, empty if there is none.

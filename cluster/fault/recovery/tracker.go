@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"iter"
@@ -30,7 +29,7 @@ type Tracker struct {
 	supervisor Supervisor
 	log        *slog.Logger
 	last       *admin.Snapshot
-	clocks     []*Clock         // the newest last, at most one for each node; they are open, or of the last fault or rolling restart
+	clocks     []*Clock         // the newest last, at most one for each target; they are open, or of the last fault or rolling restart
 	events     int              // recorded events that the clocks include
 	shown      json.RawMessage  // the clocks that the supervisor has
 	shownAfter int              // the events that these include
@@ -46,6 +45,7 @@ type Tracker struct {
 
 	gap       admin.Gap // the latest one that the timeline has
 	published Answers
+	symptomAt time.Time // when the tracker last recorded one as a fault
 }
 
 // Supervisor is the part of a supervisor that a tracker uses.
@@ -124,6 +124,7 @@ func (t *Tracker) Run(ctx context.Context) {
 				e = t.addOutage(e)
 			})
 			t.supervisor.Record(cluster.Event(e))
+			t.analyse(func() { t.recordUnreplicated(e) })
 		case s := <-observer.Snapshots():
 			t.onSnapshot(s)
 			status := t.supervisor.Status()
@@ -144,7 +145,7 @@ func (t *Tracker) Run(ctx context.Context) {
 			if hasOpenFault {
 				observer.NoteUse()
 			}
-			t.readLogs(ctx, hasOpenFault)
+			t.readLogs(ctx, slices.ContainsFunc(t.clocks, func(c *Clock) bool { return c.mayLoseAt(time.Now()) }))
 			alert := slices.ContainsFunc(t.clocks, (*Clock).expectsChange)
 			if alert != interest.ExactTimes || !slices.Equal(links, status.Links) { // only the next snapshot dates a cut or its repair
 				links = status.Links
@@ -206,29 +207,9 @@ func (t *Tracker) onEvent(e admin.Event) {
 	case admin.KindDown:
 		t.clocks = nil
 	case admin.KindFault:
-		status := t.supervisor.Status()
-		node, _ := status.Node(e.Subject)
-		if !affectsCluster(e, node) && e.Subject != admin.Applications {
-			break
-		}
-		if i := slices.IndexFunc(t.clocks, func(c *Clock) bool {
-			return c.Fault.Subject == e.Subject && (c.down() || c.outlasts(e) || c.forApplications() && c.Open())
-		}); i >= 0 && e.New != string(cluster.Mark) {
-			t.clocks[i].addFault(e)
-			break
-		}
-		t.rememberCauses()
-		if !slices.ContainsFunc(t.clocks, (*Clock).Open) {
-			t.timeline = outage.Timeline{}
-		}
-		rolling := rolls(t.clocks, e) // the clocks of a rolling restart stay, to be summed up
-		t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return c.Fault.Subject == e.Subject || !c.Open() && !rolling })
-		before := t.last
-		if before != nil && before.At.After(e.At) {
-			before = nil
-		}
-		t.clocks = append(t.clocks, newClock(e, before, node))
-		t.countLeaders()
+		t.startClock(e)
+	case admin.KindLost, admin.KindTruncated:
+		addLoss(t.clocks, e)
 	case admin.KindRecovered:
 		t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return e.Unmeasured() && c.Fault.Fault == e.Fault })
 		for _, c := range t.clocks {
@@ -248,6 +229,37 @@ func (t *Tracker) onEvent(e admin.Event) {
 		t.timeline.Add(&e)
 	}
 	t.update()
+}
+
+// startClock gives a fault its clock. The other faults of its node keep theirs.
+func (t *Tracker) startClock(e admin.Event) {
+	status := t.supervisor.Status()
+	node, _ := status.Node(e.Subject)
+	if !affectsCluster(e, node) && e.Subject != admin.Applications {
+		return
+	}
+	if i := slices.IndexFunc(t.clocks, func(c *Clock) bool { return c.continuesWith(e) }); i >= 0 {
+		t.clocks[i].addFault(e)
+		return
+	}
+
+	t.rememberCauses()
+	if !slices.ContainsFunc(t.clocks, (*Clock).Open) {
+		t.timeline = outage.Timeline{}
+	}
+	rolling := rolls(t.clocks, e) // the clocks of a rolling restart stay, to be summed up
+	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return c.Fault.HasSameTarget(e) || (!c.Open() && !rolling) })
+
+	before := t.last
+	if before != nil && before.At.After(e.At) {
+		before = nil
+	}
+	next := newClock(e, before, node)
+	for _, c := range t.clocks {
+		c.noteFault(next)
+	}
+	t.clocks = append(t.clocks, next)
+	t.countLeaders()
 }
 
 func (t *Tracker) onSnapshot(s *admin.Snapshot) {
@@ -287,16 +299,18 @@ func (t *Tracker) advanceClocks(s *admin.Snapshot, status cluster.Status) {
 		} else {
 			c.onSnapshot(c.withoutOthers(s, missing), node)
 		}
+		c.checkIdle(withoutAll)
 		c.checkBlocked(&status, withoutAll)
 		if why := c.missed(s, &status); why != "" {
 			c.OverAt, missed = s.At, append(missed, c)
-			t.supervisor.Record(cluster.Event{At: s.At, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, Note: why})
+			t.supervisor.Record(c.closingEvent(s.At, why))
 		}
 	}
 	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return slices.Contains(missed, c) })
 	if more := fault.MissingIn(s, &status); len(more) > len(missing) { // the clocks follow a starting broker by themselves
 		withoutAll = s.Without(more...)
 	}
+	t.recordSymptoms(s, &status)
 	t.followOutages(s, withoutAll, &status)
 	t.update()
 }
@@ -311,7 +325,6 @@ func (c *Clock) withoutOthers(s *admin.Snapshot, missing []admin.Missing) *admin
 
 // update schedules the clocks for the supervisor, and the record of finished recoveries.
 func (t *Tracker) update() {
-	t.notePhases()
 	if t.settled == nil && slices.ContainsFunc(t.clocks, finished) {
 		t.settled = time.After(settleTime)
 	}
@@ -324,19 +337,6 @@ func (t *Tracker) update() {
 		t.changed = time.After(showEvery)
 	}
 }
-
-// notePhases logs a step of a clock that the table of transitions lacks.
-func (t *Tracker) notePhases() {
-	for _, c := range t.clocks {
-		was, is := cmp.Or(c.phase, Unnoticed), c.Phase()
-		if was != is && !slices.Contains(transitions[was], is) {
-			t.log.Warn(unexpectedPhase, "fault", c.What(), "from", was, "to", is)
-		}
-		c.phase = is
-	}
-}
-
-const unexpectedPhase = "a clock has changed its phase unexpectedly"
 
 // finished reports whether the recovery can be recorded.
 func finished(c *Clock) bool {
@@ -381,13 +381,19 @@ func (t *Tracker) recordRecoveries(from func(*Clock) bool) {
 			if len(Join(Overlapping(t.causes))) > 1 { // the applications may have waited because of another fault
 				own.Applications = nil
 			}
-			t.supervisor.Record(cluster.Event{
-				At: c.OverAt, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, New: human.Seconds(c.Took()),
-				Note: own.Summary(c.OverAt), Course: c.Verdict(),
-			})
+			e := c.closingEvent(c.OverAt, own.Summary(c.OverAt))
+			e.New, e.Course = human.Seconds(c.Took()), c.Verdict()
+			if c.HasRebalanced() {
+				e.Rebalance = c.Fault.Subject + " left"
+			}
+			t.supervisor.Record(e)
 		}
 	}
 	t.update()
+}
+
+func (c *Clock) closingEvent(at time.Time, note string) cluster.Event {
+	return cluster.Event{At: at, Kind: cluster.KindRecovered, Subject: c.Fault.Subject, Scope: c.Fault.Scope, Note: note}
 }
 
 // Clocks returns the open faults of a cluster and the latest recovery, the newest last.
@@ -396,26 +402,4 @@ func Clocks(status *cluster.Status) (clocks []Clock) {
 		return nil
 	}
 	return clocks
-}
-
-// leaves returns a fault for a broker that leaves a cluster which kdrill did not start, unless a fault explains it. Nothing else would record what
-// happens there. It comes before the event, so that this belongs to it.
-func (t *Tracker) leaves(e admin.Event) (fault cluster.Event, unordered bool) {
-	if e.Kind != admin.KindSession {
-		return fault, false
-	}
-	status := t.supervisor.Status()
-	_, known := status.Node(e.Subject)
-	if status.Attached == nil || known || slices.ContainsFunc(t.clocks, func(c *Clock) bool { return c.Open() && c.Fault.Subject == e.Subject }) {
-		return fault, false
-	}
-	return cluster.Event{At: e.At, Kind: cluster.KindFault, Subject: e.Subject, New: string(cluster.Mark), Note: "left the cluster", By: byRecording}, true
-}
-
-// byRecording is the source of faults that the tracker has recorded itself.
-const byRecording = "recording"
-
-// unordered reports whether the tracker has recorded a fault itself.
-func unordered(fault admin.Event) bool {
-	return fault.New == string(cluster.Mark) && fault.By == byRecording
 }

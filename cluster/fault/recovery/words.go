@@ -38,6 +38,9 @@ func (c *Clock) WhatBriefly() string {
 // PausesFollower reports whether the fault stops only the replication of a broker.
 func (c *Clock) PausesFollower() bool { return c.Fault.New == string(cluster.PauseReplication) }
 
+// IsOfFollower reports whether a broker only fails to fetch, because it is paused or stuck.
+func (c *Clock) IsOfFollower() bool { return c.PausesFollower() || c.isStuckFollower() }
+
 // Waits reports whether the user has to do something: the cluster has done everything that it can.
 func (c *Clock) Waits() bool {
 	switch {
@@ -114,6 +117,8 @@ func (c *Clock) absence() string {
 func (c *Clock) isrVerdict() string {
 	replicated := fmt.Sprintf("%d of %s replicated as before", c.Synced, human.Plural(c.ToSync, "partition"))
 	switch {
+	case c.Resumed == 0 && c.Marked():
+		return replicated
 	case c.Resumed == 0:
 		return replicated + "; kdrill heal undoes it"
 	case c.InSync == 0:

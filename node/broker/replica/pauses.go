@@ -47,11 +47,3 @@ func (r *Replicas) pausesOf(broker int32, now time.Time) []weakness.Pause {
 func isPaused(all []weakness.Pause, p *partition) bool {
 	return slices.ContainsFunc(all, func(pause weakness.Pause) bool { return pause.Covers(p.String()) })
 }
-
-// hasPausedTooLong reports whether a follower has been paused for longer than replica.lag.time.max.ms. The usual rule drops it at the
-// same time if records arrive. Without records, it would stay in the isr, and hold up the next write.
-func (p *partition) hasPausedTooLong(follower int32, now time.Time) bool {
-	return slices.ContainsFunc(p.r.pausesOf(follower, now), func(pause weakness.Pause) bool {
-		return now.Sub(pause.Since) > p.r.cfg.Settings.ReplicaLagTimeMax && pause.Covers(p.String())
-	})
-}

@@ -78,11 +78,11 @@ func (r *Replicas) followWeaknesses(now time.Time) {
 	}
 }
 
-// dropLagging returns the members of the isr that a weakness or a pause holds back. It forgets their progress, so that the high watermark
+// dropLagging returns the members of the isr that a weakness holds back. It forgets their progress, so that the high watermark
 // does not wait for them. The caller holds mu.
 func (p *partition) dropLagging(now time.Time) (out []int32) {
 	for _, id := range p.lead.isr {
-		if id != p.lead.self && (p.r.weaknesses.lags(p.key, id) || p.hasPausedTooLong(id, now)) {
+		if id != p.lead.self && p.r.weaknesses.lags(p.key, id) {
 			unknown := unknownFollower(false, now)
 			unknown.brokerEpoch = p.lead.followers[id].brokerEpoch
 			p.lead.followers[id] = unknown

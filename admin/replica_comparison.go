@@ -1,0 +1,112 @@
+package admin
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// ReplicaComparison has the log ends of a partition's replicas. An observer compares them only with a reason: the high watermark of a busy
+// partition has stopped, a follower is paused, or a running one is out of sync.
+type ReplicaComparison struct {
+	TopicPartition
+	At        time.Time
+	Leader    int32
+	LeaderEnd int64
+	Followers []FollowerEnd // those that have answered
+}
+
+// FollowerEnd is a follower in a [ReplicaComparison].
+type FollowerEnd struct {
+	Broker      int32
+	End         int64
+	BehindSince time.Time // since when it lacks records and has copied none, or zero
+	MovedAt     time.Time // when it last copied records outside of the ISR, or zero
+	WasInISR    bool      // at BehindSince
+}
+
+// StalledAfter is far longer than a follower's fetch, and than its pause after an error.
+const StalledAfter = 2500 * time.Millisecond
+
+// Compare orders partitions by topic and id.
+func (at TopicPartition) Compare(other TopicPartition) int {
+	return cmp.Or(cmp.Compare(at.Topic, other.Topic), cmp.Compare(at.Partition, other.Partition))
+}
+
+// ReplicaComparisons are sorted by partition.
+type ReplicaComparisons []ReplicaComparison
+
+// Of returns the comparison of a partition under a leader, or the zero value.
+func (all ReplicaComparisons) Of(at TopicPartition, leader int32) ReplicaComparison {
+	i, found := slices.BinarySearchFunc(all, at, ReplicaComparison.Compare)
+	if !found || all[i].Leader != leader {
+		return ReplicaComparison{}
+	}
+	return all[i]
+}
+
+// Follower returns the end of a follower, and whether it is known.
+func (c ReplicaComparison) Follower(broker int32) (FollowerEnd, bool) {
+	i := slices.IndexFunc(c.Followers, func(f FollowerEnd) bool { return f.Broker == broker })
+	if i < 0 {
+		return FollowerEnd{}, false
+	}
+	return c.Followers[i], true
+}
+
+// StuckFor returns how long a follower was seen to lack records without copying any.
+func (c ReplicaComparison) StuckFor(broker int32) time.Duration {
+	f, _ := c.Follower(broker)
+	return c.At.Sub(cmp.Or(f.BehindSince, c.At))
+}
+
+// IsCatchingUp reports whether a follower outside of the ISR has copied records lately.
+func (c ReplicaComparison) IsCatchingUp(broker int32) bool {
+	const lately = 15 * time.Second // a throttle pauses a follower for up to 11 quota windows of a second
+	f, isKnown := c.Follower(broker)
+	return isKnown && c.At.Sub(f.MovedAt) < lately
+}
+
+// IsCatchingUp reports whether any replica of a broker is catching up.
+func (s *Snapshot) IsCatchingUp(broker int32) bool {
+	return slices.ContainsFunc(s.Comparisons, func(c ReplicaComparison) bool { return c.IsCatchingUp(broker) })
+}
+
+// IsPaused reports whether kdrill has paused a broker as a follower of a partition.
+func (s *Snapshot) IsPaused(at TopicPartition, broker int32) bool {
+	b, isKnown := s.Broker(broker)
+	if !isKnown {
+		return false
+	}
+	_, isPaused := b.PausedSince(at)
+	return isPaused
+}
+
+// IsNotFetching reports whether a replica is paused or stuck as a follower. No prediction counts on it, even if it is in the ISR.
+func (s *Snapshot) IsNotFetching(topic string, p *Partition, broker int32) bool {
+	at := TopicPartition{topic, p.ID}
+	return s.IsPaused(at, broker) || p.IsStalled && s.Comparisons.Of(at, p.Leader).StuckFor(broker) > 0
+}
+
+// IdleAfter is how long after a pause the next write of a busy partition may take.
+const IdleAfter = time.Second
+
+// IsIdlePause reports whether a paused follower in the ISR has all records. Nothing waits for it, and it stays there until the next write.
+func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
+	p, exists := s.Partition(at)
+	b, isKnown := s.Broker(broker)
+	if !exists || !isKnown || !slices.Contains(p.ISR, broker) {
+		return false
+	}
+
+	since, isPaused := b.PausedSince(at)
+	c := s.Comparisons.Of(at, p.Leader)
+	f, isCompared := c.Follower(broker)
+	expectsNoWrite := (p.PerSecond <= 0 && c.At.After(since)) || c.At.Sub(since) >= IdleAfter
+	return isPaused && isCompared && f.End >= c.LeaderEnd && expectsNoWrite
+}
+
+// LacksRecords reports whether a follower does not fetch, and is not known to have all records.
+func (s *Snapshot) LacksRecords(topic string, p *Partition, broker int32) bool {
+	return s.IsNotFetching(topic, p, broker) && !s.IsIdlePause(TopicPartition{topic, p.ID}, broker)
+}

@@ -1,0 +1,88 @@
+package recovery
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+)
+
+// Loss returns the records that the fault has cost in all partitions.
+func (c *Clock) Loss() (sum admin.LostRecords) {
+	for _, loss := range c.Losses {
+		sum = sum.Add(loss)
+	}
+	return sum
+}
+
+func (c *Clock) noteDeposed(e admin.Event) {
+	if c.deposed == nil {
+		c.deposed = map[string]time.Time{}
+	}
+	c.deposed[e.Subject] = e.At
+}
+
+// mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the recovery.
+func (c *Clock) mayLoseAt(at time.Time) bool {
+	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && (c.Open() || at.Sub(c.OverAt) < revisedFor)
+}
+
+// addLoss gives lost records to the fault of their leader: the broker that has truncated them, or else the one that was deposed last.
+func addLoss(clocks []*Clock, e admin.Event) {
+	var owner *Clock
+	for _, c := range slices.Backward(clocks) {
+		at, hasLed := c.deposed[e.Subject]
+		if !c.mayLoseAt(e.At) {
+			continue
+		}
+		if hasLed && c.Fault.Subject == e.By {
+			owner = c
+			break
+		}
+		if owner == nil || at.After(owner.deposed[e.Subject]) {
+			owner = c
+		}
+	}
+
+	loss := e.LostRecords()
+	if owner != nil && (loss.IsCommitted || !e.Internal()) { // Kafka writes its own topics with acks=all
+		owner.mergeLosses(map[string]admin.LostRecords{e.Subject: loss})
+	}
+}
+
+func (c *Clock) mergeLosses(more map[string]admin.LostRecords) {
+	if len(more) == 0 {
+		return
+	}
+	all := maps.Clone(more) // copies of the clock share the old map
+	for partition, loss := range c.Losses {
+		all[partition] = all[partition].Merge(loss)
+	}
+	c.Losses = all
+}
+
+// recordUnreplicated records the loss when a paused follower takes over. The former leader truncates its log only when it returns.
+func (t *Tracker) recordUnreplicated(e admin.Event) {
+	if e.Kind != admin.KindLeader {
+		return
+	}
+	at, _ := admin.ParsePartition(e.Subject)
+	_, next := e.Leaders()
+	for _, c := range t.clocks {
+		before := c.before.comparisons.Of(at, c.Broker)
+		f, isCompared := before.Follower(next)
+		isNews := c.away() && c.before.led[at] && c.Losses[e.Subject].IsZero()
+		if !isNews || !isCompared || f.End >= before.LeaderEnd {
+			continue
+		}
+		if node, _ := new(t.supervisor.Status()).Node(e.New); node.PausesFollower(e.Subject) {
+			t.supervisor.Record(cluster.Event{
+				At: e.At, Kind: admin.KindTruncated, Subject: e.Subject, By: c.Fault.Subject,
+				New: admin.AtLeast + human.Plural(int(before.LeaderEnd-f.End), "record"), Note: e.New + " became the leader without them",
+			})
+		}
+	}
+}

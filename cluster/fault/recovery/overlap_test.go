@@ -1,0 +1,266 @@
+package recovery
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/cluster"
+	"kdrill/internal/testkit/seed"
+)
+
+// playedFault kills a broker, or pauses one of its replicas.
+type playedFault struct {
+	broker    int32
+	partition string // empty for a kill
+}
+
+func (f playedFault) event(at float64, kind admin.Kind) admin.Event {
+	o := cluster.Order{Verb: cluster.Kill}
+	if f.partition != "" {
+		o = cluster.Order{Verb: cluster.PauseReplication, Extent: cluster.Extent{Partitions: []string{f.partition}}}
+	}
+	e := admin.Event{At: after(at), Kind: kind, Subject: admin.NodeName(f.broker), New: string(o.Verb)}
+	e.Extent, e.Scope = f.partition, o.Scope()
+	return e
+}
+
+// overlap is a stage with a model of Kafka, in which all partitions are busy.
+type overlap struct {
+	*stage
+	lasting []playedFault
+}
+
+func (o *overlap) isDead(id int32) bool { return slices.Contains(o.lasting, playedFault{broker: id}) }
+
+// toggle causes a fault, or undoes it. The cluster has not reacted yet.
+func (o *overlap) toggle(at float64, f playedFault) {
+	name := admin.NodeName(f.broker)
+	i := slices.Index(o.lasting, f)
+	n := &o.status.Nodes[2*(f.broker-1)]
+	switch {
+	case i < 0 && f.partition == "":
+		o.fault(at, name, cluster.Kill)
+	case i < 0:
+		n.PausedFollowers = append(n.PausedFollowers, cluster.ReplicationPause{Partition: f.partition, Since: after(at)})
+		o.onEvent(f.event(at, admin.KindFault))
+	case f.partition == "":
+		o.node(name, cluster.Serving, at)
+	default:
+		n.PausedFollowers = slices.DeleteFunc(n.PausedFollowers, func(p cluster.ReplicationPause) bool { return p.Covers(f.partition) })
+		o.onEvent(f.event(at, admin.KindHealed))
+	}
+
+	if i < 0 {
+		o.lasting = append(o.lasting, f)
+		o.look(at+0.1, nothing)
+	} else {
+		o.lasting = slices.Delete(o.lasting, i, i+1)
+	}
+}
+
+// react ends sessions, elects leaders and changes ISRs.
+func (o *overlap) react(at float64) {
+	o.look(at+0.1, func() {
+		for i := range o.now.Brokers {
+			o.now.Brokers[i].Registered = !o.isDead(int32(i + 1))
+		}
+		for id, p := range o.now.Topics[0].Partitions {
+			candidates := slices.DeleteFunc(append([]int32{p.Leader}, p.ISR...), func(b int32) bool { return b < 0 || o.isDead(b) })
+			if len(candidates) == 0 {
+				o.partition(id, at, -1, p.ISR...)
+				continue
+			}
+			isOut := func(b int32) bool {
+				return b != candidates[0] && (o.isDead(b) || slices.Contains(o.lasting, playedFault{b, o.partitionName(id)}))
+			}
+			o.partition(id, at, candidates[0], slices.DeleteFunc(slices.Clone(p.Replicas), isOut)...)
+		}
+	})
+	o.recordRecoveries(finished)
+}
+
+func (o *overlap) choose(random *rand.Rand) playedFault {
+	if n := len(o.lasting); n == 3 || (n > 0 && random.IntN(4) == 0) {
+		return o.lasting[random.IntN(n)]
+	}
+	f := playedFault{broker: 1 + random.Int32N(3)}
+	if random.IntN(3) > 0 && !o.isDead(f.broker) {
+		f.partition = o.partitionName(random.IntN(2))
+	}
+	return f
+}
+
+func TestEachIntervalHasOneOwnerAndAnUndoEndsOneFault(t *testing.T) {
+	random := rand.New(rand.NewPCG(seed.New(t), 0))
+	for range 60 {
+		o := &overlap{stage: newStage()}
+		var played []playedFault
+		for at := 10.0; at <= 80; at += 10 {
+			played = append(played, o.choose(random))
+			o.toggle(at, played[len(played)-1])
+			o.react(at + 3)
+			o.react(at + 6)
+
+			if err := errors.Join(o.checkClocks(), o.checkOwners(at)); err != nil {
+				t.Fatalf("after %v: %v", played, err)
+			}
+		}
+	}
+}
+
+func (o *overlap) checkClocks() error {
+	undone := func(c *Clock) bool { return !c.Open() || c.Resumed+c.Returned > 0 }
+	lasting := slices.DeleteFunc(slices.Clone(o.clocks), undone)
+	isOf := func(c *Clock, f playedFault) bool { return c.Fault.HasSameTarget(f.event(0, admin.KindFault)) }
+	if !slices.EqualFunc(lasting, o.lasting, isOf) {
+		return fmt.Errorf("%d clocks last, want those of %v", len(lasting), o.lasting)
+	}
+	if len(o.lasting) == 0 && slices.ContainsFunc(o.clocks, (*Clock).Open) {
+		return errors.New("a clock is open without a fault")
+	}
+	return nil
+}
+
+// checkOwners examines each partition before and after the cluster's reaction to a step.
+func (o *overlap) checkOwners(step float64) (err error) {
+	o.rememberCauses()
+	accounts := Accounts(o.causes, o.outages.History)
+	for id := range int32(3) {
+		at := admin.TopicPartition{Topic: "orders", Partition: id}
+		err = errors.Join(err, o.checkOwner(accounts, at, step, step+1), o.checkOwner(accounts, at, step, step+5))
+	}
+	return err
+}
+
+func (o *overlap) checkOwner(accounts []Account, at admin.TopicPartition, step, moment float64) error {
+	spansAt := func(h outage.History, moment float64) []outage.Span {
+		return h.Of(at).Until(after(moment)).Open().Spans
+	}
+	before, spans := spansAt(o.outages.History, step-1), spansAt(o.outages.History, moment)
+	owners := slices.DeleteFunc(slices.Clone(accounts), func(a Account) bool { return len(spansAt(a.Outages, moment)) == 0 })
+	if len(owners) != len(spans) || len(spans) > 1 {
+		return fmt.Errorf("%s has %d owners for %+v at %v s", at, len(owners), spans, moment)
+	}
+	if len(spans) == 0 {
+		return nil
+	}
+
+	owner, lacksLeader := owners[0], spans[0].Condition.StopsReads()
+	isNew := len(before) == 0 || (lacksLeader && !before[0].Condition.StopsReads())
+	isBeyondPause := owner.PausesFollower() && (lacksLeader || owner.Fault.Extent != at.String())
+	if isBeyondPause || (isNew && !owner.Fault.At.Equal(after(step))) {
+		return fmt.Errorf("%s is %s at %v s, and belongs to %q", at, spans[0].Condition, moment, owner.What())
+	}
+	return nil
+}
+
+// compare lets orders/0 have records of which broker-2 has the first ten.
+func (s *stage) compare(at float64, leaderEnd int64, behindSince time.Time) {
+	s.look(at, func() {
+		s.now.Comparisons = admin.ReplicaComparisons{{
+			TopicPartition: admin.TopicPartition{Topic: "orders"}, At: after(at), Leader: 1, LeaderEnd: leaderEnd,
+			Followers: []admin.FollowerEnd{{Broker: 2, End: 10, BehindSince: behindSince, WasInISR: true}},
+		}}
+	})
+}
+
+func (s *stage) expectAnswer(t *testing.T, node, want string) {
+	t.Helper()
+	if got := new(s.clock(t, node)).Words(s.now.At).Main; got != want {
+		t.Errorf("%s: got %q, want %q", node, got, want)
+	}
+}
+
+func TestAnIdlePauseCostsNothingUntilTheNextWrite(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.toggle(0, playedFault{2, "orders/0"})
+	o.compare(30, 10, time.Time{})
+	o.expectAnswer(t, "broker-2", "nothing happens until the next write")
+
+	o.compare(31, 11, after(31))
+	o.react(33)
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for at least 2.0 s")
+}
+
+func TestTheAnswerOfAKillBeginsWithOneCountOfItsLoss(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.toggle(0, playedFault{2, "orders/0"})
+	o.compare(5, 110, after(1))
+	o.toggle(6, playedFault{broker: 1})
+	elected := admin.Event{At: after(8), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"}
+	o.recordUnreplicated(elected)
+	o.onEvent(elected)
+	o.onEvent(admin.Event(o.recorded[0]))
+	o.react(8)
+	o.expectAnswer(t, "broker-1", "at least 100 records truncated (lost with acks=1)")
+
+	o.toggle(9, playedFault{broker: 3})
+	o.event(10, admin.KindLost, "orders/0", "", "105 acknowledged records")
+	o.expectAnswer(t, "broker-1", "at least 105 acknowledged records are lost")
+	o.event(11, admin.KindTruncated, "orders/0", "", "122 records")
+	o.expectAnswer(t, "broker-1", "122 records are lost")
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 6.0 s")
+
+	o.event(12, admin.KindTruncated, "orders/2", "", "records from offset 40 on")
+	o.expectAnswer(t, "broker-3", "a log was truncated (a loss with acks=1)")
+}
+
+func TestAStuckFollowerAndASilentBrokerGetClocks(t *testing.T) {
+	s := newStage()
+	var all Symptoms
+	s.compare(1, 50, after(0))
+	s.look(2, func() { s.partition(0, 2, 1, 1, 3) })
+	s.compare(3, 90, after(0))
+	all.Add(s.last)
+	s.look(20, func() {
+		s.now.Brokers[2].Error = "did not answer"
+		s.now.Brokers[2].History = admin.BrokerHistory{AcceptsConnections: true, FailingSince: after(10)}
+	})
+	all.Add(s.last)
+	if len(all) != 2 || all[0].What() != "broker-2: stopped fetching" || all[1].What() != "broker-3: does not answer" {
+		t.Fatalf("got %+v", all)
+	}
+	const want = "1 of 3 partitions took no writes for at least 2.0 s"
+	if got := Accounts([]Clock{*all[0], *all[1]}, s.outages.History)[0].Words(s.now.At).Main; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	for at := 30.0; at < 33; at++ {
+		s.look(at, func() {
+			s.now.Comparisons = nil
+			s.now.Brokers[2] = admin.Broker{ID: 3, Registered: true, Epoch: 30, Answered: after(at)}
+			s.partition(0, 30, 1, 1, 2, 3)
+		})
+		all.Add(s.last)
+	}
+	if slices.ContainsFunc(all, (*Clock).Open) {
+		t.Errorf("after the repair: %+v, %+v", all[0].Times, all[1].Times)
+	}
+}
+
+func TestTheFallbackAnswerCountsNoInternalPartitions(t *testing.T) {
+	c := Clock{Broker: 1, Fault: admin.Event{At: start, Subject: "broker-1", New: "kill"}}
+	c.ToLead, c.Internal, c.Outage = 19, 17, 2*time.Second
+	const want = "at least 2 partitions had no leader, the longest for 2.0 s"
+	if got := Accounts([]Clock{c}, outage.History{})[0].Words(start).Main; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestADeadConsumerHasNotRecovered(t *testing.T) {
+	s := newStage()
+	s.clocks = []*Clock{{
+		Broker: -1, Fault: admin.Event{At: start, Subject: "consumer-1", New: "kill"}, Consumer: Consumer{Group: "billing"},
+		Times: Times{Detected: 6 * time.Second, Returned: 6300 * time.Millisecond},
+	}}
+	s.recordRecoveries(finished)
+	if _, _, got, _ := admin.Event(s.recorded[0]).Columns(); got != "group rebalanced after 6.3 s" {
+		t.Errorf("got %q", got)
+	}
+}
