@@ -39,6 +39,18 @@ type Drop struct {
 	IsOrdered    bool    // an [OrderedFault] explains it
 }
 
+// DroppedAt returns when a replica has left its ISR. It returns zero if the replica is in sync, or if the time is unknown.
+func (s *Snapshot) DroppedAt(at TopicPartition, broker int32) time.Time {
+	p, exists := s.Partition(at)
+	if !exists || !p.Lacks(broker) {
+		return time.Time{}
+	}
+	if drops := mustBroker(s, broker).History.Drops; len(drops) > 0 && drops[len(drops)-1].At.After(p.ChangedAt) {
+		return drops[len(drops)-1].At // KRaft stores no time with a change
+	}
+	return p.ChangedAt
+}
+
 // OrderedFault is a fault that the user has caused with kdrill, until the cluster has recovered from it.
 type OrderedFault struct {
 	Broker   int32     // -1 for a ZooKeeper node or a controller, whose fault can affect every broker

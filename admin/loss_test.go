@@ -80,10 +80,10 @@ func TestASilentBrokerIsNoSurvivor(t *testing.T) {
 	s.Brokers = []Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true, Error: "refuses connections"}, {ID: 3, Registered: true}}
 	loss := s.Lose(Missing{ID: 3})
 	for topic, want := range map[*Topic]Effect{
-		placed("short", 2, 1, 2, 3):  {StopsWrites, 1, 1, 2},
-		placed("next", 1, 3, 2, 1):   {MovesLeader, 1, 1, 1},
-		placed("last", 1, 2, 3):      {GoesOffline, -1, 0, 1},
-		placed("elsewhere", 1, 1, 2): {Untouched, 1, 1, 1},
+		placed("short", 2, 1, 2, 3):  {StopsWrites, 1, 1, 2, false},
+		placed("next", 1, 3, 2, 1):   {MovesLeader, 1, 1, 1, false},
+		placed("last", 1, 2, 3):      {GoesOffline, -1, 0, 1, false},
+		placed("elsewhere", 1, 1, 2): {Untouched, 1, 1, 1, false},
 	} {
 		if got := loss.Effect(topic, &topic.Partitions[0]); got != want {
 			t.Errorf("%s: %+v, want %+v", topic.Name, got, want)

@@ -243,6 +243,10 @@ func (j States) ofFollowers(p *Partition) (state PartitionState, isDecided bool)
 		case id == p.Leader, !isKnown:
 		case follower.IsCutFrom(leader):
 			return causedBy(follower, AwaitsFollower, theBroker+" cannot reach the leader"+inISR), true
+		case !follower.Serves() && p.IsStalled: // it is not only kdrill that gets no answer
+			state = causedBy(follower, AwaitsFollower, theBroker+" does not answer"+inISR)
+			state.IsPassing = j.hasQuorum()
+			return state, true
 		case !follower.Serves(), follower.isFull:
 			isPassing := j.hasJustRejoined(follower) && (!isDecided || state.IsPassing)
 			state = causedBy(follower, ConditionUnknown, "the follower, "+theBroker+", may not fetch")
@@ -254,7 +258,7 @@ func (j States) ofFollowers(p *Partition) (state PartitionState, isDecided bool)
 	return state, isDecided
 }
 
-// ofPausedFollowers looks for a member of the ISR whose replication is paused.
+// ofPausedFollowers looks for the member of the ISR whose replication was paused first.
 func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState, isDecided bool) {
 	for _, id := range p.ISR {
 		follower, isKnown := j.in.Broker(id)
@@ -263,14 +267,16 @@ func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState,
 		}
 
 		at := TopicPartition{t.Name, p.ID}
-		if since, isPaused := follower.PausedSince(at); isPaused && !j.in.IsIdlePause(at, id) {
+		since, isPaused := follower.PausedSince(at)
+		isFirst := !isDecided || since.Before(state.Since)
+		if isPaused && isFirst && !j.in.IsIdlePause(at, id) {
 			state = causedBy(follower, AwaitsFollower, notFetching)
 			state.Since = since
 			state.IsPassing = j.hasQuorum()
-			return state, true
+			isDecided = true
 		}
 	}
-	return state, false
+	return state, isDecided
 }
 
 const notFetching = theBroker + " does not fetch, but is still in the ISR"
@@ -294,7 +300,9 @@ func (j States) Causes(t *Topic, p *Partition, state PartitionState) (brokers []
 	case state.Condition == TooFewInSync:
 		return p.Out()
 	case state.Condition == AwaitsFollower:
-		fetches := func(id int32) bool { return id == p.Leader || !j.in.LacksRecords(t.Name, p, id) }
+		fetches := func(id int32) bool {
+			return id == p.Leader || (!j.in.LacksRecords(t.Name, p, id) && !j.broker(id).IsCutFrom(j.broker(p.Leader)))
+		}
 		brokers = append(slices.DeleteFunc(slices.Clone(p.ISR), fetches), p.lingering...)
 	}
 	if len(brokers) == 0 && state.Node() != "" {

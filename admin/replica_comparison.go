@@ -60,6 +60,17 @@ func (c ReplicaComparison) StuckFor(broker int32) time.Duration {
 	return c.At.Sub(cmp.Or(f.BehindSince, c.At))
 }
 
+// IsStuck reports whether a follower has stopped fetching while it was in the ISR, so that it has delayed writes.
+func (c ReplicaComparison) IsStuck(broker int32) bool {
+	f, _ := c.Follower(broker)
+	return f.WasInISR && c.StuckFor(broker) >= StalledAfter
+}
+
+// HasStuckFollower reports whether any replica of a broker is stuck.
+func (s *Snapshot) HasStuckFollower(broker int32) bool {
+	return slices.ContainsFunc(s.Comparisons, func(c ReplicaComparison) bool { return c.IsStuck(broker) })
+}
+
 // IsCatchingUp reports whether a follower outside of the ISR has copied records lately.
 func (c ReplicaComparison) IsCatchingUp(broker int32) bool {
 	const lately = 15 * time.Second // a throttle pauses a follower for up to 11 quota windows of a second
@@ -102,7 +113,7 @@ func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
 	since, isPaused := b.PausedSince(at)
 	c := s.Comparisons.Of(at, p.Leader)
 	f, isCompared := c.Follower(broker)
-	expectsNoWrite := (p.PerSecond <= 0 && c.At.After(since)) || c.At.Sub(since) >= IdleAfter
+	expectsNoWrite := c.At.Sub(since) >= IdleAfter || (p.PerSecond == 0 && c.At.Sub(since) >= IdleAfter/2)
 	return isPaused && isCompared && f.End >= c.LeaderEnd && expectsNoWrite
 }
 

@@ -275,3 +275,14 @@ func TestAnOutageThatBeganAsAFailoverStaysWithItsFault(t *testing.T) {
 		}
 	}
 }
+
+func TestACutOwnsTheWaitForAPeerWithAnEarlierFault(t *testing.T) {
+	wait := span(admin.AwaitsFollower, 10, 14, 0)
+	wait.Causes = []string{"broker-2"}
+	each := minuteOf(wait).ByFault([]Fault{
+		{Nodes: []string{"broker-2"}, From: after(0)}, {Nodes: []string{"broker-3"}, Peers: []string{"broker-2"}, From: after(10)},
+	})
+	if len(each[0].Spans) != 0 || len(each[1].Spans) != 1 {
+		t.Errorf("the first fault has %+v, and the cut %+v", each[0].Spans, each[1].Spans)
+	}
+}

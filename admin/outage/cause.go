@@ -11,6 +11,7 @@ import (
 // Fault is a possible cause of spans.
 type Fault struct {
 	Nodes    []string
+	Peers    []string  // at the other ends of the links that it has cut
 	From, To time.Time // To is zero until the cluster has recovered
 	IsLate   bool      // From is only the time at which it was noticed
 	// IsOfFollower reports that the nodes only stop fetching, so that they cost no partition its leader. Partitions is empty for all.
@@ -29,8 +30,16 @@ const BeforeLeaving = 30 * time.Second
 
 // mayHaveBegun reports whether a span belongs to the time before a fault was noticed.
 func (f Fault) mayHaveBegun(s *Span) bool {
-	lasts := s.From.Before(f.From) && (s.IsOpen() || s.To.After(f.From.Add(-Polled)))
+	lasts := s.From.Before(f.From) && (s.IsOpen() || s.To.After(f.earliestEnd()))
 	return f.IsLate && lasts && f.From.Sub(s.From) < BeforeLeaving
+}
+
+// earliestEnd returns when an outage may have ended, although the fault was not noticed yet.
+func (f Fault) earliestEnd() time.Time {
+	if f.IsOfFollower {
+		return f.From.Add(-Polled - 2*admin.StalledAfter) // followers outside of the ISR are compared less often
+	}
+	return f.From.Add(-Polled)
 }
 
 // silenceShowsAfter is the deadline of a poll. A broker counts as answering until a request has missed it.
@@ -70,7 +79,7 @@ func (h History) ByFault(faults []Fault) []History {
 		d.each[i] = History{From: h.From, To: h.To, Gaps: h.Gaps, whole: h.Spans, sizes: h.sizes}
 	}
 	for _, s := range h.Spans {
-		if len(faults) > 0 && (s.IsOpen() || !s.To.Before(faults[0].From.Add(-Polled))) {
+		if len(faults) > 0 && (s.IsOpen() || !s.To.Before(faults[0].earliestEnd())) {
 			d.add(s, -1)
 		}
 	}
@@ -175,7 +184,7 @@ func (d *division) findOfNode(s *Span, at admin.TopicPartition, node string) int
 	late := -1
 	for i, f := range slices.Backward(d.faults) {
 		switch {
-		case !slices.Contains(f.Nodes, node):
+		case !slices.Contains(f.Nodes, node) && !slices.Contains(f.Peers, node):
 		case f.mayCause(s, at):
 			return i
 		case f.mayHaveBegun(s) && f.reaches(at, s.Condition):

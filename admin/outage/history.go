@@ -59,7 +59,7 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 	if h.last != nil && s.Gap.To.After(h.last.At) {
 		h = h.WithGap(s.Gap)
 	}
-	h.confirmWaits(s, now)
+	h.confirmWaits(s)
 	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) {
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
@@ -128,21 +128,20 @@ func (h *History) confirmSilences(s *admin.Snapshot) {
 	}
 }
 
-// confirmWaits adds the waits for followers that their leaders have dropped before the partitions counted as stalled.
-func (h *History) confirmWaits(s *admin.Snapshot, now time.Time) {
-	for i := 0; h.last != nil && i < len(h.last.Comparisons); i++ {
-		c := h.last.Comparisons[i]
-		before, existed := h.last.Partition(c.TopicPartition)
-		p, exists := s.Partition(c.TopicPartition)
+// confirmWaits adds the waits for followers that their leaders have dropped before they counted as stuck.
+func (h *History) confirmWaits(s *admin.Snapshot) {
+	for i := 0; h.last != nil && i < len(s.Comparisons); i++ {
+		c := s.Comparisons[i]
+		at := c.TopicPartition
 		for _, f := range c.Followers {
-			wasDropped := existed && exists && !before.Lacks(f.Broker) && p.Lacks(f.Broker)
-			if !wasDropped || c.StuckFor(f.Broker) == 0 || len(h.Since(f.BehindSince).Of(c.TopicPartition).Spans) > 0 {
+			if !c.IsStuck(f.Broker) || h.last.Comparisons.Of(at, c.Leader).IsStuck(f.Broker) {
 				continue
 			}
-			h.Spans = append(slices.Clip(h.Spans), Span{
-				Condition: admin.AwaitsFollower, From: f.BehindSince, To: now.Round(resolution), Node: admin.NodeName(f.Broker),
-				Partitions: []admin.TopicPartition{c.TopicPartition},
-			})
+			if end := s.DroppedAt(at, f.Broker); end.After(f.BehindSince) && len(h.Since(f.BehindSince).Of(at).Spans) == 0 {
+				wait := Span{Condition: admin.AwaitsFollower, From: f.BehindSince, To: end, Node: admin.NodeName(f.Broker)}
+				wait.Partitions = []admin.TopicPartition{at}
+				h.Spans = append(slices.Clip(h.Spans), wait)
+			}
 		}
 	}
 }

@@ -147,7 +147,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		facts = append(facts, effect(f, extent))
 	}
 	if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
-		facts = append(facts, describeDataLoss(b, s)...)
+		facts = append(facts, describeDataLoss(&b, s, members(running))...)
 		facts = append(facts, describeFailover(s)...)
 		facts = append(facts, describeSilent(s, members(running))...)
 		facts = append(facts, leaders(b)...)

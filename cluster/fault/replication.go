@@ -165,32 +165,3 @@ func describeIdle(b admin.Blast, s *admin.Snapshot) []Fact {
 	}
 	return []Fact{{"while idle", "nothing happens until the next write", Plain}}
 }
-
-// describeDataLoss warns of the leaders whose successors lack records. It has no numbers, which would change before the confirmation.
-func describeDataLoss(b admin.Blast, s *admin.Snapshot) (facts []Fact) {
-	var behind, unclean, alone []admin.TopicPartition
-	for _, l := range b.Loses {
-		at := l.TopicPartition
-		t, _ := s.Topic(at.Topic)
-		p, _ := s.Partition(at)
-		switch hasOutsider := l.Next < 0 && slices.ContainsFunc(p.Out(), s.Serves) && slices.Contains(b.Offline, at); {
-		case s.LacksRecords(at.Topic, p, l.Next):
-			behind = append(behind, at)
-		case hasOutsider && t.AllowsUnclean:
-			unclean = append(unclean, at)
-		case hasOutsider && len(p.ISR) == 1:
-			alone = append(alone, at)
-		}
-	}
-
-	if len(unclean) > 0 {
-		facts = append(facts, Fact{"data loss", "an unclean election follows in " + some(unclean), Bad})
-	}
-	if len(behind) > 0 {
-		facts = append(facts, Fact{"data loss", "with acks=1: the next leader lacks records of " + some(behind), Bad})
-	}
-	if len(alone) > 0 {
-		facts = append(facts, Fact{"only copy", "of the latest records of " + some(alone), Warn})
-	}
-	return facts
-}

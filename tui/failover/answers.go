@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"kdrill/admin/outage"
 	"kdrill/cluster/fault/recovery"
@@ -136,7 +137,8 @@ func nameOf(a Answer, index, count, room int) string {
 // brief leaves out the subject's noun or name, which the pane implies.
 func brief(main string) string {
 	const maxSubject = 3 // words: 12 of 18
-	if subject, rest, _ := strings.Cut(main, " partitions "); rest != "" && len(strings.Fields(subject)) <= maxSubject {
+	subject, rest, _ := strings.Cut(main, " partitions ")
+	if isCount := strings.ContainsFunc(subject, unicode.IsDigit); isCount && rest != "" && len(strings.Fields(subject)) <= maxSubject {
 		return subject + " " + rest
 	}
 	if _, loss, isOfGroup := strings.Cut(main, " got "); isOfGroup {

@@ -129,7 +129,7 @@ func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, node cluster.NodeS
 func (c *Clock) isReplicatedAsBefore(at admin.TopicPartition, p *admin.Partition) bool {
 	want, known := c.before.isrs[at]
 	if c.IsOfFollower() { // the other replicas may have faults of their own
-		wasOut := known && !c.before.member[at] && c.Fault.Extent == "" && !isStuck(c.before.comparisons.Of(at, p.Leader), c.Broker)
+		wasOut := known && !c.before.member[at] && c.Fault.Extent == "" && !c.before.comparisons.Of(at, p.Leader).IsStuck(c.Broker)
 		return wasOut || slices.Contains(p.ISR, c.Broker)
 	}
 	if !known || want > len(p.Replicas) { // a move has removed a replica

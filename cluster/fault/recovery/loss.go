@@ -49,6 +49,7 @@ func addLoss(clocks []*Clock, e admin.Event) {
 
 	loss := e.LostRecords()
 	if owner != nil && (loss.IsCommitted || !e.Internal()) { // Kafka writes its own topics with acks=all
+		loss.IsAtLeast = loss.IsAtLeast || e.By != owner.Fault.Subject // a follower may have had only some of them
 		owner.mergeLosses(map[string]admin.LostRecords{e.Subject: loss})
 	}
 }

@@ -107,10 +107,13 @@ func Overlapping(clocks []Clock) []Clock {
 
 // Period returns the fault as a possible cause of outages.
 func (c *Clock) Period() outage.Fault {
-	return outage.Fault{
-		Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late,
-		IsOfFollower: c.IsOfFollower(), Partitions: fault.ExtentOf(c.Fault).Partitions,
+	extent := fault.ExtentOf(c.Fault)
+	f := outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late}
+	f.IsOfFollower, f.Partitions = c.IsOfFollower(), extent.Partitions
+	if c.fault().Verb == cluster.Cut {
+		f.Peers = extent.Peers
 	}
+	return f
 }
 
 // revisedFor is how long after a recovery its answer may change. A broker that has just started can still turn out to be silent.

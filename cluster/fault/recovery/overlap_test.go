@@ -203,7 +203,7 @@ func TestTheAnswerOfAKillBeginsWithOneCountOfItsLoss(t *testing.T) {
 	o.toggle(9, playedFault{broker: 3})
 	o.event(10, admin.KindLost, "orders/0", "", "105 acknowledged records")
 	o.expectAnswer(t, "broker-1", "at least 105 acknowledged records are lost")
-	o.event(11, admin.KindTruncated, "orders/0", "", "122 records")
+	o.onEvent(admin.Event{At: after(11), Kind: admin.KindTruncated, Subject: "orders/0", New: "122 records", By: "broker-1"})
 	o.expectAnswer(t, "broker-1", "122 records are lost")
 	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 6.0 s")
 

@@ -47,7 +47,7 @@ func findSymptoms(s *admin.Snapshot, clocks []*Clock) (all []admin.Event) {
 		case isExplained, !b.Registered, s.Problem != "":
 		case b.History.AcceptsConnections && s.At.Sub(b.History.FailingSince) >= silentAfter:
 			all = append(all, unorderedFault(s.At, admin.NodeName(b.ID), silentNote))
-		case slices.ContainsFunc(s.Comparisons, func(c admin.ReplicaComparison) bool { return isStuck(c, b.ID) }):
+		case s.HasStuckFollower(b.ID):
 			e := unorderedFault(s.At, admin.NodeName(b.ID), "stopped fetching")
 			e.Scope = stuckScope
 			all = append(all, e)
@@ -56,18 +56,11 @@ func findSymptoms(s *admin.Snapshot, clocks []*Clock) (all []admin.Event) {
 	return all
 }
 
-// isStuck leaves out a follower that was out of sync before, because it has delayed no write.
-func isStuck(c admin.ReplicaComparison, broker int32) bool {
-	f, _ := c.Follower(broker)
-	return f.WasInISR && c.StuckFor(broker) >= admin.StalledAfter
-}
-
 // checkSymptom notes when a silent broker answers again, or a stuck follower fetches.
 func (c *Clock) checkSymptom(s *admin.Snapshot, b *admin.Broker, since time.Duration) {
 	hasEnded := unordered(c.Fault) && c.Fault.Note == silentNote && c.Gone == 0
 	if c.isStuckFollower() {
-		isStillStuck := slices.ContainsFunc(s.Comparisons, func(r admin.ReplicaComparison) bool { return isStuck(r, b.ID) })
-		hasEnded = !isStillStuck && (c.Synced == c.ToSync || s.IsCatchingUp(b.ID))
+		hasEnded = !s.HasStuckFollower(b.ID) && (c.Synced == c.ToSync || s.IsCatchingUp(b.ID))
 	}
 	if hasEnded && b.Serves() {
 		first(&c.Resumed, since)
