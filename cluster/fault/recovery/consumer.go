@@ -33,7 +33,9 @@ func (c *Clock) checkGroup(s *admin.Snapshot, since time.Duration) {
 		return
 	case g.Error != "" || g.At.Before(c.Fault.At):
 		return
-	case len(c.ids) == 0 && c.Detected == 0: // no snapshot showed it before the fault
+	case c.Detected > 0:
+	case len(c.ids) == 0, c.Partitions == 0 && c.Started == 0: // no snapshot showed it, or its assignment, before the fault
+		c.ids = nil
 		c.findMember(s)
 	}
 	if !slices.ContainsFunc(g.Members, func(m admin.Member) bool { return slices.Contains(c.ids, m.ID) }) {
