@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"kdrill/admin/outage"
 	"kdrill/cluster/fault/recovery"
@@ -47,6 +48,8 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 		return timed(themes.Dim, "no failover: back after", back)
 	case c.InSync > 0 && !c.Open():
 		return timed(themes.Dim, "in sync again after", c.OverAt.Sub(c.Fault.At))
+	case c.HasRebalanced():
+		return append(timed(themes.Dim, "group rebalanced after", c.Returned), timed(themes.Dim, "rebalanced after", c.Returned)...)
 	case back > 0 && c.Open() && c.Broker >= 0:
 		return plain(themes.Warn, c.DescribeReturn())
 	case back > 0:
@@ -134,7 +137,8 @@ func nameOf(a Answer, index, count, room int) string {
 // brief leaves out the subject's noun or name, which the pane implies.
 func brief(main string) string {
 	const maxSubject = 3 // words: 12 of 18
-	if subject, rest, _ := strings.Cut(main, " partitions "); rest != "" && len(strings.Fields(subject)) <= maxSubject {
+	subject, rest, _ := strings.Cut(main, " partitions ")
+	if isCount := strings.ContainsFunc(subject, unicode.IsDigit); isCount && rest != "" && len(strings.Fields(subject)) <= maxSubject {
 		return subject + " " + rest
 	}
 	if _, loss, isOfGroup := strings.Cut(main, " got "); isOfGroup {
@@ -146,7 +150,7 @@ func brief(main string) string {
 // fitAnswer returns as much of an answer as fits into a line, and the rest.
 func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 	role := themes.Text
-	if a.IsOpen {
+	if a.IsOpen || a.Words.IsOfLoss {
 		role = themes.Bad
 	}
 	var reason, notes ui.Line

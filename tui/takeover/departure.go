@@ -115,10 +115,9 @@ func (d *Departure) findSuccessors(h History, names map[string]string) {
 // adoptClock takes the time from the supervisor's clock of the fault, which reads the group more often.
 func (d *Departure) adoptClock(events []admin.Event) {
 	for _, e := range events {
-		took, err := time.ParseDuration(e.New)
 		isOfFault := d.IsOwn() && e.Kind == admin.KindRecovered && e.Fault == d.Fault.Fault && e.Subject == d.Fault.Subject
-		if isOfFault && err == nil && !d.TakenAt.IsZero() {
-			d.TakenAt = d.Fault.At.Add(took)
+		if isOfFault && !e.Unmeasured() && !d.TakenAt.IsZero() {
+			d.TakenAt = e.At
 			d.HasGap = false
 		}
 	}
