@@ -27,7 +27,7 @@ type Rebalance struct {
 // String names the members that left and joined.
 func (r Rebalance) String() string {
 	if r.LacksFormer {
-		return "it had " + human.Plural(r.Members, "member") + " afterwards"
+		return "rebalanced to " + human.Plural(r.Members, "member")
 	}
 	var words []string
 	add := func(names []string, verb string) {

@@ -40,7 +40,7 @@ func (c *Comparison) row(label string, r Rates, isLeading bool, zone Zone) PastR
 	}
 	if isLeading && c.Contrast != "" {
 		row.Text += ", " + c.Contrast
-	} else if !isLeading && c.IsPartial {
+	} else if !isLeading && c.IsPartial && r.Now >= 0 {
 		row.Text += ", in the affected partitions"
 	}
 	return row

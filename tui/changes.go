@@ -142,6 +142,10 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 			then = c.router.open(place{parts.TopicScreen, a.Topic})
 			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
+	case parts.Measure:
+		if !a.Stop && ui.Width(toast.Text) > c.terminal.width-2 {
+			toast.Text = ui.Keyed("Writer and reader started. {W} stops them, and shows the result.")
+		}
 	case operate.CancelMoves:
 		then = c.tasks.moves.watch()
 	}

@@ -191,10 +191,16 @@ func prependRates(d, earlier *parts.Data) {
 	}
 	dropped := len(earlier.RateTimes) - overlap
 
+	// The first readings of an observer have no rate. As unknown values, they would look like an outage.
+	measured := min(len(d.Rates[""]), len(d.RateTimes))
+	d.RateTimes = d.RateTimes[len(d.RateTimes)-measured:]
+	for name, own := range d.Rates {
+		d.Rates[name] = own[max(len(own)-measured, 0):]
+	}
 	for name, rates := range earlier.Rates {
 		own := d.Rates[name]
 		rates = rates[:max(len(rates)-dropped, 0)]
-		if n := len(rates); n > 0 { // the first reading of an observer has no rate
+		if n := len(rates); n > 0 {
 			d.Rates[name] = slices.Concat(rates, slices.Repeat([]float64{traffic.Unknown}, max(len(d.RateTimes)-len(own), 0)), own)
 		}
 	}

@@ -48,7 +48,7 @@ func (q *faultQuestion) Keys() []ui.Key {
 	if len(q.options) == 1 {
 		return q.current().Keys()
 	}
-	return append([]ui.Key{{Keys: "down", Hint: "other choice", Own: true}}, q.current().Keys()...)
+	return append([]ui.Key{{Keys: "down", Hint: "switch option", Own: true}}, q.current().Keys()...)
 }
 
 // Box implements ui.Overlay.
@@ -99,7 +99,7 @@ func choosePause(o cluster.Order, d *parts.Data) (c pauseChoice, ok bool) {
 	switch {
 	case err == nil:
 		c.follower = cluster.Order{Verb: cluster.PauseReplication, Nodes: o.Nodes, Extent: o.Extent, By: o.By}
-		c.name = "only its replication: it keeps leading and answering"
+		c.name = "replication only: the broker still serves clients"
 	case n.IsRemote() && o.Verb == cluster.Pause:
 	case n.IsRemote():
 		c.note = "Only kdrill's own brokers can pause their replication alone."

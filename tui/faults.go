@@ -75,7 +75,7 @@ func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
 // askPause asks whether to pause the replication of a broker or its process. The order decides which one is preselected.
 func (c *changes) askPause(o cluster.Order, choice pauseChoice) ui.Request {
 	orders := []cluster.Order{choice.follower, choice.process}
-	names := []string{choice.name, "the whole process: it also stops leading and answering"}
+	names := []string{choice.name, "whole process (SIGSTOP)"}
 	question := &faultQuestion{}
 	for i, order := range orders {
 		if order.Verb == "" {
@@ -142,7 +142,7 @@ func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed
 func (c *changes) factsWidth() int { return max(30, c.terminal.width-6) }
 
 func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question fault.Question) faultOption {
-	ask := &ui.Confirm{Title: question.Title, Body: factLines(question.Facts, c.factsWidth()), Same: c.feed.data.Line(o)}
+	ask := &ui.Confirm{Title: question.Title, Body: factLines(fault.CostFirst(question.Facts), c.factsWidth()), Same: c.feed.data.Line(o)}
 	if question.Warned {
 		ask.Type = c.cfg.Cluster
 	}
@@ -246,5 +246,5 @@ func (b *backend) heal(h parts.Heal) (string, error) {
 	if len(healed) == 0 {
 		return "There is nothing to heal.", nil
 	}
-	return strings.Join(healed, ", ") + " healed.", nil
+	return strings.Join(healed, ", ") + " restored.", nil
 }

@@ -2,6 +2,8 @@ package tui
 
 import (
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -103,9 +105,25 @@ func TestGoldenScreens(t *testing.T) {
 	golden(t, "configs", "healthy", func(c *console) { c.run(c.model.goTo(place{"topic", "orders"})); c.settle(); c.keys("v") })
 }
 
+// onlyForCuts is a size without golden files.
+var onlyForCuts = [2]int{100, 30}
+
+// cutData matches the beginnings of the fixtures' names and data, up to the place where they are cut.
+var cutData = regexp.MustCompile(`(\{"|0x00ff|xxxx|/lock/|User:CN|reads invoices|--subject|two members share)[^~]*~`)
+
+// checkCuts fails if a screen cuts anything but the user's names and data.
+func checkCuts(t *testing.T, name, screen string) {
+	t.Helper()
+	for line := range strings.Lines(screen) {
+		if strings.Contains(cutData.ReplaceAllString(line, ""), "~") {
+			t.Errorf("%s cuts a text: %s", name, strings.Join(strings.Fields(line), " "))
+		}
+	}
+}
+
 func golden(t *testing.T, name, data string, set func(*console)) {
 	t.Helper()
-	for _, size := range uitest.Sizes {
+	for _, size := range append(slices.Clip(uitest.Sizes), onlyForCuts) {
 		synctest.Test(t, func(t *testing.T) {
 			c := open(t, nil)
 			c.send(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
@@ -113,6 +131,12 @@ func golden(t *testing.T, name, data string, set func(*console)) {
 				c.data(fixture(data))
 			}
 			set(c)
+			if size[0] == 80 || size == onlyForCuts {
+				checkCuts(t, name, c.screen())
+			}
+			if size == onlyForCuts {
+				return
+			}
 			uitest.Golden(t, fmt.Sprintf("%s-%dx%d", name, size[0], size[1]), c.model.terminal.theme, size[0], size[1], c.model.draw())
 		})
 	}
@@ -139,6 +163,9 @@ func TestGoldenDays(t *testing.T) {
 				c.model.feed.data.RateTimes = d.RateTimes
 				c.model.router.showData()
 				c.keys(keys...)
+				if size[0] == 80 {
+					checkCuts(t, name, c.screen())
+				}
 				file := fmt.Sprintf("%s-%dx%d", strings.ReplaceAll(name, " ", "-"), size[0], size[1])
 				uitest.Golden(t, file, c.model.terminal.theme, size[0], size[1], c.model.draw())
 			})

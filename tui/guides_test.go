@@ -16,7 +16,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 	hints := map[place]string{
 		{screen: "overview"}:     "K kill broker-1  P pause  R restart  enter open  W measure",
 		{screen: "nodes"}:        "K kill broker-1  P pause  R restart  l log  v placement",
-		{screen: "topics"}:       "enter open  t tail  p produce  n new  / filter  * search",
+		{screen: "topics"}:       "enter open  t tail  p produce  n new topic  / filter",
 		{"topic", "orders"}:      "K kill broker-1  P pause  R restart  t tail  p produce",
 		{screen: "groups"}:       "enter open  e reset  K kill broker-2  / filter  D delete",
 		{"records", "orders"}:    "f pause  / search  enter open  p produce  K kill broker-1",

@@ -223,23 +223,21 @@ func (p *palette) Box(f ui.Area) ui.Box {
 	list := p.suggestions()
 	from := max(0, min(p.at-mostSuggestions+1, len(list)-mostSuggestions))
 	shown := list[from:min(from+mostSuggestions, len(list))]
-	column := 24 // of the descriptions; it moves for longer names
+	column := 12 // of the descriptions; it moves for longer names
 	for _, s := range shown {
-		column = max(column, min(ui.Width(s.text), f.Width/2))
+		column = max(column, min(ui.Width(s.text), f.Width*3/4))
 	}
 	var lines []ui.Line
 	for i, s := range shown {
 		line := ui.Line{}.Gap(1)
 		name := ui.Clean(s.text)
-		if name = ui.Cut(name, f.Width-4, true); ui.Width(name) < column {
-			name = ui.Fit(name, column, false)
-		}
+		name = ui.Fit(ui.Shorten(name, column), column, false)
 		if from+i == p.at {
 			line = line.Add(themes.Accent, "> ").Strong(name)
 		} else {
 			line = line.Gap(2).Text(name)
 		}
-		lines = append(lines, line.Dim("  "+s.does))
+		lines = append(lines, line.Dim("  "+ui.Shorten(s.does, max(f.Width-line.Width()-2, 1))))
 	}
 	if theme := p.commands.terminal.previewed; theme != nil && p.at-from < len(lines) {
 		lines[p.at-from] = lines[p.at-from].Dim(ui.Clean(theme.Description()))
@@ -247,7 +245,7 @@ func (p *palette) Box(f ui.Area) ui.Box {
 	line := ui.Line{}.Gap(1).Add(themes.Accent, ":")
 	line = append(line, p.input.Line(themes.Text, max(10, f.Width-30), true)...)
 	if len(p.history.earlier) > 0 {
-		line = line.Dim("  up recalls earlier ones")
+		line = line.Dim("  up: history")
 	}
 	return ui.Box{Lines: append(lines, line), Bottom: true}
 }

@@ -61,7 +61,7 @@ func (f *feed) showRecorded(past recording.Past, before rebuilt, isReplay bool) 
 // line shows the moment within the recording, and the recorded faults.
 func (p *recorded) line(f *feed, width int) ui.Line {
 	d := &f.data
-	word, back := "PAST", "now"
+	word, back := "PAST", "go live"
 	if p.isReplay {
 		word, back = "RECORDED", ""
 	}

@@ -112,7 +112,7 @@ func TestPast(t *testing.T) {
 		c.keys(">")
 		c.sees("This is the present")
 		c.keys("<")
-		c.sees("PAST 12:05:11", "healthy", "esc now")
+		c.sees("PAST 12:05:11", "healthy", "esc go live")
 		c.keys("<", "<", "<", "<")
 		c.sees("PAST 12:04:31.870", "broker-2 killed")
 		c.keys(":")

@@ -38,10 +38,10 @@ func predict(o cluster.Order, d *parts.Data) *parts.Prediction {
 	return &parts.Prediction{Nodes: o.Nodes, Became: fault.Of(o.Verb).Past, Loss: d.Snapshot.Lose(fault.Missing(&lost)...)}
 }
 
-// faultStatus describes the shown fault in a line, with the key that undoes one. Beside the time axis, it has only the key.
+// faultStatus describes a fault that lasts or has lost records, with the key that undoes one. Beside an answer, it has only the key.
 func (f *feed) faultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 	var line, undo ui.Line
-	if f.data.Story != nil && !hasAxis {
+	if story := f.data.Story; story != nil && !hasAxis && (story.Open() || f.lasts(&story.Clock) || !story.Loss().IsZero()) {
 		line = append(line.Gap(1), f.data.FaultLine()...)
 	}
 	if offersUndo && f.undoKey().Not == "" {
@@ -52,8 +52,11 @@ func (f *feed) faultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 			line = line[:i]
 		}
 	}
+	if line.Width()+undo.Width()+2 > width {
+		line = nil
+	}
 	if len(undo) == 0 {
 		return line
 	}
-	return ui.Justify(line.Cut(width-undo.Width()-2), undo, width)
+	return ui.Justify(line, undo, width)
 }

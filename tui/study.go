@@ -37,5 +37,5 @@ func (s *study) line(_ *feed, width int) ui.Line {
 	step := s.steps[s.at]
 	line := ui.Line{}.Gap(1).Add(themes.Flash, fmt.Sprintf(" step %d of %d ", step.Number, step.Of))
 	line = line.Dim("  +" + human.Seconds(step.At.Sub(s.steps[0].At))).Strong("  " + step.Text)
-	return ui.Justify(line, ui.Hint("esc", "now "), width)
+	return ui.Justify(line, ui.Hint("esc", "go live "), width)
 }

@@ -28,7 +28,8 @@ func readGroup(begin time.Time, readings string) (h takeover.History) {
 					committed[p] = g.At
 				}
 				m.Assigned["orders"] = append(m.Assigned["orders"], p)
-				g.Partitions = append(g.Partitions, admin.GroupLag{Topic: "orders", Partition: p, Member: m.ID, Lag: 1, Since: committed[p]})
+				lag := admin.GroupLag{Topic: "orders", Partition: p, Member: m.ID, Lag: 1, Since: committed[p]}
+				g.Partitions = append(g.Partitions, lag)
 			}
 			g.Members = append(g.Members, m)
 		}
@@ -42,8 +43,8 @@ func readGroup(begin time.Time, readings string) (h takeover.History) {
 func TestWhoTakesOver(t *testing.T) {
 	const calm, silent = "A0 B12,A0 B12,A0 B12,", "A0 b12,A0 b12,A0 b12,A0 b12,"
 	for name, test := range map[string]struct{ readings, fault, answer, reason string }{
-		"a kill":               {calm + silent + "a~,A012", "kill", "a took over its 2 partitions after 6.0 s", "waited for its session"},
-		"before the timeout":   {calm + "A0 b12", "kill", "2 partitions not read for 8.0 s", "waits for its session"},
+		"a kill":               {calm + silent + "a~,A012", "kill", "a took over its 2 partitions after 6.0 s", "waited for the session"},
+		"before the timeout":   {calm + "A0 b12", "kill", "2 partitions not read for 8.0 s", "waits for the session"},
 		"a stop":               {calm + "A012", "stop", "a took over its 2 partitions after 1.0 s", "Clean stop:"},
 		"the last member":      {"B0,B0,B0,b0,", "kill", "no member is left to read its 1 partition", "waited"},
 		"a foreign crash":      {calm + silent + "a~,A012", "", "a took over its 2 partitions 6.0 s after its last commit", "a crash"},

@@ -67,7 +67,7 @@ func TestListsKeepTheirImportantColumns(t *testing.T) {
 		screen string
 		width  int
 		column string
-	}{{"nodes", 60, "leads"}, {"nodes", 80, "holds"}, {"topics", 160, "read by"}, {"topics", 160, "min ISR"}} {
+	}{{"nodes", 60, "leads"}, {"nodes", 80, "replicas"}, {"topics", 160, "read by"}, {"topics", 160, "min ISR"}} {
 		synctest.Test(t, func(t *testing.T) {
 			c := open(t, nil)
 			c.send(tea.WindowSizeMsg{Width: want.width, Height: 24})

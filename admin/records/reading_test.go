@@ -41,7 +41,8 @@ func writeAtRandom(t *testing.T, seeds kgo.Opt) {
 		for range 100 + random.IntN(300) {
 			at = at.Add(time.Duration(random.IntN(10)-2) * time.Second)
 			value := fmt.Append(nil, random.Int(), strings.Repeat("x", random.IntN(60)))
-			list = append(list, &kgo.Record{Topic: string('a' + random.Int32N(2)), Partition: random.Int32N(2), Timestamp: at, Value: value})
+			topic := string('a' + random.Int32N(2))
+			list = append(list, &kgo.Record{Topic: topic, Partition: random.Int32N(2), Timestamp: at, Value: value})
 		}
 		err := errors.Join(client.BeginTransaction(), client.ProduceSync(t.Context(), list...).FirstErr())
 		if err := errors.Join(err, client.EndTransaction(t.Context(), random.IntN(3) > 0)); err != nil {

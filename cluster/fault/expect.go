@@ -14,7 +14,7 @@ import (
 // Package library has the defaults and their sources.
 
 // toFindLeaders returns how long clients may take to find new leaders: 1 s with Java and librdkafka, 5 s with franz-go. more follows the first time.
-func toFindLeaders(more string) string {
+func toFindLeaders() string {
 	var times []string
 	titles := map[string][]string{}
 	for _, l := range library.Imitated() {
@@ -25,8 +25,7 @@ func toFindLeaders(more string) string {
 		titles[t] = append(titles[t], l.Title)
 	}
 	for i, t := range times {
-		times[i] = t + more + " with " + human.And(titles[t])
-		more = ""
+		times[i] = t + " with " + human.And(titles[t])
 	}
 	return strings.Join(times, ", ")
 }

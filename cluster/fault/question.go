@@ -39,6 +39,17 @@ func (q Question) Covers(now Question) bool {
 	return true
 }
 
+// costNames are the facts about the wait for writes. Programs read the names of facts.
+var costNames = []string{"the cluster", "acks=all writes"}
+
+// CostFirst returns the facts with the wait for writes first, and then the warnings, the worst first.
+func CostFirst(facts []Fact) []Fact {
+	rank := func(f Fact) int {
+		return slices.Index([]bool{slices.Contains(costNames, f.Name), f.Mood == Bad, f.Mood == Warn, true}, true)
+	}
+	return slices.SortedStableFunc(slices.Values(facts), func(a, b Fact) int { return rank(a) - rank(b) })
+}
+
 var noLeaderChanges = Fact{"leader changes", "none", Plain}
 
 // Ask returns the question about an order. s is the current state of the cluster, nil if it is unknown.
@@ -126,7 +137,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case f.Verb == cluster.Restart && len(nodes) > 1:
 		facts := []Fact{{"", "One at a time: each node waits until the one before has caught up and the cluster can do without it.", Plain}}
 		if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
-			facts = append(facts, Fact{"clients", "need up to " + toFindLeaders("") + ", each time a broker stops", Plain})
+			facts = append(facts, Fact{"clients", "retry within " + toFindLeaders() + ", each time a broker stops", Plain})
 		}
 		return append(facts, inTurn(running, s)...)
 	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
@@ -134,10 +145,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case len(running) == 1 && running[0].Role == cluster.Registry:
 		return []Fact{{"", "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working.", Warn}}
 	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
-		if !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return !n.Demo }) {
-			return append(silenced(f, running), Fact{"", "The cluster does not need it. Its part of the demo shop waits meanwhile.", Plain})
-		}
-		return append(silenced(f, running), Fact{"", "The cluster does not need it. Its measurements will have a gap.", Plain})
+		return append(silenced(f, running), Fact{"", "The brokers are not affected.", Plain})
 	case s == nil || s.Problem != "":
 		return []Fact{{"", "The effect is unknown: no broker answers.", Warn}}
 	}
@@ -234,14 +242,17 @@ func leaders(b admin.Blast) []Fact {
 		return []Fact{noLeaderChanges}
 	}
 	facts := []Fact{{"leader changes", some(moves), Plain}}
+
+	// The cards of the console count no internal topics either.
+	isInternal := func(l admin.LeaderMove) bool { return l.IsInternal() }
+	if own := slices.DeleteFunc(slices.Clone(b.Loses), isInternal); len(own) > 0 {
+		b.Loses = own
+	}
 	var next []string
 	for _, n := range b.NextLeaders() {
-		next = append(next, fmt.Sprintf("%s (%d)", admin.NodeName(n.Broker), n.Partitions))
+		next = append(next, fmt.Sprintf("%s (%s)", admin.NodeName(n.Broker), human.Plural(n.Partitions, "partition")))
 	}
 	if len(next) > 0 {
-		if slices.ContainsFunc(moves, admin.TopicPartition.IsInternal) {
-			next = append(next, "including internal")
-		}
 		facts = append(facts, Fact{"next leader", strings.Join(next, ", "), Plain})
 	}
 	return facts
@@ -253,8 +264,8 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	isControlled := f.Verb == cluster.Stop || f.Verb == cluster.Restart
 	if isControlled && b.Failover.State == admin.FailoverWorks {
 		return []Fact{
-			{"the cluster", "moves its partitions to other brokers before it stops", Plain},
-			{"clients", "need up to " + toFindLeaders(""), Plain},
+			{"the cluster", "moves the leaders first (controlled shutdown)", Plain},
+			{"clients", "retry within " + toFindLeaders(), Plain},
 		}
 	}
 	if isControlled && !b.Failover.IsOutage() {
@@ -271,18 +282,18 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		if b.Failover.IsOutage() {
 			needs = needsQuorum
 		}
-		facts = append(facts, Fact{"the cluster", needs + "; acks=all writes wait in " + counted(waiting), Plain})
+		facts = append(facts, Fact{"the cluster", "blocks acks=all writes " + needs + " in " + counted(waiting), Plain})
 	}
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
 		return append(facts, Fact{"clients", "wait for its responses up to " + unanswered(), Warn})
 	}
 	if slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "need up to " + toFindLeaders(" more"), Plain})
+		facts = append(facts, Fact{"clients", "then retry within " + toFindLeaders(), Plain})
 	}
 	return facts
 }
 
-const needsQuorum = "needs a quorum first"
+const needsQuorum = "until a quorum returns"
 
 // failoverTime describes how long the cluster waits for silent brokers. A session of 0 is unknown. A new leader of the quorum begins every
 // session again.
@@ -291,11 +302,11 @@ func failoverTime(session time.Duration, q *admin.Quorum) string {
 	case q != nil && !q.Holds():
 		return needsQuorum
 	case session == 0:
-		return "waits until the session ends, whose timeout is unknown"
+		return "for the session timeout (unknown)"
 	case q != nil && q.Leader:
-		return "needs an election, and then about " + human.Seconds(session)
+		return "for an election, and then about " + human.Seconds(session)
 	}
-	return "needs about " + human.Seconds(session)
+	return "for about " + human.Seconds(session)
 }
 
 func shortages(b admin.Blast) (facts []Fact) {
@@ -372,7 +383,7 @@ func quorum(q *admin.Quorum, ensemble string) []Fact {
 	case q == nil:
 		return nil
 	case !q.Holds():
-		return []Fact{{"quorum", fmt.Sprintf("lost: only %d of %d %s serve, and a failover needs %d", q.Serving, q.Size, ensemble, q.Needed), Bad}}
+		return []Fact{{"quorum", fmt.Sprintf("lost: only %d of %d %s would run; a failover needs %d", q.Serving, q.Size, ensemble, q.Needed), Bad}}
 	case q.Loses == 0:
 		return nil
 	}
@@ -440,11 +451,11 @@ func silenced(f Fault, nodes []cluster.NodeStatus) (facts []Fact) {
 		if n.Group == "" || !f.Verb.Silences() {
 			continue
 		}
-		until := "until its session ends (session.timeout.ms)"
+		until := "until the session timeout"
 		if n.Session > 0 {
-			until = "up to " + human.Seconds(n.Session) + " (session.timeout.ms)"
+			until = "for up to " + human.Seconds(n.Session) + " (session timeout)"
 		}
-		facts = append(facts, Fact{"its partitions", "wait " + until + ", because it does not leave group " + n.Group, Warn})
+		facts = append(facts, Fact{"its partitions", "not read " + until + "; then " + n.Group + " rebalances", Warn})
 	}
 	return facts
 }

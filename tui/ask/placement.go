@@ -68,7 +68,7 @@ func chooseReplicas(order []admin.Broker, first, replicas int) (ids []int32) {
 	inRack, isTaken := map[string]int{}, map[int32]bool{}
 	for limit := 1; len(ids) < replicas; limit++ {
 		for i := range order {
-			b := &order[(first+i)%len(order)]
+			b := &order[i%len(order)]
 			if len(ids) < replicas && inRack[b.Rack] < limit && !isTaken[b.ID] {
 				ids = append(ids, b.ID)
 				inRack[b.Rack]++
@@ -127,20 +127,17 @@ func (p *placement) describe(s *admin.Snapshot) []ui.Line {
 		hasRacks = hasRacks && b.Rack != ""
 	}
 
-	sentences := p.tolerate(s, single).sentences("broker", hasRacks)
+	sentences := p.tolerate(s, single).sentences("broker")
 	if hasRacks {
-		sentences = slices.Insert(sentences, 1, p.tolerate(s, s.Racks()).sentences("rack", true)[0])
+		sentences = slices.Insert(sentences, 1, p.tolerate(s, s.Racks()).sentences("rack")[0])
 	}
 	return sentences
 }
 
 // sentences returns at least one, because a partition goes offline with its last replica.
-func (t tolerance) sentences(noun string, repeatsNoun bool) (lines []ui.Line) {
+func (t tolerance) sentences(noun string) (lines []ui.Line) {
 	fail := func(n int) string {
-		switch {
-		case len(lines) > 0 && !repeatsNoun:
-			return strconv.Itoa(n) + " fail:"
-		case n == 1:
+		if n == 1 {
 			return "1 " + noun + " fails:"
 		}
 		return human.Plural(n, noun) + " fail:"
@@ -171,7 +168,7 @@ func (p *placement) lines(width, height int) []ui.Line {
 	if p == nil {
 		return nil
 	}
-	sentences := append(slices.Clone(p.sentences), ui.Styled(themes.Faint, "an example: Kafka chooses the places"))
+	sentences := append([]ui.Line{ui.Styled(themes.Faint, "with this example placement")}, p.sentences...)
 	const gap = 4
 	longest := slices.MaxFunc(sentences, func(a, b ui.Line) int { return a.Width() - b.Width() }).Width()
 	grid := p.grid(width - longest - gap)
@@ -180,12 +177,11 @@ func (p *placement) lines(width, height int) []ui.Line {
 	}
 
 	column := slices.MaxFunc(grid, func(a, b ui.Line) int { return a.Width() - b.Width() }).Width() + gap
-	first := min(1, max(0, len(grid)-len(sentences))) // below the numbers, if that takes no further row
 	for i, sentence := range sentences {
-		if first+i == len(grid) {
+		if i == len(grid) {
 			grid = append(grid, nil)
 		}
-		grid[first+i] = append(grid[first+i].To(column), sentence...)
+		grid[i] = append(grid[i].To(column-2).Add(themes.Border, themes.Upright+" "), sentence...)
 	}
 	return grid
 }

@@ -41,7 +41,7 @@ func New(of string) *Screen {
 		ui.Column{Title: "at", Min: 12},
 		ui.Column{Title: "waited", Right: true, Min: 7},
 		ui.Column{Title: "to", Min: 16, Max: 40},
-		ui.Column{Title: "mostly because", Min: 24, Fill: true},
+		ui.Column{Title: "mostly because", Min: 24, Fill: true, HasSentences: true},
 		ui.Column{Title: "decided by", Priority: 1},
 	)}
 }

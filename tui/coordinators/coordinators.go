@@ -60,7 +60,7 @@ func (s *Screen) columns(kraft bool) {
 			ui.Column{Title: "role", Min: 9, Watch: true},
 			ui.Column{Title: "log end", Right: true, Min: 8},
 			ui.Column{Title: "lag", Right: true, Min: 6},
-			ui.Column{Title: "", Min: 10, Fill: true, Priority: 1},
+			ui.Column{Title: "", Min: 10, Fill: true, Priority: 1, HasSentences: true},
 		)
 	} else {
 		s.table = ui.NewTable(
@@ -74,7 +74,7 @@ func (s *Screen) columns(kraft bool) {
 			ui.Column{Title: "synced", Right: true, Min: 6, Priority: 5},
 			ui.Column{Title: "znodes", Right: true, Min: 6, Priority: 7},
 			ui.Column{Title: "watches", Right: true, Min: 7, Priority: 9},
-			ui.Column{Title: "", Fill: true, Priority: 2},
+			ui.Column{Title: "", Fill: true, Priority: 2, HasSentences: true},
 		)
 	}
 	s.table.Marks = true
@@ -160,7 +160,7 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 	case c.Untold() && c.Role == "":
 		role = ui.Cell{Text: human.Unknown, Role: themes.Warn}
 	case c.Role == "" && c.Error != "":
-		role = ui.Cell{Text: "silent", Role: themes.Bad}
+		role = ui.Cell{Text: "no reply", Role: themes.Bad}
 	case c.Role == "":
 		role = ui.Cell{Text: "not seen", Role: themes.Dim}
 	}
@@ -176,7 +176,7 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 	synced, watches := ui.Cell{}, ui.Cell{Text: human.Unknown, Order: -1}
 	if d := c.Details; d != nil {
 		watches = count(int64(d.Watches))
-		if d.Synced >= 0 {
+		if d.Synced >= 0 && c.Error == "" {
 			synced = ui.Cell{Text: fmt.Sprintf("%d of %d", d.Synced, len(s.members)-1), Order: float64(d.Synced)}
 			if d.Synced < len(s.members)-1 {
 				synced.Role = themes.Warn
@@ -207,7 +207,7 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 func (s *Screen) note(c admin.Coordinator) string {
 	var parts []string
 	if age := s.data.Stale(c.Answered); age > 0 {
-		parts = append(parts, human.Old(age))
+		parts = append(parts, "seen "+human.Ago(age))
 	}
 	if c.Error != "" {
 		parts = append(parts, c.Error)

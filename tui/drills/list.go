@@ -46,7 +46,7 @@ func NewList() *List {
 		ui.Column{Title: "cases", Right: true, Priority: 2},
 		ui.Column{Title: "last run", Min: 12},
 		ui.Column{Title: "", Min: 8, Priority: 1},
-		ui.Column{Title: "about", Fill: true, Min: 20, Priority: 3},
+		ui.Column{Title: "about", Fill: true, Min: 20, Priority: 3, HasSentences: true},
 	)}
 	l.table.Empty = "There is no drill."
 	return l

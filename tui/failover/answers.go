@@ -28,15 +28,24 @@ func (s *Story) Answers(now time.Time) (all []Answer) {
 	for i := range s.Together {
 		a := &s.Together[i]
 		all = append(all, Answer{
-			ID: a.Fault.Fault, Names: []string{a.What(), a.WhatBriefly()}, Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
+			ID: a.Fault.Fault, Names: namesOf(a), Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
 			Outlook: describeRecovery(&a.Joined, now),
 		})
 	}
 	return all
 }
 
+// namesOf returns the names of a fault, the longest first.
+func namesOf(a *recovery.Account) []string {
+	names := []string{a.What(), a.WhatBriefly()}
+	if a.PausesFollower() {
+		names = append(names, a.Fault.Subject+" paused")
+	}
+	return names
+}
+
 func noticed(when string, d time.Duration) []ui.Line {
-	return append(timed(themes.Dim, "the cluster noticed it "+when, d), timed(themes.Dim, "noticed "+when, d)...)
+	return timed(themes.Dim, "detected "+when, d)
 }
 
 func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
@@ -57,9 +66,9 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 	case c.Started > 0:
 		return plain(themes.Warn, "starting")
 	case left > 0:
-		return timed(themes.Warn, "its session ends in", left.Round(100*time.Millisecond))
+		return timed(themes.Warn, "session timeout in", left.Round(100*time.Millisecond))
 	case c.Detected > 0 && !c.Late && len(c.Nodes) > 1: // they fail one after another
-		return timed(themes.Dim, "the last one was noticed after", c.Detected)
+		return timed(themes.Dim, "all detected after", c.Detected)
 	case c.Detected > 0 && !c.Late && (c.Heard || c.Group != ""): // kdrill has learnt it later
 		return noticed("within", c.Detected)
 	case c.Detected > 0 && !c.Late:
@@ -98,10 +107,10 @@ func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answe
 	nameWidth := 0
 	room := width
 	for _, a := range all[hidden:] { // the names share a column, so the longest answer decides
-		room = min(room, width-ui.Width(brief(a.Words.Main))-resultGap)
+		room = min(room, width-ui.Width(a.Words.Main)-resultGap)
 	}
 	for i := hidden; i < len(all); i++ {
-		names[i] = nameOf(all[i], i, len(all), max(room, width/4))
+		names[i] = nameOf(all[i], i, len(all), max(room, width/3))
 		nameWidth = max(nameWidth, ui.Width(names[i]))
 	}
 	for i := hidden; i < len(all); i++ {
@@ -113,7 +122,11 @@ func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answe
 		lines.isSplit = append(lines.isSplit, isSplit)
 		lines.first = append(lines.first, append(ui.Styled(role, names[i]).To(nameWidth+resultGap), first...))
 		if len(rest) > 0 {
-			rest = append(ui.Line{}.Gap(min(nameWidth+resultGap, max(width-rest.Width(), 0))), rest...)
+			indent := nameWidth + resultGap
+			if indent+rest.Width() > width {
+				indent = resultGap
+			}
+			rest = append(ui.Line{}.Gap(indent), rest.Shorten(width-indent)...)
 		}
 		lines.rest = append(lines.rest, rest)
 	}
@@ -161,8 +174,7 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 		notes = notes.Dim("; " + note)
 	}
 	whole, short := ui.Styled(role, ui.Clean(a.Words.Main)), ui.Styled(role, ui.Clean(brief(a.Words.Main)))
-	candidates := []ui.Line{slices.Concat(whole, reason, notes), slices.Concat(short, reason, notes)}
-	if first = ui.FirstFitting(width, candidates...); first.Width() <= width {
+	if first = slices.Concat(whole, reason, notes); first.Width() <= width {
 		outlook := ui.FirstFitting(width-first.Width()-resultGap, append(slices.Clip(a.Outlook), nil)...)
 		if len(outlook) == 0 && len(a.Outlook) > 0 {
 			return first, a.Outlook[0], false
@@ -170,7 +182,7 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 		return ui.Justify(first, outlook, width), nil, false
 	}
 	left := a.Words.Notes
-	if first = ui.FirstFitting(width, slices.Concat(whole, reason), slices.Concat(short, reason)); first.Width() > width {
+	if first = slices.Concat(whole, reason); first.Width() > width {
 		first = ui.FirstFitting(width, whole, short)
 		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
 	}

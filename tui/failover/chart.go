@@ -70,8 +70,6 @@ func (c *Chart) Lines(width, height int) []ui.Line {
 		switch later := countLines(answers.rest[i+1:]); {
 		case len(answers.rest[i]) > 0 && later < p.rests: // the latest faults first
 			lines = append(lines, first, answers.rest[i])
-		case answers.isSplit[i]:
-			lines = append(lines, first.Dim(" ~"))
 		default:
 			lines = append(lines, first)
 		}
@@ -145,15 +143,7 @@ func Shorten(text ui.Line, width, lines int) []ui.Line {
 			return Shorten(shorter, width, lines)
 		}
 	}
-	return FirstLines(text.Wrap(width-len(" ~")), lines)
-}
-
-// FirstLines returns at most n lines, and marks the last one if others are left out.
-func FirstLines(lines []ui.Line, n int) []ui.Line {
-	if n > 0 && n < len(lines) {
-		lines[n-1] = lines[n-1].Dim(" ~")
-	}
-	return lines[:min(n, len(lines))]
+	return text.WrapInto(width, lines)
 }
 
 // shown returns the time of the shown step, or else the present.

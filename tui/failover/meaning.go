@@ -35,7 +35,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 	case len(waiting) > 0:
 		return risk(waiting[0].Client+" cannot "+waiting[0].Does+",", "although every partition has a leader.")
 	case slices.ContainsFunc(s.All, mayHarmUnseen), slices.ContainsFunc(snap.Brokers, isSilent):
-		return risk("Every partition has a leader.", "Only a client can show whether it is served in time.")
+		return risk("Every partition has a leader.", "Clients may still be delayed.")
 	case len(troubles) > 0:
 		return risk("Every partition has a leader.", "Whether all of them take writes is unknown.")
 	case s.IsIdle:
@@ -120,9 +120,9 @@ func (s *Story) whenRead() string {
 	case s.Empty:
 		return "group " + s.Group + " has no members."
 	case s.Happened(s.Detected):
-		return "group " + s.Group + " assigns the partitions to its other members."
+		return "group " + s.Group + " is rebalancing."
 	}
-	return "group " + s.Group + " keeps " + s.Fault.Subject + "'s partitions for it until its session ends."
+	return "group " + s.Group + " waits for the session timeout of " + s.Fault.Subject + "."
 }
 
 // margin describes the partition that can lose the fewest further replicas.
@@ -143,11 +143,11 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 			}
 		}
 	}
-	reason = NextFailure(inSync, required)
+	reason = fmt.Sprintf("%s in sync, min ISR %d", human.Plural(inSync, "replica"), required)
 	if slices.ContainsFunc(snap.Topics, func(t *admin.Topic) bool { return !t.Internal && t.MinISR != required }) {
-		return "Writes work.", reason + fmt.Sprintf(" In %s, they need %d in sync, and have %d.", weakest, required, inSync)
+		reason += " (" + weakest + ")"
 	}
-	return "Writes work.", reason + fmt.Sprintf(" They need %d in sync, and have %d.", required, inSync)
+	return "Writes work.", reason + ". " + NextFailure(inSync, required)
 }
 
 // NextFailure returns a sentence about the loss of a further replica in sync.

@@ -58,7 +58,7 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 	if !own.HasOutage() && (a.Answer.IsOfElections || a.MayDelayUnseen()) { // only the answer for all partitions has the evidence
 		words = a.Words(now)
 	}
-	rows := arrangeAnswers([]Answer{{Names: []string{a.WhatBriefly()}, Words: words, IsOpen: own.IsOpen()}}, 1, width, "")
+	rows := arrangeAnswers([]Answer{{Names: namesOf(a)[1:], Words: words, IsOpen: own.IsOpen()}}, 1, width, "")
 	return slices.DeleteFunc([]ui.Line{rows.first[0], rows.rest[0]}, func(l ui.Line) bool { return l.Width() == 0 })
 }
 

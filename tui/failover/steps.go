@@ -58,7 +58,7 @@ func (s *Story) Steps() []Step {
 func describe(e admin.Event) string {
 	switch e.Kind {
 	case admin.KindSession:
-		return "the cluster notices that " + e.Subject + " is down"
+		return "session of " + e.Subject + " ends"
 	case admin.KindController:
 		return "the controller is now " + e.New
 	case admin.KindZooKeeperLeader:

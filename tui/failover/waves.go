@@ -164,16 +164,31 @@ func (w *wave) describe(kind WaveKind, s *admin.Snapshot) string {
 	switch {
 	case kind == LostLeader:
 		return "leader" + plural + " lost with " + from
+	case kind == Shrank && !w.isInAll(w.from, s):
+		return "ISR" + plural + " shrank"
+	case kind == Grew && !w.isInAll(w.to, s):
+		return "ISR" + plural + " expanded"
 	case kind == Shrank:
 		return "ISR" + plural + " lost " + from
 	case kind == Grew:
 		return "ISR" + plural + " gained " + to
 	case w.returned == len(w.partitions):
-		return "leader" + plural + " back on " + to
+		return "preferred leader" + plural + " elected"
 	case from == "", len(w.to) <= len(w.from):
 		return "leader" + plural + " moved to " + to
 	}
 	return "leader" + plural + " left " + from
+}
+
+// isInAll reports whether some brokers can be named for each partition: they share a rack, or each has changed in all partitions.
+func (w *wave) isInAll(changes map[int32]int, s *admin.Snapshot) bool {
+	racks := map[string]bool{}
+	for i := 0; s != nil && i < len(s.Brokers); i++ {
+		if b := &s.Brokers[i]; changes[b.ID] > 0 {
+			racks[b.Rack] = true
+		}
+	}
+	return (len(racks) == 1 && !racks[""]) || slices.Min(slices.Collect(maps.Values(changes))) >= len(w.partitions)
 }
 
 func nameBrokers(changes map[int32]int, s *admin.Snapshot) string {

@@ -238,9 +238,10 @@ func (s *Screen) lagBars(axis *ui.Axis, left, rows int) (lines []ui.Line) {
 	top := max(slices.Max(values), s.calmLag())
 	for i, bars := range ui.Bars(values, top, axis.Cells, max(rows, 0)) {
 		var label string
-		if i == 0 {
+		switch i {
+		case 0:
 			label = "lag " + human.Count(int64(top))
-		} else if i == rows-1 {
+		case rows - 1:
 			label = "0"
 		}
 		lines = append(lines, ui.Line{}.Dim(ui.Fit(label, left-2, true)).Gap(2).Add(themes.Accent, bars))

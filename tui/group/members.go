@@ -2,7 +2,6 @@ package group
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -97,15 +96,15 @@ func (s *Screen) memberRows() (rows []ui.Row) {
 	for _, m := range s.listedMembers() {
 		name := ui.Cell{Text: cmp.Or(s.names[m.ID], m.Label()), Role: themes.Strong}
 		state := ui.Cell{Text: "assigned", Role: themes.Dim}
-		reads := ui.Cell{Text: describeReads(&m)}
+		reads := ui.Cell{Text: wording.Reads(&m)}
 		switch d := s.departureOf(m.ID); {
 		case d != nil:
 			name.Role = themes.Dim
 			state = ui.Cell{Text: d.Verb() + " " + human.Ago(max(s.data.Now.Sub(d.At()), 0)), Role: departureRole(d)}
-			reads = ui.Cell{Text: "had " + describeAssignment(d.Member.Assigned), Role: themes.Dim}
+			reads = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
 		case s.group.Rebalancing():
 			state = ui.Cell{Text: "rebalancing", Role: themes.Warn}
-		case reads.Text == noPartitions:
+		case reads.Text == wording.NoPartitions:
 			state.Text = "idle"
 		}
 
@@ -124,29 +123,6 @@ func departureRole(d *takeover.Departure) themes.Role {
 		return themes.Bad
 	}
 	return themes.Dim
-}
-
-const noPartitions = "no partitions"
-
-func describeReads(m *admin.Member) string {
-	text := describeAssignment(m.Assigned)
-	if target := describeAssignment(m.Target); m.Target != nil && target != text {
-		text += parts.Arrow + target
-	}
-	if len(m.Standby) > 0 {
-		text += "  standby " + strings.Join(m.Standby, ",")
-	}
-	return text
-}
-
-func describeAssignment(topics map[string][]int32) string {
-	var texts []string
-	for _, topic := range slices.Sorted(maps.Keys(topics)) {
-		if len(topics[topic]) > 0 {
-			texts = append(texts, topic+" "+wording.Ranges(topics[topic]))
-		}
-	}
-	return cmp.Or(strings.Join(texts, "  "), noPartitions)
 }
 
 // faultKeys act on the selected member, or on the lag tab on the coordinator of the group.

@@ -275,7 +275,7 @@ func (s *Screen) addPast(d *panes.Detail) {
 	if d.Height < eventsFromHeight {
 		rows = rows[:min(len(rows), 2)]
 	}
-	if len(rows) > 0 {
+	if slices.ContainsFunc(rows, func(r admin.PastRow) bool { return r.IsChange }) && s.latestDeparture() == nil {
 		pane := panes.Named("Before and now", "at "+d.Local(past.At).Format(time.TimeOnly))
 		d.Text(pane, panes.WidePane, func(p *panes.Sheet) { p.Indented(parts.PastLines(rows)...) })
 	}
@@ -347,7 +347,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	if epochs := g.Epochs(); epochs != "" {
 		facts = append(facts, fact{3, ui.Line{}.Dim(epochs)})
 	}
-	facts = append(facts, fact{8, ui.Line{}.Dim("coordinator ").Text(admin.NodeName(g.Coordinator))})
+	facts = append(facts, fact{8, ui.Line{}.Dim("group coordinator ").Text(admin.NodeName(g.Coordinator))})
 	const gap = 3
 	room := f.Width - left.Width() - gap
 	facts = slices.DeleteFunc(facts, func(one fact) bool {
@@ -407,7 +407,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset",
+			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset offsets",
 			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, []string{s.id}) },
 		},
 		ui.Key{

@@ -7,7 +7,6 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/panes"
-	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 	"kdrill/tui/wording"
 )
@@ -20,7 +19,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	}
 	found := d.Findings().ByGroup[g.ID]
 	d.Text(ui.Titled(g.ID), panes.MediumPane, func(p *panes.Sheet) { addFacts(p, g, found) })
-	d.Table("Greatest lag", len(g.Partitions), partitionRows(d, g), partitionColumns...)
+	d.Table("Lag by partition", len(g.Partitions), partitionRows(d, g), partitionColumns...)
 	d.Table("Members", len(g.Members), memberRows(g.Members[:min(len(g.Members), d.Height)]), memberColumns...)
 	const chartFromHeight = 30
 	if period := d.LagPeriod(g.ID); period > 0 && d.Height >= chartFromHeight {
@@ -38,7 +37,7 @@ func addFacts(p *panes.Sheet, g *admin.Group, found []*admin.Finding) {
 	}
 	p.Fact("state", g.State, themes.Text)
 	p.Fact("type", strings.TrimSpace(g.Type+" "+g.Epochs()), themes.Text)
-	p.Fact("assigns by", g.Protocol, themes.Text)
+	p.Fact("assignor", g.Protocol, themes.Text)
 	p.Fact("coordinator", admin.NodeName(g.Coordinator), themes.Text)
 }
 
@@ -73,9 +72,9 @@ func memberRows(members []admin.Member) (rows []ui.Row) {
 	for i := range members {
 		m := &members[i]
 		rows = append(rows, ui.Row{Cells: []ui.Cell{
-			{Text: m.ClientID},
+			{Text: m.Label()},
 			{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
-			{Text: parts.WithArrows(m.Reads()), Role: themes.Dim},
+			{Text: wording.Reads(m), Role: themes.Dim},
 		}})
 	}
 	return rows

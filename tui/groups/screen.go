@@ -185,7 +185,7 @@ func (s *Screen) Keys() []ui.Key {
 	one, several := ui.Only(chosen, "group")
 	keys = append(keys,
 		ui.Key{
-			Keys: "e", Does: "change the committed offsets of the group, or of the marked groups", Task: ui.Changing, Hint: "reset",
+			Keys: "e", Does: "change the committed offsets of the group, or of the marked groups", Task: ui.Changing, Hint: "reset offsets",
 			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, chosen) },
 		},
 		ui.Key{

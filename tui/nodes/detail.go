@@ -69,7 +69,7 @@ func (s *Screen) addFacts(p *panes.Sheet, n parts.Node) {
 		}
 	}
 	restart := s.restartCell(n)
-	p.Fact("restart now", restart.Text, restart.Role)
+	p.Fact("safe to restart", restart.Text, restart.Role)
 	p.Fact("quorum", n.Quorum, themes.Text)
 	if status, ok := p.Node(n.Name); ok {
 		for _, line := range fault.Links(p.Status.Links, n.Name) {
@@ -79,16 +79,17 @@ func (s *Screen) addFacts(p *panes.Sheet, n parts.Node) {
 		p.Fact("log", status.Log, themes.Dim)
 	}
 	if n.Session > 0 {
-		p.Fact("session", fmt.Sprintf("%.1f s until the cluster gives it up", n.Session.Seconds()), themes.Text)
+		p.Fact("session timeout", human.Seconds(n.Session), themes.Text)
 	}
 	if age := p.Stale(n.Answered); age > 0 {
-		p.Fact("last answer", human.Ago(age), themes.Warn)
+		p.Fact("last response", human.Ago(age), themes.Warn)
 	}
 	if !n.Coordinator {
 		p.Fact("on disk", human.Bytes(n.LogBytes), themes.Text)
 	}
 	if internal := s.internal[n.ID]; !n.Coordinator && internal.Replicas > 0 {
-		p.Fact("internal", fmt.Sprintf("leads %d and holds %d more, of Kafka's own topics", internal.Leads, internal.Replicas), themes.Dim)
+		followers := max(internal.Replicas-internal.Leads, 0)
+		p.Fact("internal topics", human.Plural(internal.Leads, "leader")+", "+human.Plural(followers, "follower"), themes.Dim)
 	}
 	if n.CPU > 0 {
 		p.Fact("cpu", s.cpu.cell(n.PID).Text+" of one core", themes.Text)

@@ -27,9 +27,9 @@ func columns(hasVersions bool) []ui.Column {
 		{Title: "cpu", Right: true, Priority: 4, Min: 4},
 		{Title: "restarts", Right: true, Priority: 10},
 		{Title: "leads", Right: true, Priority: 1},
-		{Title: "holds", Right: true, Priority: 2},
+		{Title: "replicas", Right: true, Priority: 2},
 		{Title: "on disk", Right: true, Priority: 7, Min: 7},
-		{Title: "restart now", Priority: 5, Max: 24},
+		{Title: "safe to restart", Priority: 5, Max: 24, HasSentences: true},
 	}
 	if hasVersions {
 		return slices.Insert(all, 1, ui.Column{Title: "version"})
@@ -60,6 +60,9 @@ func (s *Screen) groupOf(n parts.Node) int {
 
 func (s *Screen) fill() {
 	titles := [...]string{"Brokers", "Quorum", "Clients", "Services"}
+	if s.data.Snapshot != nil && s.data.Snapshot.Mode != admin.ModeKRaft {
+		titles[quorumGroup] = "ZooKeeper"
+	}
 	slices.SortStableFunc(s.nodes, func(a, b parts.Node) int { return s.groupOf(a) - s.groupOf(b) })
 	rows := make([]ui.Row, 0, len(s.nodes))
 	for _, n := range s.nodes {
@@ -134,7 +137,7 @@ func (r *restarts) take(s *admin.Snapshot, h admin.Health) {
 }
 
 func (s *Screen) restartCell(n parts.Node) ui.Cell {
-	if n.Coordinator {
+	if status, isSupervised := s.data.Node(n.Name); n.Coordinator || (isSupervised && status.PID == 0) {
 		return ui.Cell{}
 	}
 	verdict := s.restarts.byBroker[n.ID]

@@ -7,7 +7,6 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -30,7 +29,7 @@ func newAttention() attention {
 	return attention{list: list{table: ui.NewTable(
 		ui.Column{Min: 6},
 		ui.Column{Max: 24},
-		ui.Column{Min: 20, Fill: true},
+		ui.Column{Min: 20, Fill: true, HasSentences: true},
 		ui.Column{Right: true, Priority: 2},
 		ui.Column{Right: true, Min: 3, Priority: 1},
 	)}}
@@ -188,6 +187,9 @@ func (s *Screen) drawFindings(f parts.Frame) string {
 	pane := ui.Titled("Attention")
 	pane.Focused = s.focus() == findingsPane
 	pane.Note = a.remarks()
+	if more := a.length() - 1; more > 0 && f.Height == leastPane { // the list has no line for this
+		pane.Footer = ui.Hint("A", "show "+human.More(more, "finding"))
+	}
 	if a.fillsScreen() {
 		pane.Title = a.table.Heading("All findings")
 	}
@@ -200,11 +202,12 @@ func (s *Screen) drawFindings(f parts.Frame) string {
 		case a.isEmpty():
 			addSentence(p, themes.Faint, describeNoFindings(&f.Data))
 		}
-		var unread []ui.Line
+		room := max(p.Left()-a.length(), p.Left()/2)
 		for _, why := range a.unread {
-			unread = append(unread, ui.Wrap(themes.Warn, why, p.Width-2*ui.Indent)...)
+			lines := ui.Styled(themes.Warn, why).WrapInto(p.Width-2*ui.Indent, room)
+			p.Indented(lines...)
+			room -= len(lines)
 		}
-		p.Indented(failover.FirstLines(unread, max(p.Left()-a.length(), p.Left()/2))...)
 		a.draw(p, pane.Focused, a.describeHidden)
 	})
 }
@@ -235,9 +238,11 @@ func (s *Screen) drawFindingLine(f parts.Frame) string {
 		line = ui.Styled(themes.Faint, describeNoFindings(&f.Data))
 	}
 	if more := a.length() - 1; more > 0 {
-		others = ui.Hint("A", human.More(more, "")).Gap(1)
+		others = ui.Hint("A", "show "+human.More(more, "")).Gap(1)
+	} else if muted := a.remarks(); muted != nil {
+		others = muted.Gap(1)
 	}
-	line = append(ui.Line{}.Gap(1), line.Cut(f.Width-others.Width()-3)...)
+	line = append(ui.Line{}.Gap(1), line.Shorten(f.Width-others.Width()-3)...)
 	return f.Area().Clickable(ui.Justify(line, others, f.Width).Render(f.Theme, f.Width), func() []ui.Request {
 		s.choose(findingsPane)
 		return nil
@@ -247,16 +252,20 @@ func (s *Screen) drawFindingLine(f parts.Frame) string {
 // describeNoFindings does not call a cluster fine whose findings are unknown, or still to come.
 func describeNoFindings(d *parts.Data) string {
 	switch {
+	case d.Story != nil && d.Story.Cursor != nil:
+		return ""
 	case d.Snapshot == nil || d.Snapshot.Problem != "" || d.Snapshot.Judgement.At.IsZero():
-		return "Nothing has been checked yet."
-	case len(d.Snapshot.Judgement.Unjudged) > 0 && d.Health.Impaired():
-		return ui.Keyed("No further finding. Some things are not checked yet: {x} lists them.")
-	case len(d.Snapshot.Judgement.Unjudged) > 0:
-		return ui.Keyed("No finding so far. Some things are not checked yet: {x} lists them.")
-	case d.Health.Impaired():
-		return "No further finding."
+		return "Problems: not checked yet"
 	}
-	return "There are no findings."
+
+	text := "No problems found"
+	if d.Health.Impaired() {
+		text = "No other problems found"
+	}
+	if len(d.Snapshot.Judgement.Unjudged) > 0 {
+		text += " so far"
+	}
+	return text
 }
 
 // wanted is [list.wanted] with the line about the health.

@@ -22,19 +22,17 @@ var toTimeline = ui.Styled(themes.Faint, "more in the Timeline")
 func (s *Screen) drawChanges(f parts.Frame) string {
 	width := f.Width - ui.Margin
 	pane := ui.Titled("Leaders and ISR")
-	pane.Note = ui.Styled(themes.Faint, "ISR: the replicas in sync")
 	pane.Footer = describeReplication(&f.Data)
 	if len(s.changes) == 0 {
-		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, "No change has been seen.", width)...)
+		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, "No changes seen.", width)...)
 	}
 	rows := max(f.Height-ui.Border, 0)
 	if recent := countRecent(s.changes, f.Story); recent > rows {
-		pane.Note = ui.FirstFitting(width-20, pane.Note, nil)
 		return pane.Lines(f.Area(), waveLines(f, s.waves[:min(len(s.waves), rows)])...)
 	}
 	shown := s.changes[:min(len(s.changes), rows)]
 	if len(shown) < len(s.changes) {
-		pane.Note = ui.FirstFitting(width-20, append(pane.Note.Gap(3), toTimeline...), toTimeline, nil)
+		pane.Note = ui.FirstFitting(width-20, toTimeline, nil)
 	}
 	var lines []ui.Line
 	for detail := range 3 {
@@ -132,9 +130,9 @@ func transition(label, old, now string, role themes.Role) ui.Line {
 	return ui.Styled(themes.Dim, label+old+" "+themes.Arrow+" ").Add(role, now)
 }
 
-// timeOf returns the time since the shown fault, or the time of day.
+// timeOf returns the time since the shown fault, or the time of day for a change outside of it.
 func timeOf(d parts.Data, at time.Time) string {
-	if d.Story != nil && !at.Before(d.Story.Begin) {
+	if d.Story != nil && !at.Before(d.Story.Begin) && (d.Story.Open() || at.Sub(d.Story.OverAt) < time.Second) {
 		return "+" + human.Seconds(at.Sub(d.Story.Begin))
 	}
 	return d.Local(at).Format(time.TimeOnly)

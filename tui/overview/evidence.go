@@ -59,8 +59,7 @@ func (e explanation) fit(height int) (lines []ui.Line, cut bool) {
 	shorten := func(part *[]ui.Line, least int) {
 		keep := max(len(*part)-(e.height()-height), least)
 		if keep < len(*part) {
-			*part = (*part)[:keep]
-			(*part)[keep-1] = (*part)[keep-1].Dim(" ~")
+			*part = firstPhrases(*part, keep)
 		}
 	}
 	shorten(&e.evidence, max(height/2, 1))
@@ -68,6 +67,14 @@ func (e explanation) fit(height int) (lines []ui.Line, cut bool) {
 	shorten(&e.summary, 1)
 	shorten(&e.evidence, 1)
 	return slices.Concat(e.summary, e.evidence, e.advice, e.remedy), cut
+}
+
+// firstPhrases returns the first lines of a wrapped text. The last one loses a phrase that continues in the next line.
+func firstPhrases(lines []ui.Line, n int) []ui.Line {
+	if last := lines[n-1]; !strings.HasSuffix(last.String(), ".") {
+		lines[n-1] = slices.Concat(last.Gap(1), lines[n]).Shorten(last.Width())
+	}
+	return lines[:n]
 }
 
 // drawEvidence draws the pane about the selected row of the findings.

@@ -97,7 +97,7 @@ const lagCell = 2 * time.Second
 func (s *Screen) drawGroups(f parts.Frame) string {
 	pane := ui.Titled("Lag")
 	note := func(text string) ui.Line { return ui.Styled(themes.Faint, text) }
-	pane.Note = ui.FirstFitting(f.Width-12, note("records after the last commit"), note("since commit"))
+	pane.Note = ui.FirstFitting(f.Width-12, note("records"), note("since commit"))
 	pane.Focused = s.focus() == groupsPane
 	pane.Footer = s.groups.footer(f.Area().Inside().Height, pane.Focused)
 	return s.drawPane(f, pane, groupsPane, func(p *panes.Sheet) {

@@ -119,6 +119,9 @@ func (s *Screen) nodeKeys() []ui.Key {
 	if elsewhere {
 		keys[0] = s.killFromAfar()
 	}
+	if f != nil {
+		keys[0].Hint = ""
+	}
 	return slices.Insert(keys, 0, verbs.BalanceKey(s.data))
 }
 

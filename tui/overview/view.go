@@ -82,6 +82,10 @@ func (s *Screen) View(f parts.Frame) string {
 	}
 	brokers := s.brokersSlot(f)
 	p := placesIn(f, brokers)
+	if p.attention > 1 && s.attention.isEmpty() && !s.attention.showMuted { // only the lowest frames depend on the findings
+		p.changes += p.attention - 1
+		p.attention = 1
+	}
 	axis := place(f, p.axis, s.drawAxisPlace)
 	return ui.Rows(f.Area(), brokers, axis, s.changesSlot(f, p), place(f, p.attention, s.drawFindings))
 }
@@ -114,7 +118,7 @@ func (s *Screen) hasFailover() bool { return !s.states.Begin().IsZero() }
 // changesSlot has the changes of leaders and ISRs beside the lag. On the smallest screens, important findings replace them.
 func (s *Screen) changesSlot(f parts.Frame, p places) ui.Slot {
 	left, share := s.drawChanges, 1
-	if p.attention <= 1 {
+	if f.Height < fivePlacesHeight {
 		share = 2
 	}
 	if p.attention == 0 {

@@ -100,18 +100,14 @@ func countShown(room, rows int) ui.Line {
 	return ui.Styled(themes.Faint, human.More(rows-max(room, 0), ""))
 }
 
-// Views returns the views of a screen for its title. The next one has its key.
+// Views returns the views of a screen as tabs for its title, with the key that switches.
 func Views(current int, names ...string) (line ui.Line) {
 	for i, name := range names {
-		line = line.Gap(2 * min(i, 1))
-		switch i {
-		case current:
-			line = line.Strong(name)
-		case (current + 1) % len(names):
-			line = append(line, ui.Hint("v", name)...)
-		default:
-			line = line.Dim(name)
+		if i == current {
+			line = line.Add(themes.Flash, "["+name+"]")
+		} else {
+			line = line.Dim(" " + name + " ")
 		}
 	}
-	return line
+	return append(line.Gap(1), ui.Hint("v", "next")...)
 }

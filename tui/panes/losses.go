@@ -45,9 +45,14 @@ func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span)
 	add := func(role themes.Role, text string) { effects = append(effects, ui.Span{Role: role, Text: text}) }
 	loss := s.Lose(nodes...)
 	var cost admin.Cost
+	ownMoves := 0 // the lists of nodes count no internal topics
 	for _, t := range s.Topics {
+		before := cost.Moves
 		for i := range t.Partitions {
 			cost.Add(t, &t.Partitions[i], loss.Effect(t, &t.Partitions[i]))
+		}
+		if !t.Internal {
+			ownMoves += cost.Moves - before
 		}
 	}
 	switch {
@@ -56,7 +61,7 @@ func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span)
 	case cost.Unknown > 0:
 		add(themes.Warn, "unknown for "+human.Plural(cost.Unknown, "partition"))
 	case len(loss.Brokers) > 0:
-		add(themes.Text, human.Plural(cost.Moves, "new leader")+"; its partitions recover")
+		add(themes.Text, human.Plural(ownMoves, "new leader")+"; no partition goes offline")
 	}
 	switch q := loss.Quorum; {
 	case q == nil && len(nodes) > len(loss.Brokers):

@@ -55,18 +55,18 @@ func (p *Sheet) Head(title ui.Line) {
 
 // Fact adds a value with its name, unless the value is empty.
 func (p *Sheet) Fact(name, value string, role themes.Role) {
-	width := max(14, ui.Width(name)+2)
+	width := max(17, ui.Width(name)+2)
 	for _, l := range ui.Wrap(role, value, max(p.Width-width-ui.Indent-1, 12)) {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent).Dim(ui.Fit(name, width, false)), l...))
 		name = ""
 	}
 }
 
-// Note adds a sentence. It marks the place where the room ends.
+// Note adds a sentence. It leaves out the last phrases without room.
 func (p *Sheet) Note(role themes.Role, sentence string) {
 	lines := ui.Wrap(role, sentence, p.Width-2*ui.Indent)
 	if left := p.Left(); left > 0 && left < len(lines) {
-		lines[left-1] = lines[left-1].Add(role, "~")
+		lines = ui.Styled(role, sentence).WrapInto(p.Width-2*ui.Indent, left)
 	}
 	for _, l := range lines {
 		p.Lines(append(ui.Line{}.Gap(ui.Indent), l...))

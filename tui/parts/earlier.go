@@ -17,7 +17,7 @@ func PastLines(rows []admin.PastRow) (lines []ui.Line) {
 		if row.IsChange {
 			role = themes.Strong
 		}
-		lines = append(lines, ui.Styled(themes.Dim, ui.Fit(row.Label, labelWidth, false)).Add(role, row.Text))
+		lines = append(lines, ui.Styled(themes.Dim, ui.Fit(row.Label, labelWidth, false)).Add(role, WithArrows(row.Text)))
 	}
 	return lines
 }

@@ -2,6 +2,7 @@ package parts
 
 import (
 	"cmp"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -13,7 +14,7 @@ import (
 func (d *Data) MarkFaults(axis *ui.Axis) {
 	for i := len(d.Events) - 1; i >= 0; i-- {
 		if e := &d.Events[i]; e.Kind == admin.KindFault {
-			verb := themes.Pointer + e.New
+			verb := themes.Pointer + strings.TrimSuffix(e.New, "-replication")
 			axis.Mark(e.At, themes.Bad, verb+" "+cmp.Or(e.AllNodes, e.Subject), verb, themes.Pointer)
 		}
 	}

@@ -109,7 +109,7 @@ func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
 func (d *Data) FaultLine() ui.Line {
 	c := &d.Story.Clock
 	now := d.Now
-	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Age(max(now.Sub(c.Fault.At), 0)) + " ago")
+	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Ago(max(now.Sub(c.Fault.At), 0)))
 	switch loss := c.Loss(); {
 	case !loss.IsZero():
 		return ui.Styled(themes.Bad, c.WhatBriefly()+": "+loss.String())
@@ -128,7 +128,7 @@ func (d *Data) FaultLine() ui.Line {
 	case c.Blocked != "":
 		return line.Gap(3).Add(themes.Warn, c.Blocked)
 	case left > 0:
-		return line.Gap(3).Dim("its session ends in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
+		return line.Gap(3).Dim("session timeout in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
 	case c.Returned > 0 && c.Broker >= 0:
 		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
 	}

@@ -67,11 +67,11 @@ func (s *Screen) addSelected(d *panes.Detail) {
 		sheet.Fact("leader", admin.NodeName(p.Leader), themes.Text)
 		sheet.Fact("replicas", admin.IDs(p.Replicas), themes.Text)
 		if needs := t.Needs(p); needs > 0 && !p.Opaque() {
-			sheet.Fact("in sync", admin.IDs(p.ISR)+"; writes need "+strconv.Itoa(needs), themes.Text)
+			sheet.Fact("in sync", admin.IDs(p.ISR)+"; min ISR "+strconv.Itoa(needs), themes.Text)
 		}
 		without := func(name string, role themes.Role, lost []string) {
 			if len(lost) > 0 {
-				sheet.Fact(name, "without "+strings.Join(lost, " or "), role)
+				sheet.Fact(name, "if "+strings.Join(lost, " or ")+" fails", role)
 			}
 		}
 		without("offline", themes.Warn, losses[admin.GoesOffline])

@@ -14,24 +14,24 @@ import (
 func (s *Screen) totals(g grid) []ui.Line {
 	snapshot := s.data.Snapshot
 	loads := snapshot.Loads()
-	preferred := ui.Line{}.Dim("the same")
+	preferred := ui.Line{}.Dim("balanced")
 	switch {
 	case s.astray > 0:
-		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" elsewhere").Dim(ui.Keyed(", {E} elects"))
+		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" to elect").Dim(ui.Keyed(" with {E}"))
 	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
 		preferred = ui.Line{}.Dim("not in sync")
 	}
 	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
 	return []ui.Line{
 		s.total(g, "leads", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
-		s.total(g, "should lead", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
+		s.total(g, "preferred", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
 		s.total(g, "disk", human.Memory, themes.Text, nil, func(c column) int64 {
 			if b, ok := snapshot.Broker(c.id); ok {
 				return b.LogBytes
 			}
 			return -1
 		}),
-		s.total(g, "its loss stops", human.Count, themes.Warn, ui.Line{}.Dim("partitions"), func(c column) int64 {
+		s.total(g, "stops if lost", human.Count, themes.Warn, ui.Line{}.Dim("partitions"), func(c column) int64 {
 			i := slices.IndexFunc(s.risks, func(r admin.Risk) bool { return r.Role() == "" && r.Brokers[0] == c.id })
 			if i < 0 || s.down(c.id) || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
 				return -1

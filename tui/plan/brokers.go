@@ -115,7 +115,7 @@ func (s *Screen) valueColumns(all []broker) []column {
 		bytes,
 		newColumn("disk peak", 2, all, peakCell),
 		changeColumn("replicas", 5, all, func(b broker) (string, string) { return counts(b.Before.Replicas, b.After.Replicas) }),
-		changeColumn("leads", 1, all, func(b broker) (string, string) { return counts(b.Before.Leaders, b.After.Leaders) }),
+		changeColumn("leads+internal", 1, all, func(b broker) (string, string) { return counts(b.Before.Leaders, b.After.Leaders) }),
 		changeColumn("if one fails", 4, all, afterLoss),
 	}
 }

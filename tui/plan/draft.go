@@ -143,9 +143,9 @@ func (d *draft) summary() (headline, details string) {
 	case len(p.Moves) == 0:
 		return "No replica has to move.", details
 	case copies == 0:
-		return "Changes " + human.Plural(len(p.Moves), "partition") + " without a copy.", details
+		return "Reassigns " + human.Plural(len(p.Moves), "partition") + "; no data is copied.", details
 	case copies < len(p.Moves):
-		details += "Changes " + human.Count(int64(len(p.Moves)-copies)) + " more without a copy. "
+		details += "Only reorders or drops replicas of " + human.More(len(p.Moves)-copies, "partition") + ". "
 	}
 	headline = "Copies " + human.Bytes(p.Bytes) + " in " + human.Plural(copies, "move")
 	switch {

@@ -162,7 +162,7 @@ func meanwhile(d parts.Data) (checks []reassign.Check) {
 	}
 	if d.Snapshot != nil && d.Stale(d.Snapshot.TopicsAt) == 0 {
 		isHealthy := d.Health.Level == admin.Healthy
-		add(isHealthy && m.Hold == "", reassign.CheckOK, "The cluster is healthy.")
+		add(isHealthy && m.Hold == "", reassign.CheckOK, "All brokers are up.")
 		add(!isHealthy, reassign.CheckRisk, "The cluster is "+string(d.Health.Level)+": "+d.Health.Why+".")
 	}
 	return checks

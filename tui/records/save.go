@@ -66,8 +66,8 @@ func (s *Screen) save() []ui.Request {
 	table := request
 	table.CSV, table.Name = true, s.topic+".csv"
 	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Save "+what, []ui.Key{
-		{Keys: "w", Does: "as lines of JSON", Act: func() []ui.Request { return []ui.Request{request} }},
-		{Keys: "c", Does: "as CSV, with your columns (=1+1 is saved as '=1+1)", Act: func() []ui.Request { return []ui.Request{table} }},
+		{Keys: "w", Does: "as JSON lines", Act: func() []ui.Request { return []ui.Request{request} }},
+		{Keys: "c", Does: "as CSV", Act: func() []ui.Request { return []ui.Request{table} }},
 	})}}
 }
 

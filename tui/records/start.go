@@ -129,9 +129,9 @@ func (s *Screen) from() string {
 	case records.StartBeginning:
 		return text + "from the beginning"
 	case records.StartTime:
-		return text + "from " + s.data.WithZone(s.data.Local(s.start.Time).Format("2006-01-02 15:04:05"), s.start.Time)
+		return text + "jumped to " + s.data.WithZone(s.data.Local(s.start.Time).Format("2006-01-02 15:04:05"), s.start.Time)
 	case records.StartOffset:
-		return text + fmt.Sprintf("from offset %d", s.start.Offset)
+		return text + fmt.Sprintf("jumped to offset %d", s.start.Offset)
 	}
 	return strings.TrimSpace(text)
 }

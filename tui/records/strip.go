@@ -190,10 +190,16 @@ func (s *Screen) drawStrip(f parts.Frame) string {
 	period := s.strip.period
 	if !pane.Focused {
 		period = s.selectedPeriod()
-		pane.Footer = ui.Hint("T", "chooses a time")
+		pane.Footer = ui.Hint("T", "jump to a time")
 	}
-	count := human.Plural(int(a.Counts[period]), "record")
-	pane.Note = ui.Styled(themes.Dim, themes.Pointer+" about ").Text(count).Dim(" in " + gap(a.Period))
+	var total int64
+	for _, n := range a.Counts {
+		total += n
+	}
+	pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+" in "+gap(a.Period*time.Duration(len(a.Counts))))
+	if pane.Focused {
+		pane.Note = ui.Styled(themes.Dim, "selected bar: ").Text(human.Counted(int(a.Counts[period]), "record"))
+	}
 	inside := f.Area().Inside()
 	return pane.Around(f.Area(), s.drawBars(inside, period)+s.timeAxis(inside.Width, period).Render(f.Theme, inside.Width))
 }

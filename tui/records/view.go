@@ -34,7 +34,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	case s.latest:
 		left = left.Gap(2).Add(themes.Warn, "latest of each key")
 	case len(s.rows) > 0:
-		left = left.Gap(2).Add(themes.Warn, "paused").Dim(ui.Keyed(", {f} continues"))
+		left = left.Gap(2).Add(themes.Warn, "paused")
 		if n := s.newRecords(); n > 0 {
 			left = left.Dim(", " + human.Count(n) + " new")
 		}

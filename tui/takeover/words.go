@@ -54,9 +54,9 @@ func (d *Departure) duration() string {
 func (d *Departure) Reason(session time.Duration) string {
 	// With the shortest session that brokers allow by default, 6 s, a member stays for 3 s or more after its crash.
 	const tooShortForCrash = 2 * time.Second
-	timeout := "its session timeout"
+	timeout := "the session timeout"
 	if session > 0 {
-		timeout += " of " + human.Age(session)
+		timeout += " of " + human.Seconds(session)
 	}
 
 	pause := d.LastSeen.Sub(d.commits.last)

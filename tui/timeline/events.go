@@ -36,11 +36,11 @@ type eventList struct {
 func newEventList(data *parts.Data) eventList {
 	return eventList{data: data, table: ui.NewTable(
 		ui.Column{Title: "time", Min: 12},
-		ui.Column{Title: "s after", Right: true, Min: 8, Priority: 1},
+		ui.Column{Title: "+seconds", Right: true, Min: 8, Priority: 1},
 		ui.Column{Title: "", Min: 5, Priority: 2},
 		ui.Column{Title: "subject", Min: 14, Max: 24, Shared: true},
-		ui.Column{Title: "what", Min: 24, Fill: true, Shared: true, HasChanges: true},
-		ui.Column{Title: "", Max: 30, Priority: 3},
+		ui.Column{Title: "what", Min: 24, Fill: true, Shared: true, HasChanges: true, HasSentences: true},
+		ui.Column{Title: "", Max: 30, Priority: 3, HasSentences: true},
 	)}
 }
 

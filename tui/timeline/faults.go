@@ -7,7 +7,6 @@ import (
 
 	"kdrill/cluster/fault/history"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -17,8 +16,8 @@ func newFaultTable() ui.Table {
 	return ui.NewTable(
 		ui.Column{Title: "fault", Min: 4, Priority: 5},
 		ui.Column{Title: "began", Min: 8, Priority: 1},
-		ui.Column{Title: "what", Min: 16, Max: 29},
-		ui.Column{Title: "answer", Min: 30, Fill: true, Whole: true},
+		ui.Column{Title: "what", Min: 16, Max: 29, HasSentences: true},
+		ui.Column{Title: "impact", Min: 30, Fill: true, Whole: true, HasSentences: true},
 		ui.Column{Title: "recovery", Min: 8, Priority: 2},
 		ui.Column{Title: "clients", Min: 9, Max: 32, Priority: 4},
 		ui.Column{Title: "longest wait", Min: 6, Priority: 3},
@@ -47,7 +46,7 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 	return ui.Row{ID: f.ID, Cells: []ui.Cell{
 		{Text: f.ID, Role: themes.Dim},
 		{Text: f.Began(s.data.Local(s.data.Now)), Role: themes.Dim, Order: float64(f.At.Unix())},
-		{Text: f.What, Role: themes.Strong},
+		{Text: strings.Replace(f.What, "follower of ", "follower: ", 1), Role: themes.Strong},
 		{Text: firstClause(f.Answer)},
 		{Text: f.Duration(), Role: look(f.State), Order: float64(f.Took)},
 		{Text: f.Affected(), Role: seen},
@@ -87,16 +86,16 @@ func (s *Screen) wholeAnswer(width int) []ui.Line {
 	const maxLines = 3
 	wrap := func(f *history.Fault) []ui.Line {
 		when := ui.Styled(themes.Dim, f.Began(s.data.Local(s.data.Now))+" ")
-		return when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).Wrap(width)
+		return when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
 	}
 
 	height := 1
 	for i := range s.all[:min(len(s.all), s.data.Page)] {
-		height = max(height, min(len(wrap(&s.all[i])), maxLines))
+		height = max(height, len(wrap(&s.all[i])))
 	}
 	lines := make([]ui.Line, 1+height)
 	if f, none := s.find(s.faults.Selection()); none == "" {
-		copy(lines[1:], failover.FirstLines(wrap(&f), height))
+		copy(lines[1:], wrap(&f))
 	}
 	return lines
 }

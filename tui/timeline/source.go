@@ -87,7 +87,7 @@ func (s *source) missing(f parts.Frame, screen parts.Screen) string {
 // keys are those of both screens.
 func keys(f history.Fault, none string) []ui.Key {
 	return []ui.Key{
-		{Keys: "o", Does: "show the cluster when the fault began", Hint: "the cluster then", Not: none, Act: func() []ui.Request {
+		{Keys: "o", Does: "show the cluster when the fault began", Hint: "view at this time", Not: none, Act: func() []ui.Request {
 			return []ui.Request{parts.ShowMoment{At: f.At}}
 		}},
 		saveKey(f, none),

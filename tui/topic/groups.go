@@ -28,7 +28,7 @@ func (s *Screen) groupKeys() []ui.Key {
 			Act: func() []ui.Request { return chosen.Open(parts.GroupScreen, group) },
 		},
 		{
-			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset",
+			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset offsets",
 			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, []string{group}) },
 		},
 	}

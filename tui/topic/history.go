@@ -216,10 +216,9 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 		}
 	}
 	if len(lines) == 0 {
-		lines = ui.Wrap(themes.Faint, "No change has been seen.", f.Width-ui.Margin)
+		lines = ui.Wrap(themes.Faint, "No changes seen.", f.Width-ui.Margin)
 	}
 	pane := ui.Titled("Changes")
-	pane.Note = ui.Styled(themes.Faint, "ISR: the replicas in sync")
 	return pane.Lines(f.Area(), lines...)
 }
 

@@ -88,7 +88,7 @@ func (s *Screen) drawMembers(f parts.Frame) string {
 	pane := ui.Titled("Consumers")
 	width := f.Width - ui.Margin
 	if verbs.NoClients(&s.data) == "" {
-		pane.Footer = ui.Hint("+", "starts one")
+		pane.Footer = ui.Hint("+", "start a consumer")
 	}
 	if len(s.readers) == 0 {
 		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, wording.NoReaders(f.Snapshot), width)...)

@@ -235,7 +235,7 @@ func (s *Screen) fillConfigs() {
 	for i, e := range s.entries {
 		name, value := themes.Text, themes.Strong
 		if measure.IsMark(s.name, e.Name, e.Value) {
-			e.Source = "kdrill"
+			e.Source = "test mark"
 		}
 		if s.order(e) > 0 {
 			name, value = themes.Dim, themes.Dim

@@ -96,7 +96,7 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 		minimum = strconv.Itoa(t.MinISR)
 	}
 	shape := ui.Styled(themes.Dim, human.Plural(sum.Replicas, "replica")+", min ISR "+minimum)
-	content := ui.Plain(t.Holds() + "  " + human.Bytes(sum.Size) + "  " + human.Rate(t.PerSecond)).Gap(3)
+	content := ui.Plain(t.Holds() + describeSize(sum.Size) + "  " + human.Rate(t.PerSecond)).Gap(3)
 	count := ui.Styled(themes.Dim, human.Plural(len(t.Partitions), "partition")+", ")
 	all := slices.Concat(content, count, shape)
 	help := ui.Hint("left right", "select a replica")
@@ -110,6 +110,14 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 	return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), all, shape)
 }
 
+// describeSize returns a size after a gap. Sizes are read seldom, so an unknown or empty one is left out.
+func describeSize(bytes int64) string {
+	if bytes <= 0 {
+		return ""
+	}
+	return "  " + human.Bytes(bytes)
+}
+
 // drawPartition draws the logs and the history of the selected partition.
 func (s *Screen) drawPartition(f parts.Frame) string {
 	p := s.selected()
@@ -119,7 +127,7 @@ func (s *Screen) drawPartition(f parts.Frame) string {
 	width, height := f.Width-ui.Margin, f.Height-ui.Border
 	pane := ui.Titled(ui.CutMiddle(s.at(p).String(), width/2))
 	epoch := "leader epoch " + human.Count(int64(p.LeaderEpoch))
-	facts := fmt.Sprintf("replicas %s   starts at %s   %s   %s", admin.IDs(p.Replicas), human.Count(p.Start), human.Bytes(p.Size), epoch)
+	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
 	if story := f.Story.OfPartition(s.at(p), p.Replicas, f.Outages); story != nil && !s.isNewerThan(f.Story.Begin) {
 		return pane.Lines(f.Area(), s.drawStory(&f, story, p, width, height)...)

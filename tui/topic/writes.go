@@ -6,9 +6,6 @@ import (
 	"kdrill/tui/ui"
 )
 
-// steadyWritesFromHeight leaves the room of a smaller screen to the partitions, unless the writes have changed.
-const steadyWritesFromHeight = 32
-
 // writesSlot returns the pane that compares the writes before and now, or an empty slot.
 func (s *Screen) writesSlot(f parts.Frame) ui.Slot {
 	past := f.Snapshot.PastOf(s.name)
@@ -16,7 +13,7 @@ func (s *Screen) writesSlot(f parts.Frame) ui.Slot {
 		return ui.Slot{}
 	}
 	rows := past.Rows(f.Local)
-	if len(rows) == 0 || f.Height < steadyWritesFromHeight && !rows[0].IsChange {
+	if len(rows) == 0 || !rows[0].IsChange || f.Story != nil { // a fault has its own chart
 		return ui.Slot{}
 	}
 	pane := ui.Titled("Before and now")

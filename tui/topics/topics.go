@@ -352,7 +352,7 @@ func (s *Screen) Keys() []ui.Key {
 			Not: cmp.Or(writes, several), Act: func() []ui.Request { return ask.NewRecord(s.data, one) },
 		},
 		{
-			Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new",
+			Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic",
 			Not: s.data.Access.NoWrites, Act: func() []ui.Request { return ask.NewTopic(s.data) },
 		},
 		{Does: "add partitions", Task: ui.Changing, Not: cmp.Or(writes, several), Act: func() []ui.Request {

@@ -23,7 +23,7 @@ type axisLabel struct {
 
 // Mark adds the first text that has room. It begins in the column of its time, but a short one moves left at the end of the axis.
 func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) {
-	const short = len("15:04")
+	const short, minGap = len("15:04"), 3 // closer labels would read as one
 	if at.Before(a.From) || at.After(a.To) {
 		return
 	}
@@ -33,7 +33,9 @@ func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) {
 		if width <= short {
 			column = max(min(column, a.Cells-width), 0)
 		}
-		touches := func(l axisLabel) bool { return column <= l.column+Width(l.Text) && l.column <= column+width }
+		touches := func(l axisLabel) bool {
+			return column < l.column+Width(l.Text)+minGap && l.column < column+width+minGap
+		}
 		if column+width <= a.Cells && !slices.ContainsFunc(a.labels, touches) {
 			a.labels = append(a.labels, axisLabel{column, Span{Role: role, Text: text}})
 			return

@@ -196,7 +196,7 @@ func (c *Confirm) Keys() []Key {
 		return []Key{confirm, cancel}
 	}
 	choose := Key{Keys: "tab", Hint: "choose", Own: true}
-	if len(c.Choices) == 1 && c.at <= 0 {
+	if len(c.Choices) == 1 && c.at <= 0 && c.Cancel == "" {
 		choose = Key{Keys: "y", Hint: "yes", Own: true}
 	}
 	return []Key{choose, confirm, cancel}

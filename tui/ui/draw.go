@@ -281,10 +281,23 @@ func (t *Table) cell(b *strings.Builder, f Area, theme themes.Theme, row *Row, i
 			}
 		}
 	}
-	if column.HasChanges {
-		cell.Text = Plain(cell.Text).CutOldValue(width).String()
+	if theme != f.Theme && !theme.HasPanels() && strings.ContainsAny(cell.Text, themes.Levels) { // reversed, a chart is upside down
+		theme = f.Theme
 	}
-	theme.PaintTo(b, role, Fit(Clean(cell.Text), width, column.Right))
+	theme.PaintTo(b, role, column.fit(cell.Text, width))
+}
+
+func (c *Column) fit(text string, width int) string {
+	if c.HasSentences {
+		short := Shorten(text, width)
+		if !c.HasChanges || !strings.HasSuffix(short, mark) {
+			text = short
+		}
+	}
+	if c.HasChanges {
+		text = Plain(text).CutOldValue(width).String()
+	}
+	return Fit(Clean(text), width, c.Right)
 }
 
 // beside draws a value, and the previous one before it if there is room.

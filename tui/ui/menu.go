@@ -81,10 +81,11 @@ func (m *Menu) own(item Key) Key {
 
 // Box implements Overlay.
 func (m *Menu) Box(f Area) Box {
+	const minRows = 16
 	const around = Border + 1 // with the footer
-	notes := append(m.reason(f), m.hiddenNote()...)
+	notes := m.reason(f)
 	lines, selected := m.lines()
-	room := max(1, f.Height-around-len(notes))
+	room := max(1, min(f.Height-around-len(notes), max(f.Height*3/5, minRows)))
 	from := max(0, min(selected-room+1, len(lines)-room))
 
 	title := Styled(themes.Strong, m.Title)
@@ -124,14 +125,6 @@ func (m *Menu) lines() (lines []Line, selected int) {
 	return lines, selected
 }
 
-// hiddenNote counts the hidden actions.
-func (m *Menu) hiddenNote() []Line {
-	if len(m.hidden) == 0 {
-		return nil
-	}
-	return []Line{Styled(themes.Faint, "Left out, because not possible here: "+human.Plural(len(m.hidden), "action")+".")}
-}
-
 // reason returns why the selected item has no effect. Its size is the same for all items, so that the menu stays in place.
 func (m *Menu) reason(f Area) []Line {
 	const leastWidth, keyWidth = 50, 9
@@ -155,7 +148,7 @@ func (m *Menu) reason(f Area) []Line {
 
 // Keys implements Overlay.
 func (m *Menu) Keys() []Key {
-	return []Key{{Keys: "enter", Hint: "run it"}, m.moveHint("j", "down"), m.moveHint("k", "up"), {Keys: "esc", Hint: "close"}}
+	return []Key{{Keys: "enter", Hint: "select"}, m.moveHint("j", "down"), m.moveHint("k", "up"), {Keys: "esc", Hint: "close"}}
 }
 
 // moveHint names the arrow if the user's key for it chooses an item here.

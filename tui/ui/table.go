@@ -31,6 +31,8 @@ type Column struct {
 	Shared bool
 	// HasChanges keeps the new value of a change in view, with [Line.CutOldValue].
 	HasChanges bool
+	// HasSentences shortens a long text by whole phrases, with [Shorten].
+	HasSentences bool
 }
 
 // Cell is one value.

@@ -21,12 +21,12 @@ func MeasuredPager(v *measure.Verdict, d *parts.Data) *ui.Pager {
 	return &ui.Pager{Title: "Result of the measurement", Copy: v.String(), Lines: func(width int) []ui.Line {
 		var lines []ui.Line
 		if chart != nil {
-			const maxLines = 8
+			const maxLines = 10
 			lines = append(chart.Lines(width, maxLines), nil)
 		}
 		lines = slices.Concat(lines, Conclude(v).Wrap(width), countRecords(v).Wrap(width))
 		if !v.NoWriter && !v.NoProbe {
-			lines = append(lines, ui.Styled(themes.Dim, "not counted: probe records"))
+			lines = append(lines, ui.Styled(themes.Dim, `Records with the key "probe" are not counted.`))
 		}
 		lines = append(lines, describeLongestWait(v, width)...)
 		for _, p := range v.Programs {

@@ -22,6 +22,12 @@ func Describe(e admin.Event) EventText {
 	if e.Kind == admin.KindGroup { // its stored note has the old and the new number of members
 		t.Note = parts.WithArrows(t.Note)
 	}
+	if e.Kind == admin.KindGroup && admin.ParseBroker(e.New) >= 0 {
+		t.What = "coordinator " + t.What
+	}
+	if e.Kind == admin.KindZooKeeperLeader {
+		t.Subject = "ZooKeeper leader"
+	}
 	return t
 }
 

@@ -1,11 +1,15 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
+	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/tui/parts"
 )
 
 // Ranges lists numbers in their order, and joins three or more consecutive ones: "0-3, 6, 7".
@@ -40,4 +44,30 @@ func Partitions(ids []int32) string {
 		return "partitions " + listed
 	}
 	return human.Plural(len(ids), "partition")
+}
+
+// NoPartitions is the assignment of an idle member.
+const NoPartitions = "no partitions"
+
+// Reads returns the partitions of a member, and those that it is about to get.
+func Reads(m *admin.Member) string {
+	text := Assignment(m.Assigned)
+	if target := Assignment(m.Target); m.Target != nil && target != text {
+		text += parts.Arrow + target
+	}
+	if len(m.Standby) > 0 {
+		text += "  standby " + strings.Join(m.Standby, ",")
+	}
+	return text
+}
+
+// Assignment lists partitions by topic.
+func Assignment(topics map[string][]int32) string {
+	var texts []string
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		if len(topics[topic]) > 0 {
+			texts = append(texts, topic+" "+Ranges(topics[topic]))
+		}
+	}
+	return cmp.Or(strings.Join(texts, "  "), NoPartitions)
 }

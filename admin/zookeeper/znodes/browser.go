@@ -302,7 +302,7 @@ func (b *Browser) fetch(at string, n need) (Entry, error) {
 		if exists, stat, _, err = session.ExistsW(at); err == nil && !exists {
 			err = zk.ErrNoNode
 		}
-		e.Error = "its ACL does not allow reading it"
+		e.Error = "denied by its ACL"
 	}
 	if err != nil {
 		return e, err

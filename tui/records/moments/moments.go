@@ -57,7 +57,8 @@ const (
 func Of(topic string, partitions []admin.Partition, events []admin.Event, losses []records.Loss) (all []Moment) {
 	changes := changesOf(topic, partitions, events)
 	for _, l := range losses {
-		changes = append(changes, change{kind: recordsLost, at: l.At, partitions: []int32{l.Partition}, offsets: [2]int64{l.From, l.To - 1}})
+		offsets := [2]int64{l.From, l.To - 1}
+		changes = append(changes, change{kind: recordsLost, at: l.At, partitions: []int32{l.Partition}, offsets: offsets})
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return a.at.Compare(b.at) })
 

@@ -102,7 +102,7 @@ func Znodes() *znodes.View {
 		add(path.Join("/crowd", name), strings.Repeat("x", 300), 0, 0)
 	}
 	add("/hidden", "", 0, 0)
-	v.Entries["/hidden"].Error = "its ACL does not allow reading it"
+	v.Entries["/hidden"].Error = "denied by its ACL"
 	add("/주문-내역", "메모: 입금 확인", 0, 0)
 	add("/zookeeper", "", 0, 2)
 	v.Changes = []znodes.Change{
