@@ -21,7 +21,7 @@ func BenchmarkFormats(b *testing.B) {
 
 	elapsed, processor := map[string][]time.Duration{}, map[string][]time.Duration{}
 	measure := func(name, args string) {
-		command := exec.CommandContext(b.Context(), "sh", "-c", "kdrill "+args)
+		command := exec.CommandContext(b.Context(), "sh", "-c", benchPrograms()[0]+" "+args)
 		command.Env, command.Dir = c.Env, dir
 		begun := time.Now()
 		if out, err := command.CombinedOutput(); err != nil {
