@@ -27,17 +27,17 @@ func TestTheEffectOfLosingARack(t *testing.T) {
 		topic *Topic
 		want  Effect
 	}{
-		{placed("elsewhere", 1, 1, 5), Effect{Untouched, 1, 2, 1}},
-		{placed("follower", 2, 1, 3, 5), Effect{LosesFollower, 1, 2, 2}},
-		{placed("leader", 2, 3, 5, 1), Effect{MovesLeader, 5, 2, 2}},
-		{placed("two in the rack", 2, 3, 4, 1), Effect{StopsWrites, 1, 1, 2}},
-		{placed("all in the rack", 1, 3, 4), Effect{GoesOffline, -1, 0, 1}},
-		{placed("min ISR unknown", 0, 3, 1), Effect{FateUnknown, -1, 1, 0}},
-		{changed(placed("no ISR reported", 1, 3), func(p *Partition) { p.ISR = nil }), Effect{FateUnknown, -1, 0, 0}},
-		{changed(placed("the other is behind", 1, 3, 1), func(p *Partition) { p.ISR = []int32{3} }), Effect{GoesOffline, -1, 0, 1}},
+		{placed("elsewhere", 1, 1, 5), Effect{Untouched, 1, 2, 1, false}},
+		{placed("follower", 2, 1, 3, 5), Effect{LosesFollower, 1, 2, 2, false}},
+		{placed("leader", 2, 3, 5, 1), Effect{MovesLeader, 5, 2, 2, false}},
+		{placed("two in the rack", 2, 3, 4, 1), Effect{StopsWrites, 1, 1, 2, false}},
+		{placed("all in the rack", 1, 3, 4), Effect{GoesOffline, -1, 0, 1, false}},
+		{placed("min ISR unknown", 0, 3, 1), Effect{FateUnknown, -1, 1, 0, false}},
+		{changed(placed("no ISR reported", 1, 3), func(p *Partition) { p.ISR = nil }), Effect{FateUnknown, -1, 0, 0, false}},
+		{changed(placed("the other is behind", 1, 3, 1), func(p *Partition) { p.ISR = []int32{3} }), Effect{GoesOffline, -1, 0, 1, false}},
 		{changed(placed("the other is eligible", 2, 3, 1), func(p *Partition) {
 			p.ISR, p.Eligible = []int32{3}, &Eligible{Replicas: []int32{1}}
-		}), Effect{StopsWrites, 1, 1, 2}},
+		}), Effect{StopsWrites, 1, 1, 2, false}},
 	} {
 		s := racked(tt.topic)
 		loss := s.Lose(s.Racks()[1].Nodes()...)
@@ -80,10 +80,10 @@ func TestASilentBrokerIsNoSurvivor(t *testing.T) {
 	s.Brokers = []Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true, Error: "refuses connections"}, {ID: 3, Registered: true}}
 	loss := s.Lose(Missing{ID: 3})
 	for topic, want := range map[*Topic]Effect{
-		placed("short", 2, 1, 2, 3):  {StopsWrites, 1, 1, 2},
-		placed("next", 1, 3, 2, 1):   {MovesLeader, 1, 1, 1},
-		placed("last", 1, 2, 3):      {GoesOffline, -1, 0, 1},
-		placed("elsewhere", 1, 1, 2): {Untouched, 1, 1, 1},
+		placed("short", 2, 1, 2, 3):  {StopsWrites, 1, 1, 2, false},
+		placed("next", 1, 3, 2, 1):   {MovesLeader, 1, 1, 1, false},
+		placed("last", 1, 2, 3):      {GoesOffline, -1, 0, 1, false},
+		placed("elsewhere", 1, 1, 2): {Untouched, 1, 1, 1, false},
 	} {
 		if got := loss.Effect(topic, &topic.Partitions[0]); got != want {
 			t.Errorf("%s: %+v, want %+v", topic.Name, got, want)

@@ -89,7 +89,7 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 		return state
 	}
 	if p.IsStalled {
-		return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
+		return j.stalled(t, p)
 	}
 	if p.UnderReplicated() {
 		if i := slices.IndexFunc(p.ISR, j.missesChanges); i >= 0 {
@@ -243,6 +243,10 @@ func (j States) ofFollowers(p *Partition) (state PartitionState, isDecided bool)
 		case id == p.Leader, !isKnown:
 		case follower.IsCutFrom(leader):
 			return causedBy(follower, AwaitsFollower, theBroker+" cannot reach the leader"+inISR), true
+		case !follower.Serves() && p.IsStalled: // it is not only kdrill that gets no answer
+			state = causedBy(follower, AwaitsFollower, theBroker+" does not answer"+inISR)
+			state.IsPassing = j.hasQuorum()
+			return state, true
 		case !follower.Serves(), follower.isFull:
 			isPassing := j.hasJustRejoined(follower) && (!isDecided || state.IsPassing)
 			state = causedBy(follower, ConditionUnknown, "the follower, "+theBroker+", may not fetch")
@@ -254,7 +258,7 @@ func (j States) ofFollowers(p *Partition) (state PartitionState, isDecided bool)
 	return state, isDecided
 }
 
-// ofPausedFollowers looks for a member of the ISR whose replication is paused.
+// ofPausedFollowers looks for the member of the ISR whose replication was paused first.
 func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState, isDecided bool) {
 	for _, id := range p.ISR {
 		follower, isKnown := j.in.Broker(id)
@@ -262,14 +266,49 @@ func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState,
 			continue
 		}
 
-		if since, isPaused := follower.PausedSince(TopicPartition{t.Name, p.ID}); isPaused {
-			state = causedBy(follower, AwaitsFollower, theBroker+" does not fetch, but is still in the ISR")
+		at := TopicPartition{t.Name, p.ID}
+		since, isPaused := follower.PausedSince(at)
+		isFirst := !isDecided || since.Before(state.Since)
+		if isPaused && isFirst && !j.in.IsIdlePause(at, id) {
+			state = causedBy(follower, AwaitsFollower, notFetching)
 			state.Since = since
 			state.IsPassing = j.hasQuorum()
-			return state, true
+			isDecided = true
 		}
 	}
-	return state, false
+	return state, isDecided
+}
+
+const notFetching = theBroker + " does not fetch, but is still in the ISR"
+
+// stalled names the follower that holds the high watermark back, or else the leader.
+func (j States) stalled(t *Topic, p *Partition) PartitionState {
+	c := j.in.Comparisons.Of(TopicPartition{t.Name, p.ID}, p.Leader)
+	for _, f := range c.Followers {
+		if c.StuckFor(f.Broker) > 0 && slices.Contains(p.ISR, f.Broker) {
+			return PartitionState{Condition: AwaitsFollower, Since: f.BehindSince, reason: notFetching, broker: f.Broker}
+		}
+	}
+	return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
+}
+
+// Causes returns the brokers whose failure has put a partition into its state, as far as the snapshot shows them.
+func (j States) Causes(t *Topic, p *Partition, state PartitionState) (brokers []int32) {
+	switch {
+	case p.hasFailedLeader:
+		return p.lingering[:1]
+	case state.Condition == TooFewInSync:
+		return p.Out()
+	case state.Condition == AwaitsFollower:
+		fetches := func(id int32) bool {
+			return id == p.Leader || (!j.in.LacksRecords(t.Name, p, id) && !j.broker(id).IsCutFrom(j.broker(p.Leader)))
+		}
+		brokers = append(slices.DeleteFunc(slices.Clone(p.ISR), fetches), p.lingering...)
+	}
+	if len(brokers) == 0 && state.Node() != "" {
+		return []int32{state.broker}
+	}
+	return brokers
 }
 
 // hasJustRejoined reports whether a member of an ISR has returned a moment ago. It had to fetch to get there, even if it is slow to answer.

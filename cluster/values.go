@@ -178,6 +178,8 @@ type Status struct {
 	ReplicaLag time.Duration `json:"replica_lag,omitempty"`
 	// Faults has the open and the latest faults. Package drill writes and reads them.
 	Faults json.RawMessage `json:"faults,omitempty"`
+	// FullDisk is a sentence with the folder while nodes have exited and the disk of this computer is full.
+	FullDisk string `json:"full_disk,omitempty"`
 	// Problem explains in one sentence why the supervisor does not answer. The other fields then have its last values.
 	Problem string `json:"problem,omitempty"`
 }
@@ -209,6 +211,8 @@ type Event struct {
 	Since     time.Duration `json:"since,omitempty"`
 	By        string        `json:"by,omitempty"`
 	Course    string        `json:"course,omitempty"`
+	Scope     string        `json:"scope,omitempty"`
+	Role      string        `json:"role,omitempty"`
 
 	Wait json.RawMessage `json:"wait,omitempty"`
 }

@@ -60,7 +60,7 @@ func (d Demo) Start(ctx context.Context) ([]Running, error) {
 		return nil, err
 	case status.Attached != nil:
 		return nil, fmt.Errorf("kdrill did not start cluster %s: the demo runs only on local clusters", status.Name)
-	case len(before) >= len(shop.Services):
+	case hasAllServices(before):
 		return before, ErrDemoRuns
 	}
 	if err := d.team.removeAll(ctx, note); err != nil {
@@ -105,7 +105,7 @@ func (d Demo) create(ctx context.Context, note *startNote) error {
 	}
 	whole, stop := context.WithTimeout(context.WithoutCancel(ctx), d.team.Timeout) // so that no request overtakes the cleanup
 	defer stop()
-	if err := createShopTopics(whole, connection, status); err != nil {
+	if err := createShopTopics(whole, connection, status, d.Scene); err != nil {
 		return err
 	}
 	names, err := d.addServices(whole, status, note)
@@ -143,12 +143,27 @@ func vacantForShop(ctx context.Context, connection *brokers) error {
 	return nil
 }
 
+// A partition of the shop keeps about nine hours of records, and Kafka deletes only whole segments. With less, or with a limit by time
+// that a night exceeds, the stuck group would also be about to lose records.
+const (
+	shopRetentionBytes = 4 << 20
+	shopSegmentBytes   = 1 << 20
+)
+
 // createShopTopics creates the topics with the mark of the shop. They survive the loss of a broker if the
 // cluster is large enough, and their retention limits the disk space of a forgotten demo.
-func createShopTopics(ctx context.Context, connection *brokers, status cluster.Status) error {
+func createShopTopics(ctx context.Context, connection *brokers, status cluster.Status, scene string) error {
 	brokers := len(slices.DeleteFunc(slices.Clone(status.Nodes), func(n cluster.NodeStatus) bool { return n.Role != cluster.Broker }))
 	replicas := min(brokers, 3)
-	configs := map[string]*string{"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))), "retention.ms": new("86400000"), "segment.ms": new("3600000")}
+	configs := map[string]*string{
+		"min.insync.replicas": new(strconv.Itoa(max(replicas-1, 1))),
+		"retention.ms":        new("86400000"),
+		"segment.ms":          new("3600000"),
+	}
+	if scene == "" { // a scene writes at a rate of its own
+		configs["retention.bytes"] = new(strconv.Itoa(shopRetentionBytes))
+		configs["segment.bytes"] = new(strconv.Itoa(shopSegmentBytes))
+	}
 	configs[shopMark.key] = new(shopMark.value)
 	for _, name := range shop.Topics {
 		err := operate.OnceGone(ctx, func() error {
@@ -165,6 +180,23 @@ func createShopTopics(ctx context.Context, connection *brokers, status cluster.S
 	return nil
 }
 
+// shopProcesses returns each service once for each of its members. The last service has one, so it completes the shop.
+func shopProcesses() (all []shop.Service) {
+	for _, s := range shop.Services {
+		all = append(all, slices.Repeat([]shop.Service{s}, s.Members)...)
+	}
+	return all
+}
+
+// hasAllServices also accepts the shop of an earlier release, which has fewer members.
+func hasAllServices(running []Running) bool {
+	services := map[string]bool{}
+	for _, r := range running {
+		services[r.Settings[cluster.DemoSetting]] = true
+	}
+	return len(services) >= len(shop.Services)
+}
+
 // addServices starts the proxy if none runs, and the services.
 func (d Demo) addServices(ctx context.Context, status cluster.Status, note *startNote) (names []string, err error) {
 	_, hadProxy := status.Proxy()
@@ -177,7 +209,7 @@ func (d Demo) addServices(ctx context.Context, status cluster.Status, note *star
 	if err != nil {
 		return nil, fmt.Errorf("the proxy between the shop and the cluster does not start: %w", err)
 	}
-	for i, s := range shop.Services {
+	for i, s := range shopProcesses() {
 		settings := map[string]string{cluster.DemoSetting: s.Name, "bootstrap.servers": proxy.Address}
 		if d.Scene != "" {
 			settings[shop.SceneSetting] = d.Scene

@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
+	"kdrill/themes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -55,7 +56,7 @@ func (s *Screen) save() []ui.Request {
 			request.Only = append(request.Only, s.marked[id])
 		}
 		what = human.Plural(len(request.Only), "marked record")
-	case !s.exceedsList():
+	case !s.exceedsList() || slices.ContainsFunc(s.rows, s.isLost):
 		for _, r := range s.rows {
 			request.Only = append(request.Only, *r)
 		}
@@ -81,6 +82,8 @@ func (s *Screen) saveValue() []ui.Request {
 	request := parts.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}
 	if r.Cut.Value == 0 {
 		request.Whole = append([]byte{}, r.Value...)
+	} else if s.isLost(r) { // another record may have its offset
+		return []ui.Request{ui.Toast{Text: "Not saved: the record is lost, and only its beginning was loaded.", Role: themes.Warn}}
 	}
 	return []ui.Request{request}
 }

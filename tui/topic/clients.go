@@ -47,8 +47,9 @@ func (s *Screen) askStart() []ui.Request {
 	question := &ui.Confirm{
 		Title: "Start a client of " + s.name, Same: s.data.Line(consumer),
 		Body: []ui.Line{
-			ui.Line{}.Dim("Consumer  ").Text("reads new records, in a consumer group"),
-			ui.Line{}.Dim("Writer    ").Text("adds test records, which stay in the topic"),
+			ui.Line{}.Dim("consumer  ").Text("reads new records, in a consumer group"),
+			ui.Line{}.Dim("writer    ").Text("adds test records, which stay in the topic"),
+			verbs.ClientLimit(),
 		},
 		Choices: []ui.Choice{{Name: "Consumer", Act: consumer}, write},
 	}
