@@ -37,6 +37,9 @@ type changes struct {
 
 // ask opens an overlay, unless it is a question about an action that is not allowed here.
 func (c *changes) ask(o ui.Overlay) ui.Request {
+	if o == c.dialogs.repeatingForm() { // it has stayed open below its question
+		return nil
+	}
 	if question, ok := o.(*ui.Confirm); ok && len(question.Choices) > 0 {
 		if a, ok := question.Choices[0].Act.(parts.Action); ok && c.feed.forbidden(a) != "" {
 			return refusal(c.feed.forbidden(a))
@@ -119,6 +122,9 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 	c.tasks.end(done.Action)
 	c.endRunning(done)
 	sent := c.dialogs.takeForm(done.Action)
+	if c.showInForm(done, sent) {
+		return inOrder(then, c.router.broadcast(done))
+	}
 	if done.Err != nil {
 		return inOrder(then, c.onFailed(done, sent), c.router.broadcast(done))
 	}
@@ -134,11 +140,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 		listsTopics := here == parts.TopicsScreen || here == parts.OverviewScreen || here == parts.TopicScreen
 		if listsTopics && c.dialogs.top() == nil { // the user may have begun to type something else
 			then = c.router.open(place{parts.TopicScreen, a.Topic})
-			toast.Text += ui.Keyed(" Press {p} to write its first record, {W} for a writer and a reader.")
-		}
-	case parts.Measure:
-		if done.Measured != nil {
-			toast.Text += ui.Keyed(" {W} offers the result again.")
+			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
 	case operate.CancelMoves:
 		then = c.tasks.moves.watch()
@@ -180,9 +182,25 @@ func (c *changes) onFailed(done parts.Done, sent *form.Form) ui.Request {
 	return ui.Toast{Text: text, Role: themes.Bad}
 }
 
+// showInForm reports whether the form for a record has stayed open, and shows the result there.
+func (c *changes) showInForm(done parts.Done, sent *form.Form) bool {
+	open := c.dialogs.repeatingForm()
+	_, writes := done.Action.(operate.Produce)
+	switch {
+	case !writes, open == nil, sent != nil && sent != open:
+		return false
+	case done.Err != nil:
+		open.ShowResult(themes.Bad, c.describeFailure(done))
+	default:
+		open.ShowResult(themes.Good, done.Result)
+	}
+	c.backend.refresh()
+	return true
+}
+
 // describeFailure returns the error of an action, with commands that the user can paste.
 func (c *changes) describeFailure(done parts.Done) string {
-	_, isElsewhere := done.Action.(parts.StartCluster)
+	_, isElsewhere := done.Action.(parts.Elsewhere)
 	if _, isComplete := errors.AsType[shell.Advised](done.Err); isComplete || isElsewhere {
 		return done.Err.Error()
 	}

@@ -3,12 +3,14 @@ package tui
 import (
 	"slices"
 	"time"
+	"unicode"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/internal/human"
+	"kdrill/tui/form"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
 )
@@ -125,6 +127,10 @@ func mayChangeCluster(input tea.Msg) bool {
 // onInput queues a key or pasted text. The keys of the terminal never wait, and neither does the esc that cancels a check.
 func (m *Model) onInput(input tea.Msg) ui.Request {
 	k, _ := input.(tea.KeyPressMsg)
+	if second, isPair := m.afterEscape(k); isPair {
+		return inOrder(deliver{tea.KeyPressMsg{Code: tea.KeyEscape}}, deliver{second})
+	}
+
 	_, isChecking := m.dialogs.top().(*checking)
 	switch name := k.String(); {
 	case name == "ctrl+c", name == "esc" && isChecking:
@@ -134,6 +140,24 @@ func (m *Model) onInput(input tea.Msg) ui.Request {
 		return m.take(input)
 	}
 	return m.typeahead.add(input)
+}
+
+// afterEscape returns the key that has followed esc within moments. A terminal sends the same bytes for alt with that key.
+func (m *Model) afterEscape(k tea.KeyPressMsg) (second tea.KeyPressMsg, isPair bool) {
+	if k.Mod&^tea.ModShift != tea.ModAlt {
+		return k, false
+	}
+	_, isBound := ui.ActionOf(ui.Meant(k))
+	editsWords := m.dialogs.top() != nil && slices.Contains([]string{"alt+b", "alt+f", "alt+d"}, k.String())
+	switch {
+	case isBound || editsWords:
+		return k, false
+	case k.Code == tea.KeyEscape:
+		return tea.KeyPressMsg{Code: k.Code}, true
+	case k.Mod&tea.ModShift != 0:
+		k.Code = unicode.ToUpper(k.Code)
+	}
+	return tea.KeyPressMsg{Code: k.Code, Text: string(k.Code)}, unicode.IsPrint(k.Code)
 }
 
 // takeQueued handles the queued input, until some of it has to wait.
@@ -168,6 +192,12 @@ func (m *Model) causeToWait(input tea.Msg) any {
 	case nil:
 	case *checking:
 		return top
+	case *form.Form: // records are written in the order in which they were typed
+		k, _ := input.(tea.KeyPressMsg)
+		if top.HasRepeated() && m.changes.running != nil && slices.Contains([]string{form.RepeatKey, "ctrl+s", "enter"}, k.String()) {
+			return runningAction{number: m.changes.started}
+		}
+		return nil
 	default:
 		return nil
 	}

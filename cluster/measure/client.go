@@ -51,11 +51,15 @@ type Client struct {
 	// Without it, the client waits like Java, but a group gives up a dead member after 6 s.
 	Like string
 	// Settings are additional settings of a Kafka client with Apache's names, such as session.timeout.ms.
-	Settings map[string]string
+	Settings    map[string]string
+	skipsProbes bool // they would bury the records of a slow writer
+
 	// Weights has the relative rate of each partition, for each topic in Produce. Such a writer runs no probe, which would distort them.
 	Weights [][]float64
 	// KeepsGroup lets a reader continue at the offsets of an existing group, which remains after it.
 	KeepsGroup bool
+	// Until is the time at which the client ends by itself, zero for never. Its notes stay for the verdict.
+	Until time.Time
 }
 
 // Rate is a number of records a second, written as 50/s.
@@ -157,6 +161,9 @@ func (c *Client) configuration() map[string]string {
 	s["like"] = cmp.Or(c.Like, library.Imitated()[0].Name)
 	if c.Weights != nil {
 		s[client.WeightsSetting] = client.FormatWeights(c.Weights)
+	}
+	if !c.Until.IsZero() {
+		s[cluster.UntilSetting] = strconv.FormatInt(c.Until.UnixMilli(), 10)
 	}
 	if c.KeepsGroup {
 		s[client.KeepGroupSetting] = "true"

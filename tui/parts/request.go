@@ -1,6 +1,7 @@
 package parts
 
 import (
+	"fmt"
 	"time"
 
 	"kdrill/admin/kclient"
@@ -13,21 +14,22 @@ import (
 	"kdrill/tui/ui"
 )
 
-// SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads them again, because a screen may have only a part of a large
-// record.
+// SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads a listed record again only if the screen has
+// a part of it: the screen may have the last copy of a lost one.
 type SaveRecords struct {
 	Name    string
-	Spec    records.Spec // for all matching records
-	Only    []SaveValue  // only these records, if there are any
+	Spec    records.Spec     // for all matching records
+	Only    []records.Record // only these records, if there are any
 	CSV     bool
 	Columns []records.Expr
 }
 
-// SaveValue writes the complete value of a record to such a file. It reads the record again.
+// SaveValue writes the complete value of a record to such a file. Without Whole, it reads the record again.
 type SaveValue struct {
 	Topic     string
 	Partition int32
 	Offset    int64
+	Whole     []byte // the value, if the screen has all of it
 }
 
 // Spec returns the position of the record.
@@ -53,7 +55,10 @@ type Batch struct {
 }
 
 // ReadLog follows the log of a node. The lines arrive as [LogLines]. It ends with [Unread].
-type ReadLog struct{ Node string }
+type ReadLog struct {
+	Node   string
+	IsLong bool // the user looks for an earlier time
+}
 
 // Unread stops following the log of a node.
 type Unread struct{ Node string }
@@ -105,16 +110,19 @@ func (m Measure) Line() shell.Line {
 }
 
 // AddClient starts one consumer or writer on a topic itself.
-type AddClient struct {
-	Topic    string
-	IsWriter bool
-}
+type AddClient measure.Addition
 
 // Line implements Action.
 func (a AddClient) Line() shell.Line {
 	line := shell.Command("kdrill client add", a.Topic)
 	if a.IsWriter {
-		return line.Add("--writer")
+		line = line.Add("--writer")
+	}
+	if a.Rate > 0 {
+		line = line.With("--rate", fmt.Sprintf("%d/s", a.Rate))
+	}
+	if a.Group != "" {
+		line = line.With("--group", a.Group)
 	}
 	return line
 }

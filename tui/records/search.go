@@ -217,7 +217,9 @@ func (s *Search) Keys() []ui.Key {
 	show := func(r *records.Record) func() []ui.Request {
 		return func() []ui.Request { s.opened, s.scroll, s.lines = r, 0, nil; return nil }
 	}
-	tail := func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: r.Topic}} }
+	tail := func() []ui.Request {
+		return parts.Selection{Partition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}.Open(parts.RecordsScreen, r.Topic)
+	}
 	keys := []ui.Key{followKey(r), {Keys: "t", Does: "tail the record's topic", Not: none, Act: tail}}
 	if s.opened != nil {
 		scroll := func(by int) func() []ui.Request {
@@ -262,10 +264,11 @@ func (s *Search) correct() []ui.Request {
 	return s.Refresh()
 }
 
-// save reads the records again, because the screen may have only a part of a large one.
 func (s *Search) save() []ui.Request {
-	spec, _ := s.scope.Spec(len(s.found)) // the filter was checked before the search
-	return []ui.Request{parts.SaveRecords{Name: "search.jsonl", Spec: spec}}
+	if len(s.found) == 0 {
+		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
+	}
+	return []ui.Request{parts.SaveRecords{Name: "search.jsonl", Only: slices.Clone(s.found)}}
 }
 
 // Title implements parts.Screen.

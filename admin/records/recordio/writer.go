@@ -3,6 +3,7 @@ package recordio
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"kdrill/admin/kclient"
@@ -27,6 +28,15 @@ func Writer(ctx context.Context, c *kclient.Client, topic string, of schemas.Sub
 	return w, err
 }
 
+// EncodingCheck returns the check of new records for a topic. Without the permission to read the topic, it knows only the subjects.
+func EncodingCheck(ctx context.Context, c *kclient.Client, topic string, warn func(string)) *schemas.EncodingCheck {
+	read := sync.OnceValue(func() []records.Record {
+		sample, _ := latest(ctx, c, topic, time.Second) // a warning is no reason to fail
+		return sample
+	})
+	return &schemas.EncodingCheck{Decoder: Decoder(c), Topic: topic, Latest: read, Warn: warn}
+}
+
 // Offers returns the schemas for a new record of a topic.
 func Offers(ctx context.Context, c *kclient.Client, topic string) schemas.Offers {
 	timeout := 3 * time.Second
@@ -40,7 +50,9 @@ func Offers(ctx context.Context, c *kclient.Client, topic string) schemas.Offers
 // latest returns the last few records of a topic, decoded. There are several, because some may be tombstones or mistakes.
 func latest(ctx context.Context, c *kclient.Client, topic string, timeout time.Duration) (sample []records.Record, err error) {
 	const count = 20
-	tail, err := Tail(c, records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: count}, Partial: true})
+	spec := records.Spec{Topic: topic, Start: records.Start{Kind: records.StartLast, Last: count}, Partial: true}
+	spec.LeaderWait = 300 * time.Millisecond // a write without a leader is refused at once
+	tail, err := Tail(c, spec)
 	if err != nil {
 		return nil, err
 	}
