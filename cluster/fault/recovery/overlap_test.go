@@ -98,7 +98,7 @@ func (o *overlap) choose(random *rand.Rand) playedFault {
 
 func TestEachIntervalHasOneOwnerAndAnUndoEndsOneFault(t *testing.T) {
 	random := rand.New(rand.NewPCG(seed.New(t), 0))
-	for range 60 {
+	for range 200 {
 		o := &overlap{stage: newStage()}
 		var played []playedFault
 		for at := 10.0; at <= 80; at += 10 {
