@@ -20,16 +20,16 @@ type feed struct {
 	hold *hold      // nil while data follows the cluster
 	now  time.Time  // the present, which passes during a hold, too
 
-	seen        *admin.Snapshot // as the brokers describe the cluster
-	missing     []admin.Missing // nodes that do not run, from the supervisor
-	stopwatch   stopwatch
-	meters      meters
-	openedGroup string        // the last one
-	outages     fault.Outages // its history is that of the newest data
+	seen      *admin.Snapshot // as the brokers describe the cluster
+	missing   []admin.Missing // nodes that do not run, from the supervisor
+	stopwatch stopwatch
+	meters    meters
+	outages   fault.Outages // its history is that of the newest data
 	// backlogUntil is the time until which a change may be older than its snapshot, because the console was held up.
 	backlogUntil time.Time
 	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
 	unseenUntil time.Time
+	openedGroup string       // the last one
 	actions     []parts.Done // the action log
 	// firstStatus is the status at the console's start, or nil. The first snapshot may arrive before the next one.
 	firstStatus *cluster.Status
