@@ -75,7 +75,7 @@ func (m *Model) keys() []ui.Key {
 	freeze := func() []ui.Request { return inOrder(m.playback.toggleFreeze()) }
 	keys := []ui.Key{
 		m.commandKey(),
-		{Keys: "C", Does: "switch to another cluster", Task: ui.Navigating, Act: parts.OpenClusters},
+		{Keys: "C", Does: "connect to a cluster, or switch to another one", Task: ui.Navigating, Act: parts.OpenClusters},
 		m.filterKey(),
 		{Keys: "?", Does: "help for this screen", Task: ui.Handling, Hint: "help", Act: help},
 		{Keys: "esc", Does: "clear marks or filter, or go back", Task: ui.Handling, Act: m.escape},

@@ -138,5 +138,26 @@ func TestLostRecordsAreMarkedAndStay(t *testing.T) {
 		c.arrive(0, make([]string, 6000)...) // more than the window holds
 		c.keys("g", "a")
 		c.sees("Send orders/0 offset 1 again", "gone-1")
+		c.keys("esc", "w")
+		c.sees("Save 2 lost records")
+	})
+}
+
+func TestRecordsThatReturnWithTheirLeaderAreNotLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openTail(t, uitest.Healthy())
+		c.arrive(0, "of-first")
+		for _, value := range []string{"of-second", "of-first"} {
+			c.progress.Losses = append(c.progress.Losses, records.Loss{Topic: "orders", To: 1, Epoch: c.epoch, At: time.Now()})
+			c.progress.To[0] = 0
+			c.epoch = 1 - c.epoch
+			c.arrive(0)
+			c.arrive(0, value)
+		}
+
+		c.seesLines("lost +of-second")
+		if got := c.screen(); strings.Count(got, "of-first") != 1 || strings.Count(got, "×") != 1 {
+			t.Errorf("want of-first once, and only of-second marked:\n%s", got)
+		}
 	})
 }

@@ -42,18 +42,20 @@ func readGroup(begin time.Time, readings string) (h takeover.History) {
 
 func TestWhoTakesOver(t *testing.T) {
 	const calm, silent = "A0 B12,A0 B12,A0 B12,", "A0 b12,A0 b12,A0 b12,A0 b12,"
+	const tookOver = "a took over its 2 partitions "
 	for name, test := range map[string]struct{ readings, fault, answer, reason string }{
-		"a kill":               {calm + silent + "a~,A012", "kill", "a took over its 2 partitions after 6.0 s", "waited for the session"},
-		"before the timeout":   {calm + "A0 b12", "kill", "2 partitions not read for 8.0 s", "waits for the session"},
-		"a stop":               {calm + "A012", "stop", "a took over its 2 partitions after 1.0 s", "Clean stop:"},
-		"the last member":      {"B0,B0,B0,b0,", "kill", "no member is left to read its 1 partition", "waited"},
-		"a foreign crash":      {calm + silent + "a~,A012", "", "a took over its 2 partitions 6.0 s after its last commit", "a crash"},
-		"a foreign stop":       {calm + "A012", "", "a took over its 2 partitions within 1.0 s", "Probably a clean stop"},
-		"in two steps":         {calm + "A01 c~,A01 C2", "", "a and c took over its 2 partitions within 2.0 s", "clean stop"},
-		"revoked before":       {calm + "a b~,a~,A012", "", "a took over its 2 partitions within 2.0 s", "clean stop"},
-		"not assigned yet":     {calm + "A0~", "", "its 2 partitions not yet reassigned", "clean stop"},
-		"without commits":      {silent + "A012", "", "a took over its 2 partitions within 1.0 s", "unknown"},
-		"with missed readings": {calm + "?,?,?,A012", "", "a took over its 2 partitions", "Time unknown"},
+		"a kill":                {calm + silent + "a~,A012", "kill", tookOver + "after 6.0 s", "waited for the session"},
+		"before the timeout":    {calm + "A0 b12", "kill", "2 partitions not read for 8.0 s", "waits for the session"},
+		"a stop":                {calm + "A012", "stop", tookOver + "after 1.0 s", "Clean stop:"},
+		"the last member":       {"B0,B0,B0,b0,", "kill", "no member is left to read its 1 partition", "waited"},
+		"a foreign crash":       {calm + silent + "a~,A012", "", tookOver + "6.0 s after its last commit", "a crash"},
+		"a foreign stop":        {calm + "A012", "", tookOver + "within 1.0 s", "Probably a clean stop"},
+		"a commit at the close": {calm + silent + "A0 B12," + silent + "A012", "", tookOver + "within 1.0 s", "Probably a clean stop"},
+		"in two steps":          {calm + "A01 c~,A01 C2", "", "a and c took over its 2 partitions within 2.0 s", "clean stop"},
+		"revoked before":        {calm + "a b~,a~,A012", "", tookOver + "within 2.0 s", "clean stop"},
+		"not assigned yet":      {calm + "A0~", "", "its 2 partitions not yet reassigned", "clean stop"},
+		"without commits":       {silent + "A012", "", tookOver + "within 1.0 s", "unknown"},
+		"with missed readings":  {calm + "?,?,?,A012", "", "a took over its 2 partitions", "Time unknown"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			begin := time.Unix(1e9, 0)
@@ -64,7 +66,7 @@ func TestWhoTakesOver(t *testing.T) {
 			}
 
 			answer, reason := all[0].Answer(begin.Add(10*time.Second)), all[0].Reason(0)
-			if answer != test.answer || !strings.Contains(reason, test.reason) {
+			if strings.TrimSuffix(answer, " of its leaving") != test.answer || !strings.Contains(reason, test.reason) {
 				t.Errorf("got %q and %q, want %q and %q", answer, reason, test.answer, test.reason)
 			}
 		})

@@ -71,7 +71,7 @@ func (f *file) user() (name, password string, err error) {
 			return "", "", f.errorf(jaasConfig, `is missing; set org.apache.kafka.common.security.plain.PlainLoginModule required username="…" password="…";`)
 		}
 		if password == "" && f.token == nil {
-			return "", "", f.errorf("sasl.password", "is missing")
+			return "", "", f.errorf("sasl.password", `is missing; add it, or connect in the console with "save password"`)
 		}
 		return name, password, nil
 	}

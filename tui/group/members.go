@@ -104,6 +104,8 @@ func (s *Screen) memberRows() (rows []ui.Row) {
 			reads = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
 		case s.group.Rebalancing():
 			state = ui.Cell{Text: "rebalancing", Role: themes.Warn}
+		case s.history.Overdue(m.ID) > 0:
+			state = ui.Cell{Text: "no commit for " + human.Age(s.history.Overdue(m.ID)), Role: themes.Warn}
 		case reads.Text == wording.NoPartitions:
 			state.Text = "idle"
 		}

@@ -53,8 +53,9 @@ func (s *Screen) shownPartitions() []admin.Partition {
 func date(b *records.Batch, areNew bool) {
 	const collected = 250 * time.Millisecond
 	earliest := b.At.Add(-collected)
-	if n := len(b.Losses); n > 0 && b.Losses[n-1].At.After(earliest) {
-		earliest = b.Losses[n-1].At
+	losses := map[int32]records.Loss{}
+	for _, l := range b.Losses {
+		losses[l.Partition] = l
 	}
 
 	for _, list := range [][]records.Record{b.Older, b.Records} {
@@ -63,6 +64,9 @@ func date(b *records.Batch, areNew bool) {
 			r.Seen = r.Time
 			if r.Time.After(b.At) || (areNew && r.Time.Before(earliest)) {
 				r.Seen = b.At
+			}
+			if l, hasLost := losses[r.Partition]; hasLost && r.Seen.Before(l.At) && r.Offset >= l.From && !l.Covers(r) {
+				r.Seen = l.At // it has the offset of a lost record
 			}
 		}
 	}

@@ -57,6 +57,17 @@ func (l *lost) take(list []records.Record, losses map[int32][]records.Loss) (oth
 	return others
 }
 
+// restore forgets the lost records that a broker has returned after all, as when their former leader is elected again.
+func (l *lost) restore(read []records.Record) {
+	before := len(l.has)
+	for i := 0; len(l.has) > 0 && i < len(read); i++ {
+		delete(l.has, identify(&read[i]))
+	}
+	if len(l.has) < before {
+		l.records = slices.DeleteFunc(slices.Clone(l.records), func(r records.Record) bool { return !l.has[identify(&r)] })
+	}
+}
+
 // setLostAside moves the records of new losses out of the window and the batch. It reports whether there were such losses.
 func (s *Screen) setLostAside(b *records.Batch) bool {
 	losses := s.lost.unseen(b.Losses)

@@ -188,6 +188,8 @@ func (s *Screen) observe(b *records.Batch) {
 	if s.setLostAside(b) {
 		s.show()
 	}
+	s.lost.restore(b.Older)
+	s.lost.restore(b.Records)
 	s.arrivals.add(b, s.readsNew)
 	s.readsNew = b.Live && s.stream == newer
 }

@@ -42,7 +42,7 @@ func (s *Screen) Unmark() bool {
 	return marked
 }
 
-// save opens a menu to save the marked records, or else those of the list.
+// save opens a menu to save the marked records, the lost ones if one of them is selected, or else those of the list.
 func (s *Screen) save() []ui.Request {
 	if len(s.rows) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
@@ -56,6 +56,10 @@ func (s *Screen) save() []ui.Request {
 			request.Only = append(request.Only, s.marked[id])
 		}
 		what = human.Plural(len(request.Only), "marked record")
+	case s.isLost(s.selected()):
+		request.Name = s.topic + "-lost.jsonl"
+		request.Only = slices.Clone(s.lost.records)
+		what = human.Plural(len(request.Only), "lost record")
 	case !s.exceedsList() || slices.ContainsFunc(s.rows, s.isLost):
 		for _, r := range s.rows {
 			request.Only = append(request.Only, *r)

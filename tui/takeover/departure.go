@@ -27,6 +27,7 @@ type Departure struct {
 	joinedAfter time.Time // the last reading without it
 	lastPhase   int
 	commits     commits
+	hasClosed   bool // a client commits when it closes
 }
 
 // maxDepartures limits the work for a group that restarts hundreds of members.
@@ -38,6 +39,7 @@ func (h History) Departures(events []admin.Event) (all []Departure) {
 	for _, d := range h.members() {
 		if next := d.lastPhase + 1; next < len(h) {
 			d.LeftAt = h[next].From
+			d.hasClosed = h[next].closed[d.Member.ID]
 		}
 		d.findFault(events)
 		if !d.LeftAt.IsZero() || d.IsOwn() {
@@ -131,15 +133,12 @@ func (d *Departure) At() time.Time { return cmp.Or(d.Fault.At, d.LeftAt) }
 
 // SilentSince returns the time from which the member read nothing although the group counted on it, or zero.
 //
-// A broker does not report why a member has left. But a crashed one stays until its session ends, and commits nothing meanwhile. So
-// the sign is a lag, with a pause that is clearly longer than the member's usual one.
+// A broker does not report why a member has left. But a crashed one stays until its session ends, and commits nothing meanwhile.
 func (d *Departure) SilentSince() time.Time {
-	const margin = 1500 * time.Millisecond
 	if d.IsOwn() {
 		return d.Fault.At
 	}
-	usual := cmp.Or(d.commits.longestPause, admin.CommitsWithin)
-	if d.commits.hasLag && d.LastSeen.Sub(d.commits.last) > usual+margin {
+	if d.commits.isOverdue(d.LastSeen) {
 		return d.commits.last
 	}
 	return time.Time{}

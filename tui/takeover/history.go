@@ -5,6 +5,7 @@
 package takeover
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -23,6 +24,7 @@ type Phase struct {
 	FollowsGap    bool // the group was not read for a while before it
 
 	commits map[string]commits // by member, at the last reading
+	closed  map[string]bool    // the former members whose partitions had a new commit at its first reading
 }
 
 // commits is the only sign of life that a broker reports for a member.
@@ -52,10 +54,44 @@ func (h History) With(g *admin.Group, maxGap time.Duration) History {
 
 	isSame := next.IsRebalancing == last.IsRebalancing && slices.EqualFunc(last.Members, g.Members, haveSamePartitions)
 	if isSame && !next.FollowsGap {
-		next.From, next.FollowsGap = last.From, last.FollowsGap
+		next.From, next.FollowsGap, next.closed = last.From, last.FollowsGap, last.closed
 		h = h[:len(h)-1]
+	} else {
+		next.closed = last.committersIn(g)
 	}
 	return append(slices.Clip(h[max(len(h)-maxPhases+1, 0):]), next)
+}
+
+// committersIn returns the members whose partitions have a commit after the phase.
+func (p *Phase) committersIn(g *admin.Group) map[string]bool {
+	ids := map[string]bool{}
+	owners := p.Owners()
+	for i := range g.Partitions {
+		if m := owners[g.Partitions[i].At()]; m != nil && g.Partitions[i].Since.After(p.To) {
+			ids[m.ID] = true
+		}
+	}
+	return ids
+}
+
+// isOverdue reports whether records wait, and the pause is clearly longer than the member's usual one. Slow readings can double the
+// usual pause of a client with the default interval.
+func (c commits) isOverdue(at time.Time) bool {
+	const margin = 1500 * time.Millisecond
+	usual := cmp.Or(c.longestPause, admin.CommitsWithin)
+	if usual < 2*admin.CommitsWithin {
+		usual = min(usual, admin.CommitsWithin)
+	}
+	return c.hasLag && at.Sub(c.last) > usual+margin
+}
+
+// Overdue returns how long a present member has not committed, or 0 if that is usual for it.
+func (h History) Overdue(id string) time.Duration {
+	last := h[len(h)-1]
+	if c := last.commits[id]; c.isOverdue(last.To) {
+		return last.To.Sub(c.last)
+	}
+	return 0
 }
 
 func haveSamePartitions(a, b admin.Member) bool {

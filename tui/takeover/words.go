@@ -47,7 +47,7 @@ func (d *Departure) duration() string {
 	case !since.IsZero():
 		return " " + human.Seconds(d.TakenAt.Sub(since)) + " after its last commit"
 	}
-	return " within " + human.Seconds(d.TakenAt.Sub(d.LastSeen))
+	return " within " + human.Seconds(d.TakenAt.Sub(d.LastSeen)) + " of its leaving"
 }
 
 // Reason tells a crash from a clean stop. session is the member's timeout, or 0 if it is unknown.
@@ -73,7 +73,7 @@ func (d *Departure) Reason(session time.Duration) string {
 		return "Probably a crash or a hang: no commit in its last " + human.Age(pause) + " as a member."
 	case d.commits.longestPause == 0 || pause > d.commits.longestPause+tooShortForCrash:
 		return "Crash or clean stop is unknown: no recent commits were seen."
-	case pause < tooShortForCrash:
+	case pause < tooShortForCrash, d.hasClosed:
 		return "Probably a clean stop: it committed until it left."
 	}
 	return "Clean stop or short session timeout: last commit " + human.Age(pause) + " before it left."

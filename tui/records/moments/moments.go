@@ -116,7 +116,7 @@ func changesOf(topic string, partitions []admin.Partition, events []admin.Event)
 	for i := len(events) - 1; i >= 0; i-- {
 		switch e := &events[i]; {
 		case e.Kind == admin.KindTopicCreated && e.Subject == topic:
-			return all
+			return append(all, change{kind: nodeRepaired, at: e.At, nodes: []string{"topic " + topic}, verb: "created"})
 		case strings.HasPrefix(e.Subject, prefix):
 			all = append(all, then.undo(e)...)
 		case e.Kind == admin.KindFault:
