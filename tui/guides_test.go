@@ -18,7 +18,7 @@ func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 		{screen: "nodes"}:        "K kill broker-1  P pause  R restart  l log  v placement",
 		{screen: "topics"}:       "enter open  t tail  p produce  n new topic  / filter",
 		{"topic", "orders"}:      "K kill broker-1  P pause  R restart  t tail  p produce",
-		{screen: "groups"}:       "enter open  e reset  K kill broker-2  / filter  D delete",
+		{screen: "groups"}:       "enter open  e reset offsets  K kill broker-2  / filter",
 		{"records", "orders"}:    "f pause  / search  enter open  p produce  K kill broker-1",
 		{screen: "coordinators"}: "K kill coordinator-1  P pause  R restart  l log  v znodes",
 	}
