@@ -34,8 +34,9 @@ func (e *exit) ask() []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: &ui.Confirm{
 		Title: "Leave the console",
 		Body: append(e.onLeave(),
-			ui.Plain("The cluster "+e.cfg.Cluster+" can keep running without the console."),
-			ui.Styled(themes.Dim, e.opens()+" opens the console again, "+e.commandLine("kdrill down")+" stops the cluster."),
+			ui.Plain(`Cluster "`+e.cfg.Cluster+`" can keep running without the console.`),
+			ui.Styled(themes.Dim, "To return:  "+e.opens()),
+			ui.Styled(themes.Dim, "To stop it: "+e.commandLine("kdrill down")),
 		),
 		Cancel:  "Leave it running",
 		First:   quit{},

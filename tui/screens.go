@@ -51,7 +51,7 @@ var screens = append([]screenRow{
 		name: parts.PlacementScreen, parent: parts.NodesScreen, title: "Placement", create: withSubject(placement.New),
 		guide: placementGuide,
 		command: screenCommand{
-			names: "placement whatif", does: "partitions by broker and rack, or what the loss of one would do", args: lossNames,
+			names: "placement whatif", does: "where replicas are, and what a failure would do", args: lossNames,
 		},
 	},
 	{

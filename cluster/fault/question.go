@@ -288,7 +288,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		return append(facts, Fact{"clients", "wait for its responses up to " + unanswered(), Warn})
 	}
 	if slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "then retry within " + toFindLeaders(), Plain})
+		facts = append(facts, Fact{"clients", "wait longer: up to " + toFindLeaders(), Plain})
 	}
 	return facts
 }

@@ -68,7 +68,7 @@ func chooseReplicas(order []admin.Broker, first, replicas int) (ids []int32) {
 	inRack, isTaken := map[string]int{}, map[int32]bool{}
 	for limit := 1; len(ids) < replicas; limit++ {
 		for i := range order {
-			b := &order[i%len(order)]
+			b := &order[(first+i)%len(order)]
 			if len(ids) < replicas && inRack[b.Rack] < limit && !isTaken[b.ID] {
 				ids = append(ids, b.ID)
 				inRack[b.Rack]++

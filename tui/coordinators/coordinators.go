@@ -60,7 +60,7 @@ func (s *Screen) columns(kraft bool) {
 			ui.Column{Title: "role", Min: 9, Watch: true},
 			ui.Column{Title: "log end", Right: true, Min: 8},
 			ui.Column{Title: "lag", Right: true, Min: 6},
-			ui.Column{Title: "", Min: 10, Fill: true, Priority: 1, HasSentences: true},
+			ui.Column{Title: "", Min: 25, Fill: true, Priority: 1, HasSentences: true},
 		)
 	} else {
 		s.table = ui.NewTable(
@@ -188,14 +188,17 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 			{Text: s.name(c), Role: themes.Strong}, {Text: c.Address, Role: themes.Dim}, role, {}, {}, {}, {}, {}, {}, {}, note,
 		}}
 	}
+	delay, connections, queued := ui.Cell{}, ui.Cell{}, ui.Cell{}
+	if c.Error == "" {
+		delay = ui.Cell{Text: latency(c), Order: c.LatencyAvg}
+		connections, queued = count(int64(c.Connections)), count(int64(c.Outstanding))
+	}
 	return ui.Row{ID: s.name(c), Old: old, Cells: []ui.Cell{
 		{Text: s.name(c), Role: themes.Strong},
 		{Text: c.Address, Role: themes.Dim},
 		role,
 		{Text: zxid(c.Zxid), Order: float64(c.Zxid)},
-		{Text: latency(c), Order: c.LatencyAvg},
-		count(int64(c.Connections)),
-		count(int64(c.Outstanding)),
+		delay, connections, queued,
 		synced,
 		count(int64(c.Znodes)),
 		watches,
@@ -233,7 +236,7 @@ func latency(c admin.Coordinator) string {
 	case d == nil || d.LatencyMax < 0:
 		return avg
 	default:
-		return fmt.Sprintf("%.0f/%s/%.0f", d.LatencyMin, avg, d.LatencyMax)
+		return fmt.Sprintf("%s, max %.0f", avg, d.LatencyMax)
 	}
 }
 

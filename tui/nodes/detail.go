@@ -91,8 +91,8 @@ func (s *Screen) addFacts(p *panes.Sheet, n parts.Node) {
 		followers := max(internal.Replicas-internal.Leads, 0)
 		p.Fact("internal topics", human.Plural(internal.Leads, "leader")+", "+human.Plural(followers, "follower"), themes.Dim)
 	}
-	if n.CPU > 0 {
-		p.Fact("cpu", s.cpu.cell(n.PID).Text+" of one core", themes.Text)
+	if share := s.cpu.cell(n.PID).Text; n.CPU > 0 && share != human.Unknown {
+		p.Fact("cpu", share+" of one core", themes.Text)
 	}
 	if n.Restarts > 0 {
 		p.Fact("restarts", human.Count(int64(n.Restarts)), themes.Text)

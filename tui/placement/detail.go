@@ -29,7 +29,7 @@ func (s *Screen) drawWithDetail(f parts.Frame, drawMap func(ui.Area) string) str
 }
 
 var lossColumns = []ui.Column{
-	{Title: "without", Min: 8, Max: 30},
+	{Title: "if down", Min: 8, Max: 30},
 	{Title: "new leader", Right: true, Priority: 2},
 	{Title: "no writes", Right: true},
 	{Title: "offline", Right: true},
@@ -41,7 +41,7 @@ func (s *Screen) detail(f parts.Frame) *panes.Detail {
 	if snapshot := s.data.Snapshot; snapshot.Problem == "" && len(snapshot.WhyUnread(admin.UnreadTopics)) == 0 {
 		s.addSelected(d)
 		rows := s.lossRows()
-		d.Table("Partitions after each loss", len(rows), rows, lossColumns...)
+		d.Table("Partitions hit by one failure", len(rows), rows, lossColumns...)
 	}
 	selected := s.Selection()
 	d.Latest(func(e admin.Event) bool { return e.Subject == selected || strings.HasPrefix(e.Subject, selected+"/") })

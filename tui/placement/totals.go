@@ -17,7 +17,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 	preferred := ui.Line{}.Dim("balanced")
 	switch {
 	case s.astray > 0:
-		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" to elect").Dim(ui.Keyed(" with {E}"))
+		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" moved").Dim(ui.Keyed(": {E} moves back"))
 	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
 		preferred = ui.Line{}.Dim("not in sync")
 	}
@@ -31,7 +31,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 			}
 			return -1
 		}),
-		s.total(g, "stops if lost", human.Count, themes.Warn, ui.Line{}.Dim("partitions"), func(c column) int64 {
+		s.total(g, "failure stops", human.Count, themes.Warn, ui.Line{}.Dim("partitions"), func(c column) int64 {
 			i := slices.IndexFunc(s.risks, func(r admin.Risk) bool { return r.Role() == "" && r.Brokers[0] == c.id })
 			if i < 0 || s.down(c.id) || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
 				return -1

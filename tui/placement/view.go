@@ -226,7 +226,7 @@ func (s *Screen) worstLoss() ui.Line {
 		why := cmp.Or(s.data.Snapshot.Failover().Why, "an ISR or min.insync.replicas is not reported")
 		return ui.Styled(themes.Warn, "The effect of a loss is unknown: "+why+".")
 	}
-	return ui.Styled(themes.Text, "No single "+one+" takes a partition offline or stops its writes.")
+	return ui.Styled(themes.Text, "Any one "+one+" can fail: writes continue.")
 }
 
 func (s *Screen) lost(broker int32) bool { return slices.Contains(s.chosen.Brokers, broker) }

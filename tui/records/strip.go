@@ -235,9 +235,13 @@ func (s *Screen) timeAxis(width, selected int) (line ui.Line) {
 		return text
 	}
 	at := selected * width / len(a.Counts)
-	pointer := themes.Pointer + " " + label(selected)
+	name := label(selected)
+	if r := s.selected(); r != nil && s.focus == onList {
+		name, _, _ = strings.Cut(s.data.Moment(r.Time), ".")
+	}
+	pointer := themes.Pointer + " " + name
 	if at+ui.Width(pointer) > width {
-		pointer = label(selected) + " " + themes.Pointer
+		pointer = name + " " + themes.Pointer
 		at -= ui.Width(pointer) - 1
 	}
 	if first := " " + label(0); len(first) < at {

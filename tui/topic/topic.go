@@ -348,7 +348,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 			Does: "elect a leader that is not in sync; this loses records", Task: ui.Rehearsing, Not: writes,
 			Act: func() []ui.Request { return verbs.AskElectUnclean(s.chosen()) },
 		},
-		{Keys: "m", Does: "move replicas to other brokers, also for marked partitions", Task: ui.Rehearsing, Not: writes, Act: s.move},
+		{Keys: "m", Does: "move replicas to other brokers", Task: ui.Rehearsing, Not: writes, Act: s.move},
 	}
 }
 

@@ -367,7 +367,7 @@ func (s *Screen) Keys() []ui.Key {
 			Task: ui.Rehearsing, Not: writes, Act: s.elect,
 		},
 		{
-			Keys: "m", Does: "move replicas or change their number, also for marked topics", Task: ui.Rehearsing, Not: writes,
+			Keys: "m", Does: "move replicas, or change their number", Task: ui.Rehearsing, Not: writes,
 			Act: func() []ui.Request {
 				return ask.MoveTopics(s.data, chosen, nil)
 			},

@@ -304,7 +304,8 @@ func (c *Column) fit(text string, width int) string {
 func (t *Table) beside(b *strings.Builder, theme themes.Theme, role themes.Role, text, old string, width int) {
 	text = Cut(text, width, true)
 	left := width - Width(text)
-	if text != "" && old != "" && old != human.Unknown && left >= Width(old)+3 { // alone, the old value would look like the present one
+	hadValue := old != "" && old != "-" && old != human.Unknown
+	if text != "" && hadValue && left >= Width(old)+3 { // alone, the old value would look like the present one
 		theme.PaintTo(b, themes.Faint, old+" "+themes.Arrow+" ")
 		left -= Width(old) + 3
 	}

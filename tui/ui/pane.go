@@ -124,4 +124,10 @@ func FirstFitting(width int, lines ...Line) Line {
 // Hint returns what the user presses for default keys, and their effect.
 func Hint(keys, effect string) Line { return hint(KeyFor(keys), effect) }
 
-func hint(key, effect string) Line { return Styled(themes.Key, key).Dim(" " + effect) }
+func hint(key, effect string) Line {
+	switch key {
+	case "left", "right", "up", "down", "left right": // they would read as a part of the sentence
+		key = "<" + key + ">"
+	}
+	return Styled(themes.Key, key).Dim(" " + effect)
+}

@@ -29,7 +29,11 @@ func Stalls(c play.Case) (lines []string) {
 		})
 	})
 	for _, g := range waits.Fold(all) {
-		lines = append(lines, g.Headline()+": "+g.Because())
+		scope := ": "
+		if len(g.Partitions()) > 1 && !g.Cluster { // the others may have waited for a follower instead
+			scope = ". On " + g.Partition.String() + ": "
+		}
+		lines = append(lines, g.Headline()+scope+g.Because())
 	}
 	return lines
 }
