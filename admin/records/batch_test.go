@@ -120,7 +120,9 @@ func TestAValueIsWrittenWholeWithoutBeingHeld(t *testing.T) {
 	var n, written int64
 	var err error
 	most := allocated(func() {
-		n, err = at(2).Value(t.Context(), counter{&written})
+		var r Record
+		r, err = at(2).Value(t.Context(), counter{&written})
+		n = r.Cut.Value
 	})
 	if n != 60<<20 || written != n || err != nil || most > 32 {
 		t.Errorf("%d bytes, %d written, %v, %d MB", n, written, err, most)

@@ -8,11 +8,8 @@ import (
 )
 
 // Value writes the value of the record at spec.Start.Offset of the only partition to w. It writes while it
-// decompresses, so even a very large value is never held in memory.
-func (t *Tail) Value(ctx context.Context, w io.Writer) (bytes int64, err error) {
-	r, err := t.one(ctx, w)
-	return r.Cut.Value, err
-}
+// decompresses, so even a very large value is never held in memory. It returns the rest of the record.
+func (t *Tail) Value(ctx context.Context, w io.Writer) (Record, error) { return t.one(ctx, w) }
 
 // One returns the record at spec.Start.Offset of the only partition.
 func (t *Tail) One(ctx context.Context) (Record, error) { return t.one(ctx, nil) }
@@ -38,7 +35,16 @@ func (t *Tail) one(ctx context.Context, w io.Writer) (found Record, err error) {
 	case r.gone != "":
 		return Record{}, errors.New(r.gone)
 	case !there:
-		return Record{}, fmt.Errorf("%s has no record at offset %d any more: it was compacted or deleted", t.spec.Topic, wanted)
+		return Record{}, t.missingRecord()
 	}
 	return found, nil
+}
+
+// missingRecord returns the error for an offset that the reader has skipped, with all possible reasons.
+func (t *Tail) missingRecord() error {
+	reasons := "it was compacted or deleted, or the offset is a transaction marker"
+	if t.spec.Committed {
+		reasons += ". If its transaction is aborted or open, leave out --committed"
+	}
+	return fmt.Errorf("%s has no record at offset %d: %s", t.spec.Topic, t.spec.Start.Offset, reasons)
 }

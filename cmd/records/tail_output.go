@@ -90,19 +90,26 @@ func (o *output) warnOfUnmarked(w *cli.Streams, r *records.Record) {
 
 // printValue prints the value for --record. A program gets its bytes.
 func printValue(ctx context.Context, w *cli.Streams, t *records.Tail, isTerminal bool) error {
+	var out output
 	if isTerminal {
 		r, err := t.One(ctx)
 		if err != nil {
 			return err
 		}
-		new(output).warnOfUnmarked(w, &r)
-		if r.Cut.Value == 0 && r.Value != nil {
+		out.warnOfUnmarked(w, &r)
+		if r.Cut.Value == 0 && r.Value == nil {
+			fmt.Fprintf(w.Err, "kdrill: record %d of %s/%d is a tombstone: it has no value\n", r.Offset, r.Topic, r.Partition)
+			return nil
+		}
+		if r.Cut.Value == 0 {
 			warnOfRecord(w, &r, map[string]bool{})
 			_, err := fmt.Fprintln(w.Out, r.ValueAs.Text(r.Value))
 			return err
 		}
 	}
-	_, err := t.Value(ctx, cli.Verbatim(w.Out))
+
+	r, err := t.Value(ctx, cli.Verbatim(w.Out))
+	out.warnOfUnmarked(w, &r)
 	return err
 }
 
