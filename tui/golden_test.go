@@ -124,6 +124,7 @@ func checkCuts(t *testing.T, name, screen string) {
 func golden(t *testing.T, name, data string, set func(*console)) {
 	t.Helper()
 	for _, size := range append(slices.Clip(uitest.Sizes), onlyForCuts) {
+		var screen string
 		synctest.Test(t, func(t *testing.T) {
 			c := open(t, nil)
 			c.send(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
@@ -131,14 +132,15 @@ func golden(t *testing.T, name, data string, set func(*console)) {
 				c.data(fixture(data))
 			}
 			set(c)
-			if size[0] == 80 || size == onlyForCuts {
-				checkCuts(t, name, c.screen())
-			}
+			screen = c.screen()
 			if size == onlyForCuts {
 				return
 			}
 			uitest.Golden(t, fmt.Sprintf("%s-%dx%d", name, size[0], size[1]), c.model.terminal.theme, size[0], size[1], c.model.draw())
 		})
+		if size[0] == 80 || size == onlyForCuts {
+			checkCuts(t, name, screen)
+		}
 	}
 }
 

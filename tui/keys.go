@@ -70,7 +70,7 @@ func (m *Model) keys() []ui.Key {
 	}
 	help := func() []ui.Request { return []ui.Request{ui.Ask{Overlay: newHelp(m.router, m.keys())}} }
 	menu := func() []ui.Request {
-		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), m.router.screen().Keys())}}
+		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), append(m.router.screen().Keys(), m.filterKey()))}}
 	}
 	freeze := func() []ui.Request { return inOrder(m.playback.toggleFreeze()) }
 	keys := []ui.Key{

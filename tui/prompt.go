@@ -28,7 +28,7 @@ func (in *inputs) newPrompt(target parts.Filterable) *prompt {
 	}
 	before := target.Filter()
 	history := recall{earlier: in.earlier(kind, before)}
-	return &prompt{input: ui.NewInput(before), before: before, target: target, kind: kind, history: history}
+	return &prompt{input: ui.NewProposal(before), before: before, target: target, kind: kind, history: history}
 }
 
 // recall shows an earlier or a later filter.
@@ -43,6 +43,10 @@ func (p *prompt) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 	case "esc":
 		p.target.SetFilter(p.before)
 		return true, nil
+	case "space", "backspace": // they continue the present filter, and other text replaces it
+		if p.input.IsProposal() {
+			p.input = ui.NewInput(p.before)
+		}
 	case "up", "ctrl+p":
 		p.recall(1)
 		return false, nil

@@ -11,11 +11,11 @@ import (
 
 func TestOnlyHarmfulActsPreselectCancel(t *testing.T) {
 	for _, tt := range []struct{ data, keys, chosen, shownKeys string }{
-		{"healthy", "K", "[ Cancel ]", "y yes   enter confirm   esc cancel"},
-		{"healthy", "R", "[ Cancel ]", "y yes"},
-		{"healthy", "2 x enter f", "[ Cancel ]", "y yes"},
+		{"healthy", "K", "[ Cancel ]", "y then enter confirms   esc cancel"},
+		{"healthy", "R", "[ Cancel ]", "y then enter confirms"},
+		{"healthy", "2 x enter f", "[ Cancel ]", "y then enter confirms"},
 		{"healthy", "3 D", "[ Cancel ]", "enter continue   esc cancel"},
-		{"healthy", "8 R", "[ Cancel ]", "y yes"},
+		{"healthy", "8 R", "[ Cancel ]", "y then enter confirms"},
 		{"healthy", "B", "[ Play it ]", "tab choose   enter confirm   esc cancel"},
 		{"healthy", "W", "[ Start ]", "enter confirm"},
 		{"failed", "2 j R", "[ Start ]", "enter confirm"},

@@ -143,3 +143,25 @@ func TestAKeyRightAfterEscapeIsNotLost(t *testing.T) {
 		c.sees("Kill broker-1")
 	})
 }
+
+func TestNewTextReplacesAFilterAndASpaceContinuesIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+
+		c.keys("3", "/", "o", "enter", "/", "r", "enter")
+		c.sees("(/r)")
+		c.keys("/", "space", "d", "enter")
+		c.sees("(/r d)")
+	})
+}
+
+func TestTextAfterASlashInTheMenuIsNoAction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+
+		c.keys("3", "x", "/", "n", "t", "enter")
+		c.sees("(/nt)")
+	})
+}

@@ -64,7 +64,10 @@ func TestMistakesAreNamedWithLineAndKeyAndWithoutSecrets(t *testing.T) {
 		{"s\x00e\x00", "client.properties: not UTF-8: save it in that encoding"},
 		{"security.protocol=TLS\n", "client.properties:1: security.protocol: must be PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL"},
 		{"security.protocol=SASL_SSL\n", "client.properties: sasl.mechanism: Kerberos (GSSAPI, the default) needs sasl.kerberos.service.name; for other logins, set PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM"},
-		{"security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=s3cret", "client.properties: sasl.password: is missing"},
+		{
+			"security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=s3cret",
+			`client.properties: sasl.password: is missing; add it, or connect in the console with "save password"`,
+		},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=x username=s3cret;\n", `client.properties:3: sasl.jaas.config: must read: <login module> required username="…" password="…";`},
 		{"security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=x required password=s3cret;\n", "client.properties:3: sasl.jaas.config: needs username and password"},
 		{"security.protocol=SSL\nssl.truststore.location=/none.pem\n", "client.properties:2: ssl.truststore.location: cannot read the file: no such file or directory"},

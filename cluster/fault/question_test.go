@@ -45,44 +45,44 @@ func TestAQuestionSaysWhatClientsPay(t *testing.T) {
 	}{
 		{"a leader, and a follower elsewhere", cluster.Kill, []string{"broker-1"}, nil, `Kill broker-1 (SIGKILL, pid 11)
 leader changes: 1 partition (+1 internal): orders/0
-next leader: broker-2 (2), including internal
+next leader: broker-2 (1 partition)
 below min ISR: none
 offline: none
-the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions (+3 internal)
-clients: need up to 1 s more with Java and librdkafka, 5 s with franz-go
+the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
+clients: wait longer: up to 1 s with Java and librdkafka, 5 s with franz-go
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
 leader changes: 1 partition (+1 internal): orders/2
-next leader: broker-1 (2), including internal
+next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
-the cluster: needs about 2.0 s; acks=all writes wait in 3 partitions (+3 internal)
+the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
 clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
 		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
 failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
 offline: 1 partition (+1 internal): orders/2
-the cluster: needs a quorum first; acks=all writes wait in 2 partitions (+2 internal)
-quorum: lost: only 1 of 3 ZooKeeper nodes serve, and a failover needs 2`},
+the cluster: blocks acks=all writes until a quorum returns in 2 partitions (+2 internal)
+quorum: lost: only 1 of 3 ZooKeeper nodes would run; a failover needs 2`},
 		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11)
 quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed
 election: none, because it is not the leader`},
 		{"a consumer does not leave its group", cluster.Kill, []string{"reader-1"}, nil, `Kill reader-1 (SIGKILL, pid 11)
-its partitions: wait up to 45.0 s (session.timeout.ms), because it does not leave group billing
-The cluster does not need it. Its measurements will have a gap.`},
+its partitions: not read for up to 45.0 s (session timeout); then billing rebalances
+The brokers are not affected.`},
 		{"several are restarted one by one", cluster.Restart, []string{"broker-1", "broker-2"}, nil, `Restart broker-1 and broker-2 (SIGTERM, then start)
 One at a time: each node waits until the one before has caught up and the cluster can do without it.
-clients: need up to 1 s with Java and librdkafka, 5 s with franz-go, each time a broker stops`},
+clients: retry within 1 s with Java and librdkafka, 5 s with franz-go, each time a broker stops`},
 		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
 It is not running: it starts and joins the cluster again.`},
 		{"a controlled shutdown moves leaders first", cluster.Stop, []string{"broker-3"}, nil, `Stop broker-3 (SIGTERM, pid 11)
 leader changes: 1 partition (+1 internal): orders/2
-next leader: broker-1 (2), including internal
+next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
-the cluster: moves its partitions to other brokers before it stops
-clients: need up to 1 s with Java and librdkafka, 5 s with franz-go`},
+the cluster: moves the leaders first (controlled shutdown)
+clients: retry within 1 s with Java and librdkafka, 5 s with franz-go`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -108,7 +108,7 @@ func TestAPartitionHasOneFateAndItsOwnFigure(t *testing.T) {
 	}
 	want := []Fact{
 		{"leader changes", "1 partition: ledger/0", Plain},
-		{"next leader", "broker-2 (1)", Plain},
+		{"next leader", "broker-2 (1 partition)", Plain},
 		{"below min ISR", "1 partition (+1 internal): ledger/0 (2 of 3): writes with acks=all fail", Warn},
 		{"offline", "1 partition: audit/0", Bad},
 	}
@@ -130,13 +130,13 @@ func TestAQuestionShowsTheSessionsOfAllItsBrokers(t *testing.T) {
 		quorum admin.Quorum
 		want   string
 	}{
-		{[]cluster.NodeStatus{coordinator, broker(2), broker(7)}, holds, "needs about 7.0 s;"},
-		{[]cluster.NodeStatus{broker(2), broker(0)}, holds, "waits until the session ends, whose timeout is unknown;"},
-		{[]cluster.NodeStatus{broker(9)}, elects, "needs an election, and then about 9.0 s;"},
+		{[]cluster.NodeStatus{coordinator, broker(2), broker(7)}, holds, "for about 7.0 s in"},
+		{[]cluster.NodeStatus{broker(2), broker(0)}, holds, "for the session timeout (unknown) in"},
+		{[]cluster.NodeStatus{broker(9)}, elects, "for an election, and then about 9.0 s in"},
 	}
 	for _, test := range tests {
 		blast := admin.Blast{Followers: []admin.TopicPartition{{Topic: "orders"}}, Quorum: &test.quorum}
-		if got := clients(Of(cluster.Kill), test.nodes, blast)[0].Value; !strings.HasPrefix(got, test.want) {
+		if got := clients(Of(cluster.Kill), test.nodes, blast)[0].Value; !strings.HasPrefix(got, "blocks acks=all writes "+test.want) {
 			t.Errorf("%q, want %q", got, test.want)
 		}
 	}

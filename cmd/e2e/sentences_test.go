@@ -27,8 +27,8 @@ var sentenceReaders = map[string][]string{
 		"tui/manage/acls.go", "tui/palette.go", "tui/parts/scope.go", "tui/records", "tui/ui/filter.go",
 	},
 	"the syntax of command lines":              {"cmd/cli/args.go", "internal/shell", "tui/actions/save_drill.go"},
-	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human"},
-	"leaving out a noun":                       {"tui/failover/answers.go"},
+	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human", "tui/ui/sentence.go"},
+	"leaving out a noun":                       {"tui/failover/answers.go", "tui/timeline/faults.go"},
 	"stored texts and logs of each release":    {"admin/event_older.go", "cluster/fault/recovery/cut.go", "cluster/values.go"},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},
 }

@@ -140,6 +140,8 @@ func (s *Screen) IsLoading(key string) bool {
 		return verbs.MayBeEmpty(&s.data, s.topic)
 	case "K", "X", "P", "R", "l":
 		return s.described() == nil
+	case "enter": // also for the first match of a search
+		return s.window.to == nil && s.stream != still && len(s.rows) == 0
 	case "/", "p", "+", "t", "J", "L", "#", "*", "x":
 		return false
 	}

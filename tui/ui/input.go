@@ -56,6 +56,9 @@ func (in *Input) PasteVerbatim(text string) { in.insert(withNewlines(text)) }
 // IsEmpty reports whether there is no text.
 func (in *Input) IsEmpty() bool { return len(in.cells) == 0 }
 
+// IsProposal reports whether typing would replace the text.
+func (in *Input) IsProposal() bool { return in.marked }
+
 // IsAtEnd reports whether typed text would be appended.
 func (in *Input) IsAtEnd() bool { return in.at == len(in.cells) && !in.marked }
 

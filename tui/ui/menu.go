@@ -17,7 +17,7 @@ type Menu struct {
 
 	at         int
 	isOfScreen bool
-	hidden     []Key // the actions of the screen that cannot act now
+	hidden     []Key // the actions of the screen that cannot act now, and its filter
 }
 
 // NewMenu returns a menu of choices. It also lists those that are not possible, with the reason.
@@ -29,6 +29,8 @@ func ScreenMenu(title string, keys []Key) *Menu {
 	m := &Menu{Title: title, isOfScreen: true}
 	for _, k := range keys {
 		switch {
+		case k.Has("/"): // otherwise the letters of a search would run actions
+			m.hidden = append(m.hidden, k)
 		case k.Task == Navigating || k.Does == "":
 		case k.Not != "":
 			m.hidden = append(m.hidden, k)

@@ -6,7 +6,7 @@ import (
 )
 
 // joints are the places before which a sentence stays true and complete.
-var joints = []string{". ", ": ", "; ", ", ", " (", " before ", " after ", " without ", " in ", " of the "}
+var joints = []string{". ", ": ", "; ", ", ", " (", " before ", " after ", " without ", " in ", " of the ", " for the "}
 
 // Shorten returns the longest beginning of a sentence that fits and ends with a phrase. It only cuts a sentence without one.
 func Shorten(sentence string, width int) string {

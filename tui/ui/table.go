@@ -388,6 +388,9 @@ func (t *Table) Filter() string { return t.filter.String() }
 func (t *Table) SetFilter(text string) {
 	t.filter, t.pass = ParseFilter(text), nil
 	t.arrange()
+	if text != "" {
+		t.Select(text) // retention.ms, and not delete.retention.ms
+	}
 }
 
 // Natural returns the width that all columns need.
