@@ -151,7 +151,9 @@ func TestNewTextReplacesAFilterAndASpaceContinuesIt(t *testing.T) {
 
 		c.keys("3", "/", "o", "enter", "/", "r", "enter")
 		c.sees("(/r)")
-		c.keys("/", "space", "d", "enter")
+		c.keys("/")
+		c.send(tea.KeyPressMsg{Code: tea.KeySpace, Text: " "})
+		c.keys("d", "enter")
 		c.sees("(/r d)")
 	})
 }

@@ -72,8 +72,8 @@ func csvProblem(line int, text []byte) string {
 	if line > 1 || !bytes.HasPrefix(bytes.TrimPrefix(text, []byte("topic,")), []byte(CSVTitles)) {
 		return ""
 	}
-	return "has the titles of kdrill's CSV, but each row is sent as text: to restore records, use kdrill tail --output json " +
-		"with --input json"
+	return "has the titles of kdrill's CSV, but each row is sent as text: " +
+		"to restore records, use kdrill tail --output json with --input json"
 }
 
 // jsonProblem returns the rest of a sentence about a line whose key or value is only the beginning of JSON, or "".

@@ -62,14 +62,14 @@ type stateTrial struct {
 	scores          map[string]*stateScore
 }
 
-func newStateTrial(t *testing.T, mode string) *stateTrial {
+func newStateTrial(t *testing.T, mode string, flags ...string) *stateTrial {
 	r := &stateTrial{localCluster: &localCluster{prepare(t, "XDG_DATA_HOME="+t.TempDir())}}
 	r.scores = map[string]*stateScore{"topic describe": {}, "console": {}}
 	engine := cmp.Or(os.Getenv("STATE_ENGINE"), "embedded")
 	if engine == "apache" {
 		r.Run("engine", "add", need.Kafka(t, map[string]string{"zookeeper": need.Kafka3, "kraft": need.Kafka4}[mode]))
 	}
-	r.Run("up", "--mode", mode, "--engine", engine, "--brokers", "4", "--links")
+	r.Run(append([]string{"up", "--mode", mode, "--engine", engine, "--brokers", "4", "--links"}, flags...)...)
 	for _, n := range r.Status().Nodes {
 		if n.Role == cluster.Broker {
 			r.brokers = append(r.brokers, n.Name)

@@ -18,7 +18,7 @@ const (
 
 // TestTheAnswersToAKillAgreeWithAClient is one short sequence of [TestSummariesAgreeWithAClient].
 func TestTheAnswersToAKillAgreeWithAClient(t *testing.T) {
-	trial := newSummaryTrial(t, "zookeeper")
+	trial := newSummaryTrial(t, "zookeeper", "--links=false") // links need more loopback addresses than macOS has
 	trial.attach()
 	trial.playSequence([][]string{{"kill", "broker-2"}}, false)
 	if trial.outages < 3 {

@@ -182,8 +182,8 @@ type summaryTrial struct {
 	outages             int // durations that were compared
 }
 
-func newSummaryTrial(t *testing.T, mode string) *summaryTrial {
-	r := &summaryTrial{stateTrial: newStateTrial(t, mode)}
+func newSummaryTrial(t *testing.T, mode string, flags ...string) *summaryTrial {
+	r := &summaryTrial{stateTrial: newStateTrial(t, mode, flags...)}
 	r.console.resize(240, 70) // so that all answers are whole
 	r.console.press("1")
 	r.witness = startWitness(t, r.Status().Directory, r.addresses)

@@ -29,14 +29,14 @@ func TestANewTopicShowsWhatMayFail(t *testing.T) {
 		replicas, minISR int
 		want             string
 	}{
-		{"---", 3, 2, "1 broker can fail: writes continue; 2 fail:" + refused + "; 3 fail:" + offline},
-		{"---", 3, 1, "2 brokers can fail: writes continue; 3 fail:" + offline},
-		{"---", 3, 3, "1 broker fails:" + refused + "; 3 fail:" + offline},
+		{"---", 3, 2, "1 broker can fail: writes continue; 2 brokers fail:" + refused + "; 3 brokers fail:" + offline},
+		{"---", 3, 1, "2 brokers can fail: writes continue; 3 brokers fail:" + offline},
+		{"---", 3, 3, "1 broker fails:" + refused + "; 3 brokers fail:" + offline},
 		{"---", 1, 2, "1 broker fails:" + offline},
-		{"---", 2, 0, "1 broker fails: unknown without the min ISR; 2 fail:" + offline},
+		{"---", 2, 0, "1 broker fails: unknown without the min ISR; 2 brokers fail:" + offline},
 		{"abcabc", 3, 2, "1 broker can fail: writes continue; 1 rack can fail: writes continue" + further},
 		{"aabb", 3, 2, "1 broker can fail: writes continue; 1 rack fails:" + refused + further},
-		{strings.Repeat("-", 1000), 2, 1, "1 broker can fail: writes continue; 2 fail:" + offline},
+		{strings.Repeat("-", 1000), 2, 1, "1 broker can fail: writes continue; 2 brokers fail:" + offline},
 	} {
 		var got []string
 		for _, line := range newPlacement(clusterOf(c.racks), 6, c.replicas, c.minISR).lines(40, maxSentences) {

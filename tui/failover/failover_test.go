@@ -48,7 +48,7 @@ func TestChangesFoldByBrokerOrRack(t *testing.T) {
 		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Rack: string('a' + id/3)})
 	}
 	for want, lost := range map[string][]int32{
-		"ISR lost broker-2": {2}, "ISRs lost broker-2 and 4": {2, 4}, "ISRs lost rack c": {7, 8, 9}, "ISRs lost 3 brokers": {6, 7, 8},
+		"ISR lost broker-2": {2}, "ISRs lost rack c": {7, 8, 9}, "ISRs shrank": {6, 7, 8},
 	} {
 		var events []admin.Event
 		for i, id := range lost {

@@ -121,7 +121,7 @@ func TestTheStripFitsAndJumps(t *testing.T) {
 			}
 		}
 	}
-	shows(t, s, "▲ 10:00:00", "about 9 records")
+	shows(t, s, "▲ 10:00:00", "selected bar: 9 records")
 	if start := requestOf(s, "enter").(parts.Tail).Spec.Start; !start.Time.Equal(noon.Add(-2 * time.Hour)) {
 		t.Error(start)
 	}
