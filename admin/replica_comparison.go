@@ -102,8 +102,15 @@ func (s *Snapshot) IsNotFetching(topic string, p *Partition, broker int32) bool 
 // IdleAfter is how long after a pause the next write of a busy partition may take.
 const IdleAfter = time.Second
 
-// IsIdlePause reports whether a paused follower in the ISR has all records. Nothing waits for it, and it stays there until the next write.
+// IsIdlePause reports whether a paused follower in the ISR has confirmed all records, so that nothing waits until the next write.
+// A follower confirms records with its next fetch. So those of its last fetch are in its log, but stay above the high watermark.
 func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
+	p, exists := s.Partition(at)
+	return exists && s.isPausedAtEnd(at, broker) && (p.End < 0 || p.End >= s.Comparisons.Of(at, p.Leader).LeaderEnd)
+}
+
+// isPausedAtEnd reports whether a paused follower in the ISR has all records.
+func (s *Snapshot) isPausedAtEnd(at TopicPartition, broker int32) bool {
 	p, exists := s.Partition(at)
 	b, isKnown := s.Broker(broker)
 	if !exists || !isKnown || !slices.Contains(p.ISR, broker) {
@@ -119,5 +126,5 @@ func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
 
 // LacksRecords reports whether a follower does not fetch, and is not known to have all records.
 func (s *Snapshot) LacksRecords(topic string, p *Partition, broker int32) bool {
-	return s.IsNotFetching(topic, p, broker) && !s.IsIdlePause(TopicPartition{topic, p.ID}, broker)
+	return s.IsNotFetching(topic, p, broker) && !s.isPausedAtEnd(TopicPartition{topic, p.ID}, broker)
 }

@@ -42,6 +42,7 @@ type Clock struct {
 	isDropped  bool // by the supervisor
 
 	deposed map[string]time.Time // when the node lost the lead of each partition
+	lostBy  map[string]*Clock    // the faults of later leaders that have lost records, by partition
 	before  before
 	gaps    leaderGaps
 	halted  time.Duration // the process was paused

@@ -129,13 +129,19 @@ func (c *Clock) checkISRs(s *admin.Snapshot, b *admin.Broker, node cluster.NodeS
 func (c *Clock) isReplicatedAsBefore(at admin.TopicPartition, p *admin.Partition) bool {
 	want, known := c.before.isrs[at]
 	if c.IsOfFollower() { // the other replicas may have faults of their own
-		wasOut := known && !c.before.member[at] && c.Fault.Extent == "" && !c.before.comparisons.Of(at, p.Leader).IsStuck(c.Broker)
+		wasOut := known && !c.before.member[at] && c.Fault.Extent == "" && !c.wasStuck(at)
 		return wasOut || slices.Contains(p.ISR, c.Broker)
 	}
 	if !known || want > len(p.Replicas) { // a move has removed a replica
 		want = len(p.Replicas)
 	}
 	return len(p.ISR) >= want
+}
+
+// wasStuck reports whether the node was a stuck follower when the fault was noticed. The leader may have changed since.
+func (c *Clock) wasStuck(at admin.TopicPartition) bool {
+	i, found := slices.BinarySearchFunc(c.before.comparisons, at, admin.ReplicaComparison.Compare)
+	return found && c.before.comparisons[i].IsStuck(c.Broker)
 }
 
 // replicas yields the node's replicas that have to recover from this fault. It leaves out those that another fault keeps paused.

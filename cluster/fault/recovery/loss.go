@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -48,10 +49,40 @@ func addLoss(clocks []*Clock, e admin.Event) {
 	}
 
 	loss := e.LostRecords()
+	owner = cmp.Or(findCountedLoss(clocks, e), owner)
 	if owner != nil && (loss.IsCommitted || !e.Internal()) { // Kafka writes its own topics with acks=all
 		loss.IsAtLeast = loss.IsAtLeast || e.By != owner.Fault.Subject // a follower may have had only some of them
 		owner.mergeLosses(map[string]admin.LostRecords{e.Subject: loss})
+		for _, c := range clocks {
+			c.noteLossOf(owner, e.Subject)
+		}
 	}
+}
+
+// noteLossOf remembers the loss of a later leader, whose clock may be gone when this node returns.
+func (c *Clock) noteLossOf(owner *Clock, partition string) {
+	if !owner.deposed[partition].After(c.deposed[partition]) {
+		return
+	}
+	if c.lostBy == nil {
+		c.lostBy = map[string]*Clock{}
+	}
+	c.lostBy[partition] = owner
+}
+
+// findCountedLoss returns the fault that already counts the records which a returning broker truncates, or nil.
+func findCountedLoss(clocks []*Clock, e admin.Event) *Clock {
+	for _, c := range slices.Backward(clocks) {
+		if c.Fault.Subject != e.By || !c.mayLoseAt(e.At) {
+			continue
+		}
+		_, hasLed := c.deposed[e.Subject]
+		if hasLed && (!e.LostRecords().IsCommitted || !c.Losses[e.Subject].IsZero()) { // it may have had the only copy
+			return nil
+		}
+		return c.lostBy[e.Subject]
+	}
+	return nil
 }
 
 func (c *Clock) mergeLosses(more map[string]admin.LostRecords) {

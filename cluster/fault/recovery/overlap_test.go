@@ -180,6 +180,7 @@ func (s *stage) expectAnswer(t *testing.T, node, want string) {
 func TestAnIdlePauseCostsNothingUntilTheNextWrite(t *testing.T) {
 	o := &overlap{stage: newStage()}
 	o.toggle(0, playedFault{2, "orders/0"})
+	o.look(1, func() { o.now.Topics[0].Partitions[0].End = 10 })
 	o.compare(30, 10, time.Time{})
 	o.expectAnswer(t, "broker-2", "nothing happens until the next write")
 
@@ -262,5 +263,47 @@ func TestADeadConsumerHasNotRecovered(t *testing.T) {
 	s.recordRecoveries(finished)
 	if _, _, got, _ := admin.Event(s.recorded[0]).Columns(); got != "group rebalanced after 6.3 s" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestAPauseIsNotIdleWhileItsLastRecordIsUnconfirmed(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.toggle(0, playedFault{2, "orders/0"})
+	o.look(1, func() { o.now.Topics[0].Partitions[0].End = 9 })
+	o.compare(2.5, 10, time.Time{})
+	o.react(3.5)
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 3.5 s")
+}
+
+func TestAReplicaThatReturnsLateDoesNotCountALossAgain(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.toggle(0, playedFault{broker: 3})
+	o.toggle(5, playedFault{broker: 1})
+	o.event(7, admin.KindLeader, "orders/0", "broker-1", "broker-2")
+	o.onEvent(admin.Event{At: after(10), Kind: admin.KindTruncated, Subject: "orders/0", New: "227 records", By: "broker-1"})
+	follower, leader := o.clocks[0], o.clocks[1]
+	leader.OverAt = after(11)
+
+	o.onEvent(admin.Event{At: after(30), Kind: admin.KindTruncated, Subject: "orders/0", New: "123 records", By: "broker-3"})
+	if loss := leader.Loss(); loss.Records != 227 || loss.IsAtLeast || !follower.Loss().IsZero() {
+		t.Errorf("the leader has lost %+v, and the follower %+v", loss, follower.Loss())
+	}
+}
+
+func TestAStuckFollowerStaysAFaultUnderANewLeader(t *testing.T) {
+	s := newStage()
+	var all Symptoms
+	s.look(2, func() { s.partition(0, 2, 1, 1, 3) })
+	s.compare(3, 90, after(0))
+	all.Add(s.last)
+	for at := 5.0; at < 10; at++ {
+		s.look(at, func() {
+			s.now.Comparisons = nil
+			s.partition(0, 5, 3, 3)
+		})
+		all.Add(s.last)
+	}
+	if !all[0].Open() {
+		t.Errorf("recovered outside of the ISR: %+v", all[0].Times)
 	}
 }
