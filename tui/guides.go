@@ -22,7 +22,7 @@ var everywhere = section{"Everywhere", []entry{
 	{"x", "all actions, as a menu"},
 	{"U", "undo the last fault"},
 	{":", "go to any topic or screen"},
-	{"< >", "the past; also :at 10m"},
+	{"< >", "step through the past"},
 	{"esc q", "back, quit"},
 }}
 
@@ -32,7 +32,7 @@ var overviewGuide = guide{
 		{"Fail the node", []entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or its fetching"},
+			{"P", "pause it, or replication"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []entry{
@@ -63,7 +63,7 @@ var nodesGuide = guide{
 		{"Fail the node", []entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or its fetching"},
+			{"P", "pause it, or replication"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []entry{
@@ -98,7 +98,7 @@ var logGuide = guide{
 		{"Fail the node", []entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or its fetching"},
+			{"P", "pause it, or replication"},
 			{"R", "start or restart it"},
 		}},
 	},

@@ -341,7 +341,7 @@ func belowMinISR(short []admin.ShortISR) string {
 	figures := make(map[admin.TopicPartition]string, len(short))
 	same := true
 	for i, p := range short {
-		partitions[i], figures[p.TopicPartition] = p.TopicPartition, fmt.Sprintf(" (%d of %d)", p.ISR, p.MinISR)
+		partitions[i], figures[p.TopicPartition] = p.TopicPartition, fmt.Sprintf(" (%d in sync, min %d)", p.ISR, p.MinISR)
 		same = same && p.ISR == short[0].ISR && p.MinISR == short[0].MinISR
 	}
 	if same {
@@ -448,6 +448,9 @@ func more(n int) string {
 // silenced describes what a fault does to the groups of consumers.
 func silenced(f Fault, nodes []cluster.NodeStatus) (facts []Fact) {
 	for _, n := range nodes {
+		if n.Group != "" && f.Verb == cluster.Stop {
+			facts = append(facts, Fact{"its group", n.Group + " rebalances at once", Plain})
+		}
 		if n.Group == "" || !f.Verb.Silences() {
 			continue
 		}

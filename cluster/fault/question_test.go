@@ -109,7 +109,7 @@ func TestAPartitionHasOneFateAndItsOwnFigure(t *testing.T) {
 	want := []Fact{
 		{"leader changes", "1 partition: ledger/0", Plain},
 		{"next leader", "broker-2 (1 partition)", Plain},
-		{"below min ISR", "1 partition (+1 internal): ledger/0 (2 of 3): writes with acks=all fail", Warn},
+		{"below min ISR", "1 partition (+1 internal): ledger/0 (2 in sync, min 3): writes with acks=all fail", Warn},
 		{"offline", "1 partition: audit/0", Bad},
 	}
 	if got := append(leaders(b), shortages(b)...); !slices.Equal(got, want) {
@@ -186,7 +186,7 @@ func TestAQuestionDoesNotCountOnAPausedFollower(t *testing.T) {
 	}
 
 	s.status.Nodes[2].PausedFollowers = []cluster.ReplicationPause{{Partition: "orders/0"}}
-	expect("broker-3", "below min ISR: 1 partition: orders/0 (1 of 2)")
+	expect("broker-3", "below min ISR: 1 partition: orders/0 (1 in sync, min 2)")
 	expect("broker-1", "data loss: with acks=1: the next leader lacks records of 1 partition: orders/0")
 
 	s.now.Topics[0].Partitions[0].ISR = []int32{1}

@@ -85,7 +85,7 @@ func readTarget(v form.Values, now time.Time) (operate.Target, error) {
 // ResetGroups opens a form for the new offsets of groups.
 func ResetGroups(d parts.Data, groups []string) []ui.Request {
 	if n, isMember := ownMember(d, groups); isMember {
-		how := ui.Keyed(". Stop it first, with {-} among the partitions of its topic")
+		how := ui.Keyed(". Stop it first: {X} in Members")
 		return ui.Key{Not: "kdrill's " + n.Name + " is a member of " + n.Group + how}.Press()
 	}
 	names := human.And(groups)

@@ -74,7 +74,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "behind", Right: true, Min: 6},
 		ui.Column{Title: "retention left", Right: true, Priority: 2},
 		ui.Column{Title: "trend", Min: 20, Max: 20, Priority: 1},
-		ui.Column{Title: "consumes", Right: true, Min: 8, Priority: 6},
+		ui.Column{Title: "read rate", Right: true, Min: 9, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
 	)
 	s.tables[membersTab] = newMemberTable()
@@ -393,7 +393,7 @@ func (s *Screen) Keys() []ui.Key {
 			s.tab = (s.tab + 1) % tabs
 			return nil
 		}},
-		ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "topic", Not: none, Act: func() []ui.Request {
+		ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: none, Act: func() []ui.Request {
 			return s.Selected().Open(parts.TopicScreen, topic)
 		}},
 		ui.Key{Keys: "t", Does: "tail the partition", Hint: "tail", Not: none, Act: func() []ui.Request {

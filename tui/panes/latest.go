@@ -82,7 +82,7 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			line = line.To(43+subjects).Add(themes.Faint, t.Note)
 		}
 		if p.Left() == 1 && i > 0 {
-			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" earlier").Gap(1), p.Width)
+			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" more").Gap(1), p.Width)
 		}
 		p.Lines(line)
 	}

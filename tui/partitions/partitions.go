@@ -41,7 +41,7 @@ func New(only string) *Screen {
 		ui.Column{Title: "leader", Priority: 2},
 		ui.Column{Title: "replicas", Priority: 4},
 		ui.Column{Title: "ISR", Priority: 1},
-		ui.Column{Title: "why", Min: 20, Fill: true},
+		ui.Column{Title: "why", Min: 20, Fill: true, HasSentences: true},
 	)}
 	s.table.Empty = "The partitions are not known yet."
 	return s
@@ -145,7 +145,7 @@ func (s *Screen) Raw() any {
 
 // Keys implements parts.Screen.
 func (s *Screen) Keys() []ui.Key {
-	open := ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "topic", Not: "no partition is selected"}
+	open := ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: "no partition is selected"}
 	if t, _ := s.selected(); t != nil {
 		open.Not = ""
 		open.Act = func() []ui.Request { return parts.SelectPartition(s.Selection()).Open(parts.TopicScreen, t.Name) }

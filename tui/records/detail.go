@@ -73,7 +73,7 @@ func (p page) whole(d parts.Data) []ui.Line {
 		pair("size", countBytes(r.Size())).To(30).Dim("leader epoch  ").Text(fmt.Sprint(r.LeaderEpoch)),
 	}
 	if r.ProducerID >= 0 {
-		lines = append(lines, pair("producer", fmt.Sprintf("%d epoch %d", r.ProducerID, r.ProducerEpoch)))
+		lines = append(lines, pair("producer", fmt.Sprintf("id %d, epoch %d", r.ProducerID, r.ProducerEpoch)))
 	}
 	if r.Transaction != "" {
 		lines = append(lines, ui.Line{}.Dim(ui.Fit("transaction", 13, false)).Add(themes.Warn, r.Transaction))

@@ -72,7 +72,7 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return ask.CopyRecords(s.data, s.topic, s.text) },
 		},
 		ui.Key{Keys: "J", Does: "jump: start reading at another place", Hint: "jump", Act: s.askStart},
-		ui.Key{Keys: "t", Does: "tail another topic", Hint: "topic", Act: chooseTopic},
+		ui.Key{Keys: "t", Does: "tail another topic", Hint: "change topic", Act: chooseTopic},
 		ui.Key{
 			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",
 			Not: s.data.Access.NoWrites, Act: s.produce,

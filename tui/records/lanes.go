@@ -221,5 +221,5 @@ func (s *Screen) headline(f *parts.Frame) ui.Line {
 	if story := s.story(); story != nil {
 		return story.Headline(f.Now, f.Width-ui.Border-ui.Margin)
 	}
-	return ui.Styled(themes.Strong, "Partitions").Dim("  leader and arrivals")
+	return ui.Styled(themes.Strong, "Partitions").Dim("  leader and new records")
 }

@@ -45,7 +45,7 @@ func (s *Screen) askStart() []ui.Request {
 		write.Act = ui.Ask{Overlay: verbs.WriterQuestion(&s.data, writer)}
 	}
 	question := &ui.Confirm{
-		Title: "Start a client of " + s.name, Same: s.data.Line(consumer),
+		Title: "Start a test client for " + s.name, Same: s.data.Line(consumer),
 		Body: []ui.Line{
 			ui.Line{}.Dim("consumer  ").Text("reads new records, in a consumer group"),
 			ui.Line{}.Dim("writer    ").Text("adds test records, which stay in the topic"),
