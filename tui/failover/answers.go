@@ -175,7 +175,7 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 	}
 	whole, short := ui.Styled(role, ui.Clean(a.Words.Main)), ui.Styled(role, ui.Clean(brief(a.Words.Main)))
 	if first = slices.Concat(whole, reason, notes); first.Width() <= width {
-		outlook := ui.FirstFitting(width-first.Width()-resultGap, append(slices.Clip(a.Outlook), nil)...)
+		outlook := a.outlookBeside(first, width)
 		if len(outlook) == 0 && len(a.Outlook) > 0 {
 			return first, a.Outlook[0], false
 		}
@@ -186,5 +186,16 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 		first = ui.FirstFitting(width, whole, short)
 		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
 	}
-	return first, ui.Styled(themes.Dim, strings.Join(left, "; ")), len(left) > 0
+	rest = ui.Styled(themes.Dim, strings.Join(left, "; "))
+	if outlook := a.outlookBeside(first, width); len(outlook) > 0 {
+		first = ui.Justify(first, outlook, width)
+	} else if outlook = a.outlookBeside(rest, width); len(outlook) > 0 {
+		rest = ui.Justify(rest, outlook, width)
+	}
+	return first, rest, len(left) > 0
+}
+
+// outlookBeside returns the longest outlook that fits after a text, or nothing.
+func (a Answer) outlookBeside(text ui.Line, width int) ui.Line {
+	return ui.FirstFitting(width-text.Width()-resultGap, append(slices.Clip(a.Outlook), nil)...)
 }

@@ -74,7 +74,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "behind", Right: true, Min: 6},
 		ui.Column{Title: "retention left", Right: true, Priority: 2},
 		ui.Column{Title: "trend", Min: 20, Max: 20, Priority: 1},
-		ui.Column{Title: "read rate", Right: true, Min: 9, Priority: 6},
+		ui.Column{Title: "reading", Right: true, Min: 8, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
 	)
 	s.tables[membersTab] = newMemberTable()

@@ -40,7 +40,7 @@ func ReaderColumns() []ui.Column {
 		{Title: "members", Right: true, Priority: 4},
 		{Title: "lag", Right: true, Min: 7},
 		{Title: "trend", Min: 8},
-		{Title: "read rate", Right: true, Min: 9, Priority: 1},
+		{Title: "reading", Right: true, Min: 8, Priority: 1},
 	}
 }
 
