@@ -151,6 +151,20 @@ func (a Answer) describeWorst(now time.Time) string {
 	return verb + " no writes for " + human.Seconds(took)
 }
 
+// StatedDuration returns the longest duration that [Answer.Words] states. A lower limit is one that holds for all of its partitions.
+func (a Answer) StatedDuration(now time.Time) time.Duration {
+	stated := func(s Share) time.Duration {
+		if s.IsAtLeast || a.IsPartial {
+			return s.Shortest
+		}
+		return s.Longest
+	}
+	if a.IsOpen() {
+		return max(now.Sub(a.Since), stated(a.Others))
+	}
+	return max(stated(a.Worst), stated(a.Others))
+}
+
 func (a Answer) durationOf(s Share) string {
 	s.IsAtLeast = s.IsAtLeast || a.IsPartial
 	switch {

@@ -68,7 +68,7 @@ func (s *Source) fault(i *recovery.Incident, one story, command int, observed ou
 	} else {
 		all = f.addElections(i, end)
 	}
-	f.Answer = s.answer(one, command, &f, i)
+	f.Answer, f.stated = s.answer(one, command, &f, i)
 	f.isEndUnseen = one.accounts[command].Answer.IsEndUnseen || one.accounts[command].Answer.HasGap
 	f.Unobserved = f.Unobserved || f.isEndUnseen
 	ofClients := s.waits(i, one, command)
@@ -91,17 +91,18 @@ func (s *Source) fault(i *recovery.Incident, one story, command int, observed ou
 	return f
 }
 
-// answer returns the cost of a command. Without a recording, the supervisor may know it, and the timeline shows the elections.
-func (s *Source) answer(one story, command int, f *Fault, i *recovery.Incident) string {
+// answer returns the cost of a command, and the longest outage that it states.
+// Without a recording, the supervisor may know it, and the timeline shows the elections.
+func (s *Source) answer(one story, command int, f *Fault, i *recovery.Incident) (string, time.Duration) {
 	switch c := s.clockOf(i); {
 	case one.isRecorded, one.accounts[command].IsPublished:
 	case c != nil && c.Answer != (outage.Answer{}):
-		return c.Words(s.Now).String()
+		return c.Words(s.Now).String(), c.StatedDuration(s.Now)
 	case f.Leaderless > 0:
 		elections := outage.OfElections(0, f.Leaderless, time.Duration(f.Longest)*time.Millisecond)
-		return elections.Words(s.Now, false).WithLoss(i.Loss()).String()
+		return elections.Words(s.Now, false).WithLoss(i.Loss()).String(), elections.StatedDuration(s.Now)
 	}
-	return one.accounts[command].Words(s.Now).String()
+	return one.accounts[command].Words(s.Now).String(), one.accounts[command].StatedDuration(s.Now)
 }
 
 func (f *Fault) addWaits(all []waits.Wait) {

@@ -59,6 +59,8 @@ type Fault struct {
 	isRebalance bool // only the group of a consumer has recovered
 	isEndUnseen bool // the durations may include a gap in the recording
 
+	stated time.Duration // the longest outage in Answer
+
 	ids   []string // of the timeline
 	whole *Fault   // of the command, if it has hit several nodes
 }

@@ -180,3 +180,15 @@ func TestAnOlderTimelineLeavesNoFaultOpen(t *testing.T) {
 		t.Errorf("got %+v", all)
 	}
 }
+
+func TestTheLongestWaitWithoutClientsIsThatOfTheAnswer(t *testing.T) {
+	events := fault(0, "f1", "broker-2", cluster.Kill, "console")
+	for isPartial, want := range map[bool]string{true: "7.0 s", false: "8.0 s"} {
+		worst := outage.Share{Partitions: 2, Shortest: 7 * time.Second, Longest: 8 * time.Second}
+		clock := recovery.Clock{Broker: 2, Fault: events[0], Answer: outage.Answer{Total: 3, Worst: worst, IsPartial: isPartial}}
+		f := Of(Source{Events: events, Clocks: []recovery.Clock{clock}, Now: at(30)})[0]
+		if f.Wait() != want || !strings.Contains(f.Answer, want) {
+			t.Errorf("got %q beside %q, want %s", f.Wait(), f.Answer, want)
+		}
+	}
+}

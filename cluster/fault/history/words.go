@@ -55,6 +55,9 @@ func (f *Fault) Wait() string {
 	if f.isEndUnseen {
 		return unknown
 	}
+	if len(f.Clients) == 0 && f.stated > 0 {
+		return human.Seconds(f.stated)
+	}
 	if longest := max(f.Longest, f.LongestOutage); longest > 0 {
 		return millis(longest)
 	}

@@ -95,9 +95,7 @@ func (c *Clock) Words(now time.Time) outage.Words {
 		return outage.Words{Main: "nothing happens until the next write"}
 	}
 
-	answer := c.Answer
-	answer.Worst.IsAtLeast = answer.Worst.IsAtLeast || c.WasIdle // only a later reading has shown the first write
-	words := answer.Words(now, c.MayDelayUnseen())
+	words := c.statedAnswer().Words(now, c.MayDelayUnseen())
 	switch wasReplaced := c.course() == fault.Isolated && c.Gone > 0 && c.ToLead > c.Internal; {
 	case !wasReplaced, c.Answer.Stale > 0:
 	case c.Answer.HasOutage(), c.Answer.Unknown > 0, c.Answer.IsPartial:
@@ -106,6 +104,20 @@ func (c *Clock) Words(now time.Time) outage.Words {
 		words.Main = "its leaders moved, but clients may have waited for the old ones"
 	}
 	return words.WithLoss(c.Loss())
+}
+
+// StatedDuration returns the longest outage that [Clock.Words] states, or 0.
+func (c *Clock) StatedDuration(now time.Time) time.Duration {
+	if c.forApplications() || c.Group != "" || !c.IsOfCluster() {
+		return 0
+	}
+	return c.statedAnswer().StatedDuration(now)
+}
+
+func (c *Clock) statedAnswer() outage.Answer {
+	answer := c.Answer
+	answer.Worst.IsAtLeast = answer.Worst.IsAtLeast || c.WasIdle // only a later reading has shown the first write
+	return answer
 }
 
 // MayDelayUnseen reports whether the fault can delay writes while all states look well.
