@@ -19,6 +19,8 @@ type Answer struct {
 	Since time.Time `json:"since,omitzero"`
 	// Reason is the state in which the worst partitions were longest, or "" for an ordinary failover.
 	Reason admin.Condition `json:"reason,omitempty"`
+	// WithReason is the number of the worst partitions that have this reason, or 0 if all have it.
+	WithReason int `json:"with_reason,omitempty"`
 	// LostLeader and AwaitedFollower divide the worst partitions of an ordinary failover by its cause.
 	LostLeader      int `json:"lost_leader,omitempty"`
 	AwaitedFollower int `json:"awaited_follower,omitempty"`
@@ -289,12 +291,22 @@ func (a *Answer) divide(all []stoppage) {
 	if a.Worst.Partitions == 1 {
 		a.Partition = first.partition.String()
 	}
+	a.chooseReason(reasons)
+}
+
+// chooseReason takes the most frequent reason of the worst partitions.
+func (a *Answer) chooseReason(reasons map[admin.Condition]int) {
 	for _, c := range admin.Conditions {
 		if reasons[c] > 0 && (a.Reason == "" || reasons[c] > reasons[a.Reason]) {
 			a.Reason = c
 		}
 	}
-	if a.Reason != "" {
-		a.LostLeader, a.AwaitedFollower = 0, 0
+	if a.Reason == "" {
+		return
+	}
+
+	a.LostLeader, a.AwaitedFollower = 0, 0
+	if reasons[a.Reason] < a.Worst.Partitions {
+		a.WithReason = reasons[a.Reason]
 	}
 }

@@ -176,7 +176,7 @@ func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
 	each := h.ByFault(faults)
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader,
-		"2 of 4 partitions took no writes for 20.0 s: no leader",
+		"2 of 4 partitions took no writes for 20.0 s: no leader (1 of them)",
 		"2 of 4 partitions kept taking writes; 2 were failing already",
 	} {
 		if got := each[i].Answer(faults[i], start, after(40)).Words(h.To, false).String(); got != want {

@@ -82,7 +82,14 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	if a.HasGap || a.IsEndUnseen {
 		clauses = append(clauses, "the recording has a gap")
 	}
-	return Words{Main: clauses[0], Reason: cmp.Or(reasonWords[a.Reason], a.describeFailover()), Notes: clauses[1:]}
+	return Words{Main: clauses[0], Reason: a.describeReason(), Notes: clauses[1:]}
+}
+
+func (a Answer) describeReason() string {
+	if a.WithReason > 0 {
+		return reasonWords[a.Reason] + " (" + human.Count(int64(a.WithReason)) + " of them)"
+	}
+	return cmp.Or(reasonWords[a.Reason], a.describeFailover())
 }
 
 // describeFailover returns why the partitions of an ordinary failover took no writes, or "" if that is unknown.
