@@ -26,6 +26,8 @@ type Answer struct {
 	AwaitedFollower int `json:"awaited_follower,omitempty"`
 	// Partition names the worst partition if there is only one.
 	Partition string `json:"partition,omitempty"`
+	// Continued is the longest outage that the fault has taken over from earlier ones. It is zero while partitions still fail.
+	Continued Continued `json:"continued,omitzero"`
 
 	Stale    int `json:"stale,omitempty"`    // had only a cut-off leader, which may have accepted writes
 	Unknown  int `json:"unknown,omitempty"`  // could not be judged for longer than a failover, and were not seen to fail
@@ -96,6 +98,9 @@ func (h History) Answer(f Fault, from, to time.Time) Answer {
 		delete(others, at)
 	}
 	a.divide(failed)
+	if from.Before(f.From) && !a.IsOpen() {
+		a.Continued = h.longestContinued(failed, a.Worst.Longest+moment)
+	}
 
 	for _, state := range others {
 		a.Unknown += count(state == unknownMeanwhile)

@@ -76,6 +76,10 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	if !a.HasOutage() { // otherwise each later fault would change this answer
 		add(a.ByOthers, "", "failed for another reason")
 	}
+	if c := a.Continued; c.Length > 0 {
+		took := a.durationOf(Share{Shortest: c.Length, Longest: c.Length, IsAtLeast: c.IsAtLeast})
+		clauses = append(clauses, c.Partition+" "+took+" including earlier faults")
+	}
 	if a.Internal > 0 {
 		clauses = append(clauses, "+"+human.Count(int64(a.Internal))+" internal")
 	}
@@ -158,7 +162,7 @@ func (a Answer) describeWorst(now time.Time) string {
 	return verb + " no writes for " + human.Seconds(took)
 }
 
-// StatedDuration returns the longest duration that [Answer.Words] states. A lower limit is one that holds for all of its partitions.
+// StatedDuration returns the fault's own longest outage as [Answer.Words] states it. A lower limit holds for all of its partitions.
 func (a Answer) StatedDuration(now time.Time) time.Duration {
 	stated := func(s Share) time.Duration {
 		if s.IsAtLeast || a.IsPartial {

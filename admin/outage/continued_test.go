@@ -1,0 +1,29 @@
+package outage
+
+import (
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+)
+
+func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
+	faults := []Fault{
+		{Nodes: []string{"broker-3"}, From: after(0)},
+		{Nodes: []string{"broker-1"}, From: after(1)},
+		{Nodes: []string{"broker-2"}, From: after(2)},
+		{Nodes: []string{"broker-4"}, From: after(20)},
+	}
+	h := minuteOf(deadFollower(0, 2, 0), failover(2, 5, 0), deadFollower(5, 8, 0), span(admin.TooFewInSync, 8, 10, 0), failover(20, 22, 0))
+	for i, fault := range []int{0, 2, 1, 2, 3} {
+		h.Spans[i].Causes = faults[fault].Nodes
+	}
+
+	each := h.ByFault(faults)
+	for i, want := range []string{"", "bills/0 for 8.0 s including earlier faults", "bills/0 for 10.0 s including earlier faults", ""} {
+		words := each[i].Answer(faults[i], start, h.To).Words(h.To, false)
+		if strings.Join(words.Notes, "; ") != want {
+			t.Errorf("fault %d: got %q, want the note %q", i, words, want)
+		}
+	}
+}
