@@ -281,7 +281,10 @@ func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState,
 
 const notFetching = theBroker + " does not fetch, but is still in the ISR"
 
-// stalled names the follower that holds the high watermark back, or else the leader.
+const unconfirmed = "a follower in the ISR has not confirmed the last records"
+
+// stalled names the follower that holds the high watermark back, or the leader if the followers' logs are unknown. A follower confirms
+// records with its next fetch. So one that stops right after a fetch has all records, and looks like the others.
 func (j States) stalled(t *Topic, p *Partition) PartitionState {
 	c := j.in.Comparisons.Of(TopicPartition{t.Name, p.ID}, p.Leader)
 	for _, f := range c.Followers {
@@ -289,7 +292,19 @@ func (j States) stalled(t *Topic, p *Partition) PartitionState {
 			return PartitionState{Condition: AwaitsFollower, Since: f.BehindSince, reason: notFetching, broker: f.Broker}
 		}
 	}
-	return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
+
+	followers := without(p.ISR, []int32{p.Leader})
+	mayLackRecords := func(id int32) bool {
+		f, isKnown := c.Follower(id)
+		return !isKnown || f.End <= p.End
+	}
+	switch {
+	case len(followers) == 0, slices.ContainsFunc(followers, mayLackRecords):
+		return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
+	case len(followers) == 1:
+		return causedBy(j.broker(followers[0]), AwaitsFollower, theBroker+" has not confirmed the last records")
+	}
+	return PartitionState{Condition: AwaitsFollower, reason: unconfirmed}
 }
 
 // Causes returns the brokers whose failure has put a partition into its state, as far as the snapshot shows them.
@@ -299,6 +314,8 @@ func (j States) Causes(t *Topic, p *Partition, state PartitionState) (brokers []
 		return p.lingering[:1]
 	case state.Condition == TooFewInSync:
 		return p.Out()
+	case state.reason == unconfirmed:
+		return without(p.ISR, []int32{p.Leader})
 	case state.Condition == AwaitsFollower:
 		fetches := func(id int32) bool {
 			return id == p.Leader || (!j.in.LacksRecords(t.Name, p, id) && !j.broker(id).IsCutFrom(j.broker(p.Leader)))

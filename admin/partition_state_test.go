@@ -190,3 +190,22 @@ func TestALeaderThatTheControllerCannotReachStaysUnaware(t *testing.T) {
 		t.Errorf("%+v", state)
 	}
 }
+
+func TestAnUnconfirmedRecordIsNotBlamedOnTheLeader(t *testing.T) {
+	for want, isr := range map[string][]int32{"broker-2": {1, 2}, "": {1, 2, 3}} {
+		p := Partition{Leader: 1, Replicas: []int32{1, 2, 3}, ISR: isr, End: 9, IsStalled: true}
+		topic := &Topic{Name: "orders", MinISR: 1, Partitions: []Partition{p}}
+		s := &Snapshot{At: base, Topics: []*Topic{topic}}
+		s.Brokers = []Broker{{ID: 1, Registered: true}, {ID: 2, Registered: true}, {ID: 3, Registered: true}}
+		s.Comparisons = ReplicaComparisons{{
+			TopicPartition: TopicPartition{Topic: "orders"}, At: base, Leader: 1, LeaderEnd: 10,
+			Followers: []FollowerEnd{{Broker: 2, End: 10}, {Broker: 3, End: 10}},
+		}}
+
+		state := s.StateOf(topic, &p)
+		causes := s.States().Causes(topic, &p, state)
+		if state.Condition != AwaitsFollower || state.Node() != want || !slices.Equal(causes, isr[1:]) {
+			t.Errorf("ISR %v: %q, caused by %v", isr, state.Why(), causes)
+		}
+	}
+}
