@@ -19,11 +19,15 @@ type Answer struct {
 	Since time.Time `json:"since,omitzero"`
 	// Reason is the state in which the worst partitions were longest, or "" for an ordinary failover.
 	Reason admin.Condition `json:"reason,omitempty"`
+	// WithReason is the number of the worst partitions that have this reason, or 0 if all have it.
+	WithReason int `json:"with_reason,omitempty"`
 	// LostLeader and AwaitedFollower divide the worst partitions of an ordinary failover by its cause.
 	LostLeader      int `json:"lost_leader,omitempty"`
 	AwaitedFollower int `json:"awaited_follower,omitempty"`
 	// Partition names the worst partition if there is only one.
 	Partition string `json:"partition,omitempty"`
+	// Continued is the longest outage that the fault has taken over from earlier ones. It is zero while partitions still fail.
+	Continued Continued `json:"continued,omitzero"`
 
 	Stale    int `json:"stale,omitempty"`    // had only a cut-off leader, which may have accepted writes
 	Unknown  int `json:"unknown,omitempty"`  // could not be judged for longer than a failover, and were not seen to fail
@@ -94,6 +98,9 @@ func (h History) Answer(f Fault, from, to time.Time) Answer {
 		delete(others, at)
 	}
 	a.divide(failed)
+	if from.Before(f.From) && !a.IsOpen() {
+		a.Continued = h.longestContinued(failed, a.Worst.Longest+moment)
+	}
 
 	for _, state := range others {
 		a.Unknown += count(state == unknownMeanwhile)
@@ -289,12 +296,22 @@ func (a *Answer) divide(all []stoppage) {
 	if a.Worst.Partitions == 1 {
 		a.Partition = first.partition.String()
 	}
+	a.chooseReason(reasons)
+}
+
+// chooseReason takes the most frequent reason of the worst partitions.
+func (a *Answer) chooseReason(reasons map[admin.Condition]int) {
 	for _, c := range admin.Conditions {
 		if reasons[c] > 0 && (a.Reason == "" || reasons[c] > reasons[a.Reason]) {
 			a.Reason = c
 		}
 	}
-	if a.Reason != "" {
-		a.LostLeader, a.AwaitedFollower = 0, 0
+	if a.Reason == "" {
+		return
+	}
+
+	a.LostLeader, a.AwaitedFollower = 0, 0
+	if reasons[a.Reason] < a.Worst.Partitions {
+		a.WithReason = reasons[a.Reason]
 	}
 }

@@ -76,13 +76,24 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	if !a.HasOutage() { // otherwise each later fault would change this answer
 		add(a.ByOthers, "", "failed for another reason")
 	}
+	if c := a.Continued; c.Length > 0 {
+		took := a.durationOf(Share{Shortest: c.Length, Longest: c.Length, IsAtLeast: c.IsAtLeast})
+		clauses = append(clauses, c.Partition+" "+took+" including earlier faults")
+	}
 	if a.Internal > 0 {
 		clauses = append(clauses, "+"+human.Count(int64(a.Internal))+" internal")
 	}
 	if a.HasGap || a.IsEndUnseen {
 		clauses = append(clauses, "the recording has a gap")
 	}
-	return Words{Main: clauses[0], Reason: cmp.Or(reasonWords[a.Reason], a.describeFailover()), Notes: clauses[1:]}
+	return Words{Main: clauses[0], Reason: a.describeReason(), Notes: clauses[1:]}
+}
+
+func (a Answer) describeReason() string {
+	if a.WithReason > 0 {
+		return reasonWords[a.Reason] + " (" + human.Count(int64(a.WithReason)) + " of them)"
+	}
+	return cmp.Or(reasonWords[a.Reason], a.describeFailover())
 }
 
 // describeFailover returns why the partitions of an ordinary failover took no writes, or "" if that is unknown.
@@ -149,6 +160,20 @@ func (a Answer) describeWorst(now time.Time) string {
 		return verb + " no writes for at most " + human.Seconds(took)
 	}
 	return verb + " no writes for " + human.Seconds(took)
+}
+
+// StatedDuration returns the fault's own longest outage as [Answer.Words] states it. A lower limit holds for all of its partitions.
+func (a Answer) StatedDuration(now time.Time) time.Duration {
+	stated := func(s Share) time.Duration {
+		if s.IsAtLeast || a.IsPartial {
+			return s.Shortest
+		}
+		return s.Longest
+	}
+	if a.IsOpen() {
+		return max(now.Sub(a.Since), stated(a.Others))
+	}
+	return max(stated(a.Worst), stated(a.Others))
 }
 
 func (a Answer) durationOf(s Share) string {
