@@ -32,7 +32,7 @@ var overviewGuide = guide{
 		{"Fail the node", []entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or replication"},
+			{"P", "pause, also as a follower"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []entry{
@@ -63,7 +63,7 @@ var nodesGuide = guide{
 		{"Fail the node", []entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or replication"},
+			{"P", "pause, also as a follower"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []entry{
@@ -98,7 +98,7 @@ var logGuide = guide{
 		{"Fail the node", []entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or replication"},
+			{"P", "pause, also as a follower"},
 			{"R", "start or restart it"},
 		}},
 	},

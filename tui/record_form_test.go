@@ -26,7 +26,7 @@ func TestTheFormForARecordCanSendAndStayOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := openRecordForm(t)
 		c.keys("k", "tab")
-		c.sees("Empty: a tombstone", "ctrl+r send more")
+		c.sees("Empty: a tombstone", "ctrl+r send and stay")
 		c.keys("v", "ctrl+r")
 		c.settle()
 		c.fake.fail = errors.New("too few replicas")

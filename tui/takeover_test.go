@@ -83,3 +83,12 @@ func TestAJoinAndAShortPauseAreNoDeparture(t *testing.T) {
 		t.Errorf("the departures are %+v, want none", all)
 	}
 }
+
+func TestTheCleanExitOfAnOwnConsumerIsNoGuess(t *testing.T) {
+	begin := time.Unix(1e9, 0)
+	exit := admin.Event{Kind: admin.KindExit, Subject: "b", New: "status 0", At: begin.Add(1500 * time.Millisecond)}
+	all := readGroup(begin, "A0 B1,A0 B1,A01").Departures([]admin.Event{exit})
+	if len(all) != 1 || !strings.HasPrefix(all[0].Reason(0), "Clean stop:") {
+		t.Errorf("the departures are %+v, want a clean stop", all)
+	}
+}

@@ -262,7 +262,7 @@ func leaders(b admin.Blast) []Fact {
 // one that only follows, until the cluster has noticed that the node is missing.
 func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) {
 	isControlled := f.Verb == cluster.Stop || f.Verb == cluster.Restart
-	if isControlled && b.Failover.State == admin.FailoverWorks {
+	if isControlled && b.Failover.State == admin.FailoverWorks && len(b.Loses) > 0 {
 		return []Fact{
 			{"the cluster", "moves the leaders first (controlled shutdown)", Plain},
 			{"clients", "retry within " + toFindLeaders(), Plain},
@@ -277,7 +277,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 			waiting = append(waiting, l.TopicPartition)
 		}
 	}
-	if waiting = append(waiting, b.Followers...); len(waiting) > 0 {
+	if waiting = withoutRefusing(append(waiting, b.Followers...), b.BelowMinISR); len(waiting) > 0 {
 		needs := failoverTime(cluster.SessionOf(nodes), b.Quorum)
 		if b.Failover.IsOutage() {
 			needs = needsQuorum
@@ -287,10 +287,19 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
 		return append(facts, Fact{"clients", "wait for its responses up to " + unanswered(), Warn})
 	}
-	if slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "wait longer: up to " + toFindLeaders(), Plain})
+	if len(waiting) > 0 && slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
+		facts = append(facts, Fact{"clients", "add a delay of up to " + toFindLeaders(), Plain})
 	}
 	return facts
+}
+
+// withoutRefusing leaves out the partitions whose outage does not end with the failover.
+func withoutRefusing(waiting []admin.TopicPartition, short []admin.ShortISR) []admin.TopicPartition {
+	refuses := make(map[admin.TopicPartition]bool, len(short))
+	for _, p := range short {
+		refuses[p.TopicPartition] = true
+	}
+	return slices.DeleteFunc(waiting, func(at admin.TopicPartition) bool { return refuses[at] })
 }
 
 const needsQuorum = "until a quorum returns"

@@ -49,7 +49,7 @@ next leader: broker-2 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: wait longer: up to 1 s with Java and librdkafka, 5 s with franz-go
+clients: add a delay of up to 1 s with Java and librdkafka, 5 s with franz-go
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
 leader changes: 1 partition (+1 internal): orders/2
@@ -193,4 +193,15 @@ func TestAQuestionDoesNotCountOnAPausedFollower(t *testing.T) {
 	expect("broker-1", "only copy: of the latest records of 1 partition: orders/0")
 	s.now.Topics[0].AllowsUnclean = true
 	expect("broker-1", "data loss: an unclean election follows in 1 partition: orders/0")
+}
+
+func TestAQuestionPromisesNoEndBelowMinISR(t *testing.T) {
+	at := admin.TopicPartition{Topic: "orders"}
+	blast := admin.Blast{Followers: []admin.TopicPartition{at}, BelowMinISR: []admin.ShortISR{{TopicPartition: at, ISR: 1, MinISR: 2}}}
+	blast.Failover.State = admin.FailoverWorks
+	for _, verb := range []cluster.Verb{cluster.Kill, cluster.Stop} {
+		if facts := clients(Of(verb), []cluster.NodeStatus{{Role: cluster.Broker}}, blast); len(facts) > 0 {
+			t.Errorf("%s of a follower promises a short wait, or new leaders: %q", verb, facts)
+		}
+	}
 }

@@ -325,7 +325,7 @@ func (f *Form) problem() string {
 func (f *Form) Keys() []ui.Key {
 	keys := []ui.Key{{Keys: "ctrl+s", Hint: cmp.Or(f.Verb, "submit"), Own: true}}
 	if f.Repeats {
-		keys = append(keys, ui.Key{Keys: RepeatKey, Hint: f.Verb + " more", Own: true})
+		keys = append(keys, ui.Key{Keys: RepeatKey, Hint: f.Verb + " and stay", Own: true})
 	}
 	if len(f.Fields) > 1 {
 		keys = append(keys, ui.Key{Keys: "tab", Hint: "next field", Own: true})

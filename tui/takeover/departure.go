@@ -87,6 +87,8 @@ func (d *Departure) findFault(events []admin.Event) {
 		case e.Subject != d.Member.ClientID || !isMember:
 		case e.Kind == admin.KindFault && !d.IsOwn() && slices.Contains(ends, cluster.Verb(e.New)):
 			d.Fault = e
+		case e.Kind == admin.KindExit && e.New == "status 0" && !d.IsOwn(): // the stop of a client is not recorded as a fault
+			d.Fault = admin.Event{At: e.At, Kind: admin.KindFault, Subject: e.Subject, New: string(cluster.Stop)}
 		case e.Kind == admin.KindResumed:
 			d.Fault = admin.Event{}
 		}

@@ -133,6 +133,9 @@ func (u *usage) of(t *admin.Topic, now time.Time) use {
 	if isStampedAhead := at.Sub(now) > time.Minute; isStampedAhead {
 		known = false
 	}
+	if isOutdated := at.IsZero() && t.Totals().Records > 0; isOutdated {
+		known = false
+	}
 	one := use{shown: true, writeKnown: known, hasRecords: !at.IsZero(), whole: u.whole, readers: u.readers[t.Name]}
 	one.isWritten = t.PerSecond > 0
 	if one.hasRecords {
