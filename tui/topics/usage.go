@@ -18,6 +18,7 @@ type usage struct {
 	wanted  bool                 // the user has asked for it, which a large cluster needs
 	asked   time.Time            // when the last writes were last requested
 	written map[string]time.Time // zero for a topic without records; nil before the first answer
+	offsets map[string]int64     // of the topics without records; compaction leaves offsets
 	note    string               // why some last writes are unknown
 	groups  []admin.Group        // from which readers was counted
 	readers map[string]readers
@@ -83,6 +84,7 @@ func (s *Screen) askUsage() []ui.Request {
 // take stores the last writes.
 func (u *usage) take(answer parts.Inspected) {
 	u.written, u.note = map[string]time.Time{}, ""
+	u.offsets = map[string]int64{}
 	if answer.Err != nil {
 		u.note = "The last writes are unknown: " + answer.Err.Error() + "."
 		return
@@ -121,6 +123,20 @@ func (u *usage) noteWrites(s *admin.Snapshot, now time.Time) {
 		if t.PerSecond > 0 && u.written != nil {
 			u.written[t.Name] = now
 		}
+		if at, isKnown := u.written[t.Name]; isKnown && at.IsZero() {
+			u.checkStillEmpty(t)
+		}
+	}
+}
+
+// checkStillEmpty forgets the answer for a topic that got its first records while another screen was shown.
+func (u *usage) checkStillEmpty(t *admin.Topic) {
+	offsets := t.Totals().Records
+	if before, isCounted := u.offsets[t.Name]; isCounted && offsets > before {
+		delete(u.written, t.Name)
+	}
+	if offsets >= 0 {
+		u.offsets[t.Name] = offsets
 	}
 }
 
@@ -131,9 +147,6 @@ func (u *usage) of(t *admin.Topic, now time.Time) use {
 		at, known = now, true
 	}
 	if isStampedAhead := at.Sub(now) > time.Minute; isStampedAhead {
-		known = false
-	}
-	if isOutdated := at.IsZero() && t.Totals().Records > 0; isOutdated {
 		known = false
 	}
 	one := use{shown: true, writeKnown: known, hasRecords: !at.IsZero(), whole: u.whole, readers: u.readers[t.Name]}
