@@ -203,7 +203,8 @@ func (c *Client) sendChange(ctx context.Context, addr string, pings *atomic.Int3
 	if TimedOut(err) {
 		if _, silent := c.Ask(ctx, *broker, APIVersions()); silent == nil {
 			pings.Add(1)
-			return true, unsureError{fmt.Errorf("%s answers, but the request was not complete after %s, so check the controller and its quorum", *broker, human.Seconds(limit))}
+			const text = "%s answers, but the request was not complete after %s, so check the controller and its quorum"
+			return true, unsureError{fmt.Errorf(text, *broker, human.Seconds(limit))}
 		}
 	}
 	if errors.Is(err, io.EOF) {

@@ -392,7 +392,8 @@ func quorum(q *admin.Quorum, ensemble string) []Fact {
 	case q == nil:
 		return nil
 	case !q.Holds():
-		return []Fact{{"quorum", fmt.Sprintf("lost: only %d of %d %s would run; a failover needs %d", q.Serving, q.Size, ensemble, q.Needed), Bad}}
+		lost := fmt.Sprintf("lost: only %d of %d %s would run; a failover needs %d", q.Serving, q.Size, ensemble, q.Needed)
+		return []Fact{{"quorum", lost, Bad}}
 	case q.Loses == 0:
 		return nil
 	}

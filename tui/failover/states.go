@@ -144,7 +144,8 @@ func (s *States) lane(row state, now, shown time.Time) lane {
 	case present > 0:
 		l.result = counted(row.role, present, " now")
 	case entered > peak:
-		l.result = append(plain(themes.Dim, "up to "+human.Counted(peak, "partition")), plain(themes.Dim, "up to "+human.Count(int64(peak)))...)
+		l.result = plain(themes.Dim, "up to "+human.Counted(peak, "partition"))
+		l.result = append(l.result, plain(themes.Dim, "up to "+human.Count(int64(peak)))...)
 	case peak > 0:
 		l.result = counted(themes.Dim, peak, "")
 	}

@@ -13,7 +13,8 @@ import (
 	"kdrill/cluster/recording"
 )
 
-// Incident is a fault in a timeline, with its effects. Its clock knows only what the timeline has: [Clocks] returns the complete clocks of open faults.
+// Incident is a fault in a timeline, with its effects. Its clock knows only what the timeline has: [Clocks] returns the complete
+// clocks of open faults.
 type Incident struct {
 	*Clock
 	IDs         []string      // of the fault, and of further faults while the node was down
@@ -187,7 +188,9 @@ func (i *Incident) abandon(why string) {
 // effect adds an event that the timeline assigned to the fault, or a wait of a client that began before the recovery.
 func (i *Incident) effect(e admin.Event) {
 	stall := e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall
-	if i.measured(e); stall && e.At.After(i.Fault.At) && (i.Open() || e.At.Add(-e.Stalled()).Before(i.OverAt)) || !stall && slices.Contains(i.IDs, e.Fault) {
+	i.measured(e)
+	isDuring := e.At.After(i.Fault.At) && (i.Open() || e.At.Add(-e.Stalled()).Before(i.OverAt))
+	if stall && isDuring || !stall && slices.Contains(i.IDs, e.Fault) {
 		i.Events = append(i.Events, e)
 	}
 	if i.Open() {
@@ -200,7 +203,8 @@ func (i *Incident) Gone() bool { return i.Open() && i.away() && i.Exited > 0 && 
 
 // Unobserved reports whether the timeline may lack effects of the fault.
 func (i *Incident) Unobserved() bool {
-	return i.Abandoned != "" || i.Open() && i.Detected == 0 && i.course() == fault.Crash || slices.ContainsFunc(i.Events, func(e admin.Event) bool {
+	isUndetected := i.Open() && i.Detected == 0 && i.course() == fault.Crash
+	return i.Abandoned != "" || isUndetected || slices.ContainsFunc(i.Events, func(e admin.Event) bool {
 		return e.Kind == admin.KindObserver && e.Note != admin.AnswersAgain && (e.Subject == admin.EventsMissed || e.Subject == "cluster")
 	})
 }
