@@ -29,8 +29,8 @@ type FollowerEnd struct {
 const StalledAfter = 2500 * time.Millisecond
 
 // Compare orders partitions by topic and id.
-func (at TopicPartition) Compare(other TopicPartition) int {
-	return cmp.Or(cmp.Compare(at.Topic, other.Topic), cmp.Compare(at.Partition, other.Partition))
+func (t TopicPartition) Compare(other TopicPartition) int {
+	return cmp.Or(cmp.Compare(t.Topic, other.Topic), cmp.Compare(t.Partition, other.Partition))
 }
 
 // ReplicaComparisons are sorted by partition.
