@@ -246,7 +246,7 @@ var groupGuide = guide{
 }
 
 var recordsGuide = guide{
-	hints: "esc f / enter o O p K P J t left right c a",
+	hints: "esc f F / enter o O p K P J t left right c a",
 	page: []section{
 		{"Read", []entry{
 			{"f", "pause, or follow"},
@@ -266,6 +266,7 @@ var recordsGuide = guide{
 			{"K X", "kill or stop its leader"},
 			{"P", "pause a follower"},
 			{"R", "start a dead replica"},
+			{"F", "only the lost records"},
 			{"+", "start a writer"},
 		}},
 		{"Write and keep", []entry{

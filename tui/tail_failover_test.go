@@ -161,3 +161,65 @@ func TestRecordsThatReturnWithTheirLeaderAreNotLost(t *testing.T) {
 		}
 	})
 }
+
+func TestEventsStayInABusyTail(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		flood := strings.Fields(strings.Repeat("paid ", 500))
+		c := openTail(t, uitest.Healthy())
+		c.arrive(0, flood...)
+		c.happen(admin.Event{Kind: admin.KindFault, Subject: "broker-1", New: "kill"})
+		c.arrive(1, flood...)
+		c.happen(admin.Event{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"})
+		c.arrive(0, flood...)
+		c.seesLines("offset", "broker-1 killed", "leads partition 0", "paid")
+
+		c.pass(10 * time.Second)
+		c.data(uitest.Healthy())
+		c.seesLines("offset", "paid")
+	})
+}
+
+// lose truncates partition 0 at an offset, as a new leader does.
+func (c *liveTail) lose(from int64) {
+	c.pass(time.Second)
+	c.progress.Losses = []records.Loss{{Topic: "orders", From: from, To: c.progress.To[0], At: time.Now()}}
+	c.progress.To[0] = from
+	c.epoch++
+}
+
+func TestLostRecordsCanBeListedAndShowThatTheyWereSentAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openTail(t, uitest.Healthy())
+		c.arrive(0, "kept", "gone-1", "gone-2")
+		c.lose(1)
+		c.arrive(0, strings.Fields(strings.Repeat("paid ", 500))...)
+		c.sees("2 lost rows", "F list lost")
+
+		c.keys("F", "a", "ctrl+s")
+		c.seesLines("lost, sent again +gone-1", "lost  +gone-2")
+		c.arrive(0, "paid")
+		if strings.Contains(c.screen(), "paid") {
+			t.Errorf("want only lost records:\n%s", c.screen())
+		}
+
+		c.keys("f")
+		c.sees("following", "paid")
+	})
+}
+
+func TestASearchCountsLostRecords(t *testing.T) {
+	for search, want := range map[string]string{"gone": "2 found", "gone-1": "1 found", ".amount > 5": "This search skips lost records"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := openTail(t, uitest.Healthy())
+			c.arrive(0, "kept", "gone-1", "gone-2")
+			c.lose(1)
+			c.arrive(0, "new")
+
+			c.keys("/")
+			c.typed(search)
+			c.keys("enter")
+			c.arrive(0)
+			c.sees(want)
+		})
+	}
+}

@@ -107,7 +107,44 @@ func (s *Screen) visibleLines(room int) []listLine {
 
 	selected := slices.IndexFunc(lines, func(l listLine) bool { return l.row == cursor })
 	top := max(min(selected-(room-1)/2, len(lines)-room), 0)
-	return lines[top:min(top+room, len(lines))]
+	lines = lines[top:min(top+room, len(lines))]
+	if s.follow && len(lines) == room {
+		s.pinEvents(lines)
+	}
+	return lines
+}
+
+// pinnedTime is how long an event stays in a list that follows. In a busy topic it would leave within a frame.
+const pinnedTime = 10 * time.Second
+
+// pinEvents replaces the first lines by the latest events that have scrolled out. They take at most a quarter of the lines.
+func (s *Screen) pinEvents(lines []listLine) {
+	all := s.events.moments
+	recent := all[countUntil(all, s.data.Now.Add(-pinnedTime)):]
+	for n := len(lines) / 4; n > 0; n-- {
+		// The first n lines can be replaced if so many events precede the next line.
+		above := recent[:s.countBefore(recent, lines[n])]
+		if len(above) < n {
+			continue
+		}
+		for i := range n {
+			lines[i] = listLine{row: -1, moment: &above[len(above)-n+i]}
+		}
+		return
+	}
+}
+
+// countBefore returns the number of moments that belong above a line.
+func (s *Screen) countBefore(all []moments.Moment, l listLine) int {
+	if l.row >= 0 {
+		return countUntil(all, s.rows[l.row].Seen)
+	}
+	for i := range all {
+		if &all[i] == l.moment {
+			return i
+		}
+	}
+	return 0
 }
 
 // momentsFrom returns the moments after a row, and those that the user has watched before the first row.

@@ -23,6 +23,7 @@ func (s *Screen) SetFilter(text string) {
 		return
 	}
 	s.filter = f
+	s.lost.isOnly = false
 	s.show()
 }
 

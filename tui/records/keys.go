@@ -50,7 +50,7 @@ func (s *Screen) Keys() []ui.Key {
 		const does = "show all records around the selected one"
 		keys = append(keys, ui.Key{Keys: "esc", Does: does, Hint: "clear search", Act: s.unfilter})
 	}
-	keys = append(keys, s.pauseKey())
+	keys = append(keys, s.pauseKey(), s.lostKey())
 	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
 	if r := s.selected(); r != nil && traceKey(r).Keys != "" {
 		open.Keys = "enter"

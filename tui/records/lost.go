@@ -1,9 +1,16 @@
 package records
 
 import (
+	"maps"
 	"slices"
 
+	"kdrill/admin/operate"
 	"kdrill/admin/records"
+	"kdrill/admin/records/filter"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/ui"
 )
 
 // lost has the listed records that a new leader lacks. No broker can return them, so they outlive the window, within its limits.
@@ -11,6 +18,10 @@ type lost struct {
 	records []records.Record // in the order of the list
 	has     map[identity]bool
 	losses  []records.Loss // the oldest first
+
+	found  map[identity]bool // by the current search, before their loss
+	resent map[identity]bool // by the user
+	isOnly bool              // the list has no other rows
 }
 
 // maxLosses limits the losses that the list marks with a line.
@@ -36,10 +47,14 @@ func (l *lost) unseen(ofTail []records.Loss) map[int32][]records.Loss {
 
 // take keeps the lost records of a list, and returns the others.
 func (l *lost) take(list []records.Record, losses map[int32][]records.Loss) (others []records.Record) {
+	if l.found == nil {
+		l.found = map[identity]bool{}
+	}
 	for i := range list {
 		r := &list[i]
 		if slices.ContainsFunc(losses[r.Partition], func(loss records.Loss) bool { return loss.Covers(r) }) {
 			l.records = append(l.records, *r)
+			l.found[identify(r)] = true
 		} else {
 			others = append(others, *r)
 		}
@@ -54,6 +69,7 @@ func (l *lost) take(list []records.Record, losses map[int32][]records.Loss) (oth
 		l.has[identify(&l.records[first])] = true
 	}
 	l.records = slices.Clone(l.records[first:])
+	maps.DeleteFunc(l.found, func(id identity, _ bool) bool { return !l.has[id] })
 	return others
 }
 
@@ -65,6 +81,7 @@ func (l *lost) restore(read []records.Record) {
 	}
 	if len(l.has) < before {
 		l.records = slices.DeleteFunc(slices.Clone(l.records), func(r records.Record) bool { return !l.has[identify(&r)] })
+		l.isOnly = l.isOnly && len(l.records) > 0
 	}
 }
 
@@ -74,7 +91,9 @@ func (s *Screen) setLostAside(b *records.Batch) bool {
 	if losses == nil {
 		return false
 	}
+	counted := len(s.window.records)
 	s.window.records = s.lost.take(s.window.records, losses)
+	s.found -= int64(counted - len(s.window.records)) // [Screen.countFound] adds the lost ones
 	b.Older = s.lost.take(b.Older, losses)
 	b.Records = s.lost.take(b.Records, losses)
 
@@ -103,10 +122,88 @@ func (s *Screen) isLost(r *records.Record) bool { return s.lost.has[identify(r)]
 
 // stateOf returns the word that warns of a record, or "".
 func (s *Screen) stateOf(r *records.Record) string {
-	if s.isLost(r) {
-		return "lost"
+	switch {
+	case !s.isLost(r):
+		return r.Transaction
+	case s.lost.resent[identify(r)]:
+		return "lost, sent again"
 	}
-	return r.Transaction
+	return "lost"
+}
+
+// noteResent marks the lost record that an action has written again.
+func (s *Screen) noteResent(done parts.Done) {
+	o, isProduce := done.Action.(operate.Produce)
+	if !isProduce || done.Err != nil || o.Topic != s.topic || o.Original == nil || o.Record.Value == nil || !s.isLost(o.Original) {
+		return
+	}
+	if s.lost.resent == nil {
+		s.lost.resent = map[identity]bool{}
+	}
+	s.lost.resent[identify(o.Original)] = true
+}
+
+// skipsLost reports whether the search has an expression. Those may be slow, so they run only in a tail, which cannot read lost records.
+func (s *Screen) skipsLost() bool {
+	return s.text == s.searchedFilter && slices.ContainsFunc(s.filter, func(f filter.Filter) bool { return !f.Quick() })
+}
+
+func (s *Screen) listsLost(r *records.Record) bool {
+	if s.lost.isOnly {
+		return true
+	}
+	if s.skipsLost() {
+		return s.lost.found[identify(r)]
+	}
+	return s.matchesQuickly(r)
+}
+
+// countFound returns the number of matches of the search, including the lost ones.
+func (s *Screen) countFound() int64 {
+	n := s.found
+	for i := 0; i < len(s.rows) && len(s.lost.records) > 0; i++ {
+		if s.isLost(s.rows[i]) {
+			n++
+		}
+	}
+	return n
+}
+
+// lostKey lists only the lost records, which a busy topic soon leaves far behind.
+func (s *Screen) lostKey() ui.Key {
+	k := ui.Key{Keys: "F", Does: "show only the lost records, or all", Hint: "list lost", Act: s.toggleOnlyLost}
+	switch {
+	case s.lost.isOnly:
+		k.Hint = "list all"
+	case len(s.lost.records) == 0 || s.latest:
+		k.Not = "no listed record is lost"
+	}
+	return k
+}
+
+func (s *Screen) toggleOnlyLost() []ui.Request {
+	s.lost.isOnly = !s.lost.isOnly
+	s.show()
+	if s.lost.isOnly {
+		return s.choose(0)
+	}
+	return s.choose(s.cursor())
+}
+
+// lostCount is the part of the title about lost records.
+func (s *Screen) lostCount() ui.Line {
+	n := len(s.lost.records)
+	if n == 0 {
+		return nil
+	}
+	return ui.Styled(themes.Bad, human.Plural(n, "lost row")).Gap(2)
+}
+
+func (s *Screen) unsearchedNote() string {
+	if !s.skipsLost() || len(s.lost.found) >= len(s.lost.records) || s.lost.isOnly {
+		return ""
+	}
+	return ui.Keyed("This search skips lost records. {F} lists them.")
 }
 
 // withLost returns the rows with the matching lost records at their former places.
@@ -117,7 +214,7 @@ func (s *Screen) withLost(rows []*records.Record) []*records.Record {
 	all := make([]*records.Record, 0, len(rows)+len(s.lost.records))
 	for i := range s.lost.records {
 		r := &s.lost.records[i]
-		if !s.matchesQuickly(r) {
+		if !s.listsLost(r) {
 			continue
 		}
 		for len(rows) > 0 && precedes(rows[0], r) {

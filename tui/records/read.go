@@ -48,6 +48,10 @@ func (s *Screen) Leave() []ui.Request {
 func (s *Screen) restart(start records.Start) []ui.Request {
 	s.start, s.window, s.rows, s.waiting, s.found, s.searchedBefore, s.problem = start, window{}, nil, 0, 0, 0, ""
 	s.counted, s.columnsProblem, s.startNote = nil, "", ""
+	s.lost.isOnly = false
+	if s.text != s.searchedFilter {
+		s.lost.found = nil
+	}
 	s.progress, s.searchedFilter, s.open, s.cachedLayout = records.Progress{}, s.text, false, layout{}
 	s.chosen = identity{partition: -1} // the first record
 	s.follow = start.Kind == records.StartLast || start.Kind == records.StartEnd
@@ -90,7 +94,7 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 // more reads further records if the selected one is near an end of the window.
 func (s *Screen) more() []ui.Request {
 	switch at := s.cursor(); {
-	case s.latest:
+	case s.latest, s.lost.isOnly:
 	case at < s.page && !s.window.begins && s.stream != older:
 		return s.readOlder()
 	case at >= len(s.rows)-s.page && s.stream == still:
@@ -112,6 +116,8 @@ func (s *Screen) newest() []ui.Request {
 	s.waiting = 0
 	if s.stream == newer && s.progress.Live {
 		s.follow = true
+		s.lost.isOnly = false
+		s.show()
 		return nil
 	}
 	return s.restart(lastOnes(100))
@@ -228,7 +234,7 @@ func (s *Screen) count(b records.Batch) {
 
 // place returns the position of the selected record in the window.
 func (s *Screen) place() int {
-	if !s.follow {
+	if !s.follow && !s.lost.isOnly {
 		for i := range s.window.records {
 			if identify(&s.window.records[i]) == s.chosen {
 				return i

@@ -65,6 +65,9 @@ func (s *Screen) save() []ui.Request {
 			request.Only = append(request.Only, *r)
 		}
 		what = human.Plural(len(request.Only), "listed record")
+		if s.follow {
+			what += ", up to " + s.data.Local(s.data.Now).Format("15:04:05")
+		}
 	}
 
 	table := request

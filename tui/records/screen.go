@@ -158,6 +158,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		}
 	case parts.Done:
 		s.noteSent(msg)
+		s.noteResent(msg)
 	case parts.Batch:
 		switch {
 		case msg.Name == s.stripName():
@@ -198,7 +199,7 @@ func (s *Screen) addAndExamine(b parts.Batch) []ui.Request {
 // show lists the loaded records that match the typed filter. jq expressions may be slow, so they apply only when the user starts a search.
 func (s *Screen) show() {
 	s.rows = s.rows[:0:0]
-	for i := range s.window.records {
+	for i := 0; i < len(s.window.records) && !s.lost.isOnly; i++ {
 		r := &s.window.records[i]
 		if s.text == s.searchedFilter || s.matchesQuickly(r) {
 			s.rows = append(s.rows, r)
@@ -239,7 +240,7 @@ func (s *Screen) choose(to int) []ui.Request {
 		return s.readNewer() // the search was stopped before it found anything
 	}
 	past := to >= len(s.rows)
-	if past && s.stream == newer && s.progress.Live {
+	if past && s.stream == newer && s.progress.Live && !s.lost.isOnly {
 		s.follow, s.waiting = true, 0
 		return nil
 	}

@@ -33,15 +33,15 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		left = left.Gap(2).Add(themes.Good, "following")
 	case s.latest:
 		left = left.Gap(2).Add(themes.Warn, "latest of each key")
+	case s.lost.isOnly:
+		return left.Gap(2).Add(themes.Warn, "only lost records"), s.lostCount()
 	case len(s.rows) > 0:
 		left = left.Gap(2).Add(themes.Warn, "paused")
 		if n := s.newRecords(); n > 0 {
 			left = left.Dim(", " + human.Count(n) + " new")
 		}
 	}
-	if n := len(s.lost.records); n > 0 {
-		right = right.Add(themes.Bad, human.Count(int64(n))+" marked lost").Gap(2)
-	}
+	right = s.lostCount()
 	if len(s.marks) > 0 {
 		right = right.Add(themes.Accent, fmt.Sprint(len(s.marks), " marked")).Gap(2)
 	}
@@ -49,7 +49,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		right = right.Text(human.Rate(per)).Gap(2)
 	}
 	if s.searchedFilter != "" && !s.unfinished() {
-		right = right.Text(human.Count(s.found)).Dim(" found")
+		right = right.Text(human.Count(s.countFound())).Dim(" found")
 		if s.start.Kind == records.StartLast && !s.window.begins {
 			right = right.Dim(", older ones above")
 		}
@@ -62,7 +62,7 @@ func (s *Screen) lostNote(r *records.Record) ui.Line {
 	if !s.isLost(r) {
 		return nil
 	}
-	return ui.Styled(themes.Bad, "lost").Dim(ui.Keyed(": {a} sends it again, {w} saves it"))
+	return ui.Styled(themes.Bad, s.stateOf(r)).Dim(ui.Keyed(": {a} sends it again, {w} saves it"))
 }
 
 // searched describes the progress of a search.
@@ -72,7 +72,7 @@ func (s *Screen) searched() ui.Line {
 	if of > 0 {
 		line = ui.Line{}.Add(themes.Warn, fmt.Sprintf("searched %d %%", passed*100/of))
 	}
-	line = line.Gap(2).Text(human.Count(s.found)).Dim(" found")
+	line = line.Gap(2).Text(human.Count(s.countFound())).Dim(" found")
 	if s.stream == still {
 		return line.Dim(ui.Keyed(", stopped: {G} searches the rest"))
 	}
@@ -181,7 +181,7 @@ func (s *Screen) drawList(f parts.Frame) string {
 	} else if s.offersWriter() && len(s.rows) > 0 {
 		pane.Footer = ui.Hint("+", "start a writer")
 	}
-	for _, note := range []string{s.reminder(), s.filterError, s.startNote, s.sentNote, s.problem, unreadable} {
+	for _, note := range []string{s.reminder(), s.filterError, s.startNote, s.sentNote, s.unsearchedNote(), s.problem, unreadable} {
 		notes = append(notes, ui.Wrap(themes.Warn, note, f.Width-ui.Margin)...)
 	}
 	if len(s.rows) == 0 {
