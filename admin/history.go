@@ -181,7 +181,11 @@ func (p *GroupLag) RetentionLeft(now time.Time) string {
 	case p.DeletedAt.After(now.AddDate(1, 0, 0)): // a forecast from the rate of writes is not that exact
 		return "over a year"
 	}
-	return human.Period(p.DeletedAt.Sub(now))
+	left := p.DeletedAt.Sub(now)
+	if day := 24 * time.Hour; left >= 2*day { // a minute after a write, seven days are not "6 days"
+		left = left.Round(day)
+	}
+	return human.Period(left)
 }
 
 // Trouble ranks a partition of a group, 0 if it keeps up. The rank changes rarely, so that sorted rows keep their places.

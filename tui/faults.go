@@ -165,6 +165,9 @@ func (c *changes) repeatKey() ui.Key {
 
 func capital(word string) string { return strings.ToUpper(word[:1]) + word[1:] }
 
+// factLabels replace some names of facts on the screen. The names themselves are in JSON, and must stay.
+var factLabels = map[string]string{"the cluster": "impact", "also moves": "also fails over"}
+
 // factLines draws facts with their names on the left.
 func factLines(facts []fault.Fact, width int) (lines []ui.Line) {
 	const nameWidth = 18
@@ -174,7 +177,7 @@ func factLines(facts []fault.Fact, width int) (lines []ui.Line) {
 			left = 0
 		}
 		for i, l := range ui.Wrap(wording.MoodRole(f.Mood, themes.Text), f.Value, width-left) {
-			label := ui.Line{}.Dim(ui.Fit(f.Name, left, false))
+			label := ui.Line{}.Dim(ui.Fit(cmp.Or(factLabels[f.Name], f.Name), left, false))
 			if i > 0 {
 				label = ui.Line{}.Gap(left)
 			}

@@ -31,7 +31,7 @@ var meanings = map[string]string{
 	"skip": "^skip", "move": "^move .*replicas", "revert": "^revert",
 
 	"kill": "^kill", "stop": "^stop", "pause": "^(pause|resume)", "restart": "^(restart|run)", "undo": "^undo", "repeat": "^repeat",
-	"mark-fault": "^record .* fault", "measure": "^measure", "more": "^(start|raise)", "less": "^(stop|lower)", "elect": "^elect",
+	"mark-fault": "^record .* fault", "measure": "^(measure|stop the test clients)", "more": "^(start|raise)", "less": "^(stop|lower)", "elect": "^elect",
 	"lesson": "^begin", "stop-task": "^stop",
 
 	"mark": "^mark|^leave the move out", "sort": "^sort", "reverse": "^reverse",

@@ -105,7 +105,7 @@ func TestAStateOpensItsPartitions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)
 		showUnshifted(c.model, deadRack())
-		c.sees("43 of 10,000 partitions have taken no writes", "the only replica is on a broker of rack c", "leads 3,333 → 0")
+		c.sees("43 of 10,000 partitions have taken no writes", "the only replica is on a broker of rack c", "0 leaders (-3,333)")
 		for _, code := range []rune{tea.KeyRight, tea.KeyDown, tea.KeyEnter} {
 			c.send(tea.KeyPressMsg{Code: code})
 		}

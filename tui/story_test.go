@@ -138,3 +138,14 @@ func TestANewISRInTheTimelineStartsAPollInKRaft(t *testing.T) {
 		})
 	}
 }
+
+func TestAPreviewShowsTheISRThatItPredicts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.send(tea.WindowSizeMsg{Width: 100, Height: 30})
+		c.data(uitest.Healthy())
+		c.run(c.model.goTo(place{"topic", "orders"}))
+		c.keys("K")
+		c.seesLines("if broker-1 is killed", "ISR", `× out.* 2,3 `)
+	})
+}

@@ -78,7 +78,7 @@ func TestAHeldEnterDoesNotConfirm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)
 		c.data(uitest.Healthy())
-		c.choose("measure how faults") // its question preselects Start
+		c.choose("measure waits") // its question preselects Start
 		c.pass(600 * time.Millisecond)
 		for range 40 {
 			c.keys("enter")

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,15 +66,21 @@ func (o Produce) Line() shell.Line {
 // Outline is a [Produce] whose command line abbreviates the value, for a form that shows it.
 type Outline struct{ Produce }
 
+// isShortWord matches the values that need no abbreviation, and no quotes after echo.
+var isShortWord = regexp.MustCompile(`^\w{1,16}$`)
+
 // Line uses flags for the key and the headers if they allow it, because JSON is much longer.
 func (o Outline) Line() shell.Line {
-	const omitted = "…"
 	r := &o.Record
+	value := "…"
+	if isShortWord.Match(r.Value) && r.ValueAs.JSON == nil {
+		value = string(r.Value)
+	}
 	if r.Value != nil || r.Key == nil {
-		r.Value = []byte(omitted)
+		r.Value = []byte(value)
 	}
 	if r.ValueAs.JSON != nil {
-		r.ValueAs = records.Encoded([]byte(omitted), r.ValueAs.Schema)
+		r.ValueAs = records.Encoded([]byte(value), r.ValueAs.Schema)
 	}
 	hasOddName := slices.ContainsFunc(r.Headers, func(h records.Header) bool { return strings.Contains(h.Key, "=") })
 	hasOddKey := bytes.ContainsAny(r.Key, ":\\\r\n\x00") || !utf8.Valid(r.Key)
@@ -81,9 +88,9 @@ func (o Outline) Line() shell.Line {
 		return o.Produce.Line()
 	}
 
-	line := shell.Command("echo "+omitted+" | kdrill produce", o.Topic)
+	line := shell.Command("echo "+value+" | kdrill produce", o.Topic)
 	if r.Key != nil {
-		line = shell.Command("echo "+shell.Quote(string(r.Key)+":"+omitted)+" | kdrill produce", o.Topic).With("--key", ":")
+		line = shell.Command("echo "+shell.Quote(string(r.Key)+":"+value)+" | kdrill produce", o.Topic).With("--key", ":")
 	} else {
 		o.Subjects.Key = schemas.SubjectRef{} // the command would refuse it
 	}

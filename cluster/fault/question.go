@@ -285,10 +285,10 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		facts = append(facts, Fact{"the cluster", "blocks acks=all writes " + needs + " in " + counted(waiting), Plain})
 	}
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
-		return append(facts, Fact{"clients", "wait for its responses up to " + unanswered(), Warn})
+		return append(facts, Fact{"clients", "time out after " + unanswered(), Warn})
 	}
 	if len(waiting) > 0 && slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "add a delay of up to " + toFindLeaders(), Plain})
+		facts = append(facts, Fact{"clients", "may need longer to retry: " + toFindLeaders(), Plain})
 	}
 	return facts
 }
@@ -350,7 +350,7 @@ func belowMinISR(short []admin.ShortISR) string {
 	figures := make(map[admin.TopicPartition]string, len(short))
 	same := true
 	for i, p := range short {
-		partitions[i], figures[p.TopicPartition] = p.TopicPartition, fmt.Sprintf(" (%d in sync, min %d)", p.ISR, p.MinISR)
+		partitions[i], figures[p.TopicPartition] = p.TopicPartition, fmt.Sprintf(" (%d in sync, min ISR %d)", p.ISR, p.MinISR)
 		same = same && p.ISR == short[0].ISR && p.MinISR == short[0].MinISR
 	}
 	if same {

@@ -49,7 +49,7 @@ next leader: broker-2 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: add a delay of up to 1 s with Java and librdkafka, 5 s with franz-go
+clients: may need longer to retry: 1 s with Java and librdkafka, 5 s with franz-go
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
 leader changes: 1 partition (+1 internal): orders/2
@@ -57,7 +57,7 @@ next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: wait for its responses up to 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
+clients: time out after 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
 		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
 failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
@@ -109,7 +109,7 @@ func TestAPartitionHasOneFateAndItsOwnFigure(t *testing.T) {
 	want := []Fact{
 		{"leader changes", "1 partition: ledger/0", Plain},
 		{"next leader", "broker-2 (1 partition)", Plain},
-		{"below min ISR", "1 partition (+1 internal): ledger/0 (2 in sync, min 3): writes with acks=all fail", Warn},
+		{"below min ISR", "1 partition (+1 internal): ledger/0 (2 in sync, min ISR 3): writes with acks=all fail", Warn},
 		{"offline", "1 partition: audit/0", Bad},
 	}
 	if got := append(leaders(b), shortages(b)...); !slices.Equal(got, want) {
@@ -186,7 +186,7 @@ func TestAQuestionDoesNotCountOnAPausedFollower(t *testing.T) {
 	}
 
 	s.status.Nodes[2].PausedFollowers = []cluster.ReplicationPause{{Partition: "orders/0"}}
-	expect("broker-3", "below min ISR: 1 partition: orders/0 (1 in sync, min 2)")
+	expect("broker-3", "below min ISR: 1 partition: orders/0 (1 in sync, min ISR 2)")
 	expect("broker-1", "data loss: with acks=1: the next leader lacks records of 1 partition: orders/0")
 
 	s.now.Topics[0].Partitions[0].ISR = []int32{1}

@@ -22,21 +22,21 @@ func clusterOf(racks string) *admin.Snapshot {
 }
 
 func TestANewTopicShowsWhatMayFail(t *testing.T) {
-	const refused, offline = " writes with acks=all are refused", " partitions go offline"
-	const further = "; 2 brokers fail:" + refused + "; 3 brokers fail:" + offline
+	const refused, offline = " acks=all is refused", " partitions go offline"
+	const further = "; if 2 brokers fail:" + refused + "; if 3 brokers fail:" + offline
 	for _, c := range []struct {
 		racks            string
 		replicas, minISR int
 		want             string
 	}{
-		{"---", 3, 2, "1 broker can fail: writes continue; 2 brokers fail:" + refused + "; 3 brokers fail:" + offline},
-		{"---", 3, 1, "2 brokers can fail: writes continue; 3 brokers fail:" + offline},
-		{"---", 3, 3, "1 broker fails:" + refused + "; 3 brokers fail:" + offline},
-		{"---", 1, 2, "1 broker fails:" + offline},
-		{"---", 2, 0, "1 broker fails: unknown without the min ISR; 2 brokers fail:" + offline},
-		{"abcabc", 3, 2, "1 broker can fail: writes continue; 1 rack can fail: writes continue" + further},
-		{"aabb", 3, 2, "1 broker can fail: writes continue; 1 rack fails:" + refused + further},
-		{strings.Repeat("-", 1000), 2, 1, "1 broker can fail: writes continue; 2 brokers fail:" + offline},
+		{"---", 3, 2, "if 1 broker fails: writes continue; if 2 brokers fail:" + refused + "; if 3 brokers fail:" + offline},
+		{"---", 3, 1, "if 2 brokers fail: writes continue; if 3 brokers fail:" + offline},
+		{"---", 3, 3, "if 1 broker fails:" + refused + "; if 3 brokers fail:" + offline},
+		{"---", 1, 2, "if 1 broker fails:" + offline},
+		{"---", 2, 0, "if 1 broker fails: unknown without the min ISR; if 2 brokers fail:" + offline},
+		{"abcabc", 3, 2, "if 1 broker fails: writes continue; if 1 rack fails: writes continue" + further},
+		{"aabb", 3, 2, "if 1 broker fails: writes continue; if 1 rack fails:" + refused + further},
+		{strings.Repeat("-", 1000), 2, 1, "if 1 broker fails: writes continue; if 2 brokers fail:" + offline},
 	} {
 		var got []string
 		for _, line := range newPlacement(clusterOf(c.racks), 6, c.replicas, c.minISR).lines(40, maxSentences) {

@@ -138,21 +138,21 @@ func (p *placement) describe(s *admin.Snapshot) []ui.Line {
 func (t tolerance) sentences(noun string) (lines []ui.Line) {
 	fail := func(n int) string {
 		if n == 1 {
-			return "1 " + noun + " fails:"
+			return "if 1 " + noun + " fails:"
 		}
-		return human.Plural(n, noun) + " fail:"
+		return "if " + human.Plural(n, noun) + " fail:"
 	}
 
 	const never = math.MaxInt
 	firstHarm := min(cmp.Or(t.stopsWrites, never), cmp.Or(t.goesOffline, never), cmp.Or(t.unknown, never))
 	if firstHarm > 1 && firstHarm < never {
-		lines = append(lines, ui.Styled(themes.Good, human.Plural(firstHarm-1, noun)+" can fail:").Text(" writes continue"))
+		lines = append(lines, ui.Styled(themes.Good, fail(firstHarm-1)).Text(" writes continue"))
 	}
 	if t.unknown > 0 {
 		lines = append(lines, ui.Styled(themes.Dim, fail(t.unknown)+" unknown without the min ISR"))
 	}
 	if t.stopsWrites > 0 && (t.goesOffline == 0 || t.stopsWrites < t.goesOffline) {
-		lines = append(lines, ui.Styled(themes.Warn, fail(t.stopsWrites)).Text(" writes with acks=all are refused"))
+		lines = append(lines, ui.Styled(themes.Warn, fail(t.stopsWrites)).Text(" acks=all is refused"))
 	}
 	if t.goesOffline > 0 {
 		lines = append(lines, ui.Styled(themes.Warn, fail(t.goesOffline)).Text(" partitions go offline"))
@@ -168,7 +168,7 @@ func (p *placement) lines(width, height int) []ui.Line {
 	if p == nil {
 		return nil
 	}
-	sentences := append([]ui.Line{ui.Styled(themes.Faint, "with this example placement")}, p.sentences...)
+	sentences := append([]ui.Line{ui.Styled(themes.Faint, "example placement")}, p.sentences...)
 	const gap = 4
 	longest := slices.MaxFunc(sentences, func(a, b ui.Line) int { return a.Width() - b.Width() }).Width()
 	grid := p.grid(width - longest - gap)

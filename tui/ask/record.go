@@ -135,9 +135,9 @@ func (r recordForm) defaultPartition(v form.Values) string {
 		return "any"
 	}
 	if count := r.partitions(); count > 0 && r.key.template(v) == nil {
-		return fmt.Sprintf("%d, by the key", records.PartitionOf([]byte(key), count))
+		return fmt.Sprintf("%d (from the key)", records.PartitionOf([]byte(key), count))
 	}
-	return "by the key"
+	return "from the key"
 }
 
 // checkKey refuses a record that the broker would reject for its missing key.

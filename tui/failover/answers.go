@@ -45,7 +45,7 @@ func namesOf(a *recovery.Account) []string {
 }
 
 func noticed(when string, d time.Duration) []ui.Line {
-	return timed(themes.Dim, "detected "+when, d)
+	return append(timed(themes.Dim, "failure detected "+when, d), timed(themes.Dim, "detected "+when, d)...)
 }
 
 func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
@@ -56,7 +56,8 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 	case c.Unnoticed:
 		return timed(themes.Dim, "no failover: back after", back)
 	case c.InSync > 0 && !c.Open():
-		return timed(themes.Dim, "in sync again after", c.OverAt.Sub(c.Fault.At))
+		took := c.OverAt.Sub(c.Fault.At)
+		return append(timed(themes.Dim, "replicas in sync again after", took), timed(themes.Dim, "in sync again after", took)...)
 	case c.HasRebalanced():
 		return append(timed(themes.Dim, "group rebalanced after", c.Returned), timed(themes.Dim, "rebalanced after", c.Returned)...)
 	case back > 0 && c.Open() && c.Broker >= 0:

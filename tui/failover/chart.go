@@ -198,7 +198,7 @@ func (s *Story) notAfterItsChart(at time.Time) time.Time {
 
 // drawLanes arranges the lanes in three columns: their names, the time axis, and their results.
 func (c *Chart) drawLanes(p plan, width int) (lines []ui.Line) {
-	const minName, minResult, maxResult = len("no writes  "), 16, 56
+	const minName, minResult, maxResult = len("no writes  "), len("peak 21 partitions"), 56
 	now := max(c.Now.Sub(c.States.begin), 1)
 	lanes := c.stateLanes(p.areStatesFolded)[:p.states]
 	scaleColumns(lanes, c.Story)

@@ -16,7 +16,7 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 	if w.Open {
 		from := w.From.Sub(s.Begin)
 		l.add(from, now, stopped)
-		l.result = append(timed(themes.Bad, "cannot "+w.Does+" for", max(now-from, 0)), plain(themes.Bad, "cannot "+w.Does)...)
+		l.result = append(timed(themes.Bad, "unable to "+w.Does+" for", max(now-from, 0)), plain(themes.Bad, "cannot "+w.Does)...)
 		if share := UnreadShare(&s.Clock, w); share != "" {
 			l.causes = []string{s.Fault.Subject + "'s" + share}
 		}
@@ -80,8 +80,9 @@ func (s *Story) foldClients(all []waits.Wait, hasOthers bool, now time.Duration)
 	default:
 		l.name = human.Plural(len(clients), "client")
 	}
-	if len(blocked) > 0 {
-		l.result = plain(themes.Bad, human.Count(int64(len(blocked)))+" cannot "+verb)
+	if n := len(blocked); n > 0 {
+		l.result = plain(themes.Bad, human.Plural(n, "client")+" cannot "+verb)
+		l.result = append(l.result, plain(themes.Bad, human.Plural(n, "client")+" blocked")...)
 	}
 	return l
 }

@@ -25,7 +25,7 @@ func TestOverlappingFaultsOfVotersLoseTheMajority(t *testing.T) {
 
 func TestFoldedClientsCountBlockedWritersAndReaders(t *testing.T) {
 	all := []waits.Wait{{Client: "billing", Does: waits.Read, Open: true}, {Client: "checkout", Does: waits.Write, Open: true}}
-	for n, want := range []string{"1 cannot read", "2 cannot work"} {
+	for n, want := range []string{"1 client cannot read", "2 clients cannot work"} {
 		if got := new(Story).foldClients(all[:n+1], false, time.Second).result[0].String(); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
@@ -48,7 +48,7 @@ func TestChangesFoldByBrokerOrRack(t *testing.T) {
 		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Rack: string('a' + id/3)})
 	}
 	for want, lost := range map[string][]int32{
-		"ISR lost broker-2": {2}, "ISRs lost rack c": {7, 8, 9}, "ISRs shrank": {6, 7, 8},
+		"ISR dropped broker-2": {2}, "ISRs dropped rack c": {7, 8, 9}, "ISRs shrank": {6, 7, 8},
 	} {
 		var events []admin.Event
 		for i, id := range lost {
@@ -78,7 +78,7 @@ func TestWavesGrowWithTheirEvents(t *testing.T) {
 	}{
 		{2, "2 leaders lost with broker-1 and 2"},
 		{3, "1 leader lost with broker-2; 1 leader moved to broker-3"},
-		{4, "1 ISR gained broker-1; 1 leader lost with broker-2; 1 leader moved to broker-3"},
+		{4, "1 ISR added broker-1; 1 leader lost with broker-2; 1 leader moved to broker-3"},
 		{1, "1 leader lost with broker-1"},
 	} {
 		var lines []string
@@ -88,5 +88,31 @@ func TestWavesGrowWithTheirEvents(t *testing.T) {
 		if got := strings.Join(lines, "; "); got != step.want {
 			t.Errorf("after %d events: %s", step.events, got)
 		}
+	}
+}
+
+// steadyTraffic has a sample for each second before begin, the last one first.
+func steadyTraffic(begin time.Time, rates ...float64) (all []traffic.Sample) {
+	for i, rate := range slices.Backward(rates) {
+		end := begin.Add(-time.Duration(i) * time.Second)
+		all = append(all, traffic.Sample{From: end.Add(-time.Second), At: end, PerSecond: rate, IsCounted: true})
+	}
+	return all
+}
+
+func TestTheUsualRateIgnoresTheBacklogOfAnEarlierFault(t *testing.T) {
+	begin := time.Unix(1000, 0)
+	if got := usualRate(steadyTraffic(begin, 3, 3, 3, 3, 3, 3, 3, 3, 3, 40), begin); got != 3 {
+		t.Errorf("got %v records/s, want 3", got)
+	}
+}
+
+func TestNoWriteIsDrawnInsideAStandstill(t *testing.T) {
+	begin := time.Unix(1000, 0)
+	still := period{0, 2 * time.Second}
+	last := traffic.Sample{From: begin.Add(1700 * time.Millisecond), At: begin.Add(2100 * time.Millisecond), PerSecond: 20, IsCounted: true}
+	got := columnsOf(last, begin, []period{still})
+	if len(got) != 1 || got[0].from != still.to {
+		t.Errorf("got %v, want one column from %v", got, still.to)
 	}
 }

@@ -10,5 +10,5 @@ func WithInternal(s *admin.Snapshot) string {
 	if s == nil || len(s.InternalTopics()) == 0 {
 		return ""
 	}
-	return "with internal topics"
+	return "incl. internal topics"
 }

@@ -39,7 +39,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 	case len(troubles) > 0:
 		return risk("Every partition has a leader.", "Whether all of them take writes is unknown.")
 	case s.IsIdle:
-		return risk("The next write will wait.", ui.Keyed("{W} starts a writer."))
+		return risk("The next write will wait for the follower.", ui.Keyed("{W} starts a writer."))
 	case h.UnderReplicated > 0:
 		return risk(margin(snap))
 	case s.Broker < 0 && s.Open() && snap.Failover().State == admin.FailoverWorks && h.Level == admin.Degraded:
@@ -48,9 +48,9 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 		return risk("Every partition has a leader,", "but "+h.Why+".")
 	}
 	if s.Group != "" {
-		return fault.Fact{Name: "Reads work.", Value: "Group " + s.Group + " is stable again."}
+		return fault.Fact{Name: "Reads work now.", Value: "Group " + s.Group + " is stable again."}
 	}
-	return fault.Fact{Name: "Writes work.", Value: "Every partition has a leader."}
+	return fault.Fact{Name: "Writes work now.", Value: "Every partition has a leader."}
 }
 
 // mayHarmUnseen reports whether a fault can stop clients while leaders and ISRs look well, as a full disk does.
@@ -147,7 +147,7 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 	if slices.ContainsFunc(snap.Topics, func(t *admin.Topic) bool { return !t.Internal && t.MinISR != required }) {
 		reason += " (" + weakest + ")"
 	}
-	return "Writes work.", reason + ". " + NextFailure(inSync, required)
+	return "Writes work now:", reason + ". " + NextFailure(inSync, required)
 }
 
 // NextFailure returns a sentence about the loss of a further replica in sync.
@@ -158,5 +158,5 @@ func NextFailure(inSync, required int) string {
 	case inSync <= required:
 		return "If one more replica fails, acks=all is refused."
 	}
-	return "If one more replica fails, writes continue."
+	return "One more replica can fail."
 }

@@ -58,7 +58,11 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 	if !own.HasOutage() && (a.Answer.IsOfElections || a.MayDelayUnseen()) { // only the answer for all partitions has the evidence
 		words = a.Words(now)
 	}
-	rows := arrangeAnswers([]Answer{{Names: namesOf(a)[1:], Words: words, IsOpen: own.IsOpen()}}, 1, width, "")
+	names := namesOf(a)[1:]
+	if !a.Open() && p.story.Cursor == nil { // nothing else in these panes shows that the fault is over
+		names = slices.Insert(names, 0, "Earlier: "+names[len(names)-1])
+	}
+	rows := arrangeAnswers([]Answer{{Names: names, Words: words, IsOpen: own.IsOpen()}}, 1, width, "")
 	return slices.DeleteFunc([]ui.Line{rows.first[0], rows.rest[0]}, func(l ui.Line) bool { return l.Width() == 0 })
 }
 

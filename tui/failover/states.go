@@ -141,11 +141,13 @@ func (s *States) lane(row state, now, shown time.Time) lane {
 		}
 	}
 	switch {
+	case present > 0 && !shown.Equal(now): // an earlier step
+		l.result = counted(row.role, present, "")
 	case present > 0:
 		l.result = counted(row.role, present, " now")
 	case entered > peak:
-		l.result = plain(themes.Dim, "up to "+human.Counted(peak, "partition"))
-		l.result = append(l.result, plain(themes.Dim, "up to "+human.Count(int64(peak)))...)
+		l.result = plain(themes.Dim, "peak "+human.Counted(peak, "partition"))
+		l.result = append(l.result, plain(themes.Dim, "peak "+human.Count(int64(peak)))...)
 	case peak > 0:
 		l.result = counted(themes.Dim, peak, "")
 	}

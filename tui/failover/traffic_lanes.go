@@ -37,7 +37,7 @@ func standstills(steps []outage.Step, partitions int, begin time.Time) (all []pe
 }
 
 // columnsOf returns the columns of a sample. If its readings lie on both sides of a standstill's edge, they cannot show when its records
-// were confirmed. A long part within the standstill then stays empty.
+// were confirmed. The part within the standstill then stays empty.
 func columnsOf(s traffic.Sample, begin time.Time, stills []period) (all []column) {
 	const tolerance = 400 * time.Millisecond
 	rest := period{s.From.Sub(begin), s.At.Sub(begin)}
@@ -48,7 +48,7 @@ func columnsOf(s traffic.Sample, begin time.Time, stills []period) (all []column
 	for _, still := range stills {
 		shared := min(rest.to, still.to) - max(rest.from, still.from)
 		isWithin := rest.from-still.from > tolerance && still.to-rest.to > tolerance // evidence against the states
-		if s.PerSecond == 0 || shared <= tolerance || isWithin && s.IsCounted {
+		if s.PerSecond == 0 || shared <= 0 || isWithin && s.IsCounted {
 			continue
 		}
 		if still.from > rest.from {
@@ -75,7 +75,7 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		return nil
 	}
 
-	was := traffic.Mean(all, begin.Add(-beforeFault), begin.Add(-time.Second))
+	was := usualRate(all, begin)
 	if was > 0 { // the backlog of the clients arrives in a burst, which would flatten the dip
 		l.full = was * 3 / 2
 	}
@@ -89,6 +89,22 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		l.result = plain(themes.Text, human.Rate(is))
 	}
 	return []lane{l}
+}
+
+// usualRate returns the median rate of the seconds before a fault. A mean would include the backlog of an earlier fault.
+func usualRate(all []traffic.Sample, begin time.Time) float64 {
+	var rates []float64
+	for before := beforeFault; before > time.Second; before -= time.Second {
+		if rate := traffic.Mean(all, begin.Add(-before), begin.Add(time.Second-before)); rate >= 0 {
+			rates = append(rates, rate)
+		}
+	}
+
+	slices.Sort(rates)
+	if len(rates) == 0 || rates[len(rates)/2] == 0 { // most seconds of a slow writer have no record
+		return traffic.Mean(all, begin.Add(-beforeFault), begin.Add(-time.Second))
+	}
+	return rates[len(rates)/2]
 }
 
 // rateAt returns the rate of the last second that was read, or of the last reading if that has confirmed a standstill.

@@ -169,15 +169,15 @@ func (w *wave) describe(kind WaveKind, s *admin.Snapshot) string {
 	case kind == Grew && !w.isInAll(w.to, s):
 		return "ISR" + plural + " expanded"
 	case kind == Shrank:
-		return "ISR" + plural + " lost " + from
+		return "ISR" + plural + " dropped " + from
 	case kind == Grew:
-		return "ISR" + plural + " gained " + to
+		return "ISR" + plural + " added " + to
 	case w.returned == len(w.partitions):
 		return "preferred leader" + plural + " elected"
 	case from == "", len(w.to) <= len(w.from):
 		return "leader" + plural + " moved to " + to
 	}
-	return "leader" + plural + " left " + from
+	return "leader" + plural + " moved from " + from
 }
 
 // isInAll reports whether some brokers can be named for each partition: they share a rack, or each has changed in all partitions.

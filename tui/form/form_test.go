@@ -162,3 +162,19 @@ func TestAClickFocusesAndChooses(t *testing.T) {
 		t.Errorf("got %v", v)
 	}
 }
+
+func TestALongCommandBreaksBetweenItsFlags(t *testing.T) {
+	const command = "kdrill topic create orders --partitions 3 --replication-factor 3 --config retention.ms=5"
+	for height, want := range map[int]string{
+		1: "kdrill topic create orders --partitions 3 …",
+		2: "kdrill topic create orders --partitions 3 \\|  --replication-factor 3 --config retention.ms=5",
+	} {
+		var got []string
+		for _, line := range commandLines(command, 50, height) {
+			got = append(got, line.String())
+		}
+		if got := strings.Join(got, "|"); got != want {
+			t.Errorf("%d rows: got %q, want %q", height, got, want)
+		}
+	}
+}

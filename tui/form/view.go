@@ -129,12 +129,37 @@ func (f *Form) rows(l layout, theme themes.Theme) (rows []row, note ui.Line) {
 		add(l.preview, f.Preview(l.textWidth(), l.preview)...)
 		add(l.padding)
 	}
-	add(l.message, message...)
-	if f.Line != nil {
-		const maxShown = 4 * maxWidth // bytes; a line may contain a whole record
-		add(1, ui.Styled(themes.Faint, f.line[:min(len(f.line), maxShown)]))
+	if f.Line == nil {
+		add(l.message, message...)
+		return rows, note
 	}
+	command := commandLines(f.line, l.textWidth(), 1+max(l.message-len(message), 0))
+	add(l.message+1-len(command), message...)
+	add(len(command), command...)
 	return rows, note
+}
+
+// commandLines breaks a command between its flags. Flags without room give way to an ellipsis.
+func commandLines(command string, width, height int) (lines []ui.Line) {
+	const maxShown = 4 * maxWidth // bytes; a line may contain a whole record
+	const continued, omitted = " \\", " …"
+	rest := command[:min(len(command), maxShown)]
+	for ui.Width(rest) > width {
+		end := strings.LastIndex(ui.Cut(rest, width+1, false), " --")
+		for end > 0 && ui.Width(rest[:end]+continued) > width {
+			end = strings.LastIndex(rest[:end], " --")
+		}
+		if end <= 1 { // a name or a value is too long
+			break
+		}
+		if len(lines) == height-1 {
+			rest = rest[:end] + omitted
+			break
+		}
+		lines = append(lines, ui.Styled(themes.Faint, rest[:end]+continued))
+		rest = " " + rest[end:]
+	}
+	return append(lines, ui.Styled(themes.Faint, rest))
 }
 
 // withMessage takes the rows for a long error from the preview, and then from the fields.

@@ -50,7 +50,7 @@ func addWork(d *panes.Detail, n parts.Node) {
 	}
 	if !d.Snapshot.Large() {
 		rows, total := led(d.Snapshot, n.ID, d.Height)
-		d.Table("Leads", total, rows, ledColumns...)
+		d.Table("Leader of", total, rows, ledColumns...)
 	}
 	d.RateChart("Writes", panes.MediumPane, d.Rates[parts.RatesOf(n.ID)])
 }

@@ -213,7 +213,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		rss += n.RSS
 	}
 	if rss > 0 {
-		right = ui.Line{}.Dim("all processes ").Text(human.Bytes(rss))
+		right = ui.Line{}.Dim("memory ").Text(human.Bytes(rss))
 	}
 	return s.table.Heading("Nodes"), right
 }

@@ -137,7 +137,7 @@ func (r *restarts) take(s *admin.Snapshot, h admin.Health) {
 }
 
 func (s *Screen) restartCell(n parts.Node) ui.Cell {
-	if status, isSupervised := s.data.Node(n.Name); n.Coordinator || (isSupervised && status.PID == 0) {
+	if status, isSupervised := s.data.Node(n.Name); n.Coordinator || (isSupervised && (status.PID == 0 || status.State == cluster.Paused)) {
 		return ui.Cell{}
 	}
 	verdict := s.restarts.byBroker[n.ID]

@@ -172,7 +172,7 @@ func describeShare(d *parts.Data, t *admin.Topic, broker int32) ui.Line {
 		}
 	}
 	leads := counts[parts.Leads] + counts[parts.LeadsSinceFailover]
-	return ui.Styled(themes.Faint, fmt.Sprintf("leads %d, follows %d", leads, counts[parts.InSync]))
+	return ui.Styled(themes.Faint, human.Plural(leads, "leader")+", "+human.Plural(counts[parts.InSync], "follower"))
 }
 
 // numbers returns the numbers of partitions in columns, or their last digits.
@@ -195,7 +195,7 @@ func (s *Screen) summary(f parts.Frame, n parts.Node) ui.Line {
 	line := s.leaders[n.ID].line()
 	isPresent := f.Story == nil || f.Story.Cursor == nil
 	if rates := f.Rates[parts.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
-		const leadsWidth, rateWidth = 14, 7
+		const leadsWidth, rateWidth = 15, 7
 		width := f.Width - ui.Margin
 		rate := rates[len(rates)-1]
 		var trend ui.Line

@@ -30,22 +30,26 @@ func (s *Screen) drawChanges(f parts.Frame) string {
 	if recent := countRecent(s.changes, f.Story); recent > rows {
 		return pane.Lines(f.Area(), waveLines(f, s.waves[:min(len(s.waves), rows)])...)
 	}
+
 	shown := s.changes[:min(len(s.changes), rows)]
-	if len(shown) < len(s.changes) {
-		pane.Note = ui.FirstFitting(width-20, toTimeline, nil)
-	}
-	var lines []ui.Line
-	for detail := range 3 {
-		if lines = changeLines(f, shown, detail < 2, detail < 1); len(lines) == 0 || lines[0].Width() <= width {
-			break
+	if lines := changeLines(f, shown, true); len(lines) == 0 || lines[0].Width() <= width {
+		if len(shown) < len(s.changes) {
+			pane.Note = ui.FirstFitting(width-20, toTimeline, nil)
 		}
+		return pane.Lines(f.Area(), lines...)
 	}
-	for i, c := range shown {
-		if f.Story != nil && c.At.Before(f.Story.Begin) {
-			lines[i] = ui.Styled(themes.Faint, lines[i].String())
-		}
+
+	// Without room for their times, the latest changes share the one in the frame, and earlier ones are folded.
+	latest := shown[:countRecent(shown, nil)]
+	lines, waves := changeLines(f, latest, false), s.waves
+	if lines[0].Width() > width {
+		lines = nil
+	} else {
+		pane.Note = ui.Styled(themes.Faint, "at "+timeOf(f.Data, latest[0].At))
+		since := latest[0].At.Add(-time.Second)
+		waves = slices.DeleteFunc(slices.Clone(waves), func(w failover.Wave) bool { return !w.At.Before(since) })
 	}
-	return pane.Lines(f.Area(), lines...)
+	return pane.Lines(f.Area(), append(lines, waveLines(f, waves[:min(len(waves), rows-len(lines))])...)...)
 }
 
 // countRecent returns the number of changes in a story, or else in the latest second.
@@ -62,13 +66,12 @@ func waveLines(f parts.Frame, waves []failover.Wave) (lines []ui.Line) {
 	roles := [...]themes.Role{
 		failover.LostLeader: themes.Bad, failover.NewLeader: themes.Changed, failover.Shrank: themes.Warn, failover.Grew: themes.Good,
 	}
-	timeWidth, countWidth := 0, 0
+	countWidth := 0
 	for _, w := range waves {
-		timeWidth = max(timeWidth, ui.Width(timeOf(f.Data, w.At)))
 		countWidth = max(countWidth, len(human.Count(int64(w.Partitions))))
 	}
 	for _, w := range waves {
-		line := ui.Styled(themes.Faint, ui.Fit(timeOf(f.Data, w.At), timeWidth, true)).Gap(2)
+		line := ui.Styled(themes.Faint, timeOf(f.Data, w.At)).Gap(2)
 		line = line.Add(roles[w.Kind], ui.Fit(human.Count(int64(w.Partitions)), countWidth, true)).Text(" " + ui.Clean(w.Text))
 		if f.Story != nil && w.At.Before(f.Story.Begin) {
 			line = ui.Styled(themes.Faint, line.String())
@@ -79,7 +82,7 @@ func waveLines(f parts.Frame, waves []failover.Wave) (lines []ui.Line) {
 }
 
 // changeLines returns lines of equal width.
-func changeLines(f parts.Frame, changes []failover.Change, withWords, withTime bool) []ui.Line {
+func changeLines(f parts.Frame, changes []failover.Change, withTime bool) []ui.Line {
 	lines := make([]ui.Line, len(changes))
 	addColumn := func(cell func(failover.Change) ui.Line) {
 		width := 0
@@ -91,36 +94,38 @@ func changeLines(f parts.Frame, changes []failover.Change, withWords, withTime b
 			lines[i] = lines[i].Gap(width - lines[i].Width())
 		}
 	}
-	leader, isr := "", ""
-	if withWords {
-		leader, isr = "leader ", "ISR "
-	}
 	if withTime {
 		addColumn(func(c failover.Change) ui.Line { return ui.Styled(themes.Faint, timeOf(f.Data, c.At)) })
 	}
 	addColumn(func(c failover.Change) ui.Line { return ui.Plain(ui.CutMiddle(c.Partition.String(), f.Width*2/5)) })
-	if slices.ContainsFunc(changes, func(c failover.Change) bool { return c.NewLeader != "" && c.NewISR != "" }) || !withWords {
-		addColumn(func(c failover.Change) ui.Line { return leaderChange(leader, c) })
-		addColumn(func(c failover.Change) ui.Line { return isrChange(isr, c) })
+	if slices.ContainsFunc(changes, func(c failover.Change) bool { return c.NewLeader != "" && c.NewISR != "" }) {
+		addColumn(leaderChange)
+		addColumn(isrChange)
 	} else {
-		addColumn(func(c failover.Change) ui.Line { return append(leaderChange(leader, c), isrChange(isr, c)...) })
+		addColumn(func(c failover.Change) ui.Line { return append(leaderChange(c), isrChange(c)...) })
+	}
+
+	for i, c := range changes {
+		if f.Story != nil && c.At.Before(f.Story.Begin) {
+			lines[i] = ui.Styled(themes.Faint, lines[i].String())
+		}
 	}
 	return lines
 }
 
-func leaderChange(label string, c failover.Change) ui.Line {
+func leaderChange(c failover.Change) ui.Line {
 	role := themes.Changed
 	if c.NewLeader == admin.NodeName(-1) {
 		role = themes.Bad
 	}
-	return transition(label, strings.TrimPrefix(c.OldLeader, "broker-"), strings.TrimPrefix(c.NewLeader, "broker-"), role)
+	return transition("leader ", strings.TrimPrefix(c.OldLeader, "broker-"), strings.TrimPrefix(c.NewLeader, "broker-"), role)
 }
 
-func isrChange(label string, c failover.Change) ui.Line {
+func isrChange(c failover.Change) ui.Line {
 	if len(c.NewISR) > len(c.OldISR) {
-		return transition(label, c.OldISR, c.NewISR, themes.Good)
+		return transition("ISR ", c.OldISR, c.NewISR, themes.Good)
 	}
-	return transition(label, c.OldISR, c.NewISR, themes.Warn)
+	return transition("ISR ", c.OldISR, c.NewISR, themes.Warn)
 }
 
 func transition(label, old, now string, role themes.Role) ui.Line {
@@ -130,13 +135,7 @@ func transition(label, old, now string, role themes.Role) ui.Line {
 	return ui.Styled(themes.Dim, label+old+" "+themes.Arrow+" ").Add(role, now)
 }
 
-// timeOf returns the time since the shown fault, or the time of day for a change outside of it.
-func timeOf(d parts.Data, at time.Time) string {
-	if d.Story != nil && !at.Before(d.Story.Begin) && (d.Story.Open() || at.Sub(d.Story.OverAt) < time.Second) {
-		return "+" + human.Seconds(at.Sub(d.Story.Begin))
-	}
-	return d.Local(at).Format(time.TimeOnly)
-}
+func timeOf(d parts.Data, at time.Time) string { return d.Local(at).Format(time.TimeOnly) }
 
 // describeReplication counts the partitions that lack a replica in sync.
 func describeReplication(d *parts.Data) ui.Line {

@@ -32,6 +32,7 @@ func (s *Screen) drawFailover(f parts.Frame) string {
 		c.Warning, c.Meaning = s.describeMeaning(f)
 		pane.Note = ui.Hint("< >", "step")
 		if !story.Open() && story.Cursor == nil && f.ShownDrill() == nil {
+			pane.Title = pane.Title.Dim("  " + story.DescribeEnd(f.Local))
 			pane.Note = append(pane.Note.Gap(3), ui.Hint("esc", "close")...)
 		}
 		if story.Cursor != nil {

@@ -116,5 +116,5 @@ func explainNoGroups(s *admin.Snapshot) string {
 	case s == nil || s.GroupsAt.IsZero():
 		return "Reading the groups."
 	}
-	return "No group reads a topic."
+	return "No consumer groups."
 }

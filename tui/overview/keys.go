@@ -48,7 +48,7 @@ func (s *Screen) clusterKeys() []ui.Key {
 	troubled := ui.Key{Keys: "F", Does: "show only the partitions, those with problems first"}
 	troubled.Act = func() []ui.Request { return open(parts.PartitionsScreen, "") }
 	if s.data.Health.Impaired() {
-		troubled.Hint = "partitions"
+		troubled.Hint = "list partitions"
 	}
 	return []ui.Key{
 		troubled,

@@ -63,13 +63,17 @@ func (by leadersByBroker) of(brokers []parts.Node) (all leaders) {
 	return all
 }
 
-// line returns "leads 667 → 1,004".
+// line returns "1,004 leaders (+337)".
 func (l leaders) line() ui.Line {
-	line := ui.Styled(themes.Dim, "leads ")
-	if l.before != l.now {
-		line = line.Dim(human.Count(int64(l.before)) + " " + themes.Arrow + " ")
+	count, noun, _ := strings.Cut(human.Counted(l.now, "leader"), " ")
+	line := ui.Styled(themes.Strong, count).Dim(" " + noun)
+	switch change := int64(l.now - l.before); {
+	case change > 0:
+		return line.Add(themes.Changed, " (+"+human.Count(change)+")")
+	case change < 0:
+		return line.Dim(" (-" + human.Count(-change) + ")")
 	}
-	return line.Strong(human.Count(int64(l.now)))
+	return line
 }
 
 // bar draws the leaders that were kept and those that were gained. most fills the width.

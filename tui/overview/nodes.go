@@ -79,10 +79,7 @@ func nodeRow(n parts.Node, led leaders, mostLeads int) ui.Row {
 		up = "up " + human.SteadyAge(n.Up)
 	}
 	if !n.Coordinator {
-		leads = "leads " + ui.Fit(human.Count(int64(led.now)), len(human.Count(int64(mostLeads))), true)
-		if led.before != led.now {
-			leads = led.line().String()
-		}
+		leads = ui.Spaces(len(human.Count(int64(mostLeads)))-len(human.Count(int64(led.now)))) + led.line().String()
 		bar = strings.Repeat(themes.Filled, (led.now*barWidth+mostLeads-1)/mostLeads)
 		in = human.Rate(n.In)
 		disk = human.Bytes(n.LogBytes)
@@ -118,7 +115,7 @@ func usage(nodes []parts.Node, s *admin.Snapshot) (line ui.Line) {
 		line = line.Dim("   " + name + " ").Text(human.Bytes(disk) + more)
 	}
 	if memory > 0 {
-		line = line.Dim("   processes ").Text(human.Bytes(memory))
+		line = line.Dim("   memory ").Text(human.Bytes(memory))
 	}
 	return line
 }

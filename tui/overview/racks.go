@@ -93,7 +93,7 @@ func (s *Screen) rackLines(f parts.Frame, most int) []ui.Line {
 
 // loadLines returns nil if the cells of a rack leave no room for its leaders.
 func (s *Screen) loadLines(f parts.Frame, racks []rack, size cellSize) (lines []ui.Line) {
-	const leastBar, maxBar, countWidth = 5, 40, len("leads 1,000 > 1,000  ")
+	const leastBar, maxBar, countWidth = 5, 40, len("1,000 leaders (-1,000)  ")
 	labelWidth, cellsEnd, most := 0, 0, 0
 	for _, r := range racks {
 		labelWidth = max(labelWidth, ui.Width(r.label))

@@ -85,9 +85,9 @@ func describeSpare(d parts.Data) ui.Line {
 	case q == nil: // its nodes are unknown
 		return ui.Styled(themes.Dim, "works")
 	case q.Serving == q.Needed && q.Serving < q.Size:
-		return ui.Styled(themes.Warn, "all are needed")
+		return ui.Styled(themes.Warn, "no node to spare")
 	case q.Serving == q.Needed:
-		return ui.Styled(themes.Dim, "all are needed")
+		return ui.Styled(themes.Dim, "no node to spare")
 	default:
 		return ui.Styled(themes.Dim, "survives "+human.Plural(q.Serving-q.Needed, "failure"))
 	}

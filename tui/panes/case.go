@@ -3,14 +3,15 @@ package panes
 import (
 	"slices"
 
+	"kdrill/admin"
 	"kdrill/admin/outage"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/failover"
-	"kdrill/tui/parts"
 	"kdrill/tui/ui"
+	"kdrill/tui/wording"
 )
 
 // CaseChart adds a pane with the answers to the faults of a case, and their chart.
@@ -64,13 +65,33 @@ func (d *Detail) Course(c play.Case) {
 			}
 		})
 	}
-	events := report.Timeline(c)
+	events := courseLines(c)
 	if len(events) == 0 {
 		return
 	}
-	d.Text(Named("Events", human.Count(int64(len(events)))), WidePane, func(p *Sheet) {
+	d.Text(Named("Events", human.Plural(len(events), "event")), WidePane, func(p *Sheet) {
 		for _, line := range events[:min(len(events), p.Height)] {
-			p.Lines(ui.Line{}.Gap(1).Dim(parts.WithArrows(line)))
+			p.Lines(ui.Line{}.Gap(1).Dim(line).Shorten(p.Width))
 		}
 	})
+}
+
+// courseLines returns the steps and the events of a case, with the time since its beginning.
+func courseLines(c play.Case) (lines []string) {
+	all := slices.Clone(c.Steps)
+	for _, e := range c.Timeline {
+		if t := wording.Describe(e); e.Kind != admin.KindFault { // the steps include it
+			all = append(all, play.Step{At: e.At, Text: ui.Fit(t.Subject, max(ui.Width(t.Subject), 14), false) + "  " + t.What})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b play.Step) int { return a.At.Compare(b.At) })
+
+	for _, step := range all {
+		since := ""
+		if !c.Began.IsZero() && !step.At.Before(c.Began) {
+			since = human.Since(step.At.Sub(c.Began)) + " s"
+		}
+		lines = append(lines, ui.Fit(since, len("+100.000 s"), true)+"  "+step.Text)
+	}
+	return lines
 }

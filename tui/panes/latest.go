@@ -2,6 +2,7 @@ package panes
 
 import (
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -33,7 +34,9 @@ func (r Recent) text(run int) wording.EventText {
 // RecentOf folds the latest events that match. A screen that is often open keeps the result while [SameEvents] is true.
 func RecentOf(events []admin.Event, meant func(admin.Event) bool) Recent {
 	events = events[max(0, len(events)-recently):]
-	return Recent{events, wording.Fold(events, meant), map[int]wording.EventText{}}
+	runs := wording.Fold(events, meant)
+	slices.SortStableFunc(runs, func(a, b wording.Run) int { return events[a.Dated(events)].At.Compare(events[b.Dated(events)].At) })
+	return Recent{events, runs, map[int]wording.EventText{}}
 }
 
 // SameEvents reports whether two lists are the same, not only equal.
@@ -45,7 +48,7 @@ func SameEvents(a, b []admin.Event) bool {
 func (d *Detail) Latest(meant func(admin.Event) bool) {
 	const usualLines = 4
 	d.Chart(ui.Titled("Latest events"), WidePane, usualLines, func(p *Sheet) {
-		p.LatestLines("No event of it is known.", RecentOf(p.Events, meant))
+		p.LatestLines("No events seen.", RecentOf(p.Events, meant))
 	})
 }
 
@@ -79,7 +82,10 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 		line := ui.Line{}.Gap(ui.Indent).Dim(p.Clock(e.At)).Gap(2).Add(subject,
 			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What).CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
-			line = line.To(43+subjects).Add(themes.Faint, t.Note)
+			line = line.Gap(max(43+subjects-line.Width(), 2))
+			if note := ui.Styled(themes.Faint, t.Note).Shorten(p.Width - line.Width() - len(" 100 more ")); strings.HasPrefix(t.Note, note.String()) {
+				line = append(line, note...)
+			}
 		}
 		if p.Left() == 1 && i > 0 {
 			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" more").Gap(1), p.Width)

@@ -3,6 +3,7 @@ package panes
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -21,7 +22,8 @@ func (d *Detail) Losses(name string, node admin.Missing) {
 	effects := [][]ui.Span{describeLoss(s, node)}
 	for _, domain := range slices.Backward(d.DomainsOf(name)) {
 		if nodes := domain.Nodes(); len(nodes) > 1 {
-			names = append(names, domain.String())
+			kind, _, _ := strings.Cut(domain.String(), " ")
+			names = append(names, "its whole "+kind)
 			effects = append(effects, describeLoss(s, nodes...))
 		}
 	}

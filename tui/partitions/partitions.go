@@ -66,7 +66,9 @@ func (s *Screen) fill() {
 	wanted := strings.Split(s.only, ",")
 	byRank := make([][]ui.Row, len(admin.Conditions))
 	var whole []ui.Row // they work, and lack no replica
-	for _, t := range s.data.Snapshot.Topics {
+	topics := slices.Clone(s.data.Snapshot.Topics)
+	topics = append(slices.DeleteFunc(topics, func(t *admin.Topic) bool { return t.Internal }), s.data.Snapshot.InternalTopics()...)
+	for _, t := range topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			switch state := states.Of(t, p); {
@@ -102,7 +104,7 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionSt
 	why := state.Why()
 	if p.UnderReplicated() {
 		isr.Role = themes.Warn
-		why = cmp.Or(why, "under-replicated, without "+admin.IDs(p.Out()))
+		why = cmp.Or(why, "under-replicated: "+s.data.Snapshot.NameBrokers(p.Out())+" not in sync")
 	}
 	return ui.Row{ID: name, Cells: []ui.Cell{
 		{Text: name},

@@ -53,7 +53,7 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some
 		return ui.Cell{Text: "no members", Role: themes.Dim}
 	case d.Health.Level == admin.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
-		return ui.Cell{Text: "may be old", Role: themes.Warn}
+		return ui.Cell{Text: "may be stale", Role: themes.Warn}
 	}
 	return byCommits
 }
@@ -94,7 +94,7 @@ func (d *Data) describeUnread(g *admin.Group) ui.Cell {
 		return ui.Cell{Text: "has a reader", Role: themes.Dim}
 	}
 	if unread < len(g.Partitions) {
-		cell.Text = fmt.Sprintf("%d of %d wait", unread, len(g.Partitions))
+		cell.Text = fmt.Sprintf("%d of %d unread", unread, len(g.Partitions))
 	}
 	return cell
 }
@@ -121,7 +121,8 @@ func (d *Data) FaultLine() ui.Line {
 	}
 	if open := d.Story.Waiting(); len(open) > 0 {
 		w := slices.MinFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
-		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+failover.UnreadShare(c, w)+" for "+human.Seconds(now.Sub(w.From)))
+		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+failover.UnreadShare(c, w))
+		line = line.Dim(" (" + human.Seconds(now.Sub(w.From)) + " so far)")
 	}
 	switch left := c.Left(now); {
 	case !c.Open():

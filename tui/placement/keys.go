@@ -85,7 +85,7 @@ func (s *Screen) faultKeys() (keys []ui.Key) {
 		}
 		k.Not = cmp.Or(s.data.Access.NoFaults, unchosen, k.Not)
 		if verb == cluster.Kill && k.Not == "" {
-			k.Hint = "rehearse it"
+			k.Hint = "kill " + s.chosen.String()
 		}
 		k.Act = func() []ui.Request {
 			return []ui.Request{fault.OrderFor(verb, s.chosen, s.data.Status, s.data.Snapshot)}

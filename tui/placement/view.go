@@ -11,6 +11,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/failover"
 	"kdrill/tui/panes"
 	"kdrill/tui/parts"
 	"kdrill/tui/ui"
@@ -24,7 +25,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		left = left.Add(themes.Accent, "(/"+s.filter.String()+")")
 	}
 	if s.supposes() {
-		left = left.Gap(3).Add(themes.Accent, "without "+s.chosen.String()).Dim(" (nothing is changed)")
+		left = left.Gap(3).Dim("preview: ").Add(themes.Accent, "without "+s.chosen.String())
 	}
 	if f.Snapshot != nil {
 		if age := f.Stale(f.Snapshot.TopicsAt); age > 0 {
@@ -159,7 +160,7 @@ func (s *Screen) summary() []ui.Line {
 	case len(unread) > 0:
 		first = ui.Styled(themes.Warn, "The effect of a loss is unknown: "+unread[0])
 	case s.supposes():
-		first = verdict(s.cost)
+		first = verdict(s.cost, failover.WithInternal(snapshot))
 		if s.quorum != nil && !s.quorum.Holds() {
 			first = append(ui.Styled(themes.Bad, "The "+snapshot.Ensemble()+" lose their quorum. "), first...)
 		}
@@ -190,7 +191,7 @@ func (s *Screen) describeVoters() ui.Line {
 	return line.Text(fmt.Sprintf(": %d of %d votes remain, and the quorum needs %d.", s.quorum.Serving, s.quorum.Size, s.quorum.Needed))
 }
 
-func verdict(c admin.Cost) (line ui.Line) {
+func verdict(c admin.Cost, remark string) (line ui.Line) {
 	switch {
 	case c.Harms() && c.Internal > 0:
 		line = line.Add(themes.Warn, c.Harm()+" ("+human.Count(int64(c.Internal))+" internal). ")
@@ -202,10 +203,10 @@ func verdict(c admin.Cost) (line ui.Line) {
 	if c.Unknown > 0 {
 		line = line.Add(themes.Warn, "The effect on "+human.Plural(c.Unknown, "partition")+" is unknown. ")
 	}
-	if c.Moves == 1 {
-		return line.Text("1 leader moves.")
+	if remark != "" {
+		remark = " (" + remark + ")"
 	}
-	return line.Text(human.Count(int64(c.Moves)) + " leaders move.")
+	return line.Text(human.Counted(c.Moves, "leader change") + remark + ".")
 }
 
 func (s *Screen) worstLoss() ui.Line {
@@ -374,7 +375,7 @@ func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
 }
 
 func inSync(isr, needed int) string {
-	return "  " + strconv.Itoa(isr) + " in sync, needs " + strconv.Itoa(needed)
+	return "  " + strconv.Itoa(isr) + " in sync, min ISR " + strconv.Itoa(needed)
 }
 
 // resultOf describes what the chosen loss does to a partition.
@@ -402,9 +403,9 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 		}
 		return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  ISR or min ISR not reported")
 	case admin.MovesLeader:
-		return ui.Line{}.Text("continues").Dim("  " + admin.NodeName(e.Leader) + " leads")
+		return ui.Line{}.Text("writable ").Dim("  new leader " + admin.NodeName(e.Leader))
 	case admin.LosesFollower:
-		return ui.Line{}.Dim("continues  " + strconv.Itoa(e.ISR) + " in sync")
+		return ui.Line{}.Dim("writable   " + strconv.Itoa(e.ISR) + " in sync")
 	}
 	if p.Offline() {
 		return ui.Styled(themes.Bad, "OFFLINE  ").Dim("  already")

@@ -65,8 +65,8 @@ func (s *Screen) save() []ui.Request {
 			request.Only = append(request.Only, *r)
 		}
 		what = human.Plural(len(request.Only), "listed record")
-		if s.follow {
-			what += ", up to " + s.data.Local(s.data.Now).Format("15:04:05")
+		if s.progress.Live { // more may arrive while the menu is open
+			what += ", as of " + s.data.Local(s.data.Now).Format("15:04:05")
 		}
 	}
 

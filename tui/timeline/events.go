@@ -36,8 +36,7 @@ type eventList struct {
 func newEventList(data *parts.Data) eventList {
 	return eventList{data: data, table: ui.NewTable(
 		ui.Column{Title: "time", Min: 12},
-		ui.Column{Title: "+seconds", Right: true, Min: 8, Priority: 1},
-		ui.Column{Title: "", Min: 5, Priority: 2},
+		ui.Column{Title: "after fault", Right: true, Min: 8, Priority: 1},
 		ui.Column{Title: "subject", Min: 14, Max: 24, Shared: true},
 		ui.Column{Title: "what", Min: 24, Fill: true, Shared: true, HasChanges: true, HasSentences: true},
 		ui.Column{Title: "", Max: 30, Priority: 3, HasSentences: true},
@@ -132,7 +131,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 		subject.Role = themes.Accent
 		clock.Role = themes.Strong
 	case e.Fault != "":
-		since = human.Since(e.Since)
+		since = human.Since(e.Since) + " s"
 		clock.Role = themes.Faint
 	}
 	what := ui.Cell{Text: t.What, Role: t.Look}
@@ -143,7 +142,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 	if e.Kind == admin.KindFault {
 		what.Role = themes.Dim
 	}
-	return ui.Row{ID: id, Cells: []ui.Cell{clock, {Text: since, Role: themes.Strong}, {Text: t.Tag, Role: themes.Dim}, subject, what, note}}
+	return ui.Row{ID: id, Cells: []ui.Cell{clock, {Text: since, Role: themes.Strong}, subject, what, note}}
 }
 
 // keys returns the keys for the selected event.

@@ -78,9 +78,7 @@ func (s *Screen) stopItems() []ui.Key {
 	}
 	items := slices.Concat(consumers, writers)
 	if slices.ContainsFunc(clients, func(n cluster.NodeStatus) bool { return !n.Demo }) {
-		all := verbs.MeasureKey(s.data, s.name, "")
-		all.Does = "remove all, and look for lost records"
-		items = append(items, all)
+		items = append(items, verbs.MeasureKey(s.data, s.name, ""))
 	}
 	return items
 }

@@ -77,7 +77,7 @@ func (r replica) remark(watermark int64) ui.Line {
 	case r.end < 0:
 		return nil
 	case r.surplus > 0:
-		return ui.Styled(themes.Bad, "must delete "+human.Count(r.surplus))
+		return ui.Styled(themes.Bad, human.Count(r.surplus)+" to truncate")
 	case r.age > 0:
 		return ui.Styled(themes.Faint, human.Old(r.age))
 	case r.end < watermark:
@@ -201,7 +201,7 @@ func (s *Screen) endLines(d *parts.Data, p *admin.Partition, width int) []ui.Lin
 	}
 	left := nameWidth + len("o   catching up ")
 	endWidth := max(len(human.Count(slices.Max(offsets))), 5) + 2
-	scale := scaleOf(offsets, max(width-left-endWidth-len("  must delete 100"), 8))
+	scale := scaleOf(offsets, max(width-left-endWidth-len("  100 to truncate"), 8))
 	lines := []ui.Line{append(ui.Styled(themes.Faint, "  offset").To(left), scale.labels()...)}
 	for _, r := range replicas {
 		name, end := themes.Text, themes.Text
@@ -231,7 +231,7 @@ func (s *Screen) warning(p *admin.Partition) ui.Line {
 	case p.Offline():
 		return ui.Styled(themes.Bad, "No leader: clients can neither write nor read.")
 	case s.topic().ISRShortfall(p) != "":
-		return ui.Styled(themes.Bad, "Too few replicas are in sync: writes with acks=all fail.")
+		return ui.Styled(themes.Bad, "Below min ISR: writes with acks=all fail.")
 	}
 	name := s.at(p).String()
 	for _, e := range slices.Backward(s.events) {

@@ -1,6 +1,7 @@
 package topic
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -96,7 +97,7 @@ func (s *Screen) rows(d *parts.Data, t *admin.Topic) []ui.Row {
 			cells = append(cells, s.grid.cell(d, t, p, column))
 		}
 		rows[i] = ui.Row{ID: strconv.Itoa(int(p.ID)), Old: d.Stale(d.Snapshot.TopicsAt) > 0, Cells: append(cells,
-			ui.Cell{Text: admin.IDs(p.ISR), Role: isrRole(p, condition)},
+			isrCell(d, p, condition),
 			number(p.End, themes.Text),
 			s.writes.cell(p, condition),
 			ui.Cell{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
@@ -130,6 +131,17 @@ func (g grid) cell(d *parts.Data, t *admin.Topic, p *admin.Partition, column int
 
 func number(n int64, role themes.Role) ui.Cell {
 	return ui.Cell{Text: human.Count(n), Role: role, Order: float64(n)}
+}
+
+// isrCell agrees with the replicas beside it, also while those show a prediction.
+func isrCell(d *parts.Data, p *admin.Partition, condition admin.Condition) ui.Cell {
+	if d.Predicted != nil {
+		isLost := func(id int32) bool { return slices.Contains(d.Predicted.Loss.Brokers, id) }
+		if rest := slices.DeleteFunc(slices.Clone(p.ISR), isLost); len(rest) < len(p.ISR) {
+			return ui.Cell{Text: cmp.Or(admin.IDs(rest), "none"), Role: themes.Warn}
+		}
+	}
+	return ui.Cell{Text: admin.IDs(p.ISR), Role: isrRole(p, condition)}
 }
 
 func isrRole(p *admin.Partition, condition admin.Condition) themes.Role {

@@ -2,6 +2,7 @@ package topic
 
 import (
 	"slices"
+	"strconv"
 	"time"
 
 	"kdrill/admin"
@@ -56,9 +57,9 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 	case state.Condition.Fails():
 		return ui.Styled(parts.ConditionRole(state.Condition), "Writes wait:").Text(" " + ui.Clean(state.Why()) + ".")
 	case slices.ContainsFunc(p.ISR, func(id int32) bool { return s.data.Snapshot.IsIdlePause(s.at(p), id) }):
-		return ui.Styled(themes.Warn, "The next write will wait.").Text(ui.Keyed(" {p} writes a record."))
+		return ui.Styled(themes.Warn, "The next write will wait for the follower.").Text(ui.Keyed(" {p} writes a record."))
 	case !p.UnderReplicated():
-		return ui.Styled(themes.Good, s.describeWorking()).Text(" All replicas are in sync.")
+		return ui.Styled(themes.Good, s.describeWorking(p)).Text(" All replicas are in sync.")
 	}
 
 	out := admin.NodeName(p.Out()[0]) + " has left the ISR."
@@ -68,15 +69,15 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 	case parts.CatchingUp:
 		out = admin.NodeName(p.Out()[0]) + " is catching up."
 	}
-	return ui.Styled(themes.Warn, s.describeWorking()).Text(" " + failover.NextFailure(len(p.ISR), t.Needs(p)) + " " + out)
+	return ui.Styled(themes.Warn, s.describeWorking(p)).Text(" " + out + " " + failover.NextFailure(len(p.ISR), t.Needs(p)))
 }
 
 // describeWorking claims nothing beyond the partition while others fail, or while a client waits.
-func (s *Screen) describeWorking() string {
+func (s *Screen) describeWorking(p *admin.Partition) string {
 	if len(s.data.Troubles) > 0 || len(s.data.Story.Waiting()) > 0 || s.data.Health.Level == admin.Broken {
-		return "It takes writes."
+		return "Partition " + strconv.Itoa(int(p.ID)) + " takes writes now."
 	}
-	return "Writes work."
+	return "Writes work now."
 }
 
 // awaited is the value of the ISR's lane while the leader waits for a follower.
@@ -99,7 +100,7 @@ func (s *Screen) storyLanes(f *parts.Frame, story *failover.PartitionStory, p *a
 	drawLeader := func(leader string, cells int) ui.Span { return s.leaderStroke(p, leader, cells) }
 	drawSize := func(size string, cells int) ui.Span {
 		if size == awaited {
-			return stroke(themes.Warn, themes.Waits, cells, " waits for the follower ", " waits ")
+			return stroke(themes.Warn, themes.Waits, cells, " waits for the follower ", " blocked ")
 		}
 		return s.isrStroke(p, size, cells)
 	}

@@ -76,7 +76,7 @@ func TestTheEndOfAReplicaOutsideTheISR(t *testing.T) {
 	for want, end := range map[string]admin.ReplicaEnd{
 		"40,074 38 behind":      {Offset: 40074, At: uitest.Now},
 		"40,130 │":              {Offset: 40130, At: uitest.Now}, // the leader may have answered first
-		"40,130 must delete 10": {Offset: 40130, At: uitest.Now.Add(-time.Minute)},
+		"40,130 10 to truncate": {Offset: 40130, At: uitest.Now.Add(-time.Minute)},
 	} {
 		d := uitest.Healthy()
 		p, _ := d.Snapshot.Partition(at)

@@ -50,7 +50,7 @@ func (w *writes) sample(d *parts.Data, shown []admin.TopicPartition) {
 
 func (w *writes) cell(p *admin.Partition, condition admin.Condition) ui.Cell {
 	if condition.Fails() {
-		word := cmp.Or(map[admin.Condition]string{admin.TooFewInSync: "refused", admin.AwaitsFollower: "wait"}[condition], "no leader")
+		word := cmp.Or(map[admin.Condition]string{admin.TooFewInSync: "refused", admin.AwaitsFollower: "blocked"}[condition], "no leader")
 		return ui.Cell{Text: ui.Fit(word, trendWidth, false), Role: parts.ConditionRole(condition)}
 	}
 	return ui.Cell{Text: w.trend(p.ID), Role: themes.Accent, Order: p.PerSecond}

@@ -26,6 +26,9 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		shown, all := s.table().Counts()
 		left = left.Add(themes.Accent, "  (/"+text+")").Dim(fmt.Sprintf("[%d/%d]", shown, all))
 	}
+	if f.Predicted != nil {
+		return left, ui.Styled(themes.Bad, "if "+human.And(f.Predicted.Nodes)+" is "+f.Predicted.Became)
+	}
 	right = panes.Views(s.tab, tabNames[:]...)
 	return left, ui.FirstFitting(f.Width-left.Width()-2*ui.Margin, right, next)
 }
@@ -96,7 +99,7 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 		minimum = strconv.Itoa(t.MinISR)
 	}
 	shape := ui.Styled(themes.Dim, human.Plural(sum.Replicas, "replica")+", min ISR "+minimum)
-	content := ui.Plain(t.Holds() + describeSize(sum.Size) + "  " + human.Rate(t.PerSecond)).Gap(3)
+	content := ui.Plain(t.Holds() + "  " + human.Rate(t.PerSecond)).Gap(3)
 	count := ui.Styled(themes.Dim, human.Plural(len(t.Partitions), "partition")+", ")
 	all := slices.Concat(content, count, shape)
 	help := ui.Hint("left right", "select a replica")

@@ -48,7 +48,7 @@ func addConfigs(d *panes.Detail, t *admin.Topic) {
 const chartWidth = 26
 
 func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic) {
-	p.Note(themes.Text, t.Holds()+", "+human.Bytes(t.Totals().Size))
+	p.Note(themes.Text, t.Holds())
 	if s.showsUsage() {
 		written, _ := s.usage.of(t, s.data.Now).cells()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
@@ -96,7 +96,11 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 		rows = append(rows, ui.Row{Cells: cells})
 	}
 	columns = append(columns, ui.Column{Title: "records", Right: true, Fill: true}, ui.Column{Title: "rate", Right: true, Min: 6})
-	d.Table("Partitions of "+t.Name, len(t.Partitions), rows, columns...)
+	title := "Partitions of " + t.Name
+	if hasDots {
+		title += ", by broker"
+	}
+	d.Table(title, len(t.Partitions), rows, columns...)
 }
 
 // replicaCells returns a dot for each broker, as on the topic's screen, or else the brokers in sync and out of sync.

@@ -248,6 +248,9 @@ const stateColumn = 4
 func row(t *admin.Topic, u use, f failure) ui.Row {
 	written, read := u.cells()
 	sum := t.Totals()
+	if sum.Size == 0 && sum.Records > 0 { // sizes are read less often than offsets
+		sum.Size = -1
+	}
 	name := ui.Cell{Text: t.Name}
 	if t.Internal {
 		name.Role = themes.Dim
@@ -434,7 +437,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 		return left, ui.Styled(themes.Accent, "problems only")
 	}
 	if s.hidden > 0 && right == nil {
-		right = ui.Styled(themes.Faint, fmt.Sprintf("%d internal hidden", s.hidden))
+		right = ui.Styled(themes.Faint, human.Plural(s.hidden, "internal topic")+" hidden")
 	}
 	return left, right
 }

@@ -42,7 +42,7 @@ func WithoutHints(keys []Key) []Key {
 
 func hintsWidth(keys []Key, gap int) (width int) {
 	for _, k := range keys {
-		width += Width(k.Shown()) + 1 + Width(k.Hint) + gap
+		width += hint(k.Shown(), k.Hint).Width() + gap
 	}
 	return width - gap
 }

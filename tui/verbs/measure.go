@@ -24,11 +24,12 @@ func measuring(d parts.Data) bool {
 // MeasureKey starts clients that measure, or stops them. not says why there is no single topic.
 func MeasureKey(d parts.Data, topic, not string) ui.Key {
 	k := ui.Key{
-		Keys: "W", Does: "measure how faults affect its clients, or stop and see the verdict", Hint: "measure",
+		Keys: "W", Does: "measure waits and losses with test clients", Hint: "measure",
 		Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
 	}
 	if measuring(d) {
-		k.Hint, k.Not = "stop measuring", d.Access.NoWrites
+		k.Does = "stop the test clients, and check for lost records"
+		k.Hint, k.Not = "stop clients", d.Access.NoWrites
 	}
 	k.Act = func() []ui.Request { return AskMeasure(d, topic) }
 	return k
@@ -38,7 +39,7 @@ func MeasureKey(d parts.Data, topic, not string) ui.Key {
 func AskMeasure(d parts.Data, topic string) []ui.Request {
 	stop := parts.Measure{Stop: true}
 	question := &ui.Confirm{
-		Title: "Stop the measuring clients", Same: d.Line(stop), Choices: []ui.Choice{{Name: "Stop", Act: stop}},
+		Title: "Stop the test clients", Same: d.Line(stop), Choices: []ui.Choice{{Name: "Stop", Act: stop}},
 		Body: []ui.Line{
 			ui.Plain("Reads all test records back, and reports waits and losses."),
 			ui.Plain(describeCleanup(d)),
@@ -81,12 +82,12 @@ func isUnused(s *admin.Snapshot, topic string) bool {
 
 // ClientLimit is the line of a question that says when the console's clients end.
 func ClientLimit() ui.Line {
-	return ui.Styled(themes.Dim, "duration  ").Text("at most " + measure.ConsoleLimitText + ui.Keyed("; {W} stops and shows the result"))
+	return ui.Styled(themes.Dim, "duration  ").Text("at most " + measure.ConsoleLimitText + ui.Keyed(", or until you press {W}"))
 }
 
 // describeCleanup names the test topic if it is known: the console gives it the name of its group.
 func describeCleanup(d parts.Data) string {
-	const unnamed = "Deletes only kdrill's own groups and topics. Your topics stay."
+	const unnamed = "Your topics and groups stay."
 	if d.Status == nil || d.Snapshot == nil {
 		return unnamed
 	}

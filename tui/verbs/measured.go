@@ -25,9 +25,6 @@ func MeasuredPager(v *measure.Verdict, d *parts.Data) *ui.Pager {
 			lines = append(chart.Lines(width, maxLines), nil)
 		}
 		lines = slices.Concat(lines, Conclude(v).Wrap(width), countRecords(v).Wrap(width))
-		if !v.NoWriter && !v.NoProbe {
-			lines = append(lines, ui.Styled(themes.Dim, `Records with the key "probe" are not counted.`))
-		}
 		lines = append(lines, describeLongestWait(v, width)...)
 		for _, p := range v.Programs {
 			lines = append(lines, ui.Wrap(themes.Dim, p.String(), width)...)
@@ -69,12 +66,11 @@ func countRecords(v *measure.Verdict) (line ui.Line) {
 		line = append(line.Gap(3*min(len(line), 1)).Dim(name+" "), value)
 	}
 	costs := v.Costs()
-	var read *int64
-	if costs.Unread != nil {
-		read = &v.Read
+	line = ui.Styled(themes.Dim, "records:")
+	add("acknowledged", &v.Acknowledged, themes.Strong)
+	if costs.Unread != nil { // a reader has run
+		add("consumed", &v.Read, themes.Strong)
 	}
-	add("written", &v.Acknowledged, themes.Strong)
-	add("read", read, themes.Strong)
 	add("lost", costs.Lost, themes.Bad)
 	add("duplicated", costs.Duplicated, themes.Warn)
 	add("refused", &v.Refused, themes.Warn)

@@ -19,12 +19,12 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	writes := []measure.Answered{{At: start}, {At: start.Add(time.Minute)}}
 	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
 	for wanted, v := range map[string]measure.Verdict{
-		"No acknowledged record was lost.|written 900   read 900   lost 0|longest wait 2.5 s|broker-1 killed|waited 2.5 s": {
+		"No acknowledged record was lost.|acknowledged 900   consumed 900   lost 0|longest wait 2.5 s|broker-1 killed|waited 2.5 s": {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
 		},
-		"Acknowledged records were lost.|lost 7":             {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing
-		"No writer ran|read ?   lost ?|longest wait unknown": {Verdict: measure.Held, NoWriter: true},
-		"Not everything could be checked. It was paused.":    {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
+		"Acknowledged records were lost.|lost 7":                     {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing
+		"No writer ran|acknowledged 0   lost ?|longest wait unknown": {Verdict: measure.Held, NoWriter: true},
+		"Not everything could be checked. It was paused.":            {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
 	} {
 		text := ""
 		for _, line := range MeasuredPager(&v, &parts.Data{Events: killed, Now: start.Add(time.Minute)}).Lines(80) {

@@ -8,7 +8,6 @@ import (
 
 // EventText is an event in words, for tables and lists.
 type EventText struct {
-	Tag     string // exit, zk, ctrl, lead, isr … at most six letters
 	Look    themes.Role
 	Subject string
 	What    string // broker-2 -> broker-3
@@ -18,15 +17,22 @@ type EventText struct {
 // Describe returns the words and the colour of an event.
 func Describe(e admin.Event) EventText {
 	t := EventText{Look: eventRole(e)}
-	t.Tag, t.Subject, t.What, t.Note = e.ColumnsWith(parts.Arrow)
+	_, t.Subject, t.What, t.Note = e.ColumnsWith(parts.Arrow)
 	if e.Kind == admin.KindGroup { // its stored note has the old and the new number of members
 		t.Note = parts.WithArrows(t.Note)
 	}
 	if e.Kind == admin.KindGroup && admin.ParseBroker(e.New) >= 0 {
 		t.What = "coordinator " + t.What
 	}
-	if e.Kind == admin.KindZooKeeperLeader {
+	switch {
+	case e.Kind == admin.KindZooKeeperLeader:
 		t.Subject = "ZooKeeper leader"
+	case e.Kind == admin.KindLeader:
+		t.What = "leader " + t.What
+	case e.Kind == admin.KindISR:
+		t.What = "ISR " + t.What
+	case e.Note == admin.AnswersAgain:
+		t.What = "responds again"
 	}
 	return t
 }

@@ -11,7 +11,6 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
 )
 
 const (
@@ -252,14 +251,14 @@ func DescribeAll(events []admin.Event) EventText {
 	}
 	switch events[0].Kind {
 	case admin.KindLeader:
-		t.What = former + parts.Arrow + tally(events, func(e admin.Event) string { return e.New })
+		t.What = "leaders moved to " + tally(events, func(e admin.Event) string { return e.New })
 	case admin.KindISR:
 		t.What = t.Note
 		if slices.ContainsFunc(events, func(e admin.Event) bool { return e.Note != events[0].Note }) {
 			t.What = isrChange(&events[0])
 		}
 	case admin.KindOffline:
-		t.What = "offline, " + former + " led them"
+		t.What = "offline, last leader " + former
 	case admin.KindBelowMinISR:
 		t.What = "below min ISR"
 	}
@@ -306,6 +305,9 @@ func tally(events []admin.Event, of func(admin.Event) string) string {
 		counts[of(e)]++
 	}
 	names := slices.Sorted(maps.Keys(counts))
+	if len(names) == 1 && events[0].Kind != admin.KindGroup { // the subject has the count
+		return names[0]
+	}
 	slices.SortStableFunc(names, func(a, b string) int { return counts[b] - counts[a] })
 	for i, name := range names {
 		names[i] = fmt.Sprintf("%s (%d)", name, counts[name])

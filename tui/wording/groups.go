@@ -70,9 +70,9 @@ func NoReaders(s *admin.Snapshot) string {
 		return "Unknown: " + strings.Join(why, "; ")
 	}
 	if s.GroupsAt.IsZero() {
-		return "Reading the groups of every broker."
+		return "Reading the groups."
 	}
-	return "No group reads the topic or has committed an offset in it."
+	return "No consumer groups."
 }
 
 // MemberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.
