@@ -14,6 +14,8 @@ type Fault struct {
 	Peers    []string  // at the other ends of the links that it has cut
 	From, To time.Time // To is zero until the cluster has recovered
 	IsLate   bool      // From is only the time at which it was noticed
+	// IsReplaced reports that another fault of its nodes has begun at To, and continues its outages.
+	IsReplaced bool
 	// IsOfFollower reports that the nodes only stop fetching, so that they cost no partition its leader. Partitions is empty for all.
 	IsOfFollower bool
 	Partitions   []string
@@ -67,7 +69,10 @@ func (f Fault) isOpenAt(at time.Time) bool {
 
 // outlasts reports whether the cluster had not recovered from the fault long before a span ended.
 func (f Fault) outlasts(s *Span) bool {
-	const afterRecovery = 2 * time.Second
+	afterRecovery := 2 * time.Second
+	if f.IsReplaced {
+		afterRecovery = betweenReadings
+	}
 	return f.To.IsZero() || !s.IsOpen() && s.To.Before(f.To.Add(afterRecovery))
 }
 

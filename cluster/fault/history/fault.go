@@ -49,6 +49,9 @@ func (s *Source) fault(i *recovery.Incident, one story, command int, observed ou
 	end := s.Now
 	course := s.progress(i)
 	switch {
+	case i.IsReplaced && i.Abandoned == "":
+		f.State, f.EndedBy, end = Ended, i.EndedBy, i.OverAt
+		course = "Ended by " + i.EndedBy + " after " + human.Seconds(end.Sub(i.Fault.At)) + "."
 	case !i.Open() && i.Abandoned == "":
 		took := i.OverAt.Sub(i.Fault.At)
 		f.State, f.Took, end = Recovered, took.Milliseconds(), i.OverAt

@@ -23,6 +23,7 @@ type State string
 const (
 	Open      State = "open"
 	Recovered State = "recovered"
+	Ended     State = "ended"   // by another fault of the same node, which has the recovery
 	Unknown   State = "unknown" // nothing measured the recovery to its end
 )
 
@@ -36,6 +37,8 @@ type Fault struct {
 	OverAt   time.Time `json:"over_at,omitzero"`
 	Took     int64     `json:"took_ms,omitempty"` // milliseconds until the recovery, or the length of the drill
 	Recovery string    `json:"recovery"`          // the details in words
+	// EndedBy is the id of the fault that has ended this one, as a kill ends a pause.
+	EndedBy string `json:"ended_by,omitempty"`
 	// Answer is the cost of the whole command in words. Command is the id of its first fault, if it has hit several nodes.
 	Answer  string `json:"answer,omitempty"`
 	Command string `json:"command,omitempty"`
@@ -163,7 +166,7 @@ func (f *Fault) add(o Fault) {
 	if f.ID == "" {
 		f.ID = o.ID
 	}
-	if o.State != Recovered && f.State != Open {
+	if o.State != Recovered && o.State != Ended && f.State != Open {
 		f.State = o.State
 	}
 	f.ids, f.Unobserved = append(f.ids, o.ids...), f.Unobserved || o.Unobserved

@@ -84,10 +84,6 @@ func TestFaults(t *testing.T) {
 			"f1|broker-2 killed|console|not yet|team/7|30.0 s",
 			"by team/7 (apache-kafka-java): for 2.1 s, the cluster had no leader for the partition; for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
 		},
-		"killed again while it was down": {
-			slices.Concat(fault(0, "f1", "broker-2", cluster.Pause, "console"), fault(3, "f2", "broker-2", cluster.Kill, "console"), recovers(8, "f2", "broker-2")),
-			"f1|broker-2 paused, then killed|console|8.0 s|none seen|", "",
-		},
 	} {
 		all := Of(Source{Cluster: "shop", Events: c.events, Now: at(30)})
 		if len(all) != 1 {
@@ -190,5 +186,25 @@ func TestTheLongestWaitWithoutClientsIsThatOfTheAnswer(t *testing.T) {
 		if f.Wait() != want || !strings.Contains(f.Answer, want) {
 			t.Errorf("got %q beside %q, want %s", f.Wait(), f.Answer, want)
 		}
+	}
+}
+
+func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
+	events := slices.Concat(
+		[]admin.Event{
+			fault(0, "f1", "broker-2", cluster.Pause, "console")[0],
+			{At: at(2), Kind: admin.KindOffline, Subject: "orders/0", Old: "broker-2", Fault: "f1"},
+		},
+		fault(3, "f2", "broker-2", cluster.Kill, "console"),
+		[]admin.Event{{At: at(7), Kind: admin.KindLeader, Subject: "orders/0", Old: "none", New: "broker-1", Fault: "f2"}},
+		recovers(8, "f2", "broker-2"),
+	)
+	var got []string
+	for _, f := range Of(Source{Events: events, Now: at(30)}) {
+		got = append(got, strings.Join([]string{f.ID, f.What, string(f.State), f.Duration(), f.Wait()}, "|"))
+	}
+	want := []string{"f2|broker-2 killed|recovered|5.0 s|4.0 s", "f1|broker-2 paused|ended|ended by f2|3.0 s"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -20,6 +20,8 @@ func (f *Fault) Duration() string {
 	switch f.State {
 	case Open:
 		return "not yet"
+	case Ended:
+		return "ended by " + f.EndedBy
 	case Recovered:
 		if f.isRebalance {
 			return "rebalance " + millis(f.Took)

@@ -85,6 +85,8 @@ func CauseOf(w waits.Wait, all []Account) int {
 // Words returns the answer to the fault at a time. A fault of clients leaves the partitions alone, so its answer is about these clients.
 func (c *Clock) Words(now time.Time) outage.Words {
 	switch {
+	case c.Group != "" && c.IsReplaced:
+		return outage.Words{Main: "group " + c.Group + " got no records from " + c.source() + " until the next fault"}
 	case c.Group != "" && c.Returned == 0 && c.Detected == 0:
 		return outage.Words{Main: c.describeUnread(), Reason: "the session of " + c.Fault.Subject + " has not ended"}
 	case c.forApplications(), c.Group != "":

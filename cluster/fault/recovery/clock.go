@@ -13,7 +13,7 @@ import (
 // Clock times the recovery of a cluster from one fault.
 type Clock struct {
 	Fault   admin.Event   `json:"fault"`
-	Then    cluster.Verb  `json:"then,omitempty"`    // the latest order for the node while it was down
+	Then    cluster.Verb  `json:"then,omitempty"`    // the order that has replaced the fault
 	Broker  int32         `json:"broker"`            // -1 for a node that is no broker
 	Session time.Duration `json:"session,omitempty"` // how long the cluster waits for a silent broker, 0 unknown
 	Times
@@ -27,7 +27,7 @@ type Clock struct {
 	Idleness
 	Interruptions
 	Consumer
-	// OverAt is when the cluster had recovered, zero until then.
+	// OverAt is when the cluster had recovered or the fault was replaced, zero until then.
 	OverAt time.Time `json:"over_at,omitzero"`
 	// GapUntil is the end of the latest gap in the recording during the fault, or zero.
 	GapUntil time.Time `json:"gap_until,omitzero"`
@@ -37,9 +37,11 @@ type Clock struct {
 	Published Answers `json:"published,omitempty"`
 	// Effects describes the outages of this node alone. Only other programs read it.
 	Effects outage.Effects `json:"effects,omitzero"`
-	// IsReplaced is true if the clock was dropped for another fault before its recovery was seen. See [Remember].
-	IsReplaced bool `json:"-"`
-	isDropped  bool // by the supervisor
+	// IsReplaced is true if another fault of the same target has ended this one at OverAt, before its recovery. Older supervisors
+	// continued the clock with Then, or dropped it; see [Remember].
+	IsReplaced bool   `json:"replaced,omitempty"`
+	isDropped  bool   // by the supervisor
+	successor  *Clock // of the fault that has replaced it
 
 	deposed map[string]time.Time // when the node lost the lead of each partition
 	lostBy  map[string]*Clock    // the faults of later leaders that have lost records, by partition
@@ -85,6 +87,8 @@ type Times struct {
 	Unseen bool `json:"unseen,omitempty"`
 	// Late is true if the cluster had already given up the node when the fault was recorded, so that the time of the failure is unknown.
 	Late bool `json:"late,omitempty"`
+	// WasAway is true if an earlier fault had already taken the node out of the cluster, so that there was nothing to detect.
+	WasAway bool `json:"was_away,omitempty"`
 }
 
 // Progress has the numbers of partitions that are affected and that have recovered. See [Clock.countLeaders].
@@ -156,42 +160,6 @@ func (c *Clock) Marked() bool { return c.Fault.New == string(cluster.Mark) }
 
 // Open reports whether the cluster has not recovered yet.
 func (c *Clock) Open() bool { return c.OverAt.IsZero() }
-
-// down reports whether the node's process has exited or is paused. Further faults of the node then change nothing for clients, and the clock
-// continues.
-func (c *Clock) down() bool { return c.Open() && c.away() && c.Exited+c.halted > 0 }
-
-// outlasts reports whether a further fault of the node is over at once, while this one stays. Only older timelines give both
-// the same target.
-func (c *Clock) outlasts(fault admin.Event) bool {
-	return c.Open() && fault.New == string(cluster.Reset) && fault.Scope == ""
-}
-
-// continuesWith reports whether a further fault needs no clock of its own, because one action undoes both.
-func (c *Clock) continuesWith(fault admin.Event) bool {
-	continues := (c.down() && fault.Scope == "") || c.outlasts(fault) || (c.forApplications() && c.Open())
-	return continues && c.Fault.HasSameTarget(fault) && fault.New != string(cluster.Mark)
-}
-
-// noteFault takes a later fault with a clock of its own.
-func (c *Clock) noteFault(next *Clock) {
-	if next.Fault.Subject == c.Fault.Subject && next.course() != fault.KeepsMembership {
-		c.hasOtherFault = true
-	}
-}
-
-// addFault adds a fault that the clock continues with.
-func (c *Clock) addFault(fault admin.Event) {
-	if c.outlasts(fault) {
-		c.Fault.Fault = fault.Fault
-		return
-	}
-	if c.forApplications() {
-		c.Fault.Fault, c.Fault.Extent = fault.Fault, fault.Extent
-		return
-	}
-	c.Then, c.Fault.Fault = cluster.Verb(fault.New), fault.Fault
-}
 
 // expectsChange reports whether the cluster will soon notice that the node is gone, or that it is back.
 func (c *Clock) expectsChange() bool {

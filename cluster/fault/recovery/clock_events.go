@@ -69,7 +69,7 @@ func (c *Clock) onNode(e admin.Event, since time.Duration) {
 	case admin.KindExit:
 		first(&c.Exited, since)
 		c.Started = 0
-		if c.halted > 0 && c.Fault.Scope == "" { // it was only resumed to exit
+		if (c.halted > 0 || c.course() == fault.Controlled) && c.Fault.Scope == "" { // it was only resumed to exit
 			c.Resumed, c.Unnoticed = 0, false
 		}
 	case admin.KindStarted:
@@ -80,6 +80,15 @@ func (c *Clock) onNode(e admin.Event, since time.Duration) {
 		first(&c.Detected, since)
 		first(&c.Gone, since)
 	case admin.KindJoined:
-		first(&c.Returned, since)
+		if !c.isOldRegistration(e.At) {
+			first(&c.Returned, since)
+		}
 	}
+}
+
+// isOldRegistration reports whether a broker that was away has registered before its fault ended. For example, a paused one wakes up
+// for its controlled shutdown. The time may be unknown.
+func (c *Clock) isOldRegistration(at time.Time) bool {
+	ended := max(c.Exited, c.Resumed)
+	return c.WasAway && (ended == 0 || (!at.IsZero() && at.Before(c.Fault.At.Add(ended))))
 }

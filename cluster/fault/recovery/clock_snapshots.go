@@ -56,7 +56,8 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 	if exited := c.Fault.At.Add(c.Exited); node.IsRemote() && c.Exited > 0 && node.Started.After(exited) && b.RegisteredAt.After(exited) {
 		registered = true // while nothing observed the cluster
 	}
-	if b.Registered && c.Returned == 0 && (registered || c.Gone > 0 && since > c.Gone) {
+	isBack := b.Registered && (registered || (c.Gone > 0 && since > c.Gone))
+	if isBack && c.Returned == 0 && !c.isOldRegistration(b.RegisteredAt) {
 		c.Returned = c.timeOf(b.RegisteredAt, since)
 	}
 	if c.Returned == 0 && c.Gone == 0 && c.Detected > 0 && c.unharmed(s, b) { // leaders moved, but the cluster did not give the node up

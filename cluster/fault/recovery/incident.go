@@ -10,21 +10,19 @@ import (
 	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/cluster/recording"
 )
 
 // Incident is a fault in a timeline, with its effects. Its clock knows only what the timeline has: [Clocks] returns the complete
 // clocks of open faults.
 type Incident struct {
 	*Clock
-	IDs         []string      // of the fault, and of further faults while the node was down
+	IDs         []string      // of the fault, and of those that continue its clock
 	Events      []admin.Event // with the faults
 	Recovery    string        // what was recorded at the end, empty while the fault is open
 	Course      string        // the part of that about the node; older releases have recorded none
 	Abandoned   string        // why nothing measured the recovery to its end, empty if it was measured
 	IsRebalance bool          // see [Clock.HasRebalanced]
-
-	isSuperseded bool // by another fault of its node, to which later elections belong
+	EndedBy     string        // the id of the fault that has ended it
 }
 
 // Incidents returns the faults in the events of a timeline, the oldest first.
@@ -50,6 +48,7 @@ func JoinIncidents(all []*Incident) *Incident {
 		joined.IDs = append(joined.IDs, i.IDs...)
 		joined.Events = append(joined.Events, i.Events...)
 		joined.Abandoned = cmp.Or(joined.Abandoned, i.Abandoned)
+		joined.EndedBy = cmp.Or(joined.EndedBy, i.EndedBy)
 		maps.Copy(gaps, i.gaps)
 	}
 	joined.Clock = &new(join(clocks)).Clock
@@ -69,20 +68,13 @@ func JoinIncidents(all []*Incident) *Incident {
 	return joined
 }
 
-// ClocksOf returns the clocks of incidents. One that was not measured to its end lasts until its last event, or the node's next fault.
+// ClocksOf returns the clocks of incidents. One that was not measured to its end lasts until its last event.
 func ClocksOf(all []*Incident) []Clock {
 	clocks := make([]Clock, len(all))
 	for n, i := range all {
 		clocks[n] = *i.Clock
-		if i.Abandoned == "" || !i.Open() {
-			continue
-		}
-		clocks[n].OverAt = i.Events[len(i.Events)-1].At
-		isNext := func(next *Incident) bool {
-			return next.Fault.HasSameTarget(i.Fault) && next.Fault.At.Sub(i.Fault.At) < recording.MaxRebuilt
-		}
-		if next := slices.IndexFunc(all[n+1:], isNext); next >= 0 {
-			clocks[n].OverAt = all[n+1+next].Fault.At.Add(1)
+		if i.Abandoned != "" && i.Open() {
+			clocks[n].OverAt = i.Events[len(i.Events)-1].At
 		}
 	}
 	return clocks
@@ -97,7 +89,7 @@ type history struct {
 
 func (h *history) countLeaders() {
 	for _, i := range h.current {
-		if !i.isSuperseded {
+		if !i.IsReplaced { // later elections belong to the next fault
 			i.countLeaders(&h.timeline, outage.History{})
 		}
 	}
@@ -126,54 +118,49 @@ func (h *history) add(e admin.Event) {
 				i.Course, i.IsRebalance = e.Course, e.Rebalance != ""
 			}
 		}
+	case admin.KindLost, admin.KindTruncated:
+		addLoss(h.clocks(), e)
+		fallthrough
 	default:
-		h.addEffect(e)
-	}
-}
-
-func (h *history) addEffect(e admin.Event) {
-	var clocks []*Clock
-	for _, i := range h.current {
-		i.effect(e)
-		if (e.Kind == admin.KindLost || e.Kind == admin.KindTruncated) && !i.isSuperseded {
-			clocks = append(clocks, i.Clock)
+		for _, i := range h.current {
+			i.effect(e)
 		}
 	}
-	if len(clocks) > 0 {
-		addLoss(clocks, e)
-	}
 }
 
-func (h *history) dropFinished() {
+func (h *history) clocks() (all []*Clock) {
+	for _, i := range h.current {
+		all = append(all, i.Clock)
+	}
+	return all
+}
+
+// fault adds a fault, and drops those that have ended.
+func (h *history) fault(e admin.Event) {
 	h.countLeaders()
-	h.current = slices.DeleteFunc(h.current, func(i *Incident) bool { return !i.unfinished() })
-	if len(h.current) == 0 {
+	if n := continueClock(h.clocks(), e); n >= 0 {
+		i := h.current[n]
+		i.IDs, i.Events = append(i.IDs, e.Fault), append(i.Events, e)
+		return
+	}
+
+	next := &Incident{Clock: newClock(e, nil, cluster.NodeStatus{}), IDs: []string{e.Fault}, Events: []admin.Event{e}}
+	for _, i := range h.current {
+		i.noteFault(next.Clock)
+		switch mayLast := i.Marked() || (i.fault().KeepsRunning && i.Fault.Scope == ""); { // older timelines name no targets
+		case i.successor != next.Clock:
+		case unordered(i.Fault) && next.Marked(): // now the user says what happened
+			h.all = slices.DeleteFunc(h.all, func(other *Incident) bool { return other == i })
+		case mayLast:
+			i.Abandoned = e.Subject + " had another fault before"
+		default:
+			i.EndedBy = e.Fault
+		}
+	}
+	if h.current = slices.DeleteFunc(h.current, func(i *Incident) bool { return !i.isCurrent() }); len(h.current) == 0 {
 		h.timeline = outage.Timeline{}
 	}
-}
-
-// fault adds a fault. If its node is already down, the earlier fault continues.
-func (h *history) fault(e admin.Event) {
-	h.dropFinished()
-	next := newClock(e, nil, cluster.NodeStatus{})
-	for _, i := range h.current {
-		if !i.Fault.HasSameTarget(e) {
-			i.noteFault(next)
-			continue
-		}
-		if i.continuesWith(e) {
-			i.addFault(e)
-			i.IDs, i.Events = append(i.IDs, e.Fault), append(i.Events, e)
-			return
-		}
-		i.abandon(e.Subject + " had another fault before")
-		i.isSuperseded = true
-		if unordered(i.Fault) && e.New == string(cluster.Mark) { // now the user says what happened
-			h.all = slices.DeleteFunc(h.all, func(o *Incident) bool { return o == i })
-		}
-	}
-	i := &Incident{Clock: next, IDs: []string{e.Fault}, Events: []admin.Event{e}}
-	h.all, h.current = append(h.all, i), append(h.current, i)
+	h.all, h.current = append(h.all, next), append(h.current, next)
 }
 
 // unfinished reports whether the recovery may still be recorded.

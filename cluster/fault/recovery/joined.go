@@ -46,7 +46,7 @@ func isSameCommand(a, b *Clock) bool {
 	if b.Fault.Turn > 0 {
 		return a.Group == "" && b.Group == "" && rolls([]*Clock{a}, b.Fault)
 	}
-	isSameOrder := a.Fault.AllNodes != "" && a.Fault.AllNodes == b.Fault.AllNodes && a.Fault.New == b.Fault.New && a.Then == b.Then
+	isSameOrder := a.Fault.AllNodes != "" && a.Fault.AllNodes == b.Fault.AllNodes && a.Fault.New == b.Fault.New
 	areMembers := a.Group == "" && b.Group == ""
 	isNext := b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin
 	return isSameOrder && areMembers && isNext && a.Fault.Subject != b.Fault.Subject
@@ -69,6 +69,9 @@ func join(clocks []Clock) Joined {
 		j.Fault.At = first
 		j.Sooner = 0
 		j.Effects = outage.Effects{} // they are those of one node
+	}
+	if j.IsReplaced && j.Open() { // the fault lasts on another node
+		j.IsReplaced, j.Then = false, ""
 	}
 	if j.LastCopies > 0 { // the advice for one node would name another one of them
 		j.Blocked = ""
@@ -120,6 +123,8 @@ func (j *Joined) add(c *Clock) {
 	j.addProgress(c)
 	j.mergeLosses(c.Losses)
 	j.IsIdle = j.IsIdle && c.IsIdle
+	j.IsReplaced = j.IsReplaced || c.IsReplaced
+	j.WasAway = j.WasAway && c.WasAway
 	j.Led = max(j.Led, shifted(c.Led))
 	if j.LedAgain < j.ToLead {
 		j.Led = 0

@@ -110,7 +110,8 @@ func (c *Clock) failuresIn(timeline *outage.Timeline) map[admin.TopicPartition]*
 	for _, f := range slices.Backward(timeline.OfLeader(c.Broker)) {
 		since := f.Seen.Sub(c.Fault.At)
 		wasAway := c.Returned == 0 && c.Open() || since <= c.Returned
-		if since > 0 && (wasAway || c.before.led[f.Partition]) {
+		lasted := f.To.IsZero() || f.To.After(c.Fault.At) // it may have begun with a fault that this one has replaced
+		if (since > 0 && wasAway) || (lasted && c.before.led[f.Partition]) {
 			all[f.Partition] = f
 		}
 	}
@@ -127,6 +128,9 @@ func (c *Clock) gap(f *outage.Failure) outage.Period {
 		gap.From = c.Fault.At
 	case c.Exited > 0 && (f.Seen.IsZero() || exited.Before(f.Seen)):
 		gap.From = exited
+	}
+	if !gap.From.IsZero() {
+		gap.From = later(gap.From, c.Fault.At)
 	}
 	return gap
 }
@@ -159,11 +163,12 @@ func (t *Tracker) addOutage(e admin.Event) admin.Event {
 		return e
 	}
 	at, _ := admin.ParsePartition(e.Subject)
-	for _, c := range slices.Backward(t.clocks) {
+	from := e.At
+	for _, c := range slices.Backward(t.clocks) { // a gap may continue that of a replaced fault
 		gap, wasLed := c.gaps[at]
-		if wasLed && c.course() == fault.Crash && e.At.After(gap.From) && e.At.Sub(cmp.Or(gap.To, e.At)) <= rounding {
-			e.Note = human.Seconds(e.At.Sub(gap.From)) + " without a leader"
-			return e
+		if wasLed && c.course() == fault.Crash && from.After(gap.From) && from.Sub(cmp.Or(gap.To, from)) <= rounding {
+			from = gap.From
+			e.Note = human.Seconds(e.At.Sub(from)) + " without a leader"
 		}
 	}
 	return e

@@ -26,9 +26,10 @@ func (c *Clock) noteDeposed(e admin.Event) {
 	c.deposed[e.Subject] = e.At
 }
 
-// mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the recovery.
+// mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the node's recovery.
 func (c *Clock) mayLoseAt(at time.Time) bool {
-	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && (c.Open() || at.Sub(c.OverAt) < revisedFor)
+	isInTime := c.Open() || at.Sub(c.OverAt) < revisedFor || (c.successor != nil && c.successor.mayLoseAt(at))
+	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && isInTime
 }
 
 // addLoss gives lost records to the fault of their leader: the broker that has truncated them, or else the one that was deposed last.
@@ -106,7 +107,7 @@ func (t *Tracker) recordUnreplicated(e admin.Event) {
 	for _, c := range t.clocks {
 		before := c.before.comparisons.Of(at, c.Broker)
 		f, isCompared := before.Follower(next)
-		isNews := c.away() && c.before.led[at] && c.Losses[e.Subject].IsZero()
+		isNews := c.Open() && c.away() && c.before.led[at] && c.Losses[e.Subject].IsZero()
 		if !isNews || !isCompared || f.End >= before.LeaderEnd {
 			continue
 		}

@@ -108,8 +108,11 @@ func Overlapping(clocks []Clock) []Clock {
 // Period returns the fault as a possible cause of outages.
 func (c *Clock) Period() outage.Fault {
 	extent := fault.ExtentOf(c.Fault)
-	f := outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late}
+	f := outage.Fault{Nodes: []string{c.Fault.Subject}, From: c.Fault.At, To: c.OverAt, IsLate: c.Late, IsReplaced: c.IsReplaced}
 	f.IsOfFollower, f.Partitions = c.IsOfFollower(), extent.Partitions
+	if c.IsReplaced {
+		f.To = f.To.Add(-atOnce) // the beginning of the next fault
+	}
 	if c.fault().Verb == cluster.Cut {
 		f.Peers = extent.Peers
 	}

@@ -70,6 +70,9 @@ func (p *Published) covers(a *Account) bool {
 	if p.Answer.IsOpen() || a.Answer.IsOpen() {
 		return false
 	}
+	if a.IsReplaced && p.Answer.Worst.Longest > a.OverAt.Sub(a.Fault.At)+time.Second { // an older supervisor had one clock for both faults
+		return false
+	}
 	if includesRecovery := !a.Open() && !p.AsOf.Before(a.OverAt); includesRecovery {
 		mayBeLonger := a.Answer.Worst.IsAtLeast && !p.Answer.Worst.IsAtLeast
 		return !mayBeLonger || len(a.Outages.Since(p.AsOf).Spans) == 0

@@ -29,7 +29,7 @@ type Tracker struct {
 	supervisor Supervisor
 	log        *slog.Logger
 	last       *admin.Snapshot
-	clocks     []*Clock         // the newest last, at most one for each target; they are open, or of the last fault or rolling restart
+	clocks     []*Clock         // the newest last; they are current, or of the last fault or rolling restart
 	events     int              // recorded events that the clocks include
 	shown      json.RawMessage  // the clocks that the supervisor has
 	shownAfter int              // the events that these include
@@ -231,24 +231,23 @@ func (t *Tracker) onEvent(e admin.Event) {
 	t.update()
 }
 
-// startClock gives a fault its clock. The other faults of its node keep theirs.
+// startClock gives a fault its clock. All other faults keep theirs.
 func (t *Tracker) startClock(e admin.Event) {
 	status := t.supervisor.Status()
 	node, _ := status.Node(e.Subject)
 	if !affectsCluster(e, node) && e.Subject != admin.Applications {
 		return
 	}
-	if i := slices.IndexFunc(t.clocks, func(c *Clock) bool { return c.continuesWith(e) }); i >= 0 {
-		t.clocks[i].addFault(e)
+	if continueClock(t.clocks, e) >= 0 {
 		return
 	}
 
+	t.countLeaders()
 	t.rememberCauses()
 	if !slices.ContainsFunc(t.clocks, (*Clock).Open) {
 		t.timeline = outage.Timeline{}
 	}
 	rolling := rolls(t.clocks, e) // the clocks of a rolling restart stay, to be summed up
-	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return c.Fault.HasSameTarget(e) || (!c.Open() && !rolling) })
 
 	before := t.last
 	if before != nil && before.At.After(e.At) {
@@ -258,6 +257,7 @@ func (t *Tracker) startClock(e admin.Event) {
 	for _, c := range t.clocks {
 		c.noteFault(next)
 	}
+	t.clocks = slices.DeleteFunc(t.clocks, func(c *Clock) bool { return !c.isCurrent() && (!rolling || c.Fault.HasSameTarget(e)) })
 	t.clocks = append(t.clocks, next)
 	t.countLeaders()
 }

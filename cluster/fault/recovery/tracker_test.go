@@ -14,6 +14,10 @@ import (
 // dies kills broker-1, which leads orders/0, and ends its session.
 func (s *stage) dies() {
 	s.fault(0, "broker-1", cluster.Kill)
+	s.failsOver()
+}
+
+func (s *stage) failsOver() {
 	s.event(2, admin.KindSession, "broker-1", "", "")
 	s.event(2.02, admin.KindController, "controller", "broker-1", "broker-2")
 	s.event(2.1, admin.KindOffline, "orders/0", "broker-1", "none")
@@ -48,7 +52,7 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 	if elected.Note != "2.1 s without a leader" {
 		t.Errorf("the election says %q", elected.Note)
 	}
-	s.dies()
+	s.failsOver()
 	if c = s.clock(t, "broker-1"); c.Verdict() != "waiting for broker-1" ||
 		!c.Waits() || s.recovery("broker-1") != "" {
 		t.Errorf("%q, waits %v, over %q", c.Verdict(), c.Waits(), s.recovery("broker-1"))
@@ -207,34 +211,6 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 
 func (s *stage) partitionName(id int) string {
 	return admin.TopicPartition{Topic: "orders", Partition: int32(id)}.String()
-}
-
-// The effect on clients begins with the first fault, whatever happens to the node while it is down.
-func TestASecondFaultOfANodeThatIsDownGoesOnWithTheClock(t *testing.T) {
-	s := newStage()
-	s.fault(0, "broker-3", cluster.Pause)
-	s.event(1.6, admin.KindSession, "broker-3", "", "")
-	s.event(1.7, admin.KindLeader, "orders/2", "broker-3", "broker-1")
-	s.fault(3, "broker-3", cluster.Kill)
-	if c := s.clock(t, "broker-3"); c.What() != "broker-3 paused, then killed" || !c.Waits() {
-		t.Errorf("%s: waits %v", c.What(), c.Waits())
-	}
-	s.event(5, admin.KindStarted, "broker-3", "", "")
-	s.event(5.5, admin.KindJoined, "broker-3", "", "")
-	s.look(6, func() {
-		s.now.Brokers[2].Epoch = 99
-		s.partition(0, 5.6, 1, 1, 2, 3)
-		s.partition(1, 5.6, 2, 1, 2, 3)
-		s.partition(2, 5.6, 1, 1, 2, 3)
-	})
-	const want = "5.6 s: at least 1 partition had no leader, the longest for 1.7 s; away 5.5 s, in sync 100 ms later"
-	if got := s.recovery("broker-3"); got != want {
-		t.Error(got)
-	}
-	s.fault(10, "broker-3", cluster.Kill)
-	if c := s.clock(t, "broker-3"); c.What() != "broker-3 killed" || c.Detected != 0 {
-		t.Errorf("a fault of a node that is whole has a clock of its own: %s, %s", c.What(), progress(&c))
-	}
 }
 
 func TestAFaultWithoutFailoverSaysHowLongItTook(t *testing.T) {

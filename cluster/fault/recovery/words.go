@@ -18,7 +18,7 @@ func (c *Clock) What() string {
 		return c.Fault.Subject + ": " + c.Fault.Note
 	}
 	what := c.Fault.Subject + " " + c.fault().Became(fault.Reach(c.Fault.Subject, fault.ExtentOf(c.Fault)))
-	if c.Then != "" {
+	if c.Then != "" && !c.IsReplaced { // the clock of an older supervisor covers both faults
 		what += ", then " + fault.Of(c.Then).Past
 	}
 	return what
@@ -73,6 +73,8 @@ func (c *Clock) interimVerdict() string {
 	switch {
 	case c.forApplications():
 		return "the cluster is not affected"
+	case c.IsReplaced:
+		return "ended by the next fault"
 	case c.Group != "":
 		return c.groupVerdict()
 	case c.Broker < 0:
