@@ -67,6 +67,7 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 		return plain(themes.Warn, "starting")
 	case left > 0:
 		return timed(themes.Warn, "session timeout in", left.Round(100*time.Millisecond))
+	case c.WasAway: // the cluster had nothing to detect
 	case c.Detected > 0 && !c.Late && len(c.Nodes) > 1: // they fail one after another
 		return timed(themes.Dim, "all detected after", c.Detected)
 	case c.Detected > 0 && !c.Late && (c.Heard || c.Group != ""): // kdrill has learnt it later
