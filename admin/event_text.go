@@ -51,7 +51,7 @@ func (e Event) ColumnsWith(arrow string) (tag, subject, change, note string) {
 	case KindBelowMinISR:
 		change = "below min ISR, " + e.New
 	case KindTruncated:
-		change = goneRecords(e.New)
+		change = e.describeTruncation()
 	case KindLost:
 		change = "lost " + AtLeast + e.New
 	case KindConfig:
@@ -98,11 +98,16 @@ func (e Event) describeRecovery() string {
 	return "recovered in " + e.New
 }
 
-func goneRecords(records string) string {
-	if strings.TrimPrefix(records, AtLeast) == "1 record" {
-		return records + " is gone"
+// describeTruncation gives a lower limit, because an event has one replica's share of a loss. Only the answer to a fault knows all of it.
+func (e Event) describeTruncation() string {
+	switch records := e.LostRecords().Records; records {
+	case 0: // Apache's brokers log no size
+		return e.New + " are gone"
+	case 1:
+		return AtLeast + "1 record is gone"
+	default:
+		return AtLeast + human.Counted(int(records), "record") + " are gone"
 	}
-	return records + " are gone"
 }
 
 // Stall describes how clients were affected by a partition, or in a group.

@@ -81,7 +81,7 @@ func diffTruncations(prev, next *Snapshot, add func(Event)) {
 		}
 		add(Event{
 			At: t.At, Kind: KindLost, Subject: t.String(), New: human.Plural(int(t.Lost()), "acknowledged record"),
-			Note: fmt.Sprintf("the end went back from %d to %d under %s", t.To, t.From, NodeName(t.Leader)),
+			Note: fmt.Sprintf("the end went back from at least %d to %d under %s", t.To, t.From, NodeName(t.Leader)),
 		})
 	}
 }

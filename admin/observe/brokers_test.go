@@ -537,14 +537,14 @@ func TestTheTimelineNamesALossAndTheChangeBeforeIt(t *testing.T) {
 		"lead ledger/0 broker-1 -> broker-2 epoch 0 -> 1",
 		"isr ledger/0 1 -> 2 broker-1 is out of sync, broker-2 leads, but was not in the last known ISR; " +
 			"the partition has lost records",
-		"lost ledger/0 lost at least 400 acknowledged records the end went back from 500 to 100 under broker-2",
+		"lost ledger/0 lost at least 400 acknowledged records the end went back from at least 500 to 100 under broker-2",
 		"isr ledger/0 2 -> 1,2,3 broker-1, broker-3 are back in sync; the partition has lost records",
 	}
 	if !slices.Equal(s.events, want) {
 		t.Errorf("the timeline has\n%s", strings.Join(s.events, "\n"))
 	}
 	want = []string{
-		"ledger/0: the end went back from 500 to 100, when broker-2 became the leader although it was not in sync",
+		"ledger/0: the end went back from at least 500 to 100, when broker-2 became the leader although it was not in sync",
 		"unclean.leader.election.enable of ledger was changed from default to true, within the last 8s.",
 	}
 	if f := s.last.Judgement.Find(admin.Truncated, "ledger/0"); f == nil || !slices.Equal(f.Evidence, want) {

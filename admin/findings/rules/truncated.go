@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"kdrill/admin"
@@ -145,7 +146,11 @@ func describeTruncation(t admin.Truncation) string {
 	if t.Lost() == 0 {
 		return fmt.Sprintf("%s: %s became the leader although it was not in sync", t.TopicPartition, leader)
 	}
-	line := fmt.Sprintf("%s: the end went back from %d to %d", t.TopicPartition, t.From+cmp.Or(t.OfFault.Records, t.Lost()), t.From)
+	end := strconv.FormatInt(t.From+cmp.Or(t.OfFault.Records, t.Lost()), 10)
+	if t.OfFault.IsZero() || t.OfFault.IsAtLeast {
+		end = admin.AtLeast + end
+	}
+	line := fmt.Sprintf("%s: the end went back from %s to %d", t.TopicPartition, end, t.From)
 	switch {
 	case t.Unclean:
 		return line + ", when " + leader + " became the leader although it was not in sync"

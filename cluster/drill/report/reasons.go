@@ -94,7 +94,7 @@ func describeChange(e admin.Event) string {
 	case e.Kind == admin.KindBelowMinISR:
 		return "That is below min ISR."
 	case e.Kind == admin.KindLost:
-		return "The new leader lacked " + e.New + "."
+		return "The new leader lacked " + admin.AtLeast + e.New + "."
 	}
 	return ""
 }

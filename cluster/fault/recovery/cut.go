@@ -39,11 +39,18 @@ const (
 // truncations finds the truncations in the log of one broker.
 type truncations struct {
 	broker string
-	warned map[string]string // by partition, the offset in a warning of Apache's broker whose truncation has not been logged yet
+	warned map[string]string  // by partition, the offset in a warning of Apache's broker whose truncation has not been logged yet
+	latest map[string]offsets // by partition
+}
+
+// offsets are the ends of a log before and after a truncation.
+type offsets struct {
+	from, to int64
+	at       time.Time
 }
 
 func newTruncations(broker string) *truncations {
-	return &truncations{broker: broker, warned: map[string]string{}}
+	return &truncations{broker: broker, warned: map[string]string{}, latest: map[string]offsets{}}
 }
 
 // read returns the event of the next line. ok is false for all other lines.
@@ -71,8 +78,13 @@ func (t *truncations) readOwn(line string) (e admin.Event, ok bool) {
 	case strings.Contains(line, "had not committed as leader"):
 		evidence = uncommitted
 	}
+	at, _ := time.Parse(time.RFC3339, m[1])
+	if step := t.latest[m[2]]; step.to == from && at.Sub(step.at) < time.Second { // a follower may need one step for each leader epoch
+		from = step.from
+	}
+	t.latest[m[2]] = offsets{from, to, at}
 	e = t.event(m[2], human.Plural(int(from-to), "record"), evidence)
-	e.At, _ = time.Parse(time.RFC3339, m[1])
+	e.At = at
 	return e, from > to
 }
 

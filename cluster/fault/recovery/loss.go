@@ -19,6 +19,16 @@ func (c *Clock) Loss() (sum admin.LostRecords) {
 	return sum
 }
 
+// lowerLimits returns the losses for a text that is stored. Further evidence may arrive, and other nodes of the command may add theirs.
+func (c *Clock) lowerLimits() map[string]admin.LostRecords {
+	all := maps.Clone(c.Losses)
+	for partition, loss := range all {
+		loss.IsAtLeast = true
+		all[partition] = loss
+	}
+	return all
+}
+
 func (c *Clock) noteDeposed(e admin.Event) {
 	if c.deposed == nil {
 		c.deposed = map[string]time.Time{}
@@ -52,7 +62,8 @@ func addLoss(clocks []*Clock, e admin.Event) {
 	loss := e.LostRecords()
 	owner = cmp.Or(findCountedLoss(clocks, e), owner)
 	if owner != nil && (loss.IsCommitted || !e.Internal()) { // Kafka writes its own topics with acks=all
-		loss.IsAtLeast = loss.IsAtLeast || e.By != owner.Fault.Subject // a follower may have had only some of them
+		_, hasLed := owner.deposed[e.Subject]
+		loss.IsAtLeast = loss.IsAtLeast || !hasLed || e.By != owner.Fault.Subject // a follower may have had only some of them
 		owner.mergeLosses(map[string]admin.LostRecords{e.Subject: loss})
 		for _, c := range clocks {
 			c.noteLossOf(owner, e.Subject)

@@ -378,6 +378,7 @@ func (t *Tracker) recordRecoveries(from func(*Clock) bool) {
 			}
 			t.updateAnswers()
 			own := *c
+			own.Losses = c.lowerLimits()
 			if len(Join(Overlapping(t.causes))) > 1 { // the applications may have waited because of another fault
 				own.Applications = nil
 			}

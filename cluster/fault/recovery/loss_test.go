@@ -1,0 +1,45 @@
+package recovery
+
+import (
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+func (s *stage) truncate(at float64, partition, records, by string) {
+	s.onEvent(admin.Event{At: after(at), Kind: admin.KindTruncated, Subject: partition, New: records, By: by})
+}
+
+func TestOnlyTheAnswerHasAnExactCount(t *testing.T) {
+	s := newStage()
+	s.dies()
+	s.truncate(4.9, "orders/0", "122 records", "broker-1")
+	s.returns()
+	if got := s.recovery("broker-1"); !strings.HasPrefix(got, "5.6 s: at least 122 records truncated") {
+		t.Errorf("the timeline has %q, want a lower limit", got)
+	}
+	s.expectAnswer(t, "broker-1", "122 records truncated (lost with acks=1)")
+}
+
+func TestTheCountOfAFormerFollowerIsALowerLimit(t *testing.T) {
+	s := newStage()
+	s.fault(0, "broker-1", cluster.Kill)
+	s.truncate(5, "orders/1", "7 records", "broker-1")
+	s.expectAnswer(t, "broker-1", "at least 7 records truncated (lost with acks=1)")
+}
+
+func TestTheStepsOfOneTruncationAddUp(t *testing.T) {
+	log := newTruncations("broker-1")
+	for _, step := range [][3]string{
+		{"00.100", "from=130 to=100", "30 records"},
+		{"00.110", "from=100 to=80", "50 records"},
+		{"09.000", "from=80 to=75", "5 records"},
+	} {
+		e, _ := log.read("time=2026-03-01T12:00:" + step[0] + `Z level=INFO msg="follower diverged" partition=orders/0 ` + step[1])
+		if e.New != step[2] {
+			t.Errorf("%s: got %q, want %q", step[1], e.New, step[2])
+		}
+	}
+}
