@@ -13,6 +13,8 @@ type PartitionState struct {
 	Since     time.Time // zero if it works, or if the beginning is unknown
 	IsPassing bool      // it is a step of an ordinary failover
 	IsOfCut   bool      // it is unknown because of a cut, so the next reading will not settle it
+	// IsOfPause reports that it is unknown because no reading has shown yet whether a write waits for a paused follower.
+	IsOfPause bool
 	// IfDead is the true condition of an unknown state, in case the silent broker that it names has died.
 	IfDead Condition
 
@@ -268,12 +270,18 @@ func (j States) ofPausedFollowers(t *Topic, p *Partition) (state PartitionState,
 
 		at := TopicPartition{t.Name, p.ID}
 		since, isPaused := follower.PausedSince(at)
-		isFirst := !isDecided || since.Before(state.Since)
-		if isPaused && isFirst && !j.in.IsIdlePause(at, id) {
-			state = causedBy(follower, AwaitsFollower, notFetching)
-			state.Since = since
-			state.IsPassing = j.hasQuorum()
-			isDecided = true
+		if !isPaused || j.in.IsIdlePause(at, id) {
+			continue
+		}
+
+		own := causedBy(follower, AwaitsFollower, notFetching)
+		own.Since, own.IsPassing = since, j.hasQuorum()
+		if j.in.IsNewPause(at, id) {
+			own.Condition, own.IsOfPause = ConditionUnknown, true
+		}
+		isFirst := since.Before(state.Since) && !own.IsOfPause
+		if !isDecided || state.IsOfPause || isFirst {
+			state, isDecided = own, true
 		}
 	}
 	return state, isDecided

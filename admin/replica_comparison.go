@@ -104,9 +104,29 @@ const IdleAfter = time.Second
 
 // IsIdlePause reports whether a paused follower in the ISR has confirmed all records, so that nothing waits until the next write.
 // A follower confirms records with its next fetch. So those of its last fetch are in its log, but stay above the high watermark.
+// Until a comparison decides, the rate of the partition does.
 func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
 	p, exists := s.Partition(at)
-	return exists && s.isPausedAtEnd(at, broker) && (p.End < 0 || p.End >= s.Comparisons.Of(at, p.Leader).LeaderEnd)
+	if !exists {
+		return false
+	}
+	hasConfirmed := s.isPausedAtEnd(at, broker) && (p.End < 0 || p.End >= s.Comparisons.Of(at, p.Leader).LeaderEnd)
+	return hasConfirmed || (p.PerSecond == 0 && s.IsNewPause(at, broker))
+}
+
+// IsNewPause reports whether a follower in the ISR was paused a moment ago, and no comparison has shown a record that it lacks.
+func (s *Snapshot) IsNewPause(at TopicPartition, broker int32) bool {
+	p, exists := s.Partition(at)
+	b, isKnown := s.Broker(broker)
+	if !exists || !isKnown || !slices.Contains(p.ISR, broker) {
+		return false
+	}
+
+	since, isPaused := b.PausedSince(at)
+	c := s.Comparisons.Of(at, p.Leader)
+	f, isCompared := c.Follower(broker)
+	mayBeIdle := !isCompared || (f.End >= c.LeaderEnd && c.At.Sub(since) < IdleAfter)
+	return isPaused && mayBeIdle && s.At.Sub(since) < StalledAfter // without comparisons, writes count as waiting
 }
 
 // isPausedAtEnd reports whether a paused follower in the ISR has all records.

@@ -36,6 +36,7 @@ type Span struct {
 	Partitions []admin.TopicPartition
 	IsPassing  bool     // see [admin.PartitionState]
 	IsOfCut    bool     // the same
+	isOfPause  bool     // the same
 	Node       string   // that caused the condition, if the state names one
 	Causes     []string // all brokers that it lacks or waits for; see [admin.States.Causes]
 

@@ -105,7 +105,7 @@ const NotablyUnknown = 2 * time.Second
 
 // notableAfter returns the length from which a span with an unknown state counts.
 func (s *Span) notableAfter() time.Duration {
-	if s.IsOfCut {
+	if s.IsOfCut || s.isOfPause {
 		return betweenReadings
 	}
 	return NotablyUnknown

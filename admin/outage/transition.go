@@ -33,6 +33,7 @@ type entry struct {
 	from      time.Time
 	isPassing bool
 	isOfCut   bool
+	isOfPause bool
 	node      string
 	causes    string // names, separated by spaces
 	ifDead    admin.Condition
@@ -57,7 +58,7 @@ func (t *transition) newEntry(states admin.States, trouble *admin.Trouble, at ad
 	}
 
 	state := states.Of(topic, p)
-	e := entry{trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.IsOfCut, state.Node(), "", state.IfDead}
+	e := entry{trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.IsOfCut, state.IsOfPause, state.Node(), "", state.IfDead}
 	for _, id := range slices.Sorted(slices.Values(states.Causes(topic, p, state))) {
 		e.causes += admin.NodeName(id) + " "
 	}
@@ -134,8 +135,14 @@ func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 		delete(t.entering, at)
 		return time.Time{}
 	}
-	if !enters && open.Condition == admin.AwaitsFollower && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
+	awaitsFollower := open.Condition == admin.AwaitsFollower || open.isOfPause
+	if !enters && awaitsFollower && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
 		return open.From // no write has waited
+	}
+	if enters && open.isOfPause && next.condition == admin.AwaitsFollower && !next.from.After(open.From) {
+		next.from = open.From // a comparison has shown that writes wait
+		t.entering[at] = next
+		return open.From
 	}
 
 	end := t.changedAt(at)
@@ -186,7 +193,7 @@ func (t *transition) newSpans() (all []Span) {
 				byEntry[e] = i
 				all = append(all, Span{
 					Condition: e.condition, From: e.from, IsPassing: e.isPassing, IsOfCut: e.isOfCut, Node: e.node, ifDead: e.ifDead,
-					Causes: strings.Fields(e.causes),
+					Causes: strings.Fields(e.causes), isOfPause: e.isOfPause,
 				})
 			}
 			all[i].Partitions = append(all[i].Partitions, at)

@@ -170,11 +170,11 @@ func (c *Clock) checkIdle(s *admin.Snapshot) {
 		if p.Leader == c.Broker || at.IsInternal() {
 			continue
 		}
-		if c.IsIdle = s.IsIdlePause(at, c.Broker); !c.IsIdle {
+		if c.IsIdle = s.IsIdlePause(at, c.Broker) || s.IsNewPause(at, c.Broker); !c.IsIdle {
 			return
 		}
 	}
-	c.WasIdle = c.WasIdle || (c.IsIdle && s.At.Sub(c.Fault.At) > 2*admin.IdleAfter) // a comparison may be one refresh old
+	c.WasIdle = c.WasIdle || (c.IsIdle && s.At.Sub(c.Fault.At) > admin.StalledAfter) // the pause is no longer new
 }
 
 // certain is how long after its return a node must be unharmed. The effects of the fault are visible by then.

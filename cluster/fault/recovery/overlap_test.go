@@ -307,3 +307,39 @@ func TestAStuckFollowerStaysAFaultUnderANewLeader(t *testing.T) {
 		t.Errorf("recovered outside of the ISR: %+v", all[0].Times)
 	}
 }
+
+func TestANewPauseClaimsNoOutageWithoutEvidence(t *testing.T) {
+	const idle = "nothing happens until the next write"
+	for _, rate := range []float64{0, 0.24, 50, -1} { // the rate falls for some seconds after the last write
+		o := &overlap{stage: newStage()}
+		o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond, o.now.Topics[0].Partitions[0].End = rate, 10 })
+		o.toggle(0, playedFault{2, "orders/0"})
+		o.expectAnswer(t, "broker-2", idle)
+		for _, at := range []float64{0.3, 1, 1.7} {
+			o.compare(at, 10, time.Time{})
+			o.expectAnswer(t, "broker-2", idle)
+		}
+		if spans := o.outages.Spans; len(spans) > 0 {
+			t.Errorf("at a rate of %v: got the spans %+v, want none", rate, spans)
+		}
+	}
+}
+
+func TestTheOutageOfABusyPartitionBeginsWithThePause(t *testing.T) {
+	for want, play := range map[string]func(*overlap){
+		"1 of 3 partitions took no writes for 3.0 s": func(o *overlap) {
+			o.compare(0.7, 40, after(0.7))
+			o.react(3)
+		},
+		"1 of 3 partitions could not be judged": func(o *overlap) { // resumed before the first comparison
+			o.toggle(0.5, playedFault{2, "orders/0"})
+			o.look(0.6, nothing)
+		},
+	} {
+		o := &overlap{stage: newStage()}
+		o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond = 50 })
+		o.toggle(0, playedFault{2, "orders/0"})
+		play(o)
+		o.expectAnswer(t, "broker-2", want)
+	}
+}
