@@ -110,17 +110,22 @@ func (e Event) describeTruncation() string {
 	}
 }
 
-// Stall describes how clients were affected by a partition, or in a group.
+// Stall describes how clients were affected by a partition, or in a group. It names the client unless that is the subject.
 func (e Event) Stall() string {
+	client := ""
+	if e.By != "" && !e.OfApplication() {
+		client = e.By + " "
+	}
+
 	switch {
 	case e.Kind == KindReadStall && e.New == "":
 		return "cannot read"
 	case e.Kind == KindReadStall:
 		return "could not read for " + human.Seconds(e.Stalled())
 	case e.New == "":
-		return "cannot write"
+		return client + "cannot write"
 	}
-	return "could not write for " + human.Seconds(e.Stalled())
+	return client + "could not write for " + human.Seconds(e.Stalled())
 }
 
 // Stalled returns how long clients could not write to a partition or read as a group, or the time so far if they still

@@ -14,3 +14,16 @@ func TestATruncationCountsItsRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestAWaitToWriteNamesItsClient(t *testing.T) {
+	for want, e := range map[string]Event{
+		"orders/0 writer-1 cannot write":              {Subject: "orders/0", By: "writer-1"},
+		"orders/0 writer-1 could not write for 3.0 s": {Subject: "orders/0", By: "writer-1", New: "3s"},
+		"billing could not write for 3.0 s":           {Subject: "billing", By: "proxy-1", New: "3s"},
+	} {
+		e.Kind = KindWriteStall
+		if _, subject, change, _ := e.Columns(); subject+" "+change != want {
+			t.Errorf("got %q, want %q", subject+" "+change, want)
+		}
+	}
+}
