@@ -19,6 +19,28 @@ func (c *Clock) Loss() (sum admin.LostRecords) {
 	return sum
 }
 
+// NameLosses returns the partitions whose lost records the answers to some faults count, such as "pay/0 lost records", or "".
+func NameLosses(all []Account) string {
+	losses := map[string]admin.LostRecords{}
+	isCommitted := false
+	for i := range all {
+		maps.Copy(losses, all[i].Losses)
+		isCommitted = isCommitted || all[i].Loss().IsCommitted
+	}
+	if len(losses) == 0 {
+		return ""
+	}
+
+	name := human.Counted(len(losses), "partition")
+	if len(losses) == 1 {
+		name = slices.Collect(maps.Keys(losses))[0]
+	}
+	if !isCommitted {
+		return name + " lost records with acks=1"
+	}
+	return name + " lost records"
+}
+
 // lowerLimits returns the losses for a text that is stored. Further evidence may arrive, and other nodes of the command may add theirs.
 func (c *Clock) lowerLimits() map[string]admin.LostRecords {
 	all := maps.Clone(c.Losses)
