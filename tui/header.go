@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/failover"
@@ -85,6 +86,15 @@ func (h header) particulars() (all []string) {
 func (h header) badge(width int) ui.Line {
 	width = min(width-2, max(h.width*2/3, 40))
 	level, reasons, role := h.verdict(width)
+	if story := h.feed.data.Story; story != nil { // as long as its answers are shown
+		switch loss := recovery.NameLosses(story.Together); {
+		case loss == "":
+		case role == themes.GoodBadge:
+			level, role = loss, themes.BadBadge
+		default:
+			level, role = loss+"; "+level, themes.BadBadge
+		}
+	}
 	return ui.Styled(role, " "+fitVerdict(level, reasons, width)+" ")
 }
 

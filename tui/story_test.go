@@ -32,6 +32,28 @@ func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {
 	})
 }
 
+func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.send(tea.WindowSizeMsg{Width: 140, Height: 40})
+		killed := uitest.Killed()
+		killed.Losses = map[string]admin.LostRecords{"orders/0": {Records: 122}}
+		failed := uitest.Failed()
+		uitest.Hurt(&failed, killed)
+		c.data(failed)
+		c.sees("122 records truncated", "orders/0 lost records with acks=1; degraded")
+
+		killed.OverAt = uitest.Now
+		healed := uitest.Healthy()
+		uitest.Hurt(&healed, killed)
+		c.data(healed)
+		c.sees("122 records truncated", "orders/0 lost records with acks=1")
+		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
+			t.Errorf("the header contradicts the answer: %s", header)
+		}
+	})
+}
+
 func TestCardsRowsAndTabsCanBeClicked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)
