@@ -131,6 +131,7 @@ func newClock(e admin.Event, s *admin.Snapshot, node cluster.NodeStatus) *Clock 
 		c.findMember(s)
 		return c
 	}
+	c.IsIdle = c.PausesFollower() // until a snapshot shows a write
 	c.MoveController = c.Broker >= 0 && s.Controller == c.Broker && !c.IsOfFollower()
 	if m := c.voter(s); m != nil {
 		c.LedQuorum = m.Leads() && c.course() < fault.Isolated // otherwise no election is expected

@@ -343,3 +343,9 @@ func TestTheOutageOfABusyPartitionBeginsWithThePause(t *testing.T) {
 		o.expectAnswer(t, "broker-2", want)
 	}
 }
+
+func TestAPauseIsIdleBeforeItsFirstSnapshot(t *testing.T) {
+	s := newStage()
+	s.onEvent(playedFault{2, "orders/0"}.event(0, admin.KindFault))
+	s.expectAnswer(t, "broker-2", "nothing happens until the next write")
+}
