@@ -35,8 +35,8 @@ func NameLosses(all []Account) string {
 	if len(losses) == 1 {
 		name = slices.Collect(maps.Keys(losses))[0]
 	}
-	if !isCommitted {
-		return name + " lost records with acks=1"
+	if !isCommitted { // kdrill cannot know whether a producer uses acks=1
+		return name + " truncated (lost with acks=1)"
 	}
 	return name + " lost records"
 }

@@ -47,10 +47,10 @@ func TestTheStepsOfOneTruncationAddUp(t *testing.T) {
 func TestLossesAreNamedByTheirPartitions(t *testing.T) {
 	truncated, lost := admin.LostRecords{Records: 3}, admin.LostRecords{Records: 3, IsCommitted: true}
 	for want, losses := range map[string]map[string]admin.LostRecords{
-		"":                               nil,
-		"pay/0 lost records":             {"pay/0": lost},
-		"pay/0 lost records with acks=1": {"pay/0": truncated},
-		"2 partitions lost records":      {"pay/0": truncated, "pay/1": lost},
+		"":                                   nil,
+		"pay/0 lost records":                 {"pay/0": lost},
+		"pay/0 truncated (lost with acks=1)": {"pay/0": truncated},
+		"2 partitions lost records":          {"pay/0": truncated, "pay/1": lost},
 	} {
 		if got := NameLosses([]Account{{Joined: Joined{Clock: Clock{Losses: losses}}}, {}}); got != want {
 			t.Errorf("got %q, want %q", got, want)
