@@ -21,14 +21,15 @@ type Account struct {
 // Accounts returns an account for each command among some clocks, the newest last.
 func Accounts(clocks []Clock, h outage.History) []Account {
 	commands := Join(clocks)
-	faults := periodsOf(commands)
-	if len(faults) == 0 {
+	if len(commands) == 0 {
 		return nil
 	}
-	end := faults[0].To
-	for _, f := range faults {
-		if f.To.IsZero() || !end.IsZero() && f.To.After(end) {
-			end = f.To
+	faults := make([]outage.Fault, len(commands))
+	end := commands[0].OverAt
+	for i := range commands {
+		faults[i] = commands[i].Period()
+		if to := faults[i].To; to.IsZero() || (!end.IsZero() && to.After(end)) {
+			end = to
 		}
 	}
 	all := make([]Account, len(commands))
@@ -57,14 +58,6 @@ func (a *Account) doubtCalm() {
 	if !a.Answer.HasOutage() && lost > 0 && a.Outage >= notable && areTimesKnown {
 		a.Answer = outage.OfElections(a.Answer.Total, lost, a.Outage)
 	}
-}
-
-func periodsOf(commands []Joined) []outage.Fault {
-	faults := make([]outage.Fault, len(commands))
-	for i := range commands {
-		faults[i] = commands[i].Period()
-	}
-	return faults
 }
 
 // CauseOf returns the index of the account whose fault has made a client wait, or -1.

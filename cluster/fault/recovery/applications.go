@@ -49,11 +49,6 @@ func (f Felt) longest(now time.Time) time.Duration {
 	return max(f.Write.Longest, f.Read.Longest, now.Sub(cmp.Or(f.Write.Since, now)), now.Sub(cmp.Or(f.Read.Since, now)))
 }
 
-// WorstApplications returns the applications that had to wait, the longest wait first.
-func (c *Clock) WorstApplications(now time.Time) []Felt {
-	return slices.SortedStableFunc(slices.Values(c.Applications), func(a, b Felt) int { return cmp.Compare(b.longest(now), a.longest(now)) })
-}
-
 // Summary returns the answer, the verdict, and what applications felt until now.
 func (c *Clock) Summary(now time.Time) string {
 	text := c.Verdict()
@@ -64,7 +59,8 @@ func (c *Clock) Summary(now time.Time) string {
 		text = loss.String() + "; " + text
 	}
 	const most = 3
-	for i, f := range c.WorstApplications(now) {
+	longestFirst := func(a, b Felt) int { return cmp.Compare(b.longest(now), a.longest(now)) }
+	for i, f := range slices.SortedStableFunc(slices.Values(c.Applications), longestFirst) {
 		if i == most {
 			return text + "; " + human.More(len(c.Applications)-most, "application") + " waited less"
 		}

@@ -188,6 +188,13 @@ func first(at *time.Duration, since time.Duration) {
 	}
 }
 
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
 // timeOf returns the time from the fault to an event. If the event has no time of its own, it returns when it was seen.
 func (c *Clock) timeOf(at time.Time, seen time.Duration) time.Duration {
 	if at.After(c.Fault.At) {

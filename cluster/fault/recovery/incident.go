@@ -208,8 +208,6 @@ func (i *Incident) Outages() (all []outage.Period) {
 			all = append(all, gap)
 		}
 	}
-	slices.SortFunc(all, func(a, b outage.Period) int {
-		return cmp.Or(cmp.Compare(a.Partition.Topic, b.Partition.Topic), cmp.Compare(a.Partition.Partition, b.Partition.Partition))
-	})
+	slices.SortFunc(all, func(a, b outage.Period) int { return a.Partition.Compare(b.Partition) })
 	return all
 }

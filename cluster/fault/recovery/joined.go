@@ -25,8 +25,12 @@ func (j *Joined) Includes(c *Clock) bool {
 	return slices.Contains(j.Nodes, c.Fault.Subject) && !c.Fault.At.Before(j.Fault.At) && !c.Fault.At.After(j.latest)
 }
 
-// nextNodeWithin is the longest time between the effect of an order on one node and the order for the next one.
-const nextNodeWithin = 5 * time.Second
+const (
+	// nextNodeWithin is the longest time between the effect of an order on one node and the order for the next one.
+	nextNodeWithin = 5 * time.Second
+	// nextTurnWithin is the longest time between the end of one restart and the next one of the same rolling restart.
+	nextTurnWithin = 5 * time.Minute
+)
 
 // Join returns one fault for each command, the newest last.
 func Join(clocks []Clock) (all []Joined) {
@@ -43,13 +47,15 @@ func Join(clocks []Clock) (all []Joined) {
 
 // isSameCommand reports whether the second clock continues the order of the first.
 func isSameCommand(a, b *Clock) bool {
-	if b.Fault.Turn > 0 {
-		return a.Group == "" && b.Group == "" && rolls([]*Clock{a}, b.Fault)
+	switch {
+	case a.Group != "", b.Group != "", a.Fault.AllNodes != b.Fault.AllNodes:
+		return false
+	case b.Fault.Turn > 0:
+		isNextTurn := a.Fault.Turn > 0 && b.Fault.Turn > a.Fault.Turn
+		return isNextTurn && (a.Open() || b.Fault.At.Sub(a.OverAt) < nextTurnWithin)
 	}
-	isSameOrder := a.Fault.AllNodes != "" && a.Fault.AllNodes == b.Fault.AllNodes && a.Fault.New == b.Fault.New
-	areMembers := a.Group == "" && b.Group == ""
-	isNext := b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin
-	return isSameOrder && areMembers && isNext && a.Fault.Subject != b.Fault.Subject
+	isSameOrder := a.Fault.AllNodes != "" && a.Fault.New == b.Fault.New
+	return isSameOrder && a.Fault.Subject != b.Fault.Subject && b.Fault.At.Sub(a.Fault.At) < a.Exited+nextNodeWithin
 }
 
 func join(clocks []Clock) Joined {
@@ -57,16 +63,12 @@ func join(clocks []Clock) Joined {
 	if i := slices.IndexFunc(clocks, func(c Clock) bool { return c.Broker >= 0 }); i > 0 { // a host has the steps of its broker
 		clocks = slices.Concat(clocks[i:], clocks[:i])
 	}
-	j := Joined{Clock: clocks[0], Nodes: []string{clocks[0].Fault.Subject}, latest: latest}
-	if j.Fault.Turn > 0 {
-		j.countFrom(first)
-	}
-	for i := range clocks[1:] {
-		j.add(&clocks[i+1])
+	j := Joined{Clock: *countFrom(clocks[0], first), Nodes: []string{clocks[0].Fault.Subject}, latest: latest}
+	for _, c := range clocks[1:] {
+		j.add(countFrom(c, first))
 	}
 	if len(clocks) > 1 {
-		j.Fault.Subject = j.name()
-		j.Fault.At = first
+		j.Fault.Subject = cmp.Or(admin.NameDomain(j.Fault.AllNodes), Name(j.Nodes)) // the rack or host, if the user has named one
 		j.Sooner = 0
 		j.Effects = outage.Effects{} // they are those of one node
 	}
@@ -79,31 +81,28 @@ func join(clocks []Clock) Joined {
 	return j
 }
 
-// countFrom moves the beginning of the clock. A rolling restart may reach its first broker minutes after its first node.
-func (j *Joined) countFrom(begin time.Time) {
-	steps := []*time.Duration{&j.Exited, &j.Started, &j.Detected, &j.Gone, &j.Controller, &j.Led, &j.Quorum, &j.Returned, &j.InSync}
+// countFrom returns a clock with an earlier beginning. A rolling restart may reach its first broker minutes after its first node.
+func countFrom(c Clock, begin time.Time) *Clock {
+	steps := []*time.Duration{
+		&c.Exited, &c.Started, &c.Resumed, &c.Detected, &c.Gone, &c.Controller, &c.Led, &c.Quorum, &c.Returned, &c.InSync,
+	}
 	for _, d := range steps {
 		if *d > 0 {
-			*d += j.Fault.At.Sub(begin)
+			*d += c.Fault.At.Sub(begin)
 		}
 	}
-	j.Fault.At = begin
+	c.Fault.At = begin
+	return &c
 }
 
+// add takes the clock of a further node, with the same beginning.
 func (j *Joined) add(c *Clock) {
-	delay := c.Fault.At.Sub(j.Fault.At)
-	shifted := func(d time.Duration) time.Duration {
-		if d == 0 {
-			return 0
-		}
-		return d + delay
-	}
 	last := func(own *time.Duration, other time.Duration) {
 		if *own == 0 || other == 0 {
 			*own = 0
 			return
 		}
-		*own = max(*own, shifted(other))
+		*own = max(*own, other)
 	}
 	last(&j.Exited, c.Exited)
 	last(&j.Started, c.Started)
@@ -117,15 +116,15 @@ func (j *Joined) add(c *Clock) {
 	} else {
 		last(&j.InSync, c.Returned)
 	}
-	j.Controller = max(j.Controller, shifted(c.Controller))
-	j.Quorum = max(j.Quorum, shifted(c.Quorum))
+	j.Controller = max(j.Controller, c.Controller)
+	j.Quorum = max(j.Quorum, c.Quorum)
 	j.Outage = max(j.Outage, c.Outage)
 	j.addProgress(c)
 	j.mergeLosses(c.Losses)
 	j.IsIdle = j.IsIdle && c.IsIdle
 	j.IsReplaced = j.IsReplaced || c.IsReplaced
 	j.WasAway = j.WasAway && c.WasAway
-	j.Led = max(j.Led, shifted(c.Led))
+	j.Led = max(j.Led, c.Led)
 	if j.LedAgain < j.ToLead {
 		j.Led = 0
 	}
@@ -148,14 +147,6 @@ func (j *Joined) addProgress(c *Clock) {
 	j.LastCopies += c.LastCopies
 	j.MoveController = j.MoveController || c.MoveController
 	j.LedQuorum = j.LedQuorum || c.LedQuorum
-}
-
-// name returns the rack or host that the user has named, or else the number of nodes.
-func (j *Joined) name() string {
-	if name := admin.NameDomain(j.Fault.AllNodes); name != "" {
-		return name
-	}
-	return Name(j.Nodes)
 }
 
 // Name returns the name of one node, or the number of several.

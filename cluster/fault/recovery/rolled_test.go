@@ -12,15 +12,18 @@ import (
 func TestRollingRestart(t *testing.T) {
 	for name, c := range map[string]struct {
 		next float64 // the begin of the third fault
-		verb cluster.Verb
+		turn int
 		want int
-	}{"goes on": {7, cluster.Restart, 3}, "much later": {30, cluster.Restart, 1}, "another fault": {7, cluster.Kill, 1}} {
+	}{"goes on": {7, 3, 3}, "much later": {400, 3, 1}, "another fault": {7, 0, 1}} {
 		s := newStage()
-		s.fault(0, "broker-1", cluster.Restart)
+		restart := func(at float64, node string, turn int) {
+			s.onEvent(admin.Event{At: after(at), Kind: admin.KindFault, Subject: node, New: "restart", AllNodes: "brokers", Turn: turn})
+		}
+		restart(0, "broker-1", 1)
 		s.event(3, admin.KindRecovered, "broker-1", "", "")
-		s.fault(4, "broker-2", cluster.Restart)
+		restart(4, "broker-2", 2)
 		s.event(6, admin.KindRecovered, "broker-2", "", "")
-		s.fault(c.next, "broker-3", c.verb)
+		restart(c.next, "broker-3", c.turn)
 		s.show()
 		clocks := Clocks(&cluster.Status{Faults: s.shown})
 		if len(clocks) != c.want {

@@ -247,13 +247,13 @@ func (t *Tracker) startClock(e admin.Event) {
 	if !slices.ContainsFunc(t.clocks, (*Clock).Open) {
 		t.timeline = outage.Timeline{}
 	}
-	rolling := rolls(t.clocks, e) // the clocks of a rolling restart stay, to be summed up
 
 	before := t.last
 	if before != nil && before.At.After(e.At) {
 		before = nil
 	}
 	next := newClock(e, before, node)
+	rolling := e.Turn > 0 && len(t.clocks) > 0 && isSameCommand(t.clocks[len(t.clocks)-1], next) // its clocks stay, to be summed up
 	for _, c := range t.clocks {
 		c.noteFault(next)
 	}
