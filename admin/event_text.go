@@ -51,7 +51,7 @@ func (e Event) ColumnsWith(arrow string) (tag, subject, change, note string) {
 	case KindBelowMinISR:
 		change = "below min ISR, " + e.New
 	case KindTruncated:
-		change = goneRecords(e.New)
+		change = e.describeTruncation()
 	case KindLost:
 		change = "lost " + AtLeast + e.New
 	case KindConfig:
@@ -98,24 +98,34 @@ func (e Event) describeRecovery() string {
 	return "recovered in " + e.New
 }
 
-func goneRecords(records string) string {
-	if strings.TrimPrefix(records, AtLeast) == "1 record" {
-		return records + " is gone"
+// describeTruncation gives a lower limit, because an event has one replica's share of a loss. Only the answer to a fault knows all of it.
+func (e Event) describeTruncation() string {
+	switch records := e.LostRecords().Records; records {
+	case 0: // Apache's brokers log no size
+		return e.New + " are gone"
+	case 1:
+		return AtLeast + "1 record is gone"
+	default:
+		return AtLeast + human.Counted(int(records), "record") + " are gone"
 	}
-	return records + " are gone"
 }
 
-// Stall describes how clients were affected by a partition, or in a group.
+// Stall describes how clients were affected by a partition, or in a group. It names the client unless that is the subject.
 func (e Event) Stall() string {
+	client := ""
+	if e.By != "" && !e.OfApplication() {
+		client = e.By + " "
+	}
+
 	switch {
 	case e.Kind == KindReadStall && e.New == "":
 		return "cannot read"
 	case e.Kind == KindReadStall:
 		return "could not read for " + human.Seconds(e.Stalled())
 	case e.New == "":
-		return "cannot write"
+		return client + "cannot write"
 	}
-	return "could not write for " + human.Seconds(e.Stalled())
+	return client + "could not write for " + human.Seconds(e.Stalled())
 }
 
 // Stalled returns how long clients could not write to a partition or read as a group, or the time so far if they still

@@ -21,14 +21,15 @@ type Account struct {
 // Accounts returns an account for each command among some clocks, the newest last.
 func Accounts(clocks []Clock, h outage.History) []Account {
 	commands := Join(clocks)
-	faults := periodsOf(commands)
-	if len(faults) == 0 {
+	if len(commands) == 0 {
 		return nil
 	}
-	end := faults[0].To
-	for _, f := range faults {
-		if f.To.IsZero() || !end.IsZero() && f.To.After(end) {
-			end = f.To
+	faults := make([]outage.Fault, len(commands))
+	end := commands[0].OverAt
+	for i := range commands {
+		faults[i] = commands[i].Period()
+		if to := faults[i].To; to.IsZero() || (!end.IsZero() && to.After(end)) {
+			end = to
 		}
 	}
 	all := make([]Account, len(commands))
@@ -59,14 +60,6 @@ func (a *Account) doubtCalm() {
 	}
 }
 
-func periodsOf(commands []Joined) []outage.Fault {
-	faults := make([]outage.Fault, len(commands))
-	for i := range commands {
-		faults[i] = commands[i].Period()
-	}
-	return faults
-}
-
 // CauseOf returns the index of the account whose fault has made a client wait, or -1.
 func CauseOf(w waits.Wait, all []Account) int {
 	faults := make([]outage.Fault, len(all))
@@ -85,6 +78,8 @@ func CauseOf(w waits.Wait, all []Account) int {
 // Words returns the answer to the fault at a time. A fault of clients leaves the partitions alone, so its answer is about these clients.
 func (c *Clock) Words(now time.Time) outage.Words {
 	switch {
+	case c.Group != "" && c.IsReplaced:
+		return outage.Words{Main: "group " + c.Group + " got no records from " + c.source() + " until the next fault"}
 	case c.Group != "" && c.Returned == 0 && c.Detected == 0:
 		return outage.Words{Main: c.describeUnread(), Reason: "the session of " + c.Fault.Subject + " has not ended"}
 	case c.forApplications(), c.Group != "":

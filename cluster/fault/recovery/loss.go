@@ -19,6 +19,38 @@ func (c *Clock) Loss() (sum admin.LostRecords) {
 	return sum
 }
 
+// NameLosses returns the partitions whose lost records the answers to some faults count, such as "pay/0 lost records", or "".
+func NameLosses(all []Account) string {
+	losses := map[string]admin.LostRecords{}
+	isCommitted := false
+	for i := range all {
+		maps.Copy(losses, all[i].Losses)
+		isCommitted = isCommitted || all[i].Loss().IsCommitted
+	}
+	if len(losses) == 0 {
+		return ""
+	}
+
+	name := human.Counted(len(losses), "partition")
+	if len(losses) == 1 {
+		name = slices.Collect(maps.Keys(losses))[0]
+	}
+	if !isCommitted { // kdrill cannot know whether a producer uses acks=1
+		return name + " truncated (lost with acks=1)"
+	}
+	return name + " lost records"
+}
+
+// lowerLimits returns the losses for a text that is stored. Further evidence may arrive, and other nodes of the command may add theirs.
+func (c *Clock) lowerLimits() map[string]admin.LostRecords {
+	all := maps.Clone(c.Losses)
+	for partition, loss := range all {
+		loss.IsAtLeast = true
+		all[partition] = loss
+	}
+	return all
+}
+
 func (c *Clock) noteDeposed(e admin.Event) {
 	if c.deposed == nil {
 		c.deposed = map[string]time.Time{}
@@ -26,9 +58,10 @@ func (c *Clock) noteDeposed(e admin.Event) {
 	c.deposed[e.Subject] = e.At
 }
 
-// mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the recovery.
+// mayLoseAt reports whether evidence of a loss can belong to the fault. It may arrive just after the node's recovery.
 func (c *Clock) mayLoseAt(at time.Time) bool {
-	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && (c.Open() || at.Sub(c.OverAt) < revisedFor)
+	isInTime := c.Open() || at.Sub(c.OverAt) < revisedFor || (c.successor != nil && c.successor.mayLoseAt(at))
+	return c.Broker >= 0 && !c.IsOfFollower() && at.After(c.Fault.At) && isInTime
 }
 
 // addLoss gives lost records to the fault of their leader: the broker that has truncated them, or else the one that was deposed last.
@@ -51,7 +84,8 @@ func addLoss(clocks []*Clock, e admin.Event) {
 	loss := e.LostRecords()
 	owner = cmp.Or(findCountedLoss(clocks, e), owner)
 	if owner != nil && (loss.IsCommitted || !e.Internal()) { // Kafka writes its own topics with acks=all
-		loss.IsAtLeast = loss.IsAtLeast || e.By != owner.Fault.Subject // a follower may have had only some of them
+		_, hasLed := owner.deposed[e.Subject]
+		loss.IsAtLeast = loss.IsAtLeast || !hasLed || e.By != owner.Fault.Subject // a follower may have had only some of them
 		owner.mergeLosses(map[string]admin.LostRecords{e.Subject: loss})
 		for _, c := range clocks {
 			c.noteLossOf(owner, e.Subject)
@@ -106,7 +140,7 @@ func (t *Tracker) recordUnreplicated(e admin.Event) {
 	for _, c := range t.clocks {
 		before := c.before.comparisons.Of(at, c.Broker)
 		f, isCompared := before.Follower(next)
-		isNews := c.away() && c.before.led[at] && c.Losses[e.Subject].IsZero()
+		isNews := c.Open() && c.away() && c.before.led[at] && c.Losses[e.Subject].IsZero()
 		if !isNews || !isCompared || f.End >= before.LeaderEnd {
 			continue
 		}
