@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // allKeys returns every key with the name of its action, in as many columns as fit.

@@ -5,7 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/parts"
-	"kdrill/tui/takeover"
+	"kdrill/tui/shared/takeover"
 )
 
 // addAssignments extends the histories of the groups. Among many groups, only the last one that the user has opened has one.

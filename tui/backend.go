@@ -21,10 +21,10 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
 )
 
 // backend is the only part of the console that talks to the cluster. Each action runs on its own goroutine and returns a message.

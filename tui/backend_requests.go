@@ -5,7 +5,7 @@ import (
 
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // serve handles a request that needs nothing but the backend.

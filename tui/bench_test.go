@@ -13,7 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/themes"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // big is a cluster of 5,000 topics with six partitions each.

@@ -11,10 +11,10 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/shell"
 	"kdrill/themes"
-	"kdrill/tui/form"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // changes takes an action from its question to its result: it checks that the action is allowed, asks, starts it and reports.

@@ -10,10 +10,10 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
-	"kdrill/tui/failover"
 	"kdrill/tui/parts"
-	"kdrill/tui/traffic"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/traffic"
+	"kdrill/tui/widgets/ui"
 )
 
 const (

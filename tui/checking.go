@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // checking covers the screen while the console prepares a question or a form, whose keys wait meanwhile. An earlier form stays visible.

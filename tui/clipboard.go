@@ -16,7 +16,7 @@ import (
 
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // copyText copies a text to the clipboard: with the system's program if there is one, and through tmux or the terminal.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"kdrill/internal/testkit/need"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestWhatIsCopiedInTmuxIsInItsBuffer(t *testing.T) {

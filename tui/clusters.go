@@ -9,9 +9,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/cluster"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // switcher knows the clusters that the user can switch to, and detects when the open one is replaced.

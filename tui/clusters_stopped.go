@@ -6,7 +6,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // isStopped reports whether the screens show a local cluster without any process. The status of one whose supervisor only fails to answer

@@ -3,9 +3,9 @@ package tui
 import (
 	"slices"
 
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // switchCluster runs :ctx, whose argument is a name, an address or a filter for the list.

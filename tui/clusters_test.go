@@ -13,7 +13,7 @@ import (
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
 	"kdrill/cluster"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/testkit/uitest"
 )
 

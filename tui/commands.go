@@ -8,8 +8,8 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
 )
 
 // commandLine has the commands that the user types after a colon. A [palette] reads and completes them.

@@ -21,9 +21,9 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/themes"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // Config has the cluster to show, the connections to it, and what the user may do.

@@ -8,7 +8,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // This file limits the cost of a bug: a screen that panics is replaced by its message, and the rest of the console keeps working.

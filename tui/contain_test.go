@@ -14,7 +14,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func containPanics(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/form"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // armAfter is how long a dialog that opens by itself takes no answer, because the user may be typing for the screen below.

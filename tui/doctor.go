@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/doctor"
 	"kdrill/admin/security"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // examined has the findings of the doctor.

@@ -15,8 +15,8 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/wording"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
 )
 
 // Drills plays drills on the open cluster.

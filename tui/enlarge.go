@@ -2,7 +2,7 @@ package tui
 
 import (
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func (r *router) enlargeKey() ui.Key {

@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/tui/failover"
+	"kdrill/tui/shared/failover"
 )
 
 func TestTheMarginNamesItsTopicIfOthersDiffer(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // faultQuestion is the question before a fault. It leaves the cards in view, which show its prediction. A pause of a broker has two

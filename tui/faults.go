@@ -12,8 +12,8 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/wording"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
 )
 
 // askFault asks for confirmation of a fault and shows its consequences. Orders that harm nothing need no question.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // Mutes remembers the muted findings of each cluster, also for other consoles and commands.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // maxHints is the number of hints that a screen teaches at once.

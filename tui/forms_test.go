@@ -9,9 +9,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/tui/form"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // eachForm presses the keys of every screen and of their menus, and visits each form that opens.

@@ -9,7 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {

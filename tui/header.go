@@ -9,9 +9,9 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
 )
 
 // leastHealth is the least number of cells for the health of the cluster.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // helpView is one of the lists that the help shows in turn.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 const (

@@ -2,7 +2,7 @@ package tui
 
 import (
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // hold keeps new data away from the screens. They show a frozen display, a recorded moment, or a step of a fault.

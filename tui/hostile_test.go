@@ -16,7 +16,7 @@ import (
 	"kdrill/internal/testkit/need"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // hostile contains escape sequences: one fills the clipboard, one clears the screen, one changes the direction of text.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/contexts"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // inputKind names a list of earlier inputs, also in the layouts. The syntax differs between kinds.

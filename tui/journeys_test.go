@@ -19,7 +19,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // TestJourneys plays the scripts of testdata/journeys: one command a line.

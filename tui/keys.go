@@ -12,7 +12,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // press sends a key to the top dialog. If none is open, the screen gets it, and then the console.

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestTwoKeysNeverClash(t *testing.T) {

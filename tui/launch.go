@@ -9,10 +9,10 @@ import (
 	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/ask"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/widgets/ui"
 )
 
 var errNoLauncher = errors.New("a replay, or a console with --read-only, starts no processes")

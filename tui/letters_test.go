@@ -13,7 +13,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // meanings has what the description of a key must say on every screen, by the name of its action. A key that does

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/tui/wording"
+	"kdrill/tui/shared/wording"
 )
 
 func TestOnlyAKeyRepeatsARefusedLogin(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"kdrill/admin"
 	"kdrill/themes"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestASilentTerminalIsDressedByItsEnvironment(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // KeyTable has the keys of one screen and its parts.

@@ -11,11 +11,11 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
-	"kdrill/tui/ask"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
 )
 
 // Model is the root of the console. It sends each message and each request to the part that handles it.

@@ -16,8 +16,8 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
 )
 
 // moves keeps the progress of moving replicas in the feed. It comes from this console's run, or else from a watch of the cluster.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // noticeTime is how long a notice is visible. A warning or an error is visible twice as long.

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 const (

@@ -9,8 +9,8 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/clusters"
-	"kdrill/tui/ui"
+	"kdrill/tui/dialogs/clusters"
+	"kdrill/tui/widgets/ui"
 )
 
 // palette is the command line with its suggestions.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // leastActionLetters keeps the first letters of a name from matching most actions.

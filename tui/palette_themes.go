@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 const themeCommand = "theme "

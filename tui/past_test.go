@@ -13,7 +13,7 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/tui/parts"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // fakePast has a moment each ten seconds. In the middle, broker-2 was killed.

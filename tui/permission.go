@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // permissionTimeout is how long a form waits for the check of a permission. Then it opens, and the brokers check the request itself.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kdrill/tui/ask"
+	"kdrill/tui/shared/ask"
 )
 
 func TestAMissingPermissionOpensNoForm(t *testing.T) {

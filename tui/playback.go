@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // playback moves the screens through time: it freezes them, and shows recorded moments and the steps of a fault.

@@ -5,7 +5,7 @@ import (
 
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // prompt is the line at the bottom where the user types a filter. The screen changes with each key.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/internal/shell"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // exit has the questions before the console ends.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kdrill/tui/form"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // A read-only console refuses at once. It opens no form, question or editor first.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/outage"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // rebuilt has what the recording knows of faults that the console has not watched.

@@ -9,9 +9,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
-	"kdrill/tui/form"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 func openRecordForm(t *testing.T) *console {

@@ -9,11 +9,11 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/ask"
 	"kdrill/tui/parts"
-	"kdrill/tui/plan"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/screens/plan"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
 )
 
 // rehearsal leads from a cluster to a local copy of it, and back.

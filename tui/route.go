@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/tui/nodes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/screens/nodes"
+	"kdrill/tui/widgets/ui"
 )
 
 // keptScreens is how many screens keep their cursor and filter when the user leaves them.

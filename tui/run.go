@@ -8,7 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // framesPerSecond limits how often the terminal is drawn. The first key after a pause is drawn at once.

@@ -20,7 +20,7 @@ import (
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // save writes text to a new file.

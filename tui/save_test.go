@@ -14,7 +14,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestASecondSaveGetsANameOfItsOwn(t *testing.T) {

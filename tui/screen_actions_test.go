@@ -10,8 +10,8 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
-	"kdrill/tui/actions"
 	"kdrill/tui/parts"
+	"kdrill/tui/screens/actions"
 )
 
 func TestActionsBecomeADrill(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/group"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/screens/group"
+	"kdrill/tui/widgets/ui"
 )
 
 var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)

@@ -7,9 +7,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/nodes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/screens/nodes"
+	"kdrill/tui/widgets/ui"
 )
 
 // The supervisor knows the nodes before the first broker has answered.

@@ -10,9 +10,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/parts"
-	"kdrill/tui/placement"
+	"kdrill/tui/screens/placement"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // large returns 30 brokers in three racks, and topics with ten partitions. The last one has a single replica.

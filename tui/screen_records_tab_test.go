@@ -8,8 +8,8 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/tui/parts"
+	"kdrill/tui/screens/topics"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/topics"
 )
 
 func TestTheTabRecordsOpensTheTopicThatWasWrittenLast(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/tui/manage"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/screens/manage"
+	"kdrill/tui/widgets/ui"
 )
 
 // screenRow describes a screen. It needs a name, a constructor, and either a tab, or a parent and a title.

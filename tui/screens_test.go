@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // everyScreen has a place for each screen of the console.

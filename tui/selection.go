@@ -8,7 +8,7 @@ import (
 
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // This file has what the console's keys need to know about the open screen and its selected rows. A function whose name

@@ -7,7 +7,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // statusLines returns the line about what is going on, and above it any notice. If nothing is going on, a notice takes that line.

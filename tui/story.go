@@ -7,9 +7,9 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
 )
 
 // followFault puts the shown fault into the data of the screens.

@@ -14,7 +14,7 @@ import (
 	"kdrill/admin/findings/rules"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestAFaultOfAnotherClusterIsFollowedByItsEvents(t *testing.T) {

@@ -14,8 +14,8 @@ import (
 	"kdrill/internal/sleep"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/wording"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
 )
 
 var errNoLogs = errors.New("kdrill did not start this node, so it cannot read its log")

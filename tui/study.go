@@ -7,9 +7,9 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
 )
 
 // study is a fault that the user steps through. Its shown step is a [moment].

@@ -6,9 +6,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/manage"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/screens/manage"
+	"kdrill/tui/widgets/ui"
 )
 
 // countLeadingTabs returns how many tabs fit before the last one. If they do not all fit, the last place has room for any title.

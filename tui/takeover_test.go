@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/tui/takeover"
+	"kdrill/tui/shared/takeover"
 )
 
 // readGroup returns a history with one reading a second. A reading lists members with their partitions, such as "a01 b2". A capital

@@ -13,8 +13,8 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
-	"kdrill/tui/verbs"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
 )
 
 // tasks are changes that take long. They continue when the user opens another screen, and ctrl+x stops them.

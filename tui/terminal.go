@@ -14,7 +14,7 @@ import (
 
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // terminal has the size and the colours of the user's terminal.

@@ -10,9 +10,9 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/internal/human"
-	"kdrill/tui/form"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 const (

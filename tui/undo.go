@@ -10,7 +10,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/majority"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // repair is the part of a fault that lasts. The zero value stands for none.

@@ -10,10 +10,10 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/form"
-	"kdrill/tui/panes"
 	"kdrill/tui/parts"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // lastFrame is the frame on the terminal.

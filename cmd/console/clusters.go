@@ -17,7 +17,7 @@ import (
 	"kdrill/cluster/control"
 	"kdrill/cmd/cli"
 	"kdrill/internal/human"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 )
 
 // listClusters returns the clusters that the console can switch to. It contacts only the supervisors of local ones. unsaved has the

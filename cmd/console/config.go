@@ -18,7 +18,7 @@ import (
 	"kdrill/internal/spelling"
 	"kdrill/internal/stored"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // settable are the flags of the console whose defaults the user can set in a file.

@@ -20,7 +20,7 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/internal/route"
 	"kdrill/internal/userfile"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 )
 
 // connector checks and keeps the connections that the user types. It outlives the consoles of single clusters.

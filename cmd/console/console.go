@@ -45,7 +45,7 @@ import (
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
 	"kdrill/tui"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // consoleFlags are the flags of the program without a command.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/internal/spelling"
 	"kdrill/internal/stored"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // keysSetting is the setting with the user's own keys, by the name of their action.

@@ -28,7 +28,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/internal/spelling"
-	"kdrill/tui/failover"
+	"kdrill/tui/shared/failover"
 )
 
 type checkFlags struct {

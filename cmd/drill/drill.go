@@ -19,7 +19,7 @@ import (
 	"kdrill/cmd/local"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
-	"kdrill/tui/failover"
+	"kdrill/tui/shared/failover"
 )
 
 func NewDrill(a *cli.App) *cobra.Command {

@@ -23,7 +23,7 @@ import (
 	"kdrill/cmd/local"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
-	"kdrill/tui/failover"
+	"kdrill/tui/shared/failover"
 )
 
 type drillFlags struct {

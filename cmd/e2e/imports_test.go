@@ -23,7 +23,7 @@ var layers = []string{
 	"sdk", // users link it into their tests
 	"internal",
 	"themes",
-	"tui/ui", "tui/form",
+	"tui/widgets/ui", "tui/widgets/form",
 	"admin",
 	"admin/outage", "admin/apps", "admin/security/access", "admin/findings", // conclusions from values
 	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
@@ -35,7 +35,10 @@ var layers = []string{
 	"cluster/engine", "cluster/host/targets", "cluster/host/destination", "cluster/control", // run
 	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", "cluster/measure", // observe and disturb
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
-	"tui/traffic", "tui/takeover", "tui/failover", "tui/parts", "tui/wording", "tui/panes", "tui/verbs", "tui/ask", // what screens share
+	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
+	"tui/parts",
+	"tui/shared/wording", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
+	"tui/screens",
 	"tui",
 	"cluster/supervise", // everything else uses the supervisor's client
 	"cmd/cli", "cmd/testkit", "cmd/complete",
@@ -71,13 +74,6 @@ var allowedModules = map[string][]string{
 	"kdrill/cluster/serve":             {"github.com/twmb/franz-go"},
 	"kdrill/sdk":                       {},
 	"kdrill/themes":                    {"charm.land/lipgloss", "github.com/lucasb-eyer/go-colorful", "go.yaml.in/yaml"},
-}
-
-// sharedScreenParts contains common parts of the screens. All packages below tui may import them.
-var sharedScreenParts = []string{
-	"kdrill/tui/ui", "kdrill/tui/form", "kdrill/tui/failover", "kdrill/tui/traffic", "kdrill/tui/takeover",
-	"kdrill/tui/parts", "kdrill/tui/wording", "kdrill/tui/panes", "kdrill/tui/verbs", "kdrill/tui/ask",
-	"kdrill/tui/clusters", // dialogs, which take keys as forms do
 }
 
 type pkg struct {
@@ -317,11 +313,11 @@ func TestNounsAreIndependent(t *testing.T) {
 }
 
 // isScreen reports whether a package belongs to one screen of the console.
-func isScreen(p string) bool {
-	return strings.HasPrefix(p, "kdrill/tui/") && !underAny(p, sharedScreenParts)
-}
+func isScreen(p string) bool { return strings.HasPrefix(p, screensFolder) }
 
-func screenOf(p string) string { return strings.Split(strings.TrimPrefix(p, "kdrill/tui/"), "/")[0] }
+const screensFolder = "kdrill/tui/screens/"
+
+func screenOf(p string) string { return strings.Split(strings.TrimPrefix(p, screensFolder), "/")[0] }
 
 func TestPackageComments(t *testing.T) {
 	for _, p := range packages(t) {

@@ -25,7 +25,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cmd"
 	"kdrill/internal/shell"
-	"kdrill/tui/clusters"
+	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/parts"
 )
 

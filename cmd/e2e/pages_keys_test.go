@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"kdrill/internal/testkit/need"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 var keyNames = map[string]string{

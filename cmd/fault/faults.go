@@ -19,7 +19,7 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/cmd/cli"
 	"kdrill/internal/shell"
-	"kdrill/tui/failover"
+	"kdrill/tui/shared/failover"
 )
 
 func NewFaults(a *cli.App) *cobra.Command {

@@ -13,7 +13,7 @@ import (
 	"kdrill/cmd/cli"
 	"kdrill/themes"
 	"kdrill/tui/parts"
-	"kdrill/tui/topics"
+	"kdrill/tui/screens/topics"
 )
 
 // The command and the console show a topic in the same words.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"kdrill/cluster/fault"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestKeysOfFaultsNeverSortATable(t *testing.T) {

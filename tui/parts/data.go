@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // IsTall reports whether the screen has room for optional panes, besides those with facts and events.

@@ -4,7 +4,7 @@ import (
 	"kdrill/cluster/drill/check"
 	"kdrill/cluster/drill/play"
 	"kdrill/internal/shell"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // ReadDrills reads the drills and their results; the answer is [Drills].

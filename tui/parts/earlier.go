@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // PastLines returns the rows about the past of a group or topic. Changes stand out.

@@ -2,7 +2,7 @@ package parts
 
 import (
 	"kdrill/admin/contexts"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // Layout is how the user has arranged a screen. The console restores it the next time.

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // MarkFaults adds the faults to the axis of a chart.

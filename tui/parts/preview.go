@@ -7,8 +7,8 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/themes"
-	"kdrill/tui/form"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // Preview asks for confirmation of an operation and shows its changes. If the operation is not possible or the user cancels, the form opens again.

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // The names of Kafka Streams differ at their end, and the user must be able to read the name to type it.

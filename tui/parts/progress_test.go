@@ -5,7 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 func TestAGroupDoesNotKeepUpWithAPartitionBelowMinISR(t *testing.T) {

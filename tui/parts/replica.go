@@ -5,7 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // ReplicaState is the state of one replica. Each has one glyph and one word on all screens.

@@ -10,8 +10,8 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/internal/shell"
-	"kdrill/tui/form"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
 )
 
 // SaveRecords writes records to such a file, as lines of JSON or as CSV. It reads a listed record again only if the screen has

@@ -3,7 +3,7 @@ package parts
 import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
-	"kdrill/tui/form"
+	"kdrill/tui/widgets/form"
 )
 
 // ReadOffers opens the form for a record when the schemas for it are known. Keys that are pressed meanwhile go to the form.

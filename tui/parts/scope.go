@@ -7,7 +7,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
 	"kdrill/internal/human"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // Scope selects records of several topics. Its text is the subject of a screen: "orders,payments /key:42".

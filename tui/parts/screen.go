@@ -11,10 +11,10 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
-	"kdrill/tui/failover"
-	"kdrill/tui/takeover"
-	"kdrill/tui/traffic"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/takeover"
+	"kdrill/tui/shared/traffic"
+	"kdrill/tui/widgets/ui"
 )
 
 // Screen is one page of the console. It has rows, a cursor and a filter. Each call provides the size, the theme, the time and the data.

@@ -1,6 +1,6 @@
 package parts
 
-import "kdrill/tui/ui"
+import "kdrill/tui/widgets/ui"
 
 // The names of the screens. Stored layouts contain them, so they must not change. Each has a row in tui/screens.go, or is the
 // name of a kind of list in package manage.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // Selection is the part of the cluster that the user has chosen on the previous screen. As a request, it is sent to the open screen,

@@ -3,7 +3,7 @@ package parts
 import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/shell"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // AskCluster opens the form for another local cluster, with these values.

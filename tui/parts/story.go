@@ -11,8 +11,8 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/failover"
-	"kdrill/tui/ui"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
 )
 
 // Prediction is the expected result of a fault whose question is open.

@@ -2,7 +2,7 @@ package parts
 
 import (
 	"kdrill/admin"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // NoZooKeeper returns why there is no ZooKeeper to show, empty if there is one.

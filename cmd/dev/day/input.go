@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // namedKeys has the bytes that a terminal sends. Those of esc cannot be mistaken for the beginning of the next key.

@@ -6,7 +6,7 @@ import (
 
 	"kdrill/tui"
 	"kdrill/tui/testkit/uitest"
-	"kdrill/tui/ui"
+	"kdrill/tui/widgets/ui"
 )
 
 // keysPage returns the page of all keys and commands of the console.

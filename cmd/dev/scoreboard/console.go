@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/observe"
 	"kdrill/cmd/dev/scoreboard/scenes"
 	"kdrill/internal/route"
-	"kdrill/tui/overview"
+	"kdrill/tui/screens/overview"
 )
 
 func configFor(a scenes.Access) kclient.Config {

@@ -1,0 +1,364 @@
+// Package coordinators is the first screen of the ZooKeeper tab: the ZooKeeper nodes, each as its own answers describe it. For a KRaft cluster, it
+// shows the controllers of the quorum.
+//
+// There is one row for each node, and the details of the selected one next to the table or below it. A node that does not answer keeps its last
+// values, dimmed and with their age.
+//
+// Like all screens, it runs on the root model's goroutine.
+package coordinators
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/internal/majority"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen lists the coordinators.
+type Screen struct {
+	data    parts.Data
+	table   ui.Table
+	kraft   bool
+	members []admin.Coordinator
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Marker
+	parts.Chooser
+	parts.Rawer
+} = (*Screen)(nil)
+
+// New returns the screen.
+func New() *Screen {
+	s := &Screen{}
+	s.columns(false)
+	return s
+}
+
+// columns creates the table for ZooKeeper or for KRaft.
+func (s *Screen) columns(kraft bool) {
+	s.kraft = kraft
+	if kraft {
+		s.table = ui.NewTable(
+			ui.Column{Title: "node", Min: 14},
+			ui.Column{Title: "address", Priority: 3, Max: 28},
+			ui.Column{Title: "role", Min: 9, Watch: true},
+			ui.Column{Title: "log end", Right: true, Min: 8},
+			ui.Column{Title: "lag", Right: true, Min: 6},
+			ui.Column{Title: "", Min: 25, Fill: true, Priority: 1, HasSentences: true},
+		)
+	} else {
+		s.table = ui.NewTable(
+			ui.Column{Title: "node", Min: 13},
+			ui.Column{Title: "address", Priority: 6, Max: 28},
+			ui.Column{Title: "role", Min: 9, Watch: true},
+			ui.Column{Title: "zxid", Min: 11, Priority: 1},
+			ui.Column{Title: "latency ms", Right: true, Min: 8, Priority: 2},
+			ui.Column{Title: "conns", Right: true, Min: 5, Priority: 3},
+			ui.Column{Title: "queued", Right: true, Min: 6, Priority: 4},
+			ui.Column{Title: "synced", Right: true, Min: 6, Priority: 5},
+			ui.Column{Title: "znodes", Right: true, Min: 6, Priority: 7},
+			ui.Column{Title: "watches", Right: true, Min: 7, Priority: 9},
+			ui.Column{Title: "", Fill: true, Priority: 2, HasSentences: true},
+		)
+	}
+	s.table.Marks = true
+	s.table.Empty = "No ZooKeeper node is known yet."
+}
+
+// Interest implements parts.Interested. It needs the answers to mntr, and in a local cluster the sessions.
+func (s *Screen) Interest() admin.Interest {
+	return admin.Interest{Coordinators: true, Sessions: s.data.IsLocal() && s.data.IsTall()}
+}
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
+
+// Unmark implements parts.Marker.
+func (s *Screen) Unmark() bool { return s.table.Unmark() }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if c, ok := s.selected(); ok {
+		return c
+	}
+	return nil
+}
+
+func (s *Screen) selected() (admin.Coordinator, bool) {
+	if s.data.Snapshot == nil {
+		return admin.Coordinator{}, false
+	}
+	for _, c := range slices.Concat(s.members, s.data.Snapshot.Observers) {
+		if s.name(c) == s.table.Selection() {
+			return c, true
+		}
+	}
+	return admin.Coordinator{}, false
+}
+
+// name returns the name of a node in the list of nodes.
+func (s *Screen) name(c admin.Coordinator) string {
+	if s.kraft {
+		return parts.KRaftName(s.data, c)
+	}
+	return wording.CoordinatorName(s.data, c.Address)
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	d, ok := msg.(parts.Data)
+	if !ok || d.Snapshot == nil {
+		return nil
+	}
+	if kraft := d.Snapshot.Mode == admin.ModeKRaft; kraft != s.kraft {
+		s.columns(kraft)
+	}
+	s.data, s.members = d, d.Snapshot.Coordinators
+	rows := make([]ui.Row, 0, len(s.members)+len(d.Snapshot.Observers))
+	for _, c := range slices.Concat(s.members, d.Snapshot.Observers) {
+		rows = append(rows, s.row(c))
+	}
+	if !s.kraft { // the column for notes has a width only while there is a note
+		notes := &s.table.Columns[len(s.table.Columns)-1]
+		notes.Min = 0
+		if slices.ContainsFunc(s.members, func(c admin.Coordinator) bool { return s.note(c) != "" }) {
+			notes.Min = 10
+		}
+	}
+	s.table.SetRows(rows, d.Now, d.Page)
+	return nil
+}
+
+func (s *Screen) row(c admin.Coordinator) ui.Row {
+	old := c.Error != "" || s.data.Stale(c.Answered) > 0
+	role := ui.Cell{Text: c.Role}
+	switch {
+	case c.Role == "leader" || c.Role == "standalone":
+		role.Role = themes.Accent
+	case c.Untold() && c.Role == "":
+		role = ui.Cell{Text: human.Unknown, Role: themes.Warn}
+	case c.Role == "" && c.Error != "":
+		role = ui.Cell{Text: "no reply", Role: themes.Bad}
+	case c.Role == "":
+		role = ui.Cell{Text: "not seen", Role: themes.Dim}
+	}
+	note := ui.Cell{Text: s.note(c), Role: themes.Warn}
+	if s.kraft {
+		return ui.Row{ID: s.name(c), Old: old, Cells: []ui.Cell{
+			{Text: s.name(c), Role: themes.Strong},
+			{Text: c.Address, Role: themes.Dim},
+			role,
+			count(c.Zxid), count(c.Lag), note,
+		}}
+	}
+	synced, watches := ui.Cell{}, ui.Cell{Text: human.Unknown, Order: -1}
+	if d := c.Details; d != nil {
+		watches = count(int64(d.Watches))
+		if d.Synced >= 0 && c.Error == "" {
+			synced = ui.Cell{Text: fmt.Sprintf("%d of %d", d.Synced, len(s.members)-1), Order: float64(d.Synced)}
+			if d.Synced < len(s.members)-1 {
+				synced.Role = themes.Warn
+			}
+		}
+	}
+	if c.Answered.IsZero() { // it has never answered
+		return ui.Row{ID: s.name(c), Cells: []ui.Cell{
+			{Text: s.name(c), Role: themes.Strong}, {Text: c.Address, Role: themes.Dim}, role, {}, {}, {}, {}, {}, {}, {}, note,
+		}}
+	}
+	delay, connections, queued := ui.Cell{}, ui.Cell{}, ui.Cell{}
+	if c.Error == "" {
+		delay = ui.Cell{Text: latency(c), Order: c.LatencyAvg}
+		connections, queued = count(int64(c.Connections)), count(int64(c.Outstanding))
+	}
+	return ui.Row{ID: s.name(c), Old: old, Cells: []ui.Cell{
+		{Text: s.name(c), Role: themes.Strong},
+		{Text: c.Address, Role: themes.Dim},
+		role,
+		{Text: zxid(c.Zxid), Order: float64(c.Zxid)},
+		delay, connections, queued,
+		synced,
+		count(int64(c.Znodes)),
+		watches,
+		note,
+	}}
+}
+
+// note describes the problem of a node and the age of its values.
+func (s *Screen) note(c admin.Coordinator) string {
+	var parts []string
+	if age := s.data.Stale(c.Answered); age > 0 {
+		parts = append(parts, "seen "+human.Ago(age))
+	}
+	if c.Error != "" {
+		parts = append(parts, c.Error)
+	}
+	return strings.Join(parts, ", ")
+}
+
+func count(n int64) ui.Cell { return ui.Cell{Text: human.Count(n), Order: float64(n)} }
+
+func zxid(n int64) string {
+	if n < 0 {
+		return human.Unknown
+	}
+	return "0x" + strconv.FormatInt(n, 16)
+}
+
+// latency returns min/avg/max, or the average if the others are unknown.
+func latency(c admin.Coordinator) string {
+	avg := strconv.FormatFloat(c.LatencyAvg, 'f', 1, 64)
+	switch d := c.Details; {
+	case c.LatencyAvg < 0:
+		return human.Unknown
+	case d == nil || d.LatencyMax < 0:
+		return avg
+	default:
+		return fmt.Sprintf("%s, max %.0f", avg, d.LatencyMax)
+	}
+}
+
+// Chosen implements parts.Chooser.
+func (s *Screen) Chosen() []string { return s.table.Chosen() }
+
+// Keys implements parts.Screen. The keys act on the marked nodes, or on the selected one.
+func (s *Screen) Keys() []ui.Key {
+	node := s.table.Selection()
+	keys := verbs.ZooKeeperKeys(s.data, parts.CoordinatorsScreen)
+	faults := verbs.FaultKeys(s.data, node, "", "there is no ZooKeeper node yet")
+	if s.table.Marked() > 0 {
+		faults = verbs.FaultsKeys(s.data, s.table.Chosen())
+	}
+	keys = append(append(keys, faults...),
+		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: parts.LogScreen, Arg: node}}
+		}})
+	return s.table.With(keys)
+}
+
+// isRead reports whether a member has answered, or has failed to.
+func isRead(c admin.Coordinator) bool { return c.Role != "" || c.Error != "" || !c.Answered.IsZero() }
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	name := "ZooKeeper nodes"
+	if s.kraft {
+		name = "Quorum" // the table also has its observers
+	}
+	left = s.table.Heading(name)
+	if s.kraft {
+		left = left.Dim("  KRaft: no ZooKeeper")
+	}
+	if len(s.members) == 0 {
+		return left, nil
+	}
+	if s.members[0].Untold() {
+		return left, right.Add(themes.Bad, s.members[0].Error)
+	}
+	if !slices.ContainsFunc(s.members, isRead) {
+		return left, right.Dim("not read yet")
+	}
+	serving, leader := s.data.Snapshot.ServingCoordinators(), "no leader"
+	if slices.ContainsFunc(s.members, func(c admin.Coordinator) bool { return !isRead(c) }) {
+		leader = "leader unknown"
+	}
+	for _, c := range s.members {
+		if c.Role == "leader" || c.Role == "standalone" {
+			leader = s.name(c) + " leads"
+		}
+	}
+	if s.data.Snapshot.EnsemblePartial {
+		return left, right.Text(fmt.Sprintf("%d of %d named nodes serve", serving, len(s.members)))
+	}
+	role := themes.Text
+	switch {
+	case !majority.Holds(serving, len(s.members)):
+		role = themes.Bad
+	case serving < len(s.members):
+		role = themes.Warn
+	}
+	right = right.Add(role, fmt.Sprintf("%d of %d serve", serving, len(s.members)))
+	if !f.Narrow() {
+		right = right.Gap(3).Text(leader)
+	}
+	return left, right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch none := parts.NoZooKeeper(f.Data); {
+	case f.Snapshot == nil:
+		return panes.Notice(f, s, themes.Dim, "Looking for ZooKeeper nodes. They appear here as soon as one of them answers.")
+	case len(s.members) > 0:
+	case f.Snapshot.Problem != "":
+		return panes.Notice(f, s, themes.Bad, wording.Trouble(f.Snapshot))
+	case none != "" && !s.kraft:
+		return panes.Notice(f, s, themes.Dim, none)
+	}
+	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.about, Reserved: f.Height / 3}.Draw(f)
+}
+
+// about adds the facts that do not fit into the row.
+func (s *Screen) about(d *panes.Detail) {
+	c, ok := s.selected()
+	if !ok {
+		return
+	}
+	name := s.name(c)
+	d.Text(panes.Named(name, c.Address), panes.MediumPane, func(p *panes.Sheet) { s.addFacts(p, c) })
+	d.VoterLosses(name, c)
+	addSessions(d, c)
+	d.Latest(func(e admin.Event) bool {
+		return e.Subject == name || e.Kind == admin.KindZooKeeperLeader || e.Kind == admin.KindQuorum
+	})
+}
+
+func (s *Screen) addFacts(p *panes.Sheet, c admin.Coordinator) {
+	if s.kraft {
+		p.Fact("quorum", s.data.Snapshot.Standing(c.ID), themes.Text)
+		p.Fact("features", s.data.Snapshot.Agreed(), themes.Text)
+	} else {
+		p.Fact("problem", c.Error, themes.Warn)
+	}
+	if age := p.Stale(c.Answered); age > 0 {
+		p.Fact("last answer", human.Ago(age)+", its values are from that time", themes.Warn)
+	}
+	p.Fact("version", c.Version, themes.Text)
+	if d := c.Details; d != nil {
+		if d.Uptime > 0 {
+			p.Fact("up", human.Age(d.Uptime), themes.Text)
+		}
+		if d.Received >= 0 {
+			p.Fact("packets", human.Count(d.Received)+" received, "+human.Count(d.Sent)+" sent", themes.Text)
+		}
+		if d.DataBytes >= 0 {
+			p.Fact("data", fmt.Sprintf("%s znodes in %s, %s ephemeral, %s watches", human.Count(int64(c.Znodes)), human.Bytes(d.DataBytes), human.Count(int64(d.Ephemerals)), human.Count(int64(d.Watches))), themes.Text)
+		}
+		p.Fact("unknown", d.Hidden, themes.Dim)
+	}
+}

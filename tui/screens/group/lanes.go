@@ -1,0 +1,250 @@
+package group
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/takeover"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// lane has the partitions of one topic with the same history.
+type lane struct {
+	partitions []admin.GroupLag
+	owners     []string // the member's id in each phase, "" for none
+}
+
+// The looks of a partition without a reader.
+var (
+	unread      = ui.Span{Role: themes.Bad, Text: themes.Stopped}
+	rebalancing = ui.Span{Role: themes.Warn, Text: themes.Waits}
+)
+
+// latestDeparture returns nil if no member has left lately.
+func (s *Screen) latestDeparture() *takeover.Departure {
+	if len(s.departures) == 0 {
+		return nil
+	}
+	return &s.departures[len(s.departures)-1]
+}
+
+// ShowsAnswer implements parts.Answering.
+func (s *Screen) ShowsAnswer() bool {
+	return s.data.Story != nil && s.data.Story.Group == s.id && s.latestDeparture() != nil
+}
+
+func answerLine(d *takeover.Departure, now time.Time) ui.Line {
+	role := themes.Text
+	if d.TakenAt.IsZero() {
+		role = themes.Warn
+	}
+	return ui.Line{}.Strong(ui.Clean(d.Name)+" "+d.Verb()).Gap(3).Add(role, ui.Clean(d.Answer(now)))
+}
+
+// lanes returns a lane for each partition. With too few rows, equal ones share a lane, and those of the last member to leave come first.
+func (s *Screen) lanes(rows int) (all []lane) {
+	owners := make([]map[admin.TopicPartition]*admin.Member, len(s.history))
+	for i := range s.history {
+		owners[i] = s.history[i].Owners()
+	}
+
+	folds := len(s.group.Partitions) > rows
+	index := map[string]int{}
+	for _, p := range s.group.Partitions {
+		ids := make([]string, len(owners))
+		for i := range owners {
+			if m := owners[i][p.At()]; m != nil {
+				ids[i] = m.ID
+			}
+		}
+		key := p.Topic + "\n" + strings.Join(ids, "\n")
+		if _, exists := index[key]; !exists || !folds {
+			index[key] = len(all)
+			all = append(all, lane{owners: ids})
+		}
+		all[index[key]].partitions = append(all[index[key]].partitions, p)
+	}
+
+	if d := s.latestDeparture(); d != nil && len(all) > rows {
+		rank := func(l lane) int { return min(slices.Index(l.owners, d.Member.ID), 0) }
+		slices.SortStableFunc(all, func(a, b lane) int { return rank(b) - rank(a) })
+	}
+	return all
+}
+
+func (l lane) name(width int) string {
+	ids := make([]int32, len(l.partitions))
+	for i := range ids {
+		ids[i] = l.partitions[i].Partition
+	}
+	suffix := "/" + wording.Ranges(ids)
+	if len(suffix) > width/2 {
+		suffix = " (" + human.Count(int64(len(ids))) + ")"
+	}
+	return ui.CutMiddle(l.partitions[0].Topic, width-len(suffix)) + suffix
+}
+
+// shownPeriod reaches back before the last departure. It grows in steps, so that the scale seldom changes.
+func (s *Screen) shownPeriod(now time.Time) time.Duration {
+	const before = 5 * time.Second
+	period := 30 * time.Second
+	if d := s.latestDeparture(); d != nil {
+		from := d.At()
+		if silent := d.SilentSince(); !silent.IsZero() {
+			from = silent
+		}
+		for period < now.Sub(from)+before && period < departuresShownFor {
+			period *= 2
+		}
+	}
+	return period
+}
+
+// drawReaders draws the answer to the last departure, the lanes, and the lag on the same time axis.
+func (s *Screen) drawReaders(f parts.Frame) string {
+	const lagWidth, minLagRows, maxLagRows = len("  lag 99,999"), 2, 4
+	width, height := f.Width-ui.Margin, f.Height-ui.Border-1
+	pane := ui.Titled("Who reads what")
+	var lines []ui.Line
+	if d := s.latestDeparture(); d != nil {
+		node, _ := f.Node(d.Fault.Subject)
+		lines = slices.Concat(answerLine(d, f.Now).Wrap(width), ui.Wrap(themes.Dim, d.Reason(node.Session), width))
+		if len(d.Successors) > 0 && !d.HasGap {
+			pane.Note = ui.Styled(themes.Dim, "reassigned at "+f.Local(d.TakenAt).Format("15:04:05.0"))
+		}
+	}
+	lines = append(lines, make([]ui.Line, max(min(height/5, 3)-len(lines), 0))...) // so that an answer moves no lane
+
+	rows := max(height-len(lines)-minLagRows, 1)
+	lanes := s.lanes(rows)
+	hidden := 0
+	for _, l := range lanes[min(rows, len(lanes)):] {
+		hidden += len(l.partitions)
+	}
+	lanes = lanes[:min(rows, len(lanes))]
+	left := len("lag 9,999  ")
+	for _, l := range lanes {
+		left = max(left, ui.Width(l.name(width/3))+2)
+	}
+
+	axis := &ui.Axis{From: f.Now.Add(-s.shownPeriod(f.Now)), To: f.Now, Cells: max(width-left-lagWidth, 1)}
+	var drawn []ui.Lane
+	for i, l := range lanes {
+		drawn = append(drawn, s.drawLane(l, axis))
+		lag, _ := admin.LagOf(l.partitions)
+		lines = append(lines, append(ui.Plain(l.name(width/3)).To(left), drawn[i].Line()...).Dim("  lag ").Text(human.Count(lag)))
+	}
+	if height-len(lines) > maxLagRows {
+		lines = append(lines, nil)
+	}
+	lines = append(lines, s.lagBars(axis, left, min(height-len(lines), maxLagRows))...)
+	axis.AddAges(themes.Dim)
+
+	pane.Footer = ui.Legend(drawn, ui.Line{unread}.Dim(" not read"), ui.Line{rebalancing}.Dim(" rebalancing"))
+	if hidden > 0 {
+		pane.Footer = pane.Footer.Gap(2 * min(len(pane.Footer), 1)).Dim(human.More(hidden, "partition"))
+	}
+	return pane.Lines(f.Area(), append(lines, append(ui.Line{}.Gap(left), axis.Line()...))...)
+}
+
+// endOf returns the time until which a phase is taken to hold.
+func (s *Screen) endOf(phase int, now time.Time) time.Time {
+	isLast := phase == len(s.history)-1
+	switch {
+	case isLast && s.data.StaleGroup(s.group) == 0 && s.group.Error == "":
+		return now
+	case isLast || s.history[phase+1].FollowsGap:
+		return s.history[phase].To
+	}
+	return s.history[phase+1].From
+}
+
+// drawLane leaves the times without readings empty. Gaps are painted last, so that even a short one has a cell.
+func (s *Screen) drawLane(l lane, axis *ui.Axis) ui.Lane {
+	drawn := ui.NewLane(axis.Cells, ui.Span{Text: " "})
+	names := ui.NewLane(axis.Cells, ui.Span{})
+	paint := func(from, to time.Time, look ui.Span, name string) {
+		if to.After(axis.From) {
+			first, end := ui.CellOf(from, axis.From, axis.To, axis.Cells), ui.CellOf(to, axis.From, axis.To, axis.Cells)
+			drawn.Paint(first, end, look)
+			names.Paint(first, end, ui.Span{Role: look.Role, Text: name})
+		}
+	}
+
+	for i, id := range l.owners {
+		if id != "" {
+			paint(s.history[i].From, s.endOf(i, axis.To), ui.Span{Role: s.colourOf(id), Text: themes.Works}, s.names[id])
+		}
+	}
+	for i, id := range l.owners {
+		from, to := s.history[i].From, s.endOf(i, axis.To)
+		switch silent := s.silentSince(id); {
+		case id == "" && s.history[i].IsRebalancing:
+			paint(from, to, rebalancing, "")
+		case id == "":
+			paint(from, to, unread, "")
+		case !silent.IsZero() && silent.Before(to):
+			paint(slices.MaxFunc([]time.Time{from, silent}, time.Time.Compare), to, unread, "")
+		}
+	}
+	writeNames(drawn, names)
+	return drawn
+}
+
+func (s *Screen) silentSince(id string) time.Time {
+	if d := s.departureOf(id); d != nil {
+		return d.SilentSince()
+	}
+	return time.Time{}
+}
+
+// colourOf depends only on the name, so that a member keeps its colour. Names that differ in their number get different ones.
+func (s *Screen) colourOf(id string) themes.Role {
+	colours := []themes.Role{themes.Accent, themes.Changed, themes.Good}
+	sum := 0
+	for _, r := range s.names[id] {
+		sum += int(r)
+	}
+	return colours[sum%len(colours)]
+}
+
+// writeNames puts each name into the middle of its stroke, if it has room there.
+func writeNames(drawn, names ui.Lane) {
+	const minCells = 14
+	for from, end := 0, 0; from < len(names); from = end {
+		for end < len(names) && names[end] == names[from] {
+			end++
+		}
+		name := ui.Clean(names[from].Text)
+		if name == "" || end-from < min(minCells, ui.Width(name)+2) {
+			continue
+		}
+
+		label := " " + ui.CutMiddle(name, end-from-2) + " "
+		first := from + (end-from-ui.Width(label))/2
+		drawn.Paint(first, first+ui.Width(label), ui.Span{Role: names[from].Role})
+		drawn[first].Text = label
+	}
+}
+
+func (s *Screen) lagBars(axis *ui.Axis, left, rows int) (lines []ui.Line) {
+	values := s.columns(s.points(), axis.From, axis.To.Sub(axis.From), axis.Cells)
+	top := max(slices.Max(values), s.calmLag())
+	for i, bars := range ui.Bars(values, top, axis.Cells, max(rows, 0)) {
+		var label string
+		switch i {
+		case 0:
+			label = "lag " + human.Count(int64(top))
+		case rows - 1:
+			label = "0"
+		}
+		lines = append(lines, ui.Line{}.Dim(ui.Fit(label, left-2, true)).Gap(2).Add(themes.Accent, bars))
+	}
+	return lines
+}

@@ -1,0 +1,172 @@
+package group
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/takeover"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// departuresShownFor is how long a member that has left stays on the screen.
+const departuresShownFor = 10 * time.Minute
+
+func newMemberTable() ui.Table {
+	return ui.NewTable(
+		ui.Column{Title: "member", Min: 12, Max: 40, Whole: true},
+		ui.Column{Title: "state", Min: len("stopped 59 s ago")},
+		ui.Column{Title: "reads", Min: 16, Fill: true},
+		ui.Column{Title: "lag", Right: true, Min: 5, Priority: 1},
+		ui.Column{Title: "host", Max: 24, Priority: 2},
+	)
+}
+
+// followMembers finds the members that have left. A recorded moment has no history, but only its own reading.
+func (s *Screen) followMembers() {
+	s.history = s.data.Assignments[s.id]
+	if s.data.IsPast || len(s.history) == 0 {
+		s.history = takeover.History{{From: s.group.At, To: s.group.At, Members: s.group.Members, IsRebalancing: s.group.Rebalancing()}}
+	}
+	s.names = s.history.Names()
+
+	own := s.ownMembers()
+	var events []admin.Event
+	for i := range s.data.Events {
+		if e := &s.data.Events[i]; slices.Contains(own, e.Subject) {
+			events = append(events, *e)
+		}
+	}
+	s.departures = slices.DeleteFunc(s.history.Departures(events), func(d takeover.Departure) bool {
+		return s.data.Now.Sub(d.At()) > departuresShownFor
+	})
+}
+
+// ownMembers returns the nodes that kdrill has started for the group.
+func (s *Screen) ownMembers() (names []string) {
+	if s.data.Status == nil {
+		return nil
+	}
+	for _, n := range s.data.Status.Nodes {
+		if n.Role == cluster.Measuring && n.Group == s.id {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+// departureOf returns nil for a member that is well.
+func (s *Screen) departureOf(id string) *takeover.Departure {
+	if i := slices.IndexFunc(s.departures, func(d takeover.Departure) bool { return d.Member.ID == id }); i >= 0 {
+		return &s.departures[i]
+	}
+	return nil
+}
+
+// listedMembers returns the members, and the latest ones that have left without returning.
+func (s *Screen) listedMembers() []admin.Member {
+	const maxLeft = 3
+	all := slices.Clone(s.group.Members)
+	for _, d := range slices.Backward(s.departures) {
+		isListed := slices.ContainsFunc(all, func(m admin.Member) bool {
+			return s.names[m.ID] == d.Name || (d.IsOwn() && m.ClientID == d.Member.ClientID)
+		})
+		if !isListed && len(all) < len(s.group.Members)+maxLeft {
+			all = append(all, d.Member)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b admin.Member) int { return cmp.Compare(s.names[a.ID], s.names[b.ID]) })
+	return all
+}
+
+func (s *Screen) memberRows() (rows []ui.Row) {
+	partitions := map[string][]admin.GroupLag{}
+	for _, p := range s.group.Partitions {
+		partitions[p.Member] = append(partitions[p.Member], p)
+	}
+
+	for _, m := range s.listedMembers() {
+		name := ui.Cell{Text: cmp.Or(s.names[m.ID], m.Label()), Role: themes.Strong}
+		state := ui.Cell{Text: "assigned", Role: themes.Dim}
+		reads := ui.Cell{Text: wording.Reads(&m)}
+		switch d := s.departureOf(m.ID); {
+		case d != nil:
+			name.Role = themes.Dim
+			state = ui.Cell{Text: d.Verb() + " " + human.Ago(max(s.data.Now.Sub(d.At()), 0)), Role: departureRole(d)}
+			reads = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
+		case s.group.Rebalancing():
+			state = ui.Cell{Text: "rebalancing", Role: themes.Warn}
+		case s.history.Overdue(m.ID) > 0:
+			state = ui.Cell{Text: "no commit for " + human.Age(s.history.Overdue(m.ID)), Role: themes.Warn}
+		case reads.Text == wording.NoPartitions:
+			state.Text = "idle"
+		}
+
+		var lag ui.Cell
+		if sum, _ := admin.LagOf(partitions[m.ID]); len(partitions[m.ID]) > 0 {
+			lag = ui.Cell{Text: human.Count(sum), Order: float64(sum)}
+		}
+		host := ui.Cell{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim}
+		rows = append(rows, ui.Row{ID: m.ID, Old: s.data.StaleGroup(s.group) > 0, Cells: []ui.Cell{name, state, reads, lag, host}})
+	}
+	return rows
+}
+
+func departureRole(d *takeover.Departure) themes.Role {
+	if d.IsOwn() {
+		return themes.Bad
+	}
+	return themes.Dim
+}
+
+// faultKeys act on the selected member, or on the lag tab on the coordinator of the group.
+func (s *Screen) faultKeys() []ui.Key {
+	if s.tab != membersTab || s.group == nil {
+		return verbs.CoordinatorKeys(s.data, s.id, "")
+	}
+	var node string
+	own := s.ownMembers()
+	for _, m := range s.listedMembers() {
+		if m.ID == s.tables[membersTab].Selection() && slices.Contains(own, m.ClientID) {
+			node = m.ClientID
+		}
+	}
+	return verbs.FaultKeysFor(s.data, "the member", node, "", cmp.Or(s.notMember(), "kdrill did not start this member"))
+}
+
+// notMember returns why no member is selected, empty if one is.
+func (s *Screen) notMember() string {
+	if s.tab != membersTab || s.tables[membersTab].Selection() == "" {
+		return "first select a member on the members tab"
+	}
+	return ""
+}
+
+// addKey starts a further member in a group of kdrill's own clients.
+func (s *Screen) addKey() ui.Key {
+	key := ui.Key{Keys: "+", Does: "start one more member", Hint: "add a member", Task: ui.Rehearsing, Not: verbs.NoClients(&s.data)}
+	if len(s.ownMembers()) == 0 || s.group == nil || len(s.group.Partitions) == 0 {
+		key.Not = cmp.Or(key.Not, "kdrill runs no consumer in this group")
+		return key
+	}
+
+	member := parts.AddClient{Topic: s.group.Partitions[0].Topic, Group: s.id}
+	key.Act = func() []ui.Request {
+		s.tab = membersTab
+		question := &ui.Confirm{
+			Title: "Add a member to " + s.id, Same: s.data.Line(member), Choices: []ui.Choice{{Name: "Add", Act: member}},
+			Body: []ui.Line{ui.Plain("The group rebalances its " + human.Plural(len(s.group.Partitions), "partition") + ".")},
+		}
+		question.PreferAction()
+		return []ui.Request{ui.Ask{Overlay: question}}
+	}
+	return key
+}

@@ -1,0 +1,466 @@
+package group
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/takeover"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// The tabs.
+const (
+	lagTab = iota
+	membersTab
+	tabs
+)
+
+// Screen shows one group.
+type Screen struct {
+	id     string
+	data   parts.Data
+	tab    int
+	tables [tabs]ui.Table
+	group  *admin.Group // nil if it was not found
+	read   bool         // the groups have been read at least once
+
+	findings []*admin.Finding // of this group
+	chart    chart
+	next     next
+
+	history    takeover.History
+	departures []takeover.Departure
+	names      map[string]string // of the members, by id
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Loader
+	parts.Answering
+	parts.Carrier
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Rawer
+	parts.Visited
+	parts.Tabular
+} = (*Screen)(nil)
+
+// inFlight is an additional column for share groups.
+var inFlight = ui.Column{Title: "in flight", Right: true, Min: 9, Priority: 1}
+
+// New returns the screen of a group.
+func New(id string) *Screen {
+	s := &Screen{id: id}
+	s.tables[lagTab] = ui.NewTable(
+		ui.Column{Title: "partition", Min: 12, Fill: true, Whole: true},
+		ui.Column{Title: "committed", Right: true, Min: 9, Priority: 3},
+		ui.Column{Title: "end", Right: true, Min: 7, Priority: 7},
+		ui.Column{Title: "lag", Right: true, Min: 7},
+		ui.Column{Title: "behind", Right: true, Min: 6},
+		ui.Column{Title: "retention left", Right: true, Priority: 2},
+		ui.Column{Title: "trend", Min: 20, Max: 20, Priority: 1},
+		ui.Column{Title: "reading", Right: true, Min: 8, Priority: 6},
+		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
+	)
+	s.tables[membersTab] = newMemberTable()
+	return s
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	switch msg := msg.(type) {
+	case parts.Data:
+		if s.data = msg; msg.Snapshot != nil {
+			return s.onData(msg)
+		}
+	case parts.Selection:
+		s.tables[lagTab].Select(msg.Partition.String())
+	case parts.Lags:
+		if msg.Group == s.id {
+			s.chart.recorded, s.chart.until = msg.Points, time.Time{}
+			if n := len(msg.Points); n > 0 {
+				s.chart.until = msg.Points[n-1].At
+			}
+		}
+	case parts.Batch:
+		if msg.Name == s.tailName() {
+			return s.onBatch(msg)
+		}
+	}
+	return nil
+}
+
+// Enter implements parts.Visited. A group whose worst finding is about its members opens with them.
+func (s *Screen) Enter() []ui.Request {
+	if len(s.findings) > 0 {
+		if s.tab = lagTab; s.findings[0].Kind == admin.Restless {
+			s.tab = membersTab
+		}
+	}
+	if s.chart.asked && !s.data.IsPast {
+		return nil
+	}
+	return []ui.Request{s.readLags()}
+}
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return !s.read }
+
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request {
+	s.next, s.chart.asked = next{}, false
+	return []ui.Request{parts.Untail{Name: s.tailName()}}
+}
+
+func (s *Screen) onData(d parts.Data) []ui.Request {
+	s.findings = d.Findings().ByGroup[s.id]
+	s.read = s.read || !d.Snapshot.GroupsAt.IsZero()
+	g, ok := d.Snapshot.Group(s.id)
+	if !ok {
+		s.group = nil
+		return nil
+	}
+	s.group = g
+	s.followMembers()
+	s.tables[lagTab].Empty, s.tables[membersTab].Empty = "This group has committed no offsets.", "This group has no members now."
+	if g.Error != "" {
+		s.tables[lagTab].Empty, s.tables[membersTab].Empty = "Unknown: "+g.Error, "Unknown: "+g.Error
+	}
+	if t := &s.tables[lagTab]; g.Type == admin.Share && t.Columns[len(t.Columns)-1].Title != inFlight.Title {
+		t.Columns = append(t.Columns, inFlight)
+	}
+	s.tables[lagTab].SetRows(s.lagRows(g, d), d.Now, d.Page)
+	s.tables[membersTab].SetRows(s.memberRows(), d.Now, d.Page)
+	requests := s.readNext(false)
+	if !s.chart.asked {
+		requests = append(requests, s.readLags())
+	}
+	return requests
+}
+
+func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
+	old := d.StaleGroup(g) > 0
+	rows := make([]ui.Row, 0, len(g.Partitions))
+	names := wording.MemberNames(g)
+	for _, p := range g.WorstFirst() {
+		member := ui.Cell{Text: names[p.Member], Role: themes.Dim}
+		if g.Type == admin.Share {
+			if readers := len(g.Readers(p.Topic, p.Partition)); readers > 1 {
+				member.Text = human.Plural(readers, "member")
+			}
+		}
+		if member.Text == "" {
+			member = ui.Cell{Text: "none", Role: themes.Faint}
+		}
+		committed := ui.Cell{Text: human.Count(p.Committed), Order: float64(p.Committed)}
+		if p.Committed < 0 {
+			committed = ui.Cell{Text: "none", Role: themes.Faint, Order: -1}
+		}
+		deleted := ui.Cell{Text: p.RetentionLeft(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
+		if !p.DeletedAt.IsZero() {
+			if deleted.Order = p.DeletedAt.Sub(d.Now).Seconds(); deleted.Order < p.Delay().Seconds() {
+				deleted.Role = themes.Warn
+			}
+		}
+		name := p.At().String()
+		row := ui.Row{ID: name, Old: old, Cells: []ui.Cell{
+			{Text: name, Role: themes.Strong, Order: float64(position(g, p))},
+			committed,
+			{Text: human.Count(p.End), Role: themes.Dim, Order: float64(p.End)},
+			{Text: p.Behind(), Order: float64(p.Lag)},
+			wording.Delay(p.Delay()),
+			deleted,
+			d.ProgressIn(g, []admin.GroupLag{*p}, wording.Trend(p.Trend, p.Lag, p.PerSecond)),
+			{Text: human.Rate(p.PerSecond), Role: themes.Dim, Order: p.PerSecond},
+			member,
+		}}
+		if g.Type == admin.Share {
+			row.Cells = append(row.Cells, ui.Cell{Text: human.Count(p.Held()), Order: float64(p.Held())})
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// position returns the index of a partition in the order of names.
+func position(g *admin.Group, p *admin.GroupLag) int {
+	i, _ := slices.BinarySearchFunc(g.Partitions, p, func(a admin.GroupLag, b *admin.GroupLag) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	return i
+}
+
+func members(g *admin.Group) string {
+	if g.MemberCount() < 0 {
+		return "members unknown"
+	}
+	return human.Plural(len(g.Members), "member")
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch {
+	case s.group != nil:
+		return s.draw(f)
+	case !s.read:
+		return panes.Notice(f, s, themes.Dim, "Reading the group.")
+	}
+	return panes.Notice(f, s, themes.Dim, "There is no group "+s.id+" now: it was deleted, or its last offsets expired.")
+}
+
+// draw shows the findings and the table, with the details around them.
+func (s *Screen) draw(f parts.Frame) string {
+	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.tables[s.tab], Detail: s.detail, Reserved: f.Height * 2 / 5}
+	for _, found := range s.findings[:min(len(s.findings), max(1, f.Height/8))] {
+		kind := wording.FindingKind(found)
+		line := ui.Styled(kind.Role, ui.Fit(kind.Text, 10, false)).Text(found.Summary)
+		list.Above = append(list.Above, line.Dim("   since "+f.Local(found.Since).Format("15:04:05")))
+	}
+	if d := s.latestDeparture(); d != nil && s.tab == lagTab {
+		list.Above = append(list.Above, answerLine(d, f.Now).Wrap(f.Width-ui.Border-ui.Indent)...)
+	}
+	return list.Draw(f)
+}
+
+// detail shows the next record or the rebalances, the chart, and the events.
+func (s *Screen) detail(d *panes.Detail) {
+	isRestless := len(s.findings) > 0 && s.findings[0].Kind == admin.Restless
+	if s.tab == membersTab && !isRestless && s.group.Type != admin.Share {
+		const besideLanes = 10 // the answer, the lag and the axis
+		d.Own(panes.WidePane, len(s.group.Partitions)+besideLanes, s.drawReaders)
+		if d.Height >= eventsFromHeight {
+			s.addRebalances(d)
+		}
+		return
+	}
+
+	if s.tab == membersTab {
+		s.addRebalances(d)
+	} else if line := s.nextLine(); line != nil {
+		d.Text(ui.Titled("Next record"), panes.WidePane, func(p *panes.Sheet) { p.Indented(line) })
+	}
+	s.addPast(d)
+	pane := panes.Named("Peak lag", "unread records")
+	d.Chart(pane, panes.WidePane, d.Height/3, func(p *panes.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
+	if d.Height >= eventsFromHeight {
+		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
+	}
+}
+
+// addPast compares writes and reads before and now. A small screen has only these two rows.
+func (s *Screen) addPast(d *panes.Detail) {
+	past := s.group.CurrentPast()
+	if past == nil {
+		return
+	}
+	rows := past.Rows(d.Local)
+	if d.Height < eventsFromHeight {
+		rows = rows[:min(len(rows), 2)]
+	}
+	if slices.ContainsFunc(rows, func(r admin.PastRow) bool { return r.IsChange }) && s.latestDeparture() == nil {
+		pane := panes.Named("Before and now", "at "+d.Local(past.At).Format(time.TimeOnly))
+		d.Text(pane, panes.WidePane, func(p *panes.Sheet) { p.Indented(parts.PastLines(rows)...) })
+	}
+}
+
+// eventsFromHeight leaves the room of a smaller screen to the chart.
+const eventsFromHeight = 30
+
+// addRebalances adds the latest rebalances, the newest first. Equal ones share a line.
+func (s *Screen) addRebalances(d *panes.Detail) {
+	all := s.group.History.Rebalances
+	if len(all) == 0 {
+		return
+	}
+	var order []string
+	counts, last := map[string]int{}, map[string]time.Time{}
+	for _, r := range slices.Backward(all) {
+		what := r.String()
+		if counts[what]++; counts[what] == 1 {
+			order, last[what] = append(order, what), r.At
+		}
+	}
+	var lines []ui.Line
+	for _, what := range order {
+		line := ui.Line{}.Gap(ui.Indent).Dim(s.data.Local(last[what]).Format("15:04:05")).Gap(2).Text(what)
+		if n := counts[what]; n > 1 {
+			line = line.Add(themes.Warn, "  "+strconv.Itoa(n)+" times")
+		}
+		lines = append(lines, line)
+	}
+	pane := ui.Titled("Rebalances of the last " + human.Age(max(s.data.Now.Sub(all[0].At), time.Second)))
+	d.Text(pane, panes.WidePane, func(p *panes.Sheet) { p.Lines(lines...) })
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	left = ui.Line{}.Dim("Groups > ")
+	if s.Filter() == "" { // the rows include members that have left
+		left = left.Strong(s.id)
+	} else {
+		left = append(left, s.tables[s.tab].Heading(s.id)...)
+	}
+	g := s.group
+	if g == nil {
+		return left, nil
+	}
+	left = append(left.Gap(2), panes.Views(s.tab, "Lag", "Members")...)
+	role := themes.Warn
+	if g.State == "Stable" {
+		role = themes.Text
+	}
+	// The facts are in the order of their importance. Each has its place, and those without room are left out.
+	type fact struct {
+		place int
+		ui.Line
+	}
+	var facts []fact
+	if age := f.StaleGroup(g); age > 0 {
+		facts = append(facts, fact{0, ui.Styled(themes.Warn, human.Old(age))})
+	}
+	facts = append(facts, fact{5, ui.Line{}.Dim("lag ").Text(g.Behind())}, fact{2, ui.Styled(role, wording.State(g))})
+	if d := g.Delay(); d >= time.Second {
+		facts = append(facts, fact{6, ui.Plain(human.Age(d)).Dim(" behind")})
+	}
+	facts = append(facts, fact{4, ui.Plain(members(g))}, fact{7, ui.Plain(human.Rate(g.PerSecond))})
+	if g.Type != admin.Classic {
+		facts = append(facts, fact{1, ui.Line{}.Dim(g.Type + " group")})
+	}
+	if epochs := g.Epochs(); epochs != "" {
+		facts = append(facts, fact{3, ui.Line{}.Dim(epochs)})
+	}
+	facts = append(facts, fact{8, ui.Line{}.Dim("group coordinator ").Text(admin.NodeName(g.Coordinator))})
+	const gap = 3
+	room := f.Width - left.Width() - gap
+	facts = slices.DeleteFunc(facts, func(one fact) bool {
+		room -= one.Width() + gap
+		return room < 0
+	})
+	slices.SortFunc(facts, func(a, b fact) int { return a.place - b.place })
+	for i, one := range facts {
+		right = append(right.Gap(min(i, 1)*gap), one.Line...)
+	}
+	return left, right
+}
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	topic, _, _ := strings.Cut(s.tables[lagTab].Selection(), "/")
+	none := ""
+	if s.tab != lagTab || topic == "" {
+		none = "first select a partition on the lag tab"
+	}
+	hint := map[int]string{lagTab: "members", membersTab: "lag"}[s.tab]
+	at, noRecord := s.position()
+	keys := s.tables[s.tab].Keys()
+	for i, k := range keys { // the record follows the cursor
+		keys[i].Act = func() []ui.Request { return append(k.Act(), s.readNext(false)...) }
+	}
+	keys = append(keys,
+		ui.Key{
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record",
+			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
+		},
+		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
+			if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
+				at.Offset = s.next.record.Offset
+			}
+			return verbs.AskSkip(s.id, at)
+		}},
+		ui.Key{Keys: "T", Does: "choose the time in the chart: half an hour, or three hours", Act: func() []ui.Request {
+			s.chart.period = (s.chart.period + 1) % len(periods)
+			return []ui.Request{s.readLags(), ui.Toast{Text: "The chart shows up to " + human.Age(periods[s.chart.period]) + "."}}
+		}},
+		ui.Key{Keys: "v right left", Does: "switch between lag and members", Hint: hint, Task: ui.Navigating, Act: func() []ui.Request {
+			s.tab = (s.tab + 1) % tabs
+			return nil
+		}},
+		ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: none, Act: func() []ui.Request {
+			return s.Selected().Open(parts.TopicScreen, topic)
+		}},
+		ui.Key{Keys: "t", Does: "tail the partition", Hint: "tail", Not: none, Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: s.tables[lagTab].Selection()}}
+		}},
+	)
+	writes := s.data.Access.NoWrites
+	forget := writes
+	if forget == "" {
+		forget = none
+	}
+	keys = append(keys,
+		ui.Key{
+			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset offsets",
+			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, []string{s.id}) },
+		},
+		ui.Key{
+			Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: forget,
+			Act: func() []ui.Request {
+				o := operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}
+				return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: o}}
+			},
+		},
+		ui.Key{
+			Does: "remove the member from the group", Destroys: true, Task: ui.Changing,
+			Not: cmp.Or(writes, s.notMember()),
+			Act: func() []ui.Request {
+				remove := operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}
+				return []ui.Request{parts.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: remove}}
+			},
+		},
+		ui.Key{
+			Keys: "D", Does: "delete the group", Task: ui.Changing, Hint: "delete", Not: writes,
+			Act: func() []ui.Request { return verbs.DropGroups([]string{s.id}) },
+		},
+	)
+	keys = append(append(keys, s.faultKeys()...), s.addKey())
+	if s.group == nil {
+		return ui.WithoutHints(keys)
+	}
+	return keys
+}
+
+// Tables implements parts.Tabular.
+func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.tables[lagTab], &s.tables[membersTab]} }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.tables[s.tab].Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.tables[s.tab].SetFilter(text) }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.tables[s.tab].Selection() }
+
+// Selected implements parts.Carrier.
+func (s *Screen) Selected() parts.Selection {
+	return parts.SelectPartition(s.tables[lagTab].Selection())
+}
+
+// Interest implements parts.Interested.
+func (s *Screen) Interest() admin.Interest { return admin.Interest{Group: s.id} }
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if s.group == nil {
+		return nil
+	}
+	return s.group
+}

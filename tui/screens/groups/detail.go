@@ -1,0 +1,81 @@
+package groups
+
+import (
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// detail shows the selected group: its findings, the partitions with the greatest lag, its members and its events.
+func (s *Screen) detail(d *panes.Detail) {
+	g, ok := d.Snapshot.Group(s.table.Selection())
+	if !ok {
+		return
+	}
+	found := d.Findings().ByGroup[g.ID]
+	d.Text(ui.Titled(g.ID), panes.MediumPane, func(p *panes.Sheet) { addFacts(p, g, found) })
+	d.Table("Lag by partition", len(g.Partitions), partitionRows(d, g), partitionColumns...)
+	d.Table("Members", len(g.Members), memberRows(g.Members[:min(len(g.Members), d.Height)]), memberColumns...)
+	const chartFromHeight = 30
+	if period := d.LagPeriod(g.ID); period > 0 && d.Height >= chartFromHeight {
+		pane := panes.Named("Peak lag", "last "+human.SteadyAge(period))
+		d.Chart(pane, panes.WidePane, d.Height/4, func(p *panes.Sheet) { p.PlotLag(g.ID) })
+	}
+	d.Latest(func(e admin.Event) bool { return e.Subject == g.ID })
+}
+
+func addFacts(p *panes.Sheet, g *admin.Group, found []*admin.Finding) {
+	p.Note(themes.Warn, g.Error)
+	for _, f := range found {
+		kind := wording.FindingKind(f)
+		p.Note(kind.Role, kind.Text+": "+f.Summary)
+	}
+	p.Fact("state", g.State, themes.Text)
+	p.Fact("type", strings.TrimSpace(g.Type+" "+g.Epochs()), themes.Text)
+	p.Fact("assignor", g.Protocol, themes.Text)
+	p.Fact("coordinator", admin.NodeName(g.Coordinator), themes.Text)
+}
+
+var partitionColumns = []ui.Column{
+	{Title: "partition", Min: 12, Fill: true, Whole: true},
+	{Title: "lag", Right: true, Min: 7},
+	{Title: "trend", Min: 14},
+	{Title: "reading", Right: true, Min: 8, Priority: 1},
+}
+
+func partitionRows(d *panes.Detail, g *admin.Group) (rows []ui.Row) {
+	for _, l := range ui.Greatest(ui.Pointers(g.Partitions), d.Height, func(l *admin.GroupLag) float64 { return float64(l.Lag) }) {
+		trend := wording.Trend(l.Trend, l.Lag, l.PerSecond)
+		trend.Text, _ = l.Trend.Word(l.Lag, l.PerSecond)
+		rows = append(rows, ui.Row{Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{
+			{Text: l.At().String()},
+			{Text: l.Behind()},
+			d.ProgressIn(g, []admin.GroupLag{*l}, trend),
+			{Text: human.Rate(l.PerSecond), Role: themes.Dim},
+		}})
+	}
+	return rows
+}
+
+var memberColumns = []ui.Column{
+	{Title: "client", Min: 12, Max: 24},
+	{Title: "host", Max: 18, Priority: 1},
+	{Title: "reads", Min: 12, Fill: true},
+}
+
+func memberRows(members []admin.Member) (rows []ui.Row) {
+	for i := range members {
+		m := &members[i]
+		rows = append(rows, ui.Row{Cells: []ui.Cell{
+			{Text: m.Label()},
+			{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
+			{Text: wording.Reads(m), Role: themes.Dim},
+		}})
+	}
+	return rows
+}

@@ -1,0 +1,250 @@
+package groups
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen lists the groups.
+type Screen struct {
+	data  parts.Data
+	table ui.Table
+	read  bool // the groups have been read at least once
+	// faulty shows only groups that lag or do not consume.
+	faulty bool
+	totals ui.Line
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Loader
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Marker
+	parts.Chooser
+	parts.Rawer
+	parts.Tabular
+	parts.Visited
+} = (*Screen)(nil)
+
+// New returns the screen.
+func New() *Screen {
+	s := &Screen{table: ui.NewTable(
+		ui.Column{Title: "group", Min: 20, Max: 40, Fill: true, Whole: true},
+		ui.Column{Title: "type", Min: 7, Priority: 6},
+		ui.Column{Title: "state", Min: wording.StateWidth, Watch: true},
+		ui.Column{Title: "members", Right: true, Watch: true, Priority: 3},
+		ui.Column{Title: "partitions", Right: true, Priority: 5},
+		ui.Column{Title: "lag", Right: true, Min: 8},
+		ui.Column{Title: "behind", Right: true, Min: 6, Priority: 1},
+		ui.Column{Title: "trend", Min: 8, Priority: 1},
+		ui.Column{Title: "reading", Right: true, Min: 8, Priority: 2},
+		ui.Column{Title: "coordinator", Watch: true, Min: 9, Priority: 4},
+		ui.Column{Title: "", Priority: 1},
+	)}
+	s.table.Marks, s.table.Ranked = true, true
+	return s
+}
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return !s.read }
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	if d, ok := msg.(parts.Data); ok && d.Snapshot != nil {
+		s.data = d
+		s.read = s.read || !d.Snapshot.GroupsAt.IsZero() || len(d.Snapshot.WhyUnread("groups")) > 0
+		s.totals = describeTotals(d.Snapshot)
+		s.fill()
+	}
+	return nil
+}
+
+func (s *Screen) fill() {
+	if s.data.Snapshot == nil {
+		return
+	}
+	groups := s.data.Snapshot.Groups
+	rows := make([]ui.Row, 0, len(groups))
+	found := s.data.Findings().ByGroup
+	ranks := map[string]float64{} // only of groups in trouble
+	for i := range groups {
+		if g := &groups[i]; !s.faulty || g.Lag > 0 || found[g.ID] != nil || g.Error != "" || g.State != "Stable" {
+			rows = append(rows, row(g, parts.Worst(found[g.ID]), s.data))
+			if rank := wording.GroupRank(g, parts.Worst(found[g.ID])); rank > 0 {
+				ranks[g.ID] = rank
+			}
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b ui.Row) int { return cmp.Compare(ranks[b.ID], ranks[a.ID]) })
+	s.table.Empty = noGroups
+	if why := s.data.Snapshot.WhyUnread("groups"); len(why) > 0 {
+		s.table.Empty = "Unknown: " + strings.Join(why, "; ")
+	}
+	if s.faulty {
+		s.table.Empty = ui.Keyed("No group lags or rebalances. Press {F} to see all.")
+	}
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+const noGroups = "There are no consumer groups. One appears here when a consumer with a group.id joins or commits."
+
+func row(g *admin.Group, f *admin.Finding, d parts.Data) ui.Row {
+	note := ui.Cell{}
+	age := d.StaleGroup(g)
+	switch {
+	case g.Error != "":
+		note = ui.Cell{Text: g.Error, Role: themes.Warn}
+	case age > 0 && f != nil: // otherwise the trend has the age
+		note = ui.Cell{Text: human.Old(age), Role: themes.Faint}
+	}
+	trend := wording.Trend(g.Trend, g.Lag, g.PerSecond)
+	if f == nil {
+		trend = d.Progress(g, trend)
+	} else {
+		trend = wording.WithFinding(trend, g.Trend, f)
+	}
+	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
+		{Text: g.ID, Role: themes.Strong},
+		{Text: g.Type, Role: themes.Dim},
+		{Text: wording.State(g), Role: stateRole(g.State)},
+		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
+		{Text: human.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
+		{Text: g.Behind(), Order: float64(g.Lag)},
+		wording.Delay(g.Delay()),
+		trend,
+		{Text: human.Rate(g.PerSecond), Role: themes.Dim, Order: g.PerSecond},
+		{Text: admin.NodeName(g.Coordinator), Role: themes.Dim},
+		note,
+	}}
+}
+
+// stateRole returns the colour of a state. A group that rebalances consumes nothing; a group without members is normal.
+func stateRole(state string) themes.Role {
+	switch state {
+	case "Stable":
+		return themes.Text
+	case "Dead", "Empty":
+		return themes.Faint
+	}
+	return themes.Warn
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	if f.Snapshot != nil && f.Snapshot.Problem != "" && len(f.Snapshot.Groups) == 0 {
+		return panes.Notice(f, s, themes.Bad, wording.Trouble(f.Snapshot))
+	}
+	if !s.read {
+		return panes.Notice(f, s, themes.Dim, "Reading the groups of every broker.")
+	}
+	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail}.Draw(f)
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Heading("Groups"), s.totals }
+
+func describeTotals(s *admin.Snapshot) (line ui.Line) {
+	rebalancing := 0
+	for i := range s.Groups {
+		if stateRole(s.Groups[i].State) == themes.Warn {
+			rebalancing++
+		}
+	}
+	if rebalancing > 0 {
+		line = line.Add(themes.Warn, fmt.Sprintf("%d rebalancing", rebalancing)).Gap(3)
+	}
+	return line.Dim("lag ").Text(human.AtLeast(s.TotalLag()))
+}
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	keys := []ui.Key{{
+		Keys: "enter d", Does: "open the group", Hint: "open", Not: s.none(),
+		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.GroupScreen, Arg: s.table.Selection()}} },
+	}}
+	writes := cmp.Or(s.data.Access.NoWrites, s.none())
+	chosen := s.table.Chosen()
+	one, several := ui.Only(chosen, "group")
+	keys = append(keys,
+		ui.Key{
+			Keys: "e", Does: "change the committed offsets of the group, or of the marked groups", Task: ui.Changing, Hint: "reset offsets",
+			Not: writes, Act: func() []ui.Request { return ask.ResetGroups(s.data, chosen) },
+		},
+		ui.Key{
+			Keys: "D", Does: "delete the group, or the marked groups", Task: ui.Changing, Hint: "delete", Not: writes,
+			Act: func() []ui.Request { return verbs.DropGroups(chosen) },
+		},
+		ui.Key{Keys: "F", Does: "show only groups with lag or without consumers, or all", Act: func() []ui.Request {
+			s.faulty = !s.faulty
+			s.fill()
+			return nil
+		}},
+	)
+	keys = append(keys, verbs.CoordinatorKeys(s.data, one, several)...)
+	return s.table.With(keys)
+}
+
+func (s *Screen) none() string {
+	if s.table.Selection() == "" {
+		return "no group is selected"
+	}
+	return ""
+}
+
+// Enter implements parts.Visited.
+func (s *Screen) Enter() []ui.Request { return nil }
+
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request {
+	s.table.Unpin()
+	return nil
+}
+
+// Tables implements parts.Tabular.
+func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
+
+// Unmark implements parts.Marker.
+func (s *Screen) Unmark() bool { return s.table.Unmark() }
+
+// Chosen implements parts.Chooser.
+func (s *Screen) Chosen() []string { return s.table.Chosen() }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Interest implements parts.Interested.
+func (s *Screen) Interest() admin.Interest { return admin.Interest{Groups: true} }
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if s.data.Snapshot != nil {
+		if g, ok := s.data.Snapshot.Group(s.table.Selection()); ok {
+			return g
+		}
+	}
+	return nil
+}

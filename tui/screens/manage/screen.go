@@ -1,0 +1,321 @@
+package manage
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/inspect"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// readAgain is how often most open lists are read.
+const readAgain = 5 * time.Second
+
+// Screen shows one list.
+type Screen struct {
+	kind  Kind
+	arg   string
+	data  parts.Data
+	table ui.Table
+	list  *inspect.List // nil until it was read
+	rows  map[string]*inspect.Row
+	err   error     // why the last reading failed; the list stays
+	asked time.Time // when the list was last requested, zero if it must be requested now
+	at    time.Time // when the list was read
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Loader
+	parts.Filterable
+	parts.Refreshable
+	parts.Selector
+	parts.Marker
+	parts.Chooser
+	parts.Rawer
+	parts.Visited
+	parts.Tabular
+} = (*Screen)(nil)
+
+// New returns the screen of a kind.
+func New(kind Kind, arg string) *Screen {
+	s := &Screen{kind: kind, arg: arg, table: ui.NewTable()}
+	s.table.Empty, s.table.Marks = ui.Keyed(kind.Empty), kind.Marks
+	return s
+}
+
+func (s *Screen) name() string { return string(s.kind.Name) + " " + s.arg }
+
+// Tables implements parts.Tabular.
+func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
+
+// Unmark implements parts.Marker.
+func (s *Screen) Unmark() bool { return s.table.Unmark() }
+
+// Chosen implements parts.Chooser.
+func (s *Screen) Chosen() []string { return s.table.Chosen() }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if row := s.selected(); row != nil {
+		return row.Value
+	}
+	return nil
+}
+
+func (s *Screen) selected() *inspect.Row { return s.rows[s.table.Selection()] }
+
+// Enter implements parts.Visited.
+func (s *Screen) Enter() []ui.Request {
+	return s.Refresh()
+}
+
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request { return nil }
+
+// every returns the time between two readings. After an error, it is short, so that the list returns soon.
+func (s *Screen) every() time.Duration {
+	if s.err != nil {
+		return readAgain
+	}
+	return cmp.Or(s.kind.Every, readAgain)
+}
+
+// Refresh implements parts.Refreshable.
+func (s *Screen) Refresh() []ui.Request {
+	s.asked = time.Time{}
+	return s.read()
+}
+
+// read requests the list if it was not requested recently.
+func (s *Screen) read() []ui.Request {
+	if !s.asked.IsZero() && s.data.Now.Sub(s.asked) < max(s.every(), s.data.Interval) {
+		return nil
+	}
+	s.asked = s.data.Now
+	return []ui.Request{parts.Inspect{Name: s.name(), Page: s.kind.Page(s.arg)}}
+}
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return s.list == nil && s.err == nil }
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	switch msg := msg.(type) {
+	case parts.Data:
+		s.data = msg
+		return s.read()
+	case parts.Done:
+		return s.Refresh()
+	case parts.Inspected:
+		if msg.Name != s.name() {
+			return nil
+		}
+		if s.err = msg.Err; msg.Err == nil {
+			s.take(msg.List)
+		}
+	}
+	return nil
+}
+
+// take shows a new list.
+func (s *Screen) take(l *inspect.List) {
+	if s.list == nil {
+		s.table.SetColumns(columns(l.Columns))
+	}
+	s.list, s.at = l, s.data.Now
+	s.rows = make(map[string]*inspect.Row, len(l.Rows))
+	rows := make([]ui.Row, len(l.Rows))
+	for i := range l.Rows {
+		r := &l.Rows[i]
+		s.rows[r.ID] = r
+		cells := make([]ui.Cell, len(r.Cells))
+		for j, c := range r.Cells {
+			cells[j] = ui.Cell{Text: c.Text, Role: role(c.State), Order: c.Order}
+		}
+		rows[i] = ui.Row{ID: r.ID, Cells: cells}
+	}
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+func columns(from []inspect.Column) []ui.Column {
+	all := make([]ui.Column, len(from))
+	for i, c := range from {
+		all[i] = ui.Column{Title: c.Title, Right: c.Right, Min: ui.Width(c.Title), Max: c.Max, Fill: c.Fill, Priority: c.Priority}
+	}
+	return all
+}
+
+func role(s inspect.State) themes.Role {
+	return [...]themes.Role{inspect.Plain: themes.Text, inspect.Strong: themes.Strong, inspect.Faint: themes.Dim, inspect.Good: themes.Good, inspect.Warn: themes.Warn, inspect.Bad: themes.Bad}[s]
+}
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	var keys []ui.Key
+	if s.kind.Keys != nil {
+		sel := Selection{Data: s.data, Arg: s.arg, Row: s.selected()}
+		for _, id := range s.table.Chosen() {
+			if r := s.rows[id]; r != nil {
+				sel.All = append(sel.All, r)
+			}
+		}
+		if sel.Row == nil {
+			sel.None = "the list is empty"
+		}
+		keys = s.kind.Keys(sel)
+	}
+	if why := s.whyAbsent(); why != "" {
+		for i := range keys {
+			keys[i].Not = why
+		}
+	}
+	if row := s.selected(); row != nil && row.Text != "" {
+		keys = append([]ui.Key{{Keys: "enter", Does: "read the whole text", Hint: "read", Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: document(s.heading(row), row.Text)}} }}}, keys...)
+	}
+	return s.table.With(keys)
+}
+
+// whyAbsent returns why this cluster has no such list, empty if it may have one.
+func (s *Screen) whyAbsent() string {
+	if off, isOff := errors.AsType[*admin.OffError](s.err); isOff {
+		return off.Why
+	}
+	if unset, isUnset := errors.AsType[admin.UnsetError](s.err); isUnset {
+		return unset.Error()
+	}
+	return ""
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	title := s.kind.Title
+	if s.arg != "" {
+		title += " > " + ui.Cut(s.arg, f.Width/2, true)
+	}
+	if s.list == nil { // the number of rows is unknown
+		return ui.Styled(themes.Strong, title), nil
+	}
+	left = s.table.Heading(title)
+	if age := f.Stale(s.at); age > 2*s.every() {
+		right = right.Add(themes.Warn, human.Old(age))
+	}
+	return left, right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	off, isOff := errors.AsType[*admin.OffError](s.err)
+	unset, isUnset := errors.AsType[admin.UnsetError](s.err)
+	switch {
+	case isOff:
+		return panes.Fill(f, panes.MainPane(f, s), func(p *panes.Sheet) { explain(p, off) })
+	case isUnset:
+		return panes.Notice(f, s, themes.Dim, human.Sentence(unset.Error()))
+	case s.list == nil && s.err != nil:
+		return panes.Notice(f, s, themes.Bad, wording.ReadTrouble(s.err))
+	case s.list == nil:
+		return panes.Notice(f, s, themes.Dim, "Reading.")
+	}
+	notes := s.list.Notes
+	if s.err != nil {
+		notes = append([]string{human.Sentence("Could not read this again: " + s.err.Error())}, notes...)
+	}
+	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}
+	for _, note := range notes {
+		list.Above = append(list.Above, ui.Wrap(themes.Warn, note, f.Width-ui.Border-2*ui.Indent)...)
+	}
+	list.Above = list.Above[:min(len(list.Above), f.Height/3)]
+	return list.Draw(f)
+}
+
+// explain says why the cluster has no such list, and how to try it.
+func explain(p *panes.Sheet, off *admin.OffError) {
+	p.Gap()
+	p.Note(themes.Text, off.Why+".")
+	p.Gap()
+	p.Note(themes.Dim, "To try it on a local cluster:")
+	p.Note(themes.Key, off.Try.String())
+}
+
+// detail shows the cut cells, the facts and the text of the selected row.
+func (s *Screen) detail(d *panes.Detail) {
+	row := s.selected()
+	if row == nil {
+		return
+	}
+	var facts []inspect.Fact
+	for _, cell := range d.Cut {
+		facts = append(facts, inspect.Fact{Name: cell[0], Value: cell[1]})
+	}
+	facts = append(facts, row.Facts...)
+	if len(facts) > 0 {
+		d.Text(ui.Titled(s.heading(row)), panes.MediumPane, func(p *panes.Sheet) { addFacts(p, facts) })
+	}
+	if row.Text != "" {
+		pane := ui.Titled("Text")
+		pane.Footer = ui.Hint("enter", "shows all")
+		d.Text(pane, panes.MediumPane, func(p *panes.Sheet) { addText(p, row.Text) })
+	}
+}
+
+func addFacts(p *panes.Sheet, facts []inspect.Fact) {
+	widest := 0
+	for _, fact := range facts {
+		widest = max(widest, ui.Width(fact.Name))
+	}
+	for _, fact := range facts {
+		if fact.Name == "" {
+			p.Note(role(fact.State), fact.Value)
+		} else {
+			p.Fact(ui.Fit(fact.Name, min(widest, p.Width/2), false), fact.Value, role(fact.State))
+		}
+	}
+}
+
+func addText(p *panes.Sheet, whole string) {
+	for text := range strings.SplitSeq(whole, "\n") {
+		if p.Left() == 0 {
+			break
+		}
+		p.Lines(ui.Line{}.Gap(2).Text(ui.Cut(text, p.Width-4, false)))
+	}
+}
+
+// heading returns the name of a row. A number alone would not say what it is.
+func (s *Screen) heading(row *inspect.Row) string {
+	if first := s.list.Columns[0]; first.Right {
+		return first.Title + " " + row.Cells[0].Text
+	}
+	return row.Cells[0].Text
+}
+
+func document(title, whole string) *ui.Pager {
+	return &ui.Pager{Title: title, Copy: whole, Lines: func(width int) (lines []ui.Line) {
+		for text := range strings.SplitSeq(whole, "\n") {
+			lines = append(lines, ui.Styled(themes.Text, ui.Cut(text, width, false)))
+		}
+		return lines
+	}}
+}

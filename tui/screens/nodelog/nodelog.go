@@ -1,0 +1,109 @@
+// Package nodelog shows the log of one node and follows it.
+//
+// While the screen is open, the root model reads the file of the log and sends its lines in batches.
+//
+// Like all screens, it runs on the root model's goroutine.
+package nodelog
+
+import (
+	"fmt"
+
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen is the log of one node.
+type Screen struct {
+	node string
+	data parts.Data
+	look parts.Node // the node's state
+	log  ui.LogView
+	err  error
+}
+
+var _ interface {
+	parts.Screen
+	parts.Filterable
+	parts.Selector
+	parts.Visited
+} = (*Screen)(nil)
+
+// New returns the screen for a node.
+func New(node string) *Screen { return &Screen{node: node, log: ui.NewLogView()} }
+
+// Enter implements parts.Visited.
+func (s *Screen) Enter() []ui.Request {
+	s.log = ui.NewLogView()
+	s.err = nil
+	return []ui.Request{parts.ReadLog{Node: s.node}}
+}
+
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request { return []ui.Request{parts.Unread{Node: s.node}} }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.log.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.log.SetFilter(text) }
+
+// Selection returns the path of the log.
+func (s *Screen) Selection() string {
+	n, _ := s.data.Node(s.node)
+	return n.Log
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	switch msg := msg.(type) {
+	case parts.Data:
+		s.data = msg
+		s.log.SetPage(msg.Page)
+		for _, n := range parts.Nodes(msg) {
+			if n.Name == s.node {
+				s.look = n
+			}
+		}
+	case parts.Selection:
+		if !msg.At.IsZero() {
+			s.log.GoTo(msg.At)
+			return []ui.Request{parts.ReadLog{Node: s.node, IsLong: true}}
+		}
+	case parts.LogLines:
+		if msg.Node == s.node {
+			s.err = msg.Err
+			s.log.Append(msg.Lines...)
+		}
+	}
+	return nil
+}
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	return append(s.log.Keys(s.node+".log"), verbs.FaultKeys(s.data, s.node, "", "")...)
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+	left = ui.Line{}.Dim("Nodes > ").Strong(s.node)
+	shown, all := s.log.Counts()
+	if s.log.Filter() != "" {
+		left = left.Add(themes.Accent, "(/"+s.log.Filter()+")").Dim(fmt.Sprintf("[%s/%s]", human.Count(int64(shown)), human.Count(int64(all))))
+	}
+	right = ui.Line{}.Add(s.look.Look, s.look.State)
+	if !s.log.Follow {
+		right = right.Add(themes.Warn, "  paused")
+	}
+	return left, right
+}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	if s.err != nil {
+		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the log: "+s.err.Error()))
+	}
+	return s.log.View(f.Area())
+}

@@ -1,0 +1,244 @@
+// Package nodes is the list of nodes. It combines what the supervisor and the cluster know about them.
+//
+// There is one row for each node, and the details of the selected one next to the table or below it.
+//
+// Like all screens, it runs on the root model's goroutine.
+package nodes
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/admin/kclient"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen is the list of nodes.
+type Screen struct {
+	data  parts.Data
+	table ui.Table
+	nodes []parts.Node
+	// faulty shows only nodes with problems.
+	faulty bool
+	// hasVersions is set while the nodes run several versions of Kafka.
+	hasVersions bool
+	internal    map[int32]admin.Load // the partitions of internal topics, which the counts leave out as on the Overview
+	cpu         cpuMeter
+	restarts    restarts
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Marker
+	parts.Chooser
+	parts.Rawer
+	parts.Tabular
+} = (*Screen)(nil)
+
+// New returns the screen.
+func New() *Screen {
+	s := &Screen{table: ui.NewTable(columns(false)...)}
+	s.table.Marks = true
+	return s
+}
+
+// Interest implements parts.Interested. It needs the sizes, and in smaller clusters the rates of all topics.
+func (s *Screen) Interest() admin.Interest {
+	return admin.Interest{LogDirs: true, AllOffsets: s.data.Snapshot != nil && !s.data.Snapshot.Large()}
+}
+
+// Tables implements parts.Tabular.
+func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
+
+// Unmark implements parts.Marker.
+func (s *Screen) Unmark() bool { return s.table.Unmark() }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Select removes the filter and moves the cursor to a node. It returns false if there is no such node.
+func (s *Screen) Select(node string) bool {
+	s.faulty = false
+	s.table.SetFilter("")
+	s.fill()
+	s.table.Select(node)
+	return s.table.Selection() == node
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	if chosen, isSelection := msg.(parts.Selection); isSelection {
+		s.table.Select(chosen.Node)
+	}
+	d, ok := msg.(parts.Data)
+	if !ok {
+		return nil
+	}
+	if s.data.Snapshot == nil {
+		s.table.Renew() // the first snapshot is no change
+	}
+	s.data, s.nodes = d, parts.Nodes(d)
+	s.cpu.take(d.Status)
+	s.restarts.take(d.Snapshot, d.Health)
+	if d.Snapshot != nil {
+		s.internal = failover.InternalTotals(d.Snapshot).By
+	}
+	if isMixed := d.Status != nil && d.Status.HasMixedVersions(); isMixed != s.hasVersions {
+		s.hasVersions = isMixed
+		s.table.ChangeColumns(columns(isMixed))
+	}
+	s.fill()
+	return nil
+}
+
+// Chosen implements parts.Chooser.
+func (s *Screen) Chosen() []string { return s.table.Chosen() }
+
+// Keys implements parts.Screen. The keys act on the marked nodes, or on the selected one.
+func (s *Screen) Keys() []ui.Key {
+	node := s.table.Selection()
+	log := func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.LogScreen, Arg: node}} }
+	keys := verbs.FaultKeys(s.data, node, "", "there is no node yet")
+	if s.table.Marked() > 0 {
+		keys = verbs.FaultsKeys(s.data, s.table.Chosen())
+	}
+	chosen := s.table.Chosen()
+	one, several := ui.Only(chosen, "node")
+	noBrokers := ""
+	if len(chosen) == 0 || slices.ContainsFunc(s.nodes, func(n parts.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) }) {
+		noBrokers = "only brokers have replicas"
+	}
+	writes := cmp.Or(s.data.Access.NoWrites, noBrokers)
+	keys = append(append(keys, verbs.BalanceKey(s.data)), verbs.RetireKeys(s.data, chosen...)...)
+	keys = append(keys,
+		verbs.AddNodeKey(s.data, ""),
+		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: log},
+		ui.Key{
+			Keys: "v", Does: "switch to the placement: partitions by broker and rack", Hint: "placement",
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.PlacementScreen}} },
+		},
+		ui.Key{
+			Keys: "I", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers,
+			Act: func() []ui.Request {
+				return []ui.Request{ui.Open{Screen: parts.PlacementScreen, Arg: strings.Join(chosen, " ")}}
+			},
+		},
+		ask.MarkKey(s.data, one, several),
+		ui.Key{
+			Keys: "m", Does: "move all replicas away from the broker, or from the marked ones", Task: ui.Rehearsing, Not: writes,
+			Act: func() []ui.Request { return verbs.MoveOff(chosen) },
+		},
+		ui.Key{Keys: "F", Does: "show only nodes with problems, or all", Act: func() []ui.Request {
+			s.faulty = !s.faulty
+			s.fill()
+			return nil
+		}},
+		ui.Key{
+			Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Hint: "elect preferred",
+			Not: s.data.Access.NoWrites,
+			Act: func() []ui.Request { return verbs.AskElect(nil) },
+		},
+		ui.Key{
+			Keys: "e", Does: "show and change the configs of the broker", Task: ui.Changing, Hint: "configs",
+			Not: cmp.Or(several, notBroker(s.nodes, one)),
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.BrokerScreen, Arg: one}} },
+		},
+		ui.Key{
+			Does: "show and change the configs for all brokers", Task: ui.Changing,
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.BrokerScreen, Arg: kclient.AllBrokers}} },
+		},
+	)
+	return s.table.With(slices.Concat(keys, s.repairKeys(one, several), ask.ChangeKeys(s.data, chosen, "there is no node yet")))
+}
+
+// repairKeys returns the actions for one node that only the menu offers. several is the reason if there is no single node.
+func (s *Screen) repairKeys(node, several string) []ui.Key {
+	noEmptyStart := ""
+	if n, known := s.data.Node(node); !known || n.IsRemote() || !n.Role.Member() {
+		noEmptyStart = "only for brokers, controllers and ZooKeeper nodes that kdrill started"
+	} else if n.State.Runs() {
+		noEmptyStart = node + " is running: stop it first"
+	}
+	return []ui.Key{
+		{
+			Does: "move the leaders away from the broker", Task: ui.Rehearsing,
+			Not: cmp.Or(s.data.Access.NoWrites, several, notBroker(s.nodes, node)),
+			Act: func() []ui.Request {
+				i := slices.IndexFunc(s.nodes, func(n parts.Node) bool { return n.Name == node })
+				return verbs.AskElectAway(s.nodes[i].ID)
+			},
+		},
+		{
+			Does: "start the node with an empty disk", Task: ui.Rehearsing, Not: cmp.Or(s.data.Access.NoFaults, several, noEmptyStart),
+			Act: func() []ui.Request {
+				return []ui.Request{cluster.Order{Verb: cluster.Start, Nodes: []string{node}, EmptyDisk: true}}
+			},
+		},
+	}
+}
+
+// notBroker returns why a node has no configs that brokers report, empty if it has.
+func notBroker(nodes []parts.Node, name string) string {
+	if slices.ContainsFunc(nodes, func(n parts.Node) bool { return n.Name == name && !n.Coordinator }) {
+		return ""
+	}
+	return "this needs a broker"
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	var rss int64
+	for _, n := range s.nodes {
+		rss += n.RSS
+	}
+	if rss > 0 {
+		right = ui.Line{}.Dim("memory ").Text(human.Bytes(rss))
+	}
+	return s.table.Heading("Nodes"), right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	if len(s.nodes) == 0 {
+		if f.Snapshot != nil && f.Snapshot.Problem != "" {
+			return panes.Notice(f, s, themes.Bad, wording.Trouble(f.Snapshot))
+		}
+		return panes.Notice(f, s, themes.Dim, "Looking for nodes. They appear here as soon as one of them answers.")
+	}
+	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
+}
+
+func (s *Screen) selected() (parts.Node, bool) {
+	i := slices.IndexFunc(s.nodes, func(n parts.Node) bool { return n.Name == s.table.Selection() })
+	if i < 0 {
+		return parts.Node{}, false
+	}
+	return s.nodes[i], true
+}
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any { return parts.RawNode(s.data, s.table.Selection()) }

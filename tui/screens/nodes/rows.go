@@ -1,0 +1,146 @@
+package nodes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/inspect"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+func columns(hasVersions bool) []ui.Column {
+	all := []ui.Column{
+		{Title: "node", Min: 14},
+		{Title: "address", Priority: 6, Max: 28},
+		{Title: "state", Min: 16, Max: 26, Watch: true, Fill: true},
+		{Title: "role", Min: 10, Priority: 1, Watch: true},
+		{Title: "pid", Right: true, Priority: 9},
+		{Title: "up", Right: true, Priority: 4, Min: 6},
+		{Title: "rss", Right: true, Priority: 8, Min: 4},
+		{Title: "cpu", Right: true, Priority: 4, Min: 4},
+		{Title: "restarts", Right: true, Priority: 10},
+		{Title: "leads", Right: true, Priority: 1},
+		{Title: "replicas", Right: true, Priority: 2},
+		{Title: "on disk", Right: true, Priority: 7, Min: 7},
+		{Title: "safe to restart", Priority: 5, Max: 24, HasSentences: true},
+	}
+	if hasVersions {
+		return slices.Insert(all, 1, ui.Column{Title: "version"})
+	}
+	return all
+}
+
+// The groups of nodes, in their order.
+const (
+	brokersGroup = iota
+	quorumGroup
+	clientsGroup
+	servicesGroup
+)
+
+func (s *Screen) groupOf(n parts.Node) int {
+	status, isSupervised := s.data.Node(n.Name)
+	switch {
+	case !n.Coordinator:
+		return brokersGroup
+	case !isSupervised || status.Role.Member():
+		return quorumGroup
+	case status.Role == cluster.Measuring:
+		return clientsGroup
+	}
+	return servicesGroup
+}
+
+func (s *Screen) fill() {
+	titles := [...]string{"Brokers", "Quorum", "Clients", "Services"}
+	if s.data.Snapshot != nil && s.data.Snapshot.Mode != admin.ModeKRaft {
+		titles[quorumGroup] = "ZooKeeper"
+	}
+	slices.SortStableFunc(s.nodes, func(a, b parts.Node) int { return s.groupOf(a) - s.groupOf(b) })
+	rows := make([]ui.Row, 0, len(s.nodes))
+	for _, n := range s.nodes {
+		if s.faulty && n.Look == themes.Text && n.Problem == "" {
+			continue
+		}
+		r := ui.Row{ID: n.Name, Group: titles[s.groupOf(n)], Cells: s.cells(n)}
+		if s.hasVersions {
+			r.Cells = slices.Insert(r.Cells, 1, ui.Cell{Text: s.data.Version(n.Name)})
+		}
+		rows = append(rows, r)
+	}
+
+	s.table.Empty = "No node is known yet."
+	if s.faulty {
+		s.table.Empty = ui.Keyed("No node has problems. Press {F} to see all.")
+	}
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+func (s *Screen) cells(n parts.Node) []ui.Cell {
+	role := themes.Dim
+	if n.Role == "controller" || n.Role == "leader" {
+		role = themes.Accent
+	}
+	some := func(shown bool, text string, order float64) ui.Cell {
+		if !shown {
+			return ui.Cell{Order: order}
+		}
+		return ui.Cell{Text: text, Order: order}
+	}
+
+	broker := !n.Coordinator
+	internal := s.internal[n.ID]
+	leads, holds := max(n.Leads-internal.Leads, 0), max(n.Holds-internal.Replicas, 0)
+	return []ui.Cell{
+		{Text: n.Name},
+		{Text: n.Address, Role: themes.Dim},
+		{Text: n.State, Role: n.Look},
+		{Text: n.Role, Role: role},
+		some(n.PID > 0, fmt.Sprint(n.PID), float64(n.PID)),
+		some(n.Up > 0, human.Age(n.Up), n.Up.Seconds()),
+		some(n.RSS > 0, human.Memory(n.RSS), float64(n.RSS)),
+		s.cpu.cell(n.PID),
+		some(n.PID > 0 || n.Restarts > 0, fmt.Sprint(n.Restarts), float64(n.Restarts)),
+		some(broker, fmt.Sprint(leads), float64(leads)),
+		some(broker, fmt.Sprint(holds), float64(holds)),
+		some(broker, human.Bytes(n.LogBytes), float64(n.LogBytes)),
+		s.restartCell(n),
+	}
+}
+
+// restarts has the verdict of "kdrill brokers" on a restart of each broker.
+type restarts struct {
+	of       *admin.Snapshot
+	health   string
+	byBroker map[int32]inspect.Cell
+}
+
+// take judges a new snapshot. That is slow in a large cluster, whose verdicts stay for some seconds unless its health changes.
+func (r *restarts) take(s *admin.Snapshot, h admin.Health) {
+	const largeEvery = 5 * time.Second
+	if s == nil || s == r.of {
+		return
+	}
+
+	health := string(h.Level) + h.Why + s.Problem
+	if r.of != nil && s.Large() && health == r.health && s.At.Sub(r.of.At).Abs() < largeEvery {
+		return
+	}
+	*r = restarts{of: s, health: health, byBroker: inspect.RestartVerdicts(s)}
+}
+
+func (s *Screen) restartCell(n parts.Node) ui.Cell {
+	if status, isSupervised := s.data.Node(n.Name); n.Coordinator || (isSupervised && (status.PID == 0 || status.State == cluster.Paused)) {
+		return ui.Cell{}
+	}
+	verdict := s.restarts.byBroker[n.ID]
+	roles := map[inspect.State]themes.Role{inspect.Warn: themes.Warn, inspect.Bad: themes.Bad}
+	return ui.Cell{Text: cmp.Or(verdict.Text, human.Unknown), Role: cmp.Or(roles[verdict.State], themes.Dim)}
+}

@@ -1,0 +1,300 @@
+package overview
+
+import (
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// attention is the list of findings. It has a row for each subject, and in the full list one for each finding.
+type attention struct {
+	list
+	byRow       map[string][]*admin.Finding // the worst first
+	muted       int
+	unexplained string   // why the cluster is broken, if no urgent finding or fault shows it
+	unread      []string // why parts of the cluster cannot be read
+	showMuted   bool
+	full        bool // the user has opened the full list
+	record      stuckRecord
+}
+
+func newAttention() attention {
+	return attention{list: list{table: ui.NewTable(
+		ui.Column{Min: 6},
+		ui.Column{Max: 24},
+		ui.Column{Min: 20, Fill: true, HasSentences: true},
+		ui.Column{Right: true, Priority: 2},
+		ui.Column{Right: true, Min: 3, Priority: 1},
+	)}}
+}
+
+// fillsScreen reports whether the full list is open.
+func (a *attention) fillsScreen() bool { return a.full || a.table.Filter() != "" }
+
+// selected returns the findings in the row with the cursor.
+func (a *attention) selected() []*admin.Finding { return a.byRow[a.table.Selection()] }
+
+func (a *attention) fill(d parts.Data) {
+	found := d.Findings()
+	shown := found.Shown
+	a.muted = len(found.Muted)
+	a.byRow = make(map[string][]*admin.Finding, len(a.byRow))
+	a.trouble = map[string]themes.Role{}
+	if !a.fillsScreen() {
+		shown = found.Folded
+	}
+	rows := a.addRows(d, shown, false)
+	if a.showMuted {
+		rows = append(rows, a.addRows(d, found.Muted, true)...)
+	}
+	a.table.SetRows(rows, d.Now, d.Page)
+	a.unexplained = ""
+	isOnAxis := d.Story != nil || d.Troubles.Lasting() != nil
+	if d.Health.Level == admin.Broken && d.Snapshot.Problem == "" && len(a.trouble) == 0 && !isOnAxis {
+		a.unexplained = "broken: " + d.Health.Why
+	}
+	a.unread = nil
+	switch {
+	case d.Snapshot == nil:
+	case d.Snapshot.Problem != "" && d.Story != nil:
+		a.unread = []string{wording.Trouble(d.Snapshot)}
+	case d.Snapshot.Problem == "" && (d.Story == nil || d.Status == nil): // a fault that kdrill caused needs no further reasons
+		a.unread = d.Snapshot.WhyUnread("")
+	}
+}
+
+func (a *attention) isEmpty() bool {
+	return a.length() == 0 && a.unexplained == "" && len(a.unread) == 0
+}
+
+// addRows assigns findings to rows, and returns these rows.
+func (a *attention) addRows(d parts.Data, findings []*admin.Finding, muted bool) []ui.Row {
+	ids := make([]string, 0, len(findings))
+	joinsDown := countDown(findings) >= admin.MostAlike
+	for _, f := range findings {
+		id := subjectOf(f).String()
+		if muted || a.fillsScreen() {
+			id = f.Key()
+		} else if f.Kind == admin.Down && joinsDown {
+			id = allDown
+		}
+		if a.byRow[id] == nil {
+			ids = append(ids, id)
+		}
+		a.byRow[id] = append(a.byRow[id], f)
+		if f.Urgent && !muted {
+			a.trouble[id] = themes.Bad
+		}
+	}
+	rows := make([]ui.Row, len(ids))
+	for i, id := range ids {
+		f := a.byRow[id][0]
+		severity := severityOf(f)
+		if muted {
+			severity.Text = "muted"
+		}
+		others := ""
+		if n := len(a.byRow[id]) - 1; n > 0 {
+			others = human.More(n, "")
+		}
+		if id == allDown {
+			others = ""
+		}
+		subject, text := describeRow(d, id, a.byRow[id])
+		rows[i] = ui.Row{ID: id, Old: muted || isUnchecked(d, f) || isOvertaken(d, f), Cells: []ui.Cell{
+			severity,
+			{Text: subject, Role: themes.Strong},
+			{Text: text},
+			{Text: others, Role: themes.Warn},
+			{Text: human.SteadyAge(d.Now.Sub(f.Since)), Role: themes.Dim},
+		}}
+	}
+	return rows
+}
+
+// allDown is the row for the brokers of a dead rack, which would hide all other findings.
+const allDown = "down"
+
+// describeRow returns the subject and the text for the findings of a row.
+func describeRow(d parts.Data, id string, all []*admin.Finding) (subject, text string) {
+	kind := wording.FindingKind(all[0]).Text + ": "
+	if id != allDown {
+		return all[0].Subject, kind + summaryOf(d, all[0])
+	}
+	var brokers []int32
+	for _, f := range all {
+		brokers = append(brokers, admin.ParseBroker(f.Subject))
+	}
+	for _, b := range d.Snapshot.Brokers { // the user's own faults have no finding while they stop no partition
+		if b.IsStopped() && !slices.Contains(brokers, b.ID) {
+			brokers = append(brokers, b.ID)
+		}
+	}
+	slices.Sort(brokers)
+	return human.Plural(len(brokers), "broker"), kind + strings.ReplaceAll(admin.IDs(brokers), ",", ", ")
+}
+
+func countDown(findings []*admin.Finding) (n int) {
+	for _, f := range findings {
+		if f.Kind == admin.Down {
+			n++
+		}
+	}
+	return n
+}
+
+// isUnchecked reports whether a finding is from the time before the cluster became unreachable.
+func isUnchecked(d parts.Data, f *admin.Finding) bool {
+	return d.Snapshot.Problem != "" && f.Summary != d.Snapshot.Problem
+}
+
+// summaryOf returns the summary of a finding, or only its age if it cannot be checked again.
+func summaryOf(d parts.Data, f *admin.Finding) string {
+	if isUnchecked(d, f) {
+		return "not checked for " + human.Age(d.Now.Sub(d.Snapshot.TopicsAt))
+	}
+	if isOvertaken(d, f) {
+		return "before the fault, " + f.Summary
+	}
+	return f.Summary
+}
+
+// isOvertaken reports whether a fault may have changed the numbers in a finding that cannot be checked during it.
+func isOvertaken(d parts.Data, f *admin.Finding) bool {
+	return !f.OutdatedAt.IsZero() && d.Health.Impaired()
+}
+
+func severityOf(f *admin.Finding) ui.Cell {
+	if f.Urgent {
+		return ui.Cell{Text: "URGENT", Role: themes.Bad}
+	}
+	return ui.Cell{Text: "risk", Role: themes.Warn}
+}
+
+// drawFindings draws the pane of the findings.
+func (s *Screen) drawFindings(f parts.Frame) string {
+	a := &s.attention
+	if f.Height == 1 {
+		return s.drawFindingLine(f)
+	}
+	pane := ui.Titled("Attention")
+	pane.Focused = s.focus() == findingsPane
+	pane.Note = a.remarks()
+	if more := a.length() - 1; more > 0 && f.Height == leastPane { // the list has no line for this
+		pane.Footer = ui.Hint("A", "show "+human.More(more, "finding"))
+	}
+	if a.fillsScreen() {
+		pane.Title = a.table.Heading("All findings")
+	}
+	return s.drawPane(f, pane, findingsPane, func(p *panes.Sheet) {
+		switch _, all := a.table.Counts(); {
+		case all > 0 && a.length() == 0:
+			addSentence(p, themes.Dim, "No finding matches. Press esc to see all.")
+		case a.unexplained != "" && (p.Left() > 1 || all == 0):
+			addSentence(p, themes.Bad, a.unexplained)
+		case a.isEmpty():
+			addSentence(p, themes.Faint, describeNoFindings(&f.Data))
+		}
+		room := max(p.Left()-a.length(), p.Left()/2)
+		for _, why := range a.unread {
+			lines := ui.Styled(themes.Warn, why).WrapInto(p.Width-2*ui.Indent, room)
+			p.Indented(lines...)
+			room -= len(lines)
+		}
+		a.draw(p, pane.Focused, a.describeHidden)
+	})
+}
+
+// drawFindingLine draws the selected finding or the worst one, and counts the others.
+func (s *Screen) drawFindingLine(f parts.Frame) string {
+	a := &s.attention
+	var line, others ui.Line
+	id := a.table.Selection()
+	if rows := a.table.Rows(); s.focus() != findingsPane && len(rows) > 0 {
+		id = rows[0].ID
+	}
+	all := a.byRow[id]
+	switch {
+	case a.unexplained != "":
+		line = ui.Styled(themes.Bad, a.unexplained)
+	case len(all) > 0:
+		severity := severityOf(all[0])
+		subject, text := describeRow(f.Data, id, all)
+		line = ui.Styled(severity.Role, severity.Text).Gap(2).Strong(ui.Clean(subject))
+		if s.focus() == findingsPane {
+			line = ui.Styled(themes.Flash, "> "+line.String())
+		}
+		line = line.Gap(2).Text(ui.Clean(text))
+	case len(a.unread) > 0:
+		line = ui.Styled(themes.Warn, a.unread[0])
+	default:
+		line = ui.Styled(themes.Faint, describeNoFindings(&f.Data))
+	}
+	if more := a.length() - 1; more > 0 {
+		others = ui.Hint("A", "show "+human.More(more, "")).Gap(1)
+	} else if muted := a.remarks(); muted != nil {
+		others = muted.Gap(1)
+	}
+	line = append(ui.Line{}.Gap(1), line.Shorten(f.Width-others.Width()-3)...)
+	return f.Area().Clickable(ui.Justify(line, others, f.Width).Render(f.Theme, f.Width), func() []ui.Request {
+		s.choose(findingsPane)
+		return nil
+	})
+}
+
+// describeNoFindings does not call a cluster fine whose findings are unknown, or still to come.
+func describeNoFindings(d *parts.Data) string {
+	switch {
+	case d.Story != nil && d.Story.Cursor != nil:
+		return ""
+	case d.Snapshot == nil || d.Snapshot.Problem != "" || d.Snapshot.Judgement.At.IsZero():
+		return "Problems: not checked yet"
+	}
+
+	text := "No problems found"
+	if d.Health.Impaired() {
+		text = "No other problems found"
+	}
+	if len(d.Snapshot.Judgement.Unjudged) > 0 {
+		text += " so far"
+	}
+	return text
+}
+
+// wanted is [list.wanted] with the line about the health.
+func (a *attention) wanted() int {
+	if a.unexplained != "" && a.length() > 0 {
+		return a.list.wanted() + 1
+	}
+	return a.list.wanted()
+}
+
+func (a *attention) describeHidden(count, urgent int) (line ui.Line) {
+	if urgent > 0 {
+		line = line.Add(themes.Bad, human.More(urgent, "")+" urgent").Gap(3)
+	}
+	if risks := count - urgent; risks > 0 && a.showMuted {
+		line = line.Dim(human.More(risks, "")).Gap(3)
+	} else if risks > 0 {
+		line = line.Add(themes.Warn, human.Plural(risks, "more risk")).Gap(3)
+	}
+	if a.fillsScreen() {
+		return line
+	}
+	return line.Add(themes.Key, ui.KeyFor("A")).Dim(" shows all")
+}
+
+// remarks counts the muted findings, with the key that shows them.
+func (a *attention) remarks() ui.Line {
+	if a.muted == 0 || a.showMuted {
+		return nil
+	}
+	return ui.Hint("H", human.Count(int64(a.muted))+" muted")
+}

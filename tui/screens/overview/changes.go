@@ -1,0 +1,150 @@
+package overview
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
+)
+
+// mostChanges is more than the pane of changes can show.
+const mostChanges = 60
+
+var toTimeline = ui.Styled(themes.Faint, "more in the Timeline")
+
+// drawChanges draws the latest changes of leaders and ISRs.
+func (s *Screen) drawChanges(f parts.Frame) string {
+	width := f.Width - ui.Margin
+	pane := ui.Titled("Leaders and ISR")
+	pane.Footer = describeReplication(&f.Data)
+	if len(s.changes) == 0 {
+		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, "No changes seen.", width)...)
+	}
+	rows := max(f.Height-ui.Border, 0)
+	if recent := countRecent(s.changes, f.Story); recent > rows {
+		return pane.Lines(f.Area(), waveLines(f, s.waves[:min(len(s.waves), rows)])...)
+	}
+
+	shown := s.changes[:min(len(s.changes), rows)]
+	if lines := changeLines(f, shown, true); len(lines) == 0 || lines[0].Width() <= width {
+		if len(shown) < len(s.changes) {
+			pane.Note = ui.FirstFitting(width-20, toTimeline, nil)
+		}
+		return pane.Lines(f.Area(), lines...)
+	}
+
+	// Without room for their times, the latest changes share the one in the frame, and earlier ones are folded.
+	latest := shown[:countRecent(shown, nil)]
+	lines, waves := changeLines(f, latest, false), s.waves
+	if lines[0].Width() > width {
+		lines = nil
+	} else {
+		pane.Note = ui.Styled(themes.Faint, "at "+timeOf(f.Data, latest[0].At))
+		since := latest[0].At.Add(-time.Second)
+		waves = slices.DeleteFunc(slices.Clone(waves), func(w failover.Wave) bool { return !w.At.Before(since) })
+	}
+	return pane.Lines(f.Area(), append(lines, waveLines(f, waves[:min(len(waves), rows-len(lines))])...)...)
+}
+
+// countRecent returns the number of changes in a story, or else in the latest second.
+func countRecent(all []failover.Change, story *failover.Story) int {
+	since := all[0].At.Add(-time.Second)
+	if story != nil {
+		since = story.Begin
+	}
+	return slices.IndexFunc(append(slices.Clip(all), failover.Change{}), func(c failover.Change) bool { return c.At.Before(since) })
+}
+
+// waveLines returns a line with a count for each wave of changes.
+func waveLines(f parts.Frame, waves []failover.Wave) (lines []ui.Line) {
+	roles := [...]themes.Role{
+		failover.LostLeader: themes.Bad, failover.NewLeader: themes.Changed, failover.Shrank: themes.Warn, failover.Grew: themes.Good,
+	}
+	countWidth := 0
+	for _, w := range waves {
+		countWidth = max(countWidth, len(human.Count(int64(w.Partitions))))
+	}
+	for _, w := range waves {
+		line := ui.Styled(themes.Faint, timeOf(f.Data, w.At)).Gap(2)
+		line = line.Add(roles[w.Kind], ui.Fit(human.Count(int64(w.Partitions)), countWidth, true)).Text(" " + ui.Clean(w.Text))
+		if f.Story != nil && w.At.Before(f.Story.Begin) {
+			line = ui.Styled(themes.Faint, line.String())
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// changeLines returns lines of equal width.
+func changeLines(f parts.Frame, changes []failover.Change, withTime bool) []ui.Line {
+	lines := make([]ui.Line, len(changes))
+	addColumn := func(cell func(failover.Change) ui.Line) {
+		width := 0
+		for i, c := range changes {
+			lines[i] = append(lines[i].Gap(2*min(len(lines[i]), 1)), cell(c)...)
+			width = max(width, lines[i].Width())
+		}
+		for i := range lines {
+			lines[i] = lines[i].Gap(width - lines[i].Width())
+		}
+	}
+	if withTime {
+		addColumn(func(c failover.Change) ui.Line { return ui.Styled(themes.Faint, timeOf(f.Data, c.At)) })
+	}
+	addColumn(func(c failover.Change) ui.Line { return ui.Plain(ui.CutMiddle(c.Partition.String(), f.Width*2/5)) })
+	if slices.ContainsFunc(changes, func(c failover.Change) bool { return c.NewLeader != "" && c.NewISR != "" }) {
+		addColumn(leaderChange)
+		addColumn(isrChange)
+	} else {
+		addColumn(func(c failover.Change) ui.Line { return append(leaderChange(c), isrChange(c)...) })
+	}
+
+	for i, c := range changes {
+		if f.Story != nil && c.At.Before(f.Story.Begin) {
+			lines[i] = ui.Styled(themes.Faint, lines[i].String())
+		}
+	}
+	return lines
+}
+
+func leaderChange(c failover.Change) ui.Line {
+	role := themes.Changed
+	if c.NewLeader == admin.NodeName(-1) {
+		role = themes.Bad
+	}
+	return transition("leader ", strings.TrimPrefix(c.OldLeader, "broker-"), strings.TrimPrefix(c.NewLeader, "broker-"), role)
+}
+
+func isrChange(c failover.Change) ui.Line {
+	if len(c.NewISR) > len(c.OldISR) {
+		return transition("ISR ", c.OldISR, c.NewISR, themes.Good)
+	}
+	return transition("ISR ", c.OldISR, c.NewISR, themes.Warn)
+}
+
+func transition(label, old, now string, role themes.Role) ui.Line {
+	if now == "" {
+		return nil
+	}
+	return ui.Styled(themes.Dim, label+old+" "+themes.Arrow+" ").Add(role, now)
+}
+
+func timeOf(d parts.Data, at time.Time) string { return d.Local(at).Format(time.TimeOnly) }
+
+// describeReplication counts the partitions that lack a replica in sync.
+func describeReplication(d *parts.Data) ui.Line {
+	switch {
+	case d.Snapshot == nil || d.Snapshot.Problem != "" || d.Health.Level == admin.Unjudged:
+	case d.Health.UnderReplicated > 0:
+		return ui.Styled(themes.Warn, human.Count(int64(d.Health.UnderReplicated))+" under-replicated")
+	case d.Health.Level == admin.Healthy && len(d.Troubles) == 0 && d.Snapshot.PartitionCount() > 0:
+		return ui.Styled(themes.Dim, "all replicas are in sync")
+	}
+	return nil
+}

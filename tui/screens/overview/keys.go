@@ -1,0 +1,253 @@
+package overview
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	if run := s.data.ShownDrill(); run != nil {
+		return s.drillKeys(run)
+	}
+	open := []ui.Key{{Keys: "enter", Does: "open the finding, node, report, partitions, group or topic", Hint: "open", Act: s.open}}
+	if s.focus() == findingsPane {
+		return slices.Concat(open, s.findingKeys(), s.listKeys(), s.nodeKeys(), s.clusterKeys(), s.cursorKeys())
+	}
+	return slices.Concat(s.nodeKeys(), open, s.clusterKeys(), s.findingKeys(), s.listKeys(), s.cursorKeys())
+}
+
+func (s *Screen) open() []ui.Request {
+	switch name := s.Selection(); {
+	case s.finding() != nil:
+		return openSubject(s.data, s.finding())
+	case s.focus() == partitionsPane && !slices.Contains(s.states.Open(), name):
+		return open(parts.FaultScreen, name)
+	case s.focus() == partitionsPane:
+		return open(parts.PartitionsScreen, name)
+	case s.focus() == groupsPane:
+		return open(parts.GroupScreen, name)
+	case s.focus() == topicsPane:
+		return open(parts.TopicScreen, name)
+	case name != "":
+		return []ui.Request{parts.ShowNode{Name: name}}
+	}
+	return open(parts.NodesScreen, "")
+}
+
+func (s *Screen) clusterKeys() []ui.Key {
+	topic, noTopic := s.measuredTopic()
+	troubled := ui.Key{Keys: "F", Does: "show only the partitions, those with problems first"}
+	troubled.Act = func() []ui.Request { return open(parts.PartitionsScreen, "") }
+	if s.data.Health.Impaired() {
+		troubled.Hint = "list partitions"
+	}
+	return []ui.Key{
+		troubled,
+		verbs.AddClientKey(s.data, topic, noTopic),
+		verbs.MeasureKey(s.data, topic, noTopic),
+		{
+			Keys: "n", Does: "create a topic", Task: ui.Changing, Hint: "new topic", Not: s.data.Access.NoWrites,
+			Act: func() []ui.Request { return ask.NewTopic(s.data) },
+		},
+		{
+			Keys: "p", Does: "produce one record into the selected or the busiest topic", Task: ui.Changing,
+			Not: cmp.Or(s.data.Access.NoWrites, noTopic), Act: func() []ui.Request { return ask.NewRecord(s.data, topic) },
+		},
+		verbs.DemoKey(s.data),
+		s.tutorialKey(),
+		{
+			Keys: "E", Does: "elect the preferred leaders of all partitions", Task: ui.Rehearsing, Not: s.data.Access.NoWrites,
+			Act: func() []ui.Request { return verbs.AskElect(nil) },
+		},
+	}
+}
+
+// measuredTopic returns the topic of the selected finding, or else the selected or busiest one. none is the reason if there is no topic.
+func (s *Screen) measuredTopic() (topic, none string) {
+	if f := s.finding(); f != nil && f.Record != nil {
+		return f.Record.Topic, ""
+	}
+	switch {
+	case s.topics.length() == 0:
+		return "", ui.Keyed("there is no topic yet: {n} creates one")
+	case s.focus() == topicsPane:
+		return s.Selection(), ""
+	case s.defaultTopic == "":
+		return "", ui.Keyed("there are only internal topics: {n} creates your first one")
+	}
+	return s.defaultTopic, ""
+}
+
+// nodeKeys returns the keys for the node under the cursor. On a finding, they only work if it is about a node.
+func (s *Screen) nodeKeys() []ui.Key {
+	node := s.Selection()
+	none := "there is no node yet"
+	noLog := verbs.NoNode(s.data, node)
+	f := s.finding()
+	elsewhere := s.focus() != nodesPane && (f == nil || subjectOf(f).is != admin.OfBroker)
+	if elsewhere {
+		node = ""
+		none = "the cursor is not on a node: the arrow keys move it there"
+		noLog = none
+	}
+	log := verbs.LogKey(s.data, "the node", node, time.Time{})
+	log.Not = noLog
+	if story := s.data.Story; story != nil && story.Cursor != nil {
+		log = verbs.LogKey(s.data, "the step's node", cmp.Or(story.Cursor.Node, node), story.Cursor.At)
+	}
+	keys := append(verbs.FaultKeys(s.data, node, "", none), log)
+	keys = slices.Concat(keys, verbs.RetireKeys(s.data, node), ask.ChangeKeys(s.data, []string{node}, none))
+	for i := range keys {
+		if elsewhere {
+			keys[i].Hint = ""
+		}
+		act := keys[i].Act
+		keys[i].Act = func() []ui.Request {
+			s.choose(s.focus()) // a finding that the fault causes must not take the cursor from the node
+			return act()
+		}
+	}
+	if elsewhere {
+		keys[0] = s.killFromAfar()
+	}
+	if f != nil {
+		keys[0].Hint = ""
+	}
+	return slices.Insert(keys, 0, verbs.BalanceKey(s.data))
+}
+
+// killFromAfar returns the key that kills, for a cursor that is on no node. It returns to the node that the cursor has left.
+func (s *Screen) killFromAfar() ui.Key {
+	kill := verbs.FaultKeys(s.data, s.nodes.table.Selection(), "", "there is no node yet")[0]
+	ask := kill.Act
+	kill.Act = func() []ui.Request {
+		s.choose(nodesPane)
+		return ask()
+	}
+	return kill
+}
+
+var remedyHints = map[admin.Remedy]string{
+	admin.RemedySkip:      "skip the record",
+	admin.RemedyElect:     "elect",
+	admin.RemedyElectAway: "move its leaders",
+	admin.RemedyReset:     "reset the offsets",
+	admin.RemedyAbort:     "abort",
+	admin.RemedyTerminate: "end the transaction",
+}
+
+func remedyHint(f *admin.Finding) string { return cmp.Or(remedyHints[f.Remedy], "repair") }
+
+// repairable returns the first finding with a remedy, or nil.
+func repairable(findings []*admin.Finding) *admin.Finding {
+	if i := slices.IndexFunc(findings, func(f *admin.Finding) bool { return f.Remedy != "" }); i >= 0 {
+		return findings[i]
+	}
+	return nil
+}
+
+// findingKeys returns the keys for the selected finding. They have hints only while the cursor is on one.
+func (s *Screen) findingKeys() []ui.Key {
+	evidence := ui.Key{Keys: "d", Does: "show the evidence of the finding, and advice"}
+	repair := ui.Key{Keys: "e", Does: "repair the finding: skip the record, end the transaction, or elect leaders", Task: ui.Changing}
+	mute := ui.Key{Keys: "h", Does: "mute the finding for this cluster, or unmute it"}
+	if len(s.attention.selected()) == 0 {
+		keys := []ui.Key{evidence, repair, mute}
+		for i := range keys {
+			keys[i].Not = "first select a finding"
+		}
+		return keys
+	}
+	evidence.Hint = "evidence"
+	evidence.Act = func() []ui.Request { return verbs.Evidence(s.data, s.attention.selected()...) }
+	repair.Not = ui.Keyed("no single operation helps here: {d} shows the advice")
+	if found := repairable(s.attention.selected()); found != nil {
+		repair.Hint = remedyHint(found)
+		repair.Not = s.data.Access.NoWrites
+		repair.Act = func() []ui.Request { return verbs.AskRemedy(found) }
+	}
+	f := s.finding()
+	if f == nil { // the pane of the evidence names d and e, wherever the cursor is
+		evidence.Hint = ""
+		repair.Hint = ""
+		mute.Not = "first select a finding"
+		return []ui.Key{evidence, repair, mute}
+	}
+	own := s.data.Muted.Match(f)
+	mute.Hint = "mute"
+	mute.Act = func() []ui.Request { return []ui.Request{parts.Mute{Key: f.Pattern(), Muted: own == ""}} }
+	switch shared := s.data.SharedMutes.Match(f); {
+	case shared != "":
+		mute.Not = "the file of --mute-file mutes it with " + shared + ": remove that line"
+	case own == f.Pattern():
+		mute.Hint = "unmute"
+	case f.HasOtherKey(own):
+		mute.Hint = "unmute"
+		mute.Act = func() []ui.Request { return []ui.Request{parts.Mute{Key: own}} }
+	case own != "":
+		mute.Not = "the pattern " + own + s.data.Advice(" mutes it: kdrill status --unmute removes a pattern")
+	}
+	return []ui.Key{evidence, repair, mute}
+}
+
+// listKeys returns the keys that choose which findings are listed.
+func (s *Screen) listKeys() []ui.Key {
+	a := &s.attention
+	all := ui.Key{Keys: "A", Does: "show the full list of findings, or the overview", Act: s.toggleFullList}
+	switch {
+	case a.fillsScreen():
+		all.Hint = "overview"
+	case a.length() > 0:
+		all.Hint = "all"
+	}
+	return []ui.Key{
+		all,
+		{Keys: "H", Does: "show or hide muted findings", Act: func() []ui.Request {
+			a.showMuted = !a.showMuted
+			s.choose(findingsPane)
+			a.fill(s.data)
+			return nil
+		}},
+		{Does: "show what is not checked yet", Act: s.showUnjudged},
+	}
+}
+
+// toggleFullList opens the full list of findings or closes it. The cursor stays on its subject.
+func (s *Screen) toggleFullList() []ui.Request {
+	a := &s.attention
+	selected := a.selected()
+	atTop := a.table.First()
+	a.full = !a.fillsScreen()
+	s.SetFilter("")
+	s.choose(findingsPane)
+	if len(selected) > 0 && !atTop {
+		a.table.Select(selected[0].Key())
+		a.table.Select(subjectOf(selected[0]).String())
+	}
+	return nil
+}
+
+func (s *Screen) showUnjudged() []ui.Request {
+	snap := s.data.Snapshot
+	switch {
+	case snap == nil || snap.Judgement.At.IsZero():
+		return []ui.Request{ui.Toast{Text: "Nothing has been checked yet."}}
+	case len(snap.Judgement.Unjudged) == 0:
+		return []ui.Request{ui.Toast{Text: "Everything has been checked."}}
+	}
+	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: "Not checked yet", Lines: func(width int) (lines []ui.Line) {
+		for _, why := range snap.Judgement.Unjudged {
+			lines = append(lines, ui.Wrap(themes.Text, why, width)...)
+		}
+		return lines
+	}}}}
+}

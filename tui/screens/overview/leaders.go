@@ -1,0 +1,86 @@
+package overview
+
+import (
+	"strings"
+
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
+)
+
+// leaders is the number of partitions that brokers led before the shown or predicted fault, and the number that they lead after it.
+type leaders struct{ before, now int }
+
+// leadersByBroker leaves out internal topics, as the cards do.
+type leadersByBroker map[int32]leaders
+
+func (by leadersByBroker) add(broker int32, before, now int) {
+	by[broker] = leaders{by[broker].before + before, by[broker].now + now}
+}
+
+func countLeaders(d *parts.Data) leadersByBroker {
+	by := leadersByBroker{}
+	if d.Snapshot == nil {
+		return by
+	}
+	for id, load := range d.Snapshot.Loads() {
+		by.add(id, load.Leads, load.Leads)
+	}
+	for id, load := range failover.InternalTotals(d.Snapshot).By {
+		by.add(id, -load.Leads, -load.Leads)
+	}
+	if d.Story == nil && d.Predicted == nil {
+		return by
+	}
+	type move struct{ counted, former, present int32 }
+	moves := map[move]int{}
+	for _, t := range d.Snapshot.Topics {
+		if t.Internal {
+			continue
+		}
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			if former, present := d.Leaders(t, p); former != present {
+				moves[move{p.Leader, former, present}]++
+			}
+		}
+	}
+	for m, n := range moves {
+		by.add(m.counted, -n, -n)
+		by.add(m.former, n, 0)
+		by.add(m.present, 0, n)
+	}
+	return by
+}
+
+func (by leadersByBroker) of(brokers []parts.Node) (all leaders) {
+	for _, n := range brokers {
+		all.before += by[n.ID].before
+		all.now += by[n.ID].now
+	}
+	return all
+}
+
+// line returns "1,004 leaders (+337)".
+func (l leaders) line() ui.Line {
+	count, noun, _ := strings.Cut(human.Counted(l.now, "leader"), " ")
+	line := ui.Styled(themes.Strong, count).Dim(" " + noun)
+	switch change := int64(l.now - l.before); {
+	case change > 0:
+		return line.Add(themes.Changed, " (+"+human.Count(change)+")")
+	case change < 0:
+		return line.Dim(" (-" + human.Count(-change) + ")")
+	}
+	return line
+}
+
+// bar draws the leaders that were kept and those that were gained. most fills the width.
+func (l leaders) bar(most, width int) ui.Line {
+	cells := func(n int) int { return (n*width + most - 1) / max(most, 1) }
+	all := max(cells(l.now), 0)
+	kept := max(min(cells(l.before), all), 0)
+	line := ui.Styled(themes.Accent, strings.Repeat(themes.Filled, kept)).Add(themes.Changed, strings.Repeat(themes.Filled, all-kept))
+	return line.Add(themes.Border, strings.Repeat(themes.Dot, width-all))
+}

@@ -1,0 +1,190 @@
+// Package overview is the first screen of the console: the brokers, a time axis, leaders and ISRs, the lag, and what needs attention.
+//
+// One list has the focus: findings, nodes, states of partitions, groups or topics. The nodes of a small cluster are drawn as cards. Update
+// fills the lists from the console's data, and View draws them in places that no fault moves.
+//
+// Like all screens, it runs on the root model's goroutine.
+package overview
+
+import (
+	"kdrill/admin"
+	"kdrill/cluster/fault"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/widgets/ui"
+)
+
+// pane names a list that can have the focus.
+type pane int
+
+const (
+	findingsPane pane = iota
+	nodesPane
+	partitionsPane
+	groupsPane
+	topicsPane
+	paneCount
+)
+
+// Screen is the overview.
+type Screen struct {
+	data         parts.Data
+	chosen       pane // see [Screen.focus]
+	hasChosen    bool
+	choice       int // the answer under the cursor, while a drill asks
+	attention    attention
+	nodes        list
+	partitions   list   // a row for each answer, and for each state that partitions are in
+	groups       list   // the worst
+	topics       list   // the busiest
+	defaultTopic string // for the keys that write; empty if the user has no topic
+
+	brokers, voters, clients []parts.Node // the rows of nodes
+
+	ownTopics  int // that are not internal
+	cardTopics []*admin.Topic
+	readRate   string     // it lasts as long as snapshots share their groups
+	meaning    fault.Fact // of the state after a fault
+	states     failover.States
+	leaders    leadersByBroker
+	changes    []failover.Change
+	waves      []failover.Wave // the same changes, folded
+	folding    failover.Waves
+	usage      ui.Line // the disk and the memory that all nodes use
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Marker
+	parts.Rawer
+} = (*Screen)(nil)
+
+// New returns the screen.
+func New() *Screen {
+	partitions := list{table: ui.NewTable(ui.Column{})}
+	return &Screen{attention: newAttention(), nodes: newNodes(), partitions: partitions, groups: newGroups(), topics: newTopics()}
+}
+
+// Interest implements parts.Interested. It needs the lag of all groups, the rates of all topics, and the sizes. The findings read
+// the last two every few seconds. That is enough without cards, unless the cluster is so large that they need many turns.
+func (s *Screen) Interest() admin.Interest {
+	const turns = 2
+	isCovered := s.ownTopics > mostCardTopics && s.data.Snapshot.PartitionCount() <= turns*admin.OffsetsAtOnce
+	return admin.Interest{AllOffsets: !isCovered, Groups: true, LogDirs: !isCovered}
+}
+
+func (s *Screen) list(p pane) *list {
+	return [paneCount]*list{&s.attention.list, &s.nodes, &s.partitions, &s.groups, &s.topics}[p]
+}
+
+// focus returns the pane with the cursor. Until the user chooses another one, it is on the findings if one is urgent, and
+// there is no fault.
+func (s *Screen) focus() pane {
+	switch {
+	case s.data.ShownDrill() != nil:
+		return nodesPane
+	case s.attention.fillsScreen():
+		return findingsPane
+	case !s.canFocus(s.chosen), !s.hasChosen && (s.data.Story != nil || len(s.attention.trouble) == 0):
+		return nodesPane
+	}
+	return s.chosen
+}
+
+// canFocus reports whether a list is on the screen, and has rows.
+func (s *Screen) canFocus(p pane) bool {
+	return s.list(p).length() > 0 && (p != topicsPane || !s.hasFailover())
+}
+
+// finding returns the worst finding in the row with the cursor, or nil.
+func (s *Screen) finding() *admin.Finding {
+	if all := s.attention.selected(); len(all) > 0 && s.focus() == findingsPane {
+		return all[0]
+	}
+	return nil
+}
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string {
+	if f := s.finding(); f != nil {
+		return f.Subject
+	}
+	return s.list(s.focus()).table.Selection()
+}
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	name := s.Selection()
+	switch focus := s.focus(); {
+	case name == "", focus == partitionsPane:
+		return nil
+	case focus == findingsPane:
+		return s.finding()
+	case focus == groupsPane:
+		g, _ := s.data.Snapshot.Group(name)
+		return g
+	case focus == topicsPane:
+		t, _ := s.data.Snapshot.Topic(name)
+		return t
+	}
+	return parts.RawNode(s.data, name)
+}
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.attention.table.Filter() }
+
+// SetFilter implements parts.Filterable. A filter opens the full list of findings.
+func (s *Screen) SetFilter(text string) {
+	s.attention.table.SetFilter(text)
+	s.attention.fill(s.data)
+}
+
+// Unmark implements parts.Marker, so that esc closes the full list after its filter.
+func (s *Screen) Unmark() bool {
+	if !s.attention.full || s.Filter() != "" {
+		return false
+	}
+	s.toggleFullList()
+	return true
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	d, ok := msg.(parts.Data)
+	if !ok {
+		s.attention.record.update(msg)
+		return nil
+	}
+	if s.data.Snapshot == nil {
+		s.nodes.table.Renew() // the first snapshot is no change
+	}
+	if d.Drill != s.data.Drill {
+		s.choice = 0
+	}
+	s.attention.fill(d)
+	s.fillGroups(d)
+	s.fillTopics(d)
+	if d.Snapshot != s.data.Snapshot || !panes.SameEvents(s.data.Events, d.Events) || !isSameStory(d.Story, s.data.Story) {
+		s.leaders = countLeaders(&d)
+	}
+	s.fillNodes(d)
+	if !panes.SameEvents(s.data.Events, d.Events) {
+		s.changes = failover.Changes(d.Events, mostChanges)
+		s.waves = s.folding.Of(d.Events, d.Snapshot)
+	}
+	s.data = d
+	s.fillStates()
+	if d.Story != nil {
+		s.meaning = d.Story.Meaning(d.Counted, d.Health, d.Troubles)
+	}
+	return s.readRecord()
+}
+
+func isSameStory(a, b *failover.Story) bool {
+	return a == b || a != nil && b != nil && a.Begin.Equal(b.Begin) && a.Cursor == b.Cursor
+}

@@ -1,0 +1,168 @@
+package overview
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
+)
+
+var colours = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+
+func draw(d parts.Data, width, height int) string {
+	d.Columns = width
+	s := New()
+	s.Update(d)
+	return colours.ReplaceAllString(s.View(parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: width, Height: height}), "")
+}
+
+// twoFaults has one partition that refuses writes for 40 s, and two that join it for the last 8 s, after a second fault.
+func twoFaults() parts.Data {
+	d := uitest.Healthy()
+	begin := d.Now.Add(-time.Minute)
+	failing := []admin.TopicPartition{{Topic: "strict"}, {Topic: "wide"}, {Topic: "wide", Partition: 1}}
+	for _, step := range [][2]int{{-1, 0}, {0, 1}, {32, 3}, {40, 0}} {
+		troubles := admin.Troubles{{Condition: admin.TooFewInSync, Partitions: failing[:step[1]]}}
+		d.Outages = d.Outages.With(d.Snapshot, troubles, begin.Add(time.Duration(step[0])*time.Second))
+	}
+	var clocks []recovery.Clock
+	for i, after := range []time.Duration{0, 32 * time.Second} {
+		c := recovery.Clock{Broker: int32(i + 1), OverAt: begin.Add(41 * time.Second)}
+		c.Fault = admin.Event{At: begin.Add(after), Subject: admin.NodeName(c.Broker), New: "kill"}
+		c.InSync = c.OverAt.Sub(c.Fault.At)
+		c.Returned = c.InSync - time.Second
+		clocks = append(clocks, c)
+	}
+	d.Story = d.Story.Next(clocks, nil, d.Outages)
+	return d
+}
+
+func TestTheCardOfAFailedRollOffersTheWayBack(t *testing.T) {
+	status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", IsRollbackDue: true}, {Name: "broker-2"}}}
+	for node, want := range map[string]string{"broker-1": "U go back", "broker-2": "R restart"} {
+		if got := repairHint(status, node).String(); got != want {
+			t.Errorf("%s: %s", node, got)
+		}
+	}
+}
+
+func TestTheRowOfDeadBrokersCountsThoseWithoutAFinding(t *testing.T) {
+	d := uitest.Healthy()
+	d.Snapshot = d.Snapshot.Without(admin.Missing{ID: 1, Broker: true}, admin.Missing{ID: 2, Broker: true})
+	subject, text := describeRow(d, allDown, []*admin.Finding{{Kind: admin.Down, Subject: "broker-1", Urgent: true}})
+	if subject != "2 brokers" || text != "DOWN: 1, 2" {
+		t.Error(subject, text)
+	}
+}
+
+func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
+	d := twoFaults()
+	d.Troubles = admin.Troubles{
+		{Condition: admin.Leaderless, Why: "the only replica is on broker-2", Partitions: []admin.TopicPartition{{Topic: "audit"}}},
+	}
+	if screen := draw(d, 120, 32); !strings.Contains(screen, "Now: the only replica is on broker-2 (audit/0).") {
+		t.Error(screen)
+	}
+}
+
+func TestEachFaultHasItsOwnAnswer(t *testing.T) {
+	screen := draw(twoFaults(), 120, 32)
+	for _, want := range []string{
+		"▼1 broker-1 killed  1 of 9 partitions took no writes for 40.0 s: below min ISR",
+		"▼2 broker-2 killed  2 of 9 partitions took no writes for 8.0 s: below min ISR",
+	} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("%q is missing:\n%s", want, screen)
+		}
+	}
+}
+
+func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
+	d := watched(uitest.Failed())
+	silent := *d.Snapshot
+	silent.Problem = "no broker answers"
+	d.Observe(&silent, d.Now)
+	d.Now = d.Now.Add(5 * time.Second)
+	screen := draw(d, 120, 32)
+	if !regexp.MustCompile(`unknown +\S+ +9 partitions now`).MatchString(screen) || strings.Contains(screen, "work") {
+		t.Error(screen)
+	}
+}
+
+var corners = regexp.MustCompile(`[╭┏╰┗]`)
+
+// frames returns the line and the column of the left corners of all panes.
+func frames(screen string) (all [][2]int) {
+	for y, line := range strings.Split(screen, "\n") {
+		for _, at := range corners.FindAllStringIndex(line, -1) {
+			all = append(all, [2]int{y, ui.Width(line[:at[0]])})
+		}
+	}
+	return all
+}
+
+func TestNoFaultAndNoFindingMovesAFrame(t *testing.T) {
+	unreachable := uitest.Healthy()
+	unreachable.Snapshot.Problem = "no broker answers"
+	for _, size := range [][2]int{{60, 12}, {80, 20}, {100, 25}, {100, 26}, {120, 32}, {200, 51}} {
+		width, height := size[0], size[1]
+		calm := frames(draw(watched(uitest.Healthy()), width, height))
+		for _, d := range []parts.Data{uitest.Failed(), uitest.CutOff(), crowded(), unreachable} {
+			if screen := draw(watched(d), width, height); !slices.Equal(frames(screen), calm) {
+				t.Fatalf("%dx%d has the frames %v while all is calm, but then:\n%s", width, height, calm, screen)
+			}
+		}
+
+		const lastRow = 2 // its panes end earlier, when Attention grows from a line to a pane
+		calm = frames(draw(watched(uitest.CalmDay()), width, height))
+		bad := frames(draw(watched(uitest.BadDay()), width, height))
+		if len(bad) > len(calm) {
+			calm = calm[:len(calm)-lastRow]
+			bad = bad[:len(calm)]
+		}
+		if !slices.Equal(bad, calm) {
+			t.Errorf("findings move the frames of %dx%d from %v to %v", width, height, calm, bad)
+		}
+	}
+}
+
+func TestTheLagListsTheLargestOfManySmallLags(t *testing.T) {
+	d := uitest.Healthy()
+	d.Snapshot.Groups = nil
+	for i := range 30 {
+		d.Snapshot.Groups = append(d.Snapshot.Groups, admin.Group{ID: "group-" + string(rune('A'+i)), Lag: int64(i * i)})
+	}
+	s := New()
+	s.Update(d)
+	if rows := s.groups.table.Rows(); rows[0].ID < "group-X" {
+		t.Errorf("the first row is %s", rows[0].ID)
+	}
+}
+
+func TestAClientThatWaitsIsNotGreen(t *testing.T) {
+	d := uitest.Failed()
+	killed := uitest.Killed()
+	killed.Stalled = []recovery.Stall{{Of: "orders/0", Since: killed.Fault.At, By: "writer-1"}}
+	killed.Unread = []recovery.Stall{{Of: "billing", Since: killed.Fault.At}}
+	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "reader-1", Group: "billing"},
+		cluster.NodeStatus{Name: "reader-2", Group: "reports"})
+	uitest.Hurt(&d, killed)
+	f := uitest.Frame(watched(d), 120, 36)
+	for name, want := range map[string]themes.Role{
+		"writer-1": themes.Bad, "writer-2": themes.Good, "reader-1": themes.Bad, "reader-2": themes.Good,
+	} {
+		chip := New().chip(f, parts.Node{Name: name, State: "serving", Look: themes.Text})
+		if !slices.Contains(chip, ui.Span{Role: want, Text: themes.Node}) {
+			t.Errorf("%s is %v", name, chip)
+		}
+	}
+}

@@ -1,0 +1,51 @@
+package overview
+
+import (
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// subject is what a finding is about. A group and a topic may have the same name.
+type subject struct {
+	is   admin.SubjectType
+	name string
+}
+
+func (s subject) String() string { return string(s.is) + " " + s.name }
+
+func subjectOf(f *admin.Finding) subject { return subject{parts.SubjectTypeOf(f), f.Subject} }
+
+// openSubject shows where a finding happens. A subject without a screen has only the evidence.
+func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
+	topic, _, _ := strings.Cut(f.Subject, "/")
+	chosen := parts.SelectPartition(f.Subject)
+	if f.Record != nil {
+		topic = f.Record.Topic
+		chosen.Partition = admin.TopicPartition{Topic: topic, Partition: f.Record.Partition}
+	}
+	_, topicExists := d.Snapshot.Topic(topic)
+	live := !d.IsPast
+	switch is := subjectOf(f).is; {
+	case is == admin.OfGroup:
+		return chosen.Open(parts.GroupScreen, f.Subject)
+	case is == admin.OfBroker:
+		return []ui.Request{parts.ShowNode{Name: f.Subject}}
+	case is == admin.OfConnector && live:
+		return open(parts.ConnectorsScreen, "")
+	case f.Kind == admin.Hot && f.Record != nil && live:
+		return open(parts.KeysScreen, f.Record.String())
+	case f.Kind == admin.Skewed, f.Kind == admin.Fragile && !topicExists:
+		return open(parts.PlacementScreen, "")
+	case is == admin.OfTopic && topicExists:
+		return chosen.Open(parts.TopicScreen, topic)
+	}
+	return verbs.Evidence(d, f)
+}
+
+func open(screen ui.ScreenName, arg string) []ui.Request {
+	return []ui.Request{ui.Open{Screen: screen, Arg: arg}}
+}

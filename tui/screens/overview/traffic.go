@@ -1,0 +1,62 @@
+package overview
+
+import (
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/widgets/ui"
+)
+
+// hasTraffic reports whether records were written lately.
+func hasTraffic(d parts.Data) bool {
+	return slices.ContainsFunc(d.Rates[""], func(rate float64) bool { return rate > 0 })
+}
+
+// drawTraffic draws the records that were written since the console opened, the latest at the right, and the busiest topics beside them.
+func (s *Screen) drawTraffic(f parts.Frame) string {
+	pane := ui.Titled("Traffic")
+	pane.Focused = s.focus() == topicsPane
+	if n := outage.Size(f.Snapshot); n > 0 {
+		pane.Footer = ui.Styled(themes.Dim, human.Counted(n, "partition"))
+	}
+	if len(f.Rates[""]) > 0 {
+		pane.Note = ui.Styled(themes.Dim, "written ").Text(human.Rate(f.Rates[""][len(f.Rates[""])-1]))
+		if s.readRate != human.Unknown {
+			pane.Note = pane.Note.Dim("   read ").Text(s.readRate)
+		}
+		pane.Note = ui.FirstFitting(f.Width-16, slices.Concat(pane.Note, s.usage), pane.Note)
+	}
+	topics := ui.Slot{Least: topicsWidth(f.Width), Draw: f.Draws(s.drawTopics)}
+	content := ui.Columns(f.Area().Inside(), ui.Slot{Grow: 1, Draw: f.Draws(drawRates)}, topics)
+	return f.Area().Clickable(pane.Around(f.Area(), content), func() []ui.Request {
+		s.choose(topicsPane)
+		return nil
+	})
+}
+
+func drawRates(f parts.Frame) string {
+	p := &panes.Sheet{Frame: f}
+	switch rates := f.Rates[""]; {
+	case len(rates) == 0:
+		addSentence(p, themes.Faint, "No rate has been measured yet.")
+	case !hasTraffic(f.Data):
+		addSentence(p, themes.Faint, "No record has been written lately.")
+	default:
+		p.PlotRates(rates)
+	}
+	return p.String()
+}
+
+// describeReadRate returns the records per second that all groups read.
+func describeReadRate(s *admin.Snapshot) string {
+	sum, isWhole := s.ReadPerSecond()
+	if rate := human.Rate(sum); isWhole || rate == human.Unknown {
+		return rate
+	}
+	return "at least " + human.Rate(sum)
+}

@@ -1,0 +1,186 @@
+// Package partitions lists the partitions of all topics with their states, the worst first, or those behind one row of the Overview.
+//
+// Like all screens, it runs on the root model's goroutine.
+package partitions
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen is the list.
+type Screen struct {
+	data  parts.Data
+	only  string // conditions with commas between them, or "" for all partitions
+	table ui.Table
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Filterable
+	parts.Selector
+	parts.Rawer
+} = (*Screen)(nil)
+
+// New returns the screen for the partitions in a condition, or for all if only is empty.
+func New(only string) *Screen {
+	s := &Screen{only: only, table: ui.NewTable(
+		ui.Column{Title: "partition", Min: 12, Max: 40},
+		ui.Column{Title: "state"},
+		ui.Column{Title: "since", Priority: 3},
+		ui.Column{Title: "leader", Priority: 2},
+		ui.Column{Title: "replicas", Priority: 4},
+		ui.Column{Title: "ISR", Priority: 1},
+		ui.Column{Title: "why", Min: 20, Fill: true, HasSentences: true},
+	)}
+	s.table.Empty = "The partitions are not known yet."
+	return s
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	d, isData := msg.(parts.Data)
+	if !isData {
+		return nil
+	}
+	isNew := d.Snapshot != nil && d.Snapshot != s.data.Snapshot
+	s.data = d
+	if isNew {
+		s.fill()
+	}
+	return nil
+}
+
+func (s *Screen) fill() {
+	states := s.data.Snapshot.States()
+	wanted := strings.Split(s.only, ",")
+	byRank := make([][]ui.Row, len(admin.Conditions))
+	var whole []ui.Row // they work, and lack no replica
+	topics := slices.Clone(s.data.Snapshot.Topics)
+	topics = append(slices.DeleteFunc(topics, func(t *admin.Topic) bool { return t.Internal }), s.data.Snapshot.InternalTopics()...)
+	for _, t := range topics {
+		for i := range t.Partitions {
+			p := &t.Partitions[i]
+			switch state := states.Of(t, p); {
+			case s.only != "" && !slices.Contains(wanted, sumOf(p, state)):
+			case state.Condition == admin.Works && !p.UnderReplicated():
+				whole = append(whole, s.row(t, p, state))
+			default:
+				byRank[state.Condition.Rank()] = append(byRank[state.Condition.Rank()], s.row(t, p, state))
+			}
+		}
+	}
+	s.table.Empty = cmp.Or(s.data.Snapshot.Problem, "There is no such partition now.")
+	s.table.SetRows(slices.Concat(append(byRank, whole)...), s.data.Now, s.data.Page)
+}
+
+func sumOf(p *admin.Partition, state admin.PartitionState) string {
+	if state.Condition == admin.Works && p.UnderReplicated() {
+		return parts.UnderReplicated
+	}
+	return string(state.Condition)
+}
+
+func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionState) ui.Row {
+	name := admin.TopicPartition{Topic: t.Name, Partition: p.ID}.String()
+	since := ""
+	switch {
+	case !state.Since.IsZero():
+		since = s.data.Local(state.Since).Format(time.TimeOnly)
+	case state.Condition != admin.Works:
+		since = human.Unknown
+	}
+	isr := ui.Cell{Text: admin.IDs(p.ISR)}
+	why := state.Why()
+	if p.UnderReplicated() {
+		isr.Role = themes.Warn
+		why = cmp.Or(why, "under-replicated: "+s.data.Snapshot.NameBrokers(p.Out())+" not in sync")
+	}
+	return ui.Row{ID: name, Cells: []ui.Cell{
+		{Text: name},
+		{Text: state.Condition.Words(1), Role: parts.ConditionRole(state.Condition), Order: float64(state.Condition.Rank())},
+		{Text: since, Role: themes.Dim},
+		{Text: admin.NodeName(p.Leader)},
+		{Text: admin.IDs(p.Replicas), Role: themes.Dim},
+		isr,
+		{Text: why, Role: themes.Dim},
+	}}
+}
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// selected returns nil without a row.
+func (s *Screen) selected() (*admin.Topic, *admin.Partition) {
+	at, isRow := admin.ParsePartition(s.Selection())
+	if !isRow || s.data.Snapshot == nil {
+		return nil, nil
+	}
+	t, _ := s.data.Snapshot.Topic(at.Topic)
+	p, _ := s.data.Snapshot.Partition(at)
+	return t, p
+}
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if _, p := s.selected(); p != nil {
+		return p
+	}
+	return nil
+}
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	open := ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: "no partition is selected"}
+	if t, _ := s.selected(); t != nil {
+		open.Not = ""
+		open.Act = func() []ui.Request { return parts.SelectPartition(s.Selection()).Open(parts.TopicScreen, t.Name) }
+	}
+	return s.table.With([]ui.Key{open})
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+	return s.table.Heading("Partitions"), ui.Styled(themes.Dim, cmp.Or(admin.Condition(s.only).Words(0), s.only, "worst first"))
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.addSelected, Reserved: f.Height / 3}.Draw(f)
+}
+
+func (s *Screen) addSelected(d *panes.Detail) {
+	t, p := s.selected()
+	if p == nil {
+		return
+	}
+	name := s.Selection()
+	state := s.data.Snapshot.StateOf(t, p)
+	d.Text(panes.Named(name, state.Condition.Words(1)), panes.WidePane, func(sheet *panes.Sheet) {
+		sheet.Note(parts.ConditionRole(state.Condition), state.Why())
+		for _, id := range p.Replicas {
+			replica := d.Replica(t, p, id)
+			sheet.Fact(admin.NodeName(id), replica.Glyph().Text+" "+replica.String(), replica.Glyph().Role)
+		}
+	})
+	d.Latest(func(e admin.Event) bool { return e.Subject == name })
+}

@@ -1,0 +1,71 @@
+package placement
+
+import (
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
+)
+
+// totals returns the lines below the rows, the most important one first.
+func (s *Screen) totals(g grid) []ui.Line {
+	snapshot := s.data.Snapshot
+	loads := snapshot.Loads()
+	preferred := ui.Line{}.Dim("balanced")
+	switch {
+	case s.astray > 0:
+		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" moved").Dim(ui.Keyed(": {E} moves back"))
+	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
+		preferred = ui.Line{}.Dim("not in sync")
+	}
+	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
+	return []ui.Line{
+		s.total(g, "leaders", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
+		s.total(g, "preferred", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
+		s.total(g, "disk", human.Memory, themes.Text, nil, func(c column) int64 {
+			if b, ok := snapshot.Broker(c.id); ok {
+				return b.LogBytes
+			}
+			return -1
+		}),
+		s.total(g, "if it fails", human.Count, themes.Warn, ui.Line{}.Dim("partitions").Dim(" stop"), func(c column) int64 {
+			i := slices.IndexFunc(s.risks, func(r admin.Risk) bool { return r.Role() == "" && r.Brokers[0] == c.id })
+			if i < 0 || s.down(c.id) || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
+				return -1
+			}
+			return int64(s.risks[i].Offline + s.risks[i].NoWrites)
+		}),
+	}
+}
+
+// total returns a value for each broker. If the numbers do not fit, it draws bars and gives their range. A negative value
+// is unknown.
+func (s *Screen) total(g grid, name string, format func(int64) string, role themes.Role, remark ui.Line, value func(column) int64) ui.Line {
+	least, most, fits := int64(-1), int64(0), true
+	for _, c := range s.brokers {
+		if v := value(c); v >= 0 {
+			if least < 0 || v < least {
+				least = v
+			}
+			most, fits = max(most, v), fits && len(format(v)) < g.cell
+		}
+	}
+	if !fits && role != themes.Dim {
+		remark = append(ui.Line{}.Dim(format(least)+"-"+format(most)+" "), remark...)
+	}
+	return g.line(label(name), func(c column) (themes.Role, string) {
+		switch v := value(c); {
+		case v < 0:
+			return themes.Faint, human.Unknown
+		case v == 0:
+			return themes.Dim, "0"
+		case fits:
+			return role, format(v)
+		default:
+			return role, ui.Trend([]float64{float64(v)}, float64(most), 1)
+		}
+	}, remark)
+}

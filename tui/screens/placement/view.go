@@ -1,0 +1,440 @@
+package placement
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	left = ui.Line{}.Dim("Nodes > ").Strong("Placement")
+	if s.filter.Active() {
+		left = left.Add(themes.Accent, "(/"+s.filter.String()+")")
+	}
+	if s.supposes() {
+		left = left.Gap(3).Dim("preview: ").Add(themes.Accent, "without "+s.chosen.String())
+	}
+	if f.Snapshot != nil {
+		if age := f.Stale(f.Snapshot.TopicsAt); age > 0 {
+			right = ui.Styled(themes.Warn, human.Old(age))
+		}
+	}
+	return left, right
+}
+
+// grid is the horizontal layout of the map.
+type grid struct {
+	name, cell, result int      // widths
+	digits             int      // of the longest id, if ids are written downwards because cells are narrow; otherwise 0
+	brokers            []column // those that fit
+	first              int      // the index of the first one
+}
+
+// The widths of the map's parts, in cells.
+const (
+	leastName, mostName = 14, 40
+	leastResult         = 11
+	roomyResult         = 34
+	roomyCell           = 8
+)
+
+// framing is the greatest number of lines above and below the rows.
+const framing = 9
+
+// grid fits the brokers into a width. If there are too many, it keeps the chosen ones in view.
+func (s *Screen) grid(width int) grid {
+	g, least := grid{name: leastName}, 2
+	for _, t := range s.data.Snapshot.Topics {
+		if !t.Internal || s.internal || s.cost.Internal > 0 {
+			g.name = max(g.name, len(t.Name)+4)
+		}
+	}
+	for _, c := range s.brokers {
+		least = max(least, len(strconv.Itoa(int(c.id)))+1)
+	}
+	n := max(len(s.brokers), 1)
+	width -= ui.Indent + 1
+	if leastName+n*least+roomyResult > width && least > 2 {
+		g.digits, least = least-1, 2
+	}
+	g.name = max(leastName, min(g.name, mostName, max(width/5, width-n*least-leastResult)))
+	room := width - g.name
+	g.cell = max(least, min(roomyCell, max((room-roomyResult)/n, min((room-leastResult)/n, 5))))
+	fit := max(1, (room-leastResult)/g.cell)
+	if s.supposes() && fit < len(s.brokers) {
+		g.first = max(0, min(s.columnOf(s.chosen.Brokers[0])-max(fit-len(s.chosen.Brokers), 0)/2, len(s.brokers)-fit))
+	}
+	g.brokers = s.brokers[g.first:min(g.first+fit, len(s.brokers))]
+	g.result = room - len(g.brokers)*g.cell - 1
+	if g.cell > g.digits {
+		g.digits = 0
+	}
+	return g
+}
+
+// line returns a label, a cell for each broker, and a remark.
+func (g grid) line(label ui.Line, cell func(column) (themes.Role, string), remark ui.Line) ui.Line {
+	line := label.Gap(ui.Indent + g.name + 1 - label.Width())
+	for _, c := range g.brokers {
+		role, text := cell(c)
+		line = line.Add(role, ui.Fit(text, g.cell, false))
+	}
+	for len(remark) > 1 && remark.Width() > g.result { // the explanation has no room
+		remark = remark[:len(remark)-1]
+	}
+	return append(line.Gap(1), remark...)
+}
+
+func label(text string) ui.Line { return ui.Line{}.Gap(ui.Indent).Dim(text) }
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch snapshot := s.data.Snapshot; {
+	case snapshot == nil:
+		return panes.Notice(f, s, themes.Dim, "Asking the brokers for their partitions.")
+	case snapshot.Problem != "" && len(snapshot.Topics) == 0:
+		return panes.Notice(f, s, themes.Bad, wording.Trouble(snapshot))
+	}
+	pane := panes.MainPane(f, s)
+	pane.Footer = wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
+	if s.byTopic {
+		pane.Footer = ui.Line{}.Dim("leaders of each topic   " + themes.InSync + " only followers")
+	}
+	return s.drawWithDetail(f, f.Draws(func(f parts.Frame) string { return panes.Fill(f, pane, s.addMap) }))
+}
+
+func (s *Screen) addMap(p *panes.Sheet) {
+	f := p.Frame
+	g := s.grid(f.Width)
+	for _, sentence := range s.summary() {
+		p.Indented(sentence.Wrap(f.Width - ui.Indent)...)
+	}
+	if f.Height > 2*framing {
+		p.Gap()
+	}
+	p.Lines(s.headings(g)...)
+	totals := s.totals(g)
+	totals = totals[:max(0, min(len(totals), p.Left()-3))]
+	room := max(min(p.Left()-len(totals), len(s.rows)), 1)
+	top := max(0, min(s.at-room/2, len(s.rows)-room))
+	loss := s.loss()
+	for i := top; i < min(top+room, len(s.rows)); i++ {
+		theme, sign := f.Theme, "  "
+		if i == s.at {
+			theme, sign = theme.Selected(), "> "
+		}
+		p.Draw(s.row(g, &loss, s.rows[i], sign, f.Now).Render(theme, f.Width))
+	}
+	if len(s.rows) == 0 {
+		p.Lines(label("There are no partitions to show."))
+	}
+	if p.Left() > len(totals) {
+		p.Gap()
+	}
+	p.Lines(totals...)
+}
+
+// summary returns the answer for the chosen loss, or else the most expensive loss.
+func (s *Screen) summary() []ui.Line {
+	snapshot := s.data.Snapshot
+	var first ui.Line
+	switch unread := snapshot.WhyUnread(admin.UnreadTopics); {
+	case s.problem != "":
+		first = ui.Styled(themes.Warn, s.problem)
+	case len(unread) > 0:
+		first = ui.Styled(themes.Warn, "The effect of a loss is unknown: "+unread[0])
+	case s.supposes():
+		first = verdict(s.cost, failover.WithInternal(snapshot))
+		if s.quorum != nil && !s.quorum.Holds() {
+			first = append(ui.Styled(themes.Bad, "The "+snapshot.Ensemble()+" lose their quorum. "), first...)
+		}
+	case s.data.Health.Impaired():
+		first = ui.Styled(themes.Warn, human.Sentence(s.data.Health.Why))
+	default:
+		first = s.worstLoss()
+	}
+	lines := []ui.Line{first}
+	if len(s.chosen.Voters) > 0 {
+		lines = append(lines, s.describeVoters())
+	}
+	if why := snapshot.Failover().Why; why != "" && s.supposes() {
+		lines = append(lines, ui.Styled(themes.Warn, "No failover is certain: "+why+"."))
+	}
+	if slices.Contains(snapshot.Hidden, admin.HiddenTopics) {
+		lines = append(lines, ui.Styled(themes.Dim, "Topics that you are not allowed to see are not considered."))
+	}
+	return lines
+}
+
+// describeVoters names the ZooKeeper nodes or controllers of the chosen loss, which have no column.
+func (s *Screen) describeVoters() ui.Line {
+	line := ui.Plain("It includes " + human.And(s.chosen.Names()[len(s.chosen.Brokers):]))
+	if s.quorum == nil {
+		return line.Add(themes.Warn, ": the effect on the quorum is unknown.")
+	}
+	return line.Text(fmt.Sprintf(": %d of %d votes remain, and the quorum needs %d.", s.quorum.Serving, s.quorum.Size, s.quorum.Needed))
+}
+
+func verdict(c admin.Cost, remark string) (line ui.Line) {
+	switch {
+	case c.Harms() && c.Internal > 0:
+		line = line.Add(themes.Warn, c.Harm()+" ("+human.Count(int64(c.Internal))+" internal). ")
+	case c.Harms():
+		line = line.Add(themes.Warn, c.Harm()+". ")
+	case c.Unknown == 0:
+		line = line.Add(themes.Good, "No partition goes offline or stops accepting writes. ")
+	}
+	if c.Unknown > 0 {
+		line = line.Add(themes.Warn, "The effect on "+human.Plural(c.Unknown, "partition")+" is unknown. ")
+	}
+	if remark != "" {
+		remark = " (" + remark + ")"
+	}
+	return line.Text(human.Counted(c.Moves, "leader change") + remark + ".")
+}
+
+func (s *Screen) worstLoss() ui.Line {
+	if s.data.Snapshot.Members() == 0 {
+		return ui.Styled(themes.Warn, "No broker is registered.")
+	}
+	worst := slices.MaxFunc(s.risks, func(a, b admin.Risk) int {
+		return slices.Compare([]int{a.Offline, a.NoWrites, a.Unknown, -len(a.Brokers)}, []int{b.Offline, b.NoWrites, b.Unknown, -len(b.Brokers)})
+	})
+	one := "broker"
+	if s.risks[0].Rack != "" {
+		one = "broker or rack"
+	}
+	switch {
+	case worst.Harms():
+		return ui.Line{}.Add(themes.Warn, "Without "+worst.String()+", "+worst.Harm()+".").Dim(" Press right for each loss.")
+	case worst.Unknown > 0:
+		why := cmp.Or(s.data.Snapshot.Failover().Why, "an ISR or min.insync.replicas is not reported")
+		return ui.Styled(themes.Warn, "The effect of a loss is unknown: "+why+".")
+	}
+	return ui.Styled(themes.Text, "Any one "+one+" can fail: writes continue.")
+}
+
+func (s *Screen) lost(broker int32) bool { return slices.Contains(s.chosen.Brokers, broker) }
+
+func (s *Screen) down(broker int32) bool {
+	b, ok := s.data.Snapshot.Broker(broker)
+	return !ok || !b.Registered
+}
+
+// headings returns the racks, if there are any, and the brokers.
+func (s *Screen) headings(g grid) (lines []ui.Line) {
+	if slices.ContainsFunc(s.brokers, func(c column) bool { return c.rack != "" }) {
+		line := label("rack").To(ui.Indent + g.name + 1)
+		for i := 0; i < len(g.brokers); {
+			rack, first := g.brokers[i].rack, i
+			for i < len(g.brokers) && g.brokers[i].rack == rack {
+				i++
+			}
+			role, width := themes.Strong, (i-first)*g.cell
+			if rack != "" && rack == s.chosen.Rack {
+				if role = themes.Accent; ui.Width(rack)+2 < width {
+					rack = "[" + rack + "]"
+				}
+			}
+			line = line.Add(role, ui.Fit(ui.CutMiddle(ui.Clean(rack), width-1), width, false))
+		}
+		lines = append(lines, line)
+	}
+	remark := ""
+	if len(g.brokers) < len(s.brokers) {
+		remark = strconv.Itoa(len(g.brokers)) + " of " + strconv.Itoa(len(s.brokers))
+	}
+	for digit := range g.digits - 1 {
+		lines = append(lines, s.ids(g, nil, digit, ""))
+	}
+	return append(lines, s.ids(g, label("broker"), g.digits-1, remark))
+}
+
+// ids returns the ids of the brokers, or one digit of each if they are written downwards.
+func (s *Screen) ids(g grid, name ui.Line, digit int, remark string) ui.Line {
+	return g.line(name, func(c column) (themes.Role, string) {
+		id := strconv.Itoa(int(c.id))
+		if g.digits > 0 {
+			id = ui.Fit(id, g.digits, true)[digit : digit+1]
+		}
+		switch {
+		case s.down(c.id) && len(id)+len(" down") < g.cell:
+			return themes.Bad, id + " down"
+		case s.down(c.id):
+			return themes.Bad, id
+		case s.lost(c.id) && len(id)+2 < g.cell:
+			return themes.Accent, "[" + id + "]"
+		case s.lost(c.id):
+			return themes.Accent, id
+		}
+		return themes.Strong, id
+	}, ui.Styled(themes.Dim, remark))
+}
+
+func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time) ui.Line {
+	t, partitions := s.topic(r), s.partitions(r)
+	role := themes.Text
+	if t.Internal {
+		role = themes.Dim
+	}
+	name := ui.Styled(themes.Accent, sign).Add(role, ui.CutMiddle(ui.Clean(s.name(r)), g.name))
+	if r.partition == wholeTopic {
+		return g.line(name, func(c column) (themes.Role, string) { return s.topicCell(partitions, c.id, g.cell) }, s.topicResult(loss, t))
+	}
+	p := &partitions[0]
+	e := loss.Effect(t, p)
+	m, moved := s.moved[s.place(r)]
+	result := s.resultNow(t, p, now)
+	if s.supposes() {
+		result = resultOf(e, p)
+	}
+	return g.line(name, func(c column) (themes.Role, string) {
+		state := s.data.Replica(t, p, c.id)
+		if s.supposes() && state == parts.LeadsSinceFailover {
+			state = parts.Leads
+		}
+		if s.supposes() && c.id == e.Leader && c.id != p.Leader {
+			state = parts.LeadsSinceFailover
+		}
+		glyph := state.Glyph()
+		switch {
+		case s.lost(c.id) && state != parts.NoReplica:
+			glyph.Role = themes.Warn
+		case c.id == p.Leader && moved && now.Sub(m.at) < 2*time.Second:
+			glyph.Role = themes.Flash
+		}
+		return glyph.Role, glyph.Text
+	}, result)
+}
+
+// topicCell returns the number of partitions of a topic that a broker leads.
+func (s *Screen) topicCell(partitions []admin.Partition, broker int32, width int) (themes.Role, string) {
+	leads, holds := 0, false
+	for i := range partitions {
+		if partitions[i].Leader == broker {
+			leads++
+		}
+		holds = holds || slices.Contains(partitions[i].Replicas, broker)
+	}
+	role, text := themes.Accent, strconv.Itoa(leads)
+	switch {
+	case !holds:
+		return themes.Border, themes.Dot
+	case leads == 0:
+		role, text = themes.Dim, themes.InSync
+	case len(text) >= width:
+		text = themes.Leader
+	}
+	if s.lost(broker) {
+		role = themes.Warn
+	}
+	return role, text
+}
+
+func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
+	var counts [concerns]int
+	states := s.data.Snapshot.States()
+	for i := range t.Partitions {
+		if p := &t.Partitions[i]; s.supposes() {
+			counts[concernOfFate[loss.Effect(t, p).Fate]]++
+		} else {
+			counts[s.concernNow(states, t, p)]++
+		}
+	}
+	var texts []string
+	role := themes.Dim
+	for c, words := range [noConcern]string{"offline", "without writes", "unknown", "with a new leader", "with fewer replicas", "not led as preferred"} {
+		if counts[c] == 0 {
+			continue
+		}
+		texts = append(texts, strconv.Itoa(counts[c])+" "+words)
+		if concern(c) <= unknown {
+			role = themes.Warn
+		}
+	}
+	if role == themes.Warn && !s.supposes() {
+		role = themes.Bad
+	}
+	return ui.Styled(role, strings.Join(texts, ", "))
+}
+
+func inSync(isr, needed int) string {
+	return "  " + strconv.Itoa(isr) + " in sync, min ISR " + strconv.Itoa(needed)
+}
+
+// resultOf describes what the chosen loss does to a partition.
+func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
+	switch e.Fate {
+	case admin.GoesOffline:
+		why := "  no other replica is in sync"
+		switch {
+		case e.ISR > 0:
+			why = "  no quorum elects a leader"
+		case len(p.Replicas) == 1:
+			why = "  the only replica"
+		case len(p.ISR) == len(p.Replicas):
+			why = "  no replica elsewhere"
+		}
+		return ui.Styled(themes.Warn, "OFFLINE  ").Dim(why)
+	case admin.StopsWrites:
+		if e.ISR >= e.MinISR && len(p.ISR) > 1 {
+			return ui.Styled(themes.Warn, "NO WRITES").Dim("  no quorum shrinks the ISR")
+		}
+		return ui.Styled(themes.Warn, "NO WRITES").Dim(inSync(e.ISR, e.MinISR))
+	case admin.FateUnknown:
+		if e.MinISR > 0 {
+			return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  a failover is not certain")
+		}
+		return ui.Styled(themes.Warn, "UNKNOWN  ").Dim("  ISR or min ISR not reported")
+	case admin.MovesLeader:
+		return ui.Line{}.Text("writable ").Dim("  new leader " + admin.NodeName(e.Leader))
+	case admin.LosesFollower:
+		return ui.Line{}.Dim("writable   " + strconv.Itoa(e.ISR) + " in sync")
+	}
+	if p.Offline() {
+		return ui.Styled(themes.Bad, "OFFLINE  ").Dim("  already")
+	}
+	return ui.Styled(themes.Faint, "unaffected")
+}
+
+// resultNow describes the present state of a partition.
+func (s *Screen) resultNow(t *admin.Topic, p *admin.Partition, now time.Time) ui.Line {
+	states := s.data.Snapshot.States()
+	switch s.concernNow(states, t, p) {
+	case offline:
+		return ui.Styled(themes.Bad, "OFFLINE")
+	case noWrites:
+		if c := states.Of(t, p).Condition; c != admin.TooFewInSync {
+			return ui.Styled(themes.Bad, "NO WRITES").Dim("  " + c.Words(1))
+		}
+		return ui.Styled(themes.Bad, "NO WRITES").Dim(inSync(len(p.ISR), t.Needs(p)))
+	case newLeader:
+		m := s.moved[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]
+		what := "moved from " + admin.NodeName(m.from)
+		if m.from < 0 || m.from == p.Leader {
+			what = "has a leader again"
+		}
+		return ui.Line{}.Text(what).Dim(", " + human.Age(now.Sub(m.at)) + " ago")
+	case fewerReplicas:
+		return ui.Styled(themes.Warn, strconv.Itoa(len(p.ISR))+" of "+strconv.Itoa(len(p.Replicas))+" in sync")
+	case notPreferred:
+		return ui.Line{}.Dim("prefers " + admin.NodeName(p.Replicas[0]))
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+package records
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/records"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/screens/records/moments"
+	"kdrill/tui/widgets/ui"
+)
+
+// events are the lines between the records. They are only drawn, so nothing counts, copies or saves them.
+type events struct {
+	moments []moments.Moment
+	read    int       // the length of the console's events
+	opened  time.Time // of the screen
+}
+
+// noteEvents finds the moments of the topic again.
+func (s *Screen) noteEvents() {
+	topic := s.described()
+	if topic == nil {
+		return
+	}
+	s.events.read = len(s.data.Events)
+	s.events.moments = moments.Of(topic.Name, s.shownPartitions(), s.data.Events, s.lost.losses)
+}
+
+// shownPartitions returns the partitions that the screen reads, as far as the snapshot has them.
+func (s *Screen) shownPartitions() []admin.Partition {
+	topic := s.described()
+	if topic == nil {
+		return nil
+	}
+	if s.partitions == nil {
+		return topic.Partitions
+	}
+	if p := s.targetPartition(); p != nil {
+		return []admin.Partition{*p}
+	}
+	return nil
+}
+
+// date gives the records of a batch their places among the events.
+//
+// A record that has waited for a new leader belongs after the election, so new records count from their arrival. But batches are
+// collected for a moment, and within that moment the timestamp is more exact. Existing records have nothing else.
+func date(b *records.Batch, areNew bool) {
+	const collected = 250 * time.Millisecond
+	earliest := b.At.Add(-collected)
+	losses := map[int32]records.Loss{}
+	for _, l := range b.Losses {
+		losses[l.Partition] = l
+	}
+
+	for _, list := range [][]records.Record{b.Older, b.Records} {
+		for i := range list {
+			r := &list[i]
+			r.Seen = r.Time
+			if r.Time.After(b.At) || (areNew && r.Time.Before(earliest)) {
+				r.Seen = b.At
+			}
+			if l, hasLost := losses[r.Partition]; hasLost && r.Seen.Before(l.At) && r.Offset >= l.From && !l.Covers(r) {
+				r.Seen = l.At // it has the offset of a lost record
+			}
+		}
+	}
+}
+
+// listLine is a row of the list, a moment, or the number of moments without room.
+type listLine struct {
+	row     int // -1 for events
+	moment  *moments.Moment
+	omitted int
+}
+
+// visibleLines returns the rows around the cursor, with the events between them.
+func (s *Screen) visibleLines(room int) []listLine {
+	cursor := s.cursor()
+	first, end := max(cursor-room, 0), min(cursor+room, len(s.rows))
+	pending := s.momentsFrom(first)
+
+	var lines []listLine
+	addEvents := func(n int) {
+		omitted := 0
+		if limit := max(room/2, 2); n > limit {
+			omitted = n - limit + 1
+			lines = append(lines, listLine{row: -1, omitted: omitted})
+		}
+		for i := omitted; i < n; i++ {
+			lines = append(lines, listLine{row: -1, moment: &pending[i]})
+		}
+		pending = pending[n:]
+	}
+	for row := first; row < end; row++ {
+		addEvents(countUntil(pending, s.rows[row].Seen))
+		lines = append(lines, listLine{row: row})
+	}
+	if end == len(s.rows) && s.progress.Live {
+		addEvents(len(pending))
+	}
+
+	selected := slices.IndexFunc(lines, func(l listLine) bool { return l.row == cursor })
+	top := max(min(selected-(room-1)/2, len(lines)-room), 0)
+	lines = lines[top:min(top+room, len(lines))]
+	if s.follow && len(lines) == room {
+		s.pinEvents(lines)
+	}
+	return lines
+}
+
+// pinnedTime is how long an event stays in a list that follows. In a busy topic it would leave within a frame.
+const pinnedTime = 10 * time.Second
+
+// pinEvents replaces the first lines by the latest events that have scrolled out. They take at most a quarter of the lines.
+func (s *Screen) pinEvents(lines []listLine) {
+	all := s.events.moments
+	recent := all[countUntil(all, s.data.Now.Add(-pinnedTime)):]
+	for n := len(lines) / 4; n > 0; n-- {
+		// The first n lines can be replaced if so many events precede the next line.
+		above := recent[:s.countBefore(recent, lines[n])]
+		if len(above) < n {
+			continue
+		}
+		for i := range n {
+			lines[i] = listLine{row: -1, moment: &above[len(above)-n+i]}
+		}
+		return
+	}
+}
+
+// countBefore returns the number of moments that belong above a line.
+func (s *Screen) countBefore(all []moments.Moment, l listLine) int {
+	if l.row >= 0 {
+		return countUntil(all, s.rows[l.row].Seen)
+	}
+	for i := range all {
+		if &all[i] == l.moment {
+			return i
+		}
+	}
+	return 0
+}
+
+// momentsFrom returns the moments after a row, and those that the user has watched before the first row.
+func (s *Screen) momentsFrom(row int) []moments.Moment {
+	if s.latest {
+		return nil
+	}
+	from := s.events.opened
+	if len(s.rows) > 0 && (row > 0 || !s.window.begins || s.rows[0].Seen.Before(from)) {
+		from = s.rows[row].Seen
+	}
+	return s.events.moments[countUntil(s.events.moments, from):]
+}
+
+func countUntil(all []moments.Moment, until time.Time) (n int) {
+	for n < len(all) && !all[n].At.After(until) {
+		n++
+	}
+	return n
+}
+
+// drawEvent returns a line across the list.
+func drawEvent(f *parts.Frame, l listLine, width int) ui.Line {
+	const lead = 2
+	role := themes.Faint
+	text := ui.Styled(themes.Dim, human.Plural(l.omitted, "more event")+ui.Keyed(" in the Timeline ({6})"))
+	if m := l.moment; m != nil {
+		role = m.Role()
+		text = ui.Line{}.Strong(f.Local(m.At).Format("15:04:05.0")).Gap(columnGap)
+		text = append(text, m.Describe(width-text.Width()-lead-2)...)
+	}
+
+	line := append(ui.Line{}.Gap(1).Add(role, strings.Repeat(themes.Rule, lead)).Gap(1), text...)
+	if rest := width - line.Width() - 2; rest > 0 {
+		line = line.Gap(1).Add(role, strings.Repeat(themes.Rule, rest))
+	}
+	return line
+}

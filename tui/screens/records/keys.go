@@ -1,0 +1,170 @@
+package records
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	if s.focus == onValues {
+		return s.valueKeys()
+	}
+	if s.focus == onStrip {
+		return s.stripKeys()
+	}
+	const most = 1 << 24 // more than any number of rows or lines
+	keys := []ui.Key{
+		{Keys: "down j", Does: "next record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(1) }},
+		{Keys: "up k", Does: "previous record", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-1) }},
+		{Keys: "pgdown ctrl+d", Does: "a page down", Task: ui.Navigating, Act: func() []ui.Request { return s.move(s.page) }},
+		{Keys: "pgup ctrl+u", Does: "a page up", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-s.page) }},
+		{Keys: "home g", Does: "first record; loads older ones", Task: ui.Navigating, Act: func() []ui.Request { return s.move(-most) }},
+	}
+	if s.open && s.selected() != nil { // the list is empty while Refresh reads it again
+		step := func(by int) func() []ui.Request { return func() []ui.Request { return s.choose(s.cursor() + by) } }
+		keys = append(keys,
+			ui.Key{Keys: "right", Does: "next record", Hint: "next", Act: step(1)},
+			ui.Key{Keys: "left", Does: "previous record", Hint: "previous", Act: step(-1)},
+			ui.Key{Keys: "end G", Does: "last line", Task: ui.Navigating, Act: func() []ui.Request { return s.move(most) }},
+			ui.Key{Keys: "esc q backspace", Does: "back to the list", Hint: "back", Act: s.closeRecord},
+			ui.Key{Keys: "V", Does: "raw bytes or text", Hint: "bytes", Act: func() []ui.Request {
+				s.raw = !s.raw
+				return nil
+			}},
+			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: s.saveValue},
+		)
+		keys = slices.Concat(keys, s.deadLetterKeys(s.selected()), ui.WithoutHints(s.faultKeys()))
+		return append(append(keys, followKey(s.selected())), s.actions()...)
+	}
+	if s.searching() && s.restored == "" {
+		keys = append(keys, ui.Key{Keys: "esc", Does: "stop the search", Hint: "stop", Act: s.stop})
+	} else if s.text != "" {
+		const does = "show all records around the selected one"
+		keys = append(keys, ui.Key{Keys: "esc", Does: does, Hint: "clear search", Act: s.unfilter})
+	}
+	keys = append(keys, s.pauseKey(), s.lostKey())
+	open := ui.Key{Keys: "enter d", Does: "open the record", Hint: "open", Act: s.enter}
+	if r := s.selected(); r != nil && traceKey(r).Keys != "" {
+		open.Keys = "enter"
+	}
+	keys = append(keys,
+		ui.Key{Keys: "end G", Does: "newest record, and follow", Task: ui.Navigating, Act: s.newest},
+		open,
+	)
+	keys = append(append(keys, s.viewKeys()...),
+		ui.Key{Keys: "space", Does: "mark the record and pause, to copy, save or send back several", Hint: "mark", Act: s.mark},
+	)
+	return append(slices.Concat(keys, s.actions(), s.faultKeys()),
+		s.writerKey(),
+		verbs.MeasureKey(s.data, s.topic, ""),
+		ui.Key{Keys: "w", Does: "save the marked records, or all that match, as JSON or CSV", Hint: "save", Act: s.save},
+		ui.Key{
+			Does: "copy the records to another topic, or those that match", Task: ui.Changing,
+			Not: cmp.Or(s.notMarked(), s.data.Access.NoWrites),
+			Act: func() []ui.Request { return ask.CopyRecords(s.data, s.topic, s.text) },
+		},
+		ui.Key{Keys: "J", Does: "jump: start reading at another place", Hint: "jump", Act: s.askStart},
+		ui.Key{Keys: "t", Does: "tail another topic", Hint: "change topic", Act: chooseTopic},
+		ui.Key{
+			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",
+			Not: s.data.Access.NoWrites, Act: s.produce,
+		},
+		ui.Key{Does: "choose columns", Act: s.askColumns},
+		ui.Key{Does: "choose a schema file for the values", Act: s.askSchema},
+		followKey(s.selected()),
+		s.scope().CountKey(""),
+	)
+}
+
+// pauseKey returns the key that pauses the list, or follows again.
+func (s *Screen) pauseKey() ui.Key {
+	k := ui.Key{Keys: "f", Does: "follow new records, or pause", Hint: "follow", Act: s.toggleFollow}
+	if s.follow {
+		k.Hint = "pause"
+	}
+	return k
+}
+
+func chooseTopic() []ui.Request { return []ui.Request{ui.Open{Screen: parts.TopicChoiceScreen}} }
+
+// scope returns the topic or its partition, with the filter.
+func (s *Screen) scope() parts.Scope {
+	if len(s.partitions) == 1 {
+		return parts.Scope{Topics: []string{fmt.Sprintf("%s/%d", s.topic, s.partitions[0])}, Filter: s.searchedFilter}
+	}
+	return parts.Scope{Topics: []string{s.topic}, Filter: s.searchedFilter}
+}
+
+func (s *Screen) fieldKeys() []ui.Key {
+	return []ui.Key{
+		{Keys: "right", Does: "next field", Hint: "field", Act: func() []ui.Request { return s.moveField(1) }},
+		{Keys: "left", Does: "previous field", Act: func() []ui.Request { return s.moveField(-1) }},
+	}
+}
+
+// viewKeys returns the keys that show the records in another way.
+func (s *Screen) viewKeys() []ui.Key {
+	count := ui.Key{Keys: "%", Does: "count the values of the selected field", Hint: "count", Act: s.openValues}
+	var keys []ui.Key
+	if r := s.selected(); r != nil {
+		keys = s.deadLetterKeys(r)
+	} else {
+		count.Not = "no record is loaded"
+	}
+	return slices.Concat(keys, s.fieldKeys(), []ui.Key{
+		count,
+		{Keys: "T", Does: "choose a time in the chart", Hint: "time", Act: s.openStrip},
+		{Keys: "V", Does: "raw values or fields", Hint: "raw", Act: func() []ui.Request {
+			s.rawRows = !s.rawRows
+			return nil
+		}},
+		{Keys: "L", Does: "only the latest value of each key, or all records", Hint: "latest", Act: s.toggleLatest},
+	})
+}
+
+// closeRecord returns to the list, or from an original to its dead letter.
+func (s *Screen) closeRecord() []ui.Request {
+	if strings.HasSuffix(s.name, fmt.Sprint("@", s.chosen.offset)) {
+		return []ui.Request{ui.Back{}}
+	}
+	s.open = false
+	return nil
+}
+
+// actions returns the keys for the selected record.
+func (s *Screen) actions() []ui.Key {
+	if s.selected() == nil {
+		return nil
+	}
+	keys := []ui.Key{
+		{Keys: "a", Does: "send the record again, edited", Task: ui.Changing, Hint: "send again", Not: s.notEdited(), Act: s.again},
+		{Keys: "c", Does: "copy the value, the key, the headers, all", Hint: "copy", Act: s.copy},
+		{Keys: "e", Does: "edit it in $EDITOR and send it again", Task: ui.Changing, Not: s.notEdited(), Act: s.edit},
+		{Keys: "D", Does: "write a tombstone for its key", Task: ui.Changing, Not: s.notTombstone(), Act: s.tombstone},
+	}
+	for i := range keys {
+		if keys[i].Task == ui.Changing {
+			keys[i].Not = cmp.Or(s.notMarked(), keys[i].Not)
+		}
+	}
+	return keys
+}
+
+// notMarked returns why an action is not possible while records are marked.
+func (s *Screen) notMarked() string {
+	switch {
+	case len(s.marks) == 0 || s.open:
+		return ""
+	case s.hasDeadLetters:
+		return ui.Keyed("records are marked: press {O} to send them back, {w} to save them, esc to clear the marks")
+	}
+	return ui.Keyed("marked records can only be saved or copied: press {w} or {c}, esc to clear the marks")
+}

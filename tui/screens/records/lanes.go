@@ -1,0 +1,225 @@
+package records
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// lane is a row of the pane above a list that follows: partitions with their leader and their arrivals.
+type lane struct {
+	laneState
+	partitions []int32
+}
+
+// laneState is equal for the partitions that can share a lane.
+type laneState struct {
+	leader, former int32
+	condition      admin.Condition
+	inSync, of     int
+	isMixed        bool // the lane has all partitions that found no room
+}
+
+// rank is lower for the lanes that a fault has hit harder.
+func (l laneState) rank() int {
+	return slices.Index([]bool{l.condition.StopsReads(), l.leader != l.former, l.condition.Fails(), l.inSync < l.of, true}, true)
+}
+
+// lanes returns a lane for each partition. With too few rows, it joins equal partitions, and puts the affected ones first.
+func (s *Screen) lanes(rows int) (all []lane) {
+	topic, partitions := s.described(), s.shownPartitions()
+	index := map[laneState]int{}
+	for i := range partitions {
+		p := &partitions[i]
+		state := laneState{condition: s.data.Snapshot.StateOf(topic, p).Condition, inSync: len(p.ISR), of: len(p.Replicas)}
+		state.former, state.leader = s.data.Leaders(topic, p)
+		at, exists := index[state]
+		if !exists || len(partitions) <= rows {
+			at = len(all)
+			index[state] = at
+			all = append(all, lane{laneState: state})
+		}
+		all[at].partitions = append(all[at].partitions, p.ID)
+	}
+	if len(partitions) <= rows {
+		return all
+	}
+
+	slices.SortStableFunc(all, func(a, b lane) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.leader, b.leader)) })
+	if len(all) <= rows {
+		return all
+	}
+	rest := lane{laneState: laneState{isMixed: true}}
+	for _, l := range all[rows-1:] {
+		rest.partitions = append(rest.partitions, l.partitions...)
+	}
+	return append(all[:rows-1], rest)
+}
+
+func (l lane) name(width int) string {
+	if listed := wording.Ranges(l.partitions); len(listed) <= width {
+		return listed
+	}
+	return human.Plural(len(l.partitions), "partition")
+}
+
+func (l lane) describeLeader() ui.Line {
+	name := " " + admin.NodeName(l.leader)
+	switch {
+	case l.isMixed:
+		return ui.Styled(themes.Dim, "  various")
+	case l.leader < 0:
+		return ui.Styled(themes.Bad, themes.Out+" no leader")
+	case l.condition.StopsReads():
+		return ui.Styled(themes.Bad, themes.Out+name)
+	case l.leader != l.former:
+		return ui.Styled(themes.Changed, themes.NewLeader+name)
+	}
+	return ui.Styled(themes.Accent, themes.Leader).Text(name)
+}
+
+func (l lane) remark() ui.Line {
+	switch {
+	case l.isMixed:
+		return nil
+	case l.condition == admin.TooFewInSync:
+		return ui.Styled(themes.Bad, "below min ISR")
+	case l.condition == admin.AwaitsFollower:
+		return ui.Styled(themes.Warn, "awaits follower")
+	case l.leader != l.former && l.former >= 0:
+		return ui.Styled(themes.Dim, "was "+admin.NodeName(l.former))
+	case l.inSync < l.of:
+		return ui.Styled(themes.Warn, human.Count(int64(l.inSync))+" of "+human.Count(int64(l.of))+" in sync")
+	}
+	return nil
+}
+
+// lanesSlot depends only on the terminal and the number of partitions, so that a fault moves no frame.
+func (s *Screen) lanesSlot(f parts.Frame) ui.Slot {
+	const minRows, pageShare = 3, 4
+	rows := min(max(len(s.shownPartitions()), 1), max(minRows, (f.Page-minRows)/pageShare))
+	return ui.Slot{Least: ui.Border + 1, Wanted: ui.Border + rows, Rank: 1, Draw: f.Draws(s.drawLanes)}
+}
+
+func (s *Screen) drawLanes(f parts.Frame) string {
+	const leaderWidth, remarkWidth = len("x broker-10  "), len("  awaits follower")
+	rows, partitions := max(f.Height-ui.Border, 1), len(s.shownPartitions())
+	nameWidth := partitionWidth
+	if partitions > rows {
+		nameWidth = min(len(human.Plural(partitions, "partition")), len("0, ")*partitions)
+	}
+	left := 1 + nameWidth + columnGap + leaderWidth
+	cells := min(max(f.Width-ui.Margin-left-remarkWidth, 1), maxCells)
+	now := f.Now
+	if s.arrivals.latest.After(now) {
+		now = s.arrivals.latest
+	}
+	length := time.Duration(cells) * cellTime
+
+	lanes := s.lanes(rows)
+	drawn, legend := s.drawArrivals(lanes, now.Truncate(cellTime).Add(-length), cells)
+	lines := make([]ui.Line, len(lanes))
+	for i, l := range lanes {
+		lines[i] = ui.Plain(" ")
+		if s.data.Access.NoFaults == "" && slices.Contains(l.partitions, s.targetID()) {
+			lines[i] = ui.Styled(themes.Accent, ">")
+		}
+		label := append(lines[i].Dim(ui.Fit(l.name(nameWidth), nameWidth, true)).Gap(columnGap), l.describeLeader()...)
+		lines[i] = slices.Concat(label.To(left), drawn[i].Line().Gap(columnGap), l.remark())
+	}
+
+	pane := ui.Pane{Title: s.headline(&f), Note: ui.Styled(themes.Dim, "last "+human.Age(length)), Footer: legend}
+	return pane.Lines(f.Area(), lines...)
+}
+
+// drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, if there was one.
+func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []ui.Lane, legend ui.Line) {
+	sums := make([][]float64, len(lanes))
+	laneOf := map[int32]int{}
+	for i, l := range lanes {
+		sums[i] = s.arrivals.sums(l.partitions, from, cells)
+		for _, p := range l.partitions {
+			laneOf[p] = i
+		}
+	}
+
+	top := clampPeaks(sums)
+	stopped, waits := ui.Span{Role: themes.Bad, Text: themes.Stopped}, ui.Span{Role: themes.Warn, Text: themes.Waits}
+	for range lanes {
+		drawn = append(drawn, ui.NewLane(cells, ui.Span{}))
+	}
+	s.paintOutages(drawn, laneOf, from, waits, admin.Condition.Fails)
+	s.paintOutages(drawn, laneOf, from, stopped, admin.Condition.StopsReads)
+	for i := range drawn {
+		for x, bar := range []rune(ui.Trend(sums[i], top, cells)) {
+			if sums[i][x] > 0 {
+				drawn[i][x] = ui.Span{Role: themes.Accent, Text: string(bar)}
+			} else if drawn[i][x].Text == "" {
+				drawn[i][x] = ui.Span{Role: themes.Faint, Text: string(bar)}
+			}
+		}
+	}
+	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" writes blocked"))
+}
+
+// clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage
+// would flatten all other cells.
+func clampPeaks(lanes [][]float64) (top float64) {
+	for _, values := range lanes {
+		sorted := slices.DeleteFunc(slices.Sorted(slices.Values(values)), func(v float64) bool { return v <= 0 })
+		if len(sorted) > 0 {
+			top = max(top, 2*sorted[len(sorted)/2])
+		}
+	}
+	for _, values := range lanes {
+		for x := range values {
+			values[x] = min(values[x], top)
+		}
+	}
+	return top
+}
+
+func (s *Screen) paintOutages(drawn []ui.Lane, laneOf map[int32]int, from time.Time, look ui.Span, matches func(admin.Condition) bool) {
+	for _, span := range s.data.Outages.Since(from).Spans {
+		if !matches(span.Condition) {
+			continue
+		}
+		for _, at := range span.Partitions {
+			i, isShown := laneOf[at.Partition]
+			if at.Topic != s.topic || !isShown {
+				continue
+			}
+			end := len(drawn[i])
+			if !span.IsOpen() {
+				end = int(span.To.Sub(from).Round(cellTime) / cellTime)
+			}
+			drawn[i].Paint(max(int(span.From.Sub(from).Round(cellTime)/cellTime), 0), end, look)
+		}
+	}
+}
+
+// ShowsAnswer implements parts.Answering.
+func (s *Screen) ShowsAnswer() bool { return s.follow && s.focus == onList && s.story() != nil }
+
+// story returns the shown fault for the partition that it has hit hardest, or nil. Among equals, the target comes first.
+func (s *Screen) story() *failover.PartitionStory {
+	if s.data.Story == nil {
+		return nil
+	}
+	return s.data.Story.OfWorst(s.topic, s.shownPartitions(), s.targetID(), s.data.Outages)
+}
+
+func (s *Screen) headline(f *parts.Frame) ui.Line {
+	if story := s.story(); story != nil {
+		return story.Headline(f.Now, f.Width-ui.Border-ui.Margin)
+	}
+	return ui.Styled(themes.Strong, "Partitions").Dim("  leader and new records")
+}

@@ -1,0 +1,40 @@
+package records
+
+import (
+	"kdrill/admin/records/filter"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// Layout implements parts.Arranged.
+func (s *Screen) Layout() parts.Layout {
+	l := parts.Layout{Filter: s.text}
+	for _, c := range s.columns {
+		l.Columns = append(l.Columns, c.String())
+	}
+	return l
+}
+
+// Arrange implements parts.Arranged. It ignores what this release cannot parse.
+func (s *Screen) Arrange(l parts.Layout) {
+	if s.wanted != nil { // a filter could hide that record
+		return
+	}
+	if _, err := filter.Parse(l.Filter); err == nil && ui.Clean(l.Filter) == l.Filter {
+		s.SetFilter(l.Filter)
+		s.restored = l.Filter
+	}
+	for _, text := range l.Columns {
+		if e, err := filter.ParseExpr(text); err == nil && ui.Clean(text) == text {
+			s.columns = append(s.columns, e)
+		}
+	}
+}
+
+// reminder explains a restored filter until the user changes it. Otherwise, a topic could seem to be empty.
+func (s *Screen) reminder() string {
+	if s.restored == "" {
+		return ""
+	}
+	return "This filter is from last time. Press esc to show all records."
+}

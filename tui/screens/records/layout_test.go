@@ -1,0 +1,58 @@
+package records
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+func TestLayoutIsRestored(t *testing.T) {
+	r := read(t, 300)
+	r.stop()
+	before := parts.Layout{Filter: "key:^1.7$", Columns: []string{"$offset", "$partition"}}
+	r.Screen = New("orders")
+	r.Arrange(before)
+	r.do(r.Enter())
+	r.until("all ten are found", func() bool { return len(r.rows) == 10 && !r.searching() })
+	if l := r.Layout(); !l.Equal(before) {
+		t.Errorf("the layout is now %+v", l)
+	}
+	if text := see(r.Screen, 80, 10); !strings.Contains(text, "This filter is from last time. Press esc to show all records.") || !strings.Contains(text, "$offset") {
+		t.Errorf("got\n%s", text)
+	}
+	r.press("esc")
+	r.until("all records are shown", func() bool { return len(r.rows) > 10 })
+	if text := see(r.Screen, 80, 10); r.Layout().Filter != "" || strings.Contains(text, "last time") {
+		t.Errorf("the filter is still there:\n%s", text)
+	}
+}
+
+func TestUnusableLayoutIsIgnored(t *testing.T) {
+	for _, l := range []parts.Layout{
+		{Filter: ".a >"},
+		{Filter: "a\x1b[2Jb"},
+		{Columns: []string{".a |", "\x1b]0;x\a"}},
+	} {
+		s := New("orders")
+		s.Arrange(l)
+		if got := s.Layout(); !got.Equal(parts.Layout{}) || s.reminder() != "" {
+			t.Errorf("%q became %+v", l, got)
+		}
+	}
+}
+
+// A search that the user has not started must not cost anything while another screen is open.
+func TestRestoredSearchEndsWithItsScreen(t *testing.T) {
+	s := New("orders")
+	s.Arrange(parts.Layout{Filter: "rare"})
+	s.Enter()
+	if !slices.ContainsFunc(s.Leave(), func(r ui.Request) bool { _, stops := r.(parts.Untail); return stops }) {
+		t.Error("the search continues after the user has left")
+	}
+	if len(s.Enter()) == 0 {
+		t.Error("the search does not start again")
+	}
+}

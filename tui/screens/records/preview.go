@@ -1,0 +1,170 @@
+package records
+
+import (
+	"slices"
+	"strings"
+
+	"kdrill/admin/records"
+	"kdrill/internal/plain"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// labelWidth is the room for the labels of a preview. A pane of less than minLabelled cells indents only the first line of each part.
+const labelWidth, minLabelled = len("headers  "), 60
+
+// preview returns at most height lines: the failure of a dead letter, the key and the headers, and the value in the remaining room.
+func (p page) preview(height int) layout {
+	lines := p.failure()
+	omitted := 0
+	add := func(part []ui.Line, limit int) {
+		shown := min(len(part), max(limit, 1))
+		lines = append(lines, part[:shown]...)
+		omitted += len(part) - shown
+	}
+
+	add(p.labelled("key", p.keyParts()), (height-len(lines))/3)
+	add(p.labelled("headers", p.headerParts()), (height-len(lines))/2)
+	value, note := p.previewValue(height - len(lines))
+	lines = append(lines, value...)
+
+	shown := min(len(lines), height)
+	return layout{lines: lines[:shown], hidden: omitted + len(lines) - shown, note: note}
+}
+
+func (p page) keyParts() []ui.Line {
+	r := p.record
+	switch {
+	case r.Key == nil:
+		return []ui.Line{ui.Styled(themes.Faint, "(none)")}
+	case len(r.Key) == 0:
+		return []ui.Line{ui.Styled(themes.Faint, "(empty)")}
+	}
+	text := key(r)
+	if r.Cut.Key > 0 || len(r.KeyAs.Of(r.Key)) > mostInRow {
+		text += "~"
+	}
+	return []ui.Line{highlight(ui.Styled(themes.Accent, text), "key", p.filters)}
+}
+
+// headerParts leaves out the headers that [page.failure] sums up.
+func (p page) headerParts() (all []ui.Line) {
+	_, isDead := p.record.DeadLetter()
+	for _, h := range p.record.Headers {
+		if isDead && h.AboutFailure() {
+			continue
+		}
+		part := ui.Line{}.Dim(cellText(h.Key) + "=")
+		switch {
+		case h.Value == nil:
+			part = part.Add(themes.Faint, "(null)")
+		case len(h.Value) > mostInRow:
+			part = part.Text(ui.Clean(records.Text(records.Head(h.Value, mostInRow))) + "~")
+		default:
+			part = part.Text(ui.Clean(h.Text()))
+		}
+		all = append(all, highlight(part, "header", p.filters))
+	}
+	return all
+}
+
+func label(name string) ui.Line { return ui.Line{}.Dim(name).Gap(labelWidth - len(name)) }
+
+func (p page) labelled(name string, parts []ui.Line) []ui.Line {
+	return p.flow(label(name), parts, func(int) int { return columnGap })
+}
+
+// flow puts parts side by side after a beginning, and continues in further lines. It breaks only a part that is wider than a line.
+// gapBefore returns the spaces before each part but the first.
+func (p page) flow(line ui.Line, parts []ui.Line, gapBefore func(part int) int) (lines []ui.Line) {
+	indent := labelWidth
+	if p.width < minLabelled {
+		indent = 2
+	}
+	for i, part := range parts {
+		switch {
+		case i == 0:
+		case line.Width()+gapBefore(i)+part.Width() <= p.width:
+			line = line.Gap(gapBefore(i))
+		default:
+			lines = append(lines, line)
+			line = ui.Line{}.Gap(indent)
+		}
+		broken := breakLine(append(line, part...), p.width, indent)
+		lines = append(lines, broken[:len(broken)-1]...)
+		line = broken[len(broken)-1]
+	}
+	if len(parts) == 0 {
+		return nil
+	}
+	return append(lines, line)
+}
+
+// previewValue returns the lines of the value, and its size and kind. JSON gets as many lines as the height allows.
+func (p page) previewValue(height int) (lines []ui.Line, note ui.Line) {
+	r := p.record
+	decoded := r.ValueAs.WithoutSchema(r.Value)
+	inner := p
+	if p.width >= minLabelled {
+		inner.width -= labelWidth - 2 // a block is indented by 2
+	}
+	block := inner.block("Value", r.Value, decoded, r.Cut.Value)
+	switch {
+	case r.Value == nil:
+		return []ui.Line{label("value").Add(themes.Faint, "(tombstone)")}, nil
+	case len(block) == 1:
+		return []ui.Line{label("value").Add(themes.Faint, "(empty)")}, nil
+	}
+	note, lines = trimIndent(block[0][1:]), block[1:]
+
+	content := decoded.Shown().Content(r.Value)
+	isJSON := decoded.Problem == "" && len(content) <= mostShown && structured(content, false)
+	if p.width < minLabelled {
+		lines = slices.Insert(lines, 0, label("value"))
+	}
+	switch {
+	case isJSON && len(lines) > height:
+		if lines = p.flowJSON(content, true); len(lines) > height {
+			lines = p.flowJSON(content, false)
+		}
+		return lines, note
+	case p.width < minLabelled:
+		return lines, note
+	}
+	name := "value"
+	for i, line := range lines {
+		lines[i] = append(ui.Line{}.Dim(name).Gap(labelWidth-2-len(name)), line...)
+		name = ""
+	}
+	return lines, note
+}
+
+// flowJSON puts as many fields into each line as fit. With lineByField, each outermost field begins a line.
+func (p page) flowJSON(data []byte, lineByField bool) []ui.Line {
+	rows := strings.Split(plain.Indent(records.Readable(data)), "\n")
+	parts := make([]ui.Line, len(rows))
+	for i, row := range rows {
+		parts[i] = trimIndent(highlight(coloured(ui.Clean(strings.TrimSpace(row))), "value", p.filters))
+	}
+	return p.flow(label("value"), parts, func(i int) int {
+		const outermostIndent = 2
+		switch indent := len(rows[i]) - len(strings.TrimLeft(rows[i], " ")); {
+		case !strings.HasSuffix(rows[i-1], ","):
+			return 0
+		case lineByField && indent == outermostIndent:
+			return p.width
+		}
+		return 1
+	})
+}
+
+func trimIndent(line ui.Line) ui.Line {
+	line = slices.Clone(line)
+	for len(line) > 0 {
+		if line[0].Text = strings.TrimLeft(line[0].Text, " "); line[0].Text != "" {
+			break
+		}
+		line = line[1:]
+	}
+	return line
+}

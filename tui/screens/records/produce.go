@@ -1,0 +1,59 @@
+package records
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"kdrill/admin/operate"
+	"kdrill/admin/records"
+	"kdrill/themes"
+	"kdrill/tui/shared/ask"
+	"kdrill/tui/widgets/form"
+	"kdrill/tui/widgets/ui"
+)
+
+// produce writes to the only partition that is shown, or to the target of a fault. Otherwise the key chooses the partition.
+func (s *Screen) produce() []ui.Request {
+	at := s.at(s.targetID())
+	if len(s.partitions) != 1 && !s.data.IsImpaired(at) {
+		return s.askProduce("Produce one record into "+s.topic, operate.Produce{Topic: s.topic})
+	}
+	return ask.NewRecordIn(s.data, at)
+}
+
+func (s *Screen) askProduce(title string, o operate.Produce) []ui.Request {
+	return ask.Record(s.data, title, o, s.checkPartition)
+}
+
+// checkPartition returns the operation, or a question if the loaded records have its key in another partition.
+func (s *Screen) checkPartition(o operate.Produce, dialog *form.Form) ui.Request {
+	topic := s.described()
+	isChosen := o.Partition != nil || o.Original != nil && bytes.Equal(o.Original.Key, o.Record.Key)
+	if isChosen || o.Record.Key == nil || o.Record.KeyAs.JSON != nil || topic == nil {
+		return o
+	}
+	loaded, ok := s.lastPartitionOf(o.Record.Key)
+	hashed := records.PartitionOf(o.Record.Key, max(len(topic.Partitions), 1))
+	if !ok || loaded == hashed {
+		return o
+	}
+	same := o
+	same.Partition = &loaded
+	const text = "The last loaded record with this key is in partition %d, but kdrill, like Java's producer, would choose %d. " +
+		"Order and compaction only work within one partition."
+	return ui.Ask{Overlay: &ui.Confirm{
+		Title: "This key is in another partition", Same: s.data.Line(same), First: ui.Ask{Overlay: dialog},
+		Body:    ui.Wrap(themes.Text, fmt.Sprintf(text, loaded, hashed), 54),
+		Choices: []ui.Choice{{Name: fmt.Sprint("Write to ", loaded), Act: same}, {Name: fmt.Sprint("Write to ", hashed), Act: o}},
+	}}
+}
+
+func (s *Screen) lastPartitionOf(key []byte) (int32, bool) {
+	for _, r := range slices.Backward(s.window.records) {
+		if bytes.Equal(r.Key, key) {
+			return r.Partition, true
+		}
+	}
+	return 0, false
+}

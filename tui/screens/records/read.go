@@ -1,0 +1,246 @@
+package records
+
+import (
+	"maps"
+	"slices"
+
+	"kdrill/admin/records"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// stream is the direction of a tail.
+type stream int
+
+const (
+	still stream = iota
+	newer        // forwards from the end of the window
+	older        // backwards from its beginning
+)
+
+// pageful is how many records are read at an end of the window.
+const pageful = 1000
+
+// Enter implements parts.Visited. It starts or continues the tail.
+func (s *Screen) Enter() []ui.Request {
+	away := s.hidden
+	s.hidden = false
+	wasLeftEarly := s.searchedFilter == "" && len(s.window.records) == 0 && !s.progress.Live // before its first records came
+	switch {
+	case wasLeftEarly, s.window.to == nil && (!away || s.restored != "" || s.latest):
+		return s.restart(s.start)
+	case s.follow && s.stream == still:
+		return s.readNewer()
+	}
+	return nil
+}
+
+// Leave implements parts.Visited. It stops the tail, except during a search that the user has started.
+func (s *Screen) Leave() []ui.Request {
+	s.hidden = true
+	if s.searching() && s.restored == "" {
+		return nil
+	}
+	return s.stop()
+}
+
+// restart reads from another position.
+func (s *Screen) restart(start records.Start) []ui.Request {
+	s.start, s.window, s.rows, s.waiting, s.found, s.searchedBefore, s.problem = start, window{}, nil, 0, 0, 0, ""
+	s.counted, s.columnsProblem, s.startNote = nil, "", ""
+	s.lost.isOnly = false
+	if s.text != s.searchedFilter {
+		s.lost.found = nil
+	}
+	s.progress, s.searchedFilter, s.open, s.cachedLayout = records.Progress{}, s.text, false, layout{}
+	s.chosen = identity{partition: -1} // the first record
+	s.follow = start.Kind == records.StartLast || start.Kind == records.StartEnd
+	s.latest = s.latest && !s.follow
+	s.pausedAt = nil
+	s.skipped = records.Skipped{}
+	s.correction = ""
+	s.sampled = false
+	s.focusList()
+	return s.read(newer, start)
+}
+
+func (s *Screen) readOlder() []ui.Request {
+	start := lastOnes(pageful)
+	start.Place = maps.Clone(s.window.from)
+	return s.read(older, start)
+}
+
+func (s *Screen) readNewer() []ui.Request {
+	return s.read(newer, records.Start{Kind: records.StartPlace, Place: maps.Clone(s.window.to), Epochs: s.window.epochs})
+}
+
+func (s *Screen) read(what stream, start records.Start) []ui.Request {
+	s.stream = what
+	s.readsNew = false
+	s.continues = start.Kind == records.StartPlace && s.window.from != nil
+	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, Start: start, Follow: what == newer, Filters: s.filter, Partial: true}
+	if s.schemaChosen {
+		spec.Schema, s.schemaChosen = new(s.schema), false
+	}
+	if s.latest {
+		spec.Latest = true
+		spec.Buffer = capacity
+	} else if !s.follow {
+		spec.Max = pageful
+	}
+	return []ui.Request{parts.Tail{Name: s.name, Spec: spec}}
+}
+
+// more reads further records if the selected one is near an end of the window.
+func (s *Screen) more() []ui.Request {
+	switch at := s.cursor(); {
+	case s.latest, s.lost.isOnly:
+	case at < s.page && !s.window.begins && s.stream != older:
+		return s.readOlder()
+	case at >= len(s.rows)-s.page && s.stream == still:
+		return s.readNewer()
+	}
+	return nil
+}
+
+func (s *Screen) stop() []ui.Request {
+	s.stream = still
+	return []ui.Request{parts.Untail{Name: s.name}}
+}
+
+// newest selects the latest record and follows new ones.
+func (s *Screen) newest() []ui.Request {
+	if s.latest {
+		return s.choose(len(s.rows) - 1)
+	}
+	s.waiting = 0
+	if s.stream == newer && s.progress.Live {
+		s.follow = true
+		s.lost.isOnly = false
+		s.show()
+		return nil
+	}
+	return s.restart(lastOnes(100))
+}
+
+// unfinished reports whether a part of the topic has not been searched yet.
+func (s *Screen) unfinished() bool { return s.searchedFilter != "" && !s.progress.Live }
+
+// searching reports whether a search is running.
+func (s *Screen) searching() bool {
+	return s.searchedFilter != "" && s.stream != still && !s.progress.Live
+}
+
+// add adds the records of a batch.
+func (s *Screen) add(b parts.Batch) []ui.Request {
+	if b.Ended {
+		was := s.stream
+		if s.stream = still; was == newer {
+			s.searchedBefore += s.progress.Searched
+			s.progress.Searched, s.progress.Of = 0, s.progress.Of-s.progress.Searched
+		}
+		switch {
+		case b.Err != nil:
+			s.problem = b.Err.Error()
+		case s.hidden:
+		case s.follow || was == older:
+			return s.readNewer()
+		default:
+			return s.more()
+		}
+		return nil
+	}
+	if s.start.Kind == records.StartOffset && s.window.to == nil {
+		s.nearest(b.From)
+	}
+	reached := b.Live && !s.progress.Live
+	s.progress, s.problem = b.Progress, ""
+	s.observe(&b.Batch)
+	if b.Missed > 0 && !s.follow {
+		return s.stop() // they are read when the user scrolls there
+	}
+	before := len(s.rows)
+	s.measure(b.Older, false)
+	s.measure(b.Records, b.Live && !reached)
+	s.count(b.Batch)
+	if s.movesBeginning(b) {
+		s.window.prepend(b.Batch)
+	}
+	full := false
+	if s.stream != older {
+		s.window.extend(b.Batch)
+	}
+	if len(b.Older)+len(b.Records) > 0 || len(s.rows) < len(s.lost.records) {
+		full = s.window.trim(s.place())
+		if s.show(); !s.follow && s.chosen.partition < 0 && len(s.rows) > 0 {
+			s.chosen = identify(s.rows[0]) // it stays selected when older records arrive
+		}
+	}
+	if !s.follow && s.stream == newer && b.Live && !reached {
+		s.waiting += max(len(s.rows)-before, 0)
+	}
+	if s.stream == newer && (full || s.hidden && !s.searching()) {
+		return s.stop()
+	}
+	if reached && !s.follow {
+		return s.more()
+	}
+	return nil
+}
+
+// observe dates the records of a batch, and counts their arrival. It removes the lost ones.
+func (s *Screen) observe(b *records.Batch) {
+	date(b, s.readsNew)
+	if s.setLostAside(b) {
+		s.show()
+	}
+	s.lost.restore(b.Older)
+	s.lost.restore(b.Records)
+	s.arrivals.add(b, s.readsNew)
+	s.readsNew = b.Live && s.stream == newer
+}
+
+// movesBeginning reports whether a batch sets the beginning of the window. A tail that continues an empty window does not:
+// the older records would be searched again and again.
+func (s *Screen) movesBeginning(b parts.Batch) bool {
+	return s.stream == older || len(b.Older) > 0 || len(s.window.records) == 0 && !s.continues
+}
+
+// span is a range of offsets.
+type span struct{ first, behind int64 }
+
+// count counts the matching records. It counts each one once, even if it is read again.
+func (s *Screen) count(b records.Batch) {
+	if s.counted == nil {
+		s.counted = map[int32]span{}
+	}
+	s.found += b.Missed
+	for _, r := range slices.Backward(b.Older) {
+		if c, ok := s.counted[r.Partition]; !ok || r.Offset < c.first {
+			s.found++
+			s.counted[r.Partition] = span{r.Offset, max(c.behind, r.Offset+1)}
+		}
+	}
+	for _, r := range b.Records {
+		if c, ok := s.counted[r.Partition]; !ok {
+			s.found++
+			s.counted[r.Partition] = span{r.Offset, r.Offset + 1}
+		} else if r.Offset >= c.behind {
+			s.found++
+			s.counted[r.Partition] = span{c.first, r.Offset + 1}
+		}
+	}
+}
+
+// place returns the position of the selected record in the window.
+func (s *Screen) place() int {
+	if !s.follow && !s.lost.isOnly {
+		for i := range s.window.records {
+			if identify(&s.window.records[i]) == s.chosen {
+				return i
+			}
+		}
+		return min(max(s.cursor(), 0), max(len(s.window.records)-1, 0)) // near a lost record
+	}
+	return len(s.window.records) - 1
+}

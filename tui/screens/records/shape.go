@@ -1,0 +1,293 @@
+package records
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"kdrill/admin/records"
+	"kdrill/tui/widgets/ui"
+)
+
+// The expressions of the columns that are no part of the value.
+const (
+	keyPath   = "$key"
+	causePath = "$cause"
+)
+
+// column is a field in the list. It never shrinks, because the columns after it would move.
+type column struct {
+	path            string // in jq
+	title           string
+	heading         string // the title, or its end
+	text            int    // cells of its widest text
+	whole, fraction int    // cells of its numbers before and from the decimal point
+	records         int    // how many measured records have it
+	hasValue        bool   // other than null
+
+	index       int // in the order in which the fields were first seen
+	depth       int
+	part        records.Part
+	sample      []string // its texts in the sampled records, empty where it is missing
+	readability float64  // the sum of valueFactor over the sample
+	prefix      string   // the beginning that all texts of the sample share
+	hasMessages bool     // it gets most of the room
+	isMinor     bool     // it only gets room that the others do not need
+}
+
+func titleOf(path string) string {
+	if path == keyPath || path == causePath {
+		return path[1:]
+	}
+	return cellText(strings.TrimPrefix(path, "."))
+}
+
+func (c *column) contentWidth() int { return max(c.text, c.whole+c.fraction) }
+
+func (c *column) width() int { return max(ui.Width(c.heading), c.contentWidth()) }
+
+// leastWidth returns the width without the end of long texts. A number would be wrong if it were cut.
+func (c *column) leastWidth() int {
+	if c.width() <= mostColumn {
+		return c.width()
+	}
+	return max(cutColumn, c.whole+c.fraction)
+}
+
+func (c *column) isNumeric() bool { return c.whole > 0 && c.text <= len("null") }
+
+func splitNumber(number string) (whole, fraction int) {
+	before, _, _ := strings.Cut(number, ".")
+	return len(before), len(number) - len(before)
+}
+
+func (c *column) widen(f records.Column) {
+	if !f.IsNumber {
+		c.text = max(c.text, ui.Width(f.Text))
+		return
+	}
+	whole, fraction := splitNumber(f.Text)
+	c.whole = max(c.whole, whole)
+	c.fraction = max(c.fraction, fraction)
+}
+
+// format returns a cell. Numbers align at their decimal points. Texts without room lose their common beginning first.
+func (c *column) format(f records.Column, width int) string {
+	if _, fraction := splitNumber(f.Text); f.IsNumber {
+		return ui.Fit(f.Text+ui.Spaces(min(c.fraction-fraction, width-len(f.Text))), width, true)
+	}
+	if rest, ok := strings.CutPrefix(f.Text, c.prefix); ok && c.prefix != "" && c.text > width {
+		return ui.Fit("~"+rest, width, false)
+	}
+	return ui.Fit(f.Text, width, c.isNumeric())
+}
+
+// shape has the fields that the records share.
+type shape struct {
+	columns    []*column
+	candidates []*column
+	byPath     map[string]*column
+	records    int
+	isChosen   bool     // by the user
+	keys       []string // of the sampled records
+	order      int      // changes whenever the columns may have moved
+
+	firstType  string // the first name of a type
+	widestType int
+	hasTypes   bool // there are several
+}
+
+const (
+	mostCandidates = 400
+	mostSampled    = 200 // records that decide the order of the columns
+	// settledAfter is the number of records after which new ones no longer move the columns.
+	settledAfter = 20
+)
+
+func (s *shape) add(r *records.Record, fields []records.Column) {
+	s.records++
+	s.noteType(r)
+	for _, f := range fields {
+		c := s.candidate(f)
+		if c == nil {
+			continue
+		}
+		c.records++
+		c.hasValue = c.hasValue || f.Text != "null"
+		c.widen(f)
+	}
+	if len(s.keys) < mostSampled && len(fields) > 0 {
+		s.addSample(key(r), fields)
+	}
+}
+
+func typeName(r *records.Record) string { return cellText(r.TypeName()) }
+
+func (s *shape) noteType(r *records.Record) {
+	if name := typeName(r); name != "" {
+		s.firstType = cmp.Or(s.firstType, name)
+		s.hasTypes = s.hasTypes || name != s.firstType
+		s.widestType = max(s.widestType, ui.Width(name))
+	}
+}
+
+// typeWidth returns the width of the column for types, 0 if the records have only one.
+func (s *shape) typeWidth() int {
+	if !s.hasTypes {
+		return 0
+	}
+	return max(min(s.widestType, mostColumn), len(s.ownTitle("type", "value")))
+}
+
+// ownTitle returns the title of a column that is no field. If a field has the same one, it names the owner, as in "record key".
+func (s *shape) ownTitle(title, owner string) string {
+	if slices.ContainsFunc(s.columns, func(c *column) bool { return c.heading == title }) {
+		return owner + " " + title
+	}
+	return title
+}
+
+func (s *shape) addSample(key string, fields []records.Column) {
+	s.keys = append(s.keys, key)
+	for _, c := range s.candidates {
+		c.sample = append(c.sample, "")
+	}
+	for _, f := range fields {
+		if c := s.byPath[f.Path]; c != nil {
+			c.sample[len(c.sample)-1] = f.Text
+			c.readability += valueFactor(f.Text)
+		}
+	}
+}
+
+// candidate returns the column of a field, or nil if there are too many.
+func (s *shape) candidate(f records.Column) *column {
+	if s.byPath == nil {
+		s.byPath = map[string]*column{}
+	}
+	if s.byPath[f.Path] == nil && len(s.candidates) < mostCandidates {
+		title := cellText(f.Title)
+		if slices.ContainsFunc(s.candidates, func(c *column) bool { return c.title == title }) {
+			title = cellText(f.Path)
+		}
+		s.byPath[f.Path] = &column{
+			path: f.Path, title: title, heading: title,
+			index: len(s.candidates), depth: f.Depth, part: f.Part, sample: make([]string, len(s.keys)),
+		}
+		s.candidates = append(s.candidates, s.byPath[f.Path])
+	}
+	return s.byPath[f.Path]
+}
+
+// choose appends the fields that a fifth of the records has, if most records have a field in common.
+func (s *shape) choose() {
+	if !slices.ContainsFunc(s.candidates, func(c *column) bool { return 2*c.records > s.records }) {
+		return
+	}
+	for _, c := range s.candidates {
+		isDue := s.isFrequent(c) && !slices.Contains(s.columns, c)
+		if isDue && !s.isAbsentObject(c) {
+			s.columns = append(s.columns, c)
+		}
+	}
+}
+
+// shortenHeadings drops the first names of titles that are much wider than their values, as long as the rest is unique.
+func (s *shape) shortenHeadings() {
+	const mostTitle = 16
+	uses := map[string]int{}
+	for _, c := range s.columns {
+		for end, ok := c.title, true; ok; _, end, ok = strings.Cut(end, ".") {
+			uses[end]++
+		}
+	}
+	for _, c := range s.columns {
+		c.heading = c.title
+		for ui.Width(c.heading) > max(c.contentWidth(), mostTitle) {
+			_, end, _ := strings.Cut(c.heading, ".")
+			if uses[end] != 1 || end == "" {
+				break
+			}
+			c.heading = end
+		}
+	}
+}
+
+func (s *shape) isFrequent(c *column) bool { return 5*c.records >= s.records }
+
+// isAbsentObject reports whether a column would only have the nulls of an optional object, whose fields are columns themselves.
+func (s *shape) isAbsentObject(c *column) bool {
+	isInside := func(other *column) bool { return s.isFrequent(other) && strings.HasPrefix(other.path, c.path+".") }
+	return !c.hasValue && !s.isChosen && slices.ContainsFunc(s.candidates, isInside)
+}
+
+// learnShape measures a sample of the records, so that a busy topic costs no more than a quiet one. The columns keep their places once
+// the first records are loaded, or the user has selected one.
+func (s *Screen) learnShape(read []records.Record, isNew bool) {
+	s.shape.isChosen = len(s.columns) > 0
+	isLoading := !isNew && s.follow
+	mayMove := (isLoading || s.shape.records <= settledAfter) && s.field == 0 && !s.shape.isChosen
+	sampled := len(s.shape.keys)
+	sample := mostSampled
+	if isNew {
+		sample = settledAfter
+	}
+	for i := 0; i < len(read); i += len(read)/sample + 1 {
+		if r := &read[i]; r.Value != nil || len(s.columns) > 0 {
+			s.shape.add(r, s.fields(r))
+		}
+		if !s.hasDeadLetters {
+			_, s.hasDeadLetters = read[i].DeadLetter()
+		}
+	}
+	s.shape.choose()
+	if mayMove && len(s.shape.keys) > sampled {
+		s.shape.order++
+		s.shape.shortenHeadings()
+		s.shape.columns = rank(s.shape.columns, s.shape.keys, s.narrowRoom())
+	}
+}
+
+// reshape measures the columns again, after the user has chosen others.
+func (s *Screen) reshape() {
+	s.shape = shape{}
+	s.grid = grid{}
+	s.cells = nil
+	s.field = 0
+	s.learnShape(s.window.records, false)
+}
+
+// shownColumns returns the columns after the key.
+func (s *Screen) shownColumns() []*column {
+	if s.rawRows {
+		return nil
+	}
+	return s.shape.columns
+}
+
+// selectedPath returns the expression of the selected column.
+func (s *Screen) selectedPath() string {
+	if columns := s.shownColumns(); s.field > 0 && s.field <= len(columns) {
+		return columns[s.field-1].path
+	}
+	return keyPath
+}
+
+func (s *Screen) moveField(by int) []ui.Request {
+	s.field = max(0, min(s.field+by, len(s.shownColumns())))
+	if s.focus == onValues {
+		s.countValues(s.selectedPath())
+	}
+	return nil
+}
+
+// widenFor makes room for a record that is shown. The sample may have missed it.
+func (s *Screen) widenFor(r *records.Record) {
+	s.measureKey(r)
+	s.shape.noteType(r)
+	for _, f := range s.fields(r) {
+		if c := s.shape.byPath[f.Path]; c != nil {
+			c.widen(f)
+		}
+	}
+}

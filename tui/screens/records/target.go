@@ -1,0 +1,149 @@
+package records
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// noTarget is the value of [Screen.target] before the first record.
+const noTarget = -1
+
+// targetID returns the partition for faults. While the list follows, it stays the same, because the selected record does not.
+func (s *Screen) targetID() int32 {
+	if len(s.partitions) == 1 {
+		return s.partitions[0]
+	}
+	if r := s.selected(); r != nil && !s.follow {
+		return r.Partition
+	}
+	return max(s.target, 0)
+}
+
+func (s *Screen) at(partition int32) admin.TopicPartition {
+	return admin.TopicPartition{Topic: s.topic, Partition: partition}
+}
+
+// Selected implements parts.Carrier.
+func (s *Screen) Selected() parts.Selection {
+	chosen := parts.Selection{Partition: s.at(s.targetID())}
+	if p := s.targetPartition(); p != nil && p.LastLeader() >= 0 {
+		chosen.Node = admin.NodeName(p.LastLeader())
+	}
+	return chosen
+}
+
+// targetPartition returns nil if the snapshot lacks the partition.
+func (s *Screen) targetPartition() *admin.Partition {
+	if s.data.Snapshot == nil {
+		return nil
+	}
+	p, _ := s.data.Snapshot.Partition(s.at(s.targetID()))
+	return p
+}
+
+// faultKeys kill and stop the leader of the target, and pause a follower. Repairs go to the replica that needs them.
+func (s *Screen) faultKeys() []ui.Key {
+	at := s.at(s.targetID())
+	leader, role := s.Selected().Node, ""
+	p := s.targetPartition()
+	if n, _ := s.data.Node(leader); n.State == cluster.Serving && !n.Hurt && !p.Offline() {
+		role = "leader:" + at.String()
+	}
+	ofLeader := verbs.FaultKeysFor(s.data, "the partition's leader", leader, role, "the leader of "+at.String()+" is unknown")
+	keys := []ui.Key{keyFor(ofLeader, "K"), keyFor(ofLeader, "X")}
+
+	pause := keyFor(ofLeader, "P")
+	if follower := s.followerToPause(p); follower != "" {
+		ofFollower := verbs.FaultKeysFor(s.data, "the replica's broker", follower, "", "")
+		verbs.PauseReplica(s.data, ofFollower, follower, at, true)
+		pause = keyFor(ofFollower, "P")
+	}
+	restart := keyFor(ofLeader, "R")
+	if dead := s.findReplica(p, func(n cluster.NodeStatus) bool { return n.PID == 0 }); dead != "" {
+		restart = keyFor(verbs.FaultKeysFor(s.data, "the replica's broker", dead, "", ""), "R")
+	}
+
+	var selectedAt time.Time
+	if r := s.selected(); r != nil && !s.follow {
+		selectedAt = r.Seen
+	}
+	return append(keys, pause, restart, verbs.LogKey(s.data, "the partition's leader", leader, selectedAt))
+}
+
+func keyFor(keys []ui.Key, name string) ui.Key {
+	key, _ := ui.Find(keys, name)
+	return key
+}
+
+// followerToPause returns a paused replica, so that the same key resumes it, or else a running follower. It prefers one in the ISR.
+func (s *Screen) followerToPause(p *admin.Partition) string {
+	follows := func(n cluster.NodeStatus) bool { return n.PID > 0 && int32(n.ID) != p.LastLeader() }
+	for _, matches := range []func(cluster.NodeStatus) bool{
+		func(n cluster.NodeStatus) bool {
+			return n.State == cluster.Paused || n.PausesFollower(s.at(p.ID).String())
+		},
+		func(n cluster.NodeStatus) bool { return follows(n) && n.Name == s.chosenNode },
+		func(n cluster.NodeStatus) bool { return follows(n) && slices.Contains(p.ISR, int32(n.ID)) },
+		follows,
+	} {
+		if name := s.findReplica(p, matches); name != "" {
+			return name
+		}
+	}
+	return ""
+}
+
+// findReplica returns the first matching broker of a partition, which may be nil, or "".
+func (s *Screen) findReplica(p *admin.Partition, matches func(cluster.NodeStatus) bool) string {
+	if p == nil {
+		return ""
+	}
+	for _, id := range p.Replicas {
+		if n, isKnown := s.data.Node(admin.NodeName(id)); isKnown && matches(n) {
+			return n.Name
+		}
+	}
+	return ""
+}
+
+// readableRate is the number of records per second that a person can follow.
+const readableRate = 3
+
+// writerKey starts a writer whose records appear in the list.
+func (s *Screen) writerKey() ui.Key {
+	writer := parts.AddClient{Topic: s.topic, IsWriter: true, Rate: readableRate}
+	return ui.Key{
+		Keys: "+", Does: "start a writer of test records", Task: ui.Rehearsing, Not: verbs.NoClients(&s.data),
+		Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: verbs.WriterQuestion(&s.data, writer)}} },
+	}
+}
+
+// offersWriter reports whether a topic of a local cluster is silent, although it would take writes.
+func (s *Screen) offersWriter() bool {
+	topic := s.described()
+	if topic == nil || topic.Internal || !s.data.IsLocal() || verbs.NoClients(&s.data) != "" {
+		return false
+	}
+	return s.follow && s.progress.Live && len(s.data.Troubles) == 0 && s.arrivals.isSilent(s.data.Now)
+}
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(key string) bool {
+	switch key {
+	case "W":
+		return verbs.MayBeEmpty(&s.data, s.topic)
+	case "K", "X", "P", "R", "l":
+		return s.described() == nil
+	case "enter": // also for the first match of a search
+		return s.window.to == nil && s.stream != still && len(s.rows) == 0
+	case "/", "p", "+", "t", "J", "L", "#", "*", "x":
+		return false
+	}
+	return s.window.to == nil && s.stream != still && s.searchedFilter == "" && !s.latest
+}

@@ -1,0 +1,235 @@
+package records
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"kdrill/admin/records"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	left = ui.Line{}.Dim("Records > ").Strong(ui.Cut(s.topic, f.Width-44, true)) // leave room for the rest of the title
+	if r := s.selected(); s.open && r != nil {
+		return left.Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), s.lostNote(r)
+	}
+	if from := s.from(); from != "" {
+		left = left.Gap(2).Dim(from)
+	}
+	if s.text != "" {
+		left = left.Gap(2).Add(themes.Accent, ui.Cut("/"+ui.Clean(s.text), max(f.Width-left.Width()-30, 16), true))
+	}
+	switch {
+	case s.unfinished():
+		left = append(left.Gap(2), s.searched()...)
+	case s.problem != "":
+		left = left.Gap(2).Add(themes.Bad, "ended")
+	case s.follow:
+		left = left.Gap(2).Add(themes.Good, "following")
+	case s.latest:
+		left = left.Gap(2).Add(themes.Warn, "latest of each key")
+	case s.lost.isOnly:
+		return left.Gap(2).Add(themes.Warn, "only lost records"), s.lostCount()
+	case len(s.rows) > 0:
+		left = left.Gap(2).Add(themes.Warn, "paused")
+		if n := s.newRecords(); n > 0 {
+			left = left.Dim(", " + human.Count(n) + " new")
+		}
+	}
+	right = s.lostCount()
+	if len(s.marks) > 0 {
+		right = right.Add(themes.Accent, fmt.Sprint(len(s.marks), " marked")).Gap(2)
+	}
+	if per := s.rate(f.Data); per >= 0 {
+		right = right.Text(human.Rate(per)).Gap(2)
+	}
+	if s.searchedFilter != "" && !s.unfinished() {
+		right = right.Text(human.Count(s.countFound())).Dim(" found")
+		if s.start.Kind == records.StartLast && !s.window.begins {
+			right = right.Dim(", older ones above")
+		}
+		return left, right
+	}
+	return left, right.Text(human.Count(int64(len(s.rows)))).Dim(" loaded")
+}
+
+func (s *Screen) lostNote(r *records.Record) ui.Line {
+	if !s.isLost(r) {
+		return nil
+	}
+	return ui.Styled(themes.Bad, s.stateOf(r)).Dim(ui.Keyed(": {a} sends it again, {w} saves it"))
+}
+
+// searched describes the progress of a search.
+func (s *Screen) searched() ui.Line {
+	passed, of := s.searchedBefore+s.progress.Searched, s.searchedBefore+s.progress.Of
+	line := ui.Line{}.Add(themes.Warn, "searching")
+	if of > 0 {
+		line = ui.Line{}.Add(themes.Warn, fmt.Sprintf("searched %d %%", passed*100/of))
+	}
+	line = line.Gap(2).Text(human.Count(s.countFound())).Dim(" found")
+	if s.stream == still {
+		return line.Dim(ui.Keyed(", stopped: {G} searches the rest"))
+	}
+	if of > 0 {
+		line = line.Dim(fmt.Sprintf(" in %s of %s", human.Count(passed), human.Count(of)))
+	}
+	return line
+}
+
+// rate returns how many records are written per second to the topic, or to the only partition that is shown. It is
+// negative if that is unknown.
+func (s *Screen) rate(d parts.Data) float64 {
+	if d.Snapshot == nil {
+		return -1
+	}
+	topic, ok := d.Snapshot.Topic(s.topic)
+	switch {
+	case !ok:
+		return -1
+	case len(s.partitions) == 1 && int(s.partitions[0]) < len(topic.Partitions):
+		return topic.Partitions[s.partitions[0]].PerSecond
+	}
+	return topic.PerSecond
+}
+
+// newRecords returns the number of records since the pause. Without a filter, that includes those which no tail has read.
+func (s *Screen) newRecords() (n int64) {
+	topic := s.described()
+	if topic == nil || s.searchedFilter != "" {
+		return int64(s.waiting)
+	}
+	for _, p := range topic.Partitions {
+		if before, ok := s.pausedAt[p.ID]; ok {
+			n += max(p.End-before, 0)
+		}
+	}
+	return max(n, int64(s.waiting))
+}
+
+// DrawsPanes implements parts.Paned.
+func (s *Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	if s.open && s.selected() != nil {
+		return s.drawOpen(f)
+	}
+	list := ui.Slot{Least: 9, Grow: 3, Draw: f.Draws(s.drawList)}
+	preview := ui.Slot{Least: 7, Grow: 1, Rank: 2, Draw: f.Draws(s.drawPreview)}
+	if len(s.rows) == 0 {
+		preview.Draw = nil
+	}
+	top := s.stripSlot(f)
+	if s.follow && s.focus == onList {
+		top = s.lanesSlot(f)
+	}
+	const wideEnough, previewWidth, tallEnough = 160, 40, 32
+	if s.follow && f.Width < wideEnough && f.Page < tallEnough && !s.hasDeadLetters {
+		preview.Draw = nil
+	}
+	if f.Width < wideEnough {
+		return ui.Rows(f.Area(), top, s.valuesSlot(f), list, preview)
+	}
+	both := ui.Slot{Least: list.Least, Grow: 1, Draw: func(a ui.Area) string {
+		return ui.Columns(a, ui.Slot{Least: wideEnough - previewWidth, Grow: 1, Draw: list.Draw},
+			ui.Slot{Least: previewWidth, Grow: 1, Draw: preview.Draw})
+	}}
+	return ui.Rows(f.Area(), top, s.valuesSlot(f), both)
+}
+
+func (s *Screen) drawOpen(f parts.Frame) string {
+	pane := ui.Pane{Focused: true}
+	pane.Title, pane.Note = s.Title(f)
+	lines := s.detail(f)
+	beyond := max(len(lines)-f.Area().Inside().Height, 0)
+	s.cachedLayout.hidden = beyond
+	if s.scroll < beyond {
+		pane.Footer = ui.Hint("j", human.More(beyond-s.scroll, "line"))
+	}
+	return pane.Lines(f.Area(), lines[min(s.scroll, beyond):]...)
+}
+
+// drawPreview draws the selected record.
+func (s *Screen) drawPreview(f parts.Frame) string {
+	r := s.selected()
+	pane := ui.Titled(fmt.Sprintf("Partition %d, offset %d", r.Partition, r.Offset))
+	lines := s.detail(f)
+	pane.Note = s.cachedLayout.note
+	if s.isLost(r) {
+		pane.Note = s.lostNote(r)
+	}
+	if more := s.cachedLayout.hidden; more > 0 {
+		pane.Footer = ui.Hint("enter", human.More(more, "line"))
+	}
+	return pane.Lines(f.Area(), lines...)
+}
+
+func (s *Screen) drawList(f parts.Frame) string {
+	pane := ui.Pane{Focused: s.focus == onList}
+	pane.Title, pane.Note = s.Title(f)
+	var notes []ui.Line
+	unreadable := cmp.Or(s.progress.Problem, s.columnsProblem)
+	if s.progress.Problem != "" && ui.Width(unreadable) < f.Width*3/5 { // in the border, a failover moves no row
+		pane.Footer = ui.Styled(themes.Warn, ui.Clean(unreadable))
+		unreadable = ""
+	} else if s.offersWriter() && len(s.rows) > 0 {
+		pane.Footer = ui.Hint("+", "start a writer")
+	}
+	for _, note := range []string{s.reminder(), s.filterError, s.startNote, s.sentNote, s.unsearchedNote(), s.problem, unreadable} {
+		notes = append(notes, ui.Wrap(themes.Warn, note, f.Width-ui.Margin)...)
+	}
+	if len(s.rows) == 0 {
+		notes = append(append(notes, nil), ui.Wrap(themes.Dim, s.empty(), f.Width-ui.Margin)...)
+		for _, l := range s.visibleLines(max(f.Height-ui.Border-len(notes), 1)) {
+			notes = append(notes, drawEvent(&f, l, f.Width-ui.Margin))
+		}
+		return pane.Lines(f.Area(), notes...)
+	}
+	inside := f.In(f.Area().Inside())
+	var above strings.Builder
+	for _, note := range notes {
+		above.WriteString(append(ui.Plain(" "), note...).Render(f.Theme, inside.Width) + "\n")
+	}
+	inside.Height -= len(notes)
+	list, hidden := s.list(inside)
+	if hidden > 0 {
+		pane.Footer = append(pane.Footer.Gap(min(len(pane.Footer), 1)*columnGap), ui.Hint("left right", human.More(hidden, "field"))...)
+	}
+	if s.field > 0 && !s.rawRows { // titles are short, but filters need the path
+		path := ui.Cut(ui.Clean(s.selectedPath()), f.Width/2, true)
+		pane.Footer = append(ui.Line{}.Dim(path).Gap(min(len(pane.Footer), 1)*columnGap), pane.Footer...)
+	}
+	return pane.Around(f.Area(), above.String()+list)
+}
+
+func (s *Screen) empty() string {
+	switch {
+	case s.problem != "":
+		return ui.Keyed("Reading has stopped. Press {J} to start at another place.")
+	case s.searching() && s.restored != "":
+		return "No match yet."
+	case s.searching():
+		return "No match yet. Press esc to stop the search."
+	case s.text != "" && s.text != s.searchedFilter:
+		return "No loaded record matches. Press enter to search the topic."
+	case s.unfinished() && s.stream == still:
+		return ui.Keyed("No match before the search was stopped. Press {j} to continue it, esc to show all records.")
+	case s.correction != "" || s.latest && s.progress.Live:
+		return describeMiss(s.skipped, s.correction)
+	case s.searchedFilter != "":
+		return describeMiss(s.skipped, "") + " New matches will appear here. Press esc to show all records."
+	case s.latest:
+		return ui.Keyed("Reading the whole topic. Press {L} to stop.")
+	case !s.progress.Live && s.stream != still:
+		return "Looking for records."
+	case s.offersWriter():
+		return ui.Keyed("No records yet. {p} writes one, and {+} starts a writer.")
+	}
+	return ui.Keyed("No records yet. New ones appear here. Press {J} to start at another place.")
+}

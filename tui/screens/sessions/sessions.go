@@ -1,0 +1,297 @@
+// Package sessions lists the sessions of ZooKeeper: the owner of each, its ephemeral znodes, and how long the session of a silent client lasts.
+//
+// There is one row for each session, and below the table the ephemeral znodes of the selected one. If the configuration of ZooKeeper hides
+// something, the screen names the setting that shows it.
+//
+// Like all screens, it runs on the root model's goroutine.
+package sessions
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/zookeeper/znodes"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen lists the sessions.
+type Screen struct {
+	data   parts.Data
+	table  ui.Table
+	silent bool // show only sessions with a silent client
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Rawer
+	parts.Tabular
+} = (*Screen)(nil)
+
+// New returns the screen.
+func New() *Screen {
+	s := &Screen{table: ui.NewTable(
+		ui.Column{Title: "owner", Min: 12, Max: 24},
+		ui.Column{Title: "session", Min: 10, Priority: 7},
+		ui.Column{Title: "state", Min: 12, Watch: true},
+		ui.Column{Title: "left", Right: true, Min: 6},
+		ui.Column{Title: "timeout", Right: true, Min: 7, Priority: 2},
+		ui.Column{Title: "client", Priority: 5, Max: 28},
+		ui.Column{Title: "at", Priority: 6, Max: 24, Watch: true},
+		ui.Column{Title: "ephemerals", Min: 18, Fill: true, Priority: 1},
+	)}
+	s.table.Empty = "No session is known."
+	return s
+}
+
+// Interest implements parts.Interested.
+func (s *Screen) Interest() admin.Interest { return admin.Interest{Sessions: true} }
+
+// Tables implements parts.Tabular.
+func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable.
+func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if one, ok := s.selected(); ok {
+		return one
+	}
+	return nil
+}
+
+func (s *Screen) selected() (admin.Session, bool) {
+	if s.data.Snapshot != nil {
+		for _, one := range s.data.Snapshot.Sessions.List {
+			if one.ID.String() == s.table.Selection() {
+				return one, true
+			}
+		}
+	}
+	return admin.Session{}, false
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	d, ok := msg.(parts.Data)
+	if !ok || d.Snapshot == nil {
+		return nil
+	}
+	s.data = d
+	s.fill()
+	return nil
+}
+
+func (s *Screen) fill() {
+	if s.data.Snapshot == nil {
+		return
+	}
+	all := &s.data.Snapshot.Sessions
+	rows := make([]ui.Row, 0, len(all.List))
+	for i, one := range all.List {
+		if s.silent && !s.isSilent(one) {
+			continue
+		}
+		rows = append(rows, s.row(i, one))
+	}
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+// isSilent reports whether the client was silent when the sessions were last read.
+func (s *Screen) isSilent(one admin.Session) bool { return one.Silent(s.data.Snapshot.Sessions.At) }
+
+func (s *Screen) row(i int, one admin.Session) ui.Row {
+	owner := ui.Cell{Text: wording.OwnerName(one), Role: themes.Strong, Order: float64(i)}
+	switch one.Owner {
+	case "":
+		owner = ui.Cell{Text: "a client", Role: themes.Dim, Order: float64(i)}
+	case admin.Own:
+		owner.Role = themes.Text
+	}
+	timeout := ui.Cell{Text: human.Unknown, Order: -1, Role: themes.Faint}
+	if one.Timeout > 0 {
+		timeout = ui.Cell{Text: short(one.Timeout), Order: one.Timeout.Seconds()}
+	}
+	state, left := s.state(one)
+	at := ""
+	if one.Server != "" {
+		at = wording.CoordinatorName(s.data, one.Server)
+	}
+	return ui.Row{ID: one.ID.String(), Old: s.data.Stale(s.data.Snapshot.Sessions.At) > 0, Cells: []ui.Cell{
+		owner,
+		{Text: one.ID.String(), Role: themes.Dim},
+		state,
+		left,
+		timeout,
+		{Text: one.Client, Role: themes.Dim},
+		{Text: at, Role: themes.Dim},
+		{Text: ephemerals(one.Ephemerals), Order: float64(len(one.Ephemerals))},
+	}}
+}
+
+// state returns the state of a session, and how long it lasts if the client stays silent.
+func (s *Screen) state(one admin.Session) (state, left ui.Cell) {
+	if s.isSilent(one) {
+		state = ui.Cell{Text: "silent", Role: themes.Warn}
+		if one.Connected == admin.ConnectedNo {
+			state = ui.Cell{Text: "disconnected", Role: themes.Bad}
+		}
+		if one.Timeout > 0 && !one.HeardAt.IsZero() {
+			l := one.Left(s.data.Now)
+			left = ui.Cell{Text: fmt.Sprintf("%.1f s", l.Seconds()), Order: l.Seconds(), Role: themes.Bad}
+		}
+		return state, left
+	}
+	if one.Connected == admin.ConnectedYes {
+		return ui.Cell{Text: "connected"}, left
+	}
+	return ui.Cell{Text: "unknown", Role: themes.Faint}, left
+}
+
+// short returns a timeout: 2 s, 1.5 s.
+func short(d time.Duration) string { return fmt.Sprintf("%.3g s", d.Seconds()) }
+
+func ephemerals(paths []string) string {
+	switch len(paths) {
+	case 0:
+		return ""
+	case 1:
+		return paths[0]
+	}
+	return fmt.Sprintf("%d: %s", len(paths), strings.Join(paths[:min(len(paths), 4)], "  "))
+}
+
+// Keys implements parts.Screen. The keys act on the selected session, or on the broker that owns it.
+func (s *Screen) Keys() []ui.Key {
+	one, ok := s.selected()
+	none := ""
+	switch {
+	case !ok:
+		none = "there is no session yet"
+	case len(one.Ephemerals) == 0:
+		none = "the session has no ephemeral znodes"
+	}
+	hint := "silent only"
+	if s.silent {
+		hint = "all"
+	}
+	keys := append(verbs.ZooKeeperKeys(s.data, parts.SessionsScreen),
+		ui.Key{Keys: "enter", Does: "show the first ephemeral znode of the session", Hint: "znode", Not: none, Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: parts.ZnodesScreen, Arg: one.Ephemerals[0]}}
+		}},
+		ui.Key{Keys: "F", Does: "show only sessions with a silent client, or all", Hint: hint, Act: func() []ui.Request {
+			s.silent = !s.silent
+			s.fill()
+			return nil
+		}},
+	)
+	owner, why := "", "the owner of this session is not a known broker"
+	if strings.HasPrefix(one.Owner, "broker-") {
+		owner = one.Owner
+	}
+	return s.table.With(append(keys, verbs.FaultKeysFor(s.data, "the broker that owns it", owner, "", why)...))
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	left = s.table.Heading("Sessions")
+	if s.silent {
+		left = left.Add(themes.Accent, "  silent only")
+	}
+	if s.data.Snapshot == nil {
+		return left, nil
+	}
+	all := &s.data.Snapshot.Sessions
+	if age := f.Stale(all.At); age > 0 {
+		right = right.Add(themes.Warn, human.Old(age)).Gap(3)
+	}
+	silent := 0
+	for _, one := range all.List {
+		if s.isSilent(one) {
+			silent++
+		}
+	}
+	if silent > 0 {
+		right = right.Add(themes.Warn, fmt.Sprintf("%d silent", silent))
+	}
+	return left, right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch none := parts.NoZooKeeper(f.Data); {
+	case f.Snapshot == nil:
+		return panes.Notice(f, s, themes.Dim, "Looking for the cluster.")
+	case none != "":
+		return panes.Notice(f, s, themes.Dim, none)
+	case f.Snapshot.Problem != "" && f.Snapshot.Sessions.At.IsZero():
+		return panes.Notice(f, s, themes.Bad, wording.Trouble(f.Snapshot))
+	case f.Snapshot.Sessions.At.IsZero() && f.Snapshot.Sessions.Error != "":
+		return panes.Notice(f, s, themes.Bad, ui.Trouble("Could not read the sessions: "+f.Snapshot.Sessions.Error))
+	case f.Snapshot.Sessions.At.IsZero():
+		return panes.Notice(f, s, themes.Dim, "Reading the sessions.")
+	}
+	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.about, Reserved: f.Height / 3}
+	if hidden := f.Snapshot.Sessions.Hidden; hidden != "" {
+		list.Above = ui.Wrap(themes.Dim, "The list may be incomplete: "+hidden+".", f.Width-ui.Border-2*ui.Indent)
+	}
+	return list.Draw(f)
+}
+
+// about shows when a silent session ends, and its znodes.
+func (s *Screen) about(d *panes.Detail) {
+	one, ok := s.selected()
+	if !ok {
+		return
+	}
+	head := ui.Line{}.Strong(one.ID.String())
+	if one.Owner != "" {
+		head = head.Dim("  of ").Text(wording.OwnerName(one))
+	}
+	if one.Client != "" {
+		head = head.Dim("  from " + one.Client)
+	}
+	d.Text(ui.Pane{Title: head}, panes.WidePane, func(p *panes.Sheet) { s.addFacts(p, one) })
+	if one.Owner != "" {
+		d.Latest(func(e admin.Event) bool { return e.Subject == one.Owner })
+	}
+}
+
+func (s *Screen) addFacts(p *panes.Sheet, one admin.Session) {
+	if left := one.Left(p.Now); s.isSilent(one) && one.Timeout > 0 && !one.HeardAt.IsZero() {
+		bar := ui.Line{}.Gap(2).Dim("ends within  ")
+		bar = append(bar, ui.Bar(max(10, min(p.Width-40, 48)), 1-left.Seconds()/one.Timeout.Seconds())...)
+		p.Lines(bar.Strong(fmt.Sprintf("  %.1f s", left.Seconds())))
+	}
+	if len(one.Ephemerals) == 0 {
+		p.Note(themes.Faint, "No ephemeral znode of it is known.")
+	}
+	for _, path := range one.Ephemerals {
+		line := ui.Line{}.Gap(2).Text(path)
+		if what := znodes.Meaning(s.data.Snapshot.Chroot, path); what != "" {
+			line = line.Dim("  " + what)
+		}
+		p.Lines(line)
+	}
+}

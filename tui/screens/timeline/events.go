@@ -1,0 +1,285 @@
+package timeline
+
+import (
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// eventList lists events, the newest first. Events after a fault have the time since that fault. Similar events share a line until
+// the user unfolds or filters them.
+type eventList struct {
+	data   *parts.Data
+	table  ui.Table
+	events []admin.Event
+	// internal shows events of partitions of internal topics.
+	internal bool
+	hidden   int // the number of internal events that are not shown
+	unfolded bool
+	runs     map[string]wording.Run // by row
+}
+
+func newEventList(data *parts.Data) eventList {
+	return eventList{data: data, table: ui.NewTable(
+		ui.Column{Title: "time", Min: 12},
+		ui.Column{Title: "after fault", Right: true, Min: 8, Priority: 1},
+		ui.Column{Title: "subject", Min: 14, Max: 24, Shared: true},
+		ui.Column{Title: "what", Min: 24, Fill: true, Shared: true, HasChanges: true, HasSentences: true},
+		ui.Column{Title: "", Max: 30, Priority: 3, HasSentences: true},
+	)}
+}
+
+func (s *eventList) setFilter(text string) {
+	folded := s.folded()
+	s.table.SetFilter(text)
+	if s.folded() != folded {
+		s.fill()
+	}
+}
+
+// folded reports whether events may share a line. With a filter, each has its own.
+func (s *eventList) folded() bool { return !s.unfolded && s.table.Filter() == "" }
+
+// raw returns the selected events.
+func (s *eventList) raw() any {
+	switch events := s.eventsOf(s.table.Selection()); len(events) {
+	case 0:
+		return nil
+	case 1:
+		return events[0]
+	default:
+		return events
+	}
+}
+
+// eventsOf returns the events of a row.
+func (s *eventList) eventsOf(row string) []admin.Event { return s.runs[row].Of(s.events) }
+
+func (s *eventList) jsonLines(row string) string {
+	var b strings.Builder
+	for _, e := range s.eventsOf(row) {
+		text, _ := json.Marshal(e)
+		b.Write(text)
+		b.WriteByte('\n')
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// show replaces the events. A cursor on the first row stays on the newest one.
+func (s *eventList) show(events []admin.Event) {
+	if len(events) == len(s.events) && (len(events) == 0 || reflect.DeepEqual(events[len(events)-1], s.events[len(events)-1])) {
+		return
+	}
+	isFollowing := s.table.First()
+	s.events = events
+	s.fill()
+	if isFollowing {
+		s.table.Move(-len(s.runs))
+	}
+}
+
+func (s *eventList) fill() {
+	s.hidden, s.runs = 0, map[string]wording.Run{}
+	runs := wording.Fold(s.events, func(e admin.Event) bool {
+		if e.Internal() && !s.internal {
+			s.hidden++
+			return false
+		}
+		return true
+	})
+	if !s.folded() { // the events of a run need not be consecutive
+		each := slices.Sorted(slices.Values(slices.Concat(runs...)))
+		runs = slices.Collect(slices.Chunk(wording.Run(each), 1))
+	}
+	rows := make([]ui.Row, 0, len(runs))
+	add := func(id string, run wording.Run) {
+		s.runs[id] = run
+		rows = append(rows, s.row(id, run))
+	}
+	for _, run := range slices.Backward(runs) {
+		id := strconv.Itoa(run[0])
+		if len(run) > 1 {
+			id += "+"
+		}
+		add(id, run)
+	}
+	s.table.SetRows(rows, s.data.Now, s.data.Page)
+}
+
+func (s *eventList) row(id string, run wording.Run) ui.Row {
+	e := s.events[run.Dated(s.events)]
+	t := wording.DescribeAll(s.eventsOf(id))
+	since, subject := "", ui.Cell{Text: t.Subject}
+	clock := ui.Cell{Text: s.data.Clock(e.At), Role: themes.Dim, Order: float64(run.Dated(s.events))}
+	note := ui.Cell{Text: t.Note, Role: themes.Faint}
+	switch {
+	case e.Kind == admin.KindFault:
+		subject.Role = themes.Accent
+		clock.Role = themes.Strong
+	case e.Fault != "":
+		since = human.Since(e.Since) + " s"
+		clock.Role = themes.Faint
+	}
+	what := ui.Cell{Text: t.What, Role: t.Look}
+	namesMembers := e.Kind == admin.KindGroup && len(run) > 1 && t.Note != "" || e.MemberChanges() != ""
+	if namesMembers { // they are more important than the notes of other events
+		what.Text, note.Text = t.What+", "+t.Note, ""
+	}
+	if e.Kind == admin.KindFault {
+		what.Role = themes.Dim
+	}
+	return ui.Row{ID: id, Cells: []ui.Cell{clock, {Text: since, Role: themes.Strong}, subject, what, note}}
+}
+
+// keys returns the keys for the selected event.
+func (s *eventList) keys() []ui.Key {
+	none := ""
+	if s.table.Selection() == "" {
+		none = "there is no event yet"
+	}
+	return s.table.With([]ui.Key{
+		{Keys: "enter", Does: "show the cluster at the moment of the event", Hint: "view at this time", Not: none, Act: s.showMoment},
+		{Keys: "d", Does: "show details of the event", Hint: "details", Not: none, Act: s.open},
+		{Keys: "w", Does: "save these events to a file", Hint: "save", Not: none, Act: s.export},
+		s.logKey(),
+	})
+}
+
+// logKey opens the log of the selected event's node.
+func (s *eventList) logKey() ui.Key {
+	var e admin.Event
+	if run := s.runs[s.table.Selection()]; len(run) > 0 {
+		e = s.events[run.Dated(s.events)]
+	}
+	node := failover.NodeOf(e)
+	if _, isNode := s.data.Node(node); !isNode && s.data.Snapshot != nil {
+		node = brokerOf(s.data.Snapshot, e.Subject)
+	}
+
+	key := verbs.LogKey(*s.data, "the event's node, at its time", node, e.At)
+	if key.Not != "" {
+		key.Not = "this event has no node whose log kdrill can read"
+	}
+	return key
+}
+
+// brokerOf returns the leader of a partition, the coordinator of a group, or "".
+func brokerOf(s *admin.Snapshot, subject string) string {
+	at, _ := admin.ParsePartition(subject)
+	if p, exists := s.Partition(at); exists {
+		return admin.NodeName(p.LastLeader())
+	}
+	if g, exists := s.Group(subject); exists {
+		return admin.NodeName(g.Coordinator)
+	}
+	return ""
+}
+
+// choiceKeys returns the keys that choose the rows.
+func (s *eventList) choiceKeys() []ui.Key {
+	toggle := func(setting *bool) func() []ui.Request {
+		return func() []ui.Request {
+			*setting = !*setting
+			s.fill()
+			return nil
+		}
+	}
+	fold := "unfold"
+	if s.unfolded {
+		fold = "fold"
+	}
+	return []ui.Key{
+		{Keys: "i", Does: "show or hide partitions of internal topics", Act: toggle(&s.internal)},
+		{Keys: "v", Does: "switch between every event and one line for similar ones", Hint: fold, Act: toggle(&s.unfolded)},
+	}
+}
+
+// showMoment opens the cluster at the first moment that has the selected events.
+func (s *eventList) showMoment() []ui.Request {
+	events := s.eventsOf(s.table.Selection())
+	return []ui.Request{parts.ShowMoment{At: events[len(events)-1].At.Add(-time.Millisecond), Steps: 1}}
+}
+
+// open shows the details of one event, or a list of folded ones.
+func (s *eventList) open() []ui.Request {
+	events := s.eventsOf(s.table.Selection())
+	t := wording.DescribeAll(events)
+	list := append([]ui.Line{when(events[0]), nil}, each(*s.data, events)...)
+	asJSON := s.jsonLines(s.table.Selection())
+	pager := &ui.Pager{Title: strings.TrimSpace(t.Subject + "  " + t.What), Copy: asJSON, Lines: func(width int) []ui.Line {
+		if len(events) > 1 {
+			return list
+		}
+		return detail(events[0], t.Note, width)
+	}}
+	return []ui.Request{ui.Ask{Overlay: pager}}
+}
+
+// each returns a line for each event.
+func each(d parts.Data, events []admin.Event) []ui.Line {
+	var lines []ui.Line
+	for _, e := range events {
+		t := wording.Describe(e)
+		line := ui.Line{}.Dim(d.Clock(e.At)).Gap(2).Text(ui.Fit(t.Subject, 24, false))
+		lines = append(lines, line.Gap(2).Add(t.Look, t.What).Gap(2).Add(themes.Faint, t.Note))
+	}
+	return lines
+}
+
+func when(e admin.Event) ui.Line {
+	return ui.Line{}.Dim("at        ").Text(e.At.Format("2006-01-02 15:04:05.000000 MST"))
+}
+
+func detail(e admin.Event, note string, width int) []ui.Line {
+	lines := []ui.Line{when(e)}
+	if e.Fault != "" && e.Kind != admin.KindFault {
+		lines = append(lines, ui.Line{}.Dim("since     ").Text(human.Since(e.Since)+" s after fault "+e.Fault))
+	}
+	if note != "" {
+		lines = append(lines, ui.Line{}.Dim("note      ").Text(note).Wrap(width)...)
+	}
+	return lines
+}
+
+// export saves the visible events as lines of JSON.
+func (s *eventList) export() []ui.Request {
+	var b strings.Builder
+	for id := range s.table.Shown() {
+		b.WriteString(s.jsonLines(id) + "\n")
+	}
+	name := fmt.Sprintf("kdrill-events-%s.jsonl", s.data.Now.Format("20060102-150405"))
+	return []ui.Request{ui.Save{Name: name, Text: b.String()}}
+}
+
+// addSelected shows the events of a folded row, or the history of a single event's subject.
+func (s *eventList) addSelected(d *panes.Detail) {
+	run := s.runs[s.table.Selection()]
+	if len(run) == 0 {
+		return
+	}
+	events := run[:min(len(run), d.Height)].Of(s.events)
+	if len(run) > 1 {
+		d.Text(ui.Titled(human.Plural(len(run), "event")), panes.WidePane, func(p *panes.Sheet) { p.Indented(each(d.Data, events)...) })
+		return
+	}
+	t := wording.Describe(events[0])
+	d.Text(panes.Named(t.Subject, d.Moment(events[0].At)), panes.WidePane, func(p *panes.Sheet) {
+		p.Note(t.Look, t.What)
+		p.Note(themes.Dim, t.Note)
+	})
+	d.Latest(func(e admin.Event) bool { return e.Subject == events[0].Subject })
+}

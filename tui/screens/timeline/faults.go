@@ -1,0 +1,120 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"kdrill/cluster/fault/history"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/widgets/ui"
+)
+
+func newFaultTable() ui.Table {
+	return ui.NewTable(
+		ui.Column{Title: "fault", Min: 4, Priority: 5},
+		ui.Column{Title: "began", Min: 8, Priority: 1},
+		ui.Column{Title: "what", Min: 16, Max: 29, HasSentences: true},
+		ui.Column{Title: "impact", Min: 30, Fill: true, Whole: true, HasSentences: true},
+		ui.Column{Title: "recovered after", Min: 8, Priority: 2},
+		ui.Column{Title: "clients", Min: 9, Max: 32, Priority: 4},
+		ui.Column{Title: "longest wait", Min: 6, Priority: 3},
+		ui.Column{Title: "by", Max: 24, Priority: 6},
+	)
+}
+
+// fillFaults lists the faults. A cursor on the first row stays on the newest one, unless the user reads its events.
+func (s *Screen) fillFaults() {
+	isFollowing := s.faults.First() && !s.onEvents
+	rows := make([]ui.Row, len(s.all))
+	for i := range s.all {
+		rows[i] = s.row(&s.all[i])
+	}
+	s.faults.SetRows(rows, s.data.Now, s.data.Page)
+	if isFollowing {
+		s.faults.Move(-len(rows))
+	}
+}
+
+func (s *Screen) row(f *history.Fault) ui.Row {
+	seen := themes.Text
+	if len(f.Clients) == 0 {
+		seen = themes.Faint
+	}
+	return ui.Row{ID: f.ID, Cells: []ui.Cell{
+		{Text: f.ID, Role: themes.Dim},
+		{Text: f.Began(s.data.Local(s.data.Now)), Role: themes.Dim, Order: float64(f.At.Unix())},
+		{Text: strings.Replace(f.What, "follower of ", "follower: ", 1), Role: themes.Strong},
+		{Text: firstClause(f.Answer)},
+		{Text: f.Duration(), Role: look(f.State), Order: float64(f.Took)},
+		{Text: f.Affected(), Role: seen},
+		{Text: f.Wait(), Order: float64(f.Longest)},
+		{Text: f.By, Role: themes.Dim},
+	}}
+}
+
+// firstClause returns an answer without its reasons and notes.
+func firstClause(answer string) string {
+	if end := strings.IndexAny(answer, ":;"); end > 0 {
+		return answer[:end]
+	}
+	return answer
+}
+
+// subject returns the fault whose events are listed, nil for all events.
+func (s *Screen) subject() *history.Fault {
+	i := slices.IndexFunc(s.all, func(f history.Fault) bool { return f.ID == s.faults.Selection() })
+	if i < 0 || s.showsAll || s.Filter() != "" {
+		return nil
+	}
+	return &s.all[i]
+}
+
+func (s *Screen) faultKeys() []ui.Key {
+	f, none := s.find(s.faults.Selection())
+	report := ui.Key{
+		Keys: "enter d", Does: "show the report of the fault", Hint: "report", Not: none,
+		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.FaultScreen, Arg: f.ID}} },
+	}
+	return s.faults.With(append([]ui.Key{report}, keys(f, none)...))
+}
+
+// wholeAnswer returns the answer to the selected fault. It always has the same number of lines, so that the panes stay in place.
+func (s *Screen) wholeAnswer(width int) []ui.Line {
+	const maxLines = 3
+	wrap := func(f *history.Fault) []ui.Line {
+		when := ui.Styled(themes.Dim, f.Began(s.data.Local(s.data.Now))+" ")
+		return when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
+	}
+
+	height := 1
+	for i := range s.all[:min(len(s.all), s.data.Page)] {
+		height = max(height, len(wrap(&s.all[i])))
+	}
+	lines := make([]ui.Line, 1+height)
+	if f, none := s.find(s.faults.Selection()); none == "" {
+		copy(lines[1:], wrap(&f))
+	}
+	return lines
+}
+
+func (s *Screen) drawFaults(f parts.Frame, answer []ui.Line) string {
+	pane := ui.Pane{Title: s.faults.Heading("Faults"), Focused: s.isOnFaults()}
+	return panes.Fill(f, pane, func(p *panes.Sheet) {
+		p.Draw(s.faults.View(p.Area().Sized(p.Width, max(p.Left()-len(answer), 2))))
+		p.Indented(answer...)
+	})
+}
+
+// latestAnswers returns what the console has seen itself, for a cluster without a list of faults.
+func (s *Screen) latestAnswers(f parts.Frame) (lines []ui.Line) {
+	if s.data.Story == nil {
+		return nil
+	}
+	for _, a := range s.data.Story.Answers(f.Now) {
+		lines = append(lines, ui.Styled(themes.Strong, a.Names[0]+": ").Text(a.Words.String()).Wrap(f.Width-ui.Border-2*ui.Indent)...)
+	}
+	return append(lines[:min(len(lines), f.Height/3)], nil)
+}

@@ -1,0 +1,177 @@
+package timeline
+
+import (
+	"bytes"
+
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/report"
+	"kdrill/cluster/fault/history"
+	"kdrill/cluster/measure"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// Page is the screen of one fault or drill. It shows what a report does: a conclusion, the events side by side, and the reasons for long waits. For a
+// drill, it shows them for the selected case.
+type Page struct {
+	source
+	id    string
+	cases ui.Table
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Selector
+	parts.Rawer
+	parts.Visited
+} = (*Page)(nil)
+
+// NewPage returns the screen of a fault.
+func NewPage(id string) *Page {
+	return &Page{id: id, cases: ui.NewTable(
+		ui.Column{Title: "case", Min: 20, Max: 44},
+		ui.Column{Title: "verdict", Min: 8, Max: 22},
+		ui.Column{Title: "what clients noticed", Fill: true, Min: 20, Priority: 1},
+	)}
+}
+
+// Update implements parts.Screen.
+func (p *Page) Update(msg any) []ui.Request {
+	requests := p.update(msg)
+	f, _ := p.find(p.id)
+	var rows []ui.Row
+	if f.Drill != "" {
+		for _, c := range report.Table(f.Run, nil) {
+			rows = append(rows, ui.Row{ID: c.Case, Cells: []ui.Cell{
+				{Text: c.Case, Role: themes.Strong},
+				{Text: c.VerdictWith(wording.Verdict), Role: verdict(c.Outcome)},
+				{Text: report.EffectsOf(f.Run, c.Case), Role: themes.Dim},
+			}})
+		}
+	}
+	p.cases.SetRows(rows, p.data.Now, p.data.Page)
+	return requests
+}
+
+func verdict(o measure.Outcome) themes.Role {
+	switch o {
+	case measure.Held:
+		return themes.Good
+	case measure.Broken:
+		return themes.Bad
+	}
+	return themes.Warn
+}
+
+// Keys implements parts.Screen.
+func (p *Page) Keys() []ui.Key {
+	f, none := p.find(p.id)
+	return p.cases.With(append([]ui.Key{
+		{Keys: "enter d", Does: "show all events of the fault", Hint: "events", Not: none, Act: func() []ui.Request { return events(f) }},
+	}, keys(f, none)...))
+}
+
+// events shows the whole report as text.
+func events(f history.Fault) []ui.Request {
+	var text bytes.Buffer
+	if err := report.Text(&text, f.Run); err != nil {
+		return []ui.Request{ui.Toast{Text: err.Error(), Role: themes.Bad}}
+	}
+	paragraphs := report.Paragraphs(f.Run)
+	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: f.What, Copy: text.String(), Lines: func(width int) (lines []ui.Line) {
+		for _, p := range paragraphs {
+			switch {
+			case p.Text == "":
+				lines = append(lines, nil)
+			case p.IsEvent:
+				lines = append(lines, ui.Plain(ui.Cut(parts.WithArrows(p.Text), width, true)))
+			default:
+				lines = append(lines, ui.Wrap(themes.Text, p.Text, width)...)
+			}
+		}
+		return lines
+	}}}}
+}
+
+// Title implements parts.Screen.
+func (p *Page) Title(f parts.Frame) (left, right ui.Line) {
+	fault, none := p.find(p.id)
+	if none != "" {
+		return ui.Line{}.Strong("Fault  " + p.id), nil
+	}
+	right = ui.Line{}.Dim(f.Moment(fault.At))
+	if fault.Drill != "" {
+		return ui.Line{}.Strong("Drill  " + fault.Run.Drill), right
+	}
+	if fault.By != "" {
+		right = right.Dim(", by " + fault.By)
+	}
+	return ui.Line{}.Strong("Fault  " + fault.What), right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Page) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (p *Page) View(f parts.Frame) string {
+	if missing := p.missing(f, p); missing != "" {
+		return missing
+	}
+	fault, none := p.find(p.id)
+	if none != "" {
+		return panes.Notice(f, p, themes.Dim, "There is no fault "+p.id+" at this time.")
+	}
+	conclusion := ui.Wrap(look(fault.State), report.Conclusion(fault.Run), f.Width-ui.Border-2*ui.Indent)
+	c := p.selected(fault)
+	if fault.Drill == "" {
+		d := &panes.Detail{Frame: f}
+		d.Text(panes.MainPane(f, p), panes.WidePane, func(sheet *panes.Sheet) { sheet.Indented(conclusion...) })
+		d.FaultChart(lanesTitle, c)
+		d.Course(c)
+		return d.Draw(f.Area())
+	}
+	list := panes.List{Pane: panes.MainPane(f, p), Table: &p.cases, Reserved: f.Height / 2}
+	list.Above = conclusion[:min(len(conclusion), f.Height/3)]
+	list.Detail = func(d *panes.Detail) {
+		d.CaseChart(c.Name, c)
+		d.Course(c)
+	}
+	return list.Draw(f)
+}
+
+func look(s history.State) themes.Role {
+	switch s {
+	case history.Open:
+		return themes.Bad
+	case history.Unknown:
+		return themes.Warn
+	}
+	return themes.Text
+}
+
+const lanesTitle = "What happened"
+
+// selected returns the case that is drawn.
+func (p *Page) selected(f history.Fault) (c play.Case) {
+	for _, played := range f.Run.Cases {
+		if c.Name == "" || played.Name == p.cases.Selection() {
+			c = played
+		}
+	}
+	return c
+}
+
+// Selection implements parts.Selector.
+func (p *Page) Selection() string { return p.id }
+
+// Raw implements parts.Rawer.
+func (p *Page) Raw() any {
+	if f, none := p.find(p.id); none == "" {
+		return f.Run
+	}
+	return nil
+}

@@ -1,0 +1,205 @@
+// Package timeline shows what happened to the cluster: [Screen] has the faults above the events, and [Page] has the report of a fault
+// or a drill.
+//
+// The faults arrive as [parts.Faults]. The screens ask for them when they open, when the timeline has grown, and while a fault is open.
+// Like all screens, they run on the root model's goroutine.
+package timeline
+
+import (
+	"fmt"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// Screen is the timeline.
+type Screen struct {
+	source
+	faults   ui.Table
+	events   eventList
+	onEvents bool // the user has moved the cursor down from the faults
+	showsAll bool // all events, instead of those of the selected fault
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Loader
+	parts.Filterable
+	parts.Selector
+	parts.Rawer
+	parts.Visited
+} = (*Screen)(nil)
+
+// New returns the screen.
+func New() *Screen {
+	s := &Screen{faults: newFaultTable()}
+	s.events = newEventList(&s.data)
+	return s
+}
+
+// IsLoading implements parts.Loader.
+func (s *Screen) IsLoading(string) bool { return !s.read }
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	requests := s.update(msg)
+	s.fillFaults()
+	s.showEvents()
+	return requests
+}
+
+// showEvents lists the events of the selected fault, or all.
+func (s *Screen) showEvents() {
+	s.events.table.Empty = ui.Keyed("There are no events yet. Kill a broker ({K} on Nodes) and watch the recovery.")
+	if s.data.Access.NoFaults != "" {
+		s.events.table.Empty = "Nothing has happened since the console opened."
+	}
+	s.faults.Blurred = !s.isOnFaults()
+	s.events.table.Blurred = s.isOnFaults()
+
+	f := s.subject()
+	if f == nil {
+		s.events.show(s.data.Events)
+		return
+	}
+	var events []admin.Event
+	for i := range f.Run.Cases {
+		events = append(events, f.Run.Cases[i].Timeline...)
+	}
+	slices.SortStableFunc(events, func(a, b admin.Event) int { return a.At.Compare(b.At) })
+	for i := 0; f.Drill == "" && i < len(events); i++ { // an event of overlapping faults may count from another one
+		events[i].Since = events[i].At.Sub(f.At)
+	}
+	s.events.table.Empty = ui.Keyed("Its events are unknown. {F} shows all.")
+	s.events.show(events)
+}
+
+func (s *Screen) isOnFaults() bool { return !s.onEvents && s.faults.Selection() != "" }
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.events.table.Filter() }
+
+// SetFilter implements parts.Filterable. A filter applies to the faults, and to all events.
+func (s *Screen) SetFilter(text string) {
+	s.faults.SetFilter(text)
+	s.events.setFilter(text)
+	s.showEvents()
+}
+
+// Selection returns the id of the selected fault, or the selected events as lines of JSON.
+func (s *Screen) Selection() string {
+	if s.isOnFaults() {
+		return s.faults.Selection()
+	}
+	return s.events.jsonLines(s.events.table.Selection())
+}
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if f, none := s.find(s.faults.Selection()); none == "" && s.isOnFaults() {
+		return f
+	}
+	return s.events.raw()
+}
+
+// Keys implements parts.Screen.
+func (s *Screen) Keys() []ui.Key {
+	set := func(setting *bool, to bool) func() []ui.Request {
+		return func() []ui.Request {
+			*setting = to
+			return nil
+		}
+	}
+	none := ""
+	switch {
+	case !s.read || s.err != nil:
+		none = "the faults are unknown"
+	case s.faults.Selection() == "":
+		none = "no fault is listed"
+	}
+
+	scope := ui.Key{Keys: "F", Does: "show only the events of the selected fault, or all", Hint: "all events", Not: none}
+	scope.Act = set(&s.showsAll, !s.showsAll)
+	if s.showsAll {
+		scope.Hint = "this fault only"
+	}
+	up := ui.Key{Keys: "left !", Does: "list the faults: move up to them", Hint: "faults", Not: none, Act: set(&s.onEvents, false)}
+	keys := append(s.events.keys(), up)
+	if s.isOnFaults() {
+		down := ui.Key{Keys: "right", Does: "move down to the events", Hint: "events", Act: set(&s.onEvents, true)}
+		keys = append(s.faultKeys(), down, s.faultLogKey())
+	}
+
+	keys = slices.Concat(keys, []ui.Key{scope}, s.events.choiceKeys())
+	for i, k := range keys {
+		keys[i].Act = func() []ui.Request {
+			defer s.showEvents() // the key may select another fault
+			return k.Act()
+		}
+	}
+	return keys
+}
+
+// faultLogKey opens the log of the selected fault's node, at the time of the fault.
+func (s *Screen) faultLogKey() ui.Key {
+	f, _ := s.find(s.faults.Selection())
+	var node string
+	for _, c := range f.Run.Cases {
+		if i := slices.IndexFunc(c.Timeline, func(e admin.Event) bool { return e.Kind == admin.KindFault && !e.At.Before(f.At) }); i >= 0 {
+			node = c.Timeline[i].Subject
+			break
+		}
+	}
+	key := verbs.LogKey(s.data, "the fault's node, at its time", node, f.At)
+	key.Hint = ""
+	return key
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+	if s.events.hidden > 0 {
+		right = right.Add(themes.Faint, fmt.Sprintf("%d internal hidden", s.events.hidden))
+	}
+	if s.err != nil {
+		right = right.Gap(2*min(len(right), 1)).Add(themes.Dim, "faults unknown: "+s.err.Error())
+	}
+	switch f := s.subject(); {
+	case f != nil:
+		return s.events.table.Heading("Events after " + ui.Cut(f.What, 48, true)), right
+	case len(s.faults.Rows()) > 0:
+		return s.events.table.Heading("All events"), right
+	}
+	return s.events.table.Heading("Timeline"), right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	if len(s.faults.Rows()) == 0 {
+		return s.drawEvents(f)
+	}
+	answer := s.wholeAnswer(f.Width - ui.Border - 2*ui.Indent)
+	height := ui.Border + 1 + min(len(s.faults.Rows()), max(2, f.Height/5)) + len(answer)
+	draw := func(f parts.Frame) string { return s.drawFaults(f, answer) }
+	return ui.Rows(f.Area(), ui.Slot{Least: min(height, f.Height*2/3), Draw: f.Draws(draw)}, ui.Slot{Draw: f.Draws(s.drawEvents)})
+}
+
+func (s *Screen) drawEvents(f parts.Frame) string {
+	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.events.table, Detail: s.events.addSelected}
+	if s.isOnFaults() {
+		list.Pane.Focused = false
+		list.Detail = func(*panes.Detail) {}
+	}
+	if len(s.faults.Rows()) == 0 {
+		list.Above = s.latestAnswers(f)
+	}
+	return list.Draw(f)
+}

@@ -1,0 +1,132 @@
+package topic
+
+import (
+	"slices"
+	"strconv"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/ui"
+)
+
+// cursor is the selected replica. It stays on its broker through a failover, so that R starts the broker that K has killed.
+type cursor struct {
+	partition int32
+	broker    int32
+	isMoved   bool // sideways, by the user; until then, it is on the leader of each newly selected partition
+}
+
+// brokerIn returns the broker that the cursor selects in a partition, or -1.
+func (c cursor) brokerIn(p *admin.Partition) int32 {
+	switch {
+	case p == nil:
+		return -1
+	case (c.isMoved || c.partition == p.ID) && slices.Contains(p.Replicas, c.broker):
+		return c.broker
+	case p.Offline() && len(p.Replicas) > 0:
+		return p.Replicas[0]
+	}
+	return p.Leader
+}
+
+// anchorCursor binds the cursor to its broker before the leader can change.
+func (s *Screen) anchorCursor() {
+	if p := s.selected(); p != nil {
+		s.cursor.broker = s.cursor.brokerIn(p)
+		s.cursor.partition = p.ID
+	}
+}
+
+// Selected implements parts.Carrier.
+func (s *Screen) Selected() parts.Selection {
+	p := s.selected()
+	if p == nil || s.tab != onPartitions {
+		return parts.Selection{}
+	}
+	node, _ := s.target(p)
+	return parts.Selection{Partition: s.at(p), Node: node}
+}
+
+// adopt moves the cursor to the partition and the broker of the previous screen.
+func (s *Screen) adopt(chosen parts.Selection) {
+	if chosen.Partition.Topic != s.name {
+		return
+	}
+	s.tab = onPartitions
+	s.partitions.Expect(strconv.Itoa(int(chosen.Partition.Partition)))
+	if broker := admin.ParseBroker(chosen.Node); broker >= 0 {
+		s.cursor = cursor{partition: chosen.Partition.Partition, broker: broker}
+	}
+}
+
+// CursorColumn implements ui.CellCursor.
+func (s *Screen) CursorColumn() int {
+	p := s.selected()
+	if p == nil {
+		return 0
+	}
+	return firstReplicaColumn + slices.Index(s.grid.brokersOf(p), s.cursor.brokerIn(p))
+}
+
+// SelectColumn implements ui.CellCursor.
+func (s *Screen) SelectColumn(column int) bool {
+	p := s.selected()
+	if p == nil {
+		return false
+	}
+	brokers := s.grid.brokersOf(p)
+	i := column - firstReplicaColumn
+	if i < 0 || i >= len(brokers) || !slices.Contains(p.Replicas, brokers[i]) {
+		return false
+	}
+	s.cursor = cursor{partition: p.ID, broker: brokers[i], isMoved: true}
+	return true
+}
+
+// step moves the cursor to the next replica in a direction. It wraps around, so that each arrow leads from the leader to a follower.
+func (s *Screen) step(direction int) []ui.Request {
+	i := s.CursorColumn() - firstReplicaColumn
+	for range s.grid.columns {
+		i = (i + direction + s.grid.columns) % s.grid.columns
+		if s.SelectColumn(firstReplicaColumn + i) {
+			break
+		}
+	}
+	return nil
+}
+
+// replicaKeys select a replica, and act on its broker.
+func (s *Screen) replicaKeys() []ui.Key {
+	chosen, not := ui.Only(s.partitions.Chosen(), "partition")
+	node, role := s.target(s.partition(chosen))
+	if not == "" && node == "" {
+		not = s.name + "/" + chosen + " has no known replica"
+	}
+	keys := verbs.FaultKeysFor(s.data, "the replica's broker", node, role, not)
+	if p := s.partition(chosen); p != nil && not == "" {
+		verbs.PauseReplica(s.data, keys, node, s.at(p), node != admin.NodeName(p.Leader))
+	}
+	node, _ = s.target(s.selected())
+	return append(keys,
+		ui.Key{Keys: "right", Does: "next replica", Task: ui.Navigating, Act: func() []ui.Request { return s.step(1) }},
+		ui.Key{Keys: "left", Does: "previous replica", Task: ui.Navigating, Act: func() []ui.Request { return s.step(-1) }},
+		ui.Key{Keys: "l", Does: "show the log of the replica's broker", Not: verbs.NoNode(s.data, node), Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: parts.LogScreen, Arg: node}}
+		}},
+	)
+}
+
+// target returns the node for a fault. Only a working leader has a role: a failed one is about to lose it to another node.
+func (s *Screen) target(p *admin.Partition) (node, role string) {
+	broker := s.cursor.brokerIn(p)
+	if broker < 0 {
+		return "", ""
+	}
+	node = admin.NodeName(broker)
+	if status, _ := s.data.Node(node); broker == p.Leader && status.State == cluster.Serving && !status.Hurt {
+		role = "leader:" + s.at(p).String()
+	}
+	return node, role
+}

@@ -1,0 +1,157 @@
+package topic
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// findReaders returns the groups of the topic: first those that the user has started, then others with members.
+func (s *Screen) findReaders() []*admin.Group {
+	var started, active, idle []*admin.Group
+	clients := s.clients()
+	for i := range s.data.Snapshot.Groups {
+		switch g := &s.data.Snapshot.Groups[i]; {
+		case len(g.Of(s.name)) == 0:
+		case slices.ContainsFunc(clients, func(n cluster.NodeStatus) bool { return n.Group == g.ID && !n.Demo }):
+			started = append(started, g)
+		case len(g.Members) > 0:
+			active = append(active, g)
+		default:
+			idle = append(idle, g)
+		}
+	}
+	return slices.Concat(started, active, idle)
+}
+
+// groupRole dims the values of a group that are old.
+func (s *Screen) groupRole(g *admin.Group, usual themes.Role) themes.Role {
+	if s.data.StaleGroup(g) > 0 {
+		return themes.Faint
+	}
+	return usual
+}
+
+// member is a consumer with its partitions of the topic.
+type member struct {
+	label      string // for the order, which a fault must not change
+	name       ui.Cell
+	partitions []int32
+}
+
+func (s *Screen) membersOf(g *admin.Group) (all []member) {
+	names := wording.MemberNames(g)
+	for _, m := range g.Members {
+		name := ui.Cell{Text: names[m.ID], Role: s.groupRole(g, themes.Text)}
+		if s.data.HasFailed(g, m) {
+			name = ui.Cell{Text: themes.Out + " " + name.Text, Role: themes.Bad}
+		}
+		all = append(all, member{names[m.ID], name, m.Assigned[s.name]})
+	}
+	slices.SortFunc(all, func(a, b member) int { return cmp.Compare(a.label, b.label) })
+	return all
+}
+
+// membersByPartition returns the consumers of the first group.
+func (s *Screen) membersByPartition() map[int32]ui.Cell {
+	if len(s.readers) == 0 {
+		return nil
+	}
+	cells := map[int32]ui.Cell{}
+	for _, row := range s.readers[0].Of(s.name) {
+		cells[row.Partition] = ui.Cell{Text: "-", Role: themes.Faint}
+	}
+	counts := map[int32]int{}
+	for _, m := range s.membersOf(s.readers[0]) {
+		for _, id := range m.partitions {
+			cells[id] = m.name
+			if counts[id]++; counts[id] > 1 {
+				cells[id] = ui.Cell{Text: human.Plural(counts[id], "member")}
+			}
+		}
+	}
+	return cells
+}
+
+// drawMembers draws each group, and its members with their partitions.
+func (s *Screen) drawMembers(f parts.Frame) string {
+	pane := ui.Titled("Consumers")
+	width := f.Width - ui.Margin
+	if verbs.NoClients(&s.data) == "" {
+		pane.Footer = ui.Hint("+", "start a consumer")
+	}
+	if len(s.readers) == 0 {
+		return pane.Lines(f.Area(), ui.Wrap(themes.Faint, wording.NoReaders(f.Snapshot), width)...)
+	}
+	pane.Note = ui.Styled(themes.Faint, human.Plural(len(s.readers), "group"))
+	var lines []ui.Line
+	for _, g := range s.readers[:min(len(s.readers), f.Height)] {
+		lines = append(lines, s.groupLines(g, width)...)
+	}
+	if len(lines) > 0 && lines[len(lines)-1] == nil {
+		lines = lines[:len(lines)-1]
+	}
+	return panes.Fill(f, pane, func(p *panes.Sheet) {
+		for _, line := range lines {
+			p.Lines(append(ui.Line{}.Gap(1), line...))
+		}
+		p.AddLag(s.readers[0].ID)
+	})
+}
+
+func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
+	part, _ := g.In(s.name)
+	progress := wording.ProgressInTopic(&s.data, g, s.name)
+	if progress.Text == human.Unknown {
+		progress.Text = ""
+	}
+	lag := ui.Styled(themes.Dim, "lag ").Add(s.groupRole(g, themes.Text), human.Count(part.Lag)).Gap(2).Add(progress.Role, progress.Text)
+	lines := []ui.Line{append(ui.Styled(themes.Strong, ui.CutMiddle(g.ID, width/2)).Gap(2), lag...)}
+	members := s.membersOf(g)
+	nameWidth := len("x consumer-1")
+	for _, m := range members {
+		nameWidth = min(max(nameWidth, ui.Width(m.name.Text)), width/2)
+	}
+	for _, m := range members {
+		line := ui.Line{}.Gap(2).Add(m.name.Role, ui.CutMiddle(m.name.Text, nameWidth)).To(nameWidth + 4)
+		lines = append(lines, append(line, s.assignment(m, width-line.Width())...))
+	}
+	switch g.State {
+	case "Empty":
+		lines = append(lines, ui.Styled(themes.Faint, "  no members"))
+	case "PreparingRebalance", "CompletingRebalance", "AwaitingSync", "Assigning", "Reconciling":
+		return append(lines, ui.Styled(themes.Warn, "  rebalance: partitions are moving"))
+	}
+	return append(lines, nil)
+}
+
+// assignment gives each partition its own column if all fit, so that it visibly moves between the members.
+func (s *Screen) assignment(m member, width int) ui.Line {
+	role := m.name.Role
+	if role == themes.Text {
+		role = themes.Accent
+	}
+	line := ui.Styled(themes.Faint, "partitions")
+	for _, p := range s.topic().Partitions {
+		id := " " + strconv.Itoa(int(p.ID))
+		if slices.Contains(m.partitions, p.ID) {
+			line = line.Add(role, id)
+		} else {
+			line = line.Add(themes.Border, ui.Fit(themes.Dot, len(id), true))
+		}
+		if line.Width() > width {
+			return ui.Styled(role, admin.IDs(slices.Sorted(slices.Values(m.partitions))))
+		}
+	}
+	return line
+}

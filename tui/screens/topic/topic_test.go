@@ -1,0 +1,143 @@
+package topic
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
+)
+
+func press(s *Screen, keys string) (last []ui.Request) {
+	for name := range strings.FieldsSeq(keys) {
+		key, _ := ui.Find(s.Keys(), name)
+		last = key.Press()
+	}
+	return last
+}
+
+func expectTexts(t *testing.T, s *Screen, d parts.Data, texts ...string) {
+	t.Helper()
+	d.Columns = 120
+	s.Update(d)
+	view := ansi.Strip(s.View(uitest.Frame(d, d.Columns, 36)))
+	for _, text := range texts {
+		if !strings.Contains(strings.Join(strings.Fields(view), " "), text) {
+			t.Errorf("no %q in\n%s", text, view)
+		}
+	}
+}
+
+func TestFaultKeysActOnTheSelectedReplica(t *testing.T) {
+	for keys, want := range map[string]string{
+		"K":               "broker-1 leader:orders/0",
+		"right K":         "broker-2",
+		"left P":          "broker-3",
+		"j K":             "broker-2 leader:orders/1",
+		"right right j X": "broker-3",
+	} {
+		s := New("orders")
+		s.Update(uitest.Healthy())
+		order, _ := press(s, keys)[0].(cluster.Order)
+		if got := strings.Join(slices.Concat(order.Nodes, order.Words), " "); got != want {
+			t.Errorf("%s: %q, want %q", keys, got, want)
+		}
+	}
+}
+
+func TestTheCursorStaysOnAKilledLeader(t *testing.T) {
+	s := New("orders")
+	s.Update(uitest.Healthy())
+	press(s, "j")
+	expectTexts(t, s, uitest.Failed(), "[× out]")
+	if order, _ := press(s, "R")[0].(cluster.Order); !slices.Equal(order.Nodes, []string{"broker-2"}) || order.Words != nil {
+		t.Errorf("R causes %+v", order)
+	}
+}
+
+func TestManyBrokersAreShownInTheOrderOfTheReplicas(t *testing.T) {
+	d := uitest.Healthy()
+	topic, _ := d.Snapshot.Topic("orders")
+	topic.Partitions[2].Replicas = []int32{3, 7, 8}
+	expectTexts(t, New("orders"), d, "replica 1 replica 2 replica 3", "1 ● broker-2 ○ broker-3 ○ broker-1")
+}
+
+func TestTheEndOfAReplicaOutsideTheISR(t *testing.T) {
+	at := admin.TopicPartition{Topic: "orders"}
+	for want, end := range map[string]admin.ReplicaEnd{
+		"40,074 38 behind":      {Offset: 40074, At: uitest.Now},
+		"40,130 │":              {Offset: 40130, At: uitest.Now}, // the leader may have answered first
+		"40,130 10 to truncate": {Offset: 40130, At: uitest.Now.Add(-time.Minute)},
+	} {
+		d := uitest.Healthy()
+		p, _ := d.Snapshot.Partition(at)
+		p.ISR = []int32{1, 3}
+		d.Snapshot.ReplicaEnds = admin.ReplicaEnds{1: {at: {Offset: 40120, At: uitest.Now}}, 2: {at: end}}
+		expectTexts(t, New("orders"), d, want, "broker-3 in sync ?", "high watermark 40,112 ▲", "billing 39,994 ▲")
+	}
+}
+
+func TestAPartitionMovesBetweenMembers(t *testing.T) {
+	s := New("orders")
+	expectTexts(t, s, uitest.Healthy(), "billing-2 partitions · 1 ·")
+	d := uitest.Healthy()
+	g, _ := d.Snapshot.Group("billing")
+	g.Members = g.Members[:2]
+	g.Members[1].Assigned["orders"] = []int32{1, 2}
+	expectTexts(t, s, d, "billing-2 partitions · 1 2", "billing-3 → billing-2")
+}
+
+func TestAShortFailoverIsInTheHistory(t *testing.T) {
+	ago := func(seconds time.Duration) time.Time { return uitest.Now.Add(-seconds * time.Second) }
+	phases := leaderPhases([]admin.Event{
+		{At: ago(50), Kind: admin.KindExit, Subject: "broker-3"},
+		{At: ago(31), Kind: admin.KindExit, Subject: "broker-1"},
+		{At: ago(30), Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-2"},
+	}, "orders/0", "broker-2", ago(90))
+	draw := func(leader string, cells int) ui.Span {
+		return stroke(themes.Text, strings.TrimPrefix(leader, "broker-")[:1], cells)
+	}
+	if got := lane(phases, uitest.Now, 12, draw).String(); got != "···11111n222" {
+		t.Error(got)
+	}
+}
+
+func TestBarsKeepTheirWidthAtAnyOffset(t *testing.T) {
+	offsets := []int64{-1, 0, 1, 999, 1 << 40, math.MaxInt64}
+	for _, end := range offsets {
+		for _, watermark := range offsets {
+			s := scaleOf([]int64{end, watermark}, 40)
+			if bar := s.bar(replica{end: end}, watermark); bar.Width() != 40 || s.labels().Width() > 40 {
+				t.Errorf("end %d, high watermark %d: %q below %q", end, watermark, bar, s.labels())
+			}
+		}
+	}
+}
+
+func TestAMissingTopicHasNoHints(t *testing.T) {
+	s := New("gone")
+	expectTexts(t, s, uitest.Healthy(), "There is no topic gone")
+	if hints := ui.Hints(s.Keys(), 200); len(hints) > 0 {
+		t.Errorf("the footer offers %s", hints)
+	}
+}
+
+func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
+	s, d := New("orders"), uitest.Failed()
+	d.Events = []admin.Event{{At: d.Now.Add(-time.Minute), Kind: admin.KindTopicCreated, Subject: "orders"}}
+	s.Update(d)
+	for age, want := range map[time.Duration]bool{time.Hour: true, time.Second: false} {
+		if got := s.isNewerThan(d.Now.Add(-age)); got != want {
+			t.Errorf("for a fault %s ago, the topic is newer: %v", age, got)
+		}
+	}
+}

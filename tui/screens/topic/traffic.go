@@ -1,0 +1,72 @@
+package topic
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/traffic"
+	"kdrill/tui/widgets/ui"
+)
+
+// keptSamples covers the three minutes for which a fault is shown.
+const keptSamples = 600
+
+// writes has the confirmed records of the partitions in view.
+type writes struct {
+	meter   traffic.Meter
+	last    *admin.Snapshot
+	samples map[int32][]traffic.Sample
+	step    time.Duration // of a cell in a row's chart
+}
+
+func (w *writes) sample(d *parts.Data, shown []admin.TopicPartition) {
+	isRewound := d.Story != nil && d.Story.Cursor != nil
+	if d.Snapshot == w.last || isRewound {
+		return
+	}
+	if w.last != nil && d.Snapshot.At.Before(w.last.At) {
+		w.samples = nil
+	}
+	w.last = d.Snapshot
+	w.step = max(d.Interval, time.Second)
+	i, ok := w.meter.Next(d.Snapshot, traffic.Fine)
+	if !ok || !i.To.After(i.From) {
+		return
+	}
+
+	next := make(map[int32][]traffic.Sample, len(shown))
+	for _, at := range shown {
+		t, _ := d.Snapshot.Topic(at.Topic)
+		if p, exists := d.Snapshot.Partition(at); exists {
+			next[p.ID] = traffic.Append(w.samples[p.ID], i.Sample(i.OfPartition(t, p)), keptSamples)
+		}
+	}
+	w.samples = next
+}
+
+func (w *writes) cell(p *admin.Partition, condition admin.Condition) ui.Cell {
+	if condition.Fails() {
+		word := cmp.Or(map[admin.Condition]string{admin.TooFewInSync: "refused", admin.AwaitsFollower: "blocked"}[condition], "no leader")
+		return ui.Cell{Text: ui.Fit(word, trendWidth, false), Role: parts.ConditionRole(condition)}
+	}
+	return ui.Cell{Text: w.trend(p.ID), Role: themes.Accent, Order: p.PerSecond}
+}
+
+func (w *writes) trend(partition int32) string {
+	samples := w.samples[partition]
+	if len(samples) == 0 {
+		return ui.Spaces(trendWidth)
+	}
+
+	end := samples[len(samples)-1].At
+	rates := make([]float64, trendWidth)
+	for i := range rates {
+		to := end.Add(-w.step * time.Duration(trendWidth-1-i))
+		rates[i] = traffic.Mean(samples, to.Add(-w.step), to)
+	}
+	return ui.Trend(rates, 1.4*slices.Max(rates), trendWidth) // lower bars keep the rows apart
+}

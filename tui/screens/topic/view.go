@@ -1,0 +1,163 @@
+package topic
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// DrawsPanes implements parts.Paned.
+func (s *Screen) DrawsPanes() {}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	next := ui.Hint("v", tabNames[(s.tab+1)%tabs])
+	left = ui.Line{}.Dim("Topics > ").Strong(ui.CutMiddle(s.name, max(f.Width-30, 8)))
+	if text := s.Filter(); text != "" {
+		shown, all := s.table().Counts()
+		left = left.Add(themes.Accent, "  (/"+text+")").Dim(fmt.Sprintf("[%d/%d]", shown, all))
+	}
+	if f.Predicted != nil {
+		return left, ui.Styled(themes.Bad, "if "+human.And(f.Predicted.Nodes)+" is "+f.Predicted.Became)
+	}
+	right = panes.Views(s.tab, tabNames[:]...)
+	return left, ui.FirstFitting(f.Width-left.Width()-2*ui.Margin, right, next)
+}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	t := s.topic()
+	if t == nil || s.tab != onPartitions {
+		return s.drawTab(f)
+	}
+	const titles, history = 1, 3 + storyLines
+	table := ui.Border + titles + len(t.Partitions)
+	bars := ui.Border + t.Totals().Replicas
+	pointers := min(1+max(len(s.readers), 1), mostPointers)
+	writes := s.writesSlot(f)
+	return ui.Rows(f.Area(),
+		ui.Slot{Least: min(table, max(f.Height*9/20, 6)), Wanted: table, Rank: 1, Draw: f.Draws(s.drawTab)},
+		ui.Slot{Least: min(bars+1, f.Height/2), Wanted: titles + bars + pointers + history, Draw: f.Draws(s.drawPartition)},
+		s.lowest(f, f.Height-min(table, f.Height*9/20)-titles-bars-pointers-history-writes.Least),
+		writes,
+	)
+}
+
+// lowest returns the slot of the panes that only get the room that the others leave.
+func (s *Screen) lowest(f parts.Frame, room int) ui.Slot {
+	if room < 5 {
+		return ui.Slot{}
+	}
+	panes := []ui.Slot{{Least: 36, Grow: 1, Draw: f.Draws(s.drawMembers)}, {Least: 44, Grow: 1, Draw: f.Draws(s.drawChanges)}}
+	if f.Width >= contentBeside {
+		panes[0].Wanted = 44
+		panes[1].Wanted = 52
+		panes = append(panes, ui.Slot{Least: 44, Grow: 3, Draw: f.Draws(s.drawContent)})
+	}
+	return ui.Slot{Least: min(room, 9), Grow: 1, Rank: 2, Draw: func(a ui.Area) string { return ui.Columns(a, panes...) }}
+}
+
+func (s *Screen) drawTab(f parts.Frame) string {
+	pane := ui.Pane{Focused: true}
+	pane.Title, pane.Note = s.Title(f)
+	if t := s.topic(); t != nil {
+		pane.Footer = s.sums(t, f.Width-ui.Margin-1)
+		if s.tab == onConfigs && s.err == nil {
+			return panes.List{Pane: pane, Table: &s.configs, Detail: s.meaning, Reserved: 6}.Draw(f)
+		}
+	}
+	return pane.Around(f.Area(), s.drawTable(f.In(f.Area().Inside())))
+}
+
+func (s *Screen) drawTable(f parts.Frame) string {
+	switch {
+	case f.Snapshot == nil:
+		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for the topic.")
+	case s.topic() == nil:
+		return ui.Note(f.Area(), themes.Warn, "There is no topic "+s.name+" in the cluster. Press esc to go back.")
+	case s.tab == onConfigs && s.err != nil:
+		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the configs: "+s.err.Error()))
+	case s.tab == onPartitions && f.Predicted != nil:
+		return s.partitions.ViewAs(f.Area(), s.rows(&f.Data, s.topic()))
+	}
+	return s.table().View(f.Area())
+}
+
+func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
+	sum := t.Totals()
+	minimum := human.Unknown
+	if t.MinISR > 0 {
+		minimum = strconv.Itoa(t.MinISR)
+	}
+	shape := ui.Styled(themes.Dim, human.Plural(sum.Replicas, "replica")+", min ISR "+minimum)
+	content := ui.Plain(t.Holds() + "  " + human.Rate(t.PerSecond)).Gap(3)
+	count := ui.Styled(themes.Dim, human.Plural(len(t.Partitions), "partition")+", ")
+	all := slices.Concat(content, count, shape)
+	help := ui.Hint("left right", "select a replica")
+	switch {
+	case s.tab != onPartitions:
+		return ui.FirstFitting(width, all, shape)
+	case !s.grid.hasWords:
+		help = wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
+		return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), slices.Concat(help.Gap(3), shape), help, shape)
+	}
+	return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), all, shape)
+}
+
+// describeSize returns a size after a gap. Sizes are read seldom, so an unknown or empty one is left out.
+func describeSize(bytes int64) string {
+	if bytes <= 0 {
+		return ""
+	}
+	return "  " + human.Bytes(bytes)
+}
+
+// drawPartition draws the logs and the history of the selected partition.
+func (s *Screen) drawPartition(f parts.Frame) string {
+	p := s.selected()
+	if p == nil {
+		return ui.Titled("Partition").Lines(f.Area(), ui.Styled(themes.Faint, "No partition is selected."))
+	}
+	width, height := f.Width-ui.Margin, f.Height-ui.Border
+	pane := ui.Titled(ui.CutMiddle(s.at(p).String(), width/2))
+	epoch := "leader epoch " + human.Count(int64(p.LeaderEpoch))
+	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
+	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
+	if story := f.Story.OfPartition(s.at(p), p.Replicas, f.Outages); story != nil && !s.isNewerThan(f.Story.Begin) {
+		return pane.Lines(f.Area(), s.drawStory(&f, story, p, width, height)...)
+	}
+
+	lines := s.endLines(&f.Data, p, width)
+	below := append([]ui.Line{s.warning(p)}, s.historyLines(p, width)...)
+	if len(lines)+len(below) > height {
+		lines = lines[1:] // the labels of the scale
+	}
+	if free := height - len(lines) - len(below); free >= 0 {
+		pane.Footer = ui.Styled(themes.Faint, "last 2 minutes")
+		return pane.Lines(f.Area(), slices.Concat(lines, make([]ui.Line, free), below)...)
+	}
+	pane.Footer = below[0].Cut(width - 1)
+	return pane.Lines(f.Area(), slices.Concat(lines, below[1:])...)
+}
+
+// isNewerThan reports whether the topic was created after a time. A fault that began earlier says nothing about it.
+func (s *Screen) isNewerThan(at time.Time) bool {
+	for _, e := range slices.Backward(s.data.Events) {
+		if e.At.Before(at) {
+			break
+		}
+		if e.Kind == admin.KindTopicCreated && e.Subject == s.name {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,26 @@
+package topic
+
+import (
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// writesSlot returns the pane that compares the writes before and now, or an empty slot.
+func (s *Screen) writesSlot(f parts.Frame) ui.Slot {
+	past := f.Snapshot.PastOf(s.name)
+	if past == nil {
+		return ui.Slot{}
+	}
+	rows := past.Rows(f.Local)
+	if len(rows) == 0 || !rows[0].IsChange || f.Story != nil { // a fault has its own chart
+		return ui.Slot{}
+	}
+	pane := ui.Titled("Before and now")
+	if len(rows) > 1 {
+		pane.Note = ui.Styled(themes.Faint, rows[1].Text)
+	}
+	lines := parts.PastLines(rows[:1])
+	const height = ui.Border + 1
+	return ui.Slot{Least: height, Wanted: height, Rank: 2, Draw: func(a ui.Area) string { return pane.Lines(a, lines...) }}
+}

@@ -1,0 +1,127 @@
+package topics
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster/measure"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// detail shows the selected topic: its partitions, the groups that read it, its writes and its events.
+func (s *Screen) detail(d *panes.Detail) {
+	t, ok := d.Snapshot.Topic(s.table.Selection())
+	if !ok {
+		return
+	}
+	addPartitions(d, t)
+	chartLines := max(4, d.Height/4)
+	d.Chart(panes.Named("Writes", human.Rate(t.PerSecond)), chartWidth, chartLines, func(p *panes.Sheet) { s.addWrites(p, t) })
+	if !d.Snapshot.Large() {
+		addReaders(d, t)
+	}
+	addConfigs(d, t)
+	d.Latest(func(e admin.Event) bool {
+		topic, _, _ := strings.Cut(e.Subject, "/")
+		return topic == t.Name && e.Kind != admin.KindGroup
+	})
+}
+
+func addConfigs(d *panes.Detail, t *admin.Topic) {
+	var rows []ui.Row
+	for _, name := range slices.Sorted(maps.Keys(t.Configs)) {
+		if value := t.Configs[name]; !measure.IsMark(t.Name, name, value) {
+			rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: name, Role: themes.Dim}, {Text: admin.ConfigWords(name, value)}}})
+		}
+	}
+	d.Table("Configs", len(rows), rows, ui.Column{Title: "name"}, ui.Column{Title: "value", Max: 30, Fill: true})
+}
+
+// chartWidth fits beside the partitions in 80 columns.
+const chartWidth = 26
+
+func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic) {
+	p.Note(themes.Text, t.Holds())
+	if s.showsUsage() {
+		written, _ := s.usage.of(t, s.data.Now).cells()
+		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))
+	}
+	p.PlotWrites(t)
+}
+
+func addReaders(d *panes.Detail, t *admin.Topic) {
+	const lagColumn = 3
+	rows := wording.Readers(d.Data, t.Name)
+	if len(rows) == 0 {
+		d.Sentence("Groups", themes.Dim, wording.NoReaders(d.Snapshot))
+		return
+	}
+	worst := ui.Greatest(rows, d.Height, func(r ui.Row) float64 { return r.Cells[lagColumn].Order })
+	d.Table("Groups", len(rows), worst, wording.ReaderColumns()...)
+}
+
+// maxDots is the number of brokers up to which each has a column.
+const maxDots = 9
+
+// addPartitions lists the partitions of a topic, those with problems first.
+func addPartitions(d *panes.Detail, t *admin.Topic) {
+	columns := []ui.Column{{Title: "#", Right: true, Min: 3}, {Title: "leader", Min: 8}, {Title: "in sync", Min: 7}, {Title: "out", Min: 3}}
+	hasDots := len(d.Snapshot.Brokers) <= maxDots
+	if hasDots {
+		columns = columns[:2]
+		for _, b := range d.Snapshot.Brokers {
+			columns = append(columns, ui.Column{Title: strconv.Itoa(int(b.ID)), Right: true})
+		}
+	}
+
+	var rows []ui.Row
+	for _, p := range ui.Greatest(ui.Pointers(t.Partitions), d.Height, trouble) {
+		cells := []ui.Cell{{Text: strconv.Itoa(int(p.ID))}, {Text: admin.NodeName(p.Leader)}}
+		if p.Offline() {
+			cells[1].Role = themes.Bad
+		}
+		records := int64(-1)
+		if p.Start >= 0 && p.End >= 0 {
+			records = p.End - p.Start
+		}
+		cells = append(cells, replicaCells(d, t, p, hasDots)...)
+		cells = append(cells, ui.Cell{Text: human.Count(records)}, ui.Cell{Text: human.Rate(p.PerSecond), Role: themes.Dim})
+		rows = append(rows, ui.Row{Cells: cells})
+	}
+	columns = append(columns, ui.Column{Title: "records", Right: true, Fill: true}, ui.Column{Title: "rate", Right: true, Min: 6})
+	title := "Partitions of " + t.Name
+	if hasDots {
+		title += ", by broker"
+	}
+	d.Table(title, len(t.Partitions), rows, columns...)
+}
+
+// replicaCells returns a dot for each broker, as on the topic's screen, or else the brokers in sync and out of sync.
+func replicaCells(d *panes.Detail, t *admin.Topic, p *admin.Partition, hasDots bool) (cells []ui.Cell) {
+	if !hasDots {
+		return []ui.Cell{{Text: admin.IDs(p.ISR), Role: themes.Dim}, {Text: admin.IDs(p.Out()), Role: themes.Warn}}
+	}
+	for i := range d.Snapshot.Brokers {
+		dot := d.Replica(t, p, d.Snapshot.Brokers[i].ID).Glyph()
+		cells = append(cells, ui.Cell{Text: dot.Text, Role: dot.Role})
+	}
+	return cells
+}
+
+// trouble returns a greater number for a worse problem.
+func trouble(p *admin.Partition) float64 {
+	switch {
+	case p.Offline():
+		return 2
+	case p.UnderReplicated():
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,242 @@
+package topics
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/inspect"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// usage is what is known about the writers and readers of all topics.
+type usage struct {
+	wanted  bool                 // the user has asked for it, which a large cluster needs
+	asked   time.Time            // when the last writes were last requested
+	written map[string]time.Time // zero for a topic without records; nil before the first answer
+	offsets map[string]int64     // of the topics without records; compaction leaves offsets
+	note    string               // why some last writes are unknown
+	groups  []admin.Group        // from which readers was counted
+	readers map[string]readers
+	whole   bool // all groups are known
+}
+
+// readers counts the groups that have offsets or partitions in a topic.
+type readers struct {
+	groups, active int
+	lag            int64 // of the slowest group whose lag is known
+	hasUnknownLag  bool
+}
+
+func (r readers) with(g *admin.Group, topic string) readers {
+	r.groups++
+	if len(g.Members) > 0 {
+		r.active++
+	}
+	lag, _ := admin.LagOf(g.Of(topic))
+	r.lag = max(r.lag, lag)
+	r.hasUnknownLag = r.hasUnknownLag || lag < 0
+	return r
+}
+
+// use is the usage of one topic, as coarse as its row shows it. The zero value has empty cells.
+type use struct {
+	shown, writeKnown, whole bool
+	hasRecords, isWritten    bool          // isWritten: records arrive now
+	idle                     time.Duration // since the last write
+	readers
+}
+
+// The name of the request for the last writes, and the time between two of them.
+const (
+	lastWrites      = "last writes"
+	lastWritesEvery = time.Minute
+)
+
+// showsUsage reports whether the screen reads the usage. In a large cluster, that costs the brokers too much to do it
+// unasked.
+func (s *Screen) showsUsage() bool {
+	return s.data.Snapshot != nil && !s.data.IsPast && (s.usage.wanted || !s.data.Snapshot.Large())
+}
+
+// askUsage requests the last writes if they are due.
+func (s *Screen) askUsage() []ui.Request {
+	if !s.showsUsage() || len(s.data.Snapshot.Topics) == 0 {
+		return nil
+	}
+	every := lastWritesEvery
+	if s.data.Snapshot.Large() {
+		every *= 10
+	} else if len(s.usage.written) != len(s.data.Snapshot.Topics) && s.usage.note == "" { // a topic is new, or had no leader
+		every /= 12
+	}
+	if !s.usage.asked.IsZero() && s.data.Now.Sub(s.usage.asked) < every {
+		return nil
+	}
+	s.usage.asked = s.data.Now
+	return []ui.Request{parts.Inspect{Name: lastWrites, Page: inspect.LastWrites{}}}
+}
+
+// take stores the last writes.
+func (u *usage) take(answer parts.Inspected) {
+	u.written, u.note = map[string]time.Time{}, ""
+	u.offsets = map[string]int64{}
+	if answer.Err != nil {
+		u.note = "The last writes are unknown: " + answer.Err.Error() + "."
+		return
+	}
+	for _, r := range answer.List.Rows {
+		if w, ok := r.Value.(inspect.LastWrite); ok {
+			u.written[w.Topic] = w.At
+		}
+	}
+	if len(answer.List.Notes) > 0 {
+		u.note = answer.List.Notes[0]
+	}
+}
+
+// count counts the readers again if the groups have changed.
+func (u *usage) count(s *admin.Snapshot) {
+	u.whole = !s.GroupsAt.IsZero() && len(s.WhyUnread("groups")) == 0 && !slices.Contains(s.Hidden, admin.HiddenGroups) &&
+		!slices.ContainsFunc(s.Groups, func(g admin.Group) bool { return g.Error != "" })
+	if len(s.Groups) == len(u.groups) && (len(s.Groups) == 0 || &s.Groups[0] == &u.groups[0]) {
+		return
+	}
+	u.groups, u.readers = s.Groups, make(map[string]readers, len(u.readers))
+	for i := range s.Groups {
+		g := &s.Groups[i]
+		for j := range g.Partitions {
+			if topic := g.Partitions[j].Topic; j == 0 || topic != g.Partitions[j-1].Topic {
+				u.readers[topic] = u.readers[topic].with(g, topic)
+			}
+		}
+	}
+}
+
+// noteWrites keeps the writes that the rates prove, because they are newer than the last answer.
+func (u *usage) noteWrites(s *admin.Snapshot, now time.Time) {
+	for _, t := range s.Topics {
+		if t.PerSecond > 0 && u.written != nil {
+			u.written[t.Name] = now
+		}
+		if at, isKnown := u.written[t.Name]; isKnown && at.IsZero() {
+			u.checkStillEmpty(t)
+		}
+	}
+}
+
+// checkStillEmpty forgets the answer for a topic that got its first records while another screen was shown.
+func (u *usage) checkStillEmpty(t *admin.Topic) {
+	offsets := t.Totals().Records
+	if before, isCounted := u.offsets[t.Name]; isCounted && offsets > before {
+		delete(u.written, t.Name)
+	}
+	if offsets >= 0 {
+		u.offsets[t.Name] = offsets
+	}
+}
+
+// of returns the usage of a topic.
+func (u *usage) of(t *admin.Topic, now time.Time) use {
+	at, known := u.written[t.Name]
+	if t.PerSecond > 0 {
+		at, known = now, true
+	}
+	if isStampedAhead := at.Sub(now) > time.Minute; isStampedAhead {
+		known = false
+	}
+	one := use{shown: true, writeKnown: known, hasRecords: !at.IsZero(), whole: u.whole, readers: u.readers[t.Name]}
+	one.isWritten = t.PerSecond > 0
+	if one.hasRecords {
+		idle := max(now.Sub(at), 0)
+		one.idle = idle.Truncate(unitOf(idle))
+	}
+	return one
+}
+
+const day = 24 * time.Hour
+
+func unitOf(d time.Duration) time.Duration {
+	switch {
+	case d >= day:
+		return day
+	case d >= time.Hour:
+		return time.Hour
+	}
+	return time.Minute
+}
+
+// never is longer than any time since a write.
+const never = 100 * 365 * day
+
+// cells returns the last write and the readers. Sorted by readers, topics with equal ones are in the order of their last
+// write, and those with unknown readers come last.
+func (u use) cells() (written, read ui.Cell) {
+	if !u.shown {
+		return written, read
+	}
+	idle := min(u.idle, never)
+	written = ui.Cell{Role: themes.Dim, Order: idle.Seconds()}
+	switch unit := unitOf(idle); {
+	case !u.writeKnown:
+		written = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
+	case !u.hasRecords:
+		idle, written.Text, written.Order = never, "-", never.Seconds()
+	case u.isWritten:
+		written.Text, written.Role = "now", themes.Text
+	case idle == 0:
+		written.Text, written.Order = "<1m ago", 1
+	default:
+		written.Text = strconv.Itoa(int(idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
+	}
+	read = ui.Cell{Text: strconv.Itoa(u.groups), Order: float64(u.active)*1e4 + float64(u.groups) + (1-idle.Seconds()/never.Seconds())/2}
+	switch {
+	case u.groups == 0 && !u.whole:
+		read = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}
+	case u.groups == 0:
+		read.Text, read.Role = "none", themes.Dim
+	case u.active == 0:
+		read.Text, read.Role = read.Text+" stopped", themes.Dim
+	}
+	return written, read
+}
+
+// lagCell returns the lag of the slowest group. Beside a group whose lag is unknown, that is a lower limit.
+func (u use) lagCell() ui.Cell {
+	isExact := u.whole && !u.hasUnknownLag
+	switch {
+	case !u.shown:
+		return ui.Cell{}
+	case u.groups == 0 && isExact:
+		return ui.Cell{Text: "-", Role: themes.Faint, Order: -1}
+	case isExact:
+		return ui.Cell{Text: human.Count(u.lag), Order: float64(u.lag)}
+	case u.lag > 0:
+		return ui.Cell{Text: human.Count(u.lag) + "+", Order: float64(u.lag)}
+	}
+	return ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
+}
+
+// readersColumn is the index of the readers.
+const readersColumn = 9
+
+// usagePriority leaves the usage out first on a narrow terminal, until the user asks for it.
+const usagePriority = 7
+
+// unusedFirst sorts by usage, or restores the order of the names.
+func (s *Screen) unusedFirst() []ui.Request {
+	if s.table.Order() == s.table.Columns[readersColumn].Title && s.showsUsage() {
+		s.table.SortBy(-1, false)
+		return nil
+	}
+	s.usage.wanted = true
+	s.table.Columns[readersColumn-1].Priority, s.table.Columns[readersColumn].Priority = 1, 1
+	s.fill()
+	s.table.SortBy(readersColumn, false)
+	s.table.Move(-len(s.rows))
+	return append(s.askUsage(), ui.Toast{Text: "Topics without readers come first, the oldest write first. Consumers without a group are not visible."})
+}

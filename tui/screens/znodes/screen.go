@@ -1,0 +1,203 @@
+// Package znodes browses the znodes of ZooKeeper as a tree, with the selected znode next to it or below it.
+//
+// The screen requests the znodes that it shows. It gets a new view of them whenever one changes, and highlights the changes.
+//
+// Like all screens, it runs on the root model's goroutine.
+package znodes
+
+import (
+	"maps"
+	"path"
+	"reflect"
+
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/admin/zookeeper/znodes"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// page is how many children of a znode are read at a time.
+const page = 500
+
+// Screen shows znodes.
+type Screen struct {
+	data   parts.Data
+	table  ui.Table
+	open   map[string]int // the number of visible children of each open znode
+	start  string         // a path to select when it has been read
+	pin    string         // a path that has a row even if its parent has too many children
+	follow string
+	format znodes.Format
+	view   *znodes.View
+	err    error
+	asked  znodes.Spec // the last request
+	onShow bool
+}
+
+var _ interface {
+	parts.Screen
+	parts.Paned
+	parts.Filterable
+	parts.Interested
+	parts.Selector
+	parts.Rawer
+	parts.Visited
+} = (*Screen)(nil)
+
+// New returns the screen with the tree open down to a path, by default to the cluster's znodes.
+func New(at string) *Screen {
+	s := &Screen{format: znodes.Auto, start: at, pin: at, open: map[string]int{"/": page}, table: ui.NewTable(
+		ui.Column{Title: "znode", Min: 20, Max: 64},
+		ui.Column{Title: "data", Min: 24, Fill: true, Priority: 1},
+		ui.Column{Title: "ver", Right: true, Min: 4, Watch: true, Priority: 4},
+		ui.Column{Title: "children", Right: true, Watch: true, Priority: 2},
+		ui.Column{Title: "owner", Max: 22, Watch: true, Priority: 3},
+		ui.Column{Title: "modified", Priority: 5},
+	)}
+	s.reveal(at)
+	return s
+}
+
+// reveal opens all parents of a path.
+func (s *Screen) reveal(at string) {
+	for at != "" && at != "/" {
+		at = path.Dir(at)
+		if s.open[at] == 0 {
+			s.open[at] = page
+		}
+	}
+}
+
+// Interest implements parts.Interested. It needs the sessions to name the owners of ephemeral znodes.
+func (s *Screen) Interest() admin.Interest { return admin.Interest{Sessions: true} }
+
+// Enter implements parts.Visited.
+func (s *Screen) Enter() []ui.Request {
+	s.onShow = true
+	return s.browse()
+}
+
+// Leave implements parts.Visited.
+func (s *Screen) Leave() []ui.Request {
+	s.onShow, s.asked = false, znodes.Spec{}
+	return []ui.Request{parts.Unbrowse{}}
+}
+
+// browse requests the visible znodes if they have changed.
+func (s *Screen) browse() []ui.Request {
+	spec := znodes.Spec{Open: maps.Clone(s.open), Detail: s.table.Selection(), Follow: s.follow}
+	if s.start != "" {
+		spec.Detail = s.start
+	}
+	if !s.onShow || reflect.DeepEqual(spec, s.asked) {
+		return nil
+	}
+	s.asked = spec
+	return []ui.Request{parts.Browse{Spec: spec}}
+}
+
+// Filter implements parts.Filterable.
+func (s *Screen) Filter() string { return s.table.Filter() }
+
+// SetFilter implements parts.Filterable. Filtered rows show their whole path.
+func (s *Screen) SetFilter(text string) {
+	s.table.SetFilter(text)
+	s.fill()
+}
+
+// Selection implements parts.Selector.
+func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Raw implements parts.Rawer.
+func (s *Screen) Raw() any {
+	if e := s.selected(); e != nil {
+		return e.Node
+	}
+	return nil
+}
+
+func (s *Screen) selected() *znodes.Entry {
+	if s.view == nil {
+		return nil
+	}
+	return s.view.Entries[s.table.Selection()]
+}
+
+// Update implements parts.Screen.
+func (s *Screen) Update(msg any) []ui.Request {
+	switch msg := msg.(type) {
+	case parts.Data:
+		s.data = msg
+		s.fill()
+	case parts.Znodes:
+		s.take(msg)
+		return s.browse()
+	case parts.Done:
+		if c, ok := msg.Action.(operate.CreateZnode); ok && msg.Err == nil && !c.Sequential {
+			s.reveal(c.Path)
+			s.start, s.pin = c.Path, c.Path
+			return s.browse()
+		}
+	}
+	return nil
+}
+
+func (s *Screen) take(msg parts.Znodes) {
+	if msg.Err != nil {
+		s.err = msg.Err
+		return
+	}
+	first := s.view == nil
+	s.err, s.view = nil, msg.View
+	if first && s.start == "" && s.view.Chroot != "" {
+		s.start = s.view.Chroot
+		s.reveal(s.start)
+		s.open[s.start] = page
+	}
+	s.fill()
+}
+
+// Title implements parts.Screen.
+func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+	left = s.table.Heading("Znodes")
+	if s.view == nil {
+		return left, nil
+	}
+	if s.follow != "" {
+		left = left.Add(themes.Accent, "  following "+s.follow)
+		count := human.Count(int64(s.view.Followed)) + " znodes"
+		if !s.view.FollowedAll {
+			count = "only the first " + count
+		}
+		left = left.Dim(" (" + count + ")")
+	}
+	switch {
+	case !s.view.Online:
+		age := human.Old(f.Now.Sub(s.view.At))
+		right = right.Add(themes.Warn, "no ZooKeeper node answers, "+age)
+	case !f.Narrow():
+		right = right.Dim("through " + wording.CoordinatorName(f.Data, s.view.Server))
+	}
+	return left, right
+}
+
+// DrawsPanes implements parts.Paned.
+func (*Screen) DrawsPanes() {}
+
+// View implements parts.Screen.
+func (s *Screen) View(f parts.Frame) string {
+	switch none := parts.NoZooKeeper(f.Data); {
+	case none != "":
+		return panes.Notice(f, s, themes.Dim, none)
+	case s.view == nil && s.err != nil:
+		return panes.Notice(f, s, themes.Bad, human.Sentence("Could not read the znodes: "+s.err.Error()))
+	case s.view == nil || len(s.view.Entries) == 0:
+		return panes.Notice(f, s, themes.Dim, "Reading the znodes. They appear as soon as a ZooKeeper node answers.")
+	}
+	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height * 2 / 5}.Draw(f)
+}

@@ -1,0 +1,203 @@
+package failover
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"kdrill/admin/outage"
+	"kdrill/cluster/fault/recovery"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// Answer is the line of one fault above the chart.
+type Answer struct {
+	ID      string   // of the row that the cursor can reach
+	Names   []string // of the fault, the longest first
+	Words   outage.Words
+	IsOpen  bool      // partitions still fail
+	Outlook []ui.Line // of the recovery, the longest variant first
+}
+
+// Answers returns the answer to each fault of the story.
+func (s *Story) Answers(now time.Time) (all []Answer) {
+	for i := range s.Together {
+		a := &s.Together[i]
+		all = append(all, Answer{
+			ID: a.Fault.Fault, Names: namesOf(a), Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
+			Outlook: describeRecovery(&a.Joined, now),
+		})
+	}
+	return all
+}
+
+// namesOf returns the names of a fault, the longest first.
+func namesOf(a *recovery.Account) []string {
+	names := []string{a.What(), a.WhatBriefly()}
+	if a.PausesFollower() {
+		names = append(names, a.Fault.Subject+" paused")
+	}
+	return names
+}
+
+func noticed(when string, d time.Duration) []ui.Line {
+	return append(timed(themes.Dim, "failure detected "+when, d), timed(themes.Dim, "detected "+when, d)...)
+}
+
+func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
+	back := backAfter(&c.Clock)
+	switch left := c.Left(now); {
+	case c.IsReplaced:
+		return plain(themes.Dim, "until the next fault")
+	case c.Unnoticed:
+		return timed(themes.Dim, "no failover: back after", back)
+	case c.InSync > 0 && !c.Open():
+		took := c.OverAt.Sub(c.Fault.At)
+		return append(timed(themes.Dim, "replicas in sync again after", took), timed(themes.Dim, "in sync again after", took)...)
+	case c.HasRebalanced():
+		return append(timed(themes.Dim, "group rebalanced after", c.Returned), timed(themes.Dim, "rebalanced after", c.Returned)...)
+	case back > 0 && c.Open() && c.Broker >= 0:
+		return plain(themes.Warn, c.DescribeReturn())
+	case back > 0:
+		return timed(themes.Dim, "back after", back)
+	case c.Started > 0:
+		return plain(themes.Warn, "starting")
+	case left > 0:
+		return timed(themes.Warn, "session timeout in", left.Round(100*time.Millisecond))
+	case c.WasAway: // the cluster had nothing to detect
+	case c.Detected > 0 && !c.Late && len(c.Nodes) > 1: // they fail one after another
+		return timed(themes.Dim, "all detected after", c.Detected)
+	case c.Detected > 0 && !c.Late && (c.Heard || c.Group != ""): // kdrill has learnt it later
+		return noticed("within", c.Detected)
+	case c.Detected > 0 && !c.Late:
+		return noticed("after", c.Detected)
+	}
+	return plain(themes.Dim, "not repaired yet")
+}
+
+// answerRows has the lines of the answers. Each has a first line, and perhaps one for the rest that did not fit.
+type answerRows struct {
+	first, rest []ui.Line
+	isSplit     []bool // the rest is a part of the answer, and not only its outlook
+}
+
+// countLatestSplit returns 1 if the latest answer needs a second line, and otherwise 0.
+func (a answerRows) countLatestSplit() int {
+	if n := len(a.isSplit); n > 0 && a.isSplit[n-1] {
+		return 1
+	}
+	return 0
+}
+
+// arrangeAnswers returns the rows of the latest answers. With fewer rows than answers, the first row counts the earlier faults.
+func arrangeAnswers(all []Answer, rows, width int, selected string) (lines answerRows) {
+	hidden := 0
+	if len(all) > rows {
+		hidden = len(all) - max(rows-1, 1)
+	}
+	if hidden > 0 && rows > 1 {
+		lines.first = append(lines.first, ui.Styled(themes.Dim, human.Plural(hidden, "earlier fault")+": ").Add(themes.Key, ui.KeyFor("!")))
+		lines.first[0] = lines.first[0].Dim(" lists all")
+		lines.rest = append(lines.rest, nil)
+		lines.isSplit = append(lines.isSplit, false)
+	}
+	names := make([]string, len(all))
+	nameWidth := 0
+	room := width
+	for _, a := range all[hidden:] { // the names share a column, so the longest answer decides
+		room = min(room, width-ui.Width(a.Words.Main)-resultGap)
+	}
+	for i := hidden; i < len(all); i++ {
+		names[i] = nameOf(all[i], i, len(all), max(room, width/3))
+		nameWidth = max(nameWidth, ui.Width(names[i]))
+	}
+	for i := hidden; i < len(all); i++ {
+		role := themes.Strong
+		if all[i].ID != "" && all[i].ID == selected {
+			role = themes.Flash
+		}
+		first, rest, isSplit := fitAnswer(all[i], width-nameWidth-resultGap)
+		lines.isSplit = append(lines.isSplit, isSplit)
+		lines.first = append(lines.first, append(ui.Styled(role, names[i]).To(nameWidth+resultGap), first...))
+		if len(rest) > 0 {
+			indent := nameWidth + resultGap
+			if indent+rest.Width() > width {
+				indent = resultGap
+			}
+			rest = append(ui.Line{}.Gap(indent), rest.Shorten(width-indent)...)
+		}
+		lines.rest = append(lines.rest, rest)
+	}
+	return lines
+}
+
+// nameOf returns the longest name that fits.
+func nameOf(a Answer, index, count, room int) string {
+	number := ""
+	if count > 1 {
+		number = themes.Mark + strconv.Itoa(index+1) + " "
+	}
+	for _, name := range a.Names {
+		if name = number + ui.Clean(name); ui.Width(name) <= room {
+			return name
+		}
+	}
+	return ui.Cut(number+ui.Clean(a.Names[len(a.Names)-1]), room, true)
+}
+
+// brief leaves out the subject's noun or name, which the pane implies.
+func brief(main string) string {
+	const maxSubject = 3 // words: 12 of 18
+	subject, rest, _ := strings.Cut(main, " partitions ")
+	if isCount := strings.ContainsFunc(subject, unicode.IsDigit); isCount && rest != "" && len(strings.Fields(subject)) <= maxSubject {
+		return subject + " " + rest
+	}
+	if _, loss, isOfGroup := strings.Cut(main, " got "); isOfGroup {
+		return "its group got " + loss
+	}
+	return main
+}
+
+// fitAnswer returns as much of an answer as fits into a line, and the rest.
+func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
+	role := themes.Text
+	if a.IsOpen || a.Words.IsOfLoss {
+		role = themes.Bad
+	}
+	var reason, notes ui.Line
+	if a.Words.Reason != "" {
+		reason = ui.Plain(": " + a.Words.Reason)
+	}
+	for _, note := range a.Words.Notes {
+		notes = notes.Dim("; " + note)
+	}
+	whole, short := ui.Styled(role, ui.Clean(a.Words.Main)), ui.Styled(role, ui.Clean(brief(a.Words.Main)))
+	if first = slices.Concat(whole, reason, notes); first.Width() <= width {
+		outlook := a.outlookBeside(first, width)
+		if len(outlook) == 0 && len(a.Outlook) > 0 {
+			return first, a.Outlook[0], false
+		}
+		return ui.Justify(first, outlook, width), nil, false
+	}
+	left := a.Words.Notes
+	if first = slices.Concat(whole, reason); first.Width() > width {
+		first = ui.FirstFitting(width, whole, short)
+		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
+	}
+	rest = ui.Styled(themes.Dim, strings.Join(left, "; "))
+	if outlook := a.outlookBeside(first, width); len(outlook) > 0 {
+		first = ui.Justify(first, outlook, width)
+	} else if outlook = a.outlookBeside(rest, width); len(outlook) > 0 {
+		rest = ui.Justify(rest, outlook, width)
+	}
+	return first, rest, len(left) > 0
+}
+
+// outlookBeside returns the longest outlook that fits after a text, or nothing.
+func (a Answer) outlookBeside(text ui.Line, width int) ui.Line {
+	return ui.FirstFitting(width-text.Width()-resultGap, append(slices.Clip(a.Outlook), nil)...)
+}

@@ -1,0 +1,274 @@
+package failover
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/traffic"
+	"kdrill/tui/widgets/ui"
+)
+
+// Chart draws faults: first their answers, and then on one time axis the nodes, the states of the partitions, the traffic and the clients.
+// The Overview, the reports and the result of a measurement all use it.
+type Chart struct {
+	Story   *Story // nil if partitions fail without a known fault
+	States  *States
+	Answers []Answer
+	Traffic []traffic.Sample
+	Lags    []admin.LagPoint // of the group whose consumer has failed; they replace the traffic
+	Now     time.Time
+
+	Status       *cluster.Status // may be nil
+	IsQuorumLost bool
+	Selected     string // the id of an answer or a state
+
+	// Warning is about lost records, and always gets a line. Meaning describes the present state, if there is room.
+	Warning, Meaning ui.Line
+
+	lacksReasons bool // so the states stay folded
+}
+
+const resultGap = 2
+
+// budget has the lines that are still free.
+type budget int
+
+// take reserves up to n lines, and returns their number.
+func (b *budget) take(n int) int {
+	n = max(min(n, int(*b)), 0)
+	*b -= budget(n)
+	return n
+}
+
+// plan has the number of lines for each part of a chart.
+type plan struct {
+	answers, rests   int
+	warning, meaning int
+	nodes, scale     int
+	states, traffic  int
+	quorum, clients  int
+	gap              int // between the text and the axis
+
+	stateHeight, trafficHeight int // of one lane
+	areStatesFolded            bool
+}
+
+// Lines draws the chart in at most height lines.
+func (c *Chart) Lines(width, height int) []ui.Line {
+	free := budget(height)
+	p := c.planEssentials(&free)
+	answers := arrangeAnswers(c.Answers, p.answers, width, c.Selected)
+	c.planDetails(&p, &free, width, answers)
+
+	var lines []ui.Line
+	for i, first := range answers.first {
+		switch later := countLines(answers.rest[i+1:]); {
+		case len(answers.rest[i]) > 0 && later < p.rests: // the latest faults first
+			lines = append(lines, first, answers.rest[i])
+		default:
+			lines = append(lines, first)
+		}
+	}
+	lines = slices.Concat(lines, Shorten(c.Warning, width, p.warning), Shorten(c.Meaning, width, p.meaning))
+	return slices.Concat(lines, make([]ui.Line, p.gap), c.drawLanes(p, width))
+}
+
+// planEssentials reserves lines for the parts that every size has. The most important part takes its lines first.
+func (c *Chart) planEssentials(free *budget) (p plan) {
+	const usualAnswers = 2
+	p.answers = free.take(min(len(c.Answers), 1))
+	p.warning = free.take(min(len(c.Warning), 1))
+	p.states = free.take(len(c.stateLanes(true)))
+	p.answers += free.take(min(len(c.Answers), usualAnswers) - p.answers)
+	if c.Story != nil {
+		p.nodes = free.take(1)
+	}
+	p.scale = free.take(1)
+	if c.Story != nil {
+		p.clients = free.take(min(len(c.Story.Waits), 1))
+	}
+	if len(c.Answers) > usualAnswers {
+		p.answers += free.take(1)
+	}
+	p.traffic = free.take(len(c.trafficLanes()))
+	p.answers += free.take(len(c.Answers) - p.answers)
+	return p
+}
+
+func (c *Chart) planDetails(p *plan, free *budget, width int, answers answerRows) {
+	const tallTraffic, widthForStates = 4, 70 // a narrower chart would cut their names
+	p.quorum = free.take(len(c.quorumLanes()))
+	p.rests = free.take(answers.countLatestSplit())
+	p.meaning = free.take(min(len(c.Meaning), 1))
+	p.warning += free.take(min(len(c.Warning), len(c.Warning.Wrap(width))-1))
+	p.meaning += free.take(min(len(c.Meaning), len(c.Meaning.Wrap(width))-1))
+	p.rests += free.take(countLines(answers.rest) - p.rests)
+	more := len(c.stateLanes(false)) - p.states
+	p.areStatesFolded = more > int(*free) || width < widthForStates
+	if !p.areStatesFolded {
+		p.states += free.take(more)
+	}
+	if c.Story != nil {
+		p.clients += free.take(len(c.Story.Waits) - p.clients)
+	}
+	p.gap = free.take(min(p.answers+p.meaning, 1))
+	p.stateHeight, p.trafficHeight = 1, 1+free.take(p.traffic)
+	if p.states <= int(*free) {
+		p.stateHeight += min(free.take(p.states), 1)
+	}
+	p.trafficHeight += free.take(p.traffic * (tallTraffic - p.trafficHeight))
+}
+
+func countLines(lines []ui.Line) (n int) {
+	for _, line := range lines {
+		n += min(len(line), 1)
+	}
+	return n
+}
+
+// Shorten wraps sentences into some lines. It leaves out the last ones that do not fit.
+func Shorten(text ui.Line, width, lines int) []ui.Line {
+	if all := text.Wrap(width); len(all) <= lines {
+		return all
+	}
+	if last := len(text) - 1; last >= 0 { // half a sentence is a puzzle
+		shorter := slices.Clone(text)
+		shorter[last].Text = human.WithoutLastSentence(text[last].Text)
+		if shorter[last].Text != "" {
+			return Shorten(shorter, width, lines)
+		}
+	}
+	return text.WrapInto(width, lines)
+}
+
+// shown returns the time of the shown step, or else the present.
+func (c *Chart) shown() time.Time {
+	const withinStep = 50 * time.Millisecond // the effects of an event follow it by a moment
+	if c.Story != nil && c.Story.Cursor != nil {
+		return c.Story.Cursor.At.Add(withinStep)
+	}
+	return c.Now
+}
+
+func (c *Chart) stateLanes(areFolded bool) []lane {
+	all := c.States.lanes(c.Now, c.shown(), areFolded || c.lacksReasons)
+	if c.Story != nil {
+		all = append(all, c.Story.unseenLanes(c.States.outages.From)...)
+	}
+	return all
+}
+
+func (c *Chart) trafficLanes() []lane {
+	if lag := lagLanes(c.Lags, c.States.begin, c.shown(), c.Now); lag != nil {
+		return lag
+	}
+	if len(c.Traffic) == 0 || c.Traffic[0].At.After(c.Now) { // the fault is older than the console
+		return nil
+	}
+
+	if c.Story == nil {
+		return trafficLanes(c.Traffic, nil, c.States.begin, c.shown())
+	}
+	stills := standstills(c.States.stopped.steps, c.Story.Answer.Total, c.States.begin)
+	return trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.shown()))
+}
+
+// notAfterItsChart limits a time to the end of a finished story's axis, so that later traffic does not look like an effect.
+func (s *Story) notAfterItsChart(at time.Time) time.Time {
+	const returnOfTraffic = 2 * time.Second
+	var end time.Time
+	for i := range s.All {
+		if s.All[i].Open() {
+			return at
+		}
+		if over := s.All[i].OverAt.Add(returnOfTraffic); over.After(end) {
+			end = over
+		}
+	}
+	if end.IsZero() || at.Before(end) {
+		return at
+	}
+	return end
+}
+
+// drawLanes arranges the lanes in three columns: their names, the time axis, and their results.
+func (c *Chart) drawLanes(p plan, width int) (lines []ui.Line) {
+	const minName, minResult, maxResult = len("no writes  "), len("peak 21 partitions"), 56
+	now := max(c.Now.Sub(c.States.begin), 1)
+	lanes := c.stateLanes(p.areStatesFolded)[:p.states]
+	scaleColumns(lanes, c.Story)
+	lanes = slices.Concat(lanes, c.trafficLanes()[:p.traffic], c.quorumLanes()[:p.quorum])
+	if c.Story != nil {
+		lanes = append(lanes, c.Story.clientLanes(p.clients, now)...)
+	}
+	nameWidth := minName
+	var nodes lane
+	if p.nodes > 0 {
+		nodes = c.Story.nodesLane(now)
+		nameWidth = max(nameWidth, min(ui.Width(nodes.name)+resultGap, width/4))
+	}
+	for _, l := range lanes {
+		nameWidth = max(nameWidth, min(ui.Width(l.name)+resultGap, width/4))
+	}
+	resultWidth := min(max((width-50)*2/5, minResult), maxResult)
+	a := newAxis(c.Story, lanes, now, max(width-nameWidth-resultWidth-resultGap, minAxis))
+	if c.Story != nil && c.Story.Cursor != nil {
+		a.cursor = a.cellOf(c.Story.Cursor.At.Sub(c.States.begin))
+	}
+	if p.nodes > 0 {
+		rows := a.draw(nodes, 1)
+		c.Story.writeMarks(rows[0], a)
+		lines = c.drawLane(nodes, rows, nameWidth, resultWidth)
+	}
+	for i, l := range lanes {
+		height := 1
+		switch {
+		case len(l.ids) > 0:
+			height = p.stateHeight
+		case i == p.states && p.traffic > 0:
+			height = p.trafficHeight
+		}
+		lines = append(lines, c.drawLane(l, a.draw(l, height), nameWidth, resultWidth)...)
+	}
+	if p.scale > 0 {
+		lines = append(lines, ui.Line{}.Gap(nameWidth).Add(themes.Faint, string(a.labels)))
+	}
+	return lines
+}
+
+// scaleColumns lets all partitions fill a lane.
+func scaleColumns(states []lane, s *Story) {
+	for i := range states {
+		if s != nil {
+			states[i].full = float64(s.Answer.Total)
+		}
+	}
+}
+
+// drawLane puts the name and the result of a lane beside the lowest row of its cells.
+func (c *Chart) drawLane(l lane, rows []ui.Lane, nameWidth, resultWidth int) (lines []ui.Line) {
+	for _, row := range rows[:len(rows)-1] {
+		lines = append(lines, append(ui.Line{}.Gap(nameWidth), row.Line()...))
+	}
+	role := themes.Text
+	if c.Selected != "" && slices.Contains(l.ids, c.Selected) {
+		role = themes.Flash
+	}
+	line := append(ui.Styled(role, ui.Fit(ui.Clean(l.name), nameWidth-1, false)).Gap(1), rows[len(rows)-1].Line()...)
+	if len(l.result) == 0 {
+		return append(lines, line)
+	}
+	result := slices.Clone(ui.FirstFitting(resultWidth, l.result...))
+	for n := len(l.causes); n > 0; n-- {
+		if text := ui.Clean(strings.Join(l.causes[:n], "; ")); result.Width()+resultGap+ui.Width(text) <= resultWidth {
+			result = result.Gap(resultGap).Dim(text)
+			break
+		}
+	}
+	return append(lines, append(line.Gap(resultGap), result...))
+}

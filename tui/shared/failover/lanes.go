@@ -1,0 +1,151 @@
+package failover
+
+import (
+	"cmp"
+	"strconv"
+	"time"
+
+	"kdrill/cluster/fault/recovery"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// lane is one row on the time axis. It has either parts or columns.
+type lane struct {
+	name    string
+	ids     []string // of the rows that the cursor can reach in it
+	parts   []lanePart
+	usual   ui.Span // the look of the cells without a part
+	columns []column
+	full    float64     // the value of a column that fills the lane
+	role    themes.Role // of the columns
+	red     []column    // the times in which they are red instead
+	result  []ui.Line   // the longest variant first
+	causes  []string    // follow the result as far as there is room
+
+	isScenery bool // it does not decide which times the axis shows
+	isRate    bool // a cell has the mean of its columns, and not their peak
+}
+
+// column is a height for a time.
+type column struct {
+	period
+	value float64
+}
+
+type lanePart struct {
+	period
+	look ui.Span
+}
+
+// The looks of a lane's cells.
+var (
+	works    = ui.Span{Role: themes.Good, Text: themes.Works}
+	down     = ui.Span{Role: themes.Bad, Text: themes.Dot}
+	noLeader = ui.Span{Role: themes.Bad, Text: themes.Stopped}
+	waiting  = ui.Span{Role: themes.Warn, Text: themes.Waits}
+	catching = ui.Span{Role: themes.Warn, Text: themes.Rule}
+	stopped  = ui.Span{Role: themes.Bad, Text: themes.Waits}
+	mark     = ui.Span{Role: themes.Bad, Text: themes.Mark}
+	zero     = ui.Span{Role: themes.Dim, Text: themes.Zero}
+	nothing  = ui.Span{Text: " "}
+	unknown  = ui.Span{Role: themes.Faint, Text: "?"}
+)
+
+// Times before and after every axis.
+const (
+	longAgo = -2 * time.Hour
+	forever = 1000 * time.Hour
+)
+
+func (l *lane) add(from, to time.Duration, look ui.Span) {
+	if to > from {
+		l.parts = append(l.parts, lanePart{period{from, to}, look})
+	}
+}
+
+func (l *lane) end() (last time.Duration) {
+	for _, part := range l.parts {
+		last = max(last, part.to)
+	}
+	return last
+}
+
+func (l *lane) length() (sum time.Duration) {
+	for _, part := range l.parts {
+		sum += part.to - part.from
+	}
+	return sum
+}
+
+func timed(role themes.Role, text string, d time.Duration) []ui.Line {
+	return []ui.Line{ui.Styled(role, text+" ").Strong(human.Seconds(d))}
+}
+
+func plain(role themes.Role, text string) []ui.Line { return []ui.Line{ui.Styled(role, text)} }
+
+// backAfter returns when the node of a fault came back, or 0.
+func backAfter(c *recovery.Clock) time.Duration {
+	if c.Group != "" || !c.IsOfCluster() { // a group recovers without its member
+		return cmp.Or(c.Resumed, c.Started)
+	}
+	return cmp.Or(c.Resumed, c.Returned)
+}
+
+// nodesLane shows when any node was away, or was catching up.
+func (s *Story) nodesLane(now time.Duration) lane {
+	l := lane{name: "faults", usual: works, isScenery: true}
+	if len(s.Together) == 1 {
+		l.name = s.Fault.Subject
+	}
+	l.add(longAgo, 0, nothing)
+	var returns lane
+	for i := range s.All {
+		c := &s.All[i]
+		at := c.Fault.At.Sub(s.Begin)
+		end := now
+		if !c.Open() && (c.Broker >= 0 || c.IsReplaced) {
+			end = c.OverAt.Sub(s.Begin)
+		}
+		switch back := backAfter(c); {
+		case at < 0:
+		case back == 0:
+			l.add(at, end, down)
+		case c.Broker < 0:
+			l.add(at, at+back, down)
+		default:
+			l.add(at, at+back, down)
+			returns.add(at+back, end, catching)
+		}
+	}
+	l.parts = append(l.parts, returns.parts...)
+	return l
+}
+
+// writeMarks adds the mark of each fault to the cells of [Story.nodesLane], with its number if there are several.
+func (s *Story) writeMarks(cells ui.Lane, a axis) {
+	for _, c := range s.turns() {
+		cells[a.cellOf(c.Fault.At.Sub(s.Begin))] = mark
+	}
+	for i := range s.Together {
+		x := a.cellOf(s.Together[i].Fault.At.Sub(s.Begin))
+		cells[x] = mark
+		if len(s.Together) > 1 {
+			cells.Write(x+1, themes.Bad, strconv.Itoa(i+1))
+		}
+	}
+}
+
+// unseenLanes has a lane for the beginning of a fault that nothing has observed, so that no empty row claims that all worked.
+func (s *Story) unseenLanes(observedFrom time.Time) []lane {
+	const moment = time.Second
+	unseen := observedFrom.Sub(s.Begin)
+	if unseen < moment && !s.Late {
+		return nil
+	}
+	l := lane{name: "not seen", usual: nothing, isScenery: true}
+	l.result = append(plain(themes.Dim, "earlier states are unknown"), plain(themes.Dim, "states unknown")...)
+	l.add(longAgo, max(unseen, 0), unknown)
+	return []lane{l}
+}

@@ -1,0 +1,158 @@
+package failover
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/traffic"
+	"kdrill/tui/widgets/ui"
+)
+
+// beforeFault is the time before a fault whose traffic counts as usual.
+const beforeFault = 10 * time.Second
+
+// standstills returns the times since begin in which at least some partitions failed together.
+func standstills(steps []outage.Step, partitions int, begin time.Time) (all []period) {
+	for i, step := range steps {
+		if partitions == 0 || step.Partitions < partitions {
+			continue
+		}
+
+		p := period{step.At.Sub(begin), forever}
+		if i+1 < len(steps) {
+			p.to = steps[i+1].At.Sub(begin)
+		}
+		if n := len(all); n > 0 && all[n-1].to == p.from {
+			all[n-1].to = p.to
+			continue
+		}
+		all = append(all, p)
+	}
+	return all
+}
+
+// columnsOf returns the columns of a sample. If its readings lie on both sides of a standstill's edge, they cannot show when its records
+// were confirmed. The part within the standstill then stays empty.
+func columnsOf(s traffic.Sample, begin time.Time, stills []period) (all []column) {
+	const tolerance = 400 * time.Millisecond
+	rest := period{s.From.Sub(begin), s.At.Sub(begin)}
+	if s.PerSecond < 0 {
+		return nil
+	}
+
+	for _, still := range stills {
+		shared := min(rest.to, still.to) - max(rest.from, still.from)
+		isWithin := rest.from-still.from > tolerance && still.to-rest.to > tolerance // evidence against the states
+		if s.PerSecond == 0 || shared <= 0 || isWithin && s.IsCounted {
+			continue
+		}
+		if still.from > rest.from {
+			all = append(all, column{period{rest.from, still.from}, s.PerSecond})
+		}
+		rest.from = min(still.to, rest.to)
+	}
+	if rest.to > rest.from {
+		all = append(all, column{rest, s.PerSecond})
+	}
+	return all
+}
+
+// trafficLanes has a lane for the confirmed records, unless there were none. stills are the times in which nothing could be written.
+func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time) []lane {
+	byEnd := func(s traffic.Sample, at time.Time) int { return s.At.Compare(at) }
+	first, _ := slices.BinarySearchFunc(all, begin.Add(-beforeFault), byEnd)
+	l := lane{name: "written", role: themes.Accent, isScenery: true, isRate: true}
+	for _, s := range all[first:] {
+		l.columns = append(l.columns, columnsOf(s, begin, stills)...)
+		l.full = max(l.full, s.PerSecond)
+	}
+	if l.full == 0 {
+		return nil
+	}
+
+	was := usualRate(all, begin)
+	if was > 0 { // the backlog of the clients arrives in a burst, which would flatten the dip
+		l.full = was * 3 / 2
+	}
+	read, _ := slices.BinarySearchFunc(all, shown.Add(1), byEnd)
+	switch is := rateAt(all[:read], stills, begin, shown); {
+	case is < 0:
+		l.result = plain(themes.Dim, "unknown")
+	case is < was/2:
+		l.result = []ui.Line{ui.Plain(human.Rate(is)).Dim(", was " + human.Rate(was)), ui.Plain(human.Rate(is))}
+	default:
+		l.result = plain(themes.Text, human.Rate(is))
+	}
+	return []lane{l}
+}
+
+// usualRate returns the median rate of the seconds before a fault. A mean would include the backlog of an earlier fault.
+func usualRate(all []traffic.Sample, begin time.Time) float64 {
+	var rates []float64
+	for before := beforeFault; before > time.Second; before -= time.Second {
+		if rate := traffic.Mean(all, begin.Add(-before), begin.Add(time.Second-before)); rate >= 0 {
+			rates = append(rates, rate)
+		}
+	}
+
+	slices.Sort(rates)
+	if len(rates) == 0 || rates[len(rates)/2] == 0 { // most seconds of a slow writer have no record
+		return traffic.Mean(all, begin.Add(-beforeFault), begin.Add(-time.Second))
+	}
+	return rates[len(rates)/2]
+}
+
+// rateAt returns the rate of the last second that was read, or of the last reading if that has confirmed a standstill.
+func rateAt(read []traffic.Sample, stills []period, begin, shown time.Time) float64 {
+	const minAge = 5 * time.Second
+	if len(read) == 0 {
+		return traffic.Unknown
+	}
+
+	last := read[len(read)-1]
+	isStill := slices.ContainsFunc(stills, func(p period) bool { return p.from < last.At.Sub(begin) && last.From.Sub(begin) < p.to })
+	switch {
+	case shown.Sub(last.At) > max(minAge, 2*last.At.Sub(last.From)):
+		return traffic.Unknown
+	case isStill && last.PerSecond == 0:
+		return 0
+	}
+	return traffic.Mean(read, last.At.Add(-time.Second), last.At)
+}
+
+// lagLanes has a lane for the lag of a group, unless it is unknown. Each value lasts until the next one.
+func lagLanes(all []admin.LagPoint, begin, shown, now time.Time) []lane {
+	l := lane{name: "lag", role: themes.Warn, isScenery: true}
+	present, peak := int64(-1), int64(0)
+	for i, point := range all {
+		end := now
+		if i+1 < len(all) {
+			end = all[i+1].At
+		}
+		if point.Lag >= 0 && end.After(begin.Add(-beforeFault)) {
+			l.columns = append(l.columns, column{period{point.At.Sub(begin), end.Sub(begin)}, float64(point.Lag)})
+		}
+		if point.At.After(shown) {
+			continue
+		}
+		present = point.Lag
+		if point.At.After(begin) {
+			peak = max(peak, present)
+		}
+	}
+	if len(l.columns) == 0 {
+		return nil
+	}
+
+	l.result = plain(themes.Text, human.Count(present))
+	if present >= 0 && peak > present {
+		l.result = append([]ui.Line{ui.Plain(human.Count(present)).Dim(", peak " + human.Count(peak))}, l.result...)
+	}
+	l.full = cmp.Or(float64(peak), 1)
+	return []lane{l}
+}

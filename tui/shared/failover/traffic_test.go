@@ -1,0 +1,98 @@
+package failover
+
+import (
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/cluster"
+	"kdrill/cluster/fault/recovery"
+	"kdrill/tui/shared/traffic"
+)
+
+// killedLeader is a cluster whose only partition gets 100 records a second, except during an outage. Its backlog arrives at the end.
+type killedLeader struct {
+	begin  time.Time
+	length time.Duration
+}
+
+func (k killedLeader) snapshotAt(since time.Duration) *admin.Snapshot {
+	at := k.begin.Add(since)
+	p := admin.Partition{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}, End: int64(20_000 + 100*since.Seconds()), PerSecond: 100}
+	if since >= 0 && since < k.length {
+		p.Leader, p.End = -1, 20_000
+	}
+	return &admin.Snapshot{
+		At: at, EndsRead: admin.EndsRead{All: true}, Brokers: []admin.Broker{{ID: 1, Registered: true, EndsAt: at}},
+		Topics: []*admin.Topic{{Name: "orders", MinISR: 1, Partitions: []admin.Partition{p}}},
+	}
+}
+
+// chart returns the chart after readings at a pace, of which the first is at an offset.
+func (k killedLeader) chart(pace, offset time.Duration) *Chart {
+	c := &Chart{States: &States{}, Now: k.begin.Add(k.length + 3*time.Second)}
+	var meter traffic.Meter
+	for since := offset - 10*pace; since < k.length+3*time.Second; since += pace {
+		if i, ok := meter.Next(k.snapshotAt(since), traffic.Fine); ok && i.To.After(i.From) {
+			c.Traffic = append(c.Traffic, i.Sample(i.Total()))
+		}
+	}
+
+	stopped := outage.Span{
+		Condition: admin.AwaitsElection, From: k.begin, To: k.begin.Add(k.length), IsPassing: true,
+		Partitions: []admin.TopicPartition{{Topic: "orders"}},
+	}
+	history := outage.History{From: k.begin.Add(-time.Minute), To: c.Now, Spans: []outage.Span{stopped}}
+	fault := admin.Event{At: k.begin, Kind: admin.KindFault, Subject: "broker-1", New: string(cluster.Kill)}
+	c.Story = new(Story).Next([]recovery.Clock{{Fault: fault, Broker: 1}}, nil, history)
+	c.States.Fill(history, k.begin)
+	return c
+}
+
+func TestTheWrittenLaneAgreesWithTheAnswer(t *testing.T) {
+	const quick, usual, recorded = 220 * time.Millisecond, time.Second, 10 * time.Second
+	for _, length := range []time.Duration{1700 * time.Millisecond, 4 * time.Second, 9 * time.Second} {
+		for _, pace := range []time.Duration{quick, usual, recorded} {
+			for step := range time.Duration(7) {
+				c := killedLeader{time.Unix(1000, 0), length}.chart(pace, pace*step/7)
+				checkWrittenLane(t, c, pace == quick)
+			}
+		}
+	}
+}
+
+// checkWrittenLane allows no record within the outage of the answer, and no zero outside it. Rare readings may leave cells empty.
+func checkWrittenLane(t *testing.T, c *Chart, mustShowZero bool) {
+	t.Helper()
+	const tolerance = 500 * time.Millisecond
+	length := c.Story.Answer.Worst.Longest
+	a := newAxis(c.Story, c.stateLanes(false), c.Now.Sub(c.Story.Begin), 100)
+	cells := a.draw(c.trafficLanes()[0], 1)[0]
+
+	for x, cell := range a.cells {
+		isWithin := cell.from >= tolerance && cell.to <= length-tolerance
+		isOutside := cell.to <= 0 || cell.from >= length
+		isAllowedEmpty := cells[x] == nothing && !mustShowZero
+		if isWithin && cells[x] != zero && !isAllowedEmpty || isOutside && cells[x] == zero {
+			t.Fatalf("%s after the fault, with an outage of %s, the lane has %q:\n%s", cell.from, length, cells[x].Text, cells.Line())
+		}
+	}
+	if length < time.Second {
+		t.Fatalf("the answer has an outage of only %s", length)
+	}
+}
+
+func TestALeaderThatDoesNotAnswerHasNoRate(t *testing.T) {
+	k := killedLeader{time.Unix(1000, 0), 0}
+	var meter traffic.Meter
+	for second, want := range []float64{0, 100, traffic.Unknown, traffic.Unknown, 100} {
+		s := k.snapshotAt(time.Duration(second) * time.Second)
+		if second == 2 {
+			s.Brokers[0].Error = "timed out"
+		}
+		if i, _ := meter.Next(s, traffic.Fine); i.Total() != want {
+			t.Errorf("after %d s: %v a second, want %v", second, i.Total(), want)
+		}
+	}
+}

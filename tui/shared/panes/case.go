@@ -1,0 +1,97 @@
+package panes
+
+import (
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/cluster/drill/play"
+	"kdrill/cluster/drill/report"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// CaseChart adds a pane with the answers to the faults of a case, and their chart.
+func (d *Detail) CaseChart(title string, c play.Case) { d.caseChart(title, c, true) }
+
+// FaultChart is [Detail.CaseChart] for a page that already begins with the answer.
+func (d *Detail) FaultChart(title string, c play.Case) { d.caseChart(title, c, false) }
+
+func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
+	pane := ui.Titled(title)
+	if last := len(c.Steps) - 1; c.Ended.IsZero() && last >= 0 {
+		pane.Note = ui.Styled(themes.Dim, c.Steps[last].Text)
+	}
+	outages := c.Outages
+	if c.Ended.IsZero() {
+		outages = d.Outages
+	}
+	chart := failover.ChartOfCase(c, outages, d.Published, d.Now)
+	if chart == nil {
+		d.Chart(pane, WidePane, 1, func(p *Sheet) { p.Note(themes.Dim, "No fault has happened.") })
+		return
+	}
+	chart.Traffic = d.Traffic
+	if n, _ := d.Node(chart.Story.Fault.Subject); n.Group != "" {
+		chart.Lags = d.Lags[n.Group]
+	}
+	if !hasAnswers {
+		chart.Answers = nil
+	}
+	for i := range chart.Answers {
+		shown := &chart.Answers[i]
+		if saved := slices.IndexFunc(c.Answers, func(a play.Answer) bool { return a.Fault == shown.Names[0] }); saved >= 0 {
+			shown.Words = outage.Words{Main: c.Answers[saved].Text}
+			c.Answers = c.Answers[saved+1:]
+		}
+	}
+	const maxLines = 16
+	d.Chart(pane, WidePane, len(chart.Lines(d.Width-ui.Margin, maxLines)), func(p *Sheet) {
+		for _, line := range chart.Lines(p.Width-2, p.Height) {
+			p.Lines(append(ui.Line{}.Gap(1), line...))
+		}
+	})
+}
+
+// Course adds panes with the reasons for the long waits of a case, and with its events.
+func (d *Detail) Course(c play.Case) {
+	if reasons := report.Stalls(c); len(reasons) > 0 {
+		d.Text(ui.Titled("Why clients waited"), WidePane, func(p *Sheet) {
+			for _, reason := range reasons {
+				p.Note(themes.Text, reason)
+			}
+		})
+	}
+	events := courseLines(c)
+	if len(events) == 0 {
+		return
+	}
+	d.Text(Named("Events", human.Plural(len(events), "event")), WidePane, func(p *Sheet) {
+		for _, line := range events[:min(len(events), p.Height)] {
+			p.Lines(ui.Line{}.Gap(1).Dim(line).Shorten(p.Width))
+		}
+	})
+}
+
+// courseLines returns the steps and the events of a case, with the time since its beginning.
+func courseLines(c play.Case) (lines []string) {
+	all := slices.Clone(c.Steps)
+	for _, e := range c.Timeline {
+		if t := wording.Describe(e); e.Kind != admin.KindFault { // the steps include it
+			all = append(all, play.Step{At: e.At, Text: ui.Fit(t.Subject, max(ui.Width(t.Subject), 14), false) + "  " + t.What})
+		}
+	}
+	slices.SortStableFunc(all, func(a, b play.Step) int { return a.At.Compare(b.At) })
+
+	for _, step := range all {
+		since := ""
+		if !c.Began.IsZero() && !step.At.Before(c.Began) {
+			since = human.Since(step.At.Sub(c.Began)) + " s"
+		}
+		lines = append(lines, ui.Fit(since, len("+100.000 s"), true)+"  "+step.Text)
+	}
+	return lines
+}

@@ -1,0 +1,144 @@
+package panes
+
+import (
+	"slices"
+	"time"
+
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// Detail collects the panes about the selected row of a [List], the most important first. They flow from left to right, and then
+// down, like words. Those without room are left out. Its frame is the whole screen.
+type Detail struct {
+	parts.Frame
+	Cut      [][2]string // titles and whole values of the cells that are cut in the selected row
+	sections []section
+}
+
+// The widths that a pane needs to share its lines with other panes.
+const (
+	NarrowPane = 34
+	MediumPane = 56
+	WidePane   = 1 << 12 // it never shares them
+)
+
+type section struct {
+	width int
+	lines func(inside parts.Frame) int // that show all its content
+	draw  func(parts.Frame) string
+	grow  int // its share of the lines that no pane needs; without any, the last pane gets them
+}
+
+func (d *Detail) add(width int, lines func(parts.Frame) int, draw func(parts.Frame) string) {
+	d.sections = append(d.sections, section{width: width, lines: lines, draw: draw})
+}
+
+// Text adds a pane that is as high as its lines. fill is called twice: to measure, and to draw.
+func (d *Detail) Text(pane ui.Pane, width int, fill func(*Sheet)) {
+	measure := func(inside parts.Frame) int {
+		sheet := &Sheet{Frame: inside, onlyCounts: true}
+		fill(sheet)
+		return len(sheet.rows)
+	}
+	d.add(width, measure, func(f parts.Frame) string { return Fill(f, pane, fill) })
+}
+
+// Chart adds a pane whose content adapts to any height. It asks for some lines.
+func (d *Detail) Chart(pane ui.Pane, width, lines int, fill func(*Sheet)) {
+	d.add(width, func(parts.Frame) int { return lines }, func(f parts.Frame) string { return Fill(f, pane, fill) })
+}
+
+// Own adds a pane that draws its own border. It asks for some lines.
+func (d *Detail) Own(width, lines int, draw func(parts.Frame) string) {
+	d.add(width, func(parts.Frame) int { return lines }, draw)
+}
+
+// RateChart adds a chart of records per second, unless there is no rate. It shares the free lines with the last pane.
+func (d *Detail) RateChart(title string, width int, rates []float64) {
+	const lines = 4
+	if len(rates) == 0 {
+		return
+	}
+	d.Chart(Named(title, human.Rate(rates[len(rates)-1])), width, lines, func(p *Sheet) { p.PlotRates(rates) })
+	d.sections[len(d.sections)-1].grow = 2
+}
+
+// Sentence adds a pane with one sentence.
+func (d *Detail) Sentence(title string, role themes.Role, sentence string) {
+	d.Text(ui.Titled(title), MediumPane, func(p *Sheet) { p.Note(role, sentence) })
+}
+
+// Table adds a pane with the first rows of total, unless there are none.
+func (d *Detail) Table(title string, total int, rows []ui.Row, columns ...ui.Column) {
+	if len(rows) == 0 {
+		return
+	}
+	table := ui.NewTable(columns...)
+	table.Still = true
+	table.SetRows(rows, time.Time{}, 0)
+	draw := func(f parts.Frame) string {
+		pane, inside := ui.Titled(title), f.Area().Inside()
+		pane.Footer = countShown(min(inside.Height-1, len(rows)), total)
+		return pane.Around(f.Area(), table.View(inside))
+	}
+	d.add(table.Natural()+ui.Border, func(parts.Frame) int { return len(rows) + 1 }, draw)
+}
+
+// Draw fills an area with the panes.
+func (d *Detail) Draw(a ui.Area) string {
+	const usualFacts = 10 // lines
+	var bands []ui.Slot
+	least := max(a.Height/2, usualFacts)
+	for rest := d.sections; len(rest) > 0; {
+		n := countFitting(rest, a.Width)
+		band := d.band(a, rest[:n])
+		band.Least = min(band.Wanted, least)
+		for _, s := range rest[:n] {
+			band.Grow = max(band.Grow, s.grow)
+		}
+		if n == len(rest) {
+			band.Grow++
+		}
+		bands = append(bands, band)
+		least = max(a.Height/4, leastPane+1)
+		rest = rest[n:]
+	}
+	return ui.Rows(a, bands...)
+}
+
+// countFitting returns how many sections fit side by side, at least one.
+func countFitting(sections []section, width int) int {
+	for i, s := range sections {
+		if width -= s.width; width < 0 {
+			return max(i, 1)
+		}
+	}
+	return len(sections)
+}
+
+// band puts sections side by side. They get equal widths if that suits all, so that borders stay while values change.
+func (d *Detail) band(a ui.Area, sections []section) ui.Slot {
+	isUneven := slices.ContainsFunc(sections, func(s section) bool { return s.width > a.Width/len(sections) })
+	slots := make([]ui.Slot, len(sections))
+	for i, s := range sections {
+		slots[i] = ui.Slot{Grow: 1, Draw: d.Draws(s.draw)}
+		if isUneven {
+			slots[i].Least = s.width
+		}
+	}
+	lines := 1
+	for i, width := range ui.Share(a.Width, slots...) {
+		lines = max(lines, sections[i].lines(d.In(a.Sized(width, a.Height).Inside())))
+	}
+	return ui.Slot{Wanted: lines + ui.Border, Draw: func(a ui.Area) string { return ui.Columns(a, slots...) }}
+}
+
+// Named returns a pane with the name of a row, and a remark.
+func Named(name, remark string) ui.Pane {
+	pane := ui.Titled(name)
+	pane.Note = ui.Styled(themes.Dim, remark)
+	return pane
+}

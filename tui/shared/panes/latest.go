@@ -1,0 +1,95 @@
+package panes
+
+import (
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/wording"
+	"kdrill/tui/widgets/ui"
+)
+
+// recently limits how many events are searched for the latest ones.
+const recently = 2000
+
+// Recent has the latest events that match, in lines.
+type Recent struct {
+	events []admin.Event
+	runs   []wording.Run
+	texts  map[int]wording.EventText // of the runs that were shown
+}
+
+// text describes a run only once, because it may have thousands of events.
+func (r Recent) text(run int) wording.EventText {
+	t, ok := r.texts[run]
+	if !ok {
+		t = wording.DescribeAll(r.runs[run].Of(r.events))
+		r.texts[run] = t
+	}
+	return t
+}
+
+// RecentOf folds the latest events that match. A screen that is often open keeps the result while [SameEvents] is true.
+func RecentOf(events []admin.Event, meant func(admin.Event) bool) Recent {
+	events = events[max(0, len(events)-recently):]
+	runs := wording.Fold(events, meant)
+	slices.SortStableFunc(runs, func(a, b wording.Run) int { return events[a.Dated(events)].At.Compare(events[b.Dated(events)].At) })
+	return Recent{events, runs, map[int]wording.EventText{}}
+}
+
+// SameEvents reports whether two lists are the same, not only equal.
+func SameEvents(a, b []admin.Event) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+}
+
+// Latest adds a pane with the recent events that match, the newest first.
+func (d *Detail) Latest(meant func(admin.Event) bool) {
+	const usualLines = 4
+	d.Chart(ui.Titled("Latest events"), WidePane, usualLines, func(p *Sheet) {
+		p.LatestLines("No events seen.", RecentOf(p.Events, meant))
+	})
+}
+
+// Len returns the number of lines.
+func (r Recent) Len() int { return len(r.runs) }
+
+// LatestLines adds recent events, the newest first. If there is none, it adds the text none.
+func (p *Sheet) LatestLines(none string, r Recent) {
+	notes := p.Width >= 72
+	most := max(12, p.Width/4)
+	if p.Width >= 100 {
+		most = 40
+	}
+	runs := r.runs
+	if len(runs) == 0 {
+		p.Lines(ui.Line{}.Gap(ui.Indent).Add(themes.Faint, none))
+	}
+	subjects := 0
+	for i := max(0, len(runs)-p.Left()); i < len(runs); i++ {
+		subjects = min(max(subjects, ui.Width(r.text(i).Subject)), most)
+	}
+	for i, run := range slices.Backward(runs) {
+		if p.Left() == 0 {
+			return
+		}
+		e, t := r.events[run.Dated(r.events)], r.text(i)
+		subject := themes.Text
+		if e.Kind == admin.KindFault {
+			subject, t.Look = themes.Accent, themes.Dim
+		}
+		line := ui.Line{}.Gap(ui.Indent).Dim(p.Clock(e.At)).Gap(2).Add(subject,
+			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What).CutOldValue(p.Width - 1)
+		if t.Note != "" && notes {
+			line = line.Gap(max(43+subjects-line.Width(), 2))
+			if note := ui.Styled(themes.Faint, t.Note).Shorten(p.Width - line.Width() - len(" 100 more ")); strings.HasPrefix(t.Note, note.String()) {
+				line = append(line, note...)
+			}
+		}
+		if p.Left() == 1 && i > 0 {
+			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" more").Gap(1), p.Width)
+		}
+		p.Lines(line)
+	}
+}

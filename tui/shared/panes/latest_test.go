@@ -1,0 +1,27 @@
+package panes
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/wording"
+)
+
+func TestLatestShowsTheStateOfAGroupWhateverCameBefore(t *testing.T) {
+	for _, old := range []string{"", "Empty", "PreparingRebalance", "CompletingRebalance"} {
+		change := []admin.Event{{Kind: admin.KindGroup, Subject: "orders.kdrill", Old: old, New: "Stable"}}
+		for _, events := range [][]admin.Event{change, slices.Repeat(change, wording.RebalancesFrom)} {
+			for width := 40; width <= 120; width++ {
+				sheet := Sheet{Frame: parts.Frame{Width: width, Height: 1, Theme: themes.New(themes.Plain)}}
+				sheet.LatestLines("", RecentOf(events, func(admin.Event) bool { return true }))
+				if !strings.Contains(sheet.rows[0], "Stable") {
+					t.Fatalf("the state is missing in %d cells: %s", width, sheet.rows[0])
+				}
+			}
+		}
+	}
+}

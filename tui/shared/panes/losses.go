@@ -1,0 +1,89 @@
+package panes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// Losses adds a pane with the effect of losing a serving node, its host and its rack.
+func (d *Detail) Losses(name string, node admin.Missing) {
+	s := d.Snapshot
+	isKnown := s != nil && s.Problem == "" && len(s.WhyUnread(admin.UnreadTopics)) == 0
+	if !isKnown || !d.IsTall() {
+		return
+	}
+	names := []string{name}
+	effects := [][]ui.Span{describeLoss(s, node)}
+	for _, domain := range slices.Backward(d.DomainsOf(name)) {
+		if nodes := domain.Nodes(); len(nodes) > 1 {
+			kind, _, _ := strings.Cut(domain.String(), " ")
+			names = append(names, "its whole "+kind)
+			effects = append(effects, describeLoss(s, nodes...))
+		}
+	}
+	pane := ui.Titled("If it fails now")
+	if slices.Contains(s.Hidden, admin.HiddenTopics) {
+		pane.Note = ui.Styled(themes.Dim, "without hidden topics")
+	}
+	d.Text(pane, MediumPane, func(p *Sheet) {
+		const mostName = 20
+		width := min(ui.Width(slices.MaxFunc(names, func(a, b string) int { return len(a) - len(b) })), mostName)
+		for i, label := range names {
+			for _, effect := range effects[i] {
+				p.Fact(ui.Fit(label, width, false), effect.Text, effect.Role)
+				label = ""
+			}
+		}
+	})
+}
+
+func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span) {
+	add := func(role themes.Role, text string) { effects = append(effects, ui.Span{Role: role, Text: text}) }
+	loss := s.Lose(nodes...)
+	var cost admin.Cost
+	ownMoves := 0 // the lists of nodes count no internal topics
+	for _, t := range s.Topics {
+		before := cost.Moves
+		for i := range t.Partitions {
+			cost.Add(t, &t.Partitions[i], loss.Effect(t, &t.Partitions[i]))
+		}
+		if !t.Internal {
+			ownMoves += cost.Moves - before
+		}
+	}
+	switch {
+	case cost.Harms():
+		add(themes.Warn, cost.Harm())
+	case cost.Unknown > 0:
+		add(themes.Warn, "unknown for "+human.Plural(cost.Unknown, "partition"))
+	case len(loss.Brokers) > 0:
+		add(themes.Text, human.Plural(ownMoves, "new leader")+"; no partition goes offline")
+	}
+	switch q := loss.Quorum; {
+	case q == nil && len(nodes) > len(loss.Brokers):
+		add(themes.Warn, "the effect on the quorum is unknown")
+	case q == nil, q.Loses == 0:
+	case q.Holds():
+		add(themes.Text, fmt.Sprintf("the quorum remains: %d of %d votes", q.Serving, q.Size))
+	default:
+		add(themes.Warn, fmt.Sprintf("the quorum is lost: %d of %d votes", q.Serving, q.Size))
+	}
+	return effects
+}
+
+// VoterLosses is [Detail.Losses] for a ZooKeeper node or a member of a KRaft quorum.
+func (d *Detail) VoterLosses(name string, c admin.Coordinator) {
+	switch {
+	case c.Role == "" || c.Error != "":
+	case d.Snapshot.Mode == admin.ModeKRaft:
+		d.Losses(name, admin.Missing{ID: c.ID})
+	default:
+		d.Losses(name, admin.Missing{ID: -1, Address: c.Address})
+	}
+}

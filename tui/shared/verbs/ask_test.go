@@ -1,0 +1,47 @@
+package verbs
+
+import (
+	"testing"
+
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+func TestClientsMeasureWhereverTopicsCanBeMade(t *testing.T) {
+	for _, access := range []parts.Access{{}, {NoFaults: "no supervisor"}, {NoWrites: "read-only"}} {
+		if measure := MeasureKey(parts.Data{Access: access}, "orders", ""); measure.Keys != "W" || measure.Not != access.NoWrites {
+			t.Errorf("%+v: %s is refused with %q", access, measure.Keys, measure.Not)
+		}
+	}
+}
+
+func TestKeysThatHurtNothingHereAreNotInTheFooter(t *testing.T) {
+	for why, want := range map[string]bool{"": true, "no supervisor": false} {
+		d := parts.Data{Access: parts.Access{NoFaults: why}}
+		for _, keys := range [][]ui.Key{
+			FaultKeys(d, "broker-1", "", ""), FaultsKeys(d, []string{"broker-1", "broker-2"}),
+			CoordinatorKeys(d, "", "no group is selected"),
+		} {
+			kill, there := ui.Find(keys, "K")
+			if !there || (kill.Hint != "") != want || kill.Not == "" {
+				t.Errorf("access %q: %+v", why, kill)
+			}
+		}
+	}
+}
+
+func TestAnElectionNamesWhoWouldLead(t *testing.T) {
+	s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "orders", Partitions: []admin.Partition{
+		{ID: 0, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}},
+		{ID: 1, Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1, 2}},
+	}}}}
+	preview := AskElect(nil)[0].(parts.Preview)
+	plan, err := preview.Of.(operate.Elect).Plan(s)
+	question := parts.Planned{Preview: preview, Plan: plan, Err: err}.Requests(parts.Data{Page: 20})[0]
+	first := question.(ui.Ask).Overlay.(*ui.Confirm).Body[0].String()
+	if want := "leader of orders/1   broker-1 → broker-2"; first != want {
+		t.Errorf("it says %q, not %q", first, want)
+	}
+}

@@ -1,0 +1,36 @@
+package verbs
+
+import (
+	"slices"
+
+	"kdrill/cluster/drill/script"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// AskDrill describes what a drill does to the cluster, and names the user's topics that it writes to.
+func AskDrill(data parts.Data, d script.Drill, run parts.PlayDrill) *ui.Confirm {
+	d, _ = d.Only(run.Cases...) // the player reports an unknown case
+	for _, c := range d.Cases {
+		for _, t := range c.Topics {
+			if slices.Contains(run.Allowed, t.Name) || data.Snapshot == nil {
+				continue
+			}
+			if _, exists := data.Snapshot.Topic(t.Name); exists {
+				run.Allowed = append(run.Allowed, t.Name)
+			}
+		}
+	}
+	body := describeCases(d)
+	if len(run.Allowed) > 0 {
+		body = append(body, ui.Styled(themes.Bad, "It also writes to your topics: "+human.And(run.Allowed)+"."))
+	}
+	body = append(body, describePermanent(d.PermanentSteps())...)
+	run.Allowed = append(run.Allowed, d.PermanentSteps()...)
+	return &ui.Confirm{
+		Title: "Play " + d.Name, Body: body, Same: data.Line(run),
+		Choices: []ui.Choice{{Name: "Play it", Danger: len(run.Allowed) > 0, Act: run}},
+	}
+}

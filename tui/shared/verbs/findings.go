@@ -1,0 +1,83 @@
+package verbs
+
+import (
+	"kdrill/admin"
+	"kdrill/admin/operate"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+// Evidence opens the evidence of the findings about a subject, with the advice and the commands that help.
+func Evidence(d parts.Data, findings ...*admin.Finding) []ui.Request {
+	var text []ui.Span
+	add := func(role themes.Role, paragraphs ...string) {
+		for _, paragraph := range paragraphs {
+			text = append(text, ui.Span{Role: role, Text: paragraph})
+		}
+	}
+	for i, f := range findings {
+		if i > 0 {
+			add(themes.Text, "")
+		}
+		add(themes.Strong, string(f.Kind)+": "+f.Summary)
+		add(themes.Text, "Since "+d.Local(f.Since).Format("15:04:05")+", for "+human.Age(d.Now.Sub(f.Since))+".", "")
+		add(themes.Text, f.Evidence...)
+		add(themes.Text, "", d.Advice(f.Advice))
+		if o := operate.RemedyFor(f); o != nil {
+			add(themes.Text, d.Line(o))
+		}
+	}
+	copied := findings[0].Subject
+	for _, paragraph := range text {
+		copied += "\n" + paragraph.Text
+	}
+	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: findings[0].Subject, Copy: copied, Lines: func(width int) (lines []ui.Line) {
+		for _, paragraph := range text {
+			lines = append(lines, ui.Wrap(paragraph.Role, paragraph.Text, width)...)
+			if paragraph.Text == "" {
+				lines = append(lines, nil)
+			}
+		}
+		return lines
+	}}}}
+}
+
+// AskRemedy asks before the operation that helps against a finding.
+func AskRemedy(f *admin.Finding) []ui.Request {
+	switch o := operate.RemedyFor(f).(type) {
+	case operate.Elect:
+		return AskElect(nil)
+	case operate.Mover:
+		return []ui.Request{parts.Preview{Title: o.Work.Title(), Verb: "Move", Of: o}}
+	case operate.ElectAway:
+		return AskElectAway(o.Broker)
+	case operate.SkipRecord:
+		return AskSkip(o.Group, o.Position)
+	case operate.ResetOffsets:
+		return []ui.Request{parts.Preview{Title: "Reset the offsets of " + f.Subject, Verb: "Reset", Of: o}}
+	case operate.TerminateTransactions:
+		return []ui.Request{parts.Preview{Title: "End the transaction of " + f.TransactionalID, Verb: "End", Of: o}}
+	case operate.AbortTransaction:
+		return []ui.Request{parts.Preview{Title: "Abort the transaction in " + f.Subject, Verb: "Abort", Of: o}}
+	}
+	return nil
+}
+
+// AskElectAway asks before other brokers take over the leaders of a broker.
+func AskElectAway(broker int32) []ui.Request {
+	name := admin.NodeName(broker)
+	return []ui.Request{parts.Preview{
+		Title: "Move the leaders away from " + name, Verb: "Elect", Of: operate.ElectAway{Broker: broker},
+		Needless: "Nothing would change: " + name + " leads no partition.",
+	}}
+}
+
+// AskSkip asks before a group skips a record.
+func AskSkip(group string, at admin.Position) []ui.Request {
+	return []ui.Request{parts.Preview{
+		Title: "Let " + group + " skip a record", Verb: "Skip",
+		Of: operate.SkipRecord{Group: group, Position: at, Wait: operate.SkipWait},
+	}}
+}

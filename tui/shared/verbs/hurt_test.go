@@ -1,0 +1,29 @@
+package verbs
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/tui/parts"
+	"kdrill/tui/widgets/ui"
+)
+
+func TestEveryFaultHasAKeyOrIsInTheMenu(t *testing.T) {
+	menu := faultMenu(parts.Data{Status: &cluster.Status{}}, cluster.NodeStatus{Role: cluster.Broker, PID: 1})
+	if clashes := ui.Clashes(append(menu, ui.Key{Keys: "j k q x"})); clashes != nil {
+		t.Error(clashes)
+	}
+	for _, f := range fault.Commands() {
+		at := slices.IndexFunc(menu, func(k ui.Key) bool { return k.Keys != "" && strings.HasPrefix(k.Does, string(f.Verb)+" ") })
+		switch {
+		case f.Key != "":
+		case at < 0:
+			t.Errorf("%s is missing in menuEntries", f.Verb)
+		case f.Links() != strings.Contains(menu[at].Not, "--links"):
+			t.Errorf("%s without links: %q", f.Verb, menu[at].Not)
+		}
+	}
+}

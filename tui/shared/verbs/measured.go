@@ -1,0 +1,112 @@
+package verbs
+
+import (
+	"cmp"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/admin/apps/waits"
+	"kdrill/cluster/measure"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
+)
+
+// MeasuredPager draws the result of a measurement: the answers to its faults with their chart, the verdict, the records and the
+// longest wait.
+func MeasuredPager(v *measure.Verdict, d *parts.Data) *ui.Pager {
+	chart := chartOf(v, d)
+	return &ui.Pager{Title: "Result of the measurement", Copy: v.String(), Lines: func(width int) []ui.Line {
+		var lines []ui.Line
+		if chart != nil {
+			const maxLines = 10
+			lines = append(chart.Lines(width, maxLines), nil)
+		}
+		lines = slices.Concat(lines, Conclude(v).Wrap(width), countRecords(v).Wrap(width))
+		lines = append(lines, describeLongestWait(v, width)...)
+		for _, p := range v.Programs {
+			lines = append(lines, ui.Wrap(themes.Dim, p.String(), width)...)
+		}
+		return lines
+	}}
+}
+
+// Conclude returns the verdict of a measurement in plain words.
+func Conclude(v *measure.Verdict) ui.Line {
+	var line ui.Line
+	switch {
+	case v.Lost > 0:
+		line = ui.Styled(themes.Bad, "Acknowledged records were lost.")
+	case v.Verdict == measure.Broken:
+		line = ui.Styled(themes.Bad, "A promise was broken.")
+	case v.Verdict != measure.Held:
+		line = ui.Styled(themes.Warn, "Not everything could be checked.")
+	case v.NoWriter:
+		line = ui.Styled(themes.Text, "No writer ran, so it is unknown whether records were lost.")
+	default:
+		line = ui.Styled(themes.Good, "No acknowledged record was lost.")
+	}
+	for _, why := range slices.Concat(v.Reasons, v.Doubts) {
+		line = line.Text(" " + human.Sentence(why))
+	}
+	return line
+}
+
+func countRecords(v *measure.Verdict) (line ui.Line) {
+	add := func(name string, n *int64, ifAny themes.Role) {
+		value := ui.Span{Role: themes.Strong, Text: human.Unknown}
+		if n != nil {
+			value.Text = human.Count(*n)
+		}
+		if n != nil && *n > 0 {
+			value.Role = ifAny
+		}
+		line = append(line.Gap(3*min(len(line), 1)).Dim(name+" "), value)
+	}
+	costs := v.Costs()
+	line = ui.Styled(themes.Dim, "records:")
+	add("acknowledged", &v.Acknowledged, themes.Strong)
+	if costs.Unread != nil { // a reader has run
+		add("consumed", &v.Read, themes.Strong)
+	}
+	add("lost", costs.Lost, themes.Bad)
+	add("duplicated", costs.Duplicated, themes.Warn)
+	add("refused", &v.Refused, themes.Warn)
+	if v.Unknown > 0 {
+		add("not answered", &v.Unknown, themes.Warn)
+	}
+	return line
+}
+
+func describeLongestWait(v *measure.Verdict, width int) []ui.Line {
+	ofClients := slices.DeleteFunc(slices.Clone(v.Stalls), func(w waits.Wait) bool { return w.Cluster })
+	if v.Costs().ClientStall == nil && len(ofClients) == 0 || v.ProxyFailed {
+		return []ui.Line{ui.Styled(themes.Dim, "longest wait unknown")}
+	}
+	if len(ofClients) == 0 {
+		return []ui.Line{ui.Styled(themes.Dim, "no waits reported")}
+	}
+	w := slices.MaxFunc(ofClients, func(a, b waits.Wait) int { return cmp.Compare(a.Seconds, b.Seconds) })
+	first := ui.Styled(themes.Dim, "longest wait ").Strong(human.Seconds(w.Took()))
+	lines := first.Text(": " + w.Client + " could not " + w.Does + " " + w.Partition.String()).Wrap(width)
+	for _, part := range w.Parts {
+		lines = append(lines, ui.Plain(ui.Fit(human.Seconds(part.Took()), 9, true)).Dim("  "+part.Why))
+	}
+	return lines
+}
+
+// chartOf returns the chart of the faults that began while records were written, or nil.
+func chartOf(v *measure.Verdict, d *parts.Data) *failover.Chart {
+	if len(v.Writes) < 2 {
+		return nil
+	}
+	from := v.Writes[0].At
+	events := slices.DeleteFunc(slices.Clone(d.Events), func(e admin.Event) bool { return e.At.Before(from) })
+	chart := failover.ChartOf(events, d.Outages, d.Published, v.Stalls, d.Now)
+	if chart != nil {
+		chart.Traffic = d.Traffic
+	}
+	return chart
+}

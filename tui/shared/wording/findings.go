@@ -1,0 +1,27 @@
+package wording
+
+import (
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// FindingKind returns the kind of a finding for a screen. Urgent ones are in capitals, so that they stand out without colours, too.
+func FindingKind(f *admin.Finding) ui.Cell {
+	if f.Urgent {
+		return ui.Cell{Text: strings.ToUpper(string(f.Kind)), Role: themes.Bad}
+	}
+	return ui.Cell{Text: string(f.Kind), Role: themes.Warn}
+}
+
+// Delay returns a cell with a lag in time.
+func Delay(d time.Duration) ui.Cell {
+	c := ui.Cell{Text: admin.DelayWords(d), Role: themes.Dim, Order: d.Seconds()}
+	if d >= admin.TrendOver {
+		c.Role = themes.Text
+	}
+	return c
+}

@@ -1,0 +1,110 @@
+package wording
+
+import (
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/parts"
+	"kdrill/tui/shared/takeover"
+	"kdrill/tui/widgets/ui"
+)
+
+// WithFinding replaces the words of a trend by the kind of a finding. A count of missed records stays, because it says more.
+func WithFinding(cell ui.Cell, trend admin.Trend, f *admin.Finding) ui.Cell {
+	if f.Kind == admin.Losing && trend.Missed > 0 {
+		return cell
+	}
+	kind := FindingKind(f)
+	kind.Order = cell.Order
+	return kind
+}
+
+// State returns the state of a group in a short word. Kafka's names for a rebalance have up to 19 letters.
+func State(g *admin.Group) string {
+	switch g.State {
+	case "PreparingRebalance":
+		return "Preparing"
+	case "CompletingRebalance", "AwaitingSync":
+		return "Completing"
+	}
+	return g.State
+}
+
+// ReaderColumns returns the columns of [Readers].
+func ReaderColumns() []ui.Column {
+	return []ui.Column{
+		{Title: "read by", Min: 12, Fill: true},
+		{Title: "state", Min: StateWidth, Priority: 3, Watch: true},
+		{Title: "members", Right: true, Priority: 4},
+		{Title: "lag", Right: true, Min: 7},
+		{Title: "trend", Min: 8},
+		{Title: "reading", Right: true, Min: 8, Priority: 1},
+	}
+}
+
+// Readers returns a row for each group that reads a topic.
+func Readers(d parts.Data, topic string) (rows []ui.Row) {
+	for i := range d.Snapshot.Groups {
+		g := &d.Snapshot.Groups[i]
+		part, reads := g.In(topic)
+		if !reads {
+			continue
+		}
+		rows = append(rows, ui.Row{ID: g.ID, Old: d.StaleGroup(g) > 0, Cells: []ui.Cell{
+			{Text: g.ID, Role: themes.Strong},
+			{Text: State(g)},
+			{Text: human.Count(part.MemberCount()), Order: float64(part.MemberCount())},
+			{Text: human.Count(part.Lag), Order: float64(part.Lag)},
+			ProgressInTopic(&d, g, topic),
+			{Text: human.Rate(part.PerSecond), Role: themes.Dim, Order: part.PerSecond},
+		}})
+	}
+	return rows
+}
+
+// NoReaders returns why no group reads a topic.
+func NoReaders(s *admin.Snapshot) string {
+	if why := s.WhyUnread("groups"); len(why) > 0 {
+		return "Unknown: " + strings.Join(why, "; ")
+	}
+	if s.GroupsAt.IsZero() {
+		return "Reading the groups."
+	}
+	return "No consumer groups."
+}
+
+// MemberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.
+func MemberNames(g *admin.Group) map[string]string {
+	return takeover.History{{Members: g.Members}}.Names()
+}
+
+// Trend returns a cell that describes how a lag changes.
+func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
+	words, worse := t.Words(lag, perSecond)
+	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}
+	if worse {
+		c.Role = themes.Warn
+	}
+	return c
+}
+
+// ProgressInTopic is [parts.Data.Progress] for one topic of a group. A finding there has the same word as in the list of groups.
+func ProgressInTopic(d *parts.Data, g *admin.Group, topic string) ui.Cell {
+	part, _ := g.In(topic)
+	trend := Trend(part.Trend, part.Lag, part.PerSecond)
+	if d.IsOutdated(g) {
+		return d.ProgressIn(g, part.Partitions, trend)
+	}
+	isOnlyTopic := len(part.Partitions) == len(g.Partitions)
+	for _, f := range d.Findings().ByGroup[g.ID] {
+		if isOnlyTopic || f.Record != nil && f.Record.Topic == topic {
+			return WithFinding(trend, part.Trend, f)
+		}
+	}
+	return d.ProgressIn(g, part.Partitions, trend)
+}
+
+// StateWidth is the width of every [State], so that a rebalance moves no column.
+const StateWidth = 11
