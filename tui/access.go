@@ -5,12 +5,12 @@ import (
 
 	"kdrill/admin/apps"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // access returns why changes and faults are disabled.
-func access(cfg Config) parts.Access {
-	var a parts.Access
+func access(cfg Config) contract.Access {
+	var a contract.Access
 	switch {
 	case cfg.ReadOnly && cfg.Targets:
 		a.NoWrites = notStarted
@@ -32,12 +32,12 @@ const (
 )
 
 // forbidden returns why an action is not allowed here, empty if it is.
-func (f *feed) forbidden(a parts.Action) string {
+func (f *feed) forbidden(a contract.Action) string {
 	if f.recorded() != nil {
 		return f.data.Access.NoWrites
 	}
 	switch a.(type) {
-	case cluster.Order, parts.Heal:
+	case cluster.Order, contract.Heal:
 		return f.data.Access.NoFaults
 	case apps.Fault:
 		return f.data.Access.NoClientFaults()
@@ -49,9 +49,9 @@ func (f *feed) forbidden(a parts.Action) string {
 }
 
 // harmless reports whether an action changes nothing in the cluster.
-func harmless(a parts.Action) bool {
+func harmless(a contract.Action) bool {
 	switch a.(type) {
-	case parts.Mark, parts.StartProxy, parts.HealClients, parts.Elsewhere:
+	case contract.Mark, contract.StartProxy, contract.HealClients, contract.Elsewhere:
 		return true
 	}
 	return false

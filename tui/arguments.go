@@ -5,12 +5,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // This file has the suggestions for the arguments of commands.
 
-func nodeNames(d *parts.Data) []string {
+func nodeNames(d *contract.Data) []string {
 	var names []string
 	if d.Status != nil {
 		for _, n := range d.Status.Nodes {
@@ -21,15 +21,15 @@ func nodeNames(d *parts.Data) []string {
 }
 
 // seenNodes returns all nodes, also those that kdrill did not start.
-func seenNodes(d *parts.Data) (names []string) {
-	for _, n := range parts.Nodes(*d) {
+func seenNodes(d *contract.Data) (names []string) {
+	for _, n := range contract.Nodes(*d) {
 		names = append(names, n.Name)
 	}
 	return names
 }
 
 // domainRoles returns the roles of all racks and hosts.
-func domainRoles(d *parts.Data) (roles []string) {
+func domainRoles(d *contract.Data) (roles []string) {
 	for _, domain := range fault.Domains(d.Status, d.Snapshot) {
 		roles = append(roles, domain.Role())
 	}
@@ -37,7 +37,7 @@ func domainRoles(d *parts.Data) (roles []string) {
 }
 
 // lossNames returns the racks, hosts and brokers that can die.
-func lossNames(d *parts.Data) (names []string) {
+func lossNames(d *contract.Data) (names []string) {
 	if s := d.Snapshot; s != nil {
 		names = domainRoles(d)
 		for _, b := range s.Brokers {
@@ -48,7 +48,7 @@ func lossNames(d *parts.Data) (names []string) {
 }
 
 // znodePaths returns suggestions; the user can type any other path.
-func znodePaths(d *parts.Data) []string {
+func znodePaths(d *contract.Data) []string {
 	s := d.Snapshot
 	if s == nil {
 		return []string{"/"}
@@ -62,7 +62,7 @@ func znodePaths(d *parts.Data) []string {
 	return append(paths, "/", "/zookeeper")
 }
 
-func topicNames(d *parts.Data) []string {
+func topicNames(d *contract.Data) []string {
 	var names []string
 	if d.Snapshot != nil {
 		for i := range d.Snapshot.Topics {
@@ -72,7 +72,7 @@ func topicNames(d *parts.Data) []string {
 	return names
 }
 
-func groupNames(d *parts.Data) []string {
+func groupNames(d *contract.Data) []string {
 	var names []string
 	if d.Snapshot != nil {
 		for i := range d.Snapshot.Groups {
@@ -82,7 +82,7 @@ func groupNames(d *parts.Data) []string {
 	return names
 }
 
-func clientNames(d *parts.Data) (names []string) {
+func clientNames(d *contract.Data) (names []string) {
 	for _, c := range d.Apps.Clients {
 		names = append(names, c.Name())
 	}
@@ -91,7 +91,7 @@ func clientNames(d *parts.Data) (names []string) {
 }
 
 // nodesAndRoles returns suggestions. It leaves out the roles of many nodes, so that "broker" is never completed to "brokers".
-func nodesAndRoles(d *parts.Data) []string {
+func nodesAndRoles(d *contract.Data) []string {
 	words := append(nodeNames(d), "controller", "coordinator-leader")
 	words = append(words, domainRoles(d)...)
 	for _, topic := range topicNames(d) {

@@ -4,12 +4,12 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/takeover"
 )
 
 // addAssignments extends the histories of the groups. Among many groups, only the last one that the user has opened has one.
-func addAssignments(d *parts.Data, s *admin.Snapshot, opened string) {
+func addAssignments(d *contract.Data, s *admin.Snapshot, opened string) {
 	const maxGroups, maxPartitions = 100, 200
 	if s.GroupsAt.IsZero() {
 		return

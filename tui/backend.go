@@ -21,8 +21,8 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/internal/human"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -104,12 +104,12 @@ func (b *backend) cancel(j job) {
 // actionTimeout is how long a short action may take.
 const actionTimeout = 30 * time.Second
 
-// do carries out an action and returns [parts.Done].
-func (b *backend) do(a parts.Action, at time.Time) tea.Cmd {
+// do carries out an action and returns [contract.Done].
+func (b *backend) do(a contract.Action, at time.Time) tea.Cmd {
 	return func() tea.Msg {
 		var msg tea.Msg
 		if err := background.Contain("the change", func() { msg = b.carryOut(a, at) }); err != nil {
-			return parts.Done{Action: parts.Unwrap(a), Err: err, At: at}
+			return contract.Done{Action: contract.Unwrap(a), Err: err, At: at}
 		}
 		if changesNodes(a) {
 			b.sendStatus()
@@ -130,18 +130,18 @@ func (b *backend) sendStatus() {
 	}
 }
 
-func (b *backend) carryOut(a parts.Action, at time.Time) tea.Msg {
+func (b *backend) carryOut(a contract.Action, at time.Time) tea.Msg {
 	defer background.Changing(operate.Remains)()
-	if m, _ := a.(parts.Measure); m.Stop {
+	if m, _ := a.(contract.Measure); m.Stop {
 		return b.stopMeasuring(m, at)
 	}
 	ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 	defer cancel()
 	result, err := b.perform(ctx, a, at)
-	if confirmed, ok := a.(parts.Confirmed); ok && errors.Is(err, operate.ErrChanged) {
+	if confirmed, ok := a.(contract.Confirmed); ok && errors.Is(err, operate.ErrChanged) {
 		return outdated{confirmed}
 	}
-	return parts.Done{Action: parts.Unwrap(a), Result: result, Err: err, At: at}
+	return contract.Done{Action: contract.Unwrap(a), Result: result, Err: err, At: at}
 }
 
 var (
@@ -150,48 +150,48 @@ var (
 )
 
 // perform carries out an action. Actions that may take long ignore ctx: they have their own limits.
-func (b *backend) perform(ctx context.Context, a parts.Action, at time.Time) (string, error) {
+func (b *backend) perform(ctx context.Context, a contract.Action, at time.Time) (string, error) {
 	switch a := a.(type) {
-	case parts.Confirmed:
-		bound, err := operate.Verify(a.Of, a.Plan, func(o parts.Action) (operate.Plan, error) { return b.plan(ctx, o) })
+	case contract.Confirmed:
+		bound, err := operate.Verify(a.Of, a.Plan, func(o contract.Action) (operate.Plan, error) { return b.plan(ctx, o) })
 		if err != nil {
 			return "", err
 		}
 		return b.perform(ctx, bound, at)
 	case cluster.Order:
 		return b.order(a)
-	case parts.Heal:
+	case contract.Heal:
 		return b.heal(a)
-	case parts.Mark:
+	case contract.Mark:
 		return b.marks.Mark(ctx, fault.Marked{Node: a.Node, What: a.What, Over: a.Over, At: at, By: "console"})
-	case parts.StartProxy:
+	case contract.StartProxy:
 		return b.startProxy(ctx)
 	case apps.Fault:
 		if b.proxy == nil {
 			return "", errNoCluster
 		}
 		return capital(a.String()) + ".", b.proxy.Fail(ctx, a)
-	case parts.HealClients:
+	case contract.HealClients:
 		if b.proxy == nil {
 			return "", errNoCluster
 		}
 		ended, err := b.proxy.Heal(ctx)
 		return human.Plural(ended, "fault") + " of applications ended.", err
-	case parts.PlayDrill:
+	case contract.PlayDrill:
 		return b.play(a)
-	case parts.Measure:
+	case contract.Measure:
 		return b.startMeasuring(a)
-	case parts.AddClient:
+	case contract.AddClient:
 		return b.addClient(a)
-	case parts.AddNode:
+	case contract.AddNode:
 		return b.addNode(a)
-	case parts.StartCluster:
+	case contract.StartCluster:
 		return b.startCluster(a)
 	case clusters.Stop:
 		return "Cluster " + a.Name + " stopped.", b.launcher.StopCluster(b.ctx, a.Name)
 	case clusters.Remove:
 		return "Cluster " + a.Name + " removed.", b.launcher.RemoveCluster(b.ctx, a.Entry)
-	case parts.Demo:
+	case contract.Demo:
 		return b.runDemo(a)
 	case operate.Mover:
 		return b.runMoves(a)
@@ -231,33 +231,33 @@ func (b *backend) startProxy(ctx context.Context) (string, error) {
 
 var errNoClients = errors.New("this console cannot start clients for this cluster")
 
-func (b *backend) addClient(a parts.AddClient) (string, error) {
+func (b *backend) addClient(a contract.AddClient) (string, error) {
 	if b.clients == nil {
 		return "", errNoClients
 	}
 	return b.clients.Add(b.ctx, measure.Addition(a))
 }
 
-func (b *backend) startMeasuring(m parts.Measure) (string, error) {
+func (b *backend) startMeasuring(m contract.Measure) (string, error) {
 	if b.clients == nil {
 		return "", errNoClients
 	}
 	return b.clients.Start(b.ctx, measure.Choice{Topic: m.Topic, Itself: m.OnTopic})
 }
 
-func (b *backend) stopMeasuring(m parts.Measure, at time.Time) parts.Done {
+func (b *backend) stopMeasuring(m contract.Measure, at time.Time) contract.Done {
 	if b.clients == nil {
-		return parts.Done{Action: m, Err: errNoClients, At: at}
+		return contract.Done{Action: m, Err: errNoClients, At: at}
 	}
 	v, err := b.clients.Stop(measure.WithProgress(b.ctx, func(text string) { b.send(judgeMsg(text)) }))
 	if v.Verdict == "" {
-		return parts.Done{Action: m, Err: err, At: at}
+		return contract.Done{Action: m, Err: err, At: at}
 	}
-	return parts.Done{Action: m, Result: ui.Clean(verbs.Conclude(&v).String()), Measured: &v, Err: err, At: at}
+	return contract.Done{Action: m, Result: ui.Clean(verbs.Conclude(&v).String()), Measured: &v, Err: err, At: at}
 }
 
 // runDemo starts or removes the demo.
-func (b *backend) runDemo(d parts.Demo) (string, error) {
+func (b *backend) runDemo(d contract.Demo) (string, error) {
 	switch {
 	case b.demo == nil:
 		return "", errNotStarted
@@ -277,13 +277,13 @@ func (b *backend) copy(o operate.CopyRecords) (string, error) {
 	return b.kafka.Copy(ctx, o, func(progress string) { b.send(copyMsg(progress)) })
 }
 
-// preview plans an operation and returns [parts.Planned].
-func (b *backend) preview(p parts.Preview) tea.Cmd {
+// preview plans an operation and returns [contract.Planned].
+func (b *backend) preview(p contract.Preview) tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		plan, err := b.plan(ctx, p.Of)
-		planned := parts.Planned{Preview: p, Plan: plan, Err: err}
+		planned := contract.Planned{Preview: p, Plan: plan, Err: err}
 		if skip, isSkip := p.Of.(operate.SkipRecord); isSkip && err == nil {
 			planned.Record = b.describeRecord(skip.Position)
 		}
@@ -291,7 +291,7 @@ func (b *backend) preview(p parts.Preview) tea.Cmd {
 	}
 }
 
-func (b *backend) plan(ctx context.Context, a parts.Action) (operate.Plan, error) {
+func (b *backend) plan(ctx context.Context, a contract.Action) (operate.Plan, error) {
 	switch o := a.(type) {
 	case operate.OnZnode:
 		if b.znodes == nil {
@@ -307,42 +307,42 @@ func (b *backend) plan(ctx context.Context, a parts.Action) (operate.Plan, error
 	return operate.Plan{}, fmt.Errorf("%T: has no plan", a)
 }
 
-// readConfigs reads the configs of a topic and returns [parts.Configs].
+// readConfigs reads the configs of a topic and returns [contract.Configs].
 func (b *backend) readConfigs(topic string) tea.Cmd {
 	return func() tea.Msg {
 		if b.kafka == nil {
-			return parts.Configs{Topic: topic, Err: errNoCluster}
+			return contract.Configs{Topic: topic, Err: errNoCluster}
 		}
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		entries, err := b.kafka.TopicConfigs(ctx, topic)
-		return parts.Configs{Topic: topic, Entries: entries, Err: err}
+		return contract.Configs{Topic: topic, Entries: entries, Err: err}
 	}
 }
 
-// readTopicDefaults returns [parts.TopicDefaults].
+// readTopicDefaults returns [contract.TopicDefaults].
 func (b *backend) readTopicDefaults() tea.Cmd {
 	return func() tea.Msg {
 		if b.kafka == nil {
-			return parts.TopicDefaults{}
+			return contract.TopicDefaults{}
 		}
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		configs, _ := b.kafka.TopicDefaults(ctx) // the form works without them, and calls them unknown
-		return parts.TopicDefaults{Configs: configs}
+		return contract.TopicDefaults{Configs: configs}
 	}
 }
 
-// inspect reads a list and returns [parts.Inspected].
-func (b *backend) inspect(r parts.Inspect) tea.Cmd {
+// inspect reads a list and returns [contract.Inspected].
+func (b *backend) inspect(r contract.Inspect) tea.Cmd {
 	return func() tea.Msg {
 		if b.kafka == nil {
-			return parts.Inspected{Name: r.Name, Err: errNoCluster}
+			return contract.Inspected{Name: r.Name, Err: errNoCluster}
 		}
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		list, err := b.kafka.Inspect(ctx, r.Page)
-		return parts.Inspected{Name: r.Name, List: list, Err: err}
+		return contract.Inspected{Name: r.Name, List: list, Err: err}
 	}
 }
 

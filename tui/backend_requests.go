@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -13,40 +13,40 @@ func (b *backend) serve(r ui.Request) ui.Request {
 	switch r := r.(type) {
 	case ui.Save:
 		return b.save(r)
-	case parts.SavePlan:
+	case contract.SavePlan:
 		return b.savePlan(r)
-	case parts.Replan:
+	case contract.Replan:
 		return b.replan(r)
-	case parts.SaveValue:
+	case contract.SaveValue:
 		return b.saveValue(r)
-	case parts.Tail:
+	case contract.Tail:
 		return b.tail(r.Name, r.Spec)
-	case parts.Untail:
+	case contract.Untail:
 		b.cancel(tailJob(r.Name))
-	case parts.ReadLog:
+	case contract.ReadLog:
 		return b.readLog(r)
-	case parts.Unread:
+	case contract.Unread:
 		b.cancel(logJob(r.Node))
-	case parts.Browse:
+	case contract.Browse:
 		return b.browseZnodes(r.Spec)
-	case parts.Unbrowse:
+	case contract.Unbrowse:
 		b.stopBrowsing()
-	case parts.ReadDrills:
+	case contract.ReadDrills:
 		return b.readDrills()
-	case parts.StopDrill:
+	case contract.StopDrill:
 		b.cancel(drillTask)
 		return ui.Toast{Text: "Stopping the drill and healing the cluster."}
-	case parts.ReadLags:
+	case contract.ReadLags:
 		return b.readLags(r)
-	case parts.ReadConfigs:
+	case contract.ReadConfigs:
 		return b.readConfigs(r.Topic)
-	case parts.ReadTopicDefaults:
+	case contract.ReadTopicDefaults:
 		return b.readTopicDefaults()
-	case parts.ReadSubjects:
+	case contract.ReadSubjects:
 		return b.readSubjects()
-	case parts.ReadSchema:
+	case contract.ReadSchema:
 		return b.readSchema(r.Name)
-	case parts.Inspect:
+	case contract.Inspect:
 		return b.inspect(r)
 	default:
 		return ui.Toast{Text: fmt.Sprintf("The console cannot do this: %T.", r), Role: themes.Bad}

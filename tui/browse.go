@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/sleep"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 var errNoZooKeeper = errors.New("the address of ZooKeeper is unknown: start kdrill with --zookeeper host:port")
@@ -29,11 +29,11 @@ func (b *backend) browseZnodes(spec znodes.Spec) tea.Cmd {
 		return nil
 	}
 	if b.znodes == nil {
-		return answer(parts.Znodes{Err: errNoZooKeeper})
+		return answer(contract.Znodes{Err: errNoZooKeeper})
 	}
 	browser, err := b.znodes.Browse(spec)
 	if err != nil {
-		return answer(parts.Znodes{Err: err})
+		return answer(contract.Znodes{Err: err})
 	}
 	ctx, cancel := context.WithCancel(b.ctx)
 	b.mu.Lock()
@@ -43,7 +43,7 @@ func (b *backend) browseZnodes(spec znodes.Spec) tea.Cmd {
 	return func() tea.Msg {
 		for v := range browser.Views() {
 			if ctx.Err() == nil {
-				b.send(parts.Znodes{View: v})
+				b.send(contract.Znodes{View: v})
 				sleep.For(ctx, frameTime)
 			}
 		}

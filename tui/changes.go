@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/shell"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -28,8 +28,8 @@ type changes struct {
 	router   *router
 
 	typeahead *typeahead
-	running   parts.Action // the last action until its result, or nil
-	started   int          // counts the actions
+	running   contract.Action // the last action until its result, or nil
+	started   int             // counts the actions
 
 	lastFault cluster.Order // caused by this console
 	awaited   string        // the command line of the last action, until the next key or click
@@ -41,7 +41,7 @@ func (c *changes) ask(o ui.Overlay) ui.Request {
 		return nil
 	}
 	if question, ok := o.(*ui.Confirm); ok && len(question.Choices) > 0 {
-		if a, ok := question.Choices[0].Act.(parts.Action); ok && c.feed.forbidden(a) != "" {
+		if a, ok := question.Choices[0].Act.(contract.Action); ok && c.feed.forbidden(a) != "" {
 			return refusal(c.feed.forbidden(a))
 		}
 		if first := question.Choices[0]; !first.Danger && question.Type == "" && c.isHarmless(first.Act) {
@@ -53,15 +53,15 @@ func (c *changes) ask(o ui.Overlay) ui.Request {
 
 // isHarmless reports whether a request loses nothing, and interrupts no client. Its question does not preselect Cancel.
 func (c *changes) isHarmless(r ui.Request) bool {
-	if a, isAction := r.(parts.Action); isAction {
-		r = parts.Unwrap(a)
+	if a, isAction := r.(contract.Action); isAction {
+		r = contract.Unwrap(a)
 	}
 	switch r := r.(type) {
 	case ui.Save, operate.CreateTopic, operate.Elect:
 		return true
 	case operate.TurnConnectors:
 		return r.To == connect.Running
-	case parts.PlayDrill: // each fault of a lesson waits for a key
+	case contract.PlayDrill: // each fault of a lesson waits for a key
 		status := c.feed.data.Status
 		return r.IsGuided && status != nil && status.Attached == nil
 	}
@@ -69,7 +69,7 @@ func (c *changes) isHarmless(r ui.Request) bool {
 }
 
 // confirmProduction asks the user to type the name of a production cluster before a change, and then calls proceed.
-func (c *changes) confirmProduction(a parts.Action, proceed next) ui.Request {
+func (c *changes) confirmProduction(a contract.Action, proceed next) ui.Request {
 	if !c.cfg.Production || harmless(a) || c.feed.forbidden(a) != "" {
 		return proceed()
 	}
@@ -80,31 +80,31 @@ func (c *changes) confirmProduction(a parts.Action, proceed next) ui.Request {
 }
 
 // do carries out an action if it is allowed.
-func (c *changes) do(a parts.Action) ui.Request {
+func (c *changes) do(a contract.Action) ui.Request {
 	if why := c.feed.forbidden(a); why != "" {
 		return refusal(why)
 	}
-	if err := c.tasks.begin(parts.Unwrap(a)); err != nil {
+	if err := c.tasks.begin(contract.Unwrap(a)); err != nil {
 		return refusal(err.Error())
 	}
-	c.tasks.await(parts.Unwrap(a))
-	c.awaited = parts.Unwrap(a).Line().String()
-	c.running = parts.Unwrap(a)
+	c.tasks.await(contract.Unwrap(a))
+	c.awaited = contract.Unwrap(a).Line().String()
+	c.running = contract.Unwrap(a)
 	c.started++
 	run := c.backend.do(a, c.feed.data.Now)
 	switch a := a.(type) {
-	case parts.Demo: // it takes seconds
+	case contract.Demo: // it takes seconds
 		return inOrder(ui.Toast{Text: "Running " + c.feed.data.Line(a) + "."}, run)
 	case cluster.Order:
 		c.lastFault = a
-	case parts.Measure:
+	case contract.Measure:
 		c.feed.endsMeasurement = a.Stop
 	}
 	return run
 }
 
 // onDone adds an action to the action log and shows its result.
-func (c *changes) onDone(done parts.Done) ui.Request {
+func (c *changes) onDone(done contract.Done) ui.Request {
 	var then ui.Request
 	if first, rest, _ := strings.Cut(done.Result, "\n"); rest != "" {
 		then = c.dialogs.push(resultPager(done))
@@ -114,7 +114,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 		c.feed.newest().LastResult = verbs.MeasuredPager(done.Measured, c.feed.newest())
 		then = inOrder(c.router.refresh(), c.dialogs.push(c.feed.newest().LastResult))
 	}
-	if _, isMeasure := done.Action.(parts.Measure); isMeasure {
+	if _, isMeasure := done.Action.(contract.Measure); isMeasure {
 		c.feed.endsMeasurement = false
 	}
 	done.Took = max(0, c.feed.now.Sub(done.At))
@@ -131,18 +131,18 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 	c.backend.refresh()
 	toast := ui.Toast{Text: done.Result}
 	switch a := done.Action.(type) {
-	case parts.StartCluster:
+	case contract.StartCluster:
 		if c.isIdle() {
 			then = quit{Outcome{Context: a.Name, Plan: a.Plan}}
 		}
 	case operate.CreateTopic:
 		here := c.router.here().screen
-		listsTopics := here == parts.TopicsScreen || here == parts.OverviewScreen || here == parts.TopicScreen
+		listsTopics := here == contract.TopicsScreen || here == contract.OverviewScreen || here == contract.TopicScreen
 		if listsTopics && c.dialogs.top() == nil { // the user may have begun to type something else
-			then = c.router.open(place{parts.TopicScreen, a.Topic})
+			then = c.router.open(place{contract.TopicScreen, a.Topic})
 			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
-	case parts.Measure:
+	case contract.Measure:
 		if !a.Stop && ui.Width(toast.Text) > c.terminal.width-2 {
 			toast.Text = ui.Keyed("Writer and reader started. {W} stops them, and shows the result.")
 		}
@@ -153,7 +153,7 @@ func (c *changes) onDone(done parts.Done) ui.Request {
 }
 
 // endRunning lets the keys pass that wait for an action. After a failure, they have no target.
-func (c *changes) endRunning(done parts.Done) {
+func (c *changes) endRunning(done contract.Done) {
 	if c.running == nil || c.running.Line().String() != done.Action.Line().String() {
 		return
 	}
@@ -165,7 +165,7 @@ func (c *changes) endRunning(done parts.Done) {
 
 // onFailed shows the error of an action. If the user typed the action into a form or an editor, this opens again with the
 // same values. After another key, a form waits until the user opens it, because it would take keys that are meant for the screen.
-func (c *changes) onFailed(done parts.Done, sent *form.Form) ui.Request {
+func (c *changes) onFailed(done contract.Done, sent *form.Form) ui.Request {
 	if _, hasStopped := errors.AsType[fault.FailedChange](done.Err); hasStopped { // a notice would cut the reason
 		c.backend.refresh()
 		return c.dialogs.push(stoppedRollPager(c.describeFailure(done)))
@@ -187,7 +187,7 @@ func (c *changes) onFailed(done parts.Done, sent *form.Form) ui.Request {
 }
 
 // showInForm reports whether the form for a record has stayed open, and shows the result there.
-func (c *changes) showInForm(done parts.Done, sent *form.Form) bool {
+func (c *changes) showInForm(done contract.Done, sent *form.Form) bool {
 	open := c.dialogs.repeatingForm()
 	_, writes := done.Action.(operate.Produce)
 	switch {
@@ -203,8 +203,8 @@ func (c *changes) showInForm(done parts.Done, sent *form.Form) bool {
 }
 
 // describeFailure returns the error of an action, with commands that the user can paste.
-func (c *changes) describeFailure(done parts.Done) string {
-	_, isElsewhere := done.Action.(parts.Elsewhere)
+func (c *changes) describeFailure(done contract.Done) string {
+	_, isElsewhere := done.Action.(contract.Elsewhere)
 	if _, isComplete := errors.AsType[shell.Advised](done.Err); isComplete || isElsewhere {
 		return done.Err.Error()
 	}
@@ -220,7 +220,7 @@ func stoppedRollPager(why string) *ui.Pager {
 }
 
 // resultPager shows a result of several lines.
-func resultPager(done parts.Done) *ui.Pager {
+func resultPager(done contract.Done) *ui.Pager {
 	return &ui.Pager{Title: done.Action.Line().String(), Copy: done.Result, Lines: func(int) (all []ui.Line) {
 		for line := range strings.Lines(done.Result) {
 			all = append(all, ui.Plain(strings.TrimSuffix(line, "\n")))

@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/recording"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/traffic"
 	"kdrill/tui/widgets/ui"
@@ -30,20 +30,20 @@ type meters struct{ fine, coarse traffic.Meter }
 
 // addRates adds the records that were confirmed until a snapshot. The empty name has the sum, and no history until something is measured.
 // Topics that never had a rate are left out.
-func (m *meters) addRates(d *parts.Data, s *admin.Snapshot) {
+func (m *meters) addRates(d *contract.Data, s *admin.Snapshot) {
 	m.addTraffic(d, s)
 	if i, ok := m.coarse.Next(s, minRateLength); ok {
 		addInterval(d, s, i, i.To)
 	}
 }
 
-func (m *meters) addTraffic(d *parts.Data, s *admin.Snapshot) {
+func (m *meters) addTraffic(d *contract.Data, s *admin.Snapshot) {
 	if i, ok := m.fine.Next(s, traffic.Fine); ok && i.To.After(i.From) {
 		d.Traffic = traffic.Append(d.Traffic, i.Sample(i.Total()), keptSamples)
 	}
 }
 
-func addInterval(d *parts.Data, s *admin.Snapshot, i traffic.Interval, at time.Time) {
+func addInterval(d *contract.Data, s *admin.Snapshot, i traffic.Interval, at time.Time) {
 	d.RateTimes = addRate(d.RateTimes, at)
 	idle := d.IdleRates()
 	if len(d.Rates) == 0 {
@@ -71,7 +71,7 @@ func addInterval(d *parts.Data, s *admin.Snapshot, i traffic.Interval, at time.T
 		if rate == 0 && total < 0 {
 			rate = traffic.Unknown
 		}
-		d.Rates[parts.RatesOf(b.ID)] = addRate(d.Rates[parts.RatesOf(b.ID)], rate)
+		d.Rates[contract.RatesOf(b.ID)] = addRate(d.Rates[contract.RatesOf(b.ID)], rate)
 	}
 }
 
@@ -89,7 +89,7 @@ func smoothedByLeader(s *admin.Snapshot) map[int32]float64 {
 }
 
 // addClientRates adds the present rate of each client, and forgets the clients without one.
-func addClientRates(d *parts.Data) {
+func addClientRates(d *contract.Data) {
 	all := make(map[apps.Identity][]float64, len(d.Apps.PerSecond))
 	for client, rate := range d.Apps.PerSecond {
 		if d.Stale(d.Apps.At) > 0 {
@@ -113,7 +113,7 @@ func addRate[T any](values []T, v T) []T {
 }
 
 // recordedCharts has the rates and lags from before the console opened.
-type recordedCharts struct{ parts.Data }
+type recordedCharts struct{ contract.Data }
 
 // recordedPeriod is how far the charts of a new console reach back.
 const recordedPeriod = 5 * time.Minute
@@ -135,7 +135,7 @@ func (p *playback) readCharts() ui.Request {
 // readCharts returns no history after an error: the charts then begin with the console.
 func readCharts(past recording.Source, from, to time.Time) recordedCharts {
 	const maxPause = 30 * time.Second // a longer one is a gap in the recording
-	d := parts.Data{Lags: map[string][]admin.LagPoint{}}
+	d := contract.Data{Lags: map[string][]admin.LagPoint{}}
 	var meter traffic.Meter
 	err := past.Moments(from, to, func(m recording.Moment) {
 		seen := *m.Snapshot // the next moment overwrites these
@@ -184,7 +184,7 @@ func (f *feed) addRecordedCharts(earlier recordedCharts) {
 // maxRateGap is the longest time between the recording and the first observed rate. A calm cluster is recorded every ten seconds.
 const maxRateGap = 15 * time.Second
 
-func prependRates(d, earlier *parts.Data) {
+func prependRates(d, earlier *contract.Data) {
 	overlap := len(earlier.RateTimes)
 	for overlap > 0 && !earlier.RateTimes[overlap-1].Before(d.RateTimes[0]) {
 		overlap--

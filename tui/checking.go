@@ -6,12 +6,12 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // checking covers the screen while the console prepares a question or a form, whose keys wait meanwhile. An earlier form stays visible.
-type checking struct{ of parts.Preview }
+type checking struct{ of contract.Preview }
 
 // checked is the result for an open [checking].
 type checked struct {
@@ -20,7 +20,7 @@ type checked struct {
 }
 
 // preview asks for the changes of an operation.
-func (c *changes) preview(p parts.Preview) ui.Request {
+func (c *changes) preview(p contract.Preview) ui.Request {
 	_, isMover := p.Of.(operate.Mover)
 	onlyLooks := isMover && c.feed.moment() == nil // its screen refuses the start
 	if why := c.feed.forbidden(p.Of); why != "" && !onlyLooks {
@@ -35,7 +35,7 @@ func (c *changes) preview(p parts.Preview) ui.Request {
 }
 
 // outdated is the result of an operation whose confirmed plan no longer holds. Nothing was changed.
-type outdated struct{ parts.Confirmed }
+type outdated struct{ contract.Confirmed }
 
 // onOutdated asks again, with the current plan.
 func (c *changes) onOutdated(msg outdated) ui.Request {

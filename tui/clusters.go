@@ -9,8 +9,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/cluster"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -82,8 +82,8 @@ func (c *switcher) setKnown(all []Choice) {
 }
 
 // onDone updates the list after an action on a whole cluster.
-func (c *switcher) onDone(done parts.Done) ui.Request {
-	if _, isOfCluster := done.Action.(parts.Elsewhere); !isOfCluster {
+func (c *switcher) onDone(done contract.Done) ui.Request {
+	if _, isOfCluster := done.Action.(contract.Elsewhere); !isOfCluster {
 		return nil
 	}
 	return c.readAgain()

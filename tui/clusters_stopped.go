@@ -5,7 +5,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -20,7 +20,7 @@ func (f *feed) isStopped() bool {
 // needsStart reports whether a request is for the nodes of a stopped cluster. Only the start of the whole cluster can work there.
 func (f *feed) needsStart(r ui.Request) bool {
 	switch r.(type) {
-	case cluster.Order, parts.Heal:
+	case cluster.Order, contract.Heal:
 		return f.isStopped() && f.data.Access.NoFaults == ""
 	}
 	return false
@@ -37,7 +37,7 @@ func (m *Model) stoppedLine() ui.Line {
 
 // whyStopped returns the sentence that replaces the Overview of a stopped cluster, which would show an outage. It is empty otherwise.
 func (m *Model) whyStopped() string {
-	if !m.feed.isStopped() || m.router.here().screen != parts.OverviewScreen {
+	if !m.feed.isStopped() || m.router.here().screen != contract.OverviewScreen {
 		return ""
 	}
 	return "All nodes are stopped. Topics and records stay on disk."

@@ -3,8 +3,8 @@ package tui
 import (
 	"slices"
 
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -23,7 +23,7 @@ func (c *commandLine) switchCluster(word string) ui.Request {
 // serveClusters handles the requests of the list of clusters and of its forms.
 func (m *Model) serveClusters(r ui.Request) ui.Request {
 	switch r := r.(type) {
-	case parts.ListClusters:
+	case contract.ListClusters:
 		return m.commands.switchCluster("")
 	case clusters.Open:
 		return m.exit.confirmSwitch(m.clusters.switchTo(r.Name))

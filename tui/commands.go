@@ -7,7 +7,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -44,7 +44,7 @@ func (c *commandLine) all() []command {
 		case opens.names == "":
 		case s.isList:
 			lists = append(lists, opens)
-		case s.name == parts.ManageScreen:
+		case s.name == contract.ManageScreen:
 			opening = slices.Concat(opening, c.examining(), []command{opens})
 		default:
 			opening = append(opening, opens)
@@ -69,13 +69,14 @@ func (c *commandLine) examining() []command {
 }
 
 func (c *commandLine) others() []command {
+	up := func(name string) ui.Request { return contract.AskCluster{Name: name} }
 	elect := func(string) ui.Request { return verbs.AskElect(nil) }
 	help := func(string) ui.Request { return ui.Ask{Overlay: newHelp(c.router, c.consoleKeys())} }
-	leave := func(string) ui.Request { return inOrder(ui.Open{Screen: parts.OverviewScreen}, c.exit.ask()) }
+	leave := func(string) ui.Request { return inOrder(ui.Open{Screen: contract.OverviewScreen}, c.exit.ask()) }
 	return []command{
 		{"logs log", "the log of a node", c.suggest(nodesAndRoles), c.openLog},
 		{"ctx context clusters", "list the clusters, or open one by its name or HOST:PORT", c.clusters.names, c.switchCluster},
-		{"up", "start another local cluster, and switch to it", nil, func(name string) ui.Request { return parts.AskCluster{Name: name} }},
+		{"up", "start another local cluster, and switch to it", nil, up},
 		{"add", "add a node to the local cluster", c.suggest(verbs.AddableRoles), c.addNode},
 		{"heal", "undo all faults, or the faults of a node", c.suggest(nodesAndRoles), c.heal},
 		{"elect", "elect the preferred leaders of all partitions", nil, elect},
@@ -90,7 +91,7 @@ func (c *commandLine) others() []command {
 }
 
 // suggest binds a source of arguments, which may be nil, to the shown data.
-func (c *commandLine) suggest(args func(*parts.Data) []string) func() []string {
+func (c *commandLine) suggest(args func(*contract.Data) []string) func() []string {
 	if args == nil {
 		return nil
 	}
@@ -136,19 +137,19 @@ func (c *commandLine) addNode(role string) ui.Request {
 func (c *commandLine) heal(arg string) ui.Request {
 	d := &c.feed.data
 	if d.Access.NoFaults != "" && arg == "" && len(d.Apps.Faults) > 0 {
-		return c.changes.do(parts.HealClients{})
+		return c.changes.do(contract.HealClients{})
 	}
 	if d.Access.NoFaults != "" {
 		return refusalOf("heal", d.Access.NoFaults)
 	}
 	if words := strings.Fields(arg); fault.AreIDs(words) {
-		return c.changes.do(parts.Heal{Nodes: words})
+		return c.changes.do(contract.Heal{Nodes: words})
 	}
 	nodes, err := c.feed.resolve(strings.Fields(arg))
 	if err != nil {
 		return refusal(err.Error())
 	}
-	return c.changes.do(parts.Heal{Nodes: nodes})
+	return c.changes.do(contract.Heal{Nodes: nodes})
 }
 
 func (c *commandLine) measure(topic string) ui.Request {
@@ -167,12 +168,12 @@ func (c *commandLine) mark(arg string) ui.Request {
 	if node == "" || strings.TrimSpace(what) == "" {
 		return warning("Name the node and the fault: :mark broker-1 pulled the plug")
 	}
-	return c.changes.do(parts.Mark{Node: node, What: strings.TrimSpace(what)})
+	return c.changes.do(contract.Mark{Node: node, What: strings.TrimSpace(what)})
 }
 
 func (c *commandLine) openLog(word string) ui.Request {
 	if word == "" {
-		return ui.Open{Screen: parts.NodesScreen}
+		return ui.Open{Screen: contract.NodesScreen}
 	}
 	nodes, err := c.feed.resolve([]string{word})
 	if err != nil {
@@ -181,21 +182,21 @@ func (c *commandLine) openLog(word string) ui.Request {
 	if len(nodes) != 1 {
 		return refusal(word + " is not a single node")
 	}
-	return ui.Open{Screen: parts.LogScreen, Arg: nodes[0]}
+	return ui.Open{Screen: contract.LogScreen, Arg: nodes[0]}
 }
 
-func showNode(name string) ui.Request { return parts.ShowNode{Name: name} }
+func showNode(name string) ui.Request { return contract.ShowNode{Name: name} }
 
 func findRecords(filter string) ui.Request {
 	if filter == "" {
-		return append(parts.Scope{}.Search(), parts.AskFilter{})
+		return append(contract.Scope{}.Search(), contract.AskFilter{})
 	}
-	return inOrder(rememberInput{recordFilters, filter}, parts.Scope{Filter: filter}.Search())
+	return inOrder(rememberInput{recordFilters, filter}, contract.Scope{Filter: filter}.Search())
 }
 
 func openZnode(at string) ui.Request {
 	if at != "" {
 		at = path.Clean("/" + at)
 	}
-	return ui.Open{Screen: parts.ZnodesScreen, Arg: at}
+	return ui.Open{Screen: contract.ZnodesScreen, Arg: at}
 }

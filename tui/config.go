@@ -21,8 +21,8 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/themes"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -40,8 +40,8 @@ type Config struct {
 	SizeOnDisk func(ctx context.Context, folder string) int64
 	Connector  Connector // nil in a replay
 
-	Flags    string         // selects this cluster in a command line: "--cluster other"
-	Services parts.Services // select its schema registry and Kafka Connect
+	Flags    string            // selects this cluster in a command line: "--cluster other"
+	Services contract.Services // select its schema registry and Kafka Connect
 	// AddFlags adds those flags to the commands that a text names. It may be nil.
 	AddFlags func(text string) string
 

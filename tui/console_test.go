@@ -33,7 +33,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/measure"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -132,7 +132,7 @@ func (c *console) pass(d time.Duration) {
 }
 
 // data sends a fixture, with its times moved to the present.
-func (c *console) data(d parts.Data) {
+func (c *console) data(d contract.Data) {
 	c.fake.snapshot = d.Snapshot
 	now := time.Since(uitest.Now) // from the fixture's time to the bubble's
 	if d.Status != nil {
@@ -149,7 +149,7 @@ func (c *console) data(d parts.Data) {
 				clocks[i].OverAt = clocks[i].OverAt.Add(now)
 			}
 		}
-		shifted := parts.Data{Status: &s}
+		shifted := contract.Data{Status: &s}
 		uitest.Hurt(&shifted, clocks...)
 		c.send(statusMsg(*shifted.Status))
 	}
@@ -322,7 +322,7 @@ func (c *console) znodes() {
 			e.Opened, e.Children = false, nil
 		}
 	}
-	c.send(parts.Znodes{View: v})
+	c.send(contract.Znodes{View: v})
 }
 
 // fake replaces the cluster and notes all actions.

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/internal/background"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -18,24 +18,24 @@ const retryScreenAfter = 5 * time.Second
 
 // brokenScreen takes the place of a screen that has panicked.
 type brokenScreen struct {
-	was     parts.Screen
+	was     contract.Screen
 	title   string
 	err     error
 	retryAt time.Time
 }
 
 var _ interface {
-	parts.Screen
-	parts.Visited
+	contract.Screen
+	contract.Visited
 } = (*brokenScreen)(nil)
 
 func (*brokenScreen) Update(any) []ui.Request { return nil }
 func (*brokenScreen) Keys() []ui.Key          { return nil }
 func (*brokenScreen) Enter() []ui.Request     { return nil }
 
-func (b *brokenScreen) Title(parts.Frame) (left, right ui.Line) { return ui.Plain(b.title), nil }
+func (b *brokenScreen) Title(contract.Frame) (left, right ui.Line) { return ui.Plain(b.title), nil }
 
-func (b *brokenScreen) View(f parts.Frame) string {
+func (b *brokenScreen) View(f contract.Frame) string {
 	lines := ui.Wrap(themes.Bad, capital(b.err.Error()), f.Width)
 	lines = append(lines, ui.Wrap(themes.Dim, ui.Keyed("kdrill tries this screen again. The other screens and {U} work."), f.Width)...)
 	return ui.Lines(f.Theme, f.Width, f.Height, lines...)
@@ -43,14 +43,14 @@ func (b *brokenScreen) View(f parts.Frame) string {
 
 // Leave ends the streams of the former screen, if that still can.
 func (b *brokenScreen) Leave() (requests []ui.Request) {
-	if v, ok := b.was.(parts.Visited); ok {
+	if v, ok := b.was.(contract.Visited); ok {
 		_ = background.Contain("a screen", func() { requests = v.Leave() }) // its first panic is already shown
 	}
 	return requests
 }
 
 // call runs code of the screen at a place, and replaces the screen if that panics.
-func (r *router) call(p place, use func(parts.Screen) []ui.Request) (requests []ui.Request) {
+func (r *router) call(p place, use func(contract.Screen) []ui.Request) (requests []ui.Request) {
 	if err := background.Contain("a screen", func() { requests = use(r.kept[p]) }); err != nil {
 		r.markBroken(p, err)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/internal/background"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -37,7 +37,7 @@ func (c *console) hasHealed() bool {
 
 // buggyScreen panics in one method.
 type buggyScreen struct {
-	parts.Screen
+	contract.Screen
 	method string
 }
 
@@ -52,7 +52,7 @@ func (b buggyScreen) Update(msg any) []ui.Request {
 	return b.Screen.Update(msg)
 }
 
-func (b buggyScreen) View(f parts.Frame) string {
+func (b buggyScreen) View(f contract.Frame) string {
 	b.fail("View")
 	return b.Screen.View(f)
 }

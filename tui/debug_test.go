@@ -7,7 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // The random days of cmd/dev/day read these lines.
@@ -17,7 +17,7 @@ func TestDebugLog(t *testing.T) {
 		` tea.KeyPressMsg j screen=overview\n`: tea.KeyPressMsg{Code: 'j', Text: "j"},
 		` goroutines=[1-9]\d* heap=\d+\n`:      tickMsg{},
 		` tea.FocusMsg \n`:                     tea.FocusMsg{},
-		` parts.Done \n`:                       parts.Done{},
+		` contract.Done \n`:                    contract.Done{},
 	} {
 		var log strings.Builder
 		logged(&log)(m, msg)

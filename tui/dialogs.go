@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -130,17 +130,17 @@ func (d *dialogs) keepForm(closed ui.Overlay, requests []ui.Request) {
 		closedForm, ok = before.Overlay.(*form.Form)
 	}
 	for _, r := range requests {
-		if a, is := r.(parts.Action); ok && is {
-			d.sent[parts.Unwrap(a).Line().String()] = closedForm
+		if a, is := r.(contract.Action); ok && is {
+			d.sent[contract.Unwrap(a).Line().String()] = closedForm
 		}
 	}
 }
 
 // formOf returns the form of an action, nil if it had none.
-func (d *dialogs) formOf(a parts.Action) *form.Form { return d.sent[a.Line().String()] }
+func (d *dialogs) formOf(a contract.Action) *form.Form { return d.sent[a.Line().String()] }
 
 // takeForm returns the form of an action that has ended, nil if it had none.
-func (d *dialogs) takeForm(a parts.Action) *form.Form {
+func (d *dialogs) takeForm(a contract.Action) *form.Form {
 	line := a.Line().String()
 	sent := d.sent[line]
 	delete(d.sent, line)
@@ -158,7 +158,7 @@ func (d *dialogs) repeatingForm() *form.Form {
 }
 
 // setAside keeps the form of a failed action until the user opens one with its subject, and reports whether it did.
-func (d *dialogs) setAside(f *form.Form, a parts.Action) bool {
+func (d *dialogs) setAside(f *form.Form, a contract.Action) bool {
 	switch a.(type) {
 	case cluster.Order, operate.Mover: // forms for different nodes or partitions may have the same title
 		return false
@@ -179,7 +179,7 @@ func (d *dialogs) restore(o ui.Overlay) ui.Overlay {
 }
 
 // cover draws the overlays over a screen. The rest of the screen becomes grey.
-func (d *dialogs) cover(screen string, f parts.Frame) string {
+func (d *dialogs) cover(screen string, f contract.Frame) string {
 	if len(d.stack) == 0 {
 		return screen
 	}
@@ -220,14 +220,14 @@ func centre(rows []string, width, height int) (x, y int) {
 	return max(0, (width-ansi.StringWidth(rows[0]))/2), max(0, (height-len(rows))/2)
 }
 
-func coverBottom(lines []string, box ui.Box, f parts.Frame) {
+func coverBottom(lines []string, box ui.Box, f contract.Frame) {
 	n := min(len(box.Lines), len(lines))
 	for i, l := range box.Lines[:n] {
 		lines[len(lines)-n+i] = l.Render(f.Theme.Panel(), f.Width)
 	}
 }
 
-func coverMiddle(lines []string, box ui.Box, f parts.Frame) {
+func coverMiddle(lines []string, box ui.Box, f contract.Frame) {
 	rows := box.Render(f.Theme, f.Width, f.Height)
 	if len(rows) == 0 {
 		return

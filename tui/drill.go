@@ -14,7 +14,7 @@ import (
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -34,7 +34,7 @@ func (r *router) showRun(run play.Run) ui.Request {
 	before := r.feed.data.Drill
 	isNew := before == nil || !before.Began.Equal(run.Began)
 	isHere := !run.IsElsewhere && !run.Began.IsZero()
-	r.feed.change(func(d *parts.Data) {
+	r.feed.change(func(d *contract.Data) {
 		d.Drill = &run
 		d.ShowsDrill = isHere
 	})
@@ -42,7 +42,7 @@ func (r *router) showRun(run play.Run) ui.Request {
 		r.feed.stopwatch.dismiss(r.feed.now)
 	}
 	if isHere && isNew {
-		return inOrder(r.open(place{screen: parts.OverviewScreen}), r.refresh())
+		return inOrder(r.open(place{screen: contract.OverviewScreen}), r.refresh())
 	}
 	return r.refresh()
 }
@@ -59,7 +59,7 @@ func (r *router) continueDrill(reply play.Reply) ui.Request {
 	return r.resume()
 }
 
-func (f *feed) closeDrill() { f.change(func(d *parts.Data) { d.ShowsDrill = false }) }
+func (f *feed) closeDrill() { f.change(func(d *contract.Data) { d.ShowsDrill = false }) }
 
 // followDrill closes the summary of a drill at the next fault. It returns the time that decides which faults are still shown:
 // while the user reads the result of a case, that time stands still.
@@ -104,15 +104,15 @@ var errNoDrills = admin.UnsetError("drills need a cluster that kdrill started, o
 func (b *backend) readDrills() tea.Cmd {
 	return func() tea.Msg {
 		if b.drills == nil {
-			return parts.Drills{Err: errNoDrills}
+			return contract.Drills{Err: errNoDrills}
 		}
 		p, err := b.drills.Programme()
-		return parts.Drills{Programme: p, Err: err}
+		return contract.Drills{Programme: p, Err: err}
 	}
 }
 
 // play runs a drill. If the user leaves the console before the end, the console waits until the cluster is healed.
-func (b *backend) play(d parts.PlayDrill) (result string, err error) {
+func (b *backend) play(d contract.PlayDrill) (result string, err error) {
 	if b.drills == nil {
 		return "", errNoDrills
 	}

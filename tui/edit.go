@@ -13,7 +13,7 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,7 +21,7 @@ import (
 type edited struct{ operate.Produce }
 
 // edit opens a record in the user's editor. If the result is not a record, the file stays.
-func (t *terminal) edit(o parts.EditRecord) ui.Request {
+func (t *terminal) edit(o contract.EditRecord) ui.Request {
 	var text bytes.Buffer
 	if err := json.Indent(&text, o.Record.Draft(true), "", "  "); err != nil {
 		return failure(err)
@@ -55,7 +55,7 @@ func editor(path string) *exec.Cmd {
 	return exec.Command("sh", "-c", command+` "$@"`, command, path)
 }
 
-func readEdited(o parts.EditRecord, path string, before []byte, err error) tea.Msg {
+func readEdited(o contract.EditRecord, path string, before []byte, err error) tea.Msg {
 	after, lost := os.ReadFile(path)
 	if err == nil {
 		err = lost
@@ -79,6 +79,6 @@ func readEdited(o parts.EditRecord, path string, before []byte, err error) tea.M
 	return edited{o.Produce}
 }
 
-func unedited(o parts.EditRecord, why string) tea.Msg {
-	return parts.Planned{Preview: parts.Preview{Form: o.Form}, Err: errors.New(why)}
+func unedited(o contract.EditRecord, why string) tea.Msg {
+	return contract.Planned{Preview: contract.Preview{Form: o.Form}, Err: errors.New(why)}
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestTheEditorIsReadAsAShellReadsIt(t *testing.T) {
@@ -44,10 +44,11 @@ func TestWhatComesBackFromTheEditor(t *testing.T) {
 			t.Fatal(err)
 		}
 		got := ""
-		switch msg := readEdited(parts.EditRecord{Produce: operate.Produce{Topic: "orders"}}, path, []byte(`{"value":"a"}`), nil).(type) {
+		request := contract.EditRecord{Produce: operate.Produce{Topic: "orders"}}
+		switch msg := readEdited(request, path, []byte(`{"value":"a"}`), nil).(type) {
 		case edited:
 			got = string(msg.Record.Value)
-		case parts.Planned:
+		case contract.Planned:
 			got = msg.Err.Error()
 		}
 		if _, err := os.Stat(path); !strings.HasPrefix(got, want) || (err == nil) != strings.HasPrefix(got, "Not written") {
@@ -60,7 +61,7 @@ func TestWhatComesBackFromTheEditor(t *testing.T) {
 		if err := os.WriteFile(path, same, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got := readEdited(parts.EditRecord{Again: again}, path, same, errors.New("exit status 1")).(parts.Planned).Err.Error()
+		got := readEdited(contract.EditRecord{Again: again}, path, same, errors.New("exit status 1")).(contract.Planned).Err.Error()
 		if _, err := os.Stat(path); got != want || (err == nil) != again {
 			t.Errorf("%s, %v", got, err)
 		}
@@ -68,7 +69,7 @@ func TestWhatComesBackFromTheEditor(t *testing.T) {
 	if err := os.WriteFile(path, same, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if msg, ok := readEdited(parts.EditRecord{Again: true}, path, same, nil).(edited); !ok || string(msg.Record.Value) != "a" {
+	if msg, ok := readEdited(contract.EditRecord{Again: true}, path, same, nil).(edited); !ok || string(msg.Record.Value) != "a" {
 		t.Errorf("what was edited before is lost: %+v", msg)
 	}
 }

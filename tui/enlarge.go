@@ -1,7 +1,7 @@
 package tui
 
 import (
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -10,14 +10,14 @@ func (r *router) enlargeKey() ui.Key {
 		r.isEnlarged = !r.isEnlarged
 		return nil
 	}}
-	if _, isPaned := r.screen().(parts.Paned); !isPaned {
+	if _, isPaned := r.screen().(contract.Paned); !isPaned {
 		key.Not = "this screen has only one pane"
 	}
 	return key
 }
 
 // drawPanes draws the open screen, or only its focused pane.
-func (r *router) drawPanes(f parts.Frame) string {
+func (r *router) drawPanes(f contract.Frame) string {
 	if !r.isEnlarged {
 		return r.screen().View(f)
 	}

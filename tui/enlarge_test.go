@@ -7,7 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestEveryScreenCanEnlargeItsFocusedPane(t *testing.T) {
@@ -20,7 +20,7 @@ func TestEveryScreenCanEnlargeItsFocusedPane(t *testing.T) {
 			c.settle()
 			c.records(3)
 			c.znodes()
-			if _, isPaned := c.model.router.screen().(parts.Paned); !isPaned {
+			if _, isPaned := c.model.router.screen().(contract.Paned); !isPaned {
 				return
 			}
 			before := c.screen()

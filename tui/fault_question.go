@@ -8,7 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -22,7 +22,7 @@ type faultQuestion struct {
 type faultOption struct {
 	*ui.Confirm
 	name      string // for the choice between several
-	predicted *parts.Prediction
+	predicted *contract.Prediction
 }
 
 func (q *faultQuestion) current() faultOption { return q.options[q.selected] }
@@ -83,7 +83,7 @@ type pauseChoice struct {
 }
 
 // choosePause returns the choice for an order, and whether it pauses one running broker.
-func choosePause(o cluster.Order, d *parts.Data) (c pauseChoice, ok bool) {
+func choosePause(o cluster.Order, d *contract.Data) (c pauseChoice, ok bool) {
 	if o.Verb != cluster.Pause && o.Verb != cluster.PauseReplication || len(o.Nodes) != 1 {
 		return c, false
 	}

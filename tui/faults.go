@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -53,7 +53,7 @@ func (c *changes) planChange(o cluster.Order) ui.Request {
 	if o.Nodes, err = c.feed.currentNodes(o); err != nil || status == nil {
 		return c.onChangePlanned(changePlanned{order: o, err: cmp.Or(err, errNotStarted)})
 	}
-	cover, ctx := &checking{parts.Preview{Form: c.dialogs.formOf(o)}}, c.backend.ctx
+	cover, ctx := &checking{contract.Preview{Form: c.dialogs.formOf(o)}}, c.backend.ctx
 	check := tea.Cmd(func() tea.Msg {
 		plan, err := fault.PlanChange(ctx, *status, o)
 		return checked{cover, deliver{changePlanned{o, plan, err}}}
@@ -131,7 +131,7 @@ func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed
 
 	option := c.faultOption(o, plan, question)
 	if confirmed != nil {
-		option.Body = append(parts.ChangedLines(), option.Body...)
+		option.Body = append(contract.ChangedLines(), option.Body...)
 		c.dialogs.isRequested = false // the user expects no second question
 	} else if question.IsHarmless {
 		option.PreferAction()
@@ -219,7 +219,7 @@ func (b *backend) order(o cluster.Order) (string, error) {
 }
 
 // heal undoes faults as the command line does.
-func (b *backend) heal(h parts.Heal) (string, error) {
+func (b *backend) heal(h contract.Heal) (string, error) {
 	if b.nodes == nil {
 		return "", errNotStarted
 	}

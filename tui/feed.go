@@ -11,14 +11,14 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // feed is what the console knows about the cluster.
 type feed struct {
-	data parts.Data // what the screens show
-	hold *hold      // nil while data follows the cluster
-	now  time.Time  // the present, which passes during a hold, too
+	data contract.Data // what the screens show
+	hold *hold         // nil while data follows the cluster
+	now  time.Time     // the present, which passes during a hold, too
 
 	seen      *admin.Snapshot // as the brokers describe the cluster
 	missing   []admin.Missing // nodes that do not run, from the supervisor
@@ -29,8 +29,8 @@ type feed struct {
 	backlogUntil time.Time
 	// unseenUntil is the end of the last time without snapshots, zero once the recording was asked for the outages in it.
 	unseenUntil time.Time
-	openedGroup string       // the last one
-	actions     []parts.Done // the action log
+	openedGroup string          // the last one
+	actions     []contract.Done // the action log
 	// firstStatus is the status at the console's start, or nil. The first snapshot may arrive before the next one.
 	firstStatus *cluster.Status
 	// endsMeasurement is true while the console stops the measuring clients. That is no fault.
@@ -40,10 +40,10 @@ type feed struct {
 }
 
 func newFeed(cfg Config, columns int) *feed {
-	f := &feed{firstStatus: cfg.FirstStatus, data: parts.Data{
+	f := &feed{firstStatus: cfg.FirstStatus, data: contract.Data{
 		Interval: cfg.Interval, Access: access(cfg), Page: 15, Columns: columns, Flags: cfg.Flags, Services: cfg.Services,
 		Rates: map[string][]float64{}, Lags: map[string][]admin.LagPoint{}, EarlierLags: map[string][]admin.LagPoint{},
-		FindingCache: &parts.FindingCache{}, SharedMutes: cfg.SharedMutes, AddFlags: cfg.AddFlags,
+		FindingCache: &contract.FindingCache{}, SharedMutes: cfg.SharedMutes, AddFlags: cfg.AddFlags,
 	}}
 	if cfg.Mutes != nil {
 		f.data.Muted = cfg.Mutes.Muted(cfg.Cluster)
@@ -139,7 +139,7 @@ func (f *feed) combine() {
 const stoppedByBug = "a bug in kdrill stopped some checks"
 
 // judge sets the snapshot, its health and its findings from the same facts.
-func judge(d *parts.Data, seen *admin.Snapshot, missing []admin.Missing) {
+func judge(d *contract.Data, seen *admin.Snapshot, missing []admin.Missing) {
 	before := cmp.Or(d.Snapshot, seen).Judgement
 	d.SetSnapshot(seen.Without(missing...))
 	if d.Snapshot != seen && !seen.Judgement.At.IsZero() {

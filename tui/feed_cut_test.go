@@ -8,12 +8,12 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/findings"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
 // judgeCut shows a snapshot in which broker-1 is the controller, is late, and is cut off from broker-2. It returns a finding.
-func judgeCut(t *testing.T, d *parts.Data, at time.Time, kind admin.FindingKind) admin.Finding {
+func judgeCut(t *testing.T, d *contract.Data, at time.Time, kind admin.FindingKind) admin.Finding {
 	t.Helper()
 	s := uitest.Snapshot()
 	s.At = at
@@ -33,7 +33,7 @@ func judgeCut(t *testing.T, d *parts.Data, at time.Time, kind admin.FindingKind)
 }
 
 func TestAFindingThatOnlyACutRevealsGetsOlder(t *testing.T) {
-	var d parts.Data
+	var d contract.Data
 	judgeCut(t, &d, uitest.Now, admin.Refused)
 	if f := judgeCut(t, &d, uitest.Now.Add(9*time.Second), admin.Refused); !f.Since.Equal(uitest.Now) {
 		t.Errorf("it began at %s, not at %s", uitest.Now, f.Since)
@@ -41,7 +41,7 @@ func TestAFindingThatOnlyACutRevealsGetsOlder(t *testing.T) {
 }
 
 func TestNoElectionIsAdvisedWhileTheControllerIsCutFromABroker(t *testing.T) {
-	if f := judgeCut(t, &parts.Data{}, uitest.Now, admin.Slow); f.Remedy != "" || !strings.Contains(f.Advice, "kdrill heal") {
+	if f := judgeCut(t, &contract.Data{}, uitest.Now, admin.Slow); f.Remedy != "" || !strings.Contains(f.Advice, "kdrill heal") {
 		t.Errorf("%s: %s", f.Remedy, f.Advice)
 	}
 }

@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -18,18 +18,18 @@ type Mutes interface {
 }
 
 // mute mutes a finding or unmutes it, and returns the confirmation.
-func (f *feed) mute(r parts.Mute) ui.Toast {
+func (f *feed) mute(r contract.Mute) ui.Toast {
 	keys := slices.DeleteFunc(slices.Clone(f.data.Muted), func(key string) bool { return key == r.Key })
 	text := r.Key + " is no longer muted."
 	if r.Muted {
 		keys, text = append(keys, r.Key), r.Key+ui.Keyed(" is muted for this cluster. {H} shows muted findings.")
 	}
-	f.change(func(d *parts.Data) { d.Muted = keys })
+	f.change(func(d *contract.Data) { d.Muted = keys })
 	return ui.Toast{Text: text}
 }
 
 // saveMute stores a mute for other consoles and commands.
-func (b *backend) saveMute(r parts.Mute) tea.Cmd {
+func (b *backend) saveMute(r contract.Mute) tea.Cmd {
 	if b.mutes == nil {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (b *backend) saveMute(r parts.Mute) tea.Cmd {
 }
 
 // countFindings counts the findings that are not muted.
-func countFindings(d *parts.Data) (urgent, risks int) {
+func countFindings(d *contract.Data) (urgent, risks int) {
 	shown := d.Findings().Folded
 	for _, f := range shown {
 		if f.Urgent {
@@ -53,13 +53,13 @@ func countFindings(d *parts.Data) (urgent, risks int) {
 }
 
 // readLags reads the recorded lag of a group.
-func (b *backend) readLags(r parts.ReadLags) tea.Cmd {
+func (b *backend) readLags(r contract.ReadLags) tea.Cmd {
 	if b.past == nil {
 		return nil
 	}
 	return func() tea.Msg {
 		points, _ := b.past.Lags(r.Group, r.From, r.To) // without a recording, the chart has the console's own readings
-		return parts.Lags{ReadLags: r, Points: points}
+		return contract.Lags{ReadLags: r, Points: points}
 	}
 }
 
@@ -70,7 +70,7 @@ const (
 )
 
 // addLags adds the lags of a snapshot to the history. A lag that stays the same adds nothing.
-func addLags(d *parts.Data, s *admin.Snapshot) {
+func addLags(d *contract.Data, s *admin.Snapshot) {
 	every := min(time.Duration(len(s.Groups))*50*time.Millisecond+time.Second/2, lagsEvery) // a few groups can show a failover
 	for i := range s.Groups {
 		g := &s.Groups[i]
@@ -100,7 +100,7 @@ func addLags(d *parts.Data, s *admin.Snapshot) {
 }
 
 // addEarlierLags keeps the first lags that Kafka's logs have shown for a group, because they reach back furthest.
-func addEarlierLags(d *parts.Data, s *admin.Snapshot) {
+func addEarlierLags(d *contract.Data, s *admin.Snapshot) {
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		past := g.History.Past

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -35,7 +35,7 @@ func (m *Model) screenHints(keys []ui.Key) []ui.Key {
 		return m.stoppedHints()
 	}
 	filter := m.filterKey()
-	if _, searches := m.router.screen().(parts.Searcher); searches {
+	if _, searches := m.router.screen().(contract.Searcher); searches {
 		filter.Hint = "search"
 	}
 	keys = append(keys, filter)

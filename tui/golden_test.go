@@ -12,7 +12,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -87,7 +87,7 @@ func TestGoldenScreens(t *testing.T) {
 		c.browse("/controller")
 		v := uitest.Znodes()
 		v.Online, v.At = false, time.Now().Add(-7*time.Second)
-		c.send(parts.Znodes{View: v})
+		c.send(contract.Znodes{View: v})
 	})
 	golden(t, "znodes-binary", "healthy", func(c *console) { c.browse("/crowd"); c.keys("d") })
 	golden(t, "znode-delete", "healthy", func(c *console) { c.browse("/brokers/ids"); c.keys("D") })
@@ -146,7 +146,7 @@ func golden(t *testing.T, name, data string, set func(*console)) {
 
 // TestGoldenDays draws the Overview of a production cluster, on a calm day and with 16 findings.
 func TestGoldenDays(t *testing.T) {
-	days := map[string]func() parts.Data{"calm-day": uitest.CalmDay, "bad-day": uitest.BadDay}
+	days := map[string]func() contract.Data{"calm-day": uitest.CalmDay, "bad-day": uitest.BadDay}
 	stories := map[string][]string{
 		"calm-day":     nil,
 		"bad-day":      nil,

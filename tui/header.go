@@ -9,7 +9,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
@@ -23,7 +23,7 @@ type header struct {
 	feed  *feed
 	width int
 	// predicted is not nil while the screen shows what a fault would do.
-	predicted *parts.Prediction
+	predicted *contract.Prediction
 }
 
 func (h header) line() ui.Line {
@@ -174,7 +174,7 @@ func (h header) isStarting() bool {
 
 // countFailing counts the failing partitions in each state, the most first, or all together if that is too wide. It is empty if they do
 // not decide the health.
-func countFailing(d *parts.Data, width int) string {
+func countFailing(d *contract.Data, width int) string {
 	if d.Health.Level != admin.Broken && d.Troubles.Lasting() == nil {
 		return ""
 	}

@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
 	"kdrill/cluster/testkit/three"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -28,7 +28,7 @@ func newHeldUp(killedAt time.Time) heldUp {
 	killed, _ := three.Cluster(killedAt)
 	killed.At = killedAt
 	killed.Nodes[0].State, killed.Nodes[0].Exit, killed.Nodes[0].Since = cluster.Exited, "signal 9", killedAt
-	hurt := parts.Data{Status: &killed}
+	hurt := contract.Data{Status: &killed}
 	uitest.Hurt(&hurt, recovery.Clock{Broker: 1, Fault: admin.Event{At: killedAt, Kind: admin.KindFault, Subject: "broker-1", New: "kill"}})
 	afterElection := func(at, changedAt time.Time) *admin.Snapshot {
 		_, s := three.Cluster(killedAt)

@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -31,7 +31,7 @@ type help struct {
 	view     helpView
 	sections []section // of the screen's guide
 	ofScreen int       // the number of keys at the front that belong to the screen
-	access   parts.Access
+	access   contract.Access
 }
 
 // newHelp returns the help for the open screen.
@@ -67,7 +67,7 @@ func (r *router) otherKeys() (all []ui.Key) {
 			continue
 		}
 		s := row.create("", nil)
-		s.Update(parts.Data{Access: r.feed.data.Access})
+		s.Update(contract.Data{Access: r.feed.data.Access})
 		for _, k := range s.Keys() {
 			if k.Task < ui.Navigating {
 				all = append(all, ui.Key{Keys: k.Keys, Hint: k.Hint, Does: row.inHelp + ": " + k.Does, Task: k.Task})

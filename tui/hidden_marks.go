@@ -6,12 +6,12 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // warnOfHiddenMarks returns a warning if an action deletes marked rows that the filter of the open screen hides.
-func (r *router) warnOfHiddenMarks(a parts.Action) string {
-	s, hasTables := r.screen().(parts.Tabular)
+func (r *router) warnOfHiddenMarks(a contract.Action) string {
+	s, hasTables := r.screen().(contract.Tabular)
 	if !hasTables {
 		return ""
 	}
@@ -27,7 +27,7 @@ func (r *router) warnOfHiddenMarks(a parts.Action) string {
 }
 
 // deletedNames returns the names of the rows that an action deletes or empties.
-func deletedNames(a parts.Action) []string {
+func deletedNames(a contract.Action) []string {
 	switch a := a.(type) {
 	case operate.DeleteTopics:
 		return a.Topics

@@ -10,23 +10,23 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/fault/history"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 var errNoTimeline = errors.New("this cluster is not recorded")
 
-// readFaults reads the faults until the shown moment, and returns [parts.Faults].
-func (b *backend) readFaults(r parts.ReadFaults, shown *feed) tea.Cmd {
+// readFaults reads the faults until the shown moment, and returns [contract.Faults].
+func (b *backend) readFaults(r contract.ReadFaults, shown *feed) tea.Cmd {
 	source := history.Source{Cluster: b.cluster, Clocks: shown.stopwatch.clocks, Now: shown.data.Local(shown.data.Now)}
 	source.Recording = b.past
 	past := shown.recorded() != nil
 	return func() tea.Msg {
 		if b.past == nil {
-			return parts.Faults{Err: errNoTimeline}
+			return contract.Faults{Err: errNoTimeline}
 		}
 		events, err := b.past.Events()
 		if err != nil {
-			return parts.Faults{Err: err}
+			return contract.Faults{Err: err}
 		}
 		runs, err := b.savedRuns(r.Runs)
 		if source.Events, source.Runs = events, runs; past {
@@ -34,7 +34,7 @@ func (b *backend) readFaults(r parts.ReadFaults, shown *feed) tea.Cmd {
 			source.Events = slices.DeleteFunc(slices.Clone(events), func(e admin.Event) bool { return !e.At.Before(until) })
 			source.Runs = slices.DeleteFunc(slices.Clone(runs), func(r play.Run) bool { return r.Ended.After(until) })
 		}
-		return parts.Faults{All: history.ByCommand(history.Of(source)), Err: err}
+		return contract.Faults{All: history.ByCommand(history.Of(source)), Err: err}
 	}
 }
 

@@ -1,15 +1,15 @@
 package tui
 
 import (
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // hold keeps new data away from the screens. They show a frozen display, a recorded moment, or a step of a fault.
 type hold struct {
-	newest parts.Data
-	znodes *parts.Znodes // the newest that have arrived during the hold, or nil
-	moment moment        // nil for a frozen display, whose time still passes
+	newest contract.Data
+	znodes *contract.Znodes // the newest that have arrived during the hold, or nil
+	moment moment           // nil for a frozen display, whose time still passes
 }
 
 // moment is an earlier time that the screens show: a [*recorded] or a [*study]. Nothing can be changed there.
@@ -21,7 +21,7 @@ type moment interface {
 const notNow = "this is the past: esc returns to the present"
 
 // newest returns the data that new values belong to.
-func (f *feed) newest() *parts.Data {
+func (f *feed) newest() *contract.Data {
 	if f.hold != nil {
 		return &f.hold.newest
 	}
@@ -57,7 +57,7 @@ func (f *feed) holdAt(m moment) {
 }
 
 // release ends the hold. It returns the znodes that have arrived meanwhile, nil for none.
-func (f *feed) release() *parts.Znodes {
+func (f *feed) release() *contract.Znodes {
 	ended := f.hold
 	if r := f.recorded(); r != nil {
 		f.stopwatch = stopwatch{clocks: f.presentClocks(), dismissed: r.present.dismissed}
@@ -71,7 +71,7 @@ func (f *feed) release() *parts.Znodes {
 }
 
 // change applies a change of the console's own state to the shown data, and to the data that waits.
-func (f *feed) change(apply func(*parts.Data)) {
+func (f *feed) change(apply func(*contract.Data)) {
 	apply(&f.data)
 	if f.hold != nil {
 		apply(&f.hold.newest)

@@ -14,7 +14,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/plain"
 	"kdrill/internal/testkit/need"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -75,9 +75,9 @@ func TestTheConsoleObeysNothingThatOthersWrote(t *testing.T) {
 				c.pass(100e6)
 				v := uitest.Znodes()
 				poison(reflect.ValueOf(v).Elem())
-				c.send(parts.Znodes{View: v})
-				c.send(parts.LogLines{Node: p.arg, Lines: []string{"level=WARN msg=x" + hostile}})
-				c.send(parts.Configs{Topic: p.arg, Err: errors.New(hostile)})
+				c.send(contract.Znodes{View: v})
+				c.send(contract.LogLines{Node: p.arg, Lines: []string{"level=WARN msg=x" + hostile}})
+				c.send(contract.Configs{Topic: p.arg, Err: errors.New(hostile)})
 				c.harmless(string(p.screen))
 				for _, key := range []string{"K", "D", "d", "x", "y", "e", "n", "enter", "c", "?"} {
 					c.keys(key)
@@ -85,7 +85,7 @@ func TestTheConsoleObeysNothingThatOthersWrote(t *testing.T) {
 					c.keys("esc")
 				}
 			}
-			c.send(parts.Done{Action: operate.DeleteTopics{Topics: []string{hostile}}, Err: errors.New("refused: " + hostile)})
+			c.send(contract.Done{Action: operate.DeleteTopics{Topics: []string{hostile}}, Err: errors.New("refused: " + hostile)})
 			c.harmless("a toast")
 			c.run(c.model.goTo(place{screen: "actions"}))
 			c.harmless("the action log")

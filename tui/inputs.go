@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/contexts"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -63,5 +63,5 @@ func (in *inputs) remember(r rememberInput) tea.Cmd {
 	if !in.isStored(r.kind) {
 		return nil
 	}
-	return in.layouts.save(in.place(r.kind), parts.Layout{History: in.lists[r.kind]})
+	return in.layouts.save(in.place(r.kind), contract.Layout{History: in.lists[r.kind]})
 }

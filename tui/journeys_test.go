@@ -17,7 +17,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -139,8 +139,8 @@ func (c *console) step(word, rest string) bool {
 		c.records(n)
 	case "next":
 		r := records.Record{Topic: "orders.created", Partition: 4, Offset: 42, Time: uitest.Now, TimeType: "CreateTime", Key: []byte("ORD-10240"), Value: []byte(`{"amount":"NaN"}`)}
-		c.send(parts.Lags{ReadLags: parts.ReadLags{Group: rest}, Points: uitest.StuckLags(time.Now())})
-		c.send(parts.Batch{Name: "next of " + rest, Batch: records.Batch{Records: []records.Record{r}}})
+		c.send(contract.Lags{ReadLags: contract.ReadLags{Group: rest}, Points: uitest.StuckLags(time.Now())})
+		c.send(contract.Batch{Name: "next of " + rest, Batch: records.Batch{Records: []records.Record{r}}})
 	case "found":
 		c.found(rest)
 	case "znodes":
@@ -180,7 +180,7 @@ type sentence string
 func (s sentence) Error() string { return string(s) }
 
 // withoutQuorum returns a cluster in which one command has killed two ZooKeeper nodes, and a later one a broker.
-func withoutQuorum() parts.Data {
+func withoutQuorum() contract.Data {
 	d := uitest.Failed()
 	var clocks []recovery.Clock
 	for i := range d.Status.Nodes {
@@ -198,7 +198,7 @@ func withoutQuorum() parts.Data {
 }
 
 // halfway returns a cluster whose upgrade has stopped at the second broker.
-func halfway() parts.Data {
+func halfway() contract.Data {
 	d := uitest.Healthy()
 	for i := range d.Status.Nodes {
 		n := &d.Status.Nodes[i]
@@ -210,7 +210,7 @@ func halfway() parts.Data {
 	return d
 }
 
-func fixture(name string) parts.Data {
+func fixture(name string) contract.Data {
 	switch name {
 	case "halfway":
 		return halfway()
@@ -303,7 +303,7 @@ func fixture(name string) parts.Data {
 }
 
 func (c *console) records(n int) {
-	b := parts.Batch{Name: "orders"}
+	b := contract.Batch{Name: "orders"}
 	today := time.Now().UTC().Truncate(24 * time.Hour)
 	at := today.Add(uitest.Now.Sub(uitest.Now.Truncate(24 * time.Hour)))
 	for i := range n {
@@ -327,5 +327,5 @@ func (c *console) found(what string) {
 	case "half":
 		b.Records, b.Live, b.Searched, b.TopicsRead = b.Records[:1], false, b.Of/2, 1
 	}
-	c.send(parts.Batch{Name: string(c.model.router.here().screen) + " " + c.model.router.here().arg, Batch: b})
+	c.send(contract.Batch{Name: string(c.model.router.here().screen) + " " + c.model.router.here().arg, Batch: b})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -75,7 +75,7 @@ func (m *Model) keys() []ui.Key {
 	freeze := func() []ui.Request { return inOrder(m.playback.toggleFreeze()) }
 	keys := []ui.Key{
 		m.commandKey(),
-		{Keys: "C", Does: "connect to a cluster, or switch to another one", Task: ui.Navigating, Act: parts.OpenClusters},
+		{Keys: "C", Does: "connect to a cluster, or switch to another one", Task: ui.Navigating, Act: contract.OpenClusters},
 		m.filterKey(),
 		{Keys: "?", Does: "help for this screen", Task: ui.Handling, Hint: "help", Act: help},
 		{Keys: "esc", Does: "clear marks or filter, or go back", Task: ui.Handling, Act: m.escape},
@@ -100,12 +100,12 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "x", Does: "menu of the actions that are possible now", Task: ui.Handling, Act: menu},
 		{Keys: "y", Does: "show the selection as JSON", Not: m.router.notRaw(), Act: m.router.showRaw},
 		{Keys: "ctrl+s", Does: "save this screen to a file", Task: ui.Handling, Act: m.saveScreen},
-		{Keys: "@", Does: "action log: your changes as command lines", Act: opens(parts.ActionsScreen)},
+		{Keys: "@", Does: "action log: your changes as command lines", Act: opens(contract.ActionsScreen)},
 		{
 			Keys: "ctrl+x", Does: "stop a rolling restart after the current node, a copy, a save or a move", Task: ui.Rehearsing,
 			Not: m.tasks.notStoppable(), Act: m.tasks.stop,
 		},
-		{Keys: "!", Does: "list the faults, with their answers", Act: opens(parts.TimelineScreen)},
+		{Keys: "!", Does: "list the faults, with their answers", Act: opens(contract.TimelineScreen)},
 		{Keys: "I", Does: "what if a broker dies? Nothing is changed", Act: m.whatIf},
 		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return inOrder(findRecords("")) }},
 		m.feed.undoKey(),
@@ -120,7 +120,7 @@ func (m *Model) keys() []ui.Key {
 
 // whatIf opens the placement with the loss of the selected broker, if one is selected.
 func (m *Model) whatIf() []ui.Request {
-	open := ui.Open{Screen: parts.PlacementScreen}
+	open := ui.Open{Screen: contract.PlacementScreen}
 	if name := cmp.Or(m.router.selection().Node, m.router.selectedName()); name == admin.NodeName(admin.ParseBroker(name)) {
 		open.Arg = name
 	}
@@ -151,7 +151,7 @@ func (m *Model) quit() []ui.Request {
 }
 
 func (m *Model) openFilter() []ui.Request {
-	return []ui.Request{ui.Ask{Overlay: m.inputs.newPrompt(m.router.screen().(parts.Filterable))}}
+	return []ui.Request{ui.Ask{Overlay: m.inputs.newPrompt(m.router.screen().(contract.Filterable))}}
 }
 
 // saveScreen writes the open screen to a file.
@@ -161,10 +161,10 @@ func (m *Model) saveScreen() []ui.Request {
 }
 
 func (m *Model) escape() []ui.Request {
-	if s, ok := m.router.screen().(parts.Marker); ok && s.Unmark() {
+	if s, ok := m.router.screen().(contract.Marker); ok && s.Unmark() {
 		return nil
 	}
-	if f, ok := m.router.screen().(parts.Filterable); ok && f.Filter() != "" {
+	if f, ok := m.router.screen().(contract.Filterable); ok && f.Filter() != "" {
 		f.SetFilter("")
 		return nil
 	}
@@ -177,14 +177,14 @@ func (m *Model) escape() []ui.Request {
 	if m.feed.recorded() != nil && !m.cfg.Replay {
 		return inOrder(m.playback.present())
 	}
-	if m.router.here().screen == parts.OverviewScreen && m.feed.stopwatch.dismiss(m.feed.data.Now) {
+	if m.router.here().screen == contract.OverviewScreen && m.feed.stopwatch.dismiss(m.feed.data.Now) {
 		return m.router.refresh()
 	}
 	if m.router.hasTab() {
-		if m.router.here().screen == parts.OverviewScreen {
+		if m.router.here().screen == contract.OverviewScreen {
 			return []ui.Request{ui.Toast{Text: ui.Keyed("This is the first screen: {q} quits.")}}
 		}
-		return []ui.Request{ui.Open{Screen: parts.OverviewScreen}}
+		return []ui.Request{ui.Open{Screen: contract.OverviewScreen}}
 	}
 	return []ui.Request{ui.Back{}}
 }
@@ -195,7 +195,7 @@ func (m *Model) refresh() []ui.Request {
 	}
 	m.backend.refresh()
 	requests := []ui.Request{ui.Toast{Text: "Refreshing."}}
-	if s, ok := m.router.screen().(parts.Refreshable); ok {
+	if s, ok := m.router.screen().(contract.Refreshable); ok {
 		requests = append(requests, s.Refresh()...)
 	}
 	return requests
@@ -210,7 +210,7 @@ func (m *Model) nextInterval() []ui.Request {
 	if i := slices.IndexFunc(intervals, func(d time.Duration) bool { return d > m.feed.data.Interval }); i >= 0 {
 		next = intervals[i]
 	}
-	m.feed.change(func(d *parts.Data) { d.Interval = next })
+	m.feed.change(func(d *contract.Data) { d.Interval = next })
 	m.backend.setInterval(next)
 	return []ui.Request{ui.Toast{Text: "Refreshing every " + seconds(next) + "."}}
 }

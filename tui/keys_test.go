@@ -10,7 +10,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -56,16 +56,16 @@ func TestNoVerbPassesOverMarks(t *testing.T) {
 		k := s.Keys()[at]
 		var said strings.Builder
 		for _, w := range k.Press() {
-			if checked, ok := w.(parts.IfPermitted); ok {
+			if checked, ok := w.(contract.IfPermitted); ok {
 				w = checked.Then
 			}
 			switch w := w.(type) {
-			case ui.Open, parts.Selection, parts.Tail: // it only looks
+			case ui.Open, contract.Selection, contract.Tail: // it only looks
 			case ui.Ask:
 				for _, line := range w.Overlay.Box(uitest.Frame(uitest.Healthy(), 120, 40).Area()).Lines {
 					said.WriteString(line.String())
 				}
-			case parts.Preview:
+			case contract.Preview:
 				said.WriteString(w.Title + w.Of.Line().String())
 			default:
 				fmt.Fprintf(&said, "%#v", w)
@@ -78,7 +78,7 @@ func TestNoVerbPassesOverMarks(t *testing.T) {
 		s := m.router.newScreen(p)
 		s.Update(uitest.Healthy())
 		k, ok := ui.Find(s.Keys(), "space")
-		if _, marks := s.(parts.Marker); !ok || !marks || !strings.HasPrefix(k.Does, "mark") {
+		if _, marks := s.(contract.Marker); !ok || !marks || !strings.HasPrefix(k.Does, "mark") {
 			continue
 		}
 		marking++
@@ -104,7 +104,7 @@ func TestNoKeyNearCtrlDDestroys(t *testing.T) {
 				continue
 			}
 			for _, w := range k.Press() {
-				if _, action := w.(parts.Action); action {
+				if _, action := w.(contract.Action); action {
 					t.Errorf("%v: %s does %s", p, name, k.Does)
 				}
 			}
@@ -118,7 +118,7 @@ func TestWhatChangesSomethingIsNotForLooking(t *testing.T) {
 	for _, p := range everyScreen {
 		s := m.router.newScreen(p)
 		d := uitest.Healthy()
-		d.Access = parts.Access{NoWrites: "locked", NoFaults: "locked"}
+		d.Access = contract.Access{NoWrites: "locked", NoFaults: "locked"}
 		s.Update(d)
 		for _, k := range s.Keys() {
 			if changes := k.Task == ui.Changing || k.Task == ui.Rehearsing; k.Not == "locked" && !changes {

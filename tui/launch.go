@@ -9,15 +9,15 @@ import (
 	"kdrill/admin/security"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/ui"
 )
 
 var errNoLauncher = errors.New("a replay, or a console with --read-only, starts no processes")
 
-func (b *backend) addNode(a parts.AddNode) (string, error) {
+func (b *backend) addNode(a contract.AddNode) (string, error) {
 	if b.launcher == nil {
 		return "", errNoLauncher
 	}
@@ -29,7 +29,7 @@ func (b *backend) addNode(a parts.AddNode) (string, error) {
 	return text, err
 }
 
-func (b *backend) startCluster(s parts.StartCluster) (string, error) {
+func (b *backend) startCluster(s contract.StartCluster) (string, error) {
 	if b.launcher == nil {
 		return "", errNoLauncher
 	}
@@ -55,7 +55,7 @@ func (b *backend) keepConnection(a *clusters.Attempt) tea.Cmd {
 	}
 }
 
-func (c *switcher) askNew(r parts.AskCluster) ui.Request {
+func (c *switcher) askNew(r contract.AskCluster) ui.Request {
 	if c.backend.launcher == nil {
 		return refusal(errNoLauncher.Error())
 	}

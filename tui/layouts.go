@@ -7,13 +7,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/contexts"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Layouts remembers how the user has arranged the screens, also after the console has ended.
 type Layouts interface {
-	Of(contexts.Place) parts.Layout
-	Set(contexts.Place, parts.Layout)
+	Of(contexts.Place) contract.Layout
+	Set(contexts.Place, contract.Layout)
 	// Save writes the changes to a file.
 	Save() error
 }
@@ -22,7 +22,7 @@ type Layouts interface {
 type layouts struct {
 	store   Layouts // nil to remember nothing
 	cluster string
-	noted   parts.Layout // of the open screen, as it is remembered
+	noted   contract.Layout // of the open screen, as it is remembered
 }
 
 // placeOf returns the place that has the layout of a screen.
@@ -39,21 +39,21 @@ func (l *layouts) placeOf(p place) contexts.Place {
 }
 
 // restore restores the layout of a new screen.
-func (l *layouts) restore(p place, s parts.Screen) {
+func (l *layouts) restore(p place, s contract.Screen) {
 	if l.store == nil {
 		return
 	}
-	if _, ok := parts.LayoutOf(s); ok {
-		parts.Arrange(s, l.store.Of(l.placeOf(p)))
+	if _, ok := contract.LayoutOf(s); ok {
+		contract.Arrange(s, l.store.Of(l.placeOf(p)))
 	}
 }
 
 // note notes the layout of the open screen, so that [layouts.keep] finds changes.
-func (l *layouts) note(s parts.Screen) { l.noted, _ = parts.LayoutOf(s) }
+func (l *layouts) note(s contract.Screen) { l.noted, _ = contract.LayoutOf(s) }
 
 // keep remembers the layout of the open screen if the user has just changed it.
-func (l *layouts) keep(p place, s parts.Screen) tea.Cmd {
-	now, ok := parts.LayoutOf(s)
+func (l *layouts) keep(p place, s contract.Screen) tea.Cmd {
+	now, ok := contract.LayoutOf(s)
 	if !ok || l.store == nil || now.Equal(l.noted) {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (l *layouts) keep(p place, s parts.Screen) tea.Cmd {
 	return l.save(l.placeOf(p), now)
 }
 
-func (l *layouts) save(at contexts.Place, layout parts.Layout) tea.Cmd {
+func (l *layouts) save(at contexts.Place, layout contract.Layout) tea.Cmd {
 	l.store.Set(at, layout)
 	return func() tea.Msg {
 		if err := l.store.Save(); err != nil {

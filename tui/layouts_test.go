@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin/contexts"
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // remembering opens a console on the cluster with the layouts in dir.
@@ -79,7 +79,7 @@ func TestNewTopicDoesNotInterruptAFilter(t *testing.T) {
 		c.data(fixture("healthy"))
 		c.keys("3", "/")
 		c.typed("or")
-		c.send(parts.Done{Action: operate.CreateTopic{Topic: "invoices"}, Result: "created invoices."})
+		c.send(contract.Done{Action: operate.CreateTopic{Topic: "invoices"}, Result: "created invoices."})
 		c.typed("d")
 		c.sees("created invoices", "Topics(/ord)")
 	})

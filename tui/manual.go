@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -16,12 +16,12 @@ type KeyTable struct {
 }
 
 // Keys returns the keys of the console and of every screen, for a cluster with this data.
-func Keys(d parts.Data) (console []ui.Key, tables []KeyTable) {
+func Keys(d contract.Data) (console []ui.Key, tables []KeyTable) {
 	for _, row := range screens {
 		s := row.create(row.example, nil)
 		s.Update(d)
 		one := records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{{Value: []byte("{}")}}}
-		s.Update(parts.Batch{Name: row.example, Batch: one})
+		s.Update(contract.Batch{Name: row.example, Batch: one})
 		table := KeyTable{Title: cmp.Or(row.title, row.tab)}
 		for _, press := range []string{"", "right", "right", "enter"} { // the parts of a topic, then an open record
 			k, _ := ui.Find(s.Keys(), press)

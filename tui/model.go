@@ -11,8 +11,8 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
@@ -78,7 +78,7 @@ func New(cfg Config) *Model {
 	m.clusters = &switcher{backend: m.backend, name: cfg.Cluster, known: cfg.Contexts, read: cfg.ReadContexts, recreated: cfg.Recreated}
 	m.clusters.sizeOf = cfg.SizeOnDisk
 	m.tasks = &tasks{backend: m.backend, moves: &moves{backend: m.backend, feed: m.feed}}
-	m.router = &router{feed: m.feed, layouts: m.layouts, backend: m.backend, kept: map[place]parts.Screen{}}
+	m.router = &router{feed: m.feed, layouts: m.layouts, backend: m.backend, kept: map[place]contract.Screen{}}
 	m.playback = &playback{feed: m.feed, router: m.router, recording: cfg.Past, isReplay: cfg.Replay}
 	m.changes = &changes{
 		cfg: m.cfg, backend: m.backend, terminal: m.terminal, dialogs: m.dialogs, feed: m.feed, tasks: m.tasks, router: m.router,
@@ -90,7 +90,7 @@ func New(cfg Config) *Model {
 		backend: m.backend, terminal: m.terminal, feed: m.feed, clusters: m.clusters, router: m.router, playback: m.playback,
 		changes: m.changes, exit: m.exit, inputs: m.inputs, consoleKeys: m.keys,
 	}
-	m.goTo(place{screen: parts.OverviewScreen})
+	m.goTo(place{screen: contract.OverviewScreen})
 	return m
 }
 
@@ -186,7 +186,7 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		return msg.Toast
 	case moveMsg, moveStepMsg, planFoundMsg, watchEndedMsg:
 		return inOrder(m.tasks.moves.update(msg), m.router.refresh())
-	case parts.Done:
+	case contract.Done:
 		return inOrder(m.changes.onDone(msg), m.clusters.onDone(msg))
 	case checked:
 		return m.changes.onChecked(msg)
@@ -196,7 +196,7 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		return m.changes.onOffersLate(msg)
 	case outdated:
 		return m.changes.onOutdated(msg)
-	case parts.Planned:
+	case contract.Planned:
 		m.notice = notice{} // removes "Checking the changes."
 		return m.changes.onPlanned(msg)
 	case edited:
@@ -208,11 +208,12 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 	case examined:
 		m.notice = notice{}
 		return msg.show(m.cfg.Cluster)
-	case parts.Batch, parts.LogLines, parts.Configs, parts.Inspected, parts.Drills, parts.Lags, parts.Faults, parts.Replanned:
+	case contract.Batch, contract.LogLines, contract.Configs, contract.Inspected, contract.Drills, contract.Lags,
+		contract.Faults, contract.Replanned:
 		return m.router.broadcast(msg)
-	case parts.TopicDefaults, parts.Subjects, parts.SchemaRead:
+	case contract.TopicDefaults, contract.Subjects, contract.SchemaRead:
 		return m.dialogs.answer(msg)
-	case parts.Znodes:
+	case contract.Znodes:
 		return m.router.showZnodes(msg)
 	case ui.Toast:
 		return msg
@@ -262,25 +263,25 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return m.route(r.Msg)
 	case ui.Open:
 		return m.router.open(m.router.withSelectedTopic(place{r.Screen, r.Arg}))
-	case parts.Selection:
+	case contract.Selection:
 		return m.router.send(m.router.here(), r)
-	case parts.Redirect:
+	case contract.Redirect:
 		return m.router.redirect(place{r.Screen, r.Arg})
-	case parts.ShowNode:
+	case contract.ShowNode:
 		return m.router.openNode(r.Name)
-	case parts.ShowMoves:
+	case contract.ShowMoves:
 		return inOrder(m.router.showPlan(r), m.tasks.moves.watch())
 	case play.Reply:
 		return m.router.continueDrill(r)
-	case parts.CloseDrill:
+	case contract.CloseDrill:
 		m.feed.closeDrill()
 		return m.router.showData()
 	case toPresent:
 		return m.playback.leaveMoment()
 	case ui.Back:
 		return m.router.back()
-	case parts.ShowMoment:
-		return inOrder(m.router.open(place{screen: parts.OverviewScreen}), m.playback.look(r.At, r.Steps))
+	case contract.ShowMoment:
+		return inOrder(m.router.open(place{screen: contract.OverviewScreen}), m.playback.look(r.At, r.Steps))
 	case ui.Press:
 		key, _ := ui.Find(m.router.screen().Keys(), r.Key)
 		return key.Press()
@@ -291,34 +292,34 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return nil
 	case ui.Copy:
 		return copyText(r.Text)
-	case parts.ListClusters, clusters.Open, clusters.Connected, clusters.AskConnect, clusters.Check, clusters.Keep:
+	case contract.ListClusters, clusters.Open, clusters.Connected, clusters.AskConnect, clusters.Check, clusters.Keep:
 		return m.serveClusters(r)
-	case parts.AskCluster:
+	case contract.AskCluster:
 		return m.clusters.askNew(r)
-	case parts.AskExtent:
+	case contract.AskExtent:
 		return ui.Ask{Overlay: ask.Extent(m.feed.data, r)}
-	case parts.AskFilter:
+	case contract.AskFilter:
 		return m.openFilter()
 	case rememberInput:
 		return m.inputs.remember(r)
-	case parts.EditRecord:
+	case contract.EditRecord:
 		return m.terminal.edit(r)
-	case parts.SaveRecords:
+	case contract.SaveRecords:
 		return m.tasks.save(r)
-	case parts.ReadFaults:
+	case contract.ReadFaults:
 		return m.backend.readFaults(r, m.feed)
-	case parts.Mute:
+	case contract.Mute:
 		muted := m.feed.mute(r)
 		return inOrder(m.router.showData(), muted, m.backend.saveMute(r))
-	case parts.IfPermitted:
+	case contract.IfPermitted:
 		return m.changes.checkPermission(r)
-	case parts.ReadOffers:
+	case contract.ReadOffers:
 		return m.changes.readOffers(r)
-	case parts.Preview:
+	case contract.Preview:
 		return m.changes.preview(r)
 	case cluster.Order:
 		return m.changes.askFault(r)
-	case parts.Action:
+	case contract.Action:
 		return m.changes.confirmProduction(r, func() ui.Request { return m.changes.do(r) })
 	}
 	return m.backend.serve(r)

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/reassign/planner"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -43,7 +43,7 @@ type (
 
 var watchMovesJob = job{kind: "moves"}
 
-func (m *moves) latest() *parts.Move { return m.feed.newest().Move }
+func (m *moves) latest() *contract.Move { return m.feed.newest().Move }
 
 func (m *moves) begin() error {
 	if m.isRunning {
@@ -94,7 +94,7 @@ func (m *moves) update(msg tea.Msg) ui.Request {
 	case planFoundMsg:
 		return m.watch()
 	case moveStepMsg:
-		m.amend(func(move *parts.Move) { move.Step = string(msg) })
+		m.amend(func(move *contract.Move) { move.Step = string(msg) })
 	case moveMsg:
 		if msg.isOwn == m.isRunning {
 			m.feed.newest().Move = before.Next(msg.Progress, m.feed.now)
@@ -105,14 +105,14 @@ func (m *moves) update(msg tea.Msg) ui.Request {
 	case watchEndedMsg:
 		m.isWatching = false
 		if msg.err != nil && !errors.Is(msg.err, context.Canceled) {
-			m.amend(func(move *parts.Move) { move.Hold = "the progress is unknown: " + msg.err.Error() })
+			m.amend(func(move *contract.Move) { move.Hold = "the progress is unknown: " + msg.err.Error() })
 		}
 	}
 	return nil
 }
 
-func (m *moves) amend(change func(*parts.Move)) {
-	var move parts.Move
+func (m *moves) amend(change func(*contract.Move)) {
+	var move contract.Move
 	if m.latest() != nil {
 		move = *m.latest()
 	}
@@ -140,7 +140,7 @@ func (m *moves) line() ui.Line {
 }
 
 // moveBadge returns the progress of a plan for the header.
-func moveBadge(d *parts.Data) ui.Line {
+func moveBadge(d *contract.Data) ui.Line {
 	move := d.Move
 	if move == nil || d.IsPast || !move.IsActive() {
 		return nil
@@ -173,22 +173,22 @@ func (b *backend) runMoves(o operate.Mover) (string, error) {
 	return strings.TrimSpace(done + " " + strings.Join(warnings, " ")), err
 }
 
-func (b *backend) replan(r parts.Replan) tea.Cmd {
-	preview := b.preview(parts.Preview{Of: r.Of})
+func (b *backend) replan(r contract.Replan) tea.Cmd {
+	preview := b.preview(contract.Preview{Of: r.Of})
 	return func() tea.Msg {
-		planned := preview().(parts.Planned)
-		return parts.Replanned{Replan: r, Plan: planned.Plan, Err: planned.Err}
+		planned := preview().(contract.Planned)
+		return contract.Replanned{Replan: r, Plan: planned.Plan, Err: planned.Err}
 	}
 }
 
 // showPlan opens the screen of plans, and sends it a message.
 func (r *router) showPlan(msg any) ui.Request {
-	opened := r.open(place{screen: parts.PlanScreen})
+	opened := r.open(place{screen: contract.PlanScreen})
 	return inOrder(opened, r.screen().Update(msg))
 }
 
 // onPlanned shows a plan of moves on its screen, and any other plan as a question. The screen can also raise the disk limit.
-func (c *changes) onPlanned(p parts.Planned) ui.Request {
+func (c *changes) onPlanned(p contract.Planned) ui.Request {
 	_, isMover := p.Of.(operate.Mover)
 	isImpossible := p.Err != nil && !errors.Is(p.Err, planner.ErrNoRoom)
 	if !isMover || isImpossible {
@@ -204,12 +204,12 @@ func planBalance(topics string) ui.Request {
 // showMoves is the command for the last plan, or for the plan in a file.
 func showMoves(file string) ui.Request {
 	if file == "" {
-		return parts.ShowMoves{}
+		return contract.ShowMoves{}
 	}
 	return verbs.PlanMoves(reassign.Request{File: file})
 }
 
-func (b *backend) savePlan(s parts.SavePlan) tea.Cmd {
+func (b *backend) savePlan(s contract.SavePlan) tea.Cmd {
 	return func() tea.Msg {
 		forward, back := reassign.AssignmentFiles(s.Moves)
 		first, err := b.write(s.Name, writeText(forward))

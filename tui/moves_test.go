@@ -7,14 +7,14 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/reassign"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
-func plannedBalance(brokers int) parts.Planned {
+func plannedBalance(brokers int) contract.Planned {
 	o := uitest.Balance(brokers)
 	plan, err := o.Plan(uitest.Grown(brokers))
-	return parts.Planned{Preview: parts.Preview{Of: o}, Plan: plan, Err: err}
+	return contract.Planned{Preview: contract.Preview{Of: o}, Plan: plan, Err: err}
 }
 
 func TestGoldenPlans(t *testing.T) {
@@ -23,7 +23,7 @@ func TestGoldenPlans(t *testing.T) {
 		progress := uitest.MoveProgress(brokers)
 		golden(t, fmt.Sprint("plan-draft-", brokers), "healthy", func(c *console) { c.send(planned) })
 		golden(t, fmt.Sprint("plan-running-", brokers), "healthy", func(c *console) {
-			c.run(c.model.goTo(place{screen: parts.PlanScreen}))
+			c.run(c.model.goTo(place{screen: contract.PlanScreen}))
 			c.send(moveMsg{Progress: progress})
 		})
 	}
@@ -55,7 +55,7 @@ func TestARetirementHasNoWayBackOnceItsBrokerHasLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, func(*Config) {})
 		c.data(fixture("healthy"))
-		c.run(c.model.goTo(place{screen: parts.PlanScreen}))
+		c.run(c.model.goTo(place{screen: contract.PlanScreen}))
 		c.send(moveMsg{Progress: reassign.Progress{State: reassign.PlanDone, Retires: []int32{3}}})
 		c.sees("u revert")
 		c.send(moveMsg{Progress: reassign.Progress{State: reassign.PlanDone, Retires: []int32{9}}})

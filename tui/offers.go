@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin/records/schemas"
 	"kdrill/admin/security"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -25,7 +25,7 @@ type offersLate struct {
 }
 
 // readOffers keeps the input for a form until its schemas are known, so that a quick user does not send plain text.
-func (c *changes) readOffers(r parts.ReadOffers) ui.Request {
+func (c *changes) readOffers(r contract.ReadOffers) ui.Request {
 	b := c.backend
 	if b.kafka == nil {
 		return ui.Ask{Overlay: r.Open(schemas.Offers{})}
@@ -48,21 +48,21 @@ func (c *changes) onOffersLate(msg offersLate) ui.Request {
 	return ui.Toast{Text: "Looking for a schema of " + msg.topic + "."}
 }
 
-// readSubjects returns [parts.Subjects].
+// readSubjects returns [contract.Subjects].
 func (b *backend) readSubjects() tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		names, err := b.kafka.Subjects(ctx)
-		return parts.Subjects{Names: names, Err: err}
+		return contract.Subjects{Names: names, Err: err}
 	}
 }
 
-// readSchema returns [parts.SchemaRead].
+// readSchema returns [contract.SchemaRead].
 func (b *backend) readSchema(name string) tea.Cmd {
 	return func() tea.Msg {
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
-		return parts.SchemaRead{Name: name, Offer: b.kafka.Schema(ctx, name)}
+		return contract.SchemaRead{Name: name, Offer: b.kafka.Schema(ctx, name)}
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"kdrill/cluster/recording"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -52,7 +52,7 @@ func (f *feed) showRecorded(past recording.Past, before rebuilt, isReplay bool) 
 	if isReplay {
 		why = "this is a recording"
 	}
-	d.Access = parts.Access{NoFaults: why, NoWrites: why}
+	d.Access = contract.Access{NoFaults: why, NoWrites: why}
 	f.data = d
 	f.stopwatch = stopwatch{clocks: recovery.Remember(before.clocks, recovery.Clocks(d.Status))}
 	f.followFault()

@@ -4,11 +4,11 @@ import (
 	"time"
 
 	"kdrill/cluster/recording"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // describeGap returns a sentence if the moment is the last one before a gap. The user gets it for every time within the gap, too.
-func describeGap(p recording.Past, d *parts.Data) string {
+func describeGap(p recording.Past, d *contract.Data) string {
 	clock := func(at time.Time) string { return d.Local(at).Format(time.TimeOnly) }
 	isShown := func(at time.Time) bool { return p.At().Sub(at).Abs() <= time.Millisecond } // times of moments are rounded
 	if p.Ended && isShown(p.To) {

@@ -11,14 +11,14 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster/recording"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
 // fakePast has a moment each ten seconds. In the middle, broker-2 was killed.
 type fakePast struct {
-	moments []parts.Data
+	moments []contract.Data
 	gaps    []recording.Gap
 }
 
@@ -186,13 +186,13 @@ func TestNothingChangesThePast(t *testing.T) {
 			for _, k := range c.model.router.screen().Keys() {
 				if k.Task == ui.Changing && k.Not == "" {
 					for _, r := range k.Press() {
-						if a, ok := r.(parts.Action); ok && c.model.feed.forbidden(a) == "" {
+						if a, ok := r.(contract.Action); ok && c.model.feed.forbidden(a) == "" {
 							t.Errorf("%v: %s changes the past", p, k.Keys)
 						}
 					}
 				}
 			}
-			c.run(c.model.request(c.model.changes.do(parts.StartProxy{})))
+			c.run(c.model.request(c.model.changes.do(contract.StartProxy{})))
 			c.settle()
 			for _, done := range c.fake.actions {
 				t.Errorf("%v: %s", p, done)

@@ -6,7 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -14,7 +14,7 @@ import (
 const permissionTimeout = 1500 * time.Millisecond
 
 // checkPermission asks the brokers for a permission before the user has to type anything.
-func (c *changes) checkPermission(r parts.IfPermitted) ui.Request {
+func (c *changes) checkPermission(r contract.IfPermitted) ui.Request {
 	if why := c.feed.forbidden(r.Operation); why != "" {
 		return refusal(why)
 	}

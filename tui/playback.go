@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -52,10 +52,10 @@ func (p *playback) answer(r ui.Request) tea.Msg {
 		return nil
 	}
 	switch r := r.(type) {
-	case parts.ReadConfigs:
-		return parts.Configs{Topic: r.Topic, Err: errUnrecorded}
-	case parts.Tail:
-		return parts.Batch{Name: r.Name, Ended: true, Err: errUnrecorded}
+	case contract.ReadConfigs:
+		return contract.Configs{Topic: r.Topic, Err: errUnrecorded}
+	case contract.Tail:
+		return contract.Batch{Name: r.Name, Ended: true, Err: errUnrecorded}
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func (p *playback) step(by int) ui.Request {
 	if s == nil {
 		d := &p.feed.data
 		hasFault := d.Story != nil && d.Snapshot != nil && d.Snapshot.Problem == ""
-		if !hasFault || p.router.here().screen != parts.OverviewScreen || p.feed.recorded() != nil {
+		if !hasFault || p.router.here().screen != contract.OverviewScreen || p.feed.recorded() != nil {
 			return p.stepRecording(by)
 		}
 		s = &study{end: *d, steps: d.Story.Steps(), at: -by} // both keys begin at the fault

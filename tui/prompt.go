@@ -4,7 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -12,7 +12,7 @@ import (
 type prompt struct {
 	input  ui.Input
 	before string
-	target parts.Filterable
+	target contract.Filterable
 
 	kind    inputKind
 	history recall
@@ -21,9 +21,9 @@ type prompt struct {
 var _ ui.Updater = (*prompt)(nil)
 
 // newPrompt returns the prompt for the filter of a screen.
-func (in *inputs) newPrompt(target parts.Filterable) *prompt {
+func (in *inputs) newPrompt(target contract.Filterable) *prompt {
 	kind := rowFilters
-	if _, searches := target.(parts.Searcher); searches {
+	if _, searches := target.(contract.Searcher); searches {
 		kind = recordFilters
 	}
 	before := target.Filter()
@@ -55,7 +55,7 @@ func (p *prompt) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
 		return false, nil
 	case "enter":
 		var requests []ui.Request
-		s, searches := p.target.(parts.Searcher)
+		s, searches := p.target.(contract.Searcher)
 		if searches {
 			var ok bool
 			if requests, ok = s.Search(); !ok {
@@ -82,7 +82,7 @@ func (p *prompt) Update(msg tea.Msg) {
 func (p *prompt) Box(f ui.Area) ui.Box {
 	line := ui.Line{}.Gap(1).Add(themes.Accent, "/")
 	line = append(line, p.input.Line(themes.Text, max(10, f.Width-50), true)...)
-	if _, ok := p.target.(parts.Searcher); ok {
+	if _, ok := p.target.(contract.Searcher); ok {
 		if len(p.history.earlier) > 0 && f.Width >= 72 {
 			line = line.Dim("  up recalls earlier filters")
 		}

@@ -14,7 +14,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -47,7 +47,7 @@ func threeRacks() *admin.Snapshot {
 }
 
 // deadRack returns [threeRacks] five seconds after the loss of rack c.
-func deadRack() parts.Data {
+func deadRack() contract.Data {
 	const noticed = 1700 * time.Millisecond
 	d := uitest.Healthy()
 	killed := d.Now.Add(-5 * time.Second)
@@ -90,7 +90,7 @@ func failOver(s *admin.Snapshot, loss admin.Loss, at time.Time) {
 	s.Count()
 }
 
-func showUnshifted(m *Model, d parts.Data) {
+func showUnshifted(m *Model, d contract.Data) {
 	for _, msg := range []tea.Msg{statusMsg(*d.Status), snapshotMsg{d.Snapshot}, eventsMsg(d.Events), rebuilt{outages: d.Outages}} {
 		m.update(msg)
 	}

@@ -9,7 +9,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/plan"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
@@ -41,7 +41,7 @@ func (r *rehearsal) key() ui.Key {
 		k.Not = errNoLauncher.Error()
 	case r.feed.recorded() != nil:
 		k.Not = "this is the past: export the recording, and copy it with kdrill up --like FILE --at TIME"
-	case r.router.here().screen == parts.PlanScreen:
+	case r.router.here().screen == contract.PlanScreen:
 		k.Hint = "try on a copy"
 	}
 	return k

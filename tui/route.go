@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/nodes"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,7 +22,7 @@ type router struct {
 
 	history []place
 	at      int // the open place in history
-	kept    map[place]parts.Screen
+	kept    map[place]contract.Screen
 	order   []place // of kept, the most recently opened last
 
 	isEnlarged bool // the focused pane fills the open screen
@@ -30,15 +30,15 @@ type router struct {
 
 func (r *router) here() place { return r.history[r.at] }
 
-func (r *router) screen() parts.Screen { return r.kept[r.here()] }
+func (r *router) screen() contract.Screen { return r.kept[r.here()] }
 
-func (r *router) newScreen(p place) parts.Screen { return p.row().create(p.arg, r.feed.actions) }
+func (r *router) newScreen(p place) contract.Screen { return p.row().create(p.arg, r.feed.actions) }
 
 // load creates the screen of a place if it was not kept, or is broken.
 func (r *router) load(p place) {
 	if _, isKept := r.kept[p]; !isKept || r.isBroken(p) {
 		delete(r.kept, p)
-		r.call(p, func(parts.Screen) []ui.Request {
+		r.call(p, func(contract.Screen) []ui.Request {
 			r.kept[p] = r.newScreen(p)
 			r.layouts.restore(p, r.kept[p])
 			return nil
@@ -73,19 +73,19 @@ func (r *router) open(p place) ui.Request {
 // withSelectedTopic gives the tab Records the topic that the user has looked at last, if it still exists.
 func (r *router) withSelectedTopic(p place) place {
 	snapshot := r.feed.data.Snapshot
-	if p != (place{screen: parts.RecordsScreen}) || snapshot == nil {
+	if p != (place{screen: contract.RecordsScreen}) || snapshot == nil {
 		return p
 	}
 	for _, visited := range slices.Backward(r.order) {
 		subject := visited.arg
-		if list, ok := r.kept[visited].(parts.Selector); ok && visited.screen == parts.TopicsScreen {
+		if list, ok := r.kept[visited].(contract.Selector); ok && visited.screen == contract.TopicsScreen {
 			subject = list.Selection()
-		} else if visited.screen != parts.TopicScreen && visited.screen != parts.RecordsScreen {
+		} else if visited.screen != contract.TopicScreen && visited.screen != contract.RecordsScreen {
 			continue
 		}
 		topic, _, _ := strings.Cut(subject, "/")
 		if _, exists := snapshot.Topic(topic); exists {
-			return place{parts.RecordsScreen, topic}
+			return place{contract.RecordsScreen, topic}
 		}
 	}
 	return p
@@ -104,7 +104,7 @@ func (r *router) redirect(p place) ui.Request {
 
 // openNode opens the list of nodes and selects the named one.
 func (r *router) openNode(name string) ui.Request {
-	opened := r.open(place{screen: parts.NodesScreen})
+	opened := r.open(place{screen: contract.NodesScreen})
 	if s, ok := r.screen().(*nodes.Screen); ok && name != "" && !s.Select(name) {
 		return inOrder(opened, warning("There is no node "+name+"."))
 	}
@@ -136,8 +136,8 @@ func (r *router) back() ui.Request {
 
 func (r *router) leave() []ui.Request {
 	r.isEnlarged = false
-	return r.call(r.here(), func(s parts.Screen) []ui.Request {
-		if v, ok := s.(parts.Visited); ok {
+	return r.call(r.here(), func(s contract.Screen) []ui.Request {
+		if v, ok := s.(contract.Visited); ok {
 			return v.Leave()
 		}
 		return nil
@@ -149,8 +149,8 @@ func (r *router) enter() (requests []ui.Request) {
 		requests = r.resume()
 	}
 	requests = append(requests, r.showData()...)
-	if v, ok := r.screen().(parts.Visited); ok {
-		requests = append(requests, r.call(r.here(), func(parts.Screen) []ui.Request { return v.Enter() })...)
+	if v, ok := r.screen().(contract.Visited); ok {
+		requests = append(requests, r.call(r.here(), func(contract.Screen) []ui.Request { return v.Enter() })...)
 	}
 	r.watch()
 	r.layouts.note(r.screen())
@@ -160,8 +160,8 @@ func (r *router) enter() (requests []ui.Request) {
 // watch reports to the observer what the open screen needs.
 func (r *router) watch() {
 	interest := admin.Interest{}
-	if s, ok := r.screen().(parts.Interested); ok {
-		r.call(r.here(), func(parts.Screen) []ui.Request {
+	if s, ok := r.screen().(contract.Interested); ok {
+		r.call(r.here(), func(contract.Screen) []ui.Request {
 			interest = s.Interest()
 			return nil
 		})
@@ -174,7 +174,7 @@ func (r *router) watch() {
 func (r *router) showData() []ui.Request { return r.send(r.here(), r.feed.data) }
 
 func (r *router) send(p place, msg any) []ui.Request {
-	return r.call(p, func(s parts.Screen) []ui.Request { return s.Update(msg) })
+	return r.call(p, func(s contract.Screen) []ui.Request { return s.Update(msg) })
 }
 
 // refresh sends new data to the open screen, unless the display is on hold.
@@ -195,7 +195,7 @@ func (r *router) broadcast(msg any) (requests []ui.Request) {
 }
 
 // showZnodes sends znodes to the screens. While the display is on hold, they wait.
-func (r *router) showZnodes(znodes parts.Znodes) []ui.Request {
+func (r *router) showZnodes(znodes contract.Znodes) []ui.Request {
 	if r.feed.hold == nil {
 		return r.broadcast(znodes)
 	}

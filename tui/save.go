@@ -19,7 +19,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -38,7 +38,7 @@ func writeText(text string) func(io.Writer) error {
 // mostSaved limits the size of a key or a value in a file of records.
 const mostSaved = 64 << 20
 
-func (b *backend) saveRecords(s parts.SaveRecords) tea.Cmd {
+func (b *backend) saveRecords(s contract.SaveRecords) tea.Cmd {
 	return func() tea.Msg {
 		e := export{SaveRecords: s, backend: b}
 		path, err := b.write(s.Name, e.write)
@@ -57,7 +57,7 @@ func (b *backend) saveRecords(s parts.SaveRecords) tea.Cmd {
 
 // export writes one file of records.
 type export struct {
-	parts.SaveRecords
+	contract.SaveRecords
 	backend *backend
 
 	out    *printer.Stream
@@ -115,7 +115,7 @@ func (e *export) addListed(ctx context.Context) error {
 // complete reads a large record again. After a loss, another record may have its offset.
 func (e *export) complete(ctx context.Context, listed *records.Record) error {
 	gone := fmt.Errorf("%s/%d no longer has the record at offset %d", listed.Topic, listed.Partition, listed.Offset)
-	at := parts.SaveValue{Topic: listed.Topic, Partition: listed.Partition, Offset: listed.Offset}
+	at := contract.SaveValue{Topic: listed.Topic, Partition: listed.Partition, Offset: listed.Offset}
 	err := e.backend.readAgain(ctx, at.Spec(), func(r records.Record) error {
 		if r.Offset == listed.Offset && r.LeaderEpoch == listed.LeaderEpoch && r.Time.Equal(listed.Time) {
 			*listed, gone = r, nil
@@ -144,7 +144,7 @@ func (b *backend) readAgain(ctx context.Context, spec records.Spec, f func(recor
 	return tail.Each(ctx, f)
 }
 
-func (b *backend) saveValue(s parts.SaveValue) tea.Cmd {
+func (b *backend) saveValue(s contract.SaveValue) tea.Cmd {
 	return b.toFile(fmt.Sprintf("%s-%d-%d.value", s.Topic, s.Partition, s.Offset), func(w io.Writer) error {
 		if s.Whole != nil {
 			_, err := w.Write(s.Whole)

@@ -13,7 +13,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -74,10 +74,10 @@ func TestASaveOfRecordsCanBeStopped(t *testing.T) {
 	cluster := silent{asked: make(chan bool)}
 	m.backend.kafka = cluster
 	said := make(chan tea.Msg, 1)
-	save := m.request(parts.SaveRecords{Name: "orders.jsonl"})
+	save := m.request(contract.SaveRecords{Name: "orders.jsonl"})
 	go func() { said <- save() }()
 	<-cluster.asked
-	if m.request(parts.SaveRecords{Name: "orders.csv"}); !strings.Contains(m.notice.Text, "records are already being saved") || m.tasks.notStoppable() != "" {
+	if m.request(contract.SaveRecords{Name: "orders.csv"}); !strings.Contains(m.notice.Text, "records are already being saved") || m.tasks.notStoppable() != "" {
 		t.Errorf("%+v", m.notice)
 	}
 	m.tasks.stop()
@@ -102,7 +102,7 @@ func here(t *testing.T) string {
 func TestListedRecordsAreSavedWithoutTheCluster(t *testing.T) {
 	t.Chdir(t.TempDir())
 	listed := []records.Record{{Offset: 3, Value: []byte("lost")}, {Cut: records.Cut{Value: 1}}, {Offset: 3, Value: []byte("new")}}
-	result := fmt.Sprint(newBackend(Config{}).saveRecords(parts.SaveRecords{Name: "pay.csv", Only: listed, CSV: true})())
+	result := fmt.Sprint(newBackend(Config{}).saveRecords(contract.SaveRecords{Name: "pay.csv", Only: listed, CSV: true})())
 	if !strings.Contains(result, "Saved 2 records to") || !strings.Contains(result, "Left out 1 large record") {
 		t.Errorf("got %s, want both numbers", result)
 	}

@@ -10,22 +10,22 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/cluster"
 	"kdrill/cluster/drill/script"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/actions"
 )
 
 func TestActionsBecomeADrill(t *testing.T) {
 	start := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
-	done := func(from, to time.Duration, a parts.Action) parts.Done {
-		return parts.Done{Action: a, At: start.Add(from * time.Second), Took: (to - from) * time.Second}
+	done := func(from, to time.Duration, a contract.Action) contract.Done {
+		return contract.Done{Action: a, At: start.Add(from * time.Second), Took: (to - from) * time.Second}
 	}
 	refused := done(41, 41, operate.Elect{})
 	refused.Err = errors.New("no controller")
-	data := parts.Data{Now: start, Status: &cluster.Status{CopyOf: &cluster.Origin{Name: "shop"}}}
-	text, steps := actions.DraftOf(data, []parts.Done{ // in the order of their ends
+	data := contract.Data{Now: start, Status: &cluster.Status{CopyOf: &cluster.Origin{Name: "shop"}}}
+	text, steps := actions.DraftOf(data, []contract.Done{ // in the order of their ends
 		done(0, 1, operate.CreateTopic{Topic: "orders", Partitions: 2, ReplicationFactor: 3}),
 		done(13, 13, cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1001"}}),
-		done(20, 21, parts.Heal{Nodes: []string{"broker-1001"}}),
+		done(20, 21, contract.Heal{Nodes: []string{"broker-1001"}}),
 		done(10, 30, operate.Mover{Work: reassign.Retirement{Brokers: []int32{4}}}),
 		done(40, 40, operate.AlterConfigs{Broker: "1", Set: map[string]string{"ssl.key.password": "hunter22"}}),
 		refused,

@@ -7,14 +7,14 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/group"
 	"kdrill/tui/widgets/ui"
 )
 
 var noon = time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
 
-func data(at time.Time, lags ...int64) parts.Data {
+func data(at time.Time, lags ...int64) contract.Data {
 	g := admin.Group{
 		ID: "billing", State: "Stable", Coordinator: 2, At: at, PerSecond: 12,
 		Members: []admin.Member{{ID: "app-1", ClientID: "app", Host: "/127.0.0.1", Assigned: map[string][]int32{"orders": {1, 0}}}},
@@ -23,11 +23,11 @@ func data(at time.Time, lags ...int64) parts.Data {
 		g.Partitions = append(g.Partitions, admin.GroupLag{Topic: "orders", Partition: int32(i), Committed: 100, End: 100 + lag, Lag: lag, Member: "app-1"})
 		g.Lag += lag
 	}
-	return parts.Data{Snapshot: &admin.Snapshot{At: at, GroupsAt: at, Groups: []admin.Group{g}}, Now: at, Page: 20}
+	return contract.Data{Snapshot: &admin.Snapshot{At: at, GroupsAt: at, Groups: []admin.Group{g}}, Now: at, Page: 20}
 }
 
-func see(s *group.Screen, d parts.Data) string {
-	view := s.View(parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 122, Height: 20})
+func see(s *group.Screen, d contract.Data) string {
+	view := s.View(contract.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 122, Height: 20})
 	var out strings.Builder
 	skip := false
 	for _, r := range view {

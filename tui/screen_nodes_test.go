@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/nodes"
 	"kdrill/tui/widgets/ui"
 )
@@ -17,11 +17,11 @@ func TestMarksSurviveTheFirstSnapshot(t *testing.T) {
 	s := nodes.New()
 	status := &cluster.Status{Nodes: []cluster.NodeStatus{{Name: "broker-1", Role: cluster.Broker, ID: 1}, {Name: "broker-2", Role: cluster.Broker, ID: 2}}}
 	now := time.Unix(1000, 0)
-	s.Update(parts.Data{Now: now, Status: status})
+	s.Update(contract.Data{Now: now, Status: status})
 	mark, _ := ui.Find(s.Keys(), "space")
 	mark.Press()
 	mark.Press()
-	s.Update(parts.Data{Now: now, Status: status, Snapshot: &admin.Snapshot{At: now}})
+	s.Update(contract.Data{Now: now, Status: status, Snapshot: &admin.Snapshot{At: now}})
 	if chosen := s.Chosen(); !slices.Equal(chosen, []string{"broker-1", "broker-2"}) {
 		t.Errorf("%v", chosen)
 	}

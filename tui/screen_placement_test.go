@@ -9,14 +9,14 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/placement"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
 // large returns 30 brokers in three racks, and topics with ten partitions. The last one has a single replica.
-func large(topics int) parts.Data {
+func large(topics int) contract.Data {
 	d := uitest.Empty()
 	s := &admin.Snapshot{At: d.Now, TopicsAt: d.Now}
 	for id := range int32(30) {

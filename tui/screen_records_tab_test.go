@@ -7,14 +7,14 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/inspect"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/topics"
 	"kdrill/tui/testkit/uitest"
 )
 
 func TestTheTabRecordsOpensTheTopicThatWasWrittenLast(t *testing.T) {
-	open := func(names ...string) (*topics.Screen, parts.Data) {
-		d := parts.Data{Now: uitest.Now, Page: 20, Snapshot: new(admin.Snapshot)}
+	open := func(names ...string) (*topics.Screen, contract.Data) {
+		d := contract.Data{Now: uitest.Now, Page: 20, Snapshot: new(admin.Snapshot)}
 		for _, name := range names {
 			d.Snapshot.Topics = append(d.Snapshot.Topics, &admin.Topic{Name: name})
 		}
@@ -31,8 +31,8 @@ func TestTheTabRecordsOpensTheTopicThatWasWrittenLast(t *testing.T) {
 		list.Rows = append(list.Rows,
 			inspect.Row{Value: inspect.LastWrite{Topic: name, At: uitest.Now.Add(time.Duration(i-9) * time.Hour)}})
 	}
-	got := s.Update(parts.Inspected{Name: "last writes", List: list})
-	if want := (parts.Redirect{Screen: parts.RecordsScreen, Arg: "b"}); len(got) != 1 || got[0] != want {
+	got := s.Update(contract.Inspected{Name: "last writes", List: list})
+	if want := (contract.Redirect{Screen: contract.RecordsScreen, Arg: "b"}); len(got) != 1 || got[0] != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
 

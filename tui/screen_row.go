@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/manage"
 	"kdrill/tui/widgets/ui"
 )
@@ -35,23 +35,23 @@ type screenRow struct {
 }
 
 // screenMaker returns a new screen for a subject, such as the name of a topic. log has the user's actions so far.
-type screenMaker func(subject string, log []parts.Done) parts.Screen
+type screenMaker func(subject string, log []contract.Done) contract.Screen
 
-func withSubject[S parts.Screen](create func(string) S) screenMaker {
-	return func(subject string, _ []parts.Done) parts.Screen { return create(subject) }
+func withSubject[S contract.Screen](create func(string) S) screenMaker {
+	return func(subject string, _ []contract.Done) contract.Screen { return create(subject) }
 }
 
-func withoutSubject[S parts.Screen](create func() S) screenMaker {
-	return func(string, []parts.Done) parts.Screen { return create() }
+func withoutSubject[S contract.Screen](create func() S) screenMaker {
+	return func(string, []contract.Done) contract.Screen { return create() }
 }
 
 // screenCommand opens a screen from the command line. By default, its argument is the subject of the screen.
 type screenCommand struct {
 	names string // separated by spaces; completion uses the first one
 	does  string
-	args  func(*parts.Data) []string  // suggestions for the argument
-	one   ui.ScreenName               // the screen to open if there is an argument
-	run   func(arg string) ui.Request // replaces the default
+	args  func(*contract.Data) []string // suggestions for the argument
+	one   ui.ScreenName                 // the screen to open if there is an argument
+	run   func(arg string) ui.Request   // replaces the default
 }
 
 // runCommand returns the request for the screen's command.
@@ -68,7 +68,7 @@ func (s *screenRow) runCommand(arg string) ui.Request {
 // listRows returns the rows of the lists for administration. A list with a subject is opened from another screen.
 func listRows() (rows []screenRow) {
 	for _, k := range manage.Kinds {
-		row := screenRow{name: k.Name, parent: cmp.Or(k.Parent, parts.ManageScreen), title: k.Title, example: k.Example, isList: true}
+		row := screenRow{name: k.Name, parent: cmp.Or(k.Parent, contract.ManageScreen), title: k.Title, example: k.Example, isList: true}
 		row.create = withSubject(func(subject string) *manage.Screen { return manage.New(k, subject) })
 		if k.Example == "" {
 			row.command = screenCommand{names: strings.TrimSpace(string(k.Name) + " " + k.Also), does: k.Does}
@@ -112,7 +112,7 @@ func tabKey(i int) string { return strconv.Itoa((i + 1) % 10) }
 
 // tabTitle returns the title of a tab. That of the ZooKeeper nodes depends on where the cluster keeps its metadata.
 func (s *screenRow) tabTitle(cluster *admin.Snapshot) string {
-	if s.name == parts.CoordinatorsScreen && cluster != nil && cluster.Mode == admin.ModeKRaft {
+	if s.name == contract.CoordinatorsScreen && cluster != nil && cluster.Mode == admin.ModeKRaft {
 		return "KRaft"
 	}
 	return s.tab

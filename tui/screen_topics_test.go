@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestTopicsListsTheWorstFirst(t *testing.T) {
@@ -13,7 +13,7 @@ func TestTopicsListsTheWorstFirst(t *testing.T) {
 		c := open(t, nil)
 		c.data(fixture("healthy"))
 		c.keys("3")
-		table := c.model.router.screen().(parts.Tabular).Tables()[0]
+		table := c.model.router.screen().(contract.Tabular).Tables()[0]
 		listed := func(want ...string) {
 			t.Helper()
 			if got := slices.Collect(table.Shown()); !slices.Equal(got, want) || table.Selection() != want[0] {

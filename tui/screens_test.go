@@ -40,7 +40,7 @@ func TestEveryRowOfAScreenIsComplete(t *testing.T) {
 }
 
 func TestEveryNameOfAScreenHasARow(t *testing.T) {
-	source, err := os.ReadFile("parts/screen_names.go")
+	source, err := os.ReadFile("contract/screen_names.go")
 	names := regexp.MustCompile(`ScreenName = "(.*)"`).FindAllSubmatch(source, -1)
 	if len(names) == 0 {
 		t.Fatalf("no names: %v", err)

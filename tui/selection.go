@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -15,21 +15,21 @@ import (
 // begins with "not" returns why a key has no effect here, or an empty string if the key works.
 
 func (r *router) notFilterable() string {
-	if _, ok := r.screen().(parts.Filterable); !ok {
+	if _, ok := r.screen().(contract.Filterable); !ok {
 		return "this screen has no rows to filter"
 	}
 	return ""
 }
 
 func (r *router) notSelected() string {
-	if s, ok := r.screen().(parts.Selector); !ok || s.Selection() == "" {
+	if s, ok := r.screen().(contract.Selector); !ok || s.Selection() == "" {
 		return "nothing is selected here"
 	}
 	return ""
 }
 
 func (r *router) notRaw() string {
-	if s, ok := r.screen().(parts.Rawer); !ok || s.Raw() == nil {
+	if s, ok := r.screen().(contract.Rawer); !ok || s.Raw() == nil {
 		return "nothing is selected here"
 	}
 	return ""
@@ -37,23 +37,23 @@ func (r *router) notRaw() string {
 
 // selectedName returns the name of the selected row, or of the screen.
 func (r *router) selectedName() string {
-	if s, ok := r.screen().(parts.Selector); ok && s.Selection() != "" && ui.Width(s.Selection()) < 60 {
+	if s, ok := r.screen().(contract.Selector); ok && s.Selection() != "" && ui.Width(s.Selection()) < 60 {
 		return s.Selection()
 	}
 	return string(r.here().screen)
 }
 
 // selection returns what the user takes along to another tab.
-func (r *router) selection() parts.Selection {
-	if s, ok := r.screen().(parts.Carrier); ok {
+func (r *router) selection() contract.Selection {
+	if s, ok := r.screen().(contract.Carrier); ok {
 		return s.Selected()
 	}
-	return parts.Selection{}
+	return contract.Selection{}
 }
 
 // chosenName is the title of the menu: the selected row, or how many rows are marked.
 func (r *router) chosenName() string {
-	if s, ok := r.screen().(parts.Chooser); ok && len(s.Chosen()) > 1 {
+	if s, ok := r.screen().(contract.Chooser); ok && len(s.Chosen()) > 1 {
 		return fmt.Sprintf("%d marked", len(s.Chosen()))
 	}
 	return r.selectedName()
@@ -61,7 +61,7 @@ func (r *router) chosenName() string {
 
 // showRaw shows the selected row as JSON.
 func (r *router) showRaw() []ui.Request {
-	text, err := json.MarshalIndent(r.screen().(parts.Rawer).Raw(), "", "  ")
+	text, err := json.MarshalIndent(r.screen().(contract.Rawer).Raw(), "", "  ")
 	if err != nil {
 		return []ui.Request{ui.Toast{Text: err.Error(), Role: themes.Bad}}
 	}
@@ -75,10 +75,10 @@ func (r *router) showRaw() []ui.Request {
 }
 
 func (r *router) copySelection() []ui.Request {
-	if s, ok := r.screen().(parts.Chooser); ok {
+	if s, ok := r.screen().(contract.Chooser); ok {
 		return []ui.Request{ui.Copy{Text: strings.Join(s.Chosen(), "\n")}}
 	}
-	return []ui.Request{ui.Copy{Text: r.screen().(parts.Selector).Selection()}}
+	return []ui.Request{ui.Copy{Text: r.screen().(contract.Selector).Selection()}}
 }
 
 // hasTab reports whether the open screen has a tab. If it has, q quits the console.

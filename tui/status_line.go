@@ -6,7 +6,7 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -52,15 +52,15 @@ func (m *Model) activity() (line ui.Line) {
 		return m.stoppedLine()
 	}
 	here := m.router.here().screen
-	hasPane := here == parts.OverviewScreen && m.feed.data.ShowsDrill
-	if m.feed.playing() && !hasPane && (here != parts.DrillScreen || m.feed.data.Drill.Pause != play.NoPause) {
+	hasPane := here == contract.OverviewScreen && m.feed.data.ShowsDrill
+	if m.feed.playing() && !hasPane && (here != contract.DrillScreen || m.feed.data.Drill.Pause != play.NoPause) {
 		all = append(all, m.feed.drillLine())
 	}
 	for _, part := range all {
 		line = append(line.Gap(2*min(len(line), 1)), part...)
 	}
 	offersUndo := m.tasks.restart == nil && m.tasks.launching == "" && !m.feed.playing() && m.dialogs.top() == nil
-	answering, canAnswer := m.router.screen().(parts.Answering)
-	hasAxis := !m.router.isEnlarged && (here == parts.OverviewScreen || (canAnswer && answering.ShowsAnswer()))
+	answering, canAnswer := m.router.screen().(contract.Answering)
+	hasAxis := !m.router.isEnlarged && (here == contract.OverviewScreen || (canAnswer && answering.ShowsAnswer()))
 	return append(line, m.feed.faultStatus(m.terminal.width-line.Width(), offersUndo, hasAxis)...)
 }

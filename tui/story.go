@@ -7,7 +7,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
@@ -24,7 +24,7 @@ func (f *feed) followFault() {
 }
 
 // predict returns the result of an order, or nil if it does not take running nodes away at once.
-func predict(o cluster.Order, d *parts.Data) *parts.Prediction {
+func predict(o cluster.Order, d *contract.Data) *contract.Prediction {
 	if d.Snapshot == nil || !slices.Contains([]cluster.Verb{cluster.Kill, cluster.Stop, cluster.Pause}, o.Verb) {
 		return nil
 	}
@@ -35,7 +35,7 @@ func predict(o cluster.Order, d *parts.Data) *parts.Prediction {
 		n.PID = 0
 		lost.Nodes = append(lost.Nodes, n)
 	}
-	return &parts.Prediction{Nodes: o.Nodes, Became: fault.Of(o.Verb).Past, Loss: d.Snapshot.Lose(fault.Missing(&lost)...)}
+	return &contract.Prediction{Nodes: o.Nodes, Became: fault.Of(o.Verb).Past, Loss: d.Snapshot.Lose(fault.Missing(&lost)...)}
 }
 
 // faultStatus describes a fault that lasts or has lost records, with the key that undoes one. Beside an answer, it has only the key.

@@ -13,7 +13,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -26,13 +26,13 @@ func tailJob(name string) job { return job{"tail", name} }
 func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 	b.cancel(tailJob(name))
 	if b.kafka == nil {
-		return answer(parts.Batch{Name: name, Ended: true, Err: errNoCluster})
+		return answer(contract.Batch{Name: name, Ended: true, Err: errNoCluster})
 	}
 	ctx := b.start(tailJob(name))
 	return func() tea.Msg {
 		t, err := b.kafka.Tail(ctx, spec)
 		if err != nil {
-			return streamed{ctx, parts.Batch{Name: name, Ended: true, Err: err}}
+			return streamed{ctx, contract.Batch{Name: name, Ended: true, Err: err}}
 		}
 		ended := make(chan error, 1)
 		b.ending.Go(func() { ended <- runTail(ctx, t.Run) })
@@ -40,10 +40,10 @@ func (b *backend) tail(name string, spec records.Spec) tea.Cmd {
 			if ctx.Err() != nil {
 				continue
 			}
-			b.send(streamed{ctx, parts.Batch{Name: name, Batch: batch}})
+			b.send(streamed{ctx, contract.Batch{Name: name, Batch: batch}})
 			sleep.For(ctx, 3*frameTime)
 		}
-		return streamed{ctx, parts.Batch{Name: name, Ended: true, Err: <-ended}}
+		return streamed{ctx, contract.Batch{Name: name, Ended: true, Err: <-ended}}
 	}
 }
 
@@ -97,13 +97,13 @@ const logLines, longLogLines = 1000, 15_000
 func logJob(node string) job { return job{"log", node} }
 
 // readLog reads the end of a node's log and follows it.
-func (b *backend) readLog(r parts.ReadLog) tea.Cmd {
+func (b *backend) readLog(r contract.ReadLog) tea.Cmd {
 	node, existing := r.Node, logLines
 	if r.IsLong {
 		existing = longLogLines
 	}
 	if b.nodes == nil {
-		return answer(parts.LogLines{Node: node, Err: errNoLogs})
+		return answer(contract.LogLines{Node: node, Err: errNoLogs})
 	}
 	ctx := b.start(logJob(node))
 	lines := make(chan string, 256)
@@ -124,11 +124,11 @@ func (b *backend) readLog(r parts.ReadLog) tea.Cmd {
 	})
 	return func() tea.Msg {
 		for batch := range batches(ctx, lines) {
-			b.send(streamed{ctx, parts.LogLines{Node: node, Lines: batch}})
+			b.send(streamed{ctx, contract.LogLines{Node: node, Lines: batch}})
 		}
 		select {
 		case err := <-ended:
-			return streamed{ctx, parts.LogLines{Node: node, Err: err}}
+			return streamed{ctx, contract.LogLines{Node: node, Err: err}}
 		default:
 			return nil
 		}

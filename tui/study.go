@@ -7,20 +7,20 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
 // study is a fault that the user steps through. Its shown step is a [moment].
 type study struct {
-	end   parts.Data // when the user began
+	end   contract.Data // when the user began
 	steps []failover.Step
 	at    int
 }
 
 // show changes the data of the screens to those of the step.
-func (s *study) show(d *parts.Data) {
+func (s *study) show(d *contract.Data) {
 	end := &s.end
 	step := s.steps[s.at]
 	story := *end.Story
@@ -29,7 +29,7 @@ func (s *study) show(d *parts.Data) {
 	d.Snapshot, d.Status = story.Rewind(step, end.Snapshot, end.Status)
 	d.SetSnapshot(d.Snapshot)
 	d.Events = slices.DeleteFunc(slices.Clone(end.Events), func(e admin.Event) bool { return e.At.After(step.At) })
-	d.Access = parts.Access{NoFaults: notNow, NoWrites: notNow}
+	d.Access = contract.Access{NoFaults: notNow, NoWrites: notNow}
 }
 
 // line describes the shown step.

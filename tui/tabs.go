@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/manage"
 	"kdrill/tui/widgets/ui"
 )
@@ -32,7 +32,7 @@ func countLeadingTabs(width int) int {
 }
 
 // hiddenTabs returns the tabs without room, for the list of the last tab.
-func hiddenTabs(d *parts.Data) (hidden []manage.Tab) {
+func hiddenTabs(d *contract.Data) (hidden []manage.Tab) {
 	for i := countLeadingTabs(d.Columns); i < len(tabs)-1; i++ {
 		t := &tabs[i]
 		hidden = append(hidden, manage.Tab{Screen: t.name, Key: tabKey(i), Title: t.tabTitle(d.Snapshot), Does: t.command.does})

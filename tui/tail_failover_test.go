@@ -10,7 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
@@ -21,11 +21,11 @@ type liveTail struct {
 	epoch    int32
 }
 
-func openTail(t *testing.T, d parts.Data) *liveTail {
+func openTail(t *testing.T, d contract.Data) *liveTail {
 	c := &liveTail{console: open(t, nil)}
 	c.progress = records.Progress{Live: true, Begins: true, From: records.Place{}, To: records.Place{0: 0, 1: 0}}
 	c.data(d)
-	c.run(c.model.goTo(place{parts.RecordsScreen, "orders"}))
+	c.run(c.model.goTo(place{contract.RecordsScreen, "orders"}))
 	c.arrive(0)
 	return c
 }
@@ -40,7 +40,7 @@ func (c *liveTail) arrive(partition int32, values ...string) {
 		})
 		b.To[partition]++
 	}
-	c.send(parts.Batch{Name: "orders", Batch: b})
+	c.send(contract.Batch{Name: "orders", Batch: b})
 }
 
 func (c *liveTail) happen(events ...admin.Event) {

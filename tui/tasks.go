@@ -12,7 +12,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -70,14 +70,14 @@ func (t *tasks) begin(r ui.Request) error {
 			return errors.New("kdrill already waits for the members of " + t.skipping + ui.Keyed(", {ctrl+x} stops this"))
 		}
 		t.skipping = r.Group
-	case parts.AddNode, parts.StartCluster:
+	case contract.AddNode, contract.StartCluster:
 		if t.launching != "" {
 			return errors.New("a node or a cluster is still starting")
 		}
-		t.launching = r.(parts.Action).Line().String()
-		start, _ := r.(parts.StartCluster)
+		t.launching = r.(contract.Action).Line().String()
+		start, _ := r.(contract.StartCluster)
 		t.isCloning = start.Like != ""
-	case parts.Measure:
+	case contract.Measure:
 		if t.judging != "" {
 			return errors.New("the measurement is still ending")
 		}
@@ -86,7 +86,7 @@ func (t *tasks) begin(r ui.Request) error {
 		}
 	case operate.Mover:
 		return t.moves.begin()
-	case parts.SaveRecords:
+	case contract.SaveRecords:
 		if t.saving != "" {
 			return errors.New(ui.Keyed("records are already being saved, {ctrl+x} stops this"))
 		}
@@ -96,17 +96,17 @@ func (t *tasks) begin(r ui.Request) error {
 }
 
 // await notes an action that has no line of its own, until it ends.
-func (t *tasks) await(a parts.Action) {
+func (t *tasks) await(a contract.Action) {
 	switch a.(type) {
 	case cluster.Order, operate.CopyRecords, operate.SkipRecord, operate.Mover:
-	case parts.AddNode, parts.StartCluster, parts.Measure, parts.Demo, parts.Heal, parts.PlayDrill:
+	case contract.AddNode, contract.StartCluster, contract.Measure, contract.Demo, contract.Heal, contract.PlayDrill:
 	default:
 		t.pending = append(t.pending, a.Line().String())
 	}
 }
 
 // end ends the task of an action, if it was one.
-func (t *tasks) end(a parts.Action) {
+func (t *tasks) end(a contract.Action) {
 	if i := slices.Index(t.pending, a.Line().String()); i >= 0 {
 		t.pending = slices.Delete(t.pending, i, i+1)
 	}
@@ -119,9 +119,9 @@ func (t *tasks) end(a parts.Action) {
 		t.copying = ""
 	case operate.SkipRecord:
 		t.skipping = ""
-	case parts.AddNode, parts.StartCluster:
+	case contract.AddNode, contract.StartCluster:
 		t.launching = ""
-	case parts.Measure:
+	case contract.Measure:
 		t.judging = ""
 	case operate.Mover:
 		t.moves.isRunning = false
@@ -248,7 +248,7 @@ func (t *tasks) onLeave(resume string) (sentences []string) {
 }
 
 // save starts to write records to a file.
-func (t *tasks) save(r parts.SaveRecords) ui.Request {
+func (t *tasks) save(r contract.SaveRecords) ui.Request {
 	if err := t.begin(r); err != nil {
 		return refusal(err.Error())
 	}

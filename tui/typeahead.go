@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -218,14 +218,14 @@ func (m *Model) causeToWait(input tea.Msg) any {
 	}
 
 	leaves := slices.Contains([]string{":", "tab", "shift+tab", "[", "]", "U"}, name)
-	if s, loads := m.router.screen().(parts.Loader); loads && !leaves && s.IsLoading(name) {
+	if s, loads := m.router.screen().(contract.Loader); loads && !leaves && s.IsLoading(name) {
 		return m.router.here()
 	}
 	return nil
 }
 
 // decidesNext reports whether the effect of an input depends on the result of a running action, which may be nil.
-func decidesNext(running parts.Action, input tea.Msg) bool {
+func decidesNext(running contract.Action, input tea.Msg) bool {
 	if _, opensTopic := running.(operate.CreateTopic); opensTopic {
 		return true
 	}
@@ -234,11 +234,11 @@ func decidesNext(running parts.Action, input tea.Msg) bool {
 }
 
 // changesNodes reports whether an action changes the supervisor's status within moments.
-func changesNodes(a parts.Action) bool {
+func changesNodes(a contract.Action) bool {
 	switch a := a.(type) {
 	case cluster.Order:
 		return !a.Rolling()
-	case parts.Heal, parts.Measure, parts.AddClient:
+	case contract.Heal, contract.Measure, contract.AddClient:
 		return true
 	}
 	return false

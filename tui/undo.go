@@ -9,7 +9,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/majority"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -34,12 +34,12 @@ func (f *feed) undoKey() ui.Key {
 	if next.name == "" || forbidden != "" {
 		return key
 	}
-	var undo parts.Action = parts.Heal{Nodes: next.nodes}
+	var undo contract.Action = contract.Heal{Nodes: next.nodes}
 	switch {
 	case next.name == admin.Applications:
-		undo = parts.HealClients{}
+		undo = contract.HealClients{}
 	case len(next.ids) > 0:
-		undo = parts.Heal{Nodes: next.ids}
+		undo = contract.Heal{Nodes: next.ids}
 	}
 	key.Not = ""
 	key.Act = func() []ui.Request { return []ui.Request{toPresent{}, undo} }

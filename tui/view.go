@@ -10,7 +10,7 @@ import (
 	"kdrill/internal/background"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -94,7 +94,7 @@ func (m *Model) draw() string {
 }
 
 // withoutCoveredNotice erases a notice if a form reaches into it, because the rest would be the fragment of a sentence.
-func (m *Model) withoutCoveredNotice(screen string, f parts.Frame) string {
+func (m *Model) withoutCoveredNotice(screen string, f contract.Frame) string {
 	open, isForm := m.dialogs.top().(*form.Form)
 	if !isForm || len(m.noticeLines()) == 0 {
 		return screen
@@ -113,7 +113,7 @@ func (m *Model) withoutCoveredNotice(screen string, f parts.Frame) string {
 }
 
 // drawScreen draws the header, the tabs, the open screen, the status line and the hints. A long notice takes lines from the screen.
-func (m *Model) drawScreen(f parts.Frame) string {
+func (m *Model) drawScreen(f contract.Frame) string {
 	status := m.drawLines(m.statusLines)
 	f.Height -= len(status) - 1
 	body := m.drawBody(f)
@@ -125,9 +125,9 @@ func (m *Model) drawScreen(f parts.Frame) string {
 	}, "\n")
 }
 
-func (m *Model) drawBody(f parts.Frame) string {
+func (m *Model) drawBody(f contract.Frame) string {
 	why := cmp.Or(m.router.unrecorded(), m.whyStopped())
-	if _, isPaned := m.router.screen().(parts.Paned); isPaned && why == "" {
+	if _, isPaned := m.router.screen().(contract.Paned); isPaned && why == "" {
 		return m.router.drawPanes(f)
 	}
 	inside := f.In(f.Area().Inside())
@@ -137,8 +137,8 @@ func (m *Model) drawBody(f parts.Frame) string {
 	return panes.MainPane(f, m.router.screen()).Around(f.Area(), m.router.screen().View(inside))
 }
 
-func (m *Model) frame() parts.Frame {
-	f := parts.Frame{Data: m.feed.data, Theme: m.terminal.theme, Width: m.terminal.width, Height: m.terminal.bodyHeight()}
+func (m *Model) frame() contract.Frame {
+	f := contract.Frame{Data: m.feed.data, Theme: m.terminal.theme, Width: m.terminal.width, Height: m.terminal.bodyHeight()}
 	if question, isOpen := m.dialogs.top().(*faultQuestion); isOpen {
 		f.Predicted = question.current().predicted
 	}

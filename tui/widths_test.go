@@ -8,7 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -22,8 +22,8 @@ func TestAWiderTerminalNeverShowsFewerColumns(t *testing.T) {
 				c.run(c.model.goTo(p))
 				c.settle()
 				c.znodes()
-				_, isPaned := c.model.router.screen().(parts.Paned)
-				if s, hasTable := c.model.router.screen().(parts.Tabular); hasTable && isPaned {
+				_, isPaned := c.model.router.screen().(contract.Paned)
+				if s, hasTable := c.model.router.screen().(contract.Tabular); hasTable && isPaned {
 					widen(t, c, s.Tables()[0])
 				}
 			})
@@ -73,7 +73,7 @@ func TestListsKeepTheirImportantColumns(t *testing.T) {
 			c.send(tea.WindowSizeMsg{Width: want.width, Height: 24})
 			c.data(fixture("healthy"))
 			c.run(c.model.goTo(place{screen: ui.ScreenName(want.screen)}))
-			s, hasTable := c.model.router.screen().(parts.Tabular)
+			s, hasTable := c.model.router.screen().(contract.Tabular)
 			if !hasTable || !slices.Contains(shownColumns(c.screen(), s.Tables()[0]), want.column) {
 				t.Errorf("no column %q:\n%s", want.column, c.screen())
 			}

@@ -29,7 +29,7 @@ import (
 	"kdrill/internal/secret"
 	"kdrill/internal/shell"
 	"kdrill/internal/userfile"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Connection has the global flags that select a cluster and describe the way to it.
@@ -196,7 +196,7 @@ func (conn *Connection) TargetFlags() string {
 }
 
 // ServiceFlags returns the flags that select the schema registry and Kafka Connect. A context and a targets file have them.
-func (conn *Connection) ServiceFlags() (s parts.Services) {
+func (conn *Connection) ServiceFlags() (s contract.Services) {
 	if conn.Named != nil || conn.Targets != nil {
 		return s
 	}

@@ -36,7 +36,7 @@ var layers = []string{
 	"cluster/clone/fidelity", "cluster/recording", "cluster/demo", "cluster/fault", "cluster/measure", // observe and disturb
 	"cluster/fault/recovery", "cluster/drill", "cluster/fault/history", "cluster/serve", "cluster/clone", // rehearse
 	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
-	"tui/parts",
+	"tui/contract",
 	"tui/shared/wording", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
 	"tui/screens",
 	"tui",

@@ -25,8 +25,8 @@ import (
 	"kdrill/cluster"
 	"kdrill/cmd"
 	"kdrill/internal/shell"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
-	"kdrill/tui/parts"
 )
 
 // Users copy the command lines that the console shows into a shell. There they must refer to the same objects, even if
@@ -38,7 +38,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 	partition, broker := int32(3), int32(2)
 	dashedPartition := []admin.TopicPartition{{Topic: dashed, Partition: 1}}
 	actions := []struct {
-		action parts.Action
+		action contract.Action
 		names  []string
 		flags  map[string]string
 	}{
@@ -66,7 +66,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 			[]string{"broker-3"},
 			map[string]string{"cancel": "true"},
 		},
-		{parts.AddClient{Topic: dashed, IsWriter: true}, []string{dashed}, map[string]string{"writer": "true"}},
+		{contract.AddClient{Topic: dashed, IsWriter: true}, []string{dashed}, map[string]string{"writer": "true"}},
 		{operate.Mover{Work: reassign.Request{Balance: true, MovesPerBroker: 3}}, nil, map[string]string{"moves-per-broker": "3"}},
 		{
 			operate.Amend{Amendment: reassign.Steering{Resume: true, MovesPerBroker: 3}},
@@ -127,28 +127,28 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		{operate.ConfigureConnector{Name: dashed, File: awkward}, []string{awkward}, map[string]string{"name": dashed}},
 		{operate.CreateZnode{Path: "/a b", Data: []byte(dashed)}, []string{"/a b", dashed}, nil},
 		{operate.SetZnode{Path: "/a", Data: []byte(quoted), Version: 4}, []string{"/a", quoted}, map[string]string{"version": "4"}},
-		{parts.Confirmed{Preview: parts.Preview{Of: operate.CreateZnode{Path: "/a b"}}}, []string{"/a b"}, nil},
+		{contract.Confirmed{Preview: contract.Preview{Of: operate.CreateZnode{Path: "/a b"}}}, []string{"/a b"}, nil},
 		{operate.DeleteZnode{Path: "/a b", Recursive: true}, []string{"/a b"}, map[string]string{"recursive": "true"}},
 		{cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1"}, Words: []string{"group-coordinator:" + awkward}}, []string{"group-coordinator:" + awkward}, nil},
 		{cluster.Order{Verb: cluster.Kill, Nodes: []string{"broker-1", "broker-2"}}, []string{"broker-1", "broker-2"}, nil},
-		{parts.Heal{Nodes: []string{"broker-1"}}, []string{"broker-1"}, nil},
-		{parts.HealClients{Proxy: "proxy-1"}, []string{"proxy-1"}, nil},
-		{parts.StartProxy{}, nil, nil},
-		{parts.AddNode{Role: cluster.Coordinator}, nil, nil},
-		{parts.StartCluster{Name: "next", Flags: []string{"--racks", "3"}}, nil, map[string]string{"cluster": "next", "racks": "3"}},
+		{contract.Heal{Nodes: []string{"broker-1"}}, []string{"broker-1"}, nil},
+		{contract.HealClients{Proxy: "proxy-1"}, []string{"proxy-1"}, nil},
+		{contract.StartProxy{}, nil, nil},
+		{contract.AddNode{Role: cluster.Coordinator}, nil, nil},
+		{contract.StartCluster{Name: "next", Flags: []string{"--racks", "3"}}, nil, map[string]string{"cluster": "next", "racks": "3"}},
 		{clusters.Stop{Name: "next"}, nil, map[string]string{"cluster": "next", "purge": "false"}},
 		{clusters.Remove{Entry: clusters.Entry{Name: "next", Kind: clusters.Local}}, nil, map[string]string{"cluster": "next"}},
 		{clusters.Remove{Entry: clusters.Entry{Name: "next", Kind: clusters.Saved}}, []string{"next"}, nil},
-		{parts.Demo{Stop: true}, nil, nil},
+		{contract.Demo{Stop: true}, nil, nil},
 		{apps.Fault{Request: "fetch", Client: dashed, Group: quoted, Topic: awkward, Delay: 200, Share: 20, Times: 3, For: 30_000}, []string{"fetch"}, map[string]string{"client": dashed, "group": quoted, "topic": awkward, "delay": "200ms", "share": "20%", "times": "3", "for": "30s"}},
 		{apps.Fault{Broker: &broker, Error: "REQUEST_TIMED_OUT", Rate: 1e6, After: true, Times: 1}, []string{"broker-2"}, map[string]string{"error": "REQUEST_TIMED_OUT", "rate": "1000000", "after": "true", "once": "true"}},
-		{parts.Measure{Topic: dashed}, []string{dashed}, nil},
-		{parts.Mark{Node: "broker-2", What: quoted}, []string{"broker-2", quoted}, nil},
-		{parts.PlayDrill{Drill: awkward, Cases: []string{"the leader's death"}}, []string{awkward}, nil},
+		{contract.Measure{Topic: dashed}, []string{dashed}, nil},
+		{contract.Mark{Node: "broker-2", What: quoted}, []string{"broker-2", quoted}, nil},
+		{contract.PlayDrill{Drill: awkward, Cases: []string{"the leader's death"}}, []string{awkward}, nil},
 	}
 	without := actionTypes(t)
 	const file = "/home/o'neil/my file.yaml"
-	data := parts.Data{Flags: "--targets " + shell.Quote(file)}
+	data := contract.Data{Flags: "--targets " + shell.Quote(file)}
 	for _, c := range actions {
 		delete(without, fmt.Sprintf("%T", c.action))
 		delete(without, fmt.Sprintf("%T", contentOf(c.action)))
@@ -169,7 +169,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 		if got := command.Flags().Args(); err != nil || !slices.Equal(got, c.names) {
 			t.Errorf("%s\nrefers to %q, want %q: %v", line, got, c.names, err)
 		}
-		_, isElsewhere := c.action.(parts.Elsewhere)
+		_, isElsewhere := c.action.(contract.Elsewhere)
 		if got := command.Flag("targets"); got == nil || (got.Value.String() == file) == isElsewhere {
 			t.Errorf("%s\n--targets is %v", line, got)
 		}
@@ -185,7 +185,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 }
 
 // contentOf returns the value of package reassign in an action, or nil.
-func contentOf(a parts.Action) any {
+func contentOf(a contract.Action) any {
 	switch a := a.(type) {
 	case operate.Mover:
 		return a.Work

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cmd/cli"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/topics"
 )
 
@@ -29,9 +29,9 @@ func TestTopicsHaveSameWordsInConsole(t *testing.T) {
 	var printed bytes.Buffer
 	printTopics(&cli.Streams{Out: &printed}, all)
 	screen := topics.New()
-	data := parts.Data{Snapshot: &admin.Snapshot{Topics: all}}
+	data := contract.Data{Snapshot: &admin.Snapshot{Topics: all}}
 	screen.Update(data)
-	drawn := ansi.Strip(screen.View(parts.Frame{Data: data, Theme: themes.New(themes.Plain), Width: 130, Height: 10}))
+	drawn := ansi.Strip(screen.View(contract.Frame{Data: data, Theme: themes.New(themes.Plain), Width: 130, Height: 10}))
 	for _, topic := range all {
 		shell, console := cells(t, printed.String(), topic.Name), cells(t, drawn, topic.Name)
 		for _, value := range shell[:6] { // name, partitions, replicas, min ISR, records, size

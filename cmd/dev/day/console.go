@@ -143,7 +143,7 @@ func (d *day) readDebugLog(c *console, debug *os.File) {
 		if strings.Contains(line, " tea.FocusMsg") {
 			c.probes.Add(1)
 		}
-		if strings.Contains(line, " parts.Done") {
+		if strings.Contains(line, " contract.Done") {
 			d.journal.add("console", "has carried out an action")
 			d.truth.noteChange()
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/sahilm/fuzzy"
 
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -77,7 +77,7 @@ func (l *List) applyFilter() {
 		}
 	}
 
-	var start parts.AskCluster
+	var start contract.AskCluster
 	if len(l.rows) == 0 && cluster.CheckName(typed) == nil {
 		start.Name = typed
 	}

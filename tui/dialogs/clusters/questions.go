@@ -2,13 +2,13 @@ package clusters
 
 import (
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // AskStart offers to start a stopped local cluster.
 func AskStart(name string) ui.Request {
-	start := parts.StartCluster{Name: name}
+	start := contract.StartCluster{Name: name}
 	question := &ui.Confirm{
 		Title: "Start cluster " + name, Same: start.Line().String(),
 		Body:    []ui.Line{ui.Plain("Starts all nodes, and opens the cluster.")},

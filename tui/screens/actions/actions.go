@@ -9,28 +9,28 @@ import (
 	"strconv"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
 
 // Screen is the action log.
 type Screen struct {
-	data  parts.Data
+	data  contract.Data
 	table ui.Table
-	done  []parts.Done
+	done  []contract.Done
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
 } = (*Screen)(nil)
 
 // New returns the screen with the previous actions.
-func New(done []parts.Done) *Screen {
-	s := &Screen{done: append([]parts.Done(nil), done...), table: ui.NewTable(
+func New(done []contract.Done) *Screen {
+	s := &Screen{done: append([]contract.Done(nil), done...), table: ui.NewTable(
 		ui.Column{Title: "time", Min: 8},
 		ui.Column{Title: "", Min: 6},
 		ui.Column{Title: "command line", Min: 30, Fill: true},
@@ -41,10 +41,10 @@ func New(done []parts.Done) *Screen {
 	return s
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
 // Selection returns the selected command line.
@@ -63,23 +63,23 @@ func (s *Screen) selected() int {
 	return -1
 }
 
-func result(d parts.Done) ui.Cell {
+func result(d contract.Done) ui.Cell {
 	if d.Err != nil {
 		return ui.Cell{Text: d.Err.Error(), Role: themes.Bad}
 	}
 	return ui.Cell{Text: d.Result, Role: themes.Dim}
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		first := s.data.Now.IsZero()
 		s.data = msg
 		if first {
 			s.fill()
 		}
-	case parts.Done:
+	case contract.Done:
 		s.done = append(s.done, msg)
 		s.fill()
 	}
@@ -98,7 +98,7 @@ func (s *Screen) fill() {
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	none := ""
 	if s.Selection() == "" {
@@ -111,14 +111,14 @@ func (s *Screen) Keys() []ui.Key {
 	return s.table.With(keys)
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Heading("Actions"), nil }
+// Title implements contract.Screen.
+func (s *Screen) Title(contract.Frame) (left, right ui.Line) { return s.table.Heading("Actions"), nil }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
 

@@ -13,13 +13,13 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // saveDrill describes the drill of the listed actions, and offers to write it to a new file.
 func (s *Screen) saveDrill() []ui.Request {
-	var listed []parts.Done
+	var listed []contract.Done
 	for id := range s.table.Shown() {
 		if i, err := strconv.Atoi(id); err == nil {
 			listed = append(listed, s.done[i])
@@ -44,12 +44,12 @@ func (s *Screen) saveDrill() []ui.Request {
 }
 
 // DraftOf returns the drill that repeats the actions of a log.
-func DraftOf(data parts.Data, log []parts.Done) script.Draft {
+func DraftOf(data contract.Data, log []contract.Done) script.Draft {
 	d := script.Draft{Title: "actions in the console on " + data.Now.Format("2 January 2006")}
 	if data.Status != nil && data.Status.CopyOf != nil {
 		d.Like = data.Status.CopyOf.Name
 	}
-	for _, done := range slices.SortedStableFunc(slices.Values(log), func(a, b parts.Done) int { return a.At.Compare(b.At) }) {
+	for _, done := range slices.SortedStableFunc(slices.Values(log), func(a, b contract.Done) int { return a.At.Compare(b.At) }) {
 		if done.Err == nil && prepare(&d, data, done.Action) {
 			continue
 		}
@@ -61,7 +61,7 @@ func DraftOf(data parts.Data, log []parts.Done) script.Draft {
 }
 
 // commandOf leaves out records and other input that a command line pipes into kdrill.
-func commandOf(a parts.Action) string {
+func commandOf(a contract.Action) string {
 	line := a.Line()
 	if line.Runs("kdrill produce") {
 		return "produce"
@@ -72,7 +72,7 @@ func commandOf(a parts.Action) string {
 	return "a command with data"
 }
 
-func whyLeftOut(done parts.Done) string {
+func whyLeftOut(done contract.Done) string {
 	if done.Err != nil {
 		return "it failed"
 	}
@@ -92,20 +92,20 @@ func whyLeftOut(done parts.Done) string {
 }
 
 // prepare turns an action into a topic or into clients of the drill, and reports whether that was possible.
-func prepare(d *script.Draft, data parts.Data, a parts.Action) bool {
+func prepare(d *script.Draft, data contract.Data, a contract.Action) bool {
 	switch a := a.(type) {
 	case operate.CreateTopic: // as a step, it would fail on the cluster that has the topic
 		t := script.Topic{Name: a.Topic, Partitions: int(a.Partitions), Replication: int(a.ReplicationFactor), Configs: a.Configs}
 		_, steps := d.File()
 		return steps == 0 && d.Declare(t)
-	case parts.Measure:
+	case contract.Measure:
 		return a.Stop || d.Measured == "" && measureLike(d, data, a.Topic)
 	}
 	return false
 }
 
 // measureLike adds clients on a new topic with the shape of another one.
-func measureLike(d *script.Draft, data parts.Data, name string) bool {
+func measureLike(d *script.Draft, data contract.Data, name string) bool {
 	if data.Snapshot == nil {
 		return false
 	}

@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -17,18 +17,18 @@ import (
 // Screen lists the waits of a client, the newest first. Waits of several partitions with the same cause share a row.
 type Screen struct {
 	of    string // identity or name of the client
-	data  parts.Data
+	data  contract.Data
 	table ui.Table
 	waits []waits.Group
 	seen  []apps.Client // the clients with this name
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
-	parts.Rawer
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
+	contract.Rawer
 } = (*Screen)(nil)
 
 func id(g *waits.Group) string {
@@ -46,9 +46,9 @@ func New(of string) *Screen {
 	)}
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (s *Screen) read() {
 	})
 }
 
-func row(d parts.Data, w *waits.Group) ui.Row {
+func row(d contract.Data, w *waits.Group) ui.Row {
 	took := ui.Cell{Text: human.Seconds(w.Took()), Order: w.Seconds, Role: themes.Strong}
 	if w.Open {
 		took.Role = themes.Bad
@@ -100,11 +100,11 @@ func row(d parts.Data, w *waits.Group) ui.Row {
 	}}
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	switch {
 	case len(s.seen) == 0 && f.Apps.Address == "":
 		return panes.Notice(f, s, themes.Dim, "No proxy runs. The screen Clients starts one.")
@@ -147,8 +147,8 @@ func addCauses(p *panes.Sheet, w *waits.Group) {
 	}
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 	name := s.of
 	if len(s.seen) > 0 {
 		name = s.seen[0].Name()
@@ -157,10 +157,10 @@ func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	return append(ui.Line{}.Dim("Clients > "), s.table.Heading(name)...), right
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key { return s.table.Keys() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string {
 	if len(s.seen) == 0 {
 		return ""
@@ -168,13 +168,13 @@ func (s *Screen) Selection() string {
 	return s.seen[0].Name()
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if i := slices.IndexFunc(s.waits, func(w waits.Group) bool { return id(&w) == s.table.Selection() }); i >= 0 {
 		return s.waits[i].Wait

@@ -12,7 +12,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -109,7 +109,7 @@ func addConsumers(d *panes.Detail) {
 				{Text: m.ClientID},
 				{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
 				{Text: g.ID},
-				{Text: parts.WithArrows(m.Reads()), Role: themes.Dim},
+				{Text: contract.WithArrows(m.Reads()), Role: themes.Dim},
 			}})
 		}
 	}
@@ -126,7 +126,7 @@ var consumerColumns = []ui.Column{
 // addOwnClients lists the clients that kdrill runs, unless the proxy knows them.
 func addOwnClients(d *panes.Detail) {
 	var rows []ui.Row
-	for _, n := range parts.Nodes(d.Data) {
+	for _, n := range contract.Nodes(d.Data) {
 		status, _ := d.Node(n.Name)
 		isListed := slices.ContainsFunc(d.Apps.Clients, func(c apps.Client) bool { return c.Client == n.Name || c.Application == n.Name })
 		if status.Role == cluster.Measuring && !isListed {

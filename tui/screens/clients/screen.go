@@ -10,7 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
@@ -18,19 +18,19 @@ import (
 
 // Screen lists the clients. The ones that wait come first, and the ones that have disconnected last.
 type Screen struct {
-	data  parts.Data
+	data  contract.Data
 	table ui.Table
 	// faulty shows only clients that wait.
 	faulty bool
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
-	parts.Rawer
-	parts.Tabular
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
+	contract.Rawer
+	contract.Tabular
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -48,9 +48,9 @@ func New() *Screen {
 	)}
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if d, ok := msg.(parts.Data); ok {
+	if d, ok := msg.(contract.Data); ok {
 		s.data = d
 		s.fill()
 	}
@@ -168,11 +168,11 @@ func (s *Screen) now(c *apps.Client) ui.Cell {
 	return ui.Cell{Text: "ok", Role: themes.Good}
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	if len(f.Apps.Clients) == 0 {
 		d := &panes.Detail{Frame: f}
 		d.Text(panes.MainPane(f, s), panes.WidePane, begin)
@@ -183,8 +183,8 @@ func (s *Screen) View(f parts.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Clients")
 	if len(f.Apps.Clients) == 0 { // the cluster may have others
 		left = ui.Styled(themes.Strong, "Clients")
@@ -224,7 +224,7 @@ func (s *Screen) waiting() (n int) {
 	return n
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	runs, hint := "", "start the proxy"
 	if n, found := proxyOf(s.data); found && n.State.Runs() {
@@ -250,12 +250,15 @@ func (s *Screen) Keys() []ui.Key {
 		},
 		{
 			Keys: "u", Does: "revert all faults of clients", Task: ui.Rehearsing, Hint: "heal", Not: heals,
-			Act: func() []ui.Request { return []ui.Request{parts.HealClients{Proxy: proxy.Name}} },
+			Act: func() []ui.Request { return []ui.Request{contract.HealClients{Proxy: proxy.Name}} },
 		},
 		{Keys: "enter d", Does: "explain its waits", Hint: "why it waited", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.ClientScreen, Arg: c.String()}}
+			return []ui.Request{ui.Open{Screen: contract.ClientScreen, Arg: c.String()}}
 		}},
-		{Keys: "n", Does: "start the proxy for applications", Task: ui.Rehearsing, Hint: hint, Not: runs, Act: func() []ui.Request { return []ui.Request{parts.StartProxy{}} }},
+		{
+			Keys: "n", Does: "start the proxy for applications", Task: ui.Rehearsing, Hint: hint, Not: runs,
+			Act: func() []ui.Request { return []ui.Request{contract.StartProxy{}} },
+		},
 		{Keys: "F", Does: "show only clients that wait, or all", Act: func() []ui.Request {
 			s.faulty = !s.faulty
 			s.fill()
@@ -265,7 +268,7 @@ func (s *Screen) Keys() []ui.Key {
 }
 
 // proxyOf returns the node of the proxy.
-func proxyOf(d parts.Data) (n cluster.NodeStatus, found bool) {
+func proxyOf(d contract.Data) (n cluster.NodeStatus, found bool) {
 	if d.Status != nil {
 		n, found = d.Status.Proxy()
 	}
@@ -281,7 +284,7 @@ func (s *Screen) selected() (apps.Client, bool) {
 	return apps.Client{}, false
 }
 
-// Selection implements parts.Selector. Without a client, it is the address that applications need.
+// Selection implements contract.Selector. Without a client, it is the address that applications need.
 func (s *Screen) Selection() string {
 	if c, ok := s.selected(); ok {
 		return c.Name()
@@ -289,16 +292,16 @@ func (s *Screen) Selection() string {
 	return s.data.Apps.Address
 }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if c, ok := s.selected(); ok {
 		return c

@@ -17,7 +17,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/majority"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
@@ -26,21 +26,21 @@ import (
 
 // Screen lists the coordinators.
 type Screen struct {
-	data    parts.Data
+	data    contract.Data
 	table   ui.Table
 	kraft   bool
 	members []admin.Coordinator
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Rawer
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Rawer
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -81,24 +81,24 @@ func (s *Screen) columns(kraft bool) {
 	s.table.Empty = "No ZooKeeper node is known yet."
 }
 
-// Interest implements parts.Interested. It needs the answers to mntr, and in a local cluster the sessions.
+// Interest implements contract.Interested. It needs the answers to mntr, and in a local cluster the sessions.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{Coordinators: true, Sessions: s.data.IsLocal() && s.data.IsTall()}
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if c, ok := s.selected(); ok {
 		return c
@@ -121,14 +121,14 @@ func (s *Screen) selected() (admin.Coordinator, bool) {
 // name returns the name of a node in the list of nodes.
 func (s *Screen) name(c admin.Coordinator) string {
 	if s.kraft {
-		return parts.KRaftName(s.data, c)
+		return contract.KRaftName(s.data, c)
 	}
 	return wording.CoordinatorName(s.data, c.Address)
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok || d.Snapshot == nil {
 		return nil
 	}
@@ -240,20 +240,20 @@ func latency(c admin.Coordinator) string {
 	}
 }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Keys implements parts.Screen. The keys act on the marked nodes, or on the selected one.
+// Keys implements contract.Screen. The keys act on the marked nodes, or on the selected one.
 func (s *Screen) Keys() []ui.Key {
 	node := s.table.Selection()
-	keys := verbs.ZooKeeperKeys(s.data, parts.CoordinatorsScreen)
+	keys := verbs.ZooKeeperKeys(s.data, contract.CoordinatorsScreen)
 	faults := verbs.FaultKeys(s.data, node, "", "there is no ZooKeeper node yet")
 	if s.table.Marked() > 0 {
 		faults = verbs.FaultsKeys(s.data, s.table.Chosen())
 	}
 	keys = append(append(keys, faults...),
 		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.LogScreen, Arg: node}}
+			return []ui.Request{ui.Open{Screen: contract.LogScreen, Arg: node}}
 		}})
 	return s.table.With(keys)
 }
@@ -261,8 +261,8 @@ func (s *Screen) Keys() []ui.Key {
 // isRead reports whether a member has answered, or has failed to.
 func isRead(c admin.Coordinator) bool { return c.Role != "" || c.Error != "" || !c.Answered.IsZero() }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	name := "ZooKeeper nodes"
 	if s.kraft {
 		name = "Quorum" // the table also has its observers
@@ -306,12 +306,12 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
-	switch none := parts.NoZooKeeper(f.Data); {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
+	switch none := contract.NoZooKeeper(f.Data); {
 	case f.Snapshot == nil:
 		return panes.Notice(f, s, themes.Dim, "Looking for ZooKeeper nodes. They appear here as soon as one of them answers.")
 	case len(s.members) > 0:

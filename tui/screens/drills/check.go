@@ -9,14 +9,14 @@ import (
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // checkKey opens the form for kdrill check.
-func checkKey(data parts.Data, kept play.Store) ui.Key {
+func checkKey(data contract.Data, kept play.Store) ui.Key {
 	not := data.Access.NoFaults
 	if not == "" && data.IsPlaying() {
 		not = ui.Keyed("a drill is running: press {X} to stop it")
@@ -63,13 +63,14 @@ func checkForm(kept play.Store) *form.Form {
 			if err := r.Check(""); err != nil {
 				return nil, err
 			}
-			return []ui.Request{ui.Ask{Overlay: askCheck(r.Name, r.Line(), parts.PlayDrill{Drill: kept.CheckFile(r.Name), Check: &r})}}, nil
+			run := contract.PlayDrill{Drill: kept.CheckFile(r.Name), Check: &r}
+			return []ui.Request{ui.Ask{Overlay: askCheck(r.Name, r.Line(), run)}}, nil
 		},
 	})
 }
 
 // askCheck describes what a check does to the user's program.
-func askCheck(name, line string, run parts.PlayDrill) *ui.Confirm {
+func askCheck(name, line string, run contract.PlayDrill) *ui.Confirm {
 	var body []ui.Line
 	for _, sentence := range strings.SplitAfter(check.Warning(name), ". ") {
 		body = append(body, ui.Plain(strings.TrimSpace(sentence)))

@@ -1,7 +1,7 @@
 // Package drills shows rehearsals: [List] has all drills with their last results, and [Run] has one drill while it runs or afterwards.
 //
-// The drills arrive as [parts.Drills] when a screen opens and when a drill ends. The running drill is a part of the data. Both screens run on the root
-// model's goroutine.
+// The drills arrive as [contract.Drills] when a screen opens and when a drill ends. The running drill is a part of the data.
+// Both screens run on the root model's goroutine.
 package drills
 
 import (
@@ -15,7 +15,7 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -23,20 +23,20 @@ import (
 
 // List is the screen with all drills.
 type List struct {
-	data  parts.Data
-	all   parts.Drills
+	data  contract.Data
+	all   contract.Drills
 	read  bool
 	asked string // the id of the last check that was opened
 	table ui.Table
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Filterable
-	parts.Selector
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Filterable
+	contract.Selector
+	contract.Visited
 } = (*List)(nil)
 
 // NewList returns the screen.
@@ -52,31 +52,31 @@ func NewList() *List {
 	return l
 }
 
-// Enter implements parts.Visited.
-func (l *List) Enter() []ui.Request { return []ui.Request{parts.ReadDrills{}} }
+// Enter implements contract.Visited.
+func (l *List) Enter() []ui.Request { return []ui.Request{contract.ReadDrills{}} }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (l *List) Leave() []ui.Request { return nil }
 
-// IsLoading implements parts.Loader.
+// IsLoading implements contract.Loader.
 func (l *List) IsLoading(string) bool { return !l.read }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (l *List) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		l.data = msg
 		// A check has begun, whose drill may be new.
 		if r := msg.Drill; msg.IsPlaying() && r.Check != nil && len(r.Cases) == 0 && r.ID != l.asked {
 			l.asked = r.ID
-			return []ui.Request{ui.Open{Screen: parts.DrillScreen, Arg: r.File}}
+			return []ui.Request{ui.Open{Screen: contract.DrillScreen, Arg: r.File}}
 		}
-	case parts.Done:
-		if _, ok := msg.Action.(parts.PlayDrill); ok {
-			return []ui.Request{parts.ReadDrills{}}
+	case contract.Done:
+		if _, ok := msg.Action.(contract.PlayDrill); ok {
+			return []ui.Request{contract.ReadDrills{}}
 		}
 		return nil
-	case parts.Drills:
+	case contract.Drills:
 		l.all, l.read = msg, true
 	default:
 		return nil
@@ -101,7 +101,7 @@ func (l *List) Update(msg any) []ui.Request {
 func word(d script.Drill) string { return cmp.Or(d.File, d.Name) }
 
 // latest returns the running or the last run of a drill.
-func latest(d parts.Data, kept []play.Run, of script.Drill) *play.Run {
+func latest(d contract.Data, kept []play.Run, of script.Drill) *play.Run {
 	r, all := d.Drill, runsOf(kept, of)
 	if r != nil && (r.Drill != of.Name || r.File != of.File) {
 		r = nil
@@ -128,13 +128,13 @@ func outcome(r *play.Run) string {
 	return wording.Verdict(r.Verdict)
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (l *List) Keys() []ui.Key {
 	d, none := l.selected()
 	return l.table.With([]ui.Key{
 		{
 			Keys: "enter d", Does: "show its cases and results", Hint: "open", Not: none,
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.DrillScreen, Arg: word(d)}} },
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.DrillScreen, Arg: word(d)}} },
 		},
 		runKey(l.data, d, none, nil),
 		guideKey(l.data, d, none, nil),
@@ -152,16 +152,16 @@ func (l *List) selected() (d script.Drill, none string) {
 	return d, "no drill is selected"
 }
 
-// Title implements parts.Screen.
-func (l *List) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (l *List) Title(contract.Frame) (left, right ui.Line) {
 	return l.table.Heading("Drills"), ui.Line{}.Dim("kdrill drill init writes a new one")
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*List) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (l *List) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (l *List) View(f contract.Frame) string {
 	switch {
 	case !l.read:
 		return panes.Notice(f, l, themes.Dim, "Reading the drills.")
@@ -174,11 +174,11 @@ func (l *List) View(f parts.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, l), Table: &l.table, Detail: l.detail, Reserved: f.Height / 3}.Draw(f)
 }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (l *List) Selection() string { return l.table.Selection() }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (l *List) Filter() string { return l.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (l *List) SetFilter(text string) { l.table.SetFilter(text) }

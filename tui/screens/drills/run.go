@@ -12,7 +12,7 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
@@ -22,8 +22,8 @@ import (
 // Run is the screen of one drill.
 type Run struct {
 	word     string // its name or file
-	data     parts.Data
-	all      parts.Drills
+	data     contract.Data
+	all      contract.Drills
 	read     bool
 	table    ui.Table
 	measures []script.Measure // of its columns
@@ -32,13 +32,13 @@ type Run struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Visited
 } = (*Run)(nil)
 
 // NewRun returns the screen of a drill.
@@ -76,23 +76,23 @@ func (r *Run) show(measures []script.Measure) {
 	r.table.Empty = "The drill has no cases."
 }
 
-// Enter implements parts.Visited.
-func (r *Run) Enter() []ui.Request { return []ui.Request{parts.ReadDrills{}} }
+// Enter implements contract.Visited.
+func (r *Run) Enter() []ui.Request { return []ui.Request{contract.ReadDrills{}} }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (r *Run) Leave() []ui.Request { return nil }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (r *Run) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		r.data = msg
-	case parts.Done:
-		if _, ok := msg.Action.(parts.PlayDrill); ok {
-			return []ui.Request{parts.ReadDrills{}}
+	case contract.Done:
+		if _, ok := msg.Action.(contract.PlayDrill); ok {
+			return []ui.Request{contract.ReadDrills{}}
 		}
 		return nil
-	case parts.Drills:
+	case contract.Drills:
 		r.all, r.read = msg, true
 		if measures := measuresOf(r.drill()); !slices.Equal(measures, r.measures) {
 			r.show(measures)
@@ -189,10 +189,10 @@ func (r *Run) selected() (c play.Case, ok bool) {
 	return c, false
 }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (r *Run) Chosen() []string { return r.table.Chosen() }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (r *Run) Keys() []ui.Key {
 	none, alone := "", ""
 	if _, ok := r.selected(); !ok {
@@ -233,7 +233,7 @@ func (r *Run) open() []ui.Request {
 			all = append(all, ui.Styled(wording.VerdictRole(c.Outcome), why))
 		}
 		for _, l := range slices.Concat(report.Programs(*run, c), lines) {
-			all = append(all, ui.Plain(parts.WithArrows(l)))
+			all = append(all, ui.Plain(contract.WithArrows(l)))
 		}
 		return all
 	}}}}
@@ -248,8 +248,8 @@ func (r *Run) save() []ui.Request {
 	return []ui.Request{ui.Save{Name: run.ID + ".html", Text: page.String()}}
 }
 
-// Title implements parts.Screen.
-func (r *Run) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (r *Run) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Strong("Drill  " + r.drill().Name)
 	run, live := r.run()
 	switch {
@@ -281,25 +281,25 @@ func count(r *play.Run, o measure.Outcome) (n int) {
 	return n
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Run) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (r *Run) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (r *Run) View(f contract.Frame) string {
 	if !r.read {
 		return panes.Notice(f, r, themes.Dim, "Reading the drill.")
 	}
 	return panes.List{Pane: panes.MainPane(f, r), Table: &r.table, Detail: r.detail, Reserved: f.Height * 3 / 5}.Draw(f)
 }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (r *Run) Selection() string { return r.table.Selection() }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (r *Run) Filter() string { return r.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (r *Run) SetFilter(text string) { r.table.SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (r *Run) Unmark() bool { return r.table.Unmark() }

@@ -7,7 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -31,7 +31,7 @@ func (s *Screen) readLags() ui.Request {
 	if s.chart.asked = !s.data.Now.IsZero(); !s.chart.asked { // the console has only just started
 		return nil
 	}
-	return parts.ReadLags{Group: s.id, From: s.data.Now.Add(-periods[s.chart.period]), To: s.data.Now}
+	return contract.ReadLags{Group: s.id, From: s.data.Now.Add(-periods[s.chart.period]), To: s.data.Now}
 }
 
 // points returns the recorded lags, and then the console's own.

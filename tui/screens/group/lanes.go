@@ -8,7 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/takeover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -34,7 +34,7 @@ func (s *Screen) latestDeparture() *takeover.Departure {
 	return &s.departures[len(s.departures)-1]
 }
 
-// ShowsAnswer implements parts.Answering.
+// ShowsAnswer implements contract.Answering.
 func (s *Screen) ShowsAnswer() bool {
 	return s.data.Story != nil && s.data.Story.Group == s.id && s.latestDeparture() != nil
 }
@@ -107,7 +107,7 @@ func (s *Screen) shownPeriod(now time.Time) time.Duration {
 }
 
 // drawReaders draws the answer to the last departure, the lanes, and the lag on the same time axis.
-func (s *Screen) drawReaders(f parts.Frame) string {
+func (s *Screen) drawReaders(f contract.Frame) string {
 	const lagWidth, minLagRows, maxLagRows = len("  lag 99,999"), 2, 4
 	width, height := f.Width-ui.Margin, f.Height-ui.Border-1
 	pane := ui.Titled("Who reads what")

@@ -10,7 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/takeover"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
@@ -158,7 +158,7 @@ func (s *Screen) addKey() ui.Key {
 		return key
 	}
 
-	member := parts.AddClient{Topic: s.group.Partitions[0].Topic, Group: s.id}
+	member := contract.AddClient{Topic: s.group.Partitions[0].Topic, Group: s.id}
 	key.Act = func() []ui.Request {
 		s.tab = membersTab
 		question := &ui.Confirm{

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/shell"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -72,11 +72,11 @@ func (s *Screen) readNext(opens bool) []ui.Request {
 		return s.openNext()
 	}
 	s.next = next{at: at, opens: opens}
-	return []ui.Request{parts.Tail{Name: s.tailName(), Spec: wording.RecordAt(at)}}
+	return []ui.Request{contract.Tail{Name: s.tailName(), Spec: wording.RecordAt(at)}}
 }
 
 // onBatch takes the answer.
-func (s *Screen) onBatch(b parts.Batch) []ui.Request {
+func (s *Screen) onBatch(b contract.Batch) []ui.Request {
 	n := &s.next
 	switch {
 	case n.record != nil:

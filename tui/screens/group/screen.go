@@ -12,7 +12,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/takeover"
@@ -31,7 +31,7 @@ const (
 // Screen shows one group.
 type Screen struct {
 	id     string
-	data   parts.Data
+	data   contract.Data
 	tab    int
 	tables [tabs]ui.Table
 	group  *admin.Group // nil if it was not found
@@ -47,17 +47,17 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Answering
-	parts.Carrier
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Rawer
-	parts.Visited
-	parts.Tabular
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Answering
+	contract.Carrier
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Rawer
+	contract.Visited
+	contract.Tabular
 } = (*Screen)(nil)
 
 // inFlight is an additional column for share groups.
@@ -81,23 +81,23 @@ func New(id string) *Screen {
 	return s
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		if s.data = msg; msg.Snapshot != nil {
 			return s.onData(msg)
 		}
-	case parts.Selection:
+	case contract.Selection:
 		s.tables[lagTab].Select(msg.Partition.String())
-	case parts.Lags:
+	case contract.Lags:
 		if msg.Group == s.id {
 			s.chart.recorded, s.chart.until = msg.Points, time.Time{}
 			if n := len(msg.Points); n > 0 {
 				s.chart.until = msg.Points[n-1].At
 			}
 		}
-	case parts.Batch:
+	case contract.Batch:
 		if msg.Name == s.tailName() {
 			return s.onBatch(msg)
 		}
@@ -105,7 +105,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	return nil
 }
 
-// Enter implements parts.Visited. A group whose worst finding is about its members opens with them.
+// Enter implements contract.Visited. A group whose worst finding is about its members opens with them.
 func (s *Screen) Enter() []ui.Request {
 	if len(s.findings) > 0 {
 		if s.tab = lagTab; s.findings[0].Kind == admin.Restless {
@@ -118,16 +118,16 @@ func (s *Screen) Enter() []ui.Request {
 	return []ui.Request{s.readLags()}
 }
 
-// IsLoading implements parts.Loader.
+// IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(string) bool { return !s.read }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *Screen) Leave() []ui.Request {
 	s.next, s.chart.asked = next{}, false
-	return []ui.Request{parts.Untail{Name: s.tailName()}}
+	return []ui.Request{contract.Untail{Name: s.tailName()}}
 }
 
-func (s *Screen) onData(d parts.Data) []ui.Request {
+func (s *Screen) onData(d contract.Data) []ui.Request {
 	s.findings = d.Findings().ByGroup[s.id]
 	s.read = s.read || !d.Snapshot.GroupsAt.IsZero()
 	g, ok := d.Snapshot.Group(s.id)
@@ -153,7 +153,7 @@ func (s *Screen) onData(d parts.Data) []ui.Request {
 	return requests
 }
 
-func (s *Screen) lagRows(g *admin.Group, d parts.Data) []ui.Row {
+func (s *Screen) lagRows(g *admin.Group, d contract.Data) []ui.Row {
 	old := d.StaleGroup(g) > 0
 	rows := make([]ui.Row, 0, len(g.Partitions))
 	names := wording.MemberNames(g)
@@ -212,11 +212,11 @@ func members(g *admin.Group) string {
 	return human.Plural(len(g.Members), "member")
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	switch {
 	case s.group != nil:
 		return s.draw(f)
@@ -227,7 +227,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // draw shows the findings and the table, with the details around them.
-func (s *Screen) draw(f parts.Frame) string {
+func (s *Screen) draw(f contract.Frame) string {
 	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.tables[s.tab], Detail: s.detail, Reserved: f.Height * 2 / 5}
 	for _, found := range s.findings[:min(len(s.findings), max(1, f.Height/8))] {
 		kind := wording.FindingKind(found)
@@ -277,7 +277,7 @@ func (s *Screen) addPast(d *panes.Detail) {
 	}
 	if slices.ContainsFunc(rows, func(r admin.PastRow) bool { return r.IsChange }) && s.latestDeparture() == nil {
 		pane := panes.Named("Before and now", "at "+d.Local(past.At).Format(time.TimeOnly))
-		d.Text(pane, panes.WidePane, func(p *panes.Sheet) { p.Indented(parts.PastLines(rows)...) })
+		d.Text(pane, panes.WidePane, func(p *panes.Sheet) { p.Indented(contract.PastLines(rows)...) })
 	}
 }
 
@@ -310,8 +310,8 @@ func (s *Screen) addRebalances(d *panes.Detail) {
 	d.Text(pane, panes.WidePane, func(p *panes.Sheet) { p.Lines(lines...) })
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Groups > ")
 	if s.Filter() == "" { // the rows include members that have left
 		left = left.Strong(s.id)
@@ -361,7 +361,7 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	topic, _, _ := strings.Cut(s.tables[lagTab].Selection(), "/")
 	none := ""
@@ -394,10 +394,10 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 		ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: none, Act: func() []ui.Request {
-			return s.Selected().Open(parts.TopicScreen, topic)
+			return s.Selected().Open(contract.TopicScreen, topic)
 		}},
 		ui.Key{Keys: "t", Does: "tail the partition", Hint: "tail", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: s.tables[lagTab].Selection()}}
+			return []ui.Request{ui.Open{Screen: contract.RecordsScreen, Arg: s.tables[lagTab].Selection()}}
 		}},
 	)
 	writes := s.data.Access.NoWrites
@@ -414,7 +414,7 @@ func (s *Screen) Keys() []ui.Key {
 			Does: "delete the committed offsets for the topic", Destroys: true, Task: ui.Changing, Not: forget,
 			Act: func() []ui.Request {
 				o := operate.DeleteOffsets{Group: s.id, Of: []operate.Place{{Topic: topic}}}
-				return []ui.Request{parts.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: o}}
+				return []ui.Request{contract.Preview{Title: "Delete the offsets of " + s.id, Verb: "Delete", Of: o}}
 			},
 		},
 		ui.Key{
@@ -422,7 +422,7 @@ func (s *Screen) Keys() []ui.Key {
 			Not: cmp.Or(writes, s.notMember()),
 			Act: func() []ui.Request {
 				remove := operate.RemoveMembers{Group: s.id, Members: []string{s.tables[membersTab].Selection()}}
-				return []ui.Request{parts.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: remove}}
+				return []ui.Request{contract.Preview{Title: "Remove a member of " + s.id, Verb: "Remove", Of: remove}}
 			},
 		},
 		ui.Key{
@@ -437,27 +437,27 @@ func (s *Screen) Keys() []ui.Key {
 	return keys
 }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.tables[lagTab], &s.tables[membersTab]} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.tables[s.tab].Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.tables[s.tab].SetFilter(text) }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.tables[s.tab].Selection() }
 
-// Selected implements parts.Carrier.
-func (s *Screen) Selected() parts.Selection {
-	return parts.SelectPartition(s.tables[lagTab].Selection())
+// Selected implements contract.Carrier.
+func (s *Screen) Selected() contract.Selection {
+	return contract.SelectPartition(s.tables[lagTab].Selection())
 }
 
-// Interest implements parts.Interested.
+// Interest implements contract.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Group: s.id} }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if s.group == nil {
 		return nil

@@ -9,7 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
@@ -19,7 +19,7 @@ import (
 
 // Screen lists the groups.
 type Screen struct {
-	data  parts.Data
+	data  contract.Data
 	table ui.Table
 	read  bool // the groups have been read at least once
 	// faulty shows only groups that lag or do not consume.
@@ -28,17 +28,17 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Rawer
-	parts.Tabular
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Rawer
+	contract.Tabular
+	contract.Visited
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -60,12 +60,12 @@ func New() *Screen {
 	return s
 }
 
-// IsLoading implements parts.Loader.
+// IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(string) bool { return !s.read }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if d, ok := msg.(parts.Data); ok && d.Snapshot != nil {
+	if d, ok := msg.(contract.Data); ok && d.Snapshot != nil {
 		s.data = d
 		s.read = s.read || !d.Snapshot.GroupsAt.IsZero() || len(d.Snapshot.WhyUnread("groups")) > 0
 		s.totals = describeTotals(d.Snapshot)
@@ -84,8 +84,8 @@ func (s *Screen) fill() {
 	ranks := map[string]float64{} // only of groups in trouble
 	for i := range groups {
 		if g := &groups[i]; !s.faulty || g.Lag > 0 || found[g.ID] != nil || g.Error != "" || g.State != "Stable" {
-			rows = append(rows, row(g, parts.Worst(found[g.ID]), s.data))
-			if rank := wording.GroupRank(g, parts.Worst(found[g.ID])); rank > 0 {
+			rows = append(rows, row(g, contract.Worst(found[g.ID]), s.data))
+			if rank := wording.GroupRank(g, contract.Worst(found[g.ID])); rank > 0 {
 				ranks[g.ID] = rank
 			}
 		}
@@ -103,7 +103,7 @@ func (s *Screen) fill() {
 
 const noGroups = "There are no consumer groups. One appears here when a consumer with a group.id joins or commits."
 
-func row(g *admin.Group, f *admin.Finding, d parts.Data) ui.Row {
+func row(g *admin.Group, f *admin.Finding, d contract.Data) ui.Row {
 	note := ui.Cell{}
 	age := d.StaleGroup(g)
 	switch {
@@ -144,11 +144,11 @@ func stateRole(state string) themes.Role {
 	return themes.Warn
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	if f.Snapshot != nil && f.Snapshot.Problem != "" && len(f.Snapshot.Groups) == 0 {
 		return panes.Notice(f, s, themes.Bad, wording.Trouble(f.Snapshot))
 	}
@@ -158,8 +158,10 @@ func (s *Screen) View(f parts.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail}.Draw(f)
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) { return s.table.Heading("Groups"), s.totals }
+// Title implements contract.Screen.
+func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
+	return s.table.Heading("Groups"), s.totals
+}
 
 func describeTotals(s *admin.Snapshot) (line ui.Line) {
 	rebalancing := 0
@@ -174,11 +176,13 @@ func describeTotals(s *admin.Snapshot) (line ui.Line) {
 	return line.Dim("lag ").Text(human.AtLeast(s.TotalLag()))
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	keys := []ui.Key{{
 		Keys: "enter d", Does: "open the group", Hint: "open", Not: s.none(),
-		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.GroupScreen, Arg: s.table.Selection()}} },
+		Act: func() []ui.Request {
+			return []ui.Request{ui.Open{Screen: contract.GroupScreen, Arg: s.table.Selection()}}
+		},
 	}}
 	writes := cmp.Or(s.data.Access.NoWrites, s.none())
 	chosen := s.table.Chosen()
@@ -209,37 +213,37 @@ func (s *Screen) none() string {
 	return ""
 }
 
-// Enter implements parts.Visited.
+// Enter implements contract.Visited.
 func (s *Screen) Enter() []ui.Request { return nil }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *Screen) Leave() []ui.Request {
 	s.table.Unpin()
 	return nil
 }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Interest implements parts.Interested.
+// Interest implements contract.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Groups: true} }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if s.data.Snapshot != nil {
 		if g, ok := s.data.Snapshot.Group(s.table.Selection()); ok {

@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/admin/security/access"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
@@ -17,7 +17,8 @@ import (
 )
 
 var acls = Kind{
-	Name: parts.ACLsScreen, Also: "acl access-rules", Title: "Access rules", Does: "who may read, write or change what (ACLs)", Marks: true,
+	Name: contract.ACLsScreen, Also: "acl access-rules", Title: "Access rules", Does: "who may read, write or change what (ACLs)",
+	Marks: true,
 	Empty: "There are no access rules. Press {n} to add one. " +
 		"Until then, only super users may do anything, unless allow.everyone.if.no.acl.found is true.",
 	Page: func(string) inspect.Page { return inspect.ACLs{} },
@@ -43,21 +44,21 @@ func ruleKeys(s Selection) []ui.Key {
 	}
 	return []ui.Key{
 		{Keys: "enter", Does: "show what this principal may do", Hint: "what it may do", Not: s.None, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.AccessScreen, Arg: principal}}
+			return []ui.Request{ui.Open{Screen: contract.AccessScreen, Arg: principal}}
 		}},
 		{
 			Keys: "n", Does: "add a rule", Hint: "new", Task: ui.Changing, Not: s.Data.Access.NoWrites,
 			Act: func() []ui.Request { return newRule(s.Data, principal) },
 		},
 		{Keys: "D", Does: "delete the rule", Hint: "delete", Task: ui.Changing, Not: notDeleted, Act: func() []ui.Request {
-			return []ui.Request{parts.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
+			return []ui.Request{contract.Preview{Title: "Delete access rules", Verb: "Delete", Of: operate.DeleteACLs{Exactly: exactly}}}
 		}},
 		{
 			Does: "delete all rules of this principal", Destroys: true, Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None),
 			Act: func() []ui.Request {
 				filter := access.Filter{Principals: []string{principal}, Targets: access.Targets{Pattern: access.Literal}}
 				o := operate.DeleteACLs{Matching: filter}
-				return []ui.Request{parts.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
+				return []ui.Request{contract.Preview{Title: "Delete all rules of " + principal, Verb: "Delete", Of: o, Type: principal}}
 			},
 		},
 		{
@@ -69,7 +70,7 @@ func ruleKeys(s Selection) []ui.Key {
 
 // principalAccess shows what a principal may do. Its argument may also name a resource: User:ann on topic orders.
 var principalAccess = Kind{
-	Name: parts.AccessScreen, Title: "Permissions", Does: "what a principal may do", Example: "User:ann", Parent: parts.ACLsScreen,
+	Name: contract.AccessScreen, Title: "Permissions", Does: "what a principal may do", Example: "User:ann", Parent: contract.ACLsScreen,
 	Empty: "No rule allows or denies anything to this principal.",
 	Page: func(arg string) inspect.Page {
 		principal, on, found := strings.Cut(arg, " on ")
@@ -96,7 +97,7 @@ var principalAccess = Kind{
 }
 
 // askAccess asks for a principal and a resource, and opens the answer.
-func askAccess(d parts.Data, principal string) []ui.Request {
+func askAccess(d contract.Data, principal string) []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: form.New(form.Form{
 		Title: "What may a principal do?", Verb: "check",
 		Fields: []form.Field{
@@ -105,7 +106,7 @@ func askAccess(d parts.Data, principal string) []ui.Request {
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			p, err := access.ParsePrincipal(v.Raw("principal"))
-			open := ui.Open{Screen: parts.AccessScreen, Arg: p + " on " + v.Get("on")}
+			open := ui.Open{Screen: contract.AccessScreen, Arg: p + " on " + v.Get("on")}
 			return []ui.Request{open}, cmp.Or(err, access.CheckPrincipal(p))
 		},
 	})}}
@@ -114,7 +115,7 @@ func askAccess(d parts.Data, principal string) []ui.Request {
 const resourceHelp = "topic orders, topic shop* for a prefix, group billing, transactional-id pay, or cluster"
 
 // resourceField completes the names of topics and groups.
-func resourceField(d parts.Data) form.Field {
+func resourceField(d contract.Data) form.Field {
 	completions := []string{access.Cluster}
 	for _, name := range ask.TopicNames(d) {
 		completions = append(completions, access.Topic+" "+name)
@@ -150,7 +151,7 @@ func targetsOf(text string) (t access.Targets, err error) {
 var permissions = []string{"allow", "deny"}
 
 // newRule opens a form to add rules.
-func newRule(d parts.Data, principal string) []ui.Request {
+func newRule(d contract.Data, principal string) []ui.Request {
 	read := func(v form.Values) (o operate.AddACLs, err error) {
 		p, err := access.ParsePrincipal(v.Raw("principal"))
 		if err != nil {
@@ -196,7 +197,7 @@ func newRule(d parts.Data, principal string) []ui.Request {
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{parts.Preview{Title: "Add access rules", Verb: "Add", Of: o, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Title: "Add access rules", Verb: "Add", Of: o, Form: dialog}}, err
 		},
 	})
 	return verbs.AskIfPermitted(operate.AddACLs{}, dialog)

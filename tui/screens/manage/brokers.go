@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
@@ -16,9 +16,9 @@ import (
 )
 
 var brokerConfigs = Kind{
-	Name: parts.BrokerScreen, Title: "Configs", Does: "configs of a broker",
+	Name: contract.BrokerScreen, Title: "Configs", Does: "configs of a broker",
 	Empty:   "No value is set for all brokers. Press {n} to set one.",
-	Example: "broker-1", Parent: parts.NodesScreen,
+	Example: "broker-1", Parent: contract.NodesScreen,
 	Page: func(arg string) inspect.Page { return inspect.BrokerConfigs{Broker: brokerID(arg), All: true} },
 	Keys: brokerConfigKeys,
 }
@@ -61,7 +61,7 @@ func brokerConfigKeys(s Selection) []ui.Key {
 }
 
 // newBrokerConfig opens a form for a config that the list does not have, such as one with the prefix of a listener.
-func newBrokerConfig(d parts.Data, of operate.AlterConfigs) []ui.Request {
+func newBrokerConfig(d contract.Data, of operate.AlterConfigs) []ui.Request {
 	alter := func(v form.Values) operate.AlterConfigs {
 		of.Set = map[string]string{v.Get("config"): v.Get("value")}
 		return of
@@ -87,7 +87,7 @@ func newBrokerConfig(d parts.Data, of operate.AlterConfigs) []ui.Request {
 		},
 		Line: func(v form.Values) string { return d.Line(alter(v)) },
 		Submit: func(v form.Values) ([]ui.Request, error) {
-			return []ui.Request{parts.Preview{Title: "Set a config of " + of.Owner(), Verb: "Set", Of: alter(v), Form: dialog}}, nil
+			return []ui.Request{contract.Preview{Title: "Set a config of " + of.Owner(), Verb: "Set", Of: alter(v), Form: dialog}}, nil
 		},
 	})
 	return verbs.AskIfPermitted(of, dialog)

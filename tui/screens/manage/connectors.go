@@ -9,13 +9,13 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/internal/userfile"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 var connectors = Kind{
-	Name: parts.ConnectorsScreen, Also: "connect", Title: "Connectors", Does: "connectors of Kafka Connect and their tasks",
+	Name: contract.ConnectorsScreen, Also: "connect", Title: "Connectors", Does: "connectors of Kafka Connect and their tasks",
 	Empty: "Kafka Connect has no connectors. Press {n} to create one from a file.",
 	Page:  func(string) inspect.Page { return inspect.Connectors{} },
 	Marks: true,
@@ -28,7 +28,7 @@ var connectors = Kind{
 		writes := cmp.Or(s.Data.Access.NoWrites, s.None)
 		change := func(title, verb string, o operate.Operation, confirm string) func() []ui.Request {
 			return func() []ui.Request {
-				return []ui.Request{parts.Preview{Title: title + " " + named(names), Verb: verb, Of: o, Type: confirm}}
+				return []ui.Request{contract.Preview{Title: title + " " + named(names), Verb: verb, Of: o, Type: confirm}}
 			}
 		}
 		turn := operate.TurnConnectors{Names: names, To: connect.Paused}
@@ -59,7 +59,7 @@ func named(names []string) string {
 	return human.Plural(len(names), "connector")
 }
 
-func applyConnector(d parts.Data) []ui.Request {
+func applyConnector(d contract.Data) []ui.Request {
 	var dialog *form.Form
 	dialog = form.New(form.Form{
 		Title:  "Create or change a connector",
@@ -75,7 +75,7 @@ func applyConnector(d parts.Data) []ui.Request {
 				return nil, err
 			}
 			o, err := operate.ParseConnector(path, text, "")
-			return []ui.Request{parts.Preview{Title: "Configure " + o.Name, Verb: "Apply", Of: o, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Title: "Configure " + o.Name, Verb: "Apply", Of: o, Form: dialog}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: dialog}}

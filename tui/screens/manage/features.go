@@ -7,7 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -29,7 +29,7 @@ var features = Kind{
 }
 
 // changeLevel opens a form for the new level of a feature.
-func changeLevel(d parts.Data, f *inspect.Feature) []ui.Request {
+func changeLevel(d contract.Data, f *inspect.Feature) []ui.Request {
 	read := func(v form.Values) (operate.UpdateFeatures, error) {
 		level, err := admin.ParseLevel(f.Name, v.Get("level"))
 		return operate.UpdateFeatures{Levels: map[string]int16{f.Name: level}, Down: level < f.Level}, err
@@ -52,7 +52,7 @@ func changeLevel(d parts.Data, f *inspect.Feature) []ui.Request {
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{parts.Preview{Title: "Change the level of " + f.Name, Verb: "Change", Of: o, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Title: "Change the level of " + f.Name, Verb: "Change", Of: o, Form: dialog}}, err
 		},
 	})
 	return verbs.AskIfPermitted(operate.UpdateFeatures{}, dialog)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"kdrill/admin/inspect"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -37,7 +37,7 @@ type Kind struct {
 
 // Selection is what the keys of a list act on.
 type Selection struct {
-	Data parts.Data
+	Data contract.Data
 	Arg  string         // the subject of the screen
 	Row  *inspect.Row   // under the cursor, nil for none
 	All  []*inspect.Row // the marked rows, or the one under the cursor

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -44,5 +44,5 @@ func cordon(d inspect.LogDir) []ui.Request {
 	} else {
 		o.Set = map[string]string{"cordoned.log.dirs": strings.Join(all, ",")}
 	}
-	return []ui.Request{parts.Preview{Title: title, Verb: verb, Of: o}}
+	return []ui.Request{contract.Preview{Title: title, Verb: verb, Of: o}}
 }

@@ -3,7 +3,7 @@ package manage
 import (
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,22 +22,22 @@ type Tab struct {
 
 // Menu lists the hidden tabs, and the kinds of lists.
 type Menu struct {
-	hidden   func(*parts.Data) []Tab
+	hidden   func(*contract.Data) []Tab
 	table    ui.Table
-	data     parts.Data
+	data     contract.Data
 	previews map[ui.ScreenName]*Screen // they also get the answers for the open lists
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
-	parts.Refreshable
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
+	contract.Refreshable
 } = (*Menu)(nil)
 
 // NewMenu returns the menu.
-func NewMenu(hidden func(*parts.Data) []Tab) *Menu {
+func NewMenu(hidden func(*contract.Data) []Tab) *Menu {
 	m := &Menu{hidden: hidden, table: ui.NewTable(ui.Column{Title: "list", Min: 14}, ui.Column{Title: "shows", Min: 20, Fill: true})}
 	m.previews = map[ui.ScreenName]*Screen{}
 	for _, kind := range Kinds {
@@ -47,18 +47,18 @@ func NewMenu(hidden func(*parts.Data) []Tab) *Menu {
 	return m
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (m *Menu) Filter() string { return m.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (m *Menu) SetFilter(text string) { m.table.SetFilter(text) }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (m *Menu) Selection() string { return m.table.Selection() }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (m *Menu) Update(msg any) []ui.Request {
-	if d, ok := msg.(parts.Data); ok {
+	if d, ok := msg.(contract.Data); ok {
 		var rows []ui.Row
 		for _, t := range m.hidden(&d) {
 			title := ui.Cell{Text: ui.KeyFor(t.Key) + " " + t.Title, Role: themes.Strong}
@@ -75,7 +75,7 @@ func (m *Menu) Update(msg any) []ui.Request {
 		m.data = d
 		return m.readPreview()
 	}
-	if answer, ok := msg.(parts.Inspected); ok {
+	if answer, ok := msg.(contract.Inspected); ok {
 		for _, preview := range m.previews {
 			preview.data.Now = m.data.Now
 			preview.Update(answer)
@@ -98,7 +98,7 @@ func (m *Menu) readPreview() []ui.Request {
 	return p.read()
 }
 
-// Refresh implements parts.Refreshable.
+// Refresh implements contract.Refreshable.
 func (m *Menu) Refresh() []ui.Request {
 	if p := m.preview(); p != nil {
 		return p.Refresh()
@@ -106,30 +106,30 @@ func (m *Menu) Refresh() []ui.Request {
 	return nil
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (m *Menu) Keys() []ui.Key {
 	return m.table.With([]ui.Key{{Keys: "enter", Does: "open the list", Hint: "open", Act: func() []ui.Request {
 		if m.table.Selection() == clustersRow {
-			return parts.OpenClusters()
+			return contract.OpenClusters()
 		}
 		return []ui.Request{ui.Open{Screen: ui.ScreenName(m.table.Selection())}}
 	}}})
 }
 
-// Title implements parts.Screen.
-func (m *Menu) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (m *Menu) Title(contract.Frame) (left, right ui.Line) {
 	if len(m.hidden(&m.data)) > 0 {
 		return m.table.Heading(MoreTitle), nil
 	}
 	return m.table.Heading("Manage"), nil
 }
 
-// View implements parts.Screen.
-func (m *Menu) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (m *Menu) View(f contract.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, m), Table: &m.table, Detail: m.detail}.Draw(f)
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (m *Menu) DrawsPanes() {}
 
 // detail shows what the selected list offers, and its first rows.

@@ -4,12 +4,12 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
 func TestASmallMenuDescribesEachListWithoutReadingIt(t *testing.T) {
-	for _, data := range []parts.Data{{}, uitest.Healthy()} {
+	for _, data := range []contract.Data{{}, uitest.Healthy()} {
 		menu := NewMenu(noTabs)
 		if requests := menu.Update(data); len(requests) > 0 {
 			t.Errorf("it sends %v", requests)
@@ -23,4 +23,4 @@ func TestASmallMenuDescribesEachListWithoutReadingIt(t *testing.T) {
 	}
 }
 
-func noTabs(*parts.Data) []Tab { return nil }
+func noTabs(*contract.Data) []Tab { return nil }

@@ -3,12 +3,12 @@ package manage
 import (
 	"testing"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
 func TestTheMenuReadsUnaskedOnlyInAHealthyLocalCluster(t *testing.T) {
-	tall := func(d parts.Data) parts.Data {
+	tall := func(d contract.Data) contract.Data {
 		d.Page = 30
 		return d
 	}

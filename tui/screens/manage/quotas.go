@@ -7,7 +7,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/admin/security/access"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -30,14 +30,15 @@ var quotas = Kind{
 				Act: func() []ui.Request { return newQuota(s.Data) },
 			},
 			{Keys: "D", Does: "delete the quota", Hint: "delete", Task: ui.Changing, Not: not, Act: func() []ui.Request {
-				return []ui.Request{parts.Preview{Title: "Delete a quota", Verb: "Delete", Of: operate.AlterQuota{Of: q.Client, All: true}}}
+				o := operate.AlterQuota{Of: q.Client, All: true}
+				return []ui.Request{contract.Preview{Title: "Delete a quota", Verb: "Delete", Of: o}}
 			}},
 		}
 	},
 }
 
 // newQuota asks whom a quota limits, and then for the limits.
-func newQuota(d parts.Data) []ui.Request {
+func newQuota(d contract.Data) []ui.Request {
 	read := func(v form.Values) (access.Client, error) {
 		of := access.Client{User: strings.TrimPrefix(v.Get("user"), "User:"), ClientID: v.Get("client id"), IP: v.Get("address")}
 		for _, name := range []*string{&of.User, &of.ClientID, &of.IP} {
@@ -62,7 +63,7 @@ func newQuota(d parts.Data) []ui.Request {
 }
 
 // setQuota opens a form with the limits of a client. An empty field removes the limit.
-func setQuota(d parts.Data, q access.Quota) []ui.Request {
+func setQuota(d contract.Data, q access.Quota) []ui.Request {
 	var limits []access.Limit
 	var fields []form.Field
 	for _, l := range access.Limits {
@@ -114,7 +115,7 @@ func setQuota(d parts.Data, q access.Quota) []ui.Request {
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{parts.Preview{Title: title, Verb: "Change", Of: o, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Title: title, Verb: "Change", Of: o, Form: dialog}}, err
 		},
 	})
 	return verbs.AskIfPermitted(operate.AlterQuota{}, dialog)

@@ -13,7 +13,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/userfile"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -28,10 +28,13 @@ var subjects = Kind{
 		name, deleted := row.Subject, row.Deleted
 		writes := cmp.Or(s.Data.Access.NoWrites, s.None)
 		return []ui.Key{
-			{Keys: "enter", Does: "show the versions of the subject", Hint: "versions", Not: s.None, Act: open(parts.SubjectScreen, name)},
+			{
+				Keys: "enter", Does: "show the versions of the subject", Hint: "versions", Not: s.None,
+				Act: open(contract.SubjectScreen, name),
+			},
 			{
 				Does: "list the topics that use the subject", Not: s.None,
-				Act: open(parts.SchemaTopicsScreen, name),
+				Act: open(contract.SchemaTopicsScreen, name),
 			},
 			{Keys: "n", Does: "register a schema from a file", Task: ui.Changing, Hint: "register", Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return registerSchema(s.Data, name) }},
 			{Keys: "e", Does: "set the compatibility level of the subject", Task: ui.Changing, Hint: "compatibility", Not: writes, Act: func() []ui.Request { return setCompatibility(s.Data, name) }},
@@ -43,7 +46,7 @@ var subjects = Kind{
 }
 
 var versions = Kind{
-	Name: parts.SubjectScreen, Title: "Schema", Does: "versions of a subject", Example: "orders-value", Parent: parts.ManageScreen,
+	Name: contract.SubjectScreen, Title: "Schema", Does: "versions of a subject", Example: "orders-value", Parent: contract.ManageScreen,
 	Page:  func(subject string) inspect.Page { return inspect.Versions{Subject: subject} },
 	Every: time.Minute, // each version is a request
 	Keys: func(s Selection) []ui.Key {
@@ -52,9 +55,9 @@ var versions = Kind{
 		return []ui.Key{
 			{
 				Keys: "=", Does: "compare the version with the one before", Hint: "compare", Not: s.None,
-				Act: open(parts.SchemaDiffScreen, s.Arg+" "+strconv.Itoa(row.Version)),
+				Act: open(contract.SchemaDiffScreen, s.Arg+" "+strconv.Itoa(row.Version)),
 			},
-			{Does: "list the topics that use the subject", Act: open(parts.SchemaTopicsScreen, s.Arg)},
+			{Does: "list the topics that use the subject", Act: open(contract.SchemaTopicsScreen, s.Arg)},
 			{Keys: "n", Does: "register a new version from a file", Task: ui.Changing, Hint: "register", Not: s.Data.Access.NoWrites, Act: func() []ui.Request { return registerSchema(s.Data, s.Arg) }},
 			{Keys: "e", Does: "set the compatibility level of the subject", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return setCompatibility(s.Data, s.Arg) }},
 			{Keys: "D", Does: "delete the version; if it is already deleted, permanently", Task: ui.Changing, Hint: "delete", Not: writes, Act: func() []ui.Request {
@@ -65,8 +68,8 @@ var versions = Kind{
 }
 
 var schemaDiff = Kind{
-	Name: parts.SchemaDiffScreen, Title: "Schema changes", Does: "changes between two versions of a schema",
-	Example: "orders-value 2", Parent: parts.ManageScreen,
+	Name: contract.SchemaDiffScreen, Title: "Schema changes", Does: "changes between two versions of a schema",
+	Example: "orders-value 2", Parent: contract.ManageScreen,
 	Page: func(arg string) inspect.Page {
 		subject, version := arg, 0
 		if i := strings.LastIndexByte(arg, ' '); i >= 0 {
@@ -79,14 +82,14 @@ var schemaDiff = Kind{
 }
 
 var schemaTopics = Kind{
-	Name: parts.SchemaTopicsScreen, Title: "Topics with schema", Does: "topics that use a schema",
-	Example: "orders-value", Parent: parts.ManageScreen,
+	Name: contract.SchemaTopicsScreen, Title: "Topics with schema", Does: "topics that use a schema",
+	Example: "orders-value", Parent: contract.ManageScreen,
 	Empty: "No topic has a name that fits the subject, and the newest records of all topics have other schemas.",
 	Page:  func(subject string) inspect.Page { return inspect.SchemaTopics{Subject: subject} },
 	Every: time.Minute, // it reads records of all topics
 	Keys: func(s Selection) []ui.Key {
 		row, _ := rowOf[inspect.TopicSchema](s)
-		read := open(parts.RecordsScreen, row.Topic)
+		read := open(contract.RecordsScreen, row.Topic)
 		return []ui.Key{{Keys: "enter", Does: "read the records of the topic", Hint: "records", Not: s.None, Act: read}}
 	},
 }
@@ -105,14 +108,14 @@ func open(screen ui.ScreenName, arg string) func() []ui.Request {
 
 // deleteSchema asks before it deletes. For a permanent deletion, the user must type the name.
 func deleteSchema(o operate.DeleteSchema, name string) []ui.Request {
-	p := parts.Preview{Title: "Delete " + name, Verb: "Delete", Of: o}
+	p := contract.Preview{Title: "Delete " + name, Verb: "Delete", Of: o}
 	if o.Permanent {
 		p.Title, p.Type = "Delete "+name+" permanently", name
 	}
 	return []ui.Request{p}
 }
 
-func setCompatibility(d parts.Data, subject string) []ui.Request {
+func setCompatibility(d contract.Data, subject string) []ui.Request {
 	const global = "global"
 	action := func(v form.Values) operate.SetCompatibility {
 		if v.Get("level") == global {
@@ -130,13 +133,13 @@ func setCompatibility(d parts.Data, subject string) []ui.Request {
 		}},
 		Line: func(v form.Values) string { return d.Line(action(v)) },
 		Submit: func(v form.Values) ([]ui.Request, error) {
-			return []ui.Request{parts.Preview{Title: "Compatibility of " + subject, Verb: "Set", Of: action(v), Form: dialog}}, nil
+			return []ui.Request{contract.Preview{Title: "Compatibility of " + subject, Verb: "Set", Of: action(v), Form: dialog}}, nil
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: dialog}}
 }
 
-func registerSchema(d parts.Data, subject string) []ui.Request {
+func registerSchema(d contract.Data, subject string) []ui.Request {
 	action := func(v form.Values) (operate.RegisterSchema, error) {
 		o := operate.RegisterSchema{Subject: v.Get("subject"), File: v.Get("file")}
 		text, err := userfile.Bytes(o.File)
@@ -168,7 +171,7 @@ func registerSchema(d parts.Data, subject string) []ui.Request {
 			if err == nil && o.Subject == "" {
 				err = errors.New("the subject is missing")
 			}
-			return []ui.Request{parts.Preview{Title: "Register a schema", Verb: "Register", Of: o, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Title: "Register a schema", Verb: "Register", Of: o, Form: dialog}}, err
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: dialog}}

@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -23,7 +23,7 @@ const readAgain = 5 * time.Second
 type Screen struct {
 	kind  Kind
 	arg   string
-	data  parts.Data
+	data  contract.Data
 	table ui.Table
 	list  *inspect.List // nil until it was read
 	rows  map[string]*inspect.Row
@@ -33,17 +33,17 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Filterable
-	parts.Refreshable
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Rawer
-	parts.Visited
-	parts.Tabular
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Filterable
+	contract.Refreshable
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Rawer
+	contract.Visited
+	contract.Tabular
 } = (*Screen)(nil)
 
 // New returns the screen of a kind.
@@ -55,25 +55,25 @@ func New(kind Kind, arg string) *Screen {
 
 func (s *Screen) name() string { return string(s.kind.Name) + " " + s.arg }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if row := s.selected(); row != nil {
 		return row.Value
@@ -83,12 +83,12 @@ func (s *Screen) Raw() any {
 
 func (s *Screen) selected() *inspect.Row { return s.rows[s.table.Selection()] }
 
-// Enter implements parts.Visited.
+// Enter implements contract.Visited.
 func (s *Screen) Enter() []ui.Request {
 	return s.Refresh()
 }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *Screen) Leave() []ui.Request { return nil }
 
 // every returns the time between two readings. After an error, it is short, so that the list returns soon.
@@ -99,7 +99,7 @@ func (s *Screen) every() time.Duration {
 	return cmp.Or(s.kind.Every, readAgain)
 }
 
-// Refresh implements parts.Refreshable.
+// Refresh implements contract.Refreshable.
 func (s *Screen) Refresh() []ui.Request {
 	s.asked = time.Time{}
 	return s.read()
@@ -111,21 +111,21 @@ func (s *Screen) read() []ui.Request {
 		return nil
 	}
 	s.asked = s.data.Now
-	return []ui.Request{parts.Inspect{Name: s.name(), Page: s.kind.Page(s.arg)}}
+	return []ui.Request{contract.Inspect{Name: s.name(), Page: s.kind.Page(s.arg)}}
 }
 
-// IsLoading implements parts.Loader.
+// IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(string) bool { return s.list == nil && s.err == nil }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.data = msg
 		return s.read()
-	case parts.Done:
+	case contract.Done:
 		return s.Refresh()
-	case parts.Inspected:
+	case contract.Inspected:
 		if msg.Name != s.name() {
 			return nil
 		}
@@ -168,7 +168,7 @@ func role(s inspect.State) themes.Role {
 	return [...]themes.Role{inspect.Plain: themes.Text, inspect.Strong: themes.Strong, inspect.Faint: themes.Dim, inspect.Good: themes.Good, inspect.Warn: themes.Warn, inspect.Bad: themes.Bad}[s]
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	var keys []ui.Key
 	if s.kind.Keys != nil {
@@ -205,8 +205,8 @@ func (s *Screen) whyAbsent() string {
 	return ""
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	title := s.kind.Title
 	if s.arg != "" {
 		title += " > " + ui.Cut(s.arg, f.Width/2, true)
@@ -221,11 +221,11 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	off, isOff := errors.AsType[*admin.OffError](s.err)
 	unset, isUnset := errors.AsType[admin.UnsetError](s.err)
 	switch {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin/inspect"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestLargeListsAreReadRarely(t *testing.T) {
@@ -14,11 +14,11 @@ func TestLargeListsAreReadRarely(t *testing.T) {
 	now := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	reads := func(after time.Duration) bool {
 		now = now.Add(after)
-		return len(s.Update(parts.Data{Now: now, Interval: time.Second})) > 0
+		return len(s.Update(contract.Data{Now: now, Interval: time.Second})) > 0
 	}
 	reads(0)
 	s.Enter()
-	s.Update(parts.Inspected{Name: s.name(), List: &inspect.List{}})
+	s.Update(contract.Inspected{Name: s.name(), List: &inspect.List{}})
 	if reads(30 * time.Second) {
 		t.Error("it is read again after half a minute")
 	}
@@ -28,7 +28,7 @@ func TestLargeListsAreReadRarely(t *testing.T) {
 	if len(s.Refresh()) == 0 {
 		t.Error("the user cannot read it now")
 	}
-	s.Update(parts.Inspected{Name: s.name(), Err: errors.New("the registry does not answer")})
+	s.Update(contract.Inspected{Name: s.name(), Err: errors.New("the registry does not answer")})
 	if !reads(readAgain) {
 		t.Error("after an error, the list does not return soon")
 	}

@@ -7,7 +7,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,7 +21,8 @@ var transactions = Kind{
 			ids = append(ids, r.ID)
 		}
 		return []ui.Key{{Keys: "D", Does: "abort the transaction, and stop its producer from writing", Task: ui.Changing, Hint: "abort", Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-			return []ui.Request{parts.Preview{Title: "Abort " + human.Plural(len(ids), "transaction"), Verb: "Abort", Of: operate.TerminateTransactions{IDs: ids}}}
+			o := operate.TerminateTransactions{IDs: ids}
+			return []ui.Request{contract.Preview{Title: "Abort " + human.Plural(len(ids), "transaction"), Verb: "Abort", Of: o}}
 		}}}
 	},
 }
@@ -35,9 +36,9 @@ var hanging = Kind{
 }
 
 var producers = Kind{
-	Name: parts.ProducersScreen, Title: "Producers", Does: "who writes to a topic",
+	Name: contract.ProducersScreen, Title: "Producers", Does: "who writes to a topic",
 	Empty:   "No idempotent or transactional producer has written recently. Others leave no trace.",
-	Example: "orders", Parent: parts.TopicsScreen,
+	Example: "orders", Parent: contract.TopicsScreen,
 	Page: func(topic string) inspect.Page { return inspect.ProducersOf(topic) },
 	Keys: abortKeys,
 }
@@ -52,6 +53,7 @@ func abortKeys(s Selection) []ui.Key {
 		}
 	}
 	return []ui.Key{{Keys: "D", Does: "abort the open transaction in this partition", Task: ui.Changing, Hint: "abort", Not: not, Act: func() []ui.Request {
-		return []ui.Request{parts.Preview{Title: "Abort a transaction", Verb: "Abort", Of: operate.AbortTransaction{TopicPartition: p.TopicPartition, StartOffset: p.OpenSince}}}
+		o := operate.AbortTransaction{TopicPartition: p.TopicPartition, StartOffset: p.OpenSince}
+		return []ui.Request{contract.Preview{Title: "Abort a transaction", Verb: "Abort", Of: o}}
 	}}}
 }

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/admin/operate"
 	"kdrill/admin/security/access"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -30,7 +30,7 @@ var users = Kind{
 		}
 		return []ui.Key{
 			{Keys: "enter", Does: "show what this user may do", Hint: "what it may do", Not: s.None, Act: func() []ui.Request {
-				return []ui.Request{ui.Open{Screen: parts.AccessScreen, Arg: "User:" + user}}
+				return []ui.Request{ui.Open{Screen: contract.AccessScreen, Arg: "User:" + user}}
 			}},
 			{
 				Keys: "n", Does: "create a user", Hint: "new", Task: ui.Changing, Not: s.Data.Access.NoWrites,
@@ -38,14 +38,14 @@ var users = Kind{
 			},
 			{Keys: "e", Does: "change the password", Hint: "password", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request { return setPassword(s.Data, user) }},
 			{Keys: "D", Does: "delete the user", Hint: "delete", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-				return []ui.Request{parts.Preview{Title: "Delete users", Verb: "Delete", Of: operate.DeleteUsers{Users: names}}}
+				return []ui.Request{contract.Preview{Title: "Delete users", Verb: "Delete", Of: operate.DeleteUsers{Users: names}}}
 			}},
 		}
 	},
 }
 
 // setPassword opens a form to create a user, or to change the password of an existing one.
-func setPassword(d parts.Data, user string) []ui.Request {
+func setPassword(d contract.Data, user string) []ui.Request {
 	read := func(v form.Values) (operate.SetPassword, error) {
 		o := operate.SetPassword{User: v.Get("user"), Password: access.Secret(v.Raw("password"))}
 		if v.Raw("password") != v.Raw("repeat") {
@@ -83,7 +83,7 @@ func setPassword(d parts.Data, user string) []ui.Request {
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{parts.Preview{Title: title, Verb: "Set the password", Of: o, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Title: title, Verb: "Set the password", Of: o, Form: dialog}}, err
 		},
 	})
 	return verbs.AskIfPermitted(operate.SetPassword{}, dialog)

@@ -10,7 +10,7 @@ import (
 
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -18,36 +18,36 @@ import (
 // Screen is the log of one node.
 type Screen struct {
 	node string
-	data parts.Data
-	look parts.Node // the node's state
+	data contract.Data
+	look contract.Node // the node's state
 	log  ui.LogView
 	err  error
 }
 
 var _ interface {
-	parts.Screen
-	parts.Filterable
-	parts.Selector
-	parts.Visited
+	contract.Screen
+	contract.Filterable
+	contract.Selector
+	contract.Visited
 } = (*Screen)(nil)
 
 // New returns the screen for a node.
 func New(node string) *Screen { return &Screen{node: node, log: ui.NewLogView()} }
 
-// Enter implements parts.Visited.
+// Enter implements contract.Visited.
 func (s *Screen) Enter() []ui.Request {
 	s.log = ui.NewLogView()
 	s.err = nil
-	return []ui.Request{parts.ReadLog{Node: s.node}}
+	return []ui.Request{contract.ReadLog{Node: s.node}}
 }
 
-// Leave implements parts.Visited.
-func (s *Screen) Leave() []ui.Request { return []ui.Request{parts.Unread{Node: s.node}} }
+// Leave implements contract.Visited.
+func (s *Screen) Leave() []ui.Request { return []ui.Request{contract.Unread{Node: s.node}} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.log.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.log.SetFilter(text) }
 
 // Selection returns the path of the log.
@@ -56,23 +56,23 @@ func (s *Screen) Selection() string {
 	return n.Log
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.data = msg
 		s.log.SetPage(msg.Page)
-		for _, n := range parts.Nodes(msg) {
+		for _, n := range contract.Nodes(msg) {
 			if n.Name == s.node {
 				s.look = n
 			}
 		}
-	case parts.Selection:
+	case contract.Selection:
 		if !msg.At.IsZero() {
 			s.log.GoTo(msg.At)
-			return []ui.Request{parts.ReadLog{Node: s.node, IsLong: true}}
+			return []ui.Request{contract.ReadLog{Node: s.node, IsLong: true}}
 		}
-	case parts.LogLines:
+	case contract.LogLines:
 		if msg.Node == s.node {
 			s.err = msg.Err
 			s.log.Append(msg.Lines...)
@@ -81,13 +81,13 @@ func (s *Screen) Update(msg any) []ui.Request {
 	return nil
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	return append(s.log.Keys(s.node+".log"), verbs.FaultKeys(s.data, s.node, "", "")...)
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Nodes > ").Strong(s.node)
 	shown, all := s.log.Counts()
 	if s.log.Filter() != "" {
@@ -100,8 +100,8 @@ func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	if s.err != nil {
 		return ui.Note(f.Area(), themes.Bad, human.Sentence("Could not read the log: "+s.err.Error()))
 	}

@@ -7,7 +7,7 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -36,7 +36,7 @@ func (s *Screen) detail(d *panes.Detail) {
 }
 
 // addWork adds what depends on a node.
-func addWork(d *panes.Detail, n parts.Node) {
+func addWork(d *panes.Detail, n contract.Node) {
 	for _, c := range d.Snapshot.Coordinators {
 		if n.Coordinator && (c.Address == n.Address || d.Snapshot.NameOf(c.ID) == n.Name) {
 			d.VoterLosses(n.Name, c)
@@ -52,7 +52,7 @@ func addWork(d *panes.Detail, n parts.Node) {
 		rows, total := led(d.Snapshot, n.ID, d.Height)
 		d.Table("Leader of", total, rows, ledColumns...)
 	}
-	d.RateChart("Writes", panes.MediumPane, d.Rates[parts.RatesOf(n.ID)])
+	d.RateChart("Writes", panes.MediumPane, d.Rates[contract.RatesOf(n.ID)])
 }
 
 var ledColumns = []ui.Column{
@@ -61,7 +61,7 @@ var ledColumns = []ui.Column{
 	{Title: "writes", Right: true, Min: 7},
 }
 
-func (s *Screen) addFacts(p *panes.Sheet, n parts.Node) {
+func (s *Screen) addFacts(p *panes.Sheet, n contract.Node) {
 	p.Fact("problem", n.Problem, themes.Warn)
 	if p.Snapshot != nil {
 		if b, ok := p.Snapshot.Broker(n.ID); ok {

@@ -15,7 +15,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
@@ -26,9 +26,9 @@ import (
 
 // Screen is the list of nodes.
 type Screen struct {
-	data  parts.Data
+	data  contract.Data
 	table ui.Table
-	nodes []parts.Node
+	nodes []contract.Node
 	// faulty shows only nodes with problems.
 	faulty bool
 	// hasVersions is set while the nodes run several versions of Kafka.
@@ -39,15 +39,15 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Rawer
-	parts.Tabular
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Rawer
+	contract.Tabular
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -57,24 +57,24 @@ func New() *Screen {
 	return s
 }
 
-// Interest implements parts.Interested. It needs the sizes, and in smaller clusters the rates of all topics.
+// Interest implements contract.Interested. It needs the sizes, and in smaller clusters the rates of all topics.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{LogDirs: true, AllOffsets: s.data.Snapshot != nil && !s.data.Snapshot.Large()}
 }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
 // Select removes the filter and moves the cursor to a node. It returns false if there is no such node.
@@ -86,19 +86,19 @@ func (s *Screen) Select(node string) bool {
 	return s.table.Selection() == node
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if chosen, isSelection := msg.(parts.Selection); isSelection {
+	if chosen, isSelection := msg.(contract.Selection); isSelection {
 		s.table.Select(chosen.Node)
 	}
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok {
 		return nil
 	}
 	if s.data.Snapshot == nil {
 		s.table.Renew() // the first snapshot is no change
 	}
-	s.data, s.nodes = d, parts.Nodes(d)
+	s.data, s.nodes = d, contract.Nodes(d)
 	s.cpu.take(d.Status)
 	s.restarts.take(d.Snapshot, d.Health)
 	if d.Snapshot != nil {
@@ -112,13 +112,13 @@ func (s *Screen) Update(msg any) []ui.Request {
 	return nil
 }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Keys implements parts.Screen. The keys act on the marked nodes, or on the selected one.
+// Keys implements contract.Screen. The keys act on the marked nodes, or on the selected one.
 func (s *Screen) Keys() []ui.Key {
 	node := s.table.Selection()
-	log := func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.LogScreen, Arg: node}} }
+	log := func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.LogScreen, Arg: node}} }
 	keys := verbs.FaultKeys(s.data, node, "", "there is no node yet")
 	if s.table.Marked() > 0 {
 		keys = verbs.FaultsKeys(s.data, s.table.Chosen())
@@ -126,7 +126,8 @@ func (s *Screen) Keys() []ui.Key {
 	chosen := s.table.Chosen()
 	one, several := ui.Only(chosen, "node")
 	noBrokers := ""
-	if len(chosen) == 0 || slices.ContainsFunc(s.nodes, func(n parts.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) }) {
+	isChosenVoter := func(n contract.Node) bool { return n.Coordinator && slices.Contains(chosen, n.Name) }
+	if len(chosen) == 0 || slices.ContainsFunc(s.nodes, isChosenVoter) {
 		noBrokers = "only brokers have replicas"
 	}
 	writes := cmp.Or(s.data.Access.NoWrites, noBrokers)
@@ -136,12 +137,12 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: log},
 		ui.Key{
 			Keys: "v", Does: "switch to the placement: partitions by broker and rack", Hint: "placement",
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.PlacementScreen}} },
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.PlacementScreen}} },
 		},
 		ui.Key{
 			Keys: "I", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers,
 			Act: func() []ui.Request {
-				return []ui.Request{ui.Open{Screen: parts.PlacementScreen, Arg: strings.Join(chosen, " ")}}
+				return []ui.Request{ui.Open{Screen: contract.PlacementScreen, Arg: strings.Join(chosen, " ")}}
 			},
 		},
 		ask.MarkKey(s.data, one, several),
@@ -162,11 +163,13 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{
 			Keys: "e", Does: "show and change the configs of the broker", Task: ui.Changing, Hint: "configs",
 			Not: cmp.Or(several, notBroker(s.nodes, one)),
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.BrokerScreen, Arg: one}} },
+			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.BrokerScreen, Arg: one}} },
 		},
 		ui.Key{
 			Does: "show and change the configs for all brokers", Task: ui.Changing,
-			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.BrokerScreen, Arg: kclient.AllBrokers}} },
+			Act: func() []ui.Request {
+				return []ui.Request{ui.Open{Screen: contract.BrokerScreen, Arg: kclient.AllBrokers}}
+			},
 		},
 	)
 	return s.table.With(slices.Concat(keys, s.repairKeys(one, several), ask.ChangeKeys(s.data, chosen, "there is no node yet")))
@@ -185,7 +188,7 @@ func (s *Screen) repairKeys(node, several string) []ui.Key {
 			Does: "move the leaders away from the broker", Task: ui.Rehearsing,
 			Not: cmp.Or(s.data.Access.NoWrites, several, notBroker(s.nodes, node)),
 			Act: func() []ui.Request {
-				i := slices.IndexFunc(s.nodes, func(n parts.Node) bool { return n.Name == node })
+				i := slices.IndexFunc(s.nodes, func(n contract.Node) bool { return n.Name == node })
 				return verbs.AskElectAway(s.nodes[i].ID)
 			},
 		},
@@ -199,15 +202,15 @@ func (s *Screen) repairKeys(node, several string) []ui.Key {
 }
 
 // notBroker returns why a node has no configs that brokers report, empty if it has.
-func notBroker(nodes []parts.Node, name string) string {
-	if slices.ContainsFunc(nodes, func(n parts.Node) bool { return n.Name == name && !n.Coordinator }) {
+func notBroker(nodes []contract.Node, name string) string {
+	if slices.ContainsFunc(nodes, func(n contract.Node) bool { return n.Name == name && !n.Coordinator }) {
 		return ""
 	}
 	return "this needs a broker"
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	var rss int64
 	for _, n := range s.nodes {
 		rss += n.RSS
@@ -218,11 +221,11 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return s.table.Heading("Nodes"), right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	if len(s.nodes) == 0 {
 		if f.Snapshot != nil && f.Snapshot.Problem != "" {
 			return panes.Notice(f, s, themes.Bad, wording.Trouble(f.Snapshot))
@@ -232,13 +235,13 @@ func (s *Screen) View(f parts.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.detail, Reserved: f.Height / 3}.Draw(f)
 }
 
-func (s *Screen) selected() (parts.Node, bool) {
-	i := slices.IndexFunc(s.nodes, func(n parts.Node) bool { return n.Name == s.table.Selection() })
+func (s *Screen) selected() (contract.Node, bool) {
+	i := slices.IndexFunc(s.nodes, func(n contract.Node) bool { return n.Name == s.table.Selection() })
 	if i < 0 {
-		return parts.Node{}, false
+		return contract.Node{}, false
 	}
 	return s.nodes[i], true
 }
 
-// Raw implements parts.Rawer.
-func (s *Screen) Raw() any { return parts.RawNode(s.data, s.table.Selection()) }
+// Raw implements contract.Rawer.
+func (s *Screen) Raw() any { return contract.RawNode(s.data, s.table.Selection()) }

@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -45,7 +45,7 @@ const (
 	servicesGroup
 )
 
-func (s *Screen) groupOf(n parts.Node) int {
+func (s *Screen) groupOf(n contract.Node) int {
 	status, isSupervised := s.data.Node(n.Name)
 	switch {
 	case !n.Coordinator:
@@ -63,7 +63,7 @@ func (s *Screen) fill() {
 	if s.data.Snapshot != nil && s.data.Snapshot.Mode != admin.ModeKRaft {
 		titles[quorumGroup] = "ZooKeeper"
 	}
-	slices.SortStableFunc(s.nodes, func(a, b parts.Node) int { return s.groupOf(a) - s.groupOf(b) })
+	slices.SortStableFunc(s.nodes, func(a, b contract.Node) int { return s.groupOf(a) - s.groupOf(b) })
 	rows := make([]ui.Row, 0, len(s.nodes))
 	for _, n := range s.nodes {
 		if s.faulty && n.Look == themes.Text && n.Problem == "" {
@@ -83,7 +83,7 @@ func (s *Screen) fill() {
 	s.table.SetRows(rows, s.data.Now, s.data.Page)
 }
 
-func (s *Screen) cells(n parts.Node) []ui.Cell {
+func (s *Screen) cells(n contract.Node) []ui.Cell {
 	role := themes.Dim
 	if n.Role == "controller" || n.Role == "leader" {
 		role = themes.Accent
@@ -136,7 +136,7 @@ func (r *restarts) take(s *admin.Snapshot, h admin.Health) {
 	*r = restarts{of: s, health: health, byBroker: inspect.RestartVerdicts(s)}
 }
 
-func (s *Screen) restartCell(n parts.Node) ui.Cell {
+func (s *Screen) restartCell(n contract.Node) ui.Cell {
 	if status, isSupervised := s.data.Node(n.Name); n.Coordinator || (isSupervised && (status.PID == 0 || status.State == cluster.Paused)) {
 		return ui.Cell{}
 	}

@@ -7,7 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -41,7 +41,7 @@ func (a *attention) fillsScreen() bool { return a.full || a.table.Filter() != ""
 // selected returns the findings in the row with the cursor.
 func (a *attention) selected() []*admin.Finding { return a.byRow[a.table.Selection()] }
 
-func (a *attention) fill(d parts.Data) {
+func (a *attention) fill(d contract.Data) {
 	found := d.Findings()
 	shown := found.Shown
 	a.muted = len(found.Muted)
@@ -75,7 +75,7 @@ func (a *attention) isEmpty() bool {
 }
 
 // addRows assigns findings to rows, and returns these rows.
-func (a *attention) addRows(d parts.Data, findings []*admin.Finding, muted bool) []ui.Row {
+func (a *attention) addRows(d contract.Data, findings []*admin.Finding, muted bool) []ui.Row {
 	ids := make([]string, 0, len(findings))
 	joinsDown := countDown(findings) >= admin.MostAlike
 	for _, f := range findings {
@@ -123,7 +123,7 @@ func (a *attention) addRows(d parts.Data, findings []*admin.Finding, muted bool)
 const allDown = "down"
 
 // describeRow returns the subject and the text for the findings of a row.
-func describeRow(d parts.Data, id string, all []*admin.Finding) (subject, text string) {
+func describeRow(d contract.Data, id string, all []*admin.Finding) (subject, text string) {
 	kind := wording.FindingKind(all[0]).Text + ": "
 	if id != allDown {
 		return all[0].Subject, kind + summaryOf(d, all[0])
@@ -151,12 +151,12 @@ func countDown(findings []*admin.Finding) (n int) {
 }
 
 // isUnchecked reports whether a finding is from the time before the cluster became unreachable.
-func isUnchecked(d parts.Data, f *admin.Finding) bool {
+func isUnchecked(d contract.Data, f *admin.Finding) bool {
 	return d.Snapshot.Problem != "" && f.Summary != d.Snapshot.Problem
 }
 
 // summaryOf returns the summary of a finding, or only its age if it cannot be checked again.
-func summaryOf(d parts.Data, f *admin.Finding) string {
+func summaryOf(d contract.Data, f *admin.Finding) string {
 	if isUnchecked(d, f) {
 		return "not checked for " + human.Age(d.Now.Sub(d.Snapshot.TopicsAt))
 	}
@@ -167,7 +167,7 @@ func summaryOf(d parts.Data, f *admin.Finding) string {
 }
 
 // isOvertaken reports whether a fault may have changed the numbers in a finding that cannot be checked during it.
-func isOvertaken(d parts.Data, f *admin.Finding) bool {
+func isOvertaken(d contract.Data, f *admin.Finding) bool {
 	return !f.OutdatedAt.IsZero() && d.Health.Impaired()
 }
 
@@ -179,7 +179,7 @@ func severityOf(f *admin.Finding) ui.Cell {
 }
 
 // drawFindings draws the pane of the findings.
-func (s *Screen) drawFindings(f parts.Frame) string {
+func (s *Screen) drawFindings(f contract.Frame) string {
 	a := &s.attention
 	if f.Height == 1 {
 		return s.drawFindingLine(f)
@@ -213,7 +213,7 @@ func (s *Screen) drawFindings(f parts.Frame) string {
 }
 
 // drawFindingLine draws the selected finding or the worst one, and counts the others.
-func (s *Screen) drawFindingLine(f parts.Frame) string {
+func (s *Screen) drawFindingLine(f contract.Frame) string {
 	a := &s.attention
 	var line, others ui.Line
 	id := a.table.Selection()
@@ -250,7 +250,7 @@ func (s *Screen) drawFindingLine(f parts.Frame) string {
 }
 
 // describeNoFindings does not call a cluster fine whose findings are unknown, or still to come.
-func describeNoFindings(d *parts.Data) string {
+func describeNoFindings(d *contract.Data) string {
 	switch {
 	case d.Story != nil && d.Story.Cursor != nil:
 		return ""

@@ -5,7 +5,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,14 +21,14 @@ var replicaColumns = []ui.Column{
 }
 
 // replicaRows returns the partitions that have a replica on a broker: the worst first, and internal ones last among equals.
-func replicaRows(d *parts.Data, broker int32) []ui.Row {
+func replicaRows(d *contract.Data, broker int32) []ui.Row {
 	states := d.Snapshot.States()
 	byRank := make([][]ui.Row, 2*len(admin.Conditions))
 	for _, t := range d.Snapshot.Topics {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			replica := d.Replica(t, p, broker)
-			if replica == parts.NoReplica {
+			if replica == contract.NoReplica {
 				continue
 			}
 			state := states.Of(t, p)
@@ -42,7 +42,7 @@ func replicaRows(d *parts.Data, broker int32) []ui.Row {
 	return slices.Concat(byRank...)
 }
 
-func replicaRow(t *admin.Topic, p *admin.Partition, replica parts.ReplicaState, state admin.PartitionState) ui.Row {
+func replicaRow(t *admin.Topic, p *admin.Partition, replica contract.ReplicaState, state admin.PartitionState) ui.Row {
 	words := state.Condition.Words(1)
 	if why := state.Why(); why != "" {
 		words += ": " + why
@@ -52,6 +52,6 @@ func replicaRow(t *admin.Topic, p *admin.Partition, replica parts.ReplicaState, 
 		{Text: replica.Glyph().Text + " " + replica.String(), Role: replica.Glyph().Role},
 		{Text: admin.NodeName(p.Leader)},
 		{Text: admin.IDs(p.ISR), Role: themes.Dim},
-		{Text: words, Role: parts.ConditionRole(state.Condition)},
+		{Text: words, Role: contract.ConditionRole(state.Condition)},
 	}}
 }

@@ -10,7 +10,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -38,7 +38,7 @@ func (s *Screen) cardsPerRow(width, height int) int {
 }
 
 // cardsSlot has the brokers. Its height depends only on the terminal and the topics, so that no fault moves a card.
-func (s *Screen) cardsSlot(f parts.Frame, perRow int) ui.Slot {
+func (s *Screen) cardsSlot(f contract.Frame, perRow int) ui.Slot {
 	rows := slices.Collect(slices.Chunk(s.brokers, perRow))
 	const numbersAndSummary = 2
 	most := max(f.Height*(2+len(rows))/9/len(rows), ui.Border+1)
@@ -66,7 +66,7 @@ func (s *Screen) cardsSlot(f parts.Frame, perRow int) ui.Slot {
 func drawNothing(a ui.Area) string { return ui.Lines(a.Theme, a.Width, a.Height) }
 
 // drawCard draws a broker with its replicas. All cards arrange them for the same width. A low card has its leaders in its frame.
-func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int, hasSummaryLine bool) string {
+func (s *Screen) drawCard(f contract.Frame, n contract.Node, width int, hasSummaryLine bool) string {
 	pane := ui.Titled(n.Name)
 	if version := f.Version(n.Name); version != "" {
 		pane.Title = pane.Title.Add(themes.Accent, " "+version)
@@ -107,7 +107,7 @@ func (s *Screen) drawCard(f parts.Frame, n parts.Node, width int, hasSummaryLine
 }
 
 // describeNode returns the state of a node if that is worth a word, and the age of its fault.
-func describeNode(d parts.Data, n parts.Node) (state ui.Span, age string) {
+func describeNode(d contract.Data, n contract.Node) (state ui.Span, age string) {
 	if d.Predicted != nil && slices.Contains(d.Predicted.Nodes, n.Name) {
 		return ui.Span{Role: themes.Bad, Text: "if " + d.Predicted.Became}, ""
 	}
@@ -131,7 +131,7 @@ func describeNode(d parts.Data, n parts.Node) (state ui.Span, age string) {
 }
 
 // replicaLines returns a line for each topic with room, with a glyph for each partition.
-func (s *Screen) replicaLines(f parts.Frame, broker int32, width, height int) (lines []ui.Line) {
+func (s *Screen) replicaLines(f contract.Frame, broker int32, width, height int) (lines []ui.Line) {
 	topics := s.cardTopics[:min(len(s.cardTopics), max(height, 0))]
 	nameWidth, partitions := 0, 0
 	for _, t := range topics {
@@ -161,18 +161,19 @@ func (s *Screen) replicaLines(f parts.Frame, broker int32, width, height int) (l
 const shareWidth = 24
 
 // describeShare returns in words what the glyphs of a topic show.
-func describeShare(d *parts.Data, t *admin.Topic, broker int32) ui.Line {
-	counts := map[parts.ReplicaState]int{}
+func describeShare(d *contract.Data, t *admin.Topic, broker int32) ui.Line {
+	counts := map[contract.ReplicaState]int{}
 	for i := range t.Partitions {
 		counts[d.Replica(t, &t.Partitions[i], broker)]++
 	}
-	for _, state := range []parts.ReplicaState{parts.UnknownState, parts.Out, parts.Stuck, parts.OutOfSync, parts.CatchingUp} {
+	worstFirst := []contract.ReplicaState{contract.UnknownState, contract.Out, contract.Stuck, contract.OutOfSync, contract.CatchingUp}
+	for _, state := range worstFirst {
 		if counts[state] > 0 {
 			return ui.Styled(themes.Faint, fmt.Sprintf("%d %s", counts[state], state))
 		}
 	}
-	leads := counts[parts.Leads] + counts[parts.LeadsSinceFailover]
-	return ui.Styled(themes.Faint, human.Plural(leads, "leader")+", "+human.Plural(counts[parts.InSync], "follower"))
+	leads := counts[contract.Leads] + counts[contract.LeadsSinceFailover]
+	return ui.Styled(themes.Faint, human.Plural(leads, "leader")+", "+human.Plural(counts[contract.InSync], "follower"))
 }
 
 // numbers returns the numbers of partitions in columns, or their last digits.
@@ -188,13 +189,13 @@ func numbers(n, step int) string {
 }
 
 // summary returns how many partitions a broker leads, and the records that it receives.
-func (s *Screen) summary(f parts.Frame, n parts.Node) ui.Line {
+func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 	if len(s.cardTopics) == 0 {
 		return ui.Styled(themes.Faint, n.Address)
 	}
 	line := s.leaders[n.ID].line()
 	isPresent := f.Story == nil || f.Story.Cursor == nil
-	if rates := f.Rates[parts.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
+	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
 		const leadsWidth, rateWidth = 15, 7
 		width := f.Width - ui.Margin
 		rate := rates[len(rates)-1]

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
@@ -19,7 +19,7 @@ const mostChanges = 60
 var toTimeline = ui.Styled(themes.Faint, "more in the Timeline")
 
 // drawChanges draws the latest changes of leaders and ISRs.
-func (s *Screen) drawChanges(f parts.Frame) string {
+func (s *Screen) drawChanges(f contract.Frame) string {
 	width := f.Width - ui.Margin
 	pane := ui.Titled("Leaders and ISR")
 	pane.Footer = describeReplication(&f.Data)
@@ -62,7 +62,7 @@ func countRecent(all []failover.Change, story *failover.Story) int {
 }
 
 // waveLines returns a line with a count for each wave of changes.
-func waveLines(f parts.Frame, waves []failover.Wave) (lines []ui.Line) {
+func waveLines(f contract.Frame, waves []failover.Wave) (lines []ui.Line) {
 	roles := [...]themes.Role{
 		failover.LostLeader: themes.Bad, failover.NewLeader: themes.Changed, failover.Shrank: themes.Warn, failover.Grew: themes.Good,
 	}
@@ -82,7 +82,7 @@ func waveLines(f parts.Frame, waves []failover.Wave) (lines []ui.Line) {
 }
 
 // changeLines returns lines of equal width.
-func changeLines(f parts.Frame, changes []failover.Change, withTime bool) []ui.Line {
+func changeLines(f contract.Frame, changes []failover.Change, withTime bool) []ui.Line {
 	lines := make([]ui.Line, len(changes))
 	addColumn := func(cell func(failover.Change) ui.Line) {
 		width := 0
@@ -135,10 +135,10 @@ func transition(label, old, now string, role themes.Role) ui.Line {
 	return ui.Styled(themes.Dim, label+old+" "+themes.Arrow+" ").Add(role, now)
 }
 
-func timeOf(d parts.Data, at time.Time) string { return d.Local(at).Format(time.TimeOnly) }
+func timeOf(d contract.Data, at time.Time) string { return d.Local(at).Format(time.TimeOnly) }
 
 // describeReplication counts the partitions that lack a replica in sync.
-func describeReplication(d *parts.Data) ui.Line {
+func describeReplication(d *contract.Data) ui.Line {
 	switch {
 	case d.Snapshot == nil || d.Snapshot.Problem != "" || d.Health.Level == admin.Unjudged:
 	case d.Health.UnderReplicated > 0:

@@ -11,12 +11,12 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
 // crowded is a cluster in which writes wait now, and several clients have come and gone.
-func crowded() parts.Data {
+func crowded() contract.Data {
 	d := uitest.Failed()
 	at := func(seconds int) time.Time { return d.Now.Add(time.Duration(-seconds) * time.Second) }
 	d.Events = []admin.Event{{At: at(580), Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"}}

@@ -3,7 +3,7 @@ package overview
 import (
 	"slices"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -93,9 +93,9 @@ func (s *Screen) moveVertically(by int) {
 		s.move(by)
 		return
 	}
-	rows := slices.DeleteFunc([][]parts.Node{s.brokers, s.voters, s.clients}, func(row []parts.Node) bool { return len(row) == 0 })
-	next := by + slices.IndexFunc(rows, func(row []parts.Node) bool {
-		return slices.ContainsFunc(row, func(n parts.Node) bool { return s.isSelected(n.Name) })
+	rows := slices.DeleteFunc([][]contract.Node{s.brokers, s.voters, s.clients}, func(row []contract.Node) bool { return len(row) == 0 })
+	next := by + slices.IndexFunc(rows, func(row []contract.Node) bool {
+		return slices.ContainsFunc(row, func(n contract.Node) bool { return s.isSelected(n.Name) })
 	})
 	if next < 0 || next >= len(rows) {
 		s.movePane(by)

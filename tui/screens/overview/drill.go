@@ -11,7 +11,7 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -22,7 +22,7 @@ const widestText = 116
 
 // drawDrill lends places to a drill. Its question takes that of the time axis, and its step and its result that of the findings. They
 // take further places only if they need them.
-func (s *Screen) drawDrill(f parts.Frame, run *play.Run) string {
+func (s *Screen) drawDrill(f contract.Frame, run *play.Run) string {
 	brokers := s.brokersSlot(f)
 	p := placesIn(f, brokers)
 	brokers.Rank = 1 // a text that needs their room is more important
@@ -49,7 +49,7 @@ func (s *Screen) drawDrill(f parts.Frame, run *play.Run) string {
 }
 
 // caseSlot has the question of the case, its running step, or its result.
-func (s *Screen) caseSlot(f parts.Frame, run *play.Run) ui.Slot {
+func (s *Screen) caseSlot(f contract.Frame, run *play.Run) ui.Slot {
 	c := run.Last()
 	pane := ui.Pane{Title: ui.Styled(themes.Strong, run.Drill), Focused: run.IsGuided}
 	if c != nil {
@@ -123,7 +123,7 @@ func questionLines(l *play.Lesson, width, height int) []ui.Line {
 }
 
 // stepLines has the running step, and the user's prediction or the result of the case before.
-func stepLines(f parts.Frame, run *play.Run) []ui.Line {
+func stepLines(f contract.Frame, run *play.Run) []ui.Line {
 	c := run.Last()
 	step := ui.Styled(themes.Dim, "now  ").Text("prepare the cluster")
 	if c == nil {
@@ -184,7 +184,7 @@ func roleOf(a report.Answer) themes.Role {
 }
 
 // announceFault returns what a paused drill will do to a node, empty for nothing.
-func announceFault(d parts.Data, node string) string {
+func announceFault(d contract.Data, node string) string {
 	run := d.ShownDrill()
 	if run == nil || run.Pause != play.BeforeSteps || !slices.Contains(run.Last().Lesson.Nodes, node) {
 		return ""

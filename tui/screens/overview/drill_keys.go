@@ -8,7 +8,7 @@ import (
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/drill/script"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -24,7 +24,7 @@ func (s *Screen) tutorialKey() ui.Key {
 		if err != nil {
 			return []ui.Request{ui.Toast{Text: err.Error(), Role: themes.Bad}}
 		}
-		run := parts.PlayDrill{Drill: script.First, IsGuided: true}
+		run := contract.PlayDrill{Drill: script.First, IsGuided: true}
 		if s.data.Snapshot != nil && s.ownTopics == 0 && s.data.Status != nil && s.data.Status.Attached == nil {
 			return []ui.Request{run}
 		}
@@ -36,14 +36,15 @@ func (s *Screen) tutorialKey() ui.Key {
 func (s *Screen) drillKeys(run *play.Run) []ui.Key {
 	details := ui.Key{
 		Keys: "d", Does: "show the figures and events of each case", Hint: "details",
-		Act: requesting(ui.Open{Screen: parts.DrillScreen, Arg: cmp.Or(run.File, run.Drill)}),
+		Act: requesting(ui.Open{Screen: contract.DrillScreen, Arg: cmp.Or(run.File, run.Drill)}),
 	}
 	end := ui.Key{
-		Keys: "q", Does: "end the drill and heal the cluster", Hint: "end the drill", Task: ui.Handling, Act: requesting(parts.StopDrill{}),
+		Keys: "q", Does: "end the drill and heal the cluster", Hint: "end the drill", Task: ui.Handling,
+		Act: requesting(contract.StopDrill{}),
 	}
 	switch {
 	case !run.Ended.IsZero():
-		return []ui.Key{{Keys: "enter esc q", Does: "close the summary", Hint: "close", Act: requesting(parts.CloseDrill{})}, details}
+		return []ui.Key{{Keys: "enter esc q", Does: "close the summary", Hint: "close", Act: requesting(contract.CloseDrill{})}, details}
 	case run.Pause == play.BeforeSteps:
 		return append(s.questionKeys(run.Last()), end)
 	case run.Pause == play.AfterResult:

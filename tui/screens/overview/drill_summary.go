@@ -12,13 +12,13 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
 // summarySlot has the result of a drill: a row for each case with a bar for its longest wait, and the conclusion.
-func summarySlot(f parts.Frame, run *play.Run) ui.Slot {
+func summarySlot(f contract.Frame, run *play.Run) ui.Slot {
 	width := min(f.Width-ui.Margin, widestText)
 	lines := conclusionLines(run, width)
 	if len(run.Cases) > 0 {

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -20,7 +20,7 @@ type explanation struct {
 }
 
 // explain describes the worst finding of a subject, and names the others.
-func explain(d parts.Data, findings []*admin.Finding, width int) explanation {
+func explain(d contract.Data, findings []*admin.Finding, width int) explanation {
 	worst := findings[0]
 	e := explanation{summary: wrap(headline(worst, themes.Strong), width)}
 	for _, text := range worst.Evidence {
@@ -79,7 +79,7 @@ func firstPhrases(lines []ui.Line, n int) []ui.Line {
 }
 
 // drawEvidence draws the pane about the selected row of the findings.
-func (s *Screen) drawEvidence(f parts.Frame) string {
+func (s *Screen) drawEvidence(f contract.Frame) string {
 	findings := s.attention.selected()
 	if len(findings) == 0 || f.Snapshot.Problem != "" {
 		return ui.Titled("Evidence").Lines(f.Area())

@@ -9,14 +9,14 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
 // drawFailover draws the answers to the faults, and their chart.
-func (s *Screen) drawFailover(f parts.Frame) string {
+func (s *Screen) drawFailover(f contract.Frame) string {
 	pane := ui.Titled("Failover")
 	pane.Focused = s.focus() == partitionsPane
 	c := failover.Chart{
@@ -50,7 +50,7 @@ func (s *Screen) drawFailover(f parts.Frame) string {
 }
 
 // describeFailure returns why partitions fail now. Without a fault, no answer counts them, so it does.
-func describeFailure(d *parts.Data) ui.Line {
+func describeFailure(d *contract.Data) ui.Line {
 	trouble := d.Troubles.Lasting()
 	switch {
 	case trouble == nil:
@@ -96,7 +96,7 @@ func (s *Screen) fillStates() {
 }
 
 // beginOfFailure returns since when partitions are seen to fail beyond a failover, or zero. It is for clusters without a known fault.
-func beginOfFailure(d *parts.Data) (begin time.Time) {
+func beginOfFailure(d *contract.Data) (begin time.Time) {
 	for _, span := range d.Outages.Spans {
 		if span.IsOpen() && span.Condition.Fails() && !span.IsPassing && (begin.IsZero() || span.From.Before(begin)) {
 			begin = span.From
@@ -109,7 +109,7 @@ func beginOfFailure(d *parts.Data) (begin time.Time) {
 }
 
 // describeMeaning returns the sentences about lost records and a node's exit, and those about the state of the cluster.
-func (s *Screen) describeMeaning(f parts.Frame) (warning, meaning ui.Line) {
+func (s *Screen) describeMeaning(f contract.Frame) (warning, meaning ui.Line) {
 	if safety := f.Story.Safety(f.Snapshot); safety.Name != "" {
 		warning = ui.Styled(wording.MoodRole(safety.Mood, themes.Strong), safety.Name).Text(" " + safety.Value + " ")
 	}

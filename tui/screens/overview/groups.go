@@ -9,7 +9,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -28,7 +28,7 @@ func newGroups() list {
 	)}
 }
 
-func (s *Screen) fillGroups(d parts.Data) {
+func (s *Screen) fillGroups(d contract.Data) {
 	var all []admin.Group
 	if d.Snapshot != nil {
 		all = d.Snapshot.Groups
@@ -36,7 +36,7 @@ func (s *Screen) fillGroups(d parts.Data) {
 	found := d.Findings().ByGroup
 	s.groups.trouble = map[string]themes.Role{}
 	rank := func(g *admin.Group) float64 { // the lag orders the groups that are otherwise equal
-		return wording.GroupRank(g, parts.Worst(found[g.ID])) + math.Log1p(float64(max(g.Lag, 0)))/100
+		return wording.GroupRank(g, contract.Worst(found[g.ID])) + math.Log1p(float64(max(g.Lag, 0)))/100
 	}
 	shown := ui.Greatest(ui.Pointers(all), mostRows, rank)
 	slices.SortStableFunc(shown, func(a, b *admin.Group) int { return cmp.Compare(b.Lag, a.Lag) })
@@ -47,16 +47,16 @@ func (s *Screen) fillGroups(d parts.Data) {
 	}
 	var rows []ui.Row
 	for _, g := range shown {
-		rows = append(rows, groupRow(d, g, parts.Worst(found[g.ID]), trendWidth))
+		rows = append(rows, groupRow(d, g, contract.Worst(found[g.ID]), trendWidth))
 	}
 	for id, findings := range found {
-		s.groups.trouble[id] = severityOf(parts.Worst(findings)).Role
+		s.groups.trouble[id] = severityOf(contract.Worst(findings)).Role
 	}
 	s.groups.unlisted = len(all) - len(rows)
 	s.groups.table.SetRows(rows, d.Now, d.Page)
 }
 
-func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui.Row {
+func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui.Row {
 	word, worse := g.Trend.Word(g.Lag, g.PerSecond)
 	state := ui.Cell{Text: word, Role: themes.Dim}
 	switch {
@@ -94,7 +94,7 @@ func groupRow(d parts.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui
 // lagCell is the time of one cell in a chart of the lag.
 const lagCell = 2 * time.Second
 
-func (s *Screen) drawGroups(f parts.Frame) string {
+func (s *Screen) drawGroups(f contract.Frame) string {
 	pane := ui.Titled("Lag")
 	note := func(text string) ui.Line { return ui.Styled(themes.Faint, text) }
 	pane.Note = ui.FirstFitting(f.Width-12, note("records"), note("since commit"))

@@ -7,13 +7,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	if run := s.data.ShownDrill(); run != nil {
 		return s.drillKeys(run)
@@ -30,23 +30,23 @@ func (s *Screen) open() []ui.Request {
 	case s.finding() != nil:
 		return openSubject(s.data, s.finding())
 	case s.focus() == partitionsPane && !slices.Contains(s.states.Open(), name):
-		return open(parts.FaultScreen, name)
+		return open(contract.FaultScreen, name)
 	case s.focus() == partitionsPane:
-		return open(parts.PartitionsScreen, name)
+		return open(contract.PartitionsScreen, name)
 	case s.focus() == groupsPane:
-		return open(parts.GroupScreen, name)
+		return open(contract.GroupScreen, name)
 	case s.focus() == topicsPane:
-		return open(parts.TopicScreen, name)
+		return open(contract.TopicScreen, name)
 	case name != "":
-		return []ui.Request{parts.ShowNode{Name: name}}
+		return []ui.Request{contract.ShowNode{Name: name}}
 	}
-	return open(parts.NodesScreen, "")
+	return open(contract.NodesScreen, "")
 }
 
 func (s *Screen) clusterKeys() []ui.Key {
 	topic, noTopic := s.measuredTopic()
 	troubled := ui.Key{Keys: "F", Does: "show only the partitions, those with problems first"}
-	troubled.Act = func() []ui.Request { return open(parts.PartitionsScreen, "") }
+	troubled.Act = func() []ui.Request { return open(contract.PartitionsScreen, "") }
 	if s.data.Health.Impaired() {
 		troubled.Hint = "list partitions"
 	}
@@ -184,7 +184,7 @@ func (s *Screen) findingKeys() []ui.Key {
 	}
 	own := s.data.Muted.Match(f)
 	mute.Hint = "mute"
-	mute.Act = func() []ui.Request { return []ui.Request{parts.Mute{Key: f.Pattern(), Muted: own == ""}} }
+	mute.Act = func() []ui.Request { return []ui.Request{contract.Mute{Key: f.Pattern(), Muted: own == ""}} }
 	switch shared := s.data.SharedMutes.Match(f); {
 	case shared != "":
 		mute.Not = "the file of --mute-file mutes it with " + shared + ": remove that line"
@@ -192,7 +192,7 @@ func (s *Screen) findingKeys() []ui.Key {
 		mute.Hint = "unmute"
 	case f.HasOtherKey(own):
 		mute.Hint = "unmute"
-		mute.Act = func() []ui.Request { return []ui.Request{parts.Mute{Key: own}} }
+		mute.Act = func() []ui.Request { return []ui.Request{contract.Mute{Key: own}} }
 	case own != "":
 		mute.Not = "the pattern " + own + s.data.Advice(" mutes it: kdrill status --unmute removes a pattern")
 	}

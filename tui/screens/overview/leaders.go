@@ -5,7 +5,7 @@ import (
 
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
@@ -20,7 +20,7 @@ func (by leadersByBroker) add(broker int32, before, now int) {
 	by[broker] = leaders{by[broker].before + before, by[broker].now + now}
 }
 
-func countLeaders(d *parts.Data) leadersByBroker {
+func countLeaders(d *contract.Data) leadersByBroker {
 	by := leadersByBroker{}
 	if d.Snapshot == nil {
 		return by
@@ -55,7 +55,7 @@ func countLeaders(d *parts.Data) leadersByBroker {
 	return by
 }
 
-func (by leadersByBroker) of(brokers []parts.Node) (all leaders) {
+func (by leadersByBroker) of(brokers []contract.Node) (all leaders) {
 	for _, n := range brokers {
 		all.before += by[n.ID].before
 		all.now += by[n.ID].now

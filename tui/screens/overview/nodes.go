@@ -8,7 +8,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -26,8 +26,8 @@ func newNodes() list {
 	)}
 }
 
-func (s *Screen) fillNodes(d parts.Data) {
-	nodes := parts.Nodes(d)
+func (s *Screen) fillNodes(d contract.Data) {
+	nodes := contract.Nodes(d)
 	mostLeads := 1
 	for _, n := range nodes {
 		mostLeads = max(mostLeads, s.leaders[n.ID].now)
@@ -36,7 +36,7 @@ func (s *Screen) fillNodes(d parts.Data) {
 	s.nodes.trouble = map[string]themes.Role{}
 	s.brokers, s.voters, s.clients = nil, nil, nil
 	for _, n := range nodes {
-		n = withFinding(n, parts.Worst(found[n.Name]))
+		n = withFinding(n, contract.Worst(found[n.Name]))
 		switch status, isSupervised := d.Node(n.Name); {
 		case !n.Coordinator:
 			s.brokers = append(s.brokers, n)
@@ -58,7 +58,7 @@ func (s *Screen) fillNodes(d parts.Data) {
 }
 
 // withFinding lets a finding replace the state of a node that looks well.
-func withFinding(n parts.Node, f *admin.Finding) parts.Node {
+func withFinding(n contract.Node, f *admin.Finding) contract.Node {
 	if f != nil && f.Kind != admin.Down && n.Look == themes.Text {
 		n.State = string(f.Kind)
 		n.Look = severityOf(f).Role
@@ -69,7 +69,7 @@ func withFinding(n parts.Node, f *admin.Finding) parts.Node {
 // barWidth is the longest bar, for the broker that leads the most partitions.
 const barWidth = 12
 
-func nodeRow(n parts.Node, led leaders, mostLeads int) ui.Row {
+func nodeRow(n contract.Node, led leaders, mostLeads int) ui.Row {
 	role := themes.Dim
 	if n.Role == "controller" || n.Role == "leader" {
 		role = themes.Accent
@@ -98,7 +98,7 @@ func nodeRow(n parts.Node, led leaders, mostLeads int) ui.Row {
 }
 
 // usage returns how much disk and memory the nodes use.
-func usage(nodes []parts.Node, s *admin.Snapshot) (line ui.Line) {
+func usage(nodes []contract.Node, s *admin.Snapshot) (line ui.Line) {
 	var disk, memory int64
 	more := ""
 	for _, n := range nodes {

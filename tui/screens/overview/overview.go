@@ -9,7 +9,7 @@ package overview
 import (
 	"kdrill/admin"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
@@ -29,7 +29,7 @@ const (
 
 // Screen is the overview.
 type Screen struct {
-	data         parts.Data
+	data         contract.Data
 	chosen       pane // see [Screen.focus]
 	hasChosen    bool
 	choice       int // the answer under the cursor, while a drill asks
@@ -40,7 +40,7 @@ type Screen struct {
 	topics       list   // the busiest
 	defaultTopic string // for the keys that write; empty if the user has no topic
 
-	brokers, voters, clients []parts.Node // the rows of nodes
+	brokers, voters, clients []contract.Node // the rows of nodes
 
 	ownTopics  int // that are not internal
 	cardTopics []*admin.Topic
@@ -55,13 +55,13 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Rawer
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Rawer
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -70,7 +70,7 @@ func New() *Screen {
 	return &Screen{attention: newAttention(), nodes: newNodes(), partitions: partitions, groups: newGroups(), topics: newTopics()}
 }
 
-// Interest implements parts.Interested. It needs the lag of all groups, the rates of all topics, and the sizes. The findings read
+// Interest implements contract.Interested. It needs the lag of all groups, the rates of all topics, and the sizes. The findings read
 // the last two every few seconds. That is enough without cards, unless the cluster is so large that they need many turns.
 func (s *Screen) Interest() admin.Interest {
 	const turns = 2
@@ -109,7 +109,7 @@ func (s *Screen) finding() *admin.Finding {
 	return nil
 }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string {
 	if f := s.finding(); f != nil {
 		return f.Subject
@@ -117,7 +117,7 @@ func (s *Screen) Selection() string {
 	return s.list(s.focus()).table.Selection()
 }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	name := s.Selection()
 	switch focus := s.focus(); {
@@ -132,19 +132,19 @@ func (s *Screen) Raw() any {
 		t, _ := s.data.Snapshot.Topic(name)
 		return t
 	}
-	return parts.RawNode(s.data, name)
+	return contract.RawNode(s.data, name)
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.attention.table.Filter() }
 
-// SetFilter implements parts.Filterable. A filter opens the full list of findings.
+// SetFilter implements contract.Filterable. A filter opens the full list of findings.
 func (s *Screen) SetFilter(text string) {
 	s.attention.table.SetFilter(text)
 	s.attention.fill(s.data)
 }
 
-// Unmark implements parts.Marker, so that esc closes the full list after its filter.
+// Unmark implements contract.Marker, so that esc closes the full list after its filter.
 func (s *Screen) Unmark() bool {
 	if !s.attention.full || s.Filter() != "" {
 		return false
@@ -153,9 +153,9 @@ func (s *Screen) Unmark() bool {
 	return true
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok {
 		s.attention.record.update(msg)
 		return nil

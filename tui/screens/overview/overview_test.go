@@ -9,12 +9,12 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 )
 
 // watched returns the data of a console that has watched their faults.
-func watched(d parts.Data) parts.Data {
+func watched(d contract.Data) contract.Data {
 	if d.Snapshot != nil {
 		d.Outages = uitest.Watched(d.Status, uitest.Snapshot(), d.Snapshot)
 		d.Observe(d.Snapshot, d.Now)
@@ -39,7 +39,9 @@ func TestScreens(t *testing.T) {
 	without := *empty.Snapshot
 	without.Topics, without.Groups = nil, nil
 	empty.Snapshot = &without
-	states := map[string]parts.Data{"loading": uitest.Empty(), "normal": uitest.Healthy(), "failed": uitest.Failed(), "gone": gone, "hung": hung, "no-topics": empty}
+	states := map[string]contract.Data{
+		"loading": uitest.Empty(), "normal": uitest.Healthy(), "failed": uitest.Failed(), "gone": gone, "hung": hung, "no-topics": empty,
+	}
 	for state, data := range states {
 		for _, size := range uitest.Sizes {
 			s := New()

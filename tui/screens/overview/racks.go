@@ -7,24 +7,24 @@ import (
 	"strconv"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
 
 // racksSlot has the brokers of a large cluster.
-func (s *Screen) racksSlot(f parts.Frame) ui.Slot {
+func (s *Screen) racksSlot(f contract.Frame) ui.Slot {
 	cells := len(s.rackLines(f.In(f.Area().Inside()), max(f.Height/5, 3)))
 	rows := min(max(f.Height/10-1, 1), len(s.brokers))
 	if fitsAll := ui.Border+cells+len(s.brokers) <= f.Height*3/10; fitsAll {
 		rows = len(s.brokers)
 	}
 	height := min(ui.Border+cells+rows, max(f.Height/2, leastPane))
-	return place(f, height, func(in parts.Frame) string { return s.drawRacks(in, cells) })
+	return place(f, height, func(in contract.Frame) string { return s.drawRacks(in, cells) })
 }
 
 // drawRacks draws a cell for each broker in some lines, and rows for the nodes in trouble and around the cursor.
-func (s *Screen) drawRacks(f parts.Frame, lines int) string {
+func (s *Screen) drawRacks(f contract.Frame, lines int) string {
 	pane := ui.Titled("Brokers")
 	pane.Focused = s.focus() == nodesPane
 	pane.Footer = append(ui.Styled(themes.Dim, quorumName(f.Snapshot)+": "), describeSpare(f.Data)...)
@@ -42,11 +42,11 @@ func (s *Screen) drawRacks(f parts.Frame, lines int) string {
 // rack has the brokers of one rack, or those without a rack.
 type rack struct {
 	label   string
-	brokers []parts.Node
+	brokers []contract.Node
 }
 
 func (s *Screen) racks() (all []rack) {
-	byRack := map[string][]parts.Node{}
+	byRack := map[string][]contract.Node{}
 	for _, n := range s.brokers {
 		byRack[n.Rack] = append(byRack[n.Rack], n)
 	}
@@ -78,7 +78,7 @@ const (
 )
 
 // rackLines returns a line for each rack with its leaders. If they do not fit, it returns only the cells, several racks in a line.
-func (s *Screen) rackLines(f parts.Frame, most int) []ui.Line {
+func (s *Screen) rackLines(f contract.Frame, most int) []ui.Line {
 	racks := s.racks()
 	for size := withID; size <= onlyGlyph && len(racks) <= most; size++ {
 		if lines := s.loadLines(f, racks, size); lines != nil {
@@ -92,7 +92,7 @@ func (s *Screen) rackLines(f parts.Frame, most int) []ui.Line {
 }
 
 // loadLines returns nil if the cells of a rack leave no room for its leaders.
-func (s *Screen) loadLines(f parts.Frame, racks []rack, size cellSize) (lines []ui.Line) {
+func (s *Screen) loadLines(f contract.Frame, racks []rack, size cellSize) (lines []ui.Line) {
 	const leastBar, maxBar, countWidth = 5, 40, len("1,000 leaders (-1,000)  ")
 	labelWidth, cellsEnd, most := 0, 0, 0
 	for _, r := range racks {
@@ -116,7 +116,7 @@ func (s *Screen) loadLines(f parts.Frame, racks []rack, size cellSize) (lines []
 	return lines
 }
 
-func (s *Screen) packedLines(f parts.Frame, racks []rack, size cellSize) (lines []ui.Line) {
+func (s *Screen) packedLines(f contract.Frame, racks []rack, size cellSize) (lines []ui.Line) {
 	for _, r := range racks {
 		label := ui.Line{}.Gap(ui.Indent).Dim(r.label)
 		for cells := range slices.Chunk(s.cells(&f.Data, r.brokers, size), max(f.Width-label.Width()-1, 1)) {
@@ -131,7 +131,7 @@ func (s *Screen) packedLines(f parts.Frame, racks []rack, size cellSize) (lines 
 	return lines
 }
 
-func (s *Screen) cells(d *parts.Data, brokers []parts.Node, size cellSize) (line ui.Line) {
+func (s *Screen) cells(d *contract.Data, brokers []contract.Node, size cellSize) (line ui.Line) {
 	digits := len(strconv.Itoa(int(s.brokers[len(s.brokers)-1].ID)))
 	for _, n := range brokers {
 		line = append(line, s.cell(*d, n))
@@ -145,11 +145,11 @@ func (s *Screen) cells(d *parts.Data, brokers []parts.Node, size cellSize) (line
 	return line
 }
 
-func (s *Screen) cell(d parts.Data, n parts.Node) ui.Span {
+func (s *Screen) cell(d contract.Data, n contract.Node) ui.Span {
 	cell := ui.Span{Role: themes.Good, Text: themes.Node}
 	switch state, _ := describeNode(d, n); state.Role {
 	case themes.Bad:
-		cell = parts.Out.Glyph()
+		cell = contract.Out.Glyph()
 	case themes.Warn:
 		cell = ui.Span{Role: themes.Warn, Text: "!"}
 	}

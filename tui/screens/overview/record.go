@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -42,13 +42,13 @@ func (s *Screen) readRecord() []ui.Request {
 	}
 	s.attention.record = stuckRecord{at: at}
 	if at.Topic == "" {
-		return []ui.Request{parts.Untail{Name: recordTail}}
+		return []ui.Request{contract.Untail{Name: recordTail}}
 	}
-	return []ui.Request{parts.Tail{Name: recordTail, Spec: wording.RecordAt(at)}}
+	return []ui.Request{contract.Tail{Name: recordTail, Spec: wording.RecordAt(at)}}
 }
 
 func (r *stuckRecord) update(msg any) {
-	if b, ok := msg.(parts.Batch); ok && b.Name == recordTail && len(b.Records) > 0 {
+	if b, ok := msg.(contract.Batch); ok && b.Name == recordTail && len(b.Records) > 0 {
 		r.line = wording.RecordLine(&b.Records[0])
 	}
 }

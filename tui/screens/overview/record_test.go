@@ -7,7 +7,7 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/records"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -20,8 +20,8 @@ func TestTheEvidenceShowsTheRecordOfAStuckGroup(t *testing.T) {
 	if first, second := s.Update(d), s.Update(d); len(first) != 1 || second != nil {
 		t.Fatalf("requests %v, and then %v", first, second)
 	}
-	s.Update(parts.Batch{Name: recordTail, Batch: records.Batch{Records: []records.Record{{Offset: 42, Value: []byte("NaN")}}}})
-	f := parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 80, Height: 8}
+	s.Update(contract.Batch{Name: recordTail, Batch: records.Batch{Records: []records.Record{{Offset: 42, Value: []byte("NaN")}}}})
+	f := contract.Frame{Data: d, Theme: themes.New(themes.Plain), Width: 80, Height: 8}
 	if got := s.drawEvidence(f); !strings.Contains(got, "NaN") {
 		t.Error(got)
 	}

@@ -11,22 +11,22 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
 
 var colours = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 
-func draw(d parts.Data, width, height int) string {
+func draw(d contract.Data, width, height int) string {
 	d.Columns = width
 	s := New()
 	s.Update(d)
-	return colours.ReplaceAllString(s.View(parts.Frame{Data: d, Theme: themes.New(themes.Plain), Width: width, Height: height}), "")
+	return colours.ReplaceAllString(s.View(contract.Frame{Data: d, Theme: themes.New(themes.Plain), Width: width, Height: height}), "")
 }
 
 // twoFaults has one partition that refuses writes for 40 s, and two that join it for the last 8 s, after a second fault.
-func twoFaults() parts.Data {
+func twoFaults() contract.Data {
 	d := uitest.Healthy()
 	begin := d.Now.Add(-time.Minute)
 	failing := []admin.TopicPartition{{Topic: "strict"}, {Topic: "wide"}, {Topic: "wide", Partition: 1}}
@@ -116,7 +116,7 @@ func TestNoFaultAndNoFindingMovesAFrame(t *testing.T) {
 	for _, size := range [][2]int{{60, 12}, {80, 20}, {100, 25}, {100, 26}, {120, 32}, {200, 51}} {
 		width, height := size[0], size[1]
 		calm := frames(draw(watched(uitest.Healthy()), width, height))
-		for _, d := range []parts.Data{uitest.Failed(), uitest.CutOff(), crowded(), unreachable} {
+		for _, d := range []contract.Data{uitest.Failed(), uitest.CutOff(), crowded(), unreachable} {
 			if screen := draw(watched(d), width, height); !slices.Equal(frames(screen), calm) {
 				t.Fatalf("%dx%d has the frames %v while all is calm, but then:\n%s", width, height, calm, screen)
 			}
@@ -160,7 +160,7 @@ func TestAClientThatWaitsIsNotGreen(t *testing.T) {
 	for name, want := range map[string]themes.Role{
 		"writer-1": themes.Bad, "writer-2": themes.Good, "reader-1": themes.Bad, "reader-2": themes.Good,
 	} {
-		chip := New().chip(f, parts.Node{Name: name, State: "serving", Look: themes.Text})
+		chip := New().chip(f, contract.Node{Name: name, State: "serving", Look: themes.Text})
 		if !slices.Contains(chip, ui.Span{Role: want, Text: themes.Node}) {
 			t.Errorf("%s is %v", name, chip)
 		}

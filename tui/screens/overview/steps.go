@@ -2,17 +2,17 @@ package overview
 
 import (
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // invitesSteps reports whether the cluster is the user's own, and nothing is written to it.
-func (s *Screen) invitesSteps(d parts.Data) bool {
+func (s *Screen) invitesSteps(d contract.Data) bool {
 	isChangeable := d.Status != nil && d.Status.Attached == nil && d.Access.NoWrites == ""
 	return isChangeable && len(s.clients) == 0 && !hasTraffic(d)
 }
 
-func (s *Screen) drawSteps(f parts.Frame) string {
+func (s *Screen) drawSteps(f contract.Frame) string {
 	steps := [][2]string{{"n", "create a topic: its replicas appear on the brokers above"}}
 	if s.ownTopics > 0 {
 		steps = [][2]string{{"W", "start a writer and a reader, which report how long they wait"}}

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
@@ -16,7 +16,7 @@ import (
 )
 
 // stripSlot has the lines below the cards: the ZooKeeper nodes or controllers with the legend, and the clients that kdrill runs.
-func (s *Screen) stripSlot(f parts.Frame, hiddenTopics int) ui.Slot {
+func (s *Screen) stripSlot(f contract.Frame, hiddenTopics int) ui.Slot {
 	height := 1
 	if f.Height >= twoRowsHeight && f.Status != nil {
 		height = 2
@@ -27,7 +27,7 @@ func (s *Screen) stripSlot(f parts.Frame, hiddenTopics int) ui.Slot {
 			spare = nil
 		}
 		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, spare, legends(f.Data, hiddenTopics))
-		isOnClient := slices.ContainsFunc(s.clients, func(n parts.Node) bool { return s.isSelected(n.Name) })
+		isOnClient := slices.ContainsFunc(s.clients, func(n contract.Node) bool { return s.isSelected(n.Name) })
 		p := &panes.Sheet{Frame: f.In(a)}
 		switch {
 		case height > 1 && len(s.clients) > 0:
@@ -50,15 +50,15 @@ func quorumName(s *admin.Snapshot) string {
 }
 
 // legends returns the explanations of the glyphs, the longest first.
-func legends(d parts.Data, hiddenTopics int) []ui.Line {
-	whole := wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
-	short := wording.Legend(parts.Leads, parts.InSync)
+func legends(d contract.Data, hiddenTopics int) []ui.Line {
+	whole := wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
+	short := wording.Legend(contract.Leads, contract.InSync)
 	if d.Story != nil || d.Predicted != nil {
-		short = wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.Out)
+		short = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.Out)
 	}
-	shortest := wording.Legend(parts.Leads, parts.InSync)
+	shortest := wording.Legend(contract.Leads, contract.InSync)
 	if d.Story != nil || d.Predicted != nil {
-		shortest = wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.Out)
+		shortest = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.Out)
 	}
 	all := []ui.Line{whole, short, shortest, short[:5], nil}
 	if hiddenTopics > 0 {
@@ -69,7 +69,7 @@ func legends(d parts.Data, hiddenTopics int) []ui.Line {
 }
 
 // describeSpare returns how many more nodes of the quorum may fail.
-func describeSpare(d parts.Data) ui.Line {
+func describeSpare(d contract.Data) ui.Line {
 	if d.Snapshot == nil {
 		return nil
 	}
@@ -94,7 +94,7 @@ func describeSpare(d parts.Data) ui.Line {
 }
 
 // drawChips draws a line with a word for each node. At its right end is the first of some notes that fits.
-func (s *Screen) drawChips(f parts.Frame, label string, nodes []parts.Node, after ui.Line, notes []ui.Line) string {
+func (s *Screen) drawChips(f contract.Frame, label string, nodes []contract.Node, after ui.Line, notes []ui.Line) string {
 	var b strings.Builder
 	left := f.Width
 	draw := func(l ui.Line) string {
@@ -119,14 +119,14 @@ func (s *Screen) drawChips(f parts.Frame, label string, nodes []parts.Node, afte
 	return b.String()
 }
 
-func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
-	glyph := parts.InSync.Glyph()
+func (s *Screen) chip(f contract.Frame, n contract.Node) ui.Line {
+	glyph := contract.InSync.Glyph()
 	name := strings.TrimPrefix(strings.TrimPrefix(n.Name, "coordinator-"), "controller-")
 	isClient := name == n.Name
 	state, _ := describeNode(f.Data, n)
 	switch {
 	case n.State == "unknown":
-		glyph = parts.UnknownState.Glyph()
+		glyph = contract.UnknownState.Glyph()
 	case announceFault(f.Data, n.Name) != "":
 		glyph = ui.Span{Role: state.Role, Text: themes.Node}
 	case state.Role != themes.Dim:
@@ -136,7 +136,7 @@ func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
 	case isClient:
 		glyph = ui.Span{Role: themes.Good, Text: themes.Node}
 	case n.Role == "leader" || n.Role == "standalone":
-		glyph = parts.Leads.Glyph()
+		glyph = contract.Leads.Glyph()
 	}
 	chip := ui.Line{glyph}
 	if f.Wide() || isClient || s.isSelected(n.Name) {
@@ -158,7 +158,7 @@ func (s *Screen) chip(f parts.Frame, n parts.Node) ui.Line {
 }
 
 // isWaiting reports whether a client cannot write, or its group cannot read. The partitions of a failed member stop no other one.
-func isWaiting(d *parts.Data, client string) bool {
+func isWaiting(d *contract.Data, client string) bool {
 	n, _ := d.Node(client)
 	return slices.ContainsFunc(d.Story.Waiting(), func(w waits.Wait) bool {
 		return w.Client == client || n.Group != "" && w.Client == n.Group && failover.UnreadShare(&d.Story.Clock, w) == ""

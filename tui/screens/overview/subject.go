@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -17,12 +17,12 @@ type subject struct {
 
 func (s subject) String() string { return string(s.is) + " " + s.name }
 
-func subjectOf(f *admin.Finding) subject { return subject{parts.SubjectTypeOf(f), f.Subject} }
+func subjectOf(f *admin.Finding) subject { return subject{contract.SubjectTypeOf(f), f.Subject} }
 
 // openSubject shows where a finding happens. A subject without a screen has only the evidence.
-func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
+func openSubject(d contract.Data, f *admin.Finding) []ui.Request {
 	topic, _, _ := strings.Cut(f.Subject, "/")
-	chosen := parts.SelectPartition(f.Subject)
+	chosen := contract.SelectPartition(f.Subject)
 	if f.Record != nil {
 		topic = f.Record.Topic
 		chosen.Partition = admin.TopicPartition{Topic: topic, Partition: f.Record.Partition}
@@ -31,17 +31,17 @@ func openSubject(d parts.Data, f *admin.Finding) []ui.Request {
 	live := !d.IsPast
 	switch is := subjectOf(f).is; {
 	case is == admin.OfGroup:
-		return chosen.Open(parts.GroupScreen, f.Subject)
+		return chosen.Open(contract.GroupScreen, f.Subject)
 	case is == admin.OfBroker:
-		return []ui.Request{parts.ShowNode{Name: f.Subject}}
+		return []ui.Request{contract.ShowNode{Name: f.Subject}}
 	case is == admin.OfConnector && live:
-		return open(parts.ConnectorsScreen, "")
+		return open(contract.ConnectorsScreen, "")
 	case f.Kind == admin.Hot && f.Record != nil && live:
-		return open(parts.KeysScreen, f.Record.String())
+		return open(contract.KeysScreen, f.Record.String())
 	case f.Kind == admin.Skewed, f.Kind == admin.Fragile && !topicExists:
-		return open(parts.PlacementScreen, "")
+		return open(contract.PlacementScreen, "")
 	case is == admin.OfTopic && topicExists:
-		return chosen.Open(parts.TopicScreen, topic)
+		return chosen.Open(contract.TopicScreen, topic)
 	}
 	return verbs.Evidence(d, f)
 }

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -23,7 +23,7 @@ func newTopics() list {
 	)}
 }
 
-func (s *Screen) fillTopics(d parts.Data) {
+func (s *Screen) fillTopics(d contract.Data) {
 	var all []*admin.Topic
 	if d.Snapshot != nil {
 		all = d.Snapshot.Topics
@@ -81,7 +81,7 @@ func firstOfUser(s *admin.Snapshot, topics []*admin.Topic) string {
 // topicsWidth returns the room for the topics beside the traffic.
 func topicsWidth(columns int) int { return min(columns*2/5, 76) }
 
-func (s *Screen) drawTopics(f parts.Frame) string {
+func (s *Screen) drawTopics(f contract.Frame) string {
 	p := &panes.Sheet{Frame: f}
 	if s.topics.length() == 0 {
 		addSentence(p, themes.Faint, explainNoTopics(f.Snapshot))

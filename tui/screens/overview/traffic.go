@@ -7,18 +7,18 @@ import (
 	"kdrill/admin/outage"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
 
 // hasTraffic reports whether records were written lately.
-func hasTraffic(d parts.Data) bool {
+func hasTraffic(d contract.Data) bool {
 	return slices.ContainsFunc(d.Rates[""], func(rate float64) bool { return rate > 0 })
 }
 
 // drawTraffic draws the records that were written since the console opened, the latest at the right, and the busiest topics beside them.
-func (s *Screen) drawTraffic(f parts.Frame) string {
+func (s *Screen) drawTraffic(f contract.Frame) string {
 	pane := ui.Titled("Traffic")
 	pane.Focused = s.focus() == topicsPane
 	if n := outage.Size(f.Snapshot); n > 0 {
@@ -39,7 +39,7 @@ func (s *Screen) drawTraffic(f parts.Frame) string {
 	})
 }
 
-func drawRates(f parts.Frame) string {
+func drawRates(f contract.Frame) string {
 	p := &panes.Sheet{Frame: f}
 	switch rates := f.Rates[""]; {
 	case len(rates) == 0:

@@ -2,7 +2,7 @@ package overview
 
 import (
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -24,7 +24,7 @@ type places struct {
 	attention              int // 1 for a line without a frame; 0 if the findings share a frame with the changes
 }
 
-func placesIn(f parts.Frame, brokers ui.Slot) places {
+func placesIn(f contract.Frame, brokers ui.Slot) places {
 	const maxAxis, maxAttention = 18, 9
 	p := places{brokers: brokers.Least}
 	rest := f.Height - p.brokers
@@ -45,23 +45,23 @@ func placesIn(f parts.Frame, brokers ui.Slot) places {
 }
 
 // place returns a slot with a fixed height.
-func place(f parts.Frame, height int, draw func(parts.Frame) string) ui.Slot {
+func place(f contract.Frame, height int, draw func(contract.Frame) string) ui.Slot {
 	if height <= 0 {
 		return ui.Slot{}
 	}
 	return ui.Slot{Least: height, Draw: f.Draws(draw)}
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// Title implements parts.Screen.
-func (*Screen) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (*Screen) Title(contract.Frame) (left, right ui.Line) {
 	return ui.Styled(themes.Strong, "Overview"), nil
 }
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	note := func(role themes.Role, text string) string {
 		return ui.Titled("Overview").Around(f.Area(), ui.Note(f.Area().Inside(), role, text))
 	}
@@ -91,7 +91,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // drawAxisPlace draws the failover or the traffic. Without a fault, it lends its place to a text that the user needs more.
-func (s *Screen) drawAxisPlace(f parts.Frame) string {
+func (s *Screen) drawAxisPlace(f contract.Frame) string {
 	finding := s.finding()
 	switch {
 	case f.Snapshot == nil:
@@ -116,7 +116,7 @@ func (s *Screen) drawAxisPlace(f parts.Frame) string {
 func (s *Screen) hasFailover() bool { return !s.states.Begin().IsZero() }
 
 // changesSlot has the changes of leaders and ISRs beside the lag. On the smallest screens, important findings replace them.
-func (s *Screen) changesSlot(f parts.Frame, p places) ui.Slot {
+func (s *Screen) changesSlot(f contract.Frame, p places) ui.Slot {
 	left, share := s.drawChanges, 1
 	if f.Height < fivePlacesHeight {
 		share = 2
@@ -127,13 +127,13 @@ func (s *Screen) changesSlot(f parts.Frame, p places) ui.Slot {
 			left = s.drawFindings
 		}
 	}
-	return place(f, p.changes, func(f parts.Frame) string {
+	return place(f, p.changes, func(f contract.Frame) string {
 		return ui.Columns(f.Area(), ui.Slot{Grow: 2*share - 1, Draw: f.Draws(left)}, ui.Slot{Grow: share, Draw: f.Draws(s.drawGroups)})
 	})
 }
 
 // brokersSlot has the cards with the quorum below them, or the racks of a large cluster.
-func (s *Screen) brokersSlot(f parts.Frame) ui.Slot {
+func (s *Screen) brokersSlot(f contract.Frame) ui.Slot {
 	perRow := s.cardsPerRow(f.Width, f.Height)
 	if perRow == 0 {
 		return s.racksSlot(f)
@@ -148,7 +148,7 @@ func (s *Screen) brokersSlot(f parts.Frame) ui.Slot {
 	return ui.Slot{Least: cards.Least + strip.Least, Draw: func(a ui.Area) string { return ui.Rows(a, cards, strip) }}
 }
 
-func (s *Screen) drawFullList(f parts.Frame) string {
+func (s *Screen) drawFullList(f contract.Frame) string {
 	findings := f.Draws(s.drawFindings)
 	evidence := f.Draws(s.drawEvidence)
 	if f.Width >= evidenceBeside {
@@ -159,7 +159,7 @@ func (s *Screen) drawFullList(f parts.Frame) string {
 }
 
 // drawPane draws a pane that a click gives the focus.
-func (s *Screen) drawPane(f parts.Frame, frame ui.Pane, which pane, fill func(*panes.Sheet)) string {
+func (s *Screen) drawPane(f contract.Frame, frame ui.Pane, which pane, fill func(*panes.Sheet)) string {
 	return f.Area().Clickable(panes.Fill(f, frame, fill), func() []ui.Request {
 		s.choose(which)
 		return nil

@@ -12,24 +12,24 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
 
 // Screen is the list.
 type Screen struct {
-	data  parts.Data
+	data  contract.Data
 	only  string // conditions with commas between them, or "" for all partitions
 	table ui.Table
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
-	parts.Rawer
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
+	contract.Rawer
 } = (*Screen)(nil)
 
 // New returns the screen for the partitions in a condition, or for all if only is empty.
@@ -47,9 +47,9 @@ func New(only string) *Screen {
 	return s
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, isData := msg.(parts.Data)
+	d, isData := msg.(contract.Data)
 	if !isData {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (s *Screen) fill() {
 
 func sumOf(p *admin.Partition, state admin.PartitionState) string {
 	if state.Condition == admin.Works && p.UnderReplicated() {
-		return parts.UnderReplicated
+		return contract.UnderReplicated
 	}
 	return string(state.Condition)
 }
@@ -108,7 +108,7 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionSt
 	}
 	return ui.Row{ID: name, Cells: []ui.Cell{
 		{Text: name},
-		{Text: state.Condition.Words(1), Role: parts.ConditionRole(state.Condition), Order: float64(state.Condition.Rank())},
+		{Text: state.Condition.Words(1), Role: contract.ConditionRole(state.Condition), Order: float64(state.Condition.Rank())},
 		{Text: since, Role: themes.Dim},
 		{Text: admin.NodeName(p.Leader)},
 		{Text: admin.IDs(p.Replicas), Role: themes.Dim},
@@ -117,13 +117,13 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionSt
 	}}
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
 // selected returns nil without a row.
@@ -137,7 +137,7 @@ func (s *Screen) selected() (*admin.Topic, *admin.Partition) {
 	return t, p
 }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if _, p := s.selected(); p != nil {
 		return p
@@ -145,26 +145,26 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	open := ui.Key{Keys: "enter", Does: "open the topic of the partition", Hint: "open topic", Not: "no partition is selected"}
 	if t, _ := s.selected(); t != nil {
 		open.Not = ""
-		open.Act = func() []ui.Request { return parts.SelectPartition(s.Selection()).Open(parts.TopicScreen, t.Name) }
+		open.Act = func() []ui.Request { return contract.SelectPartition(s.Selection()).Open(contract.TopicScreen, t.Name) }
 	}
 	return s.table.With([]ui.Key{open})
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 	return s.table.Heading("Partitions"), ui.Styled(themes.Dim, cmp.Or(admin.Condition(s.only).Words(0), s.only, "worst first"))
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	return panes.List{Pane: panes.MainPane(f, s), Table: &s.table, Detail: s.addSelected, Reserved: f.Height / 3}.Draw(f)
 }
 
@@ -176,7 +176,7 @@ func (s *Screen) addSelected(d *panes.Detail) {
 	name := s.Selection()
 	state := s.data.Snapshot.StateOf(t, p)
 	d.Text(panes.Named(name, state.Condition.Words(1)), panes.WidePane, func(sheet *panes.Sheet) {
-		sheet.Note(parts.ConditionRole(state.Condition), state.Why())
+		sheet.Note(contract.ConditionRole(state.Condition), state.Why())
 		for _, id := range p.Replicas {
 			replica := d.Replica(t, p, id)
 			sheet.Fact(admin.NodeName(id), replica.Glyph().Text+" "+replica.String(), replica.Glyph().Role)

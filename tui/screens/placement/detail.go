@@ -8,13 +8,13 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
 
 // drawWithDetail gives the room that the map leaves to the cost of each loss, and to the events of the selected row.
-func (s *Screen) drawWithDetail(f parts.Frame, drawMap func(ui.Area) string) string {
+func (s *Screen) drawWithDetail(f contract.Frame, drawMap func(ui.Area) string) string {
 	const leastBeside, leastBelow, usualCell = 46, 6, 5
 	detail := ui.Slot{Draw: func(a ui.Area) string { return s.detail(f).Draw(a) }}
 	width := max(s.grid(f.Width).name+len(s.brokers)*usualCell+roomyResult+ui.Margin+1, f.Width*3/5)
@@ -36,7 +36,7 @@ var lossColumns = []ui.Column{
 	{Title: "unknown", Right: true, Priority: 1},
 }
 
-func (s *Screen) detail(f parts.Frame) *panes.Detail {
+func (s *Screen) detail(f contract.Frame) *panes.Detail {
 	d := &panes.Detail{Frame: f}
 	if snapshot := s.data.Snapshot; snapshot.Problem == "" && len(snapshot.WhyUnread(admin.UnreadTopics)) == 0 {
 		s.addSelected(d)

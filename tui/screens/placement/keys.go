@@ -6,12 +6,12 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	none := ""
 	if len(s.rows) == 0 {
@@ -36,7 +36,7 @@ func (s *Screen) Keys() []ui.Key {
 	return append(append(keys, s.faultKeys()...),
 		ui.Key{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: func() []ui.Request {
 			s.returns = true
-			return s.selection().Open(parts.TopicScreen, s.topic(s.rows[s.at]).Name)
+			return s.selection().Open(contract.TopicScreen, s.topic(s.rows[s.at]).Name)
 		}},
 		ui.Key{Keys: "v", Does: "switch between a row for each topic and for each partition", Hint: "by topic", Act: toggle(&s.byTopic)},
 		ui.Key{Keys: "i", Does: "show all internal topics, or only those with a problem", Act: toggle(&s.internal)},
@@ -54,7 +54,7 @@ func (s *Screen) Keys() []ui.Key {
 }
 
 // selection returns the selected partition, and the broker whose loss is shown.
-func (s *Screen) selection() (chosen parts.Selection) {
+func (s *Screen) selection() (chosen contract.Selection) {
 	if r := s.rows[s.at]; r.partition != wholeTopic {
 		chosen.Partition = admin.TopicPartition{Topic: s.topic(r).Name, Partition: s.topic(r).Partitions[r.partition].ID}
 	}

@@ -15,13 +15,13 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // Screen is the map.
 type Screen struct {
-	data  parts.Data
+	data  contract.Data
 	asked string // the loss that the screen opens with
 
 	brokers []column
@@ -43,12 +43,12 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Visited
 } = (*Screen)(nil)
 
 // move is a recent change of a leader.
@@ -63,10 +63,10 @@ const movesShown = time.Minute
 // New returns the map. loss is empty, or names a rack, a host or brokers: "rack:b", "broker-1 broker-2".
 func New(loss string) *Screen { return &Screen{asked: loss, moved: map[admin.TopicPartition]move{}} }
 
-// Interest implements parts.Interested. It needs the sizes on disk.
+// Interest implements contract.Interested. It needs the sizes on disk.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{LogDirs: true} }
 
-// Enter implements parts.Visited. It chooses the loss that the user has named, or the present, unless the user returns
+// Enter implements contract.Visited. It chooses the loss that the user has named, or the present, unless the user returns
 // from a topic.
 func (s *Screen) Enter() []ui.Request {
 	if s.data.Snapshot != nil && !s.returns {
@@ -77,18 +77,18 @@ func (s *Screen) Enter() []ui.Request {
 	return nil
 }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *Screen) Leave() []ui.Request { return nil }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	if done, ok := msg.(parts.Done); ok && done.Err == nil && s.supposes() {
+	if done, ok := msg.(contract.Done); ok && done.Err == nil && s.supposes() {
 		if _, fault := done.Action.(cluster.Order); fault { // the user wants to see the leaders move
 			s.chosen, s.selected = admin.Domain{}, admin.TopicPartition{}
 			s.fill()
 		}
 	}
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok {
 		return nil
 	}
@@ -203,16 +203,16 @@ func (s *Screen) move(by int) []ui.Request {
 	return nil
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.filter.String() }
 
-// SetFilter implements parts.Filterable. It selects topics by name.
+// SetFilter implements contract.Filterable. It selects topics by name.
 func (s *Screen) SetFilter(text string) {
 	s.filter = ui.ParseFilter(text)
 	s.fill()
 }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string {
 	if len(s.rows) == 0 {
 		return ""

@@ -11,15 +11,15 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Nodes > ").Strong("Placement")
 	if s.filter.Active() {
 		left = left.Add(themes.Accent, "(/"+s.filter.String()+")")
@@ -100,11 +100,11 @@ func (g grid) line(label ui.Line, cell func(column) (themes.Role, string), remar
 
 func label(text string) ui.Line { return ui.Line{}.Gap(ui.Indent).Dim(text) }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	switch snapshot := s.data.Snapshot; {
 	case snapshot == nil:
 		return panes.Notice(f, s, themes.Dim, "Asking the brokers for their partitions.")
@@ -112,11 +112,11 @@ func (s *Screen) View(f parts.Frame) string {
 		return panes.Notice(f, s, themes.Bad, wording.Trouble(snapshot))
 	}
 	pane := panes.MainPane(f, s)
-	pane.Footer = wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
+	pane.Footer = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
 	if s.byTopic {
 		pane.Footer = ui.Line{}.Dim("leaders of each topic   " + themes.InSync + " only followers")
 	}
-	return s.drawWithDetail(f, f.Draws(func(f parts.Frame) string { return panes.Fill(f, pane, s.addMap) }))
+	return s.drawWithDetail(f, f.Draws(func(f contract.Frame) string { return panes.Fill(f, pane, s.addMap) }))
 }
 
 func (s *Screen) addMap(p *panes.Sheet) {
@@ -306,15 +306,15 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 	}
 	return g.line(name, func(c column) (themes.Role, string) {
 		state := s.data.Replica(t, p, c.id)
-		if s.supposes() && state == parts.LeadsSinceFailover {
-			state = parts.Leads
+		if s.supposes() && state == contract.LeadsSinceFailover {
+			state = contract.Leads
 		}
 		if s.supposes() && c.id == e.Leader && c.id != p.Leader {
-			state = parts.LeadsSinceFailover
+			state = contract.LeadsSinceFailover
 		}
 		glyph := state.Glyph()
 		switch {
-		case s.lost(c.id) && state != parts.NoReplica:
+		case s.lost(c.id) && state != contract.NoReplica:
 			glyph.Role = themes.Warn
 		case c.id == p.Leader && moved && now.Sub(m.at) < 2*time.Second:
 			glyph.Role = themes.Flash

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -121,7 +121,7 @@ func (s *Screen) valueColumns(all []broker) []column {
 }
 
 // rateColumns have fixed widths, so that the bars stay in place.
-func rateColumns(m *parts.Move, all []broker) []column {
+func rateColumns(m *contract.Move, all []broker) []column {
 	const trendWidth = 8
 	isLimited := func(b broker) bool { return m.Throttle > 0 && max(b.Sends, b.Receives) >= m.Throttle/10*8 }
 	direction := func(b broker) (string, themes.Role) {
@@ -173,7 +173,7 @@ func (s *Screen) columns(all []broker, bars scale, width int) []column {
 	return columns
 }
 
-func (s *Screen) drawBrokers(f parts.Frame) string {
+func (s *Screen) drawBrokers(f contract.Frame) string {
 	all := s.brokers()
 	bars := newScale(all)
 	bars.isDone = s.draft == nil && s.data.Move.Percent == 100

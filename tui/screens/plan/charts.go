@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -85,7 +85,7 @@ func drawShares(a ui.Area, pane ui.Pane, all []share) string {
 }
 
 // rateSlot has no content until data was copied.
-func rateSlot(f parts.Frame, m *parts.Move) ui.Slot {
+func rateSlot(f contract.Frame, m *contract.Move) ui.Slot {
 	const leastRows, wantedRows, megabyte = 3, 8, 1e6
 	if slices.Max(m.Total) <= 0 {
 		return ui.Slot{}
@@ -97,6 +97,6 @@ func rateSlot(f parts.Frame, m *parts.Move) ui.Slot {
 		rates[i] = bytes / megabyte
 	}
 	f.RateTimes = m.Times
-	draw := func(f parts.Frame) string { return panes.Fill(f, pane, func(p *panes.Sheet) { p.PlotRates(rates) }) }
+	draw := func(f contract.Frame) string { return panes.Fill(f, pane, func(p *panes.Sheet) { p.PlotRates(rates) }) }
 	return ui.Slot{Least: ui.Border + leastRows, Wanted: ui.Border + wantedRows, Grow: 2, Draw: f.Draws(draw)}
 }

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -27,7 +27,7 @@ type draft struct {
 	isRepeated bool // the cluster changed before the start
 }
 
-func newDraft(p parts.Planned) *draft {
+func newDraft(p contract.Planned) *draft {
 	d := &draft{operation: p.Of.(operate.Mover).Work, isRepeated: p.Outdated != nil}
 	if d.isRepeated {
 		p.Plan = p.Plan.Replacing(*p.Outdated)

@@ -11,13 +11,13 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
-// Keys implements parts.Screen. A key has a hint only while it works.
+// Keys implements contract.Screen. A key has a hint only while it works.
 func (s *Screen) Keys() []ui.Key {
 	keys := slices.Concat(s.draftKeys(), s.limitKeys(), s.runKeys(), s.lookKeys())
 	for i := range keys {
@@ -153,7 +153,7 @@ func (s *Screen) scrollKey(keys, does string, direction int) ui.Key {
 func (s *Screen) start() []ui.Request {
 	const width = 60
 	d := s.draft
-	confirmed := parts.Confirmed{Preview: parts.Preview{Of: operate.Mover{Work: d.operation}}, Plan: d.plan}
+	confirmed := contract.Confirmed{Preview: contract.Preview{Of: operate.Mover{Work: d.operation}}, Plan: d.plan}
 	choice := ui.Choice{Name: "Start", Act: confirmed, Danger: len(d.plan.Move.Steps) > 0}
 	body := d.facts(min(width, s.data.Columns-2*ui.Margin))
 	question := &ui.Confirm{Title: d.operation.Title(), Body: body, Same: s.data.Line(confirmed.Of), Choices: []ui.Choice{choice}}
@@ -200,7 +200,7 @@ func (s *Screen) setOptions(options reassign.Options) []ui.Request {
 	d.isPending = true
 	s.version++
 	s.fill()
-	return []ui.Request{parts.Replan{Of: operate.Mover{Work: s.Draft()}, Version: s.version}}
+	return []ui.Request{contract.Replan{Of: operate.Mover{Work: s.Draft()}, Version: s.version}}
 }
 
 // rates are the steps of the throttle.
@@ -269,5 +269,5 @@ func (s *Screen) save() []ui.Request {
 			moves = append(moves, m.Reassignment)
 		}
 	}
-	return []ui.Request{parts.SavePlan{Name: "kdrill-plan-" + s.data.Now.Format("20060102-150405") + ".json", Moves: moves}}
+	return []ui.Request{contract.SavePlan{Name: "kdrill-plan-" + s.data.Now.Format("20060102-150405") + ".json", Moves: moves}}
 }

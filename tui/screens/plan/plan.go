@@ -1,7 +1,7 @@
 // Package plan is the screen for moving replicas: first the plan of a balance, a move or a retirement, and then its progress.
 //
-// A draft arrives as [parts.Planned], and the screen asks for it again after each change of its options. The progress is part of
-// [parts.Data], because the console runs a plan whichever screen is open.
+// A draft arrives as [contract.Planned], and the screen asks for it again after each change of its options. The progress is part of
+// [contract.Data], because the console runs a plan whichever screen is open.
 //
 // Like all screens, it runs on the root model's goroutine.
 package plan
@@ -13,14 +13,14 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
 
 // Screen shows a draft if it has one, and otherwise the progress of the last plan.
 type Screen struct {
-	data    parts.Data
+	data    contract.Data
 	draft   *draft
 	version int // of the draft's options; answers about earlier ones are ignored
 	moves   ui.Table
@@ -32,10 +32,10 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Selector
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Selector
 } = (*Screen)(nil)
 
 // New returns the screen without a draft.
@@ -66,23 +66,23 @@ func (s *Screen) fill() {
 	}
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.onData(msg)
-	case parts.ShowMoves:
+	case contract.ShowMoves:
 		if s.draft != nil {
 			s.show(nil)
 		}
-	case parts.Planned:
+	case contract.Planned:
 		s.show(newDraft(msg))
-	case parts.Replanned:
+	case contract.Replanned:
 		if msg.Version == s.version {
 			s.draft.accept(msg.Plan, msg.Err)
 			s.fill()
 		}
-	case parts.Done:
+	case contract.Done:
 		if _, isMover := msg.Action.(operate.Mover); isMover {
 			s.onDone(msg)
 		}
@@ -91,7 +91,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 }
 
 // onDone keeps the result, because the user may be away when a long run ends. A draft stays if its start has failed.
-func (s *Screen) onDone(done parts.Done) {
+func (s *Screen) onDone(done contract.Done) {
 	if done.Err != nil {
 		s.outcome = []reassign.Check{{Level: reassign.CheckRisk, Text: done.Err.Error()}}
 		return
@@ -100,7 +100,7 @@ func (s *Screen) onDone(done parts.Done) {
 	s.outcome = []reassign.Check{{Level: ended, Text: done.Result}}
 }
 
-func (s *Screen) onData(d parts.Data) {
+func (s *Screen) onData(d contract.Data) {
 	before := s.data.Move
 	s.data = d
 	if d.Move == before || d.Move == nil {
@@ -126,23 +126,23 @@ func (s *Screen) Draft() reassign.Work {
 	}
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.moves.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.moves.SetFilter(text) }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.moves.Selection() }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
 // hasPlan reports whether there is a stored plan to show. Moves of other tools hide one that has ended.
-func hasPlan(m *parts.Move) bool { return m != nil && m.State != "" && m.IsActive() == m.IsBusy() }
+func hasPlan(m *contract.Move) bool { return m != nil && m.State != "" && m.IsActive() == m.IsBusy() }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	switch m := s.data.Move; {
 	case s.draft != nil:
 		return ui.Styled(themes.Strong, s.draft.operation.Title()), ui.Styled(themes.Dim, "a plan: nothing is changed yet")
@@ -152,8 +152,8 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return ui.Styled(themes.Strong, "Moves"), nil
 }
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	switch m := s.data.Move; {
 	case s.draft != nil && len(s.brokers()) == 0:
 		return panes.MainPane(f, s).Lines(f.Area(), s.facts(f.Width-ui.Margin)...)
@@ -169,7 +169,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // drawPanes puts many brokers beside the other panes if there is room, and otherwise above them.
-func (s *Screen) drawPanes(f parts.Frame) string {
+func (s *Screen) drawPanes(f contract.Frame) string {
 	const (
 		sideWidth  = 60
 		leastWide  = 150
@@ -190,7 +190,7 @@ func (s *Screen) drawPanes(f parts.Frame) string {
 	return ui.Rows(f.Area(), ui.Slot{Least: min(height, most), Draw: f.Draws(s.drawBrokers)}, ui.Slot{Draw: below})
 }
 
-func (s *Screen) drawFactsAndChart(f parts.Frame) string {
+func (s *Screen) drawFactsAndChart(f contract.Frame) string {
 	facts := ui.Slot{Least: ui.Border + len(s.facts(f.Width-ui.Margin)), Draw: f.Draws(s.drawFacts)}
 	topics := sharesSlot("Copies by topic", s.topics)
 	if s.draft != nil {
@@ -206,7 +206,7 @@ func (s *Screen) facts(width int) []ui.Line {
 	return checkLines(slices.Concat(s.outcome, meanwhile(s.data)), width)
 }
 
-func (s *Screen) drawFacts(f parts.Frame) string {
+func (s *Screen) drawFacts(f contract.Frame) string {
 	pane := ui.Titled("Meanwhile")
 	if s.draft != nil {
 		pane = ui.Titled("Plan")
@@ -220,7 +220,7 @@ func (s *Screen) drawFacts(f parts.Frame) string {
 	return pane.Lines(f.Area(), lines...)
 }
 
-func (s *Screen) drawMoves(f parts.Frame) string {
+func (s *Screen) drawMoves(f contract.Frame) string {
 	pane := ui.Pane{Title: s.moves.Heading("Moves"), Focused: !s.onBrokers}
 	shown, _ := s.moves.Counts()
 	if more := shown - (f.Height - ui.Border - 1); more > 0 {

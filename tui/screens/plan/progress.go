@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -32,7 +32,7 @@ var stateOrder = []reassign.MoveState{
 }
 
 // progressRows lists the running moves first.
-func progressRows(m *parts.Move, barWidth int) (rows []ui.Row) {
+func progressRows(m *contract.Move, barWidth int) (rows []ui.Row) {
 	isOther := map[admin.TopicPartition]bool{}
 	for _, o := range m.Others {
 		isOther[o.TopicPartition] = true
@@ -58,7 +58,7 @@ func progressRows(m *parts.Move, barWidth int) (rows []ui.Row) {
 }
 
 // ratePerCopy divides what each broker receives among its arriving replicas.
-func ratePerCopy(m *parts.Move) map[int32]float64 {
+func ratePerCopy(m *contract.Move) map[int32]float64 {
 	rates := map[int32]float64{}
 	for _, b := range m.Brokers {
 		if b.Receives > 0 && m.Hold == "" {
@@ -120,7 +120,7 @@ func stateCell(m reassign.ReassignmentStatus, isActive bool, width int) ui.Cell 
 }
 
 // progressLine draws the bar of the whole plan.
-func progressLine(m *parts.Move, width int) ui.Line {
+func progressLine(m *contract.Move, width int) ui.Line {
 	outlook := m.ShortOutlook() // another pane has the reason
 	role := themes.Good
 	if m.Hold != "" || stateNotes[m.State] != "" {
@@ -141,7 +141,7 @@ var stateNotes = map[reassign.PlanState]string{
 }
 
 // meanwhile lists what holds up the plan, and how the cluster fares.
-func meanwhile(d parts.Data) (checks []reassign.Check) {
+func meanwhile(d contract.Data) (checks []reassign.Check) {
 	m := d.Move
 	if m == nil {
 		return nil
@@ -169,7 +169,7 @@ func meanwhile(d parts.Data) (checks []reassign.Check) {
 }
 
 // throttleCheck shows the throttle that the brokers report, and not the one that the plan has set.
-func throttleCheck(m *parts.Move) reassign.Check {
+func throttleCheck(m *contract.Move) reassign.Check {
 	planned := reassign.Rate(m.Throttle)
 	switch {
 	case m.Copying == 0:

@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -81,7 +81,7 @@ func (s *Screen) again() []ui.Request {
 // edit opens the selected record in an editor.
 func (s *Screen) edit() []ui.Request {
 	o := s.another()
-	return []ui.Request{parts.IfPermitted{Operation: o, Then: parts.EditRecord{Produce: o}}}
+	return []ui.Request{contract.IfPermitted{Operation: o, Then: contract.EditRecord{Produce: o}}}
 }
 
 func (s *Screen) notTombstone() string {

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/records/filter"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -24,11 +24,11 @@ type Keys struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Filterable
-	parts.Refreshable
-	parts.Selector
-	parts.Visited
+	contract.Screen
+	contract.Filterable
+	contract.Refreshable
+	contract.Selector
+	contract.Visited
 } = (*Keys)(nil)
 
 // keyCount is a key, or the value of a field, with its records in the sample.
@@ -43,9 +43,9 @@ type keyCount struct {
 // sampleSize is the number of records that are counted.
 const sampleSize = 5000
 
-// NewKeys returns the screen for the text of a [parts.Scope].
+// NewKeys returns the screen for the text of a [contract.Scope].
 func NewKeys(scope string) *Keys {
-	return &Keys{newest: readNewest(parts.KeysScreen, scope), table: ui.NewTable(
+	return &Keys{newest: readNewest(contract.KeysScreen, scope), table: ui.NewTable(
 		ui.Column{Title: "key", Min: 14, Max: 48},
 		ui.Column{Title: "records", Right: true},
 		ui.Column{Title: "share", Right: true},
@@ -55,7 +55,7 @@ func NewKeys(scope string) *Keys {
 	)}
 }
 
-// Enter implements parts.Visited. It takes a new sample.
+// Enter implements contract.Visited. It takes a new sample.
 func (s *Keys) Enter() []ui.Request {
 	if s.hidden = false; s.running {
 		return nil
@@ -63,13 +63,14 @@ func (s *Keys) Enter() []ui.Request {
 	return s.Refresh()
 }
 
-// Refresh implements parts.Refreshable.
+// Refresh implements contract.Refreshable.
 func (s *Keys) Refresh() []ui.Request { return s.start(sampleSize, mostInRow, false) }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Keys) Update(msg any) []ui.Request {
 	_, requests := s.update(msg)
-	if b, ok := msg.(parts.Batch); ok && b.Name == s.name && b.Live { // a part of the sample would favour the partitions that answered first
+	if b, ok := msg.(contract.Batch); ok && b.Name == s.name && b.Live {
+		// A part of the sample would favour the partitions that answered first.
 		s.fill()
 	}
 	return requests
@@ -158,7 +159,7 @@ func (s *Keys) selected() *records.Record {
 	return nil
 }
 
-// Selection implements parts.Selector. It returns the key.
+// Selection implements contract.Selector. It returns the key.
 func (s *Keys) Selection() string {
 	if r := s.selected(); r != nil {
 		return r.KeyAs.Text(r.Key)
@@ -166,19 +167,19 @@ func (s *Keys) Selection() string {
 	return ""
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Keys) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Keys) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Keys) Keys() []ui.Key {
 	r := s.selected()
 	follow := followKey(r)
 	follow.Does = "search all topics for the key"
 	keys := []ui.Key{{Keys: "enter", Does: "show the records with this key", Hint: "records", Not: follow.Not, Act: func() []ui.Request {
-		return parts.Scope{Topics: s.scope.Topics, Filter: filter.ForKey(r)}.Search()
+		return contract.Scope{Topics: s.scope.Topics, Filter: filter.ForKey(r)}.Search()
 	}}, follow}
 	if s.searching() {
 		keys = append(keys, s.stopKey())
@@ -186,8 +187,8 @@ func (s *Keys) Keys() []ui.Key {
 	return s.table.With(keys)
 }
 
-// Title implements parts.Screen.
-func (s *Keys) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Keys) Title(f contract.Frame) (left, right ui.Line) {
 	right = s.state()
 	if _, keys := s.table.Counts(); s.progress.Live && len(s.found) > 0 {
 		right = ui.Line{}.Text(human.Plural(keys, "key")).Dim(" in the last " + human.Count(int64(len(s.found))) + " records")
@@ -198,8 +199,8 @@ func (s *Keys) Title(f parts.Frame) (left, right ui.Line) {
 	return s.heading("Keys > ", s.scope.Filter, f.Width-right.Width()), right
 }
 
-// View implements parts.Screen.
-func (s *Keys) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Keys) View(f contract.Frame) string {
 	p := &panes.Sheet{Frame: f}
 	p.Note(themes.Warn, cmp.Or(s.problem, s.progress.Problem))
 	switch f.Height = p.Left(); {

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -22,7 +22,7 @@ func (s *Screen) deadLetterKeys(r *records.Record) []ui.Key {
 	original := ui.Key{Keys: "o", Does: "open the original of a dead letter", Hint: "original", Not: s.whyNoOriginal(letter)}
 	original.Act = func() []ui.Request {
 		original := fmt.Sprintf("%s/%d@%d", letter.Topic, letter.Partition, letter.Offset)
-		return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: original}}
+		return []ui.Request{ui.Open{Screen: contract.RecordsScreen, Arg: original}}
 	}
 	keys := []ui.Key{s.sendBackKey(func() []ui.Request { return s.askSendBack(r, letter) }), original, traceKey(r)}
 	if !isDead {
@@ -142,11 +142,11 @@ func (s *Screen) previewSendBack(filter string) []ui.Request {
 		warning = "You already sent dead letters from here at " + s.sentAt + ". If they match again, they are sent twice."
 	}
 	const needless = "No matching record names an original topic."
-	return []ui.Request{parts.Preview{Title: title, Verb: "Send back", Of: o, Warning: warning, Needless: needless}}
+	return []ui.Request{contract.Preview{Title: title, Verb: "Send back", Of: o, Warning: warning, Needless: needless}}
 }
 
 // noteSent remembers where an interrupted run can continue.
-func (s *Screen) noteSent(done parts.Done) {
+func (s *Screen) noteSent(done contract.Done) {
 	o, ok := done.Action.(operate.CopyRecords)
 	if !ok || !o.Back || o.From != s.topic {
 		return

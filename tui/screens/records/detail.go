@@ -16,7 +16,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -35,7 +35,7 @@ type layoutKey struct {
 	filter        string
 }
 
-func (s *Screen) detail(f parts.Frame) []ui.Line {
+func (s *Screen) detail(f contract.Frame) []ui.Line {
 	p := page{record: s.selected(), raw: s.raw && s.open, width: f.Width - ui.Margin, filters: s.filter}
 	of := layoutKey{identify(p.record), p.raw, s.open, p.width, f.Area().Inside().Height, s.text}
 	switch {
@@ -59,7 +59,7 @@ type page struct {
 }
 
 // whole returns the failure, position, headers, key and value.
-func (p page) whole(d parts.Data) []ui.Line {
+func (p page) whole(d contract.Data) []ui.Line {
 	p.isOpen = true
 	r := p.record
 	when := pair("time", "none")

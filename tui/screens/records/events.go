@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/screens/records/moments"
 	"kdrill/tui/widgets/ui"
 )
@@ -167,7 +167,7 @@ func countUntil(all []moments.Moment, until time.Time) (n int) {
 }
 
 // drawEvent returns a line across the list.
-func drawEvent(f *parts.Frame, l listLine, width int) ui.Line {
+func drawEvent(f *contract.Frame, l listLine, width int) ui.Line {
 	const lead = 2
 	role := themes.Faint
 	text := ui.Styled(themes.Dim, human.Plural(l.omitted, "more event")+ui.Keyed(" in the Timeline ({6})"))

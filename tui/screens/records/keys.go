@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	if s.focus == onValues {
 		return s.valueKeys()
@@ -93,14 +93,14 @@ func (s *Screen) pauseKey() ui.Key {
 	return k
 }
 
-func chooseTopic() []ui.Request { return []ui.Request{ui.Open{Screen: parts.TopicChoiceScreen}} }
+func chooseTopic() []ui.Request { return []ui.Request{ui.Open{Screen: contract.TopicChoiceScreen}} }
 
 // scope returns the topic or its partition, with the filter.
-func (s *Screen) scope() parts.Scope {
+func (s *Screen) scope() contract.Scope {
 	if len(s.partitions) == 1 {
-		return parts.Scope{Topics: []string{fmt.Sprintf("%s/%d", s.topic, s.partitions[0])}, Filter: s.searchedFilter}
+		return contract.Scope{Topics: []string{fmt.Sprintf("%s/%d", s.topic, s.partitions[0])}, Filter: s.searchedFilter}
 	}
-	return parts.Scope{Topics: []string{s.topic}, Filter: s.searchedFilter}
+	return contract.Scope{Topics: []string{s.topic}, Filter: s.searchedFilter}
 }
 
 func (s *Screen) fieldKeys() []ui.Key {

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -103,13 +103,13 @@ func (l lane) remark() ui.Line {
 }
 
 // lanesSlot depends only on the terminal and the number of partitions, so that a fault moves no frame.
-func (s *Screen) lanesSlot(f parts.Frame) ui.Slot {
+func (s *Screen) lanesSlot(f contract.Frame) ui.Slot {
 	const minRows, pageShare = 3, 4
 	rows := min(max(len(s.shownPartitions()), 1), max(minRows, (f.Page-minRows)/pageShare))
 	return ui.Slot{Least: ui.Border + 1, Wanted: ui.Border + rows, Rank: 1, Draw: f.Draws(s.drawLanes)}
 }
 
-func (s *Screen) drawLanes(f parts.Frame) string {
+func (s *Screen) drawLanes(f contract.Frame) string {
 	const leaderWidth, remarkWidth = len("x broker-10  "), len("  awaits follower")
 	rows, partitions := max(f.Height-ui.Border, 1), len(s.shownPartitions())
 	nameWidth := partitionWidth
@@ -206,7 +206,7 @@ func (s *Screen) paintOutages(drawn []ui.Lane, laneOf map[int32]int, from time.T
 	}
 }
 
-// ShowsAnswer implements parts.Answering.
+// ShowsAnswer implements contract.Answering.
 func (s *Screen) ShowsAnswer() bool { return s.follow && s.focus == onList && s.story() != nil }
 
 // story returns the shown fault for the partition that it has hit hardest, or nil. Among equals, the target comes first.
@@ -217,7 +217,7 @@ func (s *Screen) story() *failover.PartitionStory {
 	return s.data.Story.OfWorst(s.topic, s.shownPartitions(), s.targetID(), s.data.Outages)
 }
 
-func (s *Screen) headline(f *parts.Frame) ui.Line {
+func (s *Screen) headline(f *contract.Frame) ui.Line {
 	if story := s.story(); story != nil {
 		return story.Headline(f.Now, f.Width-ui.Border-ui.Margin)
 	}

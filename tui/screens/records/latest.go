@@ -5,7 +5,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -17,7 +17,7 @@ func (s *Screen) toggleLatest() []ui.Request {
 }
 
 // addLatest takes the latest values of all keys. They arrive at once, and the window does not grow afterwards.
-func (s *Screen) addLatest(b parts.Batch) {
+func (s *Screen) addLatest(b contract.Batch) {
 	s.stream = still
 	if b.Err != nil {
 		s.problem = b.Err.Error()

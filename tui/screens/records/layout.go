@@ -2,21 +2,21 @@ package records
 
 import (
 	"kdrill/admin/records/filter"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
-// Layout implements parts.Arranged.
-func (s *Screen) Layout() parts.Layout {
-	l := parts.Layout{Filter: s.text}
+// Layout implements contract.Arranged.
+func (s *Screen) Layout() contract.Layout {
+	l := contract.Layout{Filter: s.text}
 	for _, c := range s.columns {
 		l.Columns = append(l.Columns, c.String())
 	}
 	return l
 }
 
-// Arrange implements parts.Arranged. It ignores what this release cannot parse.
-func (s *Screen) Arrange(l parts.Layout) {
+// Arrange implements contract.Arranged. It ignores what this release cannot parse.
+func (s *Screen) Arrange(l contract.Layout) {
 	if s.wanted != nil { // a filter could hide that record
 		return
 	}

@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 func TestLayoutIsRestored(t *testing.T) {
 	r := read(t, 300)
 	r.stop()
-	before := parts.Layout{Filter: "key:^1.7$", Columns: []string{"$offset", "$partition"}}
+	before := contract.Layout{Filter: "key:^1.7$", Columns: []string{"$offset", "$partition"}}
 	r.Screen = New("orders")
 	r.Arrange(before)
 	r.do(r.Enter())
@@ -31,14 +31,14 @@ func TestLayoutIsRestored(t *testing.T) {
 }
 
 func TestUnusableLayoutIsIgnored(t *testing.T) {
-	for _, l := range []parts.Layout{
+	for _, l := range []contract.Layout{
 		{Filter: ".a >"},
 		{Filter: "a\x1b[2Jb"},
 		{Columns: []string{".a |", "\x1b]0;x\a"}},
 	} {
 		s := New("orders")
 		s.Arrange(l)
-		if got := s.Layout(); !got.Equal(parts.Layout{}) || s.reminder() != "" {
+		if got := s.Layout(); !got.Equal(contract.Layout{}) || s.reminder() != "" {
 			t.Errorf("%q became %+v", l, got)
 		}
 	}
@@ -47,9 +47,9 @@ func TestUnusableLayoutIsIgnored(t *testing.T) {
 // A search that the user has not started must not cost anything while another screen is open.
 func TestRestoredSearchEndsWithItsScreen(t *testing.T) {
 	s := New("orders")
-	s.Arrange(parts.Layout{Filter: "rare"})
+	s.Arrange(contract.Layout{Filter: "rare"})
 	s.Enter()
-	if !slices.ContainsFunc(s.Leave(), func(r ui.Request) bool { _, stops := r.(parts.Untail); return stops }) {
+	if !slices.ContainsFunc(s.Leave(), func(r ui.Request) bool { _, stops := r.(contract.Untail); return stops }) {
 		t.Error("the search continues after the user has left")
 	}
 	if len(s.Enter()) == 0 {

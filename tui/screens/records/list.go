@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -32,7 +32,7 @@ const (
 )
 
 // arrange returns the grid for some rows. While the list follows, that is the last grid with more room for wider cells.
-func (s *Screen) arrange(f parts.Frame, rows []*records.Record) grid {
+func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 	for _, r := range rows {
 		s.widenFor(r)
 	}
@@ -66,17 +66,17 @@ func (s *Screen) arrange(f parts.Frame, rows []*records.Record) grid {
 
 // narrowRoom returns the room for the columns in a terminal of 80 cells.
 func (s *Screen) narrowRoom() int {
-	narrow := parts.Frame{Width: 80 - ui.Border}
+	narrow := contract.Frame{Width: 80 - ui.Border}
 	return narrow.Width - 1 - s.keyRoom(narrow) - columnGap - len("15:04:05.000") - columnGap
 }
 
 // keyRoom returns the width that the keys get before the fields. A number gets all that it needs.
-func (s *Screen) keyRoom(f parts.Frame) int {
+func (s *Screen) keyRoom(f contract.Frame) int {
 	return max(min(s.keyWidth, mostKey(f)), s.numericKeyWidth, len(s.shape.ownTitle("key", "record")))
 }
 
 // wantedWidth returns the width that is more useful than partitions and offsets.
-func (s *Screen) wantedWidth(f parts.Frame, room int) int {
+func (s *Screen) wantedWidth(f contract.Frame, room int) int {
 	columns := s.shownColumns()
 	if len(columns) == 0 && !s.rawRows && !f.Wide() {
 		return s.lineWidth
@@ -152,7 +152,7 @@ func (g *grid) share(spare int) {
 }
 
 // list draws the titles and the rows around the cursor. It also returns the number of fields without room.
-func (s *Screen) list(f parts.Frame) (drawn string, hidden int) {
+func (s *Screen) list(f contract.Frame) (drawn string, hidden int) {
 	visible := s.visibleLines(max(f.Height-1, 1))
 	var rows []*records.Record
 	for _, l := range visible {
@@ -185,7 +185,7 @@ func (s *Screen) list(f parts.Frame) (drawn string, hidden int) {
 const mostColumn, cutColumn = 24, 20
 
 // mostKey returns the greatest width of the keys.
-func mostKey(f parts.Frame) int {
+func mostKey(f contract.Frame) int {
 	if f.Wide() {
 		return 24
 	}
@@ -237,7 +237,7 @@ func (g grid) begin(mark ui.Line, partition, offset, time string) ui.Line {
 }
 
 // timeTitle names the zone of the shown times, unless the clocks have changed between them.
-func timeTitle(f parts.Frame, rows []*records.Record) string {
+func timeTitle(f contract.Frame, rows []*records.Record) string {
 	title := f.WithZone("time", f.Now)
 	for i, r := range rows {
 		own := f.WithZone("time", r.Time)
@@ -272,7 +272,7 @@ func (s *Screen) titles(g grid, timeTitle string) ui.Line {
 	return line
 }
 
-func (s *Screen) row(r *records.Record, f parts.Frame, g grid) ui.Line {
+func (s *Screen) row(r *records.Record, f contract.Frame, g grid) ui.Line {
 	mark, stateRole := ui.Plain(" "), themes.Warn
 	if s.isLost(r) {
 		mark, stateRole = ui.Styled(themes.Bad, themes.Out), themes.Bad

@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -114,8 +114,8 @@ func TestTheStripAdvancesWithoutASearch(t *testing.T) {
 	s := opened(batch(0, 3))
 	s.Update(dataOf(admin.Topic{MinISR: 1}))
 	first := &records.Activity{From: noon.Add(-time.Hour), Period: time.Second, Counts: []int64{1, 2}, Ends: records.Place{0: 3}}
-	s.Update(parts.Batch{Name: s.stripName(), Batch: records.Batch{Activity: first}})
-	s.Update(parts.Batch{Name: s.stripName(), Ended: true})
+	s.Update(contract.Batch{Name: s.stripName(), Batch: records.Batch{Activity: first}})
+	s.Update(contract.Batch{Name: s.stripName(), Ended: true})
 
 	later := batch(10, 4)
 	later.Missed = 7
@@ -143,7 +143,7 @@ func TestATailThatWasLeftAtOnceStillShowsTheLastRecords(t *testing.T) {
 	s := New("orders")
 	s.Enter()
 	s.Leave()
-	if start := s.Enter()[0].(parts.Tail).Spec.Start; start.Kind != records.StartLast {
+	if start := s.Enter()[0].(contract.Tail).Spec.Start; start.Kind != records.StartLast {
 		t.Errorf("it starts at %+v", start)
 	}
 }

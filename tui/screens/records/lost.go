@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/records/filter"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -132,7 +132,7 @@ func (s *Screen) stateOf(r *records.Record) string {
 }
 
 // noteResent marks the lost record that an action has written again.
-func (s *Screen) noteResent(done parts.Done) {
+func (s *Screen) noteResent(done contract.Done) {
 	o, isProduce := done.Action.(operate.Produce)
 	if !isProduce || done.Err != nil || o.Topic != s.topic || o.Original == nil || o.Record.Value == nil || !s.isLost(o.Original) {
 		return

@@ -6,15 +6,15 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // newest reads the newest matching records of a scope, for the screens [Search] and [Keys].
 type newest struct {
 	name  string // of its tail
-	scope parts.Scope
-	data  parts.Data
+	scope contract.Scope
+	data  contract.Data
 
 	started, running, follows bool
 	hidden                    bool             // another screen is open
@@ -24,7 +24,7 @@ type newest struct {
 }
 
 func readNewest(screen ui.ScreenName, scope string) newest {
-	return newest{name: string(screen) + " " + scope, scope: parts.ParseScope(scope)}
+	return newest{name: string(screen) + " " + scope, scope: contract.ParseScope(scope)}
 }
 
 // start reads the last records again. most limits the bytes of each key and value, 0 for the usual limit.
@@ -36,12 +36,12 @@ func (r *newest) start(last, most int, follow bool) []ui.Request {
 		return r.stop()
 	}
 	r.running, spec.Follow, spec.Most = true, follow, most
-	return []ui.Request{parts.Tail{Name: r.name, Spec: spec}}
+	return []ui.Request{contract.Tail{Name: r.name, Spec: spec}}
 }
 
 func (r *newest) stop() []ui.Request {
 	r.running = false
-	return []ui.Request{parts.Untail{Name: r.name}}
+	return []ui.Request{contract.Untail{Name: r.name}}
 }
 
 func (r *newest) stopKey() ui.Key {
@@ -51,7 +51,7 @@ func (r *newest) stopKey() ui.Key {
 // searching reports whether existing records are still being read.
 func (r *newest) searching() bool { return r.running && !r.progress.Live }
 
-// Leave implements parts.Visited. A search continues until it has read the existing records.
+// Leave implements contract.Visited. A search continues until it has read the existing records.
 func (r *newest) Leave() []ui.Request {
 	if r.hidden = true; r.running && !r.searching() {
 		return r.stop()
@@ -62,9 +62,9 @@ func (r *newest) Leave() []ui.Request {
 // update handles a message, and reports whether the records have changed.
 func (r *newest) update(msg any) (changed bool, requests []ui.Request) {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		r.data = msg
-	case parts.Batch:
+	case contract.Batch:
 		switch {
 		case msg.Name != r.name:
 		case msg.Ended:

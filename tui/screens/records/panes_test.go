@@ -12,11 +12,11 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
-func batchOf(from int, values ...string) parts.Batch {
+func batchOf(from int, values ...string) contract.Batch {
 	b := batch(from, len(values))
 	for i, value := range values {
 		b.Records[i].Value = []byte(value)
@@ -24,16 +24,16 @@ func batchOf(from int, values ...string) parts.Batch {
 	return b
 }
 
-func opened(b parts.Batch) *Screen {
+func opened(b contract.Batch) *Screen {
 	s := New(b.Name)
 	s.Enter()
 	s.Update(b)
 	return s
 }
 
-func dataOf(topic admin.Topic) parts.Data {
+func dataOf(topic admin.Topic) contract.Data {
 	topic.Name = "orders"
-	return parts.Data{Now: noon, Page: 20, Snapshot: &admin.Snapshot{Topics: []*admin.Topic{&topic}}}
+	return contract.Data{Now: noon, Page: 20, Snapshot: &admin.Snapshot{Topics: []*admin.Topic{&topic}}}
 }
 
 func shows(t *testing.T, s *Screen, texts ...string) {
@@ -86,7 +86,7 @@ func TestEachCountedValueFiltersItsRecords(t *testing.T) {
 			t.Errorf("%s matches %d records, not %s", row.ID, matches, row.Cells[0].Text)
 		}
 	}
-	if tail := requestOf(s, "enter").(parts.Tail); tail.Spec.Filters.Len() != 1 {
+	if tail := requestOf(s, "enter").(contract.Tail); tail.Spec.Filters.Len() != 1 {
 		t.Errorf("%+v", tail)
 	}
 }
@@ -111,7 +111,7 @@ func TestTheStripFitsAndJumps(t *testing.T) {
 	s := opened(deadLetters())
 	s.Update(dataOf(admin.Topic{MinISR: 1}))
 	activity := &records.Activity{From: noon.Add(-3 * time.Hour), Period: time.Hour, Counts: []int64{1, 9, 0, 2}}
-	s.Update(parts.Batch{Name: s.stripName(), Batch: records.Batch{Activity: activity}})
+	s.Update(contract.Batch{Name: s.stripName(), Batch: records.Batch{Activity: activity}})
 	for _, key := range []string{"%", "esc", "enter", "esc", "T", "J"} {
 		press(t, s, key)
 		for _, size := range [][2]int{{3, 2}, {20, 5}, {60, 12}, {80, 20}, {200, 46}} {
@@ -122,7 +122,7 @@ func TestTheStripFitsAndJumps(t *testing.T) {
 		}
 	}
 	shows(t, s, "▲ 10:00:00", "selected bar: 9 records")
-	if start := requestOf(s, "enter").(parts.Tail).Spec.Start; !start.Time.Equal(noon.Add(-2 * time.Hour)) {
+	if start := requestOf(s, "enter").(contract.Tail).Spec.Start; !start.Time.Equal(noon.Add(-2 * time.Hour)) {
 		t.Error(start)
 	}
 }
@@ -136,7 +136,7 @@ func TestAReopenedTailCountsWhatItHasNotRead(t *testing.T) {
 	shows(t, s, "paused, 9,000 new")
 }
 
-func deadLetters() parts.Batch {
+func deadLetters() contract.Batch {
 	b := batch(0, 3)
 	for i, cause := range []string{"a.Late: 5 s", "a.Late: 7 s", "a.Broken"} {
 		b.Records[i].Headers = []records.Header{
@@ -151,12 +151,12 @@ func TestSendingACauseBackCanContinue(t *testing.T) {
 	s := opened(deadLetters())
 	shows(t, s, "2 causes", "Late: # s", "Kafka Streams, from bills")
 	press(t, s, "%")
-	first := requestOf(s, "O").(parts.Preview).Of
+	first := requestOf(s, "O").(contract.Preview).Of
 	rest := records.Rest{From: records.Place{0: 1}, Until: records.Place{0: 3}}
-	s.Update(parts.Done{Action: first, Result: "Copied: 1 to bills.", Err: &operate.PartialCopy{Rest: rest}})
+	s.Update(contract.Done{Action: first, Result: "Copied: 1 to bills.", Err: &operate.PartialCopy{Rest: rest}})
 	shows(t, s, "interrupted. Copied: 1 to bills.")
 	const want = `kdrill copy orders --back --filter '$cause == "Late: # s"' --resume 0:1..0:3`
-	if line := requestOf(s, "O").(parts.Preview).Of.Line().String(); line != want {
+	if line := requestOf(s, "O").(contract.Preview).Of.Line().String(); line != want {
 		t.Error(line)
 	}
 }
@@ -222,7 +222,7 @@ func TestARecordWithBinaryPartsIsShownAndSentAsItIs(t *testing.T) {
 	s := opened(b)
 	press(t, s, "enter")
 	shows(t, s, "a  (null)", "b  (empty)", "-2  if 0xfffffffe is a number", "1 byte,", "40 6f 40 00")
-	question := requestOf(s, "a").(parts.IfPermitted).Then.(ui.Ask).Overlay.(*ui.Confirm)
+	question := requestOf(s, "a").(contract.IfPermitted).Then.(ui.Ask).Overlay.(*ui.Confirm)
 	sent := question.Choices[0].Act.(operate.Produce).Record
 	if !reflect.DeepEqual(sent, records.Record{Key: r.Key, Value: r.Value, Headers: r.Headers}) {
 		t.Errorf("%+v", sent)
@@ -249,12 +249,12 @@ func TestTheQuestionWarnsOfASecondSend(t *testing.T) {
 	press(t, s, "%")
 	plan := operate.Plan{Changes: []operate.Change{{What: strings.Repeat("long", 16), After: "gets 2 records"}}}
 	for _, warns := range []bool{false, true} {
-		preview := requestOf(s, "O").(parts.Preview)
-		question := parts.Planned{Preview: preview, Plan: plan}.Requests(s.data)[0].(ui.Ask).Overlay.(*ui.Confirm)
+		preview := requestOf(s, "O").(contract.Preview)
+		question := contract.Planned{Preview: preview, Plan: plan}.Requests(s.data)[0].(ui.Ask).Overlay.(*ui.Confirm)
 		if text := fmt.Sprint(question.Body); strings.Contains(text, "already sent") != warns || strings.Contains(text, "now") {
 			t.Error(text)
 		}
-		s.Update(parts.Done{Action: preview.Of, At: noon})
+		s.Update(contract.Done{Action: preview.Of, At: noon})
 	}
 }
 

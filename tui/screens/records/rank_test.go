@@ -9,11 +9,11 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // recordsOf returns 40 records without keys.
-func recordsOf(from int, value func(i int) string) parts.Batch {
+func recordsOf(from int, value func(i int) string) contract.Batch {
 	b := batch(from, 40)
 	for i := range b.Records {
 		b.Records[i].Key = nil

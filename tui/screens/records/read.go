@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,7 +21,7 @@ const (
 // pageful is how many records are read at an end of the window.
 const pageful = 1000
 
-// Enter implements parts.Visited. It starts or continues the tail.
+// Enter implements contract.Visited. It starts or continues the tail.
 func (s *Screen) Enter() []ui.Request {
 	away := s.hidden
 	s.hidden = false
@@ -35,7 +35,7 @@ func (s *Screen) Enter() []ui.Request {
 	return nil
 }
 
-// Leave implements parts.Visited. It stops the tail, except during a search that the user has started.
+// Leave implements contract.Visited. It stops the tail, except during a search that the user has started.
 func (s *Screen) Leave() []ui.Request {
 	s.hidden = true
 	if s.searching() && s.restored == "" {
@@ -88,7 +88,7 @@ func (s *Screen) read(what stream, start records.Start) []ui.Request {
 	} else if !s.follow {
 		spec.Max = pageful
 	}
-	return []ui.Request{parts.Tail{Name: s.name, Spec: spec}}
+	return []ui.Request{contract.Tail{Name: s.name, Spec: spec}}
 }
 
 // more reads further records if the selected one is near an end of the window.
@@ -105,7 +105,7 @@ func (s *Screen) more() []ui.Request {
 
 func (s *Screen) stop() []ui.Request {
 	s.stream = still
-	return []ui.Request{parts.Untail{Name: s.name}}
+	return []ui.Request{contract.Untail{Name: s.name}}
 }
 
 // newest selects the latest record and follows new ones.
@@ -132,7 +132,7 @@ func (s *Screen) searching() bool {
 }
 
 // add adds the records of a batch.
-func (s *Screen) add(b parts.Batch) []ui.Request {
+func (s *Screen) add(b contract.Batch) []ui.Request {
 	if b.Ended {
 		was := s.stream
 		if s.stream = still; was == newer {
@@ -202,7 +202,7 @@ func (s *Screen) observe(b *records.Batch) {
 
 // movesBeginning reports whether a batch sets the beginning of the window. A tail that continues an empty window does not:
 // the older records would be searched again and again.
-func (s *Screen) movesBeginning(b parts.Batch) bool {
+func (s *Screen) movesBeginning(b contract.Batch) bool {
 	return s.stream == older || len(b.Older) > 0 || len(s.window.records) == 0 && !s.continues
 }
 

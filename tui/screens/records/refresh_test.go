@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestRefreshDecodesTheOpenRecordAgain(t *testing.T) {
@@ -20,7 +20,7 @@ func TestRefreshDecodesTheOpenRecordAgain(t *testing.T) {
 	if got := see(s, 100, 30); !strings.Contains(got, "Unauthorized") {
 		t.Fatal(got)
 	}
-	if start := s.Refresh()[0].(parts.Tail).Spec.Start; start.Place[0] != 198 {
+	if start := s.Refresh()[0].(contract.Tail).Spec.Start; start.Place[0] != 198 {
 		t.Fatalf("reading starts at %v", start)
 	}
 	see(s, 100, 30) // the screen is drawn before the records arrive

@@ -11,7 +11,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -35,7 +35,7 @@ func (s *Screen) mark() []ui.Request {
 	return s.choose(min(s.cursor()+1, len(s.rows)-1))
 }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool {
 	marked := len(s.marks) > 0
 	s.marks, s.marked = nil, nil
@@ -47,7 +47,7 @@ func (s *Screen) save() []ui.Request {
 	if len(s.rows) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
 	}
-	request := parts.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
+	request := contract.SaveRecords{Name: s.topic + ".jsonl", Columns: s.columns}
 	request.Spec = records.Spec{Topic: s.topic, Partitions: s.partitions, Start: s.start, Filters: s.filter, Latest: s.latest}
 	what := "all matching records, " + s.from()
 	switch {
@@ -86,7 +86,7 @@ func (s *Screen) exceedsList() bool {
 
 func (s *Screen) saveValue() []ui.Request {
 	r := s.selected()
-	request := parts.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}
+	request := contract.SaveValue{Topic: s.topic, Partition: r.Partition, Offset: r.Offset}
 	if r.Cut.Value == 0 {
 		request.Whole = append([]byte{}, r.Value...)
 	} else if s.isLost(r) { // another record may have its offset

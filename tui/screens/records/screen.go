@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/admin/records/filter"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -20,7 +20,7 @@ type Screen struct {
 	name       string // the topic, or topic/partition
 	topic      string
 	partitions []int32 // the partition, nil for all
-	data       parts.Data
+	data       contract.Data
 	start      records.Start
 	startNote  string // why reading started at another offset than requested
 	detour     detour
@@ -94,20 +94,20 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Answering
-	parts.Carrier
-	parts.Filterable
-	parts.Searcher
-	parts.Refreshable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Rawer
-	parts.Visited
-	parts.Arranged
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Answering
+	contract.Carrier
+	contract.Filterable
+	contract.Searcher
+	contract.Refreshable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Rawer
+	contract.Visited
+	contract.Arranged
 } = (*Screen)(nil)
 
 // focus is the pane that gets the keys.
@@ -141,25 +141,25 @@ func newTail(name string) *Screen {
 	return &Screen{topic: topic, partitions: only, start: lastOnes(100), follow: true, page: 20, target: noTarget}
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.data, s.page = msg, max(msg.Page, 1)
 		s.events.opened = cmp.Or(s.events.opened, msg.Now)
 		if len(msg.Events) != s.events.read {
 			s.noteEvents()
 		}
 		return s.readStripOnce()
-	case parts.Selection:
+	case contract.Selection:
 		if msg.Partition.Topic == s.topic {
 			s.target = msg.Partition.Partition
 			s.chosenNode = msg.Node
 		}
-	case parts.Done:
+	case contract.Done:
 		s.noteSent(msg)
 		s.noteResent(msg)
-	case parts.Batch:
+	case contract.Batch:
 		switch {
 		case msg.Name == s.stripName():
 			s.addStrip(msg)
@@ -174,7 +174,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 }
 
 // addAndExamine adds a batch, and updates everything that is derived from the records.
-func (s *Screen) addAndExamine(b parts.Batch) []ui.Request {
+func (s *Screen) addAndExamine(b contract.Batch) []ui.Request {
 	wasLive := s.progress.Live
 	requests := s.add(b)
 	s.advanceStrip(&b, wasLive)
@@ -289,7 +289,7 @@ func (s *Screen) enter() []ui.Request {
 	return s.choose(s.cursor()) // it stays selected when others arrive
 }
 
-// Selection implements parts.Selector. It returns the value of the record.
+// Selection implements contract.Selector. It returns the value of the record.
 func (s *Screen) Selection() string {
 	if r := s.selected(); r != nil {
 		return string(records.Head(r.ValueAs.Of(r.Value), mostShown))
@@ -297,7 +297,7 @@ func (s *Screen) Selection() string {
 	return ""
 }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if r := s.selected(); r != nil {
 		return r
@@ -305,5 +305,5 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Interest implements parts.Interested. The title shows the topic's write rate.
+// Interest implements contract.Interested. The title shows the topic's write rate.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Offsets: []string{s.topic}} }

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin/records/filter"
 	"kdrill/admin/records/schemas"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -26,8 +26,8 @@ func record(partition int32, offset int64, key, value string) records.Record {
 	}
 }
 
-func batch(from, n int) parts.Batch {
-	var b parts.Batch
+func batch(from, n int) contract.Batch {
+	var b contract.Batch
 	b.Name = "orders"
 	for i := range n {
 		b.Records = append(b.Records, record(0, int64(from+i), fmt.Sprintf("k%d", from+i), fmt.Sprintf(`{"n":%d}`, from+i)))
@@ -36,8 +36,8 @@ func batch(from, n int) parts.Batch {
 	return b
 }
 
-func frame(width, height int) parts.Frame {
-	return parts.Frame{Data: parts.Data{Now: noon, Location: time.UTC}, Theme: themes.New(themes.Plain), Width: width, Height: height}
+func frame(width, height int) contract.Frame {
+	return contract.Frame{Data: contract.Data{Now: noon, Location: time.UTC}, Theme: themes.New(themes.Plain), Width: width, Height: height}
 }
 
 // see returns the screen without styles.
@@ -131,7 +131,7 @@ func TestAnOpenRecordStaysWhenOthersCome(t *testing.T) {
 
 func TestWideRunesKeepTheirColumns(t *testing.T) {
 	s := New("orders")
-	s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{
+	s.Update(contract.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{
 		record(0, 1, "kr-홍길동", "입금"), record(0, 2, "plain", "text"),
 	}}})
 	lines := strings.Split(see(s, 80, 6), "\n")[1:]
@@ -167,7 +167,8 @@ func huge(json bool) records.Record {
 func TestAKeyCostsTheSameHoweverLargeTheRecord(t *testing.T) {
 	for _, json := range []bool{false, true} {
 		s := New("orders")
-		s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(json)}}})
+		batch := records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(json)}}
+		s.Update(contract.Batch{Name: "orders", Batch: batch})
 		for _, key := range []string{"enter", "j", "V"} {
 			press(t, s, key)
 			var before, after runtime.MemStats
@@ -189,7 +190,7 @@ func TestAKeyCostsTheSameHoweverLargeTheRecord(t *testing.T) {
 func TestALargeRecordEndsWithAMarkOfTheCut(t *testing.T) {
 	s := New("orders")
 	batch := records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(true)}}
-	s.Update(parts.Batch{Name: "orders", Batch: batch})
+	s.Update(contract.Batch{Name: "orders", Batch: batch})
 	press(t, s, "enter")
 	see(s, 80, 24)
 	press(t, s, "G")
@@ -200,7 +201,8 @@ func TestALargeRecordEndsWithAMarkOfTheCut(t *testing.T) {
 
 func BenchmarkAnOpenRecord(b *testing.B) {
 	s := New("orders")
-	s.Update(parts.Batch{Name: "orders", Batch: records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(true)}}})
+	batch := records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{huge(true)}}
+	s.Update(contract.Batch{Name: "orders", Batch: batch})
 	s.enter()
 	for b.Loop() {
 		s.View(frame(120, 40))
@@ -249,7 +251,7 @@ func TestTheTitleNamesThePartitionThatIsRead(t *testing.T) {
 	s.Update(nearest)
 	s.readOlder()
 	before := batch(0, 20)
-	s.Update(parts.Batch{Name: "orders/1", Batch: records.Batch{Older: before.Records, Progress: before.Progress}})
+	s.Update(contract.Batch{Name: "orders/1", Batch: records.Batch{Older: before.Records, Progress: before.Progress}})
 	if at := s.selected().Offset; at != 20 {
 		t.Errorf("offset %d is selected", at)
 	}
@@ -282,11 +284,11 @@ func TestTheKeyOfARecordStaysInItsPartition(t *testing.T) {
 	s.Update(b)
 	see(s, 80, 10)
 	for name, requests := range map[string][]ui.Request{"tombstone": s.tombstone(), "again": s.again(), "edit": s.edit()} {
-		if line := requests[0].(parts.IfPermitted).Operation.Line().String(); !strings.HasSuffix(line, "--partition 5") {
+		if line := requests[0].(contract.IfPermitted).Operation.Line().String(); !strings.HasSuffix(line, "--partition 5") {
 			t.Errorf("%s: %s", name, line)
 		}
 	}
-	dialog := s.again()[0].(parts.IfPermitted).Then.(parts.ReadOffers).Open(schemas.Offers{})
+	dialog := s.again()[0].(contract.IfPermitted).Then.(contract.ReadOffers).Open(schemas.Offers{})
 	for key, stays := range map[string]bool{"ann": true, "bob": false} {
 		values := dialog.Values()
 		values["key"] = key

@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/records/filter"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -33,21 +33,21 @@ type Search struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Filterable
-	parts.Searcher
-	parts.Refreshable
-	parts.Selector
-	parts.Rawer
-	parts.Visited
+	contract.Screen
+	contract.Filterable
+	contract.Searcher
+	contract.Refreshable
+	contract.Selector
+	contract.Rawer
+	contract.Visited
 } = (*Search)(nil)
 
 // mostFound is the number of records that a search keeps.
 const mostFound = 1000
 
-// NewSearch returns the screen for the text of a [parts.Scope].
+// NewSearch returns the screen for the text of a [contract.Scope].
 func NewSearch(scope string) *Search {
-	s := &Search{newest: readNewest(parts.SearchScreen, scope), table: ui.NewTable(
+	s := &Search{newest: readNewest(contract.SearchScreen, scope), table: ui.NewTable(
 		ui.Column{Title: "time", Min: 12, Priority: 2},
 		ui.Column{Title: "after", Right: true, Min: 8, Priority: 3},
 		ui.Column{Title: "topic", Max: 40},
@@ -59,7 +59,7 @@ func NewSearch(scope string) *Search {
 	return s
 }
 
-// Enter implements parts.Visited. A search keeps its result, and a tail starts again. All topics are only read after the
+// Enter implements contract.Visited. A search keeps its result, and a tail starts again. All topics are only read after the
 // user has given a filter.
 func (s *Search) Enter() []ui.Request {
 	s.hidden = false
@@ -69,7 +69,7 @@ func (s *Search) Enter() []ui.Request {
 	return s.Refresh()
 }
 
-// Refresh implements parts.Refreshable.
+// Refresh implements contract.Refreshable.
 func (s *Search) Refresh() []ui.Request {
 	last := mostFound
 	if s.scope.Filter == "" {
@@ -97,10 +97,10 @@ func (s *Search) partitions() (n int) {
 	return n
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Search) Filter() string { return s.text }
 
-// SetFilter implements parts.Filterable. The filter applies when the user starts the search.
+// SetFilter implements contract.Filterable. The filter applies when the user starts the search.
 func (s *Search) SetFilter(text string) {
 	s.text, s.filterError = text, ""
 	if _, err := filter.Parse(text); err != nil {
@@ -108,7 +108,7 @@ func (s *Search) SetFilter(text string) {
 	}
 }
 
-// Search implements parts.Searcher.
+// Search implements contract.Searcher.
 func (s *Search) Search() ([]ui.Request, bool) {
 	if s.filterError != "" {
 		return nil, false
@@ -117,7 +117,7 @@ func (s *Search) Search() ([]ui.Request, bool) {
 	return s.Refresh(), true
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Search) Update(msg any) []ui.Request {
 	wasLive := s.progress.Live
 	changed, requests := s.update(msg)
@@ -176,7 +176,7 @@ func gap(d time.Duration) string {
 
 func (s *Search) selected() *records.Record { return cmp.Or(s.opened, s.rows[s.table.Selection()]) }
 
-// Selection implements parts.Selector. It returns the value of the record.
+// Selection implements contract.Selector. It returns the value of the record.
 func (s *Search) Selection() string {
 	if r := s.selected(); r != nil {
 		return string(records.Head(r.ValueAs.Of(r.Value), mostShown))
@@ -184,7 +184,7 @@ func (s *Search) Selection() string {
 	return ""
 }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Search) Raw() any {
 	if r := s.selected(); r != nil {
 		return r
@@ -195,7 +195,7 @@ func (s *Search) Raw() any {
 // followKey returns the key that searches all topics for the key of a record.
 func followKey(r *records.Record) ui.Key {
 	k := ui.Key{Keys: "*", Does: "search all topics for the record's key", Hint: "search key", Act: func() []ui.Request {
-		return parts.Scope{Filter: filter.ForKey(r)}.Search()
+		return contract.Scope{Filter: filter.ForKey(r)}.Search()
 	}}
 	switch {
 	case r == nil:
@@ -208,7 +208,7 @@ func followKey(r *records.Record) ui.Key {
 	return k
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Search) Keys() []ui.Key {
 	r, none := s.selected(), ""
 	if r == nil {
@@ -218,7 +218,8 @@ func (s *Search) Keys() []ui.Key {
 		return func() []ui.Request { s.opened, s.scroll, s.lines = r, 0, nil; return nil }
 	}
 	tail := func() []ui.Request {
-		return parts.Selection{Partition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}.Open(parts.RecordsScreen, r.Topic)
+		chosen := contract.Selection{Partition: admin.TopicPartition{Topic: r.Topic, Partition: r.Partition}}
+		return chosen.Open(contract.RecordsScreen, r.Topic)
 	}
 	keys := []ui.Key{followKey(r), {Keys: "t", Does: "tail the record's topic", Not: none, Act: tail}}
 	if s.opened != nil {
@@ -232,7 +233,7 @@ func (s *Search) Keys() []ui.Key {
 				return nil
 			}},
 			ui.Key{Keys: "w", Does: "save the value to a file, however large", Hint: "save", Act: func() []ui.Request {
-				return []ui.Request{parts.SaveValue{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset}}
+				return []ui.Request{contract.SaveValue{Topic: r.Topic, Partition: r.Partition, Offset: r.Offset}}
 			}},
 			ui.Key{Keys: "down j", Does: "next line", Task: ui.Navigating, Act: scroll(1)},
 			ui.Key{Keys: "up k", Does: "previous line", Task: ui.Navigating, Act: scroll(-1)},
@@ -268,11 +269,11 @@ func (s *Search) save() []ui.Request {
 	if len(s.found) == 0 {
 		return []ui.Request{ui.Toast{Text: "There are no records to save yet."}}
 	}
-	return []ui.Request{parts.SaveRecords{Name: "search.jsonl", Only: slices.Clone(s.found)}}
+	return []ui.Request{contract.SaveRecords{Name: "search.jsonl", Only: slices.Clone(s.found)}}
 }
 
-// Title implements parts.Screen.
-func (s *Search) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Search) Title(f contract.Frame) (left, right ui.Line) {
 	if r := s.opened; r != nil {
 		return ui.Line{}.Dim("Records > ").Strong(r.Topic).Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), nil
 	}
@@ -289,8 +290,8 @@ func (s *Search) Title(f parts.Frame) (left, right ui.Line) {
 	return s.heading("Records > ", s.text, f.Width-right.Width()), right
 }
 
-// View implements parts.Screen.
-func (s *Search) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Search) View(f contract.Frame) string {
 	if s.opened != nil {
 		if s.lines == nil || s.width != f.Width {
 			filters, _ := filter.Parse(s.scope.Filter) // it was checked before the search

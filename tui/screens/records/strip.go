@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -74,10 +74,10 @@ func (s *Screen) readStrip() []ui.Request {
 		s.strip.until = s.data.Now
 	}
 	spec := records.Spec{Topic: s.topic, Partitions: s.partitions, ActivityUntil: s.strip.until}
-	return []ui.Request{parts.Tail{Name: s.stripName(), Spec: spec}}
+	return []ui.Request{contract.Tail{Name: s.stripName(), Spec: spec}}
 }
 
-func (s *Screen) addStrip(b parts.Batch) {
+func (s *Screen) addStrip(b contract.Batch) {
 	s.strip.reading = !b.Ended
 	if b.Err != nil {
 		s.strip.problem = b.Err.Error()
@@ -92,7 +92,7 @@ func (s *Screen) addStrip(b parts.Batch) {
 const clockSkew = time.Minute
 
 // advanceStrip adds the offsets that the tail has passed. After a gap, their times are unknown, so the strip is read again.
-func (s *Screen) advanceStrip(b *parts.Batch, wasLive bool) {
+func (s *Screen) advanceStrip(b *contract.Batch, wasLive bool) {
 	a := s.strip.activity
 	isCurrent := a != nil && !s.strip.until.IsZero() && !s.strip.reading
 	if !isCurrent || !b.Live || a.Uncounted(b.To) == 0 {
@@ -166,7 +166,7 @@ func (s *Screen) stripKeys() []ui.Key {
 	}
 }
 
-func (s *Screen) stripSlot(f parts.Frame) ui.Slot {
+func (s *Screen) stripSlot(f contract.Frame) ui.Slot {
 	slot := ui.Slot{Least: ui.Border + 2 + f.Height/32, Rank: 3, Draw: f.Draws(s.drawStrip)}
 	if s.focus == onStrip {
 		slot.Rank = -1
@@ -174,7 +174,7 @@ func (s *Screen) stripSlot(f parts.Frame) ui.Slot {
 	return slot
 }
 
-func (s *Screen) drawStrip(f parts.Frame) string {
+func (s *Screen) drawStrip(f contract.Frame) string {
 	pane := ui.Titled("Over time")
 	pane.Focused = s.focus == onStrip
 	a := s.strip.activity

@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -29,9 +29,9 @@ func (s *Screen) at(partition int32) admin.TopicPartition {
 	return admin.TopicPartition{Topic: s.topic, Partition: partition}
 }
 
-// Selected implements parts.Carrier.
-func (s *Screen) Selected() parts.Selection {
-	chosen := parts.Selection{Partition: s.at(s.targetID())}
+// Selected implements contract.Carrier.
+func (s *Screen) Selected() contract.Selection {
+	chosen := contract.Selection{Partition: s.at(s.targetID())}
 	if p := s.targetPartition(); p != nil && p.LastLeader() >= 0 {
 		chosen.Node = admin.NodeName(p.LastLeader())
 	}
@@ -117,7 +117,7 @@ const readableRate = 3
 
 // writerKey starts a writer whose records appear in the list.
 func (s *Screen) writerKey() ui.Key {
-	writer := parts.AddClient{Topic: s.topic, IsWriter: true, Rate: readableRate}
+	writer := contract.AddClient{Topic: s.topic, IsWriter: true, Rate: readableRate}
 	return ui.Key{
 		Keys: "+", Does: "start a writer of test records", Task: ui.Rehearsing, Not: verbs.NoClients(&s.data),
 		Act: func() []ui.Request { return []ui.Request{ui.Ask{Overlay: verbs.WriterQuestion(&s.data, writer)}} },
@@ -133,7 +133,7 @@ func (s *Screen) offersWriter() bool {
 	return s.follow && s.progress.Live && len(s.data.Troubles) == 0 && s.arrivals.isSilent(s.data.Now)
 }
 
-// IsLoading implements parts.Loader.
+// IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(key string) bool {
 	switch key {
 	case "W":

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -20,7 +20,7 @@ type reader struct {
 	*Screen
 	t       *testing.T
 	seeds   kgo.Opt
-	batches chan parts.Batch
+	batches chan contract.Batch
 	stop    context.CancelFunc
 }
 
@@ -58,28 +58,28 @@ func (r *reader) produce(from, to int) {
 func (r *reader) do(requests []ui.Request) {
 	for _, w := range requests {
 		switch w := w.(type) {
-		case parts.Untail:
+		case contract.Untail:
 			r.stop()
 			r.batches = nil
-		case parts.Tail:
+		case contract.Tail:
 			r.stop()
 			ctx, stop := context.WithCancel(r.t.Context())
-			batches := make(chan parts.Batch)
+			batches := make(chan contract.Batch)
 			r.batches, r.stop = batches, stop
 			tail := records.NewTail(w.Spec, r.seeds)
 			ended := make(chan error, 1)
 			go func() { ended <- tail.Run(ctx) }()
 			go func() {
-				send := func(b parts.Batch) {
+				send := func(b contract.Batch) {
 					select {
 					case batches <- b:
 					case <-ctx.Done():
 					}
 				}
 				for b := range tail.Batches() {
-					send(parts.Batch{Name: "orders", Batch: b})
+					send(contract.Batch{Name: "orders", Batch: b})
 				}
-				send(parts.Batch{Name: "orders", Ended: true, Err: <-ended})
+				send(contract.Batch{Name: "orders", Ended: true, Err: <-ended})
 			}()
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"kdrill/admin/records/filter"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -141,7 +141,7 @@ func (s *Screen) valueKeys() []ui.Key {
 	return slices.Concat(keys, s.fieldKeys(), s.values.table.Keys())
 }
 
-func (s *Screen) valuesSlot(f parts.Frame) ui.Slot {
+func (s *Screen) valuesSlot(f contract.Frame) ui.Slot {
 	if s.values.records == 0 {
 		return ui.Slot{}
 	}
@@ -155,7 +155,7 @@ func (s *Screen) valuesSlot(f parts.Frame) ui.Slot {
 	return slot
 }
 
-func (s *Screen) drawValues(f parts.Frame) string {
+func (s *Screen) drawValues(f contract.Frame) string {
 	table := s.values.table
 	table.Blurred = s.focus != onValues
 	_, values := table.Counts()

@@ -8,12 +8,12 @@ import (
 	"kdrill/admin/records"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = ui.Line{}.Dim("Records > ").Strong(ui.Cut(s.topic, f.Width-44, true)) // leave room for the rest of the title
 	if r := s.selected(); s.open && r != nil {
 		return left.Dim(fmt.Sprintf("/%d offset %d", r.Partition, r.Offset)), s.lostNote(r)
@@ -84,7 +84,7 @@ func (s *Screen) searched() ui.Line {
 
 // rate returns how many records are written per second to the topic, or to the only partition that is shown. It is
 // negative if that is unknown.
-func (s *Screen) rate(d parts.Data) float64 {
+func (s *Screen) rate(d contract.Data) float64 {
 	if d.Snapshot == nil {
 		return -1
 	}
@@ -112,11 +112,11 @@ func (s *Screen) newRecords() (n int64) {
 	return max(n, int64(s.waiting))
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (s *Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	if s.open && s.selected() != nil {
 		return s.drawOpen(f)
 	}
@@ -143,7 +143,7 @@ func (s *Screen) View(f parts.Frame) string {
 	return ui.Rows(f.Area(), top, s.valuesSlot(f), both)
 }
 
-func (s *Screen) drawOpen(f parts.Frame) string {
+func (s *Screen) drawOpen(f contract.Frame) string {
 	pane := ui.Pane{Focused: true}
 	pane.Title, pane.Note = s.Title(f)
 	lines := s.detail(f)
@@ -156,7 +156,7 @@ func (s *Screen) drawOpen(f parts.Frame) string {
 }
 
 // drawPreview draws the selected record.
-func (s *Screen) drawPreview(f parts.Frame) string {
+func (s *Screen) drawPreview(f contract.Frame) string {
 	r := s.selected()
 	pane := ui.Titled(fmt.Sprintf("Partition %d, offset %d", r.Partition, r.Offset))
 	lines := s.detail(f)
@@ -170,7 +170,7 @@ func (s *Screen) drawPreview(f parts.Frame) string {
 	return pane.Lines(f.Area(), lines...)
 }
 
-func (s *Screen) drawList(f parts.Frame) string {
+func (s *Screen) drawList(f contract.Frame) string {
 	pane := ui.Pane{Focused: s.focus == onList}
 	pane.Title, pane.Note = s.Title(f)
 	var notes []ui.Line

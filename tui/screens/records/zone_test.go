@@ -6,7 +6,7 @@ import (
 	_ "time/tzdata"
 
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestTheTitleHasTheZoneOfTheShownRecords(t *testing.T) {
@@ -17,7 +17,7 @@ func TestTheTitleHasTheZoneOfTheShownRecords(t *testing.T) {
 	in := func(month time.Month) *records.Record {
 		return &records.Record{Time: time.Date(2026, month, 1, 12, 0, 0, 0, time.UTC)}
 	}
-	f := parts.Frame{Data: parts.Data{Location: berlin, Now: in(12).Time}}
+	f := contract.Frame{Data: contract.Data{Location: berlin, Now: in(12).Time}}
 	for want, rows := range map[string][]*records.Record{"time CET": nil, "time CEST": {in(6), in(7)}, "local time": {in(7), in(11)}} {
 		if got := timeTitle(f, rows); got != want {
 			t.Errorf("%q, want %q", got, want)

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
@@ -24,19 +24,19 @@ import (
 
 // Screen lists the sessions.
 type Screen struct {
-	data   parts.Data
+	data   contract.Data
 	table  ui.Table
 	silent bool // show only sessions with a silent client
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Rawer
-	parts.Tabular
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Rawer
+	contract.Tabular
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -55,22 +55,22 @@ func New() *Screen {
 	return s
 }
 
-// Interest implements parts.Interested.
+// Interest implements contract.Interested.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Sessions: true} }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if one, ok := s.selected(); ok {
 		return one
@@ -89,9 +89,9 @@ func (s *Screen) selected() (admin.Session, bool) {
 	return admin.Session{}, false
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok || d.Snapshot == nil {
 		return nil
 	}
@@ -179,7 +179,7 @@ func ephemerals(paths []string) string {
 	return fmt.Sprintf("%d: %s", len(paths), strings.Join(paths[:min(len(paths), 4)], "  "))
 }
 
-// Keys implements parts.Screen. The keys act on the selected session, or on the broker that owns it.
+// Keys implements contract.Screen. The keys act on the selected session, or on the broker that owns it.
 func (s *Screen) Keys() []ui.Key {
 	one, ok := s.selected()
 	none := ""
@@ -193,9 +193,9 @@ func (s *Screen) Keys() []ui.Key {
 	if s.silent {
 		hint = "all"
 	}
-	keys := append(verbs.ZooKeeperKeys(s.data, parts.SessionsScreen),
+	keys := append(verbs.ZooKeeperKeys(s.data, contract.SessionsScreen),
 		ui.Key{Keys: "enter", Does: "show the first ephemeral znode of the session", Hint: "znode", Not: none, Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.ZnodesScreen, Arg: one.Ephemerals[0]}}
+			return []ui.Request{ui.Open{Screen: contract.ZnodesScreen, Arg: one.Ephemerals[0]}}
 		}},
 		ui.Key{Keys: "F", Does: "show only sessions with a silent client, or all", Hint: hint, Act: func() []ui.Request {
 			s.silent = !s.silent
@@ -210,8 +210,8 @@ func (s *Screen) Keys() []ui.Key {
 	return s.table.With(append(keys, verbs.FaultKeysFor(s.data, "the broker that owns it", owner, "", why)...))
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Sessions")
 	if s.silent {
 		left = left.Add(themes.Accent, "  silent only")
@@ -235,12 +235,12 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
-	switch none := parts.NoZooKeeper(f.Data); {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
+	switch none := contract.NoZooKeeper(f.Data); {
 	case f.Snapshot == nil:
 		return panes.Notice(f, s, themes.Dim, "Looking for the cluster.")
 	case none != "":

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
@@ -23,7 +23,7 @@ import (
 // eventList lists events, the newest first. Events after a fault have the time since that fault. Similar events share a line until
 // the user unfolds or filters them.
 type eventList struct {
-	data   *parts.Data
+	data   *contract.Data
 	table  ui.Table
 	events []admin.Event
 	// internal shows events of partitions of internal topics.
@@ -33,7 +33,7 @@ type eventList struct {
 	runs     map[string]wording.Run // by row
 }
 
-func newEventList(data *parts.Data) eventList {
+func newEventList(data *contract.Data) eventList {
 	return eventList{data: data, table: ui.NewTable(
 		ui.Column{Title: "time", Min: 12},
 		ui.Column{Title: "after fault", Right: true, Min: 8, Priority: 1},
@@ -211,7 +211,7 @@ func (s *eventList) choiceKeys() []ui.Key {
 // showMoment opens the cluster at the first moment that has the selected events.
 func (s *eventList) showMoment() []ui.Request {
 	events := s.eventsOf(s.table.Selection())
-	return []ui.Request{parts.ShowMoment{At: events[len(events)-1].At.Add(-time.Millisecond), Steps: 1}}
+	return []ui.Request{contract.ShowMoment{At: events[len(events)-1].At.Add(-time.Millisecond), Steps: 1}}
 }
 
 // open shows the details of one event, or a list of folded ones.
@@ -230,7 +230,7 @@ func (s *eventList) open() []ui.Request {
 }
 
 // each returns a line for each event.
-func each(d parts.Data, events []admin.Event) []ui.Line {
+func each(d contract.Data, events []admin.Event) []ui.Line {
 	var lines []ui.Line
 	for _, e := range events {
 		t := wording.Describe(e)

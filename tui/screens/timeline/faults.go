@@ -7,7 +7,7 @@ import (
 
 	"kdrill/cluster/fault/history"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -76,7 +76,7 @@ func (s *Screen) faultKeys() []ui.Key {
 	f, none := s.find(s.faults.Selection())
 	report := ui.Key{
 		Keys: "enter d", Does: "show the report of the fault", Hint: "report", Not: none,
-		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.FaultScreen, Arg: f.ID}} },
+		Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.FaultScreen, Arg: f.ID}} },
 	}
 	return s.faults.With(append([]ui.Key{report}, keys(f, none)...))
 }
@@ -100,7 +100,7 @@ func (s *Screen) wholeAnswer(width int) []ui.Line {
 	return lines
 }
 
-func (s *Screen) drawFaults(f parts.Frame, answer []ui.Line) string {
+func (s *Screen) drawFaults(f contract.Frame, answer []ui.Line) string {
 	pane := ui.Pane{Title: s.faults.Heading("Faults"), Focused: s.isOnFaults()}
 	return panes.Fill(f, pane, func(p *panes.Sheet) {
 		p.Draw(s.faults.View(p.Area().Sized(p.Width, max(p.Left()-len(answer), 2))))
@@ -109,7 +109,7 @@ func (s *Screen) drawFaults(f parts.Frame, answer []ui.Line) string {
 }
 
 // latestAnswers returns what the console has seen itself, for a cluster without a list of faults.
-func (s *Screen) latestAnswers(f parts.Frame) (lines []ui.Line) {
+func (s *Screen) latestAnswers(f contract.Frame) (lines []ui.Line) {
 	if s.data.Story == nil {
 		return nil
 	}

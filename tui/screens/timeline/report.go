@@ -8,7 +8,7 @@ import (
 	"kdrill/cluster/fault/history"
 	"kdrill/cluster/measure"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -23,11 +23,11 @@ type Page struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Selector
-	parts.Rawer
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Selector
+	contract.Rawer
+	contract.Visited
 } = (*Page)(nil)
 
 // NewPage returns the screen of a fault.
@@ -39,7 +39,7 @@ func NewPage(id string) *Page {
 	)}
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (p *Page) Update(msg any) []ui.Request {
 	requests := p.update(msg)
 	f, _ := p.find(p.id)
@@ -67,7 +67,7 @@ func verdict(o measure.Outcome) themes.Role {
 	return themes.Warn
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (p *Page) Keys() []ui.Key {
 	f, none := p.find(p.id)
 	return p.cases.With(append([]ui.Key{
@@ -88,7 +88,7 @@ func events(f history.Fault) []ui.Request {
 			case p.Text == "":
 				lines = append(lines, nil)
 			case p.IsEvent:
-				lines = append(lines, ui.Plain(ui.Cut(parts.WithArrows(p.Text), width, true)))
+				lines = append(lines, ui.Plain(ui.Cut(contract.WithArrows(p.Text), width, true)))
 			default:
 				lines = append(lines, ui.Wrap(themes.Text, p.Text, width)...)
 			}
@@ -97,8 +97,8 @@ func events(f history.Fault) []ui.Request {
 	}}}}
 }
 
-// Title implements parts.Screen.
-func (p *Page) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (p *Page) Title(f contract.Frame) (left, right ui.Line) {
 	fault, none := p.find(p.id)
 	if none != "" {
 		return ui.Line{}.Strong("Fault  " + p.id), nil
@@ -113,11 +113,11 @@ func (p *Page) Title(f parts.Frame) (left, right ui.Line) {
 	return ui.Line{}.Strong("Fault  " + fault.What), right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Page) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (p *Page) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (p *Page) View(f contract.Frame) string {
 	if missing := p.missing(f, p); missing != "" {
 		return missing
 	}
@@ -165,10 +165,10 @@ func (p *Page) selected(f history.Fault) (c play.Case) {
 	return c
 }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (p *Page) Selection() string { return p.id }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (p *Page) Raw() any {
 	if f, none := p.find(p.id); none == "" {
 		return f.Run

@@ -8,7 +8,7 @@ import (
 	"kdrill/cluster/drill/report"
 	"kdrill/cluster/fault/history"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
@@ -16,7 +16,7 @@ import (
 
 // source has the faults for a screen, and asks for them again when they may have changed.
 type source struct {
-	data  parts.Data
+	data  contract.Data
 	all   []history.Fault
 	err   error
 	read  bool
@@ -28,15 +28,15 @@ type source struct {
 // readAgain is how often an open fault is read, because its recovery proceeds without events.
 const readAgain = time.Second
 
-// Enter implements parts.Visited.
+// Enter implements contract.Visited.
 func (s *source) Enter() []ui.Request { return s.ask(true) }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *source) Leave() []ui.Request { return nil }
 
 func (s *source) ask(runs bool) []ui.Request {
 	s.asked, s.at, s.last = true, s.data.Now, s.latest()
-	return []ui.Request{parts.ReadFaults{Runs: runs}}
+	return []ui.Request{contract.ReadFaults{Runs: runs}}
 }
 
 // latest returns the time of the latest event.
@@ -49,17 +49,17 @@ func (s *source) latest() time.Time {
 
 func (s *source) update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.data = msg
 		open := slices.ContainsFunc(s.all, func(f history.Fault) bool { return f.State == history.Open })
 		if s.read && !s.asked && (s.latest() != s.last || open && s.data.Now.Sub(s.at) >= readAgain) {
 			return s.ask(false)
 		}
-	case parts.Done:
-		if _, ok := msg.Action.(parts.PlayDrill); ok {
+	case contract.Done:
+		if _, ok := msg.Action.(contract.PlayDrill); ok {
 			return s.ask(true)
 		}
-	case parts.Faults:
+	case contract.Faults:
 		s.all, s.err, s.read, s.asked = msg.All, msg.Err, true, false
 	}
 	return nil
@@ -74,7 +74,7 @@ func (s *source) find(id string) (f history.Fault, none string) {
 }
 
 // missing returns what to show instead of the faults, empty if they are known.
-func (s *source) missing(f parts.Frame, screen parts.Screen) string {
+func (s *source) missing(f contract.Frame, screen contract.Screen) string {
 	switch {
 	case !s.read:
 		return panes.Notice(f, screen, themes.Dim, "Reading the faults.")
@@ -88,7 +88,7 @@ func (s *source) missing(f parts.Frame, screen parts.Screen) string {
 func keys(f history.Fault, none string) []ui.Key {
 	return []ui.Key{
 		{Keys: "o", Does: "show the cluster when the fault began", Hint: "view at this time", Not: none, Act: func() []ui.Request {
-			return []ui.Request{parts.ShowMoment{At: f.At}}
+			return []ui.Request{contract.ShowMoment{At: f.At}}
 		}},
 		saveKey(f, none),
 	}

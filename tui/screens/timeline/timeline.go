@@ -1,7 +1,7 @@
 // Package timeline shows what happened to the cluster: [Screen] has the faults above the events, and [Page] has the report of a fault
 // or a drill.
 //
-// The faults arrive as [parts.Faults]. The screens ask for them when they open, when the timeline has grown, and while a fault is open.
+// The faults arrive as [contract.Faults]. The screens ask for them when they open, when the timeline has grown, and while a fault is open.
 // Like all screens, they run on the root model's goroutine.
 package timeline
 
@@ -11,7 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
@@ -27,13 +27,13 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Filterable
-	parts.Selector
-	parts.Rawer
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Filterable
+	contract.Selector
+	contract.Rawer
+	contract.Visited
 } = (*Screen)(nil)
 
 // New returns the screen.
@@ -43,10 +43,10 @@ func New() *Screen {
 	return s
 }
 
-// IsLoading implements parts.Loader.
+// IsLoading implements contract.Loader.
 func (s *Screen) IsLoading(string) bool { return !s.read }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	requests := s.update(msg)
 	s.fillFaults()
@@ -82,10 +82,10 @@ func (s *Screen) showEvents() {
 
 func (s *Screen) isOnFaults() bool { return !s.onEvents && s.faults.Selection() != "" }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.events.table.Filter() }
 
-// SetFilter implements parts.Filterable. A filter applies to the faults, and to all events.
+// SetFilter implements contract.Filterable. A filter applies to the faults, and to all events.
 func (s *Screen) SetFilter(text string) {
 	s.faults.SetFilter(text)
 	s.events.setFilter(text)
@@ -100,7 +100,7 @@ func (s *Screen) Selection() string {
 	return s.events.jsonLines(s.events.table.Selection())
 }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if f, none := s.find(s.faults.Selection()); none == "" && s.isOnFaults() {
 		return f
@@ -108,7 +108,7 @@ func (s *Screen) Raw() any {
 	return s.events.raw()
 }
 
-// Keys implements parts.Screen.
+// Keys implements contract.Screen.
 func (s *Screen) Keys() []ui.Key {
 	set := func(setting *bool, to bool) func() []ui.Request {
 		return func() []ui.Request {
@@ -161,8 +161,8 @@ func (s *Screen) faultLogKey() ui.Key {
 	return key
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(contract.Frame) (left, right ui.Line) {
 	if s.events.hidden > 0 {
 		right = right.Add(themes.Faint, fmt.Sprintf("%d internal hidden", s.events.hidden))
 	}
@@ -178,21 +178,21 @@ func (s *Screen) Title(parts.Frame) (left, right ui.Line) {
 	return s.events.table.Heading("Timeline"), right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	if len(s.faults.Rows()) == 0 {
 		return s.drawEvents(f)
 	}
 	answer := s.wholeAnswer(f.Width - ui.Border - 2*ui.Indent)
 	height := ui.Border + 1 + min(len(s.faults.Rows()), max(2, f.Height/5)) + len(answer)
-	draw := func(f parts.Frame) string { return s.drawFaults(f, answer) }
+	draw := func(f contract.Frame) string { return s.drawFaults(f, answer) }
 	return ui.Rows(f.Area(), ui.Slot{Least: min(height, f.Height*2/3), Draw: f.Draws(draw)}, ui.Slot{Draw: f.Draws(s.drawEvents)})
 }
 
-func (s *Screen) drawEvents(f parts.Frame) string {
+func (s *Screen) drawEvents(f contract.Frame) string {
 	list := panes.List{Pane: panes.MainPane(f, s), Table: &s.events.table, Detail: s.events.addSelected}
 	if s.isOnFaults() {
 		list.Pane.Focused = false

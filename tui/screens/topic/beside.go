@@ -11,7 +11,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster/measure"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -42,7 +42,7 @@ func (s *Screen) aside() (requests []ui.Request) {
 	}
 	if !s.asked {
 		s.asked = true
-		requests = append(requests, parts.ReadConfigs{Topic: s.name})
+		requests = append(requests, contract.ReadConfigs{Topic: s.name})
 	}
 	if s.tab != onPartitions {
 		return requests
@@ -58,7 +58,7 @@ func (s *Screen) aside() (requests []ui.Request) {
 		return requests
 	}
 	l.of, l.at, l.bounds, l.asked = now, s.data.Now, bounds, true
-	return append(requests, parts.Tail{Name: s.latestName(), Spec: records.Spec{
+	return append(requests, contract.Tail{Name: s.latestName(), Spec: records.Spec{
 		Topic: s.name, Partitions: []int32{p.ID}, Start: records.Start{Kind: records.StartLast, Last: mostLatest}, Max: mostLatest, Most: mostInRow,
 	}})
 }
@@ -66,7 +66,7 @@ func (s *Screen) aside() (requests []ui.Request) {
 func (s *Screen) latestName() string { return "latest of " + s.name }
 
 // take adds records.
-func (l *latest) take(b parts.Batch) {
+func (l *latest) take(b contract.Batch) {
 	if l.got != l.of || l.asked && (b.Ended || len(b.Older)+len(b.Records) > 0) { // the old records stay visible until then
 		l.got, l.asked, l.records, l.problem = l.of, false, nil, ""
 	}
@@ -79,7 +79,7 @@ func (l *latest) take(b parts.Batch) {
 	l.records = slices.Clone(l.records[max(0, len(l.records)-mostLatest):])
 }
 
-func (s *Screen) drawContent(f parts.Frame) string {
+func (s *Screen) drawContent(f contract.Frame) string {
 	return panes.Fill(f, ui.Titled("Settings and records"), s.beside)
 }
 

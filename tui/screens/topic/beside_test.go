@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"kdrill/admin/records"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -20,7 +20,7 @@ func TestLatestRecordsAreReadWhereTheCursorRests(t *testing.T) {
 		var read []int32
 		d.Now = d.Now.Add(after)
 		for _, w := range s.Update(d) {
-			if tail, ok := w.(parts.Tail); ok {
+			if tail, ok := w.(contract.Tail); ok {
 				read = append(read, tail.Spec.Partitions...)
 			}
 		}
@@ -51,8 +51,8 @@ func TestLatestRecordsAreReadWhereTheCursorRests(t *testing.T) {
 
 func TestLatestRecordsReplaceThoseBefore(t *testing.T) {
 	l := latest{of: "orders/0", asked: true}
-	batch := func(offsets ...int64) parts.Batch {
-		b := parts.Batch{}
+	batch := func(offsets ...int64) contract.Batch {
+		b := contract.Batch{}
 		for _, o := range offsets {
 			b.Records = append(b.Records, records.Record{Offset: o})
 		}
@@ -73,7 +73,7 @@ func TestLatestRecordsReplaceThoseBefore(t *testing.T) {
 	l.take(batch(0, 1))
 	expect(0, 1)
 	l.asked = true // and truncated
-	l.take(parts.Batch{Ended: true})
+	l.take(contract.Batch{Ended: true})
 	expect()
 }
 
@@ -83,19 +83,19 @@ func TestShownConfigsAreReadAgainAfterTheirAnswer(t *testing.T) {
 	expect := func(what string, after time.Duration, want bool) {
 		t.Helper()
 		d.Now = d.Now.Add(after)
-		if got := slices.Contains(s.Update(d), ui.Request(parts.ReadConfigs{Topic: "orders"})); got != want {
+		if got := slices.Contains(s.Update(d), ui.Request(contract.ReadConfigs{Topic: "orders"})); got != want {
 			t.Errorf("%s: read is %t", what, got)
 		}
 	}
 	s.Update(d)
 	s.tab = onConfigs
-	s.Update(parts.Configs{Topic: "orders"})
+	s.Update(contract.Configs{Topic: "orders"})
 	expect("just answered", time.Second, false)
 	expect("a while later", readAgain, true)
 	expect("the broker hangs", time.Minute, false)
-	s.Update(parts.Configs{Topic: "orders", Err: context.DeadlineExceeded})
+	s.Update(contract.Configs{Topic: "orders", Err: context.DeadlineExceeded})
 	expect("after an error", readAgain, true)
-	s.Update(parts.Configs{Topic: "orders"})
+	s.Update(contract.Configs{Topic: "orders"})
 	s.tab = onPartitions
 	expect("another tab", time.Minute, false)
 }

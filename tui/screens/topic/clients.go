@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -38,8 +38,8 @@ func (s *Screen) clientKeys() []ui.Key {
 }
 
 func (s *Screen) askStart() []ui.Request {
-	consumer := parts.AddClient{Topic: s.name}
-	writer := parts.AddClient{Topic: s.name, IsWriter: true}
+	consumer := contract.AddClient{Topic: s.name}
+	writer := contract.AddClient{Topic: s.name, IsWriter: true}
 	write := ui.Choice{Name: "Writer", Act: writer, Same: s.data.Line(writer)}
 	if !s.data.IsLocal() {
 		write.Act = ui.Ask{Overlay: verbs.WriterQuestion(&s.data, writer)}

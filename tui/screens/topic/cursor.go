@@ -6,7 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
 )
@@ -39,18 +39,18 @@ func (s *Screen) anchorCursor() {
 	}
 }
 
-// Selected implements parts.Carrier.
-func (s *Screen) Selected() parts.Selection {
+// Selected implements contract.Carrier.
+func (s *Screen) Selected() contract.Selection {
 	p := s.selected()
 	if p == nil || s.tab != onPartitions {
-		return parts.Selection{}
+		return contract.Selection{}
 	}
 	node, _ := s.target(p)
-	return parts.Selection{Partition: s.at(p), Node: node}
+	return contract.Selection{Partition: s.at(p), Node: node}
 }
 
 // adopt moves the cursor to the partition and the broker of the previous screen.
-func (s *Screen) adopt(chosen parts.Selection) {
+func (s *Screen) adopt(chosen contract.Selection) {
 	if chosen.Partition.Topic != s.name {
 		return
 	}
@@ -113,7 +113,7 @@ func (s *Screen) replicaKeys() []ui.Key {
 		ui.Key{Keys: "right", Does: "next replica", Task: ui.Navigating, Act: func() []ui.Request { return s.step(1) }},
 		ui.Key{Keys: "left", Does: "previous replica", Task: ui.Navigating, Act: func() []ui.Request { return s.step(-1) }},
 		ui.Key{Keys: "l", Does: "show the log of the replica's broker", Not: verbs.NoNode(s.data, node), Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.LogScreen, Arg: node}}
+			return []ui.Request{ui.Open{Screen: contract.LogScreen, Arg: node}}
 		}},
 	)
 }

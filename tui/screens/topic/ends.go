@@ -8,7 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -19,17 +19,17 @@ const readTogether = 500 * time.Millisecond
 // replica is one copy of the selected partition.
 type replica struct {
 	broker  int32
-	state   parts.ReplicaState
+	state   contract.ReplicaState
 	end     int64         // -1 unknown
 	age     time.Duration // of an end that cannot be read again
 	surplus int64         // the least number of records at its end that the leader lacks
 }
 
 // replicasOf returns the replicas in the order of the table's columns.
-func (s *Screen) replicasOf(d *parts.Data, p *admin.Partition) (all []replica) {
+func (s *Screen) replicasOf(d *contract.Data, p *admin.Partition) (all []replica) {
 	for _, broker := range s.grid.brokersOf(p) {
 		r := replica{broker: broker, state: d.Replica(s.topic(), p, broker), end: -1}
-		if r.state == parts.NoReplica {
+		if r.state == contract.NoReplica {
 			continue
 		}
 		isRewound := d.Story != nil && d.Story.Cursor != nil
@@ -42,10 +42,10 @@ func (s *Screen) replicasOf(d *parts.Data, p *admin.Partition) (all []replica) {
 	return all
 }
 
-func (r *replica) setEnd(d *parts.Data, p *admin.Partition, end, ofLeader admin.ReplicaEnd) {
+func (r *replica) setEnd(d *contract.Data, p *admin.Partition, end, ofLeader admin.ReplicaEnd) {
 	r.end = end.Offset
 	switch {
-	case d.Stale(end.At) > 0, r.state == parts.Out && d.Predicted == nil:
+	case d.Stale(end.At) > 0, r.state == contract.Out && d.Predicted == nil:
 		r.age = max(d.Now.Sub(end.At), time.Second)
 	case slices.Contains(p.ISR, r.broker): // it has all records below the high watermark, which may have been read later
 		if end.At.Sub(ofLeader.At).Abs() <= readTogether {
@@ -140,7 +140,7 @@ func (s scale) labels() (line ui.Line) {
 // bar draws a log: the records below the high watermark, those that wait for followers, and those that have to be deleted.
 func (s scale) bar(r replica, watermark int64) ui.Line {
 	role := r.state.Glyph().Role
-	if r.age > 0 || r.state == parts.Paused {
+	if r.age > 0 || r.state == contract.Paused {
 		role = themes.Border
 	}
 	kept := s.cells(r.end - r.surplus)
@@ -187,7 +187,7 @@ func (p pointer) line(column int) ui.Line {
 }
 
 // endLines draws the offsets, a bar for each replica, and the pointers.
-func (s *Screen) endLines(d *parts.Data, p *admin.Partition, width int) []ui.Line {
+func (s *Screen) endLines(d *contract.Data, p *admin.Partition, width int) []ui.Line {
 	replicas := s.replicasOf(d, p)
 	pointers := s.pointers(p)
 	var offsets []int64

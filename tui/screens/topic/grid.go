@@ -8,7 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -84,7 +84,7 @@ func (s *Screen) columns() []ui.Column {
 	)
 }
 
-func (s *Screen) rows(d *parts.Data, t *admin.Topic) []ui.Row {
+func (s *Screen) rows(d *contract.Data, t *admin.Topic) []ui.Row {
 	lags := s.lags()
 	members := s.membersByPartition()
 	states := d.Snapshot.States()
@@ -113,7 +113,7 @@ func (s *Screen) rows(d *parts.Data, t *admin.Topic) []ui.Row {
 	return rows
 }
 
-func (g grid) cell(d *parts.Data, t *admin.Topic, p *admin.Partition, column int) ui.Cell {
+func (g grid) cell(d *contract.Data, t *admin.Topic, p *admin.Partition, column int) ui.Cell {
 	brokers := g.brokersOf(p)
 	if column >= len(brokers) {
 		return ui.Cell{}
@@ -134,7 +134,7 @@ func number(n int64, role themes.Role) ui.Cell {
 }
 
 // isrCell agrees with the replicas beside it, also while those show a prediction.
-func isrCell(d *parts.Data, p *admin.Partition, condition admin.Condition) ui.Cell {
+func isrCell(d *contract.Data, p *admin.Partition, condition admin.Condition) ui.Cell {
 	if d.Predicted != nil {
 		isLost := func(id int32) bool { return slices.Contains(d.Predicted.Loss.Brokers, id) }
 		if rest := slices.DeleteFunc(slices.Clone(p.ISR), isLost); len(rest) < len(p.ISR) {

@@ -1,7 +1,7 @@
 package topic
 
 import (
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -14,7 +14,7 @@ func (s *Screen) groupKeys() []ui.Key {
 	if group == "" {
 		none = "no group is selected"
 	}
-	var chosen parts.Selection
+	var chosen contract.Selection
 	if p := s.selected(); p != nil && s.partitions.WasMoved() {
 		chosen.Partition = s.at(p)
 	}
@@ -25,7 +25,7 @@ func (s *Screen) groupKeys() []ui.Key {
 	return []ui.Key{
 		{
 			Keys: "enter", Does: "open the group", Hint: "open", Not: none,
-			Act: func() []ui.Request { return chosen.Open(parts.GroupScreen, group) },
+			Act: func() []ui.Request { return chosen.Open(contract.GroupScreen, group) },
 		},
 		{
 			Keys: "e", Does: "change the committed offsets of the group", Task: ui.Changing, Hint: "reset offsets",

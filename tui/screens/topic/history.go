@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
@@ -205,7 +205,7 @@ func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {
 func (s *Screen) timeOf(at time.Time) string { return s.data.Local(at).Format(time.TimeOnly) }
 
 // drawChanges lists the events of the topic, the newest first.
-func (s *Screen) drawChanges(f parts.Frame) string {
+func (s *Screen) drawChanges(f contract.Frame) string {
 	var lines []ui.Line
 	for _, e := range slices.Backward(s.events) {
 		if len(lines) >= f.Height {

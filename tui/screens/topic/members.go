@@ -9,7 +9,7 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/shared/wording"
@@ -84,7 +84,7 @@ func (s *Screen) membersByPartition() map[int32]ui.Cell {
 }
 
 // drawMembers draws each group, and its members with their partitions.
-func (s *Screen) drawMembers(f parts.Frame) string {
+func (s *Screen) drawMembers(f contract.Frame) string {
 	pane := ui.Titled("Consumers")
 	width := f.Width - ui.Margin
 	if verbs.NoClients(&s.data) == "" {

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
@@ -16,7 +16,7 @@ import (
 const storyLines = 4
 
 // drawStory returns the lines of a partition during and after a fault. The least important ones are left out first.
-func (s *Screen) drawStory(f *parts.Frame, story *failover.PartitionStory, p *admin.Partition, width, height int) []ui.Line {
+func (s *Screen) drawStory(f *contract.Frame, story *failover.PartitionStory, p *admin.Partition, width, height int) []ui.Line {
 	answer := story.Answer(f.Now, width)
 	meaning := s.describeState(p)
 	ends := s.endLines(&f.Data, p, width)
@@ -55,7 +55,7 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 	case state.Condition == admin.ConditionUnknown:
 		return ui.Styled(themes.Dim, "Whether writes work is unknown: "+ui.Clean(state.Why())+".")
 	case state.Condition.Fails():
-		return ui.Styled(parts.ConditionRole(state.Condition), "Writes wait:").Text(" " + ui.Clean(state.Why()) + ".")
+		return ui.Styled(contract.ConditionRole(state.Condition), "Writes wait:").Text(" " + ui.Clean(state.Why()) + ".")
 	case slices.ContainsFunc(p.ISR, func(id int32) bool { return s.data.Snapshot.IsIdlePause(s.at(p), id) }):
 		return ui.Styled(themes.Warn, "The next write will wait for the follower.").Text(ui.Keyed(" {p} writes a record."))
 	case !p.UnderReplicated():
@@ -64,9 +64,9 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 
 	out := admin.NodeName(p.Out()[0]) + " has left the ISR."
 	switch s.data.Replica(t, p, p.Out()[0]) {
-	case parts.Paused:
+	case contract.Paused:
 		out = "The leader has dropped " + admin.NodeName(p.Out()[0]) + " from the ISR."
-	case parts.CatchingUp:
+	case contract.CatchingUp:
 		out = admin.NodeName(p.Out()[0]) + " is catching up."
 	}
 	return ui.Styled(themes.Warn, s.describeWorking(p)).Text(" " + out + " " + failover.NextFailure(len(p.ISR), t.Needs(p)))
@@ -84,7 +84,7 @@ func (s *Screen) describeWorking(p *admin.Partition) string {
 const awaited = "waits"
 
 // storyLanes draws the leader, the ISR and the writes of a partition on the time axis of the fault.
-func (s *Screen) storyLanes(f *parts.Frame, story *failover.PartitionStory, p *admin.Partition, width int) []ui.Line {
+func (s *Screen) storyLanes(f *contract.Frame, story *failover.PartitionStory, p *admin.Partition, width int) []ui.Line {
 	const rateWidth = len("  1,000/s")
 	axis := story.Axis(f.Now, width-laneNameWidth-rateWidth)
 	times := axis.Times()

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/cluster/measure"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
@@ -38,7 +38,7 @@ type Screen struct {
 	configsAt time.Time // of the last answer; zero while one is awaited
 
 	name       string
-	data       parts.Data
+	data       contract.Data
 	partitions ui.Table
 	configs    ui.Table
 	groups     ui.Table
@@ -58,17 +58,17 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Carrier
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Rawer
-	parts.Tabular
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Carrier
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Rawer
+	contract.Tabular
 } = (*Screen)(nil)
 
 // New returns the screen of a topic.
@@ -84,12 +84,12 @@ func New(name string) *Screen {
 	return s
 }
 
-// Interest implements parts.Interested. It needs the offsets and sizes of the topic, and the groups.
+// Interest implements contract.Interested. It needs the offsets and sizes of the topic, and the groups.
 func (s *Screen) Interest() admin.Interest {
 	return admin.Interest{Offsets: []string{s.name}, LogDirs: true, Groups: true, Replicas: s.inView(), Past: s.name}
 }
 
-// IsLoading implements parts.Loader. A new topic, and then its offsets, appear some moments after its screen.
+// IsLoading implements contract.Loader. A new topic, and then its offsets, appear some moments after its screen.
 func (s *Screen) IsLoading(key string) bool {
 	switch {
 	case key == "t" || key == "p" || key == "v":
@@ -123,19 +123,19 @@ func (s *Screen) table() *ui.Table {
 	return [tabs]*ui.Table{&s.partitions, &s.configs, &s.groups}[s.tab]
 }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.partitions, &s.configs, &s.groups} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table().Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table().SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool { return s.table().Unmark() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string {
 	id := s.table().Selection()
 	if s.tab != onPartitions || id == "" {
@@ -144,7 +144,7 @@ func (s *Screen) Selection() string {
 	return s.name + "/" + id
 }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if e, ok := s.entry(s.configs.Selection()); s.tab == onConfigs && ok {
 		return e
@@ -160,29 +160,29 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.anchorCursor()
 		s.data = msg
 		s.fill()
 		return append(s.aside(), s.refreshConfigs()...)
-	case parts.Selection:
+	case contract.Selection:
 		s.adopt(msg)
-	case parts.Batch:
+	case contract.Batch:
 		if msg.Name == s.latestName() {
 			s.latest.take(msg)
 		}
-	case parts.Configs:
+	case contract.Configs:
 		if msg.Topic == s.name {
 			s.entries, s.err, s.loaded = msg.Entries, msg.Err, true
 			s.configsAt = s.data.Now
 			s.fillConfigs()
 		}
-	case parts.Done:
+	case contract.Done:
 		if s.loaded {
-			return []ui.Request{parts.ReadConfigs{Topic: s.name}}
+			return []ui.Request{contract.ReadConfigs{Topic: s.name}}
 		}
 	}
 	return nil
@@ -194,7 +194,7 @@ func (s *Screen) refreshConfigs() []ui.Request {
 		return nil
 	}
 	s.configsAt = time.Time{}
-	return []ui.Request{parts.ReadConfigs{Topic: s.name}}
+	return []ui.Request{contract.ReadConfigs{Topic: s.name}}
 }
 
 // topic returns the latest state, nil if it is unknown.
@@ -261,7 +261,7 @@ func (s *Screen) meaning(d *panes.Detail) {
 	})
 }
 
-// Keys implements parts.Screen. The keys act on the topic, and on the selected partition or config.
+// Keys implements contract.Screen. The keys act on the topic, and on the selected partition or config.
 func (s *Screen) Keys() []ui.Key {
 	next := func() []ui.Request { return s.turn(1) }
 	keys := []ui.Key{
@@ -282,9 +282,9 @@ func (s *Screen) Keys() []ui.Key {
 	keys = append(keys,
 		ui.Key{
 			Keys: "t", Does: "tail its records", Hint: "tail",
-			Act: func() []ui.Request { return s.Selected().Open(parts.RecordsScreen, s.name) },
+			Act: func() []ui.Request { return s.Selected().Open(contract.RecordsScreen, s.name) },
 		},
-		parts.Scope{Topics: []string{s.name}}.CountKey(""),
+		contract.Scope{Topics: []string{s.name}}.CountKey(""),
 		verbs.MeasureKey(s.data, s.name, ""),
 		ui.Key{
 			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",
@@ -293,7 +293,7 @@ func (s *Screen) Keys() []ui.Key {
 		ui.Key{Keys: "n", Does: "create a topic", Task: ui.Changing, Not: writes, Act: func() []ui.Request { return ask.NewTopic(s.data) }},
 		ui.Key{
 			Does: "show who writes to it: producers and open transactions",
-			Act:  func() []ui.Request { return []ui.Request{ui.Open{Screen: parts.ProducersScreen, Arg: s.name}} },
+			Act:  func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.ProducersScreen, Arg: s.name}} },
 		},
 		ui.Key{Does: "add partitions", Task: ui.Changing, Not: writes, Act: func() []ui.Request {
 			return ask.AddPartitions(s.data, s.name)
@@ -322,7 +322,7 @@ func (s *Screen) produce() []ui.Request {
 func (s *Screen) turn(by int) []ui.Request {
 	s.tab = (s.tab + by) % tabs
 	if s.tab == onConfigs && !s.loaded {
-		return []ui.Request{parts.ReadConfigs{Topic: s.name}}
+		return []ui.Request{contract.ReadConfigs{Topic: s.name}}
 	}
 	return s.aside()
 }
@@ -338,7 +338,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 	}
 	return []ui.Key{
 		{Keys: "enter", Does: "tail the records of the partition", Not: none, Act: func() []ui.Request {
-			return s.Selected().Open(parts.RecordsScreen, s.Selection())
+			return s.Selected().Open(contract.RecordsScreen, s.Selection())
 		}},
 		{
 			Keys: "E", Does: "elect the preferred leader of the partition, or of the marked ones", Task: ui.Rehearsing, Not: writes,
@@ -352,7 +352,7 @@ func (s *Screen) partitionKeys() []ui.Key {
 	}
 }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (s *Screen) Chosen() []string {
 	names := s.table().Chosen()
 	for i := range names {

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin"
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
 )
@@ -25,7 +25,7 @@ func press(s *Screen, keys string) (last []ui.Request) {
 	return last
 }
 
-func expectTexts(t *testing.T, s *Screen, d parts.Data, texts ...string) {
+func expectTexts(t *testing.T, s *Screen, d contract.Data, texts ...string) {
 	t.Helper()
 	d.Columns = 120
 	s.Update(d)

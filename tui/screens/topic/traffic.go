@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/traffic"
 	"kdrill/tui/widgets/ui"
 )
@@ -23,7 +23,7 @@ type writes struct {
 	step    time.Duration // of a cell in a row's chart
 }
 
-func (w *writes) sample(d *parts.Data, shown []admin.TopicPartition) {
+func (w *writes) sample(d *contract.Data, shown []admin.TopicPartition) {
 	isRewound := d.Story != nil && d.Story.Cursor != nil
 	if d.Snapshot == w.last || isRewound {
 		return
@@ -51,7 +51,7 @@ func (w *writes) sample(d *parts.Data, shown []admin.TopicPartition) {
 func (w *writes) cell(p *admin.Partition, condition admin.Condition) ui.Cell {
 	if condition.Fails() {
 		word := cmp.Or(map[admin.Condition]string{admin.TooFewInSync: "refused", admin.AwaitsFollower: "blocked"}[condition], "no leader")
-		return ui.Cell{Text: ui.Fit(word, trendWidth, false), Role: parts.ConditionRole(condition)}
+		return ui.Cell{Text: ui.Fit(word, trendWidth, false), Role: contract.ConditionRole(condition)}
 	}
 	return ui.Cell{Text: w.trend(p.ID), Role: themes.Accent, Order: p.PerSecond}
 }

@@ -9,17 +9,17 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (s *Screen) DrawsPanes() {}
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	next := ui.Hint("v", tabNames[(s.tab+1)%tabs])
 	left = ui.Line{}.Dim("Topics > ").Strong(ui.CutMiddle(s.name, max(f.Width-30, 8)))
 	if text := s.Filter(); text != "" {
@@ -33,8 +33,8 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, ui.FirstFitting(f.Width-left.Width()-2*ui.Margin, right, next)
 }
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	t := s.topic()
 	if t == nil || s.tab != onPartitions {
 		return s.drawTab(f)
@@ -53,7 +53,7 @@ func (s *Screen) View(f parts.Frame) string {
 }
 
 // lowest returns the slot of the panes that only get the room that the others leave.
-func (s *Screen) lowest(f parts.Frame, room int) ui.Slot {
+func (s *Screen) lowest(f contract.Frame, room int) ui.Slot {
 	if room < 5 {
 		return ui.Slot{}
 	}
@@ -66,7 +66,7 @@ func (s *Screen) lowest(f parts.Frame, room int) ui.Slot {
 	return ui.Slot{Least: min(room, 9), Grow: 1, Rank: 2, Draw: func(a ui.Area) string { return ui.Columns(a, panes...) }}
 }
 
-func (s *Screen) drawTab(f parts.Frame) string {
+func (s *Screen) drawTab(f contract.Frame) string {
 	pane := ui.Pane{Focused: true}
 	pane.Title, pane.Note = s.Title(f)
 	if t := s.topic(); t != nil {
@@ -78,7 +78,7 @@ func (s *Screen) drawTab(f parts.Frame) string {
 	return pane.Around(f.Area(), s.drawTable(f.In(f.Area().Inside())))
 }
 
-func (s *Screen) drawTable(f parts.Frame) string {
+func (s *Screen) drawTable(f contract.Frame) string {
 	switch {
 	case f.Snapshot == nil:
 		return ui.Note(f.Area(), themes.Dim, "Asking the brokers for the topic.")
@@ -107,7 +107,7 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 	case s.tab != onPartitions:
 		return ui.FirstFitting(width, all, shape)
 	case !s.grid.hasWords:
-		help = wording.Legend(parts.Leads, parts.LeadsSinceFailover, parts.InSync, parts.CatchingUp, parts.Out)
+		help = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
 		return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), slices.Concat(help.Gap(3), shape), help, shape)
 	}
 	return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), all, shape)
@@ -122,7 +122,7 @@ func describeSize(bytes int64) string {
 }
 
 // drawPartition draws the logs and the history of the selected partition.
-func (s *Screen) drawPartition(f parts.Frame) string {
+func (s *Screen) drawPartition(f contract.Frame) string {
 	p := s.selected()
 	if p == nil {
 		return ui.Titled("Partition").Lines(f.Area(), ui.Styled(themes.Faint, "No partition is selected."))

@@ -2,12 +2,12 @@ package topic
 
 import (
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // writesSlot returns the pane that compares the writes before and now, or an empty slot.
-func (s *Screen) writesSlot(f parts.Frame) ui.Slot {
+func (s *Screen) writesSlot(f contract.Frame) ui.Slot {
 	past := f.Snapshot.PastOf(s.name)
 	if past == nil {
 		return ui.Slot{}
@@ -20,7 +20,7 @@ func (s *Screen) writesSlot(f parts.Frame) ui.Slot {
 	if len(rows) > 1 {
 		pane.Note = ui.Styled(themes.Faint, rows[1].Text)
 	}
-	lines := parts.PastLines(rows[:1])
+	lines := contract.PastLines(rows[:1])
 	const height = ui.Border + 1
 	return ui.Slot{Least: height, Wanted: height, Rank: 2, Draw: func(a ui.Area) string { return pane.Lines(a, lines...) }}
 }

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -69,8 +69,8 @@ func (s *Screen) openLastWritten() []ui.Request {
 	if !isKnown && len(topics) > 1 {
 		return nil
 	}
-	return []ui.Request{parts.Redirect{Screen: parts.RecordsScreen, Arg: last.Name}}
+	return []ui.Request{contract.Redirect{Screen: contract.RecordsScreen, Arg: last.Name}}
 }
 
-// IsLoading implements parts.Loader. The keys are for the records that are about to open.
+// IsLoading implements contract.Loader. The keys are for the records that are about to open.
 func (s *Screen) IsLoading(string) bool { return s.seeker.isActive && !s.seeker.since.IsZero() }

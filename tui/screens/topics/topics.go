@@ -14,7 +14,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/verbs"
@@ -24,7 +24,7 @@ import (
 
 // Screen is the list of topics.
 type Screen struct {
-	data     parts.Data
+	data     contract.Data
 	table    ui.Table
 	rows     []made
 	spare    spare
@@ -38,17 +38,17 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Loader
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Marker
-	parts.Chooser
-	parts.Rawer
-	parts.Tabular
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Loader
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Marker
+	contract.Chooser
+	contract.Rawer
+	contract.Tabular
+	contract.Visited
 } = (*Screen)(nil)
 
 // Pick returns the screen to choose a topic and read its records.
@@ -79,8 +79,8 @@ func New() *Screen {
 	return s
 }
 
-// Interest implements parts.Interested. It needs the offsets and sizes of all topics. In a large cluster, it needs the visible topics first, and
-// groups only after the user has asked for the unused topics.
+// Interest implements contract.Interested. It needs the offsets and sizes of all topics.
+// In a large cluster, it needs the visible topics first, and groups only after the user has asked for the unused topics.
 func (s *Screen) Interest() admin.Interest {
 	i := admin.Interest{AllOffsets: true, LogDirs: true}
 	large := s.data.Snapshot != nil && s.data.Snapshot.Large()
@@ -100,7 +100,7 @@ func (s *Screen) Interest() admin.Interest {
 // configsFromWidth is the width from which the detail has room for the configs of a topic. They cost a request.
 const configsFromWidth = 140
 
-// Enter implements parts.Visited.
+// Enter implements contract.Visited.
 func (s *Screen) Enter() []ui.Request {
 	if !s.seeker.isEnabled {
 		return nil
@@ -112,29 +112,29 @@ func (s *Screen) Enter() []ui.Request {
 	return append(s.askUsage(), s.openLastWritten()...)
 }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *Screen) Leave() []ui.Request {
 	s.table.Unpin()
 	s.seeker.isActive = false
 	return nil
 }
 
-// Tables implements parts.Tabular.
+// Tables implements contract.Tabular.
 func (s *Screen) Tables() []*ui.Table { return []*ui.Table{&s.table} }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable.
+// SetFilter implements contract.Filterable.
 func (s *Screen) SetFilter(text string) { s.table.SetFilter(text) }
 
-// Unmark implements parts.Marker.
+// Unmark implements contract.Marker.
 func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if s.data.Snapshot != nil {
 		if t, ok := s.data.Snapshot.Topic(s.table.Selection()); ok {
@@ -144,23 +144,23 @@ func (s *Screen) Raw() any {
 	return nil
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request { return append(s.update(msg), s.openLastWritten()...) }
 
 func (s *Screen) update(msg any) []ui.Request {
-	if chosen, isSelection := msg.(parts.Selection); isSelection {
+	if chosen, isSelection := msg.(contract.Selection); isSelection {
 		s.table.Select(chosen.Partition.Topic)
 	}
-	if done, ok := msg.(parts.Done); ok && done.Err == nil {
+	if done, ok := msg.(contract.Done); ok && done.Err == nil {
 		if o, creates := done.Action.(operate.CreateTopic); creates {
 			s.table.Expect(o.Topic)
 		}
 	}
-	if answer, ok := msg.(parts.Inspected); ok && answer.Name == lastWrites {
+	if answer, ok := msg.(contract.Inspected); ok && answer.Name == lastWrites {
 		s.usage.take(answer)
 		s.fill()
 	}
-	d, ok := msg.(parts.Data)
+	d, ok := msg.(contract.Data)
 	if !ok {
 		return nil
 	}
@@ -315,7 +315,7 @@ func state(sum admin.Totals, f failure) ui.Cell {
 	switch {
 	case f.partitions > 0:
 		text := fmt.Sprintf("%d %s", f.partitions, f.condition.Words(f.partitions))
-		return ui.Cell{Text: text, Role: parts.ConditionRole(f.condition), Order: float64(f.condition.Rank() - len(admin.Conditions))}
+		return ui.Cell{Text: text, Role: contract.ConditionRole(f.condition), Order: float64(f.condition.Rank() - len(admin.Conditions))}
 	case sum.UnderReplicated > 0:
 		return ui.Cell{Text: fmt.Sprintf("%d under-replicated", sum.UnderReplicated), Role: themes.Warn, Order: -1}
 	case sum.Opaque > 0:
@@ -324,7 +324,7 @@ func state(sum admin.Totals, f failure) ui.Cell {
 	return ui.Cell{Text: "in sync", Role: themes.Dim}
 }
 
-// Keys implements parts.Screen. The keys act on the marked topics, or on the selected one.
+// Keys implements contract.Screen. The keys act on the marked topics, or on the selected one.
 func (s *Screen) Keys() []ui.Key {
 	topic := s.table.Selection()
 	none := ""
@@ -339,13 +339,13 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	tail := func() []ui.Request {
 		if len(chosen) > 1 {
-			return parts.Scope{Topics: chosen}.Search()
+			return contract.Scope{Topics: chosen}.Search()
 		}
-		return []ui.Request{ui.Open{Screen: parts.RecordsScreen, Arg: one}}
+		return []ui.Request{ui.Open{Screen: contract.RecordsScreen, Arg: one}}
 	}
 	keys := []ui.Key{
-		{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: open(parts.TopicScreen)},
-		{Keys: "d", Does: "show details of the topic", Not: none, Act: open(parts.TopicScreen)},
+		{Keys: "enter", Does: "open the topic", Hint: "open", Not: none, Act: open(contract.TopicScreen)},
+		{Keys: "d", Does: "show details of the topic", Not: none, Act: open(contract.TopicScreen)},
 		{Keys: "t", Does: "tail its records, or those of the marked topics", Hint: "tail", Not: none, Act: tail},
 		{Keys: "*", Does: "search all topics, or the marked ones, to find records", Hint: "search", Act: s.find},
 		verbs.AddClientKey(s.data, one, cmp.Or(none, several)),
@@ -381,7 +381,7 @@ func (s *Screen) Keys() []ui.Key {
 			return nil
 		}},
 	}
-	keys = append(keys, parts.Scope{Topics: chosen}.CountKey(none))
+	keys = append(keys, contract.Scope{Topics: chosen}.CountKey(none))
 	keys = append(keys, ui.Key{Does: "list unused topics first, or restore the order", Act: s.unusedFirst})
 	keys = append(keys, ui.Key{Keys: "F", Does: "show only topics with problems, or all", Act: func() []ui.Request {
 		s.faults = !s.faults
@@ -397,11 +397,11 @@ func (s *Screen) Keys() []ui.Key {
 
 // find opens the search, and the line for its filter.
 func (s *Screen) find() []ui.Request {
-	var scope parts.Scope
+	var scope contract.Scope
 	if s.table.Marked() > 0 {
 		scope.Topics = s.table.Chosen()
 	}
-	return append(scope.Search(), parts.AskFilter{})
+	return append(scope.Search(), contract.AskFilter{})
 }
 
 func (s *Screen) elect() []ui.Request {
@@ -418,11 +418,11 @@ func (s *Screen) elect() []ui.Request {
 	return verbs.AskElect(all)
 }
 
-// Chosen implements parts.Chooser.
+// Chosen implements contract.Chooser.
 func (s *Screen) Chosen() []string { return s.table.Chosen() }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Topics")
 	if s.pick {
 		left = s.table.Heading("Topics to tail")
@@ -442,11 +442,11 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
 	switch snap := f.Snapshot; {
 	case snap == nil:
 		return panes.Notice(f, s, themes.Dim, "Asking the brokers for their topics.")

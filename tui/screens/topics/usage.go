@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/inspect"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -78,11 +78,11 @@ func (s *Screen) askUsage() []ui.Request {
 		return nil
 	}
 	s.usage.asked = s.data.Now
-	return []ui.Request{parts.Inspect{Name: lastWrites, Page: inspect.LastWrites{}}}
+	return []ui.Request{contract.Inspect{Name: lastWrites, Page: inspect.LastWrites{}}}
 }
 
 // take stores the last writes.
-func (u *usage) take(answer parts.Inspected) {
+func (u *usage) take(answer contract.Inspected) {
 	u.written, u.note = map[string]time.Time{}, ""
 	u.offsets = map[string]int64{}
 	if answer.Err != nil {

@@ -9,13 +9,13 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/shell"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
-// Keys implements parts.Screen. The keys act on the selected znode.
+// Keys implements contract.Screen. The keys act on the selected znode.
 func (s *Screen) Keys() []ui.Key {
 	e := s.selected()
 	none, noWrite, noDelete := "", s.data.Access.NoWrites, s.data.Access.NoWrites
@@ -55,7 +55,7 @@ func (s *Screen) Keys() []ui.Key {
 		{Keys: "e", Does: "edit the data", Task: ui.Changing, Hint: "edit", Not: noEdit, Act: s.askSet},
 		{Keys: "D", Does: "delete the znode and all znodes below it", Task: ui.Changing, Hint: "delete", Not: noDelete, Act: s.askDelete},
 	}
-	keys = append(keys, verbs.ZooKeeperKeys(s.data, parts.ZnodesScreen)...)
+	keys = append(keys, verbs.ZooKeeperKeys(s.data, contract.ZnodesScreen)...)
 	keys = s.table.With(keys)
 	for i := range keys { // the selected znode is read in detail
 		if act := keys[i].Act; keys[i].Task == ui.Navigating && act != nil {
@@ -184,7 +184,7 @@ func (s *Screen) askSet() []ui.Request {
 		if v.Raw("data") == string(e.Data) {
 			return nil, fmt.Errorf("the znode already has this data")
 		}
-		return []ui.Request{parts.Preview{Title: "Replace the data of " + e.Path, Verb: "Replace", Of: set(v), Form: dialog}}, nil
+		return []ui.Request{contract.Preview{Title: "Replace the data of " + e.Path, Verb: "Replace", Of: set(v), Form: dialog}}, nil
 	}
 	return []ui.Request{ui.Ask{Overlay: dialog}}
 }
@@ -207,7 +207,7 @@ func (s *Screen) askCreate() []ui.Request {
 	})
 	dialog.Submit = func(v form.Values) ([]ui.Request, error) {
 		made := create(v)
-		return []ui.Request{parts.Preview{Title: "Create " + made.Path, Verb: "Create", Of: made, Form: dialog}}, nil
+		return []ui.Request{contract.Preview{Title: "Create " + made.Path, Verb: "Create", Of: made, Form: dialog}}, nil
 	}
 	return []ui.Request{ui.Ask{Overlay: dialog}}
 }
@@ -219,5 +219,5 @@ func (s *Screen) askDelete() []ui.Request {
 	if o.Recursive {
 		o.Version = znodes.AnyVersion
 	}
-	return []ui.Request{parts.Preview{Title: "Delete " + e.Path, Verb: "Delete", Of: o, Type: e.Path}}
+	return []ui.Request{contract.Preview{Title: "Delete " + e.Path, Verb: "Delete", Of: o, Type: e.Path}}
 }

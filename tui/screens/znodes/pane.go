@@ -10,7 +10,7 @@ import (
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/ui"
 )
@@ -34,7 +34,7 @@ func (s *Screen) detail(d *panes.Detail) {
 }
 
 // about returns the lines for a znode: its meaning, stat and ACL, and its data.
-func (s *Screen) about(e *znodes.Entry, width int, f parts.Frame) (facts, data []ui.Line) {
+func (s *Screen) about(e *znodes.Entry, width int, f contract.Frame) (facts, data []ui.Line) {
 	if means := znodes.Meaning(s.view.Chroot, e.Path); means != "" {
 		facts = append(facts, ui.Styled(themes.Dim, means))
 	}
@@ -63,7 +63,7 @@ func (s *Screen) showData(e *znodes.Entry) (string, znodes.Format) {
 	return znodes.ShowUnpacked(e.Data, s.format)
 }
 
-func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f parts.Frame) []ui.Line {
+func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f contract.Frame) []ui.Line {
 	var lines []ui.Line
 	st := e.Stat
 	fact := func(name string, value ui.Line) {
@@ -103,7 +103,7 @@ func (s *Screen) facts(e *znodes.Entry, as znodes.Format, f parts.Frame) []ui.Li
 }
 
 // moment returns a time of today, or a date and time.
-func moment(d parts.Data, at time.Time) string {
+func moment(d contract.Data, at time.Time) string {
 	if text := d.Clock(at); d.Local(at).Format(time.DateOnly) == d.Local(d.Now).Format(time.DateOnly) {
 		return text
 	}
@@ -114,7 +114,7 @@ func moment(d parts.Data, at time.Time) string {
 func (s *Screen) describe() []ui.Request {
 	e := s.selected()
 	text, _ := s.showData(e)
-	f := parts.Frame{Data: s.data}
+	f := contract.Frame{Data: s.data}
 	return []ui.Request{ui.Ask{Overlay: &ui.Pager{Title: e.Path, Copy: text, Lines: func(width int) []ui.Line {
 		facts, data := s.about(cmp.Or(s.selected(), e), width, f)
 		return slices.Concat(ui.Wrap(themes.Strong, e.Path, width), facts, []ui.Line{nil}, data)

@@ -15,7 +15,7 @@ import (
 	"kdrill/admin/zookeeper/znodes"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -26,7 +26,7 @@ const page = 500
 
 // Screen shows znodes.
 type Screen struct {
-	data   parts.Data
+	data   contract.Data
 	table  ui.Table
 	open   map[string]int // the number of visible children of each open znode
 	start  string         // a path to select when it has been read
@@ -40,13 +40,13 @@ type Screen struct {
 }
 
 var _ interface {
-	parts.Screen
-	parts.Paned
-	parts.Filterable
-	parts.Interested
-	parts.Selector
-	parts.Rawer
-	parts.Visited
+	contract.Screen
+	contract.Paned
+	contract.Filterable
+	contract.Interested
+	contract.Selector
+	contract.Rawer
+	contract.Visited
 } = (*Screen)(nil)
 
 // New returns the screen with the tree open down to a path, by default to the cluster's znodes.
@@ -73,19 +73,19 @@ func (s *Screen) reveal(at string) {
 	}
 }
 
-// Interest implements parts.Interested. It needs the sessions to name the owners of ephemeral znodes.
+// Interest implements contract.Interested. It needs the sessions to name the owners of ephemeral znodes.
 func (s *Screen) Interest() admin.Interest { return admin.Interest{Sessions: true} }
 
-// Enter implements parts.Visited.
+// Enter implements contract.Visited.
 func (s *Screen) Enter() []ui.Request {
 	s.onShow = true
 	return s.browse()
 }
 
-// Leave implements parts.Visited.
+// Leave implements contract.Visited.
 func (s *Screen) Leave() []ui.Request {
 	s.onShow, s.asked = false, znodes.Spec{}
-	return []ui.Request{parts.Unbrowse{}}
+	return []ui.Request{contract.Unbrowse{}}
 }
 
 // browse requests the visible znodes if they have changed.
@@ -98,22 +98,22 @@ func (s *Screen) browse() []ui.Request {
 		return nil
 	}
 	s.asked = spec
-	return []ui.Request{parts.Browse{Spec: spec}}
+	return []ui.Request{contract.Browse{Spec: spec}}
 }
 
-// Filter implements parts.Filterable.
+// Filter implements contract.Filterable.
 func (s *Screen) Filter() string { return s.table.Filter() }
 
-// SetFilter implements parts.Filterable. Filtered rows show their whole path.
+// SetFilter implements contract.Filterable. Filtered rows show their whole path.
 func (s *Screen) SetFilter(text string) {
 	s.table.SetFilter(text)
 	s.fill()
 }
 
-// Selection implements parts.Selector.
+// Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
 
-// Raw implements parts.Rawer.
+// Raw implements contract.Rawer.
 func (s *Screen) Raw() any {
 	if e := s.selected(); e != nil {
 		return e.Node
@@ -128,16 +128,16 @@ func (s *Screen) selected() *znodes.Entry {
 	return s.view.Entries[s.table.Selection()]
 }
 
-// Update implements parts.Screen.
+// Update implements contract.Screen.
 func (s *Screen) Update(msg any) []ui.Request {
 	switch msg := msg.(type) {
-	case parts.Data:
+	case contract.Data:
 		s.data = msg
 		s.fill()
-	case parts.Znodes:
+	case contract.Znodes:
 		s.take(msg)
 		return s.browse()
-	case parts.Done:
+	case contract.Done:
 		if c, ok := msg.Action.(operate.CreateZnode); ok && msg.Err == nil && !c.Sequential {
 			s.reveal(c.Path)
 			s.start, s.pin = c.Path, c.Path
@@ -147,7 +147,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	return nil
 }
 
-func (s *Screen) take(msg parts.Znodes) {
+func (s *Screen) take(msg contract.Znodes) {
 	if msg.Err != nil {
 		s.err = msg.Err
 		return
@@ -162,8 +162,8 @@ func (s *Screen) take(msg parts.Znodes) {
 	s.fill()
 }
 
-// Title implements parts.Screen.
-func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
+// Title implements contract.Screen.
+func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	left = s.table.Heading("Znodes")
 	if s.view == nil {
 		return left, nil
@@ -186,12 +186,12 @@ func (s *Screen) Title(f parts.Frame) (left, right ui.Line) {
 	return left, right
 }
 
-// DrawsPanes implements parts.Paned.
+// DrawsPanes implements contract.Paned.
 func (*Screen) DrawsPanes() {}
 
-// View implements parts.Screen.
-func (s *Screen) View(f parts.Frame) string {
-	switch none := parts.NoZooKeeper(f.Data); {
+// View implements contract.Screen.
+func (s *Screen) View(f contract.Frame) string {
+	switch none := contract.NoZooKeeper(f.Data); {
 	case none != "":
 		return panes.Notice(f, s, themes.Dim, none)
 	case s.view == nil && s.err != nil:

@@ -7,13 +7,13 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/internal/secret"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // ChangeKeys restart nodes with another setting or engine. Only the menu offers them. none is the reason if there is no node.
-func ChangeKeys(d parts.Data, nodes []string, none string) []ui.Key {
+func ChangeKeys(d contract.Data, nodes []string, none string) []ui.Key {
 	var noChange, noEngine string
 	for _, name := range nodes {
 		n, isKnown := d.Node(name)
@@ -28,7 +28,7 @@ func ChangeKeys(d parts.Data, nodes []string, none string) []ui.Key {
 		noChange = none
 	}
 	noChange = cmp.Or(d.Access.NoFaults, noChange)
-	open := func(newForm func(parts.Data, []string) *form.Form) func() []ui.Request {
+	open := func(newForm func(contract.Data, []string) *form.Form) func() []ui.Request {
 		return func() []ui.Request { return []ui.Request{ui.Ask{Overlay: newForm(d, nodes)}} }
 	}
 	return []ui.Key{
@@ -37,7 +37,7 @@ func ChangeKeys(d parts.Data, nodes []string, none string) []ui.Key {
 	}
 }
 
-func settingForm(d parts.Data, nodes []string) *form.Form {
+func settingForm(d contract.Data, nodes []string) *form.Form {
 	fields := []form.Field{
 		{Name: "setting", Help: "its name in the node's file, such as message.max.bytes"},
 		{Name: "value", Placeholder: "remove the setting", Help: "the new value; empty: remove the setting"},
@@ -61,7 +61,7 @@ func settingForm(d parts.Data, nodes []string) *form.Form {
 	})
 }
 
-func engineForm(d parts.Data, nodes []string) *form.Form {
+func engineForm(d contract.Data, nodes []string) *form.Form {
 	const help = "a name from kdrill engine list, such as apache-4.4.0; apache is the newest one"
 	fields := []form.Field{{Name: "engine", Value: "apache", Proposed: true, Help: help}}
 	spec := form.Form{Title: "Restart with another version of Kafka", Fields: fields}
@@ -74,7 +74,7 @@ func engineForm(d parts.Data, nodes []string) *form.Form {
 }
 
 // changeForm adds a field for the nodes to the form for a change.
-func changeForm(d parts.Data, spec form.Form, nodes []string, parse func(form.Values) (cluster.Change, error)) *form.Form {
+func changeForm(d contract.Data, spec form.Form, nodes []string, parse func(form.Values) (cluster.Change, error)) *form.Form {
 	read := func(v form.Values) (cluster.Order, error) {
 		change, err := parse(v)
 		words := strings.Fields(v.Get("nodes"))

@@ -10,13 +10,13 @@ import (
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // HurtClient opens a menu with faults for one application.
-func HurtClient(d parts.Data, c apps.Client) []ui.Request {
+func HurtClient(d contract.Data, c apps.Client) []ui.Request {
 	fault := func(f apps.Fault) func() []ui.Request { return func() []ui.Request { return askClientFault(d, c, f) } }
 	writes, reads, member := "", "", ""
 	if len(c.Writes) == 0 {
@@ -49,7 +49,7 @@ func HurtClient(d parts.Data, c apps.Client) []ui.Request {
 }
 
 // chooseBroker opens a menu of the brokers, and applies a fault to requests for the chosen one.
-func chooseBroker(d parts.Data, c apps.Client, f apps.Fault) func() []ui.Request {
+func chooseBroker(d contract.Data, c apps.Client, f apps.Fault) func() []ui.Request {
 	return func() []ui.Request {
 		if d.Snapshot == nil || len(d.Snapshot.Brokers) == 0 {
 			return []ui.Request{ui.Toast{Text: "No broker is known yet.", Role: themes.Warn}}
@@ -66,7 +66,7 @@ func chooseBroker(d parts.Data, c apps.Client, f apps.Fault) func() []ui.Request
 }
 
 // chooseError opens a menu of the errors that a broker may return for a request.
-func chooseError(d parts.Data, c apps.Client, request string) func() []ui.Request {
+func chooseError(d contract.Data, c apps.Client, request string) func() []ui.Request {
 	return func() []ui.Request {
 		menu := &ui.Menu{Title: "Errors"}
 		for _, name := range apps.Errors(request) {
@@ -77,7 +77,7 @@ func chooseError(d parts.Data, c apps.Client, request string) func() []ui.Reques
 	}
 }
 
-func delayForm(d parts.Data, c apps.Client) *form.Form {
+func delayForm(d contract.Data, c apps.Client) *form.Form {
 	read := func(v form.Values) (apps.Fault, error) {
 		by, err := time.ParseDuration(v.Get("by"))
 		if err != nil || by < time.Millisecond {
@@ -105,7 +105,7 @@ func delayForm(d parts.Data, c apps.Client) *form.Form {
 }
 
 // askClientFault asks before it applies a fault to a client.
-func askClientFault(d parts.Data, c apps.Client, f apps.Fault) []ui.Request {
+func askClientFault(d contract.Data, c apps.Client, f apps.Fault) []ui.Request {
 	f.Client = c.Name()
 	text := f.String()
 	body := ui.Wrap(themes.Text, strings.ToUpper(text[:1])+text[1:]+".", 70)

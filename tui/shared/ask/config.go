@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/internal/spelling"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -104,7 +104,7 @@ func checkConfig(name, value string) error {
 }
 
 // EditConfig opens a form for a new value of a config. of says what has the config.
-func EditConfig(d parts.Data, of operate.AlterConfigs, e kclient.ConfigEntry) []ui.Request {
+func EditConfig(d contract.Data, of operate.AlterConfigs, e kclient.ConfigEntry) []ui.Request {
 	owner := of.Owner()
 	alter := func(v form.Values) operate.AlterConfigs {
 		of.Set = map[string]string{e.Name: v.Get(e.Name)}
@@ -115,7 +115,7 @@ func EditConfig(d parts.Data, of operate.AlterConfigs, e kclient.ConfigEntry) []
 		Line: func(v form.Values) string { return d.Line(alter(v)) },
 	})
 	dialog.Submit = func(v form.Values) ([]ui.Request, error) {
-		return []ui.Request{parts.Preview{Title: "Change a config of " + owner, Verb: "Change", Of: alter(v), Form: dialog}}, nil
+		return []ui.Request{contract.Preview{Title: "Change a config of " + owner, Verb: "Change", Of: alter(v), Form: dialog}}, nil
 	}
 	return verbs.AskIfPermitted(of, dialog)
 }

@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -43,7 +43,7 @@ func CopyForm(original string, taken []string, plan reassign.Work) *form.Form {
 	for n := 2; slices.Contains(taken, name); n++ {
 		name = base + "-" + strconv.Itoa(n)
 	}
-	read := func(v form.Values) parts.StartCluster {
+	read := func(v form.Values) contract.StartCluster {
 		s := readCluster(copyFields, v)
 		s.Like = original
 		s.Plan = plan

@@ -10,13 +10,13 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // MarkKey records a fault of a node, or its end while the fault is open. none is the reason if there is no node here.
-func MarkKey(d parts.Data, node, none string) ui.Key {
+func MarkKey(d contract.Data, node, none string) ui.Key {
 	k := ui.Key{Keys: "M", Does: "record a fault caused outside kdrill", Task: ui.Rehearsing}
 	k.Act = func() []ui.Request { return []ui.Request{ui.Ask{Overlay: markForm(node)}} }
 	if node == "" {
@@ -24,14 +24,14 @@ func MarkKey(d parts.Data, node, none string) ui.Key {
 	}
 	isOpen := func(c recovery.Clock) bool { return c.Fault.Subject == node && c.Open() && c.Marked() }
 	if slices.ContainsFunc(recovery.Clocks(d.Status), isOpen) {
-		k.Does, k.Act = "record the end of the fault", func() []ui.Request { return []ui.Request{parts.Mark{Node: node, Over: true}} }
+		k.Does, k.Act = "record the end of the fault", func() []ui.Request { return []ui.Request{contract.Mark{Node: node, Over: true}} }
 	}
 	return k
 }
 
 // markForm asks what happened to a node.
 func markForm(node string) *form.Form {
-	read := func(v form.Values) parts.Mark { return parts.Mark{Node: node, What: v.Raw("what")} }
+	read := func(v form.Values) contract.Mark { return contract.Mark{Node: node, What: v.Raw("what")} }
 	return form.New(form.Form{
 		Title: "What happened to " + node + "?", Verb: "record",
 		Fields: []form.Field{{
@@ -44,7 +44,7 @@ func markForm(node string) *form.Form {
 			},
 		}},
 		Line: func(v form.Values) string {
-			return parts.Mark{Node: node, What: cmp.Or(v.Raw("what"), "WHAT")}.Line().String()
+			return contract.Mark{Node: node, What: cmp.Or(v.Raw("what"), "WHAT")}.Line().String()
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) { return []ui.Request{read(v)}, nil },
 	})
@@ -58,7 +58,7 @@ var amounts = map[cluster.Verb]form.Field{
 }
 
 // Extent returns the form for the extent of a fault. It parses the values like a command line.
-func Extent(d parts.Data, r parts.AskExtent) *form.Form {
+func Extent(d contract.Data, r contract.AskExtent) *form.Form {
 	f := fault.Of(r.Verb)
 	others := form.Field{
 		Name: "others", Hidden: !f.Links(), Placeholder: "all", Completions: nodeNames(d),

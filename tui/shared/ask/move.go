@@ -10,14 +10,14 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // MovePartition opens a form to choose the brokers for the replicas of a partition.
-func MovePartition(d parts.Data, at admin.TopicPartition) []ui.Request {
+func MovePartition(d contract.Data, at admin.TopicPartition) []ui.Request {
 	p, ok := d.Snapshot.Partition(at)
 	if !ok {
 		return nil
@@ -36,7 +36,7 @@ func MovePartition(d parts.Data, at admin.TopicPartition) []ui.Request {
 }
 
 // MoveTopics opens a form to spread topics, or some partitions of one, over brokers.
-func MoveTopics(d parts.Data, topics []string, partitions []int32) []ui.Request {
+func MoveTopics(d contract.Data, topics []string, partitions []int32) []ui.Request {
 	all, factor := brokers(d), commonFactor(d, topics, partitions)
 	read := func(v form.Values) (o reassign.Request, err error) {
 		o = reassign.Request{Topics: topics, Partitions: partitions}
@@ -69,7 +69,7 @@ func MoveTopics(d parts.Data, topics []string, partitions []int32) []ui.Request 
 }
 
 // commonFactor returns the number of replicas that all partitions have, or "" if they differ.
-func commonFactor(d parts.Data, topics []string, partitions []int32) string {
+func commonFactor(d contract.Data, topics []string, partitions []int32) string {
 	var factors []int
 	for _, name := range topics {
 		t, exists := d.Snapshot.Topic(name)
@@ -101,7 +101,7 @@ func checkFactor(text string) error {
 }
 
 // askMove adds a field for a throttle to a form. The form leads to a preview.
-func askMove(d parts.Data, title string, read func(form.Values) (reassign.Request, error), fields ...form.Field) []ui.Request {
+func askMove(d contract.Data, title string, read func(form.Values) (reassign.Request, error), fields ...form.Field) []ui.Request {
 	fields = append(fields, form.Field{
 		Name: "throttle", Width: form.QuantityWidth, Placeholder: "no limit", Help: "limit per broker and second, such as 50MB",
 		Check: func(v string) error { _, err := reassign.ReadThrottle(v); return err },
@@ -118,7 +118,7 @@ func askMove(d parts.Data, title string, read func(form.Values) (reassign.Reques
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := read(v)
-			return []ui.Request{parts.Preview{Of: operate.Mover{Work: o}, Form: dialog}}, err
+			return []ui.Request{contract.Preview{Of: operate.Mover{Work: o}, Form: dialog}}, err
 		},
 	})
 	return verbs.AskIfPermitted(operate.Mover{Work: reassign.Request{}}, dialog)
@@ -133,7 +133,7 @@ func checkBrokers(v string) error {
 }
 
 // brokers returns the ids of the registered brokers: 1,2,3.
-func brokers(d parts.Data) string {
+func brokers(d contract.Data) string {
 	var ids []int32
 	for _, b := range d.Snapshot.Brokers {
 		if b.Registered {

@@ -12,11 +12,11 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // TopicNames returns the user's topics, for completion.
-func TopicNames(d parts.Data) (names []string) {
+func TopicNames(d contract.Data) (names []string) {
 	for _, t := range cmp.Or(d.Snapshot, &admin.Snapshot{}).Topics {
 		if !t.Internal {
 			names = append(names, t.Name)
@@ -26,7 +26,7 @@ func TopicNames(d parts.Data) (names []string) {
 }
 
 // GroupNames returns the groups, for completion.
-func GroupNames(d parts.Data) (names []string) {
+func GroupNames(d contract.Data) (names []string) {
 	groups := cmp.Or(d.Snapshot, &admin.Snapshot{}).Groups
 	for i := range groups {
 		names = append(names, groups[i].ID)
@@ -34,7 +34,7 @@ func GroupNames(d parts.Data) (names []string) {
 	return names
 }
 
-func brokerNames(d parts.Data) (names []string) {
+func brokerNames(d contract.Data) (names []string) {
 	for _, b := range cmp.Or(d.Snapshot, &admin.Snapshot{}).Brokers {
 		if b.Registered {
 			names = append(names, admin.NodeName(b.ID))
@@ -44,7 +44,7 @@ func brokerNames(d parts.Data) (names []string) {
 }
 
 // nodeNames returns the members of a local cluster, and their roles.
-func nodeNames(d parts.Data) (names []string) {
+func nodeNames(d contract.Data) (names []string) {
 	for _, n := range cmp.Or(d.Status, &cluster.Status{}).Nodes {
 		if n.Role.Member() {
 			names = append(names, n.Name, string(n.Role)+"s")

@@ -12,7 +12,7 @@ import (
 	"kdrill/admin/kclient"
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,7 +22,7 @@ var cleanupPolicies = map[string]string{"delete": "delete", "compact": "compact"
 
 // newTopic is the state of the form for a new topic.
 type newTopic struct {
-	data     parts.Data
+	data     contract.Data
 	brokers  int               // including those that are down
 	defaults map[string]string // of the cluster, nil while they are unknown
 	unknown  string            // why they are
@@ -31,7 +31,7 @@ type newTopic struct {
 }
 
 // NewTopic opens a form to create a topic. It shows the cluster's defaults as soon as they are known, and never waits for them.
-func NewTopic(d parts.Data) []ui.Request {
+func NewTopic(d contract.Data) []ui.Request {
 	n := &newTopic{data: d, brokers: operate.KnownBrokers(cmp.Or(d.Snapshot, &admin.Snapshot{}))}
 	n.unknown = "reading the cluster's default"
 	dialog := form.New(form.Form{
@@ -52,7 +52,7 @@ func NewTopic(d parts.Data) []ui.Request {
 			return []ui.Request{o}, err
 		},
 	})
-	return []ui.Request{ui.Ask{Overlay: dialog}, parts.ReadTopicDefaults{}}
+	return []ui.Request{ui.Ask{Overlay: dialog}, contract.ReadTopicDefaults{}}
 }
 
 func (n *newTopic) fields() []form.Field {
@@ -184,7 +184,7 @@ func (n *newTopic) read(v form.Values) (operate.CreateTopic, error) {
 }
 
 func (n *newTopic) takeDefaults(f *form.Form, answer any) {
-	read, ok := answer.(parts.TopicDefaults)
+	read, ok := answer.(contract.TopicDefaults)
 	if !ok {
 		return
 	}

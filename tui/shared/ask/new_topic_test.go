@@ -7,7 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -78,8 +78,8 @@ func TestANewTopicStartsFromTheClustersSizes(t *testing.T) {
 		s := clusterOf("---")
 		s.Mode = mode
 		s.Brokers[1].Registered = false
-		dialog := NewTopic(parts.Data{Snapshot: s})[0].(ui.Ask).Overlay.(*form.Form)
-		dialog.Answer(parts.TopicDefaults{Configs: map[string]string{"num.partitions": "12"}})
+		dialog := NewTopic(contract.Data{Snapshot: s})[0].(ui.Ask).Overlay.(*form.Form)
+		dialog.Answer(contract.TopicDefaults{Configs: map[string]string{"num.partitions": "12"}})
 		dialog.Paste("pay")
 
 		closed, _ := dialog.Press(tea.KeyPressMsg{Code: 's', Mod: tea.ModCtrl})

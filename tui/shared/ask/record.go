@@ -14,28 +14,28 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // recordForm is the state of the form for a record.
 type recordForm struct {
-	data       parts.Data
+	data       contract.Data
 	before     operate.Produce // has the values at the start
 	key, value *recordPart
 }
 
 // NewRecord opens a form to write a record.
-func NewRecord(d parts.Data, topic string) []ui.Request {
+func NewRecord(d contract.Data, topic string) []ui.Request {
 	return Record(d, "Produce one record into "+topic, operate.Produce{Topic: topic}, sendAtOnce)
 }
 
 func sendAtOnce(o operate.Produce, _ *form.Form) ui.Request { return o }
 
 // Record opens a form with the values of a record, as soon as its schemas are known. write returns the request for the typed one.
-func Record(d parts.Data, title string, o operate.Produce, write func(operate.Produce, *form.Form) ui.Request) []ui.Request {
-	read := parts.ReadOffers{Topic: o.Topic}
+func Record(d contract.Data, title string, o operate.Produce, write func(operate.Produce, *form.Form) ui.Request) []ui.Request {
+	read := contract.ReadOffers{Topic: o.Topic}
 	if o.Record.Key != nil || o.Record.Value != nil {
 		read.Like = &o.Record
 	}
@@ -49,7 +49,7 @@ func Record(d parts.Data, title string, o operate.Produce, write func(operate.Pr
 		r.key.hasRegistry, r.value.hasRegistry = offers.HasRegistry, offers.HasRegistry
 		return r.open(title, write)
 	}
-	return []ui.Request{parts.IfPermitted{Operation: o, Then: read}}
+	return []ui.Request{contract.IfPermitted{Operation: o, Then: read}}
 }
 
 func (r recordForm) open(title string, write func(operate.Produce, *form.Form) ui.Request) *form.Form {
@@ -81,7 +81,7 @@ func (r recordForm) open(title string, write func(operate.Produce, *form.Form) u
 	dialog.Else = func(v form.Values) ([]ui.Request, error) {
 		o, err := r.read(v)
 		err = cmp.Or(err, r.key.checkChosen(v), r.value.checkChosen(v))
-		return []ui.Request{parts.EditRecord{Produce: o, Form: dialog}}, err
+		return []ui.Request{contract.EditRecord{Produce: o, Form: dialog}}, err
 	}
 	return dialog
 }

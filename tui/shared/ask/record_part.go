@@ -12,7 +12,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/internal/spelling"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -32,11 +32,11 @@ type recordPart struct {
 	hasRegistry bool
 	isNew       bool // it starts from an example
 
-	subjects  parts.Subjects
-	isListed  bool             // the subjects have arrived
-	other     parts.SchemaRead // the last answer for another subject
-	wanted    string           // the subject of the last request
-	exampleOf string           // the schema and the message whose example was shown last
+	subjects  contract.Subjects
+	isListed  bool                // the subjects have arrived
+	other     contract.SchemaRead // the last answer for another subject
+	wanted    string              // the subject of the last request
+	exampleOf string              // the schema and the message whose example was shown last
 }
 
 func newRecordPart(name string, own schemas.Offer, isNew bool) *recordPart {
@@ -91,9 +91,9 @@ func (p *recordPart) fields(text form.Field) []form.Field {
 // take keeps the answers for another subject.
 func (p *recordPart) take(answer any) {
 	switch answer := answer.(type) {
-	case parts.Subjects:
+	case contract.Subjects:
 		p.subjects, p.isListed = answer, true
-	case parts.SchemaRead:
+	case contract.SchemaRead:
 		if answer.Name == p.wanted {
 			p.other = answer
 		}
@@ -150,11 +150,11 @@ func (p *recordPart) adapt(f *form.Form, changed string) []ui.Request {
 	p.adaptText(f.Field(p.name), t)
 
 	if changed == schema.Name && !subject.Hidden && !p.isListed {
-		return []ui.Request{parts.ReadSubjects{}}
+		return []ui.Request{contract.ReadSubjects{}}
 	}
 	if name := v.Get(subject.Name); !subject.Hidden && name != p.wanted && p.mayExist(name) {
 		p.wanted = name
-		return []ui.Request{parts.ReadSchema{Name: name}}
+		return []ui.Request{contract.ReadSchema{Name: name}}
 	}
 	return nil
 }

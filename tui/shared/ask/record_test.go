@@ -12,13 +12,13 @@ import (
 	"kdrill/admin/records"
 	"kdrill/admin/records/schemas"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 func opened(requests []ui.Request) *form.Form {
-	return requests[0].(parts.IfPermitted).Then.(parts.ReadOffers).Open(schemas.Offers{})
+	return requests[0].(contract.IfPermitted).Then.(contract.ReadOffers).Open(schemas.Offers{})
 }
 
 // A record with a schema is edited as JSON. Its original bytes preserve what JSON cannot express.
@@ -27,7 +27,7 @@ func TestARecordIsSentAgainWithItsSchema(t *testing.T) {
 		Key: []byte("k"), Value: []byte("\x00\x00\x00\x00\x07\x0e"),
 		ValueAs: records.Decoded{JSON: []byte("7"), Schema: "n-value v1, Avro"},
 	}
-	dialog := opened(Record(parts.Data{}, "", operate.Produce{Topic: "n", Record: before}, sendAtOnce))
+	dialog := opened(Record(contract.Data{}, "", operate.Produce{Topic: "n", Record: before}, sendAtOnce))
 	for _, k := range []tea.KeyPressMsg{{Code: tea.KeyTab}, {Code: '5', Text: "5"}} {
 		dialog.Press(k)
 	}
@@ -48,7 +48,7 @@ func TestARecordIsSentAgainWithItsSchema(t *testing.T) {
 
 // The editor opens only if it can show all typed values.
 func TestNothingTypedIsLostOnTheWayToTheEditor(t *testing.T) {
-	dialog := opened(NewRecord(parts.Data{}, "n"))
+	dialog := opened(NewRecord(contract.Data{}, "n"))
 	typed := func(keys ...string) {
 		for _, k := range keys {
 			dialog.Press(tea.KeyPressMsg{Code: []rune(k)[0], Text: k})
@@ -69,14 +69,14 @@ func TestNothingTypedIsLostOnTheWayToTheEditor(t *testing.T) {
 	if !closed || len(requests) != 1 {
 		t.Fatal(closed, requests)
 	}
-	if o := requests[0].(parts.EditRecord); len(o.Record.Headers) != 2 || o.Partition == nil || *o.Partition != 3 || o.Form != dialog {
+	if o := requests[0].(contract.EditRecord); len(o.Record.Headers) != 2 || o.Partition == nil || *o.Partition != 3 || o.Form != dialog {
 		t.Errorf("%+v", o)
 	}
 }
 
 func TestARecordKeepsItsLineBreaks(t *testing.T) {
 	o := operate.Produce{Topic: "n", Record: records.Record{Key: []byte("old\tkey\r\n")}}
-	dialog := opened(Record(parts.Data{}, "", o, sendAtOnce))
+	dialog := opened(Record(contract.Data{}, "", o, sendAtOnce))
 	for _, pasted := range []string{"", "<a>\r\t<b/>\r\n</a>\r", "", "2\r"} {
 		dialog.Paste(pasted)
 		dialog.Press(tea.KeyPressMsg{Code: tea.KeyTab})
@@ -113,7 +113,7 @@ func TestQuotesProtectTheValueOfAHeader(t *testing.T) {
 
 func TestTheFormForARecordShowsWhatItWillDo(t *testing.T) {
 	compacted := &admin.Topic{Name: "seats", Configs: map[string]string{"cleanup.policy": "compact"}}
-	d := parts.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{compacted}}}
+	d := contract.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{compacted}}}
 	for _, c := range []struct{ topic, key, want string }{
 		{"seats", "ann", "2 headers"},
 		{"seats", "ann", "echo ann:7 | kdrill produce seats --key : --header a=b --header c=d"},
@@ -135,7 +135,7 @@ func TestTheFormForARecordShowsWhatItWillDo(t *testing.T) {
 }
 
 func TestTheFormAcceptsOnlyExistingPartitions(t *testing.T) {
-	d := parts.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{{Name: "pay", Partitions: make([]admin.Partition, 3)}}}}
+	d := contract.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{{Name: "pay", Partitions: make([]admin.Partition, 3)}}}}
 	for text, exists := range map[string]bool{"2": true, "pay/2": true, "3": false, "pay/3": false, "-1": false} {
 		if err := opened(Record(d, "", operate.Produce{Topic: "pay"}, sendAtOnce)).Field("partition").Check(text); (err == nil) != exists {
 			t.Errorf("%s: got %v, want it to be accepted: %v", text, err, exists)

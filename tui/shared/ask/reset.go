@@ -9,14 +9,14 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/cluster"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // ownMember returns a consumer that the user has started in one of some groups.
-func ownMember(d parts.Data, groups []string) (_ cluster.NodeStatus, exists bool) {
+func ownMember(d contract.Data, groups []string) (_ cluster.NodeStatus, exists bool) {
 	for _, n := range cmp.Or(d.Status, &cluster.Status{}).Nodes {
 		if n.Role == cluster.Measuring && !n.Demo && n.PID > 0 && slices.Contains(groups, n.Group) {
 			return n, true
@@ -83,7 +83,7 @@ func readTarget(v form.Values, now time.Time) (operate.Target, error) {
 }
 
 // ResetGroups opens a form for the new offsets of groups.
-func ResetGroups(d parts.Data, groups []string) []ui.Request {
+func ResetGroups(d contract.Data, groups []string) []ui.Request {
 	if n, isMember := ownMember(d, groups); isMember {
 		how := ui.Keyed(". Stop it first: {X} in Members")
 		return ui.Key{Not: "kdrill's " + n.Name + " is a member of " + n.Group + how}.Press()
@@ -118,12 +118,13 @@ func ResetGroups(d parts.Data, groups []string) []ui.Request {
 	dialog.Submit = func(v form.Values) ([]ui.Request, error) {
 		o, err := read(v)
 		note := o.To.ZoneNote(d.Local(d.Now).Location())
-		return []ui.Request{parts.Preview{Title: "Reset the offsets of " + names, Verb: "Reset", Of: o, Form: dialog, Warning: note}}, err
+		preview := contract.Preview{Title: "Reset the offsets of " + names, Verb: "Reset", Of: o, Form: dialog, Warning: note}
+		return []ui.Request{preview}, err
 	}
 	return verbs.AskIfPermitted(operate.ResetOffsets{Groups: groups}, dialog)
 }
 
-func resetFields(d parts.Data) []form.Field {
+func resetFields(d contract.Data) []form.Field {
 	var kinds []string
 	for _, kind := range resetKinds {
 		kinds = append(kinds, kind.name)
@@ -139,7 +140,7 @@ func resetFields(d parts.Data) []form.Field {
 }
 
 // adaptReset fits the field for the value to the chosen kind.
-func adaptReset(d parts.Data, f *form.Form, changed string) {
+func adaptReset(d contract.Data, f *form.Form, changed string) {
 	to, value := f.Field("to"), f.Field("value")
 	kind := kindOfReset(f.Values())
 	switch {

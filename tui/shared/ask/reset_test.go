@@ -4,13 +4,13 @@ import (
 	"testing"
 
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 func TestAResetNamesTheKeyThatStopsKdrillsConsumer(t *testing.T) {
 	consumer := cluster.NodeStatus{Name: "consumer-1", Role: cluster.Measuring, Group: "billing", PID: 7}
-	d := parts.Data{Status: &cluster.Status{Nodes: []cluster.NodeStatus{consumer}}}
+	d := contract.Data{Status: &cluster.Status{Nodes: []cluster.NodeStatus{consumer}}}
 	const want = "kdrill's consumer-1 is a member of billing. Stop it first: X in Members"
 	if got, _ := ResetGroups(d, []string{"billing"})[0].(ui.Toast); got.Refusal != want {
 		t.Errorf("%+v", got)

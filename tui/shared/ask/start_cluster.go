@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -32,7 +32,7 @@ func checkCount(text string) error {
 }
 
 // NewCluster returns the form for another local cluster. taken has the names of all clusters.
-func NewCluster(a parts.AskCluster, taken []string) *form.Form {
+func NewCluster(a contract.AskCluster, taken []string) *form.Form {
 	for n := 2; a.Name == ""; n++ {
 		if name := "cluster-" + strconv.Itoa(n); !slices.Contains(taken, name) {
 			a.Name = name
@@ -65,8 +65,8 @@ func clusterNameField(proposal, help string, taken []string) form.Field {
 }
 
 // readCluster converts the values that differ from their defaults to flags.
-func readCluster(fields []form.Field, v form.Values) parts.StartCluster {
-	s := parts.StartCluster{Name: v.Raw("name")}
+func readCluster(fields []form.Field, v form.Values) contract.StartCluster {
+	s := contract.StartCluster{Name: v.Raw("name")}
 	for _, field := range fields {
 		flag := "--" + strings.ReplaceAll(field.Name, " ", "-")
 		switch value := v.Get(field.Name); value {

@@ -8,14 +8,14 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/records/filter"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
-// TopicKeys are the keys for topics on every screen that lists them, except for [parts.MeasureKey].
-func TopicKeys(d parts.Data, topics []string) []ui.Key {
+// TopicKeys are the keys for topics on every screen that lists them, except for [contract.MeasureKey].
+func TopicKeys(d contract.Data, topics []string) []ui.Key {
 	topic, none := ui.Only(topics, "topic")
 	one := cmp.Or(d.Access.NoWrites, none)
 	some, truncate := one, "truncate: delete all its records, but keep the topic"
@@ -32,7 +32,7 @@ func TopicKeys(d parts.Data, topics []string) []ui.Key {
 }
 
 // Clone opens a form to create a topic with the settings of another one.
-func Clone(d parts.Data, topic string) []ui.Request {
+func Clone(d contract.Data, topic string) []ui.Request {
 	create := func(v form.Values) operate.CreateTopic {
 		return operate.CreateTopic{Topic: v.Get("name"), Like: topic}
 	}
@@ -48,7 +48,7 @@ func Clone(d parts.Data, topic string) []ui.Request {
 			return d.Line(operate.CreateTopic{Topic: cmp.Or(v.Get("name"), "NAME"), Like: topic})
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
-			return []ui.Request{parts.Preview{Title: "Create a topic like " + topic, Verb: "Create", Of: create(v), Form: dialog}}, nil
+			return []ui.Request{contract.Preview{Title: "Create a topic like " + topic, Verb: "Create", Of: create(v), Form: dialog}}, nil
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: dialog}}
@@ -63,7 +63,7 @@ func checkCopyFilter(text string) error {
 }
 
 // CopyRecords opens a form to copy records of a topic.
-func CopyRecords(d parts.Data, topic, filter string) []ui.Request {
+func CopyRecords(d contract.Data, topic, filter string) []ui.Request {
 	action := func(v form.Values) operate.CopyRecords {
 		o := operate.CopyRecords{From: topic, To: v.Get("to topic"), Create: true}
 		if strings.HasPrefix(o.To, ".") || strings.ContainsAny(o.To, `$("`) { // no topic has these characters
@@ -88,7 +88,7 @@ func CopyRecords(d parts.Data, topic, filter string) []ui.Request {
 		},
 		Line: func(v form.Values) string { return d.Line(action(v)) },
 		Submit: func(v form.Values) ([]ui.Request, error) {
-			return []ui.Request{parts.Preview{Title: "Copy the records of " + topic, Verb: "Copy", Of: action(v), Form: dialog}}, nil
+			return []ui.Request{contract.Preview{Title: "Copy the records of " + topic, Verb: "Copy", Of: action(v), Form: dialog}}, nil
 		},
 	})
 	return []ui.Request{ui.Ask{Overlay: dialog}}
@@ -104,7 +104,7 @@ func whole(what, text string) (int, error) {
 }
 
 // AddPartitions opens a form to add partitions to a topic.
-func AddPartitions(d parts.Data, topic string) []ui.Request {
+func AddPartitions(d contract.Data, topic string) []ui.Request {
 	if d.Snapshot == nil {
 		return nil
 	}
@@ -137,8 +137,8 @@ func AddPartitions(d parts.Data, topic string) []ui.Request {
 		Submit: func(v form.Values) ([]ui.Request, error) {
 			o, err := read(v)
 			plan, _ := o.Plan(d.Snapshot) // read has reported its error
-			preview := parts.Preview{Title: "Add partitions to " + topic, Verb: "Add", Of: o}
-			return []ui.Request{parts.Confirmed{Preview: preview, Plan: plan}}, err
+			preview := contract.Preview{Title: "Add partitions to " + topic, Verb: "Add", Of: o}
+			return []ui.Request{contract.Confirmed{Preview: preview, Plan: plan}}, err
 		},
 	}))
 }

@@ -6,14 +6,14 @@ import (
 
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // Detail collects the panes about the selected row of a [List], the most important first. They flow from left to right, and then
 // down, like words. Those without room are left out. Its frame is the whole screen.
 type Detail struct {
-	parts.Frame
+	contract.Frame
 	Cut      [][2]string // titles and whole values of the cells that are cut in the selected row
 	sections []section
 }
@@ -27,33 +27,33 @@ const (
 
 type section struct {
 	width int
-	lines func(inside parts.Frame) int // that show all its content
-	draw  func(parts.Frame) string
+	lines func(inside contract.Frame) int // that show all its content
+	draw  func(contract.Frame) string
 	grow  int // its share of the lines that no pane needs; without any, the last pane gets them
 }
 
-func (d *Detail) add(width int, lines func(parts.Frame) int, draw func(parts.Frame) string) {
+func (d *Detail) add(width int, lines func(contract.Frame) int, draw func(contract.Frame) string) {
 	d.sections = append(d.sections, section{width: width, lines: lines, draw: draw})
 }
 
 // Text adds a pane that is as high as its lines. fill is called twice: to measure, and to draw.
 func (d *Detail) Text(pane ui.Pane, width int, fill func(*Sheet)) {
-	measure := func(inside parts.Frame) int {
+	measure := func(inside contract.Frame) int {
 		sheet := &Sheet{Frame: inside, onlyCounts: true}
 		fill(sheet)
 		return len(sheet.rows)
 	}
-	d.add(width, measure, func(f parts.Frame) string { return Fill(f, pane, fill) })
+	d.add(width, measure, func(f contract.Frame) string { return Fill(f, pane, fill) })
 }
 
 // Chart adds a pane whose content adapts to any height. It asks for some lines.
 func (d *Detail) Chart(pane ui.Pane, width, lines int, fill func(*Sheet)) {
-	d.add(width, func(parts.Frame) int { return lines }, func(f parts.Frame) string { return Fill(f, pane, fill) })
+	d.add(width, func(contract.Frame) int { return lines }, func(f contract.Frame) string { return Fill(f, pane, fill) })
 }
 
 // Own adds a pane that draws its own border. It asks for some lines.
-func (d *Detail) Own(width, lines int, draw func(parts.Frame) string) {
-	d.add(width, func(parts.Frame) int { return lines }, draw)
+func (d *Detail) Own(width, lines int, draw func(contract.Frame) string) {
+	d.add(width, func(contract.Frame) int { return lines }, draw)
 }
 
 // RateChart adds a chart of records per second, unless there is no rate. It shares the free lines with the last pane.
@@ -79,12 +79,12 @@ func (d *Detail) Table(title string, total int, rows []ui.Row, columns ...ui.Col
 	table := ui.NewTable(columns...)
 	table.Still = true
 	table.SetRows(rows, time.Time{}, 0)
-	draw := func(f parts.Frame) string {
+	draw := func(f contract.Frame) string {
 		pane, inside := ui.Titled(title), f.Area().Inside()
 		pane.Footer = countShown(min(inside.Height-1, len(rows)), total)
 		return pane.Around(f.Area(), table.View(inside))
 	}
-	d.add(table.Natural()+ui.Border, func(parts.Frame) int { return len(rows) + 1 }, draw)
+	d.add(table.Natural()+ui.Border, func(contract.Frame) int { return len(rows) + 1 }, draw)
 }
 
 // Draw fills an area with the panes.

@@ -7,7 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 )
 
@@ -16,7 +16,7 @@ func TestLatestShowsTheStateOfAGroupWhateverCameBefore(t *testing.T) {
 		change := []admin.Event{{Kind: admin.KindGroup, Subject: "orders.kdrill", Old: old, New: "Stable"}}
 		for _, events := range [][]admin.Event{change, slices.Repeat(change, wording.RebalancesFrom)} {
 			for width := 40; width <= 120; width++ {
-				sheet := Sheet{Frame: parts.Frame{Width: width, Height: 1, Theme: themes.New(themes.Plain)}}
+				sheet := Sheet{Frame: contract.Frame{Width: width, Height: 1, Theme: themes.New(themes.Plain)}}
 				sheet.LatestLines("", RecentOf(events, func(admin.Event) bool { return true }))
 				if !strings.Contains(sheet.rows[0], "Stable") {
 					t.Fatalf("the state is missing in %d cells: %s", width, sheet.rows[0])

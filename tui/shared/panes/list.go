@@ -3,7 +3,7 @@ package panes
 import (
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -25,19 +25,19 @@ const (
 )
 
 // MainPane returns the focused pane of a screen, with its title.
-func MainPane(f parts.Frame, s parts.Screen) ui.Pane {
+func MainPane(f contract.Frame, s contract.Screen) ui.Pane {
 	pane := ui.Pane{Focused: true}
 	pane.Title, pane.Note = s.Title(f.In(f.Area().Inside()))
 	return pane
 }
 
 // Notice draws a [Paned] screen that has only a sentence to show.
-func Notice(f parts.Frame, s parts.Screen, role themes.Role, sentence string) string {
+func Notice(f contract.Frame, s contract.Screen, role themes.Role, sentence string) string {
 	return MainPane(f, s).Around(f.Area(), ui.Note(f.Area().Inside(), role, sentence))
 }
 
 // Draw fills the frame.
-func (l List) Draw(f parts.Frame) string {
+func (l List) Draw(f contract.Frame) string {
 	width, height := l.size(f)
 	if width == f.Width && height == f.Height {
 		return l.drawTable(f)
@@ -58,7 +58,7 @@ func (l List) Draw(f parts.Frame) string {
 }
 
 // size returns the size of the table's pane.
-func (l List) size(f parts.Frame) (width, height int) {
+func (l List) size(f contract.Frame) (width, height int) {
 	rows := l.Table.Lines()
 	around := ui.Border + len(l.Above) + 1
 	free := f.Height - around - max(rows, 2) // a table without rows has a sentence
@@ -81,7 +81,7 @@ func (l List) size(f parts.Frame) (width, height int) {
 	return f.Width, f.Height - below
 }
 
-func (l List) drawTable(f parts.Frame) string {
+func (l List) drawTable(f contract.Frame) string {
 	rows := l.Table.Lines()
 	if l.Pane.Footer == nil {
 		l.Pane.Footer = countShown(f.Height-ui.Border-len(l.Above)-1, rows)

@@ -11,7 +11,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -27,7 +27,7 @@ func drawDirectories(rows, width, height int) string {
 		d.Sentence("Long", themes.Text, strings.Repeat("on ", 400))
 		d.Table("Same", len(all), all, table.Columns...)
 	}}
-	return ansi.Strip(list.Draw(parts.Frame{Width: width, Height: height, Theme: themes.New(themes.Plain)}))
+	return ansi.Strip(list.Draw(contract.Frame{Width: width, Height: height, Theme: themes.New(themes.Plain)}))
 }
 
 func TestDetailTakesOnlySpareRoom(t *testing.T) {

@@ -7,13 +7,13 @@ import (
 
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // Sheet is a frame that is filled from top to bottom. Lines that do not fit are left out.
 type Sheet struct {
-	parts.Frame
+	contract.Frame
 	rows       []string
 	onlyCounts bool // the lines are not drawn
 }
@@ -117,7 +117,7 @@ func (p *Sheet) String() string {
 }
 
 // Fill draws a pane with the lines that fill adds.
-func Fill(f parts.Frame, pane ui.Pane, fill func(*Sheet)) string {
+func Fill(f contract.Frame, pane ui.Pane, fill func(*Sheet)) string {
 	sheet := &Sheet{Frame: f.In(f.Area().Inside())}
 	fill(sheet)
 	return pane.Around(f.Area(), sheet.String())

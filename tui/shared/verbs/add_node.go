@@ -7,7 +7,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -22,7 +22,7 @@ var additions = map[cluster.Role]struct{ key, noun, effect string }{
 }
 
 // AddableRoles returns the kinds of nodes that the cluster can get.
-func AddableRoles(d *parts.Data) []string {
+func AddableRoles(d *contract.Data) []string {
 	if !d.IsLocal() {
 		return nil
 	}
@@ -37,7 +37,7 @@ func AddableRoles(d *parts.Data) []string {
 }
 
 // AddNodeKey returns the key that adds a node after a question. Without a role, it opens a menu.
-func AddNodeKey(d parts.Data, role string) ui.Key {
+func AddNodeKey(d contract.Data, role string) ui.Key {
 	k := ui.Key{Keys: "n", Does: "add a broker, a ZooKeeper node or a controller", Task: ui.Changing, Hint: "add a node"}
 	if !d.IsLocal() {
 		k.Not = "kdrill adds nodes only to clusters that it started"
@@ -66,9 +66,9 @@ func AddNodeKey(d parts.Data, role string) ui.Key {
 	return k
 }
 
-func askAddNode(d parts.Data, role cluster.Role) []ui.Request {
+func askAddNode(d contract.Data, role cluster.Role) []ui.Request {
 	const width = 54
-	action := parts.AddNode{Role: role}
+	action := contract.AddNode{Role: role}
 	question := &ui.Confirm{
 		Title: "Add a " + additions[role].noun, Body: ui.Wrap(themes.Text, additions[role].effect, width), Same: d.Line(action),
 		Choices: []ui.Choice{{Name: "Add", Act: action}},

@@ -5,13 +5,13 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 func TestClientsMeasureWhereverTopicsCanBeMade(t *testing.T) {
-	for _, access := range []parts.Access{{}, {NoFaults: "no supervisor"}, {NoWrites: "read-only"}} {
-		if measure := MeasureKey(parts.Data{Access: access}, "orders", ""); measure.Keys != "W" || measure.Not != access.NoWrites {
+	for _, access := range []contract.Access{{}, {NoFaults: "no supervisor"}, {NoWrites: "read-only"}} {
+		if measure := MeasureKey(contract.Data{Access: access}, "orders", ""); measure.Keys != "W" || measure.Not != access.NoWrites {
 			t.Errorf("%+v: %s is refused with %q", access, measure.Keys, measure.Not)
 		}
 	}
@@ -19,7 +19,7 @@ func TestClientsMeasureWhereverTopicsCanBeMade(t *testing.T) {
 
 func TestKeysThatHurtNothingHereAreNotInTheFooter(t *testing.T) {
 	for why, want := range map[string]bool{"": true, "no supervisor": false} {
-		d := parts.Data{Access: parts.Access{NoFaults: why}}
+		d := contract.Data{Access: contract.Access{NoFaults: why}}
 		for _, keys := range [][]ui.Key{
 			FaultKeys(d, "broker-1", "", ""), FaultsKeys(d, []string{"broker-1", "broker-2"}),
 			CoordinatorKeys(d, "", "no group is selected"),
@@ -37,9 +37,9 @@ func TestAnElectionNamesWhoWouldLead(t *testing.T) {
 		{ID: 0, Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}},
 		{ID: 1, Leader: 1, Replicas: []int32{2, 1}, ISR: []int32{1, 2}},
 	}}}}
-	preview := AskElect(nil)[0].(parts.Preview)
+	preview := AskElect(nil)[0].(contract.Preview)
 	plan, err := preview.Of.(operate.Elect).Plan(s)
-	question := parts.Planned{Preview: preview, Plan: plan, Err: err}.Requests(parts.Data{Page: 20})[0]
+	question := contract.Planned{Preview: preview, Plan: plan, Err: err}.Requests(contract.Data{Page: 20})[0]
 	first := question.(ui.Ask).Overlay.(*ui.Confirm).Body[0].String()
 	if want := "leader of orders/1   broker-1 → broker-2"; first != want {
 		t.Errorf("it says %q, not %q", first, want)

@@ -4,12 +4,12 @@ import (
 	"fmt"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // NoClients returns why the user cannot start or stop clients, or "".
-func NoClients(d *parts.Data) string {
+func NoClients(d *contract.Data) string {
 	if d.Drill != nil && d.Drill.Ended.IsZero() {
 		return "a drill is running"
 	}
@@ -17,7 +17,7 @@ func NoClients(d *parts.Data) string {
 }
 
 // WriterQuestion asks before a writer starts. On another cluster than a local one, the user must type the topic.
-func WriterQuestion(d *parts.Data, writer parts.AddClient) *ui.Confirm {
+func WriterQuestion(d *contract.Data, writer contract.AddClient) *ui.Confirm {
 	question := &ui.Confirm{
 		Title: "Write test records to " + writer.Topic, Same: d.Line(writer),
 		Choices: []ui.Choice{{Name: "Write", Danger: !d.IsLocal(), Act: writer}},

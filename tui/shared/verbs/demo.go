@@ -6,23 +6,23 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // DemoKey returns the action that starts the demo, or removes it, after a question.
-func DemoKey(d parts.Data) ui.Key {
+func DemoKey(d contract.Data) ui.Key {
 	k := ui.Key{Does: "start a small shop with a problem to find, or remove it", Task: ui.Changing}
 	if d.Status == nil || d.Status.Attached != nil {
 		k.Not = "the demo runs only on clusters that kdrill started"
 	}
 	k.Not = cmp.Or(d.Access.NoWrites, k.Not)
 	k.Act = func() []ui.Request {
-		action, title, verb := parts.Demo{}, "Start the demo shop", "Start"
+		action, title, verb := contract.Demo{}, "Start the demo shop", "Start"
 		text := "Four processes turn orders into payments and shipments, in three new topics. " +
 			"One of them gets stuck: find out where, and repair it. :demo removes the shop again."
 		if slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Demo }) {
-			action, title, verb = parts.Demo{Stop: true}, "Remove the demo shop", "Remove"
+			action, title, verb = contract.Demo{Stop: true}, "Remove the demo shop", "Remove"
 			text = "Its processes stop. Its three topics are deleted with all records, and so are its groups."
 		}
 		question := &ui.Confirm{

@@ -9,12 +9,12 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // domainKey opens a menu for the host or the rack of a node. advice is shown if it has none.
-func domainKey(d parts.Data, node, kind, not, advice string) ui.Key {
+func domainKey(d contract.Data, node, kind, not, advice string) ui.Key {
 	return ui.Key{Does: "faults of the whole " + kind, Task: ui.Rehearsing, Not: not, Act: func() []ui.Request {
 		for _, domain := range d.DomainsOf(node) {
 			if strings.HasPrefix(domain.Role(), kind) {
@@ -26,7 +26,7 @@ func domainKey(d parts.Data, node, kind, not, advice string) ui.Key {
 	}}
 }
 
-func domainKeys(d parts.Data, node, not string) []ui.Key {
+func domainKeys(d contract.Data, node, not string) []ui.Key {
 	forHost := "only brokers, ZooKeeper nodes and controllers have one"
 	forRack := ":up starts a cluster with racks"
 	if d.Status != nil && d.Status.Attached != nil {
@@ -36,9 +36,9 @@ func domainKeys(d parts.Data, node, not string) []ui.Key {
 	return []ui.Key{domainKey(d, node, "host", not, forHost), domainKey(d, node, "rack", not, forRack)}
 }
 
-func domainMenu(d parts.Data, domain admin.Domain) []ui.Key {
+func domainMenu(d contract.Data, domain admin.Domain) []ui.Key {
 	items := []ui.Key{{Keys: "w", Does: "what if it dies? Nothing is changed", Act: func() []ui.Request {
-		return []ui.Request{ui.Open{Screen: parts.PlacementScreen, Arg: domain.Role()}}
+		return []ui.Request{ui.Open{Screen: contract.PlacementScreen, Arg: domain.Role()}}
 	}}}
 	first, _ := d.Node(domain.Names()[0])
 	for _, f := range append(offered(first.State == cluster.Paused), fault.Of(cluster.Hang)) {
@@ -48,5 +48,5 @@ func domainMenu(d parts.Data, domain admin.Domain) []ui.Key {
 		items = append(items, item)
 	}
 	return append(items,
-		ui.Key{Keys: "h", Does: "heal it", Act: func() []ui.Request { return []ui.Request{parts.Heal{Nodes: domain.Names()}} }})
+		ui.Key{Keys: "h", Does: "heal it", Act: func() []ui.Request { return []ui.Request{contract.Heal{Nodes: domain.Names()}} }})
 }

@@ -6,12 +6,12 @@ import (
 	"kdrill/cluster/drill/script"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // AskDrill describes what a drill does to the cluster, and names the user's topics that it writes to.
-func AskDrill(data parts.Data, d script.Drill, run parts.PlayDrill) *ui.Confirm {
+func AskDrill(data contract.Data, d script.Drill, run contract.PlayDrill) *ui.Confirm {
 	d, _ = d.Only(run.Cases...) // the player reports an unknown case
 	for _, c := range d.Cases {
 		for _, t := range c.Topics {

@@ -9,17 +9,17 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // FaultKeys are the fault keys for a node. none is the reason if there is no node here. role is set if the user chose a role, not a node.
-func FaultKeys(d parts.Data, node, role, none string) []ui.Key {
+func FaultKeys(d contract.Data, node, role, none string) []ui.Key {
 	return FaultKeysFor(d, "the node", node, role, none)
 }
 
 // FaultKeysFor is [FaultKeys] with other words for the node in the help, such as "the replica's broker".
-func FaultKeysFor(d parts.Data, what, node, role, none string) []ui.Key {
+func FaultKeysFor(d contract.Data, what, node, role, none string) []ui.Key {
 	status, known := d.Node(node)
 	why := func(not string) string {
 		switch {
@@ -62,7 +62,7 @@ func nameTarget(keys []ui.Key, target string) {
 }
 
 // PauseReplica changes the keys of a broker for one of its replicas: the key that pauses then prefers the replication of a follower.
-func PauseReplica(d parts.Data, keys []ui.Key, node string, at admin.TopicPartition, isFollower bool) {
+func PauseReplica(d contract.Data, keys []ui.Key, node string, at admin.TopicPartition, isFollower bool) {
 	status, _ := d.Node(node)
 	i := slices.IndexFunc(keys, func(k ui.Key) bool { return k.Keys == fault.Of(cluster.Pause).Key })
 	if !isFollower || status.State == cluster.Paused || status.PausesFollower("") {
@@ -84,7 +84,7 @@ func PauseReplica(d parts.Data, keys []ui.Key, node string, at admin.TopicPartit
 }
 
 // forbidden returns why the targets file does not allow a fault, empty if it does.
-func forbidden(d parts.Data, n cluster.NodeStatus, verb cluster.Verb) string {
+func forbidden(d contract.Data, n cluster.NodeStatus, verb cluster.Verb) string {
 	if !n.IsRemote() {
 		return ""
 	}
@@ -108,7 +108,7 @@ func faultKey(f fault.Fault, what string, o cluster.Order) ui.Key {
 }
 
 // FaultsKeys are the fault keys for several nodes.
-func FaultsKeys(d parts.Data, nodes []string) []ui.Key {
+func FaultsKeys(d contract.Data, nodes []string) []ui.Key {
 	running, paused, down := 0, 0, "" // nodes that need no change are left alone
 	for _, name := range nodes {
 		switch n, _ := d.Node(name); {
@@ -142,7 +142,7 @@ func FaultsKeys(d parts.Data, nodes []string) []ui.Key {
 }
 
 // CoordinatorKeys are the fault keys for the coordinator of a consumer group. none is the reason if there is no group here.
-func CoordinatorKeys(d parts.Data, group, none string) []ui.Key {
+func CoordinatorKeys(d contract.Data, group, none string) []ui.Key {
 	coordinator := ""
 	if group != "" && d.Snapshot != nil {
 		none = "the coordinator of " + group + " is unknown"

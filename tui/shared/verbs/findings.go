@@ -5,12 +5,12 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // Evidence opens the evidence of the findings about a subject, with the advice and the commands that help.
-func Evidence(d parts.Data, findings ...*admin.Finding) []ui.Request {
+func Evidence(d contract.Data, findings ...*admin.Finding) []ui.Request {
 	var text []ui.Span
 	add := func(role themes.Role, paragraphs ...string) {
 		for _, paragraph := range paragraphs {
@@ -50,17 +50,17 @@ func AskRemedy(f *admin.Finding) []ui.Request {
 	case operate.Elect:
 		return AskElect(nil)
 	case operate.Mover:
-		return []ui.Request{parts.Preview{Title: o.Work.Title(), Verb: "Move", Of: o}}
+		return []ui.Request{contract.Preview{Title: o.Work.Title(), Verb: "Move", Of: o}}
 	case operate.ElectAway:
 		return AskElectAway(o.Broker)
 	case operate.SkipRecord:
 		return AskSkip(o.Group, o.Position)
 	case operate.ResetOffsets:
-		return []ui.Request{parts.Preview{Title: "Reset the offsets of " + f.Subject, Verb: "Reset", Of: o}}
+		return []ui.Request{contract.Preview{Title: "Reset the offsets of " + f.Subject, Verb: "Reset", Of: o}}
 	case operate.TerminateTransactions:
-		return []ui.Request{parts.Preview{Title: "End the transaction of " + f.TransactionalID, Verb: "End", Of: o}}
+		return []ui.Request{contract.Preview{Title: "End the transaction of " + f.TransactionalID, Verb: "End", Of: o}}
 	case operate.AbortTransaction:
-		return []ui.Request{parts.Preview{Title: "Abort the transaction in " + f.Subject, Verb: "Abort", Of: o}}
+		return []ui.Request{contract.Preview{Title: "Abort the transaction in " + f.Subject, Verb: "Abort", Of: o}}
 	}
 	return nil
 }
@@ -68,7 +68,7 @@ func AskRemedy(f *admin.Finding) []ui.Request {
 // AskElectAway asks before other brokers take over the leaders of a broker.
 func AskElectAway(broker int32) []ui.Request {
 	name := admin.NodeName(broker)
-	return []ui.Request{parts.Preview{
+	return []ui.Request{contract.Preview{
 		Title: "Move the leaders away from " + name, Verb: "Elect", Of: operate.ElectAway{Broker: broker},
 		Needless: "Nothing would change: " + name + " leads no partition.",
 	}}
@@ -76,7 +76,7 @@ func AskElectAway(broker int32) []ui.Request {
 
 // AskSkip asks before a group skips a record.
 func AskSkip(group string, at admin.Position) []ui.Request {
-	return []ui.Request{parts.Preview{
+	return []ui.Request{contract.Preview{
 		Title: "Let " + group + " skip a record", Verb: "Skip",
 		Of: operate.SkipRecord{Group: group, Position: at, Wait: operate.SkipWait},
 	}}

@@ -6,14 +6,14 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 const moreFaultsDoes = "cause other faults (network, CPU, disk), or heal the node"
 
 // moreFaults opens a menu of the faults that do not end the process. They have no keys of their own.
-func moreFaults(d parts.Data, status cluster.NodeStatus, why func(string) string) ui.Key {
+func moreFaults(d contract.Data, status cluster.NodeStatus, why func(string) string) ui.Key {
 	return ui.Key{Does: moreFaultsDoes, Task: ui.Rehearsing, Not: why(""), Act: func() []ui.Request {
 		return []ui.Request{ui.Ask{Overlay: &ui.Menu{Title: status.Name, Items: faultMenu(d, status)}}}
 	}}
@@ -34,7 +34,7 @@ var menuEntries = map[cluster.Verb]menuEntry{
 }
 
 // faultMenu offers each fault without a key, by the name of its command.
-func faultMenu(d parts.Data, n cluster.NodeStatus) (items []ui.Key) {
+func faultMenu(d contract.Data, n cluster.NodeStatus) (items []ui.Key) {
 	const verbWidth = 10
 	label := func(verb, does string) string { return ui.Fit(verb, verbWidth, false) + does }
 	for _, f := range fault.Commands() {
@@ -46,26 +46,26 @@ func faultMenu(d parts.Data, n cluster.NodeStatus) (items []ui.Key) {
 			if f.Takes == "" {
 				return []ui.Request{cluster.Order{Verb: f.Verb, Nodes: []string{n.Name}}}
 			}
-			return []ui.Request{parts.AskExtent{Node: n.Name, Verb: f.Verb}}
+			return []ui.Request{contract.AskExtent{Node: n.Name, Verb: f.Verb}}
 		}
 		not := cmp.Or(forbidden(d, n, f.Verb), impossible(d, n, f))
 		items = append(items, ui.Key{Keys: entry.key, Does: label(string(f.Verb), entry.does), Not: not, Act: act})
 	}
-	heal := func() []ui.Request { return []ui.Request{parts.Heal{Nodes: []string{n.Name}}} }
+	heal := func() []ui.Request { return []ui.Request{contract.Heal{Nodes: []string{n.Name}}} }
 	items = append(items, ui.Key{Keys: "h", Does: label("heal", "heal it"), Act: heal})
 	if !hasLinks(d) {
-		start := func() []ui.Request { return []ui.Request{parts.AskCluster{Links: true}} }
+		start := func() []ui.Request { return []ui.Request{contract.AskCluster{Links: true}} }
 		items = append(items, ui.Key{Keys: "n", Does: label("up", "start another cluster, with links for network faults"), Act: start})
 	}
 	return items
 }
 
-func hasLinks(d parts.Data) bool {
+func hasLinks(d contract.Data) bool {
 	return slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying })
 }
 
 // impossible returns why a node cannot get a fault now, empty if it can.
-func impossible(d parts.Data, n cluster.NodeStatus, f fault.Fault) string {
+func impossible(d contract.Data, n cluster.NodeStatus, f fault.Fault) string {
 	switch {
 	case f.Links() && !n.Role.Member():
 		return "it is not a member of the cluster"

@@ -7,12 +7,12 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 func TestEveryFaultHasAKeyOrIsInTheMenu(t *testing.T) {
-	menu := faultMenu(parts.Data{Status: &cluster.Status{}}, cluster.NodeStatus{Role: cluster.Broker, PID: 1})
+	menu := faultMenu(contract.Data{Status: &cluster.Status{}}, cluster.NodeStatus{Role: cluster.Broker, PID: 1})
 	if clashes := ui.Clashes(append(menu, ui.Key{Keys: "j k q x"})); clashes != nil {
 		t.Error(clashes)
 	}

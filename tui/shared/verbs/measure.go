@@ -11,18 +11,18 @@ import (
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // measuring reports whether clients measure the effects of faults.
-func measuring(d parts.Data) bool {
+func measuring(d contract.Data) bool {
 	return d.Status != nil &&
 		slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Measuring && !n.Demo })
 }
 
 // MeasureKey starts clients that measure, or stops them. not says why there is no single topic.
-func MeasureKey(d parts.Data, topic, not string) ui.Key {
+func MeasureKey(d contract.Data, topic, not string) ui.Key {
 	k := ui.Key{
 		Keys: "W", Does: "measure waits and losses with test clients", Hint: "measure",
 		Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
@@ -36,8 +36,8 @@ func MeasureKey(d parts.Data, topic, not string) ui.Key {
 }
 
 // AskMeasure asks before it starts clients that measure. If such clients are running, it asks before it stops them.
-func AskMeasure(d parts.Data, topic string) []ui.Request {
-	stop := parts.Measure{Stop: true}
+func AskMeasure(d contract.Data, topic string) []ui.Request {
+	stop := contract.Measure{Stop: true}
 	question := &ui.Confirm{
 		Title: "Stop the test clients", Same: d.Line(stop), Choices: []ui.Choice{{Name: "Stop", Act: stop}},
 		Body: []ui.Line{
@@ -47,7 +47,7 @@ func AskMeasure(d parts.Data, topic string) []ui.Request {
 	}
 	isLocal := d.Status != nil && d.Status.Attached == nil
 	if !measuring(d) {
-		question = askStart(d, parts.Measure{Topic: topic, OnTopic: isLocal && isUnused(d.Snapshot, topic)})
+		question = askStart(d, contract.Measure{Topic: topic, OnTopic: isLocal && isUnused(d.Snapshot, topic)})
 	}
 	if !measuring(d) && d.LastResult != nil {
 		question.Choices = append(question.Choices, ui.Choice{Name: "Last result", Act: ui.Ask{Overlay: d.LastResult}})
@@ -59,7 +59,7 @@ func AskMeasure(d parts.Data, topic string) []ui.Request {
 }
 
 // MayBeEmpty reports whether the offsets of a local topic are still unknown. They decide on which topic clients measure.
-func MayBeEmpty(d *parts.Data, topic string) bool {
+func MayBeEmpty(d *contract.Data, topic string) bool {
 	if !d.IsLocal() || d.Snapshot == nil || measuring(*d) {
 		return false
 	}
@@ -86,7 +86,7 @@ func ClientLimit() ui.Line {
 }
 
 // describeCleanup names the test topic if it is known: the console gives it the name of its group.
-func describeCleanup(d parts.Data) string {
+func describeCleanup(d contract.Data) string {
 	const unnamed = "Your topics and groups stay."
 	if d.Status == nil || d.Snapshot == nil {
 		return unnamed
@@ -99,7 +99,7 @@ func describeCleanup(d parts.Data) string {
 	return unnamed
 }
 
-func askStart(d parts.Data, start parts.Measure) *ui.Confirm {
+func askStart(d contract.Data, start contract.Measure) *ui.Confirm {
 	question := &ui.Confirm{
 		Title: "Measure how faults affect clients of " + start.Topic, Same: d.Line(start),
 		Choices: []ui.Choice{{Name: "Start", Act: start}},
@@ -118,11 +118,11 @@ func askStart(d parts.Data, start parts.Measure) *ui.Confirm {
 }
 
 // AddClientKey opens a topic, and asks there which client to start. not says why there is no single topic.
-func AddClientKey(d parts.Data, topic, not string) ui.Key {
+func AddClientKey(d contract.Data, topic, not string) ui.Key {
 	return ui.Key{
 		Keys: "+", Does: "start a consumer or a writer", Hint: "start a client", Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
 		Act: func() []ui.Request {
-			return []ui.Request{ui.Open{Screen: parts.TopicScreen, Arg: topic}, ui.Press{Key: "+"}}
+			return []ui.Request{ui.Open{Screen: contract.TopicScreen, Arg: topic}, ui.Press{Key: "+"}}
 		},
 	}
 }

@@ -9,14 +9,14 @@ import (
 	"kdrill/cluster/measure"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
 // MeasuredPager draws the result of a measurement: the answers to its faults with their chart, the verdict, the records and the
 // longest wait.
-func MeasuredPager(v *measure.Verdict, d *parts.Data) *ui.Pager {
+func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 	chart := chartOf(v, d)
 	return &ui.Pager{Title: "Result of the measurement", Copy: v.String(), Lines: func(width int) []ui.Line {
 		var lines []ui.Line
@@ -98,7 +98,7 @@ func describeLongestWait(v *measure.Verdict, width int) []ui.Line {
 }
 
 // chartOf returns the chart of the faults that began while records were written, or nil.
-func chartOf(v *measure.Verdict, d *parts.Data) *failover.Chart {
+func chartOf(v *measure.Verdict, d *contract.Data) *failover.Chart {
 	if len(v.Writes) < 2 {
 		return nil
 	}

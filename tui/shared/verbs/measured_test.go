@@ -9,7 +9,7 @@ import (
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
 	"kdrill/cluster/measure"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -27,7 +27,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 		"Not everything could be checked. It was paused.":            {Verdict: measure.Inconclusive, Doubts: []string{"it was paused"}},
 	} {
 		text := ""
-		for _, line := range MeasuredPager(&v, &parts.Data{Events: killed, Now: start.Add(time.Minute)}).Lines(80) {
+		for _, line := range MeasuredPager(&v, &contract.Data{Events: killed, Now: start.Add(time.Minute)}).Lines(80) {
 			text += line.String() + "\n"
 		}
 		for want := range strings.SplitSeq(wanted, "|") {
@@ -48,8 +48,8 @@ func TestOnlyAnEmptyLocalTopicGetsTestRecords(t *testing.T) {
 		"unknown": {&cluster.Status{}, -1, false}, "of another cluster": {nil, 0, false},
 	} {
 		s := &admin.Snapshot{Topics: []*admin.Topic{{Name: "bills", Partitions: []admin.Partition{{End: c.end}}}}}
-		question := AskMeasure(parts.Data{Status: c.status, Snapshot: s}, "bills")[0].(ui.Ask).Overlay.(*ui.Confirm)
-		if got := question.Choices[0].Act.(parts.Measure).OnTopic; got != c.want {
+		question := AskMeasure(contract.Data{Status: c.status, Snapshot: s}, "bills")[0].(ui.Ask).Overlay.(*ui.Confirm)
+		if got := question.Choices[0].Act.(contract.Measure).OnTopic; got != c.want {
 			t.Errorf("%s: on the topic itself: %v", name, got)
 		}
 	}

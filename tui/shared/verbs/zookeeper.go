@@ -3,21 +3,21 @@ package verbs
 import (
 	"slices"
 
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
 
 // ZooKeeperKeys open the other screens of the ZooKeeper tab. The next one has a key.
-func ZooKeeperKeys(d parts.Data, here ui.ScreenName) []ui.Key {
+func ZooKeeperKeys(d contract.Data, here ui.ScreenName) []ui.Key {
 	type view struct {
 		screen     ui.ScreenName
 		what, hint string
 		not        string
 	}
 	views := []view{
-		{parts.CoordinatorsScreen, "the ZooKeeper nodes, with their roles and progress", "members", ""},
-		{parts.ZnodesScreen, "the znodes", "znodes", parts.NoZooKeeper(d)},
-		{parts.SessionsScreen, "the sessions and their owners", "sessions", parts.NoZooKeeper(d)},
+		{contract.CoordinatorsScreen, "the ZooKeeper nodes, with their roles and progress", "members", ""},
+		{contract.ZnodesScreen, "the znodes", "znodes", contract.NoZooKeeper(d)},
+		{contract.SessionsScreen, "the sessions and their owners", "sessions", contract.NoZooKeeper(d)},
 	}
 	at := slices.IndexFunc(views, func(v view) bool { return v.screen == here })
 	var keys []ui.Key

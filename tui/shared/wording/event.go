@@ -3,7 +3,7 @@ package wording
 import (
 	"kdrill/admin"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // EventText is an event in words, for tables and lists.
@@ -17,9 +17,9 @@ type EventText struct {
 // Describe returns the words and the colour of an event.
 func Describe(e admin.Event) EventText {
 	t := EventText{Look: eventRole(e)}
-	_, t.Subject, t.What, t.Note = e.ColumnsWith(parts.Arrow)
+	_, t.Subject, t.What, t.Note = e.ColumnsWith(contract.Arrow)
 	if e.Kind == admin.KindGroup { // its stored note has the old and the new number of members
-		t.Note = parts.WithArrows(t.Note)
+		t.Note = contract.WithArrows(t.Note)
 	}
 	if e.Kind == admin.KindGroup && admin.ParseBroker(e.New) >= 0 {
 		t.What = "coordinator " + t.What

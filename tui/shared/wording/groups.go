@@ -6,7 +6,7 @@ import (
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 	"kdrill/tui/shared/takeover"
 	"kdrill/tui/widgets/ui"
 )
@@ -45,7 +45,7 @@ func ReaderColumns() []ui.Column {
 }
 
 // Readers returns a row for each group that reads a topic.
-func Readers(d parts.Data, topic string) (rows []ui.Row) {
+func Readers(d contract.Data, topic string) (rows []ui.Row) {
 	for i := range d.Snapshot.Groups {
 		g := &d.Snapshot.Groups[i]
 		part, reads := g.In(topic)
@@ -90,8 +90,8 @@ func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 	return c
 }
 
-// ProgressInTopic is [parts.Data.Progress] for one topic of a group. A finding there has the same word as in the list of groups.
-func ProgressInTopic(d *parts.Data, g *admin.Group, topic string) ui.Cell {
+// ProgressInTopic is [contract.Data.Progress] for one topic of a group. A finding there has the same word as in the list of groups.
+func ProgressInTopic(d *contract.Data, g *admin.Group, topic string) ui.Cell {
 	part, _ := g.In(topic)
 	trend := Trend(part.Trend, part.Lag, part.PerSecond)
 	if d.IsOutdated(g) {

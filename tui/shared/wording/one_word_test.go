@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 func TestATopicNamesTheFindingsOfItsReaders(t *testing.T) {
 	stuck := admin.Finding{Kind: admin.Stuck, Subject: "billing", Urgent: true, Record: &admin.Position{}}
 	stuck.Record.Topic = "orders"
 	g := &admin.Group{ID: "billing", Partitions: []admin.GroupLag{{Topic: "orders"}, {Topic: "refunds"}}}
-	d := parts.Data{Snapshot: &admin.Snapshot{Judgement: admin.Judgement{Findings: []admin.Finding{stuck}}}}
+	d := contract.Data{Snapshot: &admin.Snapshot{Judgement: admin.Judgement{Findings: []admin.Finding{stuck}}}}
 	for topic, isStuck := range map[string]bool{"orders": true, "refunds": false} {
 		if got := ProgressInTopic(&d, g, topic).Text; (got == "STUCK") != isStuck {
 			t.Errorf("%s: %q", topic, got)

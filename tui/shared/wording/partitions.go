@@ -9,7 +9,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Ranges lists numbers in their order, and joins three or more consecutive ones: "0-3, 6, 7".
@@ -53,7 +53,7 @@ const NoPartitions = "no partitions"
 func Reads(m *admin.Member) string {
 	text := Assignment(m.Assigned)
 	if target := Assignment(m.Target); m.Target != nil && target != text {
-		text += parts.Arrow + target
+		text += contract.Arrow + target
 	}
 	if len(m.Standby) > 0 {
 		text += "  standby " + strings.Join(m.Standby, ",")

@@ -4,11 +4,11 @@ import (
 	"fmt"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // CoordinatorName returns the name of the ZooKeeper node with an address.
-func CoordinatorName(d parts.Data, address string) string {
+func CoordinatorName(d contract.Data, address string) string {
 	if d.Status != nil {
 		for _, n := range d.Status.Nodes {
 			if n.Address == address {

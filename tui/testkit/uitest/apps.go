@@ -6,11 +6,11 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/apps/waits"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Proxied is the healthy cluster with a proxy that no application has used yet.
-func Proxied() parts.Data {
+func Proxied() contract.Data {
 	d := Healthy()
 	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "proxy-1", Role: cluster.Proxying, ID: 1, State: cluster.Serving, PID: 41230, Address: "127.0.0.1:9040", Started: Now.Add(-time.Hour)})
 	d.Apps = apps.View{Address: "127.0.0.1:9040", Report: apps.Report{At: Now, Since: Now.Add(-time.Hour)}}
@@ -18,7 +18,7 @@ func Proxied() parts.Data {
 }
 
 // Applications is the cluster after the death of broker-2, with applications that use the proxy. One of them still waits.
-func Applications() parts.Data {
+func Applications() contract.Data {
 	d := Failed()
 	proxied := Proxied()
 	d.Apps = proxied.Apps

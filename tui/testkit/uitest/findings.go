@@ -6,11 +6,11 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/findings"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Troubled is a cluster on a bad day: all brokers serve, and it has a finding of each kind.
-func Troubled() parts.Data {
+func Troubled() contract.Data {
 	d := Healthy()
 	s := d.Snapshot
 	s.Observed = Now.Add(-time.Hour)

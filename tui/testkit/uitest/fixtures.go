@@ -11,19 +11,19 @@ import (
 	"kdrill/admin/outage"
 	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Now is the time of all fixtures.
 var Now = time.Date(2026, 3, 14, 12, 4, 31, 870e6, time.UTC)
 
 // Empty is a console without any data.
-func Empty() parts.Data {
-	return parts.Data{Now: Now, Interval: time.Second, Page: 12, Rates: map[string][]float64{}, Location: time.UTC}
+func Empty() contract.Data {
+	return contract.Data{Now: Now, Interval: time.Second, Page: 12, Rates: map[string][]float64{}, Location: time.UTC}
 }
 
 // Healthy is a cluster with three brokers, three ZooKeeper nodes, topics, groups and events.
-func Healthy() parts.Data {
+func Healthy() contract.Data {
 	d := Empty()
 	d.Snapshot, d.Status, d.Events = Snapshot(), Status(), Events()
 	d.SetSnapshot(d.Snapshot)
@@ -44,7 +44,7 @@ func lastSeconds(n int) (times []time.Time) {
 }
 
 // Failed is the same cluster after broker-2 was killed, five seconds ago.
-func Failed() parts.Data {
+func Failed() contract.Data {
 	d := Healthy()
 	s := *d.Snapshot
 	s.Controller, s.ControllerEpoch = 1, 5
@@ -79,7 +79,7 @@ func Watched(status *cluster.Status, before, after *admin.Snapshot) outage.Histo
 		return outage.History{}
 	}
 	first := recovery.Join(clocks)[0]
-	var d parts.Data
+	var d contract.Data
 	d.Observe(before, first.Fault.At.Add(-time.Second))
 	if first.Led == 0 {
 		return d.Outages
@@ -94,7 +94,7 @@ func Watched(status *cluster.Status, before, after *admin.Snapshot) outage.Histo
 }
 
 // Hurt adds faults to the status of the supervisor.
-func Hurt(d *parts.Data, clocks ...recovery.Clock) {
+func Hurt(d *contract.Data, clocks ...recovery.Clock) {
 	status := *d.Status
 	status.Faults, _ = json.Marshal(clocks)
 	d.Status = &status
@@ -115,7 +115,7 @@ func Killed() recovery.Clock {
 }
 
 // CutOff is a cluster with a relay. For five seconds, broker-3 has not reached its ZooKeeper nodes.
-func CutOff() parts.Data {
+func CutOff() contract.Data {
 	d := Healthy()
 	status := *d.Status
 	status.Nodes = append(slices.Clone(status.Nodes), cluster.NodeStatus{Name: "relay-1", Role: cluster.Relaying, ID: 1, State: cluster.Serving, PID: 41230, Started: Now.Add(-252 * time.Second)})
@@ -161,7 +161,7 @@ func Fault() []admin.Event {
 }
 
 // Crowded is a cluster after the death of a broker that led many partitions.
-func Crowded() parts.Data {
+func Crowded() contract.Data {
 	d := Failed()
 	at := func(kind admin.Kind, partition int, after time.Duration) admin.Event {
 		return admin.Event{
@@ -192,7 +192,7 @@ func Second() []admin.Event {
 }
 
 // Resumed is the cluster after this broker was resumed in time.
-func Resumed() parts.Data {
+func Resumed() contract.Data {
 	d := Failed()
 	c := Paused()
 	c.Resumed, c.Unnoticed, c.OverAt = 800*time.Millisecond, true, c.Fault.At.Add(800*time.Millisecond)

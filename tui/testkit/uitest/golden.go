@@ -13,7 +13,7 @@ import (
 	uv "github.com/charmbracelet/ultraviolet"
 
 	"kdrill/themes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 var update = flag.Bool("update", false, "write the golden screens again")
@@ -133,6 +133,6 @@ func legend(theme themes.Theme) map[string]string {
 }
 
 // Frame returns a frame with a fixture.
-func Frame(d parts.Data, width, height int) parts.Frame {
-	return parts.Frame{Data: d, Theme: themes.New(themes.Dark), Width: width, Height: height}
+func Frame(d contract.Data, width, height int) contract.Frame {
+	return contract.Frame{Data: d, Theme: themes.New(themes.Dark), Width: width, Height: height}
 }

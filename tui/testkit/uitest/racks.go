@@ -5,11 +5,11 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // Racks is a cluster with five brokers in three racks. Rack b is a risk, and broker-2 leads a partition for broker-1.
-func Racks() parts.Data {
+func Racks() contract.Data {
 	d := Healthy()
 	s := d.Snapshot
 	for id := int32(4); id <= 5; id++ {

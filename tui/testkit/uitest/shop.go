@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"kdrill/admin"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // CalmDay is a production cluster with five brokers, ten topics and nine groups, on which everything was judged and nothing found.
-func CalmDay() parts.Data {
+func CalmDay() contract.Data {
 	d := Empty()
 	s := Snapshot()
 	s.Coordinators = nil
@@ -70,7 +70,7 @@ func shopTopic(name string, rank int) *admin.Topic {
 
 // BadDay is the cluster of [CalmDay] with 16 findings about 14 subjects. They are written down here, so that screens do not change with
 // the wording of a rule.
-func BadDay() parts.Data {
+func BadDay() contract.Data {
 	d := CalmDay()
 	s := d.Snapshot
 	add := func(urgent bool, kind admin.FindingKind, subject string, minutes time.Duration, summary string, evidence ...string) {

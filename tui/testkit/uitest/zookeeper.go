@@ -8,7 +8,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/zookeeper/znodes"
-	"kdrill/tui/parts"
+	"kdrill/tui/contract"
 )
 
 // sessionOf returns the session of a broker.
@@ -32,7 +32,7 @@ func Sessions() admin.Sessions {
 }
 
 // Quiet is the healthy cluster with a paused broker-2, and with ZooKeeper nodes that hide some information.
-func Quiet() parts.Data {
+func Quiet() contract.Data {
 	d := Healthy()
 	s := *d.Snapshot
 	s.Sessions = Sessions()
@@ -48,7 +48,7 @@ func Quiet() parts.Data {
 }
 
 // KRaft is a cluster without ZooKeeper.
-func KRaft() parts.Data {
+func KRaft() contract.Data {
 	d := Healthy()
 	s := *d.Snapshot
 	s.Mode, s.Controller, s.Sessions = admin.ModeKRaft, 101, admin.Sessions{}

@@ -1,0 +1,108 @@
+package contract
+
+import (
+	"slices"
+	"strings"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// FindingLists has the findings of a judgement after the user's mutes, the worst first. Screens share the lists, and must not change them.
+type FindingLists struct {
+	Shown, Muted []*admin.Finding
+	Folded       []*admin.Finding // see [admin.Fold]
+	// ByGroup and ByBroker have the shown findings by subject.
+	ByGroup, ByBroker map[string][]*admin.Finding
+}
+
+// FindingCache keeps the last result of [Data.Findings]. Many frames share a judgement, which may have thousands of findings.
+type FindingCache struct {
+	harmed []string
+	all    []admin.Finding
+	mutes  admin.Mutes
+	lists  FindingLists
+}
+
+// Findings returns the findings of the snapshot.
+func (d Data) Findings() FindingLists {
+	if d.Snapshot == nil || len(d.Snapshot.Judgement.Findings) == 0 {
+		return FindingLists{}
+	}
+	all := d.Snapshot.Judgement.Findings
+	mutes := slices.Concat(d.Muted, d.SharedMutes)
+	harmed := d.harmedByUser()
+	cache := d.FindingCache
+	if cache == nil {
+		return listFindings(all, mutes, harmed)
+	}
+	isSameJudgement := len(all) == len(cache.all) && &all[0] == &cache.all[0]
+	if !isSameJudgement || !slices.Equal(mutes, cache.mutes) || !slices.Equal(harmed, cache.harmed) {
+		*cache = FindingCache{all: all, mutes: mutes, harmed: harmed, lists: listFindings(all, mutes, harmed)}
+	}
+	return cache.lists
+}
+
+// harmedByUser returns the brokers in the shown story whose faults the user has caused.
+func (d Data) harmedByUser() (names []string) {
+	for i := 0; d.Story != nil && i < len(d.Story.All); i++ {
+		if c := &d.Story.All[i]; c.Broker >= 0 && !c.Marked() && c.Fault.By != cluster.Itself {
+			names = append(names, c.Fault.Subject)
+		}
+	}
+	return names
+}
+
+// isExpected reports whether a risk only repeats what the user has just done to some brokers.
+func isExpected(f *admin.Finding, harmed []string) bool {
+	hasMovedLeaders := f.Kind == admin.Skewed && f.Remedy == admin.RemedyElect && len(harmed) > 0
+	return !f.Urgent && (hasMovedLeaders || f.Kind == admin.Down && slices.Contains(harmed, f.Subject))
+}
+
+func listFindings(all []admin.Finding, mutes admin.Mutes, harmed []string) FindingLists {
+	l := FindingLists{
+		Shown:    make([]*admin.Finding, 0, len(all)),
+		ByGroup:  map[string][]*admin.Finding{},
+		ByBroker: map[string][]*admin.Finding{},
+	}
+	for i := range all {
+		f := &all[i]
+		if isExpected(f, harmed) {
+			continue
+		}
+		if mutes.Match(f) != "" {
+			l.Muted = append(l.Muted, f)
+			continue
+		}
+		l.Shown = append(l.Shown, f)
+		switch SubjectTypeOf(f) {
+		case admin.OfGroup:
+			l.ByGroup[f.Subject] = append(l.ByGroup[f.Subject], f)
+		case admin.OfBroker:
+			l.ByBroker[f.Subject] = append(l.ByBroker[f.Subject], f)
+		}
+	}
+	l.Folded = admin.Fold(l.Shown)
+	return l
+}
+
+// Worst returns the first finding of a list, or nil.
+func Worst(findings []*admin.Finding) *admin.Finding {
+	if len(findings) == 0 {
+		return nil
+	}
+	return findings[0]
+}
+
+// SubjectTypeOf returns what a finding is about. A partition counts as its topic.
+func SubjectTypeOf(f *admin.Finding) admin.SubjectType {
+	switch {
+	case f.IsShared(), f.Kind == admin.Expiring && f.Subject == admin.Login:
+		return admin.OfCluster
+	case f.Kind == admin.Skewed && strings.HasPrefix(f.Subject, "broker-"): // a full disk in the recording of an earlier release
+		return admin.OfBroker
+	case f.Kind.Subject() == admin.OfPartition:
+		return admin.OfTopic
+	}
+	return f.Kind.Subject()
+}

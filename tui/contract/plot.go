@@ -1,0 +1,48 @@
+package contract
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// MarkFaults adds the faults to the axis of a chart.
+func (d *Data) MarkFaults(axis *ui.Axis) {
+	for i := len(d.Events) - 1; i >= 0; i-- {
+		if e := &d.Events[i]; e.Kind == admin.KindFault {
+			verb := themes.Pointer + strings.TrimSuffix(e.New, "-replication")
+			axis.Mark(e.At, themes.Bad, verb+" "+cmp.Or(e.AllNodes, e.Subject), verb, themes.Pointer)
+		}
+	}
+}
+
+// WithTimes returns the rates whose times are known, and these times.
+func (d *Data) WithTimes(rates []float64) ([]float64, []time.Time) {
+	n := min(len(rates), len(d.RateTimes))
+	return rates[len(rates)-n:], d.RateTimes[len(d.RateTimes)-n:]
+}
+
+// LagPeriod returns the time that [Sheet.PlotLag] shows, 0 if no lag of the group is known.
+func (d *Data) LagPeriod(group string) time.Duration {
+	longest := 5 * time.Minute
+	points, observedFrom := d.WithEarlierLags(group, d.Lags[group])
+	if d.ShownTime().Sub(observedFrom) < longest {
+		longest += admin.PastWindow
+	}
+	if len(points) == 0 || points[0].At.After(d.ShownTime()) {
+		return 0
+	}
+	return min(d.ShownTime().Sub(points[0].At).Truncate(time.Minute)+time.Minute, longest)
+}
+
+// ShownTime returns the time of the shown step of a fault, or else the console's.
+func (d *Data) ShownTime() time.Time {
+	if d.Story != nil && d.Story.Cursor != nil {
+		return d.Story.Cursor.At
+	}
+	return d.Now
+}

@@ -1,0 +1,162 @@
+package contract
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/apps/waits"
+	"kdrill/admin/outage"
+	"kdrill/cluster"
+	"kdrill/internal/human"
+	"kdrill/themes"
+	"kdrill/tui/shared/failover"
+	"kdrill/tui/widgets/ui"
+)
+
+// Prediction is the expected result of a fault whose question is open.
+type Prediction struct {
+	Nodes  []string
+	Became string // killed, paused
+	Loss   admin.Loss
+}
+
+// Leaders returns the leader of a partition before the shown or predicted fault, and the one after it.
+func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int32) {
+	if d.Predicted != nil {
+		return p.Leader, d.Predicted.Loss.Effect(t, p).Leader
+	}
+	if d.Story == nil {
+		return p.Leader, p.Leader
+	}
+	if former, hasChanged := d.Story.FormerLeaders[admin.TopicPartition{Topic: t.Name, Partition: p.ID}]; hasChanged {
+		return former, p.Leader
+	}
+	return p.LastLeader(), p.Leader
+}
+
+// Progress returns the cell about a group's progress: the one from its commits, unless the console knows better.
+func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
+	isWaiting := func(w waits.Wait) bool { return w.Client == g.ID && w.Does == waits.Read }
+	lacksLeader := func(l admin.GroupLag) bool { return d.conditionOf(l).StopsReads() }
+	mayHideEnd := func(l admin.GroupLag) bool { return d.conditionOf(l) == admin.TooFewInSync } // a new leader then reports none
+	switch {
+	case slices.ContainsFunc(d.Story.Waiting(), isWaiting):
+		return d.describeUnread(g)
+	case d.IsOutdated(g):
+		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
+	case d.Health.Level == admin.Broken && slices.ContainsFunc(g.Partitions, lacksLeader):
+		return ui.Cell{Text: "no leader", Role: themes.Bad}
+	case g.LagsOnlyByMarkers():
+		return ui.Cell{Text: "only markers", Role: themes.Dim}
+	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some
+		return ui.Cell{Text: "no members", Role: themes.Dim}
+	case d.Health.Level == admin.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
+		return ui.Cell{Text: "may be stale", Role: themes.Warn}
+	}
+	return byCommits
+}
+
+func (d *Data) conditionOf(l admin.GroupLag) admin.Condition {
+	t, _ := d.Snapshot.Topic(l.Topic)
+	p, exists := d.Snapshot.Partition(admin.TopicPartition{Topic: l.Topic, Partition: l.Partition})
+	if !exists {
+		return admin.ConditionUnknown
+	}
+	return d.Snapshot.StateOf(t, p).Condition
+}
+
+func (d *Data) IsOutdated(g *admin.Group) bool {
+	return d.Snapshot.Problem != "" || d.StaleGroup(g) > 0
+}
+
+// describeUnread returns the cell of a group that waits. While a stable group keeps a failed consumer, only its partitions wait.
+func (d *Data) describeUnread(g *admin.Group) ui.Cell {
+	cell := ui.Cell{Text: "cannot read", Role: themes.Bad}
+	failed := map[string]bool{}
+	for _, m := range g.Members {
+		if d.HasFailed(g, m) {
+			failed[m.ID] = true
+		}
+	}
+	hasOtherCause := g.Rebalancing() || d.Health.Impaired()
+	if len(failed) == 0 || hasOtherCause {
+		return cell
+	}
+	unread := 0
+	for i := range g.Partitions {
+		if member := g.Partitions[i].Member; member == "" || failed[member] {
+			unread++
+		}
+	}
+	if unread == 0 {
+		return ui.Cell{Text: "has a reader", Role: themes.Dim}
+	}
+	if unread < len(g.Partitions) {
+		cell.Text = fmt.Sprintf("%d of %d unread", unread, len(g.Partitions))
+	}
+	return cell
+}
+
+// HasFailed reports whether the process of a member is dead or paused. Its group keeps it until its session ends.
+func (d *Data) HasFailed(g *admin.Group, m admin.Member) bool {
+	n, _ := d.Node(m.ClientID)
+	return n.Group == g.ID && (n.PID == 0 || n.State == cluster.Paused)
+}
+
+// FaultLine describes the shown fault in one line, the most important facts first.
+func (d *Data) FaultLine() ui.Line {
+	c := &d.Story.Clock
+	now := d.Now
+	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Ago(max(now.Sub(c.Fault.At), 0)))
+	switch loss := c.Loss(); {
+	case !loss.IsZero():
+		return ui.Styled(themes.Bad, c.WhatBriefly()+": "+loss.String())
+	case c.Open():
+	case c.HasRebalanced():
+		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))
+	default:
+		line = ui.Styled(themes.Good, c.What()+", recovered after "+human.Seconds(c.Took()))
+	}
+	if open := d.Story.Waiting(); len(open) > 0 {
+		w := slices.MinFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
+		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+failover.UnreadShare(c, w))
+		line = line.Dim(" (" + human.Seconds(now.Sub(w.From)) + " so far)")
+	}
+	switch left := c.Left(now); {
+	case !c.Open():
+	case c.Blocked != "":
+		return line.Gap(3).Add(themes.Warn, c.Blocked)
+	case left > 0:
+		return line.Gap(3).Dim("session timeout in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
+	case c.Returned > 0 && c.Broker >= 0:
+		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
+	}
+	if c.Late && !c.Answer.HasOutage() || !c.IsOfCluster() {
+		return line
+	}
+	return line.Gap(3).Text(c.Words(now).Main)
+}
+
+// ShownOutages returns the history until the shown step of a fault, or else all of it.
+func (d *Data) ShownOutages() outage.History {
+	const withinStep = 50 * time.Millisecond // the effects of an event follow it by a moment
+	if d.Story != nil && d.Story.Cursor != nil {
+		return d.Outages.Until(d.Story.Cursor.At.Add(withinStep))
+	}
+	return d.Outages
+}
+
+// ConditionRole returns the colour of a partition's condition.
+func ConditionRole(c admin.Condition) themes.Role {
+	switch c {
+	case admin.Works:
+		return themes.Good
+	case admin.ConditionUnknown:
+		return themes.Dim
+	case admin.AwaitsFollower, admin.AwaitsElection:
+		return themes.Warn
+	}
+	return themes.Bad
+}
