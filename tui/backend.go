@@ -170,7 +170,7 @@ func (b *backend) perform(ctx context.Context, a contract.Action, at time.Time) 
 		if b.proxy == nil {
 			return "", errNoCluster
 		}
-		return capital(a.String()) + ".", b.proxy.Fail(ctx, a)
+		return human.Capital(a.String()) + ".", b.proxy.Fail(ctx, a)
 	case contract.HealClients:
 		if b.proxy == nil {
 			return "", errNoCluster

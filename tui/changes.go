@@ -42,7 +42,7 @@ func (c *changes) ask(o ui.Overlay) ui.Request {
 	}
 	if question, ok := o.(*ui.Confirm); ok && len(question.Choices) > 0 {
 		if a, ok := question.Choices[0].Act.(contract.Action); ok && c.feed.forbidden(a) != "" {
-			return refusal(c.feed.forbidden(a))
+			return ui.Refusal(c.feed.forbidden(a))
 		}
 		if first := question.Choices[0]; !first.Danger && question.Type == "" && c.isHarmless(first.Act) {
 			question.PreferAction()
@@ -69,7 +69,7 @@ func (c *changes) isHarmless(r ui.Request) bool {
 }
 
 // confirmProduction asks the user to type the name of a production cluster before a change, and then calls proceed.
-func (c *changes) confirmProduction(a contract.Action, proceed next) ui.Request {
+func (c *changes) confirmProduction(a contract.Action, proceed ui.Next) ui.Request {
 	if !c.cfg.Production || harmless(a) || c.feed.forbidden(a) != "" {
 		return proceed()
 	}
@@ -82,10 +82,10 @@ func (c *changes) confirmProduction(a contract.Action, proceed next) ui.Request 
 // do carries out an action if it is allowed.
 func (c *changes) do(a contract.Action) ui.Request {
 	if why := c.feed.forbidden(a); why != "" {
-		return refusal(why)
+		return ui.Refusal(why)
 	}
 	if err := c.tasks.begin(contract.Unwrap(a)); err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	c.tasks.await(contract.Unwrap(a))
 	c.awaited = contract.Unwrap(a).Line().String()
@@ -94,7 +94,7 @@ func (c *changes) do(a contract.Action) ui.Request {
 	run := c.backend.do(a, c.feed.data.Now)
 	switch a := a.(type) {
 	case contract.Demo: // it takes seconds
-		return inOrder(ui.Toast{Text: "Running " + c.feed.data.Line(a) + "."}, run)
+		return ui.InOrder(ui.Toast{Text: "Running " + c.feed.data.Line(a) + "."}, run)
 	case cluster.Order:
 		c.lastFault = a
 	case contract.Measure:
@@ -112,7 +112,7 @@ func (c *changes) onDone(done contract.Done) ui.Request {
 	}
 	if done.Measured != nil {
 		c.feed.newest().LastResult = verbs.MeasuredPager(done.Measured, c.feed.newest())
-		then = inOrder(c.router.refresh(), c.dialogs.push(c.feed.newest().LastResult))
+		then = ui.InOrder(c.router.refresh(), c.dialogs.push(c.feed.newest().LastResult))
 	}
 	if _, isMeasure := done.Action.(contract.Measure); isMeasure {
 		c.feed.endsMeasurement = false
@@ -123,10 +123,10 @@ func (c *changes) onDone(done contract.Done) ui.Request {
 	c.endRunning(done)
 	sent := c.dialogs.takeForm(done.Action)
 	if c.showInForm(done, sent) {
-		return inOrder(then, c.router.broadcast(done))
+		return ui.InOrder(then, c.router.broadcast(done))
 	}
 	if done.Err != nil {
-		return inOrder(then, c.onFailed(done, sent), c.router.broadcast(done))
+		return ui.InOrder(then, c.onFailed(done, sent), c.router.broadcast(done))
 	}
 	c.backend.refresh()
 	toast := ui.Toast{Text: done.Result}
@@ -149,7 +149,7 @@ func (c *changes) onDone(done contract.Done) ui.Request {
 	case operate.CancelMoves:
 		then = c.tasks.moves.watch()
 	}
-	return inOrder(then, toast, c.router.broadcast(done))
+	return ui.InOrder(then, toast, c.router.broadcast(done))
 }
 
 // endRunning lets the keys pass that wait for an action. After a failure, they have no target.

@@ -24,14 +24,14 @@ func (c *changes) preview(p contract.Preview) ui.Request {
 	_, isMover := p.Of.(operate.Mover)
 	onlyLooks := isMover && c.feed.moment() == nil // its screen refuses the start
 	if why := c.feed.forbidden(p.Of); why != "" && !onlyLooks {
-		return refusal(why)
+		return ui.Refusal(why)
 	}
 	if p.Outdated == nil { // a repeated question has the warning already
 		p.Warning = strings.TrimSpace(p.Warning + " " + c.router.warnOfHiddenMarks(p.Of))
 	}
 	cover, plan := &checking{p}, c.backend.preview(p)
 	check := tea.Cmd(func() tea.Msg { return checked{cover, deliver{plan()}} })
-	return inOrder(c.dialogs.push(cover), check, ui.Toast{Text: "Checking the changes."})
+	return ui.InOrder(c.dialogs.push(cover), check, ui.Toast{Text: "Checking the changes."})
 }
 
 // outdated is the result of an operation whose confirmed plan no longer holds. Nothing was changed.
@@ -56,7 +56,7 @@ func (c *changes) onChecked(msg checked) ui.Request {
 	}
 
 	from := c.router.here()
-	return inOrder(msg.then, next(func() ui.Request {
+	return ui.InOrder(msg.then, ui.Next(func() ui.Request {
 		top := c.dialogs.top()
 		hasDialog := top != nil && top != ui.Overlay(msg.by.of.Form) // that form returns with a refusal
 		hasScreen := isLocal && c.router.here() != from

@@ -55,7 +55,7 @@ func (c *switcher) readNow() {
 
 func (c *switcher) openList(filter string) ui.Request {
 	c.list = clusters.NewList(c.known, c.name, filter, c.backend.launcher != nil)
-	return inOrder(ui.Ask{Overlay: c.list}, c.readAgain(), c.readSizes())
+	return ui.InOrder(ui.Ask{Overlay: c.list}, c.readAgain(), c.readSizes())
 }
 
 func (c *switcher) readSizes() tea.Cmd {

@@ -31,7 +31,7 @@ func (m *Model) serveClusters(r ui.Request) ui.Request {
 		return m.exit.confirmSwitch(quit{Outcome{Context: r.Name}})
 	case clusters.AskConnect:
 		if m.backend.connector == nil {
-			return refusal("a replay connects to no cluster")
+			return ui.Refusal("a replay connects to no cluster")
 		}
 		return clusters.Connect(r.Address, m.clusters.known)
 	case clusters.Check:

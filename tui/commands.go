@@ -7,6 +7,7 @@ import (
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
+	"kdrill/internal/human"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/verbs"
 	"kdrill/tui/widgets/ui"
@@ -72,7 +73,7 @@ func (c *commandLine) others() []command {
 	up := func(name string) ui.Request { return contract.AskCluster{Name: name} }
 	elect := func(string) ui.Request { return verbs.AskElect(nil) }
 	help := func(string) ui.Request { return ui.Ask{Overlay: newHelp(c.router, c.consoleKeys())} }
-	leave := func(string) ui.Request { return inOrder(ui.Open{Screen: contract.OverviewScreen}, c.exit.ask()) }
+	leave := func(string) ui.Request { return ui.InOrder(ui.Open{Screen: contract.OverviewScreen}, c.exit.ask()) }
 	return []command{
 		{"logs log", "the log of a node", c.suggest(nodesAndRoles), c.openLog},
 		{"ctx context clusters", "list the clusters, or open one by its name or HOST:PORT", c.clusters.names, c.switchCluster},
@@ -109,20 +110,20 @@ func (c *commandLine) run(line string) ui.Request {
 			return o.run(strings.TrimSpace(arg))
 		}
 	}
-	return warning("There is no command or name " + word + ui.Keyed(". Press {:} to see the commands."))
+	return ui.Warning("There is no command or name " + word + ui.Keyed(". Press {:} to see the commands."))
 }
 
 func (c *commandLine) cause(verb cluster.Verb, arg string) ui.Request {
 	if arg == "" || arg == cluster.ReplicationFlag {
-		return warning("Which node? :" + string(verb) + " broker-1")
+		return ui.Warning("Which node? :" + string(verb) + " broker-1")
 	}
 	o, err := fault.Parse(verb, strings.Fields(arg))
 	if err != nil {
-		return warning(capital(err.Error()) + ".")
+		return ui.Warning(human.Capital(err.Error()) + ".")
 	}
 	o = fault.Recall(o, c.feed.newest().Status)
 	if o.Nodes, err = c.feed.resolve(o.Words); err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	if slices.Equal(o.Nodes, o.Words) {
 		o.Words = nil
@@ -140,14 +141,14 @@ func (c *commandLine) heal(arg string) ui.Request {
 		return c.changes.do(contract.HealClients{})
 	}
 	if d.Access.NoFaults != "" {
-		return refusalOf("heal", d.Access.NoFaults)
+		return ui.RefusalOf("heal", d.Access.NoFaults)
 	}
 	if words := strings.Fields(arg); fault.AreIDs(words) {
 		return c.changes.do(contract.Heal{Nodes: words})
 	}
 	nodes, err := c.feed.resolve(strings.Fields(arg))
 	if err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	return c.changes.do(contract.Heal{Nodes: nodes})
 }
@@ -166,7 +167,7 @@ func (c *commandLine) measure(topic string) ui.Request {
 func (c *commandLine) mark(arg string) ui.Request {
 	node, what, _ := strings.Cut(arg, " ")
 	if node == "" || strings.TrimSpace(what) == "" {
-		return warning("Name the node and the fault: :mark broker-1 pulled the plug")
+		return ui.Warning("Name the node and the fault: :mark broker-1 pulled the plug")
 	}
 	return c.changes.do(contract.Mark{Node: node, What: strings.TrimSpace(what)})
 }
@@ -177,10 +178,10 @@ func (c *commandLine) openLog(word string) ui.Request {
 	}
 	nodes, err := c.feed.resolve([]string{word})
 	if err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	if len(nodes) != 1 {
-		return refusal(word + " is not a single node")
+		return ui.Refusal(word + " is not a single node")
 	}
 	return ui.Open{Screen: contract.LogScreen, Arg: nodes[0]}
 }
@@ -191,7 +192,7 @@ func findRecords(filter string) ui.Request {
 	if filter == "" {
 		return append(contract.Scope{}.Search(), contract.AskFilter{})
 	}
-	return inOrder(rememberInput{recordFilters, filter}, contract.Scope{Filter: filter}.Search())
+	return ui.InOrder(rememberInput{recordFilters, filter}, contract.Scope{Filter: filter}.Search())
 }
 
 func openZnode(at string) ui.Request {

@@ -358,6 +358,7 @@ func (f *fake) SetInterest(i admin.Interest) {
 }
 
 func (f *fake) NoteUse() {}
+
 func (f *fake) Refresh() {}
 
 func (f *fake) Start(_ context.Context, c measure.Choice) (string, error) {
@@ -499,7 +500,8 @@ func (f *fake) Tail(ctx context.Context, _ records.Spec) (*records.Tail, error) 
 type fakeDemo struct{ *fake }
 
 func (f fakeDemo) Start(context.Context) error { return f.note("kdrill demo") }
-func (f fakeDemo) Stop(context.Context) error  { return f.note("kdrill demo stop") }
+
+func (f fakeDemo) Stop(context.Context) error { return f.note("kdrill demo stop") }
 
 // fakeZnodes replaces ZooKeeper.
 type fakeZnodes struct{ *fake }
@@ -527,8 +529,10 @@ type fakeBrowser struct {
 	views chan *znodes.View
 }
 
-func (b *fakeBrowser) Show(spec znodes.Spec)      { b.fake.shown = spec }
+func (b *fakeBrowser) Show(spec znodes.Spec) { b.fake.shown = spec }
+
 func (b *fakeBrowser) Views() <-chan *znodes.View { return b.views }
+
 func (b *fakeBrowser) Run(ctx context.Context) error {
 	defer close(b.views)
 	<-ctx.Done()

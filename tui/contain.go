@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/internal/background"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -30,13 +31,15 @@ var _ interface {
 } = (*brokenScreen)(nil)
 
 func (*brokenScreen) Update(any) []ui.Request { return nil }
-func (*brokenScreen) Keys() []ui.Key          { return nil }
-func (*brokenScreen) Enter() []ui.Request     { return nil }
+
+func (*brokenScreen) Keys() []ui.Key { return nil }
+
+func (*brokenScreen) Enter() []ui.Request { return nil }
 
 func (b *brokenScreen) Title(contract.Frame) (left, right ui.Line) { return ui.Plain(b.title), nil }
 
 func (b *brokenScreen) View(f contract.Frame) string {
-	lines := ui.Wrap(themes.Bad, capital(b.err.Error()), f.Width)
+	lines := ui.Wrap(themes.Bad, human.Capital(b.err.Error()), f.Width)
 	lines = append(lines, ui.Wrap(themes.Dim, ui.Keyed("kdrill tries this screen again. The other screens and {U} work."), f.Width)...)
 	return ui.Lines(f.Theme, f.Width, f.Height, lines...)
 }
@@ -59,7 +62,7 @@ func (r *router) call(p place, use func(contract.Screen) []ui.Request) (requests
 
 func (r *router) markBroken(p place, err error) {
 	if !r.isBroken(p) {
-		r.kept[p] = &brokenScreen{was: r.kept[p], title: capital(string(p.screen)), err: err, retryAt: r.feed.now.Add(retryScreenAfter)}
+		r.kept[p] = &brokenScreen{was: r.kept[p], title: human.Capital(string(p.screen)), err: err, retryAt: r.feed.now.Add(retryScreenAfter)}
 	}
 }
 
@@ -76,7 +79,7 @@ func (r *router) retryBroken() ui.Request {
 	}
 	left := b.Leave()
 	r.load(r.here())
-	return inOrder(left, r.enter())
+	return ui.InOrder(left, r.enter())
 }
 
 // contained returns a command whose panic becomes a notice. Bubble Tea would end the console.
@@ -86,7 +89,7 @@ func contained(cmd tea.Cmd) tea.Cmd {
 	}
 	return func() (msg tea.Msg) {
 		if err := background.Contain("a task of the console", func() { msg = cmd() }); err != nil {
-			return failure(err)
+			return ui.Failure(err)
 		}
 		if batch, isBatch := msg.(tea.BatchMsg); isBatch { // Bubble Tea runs each member in a goroutine of its own
 			for i, member := range batch {
@@ -109,7 +112,9 @@ func (m *Model) onPanic(msg tea.Msg, err error) {
 }
 
 // showBug shows the line about a bug until the next key.
-func (m *Model) showBug(err error) { m.notice.greet(warning(capital(err.Error())), m.feed.now) }
+func (m *Model) showBug(err error) {
+	m.notice.greet(ui.Warning(human.Capital(err.Error())), m.feed.now)
+}
 
 // drawContained draws the frame. After a panic, it tries without the dialogs, and then without the open screen.
 func (m *Model) drawContained() (frame string) {
@@ -132,13 +137,13 @@ func (m *Model) drawContained() (frame string) {
 // drawBare draws only an error.
 func (m *Model) drawBare(err error) string {
 	t := m.terminal
-	return ui.Lines(t.theme, t.width, t.height, ui.Wrap(themes.Bad, capital(err.Error()), t.width)...)
+	return ui.Lines(t.theme, t.width, t.height, ui.Wrap(themes.Bad, human.Capital(err.Error()), t.width)...)
 }
 
 // drawLines returns what draw draws above or below the screen, or else one line about its panic.
 func (m *Model) drawLines(draw func() []ui.Line) (lines []ui.Line) {
 	if err := background.Contain("a line of the display", func() { lines = draw() }); err != nil {
-		return []ui.Line{ui.Styled(themes.Bad, " "+capital(err.Error())).Cut(m.terminal.width)}
+		return []ui.Line{ui.Styled(themes.Bad, " "+human.Capital(err.Error())).Cut(m.terminal.width)}
 	}
 	return lines
 }

@@ -51,7 +51,7 @@ func (d *dialogs) push(o ui.Overlay) tea.Cmd {
 		return nil
 	}
 	question.Update(ui.Disarmed{})
-	return after(armAfter, ui.Armed{ID: id})
+	return ui.After(armAfter, ui.Armed{ID: id})
 }
 
 // top returns the overlay that gets the keys, nil if none is open.

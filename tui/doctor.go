@@ -20,9 +20,9 @@ type examined struct {
 // examine checks the connection to the cluster, as kdrill doctor does.
 func (b *backend) examine() ui.Request {
 	if b.checkup == nil {
-		return warning("There is no connection to check.")
+		return ui.Warning("There is no connection to check.")
 	}
-	return inOrder(ui.Toast{Text: "Checking the connection to the cluster."}, tea.Cmd(func() tea.Msg {
+	return ui.InOrder(ui.Toast{Text: "Checking the connection to the cluster."}, tea.Cmd(func() tea.Msg {
 		ctx, cancel := security.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		var e examined
@@ -34,7 +34,7 @@ func (b *backend) examine() ui.Request {
 // show opens the findings in a pager.
 func (e examined) show(cluster string) ui.Request {
 	if e.err != nil {
-		return failure(e.err)
+		return ui.Failure(e.err)
 	}
 	var text strings.Builder
 	for _, f := range e.found {

@@ -42,7 +42,7 @@ func (r *router) showRun(run play.Run) ui.Request {
 		r.feed.stopwatch.dismiss(r.feed.now)
 	}
 	if isHere && isNew {
-		return inOrder(r.open(place{screen: contract.OverviewScreen}), r.refresh())
+		return ui.InOrder(r.open(place{screen: contract.OverviewScreen}), r.refresh())
 	}
 	return r.refresh()
 }

@@ -24,7 +24,7 @@ type edited struct{ operate.Produce }
 func (t *terminal) edit(o contract.EditRecord) ui.Request {
 	var text bytes.Buffer
 	if err := json.Indent(&text, o.Record.Draft(true), "", "  "); err != nil {
-		return failure(err)
+		return ui.Failure(err)
 	}
 	text.WriteByte('\n')
 	file, err := os.CreateTemp("", "kdrill-record-*.json") // for the user only
@@ -33,7 +33,7 @@ func (t *terminal) edit(o contract.EditRecord) ui.Request {
 		err = errors.Join(err, file.Close())
 	}
 	if err != nil {
-		return failure(err)
+		return ui.Failure(err)
 	}
 	takeBack := func() {}
 	if t.lendKeyboard != nil {

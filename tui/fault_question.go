@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
@@ -104,7 +105,7 @@ func choosePause(o cluster.Order, d *contract.Data) (c pauseChoice, ok bool) {
 	case n.IsRemote():
 		c.note = "Only kdrill's own brokers can pause their replication alone."
 	case n.Engine == cluster.Embedded:
-		c.note = capital(err.Error()) + "."
+		c.note = human.Capital(err.Error()) + "."
 	case d.Status.HasLinks():
 		c.follower = cluster.Order{Verb: cluster.Cut, Nodes: o.Nodes, Extent: cluster.Extent{Peers: leadersOf(o, d.Snapshot)}, By: o.By}
 		c.name = "cut it from its leaders instead"

@@ -19,11 +19,11 @@ import (
 // askFault asks for confirmation of a fault and shows its consequences. Orders that harm nothing need no question.
 func (c *changes) askFault(o cluster.Order) ui.Request {
 	if c.feed.data.Access.NoFaults != "" {
-		return refusalOf(string(o.Verb), c.feed.data.Access.NoFaults)
+		return ui.RefusalOf(string(o.Verb), c.feed.data.Access.NoFaults)
 	}
 	for _, name := range o.Nodes {
 		if _, ok := c.feed.data.Node(name); !ok {
-			return warning(name + " is not a node of this cluster.")
+			return ui.Warning(name + " is not a node of this cluster.")
 		}
 	}
 	o.By = "console"
@@ -58,7 +58,7 @@ func (c *changes) planChange(o cluster.Order) ui.Request {
 		plan, err := fault.PlanChange(ctx, *status, o)
 		return checked{cover, deliver{changePlanned{o, plan, err}}}
 	})
-	return inOrder(c.dialogs.push(cover), check)
+	return ui.InOrder(c.dialogs.push(cover), check)
 }
 
 func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
@@ -69,7 +69,7 @@ func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
 	if form := c.dialogs.formOf(msg.order); form != nil {
 		return c.dialogs.push(form.Refuse(msg.err))
 	}
-	return failure(msg.err)
+	return ui.Failure(msg.err)
 }
 
 // askPause asks whether to pause the replication of a broker or its process. The order decides which one is preselected.
@@ -83,7 +83,7 @@ func (c *changes) askPause(o cluster.Order, choice pauseChoice) ui.Request {
 		}
 		order, asked, err := c.describeFault(order, fault.ChangePlan{})
 		if err != nil && order.Verb == o.Verb {
-			return refusal(err.Error())
+			return ui.Refusal(err.Error())
 		} else if err != nil {
 			continue
 		}
@@ -123,7 +123,7 @@ func (c *changes) describeFault(o cluster.Order, plan fault.ChangePlan) (cluster
 func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed *fault.Question) ui.Request {
 	o, question, err := c.describeFault(o, plan)
 	if err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	if confirmed != nil && confirmed.Covers(question) {
 		return c.do(o)
@@ -149,7 +149,7 @@ func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question f
 
 	proceed := func() ui.Request { return c.confirmFault(o, plan, &question) }
 	confirm := func() ui.Request { return c.confirmProduction(o, proceed) }
-	ask.Choices = []ui.Choice{{Name: question.Button, Danger: !question.IsHarmless, Act: next(confirm)}}
+	ask.Choices = []ui.Choice{{Name: question.Button, Danger: !question.IsHarmless, Act: ui.Next(confirm)}}
 	return faultOption{Confirm: ask, predicted: predict(o, c.feed.newest())}
 }
 
@@ -162,8 +162,6 @@ func (c *changes) repeatKey() ui.Key {
 	key.Act = func() []ui.Request { return []ui.Request{c.lastFault} }
 	return key
 }
-
-func capital(word string) string { return strings.ToUpper(word[:1]) + word[1:] }
 
 // factLabels replace some names of facts on the screen. The names themselves are in JSON, and must stay.
 var factLabels = map[string]string{"the cluster": "impact", "also moves": "also fails over"}

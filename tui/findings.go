@@ -35,7 +35,7 @@ func (b *backend) saveMute(r contract.Mute) tea.Cmd {
 	}
 	return func() tea.Msg {
 		if err := b.mutes.Mute(b.cluster, r.Key, r.Muted); err != nil {
-			return warning("This lasts only as long as the console: " + err.Error() + ".")
+			return ui.Warning("This lasts only as long as the console: " + err.Error() + ".")
 		}
 		return nil
 	}

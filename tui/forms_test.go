@@ -97,7 +97,7 @@ func TestAFormCoversANoticeWhollyOrNotAtAll(t *testing.T) {
 		c.keys("p")
 		c.settle()
 		for text, isVisible := range map[string]bool{"The end.": true, strings.Repeat("A long notice. ", 12) + "The end.": false} {
-			c.model.notice.show(warning(text), c.model.feed.now)
+			c.model.notice.show(ui.Warning(text), c.model.feed.now)
 			c.sees("Produce one record into")
 			if got := c.screen(); strings.Contains(got, "The end.") != isVisible {
 				t.Errorf("with the notice %q:\n%s", text, got)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -12,6 +11,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -35,7 +35,7 @@ func (m *Model) pressed(k tea.KeyPressMsg) ui.Request {
 	}
 	if name == "ctrl+z" {
 		if m.feed.playing() {
-			return warning("Not suspended: the drill would stop with its faults open.")
+			return ui.Warning("Not suspended: the drill would stop with its faults open.")
 		}
 		return m.terminal.suspend()
 	}
@@ -66,13 +66,13 @@ func (m *Model) keys() []ui.Key {
 		return func() []ui.Request { return m.router.selection().Open(screen, "") }
 	}
 	by := func(move func(steps int) ui.Request, steps int) func() []ui.Request {
-		return func() []ui.Request { return inOrder(move(steps)) }
+		return func() []ui.Request { return ui.InOrder(move(steps)) }
 	}
 	help := func() []ui.Request { return []ui.Request{ui.Ask{Overlay: newHelp(m.router, m.keys())}} }
 	menu := func() []ui.Request {
 		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), append(m.router.screen().Keys(), m.filterKey()))}}
 	}
-	freeze := func() []ui.Request { return inOrder(m.playback.toggleFreeze()) }
+	freeze := func() []ui.Request { return ui.InOrder(m.playback.toggleFreeze()) }
 	keys := []ui.Key{
 		m.commandKey(),
 		{Keys: "C", Does: "connect to a cluster, or switch to another one", Task: ui.Navigating, Act: contract.OpenClusters},
@@ -91,7 +91,7 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "ctrl+l", Does: "repaint the screen", Task: ui.Handling},
 		{Keys: "r", Does: "refresh now", Task: ui.Handling, Act: m.refresh},
 		{
-			Keys: "ctrl+r", Does: "change the refresh interval, now " + seconds(m.feed.data.Interval), Task: ui.Handling,
+			Keys: "ctrl+r", Does: "change the refresh interval, now " + wording.Seconds(m.feed.data.Interval), Task: ui.Handling,
 			Act: m.nextInterval,
 		},
 		{Keys: "z", Does: "freeze or continue the display", Task: ui.Handling, Act: freeze},
@@ -107,7 +107,7 @@ func (m *Model) keys() []ui.Key {
 		},
 		{Keys: "!", Does: "list the faults, with their answers", Act: opens(contract.TimelineScreen)},
 		{Keys: "I", Does: "what if a broker dies? Nothing is changed", Act: m.whatIf},
-		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return inOrder(findRecords("")) }},
+		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return ui.InOrder(findRecords("")) }},
 		m.feed.undoKey(),
 		m.changes.repeatKey(),
 		m.rehearse.key(),
@@ -124,7 +124,7 @@ func (m *Model) whatIf() []ui.Request {
 	if name := cmp.Or(m.router.selection().Node, m.router.selectedName()); name == admin.NodeName(admin.ParseBroker(name)) {
 		open.Arg = name
 	}
-	return inOrder(open)
+	return ui.InOrder(open)
 }
 
 func (m *Model) commandKey() ui.Key {
@@ -175,7 +175,7 @@ func (m *Model) escape() []ui.Request {
 		return m.router.resume()
 	}
 	if m.feed.recorded() != nil && !m.cfg.Replay {
-		return inOrder(m.playback.present())
+		return ui.InOrder(m.playback.present())
 	}
 	if m.router.here().screen == contract.OverviewScreen && m.feed.stopwatch.dismiss(m.feed.data.Now) {
 		return m.router.refresh()
@@ -212,7 +212,5 @@ func (m *Model) nextInterval() []ui.Request {
 	}
 	m.feed.change(func(d *contract.Data) { d.Interval = next })
 	m.backend.setInterval(next)
-	return []ui.Request{ui.Toast{Text: "Refreshing every " + seconds(next) + "."}}
+	return []ui.Request{ui.Toast{Text: "Refreshing every " + wording.Seconds(next) + "."}}
 }
-
-func seconds(d time.Duration) string { return strconv.FormatFloat(d.Seconds(), 'g', 3, 64) + " s" }

@@ -57,7 +57,7 @@ func (b *backend) keepConnection(a *clusters.Attempt) tea.Cmd {
 
 func (c *switcher) askNew(r contract.AskCluster) ui.Request {
 	if c.backend.launcher == nil {
-		return refusal(errNoLauncher.Error())
+		return ui.Refusal(errNoLauncher.Error())
 	}
 	return ui.Ask{Overlay: ask.NewCluster(r, c.names())}
 }

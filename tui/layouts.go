@@ -7,7 +7,9 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/contexts"
+	"kdrill/internal/human"
 	"kdrill/tui/contract"
+	"kdrill/tui/widgets/ui"
 )
 
 // Layouts remembers how the user has arranged the screens, also after the console has ended.
@@ -65,7 +67,7 @@ func (l *layouts) save(at contexts.Place, layout contract.Layout) tea.Cmd {
 	l.store.Set(at, layout)
 	return func() tea.Msg {
 		if err := l.store.Save(); err != nil {
-			return warning(capital(err.Error()) + ".")
+			return ui.Warning(human.Capital(err.Error()) + ".")
 		}
 		return nil
 	}

@@ -58,13 +58,9 @@ type (
 
 // Requests of the console's own parts. A [tea.Cmd] is a request, too, and so is a list of requests.
 type (
-	next    func() ui.Request // continues after the requests before it
 	deliver struct{ tea.Msg } // handles a message at once
 	quit    struct{ Outcome }
 )
-
-// inOrder returns one request for several.
-func inOrder(requests ...ui.Request) []ui.Request { return requests }
 
 // New returns the console's model, which [Run] shows on a terminal.
 func New(cfg Config) *Model {
@@ -185,9 +181,9 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		m.tasks.saving = ""
 		return msg.Toast
 	case moveMsg, moveStepMsg, planFoundMsg, watchEndedMsg:
-		return inOrder(m.tasks.moves.update(msg), m.router.refresh())
+		return ui.InOrder(m.tasks.moves.update(msg), m.router.refresh())
 	case contract.Done:
-		return inOrder(m.changes.onDone(msg), m.clusters.onDone(msg))
+		return ui.InOrder(m.changes.onDone(msg), m.clusters.onDone(msg))
 	case checked:
 		return m.changes.onChecked(msg)
 	case changePlanned:
@@ -257,7 +253,7 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return clusters.AskStart(m.cfg.Cluster)
 	}
 	switch r := r.(type) {
-	case next:
+	case ui.Next:
 		return r()
 	case deliver:
 		return m.route(r.Msg)
@@ -270,7 +266,7 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 	case contract.ShowNode:
 		return m.router.openNode(r.Name)
 	case contract.ShowMoves:
-		return inOrder(m.router.showPlan(r), m.tasks.moves.watch())
+		return ui.InOrder(m.router.showPlan(r), m.tasks.moves.watch())
 	case play.Reply:
 		return m.router.continueDrill(r)
 	case contract.CloseDrill:
@@ -281,7 +277,7 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 	case ui.Back:
 		return m.router.back()
 	case contract.ShowMoment:
-		return inOrder(m.router.open(place{screen: contract.OverviewScreen}), m.playback.look(r.At, r.Steps))
+		return ui.InOrder(m.router.open(place{screen: contract.OverviewScreen}), m.playback.look(r.At, r.Steps))
 	case ui.Press:
 		key, _ := ui.Find(m.router.screen().Keys(), r.Key)
 		return key.Press()
@@ -310,7 +306,7 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 		return m.backend.readFaults(r, m.feed)
 	case contract.Mute:
 		muted := m.feed.mute(r)
-		return inOrder(m.router.showData(), muted, m.backend.saveMute(r))
+		return ui.InOrder(m.router.showData(), muted, m.backend.saveMute(r))
 	case contract.IfPermitted:
 		return m.changes.checkPermission(r)
 	case contract.ReadOffers:
@@ -331,7 +327,7 @@ func (m *Model) onResize(size tea.WindowSizeMsg) ui.Request {
 	resized := m.terminal.resize(size)
 	m.feed.data.Page = max(1, m.terminal.bodyHeight()-ui.Border-1)
 	m.feed.data.Columns = m.terminal.width
-	return inOrder(m.router.showData(), resized)
+	return ui.InOrder(m.router.showData(), resized)
 }
 
 // attend is called for each key and click.
@@ -382,7 +378,7 @@ func (m *Model) onSnapshot(s *admin.Snapshot) ui.Request {
 	}
 	m.feed.otherAnswers = s.Problem != "" && m.cfg.OtherAnswers != nil && m.cfg.OtherAnswers()
 	m.feed.addSnapshot(s)
-	return inOrder(m.router.refresh(), m.tasks.moves.onSnapshot(m.feed.newest().Snapshot), m.playback.catchUp(), m.playback.readCharts())
+	return ui.InOrder(m.router.refresh(), m.tasks.moves.onSnapshot(m.feed.newest().Snapshot), m.playback.catchUp(), m.playback.readCharts())
 }
 
 func (m *Model) onStatus(s cluster.Status) ui.Request {
@@ -392,5 +388,5 @@ func (m *Model) onStatus(s cluster.Status) ui.Request {
 	}
 	m.feed.addStatus(&s)
 	m.router.watch() // a fault changes what the charts need
-	return inOrder(m.router.refresh(), m.playback.catchUp())
+	return ui.InOrder(m.router.refresh(), m.playback.catchUp())
 }

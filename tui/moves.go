@@ -184,7 +184,7 @@ func (b *backend) replan(r contract.Replan) tea.Cmd {
 // showPlan opens the screen of plans, and sends it a message.
 func (r *router) showPlan(msg any) ui.Request {
 	opened := r.open(place{screen: contract.PlanScreen})
-	return inOrder(opened, r.screen().Update(msg))
+	return ui.InOrder(opened, r.screen().Update(msg))
 }
 
 // onPlanned shows a plan of moves on its screen, and any other plan as a question. The screen can also raise the disk limit.
@@ -218,7 +218,7 @@ func (b *backend) savePlan(s contract.SavePlan) tea.Cmd {
 		}
 		second, err := b.write(reassign.BackFile(s.Name), writeText(back))
 		if err != nil {
-			return failure(fmt.Errorf("saved the plan to %s, but not its way back: %w", first, err))
+			return ui.Failure(fmt.Errorf("saved the plan to %s, but not its way back: %w", first, err))
 		}
 		return ui.Toast{Text: "Saved to " + first + ". The way back: " + second}
 	}

@@ -38,7 +38,7 @@ func greeting(cfg *Config) ui.Toast {
 	if cfg.Notice == "" && cfg.WasStopped {
 		return ui.Toast{Text: "Started cluster " + cfg.Cluster + " again, with its topics and records."}
 	}
-	return warning(cfg.Notice)
+	return ui.Warning(cfg.Notice)
 }
 
 // acknowledge lets the time of a greeting begin.
@@ -56,17 +56,4 @@ func (n *notice) expire(now time.Time) {
 	default:
 		*n = notice{}
 	}
-}
-
-func warning(text string) ui.Toast { return ui.Toast{Text: text, Role: themes.Warn} }
-
-func failure(err error) ui.Toast { return ui.Toast{Text: err.Error(), Role: themes.Bad} }
-
-func refusal(why string) ui.Toast {
-	return ui.Toast{Text: "Not done: " + why + ".", Role: themes.Warn, Refusal: why}
-}
-
-// refusalOf is [refusal] for a command or a fault.
-func refusalOf(what, why string) ui.Toast {
-	return ui.Toast{Text: what + ": " + why, Role: themes.Warn, Refusal: why}
 }

@@ -35,7 +35,7 @@ func (c *changes) readOffers(r contract.ReadOffers) ui.Request {
 		ctx, cancel := security.WithTimeout(b.ctx, offersTimeout)
 		defer cancel()
 		offers := b.kafka.Offers(ctx, r.Topic, r.Like)
-		return checked{waiting, next(func() ui.Request { return ui.Ask{Overlay: r.Open(offers)} })}
+		return checked{waiting, ui.Next(func() ui.Request { return ui.Ask{Overlay: r.Open(offers)} })}
 	}
 	late := tea.Tick(offersNoticeAfter, func(time.Time) tea.Msg { return offersLate{waiting, r.Topic} })
 	return tea.Batch(c.dialogs.push(waiting), read, late)

@@ -36,8 +36,8 @@ func (c *commandLine) openPalette(text string) func() []ui.Request {
 // suggestion completes the text of the command line.
 type suggestion struct {
 	text, does string
-	line       string // the command that it runs
-	action     next   // replaces the command; nil for none
+	line       string  // the command that it runs
+	action     ui.Next // replaces the command; nil for none
 }
 
 const mostSuggestions = 8
@@ -171,7 +171,7 @@ func (p *palette) press(k tea.KeyPressMsg) (bool, []ui.Request) {
 		p.move(-1, len(list))
 		return false, nil
 	case "enter":
-		return true, []ui.Request{next(func() ui.Request { return p.run(list) })}
+		return true, []ui.Request{ui.Next(func() ui.Request { return p.run(list) })}
 	}
 	if p.input.Key(k) {
 		p.at, p.history.steps = 0, 0

@@ -27,7 +27,7 @@ func (c *commandLine) namesAndActions(typed string) []suggestion {
 
 // findActions returns the matching actions of the open screen, then those of other screens.
 func (c *commandLine) findActions(typed string) (list []suggestion) {
-	add := func(k ui.Key, where string, action next) {
+	add := func(k ui.Key, where string, action ui.Next) {
 		isListed := slices.ContainsFunc(list, func(s suggestion) bool { return s.text == k.Does })
 		if !isListed && describes(typed, k) {
 			list = append(list, suggestion{text: k.Does, does: accessOf(k, where), line: k.Does, action: action})
@@ -45,7 +45,7 @@ func (c *commandLine) findActions(typed string) (list []suggestion) {
 				continue
 			}
 			add(k, " in :"+string(s.name), func() ui.Request { // the user has not chosen a row there yet
-				return inOrder(ui.Open{Screen: s.name}, ui.Toast{Text: "Press " + keyOrMenu(k) + " here: " + k.Does + "."})
+				return ui.InOrder(ui.Open{Screen: s.name}, ui.Toast{Text: "Press " + keyOrMenu(k) + " here: " + k.Does + "."})
 			})
 		}
 	}
@@ -85,7 +85,7 @@ func (c *commandLine) act(does string) ui.Request {
 			return k.Press()
 		}
 	}
-	return refusal("the screen no longer has this action")
+	return ui.Refusal("the screen no longer has this action")
 }
 
 // run carries out the selected action or command. A recalled line runs as it is: its completion might be another node or topic by now.
@@ -96,11 +96,11 @@ func (p *palette) run(list []suggestion) ui.Request {
 		at = slices.IndexFunc(list, func(s suggestion) bool { return s.line == p.input.Value() })
 	}
 	if 0 <= at && at < len(list) && list[at].action != nil {
-		return inOrder(rememberInput{commandLines, list[at].line}, list[at].action())
+		return ui.InOrder(rememberInput{commandLines, list[at].line}, list[at].action())
 	}
 	line := p.line(list)
 	if isRecalled {
 		line = p.input.Value()
 	}
-	return inOrder(rememberInput{commandLines, line}, p.commands.run(line))
+	return ui.InOrder(rememberInput{commandLines, line}, p.commands.run(line))
 }

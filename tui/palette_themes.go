@@ -31,12 +31,12 @@ func (c *commandLine) changeTheme(name string) ui.Request {
 	}
 	theme, err := c.terminal.catalog.Load(name)
 	if err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	c.terminal.chosen = &theme
 	c.terminal.applyTheme()
 	if c.terminal.theme.Name != name {
-		return warning("The terminal has too few colours for " + name + ", or NO_COLOR is set.")
+		return ui.Warning("The terminal has too few colours for " + name + ", or NO_COLOR is set.")
 	}
 	return ui.Toast{Text: "To keep " + name + " for later consoles, type :save-theme."}
 }
@@ -44,13 +44,13 @@ func (c *commandLine) changeTheme(name string) ui.Request {
 func (c *commandLine) saveTheme(string) ui.Request {
 	save := c.changes.cfg.SaveTheme
 	if c.terminal.chosen == nil || save == nil {
-		return warning("There is no theme to save: :theme chooses one.")
+		return ui.Warning("There is no theme to save: :theme chooses one.")
 	}
 	name := c.terminal.catalog.LastingName(c.terminal.chosen.Name)
 	return tea.Cmd(func() tea.Msg {
 		where, err := save(name)
 		if err != nil {
-			return failure(err)
+			return ui.Failure(err)
 		}
 		return ui.Toast{Text: "Saved the theme " + name + " in " + where + "."}
 	})

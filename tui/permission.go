@@ -16,7 +16,7 @@ const permissionTimeout = 1500 * time.Millisecond
 // checkPermission asks the brokers for a permission before the user has to type anything.
 func (c *changes) checkPermission(r contract.IfPermitted) ui.Request {
 	if why := c.feed.forbidden(r.Operation); why != "" {
-		return refusal(why)
+		return ui.Refusal(why)
 	}
 	b := c.backend
 	if b.kafka == nil {
@@ -27,9 +27,9 @@ func (c *changes) checkPermission(r contract.IfPermitted) ui.Request {
 		ctx, cancel := context.WithTimeout(b.ctx, actionTimeout)
 		defer cancel()
 		if err := b.kafka.Permitted(ctx, r.Operation); err != nil {
-			return checked{cover, failure(err)}
+			return checked{cover, ui.Failure(err)}
 		}
 		return checked{cover, r.Then}
 	}
-	return tea.Batch(c.dialogs.push(cover), check, after(permissionTimeout, checked{cover, r.Then}))
+	return tea.Batch(c.dialogs.push(cover), check, ui.After(permissionTimeout, checked{cover, r.Then}))
 }

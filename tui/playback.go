@@ -10,6 +10,7 @@ import (
 	"kdrill/admin/records"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/recording"
+	"kdrill/internal/human"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
@@ -106,7 +107,7 @@ func (p *playback) step(by int) ui.Request {
 	case next >= len(s.steps):
 		return p.router.resume()
 	case next < 0 && p.recording != nil:
-		return inOrder(p.router.resume(), p.look(s.steps[0].At.Add(-1), 0))
+		return ui.InOrder(p.router.resume(), p.look(s.steps[0].At.Add(-1), 0))
 	case next >= 0:
 		s.at = next
 	}
@@ -134,7 +135,7 @@ func (p *playback) stepRecording(by int) ui.Request {
 // look asks for a recorded moment.
 func (p *playback) look(at time.Time, steps int) ui.Request {
 	if p.recording == nil {
-		return warning("This cluster is not recorded.")
+		return ui.Warning("This cluster is not recorded.")
 	}
 	p.isLooking = true
 	p.asked++
@@ -160,7 +161,7 @@ func (p *playback) lookAt(arg string) ui.Request {
 	}
 	at, err := records.ParseTime(strings.TrimPrefix(arg, "-"), p.feed.data.Local(now))
 	if err != nil {
-		return warning("Which time? :at 12:04, :at 12:04:31, or how long ago: :at 10m")
+		return ui.Warning("Which time? :at 12:04, :at 12:04:31, or how long ago: :at 10m")
 	}
 	return p.look(at, 0)
 }
@@ -172,9 +173,9 @@ func (p *playback) onPast(msg pastMsg) ui.Request {
 	more := p.more
 	p.isLooking, p.more = false, 0
 	if msg.err != nil {
-		return warning(capital(msg.err.Error()) + ".")
+		return ui.Warning(human.Capital(msg.err.Error()) + ".")
 	}
-	requests := inOrder(p.warnOfLoss(msg.Past, msg.wanted))
+	requests := ui.InOrder(p.warnOfLoss(msg.Past, msg.wanted))
 	if p.feed.study() != nil {
 		requests = append(requests, p.router.resume())
 	}
@@ -184,7 +185,7 @@ func (p *playback) onPast(msg pastMsg) ui.Request {
 	p.feed.showRecorded(msg.Past, msg.before, p.isReplay)
 	requests = append(requests, p.router.enter())
 	if more != 0 {
-		requests = append(requests, next(func() ui.Request { return p.stepRecording(more) }))
+		requests = append(requests, ui.Next(func() ui.Request { return p.stepRecording(more) }))
 	}
 	return requests
 }
@@ -192,10 +193,10 @@ func (p *playback) onPast(msg pastMsg) ui.Request {
 // warnOfLoss returns a warning about a wanted time before the recording, a gap after a moment, or newly found damage, or nil.
 func (p *playback) warnOfLoss(past recording.Past, wanted time.Time) ui.Request {
 	if !wanted.IsZero() && past.From.Sub(wanted) >= time.Second { // the user types whole seconds
-		return warning("The recording begins later, at " + p.feed.data.Moment(past.From) + ". This is its first moment.")
+		return ui.Warning("The recording begins later, at " + p.feed.data.Moment(past.From) + ". This is its first moment.")
 	}
 	if gap := describeGap(past, &p.feed.data); gap != "" {
-		return warning(gap)
+		return ui.Warning(gap)
 	}
 	shown := p.feed.recorded()
 	isKnown := shown != nil && shown.Damage != ""
@@ -206,5 +207,5 @@ func (p *playback) warnOfLoss(past recording.Past, wanted time.Time) ui.Request 
 	if p.isReplay { // a folder continues with its next file
 		text = "The recording ends at " + p.feed.data.Moment(past.To)
 	}
-	return warning(text + ": " + past.Damage + ".")
+	return ui.Warning(text + ": " + past.Damage + ".")
 }

@@ -1,6 +1,8 @@
 package tui
 
-import "kdrill/tui/widgets/ui"
+import (
+	"kdrill/tui/widgets/ui"
+)
 
 // recall steps through the earlier texts of an input line.
 type recall struct {

@@ -7,6 +7,7 @@ import (
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
 	"kdrill/cluster"
+	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -78,7 +79,7 @@ func (r *rehearsal) askCopy() []ui.Request {
 	form := ui.Ask{Overlay: ask.CopyForm(r.cfg.Cluster, r.clusters.names(), draft)}
 	name, origin := r.cfg.Copier.Newest()
 	if name == "" {
-		return inOrder(form)
+		return ui.InOrder(form)
 	}
 	question := &ui.Confirm{
 		Title:   "Try on a local copy",
@@ -86,12 +87,12 @@ func (r *rehearsal) askCopy() []ui.Request {
 		Choices: []ui.Choice{{Name: "Switch to it", Act: quit{Outcome{Context: name, Plan: draft}}}, {Name: "New copy", Act: form}},
 	}
 	question.PreferAction()
-	return inOrder(ui.Ask{Overlay: question})
+	return ui.InOrder(ui.Ask{Overlay: question})
 }
 
 func (r *rehearsal) askBack() []ui.Request {
 	origin := r.feed.origin()
-	question := &ui.Confirm{Title: capital(origin.String()), Cancel: "Stay here"}
+	question := &ui.Confirm{Title: human.Capital(origin.String()), Cancel: "Stay here"}
 	for _, note := range r.cfg.CopyNotes {
 		question.Body = append(question.Body, ui.Plain(note))
 	}
@@ -109,5 +110,5 @@ func (r *rehearsal) askBack() []ui.Request {
 	if len(r.cfg.CopyNotes) > 4 { // a question does not scroll
 		question.Choices = append(question.Choices, ui.Choice{Name: "Show all", Act: ui.Ask{Overlay: all}})
 	}
-	return inOrder(ui.Ask{Overlay: question})
+	return ui.InOrder(ui.Ask{Overlay: question})
 }

@@ -67,7 +67,7 @@ func (r *router) open(p place) ui.Request {
 	r.load(p)
 	r.history = append(r.history, p)
 	r.at = len(r.history) - 1
-	return inOrder(leave, r.enter())
+	return ui.InOrder(leave, r.enter())
 }
 
 // withSelectedTopic gives the tab Records the topic that the user has looked at last, if it still exists.
@@ -106,7 +106,7 @@ func (r *router) redirect(p place) ui.Request {
 func (r *router) openNode(name string) ui.Request {
 	opened := r.open(place{screen: contract.NodesScreen})
 	if s, ok := r.screen().(*nodes.Screen); ok && name != "" && !s.Select(name) {
-		return inOrder(opened, warning("There is no node "+name+"."))
+		return ui.InOrder(opened, ui.Warning("There is no node "+name+"."))
 	}
 	return opened
 }
@@ -123,7 +123,7 @@ func (r *router) travel(steps int) ui.Request {
 	leave := r.leave()
 	r.at += steps
 	r.load(r.here())
-	return inOrder(leave, r.enter())
+	return ui.InOrder(leave, r.enter())
 }
 
 // back returns to the previous place, if there is one.

@@ -75,7 +75,7 @@ func (b *backend) describeRecord(at admin.Position) ui.Line {
 	case len(found) > 0 && found[0].Offset == at.Offset:
 		return wording.RecordLine(&found[0])
 	case ctx.Err() != nil:
-		return unreadable("it did not arrive within " + seconds(timeout))
+		return unreadable("it did not arrive within " + wording.Seconds(timeout))
 	case err != nil:
 		return unreadable(err.Error())
 	}

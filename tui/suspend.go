@@ -14,9 +14,12 @@ import (
 // inNormalMode runs a function while the terminal is in its normal mode. The console then sets the terminal up again.
 type inNormalMode func() error
 
-func (r inNormalMode) Run() error        { return r() }
-func (inNormalMode) SetStdin(io.Reader)  {}
+func (r inNormalMode) Run() error { return r() }
+
+func (inNormalMode) SetStdin(io.Reader) {}
+
 func (inNormalMode) SetStdout(io.Writer) {}
+
 func (inNormalMode) SetStderr(io.Writer) {}
 
 // suspend returns to the shell. It does not use [tea.Suspend], which waits forever if no shell controls the job, as in "docker run -it".

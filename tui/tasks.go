@@ -250,7 +250,7 @@ func (t *tasks) onLeave(resume string) (sentences []string) {
 // save starts to write records to a file.
 func (t *tasks) save(r contract.SaveRecords) ui.Request {
 	if err := t.begin(r); err != nil {
-		return refusal(err.Error())
+		return ui.Refusal(err.Error())
 	}
 	return t.backend.saveRecords(r)
 }

@@ -56,15 +56,11 @@ func (t *typeahead) add(input tea.Msg) (timer tea.Cmd) {
 		k.IsRepeat = k.IsRepeat || t.mayHoldEnter
 		input = k
 		t.enters++
-		timer = after(repeatDelay, enterReleased(t.enters))
+		timer = ui.After(repeatDelay, enterReleased(t.enters))
 	}
 	t.mayHoldEnter = isEnter
 	t.queue = append(t.queue, input)
 	return timer
-}
-
-func after(d time.Duration, msg tea.Msg) tea.Cmd {
-	return tea.Tick(d, func(time.Time) tea.Msg { return msg })
 }
 
 func (t *typeahead) onEnterReleased(enter enterReleased) {
@@ -83,7 +79,7 @@ func (t *typeahead) await(cause any) (timer tea.Cmd) {
 	if _, isCheck := cause.(*checking); isCheck {
 		return nil
 	}
-	return after(maxKeyWait, keyWaitEnded(t.waits))
+	return ui.After(maxKeyWait, keyWaitEnded(t.waits))
 }
 
 // onWaitEnded lets the keys pass. A change that was typed for a new topic must not reach another one, so it is dropped.
@@ -100,7 +96,7 @@ func (t *typeahead) onWaitEnded(wait keyWaitEnded) ui.Request {
 	}
 	dropped := len(t.queue) - first
 	t.queue = t.queue[:first]
-	return warning("Ignored " + human.Plural(dropped, "key") + ": the topic is not created yet.")
+	return ui.Warning("Ignored " + human.Plural(dropped, "key") + ": the topic is not created yet.")
 }
 
 // drop forgets the input for a target that will not come.
@@ -128,7 +124,7 @@ func mayChangeCluster(input tea.Msg) bool {
 func (m *Model) onInput(input tea.Msg) ui.Request {
 	k, _ := input.(tea.KeyPressMsg)
 	if second, isPair := m.afterEscape(k); isPair {
-		return inOrder(deliver{tea.KeyPressMsg{Code: tea.KeyEscape}}, deliver{second})
+		return ui.InOrder(deliver{tea.KeyPressMsg{Code: tea.KeyEscape}}, deliver{second})
 	}
 
 	_, isChecking := m.dialogs.top().(*checking)

@@ -105,3 +105,6 @@ func FirstClauses(text string, fits func(string) bool) (string, bool) {
 
 // WithoutLastSentence returns all sentences of a text but the last, so "" for a single one.
 func WithoutLastSentence(text string) string { return text[:strings.LastIndex(text, ". ")+1] }
+
+// Capital begins a text with a capital letter.
+func Capital(word string) string { return strings.ToUpper(word[:1]) + word[1:] }

@@ -3,6 +3,7 @@ package ui
 import (
 	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -78,3 +79,8 @@ const BoxMargins = 2 * boxMargin
 
 // room returns the number of lines below the title.
 func (b Box) room(width, height int) int { return height - max(len(b.Title.Wrap(width)), 1) - 1 }
+
+// After returns a command that sends a message later.
+func After(d time.Duration, msg tea.Msg) tea.Cmd {
+	return tea.Tick(d, func(time.Time) tea.Msg { return msg })
+}
