@@ -11,8 +11,14 @@ import (
 	"kdrill/cluster/fault"
 	"kdrill/internal/shell"
 	"kdrill/themes"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
+	"kdrill/tui/dialogs"
+	"kdrill/tui/feed"
+	"kdrill/tui/screens"
 	"kdrill/tui/shared/verbs"
+	"kdrill/tui/tasks"
+	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -20,11 +26,11 @@ import (
 // changes takes an action from its question to its result: it checks that the action is allowed, asks, starts it and reports.
 type changes struct {
 	cfg      *Config
-	backend  *backend
-	terminal *terminal
-	dialogs  *dialogs
-	feed     *feed
-	tasks    *tasks
+	backend  *backend.Backend
+	terminal *terminal.Terminal
+	dialogs  *dialogs.Stack
+	feed     *feed.Feed
+	tasks    *tasks.Tasks
 	router   *router
 
 	typeahead *typeahead
@@ -37,18 +43,18 @@ type changes struct {
 
 // ask opens an overlay, unless it is a question about an action that is not allowed here.
 func (c *changes) ask(o ui.Overlay) ui.Request {
-	if o == c.dialogs.repeatingForm() { // it has stayed open below its question
+	if o == c.dialogs.RepeatingForm() { // it has stayed open below its question
 		return nil
 	}
 	if question, ok := o.(*ui.Confirm); ok && len(question.Choices) > 0 {
-		if a, ok := question.Choices[0].Act.(contract.Action); ok && c.feed.forbidden(a) != "" {
-			return ui.Refusal(c.feed.forbidden(a))
+		if a, ok := question.Choices[0].Act.(contract.Action); ok && c.feed.Forbidden(a) != "" {
+			return ui.Refusal(c.feed.Forbidden(a))
 		}
 		if first := question.Choices[0]; !first.Danger && question.Type == "" && c.isHarmless(first.Act) {
 			question.PreferAction()
 		}
 	}
-	return c.dialogs.push(c.dialogs.restore(o))
+	return c.dialogs.Push(c.dialogs.Restore(o))
 }
 
 // isHarmless reports whether a request loses nothing, and interrupts no client. Its question does not preselect Cancel.
@@ -62,7 +68,7 @@ func (c *changes) isHarmless(r ui.Request) bool {
 	case operate.TurnConnectors:
 		return r.To == connect.Running
 	case contract.PlayDrill: // each fault of a lesson waits for a key
-		status := c.feed.data.Status
+		status := c.feed.Shown().Status
 		return r.IsGuided && status != nil && status.Attached == nil
 	}
 	return false
@@ -70,35 +76,34 @@ func (c *changes) isHarmless(r ui.Request) bool {
 
 // confirmProduction asks the user to type the name of a production cluster before a change, and then calls proceed.
 func (c *changes) confirmProduction(a contract.Action, proceed ui.Next) ui.Request {
-	if !c.cfg.Production || harmless(a) || c.feed.forbidden(a) != "" {
+	if !c.cfg.Production || feed.Harmless(a) || c.feed.Forbidden(a) != "" {
 		return proceed()
 	}
-	return c.dialogs.push(&ui.Confirm{
+	return c.dialogs.Push(&ui.Confirm{
 		Title: "Change " + c.cfg.Cluster, Body: []ui.Line{ui.Styled(themes.Bad, "This cluster is in production.")},
-		Same: c.feed.data.Line(a), Type: c.cfg.Cluster, Choices: []ui.Choice{{Name: "Continue", Danger: true, Act: proceed}},
+		Same: c.feed.Shown().Line(a), Type: c.cfg.Cluster, Choices: []ui.Choice{{Name: "Continue", Danger: true, Act: proceed}},
 	})
 }
 
 // do carries out an action if it is allowed.
 func (c *changes) do(a contract.Action) ui.Request {
-	if why := c.feed.forbidden(a); why != "" {
+	if why := c.feed.Forbidden(a); why != "" {
 		return ui.Refusal(why)
 	}
-	if err := c.tasks.begin(contract.Unwrap(a)); err != nil {
+	if err := c.tasks.Begin(contract.Unwrap(a)); err != nil {
 		return ui.Refusal(err.Error())
 	}
-	c.tasks.await(contract.Unwrap(a))
+	c.tasks.Await(contract.Unwrap(a))
 	c.awaited = contract.Unwrap(a).Line().String()
 	c.running = contract.Unwrap(a)
 	c.started++
-	run := c.backend.do(a, c.feed.data.Now)
+	c.feed.BeginAction(a)
+	run := c.backend.Do(a, c.feed.Shown().Now)
 	switch a := a.(type) {
 	case contract.Demo: // it takes seconds
-		return ui.InOrder(ui.Toast{Text: "Running " + c.feed.data.Line(a) + "."}, run)
+		return ui.InOrder(ui.Toast{Text: "Running " + c.feed.Shown().Line(a) + "."}, run)
 	case cluster.Order:
 		c.lastFault = a
-	case contract.Measure:
-		c.feed.endsMeasurement = a.Stop
 	}
 	return run
 }
@@ -107,28 +112,25 @@ func (c *changes) do(a contract.Action) ui.Request {
 func (c *changes) onDone(done contract.Done) ui.Request {
 	var then ui.Request
 	if first, rest, _ := strings.Cut(done.Result, "\n"); rest != "" {
-		then = c.dialogs.push(resultPager(done))
+		then = c.dialogs.Push(resultPager(done))
 		done.Result = first
 	}
 	if done.Measured != nil {
-		c.feed.newest().LastResult = verbs.MeasuredPager(done.Measured, c.feed.newest())
-		then = ui.InOrder(c.router.refresh(), c.dialogs.push(c.feed.newest().LastResult))
+		c.feed.Newest().LastResult = verbs.MeasuredPager(done.Measured, c.feed.Newest())
+		then = ui.InOrder(c.router.refresh(), c.dialogs.Push(c.feed.Newest().LastResult))
 	}
-	if _, isMeasure := done.Action.(contract.Measure); isMeasure {
-		c.feed.endsMeasurement = false
-	}
-	done.Took = max(0, c.feed.now.Sub(done.At))
-	c.feed.actions = append(c.feed.actions, done)
-	c.tasks.end(done.Action)
+	done.Took = max(0, c.feed.Now().Sub(done.At))
+	c.feed.EndAction(done)
+	c.tasks.End(done.Action)
 	c.endRunning(done)
-	sent := c.dialogs.takeForm(done.Action)
+	sent := c.dialogs.TakeForm(done.Action)
 	if c.showInForm(done, sent) {
 		return ui.InOrder(then, c.router.broadcast(done))
 	}
 	if done.Err != nil {
 		return ui.InOrder(then, c.onFailed(done, sent), c.router.broadcast(done))
 	}
-	c.backend.refresh()
+	c.backend.Refresh()
 	toast := ui.Toast{Text: done.Result}
 	switch a := done.Action.(type) {
 	case contract.StartCluster:
@@ -136,18 +138,18 @@ func (c *changes) onDone(done contract.Done) ui.Request {
 			then = quit{Outcome{Context: a.Name, Plan: a.Plan}}
 		}
 	case operate.CreateTopic:
-		here := c.router.here().screen
+		here := c.router.here().Screen
 		listsTopics := here == contract.TopicsScreen || here == contract.OverviewScreen || here == contract.TopicScreen
-		if listsTopics && c.dialogs.top() == nil { // the user may have begun to type something else
-			then = c.router.open(place{contract.TopicScreen, a.Topic})
+		if listsTopics && c.dialogs.Top() == nil { // the user may have begun to type something else
+			then = c.router.open(screens.Place{Screen: contract.TopicScreen, Arg: a.Topic})
 			toast.Text += ui.Keyed(" {t} tails it, {p} writes a record.")
 		}
 	case contract.Measure:
-		if !a.Stop && ui.Width(toast.Text) > c.terminal.width-2 {
+		if !a.Stop && ui.Width(toast.Text) > c.terminal.Width()-2 {
 			toast.Text = ui.Keyed("Writer and reader started. {W} stops them, and shows the result.")
 		}
 	case operate.CancelMoves:
-		then = c.tasks.moves.watch()
+		then = c.tasks.Moves().Watch()
 	}
 	return ui.InOrder(then, toast, c.router.broadcast(done))
 }
@@ -167,20 +169,20 @@ func (c *changes) endRunning(done contract.Done) {
 // same values. After another key, a form waits until the user opens it, because it would take keys that are meant for the screen.
 func (c *changes) onFailed(done contract.Done, sent *form.Form) ui.Request {
 	if _, hasStopped := errors.AsType[fault.FailedChange](done.Err); hasStopped { // a notice would cut the reason
-		c.backend.refresh()
-		return c.dialogs.push(stoppedRollPager(c.describeFailure(done)))
+		c.backend.Refresh()
+		return c.dialogs.Push(stoppedRollPager(c.describeFailure(done)))
 	}
-	isFree := c.dialogs.top() == nil
+	isFree := c.dialogs.Top() == nil
 	if sent != nil && isFree && c.awaited == done.Action.Line().String() {
-		return c.dialogs.push(sent.Refuse(done.Err))
+		return c.dialogs.Push(sent.Refuse(done.Err))
 	}
 	if o, writes := done.Action.(operate.Produce); writes && sent == nil && isFree {
-		return verbs.AskEdited(c.feed.data, o, done.Err)
+		return verbs.AskEdited(*c.feed.Shown(), o, done.Err)
 	}
 
-	c.backend.refresh()
+	c.backend.Refresh()
 	text := c.describeFailure(done)
-	if sent != nil && c.dialogs.setAside(sent.Refuse(done.Err), done.Action) {
+	if sent != nil && c.dialogs.SetAside(sent.Refuse(done.Err), done.Action) {
 		text = sent.Title + " failed: " + strings.TrimSuffix(text, ".") + ". The form has your input when you open it again."
 	}
 	return ui.Toast{Text: text, Role: themes.Bad}
@@ -188,7 +190,7 @@ func (c *changes) onFailed(done contract.Done, sent *form.Form) ui.Request {
 
 // showInForm reports whether the form for a record has stayed open, and shows the result there.
 func (c *changes) showInForm(done contract.Done, sent *form.Form) bool {
-	open := c.dialogs.repeatingForm()
+	open := c.dialogs.RepeatingForm()
 	_, writes := done.Action.(operate.Produce)
 	switch {
 	case !writes, open == nil, sent != nil && sent != open:
@@ -198,7 +200,7 @@ func (c *changes) showInForm(done contract.Done, sent *form.Form) bool {
 	default:
 		open.ShowResult(themes.Good, done.Result)
 	}
-	c.backend.refresh()
+	c.backend.Refresh()
 	return true
 }
 
@@ -208,7 +210,7 @@ func (c *changes) describeFailure(done contract.Done) string {
 	if _, isComplete := errors.AsType[shell.Advised](done.Err); isComplete || isElsewhere {
 		return done.Err.Error()
 	}
-	return c.feed.data.Advice(done.Err.Error())
+	return c.feed.Shown().Advice(done.Err.Error())
 }
 
 // stoppedRollPager shows why a node has failed with a change, and the way back.
@@ -227,4 +229,9 @@ func resultPager(done contract.Done) *ui.Pager {
 		}
 		return all
 	}}
+}
+
+// isIdle reports whether the console can open again without ending a dialog or a task of the user.
+func (c *changes) isIdle() bool {
+	return c.dialogs.Top() == nil && !c.feed.Playing() && c.tasks.Title() == ""
 }

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/ui"
 )
@@ -22,42 +23,39 @@ type checked struct {
 // preview asks for the changes of an operation.
 func (c *changes) preview(p contract.Preview) ui.Request {
 	_, isMover := p.Of.(operate.Mover)
-	onlyLooks := isMover && c.feed.moment() == nil // its screen refuses the start
-	if why := c.feed.forbidden(p.Of); why != "" && !onlyLooks {
+	onlyLooks := isMover && !c.feed.IsEarlier() // its screen refuses the start
+	if why := c.feed.Forbidden(p.Of); why != "" && !onlyLooks {
 		return ui.Refusal(why)
 	}
 	if p.Outdated == nil { // a repeated question has the warning already
 		p.Warning = strings.TrimSpace(p.Warning + " " + c.router.warnOfHiddenMarks(p.Of))
 	}
-	cover, plan := &checking{p}, c.backend.preview(p)
+	cover, plan := &checking{p}, c.backend.Preview(p)
 	check := tea.Cmd(func() tea.Msg { return checked{cover, deliver{plan()}} })
-	return ui.InOrder(c.dialogs.push(cover), check, ui.Toast{Text: "Checking the changes."})
+	return ui.InOrder(c.dialogs.Push(cover), check, ui.Toast{Text: "Checking the changes."})
 }
 
-// outdated is the result of an operation whose confirmed plan no longer holds. Nothing was changed.
-type outdated struct{ contract.Confirmed }
-
 // onOutdated asks again, with the current plan.
-func (c *changes) onOutdated(msg outdated) ui.Request {
-	c.tasks.end(msg.Of)
+func (c *changes) onOutdated(msg backend.Outdated) ui.Request {
+	c.tasks.End(msg.Of)
 	c.running = nil
-	c.backend.refresh()
+	c.backend.Refresh()
 	return c.preview(msg.Again())
 }
 
 // onChecked shows the question, unless the user has cancelled.
 func (c *changes) onChecked(msg checked) ui.Request {
-	if !c.dialogs.remove(msg.by) {
+	if !c.dialogs.Remove(msg.by) {
 		return nil
 	}
-	isLocal := c.feed.data.IsLocal()
+	isLocal := c.feed.Shown().IsLocal()
 	if len(c.typeahead.queue) > 0 && !isLocal { // the user has answered without seeing the question
-		c.dialogs.isRequested = false
+		c.dialogs.Expect(false)
 	}
 
 	from := c.router.here()
 	return ui.InOrder(msg.then, ui.Next(func() ui.Request {
-		top := c.dialogs.top()
+		top := c.dialogs.Top()
 		hasDialog := top != nil && top != ui.Overlay(msg.by.of.Form) // that form returns with a refusal
 		hasScreen := isLocal && c.router.here() != from
 		if !hasDialog && !hasScreen {

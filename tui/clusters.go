@@ -9,19 +9,22 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/cluster"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
+	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/ui"
 )
 
 // switcher knows the clusters that the user can switch to, and detects when the open one is replaced.
 type switcher struct {
-	backend   *backend
+	backend   *backend.Backend
 	name      string                              // of the open one
 	read      func(context.Context) []Choice      // see [Config.ReadContexts]
 	sizeOf    func(context.Context, string) int64 // see [Config.SizeOnDisk]
 	recreated func() bool                         // see [Config.Recreated]
 
+	canLaunch bool // the console may start and stop clusters
 	known     []Choice
 	list      *clusters.List // the one that was opened last, or nil
 	addresses []string       // of the brokers, from the supervisor
@@ -36,7 +39,7 @@ func (c *switcher) readAgain() tea.Cmd {
 		return nil
 	}
 	return func() tea.Msg {
-		ctx, cancel := context.WithTimeout(c.backend.ctx, actionTimeout)
+		ctx, cancel := context.WithTimeout(c.backend.Context(), backend.ActionTimeout)
 		defer cancel()
 		return choicesMsg(c.read(ctx))
 	}
@@ -48,13 +51,13 @@ func (c *switcher) readNow() {
 	if c.read == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(c.backend.ctx, timeout)
+	ctx, cancel := context.WithTimeout(c.backend.Context(), timeout)
 	defer cancel()
 	c.known = c.read(ctx)
 }
 
 func (c *switcher) openList(filter string) ui.Request {
-	c.list = clusters.NewList(c.known, c.name, filter, c.backend.launcher != nil)
+	c.list = clusters.NewList(c.known, c.name, filter, c.canLaunch)
 	return ui.InOrder(ui.Ask{Overlay: c.list}, c.readAgain(), c.readSizes())
 }
 
@@ -67,7 +70,7 @@ func (c *switcher) readSizes() tea.Cmd {
 		sizes := clusters.Sizes{}
 		for _, e := range known {
 			if e.Folder != "" {
-				sizes[e.Name] = c.sizeOf(c.backend.ctx, e.Folder)
+				sizes[e.Name] = c.sizeOf(c.backend.Context(), e.Folder)
 			}
 		}
 		return sizes
@@ -110,7 +113,7 @@ func (c *switcher) movedAway(addresses []string) bool {
 // names reads the clusters when they are first needed. That asks each local one, which would delay the first row.
 func (c *switcher) names() (names []string) {
 	if c.known == nil && c.read != nil {
-		c.known = c.read(c.backend.ctx)
+		c.known = c.read(c.backend.Context())
 	}
 	for _, choice := range c.known {
 		names = append(names, choice.Name)
@@ -136,4 +139,11 @@ func (c *switcher) where(word, name string) string {
 		}
 	}
 	return ""
+}
+
+func (c *switcher) askNew(r contract.AskCluster) ui.Request {
+	if !c.canLaunch {
+		return ui.Refusal(backend.ErrNoLauncher.Error())
+	}
+	return ui.Ask{Overlay: ask.NewCluster(r, c.names())}
 }

@@ -30,14 +30,10 @@ func (m *Model) serveClusters(r ui.Request) ui.Request {
 	case clusters.Connected:
 		return m.exit.confirmSwitch(quit{Outcome{Context: r.Name}})
 	case clusters.AskConnect:
-		if m.backend.connector == nil {
+		if m.cfg.Connector == nil {
 			return ui.Refusal("a replay connects to no cluster")
 		}
 		return clusters.Connect(r.Address, m.clusters.known)
-	case clusters.Check:
-		return m.backend.checkConnection(r.Attempt)
-	case clusters.Keep:
-		return m.backend.keepConnection(r.Attempt)
 	}
 	return nil
 }

@@ -1,93 +1,91 @@
 package tui
 
 import (
-	"path"
 	"slices"
 	"strings"
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
 	"kdrill/internal/human"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
+	"kdrill/tui/dialogs/palette"
+	"kdrill/tui/feed"
+	"kdrill/tui/screens"
 	"kdrill/tui/shared/verbs"
+	"kdrill/tui/terminal"
+	"kdrill/tui/widgets/recall"
 	"kdrill/tui/widgets/ui"
 )
 
-// commandLine has the commands that the user types after a colon. A [palette] reads and completes them.
+// commandLine has the commands that the user types after a colon. A [palette.Palette] reads and completes them.
 type commandLine struct {
-	backend     *backend
-	terminal    *terminal
-	feed        *feed
+	backend     *backend.Backend
+	terminal    *terminal.Terminal
+	feed        *feed.Feed
 	clusters    *switcher
 	router      *router
-	playback    *playback
+	playback    *feed.Playback
 	changes     *changes
 	exit        *exit
-	inputs      *inputs
+	inputs      *recall.Lists
 	consoleKeys func() []ui.Key
 }
 
-// command is one command of the command line.
-type command struct {
-	names string // separated by spaces; completion uses the first one
-	does  string
-	args  func() []string // suggestions for the argument, nil if it takes none
-	run   func(arg string) ui.Request
-}
-
-// all returns the commands, in the order of the suggestions.
-func (c *commandLine) all() []command {
-	var opening, lists, faults []command
-	for i := range screens {
-		s := &screens[i]
-		opens := command{s.command.names, s.command.does, c.suggest(s.command.args), s.runCommand}
+// Commands returns the commands, in the order of the suggestions.
+func (c *commandLine) Commands() []palette.Command {
+	var opening, lists, faults []palette.Command
+	for i := range screens.All {
+		s := &screens.All[i]
+		opens := palette.Command{Names: s.Command.Names, Does: s.Command.Does, Args: c.suggest(s.Command.Args), Run: s.RunCommand}
 		switch {
-		case opens.names == "":
-		case s.isList:
+		case opens.Names == "":
+		case s.IsList:
 			lists = append(lists, opens)
-		case s.name == contract.ManageScreen:
-			opening = slices.Concat(opening, c.examining(), []command{opens})
+		case s.Name == contract.ManageScreen:
+			opening = slices.Concat(opening, c.examining(), []palette.Command{opens})
 		default:
 			opening = append(opening, opens)
 		}
 	}
 	for _, f := range fault.Commands() {
 		cause := func(arg string) ui.Request { return c.cause(f.Verb, arg) }
-		faults = append(faults, command{string(f.Verb), f.Does, c.suggest(nodesAndRoles), cause})
+		faults = append(faults, palette.Command{Names: string(f.Verb), Does: f.Does, Args: c.suggest(screens.NodesAndRoles), Run: cause})
 	}
 	return slices.Concat(opening, c.others(), lists, faults)
 }
 
 // examining returns the commands for a first look at a cluster, which precede those for its administration.
-func (c *commandLine) examining() []command {
-	demo := func(string) ui.Request { return verbs.DemoKey(c.feed.data).Press() }
-	doctor := func(string) ui.Request { return c.backend.examine() }
-	return []command{
-		{"at", "show the cluster as it was: at 12:04, or at 10m for ten minutes ago", nil, c.playback.lookAt},
-		{"demo", "start a small shop with a problem to find, or remove it", nil, demo},
-		{"doctor", "find out why the cluster is unreachable, and how to fix it", nil, doctor},
+func (c *commandLine) examining() []palette.Command {
+	demo := func(string) ui.Request { return verbs.DemoKey(*c.feed.Shown()).Press() }
+	doctor := func(string) ui.Request { return c.backend.Examine() }
+	return []palette.Command{
+		{Names: "at", Does: "show the cluster as it was: at 12:04, or at 10m for ten minutes ago", Args: nil, Run: c.playback.LookAt},
+		{Names: "demo", Does: "start a small shop with a problem to find, or remove it", Args: nil, Run: demo},
+		{Names: "doctor", Does: "find out why the cluster is unreachable, and how to fix it", Args: nil, Run: doctor},
 	}
 }
 
-func (c *commandLine) others() []command {
+func (c *commandLine) others() []palette.Command {
 	up := func(name string) ui.Request { return contract.AskCluster{Name: name} }
 	elect := func(string) ui.Request { return verbs.AskElect(nil) }
-	help := func(string) ui.Request { return ui.Ask{Overlay: newHelp(c.router, c.consoleKeys())} }
+	help := func(string) ui.Request { return c.router.help(c.consoleKeys()) }
+	saveTheme := func(string) ui.Request { return c.terminal.SaveTheme() }
 	leave := func(string) ui.Request { return ui.InOrder(ui.Open{Screen: contract.OverviewScreen}, c.exit.ask()) }
-	return []command{
-		{"logs log", "the log of a node", c.suggest(nodesAndRoles), c.openLog},
-		{"ctx context clusters", "list the clusters, or open one by its name or HOST:PORT", c.clusters.names, c.switchCluster},
-		{"up", "start another local cluster, and switch to it", nil, up},
-		{"add", "add a node to the local cluster", c.suggest(verbs.AddableRoles), c.addNode},
-		{"heal", "undo all faults, or the faults of a node", c.suggest(nodesAndRoles), c.heal},
-		{"elect", "elect the preferred leaders of all partitions", nil, elect},
-		{"balance", "plan a balance of the brokers, with all topics or some", c.suggest(topicNames), planBalance},
-		{"theme", "change the colours, with a preview: a name, or a base16 file", c.terminal.themeNames, c.changeTheme},
-		{"save-theme", "keep the present theme for later consoles", nil, c.saveTheme},
-		{"help", "help for this screen", nil, help},
-		{"quit q", "leave the console", nil, leave},
-		{"measure", "measure how faults affect clients of a topic, or stop and see the verdict", c.suggest(topicNames), c.measure},
-		{"mark", "record a fault that kdrill did not cause", c.suggest(seenNodes), c.mark},
+	return []palette.Command{
+		{Names: "logs log", Does: "the log of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.openLog},
+		{Names: "ctx context clusters", Does: "list the clusters, or open one by its name or HOST:PORT", Args: c.clusters.names, Run: c.switchCluster},
+		{Names: "up", Does: "start another local cluster, and switch to it", Args: nil, Run: up},
+		{Names: "add", Does: "add a node to the local cluster", Args: c.suggest(verbs.AddableRoles), Run: c.addNode},
+		{Names: "heal", Does: "undo all faults, or the faults of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.heal},
+		{Names: "elect", Does: "elect the preferred leaders of all partitions", Args: nil, Run: elect},
+		{Names: "balance", Does: "plan a balance of the brokers, with all topics or some", Args: c.suggest(screens.TopicNames), Run: planBalance},
+		{Names: "theme", Does: "change the colours, with a preview: a name, or a base16 file", Args: c.terminal.ThemeNames, Run: c.changeTheme},
+		{Names: "save-theme", Does: "keep the present theme for later consoles", Args: nil, Run: saveTheme},
+		{Names: "help", Does: "help for this screen", Args: nil, Run: help},
+		{Names: "quit q", Does: "leave the console", Args: nil, Run: leave},
+		{Names: "measure", Does: "measure how faults affect clients of a topic, or stop and see the verdict", Args: c.suggest(screens.TopicNames), Run: c.measure},
+		{Names: "mark", Does: "record a fault that kdrill did not cause", Args: c.suggest(screens.SeenNodes), Run: c.mark},
 	}
 }
 
@@ -96,21 +94,33 @@ func (c *commandLine) suggest(args func(*contract.Data) []string) func() []strin
 	if args == nil {
 		return nil
 	}
-	return func() []string { return args(&c.feed.data) }
+	return func() []string { return args(c.feed.Shown()) }
 }
 
 // run runs a line that the user typed.
-func (c *commandLine) run(line string) ui.Request {
-	word, arg, _ := strings.Cut(strings.TrimSpace(strings.TrimPrefix(line, ":")), " ")
-	if word == "" {
-		return nil
+func (c *commandLine) run(line string) ui.Request { return palette.Run(c.Commands(), line) }
+
+// Names implements [palette.Source].
+func (c *commandLine) Names() []palette.Names {
+	d := c.feed.Shown()
+	return []palette.Names{
+		{Command: "topic", All: screens.TopicNames(d)},
+		{Command: "group", All: screens.GroupNames(d)},
+		{Command: "client", All: screens.ClientNames(d)},
+		{Command: "node", All: screens.SeenNodes(d)},
+		{Command: "ctx", All: c.clusters.names()},
 	}
-	for _, o := range c.all() {
-		if slices.Contains(strings.Fields(o.names), word) {
-			return o.run(strings.TrimSpace(arg))
-		}
-	}
-	return ui.Warning("There is no command or name " + word + ui.Keyed(". Press {:} to see the commands."))
+}
+
+// Describe implements [palette.Source].
+func (c *commandLine) Describe(command, arg string) string { return c.clusters.where(command, arg) }
+
+// Keys implements [palette.Source].
+func (c *commandLine) Keys() []ui.Key { return append(c.router.screen().Keys(), c.consoleKeys()...) }
+
+// KeysOf implements [palette.Source].
+func (c *commandLine) KeysOf(screen ui.ScreenName) []ui.Key {
+	return c.router.newScreen(screens.Place{Screen: screen}).Keys()
 }
 
 func (c *commandLine) cause(verb cluster.Verb, arg string) ui.Request {
@@ -121,8 +131,8 @@ func (c *commandLine) cause(verb cluster.Verb, arg string) ui.Request {
 	if err != nil {
 		return ui.Warning(human.Capital(err.Error()) + ".")
 	}
-	o = fault.Recall(o, c.feed.newest().Status)
-	if o.Nodes, err = c.feed.resolve(o.Words); err != nil {
+	o = fault.Recall(o, c.feed.Newest().Status)
+	if o.Nodes, err = c.feed.Resolve(o.Words); err != nil {
 		return ui.Refusal(err.Error())
 	}
 	if slices.Equal(o.Nodes, o.Words) {
@@ -132,11 +142,11 @@ func (c *commandLine) cause(verb cluster.Verb, arg string) ui.Request {
 }
 
 func (c *commandLine) addNode(role string) ui.Request {
-	return verbs.AddNodeKey(c.feed.data, role).Press()
+	return verbs.AddNodeKey(*c.feed.Shown(), role).Press()
 }
 
 func (c *commandLine) heal(arg string) ui.Request {
-	d := &c.feed.data
+	d := c.feed.Shown()
 	if d.Access.NoFaults != "" && arg == "" && len(d.Apps.Faults) > 0 {
 		return c.changes.do(contract.HealClients{})
 	}
@@ -146,7 +156,7 @@ func (c *commandLine) heal(arg string) ui.Request {
 	if words := strings.Fields(arg); fault.AreIDs(words) {
 		return c.changes.do(contract.Heal{Nodes: words})
 	}
-	nodes, err := c.feed.resolve(strings.Fields(arg))
+	nodes, err := c.feed.Resolve(strings.Fields(arg))
 	if err != nil {
 		return ui.Refusal(err.Error())
 	}
@@ -157,11 +167,11 @@ func (c *commandLine) measure(topic string) ui.Request {
 	missing := "name a topic, as in :measure orders"
 	if topic != "" {
 		missing = ""
-		if !slices.Contains(topicNames(&c.feed.data), topic) {
+		if !slices.Contains(screens.TopicNames(c.feed.Shown()), topic) {
 			missing = "there is no topic " + topic
 		}
 	}
-	return verbs.MeasureKey(c.feed.data, topic, missing).Press()
+	return verbs.MeasureKey(*c.feed.Shown(), topic, missing).Press()
 }
 
 func (c *commandLine) mark(arg string) ui.Request {
@@ -176,7 +186,7 @@ func (c *commandLine) openLog(word string) ui.Request {
 	if word == "" {
 		return ui.Open{Screen: contract.NodesScreen}
 	}
-	nodes, err := c.feed.resolve([]string{word})
+	nodes, err := c.feed.Resolve([]string{word})
 	if err != nil {
 		return ui.Refusal(err.Error())
 	}
@@ -186,18 +196,29 @@ func (c *commandLine) openLog(word string) ui.Request {
 	return ui.Open{Screen: contract.LogScreen, Arg: nodes[0]}
 }
 
-func showNode(name string) ui.Request { return contract.ShowNode{Name: name} }
-
-func findRecords(filter string) ui.Request {
-	if filter == "" {
-		return append(contract.Scope{}.Search(), contract.AskFilter{})
+// openPalette returns the action of a key that opens the command line with a text.
+func (c *commandLine) openPalette(text string) func() []ui.Request {
+	return func() []ui.Request {
+		p := palette.New(c, text, c.inputs.Earlier(recall.CommandLines, ""))
+		return []ui.Request{ui.Ask{Overlay: p}, c.clusters.readAgain()}
 	}
-	return ui.InOrder(rememberInput{recordFilters, filter}, contract.Scope{Filter: filter}.Search())
 }
 
-func openZnode(at string) ui.Request {
-	if at != "" {
-		at = path.Clean("/" + at)
+const themeCommand = "theme "
+
+// changeTheme runs :theme. Without a name, it lists the themes.
+func (c *commandLine) changeTheme(name string) ui.Request {
+	if name == "" {
+		return c.openPalette(themeCommand)()
 	}
-	return ui.Open{Screen: contract.ZnodesScreen, Arg: at}
+	return c.terminal.ChooseTheme(name)
+}
+
+// Preview implements [palette.Source].
+func (c *commandLine) Preview(line string) string {
+	name, isTheme := strings.CutPrefix(line, themeCommand)
+	if !isTheme {
+		name = ""
+	}
+	return c.terminal.PreviewTheme(name)
 }

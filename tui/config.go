@@ -1,28 +1,24 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"io"
-	"iter"
 	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/apps"
 	"kdrill/admin/doctor"
-	"kdrill/admin/inspect"
-	"kdrill/admin/kclient"
-	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
-	"kdrill/admin/records"
-	"kdrill/admin/records/schemas"
-	"kdrill/admin/zookeeper/znodes"
 	"kdrill/cluster"
-	"kdrill/cluster/fault"
-	"kdrill/cluster/measure"
 	"kdrill/internal/background"
 	"kdrill/themes"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
+	"kdrill/tui/feed"
+	"kdrill/tui/screens"
+	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -38,7 +34,7 @@ type Config struct {
 	ReadContexts func(context.Context) []Choice
 	// SizeOnDisk returns the bytes in the folder of a local cluster, or -1. It may be nil.
 	SizeOnDisk func(ctx context.Context, folder string) int64
-	Connector  Connector // nil in a replay
+	Connector  backend.Connector // nil in a replay
 
 	Flags    string            // selects this cluster in a command line: "--cluster other"
 	Services contract.Services // select its schema registry and Kafka Connect
@@ -53,20 +49,20 @@ type Config struct {
 	Statuses  <-chan cluster.Status // nil without a supervisor; the newest value wins
 	Apps      <-chan apps.View      // the applications that use the proxy; the newest value wins
 
-	Observer Observer
-	Kafka    Kafka
-	Znodes   Znodes   // nil where no ZooKeeper is known
-	Nodes    Nodes    // nil without a supervisor
-	Clients  Clients  // nil without a supervisor
-	Demo     Demo     // nil for a cluster that kdrill did not start
-	Launcher Launcher // nil if the console must not start processes
-	Copier   Copier   // likewise
-	Marks    Marks
-	Proxy    Proxy
-	Drills   Drills  // nil without a supervisor
-	Past     Past    // nil if nothing can be recorded
-	Layouts  Layouts // nil to remember nothing
-	Mutes    Mutes   // nil to remember nothing
+	Observer backend.Observer
+	Kafka    backend.Kafka
+	Znodes   backend.Znodes   // nil where no ZooKeeper is known
+	Nodes    backend.Nodes    // nil without a supervisor
+	Clients  backend.Clients  // nil without a supervisor
+	Demo     backend.Demo     // nil for a cluster that kdrill did not start
+	Launcher backend.Launcher // nil if the console must not start processes
+	Copier   backend.Copier   // likewise
+	Marks    backend.Marks
+	Proxy    backend.Proxy
+	Drills   backend.Drills      // nil without a supervisor
+	Past     Past                // nil if nothing can be recorded
+	Layouts  screens.LayoutStore // nil to remember nothing
+	Mutes    backend.Mutes       // nil to remember nothing
 	// SharedMutes come from a file, which the console does not change.
 	SharedMutes admin.Mutes
 	// CopyNotes describe how the cluster differs from its original, if it is a copy.
@@ -94,12 +90,13 @@ type Config struct {
 	MayStop  bool
 	Theme    string // a name in Themes, or a file; empty asks the terminal
 	Themes   themes.Catalog
-	Glyphs   string // empty for [AutoGlyphs]
+	Glyphs   string // empty for [terminal.AutoGlyphs]
 	Mouse    bool
 	Keys     ui.Keymap // the user's own keys
 	Notice   string    // a sentence about what happened before the start, empty for none
 	Command  string    // a command to run at the start: "topic orders"
 	Interval time.Duration
+	Location *time.Location // of the times on the screens; nil for the local one
 
 	// SaveTheme stores a theme for later consoles, and returns where. It may be nil.
 	SaveTheme func(name string) (where string, err error)
@@ -115,122 +112,6 @@ type Config struct {
 // Choice is a cluster that the user can switch to.
 type Choice = clusters.Entry
 
-// Connector connects to the clusters that the user describes in a form.
-type Connector interface {
-	// Check logs in. The error is a [doctor.Finding] if the connection has failed.
-	Check(ctx context.Context, a clusters.Attempt) error
-	// Keep returns the name for [Outcome.Context]. It saves a connection that has a name of its own.
-	Keep(a clusters.Attempt) (name string, err error)
-}
-
-// Observer reads the state of the cluster.
-type Observer interface {
-	SetInterest(admin.Interest)
-	SetInterval(time.Duration)
-	Refresh()
-	NoteUse()
-}
-
-// Kafka carries out operations, and reads what no snapshot has.
-type Kafka interface {
-	Do(ctx context.Context, o operate.Operation) (done string, err error)
-	// Plan returns the changes that an operation would make.
-	Plan(ctx context.Context, o operate.Operation) (operate.Plan, error)
-	// Permitted returns an error only if the brokers report that the user lacks a permission for an operation.
-	Permitted(ctx context.Context, o operate.Operation) error
-	// Copy copies records and reports its progress.
-	Copy(ctx context.Context, o operate.CopyRecords, report func(string)) (done string, err error)
-	// Move carries out a plan of moves to its end.
-	Move(ctx context.Context, o operate.Mover, listener reassign.Listener) (done string, err error)
-	// WatchMoves reports the progress of moving replicas, until report returns false.
-	WatchMoves(ctx context.Context, report func(reassign.Progress) bool) error
-	// MayHavePlan reports whether an unfinished plan may be stored for a cluster. It sends no request.
-	MayHavePlan(clusterID string) bool
-	TopicConfigs(ctx context.Context, topic string) ([]kclient.ConfigEntry, error)
-	// TopicDefaults returns the configs that a new topic would inherit.
-	TopicDefaults(ctx context.Context) (map[string]string, error)
-	// Offers returns the schemas for a new record of a topic, or those of a decoded record if like is not nil.
-	Offers(ctx context.Context, topic string, like *records.Record) schemas.Offers
-	// Subjects returns the names of the registry's subjects, and Schema one of its schemas.
-	Subjects(ctx context.Context) ([]string, error)
-	Schema(ctx context.Context, name string) schemas.Offer
-	// Inspect reads a list that no snapshot has.
-	Inspect(ctx context.Context, p inspect.Page) (*inspect.List, error)
-	Tail(ctx context.Context, spec records.Spec) (*records.Tail, error)
-}
-
-// Znodes reads, watches and changes the znodes of ZooKeeper.
-type Znodes interface {
-	// Browse returns a browser that shows spec. It does not wait for ZooKeeper.
-	Browse(spec znodes.Spec) (Browser, error)
-	Do(ctx context.Context, o operate.OnZnode) (done string, err error)
-	// Plan returns the changes that an operation would make.
-	Plan(ctx context.Context, o operate.OnZnode) (operate.Plan, error)
-}
-
-// Browser follows a part of the tree of znodes while Run is running.
-type Browser interface {
-	Show(spec znodes.Spec)
-	Views() <-chan *znodes.View // newest wins; closed when Run returns
-	Run(ctx context.Context) error
-}
-
-// Nodes is the supervisor of a local cluster.
-type Nodes interface {
-	fault.Healer
-	Log(ctx context.Context, node string, lines int, follow bool) iter.Seq2[string, error]
-}
-
-// Launcher starts and stops nodes and clusters on this machine. Its methods wait for the result.
-type Launcher interface {
-	// AddNode adds a node to the open cluster.
-	AddNode(ctx context.Context, role cluster.Role, report func(fault.Step)) (cluster.NodeStatus, error)
-	// StartCluster creates or starts a cluster with the flags of kdrill up.
-	StartCluster(ctx context.Context, name string, flags []string) error
-	StopCluster(ctx context.Context, name string) error
-	// RemoveCluster deletes a local cluster with its data, or a context.
-	RemoveCluster(ctx context.Context, e Choice) error
-}
-
-// Copier starts local copies of the open cluster.
-type Copier interface {
-	// Copy takes further flags of kdrill up --like, and returns when the copy is complete.
-	Copy(ctx context.Context, name string, flags []string, report func(step string)) error
-	// Newest returns the newest copy. The name is empty if there is none.
-	Newest() (name string, origin cluster.Origin)
-}
-
-// Marks records faults that kdrill did not cause, and returns a sentence about the result.
-type Marks interface {
-	Mark(ctx context.Context, m fault.Marked) (string, error)
-}
-
-// Clients starts and stops clients that measure the effects of faults.
-type Clients interface {
-	// Start returns a description of the clients.
-	Start(ctx context.Context, c measure.Choice) (string, error)
-	// Add starts one consumer or writer on the topic itself, and describes it.
-	Add(ctx context.Context, a measure.Addition) (string, error)
-	// Stop returns the verdict, also together with the error of a cleanup.
-	Stop(ctx context.Context) (measure.Verdict, error)
-}
-
-// Demo starts and removes the shop of the demo.
-type Demo interface {
-	Start(ctx context.Context) error
-	Stop(ctx context.Context) error
-}
-
-// Proxy is the proxy between applications and the cluster.
-type Proxy interface {
-	// Start starts the proxy if none runs, and returns its address.
-	Start(ctx context.Context) (string, error)
-	// Fail begins a fault for applications.
-	Fail(ctx context.Context, f apps.Fault) error
-	// Heal ends all faults for applications, and returns their number.
-	Heal(ctx context.Context) (int, error)
-}
-
 // Outcome is how the user left the console.
 type Outcome struct {
 	Stop    bool   // stop the local cluster
@@ -239,3 +120,59 @@ type Outcome struct {
 
 	Plan reassign.Work // for [Config.Plan] of the next cluster
 }
+
+func (cfg *Config) services() backend.Services {
+	return backend.Services{
+		Cluster: cfg.Cluster, FollowsStatus: cfg.Statuses != nil,
+		Observer: cfg.Observer, Kafka: cfg.Kafka, Znodes: cfg.Znodes, Nodes: cfg.Nodes, Clients: cfg.Clients, Demo: cfg.Demo,
+		Launcher: cfg.Launcher, Copier: cfg.Copier, Connector: cfg.Connector, Drills: cfg.Drills, Marks: cfg.Marks, Proxy: cfg.Proxy,
+		Mutes: cfg.Mutes, Archive: cfg.Past, Examine: cfg.Examine,
+	}
+}
+
+func (cfg *Config) terminal() terminal.Config {
+	return terminal.Config{
+		Theme: cfg.Theme, Themes: cfg.Themes, SaveTheme: cfg.SaveTheme, Glyphs: cfg.Glyphs, Environment: cfg.Environment,
+		LendKeyboard: cfg.LendKeyboard,
+	}
+}
+
+func (cfg *Config) feed(columns int) feed.Config {
+	first := contract.Data{
+		Interval: cfg.Interval, Access: access(*cfg), Page: 15, Columns: columns, Flags: cfg.Flags, Services: cfg.Services,
+		SharedMutes: cfg.SharedMutes, AddFlags: cfg.AddFlags, Location: cfg.Location,
+	}
+	if cfg.Mutes != nil {
+		first.Muted = cfg.Mutes.Muted(cfg.Cluster)
+	}
+	return feed.Config{Data: first, FirstStatus: cfg.FirstStatus, OtherAnswers: cfg.OtherAnswers}
+}
+
+// Past is a recording of the cluster.
+type Past interface {
+	feed.Recording
+	backend.Archive
+}
+
+// access returns why changes and faults are disabled.
+func access(cfg Config) contract.Access {
+	var a contract.Access
+	switch {
+	case cfg.ReadOnly && cfg.Targets:
+		a.NoWrites = notStarted
+	case cfg.ReadOnly && cfg.Nodes == nil:
+		a.NoWrites = cmp.Or(cfg.Why, notStarted)
+		a.NoFaults = noSupervisor
+	case cfg.ReadOnly:
+		a.NoFaults = "the console was started with --read-only"
+		a.NoWrites = a.NoFaults
+	case cfg.Nodes == nil:
+		a.NoFaults = noSupervisor
+	}
+	return a
+}
+
+const (
+	notStarted   = "kdrill did not start this cluster: to allow changes, start the console with --read-only=false"
+	noSupervisor = "kdrill did not start this cluster, so it cannot cause faults on its nodes"
+)

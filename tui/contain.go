@@ -9,6 +9,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -53,20 +54,20 @@ func (b *brokenScreen) Leave() (requests []ui.Request) {
 }
 
 // call runs code of the screen at a place, and replaces the screen if that panics.
-func (r *router) call(p place, use func(contract.Screen) []ui.Request) (requests []ui.Request) {
+func (r *router) call(p screens.Place, use func(contract.Screen) []ui.Request) (requests []ui.Request) {
 	if err := background.Contain("a screen", func() { requests = use(r.kept[p]) }); err != nil {
 		r.markBroken(p, err)
 	}
 	return requests
 }
 
-func (r *router) markBroken(p place, err error) {
+func (r *router) markBroken(p screens.Place, err error) {
 	if !r.isBroken(p) {
-		r.kept[p] = &brokenScreen{was: r.kept[p], title: human.Capital(string(p.screen)), err: err, retryAt: r.feed.now.Add(retryScreenAfter)}
+		r.kept[p] = &brokenScreen{was: r.kept[p], title: human.Capital(string(p.Screen)), err: err, retryAt: r.feed.Now().Add(retryScreenAfter)}
 	}
 }
 
-func (r *router) isBroken(p place) bool {
+func (r *router) isBroken(p screens.Place) bool {
 	_, isBroken := r.kept[p].(*brokenScreen)
 	return isBroken
 }
@@ -74,12 +75,12 @@ func (r *router) isBroken(p place) bool {
 // retryBroken creates the open screen again, some time after it has panicked.
 func (r *router) retryBroken() ui.Request {
 	b, isBroken := r.screen().(*brokenScreen)
-	if !isBroken || r.feed.now.Before(b.retryAt) {
+	if !isBroken || r.feed.Now().Before(b.retryAt) {
 		return nil
 	}
 	left := b.Leave()
 	r.load(r.here())
-	return ui.InOrder(left, r.enter())
+	return ui.InOrder(left, r.Enter())
 }
 
 // contained returns a command whose panic becomes a notice. Bubble Tea would end the console.
@@ -105,7 +106,7 @@ func (m *Model) onPanic(msg tea.Msg, err error) {
 	m.showBug(err)
 	switch msg.(type) {
 	case tea.KeyPressMsg, tea.PasteMsg, tea.MouseClickMsg, tea.MouseWheelMsg:
-		if !m.dialogs.closeTop() {
+		if !m.dialogs.CloseTop() {
 			m.router.markBroken(m.router.here(), err)
 		}
 	}
@@ -113,14 +114,14 @@ func (m *Model) onPanic(msg tea.Msg, err error) {
 
 // showBug shows the line about a bug until the next key.
 func (m *Model) showBug(err error) {
-	m.notice.greet(ui.Warning(human.Capital(err.Error())), m.feed.now)
+	m.notice.greet(ui.Warning(human.Capital(err.Error())), m.feed.Now())
 }
 
 // drawContained draws the frame. After a panic, it tries without the dialogs, and then without the open screen.
 func (m *Model) drawContained() (frame string) {
-	draw := func() error { return background.Contain("the display", func() { frame = m.draw() }) }
+	draw := func() error { return background.Contain("the display", func() { frame = m.Draw() }) }
 	err := draw()
-	for err != nil && m.dialogs.closeTop() {
+	for err != nil && m.dialogs.CloseTop() {
 		m.showBug(err)
 		err = draw()
 	}
@@ -137,20 +138,13 @@ func (m *Model) drawContained() (frame string) {
 // drawBare draws only an error.
 func (m *Model) drawBare(err error) string {
 	t := m.terminal
-	return ui.Lines(t.theme, t.width, t.height, ui.Wrap(themes.Bad, human.Capital(err.Error()), t.width)...)
+	return ui.Lines(t.Theme(), t.Width(), t.Height(), ui.Wrap(themes.Bad, human.Capital(err.Error()), t.Width())...)
 }
 
 // drawLines returns what draw draws above or below the screen, or else one line about its panic.
 func (m *Model) drawLines(draw func() []ui.Line) (lines []ui.Line) {
 	if err := background.Contain("a line of the display", func() { lines = draw() }); err != nil {
-		return []ui.Line{ui.Styled(themes.Bad, " "+human.Capital(err.Error())).Cut(m.terminal.width)}
+		return []ui.Line{ui.Styled(themes.Bad, " "+human.Capital(err.Error())).Cut(m.terminal.Width())}
 	}
 	return lines
-}
-
-// analyse runs an analysis of the console's data. If it panics, reset makes its results unknown.
-func analyse(part string, analysis, reset func()) {
-	if background.Contain(part, analysis) != nil {
-		reset()
-	}
 }

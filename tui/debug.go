@@ -17,12 +17,12 @@ func logged(to io.Writer) func(tea.Model, tea.Msg) tea.Msg {
 		detail := ""
 		switch msg := msg.(type) {
 		case tea.KeyPressMsg:
-			if m, ok := model.(*Model); ok && m.dialogs.top() == nil { // a form may get secrets
-				detail = fmt.Sprintf("%s screen=%s", msg.Keystroke(), m.router.here().screen)
+			if m, ok := model.(*Model); ok && m.dialogs.Top() == nil { // a form may get secrets
+				detail = fmt.Sprintf("%s screen=%s", msg.Keystroke(), m.router.here().Screen)
 			}
 		case tea.WindowSizeMsg:
 			detail = fmt.Sprintf("%dx%d", msg.Width, msg.Height)
-		case tickMsg:
+		case TickMsg:
 			heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 			metrics.Read(heap)
 			detail = fmt.Sprintf("goroutines=%d heap=%d", runtime.NumGoroutine(), heap[0].Value.Uint64())

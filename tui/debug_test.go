@@ -15,7 +15,7 @@ func TestDebugLog(t *testing.T) {
 	m := New(Config{Cluster: "default"})
 	for want, msg := range map[string]tea.Msg{
 		` tea.KeyPressMsg j screen=overview\n`: tea.KeyPressMsg{Code: 'j', Text: "j"},
-		` goroutines=[1-9]\d* heap=\d+\n`:      tickMsg{},
+		` goroutines=[1-9]\d* heap=\d+\n`:      TickMsg{},
 		` tea.FocusMsg \n`:                     tea.FocusMsg{},
 		` contract.Done \n`:                    contract.Done{},
 	} {

@@ -7,6 +7,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/cluster"
+	"kdrill/cluster/fault"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -125,4 +126,19 @@ func leadersOf(o cluster.Order, s *admin.Snapshot) []string {
 		}
 	}
 	return []string{cluster.AllBrokers}
+}
+
+// predict returns the result of an order, or nil if it does not take running nodes away at once.
+func predict(o cluster.Order, d *contract.Data) *contract.Prediction {
+	if d.Snapshot == nil || !slices.Contains([]cluster.Verb{cluster.Kill, cluster.Stop, cluster.Pause}, o.Verb) {
+		return nil
+	}
+	lost := cluster.Status{Mode: d.Status.Mode}
+	for _, name := range o.Nodes {
+		n, _ := d.Node(name)
+		n.State = cluster.Exited
+		n.PID = 0
+		lost.Nodes = append(lost.Nodes, n)
+	}
+	return &contract.Prediction{Nodes: o.Nodes, Became: fault.Of(o.Verb).Past, Loss: d.Snapshot.Lose(fault.Missing(&lost)...)}
 }

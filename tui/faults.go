@@ -2,15 +2,13 @@ package tui
 
 import (
 	"cmp"
-	"fmt"
-	"strings"
 
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/cluster"
 	"kdrill/cluster/fault"
-	"kdrill/internal/human"
 	"kdrill/themes"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -18,11 +16,11 @@ import (
 
 // askFault asks for confirmation of a fault and shows its consequences. Orders that harm nothing need no question.
 func (c *changes) askFault(o cluster.Order) ui.Request {
-	if c.feed.data.Access.NoFaults != "" {
-		return ui.RefusalOf(string(o.Verb), c.feed.data.Access.NoFaults)
+	if c.feed.Shown().Access.NoFaults != "" {
+		return ui.RefusalOf(string(o.Verb), c.feed.Shown().Access.NoFaults)
 	}
 	for _, name := range o.Nodes {
-		if _, ok := c.feed.data.Node(name); !ok {
+		if _, ok := c.feed.Shown().Node(name); !ok {
 			return ui.Warning(name + " is not a node of this cluster.")
 		}
 	}
@@ -33,7 +31,7 @@ func (c *changes) askFault(o cluster.Order) ui.Request {
 	if o.Changes() {
 		return c.planChange(o)
 	}
-	if choice, isOfBroker := choosePause(o, c.feed.newest()); isOfBroker {
+	if choice, isOfBroker := choosePause(o, c.feed.Newest()); isOfBroker {
 		return c.askPause(o, choice)
 	}
 	return c.confirmFault(o, fault.ChangePlan{}, nil)
@@ -48,17 +46,17 @@ type changePlanned struct {
 
 // planChange finds out what a restart would change in each node. That needs files and the brokers.
 func (c *changes) planChange(o cluster.Order) ui.Request {
-	status := c.feed.newest().Status
+	status := c.feed.Newest().Status
 	var err error
-	if o.Nodes, err = c.feed.currentNodes(o); err != nil || status == nil {
-		return c.onChangePlanned(changePlanned{order: o, err: cmp.Or(err, errNotStarted)})
+	if o.Nodes, err = c.feed.CurrentNodes(o); err != nil || status == nil {
+		return c.onChangePlanned(changePlanned{order: o, err: cmp.Or(err, backend.ErrNotStarted)})
 	}
-	cover, ctx := &checking{contract.Preview{Form: c.dialogs.formOf(o)}}, c.backend.ctx
+	cover, ctx := &checking{contract.Preview{Form: c.dialogs.FormOf(o)}}, c.backend.Context()
 	check := tea.Cmd(func() tea.Msg {
 		plan, err := fault.PlanChange(ctx, *status, o)
 		return checked{cover, deliver{changePlanned{o, plan, err}}}
 	})
-	return ui.InOrder(c.dialogs.push(cover), check)
+	return ui.InOrder(c.dialogs.Push(cover), check)
 }
 
 func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
@@ -66,8 +64,8 @@ func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
 		msg.order.IsWarned = true
 		return c.confirmFault(msg.order, msg.plan, nil)
 	}
-	if form := c.dialogs.formOf(msg.order); form != nil {
-		return c.dialogs.push(form.Refuse(msg.err))
+	if form := c.dialogs.FormOf(msg.order); form != nil {
+		return c.dialogs.Push(form.Refuse(msg.err))
 	}
 	return ui.Failure(msg.err)
 }
@@ -102,14 +100,14 @@ func (c *changes) askPause(o cluster.Order, choice pauseChoice) ui.Request {
 	if len(question.options) == 0 {
 		return c.confirmFault(o, fault.ChangePlan{}, nil)
 	}
-	return c.dialogs.push(question)
+	return c.dialogs.Push(question)
 }
 
 // describeFault returns an order for the nodes that have its roles now, and its question.
 func (c *changes) describeFault(o cluster.Order, plan fault.ChangePlan) (cluster.Order, fault.Question, error) {
-	now := c.feed.newest() // the display may be frozen
+	now := c.feed.Newest() // the display may be frozen
 	var err error
-	if o.Nodes, err = c.feed.currentNodes(o); err != nil {
+	if o.Nodes, err = c.feed.CurrentNodes(o); err != nil {
 		return o, fault.Question{}, err
 	}
 
@@ -132,17 +130,17 @@ func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed
 	option := c.faultOption(o, plan, question)
 	if confirmed != nil {
 		option.Body = append(contract.ChangedLines(), option.Body...)
-		c.dialogs.isRequested = false // the user expects no second question
+		c.dialogs.Expect(false) // the user expects no second question
 	} else if question.IsHarmless {
 		option.PreferAction()
 	}
-	return c.dialogs.push(&faultQuestion{options: []faultOption{option}})
+	return c.dialogs.Push(&faultQuestion{options: []faultOption{option}})
 }
 
-func (c *changes) factsWidth() int { return max(30, c.terminal.width-6) }
+func (c *changes) factsWidth() int { return max(30, c.terminal.Width()-6) }
 
 func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question fault.Question) faultOption {
-	ask := &ui.Confirm{Title: question.Title, Body: factLines(fault.CostFirst(question.Facts), c.factsWidth()), Same: c.feed.data.Line(o)}
+	ask := &ui.Confirm{Title: question.Title, Body: factLines(fault.CostFirst(question.Facts), c.factsWidth()), Same: c.feed.Shown().Line(o)}
 	if question.Warned {
 		ask.Type = c.cfg.Cluster
 	}
@@ -150,12 +148,12 @@ func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question f
 	proceed := func() ui.Request { return c.confirmFault(o, plan, &question) }
 	confirm := func() ui.Request { return c.confirmProduction(o, proceed) }
 	ask.Choices = []ui.Choice{{Name: question.Button, Danger: !question.IsHarmless, Act: ui.Next(confirm)}}
-	return faultOption{Confirm: ask, predicted: predict(o, c.feed.newest())}
+	return faultOption{Confirm: ask, predicted: predict(o, c.feed.Newest())}
 }
 
 // repeatKey repeats the last fault of this console.
 func (c *changes) repeatKey() ui.Key {
-	key := ui.Key{Keys: ".", Does: "repeat the last fault", Task: ui.Rehearsing, Not: c.feed.data.Access.NoFaults}
+	key := ui.Key{Keys: ".", Does: "repeat the last fault", Task: ui.Rehearsing, Not: c.feed.Shown().Access.NoFaults}
 	if key.Not == "" && c.lastFault.Verb == "" {
 		key.Not = "this console has not caused a fault yet"
 	}
@@ -183,69 +181,4 @@ func factLines(facts []fault.Fact, width int) (lines []ui.Line) {
 		}
 	}
 	return lines
-}
-
-// order carries out an order as the command line does. The user can stop a rolling restart between two nodes.
-func (b *backend) order(o cluster.Order) (string, error) {
-	if b.nodes == nil {
-		return "", errNotStarted
-	}
-	ctx := b.ctx
-	if o.Rolling() {
-		ctx = b.start(restartTask)
-		defer b.cancel(restartTask)
-	}
-	var done, others []string
-	err := fault.Do(ctx, b.nodes, o, func(s fault.Step) {
-		b.send(restartMsg(s))
-		if s.Done != nil {
-			done = append(done, s.Done.Name)
-		} else if !s.Waits {
-			others = append(others, s.Text)
-		}
-	})
-	result := strings.Join(done, ", ") + " " + fault.Of(o.Verb).Became(fault.Reach(strings.Join(done, ", "), o.Extent))
-	switch {
-	case err != nil && len(done) > 0:
-		return "", fmt.Errorf("%w; %s", err, result)
-	case err != nil:
-		return "", err
-	case len(done) == 0:
-		return strings.Join(others, "; ") + ".", nil
-	}
-	return strings.Join(append([]string{result}, others...), "; ") + ".", nil
-}
-
-// heal undoes faults as the command line does.
-func (b *backend) heal(h contract.Heal) (string, error) {
-	if b.nodes == nil {
-		return "", errNotStarted
-	}
-	var healed []string
-	if fault.AreIDs(h.Nodes) {
-		err := fault.Undo(b.ctx, b.nodes, "console", func(s fault.Step) { healed = append(healed, s.Text) }, h.Nodes...)
-		return strings.Join(healed, "; ") + ".", err
-	}
-
-	err := fault.Heal(b.ctx, b.nodes, "console", func(s fault.Step) {
-		if s.Done != nil {
-			healed = append(healed, s.Done.Name)
-		}
-	}, h.Nodes...)
-	if err != nil {
-		return "", err
-	}
-	if len(h.Nodes) == 0 {
-		ended, err := fault.HealApplications(b.ctx, b.nodes)
-		if err != nil {
-			return "", err
-		}
-		if ended > 0 {
-			healed = append(healed, human.Plural(ended, "fault")+" of applications")
-		}
-	}
-	if len(healed) == 0 {
-		return "There is nothing to heal.", nil
-	}
-	return strings.Join(healed, ", ") + " restored.", nil
 }

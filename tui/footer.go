@@ -14,9 +14,9 @@ const maxHints = 6
 // footer has the hints of the top dialog. Without one, it has those of the screen, and on the right those of the console.
 func (m *Model) footer() string {
 	const margins = 4
-	width := m.terminal.width
-	if top := m.dialogs.top(); top != nil {
-		return append(ui.Line{}.Gap(1), ui.Hints(top.Keys(), width-2)...).Render(m.terminal.theme, width)
+	width := m.terminal.Width()
+	if top := m.dialogs.Top(); top != nil {
+		return append(ui.Line{}.Gap(1), ui.Hints(top.Keys(), width-2)...).Render(m.terminal.Theme(), width)
 	}
 
 	keys := m.router.screen().Keys()
@@ -26,7 +26,7 @@ func (m *Model) footer() string {
 	if len(optional) > 0 {
 		always = append(optional.Gap(3), always...)
 	}
-	return ui.Justify(append(ui.Line{}.Gap(1), hints...), always.Gap(1), width).Render(m.terminal.theme, width)
+	return ui.Justify(append(ui.Line{}.Gap(1), hints...), always.Gap(1), width).Render(m.terminal.Theme(), width)
 }
 
 // screenHints returns the first keys of the screen's guide that can act. A screen without a guide has few keys, and shows them in order.
@@ -46,7 +46,7 @@ func (m *Model) screenHints(keys []ui.Key) []ui.Key {
 			hints = append(hints, k)
 		}
 	}
-	order := m.router.here().row().guide.hints
+	order := m.router.here().Row().Guide.Hints
 	for name := range strings.FieldsSeq(order) {
 		if k, _ := ui.Find(keys, name); k.IsNamed(name) {
 			add(k)

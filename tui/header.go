@@ -1,15 +1,18 @@
 package tui
 
 import (
+	"fmt"
 	"net"
 	"slices"
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/reassign"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/feed"
 	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
@@ -20,7 +23,7 @@ const leastHealth = 12
 // header is the first line, which names the cluster and its health.
 type header struct {
 	cfg   *Config
-	feed  *feed
+	feed  *feed.Feed
 	width int
 	// predicted is not nil while the screen shows what a fault would do.
 	predicted *contract.Prediction
@@ -34,11 +37,11 @@ func (h header) line() ui.Line {
 	if h.cfg.ReadOnly {
 		behind = behind.Add(themes.Warn, "  read-only")
 	}
-	if s := h.feed.data.Status; s != nil && len(s.Outside) > 0 {
+	if s := h.feed.Shown().Status; s != nil && len(s.Outside) > 0 {
 		host, _, _ := net.SplitHostPort(s.Outside[0])
 		behind = behind.Add(themes.Warn, "  open at "+host)
 	}
-	age := append(h.freshness(), moveBadge(&h.feed.data)...).Gap(2)
+	age := append(h.freshness(), moveBadge(h.feed.Shown())...).Gap(2)
 	left := ui.Line{}.Gap(1).Add(themes.Accent, "kdrill")
 	// The verdict is most important: a long name is cut for it.
 	room := h.width - left.Width() - behind.Width() - age.Width() - 2
@@ -54,25 +57,25 @@ func (h header) line() ui.Line {
 
 // origin marks a copy. A narrow header has only the time of day, or the day of an older copy.
 func (h header) origin() ui.Line {
-	o := h.feed.origin()
+	o := h.feed.Origin()
 	if o == nil {
 		return nil
 	}
 	layout := "Jan 2 15:04"
 	switch {
 	case h.width >= 120:
-	case h.feed.now.Sub(o.At) < 24*time.Hour:
+	case h.feed.Now().Sub(o.At) < 24*time.Hour:
 		layout = "15:04"
 	default:
 		layout = "Jan 2"
 	}
-	text := ui.Cut(o.Label(), h.width*3/10, true) + ", as of " + h.feed.data.Local(o.At).Format(layout)
+	text := ui.Cut(o.Label(), h.width*3/10, true) + ", as of " + h.feed.Shown().Local(o.At).Format(layout)
 	return ui.Line{}.Gap(1).Add(themes.Flash, " "+text+" ")
 }
 
 // particulars returns the address of a local cluster, and its engine unless that is the usual one.
 func (h header) particulars() (all []string) {
-	s := h.feed.data.Status
+	s := h.feed.Shown().Status
 	if s == nil || s.Attached != nil || len(s.Bootstrap) == 0 {
 		return nil
 	}
@@ -86,7 +89,7 @@ func (h header) particulars() (all []string) {
 func (h header) badge(width int) ui.Line {
 	width = min(width-2, max(h.width*2/3, 40))
 	level, reasons, role := h.verdict(width)
-	if story := h.feed.data.Story; story != nil { // as long as its answers are shown
+	if story := h.feed.Shown().Story; story != nil { // as long as its answers are shown
 		switch loss := recovery.NameLosses(story.Together); {
 		case loss == "":
 		case role == themes.GoodBadge:
@@ -124,9 +127,9 @@ func (h header) nameRole() themes.Role {
 
 // verdict describes the cluster. Next to findings, it claims no more than that the brokers are up.
 func (h header) verdict(width int) (level, reasons string, role themes.Role) {
-	s := h.feed.data.Snapshot
+	s := h.feed.Shown().Snapshot
 	switch {
-	case h.feed.isStopped():
+	case h.feed.IsStopped():
 		return "stopped", "", themes.WarnBadge
 	case h.isStarting():
 		return "starting", "", themes.Dim
@@ -134,19 +137,19 @@ func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 		return "connecting", "", themes.Dim
 	case s.LoginRefused:
 		return "login refused", ui.Keyed("{r} tries again"), themes.BadBadge
-	case s.Problem != "" && h.feed.otherAnswers:
+	case s.Problem != "" && h.feed.OtherAnswers():
 		return "another cluster answers", "", themes.BadBadge
 	case s.Problem != "":
 		return "unreachable", "", themes.BadBadge
 	}
-	health := h.feed.data.Health
-	failing := countFailing(&h.feed.data, width-len(health.Level)-len(": "))
-	urgent, risks := countFindings(&h.feed.data)
+	health := h.feed.Shown().Health
+	failing := countFailing(h.feed.Shown(), width-len(health.Level)-len(": "))
+	urgent, risks := countFindings(h.feed.Shown())
 	role = themes.WarnBadge
 	if urgent > 0 || health.Level == admin.Broken {
 		role = themes.BadBadge
 	}
-	switch waiting := h.feed.data.Story.Waiting(); {
+	switch waiting := h.feed.Shown().Story.Waiting(); {
 	case failing != "":
 		return string(health.Level), failing, role
 	case health.Level != admin.Healthy && urgent > 0:
@@ -154,18 +157,18 @@ func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 	case health.Level != admin.Healthy:
 		return string(health.Level), health.Why, role
 	case len(waiting) > 0 && urgent == 0:
-		return waiting[0].Client + " cannot " + waiting[0].Does + failover.UnreadShare(&h.feed.data.Story.Clock, waiting[0]), "", role
+		return waiting[0].Client + " cannot " + waiting[0].Does + failover.UnreadShare(&h.feed.Shown().Story.Clock, waiting[0]), "", role
 	case urgent+risks > 0:
 		return admin.CountSeverities(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", "", role
 	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:
-		return string(admin.Unjudged), stoppedByBug, role
+		return string(admin.Unjudged), feed.StoppedByBug, role
 	}
 	return string(health.Level), "", themes.GoodBadge
 }
 
 // isStarting reports whether the screens show a cluster that is incomplete because kdrill is starting it.
 func (h header) isStarting() bool {
-	d := &h.feed.data
+	d := h.feed.Shown()
 	if d.Snapshot == nil {
 		return d.Status.IsStarting(d.Now)
 	}
@@ -207,21 +210,48 @@ func countFailing(d *contract.Data, width int) string {
 
 // freshness returns the age of the data, unless it is current, or that the screen shows a prediction.
 func (h header) freshness() ui.Line {
-	switch s := h.feed.data.Snapshot; {
+	switch s := h.feed.Shown().Snapshot; {
 	case h.predicted != nil:
 		return ui.Styled(themes.Warn, "preview")
-	case h.feed.moment() != nil:
+	case h.feed.IsEarlier():
 		return ui.Styled(themes.Warn, "past")
-	case h.feed.hold != nil:
+	case h.feed.IsHeld():
 		return ui.Styled(themes.Warn, "frozen")
 	case s == nil, s.Problem != "" && s.TopicsAt.IsZero():
 		return ui.Styled(themes.Dim, "no answer yet")
-	case h.feed.data.Stale(s.TopicsAt) > 0:
-		return ui.Styled(themes.Warn, human.Old(h.feed.data.Stale(s.TopicsAt)))
-	case h.feed.data.Stale(s.At) > 0:
-		return ui.Styled(themes.Warn, human.Old(h.feed.data.Stale(s.At)))
+	case h.feed.Shown().Stale(s.TopicsAt) > 0:
+		return ui.Styled(themes.Warn, human.Old(h.feed.Shown().Stale(s.TopicsAt)))
+	case h.feed.Shown().Stale(s.At) > 0:
+		return ui.Styled(themes.Warn, human.Old(h.feed.Shown().Stale(s.At)))
 	case s.QuietEvery > 0:
 		return ui.Styled(themes.Dim, "read every "+human.Age(s.QuietEvery))
 	}
 	return nil
+}
+
+// countFindings counts the findings that are not muted.
+func countFindings(d *contract.Data) (urgent, risks int) {
+	shown := d.Findings().Folded
+	for _, f := range shown {
+		if f.Urgent {
+			urgent++
+		}
+	}
+	return urgent, len(shown) - urgent
+}
+
+// moveBadge returns the progress of a plan for the header.
+func moveBadge(d *contract.Data) ui.Line {
+	move := d.Move
+	if move == nil || d.IsPast || !move.IsActive() {
+		return nil
+	}
+	word, role := "moving", themes.Changed
+	switch {
+	case move.State == reassign.PlanPaused || move.State == reassign.PlanInterrupted:
+		word, role = "move "+string(move.State), themes.Warn
+	case move.Hold != "":
+		word, role = "move waits", themes.Warn
+	}
+	return ui.Styled(role, fmt.Sprintf("  %s %d%%", word, move.Percent))
 }

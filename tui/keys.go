@@ -11,42 +11,45 @@ import (
 
 	"kdrill/admin"
 	"kdrill/tui/contract"
+	"kdrill/tui/dialogs/prompt"
+	"kdrill/tui/screens"
 	"kdrill/tui/shared/wording"
+	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/ui"
 )
 
 // press sends a key to the top dialog. If none is open, the screen gets it, and then the console.
 func (m *Model) press(k tea.KeyPressMsg) tea.Cmd {
-	cmd := m.request(m.pressed(k))
+	cmd := m.Do(m.pressed(k))
 	m.router.watch()            // other rows may be visible
-	if m.dialogs.top() != nil { // a filter counts when it is complete
+	if m.dialogs.Top() != nil { // a filter counts when it is complete
 		return cmd
 	}
-	return tea.Batch(cmd, m.layouts.keep(m.router.here(), m.router.screen()))
+	return tea.Batch(cmd, m.layouts.Keep(m.router.here(), m.router.screen()))
 }
 
 func (m *Model) pressed(k tea.KeyPressMsg) ui.Request {
 	name := ui.Meant(k)
-	if m.dialogs.top() != nil { // a letter of the user's keys may be text here
+	if m.dialogs.Top() != nil { // a letter of the user's keys may be text here
 		name = k.String()
 	}
 	if name == "ctrl+c" {
 		return m.exit.interrupt()
 	}
 	if name == "ctrl+z" {
-		if m.feed.playing() {
+		if m.feed.Playing() {
 			return ui.Warning("Not suspended: the drill would stop with its faults open.")
 		}
-		return m.terminal.suspend()
+		return m.terminal.Suspend()
 	}
 	if name == "ctrl+l" {
-		return repaint()
+		return terminal.Repaint()
 	}
-	if m.terminal.tooSmall() { // the user would not see what a key does
+	if m.terminal.TooSmall() { // the user would not see what a key does
 		return nil
 	}
-	if m.dialogs.top() != nil {
-		return m.dialogs.press(k)
+	if m.dialogs.Top() != nil {
+		return m.dialogs.Press(k)
 	}
 	if key, ok := ui.Find(m.router.screen().Keys(), name); ok {
 		return key.Press()
@@ -68,11 +71,11 @@ func (m *Model) keys() []ui.Key {
 	by := func(move func(steps int) ui.Request, steps int) func() []ui.Request {
 		return func() []ui.Request { return ui.InOrder(move(steps)) }
 	}
-	help := func() []ui.Request { return []ui.Request{ui.Ask{Overlay: newHelp(m.router, m.keys())}} }
+	help := func() []ui.Request { return ui.InOrder(m.router.help(m.keys())) }
 	menu := func() []ui.Request {
 		return []ui.Request{ui.Ask{Overlay: ui.ScreenMenu(m.router.chosenName(), append(m.router.screen().Keys(), m.filterKey()))}}
 	}
-	freeze := func() []ui.Request { return ui.InOrder(m.playback.toggleFreeze()) }
+	freeze := func() []ui.Request { return ui.InOrder(m.playback.ToggleFreeze()) }
 	keys := []ui.Key{
 		m.commandKey(),
 		{Keys: "C", Does: "connect to a cluster, or switch to another one", Task: ui.Navigating, Act: contract.OpenClusters},
@@ -86,12 +89,12 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "shift+tab", Does: "previous tab", Task: ui.Navigating, Act: func() []ui.Request { return m.router.nextTab(-1) }},
 		{Keys: "[", Does: "back in the history", Task: ui.Navigating, Act: by(m.router.travel, -1)},
 		{Keys: "]", Does: "forward in the history", Task: ui.Navigating, Act: by(m.router.travel, 1)},
-		{Keys: "<", Does: "an earlier moment, or step of a fault", Task: ui.Navigating, Act: by(m.playback.step, -1)},
-		{Keys: ">", Does: "a later one; esc returns to now", Task: ui.Navigating, Act: by(m.playback.step, 1)},
+		{Keys: "<", Does: "an earlier moment, or step of a fault", Task: ui.Navigating, Act: by(m.playback.Step, -1)},
+		{Keys: ">", Does: "a later one; esc returns to now", Task: ui.Navigating, Act: by(m.playback.Step, 1)},
 		{Keys: "ctrl+l", Does: "repaint the screen", Task: ui.Handling},
 		{Keys: "r", Does: "refresh now", Task: ui.Handling, Act: m.refresh},
 		{
-			Keys: "ctrl+r", Does: "change the refresh interval, now " + wording.Seconds(m.feed.data.Interval), Task: ui.Handling,
+			Keys: "ctrl+r", Does: "change the refresh interval, now " + wording.Seconds(m.feed.Shown().Interval), Task: ui.Handling,
 			Act: m.nextInterval,
 		},
 		{Keys: "z", Does: "freeze or continue the display", Task: ui.Handling, Act: freeze},
@@ -103,17 +106,17 @@ func (m *Model) keys() []ui.Key {
 		{Keys: "@", Does: "action log: your changes as command lines", Act: opens(contract.ActionsScreen)},
 		{
 			Keys: "ctrl+x", Does: "stop a rolling restart after the current node, a copy, a save or a move", Task: ui.Rehearsing,
-			Not: m.tasks.notStoppable(), Act: m.tasks.stop,
+			Not: m.tasks.NotStoppable(), Act: m.tasks.Stop,
 		},
 		{Keys: "!", Does: "list the faults, with their answers", Act: opens(contract.TimelineScreen)},
 		{Keys: "I", Does: "what if a broker dies? Nothing is changed", Act: m.whatIf},
-		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return ui.InOrder(findRecords("")) }},
-		m.feed.undoKey(),
+		{Keys: "*", Does: "search all topics", Act: func() []ui.Request { return ui.InOrder(screens.FindRecords("")) }},
+		m.feed.UndoKey(),
 		m.changes.repeatKey(),
 		m.rehearse.key(),
 	}
-	for i, t := range tabs {
-		keys = append(keys, ui.Key{Keys: tabKey(i), Does: t.tabTitle(m.feed.data.Snapshot), Task: ui.Switching, Act: opens(t.name)})
+	for i, t := range screens.Tabs {
+		keys = append(keys, ui.Key{Keys: screens.TabKey(i), Does: t.TabTitle(m.feed.Shown().Snapshot), Task: ui.Switching, Act: opens(t.Name)})
 	}
 	return keys
 }
@@ -151,13 +154,13 @@ func (m *Model) quit() []ui.Request {
 }
 
 func (m *Model) openFilter() []ui.Request {
-	return []ui.Request{ui.Ask{Overlay: m.inputs.newPrompt(m.router.screen().(contract.Filterable))}}
+	return []ui.Request{ui.Ask{Overlay: prompt.New(m.router.screen().(contract.Filterable), m.inputs)}}
 }
 
 // saveScreen writes the open screen to a file.
 func (m *Model) saveScreen() []ui.Request {
-	name := fmt.Sprintf("kdrill-%s-%s.txt", m.router.here().screen, m.feed.data.Now.Format("20060102-150405"))
-	return []ui.Request{ui.Save{Name: name, Text: ansi.Strip(m.draw()) + "\n"}}
+	name := fmt.Sprintf("kdrill-%s-%s.txt", m.router.here().Screen, m.feed.Shown().Now.Format("20060102-150405"))
+	return []ui.Request{ui.Save{Name: name, Text: ansi.Strip(m.Draw()) + "\n"}}
 }
 
 func (m *Model) escape() []ui.Request {
@@ -171,17 +174,17 @@ func (m *Model) escape() []ui.Request {
 	if m.router.isEnlarged {
 		return m.router.enlargeKey().Press()
 	}
-	if m.feed.study() != nil {
-		return m.router.resume()
+	if m.feed.IsStep() {
+		return m.router.Resume()
 	}
-	if m.feed.recorded() != nil && !m.cfg.Replay {
-		return ui.InOrder(m.playback.present())
+	if m.feed.IsRecorded() && !m.cfg.Replay {
+		return ui.InOrder(m.playback.Present())
 	}
-	if m.router.here().screen == contract.OverviewScreen && m.feed.stopwatch.dismiss(m.feed.data.Now) {
+	if m.router.here().Screen == contract.OverviewScreen && m.feed.Dismiss() {
 		return m.router.refresh()
 	}
 	if m.router.hasTab() {
-		if m.router.here().screen == contract.OverviewScreen {
+		if m.router.here().Screen == contract.OverviewScreen {
 			return []ui.Request{ui.Toast{Text: ui.Keyed("This is the first screen: {q} quits.")}}
 		}
 		return []ui.Request{ui.Open{Screen: contract.OverviewScreen}}
@@ -193,7 +196,7 @@ func (m *Model) refresh() []ui.Request {
 	if m.cfg.RetryLogins != nil {
 		m.cfg.RetryLogins()
 	}
-	m.backend.refresh()
+	m.backend.Refresh()
 	requests := []ui.Request{ui.Toast{Text: "Refreshing."}}
 	if s, ok := m.router.screen().(contract.Refreshable); ok {
 		requests = append(requests, s.Refresh()...)
@@ -207,10 +210,10 @@ var intervals = []time.Duration{500 * time.Millisecond, time.Second, 2 * time.Se
 // nextInterval chooses the next longer refresh interval, and the shortest one after the longest.
 func (m *Model) nextInterval() []ui.Request {
 	next := intervals[0]
-	if i := slices.IndexFunc(intervals, func(d time.Duration) bool { return d > m.feed.data.Interval }); i >= 0 {
+	if i := slices.IndexFunc(intervals, func(d time.Duration) bool { return d > m.feed.Shown().Interval }); i >= 0 {
 		next = intervals[i]
 	}
-	m.feed.change(func(d *contract.Data) { d.Interval = next })
-	m.backend.setInterval(next)
+	m.feed.Change(func(d *contract.Data) { d.Interval = next })
+	m.backend.SetInterval(next)
 	return []ui.Request{ui.Toast{Text: "Refreshing every " + wording.Seconds(next) + "."}}
 }

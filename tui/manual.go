@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin/records"
 	"kdrill/tui/contract"
+	"kdrill/tui/screens"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -17,12 +18,12 @@ type KeyTable struct {
 
 // Keys returns the keys of the console and of every screen, for a cluster with this data.
 func Keys(d contract.Data) (console []ui.Key, tables []KeyTable) {
-	for _, row := range screens {
-		s := row.create(row.example, nil)
+	for _, row := range screens.All {
+		s := row.Create(row.Example, nil)
 		s.Update(d)
 		one := records.Batch{Progress: records.Progress{To: records.Place{}}, Records: []records.Record{{Value: []byte("{}")}}}
-		s.Update(contract.Batch{Name: row.example, Batch: one})
-		table := KeyTable{Title: cmp.Or(row.title, row.tab)}
+		s.Update(contract.Batch{Name: row.Example, Batch: one})
+		table := KeyTable{Title: cmp.Or(row.Title, row.Tab)}
 		for _, press := range []string{"", "right", "right", "enter"} { // the parts of a topic, then an open record
 			k, _ := ui.Find(s.Keys(), press)
 			k.Press()
@@ -40,8 +41,8 @@ func Keys(d contract.Data) (console []ui.Key, tables []KeyTable) {
 
 // Words returns the commands that the console takes after a colon, each with its description.
 func Words() (words [][2]string) {
-	for _, o := range New(Config{}).commands.all() {
-		words = append(words, [2]string{o.names, o.does})
+	for _, o := range New(Config{}).commands.Commands() {
+		words = append(words, [2]string{o.Names, o.Does})
 	}
 	return words
 }

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"context"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -11,10 +12,18 @@ import (
 	"kdrill/cluster/drill/play"
 	"kdrill/internal/background"
 	"kdrill/internal/sleep"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
+	"kdrill/tui/dialogs"
 	"kdrill/tui/dialogs/clusters"
+	"kdrill/tui/dialogs/palette"
+	"kdrill/tui/feed"
+	"kdrill/tui/screens"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
+	"kdrill/tui/tasks"
+	"kdrill/tui/terminal"
+	"kdrill/tui/widgets/recall"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -23,17 +32,17 @@ type Model struct {
 	cfg *Config
 
 	// Each part may use those above it. None knows the root: like a screen, it returns requests.
-	backend   *backend
-	terminal  *terminal
-	dialogs   *dialogs
+	backend   *backend.Backend
+	terminal  *terminal.Terminal
+	dialogs   *dialogs.Stack
 	typeahead *typeahead
-	feed      *feed
-	layouts   *layouts
-	inputs    *inputs
+	feed      *feed.Feed
+	layouts   *screens.Layouts
+	inputs    *recall.Lists
 	clusters  *switcher
-	tasks     *tasks
+	tasks     *tasks.Tasks
 	router    *router
-	playback  *playback
+	playback  *feed.Playback
 	changes   *changes
 	exit      *exit
 	rehearse  *rehearsal
@@ -49,11 +58,9 @@ type SnapshotMsg struct{ *admin.Snapshot }
 
 // Messages from outside the console.
 type (
-	tickMsg     time.Time
-	snapshotMsg = SnapshotMsg
-	statusMsg   cluster.Status
-	eventsMsg   []admin.Event
-	appsMsg     apps.View
+	TickMsg   time.Time
+	EventsMsg []admin.Event
+	AppsMsg   apps.View
 )
 
 // Requests of the console's own parts. A [tea.Cmd] is a request, too, and so is a list of requests.
@@ -67,15 +74,16 @@ func New(cfg Config) *Model {
 	if cfg.Interval <= 0 {
 		cfg.Interval = time.Second
 	}
-	m := &Model{cfg: &cfg, backend: newBackend(cfg), terminal: newTerminal(cfg), dialogs: newDialogs(), typeahead: &typeahead{}}
-	m.feed = newFeed(cfg, m.terminal.width)
-	m.layouts = &layouts{store: cfg.Layouts, cluster: cfg.Cluster}
-	m.inputs = &inputs{layouts: m.layouts, lists: map[inputKind][]string{}}
+	m := &Model{cfg: &cfg, backend: backend.New(cfg.services()), terminal: terminal.New(cfg.terminal()), dialogs: dialogs.New(), typeahead: &typeahead{}}
+	m.feed = feed.New(cfg.feed(m.terminal.Width()))
+	m.layouts = screens.NewLayouts(cfg.Layouts, cfg.Cluster)
+	m.inputs = recall.NewLists(m.layouts)
 	m.clusters = &switcher{backend: m.backend, name: cfg.Cluster, known: cfg.Contexts, read: cfg.ReadContexts, recreated: cfg.Recreated}
 	m.clusters.sizeOf = cfg.SizeOnDisk
-	m.tasks = &tasks{backend: m.backend, moves: &moves{backend: m.backend, feed: m.feed}}
-	m.router = &router{feed: m.feed, layouts: m.layouts, backend: m.backend, kept: map[place]contract.Screen{}}
-	m.playback = &playback{feed: m.feed, router: m.router, recording: cfg.Past, isReplay: cfg.Replay}
+	m.clusters.canLaunch = cfg.Launcher != nil
+	m.tasks = tasks.New(m.backend, m.feed)
+	m.router = &router{feed: m.feed, layouts: m.layouts, backend: m.backend, kept: map[screens.Place]contract.Screen{}}
+	m.playback = feed.NewPlayback(m.feed, m.router, cfg.Past, cfg.Replay)
 	m.changes = &changes{
 		cfg: m.cfg, backend: m.backend, terminal: m.terminal, dialogs: m.dialogs, feed: m.feed, tasks: m.tasks, router: m.router,
 		typeahead: m.typeahead,
@@ -86,16 +94,19 @@ func New(cfg Config) *Model {
 		backend: m.backend, terminal: m.terminal, feed: m.feed, clusters: m.clusters, router: m.router, playback: m.playback,
 		changes: m.changes, exit: m.exit, inputs: m.inputs, consoleKeys: m.keys,
 	}
-	m.goTo(place{screen: contract.OverviewScreen})
+	m.GoTo(screens.Place{Screen: contract.OverviewScreen})
 	return m
 }
+
+// Connect sets the context of all actions, and the function that sends the messages of streams to [Model.Update].
+func (m *Model) Connect(ctx context.Context, send func(tea.Msg)) { m.backend.Connect(ctx, send) }
 
 // Init implements tea.Model.
 func (m *Model) Init() tea.Cmd {
 	m.router.watch()
-	cmds := []tea.Cmd{tick(0), m.request(m.playback.start()), tea.RequestBackgroundColor, m.terminal.measureGlyphs()}
-	m.notice.greet(greeting(m.cfg), m.feed.now)
-	return tea.Batch(append(cmds, m.request(m.commands.run(m.cfg.Command)), m.request(m.rehearse.start()))...)
+	cmds := []tea.Cmd{tick(0), m.Do(m.playback.Start()), tea.RequestBackgroundColor, m.terminal.MeasureGlyphs()}
+	m.notice.greet(greeting(m.cfg), m.feed.Now())
+	return tea.Batch(append(cmds, m.Do(m.commands.run(m.cfg.Command)), m.Do(m.rehearse.start()))...)
 }
 
 // Update implements tea.Model.
@@ -105,9 +116,9 @@ func (m *Model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 }
 
 func (m *Model) update(msg tea.Msg) (cmd tea.Cmd) {
-	m.dialogs.isRequested = false
+	m.dialogs.Expect(false)
 	handle := func() {
-		cmd = m.request(m.route(msg))
+		cmd = m.Do(m.route(msg))
 		cmd = tea.Batch(cmd, m.takeQueued())
 	}
 	if err := background.Contain("a part of the console", handle); err != nil {
@@ -115,7 +126,7 @@ func (m *Model) update(msg tea.Msg) (cmd tea.Cmd) {
 		m.last.isCurrent = false
 		m.onPanic(msg, err)
 	}
-	if _, isTick := msg.(tickMsg); isTick { // also after a panic
+	if _, isTick := msg.(TickMsg); isTick { // also after a panic
 		return tea.Batch(cmd, m.nextTick())
 	}
 	return cmd
@@ -133,55 +144,55 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 	case enterReleased:
 		m.typeahead.onEnterReleased(msg)
 	case tea.MouseWheelMsg:
-		m.backend.noteUse()
+		m.backend.NoteUse()
 		m.wheel(msg)
 	case tea.MouseClickMsg:
 		m.typeahead.drop() // the click may select another target
 		m.attend()
 		return m.click(msg)
-	case tickMsg:
+	case TickMsg:
 		return m.onTick(time.Time(msg))
-	case snapshotMsg:
+	case SnapshotMsg:
 		return m.onSnapshot(msg.Snapshot)
-	case statusMsg:
+	case backend.StatusMsg:
 		return m.onStatus(cluster.Status(msg))
-	case eventsMsg:
-		m.feed.addEvents(msg)
-		if m.feed.mayLack(msg) {
-			m.backend.pollSooner()
+	case EventsMsg:
+		m.feed.AddEvents(msg)
+		if m.feed.MayLack(msg) {
+			m.backend.PollSooner()
 		}
 		return m.router.refresh()
-	case appsMsg:
-		m.feed.newest().Apps = apps.View(msg)
+	case AppsMsg:
+		m.feed.Newest().Apps = apps.View(msg)
 		return m.router.refresh()
-	case runMsg:
+	case backend.RunMsg:
 		return m.router.showRun(play.Run(msg))
-	case rebuilt:
-		m.feed.addRebuilt(msg)
+	case feed.Rebuilt:
+		m.feed.AddRebuilt(msg)
 		return m.router.refresh()
-	case recordedCharts:
-		m.feed.addRecordedCharts(msg)
+	case feed.RecordedCharts:
+		m.feed.AddRecordedCharts(msg)
 		return m.router.refresh()
-	case pastMsg:
-		return m.playback.onPast(msg)
+	case feed.PastMsg:
+		return m.playback.OnPast(msg)
 	case ui.Armed:
-		m.dialogs.arm(msg)
+		m.dialogs.Arm(msg)
 	case clusters.Sizes:
 		m.clusters.list.Update(msg)
 	case clusters.Result:
-		return m.dialogs.answer(msg)
+		return m.dialogs.Answer(msg)
 	case choicesMsg:
 		m.clusters.setKnown(msg)
-		if p, isOpen := m.dialogs.top().(*palette); isOpen {
-			p.made = nil
+		if p, isOpen := m.dialogs.Top().(*palette.Palette); isOpen {
+			p.Refresh()
 		}
-	case restartMsg, launchMsg, copyMsg, saveMsg, judgeMsg:
-		m.tasks.progress(msg)
-	case savedMsg:
-		m.tasks.saving = ""
+	case backend.RestartMsg, backend.LaunchMsg, backend.CopyMsg, backend.SaveMsg, backend.JudgeMsg:
+		m.tasks.Progress(msg)
+	case backend.SavedMsg:
+		m.tasks.Progress(msg)
 		return msg.Toast
-	case moveMsg, moveStepMsg, planFoundMsg, watchEndedMsg:
-		return ui.InOrder(m.tasks.moves.update(msg), m.router.refresh())
+	case backend.MoveMsg, backend.MoveStepMsg, backend.PlanFoundMsg, backend.WatchEndedMsg:
+		return ui.InOrder(m.tasks.Moves().Update(msg), m.router.refresh())
 	case contract.Done:
 		return ui.InOrder(m.changes.onDone(msg), m.clusters.onDone(msg))
 	case checked:
@@ -190,31 +201,31 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		return m.changes.onChangePlanned(msg)
 	case offersLate:
 		return m.changes.onOffersLate(msg)
-	case outdated:
+	case backend.Outdated:
 		return m.changes.onOutdated(msg)
 	case contract.Planned:
 		m.notice = notice{} // removes "Checking the changes."
 		return m.changes.onPlanned(msg)
-	case edited:
-		return verbs.AskEdited(m.feed.data, msg.Produce, nil)
-	case streamed:
-		if msg.ctx.Err() == nil {
-			return deliver{msg.Msg}
+	case terminal.Edited:
+		return verbs.AskEdited(*m.feed.Shown(), msg.Produce, nil)
+	case backend.Streamed:
+		if current := msg.Current(); current != nil {
+			return deliver{current}
 		}
-	case examined:
+	case backend.Examined:
 		m.notice = notice{}
-		return msg.show(m.cfg.Cluster)
+		return msg.Show(m.cfg.Cluster)
 	case contract.Batch, contract.LogLines, contract.Configs, contract.Inspected, contract.Drills, contract.Lags,
 		contract.Faults, contract.Replanned:
 		return m.router.broadcast(msg)
 	case contract.TopicDefaults, contract.Subjects, contract.SchemaRead:
-		return m.dialogs.answer(msg)
+		return m.dialogs.Answer(msg)
 	case contract.Znodes:
 		return m.router.showZnodes(msg)
 	case ui.Toast:
 		return msg
 	default:
-		return m.terminal.update(msg)
+		return m.terminal.Update(msg)
 	}
 	return nil
 }
@@ -223,14 +234,15 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 func (m *Model) handle(requests []ui.Request) tea.Cmd {
 	var cmds []tea.Cmd
 	for _, r := range requests {
-		cmds = append(cmds, m.request(r))
+		cmds = append(cmds, m.Do(r))
 	}
 	return tea.Batch(cmds...)
 }
 
-func (m *Model) request(r ui.Request) tea.Cmd {
-	if msg := m.playback.answer(r); msg != nil {
-		return answer(msg)
+// Do does what a screen, a dialog or a part requests.
+func (m *Model) Do(r ui.Request) tea.Cmd {
+	if msg := m.playback.Answer(r); msg != nil {
+		return func() tea.Msg { return msg }
 	}
 	switch r := r.(type) {
 	case nil:
@@ -244,12 +256,12 @@ func (m *Model) request(r ui.Request) tea.Cmd {
 		m.outcome = r.Outcome
 		return tea.Quit
 	}
-	return m.request(m.dispatch(r))
+	return m.Do(m.dispatch(r))
 }
 
 // dispatch sends a request to the part that handles it, and returns the request of that part.
 func (m *Model) dispatch(r ui.Request) ui.Request {
-	if m.feed.needsStart(r) {
+	if m.feed.NeedsStart(r) {
 		return clusters.AskStart(m.cfg.Cluster)
 	}
 	switch r := r.(type) {
@@ -258,55 +270,55 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 	case deliver:
 		return m.route(r.Msg)
 	case ui.Open:
-		return m.router.open(m.router.withSelectedTopic(place{r.Screen, r.Arg}))
+		return m.router.open(m.router.withSelectedTopic(screens.Place{Screen: r.Screen, Arg: r.Arg}))
 	case contract.Selection:
 		return m.router.send(m.router.here(), r)
 	case contract.Redirect:
-		return m.router.redirect(place{r.Screen, r.Arg})
+		return m.router.redirect(screens.Place{Screen: r.Screen, Arg: r.Arg})
 	case contract.ShowNode:
 		return m.router.openNode(r.Name)
 	case contract.ShowMoves:
-		return ui.InOrder(m.router.showPlan(r), m.tasks.moves.watch())
+		return ui.InOrder(m.router.showPlan(r), m.tasks.Moves().Watch())
 	case play.Reply:
 		return m.router.continueDrill(r)
 	case contract.CloseDrill:
-		m.feed.closeDrill()
-		return m.router.showData()
-	case toPresent:
-		return m.playback.leaveMoment()
+		m.feed.CloseDrill()
+		return m.router.ShowData()
+	case feed.ToPresent:
+		return m.playback.LeaveMoment()
 	case ui.Back:
 		return m.router.back()
 	case contract.ShowMoment:
-		return ui.InOrder(m.router.open(place{screen: contract.OverviewScreen}), m.playback.look(r.At, r.Steps))
+		return ui.InOrder(m.router.open(screens.Place{Screen: contract.OverviewScreen}), m.playback.Look(r.At, r.Steps))
 	case ui.Press:
 		key, _ := ui.Find(m.router.screen().Keys(), r.Key)
 		return key.Press()
 	case ui.Ask:
 		return m.changes.ask(r.Overlay)
 	case ui.Toast:
-		m.notice.show(m.rehearse.offer(r), m.feed.now)
+		m.notice.show(m.rehearse.offer(r), m.feed.Now())
 		return nil
 	case ui.Copy:
-		return copyText(r.Text)
-	case contract.ListClusters, clusters.Open, clusters.Connected, clusters.AskConnect, clusters.Check, clusters.Keep:
+		return terminal.Copy(r.Text)
+	case contract.ListClusters, clusters.Open, clusters.Connected, clusters.AskConnect:
 		return m.serveClusters(r)
 	case contract.AskCluster:
 		return m.clusters.askNew(r)
 	case contract.AskExtent:
-		return ui.Ask{Overlay: ask.Extent(m.feed.data, r)}
+		return ui.Ask{Overlay: ask.Extent(*m.feed.Shown(), r)}
 	case contract.AskFilter:
 		return m.openFilter()
-	case rememberInput:
-		return m.inputs.remember(r)
+	case recall.Remember:
+		return m.inputs.Add(r)
 	case contract.EditRecord:
-		return m.terminal.edit(r)
+		return m.terminal.Edit(r)
 	case contract.SaveRecords:
-		return m.tasks.save(r)
+		return m.tasks.Save(r)
 	case contract.ReadFaults:
-		return m.backend.readFaults(r, m.feed)
+		return m.backend.ReadFaults(r, m.feed.History(), m.feed.IsRecorded())
 	case contract.Mute:
-		muted := m.feed.mute(r)
-		return ui.InOrder(m.router.showData(), muted, m.backend.saveMute(r))
+		muted := m.feed.Mute(r)
+		return ui.InOrder(m.router.ShowData(), muted, m.backend.SaveMute(r))
 	case contract.IfPermitted:
 		return m.changes.checkPermission(r)
 	case contract.ReadOffers:
@@ -318,24 +330,25 @@ func (m *Model) dispatch(r ui.Request) ui.Request {
 	case contract.Action:
 		return m.changes.confirmProduction(r, func() ui.Request { return m.changes.do(r) })
 	}
-	return m.backend.serve(r)
+	return m.backend.Serve(r)
 }
 
-func (m *Model) goTo(p place) tea.Cmd { return m.request(m.router.open(p)) }
+// GoTo opens a place.
+func (m *Model) GoTo(p screens.Place) tea.Cmd { return m.Do(m.router.open(p)) }
 
 func (m *Model) onResize(size tea.WindowSizeMsg) ui.Request {
-	resized := m.terminal.resize(size)
-	m.feed.data.Page = max(1, m.terminal.bodyHeight()-ui.Border-1)
-	m.feed.data.Columns = m.terminal.width
-	return ui.InOrder(m.router.showData(), resized)
+	resized := m.terminal.Resize(size)
+	m.feed.Shown().Page = max(1, m.terminal.BodyHeight()-ui.Border-1)
+	m.feed.Shown().Columns = m.terminal.Width()
+	return ui.InOrder(m.router.ShowData(), resized)
 }
 
 // attend is called for each key and click.
 func (m *Model) attend() {
-	m.backend.noteUse()
-	m.notice.acknowledge(m.feed.now)
+	m.backend.NoteUse()
+	m.notice.acknowledge(m.feed.Now())
 	m.changes.awaited = ""
-	m.dialogs.isRequested = true
+	m.dialogs.Expect(true)
 }
 
 // The time between two ticks: ages on the screen are in seconds, an open fault is timed in tenths.
@@ -345,7 +358,7 @@ const (
 )
 
 func tick(after time.Duration) tea.Cmd {
-	return tea.Tick(after, func(at time.Time) tea.Msg { return tickMsg(at) })
+	return tea.Tick(after, func(at time.Time) tea.Msg { return TickMsg(at) })
 }
 
 func (m *Model) onTick(at time.Time) ui.Request {
@@ -360,25 +373,24 @@ func (m *Model) onTick(at time.Time) ui.Request {
 }
 
 func (m *Model) nextTick() tea.Cmd {
-	if m.feed.recorded() == nil && m.feed.stopwatch.counting(m.feed.data.Now) {
+	if m.feed.IsCounting() {
 		return tick(fastTick)
 	}
 	return tick(sleep.InStep(slowTick))
 }
 
 func (m *Model) setTime(at time.Time) {
-	m.feed.setTime(at)
-	m.notice.expire(m.feed.now)
+	m.feed.SetTime(at)
+	m.notice.expire(m.feed.Now())
 }
 
 func (m *Model) onSnapshot(s *admin.Snapshot) ui.Request {
 	m.setTime(s.At)
-	if m.feed.isPremature(s) {
+	if m.feed.IsPremature(s) {
 		return nil
 	}
-	m.feed.otherAnswers = s.Problem != "" && m.cfg.OtherAnswers != nil && m.cfg.OtherAnswers()
-	m.feed.addSnapshot(s)
-	return ui.InOrder(m.router.refresh(), m.tasks.moves.onSnapshot(m.feed.newest().Snapshot), m.playback.catchUp(), m.playback.readCharts())
+	m.feed.AddSnapshot(s)
+	return ui.InOrder(m.router.refresh(), m.tasks.Moves().OnSnapshot(m.feed.Newest().Snapshot), m.playback.CatchUp(), m.playback.ReadCharts())
 }
 
 func (m *Model) onStatus(s cluster.Status) ui.Request {
@@ -386,7 +398,7 @@ func (m *Model) onStatus(s cluster.Status) ui.Request {
 	if m.clusters.isReplaced(&s) { // the console opens again, with new connections and without the data of the deleted cluster
 		return quit{Outcome{Context: m.cfg.Cluster, Anew: true}}
 	}
-	m.feed.addStatus(&s)
+	m.feed.AddStatus(&s)
 	m.router.watch() // a fault changes what the charts need
-	return ui.InOrder(m.router.refresh(), m.playback.catchUp())
+	return ui.InOrder(m.router.refresh(), m.playback.CatchUp())
 }

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
 
+	"kdrill/tui/dialogs"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -16,10 +17,10 @@ func (m *Model) wheel(w tea.MouseWheelMsg) {
 	if w.Button == tea.MouseWheelUp {
 		name, by = "up", -1
 	}
-	if open, isForm := m.dialogs.top().(*form.Form); isForm {
+	if open, isForm := m.dialogs.Top().(*form.Form); isForm {
 		open.Scroll(by)
 	}
-	if m.dialogs.top() != nil {
+	if m.dialogs.Top() != nil {
 		return
 	}
 	key, ok := ui.Find(m.router.screen().Keys(), name)
@@ -33,13 +34,13 @@ func (m *Model) wheel(w tea.MouseWheelMsg) {
 
 // click acts on the tab, pane, card or row under the pointer.
 func (m *Model) click(c tea.MouseClickMsg) tea.Cmd {
-	if c.Button != tea.MouseLeft || m.terminal.tooSmall() {
+	if c.Button != tea.MouseLeft || m.terminal.TooSmall() {
 		return nil
 	}
-	if open, isForm := m.dialogs.top().(*form.Form); isForm {
+	if open, isForm := m.dialogs.Top().(*form.Form); isForm {
 		return m.clickForm(open, c.X, c.Y)
 	}
-	if m.dialogs.top() != nil {
+	if m.dialogs.Top() != nil {
 		return nil
 	}
 	f := m.frame()
@@ -50,9 +51,9 @@ func (m *Model) click(c tea.MouseClickMsg) tea.Cmd {
 
 // clickForm acts on the field under the pointer, or presses the key of a hint in the footer.
 func (m *Model) clickForm(open *form.Form, x, y int) tea.Cmd {
-	area := m.frame().Area().Sized(m.terminal.width, m.terminal.height)
+	area := m.frame().Area().Sized(m.terminal.Width(), m.terminal.Height())
 	if y < area.Height-1 {
-		left, top := centre(open.Box(area).Drawn, area.Width, area.Height)
+		left, top := dialogs.Centre(open.Box(area).Drawn, area.Width, area.Height)
 		return m.handle(open.Click(area, x-left, y-top))
 	}
 

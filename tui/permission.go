@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"context"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -15,21 +14,18 @@ const permissionTimeout = 1500 * time.Millisecond
 
 // checkPermission asks the brokers for a permission before the user has to type anything.
 func (c *changes) checkPermission(r contract.IfPermitted) ui.Request {
-	if why := c.feed.forbidden(r.Operation); why != "" {
+	if why := c.feed.Forbidden(r.Operation); why != "" {
 		return ui.Refusal(why)
 	}
-	b := c.backend
-	if b.kafka == nil {
+	if c.cfg.Kafka == nil {
 		return r.Then
 	}
 	cover := &checking{}
 	check := func() tea.Msg {
-		ctx, cancel := context.WithTimeout(b.ctx, actionTimeout)
-		defer cancel()
-		if err := b.kafka.Permitted(ctx, r.Operation); err != nil {
+		if err := c.backend.Permitted(r.Operation); err != nil {
 			return checked{cover, ui.Failure(err)}
 		}
 		return checked{cover, r.Then}
 	}
-	return tea.Batch(c.dialogs.push(cover), check, ui.After(permissionTimeout, checked{cover, r.Then}))
+	return tea.Batch(c.dialogs.Push(cover), check, ui.After(permissionTimeout, checked{cover, r.Then}))
 }

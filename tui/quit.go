@@ -8,16 +8,20 @@ import (
 
 	"kdrill/internal/shell"
 	"kdrill/themes"
+	"kdrill/tui/dialogs"
+	"kdrill/tui/feed"
+	"kdrill/tui/tasks"
+	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/ui"
 )
 
 // exit has the questions before the console ends.
 type exit struct {
 	cfg      *Config
-	terminal *terminal
-	dialogs  *dialogs
-	feed     *feed
-	tasks    *tasks
+	terminal *terminal.Terminal
+	dialogs  *dialogs.Stack
+	feed     *feed.Feed
+	tasks    *tasks.Tasks
 }
 
 // ask asks whether to leave, and whether to stop the cluster.
@@ -47,11 +51,11 @@ func (e *exit) ask() []ui.Request {
 // confirmSwitch asks first if a request switches to another cluster, and that would end a task.
 func (e *exit) confirmSwitch(request ui.Request) ui.Request {
 	to, leaves := request.(quit)
-	if !leaves || e.tasks.title() == "" {
+	if !leaves || e.tasks.Title() == "" {
 		return request
 	}
 	choices := []ui.Choice{{Name: "Switch to " + to.Context, Act: request}}
-	return ui.Ask{Overlay: &ui.Confirm{Title: e.tasks.title(), Body: e.onLeave(), Cancel: "Stay", Choices: choices}}
+	return ui.Ask{Overlay: &ui.Confirm{Title: e.tasks.Title(), Body: e.onLeave(), Cancel: "Stay", Choices: choices}}
 }
 
 // opens returns the command line that opens this console again.
@@ -69,20 +73,20 @@ type interrupted struct{ ui.Confirm }
 
 // interrupt quits immediately. During a fault, a task or a drill it asks first, and quits when the user presses ctrl+c again.
 func (e *exit) interrupt() tea.Cmd {
-	asked := slices.ContainsFunc(e.dialogs.stack, func(d dialog) bool { _, ok := d.Overlay.(*interrupted); return ok })
-	title, body := e.tasks.title(), e.onLeave()
+	asked := slices.ContainsFunc(e.dialogs.All(), func(o ui.Overlay) bool { _, ok := o.(*interrupted); return ok })
+	title, body := e.tasks.Title(), e.onLeave()
 	switch {
 	case asked:
 		return tea.Quit
-	case e.feed.stopwatch.running() && e.feed.data.Status != nil:
-		title = "A fault is open: " + e.feed.stopwatch.what()
+	case e.feed.OpenFaults() != "" && e.feed.Shown().Status != nil:
+		title = "A fault is open: " + e.feed.OpenFaults()
 		body = append(body, ui.Plain("The recovery is still recorded: "+e.commandLine("kdrill events")+" shows it."))
-	case title == "" && e.feed.playing():
+	case title == "" && e.feed.Playing():
 		title = "A drill is running"
 	case title == "":
 		return tea.Quit
 	}
-	return e.dialogs.push(&interrupted{ui.Confirm{
+	return e.dialogs.Push(&interrupted{ui.Confirm{
 		Title:   title,
 		Body:    append(body, ui.Styled(themes.Dim, "Press ctrl+c again to leave.")),
 		Cancel:  "Stay",
@@ -93,12 +97,12 @@ func (e *exit) interrupt() tea.Cmd {
 // onLeave says what happens to tasks and drills when the user leaves the console.
 func (e *exit) onLeave() (lines []ui.Line) {
 	const frame = 8 // cells around the text of a dialog
-	sentences := e.tasks.onLeave(e.commandLine("kdrill topic move --continue"))
-	if e.feed.playing() {
+	sentences := e.tasks.OnLeave(e.commandLine("kdrill topic move --continue"))
+	if e.feed.Playing() {
 		sentences = slices.Insert(sentences, 0, "Leaving stops the drill and heals the cluster.")
 	}
 	for _, s := range sentences {
-		lines = append(lines, ui.Wrap(themes.Warn, s, e.terminal.width-frame)...)
+		lines = append(lines, ui.Wrap(themes.Warn, s, e.terminal.Width()-frame)...)
 	}
 	return lines
 }

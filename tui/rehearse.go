@@ -6,11 +6,12 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/reassign"
-	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/internal/plain"
 	"kdrill/themes"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
+	"kdrill/tui/feed"
 	"kdrill/tui/screens/plan"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/shared/verbs"
@@ -20,29 +21,21 @@ import (
 // rehearsal leads from a cluster to a local copy of it, and back.
 type rehearsal struct {
 	cfg      *Config
-	feed     *feed
+	feed     *feed.Feed
 	clusters *switcher
 	router   *router
-}
-
-// origin returns the original if the cluster is a copy, and otherwise nil.
-func (f *feed) origin() *cluster.Origin {
-	if f.data.Status == nil {
-		return nil
-	}
-	return f.data.Status.CopyOf
 }
 
 func (r *rehearsal) key() ui.Key {
 	k := ui.Key{Keys: "ctrl+t", Does: "try on a local copy, or go back", Task: ui.Navigating, Act: r.askCopy}
 	switch {
-	case r.feed.origin() != nil:
+	case r.feed.Origin() != nil:
 		k.Act = r.askBack
 	case r.cfg.Copier == nil:
-		k.Not = errNoLauncher.Error()
-	case r.feed.recorded() != nil:
+		k.Not = backend.ErrNoLauncher.Error()
+	case r.feed.IsRecorded():
 		k.Not = "this is the past: export the recording, and copy it with kdrill up --like FILE --at TIME"
-	case r.router.here().screen == contract.PlanScreen:
+	case r.router.here().Screen == contract.PlanScreen:
 		k.Hint = "try on a copy"
 	}
 	return k
@@ -50,9 +43,9 @@ func (r *rehearsal) key() ui.Key {
 
 // offer adds the key to a refusal that would not apply to a copy.
 func (r *rehearsal) offer(t ui.Toast) ui.Toast {
-	access := r.feed.data.Access
+	access := r.feed.Shown().Access
 	isRefusal := t.Refusal != "" && (t.Refusal == access.NoWrites || t.Refusal == access.NoFaults)
-	if isRefusal && r.cfg.Copier != nil && r.feed.recorded() == nil {
+	if isRefusal && r.cfg.Copier != nil && !r.feed.IsRecorded() {
 		t.Text = strings.TrimSuffix(t.Text, ".") + ui.Keyed(". To try it on a local copy, press {ctrl+t}.")
 	}
 	return t
@@ -91,7 +84,7 @@ func (r *rehearsal) askCopy() []ui.Request {
 }
 
 func (r *rehearsal) askBack() []ui.Request {
-	origin := r.feed.origin()
+	origin := r.feed.Origin()
 	question := &ui.Confirm{Title: human.Capital(origin.String()), Cancel: "Stay here"}
 	for _, note := range r.cfg.CopyNotes {
 		question.Body = append(question.Body, ui.Plain(note))

@@ -1,12 +1,14 @@
 package tui
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"kdrill/admin"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
+	"kdrill/tui/feed"
+	"kdrill/tui/screens"
 	"kdrill/tui/screens/nodes"
 	"kdrill/tui/widgets/ui"
 )
@@ -16,35 +18,40 @@ const keptScreens = 40
 
 // router has the open screen and the history. It sends data to the screens, and returns their requests.
 type router struct {
-	feed    *feed
-	layouts *layouts
-	backend *backend
+	feed    *feed.Feed
+	layouts *screens.Layouts
+	backend *backend.Backend
 
-	history []place
+	history []screens.Place
 	at      int // the open place in history
-	kept    map[place]contract.Screen
-	order   []place // of kept, the most recently opened last
+	kept    map[screens.Place]contract.Screen
+	order   []screens.Place // of kept, the most recently opened last
 
 	isEnlarged bool // the focused pane fills the open screen
 }
 
-func (r *router) here() place { return r.history[r.at] }
+func (r *router) here() screens.Place { return r.history[r.at] }
 
 func (r *router) screen() contract.Screen { return r.kept[r.here()] }
 
-func (r *router) newScreen(p place) contract.Screen { return p.row().create(p.arg, r.feed.actions) }
+// IsOverview implements [feed.Screens].
+func (r *router) IsOverview() bool { return r.here().Screen == contract.OverviewScreen }
+
+func (r *router) newScreen(p screens.Place) contract.Screen {
+	return p.Row().Create(p.Arg, r.feed.Actions())
+}
 
 // load creates the screen of a place if it was not kept, or is broken.
-func (r *router) load(p place) {
+func (r *router) load(p screens.Place) {
 	if _, isKept := r.kept[p]; !isKept || r.isBroken(p) {
 		delete(r.kept, p)
 		r.call(p, func(contract.Screen) []ui.Request {
 			r.kept[p] = r.newScreen(p)
-			r.layouts.restore(p, r.kept[p])
+			r.layouts.Restore(p, r.kept[p])
 			return nil
 		})
 	}
-	r.order = append(slices.DeleteFunc(r.order, func(q place) bool { return q == p }), p)
+	r.order = append(slices.DeleteFunc(r.order, func(q screens.Place) bool { return q == p }), p)
 	if len(r.order) > keptScreens {
 		delete(r.kept, r.order[0])
 		r.order = r.order[1:]
@@ -52,9 +59,9 @@ func (r *router) load(p place) {
 }
 
 // open opens a place. It removes the places after the current one from the history.
-func (r *router) open(p place) ui.Request {
-	if p.row() == nil {
-		return ui.Toast{Text: "There is no screen " + string(p.screen) + "."}
+func (r *router) open(p screens.Place) ui.Request {
+	if p.Row() == nil {
+		return ui.Toast{Text: "There is no screen " + string(p.Screen) + "."}
 	}
 	var leave ui.Request
 	if len(r.history) > 0 {
@@ -67,32 +74,32 @@ func (r *router) open(p place) ui.Request {
 	r.load(p)
 	r.history = append(r.history, p)
 	r.at = len(r.history) - 1
-	return ui.InOrder(leave, r.enter())
+	return ui.InOrder(leave, r.Enter())
 }
 
 // withSelectedTopic gives the tab Records the topic that the user has looked at last, if it still exists.
-func (r *router) withSelectedTopic(p place) place {
-	snapshot := r.feed.data.Snapshot
-	if p != (place{screen: contract.RecordsScreen}) || snapshot == nil {
+func (r *router) withSelectedTopic(p screens.Place) screens.Place {
+	snapshot := r.feed.Shown().Snapshot
+	if p != (screens.Place{Screen: contract.RecordsScreen}) || snapshot == nil {
 		return p
 	}
 	for _, visited := range slices.Backward(r.order) {
-		subject := visited.arg
-		if list, ok := r.kept[visited].(contract.Selector); ok && visited.screen == contract.TopicsScreen {
+		subject := visited.Arg
+		if list, ok := r.kept[visited].(contract.Selector); ok && visited.Screen == contract.TopicsScreen {
 			subject = list.Selection()
-		} else if visited.screen != contract.TopicScreen && visited.screen != contract.RecordsScreen {
+		} else if visited.Screen != contract.TopicScreen && visited.Screen != contract.RecordsScreen {
 			continue
 		}
 		topic, _, _ := strings.Cut(subject, "/")
 		if _, exists := snapshot.Topic(topic); exists {
-			return place{contract.RecordsScreen, topic}
+			return screens.Place{Screen: contract.RecordsScreen, Arg: topic}
 		}
 	}
 	return p
 }
 
 // redirect opens a place instead of the current one, so that going back does not return to that.
-func (r *router) redirect(p place) ui.Request {
+func (r *router) redirect(p screens.Place) ui.Request {
 	from := r.at
 	opened := r.open(p)
 	if r.at > from {
@@ -104,7 +111,7 @@ func (r *router) redirect(p place) ui.Request {
 
 // openNode opens the list of nodes and selects the named one.
 func (r *router) openNode(name string) ui.Request {
-	opened := r.open(place{screen: contract.NodesScreen})
+	opened := r.open(screens.Place{Screen: contract.NodesScreen})
 	if s, ok := r.screen().(*nodes.Screen); ok && name != "" && !s.Select(name) {
 		return ui.InOrder(opened, ui.Warning("There is no node "+name+"."))
 	}
@@ -123,7 +130,7 @@ func (r *router) travel(steps int) ui.Request {
 	leave := r.leave()
 	r.at += steps
 	r.load(r.here())
-	return ui.InOrder(leave, r.enter())
+	return ui.InOrder(leave, r.Enter())
 }
 
 // back returns to the previous place, if there is one.
@@ -144,16 +151,17 @@ func (r *router) leave() []ui.Request {
 	})
 }
 
-func (r *router) enter() (requests []ui.Request) {
-	if r.feed.study() != nil { // only the Overview can show a step
-		requests = r.resume()
+// Enter implements [feed.Screens].
+func (r *router) Enter() (requests []ui.Request) {
+	if r.feed.IsStep() { // only the Overview can show a step
+		requests = r.Resume()
 	}
-	requests = append(requests, r.showData()...)
+	requests = append(requests, r.ShowData()...)
 	if v, ok := r.screen().(contract.Visited); ok {
 		requests = append(requests, r.call(r.here(), func(contract.Screen) []ui.Request { return v.Enter() })...)
 	}
 	r.watch()
-	r.layouts.note(r.screen())
+	r.layouts.Note(r.screen())
 	return requests
 }
 
@@ -166,24 +174,23 @@ func (r *router) watch() {
 			return nil
 		})
 	}
-	r.feed.openedGroup = cmp.Or(interest.Group, r.feed.openedGroup)
-	r.backend.setInterest(r.feed.chartInterest(interest))
+	r.backend.SetInterest(r.feed.Watch(interest))
 }
 
-// showData sends the shown data to the open screen.
-func (r *router) showData() []ui.Request { return r.send(r.here(), r.feed.data) }
+// ShowData sends the shown data to the open screen.
+func (r *router) ShowData() []ui.Request { return r.send(r.here(), *r.feed.Shown()) }
 
-func (r *router) send(p place, msg any) []ui.Request {
+func (r *router) send(p screens.Place, msg any) []ui.Request {
 	return r.call(p, func(s contract.Screen) []ui.Request { return s.Update(msg) })
 }
 
 // refresh sends new data to the open screen, unless the display is on hold.
 func (r *router) refresh() []ui.Request {
-	if r.feed.hold != nil {
+	if r.feed.IsHeld() {
 		return nil
 	}
-	r.feed.followFault()
-	return r.showData()
+	r.feed.FollowFault()
+	return r.ShowData()
 }
 
 // broadcast sends an answer to all screens, because the user may have left the one that asked.
@@ -196,43 +203,42 @@ func (r *router) broadcast(msg any) (requests []ui.Request) {
 
 // showZnodes sends znodes to the screens. While the display is on hold, they wait.
 func (r *router) showZnodes(znodes contract.Znodes) []ui.Request {
-	if r.feed.hold == nil {
-		return r.broadcast(znodes)
+	if r.feed.HoldsBack(znodes) {
+		return nil
 	}
-	r.feed.hold.znodes = &znodes
-	return nil
+	return r.broadcast(znodes)
 }
 
-// resume ends a hold of any kind, so that the screens show the present again.
-func (r *router) resume() []ui.Request {
-	wasRecorded := r.feed.recorded() != nil
+// Resume ends a hold of any kind, so that the screens show the present again.
+func (r *router) Resume() []ui.Request {
+	wasRecorded := r.feed.IsRecorded()
 	if wasRecorded {
-		r.renewScreens()
+		r.Renew()
 	}
-	znodes := r.feed.release()
+	znodes := r.feed.Release()
 	requests := r.refresh()
 	if znodes != nil {
 		requests = append(requests, r.broadcast(*znodes)...)
 	}
 	if wasRecorded {
-		requests = append(requests, r.enter()...)
+		requests = append(requests, r.Enter()...)
 	}
 	return requests
 }
 
-// renewScreens replaces the screens with answers that belong to another time.
-func (r *router) renewScreens() {
+// Renew replaces the screens with answers that belong to another time.
+func (r *router) Renew() {
 	for p := range r.kept {
-		if p.row().keepsAnswers {
+		if p.Row().KeepsAnswers {
 			r.kept[p] = r.newScreen(p)
 		}
 	}
 }
 
-// unrecorded returns why the open screen cannot show the past, empty if it can or need not.
-func (r *router) unrecorded() string {
-	if r.feed.recorded() == nil {
+// Unrecorded returns why the open screen cannot show the past, empty if it can or need not.
+func (r *router) Unrecorded() string {
+	if !r.feed.IsRecorded() {
 		return ""
 	}
-	return r.here().row().unrecorded
+	return r.here().Row().Unrecorded
 }

@@ -8,6 +8,9 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin"
+	"kdrill/internal/background"
+	"kdrill/tui/backend"
+	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -34,14 +37,16 @@ func Run(ctx context.Context, cfg Config) (Outcome, error) {
 		options = append(options, tea.WithFilter(logged(cfg.Debug)))
 	}
 	p := tea.NewProgram(m, options...)
-	m.backend.ctx, m.backend.send = ctx, p.Send
-	m.backend.ending.Go(func() { forward(ctx, cfg, p.Send) })
-	m.backend.ending.Go(func() { forwardContinues(ctx, p.Send) })
-	defer lendTerminal(ctx, p.Send)()
+	m.Connect(ctx, p.Send)
+	var forwarders background.Tasks
+	forwarders.Go(func() { forward(ctx, cfg, p.Send) })
+	forwarders.Go(func() { terminal.ForwardContinues(ctx, p.Send) })
+	defer terminal.Lend(ctx, p.Send)()
 	_, err := p.Run()
 	isInterrupted := ctx.Err() != nil && !errors.Is(err, tea.ErrProgramPanic)
 	cancel()
-	m.backend.ending.Wait()
+	forwarders.Wait()
+	m.backend.Wait()
 	if cfg.Layouts != nil {
 		_ = cfg.Layouts.Save() // a change just before the end
 	}
@@ -68,19 +73,19 @@ func forward(ctx context.Context, cfg Config, send func(tea.Msg)) {
 				snapshots = nil
 				continue
 			}
-			send(snapshotMsg{s})
+			send(SnapshotMsg{s})
 		case s, ok := <-statuses:
 			if !ok {
 				statuses = nil
 				continue
 			}
-			send(statusMsg(s))
+			send(backend.StatusMsg(s))
 		case v, ok := <-views:
 			if !ok {
 				views = nil
 				continue
 			}
-			send(appsMsg(v))
+			send(AppsMsg(v))
 		case e, ok := <-news:
 			if !ok {
 				news = nil
@@ -91,7 +96,7 @@ func forward(ctx context.Context, cfg Config, send func(tea.Msg)) {
 				due = time.After(gatherTime)
 			}
 		case <-due:
-			send(eventsMsg(events))
+			send(EventsMsg(events))
 			events, due = nil, nil
 		}
 	}

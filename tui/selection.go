@@ -8,6 +8,8 @@ import (
 
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/dialogs/help"
+	"kdrill/tui/screens"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -40,7 +42,7 @@ func (r *router) selectedName() string {
 	if s, ok := r.screen().(contract.Selector); ok && s.Selection() != "" && ui.Width(s.Selection()) < 60 {
 		return s.Selection()
 	}
-	return string(r.here().screen)
+	return string(r.here().Screen)
 }
 
 // selection returns what the user takes along to another tab.
@@ -83,7 +85,7 @@ func (r *router) copySelection() []ui.Request {
 
 // hasTab reports whether the open screen has a tab. If it has, q quits the console.
 func (r *router) hasTab() bool {
-	return r.here().row().tab != "" && r.here().arg == ""
+	return r.here().Row().Tab != "" && r.here().Arg == ""
 }
 
 func (r *router) quitHint() string {
@@ -94,7 +96,12 @@ func (r *router) quitHint() string {
 }
 
 func (r *router) nextTab(steps int) []ui.Request {
-	at := slices.IndexFunc(tabs, func(t screenRow) bool { return t.name == r.here().tab() })
-	next := (at + steps + len(tabs)) % len(tabs)
-	return r.selection().Open(tabs[next].name, "")
+	at := slices.IndexFunc(screens.Tabs, func(t screens.Row) bool { return t.Name == r.here().Tab() })
+	next := (at + steps + len(screens.Tabs)) % len(screens.Tabs)
+	return r.selection().Open(screens.Tabs[next].Name, "")
+}
+
+// help opens the help for the open screen.
+func (r *router) help(console []ui.Key) ui.Request {
+	return ui.Ask{Overlay: help.New(r.here(), r.screen(), console, r.feed.Shown().Access)}
 }

@@ -27,16 +27,16 @@ func (m *Model) statusLines() []ui.Line {
 
 func (m *Model) noticeLines() (lines []ui.Line) {
 	var notices []ui.Line
-	if s := m.feed.data.Status; s != nil && s.Problem != "" && !m.feed.isStopped() {
-		notices = ui.Wrap(themes.Warn, ui.Trouble(s.Problem), m.terminal.width-2)
+	if s := m.feed.Shown().Status; s != nil && s.Problem != "" && !m.feed.IsStopped() {
+		notices = ui.Wrap(themes.Warn, ui.Trouble(s.Problem), m.terminal.Width()-2)
 	}
-	if s := m.feed.data.Status; s != nil && s.FullDisk != "" {
-		notices = append(notices, ui.Wrap(themes.Bad, human.Sentence(s.FullDisk), m.terminal.width-2)...)
+	if s := m.feed.Shown().Status; s != nil && s.FullDisk != "" {
+		notices = append(notices, ui.Wrap(themes.Bad, human.Sentence(s.FullDisk), m.terminal.Width()-2)...)
 	}
-	if story := m.feed.data.Story; story == nil || m.notice.Text != story.What()+"." { // the time axis or the status line has that
-		notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.terminal.width-2)...)
+	if story := m.feed.Shown().Story; story == nil || m.notice.Text != story.What()+"." { // the time axis or the status line has that
+		notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.terminal.Width()-2)...)
 	}
-	for _, l := range notices[:min(len(notices), m.terminal.height/2)] {
+	for _, l := range notices[:min(len(notices), m.terminal.Height()/2)] {
 		lines = append(lines, append(ui.Line{}.Gap(1), l...))
 	}
 	return lines
@@ -44,23 +44,23 @@ func (m *Model) noticeLines() (lines []ui.Line) {
 
 // activity describes the shown moment, or else the running tasks and the faults.
 func (m *Model) activity() (line ui.Line) {
-	if shown := m.feed.moment(); shown != nil {
-		return shown.line(m.feed, m.terminal.width)
+	if m.feed.IsEarlier() {
+		return m.feed.EarlierLine(m.terminal.Width())
 	}
-	all := m.tasks.lines()
-	if len(all) == 0 && m.feed.isStopped() {
+	all := m.tasks.Lines()
+	if len(all) == 0 && m.feed.IsStopped() {
 		return m.stoppedLine()
 	}
-	here := m.router.here().screen
-	hasPane := here == contract.OverviewScreen && m.feed.data.ShowsDrill
-	if m.feed.playing() && !hasPane && (here != contract.DrillScreen || m.feed.data.Drill.Pause != play.NoPause) {
-		all = append(all, m.feed.drillLine())
+	here := m.router.here().Screen
+	hasPane := here == contract.OverviewScreen && m.feed.Shown().ShowsDrill
+	if m.feed.Playing() && !hasPane && (here != contract.DrillScreen || m.feed.Shown().Drill.Pause != play.NoPause) {
+		all = append(all, m.feed.DrillLine())
 	}
 	for _, part := range all {
 		line = append(line.Gap(2*min(len(line), 1)), part...)
 	}
-	offersUndo := m.tasks.restart == nil && m.tasks.launching == "" && !m.feed.playing() && m.dialogs.top() == nil
+	offersUndo := !m.tasks.StartsNodes() && !m.feed.Playing() && m.dialogs.Top() == nil
 	answering, canAnswer := m.router.screen().(contract.Answering)
 	hasAxis := !m.router.isEnlarged && (here == contract.OverviewScreen || (canAnswer && answering.ShowsAnswer()))
-	return append(line, m.feed.faultStatus(m.terminal.width-line.Width(), offersUndo, hasAxis)...)
+	return append(line, m.feed.FaultStatus(m.terminal.Width()-line.Width(), offersUndo, hasAxis)...)
 }

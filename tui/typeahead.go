@@ -8,8 +8,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/operate"
-	"kdrill/cluster"
 	"kdrill/internal/human"
+	"kdrill/tui/backend"
 	"kdrill/tui/contract"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -39,7 +39,7 @@ type (
 	enterReleased int
 )
 
-// The causes of a wait, besides a [place] that loads and a [*checking].
+// The causes of a wait, besides a [screens.Place] that loads and a [*checking].
 type (
 	firstData     struct{}
 	runningAction struct {
@@ -127,7 +127,7 @@ func (m *Model) onInput(input tea.Msg) ui.Request {
 		return ui.InOrder(deliver{tea.KeyPressMsg{Code: tea.KeyEscape}}, deliver{second})
 	}
 
-	_, isChecking := m.dialogs.top().(*checking)
+	_, isChecking := m.dialogs.Top().(*checking)
 	switch name := k.String(); {
 	case name == "ctrl+c", name == "esc" && isChecking:
 		m.typeahead.drop()
@@ -144,7 +144,7 @@ func (m *Model) afterEscape(k tea.KeyPressMsg) (second tea.KeyPressMsg, isPair b
 		return k, false
 	}
 	_, isBound := ui.ActionOf(ui.Meant(k))
-	editsWords := m.dialogs.top() != nil && slices.Contains([]string{"alt+b", "alt+f", "alt+d"}, k.String())
+	editsWords := m.dialogs.Top() != nil && slices.Contains([]string{"alt+b", "alt+f", "alt+d"}, k.String())
 	switch {
 	case isBound || editsWords:
 		return k, false
@@ -176,7 +176,7 @@ func (m *Model) takeQueued() tea.Cmd {
 
 func (m *Model) take(input tea.Msg) tea.Cmd {
 	if paste, isPaste := input.(tea.PasteMsg); isPaste {
-		return m.handle(m.dialogs.paste(paste))
+		return m.handle(m.dialogs.Paste(paste))
 	}
 	m.attend()
 	return m.press(input.(tea.KeyPressMsg))
@@ -184,7 +184,7 @@ func (m *Model) take(input tea.Msg) tea.Cmd {
 
 // causeToWait returns why an input cannot be handled yet, or nil.
 func (m *Model) causeToWait(input tea.Msg) any {
-	switch top := m.dialogs.top().(type) {
+	switch top := m.dialogs.Top().(type) {
 	case nil:
 	case *checking:
 		return top
@@ -204,11 +204,11 @@ func (m *Model) causeToWait(input tea.Msg) any {
 
 	name, task := actionOf(input)
 	needsNoData := task == ui.Switching || name == "C" || (task == ui.Handling && name != "x")
-	if needsNoData || m.feed.hold != nil {
+	if needsNoData || m.feed.IsHeld() {
 		return nil
 	}
-	lacksSnapshot := m.cfg.Snapshots != nil && m.feed.data.Snapshot == nil
-	lacksStatus := m.cfg.FirstStatus != nil && m.feed.data.Status == nil
+	lacksSnapshot := m.cfg.Snapshots != nil && m.feed.Shown().Snapshot == nil
+	lacksStatus := m.cfg.FirstStatus != nil && m.feed.Shown().Status == nil
 	if lacksSnapshot || lacksStatus {
 		return firstData{}
 	}
@@ -226,16 +226,5 @@ func decidesNext(running contract.Action, input tea.Msg) bool {
 		return true
 	}
 	name, task := actionOf(input)
-	return changesNodes(running) && task == ui.Rehearsing && name != "ctrl+x"
-}
-
-// changesNodes reports whether an action changes the supervisor's status within moments.
-func changesNodes(a contract.Action) bool {
-	switch a := a.(type) {
-	case cluster.Order:
-		return !a.Rolling()
-	case contract.Heal, contract.Measure, contract.AddClient:
-		return true
-	}
-	return false
+	return backend.ChangesNodes(running) && task == ui.Rehearsing && name != "ctrl+x"
 }

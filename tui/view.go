@@ -8,9 +8,10 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"kdrill/internal/background"
-	"kdrill/internal/plain"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/dialogs"
+	"kdrill/tui/screens"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -26,26 +27,23 @@ type lastFrame struct {
 // View implements tea.Model.
 func (m *Model) View() tea.View {
 	if !m.last.isCurrent {
-		m.last = lastFrame{view: m.newView(), at: m.feed.now}
+		m.last = lastFrame{view: m.newView(), at: m.feed.Now()}
 	}
 	return m.last.view
 }
 
 // changesNothing reports whether a message needs no frame. Without a fault, a tick only changes ages, which are whole seconds.
 func (m *Model) changesNothing(msg tea.Msg) bool {
-	at, isTick := msg.(tickMsg)
-	isCalm := m.feed.data.Story == nil && m.notice.Text == ""
+	at, isTick := msg.(TickMsg)
+	isCalm := m.feed.Shown().Story == nil && m.notice.Text == ""
 	return isTick && isCalm && time.Time(at).Sub(m.last.at) < slowTick
 }
 
 func (m *Model) newView() tea.View {
-	v := tea.NewView(m.terminal.finish(m.drawContained()))
+	v := tea.NewView(m.terminal.Finish(m.drawContained()))
 	v.Cursor = m.cursor()
 	v.AltScreen = true
-	v.WindowTitle = ui.Clean("kdrill " + m.cfg.Cluster)
-	if m.terminal.ascii {
-		v.WindowTitle = plain.ASCII(v.WindowTitle)
-	}
+	v.WindowTitle = m.terminal.Title("kdrill " + m.cfg.Cluster)
 	if m.cfg.Mouse {
 		v.MouseMode = tea.MouseModeCellMotion
 	}
@@ -54,12 +52,12 @@ func (m *Model) newView() tea.View {
 
 // cursor returns the terminal's cursor in the focused field, where input methods compose their text. It returns nil without one.
 func (m *Model) cursor() *tea.Cursor {
-	if m.dialogs.top() == nil || m.terminal.tooSmall() {
+	if m.dialogs.Top() == nil || m.terminal.TooSmall() {
 		return nil
 	}
 	var cursor *tea.Cursor
 	_ = background.Contain("the cursor", func() { // drawing has reported the same panic
-		if x, y, exists := cursorOf(m.dialogs.top(), m.frame().Area().Sized(m.terminal.width, m.terminal.height)); exists {
+		if x, y, exists := dialogs.CursorOf(m.dialogs.Top(), m.frame().Area().Sized(m.terminal.Width(), m.terminal.Height())); exists {
 			cursor = tea.NewCursor(x, y)
 			cursor.Shape = tea.CursorBar // a block would invert the drawn cursor again
 		}
@@ -67,42 +65,27 @@ func (m *Model) cursor() *tea.Cursor {
 	return cursor
 }
 
-func cursorOf(o ui.Overlay, a ui.Area) (x, y int, exists bool) {
-	box := o.Box(a)
-	if open, isForm := o.(*form.Form); isForm {
-		left, top := centre(box.Drawn, a.Width, a.Height)
-		x, y, exists = open.Cursor(a)
-		return left + x, top + y, exists
-	}
-	for i, line := range box.Lines {
-		if x, exists := line.Cursor(); exists && box.Bottom {
-			return x, max(a.Height-len(box.Lines), 0) + i, true
-		}
-	}
-	return 0, 0, false
-}
-
-// draw returns the whole screen with its dialogs.
-func (m *Model) draw() string {
-	if m.terminal.tooSmall() {
-		return m.terminal.drawTooSmall()
+// Draw returns the whole screen with its dialogs.
+func (m *Model) Draw() string {
+	if m.terminal.TooSmall() {
+		return m.terminal.DrawTooSmall()
 	}
 	f := m.frame()
 	screen := m.drawScreen(f)
-	f.Height = m.terminal.height
-	return m.dialogs.cover(m.withoutCoveredNotice(screen, f), f)
+	f.Height = m.terminal.Height()
+	return m.dialogs.Cover(m.withoutCoveredNotice(screen, f), f)
 }
 
 // withoutCoveredNotice erases a notice if a form reaches into it, because the rest would be the fragment of a sentence.
 func (m *Model) withoutCoveredNotice(screen string, f contract.Frame) string {
-	open, isForm := m.dialogs.top().(*form.Form)
+	open, isForm := m.dialogs.Top().(*form.Form)
 	if !isForm || len(m.noticeLines()) == 0 {
 		return screen
 	}
 	lines := strings.Split(screen, "\n")
 	first := len(lines) - 1 - len(m.statusLines()) // the footer follows
 	box := open.Box(f.Area()).Drawn
-	if _, top := centre(box, f.Width, len(lines)); first < 0 || top+len(box) <= first {
+	if _, top := dialogs.Centre(box, f.Width, len(lines)); first < 0 || top+len(box) <= first {
 		return screen
 	}
 
@@ -120,13 +103,13 @@ func (m *Model) drawScreen(f contract.Frame) string {
 	top := header{cfg: m.cfg, feed: m.feed, width: f.Width, predicted: f.Predicted}
 	heading := m.drawLines(func() []ui.Line { return []ui.Line{top.line()} })[0]
 	return strings.Join([]string{
-		heading.Render(f.Theme, f.Width), drawTabs(f.Snapshot, f.Area(), m.router.here().tab()), body,
+		heading.Render(f.Theme, f.Width), screens.DrawTabs(f.Snapshot, f.Area(), m.router.here().Tab()), body,
 		ui.Lines(f.Theme, f.Width, len(status), status...), m.footer(),
 	}, "\n")
 }
 
 func (m *Model) drawBody(f contract.Frame) string {
-	why := cmp.Or(m.router.unrecorded(), m.whyStopped())
+	why := cmp.Or(m.router.Unrecorded(), m.whyStopped())
 	if _, isPaned := m.router.screen().(contract.Paned); isPaned && why == "" {
 		return m.router.drawPanes(f)
 	}
@@ -138,8 +121,8 @@ func (m *Model) drawBody(f contract.Frame) string {
 }
 
 func (m *Model) frame() contract.Frame {
-	f := contract.Frame{Data: m.feed.data, Theme: m.terminal.theme, Width: m.terminal.width, Height: m.terminal.bodyHeight()}
-	if question, isOpen := m.dialogs.top().(*faultQuestion); isOpen {
+	f := contract.Frame{Data: *m.feed.Shown(), Theme: m.terminal.Theme(), Width: m.terminal.Width(), Height: m.terminal.BodyHeight()}
+	if question, isOpen := m.dialogs.Top().(*faultQuestion); isOpen {
 		f.Predicted = question.current().predicted
 	}
 	return f

@@ -45,6 +45,7 @@ import (
 	"kdrill/internal/memory"
 	"kdrill/internal/route"
 	"kdrill/tui"
+	"kdrill/tui/terminal"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -110,7 +111,7 @@ func newConsoleFlags() *pflag.FlagSet {
 func addLook(flags *pflag.FlagSet, f *consoleFlags) {
 	flags.StringVar(&f.theme, "theme", "", "colours of the console: a name such as dark, light or plain, or a base16 file "+
 		"(default: chosen to match the terminal)")
-	flags.StringVar(&f.glyphs, "glyphs", tui.AutoGlyphs, "frames and symbols of the console: unicode, ascii, or auto to ask the terminal")
+	flags.StringVar(&f.glyphs, "glyphs", terminal.AutoGlyphs, "frames and symbols of the console: unicode, ascii, or auto to ask the terminal")
 	flags.BoolVar(&f.mouse, "mouse", false, "enable the mouse in the console")
 }
 
@@ -132,7 +133,7 @@ func checkLook(flag, value string) error {
 	case "theme":
 		return cli.CheckTheme(value)
 	case "glyphs":
-		if !slices.Contains([]string{"", tui.AutoGlyphs, tui.UnicodeGlyphs, tui.ASCIIGlyphs}, value) {
+		if !slices.Contains([]string{"", terminal.AutoGlyphs, terminal.UnicodeGlyphs, terminal.ASCIIGlyphs}, value) {
 			return fmt.Errorf("glyphs %s: must be auto, unicode or ascii", value)
 		}
 	case "refresh":

@@ -92,7 +92,7 @@ func (k *kafka) close() {
 	}
 }
 
-// The methods are those of [tui.Kafka].
+// The methods are those of [backend.Kafka].
 
 func (k *kafka) Do(ctx context.Context, o operate.Operation) (string, error) {
 	c, err := k.clientFor(ctx, o)

@@ -5,15 +5,15 @@ import (
 
 	"kdrill/admin/operate"
 	"kdrill/admin/zookeeper/znodes"
-	"kdrill/tui"
+	"kdrill/tui/backend"
 )
 
 // zookeeper gives the console access to znodes. Each browser and each operation has its own session and closes it at the end.
 type zookeeper struct{ cfg znodes.Config }
 
-// The methods are those of [tui.Znodes].
+// The methods are those of [backend.Znodes].
 
-func (z zookeeper) Browse(spec znodes.Spec) (tui.Browser, error) {
+func (z zookeeper) Browse(spec znodes.Spec) (backend.Browser, error) {
 	client, err := znodes.Open(z.cfg)
 	if err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ var layers = []string{
 	"sdk", // users link it into their tests
 	"internal",
 	"themes",
-	"tui/widgets/ui", "tui/widgets/form",
+	"tui/widgets/ui", "tui/widgets/form", "tui/widgets/recall",
 	"admin",
 	"admin/outage", "admin/apps", "admin/security/access", "admin/findings", // conclusions from values
 	"admin/security", "admin/zookeeper", "admin/kclient", "admin/contexts", // connections
@@ -38,7 +38,7 @@ var layers = []string{
 	"tui/shared/traffic", "tui/shared/takeover", "tui/shared/failover", // values in the data of a screen
 	"tui/contract",
 	"tui/shared/wording", "tui/shared/panes", "tui/shared/verbs", "tui/shared/ask", // what screens share beyond that
-	"tui/screens",
+	"tui/screens", "tui/dialogs", "tui/terminal", "tui/feed", "tui/backend", "tui/tasks", // the parts of the console
 	"tui",
 	"cluster/supervise", // everything else uses the supervisor's client
 	"cmd/cli", "cmd/testkit", "cmd/complete",

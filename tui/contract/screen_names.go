@@ -2,7 +2,7 @@ package contract
 
 import "kdrill/tui/widgets/ui"
 
-// The names of the screens. Stored layouts contain them, so they must not change. Each has a row in tui/screens.go, or is the
+// The names of the screens. Stored layouts contain them, so they must not change. Each has a row in tui/screens/screens.go, or is the
 // name of a kind of list in package manage.
 const (
 	OverviewScreen     ui.ScreenName = "overview"

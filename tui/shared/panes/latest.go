@@ -83,7 +83,8 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What).CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
 			line = line.Gap(max(43+subjects-line.Width(), 2))
-			if note := ui.Styled(themes.Faint, t.Note).Shorten(p.Width - line.Width() - len(" 100 more ")); strings.HasPrefix(t.Note, note.String()) {
+			note := ui.Styled(themes.Faint, t.Note).Shorten(p.Width - line.Width() - len(" 100 more "))
+			if isCut := strings.HasSuffix(note.String(), "…"); !isCut {
 				line = append(line, note...)
 			}
 		}

@@ -1,0 +1,109 @@
+// Package prompt is the line where the user types a filter.
+package prompt
+
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"kdrill/themes"
+	"kdrill/tui/contract"
+	"kdrill/tui/widgets/recall"
+	"kdrill/tui/widgets/ui"
+)
+
+// prompt is the line at the bottom where the user types a filter. The screen changes with each key.
+type prompt struct {
+	input  ui.Input
+	before string
+	target contract.Filterable
+
+	kind    recall.Kind
+	history recall.Steps
+}
+
+var _ ui.Updater = (*prompt)(nil)
+
+// New returns the prompt for the filter of a screen.
+func New(target contract.Filterable, in *recall.Lists) *prompt {
+	kind := recall.RowFilters
+	if _, searches := target.(contract.Searcher); searches {
+		kind = recall.RecordFilters
+	}
+	before := target.Filter()
+	history := recall.NewSteps(in.Earlier(kind, before))
+	return &prompt{input: ui.NewProposal(before), before: before, target: target, kind: kind, history: history}
+}
+
+// recall shows an earlier or a later filter.
+func (p *prompt) recall(steps int) {
+	p.history.Move(&p.input, steps)
+	p.target.SetFilter(p.input.Value())
+}
+
+// Press implements ui.Overlay.
+func (p *prompt) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
+	switch k.String() {
+	case "esc":
+		p.target.SetFilter(p.before)
+		return true, nil
+	case "space", "backspace": // they continue the present filter, and other text replaces it
+		if p.input.IsProposal() {
+			p.input = ui.NewInput(p.before)
+		}
+	case "up", "ctrl+p":
+		p.recall(1)
+		return false, nil
+	case "down", "ctrl+n":
+		p.recall(-1)
+		return false, nil
+	case "enter":
+		var requests []ui.Request
+		s, searches := p.target.(contract.Searcher)
+		if searches {
+			var ok bool
+			if requests, ok = s.Search(); !ok {
+				return false, requests
+			}
+		}
+		return true, append(requests, recall.Remember{Kind: p.kind, Text: p.input.Value()})
+	}
+	if p.input.Key(k) {
+		p.target.SetFilter(p.input.Value())
+	}
+	return false, nil
+}
+
+// Update implements ui.Updater.
+func (p *prompt) Update(msg tea.Msg) {
+	if paste, ok := msg.(tea.PasteMsg); ok {
+		p.input.Paste(paste.Content)
+		p.target.SetFilter(p.input.Value())
+	}
+}
+
+// Box implements ui.Overlay.
+func (p *prompt) Box(f ui.Area) ui.Box {
+	line := ui.Line{}.Gap(1).Add(themes.Accent, "/")
+	line = append(line, p.input.Line(themes.Text, max(10, f.Width-50), true)...)
+	if _, ok := p.target.(contract.Searcher); ok {
+		if p.history.HasEarlier() && f.Width >= 72 {
+			line = line.Dim("  up recalls earlier filters")
+		}
+		return ui.Box{Lines: []ui.Line{filterExamples(), line}, Bottom: true}
+	}
+	if f.Width >= 90 {
+		line = line.Dim("  ! inverse  -f fuzzy  enter keeps  esc clears")
+	}
+	return ui.Box{Lines: []ui.Line{line}, Bottom: true}
+}
+
+// filterExamples are examples of filters for records.
+func filterExamples() ui.Line {
+	line := ui.Line{}.Gap(1).Dim("such as")
+	for _, example := range []string{`.status == "fraud"`, "key:42", "header:web", "!error"} {
+		line = line.Gap(2).Text(example)
+	}
+	return line.Dim("   enter searches all")
+}
+
+// Keys implements ui.Overlay.
+func (p *prompt) Keys() []ui.Key { return nil }

@@ -1,0 +1,41 @@
+package e2e
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kdrill/tui/testkit/uitest"
+)
+
+// The list has a fault of the timeline, and enter opens its report.
+func TestFaultsInTheConsole(t *testing.T) {
+	t.Chdir(t.TempDir())
+	synctest.Test(t, func(t *testing.T) {
+		c := remembers(t, nil)
+		c.keys("6", "!")
+		c.sees("Faults", "broker-2 killed")
+		c.keys("enter")
+		c.sees("Fault  broker-2 killed", "all 9 partitions took no writes for 2.1 s", "No recovery is recorded. broker-2 had",
+			"not returned")
+		c.keys("w")
+		c.sees("fault-f1.html")
+		c.keys("o")
+		c.sees("Leaders and ISR", "PAST 12:04:21", "PAST 12:04:21")
+		c.keys("[")
+		c.keys("<") // nothing had happened yet at the first moment
+		c.keys(":")
+		c.typed("at 12:00")
+		c.keys("enter")
+		c.sees("There is no fault f1 at this time")
+	})
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.pass(time.Second)
+		c.keys(":")
+		c.typed("faults")
+		c.keys("enter")
+		c.sees("Timeline[", "faults unknown: this cluster is not recorded")
+	})
+}

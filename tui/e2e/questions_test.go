@@ -1,0 +1,42 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	tea "charm.land/bubbletea/v2"
+)
+
+func TestOnlyHarmfulActsPreselectCancel(t *testing.T) {
+	for _, tt := range []struct{ data, keys, chosen, shownKeys string }{
+		{"healthy", "K", "[ Cancel ]", "y then enter confirms   esc cancel"},
+		{"healthy", "R", "[ Cancel ]", "y then enter confirms"},
+		{"healthy", "2 x enter f", "[ Cancel ]", "y then enter confirms"},
+		{"healthy", "3 D", "[ Cancel ]", "enter continue   esc cancel"},
+		{"healthy", "8 R", "[ Cancel ]", "y then enter confirms"},
+		{"healthy", "B", "[ Play it ]", "tab choose   enter confirm   esc cancel"},
+		{"healthy", "W", "[ Start ]", "enter confirm"},
+		{"failed", "2 j R", "[ Start ]", "enter confirm"},
+		{"troubled", "2 E", "[ Elect ]", "enter confirm"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := open(t, nil)
+			c.send(tea.WindowSizeMsg{Width: 60, Height: 16})
+			c.data(fixture(tt.data))
+			c.keys(strings.Fields(tt.keys)...)
+			c.pass(time.Second)
+			c.sees(tt.chosen)
+			border := ""
+			for line := range strings.Lines(c.screen()) {
+				if strings.Contains(line, tt.shownKeys) && strings.Contains(line, "━┛") {
+					border = line
+				}
+			}
+			if border == "" {
+				t.Errorf("after %s, the question does not show %q:\n%s", tt.keys, tt.shownKeys, c.screen())
+			}
+		})
+	}
+}

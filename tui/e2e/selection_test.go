@@ -1,0 +1,56 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"kdrill/tui/screens"
+)
+
+func TestTheSelectionGoesWithTheUser(t *testing.T) {
+	orders := screens.Place{Screen: "topic", Arg: "orders"}
+	for _, test := range []struct {
+		data        string
+		from        screens.Place
+		keys, shown string
+	}{
+		{"healthy", orders, "p", `into orders ━`},
+		{"healthy", orders, "down p", `into orders/1 `},
+		{"dying", orders, "p", `into orders/0 `},
+		{"dying", orders, "t p", `into orders/0 `},
+		{"healthy", orders, "n", `Create a topic`},
+		{"healthy", orders, "down t K", `the leader of orders/1`},
+		{"healthy", orders, "down 5 K", `the leader of orders/1`},
+		{"healthy", orders, "down enter K", `the leader of orders/1`},
+		{"healthy", orders, "left t P", `broker-3 as a follower of orders/0`},
+		{"healthy", orders, "right l", `Nodes > broker-2`},
+		{"healthy", orders, "right 2", `> +broker-2`},
+		{"healthy", orders, "right I", `without broker-2`},
+		{"healthy", orders, "down t l", `Nodes > broker-2`},
+		{"healthy", orders, "down t 2", `> +broker-2`},
+		{"healthy", orders, "t 3", `> +orders`},
+		{"healthy", orders, "down v v enter", `> +orders/1`},
+		{"healthy", screens.Place{Screen: "partitions", Arg: ""}, "/ o r d e r s / 2 enter enter p", `into orders/2 `},
+		{"healthy", screens.Place{Screen: "placement", Arg: ""}, "/ o r d e r s enter down enter p", `into orders/1 `},
+		{"healthy", screens.Place{Screen: "group", Arg: "billing"}, "/ s / 2 enter enter p", `into orders/2 `},
+		{"healthy", screens.Place{Screen: "group", Arg: "billing"}, "/ s / 2 enter t K", `the leader of orders/2`},
+		{"healthy", screens.Place{Screen: "overview", Arg: ""}, "right enter", `> +broker-2`},
+		{"healthy", screens.Place{Screen: "overview", Arg: ""}, "right l", `Nodes > broker-2`},
+		{"healthy", screens.Place{Screen: "nodes", Arg: ""}, "down l", `Nodes > broker-2`},
+		{"healthy", screens.Place{Screen: "nodes", Arg: ""}, "down I", `without broker-2`},
+		{"failed", screens.Place{Screen: "overview", Arg: ""}, "< l", `(?s)Nodes > broker-2.*:\d\d\.\d+  is before the loaded lines`},
+		{"failed", screens.Place{Screen: "timeline", Arg: ""}, "down down l", `(?s)Nodes > broker-3.*:\d\d\.\d+  is before the loaded lines`},
+	} {
+		t.Run(string(test.from.Screen)+" "+test.keys, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := open(t, nil)
+				c.data(fixture(test.data))
+				c.run(c.model.GoTo(test.from))
+				c.settle()
+				c.keys(strings.Fields(test.keys)...)
+				c.seesLines(test.shown)
+			})
+		})
+	}
+}

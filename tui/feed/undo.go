@@ -1,0 +1,154 @@
+package feed
+
+import (
+	"cmp"
+	"slices"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/cluster/fault"
+	"kdrill/cluster/fault/recovery"
+	"kdrill/internal/majority"
+	"kdrill/tui/contract"
+	"kdrill/tui/widgets/ui"
+)
+
+// repair is the part of a fault that lasts. The zero value stands for none.
+type repair struct {
+	name  string
+	nodes []string
+	ids   []string // of its faults, if healing the nodes might end others, too
+}
+
+// ToPresent is the request to leave an earlier moment.
+type ToPresent struct{}
+
+// UndoKey undoes the next fault of the present, from every screen and every moment.
+func (f *Feed) UndoKey() ui.Key {
+	forbidden := f.Newest().Access.NoFaults
+	if shown := f.recorded(); shown != nil && shown.isReplay {
+		forbidden = f.data.Access.NoFaults
+	}
+	key := ui.Key{Keys: "U", Does: "undo the latest fault", Task: ui.Rehearsing, Not: cmp.Or(forbidden, "no fault is open")}
+	next := f.nextRepair()
+	if next.name == "" || forbidden != "" {
+		return key
+	}
+	var undo contract.Action = contract.Heal{Nodes: next.nodes}
+	switch {
+	case next.name == admin.Applications:
+		undo = contract.HealClients{}
+	case len(next.ids) > 0:
+		undo = contract.Heal{Nodes: next.ids}
+	}
+	key.Not = ""
+	key.Act = func() []ui.Request { return []ui.Request{ToPresent{}, undo} }
+	return key
+}
+
+// nextRepair returns the newest fault that lasts. A lost quorum comes first, because no broker can start without it.
+func (f *Feed) nextRepair() repair {
+	all := f.lastingFaults()
+	if len(all) == 0 {
+		return repair{}
+	}
+	votes := func(name string) bool {
+		n, _ := f.Newest().Node(name)
+		return fault.Votes(n)
+	}
+	ofQuorum := slices.IndexFunc(all, func(r repair) bool { return slices.ContainsFunc(r.nodes, votes) })
+	s := f.Newest().Snapshot
+	isOutage := s != nil && s.Failover().IsOutage() // the voters may run, but be cut off
+	if ofQuorum >= 0 && (isOutage || !majority.Holds(fault.CountVoters(f.Newest().Status))) {
+		if ofQuorum > 0 {
+			all[ofQuorum].name += " first"
+		}
+		return all[ofQuorum]
+	}
+	return all[0]
+}
+
+// lastingFaults returns the faults that are not undone, the newest first, and then the harmed nodes, which may have no clock.
+func (f *Feed) lastingFaults() (all []repair) {
+	clocks := f.presentClocks()
+	for _, command := range slices.Backward(recovery.Join(clocks)) {
+		if r := f.repairOf(&command, clocks); len(r.nodes) > 0 {
+			all = append(all, r)
+		}
+	}
+	if s := f.Newest().Status; s != nil && s.Attached == nil {
+		for _, n := range s.Nodes {
+			isEnding := f.endsMeasurement && n.Role == cluster.Measuring && !n.Demo
+			if !isEnding && (isDown(n) || n.IsImpaired()) {
+				all = append(all, repair{name: n.Name, nodes: []string{n.Name}})
+			}
+		}
+		all = withStoppedRoll(all, fault.StoppedRoll(s))
+	}
+	return all
+}
+
+// repairOf returns the part of a command that is not undone.
+func (f *Feed) repairOf(command *recovery.Joined, clocks []recovery.Clock) (r repair) {
+	mayEndOthers := false
+	for i := range clocks {
+		switch c := &clocks[i]; {
+		case !f.lasts(c):
+		case command.Includes(c):
+			r.nodes = append(r.nodes, c.Fault.Subject)
+			r.ids = append(r.ids, c.Fault.Fault)
+		case c.Open():
+			isOfLinks := fault.Of(cluster.Verb(c.Fault.New)).Links() // they have two ends
+			mayEndOthers = mayEndOthers || isOfLinks || slices.Contains(command.Nodes, c.Fault.Subject)
+		}
+	}
+	if !mayEndOthers || !command.Open() || command.Marked() {
+		r.ids = nil
+	}
+
+	switch {
+	case len(r.nodes) == len(command.Nodes) && command.PausesFollower():
+		r.name = "the follower"
+	case len(r.nodes) == len(command.Nodes):
+		r.name = command.Fault.Subject
+	case len(r.nodes) > 0:
+		r.name = recovery.Name(r.nodes)
+	}
+	return r
+}
+
+// withStoppedRoll adds the way back of a roll that has stopped. It replaces the fault of the node that has failed.
+func withStoppedRoll(all []repair, changed []string) []repair {
+	if len(changed) == 0 {
+		return all
+	}
+	back := repair{name: "the old configuration", nodes: changed}
+	isChanged := func(node string) bool { return slices.Contains(changed, node) }
+	i := slices.IndexFunc(all, func(r repair) bool { return slices.ContainsFunc(r.nodes, isChanged) })
+	if i < 0 {
+		return append(all, back)
+	}
+	all[i] = back
+	return all
+}
+
+// presentClocks returns the clocks of the present, also while the screens show a recorded moment.
+func (f *Feed) presentClocks() []recovery.Clock {
+	if shown := f.recorded(); shown != nil {
+		return recovery.Remember(shown.present.clocks, recovery.Clocks(f.Newest().Status))
+	}
+	return f.stopwatch.clocks
+}
+
+// lasts reports whether a fault is not undone. A group recovers while its consumer stays dead.
+func (f *Feed) lasts(c *recovery.Clock) bool {
+	if fault.Of(cluster.Verb(c.Fault.New)).KeepsRunning || c.Fault.Subject == admin.Applications {
+		return c.Open() && c.Resumed == 0
+	}
+	n, isKnown := f.Newest().Node(c.Fault.Subject)
+	return isKnown && isDown(n) && !c.IsOfFollower()
+}
+
+func isDown(n cluster.NodeStatus) bool {
+	return (n.PID == 0 || n.State == cluster.Paused) && !n.Finished()
+}

@@ -1,0 +1,35 @@
+package screens
+
+import (
+	"path"
+
+	"kdrill/admin/reassign"
+	"kdrill/tui/contract"
+	"kdrill/tui/shared/verbs"
+	"kdrill/tui/widgets/recall"
+	"kdrill/tui/widgets/ui"
+)
+
+func showNode(name string) ui.Request { return contract.ShowNode{Name: name} }
+
+func FindRecords(filter string) ui.Request {
+	if filter == "" {
+		return append(contract.Scope{}.Search(), contract.AskFilter{})
+	}
+	return ui.InOrder(recall.Remember{Kind: recall.RecordFilters, Text: filter}, contract.Scope{Filter: filter}.Search())
+}
+
+func openZnode(at string) ui.Request {
+	if at != "" {
+		at = path.Clean("/" + at)
+	}
+	return ui.Open{Screen: contract.ZnodesScreen, Arg: at}
+}
+
+// showMoves is the command for the last plan, or for the plan in a file.
+func showMoves(file string) ui.Request {
+	if file == "" {
+		return contract.ShowMoves{}
+	}
+	return verbs.PlanMoves(reassign.Request{File: file})
+}

@@ -1,0 +1,354 @@
+package screens
+
+// guide is what a screen teaches about its job. The keys themselves belong to the screen.
+type guide struct {
+	// Hints has default keys in the order of the footer, which shows the first [tui.maxHints] that can act. So the list also has the keys
+	// of other selections, and those that step in where a cluster allows no faults.
+	Hints string
+	Page  []Section // the help, two sections side by side
+}
+
+// Section is a group of keys on a page of help.
+type Section struct {
+	Title   string
+	Entries []Entry
+}
+
+// Entry is a line of help. Its text fits into half of 80 columns.
+type Entry struct{ Keys, Text string }
+
+var Everywhere = Section{"Everywhere", []Entry{
+	{"1", "tabs"},
+	{"x", "all actions, as a menu"},
+	{"U", "undo the last fault"},
+	{":", "go to any topic or screen"},
+	{"< >", "step through the past"},
+	{"esc q", "back, quit"},
+}}
+
+var overviewGuide = guide{
+	Hints: "K P R F enter e d h N W n l A / q",
+	Page: []Section{
+		{"Fail the node", []Entry{
+			{"K", "kill it"},
+			{"X", "stop it cleanly"},
+			{"P", "pause, also as a follower"},
+			{"R", "start or restart it"},
+		}},
+		{"Look", []Entry{
+			{"enter", "open the selection"},
+			{"l", "the log of the node"},
+			{"I", "what if it dies?"},
+			{"F", "partitions with problems"},
+			{"!", "what happened?"},
+		}},
+		{"Try", []Entry{
+			{"n", "create a topic"},
+			{"W", "measure what clients notice"},
+			{"+", "start a reader or a writer"},
+			{"B", "the tutorial"},
+		}},
+		{"Findings", []Entry{
+			{"A", "list all"},
+			{"d", "evidence and advice"},
+			{"e", "repair"},
+			{"h", "mute"},
+		}},
+	},
+}
+
+var nodesGuide = guide{
+	Hints: "K P R l v I e /",
+	Page: []Section{
+		{"Fail the node", []Entry{
+			{"K", "kill it"},
+			{"X", "stop it cleanly"},
+			{"P", "pause, also as a follower"},
+			{"R", "start or restart it"},
+		}},
+		{"Look", []Entry{
+			{"l", "its log"},
+			{"e", "its configs"},
+			{"v", "partitions by broker"},
+			{"I", "what if it dies?"},
+		}},
+		{"Change the cluster", []Entry{
+			{"n", "add a node"},
+			{"D", "retire the broker"},
+			{"b", "balance the brokers"},
+			{"E", "elect the preferred leaders"},
+		}},
+		{"Find", []Entry{
+			{"/", "filter"},
+			{"F", "only nodes with problems"},
+			{"s", "sort"},
+			{"space", "mark several"},
+		}},
+	},
+}
+
+var logGuide = guide{
+	Hints: "f / w K R",
+	Page: []Section{
+		{"Read", []Entry{
+			{"f", "pause, or follow"},
+			{"/", "filter the lines"},
+			{"w", "save them"},
+		}},
+		{"Fail the node", []Entry{
+			{"K", "kill it"},
+			{"X", "stop it cleanly"},
+			{"P", "pause, also as a follower"},
+			{"R", "start or restart it"},
+		}},
+	},
+}
+
+var placementGuide = guide{
+	Hints: "right K enter v i /",
+	Page: []Section{
+		{"What if it dies?", []Entry{
+			{"right left", "choose a broker or a rack"},
+			{"K X P", "kill, stop or pause it"},
+			{"R", "start or restart it"},
+			{"E", "elect the preferred leaders"},
+		}},
+		{"Look", []Entry{
+			{"enter", "open the topic"},
+			{"v", "by topic, or by partition"},
+			{"i", "internal topics"},
+			{"/", "filter"},
+		}},
+	},
+}
+
+var planGuide = guide{
+	Hints: "enter P X + - space e u b d w",
+	Page: []Section{
+		{"Prepare", []Entry{
+			{"b", "plan a balance"},
+			{"space", "leave a move out"},
+			{"e", "throttle and disk limit"},
+			{"d", "all checks and notes"},
+			{"w", "save it for Apache's tool"},
+		}},
+		{"Run", []Entry{
+			{"enter", "start the plan"},
+			{"P", "pause, or continue"},
+			{"+ -", "faster, slower"},
+			{"X", "stop, and cancel its moves"},
+			{"u", "plan the way back"},
+		}},
+	},
+}
+
+var topicsGuide = guide{
+	Hints: "enter t p n / *",
+	Page: []Section{
+		{"Look", []Entry{
+			{"enter", "open the topic"},
+			{"t", "tail its records"},
+			{"*", "search all topics"},
+			{"#", "count records by key"},
+		}},
+		{"Change", []Entry{
+			{"n", "create a topic"},
+			{"p", "write a record"},
+			{"m", "move its replicas"},
+			{"D", "delete it"},
+		}},
+		{"Try", []Entry{
+			{"+", "start a reader or a writer"},
+			{"W", "measure what clients notice"},
+			{"E", "elect the preferred leaders"},
+		}},
+		{"Find", []Entry{
+			{"/", "filter"},
+			{"s", "sort, also by lag"},
+			{"F", "only topics with problems"},
+			{"i", "internal topics"},
+			{"space", "mark several"},
+		}},
+	},
+}
+
+var topicGuide = guide{
+	Hints: "K P R enter e u t p v + /",
+	Page: []Section{
+		{"Fail a replica", []Entry{
+			{"left right", "choose the replica"},
+			{"K", "kill its broker"},
+			{"P", "pause only this follower"},
+			{"R", "start or restart its broker"},
+			{"E", "elect the preferred leader"},
+		}},
+		{"Look", []Entry{
+			{"v", "partitions, configs, groups"},
+			{"t", "tail the topic"},
+			{"enter", "tail this partition"},
+			{"l", "the log of the broker"},
+		}},
+		{"Change", []Entry{
+			{"p", "write a record"},
+			{"e", "change a config"},
+			{"m", "move replicas"},
+			{"D", "delete the topic"},
+		}},
+		{"Try", []Entry{
+			{"+ -", "start or stop a client"},
+			{"W", "measure what clients notice"},
+		}},
+	},
+}
+
+var groupsGuide = guide{
+	Hints: "enter e F K / D",
+	Page: []Section{
+		{"Look", []Entry{
+			{"enter", "open the group"},
+			{"F", "only groups with problems"},
+			{"/", "filter"},
+			{"s", "sort"},
+		}},
+		{"Change", []Entry{
+			{"e", "reset its offsets"},
+			{"D", "delete it"},
+			{"space", "mark several"},
+		}},
+		{"Fail its coordinating broker", []Entry{
+			{"K X P", "kill, stop or pause it"},
+			{"R", "start or restart it"},
+		}},
+	},
+}
+
+var groupGuide = guide{
+	Hints: "v d t K + e P R N enter",
+	Page: []Section{
+		{"Look", []Entry{
+			{"v", "lag, or members"},
+			{"d", "the next record to read"},
+			{"t", "tail the partition"},
+			{"enter", "open the topic"},
+			{"T", "a longer time in the chart"},
+		}},
+		{"Change", []Entry{
+			{"e", "reset its offsets"},
+			{"N", "skip the next record"},
+			{"D", "delete the group"},
+		}},
+		{"Fail a member, or its broker", []Entry{
+			{"+", "add a member"},
+			{"K X P", "kill, stop or pause it"},
+			{"R", "start or restart it"},
+		}},
+	},
+}
+
+var recordsGuide = guide{
+	Hints: "esc f F / enter o O p K P J t left right c a",
+	Page: []Section{
+		{"Read", []Entry{
+			{"f", "pause, or follow"},
+			{"enter", "open the record"},
+			{"V", "raw, or as fields"},
+			{"L", "the latest of each key"},
+			{"t", "another topic"},
+		}},
+		{"Find", []Entry{
+			{"/", "search this topic"},
+			{"*", "this key in all topics"},
+			{"J", "jump to a time or offset"},
+			{"T", "choose a time in the chart"},
+			{"%", "count a field's values"},
+		}},
+		{"Fail the partition", []Entry{
+			{"K X", "kill or stop its leader"},
+			{"P", "pause a follower"},
+			{"R", "start a dead replica"},
+			{"F", "only the lost records"},
+			{"+", "start a writer"},
+		}},
+		{"Write and keep", []Entry{
+			{"p", "a new record"},
+			{"a", "this record again"},
+			{"D", "a tombstone for its key"},
+			{"c w", "copy, or save to a file"},
+			{"space", "mark several"},
+		}},
+	},
+}
+
+var timelineGuide = guide{
+	Hints: "enter right left l F / o d v",
+	Page: []Section{
+		{"A fault", []Entry{
+			{"enter", "its report, with a chart"},
+			{"right", "go down to its events"},
+			{"o", "the cluster when it began"},
+			{"w", "save its report"},
+		}},
+		{"An event", []Entry{
+			{"enter", "the cluster at that moment"},
+			{"left", "go up to the faults"},
+			{"l", "the log of its node"},
+			{"d y", "its details, as JSON"},
+			{"w", "save these events"},
+		}},
+		{"Choose the events", []Entry{
+			{"F", "all, or those of the fault"},
+			{"/", "search all events"},
+			{"v", "a line for each event"},
+			{"i", "internal topics"},
+		}},
+	},
+}
+
+var quorumGuide = guide{
+	Hints: "K P R l v /",
+	Page: []Section{
+		{"Fail the node", []Entry{
+			{"K", "kill it"},
+			{"X", "stop it cleanly"},
+			{"P", "pause it"},
+			{"R", "start or restart it"},
+		}},
+		{"Look", []Entry{
+			{"l", "its log"},
+			{"v", "znodes, then sessions"},
+		}},
+	},
+}
+
+var znodesGuide = guide{
+	Hints: "enter v f e n d /",
+	Page: []Section{
+		{"Look", []Entry{
+			{"enter", "open or close the znode"},
+			{"d", "its details"},
+			{"V", "as JSON, text or hex"},
+			{"f", "follow its changes"},
+			{"v", "sessions, then members"},
+		}},
+		{"Change", []Entry{
+			{"n", "create a znode"},
+			{"e", "edit its data"},
+			{"D", "delete it and its children"},
+		}},
+	},
+}
+
+var sessionsGuide = guide{
+	Hints: "enter v F K /",
+	Page: []Section{
+		{"Look", []Entry{
+			{"enter", "its ephemeral znode"},
+			{"F", "only silent clients"},
+			{"v", "members, then znodes"},
+		}},
+		{"Fail its broker", []Entry{
+			{"K X P", "kill, stop or pause it"},
+			{"R", "start or restart it"},
+		}},
+	},
+}
