@@ -205,7 +205,7 @@ func TestRulesDependOnNoKafkaClient(t *testing.T) {
 // Each test program that links these libraries takes longer to build.
 func TestOnlyTheProgramLinksLargeLogins(t *testing.T) {
 	logins := []string{"kdrill/admin/security/awssdk", "kdrill/admin/security/krb5"}
-	allowed := append([]string{"kdrill", "kdrill/cmd", "kdrill/cmd/dev/manual", "kdrill/internal/krb5conf"}, logins...)
+	allowed := append([]string{"kdrill", "kdrill/cmd", "kdrill/cmd/dev/manual", "kdrill/admin/security/krb5/krb5conf"}, logins...)
 	isLarge := func(dep string) bool { return underAny(dep, []string{"github.com/aws", "github.com/jcmturner"}) }
 	for _, p := range packages(t) {
 		if i := slices.IndexFunc(p.Deps, isLarge); i >= 0 && !slices.Contains(allowed, p.ImportPath) {
@@ -305,7 +305,7 @@ func TestNounsAreIndependent(t *testing.T) {
 			continue
 		}
 		for _, imported := range p.Imports {
-			if under(imported, "kdrill") && layerOf(imported) == shared {
+			if under(imported, "kdrill") && layerOf(imported) == shared && !under(imported, p.ImportPath) {
 				t.Errorf("%s imports %s: move what they share to cmd/cli, or below cmd", p.ImportPath, imported)
 			}
 		}

@@ -10,8 +10,8 @@ import (
 
 	"kdrill/cluster/host"
 	"kdrill/cmd/cli"
+	"kdrill/cmd/node/logfile"
 	"kdrill/internal/idle"
-	"kdrill/internal/logfile"
 	"kdrill/internal/shell"
 	"kdrill/node/broker"
 	"kdrill/node/client"

@@ -11,9 +11,9 @@ import (
 	"kdrill/cluster/fault/recovery"
 	"kdrill/cluster/supervise"
 	"kdrill/cmd/cli"
+	"kdrill/cmd/node/logfile"
 	"kdrill/internal/background"
 	"kdrill/internal/idle"
-	"kdrill/internal/logfile"
 )
 
 func NewSupervise(a *cli.App) *cobra.Command {

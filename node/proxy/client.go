@@ -10,8 +10,8 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/apps/library"
 	"kdrill/admin/apps/waits"
-	"kdrill/internal/owner"
 	"kdrill/node/kafka/wire"
+	"kdrill/node/proxy/owner"
 )
 
 // client is an application or a part of one, as identified by its requests.

@@ -17,8 +17,8 @@ import (
 	"kdrill/admin/apps"
 	"kdrill/admin/apps/library"
 	"kdrill/admin/apps/waits"
-	"kdrill/internal/owner"
 	"kdrill/node/kafka/wire"
+	"kdrill/node/proxy/owner"
 )
 
 // The requests and responses that are read. All others pass without being decoded.

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"kdrill/admin/apps/library"
-	"kdrill/internal/owner"
 	"kdrill/node/kafka/wire"
+	"kdrill/node/proxy/owner"
 )
 
 // The connections were recorded from the libraries.

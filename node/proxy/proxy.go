@@ -13,9 +13,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"kdrill/internal/owner"
 	"kdrill/internal/sameuser"
 	"kdrill/node/kafka/wire"
+	"kdrill/node/proxy/owner"
 )
 
 // Proxy has one port for the whole cluster, and one for each broker.

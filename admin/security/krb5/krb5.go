@@ -25,7 +25,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/kerberos"
 
 	"kdrill/admin/security"
-	"kdrill/internal/krb5conf"
+	"kdrill/admin/security/krb5/krb5conf"
 )
 
 // login implements [security.Kerberos].

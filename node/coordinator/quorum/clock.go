@@ -4,7 +4,7 @@ import (
 	"sync"
 	"time"
 
-	"kdrill/internal/alarm"
+	"kdrill/node/coordinator/quorum/alarm"
 )
 
 // clock is the source of ticks. It delivers several at once if the node allows that, because waking up costs an idle node more than its

@@ -9,7 +9,7 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
-	"kdrill/internal/alarm"
+	"kdrill/node/coordinator/quorum/alarm"
 )
 
 // startFollower returns node 2 with a running clock, and the number of times that the clock has woken it. Node 1 leads.

@@ -16,7 +16,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 	"golang.org/x/sync/errgroup"
 
-	"kdrill/internal/alarm"
+	"kdrill/node/coordinator/quorum/alarm"
 	"kdrill/node/coordinator/store"
 )
 
