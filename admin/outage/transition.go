@@ -58,7 +58,10 @@ func (t *transition) newEntry(states admin.States, trouble *admin.Trouble, at ad
 	}
 
 	state := states.Of(topic, p)
-	e := entry{trouble.Condition, t.beginningOf(state.Since), state.IsPassing, state.IsOfCut, state.IsOfPause, state.Node(), "", state.IfDead}
+	e := entry{
+		condition: trouble.Condition, from: t.beginningOf(state.Since), node: state.Node(), ifDead: state.IfDead,
+		isPassing: state.IsPassing, isOfCut: state.IsOfCut, isOfPause: state.IsOfPause,
+	}
 	for _, id := range slices.Sorted(slices.Values(states.Causes(topic, p, state))) {
 		e.causes += admin.NodeName(id) + " "
 	}
