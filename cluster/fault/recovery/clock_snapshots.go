@@ -49,6 +49,25 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 		c.checkISRs(s, b, node, since)
 		return
 	}
+	c.checkReturn(s, b, node, since)
+	if c.Detected > 0 {
+		c.checkPartitions(s, node, since)
+		return
+	}
+
+	c.Unseen = false
+	c.ToSync = 0
+	for at, p := range s.Replicas(c.Broker) {
+		c.ToSync++
+		if p.Leader == c.Broker && c.away() { // perhaps no snapshot showed it before the fault
+			c.before.led[at] = true
+		}
+	}
+	c.Unnoticed = c.Unnoticed || c.unharmed(s, b)
+}
+
+// checkReturn looks whether the broker is a member again. A new registration also proves that the cluster has noticed the fault.
+func (c *Clock) checkReturn(s *admin.Snapshot, b *admin.Broker, node cluster.NodeStatus, since time.Duration) {
 	if c.before.epoch == 0 && b.Registered && c.Gone == 0 {
 		c.before.epoch = b.Epoch
 	}
@@ -66,19 +85,6 @@ func (c *Clock) onSnapshot(s *admin.Snapshot, node cluster.NodeStatus) {
 	if c.Detected == 0 && (c.Gone > 0 || registered) {
 		c.Detected = cmp.Or(c.Gone, since)
 	}
-	if c.Detected == 0 {
-		c.Unseen = false
-		c.ToSync = 0
-		for at, p := range s.Replicas(c.Broker) {
-			c.ToSync++
-			if p.Leader == c.Broker && c.away() { // perhaps no snapshot showed it before the fault
-				c.before.led[at] = true
-			}
-		}
-		c.Unnoticed = c.Unnoticed || c.unharmed(s, b)
-		return
-	}
-	c.checkPartitions(s, node, since)
 }
 
 // checkPartitions looks for partitions in which the node is in sync again.
