@@ -84,6 +84,8 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Degraded, failover.Why
 	case s.Controller < 0 && !s.Bare && !s.ControllerUnknown():
 		return Degraded, "no controller"
+	case len(gone) > 0 && !slices.ContainsFunc(gone, func(id int32) bool { return mustBroker(s, id).Error != isPaused }):
+		return Degraded, s.brokersAre(gone) + "paused"
 	case len(gone) > 0:
 		return Degraded, s.brokersAre(gone) + "down"
 	case len(cutOff) > 0:

@@ -52,9 +52,9 @@ func (l LostRecords) String() string {
 	case l.Records == 0 && l.IsCommitted:
 		return "committed records were truncated"
 	case l.Records == 0:
-		return "a log was truncated (a loss with acks=1)"
+		return "records were truncated (lost if written with acks=1)"
 	case l.IsCommitted:
 		return count + verb + " lost"
 	}
-	return count + " truncated (lost with acks=1)"
+	return count + " truncated (lost if written with acks=1)"
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -90,12 +91,16 @@ func (h header) badge(width int) ui.Line {
 	width = min(width-2, max(h.width*2/3, 40))
 	level, reasons, role := h.verdict(width)
 	if story := h.feed.Shown().Story; story != nil { // as long as its answers are shown
-		switch loss := recovery.NameLosses(story.Together); {
+		loss, isCertain := recovery.NameLosses(story.Together)
+		switch {
 		case loss == "":
 		case role == themes.GoodBadge:
-			level, role = loss, themes.BadBadge
+			level, role = loss, themes.WarnBadge
 		default:
-			level, role = loss+"; "+level, themes.BadBadge
+			level = loss + "; " + level
+		}
+		if isCertain {
+			role = themes.BadBadge
 		}
 	}
 	return ui.Styled(role, " "+fitVerdict(level, reasons, width)+" ")
@@ -104,7 +109,7 @@ func (h header) badge(width int) ui.Line {
 // fitVerdict leaves out the last clauses of the reasons, if the level and the first clause then fit.
 func fitVerdict(level, reasons string, width int) string {
 	if reasons == "" {
-		return ui.Cut(level, width, true)
+		return ui.Shorten(level, width)
 	}
 	level += ": "
 	if short, fits := human.FirstClauses(reasons, func(text string) bool { return ui.Width(level+text) <= width }); fits {
@@ -153,17 +158,28 @@ func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 	case failing != "":
 		return string(health.Level), failing, role
 	case health.Level != admin.Healthy && urgent > 0:
-		return admin.CountSeverities(urgent, 0) + "; " + string(health.Level), health.Why, role
+		return countProblems(urgent, 0) + "; " + string(health.Level), health.Why, role
 	case health.Level != admin.Healthy:
 		return string(health.Level), health.Why, role
 	case len(waiting) > 0 && urgent == 0:
 		return waiting[0].Client + " cannot " + waiting[0].Does + failover.UnreadShare(&h.feed.Shown().Story.Clock, waiting[0]), "", role
 	case urgent+risks > 0:
-		return admin.CountSeverities(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", "", role
+		return countProblems(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", "", role
 	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:
 		return string(admin.Unjudged), feed.StoppedByBug, role
 	}
 	return string(health.Level), "", themes.GoodBadge
+}
+
+func countProblems(urgent, risks int) string {
+	var words []string
+	if urgent > 0 {
+		words = append(words, human.Counted(urgent, "urgent problem"))
+	}
+	if risks > 0 {
+		words = append(words, human.Counted(risks, "risk"))
+	}
+	return strings.Join(words, ", ")
 }
 
 // isStarting reports whether the screens show a cluster that is incomplete because kdrill is starting it.

@@ -91,7 +91,7 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 
 func (a Answer) describeReason() string {
 	if a.WithReason > 0 {
-		return reasonWords[a.Reason] + " (" + human.Count(int64(a.WithReason)) + " of them)"
+		return reasonWords[a.Reason] + " in " + human.Counted(a.WithReason, "partition")
 	}
 	return cmp.Or(reasonWords[a.Reason], a.describeFailover())
 }
@@ -102,7 +102,7 @@ func (a Answer) describeFailover() string {
 	if a.IsOpen() {
 		waited, waits = "wait", "waits"
 	}
-	clause := func(partitions int, ofOne, ofSeveral string) string {
+	clause := func(partitions int, isFirst bool, ofOne, ofSeveral string) string {
 		subject := human.Count(int64(partitions))
 		switch {
 		case partitions == 0:
@@ -111,6 +111,11 @@ func (a Answer) describeFailover() string {
 			subject = a.Partition
 		case partitions == a.Worst.Partitions:
 			subject = "they"
+			if partitions == 1 {
+				subject = "it"
+			}
+		case isFirst:
+			subject = human.Counted(partitions, "partition")
 		}
 		if partitions == 1 {
 			return subject + " " + ofOne
@@ -119,8 +124,8 @@ func (a Answer) describeFailover() string {
 	}
 
 	return joinClauses(
-		clause(a.LostLeader, "lost its leader", "lost their leader"),
-		clause(a.AwaitedFollower, waits+" for its follower", waited+" for their follower"),
+		clause(a.LostLeader, true, "lost its leader", "lost their leader"),
+		clause(a.AwaitedFollower, a.LostLeader == 0, waits+" for a follower", waited+" for a follower"),
 	)
 }
 

@@ -43,13 +43,13 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		failed := uitest.Failed()
 		uitest.Hurt(&failed, killed)
 		c.data(failed)
-		c.sees("122 records truncated", "orders/0 truncated (lost with acks=1); degraded")
+		c.sees("122 records truncated", "orders/0 truncated; degraded")
 
 		killed.OverAt = uitest.Now
 		healed := uitest.Healthy()
 		uitest.Hurt(&healed, killed)
 		c.data(healed)
-		c.sees("122 records truncated", "orders/0 truncated (lost with acks=1)")
+		c.sees("122 records truncated", "orders/0 truncated")
 		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
 			t.Errorf("the header contradicts the answer: %s", header)
 		}

@@ -29,7 +29,7 @@ func TestABrokerThatIsCutOffFromAnotherFailsOverNothing(t *testing.T) {
 		t.Errorf("recovered while a replica is missing: %s", s.recovery("broker-1"))
 	}
 	s.look(5.6, func() { s.partition(0, 5.2, 1, 1, 3, 2) })
-	if want := "5.2 s: " + unseen + "healed after 5.0 s, in sync 200 ms later"; s.recovery("broker-1") != want {
+	if want := "5.2 s: " + unseen + "healed after 5.0 s, then 200 ms to catch up"; s.recovery("broker-1") != want {
 		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 	}
 }
@@ -78,7 +78,7 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 	s.event(5, admin.KindHealed, "broker-1", "", "reaches all others")
 	s.returns()
 	const moved = "its leaders moved, but clients may have waited for the old ones; "
-	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"away 5.2 s, in sync 400 ms later") {
+	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"out for 5.2 s, then 400 ms to catch up") {
 		t.Errorf("%q", s.recovery("broker-1"))
 	}
 }

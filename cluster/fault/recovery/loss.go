@@ -20,7 +20,8 @@ func (c *Clock) Loss() (sum admin.LostRecords) {
 }
 
 // NameLosses returns the partitions whose lost records the answers to some faults count, such as "pay/0 lost records", or "".
-func NameLosses(all []Account) string {
+// A truncation of records that were not committed is no certain loss, because kdrill cannot know whether a producer uses acks=1.
+func NameLosses(all []Account) (text string, isCertain bool) {
 	losses := map[string]admin.LostRecords{}
 	isCommitted := false
 	for i := range all {
@@ -28,17 +29,17 @@ func NameLosses(all []Account) string {
 		isCommitted = isCommitted || all[i].Loss().IsCommitted
 	}
 	if len(losses) == 0 {
-		return ""
+		return "", false
 	}
 
 	name := human.Counted(len(losses), "partition")
 	if len(losses) == 1 {
 		name = slices.Collect(maps.Keys(losses))[0]
 	}
-	if !isCommitted { // kdrill cannot know whether a producer uses acks=1
-		return name + " truncated (lost with acks=1)"
+	if !isCommitted {
+		return name + " truncated", false
 	}
-	return name + " lost records"
+	return name + " lost records", true
 }
 
 // lowerLimits returns the losses for a text that is stored. Further evidence may arrive, and other nodes of the command may add theirs.

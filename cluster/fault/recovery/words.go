@@ -111,9 +111,9 @@ func (c *Clock) absence() string {
 	case c.Returned == 0:
 		return "waiting for " + c.Fault.Subject
 	case c.InSync == 0:
-		return fmt.Sprintf("away %s, in sync in %d of %d", human.Seconds(away), c.Synced, c.ToSync)
+		return fmt.Sprintf("out for %s, in sync in %d of %d partitions", human.Seconds(away), c.Synced, c.ToSync)
 	}
-	return fmt.Sprintf("away %s, in sync %s later", human.Seconds(away), human.Seconds(c.InSync-c.Returned))
+	return fmt.Sprintf("out for %s, then %s to catch up", human.Seconds(away), human.Seconds(c.InSync-c.Returned))
 }
 
 func (c *Clock) isrVerdict() string {
@@ -126,7 +126,7 @@ func (c *Clock) isrVerdict() string {
 	case c.InSync == 0:
 		return "healed after " + human.Seconds(c.Resumed) + ", " + replicated
 	}
-	return fmt.Sprintf("healed after %s, in sync %s later", human.Seconds(c.Resumed), human.Seconds(c.InSync-c.Resumed))
+	return fmt.Sprintf("healed after %s, then %s to catch up", human.Seconds(c.Resumed), human.Seconds(c.InSync-c.Resumed))
 }
 
 func (c *Clock) quorumVerdict() string {
@@ -148,7 +148,7 @@ func (c *Clock) quorumVerdict() string {
 	case c.Returned == 0:
 		return led + "; waiting for " + c.Fault.Subject
 	}
-	return led + "; away " + human.Seconds(c.Returned)
+	return led + "; out for " + human.Seconds(c.Returned)
 }
 
 // causes maps errors of the operating system to what the user can do.

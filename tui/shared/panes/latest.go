@@ -2,7 +2,6 @@ package panes
 
 import (
 	"slices"
-	"strings"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -83,9 +82,9 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What).CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
 			line = line.Gap(max(43+subjects-line.Width(), 2))
-			note := ui.Styled(themes.Faint, t.Note).Shorten(p.Width - line.Width() - len(" 100 more "))
-			if isCut := strings.HasSuffix(note.String(), "…"); !isCut {
-				line = append(line, note...)
+			room := p.Width - line.Width() - len(" 100 more ")
+			if note, fits := human.FirstClauses(t.Note, func(text string) bool { return ui.Width(text) <= room }); fits {
+				line = line.Add(themes.Faint, note)
 			}
 		}
 		if p.Left() == 1 && i > 0 {
