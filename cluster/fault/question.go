@@ -145,7 +145,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case len(running) == 1 && running[0].Role == cluster.Registry:
 		return []Fact{{"", "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working.", Warn}}
 	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
-		return append(silenced(f, running), Fact{"", "The brokers are not affected.", Plain})
+		return append(silenced(f, running, s), Fact{"", "The brokers are not affected.", Plain})
 	case s == nil || s.Problem != "":
 		return []Fact{{"", "The effect is unknown: no broker answers.", Warn}}
 	}
@@ -456,8 +456,12 @@ func more(n int) string {
 }
 
 // silenced describes what a fault does to the groups of consumers.
-func silenced(f Fault, nodes []cluster.NodeStatus) (facts []Fact) {
+func silenced(f Fault, nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
 	for _, n := range nodes {
+		if n.Group != "" && (f.Verb == cluster.Stop || f.Verb.Silences()) && emptiesGroup(n.Group, nodes, s) {
+			facts = append(facts, Fact{"its partitions", "not read: " + n.Group + " has no other member", Warn})
+			continue
+		}
 		if n.Group != "" && f.Verb == cluster.Stop {
 			facts = append(facts, Fact{"its group", n.Group + " rebalances at once", Plain})
 		}
@@ -471,4 +475,14 @@ func silenced(f Fault, nodes []cluster.NodeStatus) (facts []Fact) {
 		facts = append(facts, Fact{"its partitions", "not read " + until + "; then " + n.Group + " rebalances", Warn})
 	}
 	return facts
+}
+
+// emptiesGroup reports whether some nodes are all members of a group.
+func emptiesGroup(id string, nodes []cluster.NodeStatus, s *admin.Snapshot) bool {
+	if s == nil {
+		return false
+	}
+	g, isKnown := s.Group(id)
+	members := slices.DeleteFunc(slices.Clone(nodes), func(n cluster.NodeStatus) bool { return n.Group != id })
+	return isKnown && len(g.Members) == len(members)
 }

@@ -205,3 +205,16 @@ func TestAQuestionPromisesNoEndBelowMinISR(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLastMemberOfAGroupHasNoSuccessor(t *testing.T) {
+	reader := cluster.NodeStatus{Name: "reader-1", Group: "billing"}
+	for members, want := range map[int]string{
+		1: "not read: billing has no other member",
+		2: "not read until the session timeout; then billing rebalances",
+	} {
+		s := &admin.Snapshot{Groups: []admin.Group{{ID: "billing", Members: make([]admin.Member, members)}}}
+		if got := silenced(Of(cluster.Kill), []cluster.NodeStatus{reader}, s); len(got) != 1 || got[0].Value != want {
+			t.Errorf("with %d members: got %v, want %q", members, got, want)
+		}
+	}
+}

@@ -119,7 +119,7 @@ func findRestless(out *Report, s *admin.Snapshot, g *admin.Group) {
 		signal.Reach.Groups = []string{g.ID}
 	}
 	if f.Kind == admin.Unconsumed {
-		signal.excuseByHabit(g, "runs from time to time")
+		signal.excuseByHabit(g, "is a scheduled job")
 	}
 }
 

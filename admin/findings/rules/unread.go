@@ -105,10 +105,10 @@ func explainAbsence(signal *Signal, g *admin.Group, successor succession) {
 	case g.History.Past != nil && g.History.Past.Period > 0:
 		signal.Advice = "Its next run is overdue. Look at its scheduler, and at the log of its last run."
 	case !g.History.HadMembers && !g.History.ActiveAt.IsZero():
-		signal.excuseByHabit(g, "runs from time to time")
+		signal.excuseByHabit(g, "is a scheduled job")
 		signal.Advice = "Check that its job runs. If it does, look at its log: it may fail before each commit."
 	default:
-		signal.excuseByHabit(g, "runs from time to time")
+		signal.excuseByHabit(g, "is a scheduled job")
 		signal.Advice = "Start its application again. If that runs, look at its log: its members may crash, or exceed max.poll.interval.ms."
 	}
 }

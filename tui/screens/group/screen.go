@@ -232,7 +232,7 @@ func (s *Screen) draw(f contract.Frame) string {
 	for _, found := range s.findings[:min(len(s.findings), max(1, f.Height/8))] {
 		kind := wording.FindingKind(found)
 		line := ui.Styled(kind.Role, ui.Fit(kind.Text, 10, false)).Text(found.Summary)
-		list.Above = append(list.Above, line.Dim("   since "+f.Local(found.Since).Format("15:04:05")))
+		list.Above = append(list.Above, line.Dim(", since "+f.Local(found.Since).Format("15:04:05")).Shorten(f.Width-ui.Border-ui.Indent))
 	}
 	if d := s.latestDeparture(); d != nil && s.tab == lagTab {
 		list.Above = append(list.Above, answerLine(d, f.Now).Wrap(f.Width-ui.Border-ui.Indent)...)

@@ -125,6 +125,9 @@ const allDown = "down"
 // describeRow returns the subject and the text for the findings of a row.
 func describeRow(d contract.Data, id string, all []*admin.Finding) (subject, text string) {
 	kind := wording.FindingKind(all[0]).Text + ": "
+	if n, _ := d.Node(all[0].Subject); all[0].Kind == admin.Slow && len(n.PausedFollowers) > 0 && !all[0].Urgent {
+		kind = "" // the user has paused it
+	}
 	if id != allDown {
 		return all[0].Subject, kind + summaryOf(d, all[0])
 	}

@@ -47,6 +47,9 @@ func FaultKeysFor(d contract.Data, what, node, role, none string) []ui.Key {
 		if k.Not = why(cmp.Or(running, forbidden(d, status, f.Verb))); f.Verb == cluster.Restart {
 			k.Not = why(forbidden(d, status, f.Verb))
 		}
+		if f.Verb == cluster.Resume && status.State != cluster.Paused {
+			k.Does = "resume the replication of " + what
+		}
 		keys = append(keys, k)
 	}
 	nameTarget(keys, node)
