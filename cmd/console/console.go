@@ -389,7 +389,7 @@ func asEvents(events chan<- admin.Event, subject string) func(string) {
 // show runs the observer, the streams of the supervisor and the console until the user leaves.
 func show(ctx context.Context, a *cli.App, cfg tui.Config, client *control.Client, target kclient.Config) (tui.Outcome, error) {
 	runtime.MemProfileRate = 0 // only the supervisor serves profiles
-	memory.TuneWithRoom(heapGrowth, heapRoom)
+	memory.TuneForQuickStart(heapGrowth, heapRoom)
 	defer time.AfterFunc(startOver, memory.ForgetStart).Stop()
 	target.KeepsRunning = true
 	events := make(chan admin.Event, 256)

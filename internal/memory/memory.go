@@ -27,12 +27,35 @@ func Tune(minPercent int) { TuneWithRoom(minPercent, minRoom) }
 
 // TuneWithRoom is [Tune] for a process that allocates steadily. Its heap may also always grow by a number of bytes.
 func TuneWithRoom(minPercent int, leastRoom int64) {
+	if os.Getenv("GOGC") == "" {
+		tune(minPercent, leastRoom, defaultPercent)
+	}
+}
+
+// startRoom is enough for a console to read and show 30,000 partitions.
+const startRoom = 32 << 20
+
+// TuneForQuickStart is [TuneWithRoom] for a process whose user waits for its first result. Until the next collection, the heap may grow
+// by 32 MB. Most of that data stays alive, so earlier collections would free little.
+func TuneForQuickStart(minPercent int, leastRoom int64) {
 	if os.Getenv("GOGC") != "" {
 		return
 	}
+
+	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(live)
+	first := percent(minPercent, startRoom, int64(live[0].Value.Uint64()))
+	debug.SetGCPercent(first)
+	tune(minPercent, leastRoom, first)
+}
+
+// defaultPercent is the runtime's initial setting.
+const defaultPercent = 100
+
+func tune(minPercent int, leastRoom int64, currentPercent int) {
 	allocated, held := heap()
 	idleCheck{allocated: allocated, baseHeap: held}.watch()
-	p := pace{minPercent: minPercent, leastRoom: leastRoom, room: minRoom, percent: 100, at: time.Now()} // the runtime's initial value
+	p := pace{minPercent: minPercent, leastRoom: leastRoom, room: minRoom, percent: currentPercent, at: time.Now()}
 	p.adjustLater()
 }
 

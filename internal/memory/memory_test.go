@@ -1,6 +1,10 @@
 package memory
 
 import (
+	"os"
+	"os/exec"
+	"runtime"
+	"runtime/metrics"
 	"testing"
 	"time"
 )
@@ -50,4 +54,56 @@ func TestRoomFollowsWork(t *testing.T) {
 		}
 		before = c.lasted
 	}
+}
+
+func TestQuickStartHasRoomUntilNextCollection(t *testing.T) {
+	if !inOwnProcess(t, "GOGC=") {
+		return
+	}
+
+	TuneForQuickStart(50, minRoom)
+	if got := gcPercent(); got != 800 {
+		t.Fatalf("the heap may grow by %d %% at the start, want 800", got)
+	}
+
+	deadline := time.Now().Add(time.Minute)
+	for gcPercent() != 50 { // a finalizer adjusts the pace
+		if time.Now().After(deadline) {
+			t.Fatalf("the heap may grow by %d %% after a collection, want 50", gcPercent())
+		}
+		runtime.GC()
+	}
+}
+
+func TestQuickStartKeepsUsersGOGC(t *testing.T) {
+	if !inOwnProcess(t, "GOGC=70") {
+		return
+	}
+
+	TuneForQuickStart(50, minRoom)
+	if got := gcPercent(); got != 70 {
+		t.Errorf("the heap may grow by %d %%, want 70", got)
+	}
+}
+
+// inOwnProcess reports whether the test has a process of its own, and otherwise runs it in one. Tuning cannot be undone.
+func inOwnProcess(t *testing.T, setting string) bool {
+	t.Helper()
+	const marker = "KDRILL_TEST_OWN_PROCESS"
+	if os.Getenv(marker) != "" {
+		return true
+	}
+
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), marker+"=1", setting)
+	if out, err := child.CombinedOutput(); err != nil {
+		t.Errorf("%v:\n%s", err, out)
+	}
+	return false
+}
+
+func gcPercent() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	metrics.Read(sample)
+	return sample[0].Value.Uint64()
 }
