@@ -4,9 +4,12 @@ import (
 	"context"
 	"os"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"kdrill/cmd/cli"
 	"kdrill/internal/background"
 	"kdrill/internal/tty"
+	"kdrill/themes"
 	"kdrill/tui"
 )
 
@@ -14,11 +17,15 @@ import (
 func runOnTerminal(ctx context.Context, w *cli.Streams, cfg tui.Config) (tui.Outcome, error) {
 	ctx, stop := cli.WhileRead(ctx, w.Out)
 	defer stop()
+	background.Go(prepareWidths)
 	cfg.Environment, cfg.LendKeyboard = cli.Environment(), cli.LendKeyboard
 	cfg.NewBugs = background.Watch()
 	defer guardTerminal()()
 	return tui.Run(ctx, cfg)
 }
+
+// prepareWidths builds the renderer's table of character widths. The first frame would otherwise wait some milliseconds for it.
+func prepareWidths() { ansi.StringWidthWc(themes.Rule) }
 
 // guardTerminal restores the terminal if kdrill dies before release is called. Without a shell for that, the console opens anyway.
 func guardTerminal() (release func()) {
