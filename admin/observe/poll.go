@@ -429,7 +429,6 @@ func (o *observation) askConfigs(ctx context.Context, interest admin.Interest, n
 }
 
 func (o *observation) askMinISR(ctx context.Context, now time.Time) {
-	names := o.world.minISRUnknown()
 	every := max(minISREvery, time.Duration(len(o.world.Topics))*time.Second/topicsPerSecond)
 	if o.world.announced() {
 		every = minISRRarely
@@ -437,12 +436,13 @@ func (o *observation) askMinISR(ctx context.Context, now time.Time) {
 	if o.hasRestarts { // a large cluster reads them once for several brokers of a rolling restart
 		every = time.Duration(len(o.world.Topics)) * time.Second / topicsPerSecond
 	}
+	var names []string
 	var brokers []int32
 	if len(o.world.Topics) > 0 && o.isDue(askMinISR, every, now) {
 		names = slices.Sorted(maps.Keys(o.world.Topics))
 		brokers = o.brokersForMinISR()
-	} else if len(names) > 0 && !o.isDue(askMinISR+"/unknown", unknownEvery, now) {
-		names = nil
+	} else if unknown := o.world.minISRUnknown(); len(unknown) > 0 && o.isDue(askMinISR+"/unknown", unknownEvery, now) {
+		names = unknown
 	}
 	if len(names) == 0 && o.world.awaitsZooKeeper() && o.isDue(askMinISR+"/again", configsEvery, now) {
 		names = o.world.firstTopic() // the gate decides whether a broker is asked

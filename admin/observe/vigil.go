@@ -103,6 +103,10 @@ func members(resp *kmsg.MetadataResponse) []int32 {
 // fenced returns when the controller removed a missing broker from a partition, or zero if it did not. The controller
 // removes it from all partitions at once.
 func (w *world) fenced(before *admin.Partition, leader int32, isr []int32) time.Time {
+	if before.Leader < 0 && len(before.ISR) == 0 { // as in every partition at its first reading
+		return time.Time{}
+	}
+
 	for _, b := range w.Brokers {
 		led, was := before.Leader == b.ID && leader != b.ID, slices.Contains(before.ISR, b.ID) && !slices.Contains(isr, b.ID)
 		if (led || was) && !b.Registered {

@@ -63,12 +63,13 @@ func (c *Cluster) Topic(name string) *admin.Topic {
 	t, ok := c.Topics[name]
 	if !ok {
 		t = &admin.Topic{Name: name, PerSecond: -1, Strict: c.Strict, Storage: c.Storage}
+		c.Topics[name] = t
 		c.Listed = nil
 	} else if open := t.Open(); open != t {
 		t = open
+		c.Topics[name] = t
 		c.edited = append(c.edited, t)
 	}
-	c.Topics[name] = t
 	return t
 }
 
