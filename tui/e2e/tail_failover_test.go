@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/records"
+	"kdrill/cluster"
 	"kdrill/tui"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens"
@@ -224,4 +225,49 @@ func TestASearchCountsLostRecords(t *testing.T) {
 			c.sees(want)
 		})
 	}
+}
+
+func TestLostRecordsKeepTheOrderOfTheirOffsets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openTail(t, uitest.Healthy())
+		c.arrive(0, "kept")
+		c.pass(5 * time.Second)
+		b := records.Batch{At: time.Now(), Progress: c.progress}
+		for i, waited := range []time.Duration{3 * time.Second, 2 * time.Second, 100 * time.Millisecond} { // for a follower
+			value := fmt.Append(nil, "gone-", i)
+			b.Records = append(b.Records, records.Record{Topic: "orders", Offset: b.To[0], Time: b.At.Add(-waited), Value: value})
+			b.To[0]++
+		}
+		c.send(contract.Batch{Name: "orders", Batch: b})
+
+		c.lose(1)
+		c.arrive(0, "paid")
+		c.keys("F")
+		c.seesLines("lost +gone-0", "lost +gone-1", "lost +gone-2")
+	})
+}
+
+func TestTheTailOfANewTopicHasNoAnswerOfAnEarlierFault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := openTail(t, uitest.Failed())
+		c.sees("─ broker-2 killed  orders/")
+		c.happen(admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"})
+		if strings.Contains(c.screen(), "─ broker-2 killed  orders/") {
+			t.Errorf("the fault is older than the topic:\n%s", c.screen())
+		}
+	})
+}
+
+func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := uitest.Failed()
+		second := uitest.Killed()
+		second.Fault.At = uitest.Now
+		second.Fault.Subject, second.Fault.New, second.Fault.Fault = "broker-3", string(cluster.PauseReplication), "f2"
+		second.Broker = 3
+		uitest.Hurt(&d, uitest.Killed(), second)
+
+		c := openTail(t, d)
+		c.sees("─ broker-2 killed  orders/", "took no writes")
+	})
 }

@@ -214,7 +214,11 @@ func (s *Screen) story() *failover.PartitionStory {
 	if s.data.Story == nil {
 		return nil
 	}
-	return s.data.Story.OfWorst(s.topic, s.shownPartitions(), s.targetID(), s.data.Outages)
+	story := s.data.Story.OfWorst(s.topic, s.shownPartitions(), s.targetID(), s.data.Outages)
+	if story == nil || story.PrecedesTopic(s.data.Events) {
+		return nil
+	}
+	return story
 }
 
 func (s *Screen) headline(f *contract.Frame) ui.Line {

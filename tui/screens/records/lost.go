@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -59,7 +60,7 @@ func (l *lost) take(list []records.Record, losses map[int32][]records.Loss) (oth
 			others = append(others, *r)
 		}
 	}
-	slices.SortStableFunc(l.records, func(a, b records.Record) int { return a.Seen.Compare(b.Seen) })
+	sortLost(l.records)
 
 	l.has = map[identity]bool{}
 	first, size := len(l.records), 0
@@ -71,6 +72,19 @@ func (l *lost) take(list []records.Record, losses map[int32][]records.Loss) (oth
 	l.records = slices.Clone(l.records[first:])
 	maps.DeleteFunc(l.found, func(id identity, _ bool) bool { return !l.has[id] })
 	return others
+}
+
+// sortLost sorts records by their time, but those of a partition as they were written. Timestamps need not grow with the offset.
+func sortLost(all []records.Record) {
+	slices.SortStableFunc(all, func(a, b records.Record) int {
+		return cmp.Or(cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.LeaderEpoch, b.LeaderEpoch), cmp.Compare(a.Offset, b.Offset))
+	})
+	for i := 1; i < len(all); i++ {
+		if before := &all[i-1]; before.Partition == all[i].Partition && all[i].Seen.Before(before.Seen) {
+			all[i].Seen = before.Seen
+		}
+	}
+	slices.SortStableFunc(all, func(a, b records.Record) int { return a.Seen.Compare(b.Seen) })
 }
 
 // restore forgets the lost records that a broker has returned after all, as when their former leader is elected again.

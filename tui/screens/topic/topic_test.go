@@ -132,12 +132,12 @@ func TestAMissingTopicHasNoHints(t *testing.T) {
 }
 
 func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
-	s, d := New("orders"), uitest.Failed()
-	d.Events = []admin.Event{{At: d.Now.Add(-time.Minute), Kind: admin.KindTopicCreated, Subject: "orders"}}
-	s.Update(d)
 	for age, want := range map[time.Duration]bool{time.Hour: true, time.Second: false} {
-		if got := s.isNewerThan(d.Now.Add(-age)); got != want {
-			t.Errorf("for a fault %s ago, the topic is newer: %v", age, got)
+		s, d := New("orders"), uitest.Failed()
+		d.Events = []admin.Event{{At: d.Now.Add(-age), Kind: admin.KindTopicCreated, Subject: "orders"}}
+		s.Update(d)
+		if got := s.View(uitest.Frame(d, 120, 40)); strings.Contains(got, "took no writes") != want {
+			t.Errorf("for a topic that is %s old:\n%s", age, got)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/internal/human"
@@ -132,7 +131,7 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	epoch := "leader epoch " + human.Count(int64(p.LeaderEpoch))
 	facts := fmt.Sprintf("replicas %s  first offset %s%s  %s", admin.IDs(p.Replicas), human.Count(p.Start), describeSize(p.Size), epoch)
 	pane.Note = ui.FirstFitting(width-pane.Title.Width()-ui.Margin, ui.Styled(themes.Dim, facts), ui.Styled(themes.Dim, epoch))
-	if story := f.Story.OfPartition(s.at(p), p.Replicas, f.Outages); story != nil && !s.isNewerThan(f.Story.Begin) {
+	if story := f.Story.OfPartition(s.at(p), p.Replicas, f.Outages); story != nil && !story.PrecedesTopic(s.data.Events) {
 		return pane.Lines(f.Area(), s.drawStory(&f, story, p, width, height)...)
 	}
 
@@ -147,17 +146,4 @@ func (s *Screen) drawPartition(f contract.Frame) string {
 	}
 	pane.Footer = below[0].Cut(width - 1)
 	return pane.Lines(f.Area(), slices.Concat(lines, below[1:])...)
-}
-
-// isNewerThan reports whether the topic was created after a time. A fault that began earlier says nothing about it.
-func (s *Screen) isNewerThan(at time.Time) bool {
-	for _, e := range slices.Backward(s.data.Events) {
-		if e.At.Before(at) {
-			break
-		}
-		if e.Kind == admin.KindTopicCreated && e.Subject == s.name {
-			return true
-		}
-	}
-	return false
 }

@@ -16,7 +16,7 @@ import (
 // PartitionStory is the part of a story about one partition, for the screen of its topic.
 type PartitionStory struct {
 	story   *Story
-	account *recovery.Account // the latest fault of one of its replicas
+	account *recovery.Account // the latest fault of one of its replicas; a harmless one hides no open one with a cost
 	at      admin.TopicPartition
 	outages outage.History // from all faults of the story
 }
@@ -27,13 +27,22 @@ func (s *Story) OfPartition(at admin.TopicPartition, replicas []int32, outages o
 		return nil
 	}
 
-	for i := len(s.Together) - 1; i >= 0; i-- {
+	var shown *recovery.Account
+	for i := range s.Together {
 		a := &s.Together[i]
-		if hits(a, at, replicas) {
-			return &PartitionStory{story: s, account: a, at: at, outages: outages.Since(s.Begin).Of(at)}
+		if hits(a, at, replicas) && (shown == nil || !shown.Open() || !harms(shown, at) || harms(a, at)) {
+			shown = a
 		}
 	}
-	return nil
+	if shown == nil {
+		return nil
+	}
+	return &PartitionStory{story: s, account: shown, at: at, outages: outages.Since(s.Begin).Of(at)}
+}
+
+// harms reports whether a fault has stopped a partition, or lost its records.
+func harms(a *recovery.Account, at admin.TopicPartition) bool {
+	return a.Outages.Of(at).Answer(a.Period(), a.Fault.At, a.OverAt).HasOutage() || !a.Losses[at.String()].IsZero()
 }
 
 func hits(a *recovery.Account, at admin.TopicPartition, replicas []int32) bool {

@@ -32,6 +32,19 @@ func (s *Story) OfWorst(topic string, partitions []admin.Partition, preferred in
 	return nil
 }
 
+// PrecedesTopic reports whether the topic was created after the fault began, which then says nothing about it.
+func (p *PartitionStory) PrecedesTopic(events []admin.Event) bool {
+	for _, e := range slices.Backward(events) {
+		if e.At.Before(p.account.Fault.At) {
+			break
+		}
+		if e.Kind == admin.KindTopicCreated && e.Subject == p.at.Topic {
+			return true
+		}
+	}
+	return false
+}
+
 // harmIn ranks the partitions of a topic. The lowest bit stays free for a preference.
 func harmIn(topic string, outages outage.History) map[int32]int {
 	const failed, lostLeader, stillFails = 2, 4, 8
