@@ -247,15 +247,20 @@ func TestLostRecordsKeepTheOrderOfTheirOffsets(t *testing.T) {
 	})
 }
 
-func TestTheTailOfANewTopicHasNoAnswerOfAnEarlierFault(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := openTail(t, uitest.Failed())
-		c.sees("─ broker-2 killed  orders/")
-		c.happen(admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"})
-		if strings.Contains(c.screen(), "─ broker-2 killed  orders/") {
-			t.Errorf("the fault is older than the topic:\n%s", c.screen())
-		}
-	})
+func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
+	const answer = "broker-2 killed  orders/"
+	for _, command := range []string{"tail orders", "topic orders"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := openTail(t, uitest.Failed())
+			c.command(command)
+			c.sees(answer)
+
+			c.happen(admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"})
+			if strings.Contains(c.screen(), answer) {
+				t.Errorf("the fault is older than the topic:\n%s", c.screen())
+			}
+		})
+	}
 }
 
 func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {

@@ -130,14 +130,3 @@ func TestAMissingTopicHasNoHints(t *testing.T) {
 		t.Errorf("the footer offers %s", hints)
 	}
 }
-
-func TestAFaultSaysNothingAboutALaterTopic(t *testing.T) {
-	for age, want := range map[time.Duration]bool{time.Hour: true, time.Second: false} {
-		s, d := New("orders"), uitest.Failed()
-		d.Events = []admin.Event{{At: d.Now.Add(-age), Kind: admin.KindTopicCreated, Subject: "orders"}}
-		s.Update(d)
-		if got := s.View(uitest.Frame(d, 120, 40)); strings.Contains(got, "took no writes") != want {
-			t.Errorf("for a topic that is %s old:\n%s", age, got)
-		}
-	}
-}
