@@ -27,3 +27,22 @@ func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
+	faults := []Fault{
+		{Nodes: []string{"broker-3"}, From: after(0)},
+		{Nodes: []string{"broker-1"}, From: after(3), To: after(6), IsReplaced: true},
+		{Nodes: []string{"broker-1"}, From: after(6)},
+	}
+	h := minuteOf(deadFollower(0, 3, 0), span(admin.Leaderless, 3, 20, 0))
+	h.Spans[0].Causes = faults[0].Nodes
+	h.Spans[1].Causes = faults[1].Nodes
+
+	each := h.ByFault(faults)
+	for i, want := range []string{"", "bills/0 for 6.0 s including earlier faults", "bills/0 for 20.0 s including earlier faults"} {
+		words := each[i].Answer(faults[i], start, h.To).Words(h.To, false)
+		if strings.Join(words.Notes, "; ") != want {
+			t.Errorf("fault %d: got %q, want the note %q", i, words, want)
+		}
+	}
+}

@@ -218,3 +218,15 @@ func TestTheLastMemberOfAGroupHasNoSuccessor(t *testing.T) {
 		}
 	}
 }
+
+func TestAQuestionPredictsAnUncleanElectionOnlyIfTheQuorumStays(t *testing.T) {
+	s := newStage()
+	s.now.Topics[0].AllowsUnclean = true
+	s.now.Topics[0].Partitions[0].ISR = []int32{1}
+	for nodes, want := range map[string]bool{"broker-1 coordinator-1": true, "broker-1 coordinator-1 coordinator-3": false} {
+		got := s.asked(cluster.Kill, strings.Fields(nodes)...)
+		if strings.Contains(got, "an unclean election follows") != want {
+			t.Errorf("%s: want an unclean election: %v, got:\n%s", nodes, want, got)
+		}
+	}
+}

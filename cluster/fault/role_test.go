@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
@@ -77,5 +78,23 @@ func TestARoleWithoutNodesNamesTheReason(t *testing.T) {
 				t.Errorf("%s: %v, want %s", role, err, want)
 			}
 		}
+	}
+}
+
+// A paused leader loses its role to another broker, which the user may pause by the same role.
+func TestResumingARoleEndsItsLatestPause(t *testing.T) {
+	t.Parallel()
+	const role = "leader:orders/0"
+	pause := func(node string) map[string]admin.Event {
+		return map[string]admin.Event{"fault": {Kind: admin.KindFault, Subject: node, New: string(cluster.Pause), Role: role}}
+	}
+	clocks, err := json.Marshal([]any{pause("broker-1"), pause("broker-2")})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	o := Recall(cluster.Order{Verb: cluster.Resume, Words: []string{role}}, &cluster.Status{Faults: clocks})
+	if got := strings.Join(o.Words, " "); got != "broker-2" {
+		t.Errorf("resumes %s, want broker-2", got)
 	}
 }

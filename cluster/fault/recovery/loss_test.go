@@ -57,3 +57,17 @@ func TestLossesAreNamedByTheirPartitions(t *testing.T) {
 		}
 	}
 }
+
+// Kafka writes its own topics with acks=all, so an uncommitted record was never acknowledged.
+func TestAnInternalTopicLosesOnlyCommittedRecords(t *testing.T) {
+	for note, want := range map[string]int64{"": 0, admin.CutsCommitted: 7} {
+		s := newStage()
+		s.fault(0, "broker-1", cluster.Kill)
+		s.onEvent(admin.Event{
+			At: after(5), Kind: admin.KindTruncated, Subject: admin.OffsetsTopic + "/0", New: "7 records", By: "broker-1", Note: note,
+		})
+		if got := new(s.clock(t, "broker-1")).Loss().Records; got != want {
+			t.Errorf("note %q: %d records are lost, want %d", note, got, want)
+		}
+	}
+}
