@@ -28,3 +28,20 @@ func TestFindingsOfTopicsFollowTheStates(t *testing.T) {
 		}
 	}
 }
+
+func TestAPausedFollowerStaysAFindingOutsideTheISR(t *testing.T) {
+	for _, isr := range [][]int32{{1, 2, 3}, {1, 3}} {
+		s := with(clusterOf("", "", ""), "orders", 1, 3, 2, 3)
+		s.Topics[0].Partitions[0].ISR = isr
+		pause := admin.Missing{ID: 2, Broker: true, IsNotFetching: true, Partition: admin.TopicPartition{Topic: "orders"}}
+		got := map[string]string{}
+		for _, f := range Judge(s.Without(pause), admin.Judgement{}).Findings {
+			if f.Kind == admin.Slow {
+				got[f.Subject] = f.Summary
+			}
+		}
+		if got["broker-2"] != "paused as a follower of orders/0" {
+			t.Errorf("ISR %v: got %q, want the pause of broker-2", isr, got)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/screens/group"
+	"kdrill/tui/shared/takeover"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -135,6 +136,24 @@ func TestThePastOfACalmGroupIsShownAndMarked(t *testing.T) {
 	for _, want := range []string{"writes   10/s → 60/s", "reads    10/s → 60/s", "lag 731", "from Kafka's logs"} {
 		if !strings.Contains(view, want) {
 			t.Errorf("%q is missing:\n%s", want, view)
+		}
+	}
+}
+
+func TestTheLastThreeMembersThatLeftStayListed(t *testing.T) {
+	history := readGroup(noon, "A0 B1 C2 D3 E4 F5 G6,A0 B1 C23 E4 F5 G6,A0 B1 C234 F5 G6,A0 B1 C2345 G6,A0 B1 C23456")
+	latest := history[len(history)-1]
+	s, d := group.New("billing"), data(latest.To, 1)
+	d.Snapshot.Groups[0].Members = latest.Members
+	d.Assignments = map[string]takeover.History{"billing": history}
+	s.Update(d)
+	k, _ := ui.Find(s.Keys(), "right")
+	k.Press()
+
+	view := see(s, d)
+	for reads, want := range map[string]bool{"had orders 3": false, "had orders 4": true, "had orders 5": true, "had orders 6": true} {
+		if strings.Contains(view, reads) != want {
+			t.Errorf("want %q listed: %v, got:\n%s", reads, want, view)
 		}
 	}
 }

@@ -276,3 +276,16 @@ func TestAHarmlessFaultDoesNotHideTheCostOfAnOpenOne(t *testing.T) {
 		c.sees("─ broker-2 killed  orders/", "took no writes")
 	})
 }
+
+func TestTheTailPausesAFollowerInTheISR(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := uitest.Healthy()
+		orders, _ := d.Snapshot.Topic("orders")
+		orders.Partitions[0].ISR = []int32{1, 3}
+
+		c := openTail(t, d)
+		c.arrive(0, "first")
+		c.keys("P")
+		c.seesLines("broker-3 as a follower of orders/0")
+	})
+}
