@@ -174,3 +174,20 @@ func BenchmarkSearch(b *testing.B) {
 		})
 	}
 }
+
+func TestASearchCountsTheOlderRecordsThatItNeedNotRead(t *testing.T) {
+	_, seeds := shop(t, 120)
+	tail := NewTail(Spec{AllTopics: true, Start: Start{Kind: StartLast, Last: 2}}, seeds)
+	ended := make(chan error, 1)
+	go func() { ended <- tail.Run(t.Context()) }()
+
+	var last Batch
+	for last = range tail.Batches() {
+	}
+	if err := <-ended; err != nil {
+		t.Fatal(err)
+	}
+	if got := values(last.Records); got != "118 119" || last.Searched != 120 || last.Of != 120 {
+		t.Errorf("found %q in %d of %d records, want the last two in 120 of 120", got, last.Searched, last.Of)
+	}
+}

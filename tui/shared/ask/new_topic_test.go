@@ -88,3 +88,15 @@ func TestANewTopicStartsFromTheClustersSizes(t *testing.T) {
 		}
 	}
 }
+
+func TestLateDefaultsKeepWhatTheUserHasTyped(t *testing.T) {
+	dialog := NewTopic(contract.Data{Snapshot: clusterOf("---")})[0].(ui.Ask).Overlay.(*form.Form)
+	dialog.Paste("pay")
+	dialog.Press(tea.KeyPressMsg{Code: tea.KeyTab})
+	dialog.Press(tea.KeyPressMsg{Code: '6', Text: "6"})
+
+	dialog.Answer(contract.TopicDefaults{Configs: map[string]string{"num.partitions": "12", "default.replication.factor": "2"}})
+	if v := dialog.Values(); v.Get("partitions") != "6" || v.Get("replicas") != "2" {
+		t.Errorf("got %v, want the typed 6 partitions and the default of 2 replicas", v)
+	}
+}
