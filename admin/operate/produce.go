@@ -90,7 +90,7 @@ func (o Outline) Line() shell.Line {
 
 	line := shell.Command("echo "+value+" | kdrill produce", o.Topic)
 	if r.Key != nil {
-		line = shell.Command("echo "+shell.Quote(string(r.Key)+":"+value)+" | kdrill produce", o.Topic).With("--key", ":")
+		line = shell.Command("echo "+shell.Quote(string(r.Key)+":"+value)+" | kdrill produce", o.Topic).Add("--key ':'")
 	} else {
 		o.Subjects.Key = schemas.SubjectRef{} // the command would refuse it
 	}

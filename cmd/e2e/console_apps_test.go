@@ -60,5 +60,5 @@ func TestConsoleHurtsOneApplication(t *testing.T) {
 	eventually(t, "the application writes again", row("billing", " ok"))
 	s.press("/billing\r\r")
 	s.waitFor("Clients > billing")
-	s.waitFor("orders/0 could not be written for")
+	s.waitFor("could not write orders/0 for")
 }

@@ -50,7 +50,7 @@ func TestALargeClusterShowsTheChosenBrokerAndItsWorstPartition(t *testing.T) {
 		}
 		i := slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "┃>") })
 		if size[0] >= 80 && (i < 1 || !strings.Contains(lines[i], "0059/9") || !strings.Contains(lines[i], "OFFLINE") ||
-			!strings.Contains(lines[i], " ● ")) {
+			!strings.Contains(lines[i], " × ")) {
 			t.Errorf("%v: the first row is not the offline partition of broker-30", size)
 		}
 	}

@@ -32,7 +32,7 @@ var overviewGuide = guide{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause, also as a follower"},
+			{"P", "pause it, or its replication"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []Entry{
@@ -44,7 +44,7 @@ var overviewGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"n", "create a topic"},
-			{"W", "measure what clients notice"},
+			{"W", "start or stop test clients"},
 			{"+", "start a reader or a writer"},
 			{"B", "the tutorial"},
 		}},
@@ -63,7 +63,7 @@ var nodesGuide = guide{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause, also as a follower"},
+			{"P", "pause it, or its replication"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []Entry{
@@ -98,7 +98,7 @@ var logGuide = guide{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause, also as a follower"},
+			{"P", "pause it, or its replication"},
 			{"R", "start or restart it"},
 		}},
 	},
@@ -159,7 +159,7 @@ var topicsGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"+", "start a reader or a writer"},
-			{"W", "measure what clients notice"},
+			{"W", "start or stop test clients"},
 			{"E", "elect the preferred leaders"},
 		}},
 		{"Find", []Entry{
@@ -196,7 +196,7 @@ var topicGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"+ -", "start or stop a client"},
-			{"W", "measure what clients notice"},
+			{"W", "start or stop test clients"},
 		}},
 	},
 }

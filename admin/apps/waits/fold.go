@@ -74,12 +74,10 @@ func (g Group) Headline() string {
 	if g.Topic == "" {
 		return fmt.Sprintf("%s could not %s for %s", who, g.Does, took)
 	}
-	done := map[string]string{Write: "written", Read: "read"}[g.Does]
-	text := fmt.Sprintf("%s could not be %s for %s", andMore(g.Partition.String(), len(g.partitions), "partition"), done, took)
 	if g.Cluster {
-		return text
+		who = "clients"
 	}
-	return text + " by " + who
+	return fmt.Sprintf("%s could not %s %s for %s", who, g.Does, andMore(g.Partition.String(), len(g.partitions), "partition"), took)
 }
 
 func andMore(first string, n int, noun string) string {

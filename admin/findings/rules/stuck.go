@@ -67,8 +67,8 @@ func findStuck(out *Report, s *admin.Snapshot, g *admin.Group) {
 	signal.KeepsRemedy = !slices.ContainsFunc(all[1:], func(still standstill) bool { return still.observed })
 	if isOneRecord(g, all, members) {
 		signal.Remedy = admin.RemedySkip
-		signal.Advice = "Restart the member, which may have paused the partition. " +
-			"If it stops there again, look at the record before you skip it: " + showRecord(signal.Record)
+		signal.Advice = "Restart the member: it may have paused the partition. " +
+			"If the group stays stuck, check the record before you skip it: " + showRecord(signal.Record)
 	}
 }
 

@@ -157,12 +157,12 @@ func TestStallsAreExplained(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{
-		"orders/0 could not be read for 6.0 s by g1: the group had not yet replaced its missing consumer (session.timeout.ms)",
-		"orders/0 and 1 more partition could not be written for up to 5.0 s by g1. On orders/0: " +
+		"g1 could not read orders/0 for 6.0 s: the group had not yet replaced its missing consumer (session.timeout.ms)",
+		"g1 could not write orders/0 and 1 more partition for up to 5.0 s. On orders/0: " +
 			"for 1.6 s, the cluster took no writes; " +
 			"for 3.4 s, the client did not ask for new metadata (retry.backoff.ms, metadata.max.age.ms)",
-		"bills/0 could not be written for 2.0 s: the cluster took no writes",
-		"orders/0 could not be read for 1.2 s by g1: the reason is unknown",
+		"clients could not write bills/0 for 2.0 s: the cluster took no writes",
+		"g1 could not read orders/0 for 1.2 s: the reason is unknown",
 	}
 	if got := Stalls(c); strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))

@@ -71,7 +71,7 @@ func TestFaults(t *testing.T) {
 		},
 		"a partition still has no leader": {
 			killed[:3], "f1|broker-2 killed|console|not yet|none seen|30.0 s",
-			"orders/0 could not be written for 30.0 s so far: the cluster had no leader",
+			"clients could not write orders/0 for 30.0 s so far: the cluster had no leader",
 		},
 		"events were missed": {
 			slices.Concat(killed[:2], []admin.Event{{At: at(2), Kind: admin.KindObserver, Subject: admin.EventsMissed, Fault: "f1"}}, recovers(8, "f1", "broker-2")),
@@ -82,7 +82,7 @@ func TestFaults(t *testing.T) {
 				Software: "apache-kafka-java", Partition: waits.Partition{Topic: "orders"}, From: at(0), Seconds: 30, Steps: []waits.Step{{At: at(30), What: waits.LostConnection, Broker: 2, Seconds: 30}},
 			}.Details()}}),
 			"f1|broker-2 killed|console|not yet|team/7|30.0 s",
-			"by team/7 (apache-kafka-java): for 2.1 s, the cluster had no leader for the partition; for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
+			"team/7 (apache-kafka-java) could not write orders/0 for 30.0 s: for 2.1 s, the cluster had no leader for the partition; for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
 		},
 	} {
 		all := Of(Source{Cluster: "shop", Events: c.events, Now: at(30)})

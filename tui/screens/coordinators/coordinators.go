@@ -286,11 +286,11 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	}
 	for _, c := range s.members {
 		if c.Role == "leader" || c.Role == "standalone" {
-			leader = s.name(c) + " leads"
+			leader = "leader " + s.name(c)
 		}
 	}
 	if s.data.Snapshot.EnsemblePartial {
-		return left, right.Text(fmt.Sprintf("%d of %d named nodes serve", serving, len(s.members)))
+		return left, right.Text(fmt.Sprintf("%d of %d named nodes up", serving, len(s.members)))
 	}
 	role := themes.Text
 	switch {
@@ -299,7 +299,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	case serving < len(s.members):
 		role = themes.Warn
 	}
-	right = right.Add(role, fmt.Sprintf("%d of %d serve", serving, len(s.members)))
+	right = right.Add(role, fmt.Sprintf("%d of %d up", serving, len(s.members)))
 	if !f.Narrow() {
 		right = right.Gap(3).Text(leader)
 	}

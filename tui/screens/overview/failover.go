@@ -17,7 +17,7 @@ import (
 
 // drawFailover draws the answers to the faults, and their chart.
 func (s *Screen) drawFailover(f contract.Frame) string {
-	pane := ui.Titled("Failover")
+	pane := ui.Titled(titleOf(f.Story))
 	pane.Focused = s.focus() == partitionsPane
 	c := failover.Chart{
 		Story: f.Story, States: &s.states, Traffic: f.Traffic, Now: f.Now, Status: f.Status,
@@ -30,7 +30,7 @@ func (s *Screen) drawFailover(f contract.Frame) string {
 		c.Answers = story.Answers(f.Now)
 		c.Lags = f.Lags[story.Group]
 		c.Warning, c.Meaning = s.describeMeaning(f)
-		pane.Note = ui.Hint("< >", "step")
+		pane.Note = ui.Hint("< >", "replay")
 		if !story.Open() && story.Cursor == nil && f.ShownDrill() == nil {
 			pane.Title = pane.Title.Dim("  " + story.DescribeEnd(f.Local))
 			pane.Note = append(pane.Note.Gap(3), ui.Hint("esc", "close")...)
@@ -128,4 +128,12 @@ func (s *Screen) describeMeaning(f contract.Frame) (warning, meaning ui.Line) {
 
 func (s *Screen) hasMovedLeaders(faults []recovery.Account) bool {
 	return slices.ContainsFunc(faults, func(j recovery.Account) bool { return s.leaders[j.Broker].now < s.leaders[j.Broker].before })
+}
+
+// titleOf names the pane of a story, which may be nil. A paused follower causes no failover.
+func titleOf(story *failover.Story) string {
+	if story != nil && !slices.ContainsFunc(story.Together, func(a recovery.Account) bool { return !a.PausesFollower() }) {
+		return "Follower fault"
+	}
+	return "Failover"
 }

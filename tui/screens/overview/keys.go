@@ -217,7 +217,7 @@ func (s *Screen) listKeys() []ui.Key {
 			a.fill(s.data)
 			return nil
 		}},
-		{Does: "show what is not checked yet", Act: s.showUnjudged},
+		{Does: "list the pending health checks", Act: s.showUnjudged},
 	}
 }
 

@@ -22,8 +22,12 @@ func (s *Screen) totals(g grid) []ui.Line {
 		preferred = ui.Line{}.Dim("not in sync")
 	}
 	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
+	leaders := "leaders"
+	if s.supposes() {
+		leaders = "leaders now"
+	}
 	return []ui.Line{
-		s.total(g, "leaders", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
+		s.total(g, leaders, human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
 		s.total(g, "preferred", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
 		s.total(g, "disk", human.Memory, themes.Text, nil, func(c column) int64 {
 			if b, ok := snapshot.Broker(c.id); ok {
@@ -31,7 +35,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 			}
 			return -1
 		}),
-		s.total(g, "if it fails", human.Count, themes.Warn, ui.Line{}.Dim("partitions").Dim(" stop"), func(c column) int64 {
+		s.total(g, "would stop", human.Count, themes.Warn, ui.Line{}.Dim("partitions").Dim(", if this broker fails"), func(c column) int64 {
 			i := slices.IndexFunc(s.risks, func(r admin.Risk) bool { return r.Role() == "" && r.Brokers[0] == c.id })
 			if i < 0 || s.down(c.id) || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
 				return -1

@@ -315,7 +315,7 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 		glyph := state.Glyph()
 		switch {
 		case s.lost(c.id) && state != contract.NoReplica:
-			glyph.Role = themes.Warn
+			return themes.Warn, themes.Out
 		case c.id == p.Leader && moved && now.Sub(m.at) < 2*time.Second:
 			glyph.Role = themes.Flash
 		}

@@ -139,7 +139,7 @@ func stroke(role themes.Role, glyph string, cells int, labels ...string) ui.Span
 	return ui.Span{Role: role, Text: strings.Repeat(glyph, cells)}
 }
 
-const laneNameWidth = len("in sync  ")
+const laneNameWidth = len("ISR size ")
 
 func laneName(name string) ui.Line { return ui.Styled(themes.Dim, name).To(laneNameWidth) }
 
@@ -163,7 +163,7 @@ func (s *Screen) historyLines(p *admin.Partition, width int) []ui.Line {
 	drawSize := func(size string, cells int) ui.Span { return s.isrStroke(p, size, cells) }
 	return []ui.Line{
 		append(laneName("leader"), lane(leaders, s.data.Now, width-laneNameWidth, drawLeader)...),
-		append(laneName("in sync"), lane(sizes, s.data.Now, width-laneNameWidth, drawSize)...),
+		append(laneName("ISR size"), lane(sizes, s.data.Now, width-laneNameWidth, drawSize)...),
 	}
 }
 

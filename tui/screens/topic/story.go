@@ -107,7 +107,7 @@ func (s *Screen) storyLanes(f *contract.Frame, story *failover.PartitionStory, p
 
 	lines := []ui.Line{
 		append(laneName("leader"), laneAt(times, leaderAt, drawLeader)...),
-		append(laneName("in sync"), laneAt(times, sizeAt, drawSize)...),
+		append(laneName("ISR size"), laneAt(times, sizeAt, drawSize)...),
 	}
 	if written := axis.Written(s.writes.samples[p.ID], f.ShownTime(), rateWidth); written != nil {
 		lines = append(lines, append(laneName("written"), written...))

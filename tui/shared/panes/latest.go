@@ -79,7 +79,11 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 			subject, t.Look = themes.Accent, themes.Dim
 		}
 		line := ui.Line{}.Gap(ui.Indent).Dim(p.Clock(e.At)).Gap(2).Add(subject,
-			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What).CutOldValue(p.Width - 1)
+			ui.Fit(ui.CutMiddle(t.Subject, subjects), subjects, false)).Gap(2).Add(t.Look, t.What)
+		if e.Kind == admin.KindFinding {
+			line = line.Shorten(p.Width - 1)
+		}
+		line = line.CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
 			line = line.Gap(max(43+subjects-line.Width(), 2))
 			room := p.Width - line.Width() - len(" 100 more ")

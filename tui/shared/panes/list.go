@@ -109,5 +109,5 @@ func Views(current int, names ...string) (line ui.Line) {
 			line = line.Dim(" " + name + " ")
 		}
 	}
-	return append(line.Gap(1), ui.Hint("v", "next")...)
+	return append(line.Gap(1), ui.Hint("v", "switch")...)
 }

@@ -20,7 +20,7 @@ func PlanMoves(w reassign.Work) []ui.Request {
 
 // BalanceKey plans a balance, or shows the moves that are in progress.
 func BalanceKey(d contract.Data) ui.Key {
-	key := ui.Key{Keys: "b", Does: "plan a balance of all brokers, or show the moves in progress"}
+	key := ui.Key{Keys: "b", Does: "plan a reassignment to balance the brokers, or show its progress"}
 	key.Act = func() []ui.Request { return PlanMoves(reassign.Request{Balance: true}) }
 	isUneven := func(b admin.Broker) bool { return d.WantsReplicas(b.ID) || d.IsOverfull(b.ID) }
 	switch {
