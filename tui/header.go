@@ -115,6 +115,9 @@ func fitVerdict(level, reasons string, width int) string {
 	if short, fits := human.FirstClauses(reasons, func(text string) bool { return ui.Width(level+text) <= width }); fits {
 		return level + short
 	}
+	if isFull := ui.Width(level) > width*2/3; isFull { // a few letters of the reasons would say nothing
+		return ui.Shorten(strings.TrimSuffix(level, ": "), width)
+	}
 	return ui.Cut(level+reasons, width, true)
 }
 

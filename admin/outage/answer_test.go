@@ -205,7 +205,7 @@ func TestTheCountsOfAnAnswerAddUp(t *testing.T) {
 			counts{4, 0, 0, 0},
 		},
 		"3 of 4 partitions kept taking writes; 1 was failing already": {[]Span{refusing}, nil, counts{3, 0, 1, 0}},
-		"it stopped no working partition; 4 were failing already": {
+		"it caused no further outage; 4 were failing already": {
 			[]Span{span(admin.TooFewInSync, 1, 50, 0, 1, 2, 3)}, nil, counts{0, 0, 4, 0},
 		},
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader + "; 1 unknown; 1 was failing already": {

@@ -202,7 +202,7 @@ func (a Answer) describeCalm(mayBeSlow bool) string {
 	case mayBeSlow:
 		return "no outage was seen; only a client shows delays"
 	case worked == 0, a.IsBesideOutage && worked == a.Total:
-		return "it stopped no working partition"
+		return "it caused no further outage"
 	}
 	return a.ofTotal(worked) + " kept taking writes"
 }

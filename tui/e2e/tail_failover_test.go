@@ -289,3 +289,18 @@ func TestTheTailPausesAFollowerInTheISR(t *testing.T) {
 		c.seesLines("broker-3 as a follower of orders/0")
 	})
 }
+
+func TestTheTailMarksOnlyACreationAfterADeletion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		created := admin.Event{Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"}
+		c := openTail(t, uitest.Healthy())
+		c.arrive(0, "first")
+		c.happen(created)
+		if strings.Contains(c.screen(), "topic orders created") {
+			t.Errorf("the topic was created after its first record:\n%s", c.screen())
+		}
+
+		c.happen(admin.Event{Kind: admin.KindTopicDeleted, Subject: "orders"}, created)
+		c.seesLines("first", "topic orders created")
+	})
+}

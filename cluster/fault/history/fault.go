@@ -111,6 +111,7 @@ func (s *Source) answer(one story, command int, f *Fault, i *recovery.Incident) 
 func (f *Fault) addWaits(all []waits.Wait) {
 	for _, w := range all {
 		f.Longest = max(f.Longest, w.Took().Milliseconds())
+		f.clientWait = max(f.clientWait, w.Took())
 		f.Clients = append(f.Clients, w.Client)
 	}
 	slices.Sort(f.Clients)

@@ -59,8 +59,9 @@ type Fault struct {
 	Drill string   `json:"drill,omitempty"` // the id of the drill's saved run
 	Run   play.Run `json:"-"`
 
-	isRebalance bool // only the group of a consumer has recovered
-	isEndUnseen bool // the durations may include a gap in the recording
+	clientWait  time.Duration // the longest one
+	isRebalance bool          // only the group of a consumer has recovered
+	isEndUnseen bool          // the durations may include a gap in the recording
 
 	stated time.Duration // the longest outage in Answer
 
@@ -173,6 +174,7 @@ func (f *Fault) add(o Fault) {
 	f.Clients = append(f.Clients, o.Clients...)
 	slices.Sort(f.Clients)
 	f.Clients = slices.Compact(f.Clients)
+	f.clientWait = max(f.clientWait, o.clientWait)
 	f.Leaderless, f.Longest = max(f.Leaderless, o.Leaderless), max(f.Longest, o.Longest)
 	f.Failed = max(f.Failed, o.Failed)
 	f.LongestOutage = max(f.LongestOutage, o.LongestOutage)

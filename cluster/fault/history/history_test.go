@@ -208,3 +208,11 @@ func TestAKillEndsAPauseAndBothAreListed(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestTheWaitOfAClientIsNotTheOutageOfOtherPartitions(t *testing.T) {
+	f := Fault{LongestOutage: 12_700}
+	f.addWaits([]waits.Wait{{Client: "writer-1", Seconds: 2.2}})
+	if got := f.ClientWait(); got != "2.2 s" {
+		t.Errorf("writer-1 has waited for %s, want 2.2 s", got)
+	}
+}

@@ -66,4 +66,12 @@ func (f *Fault) Wait() string {
 	return ""
 }
 
+// ClientWait returns the longest wait of the clients that [Fault.Affected] names. Without them, it is [Fault.Wait].
+func (f *Fault) ClientWait() string {
+	if f.clientWait == 0 || f.isEndUnseen {
+		return f.Wait()
+	}
+	return human.Seconds(f.clientWait)
+}
+
 func millis(n int64) string { return human.Seconds(time.Duration(n) * time.Millisecond) }

@@ -50,7 +50,7 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 		{Text: firstClause(f.Answer)},
 		{Text: f.Duration(), Role: look(f.State), Order: float64(f.Took)},
 		{Text: f.Affected(), Role: seen},
-		{Text: f.Wait(), Order: float64(f.Longest)},
+		{Text: f.ClientWait(), Order: float64(f.Longest)},
 		{Text: f.By, Role: themes.Dim},
 	}}
 }

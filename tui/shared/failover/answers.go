@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"kdrill/admin/outage"
+	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -71,6 +72,8 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 	case c.WasAway: // the cluster had nothing to detect
 	case c.Detected > 0 && !c.Late && len(c.Nodes) > 1: // they fail one after another
 		return timed(themes.Dim, "all detected after", c.Detected)
+	case c.Detected > 0 && !c.Late && c.Broker >= 0 && c.Fault.New == string(cluster.Stop):
+		return timed(themes.Dim, "left the cluster after", c.Detected)
 	case c.Detected > 0 && !c.Late && (c.Heard || c.Group != ""): // kdrill has learnt it later
 		return noticed("within", c.Detected)
 	case c.Detected > 0 && !c.Late:

@@ -116,7 +116,7 @@ func changesOf(topic string, partitions []admin.Partition, events []admin.Event)
 	for i := len(events) - 1; i >= 0; i-- {
 		switch e := &events[i]; {
 		case e.Kind == admin.KindTopicCreated && e.Subject == topic:
-			return append(all, change{kind: nodeRepaired, at: e.At, nodes: []string{"topic " + topic}, verb: "created"})
+			return append(all, recreation(e, events[:i])...)
 		case strings.HasPrefix(e.Subject, prefix):
 			all = append(all, then.undo(e)...)
 		case e.Kind == admin.KindFault:
@@ -187,4 +187,13 @@ func (p *past) faultOf(e *admin.Event, verb string) []change {
 		c.kind = nodeRepaired
 	}
 	return []change{c}
+}
+
+// recreation returns the creation of a topic if it replaces a deleted one. The first creation may be seen after its first records.
+func recreation(created *admin.Event, before []admin.Event) []change {
+	isDeletion := func(e admin.Event) bool { return e.Kind == admin.KindTopicDeleted && e.Subject == created.Subject }
+	if !slices.ContainsFunc(before, isDeletion) {
+		return nil
+	}
+	return []change{{kind: nodeRepaired, at: created.At, nodes: []string{"topic " + created.Subject}, verb: "created"}}
 }
