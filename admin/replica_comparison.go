@@ -104,13 +104,14 @@ const IdleAfter = time.Second
 
 // IsIdlePause reports whether a paused follower in the ISR has confirmed all records, so that nothing waits until the next write.
 // A follower confirms records with its next fetch. So those of its last fetch are in its log, but stay above the high watermark.
+// A high watermark beyond the compared end shows later writes, so the leader has dropped the follower, although the ISR still lists it.
 // Until a comparison decides, the rate of the partition does.
 func (s *Snapshot) IsIdlePause(at TopicPartition, broker int32) bool {
 	p, exists := s.Partition(at)
 	if !exists {
 		return false
 	}
-	hasConfirmed := s.isPausedAtEnd(at, broker) && (p.End < 0 || p.End >= s.Comparisons.Of(at, p.Leader).LeaderEnd)
+	hasConfirmed := s.isPausedAtEnd(at, broker) && (p.End < 0 || p.End == s.Comparisons.Of(at, p.Leader).LeaderEnd)
 	return hasConfirmed || (p.PerSecond == 0 && s.IsNewPause(at, broker))
 }
 

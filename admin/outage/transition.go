@@ -138,8 +138,7 @@ func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 		delete(t.entering, at)
 		return time.Time{}
 	}
-	awaitsFollower := open.Condition == admin.AwaitsFollower || open.isOfPause
-	if !enters && awaitsFollower && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
+	if !enters && t.isOnlyAssumed(open, at) && t.s.IsIdlePause(at, admin.ParseBroker(open.Node)) {
 		return open.From // no write has waited
 	}
 	if enters && open.isOfPause && next.condition == admin.AwaitsFollower && !next.from.After(open.From) {
@@ -160,6 +159,18 @@ func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 		t.entering[at] = next
 	}
 	return end
+}
+
+// isOnlyAssumed reports whether a span is a wait for a paused follower that no reading has proved: its replicas were not compared, or
+// its high watermark may have been outdated. A proved wait always stays. Its end can look like an idle pause, because a leader
+// confirms the waiting records before the metadata shows the smaller ISR.
+func (t *transition) isOnlyAssumed(open Span, at admin.TopicPartition) bool {
+	if open.Condition != admin.AwaitsFollower {
+		return open.isOfPause
+	}
+	p, existed := t.before.last.Partition(at)
+	wasCompared := existed && !t.before.last.Comparisons.Of(at, p.Leader).At.IsZero()
+	return !wasCompared || t.now.Sub(open.From) < Polled
 }
 
 // changedAt returns the time of a new leader or ISR if the cluster has recorded it, and otherwise that of the snapshot. The

@@ -275,6 +275,32 @@ func TestAPauseIsNotIdleWhileItsLastRecordIsUnconfirmed(t *testing.T) {
 	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 3.5 s")
 }
 
+// The leader raises its high watermark when it drops the follower. With KRaft, a snapshot can show that before the new ISR.
+func TestAnOutageStaysIfItsEndIsSeenBeforeTheSmallerISR(t *testing.T) {
+	for watermark, want := range map[int64]string{
+		10: "1 of 3 partitions took no writes for at least 3.2 s", // only one record has waited
+		30: "1 of 3 partitions took no writes for 3.4 s",
+	} {
+		o := &overlap{stage: newStage()}
+		o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond, o.now.Topics[0].Partitions[0].End = 10, 9 })
+		o.toggle(0, playedFault{2, "orders/0"})
+		o.compare(1.2, 10, time.Time{})
+		o.compare(2.8, 10, time.Time{})
+		o.look(3.2, func() { o.now.Topics[0].Partitions[0].End = watermark })
+		o.react(3.4)
+		o.expectAnswer(t, "broker-2", want)
+	}
+}
+
+func TestAnOutdatedHighWatermarkLeavesNoOutageOfAnIdlePause(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.look(-0.1, func() { o.now.Topics[0].Partitions[0].End = 9 })
+	o.toggle(0, playedFault{2, "orders/0"})
+	o.compare(1.2, 10, time.Time{})
+	o.look(1.6, func() { o.now.Topics[0].Partitions[0].End = 10 })
+	o.expectAnswer(t, "broker-2", "nothing happens until the next write")
+}
+
 func TestAReplicaThatReturnsLateDoesNotCountALossAgain(t *testing.T) {
 	o := &overlap{stage: newStage()}
 	o.toggle(0, playedFault{broker: 3})
