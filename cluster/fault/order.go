@@ -170,7 +170,7 @@ func sentence(errs []error) (err error) {
 // one carries out the order on one node and waits for the effect.
 func (a *attempt) one(ctx context.Context, before cluster.NodeStatus) error {
 	a.oldLog, _ = os.Stat(before.Log) // without it, the whole log is new
-	if err := a.supervisor.Do(ctx, before.Name, a.orderFor(before.Name)); err != nil {
+	if err := a.supervisor.Do(ctx, before.Name, ownPauses(a.orderFor(before.Name), before)); err != nil {
 		return err
 	}
 	return a.awaitEffect(ctx, before)

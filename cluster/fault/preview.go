@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -26,7 +27,7 @@ type Preview struct {
 // unknown. It returns an error if the order is impossible for all of its nodes.
 func PreviewOf(o cluster.Order, status *cluster.Status, s *admin.Snapshot) (Preview, error) {
 	all, err := nodesOf(status, o.Nodes)
-	if err != nil {
+	if err = cmp.Or(err, CheckRecalled(o, status)); err != nil {
 		return Preview{}, err
 	}
 	var impossible []error

@@ -83,10 +83,10 @@ func checkReplicas(e cluster.Extent, nodes []cluster.NodeStatus, s *admin.Snapsh
 	return nil
 }
 
-// checkReplication refuses a pause of the replication before it reaches its first node.
+// checkReplication refuses a pause of the replication, or its end, before it reaches its first node.
 func (a *attempt) checkReplication(ctx context.Context, status *cluster.Status, nodes []cluster.NodeStatus) error {
 	if a.Verb != cluster.PauseReplication {
-		return nil
+		return CheckRecalled(a.Order, status)
 	}
 	for _, n := range nodes {
 		if err := status.Possible(a.Verb, n); err != nil {

@@ -80,15 +80,21 @@ func Recall(o cluster.Order, status *cluster.Status) cluster.Order {
 	open := Open(status)
 	slices.Reverse(open)
 	o.Words = slices.Clone(o.Words)
+	var partitions []string
+	ofPartitions := 0 // the words whose pauses name partitions
 	for n, word := range o.Words {
 		i := slices.IndexFunc(open, func(e admin.Event) bool { return isPauseOf(e, word) })
 		if i < 0 {
 			continue
 		}
 		o.Words[n] = open[i].Subject
-		if len(o.Words) == 1 && len(o.Extent.Partitions) == 0 {
-			o.Extent.Partitions = ExtentOf(open[i]).Partitions
+		if named := ExtentOf(open[i]).Partitions; len(named) > 0 {
+			partitions = append(partitions, named...)
+			ofPartitions++
 		}
+	}
+	if ofPartitions == len(o.Words) && len(o.Extent.Partitions) == 0 {
+		o.Extent.Partitions = slices.Compact(slices.Sorted(slices.Values(partitions)))
 	}
 	return o
 }
@@ -98,5 +104,37 @@ func isPauseOf(e admin.Event, role string) bool {
 		return e.Role == role && Of(cluster.Verb(e.New)).Undo == cluster.Resume
 	}
 	partition, isFollower := strings.CutPrefix(role, followerRole)
-	return e.Role == role || (isFollower && e.Extent == partition)
+	return e.Role == role || (isFollower && slices.Contains(ExtentOf(e).Partitions, partition))
+}
+
+// CheckRecalled refuses to resume the role of a follower that [Recall] has not replaced, unless a pause of the role's present node covers
+// its partition. Otherwise the order would end the node's pauses of other partitions.
+func CheckRecalled(o cluster.Order, status *cluster.Status) error {
+	if o.Verb != cluster.Resume {
+		return nil
+	}
+
+	for _, word := range o.Words {
+		partition, isFollower := strings.CutPrefix(word, followerRole)
+		paused := nodesWhere(*status, func(n cluster.NodeStatus) bool {
+			return n.Role == cluster.Broker && (n.State == cluster.Paused || n.PausesFollower(partition))
+		})
+		switch {
+		case !isFollower, slices.ContainsFunc(paused, func(name string) bool { return slices.Contains(o.Nodes, name) }):
+		case len(paused) > 0: // the status does not show whether they follow the partition
+			return Misnamed("no pause names " + partition + ": to end the pause of a whole broker, use kdrill resume " + paused[0])
+		default:
+			return Misnamed("no follower of " + partition + " is paused: kdrill faults lists the pauses")
+		}
+	}
+	return nil
+}
+
+// ownPauses limits an order to resume several nodes to the partitions that one of them has paused.
+func ownPauses(o cluster.Order, n cluster.NodeStatus) cluster.Order {
+	own := slices.DeleteFunc(slices.Clone(o.Extent.Partitions), func(name string) bool { return !n.PausesFollower(name) })
+	if o.Verb == cluster.Resume && len(own) > 0 {
+		o.Extent.Partitions = own
+	}
+	return o
 }

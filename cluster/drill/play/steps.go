@@ -110,6 +110,9 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 	if slices.Equal(paused.Words, order.Nodes) {
 		order.Extent = paused.Extent
 	}
+	if s.Fault == cluster.Resume {
+		order.Words = paused.Words // for [fault.CheckRecalled]
+	}
 	report := func(done fault.Step) { p.step("%s: %s", s.Text, done.Text) }
 	if order.Changes() { // its text is long
 		p.step("%s", s.Text)
