@@ -26,7 +26,14 @@ func findOutOfSync(out *Report, s *admin.Snapshot) {
 	if admin.Check(s).UnderReplicated == 0 || s.AwaitsFirstResponse() { // a missing link would put the blame on a follower
 		return
 	}
-	for _, blamed := range findSuspects(brokenLinks(s)) {
+	balance := balanceOfLinks(s)
+	for _, blamed := range findSuspects(brokenLinks(s, balance)) {
+		if hasOnlyStuckFollowers(s, blamed, balance) {
+			for _, id := range blamed.followers {
+				addOutOfSync(out, s, suspect{broker: id, leaders: []int32{blamed.broker}})
+			}
+			continue
+		}
 		addIsolated(out, s, blamed)
 		if len(blamed.followers) == 0 {
 			addOutOfSync(out, s, blamed)
@@ -34,15 +41,28 @@ func findOutOfSync(out *Report, s *admin.Snapshot) {
 	}
 }
 
-// brokenLinks returns the links between running brokers on which most partitions are out of sync. Partitions without
-// new records do not count, because their followers stay in the ISR without fetching.
-func brokenLinks(s *admin.Snapshot) map[link]bool {
+// hasOnlyStuckFollowers reports whether the evidence against a leader is a single partition, while it copies new records from each of
+// the missing followers. Their network then works, and one partition is too little to blame the leader's listener.
+func hasOnlyStuckFollowers(s *admin.Snapshot, blamed suspect, balance map[link]int) bool {
+	mayBeCut := func(follower int32) bool { return balance[link{leader: follower, follower: blamed.broker}] >= 0 }
+	isOnlyLeader := len(blamed.followers) > 0 && len(blamed.leaders) == 0
+	return isOnlyLeader && !slices.ContainsFunc(blamed.followers, mayBeCut) && shortageOf(s, blamed).led == 1
+}
+
+// balanceOfLinks returns a positive number for a link on which most partitions are out of sync, and a negative one if most keep up.
+// Partitions without new records do not count, because their followers stay in the ISR without fetching.
+func balanceOfLinks(s *admin.Snapshot) map[link]int {
 	balance := map[link]int{}
 	for _, t := range s.Topics {
 		for i := range t.Partitions {
 			countLinks(balance, s, t.Name, &t.Partitions[i])
 		}
 	}
+	return balance
+}
+
+// brokenLinks returns the links between running brokers on which most partitions are out of sync.
+func brokenLinks(s *admin.Snapshot, balance map[link]int) map[link]bool {
 	broken := map[link]bool{}
 	for l, n := range balance {
 		follower, _ := s.Broker(l.follower)
@@ -63,7 +83,7 @@ func countLinks(balance map[link]int, s *admin.Snapshot, topic string, p *admin.
 		case s.IsPaused(admin.TopicPartition{Topic: topic, Partition: p.ID}, id): // it shows nothing about the link
 		case p.Lacks(id):
 			balance[link{p.Leader, id}] += 2
-		case id != p.Leader && p.PerSecond > 0:
+		case id != p.Leader && p.PerSecond > 0 && !p.IsStalled:
 			balance[link{p.Leader, id}]--
 		}
 	}
@@ -125,6 +145,9 @@ func addIsolated(out *Report, s *admin.Snapshot, blamed suspect) {
 		Summary: "it is cut off from " + brokerNames(blamed.peers()),
 		Advice:  "Check the network and the listeners between the brokers. Stopping it now may take partitions offline.",
 	}
+	if len(blamed.leaders) == 0 { // nothing shows a cut in the other direction
+		f.Summary = brokerNames(blamed.followers) + " do not fetch from it"
+	}
 	if len(blamed.followers) > 0 {
 		const text = "It leads %s whose ISR has lost %s, although all these brokers run."
 		f.Evidence = append(f.Evidence, fmt.Sprintf(text, human.Plural(short.led, "partition"), brokerNames(blamed.followers)))
@@ -149,6 +172,9 @@ func addOutOfSync(out *Report, s *admin.Snapshot, blamed suspect) {
 		Evidence: slices.Concat([]string{"It does not keep up with " + brokerNames(blamed.leaders) + "."}, blamed.describePair()),
 		Advice:   "After a restart, wait until it has caught up. Otherwise check its log, its disk, its network and replication throttles.",
 	}
+	if stuck := stuckOutsideISR(s, blamed.broker); len(stuck) > 0 && len(stuck) == short.follows {
+		f.Summary = "it does not fetch " + human.Some(stuck, 2)
+	}
 	if n := len(b.History.Drops); n > 0 {
 		f.Since = b.History.Drops[n-1].At
 	}
@@ -161,6 +187,17 @@ func addOutOfSync(out *Report, s *admin.Snapshot, blamed suspect) {
 	signal := out.add(f)
 	signal.Reach = short.Reach
 	signal.IsWeak = !f.Urgent && s.At.Sub(f.Since) < afterDrop
+}
+
+// stuckOutsideISR returns the partitions whose leaders have dropped a follower, and from which it has copied nothing since.
+func stuckOutsideISR(s *admin.Snapshot, broker int32) (names []string) {
+	for _, c := range s.Comparisons {
+		isStuck := c.IsStuck(broker) || c.StuckFor(broker) >= afterDrop/2 // longer than the pause of a throttled follower
+		if p, exists := s.Partition(c.TopicPartition); exists && p.Lacks(broker) && isStuck {
+			names = append(names, c.TopicPartition.String())
+		}
+	}
+	return names
 }
 
 // leadsNothing reports whether a broker leads no partition, which is also true of a healthy one during its restart.

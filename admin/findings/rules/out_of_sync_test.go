@@ -1,0 +1,56 @@
+package rules
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+)
+
+// withLonelyLeader returns three brokers that each lead a partition. broker-2 leads further ones, and is alone in the ISR of all its own.
+func withLonelyLeader(further int, rate float64) *admin.Snapshot {
+	now := time.Date(2026, 5, 4, 12, 0, 0, 0, time.UTC)
+	s := &admin.Snapshot{At: now, Observed: now.Add(-time.Hour), Controller: 1}
+	topic := &admin.Topic{Name: "pay", MinISR: 1}
+	for id, leader := range []int32{1, 3, 2, 2}[:3+further] {
+		p := admin.Partition{ID: int32(id), Leader: leader, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}, PerSecond: rate}
+		if leader == 2 {
+			p.ISR = []int32{2}
+		}
+		topic.Partitions = append(topic.Partitions, p)
+	}
+	for id := range int32(3) {
+		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Registered: true, Answered: now})
+	}
+	s.Topics = append(s.Topics, topic)
+	s.Comparisons = admin.ReplicaComparisons{{
+		TopicPartition: admin.TopicPartition{Topic: "pay", Partition: 2}, At: now, Leader: 2, LeaderEnd: 90,
+		Followers: []admin.FollowerEnd{{Broker: 1, End: 10, BehindSince: now.Add(-time.Minute), WasInISR: true}},
+	}}
+	return s
+}
+
+func TestALeaderThatKeepsUpWithItsFollowersIsNotCutOff(t *testing.T) {
+	const ofLeader = "isolated:broker-2 broker-1 and broker-3 do not fetch from it"
+	for name, c := range map[string]struct {
+		s    *admin.Snapshot
+		want string
+	}{
+		"one partition": {
+			withLonelyLeader(0, 10), "slow:broker-1 it does not fetch pay/2; slow:broker-3 it runs, but is out of sync in 1 partition",
+		},
+		"several partitions":        {withLonelyLeader(1, 10), ofLeader},
+		"no records in other links": {withLonelyLeader(0, 0), ofLeader},
+	} {
+		var out Report
+		findOutOfSync(&out, c.s)
+		var got []string
+		for _, signal := range out.Signals {
+			got = append(got, signal.Key()+" "+signal.Summary)
+		}
+		if strings.Join(got, "; ") != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
