@@ -29,7 +29,7 @@ func (o *observation) compareSuspects(ctx context.Context, now time.Time) {
 	}
 
 	every := outOfSyncEvery
-	if len(pauses)+len(h.Stopped)+len(h.UnconfirmedSince) > 0 {
+	if len(pauses) > 0 || o.world.hasUndecidedWait() {
 		every = suspectsEvery
 	}
 	if o.recorded == nil || o.busy[askSuspects] || now.Sub(o.due[askSuspects]) < every {
@@ -58,6 +58,16 @@ func (o *observation) compareSuspects(ctx context.Context, now time.Time) {
 
 func hasStuckFollower(c admin.ReplicaComparison) bool {
 	return slices.ContainsFunc(c.Followers, func(f admin.FollowerEnd) bool { return c.StuckFor(f.Broker) > 0 })
+}
+
+// hasUndecidedWait reports whether writes may be waiting, or have waited for a follower that does not count as stuck yet. A leader can
+// drop a follower before that.
+func (w *world) hasUndecidedWait() bool {
+	h := &w.partitionHistory
+	return len(h.Stopped)+len(h.UnconfirmedSince) > 0 || slices.ContainsFunc(h.Comparisons, func(c admin.ReplicaComparison) bool {
+		mayGetStuck := func(f admin.FollowerEnd) bool { return f.WasInISR && c.StuckFor(f.Broker) > 0 && !c.IsStuck(f.Broker) }
+		return slices.ContainsFunc(c.Followers, mayGetStuck)
+	})
 }
 
 // compareSuspects shows a single reading whether writes wait for paused or late followers.

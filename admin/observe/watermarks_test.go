@@ -90,3 +90,15 @@ func TestAStuckFollowerIsNamedAndItsTwinsStayCalm(t *testing.T) {
 		}
 	}
 }
+
+func TestADroppedFollowerIsComparedOftenUntilItCountsAsStuck(t *testing.T) {
+	now := time.Now()
+	for behindFor, want := range map[time.Duration]bool{time.Second: true, admin.StalledAfter: false} {
+		w := newWorld(kclient.Config{})
+		follower := admin.FollowerEnd{Broker: 2, BehindSince: now.Add(-behindFor), WasInISR: true}
+		w.partitionHistory.Comparisons = admin.ReplicaComparisons{{At: now, Followers: []admin.FollowerEnd{follower}}}
+		if got := w.hasUndecidedWait(); got != want {
+			t.Errorf("behind for %s: got %v, want %v", behindFor, got, want)
+		}
+	}
+}
