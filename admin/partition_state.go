@@ -362,6 +362,9 @@ func (b *Broker) Serves() bool { return b.Registered && b.Error == "" }
 // IsStopped reports whether a broker has left, and kdrill knows that its process has ended or is paused.
 func (b *Broker) IsStopped() bool { return !b.Registered && b.expected && !b.isApart && !b.isFull }
 
+// IsHalted reports whether kdrill has paused the process of a broker.
+func (b *Broker) IsHalted() bool { return b.Error == isPaused }
+
 // IsCutOff reports whether a broker runs although the cluster has given it up. A broker that starts or stops does so for a moment.
 func (b *Broker) IsCutOff() bool {
 	const moment = 3 * time.Second

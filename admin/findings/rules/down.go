@@ -6,6 +6,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/internal/human"
+	"kdrill/internal/shell"
 )
 
 // hangsAfter is the silence from which a broker counts as hanging. The cluster gives up a dead broker sooner.
@@ -40,6 +41,11 @@ func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
 			f.Evidence = []string{"Its process has ended or is paused. It has " + replicas + "."}
 		}
 		f.Advice = "Look at its log and its host, and start it again."
+		if b.IsHalted() {
+			f.Summary = "paused"
+			f.Evidence = []string{"kdrill has paused its process. It has " + replicas + "."}
+			f.Advice = "End the pause: " + shell.Command("kdrill resume", f.Subject).String()
+		}
 		describeCutOff(s, &f, b, &h)
 	} else {
 		describeSilence(s, &f, b, &h)
