@@ -42,9 +42,15 @@ func (q Question) Covers(now Question) bool {
 // costNames are the facts about the wait for writes. Programs read the names of facts.
 var costNames = []string{"the cluster", "acks=all writes"}
 
-// CostFirst returns the facts with the wait for writes first, and then the warnings, the worst first.
+// lastingNames are the facts about harm that outlasts the wait, unless their mood is [Plain].
+var lastingNames = []string{"data loss", "offline", "below min ISR"}
+
+// CostFirst returns the facts with the lasting harm first, then the wait for writes, and then other warnings, each the worst first.
 func CostFirst(facts []Fact) []Fact {
 	rank := func(f Fact) int {
+		if i := slices.Index(lastingNames, f.Name); i >= 0 && f.Mood != Plain {
+			return i - len(lastingNames)
+		}
 		return slices.Index([]bool{slices.Contains(costNames, f.Name), f.Mood == Bad, f.Mood == Warn, true}, true)
 	}
 	return slices.SortedStableFunc(slices.Values(facts), func(a, b Fact) int { return rank(a) - rank(b) })

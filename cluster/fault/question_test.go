@@ -218,3 +218,17 @@ func TestTheLastMemberOfAGroupHasNoSuccessor(t *testing.T) {
 		}
 	}
 }
+
+func TestLastingHarmComesBeforeTheWait(t *testing.T) {
+	wait := Fact{"the cluster", "blocks acks=all writes for about 2.0 s in 1 partition", Plain}
+	for _, want := range [][]Fact{
+		{{"data loss", "pay/0", Bad}, {"offline", "pay/1", Bad}, {"below min ISR", "pay/2", Warn}, wait, {"failover", "doubtful", Bad}},
+		{wait, {"below min ISR", "none", Plain}},
+	} {
+		facts := slices.Clone(want)
+		slices.Reverse(facts)
+		if got := CostFirst(facts); !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+	}
+}
