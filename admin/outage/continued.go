@@ -13,6 +13,8 @@ type Continued struct {
 	Partition string        `json:"partition"`
 	Length    time.Duration `json:"length"`
 	IsAtLeast bool          `json:"at_least,omitempty"`
+	// Own is the fault's share of Length, if that has several parts. The rest of the answer has only the longest part.
+	Own time.Duration `json:"own,omitempty"`
 }
 
 // longestContinued joins the latest outage of each failed partition with the spans of all faults before it. It ignores shorter
@@ -38,7 +40,21 @@ func (h History) longestContinued(failed []stoppage, minLength time.Duration) (l
 		}
 		if name := s.partition.String(); whole.length > longest.Length || name < longest.Partition {
 			longest = Continued{Partition: name, Length: whole.length, IsAtLeast: whole.isAtLeast || s.isAtLeast}
+			longest.Own = h.sumOfParts(s, whole.from)
 		}
 	}
 	return longest
+}
+
+// sumOfParts returns for how long the fault's spans have stopped a partition since a time, or 0 if its longest outage is about all.
+func (h History) sumOfParts(longest stoppage, from time.Time) (sum time.Duration) {
+	for i := range h.Spans {
+		if s := &h.Spans[i]; s.Condition.Fails() && !s.From.Before(from) && slices.Contains(s.Partitions, longest.partition) {
+			sum += h.lengthOf(s)
+		}
+	}
+	if sum < longest.length+betweenReadings {
+		return 0
+	}
+	return sum
 }

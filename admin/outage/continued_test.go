@@ -20,7 +20,8 @@ func TestAnOutageOfSeveralFaultsHasATotal(t *testing.T) {
 	}
 
 	each := h.ByFault(faults)
-	for i, want := range []string{"", "bills/0 for 8.0 s including earlier faults", "bills/0 for 10.0 s including earlier faults", ""} {
+	const inParts = "bills/0 for 10.0 s including other faults (this fault: 5.0 s in all)"
+	for i, want := range []string{"", "bills/0 for 8.0 s including other faults", inParts, ""} {
 		words := each[i].Answer(faults[i], start, h.To).Words(h.To, false)
 		if strings.Join(words.Notes, "; ") != want {
 			t.Errorf("fault %d: got %q, want the note %q", i, words, want)

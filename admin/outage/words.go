@@ -76,9 +76,8 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	if !a.HasOutage() { // otherwise each later fault would change this answer
 		add(a.ByOthers, "", "failed for another reason")
 	}
-	if c := a.Continued; c.Length > 0 {
-		took := a.durationOf(Share{Shortest: c.Length, Longest: c.Length, IsAtLeast: c.IsAtLeast})
-		clauses = append(clauses, c.Partition+" "+took+" including earlier faults")
+	if a.Continued.Length > 0 {
+		clauses = append(clauses, a.describeContinued())
 	}
 	if a.Internal > 0 {
 		clauses = append(clauses, "+"+human.Count(int64(a.Internal))+" internal")
@@ -87,6 +86,16 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 		clauses = append(clauses, "the recording has a gap")
 	}
 	return Words{Main: clauses[0], Reason: a.describeReason(), Notes: clauses[1:]}
+}
+
+func (a Answer) describeContinued() string {
+	c := a.Continued
+	took := a.durationOf(Share{Shortest: c.Length, Longest: c.Length, IsAtLeast: c.IsAtLeast})
+	text := c.Partition + " " + took + " including other faults"
+	if c.Own > 0 {
+		text += " (this fault: " + human.Seconds(c.Own) + " in all)"
+	}
+	return text
 }
 
 func (a Answer) describeReason() string {

@@ -80,7 +80,7 @@ func TestAKillTakesOverTheOutageOfAPause(t *testing.T) {
 	if !strings.HasSuffix(pause.Main, "for 1.2 s") || !strings.HasSuffix(kill.Main, "for 900 ms") {
 		t.Errorf("got %q and %q, want 1.2 s and 900 ms", pause, kill)
 	}
-	if !strings.HasSuffix(kill.String(), "for 2.1 s including earlier faults") || elected.Note != "2.1 s without a leader" {
+	if !strings.HasSuffix(kill.String(), "for 2.1 s including other faults") || elected.Note != "2.1 s without a leader" {
 		t.Errorf("got %q and %q, want 2.1 s for the whole outage", kill, elected.Note)
 	}
 }
