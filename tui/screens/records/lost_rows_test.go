@@ -1,0 +1,177 @@
+package records
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin/operate"
+	"kdrill/admin/records"
+	"kdrill/tui/contract"
+)
+
+// truncate cuts partition 0 at an offset, as a new leader does. The next batch reports the loss.
+func (c *tailScene) truncate(from int64) {
+	c.losses = append(c.losses, records.Loss{Topic: "orders", From: from, To: c.to[0], Epoch: c.epoch, At: c.d.Now.Add(time.Millisecond)})
+	c.to[0] = from
+	c.epoch++
+}
+
+// listed returns the values of the rows. A lost one ends with "!".
+func (c *tailScene) listed() string {
+	var all []string
+	for _, r := range c.rows {
+		value := string(r.Value)
+		if c.isLost(r) {
+			value += "!"
+		}
+		all = append(all, value)
+	}
+	return strings.Join(all, " ")
+}
+
+func newSceneWithLoss() *tailScene {
+	c := newTailScene("orders")
+	c.receive(0, "kept", "a", "b")
+	c.truncate(1)
+	c.receive(0, "new")
+	return c
+}
+
+func TestEachLossIsAppliedOnce(t *testing.T) {
+	c := newTailScene("orders")
+	c.receive(1, "early")
+	c.receive(0, "kept", "a")
+	c.receive(1, "late")
+	c.truncate(1)
+	c.receive(0)
+	if got := c.listed(); got != "early kept a! late" {
+		t.Errorf("without new records, the rows are %q", got)
+	}
+
+	c.receive(0, "b", "c")
+	c.truncate(2)
+	c.receive(0, "d")
+	c.receive(0, "e")
+	if got := c.listed(); got != "early kept a! late b c! d e" || c.countFound() != 8 || len(c.events.moments) != 2 {
+		t.Errorf("the rows are %q, with %d found and %d losses", got, c.countFound(), len(c.events.moments))
+	}
+}
+
+// Producers set the timestamps, so these need not grow.
+func TestARecordFollowsTheLostOneWhoseOffsetItHas(t *testing.T) {
+	c := newTailScene("orders")
+	c.receive(0, "a", "b", "c")
+	c.truncate(0)
+	c.receive(0, "x", "y")
+	if got := c.listed(); got != "a! b! c! x y" {
+		t.Errorf("the rows are %q", got)
+	}
+}
+
+func TestOnlyASuccessfulWriteMarksALostRecordAsSentAgain(t *testing.T) {
+	for name, change := range map[string]func(*operate.Produce, *contract.Done){
+		"":              func(*operate.Produce, *contract.Done) {},
+		"a failure":     func(_ *operate.Produce, done *contract.Done) { done.Err = errors.New("no leader") },
+		"another topic": func(o *operate.Produce, _ *contract.Done) { o.Topic = "pay" },
+		"a tombstone":   func(o *operate.Produce, _ *contract.Done) { o.Record.Value = nil },
+		"a new record":  func(o *operate.Produce, _ *contract.Done) { o.Original = nil },
+	} {
+		c := newSceneWithLoss()
+		gone := *c.rows[1]
+		o, done := operate.Produce{Topic: "orders", Record: gone, Original: &gone}, contract.Done{}
+		change(&o, &done)
+		done.Action = o
+		c.Update(done)
+		if got := c.stateOf(&gone); (got != "lost") != (name == "") {
+			t.Errorf("%q: the record is %q", name, got)
+		}
+	}
+}
+
+func TestARecordThatWasSentAgainBeforeItsLossIsJustLost(t *testing.T) {
+	c := newTailScene("orders")
+	c.receive(0, "a")
+	gone := *c.rows[0]
+	c.Update(contract.Done{Action: operate.Produce{Topic: "orders", Record: gone, Original: &gone}})
+	c.truncate(0)
+	c.receive(0)
+	if got := c.stateOf(&gone); got != "lost" {
+		t.Errorf("the record is %q", got)
+	}
+}
+
+func TestTheListOfLostRecordsNeedsALoss(t *testing.T) {
+	c := newTailScene("orders")
+	c.receive(0, "kept")
+	if c.lostKey().Not == "" || c.lostCount() != nil {
+		t.Errorf("without a loss, the key works or the title has %q", c.lostCount())
+	}
+
+	c = newSceneWithLoss()
+	c.toggleLatest()
+	if c.show(); c.lostKey().Not == "" || c.listed() != "" {
+		t.Errorf("among the latest values, the key works or the rows are %q", c.listed())
+	}
+}
+
+func TestTheListOfLostRecordsEndsWithTheLastOne(t *testing.T) {
+	c := newSceneWithLoss()
+	hint := c.lostKey().Hint
+	press(t, c.Screen, "F")
+	if got := c.listed(); got != "a! b!" || c.cursor() != 0 || c.lostKey().Hint == hint {
+		t.Errorf("the rows are %q, with the cursor at %d and the hint %q", got, c.cursor(), c.lostKey().Hint)
+	}
+
+	c.epoch, c.to[0] = 0, 1 // the former leader returns
+	c.receive(0, "a")
+	if got := c.listed(); got != "b!" {
+		t.Errorf("after one has returned, the rows are %q", got)
+	}
+	c.receive(0, "b")
+	if got := c.listed(); !strings.HasPrefix(got, "kept") || strings.Contains(got, "!") {
+		t.Errorf("after all have returned, the rows are %q", got)
+	}
+}
+
+func TestASearchWithAnExpressionListsOnlyItsOwnLostMatches(t *testing.T) {
+	c := newTailScene("orders")
+	c.searchFor(".n > 5")
+	c.receive(0, `{"n":6}`)
+	c.truncate(0)
+	c.receive(0)
+	if got := c.listed(); got != `{"n":6}!` || c.unsearchedNote() != "" {
+		t.Errorf("the rows are %q, with the note %q", got, c.unsearchedNote())
+	}
+
+	c.searchFor(".n > 7")
+	c.receive(0)
+	if got := c.listed(); got != "" || c.unsearchedNote() == "" {
+		t.Errorf("in another search, the rows are %q, with the note %q", got, c.unsearchedNote())
+	}
+	press(t, c.Screen, "F")
+	if got := c.listed(); got != `{"n":6}!` || c.unsearchedNote() != "" {
+		t.Errorf("after F, the rows are %q, with the note %q", got, c.unsearchedNote())
+	}
+
+	c.searchFor("6")
+	c.receive(0)
+	if got := c.listed(); got != `{"n":6}!` || c.unsearchedNote() != "" {
+		t.Errorf("in a search for a text, the rows are %q, with the note %q", got, c.unsearchedNote())
+	}
+}
+
+func TestLostRecordsHaveTheLimitsOfTheWindow(t *testing.T) {
+	for size, count := range map[int]int{0: capacity + 10, 1 << 20: mostBytes>>20 + 10} {
+		all, value := make([]records.Record, count), make([]byte, size)
+		for i := range all {
+			all[i] = records.Record{Offset: int64(i), Value: value}
+		}
+		var l lost
+		l.take(all, map[int32][]records.Loss{0: {{To: int64(count)}}})
+		if n := len(l.records); n > count-10 || l.records[n-1].Offset != int64(count-1) {
+			t.Errorf("%d of %d records with %d bytes stay, want fewer, and the latest ones", n, count, size)
+		}
+	}
+}

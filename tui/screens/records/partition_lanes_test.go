@@ -1,0 +1,129 @@
+package records
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/admin/outage"
+	"kdrill/themes"
+	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/ui"
+)
+
+func TestALaneShowsItsWorstState(t *testing.T) {
+	for _, test := range []struct {
+		state        laneState
+		mark, remark string
+	}{
+		{laneState{leader: 1, former: 1}, themes.Leader, ""},
+		{laneState{leader: 1, former: 1, inSync: 2, of: 3}, themes.Leader, "2 of 3"},
+		{laneState{leader: 1, former: 2, inSync: 2, of: 3}, themes.NewLeader, "broker-2"},
+		{laneState{leader: 1, former: -1}, themes.NewLeader, ""},
+		{laneState{leader: 1, former: 2, condition: admin.TooFewInSync}, themes.NewLeader, "min ISR"},
+		{laneState{leader: 1, former: 1, condition: admin.AwaitsFollower}, themes.Leader, "follower"},
+		{laneState{leader: 1, former: 1, condition: admin.Leaderless}, themes.Out + " broker-1", ""},
+		{laneState{leader: -1, former: -1, condition: admin.Leaderless}, "no leader", ""},
+		{laneState{isMixed: true}, "various", ""},
+	} {
+		l := lane{laneState: test.state}
+		l.condition = cmp.Or(l.condition, admin.Works)
+		leader, remark := l.describeLeader().String(), l.remark().String()
+		if !strings.Contains(leader, test.mark) || !strings.Contains(remark, test.remark) || (remark == "") != (test.remark == "") {
+			t.Errorf("%+v: got %q and %q, want %q and %q", test.state, leader, remark, test.mark, test.remark)
+		}
+	}
+}
+
+func TestLanesAreJoinedOnlyWithoutRoom(t *testing.T) {
+	c := newTailScene("orders")
+	c.orders.Partitions = uitest.Topic("orders", 6, 3, false).Partitions
+	c.orders.Partitions[5].ISR = []int32{3, 1}
+	for rows, want := range map[int]string{
+		6: "[0][1][2][3][4][5]",
+		5: "[5][0 3][1 4][2]",
+		4: "[5][0 3][1 4][2]",
+		3: "[5][0 3][1 4 2]",
+	} {
+		got := ""
+		lanes := c.lanes(rows)
+		for _, l := range lanes {
+			got += fmt.Sprint(l.partitions)
+		}
+		if isMixed := lanes[len(lanes)-1].isMixed; got != want || isMixed != (rows == 3) {
+			t.Errorf("%d rows: got %s, mixed: %v; want %s", rows, got, isMixed, want)
+		}
+	}
+}
+
+func TestALaneShowsOnlyTheOutagesOfItsPartitions(t *testing.T) {
+	const stopped, waits = themes.Stopped, themes.Waits
+	cell := func(n int) time.Time { return noon.Add(time.Duration(n) * cellTime) }
+	own := admin.TopicPartition{Topic: "orders"}
+	for name, test := range map[string]struct {
+		condition admin.Condition
+		at        admin.TopicPartition
+		to        time.Time
+		want      string
+	}{
+		"no leader":         {admin.Leaderless, own, cell(3), "." + stopped + stopped + "."},
+		"an open outage":    {admin.TooFewInSync, own, time.Time{}, "." + waits + waits + waits},
+		"another topic":     {admin.Leaderless, admin.TopicPartition{Topic: "pay"}, cell(3), "...."},
+		"another partition": {admin.Leaderless, admin.TopicPartition{Topic: "orders", Partition: 1}, cell(3), "...."},
+	} {
+		c := newTailScene("orders/0")
+		span := outage.Span{Condition: test.condition, From: cell(1), To: test.to, Partitions: []admin.TopicPartition{test.at}}
+		c.d.Outages.Spans = []outage.Span{span}
+		c.Update(c.d)
+		drawn, _ := c.drawArrivals(c.lanes(3), noon, 4)
+		if got := outageCells(drawn[0]); got != test.want {
+			t.Errorf("%s: got %s, want %s", name, got, test.want)
+		}
+	}
+}
+
+func outageCells(l ui.Lane) (cells string) {
+	for _, cell := range l {
+		if cell.Text != themes.Stopped && cell.Text != themes.Waits {
+			cell.Text = "."
+		}
+		cells += cell.Text
+	}
+	return cells
+}
+
+func TestArrivalsAreDrawnOverAnOutage(t *testing.T) {
+	c := newTailScene("orders/0")
+	from := c.d.Now.Truncate(cellTime)
+	c.d.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: from, Partitions: []admin.TopicPartition{{Topic: "orders"}}}}
+	c.receive(0)
+	c.receive(0, "written with acks=1")
+	drawn, _ := c.drawArrivals(c.lanes(3), from, 6)
+	if got, want := outageCells(drawn[0]), strings.Repeat(themes.Waits, 4)+"."+themes.Waits; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestABacklogDoesNotFlattenTheLanes(t *testing.T) {
+	lanes := [][]float64{{-1, 0, 0, 0, 10, 10, 900}, {1, 1, 1}, {0}}
+	if top := clampPeaks(lanes); top != 20 || slices.Max(lanes[0]) != 20 {
+		t.Errorf("got %v with the top %v, want 20", lanes, top)
+	}
+}
+
+func TestOnlyTheTargetOfPossibleFaultsIsMarked(t *testing.T) {
+	for noFaults, want := range map[string]int{"": 1, "read-only": 0} {
+		c := newTailScene("orders")
+		c.d.Access.NoFaults = noFaults
+		c.receive(1, "paid")
+		f := frame(80, 5)
+		f.Data = c.d
+		if got := c.drawLanes(f); strings.Count(got, ">") != want {
+			t.Errorf("%q: want %d marks:\n%s", noFaults, want, got)
+		}
+	}
+}
