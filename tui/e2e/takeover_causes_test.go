@@ -1,0 +1,136 @@
+package e2e_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/tui/shared/takeover"
+)
+
+func secondsAfterNoon(seconds float64) time.Time {
+	return noon.Add(time.Duration(seconds * float64(time.Second)))
+}
+
+func eventOfMember(name string, at float64, kind admin.Kind, what string) admin.Event {
+	return admin.Event{At: secondsAfterNoon(at), Kind: kind, Subject: name, New: what, Fault: "f1"}
+}
+
+func TestADepartureHasOnlyTheFaultOfItsOwnMember(t *testing.T) {
+	fault := func(at float64, verb string) admin.Event { return eventOfMember("b", at, admin.KindFault, verb) }
+	exit := func(status string) admin.Event { return eventOfMember("b", 3.5, admin.KindExit, status) }
+	for name, test := range map[string]struct {
+		events []admin.Event
+		want   string
+	}{
+		"another member":     {[]admin.Event{eventOfMember("c", 3, admin.KindFault, "kill")}, "left"},
+		"before it joined":   {[]admin.Event{fault(0.5, "kill")}, "left"},
+		"while it joined":    {[]admin.Event{fault(1.5, "kill")}, "killed"},
+		"after it left":      {[]admin.Event{fault(4.5, "kill")}, "left"},
+		"a harmless fault":   {[]admin.Event{fault(3, "starve")}, "left"},
+		"the first of two":   {[]admin.Event{fault(2, "pause"), fault(3, "kill")}, "paused"},
+		"a failed exit":      {[]admin.Event{exit("status 1")}, "left"},
+		"an exit in a pause": {[]admin.Event{fault(2, "pause"), exit("status 0")}, "paused"},
+	} {
+		all := readGroup(noon, "A01,A01,A0 B1,A0 B1,A01").Departures(test.events)
+		if len(all) != 1 || all[0].Verb() != test.want {
+			t.Errorf("%s: the departures are %+v, want one that has %s", name, all, test.want)
+		}
+	}
+}
+
+func TestATakeoverHasTheTimeOfItsOwnRecovery(t *testing.T) {
+	const taken = "A0 B1,A0 B1,A0 b1,A0 b1,A01"
+	for name, test := range map[string]struct {
+		readings string
+		change   func(*admin.Event)
+		want     string
+	}{
+		"its recovery":    {taken, func(*admin.Event) {}, "2.5 s"},
+		"missed readings": {"A0 B1,A0 B1,?,?,A01", func(*admin.Event) {}, "2.5 s"},
+		"another fault":   {taken, func(e *admin.Event) { e.Fault = "f2" }, "3.0 s"},
+		"another member":  {taken, func(e *admin.Event) { e.Subject = "c" }, "3.0 s"},
+		"another event":   {taken, func(e *admin.Event) { e.Kind = admin.KindStarted }, "3.0 s"},
+		"no measurement":  {taken, func(e *admin.Event) { e.New, e.Note = "", "not measured" }, "3.0 s"},
+		"no successor":    {"A0 B1,A0 B1,A0 b1", func(*admin.Event) {}, "9.0 s"},
+	} {
+		recovered := eventOfMember("b", 3.5, admin.KindRecovered, "2.5 s")
+		test.change(&recovered)
+		all := readGroup(noon, test.readings).Departures([]admin.Event{eventOfMember("b", 1, admin.KindFault, "kill"), recovered})
+		if got := all[0].Answer(secondsAfterNoon(10)); !strings.HasSuffix(got, test.want) {
+			t.Errorf("%s: got %q, want %s", name, got, test.want)
+		}
+	}
+}
+
+func TestADepartureNamesItsSuccessorsBriefly(t *testing.T) {
+	for readings, want := range map[string]string{
+		"A0 B,A0":                  "no partitions",
+		"A0 B123 C D,A01 C2 D3":    "3 members",
+		"B0,,,A0":                  "a took over",
+		"A0 B1,A0 B1,?,?,?,A0,A01": "partition$",
+	} {
+		if got := readGroup(noon, readings).Departures(nil)[0].Answer(noon) + "$"; !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", readings, got, want)
+		}
+	}
+}
+
+func TestAMemberThatReturnsIsNotItsOwnSuccessor(t *testing.T) {
+	h := readGroup(noon, "B0,B0,")
+	g := admin.Group{State: "Stable", At: secondsAfterNoon(3), Members: []admin.Member{h[0].Members[0]}}
+	g.Members[0].ID = "b-new"
+	if got := h.With(&g, time.Minute).Departures(nil)[0].Answer(g.At); !strings.Contains(got, "rejoined") {
+		t.Errorf("got %q", got)
+	}
+}
+
+// A static member does not leave its group when it stops.
+func TestTheStopOfAStaticMemberWaitsForItsSession(t *testing.T) {
+	h := readGroup(noon, "A0 B1,A0 B1,A0 B1")
+	h[0].Members[1].InstanceID = "b"
+	d := h.Departures([]admin.Event{eventOfMember("b", 1, admin.KindFault, "stop")})[0]
+	if got := d.Reason(45 * time.Second); !strings.Contains(got, "45") {
+		t.Errorf("got %q, want the session timeout", got)
+	}
+}
+
+func TestOnlyNewReadingsOfAConsumerGroupCount(t *testing.T) {
+	for name, g := range map[string]admin.Group{
+		"an error":      {At: secondsAfterNoon(2), Error: "no coordinator"},
+		"a share group": {At: secondsAfterNoon(2), Type: admin.Share},
+		"an old one":    {At: secondsAfterNoon(1)},
+	} {
+		if all := readGroup(noon, "A0,A0").With(&g, time.Minute).Departures(nil); len(all) > 0 {
+			t.Errorf("%s: the departures are %+v, want none", name, all)
+		}
+	}
+}
+
+func TestAMemberIsOverdueAfterItsUsualPause(t *testing.T) {
+	// Each story has the seconds of the readings, and of the latest commit in each.
+	for name, test := range map[string]struct {
+		readings [][2]float64
+		lag      int64
+		want     time.Duration
+	}{
+		"the default interval":  {[][2]float64{{0, 0}, {6, 0}}, 1, 0},
+		"beyond it":             {[][2]float64{{0, 0}, {8, 0}}, 1, 8 * time.Second},
+		"nothing to read":       {[][2]float64{{0, 0}, {8, 0}}, 0, 0},
+		"frequent commits":      {[][2]float64{{0, 0}, {1, 1}, {4, 1}}, 1, 3 * time.Second},
+		"rare commits":          {[][2]float64{{0, 0}, {30, 30}, {60, 30}}, 1, 0},
+		"a missed commit":       {[][2]float64{{0, 0}, {10, 10}, {18, 10}}, 1, 8 * time.Second},
+		"a gap in the readings": {[][2]float64{{0, 0}, {100, 100}, {108, 100}}, 1, 8 * time.Second},
+	} {
+		var h takeover.History
+		for _, r := range test.readings {
+			lag := admin.GroupLag{Member: "a", Lag: test.lag, Since: secondsAfterNoon(r[1])}
+			g := admin.Group{At: secondsAfterNoon(r[0]), Members: []admin.Member{{ID: "a"}}, Partitions: []admin.GroupLag{lag}}
+			h = h.With(&g, time.Minute)
+		}
+		if got := h.Overdue("a"); got != test.want {
+			t.Errorf("%s: overdue for %s, want %s", name, got, test.want)
+		}
+	}
+}
