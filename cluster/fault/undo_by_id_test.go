@@ -108,3 +108,9 @@ func TestOnlyAResumeRecallsThePauseOfARole(t *testing.T) {
 		}
 	}
 }
+
+func TestAResumeWithoutASupervisorKeepsItsRole(t *testing.T) {
+	if o := Recall(cluster.Order{Verb: cluster.Resume, Words: []string{"controller"}}, nil); o.Words[0] != "controller" {
+		t.Errorf("got %v", o.Words)
+	}
+}

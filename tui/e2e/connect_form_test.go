@@ -10,6 +10,8 @@ import (
 
 	"kdrill/admin/contexts"
 	"kdrill/admin/doctor"
+	"kdrill/themes"
+	"kdrill/tui/contract"
 	"kdrill/tui/dialogs/clusters"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
@@ -192,5 +194,38 @@ func TestTheSelectedClusterStaysWhenTheListChanges(t *testing.T) {
 	l.Update([]clusters.Entry{{Name: "default"}, {Name: "payments"}, {Name: "new"}})
 	if _, requests := l.Press(tea.KeyPressMsg{Code: tea.KeyEnter}); requests[0] != (clusters.Open{Name: "payments"}) {
 		t.Errorf("got %v, want payments", requests)
+	}
+}
+
+func TestAStoppedClusterIsStartedAndAnUnknownNameIsProposed(t *testing.T) {
+	enter, up := tea.KeyPressMsg{Code: tea.KeyEnter}, tea.KeyPressMsg{Code: tea.KeyUp}
+	if _, requests := listOfClusters("old-pay", true).Press(enter); requests[0] == (clusters.Open{Name: "old-pay"}) {
+		t.Error("the stopped cluster is opened without a start")
+	}
+	for filter, want := range map[string]string{"new": "new", "def": "", "no name!": ""} {
+		l := listOfClusters(filter, true)
+		l.Press(up)
+		if _, requests := l.Press(enter); requests[0].(contract.AskCluster).Name != want {
+			t.Errorf("%s: got %+v, want the name %q", filter, requests[0], want)
+		}
+	}
+}
+
+func TestASavedClusterNeedsItsPasswordAndNamesWhatToChange(t *testing.T) {
+	submit := tea.KeyPressMsg{Code: 's', Mod: tea.ModCtrl}
+	for cause, namesCluster := range map[doctor.Cause]bool{doctor.LoginRefused: false, doctor.HasNoLogin: true} {
+		f := clusters.AskPassword(clusters.Entry{Name: "prod", AsksUser: "ann"}).(ui.Ask).Overlay.(*form.Form)
+		if _, requests := f.Press(submit); len(requests) > 0 {
+			t.Fatalf("without a password: got %v", requests)
+		}
+
+		f.Paste("x")
+		_, requests := f.Press(submit)
+		finding := doctor.Finding{Step: "login", Wrong: "it fails", Cause: cause}
+		f.Answer(clusters.Result{Attempt: requests[1].(clusters.Check).Attempt, Err: finding})
+		view := fmt.Sprint(f.Box(ui.Area{Theme: themes.New(themes.Plain), Width: 120, Height: 24}))
+		if strings.Contains(view, "as prod") != namesCluster {
+			t.Errorf("%v: want advice to save prod again: %v, got %s", cause, namesCluster, view)
+		}
 	}
 }

@@ -154,3 +154,36 @@ func TestLanesWithoutRoomKeepThePartitionsThatWereTakenOver(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMembersTabAnswersTheLastDeparture(t *testing.T) {
+	for readings, want := range map[string][2]bool{
+		"A0 B1,A0 B1":         {false, false},
+		"A0 B1,A0":            {true, false},
+		"A0 B1,A01":           {true, true},
+		"A0 B1,?,?,?,A01,A01": {true, false},
+	} {
+		d := billingAfter(readings, 2)
+		view := see(openMembers(d), d)
+		if got := [2]bool{strings.Contains(view, "b left"), strings.Contains(view, "12:00:0")}; got != want {
+			t.Errorf("%s: shows the answer and the time of the takeover: %v, want %v:\n%s", readings, got, want, view)
+		}
+	}
+}
+
+func TestAMemberThatReturnsWithANewIDHasOneRow(t *testing.T) {
+	d := billingAfter("B0,B0,", 1)
+	g := &d.Snapshot.Groups[0]
+	g.At, g.Members = secondsAfterNoon(3), []admin.Member{{ID: "b-new", ClientID: "b", Assigned: map[string][]int32{"orders": {0}}}}
+	d.Assignments["billing"] = d.Assignments["billing"].With(g, time.Minute)
+	if view := see(openMembers(d), d); strings.Contains(view, "had orders") {
+		t.Errorf("the former member is still listed:\n%s", view)
+	}
+}
+
+func TestAKilledMemberStaysListedAfterItsTakeover(t *testing.T) {
+	d := billingAfter("A0 B1,A0 B1,A01", 2)
+	d.Events = []admin.Event{eventOfMember("b", 0.5, admin.KindFault, "kill")}
+	if view := see(openMembers(d), d); !strings.Contains(view, "had orders 1") {
+		t.Errorf("the killed member is not listed:\n%s", view)
+	}
+}

@@ -134,3 +134,32 @@ func TestAMemberIsOverdueAfterItsUsualPause(t *testing.T) {
 		}
 	}
 }
+
+func TestTheReasonOfAForeignDepartureRestsOnItsCommits(t *testing.T) {
+	const calm = "A0 B1,A0 B1,A0 B1,"
+	for readings, want := range map[string]string{
+		calm + "A0 b1,A0 b1,a0,A01": "short session timeout",
+		"A0 B1,A01":                 "unknown",
+	} {
+		if got := readGroup(noon, readings).Departures(nil)[0].Reason(0); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", readings, got, want)
+		}
+	}
+}
+
+func TestAMemberWithTheSamePartitionsCanBeAnotherOne(t *testing.T) {
+	if all := readGroup(noon, "A0,B0").Departures(nil); len(all) != 1 || all[0].Name != "a" {
+		t.Errorf("the departures are %+v, want only a", all)
+	}
+}
+
+func TestTheLatestCommitOfAnyPartitionIsASignOfLife(t *testing.T) {
+	lag := func(committed, lag int64, since float64) admin.GroupLag {
+		return admin.GroupLag{Member: "a", Committed: committed, Lag: lag, Since: secondsAfterNoon(since)}
+	}
+	partitions := []admin.GroupLag{lag(5, 1, 2), lag(-1, 0, 19), lag(5, 0, 1)}
+	g := admin.Group{At: secondsAfterNoon(20), Members: []admin.Member{{ID: "a"}}, Partitions: partitions}
+	if got := (takeover.History{}).With(&g, time.Minute).Overdue("a"); got != 18*time.Second {
+		t.Errorf("overdue for %s, want 18 s", got)
+	}
+}

@@ -154,3 +154,34 @@ func TestOnlyAFaultOfTheWholeNodeInheritsItsAbsence(t *testing.T) {
 		}
 	}
 }
+
+func TestAKillInheritsOnlyAnOpenElectionOfTheQuorum(t *testing.T) {
+	for _, test := range []struct {
+		led     bool
+		elected time.Duration
+		want    bool
+	}{{true, 0, true}, {true, time.Second, false}, {false, 0, false}} {
+		earlier, next := killedAt(-1, 0, 0), killedAt(-1, 4, 0)
+		earlier.Exited, earlier.LedQuorum, earlier.Quorum = time.Millisecond, test.led, test.elected
+		if next.inheritAbsence(earlier); next.LedQuorum != test.want {
+			t.Errorf("%+v: waits for an election: %v", test, next.LedQuorum)
+		}
+	}
+}
+
+func TestAReplacedFaultStaysCurrentOnlyForItsLosses(t *testing.T) {
+	for _, test := range []struct{ hasLoss, isLastOpen, want bool }{{true, true, true}, {false, true, false}, {true, false, false}} {
+		first, second, last := killedAt(1, 0, 2), killedAt(1, 3, 0), killedAt(1, 6, 0)
+		first.OverAt, first.successor = after(3), second
+		second.OverAt, second.successor = after(6), last
+		if test.hasLoss {
+			first.Losses = map[string]admin.LostRecords{"orders/0": {Records: 1}}
+		}
+		if !test.isLastOpen {
+			last.OverAt = after(9)
+		}
+		if first.isCurrent() != test.want {
+			t.Errorf("%+v: current: %v", test, first.isCurrent())
+		}
+	}
+}

@@ -175,3 +175,35 @@ func TestLostRecordsHaveTheLimitsOfTheWindow(t *testing.T) {
 		}
 	}
 }
+
+func TestLostRecordsOfOnePartitionStayBetweenItsOthers(t *testing.T) {
+	gone := &records.Record{Offset: 5, LeaderEpoch: 1, Seen: noon}
+	for name, test := range map[string]struct {
+		kept records.Record
+		want bool
+	}{
+		"a lower offset with a later time":     {records.Record{Offset: 4, LeaderEpoch: 1, Seen: noon.Add(time.Hour)}, true},
+		"a higher offset with an earlier time": {records.Record{Offset: 6, LeaderEpoch: 1}, false},
+	} {
+		if got := precedes(&test.kept, gone); got != test.want {
+			t.Errorf("%s: comes first: %v", name, got)
+		}
+	}
+}
+
+func TestLostRecordsOfSeveralPartitionsAreSortedByTime(t *testing.T) {
+	all := []records.Record{{Partition: 0, Seen: noon.Add(time.Second)}, {Partition: 1, Seen: noon}}
+	if sortLost(all); all[0].Partition != 1 {
+		t.Errorf("partition %d comes first, want 1", all[0].Partition)
+	}
+}
+
+func TestRecordsAtLostOffsetsCountAsArrivals(t *testing.T) {
+	c := newTailScene("orders")
+	c.receive(0, "a", "b", "c")
+	c.truncate(0)
+	c.receive(0, "x", "y")
+	if got := c.arrivals.sums([]int32{0}, c.d.Now.Truncate(cellTime), 1); got[0] != 2 {
+		t.Errorf("%v records have arrived, want 2", got[0])
+	}
+}
