@@ -133,6 +133,7 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 		return admin.Event{Kind: admin.KindOffline, Subject: partition, Old: "broker-3"}
 	}
 	created := func(topic string) admin.Event { return admin.Event{Kind: admin.KindTopicCreated, Subject: topic} }
+	deleted := admin.Event{Kind: admin.KindTopicDeleted, Subject: "orders"}
 	second := admin.Event{Note: "passes"}
 
 	// orders/0 is on brokers 1 and 2, and orders/1 on brokers 2 and 3. Each wanted fragment is one line.
@@ -155,7 +156,7 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 		"an expected expiry":  {events{{Kind: admin.KindSession, Subject: "broker-1", Fault: "f1"}}, nil},
 		"an unknown event":    {events{{Kind: admin.KindJoined, Subject: "broker-1"}}, nil},
 		"a hidden partition":  {events{elect("orders/2", "broker-3", "broker-1")}, nil},
-		"a new topic":         {events{kill("broker-1"), second, created("orders")}, []string{"orders created"}},
+		"a recreated topic":   {events{kill("broker-1"), second, deleted, created("orders")}, []string{"orders created"}},
 		"another new topic":   {events{kill("broker-1"), second, created("pay")}, []string{"broker-1"}},
 		"a short outage":      {events{offline("orders/1"), elect("orders/1", "", "broker-2")}, []string{"no leader", "leads"}},
 		"different fates":     {events{offline("orders/1"), elect("orders/0", "broker-2", "broker-1")}, []string{"; broker-1"}},
