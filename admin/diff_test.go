@@ -337,3 +337,12 @@ func TestEventsHaveTheirValuesInFieldsOrInAnOlderText(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyISRIsNamed(t *testing.T) {
+	for want, e := range map[string]Event{"2 -> none": {Old: "2"}, "none -> 2": {New: "2"}} {
+		e.Kind = KindISR
+		if _, _, got, _ := e.Columns(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

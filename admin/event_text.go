@@ -16,6 +16,8 @@ const plainArrow = " -> "
 
 func (e Event) changeWith(arrow string) string {
 	switch {
+	case e.Kind == KindISR && e.Old+e.New != "": // an ISR can be empty
+		return cmp.Or(e.Old, "none") + arrow + cmp.Or(e.New, "none")
 	case e.Old == "":
 		return e.New
 	case e.New == "":

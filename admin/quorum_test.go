@@ -26,13 +26,13 @@ func TestNodesOfAQuorumByName(t *testing.T) {
 func TestFeaturesAreNamedAsByKafkaFeatures(t *testing.T) {
 	t.Parallel()
 	for want, f := range map[string]Feature{
-		"metadata.version 3.0-IV1":                    {Name: "metadata.version", Level: 1, Most: 1},
-		"metadata.version 3.3-IV3":                    {Name: "metadata.version", Level: 7, Most: 7},
-		"metadata.version 3.9-IV0 (could be 4.0-IV3)": {Name: "metadata.version", Level: 21, Most: 25},
-		"metadata.version 4.1-IV1 (could be 4.4-IV2)": {Name: "metadata.version", Level: 27, Most: 33},
-		"metadata.version 4.4-IV2 (could be 99)":      {Name: "metadata.version", Level: 33, Most: 99},
-		"metadata.version 0 (could be 4.3-IV0)":       {Name: "metadata.version", Most: 30},
-		"share.version 1 (could be 2)":                {Name: "share.version", Level: 1, Most: 2},
+		"metadata.version 3.0-IV1":               {Name: "metadata.version", Level: 1, Most: 1},
+		"metadata.version 3.3-IV3":               {Name: "metadata.version", Level: 7, Most: 7},
+		"metadata.version 3.9-IV0 (max 4.0-IV3)": {Name: "metadata.version", Level: 21, Most: 25},
+		"metadata.version 4.1-IV1 (max 4.4-IV2)": {Name: "metadata.version", Level: 27, Most: 33},
+		"metadata.version 4.4-IV2 (max 99)":      {Name: "metadata.version", Level: 33, Most: 99},
+		"metadata.version 0 (max 4.3-IV0)":       {Name: "metadata.version", Most: 30},
+		"share.version 1 (max 2)":                {Name: "share.version", Level: 1, Most: 2},
 	} {
 		if got := f.String(); got != want {
 			t.Errorf("%q, not %q", got, want)

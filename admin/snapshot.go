@@ -132,7 +132,7 @@ type Feature struct {
 
 func (f Feature) String() string {
 	if f.Most > f.Level {
-		return fmt.Sprintf("%s %s (could be %s)", f.Name, LevelName(f.Name, f.Level), LevelName(f.Name, f.Most))
+		return fmt.Sprintf("%s %s (max %s)", f.Name, LevelName(f.Name, f.Level), LevelName(f.Name, f.Most))
 	}
 	return f.Name + " " + LevelName(f.Name, f.Level)
 }

@@ -74,17 +74,29 @@ func (c *commandLine) others() []palette.Command {
 	leave := func(string) ui.Request { return ui.InOrder(ui.Open{Screen: contract.OverviewScreen}, c.exit.ask()) }
 	return []palette.Command{
 		{Names: "logs log", Does: "the log of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.openLog},
-		{Names: "ctx context clusters", Does: "list the clusters, or open one by its name or HOST:PORT", Args: c.clusters.names, Run: c.switchCluster},
+		{
+			Names: "ctx context clusters", Does: "list the clusters, or open one by its name or HOST:PORT", Args: c.clusters.names,
+			Run: c.switchCluster,
+		},
 		{Names: "up", Does: "start another local cluster, and switch to it", Args: nil, Run: up},
 		{Names: "add", Does: "add a node to the local cluster", Args: c.suggest(verbs.AddableRoles), Run: c.addNode},
 		{Names: "heal", Does: "undo all faults, or the faults of a node", Args: c.suggest(screens.NodesAndRoles), Run: c.heal},
 		{Names: "elect", Does: "elect the preferred leaders of all partitions", Args: nil, Run: elect},
-		{Names: "balance", Does: "plan a balance of the brokers, with all topics or some", Args: c.suggest(screens.TopicNames), Run: planBalance},
-		{Names: "theme", Does: "change the colours, with a preview: a name, or a base16 file", Args: c.terminal.ThemeNames, Run: c.changeTheme},
+		{
+			Names: "balance", Does: "plan a balance of the brokers, with all topics or some", Args: c.suggest(screens.TopicNames),
+			Run: planBalance,
+		},
+		{
+			Names: "theme", Does: "change the colours, with a preview: a name, or a base16 file", Args: c.terminal.ThemeNames,
+			Run: c.changeTheme,
+		},
 		{Names: "save-theme", Does: "keep the present theme for later consoles", Args: nil, Run: saveTheme},
 		{Names: "help", Does: "help for this screen", Args: nil, Run: help},
 		{Names: "quit q", Does: "leave the console", Args: nil, Run: leave},
-		{Names: "measure", Does: "measure how faults affect clients of a topic, or stop and see the verdict", Args: c.suggest(screens.TopicNames), Run: c.measure},
+		{
+			Names: "measure", Does: "measure how faults affect clients of a topic, or stop and see the verdict",
+			Args: c.suggest(screens.TopicNames), Run: c.measure,
+		},
 		{Names: "mark", Does: "record a fault that kdrill did not cause", Args: c.suggest(screens.SeenNodes), Run: c.mark},
 	}
 }

@@ -63,7 +63,10 @@ func (r *router) call(p screens.Place, use func(contract.Screen) []ui.Request) (
 
 func (r *router) markBroken(p screens.Place, err error) {
 	if !r.isBroken(p) {
-		r.kept[p] = &brokenScreen{was: r.kept[p], title: human.Capital(string(p.Screen)), err: err, retryAt: r.feed.Now().Add(retryScreenAfter)}
+		r.kept[p] = &brokenScreen{
+			was: r.kept[p], title: human.Capital(string(p.Screen)), err: err,
+			retryAt: r.feed.Now().Add(retryScreenAfter),
+		}
 	}
 }
 

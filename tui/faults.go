@@ -140,7 +140,10 @@ func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed
 func (c *changes) factsWidth() int { return max(30, c.terminal.Width()-6) }
 
 func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question fault.Question) faultOption {
-	ask := &ui.Confirm{Title: question.Title, Body: factLines(fault.CostFirst(question.Facts), c.factsWidth()), Same: c.feed.Shown().Line(o)}
+	ask := &ui.Confirm{
+		Title: question.Title, Body: factLines(fault.CostFirst(question.Facts), c.factsWidth()),
+		Same: c.feed.Shown().Line(o),
+	}
 	if question.Warned {
 		ask.Type = c.cfg.Cluster
 	}

@@ -116,7 +116,10 @@ func (m *Model) keys() []ui.Key {
 		m.rehearse.key(),
 	}
 	for i, t := range screens.Tabs {
-		keys = append(keys, ui.Key{Keys: screens.TabKey(i), Does: t.TabTitle(m.feed.Shown().Snapshot), Task: ui.Switching, Act: opens(t.Name)})
+		keys = append(keys, ui.Key{
+			Keys: screens.TabKey(i), Does: t.TabTitle(m.feed.Shown().Snapshot), Task: ui.Switching,
+			Act: opens(t.Name),
+		})
 	}
 	return keys
 }

@@ -74,7 +74,9 @@ func New(cfg Config) *Model {
 	if cfg.Interval <= 0 {
 		cfg.Interval = time.Second
 	}
-	m := &Model{cfg: &cfg, backend: backend.New(cfg.services()), terminal: terminal.New(cfg.terminal()), dialogs: dialogs.New(), typeahead: &typeahead{}}
+	m := &Model{cfg: &cfg, backend: backend.New(cfg.services()), terminal: terminal.New(cfg.terminal())}
+	m.dialogs = dialogs.New()
+	m.typeahead = &typeahead{}
 	m.feed = feed.New(cfg.feed(m.terminal.Width()))
 	m.layouts = screens.NewLayouts(cfg.Layouts, cfg.Cluster)
 	m.inputs = recall.NewLists(m.layouts)
@@ -390,7 +392,8 @@ func (m *Model) onSnapshot(s *admin.Snapshot) ui.Request {
 		return nil
 	}
 	m.feed.AddSnapshot(s)
-	return ui.InOrder(m.router.refresh(), m.tasks.Moves().OnSnapshot(m.feed.Newest().Snapshot), m.playback.CatchUp(), m.playback.ReadCharts())
+	return ui.InOrder(m.router.refresh(), m.tasks.Moves().OnSnapshot(m.feed.Newest().Snapshot), m.playback.CatchUp(),
+		m.playback.ReadCharts())
 }
 
 func (m *Model) onStatus(s cluster.Status) ui.Request {

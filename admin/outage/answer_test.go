@@ -176,7 +176,7 @@ func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
 	each := h.ByFault(faults)
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader,
-		"2 of 4 partitions took no writes for 20.0 s: no leader in 1 partition",
+		"2 of 4 partitions took no writes for 20.0 s: 1 partition went offline",
 		"2 of 4 partitions kept taking writes; 2 were failing already",
 	} {
 		if got := each[i].Answer(faults[i], start, after(40)).Words(h.To, false).String(); got != want {
@@ -205,7 +205,7 @@ func TestTheCountsOfAnAnswerAddUp(t *testing.T) {
 			counts{4, 0, 0, 0},
 		},
 		"3 of 4 partitions kept taking writes; 1 was failing already": {[]Span{refusing}, nil, counts{3, 0, 1, 0}},
-		"it caused no further outage; 4 were failing already": {
+		"no outage of its own; 4 were failing already": {
 			[]Span{span(admin.TooFewInSync, 1, 50, 0, 1, 2, 3)}, nil, counts{0, 0, 4, 0},
 		},
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader + "; 1 unknown; 1 was failing already": {

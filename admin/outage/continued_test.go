@@ -40,7 +40,7 @@ func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
 	h.Spans[1].Causes = faults[1].Nodes
 
 	each := h.ByFault(faults)
-	for i, want := range []string{"", "bills/0 for 6.0 s including earlier faults", "bills/0 for 20.0 s including earlier faults"} {
+	for i, want := range []string{"", "bills/0 for 6.0 s including other faults", "bills/0 for 20.0 s including other faults"} {
 		words := each[i].Answer(faults[i], start, h.To).Words(h.To, false)
 		if strings.Join(words.Notes, "; ") != want {
 			t.Errorf("fault %d: got %q, want the note %q", i, words, want)

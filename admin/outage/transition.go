@@ -65,10 +65,23 @@ func (t *transition) newEntry(states admin.States, trouble *admin.Trouble, at ad
 	for _, id := range slices.Sorted(slices.Values(states.Causes(topic, p, state))) {
 		e.causes += admin.NodeName(id) + " "
 	}
+	if state.Condition == admin.AwaitsFollower && t.wasIdle(at, admin.ParseBroker(e.node), state.Since) {
+		e.from = t.now
+	}
 	if isStuck := p.IsStalled && !state.IsPassing && state.Condition == admin.AwaitsFollower; isStuck && !state.Since.IsZero() {
 		e.from = state.Since.Round(resolution) // it takes seconds to confirm
 	}
 	return e
+}
+
+// wasIdle reports whether the previous snapshot has shown that no write came after a pause. Then the wait did not begin with the pause.
+func (t *transition) wasIdle(at admin.TopicPartition, broker int32, pausedAt time.Time) bool {
+	last := t.before.last
+	if last == nil || !last.IsIdlePause(at, broker) {
+		return false
+	}
+	p, _ := last.Partition(at)
+	return last.Comparisons.Of(at, p.Leader).At.After(pausedAt.Add(admin.IdleAfter))
 }
 
 // continues reports whether a partition stays in an open span. A new cause begins a new span, once none of the old ones is left.

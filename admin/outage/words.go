@@ -99,8 +99,14 @@ func (a Answer) describeContinued() string {
 }
 
 func (a Answer) describeReason() string {
-	if a.WithReason > 0 {
-		return reasonWords[a.Reason] + " in " + human.Counted(a.WithReason, "partition")
+	switch some := human.Counted(a.WithReason, "partition"); {
+	case a.WithReason == 0:
+	case a.Reason == admin.Leaderless && a.IsOpen(): // the others may lack a leader, too, until their election
+		return some + " offline"
+	case a.Reason == admin.Leaderless:
+		return some + " went offline"
+	default:
+		return reasonWords[a.Reason] + " in " + some
 	}
 	return cmp.Or(reasonWords[a.Reason], a.describeFailover())
 }
@@ -211,7 +217,7 @@ func (a Answer) describeCalm(mayBeSlow bool) string {
 	case mayBeSlow:
 		return "no outage was seen; only a client shows delays"
 	case worked == 0, a.IsBesideOutage && worked == a.Total:
-		return "it caused no further outage"
+		return "no outage of its own"
 	}
 	return a.ofTotal(worked) + " kept taking writes"
 }

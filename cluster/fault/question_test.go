@@ -190,7 +190,7 @@ func TestAQuestionDoesNotCountOnAPausedFollower(t *testing.T) {
 	expect("broker-1", "data loss: with acks=1: the next leader lacks records of 1 partition: orders/0")
 
 	s.now.Topics[0].Partitions[0].ISR = []int32{1}
-	expect("broker-1", "only copy: of the latest records of 1 partition: orders/0")
+	expect("broker-1", "only copy: it alone has the latest records of 1 partition: orders/0")
 	s.now.Topics[0].AllowsUnclean = true
 	expect("broker-1", "data loss: an unclean election follows in 1 partition: orders/0")
 }

@@ -111,7 +111,8 @@ func newConsoleFlags() *pflag.FlagSet {
 func addLook(flags *pflag.FlagSet, f *consoleFlags) {
 	flags.StringVar(&f.theme, "theme", "", "colours of the console: a name such as dark, light or plain, or a base16 file "+
 		"(default: chosen to match the terminal)")
-	flags.StringVar(&f.glyphs, "glyphs", terminal.AutoGlyphs, "frames and symbols of the console: unicode, ascii, or auto to ask the terminal")
+	flags.StringVar(&f.glyphs, "glyphs", terminal.AutoGlyphs,
+		"frames and symbols of the console: unicode, ascii, or auto to ask the terminal")
 	flags.BoolVar(&f.mouse, "mouse", false, "enable the mouse in the console")
 }
 

@@ -177,7 +177,8 @@ func TestProxyMeasuresWaitsOfApplications(t *testing.T) {
 	if names := c.Run("__complete", "proxy", "waits", ""); !strings.Contains(names, "billing\nbrief\n") {
 		t.Errorf("a shell completes the names of clients with\n%s", names)
 	}
-	if why := c.Run("proxy", "waits", "billing"); !strings.Contains(why, "could not write orders/0 for ") || !strings.Contains(why, "the cluster had no leader for the partition") {
+	why := c.Run("proxy", "waits", "billing")
+	if !strings.Contains(why, "could not write orders/0 for ") || !strings.Contains(why, "the cluster had no leader for the partition") {
 		t.Errorf("proxy waits says\n%s", why)
 	} else {
 		t.Log(why)

@@ -24,12 +24,15 @@ var sentenceReaders = map[string][]string{
 	},
 	"the user's input, files and records": {
 		"admin/security/access/useless.go", "admin/records", "admin/records/filter", "cluster/drill/script", "cmd/status/mutes.go",
-		"tui/screens/manage/acls.go", "tui/dialogs/palette/palette.go", "tui/contract/scope.go", "tui/screens/records", "tui/widgets/ui/filter.go",
+		"tui/screens/manage/acls.go", "tui/dialogs/palette/palette.go", "tui/contract/scope.go", "tui/screens/records",
+		"tui/widgets/ui/filter.go",
 	},
 	"the syntax of command lines": {
 		"cmd/cli/args.go", "internal/shell", "tui/screens/actions/save_drill.go", "tui/widgets/form/view.go",
 	},
-	"punctuation and layout":                   {"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human", "tui/widgets/ui/sentence.go"},
+	"punctuation and layout": {
+		"admin/reassign/words.go", "cmd/help_wrap.go", "internal/human", "tui/widgets/ui/sentence.go",
+	},
 	"leaving out a noun":                       {"tui/shared/failover/answers.go", "tui/screens/timeline/faults.go"},
 	"stored texts and logs of each release":    {"admin/event_older.go", "cluster/fault/recovery/cut.go", "cluster/values.go"},
 	"the cluster or the user, in printed text": {"admin/doctor/explain.go", "cmd/cli/advice.go"},

@@ -15,7 +15,8 @@ import (
 
 var errNoTimeline = errors.New("this cluster is not recorded")
 
-// ReadFaults reads the faults of a source that has its clocks and its time, and returns [contract.Faults]. In the past, they end at that time.
+// ReadFaults reads the faults of a source that has its clocks and its time, and returns [contract.Faults]. In the past, they end at
+// that time.
 func (b *Backend) ReadFaults(r contract.ReadFaults, source history.Source, past bool) tea.Cmd {
 	source.Cluster = b.with.Cluster
 	source.Recording = b.with.Archive

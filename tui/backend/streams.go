@@ -41,7 +41,7 @@ func (b *Backend) tail(name string, spec records.Spec) tea.Cmd {
 				continue
 			}
 			b.send(Streamed{ctx, contract.Batch{Name: name, Batch: batch}})
-			sleep.For(ctx, 3*frameTime)
+			_ = sleep.For(ctx, 3*frameTime) // the batches end with ctx
 		}
 		return Streamed{ctx, contract.Batch{Name: name, Ended: true, Err: <-ended}}
 	}

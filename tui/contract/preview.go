@@ -11,7 +11,8 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// Preview asks for confirmation of an operation and shows its changes. If the operation is not possible or the user cancels, the form opens again.
+// Preview asks for confirmation of an operation and shows its changes. If the operation is not possible or the user cancels, the
+// form opens again.
 type Preview struct {
 	Title string
 	Verb  string     // "Reset"

@@ -40,7 +40,8 @@ type Filterable interface {
 	SetFilter(text string)
 }
 
-// Searcher is a screen that can search for more rows than it has loaded. Search returns false if the filter is wrong, so that the user can correct
+// Searcher is a screen that can search for more rows than it has loaded. Search returns false if the filter is wrong, so that the
+// user can correct
 // it.
 type Searcher interface {
 	Search() (requests []ui.Request, ok bool)

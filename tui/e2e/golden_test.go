@@ -75,7 +75,10 @@ func TestGoldenScreens(t *testing.T) {
 		c.records(3)
 		c.keys("enter")
 	})
-	for name, to := range map[string]screens.Place{"coordinators": {Screen: "coordinators"}, "sessions": {Screen: "sessions"}, "znodes": {Screen: "znodes"}} {
+	for name, to := range map[string]screens.Place{
+		"coordinators": {Screen: "coordinators"}, "sessions": {Screen: "sessions"},
+		"znodes": {Screen: "znodes"},
+	} {
 		golden(t, name+"-quiet", "quiet", func(c *console) { c.run(c.model.GoTo(to)); c.settle() })
 		golden(t, name+"-kraft", "kraft", func(c *console) { c.run(c.model.GoTo(to)); c.settle() })
 		golden(t, name+"-loading", "", func(c *console) { c.run(c.model.GoTo(to)); c.settle() })

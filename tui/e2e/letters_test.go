@@ -24,7 +24,8 @@ var meanings = map[string]string{
 	"details": "details|^open|^show|^explain", "view": "^switch (to|between)", "raw": "^raw|as JSON, text or hex", "tail": "^tail",
 	"log": "^show the log", "follow": "^follow", "problems": "^show only", "internal": "internal topics",
 	"findings": "list of findings", "mute": "^mute", "muted": "muted findings", "faults": "^list .* faults", "what-if": "^what if",
-	"balance": "^plan a (balance|reassignment)", "search": "^search all topics", "jump": "^jump", "time": "(the|a) time", "latest": "the latest value",
+	"balance": "^plan a (balance|reassignment)", "search": "^search all topics", "jump": "^jump", "time": "(the|a) time",
+	"latest":     "the latest value",
 	"count-keys": "^count .* by key", "count-values": "^count the values|the counts", "origin": "the original|when the fault began",
 	"compare": "^compare", "copy": "^copy", "json": "as JSON", "save": "^save", "action-log": "^action log",
 
@@ -33,7 +34,8 @@ var meanings = map[string]string{
 	"skip": "^skip", "move": "^move .*replicas", "revert": "^revert",
 
 	"kill": "^kill", "stop": "^stop", "pause": "^(pause|resume)", "restart": "^(restart|run)", "undo": "^undo", "repeat": "^repeat",
-	"mark-fault": "^record .* fault", "measure": "^(measure|stop the test clients)", "more": "^(start|raise)", "less": "^(stop|lower)", "elect": "^elect",
+	"mark-fault": "^record .* fault", "measure": "^(measure|stop the test clients)", "more": "^(start|raise)",
+	"less": "^(stop|lower)", "elect": "^elect",
 	"lesson": "^begin", "stop-task": "^stop",
 
 	"mark": "^mark|^leave the move out", "sort": "^sort", "reverse": "^reverse",

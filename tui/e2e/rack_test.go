@@ -94,7 +94,12 @@ func failOver(s *admin.Snapshot, loss admin.Loss, at time.Time) {
 }
 
 func showUnshifted(m *tui.Model, d contract.Data) {
-	for _, msg := range []tea.Msg{backend.StatusMsg(*d.Status), tui.SnapshotMsg{Snapshot: d.Snapshot}, tui.EventsMsg(d.Events), feed.Rebuilt{Outages: d.Outages}} {
+	for _, msg := range []tea.Msg{
+		backend.StatusMsg(*d.Status),
+		tui.SnapshotMsg{Snapshot: d.Snapshot},
+		tui.EventsMsg(d.Events),
+		feed.Rebuilt{Outages: d.Outages},
+	} {
 		m.Update(msg)
 	}
 }
@@ -121,7 +126,8 @@ func TestAStateOpensItsPartitions(t *testing.T) {
 func BenchmarkDeadRack(b *testing.B) {
 	d := deadRack()
 	for name, msg := range map[string]tea.Msg{
-		"key": tea.KeyPressMsg{Code: 'j', Text: "j"}, "snapshot": tui.SnapshotMsg{Snapshot: d.Snapshot}, "events": tui.EventsMsg(d.Events[:1]),
+		"key": tea.KeyPressMsg{Code: 'j', Text: "j"}, "snapshot": tui.SnapshotMsg{Snapshot: d.Snapshot},
+		"events": tui.EventsMsg(d.Events[:1]),
 	} {
 		b.Run(name, func(b *testing.B) {
 			m := tui.New(tui.Config{Theme: themes.Dark})

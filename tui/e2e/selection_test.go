@@ -40,7 +40,7 @@ func TestTheSelectionGoesWithTheUser(t *testing.T) {
 		{"healthy", screens.Place{Screen: "nodes", Arg: ""}, "down l", `Nodes > broker-2`},
 		{"healthy", screens.Place{Screen: "nodes", Arg: ""}, "down I", `without broker-2`},
 		{"failed", screens.Place{Screen: "overview", Arg: ""}, "< l", `(?s)Nodes > broker-2.*:\d\d\.\d+  is before the loaded lines`},
-		{"failed", screens.Place{Screen: "timeline", Arg: ""}, "down down l", `(?s)Nodes > broker-3.*:\d\d\.\d+  is before the loaded lines`},
+		{"failed", screens.Place{Screen: "timeline"}, "down down l", `(?s)Nodes > broker-3.*:\d\d\.\d+  is before the loaded lines`},
 	} {
 		t.Run(string(test.from.Screen)+" "+test.keys, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

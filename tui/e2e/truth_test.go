@@ -48,7 +48,10 @@ func TestNoFrameOfRecordedFaultsContradictsItself(t *testing.T) {
 		width  int
 		places []screens.Place
 	}{
-		"testdata/faults.kdrill":   {120, []screens.Place{{Screen: "overview"}, {Screen: "nodes"}, {Screen: "groups"}, {Screen: "topic", Arg: "orders.kdrill"}}},
+		"testdata/faults.kdrill": {
+			120,
+			[]screens.Place{{Screen: "overview"}, {Screen: "nodes"}, {Screen: "groups"}, {Screen: "topic", Arg: "orders.kdrill"}},
+		},
 		"testdata/bad-days.kdrill": {180, []screens.Place{{Screen: "overview"}, {Screen: "coordinators"}}},
 	} {
 		moments := recordedMoments(t, path)
@@ -70,7 +73,10 @@ func checkMoments(t *testing.T, moments []recording.Past, at screens.Place, widt
 	sent := 0
 	known := matchesByLine{}
 	for _, moment := range moments {
-		for _, msg := range []tea.Msg{backend.StatusMsg(*moment.Status), tui.EventsMsg(moment.Events[sent:]), tui.SnapshotMsg{Snapshot: moment.Snapshot}} {
+		for _, msg := range []tea.Msg{
+			backend.StatusMsg(*moment.Status), tui.EventsMsg(moment.Events[sent:]),
+			tui.SnapshotMsg{Snapshot: moment.Snapshot},
+		} {
 			c.model.Update(msg)
 			checkFrame(t, c.screen(), seen, known)
 		}

@@ -49,7 +49,8 @@ func (f *Feed) Playing() bool { return f.data.IsPlaying() }
 // DrillLine is at the top of all other screens while a drill runs.
 func (f *Feed) DrillLine() ui.Line {
 	r := f.data.Drill
-	line := ui.Line{}.Gap(1).Strong("drill " + r.Drill).Dim("   case " + human.Count(int64(len(r.Cases))) + " of " + human.Count(int64(r.Planned)))
+	line := ui.Line{}.Gap(1).Strong("drill " + r.Drill)
+	line = line.Dim("   case " + human.Count(int64(len(r.Cases))) + " of " + human.Count(int64(r.Planned)))
 	if n := len(r.Cases); n > 0 {
 		line = line.Gap(3).Text(r.Cases[n-1].Title())
 	}

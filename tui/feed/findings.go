@@ -35,14 +35,8 @@ func addLags(d *contract.Data, s *admin.Snapshot) {
 		if n := len(points); n > 0 && (points[n-1].Lag == g.Lag || g.At.Sub(points[n-1].At) < every) || n == 0 && g.Lag < 0 {
 			continue
 		}
-		if len(points) == keptLags { // screens hold the old array
-			thinned := make([]admin.LagPoint, 0, keptLags)
-			for i, p := range points {
-				if i >= keptLags/2 || i%2 == 0 {
-					thinned = append(thinned, p)
-				}
-			}
-			points = thinned
+		if len(points) == keptLags {
+			points = thinOut(points)
 		}
 		d.Lags[g.ID] = append(points, admin.LagPoint{At: g.At, Lag: g.Lag})
 	}
@@ -54,6 +48,17 @@ func addLags(d *contract.Data, s *admin.Snapshot) {
 			}
 		}
 	}
+}
+
+// thinOut leaves out every second point of the older half. It returns a copy, because screens hold the old array.
+func thinOut(points []admin.LagPoint) []admin.LagPoint {
+	thinned := make([]admin.LagPoint, 0, keptLags)
+	for i, p := range points {
+		if i >= keptLags/2 || i%2 == 0 {
+			thinned = append(thinned, p)
+		}
+	}
+	return thinned
 }
 
 // addEarlierLags keeps the first lags that Kafka's logs have shown for a group, because they reach back furthest.

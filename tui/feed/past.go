@@ -15,7 +15,8 @@ import (
 
 // Recording has the earlier moments of the cluster.
 type Recording interface {
-	// Look returns the last moment at or before a time, or a later or an earlier one if steps is not 0. The error says what to do if there is none.
+	// Look returns the last moment at or before a time, or a later or an earlier one if steps is not 0. The error says what to do if
+	// there is none.
 	Look(at time.Time, steps int) (recording.Past, error)
 	recording.Source
 }

@@ -247,7 +247,8 @@ func (t *Tasks) OnLeave(resume string) (sentences []string) {
 			"The next console shows the plan. In a shell, use "+resume+".")
 	}
 	if t.restart != nil {
-		sentences = append(sentences, fmt.Sprintf("%d of %d nodes are restarted. Leaving the console skips the others.", t.restart.done, t.restart.of))
+		const text = "%d of %d nodes are restarted. Leaving the console skips the others."
+		sentences = append(sentences, fmt.Sprintf(text, t.restart.done, t.restart.of))
 	}
 	return sentences
 }

@@ -101,7 +101,8 @@ func (t *Terminal) Update(msg tea.Msg) tea.Cmd {
 	return nil
 }
 
-// lightBackground reports whether COLORFGBG ends with a light background. Some terminals set this variable. If a terminal answers a query for its
+// lightBackground reports whether COLORFGBG ends with a light background. Some terminals set this variable. If a terminal answers a
+// query for its
 // background, the answer replaces this value.
 func lightBackground(environment []string) bool {
 	return slices.ContainsFunc(environment, func(v string) bool {

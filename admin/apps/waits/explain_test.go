@@ -189,7 +189,8 @@ func TestSimilarWaitsAreFolded(t *testing.T) {
 		}
 	}
 	groups := Fold(History{}.ExplainAll(all))
-	if want := "thread/0 and 3 more clients (apache-kafka-java 4.1.0) could not write orders/0 and 12 more partitions for up to 4.5 s"; len(groups) != 6 || groups[0].Headline() != want {
+	const headline = "thread/0 and 3 more clients (apache-kafka-java 4.1.0) could not write orders/0 and 12 more partitions for up to 4.5 s"
+	if len(groups) != 6 || groups[0].Headline() != headline {
 		t.Errorf("%d groups, the first: %s", len(groups), groups[0].Headline())
 	}
 	if got := Conclusion(groups); !strings.HasPrefix(got, "The longest of 6 waits took 4.5 s") || !strings.HasSuffix(got, "4.5 s of it depend on retry.backoff.ms, metadata.max.age.ms.") {
@@ -213,10 +214,12 @@ func TestTheClustersOwnWaitsKeepTheirCauses(t *testing.T) {
 func TestWaitsInEvents(t *testing.T) {
 	w := Wait{Software: "kgo", Partition: orders, From: began, Seconds: 3, Steps: []Step{{At: at(2.9), What: AskedMetadata}}}
 	for want, e := range map[string]admin.Event{
-		"team/7 (kgo) could not write orders/0 for 3.0 s": {Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", Wait: w.Details()},
-		"team/7 could not write for 3.0 s":                {Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1"},
-		"team/7 could not read for 3.0 s":                 {Kind: admin.KindReadStall, Subject: "team/7", By: "team/7"},
-		"writer-1 could not write team/7 for 3.0 s":       {Kind: admin.KindWriteStall, Subject: "team/7", By: "writer-1"},
+		"team/7 (kgo) could not write orders/0 for 3.0 s": {
+			Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1", Wait: w.Details(),
+		},
+		"team/7 could not write for 3.0 s":          {Kind: admin.KindWriteStall, Subject: "team/7", By: "proxy-1"},
+		"team/7 could not read for 3.0 s":           {Kind: admin.KindReadStall, Subject: "team/7", By: "team/7"},
+		"writer-1 could not write team/7 for 3.0 s": {Kind: admin.KindWriteStall, Subject: "team/7", By: "writer-1"},
 	} {
 		e.At, e.New = at(3), "3s"
 		if got := Fold([]Wait{Of(e)})[0]; got.Headline() != want || !got.From.Equal(began) || (e.Wait != nil) != (len(got.Steps) == 1) {

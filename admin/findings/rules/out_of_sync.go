@@ -194,7 +194,7 @@ func stuckOutsideISR(s *admin.Snapshot, broker int32) (names []string) {
 	for _, c := range s.Comparisons {
 		isStuck := c.IsStuck(broker) || c.StuckFor(broker) >= afterDrop/2 // longer than the pause of a throttled follower
 		if p, exists := s.Partition(c.TopicPartition); exists && p.Lacks(broker) && isStuck {
-			names = append(names, c.TopicPartition.String())
+			names = append(names, c.String())
 		}
 	}
 	return names

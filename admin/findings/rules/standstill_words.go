@@ -105,7 +105,8 @@ func (s *standstill) describe() string {
 	case s.Committed < 0:
 		return fmt.Sprintf("%s: no commit, although its records reach offset %d", s.At(), s.End)
 	}
-	line := fmt.Sprintf("%s: committed offset %d unchanged for at least %s, lag %s", s.At(), s.Committed, human.Age(s.Trend.Held), human.Count(s.Lag))
+	line := fmt.Sprintf("%s: committed offset %d unchanged for at least %s, lag %s", s.At(), s.Committed,
+		human.Age(s.Trend.Held), human.Count(s.Lag))
 	if s.Delay() > s.Trend.Held+admin.TrendOver {
 		line += ", the oldest record has waited " + human.Age(s.Delay())
 	}

@@ -82,7 +82,9 @@ func TestFaults(t *testing.T) {
 				Software: "apache-kafka-java", Partition: waits.Partition{Topic: "orders"}, From: at(0), Seconds: 30, Steps: []waits.Step{{At: at(30), What: waits.LostConnection, Broker: 2, Seconds: 30}},
 			}.Details()}}),
 			"f1|broker-2 killed|console|not yet|team/7|30.0 s",
-			"team/7 (apache-kafka-java) could not write orders/0 for 30.0 s: for 2.1 s, the cluster had no leader for the partition; for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
+			"team/7 (apache-kafka-java) could not write orders/0 for 30.0 s: " +
+				"for 2.1 s, the cluster had no leader for the partition; " +
+				"for 27.9 s, the client waited for a response of broker-2 (request.timeout.ms)",
 		},
 	} {
 		all := Of(Source{Cluster: "shop", Events: c.events, Now: at(30)})

@@ -375,3 +375,15 @@ func TestAPauseIsIdleBeforeItsFirstSnapshot(t *testing.T) {
 	s.onEvent(playedFault{2, "orders/0"}.event(0, admin.KindFault))
 	s.expectAnswer(t, "broker-2", "nothing happens until the next write")
 }
+
+func TestTheOutageOfAnIdlePauseBeginsWithTheFirstWrite(t *testing.T) {
+	o := &overlap{stage: newStage()}
+	o.look(-0.1, func() { o.now.Topics[0].Partitions[0].End = 10 })
+	o.toggle(0, playedFault{2, "orders/0"})
+	o.compare(1.2, 10, time.Time{})
+	o.compare(1.9, 10, time.Time{})
+	o.compare(2.6, 11, after(2.6))
+	o.compare(4.6, 11, after(2.6))
+	o.react(6.8)
+	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 4.2 s")
+}

@@ -359,7 +359,8 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 			s.partition(1, 30.9, 2, 2, 3, 1)
 			s.partition(2, 30.9, 3, 3, 2, 1)
 		})
-		if want := "30.9 s: when it failed is unknown, and so is the waiting time of clients; out for 30.0 s, then 900 ms to catch up"; s.recovery("broker-1") != want {
+		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; out for 30.0 s, then 900 ms to catch up"
+		if s.recovery("broker-1") != want {
 			t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 		}
 	}

@@ -26,7 +26,8 @@ func (h *help) page(width int) (lines []ui.Line) {
 
 	common := []screens.Section{screens.Everywhere}
 	if half := len(screens.Everywhere.Entries) / 2; columns > 1 {
-		common = []screens.Section{{Title: screens.Everywhere.Title, Entries: screens.Everywhere.Entries[:half]}, {Title: "", Entries: screens.Everywhere.Entries[half:]}}
+		all := screens.Everywhere
+		common = []screens.Section{{Title: all.Title, Entries: all.Entries[:half]}, {Entries: all.Entries[half:]}}
 	}
 	lines = append(lines, h.sideBySide(common)...)
 	lines[0] = lines[0].Gap(width - lines[0].Width()) // every page has the same width

@@ -102,7 +102,7 @@ func filterExamples() ui.Line {
 	for _, example := range []string{`.status == "fraud"`, "key:42", "header:web", "!error"} {
 		line = line.Gap(2).Text(example)
 	}
-	return line.Dim("   enter searches all")
+	return line.Dim("   enter searches")
 }
 
 // Keys implements ui.Overlay.

@@ -376,7 +376,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next record",
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next unread",
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
 		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {

@@ -101,7 +101,10 @@ func askAccess(d contract.Data, principal string) []ui.Request {
 	return []ui.Request{ui.Ask{Overlay: form.New(form.Form{
 		Title: "What may a principal do?", Verb: "check",
 		Fields: []form.Field{
-			{Name: "principal", Value: principal, Proposed: true, Help: "such as User:ann", Check: func(v string) error { _, err := access.ParsePrincipal(v); return err }},
+			{
+				Name: "principal", Value: principal, Proposed: true, Help: "such as User:ann",
+				Check: func(v string) error { _, err := access.ParsePrincipal(v); return err },
+			},
 			resourceField(d),
 		},
 		Submit: func(v form.Values) ([]ui.Request, error) {
@@ -135,7 +138,10 @@ func targetsOf(text string) (t access.Targets, err error) {
 	if prefix, ok := strings.CutSuffix(name, "*"); ok && prefix != "" {
 		name, t.Pattern = prefix, access.Prefixed
 	}
-	kinds := map[string]*[]string{access.Topic: &t.Topics, access.Group: &t.Groups, access.TransactionalID: &t.TransactionalIDs, access.Token: &t.Tokens, access.User: &t.Users}
+	kinds := map[string]*[]string{
+		access.Topic: &t.Topics, access.Group: &t.Groups, access.TransactionalID: &t.TransactionalIDs,
+		access.Token: &t.Tokens, access.User: &t.Users,
+	}
 	switch names := kinds[kind]; {
 	case kind == access.Cluster && name == "":
 		t.Cluster = true
@@ -182,9 +188,15 @@ func newRule(d contract.Data, principal string) []ui.Request {
 	dialog = form.New(form.Form{
 		Title: "Add an access rule", Verb: "preview",
 		Fields: []form.Field{
-			{Name: "principal", Value: principal, Proposed: true, Help: "User:ann, or User:* for everyone", Check: func(v string) error { _, err := access.ParsePrincipal(v); return err }},
+			{
+				Name: "principal", Value: principal, Proposed: true, Help: "User:ann, or User:* for everyone",
+				Check: func(v string) error { _, err := access.ParsePrincipal(v); return err },
+			},
 			{Name: "rule", Value: permissions[0], Choices: permissions, Help: "a denial is stronger than a permission"},
-			{Name: "operations", Value: access.Read, Proposed: true, Help: "Read, Write, Describe, Create, Delete, Alter, AlterConfigs, All, …"},
+			{
+				Name: "operations", Value: access.Read, Proposed: true,
+				Help: "Read, Write, Describe, Create, Delete, Alter, AlterConfigs, All, …",
+			},
 			resourceField(d),
 			{Name: "host", Value: access.Any, Proposed: true, Help: "address of the client; * for any"},
 		},

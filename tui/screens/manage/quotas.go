@@ -71,18 +71,7 @@ func setQuota(d contract.Data, q access.Quota) []ui.Request {
 			continue
 		}
 		limits = append(limits, l)
-		f := form.Field{Name: l.Name, Placeholder: "no limit", Width: form.QuantityWidth, Help: "limits " + l.Of}
-		f.Check = func(v string) error {
-			if v == "" {
-				return nil
-			}
-			_, _, err := access.ParseLimit(l.Name + "=" + v)
-			return err
-		}
-		if value, ok := q.Limits[l.Name]; ok {
-			f.Value, f.Proposed = l.Words(value), true
-		}
-		fields = append(fields, f)
+		fields = append(fields, limitField(l, q))
 	}
 	read := func(v form.Values) (operate.AlterQuota, error) {
 		o := operate.AlterQuota{Of: q.Client, Set: map[string]float64{}}
@@ -119,4 +108,19 @@ func setQuota(d contract.Data, q access.Quota) []ui.Request {
 		},
 	})
 	return verbs.AskIfPermitted(operate.AlterQuota{}, dialog)
+}
+
+func limitField(l access.Limit, q access.Quota) form.Field {
+	f := form.Field{Name: l.Name, Placeholder: "no limit", Width: form.QuantityWidth, Help: "limits " + l.Of}
+	f.Check = func(v string) error {
+		if v == "" {
+			return nil
+		}
+		_, _, err := access.ParseLimit(l.Name + "=" + v)
+		return err
+	}
+	if value, ok := q.Limits[l.Name]; ok {
+		f.Value, f.Proposed = l.Words(value), true
+	}
+	return f
 }

@@ -36,10 +36,16 @@ var users = Kind{
 				Keys: "n", Does: "create a user", Hint: "new", Task: ui.Changing, Not: s.Data.Access.NoWrites,
 				Act: func() []ui.Request { return setPassword(s.Data, "") },
 			},
-			{Keys: "e", Does: "change the password", Hint: "password", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request { return setPassword(s.Data, user) }},
-			{Keys: "D", Does: "delete the user", Hint: "delete", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request {
-				return []ui.Request{contract.Preview{Title: "Delete users", Verb: "Delete", Of: operate.DeleteUsers{Users: names}}}
-			}},
+			{
+				Keys: "e", Does: "change the password", Hint: "password", Task: ui.Changing,
+				Not: cmp.Or(s.Data.Access.NoWrites, s.None), Act: func() []ui.Request { return setPassword(s.Data, user) },
+			},
+			{
+				Keys: "D", Does: "delete the user", Hint: "delete", Task: ui.Changing, Not: cmp.Or(s.Data.Access.NoWrites, s.None),
+				Act: func() []ui.Request {
+					return []ui.Request{contract.Preview{Title: "Delete users", Verb: "Delete", Of: operate.DeleteUsers{Users: names}}}
+				},
+			},
 		}
 	},
 }

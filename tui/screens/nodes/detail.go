@@ -110,7 +110,11 @@ func led(s *admin.Snapshot, broker int32, n int) (rows []ui.Row, total int) {
 	})
 	for _, t := range busiest {
 		leads, in := part(t, broker)
-		rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: t.Name}, {Text: human.Count(int64(leads))}, {Text: human.Rate(in), Role: themes.Dim}}})
+		rows = append(rows, ui.Row{Cells: []ui.Cell{
+			{Text: t.Name},
+			{Text: human.Count(int64(leads))},
+			{Text: human.Rate(in), Role: themes.Dim},
+		}})
 	}
 	return rows, total
 }

@@ -134,21 +134,7 @@ func (s *Screen) searching() bool {
 // add adds the records of a batch.
 func (s *Screen) add(b contract.Batch) []ui.Request {
 	if b.Ended {
-		was := s.stream
-		if s.stream = still; was == newer {
-			s.searchedBefore += s.progress.Searched
-			s.progress.Searched, s.progress.Of = 0, s.progress.Of-s.progress.Searched
-		}
-		switch {
-		case b.Err != nil:
-			s.problem = b.Err.Error()
-		case s.hidden:
-		case s.follow || was == older:
-			return s.readNewer()
-		default:
-			return s.more()
-		}
-		return nil
+		return s.onEnded(b.Err)
 	}
 	if s.start.Kind == records.StartOffset && s.window.to == nil {
 		s.nearest(b.From)
@@ -172,9 +158,8 @@ func (s *Screen) add(b contract.Batch) []ui.Request {
 	}
 	if len(b.Older)+len(b.Records) > 0 || len(s.rows) < len(s.lost.records) {
 		full = s.window.trim(s.place())
-		if s.show(); !s.follow && s.chosen.partition < 0 && len(s.rows) > 0 {
-			s.chosen = identify(s.rows[0]) // it stays selected when older records arrive
-		}
+		s.show()
+		s.selectFirst()
 	}
 	if !s.follow && s.stream == newer && b.Live && !reached {
 		s.waiting += max(len(s.rows)-before, 0)
@@ -183,6 +168,32 @@ func (s *Screen) add(b contract.Batch) []ui.Request {
 		return s.stop()
 	}
 	if reached && !s.follow {
+		return s.more()
+	}
+	return nil
+}
+
+// selectFirst selects the first row of a paused list without a selection. It stays selected when older records arrive.
+func (s *Screen) selectFirst() {
+	if !s.follow && s.chosen.partition < 0 && len(s.rows) > 0 {
+		s.chosen = identify(s.rows[0])
+	}
+}
+
+// onEnded starts the next stream, if one is needed.
+func (s *Screen) onEnded(err error) []ui.Request {
+	was := s.stream
+	if s.stream = still; was == newer {
+		s.searchedBefore += s.progress.Searched
+		s.progress.Searched, s.progress.Of = 0, s.progress.Of-s.progress.Searched
+	}
+	switch {
+	case err != nil:
+		s.problem = err.Error()
+	case s.hidden:
+	case s.follow || was == older:
+		return s.readNewer()
+	default:
 		return s.more()
 	}
 	return nil

@@ -240,7 +240,11 @@ func (s *Screen) fillConfigs() {
 		if s.order(e) > 0 {
 			name, value = themes.Dim, themes.Dim
 		}
-		rows[i] = ui.Row{ID: e.Name, Cells: []ui.Cell{{Text: e.Name, Role: name}, {Text: e.Words(), Role: value}, {Text: e.Source, Role: themes.Dim}}}
+		rows[i] = ui.Row{ID: e.Name, Cells: []ui.Cell{
+			{Text: e.Name, Role: name},
+			{Text: e.Words(), Role: value},
+			{Text: e.Source, Role: themes.Dim},
+		}}
 	}
 	s.configs.SetRows(rows, s.data.Now, s.data.Page)
 }
@@ -266,7 +270,10 @@ func (s *Screen) Keys() []ui.Key {
 	next := func() []ui.Request { return s.turn(1) }
 	keys := []ui.Key{
 		{Keys: "v right", Does: "switch between partitions, configs and groups", Act: next},
-		{Keys: "left", Does: "show groups, configs or partitions", Task: ui.Navigating, Act: func() []ui.Request { return s.turn(tabs - 1) }},
+		{
+			Keys: "left", Does: "show groups, configs or partitions", Task: ui.Navigating,
+			Act: func() []ui.Request { return s.turn(tabs - 1) },
+		},
 	}
 	switch s.tab {
 	case onPartitions:

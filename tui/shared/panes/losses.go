@@ -22,8 +22,7 @@ func (d *Detail) Losses(name string, node admin.Missing) {
 	effects := [][]ui.Span{describeLoss(s, node)}
 	for _, domain := range slices.Backward(d.DomainsOf(name)) {
 		if nodes := domain.Nodes(); len(nodes) > 1 {
-			kind, _, _ := strings.Cut(domain.String(), " ")
-			names = append(names, "its whole "+kind)
+			names = append(names, d.nameLoss(domain, name))
 			effects = append(effects, describeLoss(s, nodes...))
 		}
 	}
@@ -86,4 +85,14 @@ func (d *Detail) VoterLosses(name string, c admin.Coordinator) {
 	default:
 		d.Losses(name, admin.Missing{ID: -1, Address: c.Address})
 	}
+}
+
+// nameLoss names the host or rack of a node. All hosts of a local cluster have one address, so it names their other node.
+func (d *Detail) nameLoss(domain admin.Domain, node string) string {
+	kind, _, _ := strings.Cut(domain.String(), " ")
+	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
+	if kind == "host" && d.IsLocal() && len(others) == 1 {
+		return "with " + others[0]
+	}
+	return "its whole " + kind
 }

@@ -73,7 +73,9 @@ func countRecords(v *measure.Verdict) (line ui.Line) {
 	}
 	add("lost", costs.Lost, themes.Bad)
 	add("duplicated", costs.Duplicated, themes.Warn)
-	add("refused", &v.Refused, themes.Warn)
+	if v.Refused > 0 {
+		add("refused", &v.Refused, themes.Warn)
+	}
 	if v.Unknown > 0 {
 		add("not answered", &v.Unknown, themes.Warn)
 	}

@@ -56,6 +56,7 @@ const (
 // Of returns the latest moments of some partitions of a topic, the oldest first.
 func Of(topic string, partitions []admin.Partition, events []admin.Event, losses []records.Loss) (all []Moment) {
 	changes := changesOf(topic, partitions, events)
+	slices.Reverse(changes) // those of the same time keep the order of their events
 	for _, l := range losses {
 		offsets := [2]int64{l.From, l.To - 1}
 		changes = append(changes, change{kind: recordsLost, at: l.At, partitions: []int32{l.Partition}, offsets: offsets})
