@@ -46,6 +46,8 @@ func reason(why error, broker int32) string {
 	switch {
 	case refusal == kerr.NotLeaderForPartition:
 		return name + " is not its leader"
+	case refusal == kerr.OffsetNotAvailable:
+		return "its new leader reports no end offset yet (OFFSET_NOT_AVAILABLE)"
 	case isRefused:
 		return why.Error()
 	case isNetwork && network.Timeout():

@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -157,5 +158,44 @@ func TestALostPartitionIsGivenUp(t *testing.T) {
 	}
 	if err := r.incomplete(); err == nil || err.Error() != "records of orders are missing: "+partition1 {
 		t.Error(err)
+	}
+}
+
+// hideEnds has the leaders refuse the end of each log, as after an election below min ISR.
+func hideEnds(c *kfake.Cluster) {
+	c.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
+		asked := r.(*kmsg.ListOffsetsRequest).Topics[0]
+		if asked.Partitions[0].Timestamp != latest {
+			return nil, nil, false
+		}
+		topic := kmsg.ListOffsetsResponseTopic{Topic: asked.Topic}
+		for _, p := range asked.Partitions {
+			refused := kmsg.ListOffsetsResponseTopicPartition{Partition: p.Partition, ErrorCode: kerr.OffsetNotAvailable.Code}
+			topic.Partitions = append(topic.Partitions, refused)
+		}
+		response := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+		response.Topics = append(response.Topics, topic)
+		return response, nil, true
+	})
+}
+
+func TestATailContinuesWhileANewLeaderHidesItsEnd(t *testing.T) {
+	t.Parallel()
+	c, seeds := cluster(t)
+	send(t, seeds, numbered(0, 6)...)
+	hideEnds(c)
+
+	var got []string
+	enough := errors.New("enough")
+	spec := Spec{Topic: "orders", Follow: true, Start: Start{Kind: StartPlace, Place: Place{0: 2, 1: 2}}}
+	err := NewTail(spec, seeds).Each(t.Context(), func(r Record) error {
+		if got = append(got, string(r.Value)); len(got) == 2 {
+			return enough
+		}
+		return nil
+	})
+	if slices.Sort(got); !errors.Is(err, enough) || strings.Join(got, " ") != "value-4 value-5" {
+		t.Errorf("got %q and %v, want the records 4 and 5", got, err)
 	}
 }

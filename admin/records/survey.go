@@ -190,6 +190,8 @@ func (s surveyor) note(ctx context.Context, p *surveyed, at int64, sent listoffs
 	switch p.err = kerr.ErrorForCode(sent.ErrorCode); {
 	case at == earliest:
 		p.start = sent.Offset
+	case at == latest && errors.Is(p.err, kerr.OffsetNotAvailable):
+		s.assumeEnd(p)
 	case at == latest:
 		p.end, p.since, p.until = sent.Offset, sent.Offset, sent.Offset
 		p.endEpoch = sent.LeaderEpoch
@@ -205,6 +207,21 @@ func (s surveyor) note(ctx context.Context, p *surveyed, at int64, sent listoffs
 			p.until = min(sent.Offset, p.end)
 		}
 	}
+}
+
+// assumeEnd lets a tail continue without the end of a log, if it follows from a known place. A new leader hides its end until its high
+// watermark has caught up (KIP-207), which never happens below min ISR. It still serves the committed records.
+func (s surveyor) assumeEnd(p *surveyed) {
+	start := s.spec.Start
+	place, isKnown := start.Place[p.partition]
+	if !isKnown || start.Kind != StartPlace || start.Strict || !s.spec.Follow || s.since != latest || s.until != latest {
+		return
+	}
+
+	p.err = nil
+	p.end = max(place, p.start)
+	p.since, p.until = p.end, p.end
+	p.endEpoch = -1
 }
 
 // surveyInterval returns the time between two surveys. isNeeded is false if there is nothing to find.

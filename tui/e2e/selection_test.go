@@ -19,6 +19,8 @@ func TestTheSelectionGoesWithTheUser(t *testing.T) {
 		{"healthy", orders, "down p", `into orders/1 `},
 		{"dying", orders, "p", `into orders/0 `},
 		{"dying", orders, "t p", `into orders/0 `},
+		{"dying", orders, "t p a tab 1 ctrl+s", `(?s)key belongs to another partition.*Write to [12].*Write to 0`},
+		{"healthy", orders, "2 down down 5 2", `> +broker-3`},
 		{"healthy", orders, "n", `Create a topic`},
 		{"healthy", orders, "down t K", `the leader of orders/1`},
 		{"healthy", orders, "down 5 K", `the leader of orders/1`},

@@ -152,10 +152,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 		}
 		return s.readStripOnce()
 	case contract.Selection:
-		if msg.Partition.Topic == s.topic {
-			s.target = msg.Partition.Partition
-			s.chosenNode = msg.Node
-		}
+		s.takeSelection(msg)
 	case contract.Done:
 		s.noteSent(msg)
 		s.noteResent(msg)

@@ -29,6 +29,24 @@ func (s *Screen) at(partition int32) admin.TopicPartition {
 	return admin.TopicPartition{Topic: s.topic, Partition: partition}
 }
 
+// takeSelection takes the selection of the previous screen. For a broker alone, the target is a partition that it leads.
+func (s *Screen) takeSelection(chosen contract.Selection) {
+	if chosen.Partition.Topic == s.topic {
+		s.target = chosen.Partition.Partition
+		s.chosenNode = chosen.Node
+		return
+	}
+
+	isLed := func(p admin.Partition) bool { return p.Leader >= 0 && admin.NodeName(p.Leader) == chosen.Node }
+	if p := s.targetPartition(); p != nil && isLed(*p) {
+		return
+	}
+	shown := s.shownPartitions()
+	if i := slices.IndexFunc(shown, isLed); i >= 0 {
+		s.target = shown[i].ID
+	}
+}
+
 // Selected implements contract.Carrier.
 func (s *Screen) Selected() contract.Selection {
 	chosen := contract.Selection{Partition: s.at(s.targetID())}

@@ -1,13 +1,47 @@
 package ask
 
 import (
+	"cmp"
+	"fmt"
+
 	"kdrill/admin"
 	"kdrill/admin/operate"
+	"kdrill/admin/records"
+	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
 
 // NewRecordIn is [NewRecord] with a preselected partition.
 func NewRecordIn(d contract.Data, at admin.TopicPartition) []ui.Request {
-	return Record(d, "Produce one record into "+at.String(), operate.Produce{Topic: at.Topic, Partition: &at.Partition}, sendAtOnce)
+	preselected := at.Partition
+	write := func(o operate.Produce, dialog *form.Form) ui.Request {
+		if o.Partition == nil || *o.Partition != preselected {
+			return o
+		}
+		return checkPreselected(d, o, dialog)
+	}
+	return Record(d, "Produce one record into "+at.String(), operate.Produce{Topic: at.Topic, Partition: &at.Partition}, write)
+}
+
+// checkPreselected returns the operation, or a question if its key belongs to another partition. The user has not typed the partition.
+func checkPreselected(d contract.Data, o operate.Produce, dialog *form.Form) ui.Request {
+	t, exists := cmp.Or(d.Snapshot, &admin.Snapshot{}).Topic(o.Topic)
+	if !exists || o.Record.Key == nil || o.Record.KeyAs.JSON != nil {
+		return o
+	}
+	hashed := records.PartitionOf(o.Record.Key, max(len(t.Partitions), 1))
+	if hashed == *o.Partition {
+		return o
+	}
+
+	byKey := o
+	byKey.Partition = nil
+	const text = "Partition %d is selected, but this key belongs to partition %d. Order and compaction only work within one partition."
+	return ui.Ask{Overlay: &ui.Confirm{
+		Title: "This key belongs to another partition", First: ui.Ask{Overlay: dialog},
+		Body:    ui.Wrap(themes.Text, fmt.Sprintf(text, *o.Partition, hashed), 54),
+		Choices: []ui.Choice{{Name: fmt.Sprint("Write to ", hashed), Act: byKey}, {Name: fmt.Sprint("Write to ", *o.Partition), Act: o}},
+	}}
 }
