@@ -44,6 +44,7 @@ var _ interface {
 	contract.Filterable
 	contract.Interested
 	contract.Selector
+	contract.Carrier
 	contract.Marker
 	contract.Chooser
 	contract.Rawer
@@ -76,6 +77,9 @@ func (s *Screen) Unmark() bool { return s.table.Unmark() }
 
 // Selection implements contract.Selector.
 func (s *Screen) Selection() string { return s.table.Selection() }
+
+// Selected implements contract.Carrier.
+func (s *Screen) Selected() contract.Selection { return contract.Selection{Node: s.table.Selection()} }
 
 // Select removes the filter and moves the cursor to a node. It returns false if there is no such node.
 func (s *Screen) Select(node string) bool {
