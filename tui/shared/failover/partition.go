@@ -64,7 +64,8 @@ func (p *PartitionStory) Answer(now time.Time, width int) []ui.Line {
 
 	own.Worst.IsAtLeast = own.Worst.IsAtLeast || a.WasIdle
 	words := own.WordsOfPartition(p.at.String(), now).WithLoss(a.Losses[p.at.String()])
-	if !own.HasOutage() && (a.Answer.IsOfElections || a.MayDelayUnseen() || a.IsIdle) { // only the answer for all partitions has the evidence
+	lacksEvidence := a.Answer.IsOfElections || a.MayDelayUnseen() || a.IsIdle // only the answer for all partitions has it
+	if !own.HasOutage() && lacksEvidence {
 		words = a.Words(now)
 	}
 	names := namesOf(a)[1:]
