@@ -90,7 +90,7 @@ func (h header) particulars() (all []string) {
 func (h header) badge(width int) ui.Line {
 	width = min(width-2, max(h.width*2/3, 40))
 	level, reasons, role := h.verdict(width)
-	if story := h.feed.Shown().Story; story != nil { // as long as its answers are shown
+	if story := h.feed.Shown().Story; story != nil && h.feed.ShowsLoss() {
 		loss, isCertain := recovery.NameLosses(story.Together)
 		switch {
 		case loss == "":

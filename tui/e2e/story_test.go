@@ -53,6 +53,13 @@ func TestTheBadgeNamesALossWhileItsAnswerIsShown(t *testing.T) {
 		if header, _, _ := strings.Cut(c.screen(), "\n"); strings.Contains(header, "healthy") {
 			t.Errorf("the header contradicts the answer: %s", header)
 		}
+
+		healed.Snapshot.Topics = slices.DeleteFunc(healed.Snapshot.Topics, func(t *admin.Topic) bool { return t.Name == "orders" })
+		c.data(healed)
+		c.keys("4")
+		if strings.Contains(c.screen(), "truncated") {
+			t.Errorf("the loss of a deleted topic stays on other screens:\n%s", c.screen())
+		}
 	})
 }
 

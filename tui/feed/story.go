@@ -3,6 +3,7 @@ package feed
 import (
 	"strings"
 
+	"kdrill/admin"
 	"kdrill/cluster/fault/history"
 	"kdrill/themes"
 	"kdrill/tui/shared/failover"
@@ -23,7 +24,9 @@ func (f *Feed) FollowFault() {
 // FaultStatus describes a fault that lasts or has lost records, with the key that undoes one. Beside an answer, it has only the key.
 func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 	var line, undo ui.Line
-	if story := f.data.Story; story != nil && !hasAxis && (story.Open() || f.lasts(&story.Clock) || !story.Loss().IsZero()) {
+	story := f.data.Story
+	hasLoss := f.ShowsLoss() && !story.Loss().IsZero()
+	if story != nil && !hasAxis && (story.Open() || f.lasts(&story.Clock) || hasLoss) {
 		line = append(line.Gap(1), f.data.FaultLine()...)
 	}
 	if offersUndo && f.UndoKey().Not == "" {
@@ -41,6 +44,28 @@ func (f *Feed) FaultStatus(width int, offersUndo, hasAxis bool) ui.Line {
 		return line
 	}
 	return ui.Justify(line, undo, width)
+}
+
+// ShowsLoss reports whether the shown faults have lost records of a topic that still exists, as far as that is known.
+func (f *Feed) ShowsLoss() bool {
+	d := &f.data
+	if d.Story == nil {
+		return false
+	}
+
+	isUnread := d.Snapshot == nil || d.Snapshot.Problem != ""
+	for i := range d.Story.Together {
+		for name := range d.Story.Together[i].Losses {
+			if isUnread {
+				return true
+			}
+			at, _ := admin.ParsePartition(name)
+			if _, exists := d.Snapshot.Topic(at.Topic); exists {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // OpenFaults names the open faults: broker-2 killed, broker-3 paused. It is empty if there is none.

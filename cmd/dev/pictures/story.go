@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"time"
 )
 
@@ -104,7 +105,12 @@ func brokerDies(s *studio) {
 
 func followerFails(s *studio) {
 	const right = "\x1b[C"
-	s.press(right+"P", `as a follower of`)
+	s.press(right, `Topics > orders`)
+	s.hold(time.Second)
+	if strings.Contains(s.screen.String(), " leader]") { // the selection has stayed behind when the leader moved back
+		s.press(right, `in sync\]`)
+	}
+	s.press("P", `as a follower of`)
 	s.hold(time.Second)
 	s.press("y", `\[ Pause \]`)
 	s.press(enter, `as a follower +orders/. took no writes`)
