@@ -111,7 +111,7 @@ func diffBrokers(prev, next *Snapshot, add func(Event)) {
 			case bounced:
 				e.At, e.Note = b.RegisteredAt, "a new session took over"
 			case next.Mode == ModeKRaft:
-				e.New, e.Note = "fenced", "the controller no longer counts it as alive"
+				e.New, e.Note = "fenced", "by the controller"
 			}
 			add(e)
 		}

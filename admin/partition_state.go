@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"kdrill/internal/human"
 )
 
 // PartitionState is the condition of a partition with its reason.
@@ -139,7 +141,7 @@ func (j States) belowMinISR(p *Partition, needed int) PartitionState {
 	if j.missesChanges(p.Leader) && slices.ContainsFunc(p.Out(), mayStillFetch) {
 		return j.withOlderISR(p.Leader)
 	}
-	reason := fmt.Sprintf("acks=all needs %d replicas in sync, and has %d", needed, len(p.ISR))
+	reason := fmt.Sprintf("%s in sync, min ISR %d", human.Plural(len(p.ISR), "replica"), needed)
 	return PartitionState{Condition: TooFewInSync, Since: j.changedAt(p), reason: reason}
 }
 

@@ -46,7 +46,7 @@ func TestTheStateOfAPartition(t *testing.T) {
 		"unaware_leader: broker-1 was elected, but has not heard of it": {
 			change: func(_ *Snapshot, p *Partition) { p.DisownedUntil = p.LeaderEpoch + 1 },
 		},
-		"too_few_in_sync: acks=all needs 2 replicas in sync, and has 1": {change: func(_ *Snapshot, p *Partition) { p.ISR = []int32{1} }},
+		"too_few_in_sync: 1 replica in sync, min ISR 2": {change: func(_ *Snapshot, p *Partition) { p.ISR = []int32{1} }},
 
 		"waits_for_follower: broker-2 does not run, but is still in the ISR":            {missing: []Missing{killed(2)}},
 		"waits_for_follower: broker-3 is paused, but is still in the ISR":               {missing: []Missing{paused}},

@@ -339,3 +339,18 @@ func TestSnapshotsShareGroupsThatAreReadRarely(t *testing.T) {
 		t.Errorf("a deleted group stays: %+v", later.Groups)
 	}
 }
+
+func TestStuckPartitionOfGoneMemberIsNamedWithoutExcuse(t *testing.T) {
+	t.Parallel()
+	d := newDay()
+	d.play(10, healthy)
+	stuck := d.committed[2]
+	d.play(70, func(d *day) { healthy(d); d.committed[2] = stuck })
+	d.members = nil
+	d.play(8, func(d *day) { d.write(10) })
+
+	got := d.finding(t, admin.Unconsumed, "billing").Summary
+	if !strings.HasPrefix(got, "orders/2 has not been read for 1m") || strings.Contains(got, "harmless") {
+		t.Errorf("8 s after the last commit in the other partitions: %s", got)
+	}
+}

@@ -73,8 +73,8 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	} else {
 		add(a.Already, "", "were failing already")
 	}
-	if !a.HasOutage() { // otherwise each later fault would change this answer
-		add(a.ByOthers, "", "failed for another reason")
+	if !a.HasOutage() && a.ByOthers > 0 { // otherwise each later fault would change this answer
+		clauses = append(clauses, human.Counted(a.ByOthers, "partition")+" failed for another reason")
 	}
 	if a.Continued.Length > 0 {
 		clauses = append(clauses, a.describeContinued())
@@ -217,7 +217,7 @@ func (a Answer) describeCalm(mayBeSlow bool) string {
 	case mayBeSlow:
 		return "no outage was seen; only a client shows delays"
 	case worked == 0, a.IsBesideOutage && worked == a.Total:
-		return "no outage of its own"
+		return "caused no outage"
 	}
 	return a.ofTotal(worked) + " kept taking writes"
 }

@@ -76,7 +76,7 @@ func Impairment(status *cluster.Status, n cluster.NodeStatus) string {
 	case isCutOffBroker(status, n):
 		return cutOffWord
 	case len(n.PausedFollowers) > 0:
-		return "follower paused"
+		return "replication paused"
 	case !n.Hurt, showsOnBrokers(status, n):
 		return ""
 	case !slices.ContainsFunc(status.Links, func(l cluster.Link) bool { return l.Cut && isOwn(l) }):

@@ -40,7 +40,7 @@ func (q Question) Covers(now Question) bool {
 }
 
 // costNames are the facts about the wait for writes. Programs read the names of facts.
-var costNames = []string{"the cluster", "acks=all writes"}
+var costNames = []string{"the cluster", "acks=all writes", "then"}
 
 // lastingNames are the facts about harm that outlasts the wait, unless their mood is [Plain].
 var lastingNames = []string{"data loss", "offline", "below min ISR"}
@@ -270,7 +270,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	isControlled := f.Verb == cluster.Stop || f.Verb == cluster.Restart
 	if isControlled && b.Failover.State == admin.FailoverWorks && len(b.Loses) > 0 {
 		return []Fact{
-			{"the cluster", "moves the leaders first (controlled shutdown)", Plain},
+			{"the cluster", "controlled shutdown: leaders move before it exits", Plain},
 			{"clients", "retry within " + toFindLeaders(), Plain},
 		}
 	}
@@ -405,9 +405,9 @@ func quorum(q *admin.Quorum, ensemble string) []Fact {
 	}
 	facts := []Fact{{"quorum", fmt.Sprintf("remains: %d of %d %s serve, and %d are needed", q.Serving, q.Size, ensemble, q.Needed), Plain}}
 	if q.Leader {
-		return append(facts, Fact{"election", "needed, because it is the leader", Plain})
+		return append(facts, Fact{"election", "yes, because it leads the quorum", Plain})
 	}
-	return append(facts, Fact{"election", "none, because it is not the leader", Plain})
+	return append(facts, Fact{"election", "none, because it is a follower", Plain})
 }
 
 // counted returns the number of partitions, and how many of them are in internal topics.
@@ -465,7 +465,7 @@ func more(n int) string {
 func silenced(f Fault, nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
 	for _, n := range nodes {
 		if n.Group != "" && (f.Verb == cluster.Stop || f.Verb.Silences()) && emptiesGroup(n.Group, nodes, s) {
-			facts = append(facts, Fact{"its partitions", "not read: " + n.Group + " has no other member", Warn})
+			facts = append(facts, Fact{"its partitions", "stay unread: " + n.Group + " has no other member", Warn})
 			continue
 		}
 		if n.Group != "" && f.Verb == cluster.Stop {
@@ -478,7 +478,7 @@ func silenced(f Fault, nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []F
 		if n.Session > 0 {
 			until = "for up to " + human.Seconds(n.Session) + " (session timeout)"
 		}
-		facts = append(facts, Fact{"its partitions", "not read " + until + "; then " + n.Group + " rebalances", Warn})
+		facts = append(facts, Fact{"its partitions", "stay unread " + until + "; then " + n.Group + " rebalances", Warn})
 	}
 	return facts
 }

@@ -67,9 +67,9 @@ the cluster: blocks acks=all writes until a quorum returns in 2 partitions (+2 i
 quorum: lost: only 1 of 3 ZooKeeper nodes would run; a failover needs 2`},
 		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11)
 quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed
-election: none, because it is not the leader`},
+election: none, because it is a follower`},
 		{"a consumer does not leave its group", cluster.Kill, []string{"reader-1"}, nil, `Kill reader-1 (SIGKILL, pid 11)
-its partitions: not read for up to 45.0 s (session timeout); then billing rebalances
+its partitions: stay unread for up to 45.0 s (session timeout); then billing rebalances
 The brokers are not affected.`},
 		{"several are restarted one by one", cluster.Restart, []string{"broker-1", "broker-2"}, nil, `Restart broker-1 and broker-2 (SIGTERM, then start)
 One at a time: each node waits until the one before has caught up and the cluster can do without it.
@@ -81,7 +81,7 @@ leader changes: 1 partition (+1 internal): orders/2
 next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
-the cluster: moves the leaders first (controlled shutdown)
+the cluster: controlled shutdown: leaders move before it exits
 clients: retry within 1 s with Java and librdkafka, 5 s with franz-go`},
 	}
 	for _, tt := range tests {
@@ -209,8 +209,8 @@ func TestAQuestionPromisesNoEndBelowMinISR(t *testing.T) {
 func TestTheLastMemberOfAGroupHasNoSuccessor(t *testing.T) {
 	reader := cluster.NodeStatus{Name: "reader-1", Group: "billing"}
 	for members, want := range map[int]string{
-		1: "not read: billing has no other member",
-		2: "not read until the session timeout; then billing rebalances",
+		1: "stay unread: billing has no other member",
+		2: "stay unread until the session timeout; then billing rebalances",
 	} {
 		s := &admin.Snapshot{Groups: []admin.Group{{ID: "billing", Members: make([]admin.Member, members)}}}
 		if got := silenced(Of(cluster.Kill), []cluster.NodeStatus{reader}, s); len(got) != 1 || got[0].Value != want {

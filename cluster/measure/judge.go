@@ -1,7 +1,6 @@
 package measure
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"slices"
@@ -169,8 +168,8 @@ func extend(spans []client.Span, next client.Span) []client.Span {
 
 // found adds a record of a topic. It ignores records from other programs.
 func (j *judge) found(partition string, offset int64, value []byte) {
-	var id, number int64
-	if n, err := fmt.Fscanf(bytes.NewReader(value), "%d %d", &id, &number); err != nil || n != 2 {
+	id, number, ok := client.ParseValue(value)
+	if !ok {
 		return
 	}
 	r := j.runs[id]

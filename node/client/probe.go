@@ -241,10 +241,12 @@ func (p *probe) write(ctx context.Context, i int, to leader) (int64, error) {
 	return answer.BaseOffset, kerr.ErrorForCode(answer.ErrorCode)
 }
 
+const probeValue = "test write by kdrill"
+
 // probeRecord returns a batch with one record, which clients do not count. It has a key, because compacted topics
 // require one.
 func probeRecord(now time.Time) []byte {
-	record := kmsg.Record{Key: []byte("probe"), Value: []byte("probe")}
+	record := kmsg.Record{Key: []byte("probe"), Value: []byte(probeValue)}
 	record.Length = int32(len(record.AppendTo(nil)) - 1) // the length itself takes one byte
 	batch := kmsg.RecordBatch{
 		PartitionLeaderEpoch: -1, Magic: 2, FirstTimestamp: now.UnixMilli(), MaxTimestamp: now.UnixMilli(),

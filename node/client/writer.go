@@ -181,7 +181,7 @@ func (w *writer) produce(key []byte, to int) {
 	w.mu.Lock()
 	w.stalls.sent(to, number, begun)
 	w.mu.Unlock()
-	r := &kgo.Record{Topic: p.topic, Partition: p.number, Key: key, Value: fmt.Appendf(nil, "%d %d", w.notes.run, number)}
+	r := &kgo.Record{Topic: p.topic, Partition: p.number, Key: key, Value: testValue(w.notes.run, number)}
 	// The context is never cancelled, so that every record gets a final result.
 	w.client.TryProduce(context.Background(), r, func(r *kgo.Record, err error) {
 		w.note(to, Span{Partition: p.String(), First: number, Last: number, Offset: r.Offset, Slowest: time.Since(begun)}, err)

@@ -121,7 +121,7 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 	}
 	if n.Coordinator {
 		n.ID = -1
-		n.State, n.Look = "serving", themes.Text
+		n.State, n.Look = "running", themes.Text
 		if d.Snapshot != nil && !aside {
 			for _, c := range d.Snapshot.Coordinators {
 				if c.Address == s.Address || d.Snapshot.Mode == admin.ModeKRaft && int(c.ID) == s.ID {

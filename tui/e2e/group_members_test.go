@@ -183,7 +183,7 @@ func TestAMemberThatReturnsWithANewIDHasOneRow(t *testing.T) {
 func TestAKilledMemberStaysListedAfterItsTakeover(t *testing.T) {
 	d := billingAfter("A0 B1,A0 B1,A01", 2)
 	d.Events = []admin.Event{eventOfMember("b", 0.5, admin.KindFault, "kill")}
-	if view := see(openMembers(d), d); !strings.Contains(view, "had orders 1") {
+	if view := see(openMembers(d), d); !strings.Contains(view, "had orders/1") {
 		t.Errorf("the killed member is not listed:\n%s", view)
 	}
 }

@@ -117,7 +117,7 @@ func TestAStateOpensItsPartitions(t *testing.T) {
 		for _, code := range []rune{tea.KeyRight, tea.KeyDown, tea.KeyEnter} {
 			c.send(tea.KeyPressMsg{Code: code})
 		}
-		c.sees("Partitions[40]", "ledger/0", "acks=all needs 3 replicas in sync, and has 2")
+		c.sees("Partitions[40]", "ledger/0", "2 replicas in sync, min ISR 3")
 	})
 }
 

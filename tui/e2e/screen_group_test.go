@@ -72,7 +72,7 @@ func TestMembersShowWhatTheyRead(t *testing.T) {
 	s.Update(d)
 	k, _ := ui.Find(s.Keys(), "right")
 	k.Press()
-	if got := see(s, d); !strings.Contains(got, "orders 0, 1") || !strings.Contains(got, "127.0.0.1") {
+	if got := see(s, d); !strings.Contains(got, "orders/0, 1") || !strings.Contains(got, "127.0.0.1") {
 		t.Errorf("\n%s", got)
 	}
 }
@@ -151,7 +151,7 @@ func TestTheLastThreeMembersThatLeftStayListed(t *testing.T) {
 	k.Press()
 
 	view := see(s, d)
-	for reads, want := range map[string]bool{"had orders 3": false, "had orders 4": true, "had orders 5": true, "had orders 6": true} {
+	for reads, want := range map[string]bool{"had orders/3": false, "had orders/4": true, "had orders/5": true, "had orders/6": true} {
 		if strings.Contains(view, reads) != want {
 			t.Errorf("want %q listed: %v, got:\n%s", reads, want, view)
 		}

@@ -40,7 +40,7 @@ var figures = []*regexp.Regexp{
 }
 
 // TestNoFrameOfRecordedFaultsContradictsItself plays a recording of a real cluster with a writer and two readers. A leader is killed
-// and restarted. Then a reader is killed, a follower paused, and the ZooKeeper majority and all brokers are killed, and all is healed.
+// and restarted. Then a reader is killed, a replication paused, and the ZooKeeper majority and all brokers are killed, and all is healed.
 // The second recording has two dead brokers, a lost quorum with a dead leader, a cut-off leader and a dead host.
 func TestNoFrameOfRecordedFaultsContradictsItself(t *testing.T) {
 	seen := map[string]bool{}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -64,12 +65,17 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 	})
 	signal.IsWeak = haveWritesEnded
 	explainAbsence(signal, g, successor)
+	if wasStuck(oldest) { // no schedule explains a partition that stood still beside its member
+		signal.Excuse = ""
+	}
 }
 
 // summarizeAbsence names the topic that is not read, or only the partition if the others stopped later.
 func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration) string {
 	past := g.History.Past
-	if past != nil && past.InterruptedAt.IsZero() && past.LastCommit.Sub(g.At.Add(-away)) > admin.TrendOver {
+	haveOthersCommitted := past != nil && past.InterruptedAt.IsZero() && past.LastCommit.Sub(g.At.Add(-away)) > admin.TrendOver
+	isOnlyStuck := wasStuck(oldest) && slices.ContainsFunc(g.Of(oldest.Topic), func(p admin.GroupLag) bool { return !wasStuck(&p) })
+	if haveOthersCommitted || isOnlyStuck {
 		return fmt.Sprintf("%s has not been read for %s", oldest.At(), human.Age(away))
 	}
 	summary := fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away))

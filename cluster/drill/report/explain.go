@@ -13,6 +13,18 @@ const long = time.Second
 
 // Stalls explains the long waits of a case, the longest first. Similar waits share a line.
 func Stalls(c play.Case) (lines []string) {
+	for _, g := range LongWaits(c) {
+		scope := ": "
+		if len(g.Partitions()) > 1 && !g.Cluster { // the others may have waited for a follower instead
+			scope = ". On " + g.Partition.String() + ": "
+		}
+		lines = append(lines, g.Headline()+scope+g.Because())
+	}
+	return lines
+}
+
+// LongWaits returns the waits that [Stalls] describes.
+func LongWaits(c play.Case) []waits.Group {
 	if c.Measured == nil {
 		return nil
 	}
@@ -28,12 +40,5 @@ func Stalls(c play.Case) (lines []string) {
 			return o.Overlaps(w) && o.Took() >= max(long, w.Took()-long)
 		})
 	})
-	for _, g := range waits.Fold(all) {
-		scope := ": "
-		if len(g.Partitions()) > 1 && !g.Cluster { // the others may have waited for a follower instead
-			scope = ". On " + g.Partition.String() + ": "
-		}
-		lines = append(lines, g.Headline()+scope+g.Because())
-	}
-	return lines
+	return waits.Fold(all)
 }

@@ -47,7 +47,7 @@ func story(s *studio) {
 	s.press(":group shop-payments"+enter, `shop.orders`)
 	s.hold(5 * time.Second)
 	s.picture("group")
-	s.press(":group shop-shipping"+enter+"v", `Who reads what`)
+	s.press(":group shop-shipping"+enter+"v", `Assignment`)
 	s.press("Ky"+enter, `took over`)
 	s.hold(6 * time.Second)
 	s.picture("takeover")

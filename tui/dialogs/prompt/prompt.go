@@ -98,11 +98,11 @@ func (p *prompt) Box(f ui.Area) ui.Box {
 
 // filterExamples are examples of filters for records.
 func filterExamples() ui.Line {
-	line := ui.Line{}.Gap(1).Dim("such as")
+	line := ui.Line{}.Gap(1).Dim("examples:")
 	for _, example := range []string{`.status == "fraud"`, "key:42", "header:web", "!error"} {
 		line = line.Gap(2).Text(example)
 	}
-	return line.Dim("   enter searches")
+	return line
 }
 
 // Keys implements ui.Overlay.

@@ -209,7 +209,8 @@ func (s *Screen) row(c admin.Coordinator) ui.Row {
 // note describes the problem of a node and the age of its values.
 func (s *Screen) note(c admin.Coordinator) string {
 	var parts []string
-	if age := s.data.Stale(c.Answered); age > 0 {
+	isDated := s.kraft && c.Error != "" // the leader reports the time of its last fetch
+	if age := s.data.Stale(c.Answered); age > 0 && !isDated {
 		parts = append(parts, "seen "+human.Ago(age))
 	}
 	if c.Error != "" {
@@ -265,12 +266,9 @@ func isRead(c admin.Coordinator) bool { return c.Role != "" || c.Error != "" || 
 func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	name := "ZooKeeper nodes"
 	if s.kraft {
-		name = "Quorum" // the table also has its observers
+		name = "KRaft quorum" // the table also has its observers
 	}
 	left = s.table.Heading(name)
-	if s.kraft {
-		left = left.Dim("  KRaft: no ZooKeeper")
-	}
 	if len(s.members) == 0 {
 		return left, nil
 	}

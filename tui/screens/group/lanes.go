@@ -110,7 +110,7 @@ func (s *Screen) shownPeriod(now time.Time) time.Duration {
 func (s *Screen) drawReaders(f contract.Frame) string {
 	const lagWidth, minLagRows, maxLagRows = len("  lag 99,999"), 2, 4
 	width, height := f.Width-ui.Margin, f.Height-ui.Border-1
-	pane := ui.Titled("Who reads what")
+	pane := ui.Titled("Assignment")
 	var lines []ui.Line
 	if d := s.latestDeparture(); d != nil {
 		node, _ := f.Node(d.Fault.Subject)

@@ -171,12 +171,7 @@ func (s *Screen) lagRows(g *admin.Group, d contract.Data) []ui.Row {
 		if p.Committed < 0 {
 			committed = ui.Cell{Text: "none", Role: themes.Faint, Order: -1}
 		}
-		deleted := ui.Cell{Text: p.RetentionLeft(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
-		if !p.DeletedAt.IsZero() {
-			if deleted.Order = p.DeletedAt.Sub(d.Now).Seconds(); deleted.Order < p.Delay().Seconds() {
-				deleted.Role = themes.Warn
-			}
-		}
+		deleted := retentionLeft(d, p)
 		name := p.At().String()
 		row := ui.Row{ID: name, Old: old, Cells: []ui.Cell{
 			{Text: name, Role: themes.Strong, Order: float64(position(g, p))},
@@ -368,7 +363,7 @@ func (s *Screen) Keys() []ui.Key {
 	if s.tab != lagTab || topic == "" {
 		none = "first select a partition on the lag tab"
 	}
-	hint := map[int]string{lagTab: "members", membersTab: "lag"}[s.tab]
+	hint := map[int]string{lagTab: "show members", membersTab: "show lag"}[s.tab]
 	at, noRecord := s.position()
 	keys := s.tables[s.tab].Keys()
 	for i, k := range keys { // the record follows the cursor
@@ -376,7 +371,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "next unread",
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "show next record",
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
 		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
@@ -463,4 +458,23 @@ func (s *Screen) Raw() any {
 		return nil
 	}
 	return s.group
+}
+
+// retentionLeft names the size limit as the reason if it ends the time early, because it differs between partitions.
+func retentionLeft(d contract.Data, p *admin.GroupLag) ui.Cell {
+	cell := ui.Cell{Text: p.RetentionLeft(d.Now), Role: themes.Dim, Order: math.MaxFloat64}
+	if p.DeletedAt.IsZero() {
+		return cell
+	}
+
+	left := p.DeletedAt.Sub(d.Now)
+	cell.Order = left.Seconds()
+	if left < p.Delay() {
+		cell.Role = themes.Warn
+	}
+	t, ok := d.Snapshot.Topic(p.Topic)
+	if ok && left > 0 && t.Retention.Bytes >= 0 && (t.Retention.Time < 0 || left+p.Delay() < t.Retention.Time-time.Minute) {
+		cell.Text += " (size limit)"
+	}
+	return cell
 }

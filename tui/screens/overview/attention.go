@@ -265,8 +265,8 @@ func describeNoFindings(d *contract.Data) string {
 	if d.Health.Impaired() {
 		text = "No other problems found"
 	}
-	if len(d.Snapshot.Judgement.Unjudged) > 0 {
-		text += " so far"
+	if pending := len(d.Snapshot.Judgement.Unjudged); pending > 0 {
+		text += " (" + human.Plural(pending, "health check") + " pending)"
 	}
 	return text
 }

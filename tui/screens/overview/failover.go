@@ -60,6 +60,9 @@ func describeFailure(d *contract.Data) ui.Line {
 	case len(d.Troubles) > 1: // the reason explains only the worst state
 		return ui.Styled(themes.Dim, trouble.String()+": "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
 	}
+	if trouble.Condition == admin.TooFewInSync {
+		return ui.Styled(themes.Dim, "Writes with acks=all fail: "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
+	}
 	return ui.Styled(themes.Dim, "Now: "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
 }
 

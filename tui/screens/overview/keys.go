@@ -18,7 +18,7 @@ func (s *Screen) Keys() []ui.Key {
 	if run := s.data.ShownDrill(); run != nil {
 		return s.drillKeys(run)
 	}
-	open := []ui.Key{{Keys: "enter", Does: "open the finding, node, report, partitions, group or topic", Hint: "open", Act: s.open}}
+	open := []ui.Key{{Keys: "enter", Does: "open the selection", Hint: "open", Act: s.open}}
 	if s.focus() == findingsPane {
 		return slices.Concat(open, s.findingKeys(), s.listKeys(), s.nodeKeys(), s.clusterKeys(), s.cursorKeys())
 	}

@@ -15,10 +15,10 @@ func (s *Screen) invitesSteps(d contract.Data) bool {
 func (s *Screen) drawSteps(f contract.Frame) string {
 	steps := [][2]string{{"n", "create a topic: its replicas appear on the brokers above"}}
 	if s.ownTopics > 0 {
-		steps = [][2]string{{"W", "start a writer and a reader, which report how long they wait"}}
+		steps = [][2]string{{"W", "start a test writer and reader, to measure outages"}}
 	}
 	steps = append(steps,
-		[2]string{":demo", "or start a small shop, with topics, writers and readers"},
+		[2]string{":demo", "start a demo shop with topics, writers and readers"},
 		[2]string{"K", "kill the selected broker, and watch the others take over"},
 		[2]string{"B", "begin the tutorial: predict what a failure does, and watch it"},
 	)

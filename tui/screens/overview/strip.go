@@ -143,7 +143,7 @@ func (s *Screen) chip(f contract.Frame, n contract.Node) ui.Line {
 		chip = chip.Text(" " + name)
 	}
 	if status, _ := f.Node(n.Name); status.Group != "" && !status.Demo && f.Wide() { // the lag and the waits have only its group
-		chip = chip.Dim(" in " + ui.Clean(status.Group))
+		chip = chip.Dim(" (group " + ui.Clean(status.Group) + ")")
 	}
 	if state.Role != themes.Dim && f.Wide() {
 		chip = chip.Add(state.Role, " "+state.Text)

@@ -86,9 +86,9 @@ func (s *Screen) Keys() []ui.Key {
 
 // pauseKey returns the key that pauses the list, or follows again.
 func (s *Screen) pauseKey() ui.Key {
-	k := ui.Key{Keys: "f", Does: "follow new records, or pause", Hint: "follow", Act: s.toggleFollow}
+	k := ui.Key{Keys: "f", Does: "follow new records, or freeze the list", Hint: "follow", Act: s.toggleFollow}
 	if s.follow {
-		k.Hint = "pause"
+		k.Hint = "freeze"
 	}
 	return k
 }

@@ -101,7 +101,7 @@ func TestMarkingPausesAndTheMarkedRecordCanBeCopied(t *testing.T) {
 	s := opened(batch(0, 5))
 	press(t, s, "space")
 	s.Update(batch(5, 50))
-	shows(t, s, "paused", "1 marked", "offset 4")
+	shows(t, s, "frozen", "1 marked", "offset 4")
 	press(t, s, "f")
 	shows(t, s, "following", "k54")
 	key, _ := ui.Find(requestOf(s, "c").(ui.Ask).Overlay.(*ui.Menu).Items, "y")

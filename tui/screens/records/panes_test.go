@@ -133,7 +133,7 @@ func TestAReopenedTailCountsWhatItHasNotRead(t *testing.T) {
 	s.Leave()
 	s.Enter()
 	s.Update(dataOf(admin.Topic{Partitions: []admin.Partition{{End: 9100}}}))
-	shows(t, s, "paused, 9,000 new")
+	shows(t, s, "frozen, 9,000 new")
 }
 
 func deadLetters() contract.Batch {

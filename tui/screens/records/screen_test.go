@@ -257,7 +257,7 @@ func TestTheTitleNamesThePartitionThatIsRead(t *testing.T) {
 	}
 	left, _ = s.Title(frame(80, 24))
 	const want = "orders/0 has no offset 10: the nearest is 20"
-	const title = "Records > orders  partition 0 jumped to offset 20  paused"
+	const title = "Records > orders  partition 0 jumped to offset 20  frozen"
 	if got := see(s, 80, 24); !strings.Contains(got, want) || left.String() != title {
 		t.Errorf("%s\n%s", left, got)
 	}

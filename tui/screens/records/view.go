@@ -36,7 +36,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	case s.lost.isOnly:
 		return left.Gap(2).Add(themes.Warn, "only lost records"), s.lostCount()
 	case len(s.rows) > 0:
-		left = left.Gap(2).Add(themes.Warn, "paused")
+		left = left.Gap(2).Add(themes.Warn, "frozen")
 		if n := s.newRecords(); n > 0 {
 			left = left.Dim(", " + human.Count(n) + " new")
 		}

@@ -198,9 +198,9 @@ func (s *eventList) choiceKeys() []ui.Key {
 			return nil
 		}
 	}
-	fold := "unfold"
+	fold := "unfold events"
 	if s.unfolded {
-		fold = "fold"
+		fold = "fold events"
 	}
 	return []ui.Key{
 		{Keys: "i", Does: "show or hide partitions of internal topics", Act: toggle(&s.internal)},

@@ -39,9 +39,12 @@ func (s *Screen) fillFaults() {
 }
 
 func (s *Screen) row(f *history.Fault) ui.Row {
-	seen := themes.Text
+	clients := ui.Cell{Text: f.Affected()}
 	if len(f.Clients) == 0 {
-		seen = themes.Faint
+		clients.Role = themes.Faint
+	}
+	if len(f.Clients) == 0 && !f.Unobserved {
+		clients.Text = "no wait seen"
 	}
 	return ui.Row{ID: f.ID, Cells: []ui.Cell{
 		{Text: f.ID, Role: themes.Dim},
@@ -49,7 +52,7 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 		{Text: strings.Replace(f.What, "follower of ", "follower: ", 1), Role: themes.Strong},
 		{Text: firstClause(f.Answer)},
 		{Text: f.Duration(), Role: look(f.State), Order: float64(f.Took)},
-		{Text: f.Affected(), Role: seen},
+		clients,
 		{Text: f.ClientWait(), Order: float64(f.Longest)},
 		{Text: f.By, Role: themes.Dim},
 	}}
@@ -86,7 +89,7 @@ func (s *Screen) wholeAnswer(width int) []ui.Line {
 	const maxLines = 3
 	wrap := func(f *history.Fault) []ui.Line {
 		when := ui.Styled(themes.Dim, f.Began(s.data.Local(s.data.Now))+" ")
-		return when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
+		return when.Strong(f.What+"  ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
 	}
 
 	height := 1
@@ -114,7 +117,7 @@ func (s *Screen) latestAnswers(f contract.Frame) (lines []ui.Line) {
 		return nil
 	}
 	for _, a := range s.data.Story.Answers(f.Now) {
-		lines = append(lines, ui.Styled(themes.Strong, a.Names[0]+": ").Text(a.Words.String()).Wrap(f.Width-ui.Border-2*ui.Indent)...)
+		lines = append(lines, ui.Styled(themes.Strong, a.Names[0]+"  ").Text(a.Words.String()).Wrap(f.Width-ui.Border-2*ui.Indent)...)
 	}
 	return append(lines[:min(len(lines), f.Height/3)], nil)
 }

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"bytes"
+	"strings"
 
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
@@ -125,7 +126,8 @@ func (p *Page) View(f contract.Frame) string {
 	if none != "" {
 		return panes.Notice(f, p, themes.Dim, "There is no fault "+p.id+" at this time.")
 	}
-	conclusion := ui.Wrap(look(fault.State), report.Conclusion(fault.Run), f.Width-ui.Border-2*ui.Indent)
+	text := strings.TrimPrefix(report.Conclusion(fault.Run), fault.What+": ") // the title names the fault
+	conclusion := ui.Wrap(look(fault.State), text, f.Width-ui.Border-2*ui.Indent)
 	c := p.selected(fault)
 	if fault.Drill == "" {
 		d := &panes.Detail{Frame: f}

@@ -185,7 +185,7 @@ func (u use) cells() (written, read ui.Cell) {
 	case !u.writeKnown:
 		written = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
 	case !u.hasRecords:
-		idle, written.Text, written.Order = never, "-", never.Seconds()
+		idle, written.Text, written.Order = never, "none", never.Seconds()
 	case u.isWritten:
 		written.Text, written.Role = "now", themes.Text
 	case idle == 0:

@@ -32,7 +32,7 @@ func ChangeKeys(d contract.Data, nodes []string, none string) []ui.Key {
 		return func() []ui.Request { return []ui.Request{ui.Ask{Overlay: newForm(d, nodes)}} }
 	}
 	return []ui.Key{
-		{Does: "restart with another setting", Task: ui.Rehearsing, Not: noChange, Act: open(settingForm)},
+		{Does: "restart with a changed config", Task: ui.Rehearsing, Not: noChange, Act: open(settingForm)},
 		{Does: "restart with another version of Kafka", Task: ui.Rehearsing, Not: cmp.Or(noChange, noEngine), Act: open(engineForm)},
 	}
 }

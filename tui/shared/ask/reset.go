@@ -85,8 +85,8 @@ func readTarget(v form.Values, now time.Time) (operate.Target, error) {
 // ResetGroups opens a form for the new offsets of groups.
 func ResetGroups(d contract.Data, groups []string) []ui.Request {
 	if n, isMember := ownMember(d, groups); isMember {
-		how := ui.Keyed(". To stop it, open the members of the group, and press {X}")
-		return ui.Key{Not: "kdrill's " + n.Name + " is a member of " + n.Group + how}.Press()
+		how := ui.Keyed(". Stop it first, with {X} in Members")
+		return ui.Key{Not: n.Name + " is an active member of " + n.Group + how}.Press()
 	}
 	names := human.And(groups)
 	if len(groups) > 1 && ui.Width(names) > 40 {

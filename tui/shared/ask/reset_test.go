@@ -11,7 +11,7 @@ import (
 func TestAResetNamesTheKeyThatStopsKdrillsConsumer(t *testing.T) {
 	consumer := cluster.NodeStatus{Name: "consumer-1", Role: cluster.Measuring, Group: "billing", PID: 7}
 	d := contract.Data{Status: &cluster.Status{Nodes: []cluster.NodeStatus{consumer}}}
-	const want = "kdrill's consumer-1 is a member of billing. To stop it, open the members of the group, and press X"
+	const want = "consumer-1 is an active member of billing. Stop it first, with X in Members"
 	if got, _ := ResetGroups(d, []string{"billing"})[0].(ui.Toast); got.Refusal != want {
 		t.Errorf("%+v", got)
 	}

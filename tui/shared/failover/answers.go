@@ -79,7 +79,7 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 	case c.Detected > 0 && !c.Late:
 		return noticed("after", c.Detected)
 	}
-	return plain(themes.Dim, "not repaired yet")
+	return plain(themes.Dim, "fault still active")
 }
 
 // answerRows has the lines of the answers. Each has a first line, and perhaps one for the rest that did not fit.

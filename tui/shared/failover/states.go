@@ -125,7 +125,7 @@ func (s *States) lanes(now, shown time.Time, isFolded bool) (all []lane) {
 // lane ends with the partitions that are in the state at the shown time, or else with the most that were.
 func (s *States) lane(row state, now, shown time.Time) lane {
 	l := lane{name: row.name, ids: []string{row.id()}, role: row.role}
-	peak, present, entered := 0, 0, 0
+	peak, present := 0, 0
 	for i, step := range row.steps {
 		to := max(now.Sub(s.begin), step.At.Sub(s.begin)+1)
 		if i+1 < len(row.steps) {
@@ -135,7 +135,6 @@ func (s *States) lane(row state, now, shown time.Time) lane {
 			l.columns = append(l.columns, column{period{max(step.At.Sub(s.begin), 0), to}, float64(step.Partitions)})
 		}
 		if !step.At.After(shown) {
-			entered += max(step.Partitions-present, 0)
 			present = step.Partitions
 			peak = max(peak, present)
 		}
@@ -145,11 +144,9 @@ func (s *States) lane(row state, now, shown time.Time) lane {
 		l.result = counted(row.role, present, "")
 	case present > 0:
 		l.result = counted(row.role, present, " now")
-	case entered > peak:
+	case peak > 0:
 		l.result = plain(themes.Dim, "peak "+human.Counted(peak, "partition"))
 		l.result = append(l.result, plain(themes.Dim, "peak "+human.Count(int64(peak)))...)
-	case peak > 0:
-		l.result = counted(themes.Dim, peak, "")
 	}
 	return l
 }

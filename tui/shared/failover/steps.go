@@ -124,8 +124,19 @@ func rewindNode(n *cluster.NodeStatus, c *recovery.Clock, at time.Time) {
 	case c.Exited > 0 && since < c.Started:
 		n.State = cluster.Exited
 		n.PID = 0
+		rewindExit(n, cluster.Verb(c.Fault.New))
 	case c.Fault.New == string(cluster.Pause) && since < c.Resumed:
 		n.State = cluster.Paused
+	}
+}
+
+// rewindExit restores how a node has ended, which its later start has overwritten.
+func rewindExit(n *cluster.NodeStatus, verb cluster.Verb) {
+	if verb == cluster.Kill {
+		n.Exit = "signal 9"
+	}
+	if verb == cluster.Stop || verb == cluster.Restart {
+		n.State = cluster.Stopped
 	}
 }
 

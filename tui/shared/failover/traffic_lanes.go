@@ -107,9 +107,14 @@ func usualRate(all []traffic.Sample, begin time.Time) float64 {
 	return rates[len(rates)/2]
 }
 
-// rateAt returns the rate of the last second that was read, or of the last reading if that has confirmed a standstill.
+// rateAt returns the rate of the last second that was read, or of the last reading if that has confirmed a standstill. One second has
+// too few records of a slow writer, so its rate covers up to slowWindow since the last standstill and its backlog.
 func rateAt(read []traffic.Sample, stills []period, begin, shown time.Time) float64 {
-	const minAge = 5 * time.Second
+	const (
+		minAge     = 5 * time.Second
+		slowRate   = 10
+		slowWindow = 5 * time.Second
+	)
 	if len(read) == 0 {
 		return traffic.Unknown
 	}
@@ -122,7 +127,19 @@ func rateAt(read []traffic.Sample, stills []period, begin, shown time.Time) floa
 	case isStill && last.PerSecond == 0:
 		return 0
 	}
-	return traffic.Mean(read, last.At.Add(-time.Second), last.At)
+
+	rate := traffic.Mean(read, last.At.Add(-time.Second), last.At)
+	if rate >= slowRate {
+		return rate
+	}
+	end := last.At.Sub(begin)
+	window := slowWindow
+	for _, p := range stills {
+		if p.from < end {
+			window = min(window, end-min(p.to, end)-time.Second)
+		}
+	}
+	return traffic.Mean(read, last.At.Add(-max(window, time.Second)), last.At)
 }
 
 // lagLanes has a lane for the lag of a group, unless it is unknown. Each value lasts until the next one.

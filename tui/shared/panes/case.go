@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"kdrill/admin"
+	"kdrill/admin/apps/waits"
 	"kdrill/admin/outage"
 	"kdrill/cluster/drill/play"
 	"kdrill/cluster/drill/report"
@@ -58,10 +59,10 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 
 // Course adds panes with the reasons for the long waits of a case, and with its events.
 func (d *Detail) Course(c play.Case) {
-	if reasons := report.Stalls(c); len(reasons) > 0 {
+	if groups := report.LongWaits(c); len(groups) > 0 {
 		d.Text(ui.Titled("Why clients waited"), WidePane, func(p *Sheet) {
-			for _, reason := range reasons {
-				p.Note(themes.Text, reason)
+			for _, g := range groups {
+				p.waitParts(g)
 			}
 		})
 	}
@@ -74,6 +75,23 @@ func (d *Detail) Course(c play.Case) {
 			p.Lines(ui.Line{}.Gap(1).Dim(line).Shorten(p.Width))
 		}
 	})
+}
+
+// waitParts adds the headline of some waits, and a line for each part of the longest one.
+func (p *Sheet) waitParts(g waits.Group) {
+	headline := g.Headline()
+	if len(g.Partitions()) > 1 && !g.Cluster { // the others may have waited for a follower instead
+		headline += "; longest on " + g.Partition.String()
+	}
+	p.Note(themes.Text, headline)
+
+	for _, part := range g.Parts {
+		why := part.Why
+		if part.Settings != "" {
+			why += " (" + part.Settings + ")"
+		}
+		p.Indented(ui.Line{}.Dim(ui.Fit(human.Seconds(part.Took()), len("  999 ms"), true) + "  ").Dim(why).Wrap(p.Width - 2*ui.Indent)...)
+	}
 }
 
 // courseLines returns the steps and the events of a case, with the time since its beginning.

@@ -92,7 +92,7 @@ func (d *Detail) nameLoss(domain admin.Domain, node string) string {
 	kind, _, _ := strings.Cut(domain.String(), " ")
 	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
 	if kind == "host" && d.IsLocal() && len(others) == 1 {
-		return "with " + others[0]
+		return "and " + others[0] + ", too"
 	}
 	return "its whole " + kind
 }

@@ -15,7 +15,7 @@ import (
 
 // domainKey opens a menu for the host or the rack of a node. advice is shown if it has none.
 func domainKey(d contract.Data, node, kind, not, advice string) ui.Key {
-	return ui.Key{Does: "faults of the whole " + kind, Task: ui.Rehearsing, Not: not, Act: func() []ui.Request {
+	return ui.Key{Does: "fail the whole " + kind, Task: ui.Rehearsing, Not: not, Act: func() []ui.Request {
 		for _, domain := range d.DomainsOf(node) {
 			if strings.HasPrefix(domain.Role(), kind) {
 				title := domain.String() + ": " + human.And(domain.Names())

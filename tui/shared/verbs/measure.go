@@ -106,12 +106,12 @@ func askStart(d contract.Data, start contract.Measure) *ui.Confirm {
 		Body: []ui.Line{
 			ui.Plain("Starts a writer and a reader on a new topic, " + measure.Twin(start.Topic) + "."),
 			ui.Styled(themes.Dim, "replicas  ").Text("on the same brokers as " + start.Topic),
-			ui.Styled(themes.Dim, "timeouts  ").Text("defaults of the " + library.Imitated()[0].Title + " client"),
+			ui.Styled(themes.Dim, "timeouts  ").Text("the " + library.Imitated()[0].Title + " client's defaults"),
 			ClientLimit(),
 		},
 	}
 	if start.OnTopic {
-		question.Body[0] = ui.Plain("Starts a writer and a reader on " + start.Topic + ", which is still empty.")
+		question.Body[0] = ui.Plain("Starts a writer and a reader on " + start.Topic + ".")
 		question.Body[1] = ui.Styled(themes.Dim, "records   ").Text("stay in the topic")
 	}
 	return question

@@ -1,6 +1,8 @@
 package wording
 
 import (
+	"strings"
+
 	"kdrill/admin"
 	"kdrill/themes"
 	"kdrill/tui/contract"
@@ -23,6 +25,7 @@ func Describe(e admin.Event) EventText {
 	}
 	if e.Kind == admin.KindGroup && admin.ParseBroker(e.New) >= 0 {
 		t.What = "coordinator " + t.What
+		t.Note = ""
 	}
 	switch {
 	case e.Kind == admin.KindZooKeeperLeader:
@@ -31,6 +34,9 @@ func Describe(e admin.Event) EventText {
 		t.What = "leader " + t.What
 	case e.Kind == admin.KindISR:
 		t.What = "ISR " + t.What
+	case e.Kind == admin.KindTruncated && e.By != "":
+		t.What = e.By + " truncated " + strings.TrimSuffix(strings.TrimSuffix(t.What, " are gone"), " is gone")
+		t.Note = strings.TrimPrefix(t.Note, "cut off by "+e.By+": ")
 	case e.Note == admin.AnswersAgain:
 		t.What = "responds again"
 	}

@@ -66,7 +66,7 @@ func Assignment(topics map[string][]int32) string {
 	var texts []string
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
 		if len(topics[topic]) > 0 {
-			texts = append(texts, topic+" "+Ranges(topics[topic]))
+			texts = append(texts, topic+"/"+Ranges(topics[topic]))
 		}
 	}
 	return cmp.Or(strings.Join(texts, "  "), NoPartitions)

@@ -149,7 +149,7 @@ func (v *LogView) Keys(name string) []Key {
 
 func followHint(follows bool) string {
 	if follows {
-		return "pause"
+		return "pause log"
 	}
 	return "follow"
 }

@@ -16,6 +16,9 @@ import (
 // Column is one column of a [Table].
 type Column struct {
 	Title string
+	// FormerTitle is the column's name in the stored orders of older releases.
+	FormerTitle string
+
 	Right bool // numbers align right
 	Min   int  // the least width
 	Max   int  // the greatest width, 0 for no limit

@@ -28,7 +28,8 @@ func (t *Table) SortAs(order string) {
 		return
 	}
 	title, down := strings.CutPrefix(order, downwards)
-	if i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Title == title }); i >= 0 && title != "" {
+	isNamed := func(c Column) bool { return c.Title == title || c.FormerTitle == title }
+	if i := slices.IndexFunc(t.Columns, isNamed); i >= 0 && title != "" {
 		t.SortBy(i, down)
 	}
 }
