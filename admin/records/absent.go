@@ -25,7 +25,10 @@ type absence struct {
 // one.
 const longestAbsence = 30 * time.Second
 
-const noLeader = "it has no leader"
+const (
+	noLeader  = "it has no leader"
+	hiddenEnd = "its new leader reports no end offset yet (OFFSET_NOT_AVAILABLE)"
+)
 
 // reason returns a sentence about a partition whose request to a broker has failed.
 func reason(why error, broker int32) string {
@@ -47,7 +50,7 @@ func reason(why error, broker int32) string {
 	case refusal == kerr.NotLeaderForPartition:
 		return name + " is not its leader"
 	case refusal == kerr.OffsetNotAvailable:
-		return "its new leader reports no end offset yet (OFFSET_NOT_AVAILABLE)"
+		return hiddenEnd
 	case isRefused:
 		return why.Error()
 	case isNetwork && network.Timeout():
@@ -134,7 +137,7 @@ func (r *reading) beginWithoutMissing() error {
 	case r.hasLocated():
 		r.reportAbandoned()
 		return nil
-	case r.leaderless():
+	case r.leaderless(), slices.ContainsFunc(r.cursors, (*cursor).hasHiddenEnd):
 		return errors.New(r.without())
 	}
 	return silence(r.spec.Topic)
@@ -162,6 +165,8 @@ func (r *reading) incomplete() error {
 		return fmt.Errorf("records of %s are missing: %s", r.spec.Topic, left)
 	case r.skippedRemote != nil:
 		return fmt.Errorf("records are missing in %w", r.skippedRemote)
+	default:
+		return r.uncertainEnd()
 	}
 	return nil
 }

@@ -31,6 +31,8 @@ type cursor struct {
 	isLocated   bool // its offsets are known
 	isAdded     bool // the partition was created after the tail began
 
+	isEndAssumed bool // end is the high watermark of a leader that hides the end
+
 	start, end  int64 // the existing records that the tail may read
 	first       int64 // the beginning of the delivered records
 	from, until int64 // the range that is being read; new records have none

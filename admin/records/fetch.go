@@ -172,12 +172,13 @@ func (r *reading) fetch(ctx context.Context, leader int32, request *kmsg.FetchRe
 			checks = append(checks, &p.check)
 		}
 		if p.lacksOffset() {
-			p.bounds = &surveyed{partitionName: p.check.partitionName}
+			p.bounds = &surveyed{partitionName: p.check.partitionName, topicID: p.topicID}
 			bounds = append(bounds, p.bounds)
 		}
 	}
 	checkEpochs(ctx, broker, checks)
-	surveyor{client: r.client, spec: &r.spec, since: latest, until: latest}.locate(ctx, leader, bounds)
+	s := surveyor{client: r.client, spec: &r.spec, since: latest, until: latest, acceptsWatermark: r.spec.Follow || r.spec.Partial}
+	s.locate(ctx, leader, bounds)
 	return answer{partitions: partitions, version: response.Version, at: time.Now()}
 }
 
@@ -240,6 +241,9 @@ func (r *reading) read(ctx context.Context, a answer) error {
 func (r *reading) readPartition(ctx context.Context, p *fetched, a *answer) error {
 	c, sent := p.cursor, p.sent
 	if p.bounds != nil {
+		if p.bounds.isEndAssumed && sent.ErrorCode == 0 { // the log has the offset, above the high watermark of a new leader
+			p.bounds.err = kerr.OffsetNotAvailable
+		}
 		r.relocate(c, p.bounds)
 		return nil
 	}

@@ -30,6 +30,7 @@ func (r *reading) begin(ctx context.Context) error {
 	limited, cancel := security.WithTimeout(ctx, timeout)
 	defer cancel()
 
+	isWaitReported := false
 	for {
 		err := r.surveyFirst(limited)
 		isLate := limited.Err() != nil
@@ -49,6 +50,7 @@ func (r *reading) begin(ctx context.Context) error {
 		case isLate, r.isElectionOver():
 			return r.beginWithoutMissing()
 		}
+		isWaitReported = isWaitReported || r.reportHiddenEnd()
 		_ = sleep.For(limited, betweenAsks) // the next survey reports the end
 	}
 }
@@ -193,6 +195,7 @@ func (r *reading) position(c *cursor, p *surveyed) (err error) {
 	c.missing = absence{}
 	c.start = p.start
 	c.end = max(c.first, p.until)
+	c.isEndAssumed = p.isEndAssumed && p.until == p.end
 
 	switch r.phase {
 	case backwards:

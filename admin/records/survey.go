@@ -42,20 +42,25 @@ type surveyed struct {
 	// since and until are the first offsets at or after the times at which the tail starts and ends, or else the end.
 	since, until int64
 	err          error // why the offsets are unknown
+	isEndAssumed bool  // the leader hides the end; see [surveyor.assumeEnds]
 }
 
 // surveyor makes one survey. It shares no state with its tail, so it can run on another goroutine.
 type surveyor struct {
 	client       kafkaClient
 	spec         *Spec
+	start        Start                  // zero for partitions that the tail has begun to read
 	known        map[partitionName]bool // they need no offsets
 	since, until int64                  // times in milliseconds, or latest
 	isFirst      bool                   // a topic that does not exist is an error
+
+	acceptsWatermark bool // instead of a hidden end
 }
 
 func (r *reading) newSurveyor() surveyor {
 	s := surveyor{client: r.client, spec: &r.spec, known: make(map[partitionName]bool, len(r.cursors)), since: latest}
-	s.until = r.spec.until()
+	s.start, s.until = r.spec.Start, r.spec.until()
+	s.acceptsWatermark = r.acceptsWatermark()
 	for _, c := range r.cursors {
 		s.known[c.partitionName] = c.isLocated || c.isAbandoned
 	}
@@ -157,6 +162,9 @@ func (s surveyor) locate(ctx context.Context, leader int32, partitions []*survey
 	for some := range slices.Chunk(partitions, 2*partitionsAtOnce) {
 		for _, at := range times {
 			s.locateTime(ctx, leader, some, at)
+			if at == latest {
+				s.assumeEnds(ctx, leader, some)
+			}
 		}
 	}
 }
@@ -190,11 +198,11 @@ func (s surveyor) note(ctx context.Context, p *surveyed, at int64, sent listoffs
 	switch p.err = kerr.ErrorForCode(sent.ErrorCode); {
 	case at == earliest:
 		p.start = sent.Offset
-	case at == latest && errors.Is(p.err, kerr.OffsetNotAvailable):
-		s.assumeEnd(p)
 	case at == latest:
 		p.end, p.since, p.until = sent.Offset, sent.Offset, sent.Offset
 		p.endEpoch = sent.LeaderEpoch
+	case p.isEndAssumed && errors.Is(p.err, kerr.OffsetNotAvailable): // no readable record is that late
+		p.err = nil
 	case p.err != nil:
 		if gap, isRemote := findRemoteGap(ctx, s.client, p.leader, p.partitionName, p.start, p.err); isRemote {
 			p.err = gap
@@ -207,21 +215,6 @@ func (s surveyor) note(ctx context.Context, p *surveyed, at int64, sent listoffs
 			p.until = min(sent.Offset, p.end)
 		}
 	}
-}
-
-// assumeEnd lets a tail continue without the end of a log, if it follows from a known place. A new leader hides its end until its high
-// watermark has caught up (KIP-207), which never happens below min ISR. It still serves the committed records.
-func (s surveyor) assumeEnd(p *surveyed) {
-	start := s.spec.Start
-	place, isKnown := start.Place[p.partition]
-	if !isKnown || start.Kind != StartPlace || start.Strict || !s.spec.Follow || s.since != latest || s.until != latest {
-		return
-	}
-
-	p.err = nil
-	p.end = max(place, p.start)
-	p.since, p.until = p.end, p.end
-	p.endEpoch = -1
 }
 
 // surveyInterval returns the time between two surveys. isNeeded is false if there is nothing to find.
