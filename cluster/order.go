@@ -19,6 +19,10 @@ type Order struct {
 	Sure    bool          `json:"sure,omitempty"` // the user has read the warnings and typed the name of the cluster
 	Timeout time.Duration `json:"-"`              // for the effect on one node; 0 for the cluster's default
 
+	// PausesByNode limits a resume of some nodes to their pauses of these partitions. Typed has the words that named those pauses.
+	PausesByNode map[string][]string `json:"-"`
+	Typed        []string            `json:"-"`
+
 	// AllNodes has the words for all nodes of the command, such as rack:c, if it has several. The supervisor gets each node alone.
 	AllNodes string `json:"all_nodes,omitempty"`
 	Turn     int    `json:"turn,omitempty"` // the position of the node in a rolling restart, from 1
@@ -80,6 +84,10 @@ func (o Order) Rolling() bool { return o.Verb == Restart && (len(o.Nodes) > 1 ||
 
 // Line returns the equivalent command line.
 func (o Order) Line() shell.Line {
+	if len(o.Typed) > 0 {
+		return shell.Command("kdrill "+string(o.Verb), o.Typed...)
+	}
+
 	names := o.Words
 	if len(names) == 0 {
 		names = o.Nodes

@@ -79,22 +79,37 @@ func Recall(o cluster.Order, status *cluster.Status) cluster.Order {
 
 	open := Open(status)
 	slices.Reverse(open)
-	o.Words = slices.Clone(o.Words)
-	var partitions []string
-	ofPartitions := 0 // the words whose pauses name partitions
-	for n, word := range o.Words {
-		i := slices.IndexFunc(open, func(e admin.Event) bool { return isPauseOf(e, word) })
-		if i < 0 {
+	typed := o.Words
+	o.Words = slices.Clone(typed)
+	byNode := map[string][]string{}
+	var partitions, whole []string // whole has the words that end all pauses of their nodes
+	for n, word := range typed {
+		var named []string
+		if i := slices.IndexFunc(open, func(e admin.Event) bool { return isPauseOf(e, word) }); i >= 0 {
+			o.Words[n], named = open[i].Subject, ExtentOf(open[i]).Partitions
+		}
+		if len(named) == 0 {
+			whole = append(whole, o.Words[n])
 			continue
 		}
-		o.Words[n] = open[i].Subject
-		if named := ExtentOf(open[i]).Partitions; len(named) > 0 {
-			partitions = append(partitions, named...)
-			ofPartitions++
-		}
+		partitions = append(partitions, named...)
+		byNode[o.Words[n]] = slices.Compact(slices.Sorted(slices.Values(append(byNode[o.Words[n]], named...))))
 	}
-	if ofPartitions == len(o.Words) && len(o.Extent.Partitions) == 0 {
+	if len(byNode) == 0 || len(o.Extent.Partitions) > 0 {
+		return o
+	}
+
+	o.PausesByNode = byNode
+	if len(whole) == 0 {
 		o.Extent.Partitions = slices.Compact(slices.Sorted(slices.Values(partitions)))
+		return o
+	}
+	o.Typed = typed
+	for _, word := range whole {
+		targets, _ := ResolveSeen(*status, nil, []string{word}) // the caller reports a wrong word
+		for _, t := range targets {
+			delete(byNode, t.Name)
+		}
 	}
 	return o
 }
@@ -132,6 +147,9 @@ func CheckRecalled(o cluster.Order, status *cluster.Status) error {
 
 // ownPauses limits an order to resume several nodes to the partitions that one of them has paused.
 func ownPauses(o cluster.Order, n cluster.NodeStatus) cluster.Order {
+	if named, isLimited := o.PausesByNode[n.Name]; isLimited {
+		o.Extent.Partitions = named
+	}
 	own := slices.DeleteFunc(slices.Clone(o.Extent.Partitions), func(name string) bool { return !n.PausesFollower(name) })
 	if o.Verb == cluster.Resume && len(own) > 0 {
 		o.Extent.Partitions = own

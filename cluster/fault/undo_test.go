@@ -55,6 +55,10 @@ func TestTheRoleOfAFollowerResumesOnlyPausesOfItsPartition(t *testing.T) {
 		{[]string{"broker-2"}, "follower:rs/0", "broker-2[]"},
 		{[]string{"broker-2 rs/1", "broker-3 rs/0 rs/2"}, "follower:rs/0", "broker-3[rs/0 rs/2]"},
 		{[]string{"broker-2 rs/0", "broker-2 rs/1", "broker-3 rs/2"}, "follower:rs/0 follower:rs/2", "broker-2[rs/0] broker-3[rs/2]"},
+		{[]string{"broker-2 rs/0", "broker-2 rs/1", "broker-3 rs/2"}, "follower:rs/0 broker-3", "broker-2[rs/0] broker-3[]"},
+		{[]string{"broker-2 rs/0", "broker-2 rs/1", "broker-3"}, "broker-3 follower:rs/0", "broker-3[] broker-2[rs/0]"},
+		{[]string{"broker-2 rs/0", "broker-2 rs/1"}, "follower:rs/0 broker-2", "broker-2[]"},
+		{[]string{"broker-2 rs/0", "broker-2 rs/2", "broker-3 rs/2"}, "follower:rs/0 follower:rs/2", "broker-2[rs/0] broker-3[rs/2]"},
 	} {
 		p := newPausedFollowers(c.pauses)
 		o := Recall(cluster.Order{Verb: cluster.Resume, Words: strings.Fields(c.words)}, &p.status)
@@ -63,5 +67,13 @@ func TestTheRoleOfAFollowerResumesOnlyPausesOfItsPartition(t *testing.T) {
 		if got := fmt.Sprint(strings.Join(p.orders, " "), err); !strings.HasPrefix(got, c.want) {
 			t.Errorf("resume %s after %q: got %q, want %q", c.words, c.pauses, got, c.want)
 		}
+	}
+}
+
+func TestTheLineOfAResumeOfARoleAndABrokerKeepsTheRole(t *testing.T) {
+	p := newPausedFollowers([]string{"broker-2 rs/0", "broker-3"})
+	o := Recall(cluster.Order{Verb: cluster.Resume, Words: []string{"follower:rs/0", "broker-3"}}, &p.status)
+	if got := o.Line().String(); got != "kdrill resume follower:rs/0 broker-3" {
+		t.Errorf("got %q", got)
 	}
 }

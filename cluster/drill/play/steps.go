@@ -112,6 +112,7 @@ func (p *Player) order(ctx context.Context, s script.Step) error {
 	}
 	if s.Fault == cluster.Resume {
 		order.Words = paused.Words // for [fault.CheckRecalled]
+		order.PausesByNode = paused.PausesByNode
 	}
 	report := func(done fault.Step) { p.step("%s: %s", s.Text, done.Text) }
 	if order.Changes() { // its text is long
