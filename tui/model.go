@@ -135,6 +135,7 @@ func (m *Model) update(msg tea.Msg) (cmd tea.Cmd) {
 }
 
 // route sends a message to the part that handles it, and returns the request of that part.
+// It handles the input of the user itself. Each of the following functions passes other messages on to the next one.
 func (m *Model) route(msg tea.Msg) ui.Request {
 	switch msg := msg.(type) {
 	case tea.WindowSizeMsg:
@@ -152,6 +153,15 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		m.typeahead.drop() // the click may select another target
 		m.attend()
 		return m.click(msg)
+	default:
+		return m.routeData(msg)
+	}
+	return nil
+}
+
+// routeData handles the time, and the data of the screens.
+func (m *Model) routeData(msg tea.Msg) ui.Request {
+	switch msg := msg.(type) {
 	case TickMsg:
 		return m.onTick(time.Time(msg))
 	case SnapshotMsg:
@@ -177,17 +187,24 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 		return m.router.refresh()
 	case feed.PastMsg:
 		return m.playback.OnPast(msg)
-	case ui.Armed:
-		m.dialogs.Arm(msg)
-	case clusters.Sizes:
-		m.clusters.list.Update(msg)
-	case clusters.Result:
-		return m.dialogs.Answer(msg)
-	case choicesMsg:
-		m.clusters.setKnown(msg)
-		if p, isOpen := m.dialogs.Top().(*palette.Palette); isOpen {
-			p.Refresh()
+	case backend.Streamed:
+		if current := msg.Current(); current != nil {
+			return deliver{current}
 		}
+	case contract.Batch, contract.LogLines, contract.Configs, contract.Inspected, contract.Drills, contract.Lags,
+		contract.Faults, contract.Replanned:
+		return m.router.broadcast(msg)
+	case contract.Znodes:
+		return m.router.showZnodes(msg)
+	default:
+		return m.routeChange(msg)
+	}
+	return nil
+}
+
+// routeChange handles the plans, the progress and the results of changes.
+func (m *Model) routeChange(msg tea.Msg) ui.Request {
+	switch msg := msg.(type) {
 	case backend.RestartMsg, backend.LaunchMsg, backend.CopyMsg, backend.SaveMsg, backend.JudgeMsg:
 		m.tasks.Progress(msg)
 	case backend.SavedMsg:
@@ -208,22 +225,33 @@ func (m *Model) route(msg tea.Msg) ui.Request {
 	case contract.Planned:
 		m.notice = notice{} // removes "Checking the changes."
 		return m.changes.onPlanned(msg)
+	default:
+		return m.routeDialog(msg)
+	}
+	return nil
+}
+
+// routeDialog handles the messages for dialogs and notices. The terminal gets the remaining ones.
+func (m *Model) routeDialog(msg tea.Msg) ui.Request {
+	switch msg := msg.(type) {
+	case ui.Armed:
+		m.dialogs.Arm(msg)
+	case clusters.Sizes:
+		m.clusters.list.Update(msg)
+	case clusters.Result:
+		return m.dialogs.Answer(msg)
+	case choicesMsg:
+		m.clusters.setKnown(msg)
+		if p, isOpen := m.dialogs.Top().(*palette.Palette); isOpen {
+			p.Refresh()
+		}
 	case terminal.Edited:
 		return verbs.AskEdited(*m.feed.Shown(), msg.Produce, nil)
-	case backend.Streamed:
-		if current := msg.Current(); current != nil {
-			return deliver{current}
-		}
 	case backend.Examined:
 		m.notice = notice{}
 		return msg.Show(m.cfg.Cluster)
-	case contract.Batch, contract.LogLines, contract.Configs, contract.Inspected, contract.Drills, contract.Lags,
-		contract.Faults, contract.Replanned:
-		return m.router.broadcast(msg)
 	case contract.TopicDefaults, contract.Subjects, contract.SchemaRead:
 		return m.dialogs.Answer(msg)
-	case contract.Znodes:
-		return m.router.showZnodes(msg)
 	case ui.Toast:
 		return msg
 	default:
