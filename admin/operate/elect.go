@@ -87,6 +87,18 @@ func describeCutCandidates(s *admin.Snapshot, planned map[admin.TopicPartition]b
 		s.NameBrokers(slices.Sorted(maps.Keys(cut))), human.Plural(partitions, "partition"))
 }
 
+// MovesLeader reports whether an election of all partitions would give one of the brokers a leader.
+func MovesLeader(s *admin.Snapshot, to []int32) bool {
+	for _, t := range s.Topics {
+		for i := range t.Partitions {
+			if p := &t.Partitions[i]; len(p.Replicas) > 0 && slices.Contains(to, p.Replicas[0]) && needsElection(s, p) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // needsElection reports whether the preferred replica could lead a partition, but does not.
 func needsElection(s *admin.Snapshot, p *admin.Partition) bool {
 	if len(p.Replicas) == 0 || s.IsSilent(p.Replicas[0]) {

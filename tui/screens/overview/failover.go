@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/admin/operate"
 	"kdrill/cluster/fault"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
@@ -120,14 +121,21 @@ func (s *Screen) describeMeaning(f contract.Frame) (warning, meaning ui.Line) {
 		return warning, nil
 	}
 	meaning = ui.Styled(wording.MoodRole(s.meaning.Mood, themes.Good), s.meaning.Name).Text(" " + s.meaning.Value)
-	if s.meaning.Mood == fault.Plain && f.Access.NoWrites == "" && f.ShownDrill() == nil && s.hasMovedLeaders(f.Story.Together) {
+	if s.meaning.Mood == fault.Plain && f.Access.NoWrites == "" && f.ShownDrill() == nil && s.canElect {
 		meaning = append(meaning.Gap(1), ui.Hint("E", "moves the leaders back.")...)
 	}
 	return warning, meaning
 }
 
-func (s *Screen) hasMovedLeaders(faults []recovery.Account) bool {
-	return slices.ContainsFunc(faults, func(j recovery.Account) bool { return s.leaders[j.Broker].now < s.leaders[j.Broker].before })
+// electsFormerLeader reports whether an election would return a leader to a broker that has lost some in the story.
+func (s *Screen) electsFormerLeader(d *contract.Data) bool {
+	var former []int32
+	for i := range d.Story.Together {
+		if id := d.Story.Together[i].Broker; s.leaders[id].now < s.leaders[id].before && d.Snapshot.Serves(id) {
+			former = append(former, id)
+		}
+	}
+	return len(former) > 0 && operate.MovesLeader(d.Snapshot, former)
 }
 
 // titleOf names the pane of a story, which may be nil. A paused follower causes no failover.

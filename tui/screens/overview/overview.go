@@ -46,6 +46,7 @@ type Screen struct {
 	cardTopics []*admin.Topic
 	readRate   string     // it lasts as long as snapshots share their groups
 	meaning    fault.Fact // of the state after a fault
+	canElect   bool       // an election would undo the moves of leaders in the story
 	states     failover.States
 	leaders    leadersByBroker
 	changes    []failover.Change
@@ -181,6 +182,7 @@ func (s *Screen) Update(msg any) []ui.Request {
 	s.fillStates()
 	if d.Story != nil {
 		s.meaning = d.Story.Meaning(d.Counted, d.Health, d.Troubles)
+		s.canElect = s.electsFormerLeader(&d)
 	}
 	return s.readRecord()
 }
