@@ -21,9 +21,10 @@ const (
 	Out        // its broker does not work
 	Observer   // it is meant to stay out of the ISR
 	UnknownState
-	Paused    // its broker works, but does not fetch it
-	Stuck     // the same without a pause, while it is in the ISR
-	OutOfSync // its broker works, but it was not seen to copy records
+	Paused      // its broker works, but does not fetch it
+	PausedInISR // the same, before the leader has dropped it
+	Stuck       // the same without a pause, while it is in the ISR
+	OutOfSync   // its broker works, but it was not seen to copy records
 )
 
 var replicaLooks = [...]struct {
@@ -38,7 +39,8 @@ var replicaLooks = [...]struct {
 	Out:                {themes.Out, "out", themes.Bad},
 	Observer:           {"+", "observer", themes.Dim},
 	Paused:             {themes.Out, "paused", themes.Bad},
-	Stuck:              {themes.Out, "stuck", themes.Bad},
+	PausedInISR:        {themes.InSync, "paused", themes.Bad},
+	Stuck:              {themes.InSync, "stuck", themes.Bad},
 	OutOfSync:          {themes.Out, "out of sync", themes.Warn},
 	UnknownState:       {"?", "unknown", themes.Faint},
 }
@@ -73,6 +75,8 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 		return UnknownState
 	case b.Error != "" && (!isInSync || p.Offline()):
 		return Out
+	case isInSync && d.Snapshot.IsPaused(at, broker):
+		return PausedInISR
 	case d.Snapshot.IsPaused(at, broker):
 		return Paused
 	case isInSync && d.Snapshot.IsNotFetching(t.Name, p, broker):

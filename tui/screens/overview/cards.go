@@ -166,7 +166,9 @@ func describeShare(d *contract.Data, t *admin.Topic, broker int32) ui.Line {
 	for i := range t.Partitions {
 		counts[d.Replica(t, &t.Partitions[i], broker)]++
 	}
-	worstFirst := []contract.ReplicaState{contract.UnknownState, contract.Out, contract.Stuck, contract.OutOfSync, contract.CatchingUp}
+	worstFirst := []contract.ReplicaState{
+		contract.UnknownState, contract.Out, contract.Paused, contract.PausedInISR, contract.Stuck, contract.OutOfSync, contract.CatchingUp,
+	}
 	for _, state := range worstFirst {
 		if counts[state] > 0 {
 			return ui.Styled(themes.Faint, fmt.Sprintf("%d %s", counts[state], state))

@@ -140,7 +140,7 @@ func (s scale) labels() (line ui.Line) {
 // bar draws a log: the records below the high watermark, those that wait for followers, and those that have to be deleted.
 func (s scale) bar(r replica, watermark int64) ui.Line {
 	role := r.state.Glyph().Role
-	if r.age > 0 || r.state == contract.Paused {
+	if r.age > 0 || r.state == contract.Paused || r.state == contract.PausedInISR {
 		role = themes.Border
 	}
 	kept := s.cells(r.end - r.surplus)
