@@ -3,6 +3,9 @@ package e2e
 import (
 	"testing"
 	"testing/synctest"
+
+	"kdrill/admin"
+	"kdrill/tui/testkit/uitest"
 )
 
 func TestTheCommandLineTakesRolesAndActions(t *testing.T) {
@@ -31,6 +34,22 @@ func TestTheCommandLineTakesRolesAndActions(t *testing.T) {
 				c.keys("enter")
 				c.sees(tt.want)
 			})
+		})
+	}
+}
+
+func TestATopicWithTheNameOfACommandIsTheSecondSuggestion(t *testing.T) {
+	for _, name := range []string{"users", "topic", "log"} {
+		synctest.Test(t, func(t *testing.T) {
+			d := uitest.Healthy()
+			d.Snapshot.Topics = []*admin.Topic{uitest.Topic(name, 3, 3, false)}
+			c := open(t, nil)
+			c.data(d)
+			c.keys(":")
+			c.typed(name)
+			c.seesLines(`> \w+ `, ` topic `+name+` +open this topic`)
+			c.keys("down", "enter")
+			c.sees("Topics > " + name)
 		})
 	}
 }

@@ -95,8 +95,30 @@ func (p *Palette) suggestions() []suggestion {
 		}
 	}
 	list = append(list, p.suggestMore(value, known, len(list))...)
+	if !has && p.isCommand(word) {
+		list = withNamesakesSecond(list, word)
+	}
 	p.of, p.made = value, list
 	return list
+}
+
+func (p *Palette) isCommand(word string) bool {
+	return slices.ContainsFunc(p.source.Commands(), func(o Command) bool { return slices.Contains(strings.Fields(o.Names), word) })
+}
+
+// withNamesakesSecond moves the topics, groups and others with the name of a command behind the first suggestion, which enter runs.
+// They show their own command, so that the rows differ.
+func withNamesakesSecond(list []suggestion, name string) []suggestion {
+	var namesakes, others []suggestion
+	for _, s := range list {
+		if s.text == name && s.line != name {
+			s.text, s.does = s.line, "open this "+s.does
+			namesakes = append(namesakes, s)
+		} else {
+			others = append(others, s)
+		}
+	}
+	return slices.Insert(others, 1, namesakes...)
 }
 
 // suggestMore returns what follows the completions of a text. isCommand is set if it is a command with an argument.
@@ -220,10 +242,8 @@ func (p *Palette) line(list []suggestion) string {
 	if typed == "" && p.at == 0 {
 		return ""
 	}
-	for _, o := range p.source.Commands() {
-		if p.at == 0 && slices.Contains(strings.Fields(o.Names), typed) {
-			return typed
-		}
+	if p.at == 0 && p.isCommand(typed) {
+		return typed
 	}
 	if len(list) == 0 || p.at == 0 && strings.Contains(typed, " /") { // a typed path needs no completion
 		return typed
