@@ -66,6 +66,39 @@ func (g Group) In(topic string) (part Group, reads bool) {
 	return part, len(part.Partitions) > 0
 }
 
+// WithAllPartitions returns a group with a row for each partition that its lag counts. A group has no row for a partition without a
+// commit and without a member, although MaybeUnread includes its records.
+func (s *Snapshot) WithAllPartitions(g *Group) *Group {
+	if g.MaybeUnread == 0 {
+		return g
+	}
+	all := *g
+	all.Partitions = nil
+	for rows := range g.ByTopic {
+		if t, exists := s.Topic(rows[0].Topic); exists && !rows[0].GivenUp {
+			for i := range t.Partitions {
+				if p := &t.Partitions[i]; len(rows) == 0 || rows[0].Partition != p.ID {
+					all.Partitions = append(all.Partitions, withoutCommit(t.Name, p))
+				} else {
+					all.Partitions, rows = append(all.Partitions, rows[0]), rows[1:]
+				}
+			}
+		}
+		all.Partitions = append(all.Partitions, rows...)
+	}
+	return &all
+}
+
+func withoutCommit(topic string, p *Partition) GroupLag {
+	row := GroupLag{Topic: topic, Partition: p.ID, Committed: -1, End: p.End, Lag: -1, PerSecond: -1, BehindMS: -1, Missed: -1}
+	if p.Start >= 0 && p.End >= 0 {
+		if row.MaybeUnread = max(0, p.End-p.Start); row.MaybeUnread == 0 {
+			row.Lag = 0
+		}
+	}
+	return row
+}
+
 // Of returns the partitions of one topic.
 func (g *Group) Of(topic string) []GroupLag {
 	first := sort.Search(len(g.Partitions), func(i int) bool { return g.Partitions[i].Topic >= topic }) // slices.BinarySearchFunc would copy each row

@@ -43,6 +43,34 @@ func (p GroupLag) Behind() string {
 // Behind formats the lag. It is a range, such as 9 to 379, if it depends on where members begin without a committed offset.
 func (g *Group) Behind() string { return lagRange(g.Lag, g.MaybeUnread) }
 
+// ExplainLag explains a lag that is a range. It returns "" for any other. The group must be from [Snapshot.WithAllPartitions].
+func (g *Group) ExplainLag() string {
+	partitions := 0
+	for i := range g.Partitions {
+		if g.Partitions[i].Committed < 0 {
+			partitions++
+		}
+	}
+	if g.Lag < 0 || g.MaybeUnread == 0 || partitions == 0 {
+		return ""
+	}
+	const text = "%s unread, up to %s more in %s without a commit"
+	return fmt.Sprintf(text, human.Count(g.Lag), human.Count(g.MaybeUnread), human.Plural(partitions, "partition"))
+}
+
+// TotalBehind formats the lag of all groups, as [Group.Behind] does for one.
+func (s *Snapshot) TotalBehind() string {
+	sum, whole := s.TotalLag()
+	if !whole {
+		return human.AtLeast(sum, whole)
+	}
+	var maybeUnread int64
+	for i := range s.Groups {
+		maybeUnread += s.Groups[i].MaybeUnread
+	}
+	return lagRange(sum, maybeUnread)
+}
+
 func lagRange(unread, maybeUnread int64) string {
 	if unread < 0 || maybeUnread == 0 {
 		return human.Count(unread)

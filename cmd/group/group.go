@@ -76,7 +76,7 @@ The rows below the tables compare writes and reads before and now. They come fro
 						OnlyMarkers bool `json:"only_markers,omitempty"`
 					}{g, found, append([]string{}, unjudged...), g.CurrentPast(), g.LagsOnlyByMarkers()})
 				}
-				printGroup(&a.Streams, g)
+				printGroup(&a.Streams, s.WithAllPartitions(g))
 				past := describePast(a, g)
 				found = withoutLines(found, past)
 				_, err = fmt.Fprint(a.Out, past, status.DescribeFindings(a.Out, found, s.At), status.DescribeUnjudged(a, unjudged, s))
@@ -168,6 +168,9 @@ func printGroup(w *cli.Streams, g *admin.Group) {
 		table.Add(cells...)
 	}
 	table.Print(w.Out)
+	if note := g.ExplainLag(); note != "" {
+		fmt.Fprintln(w.Out, "lag: "+note)
+	}
 	fmt.Fprint(w.Out, describeMarkers(g))
 	if g.Type == admin.Share && !slices.ContainsFunc(g.Partitions, func(p admin.GroupLag) bool { return p.InFlight != nil }) {
 		fmt.Fprintln(w.Err, "kdrill: records in flight are unknown, because Kafka reports them only as a metric: "+

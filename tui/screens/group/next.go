@@ -33,7 +33,7 @@ func (s *Screen) selected() *admin.GroupLag {
 	if !ok || s.group == nil || s.tab != lagTab {
 		return nil
 	}
-	rows := s.group.Of(at.Topic)
+	rows := s.listed.Of(at.Topic)
 	for i := range rows {
 		if rows[i].Partition == at.Partition {
 			return &rows[i]

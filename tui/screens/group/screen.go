@@ -35,6 +35,7 @@ type Screen struct {
 	tab    int
 	tables [tabs]ui.Table
 	group  *admin.Group // nil if it was not found
+	listed *admin.Group // the same with all rows of the lag tab
 	read   bool         // the groups have been read at least once
 
 	findings []*admin.Finding // of this group
@@ -144,7 +145,8 @@ func (s *Screen) onData(d contract.Data) []ui.Request {
 	if t := &s.tables[lagTab]; g.Type == admin.Share && t.Columns[len(t.Columns)-1].Title != inFlight.Title {
 		t.Columns = append(t.Columns, inFlight)
 	}
-	s.tables[lagTab].SetRows(s.lagRows(g, d), d.Now, d.Page)
+	s.listed = d.Snapshot.WithAllPartitions(g)
+	s.tables[lagTab].SetRows(s.lagRows(s.listed, d), d.Now, d.Page)
 	s.tables[membersTab].SetRows(s.memberRows(), d.Now, d.Page)
 	requests := s.readNext(false)
 	if !s.chart.asked {
@@ -236,6 +238,9 @@ func (s *Screen) draw(f contract.Frame) string {
 	}
 	if d := s.latestDeparture(); d != nil && s.tab == lagTab {
 		list.Above = append(list.Above, answerLine(d, f.Now).Wrap(f.Width-ui.Border-ui.Indent)...)
+	}
+	if note := s.listed.ExplainLag(); note != "" && s.tab == lagTab {
+		list.Above = append(list.Above, ui.Line{}.Dim("lag: ").Text(note).Wrap(f.Width-ui.Border-ui.Indent)...)
 	}
 	return list.Draw(f)
 }

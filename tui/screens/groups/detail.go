@@ -17,6 +17,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	if !ok {
 		return
 	}
+	g = d.Snapshot.WithAllPartitions(g)
 	found := d.Findings().ByGroup[g.ID]
 	d.Text(ui.Titled(g.ID), panes.MediumPane, func(p *panes.Sheet) { addFacts(p, g, found) })
 	d.Table("Lag by partition", len(g.Partitions), partitionRows(d, g), partitionColumns...)
@@ -35,6 +36,7 @@ func addFacts(p *panes.Sheet, g *admin.Group, found []*admin.Finding) {
 		kind := wording.FindingKind(f)
 		p.Note(kind.Role, kind.Text+": "+f.Summary)
 	}
+	p.Fact("lag", g.ExplainLag(), themes.Text)
 	p.Fact("state", g.State, themes.Text)
 	p.Fact("type", strings.TrimSpace(g.Type+" "+g.Epochs()), themes.Text)
 	p.Fact("assignor", g.Protocol, themes.Text)

@@ -118,12 +118,13 @@ func row(g *admin.Group, f *admin.Finding, d contract.Data) ui.Row {
 	} else {
 		trend = wording.WithFinding(trend, g.Trend, f)
 	}
+	partitions := len(d.Snapshot.WithAllPartitions(g).Partitions)
 	return ui.Row{ID: g.ID, Old: age > 0, Cells: []ui.Cell{
 		{Text: g.ID, Role: themes.Strong},
 		{Text: g.Type, Role: themes.Dim},
 		{Text: wording.State(g), Role: stateRole(g.State)},
 		{Text: human.Count(g.MemberCount()), Order: float64(g.MemberCount())},
-		{Text: human.Count(int64(len(g.Partitions))), Role: themes.Dim, Order: float64(len(g.Partitions))},
+		{Text: human.Count(int64(partitions)), Role: themes.Dim, Order: float64(partitions)},
 		{Text: g.Behind(), Order: float64(g.Lag)},
 		wording.Delay(g.Delay()),
 		trend,
@@ -173,7 +174,7 @@ func describeTotals(s *admin.Snapshot) (line ui.Line) {
 	if rebalancing > 0 {
 		line = line.Add(themes.Warn, fmt.Sprintf("%d rebalancing", rebalancing)).Gap(3)
 	}
-	return line.Dim("lag ").Text(human.AtLeast(s.TotalLag()))
+	return line.Dim("lag ").Text(s.TotalBehind())
 }
 
 // Keys implements contract.Screen.
