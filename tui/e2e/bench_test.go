@@ -132,6 +132,12 @@ func BenchmarkOverview(b *testing.B) {
 		m.Update(tea.KeyPressMsg{Code: 'k', Text: "k"})
 		return m
 	})
+	measure("switch", func(m *tui.Model) *tui.Model {
+		m.Update(tea.KeyPressMsg{Code: '2', Text: "2"})
+		m.Draw()
+		m.Update(tea.KeyPressMsg{Code: '1', Text: "1"})
+		return m
+	})
 	measure("snapshot", func(m *tui.Model) *tui.Model {
 		next := *s
 		next.Groups = slices.Clone(s.Groups)

@@ -30,6 +30,7 @@ type Screen struct {
 	table   ui.Table
 	kraft   bool
 	members []admin.Coordinator
+	losses  panes.LossCache
 }
 
 var _ interface {
@@ -331,7 +332,7 @@ func (s *Screen) about(d *panes.Detail) {
 	}
 	name := s.name(c)
 	d.Text(panes.Named(name, c.Address), panes.MediumPane, func(p *panes.Sheet) { s.addFacts(p, c) })
-	d.VoterLosses(name, c)
+	d.VoterLosses(&s.losses, name, c)
 	addSessions(d, c)
 	d.Latest(func(e admin.Event) bool {
 		return e.Subject == name || e.Kind == admin.KindZooKeeperLeader || e.Kind == admin.KindQuorum

@@ -28,7 +28,7 @@ func (s *Screen) detail(d *panes.Detail) {
 	}
 	d.Text(panes.Named(n.Name, where), width, func(p *panes.Sheet) { s.addFacts(p, n) })
 	if d.Snapshot != nil {
-		addWork(d, n)
+		s.addWork(d, n)
 	}
 	d.Latest(func(e admin.Event) bool {
 		return !e.Internal() && (e.Subject == n.Name || e.Old == n.Name || e.New == n.Name)
@@ -36,17 +36,17 @@ func (s *Screen) detail(d *panes.Detail) {
 }
 
 // addWork adds what depends on a node.
-func addWork(d *panes.Detail, n contract.Node) {
+func (s *Screen) addWork(d *panes.Detail, n contract.Node) {
 	for _, c := range d.Snapshot.Coordinators {
 		if n.Coordinator && (c.Address == n.Address || d.Snapshot.NameOf(c.ID) == n.Name) {
-			d.VoterLosses(n.Name, c)
+			d.VoterLosses(&s.losses, n.Name, c)
 		}
 	}
 	if n.Coordinator {
 		return
 	}
 	if d.Snapshot.Serves(n.ID) {
-		d.Losses(n.Name, admin.Missing{ID: n.ID, Broker: true})
+		d.Losses(&s.losses, n.Name, admin.Missing{ID: n.ID, Broker: true})
 	}
 	if !d.Snapshot.Large() {
 		rows, total := led(d.Snapshot, n.ID, d.Height)

@@ -36,6 +36,7 @@ type Screen struct {
 	internal    map[int32]admin.Load // the partitions of internal topics, which the counts leave out as on the Overview
 	cpu         cpuMeter
 	restarts    restarts
+	losses      panes.LossCache
 }
 
 var _ interface {

@@ -11,19 +11,38 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
+// LossCache keeps the predicted losses of one snapshot, because each prediction visits all partitions. The zero value is empty.
+type LossCache struct {
+	of      *admin.Snapshot
+	effects map[string][]ui.Span // by the lost nodes
+}
+
+func (c *LossCache) describe(s *admin.Snapshot, nodes ...admin.Missing) []ui.Span {
+	if c.of != s {
+		c.of, c.effects = s, map[string][]ui.Span{}
+	}
+	key := fmt.Sprint(nodes)
+	effects, isKnown := c.effects[key]
+	if !isKnown {
+		effects = describeLoss(s, nodes...)
+		c.effects[key] = effects
+	}
+	return effects
+}
+
 // Losses adds a pane with the effect of losing a serving node, its host and its rack.
-func (d *Detail) Losses(name string, node admin.Missing) {
+func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
 	s := d.Snapshot
 	isKnown := s != nil && s.Problem == "" && len(s.WhyUnread(admin.UnreadTopics)) == 0
 	if !isKnown || !d.IsTall() {
 		return
 	}
 	names := []string{name}
-	effects := [][]ui.Span{describeLoss(s, node)}
+	effects := [][]ui.Span{cache.describe(s, node)}
 	for _, domain := range slices.Backward(d.DomainsOf(name)) {
 		if nodes := domain.Nodes(); len(nodes) > 1 {
 			names = append(names, d.nameLoss(domain, name))
-			effects = append(effects, describeLoss(s, nodes...))
+			effects = append(effects, cache.describe(s, nodes...))
 		}
 	}
 	pane := ui.Titled("If it fails now")
@@ -77,13 +96,13 @@ func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span)
 }
 
 // VoterLosses is [Detail.Losses] for a ZooKeeper node or a member of a KRaft quorum.
-func (d *Detail) VoterLosses(name string, c admin.Coordinator) {
+func (d *Detail) VoterLosses(cache *LossCache, name string, c admin.Coordinator) {
 	switch {
 	case c.Role == "" || c.Error != "":
 	case d.Snapshot.Mode == admin.ModeKRaft:
-		d.Losses(name, admin.Missing{ID: c.ID})
+		d.Losses(cache, name, admin.Missing{ID: c.ID})
 	default:
-		d.Losses(name, admin.Missing{ID: -1, Address: c.Address})
+		d.Losses(cache, name, admin.Missing{ID: -1, Address: c.Address})
 	}
 }
 
