@@ -32,7 +32,8 @@ func (s surveyor) assumeEnds(ctx context.Context, leader int32, partitions []*su
 	var hidden []fetched
 	for _, p := range partitions {
 		if errors.Is(p.err, kerr.OffsetNotAvailable) {
-			hidden = append(hidden, fetched{topicID: p.topicID, offset: p.start, check: epochCheck{partitionName: p.partitionName}, bounds: p})
+			check := epochCheck{partitionName: p.partitionName}
+			hidden = append(hidden, fetched{topicID: p.topicID, offset: p.start, check: check, bounds: p})
 		}
 	}
 	if len(hidden) == 0 {
