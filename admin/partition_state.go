@@ -297,7 +297,7 @@ func (j States) stalled(t *Topic, p *Partition) PartitionState {
 	c := j.in.Comparisons.Of(TopicPartition{t.Name, p.ID}, p.Leader)
 	for _, f := range c.Followers {
 		if c.StuckFor(f.Broker) > 0 && slices.Contains(p.ISR, f.Broker) {
-			return PartitionState{Condition: AwaitsFollower, Since: f.BehindSince, reason: notFetching, broker: f.Broker}
+			return PartitionState{Condition: AwaitsFollower, Since: c.WaitFor(f.Broker).From, reason: notFetching, broker: f.Broker}
 		}
 	}
 
@@ -306,13 +306,17 @@ func (j States) stalled(t *Topic, p *Partition) PartitionState {
 		f, isKnown := c.Follower(id)
 		return !isKnown || f.End <= p.End
 	}
+	state := PartitionState{Condition: AwaitsFollower, reason: unconfirmed}
 	switch {
 	case len(followers) == 0, slices.ContainsFunc(followers, mayLackRecords):
 		return causedBy(j.broker(p.Leader), AwaitsFollower, theBroker+" has new records, but the high watermark stands still")
 	case len(followers) == 1:
-		return causedBy(j.broker(followers[0]), AwaitsFollower, theBroker+" has not confirmed the last records")
+		state = causedBy(j.broker(followers[0]), AwaitsFollower, theBroker+" has not confirmed the last records")
 	}
-	return PartitionState{Condition: AwaitsFollower, reason: unconfirmed}
+	if state.Since.IsZero() {
+		state.Since = c.Standstill.From
+	}
+	return state
 }
 
 // Causes returns the brokers whose failure has put a partition into its state, as far as the snapshot shows them.

@@ -14,7 +14,12 @@ type ReplicaComparison struct {
 	Leader    int32
 	LeaderEnd int64
 	Followers []FollowerEnd // those that have answered
+	// Standstill is the current or a recent one during which the leader had later records, or zero.
+	Standstill Standstill
 }
+
+// Standstill is a time in which all readings of a busy partition had the same high watermark.
+type Standstill struct{ From, To time.Time }
 
 // FollowerEnd is a follower in a [ReplicaComparison].
 type FollowerEnd struct {
@@ -64,6 +69,25 @@ func (c ReplicaComparison) StuckFor(broker int32) time.Duration {
 func (c ReplicaComparison) IsStuck(broker int32) bool {
 	f, _ := c.Follower(broker)
 	return f.WasInISR && c.StuckFor(broker) >= StalledAfter
+}
+
+// StuckSince returns when the first stuck replica of a broker began to delay writes, or zero.
+func (s *Snapshot) StuckSince(broker int32) (since time.Time) {
+	for _, c := range s.Comparisons {
+		if from := c.WaitFor(broker).From; c.IsStuck(broker) && (since.IsZero() || from.Before(since)) {
+			since = from
+		}
+	}
+	return since
+}
+
+// WaitFor returns the standstill in which a follower has fallen behind. Without one, only From is known, from the comparisons.
+func (c ReplicaComparison) WaitFor(broker int32) Standstill {
+	f, _ := c.Follower(broker)
+	if c.Standstill.From.IsZero() || f.BehindSince.Before(c.Standstill.From) {
+		return Standstill{From: f.BehindSince}
+	}
+	return c.Standstill
 }
 
 // HasStuckFollower reports whether any replica of a broker is stuck.

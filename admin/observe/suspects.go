@@ -64,7 +64,8 @@ func hasStuckFollower(c admin.ReplicaComparison) bool {
 // drop a follower before that.
 func (w *world) hasUndecidedWait() bool {
 	h := &w.partitionHistory
-	return len(h.Stopped)+len(h.UnconfirmedSince) > 0 || slices.ContainsFunc(h.Comparisons, func(c admin.ReplicaComparison) bool {
+	mayWait := len(h.Stopped)+len(h.UnconfirmedSince)+len(w.blockedPartitions()) > 0
+	return mayWait || slices.ContainsFunc(h.Comparisons, func(c admin.ReplicaComparison) bool {
 		mayGetStuck := func(f admin.FollowerEnd) bool { return f.WasInISR && c.StuckFor(f.Broker) > 0 && !c.IsStuck(f.Broker) }
 		return slices.ContainsFunc(c.Followers, mayGetStuck)
 	})
@@ -87,6 +88,7 @@ func pausesIn(missing []admin.Missing) []admin.Missing {
 func (w *world) findSuspects(pauses []admin.Missing) []replicaSet {
 	paused, outOfSync := w.findPausedAndOutOfSync(pauses)
 	waiting := slices.AppendSeq(slices.Collect(maps.Keys(w.partitionHistory.Stopped)), maps.Keys(w.partitionHistory.UnconfirmedSince))
+	waiting = append(waiting, w.blockedPartitions()...)
 	slices.SortFunc(waiting, admin.TopicPartition.Compare) // beyond the limit, each round must take the same ones
 	slices.SortFunc(outOfSync, admin.TopicPartition.Compare)
 
@@ -144,6 +146,7 @@ func (w *world) noteComparisons(sets []replicaSet, ends logEnds, now time.Time) 
 				addFollower(&c, before, admin.FollowerEnd{Broker: id, End: end, WasInISR: slices.Contains(p.ISR, id)})
 			}
 		}
+		w.blameDropped(&c, p)
 		all = append(all, c)
 	}
 

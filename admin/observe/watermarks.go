@@ -23,10 +23,11 @@ func (w *world) noteLogEnds(broker int32, ends map[admin.TopicPartition]int64, n
 	since := w.partitionHistory.UnconfirmedSince
 	for at, end := range ends {
 		p := w.Partition(at)
-		if p == nil || p.Leader != broker || len(p.ISR) < 2 {
+		if p == nil || p.Leader != broker || len(p.ISR) < 2 || p.End < 0 || end <= p.End {
 			continue
 		}
-		if isAbove := p.End >= 0 && end > p.End; isAbove && since[at].IsZero() {
+		w.noteBlocked(at, p, end, now)
+		if since[at].IsZero() {
 			since[at] = now
 		}
 	}
@@ -34,10 +35,12 @@ func (w *world) noteLogEnds(broker int32, ends map[admin.TopicPartition]int64, n
 
 // noteWatermark compares a high watermark with the known one, before it replaces that. askedAt is the time of the request.
 func (w *world) noteWatermark(at admin.TopicPartition, watermark int64, askedAt time.Time) {
-	if p := w.Partition(at); p != nil && isBusy(p) && watermark == p.End {
-		w.partitionHistory.Stopped[at] = true
-	} else {
-		delete(w.partitionHistory.Stopped, at)
+	delete(w.partitionHistory.Stopped, at)
+	if p := w.Partition(at); p != nil && watermark == p.End {
+		w.noteStandstill(at, p, askedAt)
+		if isBusy(p) {
+			w.partitionHistory.Stopped[at] = true
+		}
 	}
 
 	since, isUnconfirmed := w.partitionHistory.UnconfirmedSince[at]

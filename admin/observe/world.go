@@ -229,6 +229,7 @@ func (w *world) snapshot(at time.Time) *admin.Snapshot {
 	w.remember(s)
 	w.addEnsemble(s)
 	w.partitionHistory.AddTo(s)
+	w.addStandstills(s)
 	w.configHistory.AddTo(s)
 	s.ReplicaEnds = w.brokerHistory.ReplicaEnds
 	s.FollowersHidden = w.brokerHistory.FollowersHidden

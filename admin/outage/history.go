@@ -60,11 +60,11 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 	if h.last != nil && s.Gap.To.After(h.last.At) {
 		h = h.WithGap(s.Gap)
 	}
-	h.confirmWaits(s)
 	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) {
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
 	}
+	h.confirmWaits(s)
 	h.confirmSilences(s)
 	h.noteSize(s, now)
 	h.From = cmp.Or(h.From, now)
@@ -129,21 +129,37 @@ func (h *History) confirmSilences(s *admin.Snapshot) {
 	}
 }
 
-// confirmWaits adds the waits for followers that their leaders have dropped before they counted as stuck.
+// confirmWaits adds the waits for stuck followers that their leaders have dropped before a state showed them.
 func (h *History) confirmWaits(s *admin.Snapshot) {
 	for i := 0; h.last != nil && i < len(s.Comparisons); i++ {
 		c := s.Comparisons[i]
 		at := c.TopicPartition
 		for _, f := range c.Followers {
-			if !c.IsStuck(f.Broker) || h.last.Comparisons.Of(at, c.Leader).IsStuck(f.Broker) {
-				continue
-			}
-			if end := s.DroppedAt(at, f.Broker); end.After(f.BehindSince) && len(h.Since(f.BehindSince).Of(at).Spans) == 0 {
-				wait := Span{Condition: admin.AwaitsFollower, From: f.BehindSince, To: end, Node: admin.NodeName(f.Broker)}
-				wait.Partitions = []admin.TopicPartition{at}
-				h.Spans = append(slices.Clip(h.Spans), wait)
+			dropped := s.DroppedAt(at, f.Broker)
+			wasKnown := h.last.Comparisons.Of(at, c.Leader).IsStuck(f.Broker) && !h.last.DroppedAt(at, f.Broker).IsZero()
+			if c.IsStuck(f.Broker) && !dropped.IsZero() && !wasKnown {
+				wait := c.WaitFor(f.Broker)
+				h.insertWait(at, f.Broker, wait.From, cmp.Or(wait.To, dropped))
 			}
 		}
+	}
+}
+
+// insertWait adds a wait that no span has. If the drop has left too few replicas in sync, the wait lasts until that span.
+func (h *History) insertWait(at admin.TopicPartition, follower int32, from, to time.Time) {
+	next := slices.IndexFunc(h.Spans, func(s Span) bool { return (s.IsOpen() || s.To.After(from)) && slices.Contains(s.Partitions, at) })
+	switch {
+	case next < 0:
+		next = len(h.Spans)
+	case h.Spans[next].Condition == admin.TooFewInSync && h.Spans[next].From.Sub(to) <= Polled:
+		to = h.Spans[next].From
+	case h.Spans[next].From.Before(to):
+		return
+	}
+	if to.Sub(from) > resolution {
+		wait := Span{Condition: admin.AwaitsFollower, From: from, To: to, Node: admin.NodeName(follower)}
+		wait.Partitions = []admin.TopicPartition{at}
+		h.Spans = slices.Insert(slices.Clip(h.Spans), next, wait)
 	}
 }
 

@@ -161,6 +161,9 @@ func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 	}
 
 	end := t.changedAt(at)
+	if !enters && end.Equal(t.now) {
+		end = t.lastSeen(open, at)
+	}
 	if enters && next.from.Before(end) && next.from.After(open.From) {
 		end = next.from
 	}
@@ -172,6 +175,16 @@ func (t *transition) endOf(open Span, at admin.TopicPartition) time.Time {
 		t.entering[at] = next
 	}
 	return end
+}
+
+// lastSeen returns the last reading of a standstill for a span that began with it, so that the span is a lower limit.
+func (t *transition) lastSeen(open Span, at admin.TopicPartition) time.Time {
+	if p, exists := t.s.Partition(at); exists {
+		if still := t.s.Comparisons.Of(at, p.Leader).Standstill; still.From.Round(resolution).Equal(open.From) {
+			return still.To.Round(resolution)
+		}
+	}
+	return t.now
 }
 
 // isOnlyAssumed reports whether a span is a wait for a paused follower that no reading has proved: its replicas were not compared, or

@@ -17,14 +17,33 @@ type Partitions struct {
 	periods   map[string]*writePeriod // by topic
 	deletedAt map[string]time.Time    // of the topics that were deleted lately
 
-	UnconfirmedSince map[admin.TopicPartition]time.Time // when a leader reported records above the known high watermark
-	Stopped          map[admin.TopicPartition]bool      // busy ones whose high watermark has not moved since the reading before
-	Comparisons      admin.ReplicaComparisons           // snapshots share the list
+	UnconfirmedSince map[admin.TopicPartition]time.Time  // when a leader reported records above the known high watermark
+	Stopped          map[admin.TopicPartition]bool       // busy ones whose high watermark has not moved since the reading before
+	Standstills      map[admin.TopicPartition]Standstill // those that last, or have just ended
+	Comparisons      admin.ReplicaComparisons            // snapshots share the list
 
 	FormerEnds  map[PartitionEpoch]admin.FormerEnd // those that are not verified yet
 	epochEnds   map[PartitionEpoch]epochEnd        // the responses that are still needed
 	truncations []admin.Truncation                 // oldest first; snapshots share the list
 	lostCommits []admin.LostCommit                 // by group and partition; snapshots share the list
+}
+
+// Standstill is an [admin.Standstill] with the state of its partition.
+type Standstill struct {
+	admin.Standstill
+	Watermark int64
+	Leader    int32
+	ISR       []int32   // at its beginning
+	BlockedAt time.Time // when the leader first reported records above the high watermark, or zero
+	LeaderEnd int64     // in its latest such report
+}
+
+// IsBlocked reports whether writes were seen to wait.
+func (s Standstill) IsBlocked() bool { return !s.BlockedAt.IsZero() }
+
+// Continues reports whether a partition still has the same leader and high watermark.
+func (s Standstill) Continues(p *admin.Partition) bool {
+	return s.Leader == p.Leader && s.Watermark == p.End
 }
 
 // PartitionEpoch is a leader epoch of a partition.
@@ -46,6 +65,7 @@ func NewPartitions(cluster *Cluster, brokers *Brokers) Partitions {
 		epochEnds:     map[PartitionEpoch]epochEnd{},
 
 		Stopped:          map[admin.TopicPartition]bool{},
+		Standstills:      map[admin.TopicPartition]Standstill{},
 		UnconfirmedSince: map[admin.TopicPartition]time.Time{},
 	}
 }
@@ -55,6 +75,7 @@ func (h *Partitions) Forget(topic string, at time.Time) {
 	delete(h.periods, topic)
 	h.deletedAt[topic] = at
 	maps.DeleteFunc(h.UnconfirmedSince, func(key admin.TopicPartition, _ time.Time) bool { return key.Topic == topic })
+	maps.DeleteFunc(h.Standstills, func(key admin.TopicPartition, _ Standstill) bool { return key.Topic == topic })
 	maps.DeleteFunc(h.FormerEnds, func(key PartitionEpoch, _ admin.FormerEnd) bool { return key.Topic == topic })
 	maps.DeleteFunc(h.epochEnds, func(key PartitionEpoch, _ epochEnd) bool { return key.Topic == topic })
 	h.truncations = withoutFunc(h.truncations, func(t admin.Truncation) bool { return t.Topic == topic })

@@ -387,3 +387,21 @@ func TestTheOutageOfAnIdlePauseBeginsWithTheFirstWrite(t *testing.T) {
 	o.react(6.8)
 	o.expectAnswer(t, "broker-2", "1 of 3 partitions took no writes for 4.2 s")
 }
+
+func TestTheFaultOfAStuckFollowerBeginsWithTheStandstill(t *testing.T) {
+	s := newStage()
+	s.status.Attached = new(cluster.Attached)
+	s.look(4, func() { s.partition(0, 3.5, 1, 1, 3) })
+	s.compare(5, 90, after(1))
+	s.now.Comparisons[0].Standstill = admin.Standstill{From: after(0), To: after(3)}
+	var all Symptoms
+	all.Add(s.last)
+	if got := all[0].Fault.At; !got.Equal(after(0)) {
+		t.Errorf("the console dates it at %v", got.Sub(start))
+	}
+
+	s.onEvent(admin.Event(s.recorded[0]))
+	if c := s.clocks[0]; !c.Fault.At.Equal(after(1)) || c.Unseen {
+		t.Errorf("the supervisor dates it at %v, with %+v", c.Fault.At.Sub(start), c.Times)
+	}
+}

@@ -249,7 +249,7 @@ func (t *Tracker) startClock(e admin.Event) {
 	}
 
 	before := t.last
-	if before != nil && before.At.After(e.At) {
+	if before != nil && before.At.After(e.At) && e.Scope != stuckScope { // that is dated back from the snapshot which shows it
 		before = nil
 	}
 	next := newClock(e, before, node)

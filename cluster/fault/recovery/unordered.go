@@ -48,12 +48,24 @@ func findSymptoms(s *admin.Snapshot, clocks []*Clock) (all []admin.Event) {
 		case b.History.AcceptsConnections && s.At.Sub(b.History.FailingSince) >= silentAfter:
 			all = append(all, unorderedFault(s.At, admin.NodeName(b.ID), silentNote))
 		case s.HasStuckFollower(b.ID):
-			e := unorderedFault(s.At, admin.NodeName(b.ID), "stopped fetching")
+			e := unorderedFault(afterClocks(s.StuckSince(b.ID), b.ID, clocks), admin.NodeName(b.ID), "stopped fetching")
 			e.Scope = stuckScope
 			all = append(all, e)
 		}
 	}
+	slices.SortStableFunc(all, func(a, b admin.Event) int { return a.At.Compare(b.At) })
 	return all
+}
+
+// afterClocks limits how far a broker's fault is dated back. Clocks stay sorted, and those of one broker do not overlap.
+func afterClocks(at time.Time, broker int32, clocks []*Clock) time.Time {
+	for _, c := range clocks {
+		at = later(at, c.Fault.At.Add(atOnce))
+		if c.Broker == broker {
+			at = later(at, c.OverAt)
+		}
+	}
+	return at
 }
 
 // checkSymptom notes when a silent broker answers again, or a stuck follower fetches.
