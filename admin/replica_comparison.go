@@ -84,7 +84,8 @@ func (s *Snapshot) StuckSince(broker int32) (since time.Time) {
 // WaitFor returns the standstill in which a follower has fallen behind. Without one, only From is known, from the comparisons.
 func (c ReplicaComparison) WaitFor(broker int32) Standstill {
 	f, _ := c.Follower(broker)
-	if c.Standstill.From.IsZero() || f.BehindSince.Before(c.Standstill.From) {
+	isEarlier := c.Standstill.From.Sub(f.BehindSince) > StalledAfter // a comparison may show it before a second reading does
+	if c.Standstill.From.IsZero() || isEarlier {
 		return Standstill{From: f.BehindSince}
 	}
 	return c.Standstill
