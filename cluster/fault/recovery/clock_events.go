@@ -63,6 +63,11 @@ func (c *Clock) onEvent(e admin.Event) {
 	}
 }
 
+// MayCause reports whether an event can be a step of the fault. A follower that does not fetch moves no leader.
+func (c *Clock) MayCause(e admin.Event) bool {
+	return !c.IsOfFollower() || (e.Kind != admin.KindLeader && e.Kind != admin.KindOffline)
+}
+
 // onNode takes an event of the node itself.
 func (c *Clock) onNode(e admin.Event, since time.Duration) {
 	switch e.Kind {

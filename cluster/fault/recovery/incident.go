@@ -177,7 +177,7 @@ func (i *Incident) effect(e admin.Event) {
 	stall := e.Kind == admin.KindWriteStall || e.Kind == admin.KindReadStall
 	i.measured(e)
 	isDuring := e.At.After(i.Fault.At) && (i.Open() || e.At.Add(-e.Stalled()).Before(i.OverAt))
-	if stall && isDuring || !stall && slices.Contains(i.IDs, e.Fault) {
+	if stall && isDuring || !stall && slices.Contains(i.IDs, e.Fault) && i.MayCause(e) {
 		i.Events = append(i.Events, e)
 	}
 	if i.Open() {
