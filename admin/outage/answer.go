@@ -46,6 +46,8 @@ type Answer struct {
 	IsOfElections bool `json:"of_elections,omitempty"`
 	// IsBesideOutage reports that the fault has stopped no partition, while others have failed. Older answers do not count those.
 	IsBesideOutage bool `json:"beside_outage,omitempty"`
+
+	PossibleLoss PossibleLoss `json:"possible_loss,omitempty"`
 }
 
 // IsOpen reports whether partitions still fail.
@@ -109,6 +111,7 @@ func (h History) Answer(f Fault, from, to time.Time) Answer {
 	}
 	a.IsBesideOutage = !a.HasOutage() && a.Already+a.ByOthers > 0
 	a.Total = max(a.Total, a.Stopped()+a.Already+a.ByOthers+a.Unknown)
+	a.PossibleLoss = h.possibleLoss(f)
 	h.doubtGaps(&a, f)
 	return a
 }

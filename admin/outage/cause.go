@@ -81,7 +81,7 @@ func (f Fault) outlasts(s *Span) bool {
 func (h History) ByFault(faults []Fault) []History {
 	d := division{faults: faults, each: make([]History, len(faults)), latest: map[admin.TopicPartition]ownership{}}
 	for i := range d.each {
-		d.each[i] = History{From: h.From, To: h.To, Gaps: h.Gaps, whole: h.Spans, sizes: h.sizes}
+		d.each[i] = History{From: h.From, To: h.To, Gaps: h.Gaps, whole: h.Spans, sizes: h.sizes, elections: h.elections}
 	}
 	for _, s := range h.Spans {
 		if len(faults) > 0 && (s.IsOpen() || !s.To.Before(faults[0].earliestEnd())) {

@@ -27,6 +27,9 @@ type History struct {
 	sizes    []Step // the number of partitions outside of internal topics
 	last     *admin.Snapshot
 	troubles admin.Troubles // of last
+
+	compared  admin.ReplicaComparisons // the latest of each partition, also after its leader has failed
+	elections []riskyElection
 }
 
 // Span has partitions that entered a condition together, and left it together.
@@ -60,6 +63,7 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 	if h.last != nil && s.Gap.To.After(h.last.At) {
 		h = h.WithGap(s.Gap)
 	}
+	h.noteElections(s, now)
 	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) {
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
@@ -188,7 +192,7 @@ func (h *History) trim() {
 // HasSameSpans reports whether nothing has changed since an earlier history, so that the results of its queries still hold.
 func (h History) HasSameSpans(earlier History) bool {
 	isSame := len(h.Spans) == len(earlier.Spans) && (len(h.Spans) == 0 || &h.Spans[0] == &earlier.Spans[0])
-	return isSame && len(h.sizes) == len(earlier.sizes) && len(h.Gaps) == len(earlier.Gaps)
+	return isSame && len(h.sizes) == len(earlier.sizes) && len(h.Gaps) == len(earlier.Gaps) && slices.Equal(h.elections, earlier.elections)
 }
 
 // HasSameAnswers reports whether the answers of an earlier history still hold. While a state is unknown, they hold for a second, because

@@ -17,7 +17,7 @@ func (h History) Where(matches func(*Span) bool) History {
 			spans = append(spans, h.Spans[i])
 		}
 	}
-	return History{Spans: spans, From: h.From, To: h.To, Gaps: h.Gaps, whole: h.whole, sizes: h.sizes}
+	return History{Spans: spans, From: h.From, To: h.To, Gaps: h.Gaps, whole: h.whole, sizes: h.sizes, elections: h.elections}
 }
 
 // In returns the spans with one of some conditions.

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"time"
 
 	"kdrill/admin"
@@ -56,7 +57,9 @@ func (a *Account) doubtCalm() {
 	}
 	areTimesKnown := !a.Late && !a.Answer.HasGap
 	if !a.Answer.HasOutage() && lost > 0 && a.Outage >= notable && areTimesKnown {
-		a.Answer = outage.OfElections(a.Answer.Total, lost, a.Outage)
+		elections := outage.OfElections(a.Answer.Total, lost, a.Outage)
+		elections.PossibleLoss = a.Answer.PossibleLoss
+		a.Answer = elections
 	}
 }
 
@@ -98,7 +101,15 @@ func (c *Clock) Words(now time.Time) outage.Words {
 	default:
 		words.Main = "its leaders moved, but clients may have waited for the old ones"
 	}
+	if note := possibleLosses[c.Answer.PossibleLoss]; note != "" && c.Marked() && c.Loss().IsZero() { // no log will show a truncation
+		words.Notes = slices.Insert(words.Notes, 0, note)
+	}
 	return words.WithLoss(c.Loss())
+}
+
+var possibleLosses = map[outage.PossibleLoss]string{
+	outage.LeaderWasBehind: "loss with acks=1 unknown",
+	outage.UncleanElection: "unclean election: loss unknown",
 }
 
 // StatedDuration returns the longest outage that [Clock.Words] states, or 0.
