@@ -8,7 +8,6 @@ package outage
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -78,18 +77,11 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 	return h
 }
 
-// Size returns the number of partitions outside of internal topics. Topics are sorted, so those with two underscores are adjacent.
+// Size returns the number of partitions outside of internal topics.
 func Size(s *admin.Snapshot) int {
-	const prefix = "__"
 	size := s.PartitionCount()
-	first, _ := slices.BinarySearchFunc(s.Topics, prefix, admin.ByName)
-	for _, t := range s.Topics[first:] {
-		if !strings.HasPrefix(t.Name, prefix) {
-			break
-		}
-		if admin.IsInternalTopic(t.Name) {
-			size -= len(t.Partitions)
-		}
+	for _, t := range s.InternalTopics() {
+		size -= len(t.Partitions)
 	}
 	return size
 }
