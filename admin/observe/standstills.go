@@ -19,24 +19,33 @@ const dropShowsWithin = 5 * time.Second
 // noteStandstill takes a reading in which the high watermark has not moved. Until the leader has records above it, the producers may
 // only have paused, so the standstill begins again with each reading.
 func (w *world) noteStandstill(at admin.TopicPartition, p *admin.Partition, askedAt time.Time) {
-	all := w.partitionHistory.Standstills
-	if known := all[at]; known.IsBlocked() && known.Continues(p) {
-		if len(p.ISR) > 1 && w.Topics[at.Topic].ISRShortfall(p) == "" { // otherwise writes no longer wait for a follower
-			known.To = askedAt
-			all[at] = known
-		}
-		return
-	}
-	if !isBusy(p) {
+	h := &w.partitionHistory
+	known := h.Standstills[at]
+	switch isKnown := known.IsBlocked() && known.Continues(p); {
+	case isKnown && len(p.ISR) > 1 && w.Topics[at.Topic].ISRShortfall(p) == "": // otherwise writes no longer wait for a follower
+		known.To = askedAt
+	case !isKnown && isBusy(p):
+		known = w.newStandstill(at, p, askedAt)
+	default:
 		return
 	}
 
+	h.Standstills[at] = known
+	if known.IsBlocked() && askedAt.Sub(known.BlockedAt) >= admin.LateAfter { // the records of a burst are confirmed sooner
+		h.Waits[at] = known
+	}
+}
+
+func (w *world) newStandstill(at admin.TopicPartition, p *admin.Partition, askedAt time.Time) history.Standstill {
 	from := askedAt
 	if times := w.EndsAt[at.Topic]; int(at.Partition) < len(times) && askedAt.Sub(times[at.Partition]) < admin.StalledAfter {
 		nextWrite := times[at.Partition].Add(time.Duration(float64(time.Second) / p.PerSecond)) // nothing waits before it
 		from = slices.MinFunc([]time.Time{nextWrite, askedAt}, time.Time.Compare)
 	}
-	all[at] = history.Standstill{Standstill: admin.Standstill{From: from, To: askedAt}, Watermark: p.End, Leader: p.Leader, ISR: p.ISR}
+	return history.Standstill{
+		Standstill: admin.Standstill{From: from, To: askedAt}, Watermark: p.End, Leader: p.Leader, ISR: p.ISR,
+		BlockedAt: w.partitionHistory.UnconfirmedSince[at], LeaderEnd: w.partitionHistory.Comparisons.Of(at, p.Leader).LeaderEnd,
+	}
 }
 
 // noteBlocked takes the end of a leader's log, which is above the high watermark.
@@ -54,8 +63,8 @@ func (w *world) noteBlocked(at admin.TopicPartition, p *admin.Partition, leaderE
 
 // blameDropped marks the followers as stuck that a leader has dropped after a standstill, unless they have copied later records.
 func (w *world) blameDropped(c *admin.ReplicaComparison, p *admin.Partition) {
-	known := w.partitionHistory.Standstills[c.TopicPartition]
-	if !known.IsBlocked() || !known.To.After(known.BlockedAt) || known.Leader != p.Leader { // a burst is confirmed by the next reading
+	known, hasWaited := w.partitionHistory.Waits[c.TopicPartition]
+	if !hasWaited || known.Leader != p.Leader {
 		return
 	}
 	for i, f := range c.Followers {
@@ -66,29 +75,25 @@ func (w *world) blameDropped(c *admin.ReplicaComparison, p *admin.Partition) {
 	}
 }
 
-// blockedPartitions returns the partitions in which writes wait, or have just waited.
-func (w *world) blockedPartitions() (all []admin.TopicPartition) {
-	for at, known := range w.partitionHistory.Standstills {
-		if known.IsBlocked() {
-			all = append(all, at)
-		}
-	}
-	return all
-}
-
 // addStandstills gives the comparisons of a snapshot their standstills, because a reading may be later than its comparison.
 func (w *world) addStandstills(s *admin.Snapshot) {
-	all := w.partitionHistory.Standstills
-	maps.DeleteFunc(all, func(_ admin.TopicPartition, known history.Standstill) bool {
+	h := &w.partitionHistory
+	isOver := func(_ admin.TopicPartition, known history.Standstill) bool {
 		return s.At.Sub(known.To) > dropShowsWithin
-	})
-	if len(all) == 0 {
+	}
+	maps.DeleteFunc(h.Standstills, isOver)
+	maps.DeleteFunc(h.Waits, isOver)
+	if len(h.Standstills) == 0 {
 		return
 	}
 
 	s.Comparisons = slices.Clone(s.Comparisons)
 	for i, c := range s.Comparisons {
-		if known := all[c.TopicPartition]; known.IsBlocked() && known.Leader == c.Leader {
+		known, hasWaited := h.Waits[c.TopicPartition]
+		if !hasWaited {
+			known = h.Standstills[c.TopicPartition]
+		}
+		if known.IsBlocked() && known.Leader == c.Leader {
 			s.Comparisons[i].Standstill = known.Standstill
 		}
 	}

@@ -79,6 +79,9 @@ func TestTheStandstillBeforeADropIsTheOutageOfTheFollower(t *testing.T) {
 		"then below min ISR": {
 			3, []replicaReading{busy, held, held, refused}, "waits_for_follower from 100ms to 3s; too_few_in_sync from 3s", 0.1,
 		},
+		"the producer pauses before the metadata has the drop": {
+			2, []replicaReading{busy, held, held, held, resumed, resumed, dropped}, "waits_for_follower from 100ms to 3s; ", 0.1,
+		},
 		// An open transaction looks like a producer that stops or continues, because it does not hold back the high watermark.
 		"the producer stops": {2, []replicaReading{busy, busy, busy, busy, {10, 10, 10, true}, dropped}, "", -1},
 		"a burst":            {2, []replicaReading{busy, busy, {10, 50, 50, false}, {50, 50, 50, true}, {60, 60, 50, true}}, "", -1},
@@ -86,6 +89,25 @@ func TestTheStandstillBeforeADropIsTheOutageOfTheFollower(t *testing.T) {
 	} {
 		if got, since := playReadings(tt.minISR, tt.readings); got != tt.want || since != tt.stuckSince {
 			t.Errorf("%s: got %q and stuck since %v, want %q and %v", name, got, since, tt.want, tt.stuckSince)
+		}
+	}
+}
+
+func TestAComparisonMayPrecedeTheSecondReadingOfAStandstill(t *testing.T) {
+	start := time.Now()
+	at := admin.TopicPartition{Topic: "orders"}
+	w := newWorld(kclient.Config{})
+	w.change(at.Topic, 0, func(p *admin.Partition) {
+		*p = admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1, 2}, End: 5, PerSecond: 10}
+	})
+	w.reread(at.Topic, 0, start)
+	for second := range time.Duration(3) {
+		now := start.Add((second + 1) * time.Second)
+		w.noteLogEnds(1, map[admin.TopicPartition]int64{at: 6}, now.Add(-time.Millisecond))
+		w.noteWatermark(at, 5, now)
+		w.applyOffset(at.Topic, 0, latest, 5, now)
+		if got := w.partitionHistory.Standstills[at]; !got.IsBlocked() || got.To.Sub(got.From) != now.Sub(start)-100*time.Millisecond {
+			t.Fatalf("after %s: %+v", now.Sub(start), got)
 		}
 	}
 }

@@ -64,7 +64,7 @@ func hasStuckFollower(c admin.ReplicaComparison) bool {
 // drop a follower before that.
 func (w *world) hasUndecidedWait() bool {
 	h := &w.partitionHistory
-	mayWait := len(h.Stopped)+len(h.UnconfirmedSince)+len(w.blockedPartitions()) > 0
+	mayWait := len(h.Stopped)+len(h.UnconfirmedSince)+len(h.Waits) > 0
 	return mayWait || slices.ContainsFunc(h.Comparisons, func(c admin.ReplicaComparison) bool {
 		mayGetStuck := func(f admin.FollowerEnd) bool { return f.WasInISR && c.StuckFor(f.Broker) > 0 && !c.IsStuck(f.Broker) }
 		return slices.ContainsFunc(c.Followers, mayGetStuck)
@@ -88,7 +88,7 @@ func pausesIn(missing []admin.Missing) []admin.Missing {
 func (w *world) findSuspects(pauses []admin.Missing) []replicaSet {
 	paused, outOfSync := w.findPausedAndOutOfSync(pauses)
 	waiting := slices.AppendSeq(slices.Collect(maps.Keys(w.partitionHistory.Stopped)), maps.Keys(w.partitionHistory.UnconfirmedSince))
-	waiting = append(waiting, w.blockedPartitions()...)
+	waiting = slices.AppendSeq(waiting, maps.Keys(w.partitionHistory.Waits))
 	slices.SortFunc(waiting, admin.TopicPartition.Compare) // beyond the limit, each round must take the same ones
 	slices.SortFunc(outOfSync, admin.TopicPartition.Compare)
 

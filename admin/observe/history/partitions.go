@@ -19,7 +19,8 @@ type Partitions struct {
 
 	UnconfirmedSince map[admin.TopicPartition]time.Time  // when a leader reported records above the known high watermark
 	Stopped          map[admin.TopicPartition]bool       // busy ones whose high watermark has not moved since the reading before
-	Standstills      map[admin.TopicPartition]Standstill // those that last, or have just ended
+	Standstills      map[admin.TopicPartition]Standstill // the latest one, while it lasts or has just ended
+	Waits            map[admin.TopicPartition]Standstill // the latest of these in which writes have certainly waited
 	Comparisons      admin.ReplicaComparisons            // snapshots share the list
 
 	FormerEnds  map[PartitionEpoch]admin.FormerEnd // those that are not verified yet
@@ -66,6 +67,7 @@ func NewPartitions(cluster *Cluster, brokers *Brokers) Partitions {
 
 		Stopped:          map[admin.TopicPartition]bool{},
 		Standstills:      map[admin.TopicPartition]Standstill{},
+		Waits:            map[admin.TopicPartition]Standstill{},
 		UnconfirmedSince: map[admin.TopicPartition]time.Time{},
 	}
 }
@@ -76,6 +78,7 @@ func (h *Partitions) Forget(topic string, at time.Time) {
 	h.deletedAt[topic] = at
 	maps.DeleteFunc(h.UnconfirmedSince, func(key admin.TopicPartition, _ time.Time) bool { return key.Topic == topic })
 	maps.DeleteFunc(h.Standstills, func(key admin.TopicPartition, _ Standstill) bool { return key.Topic == topic })
+	maps.DeleteFunc(h.Waits, func(key admin.TopicPartition, _ Standstill) bool { return key.Topic == topic })
 	maps.DeleteFunc(h.FormerEnds, func(key PartitionEpoch, _ admin.FormerEnd) bool { return key.Topic == topic })
 	maps.DeleteFunc(h.epochEnds, func(key PartitionEpoch, _ epochEnd) bool { return key.Topic == topic })
 	h.truncations = withoutFunc(h.truncations, func(t admin.Truncation) bool { return t.Topic == topic })
