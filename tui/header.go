@@ -89,19 +89,21 @@ func (h header) particulars() (all []string) {
 // badge draws the verdict in at most width cells.
 func (h header) badge(width int) ui.Line {
 	width = min(width-2, max(h.width*2/3, 40))
-	level, reasons, role := h.verdict(width)
+	loss, isCertain := "", false
 	if story := h.feed.Shown().Story; story != nil && h.feed.ShowsLoss() {
-		loss, isCertain := recovery.NameLosses(story.Together)
-		switch {
-		case loss == "":
-		case role == themes.GoodBadge:
-			level, role = loss, themes.WarnBadge
-		default:
-			level = loss + "; " + level
-		}
-		if isCertain {
-			role = themes.BadBadge
-		}
+		loss, isCertain = recovery.NameLosses(story.Together)
+	}
+
+	level, reasons, role := h.verdict(width, isCertain)
+	switch {
+	case loss == "":
+	case role == themes.GoodBadge:
+		level, role = loss, themes.WarnBadge
+	default:
+		level = loss + "; " + level
+	}
+	if isCertain {
+		role = themes.BadBadge
 	}
 	return ui.Styled(role, " "+fitVerdict(level, reasons, width)+" ")
 }
@@ -134,7 +136,7 @@ func (h header) nameRole() themes.Role {
 }
 
 // verdict describes the cluster. Next to findings, it claims no more than that the brokers are up.
-func (h header) verdict(width int) (level, reasons string, role themes.Role) {
+func (h header) verdict(width int, namesLoss bool) (level, reasons string, role themes.Role) {
 	s := h.feed.Shown().Snapshot
 	switch {
 	case h.feed.IsStopped():
@@ -152,7 +154,7 @@ func (h header) verdict(width int) (level, reasons string, role themes.Role) {
 	}
 	health := h.feed.Shown().Health
 	failing := countFailing(h.feed.Shown(), width-len(health.Level)-len(": "))
-	urgent, risks := countFindings(h.feed.Shown())
+	urgent, risks := countFindings(h.feed.Shown(), namesLoss)
 	role = themes.WarnBadge
 	if urgent > 0 || health.Level == admin.Broken {
 		role = themes.BadBadge
@@ -248,15 +250,18 @@ func (h header) freshness() ui.Line {
 	return nil
 }
 
-// countFindings counts the findings that are not muted.
-func countFindings(d *contract.Data) (urgent, risks int) {
-	shown := d.Findings().Folded
-	for _, f := range shown {
-		if f.Urgent {
+// countFindings counts the findings that are not muted. A loss that the header names is no further problem.
+func countFindings(d *contract.Data, namesLoss bool) (urgent, risks int) {
+	for _, f := range d.Findings().Folded {
+		switch {
+		case namesLoss && f.Kind == admin.Truncated:
+		case f.Urgent:
 			urgent++
+		default:
+			risks++
 		}
 	}
-	return urgent, len(shown) - urgent
+	return urgent, risks
 }
 
 // moveBadge returns the progress of a plan for the header.

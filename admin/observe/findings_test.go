@@ -203,7 +203,7 @@ func TestAStuckPartitionIsFoundWithinAMinute(t *testing.T) {
 	d := newDay()
 	d.play(160, stuckAt(1000))
 	f := d.finding(t, admin.Stuck, "billing")
-	if f.Summary != "orders/1 at offset 1000, on app" || !f.Urgent || d.now.Sub(f.Since).Round(10*time.Second) != time.Minute {
+	if f.Summary != "orders/1 at offset 1000, on member app" || !f.Urgent || d.now.Sub(f.Since).Round(10*time.Second) != time.Minute {
 		t.Errorf("%+v", f)
 	}
 	if behind := d.last.Groups[0].Partitions[1].Delay(); behind < 59*time.Second || behind > 61*time.Second {
@@ -350,7 +350,7 @@ func TestStuckPartitionOfGoneMemberIsNamedWithoutExcuse(t *testing.T) {
 	d.play(8, func(d *day) { d.write(10) })
 
 	got := d.finding(t, admin.Unconsumed, "billing").Summary
-	if !strings.HasPrefix(got, "orders/2 has not been read for 1m") || strings.Contains(got, "harmless") {
+	if !strings.HasPrefix(got, "orders/2 has had no commit for 1m") || strings.Contains(got, "harmless") {
 		t.Errorf("8 s after the last commit in the other partitions: %s", got)
 	}
 }

@@ -64,14 +64,14 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 			span(admin.Leaderless, 0, 52, 0), span(admin.StaleLeader, 52, 55, 0),
 		},
 		"2 of 4 partitions took no writes for at most 3.0 s: they lost their leader": {failover(0, 2, 0), failover(0, 3, 1)},
-		"1 of 4 partitions took no writes for at least 6.0 s: no leader; 1 more for at least 2.0 s": {
+		"1 of 4 partitions took no writes for at least 6.0 s: no leader; 1 other partition for at least 2.0 s": {
 			span(admin.ConditionUnknown, 0, 5, 0), span(admin.Leaderless, 5, 11, 0),
 			failover(0, 2, 1), span(admin.ConditionUnknown, 2, 9, 1),
 		},
 		"1 of 4 partitions took no writes for at least 8.0 s: no leader": {
 			span(admin.ConditionUnknown, 0, 1, 0), span(admin.Leaderless, 1, 9, 0),
 		},
-		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 more for 2.0 s": {
+		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 other partition for 2.0 s": {
 			failover(0, 2, 0, 1), span(admin.TooFewInSync, 2, 17, 0),
 		},
 		"1 of 4 partitions took no writes for 9.0 s: no leader":       {span(admin.Leaderless, 0, 5, 0), span(admin.Leaderless, 20, 29, 0)},
@@ -176,7 +176,7 @@ func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
 	each := h.ByFault(faults)
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader,
-		"2 of 4 partitions took no writes for 20.0 s: 1 partition went offline",
+		"2 of 4 partitions took no writes for 20.0 s: 1 of them went offline",
 		"2 of 4 partitions kept taking writes; 2 were failing already",
 	} {
 		if got := each[i].Answer(faults[i], start, after(40)).Words(h.To, false).String(); got != want {

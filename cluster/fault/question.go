@@ -56,7 +56,10 @@ func CostFirst(facts []Fact) []Fact {
 	return slices.SortedStableFunc(slices.Values(facts), func(a, b Fact) int { return rank(a) - rank(b) })
 }
 
-var noLeaderChanges = Fact{"leader changes", "none", Plain}
+var (
+	noLeaderChanges = Fact{"leader changes", "none", Plain}
+	noneOffline     = Fact{"offline", "none", Plain}
+)
 
 // Ask returns the question about an order. s is the current state of the cluster, nil if it is unknown.
 func Ask(o cluster.Order, status *cluster.Status, s *admin.Snapshot) (Question, error) {
@@ -161,6 +164,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		facts = append(facts, effect(f, extent))
 	}
 	if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
+		offline := len(b.Offline)
 		facts = append(facts, describeDataLoss(&b, s, members(running))...)
 		facts = append(facts, describeFailover(s)...)
 		facts = append(facts, describeSilent(s, members(running))...)
@@ -168,6 +172,9 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		facts = append(facts, shortages(b)...)
 		facts = append(facts, clients(f, running, b)...)
 		facts = append(facts, alsoMoves(b)...)
+		if i := slices.Index(facts, noneOffline); i >= 0 && offline > 0 {
+			facts[i].Value = "only until the unclean election"
+		}
 	}
 	if b.Quorum == nil && slices.ContainsFunc(running, Votes) {
 		return append(facts, Fact{"quorum", "unknown: kdrill does not see all " + s.Ensemble(), Warn})
@@ -288,10 +295,14 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		if b.Failover.IsOutage() {
 			needs = needsQuorum
 		}
-		facts = append(facts, Fact{"the cluster", "blocks acks=all writes " + needs + " in " + counted(waiting), Plain})
+		where := " in " + counted(waiting)
+		if len(b.BelowMinISR)+len(b.Offline) > 0 {
+			where = " in another " + counted(waiting)
+		}
+		facts = append(facts, Fact{"the cluster", "blocks acks=all writes " + needs + where, Plain})
 	}
 	if f.Verb == cluster.Pause || f.Verb == cluster.Hang {
-		return append(facts, Fact{"clients", "time out after " + unanswered(), Warn})
+		return append(facts, Fact{"clients", "open requests hang for " + unanswered(), Warn})
 	}
 	if len(waiting) > 0 && slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
 		facts = append(facts, Fact{"clients", "retries may add " + toFindLeaders(), Plain})
@@ -342,7 +353,7 @@ func shortages(b admin.Blast) (facts []Fact) {
 	case len(b.Offline) > 0:
 		facts = append(facts, Fact{"offline", some(b.Offline), Bad})
 	case len(b.Unknown) == 0 && b.Failover.State == admin.FailoverWorks:
-		facts = append(facts, Fact{"offline", "none", Plain})
+		facts = append(facts, noneOffline)
 	}
 	if len(b.OfflineGroups) > 0 {
 		facts = append(facts, Fact{"no coordinator", someGroups(b.OfflineGroups), Bad})

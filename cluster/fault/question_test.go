@@ -57,13 +57,13 @@ next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: time out after 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
+clients: open requests hang for 30 s with Java (request.timeout.ms), 60 s with librdkafka (socket.timeout.ms), 50 s with franz-go`},
 		{"no quorum, no failover", cluster.Kill, []string{"broker-3"}, []string{"coordinator-1", "coordinator-2"}, `Kill broker-3 (SIGKILL, pid 11)
 failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
 offline: 1 partition (+1 internal): orders/2
-the cluster: blocks acks=all writes until a quorum returns in 2 partitions (+2 internal)
+the cluster: blocks acks=all writes until a quorum returns in another 2 partitions (+2 internal)
 quorum: lost: only 1 of 3 ZooKeeper nodes would run; a failover needs 2`},
 		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11)
 quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed

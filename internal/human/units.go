@@ -124,7 +124,7 @@ func Seconds(d time.Duration) string {
 	case d < time.Second:
 		return fmt.Sprintf("%d ms", d.Milliseconds())
 	case d < time.Minute:
-		return fmt.Sprintf("%.1f s", d.Seconds())
+		return fmt.Sprintf("%.1f s", d.Truncate(time.Millisecond).Seconds()) // a duration that was stored in milliseconds looks the same
 	}
 	return d.Round(time.Second).String()
 }

@@ -112,7 +112,7 @@ func (d *Data) FaultLine() ui.Line {
 	line := ui.Styled(themes.Bad, c.What()).Dim(" " + human.Ago(max(now.Sub(c.Fault.At), 0)))
 	switch loss := c.Loss(); {
 	case !loss.IsZero():
-		return ui.Styled(themes.Bad, c.WhatBriefly()+": "+loss.String())
+		return ui.Styled(themes.Bad, loss.String()).Dim(" (" + c.WhatBriefly() + " " + human.Ago(max(now.Sub(c.Fault.At), 0)) + ")")
 	case c.Open():
 	case c.HasRebalanced():
 		line = ui.Styled(themes.Warn, c.What()+", group rebalanced after "+human.Seconds(c.Took()))

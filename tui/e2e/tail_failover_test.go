@@ -117,7 +117,7 @@ func TestTheTailFoldsAThousandPartitions(t *testing.T) {
 		}
 		c.happen(elections...)
 		c.seesLines("paid", "broker-2 now leads 500 partitions", "━━")
-		c.seesLines("Partitions", "999 +× no leader")
+		c.seesLines("Leader and writes", "999 +× no leader")
 	})
 }
 

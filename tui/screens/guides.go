@@ -32,15 +32,15 @@ var overviewGuide = guide{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or its replication"},
+			{"P", "pause it or its replication"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []Entry{
 			{"enter", "open the selection"},
 			{"l", "the log of the node"},
-			{"I", "what if it dies?"},
+			{"I", "preview its failure"},
 			{"F", "partitions with problems"},
-			{"!", "what happened?"},
+			{"!", "list the past faults"},
 		}},
 		{"Try", []Entry{
 			{"n", "create a topic"},
@@ -48,7 +48,7 @@ var overviewGuide = guide{
 			{"+", "start a reader or a writer"},
 			{"B", "the tutorial"},
 		}},
-		{"Findings", []Entry{
+		{"Problems", []Entry{
 			{"A", "list all"},
 			{"d", "evidence and advice"},
 			{"e", "repair"},
@@ -63,14 +63,14 @@ var nodesGuide = guide{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or its replication"},
+			{"P", "pause it or its replication"},
 			{"R", "start or restart it"},
 		}},
 		{"Look", []Entry{
 			{"l", "its log"},
 			{"e", "its configs"},
 			{"v", "partitions by broker"},
-			{"I", "what if it dies?"},
+			{"I", "preview its failure"},
 		}},
 		{"Change the cluster", []Entry{
 			{"n", "add a node"},
@@ -98,7 +98,7 @@ var logGuide = guide{
 		{"Fail the node", []Entry{
 			{"K", "kill it"},
 			{"X", "stop it cleanly"},
-			{"P", "pause it, or its replication"},
+			{"P", "pause it or its replication"},
 			{"R", "start or restart it"},
 		}},
 	},

@@ -61,10 +61,7 @@ func (g Group) Partitions() (names []string) {
 
 // Headline describes the waits in a sentence.
 func (g Group) Headline() string {
-	who, took := andMore(cmp.Or(g.Client, "-"), len(g.clients), "client"), human.Seconds(g.Took())
-	if g.Software != "" && g.Software != OwnClient {
-		who += " (" + g.Software + ")"
-	}
+	who, took := g.Who(), human.Seconds(g.Took())
 	if len(g.partitions) > 1 || len(g.clients) > 1 {
 		took = "up to " + took
 	}
@@ -74,10 +71,19 @@ func (g Group) Headline() string {
 	if g.Topic == "" {
 		return fmt.Sprintf("%s could not %s for %s", who, g.Does, took)
 	}
-	if g.Cluster {
-		who = "clients"
-	}
 	return fmt.Sprintf("%s could not %s %s for %s", who, g.Does, andMore(g.Partition.String(), len(g.partitions), "partition"), took)
+}
+
+// Who names the clients that have waited.
+func (g Group) Who() string {
+	if g.Cluster && g.Topic != "" {
+		return "clients"
+	}
+	who := andMore(cmp.Or(g.Client, "-"), len(g.clients), "client")
+	if g.Software != "" && g.Software != OwnClient {
+		who += " (" + g.Software + ")"
+	}
+	return who
 }
 
 func andMore(first string, n int, noun string) string {

@@ -21,7 +21,7 @@ func describeStandstill(out *Report, s *admin.Snapshot, g *admin.Group, all []st
 		signal.Summary = fmt.Sprintf("%s before its first commit", first.At())
 	}
 	if member := readerOf(g, first.GroupLag); member != "" {
-		signal.Summary += ", on " + member
+		signal.Summary += ", on member " + member
 	}
 	if len(all) > 1 {
 		signal.Summary += ", and " + human.More(len(all)-1, "partition")

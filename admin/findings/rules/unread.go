@@ -73,10 +73,11 @@ func findUnread(out *Report, s *admin.Snapshot, g *admin.Group) {
 // summarizeAbsence names the topic that is not read, or only the partition if the others stopped later.
 func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration) string {
 	past := g.History.Past
-	haveOthersCommitted := past != nil && past.InterruptedAt.IsZero() && past.LastCommit.Sub(g.At.Add(-away)) > admin.TrendOver
-	isOnlyStuck := wasStuck(oldest) && slices.ContainsFunc(g.Of(oldest.Topic), func(p admin.GroupLag) bool { return !wasStuck(&p) })
-	if haveOthersCommitted || isOnlyStuck {
+	if past != nil && past.InterruptedAt.IsZero() && past.LastCommit.Sub(g.At.Add(-away)) > admin.TrendOver {
 		return fmt.Sprintf("%s has not been read for %s", oldest.At(), human.Age(away))
+	}
+	if wasStuck(oldest) && slices.ContainsFunc(g.Of(oldest.Topic), func(p admin.GroupLag) bool { return !wasStuck(&p) }) {
+		return fmt.Sprintf("%s has had no commit for %s", oldest.At(), human.Age(away))
 	}
 	summary := fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away))
 	if stop := describeStop(g); stop != "" {

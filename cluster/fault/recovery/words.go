@@ -113,7 +113,7 @@ func (c *Clock) absence() string {
 	case c.InSync == 0:
 		return fmt.Sprintf("out for %s, in sync in %d of %d partitions", human.Seconds(away), c.Synced, c.ToSync)
 	}
-	return fmt.Sprintf("out for %s, then %s to catch up", human.Seconds(away), human.Seconds(c.InSync-c.Returned))
+	return fmt.Sprintf("it was away for %s, and caught up in %s", human.Seconds(away), human.Seconds(c.InSync-c.Returned))
 }
 
 func (c *Clock) isrVerdict() string {

@@ -131,7 +131,7 @@ func twoBrokersDie(s *studio) {
 	s.await(`Writes work`)
 	s.press("W", `\[ Stop \]`)
 	s.hold(time.Second)
-	s.press(enter, `Result of the measurement`)
+	s.press(enter, `Result of the test clients`)
 	s.picture("result")
 	s.press(enter, `Failover`)
 }

@@ -113,7 +113,7 @@ func fitCell(text string, width int) string {
 
 func (l *List) cellsOf(e Entry) cells {
 	if e.Name == l.current && !e.IsStopped {
-		e.State = "open here"
+		e.State = "current"
 	}
 	if size, isRead := l.sizes[e.Name]; isRead {
 		e.Details = strings.TrimPrefix(e.Details+", "+human.Bytes(size), ", ")

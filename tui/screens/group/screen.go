@@ -73,7 +73,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "end", Right: true, Min: 7, Priority: 7},
 		ui.Column{Title: "lag", Right: true, Min: 7},
 		ui.Column{Title: "behind", Right: true, Min: 6},
-		ui.Column{Title: "retention left", Right: true, Priority: 2},
+		ui.Column{Title: "oldest expires in", FormerTitle: "retention left", Right: true, Priority: 2},
 		ui.Column{Title: "trend", Min: 20, Max: 20, Priority: 1},
 		ui.Column{Title: "reading", Right: true, Min: 8, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
@@ -376,7 +376,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "show next record",
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "show record",
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
 		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
@@ -479,7 +479,7 @@ func retentionLeft(d contract.Data, p *admin.GroupLag) ui.Cell {
 	}
 	t, ok := d.Snapshot.Topic(p.Topic)
 	if ok && left > 0 && t.Retention.Bytes >= 0 && (t.Retention.Time < 0 || left+p.Delay() < t.Retention.Time-time.Minute) {
-		cell.Text += " (size limit)"
+		cell.Text += " (by size)"
 	}
 	return cell
 }

@@ -145,7 +145,7 @@ func (s *Screen) Keys() []ui.Key {
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.PlacementScreen}} },
 		},
 		ui.Key{
-			Keys: "I", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "what if", Not: noBrokers,
+			Keys: "I", Does: "what if the broker dies, or the marked ones? Nothing is changed", Hint: "preview failure", Not: noBrokers,
 			Act: func() []ui.Request {
 				return []ui.Request{ui.Open{Screen: contract.PlacementScreen, Arg: strings.Join(chosen, " ")}}
 			},

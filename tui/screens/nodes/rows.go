@@ -95,6 +95,10 @@ func (s *Screen) cells(n contract.Node) []ui.Cell {
 		return ui.Cell{Text: text, Order: order}
 	}
 
+	if n.Coordinator && n.Role != "" && s.data.Snapshot != nil && s.data.Snapshot.Mode != admin.ModeKRaft {
+		n.Role = "ZK " + n.Role // its name suggests a group coordinator
+	}
+
 	broker := !n.Coordinator
 	internal := s.internal[n.ID]
 	leads, holds := max(n.Leads-internal.Leads, 0), max(n.Holds-internal.Replicas, 0)

@@ -266,7 +266,7 @@ func describeNoFindings(d *contract.Data) string {
 		text = "No other problems found"
 	}
 	if pending := len(d.Snapshot.Judgement.Unjudged); pending > 0 {
-		text += " (" + human.Plural(pending, "health check") + " pending)"
+		text += " (not enough data for " + human.Plural(pending, "check") + ")"
 	}
 	return text
 }

@@ -66,13 +66,9 @@ func waveLines(f contract.Frame, waves []failover.Wave) (lines []ui.Line) {
 	roles := [...]themes.Role{
 		failover.LostLeader: themes.Bad, failover.NewLeader: themes.Changed, failover.Shrank: themes.Warn, failover.Grew: themes.Good,
 	}
-	countWidth := 0
-	for _, w := range waves {
-		countWidth = max(countWidth, len(human.Count(int64(w.Partitions))))
-	}
 	for _, w := range waves {
 		line := ui.Styled(themes.Faint, timeOf(f.Data, w.At)).Gap(2)
-		line = line.Add(roles[w.Kind], ui.Fit(human.Count(int64(w.Partitions)), countWidth, true)).Text(" " + ui.Clean(w.Text))
+		line = line.Text(ui.Clean(w.Lead)).Add(roles[w.Kind], human.Count(int64(w.Partitions))).Text(" " + ui.Clean(w.Text))
 		if f.Story != nil && w.At.Before(f.Story.Begin) {
 			line = ui.Styled(themes.Faint, line.String())
 		}

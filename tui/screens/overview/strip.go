@@ -26,7 +26,7 @@ func (s *Screen) stripSlot(f contract.Frame, hiddenTopics int) ui.Slot {
 		if isGoodNews := len(spare) > 0 && spare[0].Role == themes.Dim; isGoodNews && !f.Wide() { // the legend matters more
 			spare = nil
 		}
-		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, spare, legends(f.Data, hiddenTopics))
+		quorum := s.drawChips(f, quorumName(f.Snapshot), s.voters, spare, legends(f.Data, hiddenTopics, s.hasGaps(f.Snapshot)))
 		isOnClient := slices.ContainsFunc(s.clients, func(n contract.Node) bool { return s.isSelected(n.Name) })
 		p := &panes.Sheet{Frame: f.In(a)}
 		switch {
@@ -50,7 +50,7 @@ func quorumName(s *admin.Snapshot) string {
 }
 
 // legends returns the explanations of the glyphs, the longest first.
-func legends(d contract.Data, hiddenTopics int) []ui.Line {
+func legends(d contract.Data, hiddenTopics int, hasGaps bool) []ui.Line {
 	whole := wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
 	short := wording.Legend(contract.Leads, contract.InSync)
 	if d.Story != nil || d.Predicted != nil {
@@ -61,11 +61,22 @@ func legends(d contract.Data, hiddenTopics int) []ui.Line {
 		shortest = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.Out)
 	}
 	all := []ui.Line{whole, short, shortest, short[:5], nil}
+	if hasGaps {
+		absent := append(ui.Line{}.Gap(2), contract.NoReplica.Glyph()).Dim(" no replica")
+		all = slices.Insert(all, 0, slices.Concat(whole, absent), slices.Concat(short, absent))
+	}
 	if hiddenTopics > 0 {
 		more := ui.Styled(themes.Faint, human.Plural(hiddenTopics, "more topic")+"   ")
 		return append([]ui.Line{slices.Concat(more, whole), slices.Concat(more, short), slices.Concat(more, shortest)}, all...)
 	}
 	return all
+}
+
+// hasGaps reports whether the cards show a partition that a broker has no replica of. The first one of a topic decides.
+func (s *Screen) hasGaps(snapshot *admin.Snapshot) bool {
+	return snapshot != nil && slices.ContainsFunc(s.cardTopics, func(t *admin.Topic) bool {
+		return len(t.Partitions) > 0 && len(t.Partitions[0].Replicas) < len(snapshot.Brokers)
+	})
 }
 
 // describeSpare returns how many more nodes of the quorum may fail.

@@ -14,6 +14,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -100,7 +101,7 @@ func (s *Screen) row(t *admin.Topic, p *admin.Partition, state admin.PartitionSt
 	case state.Condition != admin.Works:
 		since = human.Unknown
 	}
-	isr := ui.Cell{Text: admin.IDs(p.ISR)}
+	isr := ui.Cell{Text: wording.ISR(p)}
 	why := state.Why()
 	if p.UnderReplicated() {
 		isr.Role = themes.Warn

@@ -28,7 +28,7 @@ func (s *Screen) Keys() []ui.Key {
 	page := max(s.data.Page-framing, 1)
 	keys := []ui.Key{
 		{
-			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Hint: "what if",
+			Keys: "right", Does: "what if the next rack, broker or host dies? Nothing is changed", Hint: "preview failure",
 			Act: func() []ui.Request { return s.turn(1) },
 		},
 		{Keys: "left", Does: "what if the previous one dies?", Act: func() []ui.Request { return s.turn(-1) }},

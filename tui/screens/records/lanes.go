@@ -93,7 +93,7 @@ func (l lane) remark() ui.Line {
 	case l.condition == admin.TooFewInSync:
 		return ui.Styled(themes.Bad, "below min ISR")
 	case l.condition == admin.AwaitsFollower:
-		return ui.Styled(themes.Warn, "awaits follower")
+		return ui.Styled(themes.Warn, "awaits ISR shrink")
 	case l.leader != l.former && l.former >= 0:
 		return ui.Styled(themes.Dim, "was "+admin.NodeName(l.former))
 	case l.inSync < l.of:
@@ -110,7 +110,7 @@ func (s *Screen) lanesSlot(f contract.Frame) ui.Slot {
 }
 
 func (s *Screen) drawLanes(f contract.Frame) string {
-	const leaderWidth, remarkWidth = len("x broker-10  "), len("  awaits follower")
+	const leaderWidth, remarkWidth = len("x broker-10  "), len("  awaits ISR shrink")
 	rows, partitions := max(f.Height-ui.Border, 1), len(s.shownPartitions())
 	nameWidth := partitionWidth
 	if partitions > rows {
@@ -225,5 +225,5 @@ func (s *Screen) headline(f *contract.Frame) ui.Line {
 	if story := s.story(); story != nil {
 		return story.Headline(f.Now, f.Width-ui.Border-ui.Margin)
 	}
-	return ui.Styled(themes.Strong, "Partitions").Dim("  leader and new records")
+	return ui.Styled(themes.Strong, "Leader and writes of each partition")
 }

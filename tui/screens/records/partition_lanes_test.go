@@ -25,7 +25,7 @@ func TestALaneShowsItsWorstState(t *testing.T) {
 		{laneState{leader: 1, former: 2, inSync: 2, of: 3}, themes.NewLeader, "broker-2"},
 		{laneState{leader: 1, former: -1}, themes.NewLeader, ""},
 		{laneState{leader: 1, former: 2, condition: admin.TooFewInSync}, themes.NewLeader, "min ISR"},
-		{laneState{leader: 1, former: 1, condition: admin.AwaitsFollower}, themes.Leader, "follower"},
+		{laneState{leader: 1, former: 1, condition: admin.AwaitsFollower}, themes.Leader, "ISR shrink"},
 		{laneState{leader: 1, former: 1, condition: admin.Leaderless}, themes.Out + " broker-1", ""},
 		{laneState{leader: -1, former: -1, condition: admin.Leaderless}, "no leader", ""},
 		{laneState{isMixed: true}, "various", ""},

@@ -9,6 +9,7 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -141,7 +142,7 @@ func isrCell(d *contract.Data, p *admin.Partition, condition admin.Condition) ui
 			return ui.Cell{Text: cmp.Or(admin.IDs(rest), "none"), Role: themes.Warn}
 		}
 	}
-	return ui.Cell{Text: admin.IDs(p.ISR), Role: isrRole(p, condition)}
+	return ui.Cell{Text: wording.ISR(p), Role: isrRole(p, condition)}
 }
 
 func isrRole(p *admin.Partition, condition admin.Condition) themes.Role {

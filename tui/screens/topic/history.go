@@ -161,9 +161,11 @@ func (s *Screen) historyLines(p *admin.Partition, width int) []ui.Line {
 	leaders, sizes := s.phases(p)
 	drawLeader := func(leader string, cells int) ui.Span { return s.leaderStroke(p, leader, cells) }
 	drawSize := func(size string, cells int) ui.Span { return s.isrStroke(p, size, cells) }
+	leader, size := leaders[len(leaders)-1].value, sizes[len(sizes)-1].value
+	width -= laneNameWidth + len(" broker-10")
 	return []ui.Line{
-		append(laneName("leader"), lane(leaders, s.data.Now, width-laneNameWidth, drawLeader)...),
-		append(laneName("ISR size"), lane(sizes, s.data.Now, width-laneNameWidth, drawSize)...),
+		append(laneName("leader"), lane(leaders, s.data.Now, width, drawLeader)...).Gap(1).Dim(leader),
+		append(laneName("ISR size"), lane(sizes, s.data.Now, width, drawSize)...).Gap(1).Dim(size),
 	}
 }
 
@@ -186,7 +188,7 @@ func (s *Screen) leaderStroke(p *admin.Partition, leader string, cells int) ui.S
 		role = themes.Changed
 	}
 	id := strings.TrimPrefix(leader, "broker-")
-	return stroke(role, themes.Works, cells, " "+leader+" ", " "+id+" ", id)
+	return stroke(role, themes.Works, cells, " "+leader+" ", " "+id+" ")
 }
 
 func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {
@@ -199,7 +201,7 @@ func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {
 	case n < len(p.Replicas):
 		role, glyph = themes.Warn, themes.Rule
 	}
-	return stroke(role, glyph, cells, " "+size+" of "+strconv.Itoa(len(p.Replicas))+" ", " "+size+" ", size)
+	return stroke(role, glyph, cells, " "+size+" of "+strconv.Itoa(len(p.Replicas))+" ", " "+size+" ")
 }
 
 func (s *Screen) timeOf(at time.Time) string { return s.data.Local(at).Format(time.TimeOnly) }

@@ -98,7 +98,11 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 		minimum = strconv.Itoa(t.MinISR)
 	}
 	shape := ui.Styled(themes.Dim, human.Plural(sum.Replicas, "replica")+", min ISR "+minimum)
-	content := ui.Plain(t.Holds() + "  " + human.Rate(t.PerSecond)).Gap(3)
+	content := ui.Plain(t.Holds())
+	if t.PerSecond >= 0 {
+		content = content.Text("  " + human.Rate(t.PerSecond))
+	}
+	content = content.Gap(3)
 	count := ui.Styled(themes.Dim, human.Plural(len(t.Partitions), "partition")+", ")
 	all := slices.Concat(content, count, shape)
 	help := ui.Hint("left right", "select a replica")

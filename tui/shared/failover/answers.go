@@ -27,9 +27,12 @@ type Answer struct {
 // Answers returns the answer to each fault of the story.
 func (s *Story) Answers(now time.Time) (all []Answer) {
 	for i := range s.Together {
-		a := &s.Together[i]
+		a := s.Together[i]
+		if len(s.Together) > 1 && a.Answer.IsBesideOutage { // the other answers explain those partitions
+			a.Answer.ByOthers = 0
+		}
 		all = append(all, Answer{
-			ID: a.Fault.Fault, Names: namesOf(a), Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
+			ID: a.Fault.Fault, Names: namesOf(&a), Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
 			Outlook: describeRecovery(&a.Joined, now),
 		})
 	}

@@ -42,13 +42,15 @@ func TestAnOldRateIsUnknown(t *testing.T) {
 	}
 }
 
+func waveText(w Wave) string { return fmt.Sprintf("%s%d %s", w.Lead, w.Partitions, w.Text) }
+
 func TestChangesFoldByBrokerOrRack(t *testing.T) {
 	s := &admin.Snapshot{}
 	for id := range int32(9) {
 		s.Brokers = append(s.Brokers, admin.Broker{ID: id + 1, Rack: string('a' + id/3)})
 	}
 	for want, lost := range map[string][]int32{
-		"ISR dropped broker-2": {2}, "ISRs dropped rack c": {7, 8, 9}, "ISRs shrank": {6, 7, 8},
+		"broker-2 left 1 ISR": {2}, "rack c left 3 ISRs": {7, 8, 9}, "3 ISRs shrank": {6, 7, 8},
 	} {
 		var events []admin.Event
 		for i, id := range lost {
@@ -56,7 +58,7 @@ func TestChangesFoldByBrokerOrRack(t *testing.T) {
 			events = append(events, e)
 		}
 		events = append(events, admin.Event{Kind: admin.KindISR, Subject: "__consumer_offsets/0", Old: "1,5", New: "1"})
-		if all := new(Waves).Of(events, s); len(all) != 1 || all[0].Text != want || all[0].Partitions != len(lost) {
+		if all := new(Waves).Of(events, s); len(all) != 1 || waveText(all[0]) != want {
 			t.Errorf("%+v, want %q", all, want)
 		}
 	}
@@ -78,12 +80,12 @@ func TestWavesGrowWithTheirEvents(t *testing.T) {
 	}{
 		{2, "2 leaders lost with broker-1 and 2"},
 		{3, "1 leader lost with broker-2; 1 leader moved to broker-3"},
-		{4, "1 ISR added broker-1; 1 leader lost with broker-2; 1 leader moved to broker-3"},
+		{4, "broker-1 joined 1 ISR; 1 leader lost with broker-2; 1 leader moved to broker-3"},
 		{1, "1 leader lost with broker-1"},
 	} {
 		var lines []string
 		for _, w := range waves.Of(events[:step.events], &admin.Snapshot{}) {
-			lines = append(lines, fmt.Sprint(w.Partitions, " ", w.Text))
+			lines = append(lines, waveText(w))
 		}
 		if got := strings.Join(lines, "; "); got != step.want {
 			t.Errorf("after %d events: %s", step.events, got)

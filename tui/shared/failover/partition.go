@@ -2,6 +2,7 @@ package failover
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -121,5 +122,9 @@ func (a Axis) Written(samples []traffic.Sample, shown time.Time, resultWidth int
 	if lanes == nil || samples[0].From.After(a.of.story.Begin) { // the screen was opened after the fault
 		return nil
 	}
-	return append(a.draw(lanes[0], 1)[0].Line().Gap(resultGap), ui.FirstFitting(resultWidth-resultGap, lanes[0].result...)...)
+	bars := a.draw(lanes[0], 1)[0].Line()
+	if strings.TrimSpace(bars.String()) == "" { // no reading lies within the axis
+		return nil
+	}
+	return append(bars.Gap(resultGap), ui.FirstFitting(resultWidth-resultGap, lanes[0].result...)...)
 }

@@ -27,7 +27,7 @@ var (
 		{"cut-off leader", themes.Bad, []admin.Condition{admin.StaleLeader}, false},
 		{"refused", themes.Bad, []admin.Condition{admin.TooFewInSync}, true},
 		{"awaits leader", themes.Warn, []admin.Condition{admin.AwaitsElection, admin.UnawareLeader}, true},
-		{"awaits follower", themes.Warn, []admin.Condition{admin.AwaitsFollower}, true},
+		{"awaits ISR shrink", themes.Warn, []admin.Condition{admin.AwaitsFollower}, true},
 		{"unknown", themes.Dim, []admin.Condition{admin.ConditionUnknown}, false},
 	}
 	stoppedKind       = stateKind{"no writes", themes.Warn, slices.Concat(waitingConditions, refusingKind.conditions), true}

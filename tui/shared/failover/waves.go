@@ -11,6 +11,7 @@ import (
 // Wave counts the changes of one kind that the user's partitions had at about one time.
 type Wave struct {
 	At         time.Time
+	Lead       string // the words before the number, such as "broker-2 left "
 	Partitions int
 	Text       string // leaders moved from broker-2 to broker-3
 	Kind       WaveKind
@@ -90,7 +91,8 @@ func extends(events, earlier []admin.Event) bool {
 func (w *Waves) latest(s *admin.Snapshot) (all []Wave) {
 	for kind := range w.current {
 		if one := &w.current[kind]; len(one.partitions) > 0 {
-			all = append(all, Wave{one.at, len(one.partitions), one.describe(WaveKind(kind), s), WaveKind(kind)})
+			lead, text := one.describe(WaveKind(kind), s)
+			all = append(all, Wave{At: one.at, Lead: lead, Partitions: len(one.partitions), Text: text, Kind: WaveKind(kind)})
 		}
 	}
 	return append(all, w.ended[:min(len(w.ended), maxWaves)]...)
@@ -155,7 +157,7 @@ func (w *wave) add(e *admin.Event, member waveMember, to int32) {
 	}
 }
 
-func (w *wave) describe(kind WaveKind, s *admin.Snapshot) string {
+func (w *wave) describe(kind WaveKind, s *admin.Snapshot) (lead, text string) {
 	plural := "s"
 	if len(w.partitions) == 1 {
 		plural = ""
@@ -163,21 +165,21 @@ func (w *wave) describe(kind WaveKind, s *admin.Snapshot) string {
 	from, to := nameBrokers(w.from, s), nameBrokers(w.to, s)
 	switch {
 	case kind == LostLeader:
-		return "leader" + plural + " lost with " + from
+		return "", "leader" + plural + " lost with " + from
 	case kind == Shrank && !w.isInAll(w.from, s):
-		return "ISR" + plural + " shrank"
+		return "", "ISR" + plural + " shrank"
 	case kind == Grew && !w.isInAll(w.to, s):
-		return "ISR" + plural + " expanded"
+		return "", "ISR" + plural + " expanded"
 	case kind == Shrank:
-		return "ISR" + plural + " dropped " + from
+		return from + " left ", "ISR" + plural
 	case kind == Grew:
-		return "ISR" + plural + " added " + to
+		return to + " joined ", "ISR" + plural
 	case w.returned == len(w.partitions):
-		return "preferred leader" + plural + " elected"
+		return "", "preferred leader" + plural + " elected"
 	case from == "", len(w.to) <= len(w.from):
-		return "leader" + plural + " moved to " + to
+		return "", "leader" + plural + " moved to " + to
 	}
-	return "leader" + plural + " moved from " + from
+	return "", "leader" + plural + " moved from " + from
 }
 
 // isInAll reports whether some brokers can be named for each partition: they share a rack, or each has changed in all partitions.

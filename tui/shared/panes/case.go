@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"fmt"
 	"slices"
 
 	"kdrill/admin"
@@ -80,8 +81,9 @@ func (d *Detail) Course(c play.Case) {
 // waitParts adds the headline of some waits, and a line for each part of the longest one.
 func (p *Sheet) waitParts(g waits.Group) {
 	headline := g.Headline()
-	if len(g.Partitions()) > 1 && !g.Cluster { // the others may have waited for a follower instead
-		headline += "; longest on " + g.Partition.String()
+	if len(g.Partitions()) > 1 && !g.Open { // the parts are those of one partition
+		const format = "%s could not %s %s; the longest wait was %s, on %s"
+		headline = fmt.Sprintf(format, g.Who(), g.Does, human.Counted(len(g.Partitions()), "partition"), human.Seconds(g.Took()), g.Partition)
 	}
 	p.Note(themes.Text, headline)
 

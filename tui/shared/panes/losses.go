@@ -40,7 +40,8 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
 	names := []string{name}
 	effects := [][]ui.Span{cache.describe(s, node)}
 	for _, domain := range slices.Backward(d.DomainsOf(name)) {
-		if nodes := domain.Nodes(); len(nodes) > 1 {
+		isDown := func(m admin.Missing) bool { return m.Broker && !s.Serves(m.ID) }
+		if nodes := slices.DeleteFunc(domain.Nodes(), isDown); len(nodes) > 1 {
 			names = append(names, d.nameLoss(domain, name))
 			effects = append(effects, cache.describe(s, nodes...))
 		}
@@ -50,7 +51,7 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
 		pane.Note = ui.Styled(themes.Dim, "without hidden topics")
 	}
 	d.Text(pane, MediumPane, func(p *Sheet) {
-		const mostName = 20
+		const mostName = 28
 		width := min(ui.Width(slices.MaxFunc(names, func(a, b string) int { return len(a) - len(b) })), mostName)
 		for i, label := range names {
 			for _, effect := range effects[i] {
@@ -111,7 +112,7 @@ func (d *Detail) nameLoss(domain admin.Domain, node string) string {
 	kind, _, _ := strings.Cut(domain.String(), " ")
 	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
 	if kind == "host" && d.IsLocal() && len(others) == 1 {
-		return "and " + others[0] + ", too"
+		return "together with " + others[0]
 	}
 	return "its whole " + kind
 }

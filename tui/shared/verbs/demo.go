@@ -20,7 +20,7 @@ func DemoKey(d contract.Data) ui.Key {
 	k.Act = func() []ui.Request {
 		action, title, verb := contract.Demo{}, "Start the demo shop", "Start"
 		text := "Four processes turn orders into payments and shipments, in three new topics. " +
-			"One process gets stuck: find it, and repair it. :demo removes the shop again."
+			"One process gets stuck: find it, and repair it. To remove the shop, type :demo again."
 		if slices.ContainsFunc(d.Status.Nodes, func(n cluster.NodeStatus) bool { return n.Demo }) {
 			action, title, verb = contract.Demo{Stop: true}, "Remove the demo shop", "Remove"
 			text = "Its processes stop. Its three topics are deleted with all records, and so are its groups."

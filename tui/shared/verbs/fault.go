@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"kdrill/admin"
 	"kdrill/cluster"
@@ -153,5 +154,11 @@ func CoordinatorKeys(d contract.Data, group, none string) []ui.Key {
 			coordinator = admin.NodeName(g.Coordinator)
 		}
 	}
-	return FaultKeysFor(d, "the broker that coordinates the group", coordinator, "group-coordinator:"+group, none)
+	keys := FaultKeysFor(d, "the broker that coordinates the group", coordinator, "group-coordinator:"+group, none)
+	for i := range keys {
+		if verb, isNamed := strings.CutSuffix(keys[i].Hint, " "+coordinator); isNamed { // the name would not show why it is this broker
+			keys[i].Hint = verb + " coordinator"
+		}
+	}
+	return keys
 }

@@ -27,6 +27,10 @@ func MeasureKey(d contract.Data, topic, not string) ui.Key {
 		Keys: "W", Does: "measure waits and losses with test clients", Hint: "measure",
 		Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
 	}
+	const roomForHint = 100
+	if d.Columns >= roomForHint {
+		k.Hint = "start clients"
+	}
 	if measuring(d) {
 		k.Does = "stop the test clients, and check for lost records"
 		k.Hint, k.Not = "stop clients", d.Access.NoWrites

@@ -18,7 +18,7 @@ import (
 // longest wait.
 func MeasuredPager(v *measure.Verdict, d *contract.Data) *ui.Pager {
 	chart := chartOf(v, d)
-	return &ui.Pager{Title: "Result of the measurement", Copy: v.String(), Lines: func(width int) []ui.Line {
+	return &ui.Pager{Title: "Result of the test clients", Copy: v.String(), Lines: func(width int) []ui.Line {
 		var lines []ui.Line
 		if chart != nil {
 			const maxLines = 10
@@ -91,8 +91,8 @@ func describeLongestWait(v *measure.Verdict, width int) []ui.Line {
 		return []ui.Line{ui.Styled(themes.Dim, "no waits reported")}
 	}
 	w := slices.MaxFunc(ofClients, func(a, b waits.Wait) int { return cmp.Compare(a.Seconds, b.Seconds) })
-	first := ui.Styled(themes.Dim, "longest wait ").Strong(human.Seconds(w.Took()))
-	lines := first.Text(": " + w.Client + " could not " + w.Does + " " + w.Partition.String()).Wrap(width)
+	first := ui.Styled(themes.Dim, "slowest "+w.Does+" ").Strong(human.Seconds(w.Took()))
+	lines := first.Text(": " + w.Client + " on " + w.Partition.String()).Wrap(width)
 	for _, part := range w.Parts {
 		lines = append(lines, ui.Plain(ui.Fit(human.Seconds(part.Took()), 9, true)).Dim("  "+part.Why))
 	}

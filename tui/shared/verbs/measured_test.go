@@ -19,7 +19,7 @@ func TestTheResultOfAMeasurementClaimsOnlyWhatWasMeasured(t *testing.T) {
 	writes := []measure.Answered{{At: start}, {At: start.Add(time.Minute)}}
 	killed := []admin.Event{{At: start, Kind: admin.KindFault, Subject: "broker-1", New: "kill", Fault: "f1"}}
 	for wanted, v := range map[string]measure.Verdict{
-		"No acknowledged record was lost.|acknowledged 900   consumed 900   lost 0|longest wait 2.5 s|broker-1 killed|waited 2.5 s": {
+		"No acknowledged record was lost.|acknowledged 900   consumed 900   lost 0|slowest write 2.5 s|broker-1 killed|waited 2.5 s": {
 			Verdict: measure.Held, Acknowledged: 900, Read: 900, Stalls: measure.Stalls{wait}, Writes: writes,
 		},
 		"Acknowledged records were lost.|lost 7":                     {Verdict: measure.Held, Lost: 7}, // acks=1 promises nothing

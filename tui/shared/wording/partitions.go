@@ -71,3 +71,11 @@ func Assignment(topics map[string][]int32) string {
 	}
 	return cmp.Or(strings.Join(texts, "  "), NoPartitions)
 }
+
+// ISR lists the replicas in sync. A single id would look like their number.
+func ISR(p *admin.Partition) string {
+	if len(p.ISR) == 1 && len(p.Replicas) > 1 {
+		return "only " + admin.IDs(p.ISR)
+	}
+	return admin.IDs(p.ISR)
+}
