@@ -14,7 +14,6 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/feed"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -167,7 +166,7 @@ func (h header) verdict(width int, namesLoss bool) (level, reasons string, role 
 	case health.Level != admin.Healthy:
 		return string(health.Level), health.Why, role
 	case len(waiting) > 0 && urgent == 0:
-		return waiting[0].Client + " cannot " + waiting[0].Does + failover.UnreadShare(&h.feed.Shown().Story.Clock, waiting[0]), "", role
+		return waiting[0].Client + " cannot " + waiting[0].Does + h.feed.Shown().Story.UnreadShare(waiting[0]), "", role
 	case urgent+risks > 0:
 		return countProblems(urgent, risks) + "; " + human.Plural(s.Members(), "broker") + " up", "", role
 	case len(s.Bugs)+len(s.Judgement.Bugs) > 0:

@@ -155,6 +155,10 @@ func supervised(d Data, s cluster.NodeStatus, held map[int32]admin.Load) Node {
 			}
 		case cluster.Stopped:
 			n.Look = themes.Dim
+		case cluster.Starting:
+			if s.Group != "" {
+				n.State = "joining its group"
+			}
 		}
 		n.Problem = s.Reason
 	}

@@ -11,7 +11,6 @@ import (
 	"kdrill/cluster"
 	"kdrill/internal/human"
 	"kdrill/themes"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -80,7 +79,7 @@ func (d *Data) describeUnread(g *admin.Group) ui.Cell {
 			failed[m.ID] = true
 		}
 	}
-	hasOtherCause := g.Rebalancing() || d.Health.Impaired()
+	hasOtherCause := g.Rebalancing() || d.Health.Impaired() && len(d.Troubles) > 0
 	if len(failed) == 0 || hasOtherCause {
 		return cell
 	}
@@ -121,7 +120,7 @@ func (d *Data) FaultLine() ui.Line {
 	}
 	if open := d.Story.Waiting(); len(open) > 0 {
 		w := slices.MinFunc(open, func(a, b waits.Wait) int { return a.From.Compare(b.From) })
-		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+failover.UnreadShare(c, w))
+		line = line.Gap(3).Add(themes.Bad, w.Client+" cannot "+w.Does+d.Story.UnreadShare(w))
 		line = line.Dim(" (" + human.Seconds(now.Sub(w.From)) + " so far)")
 	}
 	switch left := c.Left(now); {

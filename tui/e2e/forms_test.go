@@ -114,12 +114,12 @@ func sendSlowly(t *testing.T) (c *console, refuse func()) {
 	c.keys("3", "n")
 	c.typed("slow-one")
 	c.keys("ctrl+s")
-	c.sees("waiting for the cluster   1 change")
+	c.sees("1 change in progress")
 	return c, func() {
 		c.fake.fail = errors.New("no quorum")
 		close(c.fake.doing)
 		c.settle()
-		if got := c.screen(); strings.Contains(got, "waiting for the cluster") {
+		if got := c.screen(); strings.Contains(got, "in progress") {
 			t.Errorf("it still waits:\n%s", got)
 		}
 	}

@@ -91,7 +91,7 @@ var logGuide = guide{
 	Hints: "f / w K R",
 	Page: []Section{
 		{"Read", []Entry{
-			{"f", "pause, or follow"},
+			{"f", "freeze, or follow"},
 			{"/", "filter the lines"},
 			{"w", "save them"},
 		}},
@@ -249,7 +249,7 @@ var recordsGuide = guide{
 	Hints: "esc f F / enter o O p K P J t left right c a",
 	Page: []Section{
 		{"Read", []Entry{
-			{"f", "pause, or follow"},
+			{"f", "freeze, or follow"},
 			{"enter", "open the record"},
 			{"V", "raw, or as fields"},
 			{"L", "the latest of each key"},

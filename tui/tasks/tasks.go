@@ -196,13 +196,13 @@ func (t *Tasks) Lines() (lines []ui.Line) {
 		add("save", t.saving, " stops")
 	}
 	if t.judging != "" {
-		lines = append(lines, ui.Line{}.Gap(1).Strong("ending the measurement").Gap(3).Text(t.judging))
+		lines = append(lines, ui.Line{}.Gap(1).Strong("stopping the test clients").Gap(3).Text(t.judging))
 	}
 	if t.launching != "" {
 		lines = append(lines, ui.Line{}.Gap(1).Strong("starting").Gap(3).Text(t.launching))
 	}
 	if len(t.pending) > 0 {
-		lines = append(lines, ui.Line{}.Gap(1).Strong("waiting for the cluster").Gap(3).Text(human.Plural(len(t.pending), "change")))
+		lines = append(lines, ui.Line{}.Gap(1).Strong(human.Plural(len(t.pending), "change")+" in progress"))
 	}
 	return lines
 }

@@ -111,6 +111,11 @@ func (h History) Explain(w Wait) Wait {
 // explain gives each moment of a wait to the first period that contains it: those of the cluster come before those of the client, so that no
 // client is blamed for a time in which it could not have succeeded.
 func (h History) explain(w Wait, outages, probed []period) Wait {
+	isUnread := func(s Step) bool { return s.What == Unread && s.Partition != nil && *s.Partition == w.Partition }
+	if slices.ContainsFunc(w.Steps, isUnread) { // an outage without a known beginning would take all the time before its end
+		outages = slices.DeleteFunc(slices.Clone(outages), func(p period) bool { return p.from.IsZero() })
+	}
+
 	d := division{open: []period{{from: w.From, to: w.End()}}}
 	d.takeOutages(w, outages)
 	for _, p := range probed {
@@ -122,7 +127,7 @@ func (h History) explain(w Wait, outages, probed []period) Wait {
 		switch {
 		case s.What == Replaced:
 			d.take(period{to: s.At, Part: partOf(NoLeader)})
-		case s.What == Unread && s.Partition != nil && *s.Partition == w.Partition:
+		case isUnread(s):
 			d.take(period{Part: partOf(SessionTimeout)})
 		}
 	}

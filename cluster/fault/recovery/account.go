@@ -84,7 +84,7 @@ func (c *Clock) Words(now time.Time) outage.Words {
 	case c.Group != "" && c.IsReplaced:
 		return outage.Words{Main: "group " + c.Group + " got no records from " + c.source() + " until the next fault"}
 	case c.Group != "" && c.Returned == 0 && c.Detected == 0:
-		return outage.Words{Main: c.describeUnread(), Reason: "the session of " + c.Fault.Subject + " has not ended"}
+		return outage.Words{Main: c.describeUnread(), Reason: "the session of " + c.Fault.Subject + " has not timed out yet"}
 	case c.forApplications(), c.Group != "":
 		return outage.Words{Main: c.Verdict()}
 	case !c.IsOfCluster():

@@ -252,7 +252,7 @@ func (s *Screen) drawFindingLine(f contract.Frame) string {
 	})
 }
 
-// describeNoFindings does not call a cluster fine whose findings are unknown, or still to come.
+// describeNoFindings says only what was found, because some checks may still lack data. The menu lists those.
 func describeNoFindings(d *contract.Data) string {
 	switch {
 	case d.Story != nil && d.Story.Cursor != nil:
@@ -261,14 +261,10 @@ func describeNoFindings(d *contract.Data) string {
 		return "Problems: not checked yet"
 	}
 
-	text := "No problems found"
 	if d.Health.Impaired() {
-		text = "No other problems found"
+		return "No other problems found"
 	}
-	if pending := len(d.Snapshot.Judgement.Unjudged); pending > 0 {
-		text += " (not enough data for " + human.Plural(pending, "check") + ")"
-	}
-	return text
+	return "No problems found"
 }
 
 // wanted is [list.wanted] with the line about the health.

@@ -9,7 +9,6 @@ import (
 	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
-	"kdrill/tui/shared/failover"
 	"kdrill/tui/shared/panes"
 	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
@@ -172,6 +171,6 @@ func (s *Screen) chip(f contract.Frame, n contract.Node) ui.Line {
 func isWaiting(d *contract.Data, client string) bool {
 	n, _ := d.Node(client)
 	return slices.ContainsFunc(d.Story.Waiting(), func(w waits.Wait) bool {
-		return w.Client == client || n.Group != "" && w.Client == n.Group && failover.UnreadShare(&d.Story.Clock, w) == ""
+		return w.Client == client || n.Group != "" && w.Client == n.Group && d.Story.UnreadShare(w) == ""
 	})
 }

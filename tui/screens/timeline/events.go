@@ -142,6 +142,9 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 	if e.Kind == admin.KindFault {
 		what.Role = themes.Dim
 	}
+	if e.Kind == admin.KindRecovered && !e.Unmeasured() { // the list of faults has its answer
+		note.Text = ""
+	}
 	return ui.Row{ID: id, Cells: []ui.Cell{clock, {Text: since, Role: themes.Strong}, subject, what, note}}
 }
 

@@ -164,9 +164,17 @@ func (s *Screen) historyLines(p *admin.Partition, width int) []ui.Line {
 	leader, size := leaders[len(leaders)-1].value, sizes[len(sizes)-1].value
 	width -= laneNameWidth + len(" broker-10")
 	return []ui.Line{
-		append(laneName("leader"), lane(leaders, s.data.Now, width, drawLeader)...).Gap(1).Dim(leader),
-		append(laneName("ISR size"), lane(sizes, s.data.Now, width, drawSize)...).Gap(1).Dim(size),
+		append(laneName("leader"), withPresent(lane(leaders, s.data.Now, width, drawLeader), leader)...),
+		append(laneName("ISR size"), withPresent(lane(sizes, s.data.Now, width, drawSize), size)...),
 	}
+}
+
+// withPresent adds the present value after a lane whose last stroke is too short for it.
+func withPresent(lane ui.Line, value string) ui.Line {
+	if len(lane) > 0 && strings.Contains(lane[len(lane)-1].Text, value) {
+		return lane
+	}
+	return lane.Gap(1).Dim(value)
 }
 
 // lastLeader returns the leader, or the last one that the screen has shown. A snapshot may lose a leader before an event names it.

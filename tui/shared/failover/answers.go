@@ -67,7 +67,7 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 	case back > 0 && c.Open() && c.Broker >= 0:
 		return plain(themes.Warn, c.DescribeReturn())
 	case back > 0:
-		return timed(themes.Dim, "back after", back)
+		return append(timed(themes.Dim, "running again after", back), timed(themes.Dim, "back after", back)...)
 	case c.Started > 0:
 		return plain(themes.Warn, "starting")
 	case left > 0:

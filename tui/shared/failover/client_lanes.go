@@ -17,7 +17,7 @@ func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
 		from := w.From.Sub(s.Begin)
 		l.add(from, now, stopped)
 		l.result = append(timed(themes.Bad, "unable to "+w.Does+" for", max(now-from, 0)), plain(themes.Bad, "cannot "+w.Does)...)
-		if share := UnreadShare(&s.Clock, w); share != "" {
+		if share := s.UnreadShare(w); share != "" && s.Group == w.Client {
 			l.causes = []string{s.Fault.Subject + "'s" + share}
 		}
 	} else {

@@ -32,6 +32,8 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 		return risk("Every partition has a leader,", s.describeStale(&snap.Brokers[slices.IndexFunc(snap.Brokers, isCutOff)]))
 	case s.Group != "" && !s.Happened(s.Returned):
 		return risk("Records wait:", s.whenRead())
+	case len(waiting) > 0 && s.UnreadShare(waiting[0]) != "":
+		return risk(waiting[0].Client+" cannot read"+s.UnreadShare(waiting[0])+":", "their consumer has failed.")
 	case len(waiting) > 0:
 		return risk(waiting[0].Client+" cannot "+waiting[0].Does+",", "although every partition has a leader.")
 	case slices.ContainsFunc(s.All, mayHarmUnseen), slices.ContainsFunc(snap.Brokers, isSilent):
@@ -43,7 +45,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 	case h.UnderReplicated > 0:
 		return risk(margin(snap))
 	case s.Broker < 0 && s.Open() && snap.Failover().State == admin.FailoverWorks && h.Level == admin.Degraded:
-		return risk("Writes work.", "A majority of the "+snap.Ensemble()+" is enough: "+h.Why+".")
+		return risk("Writes work now.", "The quorum holds: "+h.Why+".")
 	case h.Level != admin.Healthy:
 		return risk("Every partition has a leader,", "but "+h.Why+".")
 	}

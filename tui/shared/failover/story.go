@@ -154,11 +154,13 @@ func OpenWaits(c *recovery.Clock) (all []waits.Wait) {
 }
 
 // UnreadShare returns the text that follows "cannot read" if a wait is for the partitions of a failed consumer, and otherwise "".
-func UnreadShare(c *recovery.Clock, w waits.Wait) string {
-	if w.Client != c.Group || w.Does != waits.Read || c.Partitions == 0 {
-		return ""
+func (s *Story) UnreadShare(w waits.Wait) string {
+	for _, c := range slices.Backward(s.All) {
+		if w.Client == c.Group && w.Does == waits.Read && c.Partitions > 0 && c.Open() {
+			return " " + human.Plural(c.Partitions, "partition")
+		}
 	}
-	return " " + human.Plural(c.Partitions, "partition")
+	return ""
 }
 
 // Waiting returns the clients that cannot write or read at the shown time. The story may be nil.

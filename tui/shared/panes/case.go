@@ -82,8 +82,8 @@ func (d *Detail) Course(c play.Case) {
 func (p *Sheet) waitParts(g waits.Group) {
 	headline := g.Headline()
 	if len(g.Partitions()) > 1 && !g.Open { // the parts are those of one partition
-		const format = "%s could not %s %s; the longest wait was %s, on %s"
-		headline = fmt.Sprintf(format, g.Who(), g.Does, human.Counted(len(g.Partitions()), "partition"), human.Seconds(g.Took()), g.Partition)
+		const format = "%s waited to %s in %s, longest in %s: %s"
+		headline = fmt.Sprintf(format, g.Who(), g.Does, human.Counted(len(g.Partitions()), "partition"), g.Partition, human.Seconds(g.Took()))
 	}
 	p.Note(themes.Text, headline)
 
@@ -92,7 +92,12 @@ func (p *Sheet) waitParts(g waits.Group) {
 		if part.Settings != "" {
 			why += " (" + part.Settings + ")"
 		}
-		p.Indented(ui.Line{}.Dim(ui.Fit(human.Seconds(part.Took()), len("  999 ms"), true) + "  ").Dim(why).Wrap(p.Width - 2*ui.Indent)...)
+		const timeWidth = len("  999 ms")
+		took := human.Seconds(part.Took())
+		for _, line := range ui.Wrap(themes.Dim, why, p.Width-timeWidth-3*ui.Indent) {
+			p.Indented(append(ui.Styled(themes.Dim, ui.Fit(took, timeWidth, true)).Gap(ui.Indent), line...))
+			took = ""
+		}
 	}
 }
 

@@ -29,9 +29,11 @@ const (
 // that answer and do not answer in turn, of a group that keeps rebalancing, or of a single event.
 type Run []int
 
-// Dated returns the index of the event that gives the line its time and place: the first one, but the last of a group's rebalances.
+// Dated returns the index of the event that gives the line its time and place: the first one, but the last of a group's rebalances,
+// and of the replicas that return.
 func (r Run) Dated(events []admin.Event) int {
-	if events[r[0]].Kind == admin.KindGroup {
+	first := &events[r[0]]
+	if first.Kind == admin.KindGroup || first.Kind == admin.KindISR && isrChange(first) == backInSync {
 		return r[len(r)-1]
 	}
 	return r[0]
@@ -188,12 +190,14 @@ func likenessOf(e *admin.Event) (likeness, time.Duration) {
 	return like, faultWithin
 }
 
+const backInSync = "replicas are back in sync"
+
 func isrChange(e *admin.Event) string {
 	switch cmp.Compare(strings.Count(e.New, ","), strings.Count(e.Old, ",")) {
 	case -1:
 		return "replicas left the ISR"
 	case 1:
-		return "replicas are back in sync"
+		return backInSync
 	}
 	return e.Note
 }

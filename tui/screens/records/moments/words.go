@@ -69,7 +69,8 @@ func (c *change) texts() (long, short string) {
 		}
 		return nodes + " now leads " + partitions, nodes + " leads " + partitions
 	case belowMinISR:
-		return partitions + " below min ISR", "below min ISR"
+		short = partitions + " below min ISR"
+		return short, short
 	case isrLeft:
 		return nodes + " left the ISR of " + partitions, nodes + " left the ISR"
 	case isrJoined:
