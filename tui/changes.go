@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"kdrill/admin/kclient/connect"
 	"kdrill/admin/operate"
@@ -36,6 +37,7 @@ type changes struct {
 	typeahead *typeahead
 	running   contract.Action // the last action until its result, or nil
 	started   int             // counts the actions
+	startedAt time.Time       // of the last action
 
 	lastFault cluster.Order // caused by this console
 	awaited   string        // the command line of the last action, until the next key or click
@@ -97,6 +99,7 @@ func (c *changes) do(a contract.Action) ui.Request {
 	c.awaited = contract.Unwrap(a).Line().String()
 	c.running = contract.Unwrap(a)
 	c.started++
+	c.startedAt = c.feed.Now()
 	c.feed.BeginAction(a)
 	run := c.backend.Do(a, c.feed.Shown().Now)
 	switch a := a.(type) {

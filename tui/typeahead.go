@@ -199,7 +199,10 @@ func (m *Model) causeToWait(input tea.Msg) any {
 	}
 	if running := m.changes.running; decidesNext(running, input) {
 		_, createsTopic := running.(operate.CreateTopic)
-		return runningAction{m.changes.started, createsTopic}
+		isSlow := m.feed.Now().Sub(m.changes.startedAt) >= maxKeyWait // a consumer may need 45 s to join its group
+		if createsTopic || !isSlow {
+			return runningAction{m.changes.started, createsTopic}
+		}
 	}
 
 	name, task := actionOf(input)

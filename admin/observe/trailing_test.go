@@ -99,3 +99,15 @@ func TestNothingIsKnownUntilZooKeeperHasToldEverything(t *testing.T) {
 		t.Error("it is not known after all was told")
 	}
 }
+
+func TestBrokersAreMembersBeforeTheirRegistrationsAreRead(t *testing.T) {
+	now := time.Now()
+	w := newWorld(kclient.Config{ZooKeeper: "z1:2181"})
+	w.applyWatch(watch.Online{Session: 1}, now)
+	w.applyWatch(watch.Brokers{IDs: []int32{1}}, now)
+	w.applyMetadata(&kmsg.MetadataResponse{Brokers: []kmsg.MetadataResponseBroker{{NodeID: 1}, {NodeID: 2}}}, now)
+
+	if !w.isRegistered(1) || w.isRegistered(2) {
+		t.Errorf("ZooKeeper lists only broker-1, but the members are %v and %v", w.isRegistered(1), w.isRegistered(2))
+	}
+}

@@ -149,6 +149,9 @@ func (w *world) applyBrokers(resp *kmsg.MetadataResponse, at time.Time) {
 		if b.Rack != nil {
 			broker.Rack = *b.Rack
 		}
+		if !z.synced && z.registered[b.NodeID] && broker.GoneAt.IsZero() { // the first reading of its znode may still be on its way
+			setRegistered(broker, true, at)
+		}
 	}
 	if !z.online || z.registered == nil {
 		for id, b := range w.Brokers {

@@ -146,7 +146,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case f.Verb == cluster.Restart && len(nodes) > 1:
 		facts := []Fact{{"", "One at a time: each node waits until the one before has caught up and the cluster can do without it.", Plain}}
 		if slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker }) {
-			facts = append(facts, Fact{"clients", "retry within " + toFindLeaders() + ", each time a broker stops", Plain})
+			facts = append(facts, Fact{"clients", "find the new leader within " + toFindLeaders() + ", each time a broker stops", Plain})
 		}
 		return append(facts, inTurn(running, s)...)
 	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
@@ -278,7 +278,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 	if isControlled && b.Failover.State == admin.FailoverWorks && len(b.Loses) > 0 {
 		return []Fact{
 			{"the cluster", "controlled shutdown: leaders move before it exits", Plain},
-			{"clients", "retry within " + toFindLeaders(), Plain},
+			{"clients", "find the new leader within " + toFindLeaders(), Plain},
 		}
 	}
 	if isControlled && !b.Failover.IsOutage() {

@@ -73,7 +73,7 @@ its partitions: stay unread for up to 45.0 s (session timeout); then billing reb
 The brokers are not affected.`},
 		{"several are restarted one by one", cluster.Restart, []string{"broker-1", "broker-2"}, nil, `Restart broker-1 and broker-2 (SIGTERM, then start)
 One at a time: each node waits until the one before has caught up and the cluster can do without it.
-clients: retry within 1 s with Java and librdkafka, 5 s with franz-go, each time a broker stops`},
+clients: find the new leader within 1 s with Java and librdkafka, 5 s with franz-go, each time a broker stops`},
 		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
 It is not running: it starts and joins the cluster again.`},
 		{"a controlled shutdown moves leaders first", cluster.Stop, []string{"broker-3"}, nil, `Stop broker-3 (SIGTERM, pid 11)
@@ -82,7 +82,7 @@ next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
 the cluster: controlled shutdown: leaders move before it exits
-clients: retry within 1 s with Java and librdkafka, 5 s with franz-go`},
+clients: find the new leader within 1 s with Java and librdkafka, 5 s with franz-go`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

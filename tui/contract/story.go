@@ -52,7 +52,7 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some
 		return ui.Cell{Text: "no members", Role: themes.Dim}
 	case d.Health.Level == admin.Broken && byCommits.Role == themes.Dim && slices.ContainsFunc(g.Partitions, mayHideEnd):
-		return ui.Cell{Text: "may be stale", Role: themes.Warn}
+		return ui.Cell{Text: "lag uncertain", Role: themes.Warn}
 	}
 	return byCommits
 }

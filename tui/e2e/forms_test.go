@@ -114,12 +114,12 @@ func sendSlowly(t *testing.T) (c *console, refuse func()) {
 	c.keys("3", "n")
 	c.typed("slow-one")
 	c.keys("ctrl+s")
-	c.sees("1 change in progress")
+	c.sees("running   kdrill ")
 	return c, func() {
 		c.fake.fail = errors.New("no quorum")
 		close(c.fake.doing)
 		c.settle()
-		if got := c.screen(); strings.Contains(got, "in progress") {
+		if got := c.screen(); strings.Contains(got, "running   kdrill ") {
 			t.Errorf("it still waits:\n%s", got)
 		}
 	}

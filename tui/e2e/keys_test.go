@@ -142,7 +142,7 @@ func TestEveryScreenExplainsItsKeys(t *testing.T) {
 				}
 			}
 			c.keys("?")
-			c.sees("Keys of " + string(p.Screen))
+			c.sees("Help: " + string(p.Screen))
 			c.keys("esc")
 		}
 	})

@@ -75,7 +75,7 @@ func TestConsoleOnATerminal(t *testing.T) {
 	keys.WriteString("3")
 	await(t, shot, "payments")
 	keys.WriteString("?")
-	await(t, shot, "Keys of topics")
+	await(t, shot, "Help: topics")
 	keys.WriteString("\x03")
 	select {
 	case o := <-left:

@@ -149,7 +149,7 @@ func TestAFindingThatAFaultHasOvertakenSaysSo(t *testing.T) {
 		c.send(tea.WindowSizeMsg{Width: 160, Height: 50})
 		showUnshifted(c.model, d)
 		c.send(tea.KeyPressMsg{Code: 'A', Text: "A"})
-		c.sees("before the fault, broker-1 leads 0 partitions")
+		c.sees("broker-1 leads 0 partitions", "(checked before the fault)")
 	})
 }
 

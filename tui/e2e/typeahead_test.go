@@ -120,6 +120,20 @@ func TestKeysAfterACreationWaitForTheTopic(t *testing.T) {
 	}
 }
 
+func TestASlowFaultDelaysNoLaterQuestion(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.fake.doing = make(chan struct{})
+		defer close(c.fake.doing)
+
+		c.keys("R", "y", "enter")
+		c.pass(keyWait)
+		c.keys("K")
+		c.sees("Kill broker-1")
+	})
+}
+
 func TestKeysWaitForAScreenThatLoads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)

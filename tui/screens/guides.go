@@ -44,8 +44,8 @@ var overviewGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"n", "create a topic"},
-			{"W", "start or stop test clients"},
-			{"+", "start a reader or a writer"},
+			{"W", "measure with test clients"},
+			{"+", "add a consumer or a writer"},
 			{"B", "the tutorial"},
 		}},
 		{"Problems", []Entry{
@@ -158,8 +158,8 @@ var topicsGuide = guide{
 			{"D", "delete it"},
 		}},
 		{"Try", []Entry{
-			{"+", "start a reader or a writer"},
-			{"W", "start or stop test clients"},
+			{"+", "add a consumer or a writer"},
+			{"W", "measure with test clients"},
 			{"E", "elect the preferred leaders"},
 		}},
 		{"Find", []Entry{
@@ -196,7 +196,7 @@ var topicGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"+ -", "start or stop a client"},
-			{"W", "start or stop test clients"},
+			{"W", "measure with test clients"},
 		}},
 	},
 }
@@ -251,7 +251,7 @@ var recordsGuide = guide{
 		{"Read", []Entry{
 			{"f", "freeze, or follow"},
 			{"enter", "open the record"},
-			{"V", "raw, or as fields"},
+			{"V", "show raw values, or fields"},
 			{"L", "the latest of each key"},
 			{"t", "another topic"},
 		}},
@@ -266,10 +266,10 @@ var recordsGuide = guide{
 			{"K X", "kill or stop its leader"},
 			{"P", "pause a follower"},
 			{"R", "start a dead replica"},
-			{"F", "only the lost records"},
+			{"F", "list the records it lost"},
 			{"+", "start a writer"},
 		}},
-		{"Write and keep", []Entry{
+		{"Write or save", []Entry{
 			{"p", "a new record"},
 			{"a", "this record again"},
 			{"D", "a tombstone for its key"},

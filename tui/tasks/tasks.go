@@ -202,7 +202,7 @@ func (t *Tasks) Lines() (lines []ui.Line) {
 		lines = append(lines, ui.Line{}.Gap(1).Strong("starting").Gap(3).Text(t.launching))
 	}
 	if len(t.pending) > 0 {
-		lines = append(lines, ui.Line{}.Gap(1).Strong(human.Plural(len(t.pending), "change")+" in progress"))
+		lines = append(lines, ui.Line{}.Gap(1).Strong("running").Gap(3).Text(human.Some(t.pending, 1)))
 	}
 	return lines
 }

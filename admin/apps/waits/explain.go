@@ -112,7 +112,8 @@ func (h History) Explain(w Wait) Wait {
 // client is blamed for a time in which it could not have succeeded.
 func (h History) explain(w Wait, outages, probed []period) Wait {
 	isUnread := func(s Step) bool { return s.What == Unread && s.Partition != nil && *s.Partition == w.Partition }
-	if slices.ContainsFunc(w.Steps, isUnread) { // an outage without a known beginning would take all the time before its end
+	if w.Cause == SessionTimeout || slices.ContainsFunc(w.Steps, isUnread) {
+		// An outage without a known beginning would take all the time before its end.
 		outages = slices.DeleteFunc(slices.Clone(outages), func(p period) bool { return p.from.IsZero() })
 	}
 
@@ -154,12 +155,15 @@ func (d *division) takeOutages(w Wait, outages []period) {
 	}) {
 		d.leaderMoved = w.From
 	}
-	for _, ofReplicas := range []bool{false, true} { // a dead leader also leaves the ISR
-		for _, p := range outages {
-			leavesReads := w.Does == Read && p.Cause == TooFewInSync
-			if p.Cause.isOfReplicas() == ofReplicas && !leavesReads && p.seen.Before(w.End().Add(outage.Polled)) {
-				d.take(p)
-			}
+
+	// A dead leader also leaves the ISR. Until a dead follower has left it, the leader waits, and refuses nothing.
+	rank := func(p period) int {
+		return slices.Index([]bool{!p.Cause.isOfReplicas(), p.Cause == DeadReplica && !p.from.IsZero(), true}, true)
+	}
+	for _, p := range slices.SortedStableFunc(slices.Values(outages), func(a, b period) int { return rank(a) - rank(b) }) {
+		leavesReads := w.Does == Read && p.Cause == TooFewInSync
+		if !leavesReads && p.seen.Before(w.End().Add(outage.Polled)) {
+			d.take(p)
 		}
 	}
 }

@@ -169,6 +169,11 @@ func TestExplain(t *testing.T) {
 			nil,
 			"the group had not yet replaced its missing consumer (session.timeout.ms)",
 		},
+		"a follower leaves the ISR while kdrill's consumer is dead": {
+			Wait{Seconds: 45, Does: Read, Cause: SessionTimeout},
+			[]admin.Event{event(12, admin.KindISR, "orders/0", "1,2", "1")},
+			"the group had not yet replaced its missing consumer",
+		},
 		"a follower leaves the ISR while the consumer is dead": {
 			Wait{Seconds: 45, Does: Read, Steps: []Step{{At: at(45), What: Unread, Partition: &orders}}},
 			[]admin.Event{event(12, admin.KindISR, "orders/0", "1,2", "1")},

@@ -40,7 +40,10 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	}
 
 	if len(waiting.Partitions) > 0 {
-		f := describeNotFetching(b, human.Some(append(own, internal...), 2))
+		if len(own) == 0 { // the other figures of a screen count no internal partitions either
+			own = internal
+		}
+		f := describeNotFetching(b, human.Some(own, 2))
 		describeRefusals(s, &f, &short)
 		out.add(f).Reach = waiting
 	}

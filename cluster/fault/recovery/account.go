@@ -88,7 +88,7 @@ func (c *Clock) Words(now time.Time) outage.Words {
 	case c.forApplications(), c.Group != "":
 		return outage.Words{Main: c.Verdict()}
 	case !c.IsOfCluster():
-		return outage.Words{Main: "the cluster is not affected"}
+		return outage.Words{Main: "the brokers are not affected"}
 	case c.IsIdle && !c.Answer.HasOutage():
 		return outage.Words{Main: "nothing happens until the next write"}
 	}

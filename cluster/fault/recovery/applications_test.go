@@ -46,8 +46,8 @@ func TestRecordWaitsUntilApplicationsWork(t *testing.T) {
 		report bool // the application writes again
 		want   string
 	}{
-		{"it writes again", true, "3.0 s: the cluster is not affected; billing could not write for 2.4 s"},
-		{"it still waits", false, "3.0 s: the cluster is not affected; billing has not been able to write for 1.9 s"},
+		{"it writes again", true, "3.0 s: the brokers are not affected; billing could not write for 2.4 s"},
+		{"it still waits", false, "3.0 s: the brokers are not affected; billing has not been able to write for 1.9 s"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newStage()

@@ -78,7 +78,7 @@ func TestABrokerThatIsCutOffFromItsCoordinatorsIsGivenUpWhileItRuns(t *testing.T
 	s.event(5, admin.KindHealed, "broker-1", "", "reaches all others")
 	s.returns()
 	const moved = "its leaders moved, but clients may have waited for the old ones; "
-	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"it was away for 5.2 s, and caught up in 400 ms") {
+	if !strings.HasPrefix(s.recovery("broker-1"), "5.6 s: "+moved+"broker-1 was away for 5.2 s, and caught up in 400 ms") {
 		t.Errorf("%q", s.recovery("broker-1"))
 	}
 }

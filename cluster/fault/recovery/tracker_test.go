@@ -58,7 +58,7 @@ func TestAnOutageIsDatedFromTheFault(t *testing.T) {
 		t.Errorf("%q, waits %v, over %q", c.Verdict(), c.Waits(), s.recovery("broker-1"))
 	}
 	s.returns()
-	const want = "5.6 s: at least 1 partition had no leader, the longest for 2.1 s; it was away for 5.2 s, and caught up in 400 ms"
+	const want = "5.6 s: at least 1 partition had no leader, the longest for 2.1 s; broker-1 was away for 5.2 s, and caught up in 400 ms"
 	if s.recovery("broker-1") != want {
 		t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 	}
@@ -73,7 +73,7 @@ func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
 	whole.dies()
 	whole.returns()
 	for gap, want := range map[string]string{
-		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s" + why + "; it was away for 5.2 s, and caught up in 400 ms",
+		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s" + why + "; broker-1 was away for 5.2 s, and caught up in 400 ms",
 		"after the election":      whole.recovery("broker-1"),
 	} {
 		s := newStage()
@@ -135,7 +135,7 @@ func TestWhatABrokerLedIsNotKnownIfNothingLooked(t *testing.T) {
 			s.partition(id, 7.5, 2, 2, 3, 1)
 		}
 	})
-	const want = "7.5 s: its effect on partitions was not observed; it was away for 7.0 s, and caught up in 500 ms"
+	const want = "7.5 s: its effect on partitions was not observed; broker-1 was away for 7.0 s, and caught up in 500 ms"
 	if got := s.recovery("broker-1"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
@@ -191,7 +191,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 6.4, 3, 3, 2)
 		}
 	})
-	const second = "3.4 s: all 3 partitions took no writes for 3.4 s: below min ISR; it was away for 3.0 s, and caught up in 400 ms"
+	const second = "3.4 s: all 3 partitions took no writes for 3.4 s: below min ISR; broker-2 was away for 3.0 s, and caught up in 400 ms"
 	if got, other := s.recovery("broker-2"), s.recovery("broker-1"); got != second || other != "" {
 		t.Errorf("%q; broker-1 %q", got, other)
 	}
@@ -203,7 +203,7 @@ func TestTwoFaultsAreOverEachAtItsTime(t *testing.T) {
 			s.partition(id, 8.4, 3, 3, 2, 1)
 		}
 	})
-	const first = "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; it was away for 8.0 s, and caught up in 400 ms"
+	const first = "8.4 s: at least 1 partition had no leader, the longest for 2.1 s; broker-1 was away for 8.0 s, and caught up in 400 ms"
 	if got := s.recovery("broker-1"); got != first {
 		t.Errorf("%q", got)
 	}
@@ -274,7 +274,7 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 	s.event(0.3, admin.KindSession, "broker-1", "", "")
 	s.event(0.5, admin.KindJoined, "broker-1", "", "")
 	s.look(0.8, func() { s.now.Brokers[0].Epoch = 99; s.partition(0, 0.7, 2, 2, 3, 1) })
-	if got := s.recovery("broker-1"); got != "700 ms: all 3 partitions kept taking writes; it was away for 200 ms, and caught up in 200 ms" {
+	if got := s.recovery("broker-1"); got != "700 ms: all 3 partitions kept taking writes; broker-1 was away for 200 ms, and caught up in 200 ms" {
 		t.Errorf("%q", got)
 	}
 }
@@ -359,7 +359,7 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 			s.partition(1, 30.9, 2, 2, 3, 1)
 			s.partition(2, 30.9, 3, 3, 2, 1)
 		})
-		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; it was away for 30.0 s, and caught up in 900 ms"
+		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; broker-1 was away for 30.0 s, and caught up in 900 ms"
 		if s.recovery("broker-1") != want {
 			t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 		}

@@ -72,7 +72,7 @@ func (c *Clock) Verdict() string {
 func (c *Clock) interimVerdict() string {
 	switch {
 	case c.forApplications():
-		return "the cluster is not affected"
+		return "the brokers are not affected"
 	case c.IsReplaced:
 		return "ended by the next fault"
 	case c.Group != "":
@@ -113,7 +113,7 @@ func (c *Clock) absence() string {
 	case c.InSync == 0:
 		return fmt.Sprintf("out for %s, in sync in %d of %d partitions", human.Seconds(away), c.Synced, c.ToSync)
 	}
-	return fmt.Sprintf("it was away for %s, and caught up in %s", human.Seconds(away), human.Seconds(c.InSync-c.Returned))
+	return fmt.Sprintf("%s was away for %s, and caught up in %s", c.Fault.Subject, human.Seconds(away), human.Seconds(c.InSync-c.Returned))
 }
 
 func (c *Clock) isrVerdict() string {

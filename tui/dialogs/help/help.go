@@ -58,7 +58,7 @@ func New(here screens.Place, open contract.Screen, console []ui.Key, access cont
 	}
 	h.keys = append(h.keys, moves...)
 	h.others = sync.OnceValue(func() []ui.Key { return otherKeys(here.Screen, access) })
-	h.Pager = ui.Pager{Title: "Keys of " + title}
+	h.Pager = ui.Pager{Title: "Help: " + title}
 	return h
 }
 

@@ -164,7 +164,7 @@ func summaryOf(d contract.Data, f *admin.Finding) string {
 		return "not checked for " + human.Age(d.Now.Sub(d.Snapshot.TopicsAt))
 	}
 	if isOvertaken(d, f) {
-		return "before the fault, " + f.Summary
+		return f.Summary + " (checked before the fault)"
 	}
 	return f.Summary
 }

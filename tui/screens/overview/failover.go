@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -61,10 +62,8 @@ func describeFailure(d *contract.Data) ui.Line {
 	case len(d.Troubles) > 1: // the reason explains only the worst state
 		return ui.Styled(themes.Dim, trouble.String()+": "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
 	}
-	if trouble.Condition == admin.TooFewInSync {
-		return ui.Styled(themes.Dim, "Writes with acks=all fail: "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
-	}
-	return ui.Styled(themes.Dim, "Now: "+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
+	leads := map[admin.Condition]string{admin.TooFewInSync: "Writes with acks=all fail: ", admin.Leaderless: "Offline: "}
+	return ui.Styled(themes.Dim, cmp.Or(leads[trouble.Condition], "Now: ")+ui.Clean(trouble.Why+nameFew(trouble.Partitions))+".")
 }
 
 // nameFew returns " (orders/0)", or "" for more than two partitions. With many topics, no card shows them.

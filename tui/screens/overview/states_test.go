@@ -69,7 +69,7 @@ func TestTheOnlyFailingPartitionIsNamed(t *testing.T) {
 	d.Troubles = admin.Troubles{
 		{Condition: admin.Leaderless, Why: "the only replica is on broker-2", Partitions: []admin.TopicPartition{{Topic: "audit"}}},
 	}
-	if screen := draw(d, 120, 32); !strings.Contains(screen, "Now: the only replica is on broker-2 (audit/0).") {
+	if screen := draw(d, 120, 32); !strings.Contains(screen, "Offline: the only replica is on broker-2 (audit/0).") {
 		t.Error(screen)
 	}
 }

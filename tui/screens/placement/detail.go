@@ -77,7 +77,7 @@ func (s *Screen) addSelected(d *panes.Detail) {
 		without("offline", themes.Warn, losses[admin.GoesOffline])
 		without("no writes", themes.Warn, losses[admin.StopsWrites])
 		without("unknown", themes.Warn, losses[admin.FateUnknown])
-		without("new leader", themes.Text, losses[admin.MovesLeader])
+		without("leader moves", themes.Text, losses[admin.MovesLeader])
 	})
 }
 

@@ -99,8 +99,8 @@ func (s *Screen) tombstone() []ui.Request {
 	return verbs.AskIfPermitted(o, &ui.Confirm{
 		Title: "Write a tombstone for the key " + records.Text(records.Head(o.Record.Key, 40)), Same: s.data.Line(o),
 		Body: []ui.Line{
-			ui.Plain(fmt.Sprintf("If the topic is compacted, it deletes the key from partition %d.", o.Original.Partition)),
-			ui.Plain("Readers get a record without a value."),
+			ui.Plain(fmt.Sprintf("In a compacted topic, this deletes the key from partition %d.", o.Original.Partition)),
+			ui.Plain("Consumers get a record without a value."),
 		},
 		Choices: []ui.Choice{{Name: "Write it", Act: o}},
 	})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"kdrill/admin/records"
+	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/form"
 	"kdrill/tui/widgets/ui"
 )
@@ -52,7 +53,7 @@ func (s *Screen) ask(title string, field form.Field, read func(text string) (rec
 
 func (s *Screen) askTime() []ui.Request {
 	now := s.data.Local(s.data.Now)
-	help := s.data.WithZone("15:04, 2006-01-02 15:04:05", now) + ", or 10m for 10 minutes ago"
+	help := s.data.WithZone(ask.TimeFormats, now) + ", or 10m for 10 minutes ago"
 	field := form.Field{Name: "time", Value: now.Add(-10 * time.Minute).Format("15:04"), Proposed: true, Help: help}
 	return s.ask("Read from a time", field, func(text string) (records.Spec, error) {
 		at, err := records.ParseTime(text, now)

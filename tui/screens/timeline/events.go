@@ -105,6 +105,11 @@ func (s *eventList) fill() {
 		each := slices.Sorted(slices.Values(slices.Concat(runs...)))
 		runs = slices.Collect(slices.Chunk(wording.Run(each), 1))
 	}
+	byTime := func(a, b wording.Run) int {
+		return s.events[a.Dated(s.events)].At.Compare(s.events[b.Dated(s.events)].At)
+	}
+	slices.SortStableFunc(runs, byTime) // some events are recorded after later ones
+
 	rows := make([]ui.Row, 0, len(runs))
 	add := func(id string, run wording.Run) {
 		s.runs[id] = run
@@ -124,7 +129,7 @@ func (s *eventList) row(id string, run wording.Run) ui.Row {
 	e := s.events[run.Dated(s.events)]
 	t := wording.DescribeAll(s.eventsOf(id))
 	since, subject := "", ui.Cell{Text: t.Subject}
-	clock := ui.Cell{Text: s.data.Clock(e.At), Role: themes.Dim, Order: float64(run.Dated(s.events))}
+	clock := ui.Cell{Text: s.data.Clock(e.At), Role: themes.Dim, Order: float64(e.At.UnixMicro())}
 	note := ui.Cell{Text: t.Note, Role: themes.Faint}
 	switch {
 	case e.Kind == admin.KindFault:

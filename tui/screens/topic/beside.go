@@ -93,7 +93,7 @@ func (s *Screen) beside(p *panes.Sheet) {
 		}
 		instead := ""
 		if e.InsteadOf != "" {
-			instead = e.InsteadOf + " " + admin.ConfigWords(e.Name, e.Instead)
+			instead = admin.ConfigWords(e.Name, e.Instead) + " (" + e.InsteadOf + ")"
 		}
 		changed = append(changed, ui.Row{Cells: []ui.Cell{{Text: e.Name}, {Text: e.Words(), Role: themes.Strong}, {Text: instead, Role: themes.Dim}}})
 	}

@@ -69,7 +69,7 @@ func (s *Screen) membersByPartition() map[int32]ui.Cell {
 	}
 	cells := map[int32]ui.Cell{}
 	for _, row := range s.readers[0].Of(s.name) {
-		cells[row.Partition] = ui.Cell{Text: "-", Role: themes.Faint}
+		cells[row.Partition] = ui.Cell{Text: "none", Role: themes.Faint}
 	}
 	counts := map[int32]int{}
 	for _, m := range s.membersOf(s.readers[0]) {
@@ -140,6 +140,9 @@ func (s *Screen) assignment(m member, width int) ui.Line {
 	role := m.name.Role
 	if role == themes.Text {
 		role = themes.Accent
+	}
+	if len(m.partitions) == 0 {
+		return ui.Styled(themes.Faint, wording.NoPartitions)
 	}
 	line := ui.Styled(themes.Faint, "partitions")
 	for _, p := range s.topic().Partitions {

@@ -193,14 +193,14 @@ func (u use) cells() (written, read ui.Cell) {
 	default:
 		written.Text = strconv.Itoa(int(idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
 	}
-	read = ui.Cell{Text: strconv.Itoa(u.groups), Order: float64(u.active)*1e4 + float64(u.groups) + (1-idle.Seconds()/never.Seconds())/2}
+	read = ui.Cell{Text: human.Plural(u.groups, "group"), Order: float64(u.active)*1e4 + float64(u.groups) + (1-idle.Seconds()/never.Seconds())/2}
 	switch {
 	case u.groups == 0 && !u.whole:
 		read = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}
 	case u.groups == 0:
 		read.Text, read.Role = "none", themes.Dim
 	case u.active == 0:
-		read.Text, read.Role = read.Text+" stopped", themes.Dim
+		read.Text, read.Role = strconv.Itoa(u.groups)+" stopped", themes.Dim
 	}
 	return written, read
 }

@@ -208,7 +208,7 @@ func (n *newTopic) adapt(f *form.Form, _ string) []ui.Request {
 			return value, "from the configs"
 		}
 		if value, isKnown := n.defaults[config]; isKnown {
-			return value, "the cluster's default"
+			return value, "(cluster default)"
 		}
 		return "", n.unknown
 	}

@@ -113,7 +113,7 @@ func (r recordForm) fields() []form.Field {
 			Check: func(text string) error { _, err := r.readPartition(text); return err },
 		}, {
 			Name: "time", Beside: true, Placeholder: "now",
-			Help:  r.data.WithZone("15:04, 2006-01-02 15:04:05", now) + ", or 10m for 10 minutes ago",
+			Help:  r.data.WithZone(TimeFormats, now) + ", or 10m for 10 minutes ago",
 			Check: func(text string) error { _, err := r.readTime(text); return err },
 		}})
 }
@@ -192,3 +192,6 @@ func (r recordForm) readTime(text string) (time.Time, error) {
 	}
 	return records.ParseTime(text, r.data.Local(r.data.Now))
 }
+
+// TimeFormats are the ways to type a time, for the help of a field.
+const TimeFormats = "hh:mm, or YYYY-MM-DD hh:mm:ss"

@@ -66,10 +66,12 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 		return append(timed(themes.Dim, "group rebalanced after", c.Returned), timed(themes.Dim, "rebalanced after", c.Returned)...)
 	case back > 0 && c.Open() && c.Broker >= 0:
 		return plain(themes.Warn, c.DescribeReturn())
+	case back > 0 && c.Group != "":
+		return timed(themes.Dim, "process restarted after", back)
 	case back > 0:
 		return append(timed(themes.Dim, "running again after", back), timed(themes.Dim, "back after", back)...)
 	case c.Started > 0:
-		return plain(themes.Warn, "starting")
+		return plain(themes.Warn, "restarting")
 	case left > 0:
 		return timed(themes.Warn, "session timeout in", left.Round(100*time.Millisecond))
 	case c.WasAway: // the cluster had nothing to detect

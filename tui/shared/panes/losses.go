@@ -82,7 +82,7 @@ func describeLoss(s *admin.Snapshot, nodes ...admin.Missing) (effects []ui.Span)
 	case cost.Unknown > 0:
 		add(themes.Warn, "unknown for "+human.Plural(cost.Unknown, "partition"))
 	case len(loss.Brokers) > 0:
-		add(themes.Text, human.Plural(ownMoves, "new leader")+"; no partition goes offline")
+		add(themes.Text, human.Plural(ownMoves, "leader change")+"; no partition goes offline")
 	}
 	switch q := loss.Quorum; {
 	case q == nil && len(nodes) > len(loss.Brokers):
@@ -112,7 +112,7 @@ func (d *Detail) nameLoss(domain admin.Domain, node string) string {
 	kind, _, _ := strings.Cut(domain.String(), " ")
 	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
 	if kind == "host" && d.IsLocal() && len(others) == 1 {
-		return "together with " + others[0]
+		return "its host, with " + others[0]
 	}
 	return "its whole " + kind
 }

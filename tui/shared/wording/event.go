@@ -34,6 +34,13 @@ func Describe(e admin.Event) EventText {
 		t.What = "leader " + t.What
 	case e.Kind == admin.KindISR:
 		t.What = "ISR " + t.What
+	case e.Kind == admin.KindBelowMinISR:
+		if inSync, needed, isCounted := strings.Cut(e.New, " of "); isCounted {
+			t.What = inSync + " in sync, below min ISR " + needed
+		}
+	case e.Kind == admin.KindOffline && e.Old != "":
+		t.What = "offline: lost its leader " + e.Old
+		t.Note = strings.Replace(t.Note, admin.OnlyReplica, "no other replica", 1)
 	case e.Kind == admin.KindTruncated && e.By != "":
 		t.What = e.By + " truncated " + strings.TrimSuffix(strings.TrimSuffix(t.What, " are gone"), " is gone")
 		t.Note = strings.TrimPrefix(t.Note, "cut off by "+e.By+": ")

@@ -11,10 +11,14 @@ import (
 
 // FindingKind returns the kind of a finding for a screen. Urgent ones are in capitals, so that they stand out without colours, too.
 func FindingKind(f *admin.Finding) ui.Cell {
-	if f.Urgent {
-		return ui.Cell{Text: strings.ToUpper(string(f.Kind)), Role: themes.Bad}
+	kind := string(f.Kind)
+	if f.Kind == admin.Slow && strings.HasPrefix(f.Summary, "paused ") { // kdrill has stopped it, so nothing is slow
+		kind = "not fetching"
 	}
-	return ui.Cell{Text: string(f.Kind), Role: themes.Warn}
+	if f.Urgent {
+		return ui.Cell{Text: strings.ToUpper(kind), Role: themes.Bad}
+	}
+	return ui.Cell{Text: kind, Role: themes.Warn}
 }
 
 // Delay returns a cell with a lag in time.
