@@ -173,6 +173,6 @@ func access(cfg Config) contract.Access {
 }
 
 const (
-	notStarted   = "kdrill did not start this cluster: to allow changes, start the console with --read-only=false"
+	notStarted   = "this console is read-only: to allow changes, start it with --read-only=false"
 	noSupervisor = "kdrill did not start this cluster, so it cannot cause faults on its nodes"
 )

@@ -64,14 +64,14 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 			span(admin.Leaderless, 0, 52, 0), span(admin.StaleLeader, 52, 55, 0),
 		},
 		"2 of 4 partitions took no writes for at most 3.0 s: they lost their leader": {failover(0, 2, 0), failover(0, 3, 1)},
-		"1 of 4 partitions took no writes for at least 6.0 s: no leader; 1 other partition took none for at least 2.0 s": {
+		"1 of 4 partitions took no writes for at least 6.0 s: no leader; 1 other partition took no writes for at least 2.0 s": {
 			span(admin.ConditionUnknown, 0, 5, 0), span(admin.Leaderless, 5, 11, 0),
 			failover(0, 2, 1), span(admin.ConditionUnknown, 2, 9, 1),
 		},
 		"1 of 4 partitions took no writes for at least 8.0 s: no leader": {
 			span(admin.ConditionUnknown, 0, 1, 0), span(admin.Leaderless, 1, 9, 0),
 		},
-		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 other partition took none for 2.0 s": {
+		"1 of 4 partitions took no writes for 17.0 s: below min ISR; 1 other partition took no writes for 2.0 s": {
 			failover(0, 2, 0, 1), span(admin.TooFewInSync, 2, 17, 0),
 		},
 		"1 of 4 partitions took no writes for 9.0 s: no leader":       {span(admin.Leaderless, 0, 5, 0), span(admin.Leaderless, 20, 29, 0)},

@@ -73,7 +73,7 @@ func TestPartitionsThatFailLaterDoNotGetTheLongestOutage(t *testing.T) {
 		t.Error(got)
 	}
 	h = h.see(refusing(unknown, false, false, false), 40)
-	if got := h.answer(); got != "1 of 3 partitions took no writes for 40.0 s: below min ISR; 2 other partitions took none for 8.0 s" {
+	if got := h.answer(); got != "1 of 3 partitions took no writes for 40.0 s: below min ISR; 2 other partitions took no writes for 8.0 s" {
 		t.Error(got)
 	}
 	if earlier := h.Until(after(31)); earlier.Count(admin.TooFewInSync) != 1 {

@@ -179,3 +179,22 @@ func (h History) Periods() (all []Period) {
 }
 
 func (h History) lengthOf(s *Span) time.Duration { return max(cmp.Or(s.To, h.To).Sub(s.From), 0) }
+
+// WithWaitsOf shortens the waits for a follower that have ended in a period to a length. They keep their end.
+func (h History) WithWaitsOf(node string, from, to time.Time, length time.Duration) History {
+	isTooLong := func(s Span) bool {
+		isInPeriod := s.To.After(from) && (to.IsZero() || !s.To.After(to))
+		return s.Condition == admin.AwaitsFollower && s.Node == node && isInPeriod && s.To.Sub(s.From) > length+betweenReadings
+	}
+	if !slices.ContainsFunc(h.Spans, isTooLong) {
+		return h
+	}
+
+	h.Spans = slices.Clone(h.Spans)
+	for i, s := range h.Spans {
+		if isTooLong(s) {
+			h.Spans[i].From = s.To.Add(-length)
+		}
+	}
+	return h
+}

@@ -13,7 +13,7 @@ import (
 type Words struct {
 	Main   string   // 12 of 18 partitions took no writes for 17.3 s
 	Reason string   // below min ISR
-	Notes  []string // 6 other partitions took none for 1.9 s
+	Notes  []string // 6 other partitions took no writes for 1.9 s
 
 	IsOfLoss bool // Main is about lost records, and the outage is the first note
 }
@@ -62,7 +62,7 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 	add(a.Worst.Partitions, a.describeWorst(now), "")
 	add(a.Stale, "had only a cut-off leader", "had only a cut-off leader")
 	if a.Others.Partitions > 0 {
-		clauses = append(clauses, human.Counted(a.Others.Partitions, "other partition")+" took none "+a.durationOf(a.Others))
+		clauses = append(clauses, human.Counted(a.Others.Partitions, "other partition")+" took no writes "+a.durationOf(a.Others))
 	}
 	add(a.Unknown, "could not be judged", "unknown")
 	if len(clauses) == 0 {

@@ -305,7 +305,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		return append(facts, Fact{"clients", "open requests hang for " + unanswered(), Warn})
 	}
 	if len(waiting) > 0 && slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "retries may add " + toFindLeaders(), Plain})
+		facts = append(facts, Fact{"clients", "may wait longer, by " + toFindLeaders(), Plain})
 	}
 	return facts
 }

@@ -49,7 +49,7 @@ next leader: broker-2 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: retries may add 1 s with Java and librdkafka, 5 s with franz-go
+clients: may wait longer, by 1 s with Java and librdkafka, 5 s with franz-go
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
 leader changes: 1 partition (+1 internal): orders/2

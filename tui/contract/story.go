@@ -140,9 +140,8 @@ func (d *Data) FaultLine() ui.Line {
 
 // ShownOutages returns the history until the shown step of a fault, or else all of it.
 func (d *Data) ShownOutages() outage.History {
-	const withinStep = 50 * time.Millisecond // the effects of an event follow it by a moment
 	if d.Story != nil && d.Story.Cursor != nil {
-		return d.Outages.Until(d.Story.Cursor.At.Add(withinStep))
+		return d.Outages.Until(d.Story.Cursor.Settled)
 	}
 	return d.Outages
 }

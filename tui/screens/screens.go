@@ -131,7 +131,7 @@ var All = append([]Row{
 	{
 		Name: contract.ClientsScreen, Tab: "Clients", InHelp: "Clients", Create: withoutSubject(clients.New), Unrecorded: clientsUnrecorded,
 		Command: Command{
-			Names: "clients client applications", Does: "applications that use the proxy, or the waits of one",
+			Names: "clients client applications", Does: "applications behind kdrill's proxy, with their waits",
 			Args: ClientNames, One: contract.ClientScreen,
 		},
 	},

@@ -78,7 +78,7 @@ func fragility(s *admin.Snapshot, t *admin.Topic, risks []*admin.Risk) admin.Fin
 	f := admin.Finding{
 		Kind: admin.Fragile, Subject: t.Name, Summary: fmt.Sprintf("without %s, %s", risks[0].Domain, risks[0].Harm()),
 		Evidence: []string{fmt.Sprintf("The topic has %s, and min.insync.replicas is %s.", replicas, minISR(t))},
-		Advice:   "Add replicas or spread them over the racks (kdrill topic move), and keep min.insync.replicas below their number.",
+		Advice:   "Add replicas or spread them over the racks (kdrill topic move). Keep min.insync.replicas below the replication factor.",
 	}
 	if risks[0].Rack != "" && canUseMoreRacks(s, t) {
 		f.Advice = "Spread the replicas over the racks with kdrill topic move --balance."

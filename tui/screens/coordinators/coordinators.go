@@ -339,7 +339,7 @@ func (s *Screen) about(d *panes.Detail) {
 
 func (s *Screen) addFacts(p *panes.Sheet, c admin.Coordinator) {
 	if s.kraft {
-		p.Fact("quorum", s.data.Snapshot.Standing(c.ID), themes.Text)
+		p.Fact("quorum member", s.data.Snapshot.Standing(c.ID), themes.Text)
 		p.Fact("features", s.data.Snapshot.Agreed(), themes.Text)
 	} else {
 		p.Fact("problem", c.Error, themes.Warn)

@@ -70,7 +70,7 @@ func (s *Screen) addFacts(p *panes.Sheet, n contract.Node) {
 	}
 	restart := s.restartCell(n)
 	p.Fact("safe to restart", restart.Text, restart.Role)
-	p.Fact("quorum", n.Quorum, themes.Text)
+	p.Fact("quorum member", n.Quorum, themes.Text)
 	if status, ok := p.Node(n.Name); ok {
 		for _, line := range fault.Links(p.Status.Links, n.Name) {
 			p.Fact("links", line, themes.Warn)

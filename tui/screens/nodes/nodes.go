@@ -141,7 +141,7 @@ func (s *Screen) Keys() []ui.Key {
 		verbs.AddNodeKey(s.data, ""),
 		ui.Key{Keys: "l enter", Does: "show the log of the node", Hint: "log", Not: verbs.NoNode(s.data, node), Act: log},
 		ui.Key{
-			Keys: "v", Does: "switch to the placement: partitions by broker and rack", Hint: "placement",
+			Keys: "v", Does: "switch to the placement: partitions by broker and rack", Hint: "show replicas",
 			Act: func() []ui.Request { return []ui.Request{ui.Open{Screen: contract.PlacementScreen}} },
 		},
 		ui.Key{

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/admin"
@@ -140,11 +141,17 @@ func (r *restarts) take(s *admin.Snapshot, h admin.Health) {
 	*r = restarts{of: s, health: health, byBroker: inspect.RestartVerdicts(s)}
 }
 
+// conditional keeps the harm of a restart from reading like the present state.
+var conditional = strings.NewReplacer(
+	"goes offline", "would go offline", "go offline", "would go offline",
+	"refuses writes", "would refuse writes", "refuse writes", "would refuse writes",
+)
+
 func (s *Screen) restartCell(n contract.Node) ui.Cell {
 	if status, isSupervised := s.data.Node(n.Name); n.Coordinator || (isSupervised && (status.PID == 0 || status.State == cluster.Paused)) {
 		return ui.Cell{}
 	}
 	verdict := s.restarts.byBroker[n.ID]
 	roles := map[inspect.State]themes.Role{inspect.Warn: themes.Warn, inspect.Bad: themes.Bad}
-	return ui.Cell{Text: cmp.Or(verdict.Text, human.Unknown), Role: cmp.Or(roles[verdict.State], themes.Dim)}
+	return ui.Cell{Text: cmp.Or(conditional.Replace(verdict.Text), human.Unknown), Role: cmp.Or(roles[verdict.State], themes.Dim)}
 }

@@ -8,6 +8,7 @@ import (
 	"kdrill/admin"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -39,7 +40,7 @@ func explain(d contract.Data, findings []*admin.Finding, width int) explanation 
 }
 
 func headline(f *admin.Finding, role themes.Role) ui.Line {
-	return ui.Styled(severityOf(f).Role, string(f.Kind)+": ").Add(role, ui.Clean(f.Summary))
+	return ui.Styled(severityOf(f).Role, strings.ToLower(wording.FindingKind(f).Text)+": ").Add(role, ui.Clean(f.Summary))
 }
 
 func wrap(line ui.Line, width int) []ui.Line { return line.Wrap(width - ui.Margin) }

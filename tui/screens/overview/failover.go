@@ -85,7 +85,7 @@ func (s *Screen) fillStates() {
 	if d.Story != nil {
 		begin = d.Story.Begin
 	}
-	s.states.Fill(d.Outages, begin)
+	s.states.Fill(d.Story.AsAnswered(d.Outages), begin)
 	for i := 0; d.Story != nil && i < len(d.Story.Together); i++ {
 		ids = append(ids, d.Story.Together[i].Fault.Fault)
 	}

@@ -44,6 +44,7 @@ type Screen struct {
 
 	ownTopics  int // that are not internal
 	cardTopics []*admin.Topic
+	writeRate  float64    // the sum of the topics' rates, which stand below it
 	readRate   string     // it lasts as long as snapshots share their groups
 	meaning    fault.Fact // of the state after a fault
 	canElect   bool       // an election would undo the moves of leaders in the story

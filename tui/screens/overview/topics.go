@@ -33,11 +33,15 @@ func (s *Screen) fillTopics(d contract.Data) {
 		s.readRate = describeReadRate(d.Snapshot)
 	}
 	own := 0
+	s.writeRate = -1
 	rate := func(t *admin.Topic) float64 {
 		if t.Internal {
 			return ui.Never
 		}
 		own++
+		if t.PerSecond >= 0 {
+			s.writeRate = max(s.writeRate, 0) + t.PerSecond
+		}
 		if d.Health.Offline > 0 && t.Totals().Offline > 0 {
 			return math.MaxFloat64
 		}

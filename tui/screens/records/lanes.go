@@ -75,7 +75,7 @@ func (l lane) describeLeader() ui.Line {
 	name := " " + admin.NodeName(l.leader)
 	switch {
 	case l.isMixed:
-		return ui.Styled(themes.Dim, "  various")
+		return ui.Styled(themes.Dim, "  the others")
 	case l.leader < 0:
 		return ui.Styled(themes.Bad, themes.Out+" no leader")
 	case l.condition.StopsReads():

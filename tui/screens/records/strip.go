@@ -196,7 +196,7 @@ func (s *Screen) drawStrip(f contract.Frame) string {
 	for _, n := range a.Counts {
 		total += n
 	}
-	pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+" in "+gap(a.Period*time.Duration(len(a.Counts))))
+	pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+gap(a.Period*time.Duration(len(a.Counts))))
 	if pane.Focused {
 		pane.Note = ui.Styled(themes.Dim, "selected bar: ").Text(human.Counted(int(a.Counts[period]), "record"))
 	}

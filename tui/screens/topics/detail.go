@@ -48,7 +48,11 @@ func addConfigs(d *panes.Detail, t *admin.Topic) {
 const chartWidth = 26
 
 func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic) {
-	p.Note(themes.Text, t.Holds())
+	if t.IsCompacted() {
+		p.Note(themes.Text, "up to "+human.Counted(int(t.Totals().Records), "record"))
+	} else {
+		p.Note(themes.Text, t.Holds())
+	}
 	if s.showsUsage() {
 		written, _ := s.usage.of(t, s.data.Now).cells()
 		p.Indented(ui.Line{}.Dim("last write ").Add(written.Role, written.Text))

@@ -45,6 +45,9 @@ func namesOf(a *recovery.Account) []string {
 	if a.PausesFollower() {
 		names = append(names, a.Fault.Subject+" paused")
 	}
+	if a.Marked() { // its note may be long
+		names = append(names, a.Fault.Subject)
+	}
 	return names
 }
 

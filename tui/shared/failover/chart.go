@@ -148,9 +148,8 @@ func Shorten(text ui.Line, width, lines int) []ui.Line {
 
 // shown returns the time of the shown step, or else the present.
 func (c *Chart) shown() time.Time {
-	const withinStep = 50 * time.Millisecond // the effects of an event follow it by a moment
 	if c.Story != nil && c.Story.Cursor != nil {
-		return c.Story.Cursor.At.Add(withinStep)
+		return c.Story.Cursor.Settled
 	}
 	return c.Now
 }

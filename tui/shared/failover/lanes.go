@@ -144,8 +144,8 @@ func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 	if unseen < moment && !s.Late {
 		return nil
 	}
-	l := lane{name: "not seen", usual: nothing, isScenery: true}
-	l.result = append(plain(themes.Dim, "earlier states are unknown"), plain(themes.Dim, "states unknown")...)
+	l := lane{name: "no data", usual: nothing, isScenery: true}
+	l.result = append(plain(themes.Dim, "before kdrill noticed"), plain(themes.Dim, "at the beginning")...)
 	l.add(longAgo, max(unseen, 0), unknown)
 	return []lane{l}
 }

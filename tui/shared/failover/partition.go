@@ -38,7 +38,7 @@ func (s *Story) OfPartition(at admin.TopicPartition, replicas []int32, outages o
 	if shown == nil {
 		return nil
 	}
-	return &PartitionStory{story: s, account: shown, at: at, outages: outages.Since(s.Begin).Of(at)}
+	return &PartitionStory{story: s, account: shown, at: at, outages: s.AsAnswered(outages.Since(s.Begin).Of(at))}
 }
 
 // harms reports whether a fault has stopped a partition, or lost its records.

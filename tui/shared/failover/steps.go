@@ -13,6 +13,7 @@ import (
 // Step is a moment of a story.
 type Step struct {
 	At         time.Time
+	Settled    time.Time // by then, the readings have shown its effects, but not those of a later step
 	Text       string
 	Node       string // whose log explains the step, or ""
 	Number, Of int
@@ -51,8 +52,20 @@ func (s *Story) Steps() []Step {
 	for i := range steps {
 		steps[i].Number = i + 1
 		steps[i].Of = len(steps)
+		steps[i].Settled = settled(steps[i:])
 	}
 	return steps
+}
+
+// settled returns [Step.Settled] for the first of some steps. A poll shows a change later than the event that dates it.
+func settled(steps []Step) time.Time {
+	const minDelay, maxDelay = 50 * time.Millisecond, 300 * time.Millisecond
+	at := steps[0].At
+	later := slices.IndexFunc(steps, func(s Step) bool { return s.At.Sub(at) > minDelay })
+	if later < 0 {
+		return at.Add(maxDelay)
+	}
+	return at.Add(min(max(steps[later].At.Sub(at)/2, minDelay), maxDelay))
 }
 
 // describe returns the text of an event's step, or "" if it is none.

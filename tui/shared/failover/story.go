@@ -194,3 +194,18 @@ func (s *Story) Happened(sinceFault time.Duration) bool {
 func changesLeader(e admin.Event) bool {
 	return e.Kind == admin.KindLeader || e.Kind == admin.KindOffline
 }
+
+// AsAnswered makes the console's outages agree with the answers. The wait for a paused follower begins with the next write, and the
+// supervisor may have seen an idle moment before it that the console has missed. The story may be nil.
+func (s *Story) AsAnswered(outages outage.History) outage.History {
+	if s == nil {
+		return outages
+	}
+	for i := range s.Together {
+		a := &s.Together[i]
+		if a.PausesFollower() && a.Answer.HasOutage() && !a.Answer.IsOpen() {
+			outages = outages.WithWaitsOf(a.Fault.Subject, a.Fault.At, a.OverAt, max(a.Answer.Worst.Longest, a.Answer.Others.Longest))
+		}
+	}
+	return outages
+}

@@ -51,7 +51,7 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
 		pane.Note = ui.Styled(themes.Dim, "without hidden topics")
 	}
 	d.Text(pane, MediumPane, func(p *Sheet) {
-		const mostName = 28
+		const mostName = 30
 		width := min(ui.Width(slices.MaxFunc(names, func(a, b string) int { return len(a) - len(b) })), mostName)
 		for i, label := range names {
 			for _, effect := range effects[i] {
@@ -112,7 +112,7 @@ func (d *Detail) nameLoss(domain admin.Domain, node string) string {
 	kind, _, _ := strings.Cut(domain.String(), " ")
 	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
 	if kind == "host" && d.IsLocal() && len(others) == 1 {
-		return "its host, with " + others[0]
+		return "and " + others[0] + " (same host)"
 	}
 	return "its whole " + kind
 }

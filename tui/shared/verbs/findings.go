@@ -1,11 +1,13 @@
 package verbs
 
 import (
+	"strings"
+
 	"kdrill/admin"
 	"kdrill/admin/operate"
-	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -21,8 +23,8 @@ func Evidence(d contract.Data, findings ...*admin.Finding) []ui.Request {
 		if i > 0 {
 			add(themes.Text, "")
 		}
-		add(themes.Strong, string(f.Kind)+": "+f.Summary)
-		add(themes.Text, "Since "+d.Local(f.Since).Format("15:04:05")+", for "+human.Age(d.Now.Sub(f.Since))+".", "")
+		add(themes.Strong, strings.ToLower(wording.FindingKind(f).Text)+": "+f.Summary)
+		add(themes.Text, "Since "+d.Local(f.Since).Format("15:04:05")+".", "")
 		add(themes.Text, f.Evidence...)
 		add(themes.Text, "", d.Advice(f.Advice))
 		if o := operate.RemedyFor(f); o != nil {
