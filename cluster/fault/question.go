@@ -207,7 +207,7 @@ func describeSilent(s *admin.Snapshot, lost []admin.Missing) []Fact {
 	if len(names) == 0 {
 		return nil
 	}
-	return []Fact{{"no answer", human.And(names) + ": counted as down", Warn}}
+	return []Fact{{"no answer", human.And(names) + ": counted as down; clients that ask it wait for their request timeout", Warn}}
 }
 
 // members returns the running nodes that make up the cluster.

@@ -295,7 +295,7 @@ type ChangeFlags struct{ Dry, Yes bool }
 
 // Define adds --yes and --dry-run to a command, and returns it.
 func (f *ChangeFlags) Define(c *cobra.Command) *cobra.Command {
-	c.Flags().BoolVar(&f.Yes, "yes", false, "do not ask for confirmation")
+	c.Flags().BoolVarP(&f.Yes, "yes", "y", false, "do not ask for confirmation")
 	DryRun(c, &f.Dry)
 	return c
 }

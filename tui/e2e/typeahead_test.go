@@ -11,6 +11,7 @@ import (
 
 	"kdrill/tui/screens"
 	"kdrill/tui/testkit/uitest"
+	"kdrill/tui/widgets/form"
 )
 
 func (c *console) did(actions ...string) {
@@ -181,4 +182,13 @@ func TestTextAfterASlashInTheMenuIsNoAction(t *testing.T) {
 		c.keys("3", "x", "/", "n", "t", "enter")
 		c.sees("(/nt)")
 	})
+}
+
+func TestAChoiceMovesFromItsFirstValueBeforeTheDefaultIsRead(t *testing.T) {
+	choice := form.New(form.Form{Fields: []form.Field{{Name: "cleanup", Choices: []string{"delete", "compact", "both"}}}})
+	choice.Field("cleanup").Set("", false)
+	choice.Press(tea.KeyPressMsg{Code: tea.KeyRight})
+	if got := choice.Field("cleanup").Text(); got != "compact" {
+		t.Errorf("right has chosen %q", got)
+	}
 }

@@ -44,6 +44,9 @@ func Accounts(clocks []Clock, h outage.History) []Account {
 		all[i] = Account{Joined: commands[i], Outages: own}
 		all[i].Answer = own.Answer(faults[i], faults[0].From, end)
 		all[i].doubtCalm()
+		if continued := &all[i].Answer.Continued; continued.Length > 0 { // the write that ends an idle pause is seen late
+			continued.IsAtLeast = continued.IsAtLeast || slices.ContainsFunc(clocks, func(c Clock) bool { return c.WasIdle })
+		}
 	}
 	return all
 }

@@ -19,6 +19,7 @@ type arrivals struct {
 	reached records.Place
 	since   time.Time // when the tail began to read new records
 	latest  time.Time // of the last batch
+	leftAt  time.Time // when a search has interrupted a tail that followed
 }
 
 type arrivalCell struct {
@@ -27,13 +28,16 @@ type arrivalCell struct {
 }
 
 // add counts a batch. Existing records begin the count again, because their arrival was not observed.
+// A short search is no such gap.
 func (a *arrivals) add(b *records.Batch, areNew bool) {
 	before := a.reached
 	a.reached = maps.Clone(b.To)
 	a.latest = b.At
-	if !areNew {
+	if !areNew && b.At.Sub(a.leftAt) > 2*cellTime {
 		a.cells = nil
 		a.since = b.At
+	}
+	if !areNew {
 		return
 	}
 

@@ -49,6 +49,9 @@ func (s *Screen) chosenStart() records.Start {
 	if s.start.Kind == records.StartTime && !s.detour.to.IsZero() && s.start.Time.Equal(s.detour.to) {
 		return s.detour.from
 	}
+	if s.start.Kind == records.StartEnd { // the end has moved, so the records on the screen would be left out
+		return lastOnes(100)
+	}
 	return s.start
 }
 

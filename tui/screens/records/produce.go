@@ -19,7 +19,7 @@ func (s *Screen) produce() []ui.Request {
 	if len(s.partitions) != 1 && !s.data.IsImpaired(at) {
 		return s.askProduce("Produce one record into "+s.topic, operate.Produce{Topic: s.topic})
 	}
-	return ask.NewRecordIn(s.data, at)
+	return ask.NewRecordIn(s.data, at, len(s.partitions) == 1)
 }
 
 func (s *Screen) askProduce(title string, o operate.Produce) []ui.Request {

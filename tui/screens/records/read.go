@@ -46,6 +46,9 @@ func (s *Screen) Leave() []ui.Request {
 
 // restart reads from another position.
 func (s *Screen) restart(start records.Start) []ui.Request {
+	if s.follow && s.readsNew && s.text != s.searchedFilter {
+		s.arrivals.leftAt = s.data.Now
+	}
 	s.start, s.window, s.rows, s.waiting, s.found, s.searchedBefore, s.problem = start, window{}, nil, 0, 0, 0, ""
 	s.counted, s.columnsProblem, s.startNote = nil, "", ""
 	s.lost.isOnly = false

@@ -321,7 +321,7 @@ func (s *Screen) Keys() []ui.Key {
 func (s *Screen) produce() []ui.Request {
 	at := s.Selected().Partition
 	if at.Topic != "" && (s.partitions.WasMoved() || s.data.IsImpaired(at)) {
-		return ask.NewRecordIn(s.data, at)
+		return ask.NewRecordIn(s.data, at, false)
 	}
 	return ask.NewRecord(s.data, s.name)
 }

@@ -24,7 +24,7 @@ func TestAValueIsEncodedLikeTheLatestOnes(t *testing.T) {
 		"an unused schema": {schemas.Offer{Templates: offer(false), IsUnused: true}, "7", ""},
 		"a binary number":  {schemas.Offer{Templates: offer(true)}, "70", ""},
 	} {
-		requests := NewRecordIn(contract.Data{}, admin.TopicPartition{Topic: "n", Partition: 2})
+		requests := NewRecordIn(contract.Data{}, admin.TopicPartition{Topic: "n", Partition: 2}, true)
 		dialog := requests[0].(contract.IfPermitted).Then.(contract.ReadOffers).Open(schemas.Offers{Value: test.offer})
 		dialog.Focus("value")
 		dialog.Paste("7")

@@ -13,11 +13,11 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// NewRecordIn is [NewRecord] with a preselected partition.
-func NewRecordIn(d contract.Data, at admin.TopicPartition) []ui.Request {
+// NewRecordIn is [NewRecord] with a preselected partition. isChosen is false if only a cursor or a fault has selected it.
+func NewRecordIn(d contract.Data, at admin.TopicPartition, isChosen bool) []ui.Request {
 	preselected := at.Partition
 	write := func(o operate.Produce, dialog *form.Form) ui.Request {
-		if o.Partition == nil || *o.Partition != preselected || !d.IsImpaired(at) {
+		if o.Partition == nil || *o.Partition != preselected || (isChosen && !d.IsImpaired(at)) {
 			return o
 		}
 		return checkPreselected(d, o, dialog)
@@ -25,7 +25,7 @@ func NewRecordIn(d contract.Data, at admin.TopicPartition) []ui.Request {
 	return Record(d, "Produce one record into "+at.String(), operate.Produce{Topic: at.Topic, Partition: &at.Partition}, write)
 }
 
-// checkPreselected returns the operation, or a question if its key belongs to another partition. A fault has preselected the partition.
+// checkPreselected returns the operation, or a question if its key has another partition. A fault or the cursor has preselected it.
 func checkPreselected(d contract.Data, o operate.Produce, dialog *form.Form) ui.Request {
 	t, exists := cmp.Or(d.Snapshot, &admin.Snapshot{}).Topic(o.Topic)
 	if !exists || o.Record.Key == nil || o.Record.KeyAs.JSON != nil {

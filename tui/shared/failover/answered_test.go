@@ -36,3 +36,37 @@ func TestAStepShowsEffectsThatWerePolledLater(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnswerSaysThatTheNextFaultProlongedItsOutage(t *testing.T) {
+	start := time.Unix(1000, 0)
+	at := []admin.TopicPartition{{Topic: "orders"}}
+	for gap, want := range map[time.Duration]bool{0: true, time.Second: false} {
+		var first, second recovery.Account
+		first.Answer.Worst.Partitions = 1
+		first.Outages.Spans = []outage.Span{{Condition: admin.AwaitsElection, From: start, To: start.Add(time.Second), Partitions: at}}
+		second.Outages.Spans = []outage.Span{{Condition: admin.TooFewInSync, From: start.Add(time.Second + gap), Partitions: at}}
+		if got := takesOver(&second, &first); got != want {
+			t.Errorf("after a gap of %s: %v", gap, got)
+		}
+	}
+}
+
+func TestAWaveNamesOnlyTheLastOfTwoElections(t *testing.T) {
+	events := []admin.Event{
+		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-2", New: "broker-1"},
+		{Kind: admin.KindLeader, Subject: "orders/0", Old: "broker-1", New: "broker-3"},
+	}
+	if got := waveText(new(Waves).Of(events, &admin.Snapshot{})[0]); got != "1 leader moved to broker-3" {
+		t.Error(got)
+	}
+}
+
+func TestAnIdlePauseCountsAfterALaterFault(t *testing.T) {
+	pause := recovery.Clock{Idleness: recovery.Idleness{IsIdle: true}}
+	pause.Fault.New = string(cluster.PauseReplication)
+	kill := recovery.Clock{Fault: admin.Event{New: string(cluster.Kill)}}
+	s := Story{Clock: kill, All: []recovery.Clock{pause, kill}}
+	if got := s.Meaning(&admin.Snapshot{}, admin.Health{UnderReplicated: 1}, nil).Name; got != "The next write will wait for the follower." {
+		t.Error(got)
+	}
+}

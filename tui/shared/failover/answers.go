@@ -31,12 +31,30 @@ func (s *Story) Answers(now time.Time) (all []Answer) {
 		if len(s.Together) > 1 && a.Answer.IsBesideOutage { // the other answers explain those partitions
 			a.Answer.ByOthers = 0
 		}
+		words := a.Words(now)
+		if slices.ContainsFunc(s.Together[i+1:], func(next recovery.Account) bool { return takesOver(&next, &a) }) {
+			words.Notes = append(words.Notes, "the next fault prolonged it")
+		}
 		all = append(all, Answer{
-			ID: a.Fault.Fault, Names: namesOf(&a), Words: a.Words(now), IsOpen: a.Answer.IsOpen(),
+			ID: a.Fault.Fault, Names: namesOf(&a), Words: words, IsOpen: a.Answer.IsOpen(),
 			Outlook: describeRecovery(&a.Joined, now),
 		})
 	}
 	return all
+}
+
+// takesOver reports whether an outage of a later fault begins where one of an earlier fault ends. One partition stands for its span.
+func takesOver(later, earlier *recovery.Account) bool {
+	const moment = 100 * time.Millisecond
+	for _, ended := range earlier.Outages.Spans {
+		continues := func(s outage.Span) bool {
+			return s.Condition.Fails() && s.From.Sub(ended.To).Abs() < moment && slices.Contains(s.Partitions, ended.Partitions[0])
+		}
+		if ended.Condition.Fails() && len(ended.Partitions) > 0 && slices.ContainsFunc(later.Outages.Spans, continues) {
+			return earlier.Answer.HasOutage()
+		}
+	}
+	return false
 }
 
 // namesOf returns the names of a fault, the longest first.

@@ -154,6 +154,14 @@ func (c *Chart) shown() time.Time {
 	return c.Now
 }
 
+// rateTime returns the time of the shown rate. At a step, it is the rate that led up to it.
+func (c *Chart) rateTime() time.Time {
+	if c.Story != nil && c.Story.Cursor != nil {
+		return c.Story.Cursor.At
+	}
+	return c.Now
+}
+
 func (c *Chart) stateLanes(areFolded bool) []lane {
 	all := c.States.lanes(c.Now, c.shown(), areFolded || c.lacksReasons)
 	if c.Story != nil {
@@ -171,10 +179,10 @@ func (c *Chart) trafficLanes() []lane {
 	}
 
 	if c.Story == nil {
-		return trafficLanes(c.Traffic, nil, c.States.begin, c.shown())
+		return trafficLanes(c.Traffic, nil, c.States.begin, c.rateTime())
 	}
 	stills := standstills(c.States.stopped.steps, c.Story.Answer.Total, c.States.begin)
-	return trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.shown()))
+	return trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()))
 }
 
 // notAfterItsChart limits a time to the end of a finished story's axis, so that later traffic does not look like an effect.

@@ -40,7 +40,7 @@ func (s *Story) Meaning(snap *admin.Snapshot, h admin.Health, troubles admin.Tro
 		return risk("Every partition has a leader.", "Clients may still be delayed.")
 	case len(troubles) > 0:
 		return risk("Every partition has a leader.", "Whether all of them take writes is unknown.")
-	case s.IsIdle:
+	case slices.ContainsFunc(s.All, func(c recovery.Clock) bool { return c.IsIdle && c.Open() }):
 		return risk("The next write will wait for the follower.", ui.Keyed("{W} starts a writer."))
 	case h.UnderReplicated > 0:
 		return risk(margin(snap))

@@ -111,7 +111,13 @@ func (w *Waves) changeLeader(e *admin.Event, s *admin.Snapshot) {
 		lost.from[former]--
 		delete(lost.partitions, e.Subject)
 	}
-	w.current[NewLeader].add(e, waveMember{former, isPreferred(s, e.Subject, next)}, next)
+	moved := &w.current[NewLeader]
+	if _, hasMoved := moved.partitions[e.Subject]; hasMoved { // the controller has elected a broker that was dead, too
+		if moved.to[former]--; moved.to[former] <= 0 {
+			delete(moved.to, former)
+		}
+	}
+	moved.add(e, waveMember{former, isPreferred(s, e.Subject, next)}, next)
 }
 
 func (w *Waves) changeISR(e *admin.Event) {

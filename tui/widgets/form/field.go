@@ -136,7 +136,7 @@ func (f *Field) choose(key string) {
 	switch key {
 	case "right", "space":
 		f.typed = ""
-		at = (at + 1) % n
+		at = (max(at, 0) + 1) % n // a default that is still being read is usually the first choice
 	case "left":
 		f.typed = ""
 		at = (max(at, 0) + n - 1) % n

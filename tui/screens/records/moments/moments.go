@@ -79,8 +79,9 @@ func Of(topic string, partitions []admin.Partition, events []admin.Event, losses
 
 // isUndoneBy reports whether a change would contradict the line.
 func (m *Moment) isUndoneBy(c change) bool {
-	first := &m.changes[0]
-	return c.kind == leaderElected && first.kind == leaderLost && slices.Contains(first.partitions, c.partitions[0])
+	return c.kind == leaderElected && slices.ContainsFunc(m.changes, func(earlier change) bool {
+		return (earlier.kind == leaderLost || earlier.kind == leaderElected) && slices.Contains(earlier.partitions, c.partitions[0])
+	})
 }
 
 func (m *Moment) add(c change) {

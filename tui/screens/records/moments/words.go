@@ -95,6 +95,8 @@ func (c *change) task() string {
 	switch {
 	case c.kind == nodeRepaired:
 		return ""
+	case len(c.partitions) > 0 && len(c.nodes) > len(c.partitions):
+		return " (including the leader of " + wording.Partitions(c.partitions) + ")"
 	case len(c.partitions) > 0:
 		return " (leader of " + wording.Partitions(c.partitions) + ")"
 	case len(c.followed) > 0:
