@@ -165,7 +165,9 @@ func (c *changes) repeatKey() ui.Key {
 }
 
 // factLabels replace some names of facts on the screen. The names themselves are in JSON, and must stay.
-var factLabels = map[string]string{"the cluster": "impact", "also moves": "roles that move", "then": "after the wait", "while idle": "idle partitions"}
+var factLabels = map[string]string{
+	"the cluster": "impact", "also moves": "roles that move", "then": "after the wait", "while idle": "idle partitions",
+}
 
 // factLines draws facts with their names on the left.
 func factLines(facts []fault.Fact, width int) (lines []ui.Line) {

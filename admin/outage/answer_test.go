@@ -211,7 +211,9 @@ func TestTheCountsOfAnAnswerAddUp(t *testing.T) {
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader + "; 1 unknown; 1 was failing already": {
 			[]Span{refusing, span(admin.ConditionUnknown, 5, 50, 2), failover(20, 22, 0)}, nil, counts{1, 1, 1, 1},
 		},
-		"2 of 4 partitions kept taking writes; 2 partitions failed for another reason": {[]Span{failover(30, 32, 2, 3)}, nil, counts{2, 0, 2, 0}},
+		"2 of 4 partitions kept taking writes; 2 partitions failed for another reason": {
+			[]Span{failover(30, 32, 2, 3)}, nil, counts{2, 0, 2, 0},
+		},
 		"its effect on partitions was not observed; the recording has a gap": {
 			nil, []admin.Gap{{From: after(22), To: after(28)}}, counts{0, 0, 0, 4},
 		},

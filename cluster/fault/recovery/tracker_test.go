@@ -73,8 +73,9 @@ func TestAFaultGoesOnAfterTheDeathOfTheSupervisor(t *testing.T) {
 	whole.dies()
 	whole.returns()
 	for gap, want := range map[string]string{
-		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s" + why + "; broker-1 was away for 5.2 s, and caught up in 400 ms",
-		"after the election":      whole.recovery("broker-1"),
+		"while the session lasts": "5.6 s: all 3 partitions took no writes for 2.1 s" + why +
+			"; broker-1 was away for 5.2 s, and caught up in 400 ms",
+		"after the election": whole.recovery("broker-1"),
 	} {
 		s := newStage()
 		next := newStage()
@@ -274,7 +275,8 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 	s.event(0.3, admin.KindSession, "broker-1", "", "")
 	s.event(0.5, admin.KindJoined, "broker-1", "", "")
 	s.look(0.8, func() { s.now.Brokers[0].Epoch = 99; s.partition(0, 0.7, 2, 2, 3, 1) })
-	if got := s.recovery("broker-1"); got != "700 ms: all 3 partitions kept taking writes; broker-1 was away for 200 ms, and caught up in 200 ms" {
+	const want = "700 ms: all 3 partitions kept taking writes; broker-1 was away for 200 ms, and caught up in 200 ms"
+	if got := s.recovery("broker-1"); got != want {
 		t.Errorf("%q", got)
 	}
 }
@@ -359,7 +361,8 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 			s.partition(1, 30.9, 2, 2, 3, 1)
 			s.partition(2, 30.9, 3, 3, 2, 1)
 		})
-		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; broker-1 was away for 30.0 s, and caught up in 900 ms"
+		const want = "30.9 s: when it failed is unknown, and so is the waiting time of clients; " +
+			"broker-1 was away for 30.0 s, and caught up in 900 ms"
 		if s.recovery("broker-1") != want {
 			t.Errorf("%q, want %q", s.recovery("broker-1"), want)
 		}

@@ -379,12 +379,16 @@ func (s *Screen) Keys() []ui.Key {
 			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "show record",
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
-		ui.Key{Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip", Not: cmp.Or(s.data.Access.NoWrites, noRecord), Act: func() []ui.Request {
-			if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
-				at.Offset = s.next.record.Offset
-			}
-			return verbs.AskSkip(s.id, at)
-		}},
+		ui.Key{
+			Keys: "N", Does: "skip the next record of the partition", Task: ui.Changing, Hint: "skip",
+			Not: cmp.Or(s.data.Access.NoWrites, noRecord),
+			Act: func() []ui.Request {
+				if s.next.at == at && s.next.record != nil { // compaction may have removed the first offsets
+					at.Offset = s.next.record.Offset
+				}
+				return verbs.AskSkip(s.id, at)
+			},
+		},
 		ui.Key{Keys: "T", Does: "choose the time in the chart: half an hour, or three hours", Act: func() []ui.Request {
 			s.chart.period = (s.chart.period + 1) % len(periods)
 			return []ui.Request{s.readLags(), ui.Toast{Text: "The chart shows up to " + human.Age(periods[s.chart.period]) + "."}}

@@ -22,6 +22,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 		preferred = ui.Line{}.Dim("not in sync")
 	}
 	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
+	stopping := ui.Line{}.Dim("partitions").Dim(" that stop if the broker fails")
 	leaders := "leaders"
 	if s.supposes() {
 		leaders = "leaders now"
@@ -35,7 +36,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 			}
 			return -1
 		}),
-		s.total(g, "at risk", human.Count, themes.Warn, ui.Line{}.Dim("partitions").Dim(" that stop if the broker fails"), func(c column) int64 {
+		s.total(g, "at risk", human.Count, themes.Warn, stopping, func(c column) int64 {
 			i := slices.IndexFunc(s.risks, func(r admin.Risk) bool { return r.Role() == "" && r.Brokers[0] == c.id })
 			if i < 0 || s.down(c.id) || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
 				return -1

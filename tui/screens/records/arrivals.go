@@ -33,7 +33,8 @@ func (a *arrivals) add(b *records.Batch, areNew bool) {
 	before := a.reached
 	a.reached = maps.Clone(b.To)
 	a.latest = b.At
-	if !areNew && b.At.Sub(a.leftAt) > 2*cellTime {
+	const shortSearch = 3 * time.Second
+	if !areNew && b.At.Sub(a.leftAt) > shortSearch {
 		a.cells = nil
 		a.since = b.At
 	}

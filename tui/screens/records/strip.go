@@ -196,7 +196,8 @@ func (s *Screen) drawStrip(f contract.Frame) string {
 	for _, n := range a.Counts {
 		total += n
 	}
-	pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+gap(a.Period*time.Duration(len(a.Counts))))
+	length := gap(a.Period * time.Duration(len(a.Counts)))
+	pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+length)
 	if pane.Focused {
 		pane.Note = ui.Styled(themes.Dim, "selected bar: ").Text(human.Counted(int(a.Counts[period]), "record"))
 	}

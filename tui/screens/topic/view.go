@@ -110,7 +110,8 @@ func (s *Screen) sums(t *admin.Topic, width int) ui.Line {
 	case s.tab != onPartitions:
 		return ui.FirstFitting(width, all, shape)
 	case !s.grid.hasWords:
-		help = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out).Dim("  [ ] selected")
+		help = wording.Legend(contract.Leads, contract.LeadsSinceFailover, contract.InSync, contract.CatchingUp, contract.Out)
+		help = help.Dim("  [ ] selected")
 		return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), slices.Concat(help.Gap(3), shape), help, shape)
 	}
 	return ui.FirstFitting(width, slices.Concat(help.Gap(3), all), all, shape)

@@ -193,7 +193,8 @@ func (u use) cells() (written, read ui.Cell) {
 	default:
 		written.Text = strconv.Itoa(int(idle/unit)) + map[time.Duration]string{day: "d", time.Hour: "h", time.Minute: "m"}[unit] + " ago"
 	}
-	read = ui.Cell{Text: human.Plural(u.groups, "group"), Order: float64(u.active)*1e4 + float64(u.groups) + (1-idle.Seconds()/never.Seconds())/2}
+	order := float64(u.active)*1e4 + float64(u.groups) + (1-idle.Seconds()/never.Seconds())/2
+	read = ui.Cell{Text: human.Plural(u.groups, "group"), Order: order}
 	switch {
 	case u.groups == 0 && !u.whole:
 		read = ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: 1e12}

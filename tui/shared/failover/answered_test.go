@@ -66,7 +66,8 @@ func TestAnIdlePauseCountsAfterALaterFault(t *testing.T) {
 	pause.Fault.New = string(cluster.PauseReplication)
 	kill := recovery.Clock{Fault: admin.Event{New: string(cluster.Kill)}}
 	s := Story{Clock: kill, All: []recovery.Clock{pause, kill}}
-	if got := s.Meaning(&admin.Snapshot{}, admin.Health{UnderReplicated: 1}, nil).Name; got != "The next write will wait for the follower." {
+	got := s.Meaning(&admin.Snapshot{}, admin.Health{UnderReplicated: 1}, nil).Name
+	if got != "The next write will wait for the follower." {
 		t.Error(got)
 	}
 }

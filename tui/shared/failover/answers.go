@@ -33,7 +33,7 @@ func (s *Story) Answers(now time.Time) (all []Answer) {
 		}
 		words := a.Words(now)
 		if slices.ContainsFunc(s.Together[i+1:], func(next recovery.Account) bool { return takesOver(&next, &a) }) {
-			words.Notes = append(words.Notes, "the next fault prolonged it")
+			words = prolonged(words)
 		}
 		all = append(all, Answer{
 			ID: a.Fault.Fault, Names: namesOf(&a), Words: words, IsOpen: a.Answer.IsOpen(),
@@ -41,6 +41,20 @@ func (s *Story) Answers(now time.Time) (all []Answer) {
 		})
 	}
 	return all
+}
+
+// prolonged says at once that the outage did not end, because a short line has no notes.
+func prolonged(w outage.Words) outage.Words {
+	const text = "then the next fault took over"
+	if w.IsOfLoss {
+		w.Notes = append(w.Notes, text)
+		return w
+	}
+	if w.Reason != "" {
+		w.Notes = slices.Insert(w.Notes, 0, w.Reason)
+	}
+	w.Reason = text
+	return w
 }
 
 // takesOver reports whether an outage of a later fault begins where one of an earlier fault ends. One partition stands for its span.

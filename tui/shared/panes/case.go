@@ -83,7 +83,8 @@ func (p *Sheet) waitParts(g waits.Group) {
 	headline := g.Headline()
 	if len(g.Partitions()) > 1 && !g.Open { // the parts are those of one partition
 		const format = "%s waited to %s in %s, longest in %s: %s"
-		headline = fmt.Sprintf(format, g.Who(), g.Does, human.Counted(len(g.Partitions()), "partition"), g.Partition, human.Seconds(g.Took()))
+		partitions := human.Counted(len(g.Partitions()), "partition")
+		headline = fmt.Sprintf(format, g.Who(), g.Does, partitions, g.Partition, human.Seconds(g.Took()))
 	}
 	p.Note(themes.Text, headline)
 
