@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 )
@@ -51,4 +52,10 @@ func (e Event) LostRecords() LostRecords {
 		return LostRecords{Records: records, Acknowledged: records, IsAtLeast: true, IsCommitted: true}
 	}
 	return LostRecords{Records: records, IsAtLeast: isAtLeast || err != nil, IsCommitted: e.HasCutCommitted()}
+}
+
+// Shortfall returns the replicas in sync and the min ISR, for [KindBelowMinISR].
+func (e Event) Shortfall() (inSync, needed int, ok bool) {
+	_, err := fmt.Sscanf(e.New, "%d of %d", &inSync, &needed)
+	return inSync, needed, err == nil
 }

@@ -45,6 +45,8 @@ type Finding struct {
 	Stopped bool `json:"-"`
 	// IsExcused reports that the summary names a harmless explanation.
 	IsExcused bool `json:"-"`
+	// IsOfPause reports that kdrill has paused the replication of the subject.
+	IsOfPause bool `json:"-"`
 	// Harm ranks the groups that are behind. It grows by one when the wait of their records doubles.
 	Harm int `json:"-"`
 	// OutdatedAt is the first judgement that could not check the finding again, or zero.

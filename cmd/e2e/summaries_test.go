@@ -299,7 +299,7 @@ var (
 	answerRow = regexp.MustCompile(`(?m)(?:─ Failover .*\n│|^│ ▼\d+) \S.*?  +(\S.*?)  `) // a single fault has no number
 
 	// The parts of an answer. A cut-off leader may accept writes or not.
-	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions)? took no writes|(\d+) more) ` +
+	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions)? took no writes|(\d+) other partitions? took no writes) ` +
 		`for (at most |at least )?(\d+m\d+s|[\d.]+ m?s)`)
 	unsurePart = regexp.MustCompile(`(\d+)(?: of \d+)?(?: partitions)? (?:had only a cut-off leader|could not be judged|unknown)`)
 )

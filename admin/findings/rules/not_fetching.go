@@ -53,7 +53,7 @@ func describeNotFetching(b *admin.Broker, partitions string) admin.Finding {
 	name := admin.NodeName(b.ID)
 	if b.HasPauses() {
 		return admin.Finding{
-			Kind: admin.Slow, Subject: name, Summary: "paused as a follower of " + partitions,
+			Kind: admin.Slow, Subject: name, Summary: "paused as a follower of " + partitions, IsOfPause: true,
 			Evidence: []string{"kdrill has paused its replication."},
 			Advice:   "End the pause: " + shell.Command("kdrill resume", name).String(),
 		}

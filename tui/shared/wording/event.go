@@ -1,9 +1,10 @@
 package wording
 
 import (
-	"strings"
+	"fmt"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 )
@@ -35,15 +36,16 @@ func Describe(e admin.Event) EventText {
 	case e.Kind == admin.KindISR:
 		t.What = "ISR " + t.What
 	case e.Kind == admin.KindBelowMinISR:
-		if inSync, needed, isCounted := strings.Cut(e.New, " of "); isCounted {
-			t.What = inSync + " in sync, below min ISR " + needed
+		if inSync, needed, isCounted := e.Shortfall(); isCounted {
+			t.What = fmt.Sprintf("%d in sync, below min ISR %d", inSync, needed)
 		}
 	case e.Kind == admin.KindOffline && e.Old != "":
 		t.What = "offline: lost its leader " + e.Old
-		t.Note = strings.Replace(t.Note, admin.OnlyReplica, "no other replica", 1)
-	case e.Kind == admin.KindTruncated && e.By != "":
-		t.What = e.By + " truncated " + strings.TrimSuffix(strings.TrimSuffix(t.What, " are gone"), " is gone")
-		t.Note = strings.TrimPrefix(t.Note, "cut off by "+e.By+": ")
+		if e.Note == admin.OnlyReplica {
+			t.Note = "no other replica"
+		}
+	case e.Kind == admin.KindTruncated && e.By != "" && e.LostRecords().Records > 0:
+		t.What = e.By + " truncated " + admin.AtLeast + human.Counted(int(e.LostRecords().Records), "record")
 	case e.Note == admin.AnswersAgain:
 		t.What = "responds again"
 	}

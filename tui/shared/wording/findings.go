@@ -12,7 +12,7 @@ import (
 // FindingKind returns the kind of a finding for a screen. Urgent ones are in capitals, so that they stand out without colours, too.
 func FindingKind(f *admin.Finding) ui.Cell {
 	kind := string(f.Kind)
-	if f.Kind == admin.Slow && strings.HasPrefix(f.Summary, "paused ") { // kdrill has stopped it, so nothing is slow
+	if f.IsOfPause { // nothing is slow
 		kind = "not fetching"
 	}
 	if f.Urgent {
