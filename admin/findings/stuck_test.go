@@ -19,7 +19,7 @@ func TestASinkConnectorMayDropTheRecordsOfAPartition(t *testing.T) {
 		g.Members[0].ClientID = client
 		g.Members[0].Assigned = map[string][]int32{"orders": {0, 1, 2}}
 		stop(&g.Partitions[1])
-		if got := strings.Replace(summarize(Judge(s, admin.Judgement{})), ", on "+client, "", 1); got != want {
+		if got := strings.Replace(summarize(Judge(s, admin.Judgement{})), ", on member "+client, "", 1); got != want {
 			t.Errorf("%s: %s", client, got)
 		}
 	}
