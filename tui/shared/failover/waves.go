@@ -113,7 +113,8 @@ func (w *Waves) changeLeader(e *admin.Event, s *admin.Snapshot) {
 	}
 	moved := &w.current[NewLeader]
 	if _, hasMoved := moved.partitions[e.Subject]; hasMoved { // the controller has elected a broker that was dead, too
-		if moved.to[former]--; moved.to[former] <= 0 {
+		moved.to[former]--
+		if moved.to[former] <= 0 {
 			delete(moved.to, former)
 		}
 	}

@@ -51,8 +51,8 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
 		pane.Note = ui.Styled(themes.Dim, "without hidden topics")
 	}
 	d.Text(pane, MediumPane, func(p *Sheet) {
-		const mostName = 30
-		width := min(ui.Width(slices.MaxFunc(names, func(a, b string) int { return len(a) - len(b) })), mostName)
+		const maxName = 30
+		width := min(ui.Width(slices.MaxFunc(names, func(a, b string) int { return len(a) - len(b) })), maxName)
 		for i, label := range names {
 			for _, effect := range effects[i] {
 				p.Fact(ui.Fit(label, width, false), effect.Text, effect.Role)
