@@ -44,18 +44,17 @@ func TuneForQuickStart(minPercent int, leastRoom int64) {
 
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
-	first := percent(minPercent, startRoom, int64(live[0].Value.Uint64()))
-	debug.SetGCPercent(first)
-	tune(minPercent, leastRoom, first)
+	tune(minPercent, leastRoom, percent(minPercent, startRoom, int64(live[0].Value.Uint64())))
 }
 
 // defaultPercent is the runtime's initial setting.
 const defaultPercent = 100
 
-func tune(minPercent int, leastRoom int64, currentPercent int) {
+func tune(minPercent int, leastRoom int64, firstPercent int) {
+	setFirstPercent(firstPercent)
 	allocated, held := heap()
 	idleCheck{allocated: allocated, baseHeap: held}.watch()
-	p := pace{minPercent: minPercent, leastRoom: leastRoom, room: minRoom, percent: currentPercent, at: time.Now()}
+	p := pace{minPercent: minPercent, leastRoom: leastRoom, room: minRoom, percent: firstPercent, at: time.Now()}
 	p.adjustLater()
 }
 

@@ -107,3 +107,20 @@ func gcPercent() uint64 {
 	metrics.Read(sample)
 	return sample[0].Value.Uint64()
 }
+
+func TestAProcessWithoutTuningGetsTheUsualPaceAfterItsStart(t *testing.T) {
+	if !inOwnProcess(t, "GOGC=") {
+		return
+	}
+
+	if got := gcPercent(); got != 300 {
+		t.Fatalf("the heap may grow by %d %% at the start, want 300", got)
+	}
+	deadline := time.Now().Add(time.Minute)
+	for gcPercent() != 100 {
+		if time.Now().After(deadline) {
+			t.Fatalf("the heap may grow by %d %% after a collection, want 100", gcPercent())
+		}
+		runtime.GC()
+	}
+}
