@@ -17,17 +17,21 @@ import (
 // faultQuestion is the question before a fault. It leaves the cards in view, which show its prediction. A pause of a broker has two
 // options, each with its own consequences.
 type faultQuestion struct {
-	options  []faultOption
+	options  []*faultOption
 	selected int
 }
 
 type faultOption struct {
 	*ui.Confirm
-	name      string // for the choice between several
+	name      string    // for the choice between several
+	intro     []ui.Line // above the facts
+	order     cluster.Order
+	plan      fault.ChangePlan
+	shown     fault.Question
 	predicted *contract.Prediction
 }
 
-func (q *faultQuestion) current() faultOption { return q.options[q.selected] }
+func (q *faultQuestion) current() *faultOption { return q.options[q.selected] }
 
 // Update implements ui.Updater.
 func (q *faultQuestion) Update(msg tea.Msg) {
@@ -56,6 +60,7 @@ func (q *faultQuestion) Keys() []ui.Key {
 // Box implements ui.Overlay.
 func (q *faultQuestion) Box(a ui.Area) ui.Box {
 	shown := *q.current().Confirm
+	shown.Body = slices.Concat(q.current().intro, shown.Body)
 	if len(q.options) > 1 {
 		shown.Body = append(q.optionLines(), shown.Body...)
 	}

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"cmp"
+	"slices"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -34,7 +35,7 @@ func (c *changes) askFault(o cluster.Order) ui.Request {
 	if choice, isOfBroker := choosePause(o, c.feed.Newest()); isOfBroker {
 		return c.askPause(o, choice)
 	}
-	return c.confirmFault(o, fault.ChangePlan{}, nil)
+	return c.confirmFault(o, fault.ChangePlan{})
 }
 
 // changePlanned is the result of [changes.planChange].
@@ -62,7 +63,7 @@ func (c *changes) planChange(o cluster.Order) ui.Request {
 func (c *changes) onChangePlanned(msg changePlanned) ui.Request {
 	if msg.err == nil {
 		msg.order.IsWarned = true
-		return c.confirmFault(msg.order, msg.plan, nil)
+		return c.confirmFault(msg.order, msg.plan)
 	}
 	if form := c.dialogs.FormOf(msg.order); form != nil {
 		return c.dialogs.Push(form.Refuse(msg.err))
@@ -89,7 +90,7 @@ func (c *changes) askPause(o cluster.Order, choice pauseChoice) ui.Request {
 		option := c.faultOption(order, fault.ChangePlan{}, asked)
 		option.name = names[i]
 		if choice.note != "" {
-			option.Body = append(ui.Wrap(themes.Dim, choice.note, c.factsWidth()), option.Body...)
+			option.intro = ui.Wrap(themes.Dim, choice.note, c.factsWidth())
 		}
 		if o.Verb == cluster.Pause {
 			question.selected = len(question.options)
@@ -98,7 +99,7 @@ func (c *changes) askPause(o cluster.Order, choice pauseChoice) ui.Request {
 	}
 
 	if len(question.options) == 0 {
-		return c.confirmFault(o, fault.ChangePlan{}, nil)
+		return c.confirmFault(o, fault.ChangePlan{})
 	}
 	return c.dialogs.Push(question)
 }
@@ -117,41 +118,60 @@ func (c *changes) describeFault(o cluster.Order, plan fault.ChangePlan) (cluster
 	return o, question, err
 }
 
-// confirmFault causes a fault if the confirmed question still covers it. Otherwise it asks.
-func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed *fault.Question) ui.Request {
+// confirmFault causes a fault if all versions of the confirmed question still cover it. Otherwise it asks.
+func (c *changes) confirmFault(o cluster.Order, plan fault.ChangePlan, confirmed ...fault.Question) ui.Request {
 	o, question, err := c.describeFault(o, plan)
 	if err != nil {
 		return ui.Refusal(err.Error())
 	}
-	if confirmed != nil && confirmed.Covers(question) {
+	isOutdated := func(q fault.Question) bool { return !q.Covers(question) }
+	if confirmed != nil && !slices.ContainsFunc(confirmed, isOutdated) {
 		return c.do(o)
 	}
 
 	option := c.faultOption(o, plan, question)
 	if confirmed != nil {
-		option.Body = append(contract.ChangedLines(), option.Body...)
+		option.intro = contract.ChangedLines()
 		c.dialogs.Expect(false) // the user expects no second question
 	} else if question.IsHarmless {
 		option.PreferAction()
 	}
-	return c.dialogs.Push(&faultQuestion{options: []faultOption{option}})
+	return c.dialogs.Push(&faultQuestion{options: []*faultOption{option}})
 }
 
 func (c *changes) factsWidth() int { return max(30, c.terminal.Width()-6) }
 
-func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question fault.Question) faultOption {
-	ask := &ui.Confirm{
-		Title: question.Title, Body: factLines(fault.CostFirst(question.Facts), c.factsWidth()),
-		Same: c.feed.Shown().Line(o),
-	}
+func (c *changes) faultOption(o cluster.Order, plan fault.ChangePlan, question fault.Question) *faultOption {
+	option := &faultOption{Confirm: &ui.Confirm{Title: question.Title, Same: c.feed.Shown().Line(o)}, order: o, plan: plan}
+	c.showFacts(option, question)
 	if question.Warned {
-		ask.Type = c.cfg.Cluster
+		option.Type = c.cfg.Cluster
 	}
 
-	proceed := func() ui.Request { return c.confirmFault(o, plan, &question) }
+	// The user may have read either the first facts or the latest ones.
+	proceed := func() ui.Request { return c.confirmFault(o, plan, question, option.shown) }
 	confirm := func() ui.Request { return c.confirmProduction(o, proceed) }
-	ask.Choices = []ui.Choice{{Name: question.Button, Danger: !question.IsHarmless, Act: ui.Next(confirm)}}
-	return faultOption{Confirm: ask, predicted: predict(o, c.feed.Newest())}
+	option.Choices = []ui.Choice{{Name: question.Button, Danger: !question.IsHarmless, Act: ui.Next(confirm)}}
+	return option
+}
+
+func (c *changes) showFacts(option *faultOption, question fault.Question) {
+	option.shown = question
+	option.Body = factLines(fault.CostFirst(question.Facts), c.factsWidth())
+	option.predicted = predict(option.order, c.feed.Newest())
+}
+
+// refreshFaultQuestion keeps the facts of an open question current, unless a role has moved to another node.
+func (c *changes) refreshFaultQuestion() {
+	open, isOpen := c.dialogs.Top().(*faultQuestion)
+	if !isOpen {
+		return
+	}
+	for _, option := range open.options {
+		if _, now, err := c.describeFault(option.order, option.plan); err == nil && now.Title == option.Title {
+			c.showFacts(option, now)
+		}
+	}
 }
 
 // repeatKey repeats the last fault of this console.

@@ -420,6 +420,7 @@ func (m *Model) onSnapshot(s *admin.Snapshot) ui.Request {
 		return nil
 	}
 	m.feed.AddSnapshot(s)
+	m.changes.refreshFaultQuestion()
 	return ui.InOrder(m.router.refresh(), m.tasks.Moves().OnSnapshot(m.feed.Newest().Snapshot), m.playback.CatchUp(),
 		m.playback.ReadCharts())
 }

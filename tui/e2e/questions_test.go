@@ -40,3 +40,19 @@ func TestOnlyHarmfulActsPreselectCancel(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOpenQuestionFollowsTheClusterAndAsksAgainAboutNewHarm(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(fixture("healthy"))
+		c.keys("K")
+		c.sees("below min ISR     none")
+
+		c.data(fixture("failed"))
+		c.sees("Kill broker-1")
+		c.sees("writes with acks=all fail")
+
+		c.keys("y", "enter")
+		c.sees("The cluster changed while the question was open")
+	})
+}
