@@ -30,7 +30,7 @@ var conditionWords = map[Condition]struct{ ofOne, ofSeveral string }{
 	TooFewInSync:     {"refuses writes", "refuse writes"},
 	AwaitsElection:   {"waits for a new leader", "wait for a new leader"},
 	UnawareLeader:    {"has a leader that does not lead", "have a leader that does not lead"},
-	AwaitsFollower:   {"waits for a follower", "wait for a follower"},
+	AwaitsFollower:   {"waits for a follower's ack", "wait for a follower's ack"},
 	ConditionUnknown: {"unknown", "unknown"},
 	Works:            {"works", "work"},
 }

@@ -92,7 +92,8 @@ func (s *Snapshot) WithAllPartitions(g *Group) *Group {
 func withoutCommit(topic string, p *Partition) GroupLag {
 	row := GroupLag{Topic: topic, Partition: p.ID, Committed: -1, End: p.End, Lag: -1, PerSecond: -1, BehindMS: -1, Missed: -1}
 	if p.Start >= 0 && p.End >= 0 {
-		if row.MaybeUnread = max(0, p.End-p.Start); row.MaybeUnread == 0 {
+		row.MaybeUnread = max(0, p.End-p.Start)
+		if row.MaybeUnread == 0 {
 			row.Lag = 0
 		}
 	}

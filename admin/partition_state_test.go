@@ -170,8 +170,8 @@ func TestTheBrokersOfARackShareOneReason(t *testing.T) {
 
 func TestTheHealthFollowsTheStates(t *testing.T) {
 	for want, missing := range map[string]Missing{
-		"broken: 1 partition waits for a new leader": {ID: 1, Broker: true},
-		"degraded: 2 partitions wait for a follower": {ID: 1, Broker: true, Apart: true, Peer: 3, HasPeer: true},
+		"broken: 1 partition waits for a new leader":       {ID: 1, Broker: true},
+		"degraded: 2 partitions wait for a follower's ack": {ID: 1, Broker: true, Apart: true, Peer: 3, HasPeer: true},
 	} {
 		if h := Check(three().Without(missing)); string(h.Level)+": "+h.Why != want {
 			t.Errorf("got %+v, want %s", h, want)

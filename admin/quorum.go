@@ -59,7 +59,8 @@ func (s *Snapshot) Ensemble() string {
 // unknown.
 func (s *Snapshot) Standing(id int32) string {
 	is := func(c Coordinator) bool { return c.ID == id }
-	members := fmt.Sprintf("%s, %s", human.Plural(len(s.Coordinators), "voter"), human.Plural(len(s.Observers), "observer"))
+	voters, observers := human.Plural(len(s.Coordinators), "voter"), human.Plural(len(s.Observers), "observer")
+	quorum := fmt.Sprintf("(epoch %d, %s, %s)", s.ControllerEpoch, voters, observers)
 	for _, list := range [][]Coordinator{s.Coordinators, s.Observers} {
 		i := slices.IndexFunc(list, is)
 		if s.Mode != ModeKRaft || i < 0 {
@@ -67,11 +68,11 @@ func (s *Snapshot) Standing(id int32) string {
 		}
 		switch c := list[i]; {
 		case c.Error != "":
-			return fmt.Sprintf("%s; epoch %d, %s", c.Error, s.ControllerEpoch, members)
+			return c.Error + " " + quorum
 		case c.Role == "leader":
-			return fmt.Sprintf("leads in epoch %d, log end %d; %s", s.ControllerEpoch, c.Zxid, members)
+			return fmt.Sprintf("leader, log end %d %s", c.Zxid, quorum)
 		default:
-			return fmt.Sprintf("%s in epoch %d, lag %d; %s", c.Role, s.ControllerEpoch, c.Lag, members)
+			return fmt.Sprintf("%s, lag %d %s", c.Role, c.Lag, quorum)
 		}
 	}
 	return ""

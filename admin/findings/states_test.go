@@ -15,7 +15,7 @@ func TestFindingsOfTopicsFollowTheStates(t *testing.T) {
 		"a dead leader":                    {killed: 1, offline: "1 partition waits for a new leader"},
 		"a dead leader without a quorum":   {killed: 1, lacksQuorum: true, offline: "1 partition has no leader"},
 		"a dead follower":                  {killed: 2},
-		"a dead follower without a quorum": {killed: 2, lacksQuorum: true, refused: "1 partition waits for a follower"},
+		"a dead follower without a quorum": {killed: 2, lacksQuorum: true, refused: "1 partition waits for a follower's ack"},
 	} {
 		s := with(clusterOf("", "", ""), "orders", 1, 3, 2, 3)
 		s.ZooKeeperSuspected = tt.lacksQuorum

@@ -133,10 +133,10 @@ func TestObserversOfTheQuorumHaveNoVote(t *testing.T) {
 		t.Errorf("%+v %+v", admin.Check(after), after.Coordinators)
 	}
 	for id, want := range map[int32]string{
-		101: "leads in epoch 5, log end 100; 2 voters, 2 observers",
-		102: "follower in epoch 5, lag 2; 2 voters, 2 observers",
-		4:   "observer in epoch 5, lag 10; 2 voters, 2 observers",
-		1:   "has not fetched for 1m0s; epoch 5, 2 voters, 2 observers",
+		101: "leader, log end 100 (epoch 5, 2 voters, 2 observers)",
+		102: "follower, lag 2 (epoch 5, 2 voters, 2 observers)",
+		4:   "observer, lag 10 (epoch 5, 2 voters, 2 observers)",
+		1:   "has not fetched for 1m0s (epoch 5, 2 voters, 2 observers)",
 		7:   "",
 	} {
 		if got := after.Standing(id); got != want {

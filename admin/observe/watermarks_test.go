@@ -41,7 +41,7 @@ func TestAHighWatermarkThatStandsStill(t *testing.T) {
 		}
 		s := w.snapshot(now)
 		got := s.StateOf(s.Topics[0], &s.Topics[0].Partitions[0]).Condition
-		if got != tt.want || got.Fails() != (admin.Check(s).Why == "1 partition waits for a follower") {
+		if got != tt.want || got.Fails() != (admin.Check(s).Why == "1 partition waits for a follower's ack") {
 			t.Errorf("%s: %s, with the health %+v", name, got, admin.Check(s))
 		}
 	}

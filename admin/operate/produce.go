@@ -83,14 +83,14 @@ func (o Outline) Line() shell.Line {
 		r.ValueAs = records.Encoded([]byte(value), r.ValueAs.Schema)
 	}
 	hasOddName := slices.ContainsFunc(r.Headers, func(h records.Header) bool { return strings.Contains(h.Key, "=") })
-	hasOddKey := bytes.ContainsAny(r.Key, ":\\\r\n\x00") || !utf8.Valid(r.Key)
+	hasOddKey := r.Key != nil && len(r.Key) == 0 || bytes.ContainsAny(r.Key, "\r\n\x00") || !utf8.Valid(r.Key)
 	if hasOddName || hasOddKey || r.Value == nil || r.KeyAs.JSON != nil || r.ValueAs.JSON != nil {
 		return o.Produce.Line()
 	}
 
 	line := shell.Command("echo "+value+" | kdrill produce", o.Topic)
 	if r.Key != nil {
-		line = shell.Command("echo "+shell.Quote(string(r.Key)+":"+value)+" | kdrill produce", o.Topic).Add("--key ':'")
+		line = shell.Command("printf "+value+" | kdrill produce", o.Topic).With("--input", "whole").With("--key", string(r.Key))
 	} else {
 		o.Subjects.Key = schemas.SubjectRef{} // the command would refuse it
 	}

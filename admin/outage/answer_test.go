@@ -50,7 +50,7 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 	offsets := span(admin.TooFewInSync, 2, 20)
 	offsets.Partitions = []admin.TopicPartition{{Topic: "__consumer_offsets"}}
 	for want, spans := range map[string][]Span{
-		"all 4 partitions kept taking writes":                                        nil,
+		"all 4 partitions stayed writable":                                           nil,
 		"2 of 4 partitions took no writes for 2.0 s: they lost their leader":         {failover(0, 2, 0, 1)},
 		"1 of 4 partitions took no writes for 4.0 s: bills/1 waited for a follower":  {deadFollower(0, 4, 1)},
 		"2 of 4 partitions have taken no writes for 5.0 s: they wait for a follower": {deadFollower(55, -1, 1, 2)},
@@ -76,12 +76,12 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 		},
 		"1 of 4 partitions took no writes for 9.0 s: no leader":       {span(admin.Leaderless, 0, 5, 0), span(admin.Leaderless, 20, 29, 0)},
 		"1 of 4 partitions has taken no writes for 50.0 s: no leader": {span(admin.Leaderless, 10, -1, 3)},
-		"1 of 4 partitions took no writes for 2.0 s: bills/0 lost its leader; 2 unknown": {
+		"1 of 4 partitions took no writes for 2.0 s: bills/0 lost its leader; 2 partitions could not be judged": {
 			failover(0, 2, 0), span(admin.ConditionUnknown, 0, 30, 1, 2),
 		},
 		"2 of 4 partitions could not be judged":                    {span(admin.ConditionUnknown, 0, 30, 1, 2)},
 		"1 of 4 partitions had only a cut-off leader":              {span(admin.StaleLeader, 0, 30, 1)},
-		"all 4 partitions kept taking writes; +1 internal":         {offsets},
+		"all 4 partitions stayed writable; +1 internal":            {offsets},
 		"all 4 partitions took no writes for 8.0 s: below min ISR": {span(admin.TooFewInSync, 1, 9, 0, 1, 2, 3)},
 	} {
 		if got := minuteOf(spans...).answer(); got != want {
@@ -177,7 +177,7 @@ func TestEachOutageAndWaitBelongsToTheFaultThatCausedIt(t *testing.T) {
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 2.0 s" + lostLeader,
 		"2 of 4 partitions took no writes for 20.0 s: 1 of them went offline",
-		"2 of 4 partitions kept taking writes; 2 were failing already",
+		"2 of 4 partitions stayed writable; 2 partitions were failing already",
 	} {
 		if got := each[i].Answer(faults[i], start, after(40)).Words(h.To, false).String(); got != want {
 			t.Errorf("fault %d: got %q, want %q", i, got, want)
@@ -199,19 +199,19 @@ func TestTheCountsOfAnAnswerAddUp(t *testing.T) {
 		gaps  []admin.Gap
 		counts
 	}{
-		"all 4 partitions kept taking writes": {
+		"all 4 partitions stayed writable": {
 			[]Span{failover(1, 3, 0)},
 			[]admin.Gap{{From: after(4), To: after(9)}},
 			counts{4, 0, 0, 0},
 		},
-		"3 of 4 partitions kept taking writes; 1 was failing already": {[]Span{refusing}, nil, counts{3, 0, 1, 0}},
-		"caused no outage; 4 were failing already": {
+		"3 of 4 partitions stayed writable; 1 partition was failing already": {[]Span{refusing}, nil, counts{3, 0, 1, 0}},
+		"caused no outage; 4 partitions were failing already": {
 			[]Span{span(admin.TooFewInSync, 1, 50, 0, 1, 2, 3)}, nil, counts{0, 0, 4, 0},
 		},
-		"1 of 4 partitions took no writes for 2.0 s" + lostLeader + "; 1 unknown; 1 was failing already": {
+		"1 of 4 partitions took no writes for 2.0 s" + lostLeader + "; 1 partition could not be judged; 1 partition was failing already": {
 			[]Span{refusing, span(admin.ConditionUnknown, 5, 50, 2), failover(20, 22, 0)}, nil, counts{1, 1, 1, 1},
 		},
-		"2 of 4 partitions kept taking writes; 2 partitions failed for another reason": {
+		"2 of 4 partitions stayed writable; 2 partitions failed for another reason": {
 			[]Span{failover(30, 32, 2, 3)}, nil, counts{2, 0, 2, 0},
 		},
 		"its effect on partitions was not observed; the recording has a gap": {
@@ -270,7 +270,7 @@ func TestAnOutageThatBeganAsAFailoverStaysWithItsFault(t *testing.T) {
 	each := minuteOf(failover(0, 3, 0), span(admin.TooFewInSync, 3, 9, 0), span(admin.TooFewInSync, 3, 9, 1)).ByFault(faults)
 	for i, want := range []string{
 		"1 of 4 partitions took no writes for 9.0 s: below min ISR",
-		"1 of 4 partitions took no writes for 6.0 s: below min ISR; 1 was failing already",
+		"1 of 4 partitions took no writes for 6.0 s: below min ISR; 1 partition was failing already",
 	} {
 		if got := each[i].Answer(faults[i], start, after(12)).Words(after(60), false).String(); got != want {
 			t.Errorf("fault %d: got %q, want %q", i, got, want)

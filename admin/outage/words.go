@@ -50,28 +50,28 @@ func (a Answer) Words(now time.Time, mayBeSlow bool) Words {
 		return Words{Main: "at least " + lost + " had no leader, the longest for " + human.Seconds(a.Worst.Longest)}
 	}
 	var clauses []string
-	add := func(partitions int, first, later string) {
+	add := func(partitions int, predicate string) {
 		switch {
 		case partitions == 0:
 		case len(clauses) == 0:
-			clauses = append(clauses, a.ofTotal(partitions)+" "+first)
+			clauses = append(clauses, a.ofTotal(partitions)+" "+predicate)
 		default:
-			clauses = append(clauses, human.Count(int64(partitions))+" "+later)
+			clauses = append(clauses, human.Counted(partitions, "partition")+" "+predicate)
 		}
 	}
-	add(a.Worst.Partitions, a.describeWorst(now), "")
-	add(a.Stale, "had only a cut-off leader", "had only a cut-off leader")
+	add(a.Worst.Partitions, a.describeWorst(now))
+	add(a.Stale, "had only a cut-off leader")
 	if a.Others.Partitions > 0 {
 		clauses = append(clauses, human.Counted(a.Others.Partitions, "other partition")+" took no writes "+a.durationOf(a.Others))
 	}
-	add(a.Unknown, "could not be judged", "unknown")
+	add(a.Unknown, "could not be judged")
 	if len(clauses) == 0 {
 		clauses = []string{a.describeCalm(mayBeSlow)}
 	}
 	if a.Already == 1 {
-		clauses = append(clauses, "1 was failing already")
+		clauses = append(clauses, "1 partition was failing already")
 	} else {
-		add(a.Already, "", "were failing already")
+		add(a.Already, "were failing already")
 	}
 	if !a.HasOutage() && a.ByOthers > 0 { // otherwise each later fault would change this answer
 		clauses = append(clauses, human.Counted(a.ByOthers, "partition")+" failed for another reason")
@@ -219,5 +219,5 @@ func (a Answer) describeCalm(mayBeSlow bool) string {
 	case worked == 0, a.IsBesideOutage && worked == a.Total:
 		return "caused no outage"
 	}
-	return a.ofTotal(worked) + " kept taking writes"
+	return a.ofTotal(worked) + " stayed writable"
 }

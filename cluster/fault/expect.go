@@ -7,13 +7,12 @@ import (
 	"time"
 
 	"kdrill/admin/apps/library"
-	"kdrill/internal/human"
 )
 
 // A fault costs clients more time than the cluster. How much depends on the client library.
 // Package library has the defaults and their sources.
 
-// toFindLeaders returns how long clients may take to find new leaders: 1 s with Java and librdkafka, 5 s with franz-go. more follows the first time.
+// toFindLeaders returns how long clients may take to find new leaders: 1 s (Java, librdkafka) or 5 s (franz-go).
 func toFindLeaders() string {
 	var times []string
 	titles := map[string][]string{}
@@ -25,9 +24,9 @@ func toFindLeaders() string {
 		titles[t] = append(titles[t], l.Title)
 	}
 	for i, t := range times {
-		times[i] = t + " with " + human.And(titles[t])
+		times[i] = t + " (" + strings.Join(titles[t], ", ") + ")"
 	}
-	return strings.Join(times, ", ")
+	return strings.Join(times, " or ")
 }
 
 // unanswered returns how long clients wait for a response that does not come, with the setting that decides it.

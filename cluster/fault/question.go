@@ -108,6 +108,9 @@ func title(f Fault, o cluster.Order, nodes []cluster.NodeStatus) string {
 			roles = append(roles, role)
 		}
 	}
+	if len(roles) == 0 && len(nodes) == 1 && nodes[0].Role == cluster.Coordinator {
+		roles = []string{"a ZooKeeper node"}
+	}
 	if f.KeepsRunning {
 		return strings.Join(append([]string{f.imperative(list(o.Nodes), o.Extent)}, roles...), ", ")
 	}
@@ -305,7 +308,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		return append(facts, Fact{"clients", "open requests hang for " + unanswered(), Warn})
 	}
 	if len(waiting) > 0 && slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "may wait longer, by " + toFindLeaders(), Plain})
+		facts = append(facts, Fact{"clients", "then find the new leader within " + toFindLeaders(), Plain})
 	}
 	return facts
 }

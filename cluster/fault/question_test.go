@@ -49,7 +49,7 @@ next leader: broker-2 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: may wait longer, by 1 s with Java and librdkafka, 5 s with franz-go
+clients: then find the new leader within 1 s (Java, librdkafka) or 5 s (franz-go)
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
 leader changes: 1 partition (+1 internal): orders/2
@@ -65,7 +65,7 @@ leader changes: none
 offline: 1 partition (+1 internal): orders/2
 the cluster: blocks acks=all writes until a quorum returns in another 2 partitions (+2 internal)
 quorum: lost: only 1 of 3 ZooKeeper nodes would run; a failover needs 2`},
-		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11)
+		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11), a ZooKeeper node
 quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed
 election: none, because it is a follower`},
 		{"a consumer does not leave its group", cluster.Kill, []string{"reader-1"}, nil, `Kill reader-1 (SIGKILL, pid 11)
@@ -73,7 +73,7 @@ its partitions: stay unread for up to 45.0 s (session timeout); then billing reb
 The brokers are not affected.`},
 		{"several are restarted one by one", cluster.Restart, []string{"broker-1", "broker-2"}, nil, `Restart broker-1 and broker-2 (SIGTERM, then start)
 One at a time: each node waits until the one before has caught up and the cluster can do without it.
-clients: find the new leader within 1 s with Java and librdkafka, 5 s with franz-go, each time a broker stops`},
+clients: find the new leader within 1 s (Java, librdkafka) or 5 s (franz-go), each time a broker stops`},
 		{"a dead node is only started", cluster.Restart, []string{"broker-1"}, []string{"broker-1"}, `Start broker-1
 It is not running: it starts and joins the cluster again.`},
 		{"a controlled shutdown moves leaders first", cluster.Stop, []string{"broker-3"}, nil, `Stop broker-3 (SIGTERM, pid 11)
@@ -82,7 +82,7 @@ next leader: broker-1 (1 partition)
 below min ISR: none
 offline: none
 the cluster: controlled shutdown: leaders move before it exits
-clients: find the new leader within 1 s with Java and librdkafka, 5 s with franz-go`},
+clients: find the new leader within 1 s (Java, librdkafka) or 5 s (franz-go)`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

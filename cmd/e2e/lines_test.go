@@ -94,7 +94,7 @@ func TestShownCommandLinesWorkInShell(t *testing.T) {
 				Topic: dashed, Record: records.Record{Key: []byte("it's"), Value: []byte("7"), Headers: []records.Header{{Key: awkward}}},
 			}},
 			[]string{dashed},
-			map[string]string{"key": ":", "header": "[orders copy=]"},
+			map[string]string{"input": "whole", "key": "it's", "header": "[orders copy=]"},
 		},
 		{operate.DeleteGroups{Groups: []string{awkward, dashed}}, []string{awkward, dashed}, nil},
 		{operate.DeleteOffsets{Group: dashed, Of: []operate.Place{{Topic: awkward, Partitions: []int32{1, 2}}}}, []string{dashed}, nil},

@@ -100,5 +100,5 @@ func (r *summaryTrial) checkAttached() {
 		r.outages++
 		r.claim(withGapOf(max(took-tolerance, shortestGap), seen) > 0, "attached: %q, but the client saw %v\n%s", m[0], seen, screen)
 	}
-	r.claim(!strings.Contains(screen, "kept taking writes"), "attached: the beginning of the fault was not seen:\n%s", screen)
+	r.claim(!strings.Contains(screen, "stayed writable"), "attached: the beginning of the fault was not seen:\n%s", screen)
 }

@@ -113,7 +113,7 @@ func TestAZooKeeperNodeThatDiedRecovers(t *testing.T) {
 	s.event(0, admin.KindExit, "coordinator-1", "", "signal 9")
 	s.node("coordinator-1", cluster.Serving, 4)
 	s.answer(5)
-	const want = "4.0 s: all 3 partitions kept taking writes; it did not lead: no election; out for 4.0 s"
+	const want = "4.0 s: all 3 partitions stayed writable; it did not lead: no election; out for 4.0 s"
 	if got := s.recovery("coordinator-1"); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

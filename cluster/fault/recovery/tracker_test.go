@@ -275,7 +275,7 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 	s.event(0.3, admin.KindSession, "broker-1", "", "")
 	s.event(0.5, admin.KindJoined, "broker-1", "", "")
 	s.look(0.8, func() { s.now.Brokers[0].Epoch = 99; s.partition(0, 0.7, 2, 2, 3, 1) })
-	const want = "700 ms: all 3 partitions kept taking writes; broker-1 was away for 200 ms, and caught up in 200 ms"
+	const want = "700 ms: all 3 partitions stayed writable; broker-1 was away for 200 ms, and caught up in 200 ms"
 	if got := s.recovery("broker-1"); got != want {
 		t.Errorf("%q", got)
 	}
@@ -283,8 +283,8 @@ func TestAStopThatHandsOverLeavesNothingWithoutALeader(t *testing.T) {
 
 func TestACoordinatorIsBackWhenItServes(t *testing.T) {
 	for node, want := range map[string]string{
-		"coordinator-1": "4.0 s: all 3 partitions kept taking writes; it did not lead: no election; out for 4.0 s",
-		"coordinator-2": "4.0 s: all 3 partitions kept taking writes; another leader after 300 ms; out for 4.0 s",
+		"coordinator-1": "4.0 s: all 3 partitions stayed writable; it did not lead: no election; out for 4.0 s",
+		"coordinator-2": "4.0 s: all 3 partitions stayed writable; another leader after 300 ms; out for 4.0 s",
 	} {
 		s := newStage()
 		s.fault(0, node, cluster.Kill)

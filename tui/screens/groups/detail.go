@@ -47,7 +47,7 @@ var partitionColumns = []ui.Column{
 	{Title: "partition", Min: 12, Fill: true, Whole: true},
 	{Title: "lag", Right: true, Min: 7},
 	{Title: "trend", Min: 14},
-	{Title: "reading", Right: true, Min: 8, Priority: 1},
+	{Title: "read rate", Right: true, Priority: 1},
 }
 
 func partitionRows(d *panes.Detail, g *admin.Group) (rows []ui.Row) {

@@ -52,7 +52,7 @@ func New() *Screen {
 		ui.Column{Title: "lag", Right: true, Min: 8},
 		ui.Column{Title: "behind", Right: true, Min: 6, Priority: 1},
 		ui.Column{Title: "trend", Min: 8, Priority: 1},
-		ui.Column{Title: "reading", Right: true, Min: 8, Priority: 2},
+		ui.Column{Title: "read rate", FormerTitle: "reading", Right: true, Priority: 2},
 		ui.Column{Title: "coordinator", Watch: true, Min: 9, Priority: 4},
 		ui.Column{Title: "", Priority: 1},
 	)}

@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"kdrill/cluster"
-	"kdrill/internal/human"
-	"kdrill/themes"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -41,11 +39,8 @@ func (m *cpuMeter) take(now *cluster.Status) {
 
 func (m *cpuMeter) cell(pid int) ui.Cell {
 	share, isKnown := m.shares[pid]
-	switch {
-	case pid == 0:
+	if !isKnown { // until the second reading
 		return ui.Cell{Order: -1}
-	case !isKnown:
-		return ui.Cell{Text: human.Unknown, Role: themes.Faint, Order: -1}
 	}
 	return ui.Cell{Text: fmt.Sprintf("%.0f%%", 100*share), Order: share}
 }

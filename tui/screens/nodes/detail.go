@@ -91,7 +91,7 @@ func (s *Screen) addFacts(p *panes.Sheet, n contract.Node) {
 		followers := max(internal.Replicas-internal.Leads, 0)
 		p.Fact("internal topics", human.Plural(internal.Leads, "leader")+", "+human.Plural(followers, "follower"), themes.Dim)
 	}
-	if share := s.cpu.cell(n.PID).Text; n.CPU > 0 && share != human.Unknown {
+	if share := s.cpu.cell(n.PID).Text; share != "" {
 		p.Fact("cpu", share+" of one core", themes.Text)
 	}
 	if n.Restarts > 0 {

@@ -24,7 +24,7 @@ func columns(hasVersions bool) []ui.Column {
 		{Title: "role", Min: 10, Priority: 1, Watch: true},
 		{Title: "pid", Right: true, Priority: 9},
 		{Title: "up", Right: true, Priority: 4, Min: 6},
-		{Title: "rss", Right: true, Priority: 8, Min: 4},
+		{Title: "mem", FormerTitle: "rss", Right: true, Priority: 8, Min: 4},
 		{Title: "cpu", Right: true, Priority: 4, Min: 4},
 		{Title: "restarts", Right: true, Priority: 10},
 		{Title: "leads", Right: true, Priority: 1},

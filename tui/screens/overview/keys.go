@@ -167,7 +167,7 @@ func (s *Screen) findingKeys() []ui.Key {
 		}
 		return keys
 	}
-	evidence.Hint = "evidence"
+	evidence.Hint = "details"
 	evidence.Act = func() []ui.Request { return verbs.Evidence(s.data, s.attention.selected()...) }
 	repair.Not = ui.Keyed("no single operation helps here: {d} shows the advice")
 	if found := repairable(s.attention.selected()); found != nil {
@@ -207,7 +207,7 @@ func (s *Screen) listKeys() []ui.Key {
 	case a.fillsScreen():
 		all.Hint = "overview"
 	case a.length() > 0:
-		all.Hint = "all"
+		all.Hint = "all findings"
 	}
 	return []ui.Key{
 		all,

@@ -95,9 +95,9 @@ func describeSpare(d contract.Data) ui.Line {
 	case q == nil: // its nodes are unknown
 		return ui.Styled(themes.Dim, "works")
 	case q.Serving == q.Needed && q.Serving < q.Size:
-		return ui.Styled(themes.Warn, "no node to spare")
+		return ui.Styled(themes.Warn, "survives no more failures")
 	case q.Serving == q.Needed:
-		return ui.Styled(themes.Dim, "no node to spare")
+		return ui.Styled(themes.Dim, "survives no failure")
 	default:
 		return ui.Styled(themes.Dim, "survives "+human.Plural(q.Serving-q.Needed, "failure"))
 	}

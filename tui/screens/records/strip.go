@@ -175,7 +175,7 @@ func (s *Screen) stripSlot(f contract.Frame) ui.Slot {
 }
 
 func (s *Screen) drawStrip(f contract.Frame) string {
-	pane := ui.Titled("Over time")
+	pane := ui.Titled("Records over time")
 	pane.Focused = s.focus == onStrip
 	a := s.strip.activity
 	switch {

@@ -116,7 +116,8 @@ func TestTheFormForARecordShowsWhatItWillDo(t *testing.T) {
 	d := contract.Data{Snapshot: &admin.Snapshot{Topics: []*admin.Topic{compacted}}}
 	for _, c := range []struct{ topic, key, want string }{
 		{"seats", "ann", "2 headers"},
-		{"seats", "ann", "echo ann:7 | kdrill produce seats --key ':' --header a=b --header c=d"},
+		{"seats", "ann", "printf 7 | kdrill produce seats --input whole --key ann --header a=b \\"},
+		{"seats", "ann", "  --header c=d"},
 		{"seats", "", "is compacted, so each record needs a key"},
 		{"_schemas", "ann", "holds the schemas of a schema registry"},
 		{"shop-totals-repartition", "ann", "is the internal topic"},

@@ -1,11 +1,11 @@
 package failover
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"kdrill/admin/outage"
 	"kdrill/cluster"
@@ -45,7 +45,7 @@ func (s *Story) Answers(now time.Time) (all []Answer) {
 
 // prolonged says at once that the outage did not end, because a short line has no notes.
 func prolonged(w outage.Words) outage.Words {
-	const text = "then the next fault took over"
+	const text = "the next fault prolonged the outage"
 	if w.IsOfLoss {
 		w.Notes = append(w.Notes, text)
 		return w
@@ -74,6 +74,9 @@ func takesOver(later, earlier *recovery.Account) bool {
 // namesOf returns the names of a fault, the longest first.
 func namesOf(a *recovery.Account) []string {
 	names := []string{a.What(), a.WhatBriefly()}
+	if strings.HasPrefix(a.Fault.Subject, string(cluster.Coordinator)+"-") { // for Kafka's users, a coordinator is a broker
+		names = slices.Insert(names, 0, "ZooKeeper node "+a.What())
+	}
 	if a.PausesFollower() {
 		names = append(names, a.Fault.Subject+" paused")
 	}
@@ -192,17 +195,29 @@ func nameOf(a Answer, index, count, room int) string {
 	return ui.Cut(number+ui.Clean(a.Names[len(a.Names)-1]), room, true)
 }
 
-// brief leaves out the subject's noun or name, which the pane implies.
-func brief(main string) string {
-	const maxSubject = 3 // words: 12 of 18
-	subject, rest, _ := strings.Cut(main, " partitions ")
-	if isCount := strings.ContainsFunc(subject, unicode.IsDigit); isCount && rest != "" && len(strings.Fields(subject)) <= maxSubject {
-		return subject + " " + rest
-	}
+// total matches the start of an answer, up to the noun of its partitions.
+var total = regexp.MustCompile(`^(?:all )?([\d,]+)(?: of [\d,]+)? partitions `)
+
+// briefForms returns shorter forms of an answer, the longest first. They leave out what the pane implies, and then the verb.
+func briefForms(main string) []string {
 	if _, loss, isOfGroup := strings.Cut(main, " got "); isOfGroup {
-		return "its group got " + loss
+		return []string{"its group got " + loss}
 	}
-	return main
+	found := total.FindStringSubmatch(main)
+	if found == nil {
+		return nil
+	}
+
+	subject := found[1] + " partitions"
+	if found[1] == "1" {
+		subject = "1 partition"
+	}
+	rest := main[len(found[0]):]
+	forms := []string{subject + " " + rest}
+	if _, duration, isOutage := strings.Cut(rest, " no writes "); isOutage {
+		forms = append(forms, subject+": no writes "+duration)
+	}
+	return forms
 }
 
 // fitAnswer returns as much of an answer as fits into a line, and the rest.
@@ -218,7 +233,7 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 	for _, note := range a.Words.Notes {
 		notes = notes.Dim("; " + note)
 	}
-	whole, short := ui.Styled(role, ui.Clean(a.Words.Main)), ui.Styled(role, ui.Clean(brief(a.Words.Main)))
+	whole := ui.Styled(role, ui.Clean(a.Words.Main))
 	if first = slices.Concat(whole, reason, notes); first.Width() <= width {
 		outlook := a.outlookBeside(first, width)
 		if len(outlook) == 0 && len(a.Outlook) > 0 {
@@ -228,7 +243,11 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 	}
 	left := a.Words.Notes
 	if first = slices.Concat(whole, reason); first.Width() > width {
-		first = ui.FirstFitting(width, whole, short)
+		forms := []ui.Line{whole}
+		for _, form := range briefForms(a.Words.Main) {
+			forms = append(forms, ui.Styled(role, ui.Clean(form)))
+		}
+		first = ui.FirstFitting(width, forms...)
 		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
 	}
 	rest = ui.Styled(themes.Dim, strings.Join(left, "; "))

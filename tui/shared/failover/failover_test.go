@@ -78,10 +78,10 @@ func TestWavesGrowWithTheirEvents(t *testing.T) {
 		events int
 		want   string
 	}{
-		{2, "2 leaders lost with broker-1 and 2"},
-		{3, "1 leader lost with broker-2; 1 leader moved to broker-3"},
-		{4, "broker-1 joined 1 ISR; 1 leader lost with broker-2; 1 leader moved to broker-3"},
-		{1, "1 leader lost with broker-1"},
+		{2, "2 partitions lost their leader"},
+		{3, "1 partition lost its leader; 1 leader moved to broker-3"},
+		{4, "broker-1 joined 1 ISR; 1 partition lost its leader; 1 leader moved to broker-3"},
+		{1, "1 partition lost its leader"},
 	} {
 		var lines []string
 		for _, w := range waves.Of(events[:step.events], &admin.Snapshot{}) {
@@ -116,5 +116,17 @@ func TestNoWriteIsDrawnInsideAStandstill(t *testing.T) {
 	got := columnsOf(last, begin, []period{still})
 	if len(got) != 1 || got[0].from != still.to {
 		t.Errorf("got %v, want one column from %v", got, still.to)
+	}
+}
+
+func TestAShortAnswerKeepsItsNoun(t *testing.T) {
+	for answer, want := range map[string][]string{
+		"1 of 8 partitions has taken no writes for 5.6 s": {"1 partition has taken no writes for 5.6 s", "1 partition: no writes for 5.6 s"},
+		"all 1,200 partitions stayed writable":            {"1,200 partitions stayed writable"},
+		"orders/0 took no writes for 2.0 s":               nil,
+	} {
+		if got := briefForms(answer); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", answer, got, want)
+		}
 	}
 }

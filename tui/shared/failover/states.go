@@ -25,7 +25,7 @@ var (
 	stateKinds = []stateKind{
 		{"offline", themes.Bad, []admin.Condition{admin.Leaderless}, true},
 		{"cut-off leader", themes.Bad, []admin.Condition{admin.StaleLeader}, false},
-		{"refused", themes.Bad, []admin.Condition{admin.TooFewInSync}, true},
+		{"below min ISR", themes.Bad, []admin.Condition{admin.TooFewInSync}, true},
 		{"awaits leader", themes.Warn, []admin.Condition{admin.AwaitsElection, admin.UnawareLeader}, true},
 		{"awaits ISR shrink", themes.Warn, []admin.Condition{admin.AwaitsFollower}, true},
 		{"unknown", themes.Dim, []admin.Condition{admin.ConditionUnknown}, false},

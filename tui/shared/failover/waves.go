@@ -171,8 +171,10 @@ func (w *wave) describe(kind WaveKind, s *admin.Snapshot) (lead, text string) {
 	}
 	from, to := nameBrokers(w.from, s), nameBrokers(w.to, s)
 	switch {
+	case kind == LostLeader && len(w.partitions) == 1:
+		return "", "partition lost its leader"
 	case kind == LostLeader:
-		return "", "leader" + plural + " lost with " + from
+		return "", "partitions lost their leader"
 	case kind == Shrank && !w.isInAll(w.from, s):
 		return "", "ISR" + plural + " shrank"
 	case kind == Grew && !w.isInAll(w.to, s):

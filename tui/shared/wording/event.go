@@ -46,6 +46,8 @@ func Describe(e admin.Event) EventText {
 		}
 	case e.Kind == admin.KindTruncated && e.By != "" && e.LostRecords().Records > 0:
 		t.What = e.By + " truncated " + admin.AtLeast + human.Counted(int(e.LostRecords().Records), "record")
+	case e.Kind == admin.KindRecovered && !e.Unmeasured() && e.Rebalance == "": // most of that time is often the downtime
+		t.What = "recovered " + e.New + " after the fault"
 	case e.Note == admin.AnswersAgain:
 		t.What = "responds again"
 	}

@@ -40,7 +40,7 @@ func ReaderColumns() []ui.Column {
 		{Title: "members", Right: true, Priority: 4},
 		{Title: "lag", Right: true, Min: 7},
 		{Title: "trend", Min: 8},
-		{Title: "reading", Right: true, Min: 8, Priority: 1},
+		{Title: "read rate", FormerTitle: "reading", Right: true, Priority: 1},
 	}
 }
 
@@ -83,6 +83,9 @@ func MemberNames(g *admin.Group) map[string]string {
 // Trend returns a cell that describes how a lag changes.
 func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 	words, worse := t.Words(lag, perSecond)
+	if words == human.Unknown && lag >= 0 {
+		words = "measuring"
+	}
 	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}
 	if worse {
 		c.Role = themes.Warn
