@@ -75,6 +75,11 @@ func (h History) Notable() History {
 	})
 }
 
+// WithoutHandovers leaves out the states that were too short to count as an outage, so that a chart agrees with its answer.
+func (h History) WithoutHandovers() History {
+	return h.Where(func(s *Span) bool { return s.IsOpen() || s.To.Sub(s.From) >= betweenReadings })
+}
+
 // AtRecovery ends what is open only because a node has just returned. It leaves out leaders that move back. It keeps the time of states
 // that have not been read again, because they may hide the end of an outage.
 func (h History) AtRecovery() History {

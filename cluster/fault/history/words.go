@@ -31,6 +31,17 @@ func (f *Fault) Duration() string {
 	return unknown
 }
 
+// Lasted is [Fault.Duration] for a column that names the length of the fault.
+func (f *Fault) Lasted() string {
+	switch {
+	case f.State == Open:
+		return "still active"
+	case f.State == Recovered && f.isRebalance:
+		return millis(f.Took) + " (rebalanced)"
+	}
+	return f.Duration()
+}
+
 // unknown stands for an unknown value.
 const unknown = "?"
 

@@ -23,7 +23,7 @@ const departuresShownFor = 10 * time.Minute
 func newMemberTable() ui.Table {
 	return ui.NewTable(
 		ui.Column{Title: "member", Min: 12, Max: 40, Whole: true},
-		ui.Column{Title: "state", Min: len("stopped 59 s ago")},
+		ui.Column{Title: "state", Min: len("stopped 59m59s ago")},
 		ui.Column{Title: "reads", Min: 16, Fill: true},
 		ui.Column{Title: "lag", Right: true, Min: 5, Priority: 1},
 		ui.Column{Title: "host", Max: 24, Priority: 2},
@@ -100,7 +100,10 @@ func (s *Screen) memberRows() (rows []ui.Row) {
 		switch d := s.departureOf(m.ID); {
 		case d != nil:
 			name.Role = themes.Dim
-			state = ui.Cell{Text: d.Verb() + " " + human.Ago(max(s.data.Now.Sub(d.At()), 0)), Role: departureRole(d)}
+			state = ui.Cell{Text: d.Verb(), Role: departureRole(d)}
+			if age := s.data.Now.Sub(d.At()); age >= time.Minute { // the answer counts the seconds
+				state.Text += " " + human.Ago(age)
+			}
 			reads = ui.Cell{Text: "had " + wording.Assignment(d.Member.Assigned), Role: themes.Dim}
 		case s.group.Rebalancing():
 			state = ui.Cell{Text: "rebalancing", Role: themes.Warn}

@@ -9,6 +9,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -75,7 +76,7 @@ func (s *Screen) addFacts(p *panes.Sheet, n contract.Node) {
 		for _, line := range fault.Links(p.Status.Links, n.Name) {
 			p.Fact("links", line, themes.Warn)
 		}
-		p.Fact("last exit", status.Exit, themes.Text)
+		p.Fact("last exit", wording.Exit(status.Exit), themes.Text)
 		p.Fact("log", status.Log, themes.Dim)
 	}
 	if n.Session > 0 {

@@ -200,7 +200,10 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
 		const leadsWidth, rateWidth = 15, 7
 		width := f.Width - ui.Margin
-		rate := rates[len(rates)-1]
+		rate := n.In // as in Traffic, which shows the sum
+		if rate < 0 {
+			rate = rates[len(rates)-1]
+		}
 		var trend ui.Line
 		if cells := min(width-leadsWidth-rateWidth-1, 60); cells >= leastTrend {
 			trend = ui.Styled(themes.Accent, ui.Trend(rates, 2*rate, cells))

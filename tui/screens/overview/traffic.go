@@ -25,7 +25,7 @@ func (s *Screen) drawTraffic(f contract.Frame) string {
 		pane.Footer = ui.Styled(themes.Dim, human.Counted(n, "partition"))
 	}
 	if len(f.Rates[""]) > 0 {
-		pane.Note = ui.Styled(themes.Dim, "written ").Text(human.Rate(s.writeRate))
+		pane.Note = ui.Styled(themes.Dim, "records written ").Text(human.Rate(s.writeRate))
 		if s.readRate != human.Unknown {
 			pane.Note = pane.Note.Dim("   read ").Text(s.readRate)
 		}

@@ -75,7 +75,7 @@ func (l lane) describeLeader() ui.Line {
 	name := " " + admin.NodeName(l.leader)
 	switch {
 	case l.isMixed:
-		return ui.Styled(themes.Dim, "  the others")
+		return ui.Styled(themes.Dim, "  several")
 	case l.leader < 0:
 		return ui.Styled(themes.Bad, themes.Out+" no leader")
 	case l.condition.StopsReads():
@@ -188,7 +188,7 @@ func clampPeaks(lanes [][]float64) (top float64) {
 }
 
 func (s *Screen) paintOutages(drawn []ui.Lane, laneOf map[int32]int, from time.Time, look ui.Span, matches func(admin.Condition) bool) {
-	for _, span := range s.data.Outages.Since(from).Spans {
+	for _, span := range s.data.Outages.Since(from).WithoutHandovers().Spans {
 		if !matches(span.Condition) {
 			continue
 		}

@@ -51,7 +51,7 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 		{Text: f.Began(s.data.Local(s.data.Now)), Role: themes.Dim, Order: float64(f.At.Unix())},
 		{Text: strings.Replace(f.What, "follower of ", "follower: ", 1), Role: themes.Strong},
 		{Text: firstClause(f.Answer)},
-		{Text: f.Duration(), Role: look(f.State), Order: float64(f.Took)},
+		{Text: f.Lasted(), Role: look(f.State), Order: float64(f.Took)},
 		clients,
 		{Text: f.ClientWait(), Order: float64(f.Longest)},
 		{Text: f.By, Role: themes.Dim},

@@ -167,7 +167,7 @@ func (s *Screen) pointers(p *admin.Partition) []pointer {
 	for _, g := range s.readers {
 		for _, row := range g.Of(s.name) {
 			if row.Partition == p.ID && row.Committed >= 0 {
-				all = append(all, pointer{ui.CutMiddle(g.ID, 24), row.Committed, s.groupRole(g, themes.Text)})
+				all = append(all, pointer{ui.CutMiddle(g.ID, 24) + " committed", row.Committed, s.groupRole(g, themes.Text)})
 			}
 		}
 	}

@@ -112,7 +112,7 @@ func (s *Screen) drawMembers(f contract.Frame) string {
 func (s *Screen) groupLines(g *admin.Group, width int) []ui.Line {
 	part, _ := g.In(s.name)
 	progress := wording.ProgressInTopic(&s.data, g, s.name)
-	if progress.Text == human.Unknown {
+	if progress.Text == human.Unknown || progress.Text == wording.Measuring { // no header explains them here
 		progress.Text = ""
 	}
 	lag := ui.Styled(themes.Dim, "lag ").Add(s.groupRole(g, themes.Text), human.Count(part.Lag)).Gap(2).Add(progress.Role, progress.Text)

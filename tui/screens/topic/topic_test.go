@@ -82,7 +82,7 @@ func TestTheEndOfAReplicaOutsideTheISR(t *testing.T) {
 		p, _ := d.Snapshot.Partition(at)
 		p.ISR = []int32{1, 3}
 		d.Snapshot.ReplicaEnds = admin.ReplicaEnds{1: {at: {Offset: 40120, At: uitest.Now}}, 2: {at: end}}
-		expectTexts(t, New("orders"), d, want, "broker-3 in sync ?", "high watermark 40,112 ▲", "billing 39,994 ▲")
+		expectTexts(t, New("orders"), d, want, "broker-3 in sync ?", "high watermark 40,112 ▲", "billing committed 39,994 ▲")
 	}
 }
 

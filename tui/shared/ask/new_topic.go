@@ -58,7 +58,7 @@ func NewTopic(d contract.Data) []ui.Request {
 func (n *newTopic) fields() []form.Field {
 	ofBrokers := ""
 	if n.brokers > 0 {
-		ofBrokers = "of " + human.Plural(n.brokers, "broker")
+		ofBrokers = "the cluster has " + human.Plural(n.brokers, "broker")
 		if down := n.brokers - n.data.Snapshot.Members(); down > 0 {
 			ofBrokers += fmt.Sprintf(", %d down", down)
 		}

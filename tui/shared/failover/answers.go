@@ -80,6 +80,9 @@ func namesOf(a *recovery.Account) []string {
 	if a.PausesFollower() {
 		names = append(names, a.Fault.Subject+" paused")
 	}
+	if a.Marked() && a.Fault.Note == leftCluster {
+		return []string{a.Fault.Subject + " " + leftCluster, a.Fault.Subject + " left"}
+	}
 	if a.Marked() { // its note may be long
 		names = append(names, a.Fault.Subject)
 	}

@@ -145,7 +145,7 @@ func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 		return nil
 	}
 	l := lane{name: "no data", usual: nothing, isScenery: true}
-	l.result = append(plain(themes.Dim, "before kdrill noticed"), plain(themes.Dim, "at the beginning")...)
+	l.result = plain(themes.Dim, "not observed")
 	l.add(longAgo, max(unseen, 0), unknown)
 	return []lane{l}
 }

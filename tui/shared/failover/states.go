@@ -70,7 +70,7 @@ func (s *States) Fill(outages outage.History, begin time.Time) {
 	if begin.IsZero() {
 		return
 	}
-	shown := outages.Since(begin).Notable().OfUsers()
+	shown := outages.Since(begin).Notable().WithoutHandovers().OfUsers()
 	stateOf := func(kind stateKind) state { return state{kind, shown.In(kind.conditions...).Steps()} }
 	for _, kind := range stateKinds {
 		if row := stateOf(kind); len(row.steps) > 0 {

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"cmp"
 	"fmt"
 
 	"kdrill/admin"
@@ -31,6 +32,10 @@ func Describe(e admin.Event) EventText {
 	switch {
 	case e.Kind == admin.KindZooKeeperLeader:
 		t.Subject = "ZooKeeper leader"
+	case e.Kind == admin.KindController:
+		t.Subject = "active controller"
+	case e.Kind == admin.KindExit:
+		t.What = "exited (" + Exit(e.New) + ")"
 	case e.Kind == admin.KindLeader:
 		t.What = "leader " + t.What
 	case e.Kind == admin.KindISR:
@@ -100,4 +105,9 @@ func eventRole(e admin.Event) themes.Role {
 		return themes.Warn
 	}
 	return themes.Text
+}
+
+// Exit returns how a process has ended, with the names of the signals that kdrill sends.
+func Exit(how string) string {
+	return cmp.Or(map[string]string{"signal 9": "SIGKILL", "signal 15": "SIGTERM"}[how], how)
 }

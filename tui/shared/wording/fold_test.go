@@ -114,9 +114,9 @@ func TestTheEventsOfARackFoldIntoAFewLines(t *testing.T) {
 		got = append(got, text.Subject+": "+text.What)
 	}
 	want := []string{
-		"kill 10 brokers: kdrill kill rack:c", "10 brokers: ended, signal 9",
+		"kill 10 brokers: kdrill kill rack:c", "10 brokers: exited (SIGKILL)",
 		"1,000 partitions: leaders moved to broker-1",
-		"1,000 partitions: replicas left the ISR", "controller: broker-1",
+		"1,000 partitions: replicas left the ISR", "active controller: broker-1",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)

@@ -39,7 +39,7 @@ func ReaderColumns() []ui.Column {
 		{Title: "state", Min: StateWidth, Priority: 3, Watch: true},
 		{Title: "members", Right: true, Priority: 4},
 		{Title: "lag", Right: true, Min: 7},
-		{Title: "trend", Min: 8},
+		{Title: "trend", Min: len(Measuring)},
 		{Title: "read rate", FormerTitle: "reading", Right: true, Priority: 1},
 	}
 }
@@ -82,12 +82,25 @@ func MemberNames(g *admin.Group) map[string]string {
 
 // Trend returns a cell that describes how a lag changes.
 func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
-	words, worse := t.Words(lag, perSecond)
+	words, isWorse := t.Words(lag, perSecond)
+	return trendCell(t, lag, words, isWorse)
+}
+
+// ShortTrend is [Trend] for a narrow column.
+func ShortTrend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
+	word, isWorse := t.Word(lag, perSecond)
+	return trendCell(t, lag, word, isWorse)
+}
+
+// Measuring is the trend of a known lag that was observed too briefly.
+const Measuring = "measuring"
+
+func trendCell(t admin.Trend, lag int64, words string, isWorse bool) ui.Cell {
 	if words == human.Unknown && lag >= 0 {
-		words = "measuring"
+		words = Measuring
 	}
 	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}
-	if worse {
+	if isWorse {
 		c.Role = themes.Warn
 	}
 	return c
