@@ -223,7 +223,7 @@ func countFailing(d *contract.Data, width int) string {
 		cause = d.Snapshot.LostQuorum() + ", "
 	}
 	if len(failing) > 1 && ui.Width(cause+text) > width {
-		text = human.Counted(outages.Count(failing...), "partition") + " take no writes"
+		text = human.Counted(outages.Count(failing...), "partition") + " block writes"
 	}
 	return cause + text + internal
 }

@@ -163,7 +163,7 @@ func (m *Model) openFilter() []ui.Request {
 // saveScreen writes the open screen to a file.
 func (m *Model) saveScreen() []ui.Request {
 	name := fmt.Sprintf("kdrill-%s-%s.txt", m.router.here().Screen, m.feed.Shown().Now.Format("20060102-150405"))
-	return []ui.Request{ui.Save{Name: name, Text: ansi.Strip(m.Draw()) + "\n"}}
+	return []ui.Request{ui.Save{Name: name, Text: ansi.Strip(m.Draw()) + "\n", What: "the screen"}}
 }
 
 func (m *Model) escape() []ui.Request {

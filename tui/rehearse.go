@@ -46,7 +46,7 @@ func (r *rehearsal) offer(t ui.Toast) ui.Toast {
 	access := r.feed.Shown().Access
 	isRefusal := t.Refusal != "" && (t.Refusal == access.NoWrites || t.Refusal == access.NoFaults)
 	if isRefusal && r.cfg.Copier != nil && !r.feed.IsRecorded() {
-		t.Text = strings.TrimSuffix(t.Text, ".") + ui.Keyed(". {ctrl+t} starts a local copy to try things on.")
+		t.Text = strings.TrimSuffix(t.Text, ".") + ui.Keyed(". {ctrl+t} starts a local copy of the cluster.")
 	}
 	return t
 }

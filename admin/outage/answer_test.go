@@ -50,11 +50,11 @@ func TestAFaultHasOneAnswer(t *testing.T) {
 	offsets := span(admin.TooFewInSync, 2, 20)
 	offsets.Partitions = []admin.TopicPartition{{Topic: "__consumer_offsets"}}
 	for want, spans := range map[string][]Span{
-		"all 4 partitions stayed writable":                                           nil,
-		"2 of 4 partitions took no writes for 2.0 s: they lost their leader":         {failover(0, 2, 0, 1)},
-		"1 of 4 partitions took no writes for 4.0 s: bills/1 waited for a follower":  {deadFollower(0, 4, 1)},
-		"2 of 4 partitions have taken no writes for 5.0 s: they wait for a follower": {deadFollower(55, -1, 1, 2)},
-		"3 of 4 partitions took no writes for 2.0 s: 1 partition lost its leader, 2 waited for a follower": {
+		"all 4 partitions stayed writable":                                                 nil,
+		"2 of 4 partitions took no writes for 2.0 s: they lost their leader":               {failover(0, 2, 0, 1)},
+		"1 of 4 partitions took no writes for 4.0 s: bills/1 waited for a follower's ack":  {deadFollower(0, 4, 1)},
+		"2 of 4 partitions have taken no writes for 5.0 s: they wait for a follower's ack": {deadFollower(55, -1, 1, 2)},
+		"3 of 4 partitions took no writes for 2.0 s: 1 partition lost its leader, 2 waited for a follower's ack": {
 			failover(0, 2, 0), deadFollower(0, 2, 1, 2),
 		},
 		"all 4 partitions took no writes for at most 7.0 s: below min ISR": {
@@ -234,7 +234,7 @@ func TestTheCountsOfAnAnswerAddUp(t *testing.T) {
 // On an attached cluster, only its silence shows that a broker has died.
 func TestSilenceCountsOnceTheClusterConfirmsADeath(t *testing.T) {
 	for want, leaves := range map[string]bool{
-		"all 2 partitions took no writes for at least 13.0 s: 1 partition lost its leader, 1 waited for a follower": true,
+		"all 2 partitions took no writes for at least 13.0 s: 1 partition lost its leader, 1 waited for a follower's ack": true,
 		"all 2 partitions could not be judged": false,
 	} {
 		look := func(second int, second2 admin.Broker, leader int32, isr ...int32) *admin.Snapshot {

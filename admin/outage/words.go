@@ -140,7 +140,7 @@ func (a Answer) describeFailover() string {
 
 	return joinClauses(
 		clause(a.LostLeader, true, "lost its leader", "lost their leader"),
-		clause(a.AwaitedFollower, a.LostLeader == 0, waits+" for a follower", waited+" for a follower"),
+		clause(a.AwaitedFollower, a.LostLeader == 0, waits+" for a follower's ack", waited+" for a follower's ack"),
 	)
 }
 

@@ -308,7 +308,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		return append(facts, Fact{"clients", "open requests hang for " + unanswered(), Warn})
 	}
 	if len(waiting) > 0 && slices.ContainsFunc(b.Loses, func(l admin.LeaderMove) bool { return l.Next >= 0 }) {
-		facts = append(facts, Fact{"clients", "find the new leader up to " + toFindLeaders() + " after its election", Plain})
+		facts = append(facts, Fact{"clients", "may need another " + toFindLeaders() + " to find the new leader", Plain})
 	}
 	return facts
 }

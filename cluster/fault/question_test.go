@@ -49,7 +49,7 @@ next leader: broker-2 (1 partition)
 below min ISR: none
 offline: none
 the cluster: blocks acks=all writes for about 2.0 s in 3 partitions (+3 internal)
-clients: find the new leader up to 1 s (Java, librdkafka) or 5 s (franz-go) after its election
+clients: may need another 1 s (Java, librdkafka) or 5 s (franz-go) to find the new leader
 also moves: the controller`},
 		{"a pause refuses nobody", cluster.Pause, []string{"broker-3"}, nil, `Pause broker-3 (SIGSTOP, pid 11)
 leader changes: 1 partition (+1 internal): orders/2

@@ -25,7 +25,7 @@ import (
 
 // save writes text to a new file.
 func (b *Backend) save(s ui.Save) tea.Cmd {
-	return b.toFile(s.Name, writeText(s.Text))
+	return b.toFile(s.What, s.Name, writeText(s.Text))
 }
 
 func writeText(text string) func(io.Writer) error {
@@ -146,7 +146,7 @@ func (b *Backend) readAgain(ctx context.Context, spec records.Spec, f func(recor
 }
 
 func (b *Backend) saveValue(s contract.SaveValue) tea.Cmd {
-	return b.toFile(fmt.Sprintf("%s-%d-%d.value", s.Topic, s.Partition, s.Offset), func(w io.Writer) error {
+	return b.toFile("the value", fmt.Sprintf("%s-%d-%d.value", s.Topic, s.Partition, s.Offset), func(w io.Writer) error {
 		if s.Whole != nil {
 			_, err := w.Write(s.Whole)
 			return err
@@ -163,13 +163,13 @@ func (b *Backend) saveValue(s contract.SaveValue) tea.Cmd {
 }
 
 // toFile writes a file in the working directory that only the user can read. The file gets its name when it is complete.
-func (b *Backend) toFile(name string, write func(io.Writer) error) tea.Cmd {
+func (b *Backend) toFile(what, name string, write func(io.Writer) error) tea.Cmd {
 	return func() tea.Msg {
 		path, err := b.write(name, write)
 		if err != nil {
 			return notSaved(err)
 		}
-		return ui.Toast{Text: "Saved to " + path}
+		return ui.Toast{Text: strings.TrimSpace("Saved "+what) + " to " + path}
 	}
 }
 

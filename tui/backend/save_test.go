@@ -44,7 +44,7 @@ func TestWhatIsSavedStaysHere(t *testing.T) {
 
 func TestWhatCannotBeSavedLeavesNoFile(t *testing.T) {
 	t.Chdir(t.TempDir())
-	toast := New(Services{}).toFile("orders", func(w io.Writer) error {
+	toast := New(Services{}).toFile("", "orders", func(w io.Writer) error {
 		fmt.Fprint(w, strings.Repeat("half of it", 1000))
 		return errors.New("the broker died")
 	})().(ui.Toast)

@@ -44,7 +44,7 @@ var overviewGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"n", "create a topic"},
-			{"W", "measure with test clients"},
+			{"W", "start or stop test clients"},
 			{"+", "add a consumer or a writer"},
 			{"B", "the tutorial"},
 		}},
@@ -159,7 +159,7 @@ var topicsGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"+", "add a consumer or a writer"},
-			{"W", "measure with test clients"},
+			{"W", "start or stop test clients"},
 			{"E", "elect the preferred leaders"},
 		}},
 		{"Find", []Entry{
@@ -196,7 +196,7 @@ var topicGuide = guide{
 		}},
 		{"Try", []Entry{
 			{"+ -", "start or stop a client"},
-			{"W", "measure with test clients"},
+			{"W", "start or stop test clients"},
 		}},
 	},
 }

@@ -131,7 +131,7 @@ var All = append([]Row{
 	{
 		Name: contract.ClientsScreen, Tab: "Clients", InHelp: "Clients", Create: withoutSubject(clients.New), Unrecorded: clientsUnrecorded,
 		Command: Command{
-			Names: "clients client applications", Does: "applications behind kdrill's proxy, with their waits",
+			Names: "clients client applications", Does: "clients behind kdrill's proxy, and their delays",
 			Args: ClientNames, One: contract.ClientScreen,
 		},
 	},

@@ -71,7 +71,12 @@ func (g Group) Headline() string {
 	if g.Topic == "" {
 		return fmt.Sprintf("%s could not %s for %s", who, g.Does, took)
 	}
-	return fmt.Sprintf("%s could not %s %s for %s", who, g.Does, andMore(g.Partition.String(), len(g.partitions), "partition"), took)
+
+	where := andMore(g.Partition.String(), len(g.partitions), "partition")
+	if g.Cluster {
+		return fmt.Sprintf("no client could %s %s for %s", g.Does, where, took)
+	}
+	return fmt.Sprintf("%s could not %s %s for %s", who, g.Does, where, took)
 }
 
 // Who names the clients that have waited.

@@ -89,6 +89,9 @@ func fragility(s *admin.Snapshot, t *admin.Topic, risks []*admin.Risk) admin.Fin
 	}
 	for _, r := range risks {
 		line := fmt.Sprintf("without %s, %s, such as %s", r.Domain, r.Harm(), r.Worst)
+		if r.Offline+r.NoWrites == 1 {
+			line = fmt.Sprintf("without %s, %s: %s", r.Domain, r.Harm(), r.Worst)
+		}
 		if !keepsQuorum(r) {
 			line += "; no quorum remains"
 		}

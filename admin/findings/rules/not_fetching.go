@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"time"
+
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -19,6 +21,7 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	}
 
 	var own, internal []string
+	var pausedAt time.Time
 	var waiting Reach
 	var short shortage
 	for at, p := range s.Replicas(b.ID) {
@@ -33,6 +36,9 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 			own = append(own, at.String())
 		}
 		waiting.include(at.Topic, p)
+		if since, isPaused := b.PausedSince(at); isPaused && since.Unix() > 0 && (pausedAt.IsZero() || since.Before(pausedAt)) {
+			pausedAt = since
+		}
 		if t, _ := s.Topic(at.Topic); t.ISRShortfall(p) != "" {
 			short.example = at
 			short.include(at.Topic, p)
@@ -44,6 +50,7 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 			own = internal
 		}
 		f := describeNotFetching(b, human.Some(own, 2))
+		f.Since = pausedAt
 		describeRefusals(s, &f, &short)
 		out.add(f).Reach = waiting
 	}

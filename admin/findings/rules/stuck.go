@@ -67,7 +67,7 @@ func findStuck(out *Report, s *admin.Snapshot, g *admin.Group) {
 	signal.KeepsRemedy = !slices.ContainsFunc(all[1:], func(still standstill) bool { return still.observed })
 	if isOneRecord(g, all, members) {
 		signal.Remedy = admin.RemedySkip
-		signal.Advice = "Restart the member: it may have paused the partition. " +
+		signal.Advice = "Restart the member: its code may have called pause(). " +
 			"If the group stays stuck, check the record before you skip it: " + showRecord(signal.Record)
 	}
 }

@@ -55,7 +55,7 @@ func TestEachFaultOfOneProcessHasItsOwnClock(t *testing.T) {
 			t.Errorf("%s: got %q, want a recovery 4.9 s after the second fault", verbs, got)
 		}
 		want := "broker-1 " + fault.Of(verbs[0]).Past + ": all 3 partitions took no writes for 2.1 s: " +
-			"1 partition lost its leader, 2 waited for a follower\n" +
+			"1 partition lost its leader, 2 waited for a follower's ack\n" +
 			"broker-1 " + fault.Of(verbs[1]).Past + ": all 3 partitions stayed writable"
 		if got := s.answers(); got != want {
 			t.Errorf("got\n%s\nwant\n%s", got, want)

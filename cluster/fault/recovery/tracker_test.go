@@ -370,4 +370,4 @@ func TestBrokerLeavesAttachedCluster(t *testing.T) {
 }
 
 // why is the reason in the answer for a broker that leads one of three partitions.
-const why = ": 1 partition lost its leader, 2 waited for a follower"
+const why = ": 1 partition lost its leader, 2 waited for a follower's ack"

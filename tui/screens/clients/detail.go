@@ -55,7 +55,9 @@ func (s *Screen) detail(d *panes.Detail) {
 	d.Text(panes.Named(name(&c), c.Software), panes.MediumPane, func(p *panes.Sheet) { addFacts(p, c) })
 	if d.IsTall() {
 		addTopics(d, c)
-		d.RateChart("Records", panes.WidePane, d.ClientRates[c.Identity])
+		if rates := d.ClientRates[c.Identity]; len(rates) > 0 {
+			d.RateChart("Records", panes.WidePane, rates, rates[len(rates)-1])
+		}
 	}
 	addOwnClients(d)
 	d.Steps("Latest events", c.Steps)

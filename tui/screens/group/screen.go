@@ -73,7 +73,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "end", Right: true, Min: 7, Priority: 7},
 		ui.Column{Title: "lag", Right: true, Min: 7},
 		ui.Column{Title: "behind", Right: true, Min: 6},
-		ui.Column{Title: "backlog expires in", FormerTitle: "retention left", Right: true, Priority: 2},
+		ui.Column{Title: "unread deleted in", FormerTitle: "retention left", Right: true, Priority: 2},
 		ui.Column{Title: "trend", Min: 22, Max: 22, Priority: 1},
 		ui.Column{Title: "read rate", FormerTitle: "reading", Right: true, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},
@@ -258,7 +258,7 @@ func (s *Screen) detail(d *panes.Detail) {
 		d.Text(ui.Titled("Next record"), panes.WidePane, func(p *panes.Sheet) { p.Indented(line) })
 	}
 	s.addPast(d)
-	pane := panes.Named("Peak lag", "unread records")
+	pane := panes.Named("Total lag", "peaks, in records")
 	d.Chart(pane, panes.WidePane, d.Height/3, func(p *panes.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
 	if d.Height >= eventsFromHeight {
 		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })
@@ -376,7 +376,7 @@ func (s *Screen) Keys() []ui.Key {
 	}
 	keys = append(keys,
 		ui.Key{
-			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "show record",
+			Keys: "d", Does: "show the next record of the partition, which the group may be stuck on", Hint: "first unread record",
 			Not: noRecord, Act: func() []ui.Request { return s.readNext(true) },
 		},
 		ui.Key{
@@ -483,7 +483,7 @@ func retentionLeft(d contract.Data, p *admin.GroupLag) ui.Cell {
 	}
 	t, ok := d.Snapshot.Topic(p.Topic)
 	if ok && left > 0 && t.Retention.Bytes >= 0 && (t.Retention.Time < 0 || left+p.Delay() < t.Retention.Time-time.Minute) {
-		cell.Text += " (by size)"
+		cell.Text += " (retention.bytes)"
 	}
 	return cell
 }

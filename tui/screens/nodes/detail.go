@@ -53,7 +53,7 @@ func (s *Screen) addWork(d *panes.Detail, n contract.Node) {
 		rows, total := led(d.Snapshot, n.ID, d.Height)
 		d.Table("Leader of", total, rows, ledColumns...)
 	}
-	d.RateChart("Writes", panes.MediumPane, d.Rates[contract.RatesOf(n.ID)])
+	d.RateChart("Writes", panes.MediumPane, d.Rates[contract.RatesOf(n.ID)], n.In)
 }
 
 var ledColumns = []ui.Column{

@@ -217,7 +217,7 @@ func (s *Screen) listKeys() []ui.Key {
 			a.fill(s.data)
 			return nil
 		}},
-		{Does: "list the pending health checks", Act: s.showUnjudged},
+		{Does: "list the health checks without a result", Act: s.showUnjudged},
 	}
 }
 

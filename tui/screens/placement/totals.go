@@ -25,7 +25,7 @@ func (s *Screen) totals(g grid) []ui.Line {
 	stopping := ui.Line{}.Dim("partitions").Dim(" that stop if the broker fails")
 	leaders := "leaders"
 	if s.supposes() {
-		leaders = "leaders now"
+		leaders = "leaders before"
 	}
 	return []ui.Line{
 		s.total(g, leaders, human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),

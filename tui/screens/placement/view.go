@@ -198,7 +198,7 @@ func verdict(c admin.Cost, remark string) (line ui.Line) {
 	case c.Harms():
 		line = line.Add(themes.Warn, c.Harm()+". ")
 	case c.Unknown == 0:
-		line = line.Add(themes.Good, "No partition goes offline or stops accepting writes. ")
+		line = line.Add(themes.Good, "After the failover, all partitions are writable. ")
 	}
 	if c.Unknown > 0 {
 		line = line.Add(themes.Warn, "The effect on "+human.Plural(c.Unknown, "partition")+" is unknown. ")

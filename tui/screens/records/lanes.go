@@ -75,7 +75,7 @@ func (l lane) describeLeader() ui.Line {
 	name := " " + admin.NodeName(l.leader)
 	switch {
 	case l.isMixed:
-		return ui.Styled(themes.Dim, "  several")
+		return ui.Styled(themes.Dim, "  leaders vary")
 	case l.leader < 0:
 		return ui.Styled(themes.Bad, themes.Out+" no leader")
 	case l.condition.StopsReads():

@@ -28,7 +28,7 @@ func TestALaneShowsItsWorstState(t *testing.T) {
 		{laneState{leader: 1, former: 1, condition: admin.AwaitsFollower}, themes.Leader, "ISR shrink"},
 		{laneState{leader: 1, former: 1, condition: admin.Leaderless}, themes.Out + " broker-1", ""},
 		{laneState{leader: -1, former: -1, condition: admin.Leaderless}, "no leader", ""},
-		{laneState{isMixed: true}, "several", ""},
+		{laneState{isMixed: true}, "leaders vary", ""},
 	} {
 		l := lane{laneState: test.state}
 		l.condition = cmp.Or(l.condition, admin.Works)

@@ -196,7 +196,7 @@ func (s *Screen) leaderStroke(p *admin.Partition, leader string, cells int) ui.S
 		role = themes.Changed
 	}
 	id := strings.TrimPrefix(leader, "broker-")
-	return stroke(role, themes.Works, cells, " "+leader+" ", " "+id+" ")
+	return stroke(role, themes.Works, cells, " "+leader+" ", " id "+id+" ")
 }
 
 func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {

@@ -55,7 +55,7 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 	case state.Condition == admin.ConditionUnknown:
 		return ui.Styled(themes.Dim, "Whether writes work is unknown: "+ui.Clean(state.Why())+".")
 	case state.Condition.Fails():
-		return ui.Styled(contract.ConditionRole(state.Condition), "Writes wait:").Text(" " + ui.Clean(state.Why()) + ".")
+		return ui.Styled(contract.ConditionRole(state.Condition), "Writes with acks=all wait:").Text(" " + ui.Clean(state.Why()) + ".")
 	case slices.ContainsFunc(p.ISR, func(id int32) bool { return s.data.Snapshot.IsIdlePause(s.at(p), id) }):
 		return ui.Styled(themes.Warn, "The next write will wait for the follower.").Text(ui.Keyed(" {p} writes a record."))
 	case !p.UnderReplicated():
@@ -100,7 +100,7 @@ func (s *Screen) storyLanes(f *contract.Frame, story *failover.PartitionStory, p
 	drawLeader := func(leader string, cells int) ui.Span { return s.leaderStroke(p, leader, cells) }
 	drawSize := func(size string, cells int) ui.Span {
 		if size == awaited {
-			return stroke(themes.Warn, themes.Waits, cells, " waits for the follower ", " blocked ")
+			return stroke(themes.Warn, themes.Waits, cells, " writes blocked ")
 		}
 		return s.isrStroke(p, size, cells)
 	}

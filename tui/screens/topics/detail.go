@@ -49,7 +49,7 @@ const chartWidth = 26
 
 func (s *Screen) addWrites(p *panes.Sheet, t *admin.Topic) {
 	if t.IsCompacted() {
-		p.Note(themes.Text, "up to "+human.Counted(int(t.Totals().Records), "record"))
+		p.Note(themes.Text, human.Counted(int(t.Totals().Records), "record")+" before compaction")
 	} else {
 		p.Note(themes.Text, t.Holds())
 	}

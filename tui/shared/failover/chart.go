@@ -182,7 +182,11 @@ func (c *Chart) trafficLanes() []lane {
 		return trafficLanes(c.Traffic, nil, c.States.begin, c.rateTime())
 	}
 	stills := standstills(c.States.stopped.steps, c.Story.Answer.Total, c.States.begin)
-	return trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()))
+	lanes := trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()))
+	if len(lanes) > 0 && lanes[0].peak > 0 && c.Story.Cursor == nil { // the cards have the current rate, over a longer time
+		lanes[0].result = plain(themes.Dim, "peak "+human.Rate(lanes[0].peak))
+	}
+	return lanes
 }
 
 // notAfterItsChart limits a time to the end of a finished story's axis, so that later traffic does not look like an effect.

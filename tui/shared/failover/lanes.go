@@ -22,6 +22,7 @@ type lane struct {
 	role    themes.Role // of the columns
 	red     []column    // the times in which they are red instead
 	result  []ui.Line   // the longest variant first
+	peak    float64     // of a rate without a dip
 	causes  []string    // follow the result as far as there is room
 
 	isScenery bool // it does not decide which times the axis shows
@@ -144,8 +145,7 @@ func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 	if unseen < moment && !s.Late {
 		return nil
 	}
-	l := lane{name: "no data", usual: nothing, isScenery: true}
-	l.result = plain(themes.Dim, "not observed")
+	l := lane{name: "not observed", usual: nothing, isScenery: true}
 	l.add(longAgo, max(unseen, 0), unknown)
 	return []lane{l}
 }

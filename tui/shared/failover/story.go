@@ -57,7 +57,7 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 // DescribeEnd returns when the last fault of a finished story ended.
 func (s *Story) DescribeEnd(local func(time.Time) time.Time) string {
 	last := slices.MaxFunc(s.Together, func(a, b recovery.Account) int { return a.OverAt.Compare(b.OverAt) })
-	return "ended at " + local(last.OverAt).Format(time.TimeOnly)
+	return "all recovered at " + local(last.OverAt).Format(time.TimeOnly)
 }
 
 // turns returns the clock of each fault. A rolling restart has one for each node, because these fail at different times.

@@ -75,6 +75,7 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		return nil
 	}
 
+	peak := l.full
 	was := usualRate(all, begin)
 	if was > 0 { // the backlog of the clients arrives in a burst, which would flatten the dip
 		l.full = was * 3 / 2
@@ -87,6 +88,7 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		l.result = []ui.Line{ui.Plain(human.Rate(is)).Dim(", was " + human.Rate(was)), ui.Plain(human.Rate(is))}
 	default:
 		l.result = plain(themes.Text, human.Rate(is))
+		l.peak = peak
 	}
 	return []lane{l}
 }

@@ -183,9 +183,11 @@ func (w *wave) describe(kind WaveKind, s *admin.Snapshot) (lead, text string) {
 		return from + " left ", "ISR" + plural
 	case kind == Grew:
 		return to + " joined ", "ISR" + plural
+	case from == "":
+		return "", "partition" + plural + " online again"
 	case w.returned == len(w.partitions):
 		return "", "preferred leader" + plural + " elected"
-	case from == "", len(w.to) <= len(w.from):
+	case len(w.to) <= len(w.from):
 		return "", "leader" + plural + " moved to " + to
 	}
 	return "", "leader" + plural + " moved from " + from

@@ -57,12 +57,13 @@ func (d *Detail) Own(width, lines int, draw func(contract.Frame) string) {
 }
 
 // RateChart adds a chart of records per second, unless there is no rate. It shares the free lines with the last pane.
-func (d *Detail) RateChart(title string, width int, rates []float64) {
+// current is the rate that the tables beside it show.
+func (d *Detail) RateChart(title string, width int, rates []float64, current float64) {
 	const lines = 4
 	if len(rates) == 0 {
 		return
 	}
-	d.Chart(Named(title, human.Rate(rates[len(rates)-1])), width, lines, func(p *Sheet) { p.PlotRates(rates) })
+	d.Chart(Named(title, human.Rate(current)), width, lines, func(p *Sheet) { p.PlotRates(rates) })
 	d.sections[len(d.sections)-1].grow = 2
 }
 

@@ -46,6 +46,9 @@ func (d *Detail) Losses(cache *LossCache, name string, node admin.Missing) {
 			effects = append(effects, cache.describe(s, nodes...))
 		}
 	}
+	if len(names) > 1 {
+		names[0] += " alone"
+	}
 	pane := ui.Titled("If it fails now")
 	if slices.Contains(s.Hidden, admin.HiddenTopics) {
 		pane.Note = ui.Styled(themes.Dim, "without hidden topics")
@@ -112,7 +115,7 @@ func (d *Detail) nameLoss(domain admin.Domain, node string) string {
 	kind, _, _ := strings.Cut(domain.String(), " ")
 	others := slices.DeleteFunc(domain.Names(), func(name string) bool { return name == node })
 	if kind == "host" && d.IsLocal() && len(others) == 1 {
-		return "and " + others[0] + " (same host)"
+		return "together with " + others[0]
 	}
-	return "its whole " + kind
+	return "with its whole " + kind
 }

@@ -10,7 +10,7 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-const moreFaultsDoes = "cause other faults (network, CPU, disk), or heal the node"
+const moreFaultsDoes = "add or remove a fault of the network, CPU or disk"
 
 // moreFaults opens a menu of the faults that do not end the process. They have no keys of their own.
 func moreFaults(d contract.Data, status cluster.NodeStatus, why func(string) string) ui.Key {

@@ -39,7 +39,14 @@ func Describe(e admin.Event) EventText {
 	case e.Kind == admin.KindLeader:
 		t.What = "leader " + t.What
 	case e.Kind == admin.KindISR:
+		if before, after := e.ISRs(); len(before) == 1 && len(after) == 0 { // a single id would look like a number of replicas
+			t.What = admin.NodeName(before[0]) + contract.Arrow + "empty"
+		}
 		t.What = "ISR " + t.What
+	case e.Kind == admin.KindFault && e.By == "console":
+		t.What, t.Note = "in the console", t.What
+	case e.Kind == admin.KindQuorum && e.Old == "silent" && e.New != "leader":
+		t.What = "seen in the quorum again"
 	case e.Kind == admin.KindBelowMinISR:
 		if inSync, needed, isCounted := e.Shortfall(); isCounted {
 			t.What = fmt.Sprintf("%d in sync, below min ISR %d", inSync, needed)

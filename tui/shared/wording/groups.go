@@ -72,7 +72,7 @@ func NoReaders(s *admin.Snapshot) string {
 	if s.GroupsAt.IsZero() {
 		return "Reading the groups."
 	}
-	return "No consumer groups."
+	return "No group reads this topic."
 }
 
 // MemberNames returns a short name for each member id: its label, and the end of its id if another member has the same label.

@@ -32,7 +32,10 @@ type Toast struct {
 type Copy struct{ Text string }
 
 // Save writes text to a file in the working directory.
-type Save struct{ Name, Text string }
+type Save struct {
+	Name, Text string
+	What       string // names the text in the notice; may be empty
+}
 
 // Press acts like a key of the open screen.
 type Press struct{ Key string }
