@@ -79,6 +79,9 @@ func (f *Fault) Wait() string {
 
 // ClientWait returns the longest wait of the clients that [Fault.Affected] names. Without them, it is [Fault.Wait].
 func (f *Fault) ClientWait() string {
+	if len(f.Clients) == 0 {
+		return ""
+	}
 	if f.clientWait == 0 || f.isEndUnseen {
 		return f.Wait()
 	}

@@ -197,7 +197,9 @@ func (s *Screen) drawStrip(f contract.Frame) string {
 		total += n
 	}
 	length := gap(a.Period * time.Duration(len(a.Counts)))
-	pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+length)
+	if total > 1 {
+		pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+length)
+	}
 	if pane.Focused {
 		pane.Note = ui.Styled(themes.Dim, "selected bar: ").Text(human.Counted(int(a.Counts[period]), "record"))
 	}

@@ -165,7 +165,7 @@ func (s *Screen) drawValues(f contract.Frame) string {
 	}
 	pane.Note = ui.Styled(themes.Dim, "in "+human.Plural(s.values.records, "loaded record"))
 	if !s.window.begins {
-		pane.Note = pane.Note.Dim("; there are older ones")
+		pane.Note = pane.Note.Dim(" (the newest)")
 	}
 	pane.Focused = !table.Blurred
 	if pane.Focused {

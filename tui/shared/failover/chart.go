@@ -183,8 +183,10 @@ func (c *Chart) trafficLanes() []lane {
 	}
 	stills := standstills(c.States.stopped.steps, c.Story.Answer.Total, c.States.begin)
 	lanes := trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()))
-	if len(lanes) > 0 && lanes[0].peak > 0 && c.Story.Cursor == nil { // the cards have the current rate, over a longer time
-		lanes[0].result = plain(themes.Dim, "peak "+human.Rate(lanes[0].peak))
+	for i, l := range lanes { // the cards have the current rate, over a longer time
+		if isHarmed := l.hasDip && c.Story.Open(); l.peak > 0 && !isHarmed && c.Story.Cursor == nil {
+			lanes[i].result = plain(themes.Dim, "peak "+human.Rate(l.peak))
+		}
 	}
 	return lanes
 }

@@ -22,7 +22,8 @@ type lane struct {
 	role    themes.Role // of the columns
 	red     []column    // the times in which they are red instead
 	result  []ui.Line   // the longest variant first
-	peak    float64     // of a rate without a dip
+	peak    float64     // of a rate, 0 if the latest one is unknown
+	hasDip  bool        // the latest rate is far below the usual one
 	causes  []string    // follow the result as far as there is room
 
 	isScenery bool // it does not decide which times the axis shows

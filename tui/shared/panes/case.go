@@ -71,7 +71,7 @@ func (d *Detail) Course(c play.Case) {
 	if len(events) == 0 {
 		return
 	}
-	d.Text(Named("Events", human.Plural(len(events), "event")), WidePane, func(p *Sheet) {
+	d.Text(ui.Titled("Events"), WidePane, func(p *Sheet) {
 		for _, line := range events[:min(len(events), p.Height)] {
 			p.Lines(ui.Line{}.Gap(1).Dim(line).Shorten(p.Width))
 		}
