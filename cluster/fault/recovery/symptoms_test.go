@@ -1,0 +1,84 @@
+package recovery
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+)
+
+// withSymptoms returns second 20 of a cluster. Broker 1 has been silent since second 10, and broker 2 stuck since second 12.
+func withSymptoms() *admin.Snapshot {
+	silence := admin.BrokerHistory{AcceptsConnections: true, FailingSince: after(10)}
+	return &admin.Snapshot{
+		At: after(20), Brokers: []admin.Broker{{ID: 1, Registered: true, History: silence}, {ID: 2, Registered: true}},
+		Comparisons: admin.ReplicaComparisons{{
+			At: after(20), Leader: 3, Followers: []admin.FollowerEnd{{Broker: 2, BehindSince: after(12), WasInISR: true}},
+		}},
+	}
+}
+
+func TestOnlyAnUnexplainedSymptomOfAMemberIsAFault(t *testing.T) {
+	unchanged := func(*admin.Snapshot) {}
+	for name, tt := range map[string]struct {
+		change func(*admin.Snapshot)
+		clocks []*Clock
+		want   []string
+	}{
+		"the older one is first": {unchanged, nil, []string{"broker-2", "broker-1"}},
+		"a short silence":        {func(s *admin.Snapshot) { s.Brokers[0].History.FailingSince = after(16) }, nil, []string{"broker-2"}},
+		"a refused connection":   {func(s *admin.Snapshot) { s.Brokers[0].History.AcceptsConnections = false }, nil, []string{"broker-2"}},
+		"it has left":            {func(s *admin.Snapshot) { s.Brokers[1].Registered = false }, nil, []string{"broker-1"}},
+		"an unreachable cluster": {func(s *admin.Snapshot) { s.Problem = "no broker answers" }, nil, nil},
+		"an open fault":          {unchanged, []*Clock{killedAt(2, 5, 0)}, []string{"broker-1"}},
+	} {
+		s := withSymptoms()
+		tt.change(s)
+		var got []string
+		for _, e := range findSymptoms(s, tt.clocks) {
+			got = append(got, e.Subject)
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%s: got faults of %v, want %v", name, got, tt.want)
+		}
+	}
+}
+
+func TestTheFaultOfAStuckFollowerIsNotDatedIntoEarlierFaults(t *testing.T) {
+	for name, tt := range map[string]struct {
+		broker           int32
+		at, overAt, want float64
+	}{
+		"its earlier fault":         {2, 1, 5, 12},
+		"its fault that ended late": {2, 1, 15, 15},
+		"another that ended late":   {3, 1, 15, 12},
+		"another that began later":  {3, 14, 18, 14},
+	} {
+		earlier := killedAt(tt.broker, tt.at, 0)
+		earlier.OverAt = after(tt.overAt)
+		all := findSymptoms(withSymptoms(), []*Clock{earlier})
+		if len(all) != 2 || all[0].At.Sub(after(tt.want)).Abs() > atOnce || !all[0].At.After(earlier.Fault.At) {
+			t.Errorf("%s: got %+v, want a first fault at second %v", name, all, tt.want)
+		}
+	}
+}
+
+func TestASymptomIsRecordedOnceAndOnlyOnAnAttachedCluster(t *testing.T) {
+	s := newStage()
+	s.recorded = nil
+	s.recordSymptoms(withSymptoms(), &cluster.Status{})
+	if len(s.recorded) > 0 {
+		t.Fatalf("on a local cluster: %+v", s.recorded)
+	}
+
+	attached := &cluster.Status{Attached: new(cluster.Attached)}
+	soon := withSymptoms()
+	soon.At = soon.At.Add(200 * time.Millisecond)
+	s.recordSymptoms(withSymptoms(), attached)
+	s.recordSymptoms(soon, attached)
+	if len(s.recorded) != 2 {
+		t.Errorf("got %+v, want one fault for each broker", s.recorded)
+	}
+}
