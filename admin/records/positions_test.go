@@ -129,7 +129,7 @@ func TestATailFollowsATopicThatIsCreatedAgainWithFewerPartitions(t *testing.T) {
 	}
 	r.advance(r.open[0], 100)
 
-	for _, v := range []survey{topic(2, 1), topic(1, 1)} { // a broker still lists the deleted topic
+	for _, v := range []survey{topic(2, 1), topic(1, 2)} { // a broker still lists the deleted topic
 		if err := r.learn(v); err != nil || len(r.open) != 1 || r.open[0].next != 0 || r.open[0].topicID[0] != 2 || r.gone == "" {
 			t.Fatalf("got %d partitions, the cursor %+v, the report %q and the error %v", len(r.open), r.open[0], r.gone, err)
 		}
