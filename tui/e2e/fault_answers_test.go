@@ -1,0 +1,142 @@
+package e2e
+
+import (
+	"context"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/cluster"
+	"kdrill/tui"
+	"kdrill/tui/contract"
+	"kdrill/tui/screens"
+	"kdrill/tui/testkit/uitest"
+)
+
+// answer confirms the open question.
+func (c *console) answer() {
+	c.pass(time.Second)
+	c.keys("y", "enter")
+}
+
+// orders returns the faults in the action log, such as "pause broker-2 orders/0".
+func (c *console) orders() (all []string) {
+	for _, done := range c.model.State().Actions {
+		if o, isOrder := done.Action.(cluster.Order); isOrder {
+			all = append(all, strings.Join(slices.Concat([]string{string(o.Verb)}, o.Nodes, o.Extent.Partitions, o.Extent.Peers), " "))
+		}
+	}
+	return all
+}
+
+// withLeader returns the healthy cluster with another leader of orders/0.
+func withLeader(id int32) contract.Data {
+	d := uitest.Healthy()
+	p, _ := d.Snapshot.Partition(admin.TopicPartition{Topic: "orders"})
+	p.Leader = id
+	return d
+}
+
+func TestAPauseRunsTheSelectedOption(t *testing.T) {
+	const ofFollower = string(cluster.PauseReplication) + " broker-2 orders/0"
+	for name, test := range map[string]struct {
+		isApache bool
+		keys     string
+		want     string
+	}{
+		"the follower":         {false, "right P", ofFollower},
+		"its process":          {false, "right P down", "pause broker-2"},
+		"the follower again":   {false, "right P down down", ofFollower},
+		"the leader":           {false, "P", "pause broker-1"},
+		"the leader's fetches": {false, "P down", string(cluster.PauseReplication) + " broker-1"},
+		"Apache's follower":    {true, "right P", "cut broker-2 broker-1"},
+		"Apache's process":     {true, "right P down", "pause broker-2"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, d := open(t, nil), uitest.Healthy()
+			if test.isApache {
+				d.Status.Nodes[1].Engine = "apache-4.1.0"
+				d.Status.Nodes = append(d.Status.Nodes, uitest.CutOff().Status.Nodes[6]) // the relay
+			}
+			c.data(d)
+			c.run(c.model.GoTo(screens.Place{Screen: contract.TopicScreen, Arg: "orders"}))
+			c.keys(strings.Fields(test.keys)...)
+			c.answer()
+			c.pass(time.Second)
+			if got := c.orders(); !slices.Equal(got, []string{test.want}) {
+				t.Errorf("%s: got %q, want %q:\n%s", name, got, test.want, c.screen())
+			}
+		})
+	}
+}
+
+func TestALeaderThatMovesDuringTheQuestionNeedsASecondAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.command("kill leader:orders/0")
+		c.data(withLeader(3))
+		c.answer()
+		c.did()
+		c.answer()
+		c.did("kill broker-3 by console")
+	})
+}
+
+func TestARepeatedFaultHitsTheNewLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		c.command("kill leader:orders/0")
+		c.answer()
+		c.data(withLeader(3))
+		c.keys(".")
+		c.answer()
+		c.did("kill broker-1 by console", "kill broker-3 by console")
+	})
+}
+
+func TestACommandWithoutAValidTargetDoesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := open(t, nil)
+		c.data(uitest.Healthy())
+		for _, line := range []string{"kill broker-9", "kill leader:refunds/0", "heal leader:refunds/0", "mark broker-1", "measure refunds"} {
+			c.command(line)
+			if state := c.model.State(); state.Dialog() != nil || len(state.Actions) > 0 || state.Notice == "" {
+				t.Fatalf("%s: the actions are %v:\n%s", line, state.Actions, c.screen())
+			}
+		}
+	})
+}
+
+// faultyNodes is a supervisor with a fixed status. It keeps the ids of the faults that its orders name.
+type faultyNodes struct {
+	*fake
+	status *cluster.Status
+	undone []string
+}
+
+func (f *faultyNodes) Status(context.Context) (cluster.Status, error) { return *f.status, nil }
+
+func (f *faultyNodes) Do(_ context.Context, node string, o cluster.Order) error {
+	f.undone = append(f.undone, string(o.Verb), node, o.Fault)
+	return nil
+}
+
+func TestHealingAFaultByItsIDLeavesTheOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := uitest.Failed()
+		uitest.Hurt(&d, uitest.Killed(), uitest.Paused())
+		nodes := &faultyNodes{fake: &fake{}, status: d.Status}
+		c := open(t, func(cfg *tui.Config) { cfg.Nodes = nodes })
+		c.data(d)
+		c.command("heal f2")
+		if want := []string{string(cluster.Undo), "broker-3", "f2"}; !reflect.DeepEqual(nodes.undone, want) || len(nodes.actions) > 0 {
+			t.Errorf("got the orders %q and %q, want only %q", nodes.undone, nodes.actions, want)
+		}
+	})
+}
