@@ -104,7 +104,9 @@ func TestACommandWithoutAValidTargetDoesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := open(t, nil)
 		c.data(uitest.Healthy())
-		for _, line := range []string{"kill broker-9", "kill leader:refunds/0", "heal leader:refunds/0", "mark broker-1", "measure refunds"} {
+		for _, line := range []string{
+			"kill broker-9", "kill leader:refunds/0", "heal leader:refunds/0", "mark broker-1", "measure refunds",
+		} {
 			c.command(line)
 			if state := c.model.State(); state.Dialog() != nil || len(state.Actions) > 0 || state.Notice == "" {
 				t.Fatalf("%s: the actions are %v:\n%s", line, state.Actions, c.screen())

@@ -16,7 +16,8 @@ import (
 )
 
 func addClient(d *contract.Data, group string, isDemo bool) {
-	d.Status.Nodes = append(d.Status.Nodes, cluster.NodeStatus{Name: "client-1", Role: cluster.Measuring, PID: 7, Group: group, Demo: isDemo})
+	client := cluster.NodeStatus{Name: "client-1", Role: cluster.Measuring, PID: 7, Group: group, Demo: isDemo}
+	d.Status.Nodes = append(d.Status.Nodes, client)
 }
 
 func TestClientsCannotChangeDuringADrillOrWithoutWrites(t *testing.T) {
