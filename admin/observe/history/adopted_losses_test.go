@@ -14,12 +14,15 @@ func TestATruncationTakesTheCountOfTheLatestFaultBeforeIt(t *testing.T) {
 		return admin.OrderedFault{From: at.Add(from * time.Second), Losses: map[string]admin.LostRecords{partition: loss}}
 	}
 	own := fault(-5, "orders/1", 7, true)
+	ended := fault(-600, "orders/1", 99, true)
+	ended.To = ended.From.Add(time.Minute)
 	for name, tt := range map[string]struct {
 		faults []admin.OrderedFault
 		want   int64
 	}{
 		"one fault":             {[]admin.OrderedFault{own}, 7},
 		"an earlier one":        {[]admin.OrderedFault{fault(-60, "orders/1", 99, true), own}, 7},
+		"one that has ended":    {[]admin.OrderedFault{ended}, 0},
 		"a later one":           {[]admin.OrderedFault{own, fault(5, "orders/1", 99, true)}, 7},
 		"one without a count":   {[]admin.OrderedFault{own, fault(-1, "orders/1", 0, true)}, 7},
 		"another partition":     {[]admin.OrderedFault{fault(-5, "orders/0", 99, true)}, 0},

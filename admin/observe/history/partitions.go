@@ -149,14 +149,16 @@ func (h *Partitions) addTruncation(t admin.Truncation) {
 	h.truncations = append(h.truncations[max(0, len(h.truncations)+1-admin.MostTruncations):], t) // this changes no shared element
 }
 
-// AdoptLosses gives each truncation the count of the latest fault before it. Each observer has read other ends, and would count otherwise.
+// AdoptLosses gives each truncation the count of the fault during which it happened. Each observer has read other ends, and would count otherwise.
 func (h *Partitions) AdoptLosses(faults []admin.OrderedFault) {
+	const seenWithin = time.Minute // a large cluster's offsets are read that rarely
 	isShared := true
 	for _, f := range faults {
 		for i := 0; len(f.Losses) > 0 && i < len(h.truncations); i++ {
 			t := h.truncations[i]
 			loss := f.Losses[t.String()]
-			if !loss.IsCommitted || loss.Records == 0 || t.At.Before(f.From) || loss == t.OfFault {
+			isDuring := !t.At.Before(f.From) && (f.To.IsZero() || t.At.Before(f.To.Add(seenWithin)))
+			if !loss.IsCommitted || loss.Records == 0 || !isDuring || loss == t.OfFault {
 				continue
 			}
 
