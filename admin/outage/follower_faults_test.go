@@ -104,6 +104,7 @@ func TestASpanContinuesOnlyWhileOneOfItsCausesRemains(t *testing.T) {
 	}{
 		"a further cause": {replay(withISR(0, 3, 11), withISR(5, 3)), []string{"broker-1"}},
 		"one of two ends": {replay(withISR(0, 3), withISR(5, 3, 1)), []string{"broker-1"}},
+		"a swap at once":  {replay(withISR(0, 3, 11), withISR(5, 3, 1)), []string{"broker-1", "broker-11"}},
 		"another broker":  {replay(withISR(0, 3, 11), withISR(3, 3), withISR(5, 3, 1)), []string{"broker-1", "broker-11"}},
 	} {
 		var got []string

@@ -63,7 +63,7 @@ func (h History) With(s *admin.Snapshot, troubles admin.Troubles, now time.Time)
 		h = h.WithGap(s.Gap)
 	}
 	h.noteElections(s, now)
-	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) {
+	if !slices.EqualFunc(h.troubles, troubles, isSameTrouble) || h.lacksOtherReplicas(s, troubles) {
 		h.Spans = newTransition(h, s, troubles, now).apply()
 		h.trim()
 	}
@@ -161,6 +161,18 @@ func (h *History) insertWait(at admin.TopicPartition, follower int32, from, to t
 
 func isSameTrouble(a, b admin.Trouble) bool {
 	return a.Condition == b.Condition && a.IsPassing == b.IsPassing && a.Why == b.Why && slices.Equal(a.Partitions, b.Partitions)
+}
+
+// lacksOtherReplicas reports whether a short ISR has changed since the last snapshot. The words of its trouble only count the replicas.
+func (h History) lacksOtherReplicas(s *admin.Snapshot, troubles admin.Troubles) bool {
+	hasChanged := func(at admin.TopicPartition) bool {
+		before, existed := h.last.Partition(at)
+		after, exists := s.Partition(at)
+		return existed && exists && !slices.Equal(before.ISR, after.ISR)
+	}
+	return h.last != nil && slices.ContainsFunc(troubles, func(t admin.Trouble) bool {
+		return t.Condition == admin.TooFewInSync && slices.ContainsFunc(t.Partitions, hasChanged)
+	})
 }
 
 func (h *History) trim() {
