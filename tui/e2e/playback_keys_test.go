@@ -64,3 +64,19 @@ func TestStepsLeaveAFaultAtItsEnds(t *testing.T) {
 		}
 	})
 }
+
+func TestCancelledStepsDoNotReturn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := remembers(t, nil)
+		c.keys("3", "<")
+		for key := range strings.FieldsSeq("< < < esc") {
+			c.update(keyPress(t, key))
+		}
+		c.settle()
+
+		c.keys("<")
+		if got := c.model.State().Data.Now.Sub(uitest.Now); got != 40*time.Second {
+			t.Errorf("the moment is at %s, want the latest, at 40s", got)
+		}
+	})
+}

@@ -159,7 +159,7 @@ func (p *Playback) Look(at time.Time, steps int) ui.Request {
 	if p.recording == nil {
 		return ui.Warning("This cluster is not recorded.")
 	}
-	p.isLooking = true
+	p.isLooking, p.more = true, 0 // steps may be left from a cancelled look
 	p.asked++
 	asked := p.asked
 	return tea.Cmd(func() tea.Msg {

@@ -99,3 +99,14 @@ func TestAnEventLeadsToTheLogOfItsNode(t *testing.T) {
 		}
 	}
 }
+
+func TestABrokerThatIsKilledInAPauseWasPausedUntilThen(t *testing.T) {
+	pause := clockOf(cluster.Pause, "broker-2", "", 0, recovery.Times{})
+	pause.IsReplaced, pause.OverAt = true, atSecond(5)
+	kill := clockOf(cluster.Kill, "broker-2", "", 5, recovery.Times{Exited: time.Millisecond, Started: 5 * time.Second})
+	for second, want := range map[int]cluster.State{-1: cluster.Serving, 2: cluster.Paused, 7: cluster.Exited, 12: cluster.Serving} {
+		if got := rewound(second, pause, kill)[1].State; got != want {
+			t.Errorf("after %d s, broker-2 is %s, want %s", second, got, want)
+		}
+	}
+}

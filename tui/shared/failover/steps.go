@@ -139,7 +139,8 @@ func rewindNode(n *cluster.NodeStatus, c *recovery.Clock, at time.Time) {
 		n.State = cluster.Exited
 		n.PID = 0
 		rewindExit(n, cluster.Verb(c.Fault.New))
-	case c.Fault.New == string(cluster.Pause) && since < c.Resumed:
+	case c.Fault.New != string(cluster.Pause):
+	case since < c.Resumed, c.Resumed == 0 && at.Before(c.OverAt): // a kill ends a pause, too
 		n.State = cluster.Paused
 	}
 }
