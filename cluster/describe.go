@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
+	"strings"
 
 	"kdrill/cluster/host"
 )
@@ -73,6 +74,9 @@ func describeNode(s *Spec, n Node, dir string, l Life) NodeStatus {
 	case n.Role == Measuring:
 		status.Group, status.Session = s.Consumer(n.Name)
 		status.Probes = s.Settings[n.Name]["probe"] == "true"
+		if topics := s.Settings[n.Name]["produce"]; topics != "" {
+			status.Writes = strings.Split(topics, ",")
+		}
 		status.Demo = s.Settings[n.Name][DemoSetting] != ""
 	}
 	return status

@@ -116,6 +116,8 @@ type NodeStatus struct {
 	Older      bool          `json:"older,omitempty"`   // it runs an older release until it is restarted
 
 	PausedFollowers []ReplicationPause `json:"paused_followers,omitempty"`
+	// Writes has the topics of a test writer. An older supervisor reports none.
+	Writes []string `json:"writes,omitempty"`
 
 	// AwaitsSession is true for a broker that starts while the cluster may still count on its last process.
 	AwaitsSession bool `json:"awaits_session,omitempty"`

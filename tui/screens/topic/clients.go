@@ -68,7 +68,7 @@ func (s *Screen) stopItems() []ui.Key {
 			consumers = append(consumers,
 				s.orderItem(cluster.Stop, n.Name, ": it leaves its group"),
 				s.orderItem(cluster.Kill, n.Name, ": its group waits for it"))
-		case n.Group == "" && !n.Demo:
+		case n.Group == "" && !n.Demo && (n.Writes == nil || slices.Contains(n.Writes, s.name)):
 			writers = append(writers, s.orderItem(cluster.Stop, n.Name, ""))
 		}
 	}

@@ -64,7 +64,8 @@ func TestTheMenuStopsOnlyRunningClientsOfTheTopic(t *testing.T) {
 		{Name: "dead", Group: "billing"},
 		{Name: "of-payments", Group: "reports", PID: 3},
 		{Name: "demo-writer", Demo: true, PID: 4},
-		{Name: "writer", PID: 5},
+		{Name: "writer", PID: 5, Writes: []string{"payments", "orders"}},
+		{Name: "of-another-topic", PID: 6, Writes: []string{"payments"}},
 	} {
 		n.Role = cluster.Measuring
 		d.Status.Nodes = append(d.Status.Nodes, n)
