@@ -118,7 +118,7 @@ func diffBrokers(prev, next *Snapshot, add func(Event)) {
 		if !was.Registered && b.Registered || bounced {
 			e := Event{Kind: KindJoined, Subject: name, At: b.RegisteredAt}
 			if at := cmp.Or(b.RegisteredAt, next.At); !was.GoneAt.IsZero() && at.After(was.GoneAt) {
-				e.Note = "after " + human.Seconds(at.Sub(was.GoneAt)) + " away"
+				e.Note = "after " + human.Seconds(at.Sub(was.GoneAt)) + " outside the cluster"
 			}
 			add(e)
 		}

@@ -356,6 +356,15 @@ func (p *Partition) LastLeader() int32 {
 	return p.Leader
 }
 
+// ReportedISR returns the ISR with the stopped replicas that the cluster has not removed yet.
+func (p *Partition) ReportedISR() []int32 {
+	if len(p.lingering) == 0 {
+		return p.ISR
+	}
+	isOut := func(id int32) bool { return !slices.Contains(p.ISR, id) && !slices.Contains(p.lingering, id) }
+	return slices.DeleteFunc(slices.Clone(p.Replicas), isOut)
+}
+
 // StoppedInISR returns the stopped replicas that the cluster still lists in the ISR, and that [Snapshot.Without] has removed from it.
 func (p *Partition) StoppedInISR() []int32 { return without(p.lingering, p.ISR) }
 

@@ -38,7 +38,7 @@ func TestChangesAreDatedByOurClock(t *testing.T) {
 			if late := e.At.Sub(ours(want)); known && (late < -2*time.Millisecond || late > 6*time.Millisecond) {
 				t.Errorf("our clock is %s ahead: %s is dated %s late", ahead, e.Kind, late)
 			}
-			if e.Kind == admin.KindJoined && e.Note != "after 5.0 s away" {
+			if e.Kind == admin.KindJoined && e.Note != "after 5.0 s outside the cluster" {
 				t.Errorf("our clock is %s ahead: back %s", ahead, e.Note)
 			}
 		}

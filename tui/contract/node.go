@@ -2,6 +2,7 @@ package contract
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strconv"
@@ -42,13 +43,24 @@ type Node struct {
 // ShowNode opens the nodes, with the cursor on one of them.
 type ShowNode struct{ Name string }
 
+// loadsWithOwnRates leaves the records of internal topics out of the rates, as the lists of topics do.
+func loadsWithOwnRates(s *admin.Snapshot) map[int32]admin.Load {
+	loads := maps.Clone(s.Loads())
+	for id, internal := range admin.SumOf(s.InternalTopics()).By {
+		load := loads[id]
+		load.PerSecond = max(load.PerSecond-internal.PerSecond, 0)
+		loads[id] = load
+	}
+	return loads
+}
+
 // Nodes returns all nodes: brokers by id, then the others.
 func Nodes(d Data) []Node {
 	var nodes []Node
 	known := map[string]bool{}
 	var held map[int32]admin.Load
 	if d.Snapshot != nil {
-		held = d.Snapshot.Loads()
+		held = loadsWithOwnRates(d.Snapshot)
 	}
 	if d.Status != nil {
 		for _, n := range d.Status.Nodes {

@@ -25,6 +25,7 @@ const (
 	PausedInISR // the same, before the leader has dropped it
 	Stuck       // the same without a pause, while it is in the ISR
 	OutOfSync   // its broker works, but it was not seen to copy records
+	DownInISR   // its broker has stopped, and the cluster has not noticed yet
 )
 
 var replicaLooks = [...]struct {
@@ -37,6 +38,7 @@ var replicaLooks = [...]struct {
 	InSync:             {themes.InSync, "in sync", themes.Dim},
 	CatchingUp:         {themes.CatchingUp, "catching up", themes.Warn},
 	Out:                {themes.Out, "out", themes.Bad},
+	DownInISR:          {themes.Out, "down", themes.Bad},
 	Observer:           {"+", "observer", themes.Dim},
 	Paused:             {themes.Out, "paused", themes.Bad},
 	PausedInISR:        {themes.InSync, "paused", themes.Bad},
@@ -63,6 +65,8 @@ func (d *Data) Replica(t *admin.Topic, p *admin.Partition, broker int32) Replica
 	isInSync := slices.Contains(p.ISR, broker)
 	former, leader := d.Leaders(t, p)
 	switch {
+	case slices.Contains(p.StoppedInISR(), broker):
+		return DownInISR
 	case !isKnown || !b.Registered, d.Predicted != nil && slices.Contains(d.Predicted.Loss.Brokers, broker):
 		return Out
 	case d.Snapshot.Problem != "":

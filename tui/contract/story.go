@@ -46,7 +46,7 @@ func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	case d.IsOutdated(g):
 		return ui.Cell{Text: human.Old(d.Now.Sub(g.At)), Role: themes.Faint}
 	case d.Health.Level == admin.Broken && slices.ContainsFunc(g.Partitions, lacksLeader):
-		return ui.Cell{Text: "no leader", Role: themes.Bad}
+		return ui.Cell{Text: "cannot fetch", Role: themes.Bad}
 	case g.LagsOnlyByMarkers():
 		return ui.Cell{Text: "only markers", Role: themes.Dim}
 	case g.State == "Empty" && g.Lag > 0 && byCommits.Role == themes.Dim: // its trend may be from the time in which it had some

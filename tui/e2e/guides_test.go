@@ -16,7 +16,7 @@ import (
 
 func TestEachScreenTeachesItsJobAt80x24(t *testing.T) {
 	hints := map[screens.Place]string{
-		{Screen: "overview"}:               "K kill broker-1  P pause  R restart  enter open  W measure",
+		{Screen: "overview"}:               "K kill broker-1  P pause  R restart  enter open  W clients",
 		{Screen: "nodes"}:                  "K kill broker-1  P pause  R restart  l log  v show replicas",
 		{Screen: "topics"}:                 "enter open  t tail  p produce  n new topic  / filter",
 		{Screen: "topic", Arg: "orders"}:   "K kill broker-1  P pause  R restart  t tail  p produce",

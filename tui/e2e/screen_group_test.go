@@ -133,7 +133,7 @@ func TestThePastOfACalmGroupIsShownAndMarked(t *testing.T) {
 	d.EarlierLags = map[string][]admin.LagPoint{"billing": {{At: noon.Add(-admin.PastWindow), Lag: 731}}}
 	s.Update(d)
 	view := see(s, d)
-	for _, want := range []string{"writes   10/s → 60/s", "reads    10/s → 60/s", "lag 731", "from Kafka's logs"} {
+	for _, want := range []string{"writes   10/s → 60/s", "reads    10/s → 60/s", "731 │", "from Kafka's logs"} {
 		if !strings.Contains(view, want) {
 			t.Errorf("%q is missing:\n%s", want, view)
 		}

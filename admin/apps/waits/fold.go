@@ -74,7 +74,7 @@ func (g Group) Headline() string {
 
 	where := andMore(g.Partition.String(), len(g.partitions), "partition")
 	if g.Cluster {
-		return fmt.Sprintf("no client could %s %s for %s", g.Does, where, took)
+		return fmt.Sprintf("%s blocked acks=all writes for %s", where, took)
 	}
 	return fmt.Sprintf("%s could not %s %s for %s", who, g.Does, where, took)
 }

@@ -161,7 +161,7 @@ func TestStallsAreExplained(t *testing.T) {
 		"g1 could not write orders/0 and 1 more partition for up to 5.0 s. On orders/0: " +
 			"for 1.6 s, the cluster took no writes; " +
 			"for 3.4 s, the client did not ask for new metadata (retry.backoff.ms, metadata.max.age.ms)",
-		"no client could write bills/0 for 2.0 s: the cluster took no writes",
+		"bills/0 blocked acks=all writes for 2.0 s: the cluster took no writes",
 		"g1 could not read orders/0 for 1.2 s: the reason is unknown",
 	}
 	if got := Stalls(c); strings.Join(got, "\n") != strings.Join(want, "\n") {

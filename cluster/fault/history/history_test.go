@@ -71,7 +71,7 @@ func TestFaults(t *testing.T) {
 		},
 		"a partition still has no leader": {
 			killed[:3], "f1|broker-2 killed|console|not yet|none seen|30.0 s",
-			"no client could write orders/0 for 30.0 s so far: the cluster had no leader",
+			"orders/0 blocked acks=all writes for 30.0 s so far: the cluster had no leader",
 		},
 		"events were missed": {
 			slices.Concat(killed[:2], []admin.Event{{At: at(2), Kind: admin.KindObserver, Subject: admin.EventsMissed, Fault: "f1"}}, recovers(8, "f1", "broker-2")),

@@ -77,10 +77,7 @@ func (s *Screen) drawChart(p *panes.Sheet, rows int) {
 	for _, v := range values {
 		top = max(top, v)
 	}
-	label := "lag " + human.Count(int64(top))
-	if len(label) > scale.Width {
-		label = human.Count(int64(top))
-	}
+	label := human.Count(int64(top))
 	axis := s.axis(from, width)
 	p.Lines(panes.MarkEarlier(scale, axis, observedFrom).Plot(values, top, label, rows)...)
 	axis.AddTimes(themes.Dim)

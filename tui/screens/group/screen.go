@@ -73,7 +73,7 @@ func New(id string) *Screen {
 		ui.Column{Title: "end", Right: true, Min: 7, Priority: 7},
 		ui.Column{Title: "lag", Right: true, Min: 7},
 		ui.Column{Title: "behind", Right: true, Min: 6},
-		ui.Column{Title: "unread deleted in", FormerTitle: "retention left", Right: true, Priority: 2},
+		ui.Column{Title: "retention left", Right: true, Priority: 2},
 		ui.Column{Title: "trend", Min: 22, Max: 22, Priority: 1},
 		ui.Column{Title: "read rate", FormerTitle: "reading", Right: true, Priority: 6},
 		ui.Column{Title: "member", Watch: true, Min: 16, Max: 16, Priority: 4},

@@ -144,7 +144,7 @@ func (r *restarts) take(s *admin.Snapshot, h admin.Health) {
 // conditional keeps the harm of a restart from reading like the present state.
 var conditional = strings.NewReplacer(
 	"goes offline", "would go offline", "go offline", "would go offline",
-	"refuses writes", "would refuse writes", "refuse writes", "would refuse writes",
+	"refuses writes", "would refuse acks=all", "refuse writes", "would refuse acks=all",
 )
 
 func (s *Screen) restartCell(n contract.Node) ui.Cell {

@@ -45,7 +45,7 @@ func (s *Screen) drawChanges(f contract.Frame) string {
 	if lines[0].Width() > width {
 		lines = nil
 	} else {
-		pane.Note = ui.Styled(themes.Faint, "at "+timeOf(f.Data, latest[0].At))
+		pane.Note = ui.Styled(themes.Faint, "latest at "+timeOf(f.Data, latest[0].At))
 		since := latest[0].At.Add(-time.Second)
 		waves = slices.DeleteFunc(slices.Clone(waves), func(w failover.Wave) bool { return !w.At.Before(since) })
 	}

@@ -105,7 +105,7 @@ func (s *Screen) scope() contract.Scope {
 
 func (s *Screen) fieldKeys() []ui.Key {
 	return []ui.Key{
-		{Keys: "right", Does: "next field", Hint: "field", Act: func() []ui.Request { return s.moveField(1) }},
+		{Keys: "right", Does: "next field", Hint: "next field", Act: func() []ui.Request { return s.moveField(1) }},
 		{Keys: "left", Does: "previous field", Act: func() []ui.Request { return s.moveField(-1) }},
 	}
 }

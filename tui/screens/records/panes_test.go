@@ -70,7 +70,7 @@ func TestEachCountedValueFiltersItsRecords(t *testing.T) {
 	s := opened(b)
 	press(t, s, "right")
 	press(t, s, "%")
-	shows(t, s, "6 values", "28.6 %", "missing")
+	shows(t, s, "6 distinct values", "28.6 %", "missing")
 	for _, row := range s.values.table.Rows() {
 		filters, err := filter.Parse(row.ID)
 		if err != nil {

@@ -159,7 +159,7 @@ func (s *Screen) drawValues(f contract.Frame) string {
 	table := s.values.table
 	table.Blurred = s.focus != onValues
 	_, values := table.Counts()
-	pane := ui.Titled(human.Plural(values, "value"))
+	pane := ui.Titled(human.Plural(values, "distinct value"))
 	if s.values.path == causePath {
 		pane = ui.Titled("Dead letters: " + human.Plural(values, "cause"))
 	}

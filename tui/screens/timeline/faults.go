@@ -44,7 +44,7 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 		clients.Role = themes.Faint
 	}
 	if len(f.Clients) == 0 && !f.Unobserved {
-		clients.Text = "no wait seen"
+		clients.Text = "none measured"
 	}
 	return ui.Row{ID: f.ID, Cells: []ui.Cell{
 		{Text: f.ID, Role: themes.Dim},

@@ -45,7 +45,7 @@ func (s *Screen) replicasOf(d *contract.Data, p *admin.Partition) (all []replica
 func (r *replica) setEnd(d *contract.Data, p *admin.Partition, end, ofLeader admin.ReplicaEnd) {
 	r.end = end.Offset
 	switch {
-	case d.Stale(end.At) > 0, r.state == contract.Out && d.Predicted == nil:
+	case d.Stale(end.At) > 0, r.state == contract.DownInISR, r.state == contract.Out && d.Predicted == nil:
 		r.age = max(d.Now.Sub(end.At), time.Second)
 	case slices.Contains(p.ISR, r.broker): // it has all records below the high watermark, which may have been read later
 		if end.At.Sub(ofLeader.At).Abs() <= readTogether {
@@ -79,7 +79,7 @@ func (r replica) remark(watermark int64) ui.Line {
 	case r.surplus > 0:
 		return ui.Styled(themes.Bad, human.Count(r.surplus)+" to truncate")
 	case r.age > 0:
-		return ui.Styled(themes.Faint, human.Old(r.age))
+		return ui.Styled(themes.Faint, "seen "+human.Ago(r.age))
 	case r.end < watermark:
 		return ui.Styled(themes.Warn, human.Count(watermark-r.end)+" behind")
 	}

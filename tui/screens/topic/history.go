@@ -148,7 +148,7 @@ func (s *Screen) phases(p *admin.Partition) (leaders, sizes []phase) {
 	name := s.at(p).String()
 	since := s.knownSince(name)
 	leaders = leaderPhases(s.events, name, admin.NodeName(s.lastLeader(p)), since)
-	sizes = isrPhases(s.events, name, len(p.ISR), since)
+	sizes = isrPhases(s.events, name, len(p.ReportedISR()), since)
 	if read := s.data.Snapshot.TopicsAt; s.data.Stale(read) > 0 {
 		leaders = append(leaders, phase{from: read})
 		sizes = append(sizes, phase{from: read})

@@ -110,7 +110,7 @@ func addPartitions(d *panes.Detail, t *admin.Topic) {
 // replicaCells returns a dot for each broker, as on the topic's screen, or else the brokers in sync and out of sync.
 func replicaCells(d *panes.Detail, t *admin.Topic, p *admin.Partition, hasDots bool) (cells []ui.Cell) {
 	if !hasDots {
-		return []ui.Cell{{Text: admin.IDs(p.ISR), Role: themes.Dim}, {Text: admin.IDs(p.Out()), Role: themes.Warn}}
+		return []ui.Cell{{Text: admin.IDs(p.ReportedISR()), Role: themes.Dim}, {Text: admin.IDs(p.Out()), Role: themes.Warn}}
 	}
 	for i := range d.Snapshot.Brokers {
 		dot := d.Replica(t, p, d.Snapshot.Brokers[i].ID).Glyph()

@@ -198,6 +198,8 @@ func (n *newTopic) takeDefaults(f *form.Form, answer any) {
 	}
 }
 
+const clusterDefault = "(cluster default)"
+
 // adapt shows what applies to the fields that the user has left alone, and what follows from all values.
 func (n *newTopic) adapt(f *form.Form, _ string) []ui.Request {
 	n.form = f
@@ -208,7 +210,7 @@ func (n *newTopic) adapt(f *form.Form, _ string) []ui.Request {
 			return value, "from the configs"
 		}
 		if value, isKnown := n.defaults[config]; isKnown {
-			return value, "(cluster default)"
+			return value, clusterDefault
 		}
 		return "", n.unknown
 	}
@@ -227,6 +229,9 @@ func (n *newTopic) adapt(f *form.Form, _ string) []ui.Request {
 	if policy, note := inherited(cleanupConfig); !cleanup.IsEdited() {
 		cleanup.Set(cleanupChoice(policy), false)
 		cleanup.Note = note
+		if note == clusterDefault { // beside the last choice, it would seem to describe that one
+			cleanup.Note = "(default: " + cleanup.Text() + ")"
+		}
 	}
 	if cleanup.Text() == "compact" {
 		f.Field("retention").Note = "no effect with compact alone"

@@ -168,7 +168,7 @@ func (p *placement) lines(width, height int) []ui.Line {
 	if p == nil {
 		return nil
 	}
-	sentences := append([]ui.Line{ui.Styled(themes.Faint, "example placement")}, p.sentences...)
+	sentences := append([]ui.Line{nil}, p.sentences...)
 	const gap = 4
 	longest := slices.MaxFunc(sentences, func(a, b ui.Line) int { return a.Width() - b.Width() }).Width()
 	grid := p.grid(width - longest - gap)
@@ -192,7 +192,7 @@ func (p *placement) grid(width int) []ui.Line {
 	if len(p.brokers) > maxDrawnBrokers {
 		return nil
 	}
-	rows, label := []ui.Line{nil}, 0
+	rows, label := []ui.Line{ui.Styled(themes.Faint, "example")}, 0
 	for _, b := range p.brokers {
 		name := ui.Plain(admin.NodeName(b.ID))
 		if b.Rack != "" {

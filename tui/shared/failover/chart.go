@@ -184,8 +184,9 @@ func (c *Chart) trafficLanes() []lane {
 	stills := standstills(c.States.stopped.steps, c.Story.Answer.Total, c.States.begin)
 	lanes := trafficLanes(c.Traffic, stills, c.States.begin, c.Story.notAfterItsChart(c.rateTime()))
 	for i, l := range lanes { // the cards have the current rate, over a longer time
-		if isHarmed := l.hasDip && c.Story.Open(); l.peak > 0 && !isHarmed && c.Story.Cursor == nil {
-			lanes[i].result = plain(themes.Dim, "peak "+human.Rate(l.peak))
+		if isHarmed := l.hasDip && len(c.States.Open()) > 0; l.mean >= 0 && !isHarmed && c.Story.Cursor == nil {
+			lanes[i].result = plain(themes.Dim, "average "+human.Rate(l.mean))
+			lanes[i].result = append(lanes[i].result, plain(themes.Dim, "avg "+human.Rate(l.mean))...)
 		}
 	}
 	return lanes

@@ -2,6 +2,7 @@ package failover
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -22,7 +23,7 @@ type lane struct {
 	role    themes.Role // of the columns
 	red     []column    // the times in which they are red instead
 	result  []ui.Line   // the longest variant first
-	peak    float64     // of a rate, 0 if the latest one is unknown
+	mean    float64     // of a rate since the fault, negative if the latest one is unknown
 	hasDip  bool        // the latest rate is far below the usual one
 	causes  []string    // follow the result as far as there is room
 
@@ -143,7 +144,10 @@ func (s *Story) writeMarks(cells ui.Lane, a axis) {
 func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 	const moment = time.Second
 	unseen := observedFrom.Sub(s.Begin)
-	if unseen < moment && !s.Late {
+	mayHideOutage := func(a recovery.Account) bool {
+		return a.Answer.HasOutage() || a.Answer.IsPartial || a.Answer.Unknown > 0
+	}
+	if !s.Late && (unseen < moment || !slices.ContainsFunc(s.Together, mayHideOutage)) { // the supervisor has seen a calm fault whole
 		return nil
 	}
 	l := lane{name: "not observed", usual: nothing, isScenery: true}

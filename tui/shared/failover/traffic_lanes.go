@@ -75,7 +75,7 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 		return nil
 	}
 
-	l.peak = l.full
+	l.mean = traffic.Mean(all, begin, shown)
 	was := usualRate(all, begin)
 	if was > 0 { // the backlog of the clients arrives in a burst, which would flatten the dip
 		l.full = was * 3 / 2
@@ -83,7 +83,7 @@ func trafficLanes(all []traffic.Sample, stills []period, begin, shown time.Time)
 	read, _ := slices.BinarySearchFunc(all, shown.Add(1), byEnd)
 	switch is := rateAt(all[:read], stills, begin, shown); {
 	case is < 0:
-		l.peak = 0
+		l.mean = traffic.Unknown
 		l.result = plain(themes.Dim, "unknown")
 	case is < was/2:
 		l.hasDip = true

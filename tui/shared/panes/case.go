@@ -61,7 +61,11 @@ func (d *Detail) caseChart(title string, c play.Case, hasAnswers bool) {
 // Course adds panes with the reasons for the long waits of a case, and with its events.
 func (d *Detail) Course(c play.Case) {
 	if groups := report.LongWaits(c); len(groups) > 0 {
-		d.Text(ui.Titled("Why clients waited"), WidePane, func(p *Sheet) {
+		title := "Why writes were blocked"
+		if slices.ContainsFunc(groups, func(g waits.Group) bool { return !g.Cluster }) {
+			title = "Why clients waited"
+		}
+		d.Text(ui.Titled(title), WidePane, func(p *Sheet) {
 			for _, g := range groups {
 				p.waitParts(g)
 			}
@@ -81,7 +85,7 @@ func (d *Detail) Course(c play.Case) {
 // waitParts adds the headline of some waits, and a line for each part of the longest one.
 func (p *Sheet) waitParts(g waits.Group) {
 	headline := g.Headline()
-	if len(g.Partitions()) > 1 && !g.Open { // the parts are those of one partition
+	if len(g.Partitions()) > 1 && !g.Open && !g.Cluster { // the parts are those of one partition
 		const format = "%s waited to %s in %s, longest in %s: %s"
 		partitions := human.Counted(len(g.Partitions()), "partition")
 		headline = fmt.Sprintf(format, g.Who(), g.Does, partitions, g.Partition, human.Seconds(g.Took()))

@@ -24,7 +24,7 @@ func measuring(d contract.Data) bool {
 // MeasureKey starts clients that measure, or stops them. not says why there is no single topic.
 func MeasureKey(d contract.Data, topic, not string) ui.Key {
 	k := ui.Key{
-		Keys: "W", Does: "measure waits and losses with test clients", Hint: "measure",
+		Keys: "W", Does: "measure waits and losses with test clients", Hint: "clients",
 		Task: ui.Rehearsing, Not: cmp.Or(d.Access.NoWrites, not),
 	}
 	const roomForHint = 100

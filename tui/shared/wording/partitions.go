@@ -74,8 +74,9 @@ func Assignment(topics map[string][]int32) string {
 
 // ISR lists the replicas in sync. A single id would look like their number.
 func ISR(p *admin.Partition) string {
-	if len(p.ISR) == 1 && len(p.Replicas) > 1 {
-		return admin.NodeName(p.ISR[0])
+	isr := p.ReportedISR()
+	if len(isr) == 1 && len(p.Replicas) > 1 {
+		return admin.NodeName(isr[0])
 	}
-	return admin.IDs(p.ISR)
+	return admin.IDs(isr)
 }

@@ -302,7 +302,7 @@ func Events() []admin.Event {
 	return []admin.Event{
 		{At: at(4 * time.Minute), Kind: admin.KindTopicCreated, Subject: "orders", New: "3 partitions"},
 		{At: at(80 * time.Second), Kind: admin.KindController, Subject: "controller", Old: "broker-1", New: "broker-2", OldEpoch: 3, NewEpoch: 4},
-		{At: at(71 * time.Second), Kind: admin.KindJoined, Subject: "broker-2", Note: "after 9.4 s away"},
+		{At: at(71 * time.Second), Kind: admin.KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster"},
 		{At: at(70 * time.Second), Kind: admin.KindISR, Subject: "orders/2", Old: "3,1", New: "3,1,2", Note: "broker-2 is back in sync"},
 	}
 }
