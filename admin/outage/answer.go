@@ -109,6 +109,9 @@ func (h History) Answer(f Fault, from, to time.Time) Answer {
 		a.ByOthers += count(state == failingLater)
 		a.Already += count(state == failingAlready)
 	}
+	if a.HasOutage() && !a.IsOpen() { // a topic that was created after the outage has not survived it
+		a.Total = h.sizeIn(from, h.lastFailure())
+	}
 	a.IsBesideOutage = !a.HasOutage() && a.Already+a.ByOthers > 0
 	a.Total = max(a.Total, a.Stopped()+a.Already+a.ByOthers+a.Unknown)
 	a.PossibleLoss = h.possibleLoss(f)

@@ -3,6 +3,7 @@ package outage
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"kdrill/admin"
 )
@@ -44,6 +45,17 @@ func TestTheTotalOfAnOutageEndsWhereALaterFaultTakesOver(t *testing.T) {
 		words := each[i].Answer(faults[i], start, h.To).Words(h.To, false)
 		if strings.Join(words.Notes, "; ") != want {
 			t.Errorf("fault %d: got %q, want the note %q", i, words, want)
+		}
+	}
+}
+
+func TestATopicThatIsCreatedAfterAnOutageIsNotCounted(t *testing.T) {
+	f := Fault{Nodes: []string{"broker-1"}, From: after(0)}
+	for created, want := range map[int]int{1: 14, 30: 4} {
+		h := minuteOf(failover(0, 2, 0, 1, 2, 3))
+		h.sizes = append(h.sizes, Step{after(created), 14})
+		if got := h.Answer(f, start, time.Time{}).Total; got != want {
+			t.Errorf("with a new topic after %d s, the total is %d, want %d", created, got, want)
 		}
 	}
 }

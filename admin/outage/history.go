@@ -106,6 +106,20 @@ func (h History) sizeIn(from, to time.Time) (size int) {
 	return size
 }
 
+// lastFailure returns when the last failing span has ended, or zero while one is open.
+func (h History) lastFailure() (end time.Time) {
+	for i := range h.Spans {
+		switch s := &h.Spans[i]; {
+		case !s.Condition.Fails():
+		case s.IsOpen():
+			return time.Time{}
+		case s.To.After(end):
+			end = s.To
+		}
+	}
+	return end
+}
+
 // confirmSilences turns the unknown states beside a silent broker into failures, once the cluster has given that broker up. After a
 // longer silence, it is more likely that only kdrill could not reach it.
 func (h *History) confirmSilences(s *admin.Snapshot) {
