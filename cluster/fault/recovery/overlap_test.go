@@ -298,6 +298,9 @@ func TestAnOutdatedHighWatermarkLeavesNoOutageOfAnIdlePause(t *testing.T) {
 	o.toggle(0, playedFault{2, "orders/0"})
 	o.compare(1.2, 10, time.Time{})
 	o.look(1.6, func() { o.now.Topics[0].Partitions[0].End = 10 })
+	o.expectAnswer(t, "broker-2", "no blocked write seen")
+
+	o.compare(2.8, 10, time.Time{})
 	o.expectAnswer(t, "broker-2", "nothing happens until the next write")
 }
 
@@ -335,7 +338,7 @@ func TestAStuckFollowerStaysAFaultUnderANewLeader(t *testing.T) {
 }
 
 func TestANewPauseClaimsNoOutageWithoutEvidence(t *testing.T) {
-	const idle = "nothing happens until the next write"
+	const idle = "no blocked write seen"
 	for _, rate := range []float64{0, 0.24, 50, -1} { // the rate falls for some seconds after the last write
 		o := &overlap{stage: newStage()}
 		o.look(-0.1, func() { o.now.Topics[0].Partitions[0].PerSecond, o.now.Topics[0].Partitions[0].End = rate, 10 })
@@ -373,7 +376,7 @@ func TestTheOutageOfABusyPartitionBeginsWithThePause(t *testing.T) {
 func TestAPauseIsIdleBeforeItsFirstSnapshot(t *testing.T) {
 	s := newStage()
 	s.onEvent(playedFault{2, "orders/0"}.event(0, admin.KindFault))
-	s.expectAnswer(t, "broker-2", "nothing happens until the next write")
+	s.expectAnswer(t, "broker-2", "no blocked write seen")
 }
 
 func TestTheOutageOfAnIdlePauseBeginsWithTheFirstWrite(t *testing.T) {
