@@ -24,6 +24,16 @@ type Activity struct {
 // Start returns the beginning of a period.
 func (a *Activity) Start(period int) time.Time { return a.From.Add(time.Duration(period) * a.Period) }
 
+// Written returns the time from the first period with records to the end of the last one.
+func (a *Activity) Written() time.Duration {
+	counts := a.Counts
+	for len(counts) > 0 && counts[len(counts)-1] == 0 {
+		counts = counts[:len(counts)-1]
+	}
+	first := max(slices.IndexFunc(counts, func(n int64) bool { return n > 0 }), 0)
+	return time.Duration(len(counts)-first) * a.Period
+}
+
 // PeriodOf returns the period that is nearest to a time.
 func (a *Activity) PeriodOf(at time.Time) int {
 	return int(max(0, min(at.Sub(a.From)/a.Period, time.Duration(len(a.Counts)-1))))

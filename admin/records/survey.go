@@ -220,6 +220,9 @@ func (s surveyor) note(ctx context.Context, p *surveyed, at int64, sent listoffs
 // surveyInterval returns the time between two surveys. isNeeded is false if there is nothing to find.
 func (r *reading) surveyInterval() (_ time.Duration, isNeeded bool) {
 	interval, isNeeded := 5*time.Second, r.phase == following // for new partitions and leaders
+	if !r.spec.several() {                                    // its metadata is small
+		interval = 2 * time.Second
+	}
 	for _, c := range r.open {
 		switch {
 		case c.leader != unknown || c.isAbandoned:

@@ -28,7 +28,7 @@ func (s *Screen) deadLetterKeys(r *records.Record) []ui.Key {
 	if !isDead {
 		for i := range keys {
 			keys[i].Hint = ""
-			keys[i].Not = "the record is no dead letter"
+			keys[i].Not = "this record is not a dead letter"
 		}
 	}
 	return keys

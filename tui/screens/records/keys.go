@@ -77,6 +77,10 @@ func (s *Screen) Keys() []ui.Key {
 			Keys: "p", Does: "produce one record", Task: ui.Changing, Hint: "produce",
 			Not: s.data.Access.NoWrites, Act: s.produce,
 		},
+		ui.Key{
+			Keys: "n", Does: "create a topic", Task: ui.Changing, Not: s.data.Access.NoWrites,
+			Act: func() []ui.Request { return ask.NewTopic(s.data) },
+		},
 		ui.Key{Does: "choose columns", Act: s.askColumns},
 		ui.Key{Does: "choose a schema file for the values", Act: s.askSchema},
 		followKey(s.selected()),

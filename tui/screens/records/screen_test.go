@@ -237,7 +237,7 @@ func TestColumnsSayWhyTheyShowNothing(t *testing.T) {
 func TestTheTitleNamesThePartitionThatIsRead(t *testing.T) {
 	s := New("orders/1")
 	s.Enter()
-	dialog := s.askOffset()[0].(ui.Ask).Overlay.(*form.Form)
+	dialog := s.askOffset("")[0].(ui.Ask).Overlay.(*form.Form)
 	if _, err := dialog.Submit(form.Values{"position": "0/10"}); err != nil {
 		t.Fatal(err)
 	}

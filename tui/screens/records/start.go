@@ -1,11 +1,14 @@
 package records
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	tea "charm.land/bubbletea/v2"
 
 	"kdrill/admin/records"
 	"kdrill/tui/shared/ask"
@@ -20,14 +23,29 @@ func (s *Screen) askStart() []ui.Request {
 	from := func(start records.Start) func() []ui.Request {
 		return func() []ui.Request { return s.restart(start) }
 	}
-	return []ui.Request{ui.Ask{Overlay: ui.NewMenu("Read "+s.topic+" from", []ui.Key{
+	menu := ui.NewMenu("Read "+s.topic+" from", []ui.Key{
 		{Keys: "b", Does: "the beginning", Act: from(records.Start{Kind: records.StartBeginning})},
 		{Keys: "l", Does: "the last 1,000", Act: from(lastOnes(1000))},
 		{Keys: "e", Does: "the end: only new records", Act: from(records.Start{Kind: records.StartEnd})},
 		{Keys: "t", Does: "a time ...", Act: s.askTime},
-		{Keys: "o", Does: "an offset ...", Act: s.askOffset},
+		{Keys: "o", Does: "an offset ...", Act: func() []ui.Request { return s.askOffset("") }},
 		{Keys: "p", Does: "one partition, or all ...", Act: s.askPartition},
-	})}}
+	})
+	return []ui.Request{ui.Ask{Overlay: &startMenu{menu, s.askOffset}}}
+}
+
+// startMenu takes a digit as the beginning of an offset.
+type startMenu struct {
+	*ui.Menu
+	askOffset func(typed string) []ui.Request
+}
+
+// Press implements ui.Overlay.
+func (m *startMenu) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
+	if _, err := strconv.Atoi(k.Text); err == nil {
+		return true, m.askOffset(k.Text)
+	}
+	return m.Menu.Press(k)
 }
 
 // ask opens a form for a position.
@@ -61,12 +79,24 @@ func (s *Screen) askTime() []ui.Request {
 	})
 }
 
-func (s *Screen) askOffset() []ui.Request {
-	field := form.Field{Name: "partition@offset", Value: s.topic + "/0@0", Proposed: true, Help: "such as 0@1200"}
+// askOffset opens the form for an offset. A number alone is one of the selected record's partition.
+func (s *Screen) askOffset(typed string) []ui.Request {
+	var selected int32
+	var offset int64
 	if r := s.selected(); r != nil {
-		field.Value = fmt.Sprintf("%s/%d@%d", s.topic, r.Partition, r.Offset)
+		selected, offset = r.Partition, r.Offset
+	} else if len(s.partitions) == 1 {
+		selected = s.partitions[0]
 	}
+	field := form.Field{
+		Name: "partition@offset", Value: cmp.Or(typed, fmt.Sprintf("%s/%d@%d", s.topic, selected, offset)), Proposed: typed == "",
+		Help: fmt.Sprintf("such as 0@1200, or 1200 for partition %d", selected),
+	}
+
 	return s.ask("Read one partition from an offset", field, func(text string) (records.Spec, error) {
+		if _, err := strconv.ParseUint(text, 10, 64); err == nil {
+			text = fmt.Sprintf("%d@%s", selected, text)
+		}
 		if strings.Contains(text, "@") {
 			text = strings.Replace(strings.TrimPrefix(text, s.topic+"/"), "@", "/", 1)
 		}

@@ -196,7 +196,7 @@ func (s *Screen) drawStrip(f contract.Frame) string {
 	for _, n := range a.Counts {
 		total += n
 	}
-	length := gap(a.Period * time.Duration(len(a.Counts)))
+	length := gap(a.Written())
 	if total > 1 {
 		pane.Note = ui.Styled(themes.Dim, "about "+human.Counted(int(total), "record")+", written within "+length)
 	}

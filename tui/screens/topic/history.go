@@ -195,6 +195,9 @@ func (s *Screen) leaderStroke(p *admin.Partition, leader string, cells int) ui.S
 	case leader == admin.NodeName(p.Leader) && former != p.Leader:
 		role = themes.Changed
 	}
+	if leader == admin.NodeName(p.Leader) { // its name follows a short stroke
+		return stroke(role, themes.Works, cells, " "+leader+" ")
+	}
 	id := strings.TrimPrefix(leader, "broker-")
 	return stroke(role, themes.Works, cells, " "+leader+" ", " id "+id+" ")
 }

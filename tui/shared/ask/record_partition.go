@@ -38,7 +38,8 @@ func checkPreselected(d contract.Data, o operate.Produce, dialog *form.Form) ui.
 
 	byKey := o
 	byKey.Partition = nil
-	const text = "Partition %d is selected, but this key belongs to partition %d. Order and compaction only work within one partition."
+	const text = "The form proposed partition %d, but this key belongs to partition %d. " +
+		"Order and compaction only work within one partition."
 	return ui.Ask{Overlay: &ui.Confirm{
 		Title: "This key belongs to another partition", First: ui.Ask{Overlay: dialog},
 		Body:    ui.Wrap(themes.Text, fmt.Sprintf(text, *o.Partition, hashed), 54),

@@ -64,6 +64,12 @@ func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
 	case "k", "up":
 		m.at = max(m.at-1, 0)
 		return false, nil
+	case "home", "pgup":
+		m.at = 0
+		return false, nil
+	case "end", "pgdown":
+		m.at = max(0, len(m.Items)-1)
+		return false, nil
 	case "enter":
 		if len(m.Items) == 0 || m.at < 0 {
 			return true, nil

@@ -21,3 +21,15 @@ func TestEnterInAFreshMenuDeletesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestEndAndHomeReachBothEndsOfAMenu(t *testing.T) {
+	menu := NewMenu("topic", []Key{{Does: "first"}, {Does: "second"}, {Does: "last"}})
+	for _, step := range []struct {
+		key  rune
+		want int
+	}{{tea.KeyEnd, 2}, {tea.KeyHome, 0}} {
+		if menu.Press(tea.KeyPressMsg{Code: step.key}); menu.at != step.want {
+			t.Errorf("the cursor is on item %d, want %d", menu.at, step.want)
+		}
+	}
+}
