@@ -225,6 +225,10 @@ func countFailing(d *contract.Data, width int) string {
 	if len(failing) > 1 && ui.Width(cause+text) > width {
 		text = human.Counted(outages.Count(failing...), "partition") + " block writes"
 	}
+	const acks = " with acks=all"
+	if slices.Equal(failing, []admin.Condition{admin.TooFewInSync}) && ui.Width(cause+text+acks+internal) <= width {
+		text += acks
+	}
 	return cause + text + internal
 }
 

@@ -176,7 +176,7 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 		facts = append(facts, clients(f, running, b)...)
 		facts = append(facts, alsoMoves(b)...)
 		if i := slices.Index(facts, noneOffline); i >= 0 && offline > 0 {
-			facts[i].Value = "only until the unclean election"
+			facts[i].Value = human.Plural(offline, "partition") + ", until the unclean election"
 		}
 	}
 	if b.Quorum == nil && slices.ContainsFunc(running, Votes) {
@@ -300,7 +300,7 @@ func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) 
 		}
 		where := " in " + counted(waiting)
 		if len(b.BelowMinISR)+len(b.Offline) > 0 {
-			where = " in another " + counted(waiting)
+			where = " in " + strings.Replace(counted(waiting), " ", " other ", 1)
 		}
 		facts = append(facts, Fact{"the cluster", "blocks acks=all writes " + needs + where, Plain})
 	}

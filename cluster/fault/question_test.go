@@ -63,7 +63,7 @@ failover: impossible: 1 of 3 ZooKeeper nodes serve
 A broker that is stopped now cannot come back before ZooKeeper does, and its partitions get no new leaders.
 leader changes: none
 offline: 1 partition (+1 internal): orders/2
-the cluster: blocks acks=all writes until a quorum returns in another 2 partitions (+2 internal)
+the cluster: blocks acks=all writes until a quorum returns in 2 other partitions (+2 internal)
 quorum: lost: only 1 of 3 ZooKeeper nodes would run; a failover needs 2`},
 		{"a coordinator that follows", cluster.Kill, []string{"coordinator-1"}, nil, `Kill coordinator-1 (SIGKILL, pid 11), a ZooKeeper node
 quorum: remains: 2 of 3 ZooKeeper nodes serve, and 2 are needed

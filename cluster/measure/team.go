@@ -104,7 +104,7 @@ func (r Running) Does() string {
 	topics := nameTopics(r.topics())
 	writes := fmt.Sprintf("%s writes %s records a second to %s with acks=%s", r.Name, r.Settings["rate"], topics, r.Settings["acks"])
 	if r.Settings["probe"] == "true" {
-		writes += " (and up to 20 probes a second to each partition)"
+		writes += " (and " + probeRate + " a second to each partition)"
 	}
 	return writes
 }
@@ -447,4 +447,11 @@ func (t Team) remove(ctx context.Context, status cluster.Status, all []Running) 
 		}
 	}
 	return nil
+}
+
+const probeRate = "up to 20 probes"
+
+// DescribeDefaultRate returns how much the first writer of a topic writes, unless its rate is set.
+func DescribeDefaultRate() string {
+	return fmt.Sprintf("%d records/s, and %s/s per partition", client.DefaultRate, probeRate)
 }

@@ -266,7 +266,7 @@ var recordsGuide = guide{
 			{"K X", "kill or stop its leader"},
 			{"P", "pause a follower"},
 			{"R", "start a dead replica"},
-			{"F", "list the records it lost"},
+			{"F", "list the lost records"},
 			{"+", "start a writer"},
 		}},
 		{"Write or save", []Entry{

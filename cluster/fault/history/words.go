@@ -31,13 +31,21 @@ func (f *Fault) Duration() string {
 	return unknown
 }
 
+// Impact returns the answer, or the effect of a consumer's fault, which harms no broker.
+func (f *Fault) Impact() string {
+	if f.State == Recovered && f.isRebalance {
+		return "its group had to rebalance"
+	}
+	return f.Answer
+}
+
 // Lasted is [Fault.Duration] for a column that names the length of the fault.
 func (f *Fault) Lasted() string {
-	switch {
-	case f.State == Open:
+	switch f.State {
+	case Open:
 		return "still active"
-	case f.State == Recovered && f.isRebalance:
-		return millis(f.Took) + " (rebalanced)"
+	case Recovered:
+		return millis(f.Took)
 	}
 	return f.Duration()
 }

@@ -14,6 +14,7 @@ import (
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/panes"
+	"kdrill/tui/shared/wording"
 	"kdrill/tui/widgets/ui"
 )
 
@@ -111,7 +112,7 @@ func addConsumers(d *panes.Detail) {
 				{Text: m.ClientID},
 				{Text: strings.TrimPrefix(m.Host, "/"), Role: themes.Dim},
 				{Text: g.ID},
-				{Text: contract.WithArrows(m.Reads()), Role: themes.Dim},
+				{Text: wording.Reads(&m), Role: themes.Dim},
 			}})
 		}
 	}

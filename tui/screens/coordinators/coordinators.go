@@ -298,7 +298,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 	case serving < len(s.members):
 		role = themes.Warn
 	}
-	right = right.Add(role, fmt.Sprintf("%d of %d up", serving, len(s.members)))
+	right = right.Add(role, fmt.Sprintf("%d of %d voters up", serving, len(s.members)))
 	if !f.Narrow() {
 		right = right.Gap(3).Text(leader)
 	}

@@ -258,7 +258,7 @@ func (s *Screen) detail(d *panes.Detail) {
 		d.Text(ui.Titled("Next record"), panes.WidePane, func(p *panes.Sheet) { p.Indented(line) })
 	}
 	s.addPast(d)
-	pane := panes.Named("Total lag", "peaks, in records")
+	pane := panes.Named("Peak of the total lag", "records")
 	d.Chart(pane, panes.WidePane, d.Height/3, func(p *panes.Sheet) { s.drawChart(p, max(p.Height-1, 1)) })
 	if d.Height >= eventsFromHeight {
 		d.Latest(func(e admin.Event) bool { return e.Subject == s.id })

@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"cmp"
 	"slices"
 
 	"kdrill/admin"
@@ -23,12 +24,12 @@ func (s *Screen) totals(g grid) []ui.Line {
 	}
 	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
 	stopping := ui.Line{}.Dim("partitions").Dim(" that stop if the broker fails")
-	leaders := "leaders"
-	if s.supposes() {
-		leaders = "leaders before"
+	if s.supposes() { // the totals do not follow the preview
+		internal = ui.Line{}.Dim("before the failure").Dim(" (" + cmp.Or(failover.WithInternal(snapshot), "all topics") + ")")
+		stopping = ui.Line{}.Dim("partitions").Dim(" that stop if only this broker fails")
 	}
 	return []ui.Line{
-		s.total(g, leaders, human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
+		s.total(g, "leaders", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
 		s.total(g, "preferred", human.Count, themes.Dim, preferred, func(c column) int64 { return int64(c.preferred) }),
 		s.total(g, "disk", human.Memory, themes.Text, nil, func(c column) int64 {
 			if b, ok := snapshot.Broker(c.id); ok {

@@ -44,13 +44,13 @@ func (s *Screen) row(f *history.Fault) ui.Row {
 		clients.Role = themes.Faint
 	}
 	if len(f.Clients) == 0 && !f.Unobserved {
-		clients.Text = "none measured"
+		clients.Text = "no wait recorded"
 	}
 	return ui.Row{ID: f.ID, Cells: []ui.Cell{
 		{Text: f.ID, Role: themes.Dim},
 		{Text: f.Began(s.data.Local(s.data.Now)), Role: themes.Dim, Order: float64(f.At.Unix())},
 		{Text: strings.Replace(f.What, "follower of ", "follower: ", 1), Role: themes.Strong},
-		{Text: firstClause(f.Answer)},
+		{Text: firstClause(f.Impact())},
 		{Text: f.Lasted(), Role: look(f.State), Order: float64(f.Took)},
 		clients,
 		{Text: f.ClientWait(), Order: float64(f.Longest)},

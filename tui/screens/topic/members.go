@@ -47,6 +47,8 @@ type member struct {
 	label      string // for the order, which a fault must not change
 	name       ui.Cell
 	partitions []int32
+
+	isRebalancing bool
 }
 
 func (s *Screen) membersOf(g *admin.Group) (all []member) {
@@ -56,7 +58,7 @@ func (s *Screen) membersOf(g *admin.Group) (all []member) {
 		if s.data.HasFailed(g, m) {
 			name = ui.Cell{Text: themes.Out + " " + name.Text, Role: themes.Bad}
 		}
-		all = append(all, member{names[m.ID], name, m.Assigned[s.name]})
+		all = append(all, member{names[m.ID], name, m.Assigned[s.name], g.Rebalancing()})
 	}
 	slices.SortFunc(all, func(a, b member) int { return cmp.Compare(a.label, b.label) })
 	return all
@@ -68,8 +70,12 @@ func (s *Screen) membersByPartition() map[int32]ui.Cell {
 		return nil
 	}
 	cells := map[int32]ui.Cell{}
+	unassigned := ui.Cell{Text: "none", Role: themes.Faint}
+	if s.readers[0].Rebalancing() { // Kafka reports no assignment meanwhile
+		unassigned.Text = "rebalancing"
+	}
 	for _, row := range s.readers[0].Of(s.name) {
-		cells[row.Partition] = ui.Cell{Text: "none", Role: themes.Faint}
+		cells[row.Partition] = unassigned
 	}
 	counts := map[int32]int{}
 	for _, m := range s.membersOf(s.readers[0]) {
@@ -140,6 +146,9 @@ func (s *Screen) assignment(m member, width int) ui.Line {
 	role := m.name.Role
 	if role == themes.Text {
 		role = themes.Accent
+	}
+	if len(m.partitions) == 0 && m.isRebalancing {
+		return ui.Styled(themes.Faint, "awaits its assignment")
 	}
 	if len(m.partitions) == 0 {
 		return ui.Styled(themes.Faint, wording.NoPartitions)

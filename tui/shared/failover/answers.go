@@ -119,7 +119,7 @@ func describeRecovery(c *recovery.Joined, now time.Time) []ui.Line {
 	case c.Detected > 0 && !c.Late && len(c.Nodes) > 1: // they fail one after another
 		return timed(themes.Dim, "all detected after", c.Detected)
 	case c.Detected > 0 && !c.Late && c.Broker >= 0 && c.Fault.New == string(cluster.Stop):
-		return timed(themes.Dim, "handover took", c.Detected)
+		return plain(themes.Dim, "controlled shutdown")
 	case c.Detected > 0 && !c.Late && (c.Heard || c.Group != ""): // kdrill has learnt it later
 		return noticed("within", c.Detected)
 	case c.Detected > 0 && !c.Late:

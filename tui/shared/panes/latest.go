@@ -86,13 +86,13 @@ func (p *Sheet) LatestLines(none string, r Recent) {
 		line = line.CutOldValue(p.Width - 1)
 		if t.Note != "" && notes {
 			line = line.Gap(max(43+subjects-line.Width(), 2))
-			room := p.Width - line.Width() - len(" 100 older ")
+			room := p.Width - line.Width() - len(" 100 older events ")
 			if note, fits := human.FirstClauses(t.Note, func(text string) bool { return ui.Width(text) <= room }); fits {
 				line = line.Add(themes.Faint, note)
 			}
 		}
 		if p.Left() == 1 && i > 0 {
-			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" older").Gap(1), p.Width)
+			line = ui.Justify(line, ui.Line{}.Add(themes.Faint, human.Count(int64(i))+" older events").Gap(1), p.Width)
 		}
 		p.Lines(line)
 	}

@@ -86,7 +86,7 @@ func isUnused(s *admin.Snapshot, topic string) bool {
 
 // ClientLimit is the line of a question that says when the console's clients end.
 func ClientLimit() ui.Line {
-	return ui.Styled(themes.Dim, "duration  ").Text("at most " + measure.ConsoleLimitText + ui.Keyed(", or until you press {W}"))
+	return ui.Styled(themes.Dim, "It stops after "+measure.ConsoleLimitText+ui.Keyed(", or when you press {W}."))
 }
 
 // describeCleanup names the test topic if it is known: the console gives it the name of its group.
@@ -110,6 +110,7 @@ func askStart(d contract.Data, start contract.Measure) *ui.Confirm {
 		Body: []ui.Line{
 			ui.Plain("Starts a writer and a reader on a new topic, " + measure.Twin(start.Topic) + "."),
 			ui.Styled(themes.Dim, "replicas  ").Text("on the same brokers as " + start.Topic),
+			ui.Styled(themes.Dim, "rate      ").Text(measure.DescribeDefaultRate()),
 			ui.Styled(themes.Dim, "timeouts  ").Text("the " + library.Imitated()[0].Title + " client's defaults"),
 			ClientLimit(),
 		},

@@ -66,7 +66,7 @@ func countRecords(v *measure.Verdict) (line ui.Line) {
 		line = append(line.Gap(3*min(len(line), 1)).Dim(name+" "), value)
 	}
 	costs := v.Costs()
-	line = ui.Styled(themes.Dim, "records:")
+	line = ui.Styled(themes.Dim, "test records:")
 	add("acknowledged", &v.Acknowledged, themes.Strong)
 	if costs.Unread != nil { // a reader has run
 		add("consumed", &v.Read, themes.Strong)

@@ -266,7 +266,7 @@ func DescribeAll(events []admin.Event) EventText {
 	case admin.KindBelowMinISR:
 		t.What = "below min ISR"
 	}
-	t.Note = tally(events, func(e admin.Event) string {
+	t.Note = "in " + tally(events, func(e admin.Event) string {
 		topic, _, _ := strings.Cut(e.Subject, "/")
 		return topic
 	})

@@ -65,7 +65,7 @@ func (c *change) texts() (long, short string) {
 		return "no leader for " + partitions, partitions + " offline"
 	case leaderElected:
 		if len(c.nodes) > 1 {
-			return nodes + " now lead " + partitions, "new leaders for " + partitions
+			return "new leaders for " + partitions, "new leaders"
 		}
 		return nodes + " now leads " + partitions, nodes + " leads " + partitions
 	case belowMinISR:
