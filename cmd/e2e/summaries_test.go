@@ -293,15 +293,15 @@ func (r *summaryTrial) claim(holds bool, format string, args ...any) {
 }
 
 var (
-	openLane = regexp.MustCompile(`(offline|cut-off leader|refused|awaits \w+|no writes|unknown) [^0-9\n]+ (\d+)(?: partitions?)? now`)
-	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?(fail|offline|refuses? writes|waits? for|ha(?:s|ve) a stale|ha(?:s|ve) a leader)`)
+	openLane = regexp.MustCompile(`(offline|cut-off leader|below min ISR|awaits \w+|no writes|unknown) [^0-9\n]+ (\d+)(?: partitions?)? now`)
+	inHeader = regexp.MustCompile(`(\d+) (?:partitions? )?(block writes|offline|refuses? writes|waits? for|ha(?:s|ve) a stale|ha(?:s|ve) a leader)`)
 
 	answerRow = regexp.MustCompile(`(?m)(?:─ Failover .*\n│|^│ ▼\d+) \S.*?  +(\S.*?)  `) // a single fault has no number
 
 	// The parts of an answer. A cut-off leader may accept writes or not.
-	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions)? took no writes|(\d+) other partitions? took no writes) ` +
+	stoppedPart = regexp.MustCompile(`(?:(\d+)(?: of \d+)?(?: partitions?)?(?: took|:) no writes|(\d+) other partitions? took no writes) ` +
 		`for (at most |at least )?(\d+m\d+s|[\d.]+ m?s)`)
-	unsurePart = regexp.MustCompile(`(\d+)(?: of \d+)?(?: partitions)? (?:had only a cut-off leader|could not be judged|unknown)`)
+	unsurePart = regexp.MustCompile(`(\d+)(?: of \d+)?(?: partitions?)? (?:had only a cut-off leader|could not be judged)`)
 )
 
 func number(text string) int {

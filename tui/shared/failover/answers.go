@@ -81,7 +81,7 @@ func namesOf(a *recovery.Account) []string {
 		names = append(names, a.Fault.Subject+" paused")
 	}
 	if a.Marked() && a.Fault.Note == leftCluster {
-		return []string{a.Fault.Subject + " " + leftCluster, a.Fault.Subject + " left"}
+		return append(names, a.Fault.Subject+" left")
 	}
 	if a.Marked() { // its note may be long
 		names = append(names, a.Fault.Subject)
