@@ -269,9 +269,11 @@ func TestEventsReadAsATimeline(t *testing.T) {
 		},
 		"isr|orders/0|below min ISR, 1 of 2|":                         {Kind: KindBelowMinISR, Subject: "orders/0", New: "1 of 2"},
 		"lead|orders/0|offline, broker-1 led it|nobody, epoch 3 -> 4": {Kind: KindOffline, Subject: "orders/0", Old: "broker-1", New: "none", Note: "nobody", OldEpoch: 3, NewEpoch: 4},
-		"join|broker-2|registered|after 9.4 s outside the cluster":                   {Kind: KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster"},
-		"topic|orders|created, 3 partitions|":                         {Kind: KindTopicCreated, Subject: "orders", New: "3 partitions"},
-		"done|broker-2|recovered in 11.8 s|":                          {Kind: KindRecovered, Subject: "broker-2", New: "11.8 s"},
+		"join|broker-2|registered|after 9.4 s outside the cluster": {
+			Kind: KindJoined, Subject: "broker-2", Note: "after 9.4 s outside the cluster",
+		},
+		"topic|orders|created, 3 partitions|": {Kind: KindTopicCreated, Subject: "orders", New: "3 partitions"},
+		"done|broker-2|recovered in 11.8 s|":  {Kind: KindRecovered, Subject: "broker-2", New: "11.8 s"},
 	} {
 		tag, subject, change, note := e.Columns()
 		if got := tag + "|" + subject + "|" + change + "|" + note; got != want {

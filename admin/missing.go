@@ -128,6 +128,16 @@ func (b *Broker) PausedSince(at TopicPartition) (since time.Time, isPaused bool)
 	return since, false
 }
 
+// FirstPause returns when the oldest pause of a broker as a follower began, or zero if that is unknown.
+func (b *Broker) FirstPause() (first time.Time) {
+	for _, m := range b.pauses {
+		if since := time.UnixMilli(m.Since); m.Since > 0 && (first.IsZero() || since.Before(first)) {
+			first = since
+		}
+	}
+	return first
+}
+
 // HasPauses reports whether a broker is paused as a follower of any partition.
 func (b *Broker) HasPauses() bool { return len(b.pauses) > 0 }
 

@@ -59,3 +59,11 @@ func TestATopicThatIsCreatedAfterAnOutageIsNotCounted(t *testing.T) {
 		}
 	}
 }
+
+func TestAChartLacksTheHandoversThatNoAnswerCounts(t *testing.T) {
+	handover := failover(1, 2, 0)
+	handover.To = handover.From.Add(20 * time.Millisecond)
+	if spans := minuteOf(handover, failover(5, 7, 1), failover(60, -1, 2)).WithoutHandovers().Spans; len(spans) != 2 {
+		t.Errorf("got %+v, want the failover and the open span", spans)
+	}
+}

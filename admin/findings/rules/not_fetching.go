@@ -1,8 +1,6 @@
 package rules
 
 import (
-	"time"
-
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -21,7 +19,6 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	}
 
 	var own, internal []string
-	var pausedAt time.Time
 	var waiting Reach
 	var short shortage
 	for at, p := range s.Replicas(b.ID) {
@@ -36,9 +33,6 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 			own = append(own, at.String())
 		}
 		waiting.include(at.Topic, p)
-		if since, isPaused := b.PausedSince(at); isPaused && since.Unix() > 0 && (pausedAt.IsZero() || since.Before(pausedAt)) {
-			pausedAt = since
-		}
 		if t, _ := s.Topic(at.Topic); t.ISRShortfall(p) != "" {
 			short.example = at
 			short.include(at.Topic, p)
@@ -50,7 +44,6 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 			own = internal
 		}
 		f := describeNotFetching(b, human.Some(own, 2))
-		f.Since = pausedAt
 		describeRefusals(s, &f, &short)
 		out.add(f).Reach = waiting
 	}
@@ -60,7 +53,7 @@ func describeNotFetching(b *admin.Broker, partitions string) admin.Finding {
 	name := admin.NodeName(b.ID)
 	if b.HasPauses() {
 		return admin.Finding{
-			Kind: admin.Slow, Subject: name, Summary: "paused as a follower of " + partitions, IsOfPause: true,
+			Kind: admin.Slow, Subject: name, Summary: "paused as a follower of " + partitions, IsOfPause: true, Since: b.FirstPause(),
 			Evidence: []string{"kdrill has paused its replication."},
 			Advice:   "End the pause: " + shell.Command("kdrill resume", name).String(),
 		}

@@ -149,7 +149,8 @@ func (h *Partitions) addTruncation(t admin.Truncation) {
 	h.truncations = append(h.truncations[max(0, len(h.truncations)+1-admin.MostTruncations):], t) // this changes no shared element
 }
 
-// AdoptLosses gives each truncation the count of the fault during which it happened. Each observer has read other ends, and would count otherwise.
+// AdoptLosses gives each truncation the count of the fault during which it happened.
+// Each observer has read other ends, and would count otherwise.
 func (h *Partitions) AdoptLosses(faults []admin.OrderedFault) {
 	const seenWithin = time.Minute // a large cluster's offsets are read that rarely
 	isShared := true

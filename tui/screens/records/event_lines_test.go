@@ -164,7 +164,8 @@ func TestMomentsSumUpTheEventsOfATopic(t *testing.T) {
 			events{kill("broker-3"), elect("orders/1", "broker-3", "broker-2")}, []string{"leader of partition 1", "leads"},
 		},
 		"two new leaders": {
-			events{elect("orders/0", "broker-2", "broker-1"), elect("orders/1", "broker-3", "broker-2")}, []string{"new leaders for partitions 0, 1"},
+			events{elect("orders/0", "broker-2", "broker-1"), elect("orders/1", "broker-3", "broker-2")},
+			[]string{"new leaders for partitions 0, 1"},
 		},
 		"an outage and its ISR": {
 			events{offline("orders/1"), {Kind: admin.KindISR, Subject: "orders/1", Old: "2,3", New: "3"}}, []string{"; broker-2 left"},

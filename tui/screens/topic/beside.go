@@ -103,7 +103,10 @@ func (s *Screen) beside(p *panes.Sheet) {
 	case s.loaded && len(changed) == 0:
 		p.Head(ui.Line{}.Dim("The topic uses the default settings."))
 	}
-	p.Table(max(p.Left()/2, 3), changed, ui.Column{Title: "changed settings", Min: 16, Fill: true}, ui.Column{Title: "value", Right: true, Min: 5}, ui.Column{Title: "default", Priority: 1})
+	p.Table(max(p.Left()/2, 3), changed,
+		ui.Column{Title: "changed settings", Min: 16, Fill: true},
+		ui.Column{Title: "value", Right: true, Min: 5},
+		ui.Column{Title: "default", Priority: 1})
 	s.records(p)
 }
 
