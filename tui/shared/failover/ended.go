@@ -42,7 +42,7 @@ func ChartOf(events []admin.Event, outages outage.History, published recovery.An
 			c.Answers[i].Words = outage.Words{Main: "only the clients have measured its effect"}
 			c.Answers[i].Outlook = nil
 		}
-		if a.Broker >= 0 && !a.Open() { // the timeline has only the end of the recovery
+		if a.Broker >= 0 && !a.Open() && !a.IsReplaced { // the timeline has only the end of the recovery
 			c.Answers[i].Outlook = timed(themes.Dim, "in sync again after", a.OverAt.Sub(a.Fault.At))
 		}
 		if a.Open() && a.Started > 0 && len(measured) > 0 { // "restarting" would be read as the present

@@ -27,8 +27,10 @@ func TestATopicShowsThePartitionThatWasHitHardest(t *testing.T) {
 	var open time.Time
 	ended := atSecond(2)
 	partitions := []admin.Partition{
-		{ID: 0, Replicas: []int32{1, 2}}, {ID: 1, Replicas: []int32{2, 3}},
-		{ID: 2, Replicas: []int32{3, 2}}, {ID: 3, Replicas: []int32{1, 3}},
+		{ID: 0, Replicas: []int32{1, 2}},
+		{ID: 1, Replicas: []int32{2, 3}},
+		{ID: 2, Replicas: []int32{3, 2}},
+		{ID: 3, Replicas: []int32{1, 3}},
 	}
 	for name, test := range map[string]struct {
 		spans           spans

@@ -57,7 +57,11 @@ func (s *Story) Next(clocks []recovery.Clock, events []admin.Event, outages outa
 // DescribeEnd returns when the last fault of a finished story ended.
 func (s *Story) DescribeEnd(local func(time.Time) time.Time) string {
 	last := slices.MaxFunc(s.Together, func(a, b recovery.Account) int { return a.OverAt.Compare(b.OverAt) })
-	return "all recovered at " + local(last.OverAt).Format(time.TimeOnly)
+	at := local(last.OverAt).Format(time.TimeOnly)
+	if slices.ContainsFunc(s.Together, func(a recovery.Account) bool { return a.Group != "" }) { // its consumer may still be dead
+		return "ended at " + at
+	}
+	return "all recovered at " + at
 }
 
 // turns returns the clock of each fault. A rolling restart has one for each node, because these fail at different times.
