@@ -164,6 +164,9 @@ const mostPointers = 4
 
 func (s *Screen) pointers(p *admin.Partition) []pointer {
 	all := []pointer{{"high watermark", p.End, themes.Dim}}
+	if p.Offline() { // its followers and groups may have got further
+		all[0].name = "last seen high watermark"
+	}
 	for _, g := range s.readers {
 		for _, row := range g.Of(s.name) {
 			if row.Partition == p.ID && row.Committed >= 0 {
