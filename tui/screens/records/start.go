@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"kdrill/admin/records"
 	"kdrill/tui/shared/ask"
 	"kdrill/tui/widgets/form"
@@ -31,21 +29,8 @@ func (s *Screen) askStart() []ui.Request {
 		{Keys: "o", Does: "an offset ...", Act: func() []ui.Request { return s.askOffset("") }},
 		{Keys: "p", Does: "one partition, or all ...", Act: s.askPartition},
 	})
-	return []ui.Request{ui.Ask{Overlay: &startMenu{menu, s.askOffset}}}
-}
-
-// startMenu takes a digit as the beginning of an offset.
-type startMenu struct {
-	*ui.Menu
-	askOffset func(typed string) []ui.Request
-}
-
-// Press implements ui.Overlay.
-func (m *startMenu) Press(k tea.KeyPressMsg) (bool, []ui.Request) {
-	if _, err := strconv.Atoi(k.Text); err == nil {
-		return true, m.askOffset(k.Text)
-	}
-	return m.Menu.Press(k)
+	menu.OnDigit = s.askOffset
+	return []ui.Request{ui.Ask{Overlay: menu}}
 }
 
 // ask opens a form for a position.

@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"slices"
+	"unicode"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -14,6 +15,8 @@ import (
 type Menu struct {
 	Title string
 	Items []Key
+	// OnDigit takes a digit that no item has, as the beginning of a number. It may be nil.
+	OnDigit func(digit string) []Request
 
 	at         int
 	isOfScreen bool
@@ -54,6 +57,10 @@ func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
 	if item, ok := Find(m.Items, KeyName(k)); ok && !m.isOfScreen {
 		return true, m.own(item).Press()
 	}
+	if m.OnDigit != nil && len(k.Text) == 1 && unicode.IsDigit(rune(k.Text[0])) {
+		return true, m.OnDigit(k.Text)
+	}
+
 	name := Meant(k)
 	switch name {
 	case "esc", "q", "x":
