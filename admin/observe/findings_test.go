@@ -350,7 +350,7 @@ func TestStuckPartitionOfGoneMemberIsNamedWithoutExcuse(t *testing.T) {
 	d.play(8, func(d *day) { d.write(10) })
 
 	got := d.finding(t, admin.Unconsumed, "billing").Summary
-	if !strings.HasPrefix(got, "orders/2 has had no commit for 1m") || strings.Contains(got, "harmless") {
+	if !strings.HasPrefix(got, "no member is left; orders/2 has had no commit for 1m") || strings.Contains(got, "harmless") {
 		t.Errorf("8 s after the last commit in the other partitions: %s", got)
 	}
 }

@@ -77,7 +77,11 @@ func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration
 		return fmt.Sprintf("%s has not been read for %s", oldest.At(), human.Age(away))
 	}
 	if wasStuck(oldest) && slices.ContainsFunc(g.Of(oldest.Topic), func(p admin.GroupLag) bool { return !wasStuck(&p) }) {
-		return fmt.Sprintf("no member reads %s; partition %d has had no commit for %s", oldest.Topic, oldest.Partition, human.Age(away))
+		summary := fmt.Sprintf("%s has had no commit for %s", oldest.At(), human.Age(away))
+		if !g.HasReaders() {
+			summary = "no member is left; " + summary
+		}
+		return summary
 	}
 	summary := fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away))
 	if stop := describeStop(g); stop != "" {
