@@ -49,6 +49,9 @@ func loadsWithOwnRates(s *admin.Snapshot) map[int32]admin.Load {
 	for id, internal := range admin.SumOf(s.InternalTopics()).By {
 		load := loads[id]
 		load.PerSecond = max(load.PerSecond-internal.PerSecond, 0)
+		if load.Leads > internal.Leads { // the rates of internal partitions say nothing about the others
+			load.Rated -= internal.Rated
+		}
 		loads[id] = load
 	}
 	return loads

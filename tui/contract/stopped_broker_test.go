@@ -41,3 +41,11 @@ func TestTheRateOfABrokerCountsNoInternalTopic(t *testing.T) {
 		t.Errorf("broker-1 gets %v records a second, want 10", got)
 	}
 }
+
+func TestAnInternalTopicDoesNotMakeAnUnknownRateZero(t *testing.T) {
+	s := twoTopics()
+	s.Topics[1].Partitions[0].PerSecond = -1
+	if got := Nodes(Data{Snapshot: s})[0].In; got >= 0 {
+		t.Errorf("broker-1 gets %v records a second, want an unknown rate", got)
+	}
+}
