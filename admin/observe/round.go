@@ -274,12 +274,11 @@ func (w *world) applyOffset(topic string, partition int32, which, offset int64, 
 	}
 	elapsed := w.reread(topic, int(partition), at)
 	w.noteEnd(t, known, offset, at, elapsed)
-	if known.End == offset && known.PerSecond == 0 {
+	rate := w.nextRate(topic, known, offset, elapsed)
+	if known.End == offset && known.PerSecond == rate {
 		return // most of thousands do not change
 	}
-	w.change(topic, partition, func(p *admin.Partition) {
-		p.PerSecond, p.End = rate(p.PerSecond, p.End, offset, elapsed, w.shortestPause), offset
-	})
+	w.change(topic, partition, func(p *admin.Partition) { p.PerSecond, p.End = rate, offset })
 }
 
 // reread records when the end of a partition was read, and returns the time since the previous reading. The time is

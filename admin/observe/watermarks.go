@@ -38,7 +38,7 @@ func (w *world) noteWatermark(at admin.TopicPartition, watermark int64, askedAt 
 	delete(w.partitionHistory.Stopped, at)
 	if p := w.Partition(at); p != nil && watermark == p.End {
 		w.noteStandstill(at, p, askedAt)
-		if isBusy(p) {
+		if isBusy(p) && !w.cadenceOf(at, false).isBetweenBursts() {
 			w.partitionHistory.Stopped[at] = true
 		}
 	}

@@ -54,6 +54,7 @@ type world struct {
 	areConfigsSkipped bool                           // see [admin.Snapshot.ConfigsSkipped]
 	quietEvery        time.Duration                  // see [admin.Snapshot.QuietEvery]
 	shortestPause     time.Duration                  // between two regular refreshes
+	cadences          map[string][]cadence           // by topic and partition
 
 	groupHistory     history.Groups
 	backlog          history.Backlog
@@ -165,6 +166,7 @@ func newWorld(cfg kclient.Config) *world {
 	w.brokerHistory = history.NewBrokers(cluster)
 	w.partitionHistory = history.NewPartitions(cluster, &w.brokerHistory)
 	w.configHistory = history.NewConfigs(cluster)
+	w.cadences = map[string][]cadence{}
 	w.shortestPause = min(cfg.Interval, time.Second) / 2
 	w.mode, w.plaintext, w.bare = cfg.Mode, cfg.Properties == "" && !cfg.SecuredQuorum, cfg.Bare()
 	if cfg.ZooKeeper != "" {

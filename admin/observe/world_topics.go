@@ -2,7 +2,6 @@ package observe
 
 import (
 	"slices"
-	"time"
 
 	"kdrill/admin"
 	"kdrill/admin/observe/history"
@@ -12,6 +11,7 @@ import (
 func (w *world) forgetTopic(name string) {
 	delete(w.Topics, name)
 	delete(w.EndsAt, name)
+	delete(w.cadences, name)
 	w.forgetPast(name)
 	w.partitionHistory.Forget(name, w.TopicsAt)
 	w.configHistory.Forget(name)
@@ -65,27 +65,6 @@ func setStorage(p *admin.Partition, storage admin.Storage) {
 	if storage.Remote {
 		p.Size = -1
 	}
-}
-
-// rate returns the smoothed growth of a count per second, or -1 after a single reading. Readings that are closer than
-// usual count less, because a few milliseconds between two records show a peak, or nothing.
-func rate(before float64, from, to int64, elapsed, usual time.Duration) float64 {
-	if from < 0 || to < 0 || elapsed <= 0 {
-		return before
-	}
-	now := max(0, float64(to-from)) / elapsed.Seconds()
-	share := elapsed.Seconds() / max(elapsed, usual).Seconds()
-	if before < 0 && share < 0.5 {
-		return before
-	}
-	if before < 0 {
-		return now
-	}
-	smooth := before + 0.6*share*(now-before)
-	if smooth < 0.05 {
-		return 0
-	}
-	return smooth
 }
 
 // interned returns a shared copy of a list of broker ids, because many partitions have the same one.

@@ -80,22 +80,3 @@ func TestWhatIsCountedChangeByChangeIsWhatCountingAnewFinds(t *testing.T) {
 		}
 	}
 }
-
-func TestAnExtraRefreshDoesNotDistortARate(t *testing.T) {
-	for _, c := range []struct {
-		before      float64
-		records     int64
-		elapsed     time.Duration
-		least, most float64
-	}{
-		{-1, 0, 10 * time.Millisecond, -1, -1},
-		{-1, 5, time.Second, 5, 5},
-		{5, 0, 10 * time.Millisecond, 4.9, 5},
-		{5, 1, 10 * time.Millisecond, 5, 6.2},
-		{5, 0, time.Second, 1.9, 2.1},
-	} {
-		if got := rate(c.before, 100, 100+c.records, c.elapsed, 500*time.Millisecond); got < c.least || got > c.most {
-			t.Errorf("%+v: %v", c, got)
-		}
-	}
-}

@@ -1,0 +1,100 @@
+package observe
+
+import (
+	"time"
+
+	"kdrill/admin"
+)
+
+// The rate of a partition is a moving average of its end's growth. An average over single readings would jump with a producer that
+// writes less often than the observer reads, or in bursts. So the records of a reading count for the whole time since the previous
+// ones, and a reading without records changes nothing until they are overdue. Then the rate falls. It is 0 after twice the usual pause,
+// however high it was, because an average alone needs longer after a larger burst.
+
+const (
+	maxPause   = 10 * time.Second // after a longer one, the writes begin again
+	minSilence = 4 * time.Second  // until a rate is 0; a standstill needs some readings as a busy partition
+	minRate    = 0.05
+
+	rateWeight   = 0.6  // of a reading in the average
+	jitterWeight = 0.25 // of one that differs by at most one record, which may only have come a moment earlier or later
+)
+
+// cadence has the times in which the readings of a partition have found no new records.
+type cadence struct {
+	silence   time.Duration // since the latest records
+	lastPause time.Duration // before them
+	pause     time.Duration // the shorter of the last two, because a single one is no habit
+	spacing   time.Duration // between two records, at the rate that the latest ones had
+}
+
+// isBetweenBursts reports whether the next records are not due yet.
+func (c *cadence) isBetweenBursts() bool { return c.silence < c.pause }
+
+// next returns the rate after a reading, or -1 while it is unknown. Readings that are closer than usual count less, because a few
+// milliseconds between two records show a peak, or nothing.
+func (c *cadence) next(before float64, records int64, elapsed, usual time.Duration) float64 {
+	switch {
+	case elapsed <= 0, before < 0 && elapsed < usual/2:
+		return before
+	case records <= 0:
+		return c.afterSilence(before, elapsed, usual)
+	}
+
+	pause := c.silence
+	if pause > maxPause && before <= 0 {
+		pause = 0
+	}
+	span := pause + elapsed
+	rate := float64(records) / span.Seconds()
+	if before >= 0 {
+		weight := rateWeight
+		if missing := (rate - before) * span.Seconds(); before > 0 && -1 <= missing && missing <= 1 {
+			weight = jitterWeight
+		}
+		rate = before + weight*shareOf(span, usual)*(rate-before)
+	}
+
+	rate = max(rate, minRate)
+	*c = cadence{lastPause: pause, pause: min(pause, c.lastPause), spacing: time.Duration(float64(time.Second) / rate)}
+	return rate
+}
+
+func (c *cadence) afterSilence(before float64, elapsed, usual time.Duration) float64 {
+	c.silence += elapsed
+	expected := min(max(c.pause, c.spacing), maxPause)
+	fallen := before * (1 - rateWeight*shareOf(elapsed, usual))
+	switch {
+	case before <= 0:
+		return 0
+	case c.silence <= expected*3/2:
+		return before
+	case c.silence >= max(2*expected, minSilence), fallen < minRate:
+		return 0
+	}
+	return fallen
+}
+
+func shareOf(elapsed, usual time.Duration) float64 { return min(elapsed.Seconds()/usual.Seconds(), 1) }
+
+// cadenceOf returns the cadence of a partition. Only topics that have grown keep theirs, because most of thousands are idle.
+func (w *world) cadenceOf(at admin.TopicPartition, hasGrown bool) *cadence {
+	all := w.cadences[at.Topic]
+	if missing := int(at.Partition) + 1 - len(all); missing > 0 {
+		if !hasGrown {
+			return &cadence{}
+		}
+		all = append(all, make([]cadence, missing)...)
+		w.cadences[at.Topic] = all
+	}
+	return &all[at.Partition]
+}
+
+// nextRate returns the rate of a partition after a reading of its end.
+func (w *world) nextRate(topic string, p *admin.Partition, end int64, elapsed time.Duration) float64 {
+	if p.End < 0 || end < 0 {
+		return p.PerSecond
+	}
+	c := w.cadenceOf(admin.TopicPartition{Topic: topic, Partition: p.ID}, end > p.End)
+	return c.next(p.PerSecond, end-p.End, elapsed, w.shortestPause)
+}
