@@ -72,6 +72,8 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Broken, Leaderless.Count(offline) + s.neededBrokers(offline)
 	case h.Offline > 0 && len(troubles) > 0:
 		return Broken, troubles[0].String()
+	case h.BelowMinISR > 0 && len(troubles) > 0 && troubles[0].Condition == AwaitsFollower: // the ISR has not shrunk yet
+		return Broken, troubles[0].String()
 	case h.BelowMinISR > 0:
 		return Broken, human.Plural(h.BelowMinISR, "partition") + " below min ISR: acks=all is refused"
 	case lasting != nil && lasting.Condition.StopsReads():
@@ -137,6 +139,8 @@ func (h *Health) troubles(s *Snapshot) Troubles {
 		hasLeaders := func(t *Topic) bool { return t.Totals().Offline == 0 }
 		return s.troublesAmong(slices.DeleteFunc(slices.Clone(s.Topics), hasLeaders), func(p *Partition) bool { return p.Leader < 0 })
 	case s.counted().Stalled > 0, slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.isApart }):
+		return s.Troubles()
+	case h.BelowMinISR > 0 && slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.isUnnoticed }):
 		return s.Troubles()
 	}
 	return nil

@@ -73,11 +73,7 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 	case p.Offline():
 		return j.withoutLeader(p)
 	}
-	inSync := len(p.ISR)
-	if !j.hasQuorum() { // no follower can leave the ISR
-		inSync += len(p.lingering)
-	}
-	if needed := t.Needs(p); inSync < needed {
+	if needed := t.Needs(p); len(p.ReportedISR()) < needed { // until a stopped follower has left the ISR, writes wait and are not refused
 		return j.belowMinISR(p, needed)
 	}
 	if state, isDecided := j.ofLeader(p); isDecided {
@@ -104,6 +100,15 @@ func (j States) Of(t *Topic, p *Partition) PartitionState {
 		return unknownState("min.insync.replicas is unknown")
 	}
 	return PartitionState{Condition: Works}
+}
+
+// AfterShrink is [States.Of] for the time after the stopped followers have left the ISR, if that leaves too few replicas.
+func (j States) AfterShrink(t *Topic, p *Partition) PartitionState {
+	state := j.Of(t, p)
+	if needed := t.Needs(p); state.Condition == AwaitsFollower && j.hasQuorum() && len(p.ISR) < needed {
+		return j.belowMinISR(p, needed)
+	}
+	return state
 }
 
 func (j States) broker(id int32) *Broker {

@@ -179,6 +179,24 @@ func TestTheHealthFollowsTheStates(t *testing.T) {
 	}
 }
 
+func TestWritesWaitBeforeTheyAreRefused(t *testing.T) {
+	s := three()
+	s.Topics[0].Partitions = s.Topics[0].Partitions[:1]
+	partition(s, 0).ISR = []int32{1, 3}
+	s = s.Without(Missing{ID: 3, Broker: true})
+	topic, p := s.Topics[0], partition(s, 0)
+
+	if now, later := s.StateOf(topic, p), s.States().AfterShrink(topic, p); now.Condition != AwaitsFollower || later.Condition != TooFewInSync {
+		t.Errorf("%s, and after the shrink %s", now.Condition, later.Condition)
+	}
+	if h := Check(s); h.Level != Broken || h.Why != "1 partition waits for a follower's ack" {
+		t.Errorf("the health is %s: %s", h.Level, h.Why)
+	}
+	if stopped := s.Stopped()[topic.Name]; len(stopped) != 1 || stopped[0].State.Condition != AwaitsFollower {
+		t.Errorf("stopped: %+v", stopped)
+	}
+}
+
 func TestALeaderThatTheControllerCannotReachStaysUnaware(t *testing.T) {
 	p := Partition{Leader: 1, Replicas: []int32{1, 3}, ISR: []int32{1, 3}, LeaderEpoch: 4, DisownedUntil: 5}
 	s := &Snapshot{Mode: ModeZooKeeper, Controller: 2, Observed: time.Now(), Topics: []*Topic{{MinISR: 1, Partitions: []Partition{p}}}}

@@ -57,15 +57,16 @@ type FailingPartition struct {
 	State PartitionState
 }
 
-// Stopped returns the failing partitions by topic. Of the steps of an ordinary failover, it has only the lack of a leader.
+// Stopped returns the failing partitions by topic. Of the steps of an ordinary failover, it has only the lack of a leader,
+// and the wait for a follower without which too few replicas are left.
 func (s *Snapshot) Stopped() map[string][]FailingPartition {
 	all := map[string][]FailingPartition{}
 	states := s.States()
 	for _, t := range s.topicsInDoubt() {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
-			if state := states.Of(t, p); state.Condition.Fails() && (!state.IsPassing || p.Offline()) {
-				all[t.Name] = append(all[t.Name], FailingPartition{p, state})
+			if state := states.AfterShrink(t, p); state.Condition.Fails() && (!state.IsPassing || p.Offline()) {
+				all[t.Name] = append(all[t.Name], FailingPartition{p, states.Of(t, p)})
 			}
 		}
 	}

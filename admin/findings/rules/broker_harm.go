@@ -30,12 +30,18 @@ func harmOf(s *admin.Snapshot, b *admin.Broker) brokerHarm {
 		for i := range t.Partitions {
 			p := &t.Partitions[i]
 			blamesLeader := b.Registered && p.Leader != b.ID && hasLostRunningFollower(s, p)
-			if slices.Contains(p.Replicas, b.ID) && !blamesLeader {
+			if slices.Contains(p.Replicas, b.ID) && !blamesLeader && !awaitsOthers(states, t, p, b.ID) {
 				h.count(s, t, p, states.Of(t, p), b.ID)
 			}
 		}
 	}
 	return h
+}
+
+// awaitsOthers reports whether a partition is in an ordinary failover that began after a broker had left its ISR.
+func awaitsOthers(states admin.States, t *admin.Topic, p *admin.Partition, broker int32) bool {
+	isOut := p.Offline() && p.LastLeader() >= 0 && !slices.Contains(p.ReportedISR(), broker)
+	return isOut && states.Of(t, p).IsPassing
 }
 
 // hasLostRunningFollower reports whether a leader has dropped a broker that answers. Its ISR is then no evidence against a silent one.

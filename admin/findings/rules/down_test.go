@@ -19,3 +19,16 @@ func TestAPausedBrokerIsCalledPaused(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEarlierDeathIsNotBlamedForAnElection(t *testing.T) {
+	s := &admin.Snapshot{Controller: 3, Brokers: []admin.Broker{{ID: 1}, {ID: 2, Registered: true}, {ID: 3, Registered: true}}}
+	p := admin.Partition{Leader: 2, Replicas: []int32{2, 1, 3}, ISR: []int32{2, 3}}
+	s.Topics = []*admin.Topic{{Name: "orders", MinISR: 1, Partitions: []admin.Partition{p}}}
+	s = s.Without(admin.Missing{ID: 1, Broker: true}, admin.Missing{ID: 2, Broker: true})
+
+	for i, want := range []int{0, 1} {
+		if got := harmOf(s, &s.Brokers[i]).failing[admin.AwaitsElection]; got != want {
+			t.Errorf("broker-%d stops %d partitions, want %d", i+1, got, want)
+		}
+	}
+}

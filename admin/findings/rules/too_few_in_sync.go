@@ -30,7 +30,8 @@ func findTooFewInSync(out *Report, s *admin.Snapshot, t *admin.Topic) {
 			const advice = "Restore the link between %s and the controller, %s. Without it, no follower can leave the ISR."
 			f.Advice = fmt.Sprintf(advice, admin.NodeName(p.Leader), admin.NodeName(s.Controller))
 		}
-		if keepsWaiting || p.State.Condition == admin.TooFewInSync {
+		willRefuse := p.State.Condition == admin.AwaitsFollower && len(p.ISR) < t.Needs(p.Partition)
+		if keepsWaiting || willRefuse || p.State.Condition == admin.TooFewInSync {
 			counts[p.State.Condition]++
 			f.Evidence = append(f.Evidence, fmt.Sprintf("%s/%d: %s.", t.Name, p.ID, p.State.Why()))
 		}

@@ -148,7 +148,7 @@ func (l *outageLog) add(s *admin.Snapshot, missing []admin.Missing, now time.Tim
 	for at, since := range inTrouble {
 		t, _ := s.Topic(at.Topic)
 		p, _ := s.Partition(at)
-		state := states.Of(t, p)
+		state := states.AfterShrink(t, p)
 		isCertain := state.Condition == admin.TooFewInSync || state.Condition == admin.Leaderless && !hasCandidate(s, p, missing)
 		if state.Condition == admin.TooFewInSync && !l.explainsRefusal(t, p) {
 			isCertain = false
