@@ -49,6 +49,9 @@ func (t Trend) Done() time.Duration {
 	return time.Duration(float64(t.Least) / -t.Change * float64(time.Second))
 }
 
+// SteadyLag is the word for a lag that neither rises nor falls.
+const SteadyLag = "steady"
+
 // Words describes the future of a lag; perSecond is the number of consumed records. worse reports that the lag will not
 // disappear on its own.
 func (t Trend) Words(lag int64, perSecond float64) (words string, worse bool) {
@@ -84,7 +87,7 @@ func (t Trend) describe(lag int64, perSecond float64) (before, word, after strin
 	case t.Change < -steady:
 		return "falling, ", "done in " + human.Age(max(time.Second, t.Done().Round(time.Second))), "", false
 	}
-	return "", "steady", "", false
+	return "", SteadyLag, "", false
 }
 
 // Word is a shorter version of Words: done in 4s, no commit, rising. It states a fact: only a finding calls a standstill stuck.

@@ -2,6 +2,7 @@ package records
 
 import (
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 )
@@ -148,5 +149,21 @@ func TestAReadOfExistingRecordsGivesUpATopicThatIsCreatedAgain(t *testing.T) {
 	}
 	if !c.isAbandoned || !c.isMissing() || !r.hasAbandoned {
 		t.Errorf("got %+v", c)
+	}
+}
+
+func TestASilentBrokerGetsOneRequestForMetadataAtATime(t *testing.T) {
+	r := readingOf(Spec{Topic: "orders"})
+	r.phase = following
+	if interval, isNeeded := r.surveyInterval(); interval != 2*time.Second || !isNeeded {
+		t.Errorf("every %v, needed: %v", interval, isNeeded)
+	}
+
+	r.asked = map[source]bool{{leader: unknown}: true}
+	r.answers = make(chan answer, 1)
+	r.askForLeaders(t.Context())
+	r.underWay.Wait()
+	if len(r.answers) > 0 {
+		t.Error("a second survey began")
 	}
 }

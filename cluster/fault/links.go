@@ -75,8 +75,10 @@ func Impairment(status *cluster.Status, n cluster.NodeStatus) string {
 		return "starved"
 	case isCutOffBroker(status, n):
 		return cutOffWord
-	case len(n.PausedFollowers) > 0:
+	case n.PausesFollower(""): // of every partition
 		return "replication paused"
+	case len(n.PausedFollowers) > 0:
+		return human.Plural(len(n.PausedFollowers), "follower") + " paused"
 	case !n.Hurt, showsOnBrokers(status, n):
 		return ""
 	case !slices.ContainsFunc(status.Links, func(l cluster.Link) bool { return l.Cut && isOwn(l) }):

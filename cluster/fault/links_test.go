@@ -43,3 +43,16 @@ func TestLinksAreToldTogether(t *testing.T) {
 		}
 	}
 }
+
+func TestAPauseOfSomeFollowersIsNotOneOfTheBroker(t *testing.T) {
+	t.Parallel()
+	for want, pauses := range map[string][]cluster.ReplicationPause{
+		"1 follower paused":  {{Partition: "orders/0"}},
+		"2 followers paused": {{Partition: "orders/0"}, {Partition: "orders/1"}},
+		"replication paused": {{Partition: "orders/0"}, {}},
+	} {
+		if got := Impairment(&cluster.Status{}, cluster.NodeStatus{Role: cluster.Broker, PausedFollowers: pauses}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

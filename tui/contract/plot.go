@@ -2,6 +2,7 @@ package contract
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -10,13 +11,26 @@ import (
 	"kdrill/tui/widgets/ui"
 )
 
-// MarkFaults adds the faults to the axis of a chart.
+// MarkFaults adds the faults to the axis of a chart. Each name goes to the right of its mark, or else to the left. A name that would
+// hide an earlier mark is left out.
 func (d *Data) MarkFaults(axis *ui.Axis) {
-	for i := len(d.Events) - 1; i >= 0; i-- {
-		if e := &d.Events[i]; e.Kind == admin.KindFault {
-			verb := themes.Pointer + strings.TrimSuffix(e.New, "-replication")
-			axis.Mark(e.At, themes.Bad, verb+" "+cmp.Or(e.AllNodes, e.Subject), verb, themes.Pointer)
+	const gap = 5 // for the earlier mark, and the space after it
+	var faults []*admin.Event
+	for i := range d.Events {
+		if e := &d.Events[i]; e.Kind == admin.KindFault && !e.At.Before(axis.From) {
+			faults = append(faults, e)
 		}
+	}
+
+	cellOf := func(e *admin.Event) int { return ui.CellOf(e.At, axis.From, axis.To, axis.Cells) }
+	for i, e := range slices.Backward(faults) {
+		verb := strings.TrimSuffix(e.New, "-replication")
+		name := verb + " " + cmp.Or(e.AllNodes, e.Subject)
+		labels := []string{themes.Pointer + name}
+		if i == 0 || cellOf(e)-cellOf(faults[i-1]) >= ui.Width(name)+gap {
+			labels = append(labels, name+themes.Pointer)
+		}
+		axis.Mark(e.At, themes.Bad, append(labels, themes.Pointer+verb, themes.Pointer)...)
 	}
 }
 

@@ -201,8 +201,8 @@ func (s *Screen) summary(f contract.Frame, n contract.Node) ui.Line {
 	if rates := f.Rates[contract.RatesOf(n.ID)]; len(rates) > 0 && slices.Max(rates) > 0 && s.leaders[n.ID].now > 0 && isPresent {
 		const leadsWidth, rateWidth = 15, 7
 		width := f.Width - ui.Margin
-		rate := n.In // as in Traffic, which shows the sum
-		if rate < 0 {
+		rate := n.In                              // as in Traffic, which shows the sum
+		if rate < 0 || len(s.states.Open()) > 0 { // an average would hide the outage
 			rate = rates[len(rates)-1]
 		}
 		var trend ui.Line

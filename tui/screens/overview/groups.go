@@ -57,17 +57,14 @@ func (s *Screen) fillGroups(d contract.Data) {
 }
 
 func groupRow(d contract.Data, g *admin.Group, f *admin.Finding, trendWidth int) ui.Row {
-	word, worse := g.Trend.Word(g.Lag, g.PerSecond)
-	state := ui.Cell{Text: word, Role: themes.Dim}
+	state := wording.ShortTrend(g.Trend, g.Lag, g.PerSecond)
 	switch {
 	case f != nil:
 		state = wording.FindingKind(f)
 	case g.Error != "":
 		state = ui.Cell{Text: "unknown", Role: themes.Warn}
-	case word == human.Unknown && g.Lag >= 0: // the trend needs a longer observation
+	case state.Text == wording.Measuring:
 		state.Text = ""
-	case worse:
-		state.Role = themes.Warn
 	}
 	behind := ""
 	if delay := g.Delay(); delay >= admin.TrendOver {

@@ -11,13 +11,16 @@ import (
 )
 
 // leaders is the number of partitions that brokers led before the shown or predicted fault, and the number that they lead after it.
-type leaders struct{ before, now int }
+type leaders struct {
+	before, now int
+	hidesChange bool // after several faults, "(-1)" would look like the effect of the latest one
+}
 
 // leadersByBroker leaves out internal topics, as the cards do.
 type leadersByBroker map[int32]leaders
 
 func (by leadersByBroker) add(broker int32, before, now int) {
-	by[broker] = leaders{by[broker].before + before, by[broker].now + now}
+	by[broker] = leaders{before: by[broker].before + before, now: by[broker].now + now}
 }
 
 func countLeaders(d *contract.Data) leadersByBroker {
@@ -52,6 +55,10 @@ func countLeaders(d *contract.Data) leadersByBroker {
 		by.add(m.former, n, 0)
 		by.add(m.present, 0, n)
 	}
+	for id, l := range by {
+		l.hidesChange = d.Predicted == nil && len(d.Story.Together) > 1
+		by[id] = l
+	}
 	return by
 }
 
@@ -59,6 +66,7 @@ func (by leadersByBroker) of(brokers []contract.Node) (all leaders) {
 	for _, n := range brokers {
 		all.before += by[n.ID].before
 		all.now += by[n.ID].now
+		all.hidesChange = all.hidesChange || by[n.ID].hidesChange
 	}
 	return all
 }
@@ -68,6 +76,7 @@ func (l leaders) line() ui.Line {
 	count, noun, _ := strings.Cut(human.Counted(l.now, "leader"), " ")
 	line := ui.Styled(themes.Strong, count).Dim(" " + noun)
 	switch change := int64(l.now - l.before); {
+	case l.hidesChange:
 	case change > 0:
 		return line.Add(themes.Changed, " (+"+human.Count(change)+")")
 	case change < 0:

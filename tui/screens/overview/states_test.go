@@ -86,6 +86,17 @@ func TestEachFaultHasItsOwnAnswer(t *testing.T) {
 	}
 }
 
+func TestCardsShowAChangeOfLeadersOnlyForASingleFault(t *testing.T) {
+	d := uitest.Failed()
+	if screen := draw(watched(d), 120, 32); !strings.Contains(screen, "leaders (+1)") {
+		t.Errorf("after one fault:\n%s", screen)
+	}
+	uitest.Hurt(&d, uitest.Killed(), uitest.Paused())
+	if screen := draw(watched(d), 120, 32); strings.Contains(screen, "leaders (") {
+		t.Errorf("after two faults:\n%s", screen)
+	}
+}
+
 func TestNoRowClaimsAnythingWhileAllBrokersAreSilent(t *testing.T) {
 	d := watched(uitest.Failed())
 	silent := *d.Snapshot

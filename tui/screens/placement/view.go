@@ -184,7 +184,10 @@ func (s *Screen) summary() []ui.Line {
 
 // describeVoters names the ZooKeeper nodes or controllers of the chosen loss, which have no column.
 func (s *Screen) describeVoters() ui.Line {
-	line := ui.Plain("It includes " + human.And(s.chosen.Names()[len(s.chosen.Brokers):]))
+	line := ui.Plain(human.Capital(s.chosen.String()) + " includes " + human.And(s.chosen.Names()[len(s.chosen.Brokers):]))
+	if s.chosen.Host != "" { // no heading shows its brokers
+		line = ui.Plain(human.Capital(s.chosen.String()) + " runs " + human.And(s.chosen.Names()))
+	}
 	if s.quorum == nil {
 		return line.Add(themes.Warn, ": the effect on the quorum is unknown.")
 	}

@@ -42,7 +42,9 @@ func (s *Screen) arrange(f contract.Frame, rows []*records.Record) grid {
 	g.of = gridKey{width: f.Width, field: s.field, order: s.shape.order, isRaw: s.rawRows, hasValue: g.hasValue}
 	g.offset = max(s.offsetWidth, len("offset"))
 	for _, r := range rows {
-		g.transaction = max(g.transaction, len(s.stateOf(r)))
+		if state := s.stateOf(r); state != "" {
+			g.transaction = max(g.transaction, len(state), len(stateTitle))
+		}
 		if !f.Narrow() {
 			g.time = max(g.time, len("15:04:05.000"), len(f.Moment(r.At())))
 		}
@@ -249,6 +251,9 @@ func timeTitle(f contract.Frame, rows []*records.Record) string {
 	return title
 }
 
+// stateTitle stands above the words for lost records and transactions.
+const stateTitle = "state"
+
 func (s *Screen) titles(g grid, timeTitle string) ui.Line {
 	line := g.begin(ui.Plain(" "), "p", "offset", timeTitle)
 	add := func(path, title string, width int, right bool) {
@@ -262,7 +267,9 @@ func (s *Screen) titles(g grid, timeTitle string) ui.Line {
 	if g.kind > 0 {
 		add("", s.shape.ownTitle("type", "value"), g.kind, false)
 	}
-	line = line.Gap(withGap(g.transaction))
+	if g.transaction > 0 {
+		line = line.Dim(ui.Fit(stateTitle, g.transaction, false)).Gap(columnGap)
+	}
 	for i, c := range g.columns {
 		add(c.path, c.heading, g.widths[i], c.isNumeric())
 	}

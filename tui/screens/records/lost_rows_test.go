@@ -207,3 +207,10 @@ func TestRecordsAtLostOffsetsCountAsArrivals(t *testing.T) {
 		t.Errorf("%v records have arrived, want 2", got[0])
 	}
 }
+
+func TestTheWordLostHasAColumnOfItsOwn(t *testing.T) {
+	titles := lineWith(see(newSceneWithLoss().Screen, 120, 30), "offset")
+	if !strings.Contains(titles, "state") {
+		t.Errorf("the titles are %q", titles)
+	}
+}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"kdrill/admin"
 	"kdrill/admin/operate"
 	"kdrill/admin/records"
 	"kdrill/themes"
@@ -16,10 +17,21 @@ import (
 // produce writes to the only partition that is shown, or to the target of a fault. Otherwise the key chooses the partition.
 func (s *Screen) produce() []ui.Request {
 	at := s.at(s.targetID())
-	if len(s.partitions) != 1 && !s.data.IsImpaired(at) {
+	if len(s.partitions) != 1 && (!s.data.IsImpaired(at) || s.failAlike()) {
 		return s.askProduce("Produce one record into "+s.topic, operate.Produce{Topic: s.topic})
 	}
 	return ask.NewRecordIn(s.data, at, len(s.partitions) == 1)
+}
+
+// failAlike reports whether several partitions are shown, and all fail in the same way. A record then shows that in any of them.
+func (s *Screen) failAlike() bool {
+	topic, partitions := s.described(), s.shownPartitions()
+	states := s.data.Snapshot.States()
+	var conditions []admin.Condition
+	for i := range partitions {
+		conditions = append(conditions, states.Of(topic, &partitions[i]).Condition)
+	}
+	return len(conditions) > 1 && conditions[0].Fails() && len(slices.Compact(conditions)) == 1
 }
 
 func (s *Screen) askProduce(title string, o operate.Produce) []ui.Request {

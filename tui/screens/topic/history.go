@@ -208,7 +208,7 @@ func (s *Screen) isrStroke(p *admin.Partition, size string, cells int) ui.Span {
 	case err != nil || p.Opaque():
 		return stroke(themes.Border, themes.Dot, cells)
 	case n < min(max(s.topic().MinISR, 1), len(p.Replicas)):
-		role, glyph = themes.Bad, themes.Stopped
+		role, glyph = themes.Bad, themes.Waits
 	case n < len(p.Replicas):
 		role, glyph = themes.Warn, themes.Rule
 	}

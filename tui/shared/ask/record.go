@@ -28,7 +28,7 @@ type recordForm struct {
 
 // NewRecord opens a form to write a record.
 func NewRecord(d contract.Data, topic string) []ui.Request {
-	return Record(d, "Produce one record into "+topic, operate.Produce{Topic: topic}, sendAtOnce)
+	return Record(d, newRecordTitle+topic, operate.Produce{Topic: topic}, sendAtOnce)
 }
 
 func sendAtOnce(o operate.Produce, _ *form.Form) ui.Request { return o }
@@ -122,7 +122,21 @@ func (r recordForm) adapt(f *form.Form, changed string) []ui.Request {
 	requests := slices.Concat(r.key.adapt(f, changed), r.value.adapt(f, changed))
 	f.Field("partition").Placeholder = r.defaultPartition(f.Values())
 	f.Field("headers").Note = countHeaders(f.Field("headers").Text())
+	if strings.HasPrefix(f.Title, newRecordTitle) {
+		f.Title = r.title(f.Values())
+	}
 	return requests
+}
+
+const newRecordTitle = "Produce one record into "
+
+// title names the partition that the form has now, which need not be the proposed one.
+func (r recordForm) title(v form.Values) string {
+	partition, _ := r.readPartition(v.Get("partition"))
+	if partition == nil {
+		return newRecordTitle + r.before.Topic
+	}
+	return newRecordTitle + admin.TopicPartition{Topic: r.before.Topic, Partition: *partition}.String()
 }
 
 // defaultPartition describes where the record goes if the user names no partition.

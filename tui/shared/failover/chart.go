@@ -237,6 +237,7 @@ func (c *Chart) drawLanes(p plan, width int) (lines []ui.Line) {
 	if p.nodes > 0 {
 		rows := a.draw(nodes, 1)
 		c.Story.writeMarks(rows[0], a)
+		nodes.result = c.Story.legendsOf(rows)
 		lines = c.drawLane(nodes, rows, nameWidth, resultWidth)
 	}
 	for i, l := range lanes {
@@ -278,6 +279,9 @@ func (c *Chart) drawLane(l lane, rows []ui.Lane, nameWidth, resultWidth int) (li
 		return append(lines, line)
 	}
 	result := slices.Clone(ui.FirstFitting(resultWidth, l.result...))
+	if l.key != (ui.Span{}) && result.Width()+len(" ")+ui.Width(l.key.Text) <= resultWidth {
+		result = append(ui.Line{l.key}.Gap(1), result...)
+	}
 	for n := len(l.causes); n > 0; n-- {
 		if text := ui.Clean(strings.Join(l.causes[:n], "; ")); result.Width()+resultGap+ui.Width(text) <= resultWidth {
 			result = result.Gap(resultGap).Dim(text)

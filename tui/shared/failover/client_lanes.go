@@ -12,8 +12,9 @@ import (
 
 // clientLane draws all waits of a client. w is its worst.
 func (s *Story) clientLane(w waits.Wait, now time.Duration) lane {
-	l := lane{name: cmp.Or(w.Client, "a client"), usual: works}
+	l := lane{name: cmp.Or(w.Client, "a client"), usual: works, key: waiting}
 	if w.Open {
+		l.key = stopped
 		from := w.From.Sub(s.Begin)
 		l.add(from, now, stopped)
 		l.result = append(timed(themes.Bad, "unable to "+w.Does+" for", max(now-from, 0)), plain(themes.Bad, "cannot "+w.Does)...)
@@ -50,14 +51,14 @@ func (s *Story) clientLanes(n int, now time.Duration) (all []lane) {
 		all = append(all, s.clientLane(w, now))
 	}
 	if len(rest) > 0 {
-		all = append(all, s.foldClients(rest, len(own) > 0, now))
+		all = append(all, s.foldClients(rest, now))
 	}
 	return all
 }
 
 // foldClients returns one lane for several waits, the worst first.
-func (s *Story) foldClients(all []waits.Wait, hasOthers bool, now time.Duration) lane {
-	l := lane{usual: works, result: timed(themes.Text, "longest wait", all[0].Took())}
+func (s *Story) foldClients(all []waits.Wait, now time.Duration) lane {
+	l := lane{usual: works, key: waiting, result: timed(themes.Text, "longest wait", all[0].Took())}
 	l.result = append(l.result, timed(themes.Text, "longest", all[0].Took())...)
 	clients := map[string]bool{}
 	blocked := map[string]bool{}
@@ -72,15 +73,12 @@ func (s *Story) foldClients(all []waits.Wait, hasOthers bool, now time.Duration)
 			verb = "work"
 		}
 	}
-	switch {
-	case len(clients) == 1:
-		l.name = all[0].Client
-	case hasOthers:
-		l.name = human.More(len(clients), "")
-	default:
-		l.name = human.Plural(len(clients), "client")
+	l.name = all[0].Client
+	if len(clients) > 1 {
+		l.name += " +" + human.Count(int64(len(clients)-1))
 	}
 	if n := len(blocked); n > 0 {
+		l.key = stopped
 		l.result = plain(themes.Bad, human.Plural(n, "client")+" cannot "+verb)
 		l.result = append(l.result, plain(themes.Bad, human.Plural(n, "client")+" blocked")...)
 	}

@@ -26,7 +26,16 @@ func TestOverlappingFaultsOfVotersLoseTheMajority(t *testing.T) {
 func TestFoldedClientsCountBlockedWritersAndReaders(t *testing.T) {
 	all := []waits.Wait{{Client: "billing", Does: waits.Read, Open: true}, {Client: "checkout", Does: waits.Write, Open: true}}
 	for n, want := range []string{"1 client cannot read", "2 clients cannot work"} {
-		if got := new(Story).foldClients(all[:n+1], false, time.Second).result[0].String(); got != want {
+		if got := new(Story).foldClients(all[:n+1], time.Second).result[0].String(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestFoldedClientsAreNamedAfterTheWorst(t *testing.T) {
+	all := []waits.Wait{{Client: "billing"}, {Client: "billing"}, {Client: "checkout"}}
+	for n, want := range []string{"billing", "billing", "billing +1"} {
+		if got := new(Story).foldClients(all[:n+1], time.Second).name; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

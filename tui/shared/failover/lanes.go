@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"kdrill/cluster"
 	"kdrill/cluster/fault/recovery"
 	"kdrill/internal/human"
 	"kdrill/themes"
@@ -23,6 +24,7 @@ type lane struct {
 	role    themes.Role // of the columns
 	red     []column    // the times in which they are red instead
 	result  []ui.Line   // the longest variant first
+	key     ui.Span     // the look of the parts that the result describes
 	mean    float64     // of a rate since the fault, negative if the latest one is unknown
 	hasDip  bool        // the latest rate is far below the usual one
 	causes  []string    // follow the result as far as there is room
@@ -138,6 +140,20 @@ func (s *Story) writeMarks(cells ui.Lane, a axis) {
 			cells.Write(x+1, themes.Bad, strconv.Itoa(i+1))
 		}
 	}
+}
+
+// legendsOf explains the strokes of [Story.nodesLane], the longest variant first.
+func (s *Story) legendsOf(rows []ui.Lane) []ui.Line {
+	away := ui.Line{down}.Dim(" down")
+	if slices.ContainsFunc(s.Together, func(a recovery.Account) bool { return !isDownAfter(&a) }) {
+		away = ui.Line{down}.Dim(" fault active")
+	}
+	return []ui.Line{ui.Legend(rows, away, ui.Line{catching}.Dim(" catching up")), ui.Legend(rows, away)}
+}
+
+func isDownAfter(a *recovery.Account) bool {
+	verb := cluster.Verb(a.Fault.New)
+	return verb == cluster.Kill || verb == cluster.Stop || verb == cluster.Restart
 }
 
 // unseenLanes has a lane for the beginning of a fault that nothing has observed, so that no empty row claims that all worked.

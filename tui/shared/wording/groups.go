@@ -96,8 +96,11 @@ func ShortTrend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 const Measuring = "measuring"
 
 func trendCell(t admin.Trend, lag int64, words string, isWorse bool) ui.Cell {
-	if words == human.Unknown && lag >= 0 {
+	switch {
+	case words == human.Unknown && lag >= 0:
 		words = Measuring
+	case words == admin.SteadyLag: // beside "keeps up", it would sound as good
+		words = "stays behind"
 	}
 	c := ui.Cell{Text: words, Role: themes.Dim, Order: t.Change}
 	if isWorse {

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"kdrill/internal/human"
@@ -22,6 +23,7 @@ type axisLabel struct {
 }
 
 // Mark adds the first text that has room. It begins in the column of its time, but a short one moves left at the end of the axis.
+// One that ends with a pointer ends in that column.
 func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) {
 	const short, minGap = len("15:04"), 3 // closer labels would read as one
 	if at.Before(a.From) || at.After(a.To) {
@@ -32,11 +34,13 @@ func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) {
 		column := min(CellOf(at, a.From, a.To, a.Cells), a.Cells-1)
 		if width <= short {
 			column = max(min(column, a.Cells-width), 0)
+		} else if strings.HasSuffix(text, themes.Pointer) {
+			column -= width - 1
 		}
 		touches := func(l axisLabel) bool {
 			return column < l.column+Width(l.Text)+minGap && l.column < column+width+minGap
 		}
-		if column+width <= a.Cells && !slices.ContainsFunc(a.labels, touches) {
+		if column >= 0 && column+width <= a.Cells && !slices.ContainsFunc(a.labels, touches) {
 			a.labels = append(a.labels, axisLabel{column, Span{Role: role, Text: text}})
 			return
 		}

@@ -1,0 +1,31 @@
+package contract
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/tui/widgets/ui"
+)
+
+func TestAMarkNamesItsNodeUnlessThatHidesAnother(t *testing.T) {
+	from := time.Unix(6000, 0)
+	for want, seconds := range map[string][]int{
+		"▲kill broker-1":                {10},
+		"kill broker-1▲":                {58},
+		"▲kill broker-1 kill broker-2▲": {10, 58},
+		"kill broker-1▲ ▲kill":          {44, 58},
+	} {
+		var d Data
+		for i, second := range seconds {
+			at := from.Add(time.Duration(second) * time.Second)
+			d.Events = append(d.Events, admin.Event{At: at, Kind: admin.KindFault, Subject: admin.NodeName(int32(i + 1)), New: "kill"})
+		}
+		axis := ui.Axis{From: from, To: from.Add(time.Minute), Cells: 60}
+		d.MarkFaults(&axis)
+		if got := strings.Join(strings.Fields(axis.Line().String()), " "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
