@@ -31,6 +31,9 @@ type cadence struct {
 // isBetweenBursts reports whether the next records are not due yet.
 func (c *cadence) isBetweenBursts() bool { return c.silence < c.pause }
 
+// expected returns the usual silence.
+func (c *cadence) expected() time.Duration { return min(max(c.pause, c.spacing), maxPause) }
+
 // next returns the rate after a reading, or -1 while it is unknown. Readings that are closer than usual count less, because a few
 // milliseconds between two records show a peak, or nothing.
 func (c *cadence) next(before float64, records int64, elapsed, usual time.Duration) float64 {
@@ -47,7 +50,7 @@ func (c *cadence) next(before float64, records int64, elapsed, usual time.Durati
 	}
 	span := pause + elapsed
 	rate := float64(records) / span.Seconds()
-	if before >= 0 {
+	if wasOverdue := pause > 0 && pause > c.expected()*3/2; before >= 0 && !wasOverdue { // otherwise the average has fallen too far
 		weight := rateWeight
 		if missing := (rate - before) * span.Seconds(); before > 0 && -1 <= missing && missing <= 1 {
 			weight = jitterWeight
@@ -62,7 +65,7 @@ func (c *cadence) next(before float64, records int64, elapsed, usual time.Durati
 
 func (c *cadence) afterSilence(before float64, elapsed, usual time.Duration) float64 {
 	c.silence += elapsed
-	expected := min(max(c.pause, c.spacing), maxPause)
+	expected := c.expected()
 	fallen := before * (1 - rateWeight*shareOf(elapsed, usual))
 	switch {
 	case before <= 0:

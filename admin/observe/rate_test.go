@@ -67,6 +67,19 @@ func TestARateEndsSoonAfterItsProducer(t *testing.T) {
 	}
 }
 
+func TestARateReturnsWithTheBacklogOfAnOutage(t *testing.T) {
+	written := func(at time.Duration) int64 {
+		if at < time.Minute+4*time.Second {
+			at = min(at, time.Minute)
+		}
+		return int64(at / (500 * time.Millisecond))
+	}
+	rates := ratesOf(written, time.Second, time.Minute+4*time.Second)
+	if last := rates[len(rates)-1]; last != 2 {
+		t.Errorf("got %.2f, want 2", last)
+	}
+}
+
 func TestABlockedPartitionStaysBusyForSomeReadings(t *testing.T) {
 	written := func(at time.Duration) int64 { return min(at, time.Minute).Milliseconds() / 100 }
 	rates := ratesOf(written, time.Second, time.Minute+3*time.Second)
