@@ -43,3 +43,15 @@ func TestAStopIsDatedByTheLastSteadyCommit(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestAnAbsenceHasOnlyOneBeginning(t *testing.T) {
+	now := time.Now()
+	past := &admin.GroupPast{LastCommit: now.Add(-2 * time.Minute), CommitEvery: time.Second}
+	past.At = now
+	g := &admin.Group{At: now, History: admin.GroupHistory{Past: past}}
+	for away, namesStop := range map[time.Duration]bool{2 * time.Minute: true, 90 * time.Second: false} {
+		if got := summarizeAbsence(g, &admin.GroupLag{Topic: "orders"}, away); strings.Contains(got, "stopped at") != namesStop {
+			t.Errorf("away for %v: %s", away, got)
+		}
+	}
+}

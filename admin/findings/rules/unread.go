@@ -84,10 +84,17 @@ func summarizeAbsence(g *admin.Group, oldest *admin.GroupLag, away time.Duration
 		return summary
 	}
 	summary := fmt.Sprintf("%s has not been read for %s", oldest.Topic, human.Age(away))
-	if stop := describeStop(g); stop != "" {
+	if stop := describeStop(g); stop != "" && !hasOtherBeginning(g, away) {
 		summary += "; it " + stop
 	}
 	return summary
+}
+
+// hasOtherBeginning reports whether the last steady commit is clearly older than an absence, as after a reset of the offsets.
+func hasOtherBeginning(g *admin.Group, away time.Duration) bool {
+	const tolerance = 10 * time.Second
+	past := g.History.Past
+	return past.InterruptedAt.IsZero() && g.At.Sub(past.LastCommit)-away > tolerance+past.Period
 }
 
 // awaitsFirstCommit reports whether members have returned to a group that had stopped, and have not committed yet.

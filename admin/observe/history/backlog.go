@@ -97,6 +97,9 @@ func (h *Backlog) addBacklog(g *admin.Group, row *admin.GroupLag, t *admin.Topic
 		row.BehindMS = max(1, g.At.Sub(arrived).Milliseconds())
 		stamp = cmp.Or(stamp, arrived.Add(times.shift()))
 	}
+	if expected := arrived.Add(times.shift()); !old && observed && found == nil && expected.After(stamp) {
+		stamp = expected // the sample is of a record that the group has long passed
+	}
 	row.DeletedAt = deletedAt(t.Retention, p, at.Offset, stamp, arrived, g.At)
 }
 
