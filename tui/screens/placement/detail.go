@@ -31,7 +31,7 @@ func (s *Screen) drawWithDetail(f contract.Frame, drawMap func(ui.Area) string) 
 var lossColumns = []ui.Column{
 	{Title: "if down", Min: 8, Max: 30},
 	{Title: "new leader", Right: true, Priority: 2},
-	{Title: "no writes", Right: true},
+	{Title: "refuse writes", Right: true},
 	{Title: "offline", Right: true},
 	{Title: "unknown", Right: true, Priority: 1},
 }
@@ -60,14 +60,17 @@ func (s *Screen) addSelected(d *panes.Detail) {
 		if slices.ContainsFunc(r.Brokers, func(id int32) bool { return slices.Contains(p.Replicas, id) }) {
 			loss := s.data.Snapshot.Lose(r.Nodes()...)
 			fate := loss.Effect(t, p).Fate
-			losses[fate] = append(losses[fate], r.String())
+			isImplied := r.Host != "" && slices.Contains(losses[fate], admin.NodeName(r.Brokers[0])) // the brokers come first
+			if !isImplied {
+				losses[fate] = append(losses[fate], r.String())
+			}
 		}
 	}
 	d.Text(panes.Named(s.Selection(), human.Bytes(p.Size)), panes.NarrowPane, func(sheet *panes.Sheet) {
 		sheet.Fact("leader", admin.NodeName(p.Leader), themes.Text)
 		sheet.Fact("replicas", admin.IDs(p.Replicas), themes.Text)
 		if needs := t.Needs(p); needs > 0 && !p.Opaque() {
-			sheet.Fact("in sync", admin.IDs(p.ISR)+"; min ISR "+strconv.Itoa(needs), themes.Text)
+			sheet.Fact("in sync", human.Plural(len(p.ISR), "replica")+" ("+admin.IDs(p.ISR)+"), min ISR "+strconv.Itoa(needs), themes.Text)
 		}
 		without := func(name string, role themes.Role, lost []string) {
 			if len(lost) > 0 {
@@ -95,6 +98,9 @@ func (s *Screen) lossRows() (rows []ui.Row) {
 		name := ui.Cell{Text: r.String()}
 		if s.supposes() && name.Text == s.chosen.String() {
 			name.Role = themes.Accent
+		}
+		if r.Host != "" && len(r.Brokers) == 1 {
+			name.Text = "host of " + admin.NodeName(r.Brokers[0])
 		}
 		var unknown ui.Cell
 		if r.Unknown > 0 {

@@ -153,6 +153,11 @@ func (s *Screen) concernNow(states admin.States, t *admin.Topic, p *admin.Partit
 	return noConcern
 }
 
+// failsAlready reports whether a partition takes no writes, although a loss does not touch it.
+func failsAlready(states admin.States, t *admin.Topic, p *admin.Partition, e admin.Effect) bool {
+	return e.Fate == admin.Untouched && states.Of(t, p).Condition.Fails()
+}
+
 func (s *Screen) loss() admin.Loss { return s.data.Snapshot.Lose(s.chosen.Nodes()...) }
 
 // fill lists the rows, the worst first. Among equal ones, the user's topics come before Kafka's own.
@@ -163,6 +168,7 @@ func (s *Screen) fill() {
 	loss := s.loss()
 	states := s.data.Snapshot.States()
 	s.cost, s.quorum = admin.Cost{}, loss.Quorum
+	s.failing = 0
 	var lists [concerns][2][]row
 	for i, t := range s.data.Snapshot.Topics {
 		shown, kind := s.filter.Match(t.Name), 0
@@ -182,6 +188,10 @@ func (s *Screen) fill() {
 				e := loss.Effect(t, p)
 				s.cost.Add(t, p, e)
 				c = concernOfFate[e.Fate]
+				if failsAlready(states, t, p, e) {
+					s.failing++
+					c = s.concernNow(states, t, p)
+				}
 			} else {
 				c = s.concernNow(states, t, p)
 			}

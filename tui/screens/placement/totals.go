@@ -20,13 +20,13 @@ func (s *Screen) totals(g grid) []ui.Line {
 	case s.astray > 0:
 		preferred = ui.Line{}.Add(themes.Warn, human.Count(int64(s.astray))+" moved").Dim(ui.Keyed(": {E} moves back"))
 	case slices.ContainsFunc(s.brokers, func(c column) bool { return loads[c.id].Leads != c.preferred }):
-		preferred = ui.Line{}.Dim("not in sync")
+		preferred = ui.Line{}.Dim("some are out of sync")
 	}
 	internal := ui.Plain("").Dim(failover.WithInternal(snapshot)) // a narrow map leaves out the second span
 	stopping := ui.Line{}.Dim("partitions").Dim(" that stop if the broker fails")
 	if s.supposes() { // the totals do not follow the preview
-		internal = ui.Line{}.Dim("before the failure").Dim(" (" + cmp.Or(failover.WithInternal(snapshot), "all topics") + ")")
-		stopping = ui.Line{}.Dim("partitions").Dim(" that stop if only this broker fails")
+		internal = ui.Line{}.Dim("now").Dim(" (" + cmp.Or(failover.WithInternal(snapshot), "all topics") + ")")
+		stopping = ui.Line{}.Dim("partitions").Dim(" that stop if this broker fails next")
 	}
 	return []ui.Line{
 		s.total(g, "leaders", human.Count, themes.Text, internal, func(c column) int64 { return int64(loads[c.id].Leads) }),
@@ -39,13 +39,19 @@ func (s *Screen) totals(g grid) []ui.Line {
 		}),
 		s.total(g, "at risk", human.Count, themes.Warn, stopping, func(c column) int64 {
 			i := slices.IndexFunc(s.risks, func(r admin.Risk) bool { return r.Role() == "" && r.Brokers[0] == c.id })
-			if i < 0 || s.down(c.id) || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
+			if s.down(c.id) {
+				return notApplicable
+			}
+			if i < 0 || !s.risks[i].Harms() && s.risks[i].Unknown > 0 {
 				return -1
 			}
 			return int64(s.risks[i].Offline + s.risks[i].NoWrites)
 		}),
 	}
 }
+
+// notApplicable is the value of a total that a stopped broker cannot have.
+const notApplicable = -2
 
 // total returns a value for each broker. If the numbers do not fit, it draws bars and gives their range. A negative value
 // is unknown.
@@ -64,6 +70,8 @@ func (s *Screen) total(g grid, name string, format func(int64) string, role them
 	}
 	return g.line(label(name), func(c column) (themes.Role, string) {
 		switch v := value(c); {
+		case v == notApplicable:
+			return themes.Faint, "-"
 		case v < 0:
 			return themes.Faint, human.Unknown
 		case v == 0:

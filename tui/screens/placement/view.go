@@ -159,8 +159,10 @@ func (s *Screen) summary() []ui.Line {
 		first = ui.Styled(themes.Warn, s.problem)
 	case len(unread) > 0:
 		first = ui.Styled(themes.Warn, "The effect of a loss is unknown: "+unread[0])
+	case s.supposes() && s.chosen.Role() == "" && s.down(s.chosen.Brokers[0]):
+		first = ui.Styled(themes.Warn, s.chosen.String()+" is already down. "+describeFailing(s.failing))
 	case s.supposes():
-		first = verdict(s.cost, failover.WithInternal(snapshot))
+		first = verdict(s.cost, s.failing, failover.WithInternal(snapshot))
 		if s.quorum != nil && !s.quorum.Holds() {
 			first = append(ui.Styled(themes.Bad, "The "+snapshot.Ensemble()+" lose their quorum. "), first...)
 		}
@@ -194,15 +196,26 @@ func (s *Screen) describeVoters() ui.Line {
 	return line.Text(fmt.Sprintf(": %d of %d votes remain, and the quorum needs %d.", s.quorum.Serving, s.quorum.Size, s.quorum.Needed))
 }
 
-func verdict(c admin.Cost, remark string) (line ui.Line) {
+func describeFailing(partitions int) string {
+	switch partitions {
+	case 0:
+		return ""
+	case 1:
+		return "1 partition takes no writes now. "
+	}
+	return human.Counted(partitions, "partition") + " take no writes now. "
+}
+
+func verdict(c admin.Cost, failing int, remark string) (line ui.Line) {
 	switch {
 	case c.Harms() && c.Internal > 0:
 		line = line.Add(themes.Warn, c.Harm()+" ("+human.Count(int64(c.Internal))+" internal). ")
 	case c.Harms():
 		line = line.Add(themes.Warn, c.Harm()+". ")
-	case c.Unknown == 0:
+	case c.Unknown == 0 && failing == 0:
 		line = line.Add(themes.Good, "After the failover, all partitions are writable. ")
 	}
+	line = line.Add(themes.Bad, describeFailing(failing))
 	if c.Unknown > 0 {
 		line = line.Add(themes.Warn, "The effect on "+human.Plural(c.Unknown, "partition")+" is unknown. ")
 	}
@@ -277,8 +290,8 @@ func (s *Screen) ids(g grid, name ui.Line, digit int, remark string) ui.Line {
 			id = ui.Fit(id, g.digits, true)[digit : digit+1]
 		}
 		switch {
-		case s.down(c.id) && len(id)+len(" down") < g.cell:
-			return themes.Bad, id + " down"
+		case s.down(c.id) && len(id)+len("(down)") < g.cell:
+			return themes.Bad, id + "(down)"
 		case s.down(c.id):
 			return themes.Bad, id
 		case s.lost(c.id) && len(id)+2 < g.cell:
@@ -304,7 +317,7 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 	e := loss.Effect(t, p)
 	m, moved := s.moved[s.place(r)]
 	result := s.resultNow(t, p, now)
-	if s.supposes() {
+	if s.supposes() && !failsAlready(s.data.Snapshot.States(), t, p, e) {
 		result = resultOf(e, p)
 	}
 	return g.line(name, func(c column) (themes.Role, string) {
@@ -354,8 +367,9 @@ func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
 	var counts [concerns]int
 	states := s.data.Snapshot.States()
 	for i := range t.Partitions {
-		if p := &t.Partitions[i]; s.supposes() {
-			counts[concernOfFate[loss.Effect(t, p).Fate]]++
+		p := &t.Partitions[i]
+		if e := loss.Effect(t, p); s.supposes() && !failsAlready(states, t, p, e) {
+			counts[concernOfFate[e.Fate]]++
 		} else {
 			counts[s.concernNow(states, t, p)]++
 		}
@@ -409,9 +423,6 @@ func resultOf(e admin.Effect, p *admin.Partition) ui.Line {
 		return ui.Line{}.Text("writable ").Dim("  new leader " + admin.NodeName(e.Leader))
 	case admin.LosesFollower:
 		return ui.Line{}.Dim("writable   " + strconv.Itoa(e.ISR) + " in sync")
-	}
-	if p.Offline() {
-		return ui.Styled(themes.Bad, "OFFLINE  ").Dim("  already")
 	}
 	return ui.Styled(themes.Faint, "unaffected")
 }
