@@ -96,8 +96,10 @@ func (h *Health) judge(s *Snapshot) (Level, string) {
 		return Degraded, fmt.Sprintf("%s %s", names(mute), mustBroker(s, mute[0]).Error)
 	case h.UnderReplicated > 0:
 		return Degraded, human.Plural(h.UnderReplicated, "partition") + " under-replicated"
+	case len(paused) == 1:
+		return Degraded, s.brokersAre(paused) + "paused as a follower"
 	case len(paused) > 0:
-		return Degraded, "replication is paused on " + s.NameBrokers(paused)
+		return Degraded, s.brokersAre(paused) + "paused as followers"
 	case s.failedCoordinators() > 0:
 		return Degraded, s.describeServing()
 	case s.HasSilentZooKeeper():

@@ -41,10 +41,13 @@ func greeting(cfg *Config) ui.Toast {
 	return ui.Warning(cfg.Notice)
 }
 
-// acknowledge lets the time of a greeting begin.
+// acknowledge takes a key. It lets the time of a greeting begin, and ends the refusal of an earlier key, whose screen may be gone.
 func (n *notice) acknowledge(now time.Time) {
-	if n.held {
+	switch {
+	case n.held:
 		n.show(n.Toast, now)
+	case n.Refusal != "":
+		*n = notice{}
 	}
 }
 

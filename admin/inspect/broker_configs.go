@@ -19,7 +19,12 @@ func (p BrokerConfigs) Read(ctx context.Context, c *kclient.Client) (*List, erro
 	if err != nil {
 		return nil, err
 	}
-	list := &List{Columns: []Column{{Title: "config", Max: 56}, {Title: "value", Fill: true}, {Title: "source"}, {Title: "update mode", Priority: 1}}}
+	list := &List{Columns: []Column{
+		{Title: "config", Max: 56},
+		{Title: "value", Min: len("as log.retention.bytes"), Fill: true},
+		{Title: "source"},
+		{Title: "update mode", Priority: 1},
+	}}
 	slices.SortStableFunc(entries, func(a, b kclient.ConfigEntry) int { return configRank(a) - configRank(b) })
 	for _, e := range entries {
 		if p.All || !e.Default {
@@ -48,7 +53,7 @@ func configRow(e kclient.ConfigEntry) Row {
 	}
 	r := Row{ID: e.Name, Value: e, Cells: []Cell{{Text: e.Name, State: name}, {Text: text, State: value}, {Text: e.Source, State: Faint}, {Text: string(e.UpdateMode), State: Faint}}}
 	if text != e.Value && e.Value != "" {
-		r.Facts = append(r.Facts, Fact{Name: "value", Value: e.Value})
+		r.Facts = append(r.Facts, Fact{Name: "raw value", Value: e.Value})
 	}
 	r.Facts = append(r.Facts, Fact{Name: "change", Value: map[kclient.UpdateMode]string{
 		kclient.ReadOnly: "in the broker's file, with a restart", kclient.PerBroker: "while running, one broker at a time", kclient.ClusterWide: "while running, for this broker or for all",

@@ -28,6 +28,7 @@ type List struct {
 type Column struct {
 	Title string // in lower case
 	Right bool   // numbers align right
+	Min   int    // the least width in the console
 	Max   int    // the greatest width in the console, 0 for no limit
 	Fill  bool   // the column gets the free space
 	// Priority decides which columns are left out on a narrow terminal: the highest first. Columns with 0 always stay.

@@ -64,7 +64,7 @@ func (s Scope) Search() []ui.Request {
 
 // CountKey returns the key that counts the newest records of the scope by key. not says why there are none.
 func (s Scope) CountKey(not string) ui.Key {
-	return ui.Key{Keys: "#", Does: "count the newest records by key, to find a hot one", Not: not, Act: func() []ui.Request {
+	return ui.Key{Keys: "#", Does: "count the newest records by key, to find hot keys", Not: not, Act: func() []ui.Request {
 		return []ui.Request{ui.Open{Screen: KeysScreen, Arg: s.String()}}
 	}}
 }

@@ -35,6 +35,11 @@ func (d *Data) Leaders(t *admin.Topic, p *admin.Partition) (former, present int3
 	return p.LastLeader(), p.Leader
 }
 
+// HasSeveralFaults reports whether the former leaders of [Data.Leaders] are those before more than one fault.
+func (d *Data) HasSeveralFaults() bool {
+	return d.Predicted == nil && d.Story != nil && len(d.Story.Together) > 1
+}
+
 // Progress returns the cell about a group's progress: the one from its commits, unless the console knows better.
 func (d *Data) Progress(g *admin.Group, byCommits ui.Cell) ui.Cell {
 	isWaiting := func(w waits.Wait) bool { return w.Client == g.ID && w.Does == waits.Read }

@@ -14,7 +14,7 @@ import (
 
 func TestTheMarginNamesItsTopicIfOthersDiffer(t *testing.T) {
 	short := []admin.Partition{{Leader: 1, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2}}}
-	for minISR, want := range map[int]string{1: "min ISR 2 (orders).", 2: "min ISR 2."} {
+	for minISR, want := range map[int]string{1: "min ISR 2 in topic orders.", 2: "min ISR 2."} {
 		topics := []*admin.Topic{{Name: "clicks", MinISR: minISR, Partitions: short}, {Name: "orders", MinISR: 2, Partitions: short}}
 		got := new(failover.Story).Meaning(&admin.Snapshot{Topics: topics}, admin.Health{UnderReplicated: 2}, nil).Value
 		if !strings.HasPrefix(got, "2 replicas in sync, "+want+" If one more replica fails, acks=all is refused.") {

@@ -158,7 +158,7 @@ func (l *List) Keys() []ui.Key {
 const readOnlyConsole = "the console was started with --read-only"
 
 func (l *List) stopKey(e Entry) ui.Key {
-	key := ui.Key{Keys: "ctrl+x", Does: "stop", Hint: "stop", Own: true, Act: func() []ui.Request { return askStop(e) }}
+	key := ui.Key{Keys: "ctrl+x", Does: "stop the cluster", Hint: "stop cluster", Own: true, Act: func() []ui.Request { return askStop(e) }}
 	switch {
 	case !l.mayChange:
 		key.Not = readOnlyConsole

@@ -116,7 +116,7 @@ func (l *List) cellsOf(e Entry) cells {
 		e.State = "current"
 	}
 	if size, isRead := l.sizes[e.Name]; isRead {
-		e.Details = strings.TrimPrefix(e.Details+", "+human.Bytes(size), ", ")
+		e.Details = strings.TrimPrefix(e.Details+", "+human.Bytes(size)+" on disk", ", ")
 	}
 	return cells{ui.Clean(e.Name), string(e.Kind), e.State, ui.Clean(e.Address), ui.Clean(e.Details)}
 }

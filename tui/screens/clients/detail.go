@@ -136,7 +136,7 @@ func addOwnClients(d *panes.Detail) {
 			rows = append(rows, ui.Row{Cells: []ui.Cell{{Text: n.Name}, {Text: n.State, Role: n.Look}, {Text: status.Group}}})
 		}
 	}
-	columns := []ui.Column{{Title: "client", Min: 12}, {Title: "state", Min: 12}, {Title: "group", Min: 16, Fill: true}}
+	columns := []ui.Column{{Title: "client", Min: 12}, {Title: "state", Min: 12, HasWords: true}, {Title: "group", Min: 16, Fill: true}}
 	d.Table("Started by kdrill", len(rows), rows, columns...)
 }
 

@@ -23,7 +23,7 @@ const departuresShownFor = 10 * time.Minute
 func newMemberTable() ui.Table {
 	return ui.NewTable(
 		ui.Column{Title: "member", Min: 12, Max: 40, Whole: true},
-		ui.Column{Title: "state", Min: len("stopped 59m59s ago")},
+		ui.Column{Title: "state", Min: len("stopped 59m59s ago"), HasWords: true},
 		ui.Column{Title: "reads", Min: 16, Fill: true},
 		ui.Column{Title: "lag", Right: true, Min: 5, Priority: 1},
 		ui.Column{Title: "host", Max: 24, Priority: 2},

@@ -46,7 +46,7 @@ func addFacts(p *panes.Sheet, g *admin.Group, found []*admin.Finding) {
 var partitionColumns = []ui.Column{
 	{Title: "partition", Min: 12, Fill: true, Whole: true},
 	{Title: "lag", Right: true, Min: 7},
-	{Title: "trend", Min: 14},
+	{Title: "trend", Min: 14, HasWords: true},
 	{Title: "read rate", Right: true, Priority: 1},
 }
 

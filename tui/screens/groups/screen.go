@@ -46,7 +46,7 @@ func New() *Screen {
 	s := &Screen{table: ui.NewTable(
 		ui.Column{Title: "group", Min: 20, Max: 40, Fill: true, Whole: true},
 		ui.Column{Title: "type", Min: 7, Priority: 6},
-		ui.Column{Title: "state", Min: wording.StateWidth, Watch: true},
+		ui.Column{Title: "state", Min: wording.StateWidth, Watch: true, HasWords: true},
 		ui.Column{Title: "members", Right: true, Watch: true, Priority: 3},
 		ui.Column{Title: "partitions", Right: true, Priority: 5},
 		ui.Column{Title: "lag", Right: true, Min: 8},

@@ -159,7 +159,8 @@ func (s *Screen) take(l *inspect.List) {
 func columns(from []inspect.Column) []ui.Column {
 	all := make([]ui.Column, len(from))
 	for i, c := range from {
-		all[i] = ui.Column{Title: c.Title, Right: c.Right, Min: ui.Width(c.Title), Max: c.Max, Fill: c.Fill, Priority: c.Priority}
+		least := max(c.Min, ui.Width(c.Title))
+		all[i] = ui.Column{Title: c.Title, Right: c.Right, Min: least, Max: c.Max, Fill: c.Fill, Priority: c.Priority}
 	}
 	return all
 }

@@ -113,7 +113,7 @@ func led(s *admin.Snapshot, broker int32, n int) (rows []ui.Row, total int) {
 		leads, in := part(t, broker)
 		rows = append(rows, ui.Row{Cells: []ui.Cell{
 			{Text: t.Name},
-			{Text: human.Count(int64(leads))},
+			{Text: human.Count(int64(leads)) + " of " + human.Count(int64(len(t.Partitions)))},
 			{Text: human.Rate(in), Role: themes.Dim},
 		}})
 	}

@@ -261,10 +261,14 @@ func describeNoFindings(d *contract.Data) string {
 		return "Problems: not checked yet"
 	}
 
-	if d.Health.Impaired() {
-		return "No other problems found"
+	const maxReason = 48
+	switch why := ui.Clean(d.Health.Why); {
+	case !d.Health.Impaired():
+		return "No problems found"
+	case ui.Width(why) <= maxReason:
+		return why + ". No other problems found"
 	}
-	return "No problems found"
+	return "No other problems found"
 }
 
 // wanted is [list.wanted] with the line about the health.

@@ -137,6 +137,7 @@ func timeOf(d contract.Data, at time.Time) string { return d.Local(at).Format(ti
 func describeReplication(d *contract.Data) ui.Line {
 	switch {
 	case d.Snapshot == nil || d.Snapshot.Problem != "" || d.Health.Level == admin.Unjudged:
+	case slices.ContainsFunc(d.Troubles, func(t admin.Trouble) bool { return t.IsPassing }): // the ISRs have not shrunk yet
 	case d.Health.UnderReplicated > 0:
 		return ui.Styled(themes.Warn, human.Count(int64(d.Health.UnderReplicated))+" under-replicated")
 	case d.Health.Level == admin.Healthy && len(d.Troubles) == 0 && d.Snapshot.PartitionCount() > 0:

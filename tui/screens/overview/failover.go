@@ -48,7 +48,7 @@ func (s *Screen) drawFailover(f contract.Frame) string {
 		c.Meaning = append(ui.Styled(themes.Dim, "(at this step) "), c.Meaning...)
 	}
 	if len(pane.Footer) == 0 && f.Story != nil && f.Story.Answer.HasOutage() {
-		pane.Footer = ui.Styled(themes.Faint, "outages are those of writes with acks=all")
+		pane.Footer = ui.Styled(themes.Faint, "measured for writes with acks=all")
 	}
 	lines := c.Lines(f.Width-ui.Margin, f.Height-ui.Border)
 	return f.Area().Clickable(pane.Lines(f.Area(), lines...), func() []ui.Request {

@@ -24,7 +24,7 @@ func newGroups() list {
 		ui.Column{Priority: 2},              // trend
 		ui.Column{Right: true, Min: 4},      // lag
 		ui.Column{Right: true, Priority: 3}, // lag in time
-		ui.Column{Fill: true, Whole: true},
+		ui.Column{Fill: true, Whole: true, HasWords: true},
 	)}
 }
 

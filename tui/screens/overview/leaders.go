@@ -56,7 +56,7 @@ func countLeaders(d *contract.Data) leadersByBroker {
 		by.add(m.present, 0, n)
 	}
 	for id, l := range by {
-		l.hidesChange = d.Predicted == nil && len(d.Story.Together) > 1
+		l.hidesChange = d.HasSeveralFaults()
 		by[id] = l
 	}
 	return by

@@ -177,3 +177,18 @@ func TestAClientThatWaitsIsNotGreen(t *testing.T) {
 		}
 	}
 }
+
+func TestALongNameOfAGroupIsCutBeforeItsState(t *testing.T) {
+	d := uitest.Healthy()
+	g := &d.Snapshot.Groups[0]
+	g.ID = "billing.invoices.europe"
+	for want, trend := range map[string]admin.Trend{
+		"open txn":       {Over: time.Minute, Still: time.Minute, Blocked: true},
+		"commits rarely": {Over: time.Minute, Still: time.Minute, Longest: time.Minute},
+	} {
+		g.Trend = trend
+		if screen := draw(d, 80, 22); !strings.Contains(screen, want) {
+			t.Errorf("%q is cut:\n%s", want, screen)
+		}
+	}
+}

@@ -37,7 +37,7 @@ var _ interface {
 func New(only string) *Screen {
 	s := &Screen{only: only, table: ui.NewTable(
 		ui.Column{Title: "partition", Min: 12, Max: 40},
-		ui.Column{Title: "state"},
+		ui.Column{Title: "state", HasWords: true},
 		ui.Column{Title: "since", Priority: 3},
 		ui.Column{Title: "leader", Priority: 2},
 		ui.Column{Title: "replicas", Priority: 4},

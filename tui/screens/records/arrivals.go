@@ -2,8 +2,10 @@ package records
 
 import (
 	"maps"
+	"slices"
 	"time"
 
+	"kdrill/admin"
 	"kdrill/admin/records"
 )
 
@@ -20,6 +22,9 @@ type arrivals struct {
 	since   time.Time // when the tail began to read new records
 	latest  time.Time // of the last batch
 	leftAt  time.Time // when a search has interrupted a tail that followed
+
+	countedAt time.Time   // of the last batch with new records
+	gaps      []admin.Gap // in which the tail read existing records instead
 }
 
 type arrivalCell struct {
@@ -27,16 +32,20 @@ type arrivalCell struct {
 	counts map[int32]int64
 }
 
-// add counts a batch. Existing records begin the count again, because their arrival was not observed.
-// A short search is no such gap.
+// add counts a batch. Existing records leave a gap, because no arrival was observed while they were read. A short search leaves none.
 func (a *arrivals) add(b *records.Batch, areNew bool) {
 	before := a.reached
 	a.reached = maps.Clone(b.To)
 	a.latest = b.At
 	const shortSearch = 3 * time.Second
-	if !areNew && b.At.Sub(a.leftAt) > shortSearch {
-		a.cells = nil
+	switch {
+	case areNew:
+		a.countedAt = b.At
+	case a.countedAt.IsZero():
 		a.since = b.At
+	case b.At.Sub(a.leftAt) > shortSearch:
+		isOutdated := func(g admin.Gap) bool { return g.From.Equal(a.countedAt) || b.At.Sub(g.To) > maxCells*cellTime }
+		a.gaps = append(slices.DeleteFunc(a.gaps, isOutdated), admin.Gap{From: a.countedAt, To: b.At})
 	}
 	if !areNew {
 		return
@@ -57,11 +66,16 @@ func (a *arrivals) cell(from time.Time) arrivalCell {
 	return a.cells[len(a.cells)-1]
 }
 
-// sums returns the arrivals of some partitions in n cells. Cells before the count began are negative.
+// sums returns the arrivals of some partitions in n cells. Cells that were not observed are negative.
 func (a *arrivals) sums(partitions []int32, from time.Time, n int) []float64 {
 	sums := make([]float64, n)
-	for x := 0; x < n && (a.since.IsZero() || from.Add(time.Duration(x+1)*cellTime).Before(a.since)); x++ {
-		sums[x] = -1
+	for x := range sums {
+		begin := from.Add(time.Duration(x) * cellTime)
+		end := begin.Add(cellTime)
+		covers := func(g admin.Gap) bool { return g.From.Before(begin) && end.Before(g.To) }
+		if a.since.IsZero() || end.Before(a.since) || slices.ContainsFunc(a.gaps, covers) {
+			sums[x] = -1
+		}
 	}
 	for _, c := range a.cells {
 		x := int(c.from.Sub(from) / cellTime)

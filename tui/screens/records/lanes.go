@@ -25,6 +25,7 @@ type laneState struct {
 	leader, former int32
 	condition      admin.Condition
 	inSync, of     int
+	hidesFormer    bool // after several faults, it need not be the previous leader
 	isMixed        bool // the lane has all partitions that found no room
 }
 
@@ -41,6 +42,7 @@ func (s *Screen) lanes(rows int) (all []lane) {
 		p := &partitions[i]
 		state := laneState{condition: s.data.Snapshot.StateOf(topic, p).Condition, inSync: len(p.ISR), of: len(p.Replicas)}
 		state.former, state.leader = s.data.Leaders(topic, p)
+		state.hidesFormer = s.data.HasSeveralFaults()
 		at, exists := index[state]
 		if !exists || len(partitions) <= rows {
 			at = len(all)
@@ -94,7 +96,7 @@ func (l lane) remark() ui.Line {
 		return ui.Styled(themes.Bad, "below min ISR")
 	case l.condition == admin.AwaitsFollower:
 		return ui.Styled(themes.Warn, "awaits ISR shrink")
-	case l.leader != l.former && l.former >= 0:
+	case l.leader != l.former && l.former >= 0 && !l.hidesFormer:
 		return ui.Styled(themes.Dim, "was "+admin.NodeName(l.former))
 	case l.inSync < l.of:
 		return ui.Styled(themes.Warn, human.Count(int64(l.inSync))+" of "+human.Count(int64(l.of))+" in sync")
@@ -167,7 +169,7 @@ func (s *Screen) drawArrivals(lanes []lane, from time.Time, cells int) (drawn []
 			}
 		}
 	}
-	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" writes blocked"))
+	return drawn, ui.Legend(drawn, ui.Line{stopped}.Dim(" no leader"), ui.Line{waits}.Dim(" acks=all writes blocked"))
 }
 
 // clampPeaks limits values to twice the usual one of the busiest lane, and returns that limit. Otherwise the backlog after an outage

@@ -165,7 +165,7 @@ func (s *Screen) list(f contract.Frame) (drawn string, hidden int) {
 
 	cursor := s.cursor()
 	g := s.arrange(f, rows)
-	lines := []string{s.titles(g, timeTitle(f, rows)).Render(f.Theme, f.Width)}
+	lines := []string{s.titles(g, rows, timeTitle(f, rows)).Render(f.Theme, f.Width)}
 	for _, l := range visible {
 		if l.row < 0 {
 			lines = append(lines, drawEvent(&f, l, f.Width).Render(f.Theme, f.Width))
@@ -254,7 +254,8 @@ func timeTitle(f contract.Frame, rows []*records.Record) string {
 // stateTitle stands above the words for lost records and transactions.
 const stateTitle = "state"
 
-func (s *Screen) titles(g grid, timeTitle string) ui.Line {
+// titles names the columns of some rows. If none of them has a field, their values stand where the fields would.
+func (s *Screen) titles(g grid, rows []*records.Record, timeTitle string) ui.Line {
 	line := g.begin(ui.Plain(" "), "p", "offset", timeTitle)
 	add := func(path, title string, width int, right bool) {
 		role := themes.Dim
@@ -269,6 +270,13 @@ func (s *Screen) titles(g grid, timeTitle string) ui.Line {
 	}
 	if g.transaction > 0 {
 		line = line.Dim(ui.Fit(stateTitle, g.transaction, false)).Gap(columnGap)
+	}
+	hasFields := func(r *records.Record) bool {
+		_, has := g.cells(s.fields(r))
+		return has || r.Value == nil
+	}
+	if !g.hasValue && len(rows) > 0 && !slices.ContainsFunc(rows, hasFields) {
+		return line.Dim("value")
 	}
 	for i, c := range g.columns {
 		add(c.path, c.heading, g.widths[i], c.isNumeric())

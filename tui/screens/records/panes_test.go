@@ -3,6 +3,7 @@ package records
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -274,5 +275,14 @@ func BenchmarkAKeyOnABusyTopic(b *testing.B) {
 		s.Update(next)
 		s.Keys()
 		s.View(f)
+	}
+}
+
+func TestPlainTextDoesNotStandBelowTheTitlesOfFields(t *testing.T) {
+	s := opened(batchOf(0, `{"sum":3,"to":"Al"}`))
+	shows(t, s, "sum  to")
+	s.Update(batchOf(1, slices.Repeat([]string{"plain text"}, 60)...))
+	if titles := lineWith(see(s, 100, 34), "offset"); !strings.Contains(titles, "value") || strings.Contains(titles, "sum") {
+		t.Errorf("the titles are %q", titles)
 	}
 }

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -14,15 +15,19 @@ func TestASearchFromTheEndIncludesTheRecordsOnTheScreen(t *testing.T) {
 	}
 }
 
-func TestAShortSearchKeepsTheArrivals(t *testing.T) {
+func TestASearchKeepsTheArrivalsAndOnlyALongOneLeavesAGap(t *testing.T) {
 	start := time.Unix(1000, 0)
-	for took, want := range map[time.Duration]int{cellTime: 1, time.Minute: 0} {
-		a := arrivals{reached: records.Place{0: 1}}
-		a.add(&records.Batch{Progress: records.Progress{To: records.Place{0: 5}}, At: start}, true)
+	batch := func(end int64, after time.Duration) *records.Batch {
+		return &records.Batch{Progress: records.Progress{To: records.Place{0: end}}, At: start.Add(after)}
+	}
+	for took, want := range map[time.Duration][]float64{2 * time.Second: {4, 0, 0}, 20 * time.Second: {4, -1, -1}} {
+		var a arrivals
+		a.add(batch(1, -time.Second), false)
+		a.add(batch(5, 0), true)
 		a.leftAt = start
-		a.add(&records.Batch{Progress: records.Progress{To: records.Place{0: 5}}, At: start.Add(took)}, false)
-		if len(a.cells) != want {
-			t.Errorf("after %s: %d cells, want %d", took, len(a.cells), want)
+		a.add(batch(5, took), false)
+		if got := a.sums([]int32{0}, start, 3); !slices.Equal(got, want) {
+			t.Errorf("after %s: %v, want %v", took, got, want)
 		}
 	}
 }

@@ -84,12 +84,15 @@ func (s *Screen) faultKeys() []ui.Key {
 	return s.faults.With(append([]ui.Key{report}, keys(f, none)...))
 }
 
+// ShowsAnswer implements contract.Answering.
+func (s *Screen) ShowsAnswer() bool { return len(s.all) > 0 }
+
 // wholeAnswer returns the answer to the selected fault. It always has the same number of lines, so that the panes stay in place.
 func (s *Screen) wholeAnswer(width int) []ui.Line {
 	const maxLines = 3
 	wrap := func(f *history.Fault) []ui.Line {
 		when := ui.Styled(themes.Dim, f.Began(s.data.Local(s.data.Now))+" ")
-		return when.Strong(f.What+"  ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
+		return when.Strong(f.What+": ").Add(look(f.State), cmp.Or(f.Answer, f.Recovery)).WrapInto(width, maxLines)
 	}
 
 	height := 1

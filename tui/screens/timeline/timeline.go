@@ -34,6 +34,7 @@ var _ interface {
 	contract.Selector
 	contract.Rawer
 	contract.Visited
+	contract.Answering
 } = (*Screen)(nil)
 
 // New returns the screen.

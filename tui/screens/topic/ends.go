@@ -227,13 +227,16 @@ func (s *Screen) endLines(d *contract.Data, p *admin.Partition, width int) []ui.
 
 // warning returns why a partition takes no writes, or else its latest loss of records. It is nil for a sound partition.
 func (s *Screen) warning(p *admin.Partition) ui.Line {
+	isRefusing := s.data.Snapshot.StateOf(s.topic(), p).Condition == admin.TooFewInSync
 	switch first := s.data.Snapshot.Awaits(p); {
 	case s.data.Snapshot.Problem != "":
 	case p.Offline() && first >= 0:
 		return ui.Styled(themes.Bad, "No leader: start "+admin.NodeName(first)+" first.")
 	case p.Offline():
 		return ui.Styled(themes.Bad, "No leader: clients can neither write nor read.")
-	case s.topic().ISRShortfall(p) != "":
+	case isRefusing && p.End < 0: // KIP-207: its high watermark cannot reach the start of its epoch
+		return ui.Styled(themes.Bad, "Below min ISR: acks=all fails, and the new leader reports no end offset.")
+	case isRefusing:
 		return ui.Styled(themes.Bad, "Below min ISR: writes with acks=all fail.")
 	}
 	name := s.at(p).String()

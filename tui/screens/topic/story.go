@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"kdrill/admin"
+	"kdrill/internal/human"
 	"kdrill/themes"
 	"kdrill/tui/contract"
 	"kdrill/tui/shared/failover"
@@ -63,10 +64,12 @@ func (s *Screen) describeState(p *admin.Partition) ui.Line {
 	}
 
 	out := admin.NodeName(p.Out()[0]) + " has left the ISR."
-	switch s.data.Replica(t, p, p.Out()[0]) {
-	case contract.Paused:
+	switch replica := s.data.Replica(t, p, p.Out()[0]); {
+	case len(p.Out()) > 1:
+		out = human.Plural(len(p.Out()), "replica") + " are out of sync."
+	case replica == contract.Paused:
 		out = "The leader has dropped " + admin.NodeName(p.Out()[0]) + " from the ISR."
-	case contract.CatchingUp:
+	case replica == contract.CatchingUp:
 		out = admin.NodeName(p.Out()[0]) + " is catching up."
 	}
 	return ui.Styled(themes.Warn, s.describeWorking(p)).Text(" " + out + " " + failover.NextFailure(len(p.ISR), t.Needs(p)))

@@ -69,7 +69,8 @@ func (s *Screen) drawTab(f contract.Frame) string {
 	pane := ui.Pane{Focused: true}
 	pane.Title, pane.Note = s.Title(f)
 	if t := s.topic(); t != nil {
-		pane.Footer = s.sums(t, f.Width-ui.Margin-1)
+		more := s.describeHidden(f.Height - ui.Border - 1)
+		pane.Footer = append(more, s.sums(t, f.Width-ui.Margin-1-more.Width())...)
 		if s.tab == onConfigs && s.err == nil {
 			return panes.List{Pane: pane, Table: &s.configs, Detail: s.meaning, Reserved: 6}.Draw(f)
 		}
@@ -89,6 +90,14 @@ func (s *Screen) drawTable(f contract.Frame) string {
 		return s.partitions.ViewAs(f.Area(), s.rows(&f.Data, s.topic()))
 	}
 	return s.table().View(f.Area())
+}
+
+// describeHidden counts the partitions that find no room in some rows.
+func (s *Screen) describeHidden(rows int) ui.Line {
+	if shown, _ := s.partitions.Counts(); s.tab == onPartitions && shown > rows {
+		return ui.Styled(themes.Faint, human.More(shown-rows, "")).Gap(3)
+	}
+	return nil
 }
 
 func (s *Screen) sums(t *admin.Topic, width int) ui.Line {

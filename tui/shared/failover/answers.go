@@ -251,7 +251,12 @@ func fitAnswer(a Answer, width int) (first, rest ui.Line, isSplit bool) {
 			forms = append(forms, ui.Styled(role, ui.Clean(form)))
 		}
 		first = ui.FirstFitting(width, forms...)
-		left = slices.DeleteFunc(append([]string{a.Words.Reason}, left...), func(text string) bool { return text == "" })
+		switch {
+		case a.Words.Reason != "" && len(left) > 0: // it must not seem to explain the notes
+			left = append([]string{"cause: " + a.Words.Reason}, left...)
+		case a.Words.Reason != "":
+			left = []string{a.Words.Reason}
+		}
 	}
 	rest = ui.Styled(themes.Dim, strings.Join(left, "; "))
 	if outlook := a.outlookBeside(first, width); len(outlook) > 0 {

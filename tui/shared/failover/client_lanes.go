@@ -73,9 +73,13 @@ func (s *Story) foldClients(all []waits.Wait, now time.Duration) lane {
 			verb = "work"
 		}
 	}
+	noun := map[string]string{waits.Write: "writer", waits.Read: "reader"}[all[0].Does]
+	if noun == "" || slices.ContainsFunc(all, func(w waits.Wait) bool { return w.Does != all[0].Does }) {
+		noun = "client"
+	}
 	l.name = all[0].Client
 	if len(clients) > 1 {
-		l.name += " +" + human.Count(int64(len(clients)-1))
+		l.name = human.Plural(len(clients), noun)
 	}
 	if n := len(blocked); n > 0 {
 		l.key = stopped

@@ -144,11 +144,11 @@ func (s *Story) writeMarks(cells ui.Lane, a axis) {
 
 // legendsOf explains the strokes of [Story.nodesLane], the longest variant first.
 func (s *Story) legendsOf(rows []ui.Lane) []ui.Line {
-	away := ui.Line{down}.Dim(" down")
+	away := ui.Line{down}.Dim(" downtime")
 	if slices.ContainsFunc(s.Together, func(a recovery.Account) bool { return !isDownAfter(&a) }) {
-		away = ui.Line{down}.Dim(" fault active")
+		away = ui.Line{down}.Dim(" fault duration")
 	}
-	return []ui.Line{ui.Legend(rows, away, ui.Line{catching}.Dim(" catching up")), ui.Legend(rows, away)}
+	return []ui.Line{ui.Legend(rows, away, ui.Line{catching}.Dim(" catch-up")), ui.Legend(rows, away)}
 }
 
 func isDownAfter(a *recovery.Account) bool {

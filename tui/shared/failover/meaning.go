@@ -147,7 +147,7 @@ func margin(snap *admin.Snapshot) (verdict, reason string) {
 	}
 	reason = fmt.Sprintf("%s in sync, min ISR %d", human.Plural(inSync, "replica"), required)
 	if slices.ContainsFunc(snap.Topics, func(t *admin.Topic) bool { return !t.Internal && t.MinISR != required }) {
-		reason += " (" + weakest + ")"
+		reason += " in topic " + weakest
 	}
 	return "Writes work now:", reason + ". " + NextFailure(inSync, required)
 }
@@ -160,5 +160,5 @@ func NextFailure(inSync, required int) string {
 	case inSync <= required:
 		return "If one more replica fails, acks=all is refused."
 	}
-	return "One more replica can fail."
+	return "Writes survive one more failure."
 }

@@ -31,7 +31,7 @@ func (d *Departure) Answer(now time.Time) string {
 	case d.TakenAt.IsZero():
 		return "its " + partitions + " not yet reassigned"
 	case slices.Equal(d.Successors, []string{d.Name}):
-		return "it rejoined, and got its " + partitions + " back" + d.duration()
+		return "it rejoined with its " + partitions + d.duration()
 	case len(d.Successors) > 2:
 		return human.Plural(len(d.Successors), "member") + " took over its " + partitions + d.duration()
 	}

@@ -202,6 +202,18 @@ func isrChange(e *admin.Event) string {
 	return e.Note
 }
 
+// describeISRChanges names the broker if a single one has left all ISRs.
+func describeISRChanges(events []admin.Event) string {
+	dropped := func(e *admin.Event) string {
+		before, after := e.ISRs()
+		return admin.IDs(slices.DeleteFunc(before, func(id int32) bool { return slices.Contains(after, id) }))
+	}
+	if id := dropped(&events[0]); id != "" && admin.ParseBroker(id) >= 0 && distinct(events, dropped) == 1 {
+		return admin.NodeName(admin.ParseBroker(id)) + " left the ISR"
+	}
+	return isrChange(&events[0])
+}
+
 // ofNodes describes the same event of several nodes by the last one.
 func ofNodes(events []admin.Event) EventText {
 	last := events[len(events)-1]
@@ -259,7 +271,7 @@ func DescribeAll(events []admin.Event) EventText {
 	case admin.KindISR:
 		t.What = t.Note
 		if slices.ContainsFunc(events, func(e admin.Event) bool { return e.Note != events[0].Note }) {
-			t.What = isrChange(&events[0])
+			t.What = describeISRChanges(events)
 		}
 	case admin.KindOffline:
 		t.What = "offline, last leader " + former

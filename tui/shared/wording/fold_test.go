@@ -106,7 +106,7 @@ func TestTheEventsOfARackFoldIntoAFewLines(t *testing.T) {
 		}
 		events = append(events,
 			admin.Event{Kind: admin.KindLeader, Subject: name, Old: node, New: "broker-1", Fault: node},
-			admin.Event{Kind: admin.KindISR, Subject: name, Old: "1,2,20", New: "1,2", Note: node + " is out of sync", Fault: node})
+			admin.Event{Kind: admin.KindISR, Subject: name, Old: fmt.Sprint("1,2,", 20+i%10), New: "1,2", Note: node + " is out of sync", Fault: node})
 	}
 	var got []string
 	for _, run := range Fold(events, func(admin.Event) bool { return true }) {
@@ -119,6 +119,16 @@ func TestTheEventsOfARackFoldIntoAFewLines(t *testing.T) {
 		"1,000 partitions: replicas left the ISR", "active controller: broker-1",
 	}
 	if !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestFoldedISRChangesNameTheOnlyBrokerThatLeft(t *testing.T) {
+	events := []admin.Event{
+		{Kind: admin.KindISR, Subject: "orders/0", Old: "1,2,3", New: "2,3", Note: "broker-1 is out of sync"},
+		{Kind: admin.KindISR, Subject: "orders/1", Old: "2,1", New: "2"},
+	}
+	if got := DescribeAll(events).What; got != "broker-1 left the ISR" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -39,7 +39,7 @@ func ReaderColumns() []ui.Column {
 		{Title: "state", Min: StateWidth, Priority: 3, Watch: true},
 		{Title: "members", Right: true, Priority: 4},
 		{Title: "lag", Right: true, Min: 7},
-		{Title: "trend", Min: len(Measuring)},
+		{Title: "trend", Min: len(Measuring), HasWords: true},
 		{Title: "read rate", FormerTitle: "reading", Right: true, Priority: 1},
 	}
 }
@@ -89,6 +89,7 @@ func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 // ShortTrend is [Trend] for a narrow column.
 func ShortTrend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 	word, isWorse := t.Word(lag, perSecond)
+	word = strings.Replace(word, "transaction", "txn", 1)
 	return trendCell(t, lag, word, isWorse)
 }
 

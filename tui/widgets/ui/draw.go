@@ -140,17 +140,26 @@ func (t *Table) drop(widths []int) bool {
 // shrink makes the widest columns smaller.
 func (t *Table) shrink(widths []int, cells int) {
 	for ; cells > 0; cells-- {
-		widest := 0
-		for i := range widths {
-			if widths[i] > widths[widest] {
-				widest = i
-			}
+		widest := slices.Index(widths, slices.Max(widths))
+		if t.Columns[widest].HasWords {
+			widest = t.widestName(widths, widest)
 		}
 		if widths[widest] <= 1 {
 			return
 		}
 		widths[widest]--
 	}
+}
+
+// widestName returns the column of text that has the most cells beyond its least width, or else another one.
+func (t *Table) widestName(widths []int, other int) int {
+	widest, spare := other, 0
+	for i, c := range t.Columns {
+		if !c.HasWords && !c.Right && c.Min > 0 && widths[i]-c.Min > spare {
+			widest, spare = i, widths[i]-c.Min
+		}
+	}
+	return widest
 }
 
 func (t *Table) titles(columns spacing) Line {

@@ -62,6 +62,9 @@ func (m *Menu) Press(k tea.KeyPressMsg) (bool, []Request) {
 	}
 
 	name := Meant(k)
+	if _, isTaken := Find(m.Items, name); !isTaken { // as in a table
+		name = cmp.Or(map[string]string{"g": "home", "G": "end"}[name], name)
+	}
 	switch name {
 	case "esc", "q", "x":
 		return true, nil

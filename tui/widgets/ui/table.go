@@ -36,6 +36,8 @@ type Column struct {
 	HasChanges bool
 	// HasSentences shortens a long text by whole phrases, with [Shorten].
 	HasSentences bool
+	// HasWords marks a column with fixed words, such as a state. The names beside it are cut first, down to their least width.
+	HasWords bool
 }
 
 // Cell is one value.
