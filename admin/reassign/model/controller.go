@@ -299,7 +299,8 @@ func (c *Cluster) ReportDirs(id int32) {
 
 // Start lets a broker join again, with repaired directories. It has forgotten the directories for new replicas:
 // LogManager.preferredLogDirs is only in memory. The controller tries an election only in the partitions that it takes for offline:
-// PartitionStateMachine.triggerOnlinePartitionStateChange.
+// PartitionStateMachine.triggerOnlinePartitionStateChange. With ZooKeeper, it then ends the moves that an unclean election has
+// completed: KafkaController.maybeResumeReassignments.
 func (c *Cluster) Start(id int32) {
 	b := c.Broker(id)
 	if b.IsUp || b.IsRemoved {
@@ -318,6 +319,9 @@ func (c *Cluster) Start(id int32) {
 	for t, p := range c.Partitions {
 		if p.Leader < 0 && !p.isOverlooked {
 			c.apply(p, p.state(), t.AllowsUnclean)
+		}
+		if c.Version == ZooKeeper39 && p.Leader == id && c.isComplete(p.state()) {
+			c.apply(p, p.state(), false)
 		}
 	}
 }

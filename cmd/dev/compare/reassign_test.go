@@ -289,7 +289,7 @@ func (r *replay) round() {
 		case p.IsMoving() && chance.IntN(3) == 0, chance.IntN(20) == 0:
 			requests[p.TopicPartition] = nil
 		case !p.IsMoving() && chance.IntN(4) > 0:
-			if target := someReplicas(chance); !addsEligible(p, target) {
+			if target := someReplicas(chance); !addsEligible(p, target) && !r.awaitsFencing(t, p) {
 				requests[p.TopicPartition] = target
 				r.nameDirs(chance, p, target)
 			}
@@ -302,6 +302,12 @@ func (r *replay) round() {
 // because any further change of the partition clears that list once the ISR is large enough.
 func addsEligible(p *model.Partition, target []int32) bool {
 	return slices.ContainsFunc(model.Without(target, p.Replicas), func(id int32) bool { return slices.Contains(p.Eligible, id) })
+}
+
+// awaitsFencing reports whether a cancellation has put a stopped broker into the ISR. The result of a move then depends on whether that
+// broker's session has already expired, because Kafka 4 tries another unclean election at that moment.
+func (r *replay) awaitsFencing(t *model.Topic, p *model.Partition) bool {
+	return r.model.Version == model.KRaft44 && t.AllowsUnclean && p.Leader < 0 && len(p.ISR) > 0
 }
 
 // send gives the same requests to Apache and to the model, and compares the answers and the results.
