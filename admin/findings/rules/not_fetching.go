@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"kdrill/admin"
 	"kdrill/internal/human"
 	"kdrill/internal/shell"
@@ -18,12 +20,17 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		return
 	}
 
+	slowBothWays := findSlowBothWays(s)
 	var own, internal []string
 	var waiting Reach
 	var short shortage
 	for at, p := range s.Replicas(b.ID) {
+		if p.Leader == b.ID && slowBothWays[b.ID] != nil && hasStuckFollower(s, at.Topic, p) {
+			waiting.include(at.Topic, p)
+		}
+		blamesLeader := slowBothWays[p.Leader] != nil && slowBothWays[b.ID] == nil && !b.HasPauses()
 		isRelevant := p.Leader != b.ID && (b.HasPauses() || !p.Lacks(b.ID))
-		if !isRelevant || !s.IsNotFetching(at.Topic, p, b.ID) {
+		if blamesLeader || !isRelevant || !s.IsNotFetching(at.Topic, p, b.ID) {
 			continue
 		}
 
@@ -44,9 +51,44 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 			own = internal
 		}
 		f := describeNotFetching(b, human.Some(own, 2))
+		if followers := slowBothWays[b.ID]; followers != nil {
+			f.Evidence = append(f.Evidence, "It is also a leader from which "+s.NameBrokers(followers)+" cannot fetch.")
+			f.Advice = "Check its network."
+		}
 		describeRefusals(s, &f, &short)
 		out.add(f).Reach = waiting
 	}
+}
+
+// findSlowBothWays returns the brokers that explain the stuck followers of several others, with those followers. Such a broker does
+// not fetch either. Followers that are only stuck together may each have their own cause.
+func findSlowBothWays(s *admin.Snapshot) map[int32][]int32 {
+	stuck := map[link]bool{}
+	for _, c := range s.Comparisons {
+		p, exists := s.Partition(c.TopicPartition)
+		for i := 0; exists && i < len(p.ISR); i++ {
+			if isStuck(s, c.Topic, p, p.ISR[i]) {
+				stuck[link{leader: p.Leader, follower: p.ISR[i]}] = true
+			}
+		}
+	}
+
+	all := map[int32][]int32{}
+	for _, blamed := range findSuspects(stuck) {
+		if len(blamed.leaders) > 0 && len(blamed.followers) > 1 {
+			all[blamed.broker] = blamed.followers
+		}
+	}
+	return all
+}
+
+func isStuck(s *admin.Snapshot, topic string, p *admin.Partition, follower int32) bool {
+	b, isKnown := s.Broker(follower)
+	return isKnown && follower != p.Leader && b.Serves() && !b.HasPauses() && s.IsNotFetching(topic, p, follower)
+}
+
+func hasStuckFollower(s *admin.Snapshot, topic string, p *admin.Partition) bool {
+	return slices.ContainsFunc(p.ISR, func(id int32) bool { return isStuck(s, topic, p, id) })
 }
 
 func describeNotFetching(b *admin.Broker, partitions string) admin.Finding {

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -78,5 +79,41 @@ func TestAPausedFollowerOutsideOfTheISRShowsNoBrokenLink(t *testing.T) {
 	findOutOfSync(&paused, s.Without(admin.Missing{ID: 2, Broker: true, IsNotFetching: true}))
 	if len(stuck.Signals) == 0 || len(paused.Signals) > 0 {
 		t.Errorf("got %+v without a pause, and %+v with one", stuck.Signals, paused.Signals)
+	}
+}
+
+func TestABrokerThatIsSlowBothWaysHasTheOnlyFinding(t *testing.T) {
+	for name, tt := range map[string]struct {
+		stuck map[int32][]int32 // the followers of each leader
+		want  []string
+	}{
+		"its network":     {map[int32][]int32{1: {3}, 2: {3}, 3: {1, 2}}, []string{"broker-3 stops 3"}},
+		"both followers":  {map[int32][]int32{3: {1, 2}}, []string{"broker-1 stops 1", "broker-2 stops 1"}},
+		"one of each way": {map[int32][]int32{1: {3}, 3: {1}}, []string{"broker-1 stops 1", "broker-3 stops 1"}},
+	} {
+		s := &admin.Snapshot{At: time.Unix(1000, 0), Controller: 1, Topics: []*admin.Topic{{Name: "pay", MinISR: 1}}}
+		all := []int32{1, 2, 3}
+		for _, id := range all {
+			s.Brokers = append(s.Brokers, admin.Broker{ID: id, Registered: true, Answered: s.At})
+			p := admin.Partition{ID: id - 1, Leader: id, Replicas: all, ISR: all, IsStalled: tt.stuck[id] != nil}
+			s.Topics[0].Partitions = append(s.Topics[0].Partitions, p)
+			c := admin.ReplicaComparison{TopicPartition: admin.TopicPartition{Topic: "pay", Partition: p.ID}, At: s.At, Leader: id, LeaderEnd: 90}
+			for _, follower := range tt.stuck[id] {
+				c.Followers = append(c.Followers, admin.FollowerEnd{Broker: follower, End: 10, BehindSince: s.At.Add(-5 * time.Second), WasInISR: true})
+			}
+			s.Comparisons = append(s.Comparisons, c)
+		}
+
+		var out Report
+		for i := range s.Brokers {
+			findNotFetching(&out, s, &s.Brokers[i])
+		}
+		var got []string
+		for _, signal := range out.Signals {
+			got = append(got, fmt.Sprint(signal.Subject, " stops ", len(signal.Reach.Partitions)))
+		}
+		if !slices.Equal(got, tt.want) {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
 	}
 }
