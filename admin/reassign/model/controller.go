@@ -193,7 +193,8 @@ func (p *Partition) hasWholeCopy() bool {
 
 // elect keeps a leader that can stay. Otherwise it chooses the first online replica that is in sync, or eligible while the ISR is empty.
 // An unclean election takes any: PartitionLeaderElectionAlgorithms.offlinePartitionLeaderElection, and
-// PartitionChangeBuilder.electAnyLeader.
+// PartitionChangeBuilder.electAnyLeader. With ZooKeeper, a running member of the ISR prevents that, even if it is no replica any more:
+// ZkPartitionStateMachine.collectUncleanLeaderElectionState.
 func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
 	isOnline := func(id int32) bool { return c.IsOnline(p, id) }
 	canLead := func(id int32) bool {
@@ -203,7 +204,8 @@ func (c *Cluster) elect(p *Partition, allowsUnclean bool) {
 		return
 	}
 	i := slices.IndexFunc(p.Replicas, canLead)
-	if i < 0 && allowsUnclean {
+	isPrevented := c.Version == ZooKeeper39 && slices.ContainsFunc(p.ISR, isOnline)
+	if i < 0 && allowsUnclean && !isPrevented {
 		if i = slices.IndexFunc(p.Replicas, isOnline); i >= 0 {
 			p.Eligible = nil
 		}
