@@ -186,7 +186,8 @@ func TestWritesWaitBeforeTheyAreRefused(t *testing.T) {
 	s = s.Without(Missing{ID: 3, Broker: true})
 	topic, p := s.Topics[0], partition(s, 0)
 
-	if now, later := s.StateOf(topic, p), s.States().AfterShrink(topic, p); now.Condition != AwaitsFollower || later.Condition != TooFewInSync {
+	now, later := s.StateOf(topic, p), s.States().AfterShrink(topic, p)
+	if now.Condition != AwaitsFollower || later.Condition != TooFewInSync {
 		t.Errorf("%s, and after the shrink %s", now.Condition, later.Condition)
 	}
 	if h := Check(s); h.Level != Broken || h.Why != "1 partition waits for a follower's ack" {

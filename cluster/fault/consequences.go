@@ -30,7 +30,8 @@ func consequences(f Fault, extent cluster.Extent, nodes []cluster.NodeStatus, s 
 	case slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role == cluster.Relaying }):
 		return []Fact{{"", "The nodes cannot reach each other until it runs again.", Warn}}
 	case len(running) == 1 && running[0].Role == cluster.Registry:
-		return []Fact{{"", "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working.", Warn}}
+		const text = "Applications cannot register or fetch schemas until it runs again. Schemas that they have cached keep working."
+		return []Fact{{"", text, Warn}}
 	case !slices.ContainsFunc(running, func(n cluster.NodeStatus) bool { return n.Role.Member() }):
 		return append(silenced(f, running, s), Fact{"", "The brokers are not affected.", Plain})
 	case s == nil || s.Problem != "":
@@ -108,7 +109,8 @@ func inTurn(nodes []cluster.NodeStatus, s *admin.Snapshot) (facts []Fact) {
 	}
 	const most = 3
 	for _, r := range s.Risks() {
-		restarted := slices.ContainsFunc(nodes, func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker && n.ID == int(r.Brokers[0]) })
+		isAtRisk := func(n cluster.NodeStatus) bool { return n.Role == cluster.Broker && n.ID == int(r.Brokers[0]) }
+		restarted := slices.ContainsFunc(nodes, isAtRisk)
 		if r.Rack == "" && restarted && r.Harms() && len(s.Needed(r.Brokers[0], nil)) == 0 {
 			facts = append(facts, Fact{r.String(), fmt.Sprintf("while it is stopped, %s, such as %s", r.Harm(), r.Worst), Warn})
 		}
@@ -149,8 +151,8 @@ func leaders(b admin.Blast) []Fact {
 	return facts
 }
 
-// clients describes how long the cluster needs, and how much longer clients wait. A write with acks=all waits for every replica in the ISR, also for
-// one that only follows, until the cluster has noticed that the node is missing.
+// clients describes how long the cluster needs, and how much longer clients wait. A write with acks=all waits for every replica in the
+// ISR, also for one that only follows, until the cluster has noticed that the node is missing.
 func clients(f Fault, nodes []cluster.NodeStatus, b admin.Blast) (facts []Fact) {
 	isControlled := f.Verb == cluster.Stop || f.Verb == cluster.Restart
 	if isControlled && b.Failover.State == admin.FailoverWorks && len(b.Loses) > 0 {

@@ -25,9 +25,6 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 	var waiting Reach
 	var short shortage
 	for at, p := range s.Replicas(b.ID) {
-		if p.Leader == b.ID && slowBothWays[b.ID] != nil && hasStuckFollower(s, at.Topic, p) {
-			waiting.include(at.Topic, p)
-		}
 		blamesLeader := slowBothWays[p.Leader] != nil && slowBothWays[b.ID] == nil && !b.HasPauses()
 		isRelevant := p.Leader != b.ID && (b.HasPauses() || !p.Lacks(b.ID))
 		if blamesLeader || !isRelevant || !s.IsNotFetching(at.Topic, p, b.ID) {
@@ -54,6 +51,7 @@ func findNotFetching(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		if followers := slowBothWays[b.ID]; followers != nil {
 			f.Evidence = append(f.Evidence, "It is also a leader from which "+s.NameBrokers(followers)+" cannot fetch.")
 			f.Advice = "Check its network."
+			includeLed(&waiting, s, b.ID)
 		}
 		describeRefusals(s, &f, &short)
 		out.add(f).Reach = waiting
@@ -87,8 +85,13 @@ func isStuck(s *admin.Snapshot, topic string, p *admin.Partition, follower int32
 	return isKnown && follower != p.Leader && b.Serves() && !b.HasPauses() && s.IsNotFetching(topic, p, follower)
 }
 
-func hasStuckFollower(s *admin.Snapshot, topic string, p *admin.Partition) bool {
-	return slices.ContainsFunc(p.ISR, func(id int32) bool { return isStuck(s, topic, p, id) })
+// includeLed adds the partitions in which a leader waits for a stuck follower.
+func includeLed(waiting *Reach, s *admin.Snapshot, leader int32) {
+	for at, p := range s.Replicas(leader) {
+		if p.Leader == leader && slices.ContainsFunc(p.ISR, func(id int32) bool { return isStuck(s, at.Topic, p, id) }) {
+			waiting.include(at.Topic, p)
+		}
+	}
 }
 
 func describeNotFetching(b *admin.Broker, partitions string) admin.Finding {

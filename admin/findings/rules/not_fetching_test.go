@@ -97,9 +97,11 @@ func TestABrokerThatIsSlowBothWaysHasTheOnlyFinding(t *testing.T) {
 			s.Brokers = append(s.Brokers, admin.Broker{ID: id, Registered: true, Answered: s.At})
 			p := admin.Partition{ID: id - 1, Leader: id, Replicas: all, ISR: all, IsStalled: tt.stuck[id] != nil}
 			s.Topics[0].Partitions = append(s.Topics[0].Partitions, p)
-			c := admin.ReplicaComparison{TopicPartition: admin.TopicPartition{Topic: "pay", Partition: p.ID}, At: s.At, Leader: id, LeaderEnd: 90}
+			at := admin.TopicPartition{Topic: "pay", Partition: p.ID}
+			c := admin.ReplicaComparison{TopicPartition: at, At: s.At, Leader: id, LeaderEnd: 90}
 			for _, follower := range tt.stuck[id] {
-				c.Followers = append(c.Followers, admin.FollowerEnd{Broker: follower, End: 10, BehindSince: s.At.Add(-5 * time.Second), WasInISR: true})
+				end := admin.FollowerEnd{Broker: follower, End: 10, BehindSince: s.At.Add(-5 * time.Second), WasInISR: true}
+				c.Followers = append(c.Followers, end)
 			}
 			s.Comparisons = append(s.Comparisons, c)
 		}

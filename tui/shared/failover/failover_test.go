@@ -33,7 +33,9 @@ func TestFoldedClientsCountBlockedWritersAndReaders(t *testing.T) {
 }
 
 func TestFoldedClientsAreNamedByWhatTheyDo(t *testing.T) {
-	all := []waits.Wait{{Client: "billing", Does: waits.Write}, {Client: "checkout", Does: waits.Write}, {Client: "mailer", Does: waits.Read}}
+	all := []waits.Wait{
+		{Client: "billing", Does: waits.Write}, {Client: "checkout", Does: waits.Write}, {Client: "mailer", Does: waits.Read},
+	}
 	for n, want := range []string{"billing", "2 writers", "3 clients"} {
 		if got := new(Story).foldClients(all[:n+1], time.Second).name; got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -52,10 +52,12 @@ func TestFoldJoinsWhatHappensToManyPartitionsAtOnce(t *testing.T) {
 			join(many(4, admin.KindLeader, "a", "broker-2", "", 0), many(4, admin.KindLeader, admin.OffsetsTopic, "broker-2", "", 0)),
 			all, "[4 4]",
 		},
-		"a slow broker":              {unsteadily(6, time.Second), all, "[6]"},
-		"all answer again":           {append(unsteadily(1, 0), slices.Repeat(unsteadily(2, 0)[1:], 5)...), all, "[1 1 1 1 1 1]"},
-		"a seldom slow broker":       {unsteadily(4, time.Hour), all, "[1 1 1 1]"},
-		"what is hidden is left out": {many(6, admin.KindLeader, "a", "broker-2", "", 0), func(e admin.Event) bool { return e.Subject > "a/1" }, "[4]"},
+		"a slow broker":        {unsteadily(6, time.Second), all, "[6]"},
+		"all answer again":     {append(unsteadily(1, 0), slices.Repeat(unsteadily(2, 0)[1:], 5)...), all, "[1 1 1 1 1 1]"},
+		"a seldom slow broker": {unsteadily(4, time.Hour), all, "[1 1 1 1]"},
+		"what is hidden is left out": {
+			many(6, admin.KindLeader, "a", "broker-2", "", 0), func(e admin.Event) bool { return e.Subject > "a/1" }, "[4]",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			lengths := []int{}
@@ -74,7 +76,8 @@ func unsteadily(n int, every time.Duration) (events []admin.Event) {
 	at := time.Date(2026, 3, 14, 12, 0, 0, 0, time.UTC)
 	for i := range n {
 		note := []string{"did not answer within 900 ms", admin.AnswersAgain}[i%2]
-		events = append(events, admin.Event{At: at.Add(time.Duration(i) * every), Kind: admin.KindObserver, Subject: fmt.Sprintf("broker-%d", 2+i/4), Note: note})
+		subject := fmt.Sprintf("broker-%d", 2+i/4)
+		events = append(events, admin.Event{At: at.Add(time.Duration(i) * every), Kind: admin.KindObserver, Subject: subject, Note: note})
 	}
 	return events
 }
@@ -104,9 +107,10 @@ func TestTheEventsOfARackFoldIntoAFewLines(t *testing.T) {
 		if i == 500 {
 			events = append(events, admin.Event{Kind: admin.KindController, Subject: "controller", New: "broker-1"})
 		}
+		isr := fmt.Sprint("1,2,", 20+i%10)
 		events = append(events,
 			admin.Event{Kind: admin.KindLeader, Subject: name, Old: node, New: "broker-1", Fault: node},
-			admin.Event{Kind: admin.KindISR, Subject: name, Old: fmt.Sprint("1,2,", 20+i%10), New: "1,2", Note: node + " is out of sync", Fault: node})
+			admin.Event{Kind: admin.KindISR, Subject: name, Old: isr, New: "1,2", Note: node + " is out of sync", Fault: node})
 	}
 	var got []string
 	for _, run := range Fold(events, func(admin.Event) bool { return true }) {
