@@ -32,7 +32,7 @@ func reassignInModel(t *testing.T, c *model.Cluster, p *model.Partition, target 
 	}
 }
 
-func TestAfterItsLeaderIsCancelledAPartitionWaitsForTheNextFailure(t *testing.T) {
+func TestAfterItsLeaderIsCancelledAPartitionWaitsUntilThatBrokerFails(t *testing.T) {
 	tell(t, model.ZooKeeper39, 4, func(s story) {
 		topic := s.topic("ledger", 1, on(2, 3))
 		topic.AllowsUnclean = true
@@ -43,8 +43,13 @@ func TestAfterItsLeaderIsCancelledAPartitionWaitsForTheNextFailure(t *testing.T)
 		}
 		s.cluster.Kill(1)
 		s.cluster.Drop(1)
-		if p.Leader != 2 {
+		if p.Leader >= 0 {
 			s.t.Errorf("after the failure of another broker: leader %d, ISR %v", p.Leader, p.ISR)
+		}
+		s.cluster.Kill(4)
+		s.cluster.Drop(4)
+		if p.Leader != 2 {
+			s.t.Errorf("after the failure of the cancelled leader: leader %d, ISR %v", p.Leader, p.ISR)
 		}
 	})
 }
