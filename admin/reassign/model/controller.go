@@ -339,3 +339,6 @@ func (c *Cluster) Remove(id int32) {
 		}
 	}
 }
+
+// AwaitsChange reports whether only another change of a partition is needed to end its move, as after an unclean election in KRaft mode.
+func (c *Cluster) AwaitsChange(p *Partition) bool { return p.Leader >= 0 && c.isComplete(p.state()) }

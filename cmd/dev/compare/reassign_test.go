@@ -257,11 +257,39 @@ func (r *replay) steer(step string) {
 	for _, p := range r.model.Partitions {
 		r.note(p.TopicPartition, step)
 	}
+	r.endElectedMoves()
 	r.compare()
 	if requests := r.planned[step]; requests != nil {
 		r.send(requests)
 	}
 	r.t.Log(step, "agrees")
+}
+
+// endElectedMoves repeats the moves that an unclean election has completed, which ends them. Until then, Apache's state depends on a
+// race: a broker that starts reports the directory of a new replica, and that change ends the move only if it follows the election.
+func (r *replay) endElectedMoves() {
+	if r.model.Version == model.ZooKeeper39 {
+		return
+	}
+	targets := map[admin.TopicPartition][]int32{}
+	for _, p := range r.model.Partitions {
+		if r.model.AwaitsChange(p) {
+			targets[p.TopicPartition] = model.Without(p.Replicas, p.Removing)
+		}
+	}
+	if len(targets) == 0 {
+		return
+	}
+
+	eventually(r.t, "the elections are over", func() bool {
+		s, err := r.apache.Snapshot(r.t.Context(), admin.Interest{EachBroker: true})
+		return err == nil && !slices.ContainsFunc(slices.Collect(maps.Keys(targets)), func(at admin.TopicPartition) bool {
+			p, exists := s.Partition(at)
+			return !exists || p.Offline()
+		})
+	})
+	r.counts["ended after an election"] += len(targets)
+	r.send(targets)
 }
 
 func (r *replay) cordon(broker int32) {
