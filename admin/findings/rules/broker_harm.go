@@ -17,6 +17,7 @@ type brokerHarm struct {
 	doubtful       int // see [admin.Snapshot.MayRefuseWrites]
 	unconfirmed    int // not known to work, for any reason
 	example        admin.TopicPartition
+	alsoDown       []int32 // the other brokers that all failing partitions lack
 }
 
 func newBrokerHarm() brokerHarm {
@@ -60,6 +61,7 @@ func (h *brokerHarm) count(s *admin.Snapshot, t *admin.Topic, p *admin.Partition
 	isStopped := state.Condition.Fails() && !state.IsPassing
 	switch {
 	case p.Offline() && state.Condition.Fails(), isOut && isStopped:
+		h.noteOthers(s, p, broker)
 		h.failing[state.Condition]++
 		if t.Internal {
 			h.internal[state.Condition]++
@@ -77,15 +79,41 @@ func (h *brokerHarm) count(s *admin.Snapshot, t *admin.Topic, p *admin.Partition
 	h.include(t.Name, p)
 }
 
+func (h *brokerHarm) noteOthers(s *admin.Snapshot, p *admin.Partition, broker int32) {
+	if len(h.failing) == 0 {
+		h.alsoDown = slices.Sorted(slices.Values(p.Replicas))
+	}
+	h.alsoDown = slices.DeleteFunc(h.alsoDown, func(id int32) bool {
+		b, isListed := s.Broker(id)
+		return id == broker || isListed && b.Registered || !slices.Contains(p.Replicas, id)
+	})
+}
+
+// describeOthers shows that the findings of several brokers count the same partitions.
+func (h *brokerHarm) describeOthers() string {
+	if len(h.alsoDown) == 0 {
+		return ""
+	}
+	names := make([]string, len(h.alsoDown))
+	for i, id := range h.alsoDown {
+		names[i] = admin.NodeName(id)
+	}
+	return "; also missing there: " + human.And(names)
+}
+
 // describe adds the affected partitions and groups to a finding.
 func (h *brokerHarm) describe(s *admin.Snapshot, f *admin.Finding) {
 	switch worst := slices.IndexFunc(admin.Conditions, func(c admin.Condition) bool { return h.failing[c] > 0 }); {
 	case h.failing[admin.Leaderless] > 0:
 		n, internal := h.apart(admin.Leaderless)
-		f.Summary += "; " + partitionsThat(n, "is offline", "are offline") + internal
+		f.Summary += "; " + partitionsThat(n, "is offline", "are offline") + internal + h.describeOthers()
 	case worst >= 0:
 		n, internal := h.apart(admin.Conditions[worst])
-		f.Summary += "; " + admin.Conditions[worst].Count(n) + internal
+		f.Summary += "; " + admin.Conditions[worst].Count(n)
+		if admin.Conditions[worst] == admin.TooFewInSync {
+			f.Summary += " with acks=all"
+		}
+		f.Summary += internal + h.describeOthers()
 	case h.doubtful > 0:
 		f.Summary += "; " + human.Plural(h.doubtful, "partition") + " may refuse writes"
 		f.Evidence = append(f.Evidence, describeUnreadMinISR(s))

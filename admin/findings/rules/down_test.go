@@ -32,3 +32,21 @@ func TestAnEarlierDeathIsNotBlamedForAnElection(t *testing.T) {
 		}
 	}
 }
+
+func TestTwoDeadBrokersNameEachOtherForTheSamePartitions(t *testing.T) {
+	shared := admin.Partition{Leader: 3, Replicas: []int32{1, 2, 3}, ISR: []int32{3}}
+	own := admin.Partition{ID: 1, Leader: 3, Replicas: []int32{1, 3}, ISR: []int32{3}}
+	s := &admin.Snapshot{Controller: 3, Brokers: []admin.Broker{{ID: 1}, {ID: 2}, {ID: 3, Registered: true}}}
+	s.Topics = []*admin.Topic{{Name: "orders", MinISR: 2, Partitions: []admin.Partition{shared, own}}}
+
+	for i, want := range []string{
+		"; 2 partitions refuse writes with acks=all",
+		"; 1 partition refuses writes with acks=all; also missing there: broker-1",
+	} {
+		var out Report
+		findDown(&out, s, &s.Brokers[i])
+		if got := out.Signals[0].Summary; !strings.HasSuffix(got, want) {
+			t.Errorf("broker-%d: got %q, want %q", i+1, got, want)
+		}
+	}
+}
