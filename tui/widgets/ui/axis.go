@@ -23,11 +23,11 @@ type axisLabel struct {
 }
 
 // Mark adds the first text that has room. It begins in the column of its time, but a short one moves left at the end of the axis.
-// One that ends with a pointer ends in that column.
-func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) {
+// One that ends with a pointer ends in that column. It reports whether a text had room.
+func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) bool {
 	const short, minGap = len("15:04"), 3 // closer labels would read as one
 	if at.Before(a.From) || at.After(a.To) {
-		return
+		return false
 	}
 	for _, text := range texts {
 		width := Width(text)
@@ -42,9 +42,10 @@ func (a *Axis) Mark(at time.Time, role themes.Role, texts ...string) {
 		}
 		if column >= 0 && column+width <= a.Cells && !slices.ContainsFunc(a.labels, touches) {
 			a.labels = append(a.labels, axisLabel{column, Span{Role: role, Text: text}})
-			return
+			return true
 		}
 	}
+	return false
 }
 
 var axisSteps = []time.Duration{

@@ -1,0 +1,96 @@
+package contract
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"kdrill/admin"
+	"kdrill/themes"
+	"kdrill/tui/widgets/ui"
+)
+
+// faultMark is a fault on the axis of a chart.
+type faultMark struct {
+	at          time.Time
+	cell        int
+	verb, nodes string
+}
+
+func (m faultMark) name() string { return m.verb + " " + m.nodes }
+
+// hides reports whether a name to the left of its mark would reach an earlier mark, or the space after it.
+func (m faultMark) hides(earlier faultMark) bool {
+	const gap = 5
+	return m.cell-earlier.cell < ui.Width(m.name())+gap
+}
+
+// MarkFaults adds the faults to the axis of a chart, the latest first.
+func (d *Data) MarkFaults(axis *ui.Axis) {
+	var runs [][]faultMark // of marks that are close together
+	for i := range d.Events {
+		e := &d.Events[i]
+		if e.Kind != admin.KindFault || e.At.Before(axis.From) || e.At.After(axis.To) {
+			continue
+		}
+		cell := min(ui.CellOf(e.At, axis.From, axis.To, axis.Cells), axis.Cells-1)
+		m := faultMark{e.At, cell, strings.TrimSuffix(e.New, "-replication"), cmp.Or(e.AllNodes, e.Subject)}
+		if n := len(runs); n > 0 && m.hides(runs[n-1][len(runs[n-1])-1]) {
+			runs[n-1] = append(runs[n-1], m)
+		} else {
+			runs = append(runs, []faultMark{m})
+		}
+	}
+
+	for _, run := range slices.Backward(runs) {
+		if !markEach(axis, run) && !markTogether(axis, run) {
+			markBriefly(axis, run)
+		}
+	}
+}
+
+// labels returns the name to the right of a mark, and for the first mark of a run also to its left.
+func (m faultMark) labels(isFirst bool) []string {
+	if isFirst {
+		return []string{themes.Pointer + m.name(), m.name() + themes.Pointer}
+	}
+	return []string{themes.Pointer + m.name()}
+}
+
+// markEach gives each mark its own name, if all have room.
+func markEach(axis *ui.Axis, run []faultMark) bool {
+	trial := *axis
+	for i, m := range slices.Backward(run) {
+		if !trial.Mark(m.at, themes.Bad, m.labels(i == 0)...) {
+			return false
+		}
+	}
+	*axis = trial
+	return true
+}
+
+// markTogether lists the names beside all marks, as in "kill broker-1, broker-2".
+func markTogether(axis *ui.Axis, run []faultMark) bool {
+	pointers, names := themes.Pointer, run[0].name()
+	for i, m := range run[1:] {
+		before := run[i]
+		if m.cell > before.cell {
+			pointers += strings.Repeat(" ", m.cell-before.cell-1) + themes.Pointer
+		}
+		switch {
+		case m.verb != before.verb:
+			names += ", " + m.name()
+		case m.nodes != before.nodes:
+			names += ", " + m.nodes
+		}
+	}
+	return axis.Mark(run[0].at, themes.Bad, pointers+names) || axis.Mark(run[len(run)-1].at, themes.Bad, names+pointers)
+}
+
+// markBriefly leaves out the names that have no room.
+func markBriefly(axis *ui.Axis, run []faultMark) {
+	for i, m := range slices.Backward(run) {
+		axis.Mark(m.at, themes.Bad, append(m.labels(i == 0), themes.Pointer+m.verb, themes.Pointer)...)
+	}
+}
