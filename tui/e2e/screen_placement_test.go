@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
@@ -66,5 +67,38 @@ func BenchmarkWhatIf(b *testing.B) {
 	for b.Loop() {
 		next.Press()
 		s.View(f)
+	}
+}
+
+func TestThePreviewOfALossCountsTheTroublesThatItDoesNotTouch(t *testing.T) {
+	sound := admin.Partition{Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}
+	refusing := admin.Partition{Leader: 1, Replicas: []int32{1, 2}, ISR: []int32{1}}
+	silent := admin.Partition{Leader: 2, Replicas: []int32{2}, ISR: []int32{2}}
+	for want, c := range map[string]struct{ own, internal admin.Partition }{
+		"all partitions are writable":                   {sound, sound},
+		"1 partition takes no writes now. ":             {refusing, sound},
+		"1 partition takes no writes now (+1 internal)": {refusing, refusing},
+		"1 internal partition takes no writes now":      {sound, refusing},
+		"The state of 1 partition is unknown":           {silent, sound},
+	} {
+		d := uitest.Empty()
+		d.Snapshot = &admin.Snapshot{At: d.Now, TopicsAt: d.Now, Controller: 1}
+		for id := range int32(3) {
+			d.Snapshot.Brokers = append(d.Snapshot.Brokers, admin.Broker{ID: id + 1, Registered: true, Answered: d.Now})
+		}
+		d.Snapshot.Brokers[1].Error = "did not answer"
+		d.Snapshot.Brokers[1].Answered = d.Now.Add(-time.Minute)
+		d.Snapshot.Topics = []*admin.Topic{
+			{Name: "__consumer_offsets", Internal: true, MinISR: 2, Partitions: []admin.Partition{c.internal}},
+			{Name: "orders", MinISR: 2, Partitions: []admin.Partition{c.own}},
+		}
+		d.Snapshot.Count()
+
+		s := placement.New("broker-3")
+		s.Update(d)
+		view := ansi.Strip(s.View(uitest.Frame(d, 160, 24)))
+		if !strings.Contains(view, want) || strings.Contains(view, "all partitions are") != strings.HasPrefix(want, "all") {
+			t.Errorf("want %q in\n%s", want, view)
+		}
 	}
 }

@@ -153,6 +153,20 @@ func (s *Screen) concernNow(states admin.States, t *admin.Topic, p *admin.Partit
 	return noConcern
 }
 
+// troubles counts the partitions that are not known to take writes now.
+type troubles struct{ failing, failingInternal, unknown int }
+
+func (n *troubles) add(t *admin.Topic, c admin.Condition) {
+	switch {
+	case c == admin.ConditionUnknown:
+		n.unknown++
+	case c.Fails() && t.Internal:
+		n.failingInternal++
+	case c.Fails():
+		n.failing++
+	}
+}
+
 // failsAlready reports whether a partition takes no writes, although a loss does not touch it.
 func failsAlready(states admin.States, t *admin.Topic, p *admin.Partition, e admin.Effect) bool {
 	return e.Fate == admin.Untouched && states.Of(t, p).Condition.Fails()
@@ -168,7 +182,7 @@ func (s *Screen) fill() {
 	loss := s.loss()
 	states := s.data.Snapshot.States()
 	s.cost, s.quorum = admin.Cost{}, loss.Quorum
-	s.failing = 0
+	s.already = troubles{}
 	var lists [concerns][2][]row
 	for i, t := range s.data.Snapshot.Topics {
 		shown, kind := s.filter.Match(t.Name), 0
@@ -188,8 +202,10 @@ func (s *Screen) fill() {
 				e := loss.Effect(t, p)
 				s.cost.Add(t, p, e)
 				c = concernOfFate[e.Fate]
+				if e.Fate == admin.Untouched {
+					s.already.add(t, states.Of(t, p).Condition)
+				}
 				if failsAlready(states, t, p, e) {
-					s.failing++
 					c = s.concernNow(states, t, p)
 				}
 			} else {

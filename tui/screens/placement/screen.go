@@ -29,7 +29,7 @@ type Screen struct {
 	chosen  admin.Domain // without brokers if the map shows the present
 	problem string       // why the loss that the user named is not shown
 	cost    admin.Cost   // of the chosen loss
-	failing int          // partitions that take no writes now, and that the chosen loss does not touch
+	already troubles     // of the partitions that it does not touch
 	quorum  *admin.Quorum
 
 	moved    map[admin.TopicPartition]move

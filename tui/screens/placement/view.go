@@ -160,9 +160,9 @@ func (s *Screen) summary() []ui.Line {
 	case len(unread) > 0:
 		first = ui.Styled(themes.Warn, "The effect of a loss is unknown: "+unread[0])
 	case s.supposes() && s.chosen.Role() == "" && s.down(s.chosen.Brokers[0]):
-		first = ui.Styled(themes.Warn, s.chosen.String()+" is already down. "+describeFailing(s.failing))
+		first = ui.Styled(themes.Warn, s.chosen.String()+" is already down. "+s.already.describe())
 	case s.supposes():
-		first = verdict(s.cost, s.failing, failover.WithInternal(snapshot))
+		first = verdict(s.cost, s.already, failover.WithInternal(snapshot))
 		if s.quorum != nil && !s.quorum.Holds() {
 			first = append(ui.Styled(themes.Bad, "The "+snapshot.Ensemble()+" lose their quorum. "), first...)
 		}
@@ -196,26 +196,38 @@ func (s *Screen) describeVoters() ui.Line {
 	return line.Text(fmt.Sprintf(": %d of %d votes remain, and the quorum needs %d.", s.quorum.Serving, s.quorum.Size, s.quorum.Needed))
 }
 
-func describeFailing(partitions int) string {
-	switch partitions {
-	case 0:
-		return ""
-	case 1:
-		return "1 partition takes no writes now. "
+// describe counts internal partitions apart, as the header does.
+func (n troubles) describe() (text string) {
+	takeNoWrites := func(count int, noun string) string {
+		if count == 1 {
+			return "1 " + noun + " takes no writes now"
+		}
+		return human.Counted(count, noun) + " take no writes now"
 	}
-	return human.Counted(partitions, "partition") + " take no writes now. "
+	switch {
+	case n.failing > 0 && n.failingInternal > 0:
+		text = takeNoWrites(n.failing, "partition") + " (+" + human.Count(int64(n.failingInternal)) + " internal). "
+	case n.failing > 0:
+		text = takeNoWrites(n.failing, "partition") + ". "
+	case n.failingInternal > 0:
+		text = takeNoWrites(n.failingInternal, "internal partition") + ". "
+	}
+	if n.unknown > 0 {
+		text += "The state of " + human.Counted(n.unknown, "partition") + " is unknown. "
+	}
+	return text
 }
 
-func verdict(c admin.Cost, failing int, remark string) (line ui.Line) {
+func verdict(c admin.Cost, already troubles, remark string) (line ui.Line) {
 	switch {
 	case c.Harms() && c.Internal > 0:
 		line = line.Add(themes.Warn, c.Harm()+" ("+human.Count(int64(c.Internal))+" internal). ")
 	case c.Harms():
 		line = line.Add(themes.Warn, c.Harm()+". ")
-	case c.Unknown == 0 && failing == 0:
+	case c.Unknown == 0 && already == troubles{}:
 		line = line.Add(themes.Good, "After the failover, all partitions are writable. ")
 	}
-	line = line.Add(themes.Bad, describeFailing(failing))
+	line = line.Add(themes.Bad, already.describe())
 	if c.Unknown > 0 {
 		line = line.Add(themes.Warn, "The effect on "+human.Plural(c.Unknown, "partition")+" is unknown. ")
 	}
