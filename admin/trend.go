@@ -49,8 +49,11 @@ func (t Trend) Done() time.Duration {
 	return time.Duration(float64(t.Least) / -t.Change * float64(time.Second))
 }
 
-// SteadyLag is the word for a lag that neither rises nor falls.
-const SteadyLag = "steady"
+// Words for a lag that the console replaces.
+const (
+	SteadyLag  = "steady" // it neither rises nor falls
+	BlockedLag = "open transaction"
+)
 
 // Words describes the future of a lag; perSecond is the number of consumed records. worse reports that the lag will not
 // disappear on its own.
@@ -75,7 +78,7 @@ func (t Trend) describe(lag int64, perSecond float64) (before, word, after strin
 	case lag < 0 || t.Over == 0:
 		return "", human.Unknown, "", false
 	case t.Still >= TrendOver && t.Blocked:
-		return "", "open transaction", "", true
+		return "", BlockedLag, "", true
 	case t.Still >= TrendOver && t.Still < 2*t.Longest:
 		return "", "commits rarely", "", false
 	case t.Still >= TrendOver:

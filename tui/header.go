@@ -238,7 +238,7 @@ func (h header) freshness() ui.Line {
 	case h.predicted != nil:
 		return ui.Styled(themes.Warn, "preview")
 	case h.feed.IsEarlier():
-		return ui.Styled(themes.Warn, "past")
+		return ui.Styled(themes.Warn, "past state:")
 	case h.feed.IsHeld():
 		return ui.Styled(themes.Warn, "frozen")
 	case s == nil, s.Problem != "" && s.TopicsAt.IsZero():

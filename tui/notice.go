@@ -15,6 +15,8 @@ type notice struct {
 	ui.Toast
 	until time.Time
 	held  bool // until the next key
+
+	isOfPresent bool // an earlier moment hides it, because it would seem to describe that moment
 }
 
 func (n *notice) show(t ui.Toast, now time.Time) {

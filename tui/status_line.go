@@ -33,7 +33,9 @@ func (m *Model) noticeLines() (lines []ui.Line) {
 	if s := m.feed.Shown().Status; s != nil && s.FullDisk != "" {
 		notices = append(notices, ui.Wrap(themes.Bad, human.Sentence(s.FullDisk), m.terminal.Width()-2)...)
 	}
-	if story := m.feed.Shown().Story; story == nil || m.notice.Text != story.What()+"." { // the time axis or the status line has that
+	story := m.feed.Shown().Story
+	repeatsFault := story != nil && m.notice.Text == story.What()+"." // the time axis or the status line has that
+	if isOutOfPlace := m.notice.isOfPresent && m.feed.IsEarlier(); !repeatsFault && !isOutOfPlace {
 		notices = append(notices, ui.Wrap(m.notice.Role, m.notice.Text, m.terminal.Width()-2)...)
 	}
 	for _, l := range notices[:min(len(notices), m.terminal.Height()/2)] {

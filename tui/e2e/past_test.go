@@ -3,6 +3,7 @@ package e2e
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -116,6 +117,9 @@ func TestPast(t *testing.T) {
 		c.sees("This is the present")
 		c.keys("<")
 		c.sees("PAST 12:05:11", "healthy", "esc go live")
+		if screen := c.screen(); strings.Contains(screen, "This is the present") {
+			t.Errorf("a notice of the present stays in the past:\n%s", screen)
+		}
 		c.keys("<", "<", "<", "<")
 		c.sees("PAST 12:04:31.870", "broker-2 killed")
 		c.keys(":")

@@ -191,7 +191,7 @@ func (s *Screen) drawFindings(f contract.Frame) string {
 	pane.Focused = s.focus() == findingsPane
 	pane.Note = a.remarks()
 	if more := a.length() - 1; more > 0 && f.Height == leastPane { // the list has no line for this
-		pane.Footer = ui.Hint("A", "show "+human.More(more, "finding"))
+		pane.Footer = countOthers(more)
 	}
 	if a.fillsScreen() {
 		pane.Title = a.table.Heading("All findings")
@@ -213,6 +213,11 @@ func (s *Screen) drawFindings(f contract.Frame) string {
 		}
 		a.draw(p, pane.Focused, a.describeHidden)
 	})
+}
+
+// countOthers begins with the number, because the key would read as an article.
+func countOthers(findings int) ui.Line {
+	return append(ui.Line{}.Dim(human.More(findings, "")+": "), ui.Hint("A", "lists all")...)
 }
 
 // drawFindingLine draws the selected finding or the worst one, and counts the others.
@@ -241,7 +246,7 @@ func (s *Screen) drawFindingLine(f contract.Frame) string {
 		line = ui.Styled(themes.Faint, describeNoFindings(&f.Data))
 	}
 	if more := a.length() - 1; more > 0 {
-		others = ui.Hint("A", "show "+human.More(more, "")).Gap(1)
+		others = countOthers(more).Gap(1)
 	} else if muted := a.remarks(); muted != nil {
 		others = muted.Gap(1)
 	}

@@ -127,7 +127,8 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 	length := time.Duration(cells) * cellTime
 
 	lanes := s.lanes(rows)
-	drawn, legend := s.drawArrivals(lanes, now.Truncate(cellTime).Add(-length), cells)
+	from := now.Truncate(cellTime).Add(-length)
+	drawn, legend := s.drawArrivals(lanes, from, cells)
 	lines := make([]ui.Line, len(lanes))
 	for i, l := range lanes {
 		lines[i] = ui.Plain(" ")
@@ -139,7 +140,31 @@ func (s *Screen) drawLanes(f contract.Frame) string {
 	}
 
 	pane := ui.Pane{Title: s.headline(&f), Note: ui.Styled(themes.Dim, "last "+human.Age(length)), Footer: legend}
+	if mean := s.meanRate(lanes, from, cells); mean > 0 && s.story() == nil { // an answer needs the room
+		pane.Note = pane.Note.Dim(", average ").Text(human.Rate(mean))
+	}
 	return pane.Lines(f.Area(), lines...)
+}
+
+// meanRate returns the records per second in the observed cells of all lanes, or 0 if those are too few for an average.
+func (s *Screen) meanRate(lanes []lane, from time.Time, cells int) float64 {
+	const minObserved = 5 * time.Second
+	var partitions []int32
+	for _, l := range lanes {
+		partitions = append(partitions, l.partitions...)
+	}
+
+	sum, observed := 0.0, time.Duration(0)
+	for _, records := range s.arrivals.sums(partitions, from, cells) {
+		if records >= 0 {
+			sum += records
+			observed += cellTime
+		}
+	}
+	if observed < minObserved {
+		return 0
+	}
+	return sum / observed.Seconds()
 }
 
 // drawArrivals draws all lanes on one scale. A cell without arrivals shows the outage of its partitions, if there was one.

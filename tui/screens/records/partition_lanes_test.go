@@ -10,6 +10,7 @@ import (
 
 	"kdrill/admin"
 	"kdrill/admin/outage"
+	"kdrill/admin/records"
 	"kdrill/themes"
 	"kdrill/tui/testkit/uitest"
 	"kdrill/tui/widgets/ui"
@@ -124,6 +125,33 @@ func TestOnlyTheTargetOfPossibleFaultsIsMarked(t *testing.T) {
 		f.Data = c.d
 		if got := c.drawLanes(f); strings.Count(got, ">") != want {
 			t.Errorf("%q: want %d marks:\n%s", noFaults, want, got)
+		}
+	}
+}
+
+func TestBurstsBesideASteadyWriterHaveASteadyAverage(t *testing.T) {
+	const cells, burstEvery = 60, 8
+	c := newTailScene("orders/0")
+	c.arrivals = arrivals{}
+	reach := func(at time.Time, end int64) {
+		b := records.Batch{At: at}
+		b.To = records.Place{0: end}
+		c.arrivals.add(&b, end > 0)
+	}
+	reach(noon, 0)
+
+	end := int64(0)
+	for n := range 3 * cells {
+		end += 5
+		if n%burstEvery == 0 {
+			end += 400
+		}
+		now := noon.Add(time.Duration(n+1) * cellTime)
+		reach(now.Add(-time.Millisecond), end)
+
+		got := c.meanRate(c.lanes(3), now.Add(-cells*cellTime), cells)
+		if n < 5 && got != 0 || n >= cells && (got < 100 || got > 120) {
+			t.Fatalf("after %v: %.1f, want 0 at first, and about 110 later", now.Sub(noon), got)
 		}
 	}
 }

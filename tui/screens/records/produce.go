@@ -18,7 +18,7 @@ import (
 func (s *Screen) produce() []ui.Request {
 	at := s.at(s.targetID())
 	if len(s.partitions) != 1 && (!s.data.IsImpaired(at) || s.failAlike()) {
-		return s.askProduce("Produce one record into "+s.topic, operate.Produce{Topic: s.topic})
+		return s.askProduce("", operate.Produce{Topic: s.topic})
 	}
 	return ask.NewRecordIn(s.data, at, len(s.partitions) == 1)
 }

@@ -46,7 +46,7 @@ func (s *Screen) Title(f contract.Frame) (left, right ui.Line) {
 		right = right.Add(themes.Accent, fmt.Sprint(len(s.marks), " marked")).Gap(2)
 	}
 	if per := s.rate(f.Data); per >= 0 {
-		right = right.Text(human.Rate(per)).Gap(2)
+		right = right.Text(human.Rate(per)).Dim(" now").Gap(2)
 	}
 	if s.searchedFilter != "" && !s.unfinished() {
 		right = right.Text(human.Count(s.countFound())).Dim(" found")

@@ -235,7 +235,7 @@ func (s *Screen) warning(p *admin.Partition) ui.Line {
 	case p.Offline():
 		return ui.Styled(themes.Bad, "No leader: clients can neither write nor read.")
 	case isRefusing && p.End < 0: // KIP-207: its high watermark cannot reach the start of its epoch
-		return ui.Styled(themes.Bad, "Below min ISR: acks=all fails, and the new leader reports no end offset.")
+		return ui.Styled(themes.Bad, "Below min ISR: acks=all fails, and a new leader reports no end offset.")
 	case isRefusing:
 		return ui.Styled(themes.Bad, "Below min ISR: writes with acks=all fail.")
 	}

@@ -382,7 +382,7 @@ func (s *Screen) Keys() []ui.Key {
 		}},
 	}
 	keys = append(keys, contract.Scope{Topics: chosen}.CountKey(none))
-	keys = append(keys, ui.Key{Does: "list unused topics first, or all by name", Act: s.unusedFirst})
+	keys = append(keys, s.unusedKey())
 	keys = append(keys, ui.Key{Keys: "F", Does: "show only topics with problems, or all", Act: func() []ui.Request {
 		s.faults = !s.faults
 		s.fill()

@@ -228,16 +228,21 @@ const readersColumn = 9
 // usagePriority leaves the usage out first on a narrow terminal, until the user asks for it.
 const usagePriority = 7
 
-// unusedFirst sorts by usage, or restores the order of the names.
 func (s *Screen) unusedFirst() []ui.Request {
-	if s.table.Order() == s.table.Columns[readersColumn].Title && s.showsUsage() {
-		s.table.SortBy(-1, false)
-		return nil
-	}
 	s.usage.wanted = true
 	s.table.Columns[readersColumn-1].Priority, s.table.Columns[readersColumn].Priority = 1, 1
 	s.fill()
 	s.table.SortBy(readersColumn, false)
 	s.table.Move(-len(s.rows))
 	return append(s.askUsage(), ui.Toast{Text: "Topics without readers come first, the oldest write first. Consumers without a group are not visible."})
+}
+
+func (s *Screen) unusedKey() ui.Key {
+	if s.table.Order() != s.table.Columns[readersColumn].Title || !s.showsUsage() {
+		return ui.Key{Does: "list unused topics first", Act: s.unusedFirst}
+	}
+	return ui.Key{Does: "stop listing unused topics first", Act: func() []ui.Request {
+		s.table.SortBy(-1, false)
+		return nil
+	}}
 }

@@ -23,17 +23,19 @@ import (
 type recordForm struct {
 	data       contract.Data
 	before     operate.Produce // has the values at the start
+	ownTitle   string
 	key, value *recordPart
 }
 
 // NewRecord opens a form to write a record.
 func NewRecord(d contract.Data, topic string) []ui.Request {
-	return Record(d, newRecordTitle+topic, operate.Produce{Topic: topic}, sendAtOnce)
+	return Record(d, "", operate.Produce{Topic: topic}, sendAtOnce)
 }
 
 func sendAtOnce(o operate.Produce, _ *form.Form) ui.Request { return o }
 
 // Record opens a form with the values of a record, as soon as its schemas are known. write returns the request for the typed one.
+// Without a title, the form names where the record goes.
 func Record(d contract.Data, title string, o operate.Produce, write func(operate.Produce, *form.Form) ui.Request) []ui.Request {
 	read := contract.ReadOffers{Topic: o.Topic}
 	if o.Record.Key != nil || o.Record.Value != nil {
@@ -42,19 +44,19 @@ func Record(d contract.Data, title string, o operate.Produce, write func(operate
 	read.Open = func(offers schemas.Offers) *form.Form {
 		keyHeaders, valueHeaders, _ := schemas.SchemaHeaders(o.Record)
 		r := recordForm{
-			data: d, before: o,
+			data: d, before: o, ownTitle: title,
 			key:   newRecordPart("key", withOwnSchema(offers.Key, o.Record.Key, o.Record.KeyAs, keyHeaders), read.Like == nil),
 			value: newRecordPart("value", withOwnSchema(offers.Value, o.Record.Value, o.Record.ValueAs, valueHeaders), read.Like == nil),
 		}
 		r.key.hasRegistry, r.value.hasRegistry = offers.HasRegistry, offers.HasRegistry
-		return r.open(title, write)
+		return r.open(write)
 	}
 	return []ui.Request{contract.IfPermitted{Operation: o, Then: read}}
 }
 
-func (r recordForm) open(title string, write func(operate.Produce, *form.Form) ui.Request) *form.Form {
+func (r recordForm) open(write func(operate.Produce, *form.Form) ui.Request) *form.Form {
 	spec := form.Form{
-		Title: title, Verb: "send", Repeats: true, Fields: r.fields(), OnChange: r.adapt,
+		Title: r.title(r.before.Partition), Verb: "send", Repeats: true, Fields: r.fields(), OnChange: r.adapt,
 		OnAnswer: func(_ *form.Form, answer any) {
 			r.key.take(answer)
 			r.value.take(answer)
@@ -122,21 +124,18 @@ func (r recordForm) adapt(f *form.Form, changed string) []ui.Request {
 	requests := slices.Concat(r.key.adapt(f, changed), r.value.adapt(f, changed))
 	f.Field("partition").Placeholder = r.defaultPartition(f.Values())
 	f.Field("headers").Note = countHeaders(f.Field("headers").Text())
-	if strings.HasPrefix(f.Title, newRecordTitle) {
-		f.Title = r.title(f.Values())
-	}
+	partition, _ := r.readPartition(f.Values().Get("partition"))
+	f.Title = r.title(partition)
 	return requests
 }
 
-const newRecordTitle = "Produce one record into "
-
 // title names the partition that the form has now, which need not be the proposed one.
-func (r recordForm) title(v form.Values) string {
-	partition, _ := r.readPartition(v.Get("partition"))
-	if partition == nil {
-		return newRecordTitle + r.before.Topic
+func (r recordForm) title(partition *int32) string {
+	target := r.before.Topic
+	if partition != nil {
+		target = admin.TopicPartition{Topic: target, Partition: *partition}.String()
 	}
-	return newRecordTitle + admin.TopicPartition{Topic: r.before.Topic, Partition: *partition}.String()
+	return cmp.Or(r.ownTitle, "Produce one record into "+target)
 }
 
 // defaultPartition describes where the record goes if the user names no partition.

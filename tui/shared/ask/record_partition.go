@@ -22,7 +22,7 @@ func NewRecordIn(d contract.Data, at admin.TopicPartition, isChosen bool) []ui.R
 		}
 		return checkPreselected(d, o, dialog)
 	}
-	return Record(d, newRecordTitle+at.String(), operate.Produce{Topic: at.Topic, Partition: &at.Partition}, write)
+	return Record(d, "", operate.Produce{Topic: at.Topic, Partition: &at.Partition}, write)
 }
 
 // checkPreselected returns the operation, or a question if its key has another partition. A fault or the cursor has preselected it.

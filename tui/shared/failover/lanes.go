@@ -166,7 +166,7 @@ func (s *Story) unseenLanes(observedFrom time.Time) []lane {
 	if !s.Late && (unseen < moment || !slices.ContainsFunc(s.Together, mayHideOutage)) { // the supervisor has seen a calm fault whole
 		return nil
 	}
-	l := lane{name: "not observed", usual: nothing, isScenery: true}
+	l := lane{name: "no data", usual: nothing, isScenery: true}
 	l.add(longAgo, max(unseen, 0), unknown)
 	return []lane{l}
 }

@@ -89,7 +89,9 @@ func Trend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 // ShortTrend is [Trend] for a narrow column.
 func ShortTrend(t admin.Trend, lag int64, perSecond float64) ui.Cell {
 	word, isWorse := t.Word(lag, perSecond)
-	word = strings.Replace(word, "transaction", "txn", 1)
+	if word == admin.BlockedLag {
+		word = "open txn"
+	}
 	return trendCell(t, lag, word, isWorse)
 }
 

@@ -27,7 +27,7 @@ func TestEndAndHomeReachBothEndsOfAMenu(t *testing.T) {
 	for _, step := range []struct {
 		key  rune
 		want int
-	}{{tea.KeyEnd, 2}, {tea.KeyHome, 0}} {
+	}{{tea.KeyEnd, 2}, {tea.KeyHome, 0}, {'G', 2}, {'g', 0}} {
 		if menu.Press(tea.KeyPressMsg{Code: step.key}); menu.at != step.want {
 			t.Errorf("the cursor is on item %d, want %d", menu.at, step.want)
 		}
