@@ -26,6 +26,9 @@ type cadence struct {
 	lastPause time.Duration // before them
 	pause     time.Duration // the shorter of the last two, because a single one is no habit
 	spacing   time.Duration // between two records, at the rate that the latest ones had
+
+	unrated        time.Duration // of the readings that were too close for a first rate
+	unratedRecords int64
 }
 
 // isBetweenBursts reports whether the next records are not due yet.
@@ -37,10 +40,19 @@ func (c *cadence) expected() time.Duration { return min(max(c.pause, c.spacing),
 // next returns the rate after a reading, or -1 while it is unknown. Readings that are closer than usual count less, because a few
 // milliseconds between two records show a peak, or nothing.
 func (c *cadence) next(before float64, records int64, elapsed, usual time.Duration) float64 {
-	switch {
-	case elapsed <= 0, before < 0 && elapsed < usual/2:
+	if elapsed <= 0 {
 		return before
-	case records <= 0:
+	}
+	if before < 0 { // during a fault, all readings are close
+		elapsed += c.unrated
+		records += c.unratedRecords
+		if isTooEarly(elapsed, usual) {
+			c.unrated, c.unratedRecords = elapsed, records
+			return before
+		}
+	}
+	c.unrated, c.unratedRecords = 0, 0
+	if records <= 0 {
 		return c.afterSilence(before, elapsed, usual)
 	}
 
@@ -78,13 +90,15 @@ func (c *cadence) afterSilence(before float64, elapsed, usual time.Duration) flo
 	return fallen
 }
 
+func isTooEarly(elapsed, usual time.Duration) bool { return elapsed < usual/2 }
+
 func shareOf(elapsed, usual time.Duration) float64 { return min(elapsed.Seconds()/usual.Seconds(), 1) }
 
-// cadenceOf returns the cadence of a partition. Only topics that have grown keep theirs, because most of thousands are idle.
-func (w *world) cadenceOf(at admin.TopicPartition, hasGrown bool) *cadence {
+// cadenceOf returns the cadence of a partition. Only topics that need one keep theirs, because most of thousands are idle.
+func (w *world) cadenceOf(at admin.TopicPartition, isNeeded bool) *cadence {
 	all := w.cadences[at.Topic]
 	if missing := int(at.Partition) + 1 - len(all); missing > 0 {
-		if !hasGrown {
+		if !isNeeded {
 			return &cadence{}
 		}
 		all = append(all, make([]cadence, missing)...)
@@ -98,6 +112,7 @@ func (w *world) nextRate(topic string, p *admin.Partition, end int64, elapsed ti
 	if p.End < 0 || end < 0 {
 		return p.PerSecond
 	}
-	c := w.cadenceOf(admin.TopicPartition{Topic: topic, Partition: p.ID}, end > p.End)
+	isNeeded := end > p.End || p.PerSecond < 0 && isTooEarly(elapsed, w.shortestPause)
+	c := w.cadenceOf(admin.TopicPartition{Topic: topic, Partition: p.ID}, isNeeded)
 	return c.next(p.PerSecond, end-p.End, elapsed, w.shortestPause)
 }

@@ -1,9 +1,12 @@
 package observe
 
 import (
+	"math"
 	"slices"
 	"testing"
 	"time"
+
+	"kdrill/admin"
 )
 
 const usualReading = 500 * time.Millisecond
@@ -104,6 +107,21 @@ func TestAnExtraRefreshDoesNotDistortARate(t *testing.T) {
 	} {
 		if got := new(cadence).next(c.before, c.records, c.elapsed, usualReading); got < c.least || got > c.most {
 			t.Errorf("%+v: %v", c, got)
+		}
+	}
+}
+
+func TestTheQuickReadingsOfAFaultGiveAFirstRate(t *testing.T) {
+	for _, perReading := range []int64{0, 11} {
+		w := &world{cadences: map[string][]cadence{}, shortestPause: usualReading}
+		p := admin.Partition{PerSecond: -1}
+		for range 2 {
+			end := p.End + perReading
+			p.PerSecond = w.nextRate("orders", &p, end, quickEndsEvery)
+			p.End = end
+		}
+		if want := float64(perReading) / quickEndsEvery.Seconds(); math.Abs(p.PerSecond-want) > 0.01 {
+			t.Errorf("%d records in each reading: got %.2f, want %.2f", perReading, p.PerSecond, want)
 		}
 	}
 }
