@@ -88,9 +88,12 @@ func markTogether(axis *ui.Axis, run []faultMark) bool {
 	return axis.Mark(run[0].at, themes.Bad, pointers+names) || axis.Mark(run[len(run)-1].at, themes.Bad, names+pointers)
 }
 
-// markBriefly leaves out the names that have no room.
+// markBriefly names a broker by its id, or leaves out what has no room.
 func markBriefly(axis *ui.Axis, run []faultMark) {
 	for i, m := range slices.Backward(run) {
-		axis.Mark(m.at, themes.Bad, append(m.labels(i == 0), themes.Pointer+m.verb, themes.Pointer)...)
+		brief := m
+		brief.nodes = strings.ReplaceAll(m.nodes, "broker-", "")
+		bare := []string{themes.Pointer + m.verb, themes.Pointer}
+		axis.Mark(m.at, themes.Bad, slices.Concat(m.labels(i == 0), brief.labels(i == 0), bare)...)
 	}
 }

@@ -136,6 +136,8 @@ func (d *Data) FaultLine() ui.Line {
 		return line.Gap(3).Dim("session timeout in ").Strong(human.Seconds(left.Round(100 * time.Millisecond)))
 	case c.Returned > 0 && c.Broker >= 0:
 		return line.Gap(3).Add(themes.Warn, c.DescribeReturn())
+	case c.Resumed > 0:
+		return line.Gap(3).Add(themes.Warn, "resumed, recovering")
 	}
 	if c.Late && !c.Answer.HasOutage() || !c.IsOfCluster() {
 		return line

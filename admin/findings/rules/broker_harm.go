@@ -98,7 +98,17 @@ func (h *brokerHarm) describeOthers() string {
 	for i, id := range h.alsoDown {
 		names[i] = admin.NodeName(id)
 	}
-	return "; also missing there: " + human.And(names)
+	return " without " + human.And(append([]string{"it"}, names...))
+}
+
+func (h *brokerHarm) describeFailing(c admin.Condition, partitions int) string {
+	switch {
+	case c != admin.TooFewInSync:
+		return c.Count(partitions)
+	case len(h.alsoDown) > 0: // their names need the room
+		return partitionsThat(partitions, "refuses acks=all", "refuse acks=all")
+	}
+	return c.Count(partitions) + " with acks=all"
 }
 
 // describe adds the affected partitions and groups to a finding.
@@ -106,14 +116,10 @@ func (h *brokerHarm) describe(s *admin.Snapshot, f *admin.Finding) {
 	switch worst := slices.IndexFunc(admin.Conditions, func(c admin.Condition) bool { return h.failing[c] > 0 }); {
 	case h.failing[admin.Leaderless] > 0:
 		n, internal := h.apart(admin.Leaderless)
-		f.Summary += "; " + partitionsThat(n, "is offline", "are offline") + internal + h.describeOthers()
+		f.Summary += "; " + partitionsThat(n, "is offline", "are offline") + h.describeOthers() + internal
 	case worst >= 0:
 		n, internal := h.apart(admin.Conditions[worst])
-		f.Summary += "; " + admin.Conditions[worst].Count(n)
-		if admin.Conditions[worst] == admin.TooFewInSync {
-			f.Summary += " with acks=all"
-		}
-		f.Summary += internal + h.describeOthers()
+		f.Summary += "; " + h.describeFailing(admin.Conditions[worst], n) + h.describeOthers() + internal
 	case h.doubtful > 0:
 		f.Summary += "; " + human.Plural(h.doubtful, "partition") + " may refuse writes"
 		f.Evidence = append(f.Evidence, describeUnreadMinISR(s))

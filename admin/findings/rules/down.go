@@ -38,7 +38,7 @@ func findDown(out *Report, s *admin.Snapshot, b *admin.Broker) {
 		f.Evidence = []string{"The cluster no longer counts it as a member. It has " + replicas + "."}
 		if b.IsStopped() { // without a quorum, the cluster may still count on it
 			f.Summary = "not running"
-			f.Evidence = []string{"Its process has ended or is paused. It has " + replicas + "."}
+			f.Evidence = []string{"Its process has ended. It has " + replicas + "."}
 		}
 		f.Advice = "Look at its log and its host, and start it again."
 		if b.IsHalted() {

@@ -41,7 +41,7 @@ func TestTwoDeadBrokersNameEachOtherForTheSamePartitions(t *testing.T) {
 
 	for i, want := range []string{
 		"; 2 partitions refuse writes with acks=all",
-		"; 1 partition refuses writes with acks=all; also missing there: broker-1",
+		"; 1 partition refuses acks=all without it and broker-1",
 	} {
 		var out Report
 		findDown(&out, s, &s.Brokers[i])

@@ -159,7 +159,7 @@ func (s *Screen) summary() []ui.Line {
 		first = ui.Styled(themes.Warn, s.problem)
 	case len(unread) > 0:
 		first = ui.Styled(themes.Warn, "The effect of a loss is unknown: "+unread[0])
-	case s.supposes() && s.chosen.Role() == "" && s.down(s.chosen.Brokers[0]):
+	case s.isLostAlready():
 		first = ui.Styled(themes.Warn, s.chosen.String()+" is already down. "+s.already.describe())
 	case s.supposes():
 		first = verdict(s.cost, s.already, failover.WithInternal(snapshot))
@@ -258,6 +258,11 @@ func (s *Screen) worstLoss() ui.Line {
 	return ui.Styled(themes.Text, "Any one "+one+" can fail: writes continue.")
 }
 
+// isLostAlready reports whether the chosen loss is a broker that is down.
+func (s *Screen) isLostAlready() bool {
+	return s.supposes() && s.chosen.Role() == "" && s.down(s.chosen.Brokers[0])
+}
+
 func (s *Screen) lost(broker int32) bool { return slices.Contains(s.chosen.Brokers, broker) }
 
 func (s *Screen) down(broker int32) bool {
@@ -329,7 +334,7 @@ func (s *Screen) row(g grid, loss *admin.Loss, r row, sign string, now time.Time
 	e := loss.Effect(t, p)
 	m, moved := s.moved[s.place(r)]
 	result := s.resultNow(t, p, now)
-	if s.supposes() && !failsAlready(s.data.Snapshot.States(), t, p, e) {
+	if s.supposes() && !s.isLostAlready() && !failsAlready(s.data.Snapshot.States(), t, p, e) {
 		result = resultOf(e, p)
 	}
 	return g.line(name, func(c column) (themes.Role, string) {
@@ -380,7 +385,7 @@ func (s *Screen) topicResult(loss *admin.Loss, t *admin.Topic) ui.Line {
 	states := s.data.Snapshot.States()
 	for i := range t.Partitions {
 		p := &t.Partitions[i]
-		if e := loss.Effect(t, p); s.supposes() && !failsAlready(states, t, p, e) {
+		if e := loss.Effect(t, p); s.supposes() && !s.isLostAlready() && !failsAlready(states, t, p, e) {
 			counts[concernOfFate[e.Fate]]++
 		} else {
 			counts[s.concernNow(states, t, p)]++
