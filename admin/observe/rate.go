@@ -26,6 +26,7 @@ type cadence struct {
 	lastPause time.Duration // before them
 	pause     time.Duration // the shorter of the last two, because a single one is no habit
 	spacing   time.Duration // between two records, at the rate that the latest ones had
+	latest    float64       // rate of the reading that has found them
 
 	unrated        time.Duration // of the readings that were too close for a first rate
 	unratedRecords int64
@@ -61,7 +62,8 @@ func (c *cadence) next(before float64, records int64, elapsed, usual time.Durati
 		pause = 0
 	}
 	span := pause + elapsed
-	rate := float64(records) / span.Seconds()
+	measured := float64(records) / span.Seconds()
+	rate := measured
 	if wasOverdue := pause > 0 && pause > c.expected()*3/2; before >= 0 && !wasOverdue { // otherwise the average has fallen too far
 		weight := rateWeight
 		if missing := (rate - before) * span.Seconds(); before > 0 && -1 <= missing && missing <= 1 {
@@ -69,9 +71,13 @@ func (c *cadence) next(before float64, records int64, elapsed, usual time.Durati
 		}
 		rate = before + weight*shareOf(span, usual)*(rate-before)
 	}
+	if c.latest > 0 { // beside a steady writer, no silence ends a burst
+		rate = min(rate, 2*max(measured, c.latest))
+	}
 
 	rate = max(rate, minRate)
-	*c = cadence{lastPause: pause, pause: min(pause, c.lastPause), spacing: time.Duration(float64(time.Second) / rate)}
+	spacing := time.Duration(float64(time.Second) / rate)
+	*c = cadence{lastPause: pause, pause: min(pause, c.lastPause), spacing: spacing, latest: measured}
 	return rate
 }
 

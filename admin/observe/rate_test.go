@@ -125,3 +125,11 @@ func TestTheQuickReadingsOfAFaultGiveAFirstRate(t *testing.T) {
 		}
 	}
 }
+
+func TestABurstLeavesTheRateOfASteadyWriterAfterTwoReadings(t *testing.T) {
+	written := func(at time.Duration) int64 { return 3*int64(at/time.Second) + 2000*int64(at/time.Minute) }
+	rates := ratesOf(written, time.Second, time.Minute+2*time.Second)
+	if n := len(rates); rates[n-3] < 1000 || rates[n-1] > 6 {
+		t.Errorf("from the burst on: %.1f", rates[n-3:])
+	}
+}
